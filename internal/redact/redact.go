@@ -1,0 +1,173 @@
+// Package redact hides Secret values in everything that is meant to be shared: the web UI, saved pages, Git exports,
+// recordings and lab submissions.
+//
+// A Secret is recognized by its storage key or by its kind, including where another object embeds it or holds it as
+// a JSON string, as the last-applied-configuration annotation does. A value that a user copied into an ordinary
+// field, such as a container's env, is not recognized in stored objects.
+package redact
+
+import (
+	"bytes"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"strings"
+)
+
+// Hidden is shown in place of a value.
+const Hidden = "(hidden)"
+
+const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
+
+// protobufSecret starts a Secret in kube-apiserver's protobuf envelope, which can be stored under any etcd prefix.
+const protobufSecret = "k8s\x00\x0a\x0c\x0a\x02v1\x12\x06Secret"
+
+// IsSecret reports whether a storage key belongs to a Secret.
+func IsSecret(key string) bool { return strings.HasPrefix(key, "/registry/secrets/") }
+
+// Value returns a stored value in which the data and annotations of every Secret are replaced by Hidden.
+// A value that holds no Secret is returned unchanged. A Secret that is not a JSON object is replaced as a whole.
+func Value(key string, value []byte) []byte {
+	return ValueFunc(key, value, func(string) string { return Hidden })
+}
+
+// ValueFunc is like Value, but calls replace for the text to put in place of each hidden value.
+func ValueFunc(key string, value []byte, replace func(string) string) []byte {
+	return (&redactor{replace: replace}).stored(key, value)
+}
+
+// Hashed is like Value, but the result is still a valid Secret that a grader can inspect: each value becomes its
+// HMAC-SHA256 in hex, so equal values stay equal. The last-applied annotation is removed, and other annotations are
+// hashed only if they contain a value. The salt must be random and must not be published.
+func Hashed(key string, value, salt []byte) []byte {
+	return (&redactor{keepValid: true, replace: func(plain string) string {
+		mac := hmac.New(sha256.New, salt)
+		mac.Write([]byte(plain))
+		return hex.EncodeToString(mac.Sum(nil))
+	}}).stored(key, value)
+}
+
+type redactor struct {
+	replace   func(string) string
+	keepValid bool // see Hashed
+	found     int  // Secrets seen so far
+}
+
+func (r *redactor) stored(key string, value []byte) []byte {
+	secret := IsSecret(key) || bytes.HasPrefix(value, []byte(protobufSecret))
+	if len(value) == 0 || !secret && !bytes.Contains(value, []byte("Secret")) {
+		return value
+	}
+	before := r.found
+	var decoded any
+	decoder := json.NewDecoder(bytes.NewReader(value))
+	decoder.UseNumber()
+	err := decoder.Decode(&decoded)
+	if _, isObject := decoded.(map[string]any); secret && (err != nil || !isObject) {
+		return []byte(r.replace(string(value)))
+	}
+	if decoded = r.walk(decoded, secret); r.found == before {
+		return value
+	}
+	return encode(decoded)
+}
+
+// encode keeps kind as the first field, where the readers of stored rows look for it.
+func encode(v any) []byte {
+	if object, ok := v.(map[string]any); ok && object["kind"] != nil && len(object) > 1 {
+		rest := maps.Clone(object)
+		delete(rest, "kind")
+		return fmt.Appendf(nil, `{"kind":%s,%s`, encode(object["kind"]), encode(rest)[1:])
+	}
+	text, _ := json.Marshal(v) // cannot fail: v was decoded from JSON
+	return text
+}
+
+// walk redacts the Secrets in v. If secret is set, v is a Secret, or a list of them, whatever its kind says.
+func (r *redactor) walk(v any, secret bool) any {
+	switch v := v.(type) {
+	case map[string]any:
+		// An object reference has a kind too, but no data.
+		if secret || v["kind"] == "Secret" && (v["data"] != nil || v["stringData"] != nil || v["metadata"] != nil) {
+			r.secret(v)
+			break
+		}
+		for name, field := range v {
+			v[name] = r.walk(field, name == "items" && v["kind"] == "SecretList")
+		}
+	case []any:
+		for i := range v {
+			v[i] = r.walk(v[i], secret)
+		}
+	case string:
+		if text := strings.TrimSpace(v); strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[") {
+			return string(r.stored("", []byte(v)))
+		}
+	}
+	return v
+}
+
+// secret hides every field that is not known to be harmless.
+func (r *redactor) secret(object map[string]any) {
+	r.found++
+	var values []string
+	for name, field := range object {
+		switch name {
+		case "kind", "apiVersion", "type", "immutable", "metadata":
+			continue
+		}
+		object[name] = mapLeaves(field, func(text string) string {
+			values = append(values, text)
+			plain, err := base64.StdEncoding.DecodeString(text)
+			if !r.keepValid || name != "data" || err != nil {
+				return r.replace(text)
+			}
+			values = append(values, strings.TrimSpace(string(plain)))
+			return base64.StdEncoding.EncodeToString([]byte(r.replace(string(plain))))
+		})
+	}
+	metadata, _ := object["metadata"].(map[string]any)
+	if annotations, ok := metadata["annotations"].(map[string]any); ok && r.keepValid {
+		delete(annotations, lastApplied)
+	}
+	if metadata["annotations"] == nil {
+		return
+	}
+	metadata["annotations"] = mapLeaves(metadata["annotations"], func(text string) string {
+		if r.keepValid && !containsAny(text, values) {
+			return string(r.stored("", []byte(text))) // it may be a copy of an earlier version
+		}
+		return r.replace(text)
+	})
+}
+
+func containsAny(text string, values []string) bool {
+	for _, value := range values {
+		if value != "" && strings.Contains(text, value) {
+			return true
+		}
+	}
+	return false
+}
+
+// mapLeaves replaces every string, number and boolean in v.
+func mapLeaves(v any, replace func(string) string) any {
+	switch v := v.(type) {
+	case nil:
+	case map[string]any:
+		for name := range v {
+			v[name] = mapLeaves(v[name], replace)
+		}
+	case []any:
+		for i := range v {
+			v[i] = mapLeaves(v[i], replace)
+		}
+	default:
+		return replace(fmt.Sprint(v))
+	}
+	return v
+}
