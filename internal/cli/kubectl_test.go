@@ -1,4 +1,4 @@
-package commands_test
+package cli_test
 
 import (
 	"bufio"
@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"kuberow/walkthrough/commands"
+	"kuberow/internal/cli"
 )
 
 func TestMain(m *testing.M) {
-	if commands.Called() == "kubectl" {
-		commands.Main()
+	if cli.Called() == "kubectl" {
+		cli.Main()
 	}
 	os.Exit(m.Run())
 }

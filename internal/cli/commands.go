@@ -1,9 +1,9 @@
-// Package commands has the commands of kuberow that look at a cluster, act on one or teach with one; main.go has the one
+// Package cli has the commands of kuberow that look at a cluster, act on one or teach with one; main.go has the one
 // that runs it.
 //
 // Purpose: each is a function that gives a cobra.Command and does nothing but read its flags. Why this shape: what a
 // command does is in the package that it is about, where tests and other commands reach it. There is no hard part, and nothing can be lost.
-package commands
+package cli
 
 import (
 	"context"
