@@ -1,0 +1,19 @@
+package cli
+
+import (
+	"github.com/spf13/cobra"
+
+	"kuberow/golden/cluster"
+)
+
+func check() *cobra.Command {
+	var dir string
+	c := &cobra.Command{
+		Use: "check", Short: "check that cluster.db keeps its invariants", Args: NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			return cluster.Check(c.Context(), dir, c.OutOrStdout())
+		},
+	}
+	dataDir(c, &dir)
+	return c
+}

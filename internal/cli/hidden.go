@@ -1,0 +1,37 @@
+package cli
+
+import (
+	"log/slog"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/docker"
+	"kuberow/docker/proxy"
+)
+
+// proxyCommand is what the proxy container runs.
+func proxyCommand() *cobra.Command {
+	o := proxy.Options{Upstream: "/etc/resolv.conf"}
+	c := &cobra.Command{
+		Use: "proxy", Hidden: true, Args: NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			o.Log = slog.New(slog.NewTextHandler(os.Stderr, nil))
+			return proxy.Run(c.Context(), o, os.Stdin)
+		},
+	}
+	c.Flags().StringVar(&o.ServiceCIDR, "service-cluster-ip-range", "", "range to answer for")
+	c.Flags().StringVar(&o.DNS, "cluster-dns", "", "address of cluster DNS")
+	c.Flags().StringVar(&o.Domain, "cluster-domain", "", "domain of the cluster")
+	return c
+}
+
+// dialCommand joins standard input and output with a port; docker/dial.go runs it inside a pod's network.
+func dialCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "dial ADDRESS", Hidden: true, Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			return docker.DialStdio(c.Context(), args[0], os.Stdin, os.Stdout, os.Stderr)
+		},
+	}
+}

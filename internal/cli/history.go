@@ -1,0 +1,84 @@
+package cli
+
+import (
+	"errors"
+	"os"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+	"github.com/spf13/cobra"
+
+	"kuberow/golden/cluster"
+	"kuberow/walkthrough/ripple"
+	"kuberow/walkthrough/screen"
+)
+
+func history() *cobra.Command {
+	var dir, namespace, kind string
+	var since time.Duration
+	var diff, follow bool
+	f := ripple.Filter{}
+	c := &cobra.Command{
+		Use: "history [KIND/NAME]", Short: "print the changes that are kept, of one object or of all: when, who, what and why",
+		Example: "  kuberow history deployment/web --diff\n  kuberow history --by scheduler --since 5m\n  kuberow history --by you -f",
+		Args: func(c *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return nil
+			}
+			return oneObject(c, args)
+		},
+		RunE: func(c *cobra.Command, args []string) error {
+			db, err := cluster.OpenToRead(dir)
+			if err != nil {
+				return err
+			}
+			defer db.Close()
+			if len(args) > 0 {
+				if f.Key, err = cluster.KeyOf(c.Context(), db, namespace, args[0]); err != nil {
+					return err
+				}
+			}
+			if f.Resource, err = resourceOf(c.Context(), db, kind); err != nil {
+				return err
+			}
+			if since != 0 {
+				f.Since = time.Now().Add(-since)
+			}
+			return printHistory(c, db, f, diff, follow)
+		},
+	}
+	dataDir(c, &dir)
+	namespaced(c, &namespace)
+	c.Flags().StringVar(&f.By, "by", "", "only what this one wrote: you, a user, scheduler, deployment-controller, ...")
+	c.Flags().StringVar(&kind, "kind", "", "only objects of this kind; events and leases are left out unless they are asked for")
+	c.Flags().DurationVar(&since, "since", 0, "only the last so long: 5m")
+	c.Flags().IntVar(&f.Limit, "limit", 100, "the newest so many; -1 for all")
+	c.Flags().BoolVar(&diff, "diff", false, "print every field that changed, with both values; into a pipe they are whole")
+	c.Flags().BoolVarP(&follow, "follow", "f", false, "go on with what happens")
+	return c
+}
+
+func printHistory(c *cobra.Command, db *sqlx.DB, f ripple.Filter, diff, follow bool) error {
+	form := ripple.Form{Fields: diff, One: f.Key != "", Width: screen.Of(os.Stdout).Width}
+	for first := true; ; first = false {
+		rows, err := ripple.Changes(c.Context(), db, f)
+		if err != nil {
+			return err
+		}
+		if first && len(rows) == 0 && !follow {
+			return errors.New("no change that is kept is such: it never was, or compaction has removed it; kuberow history alone shows the newest")
+		}
+		if err := ripple.PrintChanges(c.Context(), db, rows, form, c.OutOrStdout()); err != nil || !follow {
+			return err
+		}
+		if len(rows) > 0 {
+			f.After = rows[len(rows)-1].ID
+		}
+		f.Limit = -1
+		select {
+		case <-c.Context().Done():
+			return nil
+		case <-time.After(look):
+		}
+	}
+}

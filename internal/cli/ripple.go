@@ -1,0 +1,110 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+
+	"github.com/jmoiron/sqlx"
+	"github.com/spf13/cobra"
+
+	"kuberow/golden/cluster"
+	"kuberow/walkthrough/ripple"
+	"kuberow/walkthrough/screen"
+)
+
+// The commands that read the file. They work beside a running server and without one.
+
+func rippleCommand() *cobra.Command {
+	var dir, namespace string
+	var all, follow bool
+	c := &cobra.Command{
+		Use:   "ripple [REVISION | KIND/NAME]",
+		Short: "draw what a command line caused: every row, and which row it answered",
+		Long: `Draw what a command line caused. Without an argument it is the last one that wrote; a revision or an object names the one that it belongs to.
+
+Time runs down. Each writer has a column: work runs to the right (●), news comes back to the left (○), and the stroke to a dot begins at
+the row that it answers. Rows that did the same for the same reason are one line. All rows are counted.
+
+With -f it goes on with each later command line, once that one has settled: nothing is left to do, but for what only time will bring.`,
+		Example: "  kuberow ripple\n  kuberow ripple -f\n  kuberow ripple deployment/web\n  kuberow ripple 37",
+		Args: func(c *cobra.Command, args []string) error {
+			if len(args) > 1 {
+				return Usage("ripple takes one revision or KIND/NAME, and got %d arguments; see kuberow ripple --help", len(args))
+			}
+			return nil
+		},
+		RunE: func(c *cobra.Command, args []string) error {
+			db, err := cluster.OpenToRead(dir)
+			if err != nil {
+				return err
+			}
+			defer db.Close()
+			origin, err := whichRipple(c.Context(), db, namespace, args)
+			tell := func(rows []ripple.Row) error { return printRipple(c, db, rows, all) }
+			if follow && (err == nil || errors.Is(err, ripple.ErrNobody)) {
+				if err != nil {
+					fmt.Fprintln(c.ErrOrStderr(), err)
+				}
+				return followRipples(c, dir, db, origin-1, tell)
+			}
+			if err != nil {
+				return err
+			}
+			rows, err := ripple.Read(c.Context(), db, origin)
+			if err != nil {
+				return err
+			}
+			return tell(rows)
+		},
+	}
+	dataDir(c, &dir)
+	namespaced(c, &namespace)
+	c.Flags().BoolVar(&all, "all", false, "print all lines, not only a screen of them")
+	c.Flags().BoolVarP(&follow, "follow", "f", false, "go on with each later command line")
+	return c
+}
+
+// printRipple fits it to a screen, with room for the sentence above, the sum below and the next prompt.
+func printRipple(c *cobra.Command, db *sqlx.DB, rows []ripple.Row, all bool) error {
+	on := screen.Of(os.Stdout)
+	o := ripple.Options{Width: on.Width, Color: on.Color}
+	if on.Terminal && !all {
+		o.Lines = max(on.Height-6, 18)
+	}
+	return ripple.Print(c.Context(), db, ripple.Fold(rows), o, c.OutOrStdout())
+}
+
+// followRipples tells of each command line after a revision, with an empty line between two.
+func followRipples(c *cobra.Command, dir string, db *sqlx.DB, after int64, tell func([]ripple.Row) error) error {
+	first := true
+	f := ripple.Follower{
+		DB: db, Pause: look,
+		Settled: func(ctx context.Context, revision int64) (bool, error) { return hasSettled(ctx, dir, revision) },
+		Tell: func(rows []ripple.Row) error {
+			if !first {
+				fmt.Fprintln(c.OutOrStdout())
+			}
+			first = false
+			return tell(rows)
+		},
+	}
+	return f.Follow(c.Context(), after)
+}
+
+// whichRipple finds the origin that the argument means.
+func whichRipple(ctx context.Context, db *sqlx.DB, namespace string, args []string) (int64, error) {
+	if len(args) == 0 {
+		return ripple.Newest(ctx, db)
+	}
+	if revision, err := strconv.ParseInt(args[0], 10, 64); err == nil {
+		return ripple.OriginOf(ctx, db, revision)
+	}
+	revision, err := cluster.NewestRevision(ctx, db, namespace, args[0])
+	if err != nil {
+		return 0, err
+	}
+	return ripple.OriginOf(ctx, db, revision)
+}

@@ -1,0 +1,43 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/golden/cluster"
+	"kuberow/walkthrough/ripple"
+	"kuberow/walkthrough/screen"
+)
+
+func why() *cobra.Command {
+	var dir, namespace string
+	c := &cobra.Command{
+		Use: "why KIND/NAME", Short: "print why an object exists, or why it is gone: the chain of causes, back to the request that began it",
+		Example: "  kuberow why pod/web-5d8f7c-x2x4k",
+		Args:    oneObject,
+		RunE: func(c *cobra.Command, args []string) error {
+			db, err := cluster.OpenToRead(dir)
+			if err != nil {
+				return err
+			}
+			defer db.Close()
+			key, err := cluster.KeyOf(c.Context(), db, namespace, args[0])
+			if err != nil {
+				return err
+			}
+			chain, err := ripple.Why(c.Context(), db, key)
+			if err == nil && len(chain) == 0 {
+				err = fmt.Errorf("there never was a %s, or compaction has removed what is known of it: look with kubectl get, and give its namespace with -n", args[0])
+			}
+			if err != nil {
+				return err
+			}
+			return ripple.PrintWhy(chain, screen.Of(os.Stdout).Width, c.OutOrStdout())
+		},
+	}
+	dataDir(c, &dir)
+	namespaced(c, &namespace)
+	return c
+}
