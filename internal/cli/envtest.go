@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/envtest"
+	"kuberow/internal/envtest"
 )
 
 func envtestCommand() *cobra.Command {

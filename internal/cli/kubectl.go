@@ -21,7 +21,7 @@ import (
 	cmdutil "k8s.io/kubectl/pkg/cmd/util"
 
 	"kuberow/golden/cluster"
-	"kuberow/golden/envtest"
+	"kuberow/internal/envtest"
 	"kuberow/walkthrough/play"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/golden/cluster"
-	"kuberow/golden/envtest"
+	"kuberow/internal/envtest"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/play"
 )
