@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 	"kuberow/walkthrough/wire"
 )
 
@@ -50,12 +50,12 @@ func runAt(ctx context.Context, dir, text string, command []string) error {
 		return fmt.Errorf("make a directory for the past: %w", err)
 	}
 	defer os.RemoveAll(temporary)
-	if err := cluster.Fork(ctx, dir, temporary, m.Revision); err != nil {
+	if err := server.Fork(ctx, dir, temporary, m.Revision); err != nil {
 		return err
 	}
-	config := cluster.DefaultConfig()
+	config := server.DefaultConfig()
 	config.DataDir, config.SecurePort, config.Logger = temporary, 0, slog.New(slog.DiscardHandler)
-	served, err := cluster.StartPast(ctx, config, m)
+	served, err := server.StartPast(ctx, config, m)
 	if err != nil {
 		return err
 	}
@@ -72,13 +72,13 @@ func runAt(ctx context.Context, dir, text string, command []string) error {
 	return err
 }
 
-func momentOf(ctx context.Context, dir, text string) (cluster.Moment, error) {
-	db, err := cluster.OpenToRead(dir)
+func momentOf(ctx context.Context, dir, text string) (server.Moment, error) {
+	db, err := server.OpenToRead(dir)
 	if err != nil {
-		return cluster.Moment{}, err
+		return server.Moment{}, err
 	}
 	defer db.Close()
-	return cluster.MomentOf(ctx, db, text)
+	return server.MomentOf(ctx, db, text)
 }
 
 // ago is an argument such as -5m.

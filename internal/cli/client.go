@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 // Most commands know a cluster only by its file. What the file cannot say or do, they ask of the running server, as its admin.
@@ -63,7 +63,7 @@ func hasSettled(ctx context.Context, dir string, revision int64) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	err = client.Get().AbsPath(cluster.SettledPath).Param("revision", strconv.FormatInt(revision, 10)).Param("timeout", look.String()).Do(ctx).Error()
+	err = client.Get().AbsPath(server.SettledPath).Param("revision", strconv.FormatInt(revision, 10)).Param("timeout", look.String()).Do(ctx).Error()
 	switch {
 	case err == nil, errors.Is(err, syscall.ECONNREFUSED):
 		return true, nil

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 func clock() *cobra.Command {
@@ -31,7 +31,7 @@ itself, calls young objects <invalid>; kubectl get asks the server.`,
 			return nil
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
-			return cluster.Clock(c.Context(), dir, by, c.OutOrStdout())
+			return server.Clock(c.Context(), dir, by, c.OutOrStdout())
 		},
 	}
 	serverDir(c.Flags(), &dir)

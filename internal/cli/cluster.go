@@ -17,7 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 // A cluster of several members on one machine: each is a process of its own, so that one can be killed.
@@ -55,14 +55,14 @@ func clusterUp() *cobra.Command {
 			if err != nil || count < 1 || count > 7 {
 				return Usage("cluster up wants the number of members, 3 or 5, and got %q", args)
 			}
-			members, err := cluster.Found(c.Context(), dir, count)
+			members, err := server.Found(c.Context(), dir, count)
 			if err != nil {
 				return err
 			}
 			if len(members) != count {
 				return Usage("%s has %d members already; start as many, or choose another --data-dir", dir, len(members))
 			}
-			reopened, err := cluster.Reopen(c.Context(), members)
+			reopened, err := server.Reopen(c.Context(), members)
 			if err != nil {
 				return err
 			}
@@ -112,7 +112,7 @@ func clusterStart() *cobra.Command {
 				return fmt.Errorf("there is no member in %s: %w; kuberow cluster up makes some", args[0], err)
 			}
 			flags := []string{"--container-runtime", pods, "--page-port", strconv.Itoa(page), "--force-new-cluster=" + strconv.FormatBool(alone)}
-			if lab, _ := cluster.HasLab(c.Context(), args[0]); lab { // as it was; what is wrong with the file the server says
+			if lab, _ := server.HasLab(c.Context(), args[0]); lab { // as it was; what is wrong with the file the server says
 				flags = append(flags, "--lab")
 			}
 			err := runMember(c.Context(), args[0], append(flags, more...), os.Stderr)
@@ -142,7 +142,7 @@ func runMember(ctx context.Context, dir string, flags []string, out io.Writer) e
 	if err != nil {
 		return err
 	}
-	args := append([]string{"serve", "--data-dir", dir, "--secure-port", strconv.Itoa(cluster.LastPort(dir))}, flags...)
+	args := append([]string{"serve", "--data-dir", dir, "--secure-port", strconv.Itoa(server.LastPort(dir))}, flags...)
 	cmd := exec.CommandContext(ctx, self, args...)
 	cmd.Cancel = func() error {
 		if runtime.GOOS == "windows" {

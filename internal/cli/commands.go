@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 // UsageError is a command line that cannot be understood: exit status 2.
@@ -47,17 +47,17 @@ func ServerCommands() []*cobra.Command {
 func version() *cobra.Command {
 	return &cobra.Command{
 		Use: "version", Short: "print the version", Args: NoArgs,
-		Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), cluster.Version) },
+		Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), server.Version) },
 	}
 }
 
 func dataDir(c *cobra.Command, dir *string) {
-	c.Flags().StringVar(dir, "data-dir", cluster.DefaultConfig().DataDir, "directory of cluster.db; no server need run")
+	c.Flags().StringVar(dir, "data-dir", server.DefaultConfig().DataDir, "directory of cluster.db; no server need run")
 }
 
 // serverDir is for commands that need a server.
 func serverDir(f *pflag.FlagSet, dir *string) {
-	f.StringVar(dir, "data-dir", cluster.DefaultConfig().DataDir, "directory of the running server")
+	f.StringVar(dir, "data-dir", server.DefaultConfig().DataDir, "directory of the running server")
 }
 
 func namespaced(c *cobra.Command, namespace *string) {
@@ -86,7 +86,7 @@ func resourceOf(ctx context.Context, db *sqlx.DB, kind string) (string, error) {
 	if kind == "" {
 		return "", nil
 	}
-	r, err := cluster.Kind(ctx, db, kind)
+	r, err := server.Kind(ctx, db, kind)
 	if err != nil {
 		return "", err
 	}

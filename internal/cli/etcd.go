@@ -9,11 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 func etcdCommand() *cobra.Command {
-	var config cluster.EtcdConfig
+	var config server.EtcdConfig
 	c := &cobra.Command{
 		Use: "etcd", Short: "run the store alone, as an etcd whose data is one SQLite file", Args: NoArgs,
 		Long: `Run the store alone, without an API server. It answers what speaks to an etcd v3: etcdctl, client libraries, a genuine kube-apiserver. The flags
@@ -25,7 +25,7 @@ have the names and meanings of etcd's. While it runs and afterwards, everything 
 		RunE: func(c *cobra.Command, _ []string) error {
 			stderr := c.ErrOrStderr()
 			config.Logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
-			return cluster.RunEtcd(c.Context(), config, func(urls []string) {
+			return server.RunEtcd(c.Context(), config, func(urls []string) {
 				fmt.Fprintf(stderr, "kuberow: ready; etcdctl --endpoints %s, sqlite3 %s\n", strings.Join(urls, ","), filepath.Join(config.DataDir, "cluster.db"))
 			})
 		},

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 	"kuberow/walkthrough/gitexport"
 )
 
@@ -13,7 +13,7 @@ import (
 
 func export() *cobra.Command {
 	var dir, repository string
-	var into cluster.EtcdClient
+	var into server.EtcdClient
 	c := &cobra.Command{
 		Use:   "export --git DIR | --etcd URL",
 		Short: "write the history into a Git repository, or the objects into an etcd",
@@ -32,13 +32,13 @@ writes later is not there.`,
 				return Usage("export wants to know where to: kuberow export --git DIR, or --etcd URL")
 			}
 			if repository == "" {
-				n, err := cluster.ExportEtcd(c.Context(), dir, into)
+				n, err := server.ExportEtcd(c.Context(), dir, into)
 				if err == nil {
 					fmt.Fprintf(c.OutOrStdout(), "%d objects written\n", n)
 				}
 				return err
 			}
-			db, err := cluster.OpenToRead(dir)
+			db, err := server.OpenToRead(dir)
 			if err != nil {
 				return err
 			}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 func fork() *cobra.Command {
@@ -34,7 +34,7 @@ A moment is ` + moments + `.`,
 				}
 				revision = m.Revision
 			}
-			if err := cluster.Fork(c.Context(), dir, args[0], revision); err != nil {
+			if err := server.Fork(c.Context(), dir, args[0], revision); err != nil {
 				return err
 			}
 			if !start {

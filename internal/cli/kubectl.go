@@ -20,8 +20,8 @@ import (
 	"k8s.io/kubectl/pkg/cmd"
 	cmdutil "k8s.io/kubectl/pkg/cmd/util"
 
-	"kuberow/golden/cluster"
 	"kuberow/internal/envtest"
+	"kuberow/internal/server"
 	"kuberow/walkthrough/play"
 )
 
@@ -59,7 +59,7 @@ func Kubectl(args []string) int {
 	os.Args = append([]string{"kubectl"}, args...)          // which is where kubectl looks for the names of plugins
 	cmdutil.BehaviorOnFatal(func(text string, status int) { // most commands end so when something is wrong
 		if resting != "" && strings.Contains(text, resting) && strings.Contains(text, "refused") {
-			text = fmt.Sprintf("kuberow: the server of %s does not run: start it with kuberow serve", cluster.DefaultConfig().DataDir)
+			text = fmt.Sprintf("kuberow: the server of %s does not run: start it with kuberow serve", server.DefaultConfig().DataDir)
 		}
 		if text != "" {
 			fmt.Fprintln(os.Stderr, strings.TrimSuffix(text, "\n"))
@@ -104,12 +104,12 @@ func refuses(config string) string {
 
 // kubeconfig is the file of the cluster that is meant.
 func kubeconfig() (string, error) {
-	return kubeconfigOf(cluster.DefaultConfig().DataDir)
+	return kubeconfigOf(server.DefaultConfig().DataDir)
 }
 
 // kubeconfigOf is the file of a data directory.
 func kubeconfigOf(dir string) (string, error) {
-	config := filepath.Join(cluster.FirstDir(dir), "kubeconfig")
+	config := filepath.Join(server.FirstDir(dir), "kubeconfig")
 	if _, err := os.Stat(config); err != nil {
 		return "", fmt.Errorf("there is no cluster in %s: start one with kuberow serve, or name its directory in KUBEROW_DATA_DIR", dir)
 	}

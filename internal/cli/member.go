@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 // Who belongs to the cluster. Any member can be asked.
@@ -52,8 +52,8 @@ caught up.`,
 	c.AddCommand(&cobra.Command{
 		Use: "list", Short: "say who they are, who leads, and up to which entry each has the log", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			var all []cluster.MemberStatus
-			if err := ask(c, http.MethodGet, cluster.MembersPath, nil, &all); err != nil {
+			var all []server.MemberStatus
+			if err := ask(c, http.MethodGet, server.MembersPath, nil, &all); err != nil {
 				return err
 			}
 			w := tabwriter.NewWriter(c.OutOrStdout(), 0, 0, 3, ' ', 0)
@@ -69,8 +69,8 @@ caught up.`,
 			if len(args) != 2 {
 				return Usage("member add wants a name and the address where the new member will listen, such as https://10.0.0.2:2380")
 			}
-			var added cluster.MemberInvited
-			if err := ask(c, http.MethodPost, cluster.MembersPath, map[string]string{"name": args[0], "url": args[1]}, &added); err != nil {
+			var added server.MemberInvited
+			if err := ask(c, http.MethodPost, server.MembersPath, map[string]string{"name": args[0], "url": args[1]}, &added); err != nil {
 				return err
 			}
 			fmt.Fprintf(c.ErrOrStderr(), "Member %d is added. Within an hour, and once, this starts it; whoever has it gets the keys of the cluster:\n", added.ID)
@@ -87,7 +87,7 @@ caught up.`,
 			RunE: func(c *cobra.Command, args []string) error {
 				if len(args) == 1 {
 					if _, err := strconv.ParseUint(args[0], 10, 64); err == nil {
-						return ask(c, o.verb, cluster.MembersPath+"/"+args[0], nil, &struct{}{})
+						return ask(c, o.verb, server.MembersPath+"/"+args[0], nil, &struct{}{})
 					}
 				}
 				return Usage("member %s wants the number of one member; kuberow member list has them", use)

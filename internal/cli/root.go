@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/cluster"
 	"kuberow/internal/envtest"
+	"kuberow/internal/server"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/play"
 )
@@ -57,7 +57,7 @@ func statusOf(err error) int {
 		return int(status)
 	}
 	fmt.Fprintf(os.Stderr, "kuberow: %v\n", sqlstore.Explain(err))
-	if errors.As(err, new(UsageError)) || errors.As(err, new(*cluster.FlagError)) || strings.HasPrefix(err.Error(), "unknown ") {
+	if errors.As(err, new(UsageError)) || errors.As(err, new(*server.FlagError)) || strings.HasPrefix(err.Error(), "unknown ") {
 		return 2
 	}
 	return 1

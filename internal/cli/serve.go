@@ -10,14 +10,14 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 	"kuberow/walkthrough/page"
 	"kuberow/walkthrough/screen"
 	"kuberow/walkthrough/terminal"
 )
 
 func serve() *cobra.Command {
-	config := cluster.DefaultConfig()
+	config := server.DefaultConfig()
 	level := 0 // as klog's
 	var pagePort, classPort int
 	var classFiles string
@@ -43,7 +43,7 @@ func serve() *cobra.Command {
 			config.Served, config.Overhear = told.Served, terminal.Overhear(level)
 			ctx, stop := c.Context(), func() {}
 			if config.Ephemeral {
-				ctx, stop = cluster.WhileParentLives(ctx)
+				ctx, stop = server.WhileParentLives(ctx)
 			}
 			defer stop()
 			own, err := page.Listen(ctx, "127.0.0.1", pagePort, "--page-port")
@@ -54,7 +54,7 @@ func serve() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return cluster.Run(ctx, config, func(running *cluster.Cluster) error {
+			return server.Run(ctx, config, func(running *server.Cluster) error {
 				fmt.Fprintln(os.Stderr, running.Ready())
 				told.Follow(ctx, running)
 				return openPages(ctx, running, running.DataDir(), own, class, classFiles)
@@ -71,7 +71,7 @@ func serve() *cobra.Command {
 }
 
 // forTests gives a cluster that nobody looks at, unless a flag says otherwise, a free port and no containers.
-func forTests(f *pflag.FlagSet, config *cluster.Config) error {
+func forTests(f *pflag.FlagSet, config *server.Config) error {
 	if f.Changed("data-dir") {
 		return Usage("--ephemeral takes a new directory, and leaves nothing in it: give it or --data-dir")
 	}
@@ -81,15 +81,15 @@ func forTests(f *pflag.FlagSet, config *cluster.Config) error {
 	if !f.Changed("container-runtime") {
 		config.ContainerRuntime = "simulated"
 	}
-	config.Usable = func(c *cluster.Cluster) { fmt.Println(c.Kubeconfig()) }
+	config.Usable = func(c *server.Cluster) { fmt.Println(c.Kubeconfig()) }
 	return nil
 }
 
 // openPages opens the pages that the flags ask for.
-func openPages(ctx context.Context, running *cluster.Cluster, dir string, own, class net.Listener, files string) error {
+func openPages(ctx context.Context, running *server.Cluster, dir string, own, class net.Listener, files string) error {
 	c := page.Config{Store: running.Store(), Excerpt: running.Excerpt}
 	if own != nil {
-		db, err := cluster.OpenReadOnly(dir)
+		db, err := server.OpenReadOnly(dir)
 		if err != nil {
 			return err
 		}

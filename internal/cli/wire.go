@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 	"kuberow/walkthrough/screen"
 	"kuberow/walkthrough/wire"
 )
@@ -55,7 +55,7 @@ Tokens, and what is in Secrets, are not shown. A password outside of Secrets is 
 				if !own {
 					return errors.New("--sql reads the database of the cluster in .kuberow, and this is another server: KUBEROW_DATA_DIR names its directory")
 				}
-				if s.SQL, err = cluster.OpenToRead(cluster.DefaultConfig().DataDir); err != nil {
+				if s.SQL, err = server.OpenToRead(server.DefaultConfig().DataDir); err != nil {
 					return err
 				}
 				defer s.SQL.Close()
@@ -119,22 +119,22 @@ are named, and the exit status is 1. The file changes only with --update; then r
 }
 
 // replayServer finds the server that is meant, or starts a cluster, which stop ends.
-func replayServer(ctx context.Context, kubeconfig, server string, p *wire.Replay) (stop func(), err error) {
-	if kubeconfig != "" || server != "" {
+func replayServer(ctx context.Context, kubeconfig, address string, p *wire.Replay) (stop func(), err error) {
+	if kubeconfig != "" || address != "" {
 		p.Config, _, err = anyKubeconfig(kubeconfig)
-		if err != nil || server == "" {
+		if err != nil || address == "" {
 			return func() {}, err
 		}
 		current := p.Config.Contexts[p.Config.CurrentContext]
 		if current == nil || p.Config.Clusters[current.Cluster] == nil {
-			return nil, fmt.Errorf("--server=%s: no kubeconfig says who asks and whom to trust: give one with --kubeconfig", server)
+			return nil, fmt.Errorf("--server=%s: no kubeconfig says who asks and whom to trust: give one with --kubeconfig", address)
 		}
-		p.Config.Clusters[current.Cluster].Server = server
+		p.Config.Clusters[current.Cluster].Server = address
 		return func() {}, nil
 	}
-	c := cluster.DefaultConfig()
+	c := server.DefaultConfig()
 	c.Ephemeral, c.SecurePort, c.ContainerRuntime, c.Logger = true, 0, "simulated", slog.New(slog.DiscardHandler)
-	running, err := cluster.Start(ctx, c)
+	running, err := server.Start(ctx, c)
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +156,7 @@ func replayServer(ctx context.Context, kubeconfig, server string, p *wire.Replay
 func anyKubeconfig(given string) (config *clientcmdapi.Config, own bool, err error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = given
-	mine := filepath.Join(cluster.DefaultConfig().DataDir, "kubeconfig")
+	mine := filepath.Join(server.DefaultConfig().DataDir, "kubeconfig")
 	if _, err := os.Stat(mine); given == "" && os.Getenv(clientcmd.RecommendedConfigPathEnvVar) == "" && !errors.Is(err, fs.ErrNotExist) {
 		rules.ExplicitPath = mine
 	}

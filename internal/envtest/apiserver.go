@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/api/kinds/builtin"
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 // Controllers names the controllers that act, in the syntax of --controllers: without it none does, as next to a genuine kube-apiserver.
@@ -26,7 +26,7 @@ var moot = []string{
 
 // APIServer is what the binary does when it is called kube-apiserver.
 func APIServer(args []string) *cobra.Command {
-	config := cluster.DefaultConfig()
+	config := server.DefaultConfig()
 	config.ContainerRuntime, config.Controllers = "simulated", []string{"-*"}
 	if wish := os.Getenv(Controllers); wish != "" {
 		config.Controllers = strings.Split(wish, ",")
@@ -40,7 +40,7 @@ func APIServer(args []string) *cobra.Command {
 No controllers act unless the environment variable ` + Controllers + ` names some; '*' gives a whole cluster of simulated nodes.`,
 		SilenceUsage: true, SilenceErrors: true,
 		RunE: func(c *cobra.Command, _ []string) error {
-			ctx, stop := cluster.WhileParentLives(c.Context())
+			ctx, stop := server.WhileParentLives(c.Context())
 			defer stop()
 			lent, err := borrow(ctx, etcds)
 			if err != nil {
@@ -58,10 +58,10 @@ No controllers act unless the environment variable ` + Controllers + ` names som
 				fmt.Fprintln(stderr, "kuberow: "+text)
 			}
 			config.Logger = slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: logLevel(level)}))
-			config.Usable = func(*cluster.Cluster) {
+			config.Usable = func(*server.Cluster) {
 				fmt.Fprintf(stderr, "kuberow: ready; read what happens with kuberow ripple --data-dir %s (%s=DIRECTORY keeps it after the test)\n", lent.DataDir, Keep)
 			}
-			return cluster.Run(ctx, config, func(*cluster.Cluster) error { return nil })
+			return server.Run(ctx, config, func(*server.Cluster) error { return nil })
 		},
 	}
 	f := c.Flags()

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 // Keep names a directory to which the etcd of here copies its cluster.db when it ends: envtest deletes the data directory then.
@@ -20,14 +20,14 @@ const Keep = "KUBEROW_KEEP"
 
 // Etcd is what the binary does when it is called etcd.
 func Etcd(args []string) *cobra.Command {
-	var config cluster.EtcdConfig
+	var config server.EtcdConfig
 	c := &cobra.Command{
 		Use: "etcd", Short: "the store of a cluster, for suites that start kube-apiserver and etcd",
 		Long: `The store of a cluster, for suites that start kube-apiserver and etcd. It is what kuberow etcd is, and lends its cluster.db to the kube-apiserver of
 kuberow. With the environment variable ` + Keep + `=DIRECTORY a copy of cluster.db is left there at the end.`,
 		SilenceUsage: true, SilenceErrors: true,
 		RunE: func(c *cobra.Command, _ []string) error {
-			ctx, stop := cluster.WhileParentLives(c.Context())
+			ctx, stop := server.WhileParentLives(c.Context())
 			defer stop()
 			dir, err := filepath.Abs(config.DataDir)
 			if err != nil {
@@ -65,7 +65,7 @@ func keep(dir, into string, stderr io.Writer) error {
 			continue
 		}
 		if err == nil {
-			err = cluster.Copy(context.Background(), dir, kept)
+			err = server.Copy(context.Background(), dir, kept)
 		}
 		if err != nil {
 			return fmt.Errorf("keep the database in %s: %w", kept, err)

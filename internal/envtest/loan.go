@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 // One process at a time has the store: the etcd, for whoever speaks etcd v3, such as a genuine kube-apiserver, until kuberow's own API server borrows it.
@@ -40,7 +40,7 @@ type loan struct {
 }
 
 // serveAndLend is an etcd until ctx ends, except for the times in which its store is lent.
-func serveAndLend(ctx context.Context, config cluster.EtcdConfig) error {
+func serveAndLend(ctx context.Context, config server.EtcdConfig) error {
 	var returned time.Time
 	for {
 		borrower, urls, err := serve(ctx, config)
@@ -62,7 +62,7 @@ func serveAndLend(ctx context.Context, config cluster.EtcdConfig) error {
 }
 
 // serve is an etcd until ctx ends or somebody wants to borrow the store.
-func serve(ctx context.Context, config cluster.EtcdConfig) (borrower net.Conn, urls []string, err error) {
+func serve(ctx context.Context, config server.EtcdConfig) (borrower net.Conn, urls []string, err error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	asked := make(chan net.Conn, 1)
@@ -83,7 +83,7 @@ func serve(ctx context.Context, config cluster.EtcdConfig) (borrower net.Conn, u
 			_ = conn.Close()
 		}
 	})
-	err = cluster.RunEtcd(ctx, config, func(at []string) {
+	err = server.RunEtcd(ctx, config, func(at []string) {
 		urls = at
 		select { // before the views are made, and a collection: most often somebody borrows the store in a moment, and makes them
 		case <-ctx.Done():

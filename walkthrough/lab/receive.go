@@ -23,7 +23,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/builtin"
 	"kuberow/api/rest"
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 	"kuberow/sqlstore"
 	"kuberow/tables"
 )
@@ -235,7 +235,7 @@ func checkObject(byPrefix map[string]*kinds.Resource, row []any) error {
 		return nil
 	case !text:
 		return fmt.Errorf("the value of %s is no object", key)
-	case strings.HasPrefix(key, cluster.Agreed) && json.Valid([]byte(value)):
+	case strings.HasPrefix(key, server.Agreed) && json.Valid([]byte(value)):
 		return nil
 	}
 	parts := strings.SplitAfterN(key, "/", 5)

@@ -12,15 +12,15 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 // Options say what a desk is like.
 type Options struct {
-	Dir    string                // where .kuberow is made, or found; "" is a new temporary directory, which goes with the desk
-	Binary string                // what kubectl, sqlite3 and kuberow shall be; "" is this program. A test binary is not kuberow
-	Config func(*cluster.Config) // changes to the usual cluster of three nodes with simulated pods; nil for none
-	Begin  string                // a copy of a cluster.db to go on from; "" for a new cluster
+	Dir    string               // where .kuberow is made, or found; "" is a new temporary directory, which goes with the desk
+	Binary string               // what kubectl, sqlite3 and kuberow shall be; "" is this program. A test binary is not kuberow
+	Config func(*server.Config) // changes to the usual cluster of three nodes with simulated pods; nil for none
+	Begin  string               // a copy of a cluster.db to go on from; "" for a new cluster
 
 	Members int // of the cluster, each with a file of its own (members.go); 0 for a server that is alone
 }
@@ -36,7 +36,7 @@ type Desk struct {
 
 // member is a server, and a way to read its file.
 type member struct {
-	*cluster.Cluster
+	*server.Cluster
 	reader *sqlx.DB
 }
 
@@ -75,7 +75,7 @@ func (d *Desk) start(ctx context.Context, o *Options) error {
 	if d.several {
 		return d.startMembers(ctx, o)
 	}
-	m, err := startMember(ctx, o, d.data(), cluster.Membership{})
+	m, err := startMember(ctx, o, d.data(), server.Membership{})
 	if m != nil {
 		d.members = []*member{m}
 	}
@@ -83,18 +83,18 @@ func (d *Desk) start(ctx context.Context, o *Options) error {
 }
 
 // startMember starts the server of a directory.
-func startMember(ctx context.Context, o *Options, dir string, as cluster.Membership) (*member, error) {
-	config := cluster.DefaultConfig()
+func startMember(ctx context.Context, o *Options, dir string, as server.Membership) (*member, error) {
+	config := server.DefaultConfig()
 	config.DataDir, config.SecurePort, config.ContainerRuntime, config.Membership, config.Lab = dir, 0, "simulated", as, o.Members > 1
 	config.Logger = slog.New(slog.DiscardHandler) // the terminal is the learner's
 	if o.Config != nil {
 		o.Config(&config)
 	}
-	running, err := cluster.Start(ctx, config)
+	running, err := server.Start(ctx, config)
 	if err != nil {
 		return nil, err
 	}
-	reader, err := cluster.OpenReadOnly(dir)
+	reader, err := server.OpenReadOnly(dir)
 	return &member{running, reader}, err
 }
 
@@ -102,7 +102,7 @@ func startMember(ctx context.Context, o *Options, dir string, as cluster.Members
 func (d *Desk) Dir() string { return d.dir }
 
 // Cluster is the running one; of several members the first.
-func (d *Desk) Cluster() *cluster.Cluster { return d.members[0].Cluster }
+func (d *Desk) Cluster() *server.Cluster { return d.members[0].Cluster }
 
 // Database is for the statements of an exercise: whatever they say, they cannot write.
 func (d *Desk) Database() *sqlx.DB { return d.members[0].reader }
@@ -122,7 +122,7 @@ func (d *Desk) bin() string  { return filepath.Join(d.data(), "bin") }
 func (d *Desk) Check(ctx context.Context) error {
 	for _, m := range d.members {
 		var told strings.Builder
-		if err := cluster.Check(ctx, m.DataDir(), &told); err != nil {
+		if err := server.Check(ctx, m.DataDir(), &told); err != nil {
 			return fmt.Errorf("%w\n%s", err, &told)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/server"
 )
 
 // A cluster of several members at one desk. As with `kuberow cluster up` each has a directory, .kuberow/1 and so on; but all run in this process, so that
@@ -15,19 +15,19 @@ import (
 
 // startMembers starts them all, new ones or those that are there. Of the latter one may have been cut off, and would wait for the others for ever.
 func (d *Desk) startMembers(ctx context.Context, o *Options) error {
-	there, err := cluster.Found(ctx, d.data(), o.Members)
+	there, err := server.Found(ctx, d.data(), o.Members)
 	if err == nil && len(there) != o.Members {
 		err = fmt.Errorf("%s has %d members and not %d: delete it, and start again", d.data(), len(there), o.Members)
 	}
 	for _, member := range there {
-		if lab, _ := cluster.HasLab(ctx, member); lab && err == nil { // a new one was never cut off
-			err = cluster.Heal(ctx, member)
+		if lab, _ := server.HasLab(ctx, member); lab && err == nil { // a new one was never cut off
+			err = server.Heal(ctx, member)
 		}
 	}
 	if err != nil {
 		return err
 	}
-	as, err := cluster.Reopen(ctx, there)
+	as, err := server.Reopen(ctx, there)
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func (d *Desk) startMembers(ctx context.Context, o *Options) error {
 
 // agreed waits until the members that can decide something have all decided the same, and gives the one that leads them. It is nil when none can: then
 // nothing goes on that could settle.
-func (d *Desk) agreed(ctx context.Context) (*cluster.Cluster, error) {
+func (d *Desk) agreed(ctx context.Context) (*server.Cluster, error) {
 	look := time.NewTicker(20 * time.Millisecond)
 	defer look.Stop()
 	for {

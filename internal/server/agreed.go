@@ -1,0 +1,59 @@
+package server
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"kuberow/sqlstore"
+)
+
+// What several members must have in common, though no API object says it: which controllers run, and how far the clock was moved. Each member has
+// rows of its own for it, which others may write; what they wish is put under a key of the store, which all members follow, and
+// whoever leads next goes by it. A server that is alone needs no keys: its rows are the truth.
+
+// Agreed is what these keys begin with.
+const Agreed = "/kuberow/"
+
+const (
+	switchesKey = Agreed + "controllers" // {"default-scheduler":false, ...}
+	clockKey    = Agreed + "clock"       // agreedClock
+)
+
+// errOvertaken says that another member changed the key first: look again.
+var errOvertaken = errors.New("another member was faster")
+
+// readAgreed reads a key, and leaves value alone when there is none.
+func (c *Cluster) readAgreed(ctx context.Context, key string, value any) (revision int64, err error) {
+	kv, found, err := c.store.Get(ctx, key, 0)
+	if err != nil || !found {
+		return 0, err
+	}
+	if err := json.Unmarshal(kv.Value, value); err != nil {
+		return 0, fmt.Errorf("read %s: %w", key, err)
+	}
+	return kv.ModRevision, nil
+}
+
+// agree writes a key that was last changed at a revision; 0 when there was none.
+func (c *Cluster) agree(ctx context.Context, key string, value any, revision int64) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return fmt.Errorf("write %s: %w", key, err)
+	}
+	res, err := c.proposer.Propose(ctx, &sqlstore.Command{
+		Request: sqlstore.Request{At: c.clock.Now().UnixNano(), User: "system:apiserver", Agent: "kuberow", Verb: "update"},
+		Txn: &sqlstore.Txn{
+			Compare: []sqlstore.Compare{{Key: key, Target: sqlstore.CompareMod, Result: sqlstore.Equal, Int: revision}},
+			Then:    []sqlstore.Op{{Type: sqlstore.OpPut, Key: key, Value: text}},
+		},
+	})
+	if err != nil {
+		return fmt.Errorf("write %s: %w", key, err)
+	}
+	if !res.Succeeded {
+		return errOvertaken
+	}
+	return nil
+}

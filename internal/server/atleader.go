@@ -1,0 +1,157 @@
+package server
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/endpoints/request"
+
+	"kuberow/api/rest"
+	"kuberow/api/wire"
+	"kuberow/sqlstore"
+)
+
+// Any member serves any request. Most of them need the file alone, which this member has. What the leader's kubelet or controllers must
+// answer goes to it, over the connection that members have, with the name of the user whom this member let in.
+
+// freshPatience is how long a read waits for a majority of the members.
+const freshPatience = 5 * time.Second
+
+// fresh returns when this member has what anybody was told before. It is nil for a server that is alone.
+func (c *Cluster) fresh() func(context.Context) error {
+	if c.peers == nil {
+		return nil
+	}
+	return func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, freshPatience)
+		defer cancel()
+		return c.node.ReadIndex(ctx)
+	}
+}
+
+// freshFor is fresh for a request. In a lab a leader believes in itself: it takes writes without asking whether somebody else leads, and so its log gets
+// what nobody will ever commit.
+func (c *Cluster) freshFor() func(*http.Request) error {
+	fresh := c.fresh()
+	if fresh == nil {
+		return nil
+	}
+	return func(req *http.Request) error {
+		if c.config.Lab && req.Method != http.MethodGet && c.node.Leader() {
+			return nil
+		}
+		err := fresh(req.Context())
+		if errors.Is(err, context.DeadlineExceeded) { // without Retry-After: it has been tried long enough, and kubectl would ask ten times before it tells
+			return apierrors.NewServiceUnavailable(fmt.Sprintf("no majority of the members has answered for %s, so nobody knows whether this one is up to date; "+
+				"a read with resourceVersion=0 takes what it has", freshPatience))
+		}
+		return err
+	}
+}
+
+// userHeader carries the user from member to member. Nobody else can reach the listener that believes it.
+const userHeader = "Kuberow-User"
+
+// atLeader serves a request where the leader is.
+func (c *Cluster) atLeader(local http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if c.peers == nil || c.node.Leader() {
+			local.ServeHTTP(w, r)
+			return
+		}
+		if err := c.forward(w, r); err != nil {
+			wire.WriteStatus(w, r, rest.StatusOf(err))
+		}
+	})
+}
+
+// whoeverKnows is atLeader for a question that this member answers, too, when there is nobody else to ask: then it says what it believes.
+func (c *Cluster) whoeverKnows(local http.Handler) http.Handler {
+	leader := c.atLeader(local)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if c.peers != nil && r.Method == http.MethodGet && c.peers.URL(c.node.Status().Leader) == "" {
+			local.ServeHTTP(w, r)
+			return
+		}
+		leader.ServeHTTP(w, r)
+	})
+}
+
+// aside is the leader while this member cannot write its file, as when its disk is full: it falls behind, and could not answer for what it proposes. Who
+// leads may take a moment to find out; when nobody does, the request is refused with what is wrong here.
+func (c *Cluster) aside() http.Handler {
+	if c.peers == nil || c.node.Status().HeldUp == nil {
+		return nil
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		look, end := time.NewTicker(50*time.Millisecond), time.Now().Add(freshPatience)
+		defer look.Stop()
+		for {
+			s := c.node.Status()
+			err := s.HeldUp
+			if s.Leader != s.Member && c.peers.URL(s.Leader) != "" {
+				err = c.forward(w, r)
+			} else if err != nil && time.Now().Before(end) && r.Context().Err() == nil {
+				<-look.C
+				continue
+			} else if err == nil { // it can write again, and leads
+				err = &sqlstore.Error{Code: sqlstore.CodeNoLeader, Message: "the leadership has just moved; try again"}
+			}
+			if err != nil {
+				wire.WriteStatus(w, r, rest.StatusOf(err))
+			}
+			return
+		}
+	})
+}
+
+func (c *Cluster) forward(w http.ResponseWriter, r *http.Request) error {
+	address, err := url.Parse(c.peers.URL(c.node.Status().Leader))
+	if err != nil || address.Host == "" || r.Header.Get(userHeader) != "" { // no second time: the leadership has just moved
+		return apierrors.NewServiceUnavailable("the members have no leader at the moment; try again")
+	}
+	who := &user.DefaultInfo{}
+	if u, ok := request.UserFrom(r.Context()); ok {
+		who = &user.DefaultInfo{Name: u.GetName(), UID: u.GetUID(), Groups: u.GetGroups(), Extra: u.GetExtra()}
+	}
+	text, err := json.Marshal(who)
+	if err != nil {
+		return fmt.Errorf("forward request: %w", err)
+	}
+	proxy := &httputil.ReverseProxy{
+		Rewrite: func(p *httputil.ProxyRequest) {
+			p.SetURL(address)
+			for name := range p.Out.Header {
+				if strings.HasPrefix(name, "Impersonate-") { // done already
+					p.Out.Header.Del(name)
+				}
+			}
+			p.Out.Header.Set(userHeader, string(text))
+		},
+		Transport: c.peers.RoundTripper(), FlushInterval: -1,
+		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
+			wire.WriteStatus(w, r, apierrors.NewServiceUnavailable(fmt.Sprintf("the leader does not answer: %v", err)).Status())
+		},
+	}
+	proxy.ServeHTTP(w, r)
+	return nil
+}
+
+// forwarded answers what another member sends.
+func (c *Cluster) forwarded(w http.ResponseWriter, r *http.Request) {
+	who := &user.DefaultInfo{}
+	if err := json.Unmarshal([]byte(r.Header.Get(userHeader)), who); err != nil {
+		http.Error(w, "no user", http.StatusBadRequest)
+		return
+	}
+	c.api.As(who).ServeHTTP(w, r)
+}

@@ -1,0 +1,88 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+)
+
+// kuberow clock: the other side of clockmoves.go. It knows the server only by the file.
+
+// unheard is how long nobody has to take up a move before there is no server.
+const unheard = 10 * time.Second
+
+// Clock prints the cluster's time, after moving it forward by so much.
+func Clock(ctx context.Context, dir string, by time.Duration, out io.Writer) error {
+	db, err := openToWish(dir)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	if by > 0 {
+		if err := moveForward(ctx, db, int64(by/time.Second)); err != nil {
+			return err
+		}
+	}
+	var now, ahead int64
+	var still bool
+	if err := db.QueryRowxContext(ctx, `SELECT now, now - unixepoch(), EXISTS (SELECT 1 FROM clock_pin) FROM clock`).Scan(&now, &ahead, &still); err != nil {
+		return fmt.Errorf("read the clock: %w", err)
+	}
+	if still {
+		fmt.Fprintf(out, "%s, and stands still\n", time.Unix(now, 0).UTC().Format(time.RFC3339))
+		return nil
+	}
+	fmt.Fprintf(out, "%s, %s ahead of this machine\n", time.Unix(now, 0).UTC().Format(time.RFC3339), time.Duration(ahead)*time.Second)
+	return nil
+}
+
+// moveForward asks the server for a move, and returns when it is made. Who gives up waiting stops the clock where it is.
+func moveForward(ctx context.Context, db *sqlx.DB, seconds int64) error {
+	var id int64
+	if err := db.GetContext(ctx, &id, `INSERT INTO clock_step (seconds) VALUES (?) RETURNING id`, seconds); err != nil {
+		return fmt.Errorf("ask for a move of the clock: %w", err)
+	}
+	tick := time.NewTicker(100 * time.Millisecond)
+	defer tick.Stop()
+	for asked := time.Now(); ; {
+		var gone int64
+		var began bool
+		if err := db.QueryRowxContext(ctx, `SELECT gone, began IS NOT NULL FROM clock_step WHERE id = ?`, id).Scan(&gone, &began); err != nil && ctx.Err() == nil {
+			return fmt.Errorf("look how far the clock is: %w", err)
+		}
+		switch {
+		case gone >= seconds:
+			return nil
+		case ctx.Err() != nil:
+			_, err := db.Exec(`UPDATE clock_step SET seconds = gone WHERE id = ?`, id)
+			return errors.Join(fmt.Errorf("the clock went %s further, of %s", time.Duration(gone)*time.Second, time.Duration(seconds)*time.Second), err)
+		case !began && time.Since(asked) > unheard:
+			if _, err := db.Exec(`DELETE FROM clock_step WHERE id = ? AND began IS NULL`, id); err != nil {
+				return fmt.Errorf("take back the move of the clock: %w", err)
+			}
+			return errors.New("no server moves the clock: start one with kuberow serve, or begin at another time with its --clock")
+		}
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// Now is the cluster's time.
+func Now(ctx context.Context, dir string) (time.Time, error) {
+	db, err := OpenToRead(dir)
+	if err != nil {
+		return time.Time{}, err
+	}
+	defer db.Close()
+	var now int64
+	if err := db.GetContext(ctx, &now, `SELECT now FROM clock`); err != nil {
+		return time.Time{}, fmt.Errorf("read the clock: %w", err)
+	}
+	return time.Unix(now, 0), nil
+}

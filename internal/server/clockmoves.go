@@ -1,0 +1,128 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"kuberow/controllers"
+	"kuberow/sqlstore"
+)
+
+// Moving the cluster's clock: rows of the table clock_step (schema.sql), which any process may insert. A move is no leap. The
+// clock goes from one timer to the next, and before each step everything that is due is done: nodes renew their
+// leases before anybody misses them, a CronJob makes each of its Jobs. So an hour takes some seconds, and leaves what an hour leaves.
+//
+// Each step is in the file before the clock makes it: time never goes back, also not after kill -9.
+
+const (
+	// movesInterval is how often data_version is compared, as for the table proposal.
+	movesInterval = 200 * time.Millisecond
+	// longestStep bounds a step: not every timer is one of the runner's.
+	longestStep = 10 * time.Second
+	// stepPatience is how long a step waits in a cluster that always has something to do, and busyStep how far it then goes.
+	stepPatience = 250 * time.Millisecond
+	busyStep     = 5 * time.Second
+)
+
+// setClock begins where the clock was, or where --clock says.
+func (c *Cluster) setClock(ctx, _ context.Context) error {
+	steps, err := c.store.ClockSteps(ctx)
+	if err != nil {
+		return err
+	}
+	moves := make([]move, 0, len(steps)+1)
+	for _, s := range steps {
+		moves = append(moves, move{began: time.Unix(s.Began, 0), ahead: time.Duration(s.Ahead) * time.Second})
+	}
+	c.moving = newClock(moves...)
+	c.clock = c.moving
+	if c.config.Clock.IsZero() {
+		return nil
+	}
+	now := time.Now()
+	if err := c.config.notBack(c.clock.Now()); err != nil {
+		return err
+	}
+	ahead := c.config.Clock.Sub(now).Round(time.Second)
+	if err := c.store.PutClockStep(ctx, sqlstore.ClockStep{Began: now.Unix(), Ahead: int64(ahead / time.Second)}); err != nil {
+		return err
+	}
+	c.moving = newClock(append(moves, move{began: now, ahead: ahead})...)
+	c.clock = c.moving
+	return nil
+}
+
+// notBack refuses a --clock before the time that it is.
+func (c *Config) notBack(now time.Time) error {
+	if c.Clock.Sub(now) >= -time.Second {
+		return nil
+	}
+	return wrongFlag("--clock=%s: the cluster's clock is at %s, and time does not go back; give a later one",
+		c.Clock.Format(time.RFC3339), now.UTC().Format(time.RFC3339))
+}
+
+// moveClock carries out the moves that other processes ask for.
+func (c *Cluster) moveClock(_, background context.Context) error {
+	move := c.makeMoves
+	if c.peers != nil {
+		move = c.agreeOnMoves
+	}
+	c.work.Go(func() {
+		tick := time.NewTicker(movesInterval)
+		defer tick.Stop()
+		for seen := (wishes{}); ; {
+			if now, err := c.wishes(background); err == nil && now != seen {
+				if err := move(background); err == nil {
+					seen = now
+				} else if background.Err() == nil {
+					c.log.Warn("the clock waits", "error", err)
+				}
+			}
+			select {
+			case <-background.Done():
+				return
+			case <-tick.C:
+			}
+		}
+	})
+	return nil
+}
+
+// nextStep is how many seconds the clock can go on, of those that are left, when all that is due by now is done.
+func (c *Cluster) nextStep(ctx context.Context, runner *controllers.Runner, left int64) (seconds int64, err error) {
+	next, err := runner.Quiet(ctx, stepPatience)
+	if err != nil {
+		return 0, err
+	}
+	step := busyStep
+	if !next.IsZero() {
+		step = min(next.Sub(c.clock.Now()), longestStep)
+	}
+	return min(left, max(1, int64((step+time.Second-1)/time.Second))), nil
+}
+
+// makeMoves moves the clock until no row asks for more.
+func (c *Cluster) makeMoves(ctx context.Context) error {
+	for {
+		m, more, err := c.store.NextClockStep(ctx)
+		if err != nil || !more {
+			return err
+		}
+		if m.Began == 0 { // say at once that somebody listens
+			m.Began = time.Now().Unix()
+			if err := c.store.PutClockStep(ctx, m); err != nil {
+				return err
+			}
+		}
+		seconds, err := c.nextStep(ctx, c.runner.Load(), m.Seconds-m.Gone)
+		if err != nil {
+			return err
+		}
+		m.Gone, m.Ahead = m.Gone+seconds, m.Ahead+seconds
+		if err := c.store.PutClockStep(ctx, m); err != nil {
+			return fmt.Errorf("move the clock: %w", err)
+		}
+		c.moving.Step(time.Duration(seconds)*time.Second, time.Unix(m.Began, 0))
+	}
+}

@@ -1,0 +1,99 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/api"
+	"kuberow/sqlstore"
+)
+
+// kuberow compact: it wishes for a compaction, waits until the sweep has deleted what that gave up, and says how much it was.
+
+// old is what there is of history up to a revision.
+type old struct{ Changes, Requests int64 }
+
+func countOld(ctx context.Context, db *sqlx.DB, revision int64) (o old, err error) {
+	err = db.GetContext(ctx, &o, `SELECT (SELECT count(*) FROM kv WHERE mod_revision <= ?) AS changes, (SELECT count(*) FROM request WHERE revision <= ?) AS requests`,
+		revision, revision)
+	return o, err
+}
+
+// Compact has the running server forget its history before a revision; 0 is the newest.
+func Compact(ctx context.Context, dir string, revision int64, out io.Writer) error {
+	db, err := openToWish(dir)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	if revision == 0 {
+		if err := db.GetContext(ctx, &revision, `SELECT current_revision FROM store`); err != nil {
+			return fmt.Errorf("read the newest revision: %w", err)
+		}
+	}
+	before, err := countOld(ctx, db, revision)
+	if err != nil {
+		return fmt.Errorf("count what is old: %w", err)
+	}
+	if err := wish(ctx, db, api.CompactKey, fmt.Sprint(revision)); err != nil {
+		return err
+	}
+	swept := func() (done bool, err error) {
+		err = db.GetContext(ctx, &done, `SELECT revision >= ? FROM sweep`, revision)
+		return done, err
+	}
+	if err := poll(ctx, swept); err != nil {
+		return fmt.Errorf("wait until old rows are deleted: %w", err)
+	}
+	after, err := countOld(ctx, db, revision)
+	if err != nil {
+		return fmt.Errorf("count what is left: %w", err)
+	}
+	fmt.Fprintf(out, "History begins at revision %d now: %d old values and %d requests are gone.\nWho watches from an earlier one gets 410 Gone, and has to list anew.\n",
+		revision, before.Changes-after.Changes, before.Requests-after.Requests)
+	return nil
+}
+
+// wish puts a row into the table proposal, and returns when the server has dealt with it.
+func wish(ctx context.Context, db *sqlx.DB, key, value string) error {
+	var id int64
+	if err := db.GetContext(ctx, &id, `INSERT INTO proposal (key, value) VALUES (?, ?) RETURNING id`, key, value); err != nil {
+		return fmt.Errorf("insert a proposal: %w", err)
+	}
+	asked := time.Now()
+	return poll(ctx, func() (bool, error) {
+		var p struct{ Status, Error string }
+		err := db.GetContext(ctx, &p, `SELECT status, coalesce(error, '') AS error FROM proposal WHERE id = ?`, id)
+		switch {
+		case err != nil:
+			return false, fmt.Errorf("look what became of the proposal: %w", err)
+		case p.Status == sqlstore.ProposalRefused:
+			return false, errors.New(p.Error)
+		case p.Status != sqlstore.ProposalDone && time.Since(asked) > unheard:
+			_, err := db.ExecContext(ctx, `DELETE FROM proposal WHERE id = ? AND status = 'pending'`, id)
+			return false, errors.Join(errors.New("no server answers: start one with kuberow serve"), err)
+		}
+		return p.Status == sqlstore.ProposalDone, nil
+	})
+}
+
+// poll looks again and again, until it is so.
+func poll(ctx context.Context, look func() (bool, error)) error {
+	tick := time.NewTicker(50 * time.Millisecond)
+	defer tick.Stop()
+	for {
+		if done, err := look(); done || err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+		}
+	}
+}

@@ -1,0 +1,186 @@
+package server
+
+import (
+	"cmp"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"kuberow/api"
+	"kuberow/api/auth"
+)
+
+// Config is what the flags of serve set. The zero value is not usable: begin
+// with DefaultConfig. Where a kube binary has a flag for a thing, the name and
+// the meaning are its.
+type Config struct {
+	Membership
+	DataDir          string
+	Ephemeral        bool // DataDir is a new temporary directory, which goes with the cluster
+	Lab              bool // the table raft_lab is obeyed, and a leader that is cut off goes on believing that it leads
+	UnsafeNoFsync    bool // a power cut may take the newest writes, or the file
+	BindAddress      string
+	SecurePort       int // 0: any free port
+	InsecurePort     int // plain HTTP as cluster admin on loopback; -1: off, 0: any free port
+	AdvertiseAddress string
+	ListenClientURLs []string // of etcd's door; none: it is closed
+
+	Keys                    auth.KeyFiles
+	RequestHeaders          auth.RequestHeaders
+	ServiceAccountIssuer    string
+	APIAudiences            []string // the issuer when nil
+	TokenAuthFile           string
+	OIDC                    auth.OIDCOptions
+	AuthorizationMode       []string
+	AnonymousAuth           bool
+	EnableAdmissionPlugins  []string
+	DisableAdmissionPlugins []string
+	ServiceClusterIPRange   string
+	ServiceNodePortRange    string
+	ClusterCIDR             string // of the pods
+	ClusterSubnet           string // of the Docker network; holds both ranges
+	ClusterGateway          string // of the Docker network
+	ClusterDomain           string
+	EventTTL                time.Duration
+	RequestTimeout          time.Duration
+	MaxInflight             int
+	MaxMutatingInflight     int
+	PriorityAndFairness     bool
+	AuditLogPath            string // "-" is standard output
+	AuditPolicyFile         string
+	Controllers             []string
+	Nodes                   int
+	NodePods                int
+	NodeCapacity            []string // cpu=8,memory=32Gi for each node in turn; those after have what the last has
+	Zones                   []string // which the nodes are in, in turn
+	ContainerRuntime        string   // auto, docker, simulated
+	RetainRevisions         int64
+	Deterministic           string    // a seed: the same commands give the same rows; "" for a real run
+	Clock                   time.Time // where the cluster's clock starts; zero: where it was, for a new cluster this machine's time
+
+	Logger   *slog.Logger
+	Usable   func(*Cluster)   // is called as soon as clients are answered and have a kubeconfig, while the start goes on; nil: nobody waits
+	Served   func(api.Served) // is told about every request; nil: nobody asks
+	Overhear int              // as api.Config's
+}
+
+// DefaultConfig is a cluster as the README starts it.
+func DefaultConfig() Config {
+	return Config{
+		DataDir: cmp.Or(os.Getenv("KUBEROW_DATA_DIR"), ".kuberow"), BindAddress: "127.0.0.1", SecurePort: 6443, InsecurePort: -1,
+		RequestHeaders:       auth.DefaultRequestHeaders(),
+		ServiceAccountIssuer: "https://kubernetes.default.svc",
+		OIDC:                 auth.OIDCOptions{UsernameClaim: "sub", SigningAlgs: []string{"RS256"}},
+		AuthorizationMode:    []string{"Node", "RBAC"}, AnonymousAuth: true,
+		ServiceClusterIPRange: "10.96.0.0/16", ServiceNodePortRange: "30000-32767",
+		ClusterCIDR: "10.112.0.0/16", ClusterSubnet: "10.96.0.0/11", ClusterGateway: "10.112.0.1", ClusterDomain: "cluster.local",
+		EventTTL: time.Hour, RequestTimeout: time.Minute, MaxInflight: 400, MaxMutatingInflight: 200, PriorityAndFairness: true, Controllers: []string{"*"}, Nodes: 3, NodePods: 110, Zones: []string{"a", "b", "c"}, ContainerRuntime: "auto", RetainRevisions: 100_000,
+	}
+}
+
+// validate says what is wrong with the flags, in the words of the flags.
+func (c *Config) validate() error {
+	switch c.ContainerRuntime {
+	case "auto", "docker", "simulated":
+	default:
+		return wrongFlag("--container-runtime=%s: choose auto, docker or simulated", c.ContainerRuntime)
+	}
+	if err := c.Membership.validate(); err != nil {
+		return err
+	}
+	if c.Membership.ListenPeerURL != "" && (c.Deterministic != "" || c.Ephemeral) {
+		return wrongFlag("--listen-peer-urls=%s: a cluster with --deterministic or --ephemeral has one member", c.ListenPeerURL)
+	}
+	if c.Deterministic != "" && c.ContainerRuntime == "docker" {
+		return wrongFlag("--deterministic=%s: containers do not start in the same moment twice; leave out --container-runtime=docker", c.Deterministic)
+	}
+	if c.PriorityAndFairness && c.MaxInflight+c.MaxMutatingInflight <= 0 {
+		return wrongFlag("--max-requests-inflight=%d and --max-mutating-requests-inflight=%d leave nothing for priority levels to share: "+
+			"raise one, or add --enable-priority-and-fairness=false", c.MaxInflight, c.MaxMutatingInflight)
+	}
+	if c.Deterministic != "" && len(c.ListenClientURLs) > 0 {
+		return wrongFlag("--deterministic=%s: its clients write one after the other, and etcd's would not; leave out --listen-client-urls", c.Deterministic)
+	}
+	if c.Nodes < 0 {
+		return wrongFlag("--nodes=%d: give the number of nodes, 0 or more", c.Nodes)
+	}
+	if c.NodePods < 0 {
+		return wrongFlag("--max-pods=%d: give the number of pods of a node, 0 or more", c.NodePods)
+	}
+	if _, err := c.capacities(); err != nil {
+		return err
+	}
+	for _, zone := range c.Zones {
+		if len(validation.IsValidLabelValue(zone)) > 0 {
+			return wrongFlag("--zones=%s: %q cannot be the value of a label; give names such as a,b,c", strings.Join(c.Zones, ","), zone)
+		}
+	}
+	if c.SecurePort < 0 || c.SecurePort > 65535 {
+		return wrongFlag("--secure-port=%d: give a port, or 0 for any free one", c.SecurePort)
+	}
+	if c.InsecurePort < -1 || c.InsecurePort > 65535 {
+		return wrongFlag("--insecure-port=%d: give a port, 0 for any free one, or -1 for none", c.InsecurePort)
+	}
+	if net.ParseIP(c.BindAddress) == nil {
+		return wrongFlag("--bind-address=%s: give an IP address", c.BindAddress)
+	}
+	if _, _, err := c.nodePorts(); err != nil {
+		return err
+	}
+	_, services, err := net.ParseCIDR(c.ServiceClusterIPRange)
+	if err != nil {
+		return wrongFlag("--service-cluster-ip-range=%s: give a range such as 10.96.0.0/16", c.ServiceClusterIPRange)
+	}
+	_, subnet, err := net.ParseCIDR(c.ClusterSubnet)
+	if err != nil {
+		return wrongFlag("--cluster-subnet=%s: give a range such as 10.96.0.0/11", c.ClusterSubnet)
+	}
+	_, pods, err := net.ParseCIDR(c.ClusterCIDR)
+	if err != nil {
+		return wrongFlag("--cluster-cidr=%s: give a range such as 10.112.0.0/16", c.ClusterCIDR)
+	}
+	for flag, inner := range map[string]*net.IPNet{"--service-cluster-ip-range": services, "--cluster-cidr": pods} {
+		if c.ContainerRuntime != "simulated" && !subnet.Contains(inner.IP) { // simulated pods have no network
+			return wrongFlag("%s=%s: it must lie inside --cluster-subnet=%s", flag, inner, subnet)
+		}
+	}
+	if services.Contains(pods.IP) || pods.Contains(services.IP) {
+		return wrongFlag("--cluster-cidr=%s and --service-cluster-ip-range=%s overlap: choose two apart", pods, services)
+	}
+	if gateway := net.ParseIP(c.ClusterGateway); gateway == nil || !pods.Contains(gateway) {
+		return wrongFlag("--cluster-gateway=%s: give an address inside --cluster-cidr=%s", c.ClusterGateway, pods)
+	}
+	return nil
+}
+
+// nodePorts reads --service-node-port-range.
+func (c *Config) nodePorts() (first, last int, err error) {
+	a, b, _ := strings.Cut(c.ServiceNodePortRange, "-")
+	first, err1 := strconv.Atoi(a)
+	last, err2 := strconv.Atoi(b)
+	if err1 != nil || err2 != nil || first < 1 || last < first || last > 65535 {
+		return 0, 0, wrongFlag("--service-node-port-range=%s: give a range such as 30000-32767", c.ServiceNodePortRange)
+	}
+	return first, last, nil
+}
+
+// serviceIP is the n-th address of the service range: 1 is
+// kubernetes.default.svc, 10 is cluster DNS.
+func (c *Config) serviceIP(n byte) string {
+	_, services, err := net.ParseCIDR(c.ServiceClusterIPRange)
+	if err != nil {
+		return ""
+	}
+	ip := append(net.IP(nil), services.IP.To4()...)
+	ip[3] += n
+	return ip.String()
+}
+
+func (c *Config) database() string   { return filepath.Join(c.DataDir, "cluster.db") }
+func (c *Config) kubeconfig() string { return filepath.Join(c.DataDir, "kubeconfig") }

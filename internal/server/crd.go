@@ -1,0 +1,70 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/api/admission/dynamic"
+	"kuberow/api/crd"
+	"kuberow/api/stream"
+	"kuberow/tables"
+)
+
+// viewRest is how much longer than it takes to make views nobody makes more. A change of the schema costs every connection a
+// reading of all of it: five hundred definitions that come one by one would cost more of that than of anything else.
+const viewRest = 20
+
+// serveCustom serves custom resources as long as their definitions live, and keeps a view of each for who reads the file.
+func (c *Cluster) serveCustom(ctx, background context.Context, network *stream.Handler) error {
+	changed := make(chan struct{}, 1)
+	err := crd.Follow(ctx, crd.Options{Store: c.store, Registry: c.registry, Logger: c.log, Converter: crd.Webhooks(network, dynamic.Clients(network)), Changed: func() {
+		select {
+		case changed <- struct{}{}:
+		default: // they will be looked at in any case
+		}
+	}})
+	if err != nil {
+		return err
+	}
+	c.work.Go(func() {
+		select {
+		case <-c.views:
+		case <-background.Done():
+			return
+		}
+		for {
+			select {
+			case <-changed:
+			case <-background.Done():
+				return
+			}
+			start := time.Now()
+			c.installCustomViews(background)
+			select {
+			case <-time.After(viewRest * time.Since(start)):
+			case <-background.Done():
+				return
+			}
+		}
+	})
+	return nil
+}
+
+// installCustomViews makes a view of each custom resource that is served now. The API does not need them.
+func (c *Cluster) installCustomViews(ctx context.Context) {
+	err := c.store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error {
+		var printers []tables.Definition
+		for _, r := range c.registry.All() {
+			if r.Custom {
+				printers = append(printers, *r.Versions[0].Printer)
+			}
+		}
+		_, err := tables.InstallCustom(ctx, db, printers)
+		return err
+	})
+	if err != nil && ctx.Err() == nil {
+		c.log.Warn("some custom resources have no view in cluster.db", "error", err)
+	}
+}

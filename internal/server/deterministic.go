@@ -1,0 +1,152 @@
+package server
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"io"
+	randv2 "math/rand/v2"
+	"time"
+
+	"github.com/google/uuid"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/rand"
+	clocktesting "k8s.io/utils/clock/testing"
+
+	"kuberow/api/auth/bootstrap"
+	"kuberow/controllers/kubelet"
+)
+
+// serve --deterministic SEED: the same commands give the same database, row for row, so that docs and lessons can print what they
+// show. Three things differ between two runs of a real cluster, and none of them here: who comes first (turns.go), what time it is, and
+// what is drawn by lot.
+
+// firstDay is when such a cluster begins. Clients have clocks of their own: it is in their past, so that no object is from their future.
+var firstDay = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// fixed is what stands in for facts of this machine and this run; the zero value for nothing.
+type fixed struct {
+	keys    io.Reader // what keys and serial numbers are made of
+	until   time.Time // the end of certificates, which clients compare with their own clocks
+	writes  int       // of the controllers, at a time
+	port    int       // that objects name, whichever is free
+	machine *corev1.NodeSystemInfo
+}
+
+func startDeterministic(ctx context.Context, config Config) (*Cluster, error) {
+	return start(ctx, config,
+		(*Cluster).fix,
+		(*Cluster).openStore,
+		(*Cluster).stopClock,
+		(*Cluster).openKeys,
+		(*Cluster).startLog,
+		(*Cluster).bindPort,
+		(*Cluster).openAPI,
+		(*Cluster).bootstrap,
+		(*Cluster).chooseRuntime,
+		(*Cluster).installViews,
+		(*Cluster).startNodes,
+		(*Cluster).makeRunner,
+		(*Cluster).listSwitches,
+		(*Cluster).takeTurns, // the controllers have the first one
+		(*Cluster).openDoors,
+		(*Cluster).writeKubeconfig,
+	)
+}
+
+// fix replaces what would differ in the next run, or on the next machine.
+func (c *Cluster) fix(context.Context, context.Context) error {
+	d := &draws{seed: c.config.Deterministic}
+	d.from(0)
+	c.random, c.uid = d.suffix, d.uid
+	c.turns = newTurns(c, d)
+	c.fixed = fixed{
+		keys: d, until: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC), writes: 1, port: DefaultConfig().SecurePort,
+		machine: &corev1.NodeSystemInfo{
+			KernelVersion: "simulated", OSImage: "simulated", ContainerRuntimeVersion: "simulated://1.0", KubeletVersion: kubelet.Version,
+			OperatingSystem: "linux", Architecture: "amd64",
+		},
+	}
+	return nil
+}
+
+// stopClock begins where the clock stood, or where --clock says. Nobody waits for its timers: simulated pods and controllers that take
+// turns say when they want to be asked again.
+func (c *Cluster) stopClock(ctx, _ context.Context) error {
+	now := firstDay
+	pinned, err := c.store.PinnedClock(ctx)
+	if err != nil {
+		return err
+	}
+	if pinned != 0 {
+		now = time.Unix(pinned, 0).UTC()
+	}
+	if !c.config.Clock.IsZero() {
+		if err := c.config.notBack(now); pinned != 0 && err != nil {
+			return err
+		}
+		now = c.config.Clock.UTC()
+	}
+	c.turns.clock = clocktesting.NewFakeClock(now)
+	c.clock = c.turns.clock
+	return c.store.PinClock(ctx, now.Unix())
+}
+
+// takeTurns lets the cluster come to rest, and from then on does what other processes wish.
+func (c *Cluster) takeTurns(ctx, background context.Context) error {
+	c.turns.ctx = background
+	if err := bootstrap.Reconcile(ctx, c.registry, c.api.Reader(), c.api.Client()); err != nil {
+		return err
+	}
+	c.turns.pass(time.Second)
+	c.work.Go(c.turns.listen)
+	return nil
+}
+
+// seededID names a cluster by its seed; 0 for a real run. It is even, and those that are drawn by lot are odd (sqlstore/create.go).
+func (c *Config) seededID() int64 {
+	if c.Deterministic == "" {
+		return 0
+	}
+	sum := sha256.Sum256([]byte(c.Deterministic))
+	return int64(binary.BigEndian.Uint64(sum[:])>>1) &^ 1
+}
+
+// sameSeed refuses to go on with a cluster that began in another way: its time would make a leap.
+func (c *Cluster) sameSeed(ctx context.Context) error {
+	id, err := c.store.ClusterID(ctx)
+	if want := c.config.seededID(); err != nil || id == want || want == 0 && id%2 != 0 {
+		return err
+	} else if want != 0 {
+		return wrongFlag("--deterministic=%s: the cluster in %s did not begin with this seed; choose another --data-dir", c.config.Deterministic, c.config.DataDir)
+	}
+	return wrongFlag("the cluster in %s began with --deterministic: start it with the same seed, or go on from it in a real run with kuberow fork", c.config.DataDir)
+}
+
+// draws is the lot. What it gives follows from the seed and from the revision at which a turn began: so a request that writes nothing
+// changes no number after it, and a cluster that is started again gives no UID twice.
+type draws struct {
+	seed string
+	randv2.ChaCha8
+}
+
+func (d *draws) from(revision int64) {
+	d.Seed(sha256.Sum256(fmt.Appendf(nil, "%s\x00%d", d.seed, revision)))
+}
+
+// suffix is n characters for the end of a name.
+func (d *draws) suffix(n int) string {
+	b := make([]byte, n)
+	_, _ = d.Read(b) // never fails
+	for i := range b {
+		b[i] &= 0x7f
+	}
+	return rand.SafeEncodeString(string(b))
+}
+
+func (d *draws) uid() types.UID {
+	id, _ := uuid.NewRandomFromReader(d)
+	return types.UID(id.String())
+}

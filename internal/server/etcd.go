@@ -1,0 +1,231 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"a.kuberow/locale/heap"
+	"github.com/jmoiron/sqlx"
+	"github.com/spf13/pflag"
+
+	"kuberow/api/etcd"
+	"kuberow/raftlog"
+	"kuberow/sqlstore"
+	"kuberow/tables"
+)
+
+// The store alone, for whoever brings an API server or needs an etcd.
+
+// EtcdConfig is what the flags of kuberow etcd set. Their names and meanings are etcd's.
+type EtcdConfig struct {
+	DataDir          string
+	UnsafeNoFsync    bool
+	Name             string
+	ListenClientURLs []string
+	AdvertiseURLs    []string
+	PeerURLs         []string
+	InitialCluster   []string
+
+	CertFile, KeyFile, TrustedCAFile string
+	ClientCertAuth                   bool
+
+	MaxRequestBytes, MaxTxnOps int
+	QuotaBytes                 int64
+	NotifyInterval             time.Duration
+	CompactionMode             string
+	CompactionRetention        string
+	RetainRevisions            int64
+	StorageMediaType           string
+
+	Logger *slog.Logger
+	Beyond http.Handler // see etcd.Options
+}
+
+// protobufType and jsonType are the values of --storage-media-type.
+const (
+	protobufType = "application/vnd.kubernetes.protobuf"
+	jsonType     = "application/json"
+)
+
+// AddFlags lets a command line change c.
+func (c *EtcdConfig) AddFlags(f *pflag.FlagSet) {
+	f.StringVar(&c.DataDir, "data-dir", "default.etcd", "directory of cluster.db")
+	f.BoolVar(&c.UnsafeNoFsync, "unsafe-no-fsync", false, "do not wait for the disk: a power cut may take the newest writes, or the whole file")
+	f.StringVar(&c.Name, "name", "default", "name of this member")
+	f.StringSliceVar(&c.ListenClientURLs, "listen-client-urls", []string{"http://localhost:2379"}, "URLs that clients are answered at; port 0 is any free one")
+	f.StringSliceVar(&c.AdvertiseURLs, "advertise-client-urls", nil, "URLs that clients are told of (default: --listen-client-urls)")
+	f.StringSliceVar(&c.PeerURLs, "initial-advertise-peer-urls", []string{"http://localhost:2380"}, "URLs that clients are told of as this member's own; nobody listens there")
+	f.StringVar(&c.CertFile, "cert-file", "", "certificate for https")
+	f.StringVar(&c.KeyFile, "key-file", "", "key of --cert-file")
+	f.StringVar(&c.TrustedCAFile, "trusted-ca-file", "", "authorities that sign certificates of clients")
+	f.BoolVar(&c.ClientCertAuth, "client-cert-auth", false, "refuse clients without a certificate of --trusted-ca-file")
+	f.IntVar(&c.MaxRequestBytes, "max-request-bytes", 3<<19, "largest request")
+	f.IntVar(&c.MaxTxnOps, "max-txn-ops", 128, "most operations of a transaction")
+	f.Int64Var(&c.QuotaBytes, "quota-backend-bytes", 0, "largest cluster.db: nothing can be written to a larger one until some of it is deleted; 0: no limit")
+	f.DurationVar(&c.NotifyInterval, "watch-progress-notify-interval", 10*time.Minute, "how often a silent watch hears of the revision, if it wants to")
+	f.StringVar(&c.CompactionMode, "auto-compaction-mode", "periodic", "periodic: --auto-compaction-retention is a time; revision: it is a number of revisions")
+	f.StringVar(&c.CompactionRetention, "auto-compaction-retention", "0", "history to keep, such as 30m, or 1 for an hour; 0: --retain-revisions alone decides")
+	f.Int64Var(&c.RetainRevisions, "retain-revisions", 100_000, "revisions of history to keep, as long as they hold no more than 256 MB; -1 keeps all")
+	f.StringVar(&c.StorageMediaType, "storage-media-type", protobufType,
+		"how objects of Kubernetes are answered, whichever way they came: "+protobufType+", or "+jsonType+"; as kube-apiserver's flag")
+	f.DurationVar(&c.NotifyInterval, "experimental-watch-progress-notify-interval", 10*time.Minute, "older name of --watch-progress-notify-interval")
+	f.Lookup("experimental-watch-progress-notify-interval").Hidden = true
+	f.StringSliceVar(&c.InitialCluster, "initial-cluster", nil, "members as NAME=URL; there can be one")
+	f.Lookup("initial-cluster").Hidden = true
+	for _, name := range []string{"listen-peer-urls", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-auth", "initial-cluster-state",
+		"initial-cluster-token", "heartbeat-interval", "election-timeout", "snapshot-count", "log-level", "logger", "log-outputs"} {
+		f.String(name, "", "taken, and without effect: there is one member, and it logs to standard error")
+		f.Lookup(name).Hidden = true
+	}
+	f.Lookup("peer-client-cert-auth").NoOptDefVal = "true"
+}
+
+// compaction reads the flags of it: how many revisions are kept, or for how long.
+func (c *EtcdConfig) compaction() (revisions int64, period time.Duration, err error) {
+	wrong := wrongFlag("--auto-compaction-retention=%s: give a number of revisions, or with --auto-compaction-mode=periodic a time such as 30m", c.CompactionRetention)
+	n, err := strconv.ParseInt(c.CompactionRetention, 10, 64)
+	switch {
+	case c.CompactionMode != "periodic" && c.CompactionMode != "revision":
+		return 0, 0, wrongFlag("--auto-compaction-mode=%s: choose periodic or revision", c.CompactionMode)
+	case err == nil && n < 0, err != nil && c.CompactionMode == "revision":
+		return 0, 0, wrong
+	case err == nil && n == 0:
+		return c.RetainRevisions, 0, nil
+	case c.CompactionMode == "revision":
+		return n, 0, nil
+	case err == nil:
+		return c.RetainRevisions, time.Duration(n) * time.Hour, nil
+	}
+	if period, err = time.ParseDuration(c.CompactionRetention); err != nil || period <= 0 {
+		return 0, 0, wrong
+	}
+	return c.RetainRevisions, period, nil
+}
+
+// tls is what https needs, nil without a certificate.
+func (c *EtcdConfig) tls() (*tls.Config, error) {
+	if c.CertFile == "" && c.KeyFile == "" {
+		return nil, nil
+	}
+	pair, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile)
+	if err != nil {
+		return nil, fmt.Errorf("read --cert-file and --key-file: %w", err)
+	}
+	config := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}}
+	if c.TrustedCAFile != "" {
+		text, err := os.ReadFile(c.TrustedCAFile)
+		if err != nil {
+			return nil, fmt.Errorf("read --trusted-ca-file: %w", err)
+		}
+		config.ClientCAs = x509.NewCertPool()
+		if !config.ClientCAs.AppendCertsFromPEM(text) {
+			return nil, wrongFlag("--trusted-ca-file=%s: it holds no certificate", c.TrustedCAFile)
+		}
+	}
+	if c.TrustedCAFile != "" || c.ClientCertAuth { // a CA without --client-cert-auth asks for certificates as well, as etcd does
+		config.ClientAuth = tls.RequireAndVerifyClientCert
+	}
+	return config, nil
+}
+
+// RunEtcd is the whole process of kuberow etcd. It calls ready with its URLs as soon as clients are answered, and returns when ctx has ended or the
+// database cannot go on.
+func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err error) {
+	revisions, period, err := c.compaction()
+	if err != nil {
+		return err
+	}
+	if c.StorageMediaType != protobufType && c.StorageMediaType != jsonType {
+		return wrongFlag("--storage-media-type=%s: choose %s or %s", c.StorageMediaType, protobufType, jsonType)
+	}
+	if len(c.InitialCluster) > 1 {
+		return wrongFlag("--initial-cluster=%s: kuberow etcd has one member, and no way to others yet", strings.Join(c.InitialCluster, ","))
+	}
+	config, err := c.tls()
+	if err != nil {
+		return err
+	}
+	log := cmp.Or(c.Logger, slog.Default())
+	quietLibraries(log)
+	failed := make(chan error, 1)
+	store, err := sqlstore.Open(ctx, sqlstore.Options{
+		Path: filepath.Join(c.DataDir, "cluster.db"), Logger: log, NoSync: c.UnsafeNoFsync, OnFailure: func(err error) { failed <- err },
+	})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, store.Close()) }()
+	node, err := raftlog.Start(context.WithoutCancel(ctx), store, raftlog.Options{Logger: log, RetainRevisions: revisions})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, node.Stop()) }()
+	doors, err := openEtcd(ctx, c.ListenClientURLs, etcd.Options{
+		Store: store, Log: node, Clock: time.Now, Logger: log, Name: c.Name, ClientURLs: c.AdvertiseURLs, PeerURLs: c.PeerURLs,
+		JSON: c.StorageMediaType == jsonType, MaxRequest: c.MaxRequestBytes, MaxTxnOps: c.MaxTxnOps, Quota: c.QuotaBytes, NotifyInterval: c.NotifyInterval, Beyond: c.Beyond,
+	}, config)
+	if err != nil {
+		return err
+	}
+	defer doors.stop()
+	ready(doors.urls)
+	err = store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error { return tables.Install(ctx, db) }) // for who reads the file
+	if ctx.Err() != nil {
+		// Interrupted so early, the next start makes them.
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	heap.Usual()
+	go giveBack(ctx)
+	if period > 0 {
+		go compactPeriodically(ctx, store, node, period, log)
+	}
+	select {
+	case <-ctx.Done():
+		return nil
+	case err := <-failed:
+		return err
+	case err := <-doors.failed:
+		return fmt.Errorf("stop listening: %w", err)
+	}
+}
+
+// compactPeriodically gives up what is older than a period, looking ten times in it.
+func compactPeriodically(ctx context.Context, store *sqlstore.Store, node *raftlog.Node, period time.Duration, log *slog.Logger) {
+	tick := time.NewTicker(max(period/10, time.Millisecond))
+	defer tick.Stop()
+	var seen []int64 // the revisions of the last looks
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		if seen = append(seen, store.Revision()); len(seen) <= 10 {
+			continue
+		}
+		old := seen[0]
+		seen = seen[1:]
+		if old <= store.CompactRevision() {
+			continue
+		}
+		_, err := node.Propose(ctx, &sqlstore.Command{
+			Request: sqlstore.Request{At: time.Now().UnixNano(), User: "etcd", Agent: "auto-compaction", Verb: "compact"}, Compact: &sqlstore.Compact{Revision: old}})
+		if err != nil && ctx.Err() == nil && sqlstore.CodeOf(err) != sqlstore.CodeCompacted {
+			log.Warn("history was not compacted, it will be tried again", "error", err)
+		}
+	}
+}

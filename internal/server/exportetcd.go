@@ -1,0 +1,40 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"go.etcd.io/etcd/client/pkg/v3/transport"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"kuberow/api/etcd"
+)
+
+// EtcdClient says how to reach an etcd, in the words of etcdctl's flags.
+type EtcdClient struct {
+	Endpoints             []string
+	CACert, Cert, CertKey string
+}
+
+// ExportEtcd writes the objects of dir into an etcd, and says how many there were.
+func ExportEtcd(ctx context.Context, dir string, c EtcdClient) (int, error) {
+	db, err := OpenToRead(dir)
+	if err != nil {
+		return 0, err
+	}
+	defer db.Close()
+	config := clientv3.Config{Context: ctx, Endpoints: c.Endpoints, DialTimeout: 10 * time.Second}
+	if c.CACert != "" || c.Cert != "" {
+		files := transport.TLSInfo{TrustedCAFile: c.CACert, CertFile: c.Cert, KeyFile: c.CertKey}
+		if config.TLS, err = files.ClientConfig(); err != nil {
+			return 0, fmt.Errorf("read --cacert, --cert and --key: %w", err)
+		}
+	}
+	client, err := clientv3.New(config)
+	if err != nil {
+		return 0, fmt.Errorf("reach the etcd: %w", err)
+	}
+	defer client.Close()
+	return etcd.Export(ctx, db, client)
+}

@@ -1,0 +1,227 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/client-go/tools/clientcmd"
+
+	"kuberow/api/auth"
+	"kuberow/sqlstore"
+)
+
+// Several members on one machine: directories 1, 2, 3 below one, for `kuberow cluster up`.
+
+// founding is the file that says what the members of a new cluster are told: --initial-cluster. It is there until all of them have been, and no longer.
+const founding = "founding"
+
+// Found gives the directories of the members below dir, which none of them need be running for. Where there is none it founds a cluster of count members,
+// and where that was interrupted it goes on. A member's cluster.db is there when it knows the others, so that none can take itself for a cluster of its own.
+func Found(ctx context.Context, dir string, count int) ([]string, error) {
+	initial, err := os.ReadFile(filepath.Join(dir, founding))
+	if errors.Is(err, fs.ErrNotExist) {
+		if there, err := Members(dir); err != nil || len(there) > 0 {
+			return there, err
+		}
+		initial, err = beginToFound(ctx, dir, count)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("found cluster: %w", err)
+	}
+	for _, member := range strings.Split(string(initial), ",") {
+		name, _, _ := strings.Cut(member, "=")
+		if err := foundMember(ctx, filepath.Join(dir, name), Membership{Name: name, InitialCluster: string(initial)}); err != nil {
+			return nil, fmt.Errorf("found cluster: %w", err)
+		}
+	}
+	if err := os.Remove(filepath.Join(dir, founding)); err != nil {
+		return nil, fmt.Errorf("found cluster: %w", err)
+	}
+	return Members(dir)
+}
+
+// beginToFound chooses the members' addresses and makes their keys.
+func beginToFound(ctx context.Context, dir string, count int) (initial []byte, err error) {
+	for i := range count {
+		l, err := openAt(ctx, "127.0.0.1:0")
+		if err != nil {
+			return nil, fmt.Errorf("look for a free port: %w", err)
+		}
+		defer l.Close() // the next one is another
+		initial = fmt.Appendf(initial, ",%d=https://%s", i+1, l.Addr())
+	}
+	initial = initial[1:]
+	first := filepath.Join(dir, "1", "pki")
+	if _, err := auth.OpenPKI(auth.PKIOptions{Dir: first}); err != nil {
+		return nil, err
+	}
+	for i := 1; i < count; i++ {
+		if err := copyKeys(first, filepath.Join(dir, strconv.Itoa(i+1))); err != nil {
+			return nil, err
+		}
+	}
+	unfinished := filepath.Join(dir, founding+".new")
+	if err := os.WriteFile(unfinished, initial, 0o600); err != nil {
+		return nil, err
+	}
+	return initial, rename(unfinished, filepath.Join(dir, founding))
+}
+
+// foundMember makes the cluster.db of a founder, if it has none.
+func foundMember(ctx context.Context, dir string, m Membership) error {
+	made := filepath.Join(dir, "cluster.db")
+	if _, err := os.Stat(made); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	temporary := filepath.Join(dir, founding) // until it knows the others, no server must find it
+	if err := os.RemoveAll(temporary); err != nil {
+		return err
+	}
+	defer os.RemoveAll(temporary)
+	config := Config{DataDir: dir, Membership: m}
+	store, err := sqlstore.Open(ctx, sqlstore.Options{Path: filepath.Join(temporary, "cluster.db"), ClusterID: config.clusterID(), Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(m.found(ctx, store), store.Close()); err != nil {
+		return err
+	}
+	return rename(filepath.Join(temporary, "cluster.db"), made)
+}
+
+func closeListeners(members []Membership) {
+	for _, m := range members {
+		m.PeerListener.Close()
+	}
+}
+
+// Reopen opens the ports where the members of these directories, none of which runs, listen for each other. Where another program has taken
+// one since, it is another port, and all members' files say so before the first of them runs.
+func Reopen(ctx context.Context, dirs []string) (members []Membership, err error) {
+	defer func() {
+		if err != nil {
+			closeListeners(members)
+		}
+	}()
+	moved := map[int64]string{}
+	for _, dir := range dirs {
+		var self struct {
+			ID  int64
+			URL string
+		}
+		db, err := OpenToRead(dir)
+		if err != nil {
+			return members, err
+		}
+		err = db.GetContext(ctx, &self, `SELECT member_id AS id, coalesce(peer_url, '') AS url FROM raft_state LEFT JOIN raft_member ON id = member_id`)
+		db.Close()
+		if err != nil {
+			return members, fmt.Errorf("read where the member of %s listens: %w", dir, err)
+		}
+		at := cmp.Or(strings.TrimPrefix(self.URL, "https://"), "127.0.0.1:0") // one that was removed has no address, and says so when it starts
+		l, err := openAt(ctx, at)
+		if err != nil {
+			if l, err = openAt(ctx, "127.0.0.1:0"); err != nil {
+				return members, fmt.Errorf("look for a free port: %w", err)
+			}
+			moved[self.ID] = "https://" + l.Addr().String()
+		}
+		members = append(members, Membership{PeerListener: l})
+	}
+	if len(moved) > 0 {
+		err = moveMembers(ctx, dirs, moved)
+	}
+	return members, err
+}
+
+// moveMembers writes new addresses into the files of members. It opens all before it writes into any: one that runs refuses, and then
+// it has its port itself.
+func moveMembers(ctx context.Context, dirs []string, moved map[int64]string) error {
+	var stores []*sqlstore.Store
+	for _, dir := range dirs {
+		store, err := sqlstore.Open(ctx, sqlstore.Options{Path: filepath.Join(dir, "cluster.db"), Logger: slog.New(slog.DiscardHandler)})
+		if err != nil {
+			return err
+		}
+		defer store.Close()
+		stores = append(stores, store)
+	}
+	for _, store := range stores {
+		err := store.Write(ctx, func(db sqlstore.Execer) error {
+			for id, url := range moved {
+				if _, err := db.ExecContext(ctx, `UPDATE raft_member SET peer_url = ? WHERE id = ?`, url, id); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// LastPort is the port that the API server of a directory had, so that its clients find it again; 0 for any when it is taken, or never was.
+func LastPort(dir string) int {
+	config, err := clientcmd.LoadFromFile(filepath.Join(dir, "kubeconfig"))
+	if err != nil {
+		return 0
+	}
+	for _, c := range config.Clusters {
+		if u, err := url.Parse(c.Server); err == nil {
+			if l, err := net.Listen("tcp", u.Host); err == nil {
+				l.Close()
+				port, _ := strconv.Atoi(u.Port())
+				return port
+			}
+		}
+	}
+	return 0
+}
+
+// Members are the directories of the members below dir: those with a number for a name. One that was removed has left a gap.
+func Members(dir string) (all []string, err error) {
+	there, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	var numbers []int
+	for _, f := range there {
+		if n, err := strconv.Atoi(f.Name()); err == nil && strconv.Itoa(n) == f.Name() {
+			numbers = append(numbers, n)
+		}
+	}
+	slices.Sort(numbers)
+	for _, n := range numbers {
+		member := filepath.Join(dir, strconv.Itoa(n))
+		_, err := os.Stat(filepath.Join(member, "cluster.db"))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, member)
+	}
+	return all, nil
+}
+
+// FirstDir is the directory of the server that a --data-dir means to who asks only one: of several members the first.
+func FirstDir(dir string) string {
+	if all, err := MemberDirs(dir); err == nil {
+		return all[0]
+	}
+	return dir
+}

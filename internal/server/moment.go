@@ -1,0 +1,77 @@
+package server
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+)
+
+// Moment is a revision, and when it was written. It was the newest one until the next.
+type Moment struct {
+	Revision int64
+	At       time.Time
+}
+
+// MomentOf finds the moment that a person means: a revision (37), a time (15:04, 15:04:05, 2026-12-17T15:04:05Z), or how long ago
+// (-5m). Times are of the cluster's clock.
+func MomentOf(ctx context.Context, db *sqlx.DB, text string) (m Moment, err error) {
+	var first, newest, now int64
+	if err := db.QueryRowxContext(ctx, `SELECT max(compact_revision, 2), current_revision, (SELECT now FROM clock) FROM store`).Scan(&first, &newest, &now); err != nil {
+		return m, fmt.Errorf("read how far the history goes: %w", err)
+	}
+	revision, until := newest, int64(1<<62)
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n >= 0 {
+		revision = n
+	} else if at, err := timeOf(text, time.Unix(now, 0)); err == nil {
+		until = at.UnixNano()
+	} else {
+		return m, err
+	}
+	if revision > newest {
+		return m, fmt.Errorf("revision %d has not happened yet: the newest is %d", revision, newest)
+	}
+	var at int64
+	err = db.QueryRowxContext(ctx, `SELECT revision, at FROM request WHERE revision BETWEEN ? AND ? AND at <= ? ORDER BY revision DESC LIMIT 1`, first, revision, until).Scan(&m.Revision, &at)
+	if errors.Is(err, sql.ErrNoRows) {
+		if _, err := time.ParseDuration(text); err == nil {
+			text = "-" + strings.TrimPrefix(text, "-")
+		}
+		return m, fmt.Errorf("%s is before what is kept: history begins at revision %d%s", text, first, began(ctx, db, first))
+	}
+	if err != nil {
+		return m, fmt.Errorf("look for %s: %w", text, err)
+	}
+	m.At = time.Unix(0, at)
+	return m, nil
+}
+
+// began says when a revision was written, where that is known.
+func began(ctx context.Context, db *sqlx.DB, revision int64) string {
+	var at int64
+	if err := db.GetContext(ctx, &at, `SELECT at FROM request WHERE revision >= ? ORDER BY revision LIMIT 1`, revision); err != nil {
+		return ""
+	}
+	return ", " + time.Unix(0, at).Format("2006-01-02 15:04:05")
+}
+
+// timeOf reads a time, or how long before now.
+func timeOf(text string, now time.Time) (time.Time, error) {
+	if d, err := time.ParseDuration(strings.TrimPrefix(text, "-")); err == nil {
+		return now.Add(-d), nil
+	}
+	if t, err := time.Parse(time.RFC3339, text); err == nil {
+		return t, nil
+	}
+	for _, form := range []string{"15:04", "15:04:05"} {
+		if t, err := time.ParseInLocation(time.DateOnly+" "+form, now.Format(time.DateOnly)+" "+text, time.Local); err == nil {
+			return t, nil
+		}
+	}
+	return now, fmt.Errorf("%q is no moment: give a revision (37), a time (15:04:05, 2026-12-17T15:04:05Z) or how long ago (-5m)", text)
+}

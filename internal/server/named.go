@@ -1,0 +1,70 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jmoiron/sqlx"
+	"github.com/spf13/cobra"
+
+	"kuberow/api/crd"
+	"kuberow/api/kinds"
+	"kuberow/api/kinds/builtin"
+)
+
+// Kind finds a kind that is stored, by what kubectl calls it: plural, singular or short name, with ".group" where two groups share it.
+// db has the definitions of custom resources; nil: only the kinds that are built in.
+func Kind(ctx context.Context, db *sqlx.DB, name string) (*kinds.Resource, error) {
+	resources := builtin.Resources()
+	if db != nil {
+		custom, err := crd.Read(ctx, db)
+		if err != nil {
+			return nil, err
+		}
+		resources = append(resources, custom...)
+	}
+	kind, group, qualified := strings.Cut(strings.ToLower(name), ".")
+	names := &cobra.Command{SuggestionsMinimumDistance: 2} // cobra can tell what a misspelt word was meant to be
+	for _, r := range resources {
+		if r.Prefix == "" {
+			continue
+		}
+		called := r.Name == kind || r.Singular == kind || slices.Contains(r.ShortNames, kind)
+		if called && (!qualified || r.Group == group) {
+			return r, nil
+		}
+		names.AddCommand(&cobra.Command{Use: r.Singular, Run: func(*cobra.Command, []string) {}}, &cobra.Command{Use: r.Name, Run: func(*cobra.Command, []string) {}})
+	}
+	meant := ""
+	if like := names.SuggestionsFor(kind); len(like) > 0 {
+		meant = "; did you mean " + like[0] + "?"
+	}
+	return nil, fmt.Errorf("%q is no kind that kuberow serves: kubectl api-resources lists them%s", name, meant)
+}
+
+// KeyOf finds the key of KIND/NAME.
+func KeyOf(ctx context.Context, db *sqlx.DB, namespace, object string) (string, error) {
+	kind, name, _ := strings.Cut(object, "/")
+	r, err := Kind(ctx, db, kind)
+	if err != nil {
+		return "", err
+	}
+	return r.Key(namespace, name), nil
+}
+
+// NewestRevision is the revision of an object's newest row, also when it is gone.
+func NewestRevision(ctx context.Context, db *sqlx.DB, namespace, object string) (revision int64, err error) {
+	key, err := KeyOf(ctx, db, namespace, object)
+	if err != nil {
+		return 0, err
+	}
+	if err := db.GetContext(ctx, &revision, `SELECT coalesce(max(mod_revision), 0) FROM kv WHERE key = ?`, key); err != nil {
+		return 0, fmt.Errorf("look for %s: %w", object, err)
+	}
+	if revision == 0 {
+		return 0, fmt.Errorf("there is no %s, and its history is not kept: look with kubectl get, and give its namespace with -n", object)
+	}
+	return revision, nil
+}

@@ -1,0 +1,106 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"kuberow/raftlog/peer"
+	"kuberow/sqlstore"
+)
+
+// Consensus is seen when something goes wrong. With --lab the rows of the table raft_lab (schema.sql) say what: each member follows its own file, and
+// cuts its own connections, in both directions. So it is enough that one side knows. Clients are answered as before.
+
+// labRow is a row of raft_lab.
+type labRow struct {
+	Member     uint64
+	Side, Loss int
+	Paused     bool
+	Delay      int64 // milliseconds
+	Obeyed     bool
+}
+
+// openLab makes the rows and follows them, or deletes those of an earlier start.
+func (c *Cluster) openLab(ctx, background context.Context) error {
+	if c.config.Lab && c.peers == nil {
+		return wrongFlag("--lab: there is nothing to cut off in a server that is alone; kuberow cluster up 3 --lab starts three")
+	}
+	change := `DELETE FROM raft_lab`
+	if c.config.Lab {
+		change = `INSERT OR IGNORE INTO raft_lab (member) SELECT id FROM raft_member`
+	} else if rows, err := c.labRows(ctx); err != nil || len(rows) == 0 {
+		return err
+	}
+	err := c.store.Write(ctx, func(db sqlstore.Execer) error {
+		_, err := db.ExecContext(ctx, change)
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("open the lab: %w", err)
+	}
+	if !c.config.Lab {
+		return nil
+	}
+	resume := func() {}
+	c.work.Go(func() {
+		tick := time.NewTicker(movesInterval / 4) // who types the next command does not wait long
+		defer tick.Stop()
+		defer func() { resume() }()
+		for seen := int64(0); ; {
+			if version, err := c.store.DataVersion(background); err == nil && version != seen {
+				if resume, err = c.obey(background, resume); err == nil {
+					seen = version
+				}
+			}
+			select {
+			case <-background.Done():
+				return
+			case <-tick.C:
+			}
+		}
+	})
+	return nil
+}
+
+func (c *Cluster) labRows(ctx context.Context) (rows []labRow, err error) {
+	err = c.store.Reader().SelectContext(ctx, &rows, `SELECT member, side, paused, loss, delay, obeyed FROM raft_lab`)
+	return rows, err
+}
+
+// obey does what the rows say, and says so in them. resume ends the pause that there was; the new one ends the one that there is.
+func (c *Cluster) obey(ctx context.Context, resume func()) (func(), error) {
+	rows, err := c.labRows(ctx)
+	if err != nil {
+		return resume, err
+	}
+	var own labRow
+	for _, r := range rows {
+		if r.Member == c.peers.member {
+			own = r
+		}
+	}
+	lab, told := peer.Lab{Apart: map[uint64]bool{}, Loss: own.Loss, Delay: time.Duration(own.Delay) * time.Millisecond}, true
+	for _, r := range rows {
+		lab.Apart[r.Member] = r.Side != own.Side
+		told = told && r.Obeyed
+	}
+	c.peers.SetLab(lab)
+	resume()
+	resume = func() {}
+	if own.Paused {
+		resume = c.node.Pause()
+	}
+	if told {
+		return resume, nil
+	}
+	return resume, c.store.Write(ctx, func(db sqlstore.Execer) error {
+		for _, r := range rows { // but for what was changed meanwhile
+			if _, err := db.ExecContext(ctx, `UPDATE raft_lab SET obeyed = 1 WHERE (member, side, paused, loss, delay) = (?, ?, ?, ?, ?)`,
+				r.Member, r.Side, r.Paused, r.Loss, r.Delay); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}

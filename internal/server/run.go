@@ -1,0 +1,68 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"time"
+)
+
+// Run is a whole server process: it starts a cluster, tells ready of it, and returns when ctx has ended or the cluster cannot go on.
+func Run(ctx context.Context, config Config, ready func(*Cluster) error) error {
+	running, err := Start(ctx, config)
+	if err != nil {
+		return err
+	}
+	if err := ready(running); err != nil {
+		return errors.Join(err, running.Stop())
+	}
+	go giveBack(ctx)
+	select {
+	case <-ctx.Done():
+	case <-running.Failed():
+	}
+	return running.Stop()
+}
+
+// giveBack returns to the system, twice a minute, what the start or a burst of
+// requests took and nobody needs any more. Go does so too, but keeps a part of
+// its peak for minutes; the collection that this forces takes about ten milliseconds at rest.
+func giveBack(ctx context.Context) {
+	tick := time.NewTicker(30 * time.Second)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+			debug.FreeOSMemory()
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// WhileParentLives ends with ctx, or when the process has ended that started this one, however it did: a test that was killed leaves no server behind.
+func WhileParentLives(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	parent := os.Getppid()
+	go func() {
+		defer cancel()
+		if runtime.GOOS == "windows" { // where any process can be waited for, and the number of a dead parent stays
+			if p, err := os.FindProcess(parent); err == nil {
+				_, _ = p.Wait()
+			}
+			return
+		}
+		tick := time.NewTicker(500 * time.Millisecond)
+		defer tick.Stop()
+		for os.Getppid() == parent {
+			select {
+			case <-tick.C:
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
+	return ctx, cancel
+}

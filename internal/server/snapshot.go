@@ -1,0 +1,148 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"text/tabwriter"
+	"time"
+
+	"kuberow/raftlog"
+	"kuberow/sqlstore"
+)
+
+// kuberow snapshot: a cluster in a file (sqlstore/snapshotfile.go), and a new data directory out of it. As with etcd, the keys in pki/ are no part of it.
+
+// SaveSnapshot writes a copy of the database of dir, as it is now, to path. A server may be at work. The copy gets its name when it is whole and checked.
+func SaveSnapshot(ctx context.Context, dir, path string) error {
+	if _, err := os.Lstat(path); err == nil {
+		return fmt.Errorf("save snapshot: there is a %s already; choose another name", path)
+	}
+	temporary, err := os.MkdirTemp(filepath.Dir(path), ".snapshot-")
+	if err != nil {
+		return fmt.Errorf("save snapshot: %w", err)
+	}
+	defer os.RemoveAll(temporary)
+	copied := filepath.Join(temporary, "cluster.db")
+	if err := Copy(ctx, dir, temporary); err != nil {
+		return err
+	}
+	if err := checkSnapshot(ctx, copied); err != nil {
+		return err
+	}
+	if err := errors.Join(os.Chmod(copied, 0o600), sqlstore.SealSnapshot(copied)); err != nil {
+		return err
+	}
+	if err := rename(copied, path); err != nil {
+		return fmt.Errorf("save snapshot: %w", err)
+	}
+	return nil
+}
+
+// rename gives a file its name for good: a power cut does not take it back.
+func rename(from, to string) error {
+	if err := os.Rename(from, to); err != nil {
+		return err
+	}
+	if dir, err := os.Open(filepath.Dir(to)); err == nil {
+		_ = dir.Sync() // Windows cannot sync a directory, and need not
+		_ = dir.Close()
+	}
+	return nil
+}
+
+// checkSnapshot runs the invariants: a copy of what is broken would be found out when it is needed.
+func checkSnapshot(ctx context.Context, path string) error {
+	problems, err := sqlstore.CheckSnapshot(ctx, path)
+	if err == nil && len(problems) > 0 {
+		err = fmt.Errorf("save snapshot: the database contradicts itself, and so would the snapshot: %s; see kuberow check", problems[0])
+	}
+	return err
+}
+
+// PrintSnapshot says what a snapshot holds.
+func PrintSnapshot(ctx context.Context, path string, out io.Writer) error {
+	s, err := sqlstore.ReadSnapshot(ctx, path)
+	if err != nil {
+		return err
+	}
+	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	fmt.Fprintln(w, "SHA256\tREVISION\tWRITTEN\tTOTAL KEYS\tTOTAL SIZE")
+	fmt.Fprintf(w, "%x\t%d\t%s\t%d\t%d\n", s.Digest, s.Revision, s.Newest.UTC().Format(time.RFC3339), s.Keys, s.Size)
+	return w.Flush()
+}
+
+// RestoreOptions say what becomes of a snapshot.
+type RestoreOptions struct {
+	DataDir       string // a new one
+	SkipHashCheck bool   // take a copy of a cluster.db, too, which has no digest
+	BumpRevision  int64  // by which revisions go on higher than the snapshot's; what is before is compacted then
+	PKI           string // directory with the keys of the old cluster; "" for new ones
+}
+
+// RestoreSnapshot makes a new cluster of one member out of a snapshot.
+func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
+	s, err := sqlstore.ReadSnapshot(ctx, path)
+	if err != nil {
+		return err
+	}
+	if !s.Sealed && !o.SkipHashCheck {
+		return fmt.Errorf("restore %s: it has no digest at its end: if it is a copy of a cluster.db and no snapshot that was cut, add --skip-hash-check", path)
+	}
+	if there, err := os.ReadDir(o.DataDir); err == nil && len(there) > 0 {
+		return fmt.Errorf("restore %s: %s is not empty; choose a new directory with --data-dir", path, o.DataDir)
+	} else if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("restore %s: %w", path, err)
+	}
+	if err := os.MkdirAll(o.DataDir, 0o700); err != nil {
+		return fmt.Errorf("restore %s: %w", path, err)
+	}
+	temporary, err := os.MkdirTemp(o.DataDir, "restore-") // until it is a cluster of its own, no server must find it
+	if err != nil {
+		return fmt.Errorf("restore %s: %w", path, err)
+	}
+	defer os.RemoveAll(temporary)
+	made := filepath.Join(temporary, "cluster.db")
+	store, err := sqlstore.OpenRestored(ctx, path, made, sqlstore.Options{})
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(raftlog.Restore(ctx, store, o.BumpRevision), store.Close()); err != nil {
+		return err
+	}
+	err = copyKeys(o.PKI, temporary)
+	if err == nil && o.PKI != "" {
+		err = rename(filepath.Join(temporary, "pki"), filepath.Join(o.DataDir, "pki"))
+	}
+	if err == nil {
+		err = rename(made, filepath.Join(o.DataDir, "cluster.db"))
+	}
+	if err != nil {
+		return fmt.Errorf("restore %s: %w", path, err)
+	}
+	return nil
+}
+
+// copyKeys takes over the keys by which users, nodes and service accounts are known.
+func copyKeys(from, dataDir string) error {
+	if from == "" {
+		return nil
+	}
+	to := filepath.Join(dataDir, "pki")
+	if err := os.MkdirAll(to, 0o700); err != nil {
+		return err
+	}
+	for _, name := range sharedKeys {
+		data, err := os.ReadFile(filepath.Join(from, name))
+		if err == nil {
+			err = os.WriteFile(filepath.Join(to, name), data, 0o600)
+		}
+		if err != nil {
+			return fmt.Errorf("copy the shared keys: %w", err)
+		}
+	}
+	return nil
+}

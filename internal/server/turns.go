@@ -1,0 +1,204 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	clocktesting "k8s.io/utils/clock/testing"
+	"k8s.io/utils/lru"
+)
+
+// In a deterministic cluster one writes at a time. A turn begins with what other processes wrote into the file since the last one. Then a
+// request is served; when it wrote something, a second passes, with all that the controllers do in it; and only then is it answered.
+// All of a turn happens in one goroutine. Watches and streams write nothing and wait for nobody.
+
+// turns gives everybody theirs.
+type turns struct {
+	c        *Cluster
+	ctx      context.Context // ends with the cluster
+	clock    *clocktesting.FakeClock
+	draws    *draws
+	sessions *lru.Cache // of kubectl, to how the rows name them
+
+	mu     sync.Mutex // held during a turn; guards draws and all below
+	heard  int64      // data_version of the file
+	begun  int64      // revision at which the newest session began,
+	others int        // and how many did
+}
+
+func newTurns(c *Cluster, d *draws) *turns {
+	return &turns{c: c, draws: d, sessions: lru.New(1000)}
+}
+
+// inTurn serves requests in turn; a nil turns all at once.
+func (t *turns) inTurn(next http.Handler) http.Handler {
+	if t == nil {
+		return next
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		if !t.c.api.Brief(req) {
+			next.ServeHTTP(w, req)
+			return
+		}
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.hear()
+		t.act(func() {
+			t.nameSession(req)
+			next.ServeHTTP(w, req)
+		})
+	})
+}
+
+// nameSession replaces the random number by which kubectl names a command line. What only reads is in no row.
+func (t *turns) nameSession(req *http.Request) {
+	const header = "Kubectl-Session"
+	said := req.Header.Get(header)
+	if said == "" || req.Method == http.MethodGet {
+		return
+	}
+	name, known := t.sessions.Get(said)
+	if !known {
+		if now := t.c.store.Revision(); now != t.begun {
+			t.begun, t.others = now, 0
+		}
+		name = fmt.Sprintf("after-%d-%d", t.begun, t.others)
+		t.others++
+		t.sessions.Add(said, name)
+	}
+	req.Header.Set(header, name.(string))
+}
+
+// settled waits for the end of the turn: what was written before is settled then.
+func (t *turns) settled() error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.ctx.Err()
+}
+
+// act has a client do something, and lets happen what comes of it.
+func (t *turns) act(do func()) {
+	before := t.c.node.Status().Applied
+	t.draws.from(t.c.store.Revision())
+	defer func() { // also when the client's connection is cut, which is a panic
+		if t.c.node.Status().Applied != before {
+			t.pass(time.Second)
+		}
+	}()
+	do()
+}
+
+// pass lets time pass, and returns when all that happened is on disk.
+func (t *turns) pass(by time.Duration) {
+	err := t.c.store.SyncCommits(false)
+	t.steps(by)
+	err = errors.Join(err, t.c.store.SyncCommits(true), t.c.store.PinClock(t.ctx, t.clock.Now().Unix()))
+	if err != nil && t.ctx.Err() == nil {
+		t.c.log.Error("the clock is not in the file", "error", err)
+	}
+}
+
+// steps moves the clock from one moment at which something is due to the next, as Cluster.moveClock does.
+func (t *turns) steps(by time.Duration) {
+	for end := t.clock.Now().Add(by); t.ctx.Err() == nil; {
+		runner := t.c.runner.Load()
+		if err := errors.Join(t.c.node.KeepHouse(t.ctx), runner.RunUntilQuiet(t.ctx)); err != nil && t.ctx.Err() == nil {
+			t.c.log.Error("a turn went wrong", "error", err)
+		}
+		now, next := t.clock.Now(), runner.Next()
+		if !now.Before(end) {
+			return
+		}
+		if !next.After(now) || next.After(end) { // nothing, or what does not come to an end
+			next = end
+		}
+		if second := next.Add(time.Second - 1).Unix(); second != now.Add(time.Second-1).Unix() {
+			if err := t.c.store.PinClock(t.ctx, second); err != nil && t.ctx.Err() == nil {
+				t.c.log.Error("the clock is not in the file", "error", err)
+			}
+		}
+		t.clock.SetTime(next)
+	}
+}
+
+// listen does what other processes wish while no client asks for anything.
+func (t *turns) listen() {
+	tick := time.NewTicker(movesInterval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-t.ctx.Done():
+			return
+		case <-tick.C:
+		}
+		t.mu.Lock()
+		t.hear()
+		t.mu.Unlock()
+		if err := errors.Join(t.c.store.CheckPlace(), t.c.store.TendWAL()); err != nil && t.ctx.Err() == nil {
+			t.c.log.Warn("housekeeping failed, it will be tried again", "error", err)
+		}
+	}
+}
+
+// hear does what other processes wrote into the file. Rows of different tables have no order: controllers are stopped first.
+func (t *turns) hear() {
+	version, err := t.c.store.DataVersion(t.ctx)
+	if err == nil && version == t.heard {
+		return
+	}
+	if err = errors.Join(err, t.switchControllers(), t.takeProposals(), t.moveClock()); err == nil {
+		t.heard = version
+	} else if t.ctx.Err() == nil {
+		t.c.log.Warn("the wishes of other processes wait", "error", err)
+	}
+}
+
+// switchControllers has those that go on see at once what they missed.
+func (t *turns) switchControllers() error {
+	t.draws.from(t.c.store.Revision())
+	err := t.c.readSwitches(t.ctx)
+	t.pass(0)
+	return err
+}
+
+func (t *turns) takeProposals() error {
+	for {
+		pending, err := t.c.store.Proposals(t.ctx, 1)
+		if err != nil || len(pending) == 0 {
+			return err
+		}
+		if t.act(func() { err = t.c.api.TakeProposal(t.ctx, pending[0]) }); err != nil {
+			return err
+		}
+	}
+}
+
+// moveClock makes the moves of the table clock_step, a minute at a time: who asked may give up waiting.
+func (t *turns) moveClock() error {
+	for {
+		m, more, err := t.c.store.NextClockStep(t.ctx)
+		if err != nil || !more {
+			return err
+		}
+		if m.Began == 0 { // say at once that somebody listens
+			m.Began = t.clock.Now().Unix()
+			if err := t.c.store.PutClockStep(t.ctx, m); err != nil {
+				return err
+			}
+		}
+		seconds := min(m.Seconds-m.Gone, 60)
+		t.draws.from(t.c.store.Revision())
+		t.pass(time.Duration(seconds) * time.Second)
+		if err := t.ctx.Err(); err != nil {
+			return err
+		}
+		m.Gone += seconds
+		if err := t.c.store.PutClockStep(t.ctx, m); err != nil {
+			return err
+		}
+	}
+}
