@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/wire"
 )
@@ -50,7 +51,7 @@ func runAt(ctx context.Context, dir, text string, command []string) error {
 		return fmt.Errorf("make a directory for the past: %w", err)
 	}
 	defer os.RemoveAll(temporary)
-	if err := server.Fork(ctx, dir, temporary, m.Revision); err != nil {
+	if err := datadir.Fork(ctx, dir, temporary, m.Revision); err != nil {
 		return err
 	}
 	config := server.DefaultConfig()
@@ -72,13 +73,13 @@ func runAt(ctx context.Context, dir, text string, command []string) error {
 	return err
 }
 
-func momentOf(ctx context.Context, dir, text string) (server.Moment, error) {
-	db, err := server.OpenToRead(dir)
+func momentOf(ctx context.Context, dir, text string) (datadir.Moment, error) {
+	db, err := datadir.OpenToRead(dir)
 	if err != nil {
-		return server.Moment{}, err
+		return datadir.Moment{}, err
 	}
 	defer db.Close()
-	return server.MomentOf(ctx, db, text)
+	return datadir.MomentOf(ctx, db, text)
 }
 
 // ago is an argument such as -5m.

@@ -3,7 +3,7 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 )
 
 func check() *cobra.Command {
@@ -11,7 +11,7 @@ func check() *cobra.Command {
 	c := &cobra.Command{
 		Use: "check", Short: "check that cluster.db keeps its invariants", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return server.Check(c.Context(), dir, c.OutOrStdout())
+			return datadir.Check(c.Context(), dir, c.OutOrStdout())
 		},
 	}
 	dataDir(c, &dir)

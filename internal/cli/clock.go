@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 )
 
 func clock() *cobra.Command {
@@ -31,7 +31,7 @@ itself, calls young objects <invalid>; kubectl get asks the server.`,
 			return nil
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
-			return server.Clock(c.Context(), dir, by, c.OutOrStdout())
+			return datadir.Clock(c.Context(), dir, by, c.OutOrStdout())
 		},
 	}
 	serverDir(c.Flags(), &dir)

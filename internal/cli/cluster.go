@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 )
 
@@ -112,7 +113,7 @@ func clusterStart() *cobra.Command {
 				return fmt.Errorf("there is no member in %s: %w; kuberow cluster up makes some", args[0], err)
 			}
 			flags := []string{"--container-runtime", pods, "--page-port", strconv.Itoa(page), "--force-new-cluster=" + strconv.FormatBool(alone)}
-			if lab, _ := server.HasLab(c.Context(), args[0]); lab { // as it was; what is wrong with the file the server says
+			if lab, _ := datadir.HasLab(c.Context(), args[0]); lab { // as it was; what is wrong with the file the server says
 				flags = append(flags, "--lab")
 			}
 			err := runMember(c.Context(), args[0], append(flags, more...), os.Stderr)

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 )
 
@@ -86,7 +87,7 @@ func resourceOf(ctx context.Context, db *sqlx.DB, kind string) (string, error) {
 	if kind == "" {
 		return "", nil
 	}
-	r, err := server.Kind(ctx, db, kind)
+	r, err := datadir.Kind(ctx, db, kind)
 	if err != nil {
 		return "", err
 	}

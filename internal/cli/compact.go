@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 )
 
 func compact() *cobra.Command {
@@ -32,7 +32,7 @@ API servers have etcd compacted every five minutes. kuberow keeps much more: see
 			return nil
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
-			return server.Compact(c.Context(), dir, revision, c.OutOrStdout())
+			return datadir.Compact(c.Context(), dir, revision, c.OutOrStdout())
 		},
 	}
 	serverDir(c.Flags(), &dir)

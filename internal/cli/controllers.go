@@ -3,7 +3,7 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 )
 
 // The commands that change something in a running server. They tell it through the file.
@@ -22,7 +22,7 @@ without the scheduler pods wait for a node, without the kubelet they never start
 			return nil
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
-			return server.Controllers(c.Context(), dir, c.OutOrStdout())
+			return datadir.Controllers(c.Context(), dir, c.OutOrStdout())
 		},
 	}
 	serverDir(c.PersistentFlags(), &dir)
@@ -38,7 +38,7 @@ without the scheduler pods wait for a node, without the kubelet they never start
 				}
 				return nil
 			},
-			RunE: func(c *cobra.Command, args []string) error { return server.Switch(c.Context(), dir, args[0], running) },
+			RunE: func(c *cobra.Command, args []string) error { return datadir.Switch(c.Context(), dir, args[0], running) },
 		})
 	}
 	return c

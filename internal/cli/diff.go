@@ -3,7 +3,7 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 	"kuberow/walkthrough/ripple"
 )
 
@@ -23,7 +23,7 @@ A moment is ` + moments + `.`,
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			db, err := server.OpenToRead(dir)
+			db, err := datadir.OpenToRead(dir)
 			if err != nil {
 				return err
 			}
@@ -37,7 +37,7 @@ A moment is ` + moments + `.`,
 			}
 			var between [2]int64
 			for i, text := range args {
-				m, err := server.MomentOf(c.Context(), db, text)
+				m, err := datadir.MomentOf(c.Context(), db, text)
 				if err != nil {
 					return err
 				}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 	"kuberow/walkthrough/gitexport"
 )
 
@@ -13,7 +13,7 @@ import (
 
 func export() *cobra.Command {
 	var dir, repository string
-	var into server.EtcdClient
+	var into datadir.EtcdClient
 	c := &cobra.Command{
 		Use:   "export --git DIR | --etcd URL",
 		Short: "write the history into a Git repository, or the objects into an etcd",
@@ -32,13 +32,13 @@ writes later is not there.`,
 				return Usage("export wants to know where to: kuberow export --git DIR, or --etcd URL")
 			}
 			if repository == "" {
-				n, err := server.ExportEtcd(c.Context(), dir, into)
+				n, err := datadir.ExportEtcd(c.Context(), dir, into)
 				if err == nil {
 					fmt.Fprintf(c.OutOrStdout(), "%d objects written\n", n)
 				}
 				return err
 			}
-			db, err := server.OpenToRead(dir)
+			db, err := datadir.OpenToRead(dir)
 			if err != nil {
 				return err
 			}

@@ -11,7 +11,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"kuberow/api/simulate"
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 )
 
 // fail breaks nodes, pods and images; what each can have is in breaking.go.
@@ -38,7 +38,7 @@ func fail() *cobra.Command {
 			if b.how != "" && b.undo {
 				return Usage("--undo takes back whatever it is: leave --how out")
 			}
-			now, err := server.Now(c.Context(), dir)
+			now, err := datadir.Now(c.Context(), dir)
 			if err != nil {
 				return err
 			}

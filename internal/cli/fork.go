@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 )
 
 func fork() *cobra.Command {
@@ -34,7 +34,7 @@ A moment is ` + moments + `.`,
 				}
 				revision = m.Revision
 			}
-			if err := server.Fork(c.Context(), dir, args[0], revision); err != nil {
+			if err := datadir.Fork(c.Context(), dir, args[0], revision); err != nil {
 				return err
 			}
 			if !start {

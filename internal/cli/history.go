@@ -8,7 +8,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 	"kuberow/walkthrough/ripple"
 	"kuberow/walkthrough/screen"
 )
@@ -28,13 +28,13 @@ func history() *cobra.Command {
 			return oneObject(c, args)
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			db, err := server.OpenToRead(dir)
+			db, err := datadir.OpenToRead(dir)
 			if err != nil {
 				return err
 			}
 			defer db.Close()
 			if len(args) > 0 {
-				if f.Key, err = server.KeyOf(c.Context(), db, namespace, args[0]); err != nil {
+				if f.Key, err = datadir.KeyOf(c.Context(), db, namespace, args[0]); err != nil {
 					return err
 				}
 			}

@@ -20,6 +20,7 @@ import (
 	"k8s.io/kubectl/pkg/cmd"
 	cmdutil "k8s.io/kubectl/pkg/cmd/util"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/envtest"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/play"
@@ -109,7 +110,7 @@ func kubeconfig() (string, error) {
 
 // kubeconfigOf is the file of a data directory.
 func kubeconfigOf(dir string) (string, error) {
-	config := filepath.Join(server.FirstDir(dir), "kubeconfig")
+	config := filepath.Join(datadir.FirstDir(dir), "kubeconfig")
 	if _, err := os.Stat(config); err != nil {
 		return "", fmt.Errorf("there is no cluster in %s: start one with kuberow serve, or name its directory in KUBEROW_DATA_DIR", dir)
 	}

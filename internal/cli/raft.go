@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/screen"
 )
@@ -42,7 +43,7 @@ that of one: then only this one obeys.`,
 Raft knows nothing more; kuberow keeps it in the table raft_overwritten. With words only the entries that have one of them are printed, and the elections.`,
 		Example: "  kuberow raft log --data-dir members\n  kuberow raft log configmaps/default --data-dir members",
 		RunE: func(c *cobra.Command, words []string) error {
-			members, lines, err := server.Logs(c.Context(), dir, words, limit)
+			members, lines, err := datadir.Logs(c.Context(), dir, words, limit)
 			if err != nil {
 				return err
 			}
@@ -53,7 +54,7 @@ Raft knows nothing more; kuberow keeps it in the table raft_overwritten. With wo
 	c.PersistentFlags().StringVar(&dir, "data-dir", server.DefaultConfig().DataDir, "directory of the members, or of one")
 	c.AddCommand(log, &cobra.Command{
 		Use: "status", Short: "say who each member thinks leads, and how far its log is", Args: NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error { return server.RaftStatus(c.Context(), dir, c.OutOrStdout()) },
+		RunE: func(c *cobra.Command, _ []string) error { return datadir.RaftStatus(c.Context(), dir, c.OutOrStdout()) },
 	}, &cobra.Command{
 		Use: "partition MEMBER[,MEMBER...]...", Short: "cut members, or the one that is leader, off from the rest; several groups also from each other",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -64,22 +65,22 @@ Raft knows nothing more; kuberow keeps it in the table raft_overwritten. With wo
 			for _, group := range args {
 				groups = append(groups, strings.Split(group, ","))
 			}
-			return server.Partition(c.Context(), dir, groups)
+			return datadir.Partition(c.Context(), dir, groups)
 		},
 	}, &cobra.Command{
 		Use: "heal", Short: "undo all of it", Args: NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error { return server.Heal(c.Context(), dir) },
+		RunE: func(c *cobra.Command, _ []string) error { return datadir.Heal(c.Context(), dir) },
 	})
 	for _, t := range []struct {
 		use, short string
-		trouble    server.Trouble
+		trouble    datadir.Trouble
 		read       func(string) (int64, error) // the second argument; nil for none
 		much       int64
 	}{
-		{"pause MEMBER", "have a member stand still: it neither hears nor decides", server.Paused, nil, 1},
-		{"resume MEMBER", "let a paused member go on", server.Paused, nil, 0},
-		{"drop MEMBER PERCENT", "lose so many of the messages from a member and to it: drop 2 30%", server.Loss, percent, 0},
-		{"delay MEMBER TIME", "have the messages from a member and to it take so long: delay 2 200ms", server.Delay, milliseconds, 0},
+		{"pause MEMBER", "have a member stand still: it neither hears nor decides", datadir.Paused, nil, 1},
+		{"resume MEMBER", "let a paused member go on", datadir.Paused, nil, 0},
+		{"drop MEMBER PERCENT", "lose so many of the messages from a member and to it: drop 2 30%", datadir.Loss, percent, 0},
+		{"delay MEMBER TIME", "have the messages from a member and to it take so long: delay 2 200ms", datadir.Delay, milliseconds, 0},
 	} {
 		c.AddCommand(&cobra.Command{
 			Use: t.use, Short: t.short,
@@ -94,14 +95,14 @@ Raft knows nothing more; kuberow keeps it in the table raft_overwritten. With wo
 						return Usage("it is kuberow raft %s, and not %q", t.use, args[1])
 					}
 				}
-				return server.Disturb(c.Context(), dir, args[0], t.trouble, much)
+				return datadir.Disturb(c.Context(), dir, args[0], t.trouble, much)
 			},
 		})
 	}
 	return c
 }
 
-func printLogs(members []string, lines []server.LogLine, out io.Writer) error {
+func printLogs(members []string, lines []datadir.LogLine, out io.Writer) error {
 	row := func(index, term string, marks []string, entry string) screen.Row {
 		return screen.Row{Forms: [][]string{slices.Concat([]string{index, term}, marks, []string{entry})}}
 	}
@@ -112,7 +113,7 @@ func printLogs(members []string, lines []server.LogLine, out io.Writer) error {
 	if err := screen.Table(out, screen.Of(os.Stdout).Width, rows); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(out, "\n%s committed, as far as the member knows   %s not yet   %s overwritten\n", server.Committed, server.Uncommitted, server.Overwritten)
+	_, err := fmt.Fprintf(out, "\n%s committed, as far as the member knows   %s not yet   %s overwritten\n", datadir.Committed, datadir.Uncommitted, datadir.Overwritten)
 	return err
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 	"kuberow/walkthrough/ripple"
 	"kuberow/walkthrough/screen"
 )
@@ -37,7 +37,7 @@ With -f it goes on with each later command line, once that one has settled: noth
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			db, err := server.OpenToRead(dir)
+			db, err := datadir.OpenToRead(dir)
 			if err != nil {
 				return err
 			}
@@ -102,7 +102,7 @@ func whichRipple(ctx context.Context, db *sqlx.DB, namespace string, args []stri
 	if revision, err := strconv.ParseInt(args[0], 10, 64); err == nil {
 		return ripple.OriginOf(ctx, db, revision)
 	}
-	revision, err := server.NewestRevision(ctx, db, namespace, args[0])
+	revision, err := datadir.NewestRevision(ctx, db, namespace, args[0])
 	if err != nil {
 		return 0, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/page"
 	"kuberow/walkthrough/screen"
@@ -89,7 +90,7 @@ func forTests(f *pflag.FlagSet, config *server.Config) error {
 func openPages(ctx context.Context, running *server.Cluster, dir string, own, class net.Listener, files string) error {
 	c := page.Config{Store: running.Store(), Excerpt: running.Excerpt}
 	if own != nil {
-		db, err := server.OpenReadOnly(dir)
+		db, err := datadir.OpenReadOnly(dir)
 		if err != nil {
 			return err
 		}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 )
 
 // Snapshots, with the verbs and flags of etcdctl and etcdutl.
@@ -28,7 +28,7 @@ so keep it as you keep the cluster. The keys in pki/ are not in it: keep them as
 	c.AddCommand(snapshotSave(), &cobra.Command{
 		Use: "status FILE", Short: "check a snapshot, and say up to which revision it reaches", Args: oneFile,
 		RunE: func(c *cobra.Command, args []string) error {
-			return server.PrintSnapshot(c.Context(), args[0], c.OutOrStdout())
+			return datadir.PrintSnapshot(c.Context(), args[0], c.OutOrStdout())
 		},
 	}, snapshotRestore())
 	return c
@@ -46,10 +46,10 @@ func snapshotSave() *cobra.Command {
 	c := &cobra.Command{
 		Use: "save FILE", Short: "save the cluster as it is now; a server may be at work", Args: oneFile,
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := server.SaveSnapshot(c.Context(), dir, args[0]); err != nil {
+			if err := datadir.SaveSnapshot(c.Context(), dir, args[0]); err != nil {
 				return err
 			}
-			return server.PrintSnapshot(c.Context(), args[0], c.OutOrStdout())
+			return datadir.PrintSnapshot(c.Context(), args[0], c.OutOrStdout())
 		},
 	}
 	dataDir(c, &dir)
@@ -57,7 +57,7 @@ func snapshotSave() *cobra.Command {
 }
 
 func snapshotRestore() *cobra.Command {
-	var o server.RestoreOptions
+	var o datadir.RestoreOptions
 	var mark bool
 	c := &cobra.Command{
 		Use: "restore FILE --data-dir DIR", Short: "make a new directory in which a cluster goes on from a snapshot",
@@ -75,7 +75,7 @@ they are told to list anew; the history before counts as compacted then.`,
 			if o.BumpRevision < 0 || mark != (o.BumpRevision > 0) {
 				return Usage("--bump-revision=%d: it goes with --mark-compacted, and neither without the other", o.BumpRevision)
 			}
-			if err := server.RestoreSnapshot(c.Context(), args[0], o); err != nil {
+			if err := datadir.RestoreSnapshot(c.Context(), args[0], o); err != nil {
 				return err
 			}
 			keys := "has new keys, so that kubeconfigs and tokens of the old cluster are not good for it"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 	"kuberow/walkthrough/screen"
 	"kuberow/walkthrough/shell"
 )
@@ -24,7 +24,7 @@ func sqlCommand() *cobra.Command {
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			s, err := shell.Open(filepath.Join(server.FirstDir(dir), "cluster.db"), c.OutOrStdout())
+			s, err := shell.Open(filepath.Join(datadir.FirstDir(dir), "cluster.db"), c.OutOrStdout())
 			if err != nil {
 				return err
 			}

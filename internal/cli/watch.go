@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 	"kuberow/walkthrough/screen"
 	"kuberow/walkthrough/watch"
 )
@@ -39,11 +39,11 @@ The events are rows, too. These are those of kuberow watch pods --from 37:
 		},
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			kind, name, _ := strings.Cut(args[0], "/")
-			if w.DB, err = server.OpenToRead(dir); err != nil {
+			if w.DB, err = datadir.OpenToRead(dir); err != nil {
 				return err
 			}
 			defer w.DB.Close()
-			if w.Resource, err = server.Kind(c.Context(), w.DB, kind); err != nil {
+			if w.Resource, err = datadir.Kind(c.Context(), w.DB, kind); err != nil {
 				return err
 			}
 			if w.Client, err = clientOf(dir, "kuberow watch"); err != nil {

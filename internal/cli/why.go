@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 	"kuberow/walkthrough/ripple"
 	"kuberow/walkthrough/screen"
 )
@@ -18,12 +18,12 @@ func why() *cobra.Command {
 		Example: "  kuberow why pod/web-5d8f7c-x2x4k",
 		Args:    oneObject,
 		RunE: func(c *cobra.Command, args []string) error {
-			db, err := server.OpenToRead(dir)
+			db, err := datadir.OpenToRead(dir)
 			if err != nil {
 				return err
 			}
 			defer db.Close()
-			key, err := server.KeyOf(c.Context(), db, namespace, args[0])
+			key, err := datadir.KeyOf(c.Context(), db, namespace, args[0])
 			if err != nil {
 				return err
 			}

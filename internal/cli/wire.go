@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/screen"
 	"kuberow/walkthrough/wire"
@@ -55,7 +56,7 @@ Tokens, and what is in Secrets, are not shown. A password outside of Secrets is 
 				if !own {
 					return errors.New("--sql reads the database of the cluster in .kuberow, and this is another server: KUBEROW_DATA_DIR names its directory")
 				}
-				if s.SQL, err = server.OpenToRead(server.DefaultConfig().DataDir); err != nil {
+				if s.SQL, err = datadir.OpenToRead(server.DefaultConfig().DataDir); err != nil {
 					return err
 				}
 				defer s.SQL.Close()

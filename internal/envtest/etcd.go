@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 )
 
@@ -65,7 +66,7 @@ func keep(dir, into string, stderr io.Writer) error {
 			continue
 		}
 		if err == nil {
-			err = server.Copy(context.Background(), dir, kept)
+			err = datadir.Copy(context.Background(), dir, kept)
 		}
 		if err != nil {
 			return fmt.Errorf("keep the database in %s: %w", kept, err)

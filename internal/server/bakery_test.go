@@ -29,6 +29,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"kuberow/api/auth"
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 )
 
@@ -138,7 +139,7 @@ func heat(t *testing.T) *oven {
 	}
 	t.Cleanup(func() {
 		o.running.Stop()
-		if err := server.Check(context.Background(), o.dir, io.Discard); err != nil {
+		if err := datadir.Check(context.Background(), o.dir, io.Discard); err != nil {
 			t.Error(err)
 		}
 	})

@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 )
 
@@ -99,7 +100,7 @@ func takeTour(t *testing.T, seed string) []string {
 		if !ok {
 			by, err := time.ParseDuration(line)
 			if err == nil {
-				err = server.Clock(t.Context(), dir, by, io.Discard)
+				err = datadir.Clock(t.Context(), dir, by, io.Discard)
 			}
 			if err != nil {
 				t.Fatal(err)
@@ -129,7 +130,7 @@ func takeTour(t *testing.T, seed string) []string {
 		t.Fatal(err)
 	}
 	var checked bytes.Buffer
-	if err := server.Check(context.Background(), dir, &checked); err != nil {
+	if err := datadir.Check(context.Background(), dir, &checked); err != nil {
 		t.Errorf("%v\n%s", err, &checked)
 	}
 	return rowsOf(t, dir)
@@ -138,7 +139,7 @@ func takeTour(t *testing.T, seed string) []string {
 // rowsOf reads all tables.
 func rowsOf(t *testing.T, dir string) (all []string) {
 	t.Helper()
-	db, err := server.OpenToRead(dir)
+	db, err := datadir.OpenToRead(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,13 +11,13 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
 	"k8s.io/client-go/tools/clientcmd"
 
 	"kuberow/api/auth"
+	"kuberow/internal/datadir"
 	"kuberow/sqlstore"
 )
 
@@ -31,7 +31,7 @@ const founding = "founding"
 func Found(ctx context.Context, dir string, count int) ([]string, error) {
 	initial, err := os.ReadFile(filepath.Join(dir, founding))
 	if errors.Is(err, fs.ErrNotExist) {
-		if there, err := Members(dir); err != nil || len(there) > 0 {
+		if there, err := datadir.Members(dir); err != nil || len(there) > 0 {
 			return there, err
 		}
 		initial, err = beginToFound(ctx, dir, count)
@@ -48,7 +48,7 @@ func Found(ctx context.Context, dir string, count int) ([]string, error) {
 	if err := os.Remove(filepath.Join(dir, founding)); err != nil {
 		return nil, fmt.Errorf("found cluster: %w", err)
 	}
-	return Members(dir)
+	return datadir.Members(dir)
 }
 
 // beginToFound chooses the members' addresses and makes their keys.
@@ -67,7 +67,7 @@ func beginToFound(ctx context.Context, dir string, count int) (initial []byte, e
 		return nil, err
 	}
 	for i := 1; i < count; i++ {
-		if err := copyKeys(first, filepath.Join(dir, strconv.Itoa(i+1))); err != nil {
+		if err := datadir.CopyKeys(first, filepath.Join(dir, strconv.Itoa(i+1))); err != nil {
 			return nil, err
 		}
 	}
@@ -75,7 +75,7 @@ func beginToFound(ctx context.Context, dir string, count int) (initial []byte, e
 	if err := os.WriteFile(unfinished, initial, 0o600); err != nil {
 		return nil, err
 	}
-	return initial, rename(unfinished, filepath.Join(dir, founding))
+	return initial, datadir.Rename(unfinished, filepath.Join(dir, founding))
 }
 
 // foundMember makes the cluster.db of a founder, if it has none.
@@ -97,7 +97,7 @@ func foundMember(ctx context.Context, dir string, m Membership) error {
 	if err := errors.Join(m.found(ctx, store), store.Close()); err != nil {
 		return err
 	}
-	return rename(filepath.Join(temporary, "cluster.db"), made)
+	return datadir.Rename(filepath.Join(temporary, "cluster.db"), made)
 }
 
 func closeListeners(members []Membership) {
@@ -120,7 +120,7 @@ func Reopen(ctx context.Context, dirs []string) (members []Membership, err error
 			ID  int64
 			URL string
 		}
-		db, err := OpenToRead(dir)
+		db, err := datadir.OpenToRead(dir)
 		if err != nil {
 			return members, err
 		}
@@ -189,39 +189,4 @@ func LastPort(dir string) int {
 		}
 	}
 	return 0
-}
-
-// Members are the directories of the members below dir: those with a number for a name. One that was removed has left a gap.
-func Members(dir string) (all []string, err error) {
-	there, err := os.ReadDir(dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
-	}
-	var numbers []int
-	for _, f := range there {
-		if n, err := strconv.Atoi(f.Name()); err == nil && strconv.Itoa(n) == f.Name() {
-			numbers = append(numbers, n)
-		}
-	}
-	slices.Sort(numbers)
-	for _, n := range numbers {
-		member := filepath.Join(dir, strconv.Itoa(n))
-		_, err := os.Stat(filepath.Join(member, "cluster.db"))
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, member)
-	}
-	return all, nil
-}
-
-// FirstDir is the directory of the server that a --data-dir means to who asks only one: of several members the first.
-func FirstDir(dir string) string {
-	if all, err := MemberDirs(dir); err == nil {
-		return all[0]
-	}
-	return dir
 }

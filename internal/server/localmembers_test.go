@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+
+	"kuberow/internal/datadir"
 )
 
 // However far the founding of a cluster came, the next start makes the same cluster of all members: none is one of its own.
@@ -33,7 +35,7 @@ func TestAnInterruptedFoundingGoesOn(t *testing.T) {
 		}
 		var clusters []int64
 		for i, member := range dirs {
-			db, err := OpenToRead(member)
+			db, err := datadir.OpenToRead(member)
 			if err != nil {
 				t.Fatal(err)
 			}

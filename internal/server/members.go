@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"kuberow/api/auth/bootstrap"
+	"kuberow/internal/datadir"
 	"kuberow/raftlog"
 	"kuberow/raftlog/peer"
 	"kuberow/sqlstore"
@@ -40,9 +41,6 @@ type Membership struct {
 
 	PeerListener net.Listener // open at ListenPeerURL; nil: the start opens one
 }
-
-// sharedKeys are the files that all members have in common.
-var sharedKeys = []string{"ca.crt", "ca.key", "sa.pub", "sa.key"}
 
 // validate says what is wrong with the flags.
 func (m *Membership) validate() error {
@@ -115,10 +113,10 @@ func (c *Cluster) meetMembers(ctx, _ context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, name := range sharedKeys {
+	for _, name := range datadir.SharedKeys {
 		if _, err := os.Stat(filepath.Join(c.config.DataDir, "pki", name)); err != nil && len(founders) > 1 {
 			return fmt.Errorf("found cluster: all members need the same %s, and there is none in %s: copy those of one member to all; "+
-				"or start one alone, and let the others --join", strings.Join(sharedKeys, ", "), filepath.Join(c.config.DataDir, "pki"))
+				"or start one alone, and let the others --join", strings.Join(datadir.SharedKeys, ", "), filepath.Join(c.config.DataDir, "pki"))
 		}
 	}
 	return m.found(ctx, c.store)
@@ -145,7 +143,7 @@ func (c *Cluster) join(ctx context.Context) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("join cluster: %w", err)
 	}
-	for _, name := range sharedKeys { // and no other that somebody sends
+	for _, name := range datadir.SharedKeys { // and no other that somebody sends
 		if err := os.WriteFile(filepath.Join(dir, name), w.Keys[name], 0o600); err != nil {
 			return fmt.Errorf("join cluster: %w", err)
 		}
@@ -247,7 +245,7 @@ func (c *Cluster) tellAddress(ctx context.Context) {
 // sharedKeys reads what a new member needs.
 func (c *Cluster) sharedKeys() (map[string][]byte, error) {
 	keys := map[string][]byte{}
-	for _, name := range sharedKeys {
+	for _, name := range datadir.SharedKeys {
 		data, err := os.ReadFile(filepath.Join(c.config.DataDir, "pki", name))
 		if err != nil {
 			return nil, fmt.Errorf("read the cluster's keys: %w", err)

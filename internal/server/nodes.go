@@ -24,6 +24,7 @@ import (
 	"kuberow/controllers/kubelet/simulated"
 	"kuberow/controllers/scheduler"
 	"kuberow/docker"
+	"kuberow/internal/datadir"
 )
 
 // engineTimeout bounds the question whether a Docker engine is there. A missing
@@ -97,7 +98,7 @@ func (c *Cluster) connectDocker(ctx context.Context) (version string, err error)
 		return "", err
 	}
 	c.docker, err = docker.Connect(ctx, docker.Config{
-		Cluster: dockerName(id), Subnet: c.config.ClusterSubnet, Gateway: c.config.ClusterGateway, PodCIDR: c.config.ClusterCIDR,
+		Cluster: datadir.DockerName(id), Subnet: c.config.ClusterSubnet, Gateway: c.config.ClusterGateway, PodCIDR: c.config.ClusterCIDR,
 		ServiceCIDR: c.config.ServiceClusterIPRange, ClusterDNS: c.settings.ClusterDNS, ClusterDomain: c.config.ClusterDomain,
 		Clock: c.moving, Logger: c.log,
 	})

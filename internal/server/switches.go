@@ -3,17 +3,11 @@ package server
 import (
 	"context"
 	"fmt"
-	"io"
 	"maps"
-	"slices"
-	"strings"
 	"sync"
-	"text/tabwriter"
 	"time"
 
-	"github.com/jmoiron/sqlx"
-
-	"kuberow/controllers"
+	"kuberow/internal/datadir"
 	"kuberow/sqlstore"
 )
 
@@ -46,7 +40,7 @@ func (c *Cluster) listSwitches(ctx, _ context.Context) error {
 	var revision int64
 	var wished bool
 	if c.peers != nil {
-		table, err := switchesIn(ctx, c.store.Reader())
+		table, err := datadir.SwitchesIn(ctx, c.store.Reader())
 		if err == nil {
 			revision, err = c.readAgreed(ctx, switchesKey, &agreed)
 		}
@@ -136,7 +130,7 @@ func (c *Cluster) watchSwitches(_, background context.Context) error {
 func (c *Cluster) readSwitches(ctx context.Context) error {
 	c.switches.mu.Lock()
 	defer c.switches.mu.Unlock()
-	all, err := switchesIn(ctx, c.store.Reader())
+	all, err := datadir.SwitchesIn(ctx, c.store.Reader())
 	if err == nil && c.peers != nil {
 		all, err = c.agreeOnSwitches(ctx, all)
 	}
@@ -166,69 +160,4 @@ func (c *Cluster) agreeOnSwitches(ctx context.Context, table map[string]bool) (m
 		return agreed, nil
 	}
 	return agreed, c.putSwitches(ctx, agreed)
-}
-
-func switchesIn(ctx context.Context, db *sqlx.DB) (map[string]bool, error) {
-	var rows []struct {
-		Name    string
-		Running bool
-	}
-	if err := db.SelectContext(ctx, &rows, `SELECT name, running FROM controller`); err != nil {
-		return nil, fmt.Errorf("list the controllers: %w", err)
-	}
-	all := map[string]bool{}
-	for _, r := range rows {
-		all[r.Name] = r.Running
-	}
-	return all, nil
-}
-
-// Controllers prints the controllers of a running server and whether they run.
-func Controllers(ctx context.Context, dir string, out io.Writer) error {
-	db, err := OpenToRead(dir)
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	all, err := switchesIn(ctx, db)
-	if err != nil {
-		return err
-	}
-	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		fmt.Fprintf(w, "%s\t%s\n", name, map[bool]string{true: "runs", false: "stopped"}[all[name]])
-	}
-	return w.Flush()
-}
-
-// Switch stops a controller, or lets it go on.
-func Switch(ctx context.Context, dir, name string, running bool) error {
-	db, err := openToWish(dir)
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	long, err := runningName(ctx, db, name)
-	if err != nil {
-		return err
-	}
-	if _, err := db.ExecContext(ctx, `UPDATE controller SET running = ? WHERE name = ?`, running, long); err != nil {
-		return fmt.Errorf("switch %s: %w", name, err)
-	}
-	return nil
-}
-
-// runningName finds a controller by its long or short name.
-func runningName(ctx context.Context, db *sqlx.DB, name string) (string, error) {
-	rows, err := switchesIn(ctx, db)
-	if err != nil {
-		return "", err
-	}
-	all := slices.Sorted(maps.Keys(rows))
-	for _, long := range all {
-		if controllers.Named(name, long) {
-			return long, nil
-		}
-	}
-	return "", fmt.Errorf("there is no controller %q; there are %s", name, strings.Join(all, ", "))
 }

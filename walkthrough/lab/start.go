@@ -10,7 +10,7 @@ import (
 	"regexp"
 	"slices"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/play"
 	"kuberow/walkthrough/screen"
@@ -63,7 +63,7 @@ func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error
 	if err := CheckStudent(student); err != nil {
 		return nil, err
 	}
-	_, err := os.Stat(filepath.Join(server.FirstDir(filepath.Join(dir, ".kuberow")), "cluster.db"))
+	_, err := os.Stat(filepath.Join(datadir.FirstDir(filepath.Join(dir, ".kuberow")), "cluster.db"))
 	old := dir != "" && err == nil
 	d, err := play.Open(ctx, play.Options{Dir: dir, Members: l.Members})
 	if locked := new(sqlstore.Error); errors.As(err, &locked) && locked.Code == sqlstore.CodeLocked {

@@ -21,7 +21,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 )
 
 // A hand-in is the history of a cluster as rows: in gzip, one line of JSON for each, ["kv",[7,8,0,"/registry/..."]]. There is no schema in
@@ -54,13 +54,13 @@ func HandIn(ctx context.Context, dir string, settled func(ctx context.Context, r
 	if _, err := os.Stat(dir); err != nil {
 		return "", 0, notHere
 	}
-	servers, err := server.MemberDirs(dir)
+	servers, err := datadir.MemberDirs(dir)
 	if err != nil {
 		return "", 0, err
 	}
 	var files []*sqlx.DB
 	for _, member := range servers {
-		db, err := server.OpenToRead(member)
+		db, err := datadir.OpenToRead(member)
 		if err != nil {
 			return "", 0, err
 		}

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 	"kuberow/walkthrough/play"
 )
 
@@ -151,7 +151,7 @@ func (l *Lab) try(ctx context.Context, answer *answer, student, start, handin st
 
 // copyCluster copies what a cluster goes on from. Members also need the keys by which they know each other.
 func copyCluster(from, to string) error {
-	servers, err := server.MemberDirs(from)
+	servers, err := datadir.MemberDirs(from)
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 )
 
@@ -94,7 +95,7 @@ func startMember(ctx context.Context, o *Options, dir string, as server.Membersh
 	if err != nil {
 		return nil, err
 	}
-	reader, err := server.OpenReadOnly(dir)
+	reader, err := datadir.OpenReadOnly(dir)
 	return &member{running, reader}, err
 }
 
@@ -122,7 +123,7 @@ func (d *Desk) bin() string  { return filepath.Join(d.data(), "bin") }
 func (d *Desk) Check(ctx context.Context) error {
 	for _, m := range d.members {
 		var told strings.Builder
-		if err := server.Check(ctx, m.DataDir(), &told); err != nil {
+		if err := datadir.Check(ctx, m.DataDir(), &told); err != nil {
 			return fmt.Errorf("%w\n%s", err, &told)
 		}
 	}

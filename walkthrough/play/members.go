@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 )
 
@@ -20,8 +21,8 @@ func (d *Desk) startMembers(ctx context.Context, o *Options) error {
 		err = fmt.Errorf("%s has %d members and not %d: delete it, and start again", d.data(), len(there), o.Members)
 	}
 	for _, member := range there {
-		if lab, _ := server.HasLab(ctx, member); lab && err == nil { // a new one was never cut off
-			err = server.Heal(ctx, member)
+		if lab, _ := datadir.HasLab(ctx, member); lab && err == nil { // a new one was never cut off
+			err = datadir.Heal(ctx, member)
 		}
 	}
 	if err != nil {

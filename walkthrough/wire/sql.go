@@ -15,7 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 
 	"kuberow/api/kinds"
-	"kuberow/internal/server"
+	"kuberow/internal/datadir"
 )
 
 // database is the part of kuberow's database in an exchange: a query that gives the same, or the row that was written and what it changed.
@@ -36,7 +36,7 @@ func (d *database) rows(r *reading, before int64, s style) []string {
 	if err != nil || !info.IsResourceRequest {
 		return nil
 	}
-	kind, err := server.Kind(context.Background(), nil, info.Resource+"."+info.APIGroup)
+	kind, err := datadir.Kind(context.Background(), nil, info.Resource+"."+info.APIGroup)
 	if err != nil || info.Subresource != "" && r.Method == http.MethodGet {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package server
+package datadir
 
 import (
 	"context"
@@ -36,14 +36,14 @@ func SaveSnapshot(ctx context.Context, dir, path string) error {
 	if err := errors.Join(os.Chmod(copied, 0o600), sqlstore.SealSnapshot(copied)); err != nil {
 		return err
 	}
-	if err := rename(copied, path); err != nil {
+	if err := Rename(copied, path); err != nil {
 		return fmt.Errorf("save snapshot: %w", err)
 	}
 	return nil
 }
 
-// rename gives a file its name for good: a power cut does not take it back.
-func rename(from, to string) error {
+// Rename gives a file its name for good: a power cut does not take it back.
+func Rename(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return err
 	}
@@ -113,12 +113,12 @@ func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
 	if err := errors.Join(raftlog.Restore(ctx, store, o.BumpRevision), store.Close()); err != nil {
 		return err
 	}
-	err = copyKeys(o.PKI, temporary)
+	err = CopyKeys(o.PKI, temporary)
 	if err == nil && o.PKI != "" {
-		err = rename(filepath.Join(temporary, "pki"), filepath.Join(o.DataDir, "pki"))
+		err = Rename(filepath.Join(temporary, "pki"), filepath.Join(o.DataDir, "pki"))
 	}
 	if err == nil {
-		err = rename(made, filepath.Join(o.DataDir, "cluster.db"))
+		err = Rename(made, filepath.Join(o.DataDir, "cluster.db"))
 	}
 	if err != nil {
 		return fmt.Errorf("restore %s: %w", path, err)
@@ -126,8 +126,8 @@ func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
 	return nil
 }
 
-// copyKeys takes over the keys by which users, nodes and service accounts are known.
-func copyKeys(from, dataDir string) error {
+// CopyKeys takes over the keys by which users, nodes and service accounts are known.
+func CopyKeys(from, dataDir string) error {
 	if from == "" {
 		return nil
 	}
@@ -135,7 +135,7 @@ func copyKeys(from, dataDir string) error {
 	if err := os.MkdirAll(to, 0o700); err != nil {
 		return err
 	}
-	for _, name := range sharedKeys {
+	for _, name := range SharedKeys {
 		data, err := os.ReadFile(filepath.Join(from, name))
 		if err == nil {
 			err = os.WriteFile(filepath.Join(to, name), data, 0o600)

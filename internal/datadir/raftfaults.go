@@ -1,4 +1,4 @@
-package server
+package datadir
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -20,18 +19,6 @@ import (
 )
 
 // kuberow raft: the other side of lab.go. It knows the members only by their files.
-
-// MemberDirs are the directories of the members that a --data-dir means: it may be that of one, or of all that cluster up runs.
-func MemberDirs(dir string) ([]string, error) {
-	if _, err := os.Stat(filepath.Join(dir, "cluster.db")); err == nil {
-		return []string{dir}, nil
-	}
-	all, err := Members(dir)
-	if err == nil && len(all) == 0 {
-		all = []string{dir} // whose error says what is missing
-	}
-	return all, err
-}
 
 // Partition cuts the members of each group off from all that are not in it. One may be called leader: then it returns when the one that was cut off
 // still leads, and knows that it is alone. On a busy machine the leadership may have moved just before the cut.

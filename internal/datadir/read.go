@@ -1,4 +1,4 @@
-package server
+package datadir
 
 import (
 	"context"
@@ -78,11 +78,11 @@ func DockerLabel(dir string) (string, error) {
 	if err := db.Get(&id, "SELECT cluster_id FROM store"); err != nil {
 		return "", fmt.Errorf("read the cluster's name: %w", err)
 	}
-	return docker.LabelCluster + "=" + dockerName(id), nil
+	return docker.LabelCluster + "=" + DockerName(id), nil
 }
 
-// dockerName is the cluster's ID as labels hold it.
-func dockerName(id int64) string { return strconv.FormatUint(uint64(id), 16) }
+// DockerName is the cluster's ID as labels hold it.
+func DockerName(id int64) string { return strconv.FormatUint(uint64(id), 16) }
 
 // Check runs the invariants and prints what it checked; an error when one does not hold.
 func Check(ctx context.Context, dir string, out io.Writer) error {
