@@ -3,15 +3,15 @@
 // Purpose: git log, blame and diff, and everything made for them, work on what a cluster did. Why this shape: each request is a commit,
 // each object a file of its YAML, NAMESPACE/RESOURCE/NAME.yaml, or _cluster/RESOURCE/NAME.yaml. The message ends with the
 // revision, by which the next export knows where to go on. The hardest part: a hundred thousand commits as loose objects would be
-// half a million files, so they go into packs, and only the trees on the way to a changed file are encoded again. What can be lost: what a
-// person changed in the directory, which is the export's own; a crash leaves the branch where it was.
+// half a million files, so they go into packs, and only the trees on the way to a changed file are encoded again. Files that the user
+// added or changed are never removed or overwritten, and a crash leaves the branch where it was.
 package gitexport
 
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -23,8 +23,6 @@ import (
 	"github.com/jmoiron/sqlx"
 	"sigs.k8s.io/yaml"
 )
-
-const branch = plumbing.ReferenceName("refs/heads/main")
 
 // row is one row of kv with its request.
 type row struct {
@@ -53,9 +51,12 @@ const commitsAtOnce = 2000
 
 // Export writes what the repository at dir does not have, and gives the number of commits.
 func Export(ctx context.Context, db *sqlx.DB, dir string) (commits int, err error) {
+	if dir, err = filepath.Abs(dir); err != nil { // go-git expands a leading ~, and package os does not
+		return 0, err
+	}
 	e, err := open(dir)
 	if err != nil {
-		return 0, err
+		return 0, fmt.Errorf("export to %s: %w", dir, err)
 	}
 	var kept, newest int64
 	if err := db.QueryRowxContext(ctx, `SELECT max(compact_revision, 2), current_revision FROM store`).Scan(&kept, &newest); err != nil {
@@ -77,12 +78,14 @@ func Export(ctx context.Context, db *sqlx.DB, dir string) (commits int, err erro
 		}
 		commits += n
 	}
-	return commits, e.checkOut()
+	_, err = checkOut(e.repository, dir, e.previous)
+	return commits, err
 }
 
 // exporter is a repository that is being written to.
 type exporter struct {
 	repository *git.Repository
+	previous   *object.Commit // the tip before this export; nil for none
 	objects    *objects
 	tree       *tree
 	head       plumbing.Hash // zero for none
@@ -102,30 +105,19 @@ func RevisionOf(c *object.Commit) (int64, error) {
 }
 
 func open(dir string) (*exporter, error) {
+	repository, commit, err := openRepository(dir)
+	if err != nil {
+		return nil, err
+	}
 	if err := tidy(dir); err != nil {
 		return nil, fmt.Errorf("remove what an earlier export left: %w", err)
 	}
-	repository, err := git.PlainOpen(dir)
-	if errors.Is(err, git.ErrRepositoryNotExists) {
-		repository, err = git.PlainInitWithOptions(dir, &git.PlainInitOptions{InitOptions: git.InitOptions{DefaultBranch: branch}})
-	}
-	if err != nil {
-		return nil, fmt.Errorf("open the Git repository %s: %w", dir, err)
-	}
-	e := &exporter{repository: repository, objects: newObjects(), tree: &tree{}}
-	ref, err := repository.Head()
-	if errors.Is(err, plumbing.ErrReferenceNotFound) {
+	e := &exporter{repository: repository, previous: commit, objects: newObjects(), tree: &tree{}}
+	if commit == nil {
 		return e, nil
 	}
-	if err != nil {
-		return nil, fmt.Errorf("read HEAD of %s: %w", dir, err)
-	}
-	commit, err := repository.CommitObject(ref.Hash())
-	if err != nil {
-		return nil, fmt.Errorf("read the newest commit of %s: %w", dir, err)
-	}
-	if e.revision, err = RevisionOf(commit); err != nil || ref.Name() != branch {
-		return nil, fmt.Errorf("%s is a Git repository of something else: give a new directory", dir)
+	if e.revision, err = RevisionOf(commit); err != nil {
+		return nil, err
 	}
 	e.head = commit.Hash
 	top, err := commit.Tree()
@@ -159,7 +151,7 @@ func (e *exporter) begin(ctx context.Context, db *sqlx.DB, revision int64) error
 			return err
 		}
 	}
-	newest.User, newest.Agent = "kuberow", "export"
+	newest.User, newest.Agent = baselineUser, baselineAgent
 	if err := e.commit(&newest, fmt.Sprintf("the cluster as it was at revision %d", revision)); err != nil {
 		return err
 	}
@@ -281,18 +273,6 @@ func (e *exporter) flush() error {
 	}
 	if err := e.repository.Storer.SetReference(plumbing.NewHashReference(branch, e.head)); err != nil {
 		return fmt.Errorf("move the branch: %w", err)
-	}
-	return nil
-}
-
-// checkOut brings the files of the newest commit into the directory.
-func (e *exporter) checkOut() error {
-	w, err := e.repository.Worktree()
-	if err == nil {
-		err = w.Reset(&git.ResetOptions{Mode: git.HardReset})
-	}
-	if err != nil {
-		return fmt.Errorf("check out the newest commit: %w", err)
 	}
 	return nil
 }
