@@ -1,0 +1,86 @@
+package dbfile
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/jmoiron/sqlx"
+)
+
+// Vacant returns an error that matches fs.ErrExist unless a new database can be put at path. The names of its
+// journals must be unused too, because SQLite would apply or delete whatever it finds there.
+func Vacant(path string) error {
+	for _, suffix := range []string{"", "-wal", "-shm", "-journal"} {
+		if _, err := os.Lstat(path + suffix); err == nil {
+			return existsError(path + suffix)
+		}
+	}
+	return nil
+}
+
+type existsError string
+
+func (e existsError) Error() string { return string(e) + " already exists" }
+func (existsError) Unwrap() error   { return fs.ErrExist }
+
+// Reserve creates an empty file that only its owner can read. It fails if path is not vacant.
+func Reserve(path string) error {
+	if err := Vacant(path); err != nil {
+		return err
+	}
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	return f.Close()
+}
+
+// Copy writes a consistent copy of db to path, which must be vacant. The file appears only once it is complete.
+func Copy(ctx context.Context, db sqlx.ExecerContext, path string) error {
+	if err := Vacant(path); err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp(filepath.Dir(path), ".kuberow-copy-")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	partial := filepath.Join(dir, "partial")
+	if err := Reserve(partial); err != nil {
+		return err
+	}
+	if _, err := db.ExecContext(ctx, `VACUUM INTO ?`, URI(partial, "")); err != nil {
+		return err
+	}
+	return Publish(partial, path)
+}
+
+// Publish durably moves a closed database to a vacant path on the same file system.
+// Unlike os.Rename, it never replaces a file.
+func Publish(from, to string) error {
+	f, err := os.OpenFile(from, os.O_RDWR, 0)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(f.Sync(), f.Close(), Vacant(to)); err != nil {
+		return err
+	}
+	if os.Link(from, to) == nil {
+		err = os.Remove(from)
+	} else if err = Reserve(to); err == nil { // the file system has no hard links
+		if err = os.Rename(from, to); err != nil {
+			_ = os.Remove(to)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if dir, err := os.Open(filepath.Dir(to)); err == nil {
+		_ = dir.Sync() // unsupported, and not needed, on Windows
+		_ = dir.Close()
+	}
+	return nil
+}

@@ -1,0 +1,130 @@
+// Package dbfile opens and copies SQLite files at paths that a user named. It knows nothing about their schema.
+package dbfile
+
+import (
+	"database/sql"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"modernc.org/sqlite"
+	sqlite3 "modernc.org/sqlite/lib"
+)
+
+// URI returns the SQLite URI of path with the given query string.
+func URI(path, query string) string {
+	escaped := (&url.URL{Path: path}).EscapedPath()
+	if strings.HasPrefix(escaped, "//") {
+		escaped = "//" + escaped // an empty authority, or SQLite would take the first directory for a host
+	}
+	return "file:" + escaped + "?" + query
+}
+
+// Access is what the caller of Source intends to do.
+type Access int
+
+const (
+	// Read never checkpoints an existing WAL. It does not prevent writes; use PRAGMA query_only for that.
+	Read Access = iota
+	// Write allows writes if the file system does.
+	Write
+)
+
+// A busy server holds the write lock most of the time, hence the long timeout. Any connection may run a
+// checkpoint, which is durable on macOS only with fullfsync.
+const pragmas = "&_pragma=busy_timeout(30000)&_pragma=fullfsync(1)"
+
+// Source returns a URI that opens the existing database at path, even in a read-only directory, where SQLite
+// cannot create the -wal and -shm files. More parameters may be appended with "&". The caller must call release
+// after closing its connections.
+func Source(path string, access Access) (uri string, release func(), err error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return "", nil, err
+	}
+	if !info.Mode().IsRegular() {
+		return "", nil, fmt.Errorf("%s is not a regular file", path)
+	}
+	nothing := func() {}
+	immutable := URI(path, "mode=ro&immutable=1")
+	if _, err := os.Stat(walOf(path)); err != nil && info.Mode().Perm()&0o200 == 0 {
+		return immutable, nothing, nil // SQLite would leave read-only -wal and -shm files behind
+	}
+	// Only a read-write connection removes the -wal and -shm files that it created.
+	uri = URI(path, "mode=rw"+pragmas)
+	if access == Read && HasWAL(path) {
+		uri = URI(path, "mode=ro"+pragmas)
+	}
+	if !denied(uri) {
+		return uri, nothing, nil
+	}
+	if denied(immutable) {
+		return "", nil, fmt.Errorf("cannot open %s: check that you have permission to read it", path)
+	}
+	if !HasWAL(path) {
+		return immutable, nothing, nil
+	}
+	return copyWithWAL(path)
+}
+
+// HasWAL reports whether the database has a non-empty WAL, which may hold commits that the main file lacks.
+func HasWAL(path string) bool {
+	info, err := os.Stat(walOf(path))
+	return err == nil && info.Size() > 0
+}
+
+// walOf names the WAL, which SQLite keeps next to the target of a symbolic link.
+func walOf(path string) string {
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		path = target
+	}
+	return path + "-wal"
+}
+
+// denied reports whether the file system prevents reading. Other errors are left to the caller's first query.
+func denied(uri string) bool {
+	db, err := sql.Open("sqlite", uri)
+	if err != nil {
+		return false
+	}
+	defer db.Close()
+	var failure *sqlite.Error
+	if !errors.As(db.QueryRow(`PRAGMA user_version`).Scan(new(int64)), &failure) {
+		return false
+	}
+	class := failure.Code() & 0xff
+	return class == sqlite3.SQLITE_CANTOPEN || class == sqlite3.SQLITE_READONLY
+}
+
+// copyWithWAL copies a database and its WAL to a temporary directory, where SQLite can rebuild the WAL index.
+func copyWithWAL(path string) (uri string, release func(), err error) {
+	dir, err := os.MkdirTemp("", "kuberow-read-")
+	if err != nil {
+		return "", nil, err
+	}
+	release = func() { _ = os.RemoveAll(dir) }
+	copied := filepath.Join(dir, "cluster.db")
+	if err := errors.Join(copyBytes(path, copied), copyBytes(walOf(path), copied+"-wal")); err != nil {
+		release()
+		return "", nil, fmt.Errorf("copy %s out of its read-only directory: %w", path, err)
+	}
+	return URI(copied, "mode=ro"+pragmas), release, nil
+}
+
+func copyBytes(from, to string) error {
+	in, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	out, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(out, in)
+	return errors.Join(err, out.Close())
+}
