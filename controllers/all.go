@@ -1,5 +1,7 @@
 package controllers
 
+import "time"
+
 // Options are what controllers can be told.
 type Options struct {
 	Fleet Fleet
@@ -11,6 +13,10 @@ type Options struct {
 
 	Others OtherServers // nil: there are none
 
+	// NamespaceDelay is how long the objects in a deleted namespace are left alone, so that a client can finish
+	// deleting them itself. kube-controller-manager waits 5 seconds. Zero means no delay.
+	NamespaceDelay time.Duration
+
 	RemoveVolume RemoveVolume // from the runtime that keeps persistent volumes; nil: there is nothing to remove
 }
 
@@ -19,7 +25,7 @@ type Options struct {
 func All(o Options) []Controller {
 	return []Controller{
 		NodeFleet(o.Fleet),
-		Namespace(o.Others),
+		newNamespace(o.Others, o.NamespaceDelay),
 		ServiceAccountDefault(),
 		ServiceAccountToken(o.SignToken),
 		LegacyTokenCleaner(),

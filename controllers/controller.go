@@ -109,6 +109,14 @@ type Outcome struct {
 	Writes []Write
 	// Again asks to be called for a key at a time, though nothing changed.
 	Again map[Key]time.Time
+
+	postponed []Key // keys in Again that Settled waits for
+}
+
+// postpone requeues a key whose work is certain to happen soon. Unlike other timers, it keeps Settled waiting.
+func postpone(o *Outcome, k Key, until time.Time) {
+	o.again(k, until)
+	o.postponed = append(o.postponed, k)
 }
 
 // Write is one write of an Outcome. Writes of one key run in order, and when one

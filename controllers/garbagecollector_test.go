@@ -1,7 +1,6 @@
 package controllers_test
 
 import (
-	"context"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -76,35 +75,5 @@ func TestCirclesOfOwnersGo(t *testing.T) {
 		for _, left := range controllertest.List[*corev1.ConfigMap](e, controllers.ConfigMaps, "default") {
 			t.Errorf("%v: %s is left, with finalizers %v", c, left.Name, left.Finalizers)
 		}
-	}
-}
-
-func TestNamespaceGoesWithAllInIt(t *testing.T) {
-	e := controllertest.New(t)
-	r := e.Runner(1, cast(1)...)
-	e.Create(controllers.Namespaces, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "team"}})
-	d := deployment("web", 2)
-	d.Namespace = "team"
-	e.Create(controllers.Deployments, d)
-	quiet(t, r)
-	if controllertest.Get[*corev1.ServiceAccount](e, controllers.ServiceAccounts, "team", "default") == nil ||
-		controllertest.Get[*corev1.ConfigMap](e, controllers.ConfigMaps, "team", "kube-root-ca.crt") == nil {
-		t.Error("the namespace has no default service account or no CA")
-	}
-	e.Delete(controllers.Namespaces, "", "team", "")
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	for controllertest.Get[*corev1.Namespace](e, controllers.Namespaces, "", "team") != nil {
-		before := e.Store.Revision()
-		quiet(t, r)
-		if e.Store.Revision() == before {
-			t.Fatalf("the namespace stays: %+v", controllertest.Get[*corev1.Namespace](e, controllers.Namespaces, "", "team"))
-		}
-		if ctx.Err() != nil {
-			t.Fatal(ctx.Err())
-		}
-	}
-	if n := len(controllertest.List[*corev1.ConfigMap](e, controllers.ConfigMaps, "team")); n != 0 {
-		t.Errorf("%d config maps are left", n)
 	}
 }

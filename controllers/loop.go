@@ -53,6 +53,8 @@ type loop struct {
 	own      map[int64]bool // revisions of own writes, until they are read back
 	tick     time.Time      // when Every is up
 
+	postponed map[Key]bool // keys that their last step postponed
+
 	mu    sync.Mutex
 	woken []Key // by Wake
 
@@ -72,7 +74,7 @@ type timer struct {
 
 func newLoop(r *Runner, c *Controller) *loop {
 	return &loop{
-		r: r, c: c, user: userOf(c),
+		r: r, c: c, user: userOf(c), postponed: map[Key]bool{},
 		isDue: map[Key]bool{}, byTime: map[Key]bool{}, causes: map[Key]sqlstore.Cause{}, specs: map[Key]sqlstore.Cause{}, timers: map[Key]timer{},
 		failures: map[Key]int{}, own: map[int64]bool{}, bell: make(chan struct{}, 1), slots: make(chan struct{}, r.cfg.Parallel),
 	}
@@ -167,6 +169,9 @@ func (l *loop) pass(ctx context.Context) (bool, error) {
 	}
 	keys := l.due
 	l.due, l.isDue = nil, map[Key]bool{}
+	for _, k := range keys {
+		delete(l.postponed, k)
+	}
 	err = l.act(ctx, keys)
 	clear(l.byTime)
 	l.forget(keys)
@@ -197,6 +202,9 @@ func (l *loop) act(ctx context.Context, keys []Key) error {
 	}
 	for k := range failed {
 		l.fail(k)
+	}
+	for _, k := range out.postponed {
+		l.postponed[k] = true
 	}
 	for k, t := range out.Again {
 		l.remind(k, timer{at: t})

@@ -35,30 +35,48 @@ type OtherServers interface {
 }
 
 // Namespace is namespace-controller; others is nil where there are none.
-func Namespace(others OtherServers) Controller {
+func Namespace(others OtherServers) Controller { return newNamespace(others, 0) }
+
+// newNamespace returns namespace-controller. others may be nil. The controller leaves a namespace alone for delay after
+// its deletion, because kubectl delete -f fails if an object in the manifest is already gone.
+func newNamespace(others OtherServers, delay time.Duration) Controller {
 	return Controller{
 		Name: "namespace-controller",
 		Keys: keyMap{
 			Namespaces: itself,
-			Pods: func(_ View, c Object) []Key {
+			Pods: func(v View, c Object) []Key {
 				if c.Now != nil {
 					return nil
 				}
-				return []Key{{Name: accessor(c.Prev).GetNamespace()}}
+				ns := get[*corev1.Namespace](v, Namespaces, "", accessor(c.Prev).GetNamespace())
+				if ns == nil || ns.DeletionTimestamp == nil || delayed(ns, delay, v.Now()) {
+					return nil // an unrelated pod must not become the cause of the postponed work
+				}
+				return []Key{NameKey(ns)}
 			},
 		},
-		Step: func(v View, keys []Key) Outcome { return stepNamespaces(v, keys, others) },
+		Step: func(v View, keys []Key) Outcome { return stepNamespaces(v, keys, others, delay) },
 	}
 }
 
 // finalizerPatience is how often a namespace is looked at in which something waits for finalizers.
 const finalizerPatience = time.Second
 
-func stepNamespaces(v View, keys []Key, others OtherServers) Outcome {
+// delayed reports whether ns was deleted less than delay ago. A deletion time far in the future, which means that the
+// clock was set back, causes no delay.
+func delayed(ns *corev1.Namespace, delay time.Duration, now time.Time) bool {
+	return now.Sub(ns.DeletionTimestamp.Time).Abs() < delay
+}
+
+func stepNamespaces(v View, keys []Key, others OtherServers, delay time.Duration) Outcome {
 	var out Outcome
 	for _, k := range keys {
 		ns := get[*corev1.Namespace](v, Namespaces, "", k.Name)
 		if ns == nil || ns.DeletionTimestamp == nil || len(ns.Spec.Finalizers) == 0 {
+			continue
+		}
+		if delayed(ns, delay, v.Now()) {
+			postpone(&out, k, ns.DeletionTimestamp.Add(delay))
 			continue
 		}
 		emptyNamespace(v, k, ns, others, &out)

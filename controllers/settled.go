@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
@@ -19,7 +20,7 @@ import (
 // All changes of one ripple have the same origin. Nothing is left when
 //
 //	every loop has acted on the ripple's newest change,
-//	no key of it is about to be tried again or is worked on outside of a Step (a container starts),
+//	no key of it is postponed, is about to be tried again or is worked on outside of a Step (a container starts),
 //	and no event of it waits to be written.
 //
 // The loops are asked first and the newest change is looked up after them: a write that came
@@ -30,6 +31,7 @@ type progress struct {
 	mu    sync.Mutex
 	acted int64          // all changes up to here were read, and what they wanted is written
 	open  map[int64]bool // origins of keys that are not done; nil for none
+	later []int64        // origins of postponed keys; Quiet ignores them, because they wait for the clock
 
 	turn  time.Time // when the last pass began that has ended
 	until time.Time // the loop sleeps, and has something to do by itself then; zero while it is awake
@@ -57,8 +59,12 @@ func (l *loop) publish() {
 			add(k)
 		}
 	}
+	var later []int64
+	for k := range l.postponed {
+		later = append(later, originOf(l.causes[k]))
+	}
 	l.progress.mu.Lock()
-	l.progress.acted, l.progress.open = l.after, open
+	l.progress.acted, l.progress.open, l.progress.later = l.after, open, later
 	l.progress.mu.Unlock()
 	l.r.moved.ring()
 }
@@ -134,7 +140,7 @@ func (r *Runner) progress(origin int64) (acted int64, open bool) {
 		l.mu.Unlock()
 		l.progress.mu.Lock()
 		acted = min(acted, l.progress.acted)
-		open = open || l.progress.open[origin]
+		open = open || l.progress.open[origin] || slices.Contains(l.progress.later, origin)
 		l.progress.mu.Unlock()
 	}
 	return acted, open || r.recorder.waits(origin)
