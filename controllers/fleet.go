@@ -33,6 +33,8 @@ type Fleet struct {
 	// Starting says that the kubelet has not heard of its engine yet: the nodes that there are stay as they were meanwhile, since their containers
 	// most likely run. nil: never. Wake it likewise.
 	Starting func() bool
+	// Labels are added to each node when it registers.
+	Labels map[string]string
 }
 
 // FleetNames names n nodes.
@@ -207,6 +209,7 @@ func (f Fleet) node(name string, now metav1.Time) *corev1.Node {
 	if len(f.Zones) > 0 {
 		labels[corev1.LabelTopologyRegion], labels[corev1.LabelTopologyZone] = fleetRegion, f.Zones[i%len(f.Zones)]
 	}
+	maps.Copy(labels, f.Labels)
 	capacity := corev1.ResourceList{
 		corev1.ResourceCPU: resource.MustParse("32"), corev1.ResourceMemory: resource.MustParse("256Gi"),
 		corev1.ResourcePods: resource.MustParse("110"), corev1.ResourceEphemeralStorage: resource.MustParse("256Gi"),
