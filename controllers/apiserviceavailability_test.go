@@ -13,6 +13,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 // TestAvailabilityOfAPIServices follows one as what it needs comes to be.
@@ -21,7 +22,7 @@ func TestAvailabilityOfAPIServices(t *testing.T) {
 	var lost error
 	r := e.Runner(1, controllers.APIServiceAvailability(func(context.Context, string) error { return lost }))
 	reason := func(name string) string {
-		quiet(t, r)
+		fixture.Run(t, r)
 		s := controllertest.Get[*apiregistrationv1.APIService](e, controllers.APIServices, "", name)
 		if len(s.Status.Conditions) != 1 {
 			t.Fatalf("%s: conditions %v", name, s.Status.Conditions)

@@ -14,6 +14,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func TestAnAutoscalerWithoutMetricsKeepsTheBounds(t *testing.T) {
@@ -40,7 +41,7 @@ func TestAnAutoscalerWithoutMetricsKeepsTheBounds(t *testing.T) {
 			"  mutate horizontalpodautoscalers/status h"}, "", 5},
 	} {
 		t.Run(fmt.Sprint(size), func(t *testing.T) {
-			v := controllertest.NewView(t, h.DeepCopy(), deployment("web", size))
+			v := controllertest.NewView(t, h.DeepCopy(), fixture.Deployment("web", size))
 			out := controllers.Autoscaler().Step(v, []controllers.Key{{Namespace: "default", Name: "h"}})
 			if got := v.Told(out); !slices.Equal(got, test.told) {
 				t.Errorf("got  %q\nwant %q", got, test.told)
@@ -63,16 +64,16 @@ func TestAnAutoscalerWithoutMetricsKeepsTheBounds(t *testing.T) {
 
 func TestAnAutoscalerScalesThroughTheScaleSubresource(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, cast(1)...)
-	quiet(t, r)
+	r := e.Runner(1, fixture.Controllers(1)...)
+	fixture.Run(t, r)
 	least := int32(3)
-	e.Create(controllers.Deployments, deployment("web", 2))
+	e.Create(controllers.Deployments, fixture.Deployment("web", 2))
 	e.Create(controllers.HorizontalPodAutoscalers, &autoscalingv2.HorizontalPodAutoscaler{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "autoscaling/v2", Kind: "HorizontalPodAutoscaler"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "h"},
 		Spec: autoscalingv2.HorizontalPodAutoscalerSpec{MinReplicas: &least, MaxReplicas: 5,
 			ScaleTargetRef: autoscalingv2.CrossVersionObjectReference{APIVersion: "apps/v1", Kind: "Deployment", Name: "web"}}})
-	quiet(t, r)
+	fixture.Run(t, r)
 	d := controllertest.Get[*appsv1.Deployment](e, controllers.Deployments, "default", "web")
 	h := controllertest.Get[*autoscalingv2.HorizontalPodAutoscaler](e, controllers.HorizontalPodAutoscalers, "default", "h")
 	if d.Status.ReadyReplicas != 3 || h.Status.DesiredReplicas != 3 || h.Status.LastScaleTime == nil {
@@ -86,8 +87,8 @@ func TestTwoAutoscalersOfTheSamePodsComputeNothing(t *testing.T) {
 			Spec: autoscalingv2.HorizontalPodAutoscalerSpec{MaxReplicas: 5, Metrics: make([]autoscalingv2.MetricSpec, 1),
 				ScaleTargetRef: autoscalingv2.CrossVersionObjectReference{APIVersion: "apps/v1", Kind: "Deployment", Name: "web"}}}
 	}
-	web := deployment("web", 3)
-	p := pod("web-1", nil, controllertest.Now)
+	web := fixture.Deployment("web", 3)
+	p := fixture.Pod("web-1", nil, controllertest.Now)
 	p.Labels = web.Spec.Selector.MatchLabels
 	v := controllertest.NewView(t, of("a"), of("b"), web, p)
 	why := "pods by selector " + metav1.FormatLabelSelector(web.Spec.Selector) + " are controlled by more than one HPA (e.g. [default/a default/b])"
@@ -102,7 +103,7 @@ func TestAutoscalersDoNotWaitForEachOther(t *testing.T) {
 	var objs []runtime.Object
 	var keys []controllers.Key
 	for _, name := range []string{"a", "b"} {
-		objs = append(objs, deployment(name, 9), &autoscalingv2.HorizontalPodAutoscaler{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name},
+		objs = append(objs, fixture.Deployment(name, 9), &autoscalingv2.HorizontalPodAutoscaler{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name},
 			Spec: autoscalingv2.HorizontalPodAutoscalerSpec{MaxReplicas: 5,
 				ScaleTargetRef: autoscalingv2.CrossVersionObjectReference{APIVersion: "apps/v1", Kind: "Deployment", Name: name}}})
 		keys = append(keys, controllers.Key{Namespace: "default", Name: name})

@@ -19,6 +19,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 // requestFor makes a CertificateSigningRequest.
@@ -76,7 +77,7 @@ func TestRequestsAreSigned(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	quiet(t, r)
+	fixture.Run(t, r)
 	for name, want := range map[string]string{
 		"jane": "signed", "server": "invalid usage for client certificate: server auth", "waits": "", "node": "signed", "impostor": "",
 	} {

@@ -12,6 +12,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func TestCronJobStartsWhatIsDue(t *testing.T) {
@@ -117,7 +118,7 @@ func TestAJobInACronJobsNameIsToldAndCounted(t *testing.T) {
 	suspend, end := true, metav1.NewTime(controllertest.Now)
 	cj := &batchv1.CronJob{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "tick", UID: "tick-uid"},
 		Spec: batchv1.CronJobSpec{Suspend: &suspend}, Status: batchv1.CronJobStatus{Active: []corev1.ObjectReference{{Name: "lost", UID: "lost-uid"}}}}
-	byHand := job("by-hand", 1, 1, func(j *batchv1.Job) {
+	byHand := fixture.Job("by-hand", 1, 1, func(j *batchv1.Job) {
 		j.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(cj, batchv1.SchemeGroupVersion.WithKind("CronJob"))}
 	})
 	done := byHand.DeepCopy()

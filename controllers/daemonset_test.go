@@ -14,6 +14,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func daemonSet(image string, change ...func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
@@ -57,7 +58,7 @@ func TestDaemonSetSteps(t *testing.T) {
 		return out.Writes[0].Name[len("agent-"):]
 	}
 	on := func(d *appsv1.DaemonSet, name, node, hash string, change ...func(*corev1.Pod)) *corev1.Pod {
-		return pod(name, nil, controllertest.Now.Add(-time.Hour), append([]func(*corev1.Pod){func(p *corev1.Pod) {
+		return fixture.Pod(name, nil, controllertest.Now.Add(-time.Hour), append([]func(*corev1.Pod){func(p *corev1.Pod) {
 			p.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(d, appsv1.SchemeGroupVersion.WithKind("DaemonSet"))}
 			p.Labels = map[string]string{"app": "agent", appsv1.DefaultDaemonSetUniqueLabelKey: hash}
 			p.Spec.NodeName = node
@@ -83,12 +84,12 @@ func TestDaemonSetSteps(t *testing.T) {
 		"a cordoned node has one too":      {[]runtime.Object{d, node("a", cordoned)}, created, "1 0 0 0 0"},
 		"the younger of two goes":          {[]runtime.Object{d, node("a"), on(d, "p", "a", now), on(d, "q", "a", now)}, deleted("q"), "1 1 0 1 1"},
 		"one outdated at a time":           {[]runtime.Object{d, node("a"), node("b"), on(d, "p", "a", "old"), on(d, "q", "b", "old")}, deleted("p"), "2 2 0 2 0"},
-		"not while another is missing":     {[]runtime.Object{d, node("a"), node("b"), on(d, "p", "a", now, unready), on(d, "q", "b", "old")}, nil, "2 2 0 1 1"},
-		"what serves nobody goes at once":  {[]runtime.Object{d, node("a"), on(d, "p", "a", "old", unready)}, deleted("p"), "1 1 0 0 0"},
+		"not while another is missing":     {[]runtime.Object{d, node("a"), node("b"), on(d, "p", "a", now, fixture.Unready), on(d, "q", "b", "old")}, nil, "2 2 0 1 1"},
+		"what serves nobody goes at once":  {[]runtime.Object{d, node("a"), on(d, "p", "a", "old", fixture.Unready)}, deleted("p"), "1 1 0 0 0"},
 		"OnDelete leaves that to you":      {[]runtime.Object{onDelete, node("a"), on(d, "p", "a", "old")}, nil, "1 1 0 1 0"},
 		"surging, the new one comes first": {[]runtime.Object{surging, node("a"), on(d, "p", "a", "old")}, created, "1 1 0 1 0"},
 		"then the old one goes":            {[]runtime.Object{surging, node("a"), on(d, "p", "a", "old"), on(d, "q", "a", now)}, deleted("p"), "1 1 0 1 0"},
-		"not before the new one is ready":  {[]runtime.Object{surging, node("a"), on(d, "p", "a", "old"), on(d, "q", "a", now, unready)}, nil, "1 1 0 1 0"},
+		"not before the new one is ready":  {[]runtime.Object{surging, node("a"), on(d, "p", "a", "old"), on(d, "q", "a", now, fixture.Unready)}, nil, "1 1 0 1 0"},
 		"a failed one": {[]runtime.Object{d, node("a"), on(d, "p", "a", now, failed)},
 			append([]string{"event Warning FailedDaemonPod: Found failed daemon pod default/p on node a, will try to kill it"}, deleted("p")...), "1 1 0 1 1"},
 	} {
@@ -114,14 +115,14 @@ func TestDaemonSetSteps(t *testing.T) {
 
 func TestADaemonSetRunsOnEveryNodeAndRollsOut(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, cast(3)...)
-	quiet(t, r)
+	r := e.Runner(1, fixture.Controllers(3)...)
+	fixture.Run(t, r)
 	e.Create(controllers.DaemonSets, daemonSet("agent:1"))
-	quiet(t, r)
+	fixture.Run(t, r)
 	e.Mutate(controllers.DaemonSets, "default", "agent", "", func(obj runtime.Object) {
 		obj.(*appsv1.DaemonSet).Spec.Template.Spec.Containers[0].Image = "agent:2"
 	})
-	quiet(t, r)
+	fixture.Run(t, r)
 	nodes := map[string]string{}
 	for _, p := range controllertest.List[*corev1.Pod](e, controllers.Pods, "default") {
 		nodes[p.Spec.NodeName] += p.Spec.Containers[0].Image

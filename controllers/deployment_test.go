@@ -13,13 +13,12 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
-
-var webKey = controllers.Key{Namespace: "default", Name: "web"}
 
 // stored is a Deployment as it stands in the store.
 func stored(replicas int32, image string, change ...func(*appsv1.Deployment)) *appsv1.Deployment {
-	d := deployment("web", replicas)
+	d := fixture.Deployment("web", replicas)
 	d.UID, d.Generation = "web-uid", 1
 	d.Spec.Template.Spec.Containers[0].Image = image
 	quarter, deadline, limit := intstr.FromString("25%"), int32(600), int32(10)
@@ -108,7 +107,7 @@ func TestDeploymentSteps(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := controllertest.NewView(t, test.objs...)
-			out := controllers.Deployment().Step(v, []controllers.Key{webKey})
+			out := controllers.Deployment().Step(v, []controllers.Key{fixture.WebKey})
 			if diff := cmp.Diff(test.want, v.Told(out)); diff != "" {
 				t.Errorf("writes (-want +got):\n%s", diff)
 			}
@@ -127,13 +126,13 @@ func TestDeploymentTimesOut(t *testing.T) {
 	rs.Status.ReadyReplicas, rs.Status.AvailableReplicas = 0, 0
 	v := controllertest.NewView(t, d, rs)
 	reason := func() (string, time.Time) {
-		out := controllers.Deployment().Step(v, []controllers.Key{webKey})
+		out := controllers.Deployment().Step(v, []controllers.Key{fixture.WebKey})
 		for _, c := range v.Changed(out, controllers.Deployments, "default", "web").(*appsv1.Deployment).Status.Conditions {
 			if c.Type == appsv1.DeploymentProgressing {
-				return c.Reason, out.Again[webKey]
+				return c.Reason, out.Again[fixture.WebKey]
 			}
 		}
-		return "", out.Again[webKey]
+		return "", out.Again[fixture.WebKey]
 	}
 	got, again := reason()
 	if want := began.Add(601 * time.Second); got != "NewReplicaSetCreated" || !again.Equal(want) {

@@ -15,12 +15,13 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func TestBudgetsCountWhatMayGo(t *testing.T) {
 	ready, minute := controllertest.Now.Add(-time.Hour), time.Minute
-	rs := replicaSet(4)
-	three := []runtime.Object{rs, pod("a", rs, ready), pod("b", rs, ready), pod("c", rs, ready)}
+	rs := fixture.ReplicaSet(4)
+	three := []runtime.Object{rs, fixture.Pod("a", rs, ready), fixture.Pod("b", rs, ready), fixture.Pod("c", rs, ready)}
 	least := func(v string) policyv1.PodDisruptionBudgetSpec {
 		n := intstr.Parse(v)
 		return policyv1.PodDisruptionBudgetSpec{MinAvailable: &n}
@@ -33,7 +34,7 @@ func TestBudgetsCountWhatMayGo(t *testing.T) {
 		return map[string]metav1.Time{"a": metav1.NewTime(controllertest.Now.Add(-ago)), "gone": metav1.NewTime(controllertest.Now)}
 	}
 	stray := func(kind string) *corev1.Pod {
-		return pod("s", nil, ready, func(p *corev1.Pod) {
+		return fixture.Pod("s", nil, ready, func(p *corev1.Pod) {
 			p.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(rs, appsv1.SchemeGroupVersion.WithKind(kind))}
 		})
 	}
@@ -53,7 +54,7 @@ func TestBudgetsCountWhatMayGo(t *testing.T) {
 		"more than there are":    {most("9"), nil, three, "3 0 3 4 [] SufficientPods", nil},
 		"one is evicted":         {least("2"), taken(minute), three, "2 2 0 3 [a] InsufficientPods", nil},
 		"it was never deleted":   {least("2"), taken(3 * minute), three, "3 2 1 3 [] SufficientPods", []string{"event Warning NotDeleted: Pod was expected by PDB default/default to be deleted but it wasn't"}},
-		"not ready":              {least("1"), nil, []runtime.Object{rs, pod("a", rs, time.Time{})}, "0 1 0 1 [] InsufficientPods", nil},
+		"not ready":              {least("1"), nil, []runtime.Object{rs, fixture.Pod("a", rs, time.Time{})}, "0 1 0 1 [] InsufficientPods", nil},
 		"of an unscalable owner": {most("1"), nil, []runtime.Object{stray("DaemonSet")}, "0 0 0 0 [] SyncFailed", []string{"event Warning CalculateExpectedPodCountFailed: Failed to calculate the number of expected pods: daemonsets.apps does not implement the scale subresource"}},
 		"of an owner that is not": {most("1"), nil, []runtime.Object{stray("Deployment")}, "0 0 0 0 [] SyncFailed",
 			[]string{`event Warning CalculateExpectedPodCountFailed: Failed to calculate the number of expected pods: found no controllers for pod "s"`}},
@@ -88,7 +89,7 @@ func TestBudgetsCountWhatMayGo(t *testing.T) {
 
 func TestADisruptionThatNeverCameIsTakenBack(t *testing.T) {
 	for ago, want := range map[time.Duration]corev1.ConditionStatus{time.Minute: corev1.ConditionTrue, 3 * time.Minute: corev1.ConditionFalse} {
-		p := pod("a", nil, controllertest.Now, func(p *corev1.Pod) {
+		p := fixture.Pod("a", nil, controllertest.Now, func(p *corev1.Pod) {
 			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(controllertest.Now.Add(-ago))}}
 		})
 		v := controllertest.NewView(t, p)

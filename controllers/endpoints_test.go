@@ -13,6 +13,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func service(change ...func(*corev1.Service)) *corev1.Service {
@@ -28,7 +29,7 @@ func service(change ...func(*corev1.Service)) *corev1.Service {
 }
 
 func podAt(name, ip string, ready bool) *corev1.Pod {
-	p := pod(name, nil, controllertest.Now)
+	p := fixture.Pod(name, nil, controllertest.Now)
 	if !ready {
 		p.Status.Conditions = nil
 	}
@@ -42,7 +43,7 @@ func TestSlicesHoldAHundredEach(t *testing.T) {
 		objs = append(objs, podAt(fmt.Sprintf("p%03d", i), fmt.Sprintf("10.112.1.%d", i), true))
 	}
 	v := controllertest.NewView(t, objs...)
-	out := controllers.EndpointSlice().Step(v, []controllers.Key{webKey})
+	out := controllers.EndpointSlice().Step(v, []controllers.Key{fixture.WebKey})
 	var sizes []int
 	for _, w := range out.Writes {
 		slice := w.Object.(*discoveryv1.EndpointSlice)
@@ -58,18 +59,18 @@ func TestSlicesHoldAHundredEach(t *testing.T) {
 
 func TestASliceOfNoPodsStays(t *testing.T) {
 	v := controllertest.NewView(t, service())
-	out := controllers.EndpointSlice().Step(v, []controllers.Key{webKey})
+	out := controllers.EndpointSlice().Step(v, []controllers.Key{fixture.WebKey})
 	if told := v.Told(out); !slices.Equal(told, []string{"create endpointslices web-*"}) {
 		t.Fatalf("without pods: got %q", told)
 	}
 	made := out.Writes[0].Object.(*discoveryv1.EndpointSlice)
 	made.Name = "web-abc"
 	v = controllertest.NewView(t, service(), made)
-	if told := v.Told(controllers.EndpointSlice().Step(v, []controllers.Key{webKey})); len(told) != 0 {
+	if told := v.Told(controllers.EndpointSlice().Step(v, []controllers.Key{fixture.WebKey})); len(told) != 0 {
 		t.Errorf("when it is there: got %q", told)
 	}
 	v = controllertest.NewView(t, service(), made, podAt("p", "10.112.1.1", true))
-	out = controllers.EndpointSlice().Step(v, []controllers.Key{webKey})
+	out = controllers.EndpointSlice().Step(v, []controllers.Key{fixture.WebKey})
 	if told := v.Told(out); !slices.Equal(told, []string{"mutate endpointslices web-abc"}) {
 		t.Errorf("when the first pod comes: got %q, want the slice used again", told)
 	}
@@ -77,7 +78,7 @@ func TestASliceOfNoPodsStays(t *testing.T) {
 
 func TestEndpointsTellReadyFromNot(t *testing.T) {
 	v := controllertest.NewView(t, service(), podAt("b", "10.112.1.2", true), podAt("a", "10.112.1.1", true), podAt("c", "10.112.1.3", false))
-	out := controllers.EndpointsController().Step(v, []controllers.Key{webKey})
+	out := controllers.EndpointsController().Step(v, []controllers.Key{fixture.WebKey})
 	e := out.Writes[0].Object.(*corev1.Endpoints)
 	if len(e.Subsets) != 1 {
 		t.Fatalf("subsets: %+v", e.Subsets)

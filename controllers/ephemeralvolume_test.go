@@ -9,10 +9,11 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func TestAnEphemeralVolumeGetsItsClaim(t *testing.T) {
-	p := pod("web", nil, controllertest.Now)
+	p := fixture.Pod("web", nil, controllertest.Now)
 	p.UID = "web-uid"
 	p.Spec.Volumes = []corev1.Volume{{Name: "plain"}, {Name: "scratch", VolumeSource: corev1.VolumeSource{Ephemeral: &corev1.EphemeralVolumeSource{
 		VolumeClaimTemplate: &corev1.PersistentVolumeClaimTemplate{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}},

@@ -11,6 +11,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 // TestCascades deletes a Deployment in the three ways, on a real store.
@@ -22,11 +23,11 @@ func TestCascades(t *testing.T) {
 	} {
 		t.Run(policy, func(t *testing.T) {
 			e := controllertest.New(t)
-			r := e.Runner(1, cast(1)...)
-			e.Create(controllers.Deployments, deployment("web", 2))
-			quiet(t, r)
+			r := e.Runner(1, fixture.Controllers(1)...)
+			e.Create(controllers.Deployments, fixture.Deployment("web", 2))
+			fixture.Run(t, r)
 			e.Delete(controllers.Deployments, "default", "web", policy)
-			quiet(t, r)
+			fixture.Run(t, r)
 			sets := controllertest.List[*appsv1.ReplicaSet](e, controllers.ReplicaSets, "default")
 			owned := 0
 			for _, rs := range sets {
@@ -67,11 +68,11 @@ func TestCirclesOfOwnersGo(t *testing.T) {
 					{APIVersion: "v1", Kind: "ConfigMap", Name: owner, UID: uids[owner], BlockOwnerDeletion: &blocks}}
 			})
 		}
-		quiet(t, r)
+		fixture.Run(t, r)
 		for _, name := range c.doomed {
 			e.Delete(controllers.ConfigMaps, "default", name, "Foreground")
 		}
-		quiet(t, r)
+		fixture.Run(t, r)
 		for _, left := range controllertest.List[*corev1.ConfigMap](e, controllers.ConfigMaps, "default") {
 			t.Errorf("%v: %s is left, with finalizers %v", c, left.Name, left.Finalizers)
 		}

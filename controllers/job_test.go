@@ -14,29 +14,17 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
-
-func job(name string, completions, parallelism int32, change ...func(*batchv1.Job)) *batchv1.Job {
-	j := &batchv1.Job{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "batch/v1", Kind: "Job"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name},
-		Spec: batchv1.JobSpec{Completions: &completions, Parallelism: &parallelism, BackoffLimit: ptr.To[int32](6),
-			Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{RestartPolicy: corev1.RestartPolicyNever, Containers: []corev1.Container{{Name: "c", Image: "busybox:1"}}}}},
-	}
-	for _, f := range change {
-		f(j)
-	}
-	return j
-}
 
 func TestJobsComplete(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, cast(1)...)
-	quiet(t, r)
+	r := e.Runner(1, fixture.Controllers(1)...)
+	fixture.Run(t, r)
 	indexed := batchv1.IndexedCompletion
-	e.Create(controllers.Jobs, job("plain", 4, 2))
-	e.Create(controllers.Jobs, job("indexed", 3, 3, func(j *batchv1.Job) { j.Spec.CompletionMode = &indexed }))
-	quiet(t, r)
+	e.Create(controllers.Jobs, fixture.Job("plain", 4, 2))
+	e.Create(controllers.Jobs, fixture.Job("indexed", 3, 3, func(j *batchv1.Job) { j.Spec.CompletionMode = &indexed }))
+	fixture.Run(t, r)
 	for name, want := range map[string]string{"plain": "4 []", "indexed": "3 [0-2]"} {
 		j := controllertest.Get[*batchv1.Job](e, controllers.Jobs, "default", name)
 		var types []batchv1.JobConditionType
@@ -58,12 +46,12 @@ func TestJobsComplete(t *testing.T) {
 // A Job must be stoppable while its pods are ready: its status may say nothing that is refused, and the pods go first.
 func TestAJobCanBeStopped(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, cast(1)...)
-	quiet(t, r)
+	r := e.Runner(1, fixture.Controllers(1)...)
+	fixture.Run(t, r)
 	for _, name := range []string{"deadline", "suspend", "shrink"} {
-		e.Create(controllers.Jobs, job(name, 3, 3, func(j *batchv1.Job) { j.Spec.Template.Spec.RestartPolicy = corev1.RestartPolicyOnFailure }))
+		e.Create(controllers.Jobs, fixture.Job(name, 3, 3, func(j *batchv1.Job) { j.Spec.Template.Spec.RestartPolicy = corev1.RestartPolicyOnFailure }))
 	}
-	quiet(t, r)
+	fixture.Run(t, r)
 	look := func(name string) string {
 		t.Helper()
 		s := controllertest.Get[*batchv1.Job](e, controllers.Jobs, "default", name).Status
@@ -83,7 +71,7 @@ func TestAJobCanBeStopped(t *testing.T) {
 	change := func(name string, f func(*batchv1.JobSpec)) {
 		t.Helper()
 		e.Mutate(controllers.Jobs, "default", name, "", func(obj runtime.Object) { f(&obj.(*batchv1.Job).Spec) })
-		quiet(t, r)
+		fixture.Run(t, r)
 	}
 	check := func(name, want string) {
 		t.Helper()
@@ -120,7 +108,7 @@ func owned(j *batchv1.Job, name string, phase corev1.PodPhase, change ...func(*c
 
 // storedJob is a Job as the API server stores it.
 func storedJob(completions, parallelism int32, change ...func(*batchv1.Job)) *batchv1.Job {
-	j := job("j", completions, parallelism, change...)
+	j := fixture.Job("j", completions, parallelism, change...)
 	j.UID, j.Spec.Selector = "j-uid", &metav1.LabelSelector{MatchLabels: map[string]string{"job": "j"}}
 	j.Spec.Template.Labels = j.Spec.Selector.MatchLabels
 	return j
@@ -238,15 +226,15 @@ func TestPodsOfALostJobAreLetGo(t *testing.T) {
 	for _, policy := range []string{"Background", "Foreground", "Orphan"} {
 		t.Run(policy, func(t *testing.T) {
 			e := controllertest.New(t)
-			r := e.Runner(1, cast(1)...)
+			r := e.Runner(1, fixture.Controllers(1)...)
 			own := map[string]string{"mine": "yes"}
-			e.Create(controllers.Jobs, job("j", 1, 1, func(j *batchv1.Job) {
+			e.Create(controllers.Jobs, fixture.Job("j", 1, 1, func(j *batchv1.Job) {
 				j.Spec.ManualSelector, j.Spec.Selector = ptr.To(true), &metav1.LabelSelector{MatchLabels: own}
 				j.Spec.Template.Labels, j.Spec.Template.Spec.RestartPolicy = own, corev1.RestartPolicyOnFailure
 			}))
-			quiet(t, r)
+			fixture.Run(t, r)
 			e.Delete(controllers.Jobs, "default", "j", policy)
-			quiet(t, r)
+			fixture.Run(t, r)
 			pods := controllertest.List[*corev1.Pod](e, controllers.Pods, "default")
 			if policy != "Orphan" && len(pods) != 0 {
 				t.Errorf("%d pods are left", len(pods))

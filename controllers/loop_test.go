@@ -7,18 +7,14 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"kuberow/api/kinds"
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
-
-func configMap(name string) *corev1.ConfigMap {
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}}
-}
 
 // watching is a controller of config maps whose Step a test gives.
 func watching(step func(v controllers.View, keys []controllers.Key) controllers.Outcome) controllers.Controller {
@@ -64,8 +60,8 @@ func TestAViewShowsTheControllersOwnWrites(t *testing.T) {
 		}
 		return out
 	}))
-	e.Create(controllers.ConfigMaps, configMap("c"))
-	quiet(t, r)
+	e.Create(controllers.ConfigMaps, fixture.ConfigMap("c"))
+	fixture.Run(t, r)
 	if steps != 5 {
 		t.Errorf("%d steps, want 5", steps)
 	}
@@ -87,17 +83,17 @@ func TestAFailedWriteIsRepeatedLaterAndLater(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e.Create(controllers.ConfigMaps, configMap("c"))
+	e.Create(controllers.ConfigMaps, fixture.ConfigMap("c"))
 	for i, wait := range []time.Duration{0, 5 * time.Millisecond, 10 * time.Millisecond, 20 * time.Millisecond} {
 		if wait > 0 {
 			clock.Step(wait - time.Millisecond)
-			quiet(t, r)
+			fixture.Run(t, r)
 			if tries != i {
 				t.Fatalf("%d tries before the back-off of %v is over, want %d", tries, wait, i)
 			}
 			clock.Step(time.Millisecond)
 		}
-		quiet(t, r)
+		fixture.Run(t, r)
 		if tries != i+1 {
 			t.Fatalf("%d tries after waiting %v, want %d", tries, wait, i+1)
 		}
@@ -127,8 +123,8 @@ func TestAStepOrAMutationMayPanic(t *testing.T) {
 				return controllers.Outcome{}
 			},
 		})
-	e.Create(controllers.ConfigMaps, configMap("bad"))
-	e.Create(controllers.ConfigMaps, configMap("good"))
+	e.Create(controllers.ConfigMaps, fixture.ConfigMap("bad"))
+	e.Create(controllers.ConfigMaps, fixture.ConfigMap("good"))
 	_ = r.RunUntilQuiet(t.Context()) // the failing key keeps coming back
 	if calm != 1 {
 		t.Errorf("the other controller saw %d keys, want the good one", calm)
@@ -138,10 +134,10 @@ func TestAStepOrAMutationMayPanic(t *testing.T) {
 // Every write of a controller says what it reacted to, back to what a person did.
 func TestCausesLeadBackToTheUser(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, cast(1)...)
-	quiet(t, r)
-	e.Create(controllers.Deployments, deployment("web", 1))
-	quiet(t, r)
+	r := e.Runner(1, fixture.Controllers(1)...)
+	fixture.Run(t, r)
+	e.Create(controllers.Deployments, fixture.Deployment("web", 1))
+	fixture.Run(t, r)
 	var chain []string
 	err := e.Store.Reader().Select(&chain, `
 		WITH RECURSIVE back(revision, cause, user, step) AS (
@@ -175,7 +171,7 @@ func TestAPanicCostsItsOwnKeyOnly(t *testing.T) {
 		return controllers.Outcome{}
 	}))
 	for _, name := range []string{"a", "b", "bad", "c", "d"} {
-		e.Create(controllers.ConfigMaps, configMap(name))
+		e.Create(controllers.ConfigMaps, fixture.ConfigMap(name))
 	}
 	if err := r.RunUntilQuiet(t.Context()); err == nil {
 		t.Error("the panic is not told")
@@ -212,7 +208,7 @@ func TestAHangingWriteHoldsNoOtherController(t *testing.T) {
 	free.Name = "free"
 	r := e.Runner(2, stuck, free)
 	for _, name := range []string{"a", "b", "c"} {
-		e.Create(controllers.ConfigMaps, configMap(name))
+		e.Create(controllers.ConfigMaps, fixture.ConfigMap(name))
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -220,7 +216,7 @@ func TestAHangingWriteHoldsNoOtherController(t *testing.T) {
 	for range 3 {
 		select {
 		case <-done:
-		case <-time.After(patience):
+		case <-time.After(fixture.Timeout):
 			t.Fatal("the other controller waits, too")
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func TestDeletedNamespaceIsEmptiedAfterTheDelay(t *testing.T) {
@@ -40,7 +41,7 @@ func TestDeletedNamespaceIsEmptiedAfterTheDelay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	quiet(t, r)
+	fixture.Run(t, r)
 	e.Delete(controllers.ConfigMaps, "team", "in-manifest", "") // fails the test if the object is already gone
 
 	// The clock is stopped, so Settled can only time out, however slow the machine is.
@@ -51,7 +52,7 @@ func TestDeletedNamespaceIsEmptiedAfterTheDelay(t *testing.T) {
 	}
 
 	clock.Step(time.Millisecond)
-	quiet(t, r)
+	fixture.Run(t, r)
 	if ns := team(); ns != nil {
 		t.Fatalf("the namespace still exists after the delay: %+v", ns.Status)
 	}
@@ -62,22 +63,22 @@ func TestDeletedNamespaceIsEmptiedAfterTheDelay(t *testing.T) {
 
 func TestNamespaceGoesWithAllInIt(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, cast(1)...)
+	r := e.Runner(1, fixture.Controllers(1)...)
 	e.Create(controllers.Namespaces, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "team"}})
-	d := deployment("web", 2)
+	d := fixture.Deployment("web", 2)
 	d.Namespace = "team"
 	e.Create(controllers.Deployments, d)
-	quiet(t, r)
+	fixture.Run(t, r)
 	if controllertest.Get[*corev1.ServiceAccount](e, controllers.ServiceAccounts, "team", "default") == nil ||
 		controllertest.Get[*corev1.ConfigMap](e, controllers.ConfigMaps, "team", "kube-root-ca.crt") == nil {
 		t.Error("the namespace has no default service account or no CA")
 	}
 	e.Delete(controllers.Namespaces, "", "team", "")
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), fixture.Timeout)
 	defer cancel()
 	for controllertest.Get[*corev1.Namespace](e, controllers.Namespaces, "", "team") != nil {
 		before := e.Store.Revision()
-		quiet(t, r)
+		fixture.Run(t, r)
 		if e.Store.Revision() == before {
 			t.Fatalf("the namespace stays: %+v",
 				controllertest.Get[*corev1.Namespace](e, controllers.Namespaces, "", "team"))

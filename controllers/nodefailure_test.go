@@ -11,26 +11,27 @@ import (
 	"kuberow/api/simulate"
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func TestANodeFailsAsItsAnnotationSays(t *testing.T) {
 	e := controllertest.New(t)
 	clock := clocktesting.NewFakeClock(time.Now())
 	r, err := controllers.NewRunner(controllers.Config{Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster,
-		Objects: e.REST.Objects(), Controllers: cast(2), Logger: controllertest.Quiet(), Parallel: 1, Clock: clock})
+		Objects: e.REST.Objects(), Controllers: fixture.Controllers(2), Logger: controllertest.Quiet(), Parallel: 1, Clock: clock})
 	if err != nil {
 		t.Fatal(err)
 	}
-	quiet(t, r)
+	fixture.Run(t, r)
 	fail := func(how string) {
 		e.Mutate(controllers.Nodes, "", "node-1", "", func(obj runtime.Object) {
 			obj.(*corev1.Node).Annotations = map[string]string{simulate.NodeFailure: how}
 		})
 		for range 9 { // a minute and a half, as nodes live through it
-			quiet(t, r)
+			fixture.Run(t, r)
 			clock.Step(10 * time.Second)
 		}
-		quiet(t, r)
+		fixture.Run(t, r)
 	}
 	status := func(c corev1.NodeConditionType) corev1.ConditionStatus {
 		for _, have := range controllertest.Get[*corev1.Node](e, controllers.Nodes, "", "node-1").Status.Conditions {

@@ -10,6 +10,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func node(name string, change ...func(*corev1.Node)) *corev1.Node {
@@ -66,7 +67,7 @@ func TestTaintsEvictWhenPatienceIsOver(t *testing.T) {
 	forever := func(p *corev1.Pod) {
 		p.Spec.Tolerations = []corev1.Toleration{{Key: "k", Operator: corev1.TolerationOpExists}}
 	}
-	v := controllertest.NewView(t, tainted, pod("none", nil, added.Time), pod("some", nil, added.Time, patient), pod("all", nil, added.Time, forever))
+	v := controllertest.NewView(t, tainted, fixture.Pod("none", nil, added.Time), fixture.Pod("some", nil, added.Time, patient), fixture.Pod("all", nil, added.Time, forever))
 	keys := []controllers.Key{{Namespace: "default", Name: "none"}, {Namespace: "default", Name: "some"}, {Namespace: "default", Name: "all"}}
 	out := controllers.TaintEviction().Step(v, keys)
 	deleted := func(out controllers.Outcome) (names []string) {

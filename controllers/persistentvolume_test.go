@@ -14,6 +14,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func storage(size string) corev1.ResourceList {
@@ -133,8 +134,8 @@ func TestClaimsOfOneStepGetDifferentVolumes(t *testing.T) {
 
 func TestWhatIsInUseStays(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, cast(1)...)
-	quiet(t, r)
+	r := e.Runner(1, fixture.Controllers(1)...)
+	fixture.Run(t, r)
 	e.Create(controllers.PersistentVolumes, volume("v", "5Gi", "", func(pv *corev1.PersistentVolume) {
 		pv.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolume"}
 	}))
@@ -142,11 +143,11 @@ func TestWhatIsInUseStays(t *testing.T) {
 		c.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"}
 		c.UID = ""
 	}))
-	quiet(t, r)
+	fixture.Run(t, r)
 	e.Create(controllers.Pods, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "user"},
 		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "nginx:1"}}, Volumes: []corev1.Volume{{Name: "v",
 			VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "c"}}}}}})
-	quiet(t, r)
+	fixture.Run(t, r)
 	look := func() (*corev1.PersistentVolumeClaim, corev1.PersistentVolumePhase) {
 		pv := controllertest.Get[*corev1.PersistentVolume](e, controllers.PersistentVolumes, "", "v")
 		return controllertest.Get[*corev1.PersistentVolumeClaim](e, controllers.PersistentVolumeClaims, "default", "c"), pv.Status.Phase
@@ -156,12 +157,12 @@ func TestWhatIsInUseStays(t *testing.T) {
 		t.Fatalf("claim %+v, volume %s", c.Status, phase)
 	}
 	e.Delete(controllers.PersistentVolumeClaims, "default", "c", "")
-	quiet(t, r)
+	fixture.Run(t, r)
 	if c, _ := look(); c == nil || len(c.Finalizers) != 1 {
 		t.Fatalf("a claim in use: %+v", c)
 	}
 	e.Delete(controllers.Pods, "default", "user", "")
-	quiet(t, r)
+	fixture.Run(t, r)
 	if c, phase := look(); c != nil || phase != corev1.VolumeReleased {
 		t.Errorf("after the pod: claim %v, volume %s", c, phase)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 // However fast the clock is moved, what was due is done first: a heartbeat each ten seconds is never missed by who looks each three.
@@ -17,7 +18,7 @@ func TestTimeGoesOnWhenNothingIsLeftToDo(t *testing.T) {
 	e := controllertest.New(t)
 	began := time.Date(2028, 2, 29, 23, 0, 0, 0, time.UTC)
 	clock := clocktesting.NewFakeClock(began)
-	heart := configMap("heart")
+	heart := fixture.ConfigMap("heart")
 	e.Create(controllers.ConfigMaps, heart)
 	beats, looks := 0, 0
 	runner, err := controllers.NewRunner(controllers.Config{Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster,

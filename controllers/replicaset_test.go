@@ -10,44 +10,12 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
-
-func replicaSet(size int32, change ...func(*appsv1.ReplicaSet)) *appsv1.ReplicaSet {
-	labels := map[string]string{"app": "rs"}
-	rs := &appsv1.ReplicaSet{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "rs", UID: "rs-uid", Generation: 1},
-		Spec: appsv1.ReplicaSetSpec{Replicas: &size, Selector: &metav1.LabelSelector{MatchLabels: labels},
-			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}}},
-	}
-	for _, f := range change {
-		f(rs)
-	}
-	return rs
-}
-
-// pod is one of rs's, running on a node; ready since the given time, or not when that is zero.
-func pod(name string, rs *appsv1.ReplicaSet, ready time.Time, change ...func(*corev1.Pod)) *corev1.Pod {
-	p := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, Labels: map[string]string{"app": "rs"}},
-		Spec:       corev1.PodSpec{NodeName: "node-1"},
-		Status:     corev1.PodStatus{Phase: corev1.PodRunning},
-	}
-	if rs != nil {
-		p.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(rs, appsv1.SchemeGroupVersion.WithKind("ReplicaSet"))}
-	}
-	if !ready.IsZero() {
-		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(ready)}}
-	}
-	for _, f := range change {
-		f(p)
-	}
-	return p
-}
 
 var rsKey = controllers.Key{Namespace: "default", Name: "rs"}
 
@@ -58,7 +26,7 @@ func stepReplicaSet(t *testing.T, objs ...runtime.Object) (*controllertest.View,
 }
 
 func TestReplicaSetCreatesInDoublingBatches(t *testing.T) {
-	_, out := stepReplicaSet(t, replicaSet(10))
+	_, out := stepReplicaSet(t, fixture.ReplicaSet(10))
 	var sizes []int
 	for _, w := range out.Writes {
 		if w.Verb != controllers.Create {
@@ -76,7 +44,7 @@ func TestReplicaSetCreatesInDoublingBatches(t *testing.T) {
 }
 
 func TestReplicaSetTellsWhyItCannotCreate(t *testing.T) {
-	v, out := stepReplicaSet(t, replicaSet(1))
+	v, out := stepReplicaSet(t, fixture.ReplicaSet(1))
 	followed := out.Writes[0].Failed(errors.New("no room"))
 	told := v.Told(controllers.Outcome{Writes: followed})
 	if want := []string{"event Warning FailedCreate: Error creating: no room", "mutate replicasets/status rs"}; !slices.Equal(told, want) {
@@ -90,19 +58,19 @@ func TestReplicaSetTellsWhyItCannotCreate(t *testing.T) {
 
 func TestReplicaSetDeletesWhatIsMissedLeast(t *testing.T) {
 	long, short := controllertest.Now.Add(-time.Hour), controllertest.Now.Add(-time.Second)
-	rs := replicaSet(1)
+	rs := fixture.ReplicaSet(1)
 	for name, test := range map[string]struct {
 		pods []*corev1.Pod
 		want string
 	}{
-		"unassigned": {[]*corev1.Pod{pod("a", rs, long), pod("b", rs, time.Time{}, func(p *corev1.Pod) { p.Spec.NodeName = "" })}, "b"},
-		"pending":    {[]*corev1.Pod{pod("a", rs, long), pod("b", rs, time.Time{}, func(p *corev1.Pod) { p.Status.Phase = corev1.PodPending })}, "b"},
-		"unready":    {[]*corev1.Pod{pod("a", rs, long), pod("b", rs, time.Time{})}, "b"},
-		"cheap": {[]*corev1.Pod{pod("a", rs, long), pod("b", rs, long, func(p *corev1.Pod) {
+		"unassigned": {[]*corev1.Pod{fixture.Pod("a", rs, long), fixture.Pod("b", rs, time.Time{}, func(p *corev1.Pod) { p.Spec.NodeName = "" })}, "b"},
+		"pending":    {[]*corev1.Pod{fixture.Pod("a", rs, long), fixture.Pod("b", rs, time.Time{}, func(p *corev1.Pod) { p.Status.Phase = corev1.PodPending })}, "b"},
+		"unready":    {[]*corev1.Pod{fixture.Pod("a", rs, long), fixture.Pod("b", rs, time.Time{})}, "b"},
+		"cheap": {[]*corev1.Pod{fixture.Pod("a", rs, long), fixture.Pod("b", rs, long, func(p *corev1.Pod) {
 			p.Annotations = map[string]string{corev1.PodDeletionCost: "-5"}
 		})}, "b"},
-		"young": {[]*corev1.Pod{pod("a", rs, long), pod("b", rs, short)}, "b"},
-		"restarted": {[]*corev1.Pod{pod("a", rs, long), pod("b", rs, long, func(p *corev1.Pod) {
+		"young": {[]*corev1.Pod{fixture.Pod("a", rs, long), fixture.Pod("b", rs, short)}, "b"},
+		"restarted": {[]*corev1.Pod{fixture.Pod("a", rs, long), fixture.Pod("b", rs, long, func(p *corev1.Pod) {
 			p.Status.ContainerStatuses = []corev1.ContainerStatus{{RestartCount: 3}}
 		})}, "b"},
 	} {
@@ -120,9 +88,9 @@ func TestReplicaSetDeletesWhatIsMissedLeast(t *testing.T) {
 }
 
 func TestReplicaSetAdoptsAndLetsGo(t *testing.T) {
-	rs := replicaSet(2)
-	other := pod("lost", rs, controllertest.Now, func(p *corev1.Pod) { p.Labels = map[string]string{"app": "other"} })
-	v, out := stepReplicaSet(t, rs, pod("stray", nil, controllertest.Now), pod("mine", rs, controllertest.Now), other)
+	rs := fixture.ReplicaSet(2)
+	other := fixture.Pod("lost", rs, controllertest.Now, func(p *corev1.Pod) { p.Labels = map[string]string{"app": "other"} })
+	v, out := stepReplicaSet(t, rs, fixture.Pod("stray", nil, controllertest.Now), fixture.Pod("mine", rs, controllertest.Now), other)
 	for name, want := range map[string]int{"stray": 1, "mine": 1, "lost": 0} {
 		p := v.Changed(out, controllers.Pods, "default", name).(*corev1.Pod)
 		if len(p.OwnerReferences) != want {
@@ -137,8 +105,8 @@ func TestReplicaSetAdoptsAndLetsGo(t *testing.T) {
 }
 
 func TestReplicaSetCountsAvailability(t *testing.T) {
-	rs := replicaSet(2, func(rs *appsv1.ReplicaSet) { rs.Spec.MinReadySeconds = 10 })
-	v, out := stepReplicaSet(t, rs, pod("a", rs, controllertest.Now.Add(-time.Minute)), pod("b", rs, controllertest.Now.Add(-4*time.Second)))
+	rs := fixture.ReplicaSet(2, func(rs *appsv1.ReplicaSet) { rs.Spec.MinReadySeconds = 10 })
+	v, out := stepReplicaSet(t, rs, fixture.Pod("a", rs, controllertest.Now.Add(-time.Minute)), fixture.Pod("b", rs, controllertest.Now.Add(-4*time.Second)))
 	s := v.Changed(out, controllers.ReplicaSets, "default", "rs").(*appsv1.ReplicaSet).Status
 	if got := fmt.Sprint(s.Replicas, s.ReadyReplicas, s.AvailableReplicas); got != "2 2 1" {
 		t.Errorf("replicas, ready, available: got %s, want 2 2 1", got)

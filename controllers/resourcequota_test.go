@@ -11,18 +11,19 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func TestQuotasCountWhatIsThere(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, cast(1)...)
-	quiet(t, r)
+	r := e.Runner(1, fixture.Controllers(1)...)
+	fixture.Run(t, r)
 	e.Create(controllers.ResourceQuotas, &corev1.ResourceQuota{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "q"},
 		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{
 			corev1.ResourceConfigMaps: resource.MustParse("5"), corev1.ResourcePods: resource.MustParse("2")}},
 	})
-	quiet(t, r)
+	fixture.Run(t, r)
 	used := func(name corev1.ResourceName, want int64) {
 		t.Helper()
 		q := controllertest.Get[*corev1.ResourceQuota](e, controllers.ResourceQuotas, "default", "q").Status.Used[name]
@@ -31,14 +32,14 @@ func TestQuotasCountWhatIsThere(t *testing.T) {
 		}
 	}
 	used(corev1.ResourceConfigMaps, 1) // the cluster's CA
-	e.Create(controllers.ConfigMaps, configMap("a"))
-	quiet(t, r)
+	e.Create(controllers.ConfigMaps, fixture.ConfigMap("a"))
+	fixture.Run(t, r)
 	used(corev1.ResourceConfigMaps, 2)
 	e.Delete(controllers.ConfigMaps, "default", "a", "")
-	quiet(t, r)
+	fixture.Run(t, r)
 	used(corev1.ResourceConfigMaps, 1)
-	e.Create(controllers.Deployments, deployment("web", 4))
-	quiet(t, r)
+	e.Create(controllers.Deployments, fixture.Deployment("web", 4))
+	fixture.Run(t, r)
 	used(corev1.ResourcePods, 2)
 }
 
@@ -60,7 +61,7 @@ func TestQuotasAreCountedAgain(t *testing.T) {
 	if writes, again := step(q); writes != 1 || again != time.Second {
 		t.Errorf("counted away: %d writes, again in %s", writes, again)
 	}
-	if writes, again := step(q, configMap("a")); writes != 0 || again != 0 {
+	if writes, again := step(q, fixture.ConfigMap("a")); writes != 0 || again != 0 {
 		t.Errorf("counted right: %d writes, again in %s", writes, again)
 	}
 }

@@ -9,53 +9,18 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
-	"kuberow/controllers/scheduler"
+	"kuberow/controllers/internal/fixture"
 )
-
-// cast is everything that a Deployment needs, with nodes that run pods at once.
-func cast(nodes int) []controllers.Controller {
-	all := controllers.All(controllers.Options{Fleet: controllers.Fleet{Names: controllers.FleetNames(nodes)}})
-	return append(all, scheduler.New(), controllertest.InstantKubelet())
-}
-
-func deployment(name string, replicas int32) *appsv1.Deployment {
-	return &appsv1.Deployment{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
-		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: "default", Labels: map[string]string{"app": name}},
-		Spec: appsv1.DeploymentSpec{
-			Replicas: &replicas,
-			Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": name}},
-			Template: corev1.PodTemplateSpec{
-				ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": name}},
-				Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "nginx:1", Ports: []corev1.ContainerPort{{ContainerPort: 80}}}}},
-			},
-		},
-	}
-}
-
-// patience bounds every wait for what must come: a busy machine is slow.
-const patience = 5 * time.Minute
-
-// quiet runs the controllers one after the other until nothing is due.
-func quiet(t *testing.T, r *controllers.Runner) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	if err := r.RunUntilQuiet(ctx); err != nil {
-		t.Fatal(err)
-	}
-}
 
 func TestDeploymentRollsOutAndBack(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, cast(2)...)
-	e.Create(controllers.Deployments, deployment("web", 3))
-	quiet(t, r)
+	r := e.Runner(1, fixture.Controllers(2)...)
+	e.Create(controllers.Deployments, fixture.Deployment("web", 3))
+	fixture.Run(t, r)
 	check := func(revision string, sizes map[string]int32) {
 		t.Helper()
 		d := controllertest.Get[*appsv1.Deployment](e, controllers.Deployments, "default", "web")
@@ -73,7 +38,7 @@ func TestDeploymentRollsOutAndBack(t *testing.T) {
 		e.Mutate(controllers.Deployments, "default", "web", "", func(obj runtime.Object) {
 			obj.(*appsv1.Deployment).Spec.Template.Spec.Containers[0].Image = name
 		})
-		quiet(t, r)
+		fixture.Run(t, r)
 	}
 	image("nginx:2")
 	check("2", map[string]int32{"web-bfbd49cc7": 0, "web-664bbf55cb": 3})
@@ -90,13 +55,13 @@ func TestThousandReplicas(t *testing.T) {
 		t.Skip("runs a thousand pods")
 	}
 	e := controllertest.New(t)
-	r := e.Runner(0, cast(10)...)
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	r := e.Runner(0, fixture.Controllers(10)...)
+	ctx, cancel := context.WithTimeout(context.Background(), fixture.Timeout)
 	defer cancel()
 	done := make(chan error, 1)
 	go func() { done <- r.Run(ctx) }()
 	began := time.Now()
-	e.Create(controllers.Deployments, deployment("web", 1000))
+	e.Create(controllers.Deployments, fixture.Deployment("web", 1000))
 	for {
 		d := controllertest.Get[*appsv1.Deployment](e, controllers.Deployments, "default", "web")
 		if d.Status.ReadyReplicas == 1000 {
@@ -123,9 +88,9 @@ func TestThousandReplicas(t *testing.T) {
 // TestControllersShareAFieldManager: upstream runs most of them in one process, which is the manager that kubectl shows.
 func TestControllersShareAFieldManager(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, cast(1)...)
-	e.Create(controllers.Deployments, deployment("web", 1))
-	quiet(t, r)
+	r := e.Runner(1, fixture.Controllers(1)...)
+	e.Create(controllers.Deployments, fixture.Deployment("web", 1))
+	fixture.Run(t, r)
 	for key, want := range map[string][]string{
 		"/registry/replicasets/default/": {"kube-controller-manager"},
 		"/registry/minions/":             {"kube-controller-manager", "kubelet"}, // who numbers nodes, and who reports them

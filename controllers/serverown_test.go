@@ -10,21 +10,8 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
-
-func definitionOf(plural, kind, short string) *v1.CustomResourceDefinition {
-	return &v1.CustomResourceDefinition{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "apiextensions.k8s.io/v1", Kind: "CustomResourceDefinition"},
-		ObjectMeta: metav1.ObjectMeta{Name: plural + ".example.com"},
-		Spec: v1.CustomResourceDefinitionSpec{
-			Group: "example.com", Scope: v1.ClusterScoped,
-			Names: v1.CustomResourceDefinitionNames{Plural: plural, Singular: kind, Kind: kind, ListKind: kind + "List", ShortNames: []string{short}},
-			Versions: []v1.CustomResourceDefinitionVersion{{Name: "v1", Served: true, Storage: true,
-				Schema: &v1.CustomResourceValidation{OpenAPIV3Schema: &v1.JSONSchemaProps{Type: "object"}}}},
-			Conversion: &v1.CustomResourceConversion{Strategy: v1.NoneConverter},
-		},
-	}
-}
 
 // conditionsOf tells the conditions of a definition in short.
 func conditionsOf(e *controllertest.Env, name string) string {
@@ -42,10 +29,10 @@ func TestNamesOfDefinitions(t *testing.T) {
 	const accepted = "NamesAccepted=True NoConflicts;Established=True InitialNamesAccepted;"
 	e := controllertest.New(t)
 	r := e.Runner(1, controllers.DefinitionNames(), controllers.DefinitionFinalizer())
-	e.Create(controllers.CustomResourceDefinitions, definitionOf("aaas", "aaa", "x"))
-	quiet(t, r)
-	e.Create(controllers.CustomResourceDefinitions, definitionOf("bbbs", "bbb", "x"))
-	quiet(t, r)
+	e.Create(controllers.CustomResourceDefinitions, fixture.CRD("aaas", "aaa", "x"))
+	fixture.Run(t, r)
+	e.Create(controllers.CustomResourceDefinitions, fixture.CRD("bbbs", "bbb", "x"))
+	fixture.Run(t, r)
 	if got := conditionsOf(e, "aaas.example.com"); got != accepted {
 		t.Errorf("the first: %s", got)
 	}
@@ -53,7 +40,7 @@ func TestNamesOfDefinitions(t *testing.T) {
 		t.Errorf("the second: %s", got)
 	}
 	e.Delete(controllers.CustomResourceDefinitions, "", "aaas.example.com", "")
-	quiet(t, r)
+	fixture.Run(t, r)
 	if got := conditionsOf(e, "aaas.example.com"); got != "" {
 		t.Errorf("the first is still there: %s", got)
 	}
@@ -72,7 +59,7 @@ func TestFlowSchemasThatDangle(t *testing.T) {
 			PriorityLevelConfiguration: flowcontrolv1.PriorityLevelConfigurationReference{Name: "p"}},
 	})
 	dangling := func() flowcontrolv1.ConditionStatus {
-		quiet(t, r)
+		fixture.Run(t, r)
 		f := controllertest.Get[*flowcontrolv1.FlowSchema](e, controllers.FlowSchemas, "", "f")
 		if len(f.Status.Conditions) != 1 {
 			t.Fatalf("conditions: %v", f.Status.Conditions)
@@ -103,7 +90,7 @@ func TestKeeper(t *testing.T) {
 	}}}
 	r := e.Runner(1, controllers.Keeper(func() []controllers.Kept { return kept }))
 	for _, when := range []string{"at the start", "after a deletion"} {
-		quiet(t, r)
+		fixture.Run(t, r)
 		svc := controllertest.Get[*corev1.Service](e, controllers.Services, "default", "kubernetes")
 		if svc == nil || svc.Spec.ClusterIP != "10.96.0.1" {
 			t.Fatalf("%s: %v", when, svc)

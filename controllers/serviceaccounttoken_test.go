@@ -15,6 +15,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 func signToken(t kinds.Token) (string, error) {
@@ -104,7 +105,7 @@ func TestTokenSecretsGoWithTheirAccount(t *testing.T) {
 	e := controllertest.New(t)
 	r := e.Runner(1, controllers.ServiceAccountToken(signToken))
 	there := func() types.UID {
-		quiet(t, r)
+		fixture.Run(t, r)
 		if s := controllertest.Get[*corev1.Secret](e, controllers.Secrets, "default", "s"); s != nil {
 			return types.UID(s.Annotations[corev1.ServiceAccountUIDKey])
 		}

@@ -14,21 +14,22 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 // When a Deployment has settled, all that it began is there: no write with its origin comes after, though the
 // controllers go on with other things.
 func TestSettledMeansThatNothingIsLeft(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(64, cast(3)...)
+	r := e.Runner(64, fixture.Controllers(3)...)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- r.Run(ctx) }()
 	defer func() { cancel(); <-done }()
 	for _, name := range []string{"a", "b", "c", "d"} {
-		revision := revisionOf(t, e.Create(controllers.Deployments, deployment(name, 10)))
-		e.Create(controllers.Deployments, deployment(name+"-other", 20))
-		wait, stop := context.WithTimeout(ctx, patience)
+		revision := revisionOf(t, e.Create(controllers.Deployments, fixture.Deployment(name, 10)))
+		e.Create(controllers.Deployments, fixture.Deployment(name+"-other", 20))
+		wait, stop := context.WithTimeout(ctx, fixture.Timeout)
 		if err := r.Settled(wait, revision); err != nil {
 			t.Fatalf("wait for %s: %v", name, err)
 		}
@@ -57,13 +58,13 @@ func TestSettledMeansThatNothingIsLeft(t *testing.T) {
 // settled when the owner is gone.
 func TestForegroundDeletionIsOneRipple(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(64, cast(3)...)
+	r := e.Runner(64, fixture.Controllers(3)...)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- r.Run(ctx) }()
 	defer func() { cancel(); <-done }()
 	settle := func(revision int64) {
-		wait, stop := context.WithTimeout(ctx, patience)
+		wait, stop := context.WithTimeout(ctx, fixture.Timeout)
 		defer stop()
 		if err := r.Settled(wait, revision); err != nil {
 			t.Fatalf("wait for revision %d: %v", revision, err)
@@ -86,7 +87,7 @@ func TestForegroundDeletionIsOneRipple(t *testing.T) {
 	for _, origin := range nodes {
 		settle(origin)
 	}
-	settle(revisionOf(t, e.Create(controllers.Deployments, deployment("web", 3))))
+	settle(revisionOf(t, e.Create(controllers.Deployments, fixture.Deployment("web", 3))))
 	e.Delete(controllers.Deployments, "default", "web", "Foreground")
 	asked := countOf(t, e, `SELECT min(revision) FROM request WHERE key = '/registry/deployments/default/web' AND verb = 'delete'`)
 	settle(asked)
@@ -103,15 +104,15 @@ func TestTimersGoBackToTheirObject(t *testing.T) {
 	e := controllertest.New(t)
 	clock := clocktesting.NewFakeClock(time.Now())
 	r, err := controllers.NewRunner(controllers.Config{Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster,
-		Objects: e.REST.Objects(), Controllers: cast(1), Logger: controllertest.Quiet(), Parallel: 1, Clock: clock})
+		Objects: e.REST.Objects(), Controllers: fixture.Controllers(1), Logger: controllertest.Quiet(), Parallel: 1, Clock: clock})
 	if err != nil {
 		t.Fatal(err)
 	}
-	quiet(t, r)
+	fixture.Run(t, r)
 	began := revisionOf(t, e.Create(controllers.CronJobs, &batchv1.CronJob{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "batch/v1", Kind: "CronJob"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "tick"},
-		Spec:       batchv1.CronJobSpec{Schedule: "* * * * *", JobTemplate: batchv1.JobTemplateSpec{Spec: job("x", 1, 1).Spec}},
+		Spec:       batchv1.CronJobSpec{Schedule: "* * * * *", JobTemplate: batchv1.JobTemplateSpec{Spec: fixture.Job("x", 1, 1).Spec}},
 	}))
 	newest := func() (cause, origin, step int64) {
 		t.Helper()
@@ -124,7 +125,7 @@ func TestTimersGoBackToTheirObject(t *testing.T) {
 	}
 	for range 8 {
 		clock.Step(time.Minute)
-		quiet(t, r)
+		fixture.Run(t, r)
 	}
 	if cause, origin, step := newest(); cause != began || origin != began || step != 1 {
 		t.Errorf("after 8 minutes the newest Job has cause %d, origin %d and step %d, want %d, %d and 1", cause, origin, step, began, began)
@@ -135,7 +136,7 @@ func TestTimersGoBackToTheirObject(t *testing.T) {
 	changed := e.Store.Revision()
 	for range 8 {
 		clock.Step(time.Minute)
-		quiet(t, r)
+		fixture.Run(t, r)
 	}
 	if cause, _, step := newest(); cause != changed || step != 1 {
 		t.Errorf("after a change of the schedule the newest Job has cause %d and step %d, want %d and 1", cause, step, changed)
@@ -171,14 +172,14 @@ func countOf(t *testing.T, e *controllertest.Env, query string, args ...any) (n 
 // A stopped controller does nothing, and nobody waits for it; when it goes on it acts on what it missed.
 func TestAStoppedControllerCatchesUp(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(64, cast(2)...)
+	r := e.Runner(64, fixture.Controllers(2)...)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- r.Run(ctx) }()
 	defer func() { cancel(); <-done }()
 	settle := func(revision int64) {
 		t.Helper()
-		wait, stop := context.WithTimeout(ctx, patience)
+		wait, stop := context.WithTimeout(ctx, fixture.Timeout)
 		defer stop()
 		if err := r.Settled(wait, revision); err != nil {
 			t.Fatal(err)
@@ -189,7 +190,7 @@ func TestAStoppedControllerCatchesUp(t *testing.T) {
 		return countOf(t, e, `SELECT count(*) FROM field WHERE name = 'spec.nodeName' AND value <> '' AND key LIKE '/registry/pods/%'`)
 	}
 	r.Stop([]string{"default-scheduler"})
-	revision := revisionOf(t, e.Create(controllers.Deployments, deployment("web", 3)))
+	revision := revisionOf(t, e.Create(controllers.Deployments, fixture.Deployment("web", 3)))
 	settle(revision)
 	if n := placed(); n != 0 {
 		t.Errorf("%d pods have a node without a scheduler", n)

@@ -12,6 +12,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 // statefulSet is one as the store has it.
@@ -40,13 +41,11 @@ func statefulSet(size int32, image string, change ...func(*appsv1.StatefulSet)) 
 
 // member is a pod of a set: available since an hour, unless changed.
 func member(s *appsv1.StatefulSet, name, revision string, change ...func(*corev1.Pod)) *corev1.Pod {
-	return pod(name, nil, controllertest.Now.Add(-time.Hour), append([]func(*corev1.Pod){func(p *corev1.Pod) {
+	return fixture.Pod(name, nil, controllertest.Now.Add(-time.Hour), append([]func(*corev1.Pod){func(p *corev1.Pod) {
 		p.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(s, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))}
 		p.Labels = map[string]string{"app": "db", appsv1.StatefulSetPodNameLabel: name, appsv1.StatefulSetRevisionLabel: revision}
 	}}, change...)...)
 }
-
-func unready(p *corev1.Pod) { p.Status.Conditions = nil }
 
 func going(p *corev1.Pod) { now := metav1.NewTime(controllertest.Now); p.DeletionTimestamp = &now }
 
@@ -86,13 +85,13 @@ func TestStatefulSetSteps(t *testing.T) {
 		"the first pod, and nothing more":     {[]runtime.Object{s}, created("db-0")},
 		"all at once":                         {[]runtime.Object{set(2, parallel)}, slices.Concat(created("db-0"), created("db-1"))},
 		"the second when the first is ready":  {[]runtime.Object{s, a}, created("db-1")},
-		"not while it is not":                 {[]runtime.Object{s, member(s, "db-0", newDB, unready)}, nil},
+		"not while it is not":                 {[]runtime.Object{s, member(s, "db-0", newDB, fixture.Unready)}, nil},
 		"not before it is available":          {[]runtime.Object{set(2, slow), a}, nil},
 		"not while it ends":                   {[]runtime.Object{s, member(s, "db-0", newDB, going), b}, nil},
 		"an ended one is replaced":            {[]runtime.Object{s, member(s, "db-0", newDB, func(p *corev1.Pod) { p.Status.Phase = corev1.PodFailed }), b}, deleted("db-0")},
 		"the last of two surplus ones":        {[]runtime.Object{set(1), a, b, c}, deleted("db-2")},
 		"both":                                {[]runtime.Object{set(1, parallel), a, b, c}, slices.Concat(deleted("db-2"), deleted("db-1"))},
-		"surplus waits for what is not ready": {[]runtime.Object{set(1), a, member(s, "db-1", newDB, unready), c}, deleted("db-2")},
+		"surplus waits for what is not ready": {[]runtime.Object{set(1), a, member(s, "db-1", newDB, fixture.Unready), c}, deleted("db-2")},
 		"the outdated one":                    {[]runtime.Object{s, a, b1}, deleted("db-1")},
 		"the higher of two":                   {[]runtime.Object{s, member(s, "db-0", oldDB), b1}, deleted("db-1")},
 		"below the partition all stays":       {[]runtime.Object{set(2, partition(2)), a, b1}, nil},
@@ -151,14 +150,14 @@ func TestAClaimWakesItsStatefulSet(t *testing.T) {
 
 func TestAStatefulSetRollsOutInOrder(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, cast(2)...)
-	quiet(t, r)
+	r := e.Runner(1, fixture.Controllers(2)...)
+	fixture.Run(t, r)
 	e.Create(controllers.StatefulSets, statefulSet(3, "pg:1"))
-	quiet(t, r)
+	fixture.Run(t, r)
 	e.Mutate(controllers.StatefulSets, "default", "db", "", func(obj runtime.Object) {
 		obj.(*appsv1.StatefulSet).Spec.Template.Spec.Containers[0].Image = "pg:2"
 	})
-	quiet(t, r)
+	fixture.Run(t, r)
 	var names []string
 	for _, p := range controllertest.List[*corev1.Pod](e, controllers.Pods, "default") {
 		names = append(names, p.Name+" "+p.Labels[appsv1.StatefulSetRevisionLabel]+" "+p.Spec.Hostname)
@@ -174,7 +173,7 @@ func TestAStatefulSetRollsOutInOrder(t *testing.T) {
 	e.Mutate(controllers.StatefulSets, "default", "db", "", func(obj runtime.Object) {
 		obj.(*appsv1.StatefulSet).Spec.Template.Spec.Containers[0].Image = "pg:1"
 	})
-	quiet(t, r)
+	fixture.Run(t, r)
 	for _, rev := range controllertest.List[*appsv1.ControllerRevision](e, controllers.ControllerRevisions, "default") {
 		if want := map[string]int64{oldDB: 3, newDB: 2}[rev.Name]; rev.Revision != want {
 			t.Errorf("revision %s has number %d, want %d", rev.Name, rev.Revision, want)

@@ -11,6 +11,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 )
 
 // TestDefinitionsHaveAPIServices: one comes and goes with a served version; a person's own stays as it is.
@@ -22,12 +23,12 @@ func TestDefinitionsHaveAPIServices(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Name: "v2.example.com"},
 		Spec:       apiregistrationv1.APIServiceSpec{Group: "example.com", Version: "v2", GroupPriorityMinimum: 7, VersionPriority: 7},
 	})
-	d := definitionOf("aaas", "aaa", "x")
+	d := fixture.CRD("aaas", "aaa", "x")
 	second := *d.Spec.Versions[0].DeepCopy()
 	second.Name, second.Storage = "v2", false
 	d.Spec.Versions = append(d.Spec.Versions, second)
 	priorities := func(name string) [2]int32 {
-		quiet(t, r)
+		fixture.Run(t, r)
 		s := controllertest.Get[*apiregistrationv1.APIService](e, controllers.APIServices, "", name)
 		if s == nil {
 			return [2]int32{}
@@ -64,7 +65,7 @@ func TestServiceCIDRStaysWhileInUse(t *testing.T) {
 		Spec:       networkingv1.ServiceCIDRSpec{CIDRs: []string{"10.97.0.0/24"}},
 	})
 	state := func() string {
-		quiet(t, r)
+		fixture.Run(t, r)
 		c := controllertest.Get[*networkingv1.ServiceCIDR](e, controllers.ServiceCIDRs, "", "c")
 		if c == nil {
 			return "gone"
@@ -96,7 +97,7 @@ func TestNodesHaveATTL(t *testing.T) {
 	e := controllertest.New(t)
 	r := e.Runner(1, controllers.NodeTTL())
 	e.Create(controllers.Nodes, &corev1.Node{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Node"}, ObjectMeta: metav1.ObjectMeta{Name: "n"}})
-	quiet(t, r)
+	fixture.Run(t, r)
 	n := controllertest.Get[*corev1.Node](e, controllers.Nodes, "", "n")
 	if got := n.Annotations[corev1.ObjectTTLAnnotationKey]; got != "0" {
 		t.Errorf("annotation %q", got)

@@ -14,6 +14,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/fixture"
 	"kuberow/controllers/scheduler"
 )
 
@@ -28,7 +29,7 @@ func TestStatefulSetsGetVolumes(t *testing.T) {
 	e := controllertest.New(t)
 	var removed []string
 	r := e.Runner(1, withRemoval(func(handle string) error { removed = append(removed, handle); return nil })...)
-	quiet(t, r)
+	fixture.Run(t, r)
 	labels, replicas := map[string]string{"app": "db"}, int32(2)
 	e.Create(controllers.StatefulSets, &appsv1.StatefulSet{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "StatefulSet"},
@@ -41,7 +42,7 @@ func TestStatefulSetsGetVolumes(t *testing.T) {
 				Spec: corev1.PersistentVolumeClaimSpec{AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 					Resources: corev1.VolumeResourceRequirements{Requests: storage("1Gi")}}}}},
 	})
-	quiet(t, r)
+	fixture.Run(t, r)
 	if set := controllertest.Get[*appsv1.StatefulSet](e, controllers.StatefulSets, "default", "db"); set.Status.ReadyReplicas != 2 {
 		t.Fatalf("the set: %+v", set.Status)
 	}
@@ -54,20 +55,20 @@ func TestStatefulSetsGetVolumes(t *testing.T) {
 		obj.(*corev1.PersistentVolume).Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
 	})
 	e.Delete(controllers.StatefulSets, "default", "db", "Background")
-	quiet(t, r)
+	fixture.Run(t, r)
 	if left := controllertest.List[*corev1.PersistentVolume](e, controllers.PersistentVolumes, ""); len(left) != 2 || len(removed) != 0 {
 		t.Fatalf("claims outlive their set: %d volumes, %v removed", len(left), removed)
 	}
 	for _, name := range []string{"data-db-0", "data-db-1"} {
 		e.Delete(controllers.PersistentVolumeClaims, "default", name, "")
 	}
-	quiet(t, r)
+	fixture.Run(t, r)
 	left := controllertest.List[*corev1.PersistentVolume](e, controllers.PersistentVolumes, "")
 	if !slices.Equal(removed, []string{c.Spec.VolumeName}) || len(left) != 1 || left[0].Status.Phase != corev1.VolumeReleased {
 		t.Fatalf("removed %v, left %+v", removed, left)
 	}
 	e.Delete(controllers.PersistentVolumes, "", keep, "")
-	quiet(t, r)
+	fixture.Run(t, r)
 	if left := controllertest.List[*corev1.PersistentVolume](e, controllers.PersistentVolumes, ""); len(left) != 0 || len(removed) != 1 {
 		t.Errorf("the policy Retain keeps what is in it: %d volumes, %v removed", len(left), removed)
 	}
@@ -90,18 +91,18 @@ func TestTheDefaultClass(t *testing.T) {
 		return "none"
 	}
 	e.Create(controllers.PersistentVolumeClaims, unclassed("early"))
-	quiet(t, e.Runner(1, withRemoval(nil)...))
+	fixture.Run(t, e.Runner(1, withRemoval(nil)...))
 	if got := classOf("early"); got != "standard" {
 		t.Errorf("the claim that was there before has the class %s", got)
 	}
 	e.Delete(controllers.StorageClasses, "", "standard", "")
-	quiet(t, e.Runner(1, withRemoval(nil)...)) // as after a restart
+	fixture.Run(t, e.Runner(1, withRemoval(nil)...)) // as after a restart
 	if classes := controllertest.List[*storagev1.StorageClass](e, controllers.StorageClasses, ""); len(classes) != 0 {
 		t.Errorf("a deleted class comes back: %v", classes[0].Name)
 	}
 	e.Create(controllers.PersistentVolumeClaims, unclassed("late"))
 	r := e.Runner(1, withRemoval(nil)...)
-	quiet(t, r)
+	fixture.Run(t, r)
 	if got := classOf("late"); got != "none" {
 		t.Errorf("without a default class a claim has %s", got)
 	}
@@ -110,7 +111,7 @@ func TestTheDefaultClass(t *testing.T) {
 		ObjectMeta:  metav1.ObjectMeta{Name: "mine", Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}},
 		Provisioner: controllers.VolumeDriver,
 	})
-	quiet(t, r)
+	fixture.Run(t, r)
 	c := controllertest.Get[*corev1.PersistentVolumeClaim](e, controllers.PersistentVolumeClaims, "default", "late")
 	if classOf("late") != "mine" || c.Status.Phase != corev1.ClaimBound {
 		t.Errorf("a class that binds at once reaches the waiting claim: %s, %s", classOf("late"), c.Status.Phase)
