@@ -83,7 +83,7 @@ func judgeAPIService(v View, k Key, s *apiregistrationv1.APIService, check Check
 		if have != nil && have.Status != apiregistrationv1.ConditionTrue {
 			wait = min(max(v.Now().Sub(have.LastTransitionTime.Time), firstCheck), lastCheck)
 		}
-		out.again(k, v.Now().Add(wait))
+		out.RequeueAt(k, v.Now().Add(wait))
 	}
 	ctx, now := v.Context(), metav1.NewTime(v.Now())
 	w := mutation(k, APIServices, "status", s, func(s *apiregistrationv1.APIService) error {

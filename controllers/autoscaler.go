@@ -42,7 +42,7 @@ func Autoscaler() Controller {
 			for _, k := range keys {
 				if h := get[*autoscalingv2.HorizontalPodAutoscaler](v, HorizontalPodAutoscalers, k.Namespace, k.Name); h != nil {
 					(&autoscale{v: v, k: k, stored: h, h: h.DeepCopy(), all: all, out: &out}).step()
-					out.again(k, v.Now().Truncate(autoscalerPeriod).Add(autoscalerPeriod))
+					out.RequeueAt(k, v.Now().Truncate(autoscalerPeriod).Add(autoscalerPeriod))
 				}
 			}
 			return out

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -86,4 +87,23 @@ func release[T runtime.Object](k Key, gr schema.GroupResource, child T, owner ty
 	})
 	w.Ignore, w.Patch = Gone, true
 	return w
+}
+
+// podOwnerKeys maps changes of pods to the owners of a kind: the one that
+// controls it (or did), or those that may adopt it.
+func podOwnerKeys(kind string, adopters func(v View, pod *corev1.Pod) []Key) KeysFunc {
+	return func(v View, c Object) []Key {
+		keys := ownerKeys(c, kind)
+		if len(keys) == 0 && strayed(c) {
+			if pod, ok := c.Now.(*corev1.Pod); ok && len(pod.Labels) > 0 {
+				return adopters(v, pod)
+			}
+		}
+		if c.Now != nil && len(keys) > 0 && strayed(c) { // let go of: another may want it
+			if pod, ok := c.Now.(*corev1.Pod); ok {
+				keys = append(keys, adopters(v, pod)...)
+			}
+		}
+		return keys
+	}
 }

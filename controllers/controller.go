@@ -113,9 +113,19 @@ type Outcome struct {
 	postponed []Key // keys in Again that Settled waits for
 }
 
+// RequeueAt schedules another step for k. If it is called more than once, the earliest time applies.
+func (o *Outcome) RequeueAt(k Key, at time.Time) {
+	if o.Again == nil {
+		o.Again = map[Key]time.Time{}
+	}
+	if old, ok := o.Again[k]; !ok || at.Before(old) {
+		o.Again[k] = at
+	}
+}
+
 // postpone requeues a key whose work is certain to happen soon. Unlike other timers, it keeps Settled waiting.
 func postpone(o *Outcome, k Key, until time.Time) {
-	o.again(k, until)
+	o.RequeueAt(k, until)
 	o.postponed = append(o.postponed, k)
 }
 

@@ -193,7 +193,7 @@ func (s *cronStep) schedule() (due time.Time) {
 		return due
 	}
 	if !next.IsZero() {
-		s.out.again(s.k, next)
+		s.out.RequeueAt(s.k, next)
 	}
 	if d := s.cj.Spec.StartingDeadlineSeconds; d != nil {
 		if earliest := now.Add(-time.Duration(*d) * time.Second); earliest.After(from) {

@@ -224,7 +224,7 @@ func (s *daemonStep) ended(p *corev1.Pod, node string) {
 		s.tell(corev1.EventTypeNormal, "SucceededDaemonPod", fmt.Sprintf("Found succeeded daemon pod %s/%s on node %s, will try to delete it", p.Namespace, p.Name, node))
 	} else {
 		if due := p.CreationTimestamp.Add(failedDaemonRest); due.After(s.v.Now()) {
-			s.out.again(s.k, due)
+			s.out.RequeueAt(s.k, due)
 			return
 		}
 		s.tell(corev1.EventTypeWarning, "FailedDaemonPod", fmt.Sprintf("Found failed daemon pod %s/%s on node %s, will try to kill it", p.Namespace, p.Name, node))

@@ -103,7 +103,7 @@ func (s *daemonStep) updated(p *corev1.Pod) bool {
 func (s *daemonStep) available(p *corev1.Pod) bool {
 	if podReady(p) && s.set.Spec.MinReadySeconds > 0 {
 		if at := availableAt(p, s.set.Spec.MinReadySeconds); at.After(s.v.Now()) {
-			s.out.again(s.k, at)
+			s.out.RequeueAt(s.k, at)
 		}
 	}
 	return podAvailable(p, s.set.Spec.MinReadySeconds, s.v.Now())

@@ -20,8 +20,6 @@ import (
 // status is written once, at the end. What a rollout has not reached yet the next
 // step does: every write here wakes the key again.
 
-var deploymentKind = appsv1.SchemeGroupVersion.WithKind("Deployment")
-
 // Deployment is deployment-controller.
 func Deployment() Controller {
 	return Controller{

@@ -1,9 +1,7 @@
 package controllers
 
 import (
-	"encoding/binary"
 	"fmt"
-	"hash/fnv"
 	"maps"
 	"math"
 	"strconv"
@@ -13,8 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/rand"
-	"k8s.io/utils/dump"
 )
 
 // Revisions of a Deployment: each template it had is a ReplicaSet, which has the revision in an annotation.
@@ -48,19 +44,6 @@ const (
 	mayCreate    creating = "create"
 	mayNotCreate creating = "only find"
 )
-
-// templateHash names a template. It is upstream's: FNV-1a over a dump of the Go value, so
-// that a ReplicaSet has the same name on every cluster.
-func templateHash(t *corev1.PodTemplateSpec, collisions *int32) string {
-	h := fnv.New32a()
-	fmt.Fprintf(h, "%v", dump.ForHash(*t))
-	if collisions != nil {
-		b := make([]byte, 8)
-		binary.LittleEndian.PutUint32(b, uint32(*collisions))
-		h.Write(b)
-	}
-	return rand.SafeEncodeString(fmt.Sprint(h.Sum32()))
-}
 
 // sameTemplate compares templates but for the hash that a ReplicaSet's has as a label.
 func sameTemplate(a, b *corev1.PodTemplateSpec) bool {

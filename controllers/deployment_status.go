@@ -184,7 +184,7 @@ func (r *rollout) wakeForDeadline(s *appsv1.DeploymentStatus) {
 	if !at.After(r.now.Time) {
 		at = r.now.Add(time.Second)
 	}
-	r.out.again(r.key, at)
+	r.out.RequeueAt(r.key, at)
 }
 
 // failure takes over a ReplicaSet's ReplicaFailure, the latest one's first.

@@ -90,7 +90,7 @@ func forgetDisruption(v View, k Key, out *Outcome) {
 		return
 	}
 	if due := c.LastTransitionTime.Add(disruptionTimeout); due.After(v.Now()) {
-		out.again(k, due)
+		out.RequeueAt(k, due)
 		return
 	}
 	now := metav1.NewTime(v.Now())
@@ -176,7 +176,7 @@ func stillDisrupted(v View, k Key, b *policyv1.PodDisruptionBudget, pods []*core
 		due := at.Add(disruptionTimeout)
 		if due.After(v.Now()) {
 			kept[p.Name] = at
-			out.again(k, due)
+			out.RequeueAt(k, due)
 			continue
 		}
 		out.Writes = append(out.Writes, record(k, disruptionComponent, Reference(p, podKind), corev1.EventTypeWarning,

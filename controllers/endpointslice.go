@@ -373,13 +373,3 @@ func (w *sliceWriter) reusable(like *discoveryv1.EndpointSlice) int {
 	}
 	return -1
 }
-
-// sortedKeys gives a map's keys in order.
-func sortedKeys[T any](m map[string]T) []string {
-	keys := make([]string, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
-	}
-	sort.Strings(keys)
-	return keys
-}

@@ -109,7 +109,7 @@ func (s *jobStep) rested(indexes []int) (now []int) {
 		}
 	}
 	if len(now) == 0 && !next.IsZero() {
-		s.out.again(s.k, next)
+		s.out.RequeueAt(s.k, next)
 	}
 	return now
 }

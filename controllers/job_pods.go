@@ -196,7 +196,7 @@ func (s *jobStep) missing() int {
 		return min(n, burst) // each index waits for itself: see rested
 	}
 	if until := s.backoff(); until.After(s.now.Time) {
-		s.out.again(s.k, until)
+		s.out.RequeueAt(s.k, until)
 		return 0
 	}
 	return min(n, burst)

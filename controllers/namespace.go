@@ -111,35 +111,20 @@ func emptyNamespace(v View, k Key, ns *corev1.Namespace, others OtherServers, ou
 	if len(left) == 0 {
 		out.Writes = append(out.Writes, namespaceConditions(v, k, ns, nil, silent)...)
 		if len(silent) > 0 {
-			out.again(k, v.Now().Add(finalizerPatience))
+			out.RequeueAt(k, v.Now().Add(finalizerPatience))
 			return
 		}
 		out.Writes = append(out.Writes, finalize(v.Context(), k, ns, others))
 		return
 	}
 	if len(out.Writes) > 0 {
-		out.again(k, v.Now())
+		out.RequeueAt(k, v.Now())
 	}
 	stuck := stuckOnFinalizers(left)
 	if len(stuck) > 0 {
 		out.Writes = append(out.Writes, namespaceConditions(v, k, ns, stuck, silent)...)
-		out.again(k, v.Now().Add(finalizerPatience))
+		out.RequeueAt(k, v.Now().Add(finalizerPatience))
 	}
-}
-
-// deleteAll makes the writes that delete what is not on its way out yet, side by side.
-func deleteAll(k Key, res *kinds.Resource, objs []runtime.Object) []Write {
-	var writes []Write
-	for _, obj := range objs {
-		if accessor(obj).GetDeletionTimestamp() != nil {
-			continue
-		}
-		w := deletion(k, res.GroupResource(), obj)
-		w.Propagation = string(metav1.DeletePropagationBackground)
-		w.Beside = true
-		writes = append(writes, w)
-	}
-	return writes
 }
 
 // stuckOnFinalizers keeps what a delete alone does not remove.

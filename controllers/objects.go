@@ -3,6 +3,7 @@ package controllers
 import (
 	"fmt"
 	"slices"
+	"sort"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -176,4 +177,35 @@ func withoutFinalizer[T runtime.Object](k Key, gr schema.GroupResource, obj T, f
 	})
 	w.Ignore, w.Patch = Gone, true
 	return w
+}
+
+// sortedKeys gives a map's keys in order.
+func sortedKeys[T any](m map[string]T) []string {
+	keys := make([]string, 0, len(m))
+	for k := range m {
+		keys = append(keys, k)
+	}
+	sort.Strings(keys)
+	return keys
+}
+
+// unlessThere makes a create that does not mind finding the object, or its namespace going.
+func unlessThere(w Write) Write {
+	w.Ignore = func(err error) bool { return There(err) || Gone(err) || terminating(err) }
+	return w
+}
+
+// deleteAll makes the writes that delete what is not on its way out yet, side by side.
+func deleteAll(k Key, res *kinds.Resource, objs []runtime.Object) []Write {
+	var writes []Write
+	for _, obj := range objs {
+		if accessor(obj).GetDeletionTimestamp() != nil {
+			continue
+		}
+		w := deletion(k, res.GroupResource(), obj)
+		w.Propagation = string(metav1.DeletePropagationBackground)
+		w.Beside = true
+		writes = append(writes, w)
+	}
+	return writes
 }

@@ -83,7 +83,7 @@ func collectOrphans(v View, pods []*corev1.Pod, missing map[string]time.Time, ou
 		since, known := missing[node]
 		if !known {
 			missing[node] = v.Now()
-			out.again(Key{}, v.Now().Add(quarantine))
+			out.RequeueAt(Key{}, v.Now().Add(quarantine))
 			continue
 		}
 		if v.Now().Sub(since) < quarantine {

@@ -6,11 +6,20 @@ import (
 	"strconv"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // What controllers of pods ask about pods.
+
+// Kinds that more than one controller refers to.
+var (
+	podKind         = corev1.SchemeGroupVersion.WithKind("Pod")
+	deploymentKind  = appsv1.SchemeGroupVersion.WithKind("Deployment")
+	replicaSetKind  = appsv1.SchemeGroupVersion.WithKind("ReplicaSet")
+	statefulSetKind = appsv1.SchemeGroupVersion.WithKind("StatefulSet")
+)
 
 // podActive says that a pod counts: it has not ended and is not on its way out.
 func podActive(p *corev1.Pod) bool {

@@ -54,3 +54,6 @@ func (w *podWriter) event(eventType, reason, message string) Write {
 func (w *podWriter) failed(reason, what string, err error) []Write {
 	return append([]Write{w.event(corev1.EventTypeWarning, reason, what+err.Error())}, w.refused(reason, err)...)
 }
+
+// burst is how many pods one step creates or deletes at most.
+const burst = 500

@@ -14,9 +14,6 @@ import (
 // A step of one of them (replicaCount.step) claims its pods, creates or deletes some,
 // and says what its status should be. The two differ in replicaCount.write only.
 
-// burst is how many pods one step creates or deletes at most.
-const burst = 500
-
 // replicaCount is a ReplicaSet, or a ReplicationController seen as one.
 type replicaCount struct {
 	set       *appsv1.ReplicaSet // shared: not to be changed
@@ -135,18 +132,8 @@ func (rc *replicaCount) wakeForAvailability(k Key, pods []*corev1.Pod, now time.
 		}
 		at := availableAt(p, rc.set.Spec.MinReadySeconds)
 		if at.After(now) {
-			out.again(k, at)
+			out.RequeueAt(k, at)
 		}
-	}
-}
-
-// again asks for the earliest of the times that a key was asked for.
-func (o *Outcome) again(k Key, at time.Time) {
-	if o.Again == nil {
-		o.Again = map[Key]time.Time{}
-	}
-	if old, ok := o.Again[k]; !ok || at.Before(old) {
-		o.Again[k] = at
 	}
 }
 
@@ -168,23 +155,4 @@ func sameReplicaStatus(set *appsv1.ReplicaSet, s appsv1.ReplicaSetStatus) bool {
 		}
 	}
 	return true
-}
-
-// podOwnerKeys maps changes of pods to the owners of a kind: the one that
-// controls it (or did), or those that may adopt it.
-func podOwnerKeys(kind string, adopters func(v View, pod *corev1.Pod) []Key) KeysFunc {
-	return func(v View, c Object) []Key {
-		keys := ownerKeys(c, kind)
-		if len(keys) == 0 && strayed(c) {
-			if pod, ok := c.Now.(*corev1.Pod); ok && len(pod.Labels) > 0 {
-				return adopters(v, pod)
-			}
-		}
-		if c.Now != nil && len(keys) > 0 && strayed(c) { // let go of: another may want it
-			if pod, ok := c.Now.(*corev1.Pod); ok {
-				keys = append(keys, adopters(v, pod)...)
-			}
-		}
-		return keys
-	}
 }

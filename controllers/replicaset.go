@@ -9,8 +9,6 @@ import (
 // The ReplicaSet controller keeps as many pods as spec.replicas says.
 // Key: a ReplicaSet. Woken by it and by its pods.
 
-var replicaSetKind = appsv1.SchemeGroupVersion.WithKind("ReplicaSet")
-
 // ReplicaSet is replicaset-controller.
 func ReplicaSet() Controller {
 	return Controller{

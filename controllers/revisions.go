@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
@@ -16,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/rand"
+	"k8s.io/utils/dump"
 
 	"kuberow/api/wire"
 )
@@ -201,4 +203,17 @@ func templateOf(r *appsv1.ControllerRevision) (*corev1.PodTemplateSpec, error) {
 		return nil, fmt.Errorf("unmarshal revision %s: %w", r.Name, err)
 	}
 	return &content.Spec.Template, nil
+}
+
+// templateHash names a template. It is upstream's: FNV-1a over a dump of the Go value, so
+// that a ReplicaSet has the same name on every cluster.
+func templateHash(t *corev1.PodTemplateSpec, collisions *int32) string {
+	h := fnv.New32a()
+	fmt.Fprintf(h, "%v", dump.ForHash(*t))
+	if collisions != nil {
+		b := make([]byte, 8)
+		binary.LittleEndian.PutUint32(b, uint32(*collisions))
+		h.Write(b)
+	}
+	return rand.SafeEncodeString(fmt.Sprint(h.Sum32()))
 }

@@ -102,9 +102,3 @@ func publishCA(v View, k Key, out *Outcome) {
 		return nil
 	}))
 }
-
-// unlessThere makes a create that does not mind finding the object, or its namespace going.
-func unlessThere(w Write) Write {
-	w.Ignore = func(err error) bool { return There(err) || Gone(err) || terminating(err) }
-	return w
-}

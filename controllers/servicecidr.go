@@ -69,7 +69,7 @@ func stepCIDR(v View, k Key, c *networkingv1.ServiceCIDR, out *Outcome) {
 		return
 	}
 	if due := c.DeletionTimestamp.Add(cidrGrace); due.After(v.Now()) {
-		out.again(k, due)
+		out.RequeueAt(k, due)
 		return
 	}
 	if slices.Contains(c.Finalizers, cidrFinalizer) {

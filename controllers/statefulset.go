@@ -20,8 +20,6 @@ import (
 // Ordered (the default), a step does at most one thing to pods, and nothing while an earlier pod is not available: create the
 // first missing one, else delete the last surplus one, else delete the last outdated one. Parallel, it does all of each.
 
-var statefulSetKind = appsv1.SchemeGroupVersion.WithKind("StatefulSet")
-
 // StatefulSet is statefulset-controller.
 func StatefulSet() Controller {
 	return Controller{
@@ -213,7 +211,7 @@ func (s *setStep) count(pods []*corev1.Pod) {
 			if s.available(p) {
 				s.status.AvailableReplicas++
 			} else {
-				s.out.again(s.k, availableAt(p, s.set.Spec.MinReadySeconds))
+				s.out.RequeueAt(s.k, availableAt(p, s.set.Spec.MinReadySeconds))
 			}
 		}
 		if p.DeletionTimestamp != nil {

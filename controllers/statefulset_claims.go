@@ -65,7 +65,7 @@ func (s *setStep) createClaims(p *corev1.Pod) bool {
 		have := get[*corev1.PersistentVolumeClaim](s.v, PersistentVolumeClaims, s.set.Namespace, name)
 		if have != nil && have.DeletionTimestamp != nil {
 			s.write(s.did("Create", p, fmt.Errorf("pvc %s is being deleted", name))...)
-			s.out.again(s.k, s.v.Now().Add(time.Second))
+			s.out.RequeueAt(s.k, s.v.Now().Add(time.Second))
 			return false
 		}
 		if have == nil {

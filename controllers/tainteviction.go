@@ -13,8 +13,6 @@ import (
 // at once, or when the shortest tolerationSeconds of those tolerations that match is over. Key: a
 // Pod. Woken by it and by its node.
 
-var podKind = corev1.SchemeGroupVersion.WithKind("Pod")
-
 // TaintEviction is taint-eviction-controller.
 func TaintEviction() Controller {
 	return Controller{
@@ -123,7 +121,7 @@ func evictTainted(v View, k Key, p *corev1.Pod, n *corev1.Node, out *Outcome) {
 		return
 	}
 	if until.After(v.Now()) {
-		out.again(k, until)
+		out.RequeueAt(k, until)
 		return
 	}
 	out.Writes = append(out.Writes, record(k, "taint-eviction-controller",

@@ -29,7 +29,7 @@ func TTLAfterFinished() Controller {
 				}
 				at := end.Add(time.Duration(*j.Spec.TTLSecondsAfterFinished) * time.Second)
 				if at.After(v.Now()) {
-					out.again(k, at)
+					out.RequeueAt(k, at)
 					continue
 				}
 				w := deletion(k, Jobs, j)
