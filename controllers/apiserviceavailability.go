@@ -12,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 	"k8s.io/kube-aggregator/pkg/apis/apiregistration/v1/helper"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The condition Available of an APIService says whether its group and version
@@ -29,28 +31,28 @@ const (
 )
 
 // APIServiceAvailability sets the condition Available.
-func APIServiceAvailability(check CheckAPIServer) Controller {
-	return Controller{
-		Name: "apiservice-availability-controller", User: serverUser,
-		Keys: keyMap{
-			APIServices: itself,
-			Services: func(v View, c Object) []Key {
-				m := accessor(c.Current())
+func APIServiceAvailability(check CheckAPIServer) reconcile.Controller {
+	return reconcile.Controller{
+		Name: "apiservice-availability-controller", User: reconcile.ServerUser,
+		Keys: reconcile.Watches{
+			reconcile.APIServices: reconcile.Itself,
+			reconcile.Services: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
+				m := reconcile.Meta(c.Current())
 				return apiServicesOf(v, m.GetNamespace(), m.GetName())
 			},
-			EndpointSlices: func(v View, c Object) []Key {
-				m := accessor(c.Current())
+			reconcile.EndpointSlices: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
+				m := reconcile.Meta(c.Current())
 				return apiServicesOf(v, m.GetNamespace(), m.GetLabels()[discoveryv1.LabelServiceName])
 			},
-			Endpoints: func(v View, c Object) []Key {
-				m := accessor(c.Current())
+			reconcile.Endpoints: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
+				m := reconcile.Meta(c.Current())
 				return apiServicesOf(v, m.GetNamespace(), m.GetName())
 			},
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				if s := get[*apiregistrationv1.APIService](v, APIServices, "", k.Name); s != nil {
+				if s := reconcile.Get[*apiregistrationv1.APIService](v, reconcile.APIServices, "", k.Name); s != nil {
 					judgeAPIService(v, k, s, check, &out)
 				}
 			}
@@ -60,18 +62,18 @@ func APIServiceAvailability(check CheckAPIServer) Controller {
 }
 
 // apiServicesOf gives those that a Service stands behind.
-func apiServicesOf(v View, namespace, name string) []Key {
-	var keys []Key
-	for _, s := range typed[*apiregistrationv1.APIService](v.List(APIServices, "", nil)) {
+func apiServicesOf(v reconcile.View, namespace, name string) []reconcile.Key {
+	var keys []reconcile.Key
+	for _, s := range reconcile.Typed[*apiregistrationv1.APIService](v.List(reconcile.APIServices, "", nil)) {
 		if ref := s.Spec.Service; ref != nil && ref.Namespace == namespace && ref.Name == name {
-			keys = append(keys, NameKey(s))
+			keys = append(keys, reconcile.NameKey(s))
 		}
 	}
 	return keys
 }
 
 // judgeAPIService writes the condition when it is not what it should be.
-func judgeAPIService(v View, k Key, s *apiregistrationv1.APIService, check CheckAPIServer, out *Outcome) {
+func judgeAPIService(v reconcile.View, k reconcile.Key, s *apiregistrationv1.APIService, check CheckAPIServer, out *reconcile.Outcome) {
 	want := availability(v, s)
 	have := helper.GetAPIServiceConditionByType(s, apiregistrationv1.Available)
 	ask := want.Reason == ""
@@ -86,7 +88,7 @@ func judgeAPIService(v View, k Key, s *apiregistrationv1.APIService, check Check
 		out.RequeueAt(k, v.Now().Add(wait))
 	}
 	ctx, now := v.Context(), metav1.NewTime(v.Now())
-	w := mutation(k, APIServices, "status", s, func(s *apiregistrationv1.APIService) error {
+	w := reconcile.Mutation(k, reconcile.APIServices, "status", s, func(s *apiregistrationv1.APIService) error {
 		c := want
 		if ask {
 			c.Status, c.Reason, c.Message = apiregistrationv1.ConditionTrue, "Passed", "all checks passed"
@@ -98,19 +100,19 @@ func judgeAPIService(v View, k Key, s *apiregistrationv1.APIService, check Check
 		helper.SetAPIServiceCondition(s, c) // which keeps the time of a status that stays
 		return ctx.Err()
 	})
-	w.Agent, w.Ignore = serverManager, Gone
+	w.Agent, w.Ignore = serverManager, reconcile.Gone
 	out.Writes = append(out.Writes, w)
 }
 
 // availability finds out what the store says; the reason is "" when the server must be asked.
-func availability(v View, s *apiregistrationv1.APIService) apiregistrationv1.APIServiceCondition {
+func availability(v reconcile.View, s *apiregistrationv1.APIService) apiregistrationv1.APIServiceCondition {
 	c := apiregistrationv1.APIServiceCondition{Type: apiregistrationv1.Available, Status: apiregistrationv1.ConditionFalse}
 	ref := s.Spec.Service
 	if ref == nil {
 		c.Status, c.Reason, c.Message = apiregistrationv1.ConditionTrue, "Local", "Local APIServices are always available"
 		return c
 	}
-	service := get[*corev1.Service](v, Services, ref.Namespace, ref.Name)
+	service := reconcile.Get[*corev1.Service](v, reconcile.Services, ref.Namespace, ref.Name)
 	if service == nil {
 		c.Reason, c.Message = "ServiceNotFound", fmt.Sprintf("service/%s in %q is not present", ref.Name, ref.Namespace)
 		return c
@@ -129,11 +131,11 @@ func availability(v View, s *apiregistrationv1.APIService) apiregistrationv1.API
 }
 
 // endpointsFor looks for an endpoint behind the port; the reason is "" when there is one.
-func endpointsFor(v View, ref *apiregistrationv1.ServiceReference, port string) (reason, message string) {
-	found := typed[*discoveryv1.EndpointSlice](v.List(EndpointSlices, ref.Namespace,
+func endpointsFor(v reconcile.View, ref *apiregistrationv1.ServiceReference, port string) (reason, message string) {
+	found := reconcile.Typed[*discoveryv1.EndpointSlice](v.List(reconcile.EndpointSlices, ref.Namespace,
 		labels.SelectorFromSet(labels.Set{discoveryv1.LabelServiceName: ref.Name})))
 	if len(found) == 0 {
-		if get[*corev1.Endpoints](v, Endpoints, ref.Namespace, ref.Name) != nil {
+		if reconcile.Get[*corev1.Endpoints](v, reconcile.Endpoints, ref.Namespace, ref.Name) != nil {
 			return "", "" // whose copy is on its way, or the controller that makes it is off
 		}
 		return "EndpointsNotFound", fmt.Sprintf("cannot find endpointslices for service/%s in %q", ref.Name, ref.Namespace)

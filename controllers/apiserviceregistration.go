@@ -8,6 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Each group and version that a CustomResourceDefinition serves has an
@@ -18,12 +20,12 @@ import (
 const automanaged = "kube-aggregator.kubernetes.io/automanaged"
 
 // APIServiceRegistration keeps the APIServices of definitions.
-func APIServiceRegistration() Controller {
-	return Controller{
-		Name: "crd-apiservice-registration-controller", User: serverUser,
-		Keys: keyMap{APIServices: itself, CustomResourceDefinitions: versionKeys},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+func APIServiceRegistration() reconcile.Controller {
+	return reconcile.Controller{
+		Name: "crd-apiservice-registration-controller", User: reconcile.ServerUser,
+		Keys: reconcile.Watches{reconcile.APIServices: reconcile.Itself, reconcile.CustomResourceDefinitions: versionKeys},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
 				registerVersion(v, k, &out)
 			}
@@ -33,15 +35,15 @@ func APIServiceRegistration() Controller {
 }
 
 // versionKeys names the APIServices of a definition's versions, now and before.
-func versionKeys(_ View, c Object) []Key {
-	var keys []Key
+func versionKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+	var keys []reconcile.Key
 	for _, obj := range []runtime.Object{c.Now, c.Prev} {
 		d, ok := obj.(*v1.CustomResourceDefinition)
 		if !ok {
 			continue
 		}
 		for _, version := range d.Spec.Versions {
-			if k := (Key{Name: version.Name + "." + d.Spec.Group}); !slices.Contains(keys, k) {
+			if k := (reconcile.Key{Name: version.Name + "." + d.Spec.Group}); !slices.Contains(keys, k) {
 				keys = append(keys, k)
 			}
 		}
@@ -50,40 +52,40 @@ func versionKeys(_ View, c Object) []Key {
 }
 
 // registerVersion brings an APIService to what the definitions say.
-func registerVersion(v View, k Key, out *Outcome) {
+func registerVersion(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
 	want := versionServed(v, k.Name)
-	have := get[*apiregistrationv1.APIService](v, APIServices, "", k.Name)
-	var w Write
+	have := reconcile.Get[*apiregistrationv1.APIService](v, reconcile.APIServices, "", k.Name)
+	var w reconcile.Write
 	switch {
 	case have == nil && want == nil:
 		return
 	case have == nil:
-		w = creation(k, APIServices, &apiregistrationv1.APIService{
+		w = reconcile.Creation(k, reconcile.APIServices, &apiregistrationv1.APIService{
 			TypeMeta:   metav1.TypeMeta{APIVersion: "apiregistration.k8s.io/v1", Kind: "APIService"},
 			ObjectMeta: metav1.ObjectMeta{Name: k.Name, Labels: map[string]string{automanaged: "true"}},
 			Spec:       *want,
 		})
-		w.Ignore = There
+		w.Ignore = reconcile.There
 	case have.Labels[automanaged] != "true" || have.DeletionTimestamp != nil:
 		return
 	case want == nil:
-		w = deletion(k, APIServices, have)
+		w = reconcile.Deletion(k, reconcile.APIServices, have)
 	case equality.Semantic.DeepEqual(have.Spec, *want):
 		return
 	default:
-		w = mutation(k, APIServices, "", have, func(now *apiregistrationv1.APIService) error {
+		w = reconcile.Mutation(k, reconcile.APIServices, "", have, func(now *apiregistrationv1.APIService) error {
 			now.Spec = *want
 			return nil
 		})
-		w.Ignore = Gone
+		w.Ignore = reconcile.Gone
 	}
 	w.Agent = serverManager
 	out.Writes = append(out.Writes, w)
 }
 
 // versionServed gives the spec of the APIService called name, nil when no definition serves that group and version.
-func versionServed(v View, name string) *apiregistrationv1.APIServiceSpec {
-	for _, d := range typed[*v1.CustomResourceDefinition](v.List(CustomResourceDefinitions, "", nil)) {
+func versionServed(v reconcile.View, name string) *apiregistrationv1.APIServiceSpec {
+	for _, d := range reconcile.Typed[*v1.CustomResourceDefinition](v.List(reconcile.CustomResourceDefinitions, "", nil)) {
 		for _, version := range d.Spec.Versions {
 			if version.Served && version.Name+"."+d.Spec.Group == name {
 				// Custom resources come after what the server has built in.

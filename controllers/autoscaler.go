@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The HorizontalPodAutoscaler controller, as it is on a cluster without metrics: it keeps the target between minReplicas and
@@ -26,21 +27,21 @@ const autoscalerPeriod = 15 * time.Second
 var autoscalerKind = autoscalingv2.SchemeGroupVersion.WithKind("HorizontalPodAutoscaler")
 
 // Autoscaler is horizontal-pod-autoscaler-controller.
-func Autoscaler() Controller {
-	return Controller{
+func Autoscaler() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "horizontal-pod-autoscaler-controller", Account: "horizontal-pod-autoscaler",
-		For: HorizontalPodAutoscalers,
-		Keys: keyMap{HorizontalPodAutoscalers: func(_ View, c Object) []Key {
-			if c.Now == nil || (c.Prev != nil && accessor(c.Now).GetGeneration() == accessor(c.Prev).GetGeneration()) {
+		For: reconcile.HorizontalPodAutoscalers,
+		Keys: reconcile.Watches{reconcile.HorizontalPodAutoscalers: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+			if c.Now == nil || (c.Prev != nil && reconcile.Meta(c.Now).GetGeneration() == reconcile.Meta(c.Prev).GetGeneration()) {
 				return nil
 			}
-			return []Key{NameKey(c.Now)}
+			return []reconcile.Key{reconcile.NameKey(c.Now)}
 		}},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			all := scaledPods{}
 			for _, k := range keys {
-				if h := get[*autoscalingv2.HorizontalPodAutoscaler](v, HorizontalPodAutoscalers, k.Namespace, k.Name); h != nil {
+				if h := reconcile.Get[*autoscalingv2.HorizontalPodAutoscaler](v, reconcile.HorizontalPodAutoscalers, k.Namespace, k.Name); h != nil {
 					(&autoscale{v: v, k: k, stored: h, h: h.DeepCopy(), all: all, out: &out}).step()
 					out.RequeueAt(k, v.Now().Truncate(autoscalerPeriod).Add(autoscalerPeriod))
 				}
@@ -52,11 +53,11 @@ func Autoscaler() Controller {
 
 // autoscale is one step of one autoscaler.
 type autoscale struct {
-	v         View
-	k         Key
+	v         reconcile.View
+	k         reconcile.Key
 	stored, h *autoscalingv2.HorizontalPodAutoscaler
 	all       scaledPods
-	out       *Outcome
+	out       *reconcile.Outcome
 }
 
 // scaleTarget is what is scaled.
@@ -127,17 +128,17 @@ func (a *autoscale) target() (*scaleTarget, error) {
 
 // rescale sets the target's size. What is said of it is stored when it is done.
 func (a *autoscale) rescale(t *scaleTarget, size int32, why string) {
-	w := mutation(a.k, t.gr, "scale", t.obj, func(obj runtime.Object) error { return t.scale.Set(obj, size) })
-	w.Failed = func(err error) []Write {
-		a.out = &Outcome{}
+	w := reconcile.Mutation(a.k, t.gr, "scale", t.obj, func(obj runtime.Object) error { return t.scale.Set(obj, size) })
+	w.Failed = func(err error) []reconcile.Write {
+		a.out = &reconcile.Outcome{}
 		a.tell(corev1.EventTypeWarning, "FailedRescale", fmt.Sprintf("New size: %d; reason: %s; error: %v", size, why, err))
 		a.condition(autoscalingv2.AbleToScale, corev1.ConditionFalse, "FailedUpdateScale", fmt.Sprintf("the HPA controller was unable to update the target scale: %v", err))
 		a.status(t.size, a.h.Status.DesiredReplicas, nil)
 		a.store()
 		return a.out.Writes
 	}
-	w.Done = func(runtime.Object) []Write {
-		a.out = &Outcome{}
+	w.Done = func(runtime.Object) []reconcile.Write {
+		a.out = &reconcile.Outcome{}
 		a.condition(autoscalingv2.AbleToScale, corev1.ConditionTrue, "SucceededRescale", fmt.Sprintf("the HPA controller was able to update the target scale to %d", size))
 		a.condition(autoscalingv2.ScaledToZero, corev1.ConditionFalse, "NotScaledToZero", "the HPA controller did not scale the workload to zero")
 		a.tell(corev1.EventTypeNormal, "SuccessfulRescale", fmt.Sprintf("New size: %d; reason: %s", size, why))
@@ -184,31 +185,31 @@ func (a *autoscale) rivals(t *scaleTarget) []string {
 	}
 	names := map[string]bool{}
 	scalers := a.all.of(a.v, a.h.Namespace)
-	for _, p := range a.v.List(Pods, a.h.Namespace, mine) {
-		for _, name := range scalers[accessor(p).GetUID()] {
+	for _, p := range a.v.List(reconcile.Pods, a.h.Namespace, mine) {
+		for _, name := range scalers[reconcile.Meta(p).GetUID()] {
 			names[name] = true
 		}
 	}
-	return sortedKeys(names)
+	return reconcile.SortedKeys(names)
 }
 
 // scaledPods holds the autoscalers of each pod by namespace, for the length of a step.
 type scaledPods map[string]map[types.UID][]string
 
 // of reads those of a namespace, once.
-func (s scaledPods) of(v View, namespace string) map[types.UID][]string {
+func (s scaledPods) of(v reconcile.View, namespace string) map[types.UID][]string {
 	if s[namespace] != nil {
 		return s[namespace]
 	}
 	scalers := map[types.UID][]string{}
-	for _, h := range typed[*autoscalingv2.HorizontalPodAutoscaler](v.List(HorizontalPodAutoscalers, namespace, nil)) {
+	for _, h := range reconcile.Typed[*autoscalingv2.HorizontalPodAutoscaler](v.List(reconcile.HorizontalPodAutoscalers, namespace, nil)) {
 		t, err := (&autoscale{v: v, h: h}).target()
 		if err != nil {
 			continue
 		}
 		if selector, err := labels.Parse(t.selector); err == nil {
-			for _, p := range v.List(Pods, namespace, selector) {
-				uid := accessor(p).GetUID()
+			for _, p := range v.List(reconcile.Pods, namespace, selector) {
+				uid := reconcile.Meta(p).GetUID()
 				scalers[uid] = append(scalers[uid], namespace+"/"+h.Name)
 			}
 		}
@@ -251,7 +252,7 @@ func (a *autoscale) status(current, desired int32, metrics []autoscalingv2.Metri
 }
 
 func (a *autoscale) tell(eventType, reason, message string) {
-	a.out.Writes = append(a.out.Writes, record(a.k, "horizontal-pod-autoscaler", Reference(a.stored, autoscalerKind), eventType, reason, message))
+	a.out.Writes = append(a.out.Writes, reconcile.NewEvent(a.k, "horizontal-pod-autoscaler", reconcile.Reference(a.stored, autoscalerKind), eventType, reason, message))
 }
 
 // condition sets one; its time is that of the last change of its status.
@@ -274,10 +275,10 @@ func (a *autoscale) store() {
 		return
 	}
 	status := a.h.Status
-	w := mutation(a.k, HorizontalPodAutoscalers, "status", a.stored, func(now *autoscalingv2.HorizontalPodAutoscaler) error {
+	w := reconcile.Mutation(a.k, reconcile.HorizontalPodAutoscalers, "status", a.stored, func(now *autoscalingv2.HorizontalPodAutoscaler) error {
 		now.Status = *status.DeepCopy()
 		return nil
 	})
-	w.Ignore = Gone
+	w.Ignore = reconcile.Gone
 	a.out.Writes = append(a.out.Writes, w)
 }

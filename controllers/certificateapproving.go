@@ -5,6 +5,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Client certificates of kubelets are approved without a person when whoever
@@ -12,14 +14,14 @@ import (
 // .../selfnodeclient (its own). Key: a CertificateSigningRequest nobody has decided on.
 
 // CertificateApproving is certificatesigningrequest-approving-controller.
-func CertificateApproving() Controller {
-	return Controller{
+func CertificateApproving() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "certificatesigningrequest-approving-controller", Account: "certificate-controller",
-		Keys: keyMap{SigningRequests: itself},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Keys: reconcile.Watches{reconcile.SigningRequests: reconcile.Itself},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				r := get[*certificatesv1.CertificateSigningRequest](v, SigningRequests, "", k.Name)
+				r := reconcile.Get[*certificatesv1.CertificateSigningRequest](v, reconcile.SigningRequests, "", k.Name)
 				if r != nil && len(r.Status.Certificate) == 0 && r.Spec.SignerName == certificatesv1.KubeAPIServerClientKubeletSignerName &&
 					!requestIs(r, certificatesv1.CertificateApproved) && !requestIs(r, certificatesv1.CertificateDenied) {
 					approveRequest(v, k, r, &out)
@@ -30,7 +32,7 @@ func CertificateApproving() Controller {
 	}
 }
 
-func approveRequest(v View, k Key, r *certificatesv1.CertificateSigningRequest, out *Outcome) {
+func approveRequest(v reconcile.View, k reconcile.Key, r *certificatesv1.CertificateSigningRequest, out *reconcile.Outcome) {
 	req, err := parseRequest(r.Spec.Request)
 	if err != nil || kubeletClient(req, r.Spec.Usages) != nil {
 		return
@@ -44,18 +46,18 @@ func approveRequest(v View, k Key, r *certificatesv1.CertificateSigningRequest, 
 	default:
 		return
 	}
-	w := mutation(k, SigningRequests, "approval", r, func(o *certificatesv1.CertificateSigningRequest) error {
+	w := reconcile.Mutation(k, reconcile.SigningRequests, "approval", r, func(o *certificatesv1.CertificateSigningRequest) error {
 		o.Status.Conditions = append(o.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
 			Type: certificatesv1.CertificateApproved, Status: corev1.ConditionTrue, Reason: "AutoApproved", Message: message,
 		})
 		return nil
 	})
-	w.Ignore = Gone
+	w.Ignore = reconcile.Gone
 	out.Writes = append(out.Writes, w)
 }
 
 // askerMayCreate asks the authorizer about who made the request.
-func askerMayCreate(v View, r *certificatesv1.CertificateSigningRequest, subresource string) bool {
+func askerMayCreate(v reconcile.View, r *certificatesv1.CertificateSigningRequest, subresource string) bool {
 	access := v.Cluster().Access
 	if access == nil {
 		return false
@@ -65,7 +67,7 @@ func askerMayCreate(v View, r *certificatesv1.CertificateSigningRequest, subreso
 		who.Extra[key] = values
 	}
 	decision, _, err := access.Authorize(v.Context(), authorizer.AttributesRecord{
-		User: who, Verb: "create", APIGroup: certificatesv1.GroupName, APIVersion: "*", Resource: SigningRequests.Resource,
+		User: who, Verb: "create", APIGroup: certificatesv1.GroupName, APIVersion: "*", Resource: reconcile.SigningRequests.Resource,
 		Subresource: subresource, ResourceRequest: true,
 	})
 	return err == nil && decision == authorizer.DecisionAllow

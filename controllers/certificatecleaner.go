@@ -6,6 +6,8 @@ import (
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // CertificateSigningRequests are thrown away when they have served: an hour
@@ -18,14 +20,14 @@ const (
 )
 
 // CertificateCleaner is certificatesigningrequest-cleaner-controller.
-func CertificateCleaner() Controller {
-	return Controller{
+func CertificateCleaner() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "certificatesigningrequest-cleaner-controller", Account: "certificate-controller",
-		Keys: keyMap{SigningRequests: itself},
-		Step: func(v View, keys []Key) Outcome {
-			out := Outcome{Again: map[Key]time.Time{}}
+		Keys: reconcile.Watches{reconcile.SigningRequests: reconcile.Itself},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			out := reconcile.Outcome{Again: map[reconcile.Key]time.Time{}}
 			for _, k := range keys {
-				r := get[*certificatesv1.CertificateSigningRequest](v, SigningRequests, "", k.Name)
+				r := reconcile.Get[*certificatesv1.CertificateSigningRequest](v, reconcile.SigningRequests, "", k.Name)
 				if r == nil {
 					continue
 				}
@@ -33,7 +35,7 @@ func CertificateCleaner() Controller {
 				switch {
 				case end.IsZero():
 				case v.Now().After(end):
-					out.Writes = append(out.Writes, deletion(k, SigningRequests, r))
+					out.Writes = append(out.Writes, reconcile.Deletion(k, reconcile.SigningRequests, r))
 				default:
 					out.Again[k] = end.Add(time.Second)
 				}

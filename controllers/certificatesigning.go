@@ -11,6 +11,8 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // A CertificateSigningRequest that was approved gets its certificate from the
@@ -25,14 +27,14 @@ type SignCertificate func(req *x509.CertificateRequest, usages []certificatesv1.
 const legacyUnknown = "kubernetes.io/legacy-unknown"
 
 // CertificateSigning is certificatesigningrequest-signing-controller.
-func CertificateSigning(sign SignCertificate) Controller {
-	return Controller{
+func CertificateSigning(sign SignCertificate) reconcile.Controller {
+	return reconcile.Controller{
 		Name: "certificatesigningrequest-signing-controller", Account: "certificate-controller",
-		Keys: keyMap{SigningRequests: itself},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Keys: reconcile.Watches{reconcile.SigningRequests: reconcile.Itself},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				r := get[*certificatesv1.CertificateSigningRequest](v, SigningRequests, "", k.Name)
+				r := reconcile.Get[*certificatesv1.CertificateSigningRequest](v, reconcile.SigningRequests, "", k.Name)
 				if sign != nil && r != nil && len(r.Status.Certificate) == 0 &&
 					requestIs(r, certificatesv1.CertificateApproved) && !requestIs(r, certificatesv1.CertificateFailed) {
 					signRequest(v, k, r, sign, &out)
@@ -51,7 +53,7 @@ func requestIs(r *certificatesv1.CertificateSigningRequest, t certificatesv1.Req
 }
 
 // signRequest writes the certificate, or why there is none.
-func signRequest(v View, k Key, r *certificatesv1.CertificateSigningRequest, sign SignCertificate, out *Outcome) {
+func signRequest(v reconcile.View, k reconcile.Key, r *certificatesv1.CertificateSigningRequest, sign SignCertificate, out *reconcile.Outcome) {
 	rule := signers[r.Spec.SignerName]
 	if rule == nil {
 		return // somebody else's signer
@@ -64,7 +66,7 @@ func signRequest(v View, k Key, r *certificatesv1.CertificateSigningRequest, sig
 		}
 	}
 	now := metav1.NewTime(v.Now())
-	w := mutation(k, SigningRequests, "status", r, func(o *certificatesv1.CertificateSigningRequest) error {
+	w := reconcile.Mutation(k, reconcile.SigningRequests, "status", r, func(o *certificatesv1.CertificateSigningRequest) error {
 		if err == nil {
 			o.Status.Certificate = cert
 			return nil
@@ -75,7 +77,7 @@ func signRequest(v View, k Key, r *certificatesv1.CertificateSigningRequest, sig
 		})
 		return nil
 	})
-	w.Ignore = Gone
+	w.Ignore = reconcile.Gone
 	out.Writes = append(out.Writes, w)
 }
 
@@ -163,7 +165,7 @@ func nodeUsages(have usages, purpose certificatesv1.KeyUsage) error {
 }
 
 func nodeName(req *x509.CertificateRequest) error {
-	if !strings.HasPrefix(req.Subject.CommonName, nodeUserPrefix) {
+	if !strings.HasPrefix(req.Subject.CommonName, reconcile.NodeUserPrefix) {
 		return errors.New("subject common name does not begin with system:node:")
 	}
 	return nil

@@ -6,6 +6,8 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The aggregation controller fills ClusterRoles that have an aggregationRule
@@ -13,22 +15,22 @@ import (
 // ClusterRole. Woken by any ClusterRole.
 
 // ClusterRoleAggregation is clusterrole-aggregation-controller.
-func ClusterRoleAggregation() Controller {
-	return Controller{
+func ClusterRoleAggregation() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "clusterrole-aggregation-controller",
-		Keys: keyMap{ClusterRoles: func(v View, _ Object) []Key {
-			var keys []Key
-			for _, r := range typed[*rbacv1.ClusterRole](v.List(ClusterRoles, "", nil)) {
+		Keys: reconcile.Watches{reconcile.ClusterRoles: func(v reconcile.View, _ reconcile.Object) []reconcile.Key {
+			var keys []reconcile.Key
+			for _, r := range reconcile.Typed[*rbacv1.ClusterRole](v.List(reconcile.ClusterRoles, "", nil)) {
 				if r.AggregationRule != nil {
-					keys = append(keys, NameKey(r))
+					keys = append(keys, reconcile.NameKey(r))
 				}
 			}
 			return keys
 		}},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				r := get[*rbacv1.ClusterRole](v, ClusterRoles, "", k.Name)
+				r := reconcile.Get[*rbacv1.ClusterRole](v, reconcile.ClusterRoles, "", k.Name)
 				if r != nil && r.AggregationRule != nil {
 					aggregate(v, k, r, &out)
 				}
@@ -39,10 +41,10 @@ func ClusterRoleAggregation() Controller {
 }
 
 // aggregate makes the write that brings a ClusterRole's rules up to date.
-func aggregate(v View, k Key, r *rbacv1.ClusterRole, out *Outcome) {
+func aggregate(v reconcile.View, k reconcile.Key, r *rbacv1.ClusterRole, out *reconcile.Outcome) {
 	var rules []rbacv1.PolicyRule
 	for i := range r.AggregationRule.ClusterRoleSelectors {
-		for _, part := range partsOf(v, r, selectorOf(&r.AggregationRule.ClusterRoleSelectors[i])) {
+		for _, part := range partsOf(v, r, reconcile.SelectorOf(&r.AggregationRule.ClusterRoleSelectors[i])) {
 			for _, rule := range part.Rules {
 				if !hasRule(rules, rule) {
 					rules = append(rules, rule)
@@ -53,18 +55,18 @@ func aggregate(v View, k Key, r *rbacv1.ClusterRole, out *Outcome) {
 	if equality.Semantic.DeepEqual(rules, r.Rules) {
 		return
 	}
-	w := mutation(k, ClusterRoles, "", r, func(now *rbacv1.ClusterRole) error {
+	w := reconcile.Mutation(k, reconcile.ClusterRoles, "", r, func(now *rbacv1.ClusterRole) error {
 		now.Rules = rules
 		return nil
 	})
-	w.Ignore = Gone
+	w.Ignore = reconcile.Gone
 	out.Writes = append(out.Writes, w)
 }
 
 // partsOf gives the selected ClusterRoles by name, without the one they are for.
-func partsOf(v View, r *rbacv1.ClusterRole, selector labels.Selector) []*rbacv1.ClusterRole {
+func partsOf(v reconcile.View, r *rbacv1.ClusterRole, selector labels.Selector) []*rbacv1.ClusterRole {
 	var parts []*rbacv1.ClusterRole
-	for _, part := range typed[*rbacv1.ClusterRole](v.List(ClusterRoles, "", selector)) {
+	for _, part := range reconcile.Typed[*rbacv1.ClusterRole](v.List(reconcile.ClusterRoles, "", selector)) {
 		if part.Name != r.Name {
 			parts = append(parts, part)
 		}

@@ -16,6 +16,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The CronJob controller creates a Job each time that a schedule is due. Key: a
@@ -29,18 +31,18 @@ const mostMissed = 100
 var cronJobKind = batchv1.SchemeGroupVersion.WithKind("CronJob")
 
 // CronJob is cronjob-controller.
-func CronJob() Controller {
-	return Controller{
+func CronJob() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "cronjob-controller",
-		For:  CronJobs,
-		Keys: keyMap{
-			CronJobs: itself,
-			Jobs:     func(_ View, c Object) []Key { return ownerKeys(c, "CronJob") },
+		For:  reconcile.CronJobs,
+		Keys: reconcile.Watches{
+			reconcile.CronJobs: reconcile.Itself,
+			reconcile.Jobs:     func(_ reconcile.View, c reconcile.Object) []reconcile.Key { return reconcile.OwnerKeys(c, "CronJob") },
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				if cj := get[*batchv1.CronJob](v, CronJobs, k.Namespace, k.Name); cj != nil {
+				if cj := reconcile.Get[*batchv1.CronJob](v, reconcile.CronJobs, k.Namespace, k.Name); cj != nil {
 					(&cronStep{v: v, k: k, cj: cj, status: *cj.Status.DeepCopy(), out: &out}).step()
 				}
 			}
@@ -51,17 +53,17 @@ func CronJob() Controller {
 
 // cronStep is one step of one CronJob.
 type cronStep struct {
-	v      View
-	k      Key
+	v      reconcile.View
+	k      reconcile.Key
 	cj     *batchv1.CronJob
 	status batchv1.CronJobStatus
-	out    *Outcome
+	out    *reconcile.Outcome
 }
 
-func (s *cronStep) write(w ...Write) { s.out.Writes = append(s.out.Writes, w...) }
+func (s *cronStep) write(w ...reconcile.Write) { s.out.Writes = append(s.out.Writes, w...) }
 
-func (s *cronStep) event(eventType, reason, message string) Write {
-	return record(s.k, "cronjob-controller", Reference(s.cj, cronJobKind), eventType, reason, message)
+func (s *cronStep) event(eventType, reason, message string) reconcile.Write {
+	return reconcile.NewEvent(s.k, "cronjob-controller", reconcile.Reference(s.cj, cronJobKind), eventType, reason, message)
 }
 
 func (s *cronStep) tell(eventType, reason, message string) {
@@ -70,7 +72,7 @@ func (s *cronStep) tell(eventType, reason, message string) {
 
 func (s *cronStep) step() {
 	var jobs []*batchv1.Job
-	for _, j := range typed[*batchv1.Job](s.v.Owned(Jobs, s.cj.UID)) {
+	for _, j := range reconcile.Typed[*batchv1.Job](s.v.Owned(reconcile.Jobs, s.cj.UID)) {
 		if metav1.IsControlledBy(j, s.cj) {
 			jobs = append(jobs, j)
 		}
@@ -159,10 +161,10 @@ func startOf(j *batchv1.Job) time.Time {
 
 // delete deletes a Job and, behind it, its pods.
 func (s *cronStep) delete(j *batchv1.Job) {
-	w := deletion(s.k, Jobs, j)
+	w := reconcile.Deletion(s.k, reconcile.Jobs, j)
 	w.Propagation = string(metav1.DeletePropagationBackground)
-	w.Done = func(runtime.Object) []Write {
-		return []Write{s.event(corev1.EventTypeNormal, "SuccessfulDelete", "Deleted job "+j.Name)}
+	w.Done = func(runtime.Object) []reconcile.Write {
+		return []reconcile.Write{s.event(corev1.EventTypeNormal, "SuccessfulDelete", "Deleted job "+j.Name)}
 	}
 	s.write(w)
 }
@@ -233,11 +235,11 @@ func cronTimes(plan cron.Schedule, from, now time.Time) (last, next time.Time) {
 // start creates the Job for a time that is due, unless it is there or another one forbids it. It says whether it does.
 func (s *cronStep) start(due time.Time, jobs []*batchv1.Job) bool {
 	name, at := s.cj.Name+"-"+strconv.FormatInt(due.Unix()/60, 10), metav1.NewTime(due)
-	if j := get[*batchv1.Job](s.v, Jobs, s.cj.Namespace, name); j != nil {
+	if j := reconcile.Get[*batchv1.Job](s.v, reconcile.Jobs, s.cj.Namespace, name); j != nil {
 		if metav1.IsControlledBy(j, s.cj) { // the server was killed before it could say so
 			s.status.LastScheduleTime = &at
 			if finalCondition(j) == "" && !slices.ContainsFunc(s.status.Active, func(ref corev1.ObjectReference) bool { return ref.UID == j.UID }) {
-				s.status.Active = append(s.status.Active, Reference(j, jobKind))
+				s.status.Active = append(s.status.Active, reconcile.Reference(j, jobKind))
 			}
 		}
 		return false
@@ -274,31 +276,31 @@ func (s *cronStep) create(name string, at metav1.Time) {
 		}
 	}
 	annotations[batchv1.CronJobScheduledTimestampAnnotation] = at.In(zone).Format(time.RFC3339)
-	w := creation(s.k, Jobs, &batchv1.Job{
+	w := reconcile.Creation(s.k, reconcile.Jobs, &batchv1.Job{
 		TypeMeta: metav1.TypeMeta{APIVersion: "batch/v1", Kind: "Job"},
 		ObjectMeta: metav1.ObjectMeta{
 			Name: name, Namespace: s.cj.Namespace, Labels: t.Labels, Annotations: annotations, CreationTimestamp: at,
-			OwnerReferences: []metav1.OwnerReference{controllerRef(s.cj, cronJobKind)},
+			OwnerReferences: []metav1.OwnerReference{reconcile.ControllerRef(s.cj, cronJobKind)},
 		},
 		Spec: t.Spec,
 	})
 	truth, status := s.statusWrite(s.status), s.status.DeepCopy()
 	status.LastScheduleTime = &at
-	w.Done = func(obj runtime.Object) []Write {
-		ref := Reference(obj, jobKind)
+	w.Done = func(obj runtime.Object) []reconcile.Write {
+		ref := reconcile.Reference(obj, jobKind)
 		status.Active = append(status.Active, ref)
-		return []Write{s.event(corev1.EventTypeNormal, "SuccessfulCreate", "Created job "+ref.Name), s.statusWrite(*status)}
+		return []reconcile.Write{s.event(corev1.EventTypeNormal, "SuccessfulCreate", "Created job "+ref.Name), s.statusWrite(*status)}
 	}
-	w.Ignore = terminating
-	w.Failed = func(err error) []Write {
-		return []Write{s.event(corev1.EventTypeWarning, "FailedCreate", "Error creating job: "+err.Error()), truth}
+	w.Ignore = reconcile.Terminating
+	w.Failed = func(err error) []reconcile.Write {
+		return []reconcile.Write{s.event(corev1.EventTypeWarning, "FailedCreate", "Error creating job: "+err.Error()), truth}
 	}
 	s.write(w)
 }
 
-func (s *cronStep) statusWrite(status batchv1.CronJobStatus) Write {
+func (s *cronStep) statusWrite(status batchv1.CronJobStatus) reconcile.Write {
 	stored := status.DeepCopy()
-	return mutation(s.k, CronJobs, "status", s.cj, func(now *batchv1.CronJob) error {
+	return reconcile.Mutation(s.k, reconcile.CronJobs, "status", s.cj, func(now *batchv1.CronJob) error {
 		now.Status = *stored.DeepCopy()
 		return nil
 	})

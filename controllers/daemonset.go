@@ -12,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/klog/v2"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The DaemonSet controller keeps one pod on each node that fits. Key: a DaemonSet. Woken by it, its pods, and all of them by
@@ -24,18 +26,18 @@ const failedDaemonRest = 5 * time.Second
 var daemonSetKind = appsv1.SchemeGroupVersion.WithKind("DaemonSet")
 
 // DaemonSet is daemonset-controller.
-func DaemonSet() Controller {
-	return Controller{
+func DaemonSet() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "daemonset-controller", Account: "daemon-set-controller",
-		For: DaemonSets,
-		Keys: keyMap{
-			DaemonSets: itself,
-			Pods: podOwnerKeys("DaemonSet", func(v View, pod *corev1.Pod) []Key {
+		For: reconcile.DaemonSets,
+		Keys: reconcile.Watches{
+			reconcile.DaemonSets: reconcile.Itself,
+			reconcile.Pods: podOwnerKeys("DaemonSet", func(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
 				return daemonSetKeys(v, pod.Namespace, func(d *appsv1.DaemonSet) bool {
-					return selectorOf(d.Spec.Selector).Matches(labels.Set(pod.Labels))
+					return reconcile.SelectorOf(d.Spec.Selector).Matches(labels.Set(pod.Labels))
 				})
 			}),
-			Nodes: func(v View, c Object) []Key {
+			reconcile.Nodes: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
 				now, _ := c.Now.(*corev1.Node)
 				prev, _ := c.Prev.(*corev1.Node)
 				if now != nil && prev != nil && equality.Semantic.DeepEqual(now.Labels, prev.Labels) && equality.Semantic.DeepEqual(now.Spec.Taints, prev.Spec.Taints) {
@@ -44,10 +46,10 @@ func DaemonSet() Controller {
 				return daemonSetKeys(v, "", func(*appsv1.DaemonSet) bool { return true })
 			},
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				if d := get[*appsv1.DaemonSet](v, DaemonSets, k.Namespace, k.Name); d != nil && d.DeletionTimestamp == nil {
+				if d := reconcile.Get[*appsv1.DaemonSet](v, reconcile.DaemonSets, k.Namespace, k.Name); d != nil && d.DeletionTimestamp == nil {
 					(&daemonStep{v: v, k: k, set: d, out: &out}).step()
 				}
 			}
@@ -56,11 +58,11 @@ func DaemonSet() Controller {
 	}
 }
 
-func daemonSetKeys(v View, namespace string, fits func(*appsv1.DaemonSet) bool) []Key {
-	var keys []Key
-	for _, d := range typed[*appsv1.DaemonSet](v.List(DaemonSets, namespace, nil)) {
+func daemonSetKeys(v reconcile.View, namespace string, fits func(*appsv1.DaemonSet) bool) []reconcile.Key {
+	var keys []reconcile.Key
+	for _, d := range reconcile.Typed[*appsv1.DaemonSet](v.List(reconcile.DaemonSets, namespace, nil)) {
 		if fits(d) {
-			keys = append(keys, NameKey(d))
+			keys = append(keys, reconcile.NameKey(d))
 		}
 	}
 	return keys
@@ -68,10 +70,10 @@ func daemonSetKeys(v View, namespace string, fits func(*appsv1.DaemonSet) bool) 
 
 // daemonStep is one step of one DaemonSet.
 type daemonStep struct {
-	v   View
-	k   Key
+	v   reconcile.View
+	k   reconcile.Key
 	set *appsv1.DaemonSet
-	out *Outcome
+	out *reconcile.Outcome
 
 	hash   string // of the template, in the pods' labels
 	model  *corev1.Pod
@@ -90,7 +92,7 @@ type daemonNode struct {
 
 // step does one.
 func (s *daemonStep) step() {
-	selector := selectorOf(s.set.Spec.Selector)
+	selector := reconcile.SelectorOf(s.set.Spec.Selector)
 	if selector.Empty() {
 		s.tell(corev1.EventTypeWarning, "SelectingAll", "This daemon set is selecting all pods. A non-empty selector is required.")
 		return
@@ -107,7 +109,7 @@ func (s *daemonStep) step() {
 	}
 	s.hash = latest.Labels[appsv1.DefaultDaemonSetUniqueLabelKey]
 	s.model = daemonPod(s.set, s.hash)
-	pods := claim(s.v, s.k, claims[*corev1.Pod]{gr: Pods, owner: s.set, gvk: daemonSetKind, selector: selector}, s.out)
+	pods := claim(s.v, s.k, claims[*corev1.Pod]{gr: reconcile.Pods, owner: s.set, gvk: daemonSetKind, selector: selector}, s.out)
 	s.survey(pods)
 	s.manage()
 	if s.set.Spec.UpdateStrategy.Type == appsv1.RollingUpdateDaemonSetStrategyType && len(s.doom)+len(s.births) == 0 {
@@ -126,7 +128,7 @@ func (s *daemonStep) step() {
 }
 
 func (s *daemonStep) tell(eventType, reason, message string) {
-	s.out.Writes = append(s.out.Writes, record(s.k, "daemonset-controller", Reference(s.set, daemonSetKind), eventType, reason, message))
+	s.out.Writes = append(s.out.Writes, reconcile.NewEvent(s.k, "daemonset-controller", reconcile.Reference(s.set, daemonSetKind), eventType, reason, message))
 }
 
 // survey sorts the pods by node, and asks of each node whether it fits. A pod for a node that does not exist will never be bound.
@@ -138,7 +140,7 @@ func (s *daemonStep) survey(pods []*corev1.Pod) {
 		}
 	}
 	affinity := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: s.set.Spec.Template.Spec})
-	for _, n := range typed[*corev1.Node](s.v.List(Nodes, "", nil)) {
+	for _, n := range reconcile.Typed[*corev1.Node](s.v.List(reconcile.Nodes, "", nil)) {
 		d := daemonNode{name: n.Name, pods: on[n.Name]}
 		sort.SliceStable(d.pods, func(i, j int) bool { return olderDaemon(d.pods[i], d.pods[j]) })
 		delete(on, n.Name)
@@ -254,10 +256,10 @@ func (s *daemonStep) prunePair(run []*corev1.Pod) {
 }
 
 // apply makes the writes. stored is the one of the status, which a refused pod must not hold up.
-func (s *daemonStep) apply(stored []Write) {
-	w := podWriter{k: s.k, component: "daemonset-controller", about: Reference(s.set, daemonSetKind),
-		refused: func(string, error) []Write { return stored }}
-	ref := controllerRef(s.set, daemonSetKind)
+func (s *daemonStep) apply(stored []reconcile.Write) {
+	w := podWriter{k: s.k, component: "daemonset-controller", about: reconcile.Reference(s.set, daemonSetKind),
+		refused: func(string, error) []reconcile.Write { return stored }}
+	ref := reconcile.ControllerRef(s.set, daemonSetKind)
 	s.out.Writes = append(s.out.Writes, w.create(min(len(s.births), burst), func(i int) *corev1.Pod {
 		p := s.model.DeepCopy()
 		p.OwnerReferences = []metav1.OwnerReference{ref}
@@ -269,7 +271,7 @@ func (s *daemonStep) apply(stored []Write) {
 }
 
 // storeStatus counts, and makes the write of what changed.
-func (s *daemonStep) storeStatus(status appsv1.DaemonSetStatus) []Write {
+func (s *daemonStep) storeStatus(status appsv1.DaemonSetStatus) []reconcile.Write {
 	fresh := appsv1.DaemonSetStatus{ObservedGeneration: s.set.Generation, CollisionCount: status.CollisionCount, Conditions: status.Conditions}
 	for _, n := range s.nodes {
 		if !n.starts {
@@ -298,7 +300,7 @@ func (s *daemonStep) storeStatus(status appsv1.DaemonSetStatus) []Write {
 	if equality.Semantic.DeepEqual(fresh, s.set.Status) {
 		return nil
 	}
-	return []Write{mutation(s.k, DaemonSets, "status", s.set, func(now *appsv1.DaemonSet) error {
+	return []reconcile.Write{reconcile.Mutation(s.k, reconcile.DaemonSets, "status", s.set, func(now *appsv1.DaemonSet) error {
 		now.Status = *fresh.DeepCopy()
 		return nil
 	})}

@@ -6,6 +6,8 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	v1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // A CustomResourceDefinition that is being deleted takes its objects with it.
@@ -18,14 +20,14 @@ import (
 const objectsPatience = time.Second
 
 // DefinitionFinalizer ends definitions.
-func DefinitionFinalizer() Controller {
-	return Controller{
-		Name: "crd-finalizer", User: serverUser,
-		Keys: keyMap{CustomResourceDefinitions: itself},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+func DefinitionFinalizer() reconcile.Controller {
+	return reconcile.Controller{
+		Name: "crd-finalizer", User: reconcile.ServerUser,
+		Keys: reconcile.Watches{reconcile.CustomResourceDefinitions: reconcile.Itself},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				d := get[*v1.CustomResourceDefinition](v, CustomResourceDefinitions, "", k.Name)
+				d := reconcile.Get[*v1.CustomResourceDefinition](v, reconcile.CustomResourceDefinitions, "", k.Name)
 				if d != nil && d.DeletionTimestamp != nil && apihelpers.CRDHasFinalizer(d, v1.CustomResourceCleanupFinalizer) {
 					endDefinition(v, k, d, &out)
 				}
@@ -36,7 +38,7 @@ func DefinitionFinalizer() Controller {
 }
 
 // endDefinition does one of the steps.
-func endDefinition(v View, k Key, d *v1.CustomResourceDefinition, out *Outcome) {
+func endDefinition(v reconcile.View, k reconcile.Key, d *v1.CustomResourceDefinition, out *reconcile.Outcome) {
 	last := v1.CustomResourceDefinitionCondition{
 		Type: v1.Terminating, Status: v1.ConditionFalse, Reason: "InstanceDeletionCompleted", Message: "removed all instances",
 	}
@@ -52,26 +54,26 @@ func endDefinition(v View, k Key, d *v1.CustomResourceDefinition, out *Outcome) 
 			out.Writes = append(out.Writes, sayTerminating(k, d, v1.CustomResourceDefinitionCondition{
 				Type: v1.Terminating, Status: v1.ConditionTrue, Reason: "InstanceDeletionInProgress", Message: "CustomResource deletion is in progress",
 			}))
-			out.Writes = append(out.Writes, deleteAll(k, res, objs)...)
-			out.Again = map[Key]time.Time{k: v.Now().Add(objectsPatience)}
+			out.Writes = append(out.Writes, reconcile.DeleteAll(k, res, objs)...)
+			out.Again = map[reconcile.Key]time.Time{k: v.Now().Add(objectsPatience)}
 			return
 		}
 	}
-	w := mutation(k, CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
+	w := reconcile.Mutation(k, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
 		apihelpers.SetCRDCondition(now, last)
 		apihelpers.CRDRemoveFinalizer(now, v1.CustomResourceCleanupFinalizer)
 		return nil
 	})
-	w.Agent, w.Ignore = serverManager, Gone
+	w.Agent, w.Ignore = serverManager, reconcile.Gone
 	out.Writes = append(out.Writes, w)
 }
 
 // sayTerminating sets the condition that tells how far the deletion is.
-func sayTerminating(k Key, d *v1.CustomResourceDefinition, c v1.CustomResourceDefinitionCondition) Write {
-	w := mutation(k, CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
+func sayTerminating(k reconcile.Key, d *v1.CustomResourceDefinition, c v1.CustomResourceDefinitionCondition) reconcile.Write {
+	w := reconcile.Mutation(k, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
 		apihelpers.SetCRDCondition(now, c)
 		return nil
 	})
-	w.Agent, w.Ignore = serverManager, Gone
+	w.Agent, w.Ignore = serverManager, reconcile.Gone
 	return w
 }

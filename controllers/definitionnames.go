@@ -9,6 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The names of a CustomResourceDefinition are accepted when no other
@@ -23,11 +25,11 @@ import (
 // For groups of the Kubernetes community a third condition says whether the API was approved.
 
 // DefinitionNames decides about the names of definitions.
-func DefinitionNames() Controller {
-	return Controller{
-		Name: "crd-naming-condition-controller", User: serverUser,
-		Keys: keyMap{CustomResourceDefinitions: func(v View, c Object) []Key {
-			keys := []Key{NameKey(c.Current())}
+func DefinitionNames() reconcile.Controller {
+	return reconcile.Controller{
+		Name: "crd-naming-condition-controller", User: reconcile.ServerUser,
+		Keys: reconcile.Watches{reconcile.CustomResourceDefinitions: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
+			keys := []reconcile.Key{reconcile.NameKey(c.Current())}
 			gone, ok := c.Prev.(*v1.CustomResourceDefinition)
 			if !ok {
 				return keys
@@ -36,18 +38,18 @@ func DefinitionNames() Controller {
 			if still && equality.Semantic.DeepEqual(now.Status.AcceptedNames, gone.Status.AcceptedNames) {
 				return keys
 			}
-			for _, d := range typed[*v1.CustomResourceDefinition](v.List(CustomResourceDefinitions, "", nil)) {
+			for _, d := range reconcile.Typed[*v1.CustomResourceDefinition](v.List(reconcile.CustomResourceDefinitions, "", nil)) {
 				if d.Name != gone.Name && d.Spec.Group == gone.Spec.Group {
-					keys = append(keys, NameKey(d))
+					keys = append(keys, reconcile.NameKey(d))
 				}
 			}
 			return keys
 		}},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			given := map[string]*usedNames{}
 			for _, k := range keys {
-				if d := get[*v1.CustomResourceDefinition](v, CustomResourceDefinitions, "", k.Name); d != nil {
+				if d := reconcile.Get[*v1.CustomResourceDefinition](v, reconcile.CustomResourceDefinitions, "", k.Name); d != nil {
 					stepNames(v, k, d, given, &out)
 				}
 			}
@@ -57,7 +59,7 @@ func DefinitionNames() Controller {
 }
 
 // stepNames writes the status that a definition should have next.
-func stepNames(v View, k Key, d *v1.CustomResourceDefinition, given map[string]*usedNames, out *Outcome) {
+func stepNames(v reconcile.View, k reconcile.Key, d *v1.CustomResourceDefinition, given map[string]*usedNames, out *reconcile.Outcome) {
 	next := d.DeepCopy()
 	switch {
 	case !equality.Semantic.DeepEqual(d.Spec.Names, d.Status.AcceptedNames):
@@ -74,23 +76,23 @@ func stepNames(v View, k Key, d *v1.CustomResourceDefinition, given map[string]*
 	if equality.Semantic.DeepEqual(next.Status, d.Status) {
 		return
 	}
-	w := mutation(k, CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
+	w := reconcile.Mutation(k, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
 		if now.ResourceVersion != d.ResourceVersion {
-			return conflict(CustomResourceDefinitions, d.Name, "it has changed since its names were looked at")
+			return reconcile.Conflict(reconcile.CustomResourceDefinitions, d.Name, "it has changed since its names were looked at")
 		}
 		now.Status = *next.Status.DeepCopy()
 		return nil
 	})
-	w.Agent, w.Ignore = serverManager, Gone
+	w.Agent, w.Ignore = serverManager, reconcile.Gone
 	out.Writes = append(out.Writes, w)
 	if apihelpers.IsCRDConditionTrue(next, v1.NamesAccepted) && !apihelpers.IsCRDConditionTrue(next, v1.Established) {
-		then := mutation(k, CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
+		then := reconcile.Mutation(k, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
 			if apihelpers.IsCRDConditionTrue(now, v1.NamesAccepted) {
 				establish(now)
 			}
 			return nil
 		})
-		then.Agent, then.Ignore = serverManager, Gone
+		then.Agent, then.Ignore = serverManager, reconcile.Gone
 		out.Writes = append(out.Writes, then)
 	}
 }
@@ -98,9 +100,9 @@ func stepNames(v View, k Key, d *v1.CustomResourceDefinition, given map[string]*
 // usedNames are the names that the definitions of a group hold.
 type usedNames struct{ resources, kinds sets.Set[string] }
 
-func namesInUse(v View, group string) *usedNames {
+func namesInUse(v reconcile.View, group string) *usedNames {
 	u := &usedNames{resources: sets.New[string](), kinds: sets.New[string]()}
-	for _, d := range typed[*v1.CustomResourceDefinition](v.List(CustomResourceDefinitions, "", nil)) {
+	for _, d := range reconcile.Typed[*v1.CustomResourceDefinition](v.List(reconcile.CustomResourceDefinitions, "", nil)) {
 		if d.Spec.Group == group {
 			u.take(&d.Status.AcceptedNames)
 		}

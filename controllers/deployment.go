@@ -9,6 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The Deployment controller moves pods from old ReplicaSets to the one that has
@@ -21,60 +23,60 @@ import (
 // step does: every write here wakes the key again.
 
 // Deployment is deployment-controller.
-func Deployment() Controller {
-	return Controller{
+func Deployment() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "deployment-controller",
-		For:  Deployments,
-		Keys: keyMap{
-			Deployments: itself,
-			ReplicaSets: replicaSetOwnerKeys,
-			Pods:        endedPodKeys,
+		For:  reconcile.Deployments,
+		Keys: reconcile.Watches{
+			reconcile.Deployments: reconcile.Itself,
+			reconcile.ReplicaSets: replicaSetOwnerKeys,
+			reconcile.Pods:        endedPodKeys,
 		},
 		Step: stepDeployments,
 	}
 }
 
 // replicaSetOwnerKeys finds a ReplicaSet's Deployment, or those that may adopt it.
-func replicaSetOwnerKeys(v View, c Object) []Key {
-	keys := ownerKeys(c, "Deployment")
-	if !strayed(c) || len(accessor(c.Now).GetLabels()) == 0 {
+func replicaSetOwnerKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
+	keys := reconcile.OwnerKeys(c, "Deployment")
+	if !reconcile.Strayed(c) || len(reconcile.Meta(c.Now).GetLabels()) == 0 {
 		return keys
 	}
-	set := labels.Set(accessor(c.Now).GetLabels())
-	for _, d := range typed[*appsv1.Deployment](v.List(Deployments, accessor(c.Now).GetNamespace(), nil)) {
-		s := selectorOf(d.Spec.Selector)
+	set := labels.Set(reconcile.Meta(c.Now).GetLabels())
+	for _, d := range reconcile.Typed[*appsv1.Deployment](v.List(reconcile.Deployments, reconcile.Meta(c.Now).GetNamespace(), nil)) {
+		s := reconcile.SelectorOf(d.Spec.Selector)
 		if !s.Empty() && s.Matches(set) {
-			keys = append(keys, NameKey(d))
+			keys = append(keys, reconcile.NameKey(d))
 		}
 	}
 	return keys
 }
 
 // endedPodKeys finds the Deployment that waits for old pods to be gone.
-func endedPodKeys(v View, c Object) []Key {
+func endedPodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	if c.Now != nil {
 		return nil
 	}
-	var keys []Key
-	for _, k := range ownerKeys(c, "ReplicaSet") {
-		rs := get[*appsv1.ReplicaSet](v, ReplicaSets, k.Namespace, k.Name)
+	var keys []reconcile.Key
+	for _, k := range reconcile.OwnerKeys(c, "ReplicaSet") {
+		rs := reconcile.Get[*appsv1.ReplicaSet](v, reconcile.ReplicaSets, k.Namespace, k.Name)
 		if rs == nil {
 			continue
 		}
-		if ref := controllerOf(rs); ref != nil && ref.Kind == "Deployment" {
-			d := get[*appsv1.Deployment](v, Deployments, k.Namespace, ref.Name)
+		if ref := reconcile.ControllerOf(rs); ref != nil && ref.Kind == "Deployment" {
+			d := reconcile.Get[*appsv1.Deployment](v, reconcile.Deployments, k.Namespace, ref.Name)
 			if d != nil && d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType {
-				keys = append(keys, NameKey(d))
+				keys = append(keys, reconcile.NameKey(d))
 			}
 		}
 	}
 	return keys
 }
 
-func stepDeployments(v View, keys []Key) Outcome {
-	var out Outcome
+func stepDeployments(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+	var out reconcile.Outcome
 	for _, k := range keys {
-		d := get[*appsv1.Deployment](v, Deployments, k.Namespace, k.Name)
+		d := reconcile.Get[*appsv1.Deployment](v, reconcile.Deployments, k.Namespace, k.Name)
 		if d == nil || d.Spec.Replicas == nil {
 			continue
 		}
@@ -86,14 +88,14 @@ func stepDeployments(v View, keys []Key) Outcome {
 
 // rollout is one step of one Deployment.
 type rollout struct {
-	v      View
-	key    Key
+	v      reconcile.View
+	key    reconcile.Key
 	now    metav1.Time
 	stored *appsv1.Deployment   // as it is
 	d      *appsv1.Deployment   // as it will be
 	sets   []*appsv1.ReplicaSet // its ReplicaSets as they will be, oldest first
 	latest *appsv1.ReplicaSet   // the one with the Deployment's template, nil when there is none
-	out    *Outcome
+	out    *reconcile.Outcome
 }
 
 // step decides what kind of step this is.
@@ -128,7 +130,7 @@ func (r *rollout) step() {
 
 // claim reads the Deployment's ReplicaSets.
 func (r *rollout) claim() {
-	mine := claims[*appsv1.ReplicaSet]{gr: ReplicaSets, owner: r.d, gvk: deploymentKind, selector: selectorOf(r.d.Spec.Selector)}
+	mine := claims[*appsv1.ReplicaSet]{gr: reconcile.ReplicaSets, owner: r.d, gvk: deploymentKind, selector: reconcile.SelectorOf(r.d.Spec.Selector)}
 	for _, rs := range claim(r.v, r.key, mine, r.out) {
 		r.sets = append(r.sets, rs.DeepCopy())
 	}
@@ -166,11 +168,11 @@ func active(sets []*appsv1.ReplicaSet) []*appsv1.ReplicaSet {
 }
 
 // write adds a write to the step's outcome.
-func (r *rollout) write(w ...Write) { r.out.Writes = append(r.out.Writes, w...) }
+func (r *rollout) write(w ...reconcile.Write) { r.out.Writes = append(r.out.Writes, w...) }
 
 // told makes the write of an event about the Deployment.
-func (r *rollout) told(eventType, reason, message string) Write {
-	return record(r.key, "deployment-controller", Reference(r.stored, deploymentKind), eventType, reason, message)
+func (r *rollout) told(eventType, reason, message string) reconcile.Write {
+	return reconcile.NewEvent(r.key, "deployment-controller", reconcile.Reference(r.stored, deploymentKind), eventType, reason, message)
 }
 
 // tell records an event about the Deployment.
@@ -187,9 +189,9 @@ func (r *rollout) scaleSet(rs *appsv1.ReplicaSet, size int32, force bool) bool {
 	if from == size && (!force || !setReplicasAnnotations(rs.DeepCopy(), desired, most)) {
 		return false
 	}
-	w := mutation(r.key, ReplicaSets, "", rs.DeepCopy(), func(now *appsv1.ReplicaSet) error {
+	w := reconcile.Mutation(r.key, reconcile.ReplicaSets, "", rs.DeepCopy(), func(now *appsv1.ReplicaSet) error {
 		if now.Spec.Replicas != nil && *now.Spec.Replicas != from {
-			return conflict(ReplicaSets, now.Name, "someone else scaled it")
+			return reconcile.Conflict(reconcile.ReplicaSets, now.Name, "someone else scaled it")
 		}
 		now.Spec.Replicas = &size
 		setReplicasAnnotations(now, desired, most)

@@ -11,6 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Revisions of a Deployment: each template it had is a ReplicaSet, which has the revision in an annotation.
@@ -101,7 +103,7 @@ func (r *rollout) updateLatest(revision int64) {
 	}
 	if changed {
 		annotations, minReady := maps.Clone(rs.Annotations), rs.Spec.MinReadySeconds
-		r.write(mutation(r.key, ReplicaSets, "", before, func(now *appsv1.ReplicaSet) error {
+		r.write(reconcile.Mutation(r.key, reconcile.ReplicaSets, "", before, func(now *appsv1.ReplicaSet) error {
 			if now.Annotations == nil {
 				now.Annotations = map[string]string{}
 			}
@@ -120,7 +122,7 @@ func (r *rollout) updateLatest(revision int64) {
 func (r *rollout) createLatest(revision int64) {
 	hash := templateHash(&r.d.Spec.Template, r.d.Status.CollisionCount)
 	rs := r.newSet(hash)
-	if other := r.v.Get(ReplicaSets, rs.Namespace, rs.Name); other != nil {
+	if other := r.v.Get(reconcile.ReplicaSets, rs.Namespace, rs.Name); other != nil {
 		r.collide()
 		return
 	}
@@ -129,8 +131,8 @@ func (r *rollout) createLatest(revision int64) {
 	handDown(r.d, rs, revision)
 	setReplicasAnnotations(rs, *r.d.Spec.Replicas, *r.d.Spec.Replicas+maxSurge(r.d))
 
-	w := creation(r.key, ReplicaSets, rs.DeepCopy())
-	w.Failed = func(err error) []Write { return r.createFailed(rs.Name, err) }
+	w := reconcile.Creation(r.key, reconcile.ReplicaSets, rs.DeepCopy())
+	w.Failed = func(err error) []reconcile.Write { return r.createFailed(rs.Name, err) }
 	r.write(w)
 	if size > 0 {
 		r.tell(corev1.EventTypeNormal, "ScalingReplicaSet", fmt.Sprintf("Scaled up replica set %s from 0 to %d", rs.Name, size))
@@ -163,7 +165,7 @@ func (r *rollout) newSet(hash string) *appsv1.ReplicaSet {
 		TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "ReplicaSet"},
 		ObjectMeta: metav1.ObjectMeta{
 			Name: name + "-" + hash, Namespace: r.d.Namespace, Labels: maps.Clone(template.Labels),
-			OwnerReferences: []metav1.OwnerReference{controllerRef(r.d, deploymentKind)},
+			OwnerReferences: []metav1.OwnerReference{reconcile.ControllerRef(r.d, deploymentKind)},
 		},
 		Spec: appsv1.ReplicaSetSpec{Replicas: new(int32), MinReadySeconds: r.d.Spec.MinReadySeconds, Selector: selector, Template: template},
 	}
@@ -180,16 +182,16 @@ func (r *rollout) collide() {
 }
 
 // createFailed tells why a ReplicaSet could not be created.
-func (r *rollout) createFailed(name string, err error) []Write {
-	if terminating(err) {
+func (r *rollout) createFailed(name string, err error) []reconcile.Write {
+	if reconcile.Terminating(err) {
 		return nil
 	}
 	message := fmt.Sprintf("Failed to create new replica set %q: %v", name, err)
-	writes := []Write{r.told(corev1.EventTypeWarning, "ReplicaSetCreateError", message)}
+	writes := []reconcile.Write{r.told(corev1.EventTypeWarning, "ReplicaSetCreateError", message)}
 	if hasDeadline(r.d) {
 		status := r.stored.Status.DeepCopy()
 		r.setCondition(status, appsv1.DeploymentProgressing, corev1.ConditionFalse, "ReplicaSetCreateError", message)
-		writes = append(writes, mutation(r.key, Deployments, "status", r.stored, func(now *appsv1.Deployment) error {
+		writes = append(writes, reconcile.Mutation(r.key, reconcile.Deployments, "status", r.stored, func(now *appsv1.Deployment) error {
 			now.Status = *status
 			return nil
 		}))
@@ -306,7 +308,7 @@ func (r *rollout) rollback() {
 		told = r.told(corev1.EventTypeNormal, "DeploymentRollback", fmt.Sprintf("Rolled back deployment %q to revision %d", r.d.Name, target))
 		break
 	}
-	r.write(mutation(r.key, Deployments, "", r.stored, func(now *appsv1.Deployment) error {
+	r.write(reconcile.Mutation(r.key, reconcile.Deployments, "", r.stored, func(now *appsv1.Deployment) error {
 		now.Annotations = annotations
 		now.Spec.Template = *template.DeepCopy()
 		return nil

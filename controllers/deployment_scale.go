@@ -7,6 +7,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // How a Deployment sizes its ReplicaSets: rolling from old to new within maxSurge and maxUnavailable,
@@ -165,7 +167,7 @@ func (r *rollout) oldPodsRun() bool {
 		if rs.Status.Replicas > 0 {
 			return true
 		}
-		for _, p := range typed[*corev1.Pod](r.v.Owned(Pods, rs.UID)) {
+		for _, p := range reconcile.Typed[*corev1.Pod](r.v.Owned(reconcile.Pods, rs.UID)) {
 			if !podEnded(p) {
 				return true
 			}
@@ -317,7 +319,7 @@ func (r *rollout) cleanUp() {
 	for i := 0; i < len(old)-int(*limit); i++ {
 		rs := old[i]
 		if rs.Status.Replicas == 0 && *rs.Spec.Replicas == 0 && rs.Generation <= rs.Status.ObservedGeneration {
-			r.write(deletion(r.key, ReplicaSets, rs))
+			r.write(reconcile.Deletion(r.key, reconcile.ReplicaSets, rs))
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The status of a Deployment: counts, and the conditions Available, Progressing and ReplicaFailure.
@@ -213,7 +215,7 @@ func (r *rollout) storeStatus() {
 		return
 	}
 	status := r.d.Status
-	r.write(mutation(r.key, Deployments, "status", r.stored, func(now *appsv1.Deployment) error {
+	r.write(reconcile.Mutation(r.key, reconcile.Deployments, "status", r.stored, func(now *appsv1.Deployment) error {
 		now.Status = *status.DeepCopy()
 		if revision != "" {
 			if now.Annotations == nil {

@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The disruption controller counts for each PodDisruptionBudget how many of its pods may be
@@ -32,17 +34,17 @@ const (
 var budgetKind = policyv1.SchemeGroupVersion.WithKind("PodDisruptionBudget")
 
 // Disruption is disruption-controller.
-func Disruption() Controller {
-	return Controller{
+func Disruption() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "disruption-controller",
-		For:  PodDisruptionBudgets,
-		Keys: keyMap{PodDisruptionBudgets: itself, Pods: budgetsForPod},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		For:  reconcile.PodDisruptionBudgets,
+		Keys: reconcile.Watches{reconcile.PodDisruptionBudgets: reconcile.Itself, reconcile.Pods: budgetsForPod},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				if k.Resource == Pods {
+				if k.Resource == reconcile.Pods {
 					forgetDisruption(v, k, &out)
-				} else if b := get[*policyv1.PodDisruptionBudget](v, PodDisruptionBudgets, k.Namespace, k.Name); b != nil {
+				} else if b := reconcile.Get[*policyv1.PodDisruptionBudget](v, reconcile.PodDisruptionBudgets, k.Namespace, k.Name); b != nil {
 					stepBudget(v, k, b, &out)
 				}
 			}
@@ -52,20 +54,20 @@ func Disruption() Controller {
 }
 
 // budgetsForPod gives the budgets that select the pod as it is or was, and the pod itself when it was told to go.
-func budgetsForPod(v View, c Object) []Key {
-	pod := accessor(c.Current())
-	var keys []Key
-	for _, b := range typed[*policyv1.PodDisruptionBudget](v.List(PodDisruptionBudgets, pod.GetNamespace(), nil)) {
-		s := selectorOf(b.Spec.Selector)
+func budgetsForPod(v reconcile.View, c reconcile.Object) []reconcile.Key {
+	pod := reconcile.Meta(c.Current())
+	var keys []reconcile.Key
+	for _, b := range reconcile.Typed[*policyv1.PodDisruptionBudget](v.List(reconcile.PodDisruptionBudgets, pod.GetNamespace(), nil)) {
+		s := reconcile.SelectorOf(b.Spec.Selector)
 		for _, obj := range []runtime.Object{c.Now, c.Prev} {
-			if obj != nil && s.Matches(labels.Set(accessor(obj).GetLabels())) {
-				keys = append(keys, NameKey(b))
+			if obj != nil && s.Matches(labels.Set(reconcile.Meta(obj).GetLabels())) {
+				keys = append(keys, reconcile.NameKey(b))
 				break
 			}
 		}
 	}
 	if now, ok := c.Now.(*corev1.Pod); ok && disruptionTarget(now) != nil {
-		keys = append(keys, Key{Namespace: now.Namespace, Name: now.Name, Resource: Pods})
+		keys = append(keys, reconcile.Key{Namespace: now.Namespace, Name: now.Name, Resource: reconcile.Pods})
 	}
 	return keys
 }
@@ -80,8 +82,8 @@ func disruptionTarget(p *corev1.Pod) *corev1.PodCondition {
 }
 
 // forgetDisruption takes the condition back when it is too old.
-func forgetDisruption(v View, k Key, out *Outcome) {
-	pod := get[*corev1.Pod](v, Pods, k.Namespace, k.Name)
+func forgetDisruption(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
+	pod := reconcile.Get[*corev1.Pod](v, reconcile.Pods, k.Namespace, k.Name)
 	if pod == nil {
 		return
 	}
@@ -94,20 +96,20 @@ func forgetDisruption(v View, k Key, out *Outcome) {
 		return
 	}
 	now := metav1.NewTime(v.Now())
-	w := mutation(k, Pods, "status", pod, func(p *corev1.Pod) error {
+	w := reconcile.Mutation(k, reconcile.Pods, "status", pod, func(p *corev1.Pod) error {
 		if c := podCondition(p, corev1.DisruptionTarget); c != nil {
 			*c = corev1.PodCondition{Type: c.Type, Status: corev1.ConditionFalse, LastTransitionTime: now, ObservedGeneration: p.Generation}
 		}
 		return nil
 	})
-	w.Ignore = Gone
+	w.Ignore = reconcile.Gone
 	out.Writes = append(out.Writes, w)
 }
 
 // stepBudget brings one budget's status up to date. When it cannot be known, nothing may be evicted.
-func stepBudget(v View, k Key, b *policyv1.PodDisruptionBudget, out *Outcome) {
+func stepBudget(v reconcile.View, k reconcile.Key, b *policyv1.PodDisruptionBudget, out *reconcile.Outcome) {
 	tell := func(eventType, reason, message string) {
-		out.Writes = append(out.Writes, record(k, disruptionComponent, Reference(b, budgetKind), eventType, reason, message))
+		out.Writes = append(out.Writes, reconcile.NewEvent(k, disruptionComponent, reconcile.Reference(b, budgetKind), eventType, reason, message))
 	}
 	status := *b.Status.DeepCopy()
 	condition := metav1.Condition{Type: policyv1.DisruptionAllowedCondition, Status: metav1.ConditionFalse}
@@ -122,7 +124,7 @@ func stepBudget(v View, k Key, b *policyv1.PodDisruptionBudget, out *Outcome) {
 		fail(err)
 		return
 	}
-	pods := typed[*corev1.Pod](v.List(Pods, b.Namespace, selector))
+	pods := reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, b.Namespace, selector))
 	if len(pods) == 0 {
 		tell(corev1.EventTypeNormal, "NoPods", "No matching pods found")
 	}
@@ -150,15 +152,15 @@ func stepBudget(v View, k Key, b *policyv1.PodDisruptionBudget, out *Outcome) {
 }
 
 // storeBudget writes a status that changed. It refuses to overwrite what an eviction took meanwhile.
-func storeBudget(v View, k Key, b *policyv1.PodDisruptionBudget, status policyv1.PodDisruptionBudgetStatus, c metav1.Condition, out *Outcome) {
+func storeBudget(v reconcile.View, k reconcile.Key, b *policyv1.PodDisruptionBudget, status policyv1.PodDisruptionBudgetStatus, c metav1.Condition, out *reconcile.Outcome) {
 	c.LastTransitionTime = metav1.NewTime(v.Now())
 	meta.SetStatusCondition(&status.Conditions, c)
 	if equality.Semantic.DeepEqual(status, b.Status) {
 		return
 	}
-	out.Writes = append(out.Writes, mutation(k, PodDisruptionBudgets, "status", b, func(now *policyv1.PodDisruptionBudget) error {
+	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.PodDisruptionBudgets, "status", b, func(now *policyv1.PodDisruptionBudget) error {
 		if now.ResourceVersion != b.ResourceVersion {
-			return conflict(PodDisruptionBudgets, b.Name, "it changed while its pods were counted")
+			return reconcile.Conflict(reconcile.PodDisruptionBudgets, b.Name, "it changed while its pods were counted")
 		}
 		now.Status = *status.DeepCopy()
 		return nil
@@ -166,7 +168,7 @@ func storeBudget(v View, k Key, b *policyv1.PodDisruptionBudget, status policyv1
 }
 
 // stillDisrupted keeps the evicted pods whose deletion is still to come, and tells of those where it never came.
-func stillDisrupted(v View, k Key, b *policyv1.PodDisruptionBudget, pods []*corev1.Pod, out *Outcome) map[string]metav1.Time {
+func stillDisrupted(v reconcile.View, k reconcile.Key, b *policyv1.PodDisruptionBudget, pods []*corev1.Pod, out *reconcile.Outcome) map[string]metav1.Time {
 	kept := map[string]metav1.Time{}
 	for _, p := range pods {
 		at, found := b.Status.DisruptedPods[p.Name]
@@ -179,7 +181,7 @@ func stillDisrupted(v View, k Key, b *policyv1.PodDisruptionBudget, pods []*core
 			out.RequeueAt(k, due)
 			continue
 		}
-		out.Writes = append(out.Writes, record(k, disruptionComponent, Reference(p, podKind), corev1.EventTypeWarning,
+		out.Writes = append(out.Writes, reconcile.NewEvent(k, disruptionComponent, reconcile.Reference(p, podKind), corev1.EventTypeWarning,
 			"NotDeleted", fmt.Sprintf("Pod was expected by PDB %s/%s to be deleted but it wasn't", b.Namespace, b.Namespace))) // as upstream has it
 	}
 	return kept
@@ -198,7 +200,7 @@ func healthyPods(pods []*corev1.Pod, disrupted map[string]metav1.Time) int32 {
 
 // expectedPods says how many pods there should be, and how many of them must be healthy. A plain number
 // counts pods that exist; maxUnavailable and percentages are of what the pods' controllers want.
-func expectedPods(v View, b *policyv1.PodDisruptionBudget, pods []*corev1.Pod) (expected, desired int32, unmanaged bool, err error) {
+func expectedPods(v reconcile.View, b *policyv1.PodDisruptionBudget, pods []*corev1.Pod) (expected, desired int32, unmanaged bool, err error) {
 	least, most := b.Spec.MinAvailable, b.Spec.MaxUnavailable
 	switch {
 	case most != nil:
@@ -220,10 +222,10 @@ func expectedPods(v View, b *policyv1.PodDisruptionBudget, pods []*corev1.Pod) (
 }
 
 // wantedPods sums what the controllers of the pods were told to run.
-func wantedPods(v View, pods []*corev1.Pod) (n int32, unmanaged bool, err error) {
+func wantedPods(v reconcile.View, pods []*corev1.Pod) (n int32, unmanaged bool, err error) {
 	seen := map[types.UID]bool{}
 	for _, p := range pods {
-		ref := controllerOf(p)
+		ref := reconcile.ControllerOf(p)
 		if ref == nil {
 			unmanaged = true
 			continue
@@ -244,7 +246,7 @@ func wantedPods(v View, pods []*corev1.Pod) (n int32, unmanaged bool, err error)
 }
 
 // scaleOf reads the size of a controller; of a ReplicaSet, that of its Deployment. uid is "" when it is not there.
-func scaleOf(v View, namespace string, ref *metav1.OwnerReference) (uid types.UID, size int32, err error) {
+func scaleOf(v reconcile.View, namespace string, ref *metav1.OwnerReference) (uid types.UID, size int32, err error) {
 	gv, err := schema.ParseGroupVersion(ref.APIVersion)
 	if err != nil {
 		return "", 0, err
@@ -253,29 +255,29 @@ func scaleOf(v View, namespace string, ref *metav1.OwnerReference) (uid types.UI
 	var replicas *int32
 	switch gk := (schema.GroupKind{Group: gv.Group, Kind: ref.Kind}); gk {
 	case replicaSetKind.GroupKind():
-		if rs := get[*appsv1.ReplicaSet](v, ReplicaSets, namespace, ref.Name); rs != nil && rs.UID == ref.UID {
-			if up := controllerOf(rs); up != nil && up.Kind == deploymentKind.Kind {
+		if rs := reconcile.Get[*appsv1.ReplicaSet](v, reconcile.ReplicaSets, namespace, ref.Name); rs != nil && rs.UID == ref.UID {
+			if up := reconcile.ControllerOf(rs); up != nil && up.Kind == deploymentKind.Kind {
 				return scaleOf(v, namespace, up)
 			}
 			obj, replicas = rs, rs.Spec.Replicas
 		}
 	case deploymentKind.GroupKind():
-		if d := get[*appsv1.Deployment](v, Deployments, namespace, ref.Name); d != nil {
+		if d := reconcile.Get[*appsv1.Deployment](v, reconcile.Deployments, namespace, ref.Name); d != nil {
 			obj, replicas = d, d.Spec.Replicas
 		}
 	case statefulSetKind.GroupKind():
-		if s := get[*appsv1.StatefulSet](v, StatefulSets, namespace, ref.Name); s != nil {
+		if s := reconcile.Get[*appsv1.StatefulSet](v, reconcile.StatefulSets, namespace, ref.Name); s != nil {
 			obj, replicas = s, s.Spec.Replicas
 		}
 	case corev1.SchemeGroupVersion.WithKind("ReplicationController").GroupKind():
-		if rc := get[*corev1.ReplicationController](v, ReplicationControllers, namespace, ref.Name); rc != nil {
+		if rc := reconcile.Get[*corev1.ReplicationController](v, reconcile.ReplicationControllers, namespace, ref.Name); rc != nil {
 			obj, replicas = rc, rc.Spec.Replicas
 		}
 	default:
 		gr, _ := meta.UnsafeGuessKindToResource(gv.WithKind(ref.Kind))
 		return "", 0, fmt.Errorf("%s does not implement the scale subresource", gr.GroupResource())
 	}
-	if obj == nil || accessor(obj).GetUID() != ref.UID || replicas == nil {
+	if obj == nil || reconcile.Meta(obj).GetUID() != ref.UID || replicas == nil {
 		return "", 0, nil
 	}
 	return ref.UID, *replicas, nil

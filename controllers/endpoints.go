@@ -12,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/dump"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The Endpoints controller keeps the older form of the same: one object per
@@ -25,13 +27,13 @@ const (
 )
 
 // EndpointsController is endpoints-controller.
-func EndpointsController() Controller {
-	return Controller{
+func EndpointsController() reconcile.Controller {
+	return reconcile.Controller{
 		Name:    "endpoints-controller",
 		Account: "endpoint-controller",
-		Keys:    keyMap{Services: itself, Pods: servicePodKeys, Endpoints: endpointsKeys},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Keys:    reconcile.Watches{reconcile.Services: reconcile.Itself, reconcile.Pods: servicePodKeys, reconcile.Endpoints: endpointsKeys},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
 				syncEndpoints(v, k, &out)
 			}
@@ -41,10 +43,10 @@ func EndpointsController() Controller {
 }
 
 // endpointsKeys wakes for Endpoints that went, and at the first pass for own ones, whose Service may have gone meanwhile.
-func endpointsKeys(_ View, c Object) []Key {
-	own := c.Now != nil && accessor(c.Now).GetLabels()[managedBy] == endpointsManager
+func endpointsKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+	own := c.Now != nil && reconcile.Meta(c.Now).GetLabels()[managedBy] == endpointsManager
 	if c.Now == nil || (c.Prev == nil && own) {
-		return []Key{NameKey(c.Current())}
+		return []reconcile.Key{reconcile.NameKey(c.Current())}
 	}
 	return nil
 }
@@ -53,12 +55,12 @@ func endpointsKeys(_ View, c Object) []Key {
 const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader"
 
 // syncEndpoints brings the Endpoints of a Service to what its pods are.
-func syncEndpoints(v View, k Key, out *Outcome) {
-	s := get[*corev1.Service](v, Services, k.Namespace, k.Name)
-	have := get[*corev1.Endpoints](v, Endpoints, k.Namespace, k.Name)
+func syncEndpoints(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
+	s := reconcile.Get[*corev1.Service](v, reconcile.Services, k.Namespace, k.Name)
+	have := reconcile.Get[*corev1.Endpoints](v, reconcile.Endpoints, k.Namespace, k.Name)
 	if s == nil {
 		if have != nil && have.Annotations[leaderAnnotation] == "" {
-			out.Writes = append(out.Writes, deletion(k, Endpoints, have))
+			out.Writes = append(out.Writes, reconcile.Deletion(k, reconcile.Endpoints, have))
 		}
 		return
 	}
@@ -96,12 +98,12 @@ func syncEndpoints(v View, k Key, out *Outcome) {
 			ObjectMeta: metav1.ObjectMeta{Name: s.Name, Namespace: s.Namespace},
 		}
 		fill(e)
-		w := creation(k, Endpoints, e)
-		w.Ignore = terminating
+		w := reconcile.Creation(k, reconcile.Endpoints, e)
+		w.Ignore = reconcile.Terminating
 		out.Writes = append(out.Writes, w)
 		return
 	}
-	out.Writes = append(out.Writes, mutation(k, Endpoints, "", have, func(now *corev1.Endpoints) error {
+	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.Endpoints, "", have, func(now *corev1.Endpoints) error {
 		fill(now)
 		return nil
 	}))
@@ -166,7 +168,7 @@ func packSubsets(s *corev1.Service, pods []*corev1.Pod) []corev1.EndpointSubset 
 		}
 	}
 	subsets := make([]corev1.EndpointSubset, 0, len(byAddresses))
-	for _, key := range sortedKeys(byAddresses) {
+	for _, key := range reconcile.SortedKeys(byAddresses) {
 		subset := byAddresses[key]
 		sort.SliceStable(subset.Ports, func(i, j int) bool { return bytes.Compare(dumpHash(subset.Ports[i]), dumpHash(subset.Ports[j])) < 0 })
 		subsets = append(subsets, *subset)

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The EndpointSlice controller writes down where a Service's pods are, a
@@ -26,19 +28,19 @@ const (
 var serviceKind = corev1.SchemeGroupVersion.WithKind("Service")
 
 // EndpointSlice is endpointslice-controller.
-func EndpointSlice() Controller {
-	return Controller{
+func EndpointSlice() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "endpointslice-controller",
-		Keys: keyMap{
-			Services:       itself,
-			Pods:           servicePodKeys,
-			EndpointSlices: sliceKeys(sliceManager),
-			Nodes:          zoneKeys,
+		Keys: reconcile.Watches{
+			reconcile.Services:       reconcile.Itself,
+			reconcile.Pods:           servicePodKeys,
+			reconcile.EndpointSlices: sliceKeys(sliceManager),
+			reconcile.Nodes:          zoneKeys,
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				s := get[*corev1.Service](v, Services, k.Namespace, k.Name)
+				s := reconcile.Get[*corev1.Service](v, reconcile.Services, k.Namespace, k.Name)
 				if s != nil && endpointsWanted(s) && s.DeletionTimestamp == nil {
 					syncSlices(v, k, s, &out)
 				}
@@ -49,19 +51,19 @@ func EndpointSlice() Controller {
 }
 
 // sliceKeys maps a slice of one manager to its Service.
-func sliceKeys(manager string) KeysFunc {
-	return func(_ View, c Object) []Key {
-		m := accessor(c.Current())
+func sliceKeys(manager string) reconcile.KeysFunc {
+	return func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+		m := reconcile.Meta(c.Current())
 		service := m.GetLabels()[discoveryv1.LabelServiceName]
 		if service == "" || m.GetLabels()[discoveryv1.LabelManagedBy] != manager {
 			return nil
 		}
-		return []Key{{Namespace: m.GetNamespace(), Name: service}}
+		return []reconcile.Key{{Namespace: m.GetNamespace(), Name: service}}
 	}
 }
 
 // zoneKeys wakes every Service when a node changes its zone.
-func zoneKeys(v View, c Object) []Key {
+func zoneKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	zone := func(n any) string {
 		node, _ := n.(*corev1.Node)
 		if node == nil {
@@ -72,9 +74,9 @@ func zoneKeys(v View, c Object) []Key {
 	if zone(c.Now) == zone(c.Prev) {
 		return nil
 	}
-	var keys []Key
-	for _, s := range v.List(Services, "", nil) {
-		keys = append(keys, NameKey(s))
+	var keys []reconcile.Key
+	for _, s := range v.List(reconcile.Services, "", nil) {
+		keys = append(keys, reconcile.NameKey(s))
 	}
 	return keys
 }
@@ -87,12 +89,12 @@ type sliceGroup struct {
 }
 
 // syncSlices brings the slices of a Service to what its pods are.
-func syncSlices(v View, k Key, s *corev1.Service, out *Outcome) {
+func syncSlices(v reconcile.View, k reconcile.Key, s *corev1.Service, out *reconcile.Outcome) {
 	pods := selectedPods(v, s)
 	groups := groupEndpoints(v, s, pods)
 	w := &sliceWriter{k: k, s: s, labels: sliceLabels(s), trigger: triggerTime(s, pods), out: out}
 	have := map[string][]*discoveryv1.EndpointSlice{}
-	for _, slice := range typed[*discoveryv1.EndpointSlice](v.List(EndpointSlices, s.Namespace, labels.SelectorFromSet(labels.Set{
+	for _, slice := range reconcile.Typed[*discoveryv1.EndpointSlice](v.List(reconcile.EndpointSlices, s.Namespace, labels.SelectorFromSet(labels.Set{
 		discoveryv1.LabelServiceName: s.Name, discoveryv1.LabelManagedBy: sliceManager,
 	}))) {
 		if !metav1.IsControlledBy(slice, s) {
@@ -111,7 +113,7 @@ func syncSlices(v View, k Key, s *corev1.Service, out *Outcome) {
 		w.fill(groups[key], have[key])
 		delete(have, key)
 	}
-	for _, key := range sortedKeys(have) {
+	for _, key := range reconcile.SortedKeys(have) {
 		w.spare = append(w.spare, have[key]...)
 	}
 	w.finish()
@@ -119,7 +121,7 @@ func syncSlices(v View, k Key, s *corev1.Service, out *Outcome) {
 
 // groupEndpoints makes the endpoints, by address type and ports. Without any there is one empty group for each
 // family, so that a Service always has a slice.
-func groupEndpoints(v View, s *corev1.Service, pods []*corev1.Pod) map[string]*sliceGroup {
+func groupEndpoints(v reconcile.View, s *corev1.Service, pods []*corev1.Pod) map[string]*sliceGroup {
 	groups := map[string]*sliceGroup{}
 	for _, family := range families(s) {
 		found := false
@@ -172,7 +174,7 @@ func endpointPorts(s *corev1.Service, p *corev1.Pod) []discoveryv1.EndpointPort 
 }
 
 // podEndpoint is a pod as an endpoint; false when it has no address of the family.
-func podEndpoint(v View, s *corev1.Service, p *corev1.Pod, family discoveryv1.AddressType) (discoveryv1.Endpoint, bool) {
+func podEndpoint(v reconcile.View, s *corev1.Service, p *corev1.Pod, family discoveryv1.AddressType) (discoveryv1.Endpoint, bool) {
 	serving, ending := podReady(p), p.DeletionTimestamp != nil
 	ready := s.Spec.PublishNotReadyAddresses || (serving && !ending)
 	e := discoveryv1.Endpoint{
@@ -187,7 +189,7 @@ func podEndpoint(v View, s *corev1.Service, p *corev1.Pod, family discoveryv1.Ad
 	if p.Spec.NodeName != "" {
 		name := p.Spec.NodeName
 		e.NodeName = &name
-		if n := get[*corev1.Node](v, Nodes, "", name); n != nil && n.Labels[corev1.LabelTopologyZone] != "" {
+		if n := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", name); n != nil && n.Labels[corev1.LabelTopologyZone] != "" {
 			zone := n.Labels[corev1.LabelTopologyZone]
 			e.Zone = &zone
 		}
@@ -226,13 +228,13 @@ func sliceLabels(s *corev1.Service) map[string]string {
 
 // sliceWriter collects what to do with the slices of one Service.
 type sliceWriter struct {
-	k       Key
+	k       reconcile.Key
 	s       *corev1.Service
 	labels  map[string]string
 	trigger string
 	spare   []*discoveryv1.EndpointSlice // no longer of use
 	created []*discoveryv1.EndpointSlice
-	out     *Outcome
+	out     *reconcile.Outcome
 }
 
 // fill distributes the endpoints of a group over its slices.
@@ -312,7 +314,7 @@ func endpointID(e discoveryv1.Endpoint) string {
 
 // update makes the write of a changed slice.
 func (w *sliceWriter) update(slice *discoveryv1.EndpointSlice, ports []discoveryv1.EndpointPort, endpoints []discoveryv1.Endpoint) {
-	u := mutation(w.k, EndpointSlices, "", slice, func(now *discoveryv1.EndpointSlice) error {
+	u := reconcile.Mutation(w.k, reconcile.EndpointSlices, "", slice, func(now *discoveryv1.EndpointSlice) error {
 		now.Labels = maps.Clone(w.labels)
 		now.Ports, now.Endpoints = ports, endpoints
 		w.stamp(now)
@@ -328,7 +330,7 @@ func (w *sliceWriter) create(g *sliceGroup, endpoints []discoveryv1.Endpoint) {
 		TypeMeta: metav1.TypeMeta{APIVersion: "discovery.k8s.io/v1", Kind: "EndpointSlice"},
 		ObjectMeta: metav1.ObjectMeta{
 			GenerateName: w.s.Name + "-", Namespace: w.s.Namespace, Labels: maps.Clone(w.labels),
-			OwnerReferences: []metav1.OwnerReference{controllerRef(w.s, serviceKind)},
+			OwnerReferences: []metav1.OwnerReference{reconcile.ControllerRef(w.s, serviceKind)},
 		},
 		AddressType: g.family, Ports: g.ports, Endpoints: endpoints,
 	}
@@ -352,13 +354,13 @@ func (w *sliceWriter) finish() {
 			w.spare = append(w.spare[:i:i], w.spare[i+1:]...)
 			continue
 		}
-		c := creation(w.k, EndpointSlices, slice)
-		c.Ignore = terminating
+		c := reconcile.Creation(w.k, reconcile.EndpointSlices, slice)
+		c.Ignore = reconcile.Terminating
 		c.Beside = true
 		w.out.Writes = append(w.out.Writes, c)
 	}
 	for _, slice := range w.spare {
-		d := deletion(w.k, EndpointSlices, slice)
+		d := reconcile.Deletion(w.k, reconcile.EndpointSlices, slice)
 		d.Beside = true
 		w.out.Writes = append(w.out.Writes, d)
 	}

@@ -9,6 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The mirroring controller copies Endpoints that people write by hand, for
@@ -20,13 +22,13 @@ const mirrorManager = "endpointslicemirroring-controller.k8s.io"
 var endpointsKind = corev1.SchemeGroupVersion.WithKind("Endpoints")
 
 // EndpointSliceMirroring is endpointslice-mirroring-controller.
-func EndpointSliceMirroring() Controller {
-	return Controller{
+func EndpointSliceMirroring() reconcile.Controller {
+	return reconcile.Controller{
 		Name:    "endpointslice-mirroring-controller",
 		Account: "endpointslicemirroring-controller",
-		Keys:    keyMap{Endpoints: itself, Services: itself, EndpointSlices: sliceKeys(mirrorManager)},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Keys:    reconcile.Watches{reconcile.Endpoints: reconcile.Itself, reconcile.Services: reconcile.Itself, reconcile.EndpointSlices: sliceKeys(mirrorManager)},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
 				mirrorEndpoints(v, k, &out)
 			}
@@ -36,9 +38,9 @@ func EndpointSliceMirroring() Controller {
 }
 
 // mirrored gives the Endpoints that are to be mirrored, nil when they are not.
-func mirrored(v View, k Key) *corev1.Endpoints {
-	e := get[*corev1.Endpoints](v, Endpoints, k.Namespace, k.Name)
-	s := get[*corev1.Service](v, Services, k.Namespace, k.Name)
+func mirrored(v reconcile.View, k reconcile.Key) *corev1.Endpoints {
+	e := reconcile.Get[*corev1.Endpoints](v, reconcile.Endpoints, k.Namespace, k.Name)
+	s := reconcile.Get[*corev1.Service](v, reconcile.Services, k.Namespace, k.Name)
 	if e == nil || s == nil || s.Spec.Selector != nil || e.DeletionTimestamp != nil ||
 		e.Labels[discoveryv1.LabelSkipMirror] == "true" || e.Annotations[leaderAnnotation] != "" {
 		return nil
@@ -47,10 +49,10 @@ func mirrored(v View, k Key) *corev1.Endpoints {
 }
 
 // mirrorEndpoints brings the slices to what the Endpoints say: one slice for each set of ports and address family.
-func mirrorEndpoints(v View, k Key, out *Outcome) {
+func mirrorEndpoints(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
 	have := map[string]*discoveryv1.EndpointSlice{}
 	var spare []*discoveryv1.EndpointSlice
-	for _, slice := range typed[*discoveryv1.EndpointSlice](v.List(EndpointSlices, k.Namespace, labels.SelectorFromSet(labels.Set{
+	for _, slice := range reconcile.Typed[*discoveryv1.EndpointSlice](v.List(reconcile.EndpointSlices, k.Namespace, labels.SelectorFromSet(labels.Set{
 		discoveryv1.LabelServiceName: k.Name, discoveryv1.LabelManagedBy: mirrorManager,
 	}))) {
 		key := groupKey(slice.AddressType, slice.Ports)
@@ -62,16 +64,16 @@ func mirrorEndpoints(v View, k Key, out *Outcome) {
 	}
 	if e := mirrored(v, k); e != nil {
 		groups := mirrorGroups(e)
-		for _, key := range sortedKeys(groups) {
+		for _, key := range reconcile.SortedKeys(groups) {
 			mirrorGroup(k, e, groups[key], have[key], out)
 			delete(have, key)
 		}
 	}
-	for _, key := range sortedKeys(have) {
+	for _, key := range reconcile.SortedKeys(have) {
 		spare = append(spare, have[key])
 	}
 	for _, slice := range spare {
-		out.Writes = append(out.Writes, deletion(k, EndpointSlices, slice))
+		out.Writes = append(out.Writes, reconcile.Deletion(k, reconcile.EndpointSlices, slice))
 	}
 }
 
@@ -112,7 +114,7 @@ func mirrorGroups(e *corev1.Endpoints) map[string]*sliceGroup {
 }
 
 // mirrorGroup creates or updates the slice of a group.
-func mirrorGroup(k Key, e *corev1.Endpoints, g *sliceGroup, have *discoveryv1.EndpointSlice, out *Outcome) {
+func mirrorGroup(k reconcile.Key, e *corev1.Endpoints, g *sliceGroup, have *discoveryv1.EndpointSlice, out *reconcile.Outcome) {
 	const most = 1000
 	if len(g.endpoints) > most {
 		g.endpoints = g.endpoints[:most]
@@ -125,15 +127,15 @@ func mirrorGroup(k Key, e *corev1.Endpoints, g *sliceGroup, have *discoveryv1.En
 	delete(annotations, corev1.EndpointsLastChangeTriggerTime)
 	delete(annotations, corev1.LastAppliedConfigAnnotation)
 	if have == nil {
-		w := creation(k, EndpointSlices, &discoveryv1.EndpointSlice{
+		w := reconcile.Creation(k, reconcile.EndpointSlices, &discoveryv1.EndpointSlice{
 			TypeMeta: metav1.TypeMeta{APIVersion: "discovery.k8s.io/v1", Kind: "EndpointSlice"},
 			ObjectMeta: metav1.ObjectMeta{
 				GenerateName: e.Name + "-", Namespace: e.Namespace, Labels: labels, Annotations: annotations,
-				OwnerReferences: []metav1.OwnerReference{controllerRef(e, endpointsKind)},
+				OwnerReferences: []metav1.OwnerReference{reconcile.ControllerRef(e, endpointsKind)},
 			},
 			AddressType: g.family, Ports: g.ports, Endpoints: g.endpoints,
 		})
-		w.Ignore = terminating
+		w.Ignore = reconcile.Terminating
 		out.Writes = append(out.Writes, w)
 		return
 	}
@@ -141,7 +143,7 @@ func mirrorGroup(k Key, e *corev1.Endpoints, g *sliceGroup, have *discoveryv1.En
 		equality.Semantic.DeepEqual(have.Annotations, annotations) {
 		return
 	}
-	out.Writes = append(out.Writes, mutation(k, EndpointSlices, "", have, func(now *discoveryv1.EndpointSlice) error {
+	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.EndpointSlices, "", have, func(now *discoveryv1.EndpointSlice) error {
 		now.Labels, now.Annotations, now.Endpoints = labels, annotations, g.endpoints
 		return nil
 	}))

@@ -6,43 +6,45 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/component-helpers/storage/ephemeral"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // A pod's ephemeral volume is a claim that lives and dies with the pod: made here, removed by the garbage collector through its
 // owner. Key: a pod. Woken when it is new, and when a claim goes that it still wants.
 
 // EphemeralVolume is ephemeral-volume-controller.
-func EphemeralVolume() Controller {
-	return Controller{
+func EphemeralVolume() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "ephemeral-volume-controller", Account: "ephemeral-volume-controller",
-		Keys: keyMap{
-			Pods: func(_ View, c Object) []Key {
+		Keys: reconcile.Watches{
+			reconcile.Pods: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 				if p, ok := c.Now.(*corev1.Pod); ok && c.Prev == nil {
 					return keyOfEphemeral(p, "")
 				}
 				return nil
 			},
-			PersistentVolumeClaims: func(v View, c Object) []Key {
+			reconcile.PersistentVolumeClaims: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
 				if c.Now != nil {
 					return nil
 				}
-				var keys []Key
-				gone := accessor(c.Prev)
+				var keys []reconcile.Key
+				gone := reconcile.Meta(c.Prev)
 				for i, char := range gone.GetName() { // it is POD-VOLUME, and both may hold dashes
 					if char != '-' {
 						continue
 					}
-					if p := get[*corev1.Pod](v, Pods, gone.GetNamespace(), gone.GetName()[:i]); p != nil {
+					if p := reconcile.Get[*corev1.Pod](v, reconcile.Pods, gone.GetNamespace(), gone.GetName()[:i]); p != nil {
 						keys = append(keys, keyOfEphemeral(p, gone.GetName())...)
 					}
 				}
 				return keys
 			},
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				if p := get[*corev1.Pod](v, Pods, k.Namespace, k.Name); p != nil && p.DeletionTimestamp == nil {
+				if p := reconcile.Get[*corev1.Pod](v, reconcile.Pods, k.Namespace, k.Name); p != nil && p.DeletionTimestamp == nil {
 					claimEphemeral(v, k, p, &out)
 				}
 			}
@@ -52,19 +54,19 @@ func EphemeralVolume() Controller {
 }
 
 // keyOfEphemeral is the pod's key when it has an ephemeral volume, of that claim if it is named.
-func keyOfEphemeral(p *corev1.Pod, claim string) []Key {
+func keyOfEphemeral(p *corev1.Pod, claim string) []reconcile.Key {
 	for i := range p.Spec.Volumes {
 		if vol := &p.Spec.Volumes[i]; vol.Ephemeral != nil && (claim == "" || claim == ephemeral.VolumeClaimName(p, vol)) {
-			return []Key{NameKey(p)}
+			return []reconcile.Key{reconcile.NameKey(p)}
 		}
 	}
 	return nil
 }
 
 // claimEphemeral makes the claims that are missing, up to the first that cannot be: it is told, and tried again.
-func claimEphemeral(v View, k Key, p *corev1.Pod, out *Outcome) {
-	fail := func(vol string, why error) Write {
-		return record(k, "ephemeral_volume", Reference(p, podKind), corev1.EventTypeWarning, "FailedBinding", fmt.Sprintf("ephemeral volume %s: %v", vol, why))
+func claimEphemeral(v reconcile.View, k reconcile.Key, p *corev1.Pod, out *reconcile.Outcome) {
+	fail := func(vol string, why error) reconcile.Write {
+		return reconcile.NewEvent(k, "ephemeral_volume", reconcile.Reference(p, podKind), corev1.EventTypeWarning, "FailedBinding", fmt.Sprintf("ephemeral volume %s: %v", vol, why))
 	}
 	for i := range p.Spec.Volumes {
 		vol := &p.Spec.Volumes[i]
@@ -72,7 +74,7 @@ func claimEphemeral(v View, k Key, p *corev1.Pod, out *Outcome) {
 			continue
 		}
 		name := ephemeral.VolumeClaimName(p, vol)
-		if have := get[*corev1.PersistentVolumeClaim](v, PersistentVolumeClaims, p.Namespace, name); have != nil {
+		if have := reconcile.Get[*corev1.PersistentVolumeClaim](v, reconcile.PersistentVolumeClaims, p.Namespace, name); have != nil {
 			if err := ephemeral.VolumeIsForPod(p, have); err != nil {
 				out.Writes = append(out.Writes, fail(vol.Name, err))
 				return
@@ -80,17 +82,17 @@ func claimEphemeral(v View, k Key, p *corev1.Pod, out *Outcome) {
 			continue
 		}
 		t := vol.Ephemeral.VolumeClaimTemplate
-		w := creation(k, PersistentVolumeClaims, &corev1.PersistentVolumeClaim{
+		w := reconcile.Creation(k, reconcile.PersistentVolumeClaims, &corev1.PersistentVolumeClaim{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
 			ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: name, Labels: t.Labels, Annotations: t.Annotations,
-				OwnerReferences: []metav1.OwnerReference{controllerRef(p, podKind)}},
+				OwnerReferences: []metav1.OwnerReference{reconcile.ControllerRef(p, podKind)}},
 			Spec: *t.Spec.DeepCopy(),
 		})
-		w.Failed = func(err error) []Write {
-			if terminating(err) {
+		w.Failed = func(err error) []reconcile.Write {
+			if reconcile.Terminating(err) {
 				return nil
 			}
-			return []Write{fail(vol.Name, fmt.Errorf("create PVC %s: %w", name, err))}
+			return []reconcile.Write{fail(vol.Name, fmt.Errorf("create PVC %s: %w", name, err))}
 		}
 		out.Writes = append(out.Writes, w)
 	}

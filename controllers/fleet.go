@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/simulate"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The node fleet does for all nodes of this process what each kubelet does for
@@ -55,32 +56,32 @@ const (
 )
 
 // NodeFleet is the controller of a fleet.
-func NodeFleet(f Fleet) Controller {
+func NodeFleet(f Fleet) reconcile.Controller {
 	mine, seen := map[string]bool{}, map[string]bool{}
 	for _, name := range f.Names {
 		mine[name] = true
 	}
-	return Controller{
+	return reconcile.Controller{
 		Name: "node-fleet", Manager: "kubelet",
 		Every: leaseRenewal,
-		Keys: keyMap{
-			Nodes: func(_ View, c Object) []Key {
-				if name := accessor(c.Current()).GetName(); mine[name] {
-					return []Key{{Name: name}}
+		Keys: reconcile.Watches{
+			reconcile.Nodes: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+				if name := reconcile.Meta(c.Current()).GetName(); mine[name] {
+					return []reconcile.Key{{Name: name}}
 				}
 				return nil
 			},
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			renew := false
 			due := map[string]bool{}
 			for _, k := range keys {
-				renew = renew || k == Key{}
+				renew = renew || k == reconcile.Key{}
 				due[k.Name] = true
 			}
 			for _, name := range f.Names {
-				node := get[*corev1.Node](v, Nodes, "", name)
+				node := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", name)
 				if node == nil && seen[name] {
 					continue // deleted: a kubelet registers when it starts, and then no more
 				}
@@ -89,10 +90,10 @@ func NodeFleet(f Fleet) Controller {
 					continue
 				}
 				if renew || due[name] {
-					f.keepNode(v, Key{Name: name}, &out)
+					f.keepNode(v, reconcile.Key{Name: name}, &out)
 				}
 				if renew || due[name] {
-					f.keepLease(v, Key{Name: name}, renew, &out)
+					f.keepLease(v, reconcile.Key{Name: name}, renew, &out)
 				}
 			}
 			return out
@@ -101,12 +102,12 @@ func NodeFleet(f Fleet) Controller {
 }
 
 // keepNode creates a missing node and keeps its status true.
-func (f Fleet) keepNode(v View, k Key, out *Outcome) {
+func (f Fleet) keepNode(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
 	now := metav1.NewTime(v.Now())
-	have := get[*corev1.Node](v, Nodes, "", k.Name)
+	have := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", k.Name)
 	if have == nil {
-		w := unlessThere(creation(k, Nodes, f.node(k.Name, now)))
-		w.User = NodeUser(k.Name)
+		w := reconcile.UnlessThere(reconcile.Creation(k, reconcile.Nodes, f.node(k.Name, now)))
+		w.User = reconcile.NodeUser(k.Name)
 		out.Writes = append(out.Writes, w)
 		out.Writes = append(out.Writes, nodeEvent(k.Name, "Starting", "Starting kubelet."))
 		return
@@ -120,12 +121,12 @@ func (f Fleet) keepNode(v View, k Key, out *Outcome) {
 	if ready != nil && v.Now().Sub(ready.LastHeartbeatTime.Time) < statusHeartbeat && sameButForHeartbeats(have, next) {
 		return
 	}
-	w := mutation(k, Nodes, "status", have, func(n *corev1.Node) error {
+	w := reconcile.Mutation(k, reconcile.Nodes, "status", have, func(n *corev1.Node) error {
 		f.report(n, now)
 		return nil
 	})
-	w.User = NodeUser(k.Name)
-	w.Ignore = Gone
+	w.User = reconcile.NodeUser(k.Name)
+	w.Ignore = reconcile.Gone
 	out.Writes = append(out.Writes, w)
 }
 
@@ -165,16 +166,16 @@ func sameButForHeartbeats(a, b *corev1.Node) bool {
 }
 
 // keepLease creates a node's lease, or renews it when that is due.
-func (f Fleet) keepLease(v View, k Key, renew bool, out *Outcome) {
+func (f Fleet) keepLease(v reconcile.View, k reconcile.Key, renew bool, out *reconcile.Outcome) {
 	now := metav1.NewMicroTime(v.Now())
-	have := get[*coordinationv1.Lease](v, Leases, leaseNamespace, k.Name)
+	have := reconcile.Get[*coordinationv1.Lease](v, reconcile.Leases, leaseNamespace, k.Name)
 	if have == nil {
-		node := get[*corev1.Node](v, Nodes, "", k.Name)
+		node := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", k.Name)
 		if node == nil {
 			return // the lease names the node as its owner; the node's creation brings us back
 		}
 		seconds := int32(leaseSeconds)
-		w := unlessThere(creation(k, Leases, &coordinationv1.Lease{
+		w := reconcile.UnlessThere(reconcile.Creation(k, reconcile.Leases, &coordinationv1.Lease{
 			TypeMeta: metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"},
 			ObjectMeta: metav1.ObjectMeta{
 				Name: k.Name, Namespace: leaseNamespace,
@@ -182,7 +183,7 @@ func (f Fleet) keepLease(v View, k Key, renew bool, out *Outcome) {
 			},
 			Spec: coordinationv1.LeaseSpec{HolderIdentity: &k.Name, LeaseDurationSeconds: &seconds, RenewTime: &now},
 		}))
-		w.User = NodeUser(k.Name)
+		w.User = reconcile.NodeUser(k.Name)
 		w.Beside = true
 		out.Writes = append(out.Writes, w)
 		return
@@ -190,12 +191,12 @@ func (f Fleet) keepLease(v View, k Key, renew bool, out *Outcome) {
 	if !renew {
 		return
 	}
-	w := mutation(k, Leases, "", have, func(l *coordinationv1.Lease) error {
+	w := reconcile.Mutation(k, reconcile.Leases, "", have, func(l *coordinationv1.Lease) error {
 		l.Spec.RenewTime = &now
 		return nil
 	})
-	w.User = NodeUser(k.Name)
-	w.Ignore = Gone
+	w.User = reconcile.NodeUser(k.Name)
+	w.Ignore = reconcile.Gone
 	out.Writes = append(out.Writes, w)
 }
 
@@ -273,9 +274,9 @@ func nodeCondition(n *corev1.Node, t corev1.NodeConditionType) *corev1.NodeCondi
 }
 
 // nodeEvent tells something about a node, as its kubelet does: the uid is the name there.
-func nodeEvent(node, reason, message string) Write {
-	w := record(Key{Name: node}, "kubelet", corev1.ObjectReference{Kind: "Node", Name: node, UID: types.UID(node)}, corev1.EventTypeNormal, reason, message)
+func nodeEvent(node, reason, message string) reconcile.Write {
+	w := reconcile.NewEvent(reconcile.Key{Name: node}, "kubelet", corev1.ObjectReference{Kind: "Node", Name: node, UID: types.UID(node)}, corev1.EventTypeNormal, reason, message)
 	w.Event.Host = node
-	w.User = NodeUser(node)
+	w.User = reconcile.NodeUser(node)
 	return w
 }

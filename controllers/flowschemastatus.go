@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"kuberow/api/kinds"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The condition Dangling of a FlowSchema says whether the priority level that
@@ -17,28 +18,28 @@ import (
 const flowManager = "api-priority-and-fairness-config-consumer-v1"
 
 // FlowSchemaStatus sets the condition Dangling.
-func FlowSchemaStatus() Controller {
-	return Controller{
-		Name: flowManager, User: serverUser,
-		Keys: keyMap{
-			FlowSchemas: itself,
-			PriorityLevels: func(v View, c Object) []Key {
-				var keys []Key
+func FlowSchemaStatus() reconcile.Controller {
+	return reconcile.Controller{
+		Name: flowManager, User: reconcile.ServerUser,
+		Keys: reconcile.Watches{
+			reconcile.FlowSchemas: reconcile.Itself,
+			reconcile.PriorityLevels: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
+				var keys []reconcile.Key
 				if c.Now != nil && c.Prev != nil {
 					return nil // it was there and is there
 				}
-				for _, f := range typed[*flowcontrolv1.FlowSchema](v.List(FlowSchemas, "", nil)) {
-					if f.Spec.PriorityLevelConfiguration.Name == accessor(c.Current()).GetName() {
-						keys = append(keys, NameKey(f))
+				for _, f := range reconcile.Typed[*flowcontrolv1.FlowSchema](v.List(reconcile.FlowSchemas, "", nil)) {
+					if f.Spec.PriorityLevelConfiguration.Name == reconcile.Meta(c.Current()).GetName() {
+						keys = append(keys, reconcile.NameKey(f))
 					}
 				}
 				return keys
 			},
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				if f := get[*flowcontrolv1.FlowSchema](v, FlowSchemas, "", k.Name); f != nil {
+				if f := reconcile.Get[*flowcontrolv1.FlowSchema](v, reconcile.FlowSchemas, "", k.Name); f != nil {
 					judgeFlowSchema(v, k, f, &out)
 				}
 			}
@@ -48,11 +49,11 @@ func FlowSchemaStatus() Controller {
 }
 
 // judgeFlowSchema applies the condition when it is not what it should be.
-func judgeFlowSchema(v View, k Key, f *flowcontrolv1.FlowSchema, out *Outcome) {
+func judgeFlowSchema(v reconcile.View, k reconcile.Key, f *flowcontrolv1.FlowSchema, out *reconcile.Outcome) {
 	level := f.Spec.PriorityLevelConfiguration.Name
 	status, reason, message := flowcontrolv1.ConditionFalse, "Found",
 		fmt.Sprintf("This FlowSchema references the PriorityLevelConfiguration object named %q and it exists", level)
-	if v.Get(PriorityLevels, "", level) == nil {
+	if v.Get(reconcile.PriorityLevels, "", level) == nil {
 		status, reason, message = flowcontrolv1.ConditionTrue, "NotFound",
 			fmt.Sprintf("This FlowSchema references the PriorityLevelConfiguration object named %q but there is no such object", level)
 	}
@@ -61,8 +62,8 @@ func judgeFlowSchema(v View, k Key, f *flowcontrolv1.FlowSchema, out *Outcome) {
 			return
 		}
 	}
-	out.Writes = append(out.Writes, Write{Verb: Update, Key: k, Ignore: Gone, Write: kinds.Write{
-		Agent: flowManager, Resource: FlowSchemas, Subresource: "status", Name: f.Name, Apply: true,
+	out.Writes = append(out.Writes, reconcile.Write{Verb: reconcile.Update, Key: k, Ignore: reconcile.Gone, Write: kinds.Write{
+		Agent: flowManager, Resource: reconcile.FlowSchemas, Subresource: "status", Name: f.Name, Apply: true,
 		Object: &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": flowcontrolv1.SchemeGroupVersion.String(), "kind": "FlowSchema",
 			"metadata": map[string]any{"name": f.Name, "uid": string(f.UID)},

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The garbage collector deletes what has lost its owners, and carries out
@@ -21,13 +22,13 @@ import (
 //	uid                         an object that is gone: its dependents are looked at
 
 // GarbageCollector is garbage-collector-controller.
-func GarbageCollector() Controller {
-	return Controller{
+func GarbageCollector() reconcile.Controller {
+	return reconcile.Controller{
 		Name:    "garbage-collector-controller",
 		Account: "generic-garbage-collector",
 		Any:     garbageKeys,
-		Step: func(v View, keys []Key) Outcome {
-			g := &garbage{v: v, seen: map[Key]bool{}, waiting: map[types.UID]bool{}}
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			g := &garbage{v: v, seen: map[reconcile.Key]bool{}, waiting: map[types.UID]bool{}}
 			for _, k := range keys {
 				if k.UID != "" {
 					g.ownerGone(k)
@@ -41,36 +42,36 @@ func GarbageCollector() Controller {
 }
 
 // garbageKeys says what a change may have turned into garbage.
-func garbageKeys(v View, c Object) []Key {
-	var keys []Key
+func garbageKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
+	var keys []reconcile.Key
 	if c.Now == nil {
-		m := accessor(c.Prev)
-		return append(ownersToRecheck(v, m, nil), Key{UID: m.GetUID()})
+		m := reconcile.Meta(c.Prev)
+		return append(ownersToRecheck(v, m, nil), reconcile.Key{UID: m.GetUID()})
 	}
-	now := accessor(c.Now)
+	now := reconcile.Meta(c.Now)
 	var before []metav1.OwnerReference
 	if c.Prev != nil {
-		before = accessor(c.Prev).GetOwnerReferences()
+		before = reconcile.Meta(c.Prev).GetOwnerReferences()
 	}
 	changed := c.Prev == nil || !equality.Semantic.DeepEqual(before, now.GetOwnerReferences())
 	if (len(now.GetOwnerReferences()) > 0 && changed) || waitsForDependents(now) || orphansDependents(now) {
-		keys = append(keys, Key{Resource: c.Resource, Namespace: now.GetNamespace(), Name: now.GetName()})
+		keys = append(keys, reconcile.Key{Resource: c.Resource, Namespace: now.GetNamespace(), Name: now.GetName()})
 	}
 	if c.Prev != nil && changed {
-		keys = append(keys, ownersToRecheck(v, accessor(c.Prev), now.GetOwnerReferences())...)
+		keys = append(keys, ownersToRecheck(v, reconcile.Meta(c.Prev), now.GetOwnerReferences())...)
 	}
 	return keys
 }
 
 // ownersToRecheck gives the owners that an object no longer blocks: they may have waited for it.
-func ownersToRecheck(v View, was metav1.Object, now []metav1.OwnerReference) []Key {
-	var keys []Key
+func ownersToRecheck(v reconcile.View, was metav1.Object, now []metav1.OwnerReference) []reconcile.Key {
+	var keys []reconcile.Key
 	for _, ref := range was.GetOwnerReferences() {
 		if slices.ContainsFunc(now, func(r metav1.OwnerReference) bool { return r.UID == ref.UID && blocks(r) }) {
 			continue
 		}
 		if res := resourceOf(v, ref); res != nil {
-			k := Key{Resource: res.GroupResource(), Name: ref.Name}
+			k := reconcile.Key{Resource: res.GroupResource(), Name: ref.Name}
 			if res.Namespaced {
 				k.Namespace = was.GetNamespace()
 			}
@@ -81,7 +82,7 @@ func ownersToRecheck(v View, was metav1.Object, now []metav1.OwnerReference) []K
 }
 
 // resourceOf finds the resource of an owner, nil when it is not served.
-func resourceOf(v View, ref metav1.OwnerReference) *kinds.Resource {
+func resourceOf(v reconcile.View, ref metav1.OwnerReference) *kinds.Resource {
 	gv, err := schema.ParseGroupVersion(ref.APIVersion)
 	if err != nil {
 		return nil
@@ -106,39 +107,39 @@ func blocks(ref metav1.OwnerReference) bool {
 
 // garbage is one step.
 type garbage struct {
-	v    View
-	out  Outcome
-	seen map[Key]bool // looked at in this step already
+	v    reconcile.View
+	out  reconcile.Outcome
+	seen map[reconcile.Key]bool // looked at in this step already
 	// waiting are the objects whose dependents are being looked at because they wait for them.
 	waiting map[types.UID]bool
 }
 
 // ownerGone looks at everything that the object owned.
-func (g *garbage) ownerGone(k Key) {
+func (g *garbage) ownerGone(k reconcile.Key) {
 	for _, d := range g.v.Dependents(k.UID) {
 		g.lookAt(keyOfDependent(d), d.Object, k)
 	}
 }
 
-func keyOfDependent(d Dependent) Key {
-	m := accessor(d.Object)
-	return Key{Resource: d.Resource, Namespace: m.GetNamespace(), Name: m.GetName()}
+func keyOfDependent(d reconcile.Dependent) reconcile.Key {
+	m := reconcile.Meta(d.Object)
+	return reconcile.Key{Resource: d.Resource, Namespace: m.GetNamespace(), Name: m.GetName()}
 }
 
 // look looks at the object that a key names.
-func (g *garbage) look(k Key) {
+func (g *garbage) look(k reconcile.Key) {
 	if obj := g.v.Get(k.Resource, k.Namespace, k.Name); obj != nil {
 		g.lookAt(k, obj, k)
 	}
 }
 
 // lookAt decides what is to be done about an object, because of the key why.
-func (g *garbage) lookAt(k Key, obj runtime.Object, why Key) {
+func (g *garbage) lookAt(k reconcile.Key, obj runtime.Object, why reconcile.Key) {
 	if g.seen[k] {
 		return
 	}
 	g.seen[k] = true
-	m := accessor(obj)
+	m := reconcile.Meta(obj)
 	switch {
 	case orphansDependents(m):
 		g.orphan(k, obj)
@@ -150,26 +151,26 @@ func (g *garbage) lookAt(k Key, obj runtime.Object, why Key) {
 }
 
 // orphan takes the owner out of its dependents, then lets it go.
-func (g *garbage) orphan(k Key, obj runtime.Object) {
-	uid := accessor(obj).GetUID()
+func (g *garbage) orphan(k reconcile.Key, obj runtime.Object) {
+	uid := reconcile.Meta(obj).GetUID()
 	for _, d := range g.v.Dependents(uid) {
 		w := release(k, d.Resource, d.Object, uid, "")
 		w.Beside = true
 		g.out.Writes = append(g.out.Writes, w)
 	}
-	g.out.Writes = append(g.out.Writes, withoutFinalizer(k, k.Resource, obj, metav1.FinalizerOrphanDependents))
+	g.out.Writes = append(g.out.Writes, reconcile.WithoutFinalizer(k, k.Resource, obj, metav1.FinalizerOrphanDependents))
 }
 
 // foreground deletes the dependents, or lets the owner go when none blocks it any more. A dependent that waits for the
 // owner in turn does not block it: a circle ends where this walk closes it.
-func (g *garbage) foreground(k Key, obj runtime.Object) {
-	uid := accessor(obj).GetUID()
+func (g *garbage) foreground(k reconcile.Key, obj runtime.Object) {
+	uid := reconcile.Meta(obj).GetUID()
 	g.waiting[uid] = true
 	defer delete(g.waiting, uid)
-	var blocking, others []Dependent
+	var blocking, others []reconcile.Dependent
 	blocked := false
 	for _, d := range g.v.Dependents(uid) {
-		m := accessor(d.Object)
+		m := reconcile.Meta(d.Object)
 		if slices.ContainsFunc(m.GetOwnerReferences(), func(r metav1.OwnerReference) bool { return r.UID == uid && blocks(r) }) {
 			blocking = append(blocking, d)
 			blocked = blocked || !g.waiting[m.GetUID()]
@@ -178,7 +179,7 @@ func (g *garbage) foreground(k Key, obj runtime.Object) {
 		}
 	}
 	if !blocked {
-		g.out.Writes = append(g.out.Writes, withoutFinalizer(k, k.Resource, obj, metav1.FinalizerDeleteDependents))
+		g.out.Writes = append(g.out.Writes, reconcile.WithoutFinalizer(k, k.Resource, obj, metav1.FinalizerDeleteDependents))
 		return
 	}
 	for _, d := range blocking {
@@ -206,9 +207,9 @@ func (g *garbage) owners(m metav1.Object) (solid, dangling, waiting []metav1.Own
 		}
 		owner := g.v.Get(res.GroupResource(), namespace, ref.Name)
 		switch {
-		case owner == nil || accessor(owner).GetUID() != ref.UID:
+		case owner == nil || reconcile.Meta(owner).GetUID() != ref.UID:
 			dangling = append(dangling, ref)
-		case waitsForDependents(accessor(owner)):
+		case waitsForDependents(reconcile.Meta(owner)):
 			waiting = append(waiting, ref)
 		default:
 			solid = append(solid, ref)
@@ -218,28 +219,28 @@ func (g *garbage) owners(m metav1.Object) (solid, dangling, waiting []metav1.Own
 }
 
 // judge deletes an object without solid owners, or takes the others out of one that has some.
-func (g *garbage) judge(k Key, obj runtime.Object, why Key) {
-	m := accessor(obj)
+func (g *garbage) judge(k reconcile.Key, obj runtime.Object, why reconcile.Key) {
+	m := reconcile.Meta(obj)
 	solid, dangling, waiting := g.owners(m)
 	lost := append(dangling, waiting...)
 	if len(lost) == 0 {
 		return
 	}
 	if len(solid) > 0 {
-		w := mutation(k, k.Resource, "", obj, func(now runtime.Object) error {
-			n := accessor(now)
+		w := reconcile.Mutation(k, k.Resource, "", obj, func(now runtime.Object) error {
+			n := reconcile.Meta(now)
 			refs := n.GetOwnerReferences()
 			for _, ref := range lost {
-				refs = withoutOwner(refs, ref.UID)
+				refs = reconcile.WithoutOwner(refs, ref.UID)
 			}
 			n.SetOwnerReferences(refs)
 			return nil
 		})
-		w.Ignore = Gone
+		w.Ignore = reconcile.Gone
 		g.write(w, why)
 		return
 	}
-	w := deletion(k, k.Resource, obj)
+	w := reconcile.Deletion(k, k.Resource, obj)
 	w.ResourceVersion = m.GetResourceVersion()
 	w.Propagation = string(g.policy(m, len(waiting) > 0))
 	g.write(w, why)
@@ -259,7 +260,7 @@ func (g *garbage) policy(m metav1.Object, waited bool) metav1.DeletionPropagatio
 }
 
 // write adds a write whose cause is what woke another key: the end of the owner.
-func (g *garbage) write(w Write, why Key) {
+func (g *garbage) write(w reconcile.Write, why reconcile.Key) {
 	w.Cause = g.v.Cause(why)
 	g.out.Writes = append(g.out.Writes, w)
 }

@@ -8,6 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The Job controller runs pods until enough of them have succeeded. Keys: a Job, woken by it and its pods; and a pod that
@@ -27,17 +29,17 @@ const (
 var jobKind = batchv1.SchemeGroupVersion.WithKind("Job")
 
 // Job is job-controller.
-func Job() Controller {
-	return Controller{
+func Job() reconcile.Controller {
+	return reconcile.Controller{
 		Name: jobComponent,
-		For:  Jobs,
-		Keys: keyMap{Jobs: jobKeys, Pods: jobPodKeys},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		For:  reconcile.Jobs,
+		Keys: reconcile.Watches{reconcile.Jobs: jobKeys, reconcile.Pods: jobPodKeys},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				if k.Resource == Pods {
+				if k.Resource == reconcile.Pods {
 					releaseOrphan(v, k, &out)
-				} else if j := get[*batchv1.Job](v, Jobs, k.Namespace, k.Name); j != nil && !managedElsewhere(j) {
+				} else if j := reconcile.Get[*batchv1.Job](v, reconcile.Jobs, k.Namespace, k.Name); j != nil && !managedElsewhere(j) {
 					(&jobStep{v: v, k: k, job: j, status: *j.Status.DeepCopy(), stored: j.Status, now: metav1.NewTime(v.Now()), out: &out}).step()
 				}
 			}
@@ -53,13 +55,13 @@ func managedElsewhere(j *batchv1.Job) bool {
 
 // jobStep is one step of one Job.
 type jobStep struct {
-	v      View
-	k      Key
+	v      reconcile.View
+	k      reconcile.Key
 	job    *batchv1.Job
 	status batchv1.JobStatus // as it will be
 	stored batchv1.JobStatus // as the writes so far leave it
 	now    metav1.Time
-	out    *Outcome
+	out    *reconcile.Outcome
 
 	pods      []*corev1.Pod
 	active    []*corev1.Pod
@@ -76,10 +78,10 @@ type jobStep struct {
 func (s *jobStep) step() {
 	// 1. Whose pods? A finished Job only lets go of those that it still holds.
 	if finalCondition(s.job) != "" {
-		s.letGo(typed[*corev1.Pod](s.v.Owned(Pods, s.job.UID)))
+		s.letGo(reconcile.Typed[*corev1.Pod](s.v.Owned(reconcile.Pods, s.job.UID)))
 		return
 	}
-	s.pods = claim(s.v, s.k, claims[*corev1.Pod]{gr: Pods, owner: s.job, gvk: jobKind, selector: selectorOf(s.job.Spec.Selector),
+	s.pods = claim(s.v, s.k, claims[*corev1.Pod]{gr: reconcile.Pods, owner: s.job, gvk: jobKind, selector: reconcile.SelectorOf(s.job.Spec.Selector),
 		finalizer: jobFinalizer}, s.out)
 
 	// 2. Count them, and decide whether the Job has failed, or has done enough.
@@ -104,7 +106,7 @@ func (s *jobStep) step() {
 		}
 		verdict = s.success()
 	}
-	var told []Write
+	var told []reconcile.Write
 	if verdict == nil && s.job.DeletionTimestamp == nil {
 		told = s.noteSuspension()
 	}
@@ -133,11 +135,11 @@ func (s *jobStep) step() {
 	s.write(told...)
 }
 
-func (s *jobStep) write(w ...Write) { s.out.Writes = append(s.out.Writes, w...) }
+func (s *jobStep) write(w ...reconcile.Write) { s.out.Writes = append(s.out.Writes, w...) }
 
 // event makes the record of something about the Job.
-func (s *jobStep) event(eventType, reason, message string) Write {
-	return record(s.k, jobComponent, Reference(s.job, jobKind), eventType, reason, message)
+func (s *jobStep) event(eventType, reason, message string) reconcile.Write {
+	return reconcile.NewEvent(s.k, jobComponent, reconcile.Reference(s.job, jobKind), eventType, reason, message)
 }
 
 // store writes the status, when it is not as stored.
@@ -149,9 +151,9 @@ func (s *jobStep) store() {
 }
 
 // statusWrite makes the write of the status as it is now.
-func (s *jobStep) statusWrite() Write {
+func (s *jobStep) statusWrite() reconcile.Write {
 	status := s.status.DeepCopy()
-	return mutation(s.k, Jobs, "status", s.job, func(now *batchv1.Job) error {
+	return reconcile.Mutation(s.k, reconcile.Jobs, "status", s.job, func(now *batchv1.Job) error {
 		now.Status = *status.DeepCopy()
 		return nil
 	})
@@ -219,7 +221,7 @@ func (s *jobStep) success() *batchv1.JobCondition {
 }
 
 // noteSuspension keeps the Suspended condition, and gives the event of a change.
-func (s *jobStep) noteSuspension() []Write {
+func (s *jobStep) noteSuspension() []reconcile.Write {
 	i := slices.IndexFunc(s.status.Conditions, func(c batchv1.JobCondition) bool { return c.Type == batchv1.JobSuspended })
 	was := i >= 0 && s.status.Conditions[i].Status == corev1.ConditionTrue
 	if was == s.suspended() {
@@ -237,7 +239,7 @@ func (s *jobStep) noteSuspension() []Write {
 	} else {
 		s.status.Conditions = append(s.status.Conditions, *c)
 	}
-	return []Write{s.event(corev1.EventTypeNormal, reason, c.Message)}
+	return []reconcile.Write{s.event(corev1.EventTypeNormal, reason, c.Message)}
 }
 
 // enter puts a verdict into the status as the interim condition, and says whether it was not there yet.
@@ -250,7 +252,7 @@ func (s *jobStep) enter(verdict *batchv1.JobCondition) bool {
 }
 
 // finish gives the Job its final condition, and makes the event that says so.
-func (s *jobStep) finish(verdict *batchv1.JobCondition) Write {
+func (s *jobStep) finish(verdict *batchv1.JobCondition) reconcile.Write {
 	if verdict.Type == batchv1.JobFailureTarget {
 		if s.status.StartTime == nil { // it failed in the moment of its suspension
 			s.status.StartTime = &s.now

@@ -5,67 +5,69 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // What wakes the Job controller; and pods that lost their Job before it counted them.
 
 // jobKeys gives the Job, and when it is gone the pods that it still held.
-func jobKeys(v View, c Object) []Key {
+func jobKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	if c.Now != nil {
-		return []Key{NameKey(c.Now)}
+		return []reconcile.Key{reconcile.NameKey(c.Now)}
 	}
-	var keys []Key
-	for _, p := range v.Owned(Pods, accessor(c.Prev).GetUID()) {
+	var keys []reconcile.Key
+	for _, p := range v.Owned(reconcile.Pods, reconcile.Meta(c.Prev).GetUID()) {
 		keys = append(keys, orphanKey(p))
 	}
 	return keys
 }
 
 // jobPodKeys gives the Job of a pod, or those that may adopt it; and the pod itself when it may have lost its Job.
-func jobPodKeys(v View, c Object) []Key {
+func jobPodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	keys := podOwnerKeys(jobKind.Kind, jobsFor)(v, c)
-	if p, _ := c.Now.(*corev1.Pod); p != nil && tracked(p) && (p.DeletionTimestamp != nil || controllerOf(p) == nil) {
+	if p, _ := c.Now.(*corev1.Pod); p != nil && tracked(p) && (p.DeletionTimestamp != nil || reconcile.ControllerOf(p) == nil) {
 		keys = append(keys, orphanKey(p))
 	}
 	return keys
 }
 
 // orphanKey is the key of a pod that may have lost its Job.
-func orphanKey(p runtime.Object) Key {
-	k := NameKey(p)
-	k.Resource = Pods
+func orphanKey(p runtime.Object) reconcile.Key {
+	k := reconcile.NameKey(p)
+	k.Resource = reconcile.Pods
 	return k
 }
 
 // jobsFor finds who may adopt a pod.
-func jobsFor(v View, p *corev1.Pod) []Key {
-	var keys []Key
-	for _, j := range typed[*batchv1.Job](v.List(Jobs, p.Namespace, nil)) {
+func jobsFor(v reconcile.View, p *corev1.Pod) []reconcile.Key {
+	var keys []reconcile.Key
+	for _, j := range reconcile.Typed[*batchv1.Job](v.List(reconcile.Jobs, p.Namespace, nil)) {
 		if j.DeletionTimestamp != nil || finalCondition(j) != "" {
 			continue
 		}
-		if s := selectorOf(j.Spec.Selector); !s.Empty() && s.Matches(labels.Set(p.Labels)) {
-			keys = append(keys, NameKey(j))
+		if s := reconcile.SelectorOf(j.Spec.Selector); !s.Empty() && s.Matches(labels.Set(p.Labels)) {
+			keys = append(keys, reconcile.NameKey(j))
 		}
 	}
 	return keys
 }
 
 // releaseOrphan takes the finalizer from a pod that no Job will count: nobody could delete it else.
-func releaseOrphan(v View, k Key, out *Outcome) {
-	p := get[*corev1.Pod](v, Pods, k.Namespace, k.Name)
+func releaseOrphan(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
+	p := reconcile.Get[*corev1.Pod](v, reconcile.Pods, k.Namespace, k.Name)
 	if p == nil || !tracked(p) {
 		return
 	}
 	counted := false
-	if ref := controllerOf(p); ref == nil {
+	if ref := reconcile.ControllerOf(p); ref == nil {
 		counted = len(jobsFor(v, p)) > 0 // one of them adopts it
 	} else if ref.Kind != jobKind.Kind {
 		counted = true // by whoever put the finalizer there
-	} else if j := get[*batchv1.Job](v, Jobs, k.Namespace, ref.Name); j != nil && j.UID == ref.UID {
+	} else if j := reconcile.Get[*batchv1.Job](v, reconcile.Jobs, k.Namespace, ref.Name); j != nil && j.UID == ref.UID {
 		counted = finalCondition(j) == "" || managedElsewhere(j)
 	}
 	if !counted {
-		out.Writes = append(out.Writes, withoutFinalizer(k, Pods, p, jobFinalizer))
+		out.Writes = append(out.Writes, reconcile.WithoutFinalizer(k, reconcile.Pods, p, jobFinalizer))
 	}
 }

@@ -7,6 +7,8 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The pods of a Job: how they count, how many there should be, and how long to wait after failures.
@@ -255,8 +257,8 @@ func endOf(p *corev1.Pod) time.Time {
 // podWriter makes the writes of pods. When one is refused, the status says what there is without them.
 func (s *jobStep) podWriter() *podWriter {
 	truth := s.statusWrite()
-	return &podWriter{k: s.k, component: jobComponent, about: Reference(s.job, jobKind),
-		refused: func(string, error) []Write { return []Write{truth} }}
+	return &podWriter{k: s.k, component: jobComponent, about: reconcile.Reference(s.job, jobKind),
+		refused: func(string, error) []reconcile.Write { return []reconcile.Write{truth} }}
 }
 
 // create makes n pods.
@@ -269,10 +271,10 @@ func (s *jobStep) create(n int) {
 		}
 		n = len(free)
 	}
-	ref := controllerRef(s.job, jobKind)
+	ref := reconcile.ControllerRef(s.job, jobKind)
 	s.write(s.podWriter().create(n, func(i int) *corev1.Pod {
 		p := podFromTemplate(&s.job.Spec.Template, s.job, ref)
-		p.Finalizers = append(without(p.Finalizers, jobFinalizer), jobFinalizer)
+		p.Finalizers = append(reconcile.Without(p.Finalizers, jobFinalizer), jobFinalizer)
 		if s.indexed() {
 			giveIndex(p, s.job.Name, free[i])
 			if s.limitedPerIndex() {
@@ -301,7 +303,7 @@ func (s *jobStep) letGo(pods []*corev1.Pod) {
 	beside := false
 	for _, p := range pods {
 		if tracked(p) {
-			w := withoutFinalizer(s.k, Pods, p, jobFinalizer)
+			w := reconcile.WithoutFinalizer(s.k, reconcile.Pods, p, jobFinalizer)
 			w.Beside, beside = beside, true
 			s.write(w)
 		}

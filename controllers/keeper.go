@@ -7,6 +7,8 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The keeper makes the objects again that a cluster cannot be without: the
@@ -17,28 +19,28 @@ import (
 const serverLeaseRenewal = 10 * time.Second
 
 // Keeper keeps the objects that keep names.
-func Keeper(keep func() []Kept) Controller {
-	find := func(gr Resource) func(View, Object) []Key {
-		return func(_ View, c Object) []Key {
-			k := NameKey(c.Current())
+func Keeper(keep func() []Kept) reconcile.Controller {
+	find := func(gr reconcile.Resource) func(reconcile.View, reconcile.Object) []reconcile.Key {
+		return func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+			k := reconcile.NameKey(c.Current())
 			k.Resource = gr
 			if !slices.ContainsFunc(keep(), func(o Kept) bool { return keptKey(o) == k }) {
 				return nil
 			}
-			return []Key{k}
+			return []reconcile.Key{k}
 		}
 	}
-	return Controller{
-		Name: "apiserver-keeper", User: serverUser, Every: serverLeaseRenewal,
-		Keys: keyMap{
-			Namespaces: find(Namespaces), Services: find(Services), Endpoints: find(Endpoints), EndpointSlices: find(EndpointSlices), ConfigMaps: find(ConfigMaps),
+	return reconcile.Controller{
+		Name: "apiserver-keeper", User: reconcile.ServerUser, Every: serverLeaseRenewal,
+		Keys: reconcile.Watches{
+			reconcile.Namespaces: find(reconcile.Namespaces), reconcile.Services: find(reconcile.Services), reconcile.Endpoints: find(reconcile.Endpoints), reconcile.EndpointSlices: find(reconcile.EndpointSlices), reconcile.ConfigMaps: find(reconcile.ConfigMaps),
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			all := keep()
 			for _, k := range keys {
 				for _, o := range all {
-					if keptKey(o) == k || k == (Key{}) {
+					if keptKey(o) == k || k == (reconcile.Key{}) {
 						keepObject(v, o, &out)
 					}
 				}
@@ -48,22 +50,22 @@ func Keeper(keep func() []Kept) Controller {
 	}
 }
 
-func keptKey(o Kept) Key {
-	k := NameKey(o.Object)
+func keptKey(o Kept) reconcile.Key {
+	k := reconcile.NameKey(o.Object)
 	k.Resource = o.Resource
 	return k
 }
 
 // keepObject makes the object, or brings it up to date.
-func keepObject(v View, o Kept, out *Outcome) {
+func keepObject(v reconcile.View, o Kept, out *reconcile.Outcome) {
 	k := keptKey(o)
 	have := v.Get(o.Resource, k.Namespace, k.Name)
 	if have == nil {
-		if ns := v.Get(Namespaces, "", k.Namespace); k.Namespace != "" && (ns == nil || accessor(ns).GetDeletionTimestamp() != nil) {
+		if ns := v.Get(reconcile.Namespaces, "", k.Namespace); k.Namespace != "" && (ns == nil || reconcile.Meta(ns).GetDeletionTimestamp() != nil) {
 			return // it comes after its namespace
 		}
-		w := creation(k, o.Resource, o.Object.DeepCopyObject())
-		w.Agent, w.Ignore = serverManager, There
+		w := reconcile.Creation(k, o.Resource, o.Object.DeepCopyObject())
+		w.Agent, w.Ignore = serverManager, reconcile.There
 		out.Writes = append(out.Writes, w)
 		return
 	}
@@ -74,24 +76,24 @@ func keepObject(v View, o Kept, out *Outcome) {
 	if o.Follow == nil || !o.Follow(have.DeepCopyObject()) {
 		return
 	}
-	w := mutation(k, o.Resource, "", have, func(now runtime.Object) error {
+	w := reconcile.Mutation(k, o.Resource, "", have, func(now runtime.Object) error {
 		o.Follow(now)
 		return nil
 	})
-	w.Agent, w.Ignore = serverManager, Gone
+	w.Agent, w.Ignore = serverManager, reconcile.Gone
 	out.Writes = append(out.Writes, w)
 }
 
 // renew says that the server lives.
-func renew(v View, k Key, have *coordinationv1.Lease, out *Outcome) {
+func renew(v reconcile.View, k reconcile.Key, have *coordinationv1.Lease, out *reconcile.Outcome) {
 	now := metav1.NewMicroTime(v.Now())
 	if have.Spec.RenewTime != nil && now.Sub(have.Spec.RenewTime.Time) < serverLeaseRenewal {
 		return
 	}
-	w := mutation(k, Leases, "", have, func(l *coordinationv1.Lease) error {
+	w := reconcile.Mutation(k, reconcile.Leases, "", have, func(l *coordinationv1.Lease) error {
 		l.Spec.RenewTime = &now
 		return nil
 	})
-	w.Agent, w.Ignore = serverManager, Gone
+	w.Agent, w.Ignore = serverManager, reconcile.Gone
 	out.Writes = append(out.Writes, w)
 }

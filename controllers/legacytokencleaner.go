@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"kuberow/api/auth"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Kubernetes up to 1.23 made a Secret with a token for every service account,
@@ -23,15 +24,15 @@ const (
 )
 
 // LegacyTokenCleaner is legacy-serviceaccount-token-cleaner-controller.
-func LegacyTokenCleaner() Controller {
-	return Controller{
+func LegacyTokenCleaner() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "legacy-serviceaccount-token-cleaner-controller", Account: "legacy-service-account-token-cleaner", Every: tokenCleanerPeriod,
-		Step: func(v View, _ []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, _ []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			if !trackedLongEnough(v) {
 				return out
 			}
-			for _, s := range typed[*corev1.Secret](v.List(Secrets, "", nil)) {
+			for _, s := range reconcile.Typed[*corev1.Secret](v.List(reconcile.Secrets, "", nil)) {
 				if tokenUnused(s, v.Now()) && madeUnasked(v, s) && !namedByPod(v, s) {
 					retireToken(v, s, &out)
 				}
@@ -42,8 +43,8 @@ func LegacyTokenCleaner() Controller {
 }
 
 // trackedLongEnough tells whether an absent day of use says anything yet.
-func trackedLongEnough(v View) bool {
-	m := get[*corev1.ConfigMap](v, ConfigMaps, metav1.NamespaceSystem, tokenTracking)
+func trackedLongEnough(v reconcile.View) bool {
+	m := reconcile.Get[*corev1.ConfigMap](v, reconcile.ConfigMaps, metav1.NamespaceSystem, tokenTracking)
 	if m == nil {
 		return false
 	}
@@ -66,8 +67,8 @@ func tokenUnused(s *corev1.Secret, now time.Time) bool {
 }
 
 // madeUnasked tells whether the account of the Secret lists it.
-func madeUnasked(v View, s *corev1.Secret) bool {
-	account := get[*corev1.ServiceAccount](v, ServiceAccounts, s.Namespace, s.Annotations[corev1.ServiceAccountNameKey])
+func madeUnasked(v reconcile.View, s *corev1.Secret) bool {
+	account := reconcile.Get[*corev1.ServiceAccount](v, reconcile.ServiceAccounts, s.Namespace, s.Annotations[corev1.ServiceAccountNameKey])
 	if account == nil {
 		return false
 	}
@@ -77,32 +78,32 @@ func madeUnasked(v View, s *corev1.Secret) bool {
 	return slices.ContainsFunc(account.Secrets, func(ref corev1.ObjectReference) bool { return ref.Name == s.Name })
 }
 
-func namedByPod(v View, s *corev1.Secret) bool {
-	return slices.ContainsFunc(typed[*corev1.Pod](v.List(Pods, s.Namespace, nil)), func(p *corev1.Pod) bool {
+func namedByPod(v reconcile.View, s *corev1.Secret) bool {
+	return slices.ContainsFunc(reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, s.Namespace, nil)), func(p *corev1.Pod) bool {
 		return slices.Contains(auth.PodSecrets(p), s.Name)
 	})
 }
 
 // retireToken marks the Secret, or deletes it when the mark is old.
-func retireToken(v View, s *corev1.Secret, out *Outcome) {
+func retireToken(v reconcile.View, s *corev1.Secret, out *reconcile.Outcome) {
 	now := v.Now().UTC()
 	since := s.Labels[auth.InvalidSinceLabel]
 	if _, err := time.Parse(time.DateOnly, since); err == nil {
 		if since < now.Add(-tokenUnusedFor).Format(time.DateOnly) {
-			w := deletion(NameKey(s), Secrets, s)
+			w := reconcile.Deletion(reconcile.NameKey(s), reconcile.Secrets, s)
 			w.ResourceVersion = s.ResourceVersion // a use or a hand that took the mark off came first
-			w.Ignore = func(err error) bool { return Gone(err) || apierrors.IsConflict(err) }
+			w.Ignore = func(err error) bool { return reconcile.Gone(err) || apierrors.IsConflict(err) }
 			out.Writes = append(out.Writes, w)
 		}
 		return
 	}
-	w := mutation(NameKey(s), Secrets, "", s, func(live *corev1.Secret) error {
+	w := reconcile.Mutation(reconcile.NameKey(s), reconcile.Secrets, "", s, func(live *corev1.Secret) error {
 		if live.Labels == nil {
 			live.Labels = map[string]string{}
 		}
 		live.Labels[auth.InvalidSinceLabel] = now.Format(time.DateOnly)
 		return nil
 	})
-	w.Ignore, w.Patch = Gone, true
+	w.Ignore, w.Patch = reconcile.Gone, true
 	out.Writes = append(out.Writes, w)
 }

@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/discovery"
 
 	"kuberow/api/kinds"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The namespace controller empties a namespace that is being deleted. Key: a
@@ -35,27 +36,29 @@ type OtherServers interface {
 }
 
 // Namespace is namespace-controller; others is nil where there are none.
-func Namespace(others OtherServers) Controller { return newNamespace(others, 0) }
+func Namespace(others OtherServers) reconcile.Controller { return newNamespace(others, 0) }
 
 // newNamespace returns namespace-controller. others may be nil. The controller leaves a namespace alone for delay after
 // its deletion, because kubectl delete -f fails if an object in the manifest is already gone.
-func newNamespace(others OtherServers, delay time.Duration) Controller {
-	return Controller{
+func newNamespace(others OtherServers, delay time.Duration) reconcile.Controller {
+	return reconcile.Controller{
 		Name: "namespace-controller",
-		Keys: keyMap{
-			Namespaces: itself,
-			Pods: func(v View, c Object) []Key {
+		Keys: reconcile.Watches{
+			reconcile.Namespaces: reconcile.Itself,
+			reconcile.Pods: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
 				if c.Now != nil {
 					return nil
 				}
-				ns := get[*corev1.Namespace](v, Namespaces, "", accessor(c.Prev).GetNamespace())
+				ns := reconcile.Get[*corev1.Namespace](v, reconcile.Namespaces, "", reconcile.Meta(c.Prev).GetNamespace())
 				if ns == nil || ns.DeletionTimestamp == nil || delayed(ns, delay, v.Now()) {
 					return nil // an unrelated pod must not become the cause of the postponed work
 				}
-				return []Key{NameKey(ns)}
+				return []reconcile.Key{reconcile.NameKey(ns)}
 			},
 		},
-		Step: func(v View, keys []Key) Outcome { return stepNamespaces(v, keys, others, delay) },
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			return stepNamespaces(v, keys, others, delay)
+		},
 	}
 }
 
@@ -68,15 +71,15 @@ func delayed(ns *corev1.Namespace, delay time.Duration, now time.Time) bool {
 	return now.Sub(ns.DeletionTimestamp.Time).Abs() < delay
 }
 
-func stepNamespaces(v View, keys []Key, others OtherServers, delay time.Duration) Outcome {
-	var out Outcome
+func stepNamespaces(v reconcile.View, keys []reconcile.Key, others OtherServers, delay time.Duration) reconcile.Outcome {
+	var out reconcile.Outcome
 	for _, k := range keys {
-		ns := get[*corev1.Namespace](v, Namespaces, "", k.Name)
+		ns := reconcile.Get[*corev1.Namespace](v, reconcile.Namespaces, "", k.Name)
 		if ns == nil || ns.DeletionTimestamp == nil || len(ns.Spec.Finalizers) == 0 {
 			continue
 		}
 		if delayed(ns, delay, v.Now()) {
-			postpone(&out, k, ns.DeletionTimestamp.Add(delay))
+			reconcile.Postpone(&out, k, ns.DeletionTimestamp.Add(delay))
 			continue
 		}
 		emptyNamespace(v, k, ns, others, &out)
@@ -85,14 +88,14 @@ func stepNamespaces(v View, keys []Key, others OtherServers, delay time.Duration
 }
 
 // emptyNamespace does one of the steps.
-func emptyNamespace(v View, k Key, ns *corev1.Namespace, others OtherServers, out *Outcome) {
+func emptyNamespace(v reconcile.View, k reconcile.Key, ns *corev1.Namespace, others OtherServers, out *reconcile.Outcome) {
 	var silent []schema.GroupVersion
 	if others != nil {
 		silent = others.Silent()
 	}
-	pods := v.List(Pods, ns.Name, nil)
+	pods := v.List(reconcile.Pods, ns.Name, nil)
 	if len(pods) > 0 {
-		out.Writes = append(out.Writes, deleteAll(k, v.Registry().Get(Pods), pods)...)
+		out.Writes = append(out.Writes, reconcile.DeleteAll(k, v.Registry().Get(reconcile.Pods), pods)...)
 		out.Writes = append(out.Writes, namespaceConditions(v, k, ns, nil, silent)...)
 		return
 	}
@@ -105,7 +108,7 @@ func emptyNamespace(v View, k Key, ns *corev1.Namespace, others OtherServers, ou
 		seen[res.Prefix] = true
 		if objs := v.List(res.GroupResource(), ns.Name, nil); len(objs) > 0 {
 			left[res] = objs
-			out.Writes = append(out.Writes, deleteAll(k, res, objs)...)
+			out.Writes = append(out.Writes, reconcile.DeleteAll(k, res, objs)...)
 		}
 	}
 	if len(left) == 0 {
@@ -132,7 +135,7 @@ func stuckOnFinalizers(left map[*kinds.Resource][]runtime.Object) map[*kinds.Res
 	stuck := map[*kinds.Resource][]runtime.Object{}
 	for res, objs := range left {
 		for _, obj := range objs {
-			if len(accessor(obj).GetFinalizers()) > 0 {
+			if len(reconcile.Meta(obj).GetFinalizers()) > 0 {
 				stuck[res] = append(stuck[res], obj)
 			}
 		}
@@ -141,15 +144,15 @@ func stuckOnFinalizers(left map[*kinds.Resource][]runtime.Object) map[*kinds.Res
 }
 
 // finalize takes the finalizer away, once other servers have nothing left in the namespace. It is tried again until then.
-func finalize(ctx context.Context, k Key, ns *corev1.Namespace, others OtherServers) Write {
-	w := mutation(k, Namespaces, "finalize", ns, func(now *corev1.Namespace) error {
+func finalize(ctx context.Context, k reconcile.Key, ns *corev1.Namespace, others OtherServers) reconcile.Write {
+	w := reconcile.Mutation(k, reconcile.Namespaces, "finalize", ns, func(now *corev1.Namespace) error {
 		if others != nil {
 			left, err := others.Empty(ctx, ns.Name)
 			if err != nil {
 				return err
 			}
 			if len(left) > 0 {
-				return conflict(Namespaces, ns.Name, fmt.Sprintf("other API servers still had objects in it: %v", left))
+				return reconcile.Conflict(reconcile.Namespaces, ns.Name, fmt.Sprintf("other API servers still had objects in it: %v", left))
 			}
 		}
 		now.Spec.Finalizers = slices.DeleteFunc(slices.Clone(now.Spec.Finalizers), func(f corev1.FinalizerName) bool {
@@ -157,12 +160,12 @@ func finalize(ctx context.Context, k Key, ns *corev1.Namespace, others OtherServ
 		})
 		return nil
 	})
-	w.Ignore = Gone
+	w.Ignore = reconcile.Gone
 	return w
 }
 
 // namespaceConditions makes the write that tells how the deletion is going, when that is news.
-func namespaceConditions(v View, k Key, ns *corev1.Namespace, left map[*kinds.Resource][]runtime.Object, silent []schema.GroupVersion) []Write {
+func namespaceConditions(v reconcile.View, k reconcile.Key, ns *corev1.Namespace, left map[*kinds.Resource][]runtime.Object, silent []schema.GroupVersion) []reconcile.Write {
 	want := []corev1.NamespaceCondition{
 		{Type: corev1.NamespaceDeletionDiscoveryFailure, Reason: "ResourcesDiscovered", Message: "All resources successfully discovered"},
 		{Type: corev1.NamespaceDeletionGVParsingFailure, Reason: "ParsedGroupVersions", Message: "All legacy kube types successfully parsed"},
@@ -204,13 +207,13 @@ func namespaceConditions(v View, k Key, ns *corev1.Namespace, left map[*kinds.Re
 	if !news {
 		return nil
 	}
-	w := mutation(k, Namespaces, "status", ns, func(now *corev1.Namespace) error {
+	w := reconcile.Mutation(k, reconcile.Namespaces, "status", ns, func(now *corev1.Namespace) error {
 		now.Status.Phase = corev1.NamespaceTerminating
 		now.Status.Conditions = want
 		return nil
 	})
-	w.Ignore = Gone
-	return []Write{w}
+	w.Ignore = reconcile.Gone
+	return []reconcile.Write{w}
 }
 
 // tellRemaining counts what is left by kind, and by finalizer.
@@ -220,7 +223,7 @@ func tellRemaining(left map[*kinds.Resource][]runtime.Object) (byKind, byFinaliz
 	for res, objs := range left {
 		kindParts = append(kindParts, fmt.Sprintf("%s.%s has %d resource instances", res.Name, res.Group, len(objs)))
 		for _, obj := range objs {
-			for _, f := range accessor(obj).GetFinalizers() {
+			for _, f := range reconcile.Meta(obj).GetFinalizers() {
 				counts[f]++
 			}
 		}

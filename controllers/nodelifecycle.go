@@ -10,6 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The node lifecycle controller believes a node as long as its lease is
@@ -31,27 +33,27 @@ var watchedConditions = []corev1.NodeConditionType{
 var nodeKind = corev1.SchemeGroupVersion.WithKind("Node")
 
 // NodeLifecycle is node-lifecycle-controller.
-func NodeLifecycle() Controller {
+func NodeLifecycle() reconcile.Controller {
 	// Signs of life from before this process began to listen count as from then. It begins anew when the machine slept, or
 	// when its clock was moved: real Kubernetes measures the silence by a clock that such things do not touch.
 	var began, looked time.Time
-	return Controller{
+	return reconcile.Controller{
 		Name:    "node-lifecycle-controller",
 		Account: "node-controller",
 		Every:   monitorPeriod,
-		Keys:    keyMap{Nodes: nodeLifecycleKeys},
-		Step: func(v View, keys []Key) Outcome {
-			if began.IsZero() || slices.Contains(keys, Key{}) {
+		Keys:    reconcile.Watches{reconcile.Nodes: nodeLifecycleKeys},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			if began.IsZero() || slices.Contains(keys, reconcile.Key{}) {
 				if v.Now().Sub(looked) > pause {
 					began = v.Now()
 				}
 				looked = v.Now()
 			}
-			var out Outcome
-			for _, node := range typed[*corev1.Node](v.List(Nodes, "", nil)) {
-				k := NameKey(node)
+			var out reconcile.Outcome
+			for _, node := range reconcile.Typed[*corev1.Node](v.List(reconcile.Nodes, "", nil)) {
+				k := reconcile.NameKey(node)
 				switch {
-				case slices.Contains(keys, Key{}):
+				case slices.Contains(keys, reconcile.Key{}):
 					if !watchNode(v, k, node, began, &out) {
 						taintNode(v, k, node, &out)
 					}
@@ -72,31 +74,31 @@ func NodeLifecycle() Controller {
 const registration = "registration"
 
 // nodeLifecycleKeys gives a node's key, and another when it came or went.
-func nodeLifecycleKeys(_ View, c Object) []Key {
-	m := accessor(c.Current())
-	keys := []Key{{Name: m.GetName()}}
+func nodeLifecycleKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+	m := reconcile.Meta(c.Current())
+	keys := []reconcile.Key{{Name: m.GetName()}}
 	if c.Now == nil || c.Prev == nil {
-		keys = append(keys, Key{Namespace: registration, Name: m.GetName(), UID: m.GetUID()})
+		keys = append(keys, reconcile.Key{Namespace: registration, Name: m.GetName(), UID: m.GetUID()})
 	}
 	return keys
 }
 
 // registerNode tells that a node came or went.
-func registerNode(v View, k Key, out *Outcome) {
+func registerNode(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
 	if k.Namespace != registration {
 		return
 	}
 	reason, what := "RegisteredNode", "Registered Node %s in Controller"
-	if v.Get(Nodes, "", k.Name) == nil {
+	if v.Get(reconcile.Nodes, "", k.Name) == nil {
 		reason, what = "RemovingNode", "Removing Node %s from Controller"
 	}
 	about := corev1.ObjectReference{APIVersion: "v1", Kind: "Node", Name: k.Name, UID: k.UID}
-	out.Writes = append(out.Writes, record(k, "node-controller", about, corev1.EventTypeNormal, reason,
+	out.Writes = append(out.Writes, reconcile.NewEvent(k, "node-controller", about, corev1.EventTypeNormal, reason,
 		fmt.Sprintf("Node %s event: "+what, k.Name, k.Name)))
 }
 
 // lastSign is when a node was last heard of.
-func lastSign(v View, n *corev1.Node, began time.Time) time.Time {
+func lastSign(v reconcile.View, n *corev1.Node, began time.Time) time.Time {
 	at := n.CreationTimestamp.Time
 	if began.After(at) {
 		at = began
@@ -104,14 +106,14 @@ func lastSign(v View, n *corev1.Node, began time.Time) time.Time {
 	if c := nodeCondition(n, corev1.NodeReady); c != nil && c.LastHeartbeatTime.After(at) {
 		at = c.LastHeartbeatTime.Time
 	}
-	if l := get[*coordinationv1.Lease](v, Leases, leaseNamespace, n.Name); l != nil && l.Spec.RenewTime != nil && l.Spec.RenewTime.After(at) {
+	if l := reconcile.Get[*coordinationv1.Lease](v, reconcile.Leases, leaseNamespace, n.Name); l != nil && l.Spec.RenewTime != nil && l.Spec.RenewTime.After(at) {
 		at = l.Spec.RenewTime.Time
 	}
 	return at
 }
 
 // watchNode says that a silent node's state is unknown; true when it had to.
-func watchNode(v View, k Key, n *corev1.Node, began time.Time, out *Outcome) bool {
+func watchNode(v reconcile.View, k reconcile.Key, n *corev1.Node, began time.Time, out *reconcile.Outcome) bool {
 	if v.Now().Sub(lastSign(v, n, began)) <= gracePeriod {
 		return false
 	}
@@ -120,7 +122,7 @@ func watchNode(v View, k Key, n *corev1.Node, began time.Time, out *Outcome) boo
 		return false
 	}
 	now := metav1.NewTime(v.Now())
-	out.Writes = append(out.Writes, mutation(k, Nodes, "status", n, func(node *corev1.Node) error {
+	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.Nodes, "status", n, func(node *corev1.Node) error {
 		for _, t := range watchedConditions {
 			c := nodeCondition(node, t)
 			if c == nil {
@@ -138,14 +140,14 @@ func watchNode(v View, k Key, n *corev1.Node, began time.Time, out *Outcome) boo
 		return nil
 	}))
 	if ready != nil && ready.Status == corev1.ConditionTrue {
-		out.Writes = append(out.Writes, record(k, "node-controller", Reference(n, nodeKind), corev1.EventTypeNormal, "NodeNotReady",
+		out.Writes = append(out.Writes, reconcile.NewEvent(k, "node-controller", reconcile.Reference(n, nodeKind), corev1.EventTypeNormal, "NodeNotReady",
 			fmt.Sprintf("Node %s status is now: NodeNotReady", n.Name)))
 	}
 	return true
 }
 
 // labelNode keeps the labels of the system and the processor under their old names as well.
-func labelNode(k Key, n *corev1.Node, out *Outcome) {
+func labelNode(k reconcile.Key, n *corev1.Node, out *reconcile.Outcome) {
 	old := map[string]string{}
 	for name, system := range map[string]string{"beta.kubernetes.io/os": n.Labels[corev1.LabelOSStable], "beta.kubernetes.io/arch": n.Labels[corev1.LabelArchStable]} {
 		if system != "" && n.Labels[name] != system {
@@ -155,13 +157,13 @@ func labelNode(k Key, n *corev1.Node, out *Outcome) {
 	if len(old) == 0 {
 		return
 	}
-	w := mutation(k, Nodes, "", n, func(node *corev1.Node) error {
+	w := reconcile.Mutation(k, reconcile.Nodes, "", n, func(node *corev1.Node) error {
 		if node.Labels != nil { // else they went meanwhile, and the old ones with them
 			maps.Copy(node.Labels, old)
 		}
 		return nil
 	})
-	w.Ignore, w.Patch = Gone, true
+	w.Ignore, w.Patch = reconcile.Gone, true
 	out.Writes = append(out.Writes, w)
 }
 
@@ -214,11 +216,11 @@ var ownedTaints = map[string]bool{
 }
 
 // taintNode brings the taints to what the conditions mean, and tells pods of a node that is not ready.
-func taintNode(v View, k Key, n *corev1.Node, out *Outcome) {
+func taintNode(v reconcile.View, k reconcile.Key, n *corev1.Node, out *reconcile.Outcome) {
 	want := conditionTaints(n)
 	if !sameTaints(n, want) {
 		now := metav1.NewTime(v.Now())
-		out.Writes = append(out.Writes, mutation(k, Nodes, "", n, func(node *corev1.Node) error {
+		out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.Nodes, "", n, func(node *corev1.Node) error {
 			node.Spec.Taints = mergeTaints(node, want, now)
 			return nil
 		}))
@@ -261,7 +263,7 @@ func mergeTaints(n *corev1.Node, want map[corev1.Taint]bool, now metav1.Time) []
 			missing[t.Key+string(t.Effect)] = t
 		}
 	}
-	for _, name := range sortedKeys(missing) {
+	for _, name := range reconcile.SortedKeys(missing) {
 		t := missing[name]
 		t.TimeAdded = &now
 		out = append(out, t)
@@ -270,20 +272,20 @@ func mergeTaints(n *corev1.Node, want map[corev1.Taint]bool, now metav1.Time) []
 }
 
 // podsNotReady takes the Ready condition from the pods of a node that does not answer, so that no Service sends to them.
-func podsNotReady(v View, k Key, n *corev1.Node, out *Outcome) {
-	for _, p := range typed[*corev1.Pod](v.List(Pods, "", nil)) {
+func podsNotReady(v reconcile.View, k reconcile.Key, n *corev1.Node, out *reconcile.Outcome) {
+	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, "", nil)) {
 		if p.Spec.NodeName != n.Name || !podReady(p) {
 			continue
 		}
-		w := mutation(k, Pods, "status", p, func(now *corev1.Pod) error {
+		w := reconcile.Mutation(k, reconcile.Pods, "status", p, func(now *corev1.Pod) error {
 			if c := podCondition(now, corev1.PodReady); c != nil && c.Status != corev1.ConditionFalse {
 				c.Status, c.LastTransitionTime = corev1.ConditionFalse, metav1.NewTime(v.Now())
 			}
 			return nil
 		})
-		w.Beside, w.Ignore = true, Gone
-		w.Done = func(runtime.Object) []Write {
-			return []Write{record(k, "node-controller", Reference(p, podKind), corev1.EventTypeWarning, "NodeNotReady", "Node is not ready")}
+		w.Beside, w.Ignore = true, reconcile.Gone
+		w.Done = func(runtime.Object) []reconcile.Write {
+			return []reconcile.Write{reconcile.NewEvent(k, "node-controller", reconcile.Reference(p, podKind), corev1.EventTypeWarning, "NodeNotReady", "Node is not ready")}
 		}
 		out.Writes = append(out.Writes, w)
 	}

@@ -4,6 +4,8 @@ import (
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // How long a node may keep Secrets and ConfigMaps before it asks again is an
@@ -11,20 +13,20 @@ import (
 // The number of nodes is looked at when a node changes: a heartbeat is soon enough.
 
 // NodeTTL is ttl-controller.
-func NodeTTL() Controller {
-	return Controller{
+func NodeTTL() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "ttl-controller", Account: "ttl-controller",
-		Keys: keyMap{Nodes: itself},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Keys: reconcile.Watches{reconcile.Nodes: reconcile.Itself},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			want := ""
 			for _, k := range keys {
-				n := get[*corev1.Node](v, Nodes, "", k.Name)
+				n := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", k.Name)
 				if n == nil {
 					continue
 				}
 				if want == "" {
-					want = strconv.Itoa(secondsFor(len(v.List(Nodes, "", nil))))
+					want = strconv.Itoa(secondsFor(len(v.List(reconcile.Nodes, "", nil))))
 				}
 				if n.Annotations[corev1.ObjectTTLAnnotationKey] != want {
 					out.Writes = append(out.Writes, annotateTTL(k, n, want))
@@ -35,15 +37,15 @@ func NodeTTL() Controller {
 	}
 }
 
-func annotateTTL(k Key, n *corev1.Node, want string) Write {
-	w := mutation(k, Nodes, "", n, func(now *corev1.Node) error {
+func annotateTTL(k reconcile.Key, n *corev1.Node, want string) reconcile.Write {
+	w := reconcile.Mutation(k, reconcile.Nodes, "", n, func(now *corev1.Node) error {
 		if now.Annotations == nil {
 			now.Annotations = map[string]string{}
 		}
 		now.Annotations[corev1.ObjectTTLAnnotationKey] = want
 		return nil
 	})
-	w.Ignore, w.Patch = Gone, true
+	w.Ignore, w.Patch = reconcile.Gone, true
 	return w
 }
 

@@ -12,6 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	volumehelper "k8s.io/component-helpers/storage/volume"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The volume binder gives claims the volumes that exist. Keys: a claim, a volume. Woken by both and by storage classes.
@@ -37,20 +39,20 @@ var (
 )
 
 // VolumeBinder is persistentvolume-binder-controller.
-func VolumeBinder() Controller {
-	return Controller{
+func VolumeBinder() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "persistentvolume-binder-controller", Account: "persistent-volume-binder",
-		Keys: keyMap{PersistentVolumeClaims: binderKeysOfClaim, PersistentVolumes: binderKeysOfVolume, StorageClasses: binderKeysOfClass},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Keys: reconcile.Watches{reconcile.PersistentVolumeClaims: binderKeysOfClaim, reconcile.PersistentVolumes: binderKeysOfVolume, reconcile.StorageClasses: binderKeysOfClass},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			stock := sync.OnceValue(func() *VolumeStock { return NewVolumeStock(v) }) // most steps need none
 			for _, k := range keys {
 				b := &binder{v: v, k: k, out: &out, stock: stock}
-				if k.Resource == PersistentVolumes {
-					if pv := get[*corev1.PersistentVolume](v, PersistentVolumes, "", k.Name); pv != nil {
+				if k.Resource == reconcile.PersistentVolumes {
+					if pv := reconcile.Get[*corev1.PersistentVolume](v, reconcile.PersistentVolumes, "", k.Name); pv != nil {
 						b.volume(pv)
 					}
-				} else if c := get[*corev1.PersistentVolumeClaim](v, PersistentVolumeClaims, k.Namespace, k.Name); c != nil && c.DeletionTimestamp == nil {
+				} else if c := reconcile.Get[*corev1.PersistentVolumeClaim](v, reconcile.PersistentVolumeClaims, k.Namespace, k.Name); c != nil && c.DeletionTimestamp == nil {
 					b.claim(c)
 				}
 			}
@@ -59,25 +61,27 @@ func VolumeBinder() Controller {
 	}
 }
 
-func claimKey(namespace, name string) Key {
-	return Key{Namespace: namespace, Name: name, Resource: PersistentVolumeClaims}
+func claimKey(namespace, name string) reconcile.Key {
+	return reconcile.Key{Namespace: namespace, Name: name, Resource: reconcile.PersistentVolumeClaims}
 }
 
-func volumeKey(name string) Key { return Key{Name: name, Resource: PersistentVolumes} }
+func volumeKey(name string) reconcile.Key {
+	return reconcile.Key{Name: name, Resource: reconcile.PersistentVolumes}
+}
 
-func binderKeysOfClaim(v View, c Object) []Key {
+func binderKeysOfClaim(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	claim, ok := c.Current().(*corev1.PersistentVolumeClaim)
 	if !ok {
 		return nil
 	}
-	keys := []Key{claimKey(claim.Namespace, claim.Name)}
+	keys := []reconcile.Key{claimKey(claim.Namespace, claim.Name)}
 	if claim.Spec.VolumeName != "" {
 		return append(keys, volumeKey(claim.Spec.VolumeName))
 	}
 	if c.Now != nil {
 		return keys
 	}
-	for _, obj := range v.List(PersistentVolumes, "", nil) { // it went when only its volume knew of it
+	for _, obj := range v.List(reconcile.PersistentVolumes, "", nil) { // it went when only its volume knew of it
 		if pv, ok := obj.(*corev1.PersistentVolume); ok && volumehelper.IsVolumeBoundToClaim(pv, claim) {
 			keys = append(keys, volumeKey(pv.Name))
 		}
@@ -86,16 +90,16 @@ func binderKeysOfClaim(v View, c Object) []Key {
 }
 
 // binderKeysOfVolume wakes, beside the volume and its claim, those that wait for one of its class or for it.
-func binderKeysOfVolume(v View, c Object) []Key {
+func binderKeysOfVolume(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	pv, ok := c.Current().(*corev1.PersistentVolume)
 	if !ok {
 		return nil
 	}
-	keys := []Key{volumeKey(pv.Name)}
+	keys := []reconcile.Key{volumeKey(pv.Name)}
 	if ref := pv.Spec.ClaimRef; ref != nil {
 		return append(keys, claimKey(ref.Namespace, ref.Name))
 	}
-	for _, obj := range v.List(PersistentVolumeClaims, "", nil) {
+	for _, obj := range v.List(reconcile.PersistentVolumeClaims, "", nil) {
 		claim, ok := obj.(*corev1.PersistentVolumeClaim)
 		if !ok {
 			continue
@@ -109,11 +113,11 @@ func binderKeysOfVolume(v View, c Object) []Key {
 	return keys
 }
 
-func binderKeysOfClass(v View, c Object) []Key {
-	var keys []Key
-	for _, claim := range typed[*corev1.PersistentVolumeClaim](v.List(PersistentVolumeClaims, "", nil)) {
+func binderKeysOfClass(v reconcile.View, c reconcile.Object) []reconcile.Key {
+	var keys []reconcile.Key
+	for _, claim := range reconcile.Typed[*corev1.PersistentVolumeClaim](v.List(reconcile.PersistentVolumeClaims, "", nil)) {
 		class := volumehelper.GetPersistentVolumeClaimClass(claim)
-		if claim.Spec.VolumeName == "" && (class == "" || class == accessor(c.Current()).GetName()) {
+		if claim.Spec.VolumeName == "" && (class == "" || class == reconcile.Meta(c.Current()).GetName()) {
 			keys = append(keys, claimKey(claim.Namespace, claim.Name))
 		}
 	}
@@ -122,16 +126,16 @@ func binderKeysOfClass(v View, c Object) []Key {
 
 // binder is one step of one key.
 type binder struct {
-	v     View
-	k     Key
-	out   *Outcome
+	v     reconcile.View
+	k     reconcile.Key
+	out   *reconcile.Outcome
 	stock func() *VolumeStock
 }
 
-func (b *binder) write(w ...Write) { b.out.Writes = append(b.out.Writes, w...) }
+func (b *binder) write(w ...reconcile.Write) { b.out.Writes = append(b.out.Writes, w...) }
 
 func (b *binder) tellClaim(c *corev1.PersistentVolumeClaim, eventType, reason, message string) {
-	b.write(record(b.k, volumeComponent, Reference(c, claimKind), eventType, reason, message))
+	b.write(reconcile.NewEvent(b.k, volumeComponent, reconcile.Reference(c, claimKind), eventType, reason, message))
 }
 
 // claim brings a claim forward.
@@ -145,7 +149,7 @@ func (b *binder) claim(c *corev1.PersistentVolumeClaim) {
 		}
 		return
 	}
-	pv := get[*corev1.PersistentVolume](b.v, PersistentVolumes, "", c.Spec.VolumeName)
+	pv := reconcile.Get[*corev1.PersistentVolume](b.v, reconcile.PersistentVolumes, "", c.Spec.VolumeName)
 	switch {
 	case pv == nil && done:
 		b.lose(c, "ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!")
@@ -204,7 +208,7 @@ func (b *binder) search(c *corev1.PersistentVolumeClaim) {
 		return
 	}
 	if usual := stock.Default(); usual != nil && !volumehelper.PersistentVolumeClaimHasClass(c) {
-		b.write(mutation(b.k, PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
+		b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
 			if !volumehelper.PersistentVolumeClaimHasClass(now) {
 				now.Spec.StorageClassName = &usual.Name
 			}
@@ -220,7 +224,7 @@ func (b *binder) search(c *corev1.PersistentVolumeClaim) {
 	case name == "":
 		b.tellClaim(c, corev1.EventTypeNormal, "FailedBinding", "no persistent volumes available for this claim and no storage class is set")
 	case class == nil:
-		b.tellClaim(c, corev1.EventTypeWarning, "ProvisioningFailed", apierrors.NewNotFound(schema.GroupResource{Group: StorageClasses.Group, Resource: "storageclass"}, name).Error())
+		b.tellClaim(c, corev1.EventTypeWarning, "ProvisioningFailed", apierrors.NewNotFound(schema.GroupResource{Group: reconcile.StorageClasses.Group, Resource: "storageclass"}, name).Error())
 	case strings.HasPrefix(class.Provisioner, inTreePrefix):
 		b.tellClaim(c, corev1.EventTypeWarning, "ProvisioningFailed", "no volume plugin matched name: "+class.Provisioner)
 	default:
@@ -232,7 +236,7 @@ func (b *binder) search(c *corev1.PersistentVolumeClaim) {
 // askProvisioner names the program that shall make a volume; it watches for that.
 func (b *binder) askProvisioner(c *corev1.PersistentVolumeClaim, name string) {
 	if c.Annotations[claimProvisioner] != name {
-		b.write(mutation(b.k, PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
+		b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
 			metav1.SetMetaDataAnnotation(&now.ObjectMeta, claimProvisioner, name)
 			metav1.SetMetaDataAnnotation(&now.ObjectMeta, oldProvisioner, name)
 			return nil
@@ -258,10 +262,10 @@ func (b *binder) bind(pv *corev1.PersistentVolume, c *corev1.PersistentVolumeCla
 	}
 	reserved := volumehelper.IsVolumeBoundToClaim(pv, c)
 	if !reserved || pv.Spec.ClaimRef.UID != c.UID {
-		ref := Reference(c, claimKind)
-		b.write(mutation(b.k, PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
+		ref := reconcile.Reference(c, claimKind)
+		b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
 			if now.Spec.ClaimRef != nil && !volumehelper.IsVolumeBoundToClaim(now, c) {
-				return conflict(PersistentVolumes, pv.Name, "another claim has it")
+				return reconcile.Conflict(reconcile.PersistentVolumes, pv.Name, "another claim has it")
 			}
 			now.Spec.ClaimRef = &ref
 			if !reserved {
@@ -273,7 +277,7 @@ func (b *binder) bind(pv *corev1.PersistentVolume, c *corev1.PersistentVolumeCla
 	b.phase(pv, corev1.VolumeBound, "")
 	_, done := c.Annotations[bindCompleted]
 	if c.Spec.VolumeName != pv.Name || !done {
-		b.write(mutation(b.k, PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
+		b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
 			if now.Spec.VolumeName != pv.Name {
 				now.Spec.VolumeName = pv.Name
 				metav1.SetMetaDataAnnotation(&now.ObjectMeta, boundByBinder, "yes")
@@ -303,7 +307,7 @@ func (b *binder) claimStatus(c *corev1.PersistentVolumeClaim, phase corev1.Persi
 	if change(status); equality.Semantic.DeepEqual(*status, c.Status) {
 		return
 	}
-	b.write(mutation(b.k, PersistentVolumeClaims, "status", c, func(now *corev1.PersistentVolumeClaim) error {
+	b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumeClaims, "status", c, func(now *corev1.PersistentVolumeClaim) error {
 		change(&now.Status)
 		return nil
 	}))
@@ -315,14 +319,14 @@ func (b *binder) phase(pv *corev1.PersistentVolume, phase corev1.PersistentVolum
 		return false
 	}
 	now := metav1.NewTime(b.v.Now())
-	w := mutation(b.k, PersistentVolumes, "status", pv, func(pv *corev1.PersistentVolume) error {
+	w := reconcile.Mutation(b.k, reconcile.PersistentVolumes, "status", pv, func(pv *corev1.PersistentVolume) error {
 		if pv.Status.Phase != phase {
 			pv.Status.LastPhaseTransitionTime = &now
 		}
 		pv.Status.Phase, pv.Status.Message = phase, message
 		return nil
 	})
-	w.Ignore = Gone
+	w.Ignore = reconcile.Gone
 	b.write(w)
 	return true
 }
@@ -334,7 +338,7 @@ func (b *binder) volume(pv *corev1.PersistentVolume) {
 		b.phase(pv, corev1.VolumeAvailable, "")
 		return
 	}
-	c := get[*corev1.PersistentVolumeClaim](b.v, PersistentVolumeClaims, ref.Namespace, ref.Name)
+	c := reconcile.Get[*corev1.PersistentVolumeClaim](b.v, reconcile.PersistentVolumeClaims, ref.Namespace, ref.Name)
 	switch {
 	case c == nil || c.UID != ref.UID:
 		b.reclaim(pv)
@@ -347,7 +351,7 @@ func (b *binder) volume(pv *corev1.PersistentVolume) {
 
 // unbind lets go of a claim that went elsewhere.
 func (b *binder) unbind(pv *corev1.PersistentVolume) {
-	b.write(mutation(b.k, PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
+	b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
 		if _, ours := now.Annotations[boundByBinder]; !ours && now.Spec.ClaimRef != nil {
 			now.Spec.ClaimRef.UID = "" // the user reserved it; that stays
 			return nil
@@ -368,7 +372,7 @@ func (b *binder) reclaim(pv *corev1.PersistentVolume) {
 	}
 	fail := func(reason, message string) {
 		if b.phase(pv, corev1.VolumeFailed, message) {
-			b.write(record(b.k, volumeComponent, Reference(pv, volumeKind), corev1.EventTypeWarning, reason, message))
+			b.write(reconcile.NewEvent(b.k, volumeComponent, reconcile.Reference(pv, volumeKind), corev1.EventTypeWarning, reason, message))
 		}
 	}
 	switch provisioner := pv.Annotations[volumehelper.AnnDynamicallyProvisioned]; pv.Spec.PersistentVolumeReclaimPolicy {
@@ -383,7 +387,7 @@ func (b *binder) reclaim(pv *corev1.PersistentVolume) {
 		case !deletablePath.MatchString(pv.Spec.HostPath.Path):
 			fail("VolumeFailedDelete", "host_path deleter only supports /tmp/.+ but received provided "+pv.Spec.HostPath.Path)
 		default:
-			b.write(deletion(b.k, PersistentVolumes, pv))
+			b.write(reconcile.Deletion(b.k, reconcile.PersistentVolumes, pv))
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The pod garbage collector removes pods that nobody else will: those of nodes
@@ -19,33 +21,33 @@ const (
 )
 
 // PodGC is pod-garbage-collector-controller.
-func PodGC() Controller {
+func PodGC() reconcile.Controller {
 	missing := map[string]time.Time{} // since when a node is missed: of this process only, so a start waits again
-	return Controller{
+	return reconcile.Controller{
 		Name:    "pod-garbage-collector-controller",
 		Account: "pod-garbage-collector",
 		Every:   podGCPeriod,
-		Keys: keyMap{
-			Pods: func(_ View, c Object) []Key {
+		Keys: reconcile.Watches{
+			reconcile.Pods: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 				p, _ := c.Now.(*corev1.Pod)
 				if p != nil && p.DeletionTimestamp != nil && p.Spec.NodeName == "" {
-					return []Key{{}}
+					return []reconcile.Key{{}}
 				}
 				return nil
 			},
-			Nodes: func(_ View, c Object) []Key {
+			reconcile.Nodes: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 				if c.Now == nil {
-					return []Key{{}}
+					return []reconcile.Key{{}}
 				}
 				return nil
 			},
 		},
-		Step: func(v View, _ []Key) Outcome {
-			var out Outcome
-			pods := typed[*corev1.Pod](v.List(Pods, "", nil))
+		Step: func(v reconcile.View, _ []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
+			pods := reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, "", nil))
 			for _, p := range pods {
 				if p.Spec.NodeName == "" && p.DeletionTimestamp != nil {
-					out.Writes = append(out.Writes, forced(NameKey(p), p))
+					out.Writes = append(out.Writes, forced(reconcile.NameKey(p), p))
 				}
 			}
 			collectOrphans(v, pods, missing, &out)
@@ -56,18 +58,18 @@ func PodGC() Controller {
 }
 
 // forced deletes a pod that no kubelet will confirm.
-func forced(k Key, p *corev1.Pod) Write {
-	w := deletion(k, Pods, p)
+func forced(k reconcile.Key, p *corev1.Pod) reconcile.Write {
+	w := reconcile.Deletion(k, reconcile.Pods, p)
 	now := int64(0)
 	w.GracePeriodSeconds = &now
 	return w
 }
 
 // collectOrphans removes the pods of nodes that have been gone for a while.
-func collectOrphans(v View, pods []*corev1.Pod, missing map[string]time.Time, out *Outcome) {
+func collectOrphans(v reconcile.View, pods []*corev1.Pod, missing map[string]time.Time, out *reconcile.Outcome) {
 	there, lost := map[string]bool{}, map[string][]*corev1.Pod{}
-	for _, n := range v.List(Nodes, "", nil) {
-		there[accessor(n).GetName()] = true
+	for _, n := range v.List(reconcile.Nodes, "", nil) {
+		there[reconcile.Meta(n).GetName()] = true
 	}
 	for _, p := range pods {
 		if p.Spec.NodeName != "" && !there[p.Spec.NodeName] {
@@ -79,18 +81,18 @@ func collectOrphans(v View, pods []*corev1.Pod, missing map[string]time.Time, ou
 			delete(missing, node)
 		}
 	}
-	for _, node := range sortedKeys(lost) {
+	for _, node := range reconcile.SortedKeys(lost) {
 		since, known := missing[node]
 		if !known {
 			missing[node] = v.Now()
-			out.RequeueAt(Key{}, v.Now().Add(quarantine))
+			out.RequeueAt(reconcile.Key{}, v.Now().Add(quarantine))
 			continue
 		}
 		if v.Now().Sub(since) < quarantine {
 			continue
 		}
 		for _, p := range lost[node] {
-			k := NameKey(p)
+			k := reconcile.NameKey(p)
 			if !podEnded(p) {
 				w := disrupt(v, k, p, "DeletionByPodGC", "PodGC: node no longer exists")
 				change := w.Mutate
@@ -106,7 +108,7 @@ func collectOrphans(v View, pods []*corev1.Pod, missing map[string]time.Time, ou
 }
 
 // collectEnded removes the oldest ended pods beyond what is kept.
-func collectEnded(pods []*corev1.Pod, out *Outcome) {
+func collectEnded(pods []*corev1.Pod, out *reconcile.Outcome) {
 	var ended []*corev1.Pod
 	for _, p := range pods {
 		if podEnded(p) {
@@ -118,6 +120,6 @@ func collectEnded(pods []*corev1.Pod, out *Outcome) {
 	}
 	sort.SliceStable(ended, func(i, j int) bool { return ended[i].CreationTimestamp.Before(&ended[j].CreationTimestamp) })
 	for _, p := range ended[:len(ended)-keptEnded] {
-		out.Writes = append(out.Writes, forced(NameKey(p), p))
+		out.Writes = append(out.Writes, forced(reconcile.NameKey(p), p))
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"kuberow/api/kinds"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The status of a ValidatingAdmissionPolicy says which of its expressions do not fit the types of the objects that it is for.
@@ -17,14 +18,14 @@ type CheckTypes func(*registrationv1.ValidatingAdmissionPolicy) []registrationv1
 const policyManager = "validatingadmissionpolicy-status"
 
 // PolicyStatus checks a policy once in each generation.
-func PolicyStatus(check CheckTypes) Controller {
-	return Controller{
-		Name: "validatingadmissionpolicy-status-controller", Manager: policyManager, For: ValidatingPolicies,
-		Keys: keyMap{ValidatingPolicies: itself},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+func PolicyStatus(check CheckTypes) reconcile.Controller {
+	return reconcile.Controller{
+		Name: "validatingadmissionpolicy-status-controller", Manager: policyManager, For: reconcile.ValidatingPolicies,
+		Keys: reconcile.Watches{reconcile.ValidatingPolicies: reconcile.Itself},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				p := get[*registrationv1.ValidatingAdmissionPolicy](v, ValidatingPolicies, "", k.Name)
+				p := reconcile.Get[*registrationv1.ValidatingAdmissionPolicy](v, reconcile.ValidatingPolicies, "", k.Name)
 				if p == nil || check == nil || p.Status.ObservedGeneration >= p.Generation {
 					continue
 				}
@@ -36,8 +37,8 @@ func PolicyStatus(check CheckTypes) Controller {
 				if warnings != nil {
 					checked["expressionWarnings"] = warnings
 				}
-				out.Writes = append(out.Writes, Write{Verb: Update, Key: k, Ignore: Gone, Write: kinds.Write{
-					Resource: ValidatingPolicies, Subresource: "status", Name: p.Name, Apply: true,
+				out.Writes = append(out.Writes, reconcile.Write{Verb: reconcile.Update, Key: k, Ignore: reconcile.Gone, Write: kinds.Write{
+					Resource: reconcile.ValidatingPolicies, Subresource: "status", Name: p.Name, Apply: true,
 					Object: &unstructured.Unstructured{Object: map[string]any{
 						"apiVersion": registrationv1.SchemeGroupVersion.String(), "kind": "ValidatingAdmissionPolicy",
 						"metadata": map[string]any{"name": p.Name},

@@ -8,6 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Keeping a number of pods, which ReplicaSets and ReplicationControllers do alike.
@@ -23,13 +25,13 @@ type replicaCount struct {
 	countGone bool   // report terminating pods
 	selector  labels.Selector
 	// write makes the write that stores a status.
-	write func(status appsv1.ReplicaSetStatus) Write
+	write func(status appsv1.ReplicaSetStatus) reconcile.Write
 	// related gives the pods that stand beside these (those of the other ReplicaSets of a Deployment).
 	related func() []*corev1.Pod
 }
 
 // step decides for one owner.
-func (rc *replicaCount) step(v View, k Key, out *Outcome) {
+func (rc *replicaCount) step(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
 	pods, terminating := rc.claim(v, k, out)
 	if rc.set.DeletionTimestamp == nil {
 		rc.adjust(v, k, pods, terminating, out)
@@ -43,8 +45,8 @@ func (rc *replicaCount) step(v View, k Key, out *Outcome) {
 }
 
 // claim gives the owner's active pods, and those on their way out. Pods that are not active are left as they are.
-func (rc *replicaCount) claim(v View, k Key, out *Outcome) (active, terminating []*corev1.Pod) {
-	for _, p := range claim(v, k, claims[*corev1.Pod]{gr: Pods, owner: rc.set, gvk: rc.gvk, selector: rc.selector,
+func (rc *replicaCount) claim(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) (active, terminating []*corev1.Pod) {
+	for _, p := range claim(v, k, claims[*corev1.Pod]{gr: reconcile.Pods, owner: rc.set, gvk: rc.gvk, selector: rc.selector,
 		spared: func(p *corev1.Pod) bool { return !podActive(p) }}, out) {
 		switch {
 		case podActive(p):
@@ -57,16 +59,16 @@ func (rc *replicaCount) claim(v View, k Key, out *Outcome) (active, terminating 
 }
 
 // adjust creates or deletes pods.
-func (rc *replicaCount) adjust(v View, k Key, pods, terminating []*corev1.Pod, out *Outcome) {
+func (rc *replicaCount) adjust(v reconcile.View, k reconcile.Key, pods, terminating []*corev1.Pod, out *reconcile.Outcome) {
 	diff := len(pods) - int(*rc.set.Spec.Replicas)
-	w := podWriter{k: k, component: rc.component, about: Reference(rc.set, rc.gvk), refused: func(reason string, err error) []Write {
-		return []Write{rc.write(rc.status(pods, terminating, &appsv1.ReplicaSetCondition{
+	w := podWriter{k: k, component: rc.component, about: reconcile.Reference(rc.set, rc.gvk), refused: func(reason string, err error) []reconcile.Write {
+		return []reconcile.Write{rc.write(rc.status(pods, terminating, &appsv1.ReplicaSetCondition{
 			Type: appsv1.ReplicaSetReplicaFailure, Status: corev1.ConditionTrue, Reason: reason, Message: err.Error(),
 			LastTransitionTime: metav1.NewTime(v.Now()),
 		}, v.Now()))}
 	}}
 	if diff < 0 {
-		ref := controllerRef(rc.set, rc.gvk)
+		ref := reconcile.ControllerRef(rc.set, rc.gvk)
 		out.Writes = append(out.Writes, w.create(min(-diff, burst), func(int) *corev1.Pod { return podFromTemplate(&rc.set.Spec.Template, rc.set, ref) })...)
 	}
 	if diff > 0 {
@@ -122,7 +124,7 @@ func (rc *replicaCount) status(pods, terminating []*corev1.Pod, failure *appsv1.
 }
 
 // wakeForAvailability asks to be called when the next ready pod becomes available.
-func (rc *replicaCount) wakeForAvailability(k Key, pods []*corev1.Pod, now time.Time, out *Outcome) {
+func (rc *replicaCount) wakeForAvailability(k reconcile.Key, pods []*corev1.Pod, now time.Time, out *reconcile.Outcome) {
 	if rc.set.Spec.MinReadySeconds == 0 {
 		return
 	}

@@ -4,47 +4,49 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The ReplicaSet controller keeps as many pods as spec.replicas says.
 // Key: a ReplicaSet. Woken by it and by its pods.
 
 // ReplicaSet is replicaset-controller.
-func ReplicaSet() Controller {
-	return Controller{
+func ReplicaSet() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "replicaset-controller",
-		For:  ReplicaSets,
-		Keys: keyMap{
-			ReplicaSets: itself,
-			Pods:        podOwnerKeys("ReplicaSet", replicaSetsFor),
+		For:  reconcile.ReplicaSets,
+		Keys: reconcile.Watches{
+			reconcile.ReplicaSets: reconcile.Itself,
+			reconcile.Pods:        podOwnerKeys("ReplicaSet", replicaSetsFor),
 		},
 		Step: stepReplicaSets,
 	}
 }
 
 // replicaSetsFor finds who may adopt a pod.
-func replicaSetsFor(v View, pod *corev1.Pod) []Key {
-	var keys []Key
-	for _, rs := range typed[*appsv1.ReplicaSet](v.List(ReplicaSets, pod.Namespace, nil)) {
-		s := selectorOf(rs.Spec.Selector)
+func replicaSetsFor(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
+	var keys []reconcile.Key
+	for _, rs := range reconcile.Typed[*appsv1.ReplicaSet](v.List(reconcile.ReplicaSets, pod.Namespace, nil)) {
+		s := reconcile.SelectorOf(rs.Spec.Selector)
 		if !s.Empty() && s.Matches(labels.Set(pod.Labels)) {
-			keys = append(keys, NameKey(rs))
+			keys = append(keys, reconcile.NameKey(rs))
 		}
 	}
 	return keys
 }
 
-func stepReplicaSets(v View, keys []Key) Outcome {
-	var out Outcome
+func stepReplicaSets(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+	var out reconcile.Outcome
 	for _, k := range keys {
-		rs := get[*appsv1.ReplicaSet](v, ReplicaSets, k.Namespace, k.Name)
+		rs := reconcile.Get[*appsv1.ReplicaSet](v, reconcile.ReplicaSets, k.Namespace, k.Name)
 		if rs == nil || rs.Spec.Replicas == nil {
 			continue
 		}
 		rc := &replicaCount{
-			set: rs, gvk: replicaSetKind, gr: ReplicaSets, component: "replicaset-controller", countGone: true, selector: selectorOf(rs.Spec.Selector),
-			write: func(s appsv1.ReplicaSetStatus) Write {
-				return mutation(k, ReplicaSets, "status", rs, func(now *appsv1.ReplicaSet) error {
+			set: rs, gvk: replicaSetKind, gr: reconcile.ReplicaSets, component: "replicaset-controller", countGone: true, selector: reconcile.SelectorOf(rs.Spec.Selector),
+			write: func(s appsv1.ReplicaSetStatus) reconcile.Write {
+				return reconcile.Mutation(k, reconcile.ReplicaSets, "status", rs, func(now *appsv1.ReplicaSet) error {
 					now.Status = s
 					return nil
 				})
@@ -57,14 +59,14 @@ func stepReplicaSets(v View, keys []Key) Outcome {
 }
 
 // siblingPods gives the pods of all ReplicaSets of rs's owner.
-func siblingPods(v View, rs *appsv1.ReplicaSet) []*corev1.Pod {
-	ref := controllerOf(rs)
+func siblingPods(v reconcile.View, rs *appsv1.ReplicaSet) []*corev1.Pod {
+	ref := reconcile.ControllerOf(rs)
 	if ref == nil {
-		return typed[*corev1.Pod](v.Owned(Pods, rs.UID))
+		return reconcile.Typed[*corev1.Pod](v.Owned(reconcile.Pods, rs.UID))
 	}
 	var pods []*corev1.Pod
-	for _, sibling := range typed[*appsv1.ReplicaSet](v.Owned(ReplicaSets, ref.UID)) {
-		pods = append(pods, typed[*corev1.Pod](v.Owned(Pods, sibling.UID))...)
+	for _, sibling := range reconcile.Typed[*appsv1.ReplicaSet](v.Owned(reconcile.ReplicaSets, ref.UID)) {
+		pods = append(pods, reconcile.Typed[*corev1.Pod](v.Owned(reconcile.Pods, sibling.UID))...)
 	}
 	return pods
 }

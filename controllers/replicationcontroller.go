@@ -5,6 +5,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The ReplicationController controller does for these what the ReplicaSet
@@ -14,47 +16,47 @@ import (
 var replicationControllerKind = corev1.SchemeGroupVersion.WithKind("ReplicationController")
 
 // ReplicationController is replicationcontroller-controller.
-func ReplicationController() Controller {
-	return Controller{
+func ReplicationController() reconcile.Controller {
+	return reconcile.Controller{
 		Name:    "replicationcontroller-controller",
-		For:     ReplicationControllers,
+		For:     reconcile.ReplicationControllers,
 		Account: "replication-controller",
-		Keys: keyMap{
-			ReplicationControllers: itself,
-			Pods:                   podOwnerKeys("ReplicationController", replicationControllersFor),
+		Keys: reconcile.Watches{
+			reconcile.ReplicationControllers: reconcile.Itself,
+			reconcile.Pods:                   podOwnerKeys("ReplicationController", replicationControllersFor),
 		},
 		Step: stepReplicationControllers,
 	}
 }
 
 // replicationControllersFor finds who may adopt a pod.
-func replicationControllersFor(v View, pod *corev1.Pod) []Key {
-	var keys []Key
-	for _, c := range typed[*corev1.ReplicationController](v.List(ReplicationControllers, pod.Namespace, nil)) {
+func replicationControllersFor(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
+	var keys []reconcile.Key
+	for _, c := range reconcile.Typed[*corev1.ReplicationController](v.List(reconcile.ReplicationControllers, pod.Namespace, nil)) {
 		if len(c.Spec.Selector) > 0 && labels.SelectorFromSet(c.Spec.Selector).Matches(labels.Set(pod.Labels)) {
-			keys = append(keys, NameKey(c))
+			keys = append(keys, reconcile.NameKey(c))
 		}
 	}
 	return keys
 }
 
-func stepReplicationControllers(v View, keys []Key) Outcome {
-	var out Outcome
+func stepReplicationControllers(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+	var out reconcile.Outcome
 	for _, k := range keys {
-		c := get[*corev1.ReplicationController](v, ReplicationControllers, k.Namespace, k.Name)
+		c := reconcile.Get[*corev1.ReplicationController](v, reconcile.ReplicationControllers, k.Namespace, k.Name)
 		if c == nil || c.Spec.Replicas == nil || c.Spec.Template == nil {
 			continue
 		}
 		rc := &replicaCount{
-			set: asReplicaSet(c), gvk: replicationControllerKind, gr: ReplicationControllers,
+			set: asReplicaSet(c), gvk: replicationControllerKind, gr: reconcile.ReplicationControllers,
 			component: "replication-controller", selector: labels.SelectorFromSet(c.Spec.Selector),
-			write: func(s appsv1.ReplicaSetStatus) Write {
-				return mutation(k, ReplicationControllers, "status", c, func(now *corev1.ReplicationController) error {
+			write: func(s appsv1.ReplicaSetStatus) reconcile.Write {
+				return reconcile.Mutation(k, reconcile.ReplicationControllers, "status", c, func(now *corev1.ReplicationController) error {
 					now.Status = asControllerStatus(s)
 					return nil
 				})
 			},
-			related: func() []*corev1.Pod { return typed[*corev1.Pod](v.Owned(Pods, c.UID)) },
+			related: func() []*corev1.Pod { return reconcile.Typed[*corev1.Pod](v.Owned(reconcile.Pods, c.UID)) },
 		}
 		rc.step(v, k, &out)
 	}

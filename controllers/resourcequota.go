@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"kuberow/api/admission/quota"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The quota controller counts what is there: admission charges a quota when
@@ -25,20 +26,20 @@ const recountPeriod = 5 * time.Minute
 const chargePatience = time.Second
 
 // ResourceQuota is resourcequota-controller.
-func ResourceQuota() Controller {
-	return Controller{
+func ResourceQuota() reconcile.Controller {
+	return reconcile.Controller{
 		Name:  "resourcequota-controller",
 		Every: recountPeriod,
-		Keys:  keyMap{ResourceQuotas: changedQuota},
+		Keys:  reconcile.Watches{reconcile.ResourceQuotas: changedQuota},
 		Any:   chargedQuotas,
-		Step: func(v View, keys []Key) Outcome {
-			out := Outcome{Again: map[Key]time.Time{}}
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			out := reconcile.Outcome{Again: map[reconcile.Key]time.Time{}}
 			for _, k := range keys {
-				if k == (Key{}) {
-					for _, q := range typed[*corev1.ResourceQuota](v.List(ResourceQuotas, "", nil)) {
-						recount(v, NameKey(q), q, &out)
+				if k == (reconcile.Key{}) {
+					for _, q := range reconcile.Typed[*corev1.ResourceQuota](v.List(reconcile.ResourceQuotas, "", nil)) {
+						recount(v, reconcile.NameKey(q), q, &out)
 					}
-				} else if q := get[*corev1.ResourceQuota](v, ResourceQuotas, k.Namespace, k.Name); q != nil {
+				} else if q := reconcile.Get[*corev1.ResourceQuota](v, reconcile.ResourceQuotas, k.Namespace, k.Name); q != nil {
 					recount(v, k, q, &out)
 				}
 			}
@@ -48,22 +49,22 @@ func ResourceQuota() Controller {
 }
 
 // changedQuota wakes a quota whose limits are new.
-func changedQuota(v View, c Object) []Key {
+func changedQuota(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	q, _ := c.Now.(*corev1.ResourceQuota)
 	if q == nil || equality.Semantic.DeepEqual(q.Status.Hard, q.Spec.Hard) {
 		return nil
 	}
-	return itself(v, c)
+	return reconcile.Itself(v, c)
 }
 
 // chargedQuotas gives the quotas of the namespace that count such an object, when its use has changed.
-func chargedQuotas(v View, c Object) []Key {
-	namespace := accessor(c.Current()).GetNamespace()
+func chargedQuotas(v reconcile.View, c reconcile.Object) []reconcile.Key {
+	namespace := reconcile.Meta(c.Current()).GetNamespace()
 	if namespace == "" || c.Prev == nil || quota.Ignored(c.Resource) {
 		return nil
 	}
-	var keys []Key
-	for _, q := range typed[*corev1.ResourceQuota](v.List(ResourceQuotas, namespace, nil)) {
+	var keys []reconcile.Key
+	for _, q := range reconcile.Typed[*corev1.ResourceQuota](v.List(reconcile.ResourceQuotas, namespace, nil)) {
 		if len(quota.Names(c.Resource, quota.Keys(q.Spec.Hard))) == 0 {
 			continue
 		}
@@ -71,13 +72,13 @@ func chargedQuotas(v View, c Object) []Key {
 			equality.Semantic.DeepEqual(quota.Usage(c.Resource, c.Now, v.Now()), quota.Usage(c.Resource, c.Prev, v.Now())) {
 			continue
 		}
-		keys = append(keys, NameKey(q))
+		keys = append(keys, reconcile.NameKey(q))
 	}
 	return keys
 }
 
 // recount makes the write of what a quota's namespace uses, when that is news.
-func recount(v View, k Key, q *corev1.ResourceQuota, out *Outcome) {
+func recount(v reconcile.View, k reconcile.Key, q *corev1.ResourceQuota, out *reconcile.Outcome) {
 	names := quota.Keys(q.Spec.Hard)
 	used := corev1.ResourceList{}
 	for _, name := range names {
@@ -100,9 +101,9 @@ func recount(v View, k Key, q *corev1.ResourceQuota, out *Outcome) {
 		return
 	}
 	out.Again[k] = v.Now().Add(chargePatience)
-	out.Writes = append(out.Writes, mutation(k, ResourceQuotas, "status", q, func(now *corev1.ResourceQuota) error {
+	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.ResourceQuotas, "status", q, func(now *corev1.ResourceQuota) error {
 		if now.ResourceVersion != q.ResourceVersion {
-			return conflict(ResourceQuotas, q.Name, "it was charged since it was counted")
+			return reconcile.Conflict(reconcile.ResourceQuotas, q.Name, "it was charged since it was counted")
 		}
 		now.Status.Hard, now.Status.Used = q.Spec.Hard.DeepCopy(), used
 		return nil

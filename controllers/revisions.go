@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/dump"
 
 	"kuberow/api/wire"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Revisions of StatefulSets and DaemonSets: each template that one had is a ControllerRevision, as the patch that
@@ -30,7 +31,7 @@ const revisionHashLabel = "controller.kubernetes.io/hash"
 
 // lineage is the ControllerRevisions of one owner.
 type lineage struct {
-	key      Key
+	key      reconcile.Key
 	owner    metav1.Object
 	gvk      schema.GroupVersionKind
 	selector labels.Selector
@@ -40,16 +41,16 @@ type lineage struct {
 }
 
 // readLineage finds them, and adopts those whose owner was deleted and which fit.
-func readLineage(v View, l lineage, out *Outcome) *lineage {
-	for _, r := range typed[*appsv1.ControllerRevision](v.Owned(ControllerRevisions, l.owner.GetUID())) {
+func readLineage(v reconcile.View, l lineage, out *reconcile.Outcome) *lineage {
+	for _, r := range reconcile.Typed[*appsv1.ControllerRevision](v.Owned(reconcile.ControllerRevisions, l.owner.GetUID())) {
 		if metav1.IsControlledBy(r, l.owner) {
 			l.list = append(l.list, r)
 		}
 	}
 	if l.owner.GetDeletionTimestamp() == nil && !l.selector.Empty() {
-		for _, r := range typed[*appsv1.ControllerRevision](v.Strays(ControllerRevisions, l.owner.GetNamespace(), l.selector)) {
+		for _, r := range reconcile.Typed[*appsv1.ControllerRevision](v.Strays(reconcile.ControllerRevisions, l.owner.GetNamespace(), l.selector)) {
 			if r.DeletionTimestamp == nil {
-				out.Writes = append(out.Writes, adoption(l.key, ControllerRevisions, r, controllerRef(l.owner, l.gvk), ""))
+				out.Writes = append(out.Writes, adoption(l.key, reconcile.ControllerRevisions, r, reconcile.ControllerRef(l.owner, l.gvk), ""))
 				l.list = append(l.list, r)
 			}
 		}
@@ -91,7 +92,7 @@ func (l *lineage) newest() *appsv1.ControllerRevision {
 
 // latest gives the revision of a template and makes it the newest: it is created, or an old one of the same content
 // gets a new number. A name that is taken by another content counts a collision, which goes into the hash.
-func (l *lineage) latest(v View, t *corev1.PodTemplateSpec, counter **int32, out *Outcome) (*appsv1.ControllerRevision, error) {
+func (l *lineage) latest(v reconcile.View, t *corev1.PodTemplateSpec, counter **int32, out *reconcile.Outcome) (*appsv1.ControllerRevision, error) {
 	patch, err := templatePatch(t)
 	if err != nil {
 		return nil, err
@@ -108,7 +109,7 @@ func (l *lineage) latest(v View, t *corev1.PodTemplateSpec, counter **int32, out
 		if i == len(l.list)-1 {
 			return r, nil
 		}
-		out.Writes = append(out.Writes, mutation(l.key, ControllerRevisions, "", r, func(now *appsv1.ControllerRevision) error {
+		out.Writes = append(out.Writes, reconcile.Mutation(l.key, reconcile.ControllerRevisions, "", r, func(now *appsv1.ControllerRevision) error {
 			now.Revision = next
 			return nil
 		}))
@@ -119,14 +120,14 @@ func (l *lineage) latest(v View, t *corev1.PodTemplateSpec, counter **int32, out
 		return again, nil
 	}
 	r := l.revision(t, patch, next, *counter)
-	for v.Get(ControllerRevisions, r.Namespace, r.Name) != nil {
+	for v.Get(reconcile.ControllerRevisions, r.Namespace, r.Name) != nil {
 		if *counter == nil {
 			*counter = new(int32)
 		}
 		**counter++
 		r = l.revision(t, patch, next, *counter)
 	}
-	out.Writes = append(out.Writes, creation(l.key, ControllerRevisions, r.DeepCopy()))
+	out.Writes = append(out.Writes, reconcile.Creation(l.key, reconcile.ControllerRevisions, r.DeepCopy()))
 	l.list = append(l.list, r)
 	return r, nil
 }
@@ -139,7 +140,7 @@ func (l *lineage) revision(t *corev1.PodTemplateSpec, patch []byte, number int64
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: l.owner.GetNamespace(), Name: fmt.Sprintf("%.223s-%s", l.owner.GetName(), hash),
 			Labels: map[string]string{}, Annotations: maps.Clone(l.owner.GetAnnotations()),
-			OwnerReferences: []metav1.OwnerReference{controllerRef(l.owner, l.gvk)},
+			OwnerReferences: []metav1.OwnerReference{reconcile.ControllerRef(l.owner, l.gvk)},
 		},
 		Data: runtime.RawExtension{Raw: patch}, Revision: number,
 	}
@@ -159,7 +160,7 @@ func patchHash(_ *corev1.PodTemplateSpec, patch []byte, collisions *int32) strin
 }
 
 // prune deletes the oldest revisions that nothing lives by, beyond the limit.
-func (l *lineage) prune(limit *int32, live map[string]bool, out *Outcome) {
+func (l *lineage) prune(limit *int32, live map[string]bool, out *reconcile.Outcome) {
 	if limit == nil || *limit < 0 {
 		return
 	}
@@ -170,7 +171,7 @@ func (l *lineage) prune(limit *int32, live map[string]bool, out *Outcome) {
 		}
 	}
 	for i := 0; i < len(dead)-int(*limit); i++ {
-		out.Writes = append(out.Writes, deletion(l.key, ControllerRevisions, dead[i]))
+		out.Writes = append(out.Writes, reconcile.Deletion(l.key, reconcile.ControllerRevisions, dead[i]))
 	}
 }
 

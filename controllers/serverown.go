@@ -2,6 +2,8 @@ package controllers
 
 import (
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // kube-apiserver runs a few control loops inside itself, whatever
@@ -13,8 +15,8 @@ const serverManager = "kube-apiserver"
 
 // ServerOwn gives the API server's own controllers. keep are the objects that must exist, as
 // they are wanted now: the namespaces of the system, the Service kubernetes and what belongs to it, the server's lease. check asks other API servers.
-func ServerOwn(keep func() []Kept, check CheckAPIServer) []Controller {
-	return []Controller{
+func ServerOwn(keep func() []Kept, check CheckAPIServer) []reconcile.Controller {
+	return []reconcile.Controller{
 		DefinitionNames(),
 		DefinitionFinalizer(),
 		APIServiceRegistration(),
@@ -26,7 +28,7 @@ func ServerOwn(keep func() []Kept, check CheckAPIServer) []Controller {
 
 // Kept is an object that the server makes when it is missing.
 type Kept struct {
-	Resource Resource
+	Resource reconcile.Resource
 	Object   runtime.Object
 	// Follow copies into have what the server decides of it, and says whether anything changed; nil: only its existence matters.
 	Follow func(have runtime.Object) bool

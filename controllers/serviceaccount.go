@@ -3,6 +3,8 @@ package controllers
 import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // What every namespace gets: a service account named default, and a
@@ -17,19 +19,19 @@ const caDescription = "Contains a CA bundle that can be used to verify the kube-
 const rootCAName = "kube-root-ca.crt"
 
 // namespaceOf maps a change of the object called name to its namespace.
-func namespaceOf(name string) KeysFunc {
-	return func(_ View, c Object) []Key {
-		m := accessor(c.Current())
+func namespaceOf(name string) reconcile.KeysFunc {
+	return func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+		m := reconcile.Meta(c.Current())
 		if m.GetName() != name {
 			return nil
 		}
-		return []Key{{Name: m.GetNamespace()}}
+		return []reconcile.Key{{Name: m.GetNamespace()}}
 	}
 }
 
 // openNamespace gives a namespace that things may be created in, nil when it is not one.
-func openNamespace(v View, name string) *corev1.Namespace {
-	ns := get[*corev1.Namespace](v, Namespaces, "", name)
+func openNamespace(v reconcile.View, name string) *corev1.Namespace {
+	ns := reconcile.Get[*corev1.Namespace](v, reconcile.Namespaces, "", name)
 	if ns == nil || ns.DeletionTimestamp != nil || ns.Status.Phase == corev1.NamespaceTerminating {
 		return nil
 	}
@@ -37,18 +39,18 @@ func openNamespace(v View, name string) *corev1.Namespace {
 }
 
 // ServiceAccountDefault is serviceaccount-controller.
-func ServiceAccountDefault() Controller {
-	return Controller{
+func ServiceAccountDefault() reconcile.Controller {
+	return reconcile.Controller{
 		Name:    "serviceaccount-controller",
 		Account: "service-account-controller",
-		Keys:    keyMap{Namespaces: itself, ServiceAccounts: namespaceOf("default")},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Keys:    reconcile.Watches{reconcile.Namespaces: reconcile.Itself, reconcile.ServiceAccounts: namespaceOf("default")},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				if openNamespace(v, k.Name) == nil || v.Get(ServiceAccounts, k.Name, "default") != nil {
+				if openNamespace(v, k.Name) == nil || v.Get(reconcile.ServiceAccounts, k.Name, "default") != nil {
 					continue
 				}
-				out.Writes = append(out.Writes, unlessThere(creation(k, ServiceAccounts, &corev1.ServiceAccount{
+				out.Writes = append(out.Writes, reconcile.UnlessThere(reconcile.Creation(k, reconcile.ServiceAccounts, &corev1.ServiceAccount{
 					TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ServiceAccount"},
 					ObjectMeta: metav1.ObjectMeta{Name: "default", Namespace: k.Name},
 				})))
@@ -59,13 +61,13 @@ func ServiceAccountDefault() Controller {
 }
 
 // RootCA is root-ca-certificate-publisher-controller.
-func RootCA() Controller {
-	return Controller{
+func RootCA() reconcile.Controller {
+	return reconcile.Controller{
 		Name:    "root-ca-certificate-publisher-controller",
 		Account: "root-ca-cert-publisher",
-		Keys:    keyMap{Namespaces: itself, ConfigMaps: namespaceOf(rootCAName)},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Keys:    reconcile.Watches{reconcile.Namespaces: reconcile.Itself, reconcile.ConfigMaps: namespaceOf(rootCAName)},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
 				if openNamespace(v, k.Name) != nil {
 					publishCA(v, k, &out)
@@ -77,11 +79,11 @@ func RootCA() Controller {
 }
 
 // publishCA creates the ConfigMap, or brings its content back.
-func publishCA(v View, k Key, out *Outcome) {
+func publishCA(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
 	ca := string(v.Cluster().CertificateCA)
-	have := get[*corev1.ConfigMap](v, ConfigMaps, k.Name, rootCAName)
+	have := reconcile.Get[*corev1.ConfigMap](v, reconcile.ConfigMaps, k.Name, rootCAName)
 	if have == nil {
-		out.Writes = append(out.Writes, unlessThere(creation(k, ConfigMaps, &corev1.ConfigMap{
+		out.Writes = append(out.Writes, reconcile.UnlessThere(reconcile.Creation(k, reconcile.ConfigMaps, &corev1.ConfigMap{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 			ObjectMeta: metav1.ObjectMeta{
 				Name: rootCAName, Namespace: k.Name, Annotations: map[string]string{"kubernetes.io/description": caDescription},
@@ -93,7 +95,7 @@ func publishCA(v View, k Key, out *Outcome) {
 	if len(have.Data) == 1 && have.Data["ca.crt"] == ca && have.Annotations["kubernetes.io/description"] != "" {
 		return
 	}
-	out.Writes = append(out.Writes, mutation(k, ConfigMaps, "", have, func(now *corev1.ConfigMap) error {
+	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.ConfigMaps, "", have, func(now *corev1.ConfigMap) error {
 		now.Data = map[string]string{"ca.crt": ca}
 		if now.Annotations == nil {
 			now.Annotations = map[string]string{}

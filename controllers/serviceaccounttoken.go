@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // A Secret of type kubernetes.io/service-account-token gets a token of the
@@ -23,17 +24,17 @@ type SignToken func(t kinds.Token) (string, error)
 
 // ServiceAccountToken is serviceaccount-token-controller. It alone works as kube-controller-manager itself: it
 // makes what the other controllers would show their accounts with.
-func ServiceAccountToken(sign SignToken) Controller {
-	return Controller{
+func ServiceAccountToken(sign SignToken) reconcile.Controller {
+	return reconcile.Controller{
 		Name: "serviceaccount-token-controller", User: "system:kube-controller-manager",
-		Keys: keyMap{
-			Secrets: func(_ View, c Object) []Key { return tokenSecretKeys(c.Current()) },
-			ServiceAccounts: func(v View, c Object) (keys []Key) {
-				if c.Prev == nil || c.Now != nil && accessor(c.Now).GetUID() == accessor(c.Prev).GetUID() {
+		Keys: reconcile.Watches{
+			reconcile.Secrets: func(_ reconcile.View, c reconcile.Object) []reconcile.Key { return tokenSecretKeys(c.Current()) },
+			reconcile.ServiceAccounts: func(v reconcile.View, c reconcile.Object) (keys []reconcile.Key) {
+				if c.Prev == nil || c.Now != nil && reconcile.Meta(c.Now).GetUID() == reconcile.Meta(c.Prev).GetUID() {
 					return nil
 				}
-				m := accessor(c.Prev)
-				for _, s := range typed[*corev1.Secret](v.List(Secrets, m.GetNamespace(), nil)) {
+				m := reconcile.Meta(c.Prev)
+				for _, s := range reconcile.Typed[*corev1.Secret](v.List(reconcile.Secrets, m.GetNamespace(), nil)) {
 					if s.Annotations[corev1.ServiceAccountNameKey] == m.GetName() {
 						keys = append(keys, tokenSecretKeys(s)...)
 					}
@@ -41,8 +42,8 @@ func ServiceAccountToken(sign SignToken) Controller {
 				return keys
 			},
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
 				syncTokenSecret(v, k, sign, &out)
 			}
@@ -52,33 +53,33 @@ func ServiceAccountToken(sign SignToken) Controller {
 }
 
 // tokenSecretKeys gives the key of a Secret that is to hold a token, and nothing for any other.
-func tokenSecretKeys(obj runtime.Object) []Key {
+func tokenSecretKeys(obj runtime.Object) []reconcile.Key {
 	s, ok := obj.(*corev1.Secret)
 	if !ok || s.Type != corev1.SecretTypeServiceAccountToken || s.Annotations[corev1.ServiceAccountNameKey] == "" {
 		return nil
 	}
-	return []Key{{Namespace: s.Namespace, Name: s.Name, UID: types.UID(s.Annotations[corev1.ServiceAccountUIDKey])}}
+	return []reconcile.Key{{Namespace: s.Namespace, Name: s.Name, UID: types.UID(s.Annotations[corev1.ServiceAccountUIDKey])}}
 }
 
 // syncTokenSecret fills the Secret or deletes it; when it is gone the account forgets it.
-func syncTokenSecret(v View, k Key, sign SignToken, out *Outcome) {
-	secret := get[*corev1.Secret](v, Secrets, k.Namespace, k.Name)
+func syncTokenSecret(v reconcile.View, k reconcile.Key, sign SignToken, out *reconcile.Outcome) {
+	secret := reconcile.Get[*corev1.Secret](v, reconcile.Secrets, k.Namespace, k.Name)
 	if secret == nil || secret.Type != corev1.SecretTypeServiceAccountToken {
 		forgetSecret(v, k, out)
 		return
 	}
-	account := get[*corev1.ServiceAccount](v, ServiceAccounts, k.Namespace, secret.Annotations[corev1.ServiceAccountNameKey])
+	account := reconcile.Get[*corev1.ServiceAccount](v, reconcile.ServiceAccounts, k.Namespace, secret.Annotations[corev1.ServiceAccountNameKey])
 	uid := secret.Annotations[corev1.ServiceAccountUIDKey]
 	if account == nil || uid != "" && uid != string(account.UID) {
-		out.Writes = append(out.Writes, deletion(k, Secrets, secret))
+		out.Writes = append(out.Writes, reconcile.Deletion(k, reconcile.Secrets, secret))
 		return
 	}
 	ca := v.Cluster().CertificateCA
 	if sign == nil || !tokenSecretLacks(secret, ca) {
 		return
 	}
-	w := mutation(k, Secrets, "", secret, func(now *corev1.Secret) error { return fillTokenSecret(now, account, ca, sign) })
-	w.Ignore = func(err error) bool { return Gone(err) || apierrors.IsInvalid(err) } // immutable: nothing will help
+	w := reconcile.Mutation(k, reconcile.Secrets, "", secret, func(now *corev1.Secret) error { return fillTokenSecret(now, account, ca, sign) })
+	w.Ignore = func(err error) bool { return reconcile.Gone(err) || apierrors.IsInvalid(err) } // immutable: nothing will help
 	out.Writes = append(out.Writes, w)
 }
 
@@ -120,17 +121,17 @@ func fillTokenSecret(s *corev1.Secret, account *corev1.ServiceAccount, ca []byte
 }
 
 // forgetSecret takes a Secret that is gone out of its account's list.
-func forgetSecret(v View, k Key, out *Outcome) {
+func forgetSecret(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
 	same := func(ref corev1.ObjectReference) bool { return ref.Name == k.Name }
-	for _, account := range typed[*corev1.ServiceAccount](v.List(ServiceAccounts, k.Namespace, nil)) {
+	for _, account := range reconcile.Typed[*corev1.ServiceAccount](v.List(reconcile.ServiceAccounts, k.Namespace, nil)) {
 		if account.UID != k.UID || !slices.ContainsFunc(account.Secrets, same) {
 			continue
 		}
-		w := mutation(k, ServiceAccounts, "", account, func(now *corev1.ServiceAccount) error {
+		w := reconcile.Mutation(k, reconcile.ServiceAccounts, "", account, func(now *corev1.ServiceAccount) error {
 			now.Secrets = slices.DeleteFunc(now.Secrets, same)
 			return nil
 		})
-		w.Ignore = Gone
+		w.Ignore = reconcile.Gone
 		out.Writes = append(out.Writes, w)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"kuberow/api/kinds"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // A ServiceCIDR is ready as soon as it is there, and stays while Services have
@@ -25,17 +26,19 @@ const (
 )
 
 // ServiceCIDR is service-cidr-controller.
-func ServiceCIDR() Controller {
-	return Controller{
+func ServiceCIDR() reconcile.Controller {
+	return reconcile.Controller{
 		Name: cidrManager, Account: "service-cidrs-controller",
-		Keys: keyMap{
-			ServiceCIDRs: func(v View, c Object) []Key { return append(goingCIDRs(v, c), NameKey(c.Current())) },
-			IPAddresses:  goingCIDRs,
+		Keys: reconcile.Watches{
+			reconcile.ServiceCIDRs: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
+				return append(goingCIDRs(v, c), reconcile.NameKey(c.Current()))
+			},
+			reconcile.IPAddresses: goingCIDRs,
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				if c := get[*networkingv1.ServiceCIDR](v, ServiceCIDRs, "", k.Name); c != nil {
+				if c := reconcile.Get[*networkingv1.ServiceCIDR](v, reconcile.ServiceCIDRs, "", k.Name); c != nil {
 					stepCIDR(v, k, c, &out)
 				}
 			}
@@ -44,18 +47,18 @@ func ServiceCIDR() Controller {
 	}
 }
 
-func goingCIDRs(v View, _ Object) []Key {
-	var keys []Key
-	for _, c := range typed[*networkingv1.ServiceCIDR](v.List(ServiceCIDRs, "", nil)) {
+func goingCIDRs(v reconcile.View, _ reconcile.Object) []reconcile.Key {
+	var keys []reconcile.Key
+	for _, c := range reconcile.Typed[*networkingv1.ServiceCIDR](v.List(reconcile.ServiceCIDRs, "", nil)) {
 		if c.DeletionTimestamp != nil {
-			keys = append(keys, NameKey(c))
+			keys = append(keys, reconcile.NameKey(c))
 		}
 	}
 	return keys
 }
 
 // stepCIDR does the next thing for a range: the finalizer, the condition, the end.
-func stepCIDR(v View, k Key, c *networkingv1.ServiceCIDR, out *Outcome) {
+func stepCIDR(v reconcile.View, k reconcile.Key, c *networkingv1.ServiceCIDR, out *reconcile.Outcome) {
 	if c.DeletionTimestamp == nil {
 		if !slices.Contains(c.Finalizers, cidrFinalizer) {
 			out.Writes = append(out.Writes, finalizerOfCIDR(k, c))
@@ -78,26 +81,26 @@ func stepCIDR(v View, k Key, c *networkingv1.ServiceCIDR, out *Outcome) {
 }
 
 // finalizerOfCIDR puts the finalizer on, or takes it off what is being deleted.
-func finalizerOfCIDR(k Key, c *networkingv1.ServiceCIDR) Write {
-	w := mutation(k, ServiceCIDRs, "", c, func(now *networkingv1.ServiceCIDR) error {
-		now.Finalizers = without(now.Finalizers, cidrFinalizer)
+func finalizerOfCIDR(k reconcile.Key, c *networkingv1.ServiceCIDR) reconcile.Write {
+	w := reconcile.Mutation(k, reconcile.ServiceCIDRs, "", c, func(now *networkingv1.ServiceCIDR) error {
+		now.Finalizers = reconcile.Without(now.Finalizers, cidrFinalizer)
 		if now.DeletionTimestamp == nil {
 			now.Finalizers = append(now.Finalizers, cidrFinalizer)
 		}
 		return nil
 	})
-	w.Ignore, w.Patch = Gone, true
+	w.Ignore, w.Patch = reconcile.Gone, true
 	return w
 }
 
 // judgeCIDR applies the condition Ready when it is not what it should be.
-func judgeCIDR(v View, k Key, c *networkingv1.ServiceCIDR, want metav1.Condition, out *Outcome) {
+func judgeCIDR(v reconcile.View, k reconcile.Key, c *networkingv1.ServiceCIDR, want metav1.Condition, out *reconcile.Outcome) {
 	have := meta.FindStatusCondition(c.Status.Conditions, networkingv1.ServiceCIDRConditionReady)
 	if have != nil && have.Status == want.Status && have.Reason == want.Reason && have.Message == want.Message {
 		return
 	}
-	out.Writes = append(out.Writes, Write{Verb: Update, Key: k, Ignore: Gone, Write: kinds.Write{
-		Agent: cidrManager, Resource: ServiceCIDRs, Subresource: "status", Name: c.Name, Apply: true,
+	out.Writes = append(out.Writes, reconcile.Write{Verb: reconcile.Update, Key: k, Ignore: reconcile.Gone, Write: kinds.Write{
+		Agent: cidrManager, Resource: reconcile.ServiceCIDRs, Subresource: "status", Name: c.Name, Apply: true,
 		Object: &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": networkingv1.SchemeGroupVersion.String(), "kind": "ServiceCIDR",
 			"metadata": map[string]any{"name": c.Name, "uid": string(c.UID)},
@@ -110,14 +113,14 @@ func judgeCIDR(v View, k Key, c *networkingv1.ServiceCIDR, want metav1.Condition
 }
 
 // holdsAlone says whether an address that a Service has lies in this range and in no other.
-func holdsAlone(v View, c *networkingv1.ServiceCIDR) bool {
+func holdsAlone(v reconcile.View, c *networkingv1.ServiceCIDR) bool {
 	others := []netip.Prefix{}
-	for _, o := range typed[*networkingv1.ServiceCIDR](v.List(ServiceCIDRs, "", nil)) {
+	for _, o := range reconcile.Typed[*networkingv1.ServiceCIDR](v.List(reconcile.ServiceCIDRs, "", nil)) {
 		if o.Name != c.Name {
 			others = append(others, prefixesOf(o)...)
 		}
 	}
-	for _, a := range typed[*networkingv1.IPAddress](v.List(IPAddresses, "", nil)) {
+	for _, a := range reconcile.Typed[*networkingv1.IPAddress](v.List(reconcile.IPAddresses, "", nil)) {
 		ip, err := netip.ParseAddr(a.Name)
 		holds := func(p netip.Prefix) bool { return p.Contains(ip) }
 		if err == nil && slices.ContainsFunc(prefixesOf(c), holds) && !slices.ContainsFunc(others, holds) {

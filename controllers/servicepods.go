@@ -8,13 +8,15 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // What the controllers of Endpoints and of EndpointSlices share: which pods
 // stand behind a Service, and when a change of a pod matters to them.
 
 // servicePodKeys maps a pod to the Services that select it, or did.
-func servicePodKeys(v View, c Object) []Key {
+func servicePodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	now, _ := c.Now.(*corev1.Pod)
 	prev, _ := c.Prev.(*corev1.Pod)
 	if now != nil && prev != nil && !endpointChanged(prev, now) {
@@ -24,14 +26,14 @@ func servicePodKeys(v View, c Object) []Key {
 	if pod == nil {
 		pod = prev
 	}
-	var keys []Key
-	for _, s := range typed[*corev1.Service](v.List(Services, pod.Namespace, nil)) {
+	var keys []reconcile.Key
+	for _, s := range reconcile.Typed[*corev1.Service](v.List(reconcile.Services, pod.Namespace, nil)) {
 		if len(s.Spec.Selector) == 0 {
 			continue
 		}
 		selector := labels.SelectorFromSet(s.Spec.Selector)
 		if (now != nil && selector.Matches(labels.Set(now.Labels))) || (prev != nil && selector.Matches(labels.Set(prev.Labels))) {
-			keys = append(keys, NameKey(s))
+			keys = append(keys, reconcile.NameKey(s))
 		}
 	}
 	return keys
@@ -46,9 +48,9 @@ func endpointChanged(a, b *corev1.Pod) bool {
 }
 
 // selectedPods gives the pods of a Service that have an address and have not ended.
-func selectedPods(v View, s *corev1.Service) []*corev1.Pod {
+func selectedPods(v reconcile.View, s *corev1.Service) []*corev1.Pod {
 	var pods []*corev1.Pod
-	for _, p := range typed[*corev1.Pod](v.List(Pods, s.Namespace, labels.SelectorFromSet(s.Spec.Selector))) {
+	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, s.Namespace, labels.SelectorFromSet(s.Spec.Selector))) {
 		if !podEnded(p) && len(podIPs(p)) > 0 {
 			pods = append(pods, p)
 		}

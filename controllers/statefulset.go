@@ -12,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The StatefulSet controller keeps pods that have names: NAME-0, NAME-1 and so on, each with claims of its own.
@@ -21,27 +23,27 @@ import (
 // first missing one, else delete the last surplus one, else delete the last outdated one. Parallel, it does all of each.
 
 // StatefulSet is statefulset-controller.
-func StatefulSet() Controller {
-	return Controller{
+func StatefulSet() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "statefulset-controller",
-		For:  StatefulSets,
-		Keys: keyMap{
-			StatefulSets: itself,
-			Pods: podOwnerKeys("StatefulSet", func(v View, pod *corev1.Pod) []Key {
-				var keys []Key
-				for _, s := range typed[*appsv1.StatefulSet](v.List(StatefulSets, pod.Namespace, nil)) {
-					if sel := selectorOf(s.Spec.Selector); ordinal(s, pod.Name) >= 0 && sel.Matches(labels.Set(pod.Labels)) {
-						keys = append(keys, NameKey(s))
+		For:  reconcile.StatefulSets,
+		Keys: reconcile.Watches{
+			reconcile.StatefulSets: reconcile.Itself,
+			reconcile.Pods: podOwnerKeys("StatefulSet", func(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
+				var keys []reconcile.Key
+				for _, s := range reconcile.Typed[*appsv1.StatefulSet](v.List(reconcile.StatefulSets, pod.Namespace, nil)) {
+					if sel := reconcile.SelectorOf(s.Spec.Selector); ordinal(s, pod.Name) >= 0 && sel.Matches(labels.Set(pod.Labels)) {
+						keys = append(keys, reconcile.NameKey(s))
 					}
 				}
 				return keys
 			}),
-			PersistentVolumeClaims: setsForClaim,
+			reconcile.PersistentVolumeClaims: setsForClaim,
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				if s := get[*appsv1.StatefulSet](v, StatefulSets, k.Namespace, k.Name); s != nil && s.Spec.Replicas != nil {
+				if s := reconcile.Get[*appsv1.StatefulSet](v, reconcile.StatefulSets, k.Namespace, k.Name); s != nil && s.Spec.Replicas != nil {
 					(&setStep{v: v, k: k, set: s, out: &out}).step()
 				}
 			}
@@ -52,17 +54,17 @@ func StatefulSet() Controller {
 
 // setStep is one step of one StatefulSet.
 type setStep struct {
-	v   View
-	k   Key
+	v   reconcile.View
+	k   reconcile.Key
 	set *appsv1.StatefulSet
-	out *Outcome
+	out *reconcile.Outcome
 
 	current, update *appsv1.ControllerRevision
 	have            []*corev1.Pod                      // that should be there, lowest ordinal first; a set may want a billion more
 	surplus         []*corev1.Pod                      // that should not, highest ordinal first
 	templates       map[string]*corev1.PodTemplateSpec // of revisions, once read
 	status          appsv1.StatefulSetStatus
-	truth           []Write // stores the status before anything was done: what follows a refused write
+	truth           []reconcile.Write // stores the status before anything was done: what follows a refused write
 }
 
 // ordinal reads a pod's number; -1 when the pod's name is not one of the set's.
@@ -86,7 +88,7 @@ func first(s *appsv1.StatefulSet) int {
 	return int(s.Spec.Ordinals.Start)
 }
 
-func (s *setStep) write(w ...Write) { s.out.Writes = append(s.out.Writes, w...) }
+func (s *setStep) write(w ...reconcile.Write) { s.out.Writes = append(s.out.Writes, w...) }
 
 func (s *setStep) parallel() bool {
 	return s.set.Spec.PodManagementPolicy == appsv1.ParallelPodManagement
@@ -94,8 +96,8 @@ func (s *setStep) parallel() bool {
 
 // step does one.
 func (s *setStep) step() {
-	selector := selectorOf(s.set.Spec.Selector)
-	pods := claim(s.v, s.k, claims[*corev1.Pod]{gr: Pods, owner: s.set, gvk: statefulSetKind, selector: selector,
+	selector := reconcile.SelectorOf(s.set.Spec.Selector)
+	pods := claim(s.v, s.k, claims[*corev1.Pod]{gr: reconcile.Pods, owner: s.set, gvk: statefulSetKind, selector: selector,
 		member: func(p *corev1.Pod) bool { return ordinal(s.set, p.Name) >= 0 }}, s.out)
 	collisions := new(int32)
 	if s.set.Status.CollisionCount != nil {
@@ -181,7 +183,7 @@ func (s *setStep) keepsCurrent(i int) bool {
 
 // newSetPod is a pod with its identity.
 func newSetPod(set *appsv1.StatefulSet, t *corev1.PodTemplateSpec, revision string, n int) *corev1.Pod {
-	p := podFromTemplate(t, set, controllerRef(set, statefulSetKind))
+	p := podFromTemplate(t, set, reconcile.ControllerRef(set, statefulSetKind))
 	p.Name = fmt.Sprintf("%s-%d", set.Name, n)
 	p.Spec.Hostname, p.Spec.Subdomain = p.Name, set.Spec.ServiceName
 	if p.Labels == nil {
@@ -276,7 +278,7 @@ func (s *setStep) replica(p *corev1.Pod) bool {
 	}
 	s.ownClaims(p)
 	if p.Labels[appsv1.StatefulSetPodNameLabel] != p.Name {
-		s.write(mutation(s.k, Pods, "", p, func(now *corev1.Pod) error {
+		s.write(reconcile.Mutation(s.k, reconcile.Pods, "", p, func(now *corev1.Pod) error {
 			if now.Labels == nil {
 				now.Labels = map[string]string{}
 			}
@@ -356,42 +358,42 @@ func (s *setStep) roll() {
 
 // create makes a pod.
 func (s *setStep) create(p *corev1.Pod) {
-	w := creation(s.k, Pods, p)
-	w.Ignore = terminating
-	w.Done = func(runtime.Object) []Write { return s.did("Create", p, nil) }
-	w.Failed = func(err error) []Write { return append(s.did("Create", p, err), s.truth...) }
+	w := reconcile.Creation(s.k, reconcile.Pods, p)
+	w.Ignore = reconcile.Terminating
+	w.Done = func(runtime.Object) []reconcile.Write { return s.did("Create", p, nil) }
+	w.Failed = func(err error) []reconcile.Write { return append(s.did("Create", p, err), s.truth...) }
 	s.write(w)
 }
 
 // delete deletes one.
 func (s *setStep) delete(p *corev1.Pod) {
-	w := deletion(s.k, Pods, p)
-	w.Done = func(runtime.Object) []Write { return s.did("Delete", p, nil) }
-	w.Failed = func(err error) []Write { return append(s.did("Delete", p, err), s.truth...) }
+	w := reconcile.Deletion(s.k, reconcile.Pods, p)
+	w.Done = func(runtime.Object) []reconcile.Write { return s.did("Delete", p, nil) }
+	w.Failed = func(err error) []reconcile.Write { return append(s.did("Delete", p, err), s.truth...) }
 	s.write(w)
 }
 
 // did tells what was done to a pod, or why not.
-func (s *setStep) did(verb string, p *corev1.Pod, err error) []Write {
-	about := Reference(s.set, statefulSetKind)
+func (s *setStep) did(verb string, p *corev1.Pod, err error) []reconcile.Write {
+	about := reconcile.Reference(s.set, statefulSetKind)
 	what := fmt.Sprintf("%s Pod %s in StatefulSet %s ", verb, p.Name, s.set.Name)
 	if err != nil {
-		return []Write{record(s.k, "statefulset-controller", about, corev1.EventTypeWarning, "Failed"+verb, what+"failed error: "+err.Error())}
+		return []reconcile.Write{reconcile.NewEvent(s.k, "statefulset-controller", about, corev1.EventTypeWarning, "Failed"+verb, what+"failed error: "+err.Error())}
 	}
-	return []Write{record(s.k, "statefulset-controller", about, corev1.EventTypeNormal, "Successful"+verb, what+"successful")}
+	return []reconcile.Write{reconcile.NewEvent(s.k, "statefulset-controller", about, corev1.EventTypeNormal, "Successful"+verb, what+"successful")}
 }
 
 func (s *setStep) tell(eventType, reason, message string) {
-	s.write(record(s.k, "statefulset-controller", Reference(s.set, statefulSetKind), eventType, reason, message))
+	s.write(reconcile.NewEvent(s.k, "statefulset-controller", reconcile.Reference(s.set, statefulSetKind), eventType, reason, message))
 }
 
 // statusWrites stores the status as it is now, when it changed.
-func (s *setStep) statusWrites() []Write {
+func (s *setStep) statusWrites() []reconcile.Write {
 	if equality.Semantic.DeepEqual(s.status, s.set.Status) {
 		return nil
 	}
 	status := s.status.DeepCopy()
-	return []Write{mutation(s.k, StatefulSets, "status", s.set, func(now *appsv1.StatefulSet) error {
+	return []reconcile.Write{reconcile.Mutation(s.k, reconcile.StatefulSets, "status", s.set, func(now *appsv1.StatefulSet) error {
 		now.Status = *status.DeepCopy()
 		return nil
 	})}

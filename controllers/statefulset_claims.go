@@ -12,24 +12,26 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The claims of a StatefulSet's pods: TEMPLATE-SET-ORDINAL. They outlive their pods; whether they outlive the set, or
 // their ordinal, is said by who owns them (persistentVolumeClaimRetentionPolicy).
 
 // setsForClaim wakes the set whose claim changed. Its name tells which: TEMPLATE-SET-ORDINAL, though each part may hold dashes.
-func setsForClaim(v View, c Object) []Key {
-	claim := accessor(c.Current())
+func setsForClaim(v reconcile.View, c reconcile.Object) []reconcile.Key {
+	claim := reconcile.Meta(c.Current())
 	name := claim.GetName()
 	name = name[:max(0, strings.LastIndexByte(name, '-'))]
-	var keys []Key
+	var keys []reconcile.Key
 	for i := range name {
 		if name[i] != '-' {
 			continue
 		}
-		s := get[*appsv1.StatefulSet](v, StatefulSets, claim.GetNamespace(), name[i+1:])
+		s := reconcile.Get[*appsv1.StatefulSet](v, reconcile.StatefulSets, claim.GetNamespace(), name[i+1:])
 		if s != nil && slices.ContainsFunc(s.Spec.VolumeClaimTemplates, func(t corev1.PersistentVolumeClaim) bool { return t.Name == name[:i] }) {
-			keys = append(keys, NameKey(s))
+			keys = append(keys, reconcile.NameKey(s))
 		}
 	}
 	return keys
@@ -62,7 +64,7 @@ func (s *setStep) createClaims(p *corev1.Pod) bool {
 	for i := range s.set.Spec.VolumeClaimTemplates {
 		t := &s.set.Spec.VolumeClaimTemplates[i]
 		name := claimName(s.set, t.Name, ordinal(s.set, p.Name))
-		have := get[*corev1.PersistentVolumeClaim](s.v, PersistentVolumeClaims, s.set.Namespace, name)
+		have := reconcile.Get[*corev1.PersistentVolumeClaim](s.v, reconcile.PersistentVolumeClaims, s.set.Namespace, name)
 		if have != nil && have.DeletionTimestamp != nil {
 			s.write(s.did("Create", p, fmt.Errorf("pvc %s is being deleted", name))...)
 			s.out.RequeueAt(s.k, s.v.Now().Add(time.Second))
@@ -85,14 +87,14 @@ func (s *setStep) createClaim(t *corev1.PersistentVolumeClaim, name string, p *c
 	}
 	maps.Copy(claim.Labels, s.set.Spec.Selector.MatchLabels)
 	claim.OwnerReferences = s.claimOwners(claim, p)
-	about := Reference(s.set, statefulSetKind)
-	w := creation(s.k, PersistentVolumeClaims, claim)
-	w.Done = func(runtime.Object) []Write {
-		return []Write{record(s.k, "statefulset-controller", about, corev1.EventTypeNormal, "SuccessfulCreate",
+	about := reconcile.Reference(s.set, statefulSetKind)
+	w := reconcile.Creation(s.k, reconcile.PersistentVolumeClaims, claim)
+	w.Done = func(runtime.Object) []reconcile.Write {
+		return []reconcile.Write{reconcile.NewEvent(s.k, "statefulset-controller", about, corev1.EventTypeNormal, "SuccessfulCreate",
 			fmt.Sprintf("Create Claim %s Pod %s in StatefulSet %s success", name, p.Name, s.set.Name))}
 	}
-	w.Failed = func(err error) []Write {
-		return append([]Write{record(s.k, "statefulset-controller", about, corev1.EventTypeWarning, "FailedCreate",
+	w.Failed = func(err error) []reconcile.Write {
+		return append([]reconcile.Write{reconcile.NewEvent(s.k, "statefulset-controller", about, corev1.EventTypeWarning, "FailedCreate",
 			fmt.Sprintf("Create Claim %s for Pod %s in StatefulSet %s failed error: %s", name, p.Name, s.set.Name, err))}, s.truth...)
 	}
 	s.write(w)
@@ -123,9 +125,9 @@ func (s *setStep) claimOwners(claim *corev1.PersistentVolumeClaim, p *corev1.Pod
 	n := ordinal(s.set, p.Name) - first(s.set)
 	switch beyond := n < 0 || n >= int(*s.set.Spec.Replicas); {
 	case scaled && beyond && p.UID != "":
-		return append(refs, controllerRef(p, podKind))
+		return append(refs, reconcile.ControllerRef(p, podKind))
 	case deleted && !(scaled && beyond):
-		return append(refs, controllerRef(s.set, statefulSetKind))
+		return append(refs, reconcile.ControllerRef(s.set, statefulSetKind))
 	}
 	return refs
 }
@@ -133,7 +135,7 @@ func (s *setStep) claimOwners(claim *corev1.PersistentVolumeClaim, p *corev1.Pod
 // ownClaims brings the owners of a pod's claims in line with the policy.
 func (s *setStep) ownClaims(p *corev1.Pod) {
 	for _, t := range s.set.Spec.VolumeClaimTemplates {
-		claim := get[*corev1.PersistentVolumeClaim](s.v, PersistentVolumeClaims, s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
+		claim := reconcile.Get[*corev1.PersistentVolumeClaim](s.v, reconcile.PersistentVolumeClaims, s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
 		if claim == nil || claim.DeletionTimestamp != nil {
 			continue
 		}
@@ -141,7 +143,7 @@ func (s *setStep) ownClaims(p *corev1.Pod) {
 		if len(refs)+len(claim.OwnerReferences) == 0 || equality.Semantic.DeepEqual(refs, claim.OwnerReferences) {
 			continue
 		}
-		s.write(mutation(s.k, PersistentVolumeClaims, "", claim, func(now *corev1.PersistentVolumeClaim) error {
+		s.write(reconcile.Mutation(s.k, reconcile.PersistentVolumeClaims, "", claim, func(now *corev1.PersistentVolumeClaim) error {
 			now.OwnerReferences = refs
 			return nil
 		}))
@@ -154,7 +156,7 @@ func (s *setStep) claimsStale(p *corev1.Pod) bool {
 		return false
 	}
 	for _, t := range s.set.Spec.VolumeClaimTemplates {
-		claim := get[*corev1.PersistentVolumeClaim](s.v, PersistentVolumeClaims, s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
+		claim := reconcile.Get[*corev1.PersistentVolumeClaim](s.v, reconcile.PersistentVolumeClaims, s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
 		if claim == nil {
 			continue
 		}

@@ -7,6 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/klog/v2"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The taint eviction controller deletes pods from nodes with a NoExecute taint:
@@ -14,19 +16,19 @@ import (
 // Pod. Woken by it and by its node.
 
 // TaintEviction is taint-eviction-controller.
-func TaintEviction() Controller {
-	return Controller{
+func TaintEviction() reconcile.Controller {
+	return reconcile.Controller{
 		Name:    "taint-eviction-controller",
 		Account: "node-controller",
-		Keys:    keyMap{Pods: taintedPodKeys, Nodes: taintedNodeKeys},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Keys:    reconcile.Watches{reconcile.Pods: taintedPodKeys, reconcile.Nodes: taintedNodeKeys},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				p := get[*corev1.Pod](v, Pods, k.Namespace, k.Name)
+				p := reconcile.Get[*corev1.Pod](v, reconcile.Pods, k.Namespace, k.Name)
 				if p == nil || p.Spec.NodeName == "" || p.DeletionTimestamp != nil {
 					continue
 				}
-				if n := get[*corev1.Node](v, Nodes, "", p.Spec.NodeName); n != nil {
+				if n := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", p.Spec.NodeName); n != nil {
 					evictTainted(v, k, p, n, &out)
 				}
 			}
@@ -47,20 +49,20 @@ func noExecute(n *corev1.Node) []corev1.Taint {
 }
 
 // taintedPodKeys wakes a pod that comes to a tainted node, or is on one and changes.
-func taintedPodKeys(v View, c Object) []Key {
+func taintedPodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	p, _ := c.Now.(*corev1.Pod)
 	if p == nil || p.Spec.NodeName == "" {
 		return nil
 	}
-	n := get[*corev1.Node](v, Nodes, "", p.Spec.NodeName)
+	n := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", p.Spec.NodeName)
 	if n == nil || len(noExecute(n)) == 0 {
 		return nil
 	}
-	return []Key{NameKey(p)}
+	return []reconcile.Key{reconcile.NameKey(p)}
 }
 
 // taintedNodeKeys wakes the pods of a node whose taints changed.
-func taintedNodeKeys(v View, c Object) []Key {
+func taintedNodeKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	now, _ := c.Now.(*corev1.Node)
 	if now == nil || len(noExecute(now)) == 0 {
 		return nil
@@ -68,10 +70,10 @@ func taintedNodeKeys(v View, c Object) []Key {
 	if prev, _ := c.Prev.(*corev1.Node); prev != nil && len(noExecute(prev)) == len(noExecute(now)) && fmt.Sprint(noExecute(prev)) == fmt.Sprint(noExecute(now)) {
 		return nil
 	}
-	var keys []Key
-	for _, p := range typed[*corev1.Pod](v.List(Pods, "", nil)) {
+	var keys []reconcile.Key
+	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, "", nil)) {
 		if p.Spec.NodeName == now.Name {
-			keys = append(keys, NameKey(p))
+			keys = append(keys, reconcile.NameKey(p))
 		}
 	}
 	return keys
@@ -111,7 +113,7 @@ func toleratedUntil(p *corev1.Pod, taints []corev1.Taint, now time.Time) (until 
 }
 
 // evictTainted deletes the pod when it is time, or asks to be called then.
-func evictTainted(v View, k Key, p *corev1.Pod, n *corev1.Node, out *Outcome) {
+func evictTainted(v reconcile.View, k reconcile.Key, p *corev1.Pod, n *corev1.Node, out *reconcile.Outcome) {
 	taints := noExecute(n)
 	if len(taints) == 0 {
 		return
@@ -124,15 +126,15 @@ func evictTainted(v View, k Key, p *corev1.Pod, n *corev1.Node, out *Outcome) {
 		out.RequeueAt(k, until)
 		return
 	}
-	out.Writes = append(out.Writes, record(k, "taint-eviction-controller",
+	out.Writes = append(out.Writes, reconcile.NewEvent(k, "taint-eviction-controller",
 		corev1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: p.Namespace, Name: p.Name, UID: p.UID},
 		corev1.EventTypeNormal, "TaintManagerEviction", fmt.Sprintf("Marking for deletion Pod %s/%s", p.Namespace, p.Name)))
-	out.Writes = append(out.Writes, disrupt(v, k, p, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint"), deletion(k, Pods, p))
+	out.Writes = append(out.Writes, disrupt(v, k, p, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint"), reconcile.Deletion(k, reconcile.Pods, p))
 }
 
 // disrupt makes the write of the condition that tells why a pod is being deleted by the cluster, not by a user.
-func disrupt(v View, k Key, p *corev1.Pod, reason, message string) Write {
-	w := mutation(k, Pods, "status", p, func(now *corev1.Pod) error {
+func disrupt(v reconcile.View, k reconcile.Key, p *corev1.Pod, reason, message string) reconcile.Write {
+	w := reconcile.Mutation(k, reconcile.Pods, "status", p, func(now *corev1.Pod) error {
 		c := corev1.PodCondition{
 			Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, Reason: reason, Message: message,
 			LastTransitionTime: metav1.NewTime(v.Now()), ObservedGeneration: now.Generation,
@@ -144,6 +146,6 @@ func disrupt(v View, k Key, p *corev1.Pod, reason, message string) Write {
 		}
 		return nil
 	})
-	w.Ignore, w.Patch = Gone, true
+	w.Ignore, w.Patch = reconcile.Gone, true
 	return w
 }

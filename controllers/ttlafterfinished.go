@@ -6,20 +6,22 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The TTL controller deletes finished Jobs that say how long they want to be kept. Key: a Job. Woken by it.
 
 // TTLAfterFinished is ttl-after-finished-controller.
-func TTLAfterFinished() Controller {
-	return Controller{
+func TTLAfterFinished() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "ttl-after-finished-controller",
-		For:  Jobs,
-		Keys: keyMap{Jobs: itself},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		For:  reconcile.Jobs,
+		Keys: reconcile.Watches{reconcile.Jobs: reconcile.Itself},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				j := get[*batchv1.Job](v, Jobs, k.Namespace, k.Name)
+				j := reconcile.Get[*batchv1.Job](v, reconcile.Jobs, k.Namespace, k.Name)
 				if j == nil || j.DeletionTimestamp != nil || j.Spec.TTLSecondsAfterFinished == nil {
 					continue
 				}
@@ -32,7 +34,7 @@ func TTLAfterFinished() Controller {
 					out.RequeueAt(k, at)
 					continue
 				}
-				w := deletion(k, Jobs, j)
+				w := reconcile.Deletion(k, reconcile.Jobs, j)
 				w.Propagation = string(metav1.DeletePropagationForeground)
 				out.Writes = append(out.Writes, w)
 			}

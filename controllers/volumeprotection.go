@@ -8,6 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Three controllers keep what is in use from going: a claim that a pod on a node mounts, a volume that is bound, a class of
@@ -21,28 +23,28 @@ const (
 )
 
 // ClaimProtection is persistentvolumeclaim-protection-controller.
-func ClaimProtection() Controller {
-	return Controller{
+func ClaimProtection() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "persistentvolumeclaim-protection-controller", Account: "pvc-protection-controller",
-		Keys: keyMap{
-			PersistentVolumeClaims: itself,
-			Pods: func(_ View, c Object) []Key {
-				var keys []Key
+		Keys: reconcile.Watches{
+			reconcile.PersistentVolumeClaims: reconcile.Itself,
+			reconcile.Pods: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+				var keys []reconcile.Key
 				for _, obj := range []runtime.Object{c.Now, c.Prev} {
 					if p, ok := obj.(*corev1.Pod); ok {
 						for _, name := range claimsOfPod(p) {
-							keys = append(keys, Key{Namespace: p.Namespace, Name: name})
+							keys = append(keys, reconcile.Key{Namespace: p.Namespace, Name: name})
 						}
 					}
 				}
 				return keys
 			},
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			uses := map[string]map[string]claimUse{} // by namespace and claim
 			for _, k := range keys {
-				c := get[*corev1.PersistentVolumeClaim](v, PersistentVolumeClaims, k.Namespace, k.Name)
+				c := reconcile.Get[*corev1.PersistentVolumeClaim](v, reconcile.PersistentVolumeClaims, k.Namespace, k.Name)
 				if c == nil {
 					continue
 				}
@@ -76,9 +78,9 @@ type claimUse struct {
 }
 
 // claimUses looks at all pods of a namespace.
-func claimUses(v View, namespace string) map[string]claimUse {
+func claimUses(v reconcile.View, namespace string) map[string]claimUse {
 	uses := map[string]claimUse{}
-	for _, p := range typed[*corev1.Pod](v.List(Pods, namespace, nil)) {
+	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, namespace, nil)) {
 		for _, name := range claimsOfPod(p) {
 			u := uses[name]
 			uses[name] = claimUse{mounted: u.mounted || p.Spec.NodeName != "", referenced: u.referenced || !podEnded(p)}
@@ -88,15 +90,15 @@ func claimUses(v View, namespace string) map[string]claimUse {
 }
 
 // protectClaim keeps the finalizer and, while the claim is bound, the condition Unused.
-func protectClaim(v View, k Key, c *corev1.PersistentVolumeClaim, use claimUse, out *Outcome) {
+func protectClaim(v reconcile.View, k reconcile.Key, c *corev1.PersistentVolumeClaim, use claimUse, out *reconcile.Outcome) {
 	if c.DeletionTimestamp == nil && c.Status.Phase == corev1.ClaimBound {
 		noteUse(v, k, c, use.referenced, out)
 	}
-	protect(k, PersistentVolumeClaims, c, claimFinalizer, use.mounted, out)
+	protect(k, reconcile.PersistentVolumeClaims, c, claimFinalizer, use.mounted, out)
 }
 
 // noteUse sets the condition.
-func noteUse(v View, k Key, c *corev1.PersistentVolumeClaim, used bool, out *Outcome) {
+func noteUse(v reconcile.View, k reconcile.Key, c *corev1.PersistentVolumeClaim, used bool, out *reconcile.Outcome) {
 	want := corev1.PersistentVolumeClaimCondition{Type: corev1.PersistentVolumeClaimUnused, Status: corev1.ConditionTrue,
 		Reason: "NoPodsUsingPVC", Message: "No pods are currently referencing this PVC", LastTransitionTime: metav1.NewTime(v.Now())}
 	if used {
@@ -106,22 +108,22 @@ func noteUse(v View, k Key, c *corev1.PersistentVolumeClaim, used bool, out *Out
 	if i := slices.IndexFunc(c.Status.Conditions, same); i >= 0 && c.Status.Conditions[i].Status == want.Status {
 		return
 	}
-	out.Writes = append(out.Writes, mutation(k, PersistentVolumeClaims, "status", c, func(now *corev1.PersistentVolumeClaim) error {
+	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.PersistentVolumeClaims, "status", c, func(now *corev1.PersistentVolumeClaim) error {
 		now.Status.Conditions = append(slices.DeleteFunc(slices.Clone(now.Status.Conditions), same), want)
 		return nil
 	}))
 }
 
 // VolumeProtection is persistentvolume-protection-controller.
-func VolumeProtection() Controller {
-	return Controller{
+func VolumeProtection() reconcile.Controller {
+	return reconcile.Controller{
 		Name: "persistentvolume-protection-controller", Account: "pv-protection-controller",
-		Keys: keyMap{PersistentVolumes: itself},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Keys: reconcile.Watches{reconcile.PersistentVolumes: reconcile.Itself},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				if pv := get[*corev1.PersistentVolume](v, PersistentVolumes, "", k.Name); pv != nil {
-					protect(k, PersistentVolumes, pv, volumeFinalizer, pv.Status.Phase == corev1.VolumeBound, &out)
+				if pv := reconcile.Get[*corev1.PersistentVolume](v, reconcile.PersistentVolumes, "", k.Name); pv != nil {
+					protect(k, reconcile.PersistentVolumes, pv, volumeFinalizer, pv.Status.Phase == corev1.VolumeBound, &out)
 				}
 			}
 			return out
@@ -130,31 +132,31 @@ func VolumeProtection() Controller {
 }
 
 // AttributesClassProtection is volumeattributesclass-protection-controller.
-func AttributesClassProtection() Controller {
-	named := func(_ View, c Object) []Key {
-		var keys []Key
+func AttributesClassProtection() reconcile.Controller {
+	named := func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+		var keys []reconcile.Key
 		for _, obj := range []runtime.Object{c.Now, c.Prev} {
 			for _, name := range classesOf(obj) {
-				keys = append(keys, Key{Name: name})
+				keys = append(keys, reconcile.Key{Name: name})
 			}
 		}
 		return keys
 	}
-	return Controller{
+	return reconcile.Controller{
 		Name: "volumeattributesclass-protection-controller", Account: "volumeattributesclass-protection-controller",
-		Keys: keyMap{AttributesClasses: itself, PersistentVolumes: named, PersistentVolumeClaims: named},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Keys: reconcile.Watches{reconcile.AttributesClasses: reconcile.Itself, reconcile.PersistentVolumes: named, reconcile.PersistentVolumeClaims: named},
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
-				class := get[*storagev1.VolumeAttributesClass](v, AttributesClasses, "", k.Name)
+				class := reconcile.Get[*storagev1.VolumeAttributesClass](v, reconcile.AttributesClasses, "", k.Name)
 				if class == nil {
 					continue
 				}
 				used := false
-				for _, obj := range slices.Concat(v.List(PersistentVolumes, "", nil), v.List(PersistentVolumeClaims, "", nil)) {
+				for _, obj := range slices.Concat(v.List(reconcile.PersistentVolumes, "", nil), v.List(reconcile.PersistentVolumeClaims, "", nil)) {
 					used = used || slices.Contains(classesOf(obj), class.Name)
 				}
-				protect(k, AttributesClasses, class, classFinalizer, used, &out)
+				protect(k, reconcile.AttributesClasses, class, classFinalizer, used, &out)
 			}
 			return out
 		},
@@ -177,21 +179,21 @@ func classesOf(obj runtime.Object) []string {
 }
 
 // protect puts the finalizer on, or takes it off what is being deleted and not in use.
-func protect[T runtime.Object](k Key, gr Resource, obj T, finalizer string, used bool, out *Outcome) {
-	m := accessor(obj)
+func protect[T runtime.Object](k reconcile.Key, gr reconcile.Resource, obj T, finalizer string, used bool, out *reconcile.Outcome) {
+	m := reconcile.Meta(obj)
 	has, going := slices.Contains(m.GetFinalizers(), finalizer), m.GetDeletionTimestamp() != nil
 	if has == !going || (going && (used || !has)) {
 		return
 	}
-	w := mutation(k, gr, "", obj, func(now T) error {
-		m := accessor(now)
-		rest := without(m.GetFinalizers(), finalizer)
+	w := reconcile.Mutation(k, gr, "", obj, func(now T) error {
+		m := reconcile.Meta(now)
+		rest := reconcile.Without(m.GetFinalizers(), finalizer)
 		if !going {
 			rest = append(rest, finalizer)
 		}
 		m.SetFinalizers(rest)
 		return nil
 	})
-	w.Ignore = Gone
+	w.Ignore = reconcile.Gone
 	out.Writes = append(out.Writes, w)
 }

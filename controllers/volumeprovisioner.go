@@ -10,6 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	volumehelper "k8s.io/component-helpers/storage/volume"
 	"k8s.io/utils/ptr"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The volume provisioner makes volumes for the claims that ask for one of its own, and removes them when they are
@@ -31,34 +33,34 @@ const (
 type RemoveVolume func(handle string) error
 
 // VolumeProvisioner is the controller; remove is nil when pods are simulated.
-func VolumeProvisioner(remove RemoveVolume) Controller {
-	return Controller{
+func VolumeProvisioner(remove RemoveVolume) reconcile.Controller {
+	return reconcile.Controller{
 		Name: "volume-provisioner-controller", Account: "persistent-volume-binder", Manager: "volume-provisioner",
 		Every: time.Hour,
-		Keys: keyMap{
-			PersistentVolumeClaims: func(_ View, c Object) []Key {
+		Keys: reconcile.Watches{
+			reconcile.PersistentVolumeClaims: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 				if claim, ok := c.Now.(*corev1.PersistentVolumeClaim); ok && asksUs(claim) {
-					return []Key{claimKey(claim.Namespace, claim.Name)}
+					return []reconcile.Key{claimKey(claim.Namespace, claim.Name)}
 				}
 				return nil
 			},
-			PersistentVolumes: func(_ View, c Object) []Key {
+			reconcile.PersistentVolumes: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 				if pv, ok := c.Now.(*corev1.PersistentVolume); ok && madeByUs(pv) {
-					return []Key{volumeKey(pv.Name)}
+					return []reconcile.Key{volumeKey(pv.Name)}
 				}
 				return nil
 			},
 		},
-		Step: func(v View, keys []Key) Outcome {
-			var out Outcome
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+			var out reconcile.Outcome
 			for _, k := range keys {
 				switch k.Resource {
-				case PersistentVolumeClaims:
-					if c := get[*corev1.PersistentVolumeClaim](v, PersistentVolumeClaims, k.Namespace, k.Name); c != nil && asksUs(c) {
+				case reconcile.PersistentVolumeClaims:
+					if c := reconcile.Get[*corev1.PersistentVolumeClaim](v, reconcile.PersistentVolumeClaims, k.Namespace, k.Name); c != nil && asksUs(c) {
 						out.Writes = append(out.Writes, provision(v, k, c)...)
 					}
-				case PersistentVolumes:
-					if pv := get[*corev1.PersistentVolume](v, PersistentVolumes, "", k.Name); pv != nil && madeByUs(pv) {
+				case reconcile.PersistentVolumes:
+					if pv := reconcile.Get[*corev1.PersistentVolume](v, reconcile.PersistentVolumes, "", k.Name); pv != nil && madeByUs(pv) {
 						out.Writes = append(out.Writes, retire(k, pv, remove)...)
 					}
 				default:
@@ -80,25 +82,25 @@ func madeByUs(pv *corev1.PersistentVolume) bool {
 }
 
 // provision makes a claim's volume. All nodes of a cluster share one machine, so any of them reaches it.
-func provision(v View, k Key, c *corev1.PersistentVolumeClaim) []Write {
-	tell := func(eventType, reason, message string) Write {
-		return record(k, VolumeDriver, Reference(c, claimKind), eventType, reason, message)
+func provision(v reconcile.View, k reconcile.Key, c *corev1.PersistentVolumeClaim) []reconcile.Write {
+	tell := func(eventType, reason, message string) reconcile.Write {
+		return reconcile.NewEvent(k, VolumeDriver, reconcile.Reference(c, claimKind), eventType, reason, message)
 	}
 	name := volumehelper.GetPersistentVolumeClaimClass(c)
-	class := get[*storagev1.StorageClass](v, StorageClasses, "", name)
+	class := reconcile.Get[*storagev1.StorageClass](v, reconcile.StorageClasses, "", name)
 	if class == nil || class.Provisioner != VolumeDriver {
 		return nil // the binder tells
 	}
 	if what := unprovidable(&c.Spec); what != "" {
 		message := fmt.Sprintf("failed to provision volume with StorageClass %q: %s", name, what)
-		return []Write{tell(corev1.EventTypeWarning, "ProvisioningFailed", message)}
+		return []reconcile.Write{tell(corev1.EventTypeWarning, "ProvisioningFailed", message)}
 	}
 	volume := "pvc-" + string(c.UID)
-	if v.Get(PersistentVolumes, "", volume) != nil {
+	if v.Get(reconcile.PersistentVolumes, "", volume) != nil {
 		return nil // to be bound
 	}
-	ref := Reference(c, claimKind)
-	w := creation(k, PersistentVolumes, &corev1.PersistentVolume{
+	ref := reconcile.Reference(c, claimKind)
+	w := reconcile.Creation(k, reconcile.PersistentVolumes, &corev1.PersistentVolume{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolume"},
 		ObjectMeta: metav1.ObjectMeta{Name: volume, Finalizers: []string{volumehelper.PVDeletionProtectionFinalizer},
 			Annotations: map[string]string{volumehelper.AnnDynamicallyProvisioned: VolumeDriver}},
@@ -110,9 +112,9 @@ func provision(v View, k Key, c *corev1.PersistentVolumeClaim) []Write {
 				CSI: &corev1.CSIPersistentVolumeSource{Driver: VolumeDriver, VolumeHandle: volume}},
 		},
 	})
-	w.Ignore = There
+	w.Ignore = reconcile.There
 	begins := fmt.Sprintf("External provisioner is provisioning volume for claim %q", c.Namespace+"/"+c.Name)
-	return []Write{
+	return []reconcile.Write{
 		tell(corev1.EventTypeNormal, "Provisioning", begins),
 		w, tell(corev1.EventTypeNormal, "ProvisioningSucceeded", "Successfully provisioned volume "+volume),
 	}
@@ -133,18 +135,18 @@ func unprovidable(s *corev1.PersistentVolumeClaimSpec) string {
 
 // retire removes a volume that nobody claims any more, and its storage with it unless the policy is Retain. The finalizer keeps
 // the object until the storage is gone.
-func retire(k Key, pv *corev1.PersistentVolume, remove RemoveVolume) []Write {
+func retire(k reconcile.Key, pv *corev1.PersistentVolume, remove RemoveVolume) []reconcile.Write {
 	deletes := pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimDelete
 	if pv.DeletionTimestamp == nil {
 		if deletes && pv.Status.Phase == corev1.VolumeReleased {
-			return []Write{deletion(k, PersistentVolumes, pv)}
+			return []reconcile.Write{reconcile.Deletion(k, reconcile.PersistentVolumes, pv)}
 		}
 		return nil
 	}
 	if slices.Contains(pv.Finalizers, volumeFinalizer) || !slices.Contains(pv.Finalizers, volumehelper.PVDeletionProtectionFinalizer) {
 		return nil // still bound; or done
 	}
-	w := mutation(k, PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
+	w := reconcile.Mutation(k, reconcile.PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
 		if deletes && remove != nil {
 			if err := remove(pv.Spec.CSI.VolumeHandle); err != nil {
 				return fmt.Errorf("remove volume %s: %w", pv.Name, err)
@@ -153,16 +155,16 @@ func retire(k Key, pv *corev1.PersistentVolume, remove RemoveVolume) []Write {
 		now.Finalizers = slices.DeleteFunc(now.Finalizers, func(f string) bool { return f == volumehelper.PVDeletionProtectionFinalizer })
 		return nil
 	})
-	w.Ignore = Gone
-	w.Failed = func(err error) []Write {
-		return []Write{record(k, VolumeDriver, Reference(pv, volumeKind), corev1.EventTypeWarning, "VolumeFailedDelete", err.Error())}
+	w.Ignore = reconcile.Gone
+	w.Failed = func(err error) []reconcile.Write {
+		return []reconcile.Write{reconcile.NewEvent(k, VolumeDriver, reconcile.Reference(pv, volumeKind), corev1.EventTypeWarning, "VolumeFailedDelete", err.Error())}
 	}
-	return []Write{w}
+	return []reconcile.Write{w}
 }
 
 // introduce makes the default class and the driver's CSIDriver, in this order: once the second is there, the first was too.
-func introduce(v View, k Key) []Write {
-	if v.Get(CSIDrivers, "", VolumeDriver) != nil {
+func introduce(v reconcile.View, k reconcile.Key) []reconcile.Write {
+	if v.Get(reconcile.CSIDrivers, "", VolumeDriver) != nil {
 		return nil
 	}
 	class := &storagev1.StorageClass{
@@ -177,9 +179,9 @@ func introduce(v View, k Key) []Write {
 		ObjectMeta: metav1.ObjectMeta{Name: VolumeDriver},
 		Spec:       storagev1.CSIDriverSpec{AttachRequired: ptr.To(false)},
 	}
-	writes := []Write{creation(k, StorageClasses, class), creation(k, CSIDrivers, driver)}
+	writes := []reconcile.Write{reconcile.Creation(k, reconcile.StorageClasses, class), reconcile.Creation(k, reconcile.CSIDrivers, driver)}
 	for i := range writes {
-		writes[i].User, writes[i].Ignore = userOf(&Controller{User: serverUser}), There
+		writes[i].User, writes[i].Ignore = reconcile.UserOf(&reconcile.Controller{User: reconcile.ServerUser}), reconcile.There
 	}
 	return writes
 }

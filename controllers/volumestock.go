@@ -10,6 +10,7 @@ import (
 	volumehelper "k8s.io/component-helpers/storage/volume"
 
 	"kuberow/api/admission"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // VolumeStock is the volumes that claims may get, sorted once in a step; the volume binder and the scheduler look there. What
@@ -21,13 +22,13 @@ type VolumeStock struct {
 }
 
 // NewVolumeStock sorts what there is.
-func NewVolumeStock(v View) *VolumeStock {
+func NewVolumeStock(v reconcile.View) *VolumeStock {
 	s := &VolumeStock{classes: map[string]*storagev1.StorageClass{}, free: map[string][]*corev1.PersistentVolume{},
 		kept: map[types.NamespacedName][]*corev1.PersistentVolume{}}
-	for _, class := range typed[*storagev1.StorageClass](v.List(StorageClasses, "", nil)) {
+	for _, class := range reconcile.Typed[*storagev1.StorageClass](v.List(reconcile.StorageClasses, "", nil)) {
 		s.classes[class.Name] = class
 	}
-	for _, pv := range typed[*corev1.PersistentVolume](v.List(PersistentVolumes, "", nil)) {
+	for _, pv := range reconcile.Typed[*corev1.PersistentVolume](v.List(reconcile.PersistentVolumes, "", nil)) {
 		if ref := pv.Spec.ClaimRef; ref != nil {
 			claim := types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}
 			s.kept[claim] = append(s.kept[claim], pv)

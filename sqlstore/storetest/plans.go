@@ -20,11 +20,11 @@ import (
 
 // mayScan says which statements may, by the function that runs them or by their text, and why.
 var mayScan = map[string]string{
-	"sqlstore.check":                         "an invariant is about all rows",
-	"controllers.(*storeView).ownedOrEnding": "the garbage collector looks at everything once, when it starts",
-	"api.stateCollector.objects":             "/metrics counts every object, once in a scrape",
-	"tables.CellsOf":                         "its kv is a single row that is not stored",
-	"AND (0)":                                "never true, so nothing is read",
+	"sqlstore.check":                       "an invariant is about all rows",
+	"reconcile.(*storeView).ownedOrEnding": "the garbage collector looks at everything once, when it starts",
+	"api.stateCollector.objects":           "/metrics counts every object, once in a scrape",
+	"tables.CellsOf":                       "its kv is a single row that is not stored",
+	"AND (0)":                              "never true, so nothing is read",
 }
 
 // planned is a connector whose connections have each new statement explained.

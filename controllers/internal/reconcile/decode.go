@@ -1,4 +1,4 @@
-package controllers
+package reconcile
 
 import (
 	"fmt"
@@ -21,8 +21,8 @@ func (r *Runner) decode(gr schema.GroupResource, row *sqlstore.KV) (runtime.Obje
 	return r.cfg.Objects.Outline(row, res)
 }
 
-// accessor gives the metadata of an object. What has none (a Status) gets empty metadata.
-func accessor(obj runtime.Object) metav1.Object {
+// Meta gives the metadata of an object. What has none (a Status) gets empty metadata.
+func Meta(obj runtime.Object) metav1.Object {
 	m, err := meta.Accessor(obj)
 	if err != nil {
 		return &metav1.ObjectMeta{}

@@ -1,4 +1,6 @@
-package controllers
+// Package reconcile runs controllers. A controller maps changes to keys, and plans writes for those keys from a
+// snapshot of the cluster. The Runner submits the writes and retries keys that fail.
+package reconcile
 
 import (
 	"context"
@@ -123,8 +125,8 @@ func (o *Outcome) RequeueAt(k Key, at time.Time) {
 	}
 }
 
-// postpone requeues a key whose work is certain to happen soon. Unlike other timers, it keeps Settled waiting.
-func postpone(o *Outcome, k Key, until time.Time) {
+// Postpone requeues a key whose work is certain to happen soon. Unlike other timers, it keeps Settled waiting.
+func Postpone(o *Outcome, k Key, until time.Time) {
 	o.RequeueAt(k, until)
 	o.postponed = append(o.postponed, k)
 }

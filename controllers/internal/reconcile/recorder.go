@@ -1,4 +1,4 @@
-package controllers
+package reconcile
 
 import (
 	"context"
@@ -347,7 +347,7 @@ func (r *recorder) write(ctx context.Context, w kinds.Write, event *corev1.Event
 
 // Reference names an object for an Event.
 func Reference(obj runtime.Object, gvk schema.GroupVersionKind) corev1.ObjectReference {
-	m := accessor(obj)
+	m := Meta(obj)
 	return corev1.ObjectReference{
 		APIVersion: gvk.GroupVersion().String(), Kind: gvk.Kind,
 		Namespace: m.GetNamespace(), Name: m.GetName(), UID: m.GetUID(), ResourceVersion: m.GetResourceVersion(),

@@ -1,4 +1,4 @@
-package controllers
+package reconcile
 
 import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -48,11 +48,11 @@ var (
 // KeysFunc is the type of the values of Controller.Keys.
 type KeysFunc = func(v View, c Object) []Key
 
-// keyMap is the type of Controller.Keys.
-type keyMap = map[schema.GroupResource]func(v View, c Object) []Key
+// Watches is the type of Controller.Keys.
+type Watches = map[schema.GroupResource]func(v View, c Object) []Key
 
-// itself maps a change of an object to the key that is its name.
-func itself(_ View, c Object) []Key { return []Key{NameKey(c.Current())} }
+// Itself maps a change of an object to the key that is its name.
+func Itself(_ View, c Object) []Key { return []Key{NameKey(c.Current())} }
 
 // Resource names a resource.
 type Resource = schema.GroupResource

@@ -1,4 +1,4 @@
-package controllers_test
+package reconcile_test
 
 import (
 	"context"

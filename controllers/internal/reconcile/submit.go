@@ -1,4 +1,4 @@
-package controllers
+package reconcile
 
 import (
 	"cmp"
@@ -130,7 +130,7 @@ func (a *lane) one(ctx context.Context, w *Write) {
 // failureLevel is how loudly a failure is told. That somebody else was faster is
 // everyday, and the repetition will see it; so is what was under way when the cluster ends. Why a store closed is told once, by its owner.
 func failureLevel(ctx context.Context, err error) slog.Level {
-	if ctx.Err() != nil || sqlstore.CodeOf(err) == sqlstore.CodeClosed || apierrors.IsConflict(err) || apierrors.IsNotFound(err) || apierrors.IsAlreadyExists(err) || terminating(err) {
+	if ctx.Err() != nil || sqlstore.CodeOf(err) == sqlstore.CodeClosed || apierrors.IsConflict(err) || apierrors.IsNotFound(err) || apierrors.IsAlreadyExists(err) || Terminating(err) {
 		return slog.LevelDebug
 	}
 	return slog.LevelWarn

@@ -1,4 +1,4 @@
-package controllers
+package reconcile
 
 import (
 	"context"
@@ -74,7 +74,7 @@ type timer struct {
 
 func newLoop(r *Runner, c *Controller) *loop {
 	return &loop{
-		r: r, c: c, user: userOf(c), postponed: map[Key]bool{},
+		r: r, c: c, user: UserOf(c), postponed: map[Key]bool{},
 		isDue: map[Key]bool{}, byTime: map[Key]bool{}, causes: map[Key]sqlstore.Cause{}, specs: map[Key]sqlstore.Cause{}, timers: map[Key]timer{},
 		failures: map[Key]int{}, own: map[int64]bool{}, bell: make(chan struct{}, 1), slots: make(chan struct{}, r.cfg.Parallel),
 	}
@@ -266,7 +266,7 @@ func specChanged(k Key, o Object) bool {
 	if o.Now == nil || o.Prev == nil {
 		return false
 	}
-	now, prev := accessor(o.Now), accessor(o.Prev)
+	now, prev := Meta(o.Now), Meta(o.Prev)
 	return now.GetName() == k.Name && now.GetNamespace() == k.Namespace && now.GetGeneration() != prev.GetGeneration()
 }
 
@@ -365,6 +365,6 @@ func revisionOf(obj runtime.Object) int64 {
 	if obj == nil {
 		return 0
 	}
-	n, _ := strconv.ParseInt(accessor(obj).GetResourceVersion(), 10, 64)
+	n, _ := strconv.ParseInt(Meta(obj).GetResourceVersion(), 10, 64)
 	return n
 }

@@ -1,4 +1,4 @@
-package controllers
+package reconcile
 
 import (
 	"context"
@@ -103,7 +103,7 @@ func (v *storeView) List(gr schema.GroupResource, namespace string, selector lab
 	}
 	var objs []runtime.Object
 	for _, obj := range v.objects(gr, v.positions(gr, namespace, selector)) {
-		if selector.Empty() || selector.Matches(labels.Set(accessor(obj).GetLabels())) {
+		if selector.Empty() || selector.Matches(labels.Set(Meta(obj).GetLabels())) {
 			objs = append(objs, obj)
 		}
 	}
@@ -118,7 +118,7 @@ func (v *storeView) Strays(gr schema.GroupResource, namespace string, selector l
 	}
 	var objs []runtime.Object
 	for _, obj := range v.List(gr, namespace, selector) {
-		if controllerOf(accessor(obj)) == nil {
+		if ControllerOf(Meta(obj)) == nil {
 			objs = append(objs, obj)
 		}
 	}

@@ -1,4 +1,4 @@
-package controllers
+package reconcile
 
 import (
 	"log/slog"
@@ -37,14 +37,14 @@ func fillConfig(cfg *Config) {
 	}
 }
 
-// userOf is who a controller's writes are made by: the service account that
+// UserOf is who a controller's writes are made by: the service account that
 // its bootstrap role is bound to, or whoever Controller.User names.
-func userOf(c *Controller) user.Info {
+func UserOf(c *Controller) user.Info {
 	if c.User != "" {
-		if node, ok := strings.CutPrefix(c.User, nodeUserPrefix); ok {
+		if node, ok := strings.CutPrefix(c.User, NodeUserPrefix); ok {
 			return NodeUser(node)
 		}
-		if c.User == serverUser {
+		if c.User == ServerUser {
 			return &user.DefaultInfo{Name: c.User, Groups: []string{user.SystemPrivilegedGroup, user.AllAuthenticated}}
 		}
 		return &user.DefaultInfo{Name: c.User, Groups: []string{user.AllAuthenticated}}
@@ -55,15 +55,15 @@ func userOf(c *Controller) user.Info {
 	return ServiceAccount(c.Name)
 }
 
-// serverUser is the API server itself, as its loopback client calls it.
-const serverUser = "system:apiserver"
+// ServerUser is the API server itself, as its loopback client calls it.
+const ServerUser = "system:apiserver"
 
-// nodeUserPrefix starts the names of kubelets.
-const nodeUserPrefix = "system:node:"
+// NodeUserPrefix starts the names of kubelets.
+const NodeUserPrefix = "system:node:"
 
 // NodeUser is the kubelet of a node, as its client certificate says it.
 func NodeUser(node string) user.Info {
-	return &user.DefaultInfo{Name: nodeUserPrefix + node, Groups: []string{user.NodesGroup, user.AllAuthenticated}}
+	return &user.DefaultInfo{Name: NodeUserPrefix + node, Groups: []string{user.NodesGroup, user.AllAuthenticated}}
 }
 
 // ServiceAccount is a service account of kube-system, as its token says it.

@@ -1,0 +1,112 @@
+package controllers
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authentication/user"
+
+	"kuberow/controllers/internal/reconcile"
+)
+
+// This file exposes the public API. The declarations and their documentation are in the packages under internal.
+
+// Types of package reconcile.
+type (
+	Controller = reconcile.Controller
+	Key        = reconcile.Key
+	Object     = reconcile.Object
+	View       = reconcile.View
+	Dependent  = reconcile.Dependent
+	Outcome    = reconcile.Outcome
+	Write      = reconcile.Write
+	Verb       = reconcile.Verb
+	Event      = reconcile.Event
+	Clock      = reconcile.Clock
+	KeysFunc   = reconcile.KeysFunc
+	Resource   = reconcile.Resource
+	Store      = reconcile.Store
+	Config     = reconcile.Config
+	Runner     = reconcile.Runner
+)
+
+// Constants of package reconcile.
+const (
+	Create = reconcile.Create
+	Update = reconcile.Update
+	Mutate = reconcile.Mutate
+	Delete = reconcile.Delete
+	Record = reconcile.Record
+)
+
+// Resource names of package reconcile. They are copies: assigning to one does not affect the controllers.
+var (
+	Pods                      = reconcile.Pods
+	Nodes                     = reconcile.Nodes
+	Namespaces                = reconcile.Namespaces
+	Services                  = reconcile.Services
+	Endpoints                 = reconcile.Endpoints
+	ServiceAccounts           = reconcile.ServiceAccounts
+	ConfigMaps                = reconcile.ConfigMaps
+	Secrets                   = reconcile.Secrets
+	ReplicationControllers    = reconcile.ReplicationControllers
+	PersistentVolumes         = reconcile.PersistentVolumes
+	PersistentVolumeClaims    = reconcile.PersistentVolumeClaims
+	ResourceQuotas            = reconcile.ResourceQuotas
+	Deployments               = reconcile.Deployments
+	ReplicaSets               = reconcile.ReplicaSets
+	StatefulSets              = reconcile.StatefulSets
+	DaemonSets                = reconcile.DaemonSets
+	ControllerRevisions       = reconcile.ControllerRevisions
+	Jobs                      = reconcile.Jobs
+	CronJobs                  = reconcile.CronJobs
+	EndpointSlices            = reconcile.EndpointSlices
+	Leases                    = reconcile.Leases
+	ClusterRoles              = reconcile.ClusterRoles
+	CustomResourceDefinitions = reconcile.CustomResourceDefinitions
+	APIServices               = reconcile.APIServices
+	FlowSchemas               = reconcile.FlowSchemas
+	PriorityLevels            = reconcile.PriorityLevels
+	ValidatingPolicies        = reconcile.ValidatingPolicies
+	ServiceCIDRs              = reconcile.ServiceCIDRs
+	IPAddresses               = reconcile.IPAddresses
+	SigningRequests           = reconcile.SigningRequests
+	StorageClasses            = reconcile.StorageClasses
+	AttributesClasses         = reconcile.AttributesClasses
+	CSIDrivers                = reconcile.CSIDrivers
+	CSINodes                  = reconcile.CSINodes
+	PriorityClasses           = reconcile.PriorityClasses
+	PodDisruptionBudgets      = reconcile.PodDisruptionBudgets
+	HorizontalPodAutoscalers  = reconcile.HorizontalPodAutoscalers
+)
+
+// NodeUser calls [reconcile.NodeUser].
+func NodeUser(node string) user.Info { return reconcile.NodeUser(node) }
+
+// ServiceAccount calls [reconcile.ServiceAccount].
+func ServiceAccount(name string) user.Info { return reconcile.ServiceAccount(name) }
+
+// NameKey calls [reconcile.NameKey].
+func NameKey(obj runtime.Object) Key { return reconcile.NameKey(obj) }
+
+// Reference calls [reconcile.Reference].
+func Reference(obj runtime.Object, gvk schema.GroupVersionKind) corev1.ObjectReference {
+	return reconcile.Reference(obj, gvk)
+}
+
+// NewRunner calls [reconcile.NewRunner].
+func NewRunner(cfg Config) (*Runner, error) { return reconcile.NewRunner(cfg) }
+
+// Select calls [reconcile.Select].
+func Select(all []Controller, items []string) ([]Controller, error) {
+	return reconcile.Select(all, items)
+}
+
+// Named calls [reconcile.Named].
+func Named(name, controller string) bool { return reconcile.Named(name, controller) }
+
+// Gone calls [reconcile.Gone].
+func Gone(err error) bool { return reconcile.Gone(err) }
+
+// There calls [reconcile.There].
+func There(err error) bool { return reconcile.There(err) }
