@@ -14,6 +14,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The DaemonSet controller keeps one pod on each node that fits. Key: a DaemonSet. Woken by it, its pods, and all of them by
@@ -32,7 +33,7 @@ func DaemonSet() reconcile.Controller {
 		For: reconcile.DaemonSets,
 		Keys: reconcile.Watches{
 			reconcile.DaemonSets: reconcile.Itself,
-			reconcile.Pods: podOwnerKeys("DaemonSet", func(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
+			reconcile.Pods: workload.PodOwnerKeys("DaemonSet", func(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
 				return daemonSetKeys(v, pod.Namespace, func(d *appsv1.DaemonSet) bool {
 					return reconcile.SelectorOf(d.Spec.Selector).Matches(labels.Set(pod.Labels))
 				})
@@ -98,18 +99,18 @@ func (s *daemonStep) step() {
 		return
 	}
 	status := *s.set.Status.DeepCopy()
-	history := readLineage(s.v, lineage{key: s.k, owner: s.set, gvk: daemonSetKind, selector: selector, label: appsv1.DefaultDaemonSetUniqueLabelKey,
-		hash: func(t *corev1.PodTemplateSpec, _ []byte, collisions *int32) string {
-			return templateHash(t, collisions)
+	history := workload.ReadLineage(s.v, workload.Lineage{Key: s.k, Owner: s.set, Kind: daemonSetKind, Selector: selector, Label: appsv1.DefaultDaemonSetUniqueLabelKey,
+		Hash: func(t *corev1.PodTemplateSpec, _ []byte, collisions *int32) string {
+			return workload.TemplateHash(t, collisions)
 		}}, s.out)
-	latest, err := history.latest(s.v, &s.set.Spec.Template, &status.CollisionCount, s.out)
+	latest, err := history.Latest(s.v, &s.set.Spec.Template, &status.CollisionCount, s.out)
 	if err != nil {
 		s.tell(corev1.EventTypeWarning, "FailedUpdate", err.Error())
 		return
 	}
 	s.hash = latest.Labels[appsv1.DefaultDaemonSetUniqueLabelKey]
 	s.model = daemonPod(s.set, s.hash)
-	pods := claim(s.v, s.k, claims[*corev1.Pod]{gr: reconcile.Pods, owner: s.set, gvk: daemonSetKind, selector: selector}, s.out)
+	pods := workload.Claim(s.v, s.k, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.set, Kind: daemonSetKind, Selector: selector}, s.out)
 	s.survey(pods)
 	s.manage()
 	if s.set.Spec.UpdateStrategy.Type == appsv1.RollingUpdateDaemonSetStrategyType && len(s.doom)+len(s.births) == 0 {
@@ -117,14 +118,14 @@ func (s *daemonStep) step() {
 	}
 	s.apply(s.storeStatus(status))
 	live := map[string]bool{latest.Name: true}
-	for _, r := range history.list {
+	for _, r := range history.List {
 		for _, p := range pods {
 			if p.Labels[appsv1.DefaultDaemonSetUniqueLabelKey] == r.Labels[appsv1.DefaultDaemonSetUniqueLabelKey] {
 				live[r.Name] = true
 			}
 		}
 	}
-	history.prune(s.set.Spec.RevisionHistoryLimit, live, s.out)
+	history.Prune(s.set.Spec.RevisionHistoryLimit, live, s.out)
 }
 
 func (s *daemonStep) tell(eventType, reason, message string) {
@@ -135,7 +136,7 @@ func (s *daemonStep) tell(eventType, reason, message string) {
 func (s *daemonStep) survey(pods []*corev1.Pod) {
 	on := map[string][]*corev1.Pod{}
 	for _, p := range pods {
-		if node := daemonTarget(p); node != "" && !(podEnded(p) && p.DeletionTimestamp != nil) {
+		if node := daemonTarget(p); node != "" && !(workload.PodEnded(p) && p.DeletionTimestamp != nil) {
 			on[node] = append(on[node], p)
 		}
 	}
@@ -203,7 +204,7 @@ func (s *daemonStep) manage() {
 		}
 		var run []*corev1.Pod
 		for _, p := range standing(n.pods) {
-			if !podEnded(p) {
+			if !workload.PodEnded(p) {
 				run = append(run, p)
 			} else {
 				s.ended(p, n.name)
@@ -250,23 +251,23 @@ func (s *daemonStep) prunePair(run []*corev1.Pod) {
 			s.doom = append(s.doom, p)
 		}
 	}
-	if latest != nil && old != nil && (!podReady(old) || s.available(latest)) {
+	if latest != nil && old != nil && (!workload.PodReady(old) || s.available(latest)) {
 		s.doom = append(s.doom, old)
 	}
 }
 
 // apply makes the writes. stored is the one of the status, which a refused pod must not hold up.
 func (s *daemonStep) apply(stored []reconcile.Write) {
-	w := podWriter{k: s.k, component: "daemonset-controller", about: reconcile.Reference(s.set, daemonSetKind),
-		refused: func(string, error) []reconcile.Write { return stored }}
+	w := workload.PodWriter{Key: s.k, Component: "daemonset-controller", About: reconcile.Reference(s.set, daemonSetKind),
+		Refused: func(string, error) []reconcile.Write { return stored }}
 	ref := reconcile.ControllerRef(s.set, daemonSetKind)
-	s.out.Writes = append(s.out.Writes, w.create(min(len(s.births), burst), func(i int) *corev1.Pod {
+	s.out.Writes = append(s.out.Writes, w.Create(min(len(s.births), workload.Burst), func(i int) *corev1.Pod {
 		p := s.model.DeepCopy()
 		p.OwnerReferences = []metav1.OwnerReference{ref}
 		pinTo(p, s.births[i])
 		return p
 	})...)
-	s.out.Writes = append(s.out.Writes, w.delete(s.doom[:min(len(s.doom), burst)])...)
+	s.out.Writes = append(s.out.Writes, w.Delete(s.doom[:min(len(s.doom), workload.Burst)])...)
 	s.out.Writes = append(s.out.Writes, stored...)
 }
 
@@ -286,7 +287,7 @@ func (s *daemonStep) storeStatus(status appsv1.DaemonSetStatus) []reconcile.Writ
 		}
 		fresh.CurrentNumberScheduled++
 		p := n.pods[0]
-		if podReady(p) {
+		if workload.PodReady(p) {
 			fresh.NumberReady++
 			if s.available(p) {
 				fresh.NumberAvailable++

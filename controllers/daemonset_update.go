@@ -7,6 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"kuberow/controllers/internal/workload"
 )
 
 // What a DaemonSet's pods look like, and how they are replaced when the template changes: node by node, by deleting
@@ -17,7 +19,7 @@ const templateGenerationLabel = "pod-template-generation"
 
 // daemonPod is the pod of a template, but for the node.
 func daemonPod(d *appsv1.DaemonSet, hash string) *corev1.Pod {
-	p := podFromTemplate(&d.Spec.Template, d, metav1.OwnerReference{})
+	p := workload.PodFromTemplate(&d.Spec.Template, d, metav1.OwnerReference{})
 	if p.Labels == nil {
 		p.Labels = map[string]string{}
 	}
@@ -101,12 +103,12 @@ func (s *daemonStep) updated(p *corev1.Pod) bool {
 
 // available says that a pod has been ready for long enough; when it will be later, the step is repeated then.
 func (s *daemonStep) available(p *corev1.Pod) bool {
-	if podReady(p) && s.set.Spec.MinReadySeconds > 0 {
-		if at := availableAt(p, s.set.Spec.MinReadySeconds); at.After(s.v.Now()) {
+	if workload.PodReady(p) && s.set.Spec.MinReadySeconds > 0 {
+		if at := workload.AvailableAt(p, s.set.Spec.MinReadySeconds); at.After(s.v.Now()) {
 			s.out.RequeueAt(s.k, at)
 		}
 	}
-	return podAvailable(p, s.set.Spec.MinReadySeconds, s.v.Now())
+	return workload.PodAvailable(p, s.set.Spec.MinReadySeconds, s.v.Now())
 }
 
 // fences resolves maxSurge and maxUnavailable to numbers of nodes; when both are zero, one may be unavailable.

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The Deployment controller moves pods from old ReplicaSets to the one that has
@@ -130,8 +131,8 @@ func (r *rollout) step() {
 
 // claim reads the Deployment's ReplicaSets.
 func (r *rollout) claim() {
-	mine := claims[*appsv1.ReplicaSet]{gr: reconcile.ReplicaSets, owner: r.d, gvk: deploymentKind, selector: reconcile.SelectorOf(r.d.Spec.Selector)}
-	for _, rs := range claim(r.v, r.key, mine, r.out) {
+	mine := workload.Claims[*appsv1.ReplicaSet]{Resource: reconcile.ReplicaSets, Owner: r.d, Kind: workload.DeploymentKind, Selector: reconcile.SelectorOf(r.d.Spec.Selector)}
+	for _, rs := range workload.Claim(r.v, r.key, mine, r.out) {
 		r.sets = append(r.sets, rs.DeepCopy())
 	}
 	sort.SliceStable(r.sets, func(i, j int) bool { return olderSet(r.sets[i], r.sets[j]) })
@@ -172,7 +173,7 @@ func (r *rollout) write(w ...reconcile.Write) { r.out.Writes = append(r.out.Writ
 
 // told makes the write of an event about the Deployment.
 func (r *rollout) told(eventType, reason, message string) reconcile.Write {
-	return reconcile.NewEvent(r.key, "deployment-controller", reconcile.Reference(r.stored, deploymentKind), eventType, reason, message)
+	return reconcile.NewEvent(r.key, "deployment-controller", reconcile.Reference(r.stored, workload.DeploymentKind), eventType, reason, message)
 }
 
 // tell records an event about the Deployment.

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // Revisions of a Deployment: each template it had is a ReplicaSet, which has the revision in an annotation.
@@ -120,7 +121,7 @@ func (r *rollout) updateLatest(revision int64) {
 
 // createLatest makes the ReplicaSet of a new template.
 func (r *rollout) createLatest(revision int64) {
-	hash := templateHash(&r.d.Spec.Template, r.d.Status.CollisionCount)
+	hash := workload.TemplateHash(&r.d.Spec.Template, r.d.Status.CollisionCount)
 	rs := r.newSet(hash)
 	if other := r.v.Get(reconcile.ReplicaSets, rs.Namespace, rs.Name); other != nil {
 		r.collide()
@@ -165,7 +166,7 @@ func (r *rollout) newSet(hash string) *appsv1.ReplicaSet {
 		TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "ReplicaSet"},
 		ObjectMeta: metav1.ObjectMeta{
 			Name: name + "-" + hash, Namespace: r.d.Namespace, Labels: maps.Clone(template.Labels),
-			OwnerReferences: []metav1.OwnerReference{reconcile.ControllerRef(r.d, deploymentKind)},
+			OwnerReferences: []metav1.OwnerReference{reconcile.ControllerRef(r.d, workload.DeploymentKind)},
 		},
 		Spec: appsv1.ReplicaSetSpec{Replicas: new(int32), MinReadySeconds: r.d.Spec.MinReadySeconds, Selector: selector, Template: template},
 	}

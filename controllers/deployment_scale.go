@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // How a Deployment sizes its ReplicaSets: rolling from old to new within maxSurge and maxUnavailable,
@@ -168,7 +169,7 @@ func (r *rollout) oldPodsRun() bool {
 			return true
 		}
 		for _, p := range reconcile.Typed[*corev1.Pod](r.v.Owned(reconcile.Pods, rs.UID)) {
-			if !podEnded(p) {
+			if !workload.PodEnded(p) {
 				return true
 			}
 		}

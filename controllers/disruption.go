@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The disruption controller counts for each PodDisruptionBudget how many of its pods may be
@@ -74,8 +75,8 @@ func budgetsForPod(v reconcile.View, c reconcile.Object) []reconcile.Key {
 
 // disruptionTarget is the condition of a pod that was told to go and does not; the kubelet's own is left alone.
 func disruptionTarget(p *corev1.Pod) *corev1.PodCondition {
-	c := podCondition(p, corev1.DisruptionTarget)
-	if c == nil || c.Status != corev1.ConditionTrue || c.Reason == corev1.PodReasonTerminationByKubelet || !podActive(p) {
+	c := workload.PodCondition(p, corev1.DisruptionTarget)
+	if c == nil || c.Status != corev1.ConditionTrue || c.Reason == corev1.PodReasonTerminationByKubelet || !workload.PodActive(p) {
 		return nil
 	}
 	return c
@@ -97,7 +98,7 @@ func forgetDisruption(v reconcile.View, k reconcile.Key, out *reconcile.Outcome)
 	}
 	now := metav1.NewTime(v.Now())
 	w := reconcile.Mutation(k, reconcile.Pods, "status", pod, func(p *corev1.Pod) error {
-		if c := podCondition(p, corev1.DisruptionTarget); c != nil {
+		if c := workload.PodCondition(p, corev1.DisruptionTarget); c != nil {
 			*c = corev1.PodCondition{Type: c.Type, Status: corev1.ConditionFalse, LastTransitionTime: now, ObservedGeneration: p.Generation}
 		}
 		return nil
@@ -181,7 +182,7 @@ func stillDisrupted(v reconcile.View, k reconcile.Key, b *policyv1.PodDisruption
 			out.RequeueAt(k, due)
 			continue
 		}
-		out.Writes = append(out.Writes, reconcile.NewEvent(k, disruptionComponent, reconcile.Reference(p, podKind), corev1.EventTypeWarning,
+		out.Writes = append(out.Writes, reconcile.NewEvent(k, disruptionComponent, reconcile.Reference(p, workload.PodKind), corev1.EventTypeWarning,
 			"NotDeleted", fmt.Sprintf("Pod was expected by PDB %s/%s to be deleted but it wasn't", b.Namespace, b.Namespace))) // as upstream has it
 	}
 	return kept
@@ -191,7 +192,7 @@ func stillDisrupted(v reconcile.View, k reconcile.Key, b *policyv1.PodDisruption
 func healthyPods(pods []*corev1.Pod, disrupted map[string]metav1.Time) int32 {
 	n := int32(0)
 	for _, p := range pods {
-		if _, going := disrupted[p.Name]; !going && p.DeletionTimestamp == nil && podReady(p) {
+		if _, going := disrupted[p.Name]; !going && p.DeletionTimestamp == nil && workload.PodReady(p) {
 			n++
 		}
 	}
@@ -254,18 +255,18 @@ func scaleOf(v reconcile.View, namespace string, ref *metav1.OwnerReference) (ui
 	var obj runtime.Object
 	var replicas *int32
 	switch gk := (schema.GroupKind{Group: gv.Group, Kind: ref.Kind}); gk {
-	case replicaSetKind.GroupKind():
+	case workload.ReplicaSetKind.GroupKind():
 		if rs := reconcile.Get[*appsv1.ReplicaSet](v, reconcile.ReplicaSets, namespace, ref.Name); rs != nil && rs.UID == ref.UID {
-			if up := reconcile.ControllerOf(rs); up != nil && up.Kind == deploymentKind.Kind {
+			if up := reconcile.ControllerOf(rs); up != nil && up.Kind == workload.DeploymentKind.Kind {
 				return scaleOf(v, namespace, up)
 			}
 			obj, replicas = rs, rs.Spec.Replicas
 		}
-	case deploymentKind.GroupKind():
+	case workload.DeploymentKind.GroupKind():
 		if d := reconcile.Get[*appsv1.Deployment](v, reconcile.Deployments, namespace, ref.Name); d != nil {
 			obj, replicas = d, d.Spec.Replicas
 		}
-	case statefulSetKind.GroupKind():
+	case workload.StatefulSetKind.GroupKind():
 		if s := reconcile.Get[*appsv1.StatefulSet](v, reconcile.StatefulSets, namespace, ref.Name); s != nil {
 			obj, replicas = s, s.Spec.Replicas
 		}

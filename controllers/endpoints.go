@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/dump"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The Endpoints controller keeps the older form of the same: one object per
@@ -195,7 +196,7 @@ func serviceAddress(s *corev1.Service, p *corev1.Pod) (packAddress, bool) {
 		if ownName(p, s) {
 			a.Hostname = p.Spec.Hostname
 		}
-		return packAddress{address: a, ready: s.Spec.PublishNotReadyAddresses || podReady(p)}, true
+		return packAddress{address: a, ready: s.Spec.PublishNotReadyAddresses || workload.PodReady(p)}, true
 	}
 	return packAddress{}, false
 }

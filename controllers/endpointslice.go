@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The EndpointSlice controller writes down where a Service's pods are, a
@@ -175,7 +176,7 @@ func endpointPorts(s *corev1.Service, p *corev1.Pod) []discoveryv1.EndpointPort 
 
 // podEndpoint is a pod as an endpoint; false when it has no address of the family.
 func podEndpoint(v reconcile.View, s *corev1.Service, p *corev1.Pod, family discoveryv1.AddressType) (discoveryv1.Endpoint, bool) {
-	serving, ending := podReady(p), p.DeletionTimestamp != nil
+	serving, ending := workload.PodReady(p), p.DeletionTimestamp != nil
 	ready := s.Spec.PublishNotReadyAddresses || (serving && !ending)
 	e := discoveryv1.Endpoint{
 		Conditions: discoveryv1.EndpointConditions{Ready: &ready, Serving: &serving, Terminating: &ending},

@@ -8,6 +8,7 @@ import (
 	"k8s.io/component-helpers/storage/ephemeral"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // A pod's ephemeral volume is a claim that lives and dies with the pod: made here, removed by the garbage collector through its
@@ -66,7 +67,7 @@ func keyOfEphemeral(p *corev1.Pod, claim string) []reconcile.Key {
 // claimEphemeral makes the claims that are missing, up to the first that cannot be: it is told, and tried again.
 func claimEphemeral(v reconcile.View, k reconcile.Key, p *corev1.Pod, out *reconcile.Outcome) {
 	fail := func(vol string, why error) reconcile.Write {
-		return reconcile.NewEvent(k, "ephemeral_volume", reconcile.Reference(p, podKind), corev1.EventTypeWarning, "FailedBinding", fmt.Sprintf("ephemeral volume %s: %v", vol, why))
+		return reconcile.NewEvent(k, "ephemeral_volume", reconcile.Reference(p, workload.PodKind), corev1.EventTypeWarning, "FailedBinding", fmt.Sprintf("ephemeral volume %s: %v", vol, why))
 	}
 	for i := range p.Spec.Volumes {
 		vol := &p.Spec.Volumes[i]
@@ -85,7 +86,7 @@ func claimEphemeral(v reconcile.View, k reconcile.Key, p *corev1.Pod, out *recon
 		w := reconcile.Creation(k, reconcile.PersistentVolumeClaims, &corev1.PersistentVolumeClaim{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
 			ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: name, Labels: t.Labels, Annotations: t.Annotations,
-				OwnerReferences: []metav1.OwnerReference{reconcile.ControllerRef(p, podKind)}},
+				OwnerReferences: []metav1.OwnerReference{reconcile.ControllerRef(p, workload.PodKind)}},
 			Spec: *t.Spec.DeepCopy(),
 		})
 		w.Failed = func(err error) []reconcile.Write {

@@ -11,6 +11,7 @@ import (
 
 	"kuberow/api/kinds"
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The garbage collector deletes what has lost its owners, and carries out
@@ -154,7 +155,7 @@ func (g *garbage) lookAt(k reconcile.Key, obj runtime.Object, why reconcile.Key)
 func (g *garbage) orphan(k reconcile.Key, obj runtime.Object) {
 	uid := reconcile.Meta(obj).GetUID()
 	for _, d := range g.v.Dependents(uid) {
-		w := release(k, d.Resource, d.Object, uid, "")
+		w := workload.Release(k, d.Resource, d.Object, uid, "")
 		w.Beside = true
 		g.out.Writes = append(g.out.Writes, w)
 	}

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The Job controller runs pods until enough of them have succeeded. Keys: a Job, woken by it and its pods; and a pod that
@@ -81,8 +82,8 @@ func (s *jobStep) step() {
 		s.letGo(reconcile.Typed[*corev1.Pod](s.v.Owned(reconcile.Pods, s.job.UID)))
 		return
 	}
-	s.pods = claim(s.v, s.k, claims[*corev1.Pod]{gr: reconcile.Pods, owner: s.job, gvk: jobKind, selector: reconcile.SelectorOf(s.job.Spec.Selector),
-		finalizer: jobFinalizer}, s.out)
+	s.pods = workload.Claim(s.v, s.k, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.job, Kind: jobKind, Selector: reconcile.SelectorOf(s.job.Spec.Selector),
+		Finalizer: jobFinalizer}, s.out)
 
 	// 2. Count them, and decide whether the Job has failed, or has done enough.
 	if s.status.StartTime == nil && !s.suspended() {

@@ -8,6 +8,8 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers/internal/workload"
 )
 
 // The completion indexes of a Job: which are complete, which are free, and how a pod learns its own.
@@ -117,7 +119,7 @@ func (s indexSet) lacking(n, completions int) []int {
 func (s *jobStep) freeIndexes(n int) []int {
 	var taken []int
 	for _, p := range s.pods {
-		if index, valid := s.index(p); valid && (podActive(p) || (podTerminating(p) && !s.replacesTerminating())) {
+		if index, valid := s.index(p); valid && (workload.PodActive(p) || (workload.PodTerminating(p) && !s.replacesTerminating())) {
 			taken = append(taken, index)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // What wakes the Job controller; and pods that lost their Job before it counted them.
@@ -25,7 +26,7 @@ func jobKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 
 // jobPodKeys gives the Job of a pod, or those that may adopt it; and the pod itself when it may have lost its Job.
 func jobPodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
-	keys := podOwnerKeys(jobKind.Kind, jobsFor)(v, c)
+	keys := workload.PodOwnerKeys(jobKind.Kind, jobsFor)(v, c)
 	if p, _ := c.Now.(*corev1.Pod); p != nil && tracked(p) && (p.DeletionTimestamp != nil || reconcile.ControllerOf(p) == nil) {
 		keys = append(keys, orphanKey(p))
 	}

@@ -6,6 +6,8 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers/internal/workload"
 )
 
 // spec.backoffLimitPerIndex: each index of a Job fails by itself, and the others go on (KEP 3850).
@@ -44,7 +46,7 @@ func (s *jobStep) countPerIndex() {
 
 // hasFailed tells whether a pod failed, counted or not.
 func (s *jobStep) hasFailed(p *corev1.Pod) bool {
-	return p.Status.Phase == corev1.PodFailed || podTerminating(p) && s.replacesTerminating()
+	return p.Status.Phase == corev1.PodFailed || workload.PodTerminating(p) && s.replacesTerminating()
 }
 
 // failsIndex tells whether a pod's index is not tried again after it.

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The pods of a Job: how they count, how many there should be, and how long to wait after failures.
@@ -31,12 +32,12 @@ func (s *jobStep) count() {
 	ready, terminating := int32(0), int32(0)
 	var indexes []int
 	for _, p := range s.pods {
-		if podActive(p) {
+		if workload.PodActive(p) {
 			s.active = append(s.active, p)
-			if podReady(p) {
+			if workload.PodReady(p) {
 				ready++
 			}
-		} else if podTerminating(p) {
+		} else if workload.PodTerminating(p) {
 			terminating++
 		}
 		if !tracked(p) || known[p.UID] {
@@ -95,14 +96,14 @@ func (s *jobStep) uncounted(verdict *batchv1.JobCondition) (ended []*corev1.Pod,
 	known := uidSet(u)
 	failed := verdict != nil && verdict.Type == batchv1.JobFailureTarget
 	for _, p := range s.pods {
-		gone := podEnded(p) || (p.DeletionTimestamp != nil && s.replacesTerminating())
+		gone := workload.PodEnded(p) || (p.DeletionTimestamp != nil && s.replacesTerminating())
 		if !tracked(p) || (!gone && verdict == nil && s.job.DeletionTimestamp == nil) {
 			continue
 		}
 		if index, valid := s.index(p); valid && s.heirless[index] == p && verdict == nil && s.job.DeletionTimestamp == nil {
 			continue // until there is a pod that has its count
 		}
-		if len(ended) == burst {
+		if len(ended) == workload.Burst {
 			return ended, true
 		}
 		ended = append(ended, p)
@@ -133,7 +134,7 @@ func (s *jobStep) restartedTooOften() bool {
 	}
 	n := int32(0)
 	for _, p := range s.pods {
-		if !podEnded(p) {
+		if !workload.PodEnded(p) {
 			for _, c := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 				n += c.RestartCount
 			}
@@ -169,7 +170,7 @@ func (s *jobStep) surplus() []*corev1.Pod {
 	}
 	clear(taken)
 	ranked := slices.Clone(s.active)
-	rankForDeletion(ranked, nil, s.now.Time)
+	workload.RankForDeletion(ranked, nil, s.now.Time)
 	var doomed []*corev1.Pod
 	kept := 0
 	for _, p := range slices.Backward(ranked) {
@@ -182,7 +183,7 @@ func (s *jobStep) surplus() []*corev1.Pod {
 		kept++
 	}
 	slices.Reverse(doomed)
-	return doomed[:min(len(doomed), burst)]
+	return doomed[:min(len(doomed), workload.Burst)]
 }
 
 // missing is how many pods are to be made now: none while the Job waits after a failure.
@@ -195,13 +196,13 @@ func (s *jobStep) missing() int {
 		return 0
 	}
 	if s.limitedPerIndex() {
-		return min(n, burst) // each index waits for itself: see rested
+		return min(n, workload.Burst) // each index waits for itself: see rested
 	}
 	if until := s.backoff(); until.After(s.now.Time) {
 		s.out.RequeueAt(s.k, until)
 		return 0
 	}
-	return min(n, burst)
+	return min(n, workload.Burst)
 }
 
 // backoff is until when the Job waits after failures in a row. Pods that are being deleted and do not count are no failures.
@@ -245,7 +246,7 @@ func endOf(p *corev1.Pod) time.Time {
 			end = c.State.Terminated.FinishedAt.Time
 		}
 	}
-	if c := podCondition(p, corev1.PodReady); end.IsZero() && c != nil {
+	if c := workload.PodCondition(p, corev1.PodReady); end.IsZero() && c != nil {
 		end = c.LastTransitionTime.Time
 	}
 	if end.IsZero() {
@@ -255,10 +256,10 @@ func endOf(p *corev1.Pod) time.Time {
 }
 
 // podWriter makes the writes of pods. When one is refused, the status says what there is without them.
-func (s *jobStep) podWriter() *podWriter {
+func (s *jobStep) podWriter() *workload.PodWriter {
 	truth := s.statusWrite()
-	return &podWriter{k: s.k, component: jobComponent, about: reconcile.Reference(s.job, jobKind),
-		refused: func(string, error) []reconcile.Write { return []reconcile.Write{truth} }}
+	return &workload.PodWriter{Key: s.k, Component: jobComponent, About: reconcile.Reference(s.job, jobKind),
+		Refused: func(string, error) []reconcile.Write { return []reconcile.Write{truth} }}
 }
 
 // create makes n pods.
@@ -272,8 +273,8 @@ func (s *jobStep) create(n int) {
 		n = len(free)
 	}
 	ref := reconcile.ControllerRef(s.job, jobKind)
-	s.write(s.podWriter().create(n, func(i int) *corev1.Pod {
-		p := podFromTemplate(&s.job.Spec.Template, s.job, ref)
+	s.write(s.podWriter().Create(n, func(i int) *corev1.Pod {
+		p := workload.PodFromTemplate(&s.job.Spec.Template, s.job, ref)
 		p.Finalizers = append(reconcile.Without(p.Finalizers, jobFinalizer), jobFinalizer)
 		if s.indexed() {
 			giveIndex(p, s.job.Name, free[i])
@@ -288,11 +289,11 @@ func (s *jobStep) create(n int) {
 
 // delete ends active pods.
 func (s *jobStep) delete(pods []*corev1.Pod) {
-	s.write(s.podWriter().delete(pods)...)
+	s.write(s.podWriter().Delete(pods)...)
 	for _, p := range pods {
 		s.status.Active--
 		*s.status.Terminating++
-		if podReady(p) {
+		if workload.PodReady(p) {
 			*s.status.Ready--
 		}
 	}

@@ -6,6 +6,8 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers/internal/workload"
 )
 
 // What a Job's podFailurePolicy says of a pod that failed, and its successPolicy of the indexes that succeeded.
@@ -68,7 +70,7 @@ func matchExitCode(rule *batchv1.PodFailurePolicyOnExitCodesRequirement, p *core
 // matchPodCondition finds a condition that the rule names.
 func matchPodCondition(rules []batchv1.PodFailurePolicyOnPodConditionsPattern, p *corev1.Pod) string {
 	for _, rule := range rules {
-		if c := podCondition(p, rule.Type); c != nil && c.Status == rule.Status {
+		if c := workload.PodCondition(p, rule.Type); c != nil && c.Status == rule.Status {
 			return fmt.Sprintf("Pod %s/%s has condition %s", p.Namespace, p.Name, c.Type)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The node lifecycle controller believes a node as long as its lease is
@@ -274,18 +275,18 @@ func mergeTaints(n *corev1.Node, want map[corev1.Taint]bool, now metav1.Time) []
 // podsNotReady takes the Ready condition from the pods of a node that does not answer, so that no Service sends to them.
 func podsNotReady(v reconcile.View, k reconcile.Key, n *corev1.Node, out *reconcile.Outcome) {
 	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, "", nil)) {
-		if p.Spec.NodeName != n.Name || !podReady(p) {
+		if p.Spec.NodeName != n.Name || !workload.PodReady(p) {
 			continue
 		}
 		w := reconcile.Mutation(k, reconcile.Pods, "status", p, func(now *corev1.Pod) error {
-			if c := podCondition(now, corev1.PodReady); c != nil && c.Status != corev1.ConditionFalse {
+			if c := workload.PodCondition(now, corev1.PodReady); c != nil && c.Status != corev1.ConditionFalse {
 				c.Status, c.LastTransitionTime = corev1.ConditionFalse, metav1.NewTime(v.Now())
 			}
 			return nil
 		})
 		w.Beside, w.Ignore = true, reconcile.Gone
 		w.Done = func(runtime.Object) []reconcile.Write {
-			return []reconcile.Write{reconcile.NewEvent(k, "node-controller", reconcile.Reference(p, podKind), corev1.EventTypeWarning, "NodeNotReady", "Node is not ready")}
+			return []reconcile.Write{reconcile.NewEvent(k, "node-controller", reconcile.Reference(p, workload.PodKind), corev1.EventTypeWarning, "NodeNotReady", "Node is not ready")}
 		}
 		out.Writes = append(out.Writes, w)
 	}

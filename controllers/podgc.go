@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The pod garbage collector removes pods that nobody else will: those of nodes
@@ -93,7 +94,7 @@ func collectOrphans(v reconcile.View, pods []*corev1.Pod, missing map[string]tim
 		}
 		for _, p := range lost[node] {
 			k := reconcile.NameKey(p)
-			if !podEnded(p) {
+			if !workload.PodEnded(p) {
 				w := disrupt(v, k, p, "DeletionByPodGC", "PodGC: node no longer exists")
 				change := w.Mutate
 				w.Mutate = func(obj runtime.Object) error {
@@ -111,7 +112,7 @@ func collectOrphans(v reconcile.View, pods []*corev1.Pod, missing map[string]tim
 func collectEnded(pods []*corev1.Pod, out *reconcile.Outcome) {
 	var ended []*corev1.Pod
 	for _, p := range pods {
-		if podEnded(p) {
+		if workload.PodEnded(p) {
 			ended = append(ended, p)
 		}
 	}

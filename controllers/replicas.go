@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // Keeping a number of pods, which ReplicaSets and ReplicationControllers do alike.
@@ -46,12 +47,12 @@ func (rc *replicaCount) step(v reconcile.View, k reconcile.Key, out *reconcile.O
 
 // claim gives the owner's active pods, and those on their way out. Pods that are not active are left as they are.
 func (rc *replicaCount) claim(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) (active, terminating []*corev1.Pod) {
-	for _, p := range claim(v, k, claims[*corev1.Pod]{gr: reconcile.Pods, owner: rc.set, gvk: rc.gvk, selector: rc.selector,
-		spared: func(p *corev1.Pod) bool { return !podActive(p) }}, out) {
+	for _, p := range workload.Claim(v, k, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: rc.set, Kind: rc.gvk, Selector: rc.selector,
+		Spared: func(p *corev1.Pod) bool { return !workload.PodActive(p) }}, out) {
 		switch {
-		case podActive(p):
+		case workload.PodActive(p):
 			active = append(active, p)
-		case podTerminating(p):
+		case workload.PodTerminating(p):
 			terminating = append(terminating, p)
 		}
 	}
@@ -61,7 +62,7 @@ func (rc *replicaCount) claim(v reconcile.View, k reconcile.Key, out *reconcile.
 // adjust creates or deletes pods.
 func (rc *replicaCount) adjust(v reconcile.View, k reconcile.Key, pods, terminating []*corev1.Pod, out *reconcile.Outcome) {
 	diff := len(pods) - int(*rc.set.Spec.Replicas)
-	w := podWriter{k: k, component: rc.component, about: reconcile.Reference(rc.set, rc.gvk), refused: func(reason string, err error) []reconcile.Write {
+	w := workload.PodWriter{Key: k, Component: rc.component, About: reconcile.Reference(rc.set, rc.gvk), Refused: func(reason string, err error) []reconcile.Write {
 		return []reconcile.Write{rc.write(rc.status(pods, terminating, &appsv1.ReplicaSetCondition{
 			Type: appsv1.ReplicaSetReplicaFailure, Status: corev1.ConditionTrue, Reason: reason, Message: err.Error(),
 			LastTransitionTime: metav1.NewTime(v.Now()),
@@ -69,10 +70,10 @@ func (rc *replicaCount) adjust(v reconcile.View, k reconcile.Key, pods, terminat
 	}}
 	if diff < 0 {
 		ref := reconcile.ControllerRef(rc.set, rc.gvk)
-		out.Writes = append(out.Writes, w.create(min(-diff, burst), func(int) *corev1.Pod { return podFromTemplate(&rc.set.Spec.Template, rc.set, ref) })...)
+		out.Writes = append(out.Writes, w.Create(min(-diff, workload.Burst), func(int) *corev1.Pod { return workload.PodFromTemplate(&rc.set.Spec.Template, rc.set, ref) })...)
 	}
 	if diff > 0 {
-		out.Writes = append(out.Writes, w.delete(rc.choose(pods, min(diff, burst), v.Now()))...)
+		out.Writes = append(out.Writes, w.Delete(rc.choose(pods, min(diff, workload.Burst), v.Now()))...)
 	}
 }
 
@@ -83,12 +84,12 @@ func (rc *replicaCount) choose(pods []*corev1.Pod, n int, now time.Time) []*core
 	}
 	crowd := map[string]int{}
 	for _, p := range rc.related() {
-		if podActive(p) {
+		if workload.PodActive(p) {
 			crowd[p.Spec.NodeName]++
 		}
 	}
 	ranked := append([]*corev1.Pod(nil), pods...)
-	rankForDeletion(ranked, crowd, now)
+	workload.RankForDeletion(ranked, crowd, now)
 	return ranked[:n]
 }
 
@@ -103,10 +104,10 @@ func (rc *replicaCount) status(pods, terminating []*corev1.Pod, failure *appsv1.
 		if full.Matches(labels.Set(p.Labels)) {
 			s.FullyLabeledReplicas++
 		}
-		if podReady(p) {
+		if workload.PodReady(p) {
 			s.ReadyReplicas++
 		}
-		if podAvailable(p, rc.set.Spec.MinReadySeconds, now) {
+		if workload.PodAvailable(p, rc.set.Spec.MinReadySeconds, now) {
 			s.AvailableReplicas++
 		}
 	}
@@ -129,10 +130,10 @@ func (rc *replicaCount) wakeForAvailability(k reconcile.Key, pods []*corev1.Pod,
 		return
 	}
 	for _, p := range pods {
-		if !podReady(p) {
+		if !workload.PodReady(p) {
 			continue
 		}
-		at := availableAt(p, rc.set.Spec.MinReadySeconds)
+		at := workload.AvailableAt(p, rc.set.Spec.MinReadySeconds)
 		if at.After(now) {
 			out.RequeueAt(k, at)
 		}

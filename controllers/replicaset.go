@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The ReplicaSet controller keeps as many pods as spec.replicas says.
@@ -18,7 +19,7 @@ func ReplicaSet() reconcile.Controller {
 		For:  reconcile.ReplicaSets,
 		Keys: reconcile.Watches{
 			reconcile.ReplicaSets: reconcile.Itself,
-			reconcile.Pods:        podOwnerKeys("ReplicaSet", replicaSetsFor),
+			reconcile.Pods:        workload.PodOwnerKeys("ReplicaSet", replicaSetsFor),
 		},
 		Step: stepReplicaSets,
 	}
@@ -44,7 +45,7 @@ func stepReplicaSets(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 			continue
 		}
 		rc := &replicaCount{
-			set: rs, gvk: replicaSetKind, gr: reconcile.ReplicaSets, component: "replicaset-controller", countGone: true, selector: reconcile.SelectorOf(rs.Spec.Selector),
+			set: rs, gvk: workload.ReplicaSetKind, gr: reconcile.ReplicaSets, component: "replicaset-controller", countGone: true, selector: reconcile.SelectorOf(rs.Spec.Selector),
 			write: func(s appsv1.ReplicaSetStatus) reconcile.Write {
 				return reconcile.Mutation(k, reconcile.ReplicaSets, "status", rs, func(now *appsv1.ReplicaSet) error {
 					now.Status = s

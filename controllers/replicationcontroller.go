@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The ReplicationController controller does for these what the ReplicaSet
@@ -23,7 +24,7 @@ func ReplicationController() reconcile.Controller {
 		Account: "replication-controller",
 		Keys: reconcile.Watches{
 			reconcile.ReplicationControllers: reconcile.Itself,
-			reconcile.Pods:                   podOwnerKeys("ReplicationController", replicationControllersFor),
+			reconcile.Pods:                   workload.PodOwnerKeys("ReplicationController", replicationControllersFor),
 		},
 		Step: stepReplicationControllers,
 	}

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // What the controllers of Endpoints and of EndpointSlices share: which pods
@@ -41,7 +42,7 @@ func servicePodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 
 // endpointChanged says whether a pod differs in what an endpoint shows.
 func endpointChanged(a, b *corev1.Pod) bool {
-	return podReady(a) != podReady(b) || podEnded(a) != podEnded(b) ||
+	return workload.PodReady(a) != workload.PodReady(b) || workload.PodEnded(a) != workload.PodEnded(b) ||
 		(a.DeletionTimestamp == nil) != (b.DeletionTimestamp == nil) ||
 		a.Spec.NodeName != b.Spec.NodeName || a.Status.PodIP != b.Status.PodIP ||
 		!equality.Semantic.DeepEqual(a.Status.PodIPs, b.Status.PodIPs) || !equality.Semantic.DeepEqual(a.Labels, b.Labels)
@@ -51,7 +52,7 @@ func endpointChanged(a, b *corev1.Pod) bool {
 func selectedPods(v reconcile.View, s *corev1.Service) []*corev1.Pod {
 	var pods []*corev1.Pod
 	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, s.Namespace, labels.SelectorFromSet(s.Spec.Selector))) {
-		if !podEnded(p) && len(podIPs(p)) > 0 {
+		if !workload.PodEnded(p) && len(podIPs(p)) > 0 {
 			pods = append(pods, p)
 		}
 	}
@@ -124,7 +125,7 @@ func endpointsWanted(s *corev1.Service) bool {
 func triggerTime(s *corev1.Service, pods []*corev1.Pod) string {
 	at := s.CreationTimestamp.Time
 	for _, p := range pods {
-		if c := podCondition(p, corev1.PodReady); c != nil && c.LastTransitionTime.After(at) {
+		if c := workload.PodCondition(p, corev1.PodReady); c != nil && c.LastTransitionTime.After(at) {
 			at = c.LastTransitionTime.Time
 		}
 	}

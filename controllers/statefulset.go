@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The StatefulSet controller keeps pods that have names: NAME-0, NAME-1 and so on, each with claims of its own.
@@ -29,7 +30,7 @@ func StatefulSet() reconcile.Controller {
 		For:  reconcile.StatefulSets,
 		Keys: reconcile.Watches{
 			reconcile.StatefulSets: reconcile.Itself,
-			reconcile.Pods: podOwnerKeys("StatefulSet", func(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
+			reconcile.Pods: workload.PodOwnerKeys("StatefulSet", func(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
 				var keys []reconcile.Key
 				for _, s := range reconcile.Typed[*appsv1.StatefulSet](v.List(reconcile.StatefulSets, pod.Namespace, nil)) {
 					if sel := reconcile.SelectorOf(s.Spec.Selector); ordinal(s, pod.Name) >= 0 && sel.Matches(labels.Set(pod.Labels)) {
@@ -97,22 +98,22 @@ func (s *setStep) parallel() bool {
 // step does one.
 func (s *setStep) step() {
 	selector := reconcile.SelectorOf(s.set.Spec.Selector)
-	pods := claim(s.v, s.k, claims[*corev1.Pod]{gr: reconcile.Pods, owner: s.set, gvk: statefulSetKind, selector: selector,
-		member: func(p *corev1.Pod) bool { return ordinal(s.set, p.Name) >= 0 }}, s.out)
+	pods := workload.Claim(s.v, s.k, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.set, Kind: workload.StatefulSetKind, Selector: selector,
+		Member: func(p *corev1.Pod) bool { return ordinal(s.set, p.Name) >= 0 }}, s.out)
 	collisions := new(int32)
 	if s.set.Status.CollisionCount != nil {
 		*collisions = *s.set.Status.CollisionCount
 	}
-	history := readLineage(s.v, lineage{key: s.k, owner: s.set, gvk: statefulSetKind, selector: selector, hash: patchHash, label: revisionHashLabel}, s.out)
-	update := history.newest()
+	history := workload.ReadLineage(s.v, workload.Lineage{Key: s.k, Owner: s.set, Kind: workload.StatefulSetKind, Selector: selector, Hash: workload.PatchHash, Label: workload.RevisionHashLabel}, s.out)
+	update := history.Newest()
 	if update == nil || update.Name != s.set.Status.UpdateRevision || s.set.Status.ObservedGeneration != s.set.Generation {
 		var err error // the template is new, or may be: to compare it costs more than all the rest
-		if update, err = history.latest(s.v, &s.set.Spec.Template, &collisions, s.out); err != nil {
+		if update, err = history.Latest(s.v, &s.set.Spec.Template, &collisions, s.out); err != nil {
 			s.tell(corev1.EventTypeWarning, "FailedUpdate", err.Error())
 			return
 		}
 	}
-	s.update, s.current = update, history.named(s.set.Status.CurrentRevision)
+	s.update, s.current = update, history.Named(s.set.Status.CurrentRevision)
 	if s.current == nil {
 		s.current = update
 	}
@@ -134,7 +135,7 @@ func (s *setStep) step() {
 	for _, p := range pods {
 		live[p.Labels[appsv1.StatefulSetRevisionLabel]] = true
 	}
-	history.prune(s.set.Spec.RevisionHistoryLimit, live, s.out)
+	history.Prune(s.set.Spec.RevisionHistoryLimit, live, s.out)
 }
 
 // sort tells the pods that should be there from the others.
@@ -160,7 +161,7 @@ func (s *setStep) newPod(place int) (*corev1.Pod, error) {
 		r = s.current
 	}
 	if s.templates[r.Name] == nil {
-		template, err := templateOf(r)
+		template, err := workload.TemplateOf(r)
 		if err != nil {
 			return nil, err
 		}
@@ -183,7 +184,7 @@ func (s *setStep) keepsCurrent(i int) bool {
 
 // newSetPod is a pod with its identity.
 func newSetPod(set *appsv1.StatefulSet, t *corev1.PodTemplateSpec, revision string, n int) *corev1.Pod {
-	p := podFromTemplate(t, set, reconcile.ControllerRef(set, statefulSetKind))
+	p := workload.PodFromTemplate(t, set, reconcile.ControllerRef(set, workload.StatefulSetKind))
 	p.Name = fmt.Sprintf("%s-%d", set.Name, n)
 	p.Spec.Hostname, p.Spec.Subdomain = p.Name, set.Spec.ServiceName
 	if p.Labels == nil {
@@ -198,7 +199,7 @@ func newSetPod(set *appsv1.StatefulSet, t *corev1.PodTemplateSpec, revision stri
 
 // available says that a pod has been ready for long enough.
 func (s *setStep) available(p *corev1.Pod) bool {
-	return podAvailable(p, s.set.Spec.MinReadySeconds, s.v.Now())
+	return workload.PodAvailable(p, s.set.Spec.MinReadySeconds, s.v.Now())
 }
 
 // away says that a pod serves nobody.
@@ -208,12 +209,12 @@ func (s *setStep) away(p *corev1.Pod) bool { return !s.available(p) || p.Deletio
 func (s *setStep) count(pods []*corev1.Pod) {
 	for _, p := range pods {
 		s.status.Replicas++
-		if p.Status.Phase == corev1.PodRunning && podReady(p) {
+		if p.Status.Phase == corev1.PodRunning && workload.PodReady(p) {
 			s.status.ReadyReplicas++
 			if s.available(p) {
 				s.status.AvailableReplicas++
 			} else {
-				s.out.RequeueAt(s.k, availableAt(p, s.set.Spec.MinReadySeconds))
+				s.out.RequeueAt(s.k, workload.AvailableAt(p, s.set.Spec.MinReadySeconds))
 			}
 		}
 		if p.DeletionTimestamp != nil {
@@ -237,7 +238,7 @@ func (s *setStep) replicas() bool {
 		case len(have) > 0 && s.place(have[0]) == i:
 			fine = s.replica(have[0])
 			have = have[1:]
-		case born == burst:
+		case born == workload.Burst:
 			return false
 		default:
 			s.birth(i)
@@ -265,7 +266,7 @@ func (s *setStep) birth(place int) {
 // replica sees to one that is there, and says whether its successors may be looked at.
 func (s *setStep) replica(p *corev1.Pod) bool {
 	switch {
-	case podEnded(p):
+	case workload.PodEnded(p):
 		if p.DeletionTimestamp == nil {
 			s.delete(p)
 		}
@@ -375,7 +376,7 @@ func (s *setStep) delete(p *corev1.Pod) {
 
 // did tells what was done to a pod, or why not.
 func (s *setStep) did(verb string, p *corev1.Pod, err error) []reconcile.Write {
-	about := reconcile.Reference(s.set, statefulSetKind)
+	about := reconcile.Reference(s.set, workload.StatefulSetKind)
 	what := fmt.Sprintf("%s Pod %s in StatefulSet %s ", verb, p.Name, s.set.Name)
 	if err != nil {
 		return []reconcile.Write{reconcile.NewEvent(s.k, "statefulset-controller", about, corev1.EventTypeWarning, "Failed"+verb, what+"failed error: "+err.Error())}
@@ -384,7 +385,7 @@ func (s *setStep) did(verb string, p *corev1.Pod, err error) []reconcile.Write {
 }
 
 func (s *setStep) tell(eventType, reason, message string) {
-	s.write(reconcile.NewEvent(s.k, "statefulset-controller", reconcile.Reference(s.set, statefulSetKind), eventType, reason, message))
+	s.write(reconcile.NewEvent(s.k, "statefulset-controller", reconcile.Reference(s.set, workload.StatefulSetKind), eventType, reason, message))
 }
 
 // statusWrites stores the status as it is now, when it changed.

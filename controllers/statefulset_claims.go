@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The claims of a StatefulSet's pods: TEMPLATE-SET-ORDINAL. They outlive their pods; whether they outlive the set, or
@@ -87,7 +88,7 @@ func (s *setStep) createClaim(t *corev1.PersistentVolumeClaim, name string, p *c
 	}
 	maps.Copy(claim.Labels, s.set.Spec.Selector.MatchLabels)
 	claim.OwnerReferences = s.claimOwners(claim, p)
-	about := reconcile.Reference(s.set, statefulSetKind)
+	about := reconcile.Reference(s.set, workload.StatefulSetKind)
 	w := reconcile.Creation(s.k, reconcile.PersistentVolumeClaims, claim)
 	w.Done = func(runtime.Object) []reconcile.Write {
 		return []reconcile.Write{reconcile.NewEvent(s.k, "statefulset-controller", about, corev1.EventTypeNormal, "SuccessfulCreate",
@@ -114,7 +115,7 @@ func (s *setStep) claimOwners(claim *corev1.PersistentVolumeClaim, p *corev1.Pod
 	deleted, scaled := s.retention()
 	var refs []metav1.OwnerReference
 	for _, ref := range claim.OwnerReferences {
-		if (ref.Kind == statefulSetKind.Kind && ref.Name == s.set.Name) || (ref.Kind == podKind.Kind && ref.Name == p.Name) {
+		if (ref.Kind == workload.StatefulSetKind.Kind && ref.Name == s.set.Name) || (ref.Kind == workload.PodKind.Kind && ref.Name == p.Name) {
 			continue
 		}
 		if ref.Controller != nil && *ref.Controller {
@@ -125,9 +126,9 @@ func (s *setStep) claimOwners(claim *corev1.PersistentVolumeClaim, p *corev1.Pod
 	n := ordinal(s.set, p.Name) - first(s.set)
 	switch beyond := n < 0 || n >= int(*s.set.Spec.Replicas); {
 	case scaled && beyond && p.UID != "":
-		return append(refs, reconcile.ControllerRef(p, podKind))
+		return append(refs, reconcile.ControllerRef(p, workload.PodKind))
 	case deleted && !(scaled && beyond):
-		return append(refs, reconcile.ControllerRef(s.set, statefulSetKind))
+		return append(refs, reconcile.ControllerRef(s.set, workload.StatefulSetKind))
 	}
 	return refs
 }
@@ -161,7 +162,7 @@ func (s *setStep) claimsStale(p *corev1.Pod) bool {
 			continue
 		}
 		for _, ref := range claim.OwnerReferences {
-			if ref.Kind == podKind.Kind && ref.Name == p.Name {
+			if ref.Kind == workload.PodKind.Kind && ref.Name == p.Name {
 				return true
 			}
 		}

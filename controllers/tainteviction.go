@@ -9,6 +9,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // The taint eviction controller deletes pods from nodes with a NoExecute taint:
@@ -139,7 +140,7 @@ func disrupt(v reconcile.View, k reconcile.Key, p *corev1.Pod, reason, message s
 			Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, Reason: reason, Message: message,
 			LastTransitionTime: metav1.NewTime(v.Now()), ObservedGeneration: now.Generation,
 		}
-		if have := podCondition(now, corev1.DisruptionTarget); have != nil {
+		if have := workload.PodCondition(now, corev1.DisruptionTarget); have != nil {
 			*have = c
 		} else {
 			now.Status.Conditions = append(now.Status.Conditions, c)

@@ -10,6 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // Three controllers keep what is in use from going: a claim that a pod on a node mounts, a volume that is bound, a class of
@@ -83,7 +84,7 @@ func claimUses(v reconcile.View, namespace string) map[string]claimUse {
 	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, namespace, nil)) {
 		for _, name := range claimsOfPod(p) {
 			u := uses[name]
-			uses[name] = claimUse{mounted: u.mounted || p.Spec.NodeName != "", referenced: u.referenced || !podEnded(p)}
+			uses[name] = claimUse{mounted: u.mounted || p.Spec.NodeName != "", referenced: u.referenced || !workload.PodEnded(p)}
 		}
 	}
 	return uses

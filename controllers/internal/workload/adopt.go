@@ -1,4 +1,4 @@
-package controllers
+package workload
 
 import (
 	corev1 "k8s.io/api/core/v1"
@@ -14,45 +14,45 @@ import (
 // Whose children are whose: an owner controls what names it as its controller and fits its selector. What does not fit any
 // more is let go, and a stray that fits is adopted.
 
-// claims says what an owner wants to control.
-type claims[T runtime.Object] struct {
-	gr       schema.GroupResource
-	owner    metav1.Object
-	gvk      schema.GroupVersionKind // of the owner
-	selector labels.Selector
-	// member says what must hold beside the selector; nil: nothing.
-	member func(T) bool
-	// spared are neither let go nor adopted; nil: none are.
-	spared func(T) bool
-	// finalizer is put on what is adopted, and taken from what is let go.
-	finalizer string
+// Claims says what an owner wants to control.
+type Claims[T runtime.Object] struct {
+	Resource schema.GroupResource
+	Owner    metav1.Object
+	Kind     schema.GroupVersionKind // of the owner
+	Selector labels.Selector
+	// Member says what must hold beside the selector; nil: nothing.
+	Member func(T) bool
+	// Spared are neither let go nor adopted; nil: none are.
+	Spared func(T) bool
+	// Finalizer is put on what is adopted, and taken from what is let go.
+	Finalizer string
 }
 
-func (c *claims[T]) fits(obj T) bool {
-	return c.selector.Matches(labels.Set(reconcile.Meta(obj).GetLabels())) && (c.member == nil || c.member(obj))
+func (c *Claims[T]) fits(obj T) bool {
+	return c.Selector.Matches(labels.Set(reconcile.Meta(obj).GetLabels())) && (c.Member == nil || c.Member(obj))
 }
 
-func (c *claims[T]) free(obj T) bool { return c.spared == nil || !c.spared(obj) }
+func (c *Claims[T]) free(obj T) bool { return c.Spared == nil || !c.Spared(obj) }
 
-// claim gives the owner's children, those included that it adopts now. An owner that is being deleted changes nothing.
-func claim[T runtime.Object](v reconcile.View, k reconcile.Key, c claims[T], out *reconcile.Outcome) []T {
+// Claim gives the owner's children, those included that it adopts now. An owner that is being deleted changes nothing.
+func Claim[T runtime.Object](v reconcile.View, k reconcile.Key, c Claims[T], out *reconcile.Outcome) []T {
 	var mine []T
-	dying := c.owner.GetDeletionTimestamp() != nil
-	for _, obj := range reconcile.Typed[T](v.Owned(c.gr, c.owner.GetUID())) {
+	dying := c.Owner.GetDeletionTimestamp() != nil
+	for _, obj := range reconcile.Typed[T](v.Owned(c.Resource, c.Owner.GetUID())) {
 		switch {
-		case !metav1.IsControlledBy(reconcile.Meta(obj), c.owner):
+		case !metav1.IsControlledBy(reconcile.Meta(obj), c.Owner):
 		case c.fits(obj):
 			mine = append(mine, obj)
 		case !dying && c.free(obj):
-			out.Writes = append(out.Writes, release(k, c.gr, obj, c.owner.GetUID(), c.finalizer))
+			out.Writes = append(out.Writes, Release(k, c.Resource, obj, c.Owner.GetUID(), c.Finalizer))
 		}
 	}
-	if dying || c.selector.Empty() {
+	if dying || c.Selector.Empty() {
 		return mine
 	}
-	for _, obj := range reconcile.Typed[T](v.Strays(c.gr, c.owner.GetNamespace(), c.selector)) {
+	for _, obj := range reconcile.Typed[T](v.Strays(c.Resource, c.Owner.GetNamespace(), c.Selector)) {
 		if c.fits(obj) && c.free(obj) && reconcile.Meta(obj).GetDeletionTimestamp() == nil {
-			out.Writes = append(out.Writes, adoption(k, c.gr, obj, reconcile.ControllerRef(c.owner, c.gvk), c.finalizer))
+			out.Writes = append(out.Writes, adoption(k, c.Resource, obj, reconcile.ControllerRef(c.Owner, c.Kind), c.Finalizer))
 			mine = append(mine, obj)
 		}
 	}
@@ -79,8 +79,8 @@ func adoption[T runtime.Object](k reconcile.Key, gr schema.GroupResource, stray 
 	return w
 }
 
-// release makes the write that takes an object out of owner's control.
-func release[T runtime.Object](k reconcile.Key, gr schema.GroupResource, child T, owner types.UID, finalizer string) reconcile.Write {
+// Release makes the write that takes an object out of owner's control.
+func Release[T runtime.Object](k reconcile.Key, gr schema.GroupResource, child T, owner types.UID, finalizer string) reconcile.Write {
 	w := reconcile.Mutation(k, gr, "", child, func(now T) error {
 		m := reconcile.Meta(now)
 		m.SetOwnerReferences(reconcile.WithoutOwner(m.GetOwnerReferences(), owner))
@@ -91,9 +91,9 @@ func release[T runtime.Object](k reconcile.Key, gr schema.GroupResource, child T
 	return w
 }
 
-// podOwnerKeys maps changes of pods to the owners of a kind: the one that
+// PodOwnerKeys maps changes of pods to the owners of a kind: the one that
 // controls it (or did), or those that may adopt it.
-func podOwnerKeys(kind string, adopters func(v reconcile.View, pod *corev1.Pod) []reconcile.Key) reconcile.KeysFunc {
+func PodOwnerKeys(kind string, adopters func(v reconcile.View, pod *corev1.Pod) []reconcile.Key) reconcile.KeysFunc {
 	return func(v reconcile.View, c reconcile.Object) []reconcile.Key {
 		keys := reconcile.OwnerKeys(c, kind)
 		if len(keys) == 0 && reconcile.Strayed(c) {

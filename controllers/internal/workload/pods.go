@@ -1,4 +1,5 @@
-package controllers
+// Package workload holds what the controllers of pods share: adoption, pod writes and revision history.
+package workload
 
 import (
 	"math"
@@ -15,29 +16,29 @@ import (
 
 // Kinds that more than one controller refers to.
 var (
-	podKind         = corev1.SchemeGroupVersion.WithKind("Pod")
-	deploymentKind  = appsv1.SchemeGroupVersion.WithKind("Deployment")
-	replicaSetKind  = appsv1.SchemeGroupVersion.WithKind("ReplicaSet")
-	statefulSetKind = appsv1.SchemeGroupVersion.WithKind("StatefulSet")
+	PodKind         = corev1.SchemeGroupVersion.WithKind("Pod")
+	DeploymentKind  = appsv1.SchemeGroupVersion.WithKind("Deployment")
+	ReplicaSetKind  = appsv1.SchemeGroupVersion.WithKind("ReplicaSet")
+	StatefulSetKind = appsv1.SchemeGroupVersion.WithKind("StatefulSet")
 )
 
-// podActive says that a pod counts: it has not ended and is not on its way out.
-func podActive(p *corev1.Pod) bool {
-	return !podEnded(p) && p.DeletionTimestamp == nil
+// PodActive says that a pod counts: it has not ended and is not on its way out.
+func PodActive(p *corev1.Pod) bool {
+	return !PodEnded(p) && p.DeletionTimestamp == nil
 }
 
-// podEnded says that no container of the pod will run again.
-func podEnded(p *corev1.Pod) bool {
+// PodEnded says that no container of the pod will run again.
+func PodEnded(p *corev1.Pod) bool {
 	return p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed
 }
 
-// podTerminating says that a pod is on its way out.
-func podTerminating(p *corev1.Pod) bool {
-	return !podEnded(p) && p.DeletionTimestamp != nil
+// PodTerminating says that a pod is on its way out.
+func PodTerminating(p *corev1.Pod) bool {
+	return !PodEnded(p) && p.DeletionTimestamp != nil
 }
 
-// podCondition finds a condition, nil when there is none.
-func podCondition(p *corev1.Pod, t corev1.PodConditionType) *corev1.PodCondition {
+// PodCondition finds a condition, nil when there is none.
+func PodCondition(p *corev1.Pod, t corev1.PodConditionType) *corev1.PodCondition {
 	for i := range p.Status.Conditions {
 		if p.Status.Conditions[i].Type == t {
 			return &p.Status.Conditions[i]
@@ -46,35 +47,35 @@ func podCondition(p *corev1.Pod, t corev1.PodConditionType) *corev1.PodCondition
 	return nil
 }
 
-// podReady says that the pod's Ready condition is True.
-func podReady(p *corev1.Pod) bool {
-	c := podCondition(p, corev1.PodReady)
+// PodReady says that the pod's Ready condition is True.
+func PodReady(p *corev1.Pod) bool {
+	c := PodCondition(p, corev1.PodReady)
 	return c != nil && c.Status == corev1.ConditionTrue
 }
 
-// availableAt is when a ready pod has been ready for long enough.
-func availableAt(p *corev1.Pod, minReadySeconds int32) time.Time {
-	c := podCondition(p, corev1.PodReady)
+// AvailableAt is when a ready pod has been ready for long enough.
+func AvailableAt(p *corev1.Pod, minReadySeconds int32) time.Time {
+	c := PodCondition(p, corev1.PodReady)
 	if c == nil {
 		return time.Time{}
 	}
 	return c.LastTransitionTime.Add(time.Duration(minReadySeconds) * time.Second)
 }
 
-// podAvailable says that a pod has been ready for minReadySeconds.
-func podAvailable(p *corev1.Pod, minReadySeconds int32, now time.Time) bool {
-	if !podReady(p) {
+// PodAvailable says that a pod has been ready for minReadySeconds.
+func PodAvailable(p *corev1.Pod, minReadySeconds int32, now time.Time) bool {
+	if !PodReady(p) {
 		return false
 	}
 	if minReadySeconds == 0 {
 		return true
 	}
-	at := availableAt(p, minReadySeconds)
+	at := AvailableAt(p, minReadySeconds)
 	return !at.IsZero() && !at.After(now)
 }
 
-// podFromTemplate is the pod that an owner wants.
-func podFromTemplate(t *corev1.PodTemplateSpec, owner metav1.Object, ref metav1.OwnerReference) *corev1.Pod {
+// PodFromTemplate is the pod that an owner wants.
+func PodFromTemplate(t *corev1.PodTemplateSpec, owner metav1.Object, ref metav1.OwnerReference) *corev1.Pod {
 	t = t.DeepCopy()
 	prefix := owner.GetName() + "-"
 	if len(prefix) > 253 {
@@ -140,10 +141,10 @@ func ageRank(a, b, now time.Time) int {
 	return rank(a) - rank(b)
 }
 
-// rankForDeletion sorts pods so that those that are missed least come first:
+// RankForDeletion sorts pods so that those that are missed least come first:
 // unassigned, pending, unready, cheap, crowded, young, often restarted ones. crowd
 // is how many related pods are on a node.
-func rankForDeletion(pods []*corev1.Pod, crowd map[string]int, now time.Time) {
+func RankForDeletion(pods []*corev1.Pod, crowd map[string]int, now time.Time) {
 	sort.SliceStable(pods, func(i, j int) bool { return missedLess(pods[i], pods[j], crowd, now) })
 }
 
@@ -155,8 +156,8 @@ func missedLess(a, b *corev1.Pod, crowd map[string]int, now time.Time) bool {
 	if phaseRank(a) != phaseRank(b) {
 		return phaseRank(a) < phaseRank(b)
 	}
-	if podReady(a) != podReady(b) {
-		return !podReady(a)
+	if PodReady(a) != PodReady(b) {
+		return !PodReady(a)
 	}
 	if deletionCost(a) != deletionCost(b) {
 		return deletionCost(a) < deletionCost(b)
@@ -164,8 +165,8 @@ func missedLess(a, b *corev1.Pod, crowd map[string]int, now time.Time) bool {
 	if crowd[a.Spec.NodeName] != crowd[b.Spec.NodeName] {
 		return crowd[a.Spec.NodeName] > crowd[b.Spec.NodeName]
 	}
-	if podReady(a) {
-		at, bt := availableAt(a, 0), availableAt(b, 0)
+	if PodReady(a) {
+		at, bt := AvailableAt(a, 0), AvailableAt(b, 0)
 		if !at.Equal(bt) {
 			return youngerFirst(at, bt, a, b, now)
 		}

@@ -1,4 +1,4 @@
-package controllers
+package workload
 
 import (
 	"testing"
@@ -10,7 +10,7 @@ import (
 // The hashes are those that a real cluster gives these templates.
 func TestTemplateHashIsUpstreams(t *testing.T) {
 	for image, want := range map[string]string{"nginx:1": "bfbd49cc7", "nginx:2": "664bbf55cb"} {
-		if got := templateHash(webTemplate(image), nil); got != want {
+		if got := TemplateHash(webTemplate(image), nil); got != want {
 			t.Errorf("hash of %s: got %s, want %s", image, got, want)
 		}
 	}
