@@ -1,6 +1,10 @@
 package controllers
 
-import "time"
+import (
+	"time"
+
+	"kuberow/controllers/internal/deployment"
+)
 
 // Options are what controllers can be told.
 type Options struct {
@@ -30,7 +34,7 @@ func All(o Options) []Controller {
 		ServiceAccountToken(o.SignToken),
 		LegacyTokenCleaner(),
 		RootCA(),
-		Deployment(),
+		deployment.New(),
 		ReplicaSet(),
 		ReplicationController(),
 		EndpointsController(),

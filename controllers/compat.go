@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/user"
 
+	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/reconcile"
 )
 
@@ -110,3 +111,6 @@ func Gone(err error) bool { return reconcile.Gone(err) }
 
 // There calls [reconcile.There].
 func There(err error) bool { return reconcile.There(err) }
+
+// Deployment calls [deployment.New].
+func Deployment() Controller { return deployment.New() }

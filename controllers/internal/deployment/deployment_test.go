@@ -1,4 +1,4 @@
-package controllers_test
+package deployment_test
 
 import (
 	"testing"

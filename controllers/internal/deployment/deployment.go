@@ -1,4 +1,5 @@
-package controllers
+// Package deployment implements the Deployment controller.
+package deployment
 
 import (
 	"fmt"
@@ -23,8 +24,8 @@ import (
 // status is written once, at the end. What a rollout has not reached yet the next
 // step does: every write here wakes the key again.
 
-// Deployment is deployment-controller.
-func Deployment() reconcile.Controller {
+// New is deployment-controller.
+func New() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "deployment-controller",
 		For:  reconcile.Deployments,
