@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kuberow/controllers/internal/deployment"
+	"kuberow/controllers/internal/replicaset"
 )
 
 // Options are what controllers can be told.
@@ -35,8 +36,8 @@ func All(o Options) []Controller {
 		LegacyTokenCleaner(),
 		RootCA(),
 		deployment.New(),
-		ReplicaSet(),
-		ReplicationController(),
+		replicaset.New(),
+		replicaset.ReplicationController(),
 		EndpointsController(),
 		EndpointSlice(),
 		EndpointSliceMirroring(),

@@ -8,6 +8,7 @@ import (
 
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/replicaset"
 )
 
 // This file exposes the public API. The declarations and their documentation are in the packages under internal.
@@ -114,3 +115,9 @@ func There(err error) bool { return reconcile.There(err) }
 
 // Deployment calls [deployment.New].
 func Deployment() Controller { return deployment.New() }
+
+// ReplicaSet calls [replicaset.New].
+func ReplicaSet() Controller { return replicaset.New() }
+
+// ReplicationController calls [replicaset.ReplicationController].
+func ReplicationController() Controller { return replicaset.ReplicationController() }

@@ -1,4 +1,5 @@
-package controllers
+// Package replicaset implements the ReplicaSet and ReplicationController controllers.
+package replicaset
 
 import (
 	appsv1 "k8s.io/api/apps/v1"
@@ -12,8 +13,8 @@ import (
 // The ReplicaSet controller keeps as many pods as spec.replicas says.
 // Key: a ReplicaSet. Woken by it and by its pods.
 
-// ReplicaSet is replicaset-controller.
-func ReplicaSet() reconcile.Controller {
+// New is replicaset-controller.
+func New() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "replicaset-controller",
 		For:  reconcile.ReplicaSets,

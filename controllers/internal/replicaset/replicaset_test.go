@@ -1,4 +1,4 @@
-package controllers_test
+package replicaset_test
 
 import (
 	"errors"
