@@ -5,6 +5,7 @@ import (
 
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/replicaset"
+	"kuberow/controllers/internal/statefulset"
 )
 
 // Options are what controllers can be told.
@@ -54,7 +55,7 @@ func All(o Options) []Controller {
 		CronJob(),
 		TTLAfterFinished(),
 		ResourceQuota(),
-		StatefulSet(),
+		statefulset.New(),
 		DaemonSet(),
 		Disruption(),
 		Autoscaler(),

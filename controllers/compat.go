@@ -9,6 +9,7 @@ import (
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/replicaset"
+	"kuberow/controllers/internal/statefulset"
 )
 
 // This file exposes the public API. The declarations and their documentation are in the packages under internal.
@@ -121,3 +122,6 @@ func ReplicaSet() Controller { return replicaset.New() }
 
 // ReplicationController calls [replicaset.ReplicationController].
 func ReplicationController() Controller { return replicaset.ReplicationController() }
+
+// StatefulSet calls [statefulset.New].
+func StatefulSet() Controller { return statefulset.New() }

@@ -1,4 +1,5 @@
-package controllers
+// Package statefulset implements the StatefulSet controller.
+package statefulset
 
 import (
 	"fmt"
@@ -23,8 +24,8 @@ import (
 // Ordered (the default), a step does at most one thing to pods, and nothing while an earlier pod is not available: create the
 // first missing one, else delete the last surplus one, else delete the last outdated one. Parallel, it does all of each.
 
-// StatefulSet is statefulset-controller.
-func StatefulSet() reconcile.Controller {
+// New is statefulset-controller.
+func New() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "statefulset-controller",
 		For:  reconcile.StatefulSets,

@@ -1,4 +1,4 @@
-package controllers_test
+package statefulset_test
 
 import (
 	"slices"
