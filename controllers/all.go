@@ -3,6 +3,7 @@ package controllers
 import (
 	"time"
 
+	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/replicaset"
 	"kuberow/controllers/internal/statefulset"
@@ -56,7 +57,7 @@ func All(o Options) []Controller {
 		TTLAfterFinished(),
 		ResourceQuota(),
 		statefulset.New(),
-		DaemonSet(),
+		daemonset.New(),
 		Disruption(),
 		Autoscaler(),
 		VolumeBinder(),

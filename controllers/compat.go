@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/user"
 
+	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/replicaset"
@@ -125,3 +126,6 @@ func ReplicationController() Controller { return replicaset.ReplicationControlle
 
 // StatefulSet calls [statefulset.New].
 func StatefulSet() Controller { return statefulset.New() }
+
+// DaemonSet calls [daemonset.New].
+func DaemonSet() Controller { return daemonset.New() }

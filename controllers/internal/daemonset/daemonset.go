@@ -1,4 +1,5 @@
-package controllers
+// Package daemonset implements the DaemonSet controller.
+package daemonset
 
 import (
 	"fmt"
@@ -26,8 +27,8 @@ const failedDaemonRest = 5 * time.Second
 
 var daemonSetKind = appsv1.SchemeGroupVersion.WithKind("DaemonSet")
 
-// DaemonSet is daemonset-controller.
-func DaemonSet() reconcile.Controller {
+// New is daemonset-controller.
+func New() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "daemonset-controller", Account: "daemon-set-controller",
 		For: reconcile.DaemonSets,

@@ -1,4 +1,4 @@
-package controllers_test
+package daemonset_test
 
 import (
 	"fmt"
