@@ -5,6 +5,7 @@ import (
 
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
+	"kuberow/controllers/internal/job"
 	"kuberow/controllers/internal/replicaset"
 	"kuberow/controllers/internal/statefulset"
 )
@@ -52,9 +53,9 @@ func All(o Options) []Controller {
 		NodeTTL(),
 		TaintEviction(),
 		PodGC(),
-		Job(),
-		CronJob(),
-		TTLAfterFinished(),
+		job.New(),
+		job.CronJob(),
+		job.TTLAfterFinished(),
 		ResourceQuota(),
 		statefulset.New(),
 		daemonset.New(),

@@ -8,6 +8,7 @@ import (
 
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
+	"kuberow/controllers/internal/job"
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/replicaset"
 	"kuberow/controllers/internal/statefulset"
@@ -129,3 +130,12 @@ func StatefulSet() Controller { return statefulset.New() }
 
 // DaemonSet calls [daemonset.New].
 func DaemonSet() Controller { return daemonset.New() }
+
+// Job calls [job.New].
+func Job() Controller { return job.New() }
+
+// CronJob calls [job.CronJob].
+func CronJob() Controller { return job.CronJob() }
+
+// TTLAfterFinished calls [job.TTLAfterFinished].
+func TTLAfterFinished() Controller { return job.TTLAfterFinished() }

@@ -1,4 +1,5 @@
-package controllers
+// Package job implements the Job, CronJob and TTL-after-finished controllers.
+package job
 
 import (
 	"slices"
@@ -29,8 +30,8 @@ const (
 
 var jobKind = batchv1.SchemeGroupVersion.WithKind("Job")
 
-// Job is job-controller.
-func Job() reconcile.Controller {
+// New is job-controller.
+func New() reconcile.Controller {
 	return reconcile.Controller{
 		Name: jobComponent,
 		For:  reconcile.Jobs,

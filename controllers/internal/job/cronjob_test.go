@@ -1,4 +1,4 @@
-package controllers_test
+package job_test
 
 import (
 	"fmt"
