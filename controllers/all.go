@@ -7,6 +7,7 @@ import (
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/job"
 	"kuberow/controllers/internal/replicaset"
+	"kuberow/controllers/internal/service"
 	"kuberow/controllers/internal/statefulset"
 )
 
@@ -41,9 +42,9 @@ func All(o Options) []Controller {
 		deployment.New(),
 		replicaset.New(),
 		replicaset.ReplicationController(),
-		EndpointsController(),
-		EndpointSlice(),
-		EndpointSliceMirroring(),
+		service.EndpointsController(),
+		service.EndpointSlice(),
+		service.EndpointSliceMirroring(),
 		GarbageCollector(),
 		ClusterRoleAggregation(),
 		CertificateSigning(o.Sign),
@@ -67,7 +68,7 @@ func All(o Options) []Controller {
 		ClaimProtection(),
 		VolumeProtection(),
 		AttributesClassProtection(),
-		ServiceCIDR(),
+		service.ServiceCIDR(),
 		PolicyStatus(o.CheckTypes),
 	}
 }

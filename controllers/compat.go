@@ -11,6 +11,7 @@ import (
 	"kuberow/controllers/internal/job"
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/replicaset"
+	"kuberow/controllers/internal/service"
 	"kuberow/controllers/internal/statefulset"
 )
 
@@ -139,3 +140,15 @@ func CronJob() Controller { return job.CronJob() }
 
 // TTLAfterFinished calls [job.TTLAfterFinished].
 func TTLAfterFinished() Controller { return job.TTLAfterFinished() }
+
+// EndpointSlice calls [service.EndpointSlice].
+func EndpointSlice() Controller { return service.EndpointSlice() }
+
+// EndpointsController calls [service.EndpointsController].
+func EndpointsController() Controller { return service.EndpointsController() }
+
+// EndpointSliceMirroring calls [service.EndpointSliceMirroring].
+func EndpointSliceMirroring() Controller { return service.EndpointSliceMirroring() }
+
+// ServiceCIDR calls [service.ServiceCIDR].
+func ServiceCIDR() Controller { return service.ServiceCIDR() }

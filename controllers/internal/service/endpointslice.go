@@ -1,4 +1,5 @@
-package controllers
+// Package service implements the Endpoints, EndpointSlice and ServiceCIDR controllers.
+package service
 
 import (
 	"maps"

@@ -1,4 +1,4 @@
-package controllers_test
+package service_test
 
 import (
 	"fmt"
