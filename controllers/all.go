@@ -6,6 +6,7 @@ import (
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/job"
+	"kuberow/controllers/internal/node"
 	"kuberow/controllers/internal/replicaset"
 	"kuberow/controllers/internal/service"
 	"kuberow/controllers/internal/statefulset"
@@ -33,7 +34,7 @@ type Options struct {
 // RunUntilQuiet runs them. The scheduler and the kubelet are made by their own packages.
 func All(o Options) []Controller {
 	return []Controller{
-		NodeFleet(o.Fleet),
+		node.NodeFleet(o.Fleet),
 		newNamespace(o.Others, o.NamespaceDelay),
 		ServiceAccountDefault(),
 		ServiceAccountToken(o.SignToken),
@@ -50,10 +51,10 @@ func All(o Options) []Controller {
 		CertificateSigning(o.Sign),
 		CertificateApproving(),
 		CertificateCleaner(),
-		NodeLifecycle(),
-		NodeTTL(),
-		TaintEviction(),
-		PodGC(),
+		node.NodeLifecycle(),
+		node.NodeTTL(),
+		node.TaintEviction(),
+		node.PodGC(),
 		job.New(),
 		job.CronJob(),
 		job.TTLAfterFinished(),

@@ -9,6 +9,7 @@ import (
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/job"
+	"kuberow/controllers/internal/node"
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/replicaset"
 	"kuberow/controllers/internal/service"
@@ -152,3 +153,24 @@ func EndpointSliceMirroring() Controller { return service.EndpointSliceMirroring
 
 // ServiceCIDR calls [service.ServiceCIDR].
 func ServiceCIDR() Controller { return service.ServiceCIDR() }
+
+// Fleet is [node.Fleet].
+type Fleet = node.Fleet
+
+// NodeLifecycle calls [node.NodeLifecycle].
+func NodeLifecycle() Controller { return node.NodeLifecycle() }
+
+// FleetNames calls [node.FleetNames].
+func FleetNames(n int) []string { return node.FleetNames(n) }
+
+// NodeFleet calls [node.NodeFleet].
+func NodeFleet(f Fleet) Controller { return node.NodeFleet(f) }
+
+// NodeTTL calls [node.NodeTTL].
+func NodeTTL() Controller { return node.NodeTTL() }
+
+// PodGC calls [node.PodGC].
+func PodGC() Controller { return node.PodGC() }
+
+// TaintEviction calls [node.TaintEviction].
+func TaintEviction() Controller { return node.TaintEviction() }

@@ -1,4 +1,4 @@
-package controllers_test
+package node_test
 
 import (
 	"testing"

@@ -1,4 +1,5 @@
-package controllers
+// Package node implements the controllers that register and monitor nodes and remove pods from failed ones.
+package node
 
 import (
 	"fmt"
