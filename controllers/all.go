@@ -10,6 +10,7 @@ import (
 	"kuberow/controllers/internal/replicaset"
 	"kuberow/controllers/internal/service"
 	"kuberow/controllers/internal/statefulset"
+	"kuberow/controllers/internal/volume"
 )
 
 // Options are what controllers can be told.
@@ -63,12 +64,12 @@ func All(o Options) []Controller {
 		daemonset.New(),
 		Disruption(),
 		Autoscaler(),
-		VolumeBinder(),
-		VolumeProvisioner(o.RemoveVolume),
-		EphemeralVolume(),
-		ClaimProtection(),
-		VolumeProtection(),
-		AttributesClassProtection(),
+		volume.VolumeBinder(),
+		volume.VolumeProvisioner(o.RemoveVolume),
+		volume.EphemeralVolume(),
+		volume.ClaimProtection(),
+		volume.VolumeProtection(),
+		volume.AttributesClassProtection(),
 		service.ServiceCIDR(),
 		PolicyStatus(o.CheckTypes),
 	}

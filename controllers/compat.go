@@ -14,6 +14,7 @@ import (
 	"kuberow/controllers/internal/replicaset"
 	"kuberow/controllers/internal/service"
 	"kuberow/controllers/internal/statefulset"
+	"kuberow/controllers/internal/volume"
 )
 
 // This file exposes the public API. The declarations and their documentation are in the packages under internal.
@@ -174,3 +175,33 @@ func PodGC() Controller { return node.PodGC() }
 
 // TaintEviction calls [node.TaintEviction].
 func TaintEviction() Controller { return node.TaintEviction() }
+
+// Types of package volume.
+type (
+	RemoveVolume = volume.RemoveVolume
+	VolumeStock  = volume.VolumeStock
+)
+
+// VolumeDriver is [volume.VolumeDriver].
+const VolumeDriver = volume.VolumeDriver
+
+// VolumeBinder calls [volume.VolumeBinder].
+func VolumeBinder() Controller { return volume.VolumeBinder() }
+
+// EphemeralVolume calls [volume.EphemeralVolume].
+func EphemeralVolume() Controller { return volume.EphemeralVolume() }
+
+// ClaimProtection calls [volume.ClaimProtection].
+func ClaimProtection() Controller { return volume.ClaimProtection() }
+
+// VolumeProtection calls [volume.VolumeProtection].
+func VolumeProtection() Controller { return volume.VolumeProtection() }
+
+// AttributesClassProtection calls [volume.AttributesClassProtection].
+func AttributesClassProtection() Controller { return volume.AttributesClassProtection() }
+
+// VolumeProvisioner calls [volume.VolumeProvisioner].
+func VolumeProvisioner(remove RemoveVolume) Controller { return volume.VolumeProvisioner(remove) }
+
+// NewVolumeStock calls [volume.NewVolumeStock].
+func NewVolumeStock(v View) *VolumeStock { return volume.NewVolumeStock(v) }

@@ -1,4 +1,4 @@
-package controllers_test
+package volume_test
 
 import (
 	"slices"

@@ -1,4 +1,5 @@
-package controllers
+// Package volume implements the controllers that provision, bind and protect persistent volumes.
+package volume
 
 import (
 	"fmt"
