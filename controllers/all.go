@@ -3,6 +3,7 @@ package controllers
 import (
 	"time"
 
+	"kuberow/controllers/internal/auth"
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/job"
@@ -37,10 +38,10 @@ func All(o Options) []Controller {
 	return []Controller{
 		node.NodeFleet(o.Fleet),
 		newNamespace(o.Others, o.NamespaceDelay),
-		ServiceAccountDefault(),
-		ServiceAccountToken(o.SignToken),
-		LegacyTokenCleaner(),
-		RootCA(),
+		auth.ServiceAccountDefault(),
+		auth.ServiceAccountToken(o.SignToken),
+		auth.LegacyTokenCleaner(),
+		auth.RootCA(),
 		deployment.New(),
 		replicaset.New(),
 		replicaset.ReplicationController(),
@@ -48,10 +49,10 @@ func All(o Options) []Controller {
 		service.EndpointSlice(),
 		service.EndpointSliceMirroring(),
 		GarbageCollector(),
-		ClusterRoleAggregation(),
-		CertificateSigning(o.Sign),
-		CertificateApproving(),
-		CertificateCleaner(),
+		auth.ClusterRoleAggregation(),
+		auth.CertificateSigning(o.Sign),
+		auth.CertificateApproving(),
+		auth.CertificateCleaner(),
 		node.NodeLifecycle(),
 		node.NodeTTL(),
 		node.TaintEviction(),

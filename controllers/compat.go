@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/user"
 
+	"kuberow/controllers/internal/auth"
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/job"
@@ -205,3 +206,33 @@ func VolumeProvisioner(remove RemoveVolume) Controller { return volume.VolumePro
 
 // NewVolumeStock calls [volume.NewVolumeStock].
 func NewVolumeStock(v View) *VolumeStock { return volume.NewVolumeStock(v) }
+
+// Types of package auth.
+type (
+	SignCertificate = auth.SignCertificate
+	SignToken       = auth.SignToken
+)
+
+// ServiceAccountDefault calls [auth.ServiceAccountDefault].
+func ServiceAccountDefault() Controller { return auth.ServiceAccountDefault() }
+
+// RootCA calls [auth.RootCA].
+func RootCA() Controller { return auth.RootCA() }
+
+// CertificateApproving calls [auth.CertificateApproving].
+func CertificateApproving() Controller { return auth.CertificateApproving() }
+
+// CertificateCleaner calls [auth.CertificateCleaner].
+func CertificateCleaner() Controller { return auth.CertificateCleaner() }
+
+// CertificateSigning calls [auth.CertificateSigning].
+func CertificateSigning(sign SignCertificate) Controller { return auth.CertificateSigning(sign) }
+
+// ClusterRoleAggregation calls [auth.ClusterRoleAggregation].
+func ClusterRoleAggregation() Controller { return auth.ClusterRoleAggregation() }
+
+// LegacyTokenCleaner calls [auth.LegacyTokenCleaner].
+func LegacyTokenCleaner() Controller { return auth.LegacyTokenCleaner() }
+
+// ServiceAccountToken calls [auth.ServiceAccountToken].
+func ServiceAccountToken(sign SignToken) Controller { return auth.ServiceAccountToken(sign) }

@@ -1,4 +1,4 @@
-package controllers
+package auth
 
 import (
 	certificatesv1 "k8s.io/api/certificates/v1"

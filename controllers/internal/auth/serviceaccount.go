@@ -1,4 +1,5 @@
-package controllers
+// Package auth implements the controllers for service accounts, certificates and aggregated ClusterRoles.
+package auth
 
 import (
 	corev1 "k8s.io/api/core/v1"

@@ -1,4 +1,4 @@
-package controllers_test
+package auth_test
 
 import (
 	"crypto/ecdsa"
