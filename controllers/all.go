@@ -3,6 +3,7 @@ package controllers
 import (
 	"time"
 
+	"kuberow/controllers/internal/apiserver"
 	"kuberow/controllers/internal/auth"
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
@@ -72,6 +73,6 @@ func All(o Options) []Controller {
 		volume.VolumeProtection(),
 		volume.AttributesClassProtection(),
 		service.ServiceCIDR(),
-		PolicyStatus(o.CheckTypes),
+		apiserver.PolicyStatus(o.CheckTypes),
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/user"
 
+	"kuberow/controllers/internal/apiserver"
 	"kuberow/controllers/internal/auth"
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
@@ -236,3 +237,38 @@ func LegacyTokenCleaner() Controller { return auth.LegacyTokenCleaner() }
 
 // ServiceAccountToken calls [auth.ServiceAccountToken].
 func ServiceAccountToken(sign SignToken) Controller { return auth.ServiceAccountToken(sign) }
+
+// Types of package apiserver.
+type (
+	Kept           = apiserver.Kept
+	CheckAPIServer = apiserver.CheckAPIServer
+	CheckTypes     = apiserver.CheckTypes
+)
+
+// ServerOwn calls [apiserver.ServerOwn].
+func ServerOwn(keep func() []Kept, check CheckAPIServer) []Controller {
+	return apiserver.ServerOwn(keep, check)
+}
+
+// APIServiceAvailability calls [apiserver.APIServiceAvailability].
+func APIServiceAvailability(check CheckAPIServer) Controller {
+	return apiserver.APIServiceAvailability(check)
+}
+
+// APIServiceRegistration calls [apiserver.APIServiceRegistration].
+func APIServiceRegistration() Controller { return apiserver.APIServiceRegistration() }
+
+// DefinitionFinalizer calls [apiserver.DefinitionFinalizer].
+func DefinitionFinalizer() Controller { return apiserver.DefinitionFinalizer() }
+
+// DefinitionNames calls [apiserver.DefinitionNames].
+func DefinitionNames() Controller { return apiserver.DefinitionNames() }
+
+// FlowSchemaStatus calls [apiserver.FlowSchemaStatus].
+func FlowSchemaStatus() Controller { return apiserver.FlowSchemaStatus() }
+
+// Keeper calls [apiserver.Keeper].
+func Keeper(keep func() []Kept) Controller { return apiserver.Keeper(keep) }
+
+// PolicyStatus calls [apiserver.PolicyStatus].
+func PolicyStatus(check CheckTypes) Controller { return apiserver.PolicyStatus(check) }

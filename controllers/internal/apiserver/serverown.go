@@ -1,4 +1,5 @@
-package controllers
+// Package apiserver implements the controllers for objects that configure the API server, such as CRDs.
+package apiserver
 
 import (
 	"k8s.io/apimachinery/pkg/runtime"

@@ -1,4 +1,4 @@
-package controllers_test
+package apiserver_test
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package controllers
+package apiserver
 
 import (
 	registrationv1 "k8s.io/api/admissionregistration/v1"
