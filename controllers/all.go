@@ -8,6 +8,7 @@ import (
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/job"
+	"kuberow/controllers/internal/namespace"
 	"kuberow/controllers/internal/node"
 	"kuberow/controllers/internal/replicaset"
 	"kuberow/controllers/internal/service"
@@ -38,7 +39,7 @@ type Options struct {
 func All(o Options) []Controller {
 	return []Controller{
 		node.NodeFleet(o.Fleet),
-		newNamespace(o.Others, o.NamespaceDelay),
+		namespace.New(o.Others, o.NamespaceDelay),
 		auth.ServiceAccountDefault(),
 		auth.ServiceAccountToken(o.SignToken),
 		auth.LegacyTokenCleaner(),
@@ -61,7 +62,7 @@ func All(o Options) []Controller {
 		job.New(),
 		job.CronJob(),
 		job.TTLAfterFinished(),
-		ResourceQuota(),
+		namespace.ResourceQuota(),
 		statefulset.New(),
 		daemonset.New(),
 		Disruption(),

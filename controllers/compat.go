@@ -11,6 +11,7 @@ import (
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/job"
+	"kuberow/controllers/internal/namespace"
 	"kuberow/controllers/internal/node"
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/replicaset"
@@ -272,3 +273,12 @@ func Keeper(keep func() []Kept) Controller { return apiserver.Keeper(keep) }
 
 // PolicyStatus calls [apiserver.PolicyStatus].
 func PolicyStatus(check CheckTypes) Controller { return apiserver.PolicyStatus(check) }
+
+// Namespace is namespace-controller; others is nil where there are none.
+func Namespace(others OtherServers) reconcile.Controller { return namespace.New(others, 0) }
+
+// OtherServers is [namespace.OtherServers].
+type OtherServers = namespace.OtherServers
+
+// ResourceQuota calls [namespace.ResourceQuota].
+func ResourceQuota() Controller { return namespace.ResourceQuota() }

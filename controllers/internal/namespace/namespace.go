@@ -1,4 +1,5 @@
-package controllers
+// Package namespace implements the Namespace and ResourceQuota controllers.
+package namespace
 
 import (
 	"context"
@@ -35,12 +36,9 @@ type OtherServers interface {
 	Empty(ctx context.Context, namespace string) (left map[string]int, err error)
 }
 
-// Namespace is namespace-controller; others is nil where there are none.
-func Namespace(others OtherServers) reconcile.Controller { return newNamespace(others, 0) }
-
-// newNamespace returns namespace-controller. others may be nil. The controller leaves a namespace alone for delay after
+// New returns namespace-controller. others may be nil. The controller leaves a namespace alone for delay after
 // its deletion, because kubectl delete -f fails if an object in the manifest is already gone.
-func newNamespace(others OtherServers, delay time.Duration) reconcile.Controller {
+func New(others OtherServers, delay time.Duration) reconcile.Controller {
 	return reconcile.Controller{
 		Name: "namespace-controller",
 		Keys: reconcile.Watches{

@@ -1,4 +1,4 @@
-package controllers_test
+package namespace_test
 
 import (
 	"testing"
