@@ -5,6 +5,7 @@ import (
 
 	"kuberow/controllers/internal/apiserver"
 	"kuberow/controllers/internal/auth"
+	"kuberow/controllers/internal/autoscaler"
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/job"
@@ -66,7 +67,7 @@ func All(o Options) []Controller {
 		statefulset.New(),
 		daemonset.New(),
 		Disruption(),
-		Autoscaler(),
+		autoscaler.New(),
 		volume.VolumeBinder(),
 		volume.VolumeProvisioner(o.RemoveVolume),
 		volume.EphemeralVolume(),

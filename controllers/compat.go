@@ -8,6 +8,7 @@ import (
 
 	"kuberow/controllers/internal/apiserver"
 	"kuberow/controllers/internal/auth"
+	"kuberow/controllers/internal/autoscaler"
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/job"
@@ -282,3 +283,6 @@ type OtherServers = namespace.OtherServers
 
 // ResourceQuota calls [namespace.ResourceQuota].
 func ResourceQuota() Controller { return namespace.ResourceQuota() }
+
+// Autoscaler calls [autoscaler.New].
+func Autoscaler() Controller { return autoscaler.New() }

@@ -1,4 +1,4 @@
-package controllers_test
+package autoscaler_test
 
 import (
 	"fmt"

@@ -1,4 +1,5 @@
-package controllers
+// Package autoscaler implements the HorizontalPodAutoscaler controller.
+package autoscaler
 
 import (
 	"fmt"
@@ -26,8 +27,8 @@ const autoscalerPeriod = 15 * time.Second
 
 var autoscalerKind = autoscalingv2.SchemeGroupVersion.WithKind("HorizontalPodAutoscaler")
 
-// Autoscaler is horizontal-pod-autoscaler-controller.
-func Autoscaler() reconcile.Controller {
+// New is horizontal-pod-autoscaler-controller.
+func New() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "horizontal-pod-autoscaler-controller", Account: "horizontal-pod-autoscaler",
 		For: reconcile.HorizontalPodAutoscalers,
