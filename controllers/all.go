@@ -8,6 +8,7 @@ import (
 	"kuberow/controllers/internal/autoscaler"
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
+	"kuberow/controllers/internal/disruption"
 	"kuberow/controllers/internal/job"
 	"kuberow/controllers/internal/namespace"
 	"kuberow/controllers/internal/node"
@@ -66,7 +67,7 @@ func All(o Options) []Controller {
 		namespace.ResourceQuota(),
 		statefulset.New(),
 		daemonset.New(),
-		Disruption(),
+		disruption.New(),
 		autoscaler.New(),
 		volume.VolumeBinder(),
 		volume.VolumeProvisioner(o.RemoveVolume),

@@ -11,6 +11,7 @@ import (
 	"kuberow/controllers/internal/autoscaler"
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
+	"kuberow/controllers/internal/disruption"
 	"kuberow/controllers/internal/job"
 	"kuberow/controllers/internal/namespace"
 	"kuberow/controllers/internal/node"
@@ -286,3 +287,6 @@ func ResourceQuota() Controller { return namespace.ResourceQuota() }
 
 // Autoscaler calls [autoscaler.New].
 func Autoscaler() Controller { return autoscaler.New() }
+
+// Disruption calls [disruption.New].
+func Disruption() Controller { return disruption.New() }

@@ -1,4 +1,4 @@
-package controllers_test
+package disruption_test
 
 import (
 	"fmt"

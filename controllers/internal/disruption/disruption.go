@@ -1,4 +1,5 @@
-package controllers
+// Package disruption implements the PodDisruptionBudget controller.
+package disruption
 
 import (
 	"fmt"
@@ -34,8 +35,8 @@ const (
 
 var budgetKind = policyv1.SchemeGroupVersion.WithKind("PodDisruptionBudget")
 
-// Disruption is disruption-controller.
-func Disruption() reconcile.Controller {
+// New is disruption-controller.
+func New() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "disruption-controller",
 		For:  reconcile.PodDisruptionBudgets,
