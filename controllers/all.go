@@ -9,6 +9,7 @@ import (
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/disruption"
+	"kuberow/controllers/internal/garbagecollector"
 	"kuberow/controllers/internal/job"
 	"kuberow/controllers/internal/namespace"
 	"kuberow/controllers/internal/node"
@@ -52,7 +53,7 @@ func All(o Options) []Controller {
 		service.EndpointsController(),
 		service.EndpointSlice(),
 		service.EndpointSliceMirroring(),
-		GarbageCollector(),
+		garbagecollector.New(),
 		auth.ClusterRoleAggregation(),
 		auth.CertificateSigning(o.Sign),
 		auth.CertificateApproving(),

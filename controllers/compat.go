@@ -12,6 +12,7 @@ import (
 	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/disruption"
+	"kuberow/controllers/internal/garbagecollector"
 	"kuberow/controllers/internal/job"
 	"kuberow/controllers/internal/namespace"
 	"kuberow/controllers/internal/node"
@@ -290,3 +291,6 @@ func Autoscaler() Controller { return autoscaler.New() }
 
 // Disruption calls [disruption.New].
 func Disruption() Controller { return disruption.New() }
+
+// GarbageCollector calls [garbagecollector.New].
+func GarbageCollector() Controller { return garbagecollector.New() }

@@ -1,4 +1,5 @@
-package controllers
+// Package garbagecollector implements the controller that deletes objects whose owners are gone.
+package garbagecollector
 
 import (
 	"slices"
@@ -22,8 +23,8 @@ import (
 //	resource, namespace, name   an object with owners, or one that waits for its dependents
 //	uid                         an object that is gone: its dependents are looked at
 
-// GarbageCollector is garbage-collector-controller.
-func GarbageCollector() reconcile.Controller {
+// New is garbage-collector-controller.
+func New() reconcile.Controller {
 	return reconcile.Controller{
 		Name:    "garbage-collector-controller",
 		Account: "generic-garbage-collector",

@@ -1,4 +1,4 @@
-package controllers_test
+package garbagecollector_test
 
 import (
 	"testing"
