@@ -1,19 +1,20 @@
-// Package heap lets the heap grow while the program starts. What is allocated then stays, so that collecting on the way only costs: three
-// collections while packages are initialised, a fifth of the time of a start. Nor does it come page by page: see pages_linux.go. Like package locale
-// it has a name that comes first in the alphabet.
+// Package heap raises the garbage collector's target while packages are initialized. Nearly everything allocated then
+// stays live, so collecting it only delays the start. Like package locale, its import path sorts first, so it is
+// initialized first. Only package main may import it.
 package heap
 
-import "runtime/debug"
-
-var (
-	usual      int
-	smallPages = largePages()
+import (
+	"os"
+	"runtime/debug"
 )
 
-func init() { usual = debug.SetGCPercent(400) }
+func init() { setUnlessConfigured(400) }
 
-// Usual ends the start: from here on the heap is what Go, or GOGC, would have it be.
-func Usual() {
-	debug.SetGCPercent(usual)
-	smallPages()
+// Usual restores Go's default target.
+func Usual() { setUnlessConfigured(100) }
+
+func setUnlessConfigured(percent int) {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(percent)
+	}
 }
