@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -37,6 +39,10 @@ func TestScripts(t *testing.T) {
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
+	}
+	// Under nohup, servers would inherit an ignored SIGHUP. A handled signal is reset to its default in a child.
+	if signal.Ignored(syscall.SIGHUP) {
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
 	}
 	docker := dockertest.Answers(t)
 	testscript.Run(t, testscript.Params{
@@ -215,14 +221,14 @@ func (s *server) end(signal os.Signal) {
 	s.cmd = nil
 }
 
-// cmdDown ends the server: gracefully, or with -kill as kill -9 does.
+// cmdDown stops the server with SIGINT, or with the signal that -kill or -hup names.
 func cmdDown(ts *testscript.TestScript, neg bool, args []string) {
 	s := ts.Value("server").(*server)
-	if len(args) > 0 && args[0] == "-kill" {
-		s.end(os.Kill)
-	} else {
-		s.end(os.Interrupt)
+	signal := map[string]os.Signal{"": os.Interrupt, "-kill": os.Kill, "-hup": syscall.SIGHUP}[strings.Join(args, " ")]
+	if signal == nil {
+		ts.Fatalf("usage: down [-kill | -hup]")
 	}
+	s.end(signal)
 	ts.Logf("%s", s.stderr)
 }
 

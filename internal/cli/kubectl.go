@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
@@ -42,7 +41,7 @@ It never reads your own kubeconfig; give --kubeconfig for another cluster.`,
 
 // Kubectl runs kubectl with arguments, and gives its exit status.
 func Kubectl(args []string) int {
-	signal.Reset(os.Interrupt, syscall.SIGTERM) // kubectl proxy and others end by the signal itself, and never look at a context
+	signal.Reset(stopSignals()...) // kubectl proxy and others end by the signal itself, and never look at a context
 	given := func(a string) bool { return a == "--kubeconfig" || strings.HasPrefix(a, "--kubeconfig=") }
 	resting := "" // the address where the cluster's server would be, if it ran
 	if !slices.ContainsFunc(args, given) && !envtest.StandsIn(os.Args[0]) {

@@ -27,7 +27,7 @@ func Called() string { return strings.TrimSuffix(filepath.Base(os.Args[0]), ".ex
 
 // Main does what the command line says, and ends the process. own are commands beside those of this package.
 func Main(own ...*cobra.Command) {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	ctx, stop := signal.NotifyContext(context.Background(), stopSignals()...)
 	defer stop()
 	var root *cobra.Command
 	switch Called() {
@@ -46,6 +46,16 @@ func Main(own ...*cobra.Command) {
 		}
 	}
 	play.Exit(statusOf(root.ExecuteContext(ctx)))
+}
+
+// stopSignals returns the signals that stop a command cleanly. Closing a terminal sends SIGHUP; under nohup it is
+// ignored, and must stay so.
+func stopSignals() []os.Signal {
+	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	if !signal.Ignored(syscall.SIGHUP) {
+		signals = append(signals, syscall.SIGHUP)
+	}
+	return signals
 }
 
 // statusOf prints an error, if there is one that nobody has printed.
