@@ -2,7 +2,9 @@
 export CGO_ENABLED ?= 0
 # The version that the kubectl inside of kuberow says, and tells the server as its User-Agent: request.agent keeps it.
 LDFLAGS = -s -w -X k8s.io/component-base/version.gitVersion=v1.37.2 -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=37 \
-	-X k8s.io/client-go/pkg/version.gitVersion=v1.37.2 -X k8s.io/client-go/pkg/version.gitCommit=
+	-X k8s.io/client-go/pkg/version.gitVersion=v1.37.2 -X k8s.io/client-go/pkg/version.gitCommit= \
+	-X kuberow/internal/cli.build=$(BUILD)
+BUILD ?= $(shell git describe --tags --always --dirty 2>/dev/null)
 KUBECTL = bin/kubectl-1.37
 KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 

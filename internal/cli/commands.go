@@ -45,13 +45,6 @@ func ServerCommands() []*cobra.Command {
 	return []*cobra.Command{serve(), proxyCommand(), dialCommand()}
 }
 
-func version() *cobra.Command {
-	return &cobra.Command{
-		Use: "version", Short: "print the version", Args: NoArgs,
-		Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), server.Version) },
-	}
-}
-
 func dataDir(c *cobra.Command, dir *string) {
 	c.Flags().StringVar(dir, "data-dir", server.DefaultConfig().DataDir, "directory of cluster.db; no server need run")
 }
@@ -65,10 +58,22 @@ func namespaced(c *cobra.Command, namespace *string) {
 	c.Flags().StringVarP(namespace, "namespace", "n", "default", "namespace of the object")
 }
 
+// misuse returns a UsageError that points to the command's help.
+func misuse(c *cobra.Command, format string, args ...any) error {
+	return Usage("%w; see %s --help", fmt.Errorf(format, args...), c.CommandPath())
+}
+
 // NoArgs refuses arguments.
 func NoArgs(c *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return Usage("%s takes no argument, and got %q; see kuberow %s --help", c.Name(), args[0], c.Name())
+		return misuse(c, "unexpected argument %q", args[0])
+	}
+	return nil
+}
+
+func noSubcommand(c *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		return misuse(c, "unknown command %q", args[0])
 	}
 	return nil
 }

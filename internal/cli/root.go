@@ -87,15 +87,22 @@ func kuberow(own []*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "kuberow",
 		Short:         "Kubernetes, row by row: a cluster in one process and one SQLite file",
+		Version:       server.Version + " (" + describeBuild() + ")",
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
-		return Usage("%w; kuberow %s --help lists the flags", err, c.Name())
-	})
-	root.CompletionOptions.HiddenDefaultCmd = true
+	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return misuse(c, "%w", err) })
+	root.Flags().Bool("version", false, "Print the version and the build") // without Cobra's -v, which serve uses
 	root.AddCommand(own...)
 	root.AddCommand(All()...)
+	// Cobra would add these only in Execute, after Main has looked for kubectl commands of the same names.
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	for _, c := range root.Commands() {
+		if c.HasSubCommands() && !c.Runnable() { // otherwise a misspelled subcommand prints the help and succeeds
+			c.Args, c.RunE = noSubcommand, func(c *cobra.Command, _ []string) error { return c.Help() }
+		}
+	}
 	for _, g := range groups {
 		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title})
 		for _, c := range root.Commands() {
