@@ -78,13 +78,14 @@ func noSubcommand(c *cobra.Command, args []string) error {
 	return nil
 }
 
+// objectOf returns KIND/NAME for both forms that kubectl accepts: KIND/NAME and KIND NAME.
+func objectOf(args []string) string { return strings.Join(args, "/") }
+
 func oneObject(c *cobra.Command, args []string) error {
-	if len(args) == 1 {
-		if kind, name, _ := strings.Cut(args[0], "/"); kind != "" && name != "" {
-			return nil
-		}
+	if kind, name, _ := strings.Cut(objectOf(args), "/"); kind == "" || name == "" || strings.Contains(name, "/") {
+		return misuse(c, "expected one KIND/NAME, such as pod/web-1")
 	}
-	return Usage("%s wants one KIND/NAME, such as pod/web-1; see kuberow %s --help", c.Name(), c.Name())
+	return nil
 }
 
 // resourceOf is what --kind means; "" stays all of them.

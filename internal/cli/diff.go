@@ -1,6 +1,13 @@
 package cli
 
 import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"unicode"
+
+	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/datadir"
@@ -8,45 +15,89 @@ import (
 )
 
 func diff() *cobra.Command {
-	var dir, kind string
+	var dir, namespace, kind string
 	c := &cobra.Command{
-		Use:   "diff MOMENT [MOMENT]",
-		Short: "print what differs between two moments, or between one and now",
-		Long: `Print the objects that differ between two moments, or between one and now, with every field that does. Events and heartbeats are left out.
+		Use:   "diff FROM [TO] [KIND[/NAME]]",
+		Short: "Show what changed between two revisions",
+		Long: `Show the objects and fields that differ between FROM and TO. TO defaults to the
+newest revision. Events and Leases are omitted unless you name them.
 
-A moment is ` + moments + `.`,
-		Example: "  kuberow diff -5m\n  kuberow diff 37 52 --kind pods",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) < 1 || len(args) > 2 {
-				return Usage("diff wants one moment or two: kuberow diff -5m")
-			}
-			return nil
-		},
+FROM and TO are each ` + moments + `.`,
+		Example: "  kuberow diff -5m\n  kuberow diff 37 52 pods\n  kuberow diff 37 deployment/web",
 		RunE: func(c *cobra.Command, args []string) error {
+			points, object := splitDiffArgs(args)
+			if len(points) < 1 || len(points) > 2 || strings.Count(object, "/") > 1 {
+				return misuse(c, "expected one or two revisions or times, and at most one KIND or KIND/NAME")
+			}
+			if object != "" && kind != "" {
+				return misuse(c, "use either --kind or %q, not both", object)
+			}
+			named := strings.Contains(object, "/")
+			if !named && c.Flags().Changed("namespace") {
+				return misuse(c, "--namespace applies only to KIND/NAME")
+			}
+			ctx := c.Context()
 			db, err := datadir.OpenToRead(dir)
 			if err != nil {
 				return err
 			}
 			defer db.Close()
-			resource, err := resourceOf(c.Context(), db, kind)
+			between, err := diffRevisions(ctx, db, points)
 			if err != nil {
 				return err
 			}
-			if len(args) == 1 {
-				args = append(args, "0s")
-			}
-			var between [2]int64
-			for i, text := range args {
-				m, err := datadir.MomentOf(c.Context(), db, text)
+			if named {
+				key, err := keyInHistory(ctx, db, namespace, object)
 				if err != nil {
 					return err
 				}
-				between[i] = m.Revision
+				return ripple.PrintObjectDiff(ctx, db, between[0], between[1], key, c.OutOrStdout())
 			}
-			return ripple.PrintDiff(c.Context(), db, between[0], between[1], resource, c.OutOrStdout())
+			resource, err := resourceOf(ctx, db, cmp.Or(object, kind))
+			if err != nil {
+				return err
+			}
+			return ripple.PrintDiff(ctx, db, between[0], between[1], resource, c.OutOrStdout())
 		},
 	}
 	dataDir(c, &dir)
-	c.Flags().StringVar(&kind, "kind", "", "only objects of this kind")
+	namespaced(c, &namespace)
+	c.Flags().StringVar(&kind, "kind", "", "Show only objects of this kind")
 	return takesMoments(c)
+}
+
+// splitDiffArgs separates revisions and times from the object after them, whose kind starts with a letter.
+func splitDiffArgs(args []string) (points []string, object string) {
+	for i, arg := range args {
+		if i > 0 && arg != "now" && strings.IndexFunc(arg, unicode.IsLetter) == 0 {
+			return args[:i], objectOf(args[i:])
+		}
+	}
+	return args, ""
+}
+
+// diffRevisions resolves one or two points in history. The second defaults to the newest revision, which is read
+// last so that it is never older than the first.
+func diffRevisions(ctx context.Context, db *sqlx.DB, points []string) (between [2]int64, err error) {
+	for i, text := range points {
+		m, err := datadir.MomentOf(ctx, db, text)
+		if err != nil {
+			return between, err
+		}
+		between[i] = m.Revision
+	}
+	if len(points) == 1 {
+		if err := db.GetContext(ctx, &between[1], `SELECT current_revision FROM store`); err != nil {
+			return between, fmt.Errorf("read the newest revision: %w", err)
+		}
+	}
+	return between, nil
+}
+
+// keyInHistory returns the key of KIND/NAME. A misspelled name is an error, not an object without differences.
+func keyInHistory(ctx context.Context, db *sqlx.DB, namespace, object string) (string, error) {
+	if _, err := datadir.NewestRevision(ctx, db, namespace, object); err != nil {
+		return "", err
+	}
+	return datadir.KeyOf(ctx, db, namespace, object)
 }

@@ -34,7 +34,7 @@ func history() *cobra.Command {
 			}
 			defer db.Close()
 			if len(args) > 0 {
-				if f.Key, err = datadir.KeyOf(c.Context(), db, namespace, args[0]); err != nil {
+				if f.Key, err = datadir.KeyOf(c.Context(), db, namespace, objectOf(args)); err != nil {
 					return err
 				}
 			}
@@ -42,7 +42,11 @@ func history() *cobra.Command {
 				return err
 			}
 			if since != 0 {
-				f.Since = time.Now().Add(-since)
+				now, err := datadir.Now(c.Context(), dir) // requests carry the cluster's time, not the host's
+				if err != nil {
+					return err
+				}
+				f.Since = now.Add(-since)
 			}
 			return printHistory(c, db, f, diff, follow)
 		},

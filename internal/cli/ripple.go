@@ -32,7 +32,7 @@ With -f it goes on with each later command line, once that one has settled: noth
 		Example: "  kuberow ripple\n  kuberow ripple -f\n  kuberow ripple deployment/web\n  kuberow ripple 37",
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) > 1 {
-				return Usage("ripple takes one revision or KIND/NAME, and got %d arguments; see kuberow ripple --help", len(args))
+				return oneObject(c, args)
 			}
 			return nil
 		},
@@ -99,10 +99,10 @@ func whichRipple(ctx context.Context, db *sqlx.DB, namespace string, args []stri
 	if len(args) == 0 {
 		return ripple.Newest(ctx, db)
 	}
-	if revision, err := strconv.ParseInt(args[0], 10, 64); err == nil {
+	if revision, err := strconv.ParseInt(args[0], 10, 64); err == nil && len(args) == 1 {
 		return ripple.OriginOf(ctx, db, revision)
 	}
-	revision, err := datadir.NewestRevision(ctx, db, namespace, args[0])
+	revision, err := datadir.NewestRevision(ctx, db, namespace, objectOf(args))
 	if err != nil {
 		return 0, err
 	}

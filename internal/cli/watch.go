@@ -29,8 +29,8 @@ The events are rows, too. These are those of kuberow watch pods --from 37:
   FROM kv WHERE key LIKE '/registry/pods/default/%' AND mod_revision > 37 ORDER BY id`,
 		Example: "  kuberow watch pods --from 37\n  kuberow watch pods --from 37 --to-now\n  kuberow watch deployment/web\n  kuberow watch pods -l app=web -o json",
 		Args: func(c *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return Usage("watch wants one KIND or KIND/NAME, such as pods or pod/web-1; see kuberow watch --help")
+			if len(args) == 0 || strings.Count(objectOf(args), "/") > 1 {
+				return misuse(c, "expected one KIND or KIND/NAME, such as pods or pod/web-1")
 			}
 			if output != "" && output != "json" {
 				return Usage("--output=%s: the events are lines, or json as they come", output)
@@ -38,7 +38,7 @@ The events are rows, too. These are those of kuberow watch pods --from 37:
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) (err error) {
-			kind, name, _ := strings.Cut(args[0], "/")
+			kind, name, _ := strings.Cut(objectOf(args), "/")
 			if w.DB, err = datadir.OpenToRead(dir); err != nil {
 				return err
 			}

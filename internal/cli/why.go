@@ -23,13 +23,13 @@ func why() *cobra.Command {
 				return err
 			}
 			defer db.Close()
-			key, err := datadir.KeyOf(c.Context(), db, namespace, args[0])
+			key, err := datadir.KeyOf(c.Context(), db, namespace, objectOf(args))
 			if err != nil {
 				return err
 			}
 			chain, err := ripple.Why(c.Context(), db, key)
 			if err == nil && len(chain) == 0 {
-				err = fmt.Errorf("there never was a %s, or compaction has removed what is known of it: look with kubectl get, and give its namespace with -n", args[0])
+				err = fmt.Errorf("there never was a %s, or compaction has removed what is known of it: look with kubectl get, and give its namespace with -n", objectOf(args))
 			}
 			if err != nil {
 				return err

@@ -11,6 +11,15 @@ import (
 // PrintDiff prints the objects that differ between two revisions, and every field that does. resource is that of the objects that are
 // meant; "" for all but those that change by themselves.
 func PrintDiff(ctx context.Context, db sqlx.QueryerContext, a, b int64, resource string, out io.Writer) error {
+	return printDiff(ctx, db, a, b, resource, "", out)
+}
+
+// PrintObjectDiff is like [PrintDiff] for the one object that is stored under key.
+func PrintObjectDiff(ctx context.Context, db sqlx.QueryerContext, a, b int64, key string, out io.Writer) error {
+	return printDiff(ctx, db, a, b, "", key, out)
+}
+
+func printDiff(ctx context.Context, db sqlx.QueryerContext, a, b int64, resource, key string, out io.Writer) error {
 	var changed []struct {
 		Object   string
 		Was, Now []byte
@@ -21,8 +30,9 @@ func PrintDiff(ctx context.Context, db sqlx.QueryerContext, a, b int64, resource
 			(SELECT CAST(value AS BLOB) FROM kv WHERE kv.key = k.key AND mod_revision <= ?2 ORDER BY mod_revision DESC LIMIT 1) AS now
 		FROM (SELECT DISTINCT key FROM kv WHERE mod_revision > min(?1, ?2) AND mod_revision <= max(?1, ?2)) AS k
 		JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource WHERE prefix = substr(k.key, 1, length(prefix)))
-		WHERE CASE ?3 WHEN '' THEN r.resource NOT IN ('events', 'leases') ELSE r.resource = ?3 END
-		ORDER BY k.key`, a, b, resource)
+		WHERE CASE WHEN ?4 != '' THEN k.key = ?4 WHEN ?3 != '' THEN r.resource = ?3
+			ELSE r.resource NOT IN ('events', 'leases') END
+		ORDER BY k.key`, a, b, resource, key)
 	if err != nil {
 		return fmt.Errorf("compare revisions %d and %d: %w", a, b, err)
 	}
