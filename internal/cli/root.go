@@ -17,6 +17,7 @@ import (
 	"kuberow/internal/server"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/play"
+	"kuberow/walkthrough/screen"
 )
 
 // Names are what the binary can be called, by a copy or a link: it is that then.
@@ -66,7 +67,9 @@ func statusOf(err error) int {
 	if status := ExitStatus(0); errors.As(err, &status) {
 		return int(status)
 	}
-	fmt.Fprintf(os.Stderr, "kuberow: %v\n", sqlstore.Explain(err))
+	for line := range strings.SplitSeq(fmt.Sprintf("kuberow: %v", sqlstore.Explain(err)), "\n") {
+		fmt.Fprintln(os.Stderr, screen.Plain(strings.ReplaceAll(line, "\t", "  "))) // errors quote stored text
+	}
 	if errors.As(err, new(UsageError)) || errors.As(err, new(*server.FlagError)) || strings.HasPrefix(err.Error(), "unknown ") {
 		return 2
 	}

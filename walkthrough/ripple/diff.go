@@ -6,6 +6,8 @@ import (
 	"io"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/walkthrough/screen"
 )
 
 // PrintDiff prints the objects that differ between two revisions, and every field that does. resource is that of the objects that are
@@ -38,6 +40,7 @@ func printDiff(ctx context.Context, db sqlx.QueryerContext, a, b int64, resource
 	}
 	differ := 0
 	for _, o := range changed {
+		o.Object = screen.Plain(o.Object)
 		fields := Compare(o.Was, o.Now)
 		switch {
 		case o.Was == nil && o.Now == nil || len(fields) == 0:
@@ -49,7 +52,7 @@ func printDiff(ctx context.Context, db sqlx.QueryerContext, a, b int64, resource
 		default:
 			fmt.Fprintf(out, "%s\n", o.Object)
 			for _, f := range fields {
-				fmt.Fprintf(out, "  %s: %s → %s\n", f.Path, orNone(f.Was), orNone(f.Now))
+				fmt.Fprintln(out, screen.Plain(fmt.Sprintf("  %s: %s → %s", f.Path, orNone(f.Was), orNone(f.Now))))
 			}
 		}
 		differ++

@@ -63,7 +63,7 @@ func Fold(rows []Row) *Ripple {
 	if len(rows) == 0 {
 		return r
 	}
-	r.Origin, r.Title, r.By = rows[0].Revision, Title(&rows[0]), rows[0].Writer()
+	r.Origin, r.Title, r.By = rows[0].Revision, Title(&rows[0]), screen.Plain(rows[0].Writer())
 	r.Took = rows[len(rows)-1].time().Sub(rows[0].time())
 	stand := stands(rows)
 	line := map[int64]*Line{} // of each revision: what its effects answer

@@ -37,7 +37,7 @@ func Print(ctx context.Context, db sqlx.QueryerContext, r *Ripple, o Options, ou
 	from, to := leftOut(len(r.Lines), o.Lines)
 	writers, before := 0, 10+2*len(columns)+1 // columns of the terminal, in front of the writers
 	for _, l := range r.Lines {
-		writers = max(writers, len(o.writer(l)))
+		writers = max(writers, len(screen.Plain(o.writer(l))))
 	}
 	room := 0
 	if o.Width > 0 {
@@ -58,7 +58,7 @@ func Print(ctx context.Context, db sqlx.QueryerContext, r *Ripple, o Options, ou
 		}
 		text := fit(texts, l.passes(r.Lines[:i]), room)
 		fmt.Fprintln(out, strings.TrimRight(fmt.Sprintf("%s  %s  %s  %s", clockwork(l.after), o.paint(l.Lane, strokes[i]),
-			o.paint(l.Lane, fmt.Sprintf("%-*s", writers, screen.Cut(o.writer(l), writers))), text), " "))
+			o.paint(l.Lane, fmt.Sprintf("%-*s", writers, screen.Cut(screen.Plain(o.writer(l)), writers))), text), " "))
 	}
 	if rest := r.rest(to - from); rest != "" {
 		fmt.Fprintln(out, screen.Wrap(rest, strings.Repeat(" ", before), o.Width))

@@ -7,6 +7,7 @@
 package screen
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"strconv"
@@ -100,6 +101,19 @@ func Plain(s string) string {
 	for _, r := range s {
 		if acts(r) {
 			b.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
+}
+
+// PlainJSON escapes the control characters that JSON allows inside strings. The result has the same value.
+func PlainJSON(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if r > '~' && unicode.In(r, unicode.Cc, unicode.Bidi_Control) {
+			fmt.Fprintf(&b, `\u%04x`, r)
 		} else {
 			b.WriteRune(r)
 		}

@@ -87,7 +87,7 @@ func (w *Watch) once(ctx context.Context) error {
 			return fmt.Errorf("read the watch: %w", err)
 		}
 		if w.Wire {
-			fmt.Fprintf(w.Out, "%s\n", frame)
+			fmt.Fprintln(w.Out, screen.PlainJSON(string(frame)))
 		}
 		revision, err := w.tell(ctx, frame, initial)
 		if err != nil {
