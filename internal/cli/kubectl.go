@@ -44,13 +44,20 @@ func Kubectl(args []string) int {
 	signal.Reset(stopSignals()...) // kubectl proxy and others end by the signal itself, and never look at a context
 	given := func(a string) bool { return a == "--kubeconfig" || strings.HasPrefix(a, "--kubeconfig=") }
 	resting := "" // the address where the cluster's server would be, if it ran
-	if !slices.ContainsFunc(args, given) && !envtest.StandsIn(os.Args[0]) {
+	own := args   // what follows "--" belongs to a command in a container
+	if dash := slices.Index(args, "--"); dash >= 0 {
+		own = args[:dash]
+	}
+	if !slices.ContainsFunc(own, given) && !envtest.StandsIn(os.Args[0]) {
 		config, err := kubeconfig()
 		if err != nil {
 			fmt.Fprintf(os.Stderr, "kuberow: %v\n", err)
 			return 1
 		}
 		os.Setenv("KUBECONFIG", config)
+		if strings.ContainsRune(config, filepath.ListSeparator) { // the variable is a list, and has no quoting
+			args = append([]string{"--kubeconfig=" + config}, args...)
+		}
 		if resting = refuses(config); resting != "" { // client-go would say so in a line for each attempt
 			klog.LogToStderr(false)
 			klog.SetOutput(io.Discard)
