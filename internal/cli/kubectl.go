@@ -73,10 +73,12 @@ func Kubectl(args []string) int {
 		}
 		play.Exit(status)
 	})
+	flags := genericclioptions.NewConfigFlags(true).WithDeprecatedPasswordFlag().WithDiscoveryBurst(300).WithDiscoveryQPS(50)
 	command := cmd.NewDefaultKubectlCommandWithArgs(cmd.KubectlOptions{
 		PluginHandler: cmd.NewDefaultPluginHandler([]string{"kubectl"}), Arguments: os.Args,
-		ConfigFlags: genericclioptions.NewConfigFlags(true).WithDeprecatedPasswordFlag().WithDiscoveryBurst(300).WithDiscoveryQPS(50), IOStreams: streams(),
+		ConfigFlags: flags, IOStreams: streams(),
 	})
+	supplyKubectlVersion(command, flags)
 	if err := cli.RunNoErrOutput(command); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
