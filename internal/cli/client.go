@@ -52,7 +52,7 @@ func clientOf(dir, agent string) (*rest.RESTClient, error) {
 	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
 	client, err := rest.UnversionedRESTClientFor(config)
 	if err != nil {
-		return nil, fmt.Errorf("make a client: %w", err)
+		return nil, fmt.Errorf("create a client: %w", err)
 	}
 	return client, nil
 }
@@ -70,7 +70,7 @@ func hasSettled(ctx context.Context, dir string, revision int64) (bool, error) {
 	case apierrors.IsTimeout(err):
 		return false, nil
 	}
-	return false, fmt.Errorf("ask whether revision %d has settled: %w", revision, err)
+	return false, fmt.Errorf("check whether revision %d has settled: %w", revision, err)
 }
 
 // look is how often a command that follows looks for more.

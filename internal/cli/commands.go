@@ -1,8 +1,5 @@
-// Package cli has the commands of kuberow that look at a cluster, act on one or teach with one; main.go has the one
-// that runs it.
-//
-// Purpose: each is a function that gives a cobra.Command and does nothing but read its flags. Why this shape: what a
-// command does is in the package that it is about, where tests and other commands reach it. There is no hard part, and nothing can be lost.
+// Package cli is kuberow's command line. Each command has a file of its own, which parses flags and arguments and
+// then calls the package that does the work. root.go chooses the command and turns its error into an exit status.
 package cli
 
 import (
@@ -46,16 +43,16 @@ func ServerCommands() []*cobra.Command {
 }
 
 func dataDir(c *cobra.Command, dir *string) {
-	c.Flags().StringVar(dir, "data-dir", server.DefaultConfig().DataDir, "directory of cluster.db; no server need run")
+	c.Flags().StringVar(dir, "data-dir", server.DefaultConfig().DataDir, "Data directory; the server does not have to be running")
 }
 
 // serverDir is for commands that need a server.
 func serverDir(f *pflag.FlagSet, dir *string) {
-	f.StringVar(dir, "data-dir", server.DefaultConfig().DataDir, "directory of the running server")
+	f.StringVar(dir, "data-dir", server.DefaultConfig().DataDir, "Data directory of the running server")
 }
 
 func namespaced(c *cobra.Command, namespace *string) {
-	c.Flags().StringVarP(namespace, "namespace", "n", "default", "namespace of the object")
+	c.Flags().StringVarP(namespace, "namespace", "n", "default", "Namespace of the object")
 }
 
 // misuse returns a UsageError that points to the command's help.

@@ -20,9 +20,9 @@ func proxyCommand() *cobra.Command {
 			return proxy.Run(c.Context(), o, os.Stdin)
 		},
 	}
-	c.Flags().StringVar(&o.ServiceCIDR, "service-cluster-ip-range", "", "range to answer for")
-	c.Flags().StringVar(&o.DNS, "cluster-dns", "", "address of cluster DNS")
-	c.Flags().StringVar(&o.Domain, "cluster-domain", "", "domain of the cluster")
+	c.Flags().StringVar(&o.ServiceCIDR, "service-cluster-ip-range", "", "Service IP range to serve")
+	c.Flags().StringVar(&o.DNS, "cluster-dns", "", "Address of the cluster DNS server")
+	c.Flags().StringVar(&o.Domain, "cluster-domain", "", "DNS domain of the cluster")
 	return c
 }
 

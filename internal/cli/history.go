@@ -19,7 +19,7 @@ func history() *cobra.Command {
 	var diff, follow bool
 	f := ripple.Filter{}
 	c := &cobra.Command{
-		Use: "history [KIND/NAME]", Short: "print the changes that are kept, of one object or of all: when, who, what and why",
+		Use: "history [KIND/NAME]", Short: "List changes, with their time, author and cause",
 		Example: "  kuberow history deployment/web --diff\n  kuberow history --by scheduler --since 5m\n  kuberow history --by you -f",
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -53,12 +53,12 @@ func history() *cobra.Command {
 	}
 	dataDir(c, &dir)
 	namespaced(c, &namespace)
-	c.Flags().StringVar(&f.By, "by", "", "only what this one wrote: you, a user, scheduler, deployment-controller, ...")
-	c.Flags().StringVar(&kind, "kind", "", "only objects of this kind; events and leases are left out unless they are asked for")
-	c.Flags().DurationVar(&since, "since", 0, "only the last so long: 5m")
-	c.Flags().IntVar(&f.Limit, "limit", 100, "the newest so many; -1 for all")
-	c.Flags().BoolVar(&diff, "diff", false, "print every field that changed, with both values; into a pipe they are whole")
-	c.Flags().BoolVarP(&follow, "follow", "f", false, "go on with what happens")
+	c.Flags().StringVar(&f.By, "by", "", "Show only changes by this author: you, a user name or a controller")
+	c.Flags().StringVar(&kind, "kind", "", "Show only this kind (default: all except Events and Leases)")
+	c.Flags().DurationVar(&since, "since", 0, "Show only changes newer than this, such as 5m")
+	c.Flags().IntVar(&f.Limit, "limit", 100, "Number of recent changes to show; -1 shows all")
+	c.Flags().BoolVar(&diff, "diff", false, "Show old and new field values; only a terminal shortens them")
+	c.Flags().BoolVarP(&follow, "follow", "f", false, "Keep printing new changes")
 	return c
 }
 
@@ -70,7 +70,7 @@ func printHistory(c *cobra.Command, db *sqlx.DB, f ripple.Filter, diff, follow b
 			return err
 		}
 		if first && len(rows) == 0 && !follow {
-			return errors.New("no change that is kept is such: it never was, or compaction has removed it; kuberow history alone shows the newest")
+			return errors.New("no matching changes in the retained history; try kuberow history without filters")
 		}
 		if err := ripple.PrintChanges(c.Context(), db, rows, form, c.OutOrStdout()); err != nil || !follow {
 			return err

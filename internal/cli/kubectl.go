@@ -30,9 +30,10 @@ import (
 
 func kubectlCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "kubectl COMMAND...", Short: "the real kubectl, for the cluster in .kuberow",
-		Long: `The real kubectl, for the cluster in .kuberow, or in the directory that the environment variable KUBEROW_DATA_DIR names.
-It never reads your own kubeconfig; give --kubeconfig for another cluster.`,
+		Use: "kubectl COMMAND...", Short: "Run the built-in kubectl against the cluster",
+		Long: `Run the built-in kubectl against the cluster in .kuberow, or in the directory
+that KUBEROW_DATA_DIR names. It ignores KUBECONFIG and ~/.kube/config; pass
+--kubeconfig to use another cluster.`,
 		Example:            "  kuberow kubectl get pods -o wide",
 		DisableFlagParsing: true, // they are kubectl's
 		Run:                func(_ *cobra.Command, args []string) { play.Exit(Kubectl(args)) },
@@ -66,7 +67,7 @@ func Kubectl(args []string) int {
 	os.Args = append([]string{"kubectl"}, args...)          // which is where kubectl looks for the names of plugins
 	cmdutil.BehaviorOnFatal(func(text string, status int) { // most commands end so when something is wrong
 		if resting != "" && strings.Contains(text, resting) && strings.Contains(text, "refused") {
-			text = fmt.Sprintf("kuberow: the server of %s does not run: start it with kuberow serve", server.DefaultConfig().DataDir)
+			text = fmt.Sprintf("kuberow: the server for %s is not running; start it with kuberow serve", server.DefaultConfig().DataDir)
 		}
 		if text != "" {
 			fmt.Fprintln(os.Stderr, strings.TrimSuffix(text, "\n"))
@@ -120,7 +121,7 @@ func kubeconfig() (string, error) {
 func kubeconfigOf(dir string) (string, error) {
 	config := filepath.Join(datadir.FirstDir(dir), "kubeconfig")
 	if _, err := os.Stat(config); err != nil {
-		return "", fmt.Errorf("there is no cluster in %s: start one with kuberow serve, or name its directory in KUBEROW_DATA_DIR", dir)
+		return "", fmt.Errorf("no cluster found in %s; start one with kuberow serve, or set KUBEROW_DATA_DIR", dir)
 	}
 	return config, nil
 }

@@ -15,20 +15,23 @@ import (
 	"kuberow/walkthrough/screen"
 )
 
-// The commands that read the file. They work beside a running server and without one.
-
 func rippleCommand() *cobra.Command {
 	var dir, namespace string
 	var all, follow bool
 	c := &cobra.Command{
 		Use:   "ripple [REVISION | KIND/NAME]",
-		Short: "draw what a command line caused: every row, and which row it answered",
-		Long: `Draw what a command line caused. Without an argument it is the last one that wrote; a revision or an object names the one that it belongs to.
+		Short: "Draw the writes that one command caused",
+		Long: `Draw the writes that one command caused. By default, this is the last command
+that changed the cluster. Pass a revision or an object to select the command
+that led to it.
 
-Time runs down. Each writer has a column: work runs to the right (●), news comes back to the left (○), and the stroke to a dot begins at
-the row that it answers. Rows that did the same for the same reason are one line. All rows are counted.
+Time runs downward, and each writer has a column. Work moves to the right (●)
+and status reports move back to the left (○). A line connects each write to its
+cause. Similar writes with the same cause are shown together, but all are
+counted.
 
-With -f it goes on with each later command line, once that one has settled: nothing is left to do, but for what only time will bring.`,
+With --follow, each later command is drawn once the controllers have finished
+reacting to it.`,
 		Example: "  kuberow ripple\n  kuberow ripple -f\n  kuberow ripple deployment/web\n  kuberow ripple 37",
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) > 1 {
@@ -62,8 +65,8 @@ With -f it goes on with each later command line, once that one has settled: noth
 	}
 	dataDir(c, &dir)
 	namespaced(c, &namespace)
-	c.Flags().BoolVar(&all, "all", false, "print all lines, not only a screen of them")
-	c.Flags().BoolVarP(&follow, "follow", "f", false, "go on with each later command line")
+	c.Flags().BoolVar(&all, "all", false, "Print every line, even if they do not fit on the screen")
+	c.Flags().BoolVarP(&follow, "follow", "f", false, "Keep drawing later commands")
 	return c
 }
 

@@ -43,7 +43,7 @@ func Main(own ...*cobra.Command) {
 	default:
 		root = kuberow(own)
 		if _, _, err := root.Find(os.Args[1:]); err != nil && ofKubectl(os.Args[1]) {
-			play.Exit(statusOf(Usage("%s is a command of kubectl: kuberow kubectl %s", os.Args[1], strings.Join(os.Args[1:], " "))))
+			play.Exit(statusOf(Usage("%s is a kubectl command; run kuberow kubectl %s", os.Args[1], strings.Join(os.Args[1:], " "))))
 		}
 	}
 	play.Exit(statusOf(root.ExecuteContext(ctx)))
@@ -78,12 +78,12 @@ func statusOf(err error) int {
 
 // groups are how kuberow --help lists the commands.
 var groups = []struct{ title, commands string }{
-	{"To begin:", "kubectl lesson serve sql"},
-	{"To see what happened, and why:", "at diff history ripple watch why wire"},
-	{"To make something happen:", "clock compact controllers fail"},
-	{"To keep a cluster, or copy it:", "check export fork snapshot"},
-	{"Several members:", "cluster member raft"},
-	{"To teach, and to test:", "envtest etcd lab replay"},
+	{"Getting started:", "kubectl lesson serve sql"},
+	{"Inspecting history and traffic:", "at diff history ripple watch why wire"},
+	{"Simulation and maintenance:", "clock compact controllers fail"},
+	{"Backup and export:", "check export fork snapshot"},
+	{"High availability:", "cluster member raft"},
+	{"Teaching and testing:", "envtest etcd lab replay"},
 }
 
 func kuberow(own []*cobra.Command) *cobra.Command {

@@ -17,13 +17,15 @@ func watchCommand() *cobra.Command {
 	w := watch.Watch{}
 	c := &cobra.Command{
 		Use:   "watch KIND[/NAME]",
-		Short: "print the events of a watch, one line each, also those after an old revision",
-		Long: `Print the events of a watch, one line each: what a controller or kubectl get -w gets from the server, and what changed.
+		Short: "Print watch events, optionally from an earlier revision",
+		Long: `Print the watch events that a controller or kubectl get -w would receive, one
+per line, with what changed.
 
-With --from it begins after an old revision and first catches up with what was missed. That works as far back as history is kept; beyond that
-the server answers 410 Gone. Without --from it begins with what there is, as ADDED.
+By default, the watch starts with an ADDED event for each existing object. With
+--from, it replays the events after that revision. If the revision has been
+compacted, the server responds with 410 Gone.
 
-The events are rows, too. These are those of kuberow watch pods --from 37:
+Events are rows too. This query returns those of kuberow watch pods --from 37:
 
   SELECT CASE version WHEN 1 THEN 'ADDED' WHEN 0 THEN 'DELETED' ELSE 'MODIFIED' END AS type, mod_revision, key
   FROM kv WHERE key LIKE '/registry/pods/default/%' AND mod_revision > 37 ORDER BY id`,
@@ -33,7 +35,7 @@ The events are rows, too. These are those of kuberow watch pods --from 37:
 				return misuse(c, "expected one KIND or KIND/NAME, such as pods or pod/web-1")
 			}
 			if output != "" && output != "json" {
-				return Usage("--output=%s: the events are lines, or json as they come", output)
+				return Usage("--output=%s: the only output format is json", output)
 			}
 			return nil
 		},
@@ -57,13 +59,12 @@ The events are rows, too. These are those of kuberow watch pods --from 37:
 			return w.Run(c.Context())
 		},
 	}
-	dataDir(c, &dir)
-	c.Flags().Lookup("data-dir").Usage = "directory of the running server's cluster.db"
+	serverDir(c.Flags(), &dir)
 	namespaced(c, &w.Namespace)
-	c.Flags().BoolVarP(&all, "all-namespaces", "A", false, "objects of all namespaces")
-	c.Flags().StringVarP(&w.Selector, "selector", "l", "", "only objects with these labels: app=web")
-	c.Flags().Int64Var(&w.From, "from", 0, "begin after this revision, with all that was missed")
-	c.Flags().BoolVar(&w.ToNow, "to-now", false, "end when all is told that has happened so far")
-	c.Flags().StringVarP(&output, "output", "o", "", "json: the events as the wire has them")
+	c.Flags().BoolVarP(&all, "all-namespaces", "A", false, "Watch all namespaces")
+	c.Flags().StringVarP(&w.Selector, "selector", "l", "", "Label selector, such as app=web")
+	c.Flags().Int64Var(&w.From, "from", 0, "Replay the events after this revision")
+	c.Flags().BoolVar(&w.ToNow, "to-now", false, "Exit after reaching the current revision")
+	c.Flags().StringVarP(&output, "output", "o", "", "Output format; json prints events as the server sends them")
 	return c
 }

@@ -14,7 +14,7 @@ import (
 func why() *cobra.Command {
 	var dir, namespace string
 	c := &cobra.Command{
-		Use: "why KIND/NAME", Short: "print why an object exists, or why it is gone: the chain of causes, back to the request that began it",
+		Use: "why KIND/NAME", Short: "Show the chain of writes that created or deleted an object",
 		Example: "  kuberow why pod/web-5d8f7c-x2x4k",
 		Args:    oneObject,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -29,7 +29,8 @@ func why() *cobra.Command {
 			}
 			chain, err := ripple.Why(c.Context(), db, key)
 			if err == nil && len(chain) == 0 {
-				err = fmt.Errorf("there never was a %s, or compaction has removed what is known of it: look with kubectl get, and give its namespace with -n", objectOf(args))
+				err = fmt.Errorf("%s not found in the retained history; check its name and namespace (-n)",
+					objectOf(args))
 			}
 			if err != nil {
 				return err

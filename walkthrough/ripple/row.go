@@ -70,7 +70,7 @@ func Newest(ctx context.Context, db sqlx.QueryerContext) (origin int64, err erro
 }
 
 // ErrNobody: there is no ripple yet.
-var ErrNobody = errors.New("nobody has asked for anything yet: try kubectl create configmap hello")
+var ErrNobody = errors.New("no client has changed the cluster yet; try kubectl create configmap hello")
 
 // foreign is what of request begins a ripple that is somebody's: not the server's own, and not a node's.
 const foreign = `user NOT LIKE 'system:%' AND agent <> 'node-fleet'`
@@ -82,7 +82,7 @@ func (r *Row) Foreign() bool { return r.Step == 0 && !strings.HasPrefix(r.User, 
 func OriginOf(ctx context.Context, db sqlx.QueryerContext, revision int64) (origin int64, err error) {
 	err = sqlx.GetContext(ctx, db, &origin, `SELECT coalesce((SELECT origin FROM request WHERE revision = ?), 0)`, revision)
 	if err == nil && origin == 0 {
-		err = fmt.Errorf("revision %d is not there: it has not happened yet, or compaction has removed it; kuberow history shows what is kept", revision)
+		err = fmt.Errorf("revision %d not found: it is in the future or was compacted; see kuberow history", revision)
 	}
 	return origin, err
 }

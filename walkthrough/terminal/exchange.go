@@ -53,13 +53,13 @@ func message(m *api.Message) []string {
 	case m.Size == 0:
 		return parts
 	case m.Secret:
-		return append(parts, fmt.Sprintf("(%d bytes, not shown: they hold credentials)", m.Size))
+		return append(parts, fmt.Sprintf("(%d bytes, not shown: they contain credentials)", m.Size))
 	case bytes.IndexByte(body, 0) >= 0: // protobuf
 		return append(parts, fmt.Sprintf("(%d bytes of %s)", m.Size, m.Header.Get("Content-Type")))
 	}
 	text := strings.TrimSpace(strings.ToValidUTF8(string(body), ""))
 	if more := m.Size - int64(len(body)); more > 0 {
-		text += fmt.Sprintf("… (%d bytes more)", more)
+		text += fmt.Sprintf("… (%d more bytes)", more)
 	}
 	return append(parts, text)
 }

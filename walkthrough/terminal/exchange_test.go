@@ -50,9 +50,9 @@ func TestHeadersAndBodiesAreToldWithoutCredentials(t *testing.T) {
 		"\n            Cookie: <masked>\n",
 		"\n            Content-Type: application/json\n",
 		`{"metadata":{"name":"page"},"data":{"text":"xxx`,
-		"x… (1023 bytes more)\n",
+		"x… (1023 more bytes)\n",
 		"\n          ← 201 Created\n",
-		" bytes, not shown: they hold credentials)\n",
+		" bytes, not shown: they contain credentials)\n",
 		`\x1b[2J\u202e`,
 		`X-Note: \u009b2J`,
 	} {

@@ -91,7 +91,7 @@ func (t *Terminal) Served(r api.Served) {
 func (t *Terminal) tellMore() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	fmt.Fprintf(t.Out, "          and %d requests more; the table request has those that wrote, and kuberow serve -v tells of each\n", t.more)
+	fmt.Fprintf(t.Out, "          and %d more requests; writes are in the request table, and kuberow serve -v logs all\n", t.more)
 	t.more = 0
 }
 

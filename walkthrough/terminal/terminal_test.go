@@ -24,7 +24,7 @@ func TestManyRequestsAreCounted(t *testing.T) {
 			if lines := strings.Count(text, "\n"); all && lines != 5000 || !all && lines != 1001 {
 				t.Errorf("%d lines, with all: %v", lines, all)
 			}
-			if counted := strings.Contains(text, "and 4000 requests more"); counted == all {
+			if counted := strings.Contains(text, "and 4000 more requests"); counted == all {
 				t.Errorf("the rest is counted: %v, with all: %v", counted, all)
 			}
 		}

@@ -51,7 +51,7 @@ func (w *Watch) Run(ctx context.Context) error {
 		return fmt.Errorf("read the current revision: %w", err)
 	}
 	if w.From > w.now { // the server would wait for it
-		return fmt.Errorf("revision %d has not happened yet: the cluster is at %d", w.From, w.now)
+		return fmt.Errorf("revision %d is in the future; the newest is %d", w.From, w.now)
 	}
 	for {
 		err := w.once(ctx)
@@ -67,7 +67,7 @@ func (w *Watch) Run(ctx context.Context) error {
 		if w.ToNow {
 			continue
 		}
-		fmt.Fprintf(w.Notes, "The server has ended the watch, as it does after some minutes. It goes on from revision %d.\n", w.From)
+		fmt.Fprintf(w.Notes, "The watch timed out. Resuming from revision %d.\n", w.From)
 	}
 }
 
@@ -176,8 +176,8 @@ func (w *Watch) request() *rest.Request {
 // explain adds to the refusal that every client of a watch must know what it can do.
 func (w *Watch) explain(err error) error {
 	if apierrors.IsResourceExpired(err) || apierrors.IsGone(err) {
-		return fmt.Errorf("410 Gone: %w. Compaction has removed changes after revision %d, and a watch leaves none out. "+
-			"Begin with what there is now, as every client must then: leave out --from", err, w.From)
+		return fmt.Errorf("410 Gone: %w. Compaction has removed changes after revision %d, and a watch cannot skip any. "+
+			"To start again from the current state, omit --from", err, w.From)
 	}
 	return fmt.Errorf("watch %s: %w", w.Resource.Name, err)
 }
