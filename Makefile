@@ -1,5 +1,9 @@
 # kuberow: everything a contributor types. `make` alone lists it.
 export CGO_ENABLED ?= 0
+# Builds do not depend on the checkout's path, so clones and release builds share Go's build cache.
+export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
+# The last release. make compat compares with it, and make lint checks the files added after it.
+RELEASED = f4636c9
 # The version that the kubectl inside of kuberow says, and tells the server as its User-Agent: request.agent keeps it.
 LDFLAGS = -s -w -X k8s.io/component-base/version.gitVersion=v1.37.2 -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=37 \
 	-X k8s.io/client-go/pkg/version.gitVersion=v1.37.2 -X k8s.io/client-go/pkg/version.gitCommit= \
@@ -9,7 +13,7 @@ KUBECTL = bin/kubectl-1.37
 KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 
 .DEFAULT_GOAL := help
-.PHONY: help build run test test-all quick race fuzz bench load etcd fault linear soak generate verify fmt kubectl clients answers storage-tests conformance golden reference recordings release clean
+.PHONY: help build run test test-all quick race fuzz bench load etcd fault linear soak generate verify compat fmt kubectl clients answers storage-tests conformance golden reference recordings release clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -92,11 +96,20 @@ generate: ## copy schema.sql into sqlstore and rebuild what is made at build tim
 	cp schema.sql sqlstore/schema.sql
 	go generate ./...
 
-verify: ## what a review would ask: format, vet, tidy modules, generated files
+verify: compat ## Check formatting, go vet, go.mod, generated files and compatibility
 	@test -z "$$(gofmt -l . | tee /dev/stderr)"
 	go vet ./...
 	go mod tidy -diff
 	cmp schema.sql sqlstore/schema.sql
+
+compat: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the Go API, commands, flags and SQL columns with the last release
+	go test -tags compat -vet=off -count=1 -timeout 30m ./golden/internal/compat -binary $(CURDIR)/bin/kuberow \
+		-release-dir $(CURDIR)/bin/_$(RELEASED) -release-binary $(CURDIR)/bin/_$(RELEASED)/kuberow
+
+bin/_$(RELEASED)/kuberow:
+	@git cat-file -e $(RELEASED) || { echo "make compat needs the Git history: run git fetch --unshallow"; exit 1; }
+	mkdir -p $(@D) && git archive $(RELEASED) | tar -x -C $(@D)
+	cd $(@D) && go build -ldflags "-s -w" -o kuberow .
 
 fmt: ## gofmt
 	gofmt -w .

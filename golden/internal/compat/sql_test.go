@@ -1,0 +1,62 @@
+//go:build compat
+
+package compat
+
+import (
+	"bufio"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/jmoiron/sqlx"
+	_ "modernc.org/sqlite"
+)
+
+func TestSQLColumns(t *testing.T) {
+	dir := t.TempDir()
+	released := columns(t, *releaseBinary, dir)
+	t.Run("new cluster", func(t *testing.T) {
+		checkKept(t, released, columns(t, *currentBinary, t.TempDir()), "pods.restarts")
+	})
+	t.Run("upgraded cluster", func(t *testing.T) {
+		checkKept(t, released, columns(t, *currentBinary, dir), "pods.restarts")
+		output(t, "", *currentBinary, "check", "--data-dir", dir)
+	})
+}
+
+// columns starts a server in dir and lists the columns of its tables and views.
+func columns(t *testing.T, binary, dir string) (names []string) {
+	t.Helper()
+	server := exec.CommandContext(t.Context(), binary,
+		"serve", "--data-dir", dir, "--secure-port", "0", "--container-runtime", "simulated")
+	stderr, err := server.StderrPipe()
+	if err == nil {
+		err = server.Start()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for lines := bufio.NewScanner(stderr); lines.Scan(); {
+		if !strings.HasPrefix(lines.Text(), "kuberow: ready") {
+			t.Log(lines.Text())
+		} else if err := server.Process.Signal(os.Interrupt); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := server.Wait(); err != nil {
+		t.Fatal(err)
+	}
+	db, err := sqlx.Open("sqlite", filepath.Join(dir, "cluster.db"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	err = db.SelectContext(t.Context(), &names, `SELECT s.name || '.' || c.name
+		FROM sqlite_schema AS s, pragma_table_xinfo(s.name) AS c WHERE s.type IN ('table', 'view')`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return names
+}
