@@ -12,6 +12,9 @@ BUILD ?= $(shell git describe --tags --always --dirty 2>/dev/null)
 KUBECTL = bin/kubectl-1.37
 KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 
+# CI sets this to bin/noskip, which fails if a test is skipped.
+GOTEST ?= go test
+
 .DEFAULT_GOAL := help
 .PHONY: help build run test test-all quick race fuzz bench load etcd fault linear soak generate verify compat fmt kubectl clients answers storage-tests conformance golden reference recordings release clean
 
@@ -32,14 +35,14 @@ test: bin/kuberow $(KUBECTL) ## the tests with kubectl 1.37, of what takes minut
 	$(E2E) go test -short -vet=off -timeout 30m ./...
 
 test-all: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) bin/sqlite337 bin/etcdctl clients answers storage-tests ## all of them, with three kubectls, SQLite 3.37, etcdctl, other clients, upstream's answers and its storage tests
-	$(E2E_ALL) KUBEROW_SOAK=10m go test -timeout 60m ./...
+	$(E2E_ALL) KUBEROW_SOAK=10m $(GOTEST) -vet=off -timeout 60m ./...
 
 clients: bin/kuberow golden/clients/node/node_modules ## the tests of other clients: client-go, controller-runtime and its own suites, helm, client-node
-	cd golden/clients && go vet . && KUBEROW=$(CURDIR)/bin/kuberow go test -count=1 .
+	cd golden/clients && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 .
 	cd golden/clients && KUBEBUILDER_ASSETS=$$($(CURDIR)/bin/kuberow envtest) KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=5m KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT=5m go test -vet=off -count=1 $(addprefix sigs.k8s.io/controller-runtime/pkg/,client builder envtest)
 
 answers: bin/kuberow ## hold kuberow to what upstream answered to 9,000 requests (golden/reference/answers)
-	cd golden/reference && go vet . && KUBEROW=$(CURDIR)/bin/kuberow go test -count=1 .
+	cd golden/reference && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 .
 
 storage-tests: bin/kuberow ## Kubernetes' own tests of its storage (k8s.io/apiserver), on kuberow etcd; STORAGE=cacher runs those of its cache
 	dir=$(CURDIR)/bin/storage; mkdir -p $$dir && rm -rf $$dir/src && cp golden/reference/go.mod golden/reference/go.sum $$dir && \
@@ -136,6 +139,9 @@ bin/kubectl-%: golden/kubectl/%/go.mod golden/kubectl/%/main.go
 	@[ -e $@ ] || echo "building $@ from k8s.io/kubectl; the first time this takes some minutes"
 	cd golden/kubectl/$* && version=$$(awk '$$1 == "k8s.io/kubectl" { sub("v0", "v1", $$2); print $$2 }' go.mod) && \
 		go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=$(subst 1.,,$*)" -o $(CURDIR)/$@ .
+
+bin/noskip: internal/tools/noskip/main.go
+	go build -o $@ ./internal/tools/noskip
 
 bin/sqlite337: golden/sqlite337/go.mod golden/sqlite337/main.go
 	cd golden/sqlite337 && go build -o $(CURDIR)/$@ .
