@@ -60,12 +60,6 @@ func TestTranscripts(t *testing.T) {
 					oneIn(t, i, 8)
 					t.Parallel()
 					differences := runTranscript(t, file, kubectl, version, kuberow, day)
-					if len(differences) > 0 {
-						// A client that asks while a controller writes may be answered either way. What is
-						// wrong is wrong on a second new server as well.
-						t.Logf("replayed again, since the first time differed:\n%s", strings.Join(differences, "\n"))
-						differences = runTranscript(t, file, kubectl, version, kuberow, day)
-					}
 					for _, d := range differences {
 						t.Error(d)
 					}
