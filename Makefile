@@ -16,7 +16,7 @@ KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help build run test test-all quick race fuzz bench load etcd fault linear soak generate verify compat fmt kubectl clients answers storage-tests conformance golden reference recordings release clean
+.PHONY: help build run test test-all quick race fuzz bench load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance golden reference recordings release clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -113,6 +113,16 @@ bin/_$(RELEASED)/kuberow:
 	@git cat-file -e $(RELEASED) || { echo "make compat needs the Git history: run git fetch --unshallow"; exit 1; }
 	mkdir -p $(@D) && git archive $(RELEASED) | tar -x -C $(@D)
 	cd $(@D) && go build -ldflags "-s -w" -o kuberow .
+
+# A file that was only moved is not new. Git finds such files by their similarity.
+GOLANGCI_LINT ?= go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.12.2
+lint: ## Run golangci-lint on the files added after the last release
+	@mkdir -p bin
+	@set -e; for module in . golden/clients golden/conformance golden/reference; do cd $(CURDIR)/$$module; \
+		git diff --relative --find-renames=30% -l0 --diff-filter=A $(RELEASED) -- '*.go' >$(CURDIR)/bin/added.patch; \
+		[ -s $(CURDIR)/bin/added.patch ] || continue; \
+		echo "golangci-lint in $$module"; $(GOLANGCI_LINT) run --new-from-patch $(CURDIR)/bin/added.patch ./...; \
+	done
 
 fmt: ## gofmt
 	gofmt -w .

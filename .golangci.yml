@@ -1,0 +1,12 @@
+# make lint applies this to the files that were added after the last release.
+version: "2"
+run:
+  build-tags: [compat]
+linters:
+  default: standard
+  enable: [errorlint, misspell]
+  exclusions:
+    presets: [std-error-handling]
+issues:
+  max-issues-per-linter: 0
+  max-same-issues: 0
