@@ -23,6 +23,12 @@ help: ## list the targets
 
 build: bin/kuberow ## build bin/kuberow, one static binary
 
+BINDIR ?= $(if $(PREFIX),$(PREFIX)/bin,$(or $(shell go env GOBIN),$(shell go env GOPATH | cut -d: -f1)/bin))
+install: bin/kuberow ## Install kuberow where go install would, or in PREFIX/bin
+	mkdir -p "$(DESTDIR)$(BINDIR)"
+	install bin/kuberow "$(DESTDIR)$(BINDIR)/kuberow"
+	@case ":$$PATH:" in *":$(BINDIR):"*) ;; *) echo "Add $(BINDIR) to your PATH to run kuberow." ;; esac
+
 run: bin/kuberow ## start a cluster in .kuberow (Docker pods when an engine answers, else simulated)
 	bin/kuberow serve
 
@@ -64,7 +70,7 @@ quick: ## the tests that need nothing, as go test ./... runs them
 	go test ./...
 
 race: ## the quick tests under the race detector (wants a C compiler)
-	CGO_ENABLED=1 go test -race -short -timeout 30m ./sqlstore/... ./raftlog/... ./tables/... ./api/... ./controllers/... ./docker/... ./golden/...
+	CGO_ENABLED=1 go test -race -short -timeout 30m ./sqlstore/... ./raftlog/... ./tables/... ./api/... ./controllers/... ./docker/... ./internal/... ./golden/...
 
 fault: ## 200 rounds of kill -9 under a write load, then the check
 	KUBEROW_E2E=1 KUBEROW_KILL_ROUNDS=200 go test -timeout 60m -count=1 -run 'Kill' -v ./raftlog/... ./golden/...
@@ -168,11 +174,15 @@ golden/clients/node/node_modules: golden/clients/node/package-lock.json
 	else echo "no npm here: the test of client-node is skipped"; fi
 
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
-release: ## build the binary for all PLATFORMS into bin/release, with their checksums
-	@rm -rf bin/release; mkdir -p bin/release
+release: bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in bin/release
+	@rm -rf bin/release; mkdir -p bin/release/extras/completions
 	@set -e; for platform in $(PLATFORMS); do os=$${platform%/*}; name=kuberow-$$os-$${platform#*/}; [ $$os != windows ] || name=$$name.exe; \
-		echo "building bin/release/$$name"; GOOS=$$os GOARCH=$${platform#*/} go build -trimpath -ldflags "$(LDFLAGS)" -o bin/release/$$name .; done
-	cd bin/release && sha256sum kuberow-* >SHA256SUMS
+		echo "building bin/release/$$name"; GOOS=$$os GOARCH=$${platform#*/} go build -ldflags "$(LDFLAGS)" -o bin/release/$$name .; done
+	cp -R LICENSE README.md docs examples bin/release/extras
+	set -e; for shell in bash zsh fish; do bin/kuberow completion $$shell >bin/release/extras/completions/kuberow.$$shell; done
+	bin/kuberow completion powershell >bin/release/extras/completions/kuberow.ps1
+	go run ./internal/tools/archive bin/release bin/release/extras
+	@rm -r bin/release/extras
 
 clean: ## remove bin
 	rm -rf bin
