@@ -18,10 +18,10 @@ GOTEST ?= go test
 .DEFAULT_GOAL := help
 .PHONY: help build run test test-all quick race fuzz bench load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance golden reference recordings release clean
 
-help: ## list the targets
+help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-build: bin/kuberow ## build bin/kuberow, one static binary
+build: bin/kuberow ## Build bin/kuberow, one static binary
 
 BINDIR ?= $(if $(PREFIX),$(PREFIX)/bin,$(or $(shell go env GOBIN),$(shell go env GOPATH | cut -d: -f1)/bin))
 install: bin/kuberow ## Install kuberow where go install would, or in PREFIX/bin
@@ -29,7 +29,7 @@ install: bin/kuberow ## Install kuberow where go install would, or in PREFIX/bin
 	install bin/kuberow "$(DESTDIR)$(BINDIR)/kuberow"
 	@case ":$$PATH:" in *":$(BINDIR):"*) ;; *) echo "Add $(BINDIR) to your PATH to run kuberow." ;; esac
 
-run: bin/kuberow ## start a cluster in .kuberow (Docker pods when an engine answers, else simulated)
+run: bin/kuberow ## Start a cluster in .kuberow, with Docker pods if Docker is available
 	bin/kuberow serve
 
 # What the tests of sessions need to know: the binaries that they run.
@@ -37,20 +37,20 @@ E2E = KUBEROW_E2E=1 KUBEROW=$(CURDIR)/bin/kuberow KUBECTL=$(CURDIR)/$(KUBECTL)
 E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/bin/kubectl-1.34 SQLITE_337=$(CURDIR)/bin/sqlite337 ETCDCTL=$(CURDIR)/bin/etcdctl
 
 # Without go vet, which make verify runs.
-test: bin/kuberow $(KUBECTL) ## the tests with kubectl 1.37, of what takes minutes a sample; those on Docker when an engine answers
+test: bin/kuberow $(KUBECTL) ## Run the short test suite, including Docker tests if Docker is available
 	$(E2E) go test -short -vet=off -timeout 30m ./...
 
-test-all: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) bin/sqlite337 bin/etcdctl clients answers storage-tests ## all of them, with three kubectls, SQLite 3.37, etcdctl, other clients, upstream's answers and its storage tests
+test-all: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) bin/sqlite337 bin/etcdctl clients answers storage-tests ## Run every test, with three kubectl versions, SQLite 3.37, etcdctl and other clients
 	$(E2E_ALL) KUBEROW_SOAK=10m $(GOTEST) -vet=off -timeout 60m ./...
 
-clients: bin/kuberow golden/clients/node/node_modules ## the tests of other clients: client-go, controller-runtime and its own suites, helm, client-node
+clients: bin/kuberow golden/clients/node/node_modules ## Test with client-go, controller-runtime, Helm and client-node
 	cd golden/clients && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 .
 	cd golden/clients && KUBEBUILDER_ASSETS=$$($(CURDIR)/bin/kuberow envtest) KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=5m KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT=5m go test -vet=off -count=1 $(addprefix sigs.k8s.io/controller-runtime/pkg/,client builder envtest)
 
-answers: bin/kuberow ## hold kuberow to what upstream answered to 9,000 requests (golden/reference/answers)
+answers: bin/kuberow ## Compare responses with those recorded from upstream
 	cd golden/reference && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 .
 
-storage-tests: bin/kuberow ## Kubernetes' own tests of its storage (k8s.io/apiserver), on kuberow etcd; STORAGE=cacher runs those of its cache
+storage-tests: bin/kuberow ## Run upstream's storage tests on kuberow etcd; STORAGE=cacher selects the cache tests
 	dir=$(CURDIR)/bin/storage; mkdir -p $$dir && rm -rf $$dir/src && cp golden/reference/go.mod golden/reference/go.sum $$dir && \
 		cp -r "$$(cd golden/reference && go list -m -f '{{.Dir}}' k8s.io/apiserver)" $$dir/src && chmod -R u+w $$dir/src && \
 		cp golden/reference/testserver/test_server.go $$dir/src/pkg/storage/etcd3/testserver/ && \
@@ -59,49 +59,49 @@ storage-tests: bin/kuberow ## Kubernetes' own tests of its storage (k8s.io/apise
 STORAGE ?= etcd3
 
 conformance: export FOCUS := $(FOCUS)
-conformance: bin/kuberow bin/e2e.test $(KUBECTL) ## upstream's conformance tests that need no images, or those that FOCUS=regexp names (docs/testing.md)
+conformance: bin/kuberow bin/e2e.test $(KUBECTL) ## Run the conformance tests that need no images, or those that match FOCUS
 	cd golden/conformance && go vet . && go build -o $(CURDIR)/bin/conformance .
 	bin/conformance -kubectl $(KUBECTL) -focus "$$FOCUS"
 
-golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## record the kubectl transcripts again; read the diff before committing it
+golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## Record the kubectl transcripts again; review the diff before you commit it
 	$(E2E_ALL) go test -count=1 -run 'TestTranscripts$$' ./golden -update
 
-quick: ## the tests that need nothing, as go test ./... runs them
+quick: ## Run only the tests that need no other program
 	go test ./...
 
-race: ## the quick tests under the race detector (wants a C compiler)
+race: ## Run the short tests with the race detector (needs a C compiler)
 	CGO_ENABLED=1 go test -race -short -timeout 30m ./sqlstore/... ./raftlog/... ./tables/... ./api/... ./controllers/... ./docker/... ./internal/... ./golden/...
 
-fault: ## 200 rounds of kill -9 under a write load, then the check
+fault: ## Kill the server 200 times under load, then check the database
 	KUBEROW_E2E=1 KUBEROW_KILL_ROUNDS=200 go test -timeout 60m -count=1 -run 'Kill' -v ./raftlog/... ./golden/...
 
-linear: ## half an hour of three members under faults, whose clients must see one store; KUBEROW_SEED=n repeats one
+linear: ## Check linearizability under faults for 30 minutes; KUBEROW_SEED repeats a run
 	KUBEROW_CHAOS=40 KUBEROW_LINEAR=$${KUBEROW_LINEAR:-30m} go test -timeout 24h -count=1 -run 'TestLinearizability$$' -v ./raftlog
 
 FUZZTIME ?= 10s
 FUZZED ?= api api/auth api/wire raftlog sqlstore
-fuzz: ## every fuzz target of FUZZED for FUZZTIME (10s) each
+fuzz: ## Run each fuzz target in FUZZED for FUZZTIME
 	@set -e; mkdir -p bin/fuzz; for pkg in $(FUZZED); do \
 		binary=$(CURDIR)/bin/fuzz/$$(echo $$pkg | tr / -).test; go test -c -fuzz Fuzz -o $$binary ./$$pkg; \
 		for target in $$($$binary -test.list '^Fuzz'); do echo "$$pkg $$target"; \
 			(cd $$pkg && $$binary -test.run '^$$' -test.fuzz "^$$target\$$" -test.fuzztime $(FUZZTIME) -test.fuzzcachedir $(CURDIR)/bin/fuzz/cache); \
 		done; done
 
-bench: ## the Go benchmarks of the hot paths
+bench: ## Run the Go benchmarks
 	go test -run '^$$' -bench . -benchmem ./sqlstore/... ./raftlog/... ./tables/... ./api/...
 
-load: bin/kuberow ## puts, gets and ranges of kuberow's etcd beside a genuine one, with one member and with three
+load: bin/kuberow ## Compare the etcd API's throughput with etcd's, with one member and with three
 	cd golden/reference && go build -o $(CURDIR)/bin/reference . && go build -o $(CURDIR)/bin/etcd go.etcd.io/etcd/server/v3
 	bin/reference load
 
-etcd: bin/kuberow ## 300 short sequences of random requests to kuberow's etcd and to a genuine one, whose answers must be the same; SEED=n repeats them
+etcd: bin/kuberow ## Compare the etcd API's responses to random requests with etcd's; SEED repeats a run
 	cd golden/reference && go build -o $(CURDIR)/bin/reference . && go build -o $(CURDIR)/bin/etcd go.etcd.io/etcd/server/v3
 	bin/reference etcd $(if $(SEED),-seed $(SEED))
 
-soak: bin/kuberow ## two hours of a busy cluster in some minutes: nothing grows for ever, no write takes long
+soak: bin/kuberow ## Simulate two busy hours, and check that storage and latency stay bounded
 	$(E2E) KUBEROW_SOAK=2h go test -count=1 -timeout 60m -run TestWhatGrowsLevelsOff -v ./golden
 
-generate: ## copy schema.sql into sqlstore and rebuild what is made at build time
+generate: ## Update generated files
 	cp schema.sql sqlstore/schema.sql
 	go generate ./...
 
@@ -130,29 +130,29 @@ lint: ## Run golangci-lint on the files added after the last release
 		echo "golangci-lint in $$module"; $(GOLANGCI_LINT) run --new-from-patch $(CURDIR)/bin/added.patch ./...; \
 	done
 
-fmt: ## gofmt
+fmt: ## Run gofmt
 	gofmt -w .
 
-kubectl: $(KUBECTL) ## build kubectl 1.37 from k8s.io/kubectl (golden/kubectl/VERSION)
+kubectl: $(KUBECTL) ## Build kubectl 1.37
 
-reference: bin/kuberow ## build upstream's control plane and the command that compares its answers with kuberow's (golden/reference)
+reference: bin/kuberow ## Build upstream's control plane and the tool that compares it with kuberow
 	cd golden/reference && mkdir -p $(CURDIR)/bin && version=$$(go list -m -f "{{.Version}}" k8s.io/kubernetes) && \
 		go build -o $(CURDIR)/bin/reference . && go build -o $(CURDIR)/bin/etcd go.etcd.io/etcd/server/v3 && \
 		go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=37" \
 			-o $(CURDIR)/bin/ k8s.io/kubernetes/cmd/kube-apiserver k8s.io/kubernetes/cmd/kube-controller-manager k8s.io/kubernetes/cmd/kube-scheduler
 
-recordings: reference $(KUBECTL) ## record the commands of golden/recordings from a real kube-apiserver, and hold it to what kuberow answered
+recordings: reference $(KUBECTL) ## Record golden/recordings from upstream, and replay kuberow's recording there
 	mkdir -p bin/path && ln -sf ../kubectl-1.37 bin/path/kubectl
 	[ -e golden/recordings/upstream.txt ] || cp golden/recordings/kuberow.txt golden/recordings/upstream.txt
 	PATH=$(CURDIR)/bin/path:$$PATH bin/reference up -controllers sh -c 'bin/kuberow replay --kubeconfig "$$KUBECONFIG" --update golden/recordings/upstream.txt'
 	PATH=$(CURDIR)/bin/path:$$PATH bin/reference up -controllers sh -c 'bin/kuberow replay --kubeconfig "$$KUBECONFIG" golden/recordings/kuberow.txt'
 
 bin/kuberow: FORCE
-	@[ -e $@ ] || echo "building $@; the first time this takes some minutes"
+	@[ -e $@ ] || echo "building $@; the first build takes a few minutes"
 	go build -ldflags "$(LDFLAGS)" -o $@ .
 
 bin/kubectl-%: golden/kubectl/%/go.mod golden/kubectl/%/main.go
-	@[ -e $@ ] || echo "building $@ from k8s.io/kubectl; the first time this takes some minutes"
+	@[ -e $@ ] || echo "building $@ from k8s.io/kubectl; the first build takes a few minutes"
 	cd golden/kubectl/$* && version=$$(awk '$$1 == "k8s.io/kubectl" { sub("v0", "v1", $$2); print $$2 }' go.mod) && \
 		go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=$(subst 1.,,$*)" -o $(CURDIR)/$@ .
 
@@ -166,12 +166,12 @@ bin/etcdctl: golden/etcdctl/go.mod
 	cd golden/etcdctl && go build -o $(CURDIR)/$@ go.etcd.io/etcd/etcdctl/v3
 
 bin/e2e.test: golden/conformance/go.mod
-	@[ -e $@ ] || echo "building $@ from k8s.io/kubernetes; the first time this takes some minutes"
+	@[ -e $@ ] || echo "building $@ from k8s.io/kubernetes; the first build takes a few minutes"
 	cd golden/conformance && go test -vet=off -c -ldflags "-s -w" -o $(CURDIR)/$@ k8s.io/kubernetes/test/e2e
 
 golden/clients/node/node_modules: golden/clients/node/package-lock.json
 	if command -v npm >/dev/null; then cd golden/clients/node && npm ci --no-audit --no-fund --silent && touch node_modules; \
-	else echo "no npm here: the test of client-node is skipped"; fi
+	else echo "npm is not installed; skipping the client-node test"; fi
 
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 release: bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in bin/release
@@ -184,7 +184,7 @@ release: bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in 
 	go run ./internal/tools/archive bin/release bin/release/extras
 	@rm -r bin/release/extras
 
-clean: ## remove bin
+clean: ## Remove bin
 	rm -rf bin
 
 FORCE:
