@@ -104,6 +104,7 @@ soak: bin/kuberow ## Simulate two busy hours, and check that storage and latency
 generate: ## Update generated files
 	cp schema.sql sqlstore/schema.sql
 	go generate ./...
+	go test ./internal/cli -run TestReferenceIsCurrent -update
 
 verify: compat ## Check formatting, go vet, go.mod, generated files and compatibility
 	@test -z "$$(gofmt -l . | tee /dev/stderr)"
