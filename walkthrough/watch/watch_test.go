@@ -61,7 +61,7 @@ func TestAWatchGoesOnWhereItWas(t *testing.T) {
 	if diff := cmp.Diff(lines, out.String()); diff != "" {
 		t.Errorf("told (-want +got):\n%s", diff)
 	}
-	if n := strings.Count(notes.String(), "goes on"); n != 2 {
+	if n := strings.Count(notes.String(), "Resuming"); n != 2 {
 		t.Errorf("%d notes, want one each time it goes on:\n%s", n, notes.String())
 	}
 }
