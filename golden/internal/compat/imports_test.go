@@ -35,8 +35,7 @@ func TestSeparateModuleStartsCluster(t *testing.T) {
 		files[filepath.Base(path)] = string(text)
 	}
 	dir := module(t, files)
-	output(t, dir, "go", "mod", "tidy")
-	got := output(t, dir, "go", "run", ".", "serve")
+	got := output(t, dir, "go", "run", "-mod=mod", ".", "serve")
 	if want := "deployment-controller kube-apiserver Active\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
