@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/redact"
 )
 
 // What a line says: the kind and the name of what is new or gone, for a pod on a node the words of kubectl, and of any
@@ -54,7 +56,7 @@ func (l *Line) say(ctx context.Context, db sqlx.QueryerContext) ([]string, error
 		text := strings.TrimSpace(l.name() + " " + word)
 		return []string{l.Kind + " " + text, text, strings.TrimSpace(l.Kind + " " + word)}, nil
 	}
-	now, was, err := values(ctx, db, l.Were[0], l.Rows[0])
+	now, was, err := l.redactedValues(ctx, db, l.Were[0], l.Rows[0])
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +100,7 @@ func (l *Line) changes(ctx context.Context, db sqlx.QueryerContext) ([]string, e
 	}
 	var said []string
 	for i, id := range l.Rows {
-		now, was, err := values(ctx, db, l.Were[i], id)
+		now, was, err := l.redactedValues(ctx, db, l.Were[i], id)
 		if err != nil {
 			return nil, err
 		}
@@ -114,6 +116,14 @@ func (l *Line) changes(ctx context.Context, db sqlx.QueryerContext) ([]string, e
 		texts = append([]string{l.Kind + " " + all, all}, texts...)
 	}
 	return texts, nil
+}
+
+// redactedValues is values without Secret data, because ripples appear on the class port and in saved pages.
+func (l *Line) redactedValues(
+	ctx context.Context, db sqlx.QueryerContext, before, after int64,
+) (now, was []byte, err error) {
+	now, was, err = values(ctx, db, before, after)
+	return redact.Value(l.Key, now), redact.Value(l.Key, was), err
 }
 
 // values reads two rows of an object: what it became, and what it was.
