@@ -14,7 +14,7 @@ import (
 	"kuberow/tables"
 )
 
-// TestKubectlAndSQLPrintTheSameCells is promise 2 of the README: for every kind
+// TestKubectlAndSQLPrintTheSameCells checks that for every kind
 // that has objects after a session, kubectl get -A -o wide and the view in stock
 // sqlite3 agree cell by cell, the clock pinned.
 func TestKubectlAndSQLPrintTheSameCells(t *testing.T) {
@@ -60,7 +60,7 @@ func TestKubectlAndSQLPrintTheSameCells(t *testing.T) {
 	kubectl("rollout", "status", "deployment/web", "--timeout="+patience.String())
 	kubectl("wait", "--for=condition=Ready", "pod/bare", "--timeout="+patience.String())
 	k.eventually("the pod that crashes is started again", func() error {
-		if query(`SELECT 1 FROM pods WHERE name = 'crash' AND CAST(restarts AS INTEGER) > 0`) == nil {
+		if query(`SELECT 1 FROM pods WHERE name = 'crash' AND restarts > 0`) == nil {
 			return errors.New("it is not")
 		}
 		return nil
@@ -114,6 +114,9 @@ func compareCells(table tables.Table, printed []map[string]string, rows []map[st
 		}
 		for heading, got := range printed[i] {
 			want, there := row[columnName(heading)]
+			if display, ok := row[columnName(heading)+"_display"]; ok {
+				want = display
+			}
 			if !there || got != printable(want) {
 				err = errors.Join(err, fmt.Errorf("row %d %s: kubectl %q, SQL %q", i, heading, got, printable(want)))
 			}
@@ -130,7 +133,7 @@ func hasKey(m map[string]string, key string) bool {
 
 var notInName = regexp.MustCompile(`[^a-z0-9 ]`)
 
-// columnName is the rule that the README gives for view columns.
+// columnName derives a view's column name from a kubectl heading.
 func columnName(heading string) string {
 	return strings.ReplaceAll(notInName.ReplaceAllString(strings.ToLower(heading), ""), " ", "_")
 }

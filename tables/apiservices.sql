@@ -27,10 +27,11 @@ SELECT o.id, o.name,
     SELECT iif(value ->> '$.status' = 'True', 'True',
       (value ->> '$.status') || coalesce(' (' || nullif(value ->> '$.reason', '') || ')', ''))
     FROM json_each(o.value -> '$.status.conditions') WHERE value ->> '$.type' = 'Available' ORDER BY key LIMIT 1), 'Unknown') AS available,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW apiservices AS
-SELECT l.name, r.service, r.available, r.age
+SELECT l.name, r.service, r.available, r.age, r.age_seconds
 FROM live AS l JOIN apiservices_row AS r USING (id)
 WHERE l.key >= '/registry/apiregistration.k8s.io/apiservices/' AND l.key < '/registry/apiregistration.k8s.io/apiservices0';

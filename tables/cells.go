@@ -29,6 +29,9 @@ func Cells(ctx context.Context, q sqlx.QueryerContext, t Table, ids []int64) (ma
 	return collect(t, rows, err)
 }
 
+// maxJSONDepth is the deepest nesting that SQLite parses.
+const maxJSONDepth = 1000
+
 // CellsOf renders an object that is in no row, given as the JSON text that
 // kv.value would have: what a dry run made, or a bookmark's empty one. The
 // view's own text does it, with the one row put in kv's place.
@@ -41,8 +44,12 @@ func CellsOf(ctx context.Context, q sqlx.QueryerContext, t Table, value string) 
 	if err != nil {
 		return nil, err
 	}
-	rows, err := q.QueryContext(ctx, "WITH kv(id, version, prev_id, value) AS (SELECT 0, 1, NULL, ?), object AS ("+object+
-		") SELECT id, "+t.columnList("")+" FROM ("+row+")", value)
+	var named struct{ Metadata struct{ Name string } }
+	if strings.Count(value, "{")+strings.Count(value, "[") >= maxJSONDepth {
+		_ = json.Unmarshal([]byte(value), &named) // only a fallback, in case SQLite cannot parse the value
+	}
+	rows, err := q.QueryContext(ctx, "WITH kv(id, version, prev_id, key, value) AS (SELECT 0, 1, NULL, ?, ?), object AS ("+object+
+		") SELECT id, "+t.columnList("")+" FROM ("+row+")", named.Metadata.Name, value)
 	cells, err := collect(t, rows, err)
 	return cells[0], err
 }
@@ -169,6 +176,9 @@ func (t Table) columnList(prefix string) string {
 	names := make([]string, len(t.Columns))
 	for i, c := range t.Columns {
 		names[i] = prefix + quote(c.SQL)
+		if c.Display {
+			names[i] = prefix + c.SQL + "_display"
+		}
 	}
 	return strings.Join(names, ", ")
 }

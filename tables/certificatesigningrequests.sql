@@ -49,10 +49,11 @@ SELECT o.id, o.name,
     ELSE 'Pending'
   END
     || iif({{condition Failed}} IS NOT NULL, ',Failed', '')
-    || iif(o.value ->> '$.status.certificate' <> '', ',Issued', '') AS condition
+    || iif(o.value ->> '$.status.certificate' <> '', ',Issued', '') AS condition,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW certificatesigningrequests AS
-SELECT l.name, r.age, r.signername, r.requestor, r.requestedduration, r.condition
+SELECT l.name, r.age, r.signername, r.requestor, r.requestedduration, r.condition, r.age_seconds
 FROM live AS l JOIN certificatesigningrequests_row AS r USING (id)
 WHERE l.key >= '/registry/certificatesigningrequests/' AND l.key < '/registry/certificatesigningrequests0';

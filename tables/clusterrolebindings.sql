@@ -30,10 +30,11 @@ SELECT o.id, o.name,
   o.age,
   {{subjects User; value ->> '$.name'}} AS users,
   {{subjects Group; value ->> '$.name'}} AS groups,
-  {{subjects ServiceAccount; coalesce(value ->> '$.namespace', '') || '/' || (value ->> '$.name')}} AS serviceaccounts
+  {{subjects ServiceAccount; coalesce(value ->> '$.namespace', '') || '/' || (value ->> '$.name')}} AS serviceaccounts,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW clusterrolebindings AS
-SELECT l.name, r.role, r.age, r.users, r.groups, r.serviceaccounts
+SELECT l.name, r.role, r.age, r.users, r.groups, r.serviceaccounts, r.age_seconds
 FROM live AS l JOIN clusterrolebindings_row AS r USING (id)
 WHERE l.key >= '/registry/clusterrolebindings/' AND l.key < '/registry/clusterrolebindings0';

@@ -17,10 +17,11 @@
 
 CREATE VIEW clusterroles_row AS
 SELECT o.id, o.name,
-  o.created AS created_at
+  o.created AS created_at,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW clusterroles AS
-SELECT l.name, r.created_at
+SELECT l.name, r.created_at, r.age_seconds
 FROM live AS l JOIN clusterroles_row AS r USING (id)
 WHERE l.key >= '/registry/clusterroles/' AND l.key < '/registry/clusterroles0';

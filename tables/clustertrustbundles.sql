@@ -21,10 +21,11 @@
 
 CREATE VIEW clustertrustbundles_row AS
 SELECT o.id, o.name,
-  coalesce(nullif(o.value ->> '$.spec.signerName', ''), '<none>') AS signername
+  coalesce(nullif(o.value ->> '$.spec.signerName', ''), '<none>') AS signername,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW clustertrustbundles AS
-SELECT l.name, r.signername
+SELECT l.name, r.signername, r.age_seconds
 FROM live AS l JOIN clustertrustbundles_row AS r USING (id)
 WHERE l.key >= '/registry/clustertrustbundles/' AND l.key < '/registry/clustertrustbundles0';

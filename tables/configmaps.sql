@@ -23,10 +23,11 @@ CREATE VIEW configmaps_row AS
 SELECT o.id, o.namespace, o.name,
   (SELECT count(*) FROM json_each(o.value -> '$.data'))
     + (SELECT count(*) FROM json_each(o.value -> '$.binaryData')) AS data,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW configmaps AS
-SELECT l.namespace, l.name, r.data, r.age
+SELECT l.namespace, l.name, r.data, r.age, r.age_seconds
 FROM live AS l JOIN configmaps_row AS r USING (id)
 WHERE l.key >= '/registry/configmaps/' AND l.key < '/registry/configmaps0';

@@ -30,10 +30,11 @@ SELECT o.id, o.namespace, o.name,
     FROM json_each(o.value -> '$.metadata.ownerReferences')
     WHERE value ->> '$.controller' ORDER BY key LIMIT 1), '<none>') AS controller,
   coalesce(o.value ->> '$.revision', 0) AS revision,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW controllerrevisions AS
-SELECT l.namespace, l.name, r.controller, r.revision, r.age
+SELECT l.namespace, l.name, r.controller, r.revision, r.age, r.age_seconds
 FROM live AS l JOIN controllerrevisions_row AS r USING (id)
 WHERE l.key >= '/registry/controllerrevisions/' AND l.key < '/registry/controllerrevisions0';

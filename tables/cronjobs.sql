@@ -51,11 +51,13 @@ SELECT o.id, o.namespace, o.name,
   o.age,
   {{containers $.spec.jobTemplate.spec.template; $.name}} AS containers,
   {{containers $.spec.jobTemplate.spec.template; $.image}} AS images,
-  coalesce({{selector o.value -> '$.spec.jobTemplate.spec.selector'}}, '<none>') AS selector
+  coalesce({{selector o.value -> '$.spec.jobTemplate.spec.selector'}}, '<none>') AS selector,
+  o.age_seconds,
+  {{elapsed o.value ->> '$.status.lastScheduleTime'}} AS last_schedule_seconds
 FROM object AS o;
 
 CREATE VIEW cronjobs AS
 SELECT l.namespace, l.name, r.schedule, r.timezone, r.suspend, r.active, r.last_schedule, r.age, r.containers,
-  r.images, r.selector
+  r.images, r.selector, r.age_seconds, r.last_schedule_seconds
 FROM live AS l JOIN cronjobs_row AS r USING (id)
 WHERE l.key >= '/registry/cronjobs/' AND l.key < '/registry/cronjobs0';

@@ -79,11 +79,12 @@ SELECT o.id, o.name,
     coalesce((SELECT group_concat(value ->> '$.audience', ',') FROM json_each(o.value -> '$.spec.tokenRequests')), '')) AS tokenrequests,
   {{bool o.value ->> '$.spec.requiresRepublish'}} AS requiresrepublish,
   coalesce(nullif({{join o.value -> '$.spec.volumeLifecycleModes'}}, ''), '<none>') AS modes,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW csidrivers AS
 SELECT l.name, r.attachrequired, r.podinfoonmount, r.storagecapacity, r.tokenrequests, r.requiresrepublish, r.modes,
-  r.age
+  r.age, r.age_seconds
 FROM live AS l JOIN csidrivers_row AS r USING (id)
 WHERE l.key >= '/registry/csidrivers/' AND l.key < '/registry/csidrivers0';

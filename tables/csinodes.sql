@@ -20,10 +20,11 @@
 CREATE VIEW csinodes_row AS
 SELECT o.id, o.name,
   coalesce(json_array_length(o.value, '$.spec.drivers'), 0) AS drivers,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW csinodes AS
-SELECT l.name, r.drivers, r.age
+SELECT l.name, r.drivers, r.age, r.age_seconds
 FROM live AS l JOIN csinodes_row AS r USING (id)
 WHERE l.key >= '/registry/csinodes/' AND l.key < '/registry/csinodes0';

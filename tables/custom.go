@@ -62,7 +62,20 @@ func Custom(d Definition) Table {
 		t.Columns = append(t.Columns, column)
 		cells = append(cells, customCell(c)+" AS "+quote(column.SQL))
 	}
-	return t.withViews(cells)
+	// These are named last, so that they never take the name of a printer column.
+	var numeric []string
+	add := func(name, sql string) {
+		name = freeName(name, taken)
+		numeric, cells = append(numeric, name), append(cells, sql+" AS "+quote(name))
+	}
+	add("age_seconds", "o.age_seconds")
+	for i, c := range columns {
+		if c.Type == "date" && c.JSONPath != ".metadata.creationTimestamp" {
+			c.Type = "elapsed"
+			add(t.Columns[i+1].SQL+"_seconds", customCell(c))
+		}
+	}
+	return t.withViews(cells, numeric)
 }
 
 // CustomScale are the columns of a custom resource's Scale; they have other words than those of the built-in kinds.
@@ -78,7 +91,7 @@ func CustomScale() Table {
 const customMark = "-- made for "
 
 // withViews writes the two views of a custom table.
-func (t Table) withViews(cells []string) Table {
+func (t Table) withViews(cells, numeric []string) Table {
 	ns, row := "", quote(t.Name+"_row")
 	rowColumns := []string{"o.id"}
 	if t.Namespaced {
@@ -90,6 +103,9 @@ func (t Table) withViews(cells []string) Table {
 	list := "l.name"
 	for _, c := range t.Columns[1:] {
 		list += ", r." + quote(c.SQL)
+	}
+	for _, name := range numeric {
+		list += ", r." + quote(name)
 	}
 	// the end of the range: the prefix with its last slash counted up by one
 	end := strings.TrimSuffix(t.Prefix, "/") + "0"
@@ -118,6 +134,7 @@ func customCell(c CustomColumn) string {
 		"number":  "CASE WHEN type IN ('integer', 'real') THEN v END",
 		"boolean": "CASE WHEN type IN ('true', 'false') THEN type END",
 		"date":    "CASE WHEN type IS NOT 'text' THEN NULL WHEN v IN ('', 'null') THEN '<unknown>' WHEN {{seconds v}} IS NULL THEN '<invalid>' ELSE {{since v}} END",
+		"elapsed": "CASE type WHEN 'text' THEN {{elapsed v}} END",
 		"string":  "CASE type WHEN 'null' THEN '<no value>' WHEN 'true' THEN type WHEN 'false' THEN type ELSE CAST(v AS TEXT) END",
 	}[c.Type]
 	if cell == "" {

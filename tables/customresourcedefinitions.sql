@@ -38,10 +38,11 @@ SELECT o.id, o.name,
   coalesce(o.value ->> '$.spec.names.kind', '') AS kind,
   {{join o.value -> '$.spec.names.shortNames'}} AS shortnames,
   iif(EXISTS (SELECT * FROM json_each(o.value -> '$.status.conditions')
-    WHERE value ->> '$.type' = 'Established' AND value ->> '$.status' = 'True'), 'true', 'false') AS established
+    WHERE value ->> '$.type' = 'Established' AND value ->> '$.status' = 'True'), 'true', 'false') AS established,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW customresourcedefinitions AS
-SELECT l.name, r.scope, r.versions, r.created_at, r."group", r.kind, r.shortnames, r.established
+SELECT l.name, r.scope, r.versions, r.created_at, r."group", r.kind, r.shortnames, r.established, r.age_seconds
 FROM live AS l JOIN customresourcedefinitions_row AS r USING (id)
 WHERE l.key >= '/registry/apiextensions.k8s.io/customresourcedefinitions/' AND l.key < '/registry/apiextensions.k8s.io/customresourcedefinitions0';

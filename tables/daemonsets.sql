@@ -52,11 +52,12 @@ SELECT o.id, o.namespace, o.name,
   o.age,
   {{containers $.spec.template; $.name}} AS containers,
   {{containers $.spec.template; $.image}} AS images,
-  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector
+  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW daemonsets AS
 SELECT l.namespace, l.name, r.desired, r.current, r.ready, r.uptodate, r.available, r.node_selector, r.age,
-  r.containers, r.images, r.selector
+  r.containers, r.images, r.selector, r.age_seconds
 FROM live AS l JOIN daemonsets_row AS r USING (id)
 WHERE l.key >= '/registry/daemonsets/' AND l.key < '/registry/daemonsets0';

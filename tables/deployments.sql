@@ -37,10 +37,14 @@ SELECT o.id, o.namespace, o.name,
   o.age,
   {{containers $.spec.template; $.name}} AS containers,
   {{containers $.spec.template; $.image}} AS images,
-  coalesce({{selector o.value -> '$.spec.selector'}}, '') AS selector
+  coalesce({{selector o.value -> '$.spec.selector'}}, '') AS selector,
+  o.age_seconds,
+  coalesce(o.value ->> '$.status.readyReplicas', 0) AS ready_count,
+  coalesce(o.value ->> '$.spec.replicas', 0) AS desired_count
 FROM object AS o;
 
 CREATE VIEW deployments AS
-SELECT l.namespace, l.name, r.ready, r.uptodate, r.available, r.age, r.containers, r.images, r.selector
+SELECT l.namespace, l.name, r.ready, r.uptodate, r.available, r.age, r.containers, r.images, r.selector,
+  r.age_seconds, r.ready_count, r.desired_count
 FROM live AS l JOIN deployments_row AS r USING (id)
 WHERE l.key >= '/registry/deployments/' AND l.key < '/registry/deployments0';

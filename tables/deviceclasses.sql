@@ -17,10 +17,11 @@
 
 CREATE VIEW deviceclasses_row AS
 SELECT o.id, o.name,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW deviceclasses AS
-SELECT l.name, r.age
+SELECT l.name, r.age, r.age_seconds
 FROM live AS l JOIN deviceclasses_row AS r USING (id)
 WHERE l.key >= '/registry/deviceclasses/' AND l.key < '/registry/deviceclasses0';

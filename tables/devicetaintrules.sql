@@ -37,10 +37,11 @@ SELECT o.id, o.name,
   coalesce(o.value ->> '$.spec.taint.value', '') AS value,
   coalesce(o.value ->> '$.spec.taint.effect', '') AS effect,
   iif(o.value ->> '$.spec.taint.timeAdded' IS NULL, '', {{since o.value ->> '$.spec.taint.timeAdded'}}) AS timeadded,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW devicetaintrules AS
-SELECT l.name, r.key, r.value, r.effect, r.timeadded, r.age
+SELECT l.name, r.key, r.value, r.effect, r.timeadded, r.age, r.age_seconds
 FROM live AS l JOIN devicetaintrules_row AS r USING (id)
 WHERE l.key >= '/registry/devicetaintrules/' AND l.key < '/registry/devicetaintrules0';

@@ -8,6 +8,10 @@
 // also a tombstone (as what it deleted), and NAME is NAME_row over the rows
 // that live points at.
 //
+// After kubectl's columns come those for sorting and filtering: age_seconds, and
+// the parts of a ratio, such as ready_count. A count is an integer or NULL. Where
+// kubectl decorates one, as in "2 (1s ago)", that text is in COLUMN_display.
+//
 // # Why this shape
 //
 // A view's file is all there is to know about a kind's table: its header

@@ -37,10 +37,11 @@ SELECT o.id, o.namespace, o.name,
         JOIN json_each(s.value -> '$.addresses') AS a
         ORDER BY 1))
   END AS endpoints,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW endpoints AS
-SELECT l.namespace, l.name, r.endpoints, r.age
+SELECT l.namespace, l.name, r.endpoints, r.age, r.age_seconds
 FROM live AS l JOIN endpoints_row AS r USING (id)
 WHERE l.key >= '/registry/services/endpoints/' AND l.key < '/registry/services/endpoints0';

@@ -34,10 +34,11 @@ SELECT o.id, o.namespace, o.name,
   coalesce(o.value ->> '$.addressType', '') AS addresstype,
   {{more SELECT key AS n, CAST(coalesce(value ->> '$.port', value ->> '$.name', '*') AS TEXT) AS item FROM json_each(o.value -> '$.ports')}} AS ports,
   {{more SELECT row_number() OVER (ORDER BY e.key, a.key) - 1 AS n, a.value AS item FROM json_each(o.value -> '$.endpoints') AS e, json_each(e.value -> '$.addresses') AS a WHERE a.value IS NOT NULL}} AS endpoints,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW endpointslices AS
-SELECT l.namespace, l.name, r.addresstype, r.ports, r.endpoints, r.age
+SELECT l.namespace, l.name, r.addresstype, r.ports, r.endpoints, r.age, r.age_seconds
 FROM live AS l JOIN endpointslices_row AS r USING (id)
 WHERE l.key >= '/registry/endpointslices/' AND l.key < '/registry/endpointslices0';

@@ -38,9 +38,7 @@
 CREATE VIEW events_row AS
 SELECT o.id,
   o.namespace,
-  {{since coalesce(
-    o.value ->> '$.series.lastObservedTime',
-    iif(o.value -> '$.series' IS NULL, coalesce(o.value ->> '$.lastTimestamp', o.value ->> '$.firstTimestamp', o.value ->> '$.eventTime'), NULL))}} AS last_seen,
+  {{since {{lastseen}}}} AS last_seen,
   coalesce(o.value ->> '$.type', '') AS type,
   coalesce(o.value ->> '$.reason', '') AS reason,
   lower(coalesce(o.value ->> '$.involvedObject.kind', ''))
@@ -54,11 +52,14 @@ SELECT o.id,
     WHEN o.value -> '$.series' IS NOT NULL THEN coalesce(o.value ->> '$.series.count', 0)
     ELSE coalesce(nullif(o.value ->> '$.count', 0), 1)
   END AS count,
-  o.name
+  o.name,
+  o.age_seconds,
+  {{elapsed {{lastseen}}}} AS last_seen_seconds,
+  {{elapsed coalesce(o.value ->> '$.firstTimestamp', o.value ->> '$.eventTime')}} AS first_seen_seconds
 FROM object AS o;
 
 CREATE VIEW events AS
 SELECT l.namespace, r.last_seen, r.type, r.reason, r.object, r.subobject, r.source, r.message, r.first_seen, r.count,
-  l.name
+  l.name, r.age_seconds, r.last_seen_seconds, r.first_seen_seconds
 FROM live AS l JOIN events_row AS r USING (id)
 WHERE l.key >= '/registry/events/' AND l.key < '/registry/events0';

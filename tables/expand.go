@@ -21,10 +21,24 @@ type macro struct {
 	text string
 }
 
+// elapsedClock is spelled differently from other reads of the clock, so that Table.lasting can ignore it.
+const elapsedClock = "(SELECT clock.now FROM clock)"
+
 // macros is never written.
 var macros = map[string]macro{
 	// {{since TIMESTAMP}}: how long ago that was.
 	"since": {1, "{{duration (SELECT now FROM clock) - {{seconds %1}}}}"},
+
+	// {{elapsed TIMESTAMP}}: how many seconds ago that was, for columns that kubectl does not print.
+	"elapsed": {1, "(" + elapsedClock + " - {{seconds %1}})"},
+
+	// {{integer PATH}}: the field if it is an integer, otherwise NULL, because SQLite sorts any text above all
+	// numbers. The CAST gives the column integer affinity, so that it also equals a quoted number.
+	"integer": {1, "CAST(iif(json_type(o.value, '%1') = 'integer', o.value ->> '%1', NULL) AS INTEGER)"},
+
+	// {{lastseen}}: the timestamp of an event's latest occurrence.
+	"lastseen": {0, `coalesce(o.value ->> '$.series.lastObservedTime', iif(o.value -> '$.series' IS NULL,
+    coalesce(o.value ->> '$.lastTimestamp', o.value ->> '$.firstTimestamp', o.value ->> '$.eventTime'), NULL))`},
 
 	// {{seconds TIMESTAMP}}: unix seconds; NULL for what is no timestamp.
 	"seconds": {1, "CAST(strftime('%s', %1) AS INTEGER)"},

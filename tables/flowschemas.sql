@@ -34,11 +34,12 @@ SELECT o.id, o.name,
   coalesce(o.value ->> '$.spec.matchingPrecedence', 0) AS matchingprecedence,
   coalesce(o.value ->> '$.spec.distinguisherMethod.type', '<none>') AS distinguishermethod,
   o.age,
-  coalesce({{condition Dangling}}, '?') AS missingpl
+  coalesce({{condition Dangling}}, '?') AS missingpl,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW flowschemas AS
-SELECT l.name, r.prioritylevel, r.matchingprecedence, r.distinguishermethod, r.age, r.missingpl
+SELECT l.name, r.prioritylevel, r.matchingprecedence, r.distinguishermethod, r.age, r.missingpl, r.age_seconds
 FROM live AS l JOIN flowschemas_row AS r USING (id)
 WHERE l.key >= '/registry/flowschemas/' AND l.key < '/registry/flowschemas0'
 ORDER BY r.matchingprecedence, l.name;

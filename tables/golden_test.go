@@ -69,12 +69,13 @@ func golden(t *testing.T, file string) []string {
 		if diff := cmp.Diff(want[view], got); diff != "" && !*update {
 			t.Errorf("SELECT * FROM %s (-want +got):\n%s", view, diff)
 		}
-		if stock := s.stock(t, "SELECT * FROM "+view); stock != nil {
+		if stock := s.stock(t, printedQuery(view)); stock != nil {
 			if diff := cmp.Diff(rows, stock); diff != "" {
 				t.Errorf("%s: stock sqlite3 prints something else (-ours +stock):\n%s", view, diff)
 			}
 		}
 		compareCells(t, s, view, rows)
+		checkNumbers(t, s, view)
 	}
 	if *update {
 		archive.Files = kept
@@ -85,10 +86,30 @@ func golden(t *testing.T, file string) []string {
 	return views
 }
 
-// selectAll runs SELECT * FROM view, every cell as text.
+// printedQuery selects the columns of a view that kubectl prints.
+func printedQuery(view string) string {
+	i := slices.IndexFunc(All(), func(t Table) bool { return t.Name == view })
+	if i < 0 {
+		return "SELECT * FROM " + view
+	}
+	var columns []string
+	if All()[i].Namespaced {
+		columns = append(columns, "namespace")
+	}
+	for _, c := range All()[i].Columns {
+		if c.Display {
+			columns = append(columns, c.SQL+"_display AS "+c.SQL)
+		} else if c.Declared() {
+			columns = append(columns, quote(c.SQL))
+		}
+	}
+	return "SELECT " + strings.Join(columns, ", ") + " FROM " + view
+}
+
+// selectAll runs printedQuery, every cell as text.
 func (s *store) selectAll(t *testing.T, view string) (columns []string, all [][]string) {
 	t.Helper()
-	rows, err := s.Queryx("SELECT * FROM " + view)
+	rows, err := s.Queryx(printedQuery(view))
 	if err != nil {
 		t.Fatalf("select from %s: %v", view, err)
 	}

@@ -9,7 +9,7 @@ package tables
 //	-- order: COLUMN, COLUMN                             (a list not in key order)
 //	-- list: name                                        (a list marks names)
 //	-- columns: name | heading | type | format | priority, then the description
-//	--   COLUMN | HEADING | TYPE | FORMAT | PRIORITY [| bool]
+//	--   COLUMN | HEADING | TYPE | FORMAT | PRIORITY [| bool or display]
 //	--     description, its lines joined by one space; \n is a line break
 //
 // A heading or format of "-" is none. Other comment lines are prose.
@@ -122,7 +122,7 @@ func parseColumns(lines []string) ([]Column, error) {
 }
 
 func parseColumn(f []string) (Column, error) {
-	if len(f) != 5 && !(len(f) == 6 && f[5] == "bool") {
+	if len(f) != 5 && !(len(f) == 6 && (f[5] == "bool" || f[5] == "display")) {
 		return Column{}, fmt.Errorf("column has no five fields: %q", f)
 	}
 	priority, err := strconv.ParseInt(f[4], 10, 32)
@@ -135,7 +135,11 @@ func parseColumn(f []string) (Column, error) {
 		}
 		return s
 	}
-	return Column{SQL: f[0], Name: none(f[1]), Type: f[2], Format: none(f[3]), Priority: int32(priority), Bool: len(f) == 6}, nil
+	option := f[len(f)-1]
+	return Column{
+		SQL: f[0], Name: none(f[1]), Type: f[2], Format: none(f[3]), Priority: int32(priority),
+		Bool: option == "bool", Display: option == "display",
+	}, nil
 }
 
 // parseViews splits a body into its statements and expands their macros. A

@@ -19,7 +19,7 @@
 --     must decrease as the pod count is increased, and vice-versa.  See the individual metric source types for
 --     more information about how each type of metric must respond. If not set, the default metric will be set
 --     to 80% average CPU utilization.
---   minpods | MinPods | string | - | 0
+--   minpods | MinPods | string | - | 0 | display
 --     minReplicas is the lower limit for the number of replicas to which the autoscaler can scale down.  It
 --     defaults to 1 pod.  minReplicas is allowed to be 0 if the alpha feature gate HPAScaleToZero is enabled
 --     and at least one Object or External metric is configured.  Scaling is active as long as at least one
@@ -64,13 +64,16 @@ SELECT o.id, o.namespace, o.name,
             SELECT key AS n, value AS m, value ->> '$.type' AS type,
               lower(substr(value ->> '$.type', 1, 1)) || substr(value ->> '$.type', 2) AS field
             FROM json_each(o.value -> '$.spec.metrics')))))), '<none>') AS targets,
-  coalesce(CAST(o.value ->> '$.spec.minReplicas' AS TEXT), '<unset>') AS minpods,
+  {{integer $.spec.minReplicas}} AS minpods,
   coalesce(o.value ->> '$.spec.maxReplicas', 0) AS maxpods,
   coalesce(o.value ->> '$.status.currentReplicas', 0) AS replicas,
-  o.age
+  o.age,
+  o.age_seconds,
+  coalesce(CAST(o.value ->> '$.spec.minReplicas' AS TEXT), '<unset>') AS minpods_display
 FROM object AS o;
 
 CREATE VIEW horizontalpodautoscalers AS
-SELECT l.namespace, l.name, r.reference, r.targets, r.minpods, r.maxpods, r.replicas, r.age
+SELECT l.namespace, l.name, r.reference, r.targets, r.minpods, r.maxpods, r.replicas, r.age, r.age_seconds,
+  r.minpods_display
 FROM live AS l JOIN horizontalpodautoscalers_row AS r USING (id)
 WHERE l.key >= '/registry/horizontalpodautoscalers/' AND l.key < '/registry/horizontalpodautoscalers0';

@@ -27,10 +27,11 @@ SELECT o.id,
   iif(o.value -> '$.spec.parameters' IS NULL, '<none>',
     (o.value ->> '$.spec.parameters.kind') || coalesce('.' || (o.value ->> '$.spec.parameters.apiGroup'), '')
       || '/' || (o.value ->> '$.spec.parameters.name')) AS parameters,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW ingressclasses AS
-SELECT r.name, r.controller, r.parameters, r.age
+SELECT r.name, r.controller, r.parameters, r.age, r.age_seconds
 FROM live AS l JOIN ingressclasses_row AS r USING (id)
 WHERE l.key >= '/registry/ingressclasses/' AND l.key < '/registry/ingressclasses0';

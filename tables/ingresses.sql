@@ -37,10 +37,11 @@ SELECT o.id, o.namespace, o.name,
     SELECT DISTINCT coalesce(nullif(value ->> '$.ip', ''), nullif(value ->> '$.hostname', '')) AS ip
     FROM json_each(o.value -> '$.status.loadBalancer.ingress') ORDER BY 1)), '') AS address,
   iif(json_array_length(o.value, '$.spec.tls') > 0, '80, 443', '80') AS ports,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW ingresses AS
-SELECT l.namespace, l.name, r.class, r.hosts, r.address, r.ports, r.age
+SELECT l.namespace, l.name, r.class, r.hosts, r.address, r.ports, r.age, r.age_seconds
 FROM live AS l JOIN ingresses_row AS r USING (id)
 WHERE l.key >= '/registry/ingress/' AND l.key < '/registry/ingress0';

@@ -21,10 +21,11 @@ SELECT o.id, o.name,
     lower(coalesce(o.value ->> '$.spec.parentRef.resource', '') || coalesce('.' || nullif(o.value ->> '$.spec.parentRef.group', ''), ''))
       || coalesce('/' || nullif(o.value ->> '$.spec.parentRef.namespace', ''), '')
       || '/' || coalesce(o.value ->> '$.spec.parentRef.name', '')) AS parentref,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW ipaddresses AS
-SELECT l.name, r.parentref
+SELECT l.name, r.parentref, r.age_seconds
 FROM live AS l JOIN ipaddresses_row AS r USING (id)
 WHERE l.key >= '/registry/ipaddresses/' AND l.key < '/registry/ipaddresses0';

@@ -52,10 +52,16 @@ SELECT o.id, o.namespace, o.name,
   o.age,
   {{containers $.spec.template; $.name}} AS containers,
   {{containers $.spec.template; $.image}} AS images,
-  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector
+  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector,
+  o.age_seconds,
+  coalesce(o.value ->> '$.status.succeeded', 0) AS succeeded_count,
+  coalesce(o.value ->> '$.spec.completions', 1) AS desired_count,
+  {{elapsed o.value ->> '$.status.startTime'}}
+    - coalesce({{elapsed o.value ->> '$.status.completionTime'}}, 0) AS duration_seconds
 FROM object AS o;
 
 CREATE VIEW jobs AS
-SELECT l.namespace, l.name, r.status, r.completions, r.duration, r.age, r.containers, r.images, r.selector
+SELECT l.namespace, l.name, r.status, r.completions, r.duration, r.age, r.containers, r.images, r.selector,
+  r.age_seconds, r.succeeded_count, r.desired_count, r.duration_seconds
 FROM live AS l JOIN jobs_row AS r USING (id)
 WHERE l.key >= '/registry/jobs/' AND l.key < '/registry/jobs0';

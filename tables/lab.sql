@@ -5,5 +5,5 @@
 -- The runner's last row of a start is the ConfigMap kube-public/lab. The first of that key counts, whatever came of it.
 
 CREATE VIEW lab AS
-SELECT mod_revision AS revision, value ->> '$.data.lab' AS lab, value ->> '$.data.student' AS student
+SELECT mod_revision AS revision, {{tree value}} ->> '$.data.lab' AS lab, {{tree value}} ->> '$.data.student' AS student
 FROM kv WHERE key = '/registry/configmaps/kube-public/lab' ORDER BY mod_revision LIMIT 1;

@@ -21,10 +21,11 @@
 CREATE VIEW leases_row AS
 SELECT o.id, o.namespace, o.name,
   coalesce(o.value ->> '$.spec.holderIdentity', '') AS holder,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW leases AS
-SELECT l.namespace, l.name, r.holder, r.age
+SELECT l.namespace, l.name, r.holder, r.age, r.age_seconds
 FROM live AS l JOIN leases_row AS r USING (id)
 WHERE l.key >= '/registry/leases/' AND l.key < '/registry/leases0';

@@ -17,10 +17,11 @@
 
 CREATE VIEW limitranges_row AS
 SELECT o.id, o.namespace, o.name,
-  o.created AS created_at
+  o.created AS created_at,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW limitranges AS
-SELECT l.namespace, l.name, r.created_at
+SELECT l.namespace, l.name, r.created_at, r.age_seconds
 FROM live AS l JOIN limitranges_row AS r USING (id)
 WHERE l.key >= '/registry/limitranges/' AND l.key < '/registry/limitranges0';

@@ -24,10 +24,11 @@ SELECT o.id, o.name,
   coalesce(json_array_length(o.value, '$.spec.mutations'), 0) AS mutations,
   iif(o.value -> '$.spec.paramKind' IS NULL, '<unset>',
     coalesce(o.value ->> '$.spec.paramKind.apiVersion', '') || '/' || coalesce(o.value ->> '$.spec.paramKind.kind', '')) AS paramkind,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW mutatingadmissionpolicies AS
-SELECT l.name, r.mutations, r.paramkind, r.age
+SELECT l.name, r.mutations, r.paramkind, r.age, r.age_seconds
 FROM live AS l JOIN mutatingadmissionpolicies_row AS r USING (id)
 WHERE l.key >= '/registry/mutatingadmissionpolicies/' AND l.key < '/registry/mutatingadmissionpolicies0';

@@ -23,10 +23,11 @@ CREATE VIEW mutatingadmissionpolicybindings_row AS
 SELECT o.id, o.name,
   coalesce(o.value ->> '$.spec.policyName', '') AS policyname,
   {{paramref}} AS paramref,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW mutatingadmissionpolicybindings AS
-SELECT l.name, r.policyname, r.paramref, r.age
+SELECT l.name, r.policyname, r.paramref, r.age, r.age_seconds
 FROM live AS l JOIN mutatingadmissionpolicybindings_row AS r USING (id)
 WHERE l.key >= '/registry/mutatingadmissionpolicybindings/' AND l.key < '/registry/mutatingadmissionpolicybindings0';

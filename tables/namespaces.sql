@@ -20,10 +20,11 @@
 CREATE VIEW namespaces_row AS
 SELECT o.id, o.name,
   coalesce(o.value ->> '$.status.phase', '') AS status,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW namespaces AS
-SELECT l.name, r.status, r.age
+SELECT l.name, r.status, r.age, r.age_seconds
 FROM live AS l JOIN namespaces_row AS r USING (id)
 WHERE l.key >= '/registry/namespaces/' AND l.key < '/registry/namespaces0';

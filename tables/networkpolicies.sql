@@ -23,10 +23,11 @@
 CREATE VIEW networkpolicies_row AS
 SELECT o.id, o.namespace, o.name,
   coalesce({{selector o.value -> '$.spec.podSelector'}}, '<none>') AS podselector,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW networkpolicies AS
-SELECT l.namespace, l.name, r.podselector, r.age
+SELECT l.namespace, l.name, r.podselector, r.age, r.age_seconds
 FROM live AS l JOIN networkpolicies_row AS r USING (id)
 WHERE l.key >= '/registry/networkpolicies/' AND l.key < '/registry/networkpolicies0';

@@ -63,11 +63,12 @@ SELECT o.id, o.name,
   coalesce(nullif(o.value ->> '$.status.nodeInfo.osImage', ''), '<unknown>') AS osimage,
   coalesce(nullif(o.value ->> '$.status.nodeInfo.kernelVersion', ''), '<unknown>')
     || coalesce(' (' || nullif(o.value ->> '$.status.nodeInfo.architecture', '') || ')', '') AS kernelversion,
-  coalesce(nullif(o.value ->> '$.status.nodeInfo.containerRuntimeVersion', ''), '<unknown>') AS containerruntime
+  coalesce(nullif(o.value ->> '$.status.nodeInfo.containerRuntimeVersion', ''), '<unknown>') AS containerruntime,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW nodes AS
 SELECT l.name, r.status, r.roles, r.age, r.version, r.internalip, r.externalip, r.osimage, r.kernelversion,
-  r.containerruntime
+  r.containerruntime, r.age_seconds
 FROM live AS l JOIN nodes_row AS r USING (id)
 WHERE l.key >= '/registry/minions/' AND l.key < '/registry/minions0';

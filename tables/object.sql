@@ -3,14 +3,18 @@
 --
 -- view: object
 --
--- The join looks at the replaced row only for a tombstone: iif() makes its key NULL otherwise.
+-- A value that SQLite cannot parse (not JSON, or nested too deeply) is NULL here, so that it does not fail every
+-- query on its kind. The name is then the last segment of the key, and kv still has the value. The check is in the
+-- join so that it runs once per row.
 
 CREATE VIEW object AS
 SELECT
   kv.id,
-  coalesce(kv.value, prev.value) ->> '$.metadata.namespace' AS namespace,
-  coalesce(kv.value, prev.value) ->> '$.metadata.name' AS name,
-  coalesce(kv.value, prev.value) ->> '$.metadata.creationTimestamp' AS created,
-  {{since coalesce(kv.value, prev.value) ->> '$.metadata.creationTimestamp'}} AS age,
-  coalesce(kv.value, prev.value) AS value
-FROM kv LEFT JOIN kv AS prev ON prev.id = iif(kv.version = 0, kv.prev_id, NULL);
+  shown.value ->> '$.metadata.namespace' AS namespace,
+  iif(shown.id IS NULL, substr(kv.key, length(rtrim(kv.key, replace(kv.key, '/', ''))) + 1),
+    shown.value ->> '$.metadata.name') AS name,
+  shown.value ->> '$.metadata.creationTimestamp' AS created,
+  {{since shown.value ->> '$.metadata.creationTimestamp'}} AS age,
+  shown.value,
+  {{elapsed shown.value ->> '$.metadata.creationTimestamp'}} AS age_seconds
+FROM kv LEFT JOIN kv AS shown ON shown.id = iif(kv.version = 0, kv.prev_id, kv.id) AND json_valid(shown.value);

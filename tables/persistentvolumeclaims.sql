@@ -41,11 +41,12 @@ SELECT o.id, o.namespace, o.name,
   coalesce(o.value ->> '$.metadata.annotations."volume.beta.kubernetes.io/storage-class"', o.value ->> '$.spec.storageClassName', '') AS storageclass,
   coalesce(o.value ->> '$.spec.volumeAttributesClassName', '<unset>') AS volumeattributesclass,
   o.age,
-  coalesce(o.value ->> '$.spec.volumeMode', '<unset>') AS volumemode
+  coalesce(o.value ->> '$.spec.volumeMode', '<unset>') AS volumemode,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW persistentvolumeclaims AS
 SELECT l.namespace, l.name, r.status, r.volume, r.capacity, r.access_modes, r.storageclass, r.volumeattributesclass,
-  r.age, r.volumemode
+  r.age, r.volumemode, r.age_seconds
 FROM live AS l JOIN persistentvolumeclaims_row AS r USING (id)
 WHERE l.key >= '/registry/persistentvolumeclaims/' AND l.key < '/registry/persistentvolumeclaims0';

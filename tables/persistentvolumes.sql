@@ -56,11 +56,12 @@ SELECT o.id, o.name,
   coalesce(o.value ->> '$.spec.volumeAttributesClassName', '<unset>') AS volumeattributesclass,
   coalesce(o.value ->> '$.status.reason', '') AS reason,
   o.age,
-  coalesce(o.value ->> '$.spec.volumeMode', '<unset>') AS volumemode
+  coalesce(o.value ->> '$.spec.volumeMode', '<unset>') AS volumemode,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW persistentvolumes AS
 SELECT l.name, r.capacity, r.access_modes, r.reclaim_policy, r.status, r.claim, r.storageclass,
-  r.volumeattributesclass, r.reason, r.age, r.volumemode
+  r.volumeattributesclass, r.reason, r.age, r.volumemode, r.age_seconds
 FROM live AS l JOIN persistentvolumes_row AS r USING (id)
 WHERE l.key >= '/registry/persistentvolumes/' AND l.key < '/registry/persistentvolumes0';

@@ -38,11 +38,12 @@ SELECT o.id, o.namespace, o.name,
   coalesce(o.value ->> '$.spec.signerName', '') AS signername,
   coalesce((SELECT value ->> '$.type' FROM json_each(o.value -> '$.status.conditions')
     WHERE value ->> '$.type' IN ('Issued', 'Denied', 'Failed') ORDER BY key DESC LIMIT 1), 'Pending') AS state,
-  {{labels o.value -> '$.spec.unverifiedUserAnnotations'}} AS unverifieduserannotations
+  {{labels o.value -> '$.spec.unverifiedUserAnnotations'}} AS unverifieduserannotations,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW podcertificaterequests AS
 SELECT l.namespace, l.name, r.podname, r.serviceaccountname, r.nodename, r.signername, r.state,
-  r.unverifieduserannotations
+  r.unverifieduserannotations, r.age_seconds
 FROM live AS l JOIN podcertificaterequests_row AS r USING (id)
 WHERE l.key >= '/registry/podcertificaterequests/' AND l.key < '/registry/podcertificaterequests0';

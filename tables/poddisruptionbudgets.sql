@@ -9,9 +9,9 @@
 --     allow a client to request the generation of an appropriate name automatically. Name is primarily
 --     intended for creation idempotence and configuration definition. Cannot be updated. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/names#names
---   min_available | Min Available | string | - | 0
+--   min_available | Min Available | string | - | 0 | display
 --     The minimum number of pods that must be available.
---   max_unavailable | Max Unavailable | string | - | 0
+--   max_unavailable | Max Unavailable | string | - | 0 | display
 --     The maximum number of pods that may be unavailable.
 --   allowed_disruptions | Allowed Disruptions | integer | - | 0
 --     Calculated number of pods that may be disrupted at this time.
@@ -23,13 +23,17 @@
 
 CREATE VIEW poddisruptionbudgets_row AS
 SELECT o.id, o.namespace, o.name,
-  CAST(coalesce(o.value ->> '$.spec.minAvailable', 'N/A') AS TEXT) AS min_available,
-  CAST(coalesce(o.value ->> '$.spec.maxUnavailable', 'N/A') AS TEXT) AS max_unavailable,
+  {{integer $.spec.minAvailable}} AS min_available,
+  {{integer $.spec.maxUnavailable}} AS max_unavailable,
   coalesce(o.value ->> '$.status.disruptionsAllowed', 0) AS allowed_disruptions,
-  o.age
+  o.age,
+  o.age_seconds,
+  CAST(coalesce(o.value ->> '$.spec.minAvailable', 'N/A') AS TEXT) AS min_available_display,
+  CAST(coalesce(o.value ->> '$.spec.maxUnavailable', 'N/A') AS TEXT) AS max_unavailable_display
 FROM object AS o;
 
 CREATE VIEW poddisruptionbudgets AS
-SELECT l.namespace, l.name, r.min_available, r.max_unavailable, r.allowed_disruptions, r.age
+SELECT l.namespace, l.name, r.min_available, r.max_unavailable, r.allowed_disruptions, r.age, r.age_seconds,
+  r.min_available_display, r.max_unavailable_display
 FROM live AS l JOIN poddisruptionbudgets_row AS r USING (id)
 WHERE l.key >= '/registry/poddisruptionbudgets/' AND l.key < '/registry/poddisruptionbudgets0';

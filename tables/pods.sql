@@ -13,7 +13,7 @@
 --     The aggregate readiness state of this pod for accepting traffic.
 --   status | Status | string | - | 0
 --     The aggregate status of the containers in this pod.
---   restarts | Restarts | string | - | 0
+--   restarts | Restarts | string | - | 0 | display
 --     The number of times the containers in this pod have been restarted and when the last container in this
 --     pod has restarted.
 --   age | Age | string | - | 0
@@ -48,17 +48,14 @@ CREATE VIEW pods_row AS
 SELECT o.id,
   o.namespace,
   o.name,
-  p.value ->> '$.ready' AS ready,
+  (p.value ->> '$.ready') || '/' || (p.value ->> '$.containers') AS ready,
   CASE
     WHEN o.value -> '$.metadata.deletionTimestamp' IS NULL THEN p.value ->> '$.reason'
     WHEN o.value ->> '$.status.reason' = 'NodeLost' THEN 'Unknown'
     WHEN o.value ->> '$.status.phase' IN ('Succeeded', 'Failed') THEN p.value ->> '$.reason'
     ELSE 'Terminating'
   END AS status,
-  CASE
-    WHEN p.value ->> '$.restarts' = 0 OR p.value ->> '$.last' IS NULL THEN CAST(p.value ->> '$.restarts' AS TEXT)
-    ELSE (p.value ->> '$.restarts') || ' (' || {{since p.value ->> '$.last'}} || ' ago)'
-  END AS restarts,
+  CAST(p.value ->> '$.restarts' AS INTEGER) AS restarts,
   o.age,
   coalesce(nullif(o.value ->> '$.status.podIPs[0].ip', ''), '<none>') AS ip,
   coalesce(nullif(o.value ->> '$.spec.nodeName', ''), '<none>') AS node,
@@ -69,10 +66,18 @@ SELECT o.id,
         SELECT value ->> '$.status' FROM json_each(o.value -> '$.status.conditions')
         WHERE value ->> '$.type' = gate.value ->> '$.conditionType' LIMIT 1))
       || '/' || count(*), '0/0')
-    FROM json_each(o.value -> '$.spec.readinessGates') AS gate), '<none>') AS readiness_gates
+    FROM json_each(o.value -> '$.spec.readinessGates') AS gate), '<none>') AS readiness_gates,
+  o.age_seconds,
+  p.value ->> '$.ready' AS ready_count,
+  p.value ->> '$.containers' AS container_count,
+  CASE
+    WHEN p.value ->> '$.restarts' = 0 OR p.value ->> '$.last' IS NULL THEN CAST(p.value ->> '$.restarts' AS TEXT)
+    ELSE (p.value ->> '$.restarts') || ' (' || {{since p.value ->> '$.last'}} || ' ago)'
+  END AS restarts_display
 FROM object AS o, json_each(json_array((
   SELECT json_object(
-    'ready', (sidecars_ready + iif(started, containers_ready, 0)) || '/' || (
+    'ready', sidecars_ready + iif(started, containers_ready, 0),
+    'containers', (
       SELECT coalesce(json_array_length(o.value, '$.spec.containers'), 0) + count(*)
       FROM json_each(o.value -> '$.spec.initContainers') WHERE value ->> '$.restartPolicy' = 'Always'),
     'restarts', iif(started, sidecar_restarts + container_restarts, init_restarts),
@@ -145,6 +150,7 @@ FROM object AS o, json_each(json_array((
 ))) AS p;
 
 CREATE VIEW pods AS
-SELECT l.namespace, l.name, r.ready, r.status, r.restarts, r.age, r.ip, r.node, r.nominated_node, r.readiness_gates
+SELECT l.namespace, l.name, r.ready, r.status, r.restarts, r.age, r.ip, r.node, r.nominated_node, r.readiness_gates,
+  r.age_seconds, r.ready_count, r.container_count, r.restarts_display
 FROM live AS l JOIN pods_row AS r USING (id)
 WHERE l.key >= '/registry/pods/' AND l.key < '/registry/pods0';

@@ -20,10 +20,11 @@ CREATE VIEW podtemplates_row AS
 SELECT o.id, o.namespace, o.name,
   {{containers $.template; $.name}} AS containers,
   {{containers $.template; $.image}} AS images,
-  {{labels o.value -> '$.template.metadata.labels'}} AS pod_labels
+  {{labels o.value -> '$.template.metadata.labels'}} AS pod_labels,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW podtemplates AS
-SELECT l.namespace, l.name, r.containers, r.images, r.pod_labels
+SELECT l.namespace, l.name, r.containers, r.images, r.pod_labels, r.age_seconds
 FROM live AS l JOIN podtemplates_row AS r USING (id)
 WHERE l.key >= '/registry/podtemplates/' AND l.key < '/registry/podtemplates0';

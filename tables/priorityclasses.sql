@@ -31,10 +31,11 @@ SELECT o.id, o.name,
   coalesce(o.value ->> '$.value', 0) AS value,
   {{bool o.value ->> '$.globalDefault'}} AS globaldefault,
   o.age,
-  coalesce(o.value ->> '$.preemptionPolicy', '') AS preemptionpolicy
+  coalesce(o.value ->> '$.preemptionPolicy', '') AS preemptionpolicy,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW priorityclasses AS
-SELECT l.name, r.value, r.globaldefault, r.age, r.preemptionpolicy
+SELECT l.name, r.value, r.globaldefault, r.age, r.preemptionpolicy, r.age_seconds
 FROM live AS l JOIN priorityclasses_row AS r USING (id)
 WHERE l.key >= '/registry/priorityclasses/' AND l.key < '/registry/priorityclasses0';

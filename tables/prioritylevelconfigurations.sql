@@ -15,7 +15,7 @@
 --     queued) and do not detract from the capacity made available to other priority levels.  A value of
 --     `"Limited"` means that (a) requests of this priority level _are_ subject to limits and (b) some of the
 --     server's limited capacity is made available exclusively to this priority level. Required.
---   nominalconcurrencyshares | NominalConcurrencyShares | string | - | 0
+--   nominalconcurrencyshares | NominalConcurrencyShares | string | - | 0 | display
 --     `nominalConcurrencyShares` (NCS) contributes to the computation of the NominalConcurrencyLimit
 --     (NominalCL) of this level. This is the number of execution seats available at this priority level. This
 --     is used both for requests dispatched from this priority level as well as requests dispatched from other
@@ -25,12 +25,12 @@
 --     concurrency limit, at the expense of every other priority level.\n\nIf not specified, this field
 --     defaults to a value of 30.\n\nSetting this field to zero supports the construction of a "jail" for this
 --     priority level that is used to hold some request(s)
---   queues | Queues | string | - | 0
+--   queues | Queues | string | - | 0 | display
 --     `queues` is the number of queues for this priority level. The queues exist independently at each
 --     apiserver. The value must be positive.  Setting it to 1 effectively precludes shufflesharding and thus
 --     makes the distinguisher method of associated flow schemas irrelevant.  This field has a default value of
 --     64.
---   handsize | HandSize | string | - | 0
+--   handsize | HandSize | string | - | 0 | display
 --     `handSize` is a small positive number that configures the shuffle sharding of requests into
 --     queues.  When enqueuing a request at this priority level the request's flow identifier (a string pair)
 --     is hashed and the hash value is used to shuffle the list of queues and deal a hand of the size specified
@@ -38,7 +38,7 @@
 --     than `queues`, and should be significantly smaller (so that a few heavy flows do not saturate most of
 --     the queues).  See the user-facing documentation for more extensive guidance on setting this field.  This
 --     field has a default value of 8.
---   queuelengthlimit | QueueLengthLimit | string | - | 0
+--   queuelengthlimit | QueueLengthLimit | string | - | 0 | display
 --     `queueLengthLimit` is the maximum number of requests allowed to be waiting in a given queue of this
 --     priority level at a time; excess requests are rejected.  This value must be positive.  If not specified,
 --     it will be defaulted to 50.
@@ -51,17 +51,23 @@
 CREATE VIEW prioritylevelconfigurations_row AS
 SELECT o.id, o.name,
   coalesce(o.value ->> '$.spec.type', '') AS type,
-  iif(o.value -> '$.spec.limited' IS NULL, '<none>', coalesce(o.value ->> '$.spec.limited.nominalConcurrencyShares', 0)) AS nominalconcurrencyshares,
+  {{integer $.spec.limited.nominalConcurrencyShares}} AS nominalconcurrencyshares,
+  {{integer $.spec.limited.limitResponse.queuing.queues}} AS queues,
+  {{integer $.spec.limited.limitResponse.queuing.handSize}} AS handsize,
+  {{integer $.spec.limited.limitResponse.queuing.queueLengthLimit}} AS queuelengthlimit,
+  o.age,
+  o.age_seconds,
+  iif(o.value -> '$.spec.limited' IS NULL, '<none>', coalesce(o.value ->> '$.spec.limited.nominalConcurrencyShares', 0)) AS nominalconcurrencyshares_display,
   iif(o.value -> '$.spec.limited.limitResponse.queuing' IS NULL, '<none>',
-    coalesce(o.value ->> '$.spec.limited.limitResponse.queuing.queues', 0)) AS queues,
+    coalesce(o.value ->> '$.spec.limited.limitResponse.queuing.queues', 0)) AS queues_display,
   iif(o.value -> '$.spec.limited.limitResponse.queuing' IS NULL, '<none>',
-    coalesce(o.value ->> '$.spec.limited.limitResponse.queuing.handSize', 0)) AS handsize,
+    coalesce(o.value ->> '$.spec.limited.limitResponse.queuing.handSize', 0)) AS handsize_display,
   iif(o.value -> '$.spec.limited.limitResponse.queuing' IS NULL, '<none>',
-    coalesce(o.value ->> '$.spec.limited.limitResponse.queuing.queueLengthLimit', 0)) AS queuelengthlimit,
-  o.age
+    coalesce(o.value ->> '$.spec.limited.limitResponse.queuing.queueLengthLimit', 0)) AS queuelengthlimit_display
 FROM object AS o;
 
 CREATE VIEW prioritylevelconfigurations AS
-SELECT l.name, r.type, r.nominalconcurrencyshares, r.queues, r.handsize, r.queuelengthlimit, r.age
+SELECT l.name, r.type, r.nominalconcurrencyshares, r.queues, r.handsize, r.queuelengthlimit, r.age, r.age_seconds,
+  r.nominalconcurrencyshares_display, r.queues_display, r.handsize_display, r.queuelengthlimit_display
 FROM live AS l JOIN prioritylevelconfigurations_row AS r USING (id)
 WHERE l.key >= '/registry/prioritylevelconfigurations/' AND l.key < '/registry/prioritylevelconfigurations0';

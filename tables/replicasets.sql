@@ -40,10 +40,11 @@ SELECT o.id, o.namespace, o.name,
   o.age,
   {{containers $.spec.template; $.name}} AS containers,
   {{containers $.spec.template; $.image}} AS images,
-  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector
+  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW replicasets AS
-SELECT l.namespace, l.name, r.desired, r.current, r.ready, r.age, r.containers, r.images, r.selector
+SELECT l.namespace, l.name, r.desired, r.current, r.ready, r.age, r.containers, r.images, r.selector, r.age_seconds
 FROM live AS l JOIN replicasets_row AS r USING (id)
 WHERE l.key >= '/registry/replicasets/' AND l.key < '/registry/replicasets0';

@@ -41,10 +41,11 @@ SELECT o.id, o.namespace, o.name,
   o.age,
   {{containers $.spec.template; $.name}} AS containers,
   {{containers $.spec.template; $.image}} AS images,
-  {{labels o.value -> '$.spec.selector'}} AS selector
+  {{labels o.value -> '$.spec.selector'}} AS selector,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW replicationcontrollers AS
-SELECT l.namespace, l.name, r.desired, r.current, r.ready, r.age, r.containers, r.images, r.selector
+SELECT l.namespace, l.name, r.desired, r.current, r.ready, r.age, r.containers, r.images, r.selector, r.age_seconds
 FROM live AS l JOIN replicationcontrollers_row AS r USING (id)
 WHERE l.key >= '/registry/controllers/' AND l.key < '/registry/controllers0';

@@ -24,10 +24,11 @@ SELECT o.id, o.namespace, o.name,
     ELSE iif(o.value -> '$.metadata.deletionTimestamp' IS NULL, '', 'deleted,')
       || 'allocated' || iif(json_array_length(o.value, '$.status.reservedFor') > 0, ',reserved', '')
   END AS state,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW resourceclaims AS
-SELECT l.namespace, l.name, r.state, r.age
+SELECT l.namespace, l.name, r.state, r.age, r.age_seconds
 FROM live AS l JOIN resourceclaims_row AS r USING (id)
 WHERE l.key >= '/registry/resourceclaims/' AND l.key < '/registry/resourceclaims0';

@@ -17,10 +17,11 @@
 
 CREATE VIEW resourceclaimtemplates_row AS
 SELECT o.id, o.namespace, o.name,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW resourceclaimtemplates AS
-SELECT l.namespace, l.name, r.age
+SELECT l.namespace, l.name, r.age, r.age_seconds
 FROM live AS l JOIN resourceclaimtemplates_row AS r USING (id)
 WHERE l.key >= '/registry/resourceclaimtemplates/' AND l.key < '/registry/resourceclaimtemplates0';

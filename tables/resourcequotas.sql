@@ -28,10 +28,11 @@ SELECT o.id, o.namespace, o.name,
   coalesce((SELECT group_concat(key || ': ' || used || '/' || hard, ', ') FROM (
     SELECT key, value AS hard, coalesce((SELECT value FROM json_each(o.value -> '$.status.used') AS used WHERE used.key = hard.key), '0') AS used
     FROM json_each(o.value -> '$.status.hard') AS hard WHERE key LIKE 'limits.%' ORDER BY key)), '') AS "limit",
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW resourcequotas AS
-SELECT l.namespace, l.name, r.request, r."limit", r.age
+SELECT l.namespace, l.name, r.request, r."limit", r.age, r.age_seconds
 FROM live AS l JOIN resourcequotas_row AS r USING (id)
 WHERE l.key >= '/registry/resourcequotas/' AND l.key < '/registry/resourcequotas0';

@@ -36,10 +36,11 @@ SELECT o.id, o.name,
   coalesce(o.value ->> '$.spec.nodeName', '') AS node,
   coalesce(o.value ->> '$.spec.driver', '') AS driver,
   coalesce(o.value ->> '$.spec.pool.name', '') AS pool,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW resourceslices AS
-SELECT l.name, r.node, r.driver, r.pool, r.age
+SELECT l.name, r.node, r.driver, r.pool, r.age, r.age_seconds
 FROM live AS l JOIN resourceslices_row AS r USING (id)
 WHERE l.key >= '/registry/resourceslices/' AND l.key < '/registry/resourceslices0';

@@ -30,10 +30,11 @@ SELECT o.id, o.namespace, o.name,
   o.age,
   {{subjects User; value ->> '$.name'}} AS users,
   {{subjects Group; value ->> '$.name'}} AS groups,
-  {{subjects ServiceAccount; coalesce(value ->> '$.namespace', '') || '/' || (value ->> '$.name')}} AS serviceaccounts
+  {{subjects ServiceAccount; coalesce(value ->> '$.namespace', '') || '/' || (value ->> '$.name')}} AS serviceaccounts,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW rolebindings AS
-SELECT l.namespace, l.name, r.role, r.age, r.users, r.groups, r.serviceaccounts
+SELECT l.namespace, l.name, r.role, r.age, r.users, r.groups, r.serviceaccounts, r.age_seconds
 FROM live AS l JOIN rolebindings_row AS r USING (id)
 WHERE l.key >= '/registry/rolebindings/' AND l.key < '/registry/rolebindings0';

@@ -17,10 +17,11 @@
 
 CREATE VIEW roles_row AS
 SELECT o.id, o.namespace, o.name,
-  o.created AS created_at
+  o.created AS created_at,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW roles AS
-SELECT l.namespace, l.name, r.created_at
+SELECT l.namespace, l.name, r.created_at, r.age_seconds
 FROM live AS l JOIN roles_row AS r USING (id)
 WHERE l.key >= '/registry/roles/' AND l.key < '/registry/roles0';

@@ -20,10 +20,11 @@
 CREATE VIEW runtimeclasses_row AS
 SELECT o.id, o.name,
   coalesce(o.value ->> '$.handler', '') AS handler,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW runtimeclasses AS
-SELECT l.name, r.handler, r.age
+SELECT l.name, r.handler, r.age, r.age_seconds
 FROM live AS l JOIN runtimeclasses_row AS r USING (id)
 WHERE l.key >= '/registry/runtimeclasses/' AND l.key < '/registry/runtimeclasses0';

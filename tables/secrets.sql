@@ -26,10 +26,11 @@ CREATE VIEW secrets_row AS
 SELECT o.id, o.namespace, o.name,
   coalesce(o.value ->> '$.type', '') AS type,
   (SELECT count(*) FROM json_each(o.value -> '$.data')) AS data,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW secrets AS
-SELECT l.namespace, l.name, r.type, r.data, r.age
+SELECT l.namespace, l.name, r.type, r.data, r.age, r.age_seconds
 FROM live AS l JOIN secrets_row AS r USING (id)
 WHERE l.key >= '/registry/secrets/' AND l.key < '/registry/secrets0';

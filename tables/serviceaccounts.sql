@@ -17,10 +17,11 @@
 
 CREATE VIEW serviceaccounts_row AS
 SELECT o.id, o.namespace, o.name,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW serviceaccounts AS
-SELECT l.namespace, l.name, r.age
+SELECT l.namespace, l.name, r.age, r.age_seconds
 FROM live AS l JOIN serviceaccounts_row AS r USING (id)
 WHERE l.key >= '/registry/serviceaccounts/' AND l.key < '/registry/serviceaccounts0';

@@ -21,10 +21,11 @@
 CREATE VIEW servicecidrs_row AS
 SELECT o.id, o.name,
   {{join o.value -> '$.spec.cidrs'}} AS cidrs,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW servicecidrs AS
-SELECT l.name, r.cidrs, r.age
+SELECT l.name, r.cidrs, r.age, r.age_seconds
 FROM live AS l JOIN servicecidrs_row AS r USING (id)
 WHERE l.key >= '/registry/servicecidrs/' AND l.key < '/registry/servicecidrs0';

@@ -73,10 +73,11 @@ SELECT o.id, o.namespace, o.name,
       || '/' || coalesce(value ->> '$.protocol', ''), ',')
     FROM json_each(o.value -> '$.spec.ports')), '<none>') AS ports,
   o.age,
-  {{labels o.value -> '$.spec.selector'}} AS selector
+  {{labels o.value -> '$.spec.selector'}} AS selector,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW services AS
-SELECT l.namespace, l.name, r.type, r.clusterip, r.externalip, r.ports, r.age, r.selector
+SELECT l.namespace, l.name, r.type, r.clusterip, r.externalip, r.ports, r.age, r.selector, r.age_seconds
 FROM live AS l JOIN services_row AS r USING (id)
 WHERE l.key >= '/registry/services/specs/' AND l.key < '/registry/services/specs0';

@@ -26,10 +26,13 @@ SELECT o.id, o.namespace, o.name,
   coalesce(o.value ->> '$.status.readyReplicas', 0) || '/' || coalesce(o.value ->> '$.spec.replicas', 0) AS ready,
   o.age,
   {{containers $.spec.template; $.name}} AS containers,
-  {{containers $.spec.template; $.image}} AS images
+  {{containers $.spec.template; $.image}} AS images,
+  o.age_seconds,
+  coalesce(o.value ->> '$.status.readyReplicas', 0) AS ready_count,
+  coalesce(o.value ->> '$.spec.replicas', 0) AS desired_count
 FROM object AS o;
 
 CREATE VIEW statefulsets AS
-SELECT l.namespace, l.name, r.ready, r.age, r.containers, r.images
+SELECT l.namespace, l.name, r.ready, r.age, r.containers, r.images, r.age_seconds, r.ready_count, r.desired_count
 FROM live AS l JOIN statefulsets_row AS r USING (id)
 WHERE l.key >= '/registry/statefulsets/' AND l.key < '/registry/statefulsets0';

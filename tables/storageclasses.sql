@@ -35,7 +35,8 @@ SELECT o.id, o.name,
   coalesce(o.value ->> '$.reclaimPolicy', 'Delete') AS reclaimpolicy,
   coalesce(o.value ->> '$.volumeBindingMode', 'Immediate') AS volumebindingmode,
   {{bool o.value ->> '$.allowVolumeExpansion'}} AS allowvolumeexpansion,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW storageclasses AS
@@ -45,6 +46,6 @@ SELECT l.name || iif(l.name = (
       AND 'true' IN (value ->> '$.metadata.annotations."storageclass.kubernetes.io/is-default-class"',
         value ->> '$.metadata.annotations."storageclass.beta.kubernetes.io/is-default-class"')
     ORDER BY value ->> '$.metadata.creationTimestamp' DESC, key LIMIT 1), ' (default)', '') AS name,
-  r.provisioner, r.reclaimpolicy, r.volumebindingmode, r.allowvolumeexpansion, r.age
+  r.provisioner, r.reclaimpolicy, r.volumebindingmode, r.allowvolumeexpansion, r.age, r.age_seconds
 FROM live AS l JOIN storageclasses_row AS r USING (id)
 WHERE l.key >= '/registry/storageclasses/' AND l.key < '/registry/storageclasses0';

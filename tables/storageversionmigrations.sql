@@ -19,10 +19,11 @@ SELECT o.id, o.name,
   coalesce(o.value ->> '$.spec.resource.resource', '') || coalesce('.' || nullif(o.value ->> '$.spec.resource.group', ''), '') AS resource,
   coalesce((SELECT value ->> '$.type' FROM json_each(o.value -> '$.status.conditions')
     WHERE value ->> '$.status' = 'True' AND value ->> '$.type' IN ('Running', 'Failed', 'Succeeded')
-    ORDER BY key DESC LIMIT 1), 'Unknown') AS status
+    ORDER BY key DESC LIMIT 1), 'Unknown') AS status,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW storageversionmigrations AS
-SELECT l.name, r.resource, r.status
+SELECT l.name, r.resource, r.status, r.age_seconds
 FROM live AS l JOIN storageversionmigrations_row AS r USING (id)
 WHERE l.key >= '/registry/storageversionmigrations/' AND l.key < '/registry/storageversionmigrations0';

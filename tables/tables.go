@@ -43,6 +43,7 @@ type Column struct {
 	Priority    int32
 	Description string
 	Bool        bool // the view says true or false, the JSON cell is a boolean
+	Display     bool // the column is a number; the cell is in the column with the suffix _display
 }
 
 // Declared says whether the column is in a Table's columnDefinitions.

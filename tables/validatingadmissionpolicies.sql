@@ -24,10 +24,11 @@ SELECT o.id, o.name,
   coalesce(json_array_length(o.value, '$.spec.validations'), 0) AS validations,
   iif(o.value -> '$.spec.paramKind' IS NULL, '<unset>',
     coalesce(o.value ->> '$.spec.paramKind.apiVersion', '') || '/' || coalesce(o.value ->> '$.spec.paramKind.kind', '')) AS paramkind,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW validatingadmissionpolicies AS
-SELECT l.name, r.validations, r.paramkind, r.age
+SELECT l.name, r.validations, r.paramkind, r.age, r.age_seconds
 FROM live AS l JOIN validatingadmissionpolicies_row AS r USING (id)
 WHERE l.key >= '/registry/validatingadmissionpolicies/' AND l.key < '/registry/validatingadmissionpolicies0';

@@ -20,10 +20,11 @@
 CREATE VIEW validatingwebhookconfigurations_row AS
 SELECT o.id, o.name,
   coalesce(json_array_length(o.value, '$.webhooks'), 0) AS webhooks,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW validatingwebhookconfigurations AS
-SELECT l.name, r.webhooks, r.age
+SELECT l.name, r.webhooks, r.age, r.age_seconds
 FROM live AS l JOIN validatingwebhookconfigurations_row AS r USING (id)
 WHERE l.key >= '/registry/validatingwebhookconfigurations/' AND l.key < '/registry/validatingwebhookconfigurations0';

@@ -15,7 +15,8 @@ SELECT l.namespace,
     ELSE 'possible'
   END AS verdict,
   iif(said.type = 'integer', said.value, NULL) AS score,
-  o.mod_revision AS revision
-FROM live AS l JOIN kv AS o USING (id) JOIN json_each((SELECT iif(json_valid(heard), heard, NULL) -- anybody may write an event
+  kv.mod_revision AS revision
+FROM live AS l JOIN kv USING (id) JOIN object AS o USING (id)
+JOIN json_each((SELECT iif(json_valid(heard), heard, NULL) -- anybody may write an event
   FROM (SELECT o.value ->> '$.metadata.annotations."kuberow.dev/verdicts"' AS heard))) AS said
 WHERE l.key >= '/registry/events/' AND l.key < '/registry/events0';

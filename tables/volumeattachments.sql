@@ -31,10 +31,11 @@ SELECT o.id, o.name,
   coalesce(o.value ->> '$.spec.source.persistentVolumeName', '') AS pv,
   coalesce(o.value ->> '$.spec.nodeName', '') AS node,
   {{bool o.value ->> '$.status.attached'}} AS attached,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW volumeattachments AS
-SELECT l.name, r.attacher, r.pv, r.node, r.attached, r.age
+SELECT l.name, r.attacher, r.pv, r.node, r.attached, r.age, r.age_seconds
 FROM live AS l JOIN volumeattachments_row AS r USING (id)
 WHERE l.key >= '/registry/volumeattachments/' AND l.key < '/registry/volumeattachments0';

@@ -20,10 +20,11 @@
 CREATE VIEW volumeattributesclasses_row AS
 SELECT o.id, o.name,
   coalesce(o.value ->> '$.driverName', '') AS drivername,
-  o.age
+  o.age,
+  o.age_seconds
 FROM object AS o;
 
 CREATE VIEW volumeattributesclasses AS
-SELECT l.name, r.drivername, r.age
+SELECT l.name, r.drivername, r.age, r.age_seconds
 FROM live AS l JOIN volumeattributesclasses_row AS r USING (id)
 WHERE l.key >= '/registry/volumeattributesclasses/' AND l.key < '/registry/volumeattributesclasses0';

@@ -175,6 +175,9 @@ func (p *Page) cells(ctx context.Context, table string, columns []tables.Column,
 	}
 	one := cells{ID: id, Lane: writer.Lane()}
 	for _, c := range columns {
+		if c.Display {
+			c.SQL += "_display"
+		}
 		switch v := rendered[c.SQL].(type) {
 		case []byte:
 			one.Cells = append(one.Cells, string(v))
