@@ -5,10 +5,7 @@ package tables
 // the column declares; a value of another type shows nothing, as upstream.
 
 import (
-	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 )
 
@@ -87,9 +84,6 @@ func CustomScale() Table {
 	}})
 }
 
-// customMark stands in the text of each such view, before the definition's name: what has none belongs to us or to a reader.
-const customMark = "-- made for "
-
 // withViews writes the two views of a custom table.
 func (t Table) withViews(cells, numeric []string) Table {
 	ns, row := "", quote(t.Name+"_row")
@@ -110,8 +104,8 @@ func (t Table) withViews(cells, numeric []string) Table {
 	// the end of the range: the prefix with its last slash counted up by one
 	end := strings.TrimSuffix(t.Prefix, "/") + "0"
 	t.Views = []View{
-		{t.Name + "_row", "CREATE VIEW " + row + " AS\n" + customMark + t.Resource + "." + t.Group + "\nSELECT " + strings.Join(rowColumns, ",\n  ") + "\nFROM object AS o"},
-		{t.Name, "CREATE VIEW " + quote(t.Name) + " AS\n" + customMark + t.Resource + "." + t.Group + "\nSELECT " + ns + list +
+		{t.Name + "_row", t.customHeader(t.Name+"_row") + "SELECT " + strings.Join(rowColumns, ",\n  ") + "\nFROM object AS o"},
+		{t.Name, t.customHeader(t.Name) + "SELECT " + ns + list +
 			"\nFROM live AS l JOIN " + row + " AS r USING (id)" +
 			"\nWHERE l.key >= " + text(t.Prefix) + " AND l.key < " + text(end)},
 	}
@@ -176,7 +170,8 @@ func reserved(name string) bool {
 	}
 	switch name {
 	case "kv", "live", "label", "field", "owner", "resource", "lease", "request", "store", "raft_log",
-		"raft_state", "raft_member", "raft_progress", "raft_overwritten", "raft_lab", "sweep", "proposal", "clock_step", "controller", "clock_pin":
+		"raft_state", "raft_member", "raft_progress", "raft_overwritten", "raft_lab", "sweep", "proposal", "clock_step", "controller", "clock_pin",
+		"client_compaction":
 		return true
 	}
 	return strings.HasPrefix(name, "sqlite_")
@@ -192,34 +187,4 @@ func nameColumn() []Column {
 func ageDescription() string {
 	t, _ := For("", "configmaps")
 	return t.Columns[len(t.Columns)-1].Description
-}
-
-// InstallCustom makes the views of all custom resources and removes those of others that are no more. Where the plural already
-// names another view, of another group or somebody's own, both views are called plural.group instead. It gives the tables as
-// they are installed.
-func InstallCustom(ctx context.Context, db DB, definitions []Definition) ([]Table, error) {
-	have, err := installed(ctx, db)
-	if err != nil {
-		return nil, err
-	}
-	var list []Table
-	wanted := map[string]bool{}
-	for _, d := range definitions {
-		t := Custom(d)
-		if old, taken := have[t.Name]; wanted[t.Name] || taken && !strings.Contains(old, customMark) {
-			d.View = d.Resource + "." + d.Group
-			t = Custom(d)
-		}
-		for _, v := range t.Views {
-			wanted[v.Name] = true
-		}
-		list = append(list, t)
-	}
-	var drop strings.Builder
-	for _, name := range slices.Sorted(maps.Keys(have)) {
-		if text := have[name]; strings.HasPrefix(text, "CREATE VIEW") && strings.Contains(text, customMark) && !wanted[name] {
-			fmt.Fprintf(&drop, "DROP VIEW %s;\n", quote(name))
-		}
-	}
-	return list, run(ctx, db, drop.String()+script(list, have))
 }

@@ -96,8 +96,8 @@ func TestCustomNames(t *testing.T) {
 		definitions []Definition
 		want        []string
 	}{
-		{[]Definition{cronTab, other, service, mine}, []string{"crontabs", "crontabs.other.example.com", "services.serving.example.com", "mine.example.com"}},
-		{[]Definition{cronTab, other}, []string{"crontabs", "crontabs.other.example.com"}},
+		{[]Definition{cronTab, other, service, mine}, []string{"crontabs.stable.example.com", "crontabs", "services.serving.example.com", "mine.example.com"}},
+		{[]Definition{cronTab, other}, []string{"crontabs.stable.example.com", "crontabs"}},
 		{[]Definition{other}, []string{"crontabs"}},
 		{nil, nil},
 	} {
@@ -116,7 +116,11 @@ func TestCustomNames(t *testing.T) {
 		if err := s.Select(&views, `SELECT name FROM sqlite_schema WHERE type = 'view' AND sql LIKE '%-- made for %' AND name NOT LIKE '%\_row' ESCAPE '\' ORDER BY rowid`); err != nil {
 			t.Fatal(err)
 		}
+		for _, d := range step.definitions {
+			names = append(names, d.Resource+"."+d.Group)
+		}
 		slices.Sort(names)
+		names = slices.Compact(names)
 		slices.Sort(views)
 		if diff := cmp.Diff(names, views); diff != "" {
 			t.Errorf("views (-want +got):\n%s", diff)

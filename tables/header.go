@@ -162,7 +162,7 @@ func parseViews(body string) ([]View, error) {
 		if !ok {
 			return nil, fmt.Errorf("first line of a view does not end in AS: %s", first)
 		}
-		sql, err := expand(first + "\n" + comment + rest)
+		sql, err := expand(first + "\n" + builtinMark + comment + rest)
 		if err != nil {
 			return nil, fmt.Errorf("expand view %s: %w", name, err)
 		}

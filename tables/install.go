@@ -27,16 +27,22 @@ type beginner interface {
 }
 
 // Install makes the views of all tables, and clock, object, history and why.
+// A user's own table, view or index keeps its name. That is an error only if the API needs the view.
 func Install(ctx context.Context, db DB) error {
-	return install(ctx, db, all())
-}
-
-func install(ctx context.Context, db DB, tables []Table) error {
 	have, err := installed(ctx, db)
 	if err != nil {
 		return err
 	}
-	return run(ctx, db, script(tables, have))
+	for _, t := range all() {
+		for _, v := range t.Views {
+			required := v.Name != t.Name || t.ListName || v.Name == "object" || v.Name == "clock"
+			if required && have.taken(v.Name) {
+				return fmt.Errorf("the name %s is reserved for a built-in view; rename or drop your %s of that name",
+					v.Name, have.objects[v.Name].Type)
+			}
+		}
+	}
+	return run(ctx, db, script(all(), have))
 }
 
 // run runs a script of statements in one transaction.
@@ -65,55 +71,27 @@ func run(ctx context.Context, db DB, script string) error {
 	return nil
 }
 
-// installed returns the text of the views and triggers that the file has.
-func installed(ctx context.Context, db sqlx.QueryerContext) (map[string]string, error) {
-	rows, err := db.QueryContext(ctx, "SELECT name, sql FROM sqlite_schema WHERE type IN ('view', 'trigger')")
-	if err != nil {
-		return nil, fmt.Errorf("read installed views: %w", err)
-	}
-	defer rows.Close()
-	have := map[string]string{}
-	for rows.Next() {
-		var name, text string
-		if err := rows.Scan(&name, &text); err != nil {
-			return nil, fmt.Errorf("read installed view: %w", err)
-		}
-		have[name] = text
-	}
-	if err := rows.Err(); err != nil {
-		return nil, fmt.Errorf("read installed views: %w", err)
-	}
-	return have, nil
-}
-
 // script is what has to run so that the file has the views of tables: one text,
 // since each statement sent by itself costs a round through the driver.
-func script(tables []Table, have map[string]string) string {
+func script(tables []Table, have schema) string {
 	var s strings.Builder
 	for _, t := range tables {
-		dropped := false
 		for _, v := range t.Views {
-			old, ok := have[v.Name]
-			if ok && old == v.SQL {
+			name := strings.ToLower(v.Name)
+			if have.taken(name) || have.objects[name].SQL == v.SQL {
 				continue
 			}
-			if ok {
-				fmt.Fprintf(&s, "DROP VIEW %s;\n", quote(v.Name))
-				dropped = dropped || v.Name == t.Name
+			fmt.Fprintf(&s, "DROP VIEW IF EXISTS %s;\n%s;\n", quote(v.Name), v.SQL)
+			for _, trigger := range have.triggersOn[name] { // SQLite drops them with the view
+				s.WriteString(trigger + ";\n")
 			}
-			s.WriteString(v.SQL)
-			s.WriteString(";\n")
 		}
 		for _, v := range t.triggers() {
-			old, ok := have[v.Name]
-			if ok && old == v.SQL && !dropped {
-				continue
+			old, exists := have.triggers[strings.ToLower(v.Name)]
+			ours := old.Table == t.Name && strings.Contains(old.SQL, "INSERT INTO proposal (key")
+			if !have.taken(t.Name) && old.SQL != v.SQL && (ours || !exists) {
+				fmt.Fprintf(&s, "DROP TRIGGER IF EXISTS %s;\n%s;\n", quote(v.Name), v.SQL)
 			}
-			if ok && !dropped {
-				fmt.Fprintf(&s, "DROP TRIGGER %s;\n", quote(v.Name))
-			}
-			s.WriteString(v.SQL)
-			s.WriteString(";\n")
 		}
 	}
 	return s.String()

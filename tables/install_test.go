@@ -27,7 +27,7 @@ func TestInstallAgain(t *testing.T) {
 	if after := version(); after != before {
 		t.Errorf("an install without news changed the schema: version %d, was %d", after, before)
 	}
-	s.MustExec("DROP VIEW pods; CREATE VIEW pods AS SELECT 'old' AS text")
+	s.MustExec("DROP VIEW pods; CREATE VIEW pods AS\n" + builtinMark + "SELECT 'old' AS text")
 	if err := Install(t.Context(), s); err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +37,7 @@ func TestInstallAgain(t *testing.T) {
 	}
 	for _, table := range all() {
 		for _, v := range table.Views {
-			if diff := cmp.Diff(v.SQL, have[v.Name]); diff != "" {
+			if diff := cmp.Diff(v.SQL, have.objects[v.Name].SQL); diff != "" {
 				t.Errorf("view %s is not the one of the program (-want +got):\n%s", v.Name, diff)
 			}
 		}

@@ -1,0 +1,91 @@
+package tables
+
+import (
+	"strings"
+	"testing"
+)
+
+func backups(group string) Definition {
+	return Definition{Group: group, Resource: "backups", Prefix: "/registry/" + group + "/backups/", Namespaced: true}
+}
+
+func (s *store) install(t *testing.T, definitions ...Definition) {
+	t.Helper()
+	if err := Install(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := InstallCustom(t.Context(), s, definitions); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestSharedPlural(t *testing.T) {
+	s := openStore(t)
+	zulu, alpha := backups("zulu.io"), backups("alpha.io")
+	putCustom(t, s, zulu, zulu.Group, "{}")
+	putCustom(t, s, alpha, alpha.Group, "{}")
+	for _, definitions := range [][]Definition{{zulu}, {zulu, alpha}, {zulu}} {
+		s.install(t, definitions...)
+		preferred := definitions[len(definitions)-1]
+		s.expect(t, "SELECT name FROM backups", preferred.Group)
+		s.expect(t, `SELECT name FROM "backups.zulu.io"`, zulu.Group)
+		s.MustExec(`DELETE FROM proposal; DELETE FROM backups; DELETE FROM "backups.zulu.io"`)
+		s.expect(t, "SELECT key FROM proposal ORDER BY id",
+			preferred.Prefix+"default/"+preferred.Group, zulu.Prefix+"default/zulu.io")
+	}
+}
+
+func TestUserObjectsSurvive(t *testing.T) {
+	s := openStore(t)
+	s.MustExec(`DROP VIEW labels; CREATE VIEW labels AS SELECT 'mine';
+		DROP VIEW changes; CREATE TABLE Changes AS SELECT 'mine';
+		CREATE TABLE Backups AS SELECT 'mine';
+		CREATE VIEW "backups.b.io" AS SELECT 'mine';
+		CREATE VIEW crontabs_row AS SELECT 'mine'`)
+	s.MustExec("CREATE VIEW \"copy\" AS\n" + customMark + "backups.a.io\nSELECT 'mine'")
+	s.MustExec("DROP VIEW pods; CREATE VIEW pods AS\n" + builtinMark + `SELECT 'outdated' AS name;
+		CREATE TRIGGER mine INSTEAD OF INSERT ON pods BEGIN SELECT 1; END`)
+
+	s.install(t, backups("a.io"), backups("b.io"), cronTab)
+	s.expect(t, `SELECT count(*) FROM "backups.a.io", "crontabs.stable.example.com"`, "0")
+	if err := Remove(t.Context(), s, Custom(cronTab)); err != nil {
+		t.Fatal(err)
+	}
+	s.install(t)
+	for _, name := range []string{"labels", "changes", "backups", "backups.b.io", "crontabs_row", "copy"} {
+		s.expect(t, "SELECT * FROM "+quote(name), "mine")
+	}
+	s.expect(t, "SELECT name FROM sqlite_schema WHERE tbl_name = 'pods' ORDER BY 1", "mine", "pods", "pods_delete")
+
+	s.MustExec("DROP VIEW pods_row; CREATE VIEW pods_row AS SELECT 'mine'")
+	if err := Install(t.Context(), s); err == nil || !strings.Contains(err.Error(), "pods_row is reserved") {
+		t.Errorf("Install: %v", err)
+	}
+	s.expect(t, "SELECT * FROM pods_row", "mine")
+}
+
+func TestUnmarkedViewsAreUpgraded(t *testing.T) {
+	s := openStore(t)
+	pods, _ := For("", "pods")
+	for _, v := range pods.Views {
+		s.MustExec("DROP VIEW " + v.Name + ";" + strings.Replace(v.SQL, builtinMark, "", 1))
+	}
+	s.install(t)
+	s.expect(t, "SELECT count(*) FROM sqlite_schema WHERE type = 'view' AND NOT instr(sql, 'managed by')", "0")
+}
+
+func TestInstallOneAndRemove(t *testing.T) {
+	s := openStore(t)
+	first, err := InstallOne(t.Context(), s, backups("b.io"))
+	if err != nil || first.Name != "backups" {
+		t.Fatal(first.Name, err)
+	}
+	if second, err := InstallOne(t.Context(), s, backups("a.io")); err != nil || second.Name != "backups.a.io" {
+		t.Fatal(second.Name, err)
+	}
+	if err := Remove(t.Context(), s, first); err != nil {
+		t.Fatal(err)
+	}
+	s.expect(t, "SELECT name FROM sqlite_schema WHERE type = 'view' AND name GLOB 'backups*' ORDER BY 1",
+		"backups.a.io", "backups.a.io_row")
+}
