@@ -74,7 +74,7 @@ func (p *Page) entry(ctx context.Context, req *http.Request) (any, error) {
 // became reads what an applied entry did.
 func (p *Page) became(ctx context.Context, e *happened) error {
 	e.State = "applied"
-	rows, err := ripple.Of(ctx, p.store.Reader(), e.Index)
+	rows, err := redacted(ripple.Of(ctx, p.store.Reader(), e.Index))
 	if err != nil {
 		return err
 	}

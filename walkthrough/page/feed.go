@@ -81,7 +81,7 @@ func (f *feed) run(ctx context.Context) error {
 				return err
 			}
 		}
-		rows, err := ripple.Since(ctx, f.store.Reader(), max(last, f.store.CompactRevision()))
+		rows, err := redacted(ripple.Since(ctx, f.store.Reader(), max(last, f.store.CompactRevision())))
 		if err != nil {
 			return fmt.Errorf("read what happened after revision %d: %w", last, err)
 		}

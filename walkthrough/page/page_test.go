@@ -188,7 +188,10 @@ type chunk struct {
 	First, Last int64
 	Marks       string
 	Whole       bool
-	Commands    []struct{ Revision int64 }
+	Commands    []struct {
+		Revision int64
+		Title    string
+	}
 }
 
 // Who was away gets what happened since, with nothing missing and nothing twice.
@@ -321,14 +324,17 @@ func TestTheClassLooksAndGetsFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	var told bytes.Buffer
-	l, err := page.Listen(t.Context(), "", 0, "--class-port")
+	l, err := page.Listen(t.Context(), "127.0.0.1", 0, "--class-port")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := page.Class(t.Context(), l, page.Config{Store: s.running.Store()}, dir, &told); err != nil {
 		t.Fatal(err)
 	}
-	url := regexp.MustCompile(`http://\S+/`).FindString(told.String())
+	if !regexp.MustCompile(`http://\S+/get/`).MatchString(told.String()) {
+		t.Errorf("no link in %q", &told)
+	}
+	url := "http://" + l.Addr().String() + "/"
 	get := func(path string) (int, string) {
 		answer, err := http.Get(url + path)
 		if err != nil {

@@ -61,7 +61,7 @@ func (g *grown) read(ctx context.Context, store *sqlstore.Store, origin int64) (
 	if len(g.rows) > 0 {
 		last = g.rows[len(g.rows)-1].Revision
 	}
-	more, err := ripple.ReadAfter(ctx, store.Reader(), origin, last)
+	more, err := redacted(ripple.ReadAfter(ctx, store.Reader(), origin, last))
 	g.rows = append(g.rows, more...)
 	return g.rows, err
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 
 	"kuberow/walkthrough/ripple"
 )
@@ -54,7 +53,7 @@ func (p *Page) row(ctx context.Context, req *http.Request) (any, error) {
 
 // detail tells of a row, and how it differs from another one; -1 is the one that it replaced.
 func (p *Page) detail(ctx context.Context, id, beside int64) (*detail, error) {
-	chain, err := ripple.Because(ctx, p.store.Reader(), id)
+	chain, err := redacted(ripple.Because(ctx, p.store.Reader(), id))
 	if errors.Is(err, sql.ErrNoRows) || err == nil && len(chain) == 0 {
 		return nil, &problem{http.StatusNotFound, fmt.Sprintf("row %d is not kept any more", id)}
 	}
@@ -65,23 +64,19 @@ func (p *Page) detail(ctx context.Context, id, beside int64) (*detail, error) {
 	if beside < 0 {
 		beside = r.PrevID
 	}
-	var now, was []byte
-	if err := p.store.Reader().QueryRowxContext(ctx, `SELECT (SELECT CAST(value AS BLOB) FROM kv WHERE id = ?), (SELECT CAST(value AS BLOB) FROM kv WHERE id = ?)`, id, beside).Scan(&now, &was); err != nil {
-		return nil, fmt.Errorf("read row %d: %w", id, err)
+	fields, err := p.compare(ctx, beside, id)
+	if err != nil {
+		return nil, err
 	}
-	d := &detail{ID: id, Revision: r.Revision, Kind: r.Kind, Object: r.Object, Did: did(r), By: r.By(), Lane: r.Lane(), Causes: []cause{}, Fields: []field{}}
+	d := &detail{ID: id, Revision: r.Revision, Kind: r.Kind, Object: r.Object, Did: did(r), By: r.By(), Lane: r.Lane(), Causes: []cause{}, Fields: fields}
 	for i := range chain[1:] {
 		c := &chain[i+1]
 		d.Causes = append(d.Causes, cause{c.ID, c.Revision, c.Object, did(c), c.By(), c.Lane()})
 	}
-	for _, f := range ripple.Compare(was, now) {
-		if r.Event() && f.Path == "message" {
-			d.Message = f.Now
+	for _, f := range fields {
+		if r.Event() && f[0] == "message" {
+			d.Message = f[2]
 		}
-		if strings.HasPrefix(r.Key, "/registry/secrets/") {
-			f = withoutSecret(f)
-		}
-		d.Fields = append(d.Fields, field{f.Path, f.Was, f.Now})
 	}
 	return d, nil
 }
@@ -94,15 +89,4 @@ func did(r *ripple.Row) string {
 		return "created"
 	}
 	return "changed"
-}
-
-// withoutSecret tells that a field of a Secret changed, and not to what. An annotation can hold the whole of it.
-func withoutSecret(f ripple.Field) ripple.Field {
-	open := strings.HasPrefix(f.Path, "metadata.") && !strings.HasPrefix(f.Path, "metadata.annotations")
-	for _, value := range []*string{&f.Was, &f.Now} {
-		if !open && *value != "" && f.Path != "kind" && f.Path != "apiVersion" && f.Path != "type" {
-			*value = "(hidden)"
-		}
-	}
-	return f
 }

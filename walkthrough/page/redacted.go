@@ -1,0 +1,53 @@
+package page
+
+// Stored values and recorded command lines reach a response, live or saved, only through package redact.
+// The owner's SQL console is the one exception; the class port does not have it.
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"regexp"
+
+	"kuberow/internal/redact"
+	"kuberow/walkthrough/ripple"
+)
+
+// redacted wraps every read of rows from package ripple.
+func redacted(rows []ripple.Row, err error) ([]ripple.Row, error) {
+	for i := range rows {
+		rows[i].Command = redact.Command(rows[i].Command)
+	}
+	return rows, err
+}
+
+var numberedPlaceholder = regexp.MustCompile(regexp.QuoteMeta(redact.Hidden) + `#\d+`)
+
+// compare returns the fields that differ between two kv rows. A row that does not exist counts as empty.
+func (p *Page) compare(ctx context.Context, before, after int64) ([]field, error) {
+	// Placeholders are numbered during the comparison, so that a changed value is listed and an unchanged one is
+	// not. Numbers are per key: otherwise comparing two Secrets would confirm a guessed value.
+	numbers := map[[2]string]int{}
+	var values [2][]byte
+	for i, id := range []int64{before, after} {
+		var key string
+		row := p.store.Reader().QueryRowContext(ctx, `SELECT key, CAST(value AS BLOB) FROM kv WHERE id = ?`, id)
+		if err := row.Scan(&key, &values[i]); err != nil && !errors.Is(err, sql.ErrNoRows) {
+			return nil, fmt.Errorf("read row %d: %w", id, err)
+		}
+		values[i] = redact.ValueFunc(key, values[i], func(value string) string {
+			secret := [2]string{key, value}
+			if numbers[secret] == 0 {
+				numbers[secret] = len(numbers) + 1
+			}
+			return fmt.Sprintf("%s#%d", redact.Hidden, numbers[secret])
+		})
+	}
+	unnumber := func(text string) string { return numberedPlaceholder.ReplaceAllString(text, redact.Hidden) }
+	fields := []field{}
+	for _, f := range ripple.Compare(values[0], values[1]) {
+		fields = append(fields, field{unnumber(f.Path), unnumber(f.Was), unnumber(f.Now)})
+	}
+	return fields, nil
+}
