@@ -184,6 +184,8 @@ func TestTheRippleIsDrawn(t *testing.T) {
 			t.Errorf("revision %d shows %s pods, want %s", revision, got, want)
 		}
 	}
+	b.do(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`go({ at: %d })`, origin)))
+	b.until(`document.querySelector('#sql').innerText.includes('not the revision selected on the timeline')`)
 	// Somebody else begins a command: each has a lane below the strip.
 	anna := rest.CopyConfig(s.config)
 	anna.Impersonate = rest.ImpersonationConfig{UserName: "anna", Groups: []string{"system:masters"}}

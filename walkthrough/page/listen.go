@@ -53,9 +53,32 @@ func Listen(ctx context.Context, host string, port int, flag string) (net.Listen
 	return l, nil
 }
 
+// Request size limits of both listeners. Headers include the URL, and the cookies of other servers on localhost.
+const (
+	maxHeaderBytes = 64 << 10
+	maxBodyBytes   = 100_000
+)
+
+func limitBody(next http.Handler) http.Handler {
+	return http.MaxBytesHandler(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		if req.ContentLength > maxBodyBytes {
+			rejectBody(w)
+			return
+		}
+		next.ServeHTTP(w, req)
+	}), maxBodyBytes)
+}
+
+func rejectBody(w http.ResponseWriter) {
+	http.Error(w, fmt.Sprintf("kuberow: the request exceeds %d bytes", maxBodyBytes), http.StatusRequestEntityTooLarge)
+}
+
 // serve answers until ctx ends.
 func serve(ctx context.Context, l net.Listener, h http.Handler) {
-	server := &http.Server{Handler: h, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
+	server := &http.Server{
+		Handler: limitBody(h), MaxHeaderBytes: maxHeaderBytes,
+		ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute,
+	}
 	context.AfterFunc(ctx, func() { server.Close() })
 	go func() { _ = server.Serve(l) }() // whose end is that of ctx
 }

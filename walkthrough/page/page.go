@@ -37,7 +37,8 @@ type Page struct {
 	turns map[string]*sync.Mutex // by path: who asks for a large ripple keeps nobody from the rest
 
 	mu      sync.Mutex
-	answers map[string]answer // by URL; those of a revision do not change
+	answers map[string]answer // by cacheKey; those of a revision do not change
+	cached  int               // bytes in answers
 	link    string            // the key that the next visitor may bring; "" for a class
 	visitor string            // what the cookies of those who did hold
 	newLink func(key string)
@@ -57,7 +58,7 @@ type Config struct {
 // New makes a page. It follows the store until ctx ends.
 func New(ctx context.Context, c Config) *Page {
 	p := &Page{ctx: ctx, store: c.Store, sql: c.SQL, newLink: c.Link, answers: map[string]answer{}, feed: feed{store: c.Store, grown: make(chan struct{})}, dots: dots{byID: map[int64]dot{}},
-		turns: map[string]*sync.Mutex{"/ripple": {}, "/state": {}, "/row": {}, "/entry": {}},
+		turns: map[string]*sync.Mutex{"/ripple": {}, "/state": {}, "/row": {}, "/entry": {}, "/save": {}},
 		logs:  logs{ctx: ctx, store: c.Store, excerpt: c.Excerpt, heard: map[uint64]*heard{}, news: make(chan struct{})}}
 	if c.Link != nil {
 		p.visitor = rand.Text()
@@ -116,7 +117,7 @@ func (p *Page) guard(next http.Handler) http.Handler {
 			return
 		}
 		name := "kuberow-" + req.Host[strings.LastIndexByte(req.Host, ':')+1:] // cookies do not tell ports apart
-		if key := req.FormValue("key"); req.URL.Path == "/" && key != "" && p.takes(key) {
+		if key := req.URL.Query().Get("key"); req.URL.Path == "/" && key != "" && p.takes(key) {
 			http.SetCookie(w, &http.Cookie{Name: name, Value: p.visitor, Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode})
 			http.Redirect(w, req, "/", http.StatusSeeOther)
 			return
@@ -146,7 +147,20 @@ type answer struct {
 	at   int64 // of the store, when it was made
 }
 
-const answersKept = 500
+// The cache is cleared when it reaches either limit.
+const (
+	answersKept = 500
+	cacheBytes  = 16 << 20
+)
+
+// cacheKey identifies a response by the parameters that the routes read.
+func cacheKey(req *http.Request) string {
+	parts, query := []string{req.URL.Path}, req.URL.Query()
+	for _, name := range []string{"id", "beside", "origin", "at", "kind", "index", "term"} {
+		parts = append(parts, query.Get(name))
+	}
+	return fmt.Sprintf("%q", parts)
+}
 
 // answerTime bounds an answer. The ripple of ten thousand pods takes a busy machine more than ten seconds.
 const answerTime = time.Minute
@@ -182,9 +196,9 @@ func (p *Page) answer(req *http.Request, f func(context.Context, *http.Request) 
 	turn := p.turns[req.URL.Path]
 	turn.Lock()
 	defer turn.Unlock()
-	url, now := req.URL.RequestURI(), p.store.Revision()
+	key, now := cacheKey(req), p.store.Revision()
 	p.mu.Lock()
-	a, ok := p.answers[url]
+	a, ok := p.answers[key]
 	p.mu.Unlock()
 	// An entry of the log may be applied without a revision; what else there is beside ripples belongs to one.
 	if ok && req.URL.Path != "/entry" && (a.at == now || req.URL.Path != "/ripple") {
@@ -202,10 +216,16 @@ func (p *Page) answer(req *http.Request, f func(context.Context, *http.Request) 
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.answers) >= answersKept {
-		clear(p.answers)
+	if old, ok := p.answers[key]; ok {
+		p.cached -= len(key) + len(old.text)
 	}
-	p.answers[url] = answer{text, now}
+	size := len(key) + len(text)
+	if len(p.answers) >= answersKept || p.cached+size > cacheBytes {
+		clear(p.answers)
+		p.cached = 0
+	}
+	p.cached += size
+	p.answers[key] = answer{text, now}
 	return text, nil
 }
 

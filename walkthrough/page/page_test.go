@@ -276,7 +276,12 @@ func TestQuestionsAreBounded(t *testing.T) {
 	}
 	const late = "longer than a second"
 	for question, want := range map[string]string{
-		"SELECT 1 AS one, NULL AS none":         `{"columns":["one","none"],"rows":[["1","NULL"]],"more":false}`,
+		"SELECT 1 AS one, NULL AS none": `{"columns":["one","none"],"rows":[["1","NULL"]],"more":false}`,
+		"BEGIN":                         `{"columns":[],"rows":[],"more":false}`,
+		"BEGIN; SELECT 1 AS again":      `"again"`,
+		"SELECT 1" + strings.Repeat(", zeroblob(4000000)", 400):                                        "401 columns",
+		"SELECT zeroblob(4000000), zeroblob(4000000)":                                                  "too big",
+		"WITH RECURSIVE n (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM n) SELECT n FROM n WHERE n < 5": late,
 		"SELECT nonsense":                       "no such column: nonsense",
 		"DELETE FROM kv":                        "readonly",
 		"PRAGMA query_only = 0; DELETE FROM kv": "readonly",

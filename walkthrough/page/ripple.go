@@ -150,7 +150,7 @@ func (p *Page) line(ctx context.Context, l *ripple.Line) (line, error) {
 }
 
 func number(req *http.Request, name string) (int64, error) {
-	n, err := strconv.ParseInt(req.FormValue(name), 10, 64)
+	n, err := strconv.ParseInt(req.URL.Query().Get(name), 10, 64)
 	if err != nil || n < 0 {
 		return 0, &problem{http.StatusBadRequest, name + " must be a number"}
 	}

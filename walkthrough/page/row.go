@@ -43,7 +43,7 @@ func (p *Page) row(ctx context.Context, req *http.Request) (any, error) {
 		return nil, err
 	}
 	beside := int64(-1)
-	if req.FormValue("beside") != "" {
+	if req.URL.Query().Get("beside") != "" {
 		if beside, err = number(req, "beside"); err != nil {
 			return nil, err
 		}

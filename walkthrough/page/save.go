@@ -52,6 +52,8 @@ func (p *Page) serveSave(w http.ResponseWriter, req *http.Request) {
 var body = regexp.MustCompile(`(?s)<header>.*</footer>`)
 
 func (p *Page) save(ctx context.Context) ([]byte, error) {
+	p.turns["/save"].Lock() // one at a time, because each takes megabytes
+	defer p.turns["/save"].Unlock()
 	found, err := p.answersToSave(ctx)
 	if err != nil {
 		return nil, err

@@ -10,8 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"modernc.org/sqlite"
-	sqlite3 "modernc.org/sqlite/lib"
+	"kuberow/internal/sqlquery"
 )
 
 // Questions in SQL, from the page's owner. The connection can only read; a question ends after a second, and its answer is
@@ -19,29 +18,31 @@ import (
 
 const (
 	questionTime   = time.Second
-	questionLength = 100_000
 	rowsAnswered   = 1000
-	charsAnswered  = 2000    // of a value
-	valueBytes     = 4 << 20 // that SQLite may make
+	charsAnswered  = 2000 // of a value
+	maxColumns     = 64
+	maxRowBytes    = 4 << 20 // also of any value that SQLite computes
+	maxResultBytes = 4 << 20
 )
 
 type result struct {
 	Columns []string   `json:"columns"`
 	Rows    [][]string `json:"rows"`
-	More    bool       `json:"more"` // there are more than a thousand
+	More    bool       `json:"more"` // rows were omitted
 	Error   string     `json:"error,omitempty"`
 }
 
 func (p *Page) serveSQL(w http.ResponseWriter, req *http.Request) {
-	text, err := io.ReadAll(http.MaxBytesReader(w, req.Body, questionLength))
+	text, err := io.ReadAll(http.MaxBytesReader(w, req.Body, maxBodyBytes))
 	if err != nil {
-		http.Error(w, "kuberow: the question is too long", http.StatusRequestEntityTooLarge)
+		rejectBody(w)
 		return
 	}
 	ctx, cancel := context.WithTimeout(req.Context(), questionTime)
 	defer cancel()
-	var r result
-	if err := p.ask(ctx, string(text), &r); err != nil {
+	r := result{Columns: []string{}, Rows: [][]string{}}
+	limits := sqlquery.Limits{Rows: rowsAnswered + 1, Columns: maxColumns, RowBytes: maxRowBytes}
+	if err := sqlquery.Read(ctx, p.sql.DB, string(text), limits, r.scan); err != nil {
 		r = result{Error: err.Error()}
 		if ctx.Err() != nil {
 			r.Error = "the answer took longer than a second; ask for less, or use sqlite3"
@@ -51,28 +52,16 @@ func (p *Page) serveSQL(w http.ResponseWriter, req *http.Request) {
 	_ = json.NewEncoder(w).Encode(r)
 }
 
-func (p *Page) ask(ctx context.Context, question string, r *result) error {
-	c, err := p.sql.Conn(ctx)
+// scan replaces the result with the rows of a statement, so a script shows those of its last query.
+func (r *result) scan(rows *sql.Rows) error {
+	columns, err := rows.Columns()
 	if err != nil {
 		return err
 	}
-	defer c.Close()
-	for limit, value := range map[int]int{sqlite3.SQLITE_LIMIT_LENGTH: valueBytes, sqlite3.SQLITE_LIMIT_ATTACHED: 0} {
-		if _, err := sqlite.Limit(c, limit, value); err != nil {
-			return fmt.Errorf("bound the answer: %w", err)
-		}
-	}
-	rows, err := c.QueryContext(ctx, question)
-	if err != nil {
-		return err
-	}
-	defer rows.Close()
-	if r.Columns, err = rows.Columns(); err != nil {
-		return err
-	}
-	r.Rows = [][]string{}
+	*r = result{Columns: columns, Rows: [][]string{}}
+	size := 0
 	for rows.Next() {
-		if len(r.Rows) == rowsAnswered {
+		if len(r.Rows) == rowsAnswered || size > maxResultBytes {
 			r.More = true
 			return nil
 		}
@@ -86,6 +75,7 @@ func (p *Page) ask(ctx context.Context, question string, r *result) error {
 		line := make([]string, len(values))
 		for i, v := range values {
 			line[i] = shown(v)
+			size += len(line[i])
 		}
 		r.Rows = append(r.Rows, line)
 	}

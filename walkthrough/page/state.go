@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"path"
 	"slices"
 	"strings"
 
@@ -74,7 +75,7 @@ func (p *Page) state(ctx context.Context, req *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return p.stateAt(ctx, at, req.FormValue("kind"))
+	return p.stateAt(ctx, at, req.URL.Query().Get("kind"))
 }
 
 func (p *Page) stateAt(ctx context.Context, at int64, kind string) (*state, error) {
@@ -141,7 +142,7 @@ func (p *Page) table(ctx context.Context, s *state, t tables.Table, rows []sqlst
 	}
 	s.Rows = []cells{}
 	for _, kv := range rows[:min(len(rows), linesShown)] {
-		one, err := p.cells(ctx, t.Name, columns, kv.ID)
+		one, err := p.cells(ctx, t.Name, columns, kv)
 		if err != nil {
 			return err
 		}
@@ -158,18 +159,23 @@ func namespaceOf(key, prefix string) string {
 	return namespace
 }
 
+// malformed reports whether a view failed on a field of the wrong JSON type, which an etcd client can store.
+func malformed(err error) bool { return err != nil && strings.Contains(err.Error(), "malformed JSON") }
+
 // cells renders a row of kv.
-func (p *Page) cells(ctx context.Context, table string, columns []tables.Column, id int64) (cells, error) {
-	rendered := map[string]any{}
-	if err := p.store.Reader().QueryRowxContext(ctx, `SELECT * FROM `+table+`_row WHERE id = ?`, id).MapScan(rendered); err != nil {
+func (p *Page) cells(ctx context.Context, table string, columns []tables.Column, kv sqlstore.KV) (cells, error) {
+	id, rendered := kv.ID, map[string]any{}
+	if err := p.store.Reader().QueryRowxContext(ctx, `SELECT * FROM `+table+`_row WHERE id = ?`, id).MapScan(rendered); malformed(err) {
+		rendered["name"] = path.Base(kv.Key)
+	} else if err != nil {
 		return cells{}, fmt.Errorf("render row %d of %s: %w", id, table, err)
 	}
 	var born, seen int64
 	var writer ripple.Row
 	err := p.store.Reader().QueryRowxContext(ctx, `
-		SELECT coalesce(CAST(strftime('%s', value ->> '$.metadata.creationTimestamp') AS INTEGER), 0),
-			coalesce(CAST(strftime('%s', coalesce(value ->> '$.lastTimestamp', value ->> '$.eventTime', value ->> '$.metadata.creationTimestamp')) AS INTEGER), 0),
-			q.user, q.agent, q.step FROM kv JOIN request AS q ON q.id = kv.request_id WHERE kv.id = ?`, id).Scan(&born, &seen, &writer.User, &writer.Agent, &writer.Step)
+		SELECT coalesce(CAST(strftime('%s', o.value ->> '$.metadata.creationTimestamp') AS INTEGER), 0),
+			coalesce(CAST(strftime('%s', coalesce(o.value ->> '$.lastTimestamp', o.value ->> '$.eventTime', o.value ->> '$.metadata.creationTimestamp')) AS INTEGER), 0),
+			q.user, q.agent, q.step FROM kv JOIN object AS o USING (id) JOIN request AS q ON q.id = kv.request_id WHERE kv.id = ?`, id).Scan(&born, &seen, &writer.User, &writer.Agent, &writer.Step)
 	if err != nil {
 		return cells{}, fmt.Errorf("read row %d of %s: %w", id, table, err)
 	}
@@ -186,10 +192,10 @@ func (p *Page) cells(ctx context.Context, table string, columns []tables.Column,
 		default:
 			one.Cells = append(one.Cells, fmt.Sprint(v))
 		}
-		switch c.SQL { // which the view measures against now
-		case "age":
+		switch { // the view measures these against now
+		case c.SQL == "age" && born != 0:
 			one.Cells[len(one.Cells)-1] = born
-		case "last_seen":
+		case c.SQL == "last_seen" && seen != 0:
 			one.Cells[len(one.Cells)-1] = seen
 		}
 	}
@@ -264,6 +270,20 @@ func (p *Page) look(ctx context.Context, pods []sqlstore.KV) error {
 	if len(p.dots.byID) > dotsKept {
 		clear(p.dots.byID)
 	}
+	if err := p.readDots(ctx, pods); !malformed(err) {
+		return err
+	}
+	for i, kv := range pods { // find the pods that failed the batch
+		if err := p.readDots(ctx, pods[i:i+1]); malformed(err) {
+			p.dots.byID[kv.ID] = dot{ID: kv.ID, Name: path.Base(kv.Key), State: "Unknown"}
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p *Page) readDots(ctx context.Context, pods []sqlstore.KV) error {
 	var unknown []int64
 	for _, kv := range pods {
 		if _, ok := p.dots.byID[kv.ID]; !ok {
@@ -278,7 +298,7 @@ func (p *Page) look(ctx context.Context, pods []sqlstore.KV) error {
 		return fmt.Errorf("encode ids: %w", err)
 	}
 	rows, err := p.store.Reader().QueryxContext(ctx, `
-		SELECT pod.id, pod.name, pod.node, pod.status, pod.ready, q.user, q.agent, q.step
+		SELECT pod.id, coalesce(pod.name, ''), pod.node, pod.status, pod.ready, q.user, q.agent, q.step
 		FROM json_each(?) AS wanted JOIN pods_row AS pod ON pod.id = wanted.value JOIN kv ON kv.id = pod.id JOIN request AS q ON q.id = kv.request_id`, string(ids))
 	if err != nil {
 		return fmt.Errorf("read pods: %w", err)

@@ -284,7 +284,7 @@ function panel() {
 async function question() {
   const answer = await fetch('sql', { method: 'POST', body: $('#question').value }), a = answer.ok ? await answer.json() : { error: await answer.text() };
   $('#answer').innerHTML = a.error ? `<p>${esc(a.error)}</p>` : `<table class="code"><tr>${a.columns.map(c => `<th>${esc(c)}</th>`).join('')}</tr>${a.rows.map(r => `<tr>${r.map(c => `<td>${esc(c)}</td>`).join('')}</tr>`).join('')}</table>`
-    + `<small class="soft">${num(a.rows.length)} row${a.rows.length === 1 ? '' : 's'}${a.more ? ', and there are more' : ''}</small>`;
+    + `<small class="soft">${num(a.rows.length)} row${a.rows.length === 1 ? '' : 's'}${a.more ? ' (truncated)' : ''} from the current database, queried at ${new Date().toLocaleTimeString()}</small>`;
 }
 
 // ---- 6. the page: one function shows the state, everything else changes the state
