@@ -149,7 +149,7 @@ const drawnWell = `(() => {
 func TestTheRippleIsDrawn(t *testing.T) {
 	s := serve(t)
 	b := open(t, s.url+"/?key="+s.links[len(s.links)-1])
-	b.until(`document.title.includes('nothing has happened')`)
+	b.until(`document.title.includes('no commands yet')`)
 	origin := s.apply("web", 3)
 	var rows int
 	if err := s.running.Database().Get(&rows, `SELECT count(*) FROM request JOIN kv ON kv.mod_revision = revision WHERE origin = ?`, origin); err != nil {
@@ -174,7 +174,7 @@ func TestTheRippleIsDrawn(t *testing.T) {
 		for _, pod := range list.Items {
 			node := pod.Spec.NodeName
 			if node == "" {
-				node = "no node yet"
+				node = "Unscheduled"
 			}
 			if got := b.ask(fmt.Sprintf(`document.querySelector('[data-pod="%s"]').closest('div').querySelector('b').textContent`, pod.Name)); got != node {
 				t.Errorf("revision %d: %s is on %s, want %s", revision, pod.Name, got, node)

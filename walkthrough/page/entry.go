@@ -45,7 +45,7 @@ func (p *Page) entry(ctx context.Context, req *http.Request) (any, error) {
 	db, e := p.store.Reader(), &happened{Index: index, Term: term, State: "waiting", Rows: []cause{}}
 	var applied, cut, stands int64
 	if err := db.QueryRowContext(ctx, `SELECT applied_index, snapshot_index FROM raft_state`).Scan(&applied, &cut); err != nil {
-		return nil, fmt.Errorf("read how far the log is applied: %w", err)
+		return nil, fmt.Errorf("read the applied index: %w", err)
 	}
 	err = db.QueryRowContext(ctx, `SELECT term, op, key FROM raft_log WHERE idx = ?`, index).Scan(&stands, &e.Op, &e.Key)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
@@ -57,7 +57,7 @@ func (p *Page) entry(ctx context.Context, req *http.Request) (any, error) {
 	if stands != term { // another member has it, or had
 		g, found := p.logs.gist(uint64(index), uint64(term))
 		if !found {
-			return nil, &problem{http.StatusNotFound, fmt.Sprintf("entry %d of term %d is in no log any more", index, term)}
+			return nil, &problem{http.StatusNotFound, fmt.Sprintf("entry %d of term %d is not in any member's log", index, term)}
 		}
 		e.Op, e.Key = g.Op, g.Key
 	}

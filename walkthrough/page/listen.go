@@ -35,7 +35,7 @@ func Class(ctx context.Context, l net.Listener, c Config, dir string, out io.Wri
 	serve(ctx, l, mux)
 	for _, host := range addresses() {
 		at := net.JoinHostPort(host, strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
-		fmt.Fprintf(out, "kuberow: the class can follow at http://%s/ and finds at http://%s/get/ how to get kuberow\n", at, at)
+		fmt.Fprintf(out, "kuberow: the class can follow at http://%s/ and download kuberow from http://%s/get/\n", at, at)
 	}
 	return nil
 }
@@ -48,7 +48,7 @@ func Listen(ctx context.Context, host string, port int, flag string) (net.Listen
 	}
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", net.JoinHostPort(host, strconv.Itoa(port)))
 	if err != nil {
-		return nil, fmt.Errorf("listen: %w; choose another port with %s (0 takes any free one)", err, flag)
+		return nil, fmt.Errorf("listen: %w; choose another port with %s (0 picks a free port)", err, flag)
 	}
 	return l, nil
 }

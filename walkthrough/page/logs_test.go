@@ -78,7 +78,7 @@ func TestTheMembersLogsStandSideBySide(t *testing.T) {
 
 	b := open(t, server.URL+"/")
 	b.until(`document.querySelectorAll('.lane .entry.applied').length === 9 && !playing`)
-	if got := b.ask(`[...document.querySelectorAll('.lane > span')].map(e => e.textContent.trim()).join()`); got != "one leads term 1,two,three," {
+	if got := b.ask(`[...document.querySelectorAll('.lane > span')].map(e => e.textContent.trim()).join()`); got != "one leader, term 1,two,three," {
 		t.Errorf("the lanes are called %s", got)
 	}
 	// one is cut off, and goes on; the others have a leader of their own
@@ -89,7 +89,7 @@ func TestTheMembersLogsStandSideBySide(t *testing.T) {
 	if got := b.ask(`[...document.querySelectorAll('.entry.odd')].map(e => e.dataset.entry).join()`); got != "5-1,6-1" {
 		t.Errorf("the entries that differ are %s", got)
 	}
-	if got := b.ask(`document.querySelector('#led').textContent`); !strings.HasPrefix(got, "Member one and member two each say that they lead") {
+	if got := b.ask(`document.querySelector('#led').textContent`); !strings.HasPrefix(got, "Member one and member two each claim to be the leader") {
 		t.Errorf("the page says %s", got)
 	}
 	for _, width := range []int64{1440, 1024, 700, 390} {
@@ -112,7 +112,7 @@ func TestTheMembersLogsStandSideBySide(t *testing.T) {
 	members.say[1].Overwritten = []raftlog.Gist{{Index: 6, Term: 1, Op: "put"}, {Index: 5, Term: 1, Op: "put"}}
 	members.mu.Unlock()
 	b.until(`document.querySelectorAll('.lane:nth-child(1) .gone').length === 2`)
-	for entry, want := range map[string]string{"3-1": "created /registry/configmaps/default/1", "5-1": "Not applied here yet"} {
+	for entry, want := range map[string]string{"3-1": "created /registry/configmaps/default/1", "5-1": "Not yet applied"} {
 		b.do(chromedp.Evaluate[chromedp.Void](`document.querySelector('[data-entry="` + entry + `"]').click()`))
 		b.until(`document.querySelector('#row').textContent.includes('` + want + `')`)
 	}

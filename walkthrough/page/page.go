@@ -113,7 +113,7 @@ func (p *Page) guard(next http.Handler) http.Handler {
 	origin := http.NewCrossOriginProtection()
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		if !api.Loopback(req.Host) || origin.Check(req) != nil {
-			http.Error(w, "kuberow: this page is for this machine alone", http.StatusForbidden)
+			http.Error(w, "kuberow: the web UI accepts only same-origin requests to localhost", http.StatusForbidden)
 			return
 		}
 		name := "kuberow-" + req.Host[strings.LastIndexByte(req.Host, ':')+1:] // cookies do not tell ports apart
@@ -123,7 +123,7 @@ func (p *Page) guard(next http.Handler) http.Handler {
 			return
 		}
 		if c, err := req.Cookie(name); err != nil || subtle.ConstantTimeCompare([]byte(c.Value), []byte(p.visitor)) != 1 {
-			http.Error(w, "kuberow: open the newest link that kuberow serve has printed; each works once", http.StatusUnauthorized)
+			http.Error(w, "kuberow: open the latest link printed by kuberow serve; each link works only once", http.StatusUnauthorized)
 			return
 		}
 		next.ServeHTTP(w, req)
@@ -212,7 +212,7 @@ func (p *Page) answer(req *http.Request, f func(context.Context, *http.Request) 
 	}
 	text, err := json.Marshal(what)
 	if err != nil {
-		return nil, fmt.Errorf("encode the answer: %w", err)
+		return nil, fmt.Errorf("encode the response: %w", err)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -235,7 +235,7 @@ var saved = template.Must(template.New("saved").Parse(`<!doctype html>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'">
-<title>kuberow: the ripple</title>
+<title>kuberow</title>
 <style>{{.Style}}</style>
 {{.Body}}
 <script>const SAVED = {{.Answers}}</script>

@@ -304,10 +304,10 @@ func TestWhatIsNotThereIsSaid(t *testing.T) {
 	s := serve(t)
 	for path, want := range map[string]string{
 		"/state?at=9999999&kind=pods": "has not happened yet",
-		"/state?at=2&kind=nonsense":   "nonsense is no table",
+		"/state?at=2&kind=nonsense":   "unknown resource type",
 		"/state?at=x&kind=pods":       "at must be a number",
-		"/ripple?origin=9999999":      "not kept any more",
-		"/row?id=9999999":             "not kept any more",
+		"/ripple?origin=9999999":      "has been compacted",
+		"/row?id=9999999":             "has been compacted",
 	} {
 		answer, err := s.browser.Get(s.url + path)
 		if err != nil {

@@ -80,7 +80,7 @@ func (p *Page) picture(ctx context.Context, origin int64) (*picture, error) {
 		return nil, err
 	}
 	if len(rows) == 0 {
-		return nil, &problem{http.StatusNotFound, "the command of revision " + strconv.FormatInt(origin, 10) + " is not kept any more"}
+		return nil, &problem{http.StatusNotFound, "the command at revision " + strconv.FormatInt(origin, 10) + " does not exist or has been compacted"}
 	}
 	r := ripple.Fold(rows)
 	out := &picture{Origin: origin, Title: r.Title, User: rows[0].User, By: r.By, Lines: []line{}}

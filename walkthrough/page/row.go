@@ -55,7 +55,7 @@ func (p *Page) row(ctx context.Context, req *http.Request) (any, error) {
 func (p *Page) detail(ctx context.Context, id, beside int64) (*detail, error) {
 	chain, err := redacted(ripple.Because(ctx, p.store.Reader(), id))
 	if errors.Is(err, sql.ErrNoRows) || err == nil && len(chain) == 0 {
-		return nil, &problem{http.StatusNotFound, fmt.Sprintf("row %d is not kept any more", id)}
+		return nil, &problem{http.StatusNotFound, fmt.Sprintf("row %d does not exist or has been compacted", id)}
 	}
 	if err != nil {
 		return nil, err

@@ -60,7 +60,7 @@ func (p *Page) save(ctx context.Context) ([]byte, error) {
 	}
 	text, err := json.Marshal(found) // which escapes < and >, so that no object can end the script
 	if err != nil {
-		return nil, fmt.Errorf("encode the answers: %w", err)
+		return nil, fmt.Errorf("encode the saved page: %w", err)
 	}
 	part := func(name string) []byte {
 		file, readErr := static.ReadFile("static/" + name)
@@ -83,7 +83,7 @@ func (p *Page) save(ctx context.Context) ([]byte, error) {
 func (p *Page) answersToSave(ctx context.Context) (*answers, error) {
 	whole, _ := p.feed.since(0)
 	if whole == nil {
-		return nil, errors.New("nothing has happened yet")
+		return nil, errors.New("there is no history to save yet")
 	}
 	a := &answers{Ripples: map[int64]*picture{}, States: map[string]states{}, Rows: map[int64]*detail{}}
 	from := len(whole.Commands)
@@ -135,7 +135,7 @@ func (p *Page) saveStates(ctx context.Context, a *answers) error {
 		err := p.store.Reader().SelectContext(ctx, &revisions, `SELECT ?1 UNION SELECT mod_revision FROM kv WHERE key >= ?2 AND key < ?3 AND mod_revision > ?1 AND mod_revision <= ?4 ORDER BY 1 LIMIT ?5`,
 			a.Feed.First, t.Prefix, sqlstore.PrefixEnd(t.Prefix), a.Feed.Last, rowsSaved)
 		if err != nil {
-			return fmt.Errorf("look when %s changed: %w", kind, err)
+			return fmt.Errorf("read the history of %s: %w", kind, err)
 		}
 		for _, at := range revisions {
 			s, err := p.stateAt(ctx, at, kind)

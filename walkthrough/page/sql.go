@@ -45,7 +45,7 @@ func (p *Page) serveSQL(w http.ResponseWriter, req *http.Request) {
 	if err := sqlquery.Read(ctx, p.sql.DB, string(text), limits, r.scan); err != nil {
 		r = result{Error: err.Error()}
 		if ctx.Err() != nil {
-			r.Error = "the answer took longer than a second; ask for less, or use sqlite3"
+			r.Error = "the query took longer than a second and was stopped; narrow it, or use kuberow sql"
 		}
 	}
 	w.Header().Set("Content-Type", "application/json")

@@ -81,16 +81,16 @@ func (p *Page) state(ctx context.Context, req *http.Request) (any, error) {
 func (p *Page) stateAt(ctx context.Context, at int64, kind string) (*state, error) {
 	i := slices.IndexFunc(tables.All(), func(t tables.Table) bool { return t.Name == kind })
 	if i < 0 {
-		return nil, &problem{http.StatusBadRequest, kind + " is no table"}
+		return nil, &problem{http.StatusBadRequest, fmt.Sprintf("unknown resource type %q", kind)}
 	}
 	s := &state{Revision: at, Kind: kind}
 	db := p.store.Reader()
 	err := db.GetContext(ctx, &s.At, `SELECT at / 1000000000 FROM request WHERE revision <= ? ORDER BY revision DESC LIMIT 1`, at)
 	if errors.Is(err, sql.ErrNoRows) {
-		return nil, &problem{http.StatusGone, fmt.Sprintf("revision %d is not kept any more", at)}
+		return nil, &problem{http.StatusGone, fmt.Sprintf("revision %d has been compacted", at)}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read when revision %d was: %w", at, err)
+		return nil, fmt.Errorf("read the time of revision %d: %w", at, err)
 	}
 	pods, err := p.living(ctx, podsPrefix, at)
 	if err != nil {
@@ -327,7 +327,7 @@ func (p *Page) readDots(ctx context.Context, pods []sqlstore.KV) error {
 func (p *Page) log(ctx context.Context, s *state) error {
 	db := p.store.Reader()
 	if err := db.QueryRowxContext(ctx, `SELECT coalesce(max(id), 0), (SELECT term FROM raft_state) FROM request WHERE revision <= ?`, s.Revision).Scan(&s.Log.Index, &s.Log.Term); err != nil {
-		return fmt.Errorf("read how long the log was: %w", err)
+		return fmt.Errorf("read the last log index: %w", err)
 	}
 	var rows []ripple.Row
 	first := max(1, s.Log.Index-entriesShown+1)

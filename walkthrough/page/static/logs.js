@@ -53,7 +53,7 @@ function lanes() {
   logs.lanes.forEach((l, i) => {
     const lane = box.children[i], [name, row] = lane.children, kept = new Map([...row.children].map(e => [e.dataset.entry, e]));
     lane.classList.toggle('silent', l.silent);
-    write(name, `<b>${esc(l.name || l.id)}</b> ${l.silent ? l.terms.length ? `silent at ${lastOf(l)}` : 'silent' : l.role === 'leader' ? `leads term ${l.term}` : l.role === 'learner' ? 'learner' : ''}`);
+    write(name, `<b>${esc(l.name || l.id)}</b> ${l.silent ? l.terms.length ? `offline at ${lastOf(l)}` : 'offline' : l.role === 'leader' ? `leader, term ${l.term}` : l.role === 'learner' ? 'learner' : ''}`);
     const put = (id, looks, y, text) => {
       const [index, term] = id.split('-'), e = kept.get(id) || row.appendChild(document.createElement('button')), is = [looks, x(index), text, view.entry === id].join();
       kept.delete(id);
@@ -89,23 +89,23 @@ function marks(x) {
 
 function led() {
   const capital = text => text[0].toUpperCase() + text.slice(1), name = l => `member ${esc(l.name || l.id)}`, leaders = logs.lanes.filter(l => l.role === 'leader' && !l.silent);
-  if (!leaders.length) return 'Nobody leads at the moment: what is written waits.';
-  if (leaders.length > 1) return `${capital(leaders.map(name).join(' and '))} each say that they lead. Only the newer term can have a majority.`;
-  if (logs.lanes.filter(l => l.silent).length * 2 >= logs.lanes.length) return `${capital(name(leaders[0]))} says that it leads, but hears no majority: what is written waits.`;
-  return `${capital(name(leaders[0]))} leads. What a majority has is committed.`;
+  if (!leaders.length) return 'There is no leader. Writes wait until one is elected.';
+  if (leaders.length > 1) return `${capital(leaders.map(name).join(' and '))} each claim to be the leader. Only the latest term can have a quorum.`;
+  if (logs.lanes.filter(l => l.silent).length * 2 >= logs.lanes.length) return `${capital(name(leaders[0]))} is the leader but cannot reach a quorum, so writes cannot commit.`;
+  return `${capital(name(leaders[0]))} is the leader. An entry is committed once a majority has stored it.`;
 }
 
 // What an entry did, for the panel.
-const NOTHING = { elect: 'The first entry of a new leader. It changes nothing; once a majority has it, all before it is committed, too.' };
+const NOTHING = { elect: 'A new leader appends this empty entry. Committing it also commits all earlier entries.' };
 function entry(d) {
   const [resource, ...rest] = d.key.replace('/registry/', '').split('/'), q = d.request;
-  const why = d.state === 'waiting' ? 'Not applied here yet: an entry changes rows once a majority has it.'
-    : d.state === 'overwritten' ? 'Nothing came of it: too few members had it, and the entry of a later leader took its place.'
-    : !d.rows.length ? NOTHING[d.op] || 'It changed no object.' : '';
+  const why = d.state === 'waiting' ? 'Not yet applied on this member. An entry is applied after a majority has stored it.'
+    : d.state === 'overwritten' ? 'Never committed: this entry did not reach a majority, and a later leader overwrote it.'
+    : !d.rows.length ? NOTHING[d.op] || 'This entry changed no objects.' : '';
   return `<button class="close" data-close aria-label="close">×</button>
     <p class="soft">entry ${d.index}, term ${d.term}</p>
     <h3>${esc(d.op)} <span>${esc(rest.length ? `${resource}/${rest.join('/')}` : d.key)}</span></h3>`
     + (q ? `<ol><li style="--c:${hue(q.lane)}">${esc(q.command || q.verb)} by <b>${esc(q.by)}</b></li></ol>` : '') + (why && `<p>${why}</p>`)
-    + (d.rows.length ? `<h2>The ${d.rows.length > 1 ? 'rows' : 'row'} that it became</h2><ol>${d.rows.map(r => `<li style="--c:${hue(r.lane)}"><button data-row="${r.id}">${r.did} <b>${esc(r.object)}</b></button></li>`).join('')}</ol>` : '')
-    + `<h2>The same, in a terminal</h2>${copy('sqlite3', `SELECT * FROM ${d.state === 'overwritten' ? 'raft_overwritten' : 'raft_log'} WHERE idx = ${d.index}`)}` + (q ? copy('sqlite3', `SELECT * FROM request WHERE id = ${d.index}`) : '');
+    + (d.rows.length ? `<h2>${d.rows.length > 1 ? 'Rows' : 'Row'} written</h2><ol>${d.rows.map(r => `<li style="--c:${hue(r.lane)}"><button data-row="${r.id}">${r.did} <b>${esc(r.object)}</b></button></li>`).join('')}</ol>` : '')
+    + `<h2>View in a terminal</h2>${copy('sqlite3', `SELECT * FROM ${d.state === 'overwritten' ? 'raft_overwritten' : 'raft_log'} WHERE idx = ${d.index}`)}` + (q ? copy('sqlite3', `SELECT * FROM request WHERE id = ${d.index}`) : '');
 }

@@ -34,7 +34,7 @@ function recall(path) {
   const state = kind => saved.states[kind].findLast(s => s.revision <= n('at')) || saved.states[kind][0];
   const found = what === 'ripple' ? saved.ripples[n('origin')] : what === 'row' ? !q.has('beside') && saved.rows[n('id')]
     : { ...state(q.get('kind')), revision: n('at'), nodes: state('pods').nodes, each: state('pods').each, log: state('pods').log };
-  if (!found) throw new Error('This is not in the saved page.');
+  if (!found) throw new Error('Not included in this saved page.');
   return found;
 }
 
@@ -159,7 +159,7 @@ function paint(at) {
     const [kind, name] = l.text.startsWith(l.kind + ' ') ? [l.kind, l.text.slice(l.kind.length)] : [l.text, ''];
     el.title = `${l.texts[0]} by ${called(l.lane, r)}, revision ${r.revisions[l.rows[n - 1]]}`;
     write(el, (l.gone ? `<s>${esc(kind)}${name && `<i>${esc(name)}</i>`}</s>` : esc(kind) + (name && `<i>${esc(name)}</i>`)) + (n > 1 && !l.news ? ` ×${num(n)}` : '')
-      + (more ? ` <i class="more" title="and ${more} more">${more > 6 ? '+' + num(more) : '·'.repeat(more)}</i>` : ''));
+      + (more ? ` <i class="more" title="Related events and intermediate writes: ${more}">${more > 6 ? '+' + num(more) : '·'.repeat(more)}</i>` : ''));
   }
   drawn.upto = at;
 }
@@ -182,16 +182,16 @@ function table() {
     + (s.total > s.rows.length ? `\n<span class="soft">  and ${num(s.total - s.rows.length)} more</span>` : '');
 }
 
-// A pod is a dot, as in the ripple, in the hue of who wrote it last: filled when ready. It travels from "no node yet" to its node.
+// A pod is a dot, as in the ripple, in the hue of who wrote it last: filled when ready. It travels from "Unscheduled" to its node.
 function shelves() {
   const nodes = state.nodes || [], most = Math.max(1, ...nodes.map(n => n.pods.length)), size = Math.max(5, Math.min(16, Math.sqrt(9000 / most) - 4 | 0));
   const few = nodes.reduce((sum, n) => sum + n.total, 0) <= 150;
   const was = new Map(calm || !few ? [] : [...document.querySelectorAll('#nodes [data-pod]')].map(e => [e.dataset.pod, e.getBoundingClientRect()]));
   $('#nodes').style.setProperty('--size', size + 'px');
-  write($('#nodes'), nodes.map(n => `<div><h2><b>${esc(n.nodes ? `${num(n.nodes)} nodes` : n.name || 'no node yet')}</b> ${n.total ? num(n.total) : 'no'} pod${n.total === 1 ? '' : 's'}</h2><p>` + n.pods.map(p => {
+  write($('#nodes'), nodes.map(n => `<div><h2><b>${esc(n.nodes ? `${num(n.nodes)} nodes` : n.name || 'Unscheduled')}</b> ${n.total ? num(n.total) : 'no'} pod${n.total === 1 ? '' : 's'}</h2><p>` + n.pods.map(p => {
     const is = p.state === 'ready' ? 'ready' : /Err|BackOff|Failed|Evicted|Unknown|Lost|Killed/.test(p.state) ? 'bad' : '', says = esc(`${p.name}: ${p.state}`);
     return `<button class="pod ${is}" data-pod="${esc(p.name)}" data-row="${p.id}" style="color:${hue(p.lane)}" title="${says}" aria-label="${says}"></button>`;
-  }).join('') + '</p>' + (state.each > 1 ? `<small class="soft">one dot is ${state.each} pods</small>` : '') + '</div>').join(''));
+  }).join('') + '</p>' + (state.each > 1 ? `<small class="soft">Each dot represents ${state.each} pods</small>` : '') + '</div>').join(''));
   if (was.size) for (const e of document.querySelectorAll('#nodes [data-pod]')) {
     const a = was.get(e.dataset.pod), b = a && e.getBoundingClientRect();
     if (a && (a.x !== b.x || a.y !== b.y)) e.animate([{ transform: `translate(${a.x - b.x}px, ${a.y - b.y}px)` }, {}], { duration: 450, easing: 'cubic-bezier(.3, 1.2, .5, 1)' });
@@ -269,13 +269,13 @@ function panel() {
     el.innerHTML = `<button class="close" data-close aria-label="close">×</button>
       <p class="soft">revision ${d.revision}${mates.length > 1 ? ` <span class="pager"><button data-row="${mates.at(i - 1)}" aria-label="previous">‹</button> ${i + 1} of ${mates.length} <button data-row="${mates[(i + 1) % mates.length]}" aria-label="next">›</button></span>` : ''}</p>
       <h3>${esc(d.kind)} <span>${esc(name.at(-1))}</span></h3>`
-      + (view.other ? `<h2>beside another row</h2>${folded(changes(d.fields), 24)}` : `
+      + (view.other ? `<h2>Compared with another row</h2>${folded(changes(d.fields), 24)}` : `
       <ol><li style="--c:${hue(d.lane)}">${d.did} by <b>${esc(d.by)}</b></li>`
       + d.causes.map(c => `<li style="--c:${hue(c.lane)}"><button data-row="${c.id}">because ${esc(c.by)} ${c.did} <b>${esc(c.object)}</b></button></li>`).join('') + `</ol>
       ${d.message ? `<blockquote>${esc(d.message)}</blockquote>` : ''}
-      <h2>${d.did === 'created' ? 'What it says' : d.did === 'deleted' ? 'What was lost' : 'What changed'}</h2>
+      <h2>${d.did === 'created' ? 'Fields' : d.did === 'deleted' ? 'Deleted fields' : 'Changed fields'}</h2>
       ${folded(changes(d.fields))}
-      <h2>The same, in a terminal</h2>
+      <h2>View in a terminal</h2>
       ${copy('sqlite3', `SELECT json(value) FROM kv WHERE id = ${d.id}`)}
       ${copy('$', `kuberow at ${d.did === 'deleted' ? d.revision - 1 : d.revision} -- kubectl get ${what} -o yaml`)}`);
   });
@@ -300,7 +300,7 @@ function show() {
   document.documentElement.classList.toggle('then', at < feed.last);
   document.documentElement.classList.toggle('empty', !command);
   document.documentElement.classList.toggle('playing', !!playing);
-  $('#where').textContent = !connected ? `not connected; trying again. What you see is as of revision ${at}` : past ? `the past: revision ${at} of ${feed.last}` : `revision ${at}`;
+  $('#where').textContent = !connected ? `Disconnected, retrying. Showing revision ${at}` : past ? `History: revision ${at} of ${feed.last}` : `Revision ${at}`;
   $('#live').setAttribute('aria-pressed', at === feed.last && connected);
   strip(at);
   $('#head')?.setAttribute('transform', `translate(${xOf(at)})`);
@@ -321,19 +321,19 @@ function show() {
 }
 function cluster() { drawn.wide = sizes.window; shelves(); table(); raft(); }
 function nothing() {
-  write($('#title'), 'Nothing has happened yet.');
-  $('#sentence').textContent = 'Type one line, and see every row that it causes.';
+  write($('#title'), 'No commands yet.');
+  $('#sentence').textContent = 'Run a kubectl command to see every write it causes.';
   write($('#query'), copy('$', 'kuberow kubectl create deployment hello --image=busybox:1.37'));
   $('#lanes').innerHTML = ''; $('#lanes').style.height = 0;
   drawn = { upto: 0, strip: drawn.strip, wide: drawn.wide };
-  document.title = 'kuberow: nothing has happened yet';
+  document.title = 'kuberow: no commands yet';
 }
 function tell(r, at) {
   if (drawn.ripple !== r || drawn.width !== sizes.lanes) draw(r);
   const n = upTo(r.revisions, at), yours = upTo(r.mine, n - 1), lanes = r.first.filter((first, w) => first < n && r.who[w] !== 'you').length;
   const you = several() ? r.user : r.by === 'you' ? 'You' : r.by, title = `One <span><code>${esc(r.title)}</code>,</span> <span>${num(n)} ${n === 1 ? 'row' : 'rows'}.</span>`;
   write($('#title'), title);
-  $('#sentence').textContent = `${you} wrote ${num(yours)}. ` + (lanes > 0 ? `${WORDS[lanes] || lanes} ${lanes === 1 ? 'other' : 'others'} answered with ${num(n - yours)} more, in ${span(r.times[n - 1])}.` : 'Nobody has answered yet.');
+  $('#sentence').textContent = `${you} wrote ${num(yours)}. ` + (lanes > 0 ? `${WORDS[lanes] || lanes} ${lanes === 1 ? 'component' : 'components'} wrote ${num(n - yours)} more in ${span(r.times[n - 1])}.` : 'No controller has reacted yet.');
   write($('#query'), copy('sqlite3', `SELECT * FROM request WHERE origin = ${r.origin} ORDER BY revision`));
   document.title = $('#title').textContent;
   paint(at);
