@@ -1,11 +1,17 @@
 package cli
 
 import (
+	"context"
 	"os"
+	"os/signal"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 
 	"kuberow/internal/datadir"
 	"kuberow/walkthrough/screen"
@@ -13,13 +19,24 @@ import (
 )
 
 func sqlCommand() *cobra.Command {
-	var dir string
+	var dir, format string
+	formats := []string{"table", "csv", "json"}
 	c := &cobra.Command{
-		Use: "sql [QUERY]", Short: "ask cluster.db in SQL; without a query, statement by statement",
-		Example: "  kuberow sql \"SELECT name, ready, status FROM pods\"\n  kuberow sql .help",
+		Use: "sql [QUERY]", Short: "Run a SQL query on cluster.db, or open an interactive shell",
+		Long: `Run a SQL query on cluster.db. Without a query, read statements from standard input.
+
+In the interactive shell, Tab completes names, Ctrl-C clears the line or interrupts
+the query, and .help lists example queries.`,
+		Example: `  kuberow sql "SELECT name, ready, status FROM pods"
+  kuberow sql -o csv "SELECT name, restarts, age FROM pods ORDER BY age_seconds"
+  kuberow sql < report.sql
+  kuberow sql .help`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
-				return Usage("sql takes one query, and got %d arguments: put the query into quotes", len(args))
+				return Usage("expected one query, got %d arguments; put the query in quotes", len(args))
+			}
+			if !slices.Contains(formats, format) {
+				return Usage("unsupported output format %q; use table, csv or json", format)
 			}
 			return nil
 		},
@@ -29,37 +46,97 @@ func sqlCommand() *cobra.Command {
 				return err
 			}
 			defer s.Close()
-			s.Width = screen.Of(os.Stdout).Width
-			if len(args) == 0 {
-				return s.Talk(c.Context(), os.Stdin)
-			}
-			return s.Run(c.Context(), args[0])
+			s.Width, s.Format = screen.Of(os.Stdout).Width, format
+			return runSQL(c, s, nil, args)
 		},
 	}
 	dataDir(c, &dir)
+	c.Flags().StringVarP(&format, "output", "o", "table", "Output format: table, csv or json")
+	complete := cobra.FixedCompletions(formats, cobra.ShellCompDirectiveNoFileComp)
+	_ = c.RegisterFlagCompletionFunc("output", complete) // fails only for an unknown flag
 	return c
 }
 
-// SQLite3 is what the binary does when it is called sqlite3: FILE and perhaps a QUERY; options only change the form, and it has one.
+// runSQL runs the setup commands, then the queries or, if there are none, standard input.
+func runSQL(c *cobra.Command, s *shell.Shell, setup, queries []string) error {
+	ctx := c.Context()
+	s.Stderr = c.ErrOrStderr()
+	for _, text := range slices.Concat(setup, queries) {
+		if err := s.Run(ctx, text); err != nil {
+			return err
+		}
+	}
+	if len(queries) > 0 {
+		return nil
+	}
+	if term.IsTerminal(int(os.Stdin.Fd())) { // Ctrl-C cancels the command's context, but must not exit the shell
+		var stop context.CancelFunc
+		ctx, stop = signal.NotifyContext(context.WithoutCancel(ctx), syscall.SIGTERM, syscall.SIGHUP)
+		defer stop()
+	}
+	return s.Talk(ctx, os.Stdin)
+}
+
+// SQLite3 is the command that runs when the binary is named sqlite3.
 func SQLite3() *cobra.Command {
 	return &cobra.Command{
 		Use: "sqlite3 FILE [QUERY]", DisableFlagParsing: true, SilenceUsage: true, SilenceErrors: true,
 		RunE: func(c *cobra.Command, args []string) error {
-			for len(args) > 0 && strings.HasPrefix(args[0], "-") {
-				args = args[1:]
+			a, err := parseSQLite3(args)
+			if err != nil {
+				return err
 			}
-			if len(args) == 0 {
-				return Usage("sqlite3 wants a file: sqlite3 -box .kuberow/cluster.db \"SELECT * FROM pods\"")
-			}
-			s, err := shell.Open(args[0], c.OutOrStdout())
+			s, err := shell.Open(a.file, c.OutOrStdout())
 			if err != nil {
 				return err
 			}
 			defer s.Close()
-			if len(args) == 1 {
-				return s.Talk(c.Context(), os.Stdin)
-			}
-			return s.Run(c.Context(), strings.Join(args[1:], " "))
+			s.Format, s.NoHeader, s.Bail = a.format, !a.header, a.bail
+			return runSQL(c, s, a.setup, a.queries)
 		},
 	}
+}
+
+type sqlite3Args struct {
+	file, format   string
+	header, bail   bool
+	setup, queries []string
+}
+
+var sqlite3Option = regexp.MustCompile(`^-[\w-]*$`)
+
+// parseSQLite3 parses sqlite3's command line. It ignores other options, such as -column, that take no value.
+func parseSQLite3(args []string) (a sqlite3Args, err error) {
+	var operands []string
+	for ; len(args) > 0; args = args[1:] {
+		if !sqlite3Option.MatchString(args[0]) {
+			operands = append(operands, args[0])
+			continue
+		}
+		switch option := strings.TrimLeft(args[0], "-"); option {
+		case "cmd":
+			if args = args[1:]; len(args) == 0 {
+				return a, Usage("-cmd requires a command")
+			}
+			a.setup = append(a.setup, args[0])
+		case "box", "csv", "json":
+			a.format = option
+		case "header", "noheader":
+			a.header = option == "header"
+		case "bail":
+			a.bail = true
+		case "readonly":
+			a.setup = slices.Insert(a.setup, 0, "PRAGMA query_only = 1")
+		case "init", "newline", "nullvalue", "separator", "vfs":
+			return a, Usage("the built-in sqlite3 does not support -%s", option)
+		}
+	}
+	if len(operands) == 0 {
+		return a, Usage(`expected a database file, as in: sqlite3 -box .kuberow/cluster.db "SELECT * FROM pods"`)
+	}
+	a.file, a.queries = operands[0], operands[1:]
+	if len(a.queries) > 1 && len(strings.Fields(a.queries[0])) == 1 { // one query, typed without quotes
+		a.queries = []string{strings.Join(a.queries, " ")}
+	}
+	return a, nil
 }

@@ -7,13 +7,13 @@ import (
 	"unicode/utf8"
 )
 
-// print prints rows in boxes where these fit, else each column on a line of its own, as sqlite3 -line does.
-func (s *Shell) print(columns []string, rows [][]string) {
+// table prints rows in boxes where these fit, else each column on a line of its own, as sqlite3 -line does.
+func table(out io.Writer, columns []string, rows [][]string, width int) {
 	var boxes strings.Builder
 	box(&boxes, columns, rows)
 	top, _, _ := strings.Cut(boxes.String(), "\n")
-	if s.Width == 0 || utf8.RuneCountInString(top) <= s.Width {
-		fmt.Fprint(s.out, boxes.String())
+	if width == 0 || utf8.RuneCountInString(top) <= width {
+		fmt.Fprint(out, boxes.String())
 		return
 	}
 	longest := 0
@@ -22,10 +22,10 @@ func (s *Shell) print(columns []string, rows [][]string) {
 	}
 	for i, row := range rows {
 		if i > 0 {
-			fmt.Fprintln(s.out)
+			fmt.Fprintln(out)
 		}
 		for j, cell := range row {
-			fmt.Fprintf(s.out, "%*s = %s\n", longest, columns[j], cell)
+			fmt.Fprintf(out, "%*s = %s\n", longest, columns[j], cell)
 		}
 	}
 }
