@@ -20,9 +20,8 @@ import (
 type downloads map[string]string
 
 var (
-	releaseBinary  = regexp.MustCompile(`^kuberow-((?:linux|darwin|windows|\w+bsd)-\w+)(\.exe)?$`)
-	releaseArchive = regexp.MustCompile(`^kuberow.*[-_](linux|darwin|windows)[-_]\w+\.(tar\.gz|zip)$`)
-	unsafeInShell  = regexp.MustCompile(`[^\pL\pN ._()-]`)
+	releaseBinary = regexp.MustCompile(`^kuberow-((?:linux|darwin|windows|\w+bsd)-\w+)(\.exe)?$`)
+	unsafeInShell = regexp.MustCompile(`[^\pL\pN ._()-]`)
 )
 
 // findDownloads collects the files in dir ("" for none), this binary, and the releases next to it.
@@ -51,7 +50,7 @@ func findDownloads(dir string, out io.Writer) (downloads, error) {
 	for _, dir := range []string{filepath.Dir(self), filepath.Join(filepath.Dir(self), "release")} {
 		entries, _ := os.ReadDir(dir) // releases are optional
 		for _, e := range entries {
-			if !e.IsDir() && (releaseBinary.MatchString(e.Name()) || releaseArchive.MatchString(e.Name())) {
+			if !e.IsDir() && releaseBinary.MatchString(e.Name()) {
 				files[e.Name()] = filepath.Join(dir, e.Name())
 			}
 		}
