@@ -55,7 +55,7 @@ func endDefinition(v reconcile.View, k reconcile.Key, d *v1.CustomResourceDefini
 				Type: v1.Terminating, Status: v1.ConditionTrue, Reason: "InstanceDeletionInProgress", Message: "CustomResource deletion is in progress",
 			}))
 			out.Writes = append(out.Writes, reconcile.DeleteAll(k, res, objs)...)
-			out.Again = map[reconcile.Key]time.Time{k: v.Now().Add(objectsPatience)}
+			out.RequeueAt(k, v.Now().Add(objectsPatience))
 			return
 		}
 	}
