@@ -1,17 +1,9 @@
-// Package controllers holds the control loops of kube-controller-manager, one
-// file each, and the Runner that drives them (and the scheduler and the kubelet,
-// which live in folders below).
+// Package controllers provides the control loops of kube-controller-manager and the Runner that drives them.
 //
-// Why this shape: Kubernetes' controllers are level triggered, and the store can
-// say what changed after a revision. So a controller needs no informer, work
-// queue, expectation or clock: it is a function from a View (the cluster
-// at one revision) and the keys that changed to the writes it wants. A test is
-// rows in, writes out.
+// A controller is a function from a View (the cluster at one revision) and the keys that changed to a list of planned
+// writes. It needs no informer, work queue or expectations, because a View always includes the controller's own
+// earlier writes. Pending keys, backoff and event counts are kept in memory; every object is reconciled after a start.
 //
-// Hardest part: loop.go, which decides when a key is due, and never lets a
-// controller see the cluster as it was before its own last write. Real
-// controllers read caches that lag behind, and need expectations for that.
-//
-// What can be lost: nothing that matters. Which keys are due, their back-off
-// and the counts of events are in memory; after a start every object is looked at once.
+// The framework is in internal/reconcile, and each controller family has its own folder next to it. To read a
+// controller, start with internal/replicaset. The scheduler and the kubelet are separate packages.
 package controllers

@@ -21,6 +21,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/builtin"
 	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 	"kuberow/sqlstore"
 )
 
@@ -159,6 +160,9 @@ func (v *View) Alive(uid types.UID) bool {
 // leads to follows indented. Mutations are applied to copies, which Changed gives.
 func (v *View) Told(out controllers.Outcome) []string {
 	v.T.Helper()
+	if err := reconcile.Panics(out); err != nil {
+		v.T.Fatal(err)
+	}
 	var lines []string
 	for i := range out.Writes {
 		lines = append(lines, v.tell(&out.Writes[i], "")...)

@@ -49,16 +49,42 @@ func APIServiceAvailability(check CheckAPIServer) reconcile.Controller {
 				return apiServicesOf(v, m.GetNamespace(), m.GetName())
 			},
 		},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if s := reconcile.Get[*apiregistrationv1.APIService](v, reconcile.APIServices, "", k.Name); s != nil {
-					judgeAPIService(v, k, s, check, &out)
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.APIServices, func(s *reconcile.Step, svc *apiregistrationv1.APIService) {
+			judgeAPIService(s, svc, check)
+		}),
 	}
+}
+
+// judgeAPIService writes the condition when it is not what it should be.
+func judgeAPIService(s *reconcile.Step, svc *apiregistrationv1.APIService, check CheckAPIServer) {
+	want := availability(s, svc)
+	have := helper.GetAPIServiceConditionByType(svc, apiregistrationv1.Available)
+	ask := want.Reason == ""
+	if !ask && have != nil && have.Status == want.Status && have.Reason == want.Reason && have.Message == want.Message {
+		return
+	}
+	if ask {
+		wait := lastCheck
+		if have != nil && have.Status != apiregistrationv1.ConditionTrue {
+			wait = min(max(s.Now().Sub(have.LastTransitionTime.Time), firstCheck), lastCheck)
+		}
+		s.RequeueAt(s.Now().Add(wait))
+	}
+	ctx, now := s.Context(), metav1.NewTime(s.Now())
+	w := reconcile.Mutation(s.Key, reconcile.APIServices, "status", svc, func(svc *apiregistrationv1.APIService) error {
+		c := want
+		if ask {
+			c.Status, c.Reason, c.Message = apiregistrationv1.ConditionTrue, "Passed", "all checks passed"
+			if err := check(ctx, svc.Name); err != nil {
+				c.Status, c.Reason, c.Message = apiregistrationv1.ConditionFalse, "FailedDiscoveryCheck", err.Error()
+			}
+		}
+		c.LastTransitionTime = now
+		helper.SetAPIServiceCondition(svc, c) // which keeps the time of a status that stays
+		return ctx.Err()
+	})
+	w.Agent, w.Ignore = serverManager, reconcile.Gone
+	s.Add(w)
 }
 
 // apiServicesOf gives those that a Service stands behind.
@@ -70,38 +96,6 @@ func apiServicesOf(v reconcile.View, namespace, name string) []reconcile.Key {
 		}
 	}
 	return keys
-}
-
-// judgeAPIService writes the condition when it is not what it should be.
-func judgeAPIService(v reconcile.View, k reconcile.Key, s *apiregistrationv1.APIService, check CheckAPIServer, out *reconcile.Outcome) {
-	want := availability(v, s)
-	have := helper.GetAPIServiceConditionByType(s, apiregistrationv1.Available)
-	ask := want.Reason == ""
-	if !ask && have != nil && have.Status == want.Status && have.Reason == want.Reason && have.Message == want.Message {
-		return
-	}
-	if ask {
-		wait := lastCheck
-		if have != nil && have.Status != apiregistrationv1.ConditionTrue {
-			wait = min(max(v.Now().Sub(have.LastTransitionTime.Time), firstCheck), lastCheck)
-		}
-		out.RequeueAt(k, v.Now().Add(wait))
-	}
-	ctx, now := v.Context(), metav1.NewTime(v.Now())
-	w := reconcile.Mutation(k, reconcile.APIServices, "status", s, func(s *apiregistrationv1.APIService) error {
-		c := want
-		if ask {
-			c.Status, c.Reason, c.Message = apiregistrationv1.ConditionTrue, "Passed", "all checks passed"
-			if err := check(ctx, s.Name); err != nil {
-				c.Status, c.Reason, c.Message = apiregistrationv1.ConditionFalse, "FailedDiscoveryCheck", err.Error()
-			}
-		}
-		c.LastTransitionTime = now
-		helper.SetAPIServiceCondition(s, c) // which keeps the time of a status that stays
-		return ctx.Err()
-	})
-	w.Agent, w.Ignore = serverManager, reconcile.Gone
-	out.Writes = append(out.Writes, w)
 }
 
 // availability finds out what the store says; the reason is "" when the server must be asked.

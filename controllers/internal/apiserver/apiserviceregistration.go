@@ -24,14 +24,40 @@ func APIServiceRegistration() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "crd-apiservice-registration-controller", User: reconcile.ServerUser,
 		Keys: reconcile.Watches{reconcile.APIServices: reconcile.Itself, reconcile.CustomResourceDefinitions: versionKeys},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				registerVersion(v, k, &out)
-			}
-			return out
-		},
+		Step: reconcile.EachKey(registerVersion),
 	}
+}
+
+// registerVersion brings an APIService to what the definitions say.
+func registerVersion(s *reconcile.Step) {
+	want := versionServed(s, s.Key.Name)
+	have := reconcile.Get[*apiregistrationv1.APIService](s, reconcile.APIServices, "", s.Key.Name)
+	var w reconcile.Write
+	switch {
+	case have == nil && want == nil:
+		return
+	case have == nil:
+		w = reconcile.Creation(s.Key, reconcile.APIServices, &apiregistrationv1.APIService{
+			TypeMeta:   metav1.TypeMeta{APIVersion: "apiregistration.k8s.io/v1", Kind: "APIService"},
+			ObjectMeta: metav1.ObjectMeta{Name: s.Key.Name, Labels: map[string]string{automanaged: "true"}},
+			Spec:       *want,
+		})
+		w.Ignore = reconcile.There
+	case have.Labels[automanaged] != "true" || have.DeletionTimestamp != nil:
+		return
+	case want == nil:
+		w = reconcile.Deletion(s.Key, reconcile.APIServices, have)
+	case equality.Semantic.DeepEqual(have.Spec, *want):
+		return
+	default:
+		w = reconcile.Mutation(s.Key, reconcile.APIServices, "", have, func(now *apiregistrationv1.APIService) error {
+			now.Spec = *want
+			return nil
+		})
+		w.Ignore = reconcile.Gone
+	}
+	w.Agent = serverManager
+	s.Add(w)
 }
 
 // versionKeys names the APIServices of a definition's versions, now and before.
@@ -49,38 +75,6 @@ func versionKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 		}
 	}
 	return keys
-}
-
-// registerVersion brings an APIService to what the definitions say.
-func registerVersion(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
-	want := versionServed(v, k.Name)
-	have := reconcile.Get[*apiregistrationv1.APIService](v, reconcile.APIServices, "", k.Name)
-	var w reconcile.Write
-	switch {
-	case have == nil && want == nil:
-		return
-	case have == nil:
-		w = reconcile.Creation(k, reconcile.APIServices, &apiregistrationv1.APIService{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "apiregistration.k8s.io/v1", Kind: "APIService"},
-			ObjectMeta: metav1.ObjectMeta{Name: k.Name, Labels: map[string]string{automanaged: "true"}},
-			Spec:       *want,
-		})
-		w.Ignore = reconcile.There
-	case have.Labels[automanaged] != "true" || have.DeletionTimestamp != nil:
-		return
-	case want == nil:
-		w = reconcile.Deletion(k, reconcile.APIServices, have)
-	case equality.Semantic.DeepEqual(have.Spec, *want):
-		return
-	default:
-		w = reconcile.Mutation(k, reconcile.APIServices, "", have, func(now *apiregistrationv1.APIService) error {
-			now.Spec = *want
-			return nil
-		})
-		w.Ignore = reconcile.Gone
-	}
-	w.Agent = serverManager
-	out.Writes = append(out.Writes, w)
 }
 
 // versionServed gives the spec of the APIService called name, nil when no definition serves that group and version.

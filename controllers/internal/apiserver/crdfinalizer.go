@@ -24,48 +24,42 @@ func DefinitionFinalizer() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "crd-finalizer", User: reconcile.ServerUser,
 		Keys: reconcile.Watches{reconcile.CustomResourceDefinitions: reconcile.Itself},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				d := reconcile.Get[*v1.CustomResourceDefinition](v, reconcile.CustomResourceDefinitions, "", k.Name)
-				if d != nil && d.DeletionTimestamp != nil && apihelpers.CRDHasFinalizer(d, v1.CustomResourceCleanupFinalizer) {
-					endDefinition(v, k, d, &out)
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.CustomResourceDefinitions, endDefinition),
 	}
 }
 
 // endDefinition does one of the steps.
-func endDefinition(v reconcile.View, k reconcile.Key, d *v1.CustomResourceDefinition, out *reconcile.Outcome) {
+func endDefinition(s *reconcile.Step, d *v1.CustomResourceDefinition) {
+	if d.DeletionTimestamp == nil || !apihelpers.CRDHasFinalizer(d, v1.CustomResourceCleanupFinalizer) {
+		return
+	}
 	last := v1.CustomResourceDefinitionCondition{
 		Type: v1.Terminating, Status: v1.ConditionFalse, Reason: "InstanceDeletionCompleted", Message: "removed all instances",
 	}
 	gr := schema.GroupResource{Group: d.Spec.Group, Resource: d.Spec.Names.Plural}
-	res := v.Registry().Get(gr)
+	res := s.Registry().Get(gr)
 	switch {
 	case res != nil && !res.Custom:
 		last.Reason, last.Message = "OverlappingBuiltInResource", "instances overlap with built-in resources in storage"
 	case !apihelpers.IsCRDConditionTrue(d, v1.Established):
 		last.Reason, last.Message = "NeverEstablished", "resource was never established"
 	case res != nil:
-		if objs := v.List(gr, "", nil); len(objs) > 0 {
-			out.Writes = append(out.Writes, sayTerminating(k, d, v1.CustomResourceDefinitionCondition{
+		if objs := s.List(gr, "", nil); len(objs) > 0 {
+			s.Add(sayTerminating(s.Key, d, v1.CustomResourceDefinitionCondition{
 				Type: v1.Terminating, Status: v1.ConditionTrue, Reason: "InstanceDeletionInProgress", Message: "CustomResource deletion is in progress",
 			}))
-			out.Writes = append(out.Writes, reconcile.DeleteAll(k, res, objs)...)
-			out.RequeueAt(k, v.Now().Add(objectsPatience))
+			s.Add(reconcile.DeleteAll(s.Key, res, objs)...)
+			s.RequeueAt(s.Now().Add(objectsPatience))
 			return
 		}
 	}
-	w := reconcile.Mutation(k, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
+	w := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
 		apihelpers.SetCRDCondition(now, last)
 		apihelpers.CRDRemoveFinalizer(now, v1.CustomResourceCleanupFinalizer)
 		return nil
 	})
 	w.Agent, w.Ignore = serverManager, reconcile.Gone
-	out.Writes = append(out.Writes, w)
+	s.Add(w)
 }
 
 // sayTerminating sets the condition that tells how far the deletion is.

@@ -46,25 +46,21 @@ func DefinitionNames() reconcile.Controller {
 			return keys
 		}},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
 			given := map[string]*usedNames{}
-			for _, k := range keys {
-				if d := reconcile.Get[*v1.CustomResourceDefinition](v, reconcile.CustomResourceDefinitions, "", k.Name); d != nil {
-					stepNames(v, k, d, given, &out)
-				}
-			}
-			return out
+			return reconcile.Each(reconcile.CustomResourceDefinitions, func(s *reconcile.Step, d *v1.CustomResourceDefinition) {
+				stepNames(s, d, given)
+			})(v, keys)
 		},
 	}
 }
 
 // stepNames writes the status that a definition should have next.
-func stepNames(v reconcile.View, k reconcile.Key, d *v1.CustomResourceDefinition, given map[string]*usedNames, out *reconcile.Outcome) {
+func stepNames(s *reconcile.Step, d *v1.CustomResourceDefinition, given map[string]*usedNames) {
 	next := d.DeepCopy()
 	switch {
 	case !equality.Semantic.DeepEqual(d.Spec.Names, d.Status.AcceptedNames):
 		if given[d.Spec.Group] == nil {
-			given[d.Spec.Group] = namesInUse(v, d.Spec.Group)
+			given[d.Spec.Group] = namesInUse(s, d.Spec.Group)
 		}
 		decideNames(next, given[d.Spec.Group])
 	case apihelpers.IsCRDConditionTrue(d, v1.NamesAccepted) && !apihelpers.IsCRDConditionTrue(d, v1.Established):
@@ -76,7 +72,7 @@ func stepNames(v reconcile.View, k reconcile.Key, d *v1.CustomResourceDefinition
 	if equality.Semantic.DeepEqual(next.Status, d.Status) {
 		return
 	}
-	w := reconcile.Mutation(k, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
+	w := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
 		if now.ResourceVersion != d.ResourceVersion {
 			return reconcile.Conflict(reconcile.CustomResourceDefinitions, d.Name, "it has changed since its names were looked at")
 		}
@@ -84,16 +80,16 @@ func stepNames(v reconcile.View, k reconcile.Key, d *v1.CustomResourceDefinition
 		return nil
 	})
 	w.Agent, w.Ignore = serverManager, reconcile.Gone
-	out.Writes = append(out.Writes, w)
+	s.Add(w)
 	if apihelpers.IsCRDConditionTrue(next, v1.NamesAccepted) && !apihelpers.IsCRDConditionTrue(next, v1.Established) {
-		then := reconcile.Mutation(k, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
+		then := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
 			if apihelpers.IsCRDConditionTrue(now, v1.NamesAccepted) {
 				establish(now)
 			}
 			return nil
 		})
 		then.Agent, then.Ignore = serverManager, reconcile.Gone
-		out.Writes = append(out.Writes, then)
+		s.Add(then)
 	}
 }
 

@@ -36,24 +36,16 @@ func FlowSchemaStatus() reconcile.Controller {
 				return keys
 			},
 		},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if f := reconcile.Get[*flowcontrolv1.FlowSchema](v, reconcile.FlowSchemas, "", k.Name); f != nil {
-					judgeFlowSchema(v, k, f, &out)
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.FlowSchemas, judgeFlowSchema),
 	}
 }
 
 // judgeFlowSchema applies the condition when it is not what it should be.
-func judgeFlowSchema(v reconcile.View, k reconcile.Key, f *flowcontrolv1.FlowSchema, out *reconcile.Outcome) {
+func judgeFlowSchema(s *reconcile.Step, f *flowcontrolv1.FlowSchema) {
 	level := f.Spec.PriorityLevelConfiguration.Name
 	status, reason, message := flowcontrolv1.ConditionFalse, "Found",
 		fmt.Sprintf("This FlowSchema references the PriorityLevelConfiguration object named %q and it exists", level)
-	if v.Get(reconcile.PriorityLevels, "", level) == nil {
+	if s.Get(reconcile.PriorityLevels, "", level) == nil {
 		status, reason, message = flowcontrolv1.ConditionTrue, "NotFound",
 			fmt.Sprintf("This FlowSchema references the PriorityLevelConfiguration object named %q but there is no such object", level)
 	}
@@ -62,14 +54,14 @@ func judgeFlowSchema(v reconcile.View, k reconcile.Key, f *flowcontrolv1.FlowSch
 			return
 		}
 	}
-	out.Writes = append(out.Writes, reconcile.Write{Verb: reconcile.Update, Key: k, Ignore: reconcile.Gone, Write: kinds.Write{
+	s.Add(reconcile.Write{Verb: reconcile.Update, Key: s.Key, Ignore: reconcile.Gone, Write: kinds.Write{
 		Agent: flowManager, Resource: reconcile.FlowSchemas, Subresource: "status", Name: f.Name, Apply: true,
 		Object: &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": flowcontrolv1.SchemeGroupVersion.String(), "kind": "FlowSchema",
 			"metadata": map[string]any{"name": f.Name, "uid": string(f.UID)},
 			"status": map[string]any{"conditions": []any{map[string]any{
 				"type": string(flowcontrolv1.FlowSchemaConditionDangling), "status": string(status),
-				"lastTransitionTime": v.Now().UTC().Format(time.RFC3339), "reason": reason, "message": message,
+				"lastTransitionTime": s.Now().UTC().Format(time.RFC3339), "reason": reason, "message": message,
 			}}},
 		}},
 	}})

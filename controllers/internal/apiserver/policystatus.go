@@ -22,31 +22,26 @@ func PolicyStatus(check CheckTypes) reconcile.Controller {
 	return reconcile.Controller{
 		Name: "validatingadmissionpolicy-status-controller", Manager: policyManager, For: reconcile.ValidatingPolicies,
 		Keys: reconcile.Watches{reconcile.ValidatingPolicies: reconcile.Itself},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				p := reconcile.Get[*registrationv1.ValidatingAdmissionPolicy](v, reconcile.ValidatingPolicies, "", k.Name)
-				if p == nil || check == nil || p.Status.ObservedGeneration >= p.Generation {
-					continue
-				}
-				checked := map[string]any{}
-				var warnings []any
-				for _, w := range check(p) {
-					warnings = append(warnings, map[string]any{"fieldRef": w.FieldRef, "warning": w.Warning})
-				}
-				if warnings != nil {
-					checked["expressionWarnings"] = warnings
-				}
-				out.Writes = append(out.Writes, reconcile.Write{Verb: reconcile.Update, Key: k, Ignore: reconcile.Gone, Write: kinds.Write{
-					Resource: reconcile.ValidatingPolicies, Subresource: "status", Name: p.Name, Apply: true,
-					Object: &unstructured.Unstructured{Object: map[string]any{
-						"apiVersion": registrationv1.SchemeGroupVersion.String(), "kind": "ValidatingAdmissionPolicy",
-						"metadata": map[string]any{"name": p.Name},
-						"status":   map[string]any{"observedGeneration": p.Generation, "typeChecking": checked},
-					}},
-				}})
+		Step: reconcile.Each(reconcile.ValidatingPolicies, func(s *reconcile.Step, p *registrationv1.ValidatingAdmissionPolicy) {
+			if check == nil || p.Status.ObservedGeneration >= p.Generation {
+				return
 			}
-			return out
-		},
+			checked := map[string]any{}
+			var warnings []any
+			for _, w := range check(p) {
+				warnings = append(warnings, map[string]any{"fieldRef": w.FieldRef, "warning": w.Warning})
+			}
+			if warnings != nil {
+				checked["expressionWarnings"] = warnings
+			}
+			s.Add(reconcile.Write{Verb: reconcile.Update, Key: s.Key, Ignore: reconcile.Gone, Write: kinds.Write{
+				Resource: reconcile.ValidatingPolicies, Subresource: "status", Name: p.Name, Apply: true,
+				Object: &unstructured.Unstructured{Object: map[string]any{
+					"apiVersion": registrationv1.SchemeGroupVersion.String(), "kind": "ValidatingAdmissionPolicy",
+					"metadata": map[string]any{"name": p.Name},
+					"status":   map[string]any{"observedGeneration": p.Generation, "typeChecking": checked},
+				}},
+			}})
+		}),
 	}
 }

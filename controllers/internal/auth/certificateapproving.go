@@ -18,42 +18,36 @@ func CertificateApproving() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "certificatesigningrequest-approving-controller", Account: "certificate-controller",
 		Keys: reconcile.Watches{reconcile.SigningRequests: reconcile.Itself},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				r := reconcile.Get[*certificatesv1.CertificateSigningRequest](v, reconcile.SigningRequests, "", k.Name)
-				if r != nil && len(r.Status.Certificate) == 0 && r.Spec.SignerName == certificatesv1.KubeAPIServerClientKubeletSignerName &&
-					!requestIs(r, certificatesv1.CertificateApproved) && !requestIs(r, certificatesv1.CertificateDenied) {
-					approveRequest(v, k, r, &out)
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.SigningRequests, approveRequest),
 	}
 }
 
-func approveRequest(v reconcile.View, k reconcile.Key, r *certificatesv1.CertificateSigningRequest, out *reconcile.Outcome) {
+func approveRequest(s *reconcile.Step, r *certificatesv1.CertificateSigningRequest) {
+	if len(r.Status.Certificate) > 0 || r.Spec.SignerName != certificatesv1.KubeAPIServerClientKubeletSignerName ||
+		requestIs(r, certificatesv1.CertificateApproved) || requestIs(r, certificatesv1.CertificateDenied) {
+		return
+	}
 	req, err := parseRequest(r.Spec.Request)
 	if err != nil || kubeletClient(req, r.Spec.Usages) != nil {
 		return
 	}
 	message := ""
 	switch {
-	case r.Spec.Username == req.Subject.CommonName && askerMayCreate(v, r, "selfnodeclient"):
+	case r.Spec.Username == req.Subject.CommonName && askerMayCreate(s, r, "selfnodeclient"):
 		message = "Auto approving self kubelet client certificate after SubjectAccessReview."
-	case askerMayCreate(v, r, "nodeclient"):
+	case askerMayCreate(s, r, "nodeclient"):
 		message = "Auto approving kubelet client certificate after SubjectAccessReview."
 	default:
 		return
 	}
-	w := reconcile.Mutation(k, reconcile.SigningRequests, "approval", r, func(o *certificatesv1.CertificateSigningRequest) error {
+	w := reconcile.Mutation(s.Key, reconcile.SigningRequests, "approval", r, func(o *certificatesv1.CertificateSigningRequest) error {
 		o.Status.Conditions = append(o.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
 			Type: certificatesv1.CertificateApproved, Status: corev1.ConditionTrue, Reason: "AutoApproved", Message: message,
 		})
 		return nil
 	})
 	w.Ignore = reconcile.Gone
-	out.Writes = append(out.Writes, w)
+	s.Add(w)
 }
 
 // askerMayCreate asks the authorizer about who made the request.

@@ -24,24 +24,16 @@ func CertificateCleaner() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "certificatesigningrequest-cleaner-controller", Account: "certificate-controller",
 		Keys: reconcile.Watches{reconcile.SigningRequests: reconcile.Itself},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			out := reconcile.Outcome{Again: map[reconcile.Key]time.Time{}}
-			for _, k := range keys {
-				r := reconcile.Get[*certificatesv1.CertificateSigningRequest](v, reconcile.SigningRequests, "", k.Name)
-				if r == nil {
-					continue
-				}
-				end := endOfRequest(r)
-				switch {
-				case end.IsZero():
-				case v.Now().After(end):
-					out.Writes = append(out.Writes, reconcile.Deletion(k, reconcile.SigningRequests, r))
-				default:
-					out.Again[k] = end.Add(time.Second)
-				}
+		Step: reconcile.Each(reconcile.SigningRequests, func(s *reconcile.Step, r *certificatesv1.CertificateSigningRequest) {
+			end := endOfRequest(r)
+			switch {
+			case end.IsZero():
+			case s.Now().After(end):
+				s.Add(reconcile.Deletion(s.Key, reconcile.SigningRequests, r))
+			default:
+				s.RequeueAt(end.Add(time.Second))
 			}
-			return out
-		},
+		}),
 	}
 }
 

@@ -31,29 +31,17 @@ func CertificateSigning(sign SignCertificate) reconcile.Controller {
 	return reconcile.Controller{
 		Name: "certificatesigningrequest-signing-controller", Account: "certificate-controller",
 		Keys: reconcile.Watches{reconcile.SigningRequests: reconcile.Itself},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				r := reconcile.Get[*certificatesv1.CertificateSigningRequest](v, reconcile.SigningRequests, "", k.Name)
-				if sign != nil && r != nil && len(r.Status.Certificate) == 0 &&
-					requestIs(r, certificatesv1.CertificateApproved) && !requestIs(r, certificatesv1.CertificateFailed) {
-					signRequest(v, k, r, sign, &out)
-				}
+		Step: reconcile.Each(reconcile.SigningRequests, func(s *reconcile.Step, r *certificatesv1.CertificateSigningRequest) {
+			if sign != nil && len(r.Status.Certificate) == 0 &&
+				requestIs(r, certificatesv1.CertificateApproved) && !requestIs(r, certificatesv1.CertificateFailed) {
+				signRequest(s, r, sign)
 			}
-			return out
-		},
+		}),
 	}
 }
 
-// requestIs tells whether the request has the condition.
-func requestIs(r *certificatesv1.CertificateSigningRequest, t certificatesv1.RequestConditionType) bool {
-	return slices.ContainsFunc(r.Status.Conditions, func(c certificatesv1.CertificateSigningRequestCondition) bool {
-		return c.Type == t && c.Status != corev1.ConditionFalse
-	})
-}
-
 // signRequest writes the certificate, or why there is none.
-func signRequest(v reconcile.View, k reconcile.Key, r *certificatesv1.CertificateSigningRequest, sign SignCertificate, out *reconcile.Outcome) {
+func signRequest(s *reconcile.Step, r *certificatesv1.CertificateSigningRequest, sign SignCertificate) {
 	rule := signers[r.Spec.SignerName]
 	if rule == nil {
 		return // somebody else's signer
@@ -65,8 +53,8 @@ func signRequest(v reconcile.View, k reconcile.Key, r *certificatesv1.Certificat
 			cert, err = sign(req, r.Spec.Usages, r.Spec.ExpirationSeconds)
 		}
 	}
-	now := metav1.NewTime(v.Now())
-	w := reconcile.Mutation(k, reconcile.SigningRequests, "status", r, func(o *certificatesv1.CertificateSigningRequest) error {
+	now := metav1.NewTime(s.Now())
+	w := reconcile.Mutation(s.Key, reconcile.SigningRequests, "status", r, func(o *certificatesv1.CertificateSigningRequest) error {
 		if err == nil {
 			o.Status.Certificate = cert
 			return nil
@@ -78,7 +66,14 @@ func signRequest(v reconcile.View, k reconcile.Key, r *certificatesv1.Certificat
 		return nil
 	})
 	w.Ignore = reconcile.Gone
-	out.Writes = append(out.Writes, w)
+	s.Add(w)
+}
+
+// requestIs tells whether the request has the condition.
+func requestIs(r *certificatesv1.CertificateSigningRequest, t certificatesv1.RequestConditionType) bool {
+	return slices.ContainsFunc(r.Status.Conditions, func(c certificatesv1.CertificateSigningRequestCondition) bool {
+		return c.Type == t && c.Status != corev1.ConditionFalse
+	})
 }
 
 // parseRequest reads the PEM of a request.

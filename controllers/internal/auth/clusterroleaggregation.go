@@ -27,24 +27,18 @@ func ClusterRoleAggregation() reconcile.Controller {
 			}
 			return keys
 		}},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				r := reconcile.Get[*rbacv1.ClusterRole](v, reconcile.ClusterRoles, "", k.Name)
-				if r != nil && r.AggregationRule != nil {
-					aggregate(v, k, r, &out)
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.ClusterRoles, aggregate),
 	}
 }
 
 // aggregate makes the write that brings a ClusterRole's rules up to date.
-func aggregate(v reconcile.View, k reconcile.Key, r *rbacv1.ClusterRole, out *reconcile.Outcome) {
+func aggregate(s *reconcile.Step, r *rbacv1.ClusterRole) {
+	if r.AggregationRule == nil {
+		return
+	}
 	var rules []rbacv1.PolicyRule
 	for i := range r.AggregationRule.ClusterRoleSelectors {
-		for _, part := range partsOf(v, r, reconcile.SelectorOf(&r.AggregationRule.ClusterRoleSelectors[i])) {
+		for _, part := range partsOf(s, r, reconcile.SelectorOf(&r.AggregationRule.ClusterRoleSelectors[i])) {
 			for _, rule := range part.Rules {
 				if !hasRule(rules, rule) {
 					rules = append(rules, rule)
@@ -55,12 +49,12 @@ func aggregate(v reconcile.View, k reconcile.Key, r *rbacv1.ClusterRole, out *re
 	if equality.Semantic.DeepEqual(rules, r.Rules) {
 		return
 	}
-	w := reconcile.Mutation(k, reconcile.ClusterRoles, "", r, func(now *rbacv1.ClusterRole) error {
+	w := reconcile.Mutation(s.Key, reconcile.ClusterRoles, "", r, func(now *rbacv1.ClusterRole) error {
 		now.Rules = rules
 		return nil
 	})
 	w.Ignore = reconcile.Gone
-	out.Writes = append(out.Writes, w)
+	s.Add(w)
 }
 
 // partsOf gives the selected ClusterRoles by name, without the one they are for.

@@ -30,13 +30,9 @@ func namespaceOf(name string) reconcile.KeysFunc {
 	}
 }
 
-// openNamespace gives a namespace that things may be created in, nil when it is not one.
-func openNamespace(v reconcile.View, name string) *corev1.Namespace {
-	ns := reconcile.Get[*corev1.Namespace](v, reconcile.Namespaces, "", name)
-	if ns == nil || ns.DeletionTimestamp != nil || ns.Status.Phase == corev1.NamespaceTerminating {
-		return nil
-	}
-	return ns
+// terminating reports whether the namespace rejects new objects.
+func terminating(ns *corev1.Namespace) bool {
+	return ns.DeletionTimestamp != nil || ns.Status.Phase == corev1.NamespaceTerminating
 }
 
 // ServiceAccountDefault is serviceaccount-controller.
@@ -45,19 +41,15 @@ func ServiceAccountDefault() reconcile.Controller {
 		Name:    "serviceaccount-controller",
 		Account: "service-account-controller",
 		Keys:    reconcile.Watches{reconcile.Namespaces: reconcile.Itself, reconcile.ServiceAccounts: namespaceOf("default")},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if openNamespace(v, k.Name) == nil || v.Get(reconcile.ServiceAccounts, k.Name, "default") != nil {
-					continue
-				}
-				out.Writes = append(out.Writes, reconcile.UnlessThere(reconcile.Creation(k, reconcile.ServiceAccounts, &corev1.ServiceAccount{
-					TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ServiceAccount"},
-					ObjectMeta: metav1.ObjectMeta{Name: "default", Namespace: k.Name},
-				})))
+		Step: reconcile.Each(reconcile.Namespaces, func(s *reconcile.Step, ns *corev1.Namespace) {
+			if terminating(ns) || s.Get(reconcile.ServiceAccounts, ns.Name, "default") != nil {
+				return
 			}
-			return out
-		},
+			s.Add(reconcile.UnlessThere(reconcile.Creation(s.Key, reconcile.ServiceAccounts, &corev1.ServiceAccount{
+				TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ServiceAccount"},
+				ObjectMeta: metav1.ObjectMeta{Name: "default", Namespace: ns.Name},
+			})))
+		}),
 	}
 }
 
@@ -67,27 +59,22 @@ func RootCA() reconcile.Controller {
 		Name:    "root-ca-certificate-publisher-controller",
 		Account: "root-ca-cert-publisher",
 		Keys:    reconcile.Watches{reconcile.Namespaces: reconcile.Itself, reconcile.ConfigMaps: namespaceOf(rootCAName)},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if openNamespace(v, k.Name) != nil {
-					publishCA(v, k, &out)
-				}
-			}
-			return out
-		},
+		Step:    reconcile.Each(reconcile.Namespaces, publishCA),
 	}
 }
 
 // publishCA creates the ConfigMap, or brings its content back.
-func publishCA(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
-	ca := string(v.Cluster().CertificateCA)
-	have := reconcile.Get[*corev1.ConfigMap](v, reconcile.ConfigMaps, k.Name, rootCAName)
+func publishCA(s *reconcile.Step, ns *corev1.Namespace) {
+	if terminating(ns) {
+		return
+	}
+	ca := string(s.Cluster().CertificateCA)
+	have := reconcile.Get[*corev1.ConfigMap](s, reconcile.ConfigMaps, ns.Name, rootCAName)
 	if have == nil {
-		out.Writes = append(out.Writes, reconcile.UnlessThere(reconcile.Creation(k, reconcile.ConfigMaps, &corev1.ConfigMap{
+		s.Add(reconcile.UnlessThere(reconcile.Creation(s.Key, reconcile.ConfigMaps, &corev1.ConfigMap{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 			ObjectMeta: metav1.ObjectMeta{
-				Name: rootCAName, Namespace: k.Name, Annotations: map[string]string{"kubernetes.io/description": caDescription},
+				Name: rootCAName, Namespace: ns.Name, Annotations: map[string]string{"kubernetes.io/description": caDescription},
 			},
 			Data: map[string]string{"ca.crt": ca},
 		})))
@@ -96,7 +83,7 @@ func publishCA(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
 	if len(have.Data) == 1 && have.Data["ca.crt"] == ca && have.Annotations["kubernetes.io/description"] != "" {
 		return
 	}
-	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.ConfigMaps, "", have, func(now *corev1.ConfigMap) error {
+	s.Add(reconcile.Mutation(s.Key, reconcile.ConfigMaps, "", have, func(now *corev1.ConfigMap) error {
 		now.Data = map[string]string{"ca.crt": ca}
 		if now.Annotations == nil {
 			now.Annotations = map[string]string{}

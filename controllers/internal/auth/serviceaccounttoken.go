@@ -42,14 +42,30 @@ func ServiceAccountToken(sign SignToken) reconcile.Controller {
 				return keys
 			},
 		},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				syncTokenSecret(v, k, sign, &out)
-			}
-			return out
-		},
+		Step: reconcile.EachKey(func(s *reconcile.Step) { syncTokenSecret(s, sign) }),
 	}
+}
+
+// syncTokenSecret fills the Secret or deletes it; when it is gone the account forgets it.
+func syncTokenSecret(s *reconcile.Step, sign SignToken) {
+	secret := reconcile.Get[*corev1.Secret](s, reconcile.Secrets, s.Key.Namespace, s.Key.Name)
+	if secret == nil || secret.Type != corev1.SecretTypeServiceAccountToken {
+		forgetSecret(s)
+		return
+	}
+	account := reconcile.Get[*corev1.ServiceAccount](s, reconcile.ServiceAccounts, s.Key.Namespace, secret.Annotations[corev1.ServiceAccountNameKey])
+	uid := secret.Annotations[corev1.ServiceAccountUIDKey]
+	if account == nil || uid != "" && uid != string(account.UID) {
+		s.Add(reconcile.Deletion(s.Key, reconcile.Secrets, secret))
+		return
+	}
+	ca := s.Cluster().CertificateCA
+	if sign == nil || !tokenSecretLacks(secret, ca) {
+		return
+	}
+	w := reconcile.Mutation(s.Key, reconcile.Secrets, "", secret, func(now *corev1.Secret) error { return fillTokenSecret(now, account, ca, sign) })
+	w.Ignore = func(err error) bool { return reconcile.Gone(err) || apierrors.IsInvalid(err) } // immutable: nothing will help
+	s.Add(w)
 }
 
 // tokenSecretKeys gives the key of a Secret that is to hold a token, and nothing for any other.
@@ -59,28 +75,6 @@ func tokenSecretKeys(obj runtime.Object) []reconcile.Key {
 		return nil
 	}
 	return []reconcile.Key{{Namespace: s.Namespace, Name: s.Name, UID: types.UID(s.Annotations[corev1.ServiceAccountUIDKey])}}
-}
-
-// syncTokenSecret fills the Secret or deletes it; when it is gone the account forgets it.
-func syncTokenSecret(v reconcile.View, k reconcile.Key, sign SignToken, out *reconcile.Outcome) {
-	secret := reconcile.Get[*corev1.Secret](v, reconcile.Secrets, k.Namespace, k.Name)
-	if secret == nil || secret.Type != corev1.SecretTypeServiceAccountToken {
-		forgetSecret(v, k, out)
-		return
-	}
-	account := reconcile.Get[*corev1.ServiceAccount](v, reconcile.ServiceAccounts, k.Namespace, secret.Annotations[corev1.ServiceAccountNameKey])
-	uid := secret.Annotations[corev1.ServiceAccountUIDKey]
-	if account == nil || uid != "" && uid != string(account.UID) {
-		out.Writes = append(out.Writes, reconcile.Deletion(k, reconcile.Secrets, secret))
-		return
-	}
-	ca := v.Cluster().CertificateCA
-	if sign == nil || !tokenSecretLacks(secret, ca) {
-		return
-	}
-	w := reconcile.Mutation(k, reconcile.Secrets, "", secret, func(now *corev1.Secret) error { return fillTokenSecret(now, account, ca, sign) })
-	w.Ignore = func(err error) bool { return reconcile.Gone(err) || apierrors.IsInvalid(err) } // immutable: nothing will help
-	out.Writes = append(out.Writes, w)
 }
 
 // tokenSecretLacks tells whether something is missing that every such Secret has.
@@ -121,17 +115,17 @@ func fillTokenSecret(s *corev1.Secret, account *corev1.ServiceAccount, ca []byte
 }
 
 // forgetSecret takes a Secret that is gone out of its account's list.
-func forgetSecret(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
-	same := func(ref corev1.ObjectReference) bool { return ref.Name == k.Name }
-	for _, account := range reconcile.Typed[*corev1.ServiceAccount](v.List(reconcile.ServiceAccounts, k.Namespace, nil)) {
-		if account.UID != k.UID || !slices.ContainsFunc(account.Secrets, same) {
+func forgetSecret(s *reconcile.Step) {
+	same := func(ref corev1.ObjectReference) bool { return ref.Name == s.Key.Name }
+	for _, account := range reconcile.Typed[*corev1.ServiceAccount](s.List(reconcile.ServiceAccounts, s.Key.Namespace, nil)) {
+		if account.UID != s.Key.UID || !slices.ContainsFunc(account.Secrets, same) {
 			continue
 		}
-		w := reconcile.Mutation(k, reconcile.ServiceAccounts, "", account, func(now *corev1.ServiceAccount) error {
+		w := reconcile.Mutation(s.Key, reconcile.ServiceAccounts, "", account, func(now *corev1.ServiceAccount) error {
 			now.Secrets = slices.DeleteFunc(now.Secrets, same)
 			return nil
 		})
 		w.Ignore = reconcile.Gone
-		out.Writes = append(out.Writes, w)
+		s.Add(w)
 	}
 }

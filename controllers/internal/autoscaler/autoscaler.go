@@ -39,44 +39,24 @@ func New() reconcile.Controller {
 			return []reconcile.Key{reconcile.NameKey(c.Now)}
 		}},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
 			all := scaledPods{}
-			for _, k := range keys {
-				if h := reconcile.Get[*autoscalingv2.HorizontalPodAutoscaler](v, reconcile.HorizontalPodAutoscalers, k.Namespace, k.Name); h != nil {
-					(&autoscale{v: v, k: k, stored: h, h: h.DeepCopy(), all: all, out: &out}).step()
-					out.RequeueAt(k, v.Now().Truncate(autoscalerPeriod).Add(autoscalerPeriod))
-				}
-			}
-			return out
+			return reconcile.Each(reconcile.HorizontalPodAutoscalers, func(s *reconcile.Step, h *autoscalingv2.HorizontalPodAutoscaler) {
+				syncAutoscaler(s, h, all)
+			})(v, keys)
 		},
 	}
 }
 
-// autoscale is one step of one autoscaler.
-type autoscale struct {
-	v         reconcile.View
-	k         reconcile.Key
-	stored, h *autoscalingv2.HorizontalPodAutoscaler
-	all       scaledPods
-	out       *reconcile.Outcome
-}
-
-// scaleTarget is what is scaled.
-type scaleTarget struct {
-	obj      runtime.Object
-	gr       schema.GroupResource
-	scale    *kinds.Scale
-	size     int32
-	selector string
-}
-
-// step does one.
-func (a *autoscale) step() {
+// syncAutoscaler keeps the target within the autoscaler's bounds and updates the status.
+func syncAutoscaler(s *reconcile.Step, h *autoscalingv2.HorizontalPodAutoscaler, all scaledPods) {
+	s.EventSource("horizontal-pod-autoscaler", autoscalerKind)
+	s.RequeueAt(s.Now().Truncate(autoscalerPeriod).Add(autoscalerPeriod))
+	a := &autoscale{Step: s, stored: h, h: h.DeepCopy(), all: all}
 	target, err := a.target()
 	if err != nil {
-		a.tell(corev1.EventTypeWarning, "FailedGetScale", err.Error())
+		a.Record(corev1.EventTypeWarning, "FailedGetScale", err.Error())
 		a.condition(autoscalingv2.AbleToScale, corev1.ConditionFalse, "FailedGetScale", "the HPA controller was unable to get the target's current scale: "+err.Error())
-		a.store()
+		a.Add(a.store()...)
 		return
 	}
 	a.condition(autoscalingv2.AbleToScale, corev1.ConditionTrue, "SucceededGetScale", "the HPA controller was able to get the target's current scale")
@@ -97,7 +77,23 @@ func (a *autoscale) step() {
 	default:
 		a.compute(target)
 	}
-	a.store()
+	a.Add(a.store()...)
+}
+
+// autoscale is one step of one autoscaler.
+type autoscale struct {
+	*reconcile.Step
+	stored, h *autoscalingv2.HorizontalPodAutoscaler
+	all       scaledPods
+}
+
+// scaleTarget is what is scaled.
+type scaleTarget struct {
+	obj      runtime.Object
+	gr       schema.GroupResource
+	scale    *kinds.Scale
+	size     int32
+	selector string
 }
 
 // target finds the object by its kind, and the way to its size.
@@ -107,7 +103,7 @@ func (a *autoscale) target() (*scaleTarget, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, res := range a.v.Registry().All() {
+	for _, res := range a.Registry().All() {
 		if res.Group != gv.Group || res.Kind != ref.Kind {
 			continue
 		}
@@ -115,7 +111,7 @@ func (a *autoscale) target() (*scaleTarget, error) {
 			if sub.Scale == nil {
 				continue
 			}
-			t := &scaleTarget{gr: res.GroupResource(), scale: sub.Scale, obj: a.v.Get(res.GroupResource(), a.h.Namespace, ref.Name)}
+			t := &scaleTarget{gr: res.GroupResource(), scale: sub.Scale, obj: a.Get(res.GroupResource(), a.h.Namespace, ref.Name)}
 			if t.obj == nil {
 				return nil, fmt.Errorf("%s %q not found", t.gr, ref.Name)
 			}
@@ -129,27 +125,22 @@ func (a *autoscale) target() (*scaleTarget, error) {
 
 // rescale sets the target's size. What is said of it is stored when it is done.
 func (a *autoscale) rescale(t *scaleTarget, size int32, why string) {
-	w := reconcile.Mutation(a.k, t.gr, "scale", t.obj, func(obj runtime.Object) error { return t.scale.Set(obj, size) })
+	w := reconcile.Mutation(a.Key, t.gr, "scale", t.obj, func(obj runtime.Object) error { return t.scale.Set(obj, size) })
+	before := a.h.DeepCopy()
 	w.Failed = func(err error) []reconcile.Write {
-		a.out = &reconcile.Outcome{}
-		a.tell(corev1.EventTypeWarning, "FailedRescale", fmt.Sprintf("New size: %d; reason: %s; error: %v", size, why, err))
-		a.condition(autoscalingv2.AbleToScale, corev1.ConditionFalse, "FailedUpdateScale", fmt.Sprintf("the HPA controller was unable to update the target scale: %v", err))
-		a.status(t.size, a.h.Status.DesiredReplicas, nil)
-		a.store()
-		return a.out.Writes
+		f := &autoscale{Step: a.Step, stored: a.stored, h: before.DeepCopy()}
+		f.condition(autoscalingv2.AbleToScale, corev1.ConditionFalse, "FailedUpdateScale", fmt.Sprintf("the HPA controller was unable to update the target scale: %v", err))
+		f.status(t.size, f.h.Status.DesiredReplicas, nil)
+		message := fmt.Sprintf("New size: %d; reason: %s; error: %v", size, why, err)
+		return append([]reconcile.Write{f.Event(corev1.EventTypeWarning, "FailedRescale", message)}, f.store()...)
 	}
-	w.Done = func(runtime.Object) []reconcile.Write {
-		a.out = &reconcile.Outcome{}
-		a.condition(autoscalingv2.AbleToScale, corev1.ConditionTrue, "SucceededRescale", fmt.Sprintf("the HPA controller was able to update the target scale to %d", size))
-		a.condition(autoscalingv2.ScaledToZero, corev1.ConditionFalse, "NotScaledToZero", "the HPA controller did not scale the workload to zero")
-		a.tell(corev1.EventTypeNormal, "SuccessfulRescale", fmt.Sprintf("New size: %d; reason: %s", size, why))
-		a.status(t.size, size, nil)
-		now := metav1.NewTime(a.v.Now())
-		a.h.Status.LastScaleTime = &now
-		a.store()
-		return a.out.Writes
-	}
-	a.out.Writes = append(a.out.Writes, w)
+	a.condition(autoscalingv2.AbleToScale, corev1.ConditionTrue, "SucceededRescale", fmt.Sprintf("the HPA controller was able to update the target scale to %d", size))
+	a.condition(autoscalingv2.ScaledToZero, corev1.ConditionFalse, "NotScaledToZero", "the HPA controller did not scale the workload to zero")
+	a.status(t.size, size, nil)
+	a.h.Status.LastScaleTime = new(metav1.NewTime(a.Now()))
+	event := a.Event(corev1.EventTypeNormal, "SuccessfulRescale", fmt.Sprintf("New size: %d; reason: %s", size, why))
+	w.Done = func(runtime.Object) []reconcile.Write { return append([]reconcile.Write{event}, a.store()...) }
+	a.Add(w)
 }
 
 // compute fails for every metric: nothing serves them. The first failure is told.
@@ -158,9 +149,9 @@ func (a *autoscale) compute(t *scaleTarget) {
 	if rivals := a.rivals(t); len(rivals) > 1 {
 		why := fmt.Sprintf("pods by selector %s are controlled by more than one HPA (e.g. %v)", t.selector, rivals[:2])
 		a.status(size, a.h.Status.DesiredReplicas, nil)
-		a.tell(corev1.EventTypeWarning, "AmbiguousSelector", why)
+		a.Record(corev1.EventTypeWarning, "AmbiguousSelector", why)
 		a.condition(autoscalingv2.ScalingActive, corev1.ConditionFalse, "AmbiguousSelector", why)
-		a.tell(corev1.EventTypeWarning, "FailedComputeMetricsReplicas", why)
+		a.Record(corev1.EventTypeWarning, "FailedComputeMetricsReplicas", why)
 		return
 	}
 	a.status(size, a.h.Status.DesiredReplicas, make([]autoscalingv2.MetricStatus, len(a.h.Spec.Metrics)))
@@ -169,12 +160,12 @@ func (a *autoscale) compute(t *scaleTarget) {
 	}
 	for i := range a.h.Spec.Metrics {
 		reason, why, _ := noMetric(a.h.Namespace, &a.h.Spec.Metrics[i])
-		a.tell(corev1.EventTypeWarning, reason, why)
+		a.Record(corev1.EventTypeWarning, reason, why)
 	}
 	reason, why, what := noMetric(a.h.Namespace, &a.h.Spec.Metrics[0])
 	a.condition(autoscalingv2.ScalingActive, corev1.ConditionFalse, reason, "the HPA was unable to compute the replica count: "+why)
 	n := len(a.h.Spec.Metrics)
-	a.tell(corev1.EventTypeWarning, "FailedComputeMetricsReplicas",
+	a.Record(corev1.EventTypeWarning, "FailedComputeMetricsReplicas",
 		fmt.Sprintf("invalid metrics (%d invalid out of %d), first error is: failed to get %s: %s", n, n, what, why))
 }
 
@@ -185,8 +176,8 @@ func (a *autoscale) rivals(t *scaleTarget) []string {
 		return nil
 	}
 	names := map[string]bool{}
-	scalers := a.all.of(a.v, a.h.Namespace)
-	for _, p := range a.v.List(reconcile.Pods, a.h.Namespace, mine) {
+	scalers := a.all.of(a.Step, a.h.Namespace)
+	for _, p := range a.List(reconcile.Pods, a.h.Namespace, mine) {
 		for _, name := range scalers[reconcile.Meta(p).GetUID()] {
 			names[name] = true
 		}
@@ -198,18 +189,18 @@ func (a *autoscale) rivals(t *scaleTarget) []string {
 type scaledPods map[string]map[types.UID][]string
 
 // of reads those of a namespace, once.
-func (s scaledPods) of(v reconcile.View, namespace string) map[types.UID][]string {
+func (s scaledPods) of(step *reconcile.Step, namespace string) map[types.UID][]string {
 	if s[namespace] != nil {
 		return s[namespace]
 	}
 	scalers := map[types.UID][]string{}
-	for _, h := range reconcile.Typed[*autoscalingv2.HorizontalPodAutoscaler](v.List(reconcile.HorizontalPodAutoscalers, namespace, nil)) {
-		t, err := (&autoscale{v: v, h: h}).target()
+	for _, h := range reconcile.Typed[*autoscalingv2.HorizontalPodAutoscaler](step.List(reconcile.HorizontalPodAutoscalers, namespace, nil)) {
+		t, err := (&autoscale{Step: step, h: h}).target()
 		if err != nil {
 			continue
 		}
 		if selector, err := labels.Parse(t.selector); err == nil {
-			for _, p := range v.List(reconcile.Pods, namespace, selector) {
+			for _, p := range step.List(reconcile.Pods, namespace, selector) {
 				uid := reconcile.Meta(p).GetUID()
 				scalers[uid] = append(scalers[uid], namespace+"/"+h.Name)
 			}
@@ -252,10 +243,6 @@ func (a *autoscale) status(current, desired int32, metrics []autoscalingv2.Metri
 	s.CurrentReplicas, s.DesiredReplicas, s.CurrentMetrics, s.ObservedGeneration = current, desired, metrics, &a.h.Generation
 }
 
-func (a *autoscale) tell(eventType, reason, message string) {
-	a.out.Writes = append(a.out.Writes, reconcile.NewEvent(a.k, "horizontal-pod-autoscaler", reconcile.Reference(a.stored, autoscalerKind), eventType, reason, message))
-}
-
 // condition sets one; its time is that of the last change of its status.
 func (a *autoscale) condition(t autoscalingv2.HorizontalPodAutoscalerConditionType, status corev1.ConditionStatus, reason, message string) {
 	list := a.h.Status.Conditions
@@ -264,22 +251,22 @@ func (a *autoscale) condition(t autoscalingv2.HorizontalPodAutoscalerConditionTy
 		list, i = append(list, autoscalingv2.HorizontalPodAutoscalerCondition{Type: t}), len(list)
 	}
 	if list[i].Status != status {
-		list[i].LastTransitionTime = metav1.NewTime(a.v.Now())
+		list[i].LastTransitionTime = metav1.NewTime(a.Now())
 	}
 	list[i].Status, list[i].Reason, list[i].Message = status, reason, message
 	a.h.Status.Conditions = list
 }
 
 // store writes the status when it changed.
-func (a *autoscale) store() {
+func (a *autoscale) store() []reconcile.Write {
 	if equality.Semantic.DeepEqual(a.h.Status, a.stored.Status) {
-		return
+		return nil
 	}
 	status := a.h.Status
-	w := reconcile.Mutation(a.k, reconcile.HorizontalPodAutoscalers, "status", a.stored, func(now *autoscalingv2.HorizontalPodAutoscaler) error {
+	w := reconcile.Mutation(a.Key, reconcile.HorizontalPodAutoscalers, "status", a.stored, func(now *autoscalingv2.HorizontalPodAutoscaler) error {
 		now.Status = *status.DeepCopy()
 		return nil
 	})
 	w.Ignore = reconcile.Gone
-	a.out.Writes = append(a.out.Writes, w)
+	return []reconcile.Write{w}
 }

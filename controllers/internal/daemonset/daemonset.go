@@ -48,16 +48,50 @@ func New() reconcile.Controller {
 				return daemonSetKeys(v, "", func(*appsv1.DaemonSet) bool { return true })
 			},
 		},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if d := reconcile.Get[*appsv1.DaemonSet](v, reconcile.DaemonSets, k.Namespace, k.Name); d != nil && d.DeletionTimestamp == nil {
-					(&daemonStep{v: v, k: k, set: d, out: &out}).step()
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.DaemonSets, syncDaemonSet),
 	}
+}
+
+// syncDaemonSet keeps one up-to-date pod on each eligible node.
+func syncDaemonSet(step *reconcile.Step, set *appsv1.DaemonSet) {
+	if set.DeletionTimestamp != nil {
+		return
+	}
+	s := &daemonStep{Step: step, set: set}
+	s.EventSource("daemonset-controller", daemonSetKind)
+	selector := reconcile.SelectorOf(s.set.Spec.Selector)
+	if selector.Empty() {
+		s.Record(corev1.EventTypeWarning, "SelectingAll", "This daemon set is selecting all pods. A non-empty selector is required.")
+		return
+	}
+	status := *s.set.Status.DeepCopy()
+	history := workload.ReadLineage(s.Step, workload.Lineage{Owner: s.set, Kind: daemonSetKind, Selector: selector, Label: appsv1.DefaultDaemonSetUniqueLabelKey,
+		Hash: func(t *corev1.PodTemplateSpec, _ []byte, collisions *int32) string {
+			return workload.TemplateHash(t, collisions)
+		}})
+	latest, err := history.Latest(s.Step, &s.set.Spec.Template, &status.CollisionCount)
+	if err != nil {
+		s.Record(corev1.EventTypeWarning, "FailedUpdate", err.Error())
+		return
+	}
+	s.hash = latest.Labels[appsv1.DefaultDaemonSetUniqueLabelKey]
+	s.model = daemonPod(s.set, s.hash)
+	pods := workload.Claim(s.Step, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.set, Kind: daemonSetKind, Selector: selector})
+	s.survey(pods)
+	s.manage()
+	if s.set.Spec.UpdateStrategy.Type == appsv1.RollingUpdateDaemonSetStrategyType && len(s.doom)+len(s.births) == 0 {
+		s.roll()
+	}
+	s.apply(s.storeStatus(status))
+	live := map[string]bool{latest.Name: true}
+	for _, r := range history.List {
+		for _, p := range pods {
+			if p.Labels[appsv1.DefaultDaemonSetUniqueLabelKey] == r.Labels[appsv1.DefaultDaemonSetUniqueLabelKey] {
+				live[r.Name] = true
+			}
+		}
+	}
+	history.Prune(s.Step, s.set.Spec.RevisionHistoryLimit, live)
 }
 
 func daemonSetKeys(v reconcile.View, namespace string, fits func(*appsv1.DaemonSet) bool) []reconcile.Key {
@@ -72,10 +106,8 @@ func daemonSetKeys(v reconcile.View, namespace string, fits func(*appsv1.DaemonS
 
 // daemonStep is one step of one DaemonSet.
 type daemonStep struct {
-	v   reconcile.View
-	k   reconcile.Key
+	*reconcile.Step
 	set *appsv1.DaemonSet
-	out *reconcile.Outcome
 
 	hash   string // of the template, in the pods' labels
 	model  *corev1.Pod
@@ -92,47 +124,6 @@ type daemonNode struct {
 	pods         []*corev1.Pod // oldest first, those on their way out included
 }
 
-// step does one.
-func (s *daemonStep) step() {
-	selector := reconcile.SelectorOf(s.set.Spec.Selector)
-	if selector.Empty() {
-		s.tell(corev1.EventTypeWarning, "SelectingAll", "This daemon set is selecting all pods. A non-empty selector is required.")
-		return
-	}
-	status := *s.set.Status.DeepCopy()
-	history := workload.ReadLineage(s.v, workload.Lineage{Key: s.k, Owner: s.set, Kind: daemonSetKind, Selector: selector, Label: appsv1.DefaultDaemonSetUniqueLabelKey,
-		Hash: func(t *corev1.PodTemplateSpec, _ []byte, collisions *int32) string {
-			return workload.TemplateHash(t, collisions)
-		}}, s.out)
-	latest, err := history.Latest(s.v, &s.set.Spec.Template, &status.CollisionCount, s.out)
-	if err != nil {
-		s.tell(corev1.EventTypeWarning, "FailedUpdate", err.Error())
-		return
-	}
-	s.hash = latest.Labels[appsv1.DefaultDaemonSetUniqueLabelKey]
-	s.model = daemonPod(s.set, s.hash)
-	pods := workload.Claim(s.v, s.k, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.set, Kind: daemonSetKind, Selector: selector}, s.out)
-	s.survey(pods)
-	s.manage()
-	if s.set.Spec.UpdateStrategy.Type == appsv1.RollingUpdateDaemonSetStrategyType && len(s.doom)+len(s.births) == 0 {
-		s.roll()
-	}
-	s.apply(s.storeStatus(status))
-	live := map[string]bool{latest.Name: true}
-	for _, r := range history.List {
-		for _, p := range pods {
-			if p.Labels[appsv1.DefaultDaemonSetUniqueLabelKey] == r.Labels[appsv1.DefaultDaemonSetUniqueLabelKey] {
-				live[r.Name] = true
-			}
-		}
-	}
-	history.Prune(s.set.Spec.RevisionHistoryLimit, live, s.out)
-}
-
-func (s *daemonStep) tell(eventType, reason, message string) {
-	s.out.Writes = append(s.out.Writes, reconcile.NewEvent(s.k, "daemonset-controller", reconcile.Reference(s.set, daemonSetKind), eventType, reason, message))
-}
-
 // survey sorts the pods by node, and asks of each node whether it fits. A pod for a node that does not exist will never be bound.
 func (s *daemonStep) survey(pods []*corev1.Pod) {
 	on := map[string][]*corev1.Pod{}
@@ -142,7 +133,7 @@ func (s *daemonStep) survey(pods []*corev1.Pod) {
 		}
 	}
 	affinity := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: s.set.Spec.Template.Spec})
-	for _, n := range reconcile.Typed[*corev1.Node](s.v.List(reconcile.Nodes, "", nil)) {
+	for _, n := range reconcile.Typed[*corev1.Node](s.List(reconcile.Nodes, "", nil)) {
 		d := daemonNode{name: n.Name, pods: on[n.Name]}
 		sort.SliceStable(d.pods, func(i, j int) bool { return olderDaemon(d.pods[i], d.pods[j]) })
 		delete(on, n.Name)
@@ -225,13 +216,13 @@ func (s *daemonStep) manage() {
 // ended deletes a pod that ended, and says so.
 func (s *daemonStep) ended(p *corev1.Pod, node string) {
 	if p.Status.Phase == corev1.PodSucceeded {
-		s.tell(corev1.EventTypeNormal, "SucceededDaemonPod", fmt.Sprintf("Found succeeded daemon pod %s/%s on node %s, will try to delete it", p.Namespace, p.Name, node))
+		s.Record(corev1.EventTypeNormal, "SucceededDaemonPod", fmt.Sprintf("Found succeeded daemon pod %s/%s on node %s, will try to delete it", p.Namespace, p.Name, node))
 	} else {
-		if due := p.CreationTimestamp.Add(failedDaemonRest); due.After(s.v.Now()) {
-			s.out.RequeueAt(s.k, due)
+		if due := p.CreationTimestamp.Add(failedDaemonRest); due.After(s.Now()) {
+			s.RequeueAt(due)
 			return
 		}
-		s.tell(corev1.EventTypeWarning, "FailedDaemonPod", fmt.Sprintf("Found failed daemon pod %s/%s on node %s, will try to kill it", p.Namespace, p.Name, node))
+		s.Record(corev1.EventTypeWarning, "FailedDaemonPod", fmt.Sprintf("Found failed daemon pod %s/%s on node %s, will try to kill it", p.Namespace, p.Name, node))
 	}
 	s.doom = append(s.doom, p)
 }
@@ -259,17 +250,16 @@ func (s *daemonStep) prunePair(run []*corev1.Pod) {
 
 // apply makes the writes. stored is the one of the status, which a refused pod must not hold up.
 func (s *daemonStep) apply(stored []reconcile.Write) {
-	w := workload.PodWriter{Key: s.k, Component: "daemonset-controller", About: reconcile.Reference(s.set, daemonSetKind),
-		Refused: func(string, error) []reconcile.Write { return stored }}
+	w := workload.PodWriter{Step: s.Step, Refused: func(string, error) []reconcile.Write { return stored }}
 	ref := reconcile.ControllerRef(s.set, daemonSetKind)
-	s.out.Writes = append(s.out.Writes, w.Create(min(len(s.births), workload.Burst), func(i int) *corev1.Pod {
+	s.Add(w.Create(min(len(s.births), workload.Burst), func(i int) *corev1.Pod {
 		p := s.model.DeepCopy()
 		p.OwnerReferences = []metav1.OwnerReference{ref}
 		pinTo(p, s.births[i])
 		return p
 	})...)
-	s.out.Writes = append(s.out.Writes, w.Delete(s.doom[:min(len(s.doom), workload.Burst)])...)
-	s.out.Writes = append(s.out.Writes, stored...)
+	s.Add(w.Delete(s.doom[:min(len(s.doom), workload.Burst)])...)
+	s.Add(stored...)
 }
 
 // storeStatus counts, and makes the write of what changed.
@@ -302,7 +292,7 @@ func (s *daemonStep) storeStatus(status appsv1.DaemonSetStatus) []reconcile.Writ
 	if equality.Semantic.DeepEqual(fresh, s.set.Status) {
 		return nil
 	}
-	return []reconcile.Write{reconcile.Mutation(s.k, reconcile.DaemonSets, "status", s.set, func(now *appsv1.DaemonSet) error {
+	return []reconcile.Write{reconcile.Mutation(s.Key, reconcile.DaemonSets, "status", s.set, func(now *appsv1.DaemonSet) error {
 		now.Status = *fresh.DeepCopy()
 		return nil
 	})}

@@ -104,11 +104,11 @@ func (s *daemonStep) updated(p *corev1.Pod) bool {
 // available says that a pod has been ready for long enough; when it will be later, the step is repeated then.
 func (s *daemonStep) available(p *corev1.Pod) bool {
 	if workload.PodReady(p) && s.set.Spec.MinReadySeconds > 0 {
-		if at := workload.AvailableAt(p, s.set.Spec.MinReadySeconds); at.After(s.v.Now()) {
-			s.out.RequeueAt(s.k, at)
+		if at := workload.AvailableAt(p, s.set.Spec.MinReadySeconds); at.After(s.Now()) {
+			s.RequeueAt(at)
 		}
 	}
-	return workload.PodAvailable(p, s.set.Spec.MinReadySeconds, s.v.Now())
+	return workload.PodAvailable(p, s.set.Spec.MinReadySeconds, s.Now())
 }
 
 // fences resolves maxSurge and maxUnavailable to numbers of nodes; when both are zero, one may be unavailable.

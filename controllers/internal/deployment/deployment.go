@@ -34,7 +34,42 @@ func New() reconcile.Controller {
 			reconcile.ReplicaSets: replicaSetOwnerKeys,
 			reconcile.Pods:        endedPodKeys,
 		},
-		Step: stepDeployments,
+		Step: reconcile.Each(reconcile.Deployments, syncDeployment),
+	}
+}
+
+// syncDeployment claims the Deployment's ReplicaSets, then scales them or advances the rollout.
+func syncDeployment(s *reconcile.Step, d *appsv1.Deployment) {
+	if d.Spec.Replicas == nil {
+		return
+	}
+	r := &rollout{Step: s, stored: d, d: d.DeepCopy(), now: metav1.NewTime(s.Now())}
+	r.EventSource("deployment-controller", workload.DeploymentKind)
+	if equality.Semantic.DeepEqual(r.d.Spec.Selector, &metav1.LabelSelector{}) {
+		r.Record(corev1.EventTypeWarning, "SelectingAll", "This deployment is selecting all pods. A non-empty selector is required.")
+		r.d.Status.ObservedGeneration = r.d.Generation
+		r.storeStatus()
+		return
+	}
+	r.claim()
+	if r.d.DeletionTimestamp != nil {
+		r.syncRevision(mayNotCreate)
+		r.d.Status = r.count()
+		r.storeStatus()
+		return
+	}
+	r.notePause()
+	switch {
+	case r.d.Spec.Paused:
+		r.rescale()
+	case rollbackTarget(r.d) != nil:
+		r.rollback()
+	case r.scaled():
+		r.rescale()
+	case r.d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType:
+		r.recreate()
+	default:
+		r.roll()
 	}
 }
 
@@ -75,65 +110,20 @@ func endedPodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	return keys
 }
 
-func stepDeployments(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-	var out reconcile.Outcome
-	for _, k := range keys {
-		d := reconcile.Get[*appsv1.Deployment](v, reconcile.Deployments, k.Namespace, k.Name)
-		if d == nil || d.Spec.Replicas == nil {
-			continue
-		}
-		r := &rollout{v: v, key: k, stored: d, d: d.DeepCopy(), now: metav1.NewTime(v.Now()), out: &out}
-		r.step()
-	}
-	return out
-}
-
 // rollout is one step of one Deployment.
 type rollout struct {
-	v      reconcile.View
-	key    reconcile.Key
+	*reconcile.Step
 	now    metav1.Time
 	stored *appsv1.Deployment   // as it is
 	d      *appsv1.Deployment   // as it will be
 	sets   []*appsv1.ReplicaSet // its ReplicaSets as they will be, oldest first
 	latest *appsv1.ReplicaSet   // the one with the Deployment's template, nil when there is none
-	out    *reconcile.Outcome
-}
-
-// step decides what kind of step this is.
-func (r *rollout) step() {
-	if equality.Semantic.DeepEqual(r.d.Spec.Selector, &metav1.LabelSelector{}) {
-		r.tell(corev1.EventTypeWarning, "SelectingAll", "This deployment is selecting all pods. A non-empty selector is required.")
-		r.d.Status.ObservedGeneration = r.d.Generation
-		r.storeStatus()
-		return
-	}
-	r.claim()
-	if r.d.DeletionTimestamp != nil {
-		r.syncRevision(mayNotCreate)
-		r.d.Status = r.count()
-		r.storeStatus()
-		return
-	}
-	r.notePause()
-	switch {
-	case r.d.Spec.Paused:
-		r.rescale()
-	case rollbackTarget(r.d) != nil:
-		r.rollback()
-	case r.scaled():
-		r.rescale()
-	case r.d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType:
-		r.recreate()
-	default:
-		r.roll()
-	}
 }
 
 // claim reads the Deployment's ReplicaSets.
 func (r *rollout) claim() {
 	mine := workload.Claims[*appsv1.ReplicaSet]{Resource: reconcile.ReplicaSets, Owner: r.d, Kind: workload.DeploymentKind, Selector: reconcile.SelectorOf(r.d.Spec.Selector)}
-	for _, rs := range workload.Claim(r.v, r.key, mine, r.out) {
+	for _, rs := range workload.Claim(r.Step, mine) {
 		r.sets = append(r.sets, rs.DeepCopy())
 	}
 	sort.SliceStable(r.sets, func(i, j int) bool { return olderSet(r.sets[i], r.sets[j]) })
@@ -169,19 +159,6 @@ func active(sets []*appsv1.ReplicaSet) []*appsv1.ReplicaSet {
 	return out
 }
 
-// write adds a write to the step's outcome.
-func (r *rollout) write(w ...reconcile.Write) { r.out.Writes = append(r.out.Writes, w...) }
-
-// told makes the write of an event about the Deployment.
-func (r *rollout) told(eventType, reason, message string) reconcile.Write {
-	return reconcile.NewEvent(r.key, "deployment-controller", reconcile.Reference(r.stored, workload.DeploymentKind), eventType, reason, message)
-}
-
-// tell records an event about the Deployment.
-func (r *rollout) tell(eventType, reason, message string) {
-	r.write(r.told(eventType, reason, message))
-}
-
 // scaleSet makes the write that gives a ReplicaSet another size, and says
 // whether the size changed. With force it also keeps the annotations right that tell a later scaling
 // what the Deployment's size was.
@@ -191,7 +168,7 @@ func (r *rollout) scaleSet(rs *appsv1.ReplicaSet, size int32, force bool) bool {
 	if from == size && (!force || !setReplicasAnnotations(rs.DeepCopy(), desired, most)) {
 		return false
 	}
-	w := reconcile.Mutation(r.key, reconcile.ReplicaSets, "", rs.DeepCopy(), func(now *appsv1.ReplicaSet) error {
+	w := reconcile.Mutation(r.Key, reconcile.ReplicaSets, "", rs.DeepCopy(), func(now *appsv1.ReplicaSet) error {
 		if now.Spec.Replicas != nil && *now.Spec.Replicas != from {
 			return reconcile.Conflict(reconcile.ReplicaSets, now.Name, "someone else scaled it")
 		}
@@ -201,7 +178,7 @@ func (r *rollout) scaleSet(rs *appsv1.ReplicaSet, size int32, force bool) bool {
 	})
 	*rs.Spec.Replicas = size
 	setReplicasAnnotations(rs, desired, most)
-	r.write(w)
+	r.Add(w)
 	if from == size {
 		return false
 	}
@@ -209,6 +186,6 @@ func (r *rollout) scaleSet(rs *appsv1.ReplicaSet, size int32, force bool) bool {
 	if size < from {
 		direction = "down"
 	}
-	r.tell(corev1.EventTypeNormal, "ScalingReplicaSet", fmt.Sprintf("Scaled %s replica set %s from %d to %d", direction, rs.Name, from, size))
+	r.Record(corev1.EventTypeNormal, "ScalingReplicaSet", fmt.Sprintf("Scaled %s replica set %s from %d to %d", direction, rs.Name, from, size))
 	return true
 }

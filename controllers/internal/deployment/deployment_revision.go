@@ -104,7 +104,7 @@ func (r *rollout) updateLatest(revision int64) {
 	}
 	if changed {
 		annotations, minReady := maps.Clone(rs.Annotations), rs.Spec.MinReadySeconds
-		r.write(reconcile.Mutation(r.key, reconcile.ReplicaSets, "", before, func(now *appsv1.ReplicaSet) error {
+		r.Add(reconcile.Mutation(r.Key, reconcile.ReplicaSets, "", before, func(now *appsv1.ReplicaSet) error {
 			if now.Annotations == nil {
 				now.Annotations = map[string]string{}
 			}
@@ -123,7 +123,7 @@ func (r *rollout) updateLatest(revision int64) {
 func (r *rollout) createLatest(revision int64) {
 	hash := workload.TemplateHash(&r.d.Spec.Template, r.d.Status.CollisionCount)
 	rs := r.newSet(hash)
-	if other := r.v.Get(reconcile.ReplicaSets, rs.Namespace, rs.Name); other != nil {
+	if other := r.Get(reconcile.ReplicaSets, rs.Namespace, rs.Name); other != nil {
 		r.collide()
 		return
 	}
@@ -132,11 +132,11 @@ func (r *rollout) createLatest(revision int64) {
 	handDown(r.d, rs, revision)
 	setReplicasAnnotations(rs, *r.d.Spec.Replicas, *r.d.Spec.Replicas+maxSurge(r.d))
 
-	w := reconcile.Creation(r.key, reconcile.ReplicaSets, rs.DeepCopy())
+	w := reconcile.Creation(r.Key, reconcile.ReplicaSets, rs.DeepCopy())
 	w.Failed = func(err error) []reconcile.Write { return r.createFailed(rs.Name, err) }
-	r.write(w)
+	r.Add(w)
 	if size > 0 {
-		r.tell(corev1.EventTypeNormal, "ScalingReplicaSet", fmt.Sprintf("Scaled up replica set %s from 0 to %d", rs.Name, size))
+		r.Record(corev1.EventTypeNormal, "ScalingReplicaSet", fmt.Sprintf("Scaled up replica set %s from 0 to %d", rs.Name, size))
 	}
 	r.sets = append(r.sets, rs)
 	r.latest = rs
@@ -188,11 +188,11 @@ func (r *rollout) createFailed(name string, err error) []reconcile.Write {
 		return nil
 	}
 	message := fmt.Sprintf("Failed to create new replica set %q: %v", name, err)
-	writes := []reconcile.Write{r.told(corev1.EventTypeWarning, "ReplicaSetCreateError", message)}
+	writes := []reconcile.Write{r.Event(corev1.EventTypeWarning, "ReplicaSetCreateError", message)}
 	if hasDeadline(r.d) {
 		status := r.stored.Status.DeepCopy()
 		r.setCondition(status, appsv1.DeploymentProgressing, corev1.ConditionFalse, "ReplicaSetCreateError", message)
-		writes = append(writes, reconcile.Mutation(r.key, reconcile.Deployments, "status", r.stored, func(now *appsv1.Deployment) error {
+		writes = append(writes, reconcile.Mutation(r.Key, reconcile.Deployments, "status", r.stored, func(now *appsv1.Deployment) error {
 			now.Status = *status
 			return nil
 		}))
@@ -291,25 +291,25 @@ func (r *rollout) rollback() {
 	}
 	delete(r.d.Annotations, appsv1.DeprecatedRollbackTo)
 	annotations, template := maps.Clone(r.d.Annotations), r.d.Spec.Template.DeepCopy()
-	told := r.told(corev1.EventTypeWarning, "DeploymentRollbackRevisionNotFound", "Unable to find the revision to rollback to.")
+	told := r.Event(corev1.EventTypeWarning, "DeploymentRollbackRevisionNotFound", "Unable to find the revision to rollback to.")
 	if target == 0 {
-		told = r.told(corev1.EventTypeWarning, "DeploymentRollbackRevisionNotFound", "Unable to find last revision.")
+		told = r.Event(corev1.EventTypeWarning, "DeploymentRollbackRevisionNotFound", "Unable to find last revision.")
 	}
 	for _, rs := range r.sets {
 		if target == 0 || revisionOfSet(rs) != target {
 			continue
 		}
 		if sameTemplate(&rs.Spec.Template, &r.d.Spec.Template) {
-			told = r.told(corev1.EventTypeWarning, "DeploymentRollbackTemplateUnchanged",
+			told = r.Event(corev1.EventTypeWarning, "DeploymentRollbackTemplateUnchanged",
 				fmt.Sprintf("The rollback revision contains the same template as current deployment %q", r.d.Name))
 			break
 		}
 		template = withoutHash(&rs.Spec.Template)
 		annotations = rolledBackAnnotations(r.d.Annotations, rs.Annotations)
-		told = r.told(corev1.EventTypeNormal, "DeploymentRollback", fmt.Sprintf("Rolled back deployment %q to revision %d", r.d.Name, target))
+		told = r.Event(corev1.EventTypeNormal, "DeploymentRollback", fmt.Sprintf("Rolled back deployment %q to revision %d", r.d.Name, target))
 		break
 	}
-	r.write(reconcile.Mutation(r.key, reconcile.Deployments, "", r.stored, func(now *appsv1.Deployment) error {
+	r.Add(reconcile.Mutation(r.Key, reconcile.Deployments, "", r.stored, func(now *appsv1.Deployment) error {
 		now.Annotations = annotations
 		now.Spec.Template = *template.DeepCopy()
 		return nil

@@ -168,7 +168,7 @@ func (r *rollout) oldPodsRun() bool {
 		if rs.Status.Replicas > 0 {
 			return true
 		}
-		for _, p := range reconcile.Typed[*corev1.Pod](r.v.Owned(reconcile.Pods, rs.UID)) {
+		for _, p := range reconcile.Typed[*corev1.Pod](r.Owned(reconcile.Pods, rs.UID)) {
 			if !workload.PodEnded(p) {
 				return true
 			}
@@ -320,7 +320,7 @@ func (r *rollout) cleanUp() {
 	for i := 0; i < len(old)-int(*limit); i++ {
 		rs := old[i]
 		if rs.Status.Replicas == 0 && *rs.Spec.Replicas == 0 && rs.Generation <= rs.Status.ObservedGeneration {
-			r.write(reconcile.Deletion(r.key, reconcile.ReplicaSets, rs))
+			r.Add(reconcile.Deletion(r.Key, reconcile.ReplicaSets, rs))
 		}
 	}
 }

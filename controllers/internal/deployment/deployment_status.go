@@ -186,7 +186,7 @@ func (r *rollout) wakeForDeadline(s *appsv1.DeploymentStatus) {
 	if !at.After(r.now.Time) {
 		at = r.now.Add(time.Second)
 	}
-	r.out.RequeueAt(r.key, at)
+	r.RequeueAt(at)
 }
 
 // failure takes over a ReplicaSet's ReplicaFailure, the latest one's first.
@@ -215,7 +215,7 @@ func (r *rollout) storeStatus() {
 		return
 	}
 	status := r.d.Status
-	r.write(reconcile.Mutation(r.key, reconcile.Deployments, "status", r.stored, func(now *appsv1.Deployment) error {
+	r.Add(reconcile.Mutation(r.Key, reconcile.Deployments, "status", r.stored, func(now *appsv1.Deployment) error {
 		now.Status = *status.DeepCopy()
 		if revision != "" {
 			if now.Annotations == nil {

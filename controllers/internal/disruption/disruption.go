@@ -41,18 +41,57 @@ func New() reconcile.Controller {
 		Name: "disruption-controller",
 		For:  reconcile.PodDisruptionBudgets,
 		Keys: reconcile.Watches{reconcile.PodDisruptionBudgets: reconcile.Itself, reconcile.Pods: budgetsForPod},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if k.Resource == reconcile.Pods {
-					forgetDisruption(v, k, &out)
-				} else if b := reconcile.Get[*policyv1.PodDisruptionBudget](v, reconcile.PodDisruptionBudgets, k.Namespace, k.Name); b != nil {
-					stepBudget(v, k, b, &out)
-				}
+		Step: reconcile.EachKey(func(s *reconcile.Step) {
+			if s.Key.Resource == reconcile.Pods {
+				reconcile.With(s, reconcile.Pods, forgetDisruption)
+			} else {
+				reconcile.With(s, reconcile.PodDisruptionBudgets, stepBudget)
 			}
-			return out
-		},
+		}),
 	}
+}
+
+// stepBudget brings one budget's status up to date. When it cannot be known, nothing may be evicted.
+func stepBudget(s *reconcile.Step, b *policyv1.PodDisruptionBudget) {
+	s.EventSource(disruptionComponent, budgetKind)
+	status := *b.Status.DeepCopy()
+	condition := metav1.Condition{Type: policyv1.DisruptionAllowedCondition, Status: metav1.ConditionFalse}
+	fail := func(err error) {
+		status.DisruptionsAllowed = 0
+		condition.Reason, condition.Message, condition.ObservedGeneration = policyv1.SyncFailedReason, err.Error(), status.ObservedGeneration
+		storeBudget(s, b, status, condition)
+	}
+	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
+	if err != nil {
+		s.Record(corev1.EventTypeWarning, "NoPods", fmt.Sprintf("Failed to get pods: %v", err))
+		fail(err)
+		return
+	}
+	pods := reconcile.Typed[*corev1.Pod](s.List(reconcile.Pods, b.Namespace, selector))
+	if len(pods) == 0 {
+		s.Record(corev1.EventTypeNormal, "NoPods", "No matching pods found")
+	}
+	expected, desired, unmanaged, err := expectedPods(s, b, pods)
+	if err != nil {
+		s.Record(corev1.EventTypeWarning, "CalculateExpectedPodCountFailed", fmt.Sprintf("Failed to calculate the number of expected pods: %v", err))
+		fail(err)
+		return
+	}
+	if unmanaged {
+		s.Record(corev1.EventTypeWarning, "UnmanagedPods", fmt.Sprintf("Pods selected by this PodDisruptionBudget (selector: %v) were found to be unmanaged. "+
+			"As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. "+
+			"To account for these pods please set \".spec.minAvailable\" field of the PDB to an integer value.", b.Spec.Selector))
+	}
+	status.DisruptedPods = stillDisrupted(s, b, pods)
+	status.CurrentHealthy = healthyPods(pods, status.DisruptedPods)
+	status.DesiredHealthy, status.ExpectedPods, status.ObservedGeneration = desired, expected, b.Generation
+	status.DisruptionsAllowed = 0
+	condition.Reason, condition.ObservedGeneration = policyv1.InsufficientPodsReason, b.Generation
+	if n := status.CurrentHealthy - desired; expected > 0 && n > 0 {
+		status.DisruptionsAllowed = n
+		condition.Status, condition.Reason = metav1.ConditionTrue, policyv1.SufficientPodsReason
+	}
+	storeBudget(s, b, status, condition)
 }
 
 // budgetsForPod gives the budgets that select the pod as it is or was, and the pod itself when it was told to go.
@@ -84,83 +123,34 @@ func disruptionTarget(p *corev1.Pod) *corev1.PodCondition {
 }
 
 // forgetDisruption takes the condition back when it is too old.
-func forgetDisruption(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
-	pod := reconcile.Get[*corev1.Pod](v, reconcile.Pods, k.Namespace, k.Name)
-	if pod == nil {
-		return
-	}
+func forgetDisruption(s *reconcile.Step, pod *corev1.Pod) {
 	c := disruptionTarget(pod)
 	if c == nil {
 		return
 	}
-	if due := c.LastTransitionTime.Add(disruptionTimeout); due.After(v.Now()) {
-		out.RequeueAt(k, due)
+	if due := c.LastTransitionTime.Add(disruptionTimeout); due.After(s.Now()) {
+		s.RequeueAt(due)
 		return
 	}
-	now := metav1.NewTime(v.Now())
-	w := reconcile.Mutation(k, reconcile.Pods, "status", pod, func(p *corev1.Pod) error {
+	now := metav1.NewTime(s.Now())
+	w := reconcile.Mutation(s.Key, reconcile.Pods, "status", pod, func(p *corev1.Pod) error {
 		if c := workload.PodCondition(p, corev1.DisruptionTarget); c != nil {
 			*c = corev1.PodCondition{Type: c.Type, Status: corev1.ConditionFalse, LastTransitionTime: now, ObservedGeneration: p.Generation}
 		}
 		return nil
 	})
 	w.Ignore = reconcile.Gone
-	out.Writes = append(out.Writes, w)
-}
-
-// stepBudget brings one budget's status up to date. When it cannot be known, nothing may be evicted.
-func stepBudget(v reconcile.View, k reconcile.Key, b *policyv1.PodDisruptionBudget, out *reconcile.Outcome) {
-	tell := func(eventType, reason, message string) {
-		out.Writes = append(out.Writes, reconcile.NewEvent(k, disruptionComponent, reconcile.Reference(b, budgetKind), eventType, reason, message))
-	}
-	status := *b.Status.DeepCopy()
-	condition := metav1.Condition{Type: policyv1.DisruptionAllowedCondition, Status: metav1.ConditionFalse}
-	fail := func(err error) {
-		status.DisruptionsAllowed = 0
-		condition.Reason, condition.Message, condition.ObservedGeneration = policyv1.SyncFailedReason, err.Error(), status.ObservedGeneration
-		storeBudget(v, k, b, status, condition, out)
-	}
-	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
-	if err != nil {
-		tell(corev1.EventTypeWarning, "NoPods", fmt.Sprintf("Failed to get pods: %v", err))
-		fail(err)
-		return
-	}
-	pods := reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, b.Namespace, selector))
-	if len(pods) == 0 {
-		tell(corev1.EventTypeNormal, "NoPods", "No matching pods found")
-	}
-	expected, desired, unmanaged, err := expectedPods(v, b, pods)
-	if err != nil {
-		tell(corev1.EventTypeWarning, "CalculateExpectedPodCountFailed", fmt.Sprintf("Failed to calculate the number of expected pods: %v", err))
-		fail(err)
-		return
-	}
-	if unmanaged {
-		tell(corev1.EventTypeWarning, "UnmanagedPods", fmt.Sprintf("Pods selected by this PodDisruptionBudget (selector: %v) were found to be unmanaged. "+
-			"As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. "+
-			"To account for these pods please set \".spec.minAvailable\" field of the PDB to an integer value.", b.Spec.Selector))
-	}
-	status.DisruptedPods = stillDisrupted(v, k, b, pods, out)
-	status.CurrentHealthy = healthyPods(pods, status.DisruptedPods)
-	status.DesiredHealthy, status.ExpectedPods, status.ObservedGeneration = desired, expected, b.Generation
-	status.DisruptionsAllowed = 0
-	condition.Reason, condition.ObservedGeneration = policyv1.InsufficientPodsReason, b.Generation
-	if n := status.CurrentHealthy - desired; expected > 0 && n > 0 {
-		status.DisruptionsAllowed = n
-		condition.Status, condition.Reason = metav1.ConditionTrue, policyv1.SufficientPodsReason
-	}
-	storeBudget(v, k, b, status, condition, out)
+	s.Add(w)
 }
 
 // storeBudget writes a status that changed. It refuses to overwrite what an eviction took meanwhile.
-func storeBudget(v reconcile.View, k reconcile.Key, b *policyv1.PodDisruptionBudget, status policyv1.PodDisruptionBudgetStatus, c metav1.Condition, out *reconcile.Outcome) {
-	c.LastTransitionTime = metav1.NewTime(v.Now())
+func storeBudget(s *reconcile.Step, b *policyv1.PodDisruptionBudget, status policyv1.PodDisruptionBudgetStatus, c metav1.Condition) {
+	c.LastTransitionTime = metav1.NewTime(s.Now())
 	meta.SetStatusCondition(&status.Conditions, c)
 	if equality.Semantic.DeepEqual(status, b.Status) {
 		return
 	}
-	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.PodDisruptionBudgets, "status", b, func(now *policyv1.PodDisruptionBudget) error {
+	s.Add(reconcile.Mutation(s.Key, reconcile.PodDisruptionBudgets, "status", b, func(now *policyv1.PodDisruptionBudget) error {
 		if now.ResourceVersion != b.ResourceVersion {
 			return reconcile.Conflict(reconcile.PodDisruptionBudgets, b.Name, "it changed while its pods were counted")
 		}
@@ -170,7 +160,7 @@ func storeBudget(v reconcile.View, k reconcile.Key, b *policyv1.PodDisruptionBud
 }
 
 // stillDisrupted keeps the evicted pods whose deletion is still to come, and tells of those where it never came.
-func stillDisrupted(v reconcile.View, k reconcile.Key, b *policyv1.PodDisruptionBudget, pods []*corev1.Pod, out *reconcile.Outcome) map[string]metav1.Time {
+func stillDisrupted(s *reconcile.Step, b *policyv1.PodDisruptionBudget, pods []*corev1.Pod) map[string]metav1.Time {
 	kept := map[string]metav1.Time{}
 	for _, p := range pods {
 		at, found := b.Status.DisruptedPods[p.Name]
@@ -178,12 +168,12 @@ func stillDisrupted(v reconcile.View, k reconcile.Key, b *policyv1.PodDisruption
 			continue
 		}
 		due := at.Add(disruptionTimeout)
-		if due.After(v.Now()) {
+		if due.After(s.Now()) {
 			kept[p.Name] = at
-			out.RequeueAt(k, due)
+			s.RequeueAt(due)
 			continue
 		}
-		out.Writes = append(out.Writes, reconcile.NewEvent(k, disruptionComponent, reconcile.Reference(p, workload.PodKind), corev1.EventTypeWarning,
+		s.Add(reconcile.NewEvent(s.Key, disruptionComponent, reconcile.Reference(p, workload.PodKind), corev1.EventTypeWarning,
 			"NotDeleted", fmt.Sprintf("Pod was expected by PDB %s/%s to be deleted but it wasn't", b.Namespace, b.Namespace))) // as upstream has it
 	}
 	return kept

@@ -39,40 +39,16 @@ func CronJob() reconcile.Controller {
 			reconcile.CronJobs: reconcile.Itself,
 			reconcile.Jobs:     func(_ reconcile.View, c reconcile.Object) []reconcile.Key { return reconcile.OwnerKeys(c, "CronJob") },
 		},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if cj := reconcile.Get[*batchv1.CronJob](v, reconcile.CronJobs, k.Namespace, k.Name); cj != nil {
-					(&cronStep{v: v, k: k, cj: cj, status: *cj.Status.DeepCopy(), out: &out}).step()
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.CronJobs, syncCronJob),
 	}
 }
 
-// cronStep is one step of one CronJob.
-type cronStep struct {
-	v      reconcile.View
-	k      reconcile.Key
-	cj     *batchv1.CronJob
-	status batchv1.CronJobStatus
-	out    *reconcile.Outcome
-}
-
-func (s *cronStep) write(w ...reconcile.Write) { s.out.Writes = append(s.out.Writes, w...) }
-
-func (s *cronStep) event(eventType, reason, message string) reconcile.Write {
-	return reconcile.NewEvent(s.k, "cronjob-controller", reconcile.Reference(s.cj, cronJobKind), eventType, reason, message)
-}
-
-func (s *cronStep) tell(eventType, reason, message string) {
-	s.write(s.event(eventType, reason, message))
-}
-
-func (s *cronStep) step() {
+// syncCronJob tracks the CronJob's Jobs, prunes old ones, and starts a new one if the schedule is due.
+func syncCronJob(step *reconcile.Step, cj *batchv1.CronJob) {
+	s := &cronStep{Step: step, cj: cj, status: *cj.Status.DeepCopy()}
+	s.EventSource("cronjob-controller", cronJobKind)
 	var jobs []*batchv1.Job
-	for _, j := range reconcile.Typed[*batchv1.Job](s.v.Owned(reconcile.Jobs, s.cj.UID)) {
+	for _, j := range reconcile.Typed[*batchv1.Job](s.Owned(reconcile.Jobs, s.cj.UID)) {
 		if metav1.IsControlledBy(j, s.cj) {
 			jobs = append(jobs, j)
 		}
@@ -87,6 +63,13 @@ func (s *cronStep) step() {
 	s.storeStatus()
 }
 
+// cronStep is one step of one CronJob.
+type cronStep struct {
+	*reconcile.Step
+	cj     *batchv1.CronJob
+	status batchv1.CronJobStatus
+}
+
 // reconcileActive drops finished and vanished Jobs from status.active. A Job that somebody else made in the CronJob's name is
 // told of while it runs, and counts when it succeeds.
 func (s *cronStep) reconcileActive(jobs []*batchv1.Job) {
@@ -97,11 +80,11 @@ func (s *cronStep) reconcileActive(jobs []*batchv1.Job) {
 	for _, j := range jobs {
 		switch ended := finalCondition(j); {
 		case ended == "" && !known[j.UID]:
-			s.tell(corev1.EventTypeWarning, "UnexpectedJob", "Saw a job that the controller did not create or forgot: "+j.Name)
+			s.Record(corev1.EventTypeWarning, "UnexpectedJob", "Saw a job that the controller did not create or forgot: "+j.Name)
 		case ended == "":
 			running[j.UID] = true
 		case known[j.UID]:
-			s.tell(corev1.EventTypeNormal, "SawCompletedJob", fmt.Sprintf("Saw completed job: %s, condition: %s", j.Name, ended))
+			s.Record(corev1.EventTypeNormal, "SawCompletedJob", fmt.Sprintf("Saw completed job: %s, condition: %s", j.Name, ended))
 			fallthrough
 		case ended == batchv1.JobComplete:
 			last := s.status.LastSuccessfulTime
@@ -113,7 +96,7 @@ func (s *cronStep) reconcileActive(jobs []*batchv1.Job) {
 	}
 	s.status.Active = slices.DeleteFunc(slices.Clone(s.status.Active), func(ref corev1.ObjectReference) bool {
 		if known[ref.UID] {
-			s.tell(corev1.EventTypeNormal, "MissingJob", "Active job went missing: "+ref.Name)
+			s.Record(corev1.EventTypeNormal, "MissingJob", "Active job went missing: "+ref.Name)
 		}
 		return !running[ref.UID]
 	})
@@ -161,12 +144,12 @@ func startOf(j *batchv1.Job) time.Time {
 
 // delete deletes a Job and, behind it, its pods.
 func (s *cronStep) delete(j *batchv1.Job) {
-	w := reconcile.Deletion(s.k, reconcile.Jobs, j)
+	w := reconcile.Deletion(s.Key, reconcile.Jobs, j)
 	w.Propagation = string(metav1.DeletePropagationBackground)
 	w.Done = func(runtime.Object) []reconcile.Write {
-		return []reconcile.Write{s.event(corev1.EventTypeNormal, "SuccessfulDelete", "Deleted job "+j.Name)}
+		return []reconcile.Write{s.Event(corev1.EventTypeNormal, "SuccessfulDelete", "Deleted job "+j.Name)}
 	}
-	s.write(w)
+	s.Add(w)
 }
 
 // schedule gives the last time that is due, zero when there is none, and asks for the next.
@@ -174,28 +157,28 @@ func (s *cronStep) schedule() (due time.Time) {
 	spec := s.cj.Spec.Schedule
 	if zone := s.cj.Spec.TimeZone; zone != nil {
 		if _, err := time.LoadLocation(*zone); err != nil {
-			s.tell(corev1.EventTypeWarning, "UnknownTimeZone", fmt.Sprintf("invalid timeZone: %q: %s", *zone, err))
+			s.Record(corev1.EventTypeWarning, "UnknownTimeZone", fmt.Sprintf("invalid timeZone: %q: %s", *zone, err))
 			return due
 		}
 		spec = "TZ=" + *zone + " " + spec
 	}
 	plan, err := cron.ParseStandard(spec)
 	if err != nil {
-		s.tell(corev1.EventTypeWarning, "UnparseableSchedule", fmt.Sprintf("unparseable schedule: %q : %s", s.cj.Spec.Schedule, err))
+		s.Record(corev1.EventTypeWarning, "UnparseableSchedule", fmt.Sprintf("unparseable schedule: %q : %s", s.cj.Spec.Schedule, err))
 		return due
 	}
-	from, now := s.cj.CreationTimestamp.Time, s.v.Now()
+	from, now := s.cj.CreationTimestamp.Time, s.Now()
 	if s.status.LastScheduleTime != nil {
 		from = s.status.LastScheduleTime.Time
 	}
 	due, next := cronTimes(plan, from, now)
 	if due.IsZero() && next.IsZero() { // the 30th of February
-		s.tell(corev1.EventTypeWarning, "InvalidSchedule",
+		s.Record(corev1.EventTypeWarning, "InvalidSchedule",
 			fmt.Sprintf("invalid schedule: %s : time difference between two schedules is less than 1 second", s.cj.Spec.Schedule))
 		return due
 	}
 	if !next.IsZero() {
-		s.out.RequeueAt(s.k, next)
+		s.RequeueAt(next)
 	}
 	if d := s.cj.Spec.StartingDeadlineSeconds; d != nil {
 		if earliest := now.Add(-time.Duration(*d) * time.Second); earliest.After(from) {
@@ -207,7 +190,7 @@ func (s *cronStep) schedule() (due time.Time) {
 	}
 	first := plan.Next(from)
 	if gap := plan.Next(first).Sub(first); !due.IsZero() && gap > 0 && now.Sub(first)/gap >= mostMissed {
-		s.tell(corev1.EventTypeWarning, "TooManyMissedTimes",
+		s.Record(corev1.EventTypeWarning, "TooManyMissedTimes",
 			"too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew")
 	}
 	return due
@@ -235,7 +218,7 @@ func cronTimes(plan cron.Schedule, from, now time.Time) (last, next time.Time) {
 // start creates the Job for a time that is due, unless it is there or another one forbids it. It says whether it does.
 func (s *cronStep) start(due time.Time, jobs []*batchv1.Job) bool {
 	name, at := s.cj.Name+"-"+strconv.FormatInt(due.Unix()/60, 10), metav1.NewTime(due)
-	if j := reconcile.Get[*batchv1.Job](s.v, reconcile.Jobs, s.cj.Namespace, name); j != nil {
+	if j := reconcile.Get[*batchv1.Job](s, reconcile.Jobs, s.cj.Namespace, name); j != nil {
 		if metav1.IsControlledBy(j, s.cj) { // the server was killed before it could say so
 			s.status.LastScheduleTime = &at
 			if finalCondition(j) == "" && !slices.ContainsFunc(s.status.Active, func(ref corev1.ObjectReference) bool { return ref.UID == j.UID }) {
@@ -247,7 +230,7 @@ func (s *cronStep) start(due time.Time, jobs []*batchv1.Job) bool {
 	if len(s.status.Active) > 0 {
 		switch s.cj.Spec.ConcurrencyPolicy {
 		case batchv1.ForbidConcurrent:
-			s.tell(corev1.EventTypeNormal, "JobAlreadyActive", "Not starting job because prior execution is running and concurrency policy is Forbid")
+			s.Record(corev1.EventTypeNormal, "JobAlreadyActive", "Not starting job because prior execution is running and concurrency policy is Forbid")
 			return false
 		case batchv1.ReplaceConcurrent:
 			for _, j := range jobs {
@@ -276,7 +259,7 @@ func (s *cronStep) create(name string, at metav1.Time) {
 		}
 	}
 	annotations[batchv1.CronJobScheduledTimestampAnnotation] = at.In(zone).Format(time.RFC3339)
-	w := reconcile.Creation(s.k, reconcile.Jobs, &batchv1.Job{
+	w := reconcile.Creation(s.Key, reconcile.Jobs, &batchv1.Job{
 		TypeMeta: metav1.TypeMeta{APIVersion: "batch/v1", Kind: "Job"},
 		ObjectMeta: metav1.ObjectMeta{
 			Name: name, Namespace: s.cj.Namespace, Labels: t.Labels, Annotations: annotations, CreationTimestamp: at,
@@ -289,18 +272,18 @@ func (s *cronStep) create(name string, at metav1.Time) {
 	w.Done = func(obj runtime.Object) []reconcile.Write {
 		ref := reconcile.Reference(obj, jobKind)
 		status.Active = append(status.Active, ref)
-		return []reconcile.Write{s.event(corev1.EventTypeNormal, "SuccessfulCreate", "Created job "+ref.Name), s.statusWrite(*status)}
+		return []reconcile.Write{s.Event(corev1.EventTypeNormal, "SuccessfulCreate", "Created job "+ref.Name), s.statusWrite(*status)}
 	}
 	w.Ignore = reconcile.Terminating
 	w.Failed = func(err error) []reconcile.Write {
-		return []reconcile.Write{s.event(corev1.EventTypeWarning, "FailedCreate", "Error creating job: "+err.Error()), truth}
+		return []reconcile.Write{s.Event(corev1.EventTypeWarning, "FailedCreate", "Error creating job: "+err.Error()), truth}
 	}
-	s.write(w)
+	s.Add(w)
 }
 
 func (s *cronStep) statusWrite(status batchv1.CronJobStatus) reconcile.Write {
 	stored := status.DeepCopy()
-	return reconcile.Mutation(s.k, reconcile.CronJobs, "status", s.cj, func(now *batchv1.CronJob) error {
+	return reconcile.Mutation(s.Key, reconcile.CronJobs, "status", s.cj, func(now *batchv1.CronJob) error {
 		now.Status = *stored.DeepCopy()
 		return nil
 	})
@@ -309,6 +292,6 @@ func (s *cronStep) statusWrite(status batchv1.CronJobStatus) reconcile.Write {
 // storeStatus makes the write of the status, when it changed.
 func (s *cronStep) storeStatus() {
 	if !equality.Semantic.DeepEqual(s.status, s.cj.Status) {
-		s.write(s.statusWrite(s.status))
+		s.Add(s.statusWrite(s.status))
 	}
 }

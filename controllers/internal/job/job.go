@@ -36,55 +36,31 @@ func New() reconcile.Controller {
 		Name: jobComponent,
 		For:  reconcile.Jobs,
 		Keys: reconcile.Watches{reconcile.Jobs: jobKeys, reconcile.Pods: jobPodKeys},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if k.Resource == reconcile.Pods {
-					releaseOrphan(v, k, &out)
-				} else if j := reconcile.Get[*batchv1.Job](v, reconcile.Jobs, k.Namespace, k.Name); j != nil && !managedElsewhere(j) {
-					(&jobStep{v: v, k: k, job: j, status: *j.Status.DeepCopy(), stored: j.Status, now: metav1.NewTime(v.Now()), out: &out}).step()
-				}
+		Step: reconcile.EachKey(func(s *reconcile.Step) {
+			if s.Key.Resource == reconcile.Pods {
+				reconcile.With(s, reconcile.Pods, releaseOrphan)
+			} else {
+				reconcile.With(s, reconcile.Jobs, syncJob)
 			}
-			return out
-		},
+		}),
 	}
 }
 
-// managedElsewhere says that another controller runs the Job.
-func managedElsewhere(j *batchv1.Job) bool {
-	return j.Spec.ManagedBy != nil && *j.Spec.ManagedBy != batchv1.JobControllerName
-}
-
-// jobStep is one step of one Job.
-type jobStep struct {
-	v      reconcile.View
-	k      reconcile.Key
-	job    *batchv1.Job
-	status batchv1.JobStatus // as it will be
-	stored batchv1.JobStatus // as the writes so far leave it
-	now    metav1.Time
-	out    *reconcile.Outcome
-
-	pods      []*corev1.Pod
-	active    []*corev1.Pod
-	completed indexSet // of an indexed Job
-	succeeded int32    // pods, counted or not
-	failed    int32    // the same
-
-	// Of a Job with a limit for each index, see job_perindex.go.
-	failedIndexes indexSet
-	heirless      map[int]*corev1.Pod // by index: the failed pod whose count no other has yet
-}
-
-// step does one.
-func (s *jobStep) step() {
-	// 1. Whose pods? A finished Job only lets go of those that it still holds.
-	if finalCondition(s.job) != "" {
-		s.letGo(reconcile.Typed[*corev1.Pod](s.v.Owned(reconcile.Pods, s.job.UID)))
+// syncJob counts the Job's finished pods and runs new ones until the Job succeeds or fails.
+func syncJob(step *reconcile.Step, j *batchv1.Job) {
+	if managedElsewhere(j) {
 		return
 	}
-	s.pods = workload.Claim(s.v, s.k, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.job, Kind: jobKind, Selector: reconcile.SelectorOf(s.job.Spec.Selector),
-		Finalizer: jobFinalizer}, s.out)
+	s := &jobStep{Step: step, job: j, status: *j.Status.DeepCopy(), stored: j.Status, now: metav1.NewTime(step.Now())}
+	s.EventSource(jobComponent, jobKind)
+
+	// 1. Whose pods? A finished Job only lets go of those that it still holds.
+	if finalCondition(s.job) != "" {
+		s.letGo(reconcile.Typed[*corev1.Pod](s.Owned(reconcile.Pods, s.job.UID)))
+		return
+	}
+	s.pods = workload.Claim(s.Step, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.job, Kind: jobKind, Selector: reconcile.SelectorOf(s.job.Spec.Selector),
+		Finalizer: jobFinalizer})
 
 	// 2. Count them, and decide whether the Job has failed, or has done enough.
 	if s.status.StartTime == nil && !s.suspended() {
@@ -134,28 +110,45 @@ func (s *jobStep) step() {
 		told = append(told, s.finish(verdict))
 	}
 	s.store()
-	s.write(told...)
+	s.Add(told...)
 }
 
-func (s *jobStep) write(w ...reconcile.Write) { s.out.Writes = append(s.out.Writes, w...) }
+// managedElsewhere says that another controller runs the Job.
+func managedElsewhere(j *batchv1.Job) bool {
+	return j.Spec.ManagedBy != nil && *j.Spec.ManagedBy != batchv1.JobControllerName
+}
 
-// event makes the record of something about the Job.
-func (s *jobStep) event(eventType, reason, message string) reconcile.Write {
-	return reconcile.NewEvent(s.k, jobComponent, reconcile.Reference(s.job, jobKind), eventType, reason, message)
+// jobStep is one step of one Job.
+type jobStep struct {
+	*reconcile.Step
+	job    *batchv1.Job
+	status batchv1.JobStatus // as it will be
+	stored batchv1.JobStatus // as the writes so far leave it
+	now    metav1.Time
+
+	pods      []*corev1.Pod
+	active    []*corev1.Pod
+	completed indexSet // of an indexed Job
+	succeeded int32    // pods, counted or not
+	failed    int32    // the same
+
+	// Of a Job with a limit for each index, see job_perindex.go.
+	failedIndexes indexSet
+	heirless      map[int]*corev1.Pod // by index: the failed pod whose count no other has yet
 }
 
 // store writes the status, when it is not as stored.
 func (s *jobStep) store() {
 	if !equality.Semantic.DeepEqual(s.status, s.stored) {
 		s.stored = *s.status.DeepCopy()
-		s.write(s.statusWrite())
+		s.Add(s.statusWrite())
 	}
 }
 
 // statusWrite makes the write of the status as it is now.
 func (s *jobStep) statusWrite() reconcile.Write {
 	status := s.status.DeepCopy()
-	return reconcile.Mutation(s.k, reconcile.Jobs, "status", s.job, func(now *batchv1.Job) error {
+	return reconcile.Mutation(s.Key, reconcile.Jobs, "status", s.job, func(now *batchv1.Job) error {
 		now.Status = *status.DeepCopy()
 		return nil
 	})
@@ -197,7 +190,7 @@ func (s *jobStep) judge() *batchv1.JobCondition {
 		if !end.After(s.now.Time) {
 			return s.condition(batchv1.JobFailureTarget, batchv1.JobReasonDeadlineExceeded, "Job was active longer than specified deadline")
 		}
-		s.out.RequeueAt(s.k, end)
+		s.RequeueAt(end)
 	}
 	if s.limitedPerIndex() {
 		if c := s.judgeIndexes(); c != nil {
@@ -241,7 +234,7 @@ func (s *jobStep) noteSuspension() []reconcile.Write {
 	} else {
 		s.status.Conditions = append(s.status.Conditions, *c)
 	}
-	return []reconcile.Write{s.event(corev1.EventTypeNormal, reason, c.Message)}
+	return []reconcile.Write{s.Event(corev1.EventTypeNormal, reason, c.Message)}
 }
 
 // enter puts a verdict into the status as the interim condition, and says whether it was not there yet.
@@ -260,9 +253,9 @@ func (s *jobStep) finish(verdict *batchv1.JobCondition) reconcile.Write {
 			s.status.StartTime = &s.now
 		}
 		s.status.Conditions = append(s.status.Conditions, *s.condition(batchv1.JobFailed, verdict.Reason, verdict.Message))
-		return s.event(corev1.EventTypeWarning, verdict.Reason, verdict.Message)
+		return s.Event(corev1.EventTypeWarning, verdict.Reason, verdict.Message)
 	}
 	s.status.Conditions = append(s.status.Conditions, *s.condition(batchv1.JobComplete, verdict.Reason, verdict.Message))
 	s.status.CompletionTime = &s.now
-	return s.event(corev1.EventTypeNormal, "Completed", "Job completed")
+	return s.Event(corev1.EventTypeNormal, "Completed", "Job completed")
 }

@@ -55,20 +55,19 @@ func jobsFor(v reconcile.View, p *corev1.Pod) []reconcile.Key {
 }
 
 // releaseOrphan takes the finalizer from a pod that no Job will count: nobody could delete it else.
-func releaseOrphan(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
-	p := reconcile.Get[*corev1.Pod](v, reconcile.Pods, k.Namespace, k.Name)
-	if p == nil || !tracked(p) {
+func releaseOrphan(s *reconcile.Step, p *corev1.Pod) {
+	if !tracked(p) {
 		return
 	}
 	counted := false
 	if ref := reconcile.ControllerOf(p); ref == nil {
-		counted = len(jobsFor(v, p)) > 0 // one of them adopts it
+		counted = len(jobsFor(s, p)) > 0 // one of them adopts it
 	} else if ref.Kind != jobKind.Kind {
 		counted = true // by whoever put the finalizer there
-	} else if j := reconcile.Get[*batchv1.Job](v, reconcile.Jobs, k.Namespace, ref.Name); j != nil && j.UID == ref.UID {
+	} else if j := reconcile.Get[*batchv1.Job](s, reconcile.Jobs, s.Key.Namespace, ref.Name); j != nil && j.UID == ref.UID {
 		counted = finalCondition(j) == "" || managedElsewhere(j)
 	}
 	if !counted {
-		out.Writes = append(out.Writes, reconcile.WithoutFinalizer(k, reconcile.Pods, p, jobFinalizer))
+		s.Add(reconcile.WithoutFinalizer(s.Key, reconcile.Pods, p, jobFinalizer))
 	}
 }

@@ -111,7 +111,7 @@ func (s *jobStep) rested(indexes []int) (now []int) {
 		}
 	}
 	if len(now) == 0 && !next.IsZero() {
-		s.out.RequeueAt(s.k, next)
+		s.RequeueAt(next)
 	}
 	return now
 }

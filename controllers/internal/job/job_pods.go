@@ -199,7 +199,7 @@ func (s *jobStep) missing() int {
 		return min(n, workload.Burst) // each index waits for itself: see rested
 	}
 	if until := s.backoff(); until.After(s.now.Time) {
-		s.out.RequeueAt(s.k, until)
+		s.RequeueAt(until)
 		return 0
 	}
 	return min(n, workload.Burst)
@@ -258,8 +258,7 @@ func endOf(p *corev1.Pod) time.Time {
 // podWriter makes the writes of pods. When one is refused, the status says what there is without them.
 func (s *jobStep) podWriter() *workload.PodWriter {
 	truth := s.statusWrite()
-	return &workload.PodWriter{Key: s.k, Component: jobComponent, About: reconcile.Reference(s.job, jobKind),
-		Refused: func(string, error) []reconcile.Write { return []reconcile.Write{truth} }}
+	return &workload.PodWriter{Step: s.Step, Refused: func(string, error) []reconcile.Write { return []reconcile.Write{truth} }}
 }
 
 // create makes n pods.
@@ -273,7 +272,7 @@ func (s *jobStep) create(n int) {
 		n = len(free)
 	}
 	ref := reconcile.ControllerRef(s.job, jobKind)
-	s.write(s.podWriter().Create(n, func(i int) *corev1.Pod {
+	s.Add(s.podWriter().Create(n, func(i int) *corev1.Pod {
 		p := workload.PodFromTemplate(&s.job.Spec.Template, s.job, ref)
 		p.Finalizers = append(reconcile.Without(p.Finalizers, jobFinalizer), jobFinalizer)
 		if s.indexed() {
@@ -289,7 +288,7 @@ func (s *jobStep) create(n int) {
 
 // delete ends active pods.
 func (s *jobStep) delete(pods []*corev1.Pod) {
-	s.write(s.podWriter().Delete(pods)...)
+	s.Add(s.podWriter().Delete(pods)...)
 	for _, p := range pods {
 		s.status.Active--
 		*s.status.Terminating++
@@ -304,9 +303,9 @@ func (s *jobStep) letGo(pods []*corev1.Pod) {
 	beside := false
 	for _, p := range pods {
 		if tracked(p) {
-			w := reconcile.WithoutFinalizer(s.k, reconcile.Pods, p, jobFinalizer)
+			w := reconcile.WithoutFinalizer(s.Key, reconcile.Pods, p, jobFinalizer)
 			w.Beside, beside = beside, true
-			s.write(w)
+			s.Add(w)
 		}
 	}
 }

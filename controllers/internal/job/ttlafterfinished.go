@@ -18,28 +18,23 @@ func TTLAfterFinished() reconcile.Controller {
 		Name: "ttl-after-finished-controller",
 		For:  reconcile.Jobs,
 		Keys: reconcile.Watches{reconcile.Jobs: reconcile.Itself},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				j := reconcile.Get[*batchv1.Job](v, reconcile.Jobs, k.Namespace, k.Name)
-				if j == nil || j.DeletionTimestamp != nil || j.Spec.TTLSecondsAfterFinished == nil {
-					continue
-				}
-				end := jobEnd(j)
-				if end.IsZero() {
-					continue
-				}
-				at := end.Add(time.Duration(*j.Spec.TTLSecondsAfterFinished) * time.Second)
-				if at.After(v.Now()) {
-					out.RequeueAt(k, at)
-					continue
-				}
-				w := reconcile.Deletion(k, reconcile.Jobs, j)
-				w.Propagation = string(metav1.DeletePropagationForeground)
-				out.Writes = append(out.Writes, w)
+		Step: reconcile.Each(reconcile.Jobs, func(s *reconcile.Step, j *batchv1.Job) {
+			if j.DeletionTimestamp != nil || j.Spec.TTLSecondsAfterFinished == nil {
+				return
 			}
-			return out
-		},
+			end := jobEnd(j)
+			if end.IsZero() {
+				return
+			}
+			at := end.Add(time.Duration(*j.Spec.TTLSecondsAfterFinished) * time.Second)
+			if at.After(s.Now()) {
+				s.RequeueAt(at)
+				return
+			}
+			w := reconcile.Deletion(s.Key, reconcile.Jobs, j)
+			w.Propagation = string(metav1.DeletePropagationForeground)
+			s.Add(w)
+		}),
 	}
 }
 

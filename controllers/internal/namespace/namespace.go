@@ -54,9 +54,58 @@ func New(others OtherServers, delay time.Duration) reconcile.Controller {
 				return []reconcile.Key{reconcile.NameKey(ns)}
 			},
 		},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			return stepNamespaces(v, keys, others, delay)
-		},
+		Step: reconcile.Each(reconcile.Namespaces, func(s *reconcile.Step, ns *corev1.Namespace) {
+			switch {
+			case ns.DeletionTimestamp == nil || len(ns.Spec.Finalizers) == 0:
+			case delayed(ns, delay, s.Now()):
+				s.Postpone(ns.DeletionTimestamp.Add(delay))
+			default:
+				emptyNamespace(s, ns, others)
+			}
+		}),
+	}
+}
+
+// emptyNamespace does one of the steps.
+func emptyNamespace(s *reconcile.Step, ns *corev1.Namespace, others OtherServers) {
+	var silent []schema.GroupVersion
+	if others != nil {
+		silent = others.Silent()
+	}
+	pods := s.List(reconcile.Pods, ns.Name, nil)
+	if len(pods) > 0 {
+		s.Add(reconcile.DeleteAll(s.Key, s.Registry().Get(reconcile.Pods), pods)...)
+		s.Add(namespaceConditions(s, s.Key, ns, nil, silent)...)
+		return
+	}
+	left := map[*kinds.Resource][]runtime.Object{}
+	seen := map[string]bool{} // core events and those of events.k8s.io are the same rows
+	for _, res := range s.Registry().All() {
+		if !res.Namespaced || res.Prefix == "" || seen[res.Prefix] || !slices.Contains(res.Verbs, "delete") {
+			continue
+		}
+		seen[res.Prefix] = true
+		if objs := s.List(res.GroupResource(), ns.Name, nil); len(objs) > 0 {
+			left[res] = objs
+			if deletes := reconcile.DeleteAll(s.Key, res, objs); len(deletes) > 0 {
+				s.Add(deletes...)
+				s.RequeueAt(s.Now())
+			}
+		}
+	}
+	if len(left) == 0 {
+		s.Add(namespaceConditions(s, s.Key, ns, nil, silent)...)
+		if len(silent) > 0 {
+			s.RequeueAt(s.Now().Add(finalizerPatience))
+			return
+		}
+		s.Add(finalize(s.Context(), s.Key, ns, others))
+		return
+	}
+	stuck := stuckOnFinalizers(left)
+	if len(stuck) > 0 {
+		s.Add(namespaceConditions(s, s.Key, ns, stuck, silent)...)
+		s.RequeueAt(s.Now().Add(finalizerPatience))
 	}
 }
 
@@ -67,65 +116,6 @@ const finalizerPatience = time.Second
 // clock was set back, causes no delay.
 func delayed(ns *corev1.Namespace, delay time.Duration, now time.Time) bool {
 	return now.Sub(ns.DeletionTimestamp.Time).Abs() < delay
-}
-
-func stepNamespaces(v reconcile.View, keys []reconcile.Key, others OtherServers, delay time.Duration) reconcile.Outcome {
-	var out reconcile.Outcome
-	for _, k := range keys {
-		ns := reconcile.Get[*corev1.Namespace](v, reconcile.Namespaces, "", k.Name)
-		if ns == nil || ns.DeletionTimestamp == nil || len(ns.Spec.Finalizers) == 0 {
-			continue
-		}
-		if delayed(ns, delay, v.Now()) {
-			reconcile.Postpone(&out, k, ns.DeletionTimestamp.Add(delay))
-			continue
-		}
-		emptyNamespace(v, k, ns, others, &out)
-	}
-	return out
-}
-
-// emptyNamespace does one of the steps.
-func emptyNamespace(v reconcile.View, k reconcile.Key, ns *corev1.Namespace, others OtherServers, out *reconcile.Outcome) {
-	var silent []schema.GroupVersion
-	if others != nil {
-		silent = others.Silent()
-	}
-	pods := v.List(reconcile.Pods, ns.Name, nil)
-	if len(pods) > 0 {
-		out.Writes = append(out.Writes, reconcile.DeleteAll(k, v.Registry().Get(reconcile.Pods), pods)...)
-		out.Writes = append(out.Writes, namespaceConditions(v, k, ns, nil, silent)...)
-		return
-	}
-	left := map[*kinds.Resource][]runtime.Object{}
-	seen := map[string]bool{} // core events and those of events.k8s.io are the same rows
-	for _, res := range v.Registry().All() {
-		if !res.Namespaced || res.Prefix == "" || seen[res.Prefix] || !slices.Contains(res.Verbs, "delete") {
-			continue
-		}
-		seen[res.Prefix] = true
-		if objs := v.List(res.GroupResource(), ns.Name, nil); len(objs) > 0 {
-			left[res] = objs
-			out.Writes = append(out.Writes, reconcile.DeleteAll(k, res, objs)...)
-		}
-	}
-	if len(left) == 0 {
-		out.Writes = append(out.Writes, namespaceConditions(v, k, ns, nil, silent)...)
-		if len(silent) > 0 {
-			out.RequeueAt(k, v.Now().Add(finalizerPatience))
-			return
-		}
-		out.Writes = append(out.Writes, finalize(v.Context(), k, ns, others))
-		return
-	}
-	if len(out.Writes) > 0 {
-		out.RequeueAt(k, v.Now())
-	}
-	stuck := stuckOnFinalizers(left)
-	if len(stuck) > 0 {
-		out.Writes = append(out.Writes, namespaceConditions(v, k, ns, stuck, silent)...)
-		out.RequeueAt(k, v.Now().Add(finalizerPatience))
-	}
 }
 
 // stuckOnFinalizers keeps what a delete alone does not remove.

@@ -32,20 +32,49 @@ func ResourceQuota() reconcile.Controller {
 		Every: recountPeriod,
 		Keys:  reconcile.Watches{reconcile.ResourceQuotas: changedQuota},
 		Any:   chargedQuotas,
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			out := reconcile.Outcome{Again: map[reconcile.Key]time.Time{}}
-			for _, k := range keys {
-				if k == (reconcile.Key{}) {
-					for _, q := range reconcile.Typed[*corev1.ResourceQuota](v.List(reconcile.ResourceQuotas, "", nil)) {
-						recount(v, reconcile.NameKey(q), q, &out)
-					}
-				} else if q := reconcile.Get[*corev1.ResourceQuota](v, reconcile.ResourceQuotas, k.Namespace, k.Name); q != nil {
-					recount(v, k, q, &out)
-				}
+		Step: reconcile.EachKey(func(s *reconcile.Step) {
+			if s.Key != (reconcile.Key{}) {
+				reconcile.With(s, reconcile.ResourceQuotas, recount)
+				return
 			}
-			return out
-		},
+			for _, q := range s.List(reconcile.ResourceQuotas, "", nil) {
+				reconcile.With(s.For(reconcile.NameKey(q)), reconcile.ResourceQuotas, recount)
+			}
+		}),
 	}
+}
+
+// recount makes the write of what a quota's namespace uses, when that is news.
+func recount(s *reconcile.Step, q *corev1.ResourceQuota) {
+	names := quota.Keys(q.Spec.Hard)
+	used := corev1.ResourceList{}
+	for _, name := range names {
+		used[name] = *resource.NewQuantity(0, resource.DecimalSI)
+	}
+	seen := map[string]bool{}
+	for _, res := range s.Registry().All() {
+		gr := res.GroupResource()
+		if !res.Namespaced || res.Prefix == "" || seen[res.Prefix] || quota.Ignored(gr) || len(quota.Names(gr, names)) == 0 {
+			continue
+		}
+		seen[res.Prefix] = true
+		for _, obj := range s.List(gr, q.Namespace, nil) {
+			if quota.Matches(q, gr, obj) {
+				used = quota.Add(used, quota.Mask(quota.Usage(gr, obj, s.Now()), names))
+			}
+		}
+	}
+	if equality.Semantic.DeepEqual(q.Status.Hard, q.Spec.Hard) && equality.Semantic.DeepEqual(q.Status.Used, used) {
+		return
+	}
+	s.RequeueAt(s.Now().Add(chargePatience))
+	s.Add(reconcile.Mutation(s.Key, reconcile.ResourceQuotas, "status", q, func(now *corev1.ResourceQuota) error {
+		if now.ResourceVersion != q.ResourceVersion {
+			return reconcile.Conflict(reconcile.ResourceQuotas, q.Name, "it was charged since it was counted")
+		}
+		now.Status.Hard, now.Status.Used = q.Spec.Hard.DeepCopy(), used
+		return nil
+	}))
 }
 
 // changedQuota wakes a quota whose limits are new.
@@ -75,37 +104,4 @@ func chargedQuotas(v reconcile.View, c reconcile.Object) []reconcile.Key {
 		keys = append(keys, reconcile.NameKey(q))
 	}
 	return keys
-}
-
-// recount makes the write of what a quota's namespace uses, when that is news.
-func recount(v reconcile.View, k reconcile.Key, q *corev1.ResourceQuota, out *reconcile.Outcome) {
-	names := quota.Keys(q.Spec.Hard)
-	used := corev1.ResourceList{}
-	for _, name := range names {
-		used[name] = *resource.NewQuantity(0, resource.DecimalSI)
-	}
-	seen := map[string]bool{}
-	for _, res := range v.Registry().All() {
-		gr := res.GroupResource()
-		if !res.Namespaced || res.Prefix == "" || seen[res.Prefix] || quota.Ignored(gr) || len(quota.Names(gr, names)) == 0 {
-			continue
-		}
-		seen[res.Prefix] = true
-		for _, obj := range v.List(gr, q.Namespace, nil) {
-			if quota.Matches(q, gr, obj) {
-				used = quota.Add(used, quota.Mask(quota.Usage(gr, obj, v.Now()), names))
-			}
-		}
-	}
-	if equality.Semantic.DeepEqual(q.Status.Hard, q.Spec.Hard) && equality.Semantic.DeepEqual(q.Status.Used, used) {
-		return
-	}
-	out.Again[k] = v.Now().Add(chargePatience)
-	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.ResourceQuotas, "status", q, func(now *corev1.ResourceQuota) error {
-		if now.ResourceVersion != q.ResourceVersion {
-			return reconcile.Conflict(reconcile.ResourceQuotas, q.Name, "it was charged since it was counted")
-		}
-		now.Status.Hard, now.Status.Used = q.Spec.Hard.DeepCopy(), used
-		return nil
-	}))
 }

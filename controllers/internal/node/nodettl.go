@@ -17,23 +17,12 @@ func NodeTTL() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "ttl-controller", Account: "ttl-controller",
 		Keys: reconcile.Watches{reconcile.Nodes: reconcile.Itself},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			want := ""
-			for _, k := range keys {
-				n := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", k.Name)
-				if n == nil {
-					continue
-				}
-				if want == "" {
-					want = strconv.Itoa(secondsFor(len(v.List(reconcile.Nodes, "", nil))))
-				}
-				if n.Annotations[corev1.ObjectTTLAnnotationKey] != want {
-					out.Writes = append(out.Writes, annotateTTL(k, n, want))
-				}
+		Step: reconcile.Each(reconcile.Nodes, func(s *reconcile.Step, n *corev1.Node) {
+			want := strconv.Itoa(secondsFor(len(s.List(reconcile.Nodes, "", nil))))
+			if n.Annotations[corev1.ObjectTTLAnnotationKey] != want {
+				s.Add(annotateTTL(s.Key, n, want))
 			}
-			return out
-		},
+		}),
 	}
 }
 

@@ -22,20 +22,35 @@ func TaintEviction() reconcile.Controller {
 		Name:    "taint-eviction-controller",
 		Account: "node-controller",
 		Keys:    reconcile.Watches{reconcile.Pods: taintedPodKeys, reconcile.Nodes: taintedNodeKeys},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				p := reconcile.Get[*corev1.Pod](v, reconcile.Pods, k.Namespace, k.Name)
-				if p == nil || p.Spec.NodeName == "" || p.DeletionTimestamp != nil {
-					continue
-				}
-				if n := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", p.Spec.NodeName); n != nil {
-					evictTainted(v, k, p, n, &out)
-				}
+		Step: reconcile.Each(reconcile.Pods, func(s *reconcile.Step, p *corev1.Pod) {
+			if p.Spec.NodeName == "" || p.DeletionTimestamp != nil {
+				return
 			}
-			return out
-		},
+			if n := reconcile.Get[*corev1.Node](s, reconcile.Nodes, "", p.Spec.NodeName); n != nil {
+				evictTainted(s, p, n)
+			}
+		}),
 	}
+}
+
+// evictTainted deletes the pod when it is time, or asks to be called then.
+func evictTainted(s *reconcile.Step, p *corev1.Pod, n *corev1.Node) {
+	taints := noExecute(n)
+	if len(taints) == 0 {
+		return
+	}
+	until, bounded := toleratedUntil(p, taints, s.Now())
+	if !bounded {
+		return
+	}
+	if until.After(s.Now()) {
+		s.RequeueAt(until)
+		return
+	}
+	s.Add(reconcile.NewEvent(s.Key, "taint-eviction-controller",
+		corev1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: p.Namespace, Name: p.Name, UID: p.UID},
+		corev1.EventTypeNormal, "TaintManagerEviction", fmt.Sprintf("Marking for deletion Pod %s/%s", p.Namespace, p.Name)))
+	s.Add(disrupt(s, s.Key, p, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint"), reconcile.Deletion(s.Key, reconcile.Pods, p))
 }
 
 // noExecute gives the taints that send pods off.
@@ -111,26 +126,6 @@ func toleratedUntil(p *corev1.Pod, taints []corev1.Taint, now time.Time) (until 
 		}
 	}
 	return until, ok
-}
-
-// evictTainted deletes the pod when it is time, or asks to be called then.
-func evictTainted(v reconcile.View, k reconcile.Key, p *corev1.Pod, n *corev1.Node, out *reconcile.Outcome) {
-	taints := noExecute(n)
-	if len(taints) == 0 {
-		return
-	}
-	until, bounded := toleratedUntil(p, taints, v.Now())
-	if !bounded {
-		return
-	}
-	if until.After(v.Now()) {
-		out.RequeueAt(k, until)
-		return
-	}
-	out.Writes = append(out.Writes, reconcile.NewEvent(k, "taint-eviction-controller",
-		corev1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: p.Namespace, Name: p.Name, UID: p.UID},
-		corev1.EventTypeNormal, "TaintManagerEviction", fmt.Sprintf("Marking for deletion Pod %s/%s", p.Namespace, p.Name)))
-	out.Writes = append(out.Writes, disrupt(v, k, p, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint"), reconcile.Deletion(k, reconcile.Pods, p))
 }
 
 // disrupt makes the write of the condition that tells why a pod is being deleted by the cluster, not by a user.

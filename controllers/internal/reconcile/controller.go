@@ -113,6 +113,8 @@ type Outcome struct {
 	Again map[Key]time.Time
 
 	postponed []Key // keys in Again that Settled waits for
+	panicked  []Key // keys that Each could not plan
+	err       error // their panics
 }
 
 // RequeueAt schedules another step for k. If it is called more than once, the earliest time applies.
@@ -123,12 +125,6 @@ func (o *Outcome) RequeueAt(k Key, at time.Time) {
 	if old, ok := o.Again[k]; !ok || at.Before(old) {
 		o.Again[k] = at
 	}
-}
-
-// Postpone requeues a key whose work is certain to happen soon. Unlike other timers, it keeps Settled waiting.
-func Postpone(o *Outcome, k Key, until time.Time) {
-	o.RequeueAt(k, until)
-	o.postponed = append(o.postponed, k)
 }
 
 // Write is one write of an Outcome. Writes of one key run in order, and when one

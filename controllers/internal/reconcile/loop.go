@@ -181,7 +181,7 @@ func (l *loop) pass(ctx context.Context) (bool, error) {
 // errPanicked is a Step that did.
 var errPanicked = errors.New("the controller panicked")
 
-// act calls Step and submits what it wants. When it panics, halves of the keys are tried, and halves of those: so
+// act calls Step and submits what it wants. When one that does not use Each panics, halves of the keys are tried, and halves of those: so
 // the key that cannot be served is found in a few steps, and its neighbours are served. A Step has no memory, so it may be asked again.
 func (l *loop) act(ctx context.Context, keys []Key) error {
 	out, causes, err := l.step(ctx, keys)
@@ -195,6 +195,9 @@ func (l *loop) act(ctx context.Context, keys []Key) error {
 		return err
 	}
 	failed := l.submit(ctx, out.Writes, causes)
+	for _, k := range out.panicked {
+		failed[k] = true
+	}
 	for _, k := range keys {
 		if !failed[k] {
 			delete(l.failures, k)
@@ -209,7 +212,7 @@ func (l *loop) act(ctx context.Context, keys []Key) error {
 	for k, t := range out.Again {
 		l.remind(k, timer{at: t})
 	}
-	return nil
+	return out.err
 }
 
 // step calls Step with a view of now. A panic of a controller is its error, not the server's end.

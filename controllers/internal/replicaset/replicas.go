@@ -21,9 +21,7 @@ import (
 type replicaCount struct {
 	set       *appsv1.ReplicaSet // shared: not to be changed
 	gvk       schema.GroupVersionKind
-	gr        schema.GroupResource
-	component string // of events
-	countGone bool   // report terminating pods
+	countGone bool // report terminating pods
 	selector  labels.Selector
 	// write makes the write that stores a status.
 	write func(status appsv1.ReplicaSetStatus) reconcile.Write
@@ -31,24 +29,10 @@ type replicaCount struct {
 	related func() []*corev1.Pod
 }
 
-// step decides for one owner.
-func (rc *replicaCount) step(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
-	pods, terminating := rc.claim(v, k, out)
-	if rc.set.DeletionTimestamp == nil {
-		rc.adjust(v, k, pods, terminating, out)
-	}
-	now := v.Now()
-	status := rc.status(pods, terminating, nil, now)
-	if !sameReplicaStatus(rc.set, status) {
-		out.Writes = append(out.Writes, rc.write(status))
-	}
-	rc.wakeForAvailability(k, pods, now, out)
-}
-
 // claim gives the owner's active pods, and those on their way out. Pods that are not active are left as they are.
-func (rc *replicaCount) claim(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) (active, terminating []*corev1.Pod) {
-	for _, p := range workload.Claim(v, k, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: rc.set, Kind: rc.gvk, Selector: rc.selector,
-		Spared: func(p *corev1.Pod) bool { return !workload.PodActive(p) }}, out) {
+func (rc *replicaCount) claim(s *reconcile.Step) (active, terminating []*corev1.Pod) {
+	for _, p := range workload.Claim(s, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: rc.set, Kind: rc.gvk, Selector: rc.selector,
+		Spared: func(p *corev1.Pod) bool { return !workload.PodActive(p) }}) {
 		switch {
 		case workload.PodActive(p):
 			active = append(active, p)
@@ -60,20 +44,20 @@ func (rc *replicaCount) claim(v reconcile.View, k reconcile.Key, out *reconcile.
 }
 
 // adjust creates or deletes pods.
-func (rc *replicaCount) adjust(v reconcile.View, k reconcile.Key, pods, terminating []*corev1.Pod, out *reconcile.Outcome) {
+func (rc *replicaCount) adjust(s *reconcile.Step, pods, terminating []*corev1.Pod) {
 	diff := len(pods) - int(*rc.set.Spec.Replicas)
-	w := workload.PodWriter{Key: k, Component: rc.component, About: reconcile.Reference(rc.set, rc.gvk), Refused: func(reason string, err error) []reconcile.Write {
+	w := workload.PodWriter{Step: s, Refused: func(reason string, err error) []reconcile.Write {
 		return []reconcile.Write{rc.write(rc.status(pods, terminating, &appsv1.ReplicaSetCondition{
 			Type: appsv1.ReplicaSetReplicaFailure, Status: corev1.ConditionTrue, Reason: reason, Message: err.Error(),
-			LastTransitionTime: metav1.NewTime(v.Now()),
-		}, v.Now()))}
+			LastTransitionTime: metav1.NewTime(s.Now()),
+		}, s.Now()))}
 	}}
 	if diff < 0 {
 		ref := reconcile.ControllerRef(rc.set, rc.gvk)
-		out.Writes = append(out.Writes, w.Create(min(-diff, workload.Burst), func(int) *corev1.Pod { return workload.PodFromTemplate(&rc.set.Spec.Template, rc.set, ref) })...)
+		s.Add(w.Create(min(-diff, workload.Burst), func(int) *corev1.Pod { return workload.PodFromTemplate(&rc.set.Spec.Template, rc.set, ref) })...)
 	}
 	if diff > 0 {
-		out.Writes = append(out.Writes, w.Delete(rc.choose(pods, min(diff, workload.Burst), v.Now()))...)
+		s.Add(w.Delete(rc.choose(pods, min(diff, workload.Burst), s.Now()))...)
 	}
 }
 
@@ -125,7 +109,7 @@ func (rc *replicaCount) status(pods, terminating []*corev1.Pod, failure *appsv1.
 }
 
 // wakeForAvailability asks to be called when the next ready pod becomes available.
-func (rc *replicaCount) wakeForAvailability(k reconcile.Key, pods []*corev1.Pod, now time.Time, out *reconcile.Outcome) {
+func (rc *replicaCount) wakeForAvailability(s *reconcile.Step, pods []*corev1.Pod, now time.Time) {
 	if rc.set.Spec.MinReadySeconds == 0 {
 		return
 	}
@@ -135,7 +119,7 @@ func (rc *replicaCount) wakeForAvailability(k reconcile.Key, pods []*corev1.Pod,
 		}
 		at := workload.AvailableAt(p, rc.set.Spec.MinReadySeconds)
 		if at.After(now) {
-			out.RequeueAt(k, at)
+			s.RequeueAt(at)
 		}
 	}
 }

@@ -22,8 +22,40 @@ func New() reconcile.Controller {
 			reconcile.ReplicaSets: reconcile.Itself,
 			reconcile.Pods:        workload.PodOwnerKeys("ReplicaSet", replicaSetsFor),
 		},
-		Step: stepReplicaSets,
+		Step: reconcile.Each(reconcile.ReplicaSets, syncReplicaSet),
 	}
+}
+
+func syncReplicaSet(s *reconcile.Step, rs *appsv1.ReplicaSet) {
+	if rs.Spec.Replicas == nil {
+		return
+	}
+	s.EventSource("replicaset-controller", workload.ReplicaSetKind)
+	rc := &replicaCount{
+		set: rs, gvk: workload.ReplicaSetKind, countGone: true, selector: reconcile.SelectorOf(rs.Spec.Selector),
+		write: func(status appsv1.ReplicaSetStatus) reconcile.Write {
+			return reconcile.Mutation(s.Key, reconcile.ReplicaSets, "status", rs, func(now *appsv1.ReplicaSet) error {
+				now.Status = status
+				return nil
+			})
+		},
+		related: func() []*corev1.Pod { return siblingPods(s, rs) },
+	}
+	rc.step(s)
+}
+
+// step claims the owner's pods, creates or deletes some to match spec.replicas, and updates the status.
+func (rc *replicaCount) step(s *reconcile.Step) {
+	pods, terminating := rc.claim(s)
+	if rc.set.DeletionTimestamp == nil {
+		rc.adjust(s, pods, terminating)
+	}
+	now := s.Now()
+	status := rc.status(pods, terminating, nil, now)
+	if !sameReplicaStatus(rc.set, status) {
+		s.Add(rc.write(status))
+	}
+	rc.wakeForAvailability(s, pods, now)
 }
 
 // replicaSetsFor finds who may adopt a pod.
@@ -36,28 +68,6 @@ func replicaSetsFor(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
 		}
 	}
 	return keys
-}
-
-func stepReplicaSets(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-	var out reconcile.Outcome
-	for _, k := range keys {
-		rs := reconcile.Get[*appsv1.ReplicaSet](v, reconcile.ReplicaSets, k.Namespace, k.Name)
-		if rs == nil || rs.Spec.Replicas == nil {
-			continue
-		}
-		rc := &replicaCount{
-			set: rs, gvk: workload.ReplicaSetKind, gr: reconcile.ReplicaSets, component: "replicaset-controller", countGone: true, selector: reconcile.SelectorOf(rs.Spec.Selector),
-			write: func(s appsv1.ReplicaSetStatus) reconcile.Write {
-				return reconcile.Mutation(k, reconcile.ReplicaSets, "status", rs, func(now *appsv1.ReplicaSet) error {
-					now.Status = s
-					return nil
-				})
-			},
-			related: func() []*corev1.Pod { return siblingPods(v, rs) },
-		}
-		rc.step(v, k, &out)
-	}
-	return out
 }
 
 // siblingPods gives the pods of all ReplicaSets of rs's owner.

@@ -26,8 +26,26 @@ func ReplicationController() reconcile.Controller {
 			reconcile.ReplicationControllers: reconcile.Itself,
 			reconcile.Pods:                   workload.PodOwnerKeys("ReplicationController", replicationControllersFor),
 		},
-		Step: stepReplicationControllers,
+		Step: reconcile.Each(reconcile.ReplicationControllers, syncReplicationController),
 	}
+}
+
+func syncReplicationController(s *reconcile.Step, c *corev1.ReplicationController) {
+	if c.Spec.Replicas == nil || c.Spec.Template == nil {
+		return
+	}
+	s.EventSource("replication-controller", replicationControllerKind)
+	rc := &replicaCount{
+		set: asReplicaSet(c), gvk: replicationControllerKind, selector: labels.SelectorFromSet(c.Spec.Selector),
+		write: func(status appsv1.ReplicaSetStatus) reconcile.Write {
+			return reconcile.Mutation(s.Key, reconcile.ReplicationControllers, "status", c, func(now *corev1.ReplicationController) error {
+				now.Status = asControllerStatus(status)
+				return nil
+			})
+		},
+		related: func() []*corev1.Pod { return reconcile.Typed[*corev1.Pod](s.Owned(reconcile.Pods, c.UID)) },
+	}
+	rc.step(s)
 }
 
 // replicationControllersFor finds who may adopt a pod.
@@ -39,29 +57,6 @@ func replicationControllersFor(v reconcile.View, pod *corev1.Pod) []reconcile.Ke
 		}
 	}
 	return keys
-}
-
-func stepReplicationControllers(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-	var out reconcile.Outcome
-	for _, k := range keys {
-		c := reconcile.Get[*corev1.ReplicationController](v, reconcile.ReplicationControllers, k.Namespace, k.Name)
-		if c == nil || c.Spec.Replicas == nil || c.Spec.Template == nil {
-			continue
-		}
-		rc := &replicaCount{
-			set: asReplicaSet(c), gvk: replicationControllerKind, gr: reconcile.ReplicationControllers,
-			component: "replication-controller", selector: labels.SelectorFromSet(c.Spec.Selector),
-			write: func(s appsv1.ReplicaSetStatus) reconcile.Write {
-				return reconcile.Mutation(k, reconcile.ReplicationControllers, "status", c, func(now *corev1.ReplicationController) error {
-					now.Status = asControllerStatus(s)
-					return nil
-				})
-			},
-			related: func() []*corev1.Pod { return reconcile.Typed[*corev1.Pod](v.Owned(reconcile.Pods, c.UID)) },
-		}
-		rc.step(v, k, &out)
-	}
-	return out
 }
 
 // asReplicaSet shows a ReplicationController as a ReplicaSet.

@@ -33,14 +33,63 @@ func EndpointsController() reconcile.Controller {
 		Name:    "endpoints-controller",
 		Account: "endpoint-controller",
 		Keys:    reconcile.Watches{reconcile.Services: reconcile.Itself, reconcile.Pods: servicePodKeys, reconcile.Endpoints: endpointsKeys},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				syncEndpoints(v, k, &out)
-			}
-			return out
-		},
+		Step:    reconcile.EachKey(syncEndpoints),
 	}
+}
+
+// syncEndpoints brings the Endpoints of a Service to what its pods are.
+func syncEndpoints(s *reconcile.Step) {
+	svc := reconcile.Get[*corev1.Service](s, reconcile.Services, s.Key.Namespace, s.Key.Name)
+	have := reconcile.Get[*corev1.Endpoints](s, reconcile.Endpoints, s.Key.Namespace, s.Key.Name)
+	if svc == nil {
+		if have != nil && have.Annotations[leaderAnnotation] == "" {
+			s.Add(reconcile.Deletion(s.Key, reconcile.Endpoints, have))
+		}
+		return
+	}
+	if !endpointsWanted(svc) {
+		return
+	}
+	pods := selectedPods(s, svc)
+	subsets, cut := cutSubsets(packSubsets(svc, pods))
+	labels := maps.Clone(svc.Labels)
+	if labels == nil {
+		labels = map[string]string{}
+	}
+	delete(labels, corev1.IsHeadlessService)
+	if headless(svc) {
+		labels[corev1.IsHeadlessService] = ""
+	}
+	labels[managedBy] = endpointsManager
+	if have != nil && equality.Semantic.DeepEqual(have.Subsets, subsets) && equality.Semantic.DeepEqual(have.Labels, labels) {
+		return
+	}
+	fill := func(e *corev1.Endpoints) {
+		e.Labels, e.Subsets = labels, subsets
+		if e.Annotations == nil {
+			e.Annotations = map[string]string{}
+		}
+		e.Annotations[corev1.EndpointsLastChangeTriggerTime] = triggerTime(svc, pods)
+		delete(e.Annotations, corev1.EndpointsOverCapacity)
+		if cut {
+			e.Annotations[corev1.EndpointsOverCapacity] = "truncated"
+		}
+	}
+	if have == nil {
+		e := &corev1.Endpoints{
+			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Endpoints"},
+			ObjectMeta: metav1.ObjectMeta{Name: svc.Name, Namespace: svc.Namespace},
+		}
+		fill(e)
+		w := reconcile.Creation(s.Key, reconcile.Endpoints, e)
+		w.Ignore = reconcile.Terminating
+		s.Add(w)
+		return
+	}
+	s.Add(reconcile.Mutation(s.Key, reconcile.Endpoints, "", have, func(now *corev1.Endpoints) error {
+		fill(now)
+		return nil
+	}))
 }
 
 // endpointsKeys wakes for Endpoints that went, and at the first pass for own ones, whose Service may have gone meanwhile.
@@ -54,61 +103,6 @@ func endpointsKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 
 // leaderAnnotation marks Endpoints that are a lock of an old kind, which no Service owns.
 const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader"
-
-// syncEndpoints brings the Endpoints of a Service to what its pods are.
-func syncEndpoints(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
-	s := reconcile.Get[*corev1.Service](v, reconcile.Services, k.Namespace, k.Name)
-	have := reconcile.Get[*corev1.Endpoints](v, reconcile.Endpoints, k.Namespace, k.Name)
-	if s == nil {
-		if have != nil && have.Annotations[leaderAnnotation] == "" {
-			out.Writes = append(out.Writes, reconcile.Deletion(k, reconcile.Endpoints, have))
-		}
-		return
-	}
-	if !endpointsWanted(s) {
-		return
-	}
-	pods := selectedPods(v, s)
-	subsets, cut := cutSubsets(packSubsets(s, pods))
-	labels := maps.Clone(s.Labels)
-	if labels == nil {
-		labels = map[string]string{}
-	}
-	delete(labels, corev1.IsHeadlessService)
-	if headless(s) {
-		labels[corev1.IsHeadlessService] = ""
-	}
-	labels[managedBy] = endpointsManager
-	if have != nil && equality.Semantic.DeepEqual(have.Subsets, subsets) && equality.Semantic.DeepEqual(have.Labels, labels) {
-		return
-	}
-	fill := func(e *corev1.Endpoints) {
-		e.Labels, e.Subsets = labels, subsets
-		if e.Annotations == nil {
-			e.Annotations = map[string]string{}
-		}
-		e.Annotations[corev1.EndpointsLastChangeTriggerTime] = triggerTime(s, pods)
-		delete(e.Annotations, corev1.EndpointsOverCapacity)
-		if cut {
-			e.Annotations[corev1.EndpointsOverCapacity] = "truncated"
-		}
-	}
-	if have == nil {
-		e := &corev1.Endpoints{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Endpoints"},
-			ObjectMeta: metav1.ObjectMeta{Name: s.Name, Namespace: s.Namespace},
-		}
-		fill(e)
-		w := reconcile.Creation(k, reconcile.Endpoints, e)
-		w.Ignore = reconcile.Terminating
-		out.Writes = append(out.Writes, w)
-		return
-	}
-	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.Endpoints, "", have, func(now *corev1.Endpoints) error {
-		fill(now)
-		return nil
-	}))
-}
 
 // packAddress is an address with its readiness.
 type packAddress struct {

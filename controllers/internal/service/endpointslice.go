@@ -39,17 +39,42 @@ func EndpointSlice() reconcile.Controller {
 			reconcile.EndpointSlices: sliceKeys(sliceManager),
 			reconcile.Nodes:          zoneKeys,
 		},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				s := reconcile.Get[*corev1.Service](v, reconcile.Services, k.Namespace, k.Name)
-				if s != nil && endpointsWanted(s) && s.DeletionTimestamp == nil {
-					syncSlices(v, k, s, &out)
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.Services, syncSlices),
 	}
+}
+
+// syncSlices brings the slices of a Service to what its pods are.
+func syncSlices(s *reconcile.Step, svc *corev1.Service) {
+	if !endpointsWanted(svc) || svc.DeletionTimestamp != nil {
+		return
+	}
+	pods := selectedPods(s, svc)
+	groups := groupEndpoints(s, svc, pods)
+	w := &sliceWriter{Step: s, s: svc, labels: sliceLabels(svc), trigger: triggerTime(svc, pods)}
+	have := map[string][]*discoveryv1.EndpointSlice{}
+	for _, slice := range reconcile.Typed[*discoveryv1.EndpointSlice](s.List(reconcile.EndpointSlices, svc.Namespace, labels.SelectorFromSet(labels.Set{
+		discoveryv1.LabelServiceName: svc.Name, discoveryv1.LabelManagedBy: sliceManager,
+	}))) {
+		if !metav1.IsControlledBy(slice, svc) {
+			w.spare = append(w.spare, slice) // of an earlier Service of this name
+			continue
+		}
+		key := groupKey(slice.AddressType, slice.Ports)
+		have[key] = append(have[key], slice)
+	}
+	keys := make([]string, 0, len(groups))
+	for key := range groups {
+		keys = append(keys, key)
+	}
+	sort.Strings(keys)
+	for _, key := range keys {
+		w.fill(groups[key], have[key])
+		delete(have, key)
+	}
+	for _, key := range reconcile.SortedKeys(have) {
+		w.spare = append(w.spare, have[key]...)
+	}
+	w.finish()
 }
 
 // sliceKeys maps a slice of one manager to its Service.
@@ -88,37 +113,6 @@ type sliceGroup struct {
 	family    discoveryv1.AddressType
 	ports     []discoveryv1.EndpointPort
 	endpoints []discoveryv1.Endpoint
-}
-
-// syncSlices brings the slices of a Service to what its pods are.
-func syncSlices(v reconcile.View, k reconcile.Key, s *corev1.Service, out *reconcile.Outcome) {
-	pods := selectedPods(v, s)
-	groups := groupEndpoints(v, s, pods)
-	w := &sliceWriter{k: k, s: s, labels: sliceLabels(s), trigger: triggerTime(s, pods), out: out}
-	have := map[string][]*discoveryv1.EndpointSlice{}
-	for _, slice := range reconcile.Typed[*discoveryv1.EndpointSlice](v.List(reconcile.EndpointSlices, s.Namespace, labels.SelectorFromSet(labels.Set{
-		discoveryv1.LabelServiceName: s.Name, discoveryv1.LabelManagedBy: sliceManager,
-	}))) {
-		if !metav1.IsControlledBy(slice, s) {
-			w.spare = append(w.spare, slice) // of an earlier Service of this name
-			continue
-		}
-		key := groupKey(slice.AddressType, slice.Ports)
-		have[key] = append(have[key], slice)
-	}
-	keys := make([]string, 0, len(groups))
-	for key := range groups {
-		keys = append(keys, key)
-	}
-	sort.Strings(keys)
-	for _, key := range keys {
-		w.fill(groups[key], have[key])
-		delete(have, key)
-	}
-	for _, key := range reconcile.SortedKeys(have) {
-		w.spare = append(w.spare, have[key]...)
-	}
-	w.finish()
 }
 
 // groupEndpoints makes the endpoints, by address type and ports. Without any there is one empty group for each
@@ -230,13 +224,12 @@ func sliceLabels(s *corev1.Service) map[string]string {
 
 // sliceWriter collects what to do with the slices of one Service.
 type sliceWriter struct {
-	k       reconcile.Key
+	*reconcile.Step
 	s       *corev1.Service
 	labels  map[string]string
 	trigger string
 	spare   []*discoveryv1.EndpointSlice // no longer of use
 	created []*discoveryv1.EndpointSlice
-	out     *reconcile.Outcome
 }
 
 // fill distributes the endpoints of a group over its slices.
@@ -316,14 +309,14 @@ func endpointID(e discoveryv1.Endpoint) string {
 
 // update makes the write of a changed slice.
 func (w *sliceWriter) update(slice *discoveryv1.EndpointSlice, ports []discoveryv1.EndpointPort, endpoints []discoveryv1.Endpoint) {
-	u := reconcile.Mutation(w.k, reconcile.EndpointSlices, "", slice, func(now *discoveryv1.EndpointSlice) error {
+	u := reconcile.Mutation(w.Key, reconcile.EndpointSlices, "", slice, func(now *discoveryv1.EndpointSlice) error {
 		now.Labels = maps.Clone(w.labels)
 		now.Ports, now.Endpoints = ports, endpoints
 		w.stamp(now)
 		return nil
 	})
 	u.Beside = true
-	w.out.Writes = append(w.out.Writes, u)
+	w.Add(u)
 }
 
 // create remembers a slice to be made.
@@ -356,15 +349,15 @@ func (w *sliceWriter) finish() {
 			w.spare = append(w.spare[:i:i], w.spare[i+1:]...)
 			continue
 		}
-		c := reconcile.Creation(w.k, reconcile.EndpointSlices, slice)
+		c := reconcile.Creation(w.Key, reconcile.EndpointSlices, slice)
 		c.Ignore = reconcile.Terminating
 		c.Beside = true
-		w.out.Writes = append(w.out.Writes, c)
+		w.Add(c)
 	}
 	for _, slice := range w.spare {
-		d := reconcile.Deletion(w.k, reconcile.EndpointSlices, slice)
+		d := reconcile.Deletion(w.Key, reconcile.EndpointSlices, slice)
 		d.Beside = true
-		w.out.Writes = append(w.out.Writes, d)
+		w.Add(d)
 	}
 }
 

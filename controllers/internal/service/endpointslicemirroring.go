@@ -27,13 +27,36 @@ func EndpointSliceMirroring() reconcile.Controller {
 		Name:    "endpointslice-mirroring-controller",
 		Account: "endpointslicemirroring-controller",
 		Keys:    reconcile.Watches{reconcile.Endpoints: reconcile.Itself, reconcile.Services: reconcile.Itself, reconcile.EndpointSlices: sliceKeys(mirrorManager)},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				mirrorEndpoints(v, k, &out)
-			}
-			return out
-		},
+		Step:    reconcile.EachKey(mirrorEndpoints),
+	}
+}
+
+// mirrorEndpoints brings the slices to what the Endpoints say: one slice for each set of ports and address family.
+func mirrorEndpoints(s *reconcile.Step) {
+	have := map[string]*discoveryv1.EndpointSlice{}
+	var spare []*discoveryv1.EndpointSlice
+	for _, slice := range reconcile.Typed[*discoveryv1.EndpointSlice](s.List(reconcile.EndpointSlices, s.Key.Namespace, labels.SelectorFromSet(labels.Set{
+		discoveryv1.LabelServiceName: s.Key.Name, discoveryv1.LabelManagedBy: mirrorManager,
+	}))) {
+		key := groupKey(slice.AddressType, slice.Ports)
+		if have[key] != nil {
+			spare = append(spare, slice)
+		} else {
+			have[key] = slice
+		}
+	}
+	if e := mirrored(s, s.Key); e != nil {
+		groups := mirrorGroups(e)
+		for _, key := range reconcile.SortedKeys(groups) {
+			mirrorGroup(s, e, groups[key], have[key])
+			delete(have, key)
+		}
+	}
+	for _, key := range reconcile.SortedKeys(have) {
+		spare = append(spare, have[key])
+	}
+	for _, slice := range spare {
+		s.Add(reconcile.Deletion(s.Key, reconcile.EndpointSlices, slice))
 	}
 }
 
@@ -46,35 +69,6 @@ func mirrored(v reconcile.View, k reconcile.Key) *corev1.Endpoints {
 		return nil
 	}
 	return e
-}
-
-// mirrorEndpoints brings the slices to what the Endpoints say: one slice for each set of ports and address family.
-func mirrorEndpoints(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
-	have := map[string]*discoveryv1.EndpointSlice{}
-	var spare []*discoveryv1.EndpointSlice
-	for _, slice := range reconcile.Typed[*discoveryv1.EndpointSlice](v.List(reconcile.EndpointSlices, k.Namespace, labels.SelectorFromSet(labels.Set{
-		discoveryv1.LabelServiceName: k.Name, discoveryv1.LabelManagedBy: mirrorManager,
-	}))) {
-		key := groupKey(slice.AddressType, slice.Ports)
-		if have[key] != nil {
-			spare = append(spare, slice)
-		} else {
-			have[key] = slice
-		}
-	}
-	if e := mirrored(v, k); e != nil {
-		groups := mirrorGroups(e)
-		for _, key := range reconcile.SortedKeys(groups) {
-			mirrorGroup(k, e, groups[key], have[key], out)
-			delete(have, key)
-		}
-	}
-	for _, key := range reconcile.SortedKeys(have) {
-		spare = append(spare, have[key])
-	}
-	for _, slice := range spare {
-		out.Writes = append(out.Writes, reconcile.Deletion(k, reconcile.EndpointSlices, slice))
-	}
 }
 
 // mirrorGroups turns subsets into groups.
@@ -114,7 +108,7 @@ func mirrorGroups(e *corev1.Endpoints) map[string]*sliceGroup {
 }
 
 // mirrorGroup creates or updates the slice of a group.
-func mirrorGroup(k reconcile.Key, e *corev1.Endpoints, g *sliceGroup, have *discoveryv1.EndpointSlice, out *reconcile.Outcome) {
+func mirrorGroup(s *reconcile.Step, e *corev1.Endpoints, g *sliceGroup, have *discoveryv1.EndpointSlice) {
 	const most = 1000
 	if len(g.endpoints) > most {
 		g.endpoints = g.endpoints[:most]
@@ -127,7 +121,7 @@ func mirrorGroup(k reconcile.Key, e *corev1.Endpoints, g *sliceGroup, have *disc
 	delete(annotations, corev1.EndpointsLastChangeTriggerTime)
 	delete(annotations, corev1.LastAppliedConfigAnnotation)
 	if have == nil {
-		w := reconcile.Creation(k, reconcile.EndpointSlices, &discoveryv1.EndpointSlice{
+		w := reconcile.Creation(s.Key, reconcile.EndpointSlices, &discoveryv1.EndpointSlice{
 			TypeMeta: metav1.TypeMeta{APIVersion: "discovery.k8s.io/v1", Kind: "EndpointSlice"},
 			ObjectMeta: metav1.ObjectMeta{
 				GenerateName: e.Name + "-", Namespace: e.Namespace, Labels: labels, Annotations: annotations,
@@ -136,14 +130,14 @@ func mirrorGroup(k reconcile.Key, e *corev1.Endpoints, g *sliceGroup, have *disc
 			AddressType: g.family, Ports: g.ports, Endpoints: g.endpoints,
 		})
 		w.Ignore = reconcile.Terminating
-		out.Writes = append(out.Writes, w)
+		s.Add(w)
 		return
 	}
 	if equality.Semantic.DeepEqual(have.Endpoints, g.endpoints) && equality.Semantic.DeepEqual(have.Labels, labels) &&
 		equality.Semantic.DeepEqual(have.Annotations, annotations) {
 		return
 	}
-	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.EndpointSlices, "", have, func(now *discoveryv1.EndpointSlice) error {
+	s.Add(reconcile.Mutation(s.Key, reconcile.EndpointSlices, "", have, func(now *discoveryv1.EndpointSlice) error {
 		now.Labels, now.Annotations, now.Endpoints = labels, annotations, g.endpoints
 		return nil
 	}))

@@ -35,15 +35,30 @@ func ServiceCIDR() reconcile.Controller {
 			},
 			reconcile.IPAddresses: goingCIDRs,
 		},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if c := reconcile.Get[*networkingv1.ServiceCIDR](v, reconcile.ServiceCIDRs, "", k.Name); c != nil {
-					stepCIDR(v, k, c, &out)
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.ServiceCIDRs, stepCIDR),
+	}
+}
+
+// stepCIDR does the next thing for a range: the finalizer, the condition, the end.
+func stepCIDR(s *reconcile.Step, c *networkingv1.ServiceCIDR) {
+	if c.DeletionTimestamp == nil {
+		if !slices.Contains(c.Finalizers, cidrFinalizer) {
+			s.Add(finalizerOfCIDR(s.Key, c))
+		}
+		judgeCIDR(s, c, metav1.Condition{Status: metav1.ConditionTrue, Message: "Kubernetes Service CIDR is ready"})
+		return
+	}
+	if holdsAlone(s, c) {
+		judgeCIDR(s, c, metav1.Condition{Status: metav1.ConditionFalse, Reason: networkingv1.ServiceCIDRReasonTerminating,
+			Message: "There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR"})
+		return
+	}
+	if due := c.DeletionTimestamp.Add(cidrGrace); due.After(s.Now()) {
+		s.RequeueAt(due)
+		return
+	}
+	if slices.Contains(c.Finalizers, cidrFinalizer) {
+		s.Add(finalizerOfCIDR(s.Key, c))
 	}
 }
 
@@ -55,29 +70,6 @@ func goingCIDRs(v reconcile.View, _ reconcile.Object) []reconcile.Key {
 		}
 	}
 	return keys
-}
-
-// stepCIDR does the next thing for a range: the finalizer, the condition, the end.
-func stepCIDR(v reconcile.View, k reconcile.Key, c *networkingv1.ServiceCIDR, out *reconcile.Outcome) {
-	if c.DeletionTimestamp == nil {
-		if !slices.Contains(c.Finalizers, cidrFinalizer) {
-			out.Writes = append(out.Writes, finalizerOfCIDR(k, c))
-		}
-		judgeCIDR(v, k, c, metav1.Condition{Status: metav1.ConditionTrue, Message: "Kubernetes Service CIDR is ready"}, out)
-		return
-	}
-	if holdsAlone(v, c) {
-		judgeCIDR(v, k, c, metav1.Condition{Status: metav1.ConditionFalse, Reason: networkingv1.ServiceCIDRReasonTerminating,
-			Message: "There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR"}, out)
-		return
-	}
-	if due := c.DeletionTimestamp.Add(cidrGrace); due.After(v.Now()) {
-		out.RequeueAt(k, due)
-		return
-	}
-	if slices.Contains(c.Finalizers, cidrFinalizer) {
-		out.Writes = append(out.Writes, finalizerOfCIDR(k, c))
-	}
 }
 
 // finalizerOfCIDR puts the finalizer on, or takes it off what is being deleted.
@@ -94,19 +86,19 @@ func finalizerOfCIDR(k reconcile.Key, c *networkingv1.ServiceCIDR) reconcile.Wri
 }
 
 // judgeCIDR applies the condition Ready when it is not what it should be.
-func judgeCIDR(v reconcile.View, k reconcile.Key, c *networkingv1.ServiceCIDR, want metav1.Condition, out *reconcile.Outcome) {
+func judgeCIDR(s *reconcile.Step, c *networkingv1.ServiceCIDR, want metav1.Condition) {
 	have := meta.FindStatusCondition(c.Status.Conditions, networkingv1.ServiceCIDRConditionReady)
 	if have != nil && have.Status == want.Status && have.Reason == want.Reason && have.Message == want.Message {
 		return
 	}
-	out.Writes = append(out.Writes, reconcile.Write{Verb: reconcile.Update, Key: k, Ignore: reconcile.Gone, Write: kinds.Write{
+	s.Add(reconcile.Write{Verb: reconcile.Update, Key: s.Key, Ignore: reconcile.Gone, Write: kinds.Write{
 		Agent: cidrManager, Resource: reconcile.ServiceCIDRs, Subresource: "status", Name: c.Name, Apply: true,
 		Object: &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": networkingv1.SchemeGroupVersion.String(), "kind": "ServiceCIDR",
 			"metadata": map[string]any{"name": c.Name, "uid": string(c.UID)},
 			"status": map[string]any{"conditions": []any{map[string]any{
 				"type": networkingv1.ServiceCIDRConditionReady, "status": string(want.Status), "reason": want.Reason,
-				"message": want.Message, "lastTransitionTime": v.Now().UTC().Format(time.RFC3339),
+				"message": want.Message, "lastTransitionTime": s.Now().UTC().Format(time.RFC3339),
 			}}},
 		}},
 	}})

@@ -42,24 +42,62 @@ func New() reconcile.Controller {
 			}),
 			reconcile.PersistentVolumeClaims: setsForClaim,
 		},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if s := reconcile.Get[*appsv1.StatefulSet](v, reconcile.StatefulSets, k.Namespace, k.Name); s != nil && s.Spec.Replicas != nil {
-					(&setStep{v: v, k: k, set: s, out: &out}).step()
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.StatefulSets, syncStatefulSet),
 	}
+}
+
+// syncStatefulSet creates missing pods, deletes surplus ones and replaces outdated ones, in that order.
+func syncStatefulSet(step *reconcile.Step, set *appsv1.StatefulSet) {
+	if set.Spec.Replicas == nil {
+		return
+	}
+	s := &setStep{Step: step, set: set}
+	s.EventSource("statefulset-controller", workload.StatefulSetKind)
+	selector := reconcile.SelectorOf(s.set.Spec.Selector)
+	pods := workload.Claim(s.Step, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.set, Kind: workload.StatefulSetKind, Selector: selector,
+		Member: func(p *corev1.Pod) bool { return ordinal(s.set, p.Name) >= 0 }})
+	collisions := new(int32)
+	if s.set.Status.CollisionCount != nil {
+		*collisions = *s.set.Status.CollisionCount
+	}
+	history := workload.ReadLineage(s.Step, workload.Lineage{Owner: s.set, Kind: workload.StatefulSetKind, Selector: selector, Hash: workload.PatchHash, Label: workload.RevisionHashLabel})
+	update := history.Newest()
+	if update == nil || update.Name != s.set.Status.UpdateRevision || s.set.Status.ObservedGeneration != s.set.Generation {
+		var err error // the template is new, or may be: to compare it costs more than all the rest
+		if update, err = history.Latest(s.Step, &s.set.Spec.Template, &collisions); err != nil {
+			s.Record(corev1.EventTypeWarning, "FailedUpdate", err.Error())
+			return
+		}
+	}
+	s.update, s.current = update, history.Named(s.set.Status.CurrentRevision)
+	if s.current == nil {
+		s.current = update
+	}
+	s.status = appsv1.StatefulSetStatus{
+		ObservedGeneration: s.set.Generation, CurrentRevision: s.current.Name, UpdateRevision: update.Name,
+		CollisionCount: collisions, Conditions: s.set.Status.Conditions,
+	}
+	s.sort(pods)
+	s.count(pods)
+	s.truth = s.statusWrites()
+	if s.set.DeletionTimestamp == nil && s.replicas() && s.shrink() && s.set.Spec.UpdateStrategy.Type == appsv1.RollingUpdateStatefulSetStrategyType {
+		s.roll()
+	}
+	if n := *s.set.Spec.Replicas; s.status.UpdatedReplicas == n && s.status.ReadyReplicas == n && s.status.Replicas == n {
+		s.status.CurrentReplicas, s.status.CurrentRevision = n, s.status.UpdateRevision // the rollout is over
+	}
+	s.Add(s.statusWrites()...)
+	live := map[string]bool{s.current.Name: true, update.Name: true}
+	for _, p := range pods {
+		live[p.Labels[appsv1.StatefulSetRevisionLabel]] = true
+	}
+	history.Prune(s.Step, s.set.Spec.RevisionHistoryLimit, live)
 }
 
 // setStep is one step of one StatefulSet.
 type setStep struct {
-	v   reconcile.View
-	k   reconcile.Key
+	*reconcile.Step
 	set *appsv1.StatefulSet
-	out *reconcile.Outcome
 
 	current, update *appsv1.ControllerRevision
 	have            []*corev1.Pod                      // that should be there, lowest ordinal first; a set may want a billion more
@@ -90,53 +128,8 @@ func first(s *appsv1.StatefulSet) int {
 	return int(s.Spec.Ordinals.Start)
 }
 
-func (s *setStep) write(w ...reconcile.Write) { s.out.Writes = append(s.out.Writes, w...) }
-
 func (s *setStep) parallel() bool {
 	return s.set.Spec.PodManagementPolicy == appsv1.ParallelPodManagement
-}
-
-// step does one.
-func (s *setStep) step() {
-	selector := reconcile.SelectorOf(s.set.Spec.Selector)
-	pods := workload.Claim(s.v, s.k, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.set, Kind: workload.StatefulSetKind, Selector: selector,
-		Member: func(p *corev1.Pod) bool { return ordinal(s.set, p.Name) >= 0 }}, s.out)
-	collisions := new(int32)
-	if s.set.Status.CollisionCount != nil {
-		*collisions = *s.set.Status.CollisionCount
-	}
-	history := workload.ReadLineage(s.v, workload.Lineage{Key: s.k, Owner: s.set, Kind: workload.StatefulSetKind, Selector: selector, Hash: workload.PatchHash, Label: workload.RevisionHashLabel}, s.out)
-	update := history.Newest()
-	if update == nil || update.Name != s.set.Status.UpdateRevision || s.set.Status.ObservedGeneration != s.set.Generation {
-		var err error // the template is new, or may be: to compare it costs more than all the rest
-		if update, err = history.Latest(s.v, &s.set.Spec.Template, &collisions, s.out); err != nil {
-			s.tell(corev1.EventTypeWarning, "FailedUpdate", err.Error())
-			return
-		}
-	}
-	s.update, s.current = update, history.Named(s.set.Status.CurrentRevision)
-	if s.current == nil {
-		s.current = update
-	}
-	s.status = appsv1.StatefulSetStatus{
-		ObservedGeneration: s.set.Generation, CurrentRevision: s.current.Name, UpdateRevision: update.Name,
-		CollisionCount: collisions, Conditions: s.set.Status.Conditions,
-	}
-	s.sort(pods)
-	s.count(pods)
-	s.truth = s.statusWrites()
-	if s.set.DeletionTimestamp == nil && s.replicas() && s.shrink() && s.set.Spec.UpdateStrategy.Type == appsv1.RollingUpdateStatefulSetStrategyType {
-		s.roll()
-	}
-	if n := *s.set.Spec.Replicas; s.status.UpdatedReplicas == n && s.status.ReadyReplicas == n && s.status.Replicas == n {
-		s.status.CurrentReplicas, s.status.CurrentRevision = n, s.status.UpdateRevision // the rollout is over
-	}
-	s.write(s.statusWrites()...)
-	live := map[string]bool{s.current.Name: true, update.Name: true}
-	for _, p := range pods {
-		live[p.Labels[appsv1.StatefulSetRevisionLabel]] = true
-	}
-	history.Prune(s.set.Spec.RevisionHistoryLimit, live, s.out)
 }
 
 // sort tells the pods that should be there from the others.
@@ -200,7 +193,7 @@ func newSetPod(set *appsv1.StatefulSet, t *corev1.PodTemplateSpec, revision stri
 
 // available says that a pod has been ready for long enough.
 func (s *setStep) available(p *corev1.Pod) bool {
-	return workload.PodAvailable(p, s.set.Spec.MinReadySeconds, s.v.Now())
+	return workload.PodAvailable(p, s.set.Spec.MinReadySeconds, s.Now())
 }
 
 // away says that a pod serves nobody.
@@ -215,7 +208,7 @@ func (s *setStep) count(pods []*corev1.Pod) {
 			if s.available(p) {
 				s.status.AvailableReplicas++
 			} else {
-				s.out.RequeueAt(s.k, workload.AvailableAt(p, s.set.Spec.MinReadySeconds))
+				s.RequeueAt(workload.AvailableAt(p, s.set.Spec.MinReadySeconds))
 			}
 		}
 		if p.DeletionTimestamp != nil {
@@ -256,7 +249,7 @@ func (s *setStep) replicas() bool {
 func (s *setStep) birth(place int) {
 	p, err := s.newPod(place)
 	if err != nil {
-		s.tell(corev1.EventTypeWarning, "FailedUpdate", err.Error())
+		s.Record(corev1.EventTypeWarning, "FailedUpdate", err.Error())
 		return
 	}
 	if !s.claimsStale(p) && s.createClaims(p) {
@@ -280,7 +273,7 @@ func (s *setStep) replica(p *corev1.Pod) bool {
 	}
 	s.ownClaims(p)
 	if p.Labels[appsv1.StatefulSetPodNameLabel] != p.Name {
-		s.write(reconcile.Mutation(s.k, reconcile.Pods, "", p, func(now *corev1.Pod) error {
+		s.Add(reconcile.Mutation(s.Key, reconcile.Pods, "", p, func(now *corev1.Pod) error {
 			if now.Labels == nil {
 				now.Labels = map[string]string{}
 			}
@@ -328,7 +321,7 @@ func (s *setStep) roll() {
 		}
 		n, err := intstr.GetScaledValueFromIntOrPercent(intstr.ValueOrDefault(u.MaxUnavailable, intstr.FromInt32(1)), int(*s.set.Spec.Replicas), false)
 		if err != nil {
-			s.tell(corev1.EventTypeWarning, "FailedUpdate", err.Error())
+			s.Record(corev1.EventTypeWarning, "FailedUpdate", err.Error())
 			return
 		}
 		most = max(1, n)
@@ -360,33 +353,28 @@ func (s *setStep) roll() {
 
 // create makes a pod.
 func (s *setStep) create(p *corev1.Pod) {
-	w := reconcile.Creation(s.k, reconcile.Pods, p)
+	w := reconcile.Creation(s.Key, reconcile.Pods, p)
 	w.Ignore = reconcile.Terminating
 	w.Done = func(runtime.Object) []reconcile.Write { return s.did("Create", p, nil) }
 	w.Failed = func(err error) []reconcile.Write { return append(s.did("Create", p, err), s.truth...) }
-	s.write(w)
+	s.Add(w)
 }
 
 // delete deletes one.
 func (s *setStep) delete(p *corev1.Pod) {
-	w := reconcile.Deletion(s.k, reconcile.Pods, p)
+	w := reconcile.Deletion(s.Key, reconcile.Pods, p)
 	w.Done = func(runtime.Object) []reconcile.Write { return s.did("Delete", p, nil) }
 	w.Failed = func(err error) []reconcile.Write { return append(s.did("Delete", p, err), s.truth...) }
-	s.write(w)
+	s.Add(w)
 }
 
 // did tells what was done to a pod, or why not.
 func (s *setStep) did(verb string, p *corev1.Pod, err error) []reconcile.Write {
-	about := reconcile.Reference(s.set, workload.StatefulSetKind)
 	what := fmt.Sprintf("%s Pod %s in StatefulSet %s ", verb, p.Name, s.set.Name)
 	if err != nil {
-		return []reconcile.Write{reconcile.NewEvent(s.k, "statefulset-controller", about, corev1.EventTypeWarning, "Failed"+verb, what+"failed error: "+err.Error())}
+		return []reconcile.Write{s.Event(corev1.EventTypeWarning, "Failed"+verb, what+"failed error: "+err.Error())}
 	}
-	return []reconcile.Write{reconcile.NewEvent(s.k, "statefulset-controller", about, corev1.EventTypeNormal, "Successful"+verb, what+"successful")}
-}
-
-func (s *setStep) tell(eventType, reason, message string) {
-	s.write(reconcile.NewEvent(s.k, "statefulset-controller", reconcile.Reference(s.set, workload.StatefulSetKind), eventType, reason, message))
+	return []reconcile.Write{s.Event(corev1.EventTypeNormal, "Successful"+verb, what+"successful")}
 }
 
 // statusWrites stores the status as it is now, when it changed.
@@ -395,7 +383,7 @@ func (s *setStep) statusWrites() []reconcile.Write {
 		return nil
 	}
 	status := s.status.DeepCopy()
-	return []reconcile.Write{reconcile.Mutation(s.k, reconcile.StatefulSets, "status", s.set, func(now *appsv1.StatefulSet) error {
+	return []reconcile.Write{reconcile.Mutation(s.Key, reconcile.StatefulSets, "status", s.set, func(now *appsv1.StatefulSet) error {
 		now.Status = *status.DeepCopy()
 		return nil
 	})}

@@ -65,10 +65,10 @@ func (s *setStep) createClaims(p *corev1.Pod) bool {
 	for i := range s.set.Spec.VolumeClaimTemplates {
 		t := &s.set.Spec.VolumeClaimTemplates[i]
 		name := claimName(s.set, t.Name, ordinal(s.set, p.Name))
-		have := reconcile.Get[*corev1.PersistentVolumeClaim](s.v, reconcile.PersistentVolumeClaims, s.set.Namespace, name)
+		have := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims, s.set.Namespace, name)
 		if have != nil && have.DeletionTimestamp != nil {
-			s.write(s.did("Create", p, fmt.Errorf("pvc %s is being deleted", name))...)
-			s.out.RequeueAt(s.k, s.v.Now().Add(time.Second))
+			s.Add(s.did("Create", p, fmt.Errorf("pvc %s is being deleted", name))...)
+			s.RequeueAt(s.Now().Add(time.Second))
 			return false
 		}
 		if have == nil {
@@ -88,17 +88,16 @@ func (s *setStep) createClaim(t *corev1.PersistentVolumeClaim, name string, p *c
 	}
 	maps.Copy(claim.Labels, s.set.Spec.Selector.MatchLabels)
 	claim.OwnerReferences = s.claimOwners(claim, p)
-	about := reconcile.Reference(s.set, workload.StatefulSetKind)
-	w := reconcile.Creation(s.k, reconcile.PersistentVolumeClaims, claim)
+	w := reconcile.Creation(s.Key, reconcile.PersistentVolumeClaims, claim)
 	w.Done = func(runtime.Object) []reconcile.Write {
-		return []reconcile.Write{reconcile.NewEvent(s.k, "statefulset-controller", about, corev1.EventTypeNormal, "SuccessfulCreate",
+		return []reconcile.Write{s.Event(corev1.EventTypeNormal, "SuccessfulCreate",
 			fmt.Sprintf("Create Claim %s Pod %s in StatefulSet %s success", name, p.Name, s.set.Name))}
 	}
 	w.Failed = func(err error) []reconcile.Write {
-		return append([]reconcile.Write{reconcile.NewEvent(s.k, "statefulset-controller", about, corev1.EventTypeWarning, "FailedCreate",
+		return append([]reconcile.Write{s.Event(corev1.EventTypeWarning, "FailedCreate",
 			fmt.Sprintf("Create Claim %s for Pod %s in StatefulSet %s failed error: %s", name, p.Name, s.set.Name, err))}, s.truth...)
 	}
-	s.write(w)
+	s.Add(w)
 }
 
 // retention is the policy: whether claims go with the set, and with their ordinal.
@@ -136,7 +135,7 @@ func (s *setStep) claimOwners(claim *corev1.PersistentVolumeClaim, p *corev1.Pod
 // ownClaims brings the owners of a pod's claims in line with the policy.
 func (s *setStep) ownClaims(p *corev1.Pod) {
 	for _, t := range s.set.Spec.VolumeClaimTemplates {
-		claim := reconcile.Get[*corev1.PersistentVolumeClaim](s.v, reconcile.PersistentVolumeClaims, s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
+		claim := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims, s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
 		if claim == nil || claim.DeletionTimestamp != nil {
 			continue
 		}
@@ -144,7 +143,7 @@ func (s *setStep) ownClaims(p *corev1.Pod) {
 		if len(refs)+len(claim.OwnerReferences) == 0 || equality.Semantic.DeepEqual(refs, claim.OwnerReferences) {
 			continue
 		}
-		s.write(reconcile.Mutation(s.k, reconcile.PersistentVolumeClaims, "", claim, func(now *corev1.PersistentVolumeClaim) error {
+		s.Add(reconcile.Mutation(s.Key, reconcile.PersistentVolumeClaims, "", claim, func(now *corev1.PersistentVolumeClaim) error {
 			now.OwnerReferences = refs
 			return nil
 		}))
@@ -157,7 +156,7 @@ func (s *setStep) claimsStale(p *corev1.Pod) bool {
 		return false
 	}
 	for _, t := range s.set.Spec.VolumeClaimTemplates {
-		claim := reconcile.Get[*corev1.PersistentVolumeClaim](s.v, reconcile.PersistentVolumeClaims, s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
+		claim := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims, s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
 		if claim == nil {
 			continue
 		}

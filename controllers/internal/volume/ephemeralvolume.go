@@ -42,32 +42,18 @@ func EphemeralVolume() reconcile.Controller {
 				return keys
 			},
 		},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if p := reconcile.Get[*corev1.Pod](v, reconcile.Pods, k.Namespace, k.Name); p != nil && p.DeletionTimestamp == nil {
-					claimEphemeral(v, k, p, &out)
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.Pods, claimEphemeral),
 	}
-}
-
-// keyOfEphemeral is the pod's key when it has an ephemeral volume, of that claim if it is named.
-func keyOfEphemeral(p *corev1.Pod, claim string) []reconcile.Key {
-	for i := range p.Spec.Volumes {
-		if vol := &p.Spec.Volumes[i]; vol.Ephemeral != nil && (claim == "" || claim == ephemeral.VolumeClaimName(p, vol)) {
-			return []reconcile.Key{reconcile.NameKey(p)}
-		}
-	}
-	return nil
 }
 
 // claimEphemeral makes the claims that are missing, up to the first that cannot be: it is told, and tried again.
-func claimEphemeral(v reconcile.View, k reconcile.Key, p *corev1.Pod, out *reconcile.Outcome) {
+func claimEphemeral(s *reconcile.Step, p *corev1.Pod) {
+	if p.DeletionTimestamp != nil {
+		return
+	}
+	s.EventSource("ephemeral_volume", workload.PodKind)
 	fail := func(vol string, why error) reconcile.Write {
-		return reconcile.NewEvent(k, "ephemeral_volume", reconcile.Reference(p, workload.PodKind), corev1.EventTypeWarning, "FailedBinding", fmt.Sprintf("ephemeral volume %s: %v", vol, why))
+		return s.Event(corev1.EventTypeWarning, "FailedBinding", fmt.Sprintf("ephemeral volume %s: %v", vol, why))
 	}
 	for i := range p.Spec.Volumes {
 		vol := &p.Spec.Volumes[i]
@@ -75,15 +61,15 @@ func claimEphemeral(v reconcile.View, k reconcile.Key, p *corev1.Pod, out *recon
 			continue
 		}
 		name := ephemeral.VolumeClaimName(p, vol)
-		if have := reconcile.Get[*corev1.PersistentVolumeClaim](v, reconcile.PersistentVolumeClaims, p.Namespace, name); have != nil {
+		if have := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims, p.Namespace, name); have != nil {
 			if err := ephemeral.VolumeIsForPod(p, have); err != nil {
-				out.Writes = append(out.Writes, fail(vol.Name, err))
+				s.Add(fail(vol.Name, err))
 				return
 			}
 			continue
 		}
 		t := vol.Ephemeral.VolumeClaimTemplate
-		w := reconcile.Creation(k, reconcile.PersistentVolumeClaims, &corev1.PersistentVolumeClaim{
+		w := reconcile.Creation(s.Key, reconcile.PersistentVolumeClaims, &corev1.PersistentVolumeClaim{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
 			ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: name, Labels: t.Labels, Annotations: t.Annotations,
 				OwnerReferences: []metav1.OwnerReference{reconcile.ControllerRef(p, workload.PodKind)}},
@@ -95,6 +81,16 @@ func claimEphemeral(v reconcile.View, k reconcile.Key, p *corev1.Pod, out *recon
 			}
 			return []reconcile.Write{fail(vol.Name, fmt.Errorf("create PVC %s: %w", name, err))}
 		}
-		out.Writes = append(out.Writes, w)
+		s.Add(w)
 	}
+}
+
+// keyOfEphemeral is the pod's key when it has an ephemeral volume, of that claim if it is named.
+func keyOfEphemeral(p *corev1.Pod, claim string) []reconcile.Key {
+	for i := range p.Spec.Volumes {
+		if vol := &p.Spec.Volumes[i]; vol.Ephemeral != nil && (claim == "" || claim == ephemeral.VolumeClaimName(p, vol)) {
+			return []reconcile.Key{reconcile.NameKey(p)}
+		}
+	}
+	return nil
 }

@@ -45,19 +45,15 @@ func VolumeBinder() reconcile.Controller {
 		Name: "persistentvolume-binder-controller", Account: "persistent-volume-binder",
 		Keys: reconcile.Watches{reconcile.PersistentVolumeClaims: binderKeysOfClaim, reconcile.PersistentVolumes: binderKeysOfVolume, reconcile.StorageClasses: binderKeysOfClass},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
 			stock := sync.OnceValue(func() *VolumeStock { return NewVolumeStock(v) }) // most steps need none
-			for _, k := range keys {
-				b := &binder{v: v, k: k, out: &out, stock: stock}
-				if k.Resource == reconcile.PersistentVolumes {
-					if pv := reconcile.Get[*corev1.PersistentVolume](v, reconcile.PersistentVolumes, "", k.Name); pv != nil {
-						b.volume(pv)
-					}
-				} else if c := reconcile.Get[*corev1.PersistentVolumeClaim](v, reconcile.PersistentVolumeClaims, k.Namespace, k.Name); c != nil && c.DeletionTimestamp == nil {
-					b.claim(c)
+			return reconcile.EachKey(func(s *reconcile.Step) {
+				b := &binder{Step: s, stock: stock}
+				if s.Key.Resource == reconcile.PersistentVolumes {
+					reconcile.With(s, reconcile.PersistentVolumes, b.volume)
+				} else {
+					reconcile.With(s, reconcile.PersistentVolumeClaims, b.claim)
 				}
-			}
-			return out
+			})(v, keys)
 		},
 	}
 }
@@ -127,20 +123,16 @@ func binderKeysOfClass(v reconcile.View, c reconcile.Object) []reconcile.Key {
 
 // binder is one step of one key.
 type binder struct {
-	v     reconcile.View
-	k     reconcile.Key
-	out   *reconcile.Outcome
+	*reconcile.Step
 	stock func() *VolumeStock
 }
 
-func (b *binder) write(w ...reconcile.Write) { b.out.Writes = append(b.out.Writes, w...) }
-
-func (b *binder) tellClaim(c *corev1.PersistentVolumeClaim, eventType, reason, message string) {
-	b.write(reconcile.NewEvent(b.k, volumeComponent, reconcile.Reference(c, claimKind), eventType, reason, message))
-}
-
 // claim brings a claim forward.
-func (b *binder) claim(c *corev1.PersistentVolumeClaim) {
+func (b *binder) claim(s *reconcile.Step, c *corev1.PersistentVolumeClaim) {
+	if c.DeletionTimestamp != nil {
+		return
+	}
+	s.EventSource(volumeComponent, claimKind)
 	_, done := c.Annotations[bindCompleted]
 	if c.Spec.VolumeName == "" {
 		if done {
@@ -150,7 +142,7 @@ func (b *binder) claim(c *corev1.PersistentVolumeClaim) {
 		}
 		return
 	}
-	pv := reconcile.Get[*corev1.PersistentVolume](b.v, reconcile.PersistentVolumes, "", c.Spec.VolumeName)
+	pv := reconcile.Get[*corev1.PersistentVolume](b, reconcile.PersistentVolumes, "", c.Spec.VolumeName)
 	switch {
 	case pv == nil && done:
 		b.lose(c, "ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!")
@@ -162,7 +154,7 @@ func (b *binder) claim(c *corev1.PersistentVolumeClaim) {
 		b.lose(c, "ClaimMisbound", "Two claims are bound to the same volume, this one is bound incorrectly")
 	case b.stock().Free(pv):
 		if why := unfit(pv, c); why != "" {
-			b.tellClaim(c, corev1.EventTypeWarning, "VolumeMismatch", fmt.Sprintf("Cannot bind to requested volume %q: %s", pv.Name, why))
+			b.Record(corev1.EventTypeWarning, "VolumeMismatch", fmt.Sprintf("Cannot bind to requested volume %q: %s", pv.Name, why))
 			b.claimStatus(c, corev1.ClaimPending, nil)
 			return
 		}
@@ -170,8 +162,27 @@ func (b *binder) claim(c *corev1.PersistentVolumeClaim) {
 	case volumehelper.IsVolumeBoundToClaim(pv, c):
 		b.bind(pv, c)
 	default:
-		b.tellClaim(c, corev1.EventTypeWarning, "FailedBinding", fmt.Sprintf("volume %q already bound to a different claim.", pv.Name))
+		b.Record(corev1.EventTypeWarning, "FailedBinding", fmt.Sprintf("volume %q already bound to a different claim.", pv.Name))
 		b.claimStatus(c, corev1.ClaimPending, nil)
+	}
+}
+
+// volume brings a volume forward.
+func (b *binder) volume(s *reconcile.Step, pv *corev1.PersistentVolume) {
+	s.EventSource(volumeComponent, volumeKind)
+	ref := pv.Spec.ClaimRef
+	if ref == nil || ref.UID == "" {
+		b.phase(pv, corev1.VolumeAvailable, "")
+		return
+	}
+	c := reconcile.Get[*corev1.PersistentVolumeClaim](b, reconcile.PersistentVolumeClaims, ref.Namespace, ref.Name)
+	switch {
+	case c == nil || c.UID != ref.UID:
+		b.reclaim(pv)
+	case c.Spec.VolumeName == pv.Name:
+		b.phase(pv, corev1.VolumeBound, "")
+	case c.Spec.VolumeName != "":
+		b.unbind(pv)
 	}
 }
 
@@ -209,7 +220,7 @@ func (b *binder) search(c *corev1.PersistentVolumeClaim) {
 		return
 	}
 	if usual := stock.Default(); usual != nil && !volumehelper.PersistentVolumeClaimHasClass(c) {
-		b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
+		b.Add(reconcile.Mutation(b.Key, reconcile.PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
 			if !volumehelper.PersistentVolumeClaimHasClass(now) {
 				now.Spec.StorageClassName = &usual.Name
 			}
@@ -219,15 +230,15 @@ func (b *binder) search(c *corev1.PersistentVolumeClaim) {
 	}
 	switch {
 	case err != nil:
-		b.tellClaim(c, corev1.EventTypeWarning, "FailedBinding", err.Error())
+		b.Record(corev1.EventTypeWarning, "FailedBinding", err.Error())
 	case delay && !volumehelper.IsDelayBindingProvisioning(c):
-		b.tellClaim(c, corev1.EventTypeNormal, "WaitForFirstConsumer", "waiting for first consumer to be created before binding")
+		b.Record(corev1.EventTypeNormal, "WaitForFirstConsumer", "waiting for first consumer to be created before binding")
 	case name == "":
-		b.tellClaim(c, corev1.EventTypeNormal, "FailedBinding", "no persistent volumes available for this claim and no storage class is set")
+		b.Record(corev1.EventTypeNormal, "FailedBinding", "no persistent volumes available for this claim and no storage class is set")
 	case class == nil:
-		b.tellClaim(c, corev1.EventTypeWarning, "ProvisioningFailed", apierrors.NewNotFound(schema.GroupResource{Group: reconcile.StorageClasses.Group, Resource: "storageclass"}, name).Error())
+		b.Record(corev1.EventTypeWarning, "ProvisioningFailed", apierrors.NewNotFound(schema.GroupResource{Group: reconcile.StorageClasses.Group, Resource: "storageclass"}, name).Error())
 	case strings.HasPrefix(class.Provisioner, inTreePrefix):
-		b.tellClaim(c, corev1.EventTypeWarning, "ProvisioningFailed", "no volume plugin matched name: "+class.Provisioner)
+		b.Record(corev1.EventTypeWarning, "ProvisioningFailed", "no volume plugin matched name: "+class.Provisioner)
 	default:
 		b.askProvisioner(c, class.Provisioner)
 	}
@@ -237,13 +248,13 @@ func (b *binder) search(c *corev1.PersistentVolumeClaim) {
 // askProvisioner names the program that shall make a volume; it watches for that.
 func (b *binder) askProvisioner(c *corev1.PersistentVolumeClaim, name string) {
 	if c.Annotations[claimProvisioner] != name {
-		b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
+		b.Add(reconcile.Mutation(b.Key, reconcile.PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
 			metav1.SetMetaDataAnnotation(&now.ObjectMeta, claimProvisioner, name)
 			metav1.SetMetaDataAnnotation(&now.ObjectMeta, oldProvisioner, name)
 			return nil
 		}))
 	}
-	b.tellClaim(c, corev1.EventTypeNormal, "ExternalProvisioning", fmt.Sprintf("Waiting for a volume to be created either by the external provisioner '%s' "+
+	b.Record(corev1.EventTypeNormal, "ExternalProvisioning", fmt.Sprintf("Waiting for a volume to be created either by the external provisioner '%s' "+
 		"or manually by the system administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.", name))
 }
 
@@ -251,7 +262,7 @@ func (b *binder) askProvisioner(c *corev1.PersistentVolumeClaim, name string) {
 func (b *binder) lose(c *corev1.PersistentVolumeClaim, reason, message string) {
 	if c.Status.Phase != corev1.ClaimLost {
 		b.claimStatus(c, corev1.ClaimLost, nil)
-		b.tellClaim(c, corev1.EventTypeWarning, reason, message)
+		b.Record(corev1.EventTypeWarning, reason, message)
 	}
 }
 
@@ -264,7 +275,7 @@ func (b *binder) bind(pv *corev1.PersistentVolume, c *corev1.PersistentVolumeCla
 	reserved := volumehelper.IsVolumeBoundToClaim(pv, c)
 	if !reserved || pv.Spec.ClaimRef.UID != c.UID {
 		ref := reconcile.Reference(c, claimKind)
-		b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
+		b.Add(reconcile.Mutation(b.Key, reconcile.PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
 			if now.Spec.ClaimRef != nil && !volumehelper.IsVolumeBoundToClaim(now, c) {
 				return reconcile.Conflict(reconcile.PersistentVolumes, pv.Name, "another claim has it")
 			}
@@ -278,7 +289,7 @@ func (b *binder) bind(pv *corev1.PersistentVolume, c *corev1.PersistentVolumeCla
 	b.phase(pv, corev1.VolumeBound, "")
 	_, done := c.Annotations[bindCompleted]
 	if c.Spec.VolumeName != pv.Name || !done {
-		b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
+		b.Add(reconcile.Mutation(b.Key, reconcile.PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
 			if now.Spec.VolumeName != pv.Name {
 				now.Spec.VolumeName = pv.Name
 				metav1.SetMetaDataAnnotation(&now.ObjectMeta, boundByBinder, "yes")
@@ -308,7 +319,7 @@ func (b *binder) claimStatus(c *corev1.PersistentVolumeClaim, phase corev1.Persi
 	if change(status); equality.Semantic.DeepEqual(*status, c.Status) {
 		return
 	}
-	b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumeClaims, "status", c, func(now *corev1.PersistentVolumeClaim) error {
+	b.Add(reconcile.Mutation(b.Key, reconcile.PersistentVolumeClaims, "status", c, func(now *corev1.PersistentVolumeClaim) error {
 		change(&now.Status)
 		return nil
 	}))
@@ -319,8 +330,8 @@ func (b *binder) phase(pv *corev1.PersistentVolume, phase corev1.PersistentVolum
 	if pv.Status.Phase == phase {
 		return false
 	}
-	now := metav1.NewTime(b.v.Now())
-	w := reconcile.Mutation(b.k, reconcile.PersistentVolumes, "status", pv, func(pv *corev1.PersistentVolume) error {
+	now := metav1.NewTime(b.Now())
+	w := reconcile.Mutation(b.Key, reconcile.PersistentVolumes, "status", pv, func(pv *corev1.PersistentVolume) error {
 		if pv.Status.Phase != phase {
 			pv.Status.LastPhaseTransitionTime = &now
 		}
@@ -328,31 +339,13 @@ func (b *binder) phase(pv *corev1.PersistentVolume, phase corev1.PersistentVolum
 		return nil
 	})
 	w.Ignore = reconcile.Gone
-	b.write(w)
+	b.Add(w)
 	return true
-}
-
-// volume brings a volume forward.
-func (b *binder) volume(pv *corev1.PersistentVolume) {
-	ref := pv.Spec.ClaimRef
-	if ref == nil || ref.UID == "" {
-		b.phase(pv, corev1.VolumeAvailable, "")
-		return
-	}
-	c := reconcile.Get[*corev1.PersistentVolumeClaim](b.v, reconcile.PersistentVolumeClaims, ref.Namespace, ref.Name)
-	switch {
-	case c == nil || c.UID != ref.UID:
-		b.reclaim(pv)
-	case c.Spec.VolumeName == pv.Name:
-		b.phase(pv, corev1.VolumeBound, "")
-	case c.Spec.VolumeName != "":
-		b.unbind(pv)
-	}
 }
 
 // unbind lets go of a claim that went elsewhere.
 func (b *binder) unbind(pv *corev1.PersistentVolume) {
-	b.write(reconcile.Mutation(b.k, reconcile.PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
+	b.Add(reconcile.Mutation(b.Key, reconcile.PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
 		if _, ours := now.Annotations[boundByBinder]; !ours && now.Spec.ClaimRef != nil {
 			now.Spec.ClaimRef.UID = "" // the user reserved it; that stays
 			return nil
@@ -373,7 +366,7 @@ func (b *binder) reclaim(pv *corev1.PersistentVolume) {
 	}
 	fail := func(reason, message string) {
 		if b.phase(pv, corev1.VolumeFailed, message) {
-			b.write(reconcile.NewEvent(b.k, volumeComponent, reconcile.Reference(pv, volumeKind), corev1.EventTypeWarning, reason, message))
+			b.Record(corev1.EventTypeWarning, reason, message)
 		}
 	}
 	switch provisioner := pv.Annotations[volumehelper.AnnDynamicallyProvisioned]; pv.Spec.PersistentVolumeReclaimPolicy {
@@ -388,7 +381,7 @@ func (b *binder) reclaim(pv *corev1.PersistentVolume) {
 		case !deletablePath.MatchString(pv.Spec.HostPath.Path):
 			fail("VolumeFailedDelete", "host_path deleter only supports /tmp/.+ but received provided "+pv.Spec.HostPath.Path)
 		default:
-			b.write(reconcile.Deletion(b.k, reconcile.PersistentVolumes, pv))
+			b.Add(reconcile.Deletion(b.Key, reconcile.PersistentVolumes, pv))
 		}
 	}
 }

@@ -42,21 +42,23 @@ func ClaimProtection() reconcile.Controller {
 			},
 		},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
 			uses := map[string]map[string]claimUse{} // by namespace and claim
-			for _, k := range keys {
-				c := reconcile.Get[*corev1.PersistentVolumeClaim](v, reconcile.PersistentVolumeClaims, k.Namespace, k.Name)
-				if c == nil {
-					continue
+			return reconcile.Each(reconcile.PersistentVolumeClaims, func(s *reconcile.Step, c *corev1.PersistentVolumeClaim) {
+				if uses[c.Namespace] == nil {
+					uses[c.Namespace] = claimUses(s, c.Namespace)
 				}
-				if uses[k.Namespace] == nil {
-					uses[k.Namespace] = claimUses(v, k.Namespace)
-				}
-				protectClaim(v, k, c, uses[k.Namespace][k.Name], &out)
-			}
-			return out
+				protectClaim(s, c, uses[c.Namespace][c.Name])
+			})(v, keys)
 		},
 	}
+}
+
+// protectClaim keeps the finalizer and, while the claim is bound, the condition Unused.
+func protectClaim(s *reconcile.Step, c *corev1.PersistentVolumeClaim, use claimUse) {
+	if c.DeletionTimestamp == nil && c.Status.Phase == corev1.ClaimBound {
+		noteUse(s, c, use.referenced)
+	}
+	protect(s, reconcile.PersistentVolumeClaims, c, claimFinalizer, use.mounted)
 }
 
 // claimsOfPod names the claims that a pod mounts, those of its ephemeral volumes included.
@@ -90,18 +92,10 @@ func claimUses(v reconcile.View, namespace string) map[string]claimUse {
 	return uses
 }
 
-// protectClaim keeps the finalizer and, while the claim is bound, the condition Unused.
-func protectClaim(v reconcile.View, k reconcile.Key, c *corev1.PersistentVolumeClaim, use claimUse, out *reconcile.Outcome) {
-	if c.DeletionTimestamp == nil && c.Status.Phase == corev1.ClaimBound {
-		noteUse(v, k, c, use.referenced, out)
-	}
-	protect(k, reconcile.PersistentVolumeClaims, c, claimFinalizer, use.mounted, out)
-}
-
 // noteUse sets the condition.
-func noteUse(v reconcile.View, k reconcile.Key, c *corev1.PersistentVolumeClaim, used bool, out *reconcile.Outcome) {
+func noteUse(s *reconcile.Step, c *corev1.PersistentVolumeClaim, used bool) {
 	want := corev1.PersistentVolumeClaimCondition{Type: corev1.PersistentVolumeClaimUnused, Status: corev1.ConditionTrue,
-		Reason: "NoPodsUsingPVC", Message: "No pods are currently referencing this PVC", LastTransitionTime: metav1.NewTime(v.Now())}
+		Reason: "NoPodsUsingPVC", Message: "No pods are currently referencing this PVC", LastTransitionTime: metav1.NewTime(s.Now())}
 	if used {
 		want.Status, want.Reason, want.Message = corev1.ConditionFalse, "PodUsingPVC", "A pod is currently referencing this PVC"
 	}
@@ -109,7 +103,7 @@ func noteUse(v reconcile.View, k reconcile.Key, c *corev1.PersistentVolumeClaim,
 	if i := slices.IndexFunc(c.Status.Conditions, same); i >= 0 && c.Status.Conditions[i].Status == want.Status {
 		return
 	}
-	out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.PersistentVolumeClaims, "status", c, func(now *corev1.PersistentVolumeClaim) error {
+	s.Add(reconcile.Mutation(s.Key, reconcile.PersistentVolumeClaims, "status", c, func(now *corev1.PersistentVolumeClaim) error {
 		now.Status.Conditions = append(slices.DeleteFunc(slices.Clone(now.Status.Conditions), same), want)
 		return nil
 	}))
@@ -120,15 +114,9 @@ func VolumeProtection() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "persistentvolume-protection-controller", Account: "pv-protection-controller",
 		Keys: reconcile.Watches{reconcile.PersistentVolumes: reconcile.Itself},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				if pv := reconcile.Get[*corev1.PersistentVolume](v, reconcile.PersistentVolumes, "", k.Name); pv != nil {
-					protect(k, reconcile.PersistentVolumes, pv, volumeFinalizer, pv.Status.Phase == corev1.VolumeBound, &out)
-				}
-			}
-			return out
-		},
+		Step: reconcile.Each(reconcile.PersistentVolumes, func(s *reconcile.Step, pv *corev1.PersistentVolume) {
+			protect(s, reconcile.PersistentVolumes, pv, volumeFinalizer, pv.Status.Phase == corev1.VolumeBound)
+		}),
 	}
 }
 
@@ -146,21 +134,13 @@ func AttributesClassProtection() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "volumeattributesclass-protection-controller", Account: "volumeattributesclass-protection-controller",
 		Keys: reconcile.Watches{reconcile.AttributesClasses: reconcile.Itself, reconcile.PersistentVolumes: named, reconcile.PersistentVolumeClaims: named},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				class := reconcile.Get[*storagev1.VolumeAttributesClass](v, reconcile.AttributesClasses, "", k.Name)
-				if class == nil {
-					continue
-				}
-				used := false
-				for _, obj := range slices.Concat(v.List(reconcile.PersistentVolumes, "", nil), v.List(reconcile.PersistentVolumeClaims, "", nil)) {
-					used = used || slices.Contains(classesOf(obj), class.Name)
-				}
-				protect(k, reconcile.AttributesClasses, class, classFinalizer, used, &out)
+		Step: reconcile.Each(reconcile.AttributesClasses, func(s *reconcile.Step, class *storagev1.VolumeAttributesClass) {
+			used := false
+			for _, obj := range slices.Concat(s.List(reconcile.PersistentVolumes, "", nil), s.List(reconcile.PersistentVolumeClaims, "", nil)) {
+				used = used || slices.Contains(classesOf(obj), class.Name)
 			}
-			return out
-		},
+			protect(s, reconcile.AttributesClasses, class, classFinalizer, used)
+		}),
 	}
 }
 
@@ -180,13 +160,13 @@ func classesOf(obj runtime.Object) []string {
 }
 
 // protect puts the finalizer on, or takes it off what is being deleted and not in use.
-func protect[T runtime.Object](k reconcile.Key, gr reconcile.Resource, obj T, finalizer string, used bool, out *reconcile.Outcome) {
+func protect[T runtime.Object](s *reconcile.Step, gr reconcile.Resource, obj T, finalizer string, used bool) {
 	m := reconcile.Meta(obj)
 	has, going := slices.Contains(m.GetFinalizers(), finalizer), m.GetDeletionTimestamp() != nil
 	if has == !going || (going && (used || !has)) {
 		return
 	}
-	w := reconcile.Mutation(k, gr, "", obj, func(now T) error {
+	w := reconcile.Mutation(s.Key, gr, "", obj, func(now T) error {
 		m := reconcile.Meta(now)
 		rest := reconcile.Without(m.GetFinalizers(), finalizer)
 		if !going {
@@ -196,5 +176,5 @@ func protect[T runtime.Object](k reconcile.Key, gr reconcile.Resource, obj T, fi
 		return nil
 	})
 	w.Ignore = reconcile.Gone
-	out.Writes = append(out.Writes, w)
+	s.Add(w)
 }

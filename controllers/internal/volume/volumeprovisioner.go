@@ -51,24 +51,21 @@ func VolumeProvisioner(remove RemoveVolume) reconcile.Controller {
 				return nil
 			},
 		},
-		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			var out reconcile.Outcome
-			for _, k := range keys {
-				switch k.Resource {
-				case reconcile.PersistentVolumeClaims:
-					if c := reconcile.Get[*corev1.PersistentVolumeClaim](v, reconcile.PersistentVolumeClaims, k.Namespace, k.Name); c != nil && asksUs(c) {
-						out.Writes = append(out.Writes, provision(v, k, c)...)
+		Step: reconcile.EachKey(func(s *reconcile.Step) {
+			switch s.Key.Resource {
+			case reconcile.PersistentVolumeClaims:
+				reconcile.With(s, s.Key.Resource, provision)
+			case reconcile.PersistentVolumes:
+				reconcile.With(s, s.Key.Resource, func(s *reconcile.Step, pv *corev1.PersistentVolume) {
+					if madeByUs(pv) {
+						s.EventSource(VolumeDriver, volumeKind)
+						s.Add(retire(s, pv, remove)...)
 					}
-				case reconcile.PersistentVolumes:
-					if pv := reconcile.Get[*corev1.PersistentVolume](v, reconcile.PersistentVolumes, "", k.Name); pv != nil && madeByUs(pv) {
-						out.Writes = append(out.Writes, retire(k, pv, remove)...)
-					}
-				default:
-					out.Writes = append(out.Writes, introduce(v, k)...)
-				}
+				})
+			default:
+				s.Add(introduce(s, s.Key)...)
 			}
-			return out
-		},
+		}),
 	}
 }
 
@@ -82,25 +79,27 @@ func madeByUs(pv *corev1.PersistentVolume) bool {
 }
 
 // provision makes a claim's volume. All nodes of a cluster share one machine, so any of them reaches it.
-func provision(v reconcile.View, k reconcile.Key, c *corev1.PersistentVolumeClaim) []reconcile.Write {
-	tell := func(eventType, reason, message string) reconcile.Write {
-		return reconcile.NewEvent(k, VolumeDriver, reconcile.Reference(c, claimKind), eventType, reason, message)
+func provision(s *reconcile.Step, c *corev1.PersistentVolumeClaim) {
+	if !asksUs(c) {
+		return
 	}
+	s.EventSource(VolumeDriver, claimKind)
 	name := volumehelper.GetPersistentVolumeClaimClass(c)
-	class := reconcile.Get[*storagev1.StorageClass](v, reconcile.StorageClasses, "", name)
+	class := reconcile.Get[*storagev1.StorageClass](s, reconcile.StorageClasses, "", name)
 	if class == nil || class.Provisioner != VolumeDriver {
-		return nil // the binder tells
+		return // the binder tells
 	}
 	if what := unprovidable(&c.Spec); what != "" {
 		message := fmt.Sprintf("failed to provision volume with StorageClass %q: %s", name, what)
-		return []reconcile.Write{tell(corev1.EventTypeWarning, "ProvisioningFailed", message)}
+		s.Record(corev1.EventTypeWarning, "ProvisioningFailed", message)
+		return
 	}
 	volume := "pvc-" + string(c.UID)
-	if v.Get(reconcile.PersistentVolumes, "", volume) != nil {
-		return nil // to be bound
+	if s.Get(reconcile.PersistentVolumes, "", volume) != nil {
+		return // to be bound
 	}
 	ref := reconcile.Reference(c, claimKind)
-	w := reconcile.Creation(k, reconcile.PersistentVolumes, &corev1.PersistentVolume{
+	w := reconcile.Creation(s.Key, reconcile.PersistentVolumes, &corev1.PersistentVolume{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolume"},
 		ObjectMeta: metav1.ObjectMeta{Name: volume, Finalizers: []string{volumehelper.PVDeletionProtectionFinalizer},
 			Annotations: map[string]string{volumehelper.AnnDynamicallyProvisioned: VolumeDriver}},
@@ -114,10 +113,9 @@ func provision(v reconcile.View, k reconcile.Key, c *corev1.PersistentVolumeClai
 	})
 	w.Ignore = reconcile.There
 	begins := fmt.Sprintf("External provisioner is provisioning volume for claim %q", c.Namespace+"/"+c.Name)
-	return []reconcile.Write{
-		tell(corev1.EventTypeNormal, "Provisioning", begins),
-		w, tell(corev1.EventTypeNormal, "ProvisioningSucceeded", "Successfully provisioned volume "+volume),
-	}
+	s.Record(corev1.EventTypeNormal, "Provisioning", begins)
+	s.Add(w)
+	s.Record(corev1.EventTypeNormal, "ProvisioningSucceeded", "Successfully provisioned volume "+volume)
 }
 
 // unprovidable names what a claim asks for that no volume of ours has.
@@ -135,18 +133,18 @@ func unprovidable(s *corev1.PersistentVolumeClaimSpec) string {
 
 // retire removes a volume that nobody claims any more, and its storage with it unless the policy is Retain. The finalizer keeps
 // the object until the storage is gone.
-func retire(k reconcile.Key, pv *corev1.PersistentVolume, remove RemoveVolume) []reconcile.Write {
+func retire(s *reconcile.Step, pv *corev1.PersistentVolume, remove RemoveVolume) []reconcile.Write {
 	deletes := pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimDelete
 	if pv.DeletionTimestamp == nil {
 		if deletes && pv.Status.Phase == corev1.VolumeReleased {
-			return []reconcile.Write{reconcile.Deletion(k, reconcile.PersistentVolumes, pv)}
+			return []reconcile.Write{reconcile.Deletion(s.Key, reconcile.PersistentVolumes, pv)}
 		}
 		return nil
 	}
 	if slices.Contains(pv.Finalizers, volumeFinalizer) || !slices.Contains(pv.Finalizers, volumehelper.PVDeletionProtectionFinalizer) {
 		return nil // still bound; or done
 	}
-	w := reconcile.Mutation(k, reconcile.PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
+	w := reconcile.Mutation(s.Key, reconcile.PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
 		if deletes && remove != nil {
 			if err := remove(pv.Spec.CSI.VolumeHandle); err != nil {
 				return fmt.Errorf("remove volume %s: %w", pv.Name, err)
@@ -157,7 +155,7 @@ func retire(k reconcile.Key, pv *corev1.PersistentVolume, remove RemoveVolume) [
 	})
 	w.Ignore = reconcile.Gone
 	w.Failed = func(err error) []reconcile.Write {
-		return []reconcile.Write{reconcile.NewEvent(k, VolumeDriver, reconcile.Reference(pv, volumeKind), corev1.EventTypeWarning, "VolumeFailedDelete", err.Error())}
+		return []reconcile.Write{s.Event(corev1.EventTypeWarning, "VolumeFailedDelete", err.Error())}
 	}
 	return []reconcile.Write{w}
 }

@@ -35,24 +35,24 @@ func (c *Claims[T]) fits(obj T) bool {
 func (c *Claims[T]) free(obj T) bool { return c.Spared == nil || !c.Spared(obj) }
 
 // Claim gives the owner's children, those included that it adopts now. An owner that is being deleted changes nothing.
-func Claim[T runtime.Object](v reconcile.View, k reconcile.Key, c Claims[T], out *reconcile.Outcome) []T {
+func Claim[T runtime.Object](s *reconcile.Step, c Claims[T]) []T {
 	var mine []T
 	dying := c.Owner.GetDeletionTimestamp() != nil
-	for _, obj := range reconcile.Typed[T](v.Owned(c.Resource, c.Owner.GetUID())) {
+	for _, obj := range reconcile.Typed[T](s.Owned(c.Resource, c.Owner.GetUID())) {
 		switch {
 		case !metav1.IsControlledBy(reconcile.Meta(obj), c.Owner):
 		case c.fits(obj):
 			mine = append(mine, obj)
 		case !dying && c.free(obj):
-			out.Writes = append(out.Writes, Release(k, c.Resource, obj, c.Owner.GetUID(), c.Finalizer))
+			s.Add(Release(s.Key, c.Resource, obj, c.Owner.GetUID(), c.Finalizer))
 		}
 	}
 	if dying || c.Selector.Empty() {
 		return mine
 	}
-	for _, obj := range reconcile.Typed[T](v.Strays(c.Resource, c.Owner.GetNamespace(), c.Selector)) {
+	for _, obj := range reconcile.Typed[T](s.Strays(c.Resource, c.Owner.GetNamespace(), c.Selector)) {
 		if c.fits(obj) && c.free(obj) && reconcile.Meta(obj).GetDeletionTimestamp() == nil {
-			out.Writes = append(out.Writes, adoption(k, c.Resource, obj, reconcile.ControllerRef(c.Owner, c.Kind), c.Finalizer))
+			s.Add(adoption(s.Key, c.Resource, obj, reconcile.ControllerRef(c.Owner, c.Kind), c.Finalizer))
 			mine = append(mine, obj)
 		}
 	}

@@ -9,9 +9,7 @@ import (
 
 // PodWriter makes the writes that create and delete an owner's pods, and the events that tell of them.
 type PodWriter struct {
-	Key       reconcile.Key
-	Component string
-	About     corev1.ObjectReference
+	*reconcile.Step
 	// Refused gives what follows a failure beside its event. The rest of the step is left out then, so
 	// this is where the owner's status gets written.
 	Refused func(reason string, err error) []reconcile.Write
@@ -25,7 +23,7 @@ func (w *PodWriter) Create(n int, pod func(i int) *corev1.Pod) []reconcile.Write
 			c := reconcile.Creation(w.Key, reconcile.Pods, pod(len(writes)))
 			c.Beside, c.Ignore = i > 0, reconcile.Terminating
 			c.Done = func(pod runtime.Object) []reconcile.Write {
-				return []reconcile.Write{w.event(corev1.EventTypeNormal, "SuccessfulCreate", "Created pod: "+reconcile.Meta(pod).GetName())}
+				return []reconcile.Write{w.Event(corev1.EventTypeNormal, "SuccessfulCreate", "Created pod: "+reconcile.Meta(pod).GetName())}
 			}
 			c.Failed = func(err error) []reconcile.Write { return w.failed("FailedCreate", "Error creating: ", err) }
 			writes = append(writes, c)
@@ -41,7 +39,7 @@ func (w *PodWriter) Delete(pods []*corev1.Pod) []reconcile.Write {
 		d := reconcile.Deletion(w.Key, reconcile.Pods, p)
 		d.Beside = i > 0
 		d.Done = func(runtime.Object) []reconcile.Write {
-			return []reconcile.Write{w.event(corev1.EventTypeNormal, "SuccessfulDelete", "Deleted pod: "+p.Name)}
+			return []reconcile.Write{w.Event(corev1.EventTypeNormal, "SuccessfulDelete", "Deleted pod: "+p.Name)}
 		}
 		d.Failed = func(err error) []reconcile.Write { return w.failed("FailedDelete", "Error deleting: ", err) }
 		writes = append(writes, d)
@@ -49,12 +47,8 @@ func (w *PodWriter) Delete(pods []*corev1.Pod) []reconcile.Write {
 	return writes
 }
 
-func (w *PodWriter) event(eventType, reason, message string) reconcile.Write {
-	return reconcile.NewEvent(w.Key, w.Component, w.About, eventType, reason, message)
-}
-
 func (w *PodWriter) failed(reason, what string, err error) []reconcile.Write {
-	return append([]reconcile.Write{w.event(corev1.EventTypeWarning, reason, what+err.Error())}, w.Refused(reason, err)...)
+	return append([]reconcile.Write{w.Event(corev1.EventTypeWarning, reason, what+err.Error())}, w.Refused(reason, err)...)
 }
 
 // Burst is how many pods one step creates or deletes at most.

@@ -31,7 +31,6 @@ const RevisionHashLabel = "controller.kubernetes.io/hash"
 
 // Lineage is the ControllerRevisions of one owner.
 type Lineage struct {
-	Key      reconcile.Key
 	Owner    metav1.Object
 	Kind     schema.GroupVersionKind
 	Selector labels.Selector
@@ -41,16 +40,16 @@ type Lineage struct {
 }
 
 // ReadLineage finds them, and adopts those whose owner was deleted and which fit.
-func ReadLineage(v reconcile.View, l Lineage, out *reconcile.Outcome) *Lineage {
-	for _, r := range reconcile.Typed[*appsv1.ControllerRevision](v.Owned(reconcile.ControllerRevisions, l.Owner.GetUID())) {
+func ReadLineage(s *reconcile.Step, l Lineage) *Lineage {
+	for _, r := range reconcile.Typed[*appsv1.ControllerRevision](s.Owned(reconcile.ControllerRevisions, l.Owner.GetUID())) {
 		if metav1.IsControlledBy(r, l.Owner) {
 			l.List = append(l.List, r)
 		}
 	}
 	if l.Owner.GetDeletionTimestamp() == nil && !l.Selector.Empty() {
-		for _, r := range reconcile.Typed[*appsv1.ControllerRevision](v.Strays(reconcile.ControllerRevisions, l.Owner.GetNamespace(), l.Selector)) {
+		for _, r := range reconcile.Typed[*appsv1.ControllerRevision](s.Strays(reconcile.ControllerRevisions, l.Owner.GetNamespace(), l.Selector)) {
 			if r.DeletionTimestamp == nil {
-				out.Writes = append(out.Writes, adoption(l.Key, reconcile.ControllerRevisions, r, reconcile.ControllerRef(l.Owner, l.Kind), ""))
+				s.Add(adoption(s.Key, reconcile.ControllerRevisions, r, reconcile.ControllerRef(l.Owner, l.Kind), ""))
 				l.List = append(l.List, r)
 			}
 		}
@@ -92,7 +91,7 @@ func (l *Lineage) Newest() *appsv1.ControllerRevision {
 
 // Latest gives the revision of a template and makes it the newest: it is created, or an old one of the same content
 // gets a new number. A name that is taken by another content counts a collision, which goes into the hash.
-func (l *Lineage) Latest(v reconcile.View, t *corev1.PodTemplateSpec, counter **int32, out *reconcile.Outcome) (*appsv1.ControllerRevision, error) {
+func (l *Lineage) Latest(s *reconcile.Step, t *corev1.PodTemplateSpec, counter **int32) (*appsv1.ControllerRevision, error) {
 	patch, err := templatePatch(t)
 	if err != nil {
 		return nil, err
@@ -109,7 +108,7 @@ func (l *Lineage) Latest(v reconcile.View, t *corev1.PodTemplateSpec, counter **
 		if i == len(l.List)-1 {
 			return r, nil
 		}
-		out.Writes = append(out.Writes, reconcile.Mutation(l.Key, reconcile.ControllerRevisions, "", r, func(now *appsv1.ControllerRevision) error {
+		s.Add(reconcile.Mutation(s.Key, reconcile.ControllerRevisions, "", r, func(now *appsv1.ControllerRevision) error {
 			now.Revision = next
 			return nil
 		}))
@@ -120,14 +119,14 @@ func (l *Lineage) Latest(v reconcile.View, t *corev1.PodTemplateSpec, counter **
 		return again, nil
 	}
 	r := l.revision(t, patch, next, *counter)
-	for v.Get(reconcile.ControllerRevisions, r.Namespace, r.Name) != nil {
+	for s.Get(reconcile.ControllerRevisions, r.Namespace, r.Name) != nil {
 		if *counter == nil {
 			*counter = new(int32)
 		}
 		**counter++
 		r = l.revision(t, patch, next, *counter)
 	}
-	out.Writes = append(out.Writes, reconcile.Creation(l.Key, reconcile.ControllerRevisions, r.DeepCopy()))
+	s.Add(reconcile.Creation(s.Key, reconcile.ControllerRevisions, r.DeepCopy()))
 	l.List = append(l.List, r)
 	return r, nil
 }
@@ -160,7 +159,7 @@ func PatchHash(_ *corev1.PodTemplateSpec, patch []byte, collisions *int32) strin
 }
 
 // Prune deletes the oldest revisions that nothing lives by, beyond the limit.
-func (l *Lineage) Prune(limit *int32, live map[string]bool, out *reconcile.Outcome) {
+func (l *Lineage) Prune(s *reconcile.Step, limit *int32, live map[string]bool) {
 	if limit == nil || *limit < 0 {
 		return
 	}
@@ -171,7 +170,7 @@ func (l *Lineage) Prune(limit *int32, live map[string]bool, out *reconcile.Outco
 		}
 	}
 	for i := 0; i < len(dead)-int(*limit); i++ {
-		out.Writes = append(out.Writes, reconcile.Deletion(l.Key, reconcile.ControllerRevisions, dead[i]))
+		s.Add(reconcile.Deletion(s.Key, reconcile.ControllerRevisions, dead[i]))
 	}
 }
 
