@@ -72,13 +72,7 @@ func stepNames(s *reconcile.Step, d *v1.CustomResourceDefinition, given map[stri
 	if equality.Semantic.DeepEqual(next.Status, d.Status) {
 		return
 	}
-	w := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
-		if now.ResourceVersion != d.ResourceVersion {
-			return reconcile.Conflict(reconcile.CustomResourceDefinitions, d.Name, "it has changed since its names were looked at")
-		}
-		now.Status = *next.Status.DeepCopy()
-		return nil
-	})
+	w := s.ConditionalStatusWrite(next.Status)
 	w.Agent, w.Ignore = serverManager, reconcile.Gone
 	s.Add(w)
 	if apihelpers.IsCRDConditionTrue(next, v1.NamesAccepted) && !apihelpers.IsCRDConditionTrue(next, v1.Established) {

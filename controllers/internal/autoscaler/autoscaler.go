@@ -139,7 +139,7 @@ func (a *autoscale) rescale(t *scaleTarget, size int32, why string) {
 	a.status(t.size, size, nil)
 	a.h.Status.LastScaleTime = new(metav1.NewTime(a.Now()))
 	event := a.Event(corev1.EventTypeNormal, "SuccessfulRescale", fmt.Sprintf("New size: %d; reason: %s", size, why))
-	w.Done = func(runtime.Object) []reconcile.Write { return append([]reconcile.Write{event}, a.store()...) }
+	w.OnSuccess(append([]reconcile.Write{event}, a.store()...)...)
 	a.Add(w)
 }
 
@@ -262,11 +262,7 @@ func (a *autoscale) store() []reconcile.Write {
 	if equality.Semantic.DeepEqual(a.h.Status, a.stored.Status) {
 		return nil
 	}
-	status := a.h.Status
-	w := reconcile.Mutation(a.Key, reconcile.HorizontalPodAutoscalers, "status", a.stored, func(now *autoscalingv2.HorizontalPodAutoscaler) error {
-		now.Status = *status.DeepCopy()
-		return nil
-	})
+	w := a.StatusWrite(a.h.Status)
 	w.Ignore = reconcile.Gone
 	return []reconcile.Write{w}
 }

@@ -250,7 +250,7 @@ func (s *daemonStep) prunePair(run []*corev1.Pod) {
 
 // apply makes the writes. stored is the one of the status, which a refused pod must not hold up.
 func (s *daemonStep) apply(stored []reconcile.Write) {
-	w := workload.PodWriter{Step: s.Step, Refused: func(string, error) []reconcile.Write { return stored }}
+	w := workload.PodWriter{Step: s.Step, Status: stored}
 	ref := reconcile.ControllerRef(s.set, daemonSetKind)
 	s.Add(w.Create(min(len(s.births), workload.Burst), func(i int) *corev1.Pod {
 		p := s.model.DeepCopy()
@@ -292,8 +292,5 @@ func (s *daemonStep) storeStatus(status appsv1.DaemonSetStatus) []reconcile.Writ
 	if equality.Semantic.DeepEqual(fresh, s.set.Status) {
 		return nil
 	}
-	return []reconcile.Write{reconcile.Mutation(s.Key, reconcile.DaemonSets, "status", s.set, func(now *appsv1.DaemonSet) error {
-		now.Status = *fresh.DeepCopy()
-		return nil
-	})}
+	return []reconcile.Write{s.StatusWrite(fresh)}
 }

@@ -192,10 +192,7 @@ func (r *rollout) createFailed(name string, err error) []reconcile.Write {
 	if hasDeadline(r.d) {
 		status := r.stored.Status.DeepCopy()
 		r.setCondition(status, appsv1.DeploymentProgressing, corev1.ConditionFalse, "ReplicaSetCreateError", message)
-		writes = append(writes, reconcile.Mutation(r.Key, reconcile.Deployments, "status", r.stored, func(now *appsv1.Deployment) error {
-			now.Status = *status
-			return nil
-		}))
+		writes = append(writes, r.StatusWrite(*status))
 	}
 	return writes
 }

@@ -8,8 +8,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-
-	"kuberow/controllers/internal/reconcile"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 )
 
 // The status of a Deployment: counts, and the conditions Available, Progressing and ReplicaFailure.
@@ -214,15 +214,12 @@ func (r *rollout) storeStatus() {
 	if revision == r.stored.Annotations[revisionAnnotation] && equality.Semantic.DeepEqual(r.d.Status, r.stored.Status) {
 		return
 	}
-	status := r.d.Status
-	r.Add(reconcile.Mutation(r.Key, reconcile.Deployments, "status", r.stored, func(now *appsv1.Deployment) error {
-		now.Status = *status.DeepCopy()
-		if revision != "" {
-			if now.Annotations == nil {
-				now.Annotations = map[string]string{}
-			}
-			now.Annotations[revisionAnnotation] = revision
+	w := r.StatusWrite(r.d.Status)
+	if setStatus := w.Mutate; revision != "" { // merged into whatever annotations the Deployment has by then
+		w.Mutate = func(obj runtime.Object) error {
+			metav1.SetMetaDataAnnotation(&obj.(*appsv1.Deployment).ObjectMeta, revisionAnnotation, revision)
+			return setStatus(obj)
 		}
-		return nil
-	}))
+	}
+	r.Add(w)
 }

@@ -150,13 +150,7 @@ func storeBudget(s *reconcile.Step, b *policyv1.PodDisruptionBudget, status poli
 	if equality.Semantic.DeepEqual(status, b.Status) {
 		return
 	}
-	s.Add(reconcile.Mutation(s.Key, reconcile.PodDisruptionBudgets, "status", b, func(now *policyv1.PodDisruptionBudget) error {
-		if now.ResourceVersion != b.ResourceVersion {
-			return reconcile.Conflict(reconcile.PodDisruptionBudgets, b.Name, "it changed while its pods were counted")
-		}
-		now.Status = *status.DeepCopy()
-		return nil
-	}))
+	s.Add(s.ConditionalStatusWrite(status))
 }
 
 // stillDisrupted keeps the evicted pods whose deletion is still to come, and tells of those where it never came.

@@ -12,7 +12,6 @@ import (
 	"github.com/robfig/cron/v3"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -60,7 +59,7 @@ func syncCronJob(step *reconcile.Step, cj *batchv1.CronJob) {
 			return // the status follows the new Job
 		}
 	}
-	s.storeStatus()
+	s.SetStatus(s.status)
 }
 
 // cronStep is one step of one CronJob.
@@ -146,9 +145,7 @@ func startOf(j *batchv1.Job) time.Time {
 func (s *cronStep) delete(j *batchv1.Job) {
 	w := reconcile.Deletion(s.Key, reconcile.Jobs, j)
 	w.Propagation = string(metav1.DeletePropagationBackground)
-	w.Done = func(runtime.Object) []reconcile.Write {
-		return []reconcile.Write{s.Event(corev1.EventTypeNormal, "SuccessfulDelete", "Deleted job "+j.Name)}
-	}
+	w.OnSuccess(s.Event(corev1.EventTypeNormal, "SuccessfulDelete", "Deleted job "+j.Name))
 	s.Add(w)
 }
 
@@ -267,31 +264,14 @@ func (s *cronStep) create(name string, at metav1.Time) {
 		},
 		Spec: t.Spec,
 	})
-	truth, status := s.statusWrite(s.status), s.status.DeepCopy()
+	status := s.status.DeepCopy()
 	status.LastScheduleTime = &at
 	w.Done = func(obj runtime.Object) []reconcile.Write {
 		ref := reconcile.Reference(obj, jobKind)
 		status.Active = append(status.Active, ref)
-		return []reconcile.Write{s.Event(corev1.EventTypeNormal, "SuccessfulCreate", "Created job "+ref.Name), s.statusWrite(*status)}
+		return []reconcile.Write{s.Event(corev1.EventTypeNormal, "SuccessfulCreate", "Created job "+ref.Name), s.StatusWrite(*status)}
 	}
 	w.Ignore = reconcile.Terminating
-	w.Failed = func(err error) []reconcile.Write {
-		return []reconcile.Write{s.Event(corev1.EventTypeWarning, "FailedCreate", "Error creating job: "+err.Error()), truth}
-	}
+	w.OnFailure(s.Event(corev1.EventTypeWarning, "FailedCreate", "Error creating job: "), s.StatusWrite(s.status))
 	s.Add(w)
-}
-
-func (s *cronStep) statusWrite(status batchv1.CronJobStatus) reconcile.Write {
-	stored := status.DeepCopy()
-	return reconcile.Mutation(s.Key, reconcile.CronJobs, "status", s.cj, func(now *batchv1.CronJob) error {
-		now.Status = *stored.DeepCopy()
-		return nil
-	})
-}
-
-// storeStatus makes the write of the status, when it changed.
-func (s *cronStep) storeStatus() {
-	if !equality.Semantic.DeepEqual(s.status, s.cj.Status) {
-		s.Add(s.statusWrite(s.status))
-	}
 }

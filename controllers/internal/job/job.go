@@ -141,17 +141,8 @@ type jobStep struct {
 func (s *jobStep) store() {
 	if !equality.Semantic.DeepEqual(s.status, s.stored) {
 		s.stored = *s.status.DeepCopy()
-		s.Add(s.statusWrite())
+		s.Add(s.StatusWrite(s.status))
 	}
-}
-
-// statusWrite makes the write of the status as it is now.
-func (s *jobStep) statusWrite() reconcile.Write {
-	status := s.status.DeepCopy()
-	return reconcile.Mutation(s.Key, reconcile.Jobs, "status", s.job, func(now *batchv1.Job) error {
-		now.Status = *status.DeepCopy()
-		return nil
-	})
 }
 
 func (s *jobStep) suspended() bool { return s.job.Spec.Suspend != nil && *s.job.Spec.Suspend }

@@ -257,8 +257,7 @@ func endOf(p *corev1.Pod) time.Time {
 
 // podWriter makes the writes of pods. When one is refused, the status says what there is without them.
 func (s *jobStep) podWriter() *workload.PodWriter {
-	truth := s.statusWrite()
-	return &workload.PodWriter{Step: s.Step, Refused: func(string, error) []reconcile.Write { return []reconcile.Write{truth} }}
+	return &workload.PodWriter{Step: s.Step, Status: []reconcile.Write{s.StatusWrite(s.status)}}
 }
 
 // create makes n pods.

@@ -75,7 +75,7 @@ func emptyNamespace(s *reconcile.Step, ns *corev1.Namespace, others OtherServers
 	pods := s.List(reconcile.Pods, ns.Name, nil)
 	if len(pods) > 0 {
 		s.Add(reconcile.DeleteAll(s.Key, s.Registry().Get(reconcile.Pods), pods)...)
-		s.Add(namespaceConditions(s, s.Key, ns, nil, silent)...)
+		namespaceConditions(s, ns, nil, silent)
 		return
 	}
 	left := map[*kinds.Resource][]runtime.Object{}
@@ -94,7 +94,7 @@ func emptyNamespace(s *reconcile.Step, ns *corev1.Namespace, others OtherServers
 		}
 	}
 	if len(left) == 0 {
-		s.Add(namespaceConditions(s, s.Key, ns, nil, silent)...)
+		namespaceConditions(s, ns, nil, silent)
 		if len(silent) > 0 {
 			s.RequeueAt(s.Now().Add(finalizerPatience))
 			return
@@ -104,7 +104,7 @@ func emptyNamespace(s *reconcile.Step, ns *corev1.Namespace, others OtherServers
 	}
 	stuck := stuckOnFinalizers(left)
 	if len(stuck) > 0 {
-		s.Add(namespaceConditions(s, s.Key, ns, stuck, silent)...)
+		namespaceConditions(s, ns, stuck, silent)
 		s.RequeueAt(s.Now().Add(finalizerPatience))
 	}
 }
@@ -153,7 +153,7 @@ func finalize(ctx context.Context, k reconcile.Key, ns *corev1.Namespace, others
 }
 
 // namespaceConditions makes the write that tells how the deletion is going, when that is news.
-func namespaceConditions(v reconcile.View, k reconcile.Key, ns *corev1.Namespace, left map[*kinds.Resource][]runtime.Object, silent []schema.GroupVersion) []reconcile.Write {
+func namespaceConditions(s *reconcile.Step, ns *corev1.Namespace, left map[*kinds.Resource][]runtime.Object, silent []schema.GroupVersion) {
 	want := []corev1.NamespaceCondition{
 		{Type: corev1.NamespaceDeletionDiscoveryFailure, Reason: "ResourcesDiscovered", Message: "All resources successfully discovered"},
 		{Type: corev1.NamespaceDeletionGVParsingFailure, Reason: "ParsedGroupVersions", Message: "All legacy kube types successfully parsed"},
@@ -186,22 +186,18 @@ func namespaceConditions(v reconcile.View, k reconcile.Key, ns *corev1.Namespace
 	news := ns.Status.Phase != corev1.NamespaceTerminating
 	for i := range want {
 		old, ok := have[want[i].Type]
-		want[i].LastTransitionTime = metav1.NewTime(v.Now())
+		want[i].LastTransitionTime = metav1.NewTime(s.Now())
 		if ok && old.Status == want[i].Status {
 			want[i].LastTransitionTime = old.LastTransitionTime
 		}
 		news = news || !ok || old.Status != want[i].Status || old.Reason != want[i].Reason || old.Message != want[i].Message
 	}
 	if !news {
-		return nil
+		return
 	}
-	w := reconcile.Mutation(k, reconcile.Namespaces, "status", ns, func(now *corev1.Namespace) error {
-		now.Status.Phase = corev1.NamespaceTerminating
-		now.Status.Conditions = want
-		return nil
-	})
+	w := s.StatusWrite(corev1.NamespaceStatus{Phase: corev1.NamespaceTerminating, Conditions: want})
 	w.Ignore = reconcile.Gone
-	return []reconcile.Write{w}
+	s.Add(w)
 }
 
 // tellRemaining counts what is left by kind, and by finalizer.

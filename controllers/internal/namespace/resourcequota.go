@@ -68,13 +68,7 @@ func recount(s *reconcile.Step, q *corev1.ResourceQuota) {
 		return
 	}
 	s.RequeueAt(s.Now().Add(chargePatience))
-	s.Add(reconcile.Mutation(s.Key, reconcile.ResourceQuotas, "status", q, func(now *corev1.ResourceQuota) error {
-		if now.ResourceVersion != q.ResourceVersion {
-			return reconcile.Conflict(reconcile.ResourceQuotas, q.Name, "it was charged since it was counted")
-		}
-		now.Status.Hard, now.Status.Used = q.Spec.Hard.DeepCopy(), used
-		return nil
-	}))
+	s.Add(s.ConditionalStatusWrite(corev1.ResourceQuotaStatus{Hard: q.Spec.Hard, Used: used}))
 }
 
 // changedQuota wakes a quota whose limits are new.

@@ -10,7 +10,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -286,9 +285,7 @@ func podsNotReady(v reconcile.View, k reconcile.Key, n *corev1.Node, out *reconc
 			return nil
 		})
 		w.Beside, w.Ignore = true, reconcile.Gone
-		w.Done = func(runtime.Object) []reconcile.Write {
-			return []reconcile.Write{reconcile.NewEvent(k, "node-controller", reconcile.Reference(p, workload.PodKind), corev1.EventTypeWarning, "NodeNotReady", "Node is not ready")}
-		}
+		w.OnSuccess(reconcile.NewEvent(k, "node-controller", reconcile.Reference(p, workload.PodKind), corev1.EventTypeWarning, "NodeNotReady", "Node is not ready"))
 		out.Writes = append(out.Writes, w)
 	}
 }

@@ -144,6 +144,8 @@ type Write struct {
 	Done func(obj runtime.Object) []Write
 	// Failed may turn a failure into more writes (a FailedCreate event). nil: only the repetition with back-off.
 	Failed func(err error) []Write
+
+	status any // see PlannedStatus
 }
 
 // Verb of a Write.

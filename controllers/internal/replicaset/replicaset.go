@@ -33,12 +33,7 @@ func syncReplicaSet(s *reconcile.Step, rs *appsv1.ReplicaSet) {
 	s.EventSource("replicaset-controller", workload.ReplicaSetKind)
 	rc := &replicaCount{
 		set: rs, gvk: workload.ReplicaSetKind, countGone: true, selector: reconcile.SelectorOf(rs.Spec.Selector),
-		write: func(status appsv1.ReplicaSetStatus) reconcile.Write {
-			return reconcile.Mutation(s.Key, reconcile.ReplicaSets, "status", rs, func(now *appsv1.ReplicaSet) error {
-				now.Status = status
-				return nil
-			})
-		},
+		write:   func(status appsv1.ReplicaSetStatus) reconcile.Write { return s.StatusWrite(status) },
 		related: func() []*corev1.Pod { return siblingPods(s, rs) },
 	}
 	rc.step(s)

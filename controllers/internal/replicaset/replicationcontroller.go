@@ -37,12 +37,7 @@ func syncReplicationController(s *reconcile.Step, c *corev1.ReplicationControlle
 	s.EventSource("replication-controller", replicationControllerKind)
 	rc := &replicaCount{
 		set: asReplicaSet(c), gvk: replicationControllerKind, selector: labels.SelectorFromSet(c.Spec.Selector),
-		write: func(status appsv1.ReplicaSetStatus) reconcile.Write {
-			return reconcile.Mutation(s.Key, reconcile.ReplicationControllers, "status", c, func(now *corev1.ReplicationController) error {
-				now.Status = asControllerStatus(status)
-				return nil
-			})
-		},
+		write:   func(status appsv1.ReplicaSetStatus) reconcile.Write { return s.StatusWrite(asControllerStatus(status)) },
 		related: func() []*corev1.Pod { return reconcile.Typed[*corev1.Pod](s.Owned(reconcile.Pods, c.UID)) },
 	}
 	rc.step(s)

@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"kuberow/controllers/internal/reconcile"
@@ -355,26 +354,23 @@ func (s *setStep) roll() {
 func (s *setStep) create(p *corev1.Pod) {
 	w := reconcile.Creation(s.Key, reconcile.Pods, p)
 	w.Ignore = reconcile.Terminating
-	w.Done = func(runtime.Object) []reconcile.Write { return s.did("Create", p, nil) }
-	w.Failed = func(err error) []reconcile.Write { return append(s.did("Create", p, err), s.truth...) }
-	s.Add(w)
+	s.writePod("Create", p, w)
 }
 
 // delete deletes one.
 func (s *setStep) delete(p *corev1.Pod) {
-	w := reconcile.Deletion(s.Key, reconcile.Pods, p)
-	w.Done = func(runtime.Object) []reconcile.Write { return s.did("Delete", p, nil) }
-	w.Failed = func(err error) []reconcile.Write { return append(s.did("Delete", p, err), s.truth...) }
+	s.writePod("Delete", p, reconcile.Deletion(s.Key, reconcile.Pods, p))
+}
+
+// writePod plans a write to a pod, with the events that report its result.
+func (s *setStep) writePod(verb string, p *corev1.Pod, w reconcile.Write) {
+	w.OnSuccess(s.Event(corev1.EventTypeNormal, "Successful"+verb, s.podMessage(verb, p, "successful")))
+	w.OnFailure(s.Event(corev1.EventTypeWarning, "Failed"+verb, s.podMessage(verb, p, "failed error: ")), s.truth...)
 	s.Add(w)
 }
 
-// did tells what was done to a pod, or why not.
-func (s *setStep) did(verb string, p *corev1.Pod, err error) []reconcile.Write {
-	what := fmt.Sprintf("%s Pod %s in StatefulSet %s ", verb, p.Name, s.set.Name)
-	if err != nil {
-		return []reconcile.Write{s.Event(corev1.EventTypeWarning, "Failed"+verb, what+"failed error: "+err.Error())}
-	}
-	return []reconcile.Write{s.Event(corev1.EventTypeNormal, "Successful"+verb, what+"successful")}
+func (s *setStep) podMessage(verb string, p *corev1.Pod, result string) string {
+	return fmt.Sprintf("%s Pod %s in StatefulSet %s %s", verb, p.Name, s.set.Name, result)
 }
 
 // statusWrites stores the status as it is now, when it changed.
@@ -382,9 +378,5 @@ func (s *setStep) statusWrites() []reconcile.Write {
 	if equality.Semantic.DeepEqual(s.status, s.set.Status) {
 		return nil
 	}
-	status := s.status.DeepCopy()
-	return []reconcile.Write{reconcile.Mutation(s.Key, reconcile.StatefulSets, "status", s.set, func(now *appsv1.StatefulSet) error {
-		now.Status = *status.DeepCopy()
-		return nil
-	})}
+	return []reconcile.Write{s.StatusWrite(s.status)}
 }

@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -67,7 +66,8 @@ func (s *setStep) createClaims(p *corev1.Pod) bool {
 		name := claimName(s.set, t.Name, ordinal(s.set, p.Name))
 		have := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims, s.set.Namespace, name)
 		if have != nil && have.DeletionTimestamp != nil {
-			s.Add(s.did("Create", p, fmt.Errorf("pvc %s is being deleted", name))...)
+			s.Record(corev1.EventTypeWarning, "FailedCreate",
+				s.podMessage("Create", p, "failed error: pvc "+name+" is being deleted"))
 			s.RequeueAt(s.Now().Add(time.Second))
 			return false
 		}
@@ -89,14 +89,10 @@ func (s *setStep) createClaim(t *corev1.PersistentVolumeClaim, name string, p *c
 	maps.Copy(claim.Labels, s.set.Spec.Selector.MatchLabels)
 	claim.OwnerReferences = s.claimOwners(claim, p)
 	w := reconcile.Creation(s.Key, reconcile.PersistentVolumeClaims, claim)
-	w.Done = func(runtime.Object) []reconcile.Write {
-		return []reconcile.Write{s.Event(corev1.EventTypeNormal, "SuccessfulCreate",
-			fmt.Sprintf("Create Claim %s Pod %s in StatefulSet %s success", name, p.Name, s.set.Name))}
-	}
-	w.Failed = func(err error) []reconcile.Write {
-		return append([]reconcile.Write{s.Event(corev1.EventTypeWarning, "FailedCreate",
-			fmt.Sprintf("Create Claim %s for Pod %s in StatefulSet %s failed error: %s", name, p.Name, s.set.Name, err))}, s.truth...)
-	}
+	w.OnSuccess(s.Event(corev1.EventTypeNormal, "SuccessfulCreate",
+		fmt.Sprintf("Create Claim %s Pod %s in StatefulSet %s success", name, p.Name, s.set.Name)))
+	failed := fmt.Sprintf("Create Claim %s for Pod %s in StatefulSet %s failed error: ", name, p.Name, s.set.Name)
+	w.OnFailure(s.Event(corev1.EventTypeWarning, "FailedCreate", failed), s.truth...)
 	s.Add(w)
 }
 

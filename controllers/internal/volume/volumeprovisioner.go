@@ -154,9 +154,7 @@ func retire(s *reconcile.Step, pv *corev1.PersistentVolume, remove RemoveVolume)
 		return nil
 	})
 	w.Ignore = reconcile.Gone
-	w.Failed = func(err error) []reconcile.Write {
-		return []reconcile.Write{s.Event(corev1.EventTypeWarning, "VolumeFailedDelete", err.Error())}
-	}
+	w.OnFailure(s.Event(corev1.EventTypeWarning, "VolumeFailedDelete", ""))
 	return []reconcile.Write{w}
 }
 

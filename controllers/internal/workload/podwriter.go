@@ -2,7 +2,6 @@ package workload
 
 import (
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/controllers/internal/reconcile"
 )
@@ -10,8 +9,9 @@ import (
 // PodWriter makes the writes that create and delete an owner's pods, and the events that tell of them.
 type PodWriter struct {
 	*reconcile.Step
-	// Refused gives what follows a failure beside its event. The rest of the step is left out then, so
-	// this is where the owner's status gets written.
+	// Status is written if a pod write fails, because the rest of the plan is then skipped.
+	Status []reconcile.Write
+	// Refused, if set, computes a status that depends on the error.
 	Refused func(reason string, err error) []reconcile.Write
 }
 
@@ -22,10 +22,8 @@ func (w *PodWriter) Create(n int, pod func(i int) *corev1.Pod) []reconcile.Write
 		for i := range min(size, n-len(writes)) {
 			c := reconcile.Creation(w.Key, reconcile.Pods, pod(len(writes)))
 			c.Beside, c.Ignore = i > 0, reconcile.Terminating
-			c.Done = func(pod runtime.Object) []reconcile.Write {
-				return []reconcile.Write{w.Event(corev1.EventTypeNormal, "SuccessfulCreate", "Created pod: "+reconcile.Meta(pod).GetName())}
-			}
-			c.Failed = func(err error) []reconcile.Write { return w.failed("FailedCreate", "Error creating: ", err) }
+			c.OnSuccess(w.Event(corev1.EventTypeNormal, "SuccessfulCreate", "Created pod: "))
+			w.onFailure(&c, "FailedCreate", "Error creating: ")
 			writes = append(writes, c)
 		}
 	}
@@ -38,17 +36,18 @@ func (w *PodWriter) Delete(pods []*corev1.Pod) []reconcile.Write {
 	for i, p := range pods {
 		d := reconcile.Deletion(w.Key, reconcile.Pods, p)
 		d.Beside = i > 0
-		d.Done = func(runtime.Object) []reconcile.Write {
-			return []reconcile.Write{w.Event(corev1.EventTypeNormal, "SuccessfulDelete", "Deleted pod: "+p.Name)}
-		}
-		d.Failed = func(err error) []reconcile.Write { return w.failed("FailedDelete", "Error deleting: ", err) }
+		d.OnSuccess(w.Event(corev1.EventTypeNormal, "SuccessfulDelete", "Deleted pod: "+p.Name))
+		w.onFailure(&d, "FailedDelete", "Error deleting: ")
 		writes = append(writes, d)
 	}
 	return writes
 }
 
-func (w *PodWriter) failed(reason, what string, err error) []reconcile.Write {
-	return append([]reconcile.Write{w.Event(corev1.EventTypeWarning, reason, what+err.Error())}, w.Refused(reason, err)...)
+func (w *PodWriter) onFailure(write *reconcile.Write, reason, message string) {
+	write.OnFailure(w.Event(corev1.EventTypeWarning, reason, message), w.Status...)
+	if planned := write.Failed; w.Refused != nil {
+		write.Failed = func(err error) []reconcile.Write { return append(planned(err), w.Refused(reason, err)...) }
+	}
 }
 
 // Burst is how many pods one step creates or deletes at most.
