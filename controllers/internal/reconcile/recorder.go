@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/clock"
 	"k8s.io/utils/lru"
 
@@ -33,8 +34,6 @@ import (
 const (
 	combineAfter   = 10               // differing messages that make a combined event
 	combineWindow  = 10 * time.Minute // and how long they may be apart
-	spamBurst      = 25               // events of a source about an object
-	spamRefill     = 5 * time.Minute  // and when it may send one more
 	rememberEvents = 4096
 	recordWorkers  = 16
 	mostWaiting    = 10_000          // events in the queue; more are dropped, as client-go does after 1,000
@@ -57,12 +56,6 @@ type group struct {
 	last     time.Time
 }
 
-// bucket is a token bucket.
-type bucket struct {
-	tokens float64
-	at     time.Time
-}
-
 // recorder correlates and writes events. mu guards all that follows it.
 type recorder struct {
 	client kinds.Client
@@ -70,21 +63,27 @@ type recorder struct {
 	logger *slog.Logger
 	moved  *waker // rings when an event is done
 
-	mu      sync.Mutex
-	seen    *lru.Cache // what is told -> *entry
-	groups  *lru.Cache // reason -> *group
-	buckets *lru.Cache // source and object -> *bucket
-	queue   []*entry
-	pending map[int64]int // events in the queue or with a worker, by origin
-	last    int64         // nanoseconds of the last event's name: names must differ
-	bell    chan struct{}
+	mu         sync.Mutex
+	correlator *record.EventCorrelator
+	seen       *lru.Cache // event name or series key -> *entry
+	groups     *lru.Cache // reason -> *group
+	queue      []*entry
+	pending    map[int64]int // events in the queue or with a worker, by origin
+	last       int64         // nanoseconds of the last event's name: names must differ
+	bell       chan struct{}
 }
 
 func newRecorder(client kinds.Client, c clock.PassiveClock, logger *slog.Logger, moved *waker) *recorder {
 	return &recorder{
 		client: client, clock: c, logger: logger, moved: moved, bell: make(chan struct{}, 1),
 		pending: map[int64]int{},
-		seen:    lru.New(rememberEvents), groups: lru.New(rememberEvents), buckets: lru.New(rememberEvents),
+		seen:    lru.New(rememberEvents), groups: lru.New(rememberEvents),
+		correlator: record.NewEventCorrelatorWithOptions(record.CorrelatorOptions{
+			Clock: c,
+			// A constant key disables the correlator's aggregation, which evicts messages in map order and would make
+			// deterministic runs differ. The method similar decides instead.
+			KeyFunc: func(*corev1.Event) (string, string) { return "", "" },
+		}),
 	}
 }
 
@@ -152,40 +151,34 @@ func (r *recorder) object(e *Event, now time.Time) *corev1.Event {
 	return ev
 }
 
-// count is the correlation of core events; nil when the event is dropped.
+// count correlates a core event with earlier ones. It returns nil if the event is rate limited.
 func (r *recorder) count(e *Event, now time.Time) *entry {
-	source := strings.Join([]string{e.Component, e.Host, e.Regarding.Kind, e.Regarding.Namespace, e.Regarding.Name,
-		string(e.Regarding.UID), e.Regarding.APIVersion, e.Type}, "\x00")
-	message, key := e.Message, strings.Join([]string{source, e.Regarding.FieldPath, e.Reason, e.Message}, "\x00")
-	combined := r.similar(source+"\x00"+e.Reason, e.Message, now)
-	if combined {
-		message, key = "(combined from similar events): "+e.Message, source+"\x00"+e.Reason
+	last, ev := r.last, r.object(e, now)
+	ev.Source = corev1.EventSource{Component: e.Component, Host: e.Host}
+	ev.FirstTimestamp, ev.LastTimestamp, ev.Count = metav1.NewTime(now), metav1.NewTime(now), 1
+	reason, message := record.EventAggregatorByReasonFunc(ev)
+	if r.similar(reason, message, now) {
+		message = record.EventAggregatorByReasonMessageFunc(ev)
+		ev.Message, ev.InvolvedObject.FieldPath = "\x00combined", "" // so that the correlator counts them as one
+	} else { // client-go omits these from combined events
+		ev.ReportingController, ev.ReportingInstance = e.Component, e.Host
 	}
-	t := metav1.NewTime(now)
-	en := &entry{}
-	if v, ok := r.seen.Get(key); ok {
-		en = v.(*entry)
-		ev := en.event.DeepCopy()
-		ev.Count++
-		ev.LastTimestamp, ev.Message = t, message
-		en.event = ev
-		if !r.allow(source, now) {
-			return nil // counted, and told with the next one that is allowed
-		}
-		return en
-	}
-	en.event = r.object(e, now)
-	en.event.Message = message
-	en.event.Source = corev1.EventSource{Component: e.Component, Host: e.Host}
-	if !combined { // client-go leaves these out of what it combines
-		en.event.ReportingController, en.event.ReportingInstance = e.Component, e.Host
-	}
-	en.event.FirstTimestamp, en.event.LastTimestamp, en.event.Count = t, t, 1
-	r.seen.Add(key, en)
-	if !r.allow(source, now) {
-		r.seen.Remove(key)
+	result, _ := r.correlator.EventCorrelate(ev) // an error only concerns result.Patch, which is not used
+	if result.Skip {
 		return nil
 	}
+	if result.Event.Name != ev.Name {
+		r.last = last // the new name was not needed
+	}
+	en := &entry{}
+	if v, ok := r.seen.Get(result.Event.Name); ok {
+		en = v.(*entry)
+	} else {
+		en.stored = result.Event.Count > 1 // the entry may have been evicted; write creates a missing event
+	}
+	en.event = result.Event
+	en.event.Message, en.event.InvolvedObject = message, e.Regarding
+	r.seen.Add(en.event.Name, en)
 	return en
 }
 
@@ -202,22 +195,6 @@ func (r *recorder) similar(reason, message string, now time.Time) bool {
 		return false
 	}
 	delete(g.messages, message)
-	return true
-}
-
-// allow takes a token of the source.
-func (r *recorder) allow(source string, now time.Time) bool {
-	b := &bucket{tokens: spamBurst, at: now}
-	if v, ok := r.buckets.Get(source); ok {
-		b = v.(*bucket)
-	}
-	b.tokens = min(spamBurst, b.tokens+float64(now.Sub(b.at))/float64(spamRefill))
-	b.at = now
-	r.buckets.Add(source, b)
-	if b.tokens < 1 {
-		return false
-	}
-	b.tokens--
 	return true
 }
 

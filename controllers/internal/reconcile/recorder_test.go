@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -93,5 +94,44 @@ func TestSchedulerEventsBecomeASeries(t *testing.T) {
 	})
 	if len(events) != 1 || events[0].Series == nil || events[0].Series.Count != 2 || events[0].Count != 0 || events[0].ReportingController != "test" {
 		t.Errorf("got %+v", events)
+	}
+}
+
+// Recurring messages expose any dependence on map order, and a stopped clock exposes duplicate names.
+func TestCombiningEventsIsDeterministic(t *testing.T) {
+	run := func() []*corev1.Event {
+		return recording(func(r *recorder, _ *clocktesting.FakeClock) {
+			for i := range 24 {
+				r.record(told("ScalingReplicaSet", fmt.Sprintf("Scaled to %d", i%12), ""))
+				r.flush(t.Context())
+			}
+		})
+	}
+	first, names := run(), map[string]bool{}
+	for _, e := range first {
+		names[e.Name] = true
+	}
+	if len(names) != 10 {
+		t.Errorf("got %d distinct names, want 10", len(names))
+	}
+	for range 20 {
+		if !reflect.DeepEqual(first, run()) {
+			t.Fatal("two runs stored different events")
+		}
+	}
+}
+
+func TestRateLimitFollowsTheClusterClock(t *testing.T) {
+	events := recording(func(r *recorder, clock *clocktesting.FakeClock) {
+		for i := range 40 {
+			if i == 30 {
+				clock.Step(5 * time.Minute) // allows one more
+			}
+			r.record(told("BackOff", "the same", ""))
+			r.flush(t.Context())
+		}
+	})
+	if len(events) != 1 || events[0].Count != 31 {
+		t.Errorf("got %v, want one event with count 31", events)
 	}
 }
