@@ -170,7 +170,7 @@ func (r *rollout) scaleSet(rs *appsv1.ReplicaSet, size int32, force bool) bool {
 	}
 	w := reconcile.Mutation(r.Key, reconcile.ReplicaSets, "", rs.DeepCopy(), func(now *appsv1.ReplicaSet) error {
 		if now.Spec.Replicas != nil && *now.Spec.Replicas != from {
-			return reconcile.Conflict(reconcile.ReplicaSets, now.Name, "someone else scaled it")
+			return reconcile.Conflict(reconcile.ReplicaSets, now.Name, "another client scaled the ReplicaSet")
 		}
 		now.Spec.Replicas = &size
 		setReplicasAnnotations(now, desired, most)

@@ -140,7 +140,7 @@ func finalize(ctx context.Context, k reconcile.Key, ns *corev1.Namespace, others
 				return err
 			}
 			if len(left) > 0 {
-				return reconcile.Conflict(reconcile.Namespaces, ns.Name, fmt.Sprintf("other API servers still had objects in it: %v", left))
+				return reconcile.Conflict(reconcile.Namespaces, ns.Name, fmt.Sprintf("objects remain on aggregated API servers: %v", left))
 			}
 		}
 		now.Spec.Finalizers = slices.DeleteFunc(slices.Clone(now.Spec.Finalizers), func(f corev1.FinalizerName) bool {

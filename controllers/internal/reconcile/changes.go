@@ -82,7 +82,7 @@ func (l *loop) keysOf(gr schema.GroupResource) KeysFunc {
 func (l *loop) ask(keysOf KeysFunc, v View, o Object) (keys []Key) {
 	defer func() {
 		if p := recover(); p != nil {
-			l.r.cfg.Logger.Error("controller panicked over a change", "controller", l.c.Name, "resource", o.Resource, "revision", o.Cause.Revision, "panic", p, "stack", stack())
+			l.r.cfg.Logger.Error("controller panicked while mapping a change to keys", "controller", l.c.Name, "resource", o.Resource, "revision", o.Cause.Revision, "panic", p, "stack", stack())
 		}
 	}()
 	return keysOf(v, o)
@@ -100,7 +100,7 @@ func (l *loop) object(c *sqlstore.Change) (Object, bool) {
 		o.Prev, err = l.r.decode(gr, c.Prev)
 	}
 	if err != nil {
-		l.r.cfg.Logger.Warn("skip a change that cannot be decoded", "controller", l.c.Name, "key", c.Key, "error", err)
+		l.r.cfg.Logger.Warn("skipping a change that cannot be decoded", "controller", l.c.Name, "key", c.Key, "error", err)
 		return o, false
 	}
 	return o, true

@@ -109,10 +109,10 @@ func Mutation[T runtime.Object](k Key, gr schema.GroupResource, subresource stri
 		Mutate: func(obj runtime.Object) error {
 			now, ok := obj.(T)
 			if !ok {
-				return fmt.Errorf("mutate %s %s: it is a %T", gr, m.GetName(), obj)
+				return fmt.Errorf("mutate %s %s: unexpected type %T", gr, m.GetName(), obj)
 			}
 			if uid != "" && Meta(obj).GetUID() != uid {
-				return Conflict(gr, m.GetName(), "it was replaced by another of the same name")
+				return Conflict(gr, m.GetName(), "the object was deleted and recreated")
 			}
 			return change(now)
 		},

@@ -280,7 +280,7 @@ func (r *recorder) next(ctx context.Context) bool {
 	}
 	err := r.write(ctx, w, event, stored)
 	if err != nil && ctx.Err() == nil {
-		r.logger.Debug("drop an event", "event", event.Name, "reason", event.Reason, "error", err)
+		r.logger.Debug("dropping an event", "event", event.Name, "reason", event.Reason, "error", err)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -306,7 +306,7 @@ func (r *recorder) write(ctx context.Context, w kinds.Write, event *corev1.Event
 		w.Mutate = func(obj runtime.Object) error {
 			now, ok := obj.(*corev1.Event)
 			if !ok {
-				return fmt.Errorf("mutate event %s: it is a %T", event.Name, obj)
+				return fmt.Errorf("mutate event %s: unexpected type %T", event.Name, obj)
 			}
 			now.Count, now.LastTimestamp, now.Message, now.Series = event.Count, event.LastTimestamp, event.Message, event.Series
 			return nil

@@ -66,7 +66,7 @@ func NewRunner(cfg Config) (*Runner, error) {
 	for i := range cfg.Controllers {
 		c := &cfg.Controllers[i]
 		if r.byName[c.Name] != nil {
-			return nil, fmt.Errorf("make runner: controller %s is there twice", c.Name)
+			return nil, fmt.Errorf("create runner: duplicate controller %s", c.Name)
 		}
 		l := newLoop(r, c)
 		r.loops = append(r.loops, l)
@@ -127,7 +127,7 @@ func (r *Runner) feed(ctx context.Context) {
 			}
 		}
 		if err := r.cfg.Store.Wait(ctx, seen); err != nil && ctx.Err() == nil {
-			r.cfg.Logger.Error("controllers stop: the store does not answer", "error", err)
+			r.cfg.Logger.Error("stopping controllers: the store is unavailable", "error", err)
 			return
 		}
 	}

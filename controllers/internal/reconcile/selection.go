@@ -53,7 +53,7 @@ func Select(all []Controller, items []string) ([]Controller, error) {
 	for _, item := range items {
 		name := strings.TrimPrefix(item, "-")
 		if name != "*" && !known[name] && !known[longName(name)] {
-			return nil, fmt.Errorf("--controllers=%s: there is no controller %q; there are %s", strings.Join(items, ","), name, allNames(all))
+			return nil, fmt.Errorf("--controllers=%s: unknown controller %q; valid names: %s", strings.Join(items, ","), name, allNames(all))
 		}
 	}
 	var on []Controller

@@ -126,7 +126,7 @@ func (v *storeView) decoded(gr schema.GroupResource, found []position) []runtime
 		for i := range rows {
 			obj, err := v.runner.decode(gr, &rows[i])
 			if err != nil {
-				v.runner.cfg.Logger.Warn("leave out an object that cannot be decoded", "key", rows[i].Key, "error", err)
+				v.runner.cfg.Logger.Warn("skipping an object that cannot be decoded", "key", rows[i].Key, "error", err)
 				continue
 			}
 			out[at[rows[i].ID]] = obj

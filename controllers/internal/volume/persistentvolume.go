@@ -277,7 +277,7 @@ func (b *binder) bind(pv *corev1.PersistentVolume, c *corev1.PersistentVolumeCla
 		ref := reconcile.Reference(c, claimKind)
 		b.Add(reconcile.Mutation(b.Key, reconcile.PersistentVolumes, "", pv, func(now *corev1.PersistentVolume) error {
 			if now.Spec.ClaimRef != nil && !volumehelper.IsVolumeBoundToClaim(now, c) {
-				return reconcile.Conflict(reconcile.PersistentVolumes, pv.Name, "another claim has it")
+				return reconcile.Conflict(reconcile.PersistentVolumes, pv.Name, "the volume is bound to another claim")
 			}
 			now.Spec.ClaimRef = &ref
 			if !reserved {

@@ -67,7 +67,7 @@ func adoption[T runtime.Object](k reconcile.Key, gr schema.GroupResource, stray 
 			if other.UID == ref.UID {
 				return nil
 			}
-			return reconcile.Conflict(gr, m.GetName(), "it is controlled by another")
+			return reconcile.Conflict(gr, m.GetName(), "the object already has a controller")
 		}
 		m.SetOwnerReferences(append(m.GetOwnerReferences(), ref))
 		if finalizer != "" {
