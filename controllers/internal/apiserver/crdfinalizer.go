@@ -53,21 +53,23 @@ func endDefinition(s *reconcile.Step, d *v1.CustomResourceDefinition) {
 			return
 		}
 	}
-	w := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
-		apihelpers.SetCRDCondition(now, last)
-		apihelpers.CRDRemoveFinalizer(now, v1.CustomResourceCleanupFinalizer)
-		return nil
-	})
+	w := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status", d,
+		func(now *v1.CustomResourceDefinition) error {
+			apihelpers.SetCRDCondition(now, last)
+			apihelpers.CRDRemoveFinalizer(now, v1.CustomResourceCleanupFinalizer)
+			return nil
+		})
 	w.Agent, w.Ignore = serverManager, reconcile.Gone
 	s.Add(w)
 }
 
 // sayTerminating sets the condition that tells how far the deletion is.
 func sayTerminating(k reconcile.Key, d *v1.CustomResourceDefinition, c v1.CustomResourceDefinitionCondition) reconcile.Write {
-	w := reconcile.Mutation(k, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
-		apihelpers.SetCRDCondition(now, c)
-		return nil
-	})
+	w := reconcile.Mutation(k, reconcile.CustomResourceDefinitions, "status", d,
+		func(now *v1.CustomResourceDefinition) error {
+			apihelpers.SetCRDCondition(now, c)
+			return nil
+		})
 	w.Agent, w.Ignore = serverManager, reconcile.Gone
 	return w
 }

@@ -28,7 +28,8 @@ import (
 func DefinitionNames() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "crd-naming-condition-controller", User: reconcile.ServerUser,
-		Keys: reconcile.Watches{reconcile.CustomResourceDefinitions: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
+		Keys: reconcile.Watches{reconcile.CustomResourceDefinitions: func(v reconcile.View,
+			c reconcile.Object) []reconcile.Key {
 			keys := []reconcile.Key{reconcile.NameKey(c.Current())}
 			gone, ok := c.Prev.(*v1.CustomResourceDefinition)
 			if !ok {
@@ -38,7 +39,8 @@ func DefinitionNames() reconcile.Controller {
 			if still && equality.Semantic.DeepEqual(now.Status.AcceptedNames, gone.Status.AcceptedNames) {
 				return keys
 			}
-			for _, d := range reconcile.Typed[*v1.CustomResourceDefinition](v.List(reconcile.CustomResourceDefinitions, "", nil)) {
+			for _, d := range reconcile.Typed[*v1.CustomResourceDefinition](v.List(reconcile.CustomResourceDefinitions,
+				"", nil)) {
 				if d.Name != gone.Name && d.Spec.Group == gone.Spec.Group {
 					keys = append(keys, reconcile.NameKey(d))
 				}
@@ -47,9 +49,10 @@ func DefinitionNames() reconcile.Controller {
 		}},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 			given := map[string]*usedNames{}
-			return reconcile.Each(reconcile.CustomResourceDefinitions, func(s *reconcile.Step, d *v1.CustomResourceDefinition) {
-				stepNames(s, d, given)
-			})(v, keys)
+			return reconcile.Each(reconcile.CustomResourceDefinitions,
+				func(s *reconcile.Step, d *v1.CustomResourceDefinition) {
+					stepNames(s, d, given)
+				})(v, keys)
 		},
 	}
 }
@@ -76,12 +79,13 @@ func stepNames(s *reconcile.Step, d *v1.CustomResourceDefinition, given map[stri
 	w.Agent, w.Ignore = serverManager, reconcile.Gone
 	s.Add(w)
 	if apihelpers.IsCRDConditionTrue(next, v1.NamesAccepted) && !apihelpers.IsCRDConditionTrue(next, v1.Established) {
-		then := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status", d, func(now *v1.CustomResourceDefinition) error {
-			if apihelpers.IsCRDConditionTrue(now, v1.NamesAccepted) {
-				establish(now)
-			}
-			return nil
-		})
+		then := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status",
+			d, func(now *v1.CustomResourceDefinition) error {
+				if apihelpers.IsCRDConditionTrue(now, v1.NamesAccepted) {
+					establish(now)
+				}
+				return nil
+			})
 		then.Agent, then.Ignore = serverManager, reconcile.Gone
 		s.Add(then)
 	}

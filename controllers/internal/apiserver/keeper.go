@@ -61,7 +61,8 @@ func keepObject(v reconcile.View, o Kept, out *reconcile.Outcome) {
 	k := keptKey(o)
 	have := v.Get(o.Resource, k.Namespace, k.Name)
 	if have == nil {
-		if ns := v.Get(reconcile.Namespaces, "", k.Namespace); k.Namespace != "" && (ns == nil || reconcile.Meta(ns).GetDeletionTimestamp() != nil) {
+		if ns := v.Get(reconcile.Namespaces, "", k.Namespace); k.Namespace != "" &&
+			(ns == nil || reconcile.Meta(ns).GetDeletionTimestamp() != nil) {
 			return // it comes after its namespace
 		}
 		w := reconcile.Creation(k, o.Resource, o.Object.DeepCopyObject())

@@ -40,12 +40,13 @@ func approveRequest(s *reconcile.Step, r *certificatesv1.CertificateSigningReque
 	default:
 		return
 	}
-	w := reconcile.Mutation(s.Key, reconcile.SigningRequests, "approval", r, func(o *certificatesv1.CertificateSigningRequest) error {
-		o.Status.Conditions = append(o.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
-			Type: certificatesv1.CertificateApproved, Status: corev1.ConditionTrue, Reason: "AutoApproved", Message: message,
+	w := reconcile.Mutation(s.Key, reconcile.SigningRequests, "approval", r,
+		func(o *certificatesv1.CertificateSigningRequest) error {
+			o.Status.Conditions = append(o.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
+				Type: certificatesv1.CertificateApproved, Status: corev1.ConditionTrue, Reason: "AutoApproved", Message: message,
+			})
+			return nil
 		})
-		return nil
-	})
 	w.Ignore = reconcile.Gone
 	s.Add(w)
 }
@@ -61,7 +62,8 @@ func askerMayCreate(v reconcile.View, r *certificatesv1.CertificateSigningReques
 		who.Extra[key] = values
 	}
 	decision, _, err := access.Authorize(v.Context(), authorizer.AttributesRecord{
-		User: who, Verb: "create", APIGroup: certificatesv1.GroupName, APIVersion: "*", Resource: reconcile.SigningRequests.Resource,
+		User: who, Verb: "create", APIGroup: certificatesv1.GroupName, APIVersion: "*",
+		Resource:    reconcile.SigningRequests.Resource,
 		Subresource: subresource, ResourceRequest: true,
 	})
 	return err == nil && decision == authorizer.DecisionAllow

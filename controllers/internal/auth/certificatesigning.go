@@ -54,17 +54,18 @@ func signRequest(s *reconcile.Step, r *certificatesv1.CertificateSigningRequest,
 		}
 	}
 	now := metav1.NewTime(s.Now())
-	w := reconcile.Mutation(s.Key, reconcile.SigningRequests, "status", r, func(o *certificatesv1.CertificateSigningRequest) error {
-		if err == nil {
-			o.Status.Certificate = cert
+	w := reconcile.Mutation(s.Key, reconcile.SigningRequests, "status", r,
+		func(o *certificatesv1.CertificateSigningRequest) error {
+			if err == nil {
+				o.Status.Certificate = cert
+				return nil
+			}
+			o.Status.Conditions = append(o.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
+				Type: certificatesv1.CertificateFailed, Status: corev1.ConditionTrue, Reason: "SignerValidationFailure",
+				Message: err.Error(), LastUpdateTime: now,
+			})
 			return nil
-		}
-		o.Status.Conditions = append(o.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
-			Type: certificatesv1.CertificateFailed, Status: corev1.ConditionTrue, Reason: "SignerValidationFailure",
-			Message: err.Error(), LastUpdateTime: now,
 		})
-		return nil
-	})
 	w.Ignore = reconcile.Gone
 	s.Add(w)
 }

@@ -68,7 +68,8 @@ func tokenUnused(s *corev1.Secret, now time.Time) bool {
 
 // madeUnasked tells whether the account of the Secret lists it.
 func madeUnasked(v reconcile.View, s *corev1.Secret) bool {
-	account := reconcile.Get[*corev1.ServiceAccount](v, reconcile.ServiceAccounts, s.Namespace, s.Annotations[corev1.ServiceAccountNameKey])
+	account := reconcile.Get[*corev1.ServiceAccount](v, reconcile.ServiceAccounts, s.Namespace,
+		s.Annotations[corev1.ServiceAccountNameKey])
 	if account == nil {
 		return false
 	}
@@ -79,9 +80,10 @@ func madeUnasked(v reconcile.View, s *corev1.Secret) bool {
 }
 
 func namedByPod(v reconcile.View, s *corev1.Secret) bool {
-	return slices.ContainsFunc(reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, s.Namespace, nil)), func(p *corev1.Pod) bool {
-		return slices.Contains(auth.PodSecrets(p), s.Name)
-	})
+	return slices.ContainsFunc(reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, s.Namespace, nil)),
+		func(p *corev1.Pod) bool {
+			return slices.Contains(auth.PodSecrets(p), s.Name)
+		})
 }
 
 // retireToken marks the Secret, or deletes it when the mark is old.

@@ -53,7 +53,8 @@ func syncTokenSecret(s *reconcile.Step, sign SignToken) {
 		forgetSecret(s)
 		return
 	}
-	account := reconcile.Get[*corev1.ServiceAccount](s, reconcile.ServiceAccounts, s.Key.Namespace, secret.Annotations[corev1.ServiceAccountNameKey])
+	account := reconcile.Get[*corev1.ServiceAccount](s, reconcile.ServiceAccounts,
+		s.Key.Namespace, secret.Annotations[corev1.ServiceAccountNameKey])
 	uid := secret.Annotations[corev1.ServiceAccountUIDKey]
 	if account == nil || uid != "" && uid != string(account.UID) {
 		s.Add(reconcile.Deletion(s.Key, reconcile.Secrets, secret))
@@ -74,7 +75,8 @@ func tokenSecretKeys(obj runtime.Object) []reconcile.Key {
 	if !ok || s.Type != corev1.SecretTypeServiceAccountToken || s.Annotations[corev1.ServiceAccountNameKey] == "" {
 		return nil
 	}
-	return []reconcile.Key{{Namespace: s.Namespace, Name: s.Name, UID: types.UID(s.Annotations[corev1.ServiceAccountUIDKey])}}
+	return []reconcile.Key{{Namespace: s.Namespace, Name: s.Name,
+		UID: types.UID(s.Annotations[corev1.ServiceAccountUIDKey])}}
 }
 
 // tokenSecretLacks tells whether something is missing that every such Secret has.

@@ -32,17 +32,20 @@ func New() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "horizontal-pod-autoscaler-controller", Account: "horizontal-pod-autoscaler",
 		For: reconcile.HorizontalPodAutoscalers,
-		Keys: reconcile.Watches{reconcile.HorizontalPodAutoscalers: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
-			if c.Now == nil || (c.Prev != nil && reconcile.Meta(c.Now).GetGeneration() == reconcile.Meta(c.Prev).GetGeneration()) {
+		Keys: reconcile.Watches{reconcile.HorizontalPodAutoscalers: func(_ reconcile.View,
+			c reconcile.Object) []reconcile.Key {
+			if c.Now == nil ||
+				(c.Prev != nil && reconcile.Meta(c.Now).GetGeneration() == reconcile.Meta(c.Prev).GetGeneration()) {
 				return nil
 			}
 			return []reconcile.Key{reconcile.NameKey(c.Now)}
 		}},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 			all := scaledPods{}
-			return reconcile.Each(reconcile.HorizontalPodAutoscalers, func(s *reconcile.Step, h *autoscalingv2.HorizontalPodAutoscaler) {
-				syncAutoscaler(s, h, all)
-			})(v, keys)
+			return reconcile.Each(reconcile.HorizontalPodAutoscalers,
+				func(s *reconcile.Step, h *autoscalingv2.HorizontalPodAutoscaler) {
+					syncAutoscaler(s, h, all)
+				})(v, keys)
 		},
 	}
 }

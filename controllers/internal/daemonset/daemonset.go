@@ -65,7 +65,8 @@ func syncDaemonSet(step *reconcile.Step, set *appsv1.DaemonSet) {
 		return
 	}
 	status := *s.set.Status.DeepCopy()
-	history := workload.ReadLineage(s.Step, workload.Lineage{Owner: s.set, Kind: daemonSetKind, Selector: selector, Label: appsv1.DefaultDaemonSetUniqueLabelKey,
+	history := workload.ReadLineage(s.Step, workload.Lineage{Owner: s.set, Kind: daemonSetKind,
+		Selector: selector, Label: appsv1.DefaultDaemonSetUniqueLabelKey,
 		Hash: func(t *corev1.PodTemplateSpec, _ []byte, collisions *int32) string {
 			return workload.TemplateHash(t, collisions)
 		}})
@@ -76,7 +77,8 @@ func syncDaemonSet(step *reconcile.Step, set *appsv1.DaemonSet) {
 	}
 	s.hash = latest.Labels[appsv1.DefaultDaemonSetUniqueLabelKey]
 	s.model = daemonPod(s.set, s.hash)
-	pods := workload.Claim(s.Step, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.set, Kind: daemonSetKind, Selector: selector})
+	pods := workload.Claim(s.Step,
+		workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.set, Kind: daemonSetKind, Selector: selector})
 	s.survey(pods)
 	s.manage()
 	if s.set.Spec.UpdateStrategy.Type == appsv1.RollingUpdateDaemonSetStrategyType && len(s.doom)+len(s.births) == 0 {

@@ -80,7 +80,8 @@ func replicaSetOwnerKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 		return keys
 	}
 	set := labels.Set(reconcile.Meta(c.Now).GetLabels())
-	for _, d := range reconcile.Typed[*appsv1.Deployment](v.List(reconcile.Deployments, reconcile.Meta(c.Now).GetNamespace(), nil)) {
+	for _, d := range reconcile.Typed[*appsv1.Deployment](v.List(reconcile.Deployments,
+		reconcile.Meta(c.Now).GetNamespace(), nil)) {
 		s := reconcile.SelectorOf(d.Spec.Selector)
 		if !s.Empty() && s.Matches(set) {
 			keys = append(keys, reconcile.NameKey(d))
@@ -122,7 +123,8 @@ type rollout struct {
 
 // claim reads the Deployment's ReplicaSets.
 func (r *rollout) claim() {
-	mine := workload.Claims[*appsv1.ReplicaSet]{Resource: reconcile.ReplicaSets, Owner: r.d, Kind: workload.DeploymentKind, Selector: reconcile.SelectorOf(r.d.Spec.Selector)}
+	mine := workload.Claims[*appsv1.ReplicaSet]{Resource: reconcile.ReplicaSets, Owner: r.d,
+		Kind: workload.DeploymentKind, Selector: reconcile.SelectorOf(r.d.Spec.Selector)}
 	for _, rs := range workload.Claim(r.Step, mine) {
 		r.sets = append(r.sets, rs.DeepCopy())
 	}

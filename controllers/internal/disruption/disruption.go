@@ -98,7 +98,8 @@ func stepBudget(s *reconcile.Step, b *policyv1.PodDisruptionBudget) {
 func budgetsForPod(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	pod := reconcile.Meta(c.Current())
 	var keys []reconcile.Key
-	for _, b := range reconcile.Typed[*policyv1.PodDisruptionBudget](v.List(reconcile.PodDisruptionBudgets, pod.GetNamespace(), nil)) {
+	for _, b := range reconcile.Typed[*policyv1.PodDisruptionBudget](v.List(reconcile.PodDisruptionBudgets,
+		pod.GetNamespace(), nil)) {
 		s := reconcile.SelectorOf(b.Spec.Selector)
 		for _, obj := range []runtime.Object{c.Now, c.Prev} {
 			if obj != nil && s.Matches(labels.Set(reconcile.Meta(obj).GetLabels())) {
@@ -116,7 +117,8 @@ func budgetsForPod(v reconcile.View, c reconcile.Object) []reconcile.Key {
 // disruptionTarget is the condition of a pod that was told to go and does not; the kubelet's own is left alone.
 func disruptionTarget(p *corev1.Pod) *corev1.PodCondition {
 	c := workload.PodCondition(p, corev1.DisruptionTarget)
-	if c == nil || c.Status != corev1.ConditionTrue || c.Reason == corev1.PodReasonTerminationByKubelet || !workload.PodActive(p) {
+	if c == nil || c.Status != corev1.ConditionTrue || c.Reason == corev1.PodReasonTerminationByKubelet ||
+		!workload.PodActive(p) {
 		return nil
 	}
 	return c
@@ -144,7 +146,8 @@ func forgetDisruption(s *reconcile.Step, pod *corev1.Pod) {
 }
 
 // storeBudget writes a status that changed. It refuses to overwrite what an eviction took meanwhile.
-func storeBudget(s *reconcile.Step, b *policyv1.PodDisruptionBudget, status policyv1.PodDisruptionBudgetStatus, c metav1.Condition) {
+func storeBudget(s *reconcile.Step, b *policyv1.PodDisruptionBudget,
+	status policyv1.PodDisruptionBudgetStatus, c metav1.Condition) {
 	c.LastTransitionTime = metav1.NewTime(s.Now())
 	meta.SetStatusCondition(&status.Conditions, c)
 	if equality.Semantic.DeepEqual(status, b.Status) {
@@ -167,7 +170,8 @@ func stillDisrupted(s *reconcile.Step, b *policyv1.PodDisruptionBudget, pods []*
 			s.RequeueAt(due)
 			continue
 		}
-		s.Add(reconcile.NewEvent(s.Key, disruptionComponent, reconcile.Reference(p, workload.PodKind), corev1.EventTypeWarning,
+		s.Add(reconcile.NewEvent(s.Key, disruptionComponent, reconcile.Reference(p, workload.PodKind),
+			corev1.EventTypeWarning,
 			"NotDeleted", fmt.Sprintf("Pod was expected by PDB %s/%s to be deleted but it wasn't", b.Namespace, b.Namespace))) // as upstream has it
 	}
 	return kept
@@ -186,7 +190,8 @@ func healthyPods(pods []*corev1.Pod, disrupted map[string]metav1.Time) int32 {
 
 // expectedPods says how many pods there should be, and how many of them must be healthy. A plain number
 // counts pods that exist; maxUnavailable and percentages are of what the pods' controllers want.
-func expectedPods(v reconcile.View, b *policyv1.PodDisruptionBudget, pods []*corev1.Pod) (expected, desired int32, unmanaged bool, err error) {
+func expectedPods(v reconcile.View, b *policyv1.PodDisruptionBudget, pods []*corev1.Pod) (expected,
+	desired int32, unmanaged bool, err error) {
 	least, most := b.Spec.MinAvailable, b.Spec.MaxUnavailable
 	switch {
 	case most != nil:
@@ -241,7 +246,8 @@ func scaleOf(v reconcile.View, namespace string, ref *metav1.OwnerReference) (ui
 	var replicas *int32
 	switch gk := (schema.GroupKind{Group: gv.Group, Kind: ref.Kind}); gk {
 	case workload.ReplicaSetKind.GroupKind():
-		if rs := reconcile.Get[*appsv1.ReplicaSet](v, reconcile.ReplicaSets, namespace, ref.Name); rs != nil && rs.UID == ref.UID {
+		if rs := reconcile.Get[*appsv1.ReplicaSet](v, reconcile.ReplicaSets, namespace, ref.Name); rs != nil &&
+			rs.UID == ref.UID {
 			if up := reconcile.ControllerOf(rs); up != nil && up.Kind == workload.DeploymentKind.Kind {
 				return scaleOf(v, namespace, up)
 			}
@@ -256,7 +262,8 @@ func scaleOf(v reconcile.View, namespace string, ref *metav1.OwnerReference) (ui
 			obj, replicas = s, s.Spec.Replicas
 		}
 	case corev1.SchemeGroupVersion.WithKind("ReplicationController").GroupKind():
-		if rc := reconcile.Get[*corev1.ReplicationController](v, reconcile.ReplicationControllers, namespace, ref.Name); rc != nil {
+		if rc := reconcile.Get[*corev1.ReplicationController](v, reconcile.ReplicationControllers,
+			namespace, ref.Name); rc != nil {
 			obj, replicas = rc, rc.Spec.Replicas
 		}
 	default:

@@ -269,7 +269,8 @@ func (s *cronStep) create(name string, at metav1.Time) {
 	w.Done = func(obj runtime.Object) []reconcile.Write {
 		ref := reconcile.Reference(obj, jobKind)
 		status.Active = append(status.Active, ref)
-		return []reconcile.Write{s.Event(corev1.EventTypeNormal, "SuccessfulCreate", "Created job "+ref.Name), s.StatusWrite(*status)}
+		return []reconcile.Write{s.Event(corev1.EventTypeNormal, "SuccessfulCreate", "Created job "+ref.Name),
+			s.StatusWrite(*status)}
 	}
 	w.Ignore = reconcile.Terminating
 	w.OnFailure(s.Event(corev1.EventTypeWarning, "FailedCreate", "Error creating job: "), s.StatusWrite(s.status))

@@ -59,7 +59,8 @@ func syncJob(step *reconcile.Step, j *batchv1.Job) {
 		s.letGo(reconcile.Typed[*corev1.Pod](s.Owned(reconcile.Pods, s.job.UID)))
 		return
 	}
-	s.pods = workload.Claim(s.Step, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.job, Kind: jobKind, Selector: reconcile.SelectorOf(s.job.Spec.Selector),
+	s.pods = workload.Claim(s.Step, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods,
+		Owner: s.job, Kind: jobKind, Selector: reconcile.SelectorOf(s.job.Spec.Selector),
 		Finalizer: jobFinalizer})
 
 	// 2. Count them, and decide whether the Job has failed, or has done enough.

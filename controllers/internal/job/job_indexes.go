@@ -119,7 +119,8 @@ func (s indexSet) lacking(n, completions int) []int {
 func (s *jobStep) freeIndexes(n int) []int {
 	var taken []int
 	for _, p := range s.pods {
-		if index, valid := s.index(p); valid && (workload.PodActive(p) || (workload.PodTerminating(p) && !s.replacesTerminating())) {
+		if index, valid := s.index(p); valid &&
+			(workload.PodActive(p) || (workload.PodTerminating(p) && !s.replacesTerminating())) {
 			taken = append(taken, index)
 		}
 	}

@@ -27,7 +27,8 @@ func jobKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 // jobPodKeys gives the Job of a pod, or those that may adopt it; and the pod itself when it may have lost its Job.
 func jobPodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	keys := workload.PodOwnerKeys(jobKind.Kind, jobsFor)(v, c)
-	if p, _ := c.Now.(*corev1.Pod); p != nil && tracked(p) && (p.DeletionTimestamp != nil || reconcile.ControllerOf(p) == nil) {
+	if p, _ := c.Now.(*corev1.Pod); p != nil && tracked(p) &&
+		(p.DeletionTimestamp != nil || reconcile.ControllerOf(p) == nil) {
 		keys = append(keys, orphanKey(p))
 	}
 	return keys

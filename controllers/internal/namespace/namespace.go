@@ -140,7 +140,8 @@ func finalize(ctx context.Context, k reconcile.Key, ns *corev1.Namespace, others
 				return err
 			}
 			if len(left) > 0 {
-				return reconcile.Conflict(reconcile.Namespaces, ns.Name, fmt.Sprintf("objects remain on aggregated API servers: %v", left))
+				return reconcile.Conflict(reconcile.Namespaces, ns.Name,
+					fmt.Sprintf("objects remain on aggregated API servers: %v", left))
 			}
 		}
 		now.Spec.Finalizers = slices.DeleteFunc(slices.Clone(now.Spec.Finalizers), func(f corev1.FinalizerName) bool {
@@ -153,7 +154,8 @@ func finalize(ctx context.Context, k reconcile.Key, ns *corev1.Namespace, others
 }
 
 // namespaceConditions makes the write that tells how the deletion is going, when that is news.
-func namespaceConditions(s *reconcile.Step, ns *corev1.Namespace, left map[*kinds.Resource][]runtime.Object, silent []schema.GroupVersion) {
+func namespaceConditions(s *reconcile.Step, ns *corev1.Namespace, left map[*kinds.Resource][]runtime.Object,
+	silent []schema.GroupVersion) {
 	want := []corev1.NamespaceCondition{
 		{Type: corev1.NamespaceDeletionDiscoveryFailure, Reason: "ResourcesDiscovered", Message: "All resources successfully discovered"},
 		{Type: corev1.NamespaceDeletionGVParsingFailure, Reason: "ParsedGroupVersions", Message: "All legacy kube types successfully parsed"},

@@ -275,7 +275,8 @@ func nodeCondition(n *corev1.Node, t corev1.NodeConditionType) *corev1.NodeCondi
 
 // nodeEvent tells something about a node, as its kubelet does: the uid is the name there.
 func nodeEvent(node, reason, message string) reconcile.Write {
-	w := reconcile.NewEvent(reconcile.Key{Name: node}, "kubelet", corev1.ObjectReference{Kind: "Node", Name: node, UID: types.UID(node)}, corev1.EventTypeNormal, reason, message)
+	w := reconcile.NewEvent(reconcile.Key{Name: node}, "kubelet",
+		corev1.ObjectReference{Kind: "Node", Name: node, UID: types.UID(node)}, corev1.EventTypeNormal, reason, message)
 	w.Event.Host = node
 	w.User = reconcile.NodeUser(node)
 	return w

@@ -107,7 +107,8 @@ func lastSign(v reconcile.View, n *corev1.Node, began time.Time) time.Time {
 	if c := nodeCondition(n, corev1.NodeReady); c != nil && c.LastHeartbeatTime.After(at) {
 		at = c.LastHeartbeatTime.Time
 	}
-	if l := reconcile.Get[*coordinationv1.Lease](v, reconcile.Leases, leaseNamespace, n.Name); l != nil && l.Spec.RenewTime != nil && l.Spec.RenewTime.After(at) {
+	if l := reconcile.Get[*coordinationv1.Lease](v, reconcile.Leases, leaseNamespace, n.Name); l != nil &&
+		l.Spec.RenewTime != nil && l.Spec.RenewTime.After(at) {
 		at = l.Spec.RenewTime.Time
 	}
 	return at
@@ -141,7 +142,8 @@ func watchNode(v reconcile.View, k reconcile.Key, n *corev1.Node, began time.Tim
 		return nil
 	}))
 	if ready != nil && ready.Status == corev1.ConditionTrue {
-		out.Writes = append(out.Writes, reconcile.NewEvent(k, "node-controller", reconcile.Reference(n, nodeKind), corev1.EventTypeNormal, "NodeNotReady",
+		out.Writes = append(out.Writes, reconcile.NewEvent(k, "node-controller",
+			reconcile.Reference(n, nodeKind), corev1.EventTypeNormal, "NodeNotReady",
 			fmt.Sprintf("Node %s status is now: NodeNotReady", n.Name)))
 	}
 	return true
@@ -285,7 +287,8 @@ func podsNotReady(v reconcile.View, k reconcile.Key, n *corev1.Node, out *reconc
 			return nil
 		})
 		w.Beside, w.Ignore = true, reconcile.Gone
-		w.OnSuccess(reconcile.NewEvent(k, "node-controller", reconcile.Reference(p, workload.PodKind), corev1.EventTypeWarning, "NodeNotReady", "Node is not ready"))
+		w.OnSuccess(reconcile.NewEvent(k, "node-controller", reconcile.Reference(p, workload.PodKind),
+			corev1.EventTypeWarning, "NodeNotReady", "Node is not ready"))
 		out.Writes = append(out.Writes, w)
 	}
 }

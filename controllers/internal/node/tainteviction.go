@@ -50,7 +50,8 @@ func evictTainted(s *reconcile.Step, p *corev1.Pod, n *corev1.Node) {
 	s.Add(reconcile.NewEvent(s.Key, "taint-eviction-controller",
 		corev1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: p.Namespace, Name: p.Name, UID: p.UID},
 		corev1.EventTypeNormal, "TaintManagerEviction", fmt.Sprintf("Marking for deletion Pod %s/%s", p.Namespace, p.Name)))
-	s.Add(disrupt(s, s.Key, p, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint"), reconcile.Deletion(s.Key, reconcile.Pods, p))
+	s.Add(disrupt(s, s.Key, p, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint"),
+		reconcile.Deletion(s.Key, reconcile.Pods, p))
 }
 
 // noExecute gives the taints that send pods off.

@@ -31,8 +31,9 @@ type replicaCount struct {
 
 // claim gives the owner's active pods, and those on their way out. Pods that are not active are left as they are.
 func (rc *replicaCount) claim(s *reconcile.Step) (active, terminating []*corev1.Pod) {
-	for _, p := range workload.Claim(s, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: rc.set, Kind: rc.gvk, Selector: rc.selector,
-		Spared: func(p *corev1.Pod) bool { return !workload.PodActive(p) }}) {
+	for _, p := range workload.Claim(s,
+		workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: rc.set, Kind: rc.gvk, Selector: rc.selector,
+			Spared: func(p *corev1.Pod) bool { return !workload.PodActive(p) }}) {
 		switch {
 		case workload.PodActive(p):
 			active = append(active, p)

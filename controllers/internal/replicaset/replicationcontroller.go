@@ -46,7 +46,8 @@ func syncReplicationController(s *reconcile.Step, c *corev1.ReplicationControlle
 // replicationControllersFor finds who may adopt a pod.
 func replicationControllersFor(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
 	var keys []reconcile.Key
-	for _, c := range reconcile.Typed[*corev1.ReplicationController](v.List(reconcile.ReplicationControllers, pod.Namespace, nil)) {
+	for _, c := range reconcile.Typed[*corev1.ReplicationController](v.List(reconcile.ReplicationControllers,
+		pod.Namespace, nil)) {
 		if len(c.Spec.Selector) > 0 && labels.SelectorFromSet(c.Spec.Selector).Matches(labels.Set(pod.Labels)) {
 			keys = append(keys, reconcile.NameKey(c))
 		}

@@ -32,8 +32,9 @@ func EndpointsController() reconcile.Controller {
 	return reconcile.Controller{
 		Name:    "endpoints-controller",
 		Account: "endpoint-controller",
-		Keys:    reconcile.Watches{reconcile.Services: reconcile.Itself, reconcile.Pods: servicePodKeys, reconcile.Endpoints: endpointsKeys},
-		Step:    reconcile.EachKey(syncEndpoints),
+		Keys: reconcile.Watches{reconcile.Services: reconcile.Itself, reconcile.Pods: servicePodKeys,
+			reconcile.Endpoints: endpointsKeys},
+		Step: reconcile.EachKey(syncEndpoints),
 	}
 }
 

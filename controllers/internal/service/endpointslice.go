@@ -52,9 +52,10 @@ func syncSlices(s *reconcile.Step, svc *corev1.Service) {
 	groups := groupEndpoints(s, svc, pods)
 	w := &sliceWriter{Step: s, s: svc, labels: sliceLabels(svc), trigger: triggerTime(svc, pods)}
 	have := map[string][]*discoveryv1.EndpointSlice{}
-	for _, slice := range reconcile.Typed[*discoveryv1.EndpointSlice](s.List(reconcile.EndpointSlices, svc.Namespace, labels.SelectorFromSet(labels.Set{
-		discoveryv1.LabelServiceName: svc.Name, discoveryv1.LabelManagedBy: sliceManager,
-	}))) {
+	for _, slice := range reconcile.Typed[*discoveryv1.EndpointSlice](s.List(reconcile.EndpointSlices,
+		svc.Namespace, labels.SelectorFromSet(labels.Set{
+			discoveryv1.LabelServiceName: svc.Name, discoveryv1.LabelManagedBy: sliceManager,
+		}))) {
 		if !metav1.IsControlledBy(slice, svc) {
 			w.spare = append(w.spare, slice) // of an earlier Service of this name
 			continue
@@ -170,7 +171,8 @@ func endpointPorts(s *corev1.Service, p *corev1.Pod) []discoveryv1.EndpointPort 
 }
 
 // podEndpoint is a pod as an endpoint; false when it has no address of the family.
-func podEndpoint(v reconcile.View, s *corev1.Service, p *corev1.Pod, family discoveryv1.AddressType) (discoveryv1.Endpoint, bool) {
+func podEndpoint(v reconcile.View, s *corev1.Service, p *corev1.Pod,
+	family discoveryv1.AddressType) (discoveryv1.Endpoint, bool) {
 	serving, ending := workload.PodReady(p), p.DeletionTimestamp != nil
 	ready := s.Spec.PublishNotReadyAddresses || (serving && !ending)
 	e := discoveryv1.Endpoint{
@@ -185,7 +187,8 @@ func podEndpoint(v reconcile.View, s *corev1.Service, p *corev1.Pod, family disc
 	if p.Spec.NodeName != "" {
 		name := p.Spec.NodeName
 		e.NodeName = &name
-		if n := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", name); n != nil && n.Labels[corev1.LabelTopologyZone] != "" {
+		if n := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", name); n != nil &&
+			n.Labels[corev1.LabelTopologyZone] != "" {
 			zone := n.Labels[corev1.LabelTopologyZone]
 			e.Zone = &zone
 		}

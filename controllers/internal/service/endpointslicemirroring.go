@@ -26,8 +26,9 @@ func EndpointSliceMirroring() reconcile.Controller {
 	return reconcile.Controller{
 		Name:    "endpointslice-mirroring-controller",
 		Account: "endpointslicemirroring-controller",
-		Keys:    reconcile.Watches{reconcile.Endpoints: reconcile.Itself, reconcile.Services: reconcile.Itself, reconcile.EndpointSlices: sliceKeys(mirrorManager)},
-		Step:    reconcile.EachKey(mirrorEndpoints),
+		Keys: reconcile.Watches{reconcile.Endpoints: reconcile.Itself,
+			reconcile.Services: reconcile.Itself, reconcile.EndpointSlices: sliceKeys(mirrorManager)},
+		Step: reconcile.EachKey(mirrorEndpoints),
 	}
 }
 
@@ -35,9 +36,10 @@ func EndpointSliceMirroring() reconcile.Controller {
 func mirrorEndpoints(s *reconcile.Step) {
 	have := map[string]*discoveryv1.EndpointSlice{}
 	var spare []*discoveryv1.EndpointSlice
-	for _, slice := range reconcile.Typed[*discoveryv1.EndpointSlice](s.List(reconcile.EndpointSlices, s.Key.Namespace, labels.SelectorFromSet(labels.Set{
-		discoveryv1.LabelServiceName: s.Key.Name, discoveryv1.LabelManagedBy: mirrorManager,
-	}))) {
+	for _, slice := range reconcile.Typed[*discoveryv1.EndpointSlice](s.List(reconcile.EndpointSlices,
+		s.Key.Namespace, labels.SelectorFromSet(labels.Set{
+			discoveryv1.LabelServiceName: s.Key.Name, discoveryv1.LabelManagedBy: mirrorManager,
+		}))) {
 		key := groupKey(slice.AddressType, slice.Ports)
 		if have[key] != nil {
 			spare = append(spare, slice)

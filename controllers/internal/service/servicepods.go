@@ -51,7 +51,8 @@ func endpointChanged(a, b *corev1.Pod) bool {
 // selectedPods gives the pods of a Service that have an address and have not ended.
 func selectedPods(v reconcile.View, s *corev1.Service) []*corev1.Pod {
 	var pods []*corev1.Pod
-	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, s.Namespace, labels.SelectorFromSet(s.Spec.Selector))) {
+	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, s.Namespace,
+		labels.SelectorFromSet(s.Spec.Selector))) {
 		if !workload.PodEnded(p) && len(podIPs(p)) > 0 {
 			pods = append(pods, p)
 		}

@@ -33,7 +33,8 @@ func New() reconcile.Controller {
 			reconcile.Pods: workload.PodOwnerKeys("StatefulSet", func(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
 				var keys []reconcile.Key
 				for _, s := range reconcile.Typed[*appsv1.StatefulSet](v.List(reconcile.StatefulSets, pod.Namespace, nil)) {
-					if sel := reconcile.SelectorOf(s.Spec.Selector); ordinal(s, pod.Name) >= 0 && sel.Matches(labels.Set(pod.Labels)) {
+					if sel := reconcile.SelectorOf(s.Spec.Selector); ordinal(s, pod.Name) >= 0 &&
+						sel.Matches(labels.Set(pod.Labels)) {
 						keys = append(keys, reconcile.NameKey(s))
 					}
 				}
@@ -53,13 +54,15 @@ func syncStatefulSet(step *reconcile.Step, set *appsv1.StatefulSet) {
 	s := &setStep{Step: step, set: set}
 	s.EventSource("statefulset-controller", workload.StatefulSetKind)
 	selector := reconcile.SelectorOf(s.set.Spec.Selector)
-	pods := workload.Claim(s.Step, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods, Owner: s.set, Kind: workload.StatefulSetKind, Selector: selector,
+	pods := workload.Claim(s.Step, workload.Claims[*corev1.Pod]{Resource: reconcile.Pods,
+		Owner: s.set, Kind: workload.StatefulSetKind, Selector: selector,
 		Member: func(p *corev1.Pod) bool { return ordinal(s.set, p.Name) >= 0 }})
 	collisions := new(int32)
 	if s.set.Status.CollisionCount != nil {
 		*collisions = *s.set.Status.CollisionCount
 	}
-	history := workload.ReadLineage(s.Step, workload.Lineage{Owner: s.set, Kind: workload.StatefulSetKind, Selector: selector, Hash: workload.PatchHash, Label: workload.RevisionHashLabel})
+	history := workload.ReadLineage(s.Step, workload.Lineage{Owner: s.set, Kind: workload.StatefulSetKind,
+		Selector: selector, Hash: workload.PatchHash, Label: workload.RevisionHashLabel})
 	update := history.Newest()
 	if update == nil || update.Name != s.set.Status.UpdateRevision || s.set.Status.ObservedGeneration != s.set.Generation {
 		var err error // the template is new, or may be: to compare it costs more than all the rest

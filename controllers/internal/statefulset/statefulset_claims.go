@@ -110,7 +110,8 @@ func (s *setStep) claimOwners(claim *corev1.PersistentVolumeClaim, p *corev1.Pod
 	deleted, scaled := s.retention()
 	var refs []metav1.OwnerReference
 	for _, ref := range claim.OwnerReferences {
-		if (ref.Kind == workload.StatefulSetKind.Kind && ref.Name == s.set.Name) || (ref.Kind == workload.PodKind.Kind && ref.Name == p.Name) {
+		if (ref.Kind == workload.StatefulSetKind.Kind && ref.Name == s.set.Name) ||
+			(ref.Kind == workload.PodKind.Kind && ref.Name == p.Name) {
 			continue
 		}
 		if ref.Controller != nil && *ref.Controller {
@@ -131,7 +132,8 @@ func (s *setStep) claimOwners(claim *corev1.PersistentVolumeClaim, p *corev1.Pod
 // ownClaims brings the owners of a pod's claims in line with the policy.
 func (s *setStep) ownClaims(p *corev1.Pod) {
 	for _, t := range s.set.Spec.VolumeClaimTemplates {
-		claim := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims, s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
+		claim := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims,
+			s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
 		if claim == nil || claim.DeletionTimestamp != nil {
 			continue
 		}
@@ -139,10 +141,11 @@ func (s *setStep) ownClaims(p *corev1.Pod) {
 		if len(refs)+len(claim.OwnerReferences) == 0 || equality.Semantic.DeepEqual(refs, claim.OwnerReferences) {
 			continue
 		}
-		s.Add(reconcile.Mutation(s.Key, reconcile.PersistentVolumeClaims, "", claim, func(now *corev1.PersistentVolumeClaim) error {
-			now.OwnerReferences = refs
-			return nil
-		}))
+		s.Add(reconcile.Mutation(s.Key, reconcile.PersistentVolumeClaims, "", claim,
+			func(now *corev1.PersistentVolumeClaim) error {
+				now.OwnerReferences = refs
+				return nil
+			}))
 	}
 }
 

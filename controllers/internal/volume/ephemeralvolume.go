@@ -35,7 +35,8 @@ func EphemeralVolume() reconcile.Controller {
 					if char != '-' {
 						continue
 					}
-					if p := reconcile.Get[*corev1.Pod](v, reconcile.Pods, gone.GetNamespace(), gone.GetName()[:i]); p != nil {
+					if p := reconcile.Get[*corev1.Pod](v, reconcile.Pods, gone.GetNamespace(),
+						gone.GetName()[:i]); p != nil {
 						keys = append(keys, keyOfEphemeral(p, gone.GetName())...)
 					}
 				}
@@ -61,7 +62,8 @@ func claimEphemeral(s *reconcile.Step, p *corev1.Pod) {
 			continue
 		}
 		name := ephemeral.VolumeClaimName(p, vol)
-		if have := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims, p.Namespace, name); have != nil {
+		if have := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims,
+			p.Namespace, name); have != nil {
 			if err := ephemeral.VolumeIsForPod(p, have); err != nil {
 				s.Add(fail(vol.Name, err))
 				return

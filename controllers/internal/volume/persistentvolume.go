@@ -43,7 +43,8 @@ var (
 func VolumeBinder() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "persistentvolume-binder-controller", Account: "persistent-volume-binder",
-		Keys: reconcile.Watches{reconcile.PersistentVolumeClaims: binderKeysOfClaim, reconcile.PersistentVolumes: binderKeysOfVolume, reconcile.StorageClasses: binderKeysOfClass},
+		Keys: reconcile.Watches{reconcile.PersistentVolumeClaims: binderKeysOfClaim,
+			reconcile.PersistentVolumes: binderKeysOfVolume, reconcile.StorageClasses: binderKeysOfClass},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 			stock := sync.OnceValue(func() *VolumeStock { return NewVolumeStock(v) }) // most steps need none
 			return reconcile.EachKey(func(s *reconcile.Step) {
@@ -220,12 +221,13 @@ func (b *binder) search(c *corev1.PersistentVolumeClaim) {
 		return
 	}
 	if usual := stock.Default(); usual != nil && !volumehelper.PersistentVolumeClaimHasClass(c) {
-		b.Add(reconcile.Mutation(b.Key, reconcile.PersistentVolumeClaims, "", c, func(now *corev1.PersistentVolumeClaim) error {
-			if !volumehelper.PersistentVolumeClaimHasClass(now) {
-				now.Spec.StorageClassName = &usual.Name
-			}
-			return nil
-		}))
+		b.Add(reconcile.Mutation(b.Key, reconcile.PersistentVolumeClaims, "", c,
+			func(now *corev1.PersistentVolumeClaim) error {
+				if !volumehelper.PersistentVolumeClaimHasClass(now) {
+					now.Spec.StorageClassName = &usual.Name
+				}
+				return nil
+			}))
 		return // the rest when this is seen
 	}
 	switch {
@@ -319,10 +321,11 @@ func (b *binder) claimStatus(c *corev1.PersistentVolumeClaim, phase corev1.Persi
 	if change(status); equality.Semantic.DeepEqual(*status, c.Status) {
 		return
 	}
-	b.Add(reconcile.Mutation(b.Key, reconcile.PersistentVolumeClaims, "status", c, func(now *corev1.PersistentVolumeClaim) error {
-		change(&now.Status)
-		return nil
-	}))
+	b.Add(reconcile.Mutation(b.Key, reconcile.PersistentVolumeClaims, "status", c,
+		func(now *corev1.PersistentVolumeClaim) error {
+			change(&now.Status)
+			return nil
+		}))
 }
 
 // phase stores a volume's phase, and says whether it is new.

@@ -43,12 +43,13 @@ func ClaimProtection() reconcile.Controller {
 		},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 			uses := map[string]map[string]claimUse{} // by namespace and claim
-			return reconcile.Each(reconcile.PersistentVolumeClaims, func(s *reconcile.Step, c *corev1.PersistentVolumeClaim) {
-				if uses[c.Namespace] == nil {
-					uses[c.Namespace] = claimUses(s, c.Namespace)
-				}
-				protectClaim(s, c, uses[c.Namespace][c.Name])
-			})(v, keys)
+			return reconcile.Each(reconcile.PersistentVolumeClaims,
+				func(s *reconcile.Step, c *corev1.PersistentVolumeClaim) {
+					if uses[c.Namespace] == nil {
+						uses[c.Namespace] = claimUses(s, c.Namespace)
+					}
+					protectClaim(s, c, uses[c.Namespace][c.Name])
+				})(v, keys)
 		},
 	}
 }
@@ -86,7 +87,8 @@ func claimUses(v reconcile.View, namespace string) map[string]claimUse {
 	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, namespace, nil)) {
 		for _, name := range claimsOfPod(p) {
 			u := uses[name]
-			uses[name] = claimUse{mounted: u.mounted || p.Spec.NodeName != "", referenced: u.referenced || !workload.PodEnded(p)}
+			uses[name] = claimUse{mounted: u.mounted || p.Spec.NodeName != "",
+				referenced: u.referenced || !workload.PodEnded(p)}
 		}
 	}
 	return uses
@@ -103,10 +105,11 @@ func noteUse(s *reconcile.Step, c *corev1.PersistentVolumeClaim, used bool) {
 	if i := slices.IndexFunc(c.Status.Conditions, same); i >= 0 && c.Status.Conditions[i].Status == want.Status {
 		return
 	}
-	s.Add(reconcile.Mutation(s.Key, reconcile.PersistentVolumeClaims, "status", c, func(now *corev1.PersistentVolumeClaim) error {
-		now.Status.Conditions = append(slices.DeleteFunc(slices.Clone(now.Status.Conditions), same), want)
-		return nil
-	}))
+	s.Add(reconcile.Mutation(s.Key, reconcile.PersistentVolumeClaims, "status", c,
+		func(now *corev1.PersistentVolumeClaim) error {
+			now.Status.Conditions = append(slices.DeleteFunc(slices.Clone(now.Status.Conditions), same), want)
+			return nil
+		}))
 }
 
 // VolumeProtection is persistentvolume-protection-controller.
@@ -133,10 +136,12 @@ func AttributesClassProtection() reconcile.Controller {
 	}
 	return reconcile.Controller{
 		Name: "volumeattributesclass-protection-controller", Account: "volumeattributesclass-protection-controller",
-		Keys: reconcile.Watches{reconcile.AttributesClasses: reconcile.Itself, reconcile.PersistentVolumes: named, reconcile.PersistentVolumeClaims: named},
+		Keys: reconcile.Watches{reconcile.AttributesClasses: reconcile.Itself,
+			reconcile.PersistentVolumes: named, reconcile.PersistentVolumeClaims: named},
 		Step: reconcile.Each(reconcile.AttributesClasses, func(s *reconcile.Step, class *storagev1.VolumeAttributesClass) {
 			used := false
-			for _, obj := range slices.Concat(s.List(reconcile.PersistentVolumes, "", nil), s.List(reconcile.PersistentVolumeClaims, "", nil)) {
+			for _, obj := range slices.Concat(s.List(reconcile.PersistentVolumes, "", nil),
+				s.List(reconcile.PersistentVolumeClaims, "", nil)) {
 				used = used || slices.Contains(classesOf(obj), class.Name)
 			}
 			protect(s, reconcile.AttributesClasses, class, classFinalizer, used)

@@ -175,9 +175,11 @@ func introduce(v reconcile.View, k reconcile.Key) []reconcile.Write {
 		ObjectMeta: metav1.ObjectMeta{Name: VolumeDriver},
 		Spec:       storagev1.CSIDriverSpec{AttachRequired: ptr.To(false)},
 	}
-	writes := []reconcile.Write{reconcile.Creation(k, reconcile.StorageClasses, class), reconcile.Creation(k, reconcile.CSIDrivers, driver)}
+	writes := []reconcile.Write{reconcile.Creation(k, reconcile.StorageClasses, class),
+		reconcile.Creation(k, reconcile.CSIDrivers, driver)}
 	for i := range writes {
-		writes[i].User, writes[i].Ignore = reconcile.UserOf(&reconcile.Controller{User: reconcile.ServerUser}), reconcile.There
+		writes[i].User, writes[i].Ignore = reconcile.UserOf(&reconcile.Controller{User: reconcile.ServerUser}),
+			reconcile.There
 	}
 	return writes
 }

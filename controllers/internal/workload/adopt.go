@@ -60,7 +60,8 @@ func Claim[T runtime.Object](s *reconcile.Step, c Claims[T]) []T {
 }
 
 // adoption makes the write that turns a stray object into owner's.
-func adoption[T runtime.Object](k reconcile.Key, gr schema.GroupResource, stray T, ref metav1.OwnerReference, finalizer string) reconcile.Write {
+func adoption[T runtime.Object](k reconcile.Key, gr schema.GroupResource, stray T,
+	ref metav1.OwnerReference, finalizer string) reconcile.Write {
 	w := reconcile.Mutation(k, gr, "", stray, func(now T) error {
 		m := reconcile.Meta(now)
 		if other := reconcile.ControllerOf(m); other != nil {
@@ -80,7 +81,8 @@ func adoption[T runtime.Object](k reconcile.Key, gr schema.GroupResource, stray 
 }
 
 // Release makes the write that takes an object out of owner's control.
-func Release[T runtime.Object](k reconcile.Key, gr schema.GroupResource, child T, owner types.UID, finalizer string) reconcile.Write {
+func Release[T runtime.Object](k reconcile.Key, gr schema.GroupResource, child T,
+	owner types.UID, finalizer string) reconcile.Write {
 	w := reconcile.Mutation(k, gr, "", child, func(now T) error {
 		m := reconcile.Meta(now)
 		m.SetOwnerReferences(reconcile.WithoutOwner(m.GetOwnerReferences(), owner))

@@ -47,7 +47,8 @@ func ReadLineage(s *reconcile.Step, l Lineage) *Lineage {
 		}
 	}
 	if l.Owner.GetDeletionTimestamp() == nil && !l.Selector.Empty() {
-		for _, r := range reconcile.Typed[*appsv1.ControllerRevision](s.Strays(reconcile.ControllerRevisions, l.Owner.GetNamespace(), l.Selector)) {
+		for _, r := range reconcile.Typed[*appsv1.ControllerRevision](s.Strays(reconcile.ControllerRevisions,
+			l.Owner.GetNamespace(), l.Selector)) {
 			if r.DeletionTimestamp == nil {
 				s.Add(adoption(s.Key, reconcile.ControllerRevisions, r, reconcile.ControllerRef(l.Owner, l.Kind), ""))
 				l.List = append(l.List, r)
