@@ -17,9 +17,7 @@
 // connection and one lock, held by a Tx; only raftlog opens a Tx, and it
 // applies commands in the order of the Raft log. Reading goes through a pool of
 // read-only connections, each read in a snapshot of its own, so that readers
-// never wait for a writer nor for each other. Two things of SQLite itself are
-// ours, as they cost more than all else: its locks (mutex.go), and how a commit
-// is written (walvfs).
+// never wait for a writer nor for each other.
 //
 // Apply is deterministic: it looks at the command and at the rows and at nothing
 // else. Whatever a row needs (time, user, labels) the proposer put into the

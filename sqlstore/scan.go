@@ -3,11 +3,7 @@ package sqlstore
 import (
 	"database/sql"
 	"fmt"
-	"unsafe"
 )
-
-// Reading rows of kv. This is the hottest loop of every list, so it copies
-// an object once: out of SQLite's page, by the driver.
 
 // kvColumns are the columns in the order of KV's fields. Most queries write them out, to stand whole.
 const kvColumns = `kv.id, kv.mod_revision, kv.sub, kv.key, kv.create_revision, kv.version, kv.lease, kv.value, kv.managed_fields, kv.prev_id, kv.request_id`
@@ -36,8 +32,7 @@ func scanMore(rows *sql.Rows, kv *KV, more ...any) error {
 		(*content)(&kv.Value), (*content)(&kv.ManagedFields), &kv.PrevID, &kv.RequestID}, more...)...)
 }
 
-// content scans text or a blob without a copy of its own: the driver makes a
-// new buffer for each value and forgets it, so it may be taken over.
+// content scans text or a blob. The driver allocates a new buffer for each blob, so that needs no copy.
 type content []byte
 
 // Scan is sql.Scanner's.
@@ -46,10 +41,7 @@ func (c *content) Scan(src any) error {
 	case nil:
 		*c = nil
 	case string:
-		*c = unsafe.Slice(unsafe.StringData(v), len(v))
-		if len(v) == 0 {
-			*c = []byte{} // an empty value, not a missing one
-		}
+		*c = []byte(v)
 	case []byte:
 		*c = v
 	default:
@@ -57,9 +49,6 @@ func (c *content) Scan(src any) error {
 	}
 	return nil
 }
-
-// asText gives bytes that nobody changes any more as a string without a copy: the driver makes its own.
-func asText(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // number scans an integer without the reflection that an int64 takes.
 type number int64
