@@ -146,7 +146,7 @@ func TestTheFileIsPrivateAndMarked(t *testing.T) {
 func TestCommitsAreSynced(t *testing.T) {
 	s, err := openAt(t, filepath.Join(t.TempDir(), "cluster.db"))
 	must(t, err)
-	pragmas := map[string]string{"synchronous": "2", "journal_mode": "wal", "foreign_keys": "1"}
+	pragmas := map[string]string{"synchronous": "2", "fullfsync": "1", "journal_mode": "wal", "foreign_keys": "1"}
 	must(t, s.Write(t.Context(), func(db sqlstore.Execer) error {
 		for name, want := range pragmas {
 			var got string
