@@ -8,6 +8,8 @@ import (
 	"os"
 
 	"modernc.org/sqlite"
+
+	"kuberow/internal/dbfile"
 )
 
 // Copies of the file. A copy is made through SQLite's backup API and never by
@@ -23,15 +25,8 @@ type backuper interface {
 // Writes go on meanwhile; the copy is one snapshot, so it holds the WAL until it is done.
 func (s *Store) Backup(ctx context.Context, dst string) error {
 	doing := "copy database to " + dst
-	f, err := os.OpenFile(dst, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
-	if errors.Is(err, fs.ErrExist) {
-		return newError(CodeExists, "%s: the file exists already; choose another name", doing)
-	}
-	if err != nil {
-		return &Error{CodeOpen, doing, err}
-	}
-	if err := f.Close(); err != nil {
-		return &Error{CodeOpen, doing, err}
+	if err := reserve(dst); err != nil {
+		return wrap(doing, err)
 	}
 	if err := s.copyTo(ctx, dst); err != nil {
 		_ = os.Remove(dst) // half a copy would look like a whole one
@@ -61,4 +56,16 @@ func (s *Store) copyTo(ctx context.Context, dst string) error {
 		_, err = backup.Step(-1) // all pages in one read transaction
 		return errors.Join(err, backup.Finish())
 	})
+}
+
+// reserve claims path for a new database.
+func reserve(path string) error {
+	err := dbfile.Reserve(path)
+	if errors.Is(err, fs.ErrExist) {
+		return newError(CodeExists, "%v; choose another path", err)
+	}
+	if err != nil {
+		return &Error{CodeOpen, "create file", err}
+	}
+	return nil
 }

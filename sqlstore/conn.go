@@ -8,6 +8,8 @@ import (
 
 	"github.com/jmoiron/sqlx"
 	_ "modernc.org/sqlite" // the driver
+
+	"kuberow/internal/dbfile"
 )
 
 // A conn is one SQLite connection with its prepared statements. The writer
@@ -26,11 +28,10 @@ type conn struct {
 // make new ones.
 const maxStatements = 200
 
-// dsn is how the file is opened. A reader cannot write, not even by mistake. The path is
-// opaque to the URL: a relative one would otherwise begin with the name of a host.
+// dsn is how the file is opened. A reader cannot write, not even by mistake.
 func dsn(path string, busy time.Duration, mode string, pragmas ...string) string {
 	q := url.Values{"mode": {mode}, "_busy_timeout": {itoa(busy.Milliseconds())}, "_pragma": pragmas}
-	return (&url.URL{Scheme: "file", Opaque: (&url.URL{Path: path}).EscapedPath(), RawQuery: q.Encode()}).String()
+	return dbfile.URI(path, q.Encode())
 }
 
 // newConn takes a connection out of db for good.

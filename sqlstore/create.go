@@ -53,7 +53,8 @@ func create(ctx context.Context, c *sqlx.Conn, clusterID int64, original *origin
 		return err
 	}
 	defer tx.Rollback()
-	_, err = tx.ExecContext(ctx, Schema+guards()+fmt.Sprintf(`
+	triggers := definitions(func(o schemaObject) bool { return o.Type == "trigger" })
+	_, err = tx.ExecContext(ctx, Schema+triggers+fmt.Sprintf(`
 		PRAGMA application_id = %d;
 		PRAGMA user_version = %d;
 		INSERT INTO store (one, cluster_id, forked_from, schema_version, current_revision, compact_revision, last_id) VALUES (1, %d, 0, %d, 1, 0, 0);

@@ -3,9 +3,11 @@ package sqlstore
 import (
 	"context"
 	"os"
-	"time"
+	"path/filepath"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/dbfile"
 )
 
 // Forking. A fork is a new cluster that begins where another one was at a revision. It holds what lived then, each row with
@@ -15,15 +17,23 @@ import (
 // Fork makes path, which must not exist, a cluster like the one in the file from at a revision; 0 is now.
 func Fork(ctx context.Context, from, path string, revision int64, fields FieldsOf) error {
 	doing := "fork " + from
-	if _, err := os.Stat(path); err == nil {
-		return newError(CodeExists, "%s: there is a %s already; choose another directory", doing, path)
+	uri, release, err := dbfile.Source(from, dbfile.Read)
+	if err != nil {
+		return &Error{CodeOpen, doing, err}
 	}
-	s, err := Open(ctx, Options{Path: path, original: &original{from, revision, fields}})
+	defer release()
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return &Error{CodeOpen, doing, err}
+	}
+	if err := reserve(path); err != nil {
+		return wrap(doing, err)
+	}
+	s, err := Open(ctx, Options{Path: path, original: &original{uri, revision, fields}})
 	if err == nil {
 		err = s.Close()
 	}
 	if err != nil {
-		for _, name := range []string{path, path + "-wal", path + "-shm", lockFile(path)} {
+		for _, name := range []string{path, path + "-wal", path + "-shm"} {
 			_ = os.Remove(name) // what is no fork would start as an empty cluster
 		}
 	}
@@ -33,7 +43,7 @@ func Fork(ctx context.Context, from, path string, revision int64, fields FieldsO
 // original is the cluster that a new file begins as a copy of; nil for none. The copy is a part of the transaction that makes the
 // tables, so it costs no fsync of its own, and a crash leaves an empty file or the whole fork.
 type original struct {
-	path     string
+	uri      string
 	revision int64 // 0 is now
 	fields   FieldsOf
 }
@@ -42,7 +52,7 @@ func (o *original) attach(ctx context.Context, c *sqlx.Conn) error {
 	if o == nil {
 		return nil
 	}
-	_, err := c.ExecContext(ctx, `ATTACH ? AS original`, dsn(o.path, time.Second, "rw"))
+	_, err := c.ExecContext(ctx, `ATTACH ? AS original`, o.uri)
 	return err
 }
 
@@ -77,38 +87,47 @@ func (o *original) copy(ctx context.Context, tx *sqlx.Tx) error {
 	if _, err := tx.ExecContext(ctx, `UPDATE main.store SET current_revision = ?1, compact_revision = ?1; UPDATE main.sweep SET revision = ?1`, revision); err != nil {
 		return err
 	}
-	if _, err := tx.ExecContext(ctx, living+whatBelongsToRows); err != nil {
+	script := copyRows("original", "kv", living) + copyRows("original", "request", neededRequests) +
+		copyRows("original", "resource", `true`) + copyRows("original", "clock_step", `true`) +
+		copyRows("original", "live", `id IN (SELECT id FROM main.kv)`)
+	for _, table := range []string{"label", "field", "owner"} {
+		script += copyRows("original", table, `key IN (SELECT key FROM main.live)`)
+	}
+	if _, err := tx.ExecContext(ctx, script); err != nil {
 		return err
 	}
-	// the fields of what has changed since are computed
-	return deriveFields(ctx, tx, o.fields, `live.id NOT IN (SELECT id FROM original.live)`)
+	// The original has no derived rows for values that were replaced after the revision.
+	if err := derive(ctx, tx, o.fields, `kv.key NOT IN (SELECT key FROM main.live)`); err != nil {
+		return err
+	}
+	_, err := tx.ExecContext(ctx, leasesAndCounters)
+	return err
 }
 
 // IN sorts the ids first: the copy reads and writes kv from its beginning to its end, and not here and there.
-const newestRows = `INSERT INTO main.kv SELECT * FROM original.kv WHERE id IN (SELECT id FROM original.live);`
+const newestRows = `id IN (SELECT id FROM original.live)`
 
 // pastRows goes from key to key, as Range does.
-const pastRows = `INSERT INTO main.kv
+const pastRows = `version > 0 AND id IN (
 	WITH RECURSIVE k (key) AS (
 		SELECT min(key) FROM original.kv
 		UNION ALL SELECT (SELECT min(key) FROM original.kv WHERE key > k.key) FROM k WHERE k.key IS NOT NULL)
-	SELECT * FROM original.kv WHERE version > 0 AND id IN (
-		SELECT (SELECT id FROM original.kv AS n WHERE n.key = k.key AND n.mod_revision <= current_revision ORDER BY n.mod_revision DESC LIMIT 1) FROM main.store CROSS JOIN k);`
+	SELECT (SELECT id FROM original.kv AS n WHERE n.key = k.key AND n.mod_revision <= current_revision
+		ORDER BY n.mod_revision DESC LIMIT 1) FROM main.store CROSS JOIN k)`
 
-const whatBelongsToRows = `
-	INSERT INTO main.resource SELECT * FROM original.resource;
-	INSERT INTO main.request
-		WITH RECURSIVE needed (revision) AS (
-			SELECT mod_revision FROM main.kv UNION SELECT create_revision FROM main.kv
-			UNION SELECT q.cause_revision FROM needed JOIN original.request AS q ON q.revision = needed.revision WHERE q.cause_revision <> 0)
-		SELECT * FROM original.request WHERE revision IN (SELECT revision FROM needed);` + whatFollowsFromRows + `
-	INSERT INTO main.field SELECT field.* FROM original.field AS field JOIN original.live AS newest ON newest.key = field.key JOIN main.live AS live ON live.id = newest.id AND live.key = newest.key;
+const neededRequests = `revision IN (
+	WITH RECURSIVE needed (revision) AS (
+		SELECT mod_revision FROM main.kv UNION SELECT create_revision FROM main.kv
+		UNION SELECT q.cause_revision FROM needed JOIN original.request AS q ON q.revision = needed.revision
+		WHERE q.cause_revision <> 0)
+	SELECT revision FROM needed)`
+
+const leasesAndCounters = `
 	-- how long a lease was that is over since, nobody knows: an hour, as most events have. A start gives all leases their time again
 	INSERT INTO main.lease SELECT DISTINCT live.lease, coalesce(l.ttl, 3600), (SELECT max(at) FROM main.request) + 1000000000 * coalesce(l.ttl, 3600)
 		FROM main.live AS live LEFT JOIN original.lease AS l ON l.id = live.lease WHERE live.lease <> 0;
-	INSERT INTO main.clock_step SELECT * FROM original.clock_step;
 	UPDATE main.store SET forked_from = (SELECT cluster_id FROM original.store),
-		last_id = (SELECT id FROM original.kv WHERE mod_revision <= current_revision ORDER BY mod_revision DESC, sub DESC LIMIT 1);
+		last_id = coalesce((SELECT id FROM original.kv WHERE mod_revision <= current_revision ORDER BY mod_revision DESC, sub DESC LIMIT 1), 0);
 	-- the log goes on behind the entry of the newest request, as after a snapshot
 	UPDATE main.raft_state SET (term, commit_index, applied_index, snapshot_index, snapshot_term) =
-		(SELECT term, i, i, i, term FROM original.raft_state, (SELECT max(id) AS i FROM original.request WHERE revision <= (SELECT current_revision FROM main.store)));`
+		(SELECT term, i, i, i, term FROM original.raft_state, (SELECT coalesce(max(id), 0) AS i FROM original.request WHERE revision <= (SELECT current_revision FROM main.store)));`

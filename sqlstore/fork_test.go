@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -109,5 +110,35 @@ func TestAForkThatCannotBeLeavesNothing(t *testing.T) {
 	must(t, os.WriteFile(path, []byte("mine"), 0o600))
 	if err := sqlstore.Fork(t.Context(), d.Path(), path, 0, nil); sqlstore.CodeOf(err) != sqlstore.CodeExists {
 		t.Errorf("over a file: %v", err)
+	}
+}
+
+func TestForkCopiesValuesThatSQLiteCannotParse(t *testing.T) {
+	d := open(t)
+	const prefix = "/registry/things/"
+	deep := put(prefix+"deep", `{"metadata":{"name":"deep","labels":{"a":"b"}},"spec":`+
+		strings.Repeat("[", 1500)+strings.Repeat("]", 1500)+`}`)
+	deep.Object = sqlstore.ObjectRef{Resource: "things", Name: "deep"}
+	deep.Labels = []sqlstore.Pair{{Name: "a", Value: "b"}}
+	ops := []sqlstore.Op{deep, put(prefix+"text", "hello"), put(prefix+"blob", "\x00\xff"), put(prefix+"empty", ""),
+		put(prefix+"mistyped", `{"metadata":{"name":"mistyped","labels":[null]}}`)}
+	for _, revision := range []int64{d.do(txn(ops...)).Revision, d.do(txn(ops...)).Revision} {
+		path := filepath.Join(t.TempDir(), "cluster.db")
+		must(t, sqlstore.Fork(t.Context(), d.Path(), path, revision, nil))
+		fork := &db{Store: storetest.OpenWith(t, sqlstore.Options{Path: path}), t: t}
+		if diff := cmp.Diff(d.all("/", revision), fork.all("/", 0)); diff != "" {
+			t.Errorf("revision %d: %s", revision, diff)
+		}
+		if got := fork.all("/", 0, sqlstore.Term{Name: "a", Op: sqlstore.Exists}); len(got) != 1 {
+			t.Errorf("revision %d: the selector matches %d keys, want 1", revision, len(got))
+		}
+	}
+}
+
+func TestForkOfAnEmptyStore(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "cluster.db")
+	must(t, sqlstore.Fork(t.Context(), open(t).Path(), path, 0, nil))
+	if got := storetest.OpenWith(t, sqlstore.Options{Path: path}).Revision(); got != 1 {
+		t.Errorf("revision %d, want 1", got)
 	}
 }

@@ -23,16 +23,17 @@ var guarded = []string{"kv", "live", "label", "field", "owner", "resource", "lea
 
 const guardFunction = "only_the_server_writes_here__insert_into_proposal"
 
-// guards gives the statements that make the triggers which are missing.
-func guards() string {
-	var sql strings.Builder
+// guards lists the triggers.
+func guards() (all []schemaObject) {
 	for _, table := range guarded {
 		for _, change := range []string{"INSERT", "UPDATE", "DELETE"} {
-			sql.WriteString("CREATE TRIGGER IF NOT EXISTS " + table + "_" + strings.ToLower(change) + " BEFORE " + change + " ON " + table +
-				" WHEN CASE WHEN 0 THEN " + guardFunction + "() END BEGIN SELECT 1; END;\n")
+			name := table + "_" + strings.ToLower(change)
+			sql := "CREATE TRIGGER " + name + " BEFORE " + change + " ON " + table +
+				" WHEN CASE WHEN 0 THEN " + guardFunction + "() END BEGIN SELECT 1; END"
+			all = append(all, schemaObject{Type: "trigger", Name: name, Table: table, SQL: sql})
 		}
 	}
-	return sql.String()
+	return all
 }
 
 // letWrite gives the connections of this process the function.

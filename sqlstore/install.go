@@ -6,12 +6,13 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
-	"net/url"
 	"os"
 	"slices"
 	"strings"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/dbfile"
 )
 
 // Installing a snapshot: this member is so far behind that the others have deleted the entries which it lacks, and one of them has sent a copy
@@ -77,7 +78,7 @@ func (s *Store) replace(ctx context.Context, also func(tx *Tx) error) error {
 		script.WriteString("DELETE FROM main." + travelling[len(travelling)-1-i] + ";\n")
 	}
 	for _, table := range travelling {
-		script.WriteString("INSERT INTO main." + table + " SELECT * FROM snapshot." + table + ";\n")
+		script.WriteString(copyRows("snapshot", table, `true`))
 	}
 	if _, err := s.writer.c.ExecContext(ctx, script.String()); err != nil {
 		return err
@@ -179,7 +180,7 @@ func (c *conn) living(prefix string) (rows []*KV, err error) {
 
 // immutable opens a file that nobody writes: without locks, and without a WAL beside it.
 func immutable(path string) string {
-	return (&url.URL{Scheme: "file", Opaque: (&url.URL{Path: path}).EscapedPath(), RawQuery: "mode=ro&immutable=1"}).String()
+	return dbfile.URI(path, "mode=ro&immutable=1")
 }
 
 // OpenCopy opens a copy that nobody has open, for reading.

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
-	"strings"
 
 	"github.com/jmoiron/sqlx"
 )
@@ -42,8 +40,10 @@ func (s *Store) migrate(ctx context.Context, from int64) error {
 			return fmt.Errorf("from schema version %d to %d: %w", v, v+1, err)
 		}
 	}
-	if _, err := tx.ExecContext(ctx, guards()); err != nil { // those of a table that was replaced went with it
-		return err
+	for _, guard := range guards() {
+		if _, err := tx.ExecContext(ctx, guard.drop()+guard.SQL); err != nil {
+			return err
+		}
 	}
 	_, err = tx.ExecContext(ctx, fmt.Sprintf(`PRAGMA user_version = %d; UPDATE store SET schema_version = %d`, SchemaVersion, SchemaVersion))
 	if err != nil {
@@ -179,18 +179,4 @@ func noAccountIsARow(ctx context.Context, tx *sqlx.Tx) error {
 		INSERT INTO field (name, value, key) SELECT 'spec.serviceAccountName', '', key FROM live WHERE key >= '/registry/pods/' AND key < '/registry/pods0'
 		AND NOT EXISTS (SELECT 1 FROM field WHERE field.key = live.key AND name = 'spec.serviceAccountName')`)
 	return err
-}
-
-// comment is one in schema.sql, where no string holds two dashes.
-var comment = regexp.MustCompile(`--.*`)
-
-// definition gives the statements of schema.sql that make a table and its indexes.
-func definition(table string) string {
-	var found strings.Builder
-	for statement := range strings.SplitSeq(comment.ReplaceAllString(Schema, ""), ";") {
-		if strings.Contains(statement, "CREATE TABLE "+table+" ") || strings.Contains(statement, " ON "+table+" (") {
-			found.WriteString(statement + ";")
-		}
-	}
-	return found.String()
 }

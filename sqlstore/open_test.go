@@ -53,8 +53,8 @@ func TestTheSchemaIsEmbeddedAsItIs(t *testing.T) {
 // A path is a path: relative, with spaces, with what a URL would take for a query.
 func TestAnyPathCanBeOpened(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for _, dir := range []string{"plain", ".hidden", "with space", "a?mode=memory", "50%25", "x#y", "c:"} {
-		path := filepath.Join(dir, "cluster.db")
+	for _, dir := range []string{"plain", ".hidden", "with space", "a?mode=memory", "50%25", "x#y", "c:", "/" + t.TempDir()} {
+		path := dir + "/cluster.db"
 		if _, err := openAt(t, path); err != nil {
 			t.Errorf("%q: %v", path, err)
 		} else if info, err := os.Stat(path); err != nil || info.Size() == 0 {

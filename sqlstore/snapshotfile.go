@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/dbfile"
 )
 
 // Snapshot files. One is a cluster.db with the SHA-256 of it behind its end, as etcd's have one: `kuberow snapshot save` writes such, and
@@ -44,6 +46,11 @@ func SealSnapshot(path string) error {
 
 // ReadSnapshot reads a snapshot file and holds it to its digest.
 func ReadSnapshot(ctx context.Context, path string) (s SnapshotFile, err error) {
+	if info, err := os.Stat(path); err != nil {
+		return s, &Error{CodeOpen, "open snapshot", err}
+	} else if !info.Mode().IsRegular() {
+		return s, newError(CodeOpen, "open snapshot: %s is not a regular file", path)
+	}
 	db, err := sqlx.Open("sqlite", immutable(path))
 	if err != nil {
 		return s, wrap("open snapshot "+path, err)
@@ -148,7 +155,10 @@ func copyFile(from, to string, size int64) error {
 		return err
 	}
 	defer in.Close()
-	out, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	if err := dbfile.Reserve(to); err != nil {
+		return err
+	}
+	out, err := os.OpenFile(to, os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
