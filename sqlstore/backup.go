@@ -28,7 +28,11 @@ func (s *Store) Backup(ctx context.Context, dst string) error {
 	if err := reserve(dst); err != nil {
 		return wrap(doing, err)
 	}
-	if err := s.copyTo(ctx, dst); err != nil {
+	err := s.copyTo(ctx, dst)
+	if err == nil {
+		err = removeSweepColumns(ctx, dst)
+	}
+	if err != nil {
 		_ = os.Remove(dst) // half a copy would look like a whole one
 		return wrap(doing, err)
 	}

@@ -20,7 +20,7 @@ func TestOnlyTheServerWrites(t *testing.T) {
 		t.Errorf("%d tables: %q", len(tables), tables)
 	}
 	for _, table := range tables {
-		for _, statement := range []string{"DELETE FROM " + table, "INSERT INTO " + table + " SELECT * FROM " + table, "UPDATE " + table + " SET rowid = rowid"} {
+		for _, statement := range []string{"DELETE FROM " + table, "INSERT INTO " + table + " DEFAULT VALUES", "UPDATE " + table + " SET rowid = rowid"} {
 			if strings.HasPrefix(statement, "UPDATE") {
 				var column string
 				must(t, d.Reader().Get(&column, `SELECT name FROM pragma_table_info(?) LIMIT 1`, table))

@@ -192,7 +192,7 @@ func OpenCopy(ctx context.Context, path string) (*OwnReader, error) {
 	c, err := newConn(db)
 	if err == nil {
 		var version int64
-		if version, err = inspect(ctx, c.c, path); err == nil && version != SchemaVersion {
+		if version, err = FileVersion(ctx, c.c, path); err == nil && version != SchemaVersion {
 			err = newError(CodeNewer, "%s has schema version %d, this kuberow %d: bring all members to one version", path, version, SchemaVersion)
 		}
 	}
@@ -209,11 +209,11 @@ func PrepareCopy(ctx context.Context, path string) error {
 	if err != nil {
 		return wrap("open copy", err)
 	}
-	var version int64
-	err = errors.Join(db.GetContext(ctx, &version, `PRAGMA user_version`), db.Close())
+	version, err := FileVersion(ctx, db, path)
+	err = errors.Join(err, db.Close())
 	if err == nil && version > 0 && version < SchemaVersion {
 		var s *Store
-		if s, err = Open(ctx, Options{Path: path, Logger: slog.New(slog.DiscardHandler), NoSync: true}); err == nil {
+		if s, err = Open(ctx, Options{Path: path, Logger: slog.New(slog.DiscardHandler), NoSync: true, disposable: true}); err == nil {
 			err = s.Close()
 		}
 		_ = os.Remove(lockFile(path))

@@ -1,6 +1,8 @@
 package sqlstore
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -26,27 +28,85 @@ func lockFile(path string) string {
 	return strings.TrimSuffix(path, filepath.Ext(path)) + ".lock"
 }
 
-// takeLock locks name or says who has it. The holder's pid is in the file
-// for that message only.
-func takeLock(name string) (*os.File, error) {
+// serverLock is a lock file that this process holds.
+type serverLock struct {
+	file        *os.File
+	provisional bool // takeLock created the file, and Open has not succeeded yet
+}
+
+// takeLock locks name, or reports which process holds it.
+func takeLock(name string) (*serverLock, error) {
+	_, missing := os.Lstat(name)
 	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
-		return nil, &Error{CodeOpen, fmt.Sprintf("open lock file %s: check that its directory belongs to this user", name), err}
+		return nil, &Error{CodeOpen, "open the lock file: check that the data directory is writable", err}
 	}
+	l := &serverLock{file: f, provisional: missing != nil}
 	locked, err := tryLock(f)
+	if locked && l.inPlace() {
+		return l, nil
+	}
+	defer f.Close()
 	if err != nil {
-		_ = f.Close()
 		return nil, &Error{CodeOpen, "lock " + name, err}
 	}
-	if !locked {
-		defer f.Close()
-		var holder [32]byte
-		n, _ := f.ReadAt(holder[:], 0)
-		return nil, newError(CodeLocked, "another server (process %s) is running on %s; stop it, or choose another --data-dir",
-			strings.TrimSpace(string(holder[:n])), filepath.Dir(name))
+	return nil, l.heldError()
+}
+
+// CheckUnlocked returns the CodeLocked error that Open would return if a server is running on the database at
+// path. It creates and writes nothing, and leaves all other errors to Open.
+func CheckUnlocked(path string) error {
+	path, err := resolve(path)
+	if err != nil {
+		return nil
 	}
-	if err := f.Truncate(0); err == nil {
-		_, _ = fmt.Fprintf(f, "%d\n", os.Getpid())
+	f, err := os.OpenFile(lockFile(path), os.O_RDWR, 0)
+	if err != nil {
+		return nil
 	}
-	return f, nil
+	defer f.Close()
+	if locked, err := tryLock(f); locked || err != nil {
+		return nil
+	}
+	return (&serverLock{file: f}).heldError()
+}
+
+func (l *serverLock) heldError() error {
+	pid, _ := l.pid()
+	return newError(CodeLocked, "another server (process %s) is running on %s; stop it, or choose another --data-dir",
+		cmp.Or(pid, "unknown"), filepath.Dir(l.file.Name()))
+}
+
+// inPlace reports whether the file still has its name. The previous holder may have removed it.
+func (l *serverLock) inPlace() bool {
+	held, err := l.file.Stat()
+	named, nameErr := os.Stat(l.file.Name())
+	return err == nil && nameErr == nil && os.SameFile(held, named)
+}
+
+// pid returns the recorded process ID. ours is false if the file has other content, which kuberow did not write.
+func (l *serverLock) pid() (pid string, ours bool) {
+	var content [16]byte
+	n, _ := l.file.ReadAt(content[:], 0)
+	pid = strings.TrimSpace(string(content[:n]))
+	if n == len(content) || strings.Trim(pid, "0123456789") != "" {
+		return "", false
+	}
+	return pid, true
+}
+
+// confirm keeps the file and records the process ID, which is only used in messages.
+func (l *serverLock) confirm() {
+	l.provisional = false
+	if _, ours := l.pid(); ours && l.file.Truncate(0) == nil {
+		_, _ = fmt.Fprintf(l.file, "%d\n", os.Getpid())
+	}
+}
+
+// Close releases the lock. A provisional file is removed first, except on Windows, which requires closing it.
+func (l *serverLock) Close() error {
+	if l.provisional && os.Remove(l.file.Name()) != nil && keepsOpenFiles {
+		return errors.Join(l.file.Close(), os.Remove(l.file.Name()))
+	}
+	return l.file.Close()
 }

@@ -31,7 +31,7 @@ func TestAFileOfAnOlderVersionGoesOn(t *testing.T) {
 		// Two pods came with the Deployment, and the third with its change.
 		`SELECT count(*) FROM live JOIN request AS q ON q.id = create_request_id JOIN request AS o ON o.revision = q.origin
 			WHERE resource = 'pods' AND live.namespace = 'default' AND o.verb = 'create' AND o.key = '/registry/deployments/default/web'`: 2,
-		`SELECT count(*) FROM sqlite_schema WHERE type = 'view'`:    0, // package tables makes them again
+		`SELECT count(*) FROM sqlite_schema WHERE type = 'view'`:    128, // package tables updates them
 		`SELECT count(*) FROM sqlite_schema WHERE type = 'trigger'`: 3 * 16,
 	} {
 		var got int64
@@ -61,7 +61,8 @@ func TestAFileOfVersion2GoesOn(t *testing.T) {
 func tablesOf(t *testing.T, s *sqlstore.Store) map[string]string {
 	t.Helper()
 	var all []struct{ Name, SQL string }
-	must(t, s.Reader().Select(&all, `SELECT name, sql FROM sqlite_schema WHERE sql IS NOT NULL`))
+	must(t, s.Reader().Select(&all, `SELECT name, sql FROM sqlite_schema WHERE sql IS NOT NULL
+		AND tbl_name IN (SELECT name FROM sqlite_schema WHERE type = 'table')`))
 	tables := map[string]string{}
 	for _, one := range all {
 		tables[one.Name] = strings.Join(strings.Fields(regexp.MustCompile(`--.*`).ReplaceAllString(one.SQL, "")), " ")

@@ -61,7 +61,7 @@ func ReadSnapshot(ctx context.Context, path string) (s SnapshotFile, err error) 
 		return s, wrap("open snapshot "+path, err)
 	}
 	defer c.close()
-	switch version, err := inspect(ctx, c.c, path); {
+	switch version, err := FileVersion(ctx, c.c, path); {
 	case CodeOf(err) == CodeForeign, err == nil && version == 0:
 		return s, &Error{CodeForeign, path + " is no snapshot of kuberow's, or its first page is damaged", err}
 	case CodeOf(err) == CodeNewer:
@@ -134,7 +134,7 @@ func OpenRestored(ctx context.Context, from, path string, o Options) (*Store, er
 	if err := copyFile(from, path, s.Size); err != nil {
 		return nil, &Error{CodeOpen, "restore " + from, err}
 	}
-	o.Path = path
+	o.Path, o.restored = path, true
 	store, err := Open(ctx, o) // which brings an older one up to date
 	if err != nil {
 		return nil, fmt.Errorf("restore %s: %w", from, err)

@@ -134,8 +134,10 @@ func (tx *Tx) freeRequest(revision int64) error {
 // than a quarter of the file and 4 MB. What remains free is used again by the next rows.
 func (tx *Tx) shrink() (bool, error) {
 	var free, all int64
-	err := tx.s.writer.get(`SELECT freelist_count, page_count FROM pragma_freelist_count, pragma_page_count`, nil, &free, &all)
-	if err != nil || free < 1024 || free < all/4 {
+	var incremental bool // off in a file loaded from a dump
+	err := tx.s.writer.get(`SELECT freelist_count, page_count, auto_vacuum = 2
+		FROM pragma_freelist_count, pragma_page_count, pragma_auto_vacuum`, nil, &free, &all, &incremental)
+	if err != nil || !incremental || free < 1024 || free < all/4 {
 		return false, err
 	}
 	return true, tx.s.writer.each(`PRAGMA incremental_vacuum(200)`, nil, func(*sql.Rows) error { return nil })

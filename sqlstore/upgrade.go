@@ -1,0 +1,168 @@
+package sqlstore
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/dbfile"
+)
+
+// upgrade gives an existing file the current schema. Migration and repair share one transaction, so a crash or a
+// rejection leaves the file as it was. Foreign keys must still be off, or dropping a table would cascade.
+func (s *Store) upgrade(ctx context.Context, version int64, o Options) (err error) {
+	backup := ""
+	if version < SchemaVersion && !o.disposable && !o.restored {
+		backup = s.unusedName(fmt.Sprintf("v%d-backup", version))
+		s.log.Warn("upgrading the database schema; an older kuberow can only open the backup",
+			"path", s.name, "from", version, "to", SchemaVersion, "backup", backup)
+		if err := dbfile.Copy(ctx, s.writer.c, backup); err != nil {
+			return wrap("write the backup "+backup, err)
+		}
+	}
+	var changes []schemaChange
+	err = inTransaction(ctx, s.writer.c, func(tx *sqlx.Tx) error {
+		changes, err = migrateAndRepair(ctx, tx, version, o)
+		if err == nil {
+			err = s.load()
+		}
+		if err != nil && backup != "" {
+			_ = os.Remove(backup) // nothing is committed, so the original is intact
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for _, c := range changes {
+		s.log.Warn("another program changed the database schema", "change", c.detail, "repaired", c.fix != "")
+	}
+	return convertSweep(ctx, s.writer.c, true)
+}
+
+// migrateAndRepair only reads if the file is up to date.
+func migrateAndRepair(ctx context.Context, tx *sqlx.Tx, version int64, o Options) ([]schemaChange, error) {
+	var stamped bool // false for a file loaded from a dump, too
+	err := tx.GetContext(ctx, &stamped, `SELECT application_id = ? AND user_version = ?
+		FROM pragma_application_id, pragma_user_version`, ApplicationID, SchemaVersion)
+	if err == nil && !stamped {
+		_, err = tx.ExecContext(ctx,
+			fmt.Sprintf(`PRAGMA application_id = %d; PRAGMA user_version = %d`, ApplicationID, SchemaVersion))
+	}
+	if err == nil && version < SchemaVersion {
+		err = migrate(ctx, tx, version, o.disposable)
+	}
+	if err != nil {
+		return nil, err
+	}
+	changes, err := schemaChanges(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	return changes, repair(ctx, tx, changes, o.Fields)
+}
+
+// migrate runs the migration steps around the user's own objects. Tables and views are left alone. Triggers and
+// indexes are dropped and created again, because a step may replace their table, and must not fire them.
+func migrate(ctx context.Context, tx *sqlx.Tx, from int64, disposable bool) error {
+	all, have, err := readObjects(ctx, tx)
+	if err != nil {
+		return err
+	}
+	var before, after []string
+	for _, o := range all {
+		own := slices.ContainsFunc(ownObjects(), func(own schemaObject) bool { return own.id() == o.id() })
+		switch {
+		case conflicts(o, from):
+			if !disposable {
+				return newError(CodeExists, "the upgrade needs the name of your %s; rename it with kuberow sql "+
+					"and try again. The database was not changed", o)
+			}
+			before = append(before, o.drop())
+		case own || o.Type == "table" || have[o.Table].Type == "view" || from == 1 && o.Name == "kv_lease":
+		case definition(o.Table) != "":
+			before = append(before, o.drop())
+			if !conflicts(have[o.Table], from) {
+				after = append(after, o.SQL)
+			}
+		}
+	}
+	if from == 1 && !disposable {
+		if err := rejectAddedColumns(ctx, tx); err != nil {
+			return err
+		}
+	}
+	script := slices.Concat(before, migrations()[from-1:])
+	script = append(script, `UPDATE store SET schema_version = `+itoa(SchemaVersion))
+	for _, guard := range guards() {
+		script = append(script, guard.drop()+guard.SQL)
+	}
+	for _, statements := range append(script, after...) {
+		if _, err := tx.ExecContext(ctx, statements); err != nil {
+			return fmt.Errorf("migrate from schema version %d: %w", from, err)
+		}
+	}
+	return nil
+}
+
+// introduced is the schema version that first used a name. It includes the views of package tables.
+var introduced = map[string]int64{
+	"clock_step": 2, "controller": 2, "live_lease": 2, "request_origin": 2, "changes": 2, "labels": 2, "lab": 2,
+	"client_compaction": 3, "raft_lab": 3, "raft_overwritten": 3, "raft_progress": 3, "kv_ended": 3,
+	"raft_status": 3, "verdicts": 3,
+}
+
+// conflicts reports whether an object in a file of the given version is the user's, and has a name that kuberow
+// uses in a later version.
+func conflicts(o schemaObject, version int64) bool {
+	if o.Type == "trigger" {
+		return slices.ContainsFunc(guards(), func(guard schemaObject) bool { return guard.id() == o.id() }) &&
+			!strings.Contains(o.SQL, guardFunction)
+	}
+	if o.Type == "view" && version == 2 && (o.Name == "raft_status" || o.Name == "verdicts") {
+		return false // later builds of version 2 had them
+	}
+	return introduced[o.id()] > version
+}
+
+// rejectAddedColumns protects the user's columns in the tables that the step from version 1 replaces.
+func rejectAddedColumns(ctx context.Context, tx *sqlx.Tx) error {
+	for _, table := range []string{"request", "raft_state", "live", "sweep", "proposal", "store"} {
+		var columns []string
+		if err := tx.SelectContext(ctx, &columns, `SELECT name FROM pragma_table_xinfo(?)`, table); err != nil {
+			return err
+		}
+		for _, column := range columns {
+			if !strings.Contains(definition(table), "\n  "+column+" ") {
+				return newError(CodeExists, "the upgrade cannot keep your column %s.%s; move it to a table of "+
+					"your own and try again. The database was not changed", table, column)
+			}
+		}
+	}
+	return nil
+}
+
+// unusedName returns a vacant path next to the database: cluster.db.SUFFIX, cluster.db.SUFFIX.2, and so on.
+func (s *Store) unusedName(suffix string) string {
+	name := s.name + "." + suffix
+	for n := 2; dbfile.Vacant(name) != nil; n++ {
+		name = fmt.Sprintf("%s.%s.%d", s.name, suffix, n)
+	}
+	return name
+}
+
+func inTransaction(ctx context.Context, c *sqlx.Conn, do func(*sqlx.Tx) error) error {
+	tx, err := c.BeginTxx(context.WithoutCancel(ctx), nil) // database/sql may close c if the context is canceled
+	if err != nil {
+		return err
+	}
+	if err := do(tx); err != nil {
+		_ = tx.Rollback()
+		return err
+	}
+	return tx.Commit()
+}

@@ -1,0 +1,182 @@
+package sqlstore_test
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"kuberow/sqlstore"
+	"kuberow/sqlstore/storetest"
+)
+
+// fixture unpacks the database that an earlier build wrote, and runs statements on it.
+func fixture(t *testing.T, version int, statements ...string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "cluster.db")
+	unpack(t, fmt.Sprintf("testdata/version%d.db.gz", version), path)
+	must(t, foreign(t, path, statements...).Close())
+	return path
+}
+
+func queryText(t *testing.T, path, query string) (text string) {
+	t.Helper()
+	db := foreign(t, path)
+	defer db.Close()
+	if err := db.QueryRow(query).Scan(&text); err != nil {
+		t.Fatalf("%s: %v", query, err)
+	}
+	return text
+}
+
+// checksums covers every file next to a closed database, except SQLite's WAL index, which any reader rebuilds.
+func checksums(t *testing.T, path string) map[string]string {
+	t.Helper()
+	entries, err := os.ReadDir(filepath.Dir(path))
+	must(t, err)
+	sums := map[string]string{}
+	for _, e := range entries {
+		data, err := os.ReadFile(filepath.Join(filepath.Dir(path), e.Name()))
+		must(t, err)
+		sums[e.Name()] = fmt.Sprintf("%x", sha256.Sum256(data))
+	}
+	delete(sums, "cluster.db-shm")
+	return sums
+}
+
+func wantRejected(t *testing.T, path, message string) {
+	t.Helper()
+	before := checksums(t, path)
+	if _, err := openAt(t, path); err == nil || !strings.Contains(err.Error(), message) {
+		t.Fatalf("got error %v, want %q", err, message)
+	}
+	if diff := cmp.Diff(before, checksums(t, path)); diff != "" {
+		t.Errorf("the directory changed: %s", diff)
+	}
+}
+
+func warningsTo(log *bytes.Buffer) *slog.Logger {
+	return slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+}
+
+const allHistory = `SELECT group_concat(id || key || mod_revision || quote(value) || quote(managed_fields)) FROM kv`
+
+func TestEachSchemaVersionKeepsDataAndUserObjects(t *testing.T) {
+	for version := 1; version <= sqlstore.SchemaVersion; version++ {
+		t.Run(fmt.Sprint(version), func(t *testing.T) {
+			path := fixture(t, version, `
+				CREATE TABLE old (key TEXT REFERENCES live (key) ON DELETE CASCADE);
+				INSERT INTO old SELECT key FROM live;
+				CREATE VIEW "my ""view" AS SELECT user FROM request;
+				CREATE VIEW my_broken_view AS SELECT * FROM nothing_here;
+				CREATE INDEX my_index ON Request (user);
+				CREATE TRIGGER my_insert AFTER INSERT ON request BEGIN DELETE FROM old; END;
+				CREATE TRIGGER my_update AFTER UPDATE ON store BEGIN DELETE FROM old; END;
+				CREATE TRIGGER my_sweep AFTER INSERT ON sweep BEGIN DELETE FROM old; END`)
+			before := map[string]string{}
+			for _, query := range []string{
+				allHistory,
+				`SELECT group_concat(key || id ORDER BY key) FROM live`,
+				`SELECT count(*) FROM label`,
+				`SELECT count(*) FROM old`,
+				`SELECT count(*) FROM "my ""view"`,
+				`SELECT group_concat(sql ORDER BY name) FROM sqlite_schema WHERE name LIKE 'my%' OR name = 'old'`,
+			} {
+				before[query] = queryText(t, path, query)
+			}
+			taken := fmt.Sprintf("%s.v%d-backup", path, version)
+			must(t, os.WriteFile(taken, []byte("mine"), 0o600))
+
+			var log bytes.Buffer
+			storetest.OpenWith(t, sqlstore.Options{Path: path, Logger: warningsTo(&log)})
+			before[`SELECT kv_revision = revision AND request_revision = revision AND NOT request_cursor FROM sweep`] = "1"
+			for query, want := range before {
+				if got := queryText(t, path, query); got != want {
+					t.Errorf("%s: got %.300s, want %.300s", query, got, want)
+				}
+			}
+			if version == sqlstore.SchemaVersion {
+				if log.Len() > 0 {
+					t.Errorf("unexpected warning: %s", &log)
+				}
+				return
+			}
+			backup := taken + ".2"
+			if !strings.Contains(log.String(), backup) || strings.Count(log.String(), "\n") != 1 {
+				t.Fatalf("want one warning that names the backup, got: %s", &log)
+			}
+			if queryText(t, backup, `PRAGMA user_version`) != fmt.Sprint(version) ||
+				queryText(t, backup, allHistory) != before[allHistory] {
+				t.Error("the backup differs from the original")
+			}
+		})
+	}
+}
+
+func TestMigrationRejectsWhatItWouldDestroy(t *testing.T) {
+	for message, statement := range map[string]string{
+		"table Controller":    `CREATE TABLE Controller (a); CREATE INDEX mine ON controller (a)`,
+		"view labels":         `CREATE VIEW labels AS SELECT 1`,
+		"trigger kv_insert":   `CREATE TRIGGER kv_insert AFTER INSERT ON kv BEGIN SELECT 1; END`,
+		"column request.note": `ALTER TABLE request ADD COLUMN note TEXT`,
+	} {
+		t.Run(message, func(t *testing.T) {
+			path := fixture(t, 1, statement)
+			wantRejected(t, path, message)
+			must(t, sqlstore.PrepareCopy(t.Context(), path)) // a temporary copy can do without them
+		})
+	}
+}
+
+func TestEarlierReleaseCanInstallABackup(t *testing.T) {
+	backup := filepath.Join(t.TempDir(), "backup.db")
+	must(t, open(t).Backup(t.Context(), backup))
+	script := `ATTACH '` + backup + `' AS snapshot;`
+	for _, table := range append([]string{"sweep", "raft_member"}, sqlstore.Replicated...) {
+		script += fmt.Sprintf(`DELETE FROM main.%[1]s; INSERT INTO main.%[1]s SELECT * FROM snapshot.%[1]s;`, table)
+	}
+	_, err := foreign(t, fixture(t, 3)).Exec(script)
+	must(t, err)
+}
+
+func TestOpenAcceptsAReloadedDump(t *testing.T) {
+	if _, err := exec.LookPath("sqlite3"); err != nil {
+		t.Skip("sqlite3 is not installed")
+	}
+	current := open(t)
+	current.do(txn(put("a", "1"), put("b", "\x00\xff")))
+	for _, original := range []string{current.Path(), fixture(t, 2)} {
+		dump, err := exec.Command("sqlite3", original, ".dump").Output()
+		must(t, err)
+		path := filepath.Join(t.TempDir(), "cluster.db")
+		load := exec.Command("sqlite3", "-bail", path)
+		load.Stdin = bytes.NewReader(dump)
+		must(t, load.Run())
+		// Such a file cannot release free pages, so compaction must not wait for it to shrink.
+		foreign(t, path, `CREATE TABLE big AS SELECT zeroblob(5000000); DROP TABLE big`)
+		s := storetest.OpenWith(t, sqlstore.Options{Path: path})
+		if queryText(t, path, allHistory) != queryText(t, original, allHistory) {
+			t.Error("the history differs")
+		}
+		if n, err := s.StepCompaction(t.Context(), 10); err != nil || n != sqlstore.SweepDone {
+			t.Errorf("StepCompaction = %d, %v", n, err)
+		}
+	}
+}
+
+func TestOpenFollowsASymbolicLink(t *testing.T) {
+	target, link := fixture(t, 3), filepath.Join(t.TempDir(), "cluster.db")
+	must(t, os.Symlink(target, link))
+	s, err := openAt(t, link)
+	must(t, err)
+	must(t, s.CheckPlace())
+	_, err = openAt(t, target)
+	wantCode(t, err, sqlstore.CodeLocked)
+}
