@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	"github.com/jmoiron/sqlx"
@@ -22,6 +23,17 @@ import (
 type conn struct {
 	c     *sqlx.Conn
 	stmts map[string]*sql.Stmt
+
+	corruption *atomic.Pointer[error] // where to record SQLITE_CORRUPT; may be nil
+}
+
+// noted returns err, after recording it if it means that the file is damaged.
+func (c *conn) noted(err error) error {
+	if err != nil && c.corruption != nil && isCorrupt(err) {
+		cause := err
+		c.corruption.CompareAndSwap(nil, &cause)
+	}
+	return err
 }
 
 // maxStatements bounds a conn's prepared statements: selectors of any shape
@@ -53,7 +65,7 @@ func (c *conn) stmt(query string) (*sql.Stmt, error) {
 	}
 	st, err := c.c.PrepareContext(context.Background(), query)
 	if err != nil {
-		return nil, err
+		return nil, c.noted(err)
 	}
 	c.stmts[query] = st
 	return st, nil
@@ -74,7 +86,7 @@ func (c *conn) exec(query string, args ...any) error {
 		return err
 	}
 	_, err = st.Exec(args...)
-	return err
+	return c.noted(err)
 }
 
 // get scans the one row of query into dest; sql.ErrNoRows when there is none.
@@ -83,7 +95,7 @@ func (c *conn) get(query string, args []any, dest ...any) error {
 	if err != nil {
 		return err
 	}
-	return st.QueryRow(args...).Scan(dest...)
+	return c.noted(st.QueryRow(args...).Scan(dest...))
 }
 
 // each calls row for every row of query until it returns an error.
@@ -94,7 +106,7 @@ func (c *conn) each(query string, args []any, row func(*sql.Rows) error) error {
 	}
 	rows, err := st.Query(args...)
 	if err != nil {
-		return err
+		return c.noted(err)
 	}
 	defer rows.Close()
 	for rows.Next() {
@@ -102,7 +114,7 @@ func (c *conn) each(query string, args []any, row func(*sql.Rows) error) error {
 			return err
 		}
 	}
-	return rows.Err()
+	return c.noted(rows.Err())
 }
 
 // close gives the connection up.

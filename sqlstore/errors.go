@@ -92,14 +92,20 @@ func wrap(doing string, err error) error {
 }
 
 // Damaged says what to do about a file that contradicts itself.
-const Damaged = "cluster.db is damaged, or a copy that was made while a server wrote: restore another one (sqlite3 cluster.db '.backup copy.db' is good at any time)"
+const Damaged = "cluster.db is damaged. If you replaced it with a copy, move cluster.db-wal and cluster.db-shm " +
+	"away and copy it again; otherwise restore a backup (use kuberow snapshot save to copy a running cluster)"
 
 // Explain adds what to do to an error of a damaged file that reached a reader as SQLite gave it.
 func Explain(err error) error {
-	if class := resultClass(err); CodeOf(err) == "" && (class == sqlite3.SQLITE_CORRUPT || class == sqlite3.SQLITE_NOTADB) {
+	if CodeOf(err) == "" && isCorrupt(err) {
 		return &Error{Code: CodeCorrupt, Message: Damaged, Err: err}
 	}
 	return err
+}
+
+func isCorrupt(err error) bool {
+	class := resultClass(err)
+	return class == sqlite3.SQLITE_CORRUPT || class == sqlite3.SQLITE_NOTADB
 }
 
 // resultCode is SQLite's extended result code; 0 when err is not SQLite's.

@@ -2,7 +2,9 @@ package sqlstore
 
 import (
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 )
 
 // Is cluster.db where it was? SQLite keeps a file open that somebody deletes or replaces. The server would go on, and what it
@@ -34,11 +36,24 @@ func (s *Store) CheckPlace() error {
 	if s.closed || s.failure != nil {
 		return nil
 	}
-	for name, was := range s.place {
-		if is, err := os.Stat(name); err != nil || !os.SameFile(was, is) {
-			return s.fail(name+" was deleted, moved or replaced under the running server, which stops, as the next one would not find what it writes: "+
-				"put the file back if you have it, and start again", err)
+	return s.checkFiles()
+}
+
+// checkFiles is CheckPlace with the write lock held.
+func (s *Store) checkFiles() error {
+	if err := s.checkIntact(); err != nil {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.place)) {
+		if s.place.lost(name) {
+			return s.fail(name+" was deleted, moved or replaced while the server was running; "+s.rescueCommits(), nil)
 		}
 	}
 	return nil
+}
+
+// lost reports whether name no longer refers to the file that the store opened.
+func (p place) lost(name string) bool {
+	is, err := os.Stat(name)
+	return err != nil || !os.SameFile(p[name], is)
 }

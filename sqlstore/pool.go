@@ -102,6 +102,7 @@ func (s *Store) borrow(ctx context.Context, doing string, do func(*conn) error) 
 		c, err = newConn(s.rdb)
 	}
 	if err == nil {
+		c.corruption = &s.corruption
 		err = do(c)
 	}
 	switch {

@@ -3,6 +3,7 @@ package sqlstore
 import (
 	"cmp"
 	"context"
+	"errors"
 	"os"
 	"time"
 
@@ -15,7 +16,7 @@ import (
 //
 //	Open       copies what a crash has left, and begins a new WAL
 //	Begin      when it finds the WAL full: copies all of it, and the next commit writes it from the beginning again
-//	TendWAL    a moment after the last write: copies the rest, so that cluster.db alone is whole, and cp copies a cluster
+//	TendWAL    a moment after the last write: copies the rest and truncates the WAL
 //
 // All hold the write lock. So whoever begins to read meanwhile needs no more than cluster.db, and only those who read
 // already are waited for. (A checkpoint beside the writer was tried and was slower for all: the two wait for each
@@ -35,11 +36,12 @@ const readerEnds = time.Millisecond / 2
 
 // walState is what the store remembers of the WAL between two looks.
 type walState struct {
-	begun  int64 // transactions
-	limit  int64 // Options.WALPages
-	full   int64 // pages at which Begin makes the next checkpoint: limit, or more after one that could not copy all
-	pages  int64 // when TendWAL looked last
-	copied int64 // when WatchWAL looked last
+	begun   int64 // transactions
+	limit   int64 // Options.WALPages
+	full    int64 // pages at which Begin makes the next checkpoint: limit, or more after one that could not copy all
+	pages   int64 // when TendWAL looked last
+	copied  int64 // when WatchWAL looked last
+	blocked int   // consecutive attempts of truncateWAL that a reader prevented
 }
 
 // checkpoint runs PRAGMA wal_checkpoint. It says how many pages the WAL has, how many of them are in cluster.db, and
@@ -51,6 +53,9 @@ type walState struct {
 //	TRUNCATE  as RESTART, and makes the WAL an empty file
 func (s *Store) checkpoint(mode string) (pages, copied int64, busy bool, err error) {
 	err = s.writer.get(`PRAGMA wal_checkpoint(`+mode+`)`, nil, &busy, &pages, &copied)
+	if mode != "NOOP" {
+		s.noteCheckpoint()
+	}
 	if fsyncFailed(err) {
 		return 0, 0, false, s.fail(afterFsync, err)
 	}
@@ -121,12 +126,50 @@ func (s *Store) TendWAL() error {
 	if s.closed || s.failure != nil {
 		return nil
 	}
-	pages, copied, _, err := s.checkpoint("NOOP")
-	if err == nil && pages == s.wal.pages && copied < pages {
-		_, _, _, err = s.checkpoint("PASSIVE")
+	if err := s.checkIntact(); err != nil {
+		return err
 	}
+	pages, _, _, err := s.checkpoint("NOOP")
+	idle := pages > 0 && pages == s.wal.pages
 	s.wal.pages = pages
-	return err
+	if err != nil || !idle {
+		return err
+	}
+	return s.truncateWAL()
+}
+
+// blockedWarning is the number of blocked attempts after which truncateWAL warns: about ten seconds of housekeeping.
+const blockedWarning = 20
+
+// truncateWAL copies the WAL into cluster.db and empties it, without waiting. An empty WAL cannot be applied to the
+// wrong file later. The write lock is held.
+//
+// It does not try while another program is known to be reading. The checkpoint would copy only some pages, which
+// is harmless to SQLite but leaves cluster.db inconsistent for someone who copies that file alone.
+func (s *Store) truncateWAL() error {
+	reader, mode := lockHolder(s.path, walReadLocks), "PASSIVE"
+	if reader != "" {
+		mode = "NOOP"
+	}
+	pages, copied, busy, err := s.checkpoint(mode) // unlike TRUNCATE, PASSIVE lets others write during the fsync
+	if err != nil {
+		return err
+	}
+	if busy || copied < pages {
+		if s.wal.blocked++; s.wal.blocked == blockedWarning && s.longReads.Load() == 0 {
+			s.log.Warn("a long read transaction keeps recent writes in the WAL, so a plain copy of cluster.db "+
+				"is incomplete; use kuberow snapshot save", "program", cmp.Or(reader, "unknown"))
+		}
+		return nil
+	}
+	s.wal.blocked = 0
+	if err := s.waitFor(0); err != nil {
+		return err
+	}
+	if _, _, busy, err = s.checkpoint("TRUNCATE"); err == nil && !busy {
+		s.wal.pages, s.wal.full = 0, s.wal.limit
+	}
+	return errors.Join(err, s.waitFor(s.busyTimeout))
 }
 
 // WatchWAL warns of a process that pins a large WAL: one whose snapshot was in the way at the last look, seconds ago, and still is.
