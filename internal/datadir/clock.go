@@ -17,7 +17,11 @@ const unheard = 10 * time.Second
 
 // Clock prints the cluster's time, after moving it forward by so much.
 func Clock(ctx context.Context, dir string, by time.Duration, out io.Writer) error {
-	db, err := openToWish(dir)
+	open := OpenToRead
+	if by > 0 {
+		open = openToWrite
+	}
+	db, err := open(dir)
 	if err != nil {
 		return err
 	}

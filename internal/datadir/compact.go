@@ -26,7 +26,7 @@ func countOld(ctx context.Context, db *sqlx.DB, revision int64) (o old, err erro
 
 // Compact has the running server forget its history before a revision; 0 is the newest.
 func Compact(ctx context.Context, dir string, revision int64, out io.Writer) error {
-	db, err := openToWish(dir)
+	db, err := openToWrite(dir)
 	if err != nil {
 		return err
 	}

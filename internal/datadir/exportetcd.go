@@ -19,7 +19,7 @@ type EtcdClient struct {
 
 // ExportEtcd writes the objects of dir into an etcd, and says how many there were.
 func ExportEtcd(ctx context.Context, dir string, c EtcdClient) (int, error) {
-	db, err := OpenToRead(dir)
+	db, err := openCurrent(ctx, newestDatabase(ctx, dir), queryOnly)
 	if err != nil {
 		return 0, err
 	}
@@ -36,5 +36,10 @@ func ExportEtcd(ctx context.Context, dir string, c EtcdClient) (int, error) {
 		return 0, fmt.Errorf("reach the etcd: %w", err)
 	}
 	defer client.Close()
-	return etcd.Export(ctx, db, client)
+	probe, cancel := context.WithTimeout(ctx, config.DialTimeout) // the client retries forever otherwise
+	defer cancel()
+	if _, err := client.Get(probe, "/registry/", clientv3.WithCountOnly()); err != nil {
+		return 0, fmt.Errorf("connect to etcd at %v: %w", c.Endpoints, err)
+	}
+	return etcd.Export(ctx, db.DB, client)
 }

@@ -65,6 +65,9 @@ func cut(ctx context.Context, dir string, groups [][]string) error {
 	})
 }
 
+// patience is how long a command waits for a member to react.
+const patience = 30 * time.Second
+
 // renewed is when raft_progress is surely of after the cut: a member looks at it once a second.
 const renewed = 1500 * time.Millisecond
 
@@ -200,7 +203,7 @@ func inLab(ctx context.Context, dir string, write func(db *sqlx.Tx) error) error
 }
 
 func writeWish(ctx context.Context, member string, write func(db *sqlx.Tx) error) error {
-	db, err := openToWish(member)
+	db, err := openToWrite(member)
 	if err != nil {
 		return err
 	}

@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"text/tabwriter"
 	"time"
 
+	"kuberow/internal/dbfile"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 )
@@ -18,28 +20,18 @@ import (
 
 // SaveSnapshot writes a copy of the database of dir, as it is now, to path. A server may be at work. The copy gets its name when it is whole and checked.
 func SaveSnapshot(ctx context.Context, dir, path string) error {
-	if _, err := os.Lstat(path); err == nil {
-		return fmt.Errorf("save snapshot: there is a %s already; choose another name", path)
+	if err := dbfile.Vacant(path); err != nil {
+		return fmt.Errorf("save snapshot: %w; choose another name", err)
 	}
-	temporary, err := os.MkdirTemp(filepath.Dir(path), ".snapshot-")
-	if err != nil {
-		return fmt.Errorf("save snapshot: %w", err)
-	}
-	defer os.RemoveAll(temporary)
-	copied := filepath.Join(temporary, "cluster.db")
-	if err := Copy(ctx, dir, temporary); err != nil {
-		return err
-	}
-	if err := checkSnapshot(ctx, copied); err != nil {
-		return err
-	}
-	if err := errors.Join(os.Chmod(copied, 0o600), sqlstore.SealSnapshot(copied)); err != nil {
-		return err
-	}
-	if err := Rename(copied, path); err != nil {
-		return fmt.Errorf("save snapshot: %w", err)
-	}
-	return nil
+	return writeAtomically(path, func(copied string) error {
+		if err := copyDatabase(ctx, newestDatabase(ctx, dir), copied); err != nil {
+			return err
+		}
+		if err := checkSnapshot(ctx, copied); err != nil {
+			return err
+		}
+		return sqlstore.SealSnapshot(copied)
+	})
 }
 
 // Rename gives a file its name for good: a power cut does not take it back.
@@ -56,7 +48,12 @@ func Rename(from, to string) error {
 
 // checkSnapshot runs the invariants: a copy of what is broken would be found out when it is needed.
 func checkSnapshot(ctx context.Context, path string) error {
-	problems, err := sqlstore.CheckSnapshot(ctx, path)
+	db, err := openCurrent(ctx, path, queryOnly)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	problems, err := sqlstore.Check(ctx, db)
 	if err == nil && len(problems) > 0 {
 		err = fmt.Errorf("save snapshot: the database contradicts itself, and so would the snapshot: %s; see kuberow check", problems[0])
 	}
@@ -97,33 +94,32 @@ func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
 	} else if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("restore %s: %w", path, err)
 	}
-	if err := os.MkdirAll(o.DataDir, 0o700); err != nil {
-		return fmt.Errorf("restore %s: %w", path, err)
+	if most := math.MaxInt64/2 - s.Revision; o.BumpRevision > most {
+		return fmt.Errorf("restore %s: --bump-revision must not exceed %d", path, most)
 	}
-	temporary, err := os.MkdirTemp(o.DataDir, "restore-") // until it is a cluster of its own, no server must find it
-	if err != nil {
-		return fmt.Errorf("restore %s: %w", path, err)
-	}
-	defer os.RemoveAll(temporary)
-	made := filepath.Join(temporary, "cluster.db")
-	store, err := sqlstore.OpenRestored(ctx, path, made, sqlstore.Options{})
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(raftlog.Restore(ctx, store, o.BumpRevision), store.Close()); err != nil {
-		return err
-	}
-	err = CopyKeys(o.PKI, temporary)
-	if err == nil && o.PKI != "" {
-		err = Rename(filepath.Join(temporary, "pki"), filepath.Join(o.DataDir, "pki"))
-	}
-	if err == nil {
-		err = Rename(made, filepath.Join(o.DataDir, "cluster.db"))
-	}
-	if err != nil {
-		return fmt.Errorf("restore %s: %w", path, err)
-	}
-	return nil
+	return createDatabase(o.DataDir, func(restored string) error {
+		from, temporary := path, filepath.Dir(restored)
+		if !s.Sealed && dbfile.HasWAL(path) { // the file alone lacks the newest commits
+			from = filepath.Join(temporary, "source.db")
+			if err := copyDatabase(ctx, path, from); err != nil {
+				return err
+			}
+		}
+		store, err := sqlstore.OpenRestored(ctx, from, restored, sqlstore.Options{Fields: FieldsOf})
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(raftlog.Restore(ctx, store, o.BumpRevision), store.Close()); err != nil {
+			return err
+		}
+		if err := installViews(ctx, restored); err != nil || o.PKI == "" {
+			return err
+		}
+		if err := CopyKeys(o.PKI, temporary); err != nil {
+			return fmt.Errorf("restore %s: %w", path, err)
+		}
+		return Rename(filepath.Join(temporary, "pki"), filepath.Join(o.DataDir, "pki"))
+	})
 }
 
 // CopyKeys takes over the keys by which users, nodes and service accounts are known.

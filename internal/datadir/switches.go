@@ -50,7 +50,7 @@ func Controllers(ctx context.Context, dir string, out io.Writer) error {
 
 // Switch stops a controller, or lets it go on.
 func Switch(ctx context.Context, dir, name string, running bool) error {
-	db, err := openToWish(dir)
+	db, err := openToWrite(dir)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,140 @@
+package datadir
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/jmoiron/sqlx"
+	"modernc.org/sqlite"
+
+	"kuberow/internal/dbfile"
+	"kuberow/sqlstore"
+	"kuberow/tables"
+)
+
+const queryOnly = "&_pragma=query_only(1)"
+
+// OpenToRead opens the database of a data directory for reading, whether or not a server is running.
+// A file with an older schema is read through an upgraded temporary copy, which closing the database removes.
+func OpenToRead(dir string) (*sqlx.DB, error) {
+	db, err := openCurrent(context.Background(), databasePath(dir), queryOnly)
+	return db.DB, err
+}
+
+// OpenReadOnly is OpenToRead for untrusted statements, which cannot make it writable with a pragma. That matters
+// in the server's process, whose connections pass the guard triggers.
+func OpenReadOnly(dir string) (*sqlx.DB, error) {
+	db, err := openCurrent(context.Background(), databasePath(dir), "&mode=ro"+queryOnly)
+	return db.DB, err
+}
+
+// openToWrite opens the database for writing the tables that carry requests to the server.
+func openToWrite(dir string) (*sqlx.DB, error) {
+	db, err := openFile(context.Background(), databasePath(dir), dbfile.Write, "", nil)
+	if err == nil && db.version < sqlstore.SchemaVersion {
+		_ = db.Close()
+		return nil, fmt.Errorf("%s was written by an older kuberow; run kuberow serve to upgrade it", db.path)
+	}
+	return db.DB, err
+}
+
+func databasePath(dir string) string { return filepath.Join(FirstDir(dir), "cluster.db") }
+
+// database is an open kuberow database.
+type database struct {
+	*sqlx.DB
+	path    string // the file that is open
+	version int64  // the schema version of the user's file
+}
+
+// openFile opens a database of any supported version as it is. If it succeeds, Close also calls onClose.
+func openFile(ctx context.Context, path string, access dbfile.Access, params string, onClose func()) (database, error) {
+	uri, release, err := dbfile.Source(path, access)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = fmt.Errorf("%s does not exist; set --data-dir, or start a cluster with kuberow serve", path)
+	}
+	if err != nil {
+		return database{}, err
+	}
+	connector, err := sqlite.NewConnector(uri + params)
+	if err != nil {
+		release()
+		return database{}, fmt.Errorf("open %s: %w", path, err)
+	}
+	db := database{DB: sqlx.NewDb(sql.OpenDB(closingConnector{connector, release, onClose}), "sqlite"), path: path}
+	if db.version, err = sqlstore.FileVersion(ctx, db, path); err == nil && db.version == 0 {
+		err = fmt.Errorf("%s is empty; start a cluster with kuberow serve", path)
+	}
+	if err != nil {
+		_ = db.Close()
+		return database{}, err
+	}
+	return db, nil
+}
+
+// closingConnector removes temporary files. sql.DB closes its connector after its connections.
+type closingConnector struct {
+	driver.Connector
+	release, onClose func()
+}
+
+func (c closingConnector) Close() error {
+	c.release()
+	if c.onClose != nil {
+		c.onClose()
+	}
+	return nil
+}
+
+// openCurrent opens path for reading, or an upgraded copy of it if its schema is older.
+func openCurrent(ctx context.Context, path, params string) (database, error) {
+	original, err := openFile(ctx, path, dbfile.Read, params, nil)
+	if err != nil || original.version == sqlstore.SchemaVersion {
+		return original, err
+	}
+	_ = original.Close()
+	if dbfile.HasWAL(path) { // an older server may be running
+		fmt.Fprintf(os.Stderr, "kuberow: %s has an older schema; reading a copy that will not show new writes\n", path)
+	}
+	dir, err := os.MkdirTemp("", "kuberow-read-")
+	if err != nil {
+		return database{}, err
+	}
+	remove := func() { _ = os.RemoveAll(dir) }
+	copied := filepath.Join(dir, "cluster.db")
+	var db database
+	if err = upgradedCopy(ctx, path, copied); err == nil {
+		db, err = openFile(ctx, copied, dbfile.Read, params, remove)
+	}
+	if err != nil {
+		remove()
+		return database{}, fmt.Errorf("upgrade a temporary copy of %s: %w", path, err)
+	}
+	db.version = original.version
+	return db, nil
+}
+
+func upgradedCopy(ctx context.Context, from, to string) error {
+	if err := copyDatabase(ctx, from, to); err != nil {
+		return err
+	}
+	if err := sqlstore.PrepareCopy(ctx, to); err != nil {
+		return err
+	}
+	return installViews(ctx, to)
+}
+
+// installViews creates the views that the read commands need, as a server does when it starts.
+func installViews(ctx context.Context, path string) error {
+	db, err := openFile(ctx, path, dbfile.Write, "", nil)
+	if err != nil {
+		return err
+	}
+	return errors.Join(tables.Install(ctx, db.DB), db.Close())
+}
