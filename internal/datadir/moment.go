@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -19,17 +20,28 @@ type Moment struct {
 }
 
 // MomentOf finds the moment that a person means: a revision (37), a time (15:04, 15:04:05, 2026-12-17T15:04:05Z), or how long ago
-// (-5m). Times are of the cluster's clock.
+// (-5m); "now" and 0s are the newest revision. Times are of the cluster's clock.
 func MomentOf(ctx context.Context, db *sqlx.DB, text string) (m Moment, err error) {
-	var first, newest, now int64
-	if err := db.QueryRowxContext(ctx, `SELECT max(compact_revision, 2), current_revision, (SELECT now FROM clock) FROM store`).Scan(&first, &newest, &now); err != nil {
-		return m, fmt.Errorf("read how far the history goes: %w", err)
+	var first, newest, ahead int64
+	var pinned sql.NullInt64
+	// The view clock has only whole seconds, which would hide the newest writes.
+	err = db.QueryRowxContext(ctx, `SELECT max(compact_revision, 2), current_revision, (SELECT max(now) FROM clock_pin),
+		coalesce((SELECT ahead FROM clock_step WHERE ahead IS NOT NULL ORDER BY id DESC LIMIT 1), 0) FROM store`,
+	).Scan(&first, &newest, &pinned, &ahead)
+	if err != nil {
+		return m, fmt.Errorf("read the range of revisions: %w", err)
 	}
-	revision, until := newest, int64(1<<62)
+	now := time.Now().Add(time.Duration(ahead) * time.Second)
+	if pinned.Valid {
+		now = time.Unix(pinned.Int64, 0)
+	}
+	revision, until := newest, int64(math.MaxInt64)
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n >= 0 {
 		revision = n
-	} else if at, err := timeOf(text, time.Unix(now, 0)); err == nil {
-		until = at.UnixNano()
+	} else if at, err := timeOf(text, now); err == nil {
+		if at.Before(now) { // otherwise the newest revision, even if its writer's clock was ahead
+			until = int64(at.Sub(time.Unix(0, 0))) // unlike UnixNano, Sub does not overflow
+		}
 	} else {
 		return m, err
 	}
@@ -39,6 +51,9 @@ func MomentOf(ctx context.Context, db *sqlx.DB, text string) (m Moment, err erro
 	var at int64
 	err = db.QueryRowxContext(ctx, `SELECT revision, at FROM request WHERE revision BETWEEN ? AND ? AND at <= ? ORDER BY revision DESC LIMIT 1`, first, revision, until).Scan(&m.Revision, &at)
 	if errors.Is(err, sql.ErrNoRows) {
+		if revision == newest && until == math.MaxInt64 { // no request wrote it: the store is empty, or was bumped
+			return Moment{newest, now}, nil
+		}
 		if _, err := time.ParseDuration(text); err == nil {
 			text = "-" + strings.TrimPrefix(text, "-")
 		}
@@ -62,6 +77,9 @@ func began(ctx context.Context, db *sqlx.DB, revision int64) string {
 
 // timeOf reads a time, or how long before now.
 func timeOf(text string, now time.Time) (time.Time, error) {
+	if text == "now" {
+		return now, nil
+	}
 	if d, err := time.ParseDuration(strings.TrimPrefix(text, "-")); err == nil {
 		return now.Add(-d), nil
 	}
