@@ -116,6 +116,7 @@ func TestEachSchemaVersionKeepsDataAndUserObjects(t *testing.T) {
 				queryText(t, backup, allHistory) != before[allHistory] {
 				t.Error("the backup differs from the original")
 			}
+			storetest.OpenWith(t, sqlstore.Options{Path: backup})
 		})
 	}
 }

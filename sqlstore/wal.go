@@ -52,7 +52,7 @@ type walState struct {
 //	RESTART   copies all and has the next commit begin the WAL anew; waits for readers as long as busy_timeout allows
 //	TRUNCATE  as RESTART, and makes the WAL an empty file
 func (s *Store) checkpoint(mode string) (pages, copied int64, busy bool, err error) {
-	err = s.writer.get(`PRAGMA wal_checkpoint(`+mode+`)`, nil, &busy, &pages, &copied)
+	err = s.writer.get(`PRAGMA main.wal_checkpoint(`+mode+`)`, nil, &busy, &pages, &copied)
 	if mode != "NOOP" {
 		s.noteCheckpoint()
 	}

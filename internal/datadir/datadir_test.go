@@ -140,6 +140,10 @@ func TestCheckReportsDroppedTablesUntilTheyAreRebuilt(t *testing.T) {
 	dir := t.TempDir()
 	path := unpack(t, "version3", dir)
 	s := running(t, dir)
+	must(t, s.Write(t.Context(), func(db sqlstore.Execer) error { // kv does not record which API wrote an Event
+		_, err := db.ExecContext(t.Context(), `UPDATE live SET api_group = '' WHERE resource = 'events'`)
+		return err
+	}))
 	want := storetest.Digest(t, s)
 	must(t, s.Close())
 	db, err := openToWrite(dir)
