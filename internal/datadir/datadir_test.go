@@ -215,3 +215,15 @@ func TestOpenReadOnlyCannotBeMadeWritable(t *testing.T) {
 	_, err = db.Exec(`PRAGMA query_only = OFF; DELETE FROM store`)
 	wantError(t, err, "readonly")
 }
+
+func TestCopyKeysKeepsOtherKeys(t *testing.T) {
+	from, dir := t.TempDir(), t.TempDir()
+	for _, name := range SharedKeys {
+		must(t, os.WriteFile(filepath.Join(from, name), []byte("shared"), 0o600))
+	}
+	must(t, CopyKeys(from, dir))
+	must(t, CopyKeys(from, dir))
+	must(t, os.WriteFile(filepath.Join(dir, "pki", "ca.key"), []byte("mine"), 0o600))
+	defer unchanged(t, dir)()
+	wantError(t, CopyKeys(from, dir), "ca.key already exists")
+}

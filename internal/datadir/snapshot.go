@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -133,6 +134,10 @@ func CopyKeys(from, dataDir string) error {
 	}
 	for _, name := range SharedKeys {
 		data, err := os.ReadFile(filepath.Join(from, name))
+		// An interrupted copy leaves a prefix. Anything else is another cluster's key.
+		if existing, _ := os.ReadFile(filepath.Join(to, name)); err == nil && !bytes.HasPrefix(data, existing) {
+			err = fmt.Errorf("%s already exists with different content", filepath.Join(to, name))
+		}
 		if err == nil {
 			err = os.WriteFile(filepath.Join(to, name), data, 0o600)
 		}
