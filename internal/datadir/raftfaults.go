@@ -16,6 +16,8 @@ import (
 
 	"github.com/jmoiron/sqlx"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"kuberow/walkthrough/screen"
 )
 
 // kuberow raft: the other side of lab.go. It knows the members only by their files.
@@ -233,7 +235,7 @@ func findMember(ctx context.Context, db sqlx.QueryerContext, name string) (int64
 	}
 	var names string
 	err := sqlx.GetContext(ctx, db, &names, `SELECT group_concat(name, ', ') FROM raft_member`)
-	return 0, errors.Join(err, fmt.Errorf("there is no member %q; there are %s", name, names))
+	return 0, errors.Join(err, fmt.Errorf("there is no member %q; there are %s", name, screen.Plain(names)))
 }
 
 // awaitLab returns when a member obeys. One that does not run will when it starts.
@@ -307,7 +309,8 @@ func RaftStatus(ctx context.Context, dir string, out io.Writer) error {
 		if !runs(member) {
 			s.Role, s.Leader = "stopped", "?"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%d\t%d\t%d\t%s\n", s.Name, s.Role, s.Term, s.Leader, s.Last, s.Commit, s.Applied, s.Lab)
+		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%d\t%d\t%d\t%s\n",
+			screen.Plain(s.Name), s.Role, s.Term, screen.Plain(s.Leader), s.Last, s.Commit, s.Applied, s.Lab)
 	}
 	return w.Flush()
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/controllers"
+	"kuberow/walkthrough/screen"
 )
 
 // SwitchesIn reports, by controller name, whether each controller is switched on.
@@ -43,7 +44,7 @@ func Controllers(ctx context.Context, dir string, out io.Writer) error {
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		fmt.Fprintf(w, "%s\t%s\n", name, map[bool]string{true: "runs", false: "stopped"}[all[name]])
+		fmt.Fprintf(w, "%s\t%s\n", screen.Plain(name), map[bool]string{true: "runs", false: "stopped"}[all[name]])
 	}
 	return w.Flush()
 }
@@ -77,5 +78,5 @@ func runningName(ctx context.Context, db *sqlx.DB, name string) (string, error) 
 			return long, nil
 		}
 	}
-	return "", fmt.Errorf("there is no controller %q; there are %s", name, strings.Join(all, ", "))
+	return "", fmt.Errorf("there is no controller %q; there are %s", name, screen.Plain(strings.Join(all, ", ")))
 }
