@@ -71,7 +71,7 @@ func (s *Store) CheckFile(ctx context.Context) ([]Problem, error) {
 // Invariants are the sentences that hold of every file between two transactions.
 func Invariants() []Invariant {
 	return slices.Concat([]Invariant{
-		{"SQLite finds its file intact",
+		{"SQLite's integrity check passes",
 			`SELECT integrity_check FROM pragma_integrity_check WHERE integrity_check <> 'ok'`},
 		{"every foreign key has its row",
 			`SELECT "table" || ' row ' || coalesce(rowid, '?') || ' has no ' || parent FROM pragma_foreign_key_check`},
@@ -98,13 +98,13 @@ func Invariants() []Invariant {
 			WHEN version = 1 THEN create_revision <> mod_revision OR prev_id <> 0 OR value IS NULL OR was_version <> 0
 			WHEN was_id IS NULL THEN mod_revision > (SELECT compact_revision FROM store) OR create_revision >= mod_revision OR prev_id = 0 OR value IS NULL
 			ELSE version <> was_version + 1 OR create_revision <> was_create OR prev_id <> was_id OR value IS NULL END`},
-		{"live has exactly the keys whose newest row is no tombstone, pointing at it",
+		{"live has exactly the keys whose newest row is not a tombstone, and points to that row",
 			`SELECT 'key ' || key || ' newest row ' || id || ', live row ' || coalesce(live_id, 'none') FROM (
 			SELECT kv.key, kv.id, kv.version, live.id AS live_id FROM kv LEFT JOIN live ON live.key = kv.key
 			WHERE kv.mod_revision = (SELECT max(mod_revision) FROM kv AS n WHERE n.key = kv.key))
 			WHERE (version > 0 AND live_id IS NOT id) OR (version = 0 AND live_id IS NOT NULL)
 			UNION ALL SELECT 'key ' || key || ' has no row ' || id FROM live WHERE id NOT IN (SELECT id FROM kv)`},
-		{"every row of kv and every living key has its request",
+		{"every kv row and every live key has its request",
 			`SELECT 'row ' || kv.id || ' of ' || kv.key FROM kv LEFT JOIN request AS q ON q.id = kv.request_id
 			WHERE q.id IS NULL OR q.revision <> kv.mod_revision
 			UNION ALL SELECT 'key ' || key || ' created by request ' || create_request_id FROM live
@@ -113,30 +113,30 @@ func Invariants() []Invariant {
 			`SELECT 'request ' || id || ' of revision ' || revision || ' caused by ' || cause_revision FROM request AS e
 			WHERE cause_revision <> 0 AND (cause_revision >= revision
 			OR NOT EXISTS (SELECT 1 FROM request AS c WHERE c.revision = e.cause_revision))`},
-		{"step and origin continue those of the cause",
+		{"a request's step and origin follow from its cause",
 			`SELECT 'request ' || e.id || ' of revision ' || e.revision FROM request AS e LEFT JOIN request AS c ON c.revision = e.cause_revision
 			WHERE CASE e.cause_revision WHEN 0 THEN e.step <> 0 OR e.origin > e.revision ELSE e.step <> c.step + 1 OR e.origin <> c.origin END`},
 		// A key space without any namespace is one that tests made. What this finds in others, somebody has left there who
 		// finalized a namespace by hand: it comes back with the next namespace of that name.
-		{"an object's namespace lives, and is not the younger one",
+		{"an object's namespace exists and is not newer than the object",
 			`SELECT 'key ' || o.key || CASE WHEN n.id IS NULL THEN ' has no namespace' ELSE ' is older than its namespace' END
 			FROM live AS o JOIN kv ON kv.id = o.id
 			LEFT JOIN live AS home ON home.key = '/registry/namespaces/' || o.namespace LEFT JOIN kv AS n ON n.id = home.id
 			WHERE o.namespace <> '' AND (n.id IS NULL OR n.create_revision > kv.create_revision)
 			AND EXISTS (SELECT 1 FROM live WHERE key > '/registry/namespaces/' AND key < '/registry/namespaces0')`},
-		{"a lease that a living key hangs on exists, and is that of its row",
+		{"a live key's lease exists and matches its kv row",
 			`SELECT 'key ' || live.key || ' lease ' || live.lease || ', row ' || kv.lease FROM live JOIN kv ON kv.id = live.id
 			WHERE live.lease <> kv.lease OR live.lease <> 0 AND live.lease NOT IN (SELECT id FROM lease)`},
 		{"raft_log has no gaps and begins after raft_state.snapshot_index",
 			`SELECT 'after entry ' || idx || ' comes ' || next FROM (SELECT idx, lead(idx) OVER (ORDER BY idx) AS next FROM raft_log) WHERE next <> idx + 1
 			UNION ALL SELECT 'first entry ' || first || ', snapshot_index ' || snapshot_index FROM raft_state, (SELECT min(idx) AS first FROM raft_log)
 			WHERE first <> snapshot_index + 1`},
-		{"raft_state.log_bytes is what raft_log holds",
+		{"raft_state.log_bytes equals the size of raft_log",
 			`SELECT 'log_bytes ' || log_bytes || ', sum ' || held FROM raft_state, (SELECT coalesce(sum(length(data)), 0) AS held FROM raft_log) WHERE log_bytes <> held`},
-		{"terms in raft_log never fall, and none is above raft_state.term",
+		{"terms in raft_log never decrease, and none is above raft_state.term",
 			`SELECT 'entry ' || idx FROM (SELECT idx, term, lead(term) OVER (ORDER BY idx) AS next FROM raft_log)
 			WHERE next < term OR term > (SELECT term FROM raft_state)`},
-		{"what is swept has only requests that something needs: a row, a key they created, or an effect",
+		{"compacted history keeps only requests that a row, a live key or an effect refers to",
 			`SELECT 'request ' || id || ' of revision ' || revision FROM request AS q WHERE revision <= (SELECT revision FROM sweep)
 			AND revision NOT IN (SELECT mod_revision FROM kv UNION ALL SELECT create_revision FROM kv)
 			AND NOT EXISTS (SELECT 1 FROM request AS effect WHERE effect.cause_revision = q.revision AND effect.cause_revision <> 0)`},

@@ -27,22 +27,22 @@ func TestCheckFindsWhatIsBroken(t *testing.T) {
 		{"live has exactly the keys", `DELETE FROM live WHERE key = 'a'`},
 		{"live has exactly the keys", `UPDATE live SET id = 1 WHERE key = 'a'`},
 		{"live has exactly the keys", `INSERT INTO live VALUES ('b', 4, '', '', '', '', '', 1, 0)`},
-		{"every row of kv and every living key has its request", `DELETE FROM request WHERE revision = 3`},
-		{"every row of kv and every living key has its request", `UPDATE live SET create_request_id = 99`},
+		{"every kv row and every live key has its request", `DELETE FROM request WHERE revision = 3`},
+		{"every kv row and every live key has its request", `UPDATE live SET create_request_id = 99`},
 		{"a cause is older than its effect", `UPDATE request SET cause_revision = 9 WHERE revision = 3`},
 		{"a cause is older than its effect", `UPDATE request SET cause_revision = 1 WHERE revision = 3`},
-		{"step and origin continue those of the cause", `UPDATE request SET step = 1 WHERE revision = 3`},
-		{"step and origin continue those of the cause", `UPDATE request SET cause_revision = 2, step = 1, origin = 3 WHERE revision = 3`},
-		{"an object's namespace lives", `UPDATE live SET namespace = 'gone' WHERE key = 'a'`},
-		{"an object's namespace lives", `UPDATE live SET namespace = 'young' WHERE key = 'a'`},
-		{"a lease that a living key hangs on exists, and is that of its row", `DELETE FROM lease`},
+		{"a request's step and origin follow from its cause", `UPDATE request SET step = 1 WHERE revision = 3`},
+		{"a request's step and origin follow from its cause", `UPDATE request SET cause_revision = 2, step = 1, origin = 3 WHERE revision = 3`},
+		{"an object's namespace exists", `UPDATE live SET namespace = 'gone' WHERE key = 'a'`},
+		{"an object's namespace exists", `UPDATE live SET namespace = 'young' WHERE key = 'a'`},
+		{"a live key's lease exists and matches its kv row", `DELETE FROM lease`},
 		{"raft_log has no gaps", `INSERT INTO raft_log VALUES (1, 0, 'normal', '', '', NULL), (3, 0, 'normal', '', '', NULL)`},
 		{"raft_log has no gaps", `INSERT INTO raft_log VALUES (2, 0, 'normal', '', '', NULL)`},
-		{"raft_state.log_bytes is what raft_log holds", `INSERT INTO raft_log VALUES (1, 0, 'normal', '', '', x'00')`},
-		{"terms in raft_log never fall", `INSERT INTO raft_log VALUES (1, 5, 'normal', '', '', NULL)`},
+		{"raft_state.log_bytes equals the size of raft_log", `INSERT INTO raft_log VALUES (1, 0, 'normal', '', '', x'00')`},
+		{"terms in raft_log never decrease", `INSERT INTO raft_log VALUES (1, 5, 'normal', '', '', NULL)`},
 		{"snapshot_index <= applied_index", `UPDATE raft_state SET incarnation = 1, commit_index = 99`},
 		{"the sweep is not ahead", `UPDATE sweep SET revision = 9`},
-		{"what is swept has only requests that something needs",
+		{"compacted history keeps only requests",
 			`UPDATE store SET compact_revision = 2; UPDATE sweep SET revision = 2; INSERT INTO request SELECT 99, 1, key, at, user, impersonator, agent, command, session, verb, path, bytes, 0, 0, 1, 0 FROM request LIMIT 1`},
 	}
 	for _, b := range breaks {
@@ -75,7 +75,7 @@ func TestCheckFindsWhatIsBroken(t *testing.T) {
 		})
 	}
 	for _, inv := range sqlstore.Invariants() { // integrity_check needs a damaged file: SQLite's own tests do that
-		if inv.Sentence == "SQLite finds its file intact" {
+		if inv.Sentence == "SQLite's integrity check passes" {
 			continue
 		}
 		covered := false

@@ -51,7 +51,7 @@ func (s *Store) PinClock(ctx context.Context, now int64) error {
 }
 
 func (s *Store) clockSteps(ctx context.Context, query string) (steps []ClockStep, err error) {
-	err = s.query(ctx, "read the moves of the clock", func(c *conn) error {
+	err = s.query(ctx, "read clock steps", func(c *conn) error {
 		return c.each(query, nil, func(rows *sql.Rows) error {
 			var m ClockStep
 			err := rows.Scan(&m.ID, &m.Seconds, &m.Gone, &m.Began, &m.Ahead)
@@ -70,7 +70,7 @@ func (s *Store) PutClockStep(ctx context.Context, m ClockStep) error {
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("write a move of the clock: %w", err)
+		return fmt.Errorf("write clock step: %w", err)
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func (s *Store) createFile(ctx context.Context, clusterID int64, original *origi
 		return err
 	}
 	if busy != 0 {
-		return newError(CodeBusy, "another process reads the new file; try again")
+		return newError(CodeBusy, "another process is reading the new file; try again")
 	}
 	return syncDirectory(filepath.Dir(s.path))
 }

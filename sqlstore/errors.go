@@ -76,13 +76,13 @@ func wrap(doing string, err error) error {
 	}
 	e := &Error{Code: CodeInternal, Message: doing, Err: err}
 	if resultCode(err) == sqlite3.SQLITE_IOERR_SHMSIZE { // what a start on a full disk meets first
-		e.Code, e.Message = CodeFull, doing+": no space left for cluster.db-shm; free some"
+		e.Code, e.Message = CodeFull, doing+": no space left for cluster.db-shm; free some disk space"
 	}
 	switch resultClass(err) {
 	case sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED:
 		e.Code, e.Message = CodeBusy, doing+": another process holds a lock on cluster.db; try again, or end that process's transaction"
 	case sqlite3.SQLITE_FULL:
-		e.Code, e.Message = CodeFull, doing+": no space left for cluster.db; free some, the write was not made"
+		e.Code, e.Message = CodeFull, doing+": no space left for cluster.db; the write was not applied; free some disk space"
 	case sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB:
 		e.Code, e.Message = CodeCorrupt, doing+": "+Damaged
 	case sqlite3.SQLITE_CANTOPEN, sqlite3.SQLITE_PERM, sqlite3.SQLITE_AUTH, sqlite3.SQLITE_READONLY:

@@ -67,7 +67,7 @@ func (s *Store) replace(ctx context.Context, also func(tx *Tx) error) error {
 		return err
 	}
 	if ours != theirs && tx.st.applied != 0 { // a new member has a number of its own until it joins
-		return newError(CodeForeign, "the snapshot is of cluster %d, this member belongs to %d; look at the addresses of the members", theirs, ours)
+		return newError(CodeForeign, "the snapshot is from cluster %d, but this member belongs to %d; check the peer URLs", theirs, ours)
 	}
 	before, err := s.followers.rows(s.writer)
 	if err != nil {
@@ -193,7 +193,7 @@ func OpenCopy(ctx context.Context, path string) (*OwnReader, error) {
 	if err == nil {
 		var version int64
 		if version, err = FileVersion(ctx, c.c, path); err == nil && version != SchemaVersion {
-			err = newError(CodeNewer, "%s has schema version %d, this kuberow %d: bring all members to one version", path, version, SchemaVersion)
+			err = newError(CodeNewer, "%s has schema version %d, but this kuberow uses %d; run the same version on all members", path, version, SchemaVersion)
 		}
 	}
 	if err != nil {

@@ -56,7 +56,7 @@ func (tx *Tx) applyLeaseGrant(index uint64, g *LeaseGrant, res *Result) {
 			l.ID++
 		}
 	} else if _, taken := tx.lease(l.ID); taken {
-		res.Err = newError(CodeExists, "grant lease %d: it exists already", l.ID)
+		res.Err = newError(CodeExists, "grant lease %d: it already exists", l.ID)
 		return
 	}
 	tx.s.renewals.drop(l.ID)

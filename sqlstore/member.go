@@ -28,7 +28,7 @@ func (tx *Tx) applyMember(m *Member, res *Result) {
 			return
 		}
 		if known > 0 { // two were added at the same moment
-			res.Err = newError(CodeExists, "add member %s: there is another one; try again", m.Name)
+			res.Err = newError(CodeExists, "add member %s: another member was added at the same time; try again", m.Name)
 			return
 		}
 	}

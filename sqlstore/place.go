@@ -22,7 +22,7 @@ func lookAt(path string) (place, error) {
 	for _, name := range []string{path, path + "-wal", path + "-shm", lockFile(path)} {
 		info, err := os.Stat(name)
 		if err != nil {
-			return nil, fmt.Errorf("look at %s: %w", name, err)
+			return nil, fmt.Errorf("stat %s: %w", name, err)
 		}
 		p[name] = info
 	}

@@ -83,7 +83,7 @@ type statement struct {
 // Terms cannot be answered there, since label and field speak of now.
 func pastStatement(q *Query) (statement, error) {
 	if len(q.Terms) > 0 {
-		return statement{}, newError(CodeInvalid, "read keys at old revision %d: a selector works on the newest only; filter what you read", q.Revision)
+		return statement{}, newError(CodeInvalid, "read keys at old revision %d: selectors only work at the newest revision", q.Revision)
 	}
 	before, end := ` AND key < ?`, []any{q.To}
 	switch q.To {

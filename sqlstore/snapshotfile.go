@@ -63,7 +63,7 @@ func ReadSnapshot(ctx context.Context, path string) (s SnapshotFile, err error) 
 	defer c.close()
 	switch version, err := FileVersion(ctx, c.c, path); {
 	case CodeOf(err) == CodeForeign, err == nil && version == 0:
-		return s, &Error{CodeForeign, path + " is no snapshot of kuberow's, or its first page is damaged", err}
+		return s, &Error{CodeForeign, path + " is not a kuberow snapshot, or its first page is damaged", err}
 	case CodeOf(err) == CodeNewer:
 		return s, err
 	} // what else is wrong the digest tells better
@@ -109,7 +109,7 @@ func (s *SnapshotFile) weigh(path string) error {
 		return wrap("read snapshot "+path, err)
 	}
 	if string(said) != string(s.Digest[:]) {
-		return newError(CodeCorrupt, "%s is damaged or was cut: its %d bytes do not have the digest at its end; take another one", path, info.Size())
+		return newError(CodeCorrupt, "%s is damaged or truncated: its %d bytes do not match the checksum; use another snapshot", path, info.Size())
 	}
 	s.Sealed = true
 	return nil
@@ -141,7 +141,7 @@ func OpenRestored(ctx context.Context, from, path string, o Options) (*Store, er
 	}
 	problems, err := store.CheckFile(ctx)
 	if err == nil && len(problems) > 0 {
-		err = newError(CodeCorrupt, "restore %s: it contradicts itself (%s); take another one", from, problems[0])
+		err = newError(CodeCorrupt, "restore %s: the snapshot is inconsistent (%s); use another one", from, problems[0])
 	}
 	if err != nil {
 		return nil, errors.Join(err, store.Close())

@@ -88,7 +88,7 @@ func (s *Store) emptyWAL() error {
 	case s.failure != nil:
 		return s.failure
 	case err != nil: // a full disk, for one: commits may still find room in the WAL
-		s.log.Warn("the WAL grows, as it cannot be copied into cluster.db", "error", err, "wal_bytes", s.WALSize())
+		s.log.Warn("checkpoint failed; the WAL keeps growing", "error", err, "wal_bytes", s.WALSize())
 	}
 	s.wal.full = s.wal.limit
 	if busy || err != nil {
@@ -184,7 +184,7 @@ func (s *Store) WatchWAL() error {
 	}
 	pages, copied, _, err := s.checkpoint("PASSIVE")
 	if err == nil && copied < pages && copied == s.wal.copied {
-		s.log.Warn("a long transaction of another program keeps the WAL from shrinking: end it there, or close the program",
+		s.log.Warn("another program's long transaction keeps the WAL from shrinking; finish it or close the program",
 			"program", cmp.Or(lockHolder(s.path, walReadLocks), "unknown"), "wal_bytes", size, "path", s.path+"-wal")
 	}
 	s.wal.copied = copied
@@ -201,8 +201,8 @@ func (s *Store) WALSize() int64 {
 }
 
 // afterFsync is what to do about it.
-const afterFsync = "the disk did not take what was written to it, so the server stops: " +
-	"look after the disk, then start again; what was acknowledged is kept"
+const afterFsync = "fsync failed, so the server is stopping: " +
+	"check the disk and restart; acknowledged writes are safe"
 
 // fsyncFailed tells a failed fsync from all other failures.
 func fsyncFailed(err error) bool {

@@ -18,20 +18,21 @@ import (
 
 // The commands that look at a moment other than now, and fork, which begins there.
 
-const moments = "a revision (37), a time (15:04:05, 2026-12-17T15:04:05Z) or how long ago (-5m)"
+const moments = "a revision (37), a time (15:04:05, 2026-12-17T15:04:05Z), a duration ago (-5m) or now"
 
 func at() *cobra.Command {
 	var dir string
 	c := &cobra.Command{
 		Use:   "at MOMENT -- COMMAND...",
-		Short: "run a command, such as kubectl get pods, in the past",
-		Long: `Run a command against the cluster as it was at a moment: ` + moments + `.
+		Short: "Run a command against an earlier state of the cluster",
+		Long: `Run a command against a read-only copy of the cluster at an earlier point. Objects and their ages
+appear as they did then. This works with kubectl and any other client that uses KUBECONFIG.
 
-All that reads works, with kubectl or any other client that follows KUBECONFIG: every object and every AGE is as it was. Nothing can be written.`,
+MOMENT is ` + moments + `.`,
 		Example: "  kuberow at 37 -- kubectl get pods\n  kuberow at -5m -- kubectl describe deployment web\n  kuberow at 14:05 -- sh",
 		RunE: func(c *cobra.Command, args []string) error {
 			if c.ArgsLenAtDash() != 1 || len(args) < 2 {
-				return Usage("at wants a moment, two dashes and a command: kuberow at -5m -- kubectl get pods")
+				return Usage("at requires a revision or time, then -- and a command: kuberow at -5m -- kubectl get pods")
 			}
 			return runAt(c.Context(), dir, args[0], args[1:])
 		},
@@ -48,7 +49,7 @@ func runAt(ctx context.Context, dir, text string, command []string) error {
 	}
 	temporary, err := os.MkdirTemp("", "kuberow-at-")
 	if err != nil {
-		return fmt.Errorf("make a directory for the past: %w", err)
+		return fmt.Errorf("create a temporary directory: %w", err)
 	}
 	defer os.RemoveAll(temporary)
 	if err := datadir.Fork(ctx, dir, temporary, m.Revision); err != nil {

@@ -9,7 +9,7 @@ import (
 func check() *cobra.Command {
 	var dir string
 	c := &cobra.Command{
-		Use: "check", Short: "check that cluster.db keeps its invariants", Args: NoArgs,
+		Use: "check", Short: "Check the schema and consistency of cluster.db", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return datadir.Check(c.Context(), dir, c.OutOrStdout())
 		},

@@ -13,20 +13,21 @@ func clock() *cobra.Command {
 	var by time.Duration
 	c := &cobra.Command{
 		Use:   "clock [+DURATION]",
-		Short: "print the cluster's time, or move it forward",
-		Long: `Print the cluster's time. With a duration, such as +1h or +90s, the running server's clock first goes forward by it, from
-one timer to the next: nodes go on sending heartbeats, events expire and CronJobs fire as in an hour of waiting. Ctrl-C
-stops it on the way. Time does not go back.
+		Short: "Print or advance the cluster's clock",
+		Long: `Print the cluster's time, or advance the running server's clock by a duration such as +1h or +90s.
 
-What runs in real containers has the time of this machine, and so have clients: kubectl describe, which counts ages
-itself, calls young objects <invalid>; kubectl get asks the server.`,
+Timers fire in order while the clock advances: nodes send heartbeats, events expire and CronJobs
+run. Press Ctrl-C to stop early. The clock cannot move backward.
+
+Real containers and clients keep this machine's time. kubectl describe computes ages itself and
+shows <invalid> for new objects; kubectl get uses the server's clock.`,
 		Example: "  kuberow clock +1h",
 		Args: func(_ *cobra.Command, args []string) (err error) {
 			if len(args) == 0 {
 				return nil
 			}
 			if by, err = time.ParseDuration(args[0]); err != nil || by < time.Second || len(args) > 1 {
-				return Usage("clock wants to know how far to go forward, such as +1h or +90s, and got %q", args)
+				return Usage("clock accepts one duration of at least a second, such as +1h or +90s, got %q", args)
 			}
 			return nil
 		},

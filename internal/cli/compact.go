@@ -13,12 +13,13 @@ func compact() *cobra.Command {
 	var revision int64
 	c := &cobra.Command{
 		Use:   "compact [REVISION]",
-		Short: "forget the history before a revision, as etcd does every few minutes",
-		Long: `Forget the history before a revision, or before now. What lives stays as it is, and so does why it is there.
-Who watches from an earlier revision, or lists one, is answered with 410 Gone and has to list anew: the error that
-every client of Kubernetes must live with, and seldom meets where somebody looks.
+		Short: "Discard the history before a revision",
+		Long: `Discard the history before a revision (default: the newest). Current objects, and the requests
+that caused them, are kept. A watch or list at an earlier revision then fails with 410 Gone, and
+the client must list again.
 
-API servers have etcd compacted every five minutes. kuberow keeps much more: see --retain-revisions of kuberow serve.`,
+kube-apiserver compacts etcd every five minutes. kuberow keeps much more history; see
+kuberow serve --retain-revisions.`,
 		Example: `  kuberow compact
   kuberow compact 300
   kuberow kubectl get --raw '/api/v1/pods?watch=1&resourceVersion=299'`,
@@ -27,7 +28,7 @@ API servers have etcd compacted every five minutes. kuberow keeps much more: see
 				return nil
 			}
 			if revision, err = strconv.ParseInt(args[0], 10, 64); err != nil || revision < 1 || len(args) > 1 {
-				return Usage("compact wants the revision that the history shall begin at, and got %q", args)
+				return Usage("compact accepts one positive revision number, got %q", args)
 			}
 			return nil
 		},

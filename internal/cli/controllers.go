@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/datadir"
@@ -11,13 +13,16 @@ import (
 func controllersCommand() *cobra.Command {
 	var dir string
 	c := &cobra.Command{
-		Use: "controllers", Short: "list the controllers of the running server, stop one, or let it go on",
-		Long: `List the controllers of the running server, stop one, or let it go on. A cluster in which one part is missing shows what that part does:
-without the scheduler pods wait for a node, without the kubelet they never start. One that goes on sees what it missed. A new start runs all.`,
+		Use: "controllers", Short: "List, stop or start the controllers of a running server",
+		Long: `List, stop or start the controllers of a running server.
+
+Stopping a controller shows what it does: without the scheduler, pods get no node; without the
+kubelet, they never start. A controller catches up when you start it again. Restarting the server
+starts all controllers.`,
 		Example: "  kuberow controllers list\n  kuberow controllers stop scheduler\n  kuberow controllers start scheduler",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return Usage("controllers can list, stop NAME and start NAME, and got %q", args[0])
+				return Usage("unknown subcommand %q; use list, stop NAME or start NAME", args[0])
 			}
 			return nil
 		},
@@ -27,14 +32,14 @@ without the scheduler pods wait for a node, without the kubelet they never start
 	}
 	serverDir(c.PersistentFlags(), &dir)
 	c.AddCommand(&cobra.Command{
-		Use: "list", Short: "say which controllers there are and whether they run, as without a word", Args: NoArgs, RunE: c.RunE,
+		Use: "list", Short: "List the controllers and their state (default)", Args: NoArgs, RunE: c.RunE,
 	})
 	for use, running := range map[string]bool{"stop": false, "start": true} {
 		c.AddCommand(&cobra.Command{
-			Use: use + " NAME", Short: use + " a controller, by its long or short name: deployment-controller, scheduler",
+			Use: use + " NAME", Short: strings.ToUpper(use[:1]) + use[1:] + " a controller by its full or short name",
 			Args: func(_ *cobra.Command, args []string) error {
 				if len(args) != 1 {
-					return Usage("%s wants the name of one controller; kuberow controllers list has them", use)
+					return Usage("%s requires one controller name; see kuberow controllers list", use)
 				}
 				return nil
 			},

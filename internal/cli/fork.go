@@ -13,15 +13,16 @@ func fork() *cobra.Command {
 	var start bool
 	c := &cobra.Command{
 		Use:   "fork [--at MOMENT] [--serve] DIR",
-		Short: "copy the cluster as it is, or as it was, into a new directory, to go on from there",
-		Long: `Copy the cluster as it is, or as it was at a moment, into a new directory. The copy is a cluster of its own: start it, or open its cluster.db.
-Neither sees what the other writes. Its pods are simulated unless --container-runtime=docker asks for containers.
+		Short: "Create a new cluster from the current or an earlier state",
+		Long: `Create an independent cluster in DIR from the current or an earlier state. Writes to one cluster
+do not affect the other. The fork's pods are simulated unless you start it with
+--container-runtime=docker. Existing files are never replaced.
 
-A moment is ` + moments + `.`,
+MOMENT is ` + moments + `.`,
 		Example: "  kuberow fork --at -5m before\n  kuberow serve --data-dir before --secure-port 0\n  kuberow fork --serve whatif",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
-				return Usage("fork wants the new directory: kuberow fork --at -5m before")
+				return Usage("fork requires one target directory: kuberow fork --at -5m before")
 			}
 			return nil
 		},
@@ -38,7 +39,7 @@ A moment is ` + moments + `.`,
 				return err
 			}
 			if !start {
-				fmt.Fprintf(c.OutOrStdout(), "%s is a cluster of its own now: kuberow serve --data-dir %s --secure-port 0\n", args[0], args[0])
+				fmt.Fprintf(c.OutOrStdout(), "Created a fork in %s. Start it with: kuberow serve --data-dir %s --secure-port 0\n", args[0], args[0])
 				return nil
 			}
 			serve, _, err := c.Root().Find([]string{"serve"})
@@ -53,7 +54,7 @@ A moment is ` + moments + `.`,
 		},
 	}
 	dataDir(c, &dir)
-	c.Flags().BoolVar(&start, "serve", false, "start it at once, as kuberow serve would")
-	c.Flags().StringVar(&when, "at", "", "the moment at which it begins (default: now)")
+	c.Flags().BoolVar(&start, "serve", false, "Start a server on the fork")
+	c.Flags().StringVar(&when, "at", "", "Revision or time to fork from (default: now)")
 	return c
 }

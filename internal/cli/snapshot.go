@@ -13,20 +13,23 @@ import (
 
 func snapshotCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use: "snapshot", Short: "save the cluster to a file, look what one holds, or begin a cluster with it",
-		Long: `Save the cluster to a file, look what one holds, or begin a cluster with it. A snapshot is a SQLite database: it has every object with its history, Secrets too,
-so keep it as you keep the cluster. The keys in pki/ are not in it: keep them as well.`,
+		Use: "snapshot", Short: "Save, inspect or restore a snapshot of the cluster",
+		Long: `Save, inspect or restore a snapshot. Use snapshot save to copy a running cluster: a plain copy of
+cluster.db can be incomplete or damaged.
+
+A snapshot is a SQLite database with every object and its history, including unencrypted Secrets,
+so store it securely. It does not include the keys in pki/; back those up separately.`,
 		Example: "  kuberow snapshot save monday.db\n  kuberow snapshot status monday.db\n  kuberow snapshot restore monday.db --data-dir again --pki .kuberow/pki",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return Usage("snapshot can save FILE, status FILE and restore FILE, and got %q", args[0])
+				return Usage("unknown subcommand %q; use save FILE, status FILE or restore FILE", args[0])
 			}
 			return nil
 		},
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	c.AddCommand(snapshotSave(), &cobra.Command{
-		Use: "status FILE", Short: "check a snapshot, and say up to which revision it reaches", Args: oneFile,
+		Use: "status FILE", Short: "Verify a snapshot and print its revision and size", Args: oneFile,
 		RunE: func(c *cobra.Command, args []string) error {
 			return datadir.PrintSnapshot(c.Context(), args[0], c.OutOrStdout())
 		},
@@ -36,7 +39,7 @@ so keep it as you keep the cluster. The keys in pki/ are not in it: keep them as
 
 func oneFile(c *cobra.Command, args []string) error {
 	if len(args) != 1 {
-		return Usage("snapshot %s wants one file, and got %q", c.Name(), args)
+		return Usage("snapshot %s requires one file, got %q", c.Name(), args)
 	}
 	return nil
 }
@@ -44,7 +47,7 @@ func oneFile(c *cobra.Command, args []string) error {
 func snapshotSave() *cobra.Command {
 	var dir string
 	c := &cobra.Command{
-		Use: "save FILE", Short: "save the cluster as it is now; a server may be at work", Args: oneFile,
+		Use: "save FILE", Short: "Save a snapshot of a running or stopped cluster", Args: oneFile,
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := datadir.SaveSnapshot(c.Context(), dir, args[0]); err != nil {
 				return err
@@ -60,37 +63,38 @@ func snapshotRestore() *cobra.Command {
 	var o datadir.RestoreOptions
 	var mark bool
 	c := &cobra.Command{
-		Use: "restore FILE --data-dir DIR", Short: "make a new directory in which a cluster goes on from a snapshot",
-		Long: `Make a new directory in which a cluster goes on from a snapshot, with one member; others can be added as ever. It has the objects and their history up to
-there. With --pki, kubeconfigs and tokens of the old cluster are good for it. Without, it makes keys of its own at its first start.
+		Use: "restore FILE --data-dir DIR", Short: "Restore a snapshot into a new data directory",
+		Long: `Restore a snapshot, including its history, as a new single-member cluster. You can add members
+afterward. With --pki, existing kubeconfigs and tokens stay valid; otherwise the cluster generates
+new keys when it first starts.
 
-Clients that still run may have seen revisions which the snapshot does not have, and would wait for them. With --bump-revision and --mark-compacted
-they are told to list anew; the history before counts as compacted then.`,
+Running clients may have seen revisions that are newer than the snapshot. Use --bump-revision and
+--mark-compacted to make them list again. This discards the earlier history.`,
 		Example: "  kuberow snapshot restore monday.db --data-dir again --pki .kuberow/pki\n  kuberow serve --data-dir again",
 		Args:    oneFile,
 		RunE: func(c *cobra.Command, args []string) error {
 			if o.DataDir == "" {
-				return Usage("snapshot restore wants a new directory: --data-dir DIR")
+				return Usage("snapshot restore requires a new directory: --data-dir DIR")
 			}
 			if o.BumpRevision < 0 || mark != (o.BumpRevision > 0) {
-				return Usage("--bump-revision=%d: it goes with --mark-compacted, and neither without the other", o.BumpRevision)
+				return Usage("--bump-revision=%d: a positive value and --mark-compacted must be used together", o.BumpRevision)
 			}
 			if err := datadir.RestoreSnapshot(c.Context(), args[0], o); err != nil {
 				return err
 			}
-			keys := "has new keys, so that kubeconfigs and tokens of the old cluster are not good for it"
+			keys := "will have new keys, so existing kubeconfigs and tokens will not work"
 			if o.PKI != "" {
-				keys = "knows the kubeconfigs and tokens of the old cluster"
+				keys = "accepts existing kubeconfigs and tokens"
 			}
-			fmt.Fprintf(c.OutOrStdout(), "%s is a cluster of its own now, and %s: kuberow serve --data-dir %s\n", o.DataDir, keys, filepath.Clean(o.DataDir))
+			fmt.Fprintf(c.OutOrStdout(), "Restored the cluster in %s. It %s. Start it with: kuberow serve --data-dir %s\n", o.DataDir, keys, filepath.Clean(o.DataDir))
 			return nil
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&o.DataDir, "data-dir", "", "the new directory")
-	f.StringVar(&o.PKI, "pki", "", "directory with the keys of the old cluster, its pki/")
-	f.BoolVar(&o.SkipHashCheck, "skip-hash-check", false, "take a copy of a cluster.db that has no digest at its end")
-	f.Int64Var(&o.BumpRevision, "bump-revision", 0, "how much higher than the snapshot's the revisions go on")
-	f.BoolVar(&mark, "mark-compacted", false, "with --bump-revision: what is before counts as compacted")
+	f.StringVar(&o.DataDir, "data-dir", "", "Data directory to create; must be new or empty")
+	f.StringVar(&o.PKI, "pki", "", "The original cluster's pki directory, to keep its credentials valid")
+	f.BoolVar(&o.SkipHashCheck, "skip-hash-check", false, "Accept a file without a checksum, such as a copy of cluster.db")
+	f.Int64Var(&o.BumpRevision, "bump-revision", 0, "Amount to add to the snapshot's revision (requires --mark-compacted)")
+	f.BoolVar(&mark, "mark-compacted", false, "Mark all earlier revisions as compacted (requires --bump-revision)")
 	return c
 }

@@ -37,7 +37,7 @@ func Clock(ctx context.Context, dir string, by time.Duration, out io.Writer) err
 		return fmt.Errorf("read the clock: %w", err)
 	}
 	if still {
-		fmt.Fprintf(out, "%s, and stands still\n", time.Unix(now, 0).UTC().Format(time.RFC3339))
+		fmt.Fprintf(out, "%s, frozen\n", time.Unix(now, 0).UTC().Format(time.RFC3339))
 		return nil
 	}
 	fmt.Fprintf(out, "%s, %s ahead of this machine\n", time.Unix(now, 0).UTC().Format(time.RFC3339), time.Duration(ahead)*time.Second)
@@ -48,7 +48,7 @@ func Clock(ctx context.Context, dir string, by time.Duration, out io.Writer) err
 func moveForward(ctx context.Context, db *sqlx.DB, seconds int64) error {
 	var id int64
 	if err := db.GetContext(ctx, &id, `INSERT INTO clock_step (seconds) VALUES (?) RETURNING id`, seconds); err != nil {
-		return fmt.Errorf("ask for a move of the clock: %w", err)
+		return fmt.Errorf("request a clock step: %w", err)
 	}
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -56,19 +56,19 @@ func moveForward(ctx context.Context, db *sqlx.DB, seconds int64) error {
 		var gone int64
 		var began bool
 		if err := db.QueryRowxContext(ctx, `SELECT gone, began IS NOT NULL FROM clock_step WHERE id = ?`, id).Scan(&gone, &began); err != nil && ctx.Err() == nil {
-			return fmt.Errorf("look how far the clock is: %w", err)
+			return fmt.Errorf("read the clock's progress: %w", err)
 		}
 		switch {
 		case gone >= seconds:
 			return nil
 		case ctx.Err() != nil:
 			_, err := db.Exec(`UPDATE clock_step SET seconds = gone WHERE id = ?`, id)
-			return errors.Join(fmt.Errorf("the clock went %s further, of %s", time.Duration(gone)*time.Second, time.Duration(seconds)*time.Second), err)
+			return errors.Join(fmt.Errorf("interrupted after advancing the clock by %s of %s", time.Duration(gone)*time.Second, time.Duration(seconds)*time.Second), err)
 		case !began && time.Since(asked) > unheard:
 			if _, err := db.Exec(`DELETE FROM clock_step WHERE id = ? AND began IS NULL`, id); err != nil {
-				return fmt.Errorf("take back the move of the clock: %w", err)
+				return fmt.Errorf("cancel the clock step: %w", err)
 			}
-			return errors.New("no server moves the clock: start one with kuberow serve, or begin at another time with its --clock")
+			return errors.New("no server responded; start one with kuberow serve (--clock sets its initial time)")
 		}
 		select {
 		case <-tick.C:

@@ -38,7 +38,7 @@ func Compact(ctx context.Context, dir string, revision int64, out io.Writer) err
 	}
 	before, err := countOld(ctx, db, revision)
 	if err != nil {
-		return fmt.Errorf("count what is old: %w", err)
+		return fmt.Errorf("count old rows: %w", err)
 	}
 	if err := wish(ctx, db, api.CompactKey, fmt.Sprint(revision)); err != nil {
 		return err
@@ -52,9 +52,9 @@ func Compact(ctx context.Context, dir string, revision int64, out io.Writer) err
 	}
 	after, err := countOld(ctx, db, revision)
 	if err != nil {
-		return fmt.Errorf("count what is left: %w", err)
+		return fmt.Errorf("count remaining rows: %w", err)
 	}
-	fmt.Fprintf(out, "History begins at revision %d now: %d old values and %d requests are gone.\nWho watches from an earlier one gets 410 Gone, and has to list anew.\n",
+	fmt.Fprintf(out, "History now begins at revision %d: deleted %d old values and %d requests.\nA watch from an earlier revision fails with 410 Gone, and the client must list again.\n",
 		revision, before.Changes-after.Changes, before.Requests-after.Requests)
 	return nil
 }
@@ -71,12 +71,12 @@ func wish(ctx context.Context, db *sqlx.DB, key, value string) error {
 		err := db.GetContext(ctx, &p, `SELECT status, coalesce(error, '') AS error FROM proposal WHERE id = ?`, id)
 		switch {
 		case err != nil:
-			return false, fmt.Errorf("look what became of the proposal: %w", err)
+			return false, fmt.Errorf("read the proposal's status: %w", err)
 		case p.Status == sqlstore.ProposalRefused:
 			return false, errors.New(p.Error)
 		case p.Status != sqlstore.ProposalDone && time.Since(asked) > unheard:
 			_, err := db.ExecContext(ctx, `DELETE FROM proposal WHERE id = ? AND status = 'pending'`, id)
-			return false, errors.Join(errors.New("no server answers: start one with kuberow serve"), err)
+			return false, errors.Join(errors.New("no server responded; start one with kuberow serve"), err)
 		}
 		return p.Status == sqlstore.ProposalDone, nil
 	})

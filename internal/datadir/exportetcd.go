@@ -33,7 +33,7 @@ func ExportEtcd(ctx context.Context, dir string, c EtcdClient) (int, error) {
 	}
 	client, err := clientv3.New(config)
 	if err != nil {
-		return 0, fmt.Errorf("reach the etcd: %w", err)
+		return 0, fmt.Errorf("connect to etcd: %w", err)
 	}
 	defer client.Close()
 	probe, cancel := context.WithTimeout(ctx, config.DialTimeout) // the client retries forever otherwise

@@ -57,10 +57,10 @@ func MomentOf(ctx context.Context, db *sqlx.DB, text string) (m Moment, err erro
 		if _, err := time.ParseDuration(text); err == nil {
 			text = "-" + strings.TrimPrefix(text, "-")
 		}
-		return m, fmt.Errorf("%s is before what is kept: history begins at revision %d%s", text, first, began(ctx, db, first))
+		return m, fmt.Errorf("%s is too old: history begins at revision %d%s", text, first, began(ctx, db, first))
 	}
 	if err != nil {
-		return m, fmt.Errorf("look for %s: %w", text, err)
+		return m, fmt.Errorf("look up %s: %w", text, err)
 	}
 	m.At = time.Unix(0, at)
 	return m, nil
@@ -91,5 +91,5 @@ func timeOf(text string, now time.Time) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return now, fmt.Errorf("%q is no moment: give a revision (37), a time (15:04:05, 2026-12-17T15:04:05Z) or how long ago (-5m)", text)
+	return now, fmt.Errorf("%q is not a revision (37), a time (15:04:05, 2026-12-17T15:04:05Z), a duration ago (-5m) or now", text)
 }

@@ -41,7 +41,7 @@ func Kind(ctx context.Context, db *sqlx.DB, name string) (*kinds.Resource, error
 	if like := names.SuggestionsFor(kind); len(like) > 0 {
 		meant = "; did you mean " + like[0] + "?"
 	}
-	return nil, fmt.Errorf("%q is no kind that kuberow serves: kubectl api-resources lists them%s", name, meant)
+	return nil, fmt.Errorf("unknown resource type %q (see kubectl api-resources)%s", name, meant)
 }
 
 // KeyOf finds the key of KIND/NAME.
@@ -61,10 +61,10 @@ func NewestRevision(ctx context.Context, db *sqlx.DB, namespace, object string) 
 		return 0, err
 	}
 	if err := db.GetContext(ctx, &revision, `SELECT coalesce(max(mod_revision), 0) FROM kv WHERE key = ?`, key); err != nil {
-		return 0, fmt.Errorf("look for %s: %w", object, err)
+		return 0, fmt.Errorf("look up %s: %w", object, err)
 	}
 	if revision == 0 {
-		return 0, fmt.Errorf("there is no %s, and its history is not kept: look with kubectl get, and give its namespace with -n", object)
+		return 0, fmt.Errorf("%s was not found in the history; check the name, and set its namespace with -n", object)
 	}
 	return revision, nil
 }

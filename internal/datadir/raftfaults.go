@@ -87,7 +87,7 @@ func leadsAlone(ctx context.Context, dir, member string) (bool, error) {
 		defer db.Close()
 		var own string
 		if err := db.GetContext(ctx, &own, `SELECT member_id FROM raft_state`); err != nil {
-			return false, fmt.Errorf("ask %s which member it is: %w", d, err)
+			return false, fmt.Errorf("read the member ID of %s: %w", d, err)
 		}
 		late := time.After(patience) // nobody is silent when none is on the other side, or the leader has just been killed
 		for wait := renewed; own == member; wait = 20 * time.Millisecond {
@@ -101,7 +101,7 @@ func leadsAlone(ctx context.Context, dir, member string) (bool, error) {
 			var s struct{ Leads, Alone bool }
 			if err := db.GetContext(ctx, &s, `SELECT role = 'leader' AS leads, EXISTS (SELECT * FROM raft_status WHERE state = 'silent') AS alone
 				FROM raft_status WHERE member = ?`, member); err != nil {
-				return false, fmt.Errorf("ask %s whether it leads: %w", d, err)
+				return false, fmt.Errorf("read the role of %s: %w", d, err)
 			}
 			if !s.Leads || s.Alone {
 				return s.Leads, nil
@@ -127,12 +127,12 @@ func leaderBelow(ctx context.Context, dir string) (string, error) {
 		err = db.GetContext(ctx, &own, `SELECT s.member, raft_state.term FROM raft_status AS s, raft_state WHERE role = 'leader' AND raft_state.term > ?`, newest.Term)
 		db.Close()
 		if err != nil && !errors.Is(err, sql.ErrNoRows) {
-			return "", fmt.Errorf("ask %s who leads: %w", member, err)
+			return "", fmt.Errorf("read the leader from %s: %w", member, err)
 		}
 		newest = own
 	}
 	if newest.Term == 0 {
-		return "", errors.New("the members have no leader at the moment; kuberow raft status shows it")
+		return "", errors.New("the cluster has no leader; see kuberow raft status")
 	}
 	return strconv.FormatInt(newest.Member, 10), nil
 }
@@ -188,7 +188,7 @@ func inLab(ctx context.Context, dir string, write func(db *sqlx.Tx) error) error
 		if yes, err := HasLab(ctx, member); err != nil {
 			return err
 		} else if !yes {
-			return fmt.Errorf("%s was started without a lab, so nobody can disturb it: stop the members, and start them with kuberow cluster up 3 --lab", member)
+			return fmt.Errorf("%s was started without fault injection; restart the members with kuberow cluster up 3 --lab", member)
 		}
 	}
 	for _, member := range dirs {
@@ -212,11 +212,11 @@ func writeWish(ctx context.Context, member string, write func(db *sqlx.Tx) error
 	defer db.Close()
 	tx, err := db.BeginTxx(ctx, nil)
 	if err != nil {
-		return fmt.Errorf("write into the lab: %w", err)
+		return fmt.Errorf("update raft_lab: %w", err)
 	}
 	defer tx.Rollback()
 	if _, err := tx.ExecContext(ctx, `INSERT OR IGNORE INTO raft_lab (member) SELECT id FROM raft_member`); err != nil { // those that came later
-		return fmt.Errorf("write into the lab: %w", err)
+		return fmt.Errorf("update raft_lab: %w", err)
 	}
 	if err := write(tx); err != nil {
 		return err
@@ -228,14 +228,14 @@ func writeWish(ctx context.Context, member string, write func(db *sqlx.Tx) error
 func findMember(ctx context.Context, db sqlx.QueryerContext, name string) (int64, error) {
 	var ids []int64
 	if err := sqlx.SelectContext(ctx, db, &ids, `SELECT id FROM raft_member WHERE name = ?1 OR CAST(id AS TEXT) = ?1 ORDER BY name = ?1 DESC LIMIT 1`, name); err != nil {
-		return 0, fmt.Errorf("look for member %s: %w", name, err)
+		return 0, fmt.Errorf("look up member %s: %w", name, err)
 	}
 	if len(ids) == 1 {
 		return ids[0], nil
 	}
 	var names string
 	err := sqlx.GetContext(ctx, db, &names, `SELECT group_concat(name, ', ') FROM raft_member`)
-	return 0, errors.Join(err, fmt.Errorf("there is no member %q; there are %s", name, screen.Plain(names)))
+	return 0, errors.Join(err, fmt.Errorf("unknown member %q; the members are %s", name, screen.Plain(names)))
 }
 
 // awaitLab returns when a member obeys. One that does not run will when it starts.
@@ -250,13 +250,13 @@ func awaitLab(ctx context.Context, dir string) error {
 	for begun := time.Now(); ; {
 		var left int
 		if err := db.GetContext(ctx, &left, `SELECT count(*) FROM raft_lab WHERE obeyed = 0`); err != nil {
-			return fmt.Errorf("look whether %s obeys: %w", dir, err)
+			return fmt.Errorf("read raft_lab of %s: %w", dir, err)
 		}
 		if left == 0 || !runs(dir) {
 			return nil
 		}
 		if time.Since(begun) > patience {
-			return fmt.Errorf("%s has not obeyed for %s; does it stand still?", dir, patience)
+			return fmt.Errorf("%s did not apply the change within %s; check whether its process is suspended", dir, patience)
 		}
 		select {
 		case <-look.C:

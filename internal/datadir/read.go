@@ -17,7 +17,7 @@ func DockerLabel(dir string) (string, error) {
 	defer db.Close()
 	var id int64
 	if err := db.Get(&id, "SELECT cluster_id FROM store"); err != nil {
-		return "", fmt.Errorf("read the cluster's name: %w", err)
+		return "", fmt.Errorf("read the cluster ID: %w", err)
 	}
 	return docker.LabelCluster + "=" + DockerName(id), nil
 }

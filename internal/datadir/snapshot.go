@@ -56,7 +56,7 @@ func checkSnapshot(ctx context.Context, path string) error {
 	defer db.Close()
 	problems, err := sqlstore.Check(ctx, db)
 	if err == nil && len(problems) > 0 {
-		err = fmt.Errorf("save snapshot: the database contradicts itself, and so would the snapshot: %s; see kuberow check", problems[0])
+		err = fmt.Errorf("save snapshot: the database is inconsistent: %s; run kuberow check", problems[0])
 	}
 	return err
 }
@@ -88,7 +88,7 @@ func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
 		return err
 	}
 	if !s.Sealed && !o.SkipHashCheck {
-		return fmt.Errorf("restore %s: it has no digest at its end: if it is a copy of a cluster.db and no snapshot that was cut, add --skip-hash-check", path)
+		return fmt.Errorf("restore %s: the file has no checksum; if it is a copy of cluster.db and not a truncated snapshot, add --skip-hash-check", path)
 	}
 	if there, err := os.ReadDir(o.DataDir); err == nil && len(there) > 0 {
 		return fmt.Errorf("restore %s: %s is not empty; choose a new directory with --data-dir", path, o.DataDir)

@@ -78,5 +78,5 @@ func runningName(ctx context.Context, db *sqlx.DB, name string) (string, error) 
 			return long, nil
 		}
 	}
-	return "", fmt.Errorf("there is no controller %q; there are %s", name, screen.Plain(strings.Join(all, ", ")))
+	return "", fmt.Errorf("unknown controller %q; the controllers are %s", name, screen.Plain(strings.Join(all, ", ")))
 }
