@@ -14,6 +14,7 @@ import (
 
 	"kuberow/internal/datadir"
 	"kuberow/internal/server"
+	"kuberow/walkthrough/internal/program"
 )
 
 // Options say what a desk is like.
@@ -30,6 +31,7 @@ type Options struct {
 type Desk struct {
 	dir       string
 	temporary bool
+	keepFiles bool
 	several   bool
 	members   []*member // the first is the one that the desk's programs ask; a server that is alone is the only one
 	settled   int64     // the newest revision that Settle has seen settle
@@ -58,7 +60,7 @@ func Open(ctx context.Context, o Options) (_ *Desk, err error) {
 		}
 	}()
 	if o.Begin != "" {
-		if err := errors.Join(os.MkdirAll(d.data(), 0o700), duplicate(o.Begin, filepath.Join(d.data(), "cluster.db"))); err != nil {
+		if err := errors.Join(os.MkdirAll(d.data(), 0o700), program.Copy(o.Begin, filepath.Join(d.data(), "cluster.db"))); err != nil {
 			return nil, fmt.Errorf("go on from a copy: %w", err)
 		}
 	}
@@ -130,6 +132,9 @@ func (d *Desk) Check(ctx context.Context) error {
 	return nil
 }
 
+// KeepFiles makes Close remove only the cluster from a temporary directory.
+func (d *Desk) KeepFiles() { d.keepFiles = true }
+
 // Close ends the cluster, and removes a temporary directory.
 func (d *Desk) Close() error {
 	var ends sync.WaitGroup // all at once: who ends first would wait for the others to take over
@@ -144,7 +149,9 @@ func (d *Desk) Close() error {
 	}
 	ends.Wait()
 	err := errors.Join(failed...)
-	if d.temporary {
+	if d.temporary && d.keepFiles {
+		err = errors.Join(err, os.RemoveAll(d.data()))
+	} else if d.temporary {
 		err = errors.Join(err, os.RemoveAll(d.dir))
 	}
 	return err

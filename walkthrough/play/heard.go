@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"strings"
 	"time"
@@ -23,6 +24,9 @@ import (
 type Heard func(ctx context.Context, words []string, status int) string
 
 const earVariable = "KUBEROW_HEARD"
+
+// maxCommandBytes is above the usual operating system limits for a command line.
+const maxCommandBytes = 4 << 20
 
 type said struct {
 	Words  []string `json:"words"`
@@ -39,7 +43,8 @@ func listen(ctx context.Context, heard Heard) (url string, err error) {
 	secret := rand.Text()
 	mux.HandleFunc("POST /"+secret, func(w http.ResponseWriter, req *http.Request) {
 		var s said
-		if err := json.NewDecoder(req.Body).Decode(&s); err != nil || len(s.Words) == 0 {
+		body, err := io.ReadAll(http.MaxBytesReader(w, req.Body, maxCommandBytes))
+		if err != nil || json.Unmarshal(body, &s) != nil || len(s.Words) == 0 {
 			http.Error(w, "kuberow: this is for the programs of one terminal", http.StatusBadRequest)
 			return
 		}
@@ -76,7 +81,14 @@ func tell(url string, s said) string {
 	if err != nil {
 		return ""
 	}
-	answer, err := (&http.Client{Transport: &http.Transport{}}).Post(url, "application/json", bytes.NewReader(text)) // a transport that knows of no proxy
+	// Ctrl-C closes the connection, which cancels a check that is still running.
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(text))
+	if err != nil {
+		return ""
+	}
+	answer, err := (&http.Client{Transport: &http.Transport{}}).Do(req) // a transport that knows of no proxy
 	if err != nil {
 		return ""
 	}

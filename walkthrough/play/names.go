@@ -1,6 +1,7 @@
 package play
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"database/sql"
@@ -10,10 +11,14 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/sqlquery"
+	"kuberow/walkthrough/internal/escape"
 )
 
 // Names are words of an exercise that differ from attempt to attempt, so that nobody can copy a neighbour's answer.
@@ -67,7 +72,13 @@ func (c *Chosen) On(files ...*sqlx.DB) *Chosen {
 }
 
 // Replace puts them into a text. A word whose query finds nothing yet stays.
-func (c *Chosen) Replace(text string) string {
+func (c *Chosen) Replace(text string) string { return c.ReplaceContext(context.Background(), text) }
+
+// queryTimeout bounds the query for one name.
+const queryTimeout = 30 * time.Second
+
+// ReplaceContext is Replace with a context that interrupts the queries.
+func (c *Chosen) ReplaceContext(ctx context.Context, text string) string {
 	var out strings.Builder
 	longest := slices.SortedFunc(maps.Keys(c.names), func(a, b string) int { return len(b) - len(a) })
 	for before := ' '; text != ""; {
@@ -81,7 +92,7 @@ func (c *Chosen) Replace(text string) string {
 			before, text = r, text[size:]
 			continue
 		}
-		out.WriteString(c.meaning(word))
+		out.WriteString(escape.Text(c.meaning(ctx, word))) // names are printed, and may come from the cluster
 		before, text = 'a', text[len(word):]
 	}
 	return out.String()
@@ -104,29 +115,49 @@ func first(words []string, text string) string {
 
 func wordy(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 
-func (c *Chosen) meaning(word string) string {
+func (c *Chosen) meaning(ctx context.Context, word string) string {
 	if known, ok := c.words[word]; ok {
 		return known
 	}
+	if errors.Is(c.err, context.DeadlineExceeded) { // do not wait again for each occurrence
+		return word
+	}
 	c.words[word] = word // a query that names its own word means that word
-	query := c.Replace(c.names[word].Query)
+	query := c.ReplaceContext(ctx, c.names[word].Query)
 	delete(c.words, word)
 	for _, db := range c.files {
 		var cell string
 		err := sql.ErrNoRows
 		if db != nil {
-			err = db.GetContext(context.Background(), &cell, query)
+			cell, err = queryName(ctx, db, query)
 		}
 		if err == nil {
 			c.words[word] = cell
 			return cell
 		}
 		if !errors.Is(err, sql.ErrNoRows) {
-			if c.err == nil {
+			if c.err == nil && ctx.Err() == nil {
 				c.err = fmt.Errorf("ask what %s is called here: %w; names gives a list of words, or a query", word, err)
 			}
 			return word
 		}
 	}
 	return word
+}
+
+// queryName returns the only cell of the first row, or sql.ErrNoRows.
+func queryName(ctx context.Context, db *sqlx.DB, query string) (name string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	found := false
+	err = sqlquery.Read(ctx, db.DB, query, sqlquery.Limits{Rows: 1}, func(rows *sql.Rows) error {
+		if found = rows.Next(); !found {
+			return nil
+		}
+		return rows.Scan(&name)
+	})
+	if err == nil && !found {
+		err = sql.ErrNoRows
+	}
+	return name, cmp.Or(ctx.Err(), err)
 }
