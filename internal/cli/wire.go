@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/tools/clientcmd"
@@ -82,41 +83,78 @@ Tokens, and what is in Secrets, are not shown. A password outside of Secrets is 
 
 func replay() *cobra.Command {
 	var kubeconfig, server string
-	var update bool
+	var update, strict bool
 	c := &cobra.Command{
-		Use:   "replay FILE",
+		Use:   "replay FILE...",
 		Short: "run the commands of a recorded file again, and say what is not as recorded",
-		Long: `Run the commands that kuberow wire --record wrote into a file, and compare requests, answers and output with it.
-They run in the file's folder, against a new simulated cluster, or the one of --kubeconfig or --server.
+		Long: `Run the commands in recordings made by kuberow wire --record, and compare their requests, responses and output.
+Commands run in the recording's directory. Each recording gets a new simulated cluster, unless you pass --kubeconfig
+or --server. The exit status is 1 if anything differs. Only --update changes a recording.
 
-What the file does not say is not compared: delete a line that does not matter. One line and one field of each difference
-are named, and the exit status is 1. The file changes only with --update; then read git diff.`,
+A write that is not in the recording, or that has an added field, is a difference. Additional reads and output are not.
+Of a poll or retry, only the last attempt is compared. A recording without a format line has format 1, which allows
+unrecorded writes and added fields unless you pass --strict.
+
+To exclude something, add one of these lines directly below its "$" command, or above the first command for the whole
+file. * matches any text, and --update keeps the lines.
+
+  ignore request POST */events
+  ignore response GET /api/v1/namespaces/*/pods
+  ignore field metadata.annotations.build
+  ignore field status in PUT */deployments/web
+  ignore output Retrying*
+  ignore order`,
 		Example: `  kuberow replay pods.txt
-  kuberow replay --kubeconfig ~/.kube/config pods.txt`,
+  kuberow replay --strict recordings/*.txt
+  kuberow replay --kubeconfig test.kubeconfig pods.txt`,
 		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return Usage("replay wants one file: kuberow replay pods.txt")
+			if len(args) == 0 {
+				return Usage("expected at least one recording, as in: kuberow replay pods.txt")
 			}
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			p := wire.Replay{Env: os.Environ(), Update: update, Out: c.OutOrStdout()}
-			stop, err := replayServer(c.Context(), kubeconfig, server, &p)
-			if err != nil {
-				return err
+			p := wire.Replay{Env: os.Environ(), Update: update, Strict: strict, Out: c.OutOrStdout()}
+			var failed []string
+			for _, path := range args {
+				if len(args) > 1 {
+					fmt.Fprintf(p.Out, "=== %s\n", screen.Plain(path))
+				}
+				same, err := replayFile(c.Context(), p, kubeconfig, server, path)
+				if err != nil && (len(args) == 1 || c.Context().Err() != nil) {
+					return err
+				}
+				if err != nil {
+					fmt.Fprintf(c.ErrOrStderr(), "kuberow: %v\n", err)
+				}
+				if !same {
+					failed = append(failed, screen.Plain(path))
+				}
 			}
-			defer stop()
-			same, err := p.File(c.Context(), args[0])
-			if err == nil && !same {
+			switch {
+			case len(failed) == 0:
+				return nil
+			case len(args) == 1:
 				return ExitStatus(1)
 			}
-			return err
+			return fmt.Errorf("%d of %d recordings failed: %s", len(failed), len(args), strings.Join(failed, ", "))
 		},
 	}
 	c.Flags().StringVar(&kubeconfig, "kubeconfig", "", "kubeconfig of the server to ask (default: a new simulated cluster)")
 	c.Flags().StringVar(&server, "server", "", "address of the server, such as https://127.0.0.1:6443; its user is that of --kubeconfig or KUBECONFIG")
+	c.Flags().BoolVar(&strict, "strict", false, "Fail on unrecorded writes and added fields even in a format 1 recording")
 	c.Flags().BoolVar(&update, "update", false, "write what the commands do now into the file")
 	return c
+}
+
+// replayFile replays one recording, on a cluster of its own unless the user chose a server.
+func replayFile(ctx context.Context, p wire.Replay, kubeconfig, address, path string) (same bool, err error) {
+	stop, err := replayServer(ctx, kubeconfig, address, &p)
+	if err != nil {
+		return false, err
+	}
+	defer stop()
+	return p.File(ctx, path)
 }
 
 // replayServer finds the server that is meant, or starts a cluster, which stop ends.

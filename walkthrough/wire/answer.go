@@ -58,6 +58,8 @@ func (t *teller) told(r *reading, s style) []string {
 	return append(lines, fieldsAt(o, strings.Split(s.bytes, "."), "")...)
 }
 
+const asBefore = ": as before"
+
 // object tells an object: what the server made of one that was sent, what changed in one that was seen, the name of any other.
 func (t *teller) object(r *reading, o object, s style) []string {
 	title := text(o, "kind") + " " + text(o, "metadata", "name")
@@ -72,8 +74,10 @@ func (t *teller) object(r *reading, o object, s style) []string {
 	switch {
 	case sent != nil && text(sent, "kind") == text(o, "kind") && r.Method != http.MethodGet && r.Method != http.MethodDelete:
 		return append([]string{title}, asSent(sent, o, s)...)
+	case before != nil && s.strict:
+		return append([]string{title}, limit(changeLines(requestedChanges(r, before, o)), s)...)
 	case before != nil && text(before, "metadata", "resourceVersion") == text(o, "metadata", "resourceVersion"):
-		return []string{title + ": as before"}
+		return []string{title + asBefore}
 	case before != nil:
 		return append([]string{title}, limit(changeLines(changes(before, o)), s)...)
 	}
@@ -87,7 +91,7 @@ func asSent(sent, got object, s style) []string {
 	for _, f := range changes(sent, got) {
 		if f.Was == "" || f.Was == "{}" || f.Was == "[]" {
 			more++
-		} else {
+		} else if !s.strict || !strings.HasPrefix(f.Path, "status.") { // controllers change the status at any time
 			changed = append(changed, f)
 		}
 	}

@@ -33,10 +33,11 @@ type Block struct {
 
 // style is what differs between a screen and a file.
 type style struct {
-	width int
-	file  bool
-	whole bool   // nothing is folded
-	bytes string // the field that is shown byte by byte
+	width  int
+	file   bool
+	strict bool   // a file of format 2
+	whole  bool   // nothing is folded
+	bytes  string // the field that is shown byte by byte
 }
 
 const indent = "    "
@@ -58,7 +59,7 @@ func (b *Block) Lines(s style) []string {
 			}
 		}
 		if query != "" && utf8.RuneCountInString(head) > s.width {
-			lines = append(lines, "> "+path)
+			lines = append(lines, "> "+screen.Plain(path))
 			below(wrapQuery(query, s.width-len(indent)))
 		} else {
 			lines = append(lines, screen.Plain(head))

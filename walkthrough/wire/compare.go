@@ -2,9 +2,9 @@ package wire
 
 import (
 	"encoding/json"
+	"net/http"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"sigs.k8s.io/yaml"
@@ -12,27 +12,41 @@ import (
 	"kuberow/walkthrough/ripple"
 )
 
-// A file is held against another run: what it does not say is not compared. Each of its requests is paired with the nearest
+// A file is held against another run. Each of its requests is paired with the nearest
 // that was sent, by method and path, then by fields; only then do names such as <uid:1> have to mean one thing.
 
 // spoken is an exchange as its fields, whether a file or a run has it.
 type spoken struct {
 	entry  Entry
+	fact   *fact // nil for an exchange from a file
 	method string
 	uri    string
 	fields map[string]string // by their paths, with the half of the exchange in front; lines that are none, by their first words in quotes
 	object map[string]string // the whole answer, when it is known
+
+	strict     bool // parse the request body without losing nulls or repeated keys
+	superseded bool // a later attempt replaces it; see markSuperseded
+	polled     bool // it is one of several identical reads
 }
 
 // Where a field belongs, as it stands in front of it: the halves of an exchange, and what came later through it.
 const asks, answers, events = "", "the answer's ", "the event's "
 
+// statusKey is the field that holds the HTTP status code.
+const statusKey = answers + "status"
+
+// noStatus is its value when the client canceled the request: the first word of "no answer".
+const noStatus = "no"
+
 // parseEntry reads the lines of an exchange.
-func parseEntry(e Entry) *spoken {
-	s := &spoken{entry: e, fields: map[string]string{}}
+func parseEntry(e Entry, strict bool) *spoken {
+	s := &spoken{entry: e, strict: strict, fields: map[string]string{}}
 	half, query := asks, ""
 	var block []string
 	flush := func() {
+		if s.isVersion() {
+			block = maskBuildInfo(block)
+		}
 		s.block(half, block)
 		block = nil
 	}
@@ -52,7 +66,7 @@ func parseEntry(e Entry) *spoken {
 			}
 		case "<":
 			flush()
-			if half = answers; s.fields[answers+"status"] != "" {
+			if half = answers; s.fields[statusKey] != "" {
 				half = events
 				s.line(events, rest)
 				continue
@@ -81,6 +95,9 @@ func parseEntry(e Entry) *spoken {
 func inOrder(uri string) string {
 	path, query, _ := strings.Cut(uri, "?")
 	asked := strings.Split(query, "&")
+	if watchQuery.MatchString(uri) { // client-go chooses a random timeout
+		asked = slices.DeleteFunc(asked, func(term string) bool { return strings.HasPrefix(term, "timeout") })
+	}
 	for i, one := range asked {
 		name, value, _ := strings.Cut(one, "=")
 		terms := strings.Split(value, ",")
@@ -92,10 +109,14 @@ func inOrder(uri string) string {
 }
 
 // about names an exchange to a person.
-func (s *spoken) about() string {
+func (s *spoken) about() string { return s.method + " " + s.path() }
+
+func (s *spoken) path() string {
 	path, _, _ := strings.Cut(s.uri, "?")
-	return s.method + " " + path
+	return path
 }
+
+func (s *spoken) isVersion() bool { return strings.TrimSuffix(s.path(), "/") == "/version" }
 
 // headers reads: sends json, accepts vnd.kubernetes.protobuf, json
 func (s *spoken) headers(text string) {
@@ -110,7 +131,7 @@ func (s *spoken) headers(text string) {
 // status reads: 200 OK vnd.kubernetes.protobuf
 func (s *spoken) status(text string) {
 	code, _, _ := strings.Cut(text, " ")
-	s.fields[answers+"status"] = code
+	s.fields[statusKey] = code
 }
 
 // sentence is a line that is no field: Deployment web, uid <uid:1>
@@ -131,12 +152,19 @@ func (s *spoken) block(half string, lines []string) {
 			object = append(object, line)
 		}
 	}
-	text, err := yaml.YAMLToJSON([]byte(strings.Join(object, "\n")))
+	toJSON, lossless := yaml.YAMLToJSON, s.strict && half == asks
+	if lossless { // masking can make two keys equal; such a body is compared line by line
+		toJSON = yaml.YAMLToJSONStrict
+	}
+	text, err := toJSON([]byte(strings.Join(object, "\n")))
 	if err != nil || len(object) == 0 || !strings.ContainsAny(string(text[:1]), "{[") {
 		for _, line := range object {
 			s.line(half, line)
 		}
 		return
+	}
+	if lossless && s.method == http.MethodPatch {
+		text = plain(withExplicitNulls(decode("application/json", text)))
 	}
 	for path, value := range ripple.Flatten(byIndex, text) {
 		s.fields[half+canonical(path)] = value
@@ -159,8 +187,9 @@ func canonical(path string) string {
 }
 
 // spokenOf is an exchange of this run; its names have the numbers of this run.
-func spokenOf(f *fact, n *Names) *spoken {
-	s := parseEntry(Entry{Text: n.lines(f.entry.Text)})
+func spokenOf(f *fact, n *Names, in style, strict bool) *spoken {
+	s := parseEntry(Entry{Text: n.exchange(f.entry.Text, in)}, strict)
+	s.fact = f
 	for name, header := range map[string]string{"sends": "Content-Type", "accepts": "Accept", "upgrades to": "Upgrade"} {
 		if value := short(f.Sent.Header.Get(header)); value != "" {
 			s.fields[asks+name] = value
@@ -186,12 +215,11 @@ func (s *spoken) value(path string) string {
 
 // binding is what the names of a file mean in this run.
 type binding struct {
-	now  map[string]string // <uid:1> to <uid:4>
-	was  map[string]string // the other way; anew for each command, since a recording that was added does not know the one before
-	rank [][2]int          // versions, as recorded and now
+	now map[string]string // <uid:1> to <uid:4>
+	was map[string]string // the other way; anew for each command, since a recording that was added does not know the one before
 }
 
-func (b *binding) next() { b.was, b.rank = map[string]string{}, nil }
+func (b *binding) next() { b.was = map[string]string{} }
 
 // same compares two texts, in which names stand for values. Without b any value will do.
 func same(recorded, now string, b *binding) bool {
@@ -213,13 +241,8 @@ func same(recorded, now string, b *binding) bool {
 
 // means notes what a name stands for, and says whether that can be.
 func (b *binding) means(recorded, now string) bool {
-	switch r, a := name.FindStringSubmatch(recorded), name.FindStringSubmatch(now); {
-	case r[1] == "rv" || r[1] == "t" && r[3] != "":
-		x, _ := strconv.Atoi(r[3])
-		y, _ := strconv.Atoi(a[3])
-		b.rank = append(b.rank, [2]int{x, y})
-		return r[1] == "t" || !slices.ContainsFunc(b.rank, func(o [2]int) bool { return (o[0] < x) != (o[1] < y) && o[0] != x && o[1] != y })
-	case r[2] == "":
+	// Resource versions and times have no number. Their order depends on when controllers write.
+	if name.FindStringSubmatch(recorded)[2] == "" {
 		return true
 	}
 	if b.now[recorded] == "" && b.was[now] == "" {

@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/ripple"
+	"kuberow/walkthrough/screen"
 )
 
 // Difference is one line of a file and one field.
@@ -26,7 +27,7 @@ type run struct {
 	exit     int
 }
 
-func (s *Screen) run(n *Names, output string, exit int) *run {
+func (s *Screen) run(n *Names, m matcher, output string, exit int) *run {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := &run{exit: exit}
@@ -34,9 +35,13 @@ func (s *Screen) run(n *Names, output string, exit int) *run {
 		n.Learn(strings.Join(f.entry.Text, "\n"))
 	}
 	for _, f := range s.facts {
-		now.requests = append(now.requests, spokenOf(f, n))
+		sent := spokenOf(f, n, s.inFile, m.strict)
+		if canceled := f.Status == 0 && f.Err == nil && !sent.isWrite(); !canceled && !m.ignore.request(sent) {
+			now.requests = append(now.requests, sent)
+		}
 	}
-	now.output = n.lines(s.printed(output))
+	markSuperseded(now.requests)
+	now.output = escapeOutput(n.lines(s.printed(output)))
 	return now
 }
 
@@ -44,26 +49,43 @@ func (s *Screen) run(n *Names, output string, exit int) *run {
 type comparison struct {
 	differences []Difference
 	names       binding
+	values      *Names      // of this run
 	total, same int         // requests
 	told        [][2]string // values that are different now: what merely follows from one is not told
 }
 
+func newComparison() *comparison {
+	return &comparison{names: binding{now: map[string]string{}}, values: NewNames("")}
+}
+
 // hold compares a recording with a run.
-func (c *comparison) hold(recorded *Recording, command int, now *run) {
+func (c *comparison) hold(m matcher, recorded *Recording, command int, now *run) {
 	c.names.next()
 	before := len(c.differences)
+	c.compareRequests(m, recorded, command, now)
+	if len(c.differences) == before { // else what it printed follows from it
+		c.compareOutput(m, recorded, command, now)
+	}
+}
+
+func (c *comparison) compareRequests(m matcher, recorded *Recording, command int, now *run) {
 	var entries []*spoken
 	for _, e := range recorded.Requests {
-		entries = append(entries, parseEntry(e))
+		if r := parseEntry(e, m.strict); !m.ignore.request(r) && (r.isWrite() || r.fields[statusKey] != noStatus) {
+			entries = append(entries, r)
+		}
 	}
-	pairs := pair(entries, now)
+	markSuperseded(entries)
+	p := pair(m, entries, now.requests)
 	for i, r := range entries {
 		c.total++
-		what, follows := "is in the file, and was not sent.", false
-		if pairs[i] != nil {
-			if what = early(entries, pairs, i, now); what == "" {
-				what, follows = c.differs(r, pairs[i])
+		what, follows := "", false
+		if p.pairs[i] >= 0 {
+			if what = p.outOfOrder(i); what == "" {
+				what, follows = c.differs(m, r, p.sent[p.pairs[i]])
 			}
+		} else if !p.optional(r) {
+			what = "was recorded but not sent."
 		}
 		if what == "" {
 			c.same++
@@ -71,14 +93,29 @@ func (c *comparison) hold(recorded *Recording, command int, now *run) {
 			c.differences = append(c.differences, Difference{r.entry.Line, r.about(), what})
 		}
 	}
-	if len(c.differences) > before { // what it printed follows from it
+	if !m.strict {
 		return
 	}
+	for _, s := range p.unrecordedWrites() {
+		c.total++
+		what := fmt.Sprintf("was sent but not recorded.\nTo allow it, add below line %d: ignore request %s", command, s.about())
+		c.differences = append(c.differences, Difference{command, s.method + " " + strings.TrimSuffix(s.uri, "?="), what})
+	}
+}
+
+func (c *comparison) compareOutput(m matcher, recorded *Recording, command int, now *run) {
+	want, got := escapeOutput(recorded.Output), now.output
+	if slices.ContainsFunc(now.requests, (*spoken).isVersion) {
+		want, got = maskBuildInfo(want), maskBuildInfo(got)
+	}
 	at := 0
-	for i, was := range recorded.Output {
-		found := slices.IndexFunc(now.output[at:], func(line string) bool { return c.sameNow(was, line) })
+	for i, was := range want {
+		if m.ignore.output(was) {
+			continue
+		}
+		found := slices.IndexFunc(got[at:], func(line string) bool { return c.sameNow(was, line) })
 		if found < 0 {
-			c.differences = append(c.differences, Difference{recorded.Line + i, "the command's output", fmt.Sprintf("recorded %q, now %s", was, lineAt(now.output, at))})
+			c.differences = append(c.differences, Difference{recorded.Line + i, "the command's output", fmt.Sprintf("recorded %q, now %s", was, lineAt(got, at))})
 			return
 		}
 		at += found + 1
@@ -86,6 +123,14 @@ func (c *comparison) hold(recorded *Recording, command int, now *run) {
 	if recorded.Exit != now.exit {
 		c.differences = append(c.differences, Difference{command, "the command", fmt.Sprintf("exit status: recorded %d, now %d", recorded.Exit, now.exit)})
 	}
+}
+
+// escapeOutput keeps a recording plain text, whatever the command printed.
+func escapeOutput(lines []string) (escaped []string) {
+	for _, line := range lines {
+		escaped = append(escaped, escape.Text(strings.TrimRight(line, "\r")))
+	}
+	return escaped
 }
 
 func lineAt(lines []string, i int) string {
@@ -106,77 +151,52 @@ func (c *comparison) sameNow(recorded, now string) bool {
 	return same(recorded, now, nil)
 }
 
-// pair finds for each recorded request the one that was sent: first those that agree, then the nearest of the others.
-func pair(entries []*spoken, now *run) []*spoken {
-	pairs, taken := make([]*spoken, len(entries)), map[*spoken]bool{}
-	for _, onlyEqual := range []bool{true, false} {
-		for i, r := range entries {
-			best := -1
-			for _, a := range now.requests {
-				if pairs[i] != nil && best < 0 || taken[a] || r.method != a.method || !same(r.uri, a.uri, nil) {
-					continue
-				}
-				if n := len(r.unlike(a, nil)); (best < 0 || n < best) && (n == 0 || !onlyEqual) {
-					pairs[i], best = a, n
-				}
-			}
-			taken[pairs[i]] = true
-		}
-	}
-	return pairs
-}
-
 var index = regexp.MustCompile(`\.(\d+)(\.|$)`)
 
 // differs names the first field that is not as recorded, "" when all are. follows: it is so because of another one, which was told.
-func (c *comparison) differs(r, a *spoken) (what string, follows bool) {
-	for _, path := range r.unlike(a, &c.names) {
+func (c *comparison) differs(m matcher, r, a *spoken) (what string, follows bool) {
+	for _, path := range m.mismatches(r, a, &c.names) {
 		was, now := r.fields[path], a.value(path)
 		if c.sameNow(was, now) && !same(was, now, nil) {
 			what, follows = path, true
 			continue
 		}
-		switch {
-		case now == "":
-			now = "none"
-		case same(was, now, nil):
-			now = "another one"
+		note := ""
+		if was != "" && same(was, now, nil) {
+			now, note = c.values.reveal(now), " (a placeholder must stand for one value throughout)"
 		}
-		if half, _, isLine := strings.Cut(path, `"`); isLine {
-			return fmt.Sprintf("%srecorded %q, now %q", strings.Replace(half, "'s ", ": ", 1), was, now), false
-		}
-		if was != "" {
+		half, _, isLine := strings.Cut(path, `"`)
+		if !isLine && was != "" && now != "" {
 			c.told = append(c.told, [2]string{was, now})
 		}
-		return fmt.Sprintf("%s: recorded %s, now %s", index.ReplaceAllString(path, "[$1]$2"), was, now), false
+		was, now = excerpts(cmp.Or(was, r.empty(path)), cmp.Or(now, a.empty(path)))
+		if isLine {
+			return fmt.Sprintf("%srecorded %q, now %q%s", strings.Replace(half, "'s ", ": ", 1), was, now, note), false
+		}
+		return screen.Plain(fmt.Sprintf("%s: recorded %s, now %s%s", index.ReplaceAllString(path, "[$1]$2"), was, now, note)), false
 	}
 	return what, follows
 }
 
-// unlike gives the paths of the fields in which a request of this run is not as recorded; lines that are no fields come last.
-func (s *spoken) unlike(a *spoken, b *binding) (paths []string) {
-	isLine := func(path string) int { return min(strings.Count(path, `"`), 1) }
-	for _, path := range slices.SortedFunc(maps.Keys(s.fields), func(a, b string) int { return cmp.Or(isLine(a)-isLine(b), strings.Compare(a, b)) }) {
-		if !same(s.fields[path], a.value(path), b) {
-			paths = append(paths, path)
-		}
+// empty describes a field that has no text.
+func (s *spoken) empty(path string) string {
+	if _, set := s.fields[path]; set {
+		return `""`
 	}
-	return paths
+	return "none"
 }
 
-// early says whether a request now comes before one that had to end first.
-func early(entries, pairs []*spoken, i int, now *run) string {
-	then := false
-	for j := i; j > 0; j-- {
-		if then = then || entries[j].entry.Then; !then || pairs[j-1] == nil {
-			continue
-		}
-		if first := entries[j-1]; slices.Index(now.requests, pairs[i]) < slices.Index(now.requests, pairs[j-1]) {
-			return fmt.Sprintf("now comes before line %d, %s.\nIf that does not matter, delete the empty line between them (%d).",
-				first.entry.Line, first.about(), entries[j].entry.Line-1)
-		}
+// excerpts shortens two long values to the part around their first difference.
+func excerpts(was, now string) (string, string) {
+	const width, context = 160, 20
+	a, b, common := []rune(was), []rune(now), 0
+	for common < min(len(a), len(b)) && a[common] == b[common] {
+		common++
 	}
-	return ""
+	if max(len(a), len(b)) > width && common > context {
+		was, now = "…"+string(a[common-context:]), "…"+string(b[common-context:])
+	}
+	return screen.Cut(was, width), screen.Cut(now, width)
 }
 
 // fewDifferences are printed: the first ones cause the others.
@@ -185,7 +205,7 @@ const fewDifferences = 3
 // print tells what differs, in less than ten lines.
 func (c *comparison) print(file string, out io.Writer) {
 	for _, d := range c.differences[:min(fewDifferences, len(c.differences))] {
-		fmt.Fprintf(out, "%s:%d: %s\n    %s\n", file, d.Line, d.About, strings.ReplaceAll(d.What, "\n", "\n    "))
+		fmt.Fprintf(out, "%s:%d: %s\n    %s\n", screen.Plain(file), d.Line, screen.Plain(d.About), strings.ReplaceAll(escape.Text(d.What), "\n", "\n    "))
 	}
 	more := ""
 	if n := len(c.differences) - fewDifferences; n > 0 {

@@ -9,8 +9,6 @@ import (
 // fileWidth is that of the lines in a file.
 const fileWidth = 80
 
-var inFile = style{width: fileWidth, file: true}
-
 // A File is text that a person writes a part of and the recorder the rest:
 //
 //	# Prose, anywhere between two commands.
@@ -26,6 +24,7 @@ var inFile = style{width: fileWidth, file: true}
 //
 // An empty line between two requests says that the second began when the first had ended; without one they may come in
 // any order. An exchange can be folded into one line: > GET /api -> 200.
+// See format.go for the header line, and ignore.go for lines that start with "ignore".
 //
 // Where the versions of kubectl do not agree, each group of versions has its own recording, under a line [1.32 1.34]. The line
 // "# kubectl: 1.32 1.34 1.37" names the versions that an unmarked recording holds for. Input files
@@ -34,6 +33,9 @@ type File struct {
 	Versions []string // of kubectl, in order; none where it does not matter
 	Steps    []*Step
 	Trailer  []string // prose after the last command
+
+	format int         // 0 without a header, which means format 1
+	ignore ignoreRules // for all commands; their lines are kept with the prose
 }
 
 // Step is one command with what precedes it.
@@ -43,6 +45,8 @@ type Step struct {
 	Command    string
 	Until      bool // a "!" command: repeat until it succeeds, record nothing
 	Recordings map[string]*Recording
+
+	ignore ignoreRules
 }
 
 const versionsLine = "# kubectl: "
@@ -85,9 +89,17 @@ type parser struct {
 	versions []string // that the lines read now hold for
 }
 
-func (p *parser) line(n int, line string) error {
+func (p *parser) line(n int, line string) (err error) {
+	if trimmed := strings.TrimRight(line, " \t"); !strings.HasSuffix(trimmed, `\`) { // a shell keeps an escaped space
+		line = trimmed
+	}
 	kind, rest, _ := strings.Cut(line, " ")
 	switch {
+	case strings.HasPrefix(line, formatHeader):
+		p.file.format, err = parseFormat(line[len(formatHeader):])
+		return err
+	case kind == "ignore":
+		return p.ignore(line)
 	case strings.HasPrefix(line, versionsLine):
 		p.file.Versions = strings.Fields(line[len(versionsLine):])
 	case kind == "$" || kind == "!":
@@ -96,7 +108,7 @@ func (p *parser) line(n int, line string) error {
 		p.file.Steps = append(p.file.Steps, p.step)
 	case strings.HasPrefix(line, "[") && strings.HasSuffix(line, "]") && p.step != nil:
 		p.versions = strings.Fields(line[1 : len(line)-1])
-	case line == "" || kind == "#":
+	case line == "" || line[0] == '#':
 		p.prose = append(p.prose, line)
 	case kind == ">" || kind == "<" || kind == "|" || kind == "?" || strings.HasPrefix(line, " "):
 		if p.step == nil || p.step.Until || len(p.versions) == 0 {
@@ -159,6 +171,9 @@ func (f *File) Commands() int {
 // String writes the file as Parse reads it.
 func (f *File) String() string {
 	var b strings.Builder
+	if f.format > 0 {
+		fmt.Fprintf(&b, "%s%d\n", formatHeader, f.format)
+	}
 	if len(f.Versions) > 0 {
 		fmt.Fprintln(&b, versionsLine+strings.Join(f.Versions, " "))
 	}
@@ -171,6 +186,9 @@ func (f *File) String() string {
 			continue
 		}
 		fmt.Fprintln(&b, "$ "+s.Command)
+		for _, rule := range s.ignore {
+			fmt.Fprintln(&b, rule.line)
+		}
 		groups := s.groups(f.versions())
 		for _, group := range groups {
 			if len(groups) > 1 || len(group) != len(f.versions()) {

@@ -141,12 +141,25 @@ func sortTerms(query string) string {
 
 // Replace makes two runs of one command comparable.
 func (n *Names) Replace(text string) string {
+	text = n.replaceKeepingColumns(n.replaceExceptAges(text), rule{age, "$1<age>$3"})
+	return n.replaceKeepingColumns(text, rule{age, "$1<age>$3"}) // neighbours share a space
+}
+
+func (n *Names) replaceExceptAges(text string) string {
 	for _, r := range rules() {
 		text = n.replaceKeepingColumns(text, r)
 	}
-	text = selectors.ReplaceAllStringFunc(text, sortTerms)
-	text = n.replaceKeepingColumns(text, rule{age, "$1<age>$3"})
-	return n.replaceKeepingColumns(text, rule{age, "$1<age>$3"}) // neighbours share a space
+	return selectors.ReplaceAllStringFunc(text, sortTerms)
+}
+
+// reveal replaces numbered UIDs, addresses and suffixes with their values. Secrets stay masked.
+func (n *Names) reveal(text string) string {
+	for class, numbers := range n.numbers {
+		for value, number := range numbers {
+			text = strings.ReplaceAll(text, fmt.Sprintf("<%s:%d>", class, number), value)
+		}
+	}
+	return text
 }
 
 // named is what a match becomes: the text that the rule keeps of it, around the name.

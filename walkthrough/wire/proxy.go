@@ -64,9 +64,9 @@ func Open(config *clientcmdapi.Config, w Witness) (*Proxy, error) {
 		tunnels: &tunnels{conns: make(chan net.Conn), closed: ctx.Done(), address: listener.Addr()}, upstream: upstreams{config: config},
 	}
 	base, quiet := func(net.Listener) context.Context { return ctx }, log.New(io.Discard, "", 0)
-	p.servers[0] = &http.Server{Handler: http.HandlerFunc(p.enter), ErrorLog: quiet, ReadHeaderTimeout: headerTimeout, BaseContext: base}
+	p.servers[0] = &http.Server{Handler: http.HandlerFunc(p.enter), ErrorLog: quiet, ReadHeaderTimeout: headerTimeout, MaxHeaderBytes: maxHeaderBytes, BaseContext: base}
 	p.servers[1] = &http.Server{
-		Handler: http.HandlerFunc(p.serveTunnel), ErrorLog: quiet, ReadHeaderTimeout: headerTimeout, BaseContext: base,
+		Handler: http.HandlerFunc(p.serveTunnel), ErrorLog: quiet, ReadHeaderTimeout: headerTimeout, MaxHeaderBytes: maxHeaderBytes, BaseContext: base,
 		ConnContext: func(ctx context.Context, c net.Conn) context.Context {
 			return context.WithValue(ctx, tunnelKey{}, c.(*tls.Conn).NetConn())
 		},
@@ -76,7 +76,12 @@ func Open(config *clientcmdapi.Config, w Witness) (*Proxy, error) {
 	return p, nil
 }
 
-const headerTimeout = 30 * time.Second
+const (
+	headerTimeout  = 30 * time.Second
+	maxHeaderBytes = 1 << 20
+	// maxBodyBytes is far above an API server's limit, which therefore still decides about objects.
+	maxBodyBytes = 64 << 20
+)
 
 // Close ends every connection. After it the witness is told no more.
 func (p *Proxy) Close() error {
@@ -173,13 +178,17 @@ func (p *Proxy) pass(w http.ResponseWriter, r *http.Request, address, user strin
 	defer p.passing.Done()
 	tap := newTap(e, p.witness)
 	defer tap.end()
+	if r.ContentLength > maxBodyBytes {
+		tap.fail(w, &http.MaxBytesError{Limit: maxBodyBytes})
+		return
+	}
 	up, err := p.upstream.of(address, user)
 	if err != nil {
 		tap.fail(w, err)
 		return
 	}
 	if r.Body != nil && r.Body != http.NoBody {
-		r.Body = tap.request(r.Body)
+		r.Body = tap.request(http.MaxBytesReader(w, r.Body, maxBodyBytes))
 	}
 	proxy := httputil.ReverseProxy{
 		Rewrite:        func(r *httputil.ProxyRequest) { r.SetURL(up.address); r.Out.Host = up.address.Host },

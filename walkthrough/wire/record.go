@@ -12,72 +12,102 @@ import (
 	"time"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"kuberow/walkthrough/internal/escape"
 )
 
 // addition is a command that is added to a file while it runs.
 type addition struct {
 	path   string
-	before string
-	file   *File
 	output bytes.Buffer
 }
 
-// begin reads the file to add to, before anything is done.
+// begin checks the file to add to, before anything is done.
 func (s *Screen) begin(path string) (*addition, error) {
-	before, err := os.ReadFile(path)
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("read the file to add to: %w", err)
+	if line := strings.Join(s.Command, " "); strings.Contains(line, "\n") || escape.Text(line) != line {
+		return nil, errors.New("cannot record a command that contains a line break or control character; put it in a script")
 	}
-	a := &addition{path: path, before: string(before)}
-	if a.file, err = Parse(a.before); err != nil {
-		return nil, fmt.Errorf("%s is no file of exchanges, and stays as it is: %w", path, err)
+	if err := checkWritable(path); err != nil {
+		return nil, err
 	}
-	if strings.Contains(a.before, "\n-- ") {
-		return nil, fmt.Errorf("%s has input files at its end: put the command line in by hand, and let kuberow replay --update add the rest", path)
+	a := &addition{path: path}
+	d, err := a.read()
+	if err != nil {
+		return nil, err
 	}
-	s.keep, s.teller.masks.from = true, NewNames(a.before).last["secret"]
+	s.keep, s.inFile, s.teller.masks.from = true, d.file.style(), NewNames(d.file.String()).last["secret"]
 	return a, nil
 }
 
-// end adds what the command did.
+// read returns the recording to append to. One that already has commands keeps its format.
+func (a *addition) read() (*document, error) {
+	d, err := readDocument(a.path)
+	if errors.Is(err, os.ErrNotExist) {
+		d, err = parseDocument(a.path, nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if len(d.archive.Files) > 0 {
+		return nil, fmt.Errorf("%s has input files; add the command to it in an editor, then run kuberow replay --update", a.path)
+	}
+	if d.file.Commands() == 0 {
+		d.file.format = strictFormat
+	}
+	return d, nil
+}
+
+// end adds what the command did. It reads the file again to keep edits made in the meantime.
 func (a *addition) end(s *Screen, exit int) error {
-	r := s.recording(a.output.String(), exit, a.file.Commands() > 0)
-	NewNames(a.before).name(r)
-	step := &Step{Command: s.teller.masks.text(commandLine(s.Command)), Recordings: map[string]*Recording{}, Prose: a.file.Trailer}
-	for _, v := range a.file.versions() {
+	d, err := a.read()
+	if err != nil {
+		return err
+	}
+	f := d.file
+	r := s.recording(f.ignore, a.output.String(), exit, f.Commands() > 0)
+	NewNames(f.String()).name(s.inFile, r)
+	step := &Step{Command: s.teller.masks.text(commandLine(s.Command)), Recordings: map[string]*Recording{}, Prose: f.Trailer}
+	for _, v := range f.versions() {
 		step.Recordings[v] = r
 	}
-	if len(a.file.Steps) > 0 {
+	if len(f.Steps) > 0 {
 		step.Prose = append(step.Prose, "")
 	}
-	a.file.Steps, a.file.Trailer = append(a.file.Steps, step), nil
-	if err := os.WriteFile(a.path, []byte(a.file.String()), 0o644); err != nil {
-		return fmt.Errorf("write what was recorded: %w", err)
+	f.Steps, f.Trailer = append(f.Steps, step), nil
+	if !s.inFile.strict {
+		fmt.Fprintf(s.Out, "%s has format 1, which allows unrecorded writes. Upgrade it with kuberow replay --update.\n", a.path)
 	}
-	return nil
+	return d.save()
 }
 
 // recording gives what passed in the lines of a file, with the values of this run. later: the file has a command before, and what a server has is
 // asked only by the first.
-func (s *Screen) recording(output string, exit int, later bool) *Recording {
+func (s *Screen) recording(ignore ignoreRules, output string, exit int, later bool) *Recording {
+	requests := s.run(NewNames(""), matcher{ignore: ignore}, "", exit).requests
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := &Recording{Exit: exit}
 	said := map[string]bool{}
 	var last time.Time // when those so far had ended
-	for _, f := range s.facts {
-		text := new(Names).Replace(strings.Join(f.entry.Text, "\n"))
-		if later && f.general() || text == "" || said[text] { // a poll is written once
+	for _, sent := range requests {
+		f, entry := sent.fact, sent.fact.entry
+		if ignore.response(sent) {
+			entry.Text = entry.Text[:min(responseStart(entry.Text)+1, len(entry.Text))]
+		} else if sent.isVersion() {
+			entry.Text = maskBuildInfo(entry.Text)
+		}
+		text := new(Names).Replace(strings.Join(entry.Text, "\n"))
+		if later && f.general() || text == "" || sent.superseded || said[text] && !sent.isWrite() {
 			continue
 		}
 		said[text] = true
-		f.entry.Then = len(r.Requests) > 0 && f.Began.After(last) && !f.general()
-		r.Requests = append(r.Requests, f.entry)
+		entry.Then = len(r.Requests) > 0 && f.Began.After(last) && !f.general()
+		r.Requests = append(r.Requests, entry)
 		if f.Ended.After(last) && !f.stays() {
 			last = f.Ended
 		}
 	}
-	r.Output = s.printed(output)
+	r.Output = stableOutput(slices.DeleteFunc(s.printed(output), ignore.output), requests)
 	return r
 }
 
@@ -97,19 +127,18 @@ func (s *Screen) printed(output string) []string {
 }
 
 // name puts names for what differs from run to run into recordings.
-func (n *Names) name(recordings ...*Recording) {
-	var texts []*[]string
+func (n *Names) name(in style, recordings ...*Recording) {
 	for _, r := range recordings {
-		for i := range r.Requests {
-			texts = append(texts, &r.Requests[i].Text)
+		for _, e := range r.Requests {
+			n.Learn(strings.Join(e.Text, "\n"))
 		}
-		texts = append(texts, &r.Output)
+		n.Learn(strings.Join(r.Output, "\n"))
 	}
-	for _, text := range texts {
-		n.Learn(strings.Join(*text, "\n"))
-	}
-	for _, text := range texts {
-		*text = n.lines(*text)
+	for _, r := range recordings {
+		for i, e := range r.Requests {
+			r.Requests[i].Text = n.exchange(e.Text, in)
+		}
+		r.Output = escapeOutput(n.lines(r.Output))
 	}
 }
 
@@ -127,7 +156,11 @@ var plainWord = regexp.MustCompile(`^[\w@%+=:,./{}-]+$`)
 func commandLine(words []string) string {
 	words = slices.Clone(words)
 	for i, word := range words {
-		if quoted, err := syntax.Quote(word, syntax.LangPOSIX); err == nil && !plainWord.MatchString(word) {
+		quoted, err := syntax.Quote(word, syntax.LangPOSIX)
+		if err != nil { // it rejects a tab, which is literal between single quotes
+			quoted = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+		}
+		if !plainWord.MatchString(word) {
 			words[i] = quoted
 		}
 	}

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"kuberow/walkthrough/internal/program"
 	"kuberow/walkthrough/ripple"
 )
 
@@ -23,6 +25,7 @@ type Replay struct {
 	Config *clientcmdapi.Config // of the server
 	Env    []string
 	Update bool // write what the commands do now
+	Strict bool // reject unrecorded writes and added fields even in a recording of format 1
 	Out    io.Writer
 	// Settled waits until a server has done all that the commands so far began; nil for a server that cannot say so.
 	Settled func(context.Context) error
@@ -31,23 +34,29 @@ type Replay struct {
 	shell   Shell
 	temp    string
 	masks   masks
-	names   *Names // of this run
 	compare *comparison
 	fresh   map[*Step]*Recording
+	changed map[*Step]bool
 }
 
 // patienceOfStep bounds one command, and the wait for a "!" command to succeed.
 const patienceOfStep = 5 * time.Minute
 
+// expectation matches a line that states what a command does.
+var expectation = regexp.MustCompile(`(?m)^([>|?]|ignore) `)
+
 // File replays a file. same is false when something differs; then it has been printed.
 func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
-	archive, err := txtar.ParseFile(path)
+	// Each file starts with fresh state.
+	p = &Replay{Config: p.Config, Env: slices.Clone(p.Env), Update: p.Update, Strict: p.Strict, Out: p.Out, Settled: p.Settled}
+	d, err := readDocument(path)
+	if err == nil && p.Update {
+		err = checkWritable(path)
+	}
 	if err != nil {
-		return false, fmt.Errorf("read what was recorded: %w", err)
+		return false, err
 	}
-	if p.file, err = Parse(string(archive.Comment)); err != nil {
-		return false, fmt.Errorf("%s: %w", path, err)
-	}
+	p.file = d.file
 	if p.file.Commands() == 0 {
 		return false, fmt.Errorf("%s has no command: record one with kuberow wire --record %s -- COMMAND", path, path)
 	}
@@ -56,9 +65,9 @@ func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 	}
 	defer os.RemoveAll(p.temp)
 	p.shell.Dir = filepath.Dir(path)
-	if len(archive.Files) > 0 {
+	if len(d.archive.Files) > 0 {
 		p.shell.Dir = filepath.Join(p.temp, "files")
-		if err := WriteFiles(p.shell.Dir, archive.Files); err != nil {
+		if err := WriteFiles(p.shell.Dir, d.archive.Files); err != nil {
 			return false, err
 		}
 	}
@@ -71,19 +80,29 @@ func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	p.compare, p.names, p.fresh = &comparison{names: binding{now: map[string]string{}}}, NewNames(""), map[*Step]*Recording{}
+	// The recordings of other kubectl versions are not rewritten, so a file that has any keeps its format.
+	upgrade := p.Update && p.file.format < strictFormat && slices.Equal(p.file.versions(), []string{version})
+	if upgrade {
+		p.file.format = strictFormat
+	}
+	p.compare, p.fresh, p.changed = newComparison(), map[*Step]*Recording{}, map[*Step]bool{}
 	for _, step := range p.file.Steps {
 		if err := p.step(ctx, step, version); err != nil {
 			return false, err
 		}
 	}
 	if p.Update {
-		return true, p.write(path, archive, version)
+		if err = p.write(d, version); err == nil && upgrade {
+			fmt.Fprintf(p.Out, "It now has format %d: unrecorded writes and added fields fail the replay.\n", strictFormat)
+		}
+		return err == nil, err
 	}
-	if p.compare.total == 0 && !strings.Contains("\n"+string(archive.Comment), "\n| ") {
+	if !expectation.Match(d.archive.Comment) {
 		return false, fmt.Errorf("%s has commands, and says nothing of what they do: kuberow replay --update %s writes it", path, path)
 	}
-	if same = len(p.compare.differences) == 0; same {
+	if same = len(p.compare.differences) == 0; same && p.compare.total == 1 {
+		fmt.Fprintln(p.Out, "The 1 request is as recorded.")
+	} else if same {
 		fmt.Fprintf(p.Out, "All %s are as recorded.\n", ripple.Count(p.compare.total, "request"))
 	} else {
 		p.compare.print(filepath.Base(path), p.Out)
@@ -93,9 +112,9 @@ func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 
 // ownKubectl puts this program on the PATH of the commands under the name kubectl, by which it is that.
 func (p *Replay) ownKubectl() error {
-	program, err := os.Executable()
+	self, err := os.Executable()
 	if err == nil {
-		err = os.Symlink(program, filepath.Join(p.temp, "kubectl"))
+		err = program.Link(self, program.Path(p.temp, "kubectl"))
 	}
 	if err != nil {
 		return fmt.Errorf("there is no kubectl on PATH, and none can be put there: %w", err)
@@ -108,7 +127,7 @@ func (p *Replay) ownKubectl() error {
 func WriteFiles(dir string, files []txtar.File) error {
 	for _, f := range files {
 		if !filepath.IsLocal(f.Name) {
-			return fmt.Errorf("the input file %s is not inside of the directory", f.Name)
+			return fmt.Errorf("the input file %q is not inside of the directory", f.Name)
 		}
 		path := filepath.Join(dir, f.Name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
@@ -147,7 +166,7 @@ func (p *Replay) step(ctx context.Context, step *Step, version string) error {
 	defer cancel()
 	command := madeUp.ReplaceAllString(step.Command, "made-up-secret-$1")
 	screen := NewScreen(io.Discard, strings.Fields(command))
-	screen.keep, screen.teller.masks = true, &p.masks
+	screen.keep, screen.inFile, screen.teller.masks = true, p.file.style(), &p.masks
 	p.masks.learnCommand(screen.Command)
 	proxy, err := Open(p.Config, screen)
 	if err != nil {
@@ -173,17 +192,41 @@ func (p *Replay) step(ctx context.Context, step *Step, version string) error {
 		}
 	}
 	proxy.Close() // so that all is told
-	recorded := step.Recordings[version]
-	if p.Update {
-		p.fresh[step] = screen.recording(output, exit, len(p.fresh) > 0)
-	} else if recorded != nil {
-		p.compare.hold(recorded, step.Line, screen.run(p.names, output, exit))
+	m := matcher{strict: p.Strict || screen.inFile.strict, ignore: slices.Concat(p.file.ignore, step.ignore)}
+	recorded, before := step.Recordings[version], len(p.compare.differences)
+	if recorded == nil && !m.strict && !p.Update {
+		return nil
+	}
+	recorded = cmp.Or(recorded, &Recording{})
+	now := screen.run(p.compare.values, m, output, exit)
+	p.compare.hold(m, recorded, step.Line, now)
+	if !p.Update {
+		return nil
+	}
+	if err := now.setupError(recorded); err != nil {
+		return fmt.Errorf("the recording was not updated because %q could not run: %w", step.Command, err)
+	}
+	p.fresh[step] = screen.recording(m.ignore, output, exit, len(p.fresh) > 0)
+	p.changed[step] = len(p.compare.differences) > before
+	return nil
+}
+
+// setupError reports a missing program or an unreachable server. Such a run must not replace a good recording.
+func (r *run) setupError(recorded *Recording) error {
+	const notExecutable, notFound = 126, 127 // exit statuses of sh
+	if r.exit != recorded.Exit && (r.exit == notExecutable || r.exit == notFound) {
+		return fmt.Errorf("exit status %d: %s", r.exit, strings.Join(r.output, "\n"))
+	}
+	for _, s := range r.requests {
+		if s.fact.Err != nil && !s.superseded {
+			return s.fact.Err
+		}
 	}
 	return nil
 }
 
 // write puts what the commands did now into the file.
-func (p *Replay) write(path string, archive *txtar.Archive, version string) error {
+func (p *Replay) write(d *document, version string) error {
 	var fresh []*Recording
 	for i, step := range p.file.Steps {
 		if r := p.fresh[step]; r != nil {
@@ -193,14 +236,16 @@ func (p *Replay) write(path string, archive *txtar.Archive, version string) erro
 			step.Prose = slices.Concat([]string{""}, step.Prose)
 		}
 	}
-	NewNames("").name(fresh...)
+	NewNames("").name(p.file.style(), fresh...)
 	for step, r := range p.fresh {
 		p.file.Set(step, version, r)
+		if p.changed[step] { // Set overlooks a change in the order or number of requests
+			step.Recordings[version] = r
+		}
 	}
-	archive.Comment = []byte(p.file.String())
-	if err := os.WriteFile(path, txtar.Format(archive), 0o644); err != nil {
-		return fmt.Errorf("write what was recorded: %w", err)
+	if err := d.save(); err != nil {
+		return err
 	}
-	fmt.Fprintf(p.Out, "%s has what %d commands did now: read git diff %s\n", path, len(fresh), path)
+	fmt.Fprintf(p.Out, "%s has what %d commands did now: read git diff %s\n", d.path, len(fresh), d.path)
 	return nil
 }

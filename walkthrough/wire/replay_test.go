@@ -47,17 +47,17 @@ func TestAChangedClientIsNamedByOneLineAndOneField(t *testing.T) {
 	}
 	for bug, want := range map[string]string{
 		"": "All 4 requests are as recorded.\n",
-		"PORT=8080": `keeper.txt:10: POST /api/v1/namespaces/default/services
+		"PORT=8080": `keeper.txt:11: POST /api/v1/namespaces/default/services
     spec.ports[0].port: recorded 80, now 8080
 3 of 4 requests are as recorded. If the new ones are right, add --update.
 `,
-		"FORGET=1": `keeper.txt:37: PATCH /api/v1/namespaces/default/configmaps/web
-    is in the file, and was not sent.
+		"FORGET=1": `keeper.txt:38: PATCH /api/v1/namespaces/default/configmaps/web
+    was recorded but not sent.
 3 of 4 requests are as recorded. If the new ones are right, add --update.
 `,
-		"ORDER=1": `keeper.txt:24: POST /api/v1/namespaces/default/configmaps
-    now comes before line 10, POST /api/v1/namespaces/default/services.
-    If that does not matter, delete the empty line between them (23).
+		"ORDER=1": `keeper.txt:25: POST /api/v1/namespaces/default/configmaps
+    now comes before line 11, POST /api/v1/namespaces/default/services.
+    To allow that, delete the empty line between them (24) or add "ignore order".
 3 of 4 requests are as recorded. If the new ones are right, add --update.
 `,
 	} {

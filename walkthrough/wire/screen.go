@@ -27,6 +27,7 @@ type Screen struct {
 	mu       sync.Mutex
 	teller   *teller
 	keep     bool      // all exchanges, for a File
+	inFile   style     // of that File
 	facts    []*fact   // of the last exchanges, for the last lines
 	count    int       // of all exchanges
 	began    time.Time // the first one
@@ -94,8 +95,8 @@ func (s *Screen) Event(e *Exchange, event Event) {
 	event.Object = s.teller.masks.learn(event.Object, e.secret())
 	s.leave(s.Shared)
 	s.print(s.teller.event(e, event, s.style()).Lines(s.style()))
-	if s.keep {
-		f.entry.Text = append(f.entry.Text, s.teller.event(e, event, inFile).Lines(inFile)...)
+	if s.keep && !s.inFile.strict { // which events arrive before the client exits depends on timing
+		f.entry.Text = append(f.entry.Text, s.teller.event(e, event, s.inFile).Lines(s.inFile)...)
 	}
 	s.teller.seen.note(event.Object)
 }
@@ -133,7 +134,7 @@ func (s *Screen) tell(e *Exchange, printed bool) {
 	s.print(b.Lines(s.style()))
 	f.kind, f.sent = text(r.answered, "kind"), text(r.asked, "metadata", "resourceVersion")
 	if s.keep {
-		f.answered, f.entry = r.answered, Entry{Text: s.teller.tell(r, inFile).Lines(inFile)}
+		f.answered, f.entry = r.answered, Entry{Text: s.teller.tell(r, s.inFile).Lines(s.inFile)}
 	}
 	s.teller.seen.note(r.answered)
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"os/exec"
 	"time"
+
+	"kuberow/walkthrough/internal/escape"
 )
 
 // Shell runs the command lines of a File.
@@ -49,7 +51,7 @@ func (s *Shell) Until(ctx context.Context, command string) error {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
-			return fmt.Errorf("wait for %q: still not so (exit status %d): %w\n%s", command, exit, errors.Join(err, ctx.Err()), last)
+			return fmt.Errorf("wait for %q: still not so (exit status %d): %w\n%s", command, exit, errors.Join(err, ctx.Err()), escape.Text(last))
 		}
 	}
 }

@@ -46,7 +46,7 @@ func (s *Screen) Summary() {
 	width := s.style().width
 	for i, sentence := range s.sentences() {
 		if sentence != "" {
-			text := screen.Wrap(sentence, "", width)
+			text := screen.Wrap(screen.Plain(sentence), "", width)
 			if i == 0 && s.Screen.Color {
 				text = "\x1b[1m" + text + "\x1b[0m"
 			}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -94,9 +95,12 @@ func (t *tap) unpackSent() {
 func (t *tap) fail(w http.ResponseWriter, err error) {
 	t.exchange.Err = err
 	status := apierrors.NewServiceUnavailable(fmt.Sprintf("kuberow wire: %v", err)).Status()
+	if tooLarge := new(http.MaxBytesError); errors.As(err, &tooLarge) {
+		status = apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("kuberow wire: limit is %d", tooLarge.Limit)).Status()
+	}
 	status.Kind, status.APIVersion = "Status", "v1"
 	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(http.StatusServiceUnavailable)
+	w.WriteHeader(int(status.Code))
 	json.NewEncoder(w).Encode(status)
 }
 

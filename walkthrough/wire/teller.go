@@ -79,19 +79,26 @@ func (t *teller) said(r *reading, s style) (lines []string) {
 	if s.bytes != "" && mediaType(r.Sent.Header) == protobufType {
 		return append(lines, layersOf(r.Sent.Body, s.bytes, t.masks).lines...)
 	}
-	switch o := r.asked.(type) {
+	asked := r.asked
+	if asked != nil && r.Method == http.MethodPatch && (s.strict || !s.file) {
+		asked = withExplicitNulls(asked)
+	}
+	switch o := asked.(type) {
 	case object:
 		if title := strings.TrimSpace(text(o, "kind") + " " + text(o, "metadata", "name")); title != "" {
 			lines = append(lines, title)
 		}
-		return append(lines, foldObject(body(o, s), s.width-len(indent), s.whole)...)
+		return append(lines, foldObject(body(o, s), s.width-len(indent), s.whole || s.strict)...)
 	case []any: // a JSON patch
 		for _, operation := range o {
 			if value := items(operation, "value"); !s.whole && text(operation, "path") == "/metadata/managedFields" {
+				if s.file && !s.strict { // format 1 always has a count of 0
+					value = nil
+				}
 				operation.(object)["value"] = ripple.Count(len(value), "manager")
 			}
 		}
-		return append(lines, foldList(o, s.width-len(indent), s.whole)...)
+		return append(lines, foldList(o, s.width-len(indent), s.whole || s.strict)...)
 	}
 	if r.Sent.Size > 0 && r.Status != http.StatusSwitchingProtocols {
 		lines = append(lines, bytesOf(r.Sent.Size)+" that are no object")

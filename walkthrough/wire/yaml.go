@@ -89,8 +89,13 @@ func (f *folded) list(l []any, indent string) {
 		from := len(f.lines)
 		if o, ok := v.(object); ok && len(o) > 0 {
 			f.object(o, indent+"  ")
-		} else {
-			f.lines = append(f.lines, indent+"  "+screen.Cut(flow(v), f.width-len(indent)-2))
+		}
+		if len(f.lines) == from { // not an object, or one with only null fields
+			value := flow(v)
+			if !f.whole {
+				value = screen.Cut(value, f.width-len(indent)-2)
+			}
+			f.lines = append(f.lines, indent+"  "+value)
 		}
 		f.lines[from] = indent + "- " + f.lines[from][len(indent)+2:]
 	}
