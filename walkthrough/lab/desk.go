@@ -2,11 +2,12 @@ package lab
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
+	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/play"
 )
 
@@ -28,14 +29,14 @@ func (a *attempt) begin(ctx context.Context, d *play.Desk) error {
 // typeAll types line after line, with the student's names in them. One that begins with ! must fail, as in a shell.
 func (a *attempt) typeAll(ctx context.Context, d *play.Desk, lines []string, by Typing) error {
 	for _, line := range lines {
-		line = a.names.Replace(line)
+		line = a.names.ReplaceContext(ctx, line)
 		if err := a.names.Err(); err != nil {
 			return err
 		}
 		line, fails := strings.CutPrefix(line, "! ")
 		err := by(ctx, d, line)
 		if fails && err == nil {
-			err = fmt.Errorf("%s\ndid not fail", line)
+			err = fmt.Errorf("%s\ndid not fail", escape.Text(line))
 		} else if fails {
 			err = ctx.Err()
 		}
@@ -50,20 +51,20 @@ func (a *attempt) typeAll(ctx context.Context, d *play.Desk, lines []string, by 
 func typeLine(ctx context.Context, d *play.Desk, line string) error {
 	output, status, err := d.Type(ctx, line)
 	if err == nil && status != 0 {
-		err = fmt.Errorf("%s\n%s", line, output)
+		err = errors.New(escape.Text(line + "\n" + output))
 	}
 	return err
 }
 
 // within does something while files of the lab lie on the desk, with the student's names in them.
-func (a *attempt) within(d *play.Desk, pattern string, do func() error) error {
+func (a *attempt) within(d *play.Desk, pattern string, do func() error) (err error) {
 	for name, text := range a.files {
 		if ok, _ := filepath.Match(pattern, name); ok {
-			path := filepath.Join(d.Dir(), filepath.Base(name))
-			if err := os.WriteFile(path, []byte(a.names.Replace(string(text))), 0o600); err != nil {
-				return fmt.Errorf("write a file of the lab: %w", err)
+			restore, failed := borrowPath(filepath.Join(d.Dir(), filepath.Base(name)), a.names.Replace(string(text)))
+			if failed != nil {
+				return fmt.Errorf("write lab file: %w", failed)
 			}
-			defer os.Remove(path)
+			defer func() { err = errors.Join(err, restore()) }()
 		}
 	}
 	return do()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/sqlquery"
 	"kuberow/walkthrough/screen"
 )
 
@@ -49,10 +50,11 @@ type Handin struct {
 }
 
 const (
-	maxMemory  = 1 << 30
-	outOfRoom  = 3 // the exit status when that is not enough
-	maxSaid    = 300
-	unanswered = "the checker failed: "
+	maxMemory   = 1 << 30
+	outOfRoom   = 3 // the exit status when that is not enough
+	maxCriteria = 10_000
+	maxSaid     = 300
+	unanswered  = "the checker failed: "
 )
 
 // Judge does the task of one process.
@@ -183,7 +185,14 @@ func (a *attempt) grade(ctx context.Context, db *sqlx.DB) ([]Result, error) {
 		Passed     *bool
 		Seen, Hint *string
 	}
-	if err := db.SelectContext(ctx, &rows, a.names.Replace(query)); err != nil {
+	err = sqlquery.Read(ctx, db.DB, a.names.Replace(query), sqlquery.Limits{Rows: maxCriteria + 1}, func(result *sql.Rows) error {
+		rows = nil // the last statement with a result counts
+		return sqlx.StructScan(result, &rows)
+	})
+	if err == nil && len(rows) > maxCriteria {
+		err = fmt.Errorf("grade.sql returns more than %d rows", maxCriteria)
+	}
+	if err != nil {
 		if column, ok := strings.CutPrefix(err.Error(), "missing destination name "); ok { // sqlx's words, for programmers
 			column, _, _ = strings.Cut(column, " in ")
 			err = fmt.Errorf("grade.sql has a column %s, and its columns are criterion, points, passed, seen and hint", column)

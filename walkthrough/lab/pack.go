@@ -52,5 +52,8 @@ func (l *Lab) Pack() (name string, err error) {
 		}
 	}
 	add("lab.yaml", spec)
-	return name, errors.Join(err, z.Close(), f.Close())
+	if err := errors.Join(err, z.Close(), f.Close()); err != nil {
+		return "", fmt.Errorf("write %s: %w", name, errors.Join(err, os.Remove(name)))
+	}
+	return name, nil
 }

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/screen"
 )
 
@@ -210,9 +211,13 @@ func (c *Class) CSV(out io.Writer) error {
 
 // JSON prints all that is known.
 func (c *Class) JSON(out io.Writer) error {
-	e := json.NewEncoder(out)
-	e.SetIndent("", "  ")
-	return e.Encode(c)
+	text, err := json.MarshalIndent(c, "", "  ")
+	if err != nil {
+		return err
+	}
+	// encoding/json leaves DEL and the C1 controls as they are. Go's escapes for the latter are also valid JSON.
+	_, err = fmt.Fprintln(out, escape.Text(strings.ReplaceAll(string(text), "\x7f", `\u007f`)))
+	return err
 }
 
 func plain(text string, width int) string { return screen.Cut(screen.Plain(text), width) }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	gopath "path"
 	"path/filepath"
@@ -18,6 +19,8 @@ import (
 	"github.com/go-git/go-git/v5/storage/memory"
 	"sigs.k8s.io/yaml"
 
+	"kuberow/internal/textfile"
+	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/labs"
 	"kuberow/walkthrough/play"
 )
@@ -54,7 +57,7 @@ const (
 // Open reads a lab: one that kuberow brings along, by its name, else a folder or the URL of a repository.
 func Open(ctx context.Context, from string) (*Lab, error) {
 	if builtin, err := fs.Sub(labs.Files, from); err == nil && fs.ValidPath(from) && from != "." {
-		if l, err := read(from, builtin); err == nil {
+		if l, err := read(from, builtin, false); err == nil {
 			return l, nil
 		}
 	}
@@ -66,7 +69,7 @@ func Open(ctx context.Context, from string) (*Lab, error) {
 		if err != nil {
 			return nil, fmt.Errorf("find the folder %s: %w", from, err)
 		}
-		return read(filepath.Base(folder), os.DirFS(folder))
+		return read(filepath.Base(folder), os.DirFS(folder), false)
 	}
 	if strings.Contains(from, "://") || strings.HasPrefix(from, "git@") || strings.HasSuffix(from, ".git") {
 		return clone(ctx, from)
@@ -106,7 +109,7 @@ func (l *Lab) title() (title, about string) {
 	return strings.TrimPrefix(lines[0], "# "), lines[1]
 }
 
-func read(name string, folder fs.FS) (*Lab, error) {
+func read(name string, folder fs.FS, zipped bool) (*Lab, error) {
 	l := &Lab{Name: name, files: map[string][]byte{}}
 	err := fs.WalkDir(folder, ".", func(file string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() && strings.HasPrefix(d.Name(), ".") && file != "." {
@@ -125,7 +128,7 @@ func read(name string, folder fs.FS) (*Lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the lab %s: %w", name, err)
 	}
-	return l, l.parse()
+	return l, l.load(zipped && l.files["grade.sql"] == nil)
 }
 
 // unzip reads a zip file, in which the lab may be a folder.
@@ -141,9 +144,9 @@ func unzip(path string) (*Lab, error) {
 		if err != nil {
 			return nil, fmt.Errorf("open the lab %s: %w", path, err)
 		}
-		return read(gopath.Dir(inner[0]), folder)
+		return read(gopath.Dir(inner[0]), folder, true)
 	}
-	return read(name, z)
+	return read(name, z, true)
 }
 
 // clone reads the newest commit of a repository, which never touches the disk.
@@ -180,7 +183,7 @@ func clone(ctx context.Context, url string) (*Lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", doing, err)
 	}
-	return l, l.parse()
+	return l, l.load(false)
 }
 
 // add takes a file, as long as the lab is no larger than one can be.
@@ -196,8 +199,32 @@ func (l *Lab) add(name string, r io.Reader) error {
 	if size > maxBytes || len(l.files) == maxFiles {
 		return fmt.Errorf("it has more than %d files or %d MB: is it the folder of a lab?", maxFiles, maxBytes>>20)
 	}
-	l.files[name] = []byte(strings.ReplaceAll(string(text), "\r\n", "\n"))
+	l.files[name] = text
 	return nil
+}
+
+// textFiles must be text. Other files, such as images, need not be.
+var textFiles = []string{"task.md", "lab.yaml", "setup.txt", "setup.yaml", "grade.sql"}
+
+// load decodes and parses the files. Earlier releases packed labs in any encoding, and a student
+// cannot repair one, so in a packed lab a file that cannot be decoded is used as it is.
+func (l *Lab) load(packed bool) error {
+	if escape.Text(l.Name) != l.Name {
+		return fmt.Errorf("invalid lab name %q: it contains a control character", l.Name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(l.files)) {
+		text, err := textfile.Decode(l.Name+"/"+name, l.files[name])
+		switch {
+		case err != nil && !packed && slices.Contains(textFiles, name):
+			return err
+		case err != nil:
+			continue
+		case name == "task.md" || name == "setup.txt":
+			text = textfile.TrimLines(text)
+		}
+		l.files[name] = append([]byte{}, text...) // nil means that the file is missing
+	}
+	return l.parse()
 }
 
 func (l *Lab) parse() error {

@@ -9,9 +9,10 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"sync"
 
-	"kuberow/internal/datadir"
 	"kuberow/sqlstore"
+	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/play"
 	"kuberow/walkthrough/screen"
 )
@@ -24,6 +25,9 @@ var aside = regexp.MustCompile(`(?m)^>.*\n\n?`)
 
 // Work opens the terminal of a student, and returns when it has ended.
 func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io.Writer) (err error) {
+	if err := CheckStudent(student); err != nil {
+		return err
+	}
 	ctx, done := play.Attended(ctx)
 	defer done()
 	dir := l.Name + "-" + student
@@ -35,23 +39,31 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, d.Close()) }() // that of the last reset
-	task := l.attempt(student, d.Database()).names.Replace(string(l.files["task.md"]))
-	if err := os.WriteFile(filepath.Join(d.Dir(), "task.md"), []byte(task), 0o600); err != nil {
+	var resetting sync.Mutex // guards d: a reset runs to its end even if the student interrupts the command
+	defer func() {
+		resetting.Lock()
+		defer resetting.Unlock()
+		err = errors.Join(err, d.Close())
+	}()
+	task := l.attempt(student, d.Database()).names.ReplaceContext(ctx, escape.Text(string(l.files["task.md"])))
+	taskFile, err := writeTask(d.Dir(), task)
+	if err != nil {
 		return fmt.Errorf("write the task: %w", err)
 	}
-	fmt.Fprintf(out, "\n%s", on.Markdown(aside.ReplaceAllString(task, "")+"\n\nThis text is also in `"+filepath.ToSlash(filepath.Join(dir, "task.md"))+
+	fmt.Fprintf(out, "\n%s", on.Markdown(aside.ReplaceAllString(task, "")+"\n\nThis text is also in `"+filepath.ToSlash(filepath.Join(dir, taskFile))+
 		"`. `exit` closes this terminal; the line that opened it does so again, and all is as you left it."))
-	return d.Terminal(ctx, play.Terminal{Prompt: l.Name, Heard: func(ctx context.Context, words []string, status int) string {
+	return d.Terminal(ctx, play.Terminal{Prompt: l.Name, Heard: func(_ context.Context, words []string, status int) string {
 		if status != 0 || !slices.Equal(words, ResetCommand) {
 			return ""
 		}
+		resetting.Lock()
+		defer resetting.Unlock()
 		again, err := l.reset(ctx, d, student)
 		if err != nil {
 			return fmt.Sprintf("kuberow: %v\nClose this terminal, and start the lab again.\n", err)
 		}
 		d = again
-		return "All is as it was when you began. What you had lies in " + filepath.Join(".kuberow", before) + ", until the next reset.\n"
+		return "All is as it was when you began. What you had lies in " + filepath.Join(".kuberow", before) + ".\n"
 	}})
 }
 
@@ -63,8 +75,10 @@ func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error
 	if err := CheckStudent(student); err != nil {
 		return nil, err
 	}
-	_, err := os.Stat(filepath.Join(datadir.FirstDir(filepath.Join(dir, ".kuberow")), "cluster.db"))
-	old := dir != "" && err == nil
+	old, err := claimFolder(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
 	d, err := play.Open(ctx, play.Options{Dir: dir, Members: l.Members})
 	if locked := new(sqlstore.Error); errors.As(err, &locked) && locked.Code == sqlstore.CodeLocked {
 		return nil, fmt.Errorf("this lab is open in another terminal. To work in two, go to the folder %s here: kuberow kubectl get pods, say, means the same cluster there", dir)
@@ -77,7 +91,7 @@ func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error
 	case err != nil:
 		return nil, errors.Join(err, d.Close())
 	case whose != nil && (whose.Lab != l.Name || whose.Student != student):
-		return nil, errors.Join(fmt.Errorf("%s has the lab %s of %s: go to another folder", dir, whose.Lab, whose.Student), d.Close())
+		return nil, errors.Join(fmt.Errorf("%s has the lab %s of %s: go to another folder", dir, screen.Plain(whose.Lab), screen.Plain(whose.Student)), d.Close())
 	case whose != nil:
 		return d, nil
 	case old: // its start was cut short
@@ -97,18 +111,7 @@ func (l *Lab) reset(ctx context.Context, d *play.Desk, student string) (*play.De
 	if err := d.Close(); err != nil {
 		return nil, err
 	}
-	data := filepath.Join(d.Dir(), ".kuberow")
-	aside := filepath.Join(data, before)
-	entries, err := os.ReadDir(data)
-	if err == nil {
-		err = errors.Join(os.RemoveAll(aside), os.Mkdir(aside, 0o700))
-	}
-	for _, e := range entries {
-		if err == nil && !slices.Contains([]string{before, "bin", "shell"}, e.Name()) {
-			err = os.Rename(filepath.Join(data, e.Name()), filepath.Join(aside, e.Name()))
-		}
-	}
-	if err != nil {
+	if err := archiveCluster(filepath.Join(d.Dir(), ".kuberow")); err != nil {
 		return nil, fmt.Errorf("put the old cluster aside: %w", err)
 	}
 	return l.Begin(ctx, student, d.Dir())

@@ -4,10 +4,7 @@ import (
 	"bufio"
 	"compress/gzip"
 	"context"
-	"crypto/hmac"
 	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,13 +12,14 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/jmoiron/sqlx"
-	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/kubernetes/scheme"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/redact"
 )
 
 // A hand-in is the history of a cluster as rows: in gzip, one line of JSON for each, ["kv",[7,8,0,"/registry/..."]]. There is no schema in
@@ -41,8 +39,6 @@ const (
 	valueColumn   = 7
 	managedColumn = 8
 )
-
-const secrets = "/registry/secrets/"
 
 // patience is for a cluster that never settles: a busy machine needs many seconds for what one line causes.
 const patience = time.Minute
@@ -75,6 +71,9 @@ func HandIn(ctx context.Context, dir string, settled func(ctx context.Context, r
 	if whose == nil {
 		return "", 0, notHere
 	}
+	if err := CheckStudent(whose.Student); err != nil { // it becomes a file name
+		return "", 0, err
+	}
 	if whose.Forgotten {
 		return "", 0, errors.New("the history since the lab began was compacted, and a lab is graded by its history: begin anew with kuberow lab reset")
 	}
@@ -104,11 +103,14 @@ func HandIn(ctx context.Context, dir string, settled func(ctx context.Context, r
 
 // SubmitTo writes the file that a student hands in; it is there whole, or as it was.
 func SubmitTo(ctx context.Context, members []*sqlx.DB, path string) error {
+	if err := checkReplaceable(path); err != nil {
+		return err
+	}
 	f, err := os.CreateTemp(filepath.Dir(path), ".handin-")
 	if err != nil {
 		return fmt.Errorf("make the file to hand in: %w", err)
 	}
-	err = errors.Join(Submit(ctx, members, f), f.Close())
+	err = errors.Join(Submit(ctx, members, f), f.Sync(), f.Close())
 	if err == nil {
 		err = os.Rename(f.Name(), path)
 	}
@@ -174,6 +176,10 @@ func writeRows(ctx context.Context, db sqlx.QueryerContext, table string, salt [
 		return err
 	}
 	defer rows.Close()
+	columns, err := rows.Columns()
+	if err != nil {
+		return err
+	}
 	for rows.Next() {
 		row, err := rows.SliceScan()
 		if err != nil {
@@ -183,12 +189,15 @@ func writeRows(ctx context.Context, db sqlx.QueryerContext, table string, salt [
 			if bytes, ok := cell.([]byte); ok {
 				row[i] = string(bytes)
 			}
+			if command, ok := row[i].(string); ok && columns[i] == "command" {
+				row[i] = redact.Command(command)
+			}
 		}
 		if table == overwritten {
 			row[0] = nil // each member counts its own
 		}
-		if table == "kv" && strings.HasPrefix(row[keyColumn].(string), secrets) && row[valueColumn] != nil {
-			if row[valueColumn], err = hashed(row[valueColumn].(string), salt); err != nil {
+		if table == "kv" && row[valueColumn] != nil {
+			if row[valueColumn], err = hashed(row[keyColumn].(string), row[valueColumn].(string), salt); err != nil {
 				return err
 			}
 		}
@@ -199,18 +208,20 @@ func writeRows(ctx context.Context, db sqlx.QueryerContext, table string, salt [
 	return rows.Err()
 }
 
-// hashed is a Secret without what is secret in it; kubectl apply leaves a copy in an annotation.
-func hashed(value string, salt []byte) (string, error) {
-	var s corev1.Secret
-	if err := json.Unmarshal([]byte(value), &s); err != nil {
-		return "", fmt.Errorf("read a Secret: %w", err)
+// hashed replaces the Secret values in a stored object with hashes. The grader accepts an object only in the
+// API server's own encoding, so a changed one is encoded again through its Go type.
+func hashed(key, value string, salt []byte) (string, error) {
+	text := redact.Hashed(key, []byte(value), salt)
+	if string(text) == value {
+		return value, nil
 	}
-	for key, data := range s.Data {
-		hash := hmac.New(sha256.New, salt)
-		hash.Write(data)
-		s.Data[key] = []byte(hex.EncodeToString(hash.Sum(nil)))
+	typed, _, err := scheme.Codecs.UniversalDeserializer().Decode(text, nil, nil)
+	if runtime.IsNotRegisteredError(err) {
+		return string(text), nil
 	}
-	delete(s.Annotations, corev1.LastAppliedConfigAnnotation)
-	text, err := json.Marshal(&s)
+	if err != nil {
+		return "", fmt.Errorf("hash the Secret values in %q: %w", key, err)
+	}
+	text, err = json.Marshal(typed)
 	return string(text), err
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kuberow/internal/datadir"
+	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/play"
 )
 
@@ -98,7 +99,7 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 		fmt.Fprintf(out, "\n%s\n", a.kind)
 		class.Handins[i].One(out)
 		for _, problem := range problems(&class.Handins[i], a.red) {
-			fmt.Fprintf(out, "NOT AS IT MUST BE: %s\n", problem)
+			fmt.Fprintf(out, "NOT AS IT MUST BE: %s\n", escape.Text(problem))
 			bad = true
 		}
 	}
@@ -122,6 +123,8 @@ func (l *Lab) tryStart(ctx context.Context, student, dir string) (early []string
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
 	results, err := l.attempt(student).grade(ctx, d.Database())
 	for _, r := range results {
 		if r.Passed {
