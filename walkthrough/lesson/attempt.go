@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 
+	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/play"
 	"kuberow/walkthrough/ripple"
 	"kuberow/walkthrough/screen"
@@ -23,6 +25,8 @@ type Attempt struct {
 	names *play.Chosen
 	on    screen.Screen
 	guess string
+
+	unpacked map[string]string // the lesson's files as they were written to the student's directory
 
 	whenSolved func() string // gives the last words; nil for none
 
@@ -47,9 +51,9 @@ func (l *Lesson) Start(ctx context.Context, seed string, on screen.Screen) (*Att
 	}
 	for _, entry := range l.Setup {
 		for _, line := range lines(entry) {
-			output, status, err := desk.Type(ctx, a.names.Replace(line))
+			output, status, err := desk.Type(ctx, a.names.ReplaceContext(ctx, line))
 			if err == nil && status != 0 {
-				err = errors.New(output)
+				err = errors.New(escape.Text(output))
 			}
 			if err != nil {
 				return nil, errors.Join(fmt.Errorf("set lesson %d up: %s: %w", l.Number, line, err), desk.Close())
@@ -62,12 +66,37 @@ func (l *Lesson) Start(ctx context.Context, seed string, on screen.Screen) (*Att
 // unpack puts the lesson's files into the student's directory.
 func (a *Attempt) unpack() error {
 	chosen := a.names.On() // what is asked of the cluster is not there yet
+	a.unpacked = map[string]string{}
 	for name, text := range a.files {
-		if err := os.WriteFile(filepath.Join(a.Desk.Dir(), chosen.Replace(name)), []byte(chosen.Replace(text)), 0o600); err != nil {
+		name, text = chosen.Replace(name), chosen.Replace(text)
+		if !filepath.IsLocal(name) {
+			return fmt.Errorf("lesson file %q is outside the lesson's directory", name)
+		}
+		a.unpacked[name] = text
+		if err := os.WriteFile(filepath.Join(a.Desk.Dir(), name), []byte(text), 0o600); err != nil {
 			return fmt.Errorf("put a file of the lesson into its directory: %w", err)
 		}
 	}
 	return nil
+}
+
+// leave stops the cluster. The directory stays if the student has created or edited a file in it.
+func (a *Attempt) leave(out io.Writer) error {
+	entries, err := os.ReadDir(a.Desk.Dir())
+	if err != nil && !errors.Is(err, os.ErrNotExist) || slices.ContainsFunc(entries, a.writtenByStudent) {
+		a.Desk.KeepFiles()
+		fmt.Fprintf(out, "\nYour files from this attempt are kept in %s\n", a.Desk.Dir())
+	}
+	return a.Desk.Close()
+}
+
+func (a *Attempt) writtenByStudent(e os.DirEntry) bool {
+	original, ours := a.unpacked[e.Name()]
+	if !ours {
+		return e.Name() != ".kuberow"
+	}
+	text, err := os.ReadFile(filepath.Join(a.Desk.Dir(), e.Name()))
+	return err != nil || string(text) != original
 }
 
 // back gives another attempt, with the cluster as it was when the exercise began. Several members cannot be copied in one moment: they begin anew, and the
@@ -114,7 +143,7 @@ func (a *Attempt) tell(ctx context.Context) (string, error) {
 	if a.guess != "" && a.step > 0 && strings.Contains(text, "\n## ") { // the experiment is over
 		text, a.guess = "You guessed: "+a.guess+"\n\n"+text, ""
 	}
-	text = a.on.Markdown(a.names.Replace(text))
+	text = a.on.Markdown(a.names.ReplaceContext(ctx, text))
 	if !a.exercising() {
 		return text + a.toType(), nil
 	}
@@ -126,8 +155,10 @@ func (a *Attempt) copy() string { return filepath.Join(a.Desk.Dir(), ".kuberow",
 
 // exercise begins it.
 func (a *Attempt) exercise(ctx context.Context) (err error) {
+	// Interrupting the checks must leave an exercise that the student can continue.
+	a.facts = make([]fact, len(a.Checks))
 	if a.Members < 2 {
-		if err := a.Desk.Cluster().Store().Backup(ctx, a.copy()); err != nil {
+		if err := a.Desk.Cluster().Store().Backup(context.WithoutCancel(ctx), a.copy()); err != nil {
 			return err
 		}
 	}
@@ -135,7 +166,8 @@ func (a *Attempt) exercise(ctx context.Context) (err error) {
 	if a.newest, err = ripple.Newest(ctx, a.Desk.Database()); err != nil && !errors.Is(err, ripple.ErrNobody) {
 		return err
 	}
-	a.facts, err = a.ask(ctx)
+	facts, err := a.ask(ctx)
+	copy(a.facts, facts)
 	return err
 }
 
@@ -149,7 +181,7 @@ func (a *Attempt) Heard(ctx context.Context, words []string) string {
 	defer cancel()
 	text, err := a.answer(ctx, words)
 	if err != nil {
-		text += fmt.Sprintf("%s, which is not your fault: %v\n", checkerFailed, err)
+		text += fmt.Sprintf("%s, which is not your fault: %v\n", checkerFailed, escape.Text(err.Error()))
 		again := "reset"
 		if a.exercising() {
 			again = "back"

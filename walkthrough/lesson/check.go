@@ -9,6 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/sqlquery"
 	"kuberow/walkthrough/ripple"
 	"kuberow/walkthrough/screen"
 )
@@ -17,6 +20,9 @@ import (
 
 // patience is how long the facts may take to ask for, and what was typed to settle.
 const patience = 5 * time.Minute
+
+// checkTimeout bounds one evaluation of all checks.
+const checkTimeout = time.Minute
 
 // fact is what is known of a check.
 type fact struct {
@@ -28,6 +34,8 @@ type fact struct {
 
 // ask looks at all facts. The first that fails is the error.
 func (a *Attempt) ask(ctx context.Context) ([]fact, error) {
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+	defer cancel()
 	facts := make([]fact, len(a.Checks))
 	for i, c := range a.Checks {
 		_, found, err := a.cell(ctx, c.SQL)
@@ -44,13 +52,19 @@ func (a *Attempt) ask(ctx context.Context) ([]fact, error) {
 
 // cell gives the first cell that a query finds, in the file of one member or another: not all that one knows the others do.
 func (a *Attempt) cell(ctx context.Context, query string) (text string, found bool, err error) {
-	query = a.names.Replace(query)
+	query = a.names.ReplaceContext(ctx, query)
 	if err := a.names.Err(); err != nil {
 		return "", false, err
 	}
 	for _, db := range a.Desk.Databases() {
-		row, err := db.QueryRowxContext(ctx, query).SliceScan()
-		if errors.Is(err, sql.ErrNoRows) {
+		var row []any
+		err := sqlquery.Read(ctx, db.DB, query, sqlquery.Limits{Rows: 1}, func(rows *sql.Rows) (err error) {
+			if row = nil; rows.Next() {
+				row, err = sqlx.SliceScan(rows)
+			}
+			return err
+		})
+		if err == nil && row == nil {
 			continue
 		}
 		if err != nil || row[0] == nil {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"kuberow/internal/textfile"
 	"kuberow/walkthrough/screen"
 )
 
@@ -45,7 +46,7 @@ func solved() ([]string, error) {
 	if err != nil {
 		return nil, nil // where nothing is kept, nothing was solved
 	}
-	text, err := os.ReadFile(path)
+	text, err := textfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

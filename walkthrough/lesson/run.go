@@ -47,14 +47,14 @@ func (a *Attempt) play(ctx context.Context, all []*Lesson, withPage bool) (*Less
 	for begin := a.open; ; begin = a.again {
 		wish, err := a.terminal(ctx, all, withPage, begin)
 		if err != nil || !wish.back {
-			return wish.lesson, errors.Join(err, a.Desk.Close())
+			return wish.lesson, errors.Join(err, a.leave(os.Stdout))
 		}
 		before := a
 		if a, err = before.back(ctx); err != nil {
-			return nil, errors.Join(err, before.Desk.Close())
+			return nil, errors.Join(err, before.leave(os.Stdout))
 		}
-		if err := before.Desk.Close(); err != nil {
-			return nil, errors.Join(err, a.Desk.Close())
+		if err := before.leave(os.Stdout); err != nil {
+			return nil, errors.Join(err, a.leave(os.Stdout))
 		}
 	}
 }

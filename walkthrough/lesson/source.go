@@ -13,6 +13,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"kuberow/internal/textfile"
+	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/lessons"
 	"kuberow/walkthrough/play"
 )
@@ -99,11 +101,11 @@ func read(name string, folder fs.FS) (*Lesson, error) {
 		if !e.Type().IsRegular() {
 			continue
 		}
-		text, err := fs.ReadFile(folder, e.Name())
+		text, err := readFile(folder, e.Name())
 		if err != nil {
 			return nil, fmt.Errorf("read the lesson %s: %w", name, err)
 		}
-		l.files[e.Name()] = strings.ReplaceAll(string(text), "\r\n", "\n")
+		l.files[e.Name()] = string(text)
 	}
 	readme, spec := l.files["README.md"], l.files["lesson.yaml"]
 	delete(l.files, "README.md")
@@ -111,10 +113,35 @@ func read(name string, folder fs.FS) (*Lesson, error) {
 	if err := yaml.UnmarshalStrict([]byte(spec), &l.spec); err != nil {
 		return nil, fmt.Errorf("read lesson.yaml of %s: %w", name, err)
 	}
+	l.escapeSpec()
+	readme = strings.Trim(escape.Text(string(textfile.TrimLines([]byte(readme)))), "\n") + "\n"
 	if err := l.parse(readme); err != nil {
 		return nil, fmt.Errorf("README.md of %s: %w; docs/lessons.md has the format", name, err)
 	}
 	return l, l.valid()
+}
+
+// readFile decodes a text file. A file for the student's directory may also be binary.
+func readFile(folder fs.FS, name string) ([]byte, error) {
+	text, err := textfile.ReadFS(folder, name)
+	if err != nil && name != "README.md" && name != "lesson.yaml" {
+		return fs.ReadFile(folder, name)
+	}
+	return text, err
+}
+
+// escapeSpec escapes control characters in the parts of lesson.yaml that are printed.
+func (l *Lesson) escapeSpec() {
+	l.Debrief, l.Can = escape.Text(l.Debrief), escape.Text(l.Can)
+	for i, c := range l.Checks {
+		l.Checks[i].Fact = escape.Text(c.Fact)
+		for j, hint := range c.Hints {
+			c.Hints[j] = escape.Text(hint)
+		}
+	}
+	for i, w := range l.Wrong {
+		l.Wrong[i].Red = escape.Text(w.Red)
+	}
 }
 
 var (

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/play"
 	"kuberow/walkthrough/screen"
 )
@@ -55,7 +56,7 @@ func (a *Attempt) way(ctx context.Context, e Entry, types func(line string) erro
 		return errors.New("the exercise is solved at its beginning")
 	}
 	for _, line := range e.typed {
-		if err := types(a.names.Replace(line)); err != nil {
+		if err := types(a.names.ReplaceContext(ctx, line)); err != nil {
 			return err
 		}
 	}
@@ -125,7 +126,7 @@ func Test(ctx context.Context, all []*Lesson, verbose bool, out io.Writer) error
 		}
 	}()
 	for _, result := range results {
-		fmt.Fprint(out, <-result)
+		fmt.Fprint(out, escape.Text(<-result))
 	}
 	if n := failed.Load(); n > 0 {
 		return fmt.Errorf("%d ways through the lessons are not as lesson.yaml says; above is what a student would have seen", n)
