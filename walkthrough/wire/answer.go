@@ -146,7 +146,7 @@ func (t *teller) plainText(r *reading, s style) []string {
 	if !utf8.Valid(r.Answer.Body) || len(r.Answer.Body) == 0 || strings.ContainsRune(string(r.Answer.Body), 0) {
 		return nil
 	}
-	lines := strings.Split(strings.TrimRight(t.masks.text(string(r.Answer.Body)), "\n"), "\n")
+	lines := strings.Split(strings.TrimRight(t.masks.Text(string(r.Answer.Body)), "\n"), "\n")
 	for i := range lines {
 		if !s.whole {
 			lines[i] = screen.Cut(lines[i], s.width-len(indent))

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
 
+	"kuberow/internal/redact"
 	"kuberow/walkthrough/screen"
 )
 
@@ -28,12 +29,12 @@ var magic = []byte("k8s\x00")
 
 // layers writes names beside bytes.
 type layers struct {
-	masks *masks
+	masks *redact.Masks
 	lines []string
 }
 
 // layersOf opens a body down to a field such as spec.containers.resources.
-func layersOf(body []byte, field string, m *masks) *layers {
+func layersOf(body []byte, field string, m *redact.Masks) *layers {
 	l := &layers{masks: m}
 	rest, ok := bytes.CutPrefix(body, magic)
 	var envelope runtime.Unknown
@@ -125,7 +126,7 @@ func (l *layers) message(t reflect.Type, b []byte, depth int, path []string) {
 // value tells a field that is not opened.
 func (l *layers) value(depth int, name string, t reflect.Type, wireType protowire.Type, tag, value []byte) {
 	n, _ := protowire.ConsumeVarint(value)
-	hidden := l.masks.text(string(value))
+	hidden := l.masks.Text(string(value))
 	switch {
 	case wireType == protowire.BytesType && hidden != string(value):
 		l.line(depth, name+": "+screen.Plain(hidden), tag)

@@ -35,7 +35,7 @@ func (s *Screen) begin(path string) (*addition, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.keep, s.inFile, s.teller.masks.from = true, d.file.style(), NewNames(d.file.String()).last["secret"]
+	s.keep, s.inFile, s.teller.masks.From = true, d.file.style(), NewNames(d.file.String()).last["secret"]
 	return a, nil
 }
 
@@ -66,7 +66,7 @@ func (a *addition) end(s *Screen, exit int) error {
 	f := d.file
 	r := s.recording(f.ignore, a.output.String(), exit, f.Commands() > 0)
 	NewNames(f.String()).name(s.inFile, r)
-	step := &Step{Command: s.teller.masks.text(commandLine(s.Command)), Recordings: map[string]*Recording{}, Prose: f.Trailer}
+	step := &Step{Command: s.teller.masks.Text(commandLine(s.Command)), Recordings: map[string]*Recording{}, Prose: f.Trailer}
 	for _, v := range f.versions() {
 		step.Recordings[v] = r
 	}
@@ -119,8 +119,8 @@ func (s *Screen) printed(output string) []string {
 			return nil
 		}
 	}
-	s.teller.masks.learnOutput(output)
-	if output = strings.TrimRight(s.teller.masks.text(output), "\n"); output == "" {
+	s.teller.masks.LearnOutput(output)
+	if output = strings.TrimRight(s.teller.masks.Text(output), "\n"); output == "" {
 		return nil
 	}
 	return strings.Split(output, "\n")

@@ -16,6 +16,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"kuberow/internal/redact"
 	"kuberow/walkthrough/internal/program"
 	"kuberow/walkthrough/ripple"
 )
@@ -33,7 +34,7 @@ type Replay struct {
 	file    *File
 	shell   Shell
 	temp    string
-	masks   masks
+	masks   redact.Masks
 	compare *comparison
 	fresh   map[*Step]*Recording
 	changed map[*Step]bool
@@ -167,7 +168,7 @@ func (p *Replay) step(ctx context.Context, step *Step, version string) error {
 	command := madeUp.ReplaceAllString(step.Command, "made-up-secret-$1")
 	screen := NewScreen(io.Discard, strings.Fields(command))
 	screen.keep, screen.inFile, screen.teller.masks = true, p.file.style(), &p.masks
-	p.masks.learnCommand(screen.Command)
+	p.masks.LearnCommand(screen.Command)
 	proxy, err := Open(p.Config, screen)
 	if err != nil {
 		return err

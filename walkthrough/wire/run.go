@@ -21,7 +21,7 @@ func (s *Screen) Run(ctx context.Context, config *clientcmdapi.Config, cmd *exec
 			return 0, err
 		}
 	}
-	s.teller.masks.learnCommand(s.Command)
+	s.teller.masks.LearnCommand(s.Command)
 	proxy, err := Open(config, s)
 	if err != nil {
 		return 0, err

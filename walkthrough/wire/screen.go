@@ -10,6 +10,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/redact"
 	"kuberow/walkthrough/screen"
 )
 
@@ -40,7 +41,7 @@ const mostFacts = 1000
 
 // NewScreen prints the exchanges of a command.
 func NewScreen(out io.Writer, command []string) *Screen {
-	return &Screen{Out: out, Command: command, teller: &teller{command: command, masks: &masks{}}}
+	return &Screen{Out: out, Command: command, teller: &teller{command: command, masks: &redact.Masks{}}}
 }
 
 // widest is as much as an eye can follow.
@@ -92,7 +93,7 @@ func (s *Screen) Event(e *Exchange, event Event) {
 	defer s.mu.Unlock()
 	f := s.factOf(e)
 	f.events++
-	event.Object = s.teller.masks.learn(event.Object, e.secret())
+	event.Object = s.teller.masks.Learn(event.Object, e.secret())
 	s.leave(s.Shared)
 	s.print(s.teller.event(e, event, s.style()).Lines(s.style()))
 	if s.keep && !s.inFile.strict { // which events arrive before the client exits depends on timing

@@ -16,12 +16,13 @@ import (
 
 	"kuberow/api/kinds"
 	"kuberow/internal/datadir"
+	"kuberow/internal/redact"
 )
 
 // database is the part of kuberow's database in an exchange: a query that gives the same, or the row that was written and what it changed.
 type database struct {
 	db    *sqlx.DB
-	masks *masks
+	masks *redact.Masks
 }
 
 var places = request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}
@@ -105,7 +106,7 @@ func (d *database) written(key string, before int64, s style) []string {
 	case 1:
 		return []string{line}
 	}
-	object := func(value []byte) any { return d.masks.learn(decode("application/json", value), false) }
+	object := func(value []byte) any { return d.masks.Learn(decode("application/json", value), false) }
 	return append([]string{line}, limit(changeLines(changes(object(row.Was), object(row.Now))), s)...)
 }
 

@@ -6,6 +6,9 @@ import (
 	"reflect"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/internal/redact"
 	"kuberow/walkthrough/ripple"
 	"kuberow/walkthrough/screen"
 )
@@ -13,7 +16,7 @@ import (
 // teller puts exchanges into words. All that the client says is shown; of an answer what is new in it, which depends on what came before.
 type teller struct {
 	command []string // whose words name the kinds that discovery is told of
-	masks   *masks
+	masks   *redact.Masks
 	seen    seen
 }
 
@@ -25,21 +28,21 @@ type reading struct {
 
 func (t *teller) read(e *Exchange) *reading {
 	r := &reading{Exchange: e}
-	r.asked = t.masks.learn(decode(mediaType(e.Sent.Header), e.Sent.Body), e.secret())
+	r.asked = t.masks.Learn(decode(mediaType(e.Sent.Header), e.Sent.Body), e.secret())
 	if !e.stays() {
 		media := mediaType(e.Answer.Header)
 		if media == "text/plain" && e.schemas() { // as every API server says of that JSON
 			media = "application/json"
 		}
-		r.answered = t.masks.learn(decode(media, e.Answer.Body), e.secret())
+		r.answered = t.masks.Learn(decode(media, e.Answer.Body), e.secret())
 	}
-	r.asked, r.answered = t.masks.all(r.asked), t.masks.all(r.answered)
+	r.asked, r.answered = t.masks.All(r.asked), t.masks.All(r.answered)
 	return r
 }
 
 // tell gives the text of an exchange that has ended, or whose answer stays open.
 func (t *teller) tell(r *reading, s style) *Block {
-	b := &Block{Asked: s.ids(t.masks.text(r.Method + " " + readable(r.URI))), Answered: statusLine(r.Exchange)}
+	b := &Block{Asked: s.ids(t.masks.Text(r.Method + " " + readable(r.URI))), Answered: statusLine(r.Exchange)}
 	if s.file && r.general() { // which another server has in other numbers
 		return b
 	}
@@ -119,7 +122,7 @@ func body(o object, s style) object {
 		for name, v := range m {
 			if a, ok := v.(object); ok && name == "annotations" && s.file {
 				a = maps.Clone(a)
-				delete(a, lastApplied)
+				delete(a, corev1.LastAppliedConfigAnnotation)
 				v = a
 			}
 			if name != "name" && name != "namespace" && (name != "managedFields" || s.whole) && v != nil && !reflect.DeepEqual(v, object{}) {
@@ -138,7 +141,7 @@ func body(o object, s style) object {
 
 // event gives the text of what came through a watch.
 func (t *teller) event(e *Exchange, event Event, s style) *Block {
-	o := t.masks.all(event.Object)
+	o := t.masks.All(event.Object)
 	b := &Block{Answered: event.Type, Size: bytesOf(event.Size), Took: "+" + tookOf(event.At.Sub(e.Headed))}
 	switch kind := text(o, "kind"); {
 	case kind == "Status":
@@ -167,7 +170,7 @@ func (t *teller) frame(e *Exchange, f Frame, s style) string {
 	}
 	line := right(mark+f.Channel, bytesOf(int64(len(f.Data))), "+"+tookOf(f.At.Sub(e.Headed)), s)
 	if s.whole {
-		for _, text := range strings.Split(strings.TrimRight(t.masks.text(string(f.Data)), "\r\n"), "\n") {
+		for _, text := range strings.Split(strings.TrimRight(t.masks.Text(string(f.Data)), "\r\n"), "\n") {
 			line += "\n" + indent + screen.Plain(strings.TrimSuffix(text, "\r"))
 		}
 	}

@@ -1,4 +1,4 @@
-package wire
+package redact
 
 import (
 	"bytes"
@@ -9,12 +9,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"sigs.k8s.io/yaml"
 )
 
-// masks hide what lets somebody in: the data of Secrets, issued tokens, private keys. A value that was in a Secret is
+// Masks hide what lets somebody in: the data of Secrets, issued tokens, private keys. A value that was in a Secret is
 // remembered, and hidden wherever else it stands. What was in none, such as a password in env, is not recognised.
-type masks struct {
-	from   int            // the highest number that a file has already
+type Masks struct {
+	From   int            // the highest number that a file has already
 	number map[string]int // by the value as it is, not in base64
 	words  *strings.Replacer
 	beside []*regexp.Regexp // values too short to be hidden everywhere, beside their names
@@ -23,13 +25,11 @@ type masks struct {
 // shortest is the length from which a value is hidden wherever it stands. A shorter one is in too many words.
 const shortest = 4
 
-const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
-
-// learn remembers what a Secret holds, and hides it there. secret: v is a part of one, such as a patch.
-func (m *masks) learn(v any, secret bool) any {
+// Learn remembers what a Secret holds, and hides it there. secret: v is a part of one, such as a patch.
+func (m *Masks) Learn(v any, secret bool) any {
 	switch v := v.(type) {
-	case object:
-		kind := text(v, "kind")
+	case map[string]any:
+		kind, _ := v["kind"].(string)
 		secret = secret || kind == "Secret" || kind == "SecretList"
 		for _, name := range slices.Sorted(maps.Keys(v)) { // so that numbers do not depend on chance
 			value := v[name]
@@ -37,25 +37,27 @@ func (m *masks) learn(v any, secret bool) any {
 			case secret && (name == "data" || name == "stringData" || name == "value"):
 				v[name] = m.hideAll(name, value, name != "stringData")
 			case secret && name == lastApplied:
-				whole, _ := json.Marshal(m.learn(decode("application/json", []byte(fmt.Sprint(value))), true)) // it came from JSON
+				var applied any
+				_ = json.Unmarshal([]byte(fmt.Sprint(value)), &applied) // invalid JSON is dropped
+				whole, _ := json.Marshal(m.Learn(applied, true))        // it came from JSON
 				v[name] = string(whole)
 			case name == "token" && (kind == "" || strings.HasPrefix(kind, "Token")):
 				v[name] = m.hideAll(name, value, false)
 			default:
-				v[name] = m.learn(value, secret)
+				v[name] = m.Learn(value, secret)
 			}
 		}
 	case []any:
 		for i := range v {
-			v[i] = m.learn(v[i], secret)
+			v[i] = m.Learn(v[i], secret)
 		}
 	}
 	return v
 }
 
-func (m *masks) hideAll(name string, v any, coded bool) any {
+func (m *Masks) hideAll(name string, v any, coded bool) any {
 	switch v := v.(type) {
-	case object:
+	case map[string]any:
 		for _, name := range slices.Sorted(maps.Keys(v)) {
 			v[name] = m.hideAll(name, v[name], coded)
 		}
@@ -72,8 +74,8 @@ func (m *masks) hideAll(name string, v any, coded bool) any {
 	return v
 }
 
-// learnCommand remembers what a command line says that is secret: it reaches the server in another form, or not at all.
-func (m *masks) learnCommand(words []string) {
+// LearnCommand remembers what a command line says that is secret: it reaches the server in another form, or not at all.
+func (m *Masks) LearnCommand(words []string) {
 	for i, word := range words {
 		name, value, given := strings.Cut(strings.Trim(word, `'"`), "=")
 		if !given && i+1 < len(words) {
@@ -85,7 +87,7 @@ func (m *masks) learnCommand(words []string) {
 		case name == "--docker-password" || name == "--password" || name == "--token":
 		default:
 			if inner := strings.Fields(word); len(inner) > 1 { // sh -c "..."
-				m.learnCommand(inner)
+				m.LearnCommand(inner)
 			}
 			continue
 		}
@@ -95,17 +97,20 @@ func (m *masks) learnCommand(words []string) {
 	}
 }
 
-// learnOutput remembers the Secrets that a command has printed, which it may have made itself.
-func (m *masks) learnOutput(output string) {
+// LearnOutput remembers the Secrets that a command has printed, which it may have made itself.
+func (m *Masks) LearnOutput(output string) {
 	if strings.Contains(output, "Secret") {
 		for _, document := range strings.Split(output, "\n---\n") {
-			m.learn(decode("application/yaml", []byte(document)), false)
+			var printed any
+			if yaml.Unmarshal([]byte(document), &printed) == nil {
+				m.Learn(printed, false)
+			}
 		}
 	}
 }
 
 // hide gives the name of a value that stands under a name.
-func (m *masks) hide(under, value string) string {
+func (m *Masks) hide(under, value string) string {
 	if value == "" {
 		return ""
 	}
@@ -114,7 +119,7 @@ func (m *masks) hide(under, value string) string {
 	}
 	n, known := m.number[value]
 	if !known {
-		n = m.from + len(m.number) + 1
+		n = m.From + len(m.number) + 1
 		m.number[value], m.words = n, nil
 	}
 	if len(value) < shortest {
@@ -124,7 +129,7 @@ func (m *masks) hide(under, value string) string {
 }
 
 // replacer puts names for values; it is made when it is needed, after all that a body taught. The longest go first: one value can begin with another.
-func (m *masks) replacer() *strings.Replacer {
+func (m *Masks) replacer() *strings.Replacer {
 	if m.words == nil {
 		var pairs []string
 		for _, value := range slices.SortedFunc(maps.Keys(m.number), func(a, b string) int { return len(b) - len(a) }) {
@@ -171,8 +176,8 @@ var (
 	codedPEM   = regexp.MustCompile(`LS0t[A-Za-z0-9+/=]{40,}`)
 )
 
-// text hides in a text what it knows, and what cannot be anything else.
-func (m *masks) text(s string) string {
+// Text hides in a text what it knows, and what cannot be anything else.
+func (m *Masks) Text(s string) string {
 	s = m.replacer().Replace(s)
 	for _, short := range m.beside {
 		s = short.ReplaceAllString(s, "$1<secret>$2")
@@ -187,19 +192,19 @@ func (m *masks) text(s string) string {
 	})
 }
 
-// all hides in every string of an object.
-func (m *masks) all(v any) any {
+// All hides in every string of an object.
+func (m *Masks) All(v any) any {
 	switch v := v.(type) {
-	case object:
+	case map[string]any:
 		for name := range v {
-			v[name] = m.all(v[name])
+			v[name] = m.All(v[name])
 		}
 	case []any:
 		for i := range v {
-			v[i] = m.all(v[i])
+			v[i] = m.All(v[i])
 		}
 	case string:
-		return m.text(v)
+		return m.Text(v)
 	}
 	return v
 }
