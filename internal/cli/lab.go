@@ -19,11 +19,11 @@ import (
 
 // Labs: what a student types, and what a teacher does.
 
-const whichLab = "LAB is the name of one that kuberow brings along, a folder, a zip file, or the URL of a Git repository."
+const whichLab = "LAB is the name of a built-in lab, a folder, a zip file, or the URL of a Git repository."
 
 func labCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use: "lab", Short: "exercises of 20 to 60 minutes on a cluster of one's own, with points",
+		Use: "lab", Short: "Start, submit and grade lab exercises",
 		Example: "  kuberow lab list\n  kuberow lab start repair\n  kuberow lab submit\n  kuberow lab grade repair monday/",
 	}
 	c.AddCommand(labList(), labStart(), labSubmit(), labReset(), labPack(), labGrade(), labTest(), labJudge())
@@ -32,7 +32,7 @@ func labCommand() *cobra.Command {
 
 func labList() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "the labs that kuberow brings along", Args: NoArgs,
+		Use: "list", Short: "List the built-in labs", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return lab.List(c.OutOrStdout()) },
 	}
 }
@@ -40,13 +40,13 @@ func labList() *cobra.Command {
 func labStart() *cobra.Command {
 	var student string
 	c := &cobra.Command{
-		Use: "start LAB", Short: "open a terminal with a lab, or go on with it",
-		Long:    "Open a terminal with a lab, or go on with one. " + whichLab + "\n\nIt makes a folder LAB-STUDENT, which has the task and the cluster. The start of a lab runs commands on your machine: take it from somebody you trust.",
+		Use: "start LAB", Short: "Start or resume a lab in a new shell",
+		Long:    "Start or resume a lab in a new shell.\n" + whichLab + "\n\nThe task and the cluster are stored in the folder LAB-STUDENT.\nA lab's setup runs commands on your machine, so use only labs that you trust.",
 		Example: "  kuberow lab start repair\n  kuberow lab start https://example.com/teacher/harbour.git --student ada",
 		Args:    exactly(1, "a lab"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if play.Inside() {
-				return errors.New("this terminal has an exercise: close it with exit, then start another one")
+				return errors.New("a lesson or lab is already open in this shell; type exit first")
 			}
 			l, err := lab.Open(c.Context(), args[0])
 			if err != nil {
@@ -60,14 +60,14 @@ func labStart() *cobra.Command {
 			return l.Work(c.Context(), student, screen.Of(os.Stdout), c.OutOrStdout())
 		},
 	}
-	c.Flags().StringVar(&student, "student", "", "your name, as your teacher knows it")
+	c.Flags().StringVar(&student, "student", "", "Your name, as your teacher knows it")
 	return c
 }
 
 // askForName offers the one that the computer knows.
 func askForName(in io.Reader, out io.Writer) (string, error) {
 	if in == os.Stdin && !screen.Of(os.Stdin).Terminal {
-		return "", errors.New("whose lab is it? Give your name with --student")
+		return "", errors.New("a student name is required; pass --student")
 	}
 	offer := ""
 	if u, err := user.Current(); err == nil {
@@ -93,15 +93,15 @@ func askForName(in io.Reader, out io.Writer) (string, error) {
 func labSubmit() *cobra.Command {
 	var dir string
 	c := &cobra.Command{
-		Use: "submit", Short: "write the file that you hand in",
-		Long: "Write STUDENT.handin, the file that you hand in: the cluster, each change that you made, and what it caused. Of Secrets it has names and hashes.",
+		Use: "submit", Short: "Write your submission file",
+		Long: "Write the submission file STUDENT.handin. It contains the cluster's objects and their history.\nSecret values are replaced by hashes.",
 		Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			name, size, err := lab.HandIn(c.Context(), dir, func(ctx context.Context, revision int64) (bool, error) { return hasSettled(ctx, dir, revision) })
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(c.OutOrStdout(), "%s has %d KB. Give it to your teacher. You may go on, and hand in again.\n", name, (size+1023)>>10)
+			fmt.Fprintf(c.OutOrStdout(), "Wrote %s (%d KB). Send it to your teacher. You can keep working and submit again.\n", name, (size+1023)>>10)
 			return nil
 		},
 	}
@@ -112,10 +112,10 @@ func labSubmit() *cobra.Command {
 // labReset says nothing: the terminal that it is typed in begins anew (lab.Work).
 func labReset() *cobra.Command {
 	return &cobra.Command{
-		Use: "reset", Short: "begin the lab of this terminal anew", Args: NoArgs,
+		Use: "reset", Short: "Restart the current lab, keeping a copy of its cluster", Args: NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if !play.Inside() {
-				return errors.New("type this in the terminal of the lab, which kuberow lab start opens")
+				return errors.New("run this command in the shell that kuberow lab start opens")
 			}
 			return nil
 		},
@@ -124,7 +124,7 @@ func labReset() *cobra.Command {
 
 func labPack() *cobra.Command {
 	return &cobra.Command{
-		Use: "pack LAB", Short: "write the zip file that you hand out, without any answer",
+		Use: "pack LAB", Short: "Package a lab for students, without its solutions",
 		Example: "  kuberow lab pack ./my-lab",
 		Args:    exactly(1, "a lab"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -136,7 +136,7 @@ func labPack() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(c.OutOrStdout(), "%s has the task and the start, and no answer. Each student types: kuberow lab start %s\n", name, name)
+			fmt.Fprintf(c.OutOrStdout(), "Wrote %s with the task and setup, but no solutions. Students run: kuberow lab start %s\n", name, name)
 			return nil
 		},
 	}
@@ -146,8 +146,8 @@ func labGrade() *cobra.Command {
 	var asCSV, asJSON bool
 	each := 10 * time.Second
 	c := &cobra.Command{
-		Use: "grade LAB FOLDER", Short: "grade what a class handed in",
-		Long:    "Grade a hand-in (STUDENT.handin), or all of a folder. " + whichLab,
+		Use: "grade LAB FOLDER", Short: "Grade submissions",
+		Long:    "Grade one submission (STUDENT.handin), or all submissions in a folder.\n" + whichLab,
 		Example: "  kuberow lab grade repair monday/\n  kuberow lab grade repair monday/ --csv > monday.csv\n  kuberow lab grade repair monday/ada.handin",
 		Args:    exactly(2, "a lab and a folder"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -180,9 +180,9 @@ func labGrade() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().BoolVar(&asCSV, "csv", false, "a line for each student, for a spreadsheet")
-	c.Flags().BoolVar(&asJSON, "json", false, "all that is known, with what was seen and the hints")
-	c.Flags().DurationVar(&each, "timeout", each, "how long one hand-in may take")
+	c.Flags().BoolVar(&asCSV, "csv", false, "Print CSV with one row per submission")
+	c.Flags().BoolVar(&asJSON, "json", false, "Print JSON, including observed values and hints")
+	c.Flags().DurationVar(&each, "timeout", each, "Time limit for grading one submission")
 	c.MarkFlagsMutuallyExclusive("csv", "json")
 	return c
 }
@@ -190,8 +190,8 @@ func labGrade() *cobra.Command {
 func labTest() *cobra.Command {
 	var only string
 	c := &cobra.Command{
-		Use: "test LAB", Short: "play the right and wrong answers of a lab",
-		Long:    "Play each answer of lab.yaml on a fresh cluster, and compare the points with what it must get. " + whichLab,
+		Use: "test LAB", Short: "Test a lab with its sample answers",
+		Long:    "Run each answer in lab.yaml on a fresh cluster, and check that it gets the expected grade.\n" + whichLab,
 		Example: "  kuberow lab test ./my-lab\n  kuberow lab test ./my-lab --only wrong2",
 		Args:    exactly(1, "a lab"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -202,7 +202,7 @@ func labTest() *cobra.Command {
 			return l.Try(c.Context(), only, c.OutOrStdout())
 		},
 	}
-	c.Flags().StringVar(&only, "only", "", "one answer: right1, wrong2")
+	c.Flags().StringVar(&only, "only", "", "Test only this answer, such as right1 or wrong2")
 	return c
 }
 
@@ -217,7 +217,7 @@ func labJudge() *cobra.Command {
 func exactly(n int, what string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if len(args) != n {
-			return Usage("%s wants %s; see %s --help", c.Name(), what, c.CommandPath())
+			return Usage("%s requires %s; see %s --help", c.Name(), what, c.CommandPath())
 		}
 		return nil
 	}

@@ -15,15 +15,15 @@ func lessonCommand() *cobra.Command {
 	var page bool
 	c := &cobra.Command{
 		Use:   "lesson [N]",
-		Short: "learn Kubernetes row by row: a question, an experiment, an exercise",
-		Long: `Open a terminal with a cluster for a lesson: the next one that you have not solved, or the one with a number.
+		Short: "Learn Kubernetes with interactive lessons",
+		Long: `Open a shell with a temporary cluster for lesson N, or for the first lesson that you have not solved.
 
-It needs no Docker, no kubectl and no network, and touches no other cluster. exit leaves it, and the cluster is gone then.
-In that terminal, kuberow lesson hint helps with the exercise, back undoes all since its beginning, and reset begins the lesson anew.`,
+Lessons need no Docker, kubectl or network, and do not touch your other clusters. Typing exit deletes the cluster.
+If you created or edited files, their temporary directory is kept and its path is printed.`,
 		Example: "  kuberow lesson\n  kuberow lesson 2 --page",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 || len(args) == 1 && !number.MatchString(args[0]) {
-				return Usage("lesson takes the number of one, and got %q; kuberow lesson list has them", args)
+				return Usage("expected a lesson number, got %q; see kuberow lesson list", args)
 			}
 			return nil
 		},
@@ -47,16 +47,16 @@ In that terminal, kuberow lesson hint helps with the exercise, back undoes all s
 			return lesson.Run(c.Context(), all, l, page)
 		},
 	}
-	c.Flags().BoolVar(&page, "page", false, "also show the cluster in a browser: prints a link")
+	c.Flags().BoolVar(&page, "page", false, "Print a link to the web UI for the lesson's cluster")
 	c.AddCommand(lessonList(), lessonTest())
-	for word, does := range map[string]string{"hint": "help with the exercise", "reset": "begin the lesson anew", "back": "go back to the beginning of the exercise"} {
+	for word, does := range map[string]string{"hint": "Show a hint for the exercise", "reset": "Restart the lesson", "back": "Undo all changes since the exercise started"} {
 		c.AddCommand(&cobra.Command{
-			Use: word, Short: "in the terminal of a lesson: " + does, Args: NoArgs,
+			Use: word, Short: does + " (in a lesson's shell)", Args: NoArgs,
 			RunE: func(*cobra.Command, []string) error {
 				if play.Inside() {
 					return nil
 				}
-				return Usage("%s is for the terminal of a lesson: kuberow lesson opens one", word)
+				return Usage("%s works only in a lesson's shell; start one with kuberow lesson", word)
 			},
 		})
 	}
@@ -67,7 +67,7 @@ var number = regexp.MustCompile(`^[0-9]+$`)
 
 func lessonList() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "list the lessons, and which you have solved", Args: NoArgs,
+		Use: "list", Short: "List the lessons and your progress", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			all, err := lesson.All()
 			if err != nil {
@@ -81,8 +81,8 @@ func lessonList() *cobra.Command {
 func lessonTest() *cobra.Command {
 	var verbose bool
 	c := &cobra.Command{
-		Use: "test [DIR | N]...", Short: "try the right and wrong ways that lessons bring along",
-		Example: "  kuberow lesson test walkthrough/lessons/02-the-undead-pod -v",
+		Use: "test [DIR | N]...", Short: "Test lessons with their sample answers",
+		Example: "  kuberow lesson test 2 -v\n  kuberow lesson test ./my-lesson",
 		RunE: func(c *cobra.Command, args []string) error {
 			all, err := lesson.All()
 			if err != nil {
@@ -107,6 +107,6 @@ func lessonTest() *cobra.Command {
 			return lesson.Test(c.Context(), some, verbose, c.OutOrStdout())
 		},
 	}
-	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "print what a student sees")
+	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "Print what a student would see")
 	return c
 }

@@ -29,22 +29,22 @@ func wireCommand() *cobra.Command {
 	var sql, whole bool
 	c := &cobra.Command{
 		Use:   "wire [flags] -- COMMAND...",
-		Short: "run any client, and print what it and the API server say to each other",
-		Long: `Run any client of any API server, and print each request (>) and answer (<) as it passes, on standard error.
+		Short: "Run a client and print its API requests and responses",
+		Long: `Run a Kubernetes client through a local proxy, and print each request (>) and response (<) to standard error.
 
-The server and the user are those of --kubeconfig, else of KUBECONFIG, else the cluster in .kuberow, else those of
-~/.kube/config. The command gets a kubeconfig that leads through this process. For a client that reads none, {} stands for
-an address of the API server that needs no credentials.
+The server and credentials come from the first of --kubeconfig, KUBECONFIG, the cluster in .kuberow and
+~/.kube/config. The command gets a kubeconfig that points to the proxy. For a client that does not read a kubeconfig,
+{} is replaced by a URL that needs no credentials. Requests are limited to 1 MiB of headers and 64 MiB of body.
 
-Tokens, and what is in Secrets, are not shown. A password outside of Secrets is not recognised: read a file before you share it.`,
+Tokens and Secret values are masked. Passwords stored elsewhere are not, so review a recording before you share it.`,
 		Example: `  kuberow wire -- kubectl get pods
   kuberow wire --sql -- kubectl apply -f web.yaml
   kuberow wire --bytes spec.containers.resources -- kubectl describe pod web-1
   kuberow wire -- curl -s {}/api/v1/namespaces
-  kuberow wire --record pods.txt -- kubectl get pods      (kuberow replay pods.txt runs it again)`,
+  kuberow wire --record pods.txt -- kubectl get pods`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if c.ArgsLenAtDash() != 0 || len(args) == 0 {
-				return Usage("wire wants two dashes and a command: kuberow wire -- kubectl get pods")
+				return Usage("expected -- and a command, as in: kuberow wire -- kubectl get pods")
 			}
 			config, own, err := anyKubeconfig(kubeconfig)
 			if err != nil {
@@ -55,7 +55,7 @@ Tokens, and what is in Secrets, are not shown. A password outside of Secrets is 
 			s.Whole, s.Bytes, s.Ripple = whole, field, own
 			if sql {
 				if !own {
-					return errors.New("--sql reads the database of the cluster in .kuberow, and this is another server: KUBEROW_DATA_DIR names its directory")
+					return errors.New("--sql needs the server's database; set KUBEROW_DATA_DIR to the data directory of the kuberow cluster in the kubeconfig")
 				}
 				if s.SQL, err = datadir.OpenToRead(server.DefaultConfig().DataDir); err != nil {
 					return err
@@ -73,11 +73,11 @@ Tokens, and what is in Secrets, are not shown. A password outside of Secrets is 
 			return err
 		},
 	}
-	c.Flags().StringVar(&kubeconfig, "kubeconfig", "", "kubeconfig of the API server")
-	c.Flags().StringVar(&record, "record", "", "file to add the command and its exchanges to, for kuberow replay; it may be new")
-	c.Flags().BoolVar(&sql, "sql", false, "also print what each request is in kuberow's database (=)")
-	c.Flags().BoolVar(&whole, "whole", false, "print all of every answer")
-	c.Flags().StringVar(&field, "bytes", "", "field, such as spec.containers, that is shown of every object, in protobuf byte by byte")
+	c.Flags().StringVar(&kubeconfig, "kubeconfig", "", "Path to the kubeconfig file")
+	c.Flags().StringVar(&record, "record", "", "Append the command and its traffic to this recording, creating it if needed")
+	c.Flags().BoolVar(&sql, "sql", false, "Also print the SQL equivalent of each request (=)")
+	c.Flags().BoolVar(&whole, "whole", false, "Print responses in full")
+	c.Flags().StringVar(&field, "bytes", "", "Show this field of each object, such as spec.containers, with its protobuf bytes")
 	return c
 }
 
@@ -86,7 +86,7 @@ func replay() *cobra.Command {
 	var update, strict bool
 	c := &cobra.Command{
 		Use:   "replay FILE...",
-		Short: "run the commands of a recorded file again, and say what is not as recorded",
+		Short: "Rerun recorded commands and report differences",
 		Long: `Run the commands in recordings made by kuberow wire --record, and compare their requests, responses and output.
 Commands run in the recording's directory. Each recording gets a new simulated cluster, unless you pass --kubeconfig
 or --server. The exit status is 1 if anything differs. Only --update changes a recording.
@@ -125,7 +125,7 @@ file. * matches any text, and --update keeps the lines.
 					return err
 				}
 				if err != nil {
-					fmt.Fprintf(c.ErrOrStderr(), "kuberow: %v\n", err)
+					fmt.Fprintf(c.ErrOrStderr(), "kuberow: %s\n", screen.Plain(err.Error()))
 				}
 				if !same {
 					failed = append(failed, screen.Plain(path))
@@ -140,10 +140,10 @@ file. * matches any text, and --update keeps the lines.
 			return fmt.Errorf("%d of %d recordings failed: %s", len(failed), len(args), strings.Join(failed, ", "))
 		},
 	}
-	c.Flags().StringVar(&kubeconfig, "kubeconfig", "", "kubeconfig of the server to ask (default: a new simulated cluster)")
-	c.Flags().StringVar(&server, "server", "", "address of the server, such as https://127.0.0.1:6443; its user is that of --kubeconfig or KUBECONFIG")
+	c.Flags().StringVar(&kubeconfig, "kubeconfig", "", "Path to the kubeconfig of the cluster to replay against (default: a new simulated cluster)")
+	c.Flags().StringVar(&server, "server", "", "URL of the API server; credentials come from --kubeconfig or KUBECONFIG")
 	c.Flags().BoolVar(&strict, "strict", false, "Fail on unrecorded writes and added fields even in a format 1 recording")
-	c.Flags().BoolVar(&update, "update", false, "write what the commands do now into the file")
+	c.Flags().BoolVar(&update, "update", false, "Rewrite the recordings with the current results, keeping comments and ignore rules")
 	return c
 }
 
@@ -166,7 +166,7 @@ func replayServer(ctx context.Context, kubeconfig, address string, p *wire.Repla
 		}
 		current := p.Config.Contexts[p.Config.CurrentContext]
 		if current == nil || p.Config.Clusters[current.Cluster] == nil {
-			return nil, fmt.Errorf("--server=%s: no kubeconfig says who asks and whom to trust: give one with --kubeconfig", address)
+			return nil, fmt.Errorf("--server=%s: no current context provides credentials and a CA; pass --kubeconfig", address)
 		}
 		p.Config.Clusters[current.Cluster].Server = address
 		return func() {}, nil
@@ -209,7 +209,7 @@ func anyKubeconfig(given string) (config *clientcmdapi.Config, own bool, err err
 		return nil, false, fmt.Errorf("read the kubeconfig: %w", err)
 	}
 	if len(config.Clusters) == 0 {
-		return nil, false, errors.New("there is no kubeconfig: start a cluster with kuberow serve, or name a file with --kubeconfig")
+		return nil, false, errors.New("no kubeconfig found; start a cluster with kuberow serve, or pass --kubeconfig")
 	}
 	return config, own, nil
 }

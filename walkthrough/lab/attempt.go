@@ -21,7 +21,7 @@ var student = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]{0,62}$`)
 // CheckStudent refuses a name that no student can have.
 func CheckStudent(name string) error {
 	if !student.MatchString(name) {
-		return fmt.Errorf("%q cannot be a student's name: it has small letters, digits, dots and dashes, such as ada.lovelace", name)
+		return fmt.Errorf("invalid student name %q: use up to 63 lowercase letters, digits, dots and dashes, as in ada.lovelace", name)
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ func (a *attempt) typeAll(ctx context.Context, d *play.Desk, lines []string, by 
 		line, fails := strings.CutPrefix(line, "! ")
 		err := by(ctx, d, line)
 		if fails && err == nil {
-			err = fmt.Errorf("%s\ndid not fail", escape.Text(line))
+			err = fmt.Errorf("%s\nsucceeded, but was expected to fail", escape.Text(line))
 		} else if fails {
 			err = ctx.Err()
 		}

@@ -44,7 +44,7 @@ func (l *Lab) gradeAll(ctx context.Context, files []string, each time.Duration, 
 	}
 	dir, err := os.MkdirTemp("", "kuberow-lab-")
 	if err != nil {
-		return nil, fmt.Errorf("make a directory to grade in: %w", err)
+		return nil, fmt.Errorf("create a temporary directory: %w", err)
 	}
 	defer os.RemoveAll(dir)
 	empty := filepath.Join(dir, "empty.db")
@@ -86,7 +86,7 @@ func abreast(n int, do func(i int)) {
 func handins(path string) ([]string, error) {
 	info, err := os.Stat(path)
 	if err != nil {
-		return nil, fmt.Errorf("look for hand-ins: %w", err)
+		return nil, fmt.Errorf("find submissions: %w", err)
 	}
 	if !info.IsDir() {
 		return []string{path}, nil
@@ -104,10 +104,10 @@ func handins(path string) ([]string, error) {
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("look for hand-ins: %w", err)
+		return nil, fmt.Errorf("find submissions: %w", err)
 	}
 	if len(files) == 0 {
-		return nil, fmt.Errorf("there is no hand-in in %s: their names end with %s", path, suffix)
+		return nil, fmt.Errorf("no submissions found in %s; expected files named *%s", path, suffix)
 	}
 	return files, nil
 }
@@ -135,9 +135,9 @@ func judged(ctx context.Context, each time.Duration, t *task) Handin {
 	ended := new(exec.ExitError)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		h.Refused = fmt.Sprintf("it takes more than %s; with --timeout it can have more", each)
+		h.Refused = fmt.Sprintf("grading timed out after %s; increase --timeout", each)
 	case errors.As(err, &ended) && ended.ExitCode() == outOfRoom:
-		h.Refused = fmt.Sprintf("it takes more than %d MB of memory", maxMemory>>20)
+		h.Refused = fmt.Sprintf("grading needs more than %d MB of memory", maxMemory>>20)
 	case err != nil:
 		first, _, _ := strings.Cut(wrong.String(), "\n")
 		h.Refused = unanswered + said(cmp.Or(first, err.Error()))
@@ -171,7 +171,7 @@ func (c *Class) agree() {
 	}
 	for i := range c.Handins {
 		if h := &c.Handins[i]; h.Refused == "" && asked(h) != most {
-			h.Results, h.Points, h.Refused = nil, 0, unanswered+"grade.sql gives other criteria than for the others, or in another order"
+			h.Results, h.Points, h.Refused = nil, 0, unanswered+"grade.sql returned different criteria, or a different order, than for the other submissions"
 		}
 	}
 }

@@ -62,7 +62,7 @@ func Judge(ctx context.Context, in io.Reader, out io.Writer) error {
 	go watchMemory(ctx)
 	var t task
 	if err := json.NewDecoder(in).Decode(&t); err != nil {
-		return fmt.Errorf("read what to grade: %w", err)
+		return fmt.Errorf("read the grading request: %w", err)
 	}
 	l := &Lab{Name: t.Lab, files: t.Files}
 	if err := l.parse(); err != nil {
@@ -112,7 +112,7 @@ func (l *Lab) results(ctx context.Context, t *task, h *Handin) ([]Result, error)
 	defer db.Close()
 	if err := CheckStudent(h.Student); err != nil {
 		if begin, _ := startOf(ctx, db); begin != nil && CheckStudent(begin.Student) == nil { // a browser calls the second one ada (1).handin
-			err = fmt.Errorf("it is %s's, so call it %s%s: %w", begin.Student, begin.Student, suffix, err)
+			err = fmt.Errorf("it belongs to %s, so rename it to %s%s: %w", begin.Student, begin.Student, suffix, err)
 		}
 		return nil, err
 	}
@@ -139,7 +139,7 @@ func startOf(ctx context.Context, db *sqlx.DB) (*start, error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("look for the start of the lab: %w", err)
+		return nil, fmt.Errorf("find the lab's first revision: %w", err)
 	}
 	return s, nil
 }
@@ -151,13 +151,13 @@ func (a *attempt) isOf(ctx context.Context, db *sqlx.DB) error {
 	case err != nil:
 		return err
 	case begin == nil:
-		return errors.New("no lab was started in it")
+		return errors.New("the submitted cluster is not a lab")
 	case begin.Lab != a.Name:
-		return fmt.Errorf("it is of the lab %q, and this one is called %q", begin.Lab, a.Name)
+		return fmt.Errorf("it was submitted for lab %q, not %q", begin.Lab, a.Name)
 	case begin.Student != a.student:
-		return fmt.Errorf("it is %s's", begin.Student)
+		return fmt.Errorf("it belongs to %s", begin.Student)
 	case begin.Forgotten:
-		return errors.New("its history was compacted, so nobody can say what happened")
+		return errors.New("the history needed for grading was compacted")
 	}
 	var texts []string
 	if err := db.SelectContext(ctx, &texts, `SELECT value FROM kv WHERE mod_revision <= ? AND value IS NOT NULL
@@ -167,7 +167,7 @@ func (a *attempt) isOf(ctx context.Context, db *sqlx.DB) error {
 	text := strings.Join(texts, "\n")
 	for _, own := range a.own {
 		if !has(text, own) {
-			return errors.New("the names in it are another student's")
+			return errors.New("its object names do not match those assigned to this student")
 		}
 	}
 	return nil
@@ -195,12 +195,12 @@ func (a *attempt) grade(ctx context.Context, db *sqlx.DB) ([]Result, error) {
 	if err != nil {
 		if column, ok := strings.CutPrefix(err.Error(), "missing destination name "); ok { // sqlx's words, for programmers
 			column, _, _ = strings.Cut(column, " in ")
-			err = fmt.Errorf("grade.sql has a column %s, and its columns are criterion, points, passed, seen and hint", column)
+			err = fmt.Errorf("grade.sql returns unknown column %s; expected criterion, points, passed, seen and hint", column)
 		}
 		return nil, fmt.Errorf(unanswered+"%w", err)
 	}
 	if len(rows) == 0 {
-		return nil, errors.New(unanswered + "grade.sql gives no row")
+		return nil, errors.New(unanswered + "grade.sql returned no rows")
 	}
 	results := make([]Result, len(rows))
 	for i, r := range rows {

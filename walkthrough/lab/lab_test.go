@@ -84,8 +84,8 @@ func ofTheDocs(t *testing.T) string {
 // A teacher's slips are named once, in words of a lab and not of a program.
 func TestSlipsOfAnAuthor(t *testing.T) {
 	for _, slip := range []struct{ file, was, is, want string }{
-		{"grade.sql", "AS passed", "AS ok", "the checker failed: grade.sql has a column ok, and its columns are criterion, points, passed, seen and hint"},
-		{"setup.txt", "kubectl", "kubctl", "play the start of the lab second-till: "},
+		{"grade.sql", "AS passed", "AS ok", "the checker failed: grade.sql returns unknown column ok; expected criterion, points, passed, seen and hint"},
+		{"setup.txt", "kubectl", "kubctl", "set up lab second-till: "},
 		{"lab.yaml", "right:", "rihgt:", "read lab.yaml of second-till: "},
 	} {
 		dir := ofTheDocs(t)

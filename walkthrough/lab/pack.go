@@ -33,10 +33,10 @@ func (l *Lab) Pack() (name string, err error) {
 	name = l.Name + ".zip"
 	f, err := os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
 	if errors.Is(err, fs.ErrExist) {
-		return "", fmt.Errorf("there is a %s already: move it away", name)
+		return "", fmt.Errorf("%s already exists; move or delete it first", name)
 	}
 	if err != nil {
-		return "", fmt.Errorf("write what is handed out: %w", err)
+		return "", fmt.Errorf("create the zip file: %w", err)
 	}
 	z := zip.NewWriter(f)
 	add := func(file string, text []byte) {

@@ -63,7 +63,7 @@ func makeEmpty(ctx context.Context, path string) error {
 		return err
 	})
 	if err := errors.Join(err, store.Close()); err != nil {
-		return fmt.Errorf("make an empty database: %w", err)
+		return fmt.Errorf("create an empty database: %w", err)
 	}
 	return nil
 }
@@ -75,7 +75,7 @@ func receive(ctx context.Context, t *task, handin io.Reader, marks *marks) (*sql
 		err = os.WriteFile(t.Scratch, empty, 0o600)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("make a database: %w", err)
+		return nil, fmt.Errorf("create a database: %w", err)
 	}
 	// nothing has to outlive the grading, so nothing is synced or can be rolled back
 	name := url.URL{Scheme: "file", Opaque: (&url.URL{Path: t.Scratch}).EscapedPath(), RawQuery: "_pragma=locking_mode(exclusive)&_pragma=journal_mode(off)&_pragma=synchronous(off)"}
@@ -139,7 +139,7 @@ func fill(ctx context.Context, db *sqlx.DB, handin io.Reader, marks *marks) erro
 	}
 	problems, err := sqlstore.Check(ctx, tx)
 	if err == nil && len(problems) > 0 {
-		err = fmt.Errorf("its history contradicts itself. It must hold that %s; here: %s", problems[0].Invariant, problems[0].Detail)
+		err = fmt.Errorf("its history is inconsistent: invariant %q is violated: %s", problems[0].Invariant, problems[0].Detail)
 	}
 	if err != nil {
 		return err
@@ -151,7 +151,7 @@ func fill(ctx context.Context, db *sqlx.DB, handin io.Reader, marks *marks) erro
 func insert(ctx context.Context, tx *sqlx.Tx, handin io.Reader, byPrefix map[string]*kinds.Resource, marks *marks) error {
 	packed, err := gzip.NewReader(handin)
 	if err != nil {
-		return fmt.Errorf("this is no hand-in: %w", err)
+		return fmt.Errorf("not a submission file: %w", err)
 	}
 	inserts := map[string]*sql.Stmt{}
 	for _, table := range handedIn {
@@ -170,11 +170,11 @@ func insert(ctx context.Context, tx *sqlx.Tx, handin io.Reader, byPrefix map[str
 	n := 0
 	for lines.Scan() && lines.Err() == nil { // what is left before an error is no row
 		if n++; n > maxRows {
-			return fmt.Errorf("it has more than %d rows, and no lab takes so many", maxRows)
+			return fmt.Errorf("the submission has more than %d rows", maxRows)
 		}
 		table, row, err := readRow(lines.Bytes())
 		if err == nil && inserts[table] == nil {
-			err = fmt.Errorf("it belongs to %q, of which no hand-in has rows", table)
+			err = fmt.Errorf("unexpected table %q", table)
 		}
 		if err == nil && table == "kv" {
 			err = checkObject(byPrefix, row)
@@ -191,9 +191,9 @@ func insert(ctx context.Context, tx *sqlx.Tx, handin io.Reader, byPrefix map[str
 	case errors.Is(err, bufio.ErrTooLong):
 		return fmt.Errorf("row %d has more than %d MB", n+1, maxLine>>20)
 	case unpacked.N == 0:
-		return fmt.Errorf("unpacked it has more than %d MB", maxUnpacked>>20)
+		return fmt.Errorf("the submission expands to more than %d MB", maxUnpacked>>20)
 	case err != nil:
-		return fmt.Errorf("it is damaged or cut: %w", err)
+		return fmt.Errorf("the file is corrupt or truncated: %w", err)
 	}
 	return nil
 }
@@ -204,14 +204,14 @@ func readRow(line []byte) (table string, row []any, err error) {
 	d := json.NewDecoder(bytes.NewReader(line))
 	d.UseNumber()
 	if err := d.Decode(&parts); err != nil {
-		return "", nil, fmt.Errorf("it is no row: %w", err)
+		return "", nil, fmt.Errorf("invalid row: %w", err)
 	}
 	for i, cell := range row {
 		switch cell := cell.(type) {
 		case nil, string:
 		case json.Number:
 			if row[i], err = cell.Int64(); err != nil {
-				return "", nil, fmt.Errorf("it is no row: %w", err)
+				return "", nil, fmt.Errorf("invalid row: %w", err)
 			}
 		default:
 			return "", nil, fmt.Errorf("cell %d is neither text nor a number", i+1)
@@ -223,18 +223,18 @@ func readRow(line []byte) (table string, row []any, err error) {
 // checkObject refuses what the API would not have written.
 func checkObject(byPrefix map[string]*kinds.Resource, row []any) error {
 	if len(row) <= managedColumn {
-		return errors.New("it has too few cells")
+		return errors.New("too few columns")
 	}
 	key, _ := row[keyColumn].(string)
 	value, text := row[valueColumn].(string)
 	managed, _ := row[managedColumn].(string)
 	switch {
 	case managed != "" && !json.Valid([]byte(managed)):
-		return fmt.Errorf("the managedFields of %s are no JSON", key)
+		return fmt.Errorf("the managedFields of %s are not valid JSON", key)
 	case row[valueColumn] == nil: // a deletion, or what the invariants refuse
 		return nil
 	case !text:
-		return fmt.Errorf("the value of %s is no object", key)
+		return fmt.Errorf("the value of %s is not an object", key)
 	case strings.HasPrefix(key, server.Agreed) && json.Valid([]byte(value)):
 		return nil
 	}
@@ -245,7 +245,7 @@ func checkObject(byPrefix map[string]*kinds.Resource, row []any) error {
 		}
 	}
 	if json.Unmarshal([]byte(value), new(string)) != nil { // a node port that is taken holds a name
-		return fmt.Errorf("no object of Kubernetes has the key %s", key)
+		return fmt.Errorf("unknown Kubernetes storage key %s", key)
 	}
 	return nil
 }

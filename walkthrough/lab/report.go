@@ -19,7 +19,7 @@ import (
 // comes out of a hand-in is printed, never obeyed: without characters that act on a terminal, and in a spreadsheet never as a formula.
 
 // unproven stands below every table.
-const unproven = "No file can prove who typed, and who helped."
+const unproven = "A submission cannot prove who did the work."
 
 // waiting is how the hint begins of points that only count together with others: they are no failure of their own.
 const waiting = "This counts"
@@ -39,7 +39,7 @@ func (c *Class) Table(out io.Writer) {
 		}
 	}
 	if len(c.Copies) > 0 {
-		fmt.Fprintln(out, "\nhanded in the same cluster")
+		fmt.Fprintln(out, "\nsubmitted the same cluster")
 		for _, who := range c.Copies {
 			fmt.Fprintf(out, "  %s\n", plain(strings.Join(who, ", "), 200))
 		}
@@ -72,7 +72,7 @@ func (c *Class) summary(out io.Writer, graded []Handin) {
 	}
 	slices.Sort(points)
 	median := float64(points[(len(points)-1)/2]+points[len(points)/2]) / 2
-	fmt.Fprintf(out, "%s: %d hand-ins, %d graded. %d have all %d points, the median is %s.", c.Lab, len(c.Handins), len(graded), whole, total, strconv.FormatFloat(median, 'f', -1, 64))
+	fmt.Fprintf(out, "%s: %d of %d submissions graded. %d scored all %d points; the median is %s.", c.Lab, len(graded), len(c.Handins), whole, total, strconv.FormatFloat(median, 'f', -1, 64))
 	most, stuck := 0, 0
 	for i := range graded[0].Results {
 		if n := len(failures(graded, i)); n > most {
@@ -80,7 +80,7 @@ func (c *Class) summary(out io.Writer, graded []Handin) {
 		}
 	}
 	if most > 0 {
-		fmt.Fprintf(out, " Most got stuck at %d.", stuck)
+		fmt.Fprintf(out, " Criterion %d failed most often.", stuck)
 	}
 	fmt.Fprint(out, "\n\n")
 }
@@ -106,7 +106,7 @@ func criteria(out io.Writer, graded []Handin) {
 	for _, r := range graded[0].Results {
 		width = max(width, len([]rune(plain(r.Criterion, 48))))
 	}
-	fmt.Fprintf(out, "   %-*s %-*s  what most of the others have\n", width, "criterion", bar+3, "passed")
+	fmt.Fprintf(out, "   %-*s %-*s  most common failure\n", width, "criterion", bar+3, "passed")
 	for i, r := range graded[0].Results {
 		passed := 0
 		for _, h := range graded {

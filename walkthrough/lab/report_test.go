@@ -34,9 +34,9 @@ func class() *lab.Class {
 func TestATeacherSeesWhereAClassGotStuck(t *testing.T) {
 	var out strings.Builder
 	class().Table(&out)
-	const want = `repair: 6 hand-ins, 4 graded. 2 have all 8 points, the median is 6. Most got stuck at 1.
+	const want = `repair: 4 of 6 submissions graded. 2 scored all 8 points; the median is 6. Criterion 1 failed most often.
 
-   criterion            passed             what most of the others have
+   criterion            passed             most common failure
  1 till runs             2 ███████         2 × till crashes
  2 mail runs             4 ██████████████
  3 till was always open  2 ███████
@@ -49,10 +49,10 @@ not graded
   =cmd(): its name is \x1b[2J\u202e
   tim: it is ada's
 
-handed in the same cluster
+submitted the same cluster
   ada, tim
 
-No file can prove who typed, and who helped.
+A submission cannot prove who did the work.
 `
 	if d := cmp.Diff(want, out.String()); d != "" {
 		t.Errorf("-want +got:\n%s", d)

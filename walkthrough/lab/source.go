@@ -74,7 +74,7 @@ func Open(ctx context.Context, from string) (*Lab, error) {
 	if strings.Contains(from, "://") || strings.HasPrefix(from, "git@") || strings.HasSuffix(from, ".git") {
 		return clone(ctx, from)
 	}
-	return nil, fmt.Errorf("there is no lab %s: give the name of one (%s), a folder, a zip file, or the URL of a Git repository", from, strings.Join(Names(), ", "))
+	return nil, fmt.Errorf("lab %s not found; specify a built-in lab (%s), a folder, a zip file, or the URL of a Git repository", from, strings.Join(Names(), ", "))
 }
 
 // Names are those that kuberow brings along.
@@ -96,7 +96,7 @@ func List(out io.Writer) error {
 		title, about := l.title()
 		fmt.Fprintf(out, "%-10s %s. %s\n", name, title, about)
 	}
-	fmt.Fprintln(out, "\nkuberow lab start NAME opens a terminal with one.")
+	fmt.Fprintln(out, "\nTo start a lab: kuberow lab start NAME")
 	return nil
 }
 
@@ -197,7 +197,7 @@ func (l *Lab) add(name string, r io.Reader) error {
 		size += len(f)
 	}
 	if size > maxBytes || len(l.files) == maxFiles {
-		return fmt.Errorf("it has more than %d files or %d MB: is it the folder of a lab?", maxFiles, maxBytes>>20)
+		return fmt.Errorf("a lab is limited to %d files and %d MB; check that this is the right folder", maxFiles, maxBytes>>20)
 	}
 	l.files[name] = text
 	return nil
@@ -229,7 +229,7 @@ func (l *Lab) load(packed bool) error {
 
 func (l *Lab) parse() error {
 	if l.files["task.md"] == nil {
-		return fmt.Errorf("%s has no task.md, so it is no lab; docs/labs.md says what one has", l.Name)
+		return fmt.Errorf("%s is not a lab: task.md is missing", l.Name)
 	}
 	if err := yaml.UnmarshalStrict(l.files["lab.yaml"], &l.spec); err != nil {
 		return fmt.Errorf("read lab.yaml of %s: %w", l.Name, err)
@@ -241,7 +241,7 @@ func (l *Lab) parse() error {
 func (l *Lab) file(name string) (string, error) {
 	text := l.files[name]
 	if text == nil {
-		return "", errors.New(l.Name + " has no " + name + ": what students get has none")
+		return "", errors.New(l.Name + " has no " + name + "; use the teacher's copy, because a packed lab omits it")
 	}
 	return string(text), nil
 }

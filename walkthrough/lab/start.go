@@ -34,7 +34,7 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 	if here, err := os.Getwd(); err == nil && filepath.Base(here) == dir { // who comes back may begin in it
 		dir = "."
 	}
-	fmt.Fprintf(out, "Making ready, in the folder %s.\n", dir)
+	fmt.Fprintf(out, "Setting up the lab in %s.\n", dir)
 	d, err := l.Begin(ctx, student, dir)
 	if err != nil {
 		return err
@@ -51,7 +51,7 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 		return fmt.Errorf("write the task: %w", err)
 	}
 	fmt.Fprintf(out, "\n%s", on.Markdown(aside.ReplaceAllString(task, "")+"\n\nThis text is also in `"+filepath.ToSlash(filepath.Join(dir, taskFile))+
-		"`. `exit` closes this terminal; the line that opened it does so again, and all is as you left it."))
+		"`. Type `exit` to leave. Your work is saved, and the same `kuberow lab start` command resumes it."))
 	return d.Terminal(ctx, play.Terminal{Prompt: l.Name, Heard: func(_ context.Context, words []string, status int) string {
 		if status != 0 || !slices.Equal(words, ResetCommand) {
 			return ""
@@ -63,7 +63,7 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 			return fmt.Sprintf("kuberow: %v\nClose this terminal, and start the lab again.\n", err)
 		}
 		d = again
-		return "All is as it was when you began. What you had lies in " + filepath.Join(".kuberow", before) + ".\n"
+		return "The lab was reset. Your previous cluster is in " + filepath.Join(".kuberow", before) + ".\n"
 	}})
 }
 
@@ -81,7 +81,7 @@ func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error
 	}
 	d, err := play.Open(ctx, play.Options{Dir: dir, Members: l.Members})
 	if locked := new(sqlstore.Error); errors.As(err, &locked) && locked.Code == sqlstore.CodeLocked {
-		return nil, fmt.Errorf("this lab is open in another terminal. To work in two, go to the folder %s here: kuberow kubectl get pods, say, means the same cluster there", dir)
+		return nil, fmt.Errorf("this lab is open in another terminal. To use its cluster from this one, change to the folder %s and run kuberow kubectl", dir)
 	}
 	if err != nil {
 		return nil, err
@@ -91,14 +91,14 @@ func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error
 	case err != nil:
 		return nil, errors.Join(err, d.Close())
 	case whose != nil && (whose.Lab != l.Name || whose.Student != student):
-		return nil, errors.Join(fmt.Errorf("%s has the lab %s of %s: go to another folder", dir, screen.Plain(whose.Lab), screen.Plain(whose.Student)), d.Close())
+		return nil, errors.Join(fmt.Errorf("%s already contains lab %s for student %s; use another directory", dir, screen.Plain(whose.Lab), screen.Plain(whose.Student)), d.Close())
 	case whose != nil:
 		return d, nil
 	case old: // its start was cut short
 		return l.reset(ctx, d, student)
 	}
 	if err := a.begin(ctx, d); err != nil {
-		return nil, errors.Join(fmt.Errorf("play the start of the lab %s: %w", l.Name, err), d.Close())
+		return nil, errors.Join(fmt.Errorf("set up lab %s: %w", l.Name, err), d.Close())
 	}
 	return d, nil
 }
@@ -112,7 +112,7 @@ func (l *Lab) reset(ctx context.Context, d *play.Desk, student string) (*play.De
 		return nil, err
 	}
 	if err := archiveCluster(filepath.Join(d.Dir(), ".kuberow")); err != nil {
-		return nil, fmt.Errorf("put the old cluster aside: %w", err)
+		return nil, fmt.Errorf("archive the previous cluster: %w", err)
 	}
 	return l.Begin(ctx, student, d.Dir())
 }

@@ -46,7 +46,7 @@ const patience = time.Minute
 // HandIn writes the hand-in of a data directory's cluster into the folder where one is, when all that the student's last lines caused has settled, or
 // after a while.
 func HandIn(ctx context.Context, dir string, settled func(ctx context.Context, revision int64) (bool, error)) (name string, size int64, err error) {
-	notHere := fmt.Errorf("no lab was started in %s: type this in the terminal of one, or in its folder", dir)
+	notHere := fmt.Errorf("no lab was started in %s; run this command in the lab's shell or folder", dir)
 	if _, err := os.Stat(dir); err != nil {
 		return "", 0, notHere
 	}
@@ -75,11 +75,11 @@ func HandIn(ctx context.Context, dir string, settled func(ctx context.Context, r
 		return "", 0, err
 	}
 	if whose.Forgotten {
-		return "", 0, errors.New("the history since the lab began was compacted, and a lab is graded by its history: begin anew with kuberow lab reset")
+		return "", 0, errors.New("the history needed for grading was compacted; start over with kuberow lab reset")
 	}
 	var typed []int64
 	if err := db.SelectContext(ctx, &typed, `SELECT DISTINCT origin FROM request WHERE command <> '' ORDER BY origin DESC LIMIT 10`); err != nil {
-		return "", 0, fmt.Errorf("look for what was typed last: %w", err)
+		return "", 0, fmt.Errorf("find the most recent commands: %w", err)
 	}
 	for end := time.Now().Add(patience); len(typed) > 0 && time.Now().Before(end); {
 		done, err := settled(ctx, typed[0])
@@ -96,7 +96,7 @@ func HandIn(ctx context.Context, dir string, settled func(ctx context.Context, r
 	}
 	info, err := os.Stat(name)
 	if err != nil {
-		return "", 0, fmt.Errorf("look at the hand-in: %w", err)
+		return "", 0, fmt.Errorf("check the submission file: %w", err)
 	}
 	return name, info.Size(), nil
 }
@@ -108,7 +108,7 @@ func SubmitTo(ctx context.Context, members []*sqlx.DB, path string) error {
 	}
 	f, err := os.CreateTemp(filepath.Dir(path), ".handin-")
 	if err != nil {
-		return fmt.Errorf("make the file to hand in: %w", err)
+		return fmt.Errorf("create the submission file: %w", err)
 	}
 	err = errors.Join(Submit(ctx, members, f), f.Sync(), f.Close())
 	if err == nil {
@@ -128,7 +128,7 @@ func Submit(ctx context.Context, members []*sqlx.DB, out io.Writer) error {
 	}
 	tx, err := newest.BeginTxx(ctx, nil)
 	if err != nil {
-		return fmt.Errorf("begin to read the cluster: %w", err)
+		return fmt.Errorf("read the cluster: %w", err)
 	}
 	defer tx.Rollback()
 	packed, err := gzip.NewWriterLevel(out, gzip.BestCompression)
@@ -141,12 +141,12 @@ func Submit(ctx context.Context, members []*sqlx.DB, out io.Writer) error {
 	salt := []byte(rand.Text())
 	for _, table := range handedIn {
 		if err := writeRows(ctx, tx, table, salt, lines); err != nil {
-			return fmt.Errorf("hand in the rows of %s: %w", table, err)
+			return fmt.Errorf("export table %s: %w", table, err)
 		}
 	}
 	for _, db := range others {
 		if err := writeRows(ctx, db, overwritten, salt, lines); err != nil {
-			return fmt.Errorf("hand in the rows of %s: %w", overwritten, err)
+			return fmt.Errorf("export table %s: %w", overwritten, err)
 		}
 	}
 	if err := buffered.Flush(); err != nil {
@@ -161,7 +161,7 @@ func split(ctx context.Context, members []*sqlx.DB) (newest *sqlx.DB, others []*
 	for i, db := range members {
 		var revision int64
 		if err := db.GetContext(ctx, &revision, `SELECT current_revision FROM store`); err != nil {
-			return nil, nil, fmt.Errorf("look how far a member is: %w", err)
+			return nil, nil, fmt.Errorf("read a member's revision: %w", err)
 		}
 		if revision > most {
 			best, most = i, revision

@@ -73,7 +73,7 @@ func TestAStudentAtATerminal(t *testing.T) {
 	handIn := func(p *typist.Typist, want int) {
 		t.Helper()
 		p.Type("kuberow lab submit")
-		if got := p.Until("second-till $ "); !strings.Contains(got, "ada.lovelace.handin has ") {
+		if got := p.Until("second-till $ "); !strings.Contains(got, "Wrote ada.lovelace.handin") {
 			t.Errorf("got\n%s", got)
 		}
 		class, err := l.Grade(t.Context(), own, 5*time.Minute, func(int, int) {})
@@ -97,7 +97,7 @@ func TestAStudentAtATerminal(t *testing.T) {
 		t.Errorf("a second terminal gets %v", err)
 	}
 	p.Type("kuberow lab reset")
-	if got := p.Until("second-till $ "); !strings.Contains(got, "All is as it was when you began") {
+	if got := p.Until("second-till $ "); !strings.Contains(got, "The lab was reset") {
 		t.Errorf("got\n%s", got)
 	}
 	handIn(p, 0)

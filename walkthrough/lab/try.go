@@ -52,15 +52,15 @@ func (l *Lab) Try(ctx context.Context, only string, out io.Writer) error {
 func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typing) error {
 	answers := slices.DeleteFunc(l.answers(), func(a answer) bool { return only != "" && a.kind != only })
 	if len(answers) == 0 && only == "" {
-		return fmt.Errorf("%s has no answer to try: write some into lab.yaml, in the lists right and wrong; docs/labs.md shows how", l.Name)
+		return fmt.Errorf("%s has no answers to test; add them to lab.yaml, as in: right: [kubectl create configmap answer]", l.Name)
 	}
 	if len(answers) == 0 {
-		return fmt.Errorf("%s has no answer %s: lab.yaml has lists right and wrong, whose entries are called right1, wrong1 and so on", l.Name, only)
+		return fmt.Errorf("%s has no answer %s; the entries of right and wrong in lab.yaml are named right1, wrong1 and so on", l.Name, only)
 	}
 	answers[0].by = first
 	dir, err := os.MkdirTemp("", "kuberow-lab-")
 	if err != nil {
-		return fmt.Errorf("make a directory for the answers: %w", err)
+		return fmt.Errorf("create a temporary directory: %w", err)
 	}
 	defer os.RemoveAll(dir)
 	students := []string{"ada", "brian"}[:min(2, len(answers))]
@@ -80,7 +80,7 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 		student := students[i%len(students)]
 		files[i] = filepath.Join(dir, answers[i].kind, student+suffix)
 		if err := l.try(ctx, &answers[i], student, filepath.Join(dir, student), files[i]); err != nil {
-			return fmt.Errorf("play %s: %w", answers[i].kind, err)
+			return fmt.Errorf("run %s: %w", answers[i].kind, err)
 		}
 		return nil
 	})
@@ -93,18 +93,18 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 	}
 	bad := len(early) > 0
 	for _, name := range early {
-		fmt.Fprintf(out, "NOT AS IT MUST BE: %q has passed before anything was typed\n", name)
+		fmt.Fprintf(out, "FAILED: %q passes before the student does anything\n", name)
 	}
 	for i, a := range answers {
 		fmt.Fprintf(out, "\n%s\n", a.kind)
 		class.Handins[i].One(out)
 		for _, problem := range problems(&class.Handins[i], a.red) {
-			fmt.Fprintf(out, "NOT AS IT MUST BE: %s\n", escape.Text(problem))
+			fmt.Fprintf(out, "FAILED: %s\n", escape.Text(problem))
 			bad = true
 		}
 	}
 	if bad {
-		return fmt.Errorf("%s is not as it must be", l.Name)
+		return fmt.Errorf("lab %s failed its tests", l.Name)
 	}
 	return nil
 }
@@ -138,7 +138,7 @@ func (l *Lab) tryStart(ctx context.Context, student, dir string) (early []string
 func (l *Lab) try(ctx context.Context, answer *answer, student, start, handin string) error {
 	dir := filepath.Dir(handin)
 	if err := copyCluster(filepath.Join(start, ".kuberow"), filepath.Join(dir, ".kuberow")); err != nil {
-		return fmt.Errorf("copy the start: %w", err)
+		return fmt.Errorf("copy the initial cluster: %w", err)
 	}
 	d, err := play.Open(ctx, play.Options{Dir: dir, Members: l.Members})
 	if err != nil {
@@ -184,14 +184,14 @@ func problems(h *Handin, red []string) (all []string) {
 		criteria = append(criteria, r.Criterion)
 		switch listed := slices.Contains(red, r.Criterion); {
 		case r.Passed && listed:
-			all = append(all, fmt.Sprintf("%q has passed, and red says that it must not", r.Criterion))
+			all = append(all, fmt.Sprintf("%q passed, but is listed under red", r.Criterion))
 		case !r.Passed && !listed:
-			all = append(all, fmt.Sprintf("%q has not passed, and should", r.Criterion))
+			all = append(all, fmt.Sprintf("%q failed, but was expected to pass", r.Criterion))
 		}
 	}
 	for _, name := range red {
 		if !slices.Contains(criteria, name) {
-			all = append(all, fmt.Sprintf("red has %q, and the criteria are %s", name, strings.Join(criteria, ", ")))
+			all = append(all, fmt.Sprintf("red lists unknown criterion %q; the criteria are %s", name, strings.Join(criteria, ", ")))
 		}
 	}
 	return all

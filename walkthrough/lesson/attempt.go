@@ -56,7 +56,7 @@ func (l *Lesson) Start(ctx context.Context, seed string, on screen.Screen) (*Att
 				err = errors.New(escape.Text(output))
 			}
 			if err != nil {
-				return nil, errors.Join(fmt.Errorf("set lesson %d up: %s: %w", l.Number, line, err), desk.Close())
+				return nil, errors.Join(fmt.Errorf("set up lesson %d: %s: %w", l.Number, line, err), desk.Close())
 			}
 		}
 	}
@@ -74,7 +74,7 @@ func (a *Attempt) unpack() error {
 		}
 		a.unpacked[name] = text
 		if err := os.WriteFile(filepath.Join(a.Desk.Dir(), name), []byte(text), 0o600); err != nil {
-			return fmt.Errorf("put a file of the lesson into its directory: %w", err)
+			return fmt.Errorf("write lesson file: %w", err)
 		}
 	}
 	return nil
@@ -147,7 +147,7 @@ func (a *Attempt) tell(ctx context.Context) (string, error) {
 	if !a.exercising() {
 		return text + a.toType(), nil
 	}
-	return text + a.on.Markdown("Stuck? `kuberow lesson hint` helps, and `kuberow lesson back` undoes all that you do from here on."), a.exercise(ctx)
+	return text + a.on.Markdown("Stuck? `kuberow lesson hint` shows a hint, and `kuberow lesson back` undoes your changes from here on."), a.exercise(ctx)
 }
 
 // copy is a file with the cluster as it was when the exercise began, with all its history: what is checked asks for that.
@@ -186,7 +186,7 @@ func (a *Attempt) Heard(ctx context.Context, words []string) string {
 		if a.exercising() {
 			again = "back"
 		}
-		text += a.on.Markdown("`kuberow lesson " + again + "` gives you a cluster in which it works.") // unless it is the lesson's fault: somebody may have dropped a view
+		text += a.on.Markdown("`kuberow lesson " + again + "` restores the cluster.") // unless it is the lesson's fault: somebody may have dropped a view
 	}
 	if text != "" {
 		text = "\n" + text
@@ -206,7 +206,7 @@ func (a *Attempt) answer(ctx context.Context, words []string) (string, error) {
 		return "", err
 	}
 	if !slices.EqualFunc(words, expected, func(a, b string) bool { return slices.Equal(strings.Fields(a), strings.Fields(b)) }) {
-		return "The lesson goes on after this line:\n\n" + a.on.Paint(screen.Typed, a.awaited()) + "\n\n", nil
+		return "To continue, run this command:\n\n" + a.on.Paint(screen.Typed, a.awaited()) + "\n\n", nil
 	}
 	if a.typed++; a.typed < len(a.steps[a.step].commands) {
 		return a.toType(), nil

@@ -137,13 +137,13 @@ func (a *Attempt) hint() string {
 	}
 	first := a.missing()
 	if a.solved || first < 0 {
-		return "All is done here.\n"
+		return "The exercise is solved.\n"
 	}
 	f, hints := &a.facts[first], a.Checks[first].Hints
 	f.hints = min(f.hints+1, len(hints))
 	text := a.notYet(first) + "\n" + a.on.Markdown(a.names.Replace(hints[f.hints-1]))
 	if f.hints < len(hints) {
-		text += a.on.Markdown("`kuberow lesson hint` has one more.")
+		text += a.on.Markdown("`kuberow lesson hint` shows another hint.")
 	}
 	return text
 }

@@ -57,7 +57,7 @@ func solved() ([]string, error) {
 func Next(all []*Lesson) (*Lesson, error) {
 	done, err := solved()
 	if err != nil {
-		return nil, fmt.Errorf("read which lessons are solved: %w", err)
+		return nil, fmt.Errorf("read lesson progress: %w", err)
 	}
 	for _, l := range all {
 		if !slices.Contains(done, l.Name) {
@@ -71,7 +71,7 @@ func Next(all []*Lesson) (*Lesson, error) {
 func List(all []*Lesson, on screen.Screen, out io.Writer) error {
 	done, err := solved()
 	if err != nil {
-		return fmt.Errorf("read which lessons are solved: %w", err)
+		return fmt.Errorf("read lesson progress: %w", err)
 	}
 	for _, l := range all {
 		dot := "○"

@@ -22,7 +22,7 @@ import (
 // Run plays lessons at this terminal, from one on, until the student leaves. With a page its link is printed first.
 func Run(ctx context.Context, all []*Lesson, l *Lesson, withPage bool) error {
 	if !term.IsTerminal(int(os.Stdin.Fd())) || !term.IsTerminal(int(os.Stdout.Fd())) {
-		return errors.New("a lesson is typed at a terminal, and this is none")
+		return errors.New("lessons need an interactive terminal")
 	}
 	ctx, stop := play.Attended(ctx)
 	defer stop()
@@ -148,15 +148,15 @@ func (a *Attempt) asked(all []*Lesson, args []string) (string, *wish) {
 		return "", &wish{lesson: a.Lesson}
 	case "back":
 		if !a.exercising() {
-			return a.on.Markdown("`back` leads to the beginning of the exercise, and you are still before it. `kuberow lesson reset` begins the lesson anew."), nil
+			return a.on.Markdown("`back` restarts the exercise, which you have not reached yet. `kuberow lesson reset` restarts the lesson."), nil
 		}
 		return "", &wish{back: true}
 	case "":
 		next := After(all, a.Lesson)
 		if !a.solved {
-			text := fmt.Sprintf("Lesson %d is not solved yet. `kuberow lesson hint` helps", a.Number)
+			text := fmt.Sprintf("Lesson %d is not solved yet. `kuberow lesson hint` shows a hint", a.Number)
 			if next != nil {
-				text += fmt.Sprintf(", and `kuberow lesson %d` leaves it for the next", next.Number)
+				text += fmt.Sprintf(", and `kuberow lesson %d` skips to the next lesson", next.Number)
 			}
 			return a.on.Markdown(text + "."), nil
 		}
@@ -179,11 +179,11 @@ func (a *Attempt) asked(all []*Lesson, args []string) (string, *wish) {
 func solvedNow(all []*Lesson, l *Lesson) string {
 	kept := ""
 	if err := remember(l); err != nil {
-		kept = fmt.Sprintf("(Your progress is not kept: %v.)\n\n", err)
+		kept = fmt.Sprintf("(Your progress could not be saved: %v.)\n\n", err)
 	}
 	next := After(all, l)
 	if next == nil {
-		return kept + "This was the last lesson. `exit` leaves."
+		return kept + "This was the last lesson. Type `exit` to leave."
 	}
 	return kept + fmt.Sprintf("Type `kuberow lesson` for the next one, %q, or `exit` to stop.", next.Title)
 }

@@ -116,7 +116,7 @@ func read(name string, folder fs.FS) (*Lesson, error) {
 	l.escapeSpec()
 	readme = strings.Trim(escape.Text(string(textfile.TrimLines([]byte(readme)))), "\n") + "\n"
 	if err := l.parse(readme); err != nil {
-		return nil, fmt.Errorf("README.md of %s: %w; docs/lessons.md has the format", name, err)
+		return nil, fmt.Errorf("README.md of %s: %w", name, err)
 	}
 	return l, l.valid()
 }
@@ -153,7 +153,7 @@ var (
 func (l *Lesson) parse(readme string) (err error) {
 	head := title.FindStringSubmatch(readme)
 	if head == nil {
-		return errors.New("it does not begin with a title such as # 1. One command")
+		return errors.New("the first line must be a numbered title, such as # 1. One command")
 	}
 	if l.Number, err = strconv.Atoi(head[1]); err != nil {
 		return err
@@ -164,7 +164,7 @@ func (l *Lesson) parse(readme string) (err error) {
 	guess := strings.Index(text, "\n## Guess\n")
 	experiment := strings.Index(text, "\n## Try it\n")
 	if guess < 0 || experiment < guess {
-		return errors.New("it wants a part ## Guess, and then ## Try it")
+		return errors.New("expected a ## Guess section followed by a ## Try it section")
 	}
 	l.opening, text = text[:experiment], text[experiment:]
 	at := 0
@@ -218,17 +218,17 @@ func (l *Lesson) valid() error {
 	facts := map[string]bool{}
 	for _, c := range l.Checks {
 		if c.Fact == "" || c.SQL == "" || len(c.Hints) == 0 {
-			return fmt.Errorf("lesson.yaml of %s: the check %q wants a fact, sql and hints", l.Name, c.Fact)
+			return fmt.Errorf("lesson.yaml of %s: check %q requires fact, sql and hints", l.Name, c.Fact)
 		}
 		facts[c.Fact] = true
 	}
 	for _, w := range l.Wrong {
 		if !facts[w.Red] {
-			return fmt.Errorf("lesson.yaml of %s: no check has the fact %q, which a wrong way shall leave red", l.Name, w.Red)
+			return fmt.Errorf("lesson.yaml of %s: a wrong answer has red: %q, but no check has that fact", l.Name, w.Red)
 		}
 	}
 	if len(l.Checks) == 0 || len(l.Solve) < 2 || len(l.Wrong) == 0 || l.Debrief == "" {
-		return fmt.Errorf("lesson.yaml of %s wants checks, two entries of solve, one of wrong, and a debrief", l.Name)
+		return fmt.Errorf("lesson.yaml of %s requires checks, a debrief, at least two solve entries and at least one wrong entry", l.Name)
 	}
 	return nil
 }
@@ -240,7 +240,7 @@ func Find(all []*Lesson, number string) (*Lesson, error) {
 			return l, nil
 		}
 	}
-	return nil, fmt.Errorf("there is no lesson %s: kuberow lesson list has them", number)
+	return nil, fmt.Errorf("lesson %s not found; see kuberow lesson list", number)
 }
 
 // After gives the one that comes after a lesson; nil when that is the last.

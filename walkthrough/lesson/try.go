@@ -44,7 +44,7 @@ func (a *Attempt) Follow(ctx context.Context, e Entry, types func(line string) e
 			return err
 		}
 		if a.step == step && a.typed == typed {
-			return fmt.Errorf("the lesson does not go on after %s", a.awaited())
+			return fmt.Errorf("the lesson did not advance after %s", a.awaited())
 		}
 	}
 	return a.way(ctx, e, types)
@@ -53,7 +53,7 @@ func (a *Attempt) Follow(ctx context.Context, e Entry, types func(line string) e
 // way types an entry, at the beginning of the exercise. However that is done, the facts must come out as they should.
 func (a *Attempt) way(ctx context.Context, e Entry, types func(line string) error) error {
 	if a.missing() < 0 {
-		return errors.New("the exercise is solved at its beginning")
+		return errors.New("the exercise is already solved when it starts")
 	}
 	for _, line := range e.typed {
 		if err := types(a.names.ReplaceContext(ctx, line)); err != nil {
@@ -61,7 +61,7 @@ func (a *Attempt) way(ctx context.Context, e Entry, types func(line string) erro
 		}
 	}
 	if e.Red != "" && a.solved {
-		return errors.New("the lesson says that it is solved")
+		return errors.New("the lesson accepted a wrong answer")
 	}
 	var red, want []string
 	if e.Red != "" {
@@ -73,7 +73,7 @@ func (a *Attempt) way(ctx context.Context, e Entry, types func(line string) erro
 		}
 	}
 	if !slices.Equal(red, want) {
-		return fmt.Errorf("false at the end: %q", red)
+		return fmt.Errorf("failing checks: got %q, want %q", red, want)
 	}
 	return a.Desk.Check(ctx)
 }
@@ -129,7 +129,7 @@ func Test(ctx context.Context, all []*Lesson, verbose bool, out io.Writer) error
 		fmt.Fprint(out, escape.Text(<-result))
 	}
 	if n := failed.Load(); n > 0 {
-		return fmt.Errorf("%d ways through the lessons are not as lesson.yaml says; above is what a student would have seen", n)
+		return fmt.Errorf("%d of the sample answers did not have the result that lesson.yaml expects; see the output above", n)
 	}
 	return nil
 }

@@ -52,7 +52,7 @@ func Open(ctx context.Context, o Options) (_ *Desk, err error) {
 		d.dir, err = filepath.Abs(o.Dir)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("make a directory for the cluster: %w", err)
+		return nil, fmt.Errorf("create a directory for the cluster: %w", err)
 	}
 	defer func() {
 		if err != nil {
@@ -61,7 +61,7 @@ func Open(ctx context.Context, o Options) (_ *Desk, err error) {
 	}()
 	if o.Begin != "" {
 		if err := errors.Join(os.MkdirAll(d.data(), 0o700), program.Copy(o.Begin, filepath.Join(d.data(), "cluster.db"))); err != nil {
-			return nil, fmt.Errorf("go on from a copy: %w", err)
+			return nil, fmt.Errorf("restore the cluster from its copy: %w", err)
 		}
 	}
 	if err := d.start(ctx, &o); err != nil {
@@ -174,7 +174,7 @@ func (d *Desk) Settle(ctx context.Context) error {
 		var begun []int64 // by each command line: a heartbeat that is newer says nothing about them
 		err := c.Database().SelectContext(ctx, &begun, `SELECT DISTINCT origin FROM request WHERE revision > ? ORDER BY origin`, d.settled)
 		if err != nil {
-			return fmt.Errorf("look for what has not settled: %w", err)
+			return fmt.Errorf("find pending changes: %w", err)
 		}
 		for _, origin := range begun {
 			if err := c.Settled(ctx, origin); err != nil {

@@ -37,7 +37,7 @@ type said struct {
 func listen(ctx context.Context, heard Heard) (url string, err error) {
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
-		return "", fmt.Errorf("listen for what is typed: %w", err)
+		return "", fmt.Errorf("listen for the shell's commands: %w", err)
 	}
 	mux := http.NewServeMux()
 	secret := rand.Text()
@@ -45,7 +45,7 @@ func listen(ctx context.Context, heard Heard) (url string, err error) {
 		var s said
 		body, err := io.ReadAll(http.MaxBytesReader(w, req.Body, maxCommandBytes))
 		if err != nil || json.Unmarshal(body, &s) != nil || len(s.Words) == 0 {
-			http.Error(w, "kuberow: this is for the programs of one terminal", http.StatusBadRequest)
+			http.Error(w, "kuberow: invalid or oversized command report", http.StatusBadRequest)
 			return
 		}
 		_, _ = io.WriteString(w, heard(req.Context(), s.Words, s.Status))

@@ -18,7 +18,7 @@ import (
 func (d *Desk) startMembers(ctx context.Context, o *Options) error {
 	there, err := server.Found(ctx, d.data(), o.Members)
 	if err == nil && len(there) != o.Members {
-		err = fmt.Errorf("%s has %d members and not %d: delete it, and start again", d.data(), len(there), o.Members)
+		err = fmt.Errorf("%s has %d members, but %d are required; move it away and start again", d.data(), len(there), o.Members)
 	}
 	for _, member := range there {
 		if lab, _ := datadir.HasLab(ctx, member); lab && err == nil { // a new one was never cut off
@@ -92,7 +92,7 @@ func agree(leader *member, all []*member) bool {
 func (d *Desk) majority(ctx context.Context) ([]*member, error) {
 	var rows []struct{ Member, Side, Paused int }
 	if err := d.Database().SelectContext(ctx, &rows, `SELECT member, side, paused FROM raft_lab`); err != nil {
-		return nil, fmt.Errorf("ask who hears whom: %w", err)
+		return nil, fmt.Errorf("read simulated partitions: %w", err)
 	}
 	sides := map[int][]*member{}
 	for i, m := range d.members {

@@ -36,7 +36,7 @@ func (s *NameSource) UnmarshalJSON(text []byte) error {
 		return nil
 	}
 	if err := json.Unmarshal(text, &s.OneOf); err != nil || len(s.OneOf) == 0 {
-		return fmt.Errorf("names: %s: give a list of words, or a query", text)
+		return fmt.Errorf("names: %s: expected a list of words or an SQL query", text)
 	}
 	return nil
 }
@@ -137,7 +137,7 @@ func (c *Chosen) meaning(ctx context.Context, word string) string {
 		}
 		if !errors.Is(err, sql.ErrNoRows) {
 			if c.err == nil && ctx.Err() == nil {
-				c.err = fmt.Errorf("ask what %s is called here: %w; names gives a list of words, or a query", word, err)
+				c.err = fmt.Errorf("resolve name %s: %w; each entry of names must be a list of words or an SQL query", word, err)
 			}
 			return word
 		}

@@ -19,14 +19,14 @@ func (d *Desk) layOut(binary string) (err error) {
 		binary, err = filepath.Abs(binary)
 	}
 	if err != nil {
-		return fmt.Errorf("find this program: %w", err)
+		return fmt.Errorf("find the kuberow executable: %w", err)
 	}
 	if err := os.MkdirAll(d.bin(), 0o700); err != nil {
-		return fmt.Errorf("make a directory for kubectl: %w", err)
+		return fmt.Errorf("create a directory for kubectl: %w", err)
 	}
 	for _, name := range programs {
 		if err := program.Link(binary, d.program(name)); err != nil {
-			return fmt.Errorf("call kuberow %s: %w", name, err)
+			return fmt.Errorf("link kuberow as %s: %w", name, err)
 		}
 	}
 	return nil

@@ -41,12 +41,12 @@ func usualShell() string {
 func (d *Desk) startOf(shell, prompt string) (start, error) {
 	at := filepath.Join(d.data(), "shell")
 	if err := os.MkdirAll(at, 0o700); err != nil {
-		return start{}, fmt.Errorf("make a directory for the shell: %w", err)
+		return start{}, fmt.Errorf("create a directory for the shell: %w", err)
 	}
 	write := func(name, text string) (path string, err error) {
 		path = filepath.Join(at, name)
 		if err = os.WriteFile(path, []byte(text), 0o600); err != nil {
-			err = fmt.Errorf("write what the shell reads at its start: %w", err)
+			err = fmt.Errorf("write the shell's startup file: %w", err)
 		}
 		return path, err
 	}
@@ -76,7 +76,7 @@ func (d *Desk) startOf(shell, prompt string) (start, error) {
 			return d.startOf(path, prompt)
 		}
 	}
-	return start{}, fmt.Errorf("%s is a shell that kuberow cannot set up: name another one in SHELL, such as /bin/sh", shell)
+	return start{}, fmt.Errorf("unsupported shell %s; set SHELL to another one, such as /bin/sh", shell)
 }
 
 // posix is for all shells that descend from sh.

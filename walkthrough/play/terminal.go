@@ -65,7 +65,7 @@ func (d *Desk) Terminal(ctx context.Context, t Terminal) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case errors.As(err, &ended) && ended.ExitCode() == otherKubectl:
-		return fmt.Errorf("%s would run another kubectl, which may know another cluster: remove its alias or function from the files that the shell reads at its start, or choose another shell, such as SHELL=/bin/sh", shell.Path)
+		return fmt.Errorf("%s would run a different kubectl, which may use another cluster; remove its alias or function from the shell's startup files, or choose another shell, such as SHELL=/bin/sh", shell.Path)
 	case errors.As(err, &ended): // with the status of the last command in it
 		return nil
 	case err != nil:

@@ -98,7 +98,7 @@ func TestATerminalWithAnotherKubectlDoesNotOpen(t *testing.T) {
 	}
 	self := exec.Command("/proc/self/exe", "-test.run=^TestTheTerminalKnowsNoClusterButItsOwn$", "-test.v")
 	self.Env = append(os.Environ(), atTerminal+"=/bin/bash", "HOME="+dir)
-	if end := typist.Sit(t, self).End(); !strings.Contains(end, "refused: /bin/bash would run another kubectl") {
+	if end := typist.Sit(t, self).End(); !strings.Contains(end, "refused: /bin/bash would run a different kubectl") {
 		t.Errorf("got\n%s", end)
 	}
 }

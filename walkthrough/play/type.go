@@ -20,7 +20,7 @@ func (d *Desk) Type(ctx context.Context, line string) (output string, status int
 		return "", 0, err
 	}
 	if !slices.Contains(programs, words[0]) {
-		return "", 0, fmt.Errorf("%s: an exercise has only %s", line, strings.Join(programs, ", "))
+		return "", 0, fmt.Errorf("%s: unsupported command; an exercise can run only %s", line, strings.Join(programs, ", "))
 	}
 	cmd := exec.CommandContext(ctx, d.program(words[0]), words[1:]...)
 	cmd.Dir, cmd.Env = d.dir, d.Env()
@@ -45,7 +45,7 @@ func Words(line string) ([]string, error) {
 		call, _ = file.Stmts[0].Cmd.(*syntax.CallExpr)
 	}
 	if call == nil || len(call.Assigns) > 0 || len(call.Args) == 0 {
-		return nil, fmt.Errorf("%s: give one command, without pipes, variables or redirection", line)
+		return nil, fmt.Errorf("%s: expected a single command without pipes, variables or redirection", line)
 	}
 	var words []string
 	for _, arg := range call.Args {
@@ -60,7 +60,7 @@ func Words(line string) ([]string, error) {
 		})
 		word, err := expand.Literal(nil, arg)
 		if err != nil || !plain {
-			return nil, errors.Join(err, fmt.Errorf("%s: put a word with $ or ` into single quotes", line))
+			return nil, errors.Join(err, fmt.Errorf("%s: use single quotes around a word that contains $ or `", line))
 		}
 		words = append(words, word)
 	}

@@ -30,7 +30,7 @@ type spoken struct {
 }
 
 // Where a field belongs, as it stands in front of it: the halves of an exchange, and what came later through it.
-const asks, answers, events = "", "the answer's ", "the event's "
+const asks, answers, events = "", "the response's ", "the event's "
 
 // statusKey is the field that holds the HTTP status code.
 const statusKey = answers + "status"

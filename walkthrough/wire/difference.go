@@ -209,7 +209,7 @@ func (c *comparison) print(file string, out io.Writer) {
 	}
 	more := ""
 	if n := len(c.differences) - fewDifferences; n > 0 {
-		more = ripple.Count(n, "difference") + " more. "
+		more = ripple.Count(n, "more difference") + ". "
 	}
 	fmt.Fprintf(out, "%s%d of %d requests are as recorded. If the new ones are right, add --update.\n", more, c.same, c.total)
 }

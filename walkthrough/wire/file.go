@@ -112,16 +112,16 @@ func (p *parser) line(n int, line string) (err error) {
 		p.prose = append(p.prose, line)
 	case kind == ">" || kind == "<" || kind == "|" || kind == "?" || strings.HasPrefix(line, " "):
 		if p.step == nil || p.step.Until || len(p.versions) == 0 {
-			return fmt.Errorf("a recording without a command or a version: %q", line)
+			return fmt.Errorf("recorded line has no $ command or kubectl version above it: %q", line)
 		}
 		then := len(p.prose) > 0
 		if strings.Join(p.prose, "") != "" {
-			return fmt.Errorf("prose stands before a command, not between a command and what it did: %q", line)
+			return fmt.Errorf("a comment cannot come between a command and its recorded lines: %q", line)
 		}
 		p.prose = nil
 		return p.step.add(p.versions, n, line, then)
 	default:
-		return fmt.Errorf("begins with none of # $ ! > < | ? [ and no space: %q", line)
+		return fmt.Errorf("expected a line that starts with #, $, !, >, <, |, ?, [, ignore or a space, got %q", line)
 	}
 	return nil
 }
@@ -148,7 +148,7 @@ func (s *Step) add(versions []string, n int, line string, then bool) error {
 			}
 		default:
 			if len(r.Requests) == 0 {
-				return fmt.Errorf("an answer without a request: %q", line)
+				return fmt.Errorf("response without a request: %q", line)
 			}
 			last := &r.Requests[len(r.Requests)-1]
 			last.Text = append(last.Text, line)

@@ -48,7 +48,7 @@ type Proxy struct {
 func Open(config *clientcmdapi.Config, w Witness) (*Proxy, error) {
 	current := config.Contexts[config.CurrentContext]
 	if current == nil || config.Clusters[current.Cluster] == nil {
-		return nil, errors.New("the kubeconfig has no current context, or its cluster is missing: kubectl config use-context NAME")
+		return nil, errors.New("the kubeconfig has no current context, or its cluster is missing; run kubectl config use-context NAME")
 	}
 	key, err := newCertificate(hosts(config))
 	if err != nil {
@@ -140,7 +140,7 @@ func (p *Proxy) enter(w http.ResponseWriter, r *http.Request) {
 		p.pass(w, r, p.config.Clusters[current.Cluster].Server, p.userOf(r, current.AuthInfo))
 	case !known:
 		w.Header().Set("Proxy-Authenticate", `Basic realm="kuberow wire"`)
-		http.Error(w, "this is the proxy of one kuberow wire, and answers only the command that it runs", http.StatusProxyAuthRequired)
+		http.Error(w, "this proxy accepts requests only from the command that kuberow wire started", http.StatusProxyAuthRequired)
 	case r.Method == http.MethodConnect:
 		p.tunnel(w, r)
 	default: // a kubeconfig whose server is http://
@@ -165,7 +165,7 @@ func (p *Proxy) tunnel(w http.ResponseWriter, r *http.Request) {
 // serveTunnel takes a request that came through TLS.
 func (p *Proxy) serveTunnel(w http.ResponseWriter, r *http.Request) {
 	if len(r.TLS.PeerCertificates) > 0 { // its key is the command's, and stays there
-		http.Error(w, "kuberow wire: the command has shown a client certificate of its own: name it in the kubeconfig, not by a flag", http.StatusUnauthorized)
+		http.Error(w, "kuberow wire: cannot forward a client certificate passed as a flag; put it in the kubeconfig", http.StatusUnauthorized)
 		return
 	}
 	p.pass(w, r, "https://"+r.Context().Value(tunnelKey{}).(*tunnel).target, p.userOf(r, ""))
@@ -198,7 +198,7 @@ func (p *Proxy) pass(w http.ResponseWriter, r *http.Request, address, user strin
 		ModifyResponse: tap.answer,
 		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
 			if r.Context().Err() == nil { // else the client has gone, and hears nothing
-				tap.fail(w, fmt.Errorf("ask %s: %w", up.address, err))
+				tap.fail(w, fmt.Errorf("request to %s: %w", up.address, err))
 			}
 		},
 	}

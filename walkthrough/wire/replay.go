@@ -59,10 +59,10 @@ func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 	}
 	p.file = d.file
 	if p.file.Commands() == 0 {
-		return false, fmt.Errorf("%s has no command: record one with kuberow wire --record %s -- COMMAND", path, path)
+		return false, fmt.Errorf("%s has no commands; record one with kuberow wire --record %s -- COMMAND", path, path)
 	}
 	if p.temp, err = os.MkdirTemp("", "kuberow-replay-"); err != nil {
-		return false, fmt.Errorf("make a directory for the commands: %w", err)
+		return false, fmt.Errorf("create a temporary directory: %w", err)
 	}
 	defer os.RemoveAll(p.temp)
 	p.shell.Dir = filepath.Dir(path)
@@ -99,7 +99,7 @@ func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 		return err == nil, err
 	}
 	if !expectation.Match(d.archive.Comment) {
-		return false, fmt.Errorf("%s has commands, and says nothing of what they do: kuberow replay --update %s writes it", path, path)
+		return false, fmt.Errorf("%s has commands but no recorded results; run kuberow replay --update %s", path, path)
 	}
 	if same = len(p.compare.differences) == 0; same && p.compare.total == 1 {
 		fmt.Fprintln(p.Out, "The 1 request is as recorded.")
@@ -118,7 +118,7 @@ func (p *Replay) ownKubectl() error {
 		err = program.Link(self, program.Path(p.temp, "kubectl"))
 	}
 	if err != nil {
-		return fmt.Errorf("there is no kubectl on PATH, and none can be put there: %w", err)
+		return fmt.Errorf("kubectl is not on PATH, and linking the built-in one failed: %w", err)
 	}
 	p.Env = append(p.Env, "PATH="+p.temp+string(os.PathListSeparator)+os.Getenv("PATH"))
 	return nil
@@ -128,11 +128,11 @@ func (p *Replay) ownKubectl() error {
 func WriteFiles(dir string, files []txtar.File) error {
 	for _, f := range files {
 		if !filepath.IsLocal(f.Name) {
-			return fmt.Errorf("the input file %q is not inside of the directory", f.Name)
+			return fmt.Errorf("input file %q is outside the recording's directory", f.Name)
 		}
 		path := filepath.Join(dir, f.Name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			return fmt.Errorf("make directory of %s: %w", f.Name, err)
+			return fmt.Errorf("create the directory for %q: %w", f.Name, err)
 		}
 		if err := os.WriteFile(path, f.Data, 0o755); err != nil {
 			return fmt.Errorf("write input file: %w", err)
@@ -152,12 +152,12 @@ func (p *Replay) version(ctx context.Context) (string, error) {
 	out, _, err := p.shell.Run(ctx, "kubectl version --client")
 	m := minorVersion.FindStringSubmatch(out)
 	if err != nil || m == nil {
-		return "", fmt.Errorf("ask kubectl for its version, of which the file has several: %w\n%s", err, out)
+		return "", fmt.Errorf("get the kubectl version: %w", cmp.Or(err, fmt.Errorf("unexpected output %q", out)))
 	}
 	if v := m[1] + m[2]; p.Update || slices.Contains(p.file.Versions, v) {
 		return v, nil
 	}
-	return "", fmt.Errorf("the file was recorded with kubectl %s, and this one is %s%s", strings.Join(p.file.Versions, ", "), m[1], m[2])
+	return "", fmt.Errorf("the file was recorded with kubectl %s, but the installed version is %s%s", strings.Join(p.file.Versions, ", "), m[1], m[2])
 }
 
 var madeUp = regexp.MustCompile(`<secret:?(\d*)>`)
@@ -185,11 +185,11 @@ func (p *Replay) step(ctx context.Context, step *Step, version string) error {
 	}
 	output, exit, err := p.shell.Run(ctx, command)
 	if err != nil {
-		return fmt.Errorf("run %q: %w; a command in a file has to end by itself", step.Command, err)
+		return fmt.Errorf("run %q: %w; a recorded command must exit on its own within 5 minutes", step.Command, err)
 	}
 	if p.Settled != nil {
 		if err := p.Settled(ctx); err != nil {
-			return fmt.Errorf("wait for what %q began: %w", step.Command, err)
+			return fmt.Errorf("wait for the cluster to settle after %q: %w", step.Command, err)
 		}
 	}
 	proxy.Close() // so that all is told
@@ -247,6 +247,6 @@ func (p *Replay) write(d *document, version string) error {
 	if err := d.save(); err != nil {
 		return err
 	}
-	fmt.Fprintf(p.Out, "%s has what %d commands did now: read git diff %s\n", d.path, len(fresh), d.path)
+	fmt.Fprintf(p.Out, "Updated %s in %s. Review the changes before you commit them.\n", ripple.Count(len(fresh), "command"), d.path)
 	return nil
 }

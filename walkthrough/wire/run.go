@@ -29,7 +29,7 @@ func (s *Screen) Run(ctx context.Context, config *clientcmdapi.Config, cmd *exec
 	defer proxy.Close()
 	dir, err := os.MkdirTemp("", "kuberow-wire-")
 	if err != nil {
-		return 0, fmt.Errorf("make a directory for the command's kubeconfig: %w", err)
+		return 0, fmt.Errorf("create a directory for the command's kubeconfig: %w", err)
 	}
 	defer os.RemoveAll(dir)
 	env, err := proxy.environment(dir)
@@ -52,7 +52,7 @@ func (s *Screen) Run(ctx context.Context, config *clientcmdapi.Config, cmd *exec
 	s.Summary()
 	if added != nil {
 		if err = added.end(s, exit); err == nil {
-			fmt.Fprintf(s.Out, "It is in %[1]s now: kuberow replay %[1]s runs it again.\n", record)
+			fmt.Fprintf(s.Out, "Recorded in %[1]s. To replay it: kuberow replay %[1]s\n", record)
 		}
 	}
 	return exit, err

@@ -51,7 +51,7 @@ func (s *Shell) Until(ctx context.Context, command string) error {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
-			return fmt.Errorf("wait for %q: still not so (exit status %d): %w\n%s", command, exit, errors.Join(err, ctx.Err()), escape.Text(last))
+			return fmt.Errorf("wait for %q: still failing (exit status %d): %w\n%s", command, exit, errors.Join(err, ctx.Err()), escape.Text(last))
 		}
 	}
 }

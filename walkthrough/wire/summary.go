@@ -59,7 +59,7 @@ func (s *Screen) Summary() {
 func (s *Screen) sentences() []string {
 	name := filepath.Base(s.Command[0])
 	if len(s.facts) == 0 {
-		return []string{fmt.Sprintf("One %s, no request.", name)}
+		return []string{fmt.Sprintf("%s sent no requests.", name)}
 	}
 	var last time.Time
 	for _, f := range s.facts {
@@ -76,7 +76,7 @@ func (s *Screen) sentences() []string {
 	if !last.IsZero() {
 		took = " in " + tookOf(last.Sub(s.began))
 	}
-	count := fmt.Sprintf("One %s, %s%s.", name, ripple.Count(s.count, "request"), took)
+	count := fmt.Sprintf("%s sent %s%s.", name, ripple.Count(s.count, "request"), took)
 	var parts []string
 	for _, sentence := range append(s.before(name), s.about(name)...) {
 		if !slices.Contains(parts, sentence) {
@@ -85,7 +85,7 @@ func (s *Screen) sentences() []string {
 	}
 	more := strings.Join(parts, " ")
 	if s.Ripple && s.wrote() {
-		return []string{count, more, "What the cluster did with it: kuberow ripple"}
+		return []string{count, more, "To see the writes that followed: kuberow ripple"}
 	}
 	return []string{count, more}
 }
@@ -108,21 +108,21 @@ func (s *Screen) before(name string) (sentences []string) {
 	}
 	switch {
 	case asked > 0:
-		sentences = append(sentences, capital(ripple.Spell(asked))+" asked what this server has, and where.")
+		sentences = append(sentences, capital(ripple.Spell(asked))+" discovered the server's API resources.")
 	case mapped && (name == "kubectl get" || name == "kubectl describe" || name == "kubectl delete"):
-		sentences = append(sentences, "What this server has, kubectl knew from before.")
+		sentences = append(sentences, "kubectl used its discovery cache.")
 	}
 	switch {
 	case good > 0 && good == schemas:
-		sentences = append(sentences, "It asked whether its copy of the server's schemas is still good (yes: 304).")
+		sentences = append(sentences, "The client's cached OpenAPI schemas were still valid (304).")
 	case schemas > 0:
-		sentences = append(sentences, capital(ripple.Spell(schemas))+" fetched the server's schemas, which say how objects look.")
+		sentences = append(sentences, capital(ripple.Spell(schemas))+" fetched the server's OpenAPI schemas.")
 	}
 	return sentences
 }
 
 // protobuf explains the bytes that were shown.
-const protobuf = "Protobuf here is four bytes, an envelope named Unknown, and in its field raw the object. A field is its number × 8 + 2, its length, and its bytes: 0a is field 1, 12 is field 2."
+const protobuf = "A protobuf body is a four-byte prefix and an Unknown envelope whose raw field holds the object. A field is encoded as its number × 8 + 2, its length, and its bytes: 0a is field 1, 12 is field 2."
 
 // about tells of what the client came for.
 func (s *Screen) about(name string) (sentences []string) {
@@ -135,19 +135,19 @@ func (s *Screen) about(name string) (sentences []string) {
 		kind, media := f.kind, f.Sent.Header.Get("Content-Type")
 		switch {
 		case f.Status == http.StatusConflict && f.sent != "":
-			sentences = append(sentences, fmt.Sprintf("The server refused one and wrote nothing: you sent resourceVersion %s, and the object has a newer one.", f.sent))
+			sentences = append(sentences, fmt.Sprintf("The server rejected a write as a conflict: the client sent resourceVersion %s, but the object has a newer one.", f.sent))
 		case f.Status >= http.StatusBadRequest || f.Status == 0:
 		case f.watches():
-			sentences = append(sentences, fmt.Sprintf("One stayed open, and %s came through it.", ripple.Count(f.events, "change")))
+			sentences = append(sentences, fmt.Sprintf("A watch received %s.", ripple.Count(f.events, "event")))
 		case f.Status == http.StatusSwitchingProtocols:
-			sentences = append(sentences, fmt.Sprintf("One became a connection of its own: %s to the server, %s back.", orNone(bytesOf(f.Sent.Size)), orNone(bytesOf(f.Answer.Size))))
+			sentences = append(sentences, fmt.Sprintf("One was upgraded to a stream: %s sent, %s received.", orNone(bytesOf(f.Sent.Size)), orNone(bytesOf(f.Answer.Size))))
 		case kind == "Table" && i > 0 && s.facts[i-1].discovery():
 			program, _, _ := strings.Cut(name, " ")
-			sentences = append(sentences, fmt.Sprintf("One asked for %s: the server made the table, %s printed it.", f.resource(), program))
+			sentences = append(sentences, fmt.Sprintf("One requested %s: the server built the table, and %s printed it.", f.resource(), program))
 		case strings.Contains(media, "apply-patch"):
-			sentences = append(sentences, "It sent the whole file. The server worked out what differs.")
+			sentences = append(sentences, "Server-side apply: the client sent the full manifest, and the server computed the changes.")
 		case strings.Contains(media, "strategic-merge-patch") && i > 0 && s.facts[i-1].URI == f.path():
-			sentences = append(sentences, fmt.Sprintf("It read the %s, worked out what differs, and sent only that.", kind))
+			sentences = append(sentences, fmt.Sprintf("The client read the %s, computed the changes and sent them as a patch.", kind))
 		}
 	}
 	return sentences
