@@ -3,6 +3,7 @@ package wire
 import (
 	"encoding/json"
 	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -87,7 +88,8 @@ func parseEntry(e Entry, strict bool) *spoken {
 		}
 	}
 	flush()
-	s.uri = inOrder(readable(s.uri + query))
+	// Unescaping would turn the plus sign of <rv+1> into a space.
+	s.uri = inOrder(readable(name.ReplaceAllStringFunc(s.uri+query, url.QueryEscape)))
 	return s
 }
 

@@ -16,7 +16,7 @@ func observe(out io.Writer, script string) (s *Screen, output string) {
 	s = NewScreen(out, []string{"client"})
 	s.keep, s.inFile = true, (&File{format: strictFormat}).style()
 	message := func(body string) Message {
-		header := http.Header{"Content-Type": {"application/json"}}
+		header := http.Header{"Content-Type": {"application/json"}, "Kubectl-Session": {"1"}}
 		return Message{Header: header, Body: []byte(body), Size: int64(len(body))}
 	}
 	for i, step := range strings.Split(script, "; ") {
@@ -89,6 +89,11 @@ func TestRecordAndCompare(t *testing.T) {
 		"watch timeout": {watch + "5m1s", watch + "7m3s", "", ""},
 		"no watch":      {"GET /a; " + watch + "5m1s", "GET /a", "", ""},
 		"build":         {version("go1.26.0"), version("go1.27rc1"), "", ""},
+		"deletion wait": {"DELETE /a; GET /a => 404", "DELETE /a; GET /a; " + watch + "1s", "", ""},
+		"watch version": {
+			get("1", "5") + "; " + watch + "1s&resourceVersion=6",
+			get("1", "5") + "; " + watch + "1s&resourceVersion=5", "", "",
+		},
 		"actual value": {
 			get("1", "5") + `; PUT /b {"owner":"` + uid + `1"}`,
 			get("1", "5") + `; PUT /b {"owner":"` + uid + `2"}`, "", "recorded <uid:1>, now " + uid + "2",

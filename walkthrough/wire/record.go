@@ -89,7 +89,7 @@ func (s *Screen) recording(ignore ignoreRules, output string, exit int, later bo
 	r := &Recording{Exit: exit}
 	said := map[string]bool{}
 	var last time.Time // when those so far had ended
-	for _, sent := range requests {
+	for _, sent := range withoutDeletionWaits(requests) {
 		f, entry := sent.fact, sent.fact.entry
 		if ignore.response(sent) {
 			entry.Text = entry.Text[:min(responseStart(entry.Text)+1, len(entry.Text))]

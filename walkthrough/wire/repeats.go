@@ -62,6 +62,22 @@ func markSuperseded(requests []*spoken) {
 	}
 }
 
+// withoutDeletionWaits drops the reads with which kubectl delete waits. It sends one GET if the object
+// is already gone, and otherwise also a list and a watch.
+func withoutDeletionWaits(sent []*spoken) (kept []*spoken) {
+	deleting := map[string]bool{}
+	for _, s := range sent {
+		session := s.fact.Sent.Header.Get("Kubectl-Session")
+		if session != "" && s.method == http.MethodDelete {
+			deleting[session] = true
+		}
+		if s.isWrite() || !deleting[session] {
+			kept = append(kept, s)
+		}
+	}
+	return kept
+}
+
 // rolloutProgress matches what kubectl rollout status prints for each intermediate state that it happens to see.
 var rolloutProgress = regexp.MustCompile(
 	`^[Ww]aiting for (deployment|daemon set|statefulset|partitioned roll out|\d+ pods) .*\.\.\.$`)
