@@ -91,6 +91,17 @@ func TestInterruptRollsBack(t *testing.T) {
 	}
 }
 
+func TestOldViewsAreReported(t *testing.T) {
+	for columns, want := range map[string]bool{"'0' AS restarts": true, "0 AS restarts, 0 AS age_seconds": false} {
+		s, out := openCSV(t, tempFile(t, ""), "CREATE VIEW pods_row AS SELECT "+columns)
+		s.Stderr = out
+		err := s.Run(t.Context(), "SELECT 1 FROM pods_row WHERE restarts > 5")
+		if err != nil || strings.Contains(out.String(), "older release") != want {
+			t.Errorf("%s: got %q, %v", columns, out, err)
+		}
+	}
+}
+
 func TestBackup(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "my copy.db")
 	s, _ := openCSV(t, tempFile(t, ""), "CREATE TABLE t AS SELECT 1", ".backup '"+path+"'", "DELETE FROM t")

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -86,6 +87,7 @@ func (s *Shell) script(ctx context.Context, script string) error {
 	var lastProposal, changes int64
 	row := s.file.conn.QueryRowContext(ctx, `SELECT coalesce(max(id), 0), total_changes() FROM proposal`)
 	isCluster := row.Scan(&lastProposal, &changes) == nil
+	s.warnOfOldViews(ctx, script)
 	for _, statement := range sqlquery.Split(script) {
 		r, err := s.query(ctx, statement)
 		if err != nil {
@@ -99,6 +101,22 @@ func (s *Shell) script(ctx context.Context, script string) error {
 		return nil
 	}
 	return s.reportProposals(ctx, lastProposal, changes)
+}
+
+// numericColumn matches the columns that were text, or missing, before the views had age_seconds.
+var numericColumn = regexp.MustCompile(`(?i)(restarts|minpods|min_available|max_unavailable|` +
+	`nominalconcurrencyshares|queues|handsize|queuelengthlimit|_seconds|_count|_display)\b`)
+
+// warnOfOldViews is needed because views are stored in the file, and only a server updates them.
+func (s *Shell) warnOfOldViews(ctx context.Context, script string) {
+	const query = `SELECT name FROM sqlite_schema WHERE name = 'pods_row' AND NOT instr(sql, 'age_seconds')`
+	if !numericColumn.MatchString(script) {
+		return
+	}
+	if old, _ := s.column(ctx, query); len(old) > 0 { // an unreadable file fails the script too
+		fmt.Fprintln(s.Stderr, "Warning: this file has the views of an older release, in which counts such as "+
+			"restarts compare as text. Run kuberow serve to update them.")
+	}
 }
 
 // result has no columns if the statement is not a query.
