@@ -29,9 +29,6 @@ func (o *op) create(obj runtime.Object) (row, error) {
 	if err != nil {
 		return row{}, fmt.Errorf("create %s: %w", o.Resource.Name, err)
 	}
-	if o.Resource.Ending {
-		return row{}, apierrors.NewForbidden(o.groupResource(), m.GetName(), errors.New("create not allowed while custom resource definition is terminating"))
-	}
 	wipeSystemMeta(m)
 	if err := o.checkNamespace(m); err != nil {
 		return row{}, err
@@ -69,6 +66,9 @@ func (o *op) create(obj runtime.Object) (row, error) {
 
 // createOnce runs the stages after mutating admission, which depend on the name.
 func (o *op) createOnce(obj runtime.Object, m metav1.Object) (row, error) {
+	if o.Resource.Ending {
+		return row{}, apierrors.NewForbidden(o.groupResource(), m.GetName(), errors.New("create not allowed while custom resource definition is terminating"))
+	}
 	o.systemMeta(m)
 	for round := range maxRounds {
 		try := obj
