@@ -35,7 +35,7 @@ func (s *definitions) resource(d *definition, row int64) *kinds.Resource {
 		Group: d.Spec.Group, Name: names.Plural, Singular: names.Singular, Kind: names.Kind,
 		ShortNames: names.ShortNames, Categories: names.Categories, Namespaced: d.Spec.Scope == v1.NamespaceScoped,
 		Prefix: "/registry/" + d.Spec.Group + "/" + names.Plural,
-		Custom: true, Since: row, Renew: c.renew, Ending: d.ending(),
+		Custom: true, Since: row, Renew: c.renew, Refresh: c.refresh, Ending: d.ending(),
 		Verbs: []string{"delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"},
 	}
 	if r.Ending {
@@ -71,12 +71,7 @@ func (c *custom) version(r *kinds.Resource, v *version) *kinds.Version {
 		out.FieldNames = append(out.FieldNames, fieldName(f.JSONPath))
 	}
 	if v.Name != c.hub {
-		out.ToHub = func(obj runtime.Object) (runtime.Object, error) {
-			if err := c.fill(obj); err != nil { // each version has its own defaults
-				return nil, err
-			}
-			return c.to(c.hub, obj)
-		}
+		out.ToHub = func(obj runtime.Object) (runtime.Object, error) { return c.to(c.hub, obj) }
 		out.FromHub = func(obj runtime.Object) (runtime.Object, error) { return c.to(v.Name, obj) }
 		if c.byWebhook() {
 			out.FromHubAll = func(objs []runtime.Object) ([]runtime.Object, error) { return c.allTo(v.Name, objs) }
@@ -118,23 +113,25 @@ func (c *custom) addSubresources(r *kinds.Resource, v *version) {
 	}
 }
 
-// renew brings an object that was written under an older definition to what it would be now: the defaults that its own
-// version got since, then the version that is stored. It keeps what only its own version knows, since a client may ask for that.
-func (c *custom) renew(obj runtime.Object) (runtime.Object, error) {
+// refresh prunes and defaults an object that was stored under an older definition, in the object's own version.
+func (c *custom) refresh(obj runtime.Object) (runtime.Object, error) {
 	if _, err := c.prune(obj, true); err != nil {
 		return nil, err
 	}
-	if err := c.fill(obj); err != nil {
+	return obj, c.fill(obj)
+}
+
+// renew refreshes an object and converts it to the storage version.
+func (c *custom) renew(obj runtime.Object) (runtime.Object, error) {
+	obj, err := c.refresh(obj)
+	if err != nil {
 		return nil, err
-	}
-	if obj.GetObjectKind().GroupVersionKind().Version == c.hub {
-		return obj, nil
 	}
 	return c.to(c.hub, obj)
 }
 
 // to gives an object in another version, without what that does not know. In the version that is stored it keeps all:
-// what only the client's version knows is recorded as the client's in managedFields, and taken out when the object is written.
+// field selectors of other versions read the result of renew, and a write prunes the object when it encodes it.
 func (c *custom) to(version string, obj runtime.Object) (runtime.Object, error) {
 	if obj.GetObjectKind().GroupVersionKind().Version == version {
 		return obj, nil

@@ -73,9 +73,6 @@ func (c *custom) judge(pick func(*rules) strategy) *kinds.Strategy[runtime.Objec
 		},
 		Validate: func(r *kinds.Context, obj runtime.Object) field.ErrorList {
 			s, err := of(r)
-			if err == nil {
-				obj, err = c.as(r, obj)
-			}
 			if err != nil {
 				return field.ErrorList{field.InternalError(nil, err)}
 			}
@@ -83,12 +80,6 @@ func (c *custom) judge(pick func(*rules) strategy) *kinds.Strategy[runtime.Objec
 		},
 		ValidateUpdate: func(r *kinds.Context, obj, old runtime.Object) field.ErrorList {
 			s, err := of(r)
-			if err == nil {
-				obj, err = c.as(r, obj)
-			}
-			if err == nil {
-				old, err = c.as(r, old)
-			}
 			if err != nil {
 				return field.ErrorList{field.InternalError(nil, err)}
 			}
@@ -113,14 +104,6 @@ func (c *custom) spoken(r *kinds.Context) string {
 		return c.hub
 	}
 	return r.Version.GVK.Version
-}
-
-// as gives a stored object in the version that the client speaks. A null that an apply left where none may be is still there to be refused.
-func (c *custom) as(r *kinds.Context, obj runtime.Object) (runtime.Object, error) {
-	if c.spoken(r) == c.hub {
-		return obj, nil
-	}
-	return c.compare(obj, c.spoken(r))
 }
 
 // fill adds the defaults of the object's own version.

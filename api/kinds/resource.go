@@ -46,6 +46,9 @@ type Resource struct {
 	Since int64
 	Renew func(stored runtime.Object) (runtime.Object, error)
 
+	// Refresh is Renew without the conversion to Hub: it prunes and defaults the object in the version of its row.
+	Refresh func(stored runtime.Object) (runtime.Object, error)
+
 	// Ending tells that the definition is being deleted: no object of it can be created any more.
 	Ending bool
 
@@ -53,7 +56,7 @@ type Resource struct {
 	Types managedfields.TypeConverter
 
 	// Compare gives a custom object in any version of its definition, served or not, with all that this does not know, which Types then refuses.
-	// So managedFields compare two objects as upstream does; nil for the built-in kinds.
+	// Field managers and admission convert with it, as upstream does; nil for the built-in kinds.
 	Compare func(obj runtime.Object, version string) (runtime.Object, error)
 
 	Behavior
@@ -62,6 +65,7 @@ type Resource struct {
 // Behavior is what is special about a resource. A kind's file makes it.
 type Behavior struct {
 	// Hub is the version that is stored and that every Strategy function sees.
+	// (The strategy of a custom resource sees the version of the request instead.)
 	// It need not be of the resource's Group (events.k8s.io stores the core Event).
 	Hub *Version
 
@@ -133,6 +137,7 @@ type Version struct {
 	NewList func() runtime.Object
 
 	// ToHub and FromHub convert between this version and Resource.Hub; nil when they are the same.
+	// Those of a custom resource accept an object in any version.
 	ToHub   func(in runtime.Object) (runtime.Object, error)
 	FromHub func(hub runtime.Object) (runtime.Object, error)
 

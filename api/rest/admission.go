@@ -17,7 +17,7 @@ import (
 	"kuberow/api/kinds"
 )
 
-// The two stages of admission, and what a write looks like to those who decide there. The built-in plugins get hub objects.
+// The two stages of admission, and what a write looks like to those who decide there. The built-in plugins get the working version.
 // Webhooks and policies get the Record: the object as the client's version has it, whole, and a Scale where the client sent one.
 
 // The operations of admission.
@@ -111,9 +111,13 @@ func (o *op) record(a *admission.Attributes, current *row) *admission.Record {
 	case o.sub != nil && o.sub.Scale != nil:
 		obj, old = o.asScale(obj), o.asScale(old)
 	}
+	gvk := body.Hub.GVK
+	if body == o.Resource {
+		gvk = o.working().GVK
+	}
 	for _, it := range []runtime.Object{obj, old} {
 		if it != nil {
-			it.GetObjectKind().SetGroupVersionKind(body.Hub.GVK)
+			it.GetObjectKind().SetGroupVersionKind(gvk)
 		}
 	}
 	name, namespace := cmp.Or(o.asked, o.Name), o.Namespace

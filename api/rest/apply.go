@@ -55,9 +55,9 @@ func (p *patcher) serverSide(current *row) (runtime.Object, error) {
 	if current != nil {
 		live = current.complete()
 	} else {
-		live = p.Resource.Hub.New()
+		live = p.working().New()
 	}
-	live.GetObjectKind().SetGroupVersionKind(p.Resource.Hub.GVK)
+	live.GetObjectKind().SetGroupVersionKind(p.working().GVK)
 	force := p.options.Force != nil && *p.options.Force
 	times := p.toLibrary(live)
 	obj, err := m.Apply(live, config, p.options.FieldManager, force)

@@ -2,7 +2,6 @@ package rest
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -197,7 +196,7 @@ func (r *REST) known(gvk schema.GroupVersionKind) bool {
 	return false
 }
 
-// decode reads the body as the version of the URL and converts it to the hub.
+// decode reads the body as the version of the URL and converts it to the working version.
 func (c *call) decode(body []byte, mediaType, fieldValidation string) (runtime.Object, error) {
 	strict := fieldValidation != metav1.FieldValidationIgnore
 	obj, errs, err := wire.Decode(body, mediaType, c.target(), strict)
@@ -225,7 +224,7 @@ func (c *call) decode(body []byte, mediaType, fieldValidation string) (runtime.O
 			return nil, err
 		}
 	}
-	hub, err := c.toHub(c.Version, obj)
+	hub, err := c.toWorking(c.Version, obj)
 	if err != nil {
 		return nil, err
 	}
@@ -275,18 +274,4 @@ func pruned(v *kinds.Version, obj runtime.Object) (unknown []error, err error) {
 		unknown = append(unknown, fmt.Errorf("unknown field %q", name))
 	}
 	return unknown, err
-}
-
-// toHub converts what the client sent from its version to the one that is stored.
-func (o *op) toHub(v *kinds.Version, obj runtime.Object) (runtime.Object, error) {
-	if v.ToHub == nil {
-		return obj, nil
-	}
-	hub, err := v.ToHub(obj)
-	var status apierrors.APIStatus
-	if err != nil && !errors.As(err, &status) {
-		err = apierrors.NewBadRequest(err.Error())
-	}
-	o.sent = sent{said: obj, hub: hub}
-	return hub, err
 }

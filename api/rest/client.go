@@ -35,14 +35,14 @@ func (r reader) Get(ctx context.Context, gr schema.GroupResource, namespace, nam
 	if res == nil {
 		return nil, fmt.Errorf("get %s %q: it is not served", gr, name)
 	}
-	current, there, err := r.rest.live(ctx, res, res.Key(namespace, name))
+	kv, there, err := r.rest.read(ctx, res, res.Key(namespace, name))
 	if err != nil {
 		return nil, err
 	}
 	if !there {
 		return nil, apierrors.NewNotFound(gr, name)
 	}
-	return current.obj, nil
+	return r.rest.objects.Object(&kv, res)
 }
 
 // List implements kinds.Reader.
@@ -122,6 +122,9 @@ func system(u user.Info) bool {
 
 // hubVersion is the served version that is stored, or the preferred one when that is served by another group.
 func hubVersion(res *kinds.Resource) *kinds.Version {
+	if res.Custom { // even if it is not served: callers pass hub objects
+		return res.Hub
+	}
 	for _, v := range res.Versions {
 		if v.GVK == res.Hub.GVK {
 			return v

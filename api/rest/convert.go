@@ -13,7 +13,7 @@ import (
 )
 
 // Conversion as apimachinery's field managers and k8s.io/apiserver's admission want it: any version of a kind
-// to any other, by way of the one that is stored.
+// to any other, by way of the hub for a built-in kind and directly for a custom resource.
 
 // converter is what they ask of a kind.
 type converter struct{ res *kinds.Resource }
@@ -31,6 +31,9 @@ func (c converter) ConvertToVersion(in runtime.Object, to runtime.GroupVersioner
 	from := in.GetObjectKind().GroupVersionKind().GroupVersion()
 	if from == gv {
 		return in, nil
+	}
+	if c.res.Compare != nil {
+		return c.res.Compare(in, gv.Version)
 	}
 	if from != c.res.Hub.GVK.GroupVersion() {
 		v := c.version(from)

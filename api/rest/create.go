@@ -96,14 +96,14 @@ func (o *op) insert(obj runtime.Object) (row, error) {
 	if err != nil {
 		return row{}, err
 	}
-	put, err := o.rest.put(&o.Context, o.Resource, obj)
+	obj, put, err := o.toStorage(obj)
 	if err != nil {
 		return row{}, err
 	}
 	if o.DryRun {
-		if current, there, err := o.rest.live(o.Ctx, o.Resource, put.Key); err != nil || there {
+		if kv, there, err := o.rest.read(o.Ctx, o.Resource, put.Key); err != nil || there {
 			if err == nil {
-				err = o.alreadyExists(&current.kv)
+				err = o.alreadyExists(&kv)
 			}
 			return row{}, err
 		}

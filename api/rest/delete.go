@@ -31,14 +31,14 @@ type deleted struct {
 // delete deletes the op's object.
 func (o *op) delete(options *metav1.DeleteOptions) (deleted, error) {
 	for range maxRounds {
-		current, there, err := o.rest.live(o.Ctx, o.Resource, o.key())
+		current, err := o.current()
 		if err != nil {
 			return deleted{}, err
 		}
-		if !there {
+		if current == nil {
 			return deleted{}, o.notFound()
 		}
-		res, again, err := o.deleteOnce(&current, options.DeepCopy())
+		res, again, err := o.deleteOnce(current, options.DeepCopy())
 		if !again {
 			return res, err
 		}
@@ -260,8 +260,8 @@ func (o *op) markAndRemove(obj runtime.Object, current *row) (deleted, bool, err
 	last, again, err := o.remove(&marked.row)
 	if again && err == nil {
 		// The pod's kubelet may have seen the mark and removed the object first: that is success, too.
-		now, there, err := o.rest.live(o.Ctx, o.Resource, o.key())
-		if err == nil && (!there || uidOf(now.obj) != uidOf(obj)) {
+		now, err := o.current()
+		if err == nil && (now == nil || uidOf(now.obj) != uidOf(obj)) {
 			return marked, false, nil
 		}
 	}

@@ -31,11 +31,7 @@ type op struct {
 	options   runtime.Object                  // for admission, as the two below
 	asked     string                          // the name that the request had, also when a webhook changed it
 	scales    *scaleChange                    // what a change of the scale subresource is; nil: it can be read off the objects
-	sent      sent                            // the object of the request, when it has one
 }
-
-// sent is what a client sent, nil when that is in the version that is stored, and what was made of it to be stored.
-type sent struct{ said, hub runtime.Object }
 
 // who is the sender of a request.
 type who struct {

@@ -30,11 +30,11 @@ import (
 func (c *call) serveScale() error {
 	switch c.info.Verb {
 	case "get":
-		current, there, err := c.rest.live(c.Ctx, c.Resource, c.key())
+		current, err := c.current()
 		if err != nil {
 			return err
 		}
-		if !there {
+		if current == nil {
 			return c.notFound()
 		}
 		s, err := c.scaleOf(current.obj)
@@ -69,7 +69,11 @@ func (c *call) changeScale() error {
 	if err != nil {
 		return err
 	}
-	s, err := c.scaleOf(res.obj)
+	obj, err := c.fromStorage(&res.kv)
+	if err != nil {
+		return err
+	}
+	s, err := c.scaleOf(obj)
 	if err != nil {
 		return err
 	}
@@ -133,11 +137,7 @@ func (c *call) readScale() (change, error) {
 
 // applyScale changes the Scale of current and puts the result back.
 func (c *call) applyScale(inner *op, changed change, current *row) (runtime.Object, error) {
-	paths := managedfields.ResourcePathMappings{}
-	for _, v := range c.Resource.Versions {
-		paths[v.GVK.GroupVersion().String()] = replicasPath(c.sub.Scale)
-	}
-	handler := managedfields.NewScaleHandler(managed(&current.kv), c.Version.GVK.GroupVersion(), paths)
+	handler := managedfields.NewScaleHandler(managed(&current.kv), c.Version.GVK.GroupVersion(), replicasPaths(c.Resource))
 	before, err := c.scaleRow(handler, current)
 	if err != nil {
 		return nil, err
@@ -178,6 +178,19 @@ func (c *call) applyScale(inner *op, changed change, current *row) (runtime.Obje
 	}
 	m.SetManagedFields(entries)
 	return out, nil
+}
+
+// replicasPaths returns the replicas field of each version; nil for a version without a scale subresource.
+func replicasPaths(res *kinds.Resource) managedfields.ResourcePathMappings {
+	paths := managedfields.ResourcePathMappings{}
+	for _, v := range append([]*kinds.Version{res.Hub}, res.Versions...) {
+		var path fieldpath.Path
+		if sub := res.Subresource(v.GVK.Version, "scale"); sub != nil {
+			path = replicasPath(sub.Scale)
+		}
+		paths[v.GVK.GroupVersion().String()] = path
+	}
+	return paths
 }
 
 // replicasPath is where the number stands that a Scale changes.

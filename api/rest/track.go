@@ -21,16 +21,10 @@ func (o *op) track(live, obj runtime.Object) {
 		keepManaged(live, obj)
 		return
 	}
-	live.GetObjectKind().SetGroupVersionKind(o.Resource.Hub.GVK)
-	obj.GetObjectKind().SetGroupVersionKind(o.Resource.Hub.GVK)
+	live.GetObjectKind().SetGroupVersionKind(o.working().GVK)
+	obj.GetObjectKind().SetGroupVersionKind(o.working().GVK)
 	times := o.toLibrary(live, obj)
-	if o.Resource.Custom && o.sent.said != nil && o.sent.hub == obj {
-		// A webhook that converts there and back may add to an object. The client did not say that.
-		said := o.sent.said
-		keepManaged(obj, said)
-		m.UpdateNoErrors(live, said, o.manager)
-		keepManaged(said, obj)
-	} else if o.converts() {
+	if o.converts() {
 		m.UpdateNoErrors(live, obj, o.manager)
 	} else {
 		before, after := differing(live, obj)
@@ -47,14 +41,14 @@ func (o *op) trackNew(obj runtime.Object) {
 		return
 	}
 	if o.converts() || len(m.GetManagedFields()) > 0 || o.tracker() == nil {
-		o.track(o.Resource.Hub.New(), obj)
+		o.track(o.working().New(), obj)
 		return
 	}
-	obj.GetObjectKind().SetGroupVersionKind(o.Resource.Hub.GVK) // as track does: what is not stored is answered as it is now
+	obj.GetObjectKind().SetGroupVersionKind(o.working().GVK) // as track does: what is not stored is answered as it is now
 	key := o.shapeKey(obj)
 	entries, known := o.rest.fields.ofShape(key)
 	if !known {
-		o.track(o.Resource.Hub.New(), obj)
+		o.track(o.working().New(), obj)
 		o.rest.fields.keepShape(key, m.GetManagedFields())
 		return
 	}
