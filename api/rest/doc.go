@@ -8,7 +8,7 @@
 //
 //	decode -> defaults -> mutating admission -> prepare -> validate -> validating admission -> propose
 //
-// Hardest part: a write that races another. live.go reads the row that a
+// Hardest part: a write that races another. storage.go reads the row that a
 // write is based on, the proposal carries that row's mod_revision as a
 // condition, and update.go goes round again from the read when the condition
 // failed and the client did not insist on a version.

@@ -1,0 +1,113 @@
+package rest
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"kuberow/api/kinds"
+	"kuberow/sqlstore"
+)
+
+// Storage access for the verbs: reading a row and proposing a transaction.
+
+// row is an object as it stands in the store, or as a dry run would have left it.
+type row struct {
+	kv  sqlstore.KV    // ID is 0 for a dry run
+	obj runtime.Object // shared, without managedFields; in the working version if read, the hub if just written
+}
+
+// read returns the current row of a key.
+func (r *REST) read(ctx context.Context, res *kinds.Resource, key string) (sqlstore.KV, bool, error) {
+	defer r.observe("get", res, time.Now())
+	return r.Store.Get(ctx, key, 0)
+}
+
+// current returns the op's object in the working version, or nil if it does not exist.
+func (o *op) current() (*row, error) {
+	kv, there, err := o.rest.read(o.Ctx, o.Resource, o.key())
+	if err != nil || !there {
+		return nil, err
+	}
+	obj, err := o.fromStorage(&kv)
+	return &row{kv: kv, obj: obj}, err
+}
+
+// observe tells how long the store took, since start.
+func (r *REST) observe(operation string, res *kinds.Resource, start time.Time) {
+	if r.Observe != nil {
+		r.Observe(operation, res.GroupResource(), time.Since(start))
+	}
+}
+
+// propose sends a transaction through the log.
+func (o *op) propose(t *sqlstore.Txn) (*sqlstore.Result, error) {
+	cmd := &sqlstore.Command{Request: o.request(), Txn: t, Background: o.patient}
+	start := time.Now()
+	res, err := o.rest.Proposer.Propose(o.Ctx, cmd)
+	o.rest.observe(storeOperation(t), o.Resource, start)
+	if err == nil {
+		err = res.Err
+	}
+	if err == nil && len(res.Rows) > 0 && res.Rows[0].ModRevision != 0 {
+		o.wrote(res.Rows[0].ModRevision, cmd.Request.Origin)
+	}
+	if lease := t.Then[0].Lease; lease != 0 && sqlstore.CodeOf(err) == sqlstore.CodeNotFound {
+		o.rest.leases.forget(lease)
+		return nil, apierrors.NewServerTimeout(o.groupResource(), o.Verb, 1)
+	}
+	return res, err
+}
+
+// storeOperation names what a transaction does to its first key.
+func storeOperation(t *sqlstore.Txn) string {
+	if t.Then[0].Type == sqlstore.OpDelete {
+		return "delete"
+	}
+	for _, c := range t.Compare {
+		if c.Key == t.Then[0].Key && c.Target == sqlstore.CompareMod {
+			return "update"
+		}
+	}
+	return "create"
+}
+
+// request is the row of table request that the write will point at.
+func (o *op) request() sqlstore.Request {
+	name := ""
+	if o.User != nil {
+		name = o.User.GetName()
+	}
+	return sqlstore.Request{
+		At: o.rest.Clock().UnixNano(), User: name, Impersonator: o.line.impersonator, Agent: o.Agent, Command: o.line.command, Session: o.line.session,
+		Verb: o.Verb, Path: o.path, Cause: o.Cause, Origin: o.rest.origins.of(&o.line),
+	}
+}
+
+// written turns the row that a transaction wrote first into the answer.
+func (o *op) written(res *sqlstore.Result, obj runtime.Object) row {
+	kv := res.Rows[0]
+	if m, err := meta.Accessor(obj); err == nil {
+		m.SetResourceVersion(fmt.Sprint(kv.ModRevision))
+	}
+	o.rest.objects.Put(&kv, o.Resource, obj)
+	return row{kv: kv, obj: obj}
+}
+
+// unwritten is the answer of a dry run.
+func unwritten(op sqlstore.Op, revision int64, obj runtime.Object) row {
+	if m, err := meta.Accessor(obj); err == nil && revision != 0 {
+		m.SetResourceVersion(fmt.Sprint(revision))
+	}
+	return row{kv: sqlstore.KV{Key: op.Key, Value: op.Value, ManagedFields: op.ManagedFields, ModRevision: revision}, obj: obj}
+}
+
+// unchanged tells whether writing op would leave the row as it is.
+func unchanged(op *sqlstore.Op, kv *sqlstore.KV) bool {
+	return bytes.Equal(op.Value, kv.Value) && bytes.Equal(op.ManagedFields, kv.ManagedFields)
+}
