@@ -1,7 +1,6 @@
 package rest
 
 import (
-	"encoding/json"
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -17,86 +16,60 @@ import (
 // which name it wants it. Fields that another manager set to another value
 // are conflicts; fields that this manager set before and no longer names go.
 
-// checkConfiguration refuses a body that is none before anything is read.
-func (p *patcher) checkConfiguration() error {
-	if err := wire.CheckNumbers(p.body, wire.YAML, p.Version.New()); err != nil {
-		return apierrors.NewBadRequest(err.Error())
-	}
-	// What no audit log could hold as JSON is refused in other words than what is read later.
-	if _, err := yaml.ToJSON(p.body); err != nil {
-		return apierrors.NewBadRequest(fmt.Sprintf("error encoding patch: %v", err))
-	}
-	return nil
+// applyPatch is one field manager's configuration of an object.
+type applyPatch struct {
+	*op
+	config    *unstructured.Unstructured
+	force     bool
+	mustExist bool
+
+	// Upstream reports these errors only after NotFound, and duplicate keys only after a successful merge.
+	malformed, duplicates error
+	validation            string // the fieldValidation option
 }
 
-// applied decodes the configuration. Its integers stay such: custom objects are judged as they are here.
-func (p *patcher) applied() (*unstructured.Unstructured, error) {
-	config := &unstructured.Unstructured{Object: map[string]any{}}
-	if err := yaml.Unmarshal(p.body, &config.Object); err != nil {
-		return nil, apierrors.NewBadRequest(fmt.Sprintf("error decoding patch: %v", err))
+// parseApplyPatch decodes a valid body once. An invalid one is decoded again to find out which error applies.
+func parseApplyPatch(o *op, body []byte, options *metav1.PatchOptions) (change, error) {
+	if err := wire.CheckNumbers(body, wire.YAML, o.Version.New()); err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
 	}
-	return config, nil
+	p := applyPatch{
+		op: o, config: &unstructured.Unstructured{Object: map[string]any{}}, validation: options.FieldValidation,
+		force: options.Force != nil && *options.Force, mustExist: o.sub != nil && !o.strategy.AllowCreateOnUpdate,
+	}
+	if p.duplicates = yaml.UnmarshalStrict(body, &p.config.Object); p.duplicates == nil {
+		return p, nil
+	}
+	if _, err := yaml.ToJSON(body); err != nil {
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("error encoding patch: %v", err))
+	}
+	p.malformed = yaml.Unmarshal(body, &p.config.Object)
+	return p, nil
 }
 
-// serverSide merges the configuration into the current object, nil when there is none.
-func (p *patcher) serverSide(current *row) (runtime.Object, error) {
-	config, err := p.applied()
+// Desired implements change.
+func (p applyPatch) Desired(current *row) (runtime.Object, error) {
+	if current == nil && p.mustExist {
+		return nil, p.notFound()
+	}
+	if p.malformed != nil {
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("error decoding patch: %v", p.malformed))
+	}
+	obj, err := p.fields().Apply(current.complete(), p.config.DeepCopy(), p.force)
 	if err != nil {
 		return nil, err
 	}
-	if err := p.fits(config); err != nil {
-		return nil, err
-	}
-	m, err := p.fieldManager(true)
-	if err != nil {
-		return nil, err
-	}
-	var live runtime.Object
-	if current != nil {
-		live = current.complete()
-	} else {
-		live = p.working().New()
-	}
-	live.GetObjectKind().SetGroupVersionKind(p.working().GVK)
-	force := p.options.Force != nil && *p.options.Force
-	times := p.toLibrary(live)
-	obj, err := m.Apply(live, config, p.options.FieldManager, force)
-	if err != nil {
-		return nil, err
-	}
-	p.fromLibrary(times, obj)
 	p.defaults(obj)
-	return obj, p.strictApply()
-}
-
-// fits refuses a configuration that could not be stored, before the time is spent that its merge takes.
-func (p *patcher) fits(config *unstructured.Unstructured) error {
-	if !large(config, largeObject) {
-		return nil
+	if p.duplicates != nil && p.validation != metav1.FieldValidationIgnore {
+		if p.validation == metav1.FieldValidationStrict {
+			return nil, apierrors.NewBadRequest(fmt.Sprintf("error strict decoding patch: %v", p.duplicates))
+		}
+		p.warnStrict([]error{p.duplicates})
 	}
-	fields, err := keyOrder{p.rest.SchemaOf(config.GroupVersionKind()), true, largeObject}.fields(config)
-	if err != nil {
-		return nil // the merge says it better
+	if uid := uidOf(obj); current == nil && uid != "" {
+		return nil, apierrors.NewConflict(p.groupResource(), p.Name, fmt.Errorf(
+			"uid mismatch: the provided object specified uid %s, and no existing object was found", uid))
 	}
-	value, err := json.Marshal(config.Object)
-	if err != nil {
-		return nil
-	}
-	return fits(p.Resource.Key(p.Namespace, p.Name), len(value)+len(fields))
-}
-
-// strictApply looks for duplicate keys in the configuration; unknown fields the schema has refused already.
-func (p *patcher) strictApply() error {
-	if p.options.FieldValidation == metav1.FieldValidationIgnore {
-		return nil
-	}
-	err := yaml.UnmarshalStrict(p.body, &map[string]any{})
-	switch {
-	case err == nil:
-		return nil
-	case p.options.FieldValidation == metav1.FieldValidationStrict:
-		return apierrors.NewBadRequest(fmt.Sprintf("error strict decoding patch: %v", err))
-	}
-	p.warnStrict([]error{err})
-	return nil
+	_, err = p.checkIdentity(obj)
+	return obj, err
 }

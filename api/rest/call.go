@@ -131,10 +131,8 @@ func (c *call) dispatch() error {
 		return c.serveWatch()
 	case "create":
 		return c.serveCreate()
-	case "update":
-		return c.serveUpdate()
-	case "patch":
-		return c.servePatch()
+	case "update", "patch":
+		return c.serveChange()
 	case "delete":
 		return c.serveDelete()
 	case "deletecollection":
@@ -252,14 +250,14 @@ func (c *call) sameType(obj runtime.Object) error {
 }
 
 // warnStrict turns what strict decoding complained about into warnings.
-func (c *call) warnStrict(errs []error) {
+func (o *op) warnStrict(errs []error) {
 	for _, err := range errs {
 		text := err.Error()
 		for _, prefix := range []string{"yaml: unmarshal errors:\n", "error converting YAML to JSON: yaml: unmarshal errors:\n"} {
 			text = strings.TrimPrefix(text, prefix)
 		}
 		for _, line := range strings.Split(text, "\n") {
-			c.Warn(strings.TrimSpace(line))
+			o.Warn(strings.TrimSpace(line))
 		}
 	}
 }

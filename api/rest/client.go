@@ -165,7 +165,7 @@ func (c client) Create(ctx context.Context, w kinds.Write) (runtime.Object, erro
 	if o.Resource.Create != nil {
 		return o.createSub(o.Resource.Create, w.Object)
 	}
-	res, err := o.create(w.Object)
+	res, err := o.createFromPost(w.Object)
 	return res.obj, err
 }
 
@@ -185,18 +185,47 @@ func (c client) Update(ctx context.Context, w kinds.Write) (runtime.Object, erro
 	if w.Apply {
 		return c.apply(ctx, &w)
 	}
-	return c.change(ctx, &w, func(*row) (runtime.Object, error) { return w.Object.DeepCopyObject(), nil })
+	o, err := c.updateOp(ctx, &w)
+	if err != nil {
+		return nil, err
+	}
+	obj := w.Object.DeepCopyObject()
+	o.defaults(obj)
+	res, _, err := o.update(replacement{op: o, obj: obj})
+	return res.obj, err
 }
 
 // Mutate implements kinds.Client.
 func (c client) Mutate(ctx context.Context, w kinds.Write) (runtime.Object, error) {
-	return c.change(ctx, &w, func(current *row) (runtime.Object, error) {
-		obj := current.obj.DeepCopyObject()
-		return obj, w.Mutate(obj)
-	})
+	o, err := c.updateOp(ctx, &w)
+	if err != nil {
+		return nil, err
+	}
+	res, _, err := o.update(mutation{o, w.Mutate})
+	return res.obj, err
 }
 
-func (c client) change(ctx context.Context, w *kinds.Write, apply func(*row) (runtime.Object, error)) (runtime.Object, error) {
+// mutation is a function that edits a copy of the current object.
+type mutation struct {
+	*op
+	edit func(runtime.Object) error
+}
+
+// Desired implements change.
+func (m mutation) Desired(current *row) (runtime.Object, error) {
+	if current == nil {
+		return nil, m.notFound()
+	}
+	obj := current.obj.DeepCopyObject()
+	if err := m.edit(obj); err != nil {
+		return nil, err
+	}
+	m.defaults(obj)
+	m.fields().Update(current.complete(), obj)
+	return obj, nil
+}
+
+func (c client) updateOp(ctx context.Context, w *kinds.Write) (*op, error) {
 	verb := "update"
 	if w.Patch {
 		verb = "patch"
@@ -206,17 +235,7 @@ func (c client) change(ctx context.Context, w *kinds.Write, apply func(*row) (ru
 		return nil, err
 	}
 	o.options = &metav1.UpdateOptions{TypeMeta: optionsKind("UpdateOptions"), FieldManager: o.manager}
-	res, _, err := o.update(func(current *row) (runtime.Object, bool, error) {
-		if current == nil && w.Object == nil {
-			return nil, false, o.notFound()
-		}
-		obj, err := apply(current)
-		if err == nil {
-			o.defaults(obj)
-		}
-		return obj, false, err
-	}, false, "")
-	return res.obj, err
+	return o, nil
 }
 
 // apply is server-side apply to what exists.
@@ -231,22 +250,7 @@ func (c client) apply(ctx context.Context, w *kinds.Write) (runtime.Object, erro
 	}
 	force := true
 	o.options = &metav1.PatchOptions{TypeMeta: optionsKind("PatchOptions"), FieldManager: o.manager, Force: &force}
-	res, _, err := o.update(func(current *row) (runtime.Object, bool, error) {
-		m, err := o.fieldManager(true)
-		if err != nil {
-			return nil, false, err
-		}
-		live := current.complete()
-		live.GetObjectKind().SetGroupVersionKind(o.Resource.Hub.GVK)
-		times := o.toLibrary(live)
-		obj, err := m.Apply(live, config.DeepCopy(), o.manager, force)
-		if err != nil {
-			return nil, false, err
-		}
-		o.fromLibrary(times, obj)
-		o.defaults(obj)
-		return obj, true, nil
-	}, false, "")
+	res, _, err := o.update(applyPatch{op: o, config: config, force: force, mustExist: true})
 	return res.obj, err
 }
 

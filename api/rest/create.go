@@ -15,16 +15,15 @@ import (
 	"kuberow/sqlstore"
 )
 
-// POST. The key must not live when the proposal is applied: that is the whole
-// concurrency control of a create. A generated name that is taken is
-// generated again.
+// Creating an object, by POST, PUT or server-side apply. The key must not exist when the proposal is applied: that
+// is the whole concurrency control of a create.
 
 // maxNames is how many generated names are tried.
 const maxNames = 8
 
-// create takes a decoded hub object through all stages. The object belongs to
-// the pipeline from here on.
-func (o *op) create(obj runtime.Object) (row, error) {
+// createFromPost prepares a decoded object as a change does for the other verbs, and creates it.
+// The object belongs to the pipeline from here on.
+func (o *op) createFromPost(obj runtime.Object) (row, error) {
 	m, err := meta.Accessor(obj)
 	if err != nil {
 		return row{}, fmt.Errorf("create %s: %w", o.Resource.Name, err)
@@ -40,54 +39,70 @@ func (o *op) create(obj runtime.Object) (row, error) {
 		o.Namespace = o.Name
 	}
 	o.defaults(obj)
-	o.trackNew(obj)
+	o.fields().Update(nil, obj)
+	return o.create(obj, m)
+}
+
+// create admits, validates and stores a new object that has its defaults and managedFields. m is its metadata.
+func (o *op) create(obj runtime.Object, m metav1.Object) (row, error) {
+	if o.Resource.Ending {
+		return row{}, apierrors.NewForbidden(o.groupResource(), m.GetName(),
+			errors.New("create not allowed while custom resource definition is terminating"))
+	}
 	if err := o.mutatingAdmission(opCreate, obj, nil); err != nil {
 		return row{}, err
 	}
-	if err := o.checkNamespace(m); err != nil { // a webhook moves nothing to where its sender may not write
+	o.dedupeOwners(m, true)
+	if err := o.checkNamespace(m); err != nil { // a webhook must not move the object to another namespace
 		return row{}, err
 	}
-	o.dedupeOwners(m, true)
-	generated := m.GetName() == "" && m.GetGenerateName() != ""
-	if !generated {
-		return o.createOnce(obj, m)
-	}
-	entries := m.GetManagedFields()
-	for range maxNames {
-		var res row
-		if res, err = o.createOnce(obj, m); !apierrors.IsAlreadyExists(err) {
-			return res, err
-		}
-		m.SetName("")
-		m.SetManagedFields(entries)
-	}
-	return row{}, err
-}
-
-// createOnce runs the stages after mutating admission, which depend on the name.
-func (o *op) createOnce(obj runtime.Object, m metav1.Object) (row, error) {
-	if o.Resource.Ending {
-		return row{}, apierrors.NewForbidden(o.groupResource(), m.GetName(), errors.New("create not allowed while custom resource definition is terminating"))
-	}
-	o.systemMeta(m)
-	for round := range maxRounds {
-		try := obj
-		if o.strategy.BeginCreate != nil {
-			try = obj.DeepCopyObject() // what it takes from pools it chooses anew in each round
-		}
-		if err := o.prepareCreate(try); err != nil {
+	if o.Verb != "create" {
+		if err := o.resetForCreate(m); err != nil {
 			return row{}, err
 		}
-		if round == 0 { // only that choice is new in the others, and a quota is charged once
-			if err := o.validatingAdmission(opCreate, try, nil); err != nil {
-				return row{}, err
-			}
-		}
-		if res, err := o.insert(try); !errors.Is(err, errTaken) {
+	}
+	generated := m.GetName() == "" && m.GetGenerateName() != ""
+	o.systemMeta(m)
+	names, admitted := 1, false
+	for range maxRounds {
+		res, err := o.tryCreate(obj.DeepCopyObject(), admitted)
+		switch {
+		case errors.Is(err, errRetry): // an allocated address or port was taken, or the namespace changed
+			admitted = true
+		case errors.As(err, &nameTakenError{}) && generated && names < maxNames:
+			names, admitted = names+1, false
+			m.SetName("")
+			o.systemMeta(m)
+		default:
 			return res, err
 		}
 	}
 	return row{}, o.overtaken()
+}
+
+// resetForCreate drops the metadata of a PUT or apply that only makes sense for an existing object.
+func (o *op) resetForCreate(m metav1.Object) error {
+	if _, err := parseVersion(m.GetResourceVersion()); err != nil {
+		return err
+	}
+	if !o.DryRun { // upstream echoes it in a dry run
+		m.SetResourceVersion("")
+	}
+	wipeSystemMeta(m)
+	return o.checkName(m) // a webhook may have renamed the object
+}
+
+// tryCreate is one attempt. Validating admission runs once per name, so that a retry does not charge a quota twice.
+func (o *op) tryCreate(obj runtime.Object, admitted bool) (row, error) {
+	if err := o.prepareCreate(obj); err != nil {
+		return row{}, err
+	}
+	if !admitted {
+		if err := o.validatingAdmission(opCreate, obj, nil); err != nil {
+			return row{}, err
+		}
+	}
+	return o.insert(obj)
 }
 
 // insert proposes the new object.
@@ -113,25 +128,23 @@ func (o *op) insert(obj runtime.Object) (row, error) {
 	if err != nil {
 		return row{}, err
 	}
-	own := append([]sqlstore.Compare{free(put.Key)}, compares...)
-	for range maxRounds {
-		premises, err := o.premises()
-		if err != nil {
-			return row{}, err
-		}
-		res, err := o.propose(&sqlstore.Txn{Compare: slices.Concat(own, premises), Then: append([]sqlstore.Op{put}, ops...)})
-		switch {
-		case err != nil:
-			return row{}, err
-		case res.Succeeded:
-			return o.written(res, obj), nil
-		case res.Current[0].ModRevision != 0:
-			return row{}, o.alreadyExists(&res.Current[0])
-		case slices.ContainsFunc(res.Current[1:len(own)], func(kv sqlstore.KV) bool { return kv.ModRevision != 0 }):
-			return row{}, errTaken
-		}
+	premises, err := o.premises()
+	if err != nil {
+		return row{}, err
 	}
-	return row{}, o.overtaken()
+	res, err := o.propose(&sqlstore.Txn{
+		Compare: slices.Concat([]sqlstore.Compare{free(put.Key)}, compares, premises),
+		Then:    append([]sqlstore.Op{put}, ops...),
+	})
+	switch {
+	case err != nil:
+		return row{}, err
+	case res.Succeeded:
+		return o.written(res, obj), nil
+	case res.Current[0].ModRevision != 0:
+		return row{}, o.alreadyExists(&res.Current[0])
+	}
+	return row{}, errRetry
 }
 
 // namedVersion is the resourceVersion that a client gave a new object. It is refused
@@ -159,8 +172,13 @@ func (o *op) alreadyExists(kv *sqlstore.KV) error {
 			err.ErrStatus.Message = "object is being deleted: " + err.ErrStatus.Message
 		}
 	}
-	return err
+	return nameTakenError{err}
 }
+
+// nameTakenError is an AlreadyExists from storage. Unlike one from a webhook, it can be worth a retry.
+type nameTakenError struct{ error }
+
+func (e nameTakenError) Unwrap() error { return e.error }
 
 // overtaken ends a create that others were faster than in every round.
 func (o *op) overtaken() error {
@@ -191,7 +209,7 @@ func (c *call) serveCreate() error {
 	if err != nil {
 		return err
 	}
-	res, err := c.create(obj)
+	res, err := c.createFromPost(obj)
 	if err != nil {
 		return err
 	}

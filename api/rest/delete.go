@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -38,8 +39,8 @@ func (o *op) delete(options *metav1.DeleteOptions) (deleted, error) {
 		if current == nil {
 			return deleted{}, o.notFound()
 		}
-		res, again, err := o.deleteOnce(current, options.DeepCopy())
-		if !again {
+		res, err := o.deleteOnce(current, options.DeepCopy())
+		if !errors.Is(err, errRetry) {
 			return res, err
 		}
 		if err := o.Ctx.Err(); err != nil {
@@ -50,40 +51,40 @@ func (o *op) delete(options *metav1.DeleteOptions) (deleted, error) {
 }
 
 // deleteOnce is one round of a deletion, based on current.
-func (o *op) deleteOnce(current *row, options *metav1.DeleteOptions) (res deleted, again bool, err error) {
+func (o *op) deleteOnce(current *row, options *metav1.DeleteOptions) (deleted, error) {
 	before, err := meta.Accessor(current.obj)
 	if err != nil {
-		return deleted{}, false, fmt.Errorf("delete %s: %w", current.kv.Key, err)
+		return deleted{}, fmt.Errorf("delete %s: %w", current.kv.Key, err)
 	}
 	if err := o.preconditions(before, options.Preconditions); err != nil {
-		return deleted{}, false, err
+		return deleted{}, err
 	}
 	obj := current.obj.DeepCopyObject()
 	m, err := meta.Accessor(obj)
 	if err != nil {
-		return deleted{}, false, fmt.Errorf("delete %s: %w", current.kv.Key, err)
+		return deleted{}, fmt.Errorf("delete %s: %w", current.kv.Key, err)
 	}
 	if o.strategy.CheckDelete != nil {
 		if err := o.strategy.CheckDelete(&o.Context, obj); err != nil {
-			return deleted{}, false, err
+			return deleted{}, err
 		}
 	}
 	graceful, pending := o.grace(obj, m, options)
 	if pending {
-		return deleted{row: *current}, false, nil
+		return deleted{row: *current}, nil
 	}
 	m.SetFinalizers(o.finalizers(m.GetFinalizers(), options))
 	if err := o.mutatingAdmission(opDelete, nil, current); err != nil {
-		return deleted{}, false, err
+		return deleted{}, err
 	}
 	if err := o.validatingAdmission(opDelete, nil, current); err != nil {
-		return deleted{}, false, err
+		return deleted{}, err
 	}
 	held := len(m.GetFinalizers()) > 0
 	switch {
 	case o.Resource.Holds != nil && o.Resource.Holds(obj):
 		if before.GetDeletionTimestamp() != nil {
-			return deleted{row: *current}, false, nil
+			return deleted{row: *current}, nil
 		}
 		at := metav1.NewTime(o.Now)
 		m.SetDeletionTimestamp(&at)
@@ -96,10 +97,10 @@ func (o *op) deleteOnce(current *row, options *metav1.DeleteOptions) (res delete
 		markDeleted(m, o.Now)
 		return o.mark(obj, current)
 	case o.DryRun:
-		return deleted{row: *current, gone: true}, false, nil
+		return deleted{row: *current, gone: true}, nil
 	}
-	last, again, err := o.remove(current)
-	return deleted{row: last, gone: true}, again, err
+	last, err := o.remove(current)
+	return deleted{row: last, gone: true}, err
 }
 
 // preconditions checks what the client said the object must be.
@@ -239,33 +240,33 @@ func (o *op) dependents(have []string, options *metav1.DeleteOptions) (orphan, f
 }
 
 // mark writes the object with its deletionTimestamp.
-func (o *op) mark(obj runtime.Object, current *row) (deleted, bool, error) {
+func (o *op) mark(obj runtime.Object, current *row) (deleted, error) {
 	m, err := meta.Accessor(obj)
 	if err != nil {
-		return deleted{}, false, fmt.Errorf("delete %s: %w", current.kv.Key, err)
+		return deleted{}, fmt.Errorf("delete %s: %w", current.kv.Key, err)
 	}
 	m.SetManagedFields(managed(&current.kv))
-	res, again, err := o.replace(obj, current)
-	return deleted{row: res}, again, err
+	res, err := o.replace(obj, current)
+	return deleted{row: res}, err
 }
 
 // markAndRemove ends an object that ends gracefully, without grace: its last
 // revision says that it was deleted, as watchers of pods expect.
-func (o *op) markAndRemove(obj runtime.Object, current *row) (deleted, bool, error) {
-	marked, again, err := o.mark(obj, current)
+func (o *op) markAndRemove(obj runtime.Object, current *row) (deleted, error) {
+	marked, err := o.mark(obj, current)
 	marked.gone = true
-	if err != nil || again || o.DryRun {
-		return marked, again, err
+	if err != nil || o.DryRun {
+		return marked, err
 	}
-	last, again, err := o.remove(&marked.row)
-	if again && err == nil {
+	last, err := o.remove(&marked.row)
+	if errors.Is(err, errRetry) {
 		// The pod's kubelet may have seen the mark and removed the object first: that is success, too.
 		now, err := o.current()
 		if err == nil && (now == nil || uidOf(now.obj) != uidOf(obj)) {
-			return marked, false, nil
+			return marked, nil
 		}
 	}
-	return deleted{row: last, gone: true}, again, err
+	return deleted{row: last, gone: true}, err
 }
 
 func uidOf(obj runtime.Object) types.UID {
@@ -277,20 +278,20 @@ func uidOf(obj runtime.Object) types.UID {
 }
 
 // remove proposes the tombstone, and gives the object as it was with the revision of its end.
-func (o *op) remove(current *row) (res row, again bool, err error) {
+func (o *op) remove(current *row) (row, error) {
 	ops, compares, err := o.related(nil, current.obj)
 	if err != nil {
-		return row{}, false, err
+		return row{}, err
 	}
 	txn, err := o.propose(&sqlstore.Txn{
 		Compare: append([]sqlstore.Compare{is(&current.kv)}, compares...),
 		Then:    append([]sqlstore.Op{{Type: sqlstore.OpDelete, Key: current.kv.Key}}, ops...),
 	})
 	if err != nil {
-		return row{}, false, err
+		return row{}, err
 	}
 	if !txn.Succeeded {
-		return row{}, true, nil
+		return row{}, errRetry
 	}
 	last := *current
 	last.kv.ModRevision = txn.Revision
@@ -299,7 +300,7 @@ func (o *op) remove(current *row) (res row, again bool, err error) {
 	if m, err := meta.Accessor(last.obj); err == nil {
 		m.SetResourceVersion(fmt.Sprint(txn.Revision))
 	}
-	return last, false, nil
+	return last, nil
 }
 
 // serveDelete answers DELETE on an object.

@@ -6,7 +6,8 @@
 // each stage is one method of it (stages.go) and what is special about a kind
 // is a function of its Strategy. The verbs know no Go type.
 //
-//	decode -> defaults -> mutating admission -> prepare -> validate -> validating admission -> propose
+//	decode -> defaults -> managedFields -> mutating admission -> prepare -> validate -> validating admission
+//	       -> convert to the storage version -> propose
 //
 // Hardest part: a write that races another. storage.go reads the row that a
 // write is based on, the proposal carries that row's mod_revision as a

@@ -18,7 +18,7 @@ import (
 // large objects are handed to the library as values that it walks in the order of their keys: then each is appended.
 //
 // A merge keeps the order of lists, so for an apply only maps are ordered; and of what it has merged the library makes
-// sets itself. That remains, bounded by what an object may have in bytes, managedFields included (apply.go looks before it begins).
+// sets itself. That remains, bounded by what an object may have in bytes, managedFields included (checkSize looks before it begins).
 
 // largeObject is from how many bytes on that pays.
 const largeObject = 1 << 15

@@ -88,7 +88,7 @@ func (b trackers) create(text []byte) {
 	b.t.Helper()
 	b.op.manager = "creator"
 	got, want := b.decode(text), b.decode(text)
-	b.op.trackNew(got)
+	b.op.fields().Update(nil, got)
 	b.library.UpdateNoErrors(b.decode([]byte(`{}`)), want, b.op.manager)
 	b.compare(got, want, text)
 }
@@ -101,7 +101,7 @@ func (b trackers) update(before, text []byte) {
 	withoutTimes(live)
 	b.op.manager = "changer"
 	got, want := b.decode(text), b.decode(text)
-	b.op.track(live.DeepCopyObject(), got)
+	b.op.fields().Update(live.DeepCopyObject(), got)
 	b.library.UpdateNoErrors(live, want, b.op.manager)
 	b.compare(got, want, text)
 }

@@ -24,37 +24,103 @@ import (
 
 const maxJSONPatchOperations = 10000
 
-func (p *patcher) jsonPatch(before runtime.Object) (*kinds.Version, runtime.Object, error) {
-	return p.textual(before, p.operations)
+// jsonPatch is a list of operations.
+type jsonPatch struct {
+	*patcher
+	operations jsonpatch.Patch
 }
 
-func (p *patcher) mergePatch(before runtime.Object) (*kinds.Version, runtime.Object, error) {
-	return p.textual(before, p.members)
+func parseJSONPatch(p *patcher, body []byte) jsonPatch {
+	if p.strict() {
+		errs, err := kjson.UnmarshalStrict(body, &[]jsonPatchOp{})
+		if err != nil {
+			p.malformed = apierrors.NewBadRequest("error decoding patch: " +
+				strings.ReplaceAll(err.Error(), "rest.jsonPatchOp", "handlers.jsonPatchOp"))
+			return jsonPatch{patcher: p}
+		}
+		for _, e := range errs {
+			p.strictErrs = append(p.strictErrs, fmt.Errorf("json patch %w", e))
+		}
+	}
+	operations, err := jsonpatch.DecodePatch(body)
+	if err != nil {
+		p.malformed = apierrors.NewBadRequest(err.Error())
+	} else if len(operations) > maxJSONPatchOperations {
+		p.malformed = apierrors.NewRequestEntityTooLargeError(fmt.Sprintf(
+			"The allowed maximum operations in a JSON patch is %d, got %d", maxJSONPatchOperations, len(operations)))
+	}
+	return jsonPatch{p, operations}
 }
 
-// textual changes the object as JSON text. The patch may change its version to another one that is served.
-func (p *patcher) textual(before runtime.Object, patch func(text []byte) ([]byte, []error, error)) (*kinds.Version, runtime.Object, error) {
-	text, err := json.Marshal(before)
+// Desired implements change.
+func (p jsonPatch) Desired(current *row) (runtime.Object, error) {
+	text, err := p.originalJSON(current)
 	if err != nil {
-		return nil, nil, fmt.Errorf("encode %s: %w", p.Resource.Name, err)
+		return nil, err
 	}
-	text, strictErrs, err := patch(text)
+	if text, err = applyOperations(p.operations, text); err != nil {
+		return nil, unprocessable(err)
+	}
+	return p.finishJSON(current, text)
+}
+
+// mergePatch is a partial object. It is kept as text, the only form that the library accepts.
+type mergePatch struct {
+	*patcher
+	body []byte
+}
+
+func parseMergePatch(p *patcher, body []byte) mergePatch {
+	if p.strict() {
+		var err error
+		if p.strictErrs, err = kjson.UnmarshalStrict(body, &map[string]any{}); err != nil {
+			p.malformed = apierrors.NewBadRequest(fmt.Sprintf("error decoding patch: %v", err))
+		}
+	}
+	return mergePatch{p, body}
+}
+
+// Desired implements change.
+func (p mergePatch) Desired(current *row) (runtime.Object, error) {
+	text, err := p.originalJSON(current)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	version, obj, more, err := p.decodePatched(text)
+	if text, err = jsonpatch.MergePatch(text, p.body); errors.Is(err, jsonpatch.ErrBadJSONPatch) {
+		return nil, apierrors.NewBadRequest(err.Error())
+	} else if err != nil {
+		return nil, err
+	}
+	return p.finishJSON(current, text)
+}
+
+func (p *patcher) originalJSON(current *row) ([]byte, error) {
+	obj, err := p.original(current)
 	if err != nil {
-		return nil, nil, invalidPatch(string(text), err)
+		return nil, err
 	}
-	strictErrs = append(strictErrs, more...)
-	if more, err = pruned(version, obj); err != nil {
-		return nil, nil, invalidPatch(string(text), err)
+	return json.Marshal(obj)
+}
+
+// finishJSON decodes a patched object, which may name another served version, into the desired object.
+func (p *patcher) finishJSON(current *row, text []byte) (runtime.Object, error) {
+	version, obj, strictErrs, err := p.decodePatched(text)
+	if err != nil {
+		return nil, invalidPatch(string(text), err)
 	}
-	strictErrs = append(strictErrs, more...)
-	if err := p.leftOver(string(text), strictErrs); err != nil || !p.Resource.Custom {
-		return version, obj, err
+	unknown, err := pruned(version, obj)
+	if err != nil {
+		return nil, invalidPatch(string(text), err)
 	}
-	return version, obj, p.sameType(obj)
+	if err := p.leftOver(string(text), append(strictErrs, unknown...)); err != nil {
+		return nil, err
+	}
+	if p.Resource.Custom {
+		if err := p.sameType(obj); err != nil {
+			return nil, err
+		}
+	}
+	return p.finish(current, version, obj)
 }
 
 // decodePatched reads a patched object. Without an apiVersion upstream fills its internal
@@ -123,34 +189,6 @@ type jsonPatchOp struct {
 	Value any    `json:"value"`
 }
 
-// operations applies a JSON patch.
-func (p *patcher) operations(text []byte) ([]byte, []error, error) {
-	var strictErrs []error
-	if p.strict() {
-		var ops []jsonPatchOp
-		errs, err := kjson.UnmarshalStrict(p.body, &ops)
-		if err != nil {
-			return nil, nil, apierrors.NewBadRequest("error decoding patch: " +
-				strings.ReplaceAll(err.Error(), "rest.jsonPatchOp", "handlers.jsonPatchOp"))
-		}
-		for _, e := range errs {
-			strictErrs = append(strictErrs, fmt.Errorf("json patch %w", e))
-		}
-	}
-	patch, err := jsonpatch.DecodePatch(p.body)
-	if err != nil {
-		return nil, nil, apierrors.NewBadRequest(err.Error())
-	}
-	if len(patch) > maxJSONPatchOperations {
-		return nil, nil, apierrors.NewRequestEntityTooLargeError(fmt.Sprintf(
-			"The allowed maximum operations in a JSON patch is %d, got %d", maxJSONPatchOperations, len(patch)))
-	}
-	if text, err = applyOperations(patch, text); err != nil {
-		return nil, nil, unprocessable(err)
-	}
-	return text, strictErrs, nil
-}
-
 // applyOperations applies a JSON patch. The library panics at a test of the whole document that names no value.
 func applyOperations(patch jsonpatch.Patch, text []byte) (out []byte, err error) {
 	defer func() {
@@ -164,20 +202,4 @@ func applyOperations(patch jsonpatch.Patch, text []byte) (out []byte, err error)
 // unprocessable is the 422 of a patch that does not fit the object.
 func unprocessable(err error) error {
 	return apierrors.NewGenericServerResponse(http.StatusUnprocessableEntity, "", schema.GroupResource{}, "", err.Error(), 0, false)
-}
-
-// members applies a merge patch.
-func (p *patcher) members(text []byte) ([]byte, []error, error) {
-	var strictErrs []error
-	if p.strict() {
-		var err error
-		if strictErrs, err = kjson.UnmarshalStrict(p.body, &map[string]any{}); err != nil {
-			return nil, nil, apierrors.NewBadRequest(fmt.Sprintf("error decoding patch: %v", err))
-		}
-	}
-	text, err := jsonpatch.MergePatch(text, p.body)
-	if errors.Is(err, jsonpatch.ErrBadJSONPatch) {
-		return nil, nil, apierrors.NewBadRequest(err.Error())
-	}
-	return text, strictErrs, err
 }

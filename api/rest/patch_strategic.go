@@ -10,41 +10,54 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 	kjson "sigs.k8s.io/json"
 
-	"kuberow/api/kinds"
 	"kuberow/api/wire"
 )
 
-// strategicMergePatch knows from the Go type which lists are merged by which key.
-func (p *patcher) strategicMergePatch(before runtime.Object) (*kinds.Version, runtime.Object, error) {
+// strategicMergePatch is a partial object whose lists are merged by the keys that the Go type declares.
+type strategicMergePatch struct {
+	*patcher
+	patch map[string]any
+}
+
+func parseStrategicMergePatch(p *patcher, body []byte) strategicMergePatch {
+	patch := map[string]any{}
+	err := wire.CheckNumbers(body, wire.JSON, p.Version.New()) // a patch has the object's form
+	if err == nil {
+		p.strictErrs, err = kjson.UnmarshalStrict(body, &patch)
+	}
+	if err != nil {
+		p.malformed = apierrors.NewBadRequest(err.Error())
+	}
+	return strategicMergePatch{p, patch}
+}
+
+// Desired implements change.
+func (p strategicMergePatch) Desired(current *row) (runtime.Object, error) {
+	before, err := p.original(current)
+	if err != nil {
+		return nil, err
+	}
 	original, err := runtime.DefaultUnstructuredConverter.ToUnstructured(before)
 	if err != nil {
-		return nil, nil, fmt.Errorf("encode %s: %w", p.Resource.Name, err)
+		return nil, fmt.Errorf("encode %s: %w", p.Resource.Name, err)
 	}
-	if err := wire.CheckNumbers(p.body, wire.JSON, before); err != nil { // a patch has the object's form
-		return nil, nil, apierrors.NewBadRequest(err.Error())
-	}
-	patch := map[string]any{}
-	var strictErrs []error
-	if p.strict() {
-		strictErrs, err = kjson.UnmarshalStrict(p.body, &patch)
-	} else {
-		err = kjson.UnmarshalCaseSensitivePreserveInts(p.body, &patch)
-	}
-	if err != nil {
-		return nil, nil, apierrors.NewBadRequest(err.Error())
-	}
+	patch := runtime.DeepCopyJSON(p.patch) // the merge removes directives from it
 	merged, err := strategicpatch.StrategicMergeMapPatch(original, patch, p.Version.New())
 	if err != nil {
-		return nil, nil, strategicError(err)
+		return nil, strategicError(err)
 	}
 	obj := p.Version.New()
+	var unknown []error
 	err = runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(merged, obj, p.strict())
 	if s, ok := runtime.AsStrictDecodingError(err); ok {
-		strictErrs = append(strictErrs, s.Errors()...)
+		unknown = s.Errors()
 	} else if err != nil {
-		return nil, nil, invalidPatch(fmt.Sprintf("%+v", patch), err)
+		return nil, invalidPatch(fmt.Sprintf("%+v", patch), err)
 	}
-	return p.Version, obj, p.leftOver(fmt.Sprintf("%+v", patch), strictErrs)
+	if err := p.leftOver(fmt.Sprintf("%+v", patch), unknown); err != nil {
+		return nil, err
+	}
+	return p.finish(current, p.Version, obj)
 }
 
 // strategicError gives the library's errors their status.

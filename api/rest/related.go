@@ -2,7 +2,6 @@ package rest
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -17,9 +16,6 @@ import (
 // What else is in the transaction of a write. Whatever was decided before it (that an
 // address or a port is free, that a namespace takes the object in) is a
 // condition there: between deciding and applying others write, here and on other members. What fails is decided again.
-
-// errTaken is the end of a try whose transaction found taken what the object had chosen for itself.
-var errTaken = errors.New("taken by another write meanwhile")
 
 // premises decides again what admission has decided about a new object, and gives the conditions for it to stand.
 func (o *op) premises() (compares []sqlstore.Compare, err error) {
@@ -83,7 +79,7 @@ func (o *op) relatedMeta(res *kinds.Resource, obj runtime.Object) error {
 	}
 	server := o.rest.newOp(o.Ctx, who{}, "create", res, res.Hub, nil, m.GetNamespace(), m.GetName())
 	server.manager, server.Now = "kube-apiserver", o.Now
-	server.trackNew(obj)
+	server.fields().Update(nil, obj)
 	return nil
 }
 

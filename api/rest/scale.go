@@ -57,15 +57,12 @@ func (c *call) changeScale() error {
 		func() runtime.Object { return &autoscalingv1.Scale{} })
 	inner.Version = inner.Resource.Hub
 	inner.sub = nil
-	changed, err := part.readScale()
+	changed, err := part.readChange()
 	if err != nil {
 		return err
 	}
 	c.options, c.DryRun, c.manager = inner.options, inner.DryRun, inner.manager
-	res, _, err := c.update(func(current *row) (runtime.Object, bool, error) {
-		obj, err := c.applyScale(&inner, changed, current)
-		return obj, true, err
-	}, false, "")
+	res, _, err := c.update(scaling{c, changed})
 	if err != nil {
 		return err
 	}
@@ -100,54 +97,25 @@ func (c *call) answerScale(s *autoscalingv1.Scale) error {
 	})
 }
 
-// readScale reads the request as a change of a Scale.
-func (c *call) readScale() (change, error) {
-	if c.info.Verb == "patch" {
-		p, err := c.readPatch()
-		if err != nil {
-			return nil, err
-		}
-		return p.change, nil
-	}
-	body, err := c.readBody()
-	if err != nil {
-		return nil, err
-	}
-	options := &metav1.UpdateOptions{}
-	if err := c.updateOptions(options); err != nil {
-		return nil, err
-	}
-	mediaType, err := c.inputType()
-	if err != nil {
-		return nil, err
-	}
-	obj, err := c.decode(body, mediaType, options.FieldValidation)
-	if err != nil {
-		return nil, err
-	}
-	m, err := meta.Accessor(obj)
-	if err != nil {
-		return nil, errNoObject
-	}
-	if err := c.checkNamespace(m); err != nil {
-		return nil, err
-	}
-	return func(*row) (runtime.Object, bool, error) { return obj.DeepCopyObject(), false, nil }, c.checkName(m)
+// scaling changes an object through its scale subresource.
+type scaling struct {
+	*call
+	scale change // of the Scale
 }
 
-// applyScale changes the Scale of current and puts the result back.
-func (c *call) applyScale(inner *op, changed change, current *row) (runtime.Object, error) {
+// Desired implements change. It changes the Scale of current and copies the result back.
+func (c scaling) Desired(current *row) (runtime.Object, error) {
+	if current == nil {
+		return nil, c.notFound()
+	}
 	handler := managedfields.NewScaleHandler(managed(&current.kv), c.Version.GVK.GroupVersion(), replicasPaths(c.Resource))
 	before, err := c.scaleRow(handler, current)
 	if err != nil {
 		return nil, err
 	}
-	obj, tracked, err := changed(before)
+	obj, err := c.scale.Desired(before)
 	if err != nil {
 		return nil, err
-	}
-	if !tracked {
-		inner.trackRow(before, obj)
 	}
 	s, ok := obj.(*autoscalingv1.Scale)
 	if !ok {
@@ -204,12 +172,8 @@ func replicasPath(s *kinds.Scale) (p fieldpath.Path) {
 	return p
 }
 
-// wrongScaleUID is the 409 of a Scale of another object. With PUT upstream's storage finds out; a patch's
-// outcome it compares before, under the name of the part.
+// wrongScaleUID is the 409 of a patch that changes the UID of a Scale. Upstream names the subresource in it.
 func (c *call) wrongScaleUID(want, have types.UID) error {
-	if c.info.Verb != "patch" {
-		return c.wrongUID(want, have)
-	}
 	part := c.groupResource()
 	part.Resource += "/scale"
 	return apierrors.NewConflict(part, c.Name, fmt.Errorf("Precondition failed: UID in precondition: %s, UID in object meta: %s", want, have))

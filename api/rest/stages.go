@@ -190,6 +190,18 @@ func (o *op) checkNamespace(m metav1.Object) error {
 	return apierrors.NewBadRequest("the namespace of the provided object does not match the namespace sent on the request")
 }
 
+// checkIdentity checks the object's namespace and name against the URL, and returns its metadata.
+func (o *op) checkIdentity(obj runtime.Object) (metav1.Object, error) {
+	m, err := meta.Accessor(obj)
+	if err != nil {
+		return nil, fmt.Errorf("%s %s: %w", o.Verb, o.Resource.Name, err)
+	}
+	if err := o.checkNamespace(m); err != nil {
+		return nil, err
+	}
+	return m, o.checkName(m)
+}
+
 // checkName refuses an object whose name is not the URL's.
 func (o *op) checkName(m metav1.Object) error {
 	if m.GetName() == "" {

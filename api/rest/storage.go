@@ -3,6 +3,7 @@ package rest
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -21,6 +22,25 @@ type row struct {
 	kv  sqlstore.KV    // ID is 0 for a dry run
 	obj runtime.Object // shared, without managedFields; in the working version if read, the hub if just written
 }
+
+// complete gives a copy of the row's object with its managedFields. The copy
+// is as deep as is needed to set them without touching the shared object. A nil row gives nil.
+func (r *row) complete() runtime.Object {
+	if r == nil {
+		return nil
+	}
+	live := shallow(r.obj)
+	if m, err := meta.Accessor(live); err == nil {
+		m.SetManagedFields(managed(&r.kv))
+	}
+	return live
+}
+
+// errRetry reports that another write invalidated a condition of the transaction. The verb's loop starts over.
+var errRetry = errors.New("a concurrent write was applied first")
+
+// maxRounds bounds the attempts of one write under contention.
+const maxRounds = 100
 
 // read returns the current row of a key.
 func (r *REST) read(ctx context.Context, res *kinds.Resource, key string) (sqlstore.KV, bool, error) {

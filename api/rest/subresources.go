@@ -69,7 +69,7 @@ func (c *call) trackPart(in runtime.Object) {
 	part := *c.op
 	part.Resource, part.Version = c.body()
 	part.sub = nil
-	part.trackNew(in)
+	part.fields().Update(nil, in)
 }
 
 // emptyPart makes an object of the subresource's kind; decodeSub has made sure that there is one.

@@ -1,99 +1,81 @@
 package rest
 
 import (
-	"reflect"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 )
 
-// What a write does to managedFields. apimachinery's manager walks both objects along the schema, which
-// costs more than the rest of a write: so it sees only what differs between them, and a
-// new object is not walked when another one of its shape was (shape.go). TestManagedFieldsAreTheLibrarys compares.
+// fieldTracker maintains managedFields for one op. The rest of the pipeline calls only Update and Apply. Both give
+// the results of apimachinery's field manager; track_fast.go, shape.go and keyorder.go only make them cheaper.
+//
+// In both, live is the current object with its managedFields, or nil for a create. Its metadata may be modified.
+type fieldTracker struct{ *op }
 
-// track records in obj.managedFields what the op's manager changed from live to obj.
-func (o *op) track(live, obj runtime.Object) {
-	m := o.tracker()
-	if m == nil {
+func (o *op) fields() fieldTracker { return fieldTracker{o} }
+
+// Update records in obj's managedFields that the op's manager owns every field that differs from live.
+func (t fieldTracker) Update(live, obj runtime.Object) {
+	isNew := live == nil
+	live = t.orEmpty(live)
+	// Upstream records no manager for a subresource that cannot be updated, such as a pod's binding.
+	if t.unmanaged || t.sub != nil && !slices.Contains(t.sub.Verbs, "update") && !slices.Contains(t.sub.Verbs, "patch") {
 		keepManaged(live, obj)
 		return
 	}
-	live.GetObjectKind().SetGroupVersionKind(o.working().GVK)
-	obj.GetObjectKind().SetGroupVersionKind(o.working().GVK)
-	times := o.toLibrary(live, obj)
-	if o.converts() {
-		m.UpdateNoErrors(live, obj, o.manager)
-	} else {
-		before, after := differing(live, obj)
-		m.UpdateNoErrors(before, after, o.manager)
-		keepManaged(after, obj)
-	}
-	o.fromLibrary(times, obj)
-}
-
-// trackNew is track for an object that nothing was before.
-func (o *op) trackNew(obj runtime.Object) {
-	m, err := meta.Accessor(obj)
+	m, err := t.fieldManager(false)
 	if err != nil {
+		t.rest.Logger.Warn("managedFields not recorded", "error", err)
+		keepManaged(live, obj)
 		return
 	}
-	if o.converts() || len(m.GetManagedFields()) > 0 || o.tracker() == nil {
-		o.track(o.working().New(), obj)
-		return
+	obj.GetObjectKind().SetGroupVersionKind(t.working().GVK)
+	switch {
+	case t.converts():
+		t.compare(m, live, obj)
+	case isNew:
+		t.compareByShape(m, live, obj)
+	default:
+		t.compareDiffering(m, live, obj)
 	}
-	obj.GetObjectKind().SetGroupVersionKind(o.working().GVK) // as track does: what is not stored is answered as it is now
-	key := o.shapeKey(obj)
-	entries, known := o.rest.fields.ofShape(key)
-	if !known {
-		o.track(o.working().New(), obj)
-		o.rest.fields.keepShape(key, m.GetManagedFields())
-		return
-	}
-	m.SetManagedFields(entries)
-	o.fromLibrary(entryTimes{}, obj)
 }
 
-// tracker gives the manager of the op's fields. A part of an object that has no PUT of its own (a
-// pod's binding) is written on behalf of nobody: Real Kubernetes records no manager for it.
-func (o *op) tracker() *managedfields.FieldManager {
-	if o.unmanaged || o.sub != nil && !slices.Contains(o.sub.Verbs, "update") && !slices.Contains(o.sub.Verbs, "patch") {
-		return nil
-	}
-	m, err := o.fieldManager(false)
+// Apply merges a server-side apply configuration into live. The result may share memory with config.
+func (t fieldTracker) Apply(live runtime.Object, config *unstructured.Unstructured, force bool) (runtime.Object, error) {
+	m, err := t.fieldManager(true)
 	if err != nil {
-		o.rest.Logger.Warn("managedFields not recorded", "error", err)
+		return nil, err
 	}
-	return m
-}
-
-// converts tells whether the manager may convert objects to another version on its way, and so need all of them.
-func (o *op) converts() bool {
-	return o.Resource.Custom || len(o.Resource.Versions) != 1 || o.Version.FromHub != nil
-}
-
-// differing gives copies of two objects of one Go type without the parts that are equal in both.
-func differing(a, b runtime.Object) (runtime.Object, runtime.Object) {
-	a, b = shallow(a), shallow(b)
-	dropEqual(reflect.ValueOf(a).Elem(), reflect.ValueOf(b).Elem())
-	return a, b
-}
-
-// dropEqual empties the fields of two structs that are equal, down to the first that is no struct of the API. Metadata stays.
-func dropEqual(a, b reflect.Value) {
-	for i := range a.NumField() {
-		fa, fb := a.Field(i), b.Field(i)
-		switch {
-		case a.Type().Field(i).Anonymous:
-		case reflect.DeepEqual(fa.Interface(), fb.Interface()):
-			fa.SetZero()
-			fb.SetZero()
-		case fa.Kind() == reflect.Struct && strings.HasPrefix(fa.Type().PkgPath(), "k8s.io/api/"):
-			dropEqual(fa, fb)
-		}
+	if err := t.checkSize(config); err != nil {
+		return nil, err
 	}
+	live = t.orEmpty(live)
+	times := t.toLibrary(live)
+	obj, err := m.Apply(live, config, t.manager, force)
+	if err != nil {
+		return nil, err
+	}
+	t.fromLibrary(times, obj)
+	return obj, nil
+}
+
+// compare is the plain path of Update: the field manager walks both objects.
+func (t fieldTracker) compare(m *managedfields.FieldManager, live, obj runtime.Object) {
+	times := t.toLibrary(live, obj)
+	m.UpdateNoErrors(live, obj, t.manager)
+	t.fromLibrary(times, obj)
+}
+
+// orEmpty returns live, or an empty object in place of nil, with its kind set.
+func (t fieldTracker) orEmpty(live runtime.Object) runtime.Object {
+	if live == nil {
+		live = t.working().New()
+	}
+	live.GetObjectKind().SetGroupVersionKind(t.working().GVK)
+	return live
 }
 
 func keepManaged(live, obj runtime.Object) {
@@ -104,17 +86,4 @@ func keepManaged(live, obj runtime.Object) {
 	if m, err := meta.Accessor(obj); err == nil {
 		m.SetManagedFields(l.GetManagedFields())
 	}
-}
-
-// trackRow is track against a stored row.
-func (o *op) trackRow(current *row, obj runtime.Object) { o.track(current.complete(), obj) }
-
-// complete gives a copy of the row's object with its managedFields. The copy
-// is as deep as is needed to set them without touching the shared object.
-func (r *row) complete() runtime.Object {
-	live := shallow(r.obj)
-	if m, err := meta.Accessor(live); err == nil {
-		m.SetManagedFields(managed(&r.kv))
-	}
-	return live
 }

@@ -1,0 +1,76 @@
+package rest
+
+import (
+	"encoding/json"
+	"reflect"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+)
+
+// Fast paths of fieldTracker. Walking two objects along their schema costs more than the rest of a write.
+// TestManagedFieldsAreTheLibrarys compares them with the plain path, and BenchmarkFieldTracking measures both.
+
+// compareByShape reuses the managedFields of an earlier new object that set the same fields.
+func (t fieldTracker) compareByShape(m *managedfields.FieldManager, empty, obj runtime.Object) {
+	objMeta, err := meta.Accessor(obj)
+	if err != nil || len(objMeta.GetManagedFields()) > 0 {
+		t.compareDiffering(m, empty, obj)
+		return
+	}
+	key := t.shapeKey(obj)
+	if entries, known := t.rest.fields.ofShape(key); known {
+		objMeta.SetManagedFields(entries)
+		t.fromLibrary(entryTimes{}, obj)
+		return
+	}
+	t.compareDiffering(m, empty, obj)
+	t.rest.fields.keepShape(key, objMeta.GetManagedFields())
+}
+
+// compareDiffering shows the field manager only the parts that differ.
+func (t fieldTracker) compareDiffering(m *managedfields.FieldManager, live, obj runtime.Object) {
+	before, after := shallow(live), shallow(obj)
+	dropEqual(reflect.ValueOf(before).Elem(), reflect.ValueOf(after).Elem())
+	t.compare(m, before, after)
+	keepManaged(after, obj)
+}
+
+// converts reports whether the field manager may convert the objects, in which case it needs them complete.
+func (t fieldTracker) converts() bool {
+	return t.Resource.Custom || len(t.Resource.Versions) != 1 || t.Version.FromHub != nil
+}
+
+// dropEqual clears the fields that are equal in two structs, descending into API structs. Metadata is kept.
+func dropEqual(a, b reflect.Value) {
+	for i := range a.NumField() {
+		fa, fb := a.Field(i), b.Field(i)
+		switch {
+		case a.Type().Field(i).Anonymous:
+		case reflect.DeepEqual(fa.Interface(), fb.Interface()):
+			fa.SetZero()
+			fb.SetZero()
+		case fa.Kind() == reflect.Struct && strings.HasPrefix(fa.Type().PkgPath(), "k8s.io/api/"):
+			dropEqual(fa, fb)
+		}
+	}
+}
+
+// checkSize rejects a configuration that is too large to store, before time is spent on merging it.
+func (t fieldTracker) checkSize(config *unstructured.Unstructured) error {
+	if !large(config, largeObject) {
+		return nil
+	}
+	fields, err := keyOrder{t.rest.SchemaOf(config.GroupVersionKind()), true, largeObject}.fields(config)
+	if err != nil {
+		return nil // the merge reports this in upstream's words
+	}
+	value, err := json.Marshal(config.Object)
+	if err != nil {
+		return nil
+	}
+	return fits(t.key(), len(value)+len(fields))
+}
