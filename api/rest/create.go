@@ -112,6 +112,9 @@ func (o *op) insert(obj runtime.Object) (row, error) {
 		return row{}, err
 	}
 	obj, put, err := o.toStorage(obj)
+	if err == nil {
+		err = checkDepth(&put)
+	}
 	if err != nil {
 		return row{}, err
 	}

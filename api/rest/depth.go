@@ -1,0 +1,62 @@
+package rest
+
+import (
+	"bytes"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"kuberow/sqlstore"
+)
+
+// maxDepth is SQLITE_JSON_MAX_DEPTH. SQLite treats more deeply nested JSON as malformed, which fails every query
+// that looks into the row.
+const maxDepth = 1000
+
+// checkDepth rejects an object that SQLite could not parse.
+func checkDepth(put *sqlstore.Op) error {
+	if !tooDeep(put.Value, put.ManagedFields) {
+		return nil
+	}
+	return apierrors.NewBadRequest(fmt.Sprintf(
+		"%s %q is nested too deeply: kuberow stores at most %d levels of objects and arrays, including managedFields",
+		put.Object.Resource, put.Object.Name, maxDepth))
+}
+
+// tooDeep measures an object as clients see it, with managedFields two levels below the root.
+func tooDeep(value, managedFields []byte) bool {
+	_, deepValue := clipDepth(value, maxDepth)
+	_, deepFields := clipDepth(managedFields, maxDepth-2)
+	return deepValue || deepFields
+}
+
+// clipDepth returns JSON text in which null replaces the objects and arrays below the limit, and whether there
+// were any. It does not modify text.
+func clipDepth(text []byte, limit int) ([]byte, bool) {
+	if bytes.Count(text, []byte("{"))+bytes.Count(text, []byte("[")) <= limit {
+		return text, false
+	}
+	var out []byte
+	depth, copied, inString := 0, 0, false
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			inString = !inString
+		case inString:
+		case c == '{' || c == '[':
+			if depth++; depth == limit+1 {
+				out = append(append(out, text[copied:i]...), "null"...)
+			}
+		case c == '}' || c == ']':
+			if depth--; depth == limit {
+				copied = i + 1
+			}
+		}
+	}
+	if out == nil {
+		return text, false
+	}
+	return append(out, text[copied:]...), true
+}
