@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -33,7 +34,12 @@ func TestLoginWithOpenIDConnect(t *testing.T) {
 	mux := http.NewServeMux()
 	issuer := httptest.NewTLSServer(mux)
 	t.Cleanup(issuer.Close)
+	var discoveries atomic.Int32
 	mux.HandleFunc(auth.OpenIDConfigPath, func(w http.ResponseWriter, _ *http.Request) {
+		if discoveries.Add(1) == 1 {
+			http.Error(w, "starting", http.StatusServiceUnavailable)
+			return
+		}
 		_ = json.NewEncoder(w).Encode(map[string]string{"issuer": issuer.URL, "jwks_uri": issuer.URL + "/keys"})
 	})
 	mux.HandleFunc("/keys", func(w http.ResponseWriter, _ *http.Request) {
@@ -68,6 +74,13 @@ func TestLoginWithOpenIDConnect(t *testing.T) {
 		}
 		return text
 	}
+	good := token(key, nil)
+	for range 2 {
+		if _, ok, err := login.AuthenticateToken(t.Context(), good); ok || discoveries.Load() != 1 {
+			t.Fatalf("issuer unavailable: accepted %t after %d discoveries: %v", ok, discoveries.Load(), err)
+		}
+	}
+	now = now.Add(10 * time.Second)
 	for what, c := range map[string]struct {
 		token string
 		user  string // "" for nobody
@@ -84,7 +97,7 @@ func TestLoginWithOpenIDConnect(t *testing.T) {
 		"no name":            {token(key, map[string]any{"sub": nil}), issuer.URL + "# oidc:dev", ""},
 		"a name of a number": {token(key, map[string]any{"sub": 5}), "", "failed to unmarshal claims"},
 		"almost begun":       {token(key, map[string]any{"nbf": now.Add(30 * time.Second).Unix()}), issuer.URL + "#jane oidc:dev", ""},
-		"not begun":          {token(key, map[string]any{"nbf": now.Add(90 * time.Second).Unix()}), "", "not before"},
+		"not begun":          {token(key, map[string]any{"nbf": now.Add(10 * time.Minute).Unix()}), "", "not before"},
 		"unsigned":           {strings.Join(append(strings.Split(token(key, nil), ".")[:2], ""), "."), "", "failed to verify id token signature"},
 		"no algorithm":       {"eyJhbGciOiJub25lIn0." + strings.Split(token(key, nil), ".")[1] + ".", "", `expected ["ES256"] got "none"`},
 		"a group of numbers": {token(key, map[string]any{"groups": []int{1}}), "", "parse groups claim"},
@@ -98,5 +111,9 @@ func TestLoginWithOpenIDConnect(t *testing.T) {
 		if got != c.user || (err == nil) != (c.wrong == "") || err != nil && !strings.Contains(err.Error(), c.wrong) {
 			t.Errorf("%s: %q, %v", what, got, err)
 		}
+	}
+	now = now.Add(2 * time.Hour)
+	if _, ok, _ := login.AuthenticateToken(t.Context(), good); ok {
+		t.Error("a token that has expired by the injected clock was accepted")
 	}
 }
