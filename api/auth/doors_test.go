@@ -217,6 +217,7 @@ func TestImpersonation(t *testing.T) {
 		want    string
 	}{
 		{"nobody", http.Header{}, nil, "<nil>"},
+		{"empty name", http.Header{"Impersonate-User": {""}}, nil, "<nil>"},
 		{"user", http.Header{"Impersonate-User": {"bob"}}, allowing{"impersonate /users/bob"}, "bob[system:authenticated]"},
 		{"user and group", http.Header{"Impersonate-User": {"bob"}, "Impersonate-Group": {"g"}},
 			allowing{"impersonate /users/bob", "impersonate /groups/g"}, "bob[g system:authenticated]"},
@@ -233,7 +234,10 @@ func TestImpersonation(t *testing.T) {
 		{"group alone", http.Header{"Impersonate-Group": {"g"}}, nil,
 			`requested &user.DefaultInfo{Name:"", UID:"", Groups:[]string{"g"}, Extra:map[string][]string(nil)} without impersonating a user name`},
 	} {
-		u, _, err := NewImpersonator().Impersonate(t.Context(), c.may, c.headers, request)
+		u, constraint, err := NewImpersonator().Impersonate(t.Context(), c.may, c.headers, request)
+		if (constraint == "impersonate:user-info") != (c.name == "constrained") {
+			t.Errorf("%s: constraint %q", c.name, constraint)
+		}
 		got := "<nil>"
 		if err != nil {
 			got = err.Error()

@@ -41,8 +41,9 @@ func FuzzCredentials(f *testing.F) {
 				req.Header[http.CanonicalHeaderKey(name)] = []string{value}
 			}
 		}
-		if u, err := wantedUser(req.Header); err == nil && u != nil && u.Name == "" {
-			t.Errorf("%q with %q asks to be nobody", impersonate, header)
+		list := ask("root", "list", "ns", "pods", "", "")
+		if u, _, _ := NewImpersonator().Impersonate(t.Context(), allowing{}, req.Header, list); u != nil {
+			t.Errorf("%q with %q impersonates without permission", impersonate, header)
 		}
 		resp, ok, err := a.AuthenticateRequest(req.WithContext(t.Context()))
 		if err != nil || !ok {
