@@ -22,8 +22,8 @@ import (
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/apiserver/pkg/authentication/request/bearertoken"
 	"k8s.io/apiserver/pkg/authentication/request/websocket"
-	"k8s.io/apiserver/pkg/authentication/token/tokenfile"
 	"k8s.io/apiserver/pkg/authentication/user"
+
 	"kuberow/api/kinds"
 )
 
@@ -44,15 +44,6 @@ type Authenticator struct {
 type verifiedCert struct {
 	until time.Time
 	user  user.Info
-}
-
-// ReadTokenFile reads --token-auth-file: lines of token,user,uid,"group,group".
-func ReadTokenFile(path string) (authenticator.Token, error) {
-	t, err := tokenfile.NewCSV(path)
-	if err != nil {
-		return nil, fmt.Errorf("read tokens: %w", err)
-	}
-	return t, nil
 }
 
 // AuthenticateRequest implements authenticator.Request. The context may say for which audiences the token should be.
