@@ -195,6 +195,8 @@ func PodNameWarning(name string) []string {
 // The validators of metadata.name that a Strategy names.
 
 // NameSubdomain wants a DNS-1123 subdomain, what most kinds want.
+//
+// Deprecated: Leave Strategy.ValidateName nil, or use NameIsDNSSubdomain of k8s.io/apimachinery/pkg/api/validation.
 func NameSubdomain(name string, prefix bool) []string {
 	return apivalidation.NameIsDNSSubdomain(name, prefix)
 }
@@ -212,6 +214,8 @@ func NameMade(name string, prefix bool) []string {
 func NameLabel(name string, prefix bool) []string { return apivalidation.NameIsDNSLabel(name, prefix) }
 
 // NameLabel1035 wants a DNS-1035 label.
+//
+// Deprecated: Use NameIsDNS1035Label of k8s.io/apimachinery/pkg/api/validation.
 func NameLabel1035(name string, prefix bool) []string {
 	return apivalidation.NameIsDNS1035Label(name, prefix)
 }

@@ -81,6 +81,8 @@ func endpointIP(text string, at *field.Path) field.ErrorList {
 }
 
 // ValidateEndpointIP is endpointIP for the kinds of other groups.
+//
+// Deprecated: The Endpoints and EndpointSlice strategies validate addresses themselves.
 func ValidateEndpointIP(text string, at *field.Path) field.ErrorList { return endpointIP(text, at) }
 
 func (f *faults) endpointPort(p *corev1.EndpointPort, several bool, at *field.Path) {
