@@ -40,6 +40,8 @@ type Context struct {
 
 	// Premises are the decisions about a create that must still hold when it is applied.
 	Premises []Premise
+
+	atEnd []func() // see Finally
 }
 
 // Premise is a decision that rests on a row which others may change. It refuses, or gives the condition that

@@ -45,6 +45,7 @@ func (o *op) createFromPost(obj runtime.Object) (row, error) {
 
 // create admits, validates and stores a new object that has its defaults and managedFields. m is its metadata.
 func (o *op) create(obj runtime.Object, m metav1.Object) (row, error) {
+	defer o.End()
 	if o.Resource.Ending {
 		return row{}, apierrors.NewForbidden(o.groupResource(), m.GetName(),
 			errors.New("create not allowed while custom resource definition is terminating"))
@@ -94,6 +95,7 @@ func (o *op) resetForCreate(m metav1.Object) error {
 
 // tryCreate is one attempt. Validating admission runs once per name, so that a retry does not charge a quota twice.
 func (o *op) tryCreate(obj runtime.Object, admitted bool) (row, error) {
+	defer o.End()
 	if err := o.prepareCreate(obj); err != nil {
 		return row{}, err
 	}
