@@ -103,6 +103,10 @@ func (p *page) appendMessage(dst []byte, kv *sqlstore.KV) (_ []byte, err error) 
 }
 
 func (c *call) listPartials(e encoder, m metav1.ListMeta, rows []sqlstore.KV) error {
+	e, err := e.together(rows)
+	if err != nil {
+		return err
+	}
 	list := &metav1.PartialObjectMetadataList{ListMeta: m}
 	for i := range rows {
 		p, err := e.partialObject(&rows[i], c.out.As.Version)
