@@ -3,6 +3,7 @@ package docker
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
@@ -17,6 +18,7 @@ import (
 	"github.com/docker/docker/api/types/registry"
 	"github.com/docker/docker/errdefs"
 	corev1 "k8s.io/api/core/v1"
+	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 
 	"kuberow/controllers/kubelet"
 )
@@ -43,7 +45,8 @@ func (r *Runtime) present(ctx context.Context, name string) (bool, error) {
 	return true, nil
 }
 
-// PullImage tries the credentials one after the other, then none.
+// PullImage tries the credentials in order, and pulls anonymously only if there are none. The engine sends them to
+// the image's registry, so the caller must pass only those meant for it.
 func (r *Runtime) PullImage(ctx context.Context, _ *corev1.Pod, name string, auths []kubelet.RegistryAuth) (kubelet.Image, error) {
 	var tokens []string
 	for _, a := range auths {
@@ -53,14 +56,19 @@ func (r *Runtime) PullImage(ctx context.Context, _ *corev1.Pod, name string, aut
 		}
 		tokens = append(tokens, base64.URLEncoding.EncodeToString(b))
 	}
-	var err error
-	for _, token := range append(tokens, "") {
-		if err = r.pull(ctx, name, token); err == nil {
+	if len(tokens) == 0 {
+		tokens = []string{""}
+	}
+	var failures []error
+	for _, token := range tokens {
+		err := r.pull(ctx, name, token)
+		if err == nil {
 			break
 		}
+		failures = append(failures, err)
 	}
-	if err != nil {
-		return kubelet.Image{}, fmt.Errorf("pull image %s: %w", name, err)
+	if len(failures) == len(tokens) {
+		return kubelet.Image{}, fmt.Errorf("pull image %s: %w", name, utilerrors.NewAggregate(failures))
 	}
 	found, err := r.engine.ImageInspect(ctx, name)
 	if err != nil {
@@ -79,15 +87,16 @@ func (r *Runtime) pull(ctx context.Context, name, token string) error {
 	lines := json.NewDecoder(progress)
 	for {
 		var line struct {
-			Error string `json:"error"`
+			Error  string                   `json:"error"`
+			Detail struct{ Message string } `json:"errorDetail"`
 		}
 		if err := lines.Decode(&line); err == io.EOF {
 			return nil
 		} else if err != nil {
 			return err
 		}
-		if line.Error != "" {
-			return fmt.Errorf("%s", line.Error)
+		if message := cmp.Or(line.Detail.Message, line.Error); message != "" {
+			return fmt.Errorf("%s", message)
 		}
 	}
 }

@@ -79,7 +79,7 @@ func (k *Kubelet) pull(ctx context.Context, w *worker, pod *corev1.Pod, c specCo
 		return reason{reasonPullBackOff, msg + ": " + note}
 	}
 	k.event(pod, path, corev1.EventTypeNormal, "Pulling", fmt.Sprintf("Pulling image %q", c.Image))
-	image, err := k.Runtime.PullImage(ctx, pod, c.Image, k.pullSecrets(ctx, pod))
+	image, err := k.Runtime.PullImage(ctx, pod, c.Image, credentialsFor(c.Image, k.pullSecrets(ctx, pod)))
 	if err != nil {
 		if ctx.Err() != nil {
 			return reason{reasonPull, err.Error()}
