@@ -155,12 +155,22 @@ func (r *Runtime) ensureSelf(ctx context.Context) (string, error) {
 	if _, err := file.Seek(0, io.SeekStart); err != nil {
 		return "", fmt.Errorf("read this program's file: %w", err)
 	}
-	return name, r.importProgram(ctx, name, "kuberow", file, size)
+	libraries, err := sharedLibraries(ctx, file)
+	if err != nil {
+		return "", fmt.Errorf("find the shared libraries of %s: %w; rebuild it for Linux with CGO_ENABLED=0", path, err)
+	}
+	return name, r.importProgram(ctx, name, "kuberow", file, size, libraries...)
 }
 
-// importProgram makes an image from nothing: one static executable. The layer
+// importProgram makes an image from nothing: one executable and its libraries. The layer
 // goes to the engine as it is read, since the program may be large.
-func (r *Runtime) importProgram(ctx context.Context, name, file string, program io.Reader, size int64) error {
+func (r *Runtime) importProgram(
+	ctx context.Context, name, file string, program io.Reader, size int64, libraries ...library,
+) error {
+	changes := []string{`ENTRYPOINT ["/` + file + `"]`}
+	if len(libraries) > 0 {
+		changes = append(changes, "ENV LD_LIBRARY_PATH="+libraryDir)
+	}
 	layer, fill := io.Pipe()
 	go func() {
 		w := tar.NewWriter(fill)
@@ -169,13 +179,16 @@ func (r *Runtime) importProgram(ctx context.Context, name, file string, program 
 			_, err = io.Copy(w, program)
 		}
 		if err == nil {
+			err = writeLibraries(w, libraries)
+		}
+		if err == nil {
 			err = w.Close()
 		}
 		fill.CloseWithError(err) // nil is the end of the layer
 	}()
 	defer layer.Close() // the writer ends when the engine refused
 	answer, err := r.engine.ImageImport(ctx, image.ImportSource{Source: layer, SourceName: "-"}, name,
-		image.ImportOptions{Changes: []string{`ENTRYPOINT ["/` + file + `"]`}, Message: "made by kuberow from its own bytes"})
+		image.ImportOptions{Changes: changes, Message: "made by kuberow from its own bytes"})
 	if err != nil {
 		return fmt.Errorf("import image %s: %w", name, err)
 	}
