@@ -14,6 +14,7 @@ import (
 func export() *cobra.Command {
 	var dir, repository string
 	var into datadir.EtcdClient
+	var options gitexport.Options
 	c := &cobra.Command{
 		Use:   "export --git DIR | --etcd URL",
 		Short: "write the history into a Git repository, or the objects into an etcd",
@@ -32,6 +33,9 @@ writes later is not there.`,
 				return Usage("export wants to know where to: kuberow export --git DIR, or --etcd URL")
 			}
 			if repository == "" {
+				if c.Flags().Changed("include-events") {
+					return Usage("--include-events requires --git; --etcd always exports every object")
+				}
 				n, err := datadir.ExportEtcd(c.Context(), dir, into)
 				if err == nil {
 					fmt.Fprintf(c.OutOrStdout(), "%d objects written\n", n)
@@ -43,9 +47,12 @@ writes later is not there.`,
 				return err
 			}
 			defer db.Close()
-			n, err := gitexport.Export(c.Context(), db, repository)
+			result, err := gitexport.ExportWith(c.Context(), db, repository, options)
+			for _, name := range result.Kept {
+				fmt.Fprintf(c.ErrOrStderr(), "kuberow: %q has local changes and was not updated\n", name)
+			}
 			if err == nil {
-				fmt.Fprintf(c.OutOrStdout(), "commits written to %s: %d\n", repository, n)
+				fmt.Fprintf(c.OutOrStdout(), "commits written to %s: %d\n", repository, result.Commits)
 			}
 			return err
 		},
@@ -53,6 +60,7 @@ writes later is not there.`,
 	dataDir(c, &dir)
 	f := c.Flags()
 	f.StringVar(&repository, "git", "", "directory of the repository, which is made when it is not there")
+	f.BoolVar(&options.IncludeEvents, "include-events", false, "With --git, also export Events and Leases")
 	f.StringSliceVar(&into.Endpoints, "etcd", nil, "URLs of the etcd")
 	f.StringVar(&into.CACert, "cacert", "", "authorities that sign its certificate, for https; this and the next two are etcdctl's flags")
 	f.StringVar(&into.Cert, "cert", "", "certificate to show it")

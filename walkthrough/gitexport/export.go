@@ -9,10 +9,11 @@ package gitexport
 
 import (
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -21,7 +22,9 @@ import (
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
 	"github.com/jmoiron/sqlx"
-	"sigs.k8s.io/yaml"
+
+	"kuberow/internal/redact"
+	"kuberow/walkthrough/screen"
 )
 
 // row is one row of kv with its request.
@@ -29,6 +32,7 @@ type row struct {
 	Revision int64  `db:"revision"`
 	Key      string `db:"key"`
 	Value    []byte `db:"value"`
+	Deleted  bool   `db:"deleted"`
 	Group    string `db:"api_group"`
 	Resource string `db:"resource"`
 	Rest     string `db:"rest"` // of the key: default/web
@@ -41,7 +45,7 @@ type row struct {
 }
 
 const columns = `kv.mod_revision AS revision, kv.key, CAST(kv.value AS BLOB) AS value, r.api_group, r.resource, substr(kv.key, length(r.prefix) + 1) AS rest,
-	q.at, q.user, q.agent, q.command, q.verb, q.cause_revision`
+	kv.version = 0 AS deleted, q.at, q.user, q.agent, q.command, q.verb, q.cause_revision`
 
 const joined = `JOIN request AS q ON q.id = kv.request_id
 	JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource WHERE prefix = substr(kv.key, 1, length(prefix)))`
@@ -49,47 +53,83 @@ const joined = `JOIN request AS q ON q.id = kv.request_id
 // commitsAtOnce go into one pack.
 const commitsAtOnce = 2000
 
-// Export writes what the repository at dir does not have, and gives the number of commits.
+// Options select what is exported.
+type Options struct {
+	IncludeEvents bool // also export Events and Leases, which account for most writes
+}
+
+// Result describes a finished export.
+type Result struct {
+	Commits int
+	Kept    []string // paths in the directory that were not updated because they hold the user's changes
+}
+
+// Export is ExportWith including Events and Leases. It returns the number of new commits.
 func Export(ctx context.Context, db *sqlx.DB, dir string) (commits int, err error) {
-	if dir, err = filepath.Abs(dir); err != nil { // go-git expands a leading ~, and package os does not
-		return 0, err
+	result, err := ExportWith(ctx, db, dir, Options{IncludeEvents: true})
+	return result.Commits, err
+}
+
+// ExportWith commits the revisions that the repository in dir lacks. The directory must be missing, empty or an
+// earlier export of the same cluster.
+func ExportWith(ctx context.Context, db *sqlx.DB, dir string, options Options) (Result, error) {
+	e := &exporter{Options: options, objects: newObjects()}
+	absolute, err := filepath.Abs(dir) // go-git expands a leading ~, and package os does not
+	if err == nil {
+		err = e.run(ctx, db, absolute)
 	}
-	e, err := open(dir)
 	if err != nil {
-		return 0, fmt.Errorf("export to %s: %w", dir, err)
+		return e.Result, fmt.Errorf("export to %s: %w", dir, err)
 	}
-	var kept, newest int64
-	if err := db.QueryRowxContext(ctx, `SELECT max(compact_revision, 2), current_revision FROM store`).Scan(&kept, &newest); err != nil {
-		return 0, fmt.Errorf("read how far the history goes: %w", err)
+	return e.Result, nil
+}
+
+func (e *exporter) run(ctx context.Context, db *sqlx.DB, dir string) error {
+	var clusterID string
+	var oldest, newest int64
+	err := db.QueryRowxContext(ctx, `SELECT cluster_id, max(compact_revision, 2), current_revision FROM store`).
+		Scan(&clusterID, &oldest, &newest)
+	if err != nil {
+		return fmt.Errorf("read the range of revisions: %w", err)
 	}
-	if e.revision > newest {
-		return 0, fmt.Errorf("%s has revision %d, and the newest here is %d: it is of another cluster; give another directory", dir, e.revision, newest)
+	if e.repository, e.previous, err = openRepository(dir); err != nil {
+		return err
 	}
-	if e.revision < kept { // what was between them is compacted: begin with all that lived
-		if err := e.begin(ctx, db, kept); err != nil {
-			return 0, err
+	if e.previous != nil {
+		e.head, e.headTree = e.previous.Hash, e.previous.TreeHash
+		if e.revision, err = RevisionOf(e.previous); err != nil {
+			return err
 		}
-		commits++
+	}
+	if err := e.bindCluster(ctx, db, dir, clusterID, newest); err != nil {
+		return err
+	}
+	if err := tidy(dir); err != nil {
+		return fmt.Errorf("remove an unfinished pack: %w", err)
+	}
+	if err := e.begin(ctx, db, min(max(e.revision, oldest), newest)); err != nil {
+		return err
 	}
 	for e.revision < newest {
-		n, err := e.batch(ctx, db, newest)
-		if err != nil {
-			return commits, err
+		if err := e.batch(ctx, db, newest); err != nil {
+			return err
 		}
-		commits += n
 	}
-	_, err = checkOut(e.repository, dir, e.previous)
-	return commits, err
+	e.Kept, err = checkOut(e.repository, dir, e.previous)
+	return err
 }
 
 // exporter is a repository that is being written to.
 type exporter struct {
+	Options
+	Result
 	repository *git.Repository
 	previous   *object.Commit // the tip before this export; nil for none
 	objects    *objects
 	tree       *tree
 	head       plumbing.Hash // zero for none
-	revision   int64         // of head
+	headTree   plumbing.Hash
+	revision   int64 // of tree
 }
 
 // trailer is the end of each message.
@@ -97,59 +137,63 @@ var trailer = regexp.MustCompile(`(?m)^Revision: (\d+)$`)
 
 // RevisionOf is the revision that a commit tells of.
 func RevisionOf(c *object.Commit) (int64, error) {
-	found := trailer.FindStringSubmatch(c.Message)
+	found := trailer.FindAllStringSubmatch(c.Message, -1)
 	if found == nil {
-		return 0, fmt.Errorf("commit %s names no revision", c.Hash)
+		return 0, fmt.Errorf("commit %s has no Revision trailer", c.Hash)
 	}
-	return strconv.ParseInt(found[1], 10, 64)
+	return strconv.ParseInt(found[len(found)-1][1], 10, 64) // earlier lines come from the client
 }
 
-func open(dir string) (*exporter, error) {
-	repository, commit, err := openRepository(dir)
-	if err != nil {
-		return nil, err
-	}
-	if err := tidy(dir); err != nil {
-		return nil, fmt.Errorf("remove what an earlier export left: %w", err)
-	}
-	e := &exporter{repository: repository, previous: commit, objects: newObjects(), tree: &tree{}}
-	if commit == nil {
-		return e, nil
-	}
-	if e.revision, err = RevisionOf(commit); err != nil {
-		return nil, err
-	}
-	e.head = commit.Hash
-	top, err := commit.Tree()
-	if err == nil {
-		e.tree, err = readTree(top)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read the files of %s: %w", dir, err)
-	}
-	return e, nil
-}
-
-// begin commits all that lived at a revision.
-func (e *exporter) begin(ctx context.Context, db *sqlx.DB, revision int64) error {
+// read returns the rows of a query that are to be exported. The query must need no history before e.revision.
+func (e *exporter) read(ctx context.Context, db *sqlx.DB, query string, args ...any) ([]row, error) {
 	var rows []row
-	err := db.SelectContext(ctx, &rows, `
+	if err := db.SelectContext(ctx, &rows, query, args...); err != nil {
+		return nil, err
+	}
+	var compacted int64
+	if err := db.GetContext(ctx, &compacted, `SELECT compact_revision FROM store`); err != nil {
+		return nil, err
+	}
+	if compacted > e.revision {
+		return nil, errCompacted
+	}
+	return slices.DeleteFunc(rows, func(r row) bool {
+		event := r.Resource == "events" && (r.Group == "" || r.Group == "events.k8s.io")
+		lease := r.Resource == "leases" && r.Group == "coordination.k8s.io"
+		return redact.IsSecret(r.Key) || !e.IncludeEvents && (event || lease)
+	}), nil
+}
+
+// errCompacted means that the server may have deleted rows before the export read them.
+var errCompacted = errors.New("the history was compacted during the export; run it again to continue")
+
+// begin loads the complete state at a revision, and commits it unless the branch already has it. The two differ after
+// a compaction, a change of options, or an upgrade that changed how files are named.
+func (e *exporter) begin(ctx context.Context, db *sqlx.DB, revision int64) error {
+	e.revision = revision
+	rows, err := e.read(ctx, db, `
 		WITH RECURSIVE k (key) AS (
 			SELECT min(key) FROM kv UNION ALL SELECT (SELECT min(key) FROM kv WHERE key > k.key) FROM k WHERE k.key IS NOT NULL)
 		SELECT `+columns+` FROM k CROSS JOIN kv ON kv.id = (SELECT id FROM kv AS n WHERE n.key = k.key AND n.mod_revision <= ? ORDER BY n.mod_revision DESC LIMIT 1) `+joined+`
 		WHERE kv.version > 0`, revision)
 	if err != nil {
-		return fmt.Errorf("read what lived at revision %d: %w", revision, err)
+		return fmt.Errorf("read the state at revision %d: %w", revision, err)
 	}
 	e.tree = &tree{}
 	newest := row{Revision: revision}
 	for i := range rows {
-		if rows[i].Revision >= newest.At {
-			newest.At = max(newest.At, rows[i].At)
-		}
+		newest.At = max(newest.At, rows[i].At)
 		if err := e.put(&rows[i]); err != nil {
 			return err
 		}
+	}
+	top, err := e.tree.write(e.objects)
+	if err != nil {
+		return err
+	}
+	if top == e.headTree {
+		e.objects = newObjects()
+		return nil
 	}
 	newest.User, newest.Agent = baselineUser, baselineAgent
 	if err := e.commit(&newest, fmt.Sprintf("the cluster as it was at revision %d", revision)); err != nil {
@@ -159,34 +203,29 @@ func (e *exporter) begin(ctx context.Context, db *sqlx.DB, revision int64) error
 }
 
 // batch commits the next requests.
-func (e *exporter) batch(ctx context.Context, db *sqlx.DB, newest int64) (commits int, err error) {
+func (e *exporter) batch(ctx context.Context, db *sqlx.DB, newest int64) error {
 	last := min(newest, e.revision+commitsAtOnce)
-	var rows []row
-	err = db.SelectContext(ctx, &rows, `SELECT `+columns+` FROM kv `+joined+` WHERE kv.mod_revision > ? AND kv.mod_revision <= ? ORDER BY kv.id`, e.revision, last)
+	rows, err := e.read(ctx, db, `SELECT `+columns+` FROM kv `+joined+` WHERE kv.mod_revision > ? AND kv.mod_revision <= ? ORDER BY kv.id`, e.revision, last)
 	if err != nil {
-		return 0, fmt.Errorf("read revisions %d to %d: %w", e.revision+1, last, err)
+		return fmt.Errorf("read revisions %d to %d: %w", e.revision+1, last, err)
 	}
 	for len(rows) > 0 {
 		n := 1
 		for n < len(rows) && rows[n].Revision == rows[0].Revision {
 			n++
 		}
-		before := e.tree.hash
 		for i := range rows[:n] {
 			if err := e.put(&rows[i]); err != nil {
-				return 0, err
+				return err
 			}
 		}
-		if e.tree.hash != before || before.IsZero() {
-			if err := e.commit(&rows[0], title(rows[:n])); err != nil {
-				return 0, err
-			}
-			commits++
+		if err := e.commit(&rows[0], title(rows[:n])); err != nil {
+			return err
 		}
 		rows = rows[n:]
 	}
 	e.revision = last
-	return commits, e.flush()
+	return e.flush()
 }
 
 // title says what a request did.
@@ -200,25 +239,14 @@ func title(rows []row) string {
 
 // put writes the object's file, or removes it.
 func (e *exporter) put(r *row) error {
-	if r.Resource == "secrets" && r.Group == "" {
-		return nil
-	}
-	home, name, namespaced := strings.Cut(r.Rest, "/")
-	if !namespaced {
-		home, name = "_cluster", home
-	}
-	kind := r.Resource
-	if r.Group != "" {
-		kind += "." + r.Group
-	}
-	path := []string{home, kind, portable.Replace(name) + ".yaml"}
-	if r.Value == nil {
+	path := r.path()
+	if r.Deleted {
 		e.tree.put(path, plumbing.ZeroHash)
 		return nil
 	}
-	text, err := file(r)
+	text, err := r.content()
 	if err != nil {
-		return fmt.Errorf("write revision %d of %s: %w", r.Revision, r.Key, err)
+		return fmt.Errorf("write revision %d of %q: %w", r.Revision, r.Key, err)
 	}
 	blob, err := e.objects.blob(text)
 	if err == nil {
@@ -227,18 +255,8 @@ func (e *exporter) put(r *row) error {
 	return err
 }
 
-// file is the object as kubectl get -o yaml prints it.
-func file(r *row) ([]byte, error) {
-	var o map[string]any
-	exact := func(d *json.Decoder) *json.Decoder { d.UseNumber(); return d } // a float64 has no 64 bits for an integer
-	if err := yaml.Unmarshal(r.Value, &o, exact); err != nil {
-		return nil, err
-	}
-	if m, ok := o["metadata"].(map[string]any); ok {
-		m["resourceVersion"] = strconv.FormatInt(r.Revision, 10)
-	}
-	return yaml.Marshal(o)
-}
+// withoutBrackets removes the characters that delimit the email address in a commit header.
+var withoutBrackets = strings.NewReplacer("<", "", ">", "")
 
 // commit puts a commit of the tree on top.
 func (e *exporter) commit(r *row, title string) error {
@@ -246,15 +264,19 @@ func (e *exporter) commit(r *row, title string) error {
 	if err != nil {
 		return fmt.Errorf("write the tree of revision %d: %w", r.Revision, err)
 	}
-	message := title + "\n\n"
+	message := screen.Plain(title) + "\n\n"
 	if r.Command != "" {
-		message += r.Command + "\n\n"
+		message += screen.Plain(redact.Command(r.Command)) + "\n\n"
 	}
 	message += fmt.Sprintf("Revision: %d\n", r.Revision)
 	if r.Cause != 0 {
 		message += fmt.Sprintf("Cause: %d\n", r.Cause)
 	}
-	who := object.Signature{Name: r.User, Email: r.Agent, When: time.Unix(0, r.At).UTC()}
+	who := object.Signature{
+		Name:  withoutBrackets.Replace(screen.Plain(r.User)),
+		Email: withoutBrackets.Replace(screen.Plain(r.Agent)),
+		When:  time.Unix(0, r.At).UTC(),
+	}
 	c := &object.Commit{Author: who, Committer: who, Message: message, TreeHash: top}
 	if !e.head.IsZero() {
 		c.ParentHashes = []plumbing.Hash{e.head}
@@ -262,7 +284,8 @@ func (e *exporter) commit(r *row, title string) error {
 	if e.head, err = e.objects.add(c); err != nil {
 		return fmt.Errorf("write the commit of revision %d: %w", r.Revision, err)
 	}
-	e.revision = r.Revision
+	e.headTree = top
+	e.Commits++
 	return nil
 }
 

@@ -3,6 +3,7 @@ package gitexport
 import (
 	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -76,18 +77,19 @@ func (o *objects) pack(to storer.Storer) error {
 // that of the next try, which has the same name.
 func tidy(dir string) error {
 	packs := filepath.Join(dir, git.GitDirName, "objects", "pack")
-	left, err := filepath.Glob(filepath.Join(packs, "tmp_pack_*"))
+	left, err := fs.Glob(os.DirFS(packs), "tmp_pack_*")
 	if err != nil {
 		return err
 	}
-	indexes, _ := filepath.Glob(filepath.Join(packs, "pack-*.idx")) // the pattern is as good as the first
+	indexes, _ := fs.Glob(os.DirFS(packs), "pack-*.idx") // the pattern is as good as the first
 	for _, index := range indexes {
-		if _, err := os.Stat(strings.TrimSuffix(index, ".idx") + ".pack"); errors.Is(err, os.ErrNotExist) {
+		pack := filepath.Join(packs, strings.TrimSuffix(index, ".idx")+".pack")
+		if _, err := os.Stat(pack); errors.Is(err, os.ErrNotExist) {
 			left = append(left, index)
 		}
 	}
 	for _, file := range left {
-		err = errors.Join(err, os.Remove(file))
+		err = errors.Join(err, os.Remove(filepath.Join(packs, file)))
 	}
 	return err
 }

@@ -14,8 +14,8 @@ import (
 
 const branch = plumbing.ReferenceName("refs/heads/main")
 
-// markerFile identifies an export even before its first commit. Clones and exports of earlier releases
-// have no marker and are recognized by their history.
+// markerFile identifies an export even before its first commit, and holds the cluster ID. Clones and exports of
+// earlier releases have no marker and are recognized by their history.
 const markerFile = git.GitDirName + "/kuberow-export"
 
 // The author of a commit that holds the complete state at a revision. Every export starts with one.

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 	"sort"
-	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/filemode"
@@ -66,25 +65,3 @@ func (t *tree) write(o *objects) (plumbing.Hash, error) {
 	t.hash, err = o.add(&object.Tree{Entries: entries})
 	return t.hash, err
 }
-
-// readTree is the tree of a commit that is there already.
-func readTree(from *object.Tree) (*tree, error) {
-	t := &tree{dirs: map[string]*tree{}, files: map[string]plumbing.Hash{}, hash: from.Hash}
-	for _, e := range from.Entries {
-		if e.Mode != filemode.Dir {
-			t.files[e.Name] = e.Hash
-			continue
-		}
-		below, err := from.Tree(e.Name)
-		if err != nil {
-			return nil, err
-		}
-		if t.dirs[e.Name], err = readTree(below); err != nil {
-			return nil, err
-		}
-	}
-	return t, nil
-}
-
-// portable spells what a name may have and a file on some system may not.
-var portable = strings.NewReplacer("%", "%25", ":", "%3A", "*", "%2A")
