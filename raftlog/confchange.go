@@ -2,6 +2,7 @@ package raftlog
 
 import (
 	"fmt"
+	"slices"
 
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
@@ -61,6 +62,33 @@ func (n *Node) proposeEarly() {
 			n.log.Debug("a change of the members is lost", "error", err)
 		}
 	}
+}
+
+// applyConfChange applies a committed membership change, or returns nil if it would leave no voter. Two overlapping
+// removals can each be valid when proposed. Every member decides alike, because only the log determines n.conf.
+func (n *Node) applyConfChange(e *pb.Entry) *pb.ConfState {
+	change := confChange(e)
+	for _, c := range change.AsV2().GetChanges() { // at most one: see confChangeOf
+		lastVoter := slices.Equal(n.conf.GetVoters(), []uint64{c.GetNodeId()})
+		if lastVoter && c.GetType() != pb.ConfChangeType_ConfChangeAddNode {
+			return nil
+		}
+	}
+	n.conf = n.raw.ApplyConfChange(change)
+	return n.conf
+}
+
+// rejectConfChange marks an entry as applied without effect, and fails its proposal.
+func (n *Node) rejectConfChange(tx *sqlstore.Tx, e *pb.Entry) {
+	n.storage.applies(e)
+	tx.Skip(e.GetIndex())
+	if p := n.own(e); p != nil && n.waiting.take(p) {
+		n.answers = append(n.answers, answer{p, &sqlstore.Result{Err: errLastVoter(p.cmd.Member.Name)}})
+	}
+}
+
+func errLastVoter(name string) error {
+	return &sqlstore.Error{Code: sqlstore.CodeInvalid, Message: "remove member " + name + ": it is the last voter"}
 }
 
 // confChange reads Raft's part of an entry.

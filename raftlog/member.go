@@ -112,7 +112,7 @@ func (n *Node) RemoveMember(ctx context.Context, id uint64) error {
 		return err
 	}
 	if s := n.Status(); len(s.Voters) == 1 && s.Voters[0] == id {
-		return &sqlstore.Error{Code: sqlstore.CodeInvalid, Message: fmt.Sprintf("remove member %s: no other has a vote", m.Name)}
+		return errLastVoter(m.Name)
 	}
 	m.Removed = true
 	return n.change(ctx, m, 0)

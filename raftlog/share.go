@@ -55,8 +55,11 @@ func (n *Node) step(m *pb.Message) {
 				n.asked(m.GetFrom())
 			}
 			step := n.raw.Step
-			if m.GetType() == pb.MsgProp {
+			switch m.GetType() {
+			case pb.MsgProp:
 				step = n.stepProposal
+			case pb.MsgHeartbeat:
+				step = n.stepHeartbeat
 			}
 			if err := step(m); err != nil {
 				n.log.Debug("raft does not take a message", "from", m.GetFrom(), "type", m.GetType().String(), "error", err)

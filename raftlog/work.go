@@ -16,7 +16,7 @@ import (
 type work struct {
 	*pb.Message
 	acks  []*pb.Message   // to send when it is on the disk
-	confs []*pb.ConfState // that follow from its changes of the membership, in their order
+	confs []*pb.ConfState // that follow from its changes of the membership, in their order; nil for a rejected change
 	copy  *incoming       // the file of its snapshot
 
 	progress []Progress // or the rows of raft_progress, and no message
@@ -32,8 +32,7 @@ func (n *Node) workOf(m *pb.Message) (w work, ok bool) {
 		w = work{Message: m, acks: m.GetResponses()}
 		for _, e := range m.GetEntries() {
 			if e.GetType() != pb.EntryType_EntryNormal {
-				n.conf = n.raw.ApplyConfChange(confChange(e))
-				w.confs = append(w.confs, n.conf)
+				w.confs = append(w.confs, n.applyConfChange(e))
 			}
 		}
 		return w, true
@@ -54,8 +53,13 @@ func (n *Node) carryOut(tx *sqlstore.Tx, w work) error {
 	}
 	for _, e := range w.GetEntries() {
 		if e.GetType() != pb.EntryType_EntryNormal {
-			n.storage.reform(w.confs[0])
+			conf := w.confs[0]
 			w.confs = w.confs[1:]
+			if conf == nil {
+				n.rejectConfChange(tx, e)
+				continue
+			}
+			n.storage.reform(conf)
 		}
 		if err := n.apply(tx, e); err != nil {
 			return err
