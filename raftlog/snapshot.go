@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
@@ -38,9 +39,10 @@ const copies = "peer-copy-*.db"
 
 // removeCopies deletes what a crash has left.
 func removeCopies(s *sqlstore.Store) {
-	left, _ := filepath.Glob(filepath.Join(filepath.Dir(s.Path()), copies))
+	dir := filepath.Dir(s.Path())
+	left, _ := fs.Glob(os.DirFS(dir), copies) // dir itself must not be read as a pattern
 	for _, name := range left {
-		_ = os.Remove(name)
+		_ = os.Remove(filepath.Join(dir, name))
 	}
 }
 
