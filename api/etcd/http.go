@@ -25,6 +25,7 @@ func (s *Server) handler(ctx context.Context) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
+	services = limitJSON(services, s.maxJSONBytes())
 	mux := http.NewServeMux()
 	mux.Handle("/v3/", services)
 	mux.HandleFunc("/v3beta/", func(w http.ResponseWriter, r *http.Request) { // its name for clients of etcd 3.3
@@ -32,7 +33,7 @@ func (s *Server) handler(ctx context.Context) (http.Handler, error) {
 		services.ServeHTTP(w, r)
 	})
 	if s.Beyond != nil {
-		mux.Handle("/kuberow/", s.Beyond)
+		mux.Handle("/kuberow/", http.MaxBytesHandler(s.Beyond, s.maxJSONBytes()))
 	}
 	mux.Handle("GET /metrics", promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /version", func(w http.ResponseWriter, _ *http.Request) {
@@ -53,7 +54,7 @@ func (s *Server) handler(ctx context.Context) (http.Handler, error) {
 		}
 		_, _ = io.WriteString(w, "ok\n")
 	})
-	return http.NewCrossOriginProtection().Handler(mux), nil
+	return s.checkHost(http.NewCrossOriginProtection().Handler(mux)), nil
 }
 
 // healthy asks for a key, as etcd does.
@@ -103,7 +104,7 @@ func (s *Server) Serve(l net.Listener) error {
 		go func() { _ = s.http.Serve(s.mux.http) }()
 	})
 	s.listeners.add(l)
-	err := s.mux.serve(l)
+	err := s.mux.serve(l, s.Logger)
 	if s.listeners.closed() {
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"log/slog"
 	"net"
 	"slices"
 	"sync"
@@ -41,18 +42,32 @@ func newSplitter(config *tls.Config) *splitter {
 	return s
 }
 
-// serve hands the connections of a listener over until it is closed.
-func (s *splitter) serve(l net.Listener) error {
+// serve dispatches the connections of a listener until it is closed or fails permanently. Like net/http, it retries
+// temporary errors, such as running out of file descriptors.
+func (s *splitter) serve(l net.Listener, log *slog.Logger) error {
+	address, isTCP := l.Addr().(*net.TCPAddr)
+	loopback := isTCP && address.IP.IsLoopback()
+	var backoff time.Duration
 	for {
 		conn, err := l.Accept()
-		if err != nil {
+		if err == nil {
+			backoff = 0
+			go s.sort(conn, loopback)
+			continue
+		}
+		var cause interface{ Temporary() bool }
+		if !errors.As(err, &cause) || !cause.Temporary() {
 			return err
 		}
-		go s.sort(conn)
+		if backoff == 0 {
+			log.Warn("the etcd listener cannot accept connections; retrying", "error", err)
+		}
+		backoff = min(2*backoff+5*time.Millisecond, time.Second)
+		time.Sleep(backoff)
 	}
 }
 
-func (s *splitter) sort(conn net.Conn) {
+func (s *splitter) sort(conn net.Conn, loopback bool) {
 	if err := conn.SetDeadline(time.Now().Add(sortTimeout)); err != nil {
 		conn.Close()
 		return
@@ -69,7 +84,7 @@ func (s *splitter) sort(conn net.Conn) {
 		}
 		conn = session
 	} else {
-		begun := &begunConn{Conn: conn, head: make([]byte, 0, 3)}
+		begun := &begunConn{Conn: conn, head: make([]byte, 0, 3), loopback: loopback}
 		for len(begun.head) < cap(begun.head) {
 			n, err := conn.Read(begun.head[len(begun.head):cap(begun.head)])
 			if err != nil {
@@ -91,7 +106,8 @@ func (s *splitter) sort(conn net.Conn) {
 // begunConn gives again what was read to look at it.
 type begunConn struct {
 	net.Conn
-	head []byte
+	head     []byte
+	loopback bool // the listener is bound to a loopback address
 }
 
 // Read implements net.Conn.
