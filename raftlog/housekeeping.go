@@ -158,6 +158,7 @@ func (n *Node) renewLeases(ctx context.Context, term uint64, now int64) error {
 	}
 	if err == nil {
 		n.reign = begun
+		n.renewedTerm.Store(term)
 	}
 	return err
 }

@@ -21,6 +21,7 @@ var byCode = map[sqlstore.Code]error{
 	sqlstore.CodeTooLarge:  rpctypes.ErrGRPCRequestTooLarge,
 	sqlstore.CodeFull:      rpctypes.ErrGRPCNoSpace,
 	sqlstore.CodeNoLeader:  rpctypes.ErrGRPCNoLeader,
+	sqlstore.CodeTimeout:   rpctypes.ErrGRPCTimeout,
 	sqlstore.CodeClosed:    rpctypes.ErrGRPCStopped,
 	sqlstore.CodeCorrupt:   rpctypes.ErrGRPCCorrupt,
 }

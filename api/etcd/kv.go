@@ -189,8 +189,11 @@ func puts(t *etcdserverpb.TxnRequest) bool {
 }
 
 // Compact implements etcdserverpb.KVServer. Reads and watches below the revision are refused from now on, and nothing is deleted: the
-// store has a retention of its own.
+// store has a retention of its own. Unlike in etcd, this applies only to the member that receives the request.
 func (s *kvService) Compact(ctx context.Context, r *etcdserverpb.CompactionRequest) (*etcdserverpb.CompactionResponse, error) {
+	if err := s.settle(ctx); err != nil { // otherwise a lagging follower reports a future revision
+		return nil, err
+	}
 	if err := s.Store.CompactForClients(ctx, r.Revision); err != nil {
 		return nil, err
 	}

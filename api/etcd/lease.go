@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -74,6 +75,10 @@ func (s *leaseService) LeaseKeepAlive(stream etcdserverpb.Lease_LeaseKeepAliveSe
 
 // renew gives the new time to live, 0 for a lease that is gone.
 func (s *leaseService) renew(ctx context.Context, id int64) (int64, error) {
+	// A lagging follower must not report a new lease as expired, and a deposed leader must not renew one.
+	if err := s.settle(ctx); err != nil {
+		return 0, err
+	}
 	at := s.Clock().UnixNano()
 	if status := s.Log.Status(); status.Leader == status.Member {
 		if ttl, ok, err := s.Store.RenewLease(ctx, id, at); ok || err != nil {
@@ -95,12 +100,21 @@ func (s *leaseService) renew(ctx context.Context, id int64) (int64, error) {
 
 // LeaseTimeToLive implements etcdserverpb.LeaseServer.
 func (s *leaseService) LeaseTimeToLive(ctx context.Context, r *etcdserverpb.LeaseTimeToLiveRequest) (*etcdserverpb.LeaseTimeToLiveResponse, error) {
+	if err := s.settle(ctx); err != nil {
+		return nil, err
+	}
 	answer := &etcdserverpb.LeaseTimeToLiveResponse{Header: s.header(s.Store.Revision()), ID: r.ID, TTL: -1}
 	l, there, err := s.Store.Lease(ctx, r.ID)
 	if err != nil || !there || l.ExpiresAt == 0 {
 		return answer, err
 	}
-	answer.GrantedTTL, answer.TTL = l.TTL, max(0, (l.ExpiresAt-s.Clock().UnixNano())/1e9)
+	remaining := max(0, time.Duration(l.ExpiresAt-s.Clock().UnixNano()))
+	if log, ok := s.Log.(replicatedLog); ok {
+		if remaining, err = log.LeaseRemaining(ctx, r.ID); err != nil || remaining < 0 {
+			return answer, err
+		}
+	}
+	answer.GrantedTTL, answer.TTL = l.TTL, int64(remaining/time.Second)
 	if r.Keys {
 		keys, err := s.Store.LeaseKeys(ctx, r.ID)
 		if err != nil {
@@ -115,6 +129,9 @@ func (s *leaseService) LeaseTimeToLive(ctx context.Context, r *etcdserverpb.Leas
 
 // LeaseLeases implements etcdserverpb.LeaseServer.
 func (s *leaseService) LeaseLeases(ctx context.Context, _ *etcdserverpb.LeaseLeasesRequest) (*etcdserverpb.LeaseLeasesResponse, error) {
+	if err := s.settle(ctx); err != nil {
+		return nil, err
+	}
 	answer := &etcdserverpb.LeaseLeasesResponse{Header: s.header(s.Store.Revision())}
 	leases, err := s.Store.Leases(ctx)
 	for _, l := range leases {

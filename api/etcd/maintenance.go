@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -63,14 +64,20 @@ func (s *maintenanceService) Defragment(ctx context.Context, _ *etcdserverpb.Def
 	return &etcdserverpb.DefragmentResponse{Header: s.header(s.Store.Revision())}, s.Store.Shrink(ctx)
 }
 
-// MoveLeader implements etcdserverpb.MaintenanceServer, as a member does that is alone: it leads already.
-func (s *maintenanceService) MoveLeader(_ context.Context, r *etcdserverpb.MoveLeaderRequest) (*etcdserverpb.MoveLeaderResponse, error) {
+// MoveLeader implements etcdserverpb.MaintenanceServer.
+func (s *maintenanceService) MoveLeader(ctx context.Context, r *etcdserverpb.MoveLeaderRequest) (*etcdserverpb.MoveLeaderResponse, error) {
 	raft := s.Log.Status()
 	switch {
 	case raft.Leader != raft.Member:
 		return nil, rpctypes.ErrGRPCNotLeader
 	case r.TargetID != raft.Member:
-		return nil, rpctypes.ErrGRPCBadLeaderTransferee
+		log, ok := s.Log.(replicatedLog)
+		if !ok || !slices.Contains(raft.Voters, r.TargetID) {
+			return nil, rpctypes.ErrGRPCBadLeaderTransferee
+		}
+		if err := log.TransferLeadership(ctx, r.TargetID); err != nil {
+			return nil, err
+		}
 	}
 	return &etcdserverpb.MoveLeaderResponse{Header: s.header(s.Store.Revision())}, nil
 }

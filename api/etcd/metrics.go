@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/status"
 )
@@ -61,6 +62,10 @@ func (m *metrics) observe(method string, start time.Time, err error) {
 // unary is around every call with one answer.
 func (s *Server) unary(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
 	start := time.Now()
+	if s.Log.Status().Leader == 0 && requiresLeader(ctx) {
+		s.metrics.observe(info.FullMethod, start, rpctypes.ErrGRPCNoLeader)
+		return nil, rpctypes.ErrGRPCNoLeader
+	}
 	answer, err := handle(ctx, request)
 	err = answered(err)
 	s.metrics.observe(info.FullMethod, start, err)
@@ -73,7 +78,7 @@ func (s *Server) unary(ctx context.Context, request any, info *grpc.UnaryServerI
 // stream is around every other call.
 func (s *Server) stream(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
 	start := time.Now()
-	err := answered(handle(service, stream))
+	err := answered(s.whileLeaderKnown(stream.Context(), func() error { return handle(service, stream) }))
 	s.metrics.observe(info.FullMethod, start, err)
 	return err
 }

@@ -10,6 +10,7 @@
 //	POST /raft/messages   a body without an end, frame after frame (frame.go): one connection for as long as both live
 //	POST /raft/snapshot   a message and the file that it speaks of
 //	GET /raft/log         the gists of the newest entries, for the page that shows all logs side by side
+//	GET /raft/leases/ID   a lease's remaining time, which only the leader knows
 //	POST /raft/join       the one exchange without a certificate: a token for the cluster's keys and a copy of its file
 //
 // Raft repeats what is lost. So a queue that is full drops, a stream that breaks is opened again, and nothing here waits for a slow

@@ -25,8 +25,9 @@ func (t *Transport) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST "+messagesPath, t.members(t.messages))
 	mux.HandleFunc("POST /raft/snapshot", t.members(t.snapshot))
-	mux.HandleFunc("GET /raft/log", t.members(t.excerpt))
-	mux.HandleFunc("POST /raft/join", t.join)
+	mux.HandleFunc("GET /raft/log", withoutBody(t.members(t.excerpt)))
+	mux.HandleFunc("GET /raft/leases/{id}", withoutBody(t.members(t.serveLease)))
+	mux.HandleFunc("POST /raft/join", withoutBody(t.join))
 	mux.HandleFunc("/", t.members(func(_ uint64, w http.ResponseWriter, r *http.Request) error {
 		t.mu.Lock()
 		others := t.others
@@ -38,6 +39,18 @@ func (t *Transport) handler() http.Handler {
 		return nil
 	}))
 	return mux
+}
+
+// withoutBody rejects a request that has a body, without reading it.
+func withoutBody(next http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if r.ContentLength != 0 {
+			w.Header().Set("Connection", "close")
+			http.Error(w, "this request must not have a body", http.StatusRequestEntityTooLarge)
+			return
+		}
+		next(w, r)
+	}
 }
 
 // members lets members in, and nobody else.
