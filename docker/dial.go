@@ -27,7 +27,7 @@ func (r *Runtime) Dial(ctx context.Context, uid apitypes.UID, network string, po
 		return nil, err
 	}
 	if !there || !pod.Ready {
-		return nil, fmt.Errorf("dial port %d: the sandbox of pod %s does not run", port, uid)
+		return nil, fmt.Errorf("dial port %d: the sandbox of pod %s is not running", port, uid)
 	}
 	number := strconv.Itoa(int(port))
 	host := "127.0.0.1" // a pod on the host's network
@@ -55,15 +55,15 @@ func (r *Runtime) dialInside(ctx context.Context, uid apitypes.UID, port string)
 		AttachStdin: true, AttachStdout: true, AttachStderr: true, Labels: map[string]string{LabelCluster: r.Cluster, labelRole: "dial"},
 	}, &container.HostConfig{NetworkMode: container.NetworkMode("container:" + r.sandboxName(uid)), AutoRemove: true}, nil, nil, "")
 	if err != nil {
-		return nil, fmt.Errorf("create a container to dial from: %w", err)
+		return nil, fmt.Errorf("create the port-forward container: %w", err)
 	}
 	stream, err := r.engine.ContainerAttach(ctx, made.ID, container.AttachOptions{Stream: true, Stdin: true, Stdout: true, Stderr: true})
 	if err != nil {
-		return nil, fmt.Errorf("attach to the container to dial from: %w", err)
+		return nil, fmt.Errorf("attach to the port-forward container: %w", err)
 	}
 	if err := r.engine.ContainerStart(ctx, made.ID, container.StartOptions{}); err != nil {
 		stream.Close()
-		return nil, fmt.Errorf("start the container to dial from: %w", err)
+		return nil, fmt.Errorf("start the port-forward container: %w", err)
 	}
 	return newInside(ctx, stream)
 }
@@ -150,7 +150,7 @@ func DialStdio(ctx context.Context, address string, in io.Reader, out, errOut io
 	}
 	defer conn.Close()
 	if _, err := io.WriteString(errOut, connectedMark); err != nil {
-		return fmt.Errorf("say that it is connected: %w", err)
+		return fmt.Errorf("confirm the connection: %w", err)
 	}
 	go func() {
 		io.Copy(conn, in)

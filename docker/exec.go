@@ -36,7 +36,7 @@ func (r *Runtime) Exec(ctx context.Context, id string, command []string, s kubel
 	}
 	ended, err := r.engine.ContainerExecInspect(ctx, made.ID)
 	if err != nil {
-		return fmt.Errorf("ask for the exit status: %w", err)
+		return fmt.Errorf("get the exit status: %w", err)
 	}
 	if ended.ExitCode != 0 {
 		return &kubelet.ExitError{Code: ended.ExitCode}

@@ -101,7 +101,7 @@ func (r *Runtime) touchMessage(ctx context.Context, sandbox, file string) error 
 		return fmt.Errorf("write %s: %w", file, err)
 	}
 	if err := r.engine.CopyToContainer(ctx, sandbox, sandboxOwn, archive, container.CopyToContainerOptions{}); err != nil {
-		return fmt.Errorf("make %s: %w", file, err)
+		return fmt.Errorf("create %s: %w", file, err)
 	}
 	return nil
 }

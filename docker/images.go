@@ -113,7 +113,7 @@ func (r *Runtime) ensurePause(ctx context.Context) (string, error) {
 	} else if !there {
 		info, err := r.engine.Info(ctx)
 		if err != nil {
-			return "", fmt.Errorf("ask the Docker engine for its architecture: %w", err)
+			return "", fmt.Errorf("get the Docker engine's architecture: %w", err)
 		}
 		program, err := pauseELF(info.Architecture)
 		if err != nil {
@@ -134,26 +134,26 @@ func (r *Runtime) ensureSelf(ctx context.Context) (string, error) {
 	if path == "" {
 		own, err := os.Executable()
 		if err != nil {
-			return "", fmt.Errorf("find this program's file: %w", err)
+			return "", fmt.Errorf("find the kuberow executable: %w", err)
 		}
 		path = own
 	}
 	file, err := os.Open(path)
 	if err != nil {
-		return "", fmt.Errorf("open this program's file: %w", err)
+		return "", fmt.Errorf("open the kuberow executable: %w", err)
 	}
 	defer file.Close()
 	sum := sha256.New()
 	size, err := io.Copy(sum, file)
 	if err != nil {
-		return "", fmt.Errorf("read this program's file: %w", err)
+		return "", fmt.Errorf("read the kuberow executable: %w", err)
 	}
 	name := selfImage + ":" + hex.EncodeToString(sum.Sum(nil))[:12]
 	if there, err := r.present(ctx, name); err != nil || there {
 		return name, err
 	}
 	if _, err := file.Seek(0, io.SeekStart); err != nil {
-		return "", fmt.Errorf("read this program's file: %w", err)
+		return "", fmt.Errorf("read the kuberow executable: %w", err)
 	}
 	libraries, err := sharedLibraries(ctx, file)
 	if err != nil {
@@ -188,7 +188,7 @@ func (r *Runtime) importProgram(
 	}()
 	defer layer.Close() // the writer ends when the engine refused
 	answer, err := r.engine.ImageImport(ctx, image.ImportSource{Source: layer, SourceName: "-"}, name,
-		image.ImportOptions{Changes: changes, Message: "made by kuberow from its own bytes"})
+		image.ImportOptions{Changes: changes, Message: "created by kuberow"})
 	if err != nil {
 		return fmt.Errorf("import image %s: %w", name, err)
 	}
@@ -198,7 +198,7 @@ func (r *Runtime) importProgram(
 		return fmt.Errorf("import image %s: %w", name, err)
 	}
 	if strings.Contains(string(said), `"error"`) {
-		return fmt.Errorf("import image %s: the engine said %s", name, said)
+		return fmt.Errorf("import image %s: the engine reported %s", name, said)
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ func (r *Runtime) list(ctx context.Context, uid types.UID) ([]kubelet.Sandbox, e
 		}
 		if err != nil {
 			// An engine that died may have lost the container's files and answers so for ever: what ran is over.
-			r.Logger.Warn("a container cannot be inspected; it counts as ended", "container", summary.ID, "error", err)
+			r.Logger.Warn("cannot inspect a container; treating it as exited", "container", summary.ID, "error", err)
 			c = lost(summary)
 		}
 		owner := types.UID(c.Config.Labels[labelPodUID])

@@ -51,7 +51,7 @@ func (r *Runtime) Logs(ctx context.Context, id string, o kubelet.LogOptions, std
 }
 
 // errLimit ends the copy at limitBytes.
-var errLimit = errors.New("the limit of the log is reached")
+var errLimit = errors.New("the log size limit was reached")
 
 // limited lets left bytes through, counted over both outputs.
 type limited struct {

@@ -38,7 +38,7 @@ func (r *Runtime) EnsureNetwork(ctx context.Context) error {
 			made, err = r.createNetwork(ctx)
 		}
 		if overlaps(err) {
-			return fmt.Errorf("create the network %s with subnet %s: another network has these addresses%s; stop what uses it, "+
+			return fmt.Errorf("create the network %s with subnet %s: it overlaps with another network%s; remove that network, "+
 				"choose free ranges with --cluster-subnet, --cluster-cidr, --cluster-gateway and --service-cluster-ip-range, or run with --container-runtime=simulated: %w",
 				r.NetworkName(), r.Subnet, holders, err)
 		}
@@ -88,7 +88,7 @@ func (r *Runtime) removeStale(ctx context.Context, refusal error) (holders strin
 			continue // gone meanwhile
 		}
 		if len(inspected.Containers) > 0 {
-			holders += " (" + n.Name + " is another cluster's)"
+			holders += " (" + n.Name + " belongs to another cluster)"
 		} else if failed := r.engine.NetworkRemove(ctx, n.ID); failed == nil {
 			err = nil
 		}

@@ -43,7 +43,7 @@ func (r *Runtime) ensurePersistent(ctx context.Context, handle string) (string, 
 		{Type: mount.TypeVolume, Source: name, Target: path.Join(sandboxVolumes, handle), VolumeOptions: &mount.VolumeOptions{Labels: labels}},
 	}}, nil, nil, opener)
 	if err != nil {
-		return "", fmt.Errorf("make the volume %s: %w", name, err)
+		return "", fmt.Errorf("create the volume %s: %w", name, err)
 	}
 	if err := r.openVolumes(ctx, made.ID, 0, handle); err != nil {
 		return "", err
@@ -58,7 +58,7 @@ func (r *Runtime) RemoveVolume(ctx context.Context, handle string) error {
 	users.Add("volume", name)
 	left, err := r.engine.ContainerList(ctx, container.ListOptions{All: true, Filters: users})
 	if err != nil {
-		return fmt.Errorf("list the containers that have the volume %s: %w", name, err)
+		return fmt.Errorf("list the containers that use the volume %s: %w", name, err)
 	}
 	for _, c := range left {
 		if err := r.remove(ctx, c.ID); err != nil {

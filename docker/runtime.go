@@ -105,7 +105,7 @@ func (r *Runtime) Name() string { return "docker" }
 func (r *Runtime) Version(ctx context.Context) (string, error) {
 	v, err := r.engine.ServerVersion(ctx)
 	if err != nil {
-		return "", fmt.Errorf("ask the Docker engine for its version: %w", err)
+		return "", fmt.Errorf("get the Docker engine's version: %w", err)
 	}
 	return v.Version, nil
 }

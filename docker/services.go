@@ -96,10 +96,10 @@ func (p *ServiceProxy) Run(ctx context.Context) {
 		}
 		err := p.send(ctx)
 		if err != nil && err.Error() != last && ctx.Err() == nil {
-			p.runtime.Logger.Warn("the service proxy does not run; Services and DNS do not answer until it does", "error", err)
+			p.runtime.Logger.Warn("the service proxy is not running; Services and DNS are unavailable", "error", err)
 		}
 		if err == nil && last != "" {
-			p.runtime.Logger.Info("the service proxy runs again")
+			p.runtime.Logger.Info("the service proxy is running again")
 		}
 		last = ""
 		if err != nil {

@@ -75,7 +75,7 @@ func (r *Runtime) prepareVolumes(ctx context.Context, sandbox string, pod *corev
 		return nil
 	}
 	if err := r.openVolumes(ctx, sandbox, fsGroup(pod), names...); err != nil {
-		return fmt.Errorf("open the volumes of pod %s/%s: %w", pod.Namespace, pod.Name, err)
+		return fmt.Errorf("set permissions on the volumes of pod %s/%s: %w", pod.Namespace, pod.Name, err)
 	}
 	return nil
 }

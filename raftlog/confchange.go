@@ -59,7 +59,7 @@ func (n *Node) proposeEarly() {
 	n.early = nil
 	for _, m := range early {
 		if err := n.stepProposal(m); err != nil {
-			n.log.Debug("a change of the members is lost", "error", err)
+			n.log.Debug("membership change dropped", "error", err)
 		}
 	}
 }

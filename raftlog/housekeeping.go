@@ -55,7 +55,7 @@ func (n *Node) keepHouse() {
 			}
 		}
 		if err != nil && ctx.Err() == nil && sqlstore.CodeOf(err) != sqlstore.CodeClosed {
-			n.log.Warn("housekeeping failed, it will be tried again", "error", err)
+			n.log.Warn("housekeeping failed; retrying", "error", err)
 		}
 	}
 }

@@ -27,11 +27,11 @@ import (
 func Found(ctx context.Context, s *sqlstore.Store, self uint64, members []sqlstore.Member) error {
 	tx, err := s.Begin(ctx)
 	if err != nil {
-		return fmt.Errorf("found cluster: %w", err)
+		return fmt.Errorf("bootstrap cluster: %w", err)
 	}
 	defer tx.Rollback()
 	if tx.Applied() != 0 {
-		return &sqlstore.Error{Code: sqlstore.CodeInvalid, Message: "found cluster: this member has a log already; choose another --data-dir"}
+		return &sqlstore.Error{Code: sqlstore.CodeInvalid, Message: "bootstrap cluster: this member already has a Raft log; choose another --data-dir"}
 	}
 	conf := &pb.ConfState{}
 	err = tx.Exec(`DELETE FROM raft_member`)
@@ -43,7 +43,7 @@ func Found(ctx context.Context, s *sqlstore.Store, self uint64, members []sqlsto
 	err = errors.Join(err, saveConf(tx, conf),
 		tx.Exec(`UPDATE raft_state SET member_id = ?, term = 1, commit_index = 1, snapshot_index = 1, snapshot_term = 1 WHERE one = 1`, int64(self)))
 	if err != nil {
-		return fmt.Errorf("found cluster: %w", err)
+		return fmt.Errorf("bootstrap cluster: %w", err)
 	}
 	return tx.Commit()
 }
@@ -51,7 +51,7 @@ func Found(ctx context.Context, s *sqlstore.Store, self uint64, members []sqlsto
 // Join makes a new store that of a member which AddMember has added, from a snapshot that was taken after that.
 func Join(ctx context.Context, s *sqlstore.Store, self uint64, snapshot *Snapshot) error {
 	if s.Applied() != 0 {
-		return &sqlstore.Error{Code: sqlstore.CodeInvalid, Message: "join cluster: this member has a log already; choose another --data-dir"}
+		return &sqlstore.Error{Code: sqlstore.CodeInvalid, Message: "join cluster: this member already has a Raft log; choose another --data-dir"}
 	}
 	path, err := copyName(s)
 	if err != nil {
@@ -86,7 +86,7 @@ func (n *Node) AddMember(ctx context.Context, name, peerURL string) (id uint64, 
 		id = max(id, m.ID+1)
 		if m.Name == name || peerURL != "" && m.PeerURL == peerURL {
 			return 0, &sqlstore.Error{Code: sqlstore.CodeExists,
-				Message: fmt.Sprintf("add member %s: there is member %s on %q already; if it never came, remove member %d first", name, m.Name, m.PeerURL, m.ID)}
+				Message: fmt.Sprintf("add member %s: member %s already exists at %q; if it never joined, remove member %d first", name, m.Name, m.PeerURL, m.ID)}
 		}
 	}
 	return id, n.change(ctx, sqlstore.Member{ID: id, Name: name, PeerURL: peerURL, Learner: true}, 0)
@@ -122,7 +122,7 @@ func (n *Node) RemoveMember(ctx context.Context, id uint64) error {
 func (n *Node) PromoteMember(ctx context.Context, id uint64) error {
 	term, leads := n.Leads()
 	if !leads {
-		return &sqlstore.Error{Code: sqlstore.CodeNoLeader, Message: "promote member: ask the leader; it does so by itself when the member has caught up"}
+		return &sqlstore.Error{Code: sqlstore.CodeNoLeader, Message: "promote member: this member is not the leader; the leader promotes a learner once it has caught up"}
 	}
 	m, err := n.findMember(ctx, id)
 	if err != nil || !m.Learner {
@@ -180,7 +180,7 @@ func (n *Node) findMember(ctx context.Context, id uint64) (sqlstore.Member, erro
 	if i := slices.IndexFunc(all, func(m sqlstore.Member) bool { return m.ID == id }); i >= 0 {
 		return all[i], nil
 	}
-	return sqlstore.Member{}, &sqlstore.Error{Code: sqlstore.CodeNotFound, Message: fmt.Sprintf("there is no member %d", id)}
+	return sqlstore.Member{}, &sqlstore.Error{Code: sqlstore.CodeNotFound, Message: fmt.Sprintf("member %d not found", id)}
 }
 
 func (n *Node) change(ctx context.Context, m sqlstore.Member, term uint64) error {

@@ -50,7 +50,7 @@ func (n *Node) Propose(ctx context.Context, cmd *sqlstore.Command) (*sqlstore.Re
 	}
 	if len(data) > n.opts.MaxCommandBytes {
 		return nil, &sqlstore.Error{Code: sqlstore.CodeTooLarge,
-			Message: fmt.Sprintf("propose command: %d bytes are more than the limit of %d; make the object smaller", len(data), n.opts.MaxCommandBytes)}
+			Message: fmt.Sprintf("propose command: %d bytes exceeds the limit of %d; make the object smaller", len(data), n.opts.MaxCommandBytes)}
 	}
 	p := &proposal{ctx: ctx, cmd: cmd, data: data, done: make(chan outcome, 1)}
 	p.op, p.key = gist(cmd)

@@ -62,7 +62,7 @@ func (n *Node) step(m *pb.Message) {
 				step = n.stepHeartbeat
 			}
 			if err := step(m); err != nil {
-				n.log.Debug("raft does not take a message", "from", m.GetFrom(), "type", m.GetType().String(), "error", err)
+				n.log.Debug("raft rejected a message", "from", m.GetFrom(), "type", m.GetType().String(), "error", err)
 			}
 		}
 		select {
@@ -98,15 +98,15 @@ func (n *Node) late(p *proposal) bool { return n.ticks-p.since > proposalTicks }
 
 // unknownOutcome is the answer to who proposed what may have been made or not.
 func unknownOutcome(cause error) error {
-	why := "the members did not agree in time"
+	why := "timed out waiting for a majority of the members"
 	if cause != nil {
-		why = "this member cannot write its file"
+		why = "this member cannot write to its database"
 	}
 	if sqlstore.CodeOf(cause) == sqlstore.CodeFull { // whose text says that nothing was made
-		why, cause = "no space is left for this member's cluster.db, free some", nil
+		why, cause = "no space is left for this member's cluster.db", nil
 	}
 	return &sqlstore.Error{Code: sqlstore.CodeTimeout, Err: cause,
-		Message: "propose command: " + why + "; it may have been made or not: look before you try again"}
+		Message: "propose command: " + why + "; the write may have been applied, so check before retrying"}
 }
 
 // share is the turn of a member among others.

@@ -77,7 +77,7 @@ func (n *Node) sendSnapshots(messages []*pb.Message) (others []*pb.Message) {
 			defer cancel()
 			status, err := raft.SnapshotFinish, n.sendSnapshot(ctx, m)
 			if err != nil {
-				n.log.Warn("a member that is behind did not get the database; it will be tried again", "member", m.GetTo(), "error", err)
+				n.log.Warn("cannot send a snapshot to a lagging member; retrying", "member", m.GetTo(), "error", err)
 				status = raft.SnapshotFailure
 				select { // to copy the file again at once would help nobody
 				case <-time.After(electionTicks * n.opts.Tick):
@@ -188,7 +188,7 @@ func (n *Node) ReceiveSnapshot(ctx context.Context, s *Snapshot) error {
 	in := &incoming{path, make(chan error, 1)}
 	n.tell(func() {
 		if n.raw == nil || n.incoming != nil || n.alone() {
-			in.done <- errors.New("this member cannot take a snapshot now")
+			in.done <- errors.New("this member cannot install a snapshot now")
 			return
 		}
 		n.incoming = in
@@ -218,7 +218,7 @@ func (s *Snapshot) save(path string) error {
 	case err != nil:
 		return err
 	case size != s.Size || [sha256.Size]byte(hash.Sum(nil)) != s.Digest:
-		return fmt.Errorf("the file was damaged on its way: %d bytes of %d", size, s.Size)
+		return fmt.Errorf("the file was damaged in transit: received %d of %d bytes", size, s.Size)
 	}
 	return f.Close()
 }
@@ -246,7 +246,7 @@ func (n *Node) install(ctx context.Context, w work) error {
 // restart begins the log anew behind a snapshot.
 func (s *storage) restart(tx *sqlstore.Tx, meta *pb.SnapshotMetadata) error {
 	if tx.Applied() != meta.GetIndex() {
-		return fmt.Errorf("the snapshot holds entry %d, its message says %d", tx.Applied(), meta.GetIndex())
+		return fmt.Errorf("the snapshot holds entry %d, but its metadata specifies %d", tx.Applied(), meta.GetIndex())
 	}
 	if err := tx.Exec(`DELETE FROM raft_log`); err != nil {
 		return err

@@ -110,7 +110,7 @@ func (n *Node) apply(tx *sqlstore.Tx, e *pb.Entry) error {
 		var err error
 		cmd, err = Decode(data)
 		if err != nil && fromNewer(data) {
-			tx.Refuse(fmt.Sprintf("entry %d of the log is of a newer kuberow, which this one cannot apply: start the newer one on this member's directory", e.GetIndex()), err)
+			tx.Refuse(fmt.Sprintf("entry %d of the Raft log was written by a newer kuberow; upgrade this member", e.GetIndex()), err)
 			return tx.Err()
 		}
 		if err != nil {

@@ -57,7 +57,7 @@ func (n *Node) endWriter() {
 		n.reader = nil
 	}
 	if err := n.sync(durable); err != nil {
-		n.log.Warn("commits do not wait for the disk", "error", err)
+		n.log.Warn("cannot enable fsync on commit", "error", err)
 	}
 }
 
@@ -93,7 +93,7 @@ func (n *Node) write(w *writer) {
 					return
 				}
 				if !n.unsaved {
-					n.log.Warn("what raft decided cannot be written; this member begins again from its rows until it can", "error", err)
+					n.log.Warn("cannot save raft state; reloading it from the database and retrying", "error", err)
 				}
 				n.unsaved = true
 				n.crash(unknownOutcome(err))
@@ -125,7 +125,7 @@ func (n *Node) write(w *writer) {
 }
 
 // errEnded says that the writer shall end.
-var errEnded = errors.New("the writer ends")
+var errEnded = errors.New("the raft writer is stopping")
 
 // record writes works in one transaction. While another program holds the file it waits, and says so.
 func (n *Node) record(w *writer, works []work, d durability) error {

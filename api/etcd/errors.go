@@ -33,7 +33,7 @@ func answered(err error) error {
 	}
 	if st, ok := status.FromError(err); ok {
 		if name, missing := strings.CutSuffix(st.Message(), " not implemented"); missing && st.Code() == codes.Unimplemented { // as generated code says it
-			return status.Errorf(codes.Unimplemented, "etcdserver: kuberow has no %s", strings.TrimPrefix(name, "method "))
+			return status.Errorf(codes.Unimplemented, "etcdserver: kuberow does not support %s", strings.TrimPrefix(name, "method "))
 		}
 		return err
 	}

@@ -29,10 +29,10 @@ const ranges = "/registry/ranges/"
 func Export(ctx context.Context, db *sqlx.DB, into *clientv3.Client) (count int, err error) {
 	there, err := into.Get(ctx, registry, clientv3.WithPrefix(), clientv3.WithCountOnly())
 	if err != nil {
-		return 0, fmt.Errorf("read the etcd to export to: %w", err)
+		return 0, fmt.Errorf("read the target etcd: %w", err)
 	}
 	if there.Count > 0 {
-		return 0, fmt.Errorf("the etcd to export to has %d keys under %s already: choose an empty one", there.Count, registry)
+		return 0, fmt.Errorf("the target etcd already has %d keys under %s; use an empty one", there.Count, registry)
 	}
 	e := exporter{into: into, leases: map[int64]clientv3.LeaseID{}}
 	if e.values, err = newValues(false); err != nil {
@@ -107,7 +107,7 @@ func (e *exporter) flush(ctx context.Context) error {
 		return nil
 	}
 	if _, err := e.into.Txn(ctx).Then(e.ops...).Commit(); err != nil {
-		return fmt.Errorf("write to the etcd: %w", err)
+		return fmt.Errorf("write to the target etcd: %w", err)
 	}
 	e.written += len(e.ops)
 	e.ops, e.bytes = nil, 0

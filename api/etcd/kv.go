@@ -49,7 +49,7 @@ func (s *kvService) RangeStream(r *etcdserverpb.RangeRequest, stream etcdserverp
 		return err
 	}
 	if !plain(r) || filters(r) {
-		return status.Error(codes.Unimplemented, "etcdserver: RangeStream sends keys in their order, and all of them; ask with Range")
+		return status.Error(codes.Unimplemented, "etcdserver: RangeStream does not support sorting or filters; use Range")
 	}
 	ctx := stream.Context()
 	if !r.Serializable {

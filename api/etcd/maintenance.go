@@ -54,7 +54,7 @@ func (s *maintenanceService) HashKV(ctx context.Context, r *etcdserverpb.HashKVR
 // Alarm implements etcdserverpb.MaintenanceServer. None is ever raised: a full disk refuses the write that finds it full.
 func (s *maintenanceService) Alarm(_ context.Context, r *etcdserverpb.AlarmRequest) (*etcdserverpb.AlarmResponse, error) {
 	if r.Action == etcdserverpb.AlarmRequest_ACTIVATE {
-		return nil, status.Error(codes.Unimplemented, "etcdserver: kuberow raises no alarms")
+		return nil, status.Error(codes.Unimplemented, "etcdserver: kuberow does not support activating alarms")
 	}
 	return &etcdserverpb.AlarmResponse{Header: s.header(s.Store.Revision())}, nil
 }

@@ -24,12 +24,12 @@ func newMetrics(s *Server) *metrics {
 	m := &metrics{
 		registry: prometheus.NewRegistry(),
 		handled: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "grpc_server_handled_total", Help: "Calls that ended, by service, method and code.",
+			Name: "grpc_server_handled_total", Help: "Completed RPCs, by service, method and code.",
 		}, []string{"grpc_service", "grpc_method", "grpc_code"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "grpc_server_handling_seconds", Help: "Seconds until a call was answered.", Buckets: prometheus.ExponentialBuckets(0.0001, 4, 9),
+			Name: "grpc_server_handling_seconds", Help: "RPC latency in seconds.", Buckets: prometheus.ExponentialBuckets(0.0001, 4, 9),
 		}, []string{"grpc_service", "grpc_method"}),
-		watches: prometheus.NewGauge(prometheus.GaugeOpts{Name: "etcd_debugging_mvcc_watcher_total", Help: "Watches that are open."}),
+		watches: prometheus.NewGauge(prometheus.GaugeOpts{Name: "etcd_debugging_mvcc_watcher_total", Help: "Number of open watches."}),
 	}
 	gauge := func(name, help string, value func() float64) prometheus.Collector {
 		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value)
@@ -42,13 +42,13 @@ func newMetrics(s *Server) *metrics {
 	}
 	m.registry.MustRegister(m.handled, m.seconds, m.watches, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 		gauge("etcd_server_has_leader", "Whether a leader exists.", func() float64 { return truth(s.Log.Status().Leader != 0) }),
-		gauge("etcd_server_is_leader", "Whether this member leads.", func() float64 { st := s.Log.Status(); return truth(st.Leader == st.Member) }),
-		gauge("etcd_server_proposals_committed_total", "Index of the last entry that a majority has.", func() float64 { return float64(s.Log.Status().Commit) }),
+		gauge("etcd_server_is_leader", "Whether this member is the leader.", func() float64 { st := s.Log.Status(); return truth(st.Leader == st.Member) }),
+		gauge("etcd_server_proposals_committed_total", "Index of the last committed entry.", func() float64 { return float64(s.Log.Status().Commit) }),
 		gauge("etcd_server_proposals_applied_total", "Index of the last entry that was applied.", func() float64 { return float64(s.Log.Status().Applied) }),
 		gauge("etcd_debugging_mvcc_current_revision", "The newest revision.", func() float64 { return float64(s.Store.Revision()) }),
 		gauge("etcd_debugging_mvcc_compact_revision", "The revision below which nothing can be read.", func() float64 { return float64(s.Store.ClientCompactRevision()) }),
-		gauge("etcd_mvcc_db_total_size_in_bytes", "Bytes of cluster.db.", func() float64 { all, _, _ := s.Store.Size(context.Background()); return float64(all) }),
-		gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes of it that hold something.", func() float64 { _, used, _ := s.Store.Size(context.Background()); return float64(used) }),
+		gauge("etcd_mvcc_db_total_size_in_bytes", "Size of cluster.db in bytes.", func() float64 { all, _, _ := s.Store.Size(context.Background()); return float64(all) }),
+		gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes of cluster.db in use.", func() float64 { _, used, _ := s.Store.Size(context.Background()); return float64(used) }),
 	)
 	return m
 }

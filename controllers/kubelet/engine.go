@@ -96,7 +96,7 @@ func (k *Kubelet) follow() {
 		switch {
 		case err == nil:
 			if told {
-				k.Logger.Info("container runtime is back", "runtime", k.Runtime.Name())
+				k.Logger.Info("container runtime is reachable again", "runtime", k.Runtime.Name())
 			}
 			k.nodesChanged()
 			k.wakeAll()
@@ -107,11 +107,11 @@ func (k *Kubelet) follow() {
 			if k.ctx.Err() != nil {
 				return
 			}
-			k.Logger.Warn("container runtime went away; pods stay as they are, nodes are not ready", "runtime", k.Runtime.Name())
+			k.Logger.Warn("container runtime is unreachable; pods are unchanged and nodes are not ready", "runtime", k.Runtime.Name())
 			k.nodesChanged()
 			told = true
 		case !told && k.ctx.Err() == nil:
-			k.Logger.Warn("container runtime is down; pods stay as they are until it is back", "runtime", k.Runtime.Name(), "err", err)
+			k.Logger.Warn("container runtime is down; pods are unchanged until it recovers", "runtime", k.Runtime.Name(), "err", err)
 			k.nodesChanged()
 			told = true
 		}

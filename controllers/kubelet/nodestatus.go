@@ -12,7 +12,7 @@ import (
 )
 
 // What a node says of itself. The Node objects and their leases are the node
-// fleet's (controllers/fleet.go); it asks here for the facts and the conditions.
+// fleet's (controllers/internal/node/fleet.go); it asks here for the facts and the conditions.
 
 // Version is the Kubernetes version whose behaviour the kubelet has.
 const Version = "v1.37.2"

@@ -142,7 +142,7 @@ func (k *Kubelet) prune(ctx context.Context, w *worker, name string) {
 	for i, c := range old {
 		if i > 0 && c.State == StateExited {
 			if err := k.Runtime.RemoveContainer(ctx, c.ID); err != nil && ctx.Err() == nil {
-				k.Logger.Warn("kubelet: remove old attempt", "container", c.ID, "err", err)
+				k.Logger.Warn("kubelet: remove old container", "container", c.ID, "err", err)
 			}
 		}
 	}

@@ -272,7 +272,7 @@ func (k *Kubelet) housekeep() {
 	if k.sim == nil && k.up.Load() {
 		k.spawn(func() {
 			if err := k.relist(k.ctx); err != nil && k.ctx.Err() == nil {
-				k.Logger.Warn("kubelet: list what runs", "err", err)
+				k.Logger.Warn("kubelet: list containers", "err", err)
 			}
 		})
 	}

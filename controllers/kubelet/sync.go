@@ -29,7 +29,7 @@ func (k *Kubelet) sync(ctx context.Context, w *worker) {
 	}
 	if stale {
 		if err := k.refresh(ctx, w); err != nil {
-			k.engineFailed(ctx, w, "look at pod", err)
+			k.engineFailed(ctx, w, "inspect pod", err)
 			return
 		}
 	}
@@ -120,7 +120,7 @@ func (k *Kubelet) carryOut(ctx context.Context, w *worker, p plan) (progress boo
 	}
 	if progress {
 		if err := k.refresh(ctx, w); err != nil {
-			k.engineFailed(ctx, w, "look at pod", err)
+			k.engineFailed(ctx, w, "inspect pod", err)
 			return false
 		}
 		if k.sim == nil {

@@ -58,7 +58,7 @@ func (k *Kubelet) terminate(ctx context.Context, w *worker) {
 		}
 	}
 	if err := k.refresh(ctx, w); err != nil {
-		k.engineFailed(ctx, w, "look at pod", err)
+		k.engineFailed(ctx, w, "inspect pod", err)
 		return
 	}
 	w.mu.Lock()

@@ -74,7 +74,7 @@ func (k *Kubelet) tokenFile(ctx context.Context, pod *corev1.Pod, volume string,
 
 func (k *Kubelet) requestToken(ctx context.Context, pod *corev1.Pod, s *corev1.ServiceAccountTokenProjection, now time.Time) (projectedToken, error) {
 	if k.Tokens == nil {
-		return projectedToken{}, fmt.Errorf("no source of tokens")
+		return projectedToken{}, fmt.Errorf("no token issuer is configured")
 	}
 	req := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{
 		ExpirationSeconds: s.ExpirationSeconds,

@@ -89,7 +89,7 @@ func (f *forwarder) open(protocol, address string) *listener {
 		l.stop = udp
 		go l.copyUDP(udp)
 	default:
-		f.log.Warn("a port is not forwarded: only TCP and UDP are", "protocol", protocol, "address", address)
+		f.log.Warn("port not forwarded: only TCP and UDP are supported", "protocol", protocol, "address", address)
 		return nil
 	}
 	return l

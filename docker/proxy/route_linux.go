@@ -49,21 +49,21 @@ func netlink(kind uint16, flags uint16, body []byte) error {
 	message = binary.NativeEndian.AppendUint32(message, 0) // the kernel knows our port
 	message = append(message, body...)
 	if err := syscall.Sendto(fd, message, 0, &syscall.SockaddrNetlink{Family: syscall.AF_NETLINK}); err != nil {
-		return fmt.Errorf("ask the kernel: %w", err)
+		return fmt.Errorf("send the netlink request: %w", err)
 	}
 	answer := make([]byte, 4096)
 	n, _, err := syscall.Recvfrom(fd, answer, 0)
 	if err != nil {
-		return fmt.Errorf("read the kernel's answer: %w", err)
+		return fmt.Errorf("read the netlink response: %w", err)
 	}
 	messages, err := syscall.ParseNetlinkMessage(answer[:n])
 	if err != nil {
-		return fmt.Errorf("read the kernel's answer: %w", err)
+		return fmt.Errorf("read the netlink response: %w", err)
 	}
 	for _, m := range messages {
 		if m.Header.Type == syscall.NLMSG_ERROR && len(m.Data) >= 4 {
 			if code := int32(binary.NativeEndian.Uint32(m.Data)); code != 0 {
-				return fmt.Errorf("the kernel refused: %w", syscall.Errno(-code))
+				return fmt.Errorf("the kernel rejected the route: %w", syscall.Errno(-code))
 			}
 		}
 	}

@@ -25,7 +25,7 @@ const maxTable = 64 << 20
 // ends or ctx does.
 func Run(ctx context.Context, o Options, in io.Reader) error {
 	if err := routeLocal(o.ServiceCIDR); err != nil {
-		return fmt.Errorf("take the service range %s: %w", o.ServiceCIDR, err)
+		return fmt.Errorf("route the service range %s: %w", o.ServiceCIDR, err)
 	}
 	f := newForwarder(o.Log)
 	defer f.close()
@@ -39,7 +39,7 @@ func Run(ctx context.Context, o Options, in io.Reader) error {
 	for lines.Scan() {
 		var t Table
 		if err := json.Unmarshal(lines.Bytes(), &t); err != nil {
-			o.Log.Error("read a table", "error", err)
+			o.Log.Error("read the service table", "error", err)
 			continue
 		}
 		f.set(t)

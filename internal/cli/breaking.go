@@ -64,7 +64,7 @@ func (b *breakage) pod(ctx context.Context, client kubernetes.Interface) error {
 		set = annotations{simulate.MissingImage: nil, simulate.StopDelay: nil}
 	}
 	if set == nil {
-		return Usage("--how: a pod cannot fail like %q; it can be crash, no-image, slow-stop, and its annotations can say more: see kuberow fail --help", b.how)
+		return Usage("--how: unknown pod failure %q; use crash, no-image or slow-stop", b.how)
 	}
 	pods := client.CoreV1().Pods(b.namespace)
 	list := func(o metav1.ListOptions) (runtime.Object, error) { return pods.List(ctx, o) }
@@ -89,7 +89,7 @@ func (b *breakage) each(kind string, list func(metav1.ListOptions) (runtime.Obje
 			return err
 		})
 		if err == nil && len(names) == 0 {
-			err = fmt.Errorf("no %s has the labels %s; kubectl get %ss --show-labels shows what there is", kind, b.selector, kind)
+			err = fmt.Errorf("no %s matches the selector %s; see kubectl get %ss --show-labels", kind, b.selector, kind)
 		}
 		if err != nil {
 			return err
@@ -106,7 +106,7 @@ func (b *breakage) each(kind string, list func(metav1.ListOptions) (runtime.Obje
 
 func (b *breakage) say(what string) {
 	if b.undo {
-		fmt.Fprintf(b.out, "%s is well again\n", what)
+		fmt.Fprintf(b.out, "%s restored\n", what)
 		return
 	}
 	fmt.Fprintf(b.out, "%s fails: %s\n", what, b.how)
@@ -116,7 +116,7 @@ func (b *breakage) say(what string) {
 func (b *breakage) image(ctx context.Context, client kubernetes.Interface) error {
 	image := simulated.FullName(b.name)
 	if image == "" || b.how != "" || b.selector != "" {
-		return Usage("an image is there or not, and has a name such as busybox:1.38; see kuberow fail --help")
+		return Usage("an image requires a name such as busybox:1.38, and accepts neither --how nor --selector")
 	}
 	maps := client.CoreV1().ConfigMaps(simulated.RegistryNamespace)
 	raced := func(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }

@@ -17,12 +17,15 @@ func export() *cobra.Command {
 	var options gitexport.Options
 	c := &cobra.Command{
 		Use:   "export --git DIR | --etcd URL",
-		Short: "write the history into a Git repository, or the objects into an etcd",
-		Long: `With --git: write the history that is kept into a Git repository, one commit for each request, by who asked for it and when, and one file for each
-object. A directory that has some of it already gets what is new. Secrets are left out.
+		Short: "Export history to a Git repository, or objects to etcd",
+		Long: `With --git, write the retained history to a Git repository, with one commit per
+request and one file per object. Running it again adds the new revisions. The
+directory must be new, empty or an earlier export of the same cluster. Files
+that you added or changed there are kept. Secrets are always omitted; Events
+and Leases are omitted unless --include-events is given.
 
-With --etcd: write all objects into an empty etcd as a kube-apiserver stores them, which then goes on with the cluster. Stop the server before: what it
-writes later is not there.`,
+With --etcd, copy all objects, including Secrets, to an empty etcd in the format
+that kube-apiserver uses. Stop the server first: later writes are not copied.`,
 		Example: `  kuberow export --git history
   git -C history log -p -- default/deployments.apps/web.yaml
   git -C history log --grep '^Revision: 37$'
@@ -30,7 +33,7 @@ writes later is not there.`,
 		Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if (repository == "") == (len(into.Endpoints) == 0) {
-				return Usage("export wants to know where to: kuberow export --git DIR, or --etcd URL")
+				return Usage("specify exactly one of --git DIR and --etcd URL")
 			}
 			if repository == "" {
 				if c.Flags().Changed("include-events") {
@@ -59,11 +62,11 @@ writes later is not there.`,
 	}
 	dataDir(c, &dir)
 	f := c.Flags()
-	f.StringVar(&repository, "git", "", "directory of the repository, which is made when it is not there")
+	f.StringVar(&repository, "git", "", "Repository directory: new, empty or an earlier export")
 	f.BoolVar(&options.IncludeEvents, "include-events", false, "With --git, also export Events and Leases")
-	f.StringSliceVar(&into.Endpoints, "etcd", nil, "URLs of the etcd")
-	f.StringVar(&into.CACert, "cacert", "", "authorities that sign its certificate, for https; this and the next two are etcdctl's flags")
-	f.StringVar(&into.Cert, "cert", "", "certificate to show it")
-	f.StringVar(&into.CertKey, "key", "", "key of --cert")
+	f.StringSliceVar(&into.Endpoints, "etcd", nil, "Endpoints of the target etcd")
+	f.StringVar(&into.CACert, "cacert", "", "CA bundle used to verify the etcd server")
+	f.StringVar(&into.Cert, "cert", "", "Client certificate for etcd")
+	f.StringVar(&into.CertKey, "key", "", "Private key for --cert")
 	return c
 }

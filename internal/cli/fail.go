@@ -19,7 +19,7 @@ func fail() *cobra.Command {
 	var dir string
 	b := breakage{}
 	c := &cobra.Command{
-		Use: "fail KIND/NAME | KIND -l SELECTOR", Short: "break something on purpose, and see what the cluster makes of it",
+		Use: "fail KIND/NAME | KIND -l SELECTOR", Short: "Simulate the failure of a node, pod or image",
 		Long: failHelp(),
 		Args: func(c *cobra.Command, args []string) error {
 			if b.selector != "" && len(args) == 1 && !strings.Contains(args[0], "/") {
@@ -33,10 +33,10 @@ func fail() *cobra.Command {
 				"node": b.node, "nodes": b.node, "no": b.node, "pod": b.pod, "pods": b.pod, "po": b.pod, "image": b.image,
 			}[strings.ToLower(kind)]
 			if act == nil {
-				return Usage("only nodes, pods and images can fail, and %s is none of them: fail its pods, as in kuberow fail pod -l app=web", args[0])
+				return Usage("%s is not a node, pod or image; select its pods, as in kuberow fail pod -l app=web", args[0])
 			}
 			if b.how != "" && b.undo {
-				return Usage("--undo takes back whatever it is: leave --how out")
+				return Usage("--undo and --how cannot be used together")
 			}
 			now, err := datadir.Now(c.Context(), dir)
 			if err != nil {
@@ -50,14 +50,14 @@ func fail() *cobra.Command {
 			if err := act(c.Context(), client); !errors.Is(err, syscall.ECONNREFUSED) {
 				return err
 			}
-			return errors.New("no server answers: start one with kuberow serve")
+			return errors.New("the server is not running; start it with kuberow serve")
 		},
 	}
 	serverDir(c.Flags(), &dir)
 	namespaced(c, &b.namespace)
-	c.Flags().StringVarP(&b.selector, "selector", "l", "", "all that have these labels")
-	c.Flags().StringVar(&b.how, "how", "", "what is wrong with it")
-	c.Flags().BoolVar(&b.undo, "undo", false, "nothing is wrong with it any more")
+	c.Flags().StringVarP(&b.selector, "selector", "l", "", "Label selector for the nodes or pods")
+	c.Flags().StringVar(&b.how, "how", "", "Type of failure (see above)")
+	c.Flags().BoolVar(&b.undo, "undo", false, "Remove the simulated failure")
 	return c
 }
 
@@ -67,33 +67,33 @@ func failHelp() string {
 	for _, a := range simulate.PodAnnotations() {
 		fmt.Fprintf(&yaml, "  %-32s %s\n", strings.TrimPrefix(a.Key, simulate.Prefix)+": "+a.Example, a.Does)
 	}
-	return `Break something on purpose, and see what the cluster makes of it.
+	return `Simulate a failure and watch how the cluster reacts.
 
-A node: kuberow fail node/node-1 --how ...        (the first without --how)
-  silent            cut off: others notice after 50 s, and after 5 minutes more
-                    replace its pods
-  not-ready         its container runtime is down, and it says so
-  memory-pressure   it takes no more pods; also disk-pressure, pid-pressure
+Nodes: kuberow fail node/node-1 --how TYPE        (default: silent)
+  silent            stops sending heartbeats; it becomes NotReady after 50 s,
+                    and its pods are evicted 5 minutes later
+  not-ready         reports that its container runtime is down
+  memory-pressure   accepts no new pods; also disk-pressure, pid-pressure
 
-A pod: kuberow fail pod/web-1 --how ...           (the first without --how)
-  crash             its containers end with status 1, once
-  no-image          they do, and their images cannot be pulled again
-  slow-stop         it takes 20 s to stop
+Pods: kuberow fail pod/web-1 --how TYPE           (default: crash)
+  crash             its containers exit once with status 1
+  no-image          like crash, and the images can no longer be pulled
+  slow-stop         takes 20 s to terminate
 
-An image, for all that starts from now on:  kuberow fail image/busybox:1.38
-A tag that says it needs no command:        busybox:1.37.typo, nginx:no-such-tag
-A part of Kubernetes:                       kuberow controllers stop scheduler
-The history that clients watch:             kuberow compact
+Make future pulls of an image fail:  kuberow fail image/busybox:1.38
+Use a tag that always fails:         busybox:1.37.typo, nginx:no-such-tag
+Stop a controller:                   kuberow controllers stop scheduler
+Discard the watch history:           kuberow compact
 
-Several at once:           kuberow fail pod -l app=web --how crash
-Well again:                kuberow fail node/node-1 --undo
-Five minutes in a moment:  kuberow clock +5m
-Who did what about it?     kuberow ripple node/node-1
+Select by label:           kuberow fail pod -l app=web --how crash
+Undo a failure:            kuberow fail node/node-1 --undo
+Skip ahead five minutes:   kuberow clock +5m
+See the resulting writes:  kuberow ripple node/node-1
 
-In YAML, annotations of a pod, or of a template of pods, say the same and more.
-Each key begins with kuberow.dev/simulate- and may end with .CONTAINER:
-` + yaml.String() + `A node has one: kuberow.dev/simulate-failure: silent
+Annotations on a pod or pod template give finer control. Each key starts with
+kuberow.dev/simulate- and may end with .CONTAINER:
+` + yaml.String() + `Nodes have one annotation: kuberow.dev/simulate-failure: silent
 
-Nodes are always played. Where a Docker engine runs the pods, only images and
-crashes are real: stop a program there with kubectl exec.`
+Nodes are always virtual. With Docker pods, image pulls and crashes are real:
+use kubectl exec to stop a process.`
 }

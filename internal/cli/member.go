@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/server"
+	"kuberow/walkthrough/screen"
 )
 
 // Who belongs to the cluster. Any member can be asked.
@@ -27,7 +28,7 @@ func memberCommand() *cobra.Command {
 		}
 		result := r.Do(c.Context())
 		if err := result.Error(); err != nil { // which reads the Status that says why
-			return fmt.Errorf("ask the server: %w", err)
+			return fmt.Errorf("request failed: %w", err)
 		}
 		data, err := result.Raw()
 		if err != nil {
@@ -36,13 +37,13 @@ func memberCommand() *cobra.Command {
 		return json.Unmarshal(data, into)
 	}
 	c := &cobra.Command{
-		Use: "member", Short: "list the members of the cluster, add one, or remove one",
-		Long: `List the members of the cluster, add one, or remove one. A new member comes without a vote and gets the log; the leader gives it its vote when it has
-caught up.`,
+		Use: "member", Short: "List, add, promote or remove cluster members",
+		Long: `List, add, promote or remove cluster members. A new member joins as a learner.
+The leader promotes it to voter once it has caught up.`,
 		Example: "  kuberow member list\n  kuberow member add second https://10.0.0.2:2380\n  kuberow member remove 3",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return Usage("member can list, add NAME URL, promote ID and remove ID, and got %q", args[0])
+				return Usage("unknown member command %q; use list, add, promote or remove", args[0])
 			}
 			return nil
 		},
@@ -50,7 +51,7 @@ caught up.`,
 	}
 	serverDir(c.PersistentFlags(), &dir)
 	c.AddCommand(&cobra.Command{
-		Use: "list", Short: "say who they are, who leads, and up to which entry each has the log", Args: NoArgs,
+		Use: "list", Short: "List members with their roles and replication progress", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var all []server.MemberStatus
 			if err := ask(c, http.MethodGet, server.MembersPath, nil, &all); err != nil {
@@ -59,28 +60,30 @@ caught up.`,
 			w := tabwriter.NewWriter(c.OutOrStdout(), 0, 0, 3, ' ', 0)
 			fmt.Fprintln(w, "ID\tNAME\tROLE\tMATCH\tSTATE\tPEER URL")
 			for _, m := range all {
-				fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\n", m.ID, m.Name, m.Role, known(m.Match), known(m.State), m.PeerURL)
+				fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\n",
+					m.ID, screen.Plain(m.Name), m.Role, known(m.Match), known(m.State), screen.Plain(m.PeerURL))
 			}
 			return w.Flush()
 		},
 	}, &cobra.Command{
-		Use: "add NAME URL", Short: "add a member that will listen on URL, and print the command that starts it there",
+		Use: "add NAME URL", Short: "Add a member with a peer URL and print the command that starts it",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) != 2 {
-				return Usage("member add wants a name and the address where the new member will listen, such as https://10.0.0.2:2380")
+				return Usage("member add requires a name and a peer URL, such as https://10.0.0.2:2380")
 			}
 			var added server.MemberInvited
 			if err := ask(c, http.MethodPost, server.MembersPath, map[string]string{"name": args[0], "url": args[1]}, &added); err != nil {
 				return err
 			}
-			fmt.Fprintf(c.ErrOrStderr(), "Member %d is added. Within an hour, and once, this starts it; whoever has it gets the keys of the cluster:\n", added.ID)
+			fmt.Fprintf(c.ErrOrStderr(), "Member %d added. Start it with this command within an hour.\n"+
+				"The token works once and grants access to the cluster's keys:\n", added.ID)
 			fmt.Fprintf(c.OutOrStdout(), "kuberow serve --name %s --listen-peer-urls %s --join %s\n", args[0], args[1], added.Token)
 			return nil
 		},
 	})
 	for use, o := range map[string]struct{ verb, short string }{
-		"promote": {http.MethodPost, "give a member its vote that has caught up; the leader does so by itself"},
-		"remove":  {http.MethodDelete, "remove a member for good"},
+		"promote": {http.MethodPost, "Promote a learner that has caught up (normally automatic)"},
+		"remove":  {http.MethodDelete, "Remove a member permanently"},
 	} {
 		c.AddCommand(&cobra.Command{
 			Use: use + " ID", Short: o.short,
@@ -90,7 +93,7 @@ caught up.`,
 						return ask(c, o.verb, server.MembersPath+"/"+args[0], nil, &struct{}{})
 					}
 				}
-				return Usage("member %s wants the number of one member; kuberow member list has them", use)
+				return Usage("member %s requires one member ID; see kuberow member list", use)
 			},
 		})
 	}

@@ -20,17 +20,20 @@ import (
 func raftCommand() *cobra.Command {
 	var dir string
 	c := &cobra.Command{
-		Use: "raft", Short: "look how the members agree, cut them off from each other, and heal them again",
-		Long: `Look how the members agree, cut them off from each other, and heal them again. All but status and log wants members that were started with --lab. Clients reach
-a member that is cut off as before: what it still can do is what there is to see. --data-dir is the directory of all members that kuberow cluster up runs, or
-that of one: then only this one obeys.`,
+		Use: "raft", Short: "Inspect Raft state and simulate network faults",
+		Long: `Inspect Raft state and simulate network faults between members.
+
+All commands except status and log require members started with --lab. Clients
+can still connect to a partitioned member. If --data-dir is a directory created
+by kuberow cluster up, a fault applies to all of its members. If it is the
+directory of one member, only that member applies the fault.`,
 		Example: `  kuberow cluster up 3 --lab --data-dir members
   kuberow raft status --data-dir members
-  kuberow raft partition 1 --data-dir members      # cuts 1 off from 2 and 3
+  kuberow raft partition 1 --data-dir members      # isolates 1 from 2 and 3
   kuberow raft heal --data-dir members`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return Usage("raft can status, log, partition, heal, pause, resume, drop and delay, and got %q", args[0])
+				return Usage("unknown raft command %q; use status, log, partition, heal, pause, resume, drop or delay", args[0])
 			}
 			return nil
 		},
@@ -38,9 +41,10 @@ that of one: then only this one obeys.`,
 	}
 	limit := 20
 	log := &cobra.Command{
-		Use: "log [WORD...]", Short: "print the logs of all members side by side, or what has one of the words in it",
-		Long: `Print the newest entries of the logs of all members, side by side: a line is an entry, a column is a member. Of an entry that was overwritten
-Raft knows nothing more; kuberow keeps it in the table raft_overwritten. With words only the entries that have one of them are printed, and the elections.`,
+		Use: "log [WORD...]", Short: "Compare the Raft logs of all members",
+		Long: `Print the newest Raft log entries, with one line per entry and one column per
+member. Overwritten entries come from the raft_overwritten table. If words are
+given, print only elections and the entries that contain one of the words.`,
 		Example: "  kuberow raft log --data-dir members\n  kuberow raft log configmaps/default --data-dir members",
 		RunE: func(c *cobra.Command, words []string) error {
 			members, lines, err := datadir.Logs(c.Context(), dir, words, limit)
@@ -50,16 +54,16 @@ Raft knows nothing more; kuberow keeps it in the table raft_overwritten. With wo
 			return printLogs(members, lines, c.OutOrStdout())
 		},
 	}
-	log.Flags().IntVar(&limit, "limit", limit, "most entries; 0 for all")
-	c.PersistentFlags().StringVar(&dir, "data-dir", server.DefaultConfig().DataDir, "directory of the members, or of one")
+	log.Flags().IntVar(&limit, "limit", limit, "Maximum number of entries; 0 for all")
+	c.PersistentFlags().StringVar(&dir, "data-dir", server.DefaultConfig().DataDir, "Data directory of the cluster or of one member")
 	c.AddCommand(log, &cobra.Command{
-		Use: "status", Short: "say who each member thinks leads, and how far its log is", Args: NoArgs,
+		Use: "status", Short: "Show each member's leader and log position", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return datadir.RaftStatus(c.Context(), dir, c.OutOrStdout()) },
 	}, &cobra.Command{
-		Use: "partition MEMBER[,MEMBER...]...", Short: "cut members, or the one that is leader, off from the rest; several groups also from each other",
+		Use: "partition MEMBER[,MEMBER...]...", Short: "Isolate each group of members; MEMBER is an ID or \"leader\"",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return Usage("raft partition wants the members to cut off, such as 1, or 1,2, or leader")
+				return Usage("raft partition requires the members to isolate, such as 1, or 1,2, or leader")
 			}
 			var groups [][]string
 			for _, group := range args {
@@ -68,7 +72,7 @@ Raft knows nothing more; kuberow keeps it in the table raft_overwritten. With wo
 			return datadir.Partition(c.Context(), dir, groups)
 		},
 	}, &cobra.Command{
-		Use: "heal", Short: "undo all of it", Args: NoArgs,
+		Use: "heal", Short: "Remove all simulated faults", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return datadir.Heal(c.Context(), dir) },
 	})
 	for _, t := range []struct {
@@ -77,22 +81,22 @@ Raft knows nothing more; kuberow keeps it in the table raft_overwritten. With wo
 		read       func(string) (int64, error) // the second argument; nil for none
 		much       int64
 	}{
-		{"pause MEMBER", "have a member stand still: it neither hears nor decides", datadir.Paused, nil, 1},
-		{"resume MEMBER", "let a paused member go on", datadir.Paused, nil, 0},
-		{"drop MEMBER PERCENT", "lose so many of the messages from a member and to it: drop 2 30%", datadir.Loss, percent, 0},
-		{"delay MEMBER TIME", "have the messages from a member and to it take so long: delay 2 200ms", datadir.Delay, milliseconds, 0},
+		{"pause MEMBER", "Pause Raft processing on a member", datadir.Paused, nil, 1},
+		{"resume MEMBER", "Resume a paused member", datadir.Paused, nil, 0},
+		{"drop MEMBER PERCENT", "Drop a share of a member's messages, as in: drop 2 30%", datadir.Loss, percent, 0},
+		{"delay MEMBER TIME", "Delay a member's messages, as in: delay 2 200ms", datadir.Delay, milliseconds, 0},
 	} {
 		c.AddCommand(&cobra.Command{
 			Use: t.use, Short: t.short,
 			RunE: func(c *cobra.Command, args []string) error {
 				if len(args) != len(strings.Fields(t.use))-1 {
-					return Usage("it is kuberow raft %s", t.use)
+					return Usage("usage: kuberow raft %s", t.use)
 				}
 				much := t.much
 				if t.read != nil {
 					var err error
 					if much, err = t.read(args[1]); err != nil {
-						return Usage("it is kuberow raft %s, and not %q", t.use, args[1])
+						return Usage("usage: kuberow raft %s; %q is not valid", t.use, args[1])
 					}
 				}
 				return datadir.Disturb(c.Context(), dir, args[0], t.trouble, much)

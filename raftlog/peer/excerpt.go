@@ -18,7 +18,7 @@ const excerptBytes = 1 << 20
 func (t *Transport) Excerpt(ctx context.Context, member uint64) (*raftlog.Excerpt, error) {
 	to := t.URL(member)
 	if to == "" {
-		return nil, errors.New("nobody knows where the member listens")
+		return nil, errors.New("the member's peer URL is unknown")
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, to+"/raft/log", nil)
 	if err != nil {

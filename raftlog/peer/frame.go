@@ -34,7 +34,7 @@ func readFrame(r *bufio.Reader) (*pb.Message, error) {
 		return nil, err
 	}
 	if size > maxFrame {
-		return nil, fmt.Errorf("read raft message: %d bytes are more than %d", size, maxFrame)
+		return nil, fmt.Errorf("read raft message: %d bytes exceeds the limit of %d", size, maxFrame)
 	}
 	data, err := io.ReadAll(io.LimitReader(r, size))
 	if err == nil && int64(len(data)) < size {
@@ -65,7 +65,7 @@ func frameSize(r *bufio.Reader) (int64, error) {
 	case msgpcode.Bin32:
 		_, err = io.ReadFull(r, head)
 	default:
-		return 0, fmt.Errorf("read raft message: a frame begins with %#x, which is no msgpack bin", code)
+		return 0, fmt.Errorf("read raft message: a frame begins with %#x, which is not a msgpack bin header", code)
 	}
 	return int64(binary.BigEndian.Uint32(head)), err
 }

@@ -33,7 +33,7 @@ func (t *Transport) handler() http.Handler {
 		others := t.others
 		t.mu.Unlock()
 		if others == nil {
-			return errors.New("nobody answers this here")
+			return errors.New("no handler for this path")
 		}
 		others.ServeHTTP(w, r)
 		return nil
@@ -73,7 +73,7 @@ func (t *Transport) members(serve func(from uint64, w http.ResponseWriter, r *ht
 				http.Error(w, fmt.Sprintf("member %d was removed", from), http.StatusGone)
 				return
 			}
-			http.Error(w, fmt.Sprintf("member %d was removed, or has been added just now", from), http.StatusForbidden)
+			http.Error(w, fmt.Sprintf("member %d was removed or is not yet known to this member", from), http.StatusForbidden)
 			return
 		}
 		if node == nil {
@@ -81,11 +81,11 @@ func (t *Transport) members(serve func(from uint64, w http.ResponseWriter, r *ht
 			return
 		}
 		if t.apart(from) && r.URL.Path != messagesPath { // whose messages are dropped one by one: a cut in the network leaves connections open
-			http.Error(w, "this member is cut off", http.StatusServiceUnavailable)
+			http.Error(w, "this member is partitioned", http.StatusServiceUnavailable)
 			return
 		}
 		if err := serve(from, w, r); err != nil {
-			t.log.Warn("a member's request was refused", "member", from, "path", r.URL.Path, "error", err)
+			t.log.Warn("peer request rejected", "member", from, "path", r.URL.Path, "error", err)
 			http.Error(w, err.Error(), http.StatusBadRequest)
 		}
 	}
@@ -142,7 +142,7 @@ func (t *Transport) own(from uint64, m *pb.Message) error {
 		return fmt.Errorf("member %d sent a message from %d to %d", from, m.GetFrom(), m.GetTo())
 	}
 	if m.GetType() == pb.MsgProp && len(m.GetEntries()) == 0 { // which Raft would panic at
-		return fmt.Errorf("member %d proposes nothing", from)
+		return fmt.Errorf("member %d sent an empty proposal", from)
 	}
 	return nil
 }

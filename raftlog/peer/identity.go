@@ -42,11 +42,11 @@ const serverName = "member.kuberow"
 func (id Identity) certificate() (tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return tls.Certificate{}, fmt.Errorf("make key of member: %w", err)
+		return tls.Certificate{}, fmt.Errorf("generate the peer key: %w", err)
 	}
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
-		return tls.Certificate{}, fmt.Errorf("make certificate of member: %w", err)
+		return tls.Certificate{}, fmt.Errorf("create the peer certificate: %w", err)
 	}
 	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{
 		SerialNumber: serial, Subject: pkix.Name{CommonName: "system:member:" + strconv.FormatUint(id.Member, 10), Organization: []string{"system:members"}},
@@ -55,7 +55,7 @@ func (id Identity) certificate() (tls.Certificate, error) {
 		ExtraExtensions: []pkix.Extension{{Id: extension, Value: []byte(value(id.Cluster, id.Member))}},
 	}, id.CA, key.Public(), id.Key)
 	if err != nil {
-		return tls.Certificate{}, fmt.Errorf("make certificate of member: %w", err)
+		return tls.Certificate{}, fmt.Errorf("create the peer certificate: %w", err)
 	}
 	return tls.Certificate{Certificate: [][]byte{der, id.CA.Raw}, PrivateKey: key}, nil // the CA comes along, for who joins and knows its digest only
 }
@@ -96,7 +96,7 @@ func (id Identity) Reaches(ctx context.Context, at string) bool {
 }
 
 // errStranger is for who shows no certificate of a member.
-var errStranger = errors.New("no certificate of a member of this cluster")
+var errStranger = errors.New("a peer certificate of this cluster is required")
 
 // memberOf says which member of the cluster a verified connection belongs to.
 func memberOf(c *tls.ConnectionState, cluster int64) (uint64, error) {

@@ -100,12 +100,12 @@ const maxWelcome = 1 << 20
 func (t *Transport) join(w http.ResponseWriter, r *http.Request) {
 	member, err := t.redeem(r)
 	if err != nil {
-		t.log.Warn("a new member was refused", "address", r.RemoteAddr, "error", err)
+		t.log.Warn("join request rejected", "address", r.RemoteAddr, "error", err)
 		http.Error(w, err.Error(), http.StatusForbidden)
 		return
 	}
 	if err := t.welcome(r.Context(), w, member); err != nil {
-		t.log.Warn("a new member did not get all; invite it again", "member", member, "error", err)
+		t.log.Warn("join was interrupted; remove the member and add it again", "member", member, "error", err)
 		panic(http.ErrAbortHandler) // it must not take half an answer for a whole one
 	}
 }
@@ -133,7 +133,7 @@ func (t *Transport) redeem(r *http.Request) (member uint64, err error) {
 		return 0, err
 	}
 	if !res.Succeeded {
-		return 0, errors.New("the token was used already, or is older than an hour; make another one")
+		return 0, errors.New("the token was already used or is more than an hour old; create a new one")
 	}
 	return strconv.ParseUint(string(res.Prev[0].Value), 10, 64)
 }
@@ -205,7 +205,7 @@ func Join(ctx context.Context, token string) (*Welcome, error) {
 func readWelcome(resp *http.Response) (*Welcome, error) {
 	size, err := strconv.ParseInt(resp.Header.Get(headerWelcome), 10, 64)
 	if err != nil || size < 0 || size > maxWelcome {
-		return nil, errors.New("what answers there is no member")
+		return nil, errors.New("the server is not a kuberow member")
 	}
 	head, w := make([]byte, size), &Welcome{body: resp.Body}
 	if _, err := io.ReadFull(resp.Body, head); err != nil {
@@ -232,5 +232,5 @@ func verify(c tls.ConnectionState, digest string) error {
 		}
 		return err
 	}
-	return errors.New("what answers there does not belong to the cluster of this token")
+	return errors.New("the server does not belong to the cluster that issued this token")
 }

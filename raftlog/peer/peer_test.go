@@ -154,7 +154,7 @@ func TestAMemberJoinsWithAToken(t *testing.T) {
 	for len(first.node.Status().Voters) != 2 { // the leader's housekeeping
 		write(t, first, "more")
 	}
-	if _, err := Join(t.Context(), token); err == nil || !strings.Contains(err.Error(), "used already") {
+	if _, err := Join(t.Context(), token); err == nil || !strings.Contains(err.Error(), "already used") {
 		t.Errorf("a token worked twice: %v", err)
 	}
 }

@@ -92,7 +92,7 @@ func (s *stream) run(ctx context.Context) {
 		}
 		if !said && time.Since(away) > silence && ctx.Err() == nil {
 			said = true
-			s.t.log.Warn("a member cannot be reached; it will be tried again", "member", s.member, "url", s.url, "error", err)
+			s.t.log.Warn("member is unreachable; retrying", "member", s.member, "url", s.url, "error", err)
 		}
 		select {
 		case <-time.After(pause):
@@ -136,7 +136,7 @@ func (s *stream) connect(ctx context.Context) error {
 }
 
 // errEnded is what the writer of a stream finds when its reader is gone.
-var errEnded = errors.New("the stream has ended")
+var errEnded = errors.New("the stream is closed")
 
 // A member that takes a stream says every beat that it is there. After a silence the connection is given up: TCP would take minutes to find
 // out, and after a cut in the network it waits long before it tries again.
@@ -158,7 +158,7 @@ func (t *Transport) listen(ctx context.Context, cancel context.CancelFunc, url s
 		t.removed.Store(true)
 	}
 	if errors.Is(err, context.Canceled) {
-		return errors.New("it does not answer")
+		return errors.New("no response")
 	}
 	if err != nil {
 		return err
@@ -168,7 +168,7 @@ func (t *Transport) listen(ctx context.Context, cancel context.CancelFunc, url s
 		quiet.Reset(silence)
 		_, err = resp.Body.Read(b)
 	}
-	return fmt.Errorf("the connection broke: %w", err)
+	return fmt.Errorf("connection lost: %w", err)
 }
 
 // post sends a request to another member. Anything but 200 is an error with what it said.
@@ -185,7 +185,7 @@ func (t *Transport) post(ctx context.Context, url string, body io.Reader, size i
 }
 
 // errGone is what a member hears that was removed.
-var errGone = errors.New("this member is none any more")
+var errGone = errors.New("this member is no longer in the cluster")
 
 // answer turns an answer that is not 200 into an error.
 func answer(resp *http.Response, err error) (*http.Response, error) {

@@ -64,7 +64,7 @@ func New(id Identity, keys func() (map[string][]byte, error), log *slog.Logger) 
 func (t *Transport) Listen(l net.Listener) {
 	t.work.Go(func() {
 		if err := t.server.ServeTLS(l, "", ""); !errors.Is(err, http.ErrServerClosed) {
-			t.log.Error("the other members are not answered any more", "error", err)
+			t.log.Error("the peer listener failed", "error", err)
 		}
 	})
 }

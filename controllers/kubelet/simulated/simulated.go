@@ -67,7 +67,7 @@ func New(c clock.PassiveClock, ips string, reader kinds.Reader) (*Runtime, error
 	}
 	p, err := netip.ParsePrefix(ips)
 	if err != nil {
-		return nil, fmt.Errorf("read range of pod addresses: %w", err)
+		return nil, fmt.Errorf("parse the pod CIDR: %w", err)
 	}
 	p = p.Masked()
 	return &Runtime{clock: c, ips: p, reader: reader, last: p.Addr().Next(), pods: map[types.UID]*pod{}, used: map[netip.Addr]types.UID{}}, nil

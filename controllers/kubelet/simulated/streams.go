@@ -69,7 +69,7 @@ func (r *Runtime) Dial(ctx context.Context, uid types.UID, network string, port 
 	}
 	conn, err := (&net.Dialer{LocalAddr: net.TCPAddrFromAddrPort(netip.AddrPortFrom(ip, 0))}).DialContext(ctx, network, netip.AddrPortFrom(ip, uint16(port)).String())
 	if err != nil {
-		refusal.Instead = fmt.Sprintf("run its program on this machine at %s (docs/extensions.md), or ", ip)
+		refusal.Instead = fmt.Sprintf("run its program on this machine at %s, or ", ip)
 		return nil, refusal
 	}
 	return conn, nil
@@ -85,7 +85,7 @@ type line struct {
 func (r *Runtime) Logs(ctx context.Context, id string, o kubelet.LogOptions, stdout, _ io.Writer) error {
 	lines, end, found := r.lines(id)
 	if !found {
-		return fmt.Errorf("no logs of container %s", id)
+		return fmt.Errorf("no logs for container %s", id)
 	}
 	w := logWriter{o: o, out: stdout}
 	if err := w.write(tail(lines, o.TailLines)); err != nil || !o.Follow {
