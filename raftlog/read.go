@@ -1,6 +1,7 @@
 package raftlog
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 
@@ -16,6 +17,7 @@ type reads struct {
 	next     []chan<- struct{} // for the next question
 	asked    []chan<- struct{} // for the one that is under way
 	question uint64            // its number
+	first    uint64            // number of its first attempt
 	since    uint64            // n.ticks when it was sent
 	leader   uint64            // whom it went to
 	known    []knownIndex      // answered, but not applied yet
@@ -53,6 +55,13 @@ func (n *Node) ask() {
 		return
 	}
 	r.asked, r.next = r.next, nil
+	r.first = r.question + 1
+	n.sendReadIndex()
+}
+
+// sendReadIndex makes an attempt. Each has a new number, because Raft requires unique request contexts.
+func (n *Node) sendReadIndex() {
+	r := &n.reads
 	r.question++
 	r.since, r.leader = n.ticks, n.raw.BasicStatus().Lead
 	n.raw.ReadIndex(n.question())
@@ -65,12 +74,20 @@ func (n *Node) question() []byte {
 	return binary.BigEndian.AppendUint64(id, n.reads.question)
 }
 
-// askAgain gives up a question that was lost, or whose leader is none any more.
+// isPending reports whether id names any attempt of the pending request. All were sent after its readers arrived,
+// so a late response is as good as the newest. Otherwise a slow link would never complete a read.
+func (n *Node) isPending(id []byte) bool {
+	newest := n.question()
+	number, ours := bytes.CutPrefix(id, newest[:len(newest)-8])
+	return ours && len(number) == 8 && binary.BigEndian.Uint64(number) >= n.reads.first
+}
+
+// askAgain retries a request that may have been lost, or whose leader has changed.
 func (n *Node) askAgain() {
 	if r := &n.reads; len(r.asked) > 0 && n.raw != nil {
 		lead := n.raw.BasicStatus().Lead
 		if n.ticks-r.since >= electionTicks/2 || lead != r.leader && lead != 0 {
-			r.next, r.asked = append(r.asked, r.next...), nil
+			n.sendReadIndex()
 		}
 	}
 	n.ask()
@@ -79,7 +96,7 @@ func (n *Node) askAgain() {
 // readable takes the answers.
 func (n *Node) readable(states []raft.ReadState) {
 	for _, s := range states {
-		if r := &n.reads; len(r.asked) > 0 && string(s.RequestCtx) == string(n.question()) {
+		if r := &n.reads; len(r.asked) > 0 && n.isPending(s.RequestCtx) {
 			r.known = append(r.known, knownIndex{s.Index, r.asked})
 			r.asked = nil
 		}

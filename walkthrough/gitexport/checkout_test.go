@@ -14,7 +14,8 @@ import (
 func (s *source) wantRejected(dir, reason string) {
 	s.t.Helper()
 	before := contents(s.t, dir)
-	if _, err := gitexport.Export(s.t.Context(), s.Reader(), dir); err == nil || !strings.Contains(err.Error(), reason) {
+	_, err := gitexport.Export(s.t.Context(), s.Reader(), dir)
+	if err == nil || !strings.Contains(err.Error(), reason) {
 		s.t.Errorf("error = %v, want %q", err, reason)
 	}
 	if diff := cmp.Diff(before, contents(s.t, dir)); diff != "" {

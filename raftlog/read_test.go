@@ -1,0 +1,40 @@
+package raftlog
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	pb "go.etcd.io/raft/v3/raftpb"
+)
+
+// slowReads holds back each read request until it has been retried.
+type slowReads struct {
+	wire
+	held []*pb.Message // only the Raft loop sends read requests
+}
+
+func (s *slowReads) Send(messages []*pb.Message) {
+	for _, m := range messages {
+		due := []*pb.Message{m}
+		if m.GetType() == pb.MsgReadIndex {
+			due, s.held = s.held, due
+		}
+		s.wire.Send(due)
+	}
+}
+
+func TestReadIndexAcceptsLateResponse(t *testing.T) {
+	ms := startMembers(t, 3, Options{})
+	id := ms.follower()
+	ms.stop(id)
+	options := ms.options
+	options.Transport = &slowReads{wire: wire{ms.net, id}}
+	n, err := Start(t.Context(), ms.stores[id], options)
+	must(t, err)
+	ms.nodes[id] = n
+	ms.net.set(id, n)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	must(t, n.ReadIndex(ctx))
+}
