@@ -34,6 +34,9 @@ func TestExportEscapesNames(t *testing.T) {
 	if paths = slices.Compact(paths); len(paths) != 2*len(names) {
 		t.Errorf("got %d distinct paths, want %d: %q", len(paths), 2*len(names), paths)
 	}
+	if !slices.Contains(paths, "_cluster/roles/dot..yaml") {
+		t.Error("a portable name was escaped")
+	}
 	unportable := regexp.MustCompile(`(^|/)(con|aux)[./]|[?"\\]|\./`)
 	if i := slices.IndexFunc(paths, unportable.MatchString); i >= 0 {
 		t.Errorf("%s is not valid on Windows", paths[i])

@@ -31,22 +31,22 @@ func (r *row) path() []string {
 		resource += "." + r.Group
 	}
 	if namespace, name, namespaced := strings.Cut(r.Rest, "/"); namespaced {
-		return []string{escape(namespace), escape(resource), escape(name) + extension}
+		return []string{escape(namespace, ""), escape(resource, ""), escape(name, extension)}
 	}
-	return []string{clusterDir, escape(resource), escape(r.Rest) + extension}
+	return []string{clusterDir, escape(resource, ""), escape(r.Rest, extension)}
 }
 
 // escape percent-encodes a name so that Git, Linux, macOS and Windows accept it as a path component. Different names
-// stay different even if the file system ignores case or normalizes Unicode.
-func escape(name string) string {
+// stay different even if the file system ignores case or normalizes Unicode. The suffix is appended as is.
+func escape(name, suffix string) string {
 	if name == "" {
-		return "%"
+		return "%" + suffix
 	}
 	reserved := name == clusterDir || deviceName.MatchString(name)
 	var b strings.Builder
 	for i, c := range []byte(name) {
 		safe := 'a' <= c && c <= 'z' || '0' <= c && c <= '9' || strings.IndexByte("-_@+=,", c) >= 0 ||
-			c == '.' && i > 0 && i < len(name)-1
+			c == '.' && i > 0 && i < len(name)+len(suffix)-1
 		if safe && (i > 0 || !reserved) {
 			b.WriteByte(c)
 		} else {
@@ -54,9 +54,9 @@ func escape(name string) string {
 		}
 	}
 	if b.Len() > maxNameBytes {
-		return fmt.Sprintf("%s~%.16x", b.String()[:shortNameBytes], sha256.Sum256([]byte(name)))
+		return fmt.Sprintf("%s~%.16x", b.String()[:shortNameBytes], sha256.Sum256([]byte(name))) + suffix
 	}
-	return b.String()
+	return b.String() + suffix
 }
 
 // content returns the object as kubectl get -o yaml prints it, with embedded Secrets redacted.
