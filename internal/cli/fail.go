@@ -54,6 +54,7 @@ func fail() *cobra.Command {
 		},
 	}
 	serverDir(c.Flags(), &dir)
+	c.Flags().Lookup("data-dir").Usage = "Data directory of the server" // fits in 80 columns
 	namespaced(c, &b.namespace)
 	c.Flags().StringVarP(&b.selector, "selector", "l", "", "Label selector for the nodes or pods")
 	c.Flags().StringVar(&b.how, "how", "", "Type of failure (see above)")
