@@ -69,7 +69,7 @@ func TestAForeignTransactionHoldsUpWritesOnly(t *testing.T) {
 	refused := make(chan error, 1)
 	go func() { refused <- k.write("held", 1) }()
 	k.verify() // beside the write that waits,
-	k.wantUnavailable(<-refused, "holds a write transaction on cluster.db open; end it there, or close the program")
+	k.wantUnavailable(<-refused, "holds a write transaction on cluster.db open; finish it or close the program")
 	k.verify() // and while the file is still held: whatever waits for it does not come back
 	if _, err := conn.ExecContext(t.Context(), `ROLLBACK`); err != nil {
 		t.Fatal(err)

@@ -54,7 +54,7 @@ type zero struct{}
 
 func (zero) Read(p []byte) (int, error) { clear(p); return len(p), nil }
 
-const noSpace = "no space left for cluster.db; free some, the write was not made"
+const noSpace = "no space left for cluster.db; the write was not applied; free some disk space"
 
 // A full disk: what was acknowledged is there, reads go on, pods too, and with space again so do writes.
 func TestAFullDisk(t *testing.T) {
@@ -91,7 +91,7 @@ func TestAFullDisk(t *testing.T) {
 	k.kill()
 	out, err := exec.Command(k.binary, "serve", "--data-dir", k.dir, "--secure-port", "0", "--container-runtime", "simulated").CombinedOutput()
 	said := strings.TrimSuffix(string(out), "\n")
-	if err == nil || !strings.HasPrefix(said[strings.LastIndex(said, "\n")+1:], "kuberow: ") || !strings.Contains(said, "/cluster.db: its disk is full; free some space there") {
+	if err == nil || !strings.HasPrefix(said[strings.LastIndex(said, "\n")+1:], "kuberow: ") || !strings.Contains(said, "/cluster.db: its disk is full; free some space") {
 		t.Errorf("a start on a full disk: %v\n%s", err, out)
 	}
 	if err := os.Remove(filler); err != nil {
