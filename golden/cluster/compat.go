@@ -12,6 +12,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/internal/datadir"
 	"kuberow/internal/server"
+	"kuberow/walkthrough/ripple"
 )
 
 // Agreed is [server.Agreed].
@@ -235,4 +236,46 @@ func Controllers(ctx context.Context, dir string, out io.Writer) error {
 // Switch calls [datadir.Switch].
 func Switch(ctx context.Context, dir, name string, running bool) error {
 	return datadir.Switch(ctx, dir, name, running)
+}
+
+// Why prints the chain of writes that created an object, which is given as KIND/NAME.
+//
+// Deprecated: Use [ripple.Why] and [ripple.PrintWhy].
+func Why(ctx context.Context, dir, namespace, object string, out io.Writer) error {
+	return withKey(ctx, dir, namespace, object, func(db *sqlx.DB, key string) error {
+		chain, err := ripple.Why(ctx, db, key)
+		if err != nil {
+			return err
+		}
+		return ripple.PrintWhy(chain, 0, out)
+	})
+}
+
+// History prints the retained changes of an object, or what kuberow history lists if object is empty.
+//
+// Deprecated: Use [ripple.Changes] and [ripple.PrintChanges].
+func History(ctx context.Context, dir, namespace, object string, out io.Writer) error {
+	return withKey(ctx, dir, namespace, object, func(db *sqlx.DB, key string) error {
+		rows, err := ripple.Changes(ctx, db, ripple.Filter{Key: key, Limit: -1})
+		if err != nil {
+			return err
+		}
+		return ripple.PrintChanges(ctx, db, rows, ripple.Form{}, out)
+	})
+}
+
+func withKey(ctx context.Context, dir, namespace, object string, use func(db *sqlx.DB, key string) error) error {
+	db, err := OpenToRead(dir)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	if object == "" {
+		return use(db, "")
+	}
+	key, err := datadir.KeyInHistory(ctx, db, namespace, object)
+	if err != nil {
+		return err
+	}
+	return use(db, key)
 }

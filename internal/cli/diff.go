@@ -47,7 +47,7 @@ FROM and TO are each ` + moments + `.`,
 				return err
 			}
 			if named {
-				key, err := keyInHistory(ctx, db, namespace, object)
+				key, err := datadir.KeyInHistory(ctx, db, namespace, object)
 				if err != nil {
 					return err
 				}
@@ -92,12 +92,4 @@ func diffRevisions(ctx context.Context, db *sqlx.DB, points []string) (between [
 		}
 	}
 	return between, nil
-}
-
-// keyInHistory returns the key of KIND/NAME. A misspelled name is an error, not an object without differences.
-func keyInHistory(ctx context.Context, db *sqlx.DB, namespace, object string) (string, error) {
-	if _, err := datadir.NewestRevision(ctx, db, namespace, object); err != nil {
-		return "", err
-	}
-	return datadir.KeyOf(ctx, db, namespace, object)
 }
