@@ -36,6 +36,10 @@ var macros = map[string]macro{
 	// numbers. The CAST gives the column integer affinity, so that it also equals a quoted number.
 	"integer": {1, "CAST(iif(json_type(o.value, '%1') = 'integer', o.value ->> '%1', NULL) AS INTEGER)"},
 
+	// {{intorpercent PATH}}: like integer, but a percentage stays text. The second SELECT supplies only the
+	// affinity: a CAST of the value itself would drop the percent sign.
+	"intorpercent": {1, "(SELECT o.value ->> '%1' UNION ALL SELECT CAST(NULL AS INTEGER))"},
+
 	// {{lastseen}}: the timestamp of an event's latest occurrence.
 	"lastseen": {0, `coalesce(o.value ->> '$.series.lastObservedTime', iif(o.value -> '$.series' IS NULL,
     coalesce(o.value ->> '$.lastTimestamp', o.value ->> '$.firstTimestamp', o.value ->> '$.eventTime'), NULL))`},

@@ -23,8 +23,8 @@
 
 CREATE VIEW poddisruptionbudgets_row AS
 SELECT o.id, o.namespace, o.name,
-  {{integer $.spec.minAvailable}} AS min_available,
-  {{integer $.spec.maxUnavailable}} AS max_unavailable,
+  {{intorpercent $.spec.minAvailable}} AS min_available,
+  {{intorpercent $.spec.maxUnavailable}} AS max_unavailable,
   coalesce(o.value ->> '$.status.disruptionsAllowed', 0) AS allowed_disruptions,
   o.age,
   o.age_seconds,

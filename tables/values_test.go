@@ -23,7 +23,7 @@ func checkNumbers(t *testing.T, s *store, view string) {
 		if err := s.Select(&values, "SELECT "+quote(column)+" FROM "+view); err != nil {
 			t.Fatal(err)
 		}
-		isText := func(v any) bool { _, ok := v.(string); return ok }
+		isText := func(v any) bool { text, ok := v.(string); return ok && !strings.HasSuffix(text, "%") }
 		isNumber := func(v any) bool { _, err := strconv.Atoi(fmt.Sprint(v)); return err == nil }
 		if slices.ContainsFunc(values, isText) && slices.ContainsFunc(values, isNumber) {
 			t.Errorf("%s.%s does not compare as a number: %#v", view, column, values)
@@ -64,6 +64,19 @@ func TestCountsAndAgesCompareAsNumbers(t *testing.T) {
 	s.expect(t, "SELECT name FROM crontabs WHERE age_seconds = 600 AND seen_seconds = 600", "n2")
 	if events, _ := For("", "events"); !events.Lasting() {
 		t.Error("columns in seconds prevent cells from being cached")
+	}
+}
+
+func TestBudgetsKeepPercentages(t *testing.T) {
+	s := openStore(t)
+	for name, value := range map[string]string{"two": "2", "ten": "10", "half": `"50%"`, "unset": "null"} {
+		key := "/registry/poddisruptionbudgets/default/" + name
+		s.put(t, write{key: key, value: `{"spec":{"minAvailable":` + value + `}}`})
+	}
+	for condition, want := range map[string]string{
+		"= '50%'": "half", "= '2'": "two", "= 2": "two", "BETWEEN 5 AND 100": "ten", "IS NULL": "unset",
+	} {
+		s.expect(t, "SELECT name FROM poddisruptionbudgets WHERE min_available "+condition, want)
 	}
 }
 
