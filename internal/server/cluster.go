@@ -13,7 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"a.kuberow/locale/heap"
 	"github.com/jmoiron/sqlx"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/rand"
@@ -137,7 +136,6 @@ func start(ctx context.Context, config Config, steps ...step) (*Cluster, error) 
 			return nil, err
 		}
 	}
-	heap.Usual()
 	return c, nil
 }
 

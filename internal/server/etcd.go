@@ -15,7 +15,6 @@ import (
 	"strings"
 	"time"
 
-	"a.kuberow/locale/heap"
 	"github.com/jmoiron/sqlx"
 	"github.com/spf13/pflag"
 
@@ -188,8 +187,6 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 	if err != nil {
 		return err
 	}
-	heap.Usual()
-	go giveBack(ctx)
 	if period > 0 {
 		go compactPeriodically(ctx, store, node, period, log)
 	}

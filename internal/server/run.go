@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"runtime"
-	"runtime/debug"
 	"time"
 )
 
@@ -18,28 +17,11 @@ func Run(ctx context.Context, config Config, ready func(*Cluster) error) error {
 	if err := ready(running); err != nil {
 		return errors.Join(err, running.Stop())
 	}
-	go giveBack(ctx)
 	select {
 	case <-ctx.Done():
 	case <-running.Failed():
 	}
 	return running.Stop()
-}
-
-// giveBack returns to the system, twice a minute, what the start or a burst of
-// requests took and nobody needs any more. Go does so too, but keeps a part of
-// its peak for minutes; the collection that this forces takes about ten milliseconds at rest.
-func giveBack(ctx context.Context) {
-	tick := time.NewTicker(30 * time.Second)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-			debug.FreeOSMemory()
-		case <-ctx.Done():
-			return
-		}
-	}
 }
 
 // WhileParentLives ends with ctx, or when the process has ended that started this one, however it did: a test that was killed leaves no server behind.
