@@ -25,8 +25,8 @@ const (
 var errOvertaken = errors.New("another member was faster")
 
 // readAgreed reads a key, and leaves value alone when there is none.
-func (c *Cluster) readAgreed(ctx context.Context, key string, value any) (revision int64, err error) {
-	kv, found, err := c.store.Get(ctx, key, 0)
+func (m *member) readAgreed(ctx context.Context, key string, value any) (revision int64, err error) {
+	kv, found, err := m.store.Get(ctx, key, 0)
 	if err != nil || !found {
 		return 0, err
 	}
@@ -37,13 +37,13 @@ func (c *Cluster) readAgreed(ctx context.Context, key string, value any) (revisi
 }
 
 // agree writes a key that was last changed at a revision; 0 when there was none.
-func (c *Cluster) agree(ctx context.Context, key string, value any, revision int64) error {
+func (m *member) agree(ctx context.Context, key string, value any, revision int64) error {
 	text, err := json.Marshal(value)
 	if err != nil {
 		return fmt.Errorf("write %s: %w", key, err)
 	}
-	res, err := c.proposer.Propose(ctx, &sqlstore.Command{
-		Request: sqlstore.Request{At: c.clock.Now().UnixNano(), User: "system:apiserver", Agent: "kuberow", Verb: "update"},
+	res, err := m.proposer.Propose(ctx, &sqlstore.Command{
+		Request: sqlstore.Request{At: m.clock.Now().UnixNano(), User: "system:apiserver", Agent: "kuberow", Verb: "update"},
 		Txn: &sqlstore.Txn{
 			Compare: []sqlstore.Compare{{Key: key, Target: sqlstore.CompareMod, Result: sqlstore.Equal, Int: revision}},
 			Then:    []sqlstore.Op{{Type: sqlstore.OpPut, Key: key, Value: text}},
@@ -56,4 +56,24 @@ func (c *Cluster) agree(ctx context.Context, key string, value any, revision int
 		return errOvertaken
 	}
 	return nil
+}
+
+// onChange calls apply after another process writes to the database, and again until it succeeds. In a replicated
+// cluster, new revisions and leadership changes also trigger it.
+func (m *member) onChange(apply func(context.Context) error) {
+	type state struct {
+		version, revision int64
+		leads             bool
+	}
+	var seen state
+	m.poll(movesInterval, func(ctx context.Context) {
+		version, err := m.store.DataVersion(ctx)
+		now := state{version: version}
+		if m.mode == replicated {
+			now.revision, now.leads = m.store.Revision(), m.runner.Load() != nil
+		}
+		if err == nil && now != seen && apply(ctx) == nil {
+			seen = now
+		}
+	})
 }

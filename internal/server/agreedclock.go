@@ -21,10 +21,7 @@ type agreedClock struct {
 }
 
 // followClock has this member's clock go with those of the others.
-func (c *Cluster) followClock(ctx, _ context.Context) error {
-	if c.peers == nil {
-		return nil
-	}
+func (c *clockMover) followClock(ctx context.Context) error {
 	return c.store.Follow(ctx, clockKey, func(kv *sqlstore.KV) {
 		var agreed agreedClock
 		if json.Unmarshal(kv.Value, &agreed) != nil { // a tombstone, or not ours
@@ -37,7 +34,7 @@ func (c *Cluster) followClock(ctx, _ context.Context) error {
 }
 
 // agreeOnMoves is makeMoves of one of several members.
-func (c *Cluster) agreeOnMoves(ctx context.Context) error {
+func (c *clockMover) agreeOnMoves(ctx context.Context) error {
 	for {
 		var agreed agreedClock
 		revision, err := c.readAgreed(ctx, clockKey, &agreed)
@@ -46,7 +43,7 @@ func (c *Cluster) agreeOnMoves(ctx context.Context) error {
 		}
 		ahead, now := int64(c.moving.Ahead()/time.Second), time.Now().Unix()
 		if ahead > agreed.Ahead { // by --clock, or from when this member was alone
-			next := agreedClock{Ahead: ahead, Goal: max(ahead, agreed.Goal), Began: now, By: c.peers.member}
+			next := agreedClock{Ahead: ahead, Goal: max(ahead, agreed.Goal), Began: now, By: c.id}
 			if err := c.agree(ctx, clockKey, next, revision); err != nil && !errors.Is(err, errOvertaken) {
 				return err
 			}
@@ -58,8 +55,8 @@ func (c *Cluster) agreeOnMoves(ctx context.Context) error {
 		}
 		next, goal, runner := agreed, agreed.Ahead+left, c.runner.Load()
 		switch {
-		case goal > agreed.Goal, goal < agreed.Goal && agreed.By == c.peers.member: // a wish, or who wished has given up waiting
-			next.Goal, next.Began, next.By = goal, now, c.peers.member
+		case goal > agreed.Goal, goal < agreed.Goal && agreed.By == c.id: // a wish, or who wished has given up waiting
+			next.Goal, next.Began, next.By = goal, now, c.id
 		case agreed.Goal == agreed.Ahead || runner == nil:
 			return nil
 		default:
@@ -76,7 +73,7 @@ func (c *Cluster) agreeOnMoves(ctx context.Context) error {
 }
 
 // noteMoves writes into this member's rows how far the clock is, and says how much further they want it.
-func (c *Cluster) noteMoves(ctx context.Context, agreed *agreedClock, now int64) (left int64, err error) {
+func (c *clockMover) noteMoves(ctx context.Context, agreed *agreedClock, now int64) (left int64, err error) {
 	move, open, err := c.store.NextClockStep(ctx)
 	if err != nil {
 		return 0, err

@@ -1,19 +1,22 @@
 package server
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
+	"os"
 	"strconv"
 	"time"
-
-	"k8s.io/apiserver/pkg/authentication/authenticator"
 
 	"kuberow/api"
 	"kuberow/api/admission"
 	"kuberow/api/admission/dynamic"
 	"kuberow/api/aggregation"
 	"kuberow/api/auth"
+	"kuberow/api/auth/bootstrap"
 	"kuberow/api/discovery"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/builtin"
@@ -23,118 +26,174 @@ import (
 	"kuberow/api/wire"
 )
 
-// openAPI builds the pipeline that every request passes. The door needs to
-// read objects (bound tokens, the nodes' pods), so it is set last.
-func (c *Cluster) openAPI(ctx, background context.Context) (err error) {
-	c.registry, err = kinds.NewRegistry(builtin.Resources()...)
+// apiServer is the request pipeline.
+type apiServer struct {
+	*member
+	settled func(ctx context.Context, revision int64) error
+
+	server     *api.Server
+	registry   *kinds.Registry
+	settings   *kinds.Cluster
+	aggregator *aggregation.Aggregator
+	audit      *api.Audit // nil if auditing is off
+}
+
+func (a *apiServer) build(ctx context.Context) (err error) {
+	if err := a.loadSettings(); err != nil {
+		return err
+	}
+	if a.registry, err = kinds.NewRegistry(builtin.Resources()...); err != nil {
+		return err
+	}
+	streams := &stream.Handler{Nodes: lateNodes{a.member}, Fail: writeError}
+	if err := a.serveCustom(ctx, streams); err != nil {
+		return err
+	}
+	aggregated := aggregation.Options{Store: a.store, Certificate: a.keys.pki.FrontProxy, Logger: a.log}
+	if a.mode != historical { // aggregated servers would return their current state
+		aggregated.Network = streams
+	}
+	if a.aggregator, err = aggregation.Follow(ctx, aggregated); err != nil {
+		return err
+	}
+	if a.config.AuditLogPath != "" && a.config.AuditPolicyFile != "" { // as upstream: both or nothing
+		if a.audit, err = api.OpenAudit(a.config.AuditLogPath, a.config.AuditPolicyFile, a.log); err != nil {
+			return err
+		}
+		a.onStop(func() error { a.audit.Close(); return nil })
+	}
+	leader := &forwarder{a.member}
+	a.server, err = api.New(api.Config{
+		RequestTimeout: a.config.RequestTimeout, PriorityAndFairness: a.config.PriorityAndFairness,
+		MaxInflight: a.config.MaxInflight, MaxMutatingInflight: a.config.MaxMutatingInflight,
+		Audit: a.audit, Served: a.config.Served, Overhear: a.config.Overhear, Logger: a.log,
+		Store: a.store, Views: a.views, Proposer: a.proposer, Registry: a.registry, Cluster: a.settings,
+		Impersonate: auth.NewImpersonator().Impersonate, Clock: a.clock.Now, Random: a.random, UID: a.uid,
+		Discovery: discovery.Handler(a.registry, a.settings, a.aggregator), Elsewhere: a.aggregator.Handler,
+		Connect: leader.atLeader(streams), Fresh: leader.freshFor(), Aside: leader.aside,
+		Types: openapi.TypeConverter, Prefixes: a.routes(leader),
+	})
 	if err != nil {
 		return err
 	}
-	streams := &stream.Handler{Nodes: lateNodes{c}, Fail: func(w http.ResponseWriter, r *http.Request, err error) {
-		wire.WriteStatus(w, r, rest.StatusOf(err))
-	}}
-	if err := c.serveCustom(ctx, background, streams); err != nil {
-		return err
+	a.onStop(a.drain)
+	return a.addAccessControl(streams)
+}
+
+func (a *apiServer) loadSettings() error {
+	first, last, _ := a.config.nodePorts() // validated
+	delegation, err := a.keys.pki.Delegation(a.config.RequestHeaders)
+	a.settings = &kinds.Cluster{
+		ServiceCIDRs: []string{a.config.ServiceClusterIPRange}, NodePortFirst: first, NodePortLast: last,
+		EventTTL: a.config.EventTTL, Issuer: a.config.ServiceAccountIssuer, Delegation: delegation,
+		ClusterDNS: a.config.serviceIP(10), ClusterDomain: a.config.ClusterDomain, CertificateCA: a.keys.pki.ServerCA(),
+		AdvertiseAddress: a.config.AdvertiseAddress, SecurePort: cmp.Or(a.fixed.port, a.port),
 	}
-	if c.others, err = aggregation.Follow(ctx, aggregation.Options{Store: c.store, Network: c.serviceNetwork(streams), Certificate: c.pki.FrontProxy, Logger: c.log}); err != nil {
-		return err
+	return err
+}
+
+// routes returns the handlers for paths outside /api and /apis.
+func (a *apiServer) routes(leader *forwarder) map[string]http.Handler {
+	address := net.JoinHostPort(a.settings.AdvertiseAddress, strconv.Itoa(a.settings.SecurePort))
+	schemas := openapi.Handler(a.registry, openapi.Options{Version: minorVersion, Others: a.aggregator})
+	members := &membersHandler{a.member}
+	return map[string]http.Handler{
+		auth.OpenIDConfigPath: a.keys.accounts.ServeOpenIDConfig(func() string { return address }),
+		auth.JWKSPath:         a.keys.accounts.ServeJWKS(),
+		"/openapi/v2":         schemas, "/openapi/v3": schemas, "/openapi/v3/": schemas, // upstream lists all three
+		SettledPath: leader.atLeader(http.HandlerFunc(a.serveSettled)),
+		MembersPath: leader.whoeverKnows(members), MembersPath + "/": leader.atLeader(members),
+	}
+}
+
+// addAccessControl adds authentication, authorization and admission. All three read objects through the server.
+func (a *apiServer) addAccessControl(streams *stream.Handler) error {
+	reader := a.server.Reader()
+	authz, err := auth.NewAuthorizer(a.config.AuthorizationMode, a.store, reader)
+	if err != nil {
+		return wrongFlag("%v", err)
 	}
 	plugins, err := admission.Default(admission.Options{
-		Source: c.store, Enable: c.config.EnableAdmissionPlugins, Disable: c.config.DisableAdmissionPlugins,
-		Dynamic: dynamic.Config{Registry: c.registry, Network: streams, Reader: lateAPI{c}, Authorizer: lateAPI{c}, Types: lateAPI{c}.types},
+		Source: a.store, Enable: a.config.EnableAdmissionPlugins, Disable: a.config.DisableAdmissionPlugins,
+		Dynamic: dynamic.Config{
+			Registry: a.registry, Network: streams, Reader: reader, Authorizer: authz, Types: a.server.SchemaOf,
+		},
 	})
 	if err != nil {
 		return wrongFlag("--enable-admission-plugins, --disable-admission-plugins: %v", err)
 	}
-	signer, others, err := c.pki.TokenKeys()
-	if err != nil {
-		return err
+	a.keys.authn.Reader, a.keys.accounts.Reader, a.keys.accounts.Client = reader, reader, a.server.Client()
+	a.settings.Access = auth.Access{Authorizer: authz, Authenticator: a.keys.authn}
+	streams.Reader, streams.Authorizer = reader, authz
+	a.server.Guard(a.keys.authn, authz)
+	a.server.SetAdmission(plugins)
+	if a.mode == replicated {
+		a.peers.ServeOthers(http.HandlerFunc(a.forwarded))
 	}
-	if c.accounts, err = auth.NewServiceAccounts(signer, c.settings.Issuer, others...); err != nil {
-		return err
-	}
-	if len(c.config.APIAudiences) > 0 {
-		c.accounts.Audiences = c.config.APIAudiences
-	}
-	external := func() string {
-		return net.JoinHostPort(c.settings.AdvertiseAddress, strconv.Itoa(c.settings.SecurePort))
-	}
-	if c.config.AuditLogPath != "" && c.config.AuditPolicyFile != "" { // as upstream: both or nothing
-		if c.audit, err = api.OpenAudit(c.config.AuditLogPath, c.config.AuditPolicyFile, c.log); err != nil {
-			return err
-		}
-	}
-	schemas := openapi.Handler(c.registry, openapi.Options{Version: minorVersion, Others: c.others})
-	c.api, err = api.New(api.Config{
-		RequestTimeout: c.config.RequestTimeout, MaxInflight: c.config.MaxInflight, MaxMutatingInflight: c.config.MaxMutatingInflight,
-		PriorityAndFairness: c.config.PriorityAndFairness, Audit: c.audit, Served: c.config.Served, Overhear: c.config.Overhear,
-		Store: c.store, Views: c.views, Proposer: c.proposer, Registry: c.registry, Cluster: c.settings, Admission: plugins,
-		Impersonate: auth.NewImpersonator().Impersonate, Clock: c.clock.Now, Random: c.random, UID: c.uid, Logger: c.log,
-		Discovery: discovery.Handler(c.registry, c.settings, c.others), Connect: c.atLeader(streams), Elsewhere: c.others.Handler,
-		Fresh: c.freshFor(), Aside: c.aside, Types: openapi.TypeConverter,
-		Prefixes: map[string]http.Handler{
-			auth.OpenIDConfigPath: c.accounts.ServeOpenIDConfig(external), auth.JWKSPath: c.accounts.ServeJWKS(),
-			"/openapi/v2": schemas, "/openapi/v3": schemas, "/openapi/v3/": schemas, // upstream, too, lists all three
-			SettledPath: c.atLeader(http.HandlerFunc(c.serveSettled)), MembersPath: c.whoeverKnows(http.HandlerFunc(c.serveMembers)), MembersPath + "/": c.atLeader(http.HandlerFunc(c.serveMembers)),
-		},
-	})
-	if err != nil {
-		return err
-	}
-	if c.peers != nil {
-		c.peers.ServeOthers(http.HandlerFunc(c.forwarded))
-	}
-	streams.Reader = c.api.Reader()
-	return c.guard(streams)
+	return nil
 }
 
-// serviceNetwork leads to other API servers, but from the past: they would answer of today.
-func (c *Cluster) serviceNetwork(streams *stream.Handler) aggregation.Network {
-	if _, still := c.proposer.(past); still {
+// drain closes watches and gives other requests drainTimeout to finish. Only the first call waits.
+func (a *apiServer) drain() error {
+	if a.server.Stopping().Err() != nil {
 		return nil
 	}
-	return streams
-}
-
-// guard makes the door: who may come in, as whom, and to what.
-func (c *Cluster) guard(streams *stream.Handler) (err error) {
-	c.accounts.Reader, c.accounts.Client, c.accounts.Logger, c.accounts.Now = c.api.Reader(), c.api.Client(), c.log, c.clock.Now
-	var tokens authenticator.Token
-	if c.config.TokenAuthFile != "" {
-		if tokens, err = auth.ReadTokenFile(c.config.TokenAuthFile); err != nil {
-			return wrongFlag("--token-auth-file=%s: %v; give a file of lines token,user,uid", c.config.TokenAuthFile, err)
-		}
-	}
-	authn := &auth.Authenticator{
-		ClientCAs: c.pki.ClientCAs(), TokenFile: tokens, ServiceAccounts: c.accounts, Reader: c.api.Reader(),
-		Anonymous: c.config.AnonymousAuth, Now: c.clock.Now,
-	}
-	authn.BelieveFrontProxies(c.pki.ProxyCAs(), c.config.RequestHeaders)
-	if c.config.OIDC.IssuerURL != "" { // whose clock is the world's
-		if authn.OIDC, err = auth.NewOIDC(c.config.OIDC, time.Now); err != nil {
-			return err
-		}
-	}
-	authz, err := auth.NewAuthorizer(c.config.AuthorizationMode, c.store, c.api.Reader())
-	if err != nil {
-		return wrongFlag("%v", err)
-	}
-	c.settings.Access = auth.Access{Authorizer: authz, Authenticator: authn}
-	streams.Authorizer = authz
-	c.api.Guard(authn, authz)
+	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
+	defer cancel()
+	_ = a.server.Shutdown(ctx) // closing the listeners aborts the rest
 	return nil
 }
 
-// takeProposals listens for wishes of other processes, now that everything can answer them.
-func (c *Cluster) takeProposals(_, background context.Context) error {
-	c.work.Go(func() { c.api.TakeProposals(background) })
+// takeProposals applies the rows that other processes insert into the proposal table.
+func (a *apiServer) takeProposals(context.Context) error {
+	a.spawn(a.server.TakeProposals)
 	return nil
 }
 
-// bootstrap makes the objects that a cluster has before anybody asked for any.
-func (c *Cluster) bootstrap(ctx, _ context.Context) error {
-	if c.peers != nil {
-		return c.awaitCluster(ctx)
+func writeError(w http.ResponseWriter, r *http.Request, err error) {
+	wire.WriteStatus(w, r, rest.StatusOf(err))
+}
+
+// awaitQuorum returns when the members agree and the objects of a new cluster are there. One of them makes these.
+func (a *apiServer) awaitQuorum(ctx context.Context) error {
+	look := time.NewTicker(50 * time.Millisecond)
+	defer look.Stop()
+	said := time.Now().Add(3 * time.Second)
+	for {
+		if a.removed() {
+			return errRemoved
+		}
+		if term, leads := a.node.Leads(); leads {
+			err := a.ensureObjects(withTerm(ctx, term))
+			if err == nil || ctx.Err() != nil {
+				return err
+			}
+			a.log.Warn("the first objects of the cluster are not there yet", "error", err)
+		} else if a.node.Status().Leader != 0 {
+			short, cancel := context.WithTimeout(ctx, time.Second)
+			err := a.node.ReadIndex(short)
+			cancel()
+			if _, found, getErr := a.store.Get(ctx, "/registry/namespaces/default", 0); err == nil && getErr == nil && found {
+				return nil
+			}
+		}
+		if !said.IsZero() && time.Now().After(said) {
+			said = time.Time{}
+			if a.log.Enabled(ctx, slog.LevelError) { // else the terminal is a learner's
+				fmt.Fprintln(os.Stderr, "kuberow: waiting for a majority of the members")
+			}
+		}
+		select {
+		case <-look.C:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
 	}
-	return c.ensureObjects(ctx)
+}
+
+func (a *apiServer) ensureObjects(ctx context.Context) error {
+	return bootstrap.Ensure(ctx, bootstrap.Options{
+		Settings: bootstrap.Settings{Cluster: a.settings, HostName: a.hostName(), Now: a.clock.Now()},
+		Store:    a.store, Proposer: a.proposer, Registry: a.registry, UID: a.uid,
+	})
 }

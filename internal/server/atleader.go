@@ -26,27 +26,18 @@ import (
 // freshPatience is how long a read waits for a majority of the members.
 const freshPatience = 5 * time.Second
 
-// fresh returns when this member has what anybody was told before. It is nil for a server that is alone.
-func (c *Cluster) fresh() func(context.Context) error {
-	if c.peers == nil {
-		return nil
-	}
-	return func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, freshPatience)
-		defer cancel()
-		return c.node.ReadIndex(ctx)
-	}
-}
+// forwarder sends requests to the leader.
+type forwarder struct{ *member }
 
 // freshFor is fresh for a request. In a lab a leader believes in itself: it takes writes without asking whether somebody else leads, and so its log gets
 // what nobody will ever commit.
-func (c *Cluster) freshFor() func(*http.Request) error {
-	fresh := c.fresh()
+func (f *forwarder) freshFor() func(*http.Request) error {
+	fresh := f.fresh()
 	if fresh == nil {
 		return nil
 	}
 	return func(req *http.Request) error {
-		if c.config.Lab && req.Method != http.MethodGet && c.node.Leader() {
+		if f.config.Lab && req.Method != http.MethodGet && f.node.Leader() {
 			return nil
 		}
 		err := fresh(req.Context())
@@ -62,23 +53,23 @@ func (c *Cluster) freshFor() func(*http.Request) error {
 const userHeader = "Kuberow-User"
 
 // atLeader serves a request where the leader is.
-func (c *Cluster) atLeader(local http.Handler) http.Handler {
+func (f *forwarder) atLeader(local http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if c.peers == nil || c.node.Leader() {
+		if f.mode != replicated || f.node.Leader() {
 			local.ServeHTTP(w, r)
 			return
 		}
-		if err := c.forward(w, r); err != nil {
+		if err := f.forward(w, r); err != nil {
 			wire.WriteStatus(w, r, rest.StatusOf(err))
 		}
 	})
 }
 
 // whoeverKnows is atLeader for a question that this member answers, too, when there is nobody else to ask: then it says what it believes.
-func (c *Cluster) whoeverKnows(local http.Handler) http.Handler {
-	leader := c.atLeader(local)
+func (f *forwarder) whoeverKnows(local http.Handler) http.Handler {
+	leader := f.atLeader(local)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if c.peers != nil && r.Method == http.MethodGet && c.peers.URL(c.node.Status().Leader) == "" {
+		if f.mode == replicated && r.Method == http.MethodGet && f.peers.URL(f.node.Status().Leader) == "" {
 			local.ServeHTTP(w, r)
 			return
 		}
@@ -88,18 +79,18 @@ func (c *Cluster) whoeverKnows(local http.Handler) http.Handler {
 
 // aside is the leader while this member cannot write its file, as when its disk is full: it falls behind, and could not answer for what it proposes. Who
 // leads may take a moment to find out; when nobody does, the request is refused with what is wrong here.
-func (c *Cluster) aside() http.Handler {
-	if c.peers == nil || c.node.Status().HeldUp == nil {
+func (f *forwarder) aside() http.Handler {
+	if f.mode != replicated || f.node.Status().HeldUp == nil {
 		return nil
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		look, end := time.NewTicker(50*time.Millisecond), time.Now().Add(freshPatience)
 		defer look.Stop()
 		for {
-			s := c.node.Status()
+			s := f.node.Status()
 			err := s.HeldUp
-			if s.Leader != s.Member && c.peers.URL(s.Leader) != "" {
-				err = c.forward(w, r)
+			if s.Leader != s.Member && f.peers.URL(s.Leader) != "" {
+				err = f.forward(w, r)
 			} else if err != nil && time.Now().Before(end) && r.Context().Err() == nil {
 				<-look.C
 				continue
@@ -114,8 +105,8 @@ func (c *Cluster) aside() http.Handler {
 	})
 }
 
-func (c *Cluster) forward(w http.ResponseWriter, r *http.Request) error {
-	address, err := url.Parse(c.peers.URL(c.node.Status().Leader))
+func (f *forwarder) forward(w http.ResponseWriter, r *http.Request) error {
+	address, err := url.Parse(f.peers.URL(f.node.Status().Leader))
 	if err != nil || address.Host == "" || r.Header.Get(userHeader) != "" { // no second time: the leadership has just moved
 		return apierrors.NewServiceUnavailable("the members have no leader at the moment; try again")
 	}
@@ -137,7 +128,7 @@ func (c *Cluster) forward(w http.ResponseWriter, r *http.Request) error {
 			}
 			p.Out.Header.Set(userHeader, string(text))
 		},
-		Transport: c.peers.RoundTripper(), FlushInterval: -1,
+		Transport: f.peers.RoundTripper(), FlushInterval: -1,
 		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
 			wire.WriteStatus(w, r, apierrors.NewServiceUnavailable(fmt.Sprintf("the leader does not answer: %v", err)).Status())
 		},
@@ -146,12 +137,24 @@ func (c *Cluster) forward(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+// fresh returns when this member has what anybody was told before. It is nil for a server that is alone.
+func (m *member) fresh() func(context.Context) error {
+	if m.mode != replicated {
+		return nil
+	}
+	return func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, freshPatience)
+		defer cancel()
+		return m.node.ReadIndex(ctx)
+	}
+}
+
 // forwarded answers what another member sends.
-func (c *Cluster) forwarded(w http.ResponseWriter, r *http.Request) {
+func (a *apiServer) forwarded(w http.ResponseWriter, r *http.Request) {
 	who := &user.DefaultInfo{}
 	if err := json.Unmarshal([]byte(r.Header.Get(userHeader)), who); err != nil {
 		http.Error(w, "no user", http.StatusBadRequest)
 		return
 	}
-	c.api.As(who).ServeHTTP(w, r)
+	a.server.As(who).ServeHTTP(w, r)
 }

@@ -25,8 +25,11 @@ const (
 	busyStep     = 5 * time.Second
 )
 
-// setClock begins where the clock was, or where --clock says.
-func (c *Cluster) setClock(ctx, _ context.Context) error {
+// clockMover sets and advances the cluster's clock.
+type clockMover struct{ *member }
+
+// load begins where the clock was, or where --clock says.
+func (c *clockMover) load(ctx context.Context) error {
 	steps, err := c.store.ClockSteps(ctx)
 	if err != nil {
 		return err
@@ -62,35 +65,24 @@ func (c *Config) notBack(now time.Time) error {
 		c.Clock.Format(time.RFC3339), now.UTC().Format(time.RFC3339))
 }
 
-// moveClock carries out the moves that other processes ask for.
-func (c *Cluster) moveClock(_, background context.Context) error {
+// watch carries out the moves that other processes ask for.
+func (c *clockMover) watch(context.Context) error {
 	move := c.makeMoves
-	if c.peers != nil {
+	if c.mode == replicated {
 		move = c.agreeOnMoves
 	}
-	c.work.Go(func() {
-		tick := time.NewTicker(movesInterval)
-		defer tick.Stop()
-		for seen := (wishes{}); ; {
-			if now, err := c.wishes(background); err == nil && now != seen {
-				if err := move(background); err == nil {
-					seen = now
-				} else if background.Err() == nil {
-					c.log.Warn("the clock waits", "error", err)
-				}
-			}
-			select {
-			case <-background.Done():
-				return
-			case <-tick.C:
-			}
+	c.onChange(func(ctx context.Context) error {
+		err := move(ctx)
+		if err != nil && ctx.Err() == nil {
+			c.log.Warn("the clock waits", "error", err)
 		}
+		return err
 	})
 	return nil
 }
 
 // nextStep is how many seconds the clock can go on, of those that are left, when all that is due by now is done.
-func (c *Cluster) nextStep(ctx context.Context, runner *controllers.Runner, left int64) (seconds int64, err error) {
+func (c *clockMover) nextStep(ctx context.Context, runner *controllers.Runner, left int64) (seconds int64, err error) {
 	next, err := runner.Quiet(ctx, stepPatience)
 	if err != nil {
 		return 0, err
@@ -103,7 +95,7 @@ func (c *Cluster) nextStep(ctx context.Context, runner *controllers.Runner, left
 }
 
 // makeMoves moves the clock until no row asks for more.
-func (c *Cluster) makeMoves(ctx context.Context) error {
+func (c *clockMover) makeMoves(ctx context.Context) error {
 	for {
 		m, more, err := c.store.NextClockStep(ctx)
 		if err != nil || !more {

@@ -184,3 +184,4 @@ func (c *Config) serviceIP(n byte) string {
 
 func (c *Config) database() string   { return filepath.Join(c.DataDir, "cluster.db") }
 func (c *Config) kubeconfig() string { return filepath.Join(c.DataDir, "kubeconfig") }
+func (c *Config) pkiDir() string     { return filepath.Join(c.DataDir, "pki") }

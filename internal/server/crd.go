@@ -17,9 +17,9 @@ import (
 const viewRest = 20
 
 // serveCustom serves custom resources as long as their definitions live, and keeps a view of each for who reads the file.
-func (c *Cluster) serveCustom(ctx, background context.Context, network *stream.Handler) error {
+func (a *apiServer) serveCustom(ctx context.Context, network *stream.Handler) error {
 	changed := make(chan struct{}, 1)
-	err := crd.Follow(ctx, crd.Options{Store: c.store, Registry: c.registry, Logger: c.log, Converter: crd.Webhooks(network, dynamic.Clients(network)), Changed: func() {
+	err := crd.Follow(ctx, crd.Options{Store: a.store, Registry: a.registry, Logger: a.log, Converter: crd.Webhooks(network, dynamic.Clients(network)), Changed: func() {
 		select {
 		case changed <- struct{}{}:
 		default: // they will be looked at in any case
@@ -28,9 +28,9 @@ func (c *Cluster) serveCustom(ctx, background context.Context, network *stream.H
 	if err != nil {
 		return err
 	}
-	c.work.Go(func() {
+	a.spawn(func(background context.Context) {
 		select {
-		case <-c.views:
+		case <-a.views:
 		case <-background.Done():
 			return
 		}
@@ -41,7 +41,7 @@ func (c *Cluster) serveCustom(ctx, background context.Context, network *stream.H
 				return
 			}
 			start := time.Now()
-			c.installCustomViews(background)
+			a.installCustomViews(background)
 			select {
 			case <-time.After(viewRest * time.Since(start)):
 			case <-background.Done():
@@ -53,10 +53,10 @@ func (c *Cluster) serveCustom(ctx, background context.Context, network *stream.H
 }
 
 // installCustomViews makes a view of each custom resource that is served now. The API does not need them.
-func (c *Cluster) installCustomViews(ctx context.Context) {
-	err := c.store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error {
+func (a *apiServer) installCustomViews(ctx context.Context) {
+	err := a.store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error {
 		var printers []tables.Definition
-		for _, r := range c.registry.All() {
+		for _, r := range a.registry.All() {
 			if r.Custom {
 				printers = append(printers, *r.Versions[0].Printer)
 			}
@@ -65,6 +65,6 @@ func (c *Cluster) installCustomViews(ctx context.Context) {
 		return err
 	})
 	if err != nil && ctx.Err() == nil {
-		c.log.Warn("some custom resources have no view in cluster.db", "error", err)
+		a.log.Warn("some custom resources have no view in cluster.db", "error", err)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/rand"
 	clocktesting "k8s.io/utils/clock/testing"
+	"k8s.io/utils/lru"
 
 	"kuberow/api/auth/bootstrap"
 	"kuberow/controllers/kubelet"
@@ -35,34 +36,13 @@ type fixed struct {
 	machine *corev1.NodeSystemInfo
 }
 
-func startDeterministic(ctx context.Context, config Config) (*Cluster, error) {
-	return start(ctx, config,
-		(*Cluster).fix,
-		(*Cluster).openStore,
-		(*Cluster).stopClock,
-		(*Cluster).openKeys,
-		(*Cluster).startLog,
-		(*Cluster).bindPort,
-		(*Cluster).openAPI,
-		(*Cluster).bootstrap,
-		(*Cluster).chooseRuntime,
-		(*Cluster).installViews,
-		(*Cluster).startNodes,
-		(*Cluster).makeRunner,
-		(*Cluster).listSwitches,
-		(*Cluster).takeTurns, // the controllers have the first one
-		(*Cluster).openDoors,
-		(*Cluster).writeKubeconfig,
-	)
-}
-
-// fix replaces what would differ in the next run, or on the next machine.
-func (c *Cluster) fix(context.Context, context.Context) error {
-	d := &draws{seed: c.config.Deterministic}
+// seed replaces what would differ in the next run, or on the next machine.
+func (t *turns) seed(context.Context) error {
+	d := &draws{seed: t.config.Deterministic}
 	d.from(0)
-	c.random, c.uid = d.suffix, d.uid
-	c.turns = newTurns(c, d)
-	c.fixed = fixed{
+	t.random, t.uid = d.suffix, d.uid
+	t.draws, t.sessions = d, lru.New(1000)
+	t.fixed = fixed{
 		keys: d, until: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC), writes: 1, port: DefaultConfig().SecurePort,
 		machine: &corev1.NodeSystemInfo{
 			KernelVersion: "simulated", OSImage: "simulated", ContainerRuntimeVersion: "simulated://1.0", KubeletVersion: kubelet.Version,
@@ -72,36 +52,38 @@ func (c *Cluster) fix(context.Context, context.Context) error {
 	return nil
 }
 
-// stopClock begins where the clock stood, or where --clock says. Nobody waits for its timers: simulated pods and controllers that take
+// loadClock begins where the clock stood, or where --clock says. Nobody waits for its timers: simulated pods and controllers that take
 // turns say when they want to be asked again.
-func (c *Cluster) stopClock(ctx, _ context.Context) error {
+func (t *turns) loadClock(ctx context.Context) error {
 	now := firstDay
-	pinned, err := c.store.PinnedClock(ctx)
+	pinned, err := t.store.PinnedClock(ctx)
 	if err != nil {
 		return err
 	}
 	if pinned != 0 {
 		now = time.Unix(pinned, 0).UTC()
 	}
-	if !c.config.Clock.IsZero() {
-		if err := c.config.notBack(now); pinned != 0 && err != nil {
+	if !t.config.Clock.IsZero() {
+		if err := t.config.notBack(now); pinned != 0 && err != nil {
 			return err
 		}
-		now = c.config.Clock.UTC()
+		now = t.config.Clock.UTC()
 	}
-	c.turns.clock = clocktesting.NewFakeClock(now)
-	c.clock = c.turns.clock
-	return c.store.PinClock(ctx, now.Unix())
+	t.fake = clocktesting.NewFakeClock(now)
+	t.clock = t.fake
+	return t.store.PinClock(ctx, now.Unix())
 }
 
-// takeTurns lets the cluster come to rest, and from then on does what other processes wish.
-func (c *Cluster) takeTurns(ctx, background context.Context) error {
-	c.turns.ctx = background
-	if err := bootstrap.Reconcile(ctx, c.registry, c.api.Reader(), c.api.Client()); err != nil {
+// start runs the controllers until they are idle, then polls for writes from other processes.
+func (t *turns) start(ctx context.Context) error {
+	if err := bootstrap.Reconcile(ctx, t.api.registry, t.api.server.Reader(), t.api.server.Client()); err != nil {
 		return err
 	}
-	c.turns.pass(time.Second)
-	c.work.Go(c.turns.listen)
+	var cancel context.CancelFunc
+	t.ctx, cancel = context.WithCancel(context.WithoutCancel(ctx))
+	t.pass(time.Second)
+	t.spawn(func(context.Context) { t.listen() })
+	t.onStop(func() error { cancel(); return nil })
 	return nil
 }
 
@@ -112,17 +94,6 @@ func (c *Config) seededID() int64 {
 	}
 	sum := sha256.Sum256([]byte(c.Deterministic))
 	return int64(binary.BigEndian.Uint64(sum[:])>>1) &^ 1
-}
-
-// sameSeed refuses to go on with a cluster that began in another way: its time would make a leap.
-func (c *Cluster) sameSeed(ctx context.Context) error {
-	id, err := c.store.ClusterID(ctx)
-	if want := c.config.seededID(); err != nil || id == want || want == 0 && id%2 != 0 {
-		return err
-	} else if want != 0 {
-		return wrongFlag("--deterministic=%s: the cluster in %s did not begin with this seed; choose another --data-dir", c.config.Deterministic, c.config.DataDir)
-	}
-	return wrongFlag("the cluster in %s began with --deterministic: start it with the same seed, or go on from it in a real run with kuberow fork", c.config.DataDir)
 }
 
 // draws is the lot. What it gives follows from the seed and from the revision at which a turn began: so a request that writes nothing
@@ -149,4 +120,15 @@ func (d *draws) suffix(n int) string {
 func (d *draws) uid() types.UID {
 	id, _ := uuid.NewRandomFromReader(d)
 	return types.UID(id.String())
+}
+
+// sameSeed refuses to go on with a cluster that began in another way: its time would make a leap.
+func (d *database) sameSeed(ctx context.Context) error {
+	id, err := d.store.ClusterID(ctx)
+	if want := d.config.seededID(); err != nil || id == want || want == 0 && id%2 != 0 {
+		return err
+	} else if want != 0 {
+		return wrongFlag("--deterministic=%s: the cluster in %s did not begin with this seed; choose another --data-dir", d.config.Deterministic, d.config.DataDir)
+	}
+	return wrongFlag("the cluster in %s began with --deterministic: start it with the same seed, or go on from it in a real run with kuberow fork", d.config.DataDir)
 }

@@ -1,14 +1,9 @@
-// Package server is a whole kuberow in one process: all the wiring between
-// the store, the log, the API, the controllers and the pods' runtime, and
-// nothing else. The command, the tests and the lessons start it.
+// Package server runs a cluster in one process. It connects the store, the Raft log, the API server, the
+// controllers and the pod runtime, and it runs the standalone etcd server (etcd.go).
 //
-// Shape: Start is a list in the order of dependency; each step may use those
-// above it, and Stop undoes them from the bottom up. Nothing else in the module
-// knows more than its neighbours.
+// Begin with start.go, which lists the components in start order. Each component registers its own cleanup, and
+// Stop runs the cleanups in reverse (lifecycle.go).
 //
-// Hardest part: being ready in 150 ms. What a first request does not need
-// (the controllers' first pass, finding a Docker engine, OpenAPI, the schemas of
-// server-side apply) begins after the listener does.
-//
-// What can be lost: what was not acknowledged when the process died.
+// Docker is detected before requests are served. The SQL views and the controllers start after the kubeconfig is
+// written, except in deterministic mode. OpenAPI documents are built on first use.
 package server

@@ -36,16 +36,16 @@ func (a address) loopback() bool {
 	return err == nil && (host == "localhost" || ip != nil && ip.IsLoopback())
 }
 
-// etcdDoors are servers at the URLs of a flag, one for plain connections and one for TLS.
-type etcdDoors struct {
+// etcdListeners are servers at the URLs of a flag, one for plain connections and one for TLS.
+type etcdListeners struct {
 	urls    []string // with the ports that were free
 	servers []*etcd.Server
 	failed  chan error
 }
 
 // openEtcd listens, and answers from then on. config is for https.
-func openEtcd(ctx context.Context, urls []string, o etcd.Options, config *tls.Config) (d *etcdDoors, err error) {
-	d = &etcdDoors{failed: make(chan error, len(urls))}
+func openEtcd(ctx context.Context, urls []string, o etcd.Options, config *tls.Config) (d *etcdListeners, err error) {
+	d = &etcdListeners{failed: make(chan error, len(urls))}
 	var listeners []net.Listener
 	defer func() {
 		if err != nil {
@@ -101,16 +101,16 @@ func openEtcd(ctx context.Context, urls []string, o etcd.Options, config *tls.Co
 	return d, nil
 }
 
-func (d *etcdDoors) stop() {
+func (d *etcdListeners) stop() {
 	for _, s := range d.servers {
 		s.Stop()
 	}
 }
 
-// openEtcdDoor opens it beside the API server. Whoever comes in there may read all Secrets and write what no admission has seen, so that
+// serveEtcd opens it beside the API server. Whoever comes in there may read all Secrets and write what no admission has seen, so that
 // a certificate must be a cluster administrator's, and a port without TLS is for this machine only.
-func (c *Cluster) openEtcdDoor(ctx, _ context.Context) error {
-	urls := c.config.ListenClientURLs
+func (l *listeners) serveEtcd(ctx context.Context) error {
+	urls := l.config.ListenClientURLs
 	if len(urls) == 0 {
 		return nil
 	}
@@ -121,7 +121,7 @@ func (c *Cluster) openEtcdDoor(ctx, _ context.Context) error {
 			return wrongFlag("--listen-client-urls=%s: without TLS it must be an address of loopback; give https://", text)
 		}
 	}
-	config := c.pki.TLSConfig()
+	config := l.keys.pki.TLSConfig()
 	config.ClientAuth = tls.RequireAndVerifyClientCert
 	config.VerifyConnection = func(s tls.ConnectionState) error {
 		if len(s.PeerCertificates) == 0 || !slices.Contains(s.PeerCertificates[0].Subject.Organization, "system:masters") {
@@ -130,6 +130,7 @@ func (c *Cluster) openEtcdDoor(ctx, _ context.Context) error {
 		return nil
 	}
 	var err error
-	c.doors.etcd, err = openEtcd(ctx, urls, etcd.Options{Store: c.store, Log: c.node, Clock: c.clock.Now, Logger: c.log, Settle: c.fresh(), Name: c.config.Name}, config)
+	l.etcd, err = openEtcd(ctx, urls, etcd.Options{Store: l.store, Log: l.node, Clock: l.clock.Now, Logger: l.log, Settle: l.fresh(), Name: l.config.Name}, config)
+	l.onStop(func() error { l.etcd.stop(); return nil })
 	return err
 }

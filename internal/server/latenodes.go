@@ -13,13 +13,13 @@ import (
 
 // lateNodes are the nodes as soon as there are any: the API is built before
 // the kubelet is, and answers that it is early until then.
-type lateNodes struct{ c *Cluster }
+type lateNodes struct{ *member }
 
 func (l lateNodes) nodes() (stream.Nodes, error) {
-	if l.c.node == nil {
+	if l.mode == historical {
 		return nil, apierrors.NewServiceUnavailable("this is the past, where no container runs; ask the running cluster")
 	}
-	k := l.c.kubelet.Load()
+	k := l.kubelet.Load()
 	if k == nil {
 		return nil, apierrors.NewServiceUnavailable("the nodes are starting; try again in a moment")
 	}

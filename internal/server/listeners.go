@@ -1,29 +1,29 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"log"
+	"log/slog"
 	"net"
 	"net/http"
 	"strconv"
 	"time"
 
-	"kuberow/api"
-	"kuberow/api/auth"
+	"kuberow/docker"
 )
 
-// doors are the listeners.
-type doors struct {
-	secure   *http.Server
-	insecure *http.Server
-	listener net.Listener // of the secure one, from bindPort to openDoors
-	port     int          // of the secure one
-	toPods   bool         // it is open at the pods' gateway, too: from the first time that this member led
-	etcd     *etcdDoors   // nil for none
+// listeners serves the Kubernetes and etcd APIs.
+type listeners struct {
+	*member
+	api   *apiServer
+	turns *turns
+
+	secure, insecure net.Listener
+	https            *http.Server
+	toPods           bool           // https also listens on the pod network's gateway
+	etcd             *etcdListeners // nil without --listen-client-urls
 }
 
 // Bounds of a connection: a client that sends its header slowly, or nothing, is let go.
@@ -35,44 +35,54 @@ const (
 	drainTimeout  = 5 * time.Second  // at shutdown, for requests under way
 )
 
-// bindPort takes the port, so that the Service kubernetes can name it. Nobody
-// is answered before openDoors.
-func (c *Cluster) bindPort(ctx, _ context.Context) (err error) {
-	c.doors.listener, err = listen(ctx, c.config.BindAddress, c.config.SecurePort, "--secure-port")
-	if err != nil {
+// bind reserves the ports. Connections wait until serveAPI.
+func (l *listeners) bind(ctx context.Context) (err error) {
+	l.onStop(func() error { closeAll(l.secure, l.insecure); return nil })
+	if l.secure, err = listen(ctx, l.config.BindAddress, l.config.SecurePort, "--secure-port"); err != nil {
 		return err
 	}
-	c.doors.port = c.doors.listener.Addr().(*net.TCPAddr).Port
-	c.settings.SecurePort = cmp.Or(c.fixed.port, c.doors.port)
+	l.port = l.secure.Addr().(*net.TCPAddr).Port
+	if l.config.InsecurePort >= 0 {
+		l.insecure, err = listen(ctx, "127.0.0.1", l.config.InsecurePort, "--insecure-port")
+	}
+	return err
+}
+
+// closeAll closes listeners that may be nil or already closed.
+func closeAll(all ...net.Listener) {
+	for _, l := range all {
+		if l != nil {
+			l.Close()
+		}
+	}
+}
+
+func (l *listeners) serveAPI(context.Context) error {
+	l.https = l.newServer(l.api.server)
+	l.https.TLSConfig = l.keys.pki.TLSConfig()
+	go l.serve(l.https, tls.NewListener(l.secure, l.https.TLSConfig))
+	if l.insecure != nil {
+		go l.serve(l.newServer(l.api.server.LocalAdmin()), l.insecure)
+	}
+	l.onStop(l.api.drain)
+	l.api.server.SetReady()
 	return nil
 }
 
-// openDoors answers.
-func (c *Cluster) openDoors(ctx, background context.Context) error {
-	c.doors.secure = &http.Server{
-		Handler: c.turns.inTurn(c.api), TLSConfig: c.pki.TLSConfig(), ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout,
+func (l *listeners) newServer(handler http.Handler) *http.Server {
+	server := &http.Server{
+		Handler: l.turns.inTurn(handler), ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout,
 		HTTP2:    &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout},
-		ErrorLog: log.New(quiet{c}, "", 0),
+		ErrorLog: slog.NewLogLogger(l.log.Handler(), slog.LevelDebug),
 	}
-	c.serve(c.doors.secure, tls.NewListener(c.doors.listener, c.doors.secure.TLSConfig))
-	if c.config.InsecurePort >= 0 {
-		listener, err := listen(ctx, "127.0.0.1", c.config.InsecurePort, "--insecure-port")
-		if err != nil {
-			return err
-		}
-		c.doors.insecure = &http.Server{Handler: c.turns.inTurn(c.api.LocalAdmin()), ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout, ErrorLog: log.New(quiet{c}, "", 0)}
-		c.serve(c.doors.insecure, listener)
-	}
-	c.api.SetReady()
-	return nil
+	l.onStop(func() error { server.Close(); return nil })
+	return server
 }
 
-func (c *Cluster) serve(server *http.Server, listener net.Listener) {
-	c.work.Go(func() {
-		if err := server.Serve(listener); err != nil && !errors.Is(err, http.ErrServerClosed) {
-			c.fail("the API server stopped listening", err)
-		}
-	})
+func (l *listeners) serve(server *http.Server, listener net.Listener) {
+	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+		l.fail("the API server stopped listening", err)
+	}
 }
 
 // listen says what to do when the port is taken.
@@ -87,21 +97,21 @@ func listen(ctx context.Context, address string, port int, flag string) (net.Lis
 
 // openToPods also listens at the gateway of the pods' network, once it is
 // there: pods cannot reach the loopback of the host.
-func (d *doors) openToPods(ctx context.Context, c *Cluster) {
+func (l *listeners) openToPods(ctx context.Context, engine *docker.Runtime) {
 	const retry = 2 * time.Second
-	for said := false; !d.toPods; {
-		err := c.docker.EnsureNetwork(ctx)
+	for said := false; !l.toPods; {
+		err := engine.EnsureNetwork(ctx)
 		if err == nil {
 			var listener net.Listener
-			if listener, err = listen(ctx, c.config.ClusterGateway, d.port, "--secure-port"); err == nil {
-				c.serve(d.secure, tls.NewListener(listener, d.secure.TLSConfig))
-				d.toPods = true
+			if listener, err = listen(ctx, l.config.ClusterGateway, l.port, "--secure-port"); err == nil {
+				go l.serve(l.https, tls.NewListener(listener, l.https.TLSConfig))
+				l.toPods = true
 				return
 			}
 		}
 		if !said {
 			said = true
-			c.log.Warn("pods cannot reach the API server yet", "error", err)
+			l.log.Warn("pods cannot reach the API server yet", "error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -109,47 +119,4 @@ func (d *doors) openToPods(ctx context.Context, c *Cluster) {
 		case <-time.After(retry):
 		}
 	}
-}
-
-// close ends watches, waits a moment for other requests, and shuts.
-func (d *doors) close(server *api.Server) {
-	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
-	defer cancel()
-	if server != nil {
-		server.Shutdown(ctx)
-	}
-	if d.secure == nil && d.listener != nil {
-		d.listener.Close()
-	}
-	for _, s := range []*http.Server{d.secure, d.insecure} {
-		if s != nil {
-			s.Close()
-		}
-	}
-	if d.etcd != nil {
-		d.etcd.stop()
-	}
-}
-
-// writeKubeconfig comes after the doors are open: whoever finds the file can use it.
-func (c *Cluster) writeKubeconfig(context.Context, context.Context) error {
-	host := c.config.BindAddress
-	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
-		host = "127.0.0.1"
-	}
-	url := "https://" + net.JoinHostPort(host, strconv.Itoa(c.doors.port))
-	err := auth.WriteKubeconfig(c.config.kubeconfig(), url, c.pki.ServerCA(), c.pki.Admin)
-	if err == nil && c.config.Usable != nil {
-		c.config.Usable(c)
-	}
-	return err
-}
-
-// quiet passes net/http's complaints about clients on as debug lines.
-type quiet struct{ c *Cluster }
-
-// Write implements io.Writer.
-func (q quiet) Write(p []byte) (int, error) {
-	q.c.log.Debug("http", "said", string(p))
-	return len(p), nil
 }

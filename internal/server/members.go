@@ -7,16 +7,18 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
-	"kuberow/api/auth/bootstrap"
+	"kuberow/api/rest"
+	"kuberow/controllers"
+	"kuberow/controllers/kubelet"
 	"kuberow/internal/datadir"
 	"kuberow/raftlog"
 	"kuberow/raftlog/peer"
@@ -96,30 +98,81 @@ func (c *Config) clusterID() int64 {
 	return int64(binary.BigEndian.Uint64(sum[:])>>1) | 1
 }
 
-// meetMembers makes an empty directory that of one of several members, when the flags say so.
-func (c *Cluster) meetMembers(ctx, _ context.Context) error {
-	m := &c.config.Membership
+// member is this server's Raft membership.
+type member struct {
+	*shared
+	keys     *credentials
+	node     *raftlog.Node  // unset in historical mode
+	moment   datadir.Moment // set in historical mode
+	proposer rest.Proposer
+
+	// Set in replicated mode.
+	peers     *peer.Transport
+	id        uint64
+	advertise string
+
+	// Set while this member leads.
+	kubelet atomic.Pointer[kubelet.Kubelet]
+	runner  atomic.Pointer[controllers.Runner]
+}
+
+func (m *member) startRaft(ctx context.Context) (err error) {
+	o := raftlog.Options{
+		Logger: m.log, Clock: m.clock, RetainRevisions: m.config.RetainRevisions, NoCheckQuorum: m.config.Lab,
+	}
+	switch m.mode {
+	case deterministic: // housekeeping is part of each turn
+		o.HouseInterval, o.Asleep = -1, func() time.Duration { return 0 }
+	case replicated:
+		o.Transport = m.peers
+	}
+	if m.node, err = raftlog.Start(context.WithoutCancel(ctx), m.store, o); err != nil {
+		return err
+	}
+	m.onStop(m.node.Stop)
+	m.proposer = m.node
+	if m.mode == replicated {
+		m.proposer = termed{m.node}
+		m.peers.Serve(m.node)
+		m.onStop(m.transferLeadership)
+		m.spawn(m.tellAddress)
+	}
+	return nil
+}
+
+// transferLeadership spares the other members an election timeout. It waits only briefly: they may be stopping too.
+func (m *member) transferLeadership() error {
+	m.node.HandOver()
+	for i := 0; i < 20 && m.node.Leader() && len(m.node.Status().Voters) > 1; i++ {
+		time.Sleep(10 * time.Millisecond)
+	}
+	return nil
+}
+
+// initialize makes an empty directory that of one of several members, when the flags say so.
+func (m *member) initialize(ctx context.Context) error {
+	flags := &m.config.Membership
 	switch {
-	case c.store.Applied() != 0:
+	case m.store.Applied() != 0:
 		return nil // it is one already, or alone
-	case m.Join != "":
-		return c.join(ctx)
-	case m.InitialCluster == "":
+	case flags.Join != "":
+		return m.join(ctx)
+	case flags.InitialCluster == "":
 		return nil
-	case m.InitialClusterState == "existing":
+	case flags.InitialClusterState == "existing":
 		return wrongFlag("--initial-cluster-state=existing: a new member needs the token that `kuberow member add` prints; give it with --join")
 	}
-	founders, err := m.founders()
+	founders, err := flags.founders()
 	if err != nil {
 		return err
 	}
 	for _, name := range datadir.SharedKeys {
-		if _, err := os.Stat(filepath.Join(c.config.DataDir, "pki", name)); err != nil && len(founders) > 1 {
+		if _, err := os.Stat(filepath.Join(m.config.DataDir, "pki", name)); err != nil && len(founders) > 1 {
 			return fmt.Errorf("found cluster: all members need the same %s, and there is none in %s: copy those of one member to all; "+
-				"or start one alone, and let the others --join", strings.Join(datadir.SharedKeys, ", "), filepath.Join(c.config.DataDir, "pki"))
+				"or start one alone, and let the others --join", strings.Join(datadir.SharedKeys, ", "), m.config.pkiDir())
 		}
 	}
-	return m.found(ctx, c.store)
+	return flags.found(ctx, m.store)
 }
 
 // found makes a new store that of one of the founders.
@@ -133,13 +186,13 @@ func (m *Membership) found(ctx context.Context, s *sqlstore.Store) error {
 }
 
 // join gets the keys and a copy of the file from the member that the token names.
-func (c *Cluster) join(ctx context.Context) error {
-	w, err := peer.Join(ctx, c.config.Membership.Join)
+func (m *member) join(ctx context.Context) error {
+	w, err := peer.Join(ctx, m.config.Membership.Join)
 	if err != nil {
 		return err
 	}
 	defer w.Close()
-	dir := filepath.Join(c.config.DataDir, "pki")
+	dir := m.config.pkiDir()
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("join cluster: %w", err)
 	}
@@ -148,36 +201,29 @@ func (c *Cluster) join(ctx context.Context) error {
 			return fmt.Errorf("join cluster: %w", err)
 		}
 	}
-	return raftlog.Join(ctx, c.store, w.Member, w.Snapshot)
-}
-
-// peers are this member's way to the others; nil when it listens for none.
-type peers struct {
-	*peer.Transport
-	member    uint64
-	advertise string
+	return raftlog.Join(ctx, m.store, w.Member, w.Snapshot)
 }
 
 // openPeers listens for other members when there are any, or when the flags say that there may be.
-func (c *Cluster) openPeers(ctx context.Context) error {
+func (m *member) openPeers(ctx context.Context) error {
 	var id uint64
-	if err := c.store.Reader().GetContext(ctx, &id, `SELECT member_id FROM raft_state`); err != nil {
+	if err := m.store.Reader().GetContext(ctx, &id, `SELECT member_id FROM raft_state`); err != nil {
 		return fmt.Errorf("read member id: %w", err)
 	}
-	all, err := c.store.Members(ctx)
+	all, err := m.store.Members(ctx)
 	if err != nil {
 		return err
 	}
-	m, known := &c.config.Membership, ""
-	if m.Join != "" && !peer.Invites(m.Join, c.pki.CA.Cert) { // who starts a member again may give the token again
-		return fmt.Errorf("join cluster: there is another cluster in %s; choose another --data-dir", c.config.DataDir)
+	flags, known := &m.config.Membership, ""
+	if flags.Join != "" && !peer.Invites(flags.Join, m.keys.pki.CA.Cert) { // who starts a member again may give the token again
+		return fmt.Errorf("join cluster: there is another cluster in %s; choose another --data-dir", m.config.DataDir)
 	}
-	if i := slices.IndexFunc(all, func(m sqlstore.Member) bool { return m.ID == id }); i >= 0 {
+	if i := slices.IndexFunc(all, func(row sqlstore.Member) bool { return row.ID == id }); i >= 0 {
 		known = all[i].PeerURL
 	} else { // it has no others, and would wait for them
 		return errRemoved
 	}
-	listenAt := cmp.Or(m.ListenPeerURL, known)
+	listenAt := cmp.Or(flags.ListenPeerURL, known)
 	if listenAt == "" {
 		return nil
 	}
@@ -185,27 +231,27 @@ func (c *Cluster) openPeers(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("listen for members on %s: %w", listenAt, err)
 	}
-	cluster, err := c.store.ClusterID(ctx)
+	cluster, err := m.store.ClusterID(ctx)
 	if err != nil {
 		return err
 	}
-	self := peer.Identity{Cluster: cluster, Member: id, CA: c.pki.CA.Cert, Key: c.pki.CA.Key}
-	if m.ForceNewCluster {
-		if err := c.forceNewCluster(ctx, self, all); err != nil {
+	self := peer.Identity{Cluster: cluster, Member: id, CA: m.keys.pki.CA.Cert, Key: m.keys.pki.CA.Key}
+	if flags.ForceNewCluster {
+		if err := m.forceNewCluster(ctx, self, all); err != nil {
 			return err
 		}
 	}
-	advertise := m.AdvertisePeerURL
+	advertise := flags.AdvertisePeerURL
 	if ip := net.ParseIP(u.Hostname()); advertise == "" && ip != nil && ip.IsUnspecified() { // where it listens, but nobody reaches it
 		if advertise = known; advertise == "" {
-			return wrongFlag("--listen-peer-urls=%s: say with --initial-advertise-peer-urls https://ADDRESS:PORT where the other members reach this one", m.ListenPeerURL)
+			return wrongFlag("--listen-peer-urls=%s: say with --initial-advertise-peer-urls https://ADDRESS:PORT where the other members reach this one", flags.ListenPeerURL)
 		}
 	}
-	transport, err := peer.New(self, c.sharedKeys, c.log)
+	transport, err := peer.New(self, m.sharedKeys, m.log)
 	if err != nil {
 		return err
 	}
-	listener := m.PeerListener
+	listener := flags.PeerListener
 	if listener == nil {
 		if listener, err = openAt(ctx, u.Host); err != nil {
 			return fmt.Errorf("listen for members on %s: %w; choose another address with --listen-peer-urls", u.Host, err)
@@ -213,28 +259,29 @@ func (c *Cluster) openPeers(ctx context.Context) error {
 	}
 	u.Host = net.JoinHostPort(u.Hostname(), fmt.Sprint(listener.Addr().(*net.TCPAddr).Port)) // port 0 is any free one
 	transport.Listen(listener)
-	c.peers = &peers{Transport: transport, member: id, advertise: cmp.Or(advertise, u.String())}
+	m.mode, m.peers, m.id, m.advertise = replicated, transport, id, cmp.Or(advertise, u.String())
+	m.onStop(func() error { transport.Close(); return nil })
 	return nil
 }
 
 // forceNewCluster removes all other members. One that answers would go on without this one, and there would be two clusters.
-func (c *Cluster) forceNewCluster(ctx context.Context, self peer.Identity, all []sqlstore.Member) error {
-	for _, m := range all {
-		if m.ID != self.Member && m.PeerURL != "" && self.Reaches(ctx, m.PeerURL) {
-			return fmt.Errorf("member %s answers at %s: leave out --force-new-cluster while a majority can be had; if it cannot, stop that member for ever first", m.Name, m.PeerURL)
+func (m *member) forceNewCluster(ctx context.Context, self peer.Identity, all []sqlstore.Member) error {
+	for _, other := range all {
+		if other.ID != self.Member && other.PeerURL != "" && self.Reaches(ctx, other.PeerURL) {
+			return fmt.Errorf("member %s answers at %s: leave out --force-new-cluster while a majority can be had; if it cannot, stop that member for ever first", other.Name, other.PeerURL)
 		}
 	}
-	return raftlog.ForceNewCluster(ctx, c.store)
+	return raftlog.ForceNewCluster(ctx, m.store)
 }
 
 // tellAddress has raft_member say where this member listens, if that is new.
-func (c *Cluster) tellAddress(ctx context.Context) {
+func (m *member) tellAddress(ctx context.Context) {
 	for ctx.Err() == nil {
-		err := c.node.MoveMember(ctx, c.peers.member, c.config.Membership.Name, c.peers.advertise)
+		err := m.node.MoveMember(ctx, m.id, m.config.Membership.Name, m.advertise)
 		if err == nil {
 			return
 		}
-		c.log.Debug("the members do not know this one's address yet", "error", err)
+		m.log.Debug("the members do not know this one's address yet", "error", err)
 		select {
 		case <-time.After(time.Second):
 		case <-ctx.Done():
@@ -243,10 +290,10 @@ func (c *Cluster) tellAddress(ctx context.Context) {
 }
 
 // sharedKeys reads what a new member needs.
-func (c *Cluster) sharedKeys() (map[string][]byte, error) {
+func (m *member) sharedKeys() (map[string][]byte, error) {
 	keys := map[string][]byte{}
 	for _, name := range datadir.SharedKeys {
-		data, err := os.ReadFile(filepath.Join(c.config.DataDir, "pki", name))
+		data, err := os.ReadFile(filepath.Join(m.config.DataDir, "pki", name))
 		if err != nil {
 			return nil, fmt.Errorf("read the cluster's keys: %w", err)
 		}
@@ -259,53 +306,9 @@ func (c *Cluster) sharedKeys() (map[string][]byte, error) {
 var errRemoved = errors.New("this member was removed from the cluster: delete its directory; kuberow member add makes a new one")
 
 // removed says that this member belongs to the cluster no more, as far as it knows or has been told.
-func (c *Cluster) removed() bool {
-	s := c.node.Status()
-	return s.Removed() || c.peers != nil && c.peers.Removed()
-}
-
-// awaitCluster returns when the members agree and the objects of a new cluster are there. One of them makes these.
-func (c *Cluster) awaitCluster(ctx context.Context) error {
-	look := time.NewTicker(50 * time.Millisecond)
-	defer look.Stop()
-	said := time.Now().Add(3 * time.Second)
-	for {
-		if c.removed() {
-			return errRemoved
-		}
-		if term, leads := c.node.Leads(); leads {
-			err := c.ensureObjects(withTerm(ctx, term))
-			if err == nil || ctx.Err() != nil {
-				return err
-			}
-			c.log.Warn("the first objects of the cluster are not there yet", "error", err)
-		} else if c.node.Status().Leader != 0 {
-			short, cancel := context.WithTimeout(ctx, time.Second)
-			err := c.node.ReadIndex(short)
-			cancel()
-			if _, found, getErr := c.store.Get(ctx, "/registry/namespaces/default", 0); err == nil && getErr == nil && found {
-				return nil
-			}
-		}
-		if !said.IsZero() && time.Now().After(said) {
-			said = time.Time{}
-			if c.log.Enabled(ctx, slog.LevelError) { // else the terminal is a learner's
-				fmt.Fprintln(os.Stderr, "kuberow: waiting for a majority of the members")
-			}
-		}
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-}
-
-func (c *Cluster) ensureObjects(ctx context.Context) error {
-	return bootstrap.Ensure(ctx, bootstrap.Options{
-		Settings: bootstrap.Settings{Cluster: c.settings, HostName: c.hostName(), Now: c.clock.Now()},
-		Store:    c.store, Proposer: c.proposer, Registry: c.registry, UID: c.uid,
-	})
+func (m *member) removed() bool {
+	s := m.node.Status()
+	return s.Removed() || m.mode == replicated && m.peers.Removed()
 }
 
 // termKey is for the term of the leader that writes in a context.
@@ -323,72 +326,4 @@ type termed struct{ *raftlog.Node }
 func (t termed) Propose(ctx context.Context, cmd *sqlstore.Command) (*sqlstore.Result, error) {
 	cmd.Term, _ = ctx.Value(termKey{}).(uint64)
 	return t.Node.Propose(ctx, cmd)
-}
-
-// lead has the kubelet and the controllers work: from now on when nobody else can lead, else whenever this member does.
-func (c *Cluster) lead(ctx, background context.Context) error {
-	if c.peers == nil {
-		return c.reign(ctx, background)
-	}
-	c.work.Go(func() {
-		look := time.NewTicker(100 * time.Millisecond)
-		defer look.Stop()
-		for background.Err() == nil {
-			if c.removed() {
-				c.fail("this server ends", errRemoved)
-				return
-			}
-			if term, leads := c.node.Leads(); leads {
-				if err := c.leadFor(withTerm(background, term), term, look.C); err != nil && background.Err() == nil {
-					c.log.Error("this member leads, but its controllers do not work", "error", err)
-				}
-			}
-			select {
-			case <-look.C:
-			case <-background.Done():
-			}
-		}
-	})
-	return nil
-}
-
-// leadFor is one reign. When it is over, nothing of it is left running; containers are, and the next leader adopts them.
-func (c *Cluster) leadFor(ctx context.Context, term uint64, look <-chan time.Time) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer func() {
-		cancel()
-		c.reigning.Wait()
-		if k := c.kubelet.Swap(nil); k != nil {
-			k.Stop()
-		}
-		c.runner.Store(nil)
-	}()
-	if err := errors.Join(c.ensureObjects(ctx), c.freshRuntime(), c.reign(ctx, ctx)); err != nil {
-		return err
-	}
-	for ctx.Err() == nil {
-		if now, leads := c.node.Leads(); !leads || now != term {
-			return nil
-		}
-		select {
-		case <-look:
-		case <-ctx.Done():
-		}
-	}
-	return nil
-}
-
-// reign starts what a leader does.
-func (c *Cluster) reign(ctx, background context.Context) error {
-	for _, step := range []step{
-		(*Cluster).startNodes,   // the kubelet, adopting what runs
-		(*Cluster).makeRunner,   // the controllers
-		(*Cluster).listSwitches, // which of them run
-		(*Cluster).startRunner,  // they work from here on
-	} {
-		if err := step(c, ctx, background); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -35,11 +35,11 @@ func (c *Cluster) invite(t *testing.T, name string) (id uint64, m Membership) {
 	}
 	t.Cleanup(func() { l.Close() })
 	at := "https://" + l.Addr().String()
-	id, err = c.node.AddMember(t.Context(), name, at)
+	id, err = c.member.node.AddMember(t.Context(), name, at)
 	if err != nil {
 		t.Fatal(err)
 	}
-	token, err := c.peers.Invite(t.Context(), id, c.peers.advertise)
+	token, err := c.member.peers.Invite(t.Context(), id, c.member.advertise)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +55,7 @@ func TestARemovedMemberSaysSo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := c.node.RemoveMember(t.Context(), id); err != nil {
+	if err := c.member.node.RemoveMember(t.Context(), id); err != nil {
 		t.Error(err)
 	}
 	<-second.Failed()
@@ -100,10 +100,10 @@ func TestAMemberKeepsItsAddress(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if c.peers.advertise != at {
-			t.Errorf("started with %q it is reached at %s, want %s", advertised, c.peers.advertise, at)
+		if c.member.advertise != at {
+			t.Errorf("started with %q it is reached at %s, want %s", advertised, c.member.advertise, at)
 		}
-		if err := c.node.MoveMember(t.Context(), c.peers.member, "", c.peers.advertise); err != nil { // as it does itself, some time
+		if err := c.member.node.MoveMember(t.Context(), c.member.id, "", c.member.advertise); err != nil { // as it does itself, some time
 			t.Error(err)
 		}
 		c.Stop()

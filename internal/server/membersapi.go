@@ -42,8 +42,11 @@ type MemberInvited struct {
 	Token string `json:"token"`
 }
 
-func (c *Cluster) serveMembers(w http.ResponseWriter, r *http.Request) {
-	answer, err := c.members(r)
+// membersHandler serves MembersPath.
+type membersHandler struct{ *member }
+
+func (h *membersHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	answer, err := h.members(r)
 	switch sqlstore.CodeOf(err) {
 	case sqlstore.CodeExists, sqlstore.CodeNotFound: // of members, which is the client's mistake
 		err = apierrors.NewBadRequest(err.Error())
@@ -56,14 +59,14 @@ func (c *Cluster) serveMembers(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(answer)
 }
 
-func (c *Cluster) members(r *http.Request) (any, error) {
+func (h *membersHandler) members(r *http.Request) (any, error) {
 	text := strings.Trim(strings.TrimPrefix(r.URL.Path, MembersPath), "/")
 	if text == "" {
 		switch r.Method {
 		case http.MethodGet:
-			return c.memberStatus(r)
+			return h.memberStatus(r)
 		case http.MethodPost:
-			return c.addMember(r)
+			return h.addMember(r)
 		}
 		return nil, apierrors.NewMethodNotSupported(memberResource, r.Method)
 	}
@@ -72,23 +75,23 @@ func (c *Cluster) members(r *http.Request) (any, error) {
 	case err != nil:
 		return nil, apierrors.NewBadRequest(fmt.Sprintf("%q is no number of a member", text))
 	case r.Method == http.MethodPost:
-		err = c.node.PromoteMember(r.Context(), id)
+		err = h.node.PromoteMember(r.Context(), id)
 	case r.Method == http.MethodDelete:
-		err = c.node.RemoveMember(r.Context(), id)
+		err = h.node.RemoveMember(r.Context(), id)
 	default:
 		err = apierrors.NewMethodNotSupported(memberResource, r.Method)
 	}
 	return struct{}{}, err
 }
 
-func (c *Cluster) memberStatus(r *http.Request) (any, error) {
+func (h *membersHandler) memberStatus(r *http.Request) (any, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), freshPatience) // one that is paused never says
 	defer cancel()
-	progress, err := c.node.Progress(ctx)
+	progress, err := h.node.Progress(ctx)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := c.store.Members(r.Context())
+	rows, err := h.store.Members(r.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -103,16 +106,8 @@ func (c *Cluster) memberStatus(r *http.Request) (any, error) {
 	return all, nil
 }
 
-// Excerpt reads the end of a member's log, where that member is.
-func (c *Cluster) Excerpt(ctx context.Context, member uint64) (*raftlog.Excerpt, error) {
-	if c.peers == nil || member == c.peers.member {
-		return c.node.Excerpt(ctx)
-	}
-	return c.peers.Excerpt(ctx, member)
-}
-
-func (c *Cluster) addMember(r *http.Request) (any, error) {
-	if c.peers == nil {
+func (h *membersHandler) addMember(r *http.Request) (any, error) {
+	if h.mode != replicated {
 		return nil, apierrors.NewBadRequest("this server listens for no other members: start it with --listen-peer-urls https://ADDRESS:PORT")
 	}
 	q := r.URL.Query()
@@ -121,11 +116,11 @@ func (c *Cluster) addMember(r *http.Request) (any, error) {
 	if err := m.validate(); err != nil || name == "" || at == "" {
 		return nil, apierrors.NewBadRequest("a new member needs a name and the address where it will listen, https://ADDRESS:PORT")
 	}
-	id, err := c.node.AddMember(r.Context(), name, at)
+	id, err := h.node.AddMember(r.Context(), name, at)
 	if err != nil {
 		return nil, err
 	}
-	token, err := c.peers.Invite(r.Context(), id, c.peers.advertise)
+	token, err := h.peers.Invite(r.Context(), id, h.advertise)
 	return MemberInvited{ID: id, Token: token}, err
 }
 

@@ -17,20 +17,15 @@ import (
 
 // StartPast serves the fork in config.DataDir as what it was at that moment.
 func StartPast(ctx context.Context, config Config, m datadir.Moment) (*Cluster, error) {
-	return start(ctx, config,
-		(*Cluster).openStore,
-		(*Cluster).setClock,
-		func(c *Cluster, ctx, _ context.Context) error {
-			c.proposer = past(m)
-			return c.store.PinClock(ctx, m.At.Unix())
-		},
-		(*Cluster).openKeys,
-		(*Cluster).bindPort,
-		(*Cluster).openAPI,
-		(*Cluster).openDoors,
-		(*Cluster).installViews,
-		(*Cluster).writeKubeconfig,
-	)
+	c := newCluster(config)
+	c.mode, c.member.moment = historical, m
+	return c.start(ctx)
+}
+
+// rejectWrites takes the place of Raft in a historical cluster, and stops the views' clock at its moment.
+func (m *member) rejectWrites(ctx context.Context) error {
+	m.proposer = past(m.moment)
+	return m.store.PinClock(ctx, m.moment.At.Unix())
 }
 
 // past is the log of a cluster that stands still.

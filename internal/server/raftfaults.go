@@ -21,62 +21,56 @@ type labRow struct {
 	Obeyed     bool
 }
 
-// openLab makes the rows and follows them, or deletes those of an earlier start.
-func (c *Cluster) openLab(ctx, background context.Context) error {
-	if c.config.Lab && c.peers == nil {
+// raftFaults injects the faults listed in raft_lab.
+type raftFaults struct{ *member }
+
+// start makes the rows and follows them, or deletes those of an earlier start.
+func (f *raftFaults) start(ctx context.Context) error {
+	if f.config.Lab && f.mode != replicated {
 		return wrongFlag("--lab: there is nothing to cut off in a server that is alone; kuberow cluster up 3 --lab starts three")
 	}
 	change := `DELETE FROM raft_lab`
-	if c.config.Lab {
+	if f.config.Lab {
 		change = `INSERT OR IGNORE INTO raft_lab (member) SELECT id FROM raft_member`
-	} else if rows, err := c.labRows(ctx); err != nil || len(rows) == 0 {
+	} else if rows, err := f.labRows(ctx); err != nil || len(rows) == 0 {
 		return err
 	}
-	err := c.store.Write(ctx, func(db sqlstore.Execer) error {
+	err := f.store.Write(ctx, func(db sqlstore.Execer) error {
 		_, err := db.ExecContext(ctx, change)
 		return err
 	})
 	if err != nil {
 		return fmt.Errorf("open the lab: %w", err)
 	}
-	if !c.config.Lab {
+	if !f.config.Lab {
 		return nil
 	}
-	resume := func() {}
-	c.work.Go(func() {
-		tick := time.NewTicker(movesInterval / 4) // who types the next command does not wait long
-		defer tick.Stop()
-		defer func() { resume() }()
-		for seen := int64(0); ; {
-			if version, err := c.store.DataVersion(background); err == nil && version != seen {
-				if resume, err = c.obey(background, resume); err == nil {
-					seen = version
-				}
-			}
-			select {
-			case <-background.Done():
-				return
-			case <-tick.C:
+	resume, seen := func() {}, int64(0)
+	f.onStop(func() error { resume(); return nil })
+	f.poll(movesInterval/4, func(ctx context.Context) { // often, because kuberow raft waits for it
+		if version, err := f.store.DataVersion(ctx); err == nil && version != seen {
+			if resume, err = f.obey(ctx, resume); err == nil {
+				seen = version
 			}
 		}
 	})
 	return nil
 }
 
-func (c *Cluster) labRows(ctx context.Context) (rows []labRow, err error) {
-	err = c.store.Reader().SelectContext(ctx, &rows, `SELECT member, side, paused, loss, delay, obeyed FROM raft_lab`)
+func (f *raftFaults) labRows(ctx context.Context) (rows []labRow, err error) {
+	err = f.store.Reader().SelectContext(ctx, &rows, `SELECT member, side, paused, loss, delay, obeyed FROM raft_lab`)
 	return rows, err
 }
 
 // obey does what the rows say, and says so in them. resume ends the pause that there was; the new one ends the one that there is.
-func (c *Cluster) obey(ctx context.Context, resume func()) (func(), error) {
-	rows, err := c.labRows(ctx)
+func (f *raftFaults) obey(ctx context.Context, resume func()) (func(), error) {
+	rows, err := f.labRows(ctx)
 	if err != nil {
 		return resume, err
 	}
 	var own labRow
 	for _, r := range rows {
-		if r.Member == c.peers.member {
+		if r.Member == f.id {
 			own = r
 		}
 	}
@@ -85,16 +79,16 @@ func (c *Cluster) obey(ctx context.Context, resume func()) (func(), error) {
 		lab.Apart[r.Member] = r.Side != own.Side
 		told = told && r.Obeyed
 	}
-	c.peers.SetLab(lab)
+	f.peers.SetLab(lab)
 	resume()
 	resume = func() {}
 	if own.Paused {
-		resume = c.node.Pause()
+		resume = f.node.Pause()
 	}
 	if told {
 		return resume, nil
 	}
-	return resume, c.store.Write(ctx, func(db sqlstore.Execer) error {
+	return resume, f.store.Write(ctx, func(db sqlstore.Execer) error {
 		for _, r := range rows { // but for what was changed meanwhile
 			if _, err := db.ExecContext(ctx, `UPDATE raft_lab SET obeyed = 1 WHERE (member, side, paused, loss, delay) = (?, ?, ?, ?, ?)`,
 				r.Member, r.Side, r.Paused, r.Loss, r.Delay); err != nil {

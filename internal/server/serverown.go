@@ -13,8 +13,8 @@ import (
 
 // The controllers that the API server runs inside itself: --controllers does not name them.
 
-func (c *Cluster) serverOwn() ([]controllers.Controller, error) {
-	typed, err := bootstrap.KeptObjects(bootstrap.Settings{Cluster: c.settings, HostName: c.hostName(), Now: c.clock.Now()})
+func (a *apiServer) serverOwn() ([]controllers.Controller, error) {
+	typed, err := bootstrap.KeptObjects(bootstrap.Settings{Cluster: a.settings, HostName: a.hostName(), Now: a.clock.Now()})
 	if err != nil {
 		return nil, err
 	}
@@ -22,7 +22,7 @@ func (c *Cluster) serverOwn() ([]controllers.Controller, error) {
 	for _, t := range typed {
 		obj := t.Object.(runtime.Object)
 		if lease, ok := obj.(*coordinationv1.Lease); ok {
-			holder := strings.ReplaceAll(*lease.Spec.HolderIdentity, bootstrap.UIDPlace, string(c.uid()))
+			holder := strings.ReplaceAll(*lease.Spec.HolderIdentity, bootstrap.UIDPlace, string(a.uid()))
 			lease.Spec.HolderIdentity = &holder
 		}
 		kept = append(kept, controllers.Kept{
@@ -30,13 +30,13 @@ func (c *Cluster) serverOwn() ([]controllers.Controller, error) {
 			Follow: func(have runtime.Object) bool { return bootstrap.Follow(have, t.Object) },
 		})
 	}
-	return controllers.ServerOwn(func() []controllers.Kept { return kept }, c.others.Check), nil
+	return controllers.ServerOwn(func() []controllers.Kept { return kept }, a.aggregator.Check), nil
 }
 
 // hostName is what the server's lease says.
-func (c *Cluster) hostName() string {
+func (a *apiServer) hostName() string {
 	name, err := os.Hostname()
-	if err != nil || c.turns != nil {
+	if err != nil || a.mode == deterministic {
 		return "kuberow"
 	}
 	return name

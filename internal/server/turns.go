@@ -18,9 +18,11 @@ import (
 
 // turns gives everybody theirs.
 type turns struct {
-	c        *Cluster
+	*member
+	api      *apiServer
+	switches *switches
 	ctx      context.Context // ends with the cluster
-	clock    *clocktesting.FakeClock
+	fake     *clocktesting.FakeClock
 	draws    *draws
 	sessions *lru.Cache // of kubectl, to how the rows name them
 
@@ -30,17 +32,13 @@ type turns struct {
 	others int        // and how many did
 }
 
-func newTurns(c *Cluster, d *draws) *turns {
-	return &turns{c: c, draws: d, sessions: lru.New(1000)}
-}
-
-// inTurn serves requests in turn; a nil turns all at once.
+// inTurn serves requests one at a time in deterministic mode.
 func (t *turns) inTurn(next http.Handler) http.Handler {
-	if t == nil {
+	if t.mode != deterministic {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		if !t.c.api.Brief(req) {
+		if !t.api.server.Brief(req) {
 			next.ServeHTTP(w, req)
 			return
 		}
@@ -63,7 +61,7 @@ func (t *turns) nameSession(req *http.Request) {
 	}
 	name, known := t.sessions.Get(said)
 	if !known {
-		if now := t.c.store.Revision(); now != t.begun {
+		if now := t.store.Revision(); now != t.begun {
 			t.begun, t.others = now, 0
 		}
 		name = fmt.Sprintf("after-%d-%d", t.begun, t.others)
@@ -82,10 +80,10 @@ func (t *turns) settled() error {
 
 // act has a client do something, and lets happen what comes of it.
 func (t *turns) act(do func()) {
-	before := t.c.node.Status().Applied
-	t.draws.from(t.c.store.Revision())
+	before := t.node.Status().Applied
+	t.draws.from(t.store.Revision())
 	defer func() { // also when the client's connection is cut, which is a panic
-		if t.c.node.Status().Applied != before {
+		if t.node.Status().Applied != before {
 			t.pass(time.Second)
 		}
 	}()
@@ -94,20 +92,20 @@ func (t *turns) act(do func()) {
 
 // pass lets time pass, and returns when all that happened is on disk.
 func (t *turns) pass(by time.Duration) {
-	err := t.c.store.SyncCommits(false)
+	err := t.store.SyncCommits(false)
 	t.steps(by)
-	err = errors.Join(err, t.c.store.SyncCommits(true), t.c.store.PinClock(t.ctx, t.clock.Now().Unix()))
+	err = errors.Join(err, t.store.SyncCommits(true), t.store.PinClock(t.ctx, t.clock.Now().Unix()))
 	if err != nil && t.ctx.Err() == nil {
-		t.c.log.Error("the clock is not in the file", "error", err)
+		t.log.Error("the clock is not in the file", "error", err)
 	}
 }
 
-// steps moves the clock from one moment at which something is due to the next, as Cluster.moveClock does.
+// steps moves the clock from one moment at which something is due to the next, as clockMover does.
 func (t *turns) steps(by time.Duration) {
 	for end := t.clock.Now().Add(by); t.ctx.Err() == nil; {
-		runner := t.c.runner.Load()
-		if err := errors.Join(t.c.node.KeepHouse(t.ctx), runner.RunUntilQuiet(t.ctx)); err != nil && t.ctx.Err() == nil {
-			t.c.log.Error("a turn went wrong", "error", err)
+		runner := t.runner.Load()
+		if err := errors.Join(t.node.KeepHouse(t.ctx), runner.RunUntilQuiet(t.ctx)); err != nil && t.ctx.Err() == nil {
+			t.log.Error("a turn went wrong", "error", err)
 		}
 		now, next := t.clock.Now(), runner.Next()
 		if !now.Before(end) {
@@ -117,11 +115,11 @@ func (t *turns) steps(by time.Duration) {
 			next = end
 		}
 		if second := next.Add(time.Second - 1).Unix(); second != now.Add(time.Second-1).Unix() {
-			if err := t.c.store.PinClock(t.ctx, second); err != nil && t.ctx.Err() == nil {
-				t.c.log.Error("the clock is not in the file", "error", err)
+			if err := t.store.PinClock(t.ctx, second); err != nil && t.ctx.Err() == nil {
+				t.log.Error("the clock is not in the file", "error", err)
 			}
 		}
-		t.clock.SetTime(next)
+		t.fake.SetTime(next)
 	}
 }
 
@@ -138,40 +136,40 @@ func (t *turns) listen() {
 		t.mu.Lock()
 		t.hear()
 		t.mu.Unlock()
-		if err := errors.Join(t.c.store.CheckPlace(), t.c.store.TendWAL()); err != nil && t.ctx.Err() == nil {
-			t.c.log.Warn("housekeeping failed, it will be tried again", "error", err)
+		if err := errors.Join(t.store.CheckPlace(), t.store.TendWAL()); err != nil && t.ctx.Err() == nil {
+			t.log.Warn("housekeeping failed, it will be tried again", "error", err)
 		}
 	}
 }
 
 // hear does what other processes wrote into the file. Rows of different tables have no order: controllers are stopped first.
 func (t *turns) hear() {
-	version, err := t.c.store.DataVersion(t.ctx)
+	version, err := t.store.DataVersion(t.ctx)
 	if err == nil && version == t.heard {
 		return
 	}
 	if err = errors.Join(err, t.switchControllers(), t.takeProposals(), t.moveClock()); err == nil {
 		t.heard = version
 	} else if t.ctx.Err() == nil {
-		t.c.log.Warn("the wishes of other processes wait", "error", err)
+		t.log.Warn("the wishes of other processes wait", "error", err)
 	}
 }
 
 // switchControllers has those that go on see at once what they missed.
 func (t *turns) switchControllers() error {
-	t.draws.from(t.c.store.Revision())
-	err := t.c.readSwitches(t.ctx)
+	t.draws.from(t.store.Revision())
+	err := t.switches.readSwitches(t.ctx)
 	t.pass(0)
 	return err
 }
 
 func (t *turns) takeProposals() error {
 	for {
-		pending, err := t.c.store.Proposals(t.ctx, 1)
+		pending, err := t.store.Proposals(t.ctx, 1)
 		if err != nil || len(pending) == 0 {
 			return err
 		}
-		if t.act(func() { err = t.c.api.TakeProposal(t.ctx, pending[0]) }); err != nil {
+		if t.act(func() { err = t.api.server.TakeProposal(t.ctx, pending[0]) }); err != nil {
 			return err
 		}
 	}
@@ -180,24 +178,24 @@ func (t *turns) takeProposals() error {
 // moveClock makes the moves of the table clock_step, a minute at a time: who asked may give up waiting.
 func (t *turns) moveClock() error {
 	for {
-		m, more, err := t.c.store.NextClockStep(t.ctx)
+		m, more, err := t.store.NextClockStep(t.ctx)
 		if err != nil || !more {
 			return err
 		}
 		if m.Began == 0 { // say at once that somebody listens
 			m.Began = t.clock.Now().Unix()
-			if err := t.c.store.PutClockStep(t.ctx, m); err != nil {
+			if err := t.store.PutClockStep(t.ctx, m); err != nil {
 				return err
 			}
 		}
 		seconds := min(m.Seconds-m.Gone, 60)
-		t.draws.from(t.c.store.Revision())
+		t.draws.from(t.store.Revision())
 		t.pass(time.Duration(seconds) * time.Second)
 		if err := t.ctx.Err(); err != nil {
 			return err
 		}
 		m.Gone += seconds
-		if err := t.c.store.PutClockStep(t.ctx, m); err != nil {
+		if err := t.store.PutClockStep(t.ctx, m); err != nil {
 			return err
 		}
 	}

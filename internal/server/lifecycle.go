@@ -1,0 +1,52 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+)
+
+// lifecycle collects the components' cleanups and reports the first fatal error.
+type lifecycle struct {
+	log      *slog.Logger
+	cleanups []func() error
+	stopOnce sync.Once
+	failOnce sync.Once
+	failed   chan struct{}
+}
+
+// onStop registers a cleanup. Only the goroutine that starts the components may call it.
+func (l *lifecycle) onStop(cleanup func() error) { l.cleanups = append(l.cleanups, cleanup) }
+
+// spawn runs work in a goroutine, and registers a cleanup that cancels it and waits for it.
+func (l *lifecycle) spawn(work func(context.Context)) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var done sync.WaitGroup
+	done.Go(func() { work(ctx) })
+	l.onStop(func() error { cancel(); done.Wait(); return nil })
+}
+
+// poll calls work now and after every interval, until the cluster stops.
+func (l *lifecycle) poll(interval time.Duration, work func(context.Context)) {
+	l.spawn(func(ctx context.Context) { wait.NonSlidingUntilWithContext(ctx, work, interval) })
+}
+
+// stop runs the cleanups once, newest first.
+func (l *lifecycle) stop() (err error) {
+	l.stopOnce.Do(func() {
+		for _, cleanup := range slices.Backward(l.cleanups) {
+			err = errors.Join(err, cleanup())
+		}
+	})
+	return err
+}
+
+func (l *lifecycle) fail(what string, err error) {
+	l.log.Error(what, "error", err)
+	l.failOnce.Do(func() { close(l.failed) })
+}

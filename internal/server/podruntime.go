@@ -1,0 +1,90 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"time"
+
+	"kuberow/api/kinds"
+	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated"
+	"kuberow/docker"
+	"kuberow/internal/datadir"
+)
+
+// engineTimeout bounds the question whether a Docker engine is there. A missing
+// socket answers at once; this is for an engine that hangs.
+const engineTimeout = 2 * time.Second
+
+// podRuntime selects Docker or the simulator.
+type podRuntime struct {
+	*shared
+	onDocker    bool
+	description string // for the ready line
+	docker      *docker.Runtime
+}
+
+func (p *podRuntime) choose(ctx context.Context) error {
+	forked, err := p.store.Forked(ctx)
+	switch {
+	case err != nil:
+	case p.mode == deterministic:
+		p.description = "simulated, and the same for the same seed"
+	case forked && p.config.ContainerRuntime == "auto": // there may be many forks of a large cluster
+		p.description = "simulated, as this is a fork; --container-runtime=docker makes containers"
+	default:
+		connect := func() (string, error) { return p.connect(ctx) }
+		p.onDocker, p.description, err = whatRunsPods(p.config.ContainerRuntime, runtime.GOOS, connect)
+	}
+	return err
+}
+
+// whatRunsPods decides for a value of --container-runtime and a system. Docker's network is inside of a virtual machine on
+// macOS and Windows: this process could not reach a pod, nor a pod this process.
+func whatRunsPods(choice, system string, connect func() (version string, err error)) (onDocker bool, why string, err error) {
+	switch {
+	case choice == "simulated":
+		return false, "simulated, as --container-runtime says", nil
+	case system != "linux" && choice == "docker":
+		return false, "", wrongFlag("--container-runtime=docker: pods run on Docker only where kuberow runs on Linux; choose simulated, or run kuberow in a Linux machine")
+	case system != "linux":
+		return false, "simulated, as containers need Linux", nil
+	}
+	version, err := connect()
+	switch {
+	case err == nil:
+		return true, "containers of Docker " + version, nil
+	case choice == "docker":
+		return false, "", fmt.Errorf("%w; start the engine, or run with --container-runtime=simulated", err)
+	}
+	return false, "simulated, since no Docker engine answers", nil
+}
+
+func (p *podRuntime) connect(ctx context.Context) (version string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, engineTimeout)
+	defer cancel()
+	id, err := p.store.ClusterID(ctx)
+	if err != nil {
+		return "", err
+	}
+	p.docker, err = docker.Connect(ctx, docker.Config{
+		Cluster: datadir.DockerName(id), Subnet: p.config.ClusterSubnet, Gateway: p.config.ClusterGateway,
+		PodCIDR: p.config.ClusterCIDR, ServiceCIDR: p.config.ServiceClusterIPRange, ClusterDNS: p.config.serviceIP(10),
+		ClusterDomain: p.config.ClusterDomain, Clock: p.moving, Logger: p.log,
+	})
+	if err != nil {
+		return "", err
+	}
+	p.onStop(func() error { p.docker.Close(); return nil })
+	return p.docker.Version(ctx)
+}
+
+// forKubelet returns the runtime for a new kubelet. A simulator starts empty, because another leader may have
+// changed the pods since; the kubelet restores them from the store.
+func (p *podRuntime) forKubelet(reader kinds.Reader) (kubelet.Runtime, error) {
+	if p.onDocker {
+		return p.docker, nil
+	}
+	return simulated.New(p.clock, p.config.ClusterCIDR, reader)
+}

@@ -1,0 +1,126 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/rand"
+	"k8s.io/apimachinery/pkg/util/uuid"
+
+	"kuberow/controllers"
+	"kuberow/sqlstore"
+)
+
+// A mode is the way a cluster runs. Modes are bits, so that a component can name several.
+type mode int
+
+const (
+	single        mode = 1 << iota // one member, no peer listener
+	replicated                     // one of several members, or a member that others can join
+	deterministic                  // --deterministic: seeded IDs, a fake clock, one writer at a time
+	historical                     // kuberow at: a read-only fork, without Raft or controllers
+
+	live     = single | replicated
+	writable = live | deterministic
+	always   = writable | historical
+)
+
+// A component is one step of the start. It may use the steps before it, and registers its own cleanup.
+type component struct {
+	modes mode
+	start func(context.Context) error
+}
+
+// components lists the steps in start order.
+func (c *Cluster) components() []component {
+	return []component{
+		{always, c.database.createEphemeralDir},
+		{deterministic, c.turns.seed},
+		{always, c.database.open},
+		{live | historical, c.mover.load},
+		{deterministic, c.turns.loadClock},
+		{live, c.member.initialize},
+		{always, c.member.keys.load},
+		{live, c.member.openPeers},
+		{writable, c.member.startRaft},
+		{historical, c.member.rejectWrites},
+		{replicated, c.mover.followClock},
+		{live, c.faults.start},
+		{always, c.listeners.bind},
+		{always, c.api.build},
+		{single | deterministic, c.api.ensureObjects},
+		{replicated, c.api.awaitQuorum},
+		{writable, c.manager.pods.choose},
+		{deterministic | historical, c.database.installViews},
+		{deterministic, c.manager.start},
+		{deterministic, c.turns.start},
+		{always, c.listeners.serveAPI},
+		{live, c.listeners.serveEtcd},
+		{always, c.publish},
+		{live, c.database.installViews}, // a request that needs a view waits for this
+		{single, c.manager.start},
+		{replicated, c.manager.followLeadership},
+		{live, c.manager.switches.watch},
+		{live, c.api.takeProposals},
+		{live, c.mover.watch},
+	}
+}
+
+// shared is the state that every component may use.
+type shared struct {
+	lifecycle
+	config Config
+	mode   mode
+	store  *sqlstore.Store
+	views  chan struct{} // closed once the SQL views exist
+	port   int           // of the HTTPS listener
+	clock  controllers.Clock
+	moving *steppedClock // the same clock; unset in deterministic mode
+	random func(n int) string
+	uid    func() types.UID
+	fixed  fixed
+}
+
+// newCluster connects the components without starting them.
+func newCluster(config Config) *Cluster {
+	s := &shared{config: config, mode: single, random: rand.String, uid: uuid.NewUUID, views: make(chan struct{})}
+	s.log, s.failed = slog.New(withoutRepeats(cmp.Or(config.Logger, slog.Default()).Handler())), make(chan struct{})
+	s.config.AdvertiseAddress = cmp.Or(config.AdvertiseAddress, config.ClusterGateway)
+	if config.Deterministic != "" {
+		s.mode = deterministic
+	}
+	m := &member{shared: s, keys: &credentials{shared: s}}
+	c := &Cluster{shared: s, member: m, database: &database{s}, mover: &clockMover{m}, faults: &raftFaults{m}}
+	c.api = &apiServer{member: m, settled: c.Settled}
+	switches := &switches{member: m}
+	c.turns = &turns{member: m, api: c.api, switches: switches}
+	c.listeners = &listeners{member: m, api: c.api, turns: c.turns}
+	c.manager = &controllerManager{
+		member: m, api: c.api, listeners: c.listeners, switches: switches, pods: &podRuntime{shared: s},
+	}
+	return c
+}
+
+// Start starts a cluster and returns when it is ready. ctx bounds only the start; call Stop to shut it down.
+func Start(ctx context.Context, config Config) (*Cluster, error) {
+	return newCluster(config).start(ctx)
+}
+
+func (c *Cluster) start(ctx context.Context) (*Cluster, error) {
+	if err := c.config.validate(); err != nil {
+		return nil, err
+	}
+	quietLibraries(c.log)
+	for _, next := range c.components() {
+		if next.modes&c.mode == 0 {
+			continue
+		}
+		if err := next.start(ctx); err != nil {
+			return nil, errors.Join(err, c.stop())
+		}
+	}
+	return c, nil
+}
