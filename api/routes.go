@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sort"
 
 	"github.com/julienschmidt/httprouter"
@@ -78,6 +79,13 @@ func (s *Server) serveAPI(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 	if info != nil && info.IsResourceRequest {
+		registered := func(r *kinds.Resource) bool {
+			return r.Group == info.APIGroup && r.Version(info.APIVersion) != nil
+		}
+		if s.Unserved != nil && !slices.ContainsFunc(s.Registry.All(), registered) {
+			s.passOn(s.Unserved, w, req)
+			return
+		}
 		if s.groupServed(info) {
 			s.rest.ServeHTTP(w, req)
 			return

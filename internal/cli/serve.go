@@ -22,6 +22,7 @@ func serve() *cobra.Command {
 	level := 0 // as klog's
 	var pagePort, classPort int
 	var classFiles string
+	var verbose bool
 	c := &cobra.Command{
 		Use:   "serve",
 		Short: "run the cluster until interrupted",
@@ -34,6 +35,9 @@ func serve() *cobra.Command {
 				if err := forTests(c.Flags(), &config); err != nil {
 					return err
 				}
+			}
+			if verbose {
+				level = max(level, 1)
 			}
 			log := slog.HandlerOptions{Level: slog.LevelWarn}
 			if level > 0 {
@@ -67,6 +71,7 @@ func serve() *cobra.Command {
 	c.Flags().IntVar(&classPort, "class-port", -1, "port on all addresses of the same page for a class, which can only look; 0 and -1 likewise")
 	c.Flags().StringVar(&classFiles, "class-files", "", "directory whose files the class gets there, at /get/, beside kuberow itself")
 	c.Flags().IntVarP(&level, "v", "v", 0, "-v tells of all requests, not only of people's, and logs what happens; -v=8 also headers and bodies")
+	c.Flags().BoolVar(&verbose, "verbose", false, "Same as -v")
 	c.Flags().Lookup("v").NoOptDefVal = "1"
 	return c
 }
