@@ -3,6 +3,7 @@ package cli
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -88,6 +89,9 @@ func clusterUp() *cobra.Command {
 				})
 			}
 			all.Wait()
+			if c.Context().Err() == nil {
+				return errors.New("all members have exited")
+			}
 			return nil
 		},
 	}

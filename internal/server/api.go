@@ -185,6 +185,8 @@ func (a *apiServer) awaitQuorum(ctx context.Context) error {
 		}
 		select {
 		case <-look.C:
+		case <-a.failed:
+			return a.failure()
 		case <-ctx.Done():
 			return ctx.Err()
 		}

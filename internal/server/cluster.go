@@ -67,7 +67,7 @@ func (c *Cluster) Ready() string {
 		variable = `$env:KUBECONFIG="` + config + `"`
 	}
 	endpoints := ""
-	if c.listeners.etcd != nil {
+	if len(c.listeners.etcd.urls) > 0 {
 		endpoints = ", etcdctl --endpoints " + strings.Join(c.listeners.etcd.urls, ",")
 	}
 	return fmt.Sprintf("kuberow: ready; %s, sqlite3 %s%s; pods are %s", variable, c.config.database(), endpoints, c.manager.pods.description)

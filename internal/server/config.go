@@ -107,6 +107,13 @@ func (c *Config) validate() error {
 	if c.Deterministic != "" && len(c.ListenClientURLs) > 0 {
 		return wrongFlag("--deterministic=%s: its clients write one after the other, and etcd's would not; leave out --listen-client-urls", c.Deterministic)
 	}
+	for _, text := range c.ListenClientURLs {
+		if at, err := clientAddress(text); err != nil {
+			return err
+		} else if !at.tls && !at.loopback() {
+			return wrongFlag("--listen-client-urls=%s: without TLS it must be an address of loopback; give https://", text)
+		}
+	}
 	if c.Nodes < 0 {
 		return wrongFlag("--nodes=%d: give the number of nodes, 0 or more", c.Nodes)
 	}

@@ -115,6 +115,11 @@ func (c *EtcdConfig) compaction() (revisions int64, period time.Duration, err er
 // tls is what https needs, nil without a certificate.
 func (c *EtcdConfig) tls() (*tls.Config, error) {
 	if c.CertFile == "" && c.KeyFile == "" {
+		for _, text := range c.ListenClientURLs {
+			if at, err := clientAddress(text); err == nil && at.tls {
+				return nil, wrongFlag("--listen-client-urls=%s: https wants --cert-file and --key-file", text)
+			}
+		}
 		return nil, nil
 	}
 	pair, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile)
@@ -157,28 +162,36 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 	}
 	log := cmp.Or(c.Logger, slog.Default())
 	quietLibraries(log)
-	failed := make(chan error, 1)
+	life := &lifecycle{log: log, failed: make(chan struct{})}
+	defer func() { err = errors.Join(err, life.stop()) }()
+	path := filepath.Join(c.DataDir, "cluster.db")
+	var endpoints etcdListeners
+	if err := endpoints.bind(ctx, life, c.ListenClientURLs); err != nil {
+		return err
+	}
 	store, err := sqlstore.Open(ctx, sqlstore.Options{
-		Path: filepath.Join(c.DataDir, "cluster.db"), Logger: log, NoSync: c.UnsafeNoFsync, OnFailure: func(err error) { failed <- err },
+		Path: path, Logger: log, NoSync: c.UnsafeNoFsync,
+		OnFailure: func(err error) { life.fail("the database cannot be written any more", err) },
 	})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, store.Close()) }()
-	node, err := raftlog.Start(context.WithoutCancel(ctx), store, raftlog.Options{Logger: log, RetainRevisions: revisions})
+	life.onStop(store.Close)
+	options := raftlog.Options{Logger: log, RetainRevisions: revisions}
+	node, err := raftlog.Start(context.WithoutCancel(ctx), store, options)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, node.Stop()) }()
-	doors, err := openEtcd(ctx, c.ListenClientURLs, etcd.Options{
-		Store: store, Log: node, Clock: time.Now, Logger: log, Name: c.Name, ClientURLs: c.AdvertiseURLs, PeerURLs: c.PeerURLs,
-		JSON: c.StorageMediaType == jsonType, MaxRequest: c.MaxRequestBytes, MaxTxnOps: c.MaxTxnOps, Quota: c.QuotaBytes, NotifyInterval: c.NotifyInterval, Beyond: c.Beyond,
+	life.onStop(node.Stop)
+	err = endpoints.serve(ctx, life, etcd.Options{
+		Store: store, Log: node, Clock: time.Now, Logger: log, Name: c.Name, Beyond: c.Beyond,
+		ClientURLs: c.AdvertiseURLs, PeerURLs: c.PeerURLs, JSON: c.StorageMediaType == jsonType,
+		MaxRequest: c.MaxRequestBytes, MaxTxnOps: c.MaxTxnOps, Quota: c.QuotaBytes, NotifyInterval: c.NotifyInterval,
 	}, config)
 	if err != nil {
 		return err
 	}
-	defer doors.stop()
-	ready(doors.urls)
+	ready(endpoints.urls)
 	err = store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error { return tables.Install(ctx, db) }) // for who reads the file
 	if ctx.Err() != nil {
 		// Interrupted so early, the next start makes them.
@@ -188,16 +201,13 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 		return err
 	}
 	if period > 0 {
-		go compactPeriodically(ctx, store, node, period, log)
+		life.spawn(func(ctx context.Context) { compactPeriodically(ctx, store, node, period, log) })
 	}
 	select {
 	case <-ctx.Done():
-		return nil
-	case err := <-failed:
-		return err
-	case err := <-doors.failed:
-		return fmt.Errorf("stop listening: %w", err)
+	case <-life.failed:
 	}
+	return life.failure()
 }
 
 // compactPeriodically gives up what is older than a period, looking ten times in it.

@@ -13,8 +13,6 @@ import (
 	"kuberow/api/etcd"
 )
 
-// The door for etcd's clients, beside the API server (serve --listen-client-urls) and without one (kuberow etcd, see etcd.go).
-
 // address is a URL that clients of etcd may use.
 type address struct {
 	host string // with its port
@@ -36,101 +34,71 @@ func (a address) loopback() bool {
 	return err == nil && (host == "localhost" || ip != nil && ip.IsLoopback())
 }
 
-// etcdListeners are servers at the URLs of a flag, one for plain connections and one for TLS.
+// etcdListeners serves the etcd v3 API at the URLs of --listen-client-urls.
 type etcdListeners struct {
-	urls    []string // with the ports that were free
-	servers []*etcd.Server
-	failed  chan error
+	urls    []string                // with port 0 resolved
+	sockets map[bool][]net.Listener // by whether they use TLS
 }
 
-// openEtcd listens, and answers from then on. config is for https.
-func openEtcd(ctx context.Context, urls []string, o etcd.Options, config *tls.Config) (d *etcdListeners, err error) {
-	d = &etcdListeners{failed: make(chan error, len(urls))}
-	var listeners []net.Listener
-	defer func() {
-		if err != nil {
-			d.stop()
-			for _, l := range listeners {
-				_ = l.Close()
-			}
-		}
-	}()
+// bind reserves the ports. Connections wait until serve.
+func (e *etcdListeners) bind(ctx context.Context, life *lifecycle, urls []string) error {
+	e.sockets = map[bool][]net.Listener{}
 	for _, text := range urls {
 		at, err := clientAddress(text)
 		if err != nil {
-			return d, err
-		}
-		if at.tls && config == nil {
-			return d, wrongFlag("--listen-client-urls=%s: https wants --cert-file and --key-file", text)
+			return err
 		}
 		listener, err := openAt(ctx, at.host)
 		if err != nil {
-			return d, fmt.Errorf("listen on %s: %w; choose another port with --listen-client-urls", at.host, err)
+			return fmt.Errorf("listen on %s: %w; choose another port with --listen-client-urls", at.host, err)
 		}
-		listeners = append(listeners, listener)
-		if _, port, err := net.SplitHostPort(at.host); err == nil && port == "0" {
+		life.onStop(func() error { listener.Close(); return nil })
+		if strings.HasSuffix(at.host, ":0") {
 			text = strings.TrimSuffix(strings.TrimSuffix(text, "/"), at.host) + listener.Addr().String()
 		}
-		d.urls = append(d.urls, text)
+		e.urls, e.sockets[at.tls] = append(e.urls, text), append(e.sockets[at.tls], listener)
 	}
+	return nil
+}
+
+// serve starts one server for the http URLs and one, with config, for the https URLs.
+func (e *etcdListeners) serve(ctx context.Context, life *lifecycle, o etcd.Options, config *tls.Config) error {
 	if len(o.ClientURLs) == 0 {
-		o.ClientURLs = d.urls
+		o.ClientURLs = e.urls
 	}
-	made := map[bool]*etcd.Server{}
-	for i, listener := range listeners {
-		at, err := clientAddress(d.urls[i])
+	for secure, sockets := range e.sockets {
+		if o.TLS = nil; secure {
+			o.TLS = config
+		}
+		server, err := etcd.New(ctx, o)
 		if err != nil {
-			return d, err
+			return fmt.Errorf("start the etcd API: %w", err)
 		}
-		server := made[at.tls]
-		if server == nil {
-			if o.TLS = nil; at.tls {
-				o.TLS = config
-			}
-			if server, err = etcd.New(ctx, o); err != nil {
-				return d, fmt.Errorf("open etcd's door: %w", err)
-			}
-			made[at.tls], d.servers = server, append(d.servers, server)
+		life.onStop(func() error { server.Stop(); return nil })
+		for _, listener := range sockets {
+			go func() {
+				if err := server.Serve(listener); err != nil {
+					life.fail("the etcd API stopped listening", err)
+				}
+			}()
 		}
-		go func() {
-			if err := server.Serve(listener); err != nil {
-				d.failed <- err
-			}
-		}()
 	}
-	return d, nil
+	return nil
 }
 
-func (d *etcdListeners) stop() {
-	for _, s := range d.servers {
-		s.Stop()
-	}
-}
-
-// serveEtcd opens it beside the API server. Whoever comes in there may read all Secrets and write what no admission has seen, so that
-// a certificate must be a cluster administrator's, and a port without TLS is for this machine only.
+// serveEtcd serves the etcd API next to the Kubernetes API. Its clients can read every Secret and bypass admission,
+// so https requires an administrator's certificate, and Config.validate allows http only on loopback.
 func (l *listeners) serveEtcd(ctx context.Context) error {
-	urls := l.config.ListenClientURLs
-	if len(urls) == 0 {
-		return nil
-	}
-	for _, text := range urls {
-		if at, err := clientAddress(text); err != nil {
-			return err
-		} else if !at.tls && !at.loopback() {
-			return wrongFlag("--listen-client-urls=%s: without TLS it must be an address of loopback; give https://", text)
-		}
-	}
 	config := l.keys.pki.TLSConfig()
 	config.ClientAuth = tls.RequireAndVerifyClientCert
 	config.VerifyConnection = func(s tls.ConnectionState) error {
-		if len(s.PeerCertificates) == 0 || !slices.Contains(s.PeerCertificates[0].Subject.Organization, "system:masters") {
-			return errors.New("the certificate is not a cluster administrator's")
+		chain := s.PeerCertificates
+		if len(chain) == 0 || !slices.Contains(chain[0].Subject.Organization, "system:masters") {
+			return errors.New("the client certificate is not in the system:masters group")
 		}
 		return nil
 	}
-	var err error
-	l.etcd, err = openEtcd(ctx, urls, etcd.Options{Store: l.store, Log: l.node, Clock: l.clock.Now, Logger: l.log, Settle: l.fresh(), Name: l.config.Name}, config)
-	l.onStop(func() error { l.etcd.stop(); return nil })
-	return err
+	return l.etcd.serve(ctx, &l.lifecycle, etcd.Options{
+		Store: l.store, Log: l.node, Clock: l.clock.Now, Logger: l.log, Settle: l.fresh(), Name: l.config.Name,
+	}, config)
 }

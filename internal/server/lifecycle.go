@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
@@ -18,6 +19,7 @@ type lifecycle struct {
 	stopOnce sync.Once
 	failOnce sync.Once
 	failed   chan struct{}
+	cause    error // set before failed is closed
 }
 
 // onStop registers a cleanup. Only the goroutine that starts the components may call it.
@@ -46,7 +48,21 @@ func (l *lifecycle) stop() (err error) {
 	return err
 }
 
+// fail reports an error that the cluster cannot recover from.
 func (l *lifecycle) fail(what string, err error) {
-	l.log.Error(what, "error", err)
-	l.failOnce.Do(func() { close(l.failed) })
+	l.failOnce.Do(func() {
+		l.log.Error(what, "error", err)
+		l.cause = fmt.Errorf("%s: %w", what, err)
+		close(l.failed)
+	})
+}
+
+// failure returns the first error passed to fail, if any.
+func (l *lifecycle) failure() error {
+	select {
+	case <-l.failed:
+		return l.cause
+	default:
+		return nil
+	}
 }

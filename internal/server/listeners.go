@@ -22,8 +22,8 @@ type listeners struct {
 
 	secure, insecure net.Listener
 	https            *http.Server
-	toPods           bool           // https also listens on the pod network's gateway
-	etcd             *etcdListeners // nil without --listen-client-urls
+	toPods           bool // https also listens on the pod network's gateway
+	etcd             etcdListeners
 }
 
 // Bounds of a connection: a client that sends its header slowly, or nothing, is let go.
@@ -43,9 +43,11 @@ func (l *listeners) bind(ctx context.Context) (err error) {
 	}
 	l.port = l.secure.Addr().(*net.TCPAddr).Port
 	if l.config.InsecurePort >= 0 {
-		l.insecure, err = listen(ctx, "127.0.0.1", l.config.InsecurePort, "--insecure-port")
+		if l.insecure, err = listen(ctx, "127.0.0.1", l.config.InsecurePort, "--insecure-port"); err != nil {
+			return err
+		}
 	}
-	return err
+	return l.etcd.bind(ctx, &l.lifecycle, l.config.ListenClientURLs)
 }
 
 // closeAll closes listeners that may be nil or already closed.

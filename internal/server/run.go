@@ -21,7 +21,7 @@ func Run(ctx context.Context, config Config, ready func(*Cluster) error) error {
 	case <-ctx.Done():
 	case <-running.Failed():
 	}
-	return running.Stop()
+	return errors.Join(running.failure(), running.Stop())
 }
 
 // WhileParentLives ends with ctx, or when the process has ended that started this one, however it did: a test that was killed leaves no server behind.
