@@ -26,7 +26,8 @@ have the names and meanings of etcd's. While it runs and afterwards, everything 
 			stderr := c.ErrOrStderr()
 			config.Logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
 			return server.RunEtcd(c.Context(), config, func(urls []string) {
-				fmt.Fprintf(stderr, "kuberow: ready; etcdctl --endpoints %s, sqlite3 %s\n", strings.Join(urls, ","), filepath.Join(config.DataDir, "cluster.db"))
+				database := server.QuotePath(filepath.Join(config.DataDir, "cluster.db"))
+				fmt.Fprintf(stderr, "kuberow: ready; etcdctl --endpoints %s, sqlite3 %s\n", strings.Join(urls, ","), database)
 			})
 		},
 	}

@@ -59,10 +59,7 @@ func (c *Cluster) Ready() string {
 	if whole, err := filepath.Abs(config); err == nil { // it is typed in another terminal, and people go to other directories
 		config = whole
 	}
-	variable := "export KUBECONFIG=" + config
-	if strings.Contains(config, " ") {
-		variable = `export KUBECONFIG="` + config + `"`
-	}
+	variable := "export KUBECONFIG=" + QuotePath(config)
 	if runtime.GOOS == "windows" {
 		variable = `$env:KUBECONFIG="` + config + `"`
 	}
@@ -70,7 +67,7 @@ func (c *Cluster) Ready() string {
 	if len(c.listeners.etcd.urls) > 0 {
 		endpoints = ", etcdctl --endpoints " + strings.Join(c.listeners.etcd.urls, ",")
 	}
-	return fmt.Sprintf("kuberow: ready; %s, sqlite3 %s%s; pods are %s", variable, c.config.database(), endpoints, c.manager.pods.description)
+	return fmt.Sprintf("kuberow: ready; %s, sqlite3 %s%s; pods are %s", variable, QuotePath(c.config.database()), endpoints, c.manager.pods.description)
 }
 
 // DataDir is the directory of the cluster.
@@ -111,4 +108,16 @@ func (c *Cluster) publish(context.Context) error {
 		c.config.Usable(c)
 	}
 	return err
+}
+
+// QuotePath quotes a path for the shell if it contains spaces or other special characters.
+func QuotePath(path string) string {
+	escaped := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "$", `\$`, "`", "\\`").Replace(path)
+	if runtime.GOOS == "windows" { // PowerShell
+		escaped = strings.NewReplacer("$", "`$", "`", "``").Replace(path)
+	}
+	if escaped == path && !strings.ContainsAny(path, " \t\n'&;|<>()[]{}*?#") {
+		return path
+	}
+	return `"` + escaped + `"`
 }
