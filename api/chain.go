@@ -102,19 +102,33 @@ func (s *Server) inside(rw http.ResponseWriter, req *http.Request) {
 		s.refuse(w, req, err)
 		return
 	}
-	if s.Aside != nil && info.IsResourceRequest && !anyVersion(req) {
-		if other := s.Aside(); other != nil {
-			other.ServeHTTP(w, req)
+	if info.IsResourceRequest && !anyVersion(req) {
+		if s.servedAside(w, req) {
 			return
 		}
-	}
-	if s.Fresh != nil && info.IsResourceRequest && !anyVersion(req) {
-		if err := s.Fresh(req); err != nil {
-			s.refuse(w, req, err)
-			return
+		if s.Fresh != nil {
+			if err := s.Fresh(req); err != nil {
+				// A member notices that its file is locked only after a timeout, which may have passed meanwhile.
+				if !s.servedAside(w, req) {
+					s.refuse(w, req, err)
+				}
+				return
+			}
 		}
 	}
 	s.router.ServeHTTP(w, req)
+}
+
+// servedAside passes the request to the handler from Config.Aside, if there is one.
+func (s *Server) servedAside(w http.ResponseWriter, req *http.Request) bool {
+	if s.Aside == nil {
+		return false
+	}
+	other := s.Aside()
+	if other != nil {
+		other.ServeHTTP(w, req)
+	}
+	return other != nil
 }
 
 // anyVersion says that the client takes what there is: resourceVersion=0.
