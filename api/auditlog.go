@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 
 	"k8s.io/apiserver/pkg/audit/policy"
+
+	"kuberow/internal/textfile"
 )
 
 // The audit log's file. Requests hand their lines to one goroutine, which
@@ -34,9 +36,13 @@ type AuditLog struct {
 
 // OpenAudit reads a policy, and opens the log ("-" is standard output).
 func OpenAudit(path, policyFile string, log *slog.Logger) (*Audit, error) {
-	p, err := policy.LoadPolicyFromFile(policyFile)
+	text, err := textfile.Read(policyFile)
 	if err != nil {
 		return nil, fmt.Errorf("--audit-policy-file: %w", err)
+	}
+	p, err := policy.LoadPolicyFromBytes(text)
+	if err != nil {
+		return nil, fmt.Errorf("--audit-policy-file=%s: %w", policyFile, err)
 	}
 	var out io.WriteCloser = os.Stdout
 	if path != "-" {

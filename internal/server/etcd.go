@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"kuberow/api/etcd"
+	"kuberow/internal/textfile"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 	"kuberow/tables"
@@ -122,13 +122,15 @@ func (c *EtcdConfig) tls() (*tls.Config, error) {
 		}
 		return nil, nil
 	}
-	pair, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile)
-	if err != nil {
+	cert, certErr := textfile.Read(c.CertFile)
+	key, keyErr := textfile.Read(c.KeyFile)
+	pair, err := tls.X509KeyPair(cert, key)
+	if err := cmp.Or(certErr, keyErr, err); err != nil {
 		return nil, fmt.Errorf("read --cert-file and --key-file: %w", err)
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}}
 	if c.TrustedCAFile != "" {
-		text, err := os.ReadFile(c.TrustedCAFile)
+		text, err := textfile.Read(c.TrustedCAFile)
 		if err != nil {
 			return nil, fmt.Errorf("read --trusted-ca-file: %w", err)
 		}

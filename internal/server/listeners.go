@@ -35,6 +35,9 @@ const (
 	drainTimeout  = 5 * time.Second  // at shutdown, for requests under way
 )
 
+// maxHeaderBytes limits a request's line and headers, as in kube-apiserver. Package rest limits bodies.
+const maxHeaderBytes = 1 << 20
+
 // bind reserves the ports. Connections wait until serveAPI.
 func (l *listeners) bind(ctx context.Context) (err error) {
 	l.onStop(func() error { closeAll(l.secure, l.insecure); return nil })
@@ -74,8 +77,9 @@ func (l *listeners) serveAPI(context.Context) error {
 func (l *listeners) newServer(handler http.Handler) *http.Server {
 	server := &http.Server{
 		Handler: l.turns.inTurn(handler), ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout,
-		HTTP2:    &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout},
-		ErrorLog: slog.NewLogLogger(l.log.Handler(), slog.LevelDebug),
+		MaxHeaderBytes: maxHeaderBytes,
+		HTTP2:          &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout},
+		ErrorLog:       slog.NewLogLogger(l.log.Handler(), slog.LevelDebug),
 	}
 	l.onStop(func() error { server.Close(); return nil })
 	return server

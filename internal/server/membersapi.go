@@ -60,6 +60,9 @@ func (h *membersHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (h *membersHandler) members(r *http.Request) (any, error) {
+	if h.mode == historical {
+		return nil, apierrors.NewServiceUnavailable("a historical view has no members; query the running cluster")
+	}
 	text := strings.Trim(strings.TrimPrefix(r.URL.Path, MembersPath), "/")
 	if text == "" {
 		switch r.Method {
