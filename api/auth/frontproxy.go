@@ -13,12 +13,13 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
 
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/apiserver/pkg/authentication/request/headerrequest"
 	"k8s.io/client-go/util/cert"
+
+	"kuberow/internal/textfile"
 )
 
 // RequestHeaders says which front proxies are believed, and in which headers.
@@ -77,14 +78,14 @@ func (p *PKI) openFrontProxy() error {
 	}
 	p.proxyCAs = []*x509.Certificate{ca.Cert}
 	if name := p.o.Files.ProxyCA; name != "" {
-		more, err := cert.CertsFromFile(name)
+		more, err := parseFile(name, cert.ParseCertsPEM)
 		if err != nil {
 			return fmt.Errorf("read --requestheader-client-ca-file: %w", err)
 		}
 		p.proxyCAs = append(p.proxyCAs, more...)
 	}
 	if f := p.o.Files; f.ProxyCert != "" || f.ProxyKey != "" {
-		if p.FrontProxy, err = tls.LoadX509KeyPair(f.ProxyCert, f.ProxyKey); err != nil {
+		if p.FrontProxy, err = loadKeyPair(f.ProxyCert, f.ProxyKey); err != nil {
 			return fmt.Errorf("read --proxy-client-cert-file and --proxy-client-key-file: %w", err)
 		}
 		return nil
@@ -113,7 +114,7 @@ func (p *PKI) ProxyCAs() *x509.CertPool {
 func (p *PKI) Delegation(h RequestHeaders) (map[string]string, error) {
 	clients := p.CA.CertPEM
 	if name := p.o.Files.ClientCA; name != "" {
-		more, err := os.ReadFile(name)
+		more, err := textfile.Read(name)
 		if err != nil {
 			return nil, fmt.Errorf("read --client-ca-file: %w", err)
 		}

@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 
 	"k8s.io/client-go/util/keyutil"
+
+	"kuberow/internal/textfile"
 )
 
 // Keys that flags name, as those of kube-apiserver do. They are read once, whatever made them, and never renewed. Beside them the cluster has
@@ -36,7 +38,7 @@ func (p *PKI) openTLS() error {
 	p.trusted, p.clients = p.CA.CertPEM, x509.NewCertPool()
 	p.clients.AddCert(p.CA.Cert)
 	if f.ClientCA != "" {
-		data, err := os.ReadFile(f.ClientCA)
+		data, err := textfile.Read(f.ClientCA)
 		if err == nil && !p.clients.AppendCertsFromPEM(data) {
 			err = errors.New("there is no certificate in it")
 		}
@@ -55,7 +57,7 @@ func (p *PKI) openTLS() error {
 		_, err := p.openServing()
 		return err
 	}
-	pair, err := tls.LoadX509KeyPair(cert, cmp.Or(key, cert))
+	pair, err := loadKeyPair(cert, cmp.Or(key, cert))
 	if err != nil {
 		return fmt.Errorf("read the API server's certificate %s and its key: %w", cert, err)
 	}
@@ -74,10 +76,7 @@ func (p *PKI) writeServing(cert, key string) error {
 	}
 	keyPEM, err := keyutil.MarshalPrivateKeyToPEM(serving.PrivateKey)
 	if err == nil {
-		err = os.MkdirAll(filepath.Dir(cert), 0o700)
-	}
-	if err == nil {
-		err = errors.Join(WriteSecretFile(key, keyPEM), WriteSecretFile(cert, EncodeCertificate(serving.Certificate[0])))
+		err = errors.Join(p.stageNew(key, keyPEM), p.stageNew(cert, EncodeCertificate(serving.Certificate[0])))
 	}
 	if err != nil {
 		return fmt.Errorf("write the API server's certificate to --cert-dir: %w", err)
@@ -89,14 +88,14 @@ func (p *PKI) writeServing(cert, key string) error {
 func (p *PKI) TokenKeys() (signer crypto.Signer, others []crypto.PublicKey, err error) {
 	signer = p.ServiceAccount
 	if name := p.o.Files.AccountSigner; name != "" {
-		key, err := keyutil.PrivateKeyFromFile(name)
+		key, err := parseFile(name, keyutil.ParsePrivateKeyPEM)
 		if err != nil {
 			return nil, nil, fmt.Errorf("read --service-account-signing-key-file: %w", err)
 		}
 		signer = key.(crypto.Signer) // RSA and ECDSA keys are
 	}
 	for _, name := range p.o.Files.Accounts {
-		keys, err := keyutil.PublicKeysFromFile(name)
+		keys, err := parseFile(name, keyutil.ParsePublicKeysPEM)
 		if err != nil {
 			return nil, nil, fmt.Errorf("read --service-account-key-file: %w", err)
 		}
@@ -105,4 +104,24 @@ func (p *PKI) TokenKeys() (signer crypto.Signer, others []crypto.PublicKey, err 
 		}
 	}
 	return signer, others, nil
+}
+
+// parseFile reads a PEM file that a user may have saved with an editor.
+func parseFile[T any](path string, parse func([]byte) (T, error)) (parsed T, err error) {
+	text, err := textfile.Read(path)
+	if err != nil {
+		return parsed, err
+	}
+	if parsed, err = parse(text); err != nil {
+		err = fmt.Errorf("%s: %w", path, err)
+	}
+	return parsed, err
+}
+
+func loadKeyPair(certFile, keyFile string) (tls.Certificate, error) {
+	key, err := textfile.Read(keyFile)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	return parseFile(certFile, func(cert []byte) (tls.Certificate, error) { return tls.X509KeyPair(cert, key) })
 }

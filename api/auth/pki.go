@@ -23,6 +23,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"errors"
 	"fmt"
 	"io"
 	"math/big"
@@ -74,6 +75,7 @@ type PKI struct {
 
 	o       PKIOptions
 	mu      sync.Mutex // guards serving and serial use of o.Random
+	unsaved []pemFile  // guarded by mu once PreparePKI has returned
 	serving *tls.Certificate
 	named   bool           // serving is of a file that a flag names: it is never renewed
 	trusted []byte         // PEM by which clients know serving
@@ -92,14 +94,20 @@ type Pair struct {
 
 // OpenPKI reads the files of o.Dir, and makes those that are missing or expiring.
 func OpenPKI(o PKIOptions) (*PKI, error) {
+	p, err := PreparePKI(o)
+	if err != nil {
+		return nil, err
+	}
+	return p, p.Save()
+}
+
+// PreparePKI is like OpenPKI, but keeps new keys and certificates in memory until Save is called.
+func PreparePKI(o PKIOptions) (*PKI, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
 	if o.ClusterDomain == "" {
 		o.ClusterDomain = "cluster.local"
-	}
-	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
-		return nil, fmt.Errorf("make pki directory: %w", err)
 	}
 	p := &PKI{o: o}
 	var err error
@@ -209,7 +217,7 @@ func (p *PKI) openServiceAccountKey() (*ecdsa.PrivateKey, error) {
 	if key, err = newKey(p.o.Random); err != nil {
 		return nil, fmt.Errorf("make service account key: %w", err)
 	}
-	return key, writeKey(p.o.Dir, "sa", key)
+	return key, p.stageKey("sa", key)
 }
 
 // stale says that cert should be made again: it is about to end, or was signed by another CA than ca.
@@ -253,11 +261,11 @@ func (p *PKI) leaf(subject pkix.Name, usage x509.ExtKeyUsage, dns []string, ips 
 	}
 }
 
-// issue makes a key and its certificate, signed by ca (nil: by itself), and writes both files.
+// issue makes a key and its certificate, signed by ca (nil: by itself), and stages both files for Save.
 func (p *PKI) issue(name string, ca *Pair, template *x509.Certificate) (Pair, error) {
-	key, err := newKey(p.o.Random)
+	key, err := p.keyFor(name, template)
 	if err != nil {
-		return Pair{}, fmt.Errorf("make key of %s: %w", name, err)
+		return Pair{}, err
 	}
 	signer, parent := key, template
 	if ca != nil {
@@ -267,7 +275,7 @@ func (p *PKI) issue(name string, ca *Pair, template *x509.Certificate) (Pair, er
 	if err != nil {
 		return Pair{}, fmt.Errorf("make certificate of %s: %w", name, err)
 	}
-	return writePair(p.o.Dir, name, cert, key)
+	return p.stagePair(name, cert, key)
 }
 
 // Sign makes a certificate with a fresh serial number. The signature itself is
@@ -294,7 +302,11 @@ func (p *PKI) GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	if p.named || !p.stale(serving.Leaf, p.CA) {
 		return serving, nil
 	}
-	return p.openServing()
+	renewed, err := p.openServing()
+	if err != nil && p.o.Now().Before(serving.Leaf.NotAfter) { // a certificate from the user serves until it expires
+		return serving, nil
+	}
+	return renewed, errors.Join(err, p.Save())
 }
 
 // TLSConfig is the server's: HTTP/2 and 1.1, client certificates asked for but

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/tls"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"io"
 	"math/rand/v2"
 	"net"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -176,6 +178,38 @@ func BenchmarkOpenPKI(b *testing.B) {
 	for b.Loop() {
 		if _, err := OpenPKI(PKIOptions{Dir: filepath.Join(b.TempDir(), "pki")}); err != nil {
 			b.Fatal(err)
+		}
+	}
+}
+
+func TestPKIKeepsUserFiles(t *testing.T) {
+	dir := t.TempDir()
+	p := testPKI(t, dir, epoch, nil)
+	template := p.leaf(pkix.Name{CommonName: "mine"}, x509.ExtKeyUsageServerAuth, []string{"mine"}, nil)
+	cert, err := Sign(template, p.CA.Cert, p.Admin.Key.Public(), p.CA.Key, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := map[string][]byte{
+		"apiserver.crt": EncodeCertificate(cert.Raw), "apiserver.key": append([]byte("mine\n"), p.Admin.KeyPEM...),
+		"apiserver.crt.part": []byte("mine"),
+	}
+	for name, data := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), data, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := OpenPKI(p.o); err == nil || !strings.Contains(err.Error(), "not written by kuberow") {
+		t.Fatalf("got %v, want the user's certificate to be kept", err)
+	}
+	if err := os.Remove(filepath.Join(dir, "apiserver.crt")); err != nil {
+		t.Fatal(err)
+	}
+	delete(files, "apiserver.crt")
+	testPKI(t, dir, epoch, nil)
+	for name, want := range files {
+		if got, err := os.ReadFile(filepath.Join(dir, name)); err != nil || !bytes.Equal(got, want) {
+			t.Errorf("%s was replaced: %v", name, err)
 		}
 	}
 }

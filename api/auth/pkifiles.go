@@ -6,6 +6,7 @@ package auth
 // counts as absent, and the pair is made again.
 
 import (
+	"bytes"
 	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
@@ -18,6 +19,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"kuberow/internal/textfile"
 )
 
 // newKey makes a P-256 key: the next 32 bytes of random that are a valid scalar.
@@ -91,7 +94,7 @@ func readKey(path string) (*ecdsa.PrivateKey, bool, error) {
 }
 
 func readFile(path string) (data []byte, found bool, err error) {
-	data, err = os.ReadFile(path)
+	data, err = textfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && len(data) == 0 {
 		return nil, false, nil
 	}
@@ -101,19 +104,74 @@ func readFile(path string) (data []byte, found bool, err error) {
 	return data, true, nil
 }
 
-func writePair(dir, name string, cert *x509.Certificate, key *ecdsa.PrivateKey) (Pair, error) {
+// pemFile is a file that Save has yet to write.
+type pemFile struct {
+	path string
+	data []byte
+}
+
+// Save writes the keys and certificates that PreparePKI generated.
+func (p *PKI) Save() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, f := range p.unsaved {
+		if err := os.MkdirAll(filepath.Dir(f.path), 0o700); err != nil {
+			return fmt.Errorf("write %s: %w", f.path, err)
+		}
+		if err := WriteSecretFile(f.path, f.data); err != nil {
+			return err
+		}
+	}
+	p.unsaved = nil
+	return nil
+}
+
+// keyFor returns the key for a new certificate. It fails if that would replace a certificate from the user.
+// A key without a matching certificate may be the user's too, so it is reused instead of replaced.
+func (p *PKI) keyFor(name string, template *x509.Certificate) (*ecdsa.PrivateKey, error) {
+	path := filepath.Join(p.o.Dir, name)
+	key, hasKey, keyErr := readKey(path + ".key")
+	text, hasCert, certErr := readFile(path + ".crt")
+	if err := errors.Join(keyErr, certErr); err != nil {
+		return nil, err
+	}
+	old, err := parseCertificate(text)
+	if hasCert && (err != nil || !issuedHere(old, template)) {
+		return nil, foreignFile(path + ".crt")
+	}
+	if hasKey && (!hasCert || !key.PublicKey.Equal(old.PublicKey)) {
+		return key, nil
+	}
+	return newKey(p.o.Random)
+}
+
+// issuedHere recognizes kuberow's certificates by their subject and start date. The first release had no fixed start
+// date; its certificates have Sign's 127-bit serial numbers, where kubeadm uses 63 bits and OpenSSL 159.
+func issuedHere(cert, template *x509.Certificate) bool {
+	bits := cert.SerialNumber.BitLen()
+	return cert.Subject.String() == template.Subject.String() &&
+		(cert.NotBefore.Equal(begin) || bits > 64 && bits < 128)
+}
+
+func foreignFile(path string) error {
+	return fmt.Errorf("%s needs to be replaced, but was not written by kuberow; move it or use another directory", path)
+}
+
+func (p *PKI) stagePair(name string, cert *x509.Certificate, key *ecdsa.PrivateKey) (Pair, error) {
 	keyPEM, err := EncodeKey(key)
 	if err != nil {
 		return Pair{}, err
 	}
 	pair := Pair{Cert: cert, Key: key, KeyPEM: keyPEM, CertPEM: EncodeCertificate(cert.Raw)}
-	if err := WriteSecretFile(filepath.Join(dir, name+".key"), keyPEM); err != nil {
-		return Pair{}, err
+	path := filepath.Join(p.o.Dir, name)
+	if old, found, _ := readKey(path + ".key"); !found || !old.Equal(key) {
+		p.unsaved = append(p.unsaved, pemFile{path + ".key", keyPEM})
 	}
-	return pair, WriteSecretFile(filepath.Join(dir, name+".crt"), pair.CertPEM)
+	p.unsaved = append(p.unsaved, pemFile{path + ".crt", pair.CertPEM})
+	return pair, nil
 }
 
-func writeKey(dir, name string, key *ecdsa.PrivateKey) error {
+func (p *PKI) stageKey(name string, key *ecdsa.PrivateKey) error {
 	keyPEM, err := EncodeKey(key)
 	if err != nil {
 		return err
@@ -122,19 +180,33 @@ func writeKey(dir, name string, key *ecdsa.PrivateKey) error {
 	if err != nil {
 		return fmt.Errorf("encode public key: %w", err)
 	}
-	if err := WriteSecretFile(filepath.Join(dir, name+".key"), keyPEM); err != nil {
-		return err
+	path := filepath.Join(p.o.Dir, name)
+	publicPEM := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: public})
+	return errors.Join(p.stageNew(path+".key", keyPEM), p.stageNew(path+".pub", publicPEM))
+}
+
+// stageNew stages one half of a pair whose other half is missing, unless that would replace a different file.
+func (p *PKI) stageNew(path string, data []byte) error {
+	old, found, err := readFile(path)
+	if found && !bytes.Equal(old, data) {
+		return fmt.Errorf("%s is one half of a key pair; restore the other half, or move it to get a new pair", path)
 	}
-	return WriteSecretFile(filepath.Join(dir, name+".pub"), pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: public}))
+	p.unsaved = append(p.unsaved, pemFile{path, data})
+	return err
 }
 
 // WriteSecretFile replaces a file, readable by its owner only.
 func WriteSecretFile(path string, data []byte) error {
-	part := path + ".part"
-	if err := os.WriteFile(part, data, 0o600); err != nil {
+	part, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.part")
+	if err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
-	if err := os.Rename(part, path); err != nil {
+	_, err = part.Write(data)
+	if err = errors.Join(err, part.Close()); err == nil {
+		err = os.Rename(part.Name(), path)
+	}
+	if err != nil {
+		_ = os.Remove(part.Name())
 		return fmt.Errorf("write %s: %w", path, err)
 	}
 	return nil
