@@ -4,10 +4,12 @@ import (
 	"compress/gzip"
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"k8s.io/apiserver/pkg/audit"
@@ -209,5 +211,27 @@ func TestUnservedHandlesUnregisteredVersions(t *testing.T) {
 		if code, body := s.Do("GET", path, ""); code != want {
 			t.Errorf("%s: got %d %s, want %d", path, code, body, want)
 		}
+	}
+}
+
+func TestRequestIsForwardedIfStoreLocksWhileItWaits(t *testing.T) {
+	var locked atomic.Bool
+	s := apitest.Start(t, core.Resources(), func(c *api.Config) {
+		c.Fresh = func(req *http.Request) error {
+			if req.URL.Path != configmaps {
+				return nil
+			}
+			locked.Store(true)
+			return context.DeadlineExceeded
+		}
+		c.Aside = func() http.Handler {
+			if !locked.Load() {
+				return nil
+			}
+			return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "leader") })
+		}
+	})
+	if code, body := s.Do("GET", configmaps, ""); body != "leader" {
+		t.Errorf("got %d %s, want the leader's response", code, body)
 	}
 }

@@ -2,10 +2,14 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"math"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,9 +21,11 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"kuberow/internal/datadir"
 	"kuberow/internal/server"
+	"kuberow/sqlstore"
 )
 
 // A cluster of several members on one machine: each is a process of its own, so that one can be killed.
@@ -57,6 +63,21 @@ func clusterUp() *cobra.Command {
 			if err != nil || count < 1 || count > 7 {
 				return Usage("cluster up wants the number of members, 3 or 5, and got %q", args)
 			}
+			common := append([]string{"--container-runtime", pods}, more...)
+			if lab {
+				common = append(common, "--lab")
+			}
+			flags := make([][]string, count)
+			for i := range flags {
+				port := page
+				if page > 0 {
+					port += i
+				}
+				flags[i] = slices.Concat(common, []string{"--page-port", strconv.Itoa(port)})
+			}
+			if err := checkMembers(c.Context(), dir, flags); err != nil {
+				return err
+			}
 			members, err := server.Found(c.Context(), dir, count)
 			if err != nil {
 				return err
@@ -71,18 +92,10 @@ func clusterUp() *cobra.Command {
 			for _, m := range reopened { // the members open them anew
 				m.PeerListener.Close()
 			}
-			common := append([]string{"--container-runtime", pods}, more...)
-			if lab {
-				common = append(common, "--lab")
-			}
 			var all sync.WaitGroup
 			for i, member := range members {
-				port := page
-				if page > 0 {
-					port += i
-				}
 				all.Go(func() {
-					err := runMember(c.Context(), member, slices.Concat(common, []string{"--page-port", strconv.Itoa(port)}), os.Stderr)
+					err := runMember(c.Context(), member, flags[i], os.Stderr)
 					if c.Context().Err() == nil {
 						fmt.Fprintf(os.Stderr, "kuberow: member %s has ended (%v); kuberow cluster start %s starts it again\n", filepath.Base(member), err, member)
 					}
@@ -141,8 +154,54 @@ func membersFlags(c *cobra.Command, args []string) (own, members []string) {
 	return args, nil
 }
 
+// checkMembers rejects bad flags before a new cluster's directories are created. Existing members check their own
+// directories when they start, so that one damaged member does not stop the others.
+func checkMembers(ctx context.Context, dir string, flags [][]string) error {
+	existing, err := datadir.Members(dir)
+	if err != nil {
+		return err
+	}
+	for i, args := range flags {
+		var o serveOptions
+		f := pflag.NewFlagSet("serve", pflag.ContinueOnError)
+		f.SetOutput(io.Discard)
+		o.addFlags(f)
+		o.config.DataDir, o.config.SecurePort = filepath.Join(dir, strconv.Itoa(i+1)), 0
+		o.config.ListenPeerURL = "https://127.0.0.1:0"
+		if err := f.Parse(args); err != nil {
+			return Usage("%w; see kuberow serve --help", err)
+		} else if f.NArg() > 0 {
+			return Usage("expected only flags of kuberow serve after --, got %q", f.Arg(0))
+		}
+		if len(existing) > 0 {
+			continue
+		}
+		err := o.withPagePorts(ctx, func(_, _ net.Listener) error { return server.Check(ctx, o.config) })
+		if err := cmp.Or(err, checkPIDFile(o.config.DataDir)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkPIDFile fails if the member's pid file belongs to a running server or to the user.
+func checkPIDFile(dir string) error {
+	path := filepath.Join(dir, "pid")
+	text, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if _, err := strconv.Atoi(strings.TrimSpace(string(text))); err != nil && len(text) > 0 {
+		return fmt.Errorf("%s was not written by kuberow; move it or choose another --data-dir", path)
+	}
+	return sqlstore.CheckUnlocked(filepath.Join(dir, "cluster.db"))
+}
+
 // runMember runs the server of a directory, writes its number into the file pid, and puts the member's name before what it says.
 func runMember(ctx context.Context, dir string, flags []string, out io.Writer) error {
+	if err := checkPIDFile(dir); err != nil {
+		return err
+	}
 	self, err := os.Executable()
 	if err != nil {
 		return err
@@ -164,9 +223,11 @@ func runMember(ctx context.Context, dir string, flags []string, out io.Writer) e
 		return fmt.Errorf("start member: %w", err)
 	}
 	if err := os.WriteFile(filepath.Join(dir, "pid"), fmt.Appendln(nil, cmd.Process.Pid), 0o600); err != nil {
-		return err
+		return errors.Join(err, cmd.Cancel(), cmd.Wait())
 	}
-	for lines := bufio.NewScanner(said); lines.Scan(); {
+	lines := bufio.NewScanner(said)
+	lines.Buffer(nil, math.MaxInt) // the member would block if a long line stopped the scanner
+	for lines.Scan() {
 		fmt.Fprintf(out, "%s: %s\n", filepath.Base(dir), strings.TrimPrefix(lines.Text(), "kuberow: "))
 	}
 	return cmd.Wait()

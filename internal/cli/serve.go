@@ -17,63 +17,96 @@ import (
 	"kuberow/walkthrough/terminal"
 )
 
+// serveOptions holds the flags of serve.
+type serveOptions struct {
+	config              server.Config
+	level               int // as in klog
+	verbose             bool
+	pagePort, classPort int
+	classFiles          string
+}
+
 func serve() *cobra.Command {
-	config := server.DefaultConfig()
-	level := 0 // as klog's
-	var pagePort, classPort int
-	var classFiles string
-	var verbose bool
+	var o serveOptions
 	c := &cobra.Command{
 		Use:   "serve",
-		Short: "run the cluster until interrupted",
-		Example: "  kuberow serve                                       in .kuberow, which is made at the first start\n" +
-			"  kuberow serve --page-port 8001                      with a page that draws what each command causes\n" +
-			"  kuberow serve --data-dir second --secure-port 0     another one beside it",
+		Short: "Run a cluster until interrupted",
+		Example: `  kuberow serve                                      # use or create .kuberow
+  kuberow serve --page-port 8001                     # also serve the web UI
+  kuberow serve --data-dir second --secure-port 0    # run a second cluster`,
 		Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if config.Ephemeral {
-				if err := forTests(c.Flags(), &config); err != nil {
+			if o.config.Ephemeral {
+				if err := forTests(c.Flags(), &o.config); err != nil {
 					return err
 				}
 			}
-			if verbose {
-				level = max(level, 1)
-			}
-			log := slog.HandlerOptions{Level: slog.LevelWarn}
-			if level > 0 {
-				log.Level = slog.LevelDebug
-			}
-			config.Logger = slog.New(slog.NewTextHandler(os.Stderr, &log))
-			told := &terminal.Terminal{Out: os.Stderr, All: level > 0, Screen: screen.Of(os.Stderr)}
-			config.Served, config.Overhear = told.Served, terminal.Overhear(level)
-			ctx, stop := c.Context(), func() {}
-			if config.Ephemeral {
-				ctx, stop = server.WhileParentLives(ctx)
-			}
-			defer stop()
-			own, err := page.Listen(ctx, "127.0.0.1", pagePort, "--page-port")
-			if err != nil {
-				return err
-			}
-			class, err := page.Listen(ctx, "", classPort, "--class-port")
-			if err != nil {
-				return err
-			}
-			return server.Run(ctx, config, func(running *server.Cluster) error {
-				fmt.Fprintln(os.Stderr, running.Ready())
-				told.Follow(ctx, running)
-				return openPages(ctx, running, running.DataDir(), own, class, classFiles)
-			})
+			return o.run(c.Context())
 		},
 	}
-	config.AddFlags(c.Flags())
-	c.Flags().IntVar(&pagePort, "page-port", -1, "port on loopback of the page that shows what a command caused; 0 takes any free port, -1 turns it off")
-	c.Flags().IntVar(&classPort, "class-port", -1, "port on all addresses of the same page for a class, which can only look; 0 and -1 likewise")
-	c.Flags().StringVar(&classFiles, "class-files", "", "directory whose files the class gets there, at /get/, beside kuberow itself")
-	c.Flags().IntVarP(&level, "v", "v", 0, "-v tells of all requests, not only of people's, and logs what happens; -v=8 also headers and bodies")
-	c.Flags().BoolVar(&verbose, "verbose", false, "Same as -v")
-	c.Flags().Lookup("v").NoOptDefVal = "1"
+	o.addFlags(c.Flags())
 	return c
+}
+
+func (o *serveOptions) addFlags(f *pflag.FlagSet) {
+	o.config = server.DefaultConfig()
+	o.config.AddFlags(f)
+	f.IntVar(&o.pagePort, "page-port", -1, "Loopback port for the web UI; 0 picks a free port, -1 disables it")
+	f.IntVar(&o.classPort, "class-port", -1,
+		"Port for a read-only web UI on all addresses, without authentication; 0 picks a free port, -1 disables it")
+	f.StringVar(&o.classFiles, "class-files", "",
+		"Directory of files to offer at /get/ on the class port, in addition to the kuberow binary")
+	f.IntVarP(&o.level, "v", "v", 0,
+		"Log verbosity: -v prints every request and debug messages; -v=8 adds headers and bodies")
+	f.Lookup("v").NoOptDefVal = "1"
+	f.BoolVar(&o.verbose, "verbose", false, "Same as -v")
+}
+
+func (o *serveOptions) run(ctx context.Context) error {
+	if o.verbose {
+		o.level = max(o.level, 1)
+	}
+	log := slog.HandlerOptions{Level: slog.LevelWarn}
+	if o.level > 0 {
+		log.Level = slog.LevelDebug
+	}
+	o.config.Logger = slog.New(slog.NewTextHandler(os.Stderr, &log))
+	requests := &terminal.Terminal{Out: os.Stderr, All: o.level > 0, Screen: screen.Of(os.Stderr)}
+	o.config.Served, o.config.Overhear = requests.Served, terminal.Overhear(o.level)
+	if o.config.Ephemeral {
+		var stop context.CancelFunc
+		ctx, stop = server.WhileParentLives(ctx)
+		defer stop()
+	}
+	return o.withPagePorts(ctx, func(own, class net.Listener) error {
+		return server.Run(ctx, o.config, func(running *server.Cluster) error {
+			fmt.Fprintln(os.Stderr, running.Ready())
+			requests.Follow(ctx, running)
+			return openPages(ctx, running, running.DataDir(), own, class, o.classFiles)
+		})
+	})
+}
+
+// withPagePorts checks the web UI's flags and holds its ports while run executes. A disabled port's listener is nil.
+func (o *serveOptions) withPagePorts(ctx context.Context, run func(own, class net.Listener) error) error {
+	if o.classPort >= 0 && o.classFiles != "" {
+		if _, err := os.ReadDir(o.classFiles); err != nil {
+			return fmt.Errorf("--class-files: %w", err)
+		}
+	}
+	own, err := page.Listen(ctx, "127.0.0.1", o.pagePort, "--page-port")
+	if err != nil {
+		return err
+	} else if own != nil {
+		defer own.Close()
+	}
+	class, err := page.Listen(ctx, "", o.classPort, "--class-port")
+	if err != nil {
+		return err
+	} else if class != nil {
+		defer class.Close()
+	}
+	return run(own, class)
 }
 
 // forTests gives a cluster that nobody looks at, unless a flag says otherwise, a free port and no containers.

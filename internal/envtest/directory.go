@@ -2,10 +2,12 @@ package envtest
 
 import (
 	"crypto/sha256"
+	"debug/buildinfo"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,11 +33,24 @@ func Directory() (string, error) {
 	}
 	for _, name := range []string{"kube-apiserver", "etcd", "kubectl"} {
 		name = fileOf(dir, name)
+		if foreign(program, name) {
+			return "", fmt.Errorf("%s was not created by kuberow; move it and try again", name)
+		}
 		if err := standIn(program, name); err != nil {
 			return "", fmt.Errorf("make %s: %w", name, err)
 		}
 	}
 	return dir, nil
+}
+
+// foreign reports whether name exists and is neither program nor another build of it.
+func foreign(program, name string) bool {
+	if _, err := os.Lstat(name); errors.Is(err, fs.ErrNotExist) || same(program, name) {
+		return false
+	}
+	own, ownErr := buildinfo.ReadFile(program)
+	other, otherErr := buildinfo.ReadFile(name)
+	return ownErr != nil || otherErr != nil || own.Path != other.Path
 }
 
 // StandsIn says whether a program that was called so, with its path or without, is one of a suite's: beside it this program is kube-apiserver, too.

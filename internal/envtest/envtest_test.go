@@ -112,3 +112,25 @@ func TestOnlyOtherWishesAreWarnedOf(t *testing.T) {
 		t.Errorf("what is otherwise: %q", got)
 	}
 }
+
+func TestDirectoryKeepsForeignFiles(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("HOME", t.TempDir())
+	dir, err := Directory()
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := fileOf(dir, "etcd")
+	if err := os.Remove(path); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte("mine"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Directory(); err == nil || !strings.Contains(err.Error(), path) {
+		t.Errorf("got %v, want an error that names %s", err, path)
+	}
+	if got, err := os.ReadFile(path); err != nil || string(got) != "mine" {
+		t.Errorf("the file was replaced: %v", err)
+	}
+}

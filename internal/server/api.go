@@ -56,12 +56,6 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 	if a.aggregator, err = aggregation.Follow(ctx, aggregated); err != nil {
 		return err
 	}
-	if a.config.AuditLogPath != "" && a.config.AuditPolicyFile != "" { // as upstream: both or nothing
-		if a.audit, err = api.OpenAudit(a.config.AuditLogPath, a.config.AuditPolicyFile, a.log); err != nil {
-			return err
-		}
-		a.onStop(func() error { a.audit.Close(); return nil })
-	}
 	leader := &forwarder{a.member}
 	a.server, err = api.New(api.Config{
 		RequestTimeout: a.config.RequestTimeout, PriorityAndFairness: a.config.PriorityAndFairness,
@@ -111,7 +105,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	reader := a.server.Reader()
 	authz, err := auth.NewAuthorizer(a.config.AuthorizationMode, a.store, reader)
 	if err != nil {
-		return wrongFlag("%v", err)
+		return err
 	}
 	plugins, err := admission.Default(admission.Options{
 		Source: a.store, Enable: a.config.EnableAdmissionPlugins, Disable: a.config.DisableAdmissionPlugins,
@@ -120,7 +114,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 		},
 	})
 	if err != nil {
-		return wrongFlag("--enable-admission-plugins, --disable-admission-plugins: %v", err)
+		return err
 	}
 	a.keys.authn.Reader, a.keys.accounts.Reader, a.keys.accounts.Client = reader, reader, a.server.Client()
 	a.settings.Access = auth.Access{Authorizer: authz, Authenticator: a.keys.authn}

@@ -26,33 +26,39 @@ const (
 )
 
 // clockMover sets and advances the cluster's clock.
-type clockMover struct{ *member }
+type clockMover struct {
+	*member
+	jump sqlstore.ClockStep // to the time of --clock
+}
 
-// load begins where the clock was, or where --clock says.
-func (c *clockMover) load(ctx context.Context) error {
-	steps, err := c.store.ClockSteps(ctx)
-	if err != nil {
-		return err
-	}
-	moves := make([]move, 0, len(steps)+1)
-	for _, s := range steps {
+// load resumes the stored clock, or sets it to --clock.
+func (c *clockMover) load(context.Context) error {
+	var moves []move
+	for _, s := range c.stored.clockSteps {
 		moves = append(moves, move{began: time.Unix(s.Began, 0), ahead: time.Duration(s.Ahead) * time.Second})
+	}
+	if !c.config.Clock.IsZero() {
+		if err := c.config.notBack(newClock(moves...).Now()); err != nil {
+			return err
+		}
+		now := time.Now()
+		ahead := c.config.Clock.Sub(now).Round(time.Second)
+		c.jump = sqlstore.ClockStep{Began: now.Unix(), Ahead: int64(ahead / time.Second)}
+		moves = append(moves, move{began: now, ahead: ahead})
 	}
 	c.moving = newClock(moves...)
 	c.clock = c.moving
-	if c.config.Clock.IsZero() {
-		return nil
+	return nil
+}
+
+// save stores the starting time. This cannot be undone, because the clock never goes back.
+func (c *clockMover) save(ctx context.Context) error {
+	switch {
+	case c.mode == deterministic:
+		return c.store.PinClock(ctx, c.clock.Now().Unix())
+	case !c.config.Clock.IsZero():
+		return c.store.PutClockStep(ctx, c.jump)
 	}
-	now := time.Now()
-	if err := c.config.notBack(c.clock.Now()); err != nil {
-		return err
-	}
-	ahead := c.config.Clock.Sub(now).Round(time.Second)
-	if err := c.store.PutClockStep(ctx, sqlstore.ClockStep{Began: now.Unix(), Ahead: int64(ahead / time.Second)}); err != nil {
-		return err
-	}
-	c.moving = newClock(append(moves, move{began: now, ahead: ahead})...)
-	c.clock = c.moving
 	return nil
 }
 

@@ -11,7 +11,6 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
-	"kuberow/api/auth"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 )
@@ -103,7 +102,7 @@ func (c *Cluster) publish(context.Context) error {
 		host = "127.0.0.1"
 	}
 	url := "https://" + net.JoinHostPort(host, strconv.Itoa(c.port))
-	err := auth.WriteKubeconfig(c.config.kubeconfig(), url, c.member.keys.pki.ServerCA(), c.member.keys.pki.Admin)
+	err := writeKubeconfig(c.config.kubeconfig(), url, c.member.keys.pki)
 	if err == nil && c.config.Usable != nil {
 		c.config.Usable(c)
 	}

@@ -13,7 +13,13 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"kuberow/api"
+	"kuberow/api/admission"
 	"kuberow/api/auth"
+	"kuberow/api/auth/bootstrap"
+	"kuberow/controllers"
+	"kuberow/controllers/kubelet"
+	"kuberow/controllers/scheduler"
+	"kuberow/docker"
 )
 
 // Config is what the flags of serve set. The zero value is not usable: begin
@@ -140,8 +146,35 @@ func (c *Config) validate() error {
 	if _, _, err := c.nodePorts(); err != nil {
 		return err
 	}
+	if c.Clock.Year() > 2261 { // timestamps are stored as 64-bit nanoseconds
+		return wrongFlag("--clock=%s: must be before the year 2262", c.Clock.Format(time.RFC3339))
+	}
+	if _, err := auth.NewAuthorizer(c.AuthorizationMode, nil, nil); err != nil {
+		return wrongFlag("%v", err)
+	}
+	plugins := admission.Options{Enable: c.EnableAdmissionPlugins, Disable: c.DisableAdmissionPlugins}
+	if _, err := admission.Default(plugins); err != nil {
+		return wrongFlag("--enable-admission-plugins, --disable-admission-plugins: %v", err)
+	}
+	return cmp.Or(c.validateControllers(c.ContainerRuntime != "simulated"), c.validateNetwork())
+}
+
+// validateControllers checks --controllers against the names that makeRunner will have.
+func (c *Config) validateControllers(onDocker bool) error {
+	all := append(controllers.All(controllers.Options{}), scheduler.New(), controllers.Controller{Name: kubelet.Name})
+	if onDocker {
+		all = append(all, docker.NewServiceProxy(nil).Controller())
+	}
+	if _, err := controllers.Select(all, c.Controllers); err != nil {
+		return wrongFlag("%v", err)
+	}
+	return nil
+}
+
+func (c *Config) validateNetwork() error {
 	_, services, err := net.ParseCIDR(c.ServiceClusterIPRange)
-	if err != nil {
+	first, tooSmall := bootstrap.FirstServiceIP([]string{c.ServiceClusterIPRange})
+	if err != nil || tooSmall != nil || !first.Is4() {
 		return wrongFlag("--service-cluster-ip-range=%s: give a range such as 10.96.0.0/16", c.ServiceClusterIPRange)
 	}
 	_, subnet, err := net.ParseCIDR(c.ClusterSubnet)

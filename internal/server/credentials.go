@@ -1,10 +1,20 @@
 package server
 
 import (
+	"bytes"
 	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"time"
 
+	certutil "k8s.io/client-go/util/cert"
+
 	"kuberow/api/auth"
+	"kuberow/internal/datadir"
 )
 
 // credentials holds the cluster's keys and the authenticators built from them.
@@ -15,9 +25,13 @@ type credentials struct {
 	authn    *auth.Authenticator
 }
 
-// load reads the keys and the files that flags name, and generates missing keys and certificates.
+// load reads the keys and the files that flags name. Missing keys and certificates are generated in memory.
 func (c *credentials) load(context.Context) (err error) {
-	c.pki, err = auth.OpenPKI(auth.PKIOptions{
+	if ca := c.storedCA(); ca != nil && c.config.Clock.After(ca.NotAfter) {
+		return wrongFlag("--clock=%s: the cluster's CA certificate expires at %s; use an earlier time",
+			c.config.Clock.Format(time.RFC3339), ca.NotAfter.Format(time.RFC3339))
+	}
+	c.pki, err = auth.PreparePKI(auth.PKIOptions{
 		Dir: c.config.pkiDir(), ServiceIP: c.config.serviceIP(1), ClusterDomain: c.config.ClusterDomain,
 		Names: []string{c.config.BindAddress, c.config.AdvertiseAddress}, Files: c.config.Keys,
 		Now: c.clock.Now, Random: c.fixed.keys, Until: c.fixed.until,
@@ -49,4 +63,56 @@ func (c *credentials) load(context.Context) (err error) {
 		c.authn.OIDC, err = auth.NewOIDC(c.config.OIDC, time.Now) // the issuer does not follow the cluster's clock
 	}
 	return err
+}
+
+func (c *credentials) save(context.Context) error { return c.pki.Save() }
+
+// storedCA returns nil if the CA certificate is missing or unreadable; load reports the latter.
+func (c *credentials) storedCA() *x509.Certificate {
+	certs, err := certutil.CertsFromFile(filepath.Join(c.config.pkiDir(), "ca.crt"))
+	if err != nil {
+		return nil
+	}
+	return certs[0]
+}
+
+// readSharedKeys reads the key files that all members have in common.
+func readSharedKeys(dir string) (keys map[string][]byte, err error) {
+	keys = map[string][]byte{}
+	for _, name := range datadir.SharedKeys {
+		if keys[name], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
+			return nil, fmt.Errorf("read the cluster's keys: %w", err)
+		}
+	}
+	return keys, nil
+}
+
+// checkSharedKeys fails if writing keys to dir would replace a different file.
+func checkSharedKeys(dir string, keys map[string][]byte) error {
+	for _, name := range datadir.SharedKeys {
+		path := filepath.Join(dir, name)
+		old, err := os.ReadFile(path)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		if len(old) > 0 && !bytes.Equal(old, keys[name]) {
+			return fmt.Errorf("%s does not belong to this cluster; move it or choose another --data-dir", path)
+		}
+	}
+	return nil
+}
+
+func writeSharedKeys(dir string, keys map[string][]byte) error {
+	if err := checkSharedKeys(dir, keys); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	for _, name := range datadir.SharedKeys { // keys may come from the network: ignore any other name
+		if err := auth.WriteSecretFile(filepath.Join(dir, name), keys[name]); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -2,8 +2,10 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/jmoiron/sqlx"
 
@@ -27,17 +29,66 @@ func (d *database) createEphemeralDir(context.Context) error {
 	return nil
 }
 
-// open locks the database, and creates or migrates it.
-func (d *database) open(ctx context.Context) (err error) {
-	d.store, err = sqlstore.Open(ctx, sqlstore.Options{
-		Path: d.config.database(), Logger: d.log, ClusterID: d.config.clusterID(), NoSync: d.config.UnsafeNoFsync,
-		OnFailure: func(err error) { d.fail("the database cannot be written any more", err) },
-	})
-	if err != nil {
+// inspect reads the stored state and checks that the data directory can be used.
+func (d *database) inspect(ctx context.Context) (err error) {
+	if err := sqlstore.CheckUnlocked(d.config.database()); err != nil {
 		return err
 	}
-	d.onStop(d.store.Close)
-	return d.sameSeed(ctx)
+	if d.stored, err = readStoredFile(ctx, d.config.database()); err != nil {
+		// The file is foreign or damaged. The store explains which, or repairs it.
+		store, err := sqlstore.Open(ctx, d.options())
+		if err != nil {
+			return err
+		}
+		d.stored, err = readStored(ctx, store.Reader())
+		if err := errors.Join(err, store.Close()); err != nil {
+			return fmt.Errorf("read %s: %w", d.config.database(), err)
+		}
+	}
+	if _, err := readKubeconfig(d.config.kubeconfig()); err != nil {
+		return err
+	}
+	d.keepServiceRange()
+	return d.sameSeed()
+}
+
+func (d *database) createDir(context.Context) error {
+	d.removeOnFailure(d.config.DataDir)
+	if err := os.MkdirAll(filepath.Clean(d.config.DataDir), 0o700); err != nil {
+		return fmt.Errorf("create the data directory: %w; choose another --data-dir", err)
+	}
+	return nil
+}
+
+// removeOnFailure is called before creating path. If the start fails, it removes path and its parents, provided that
+// they are new and still empty.
+func (s *shared) removeOnFailure(path string) {
+	path = filepath.Clean(path)
+	if exists(path) || filepath.Dir(path) == path {
+		return
+	}
+	s.removeOnFailure(filepath.Dir(path))
+	s.onStop(func() error {
+		if info, err := os.Lstat(path); !s.started && err == nil && (info.IsDir() || info.Size() == 0) {
+			_ = os.Remove(path) // fails for a directory with content
+		}
+		return nil
+	})
+}
+
+func (d *database) options() sqlstore.Options {
+	return sqlstore.Options{
+		Path: d.config.database(), Logger: d.log, ClusterID: d.config.clusterID(), NoSync: d.config.UnsafeNoFsync,
+		OnFailure: func(err error) { d.fail("the database cannot be written any more", err) },
+	}
+}
+
+// open locks the database, and creates or migrates it.
+func (d *database) open(ctx context.Context) (err error) {
+	if d.store, err = sqlstore.Open(ctx, d.options()); err == nil {
+		d.onStop(d.store.Close)
+	}
+	return err
 }
 
 // installViews creates missing or outdated views. That is slow, so a live cluster starts serving first.

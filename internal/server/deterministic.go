@@ -54,12 +54,8 @@ func (t *turns) seed(context.Context) error {
 
 // loadClock begins where the clock stood, or where --clock says. Nobody waits for its timers: simulated pods and controllers that take
 // turns say when they want to be asked again.
-func (t *turns) loadClock(ctx context.Context) error {
-	now := firstDay
-	pinned, err := t.store.PinnedClock(ctx)
-	if err != nil {
-		return err
-	}
+func (t *turns) loadClock(context.Context) error {
+	now, pinned := firstDay, t.stored.pinnedClock
 	if pinned != 0 {
 		now = time.Unix(pinned, 0).UTC()
 	}
@@ -71,7 +67,7 @@ func (t *turns) loadClock(ctx context.Context) error {
 	}
 	t.fake = clocktesting.NewFakeClock(now)
 	t.clock = t.fake
-	return t.store.PinClock(ctx, now.Unix())
+	return nil
 }
 
 // start runs the controllers until they are idle, then polls for writes from other processes.
@@ -123,10 +119,10 @@ func (d *draws) uid() types.UID {
 }
 
 // sameSeed refuses to go on with a cluster that began in another way: its time would make a leap.
-func (d *database) sameSeed(ctx context.Context) error {
-	id, err := d.store.ClusterID(ctx)
-	if want := d.config.seededID(); err != nil || id == want || want == 0 && id%2 != 0 {
-		return err
+func (d *database) sameSeed() error {
+	id := d.stored.clusterID
+	if want := d.config.seededID(); id == 0 || id == want || want == 0 && id%2 != 0 {
+		return nil
 	} else if want != 0 {
 		return wrongFlag("--deterministic=%s: the cluster in %s did not begin with this seed; choose another --data-dir", d.config.Deterministic, d.config.DataDir)
 	}

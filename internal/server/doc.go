@@ -2,7 +2,8 @@
 // controllers and the pod runtime, and it runs the standalone etcd server (etcd.go).
 //
 // Begin with start.go, which lists the components in start order. Each component registers its own cleanup, and
-// Stop runs the cleanups in reverse (lifecycle.go).
+// Stop runs the cleanups in reverse (lifecycle.go). The first components only check flags, files and ports against
+// the stored state (stored.go), so a rejected start changes nothing.
 //
 // Docker is detected before requests are served. The SQL views and the controllers start after the kubeconfig is
 // written, except in deterministic mode. OpenAPI documents are built on first use.

@@ -167,6 +167,9 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 	life := &lifecycle{log: log, failed: make(chan struct{})}
 	defer func() { err = errors.Join(err, life.stop()) }()
 	path := filepath.Join(c.DataDir, "cluster.db")
+	if err := sqlstore.CheckUnlocked(path); err != nil {
+		return err
+	}
 	var endpoints etcdListeners
 	if err := endpoints.bind(ctx, life, c.ListenClientURLs); err != nil {
 		return err

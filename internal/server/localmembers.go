@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -26,6 +27,8 @@ import (
 // founding is the file that says what the members of a new cluster are told: --initial-cluster. It is there until all of them have been, and no longer.
 const founding = "founding"
 
+var foundingFormat = regexp.MustCompile(`^1=https://[0-9.:]+(,[0-9]+=https://[0-9.:]+)*$`)
+
 // Found gives the directories of the members below dir, which none of them need be running for. Where there is none it founds a cluster of count members,
 // and where that was interrupted it goes on. A member's cluster.db is there when it knows the others, so that none can take itself for a cluster of its own.
 func Found(ctx context.Context, dir string, count int) ([]string, error) {
@@ -38,6 +41,10 @@ func Found(ctx context.Context, dir string, count int) ([]string, error) {
 	}
 	if err != nil {
 		return nil, fmt.Errorf("found cluster: %w", err)
+	}
+	if !foundingFormat.Match(initial) {
+		return nil, fmt.Errorf("%s was not written by kuberow; move it or choose another --data-dir",
+			filepath.Join(dir, founding))
 	}
 	for _, member := range strings.Split(string(initial), ",") {
 		name, _, _ := strings.Cut(member, "=")
@@ -62,20 +69,33 @@ func beginToFound(ctx context.Context, dir string, count int) (initial []byte, e
 		initial = fmt.Appendf(initial, ",%d=https://%s", i+1, l.Addr())
 	}
 	initial = initial[1:]
-	first := filepath.Join(dir, "1", "pki")
-	if _, err := auth.OpenPKI(auth.PKIOptions{Dir: first}); err != nil {
-		return nil, err
-	}
-	for i := 1; i < count; i++ {
-		if err := datadir.CopyKeys(first, filepath.Join(dir, strconv.Itoa(i+1))); err != nil {
+	pki := func(member int) string { return filepath.Join(dir, strconv.Itoa(member), "pki") }
+	keys, _ := readSharedKeys(pki(1)) // nil unless the user or an interrupted attempt left them
+	for member := 2; member <= count; member++ {
+		if err := checkSharedKeys(pki(member), keys); err != nil {
 			return nil, err
 		}
 	}
-	unfinished := filepath.Join(dir, founding+".new")
-	if err := os.WriteFile(unfinished, initial, 0o600); err != nil {
+	if _, err := auth.OpenPKI(auth.PKIOptions{Dir: pki(1)}); err != nil {
 		return nil, err
 	}
-	return initial, datadir.Rename(unfinished, filepath.Join(dir, founding))
+	if keys, err = readSharedKeys(pki(1)); err != nil {
+		return nil, err
+	}
+	for member := 2; member <= count; member++ {
+		if err := writeSharedKeys(pki(member), keys); err != nil {
+			return nil, err
+		}
+	}
+	unfinished, err := os.CreateTemp(dir, founding+"-")
+	if err != nil {
+		return nil, err
+	}
+	_, err = unfinished.Write(initial)
+	if err := errors.Join(err, unfinished.Sync(), unfinished.Close()); err != nil {
+		return nil, errors.Join(err, os.Remove(unfinished.Name()))
+	}
+	return initial, datadir.Rename(unfinished.Name(), filepath.Join(dir, founding))
 }
 
 // foundMember makes the cluster.db of a founder, if it has none.
@@ -84,8 +104,8 @@ func foundMember(ctx context.Context, dir string, m Membership) error {
 	if _, err := os.Stat(made); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	temporary := filepath.Join(dir, founding) // until it knows the others, no server must find it
-	if err := os.RemoveAll(temporary); err != nil {
+	temporary, err := os.MkdirTemp(dir, founding+"-") // until it knows the others, no server must find it
+	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(temporary)
@@ -150,7 +170,7 @@ func Reopen(ctx context.Context, dirs []string) (members []Membership, err error
 func moveMembers(ctx context.Context, dirs []string, moved map[int64]string) error {
 	var stores []*sqlstore.Store
 	for _, dir := range dirs {
-		store, err := sqlstore.Open(ctx, sqlstore.Options{Path: filepath.Join(dir, "cluster.db"), Logger: slog.New(slog.DiscardHandler)})
+		store, err := sqlstore.Open(ctx, sqlstore.Options{Path: filepath.Join(dir, "cluster.db")})
 		if err != nil {
 			return err
 		}
@@ -179,7 +199,7 @@ func LastPort(dir string) int {
 	if err != nil {
 		return 0
 	}
-	for _, c := range config.Clusters {
+	if c := config.Clusters[kubeconfigCluster]; c != nil {
 		if u, err := url.Parse(c.Server); err == nil {
 			if l, err := net.Listen("tcp", u.Host); err == nil {
 				l.Close()

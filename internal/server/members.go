@@ -110,6 +110,8 @@ type member struct {
 	peers     *peer.Transport
 	id        uint64
 	advertise string
+	listener  net.Listener
+	welcome   *peer.Welcome // only in the start that joins
 
 	// Set while this member leads.
 	kubelet atomic.Pointer[kubelet.Kubelet]
@@ -149,32 +151,6 @@ func (m *member) transferLeadership() error {
 	return nil
 }
 
-// initialize makes an empty directory that of one of several members, when the flags say so.
-func (m *member) initialize(ctx context.Context) error {
-	flags := &m.config.Membership
-	switch {
-	case m.store.Applied() != 0:
-		return nil // it is one already, or alone
-	case flags.Join != "":
-		return m.join(ctx)
-	case flags.InitialCluster == "":
-		return nil
-	case flags.InitialClusterState == "existing":
-		return wrongFlag("--initial-cluster-state=existing: a new member needs the token that `kuberow member add` prints; give it with --join")
-	}
-	founders, err := flags.founders()
-	if err != nil {
-		return err
-	}
-	for _, name := range datadir.SharedKeys {
-		if _, err := os.Stat(filepath.Join(m.config.DataDir, "pki", name)); err != nil && len(founders) > 1 {
-			return fmt.Errorf("found cluster: all members need the same %s, and there is none in %s: copy those of one member to all; "+
-				"or start one alone, and let the others --join", strings.Join(datadir.SharedKeys, ", "), m.config.pkiDir())
-		}
-	}
-	return flags.found(ctx, m.store)
-}
-
 // found makes a new store that of one of the founders.
 func (m *Membership) found(ctx context.Context, s *sqlstore.Store) error {
 	founders, err := m.founders()
@@ -183,95 +159,6 @@ func (m *Membership) found(ctx context.Context, s *sqlstore.Store) error {
 	}
 	self := slices.IndexFunc(founders, func(f sqlstore.Member) bool { return f.Name == m.Name })
 	return raftlog.Found(ctx, s, founders[self].ID, founders)
-}
-
-// join gets the keys and a copy of the file from the member that the token names.
-func (m *member) join(ctx context.Context) error {
-	w, err := peer.Join(ctx, m.config.Membership.Join)
-	if err != nil {
-		return err
-	}
-	defer w.Close()
-	dir := m.config.pkiDir()
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return fmt.Errorf("join cluster: %w", err)
-	}
-	for _, name := range datadir.SharedKeys { // and no other that somebody sends
-		if err := os.WriteFile(filepath.Join(dir, name), w.Keys[name], 0o600); err != nil {
-			return fmt.Errorf("join cluster: %w", err)
-		}
-	}
-	return raftlog.Join(ctx, m.store, w.Member, w.Snapshot)
-}
-
-// openPeers listens for other members when there are any, or when the flags say that there may be.
-func (m *member) openPeers(ctx context.Context) error {
-	var id uint64
-	if err := m.store.Reader().GetContext(ctx, &id, `SELECT member_id FROM raft_state`); err != nil {
-		return fmt.Errorf("read member id: %w", err)
-	}
-	all, err := m.store.Members(ctx)
-	if err != nil {
-		return err
-	}
-	flags, known := &m.config.Membership, ""
-	if flags.Join != "" && !peer.Invites(flags.Join, m.keys.pki.CA.Cert) { // who starts a member again may give the token again
-		return fmt.Errorf("join cluster: there is another cluster in %s; choose another --data-dir", m.config.DataDir)
-	}
-	if i := slices.IndexFunc(all, func(row sqlstore.Member) bool { return row.ID == id }); i >= 0 {
-		known = all[i].PeerURL
-	} else { // it has no others, and would wait for them
-		return errRemoved
-	}
-	listenAt := cmp.Or(flags.ListenPeerURL, known)
-	if listenAt == "" {
-		return nil
-	}
-	u, err := url.Parse(listenAt)
-	if err != nil {
-		return fmt.Errorf("listen for members on %s: %w", listenAt, err)
-	}
-	cluster, err := m.store.ClusterID(ctx)
-	if err != nil {
-		return err
-	}
-	self := peer.Identity{Cluster: cluster, Member: id, CA: m.keys.pki.CA.Cert, Key: m.keys.pki.CA.Key}
-	if flags.ForceNewCluster {
-		if err := m.forceNewCluster(ctx, self, all); err != nil {
-			return err
-		}
-	}
-	advertise := flags.AdvertisePeerURL
-	if ip := net.ParseIP(u.Hostname()); advertise == "" && ip != nil && ip.IsUnspecified() { // where it listens, but nobody reaches it
-		if advertise = known; advertise == "" {
-			return wrongFlag("--listen-peer-urls=%s: say with --initial-advertise-peer-urls https://ADDRESS:PORT where the other members reach this one", flags.ListenPeerURL)
-		}
-	}
-	transport, err := peer.New(self, m.sharedKeys, m.log)
-	if err != nil {
-		return err
-	}
-	listener := flags.PeerListener
-	if listener == nil {
-		if listener, err = openAt(ctx, u.Host); err != nil {
-			return fmt.Errorf("listen for members on %s: %w; choose another address with --listen-peer-urls", u.Host, err)
-		}
-	}
-	u.Host = net.JoinHostPort(u.Hostname(), fmt.Sprint(listener.Addr().(*net.TCPAddr).Port)) // port 0 is any free one
-	transport.Listen(listener)
-	m.mode, m.peers, m.id, m.advertise = replicated, transport, id, cmp.Or(advertise, u.String())
-	m.onStop(func() error { transport.Close(); return nil })
-	return nil
-}
-
-// forceNewCluster removes all other members. One that answers would go on without this one, and there would be two clusters.
-func (m *member) forceNewCluster(ctx context.Context, self peer.Identity, all []sqlstore.Member) error {
-	for _, other := range all {
-		if other.ID != self.Member && other.PeerURL != "" && self.Reaches(ctx, other.PeerURL) {
-			return fmt.Errorf("member %s answers at %s: leave out --force-new-cluster while a majority can be had; if it cannot, stop that member for ever first", other.Name, other.PeerURL)
-		}
-	}
-	return raftlog.ForceNewCluster(ctx, m.store)
 }
 
 // tellAddress has raft_member say where this member listens, if that is new.
@@ -287,19 +174,6 @@ func (m *member) tellAddress(ctx context.Context) {
 		case <-ctx.Done():
 		}
 	}
-}
-
-// sharedKeys reads what a new member needs.
-func (m *member) sharedKeys() (map[string][]byte, error) {
-	keys := map[string][]byte{}
-	for _, name := range datadir.SharedKeys {
-		data, err := os.ReadFile(filepath.Join(m.config.DataDir, "pki", name))
-		if err != nil {
-			return nil, fmt.Errorf("read the cluster's keys: %w", err)
-		}
-		keys[name] = data
-	}
-	return keys, nil
 }
 
 // errRemoved is how a member ends that somebody has removed.

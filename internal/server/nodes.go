@@ -134,7 +134,7 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 	}
 	chosen, err := controllers.Select(all, c.config.Controllers)
 	if err != nil {
-		return wrongFlag("%v", err)
+		return err
 	}
 	own, err := c.api.serverOwn()
 	if err != nil {

@@ -25,19 +25,36 @@ type podRuntime struct {
 	docker      *docker.Runtime
 }
 
-func (p *podRuntime) choose(ctx context.Context) error {
-	forked, err := p.store.Forked(ctx)
+func (p *podRuntime) choose(ctx context.Context) (err error) {
 	switch {
-	case err != nil:
 	case p.mode == deterministic:
 		p.description = "simulated, and the same for the same seed"
-	case forked && p.config.ContainerRuntime == "auto": // there may be many forks of a large cluster
+	case p.stored.forked && p.config.ContainerRuntime == "auto": // there may be many forks of a large cluster
 		p.description = "simulated, as this is a fork; --container-runtime=docker makes containers"
 	default:
-		connect := func() (string, error) { return p.connect(ctx) }
+		connect := func() (string, error) { return dockerVersion(ctx) }
 		p.onDocker, p.description, err = whatRunsPods(p.config.ContainerRuntime, runtime.GOOS, connect)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	if p.onDocker {
+		if err := p.config.validateNetwork(); err != nil { // the service range may now be the stored one
+			return fmt.Errorf("%w; this cluster keeps its service range, so another range needs a new --data-dir", err)
+		}
+	}
+	return p.config.validateControllers(p.onDocker)
+}
+
+func dockerVersion(ctx context.Context) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, engineTimeout)
+	defer cancel()
+	engine, err := docker.Connect(ctx, docker.Config{})
+	if err != nil {
+		return "", err
+	}
+	defer engine.Close()
+	return engine.Version(ctx)
 }
 
 // whatRunsPods decides for a value of --container-runtime and a system. Docker's network is inside of a virtual machine on
@@ -61,12 +78,16 @@ func whatRunsPods(choice, system string, connect func() (version string, err err
 	return false, "simulated, since no Docker engine answers", nil
 }
 
-func (p *podRuntime) connect(ctx context.Context) (version string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, engineTimeout)
+// connect is separate from choose because containers are labeled with the cluster ID, which needs the store.
+func (p *podRuntime) connect(ctx context.Context) error {
+	if !p.onDocker {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute) // choose has found the engine
 	defer cancel()
 	id, err := p.store.ClusterID(ctx)
 	if err != nil {
-		return "", err
+		return err
 	}
 	p.docker, err = docker.Connect(ctx, docker.Config{
 		Cluster: datadir.DockerName(id), Subnet: p.config.ClusterSubnet, Gateway: p.config.ClusterGateway,
@@ -74,10 +95,10 @@ func (p *podRuntime) connect(ctx context.Context) (version string, err error) {
 		ClusterDomain: p.config.ClusterDomain, Clock: p.moving, Logger: p.log,
 	})
 	if err != nil {
-		return "", err
+		return err
 	}
 	p.onStop(func() error { p.docker.Close(); return nil })
-	return p.docker.Version(ctx)
+	return nil
 }
 
 // forKubelet returns the runtime for a new kubelet. A simulator starts empty, because another leader may have

@@ -26,9 +26,6 @@ type raftFaults struct{ *member }
 
 // start makes the rows and follows them, or deletes those of an earlier start.
 func (f *raftFaults) start(ctx context.Context) error {
-	if f.config.Lab && f.mode != replicated {
-		return wrongFlag("--lab: there is nothing to cut off in a server that is alone; kuberow cluster up 3 --lab starts three")
-	}
 	change := `DELETE FROM raft_lab`
 	if f.config.Lab {
 		change = `INSERT OR IGNORE INTO raft_lab (member) SELECT id FROM raft_member`

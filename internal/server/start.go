@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/rand"
@@ -34,26 +35,39 @@ type component struct {
 	start func(context.Context) error
 }
 
-// components lists the steps in start order.
-func (c *Cluster) components() []component {
-	return []component{
+// components lists the steps in start order. Whatever can reject a flag, a file or a port belongs in checks, so that
+// a rejected start changes nothing.
+func (c *Cluster) components() (checks, steps []component) {
+	checks = []component{
 		{always, c.database.createEphemeralDir},
+		{always, c.database.inspect},
+		{live, c.member.selectMode},
+		{always, c.member.check},
 		{deterministic, c.turns.seed},
-		{always, c.database.open},
-		{live | historical, c.mover.load},
 		{deterministic, c.turns.loadClock},
-		{live, c.member.initialize},
+		{live | historical, c.mover.load},
 		{always, c.member.keys.load},
-		{live, c.member.openPeers},
+		{always, c.listeners.bind},
+		{replicated, c.member.bindPeers},
+		{writable, c.manager.pods.choose},
+		{always, c.database.createDir}, // this step and the next are undone if a later one fails
+		{always, c.api.openAuditLog},
+	}
+	return checks, []component{
+		{replicated, c.member.redeemToken},
+		{always, c.database.open},
+		{replicated, c.member.initialize},
+		{always, c.member.keys.save},
+		{writable, c.mover.save},
+		{replicated, c.member.openPeers},
 		{writable, c.member.startRaft},
 		{historical, c.member.rejectWrites},
 		{replicated, c.mover.followClock},
 		{live, c.faults.start},
-		{always, c.listeners.bind},
 		{always, c.api.build},
 		{single | deterministic, c.api.ensureObjects},
 		{replicated, c.api.awaitQuorum},
-		{writable, c.manager.pods.choose},
+		{live, c.manager.pods.connect},
 		{deterministic | historical, c.database.installViews},
 		{deterministic, c.manager.start},
 		{deterministic, c.turns.start},
@@ -72,16 +86,18 @@ func (c *Cluster) components() []component {
 // shared is the state that every component may use.
 type shared struct {
 	lifecycle
-	config Config
-	mode   mode
-	store  *sqlstore.Store
-	views  chan struct{} // closed once the SQL views exist
-	port   int           // of the HTTPS listener
-	clock  controllers.Clock
-	moving *steppedClock // the same clock; unset in deterministic mode
-	random func(n int) string
-	uid    func() types.UID
-	fixed  fixed
+	config  Config
+	mode    mode
+	stored  storedState // read before the store opens, and again after a new member is initialized
+	started bool        // all components have started
+	store   *sqlstore.Store
+	views   chan struct{} // closed once the SQL views exist
+	port    int           // of the HTTPS listener
+	clock   controllers.Clock
+	moving  *steppedClock // the same clock; unset in deterministic mode
+	random  func(n int) string
+	uid     func() types.UID
+	fixed   fixed
 }
 
 // newCluster connects the components without starting them.
@@ -93,7 +109,7 @@ func newCluster(config Config) *Cluster {
 		s.mode = deterministic
 	}
 	m := &member{shared: s, keys: &credentials{shared: s}}
-	c := &Cluster{shared: s, member: m, database: &database{s}, mover: &clockMover{m}, faults: &raftFaults{m}}
+	c := &Cluster{shared: s, member: m, database: &database{s}, mover: &clockMover{member: m}, faults: &raftFaults{m}}
 	c.api = &apiServer{member: m, settled: c.Settled}
 	switches := &switches{member: m}
 	c.turns = &turns{member: m, api: c.api, switches: switches}
@@ -109,18 +125,33 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	return newCluster(config).start(ctx)
 }
 
+// Check returns the error with which Start would reject config, and changes nothing.
+func Check(ctx context.Context, config Config) error {
+	c := newCluster(config)
+	checks, _ := c.components()
+	return errors.Join(c.run(ctx, checks), c.stop())
+}
+
 func (c *Cluster) start(ctx context.Context) (*Cluster, error) {
-	if err := c.config.validate(); err != nil {
-		return nil, err
+	if err := c.run(ctx, slices.Concat(c.components())); err != nil {
+		return nil, errors.Join(err, c.stop())
 	}
+	c.started = true
+	return c, nil
+}
+
+func (c *Cluster) run(ctx context.Context, components []component) error {
 	quietLibraries(c.log)
-	for _, next := range c.components() {
+	if err := c.config.validate(); err != nil {
+		return err
+	}
+	for _, next := range components {
 		if next.modes&c.mode == 0 {
 			continue
 		}
 		if err := next.start(ctx); err != nil {
-			return nil, errors.Join(err, c.stop())
+			return err
 		}
 	}
-	return c, nil
+	return nil
 }
