@@ -45,6 +45,10 @@ func serve() *cobra.Command {
 		},
 	}
 	o.addFlags(c.Flags())
+	c.SetUsageFunc(func(c *cobra.Command) error {
+		c.Printf("Usage:\n  %s\n\nExamples:\n%s\n%s", c.UseLine(), c.Example, server.FlagUsages(c.Flags()))
+		return nil
+	})
 	return c
 }
 

@@ -12,86 +12,167 @@ import (
 // AddFlags lets a command line change c.
 func (c *Config) AddFlags(f *pflag.FlagSet) {
 	c.AddServerFlags(f)
-	f.StringVar(&c.DataDir, "data-dir", c.DataDir, "directory of cluster.db, kubeconfig and pki/ (made with mode 0700; Secrets lie readable in it, as in etcd)")
-	f.StringVar(&c.Name, "name", "", "name of this member, for a cluster of several")
-	f.StringVar(&c.ListenPeerURL, "listen-peer-urls", "", "https://ADDRESS:PORT where other members reach this one (default: where they did); without it the server is alone")
-	f.StringVar(&c.AdvertisePeerURL, "initial-advertise-peer-urls", "", "the same address as the other members know it (default: --listen-peer-urls)")
-	f.StringVar(&c.InitialCluster, "initial-cluster", "", "all members that begin a new cluster together, name=https://ADDRESS:PORT,...; they need the same ca and sa files in pki/")
-	f.StringVar(&c.InitialClusterState, "initial-cluster-state", "", "new, or existing for a member that comes later, with --join")
-	f.StringVar(&c.Join, "join", "", "token with which an empty directory becomes a member; kuberow member add prints it")
-	f.BoolVar(&c.Lab, "lab", false, `let kuberow raft cut off this member of several, pause it, and lose or delay what it sends. A leader that is cut off then goes on
-believing that it leads, and takes writes that nobody will ever commit; else it steps down after a second or two`)
-	f.BoolVar(&c.ForceNewCluster, "force-new-cluster", false, `for one start, when most members are gone for ever: this one goes on alone with what it has, and knows the
-others no more`)
-	f.BoolVar(&c.Ephemeral, "ephemeral", false, `for tests: a cluster of simulated pods in a temporary directory, at any free port. It is gone when it ends, and it ends with the
-process that started it. Standard output has one line, the path of its kubeconfig, as soon as it is ready`)
-	f.BoolVar(&c.UnsafeNoFsync, "unsafe-no-fsync", false, "do not wait for the disk: a power cut may take the newest writes, or the whole file")
-	f.IntVar(&c.InsecurePort, "insecure-port", c.InsecurePort, "plain HTTP port on loopback that answers every program on this machine as cluster admin, to watch the wire; 0 takes any free port, -1 turns it off")
-	f.StringSliceVar(&c.ListenClientURLs, "listen-client-urls", nil, `URLs at which etcd's clients are answered, such as http://127.0.0.1:2379 for etcdctl on this machine, where every program is let in then. With
-https:// they need a certificate of a cluster administrator, such as pki/admin.crt. Writes that come this way pass no admission`)
-	f.StringVar(&c.ClusterCIDR, "cluster-cidr", c.ClusterCIDR, "range of pod addresses")
-	f.StringVar(&c.ClusterSubnet, "cluster-subnet", c.ClusterSubnet, "subnet of the Docker network; holds pods and services")
-	f.StringVar(&c.ClusterGateway, "cluster-gateway", c.ClusterGateway, "gateway address of the Docker network, inside --cluster-cidr")
-	f.StringVar(&c.ClusterDomain, "cluster-domain", c.ClusterDomain, "DNS domain of the cluster")
-	f.StringSliceVar(&c.Controllers, "controllers", c.Controllers, "controllers to run: '*' all, 'name' this one, '-name' not this one, '-*' none")
-	f.IntVar(&c.Nodes, "nodes", c.Nodes, "number of nodes of the fleet")
-	f.IntVar(&c.NodePods, "max-pods", c.NodePods, "pods that each node takes")
-	f.StringArrayVar(&c.NodeCapacity, "node-capacity", nil,
-		"what a node has, such as cpu=4,memory=8Gi,pods=20 (default: cpu=32,memory=256Gi); repeated: of the first node, of the second, ..., of all others")
-	f.StringSliceVar(&c.Zones, "zones", c.Zones, "zones that the nodes are in, in turn; '' for none")
-	f.StringVar(&c.ContainerRuntime, "container-runtime", c.ContainerRuntime, "what runs pods: docker, simulated, or auto (docker when an engine answers)")
-	f.TimeVar(&c.Clock, "clock", c.Clock, []string{time.RFC3339},
-		"time at which the cluster's clock starts, such as 2028-02-29T23:59:00Z, not before this machine's (default: where it was); see kuberow clock")
-	f.StringVar(&c.Deterministic, "deterministic", "", `seed, such as 7, for a cluster in which the same commands give the same rows: all IDs and keys follow from the seed, one client
-writes at a time and is answered when all has settled, and the clock stands still but for a second after each write and kuberow clock.
-It begins at `+firstDay.Format(time.RFC3339)+`, or at any --clock; pods are simulated`)
-	f.Int64Var(&c.RetainRevisions, "retain-revisions", c.RetainRevisions, "revisions of history to keep (heartbeats not counted), as long as they hold no more than 256 MB; -1 keeps all")
+	addGroup(f, generalFlags, func(f *pflag.FlagSet) {
+		f.StringVar(&c.DataDir, "data-dir", c.DataDir,
+			"Directory for cluster.db, kubeconfig and pki/ (created with mode 0700; Secrets are stored "+
+				"unencrypted)")
+		f.BoolVar(&c.Ephemeral, "ephemeral", false,
+			"Run a test cluster in a temporary directory, with simulated pods and a free port. Prints the "+
+				"kubeconfig path on standard output when ready. Exits with the parent process and deletes the "+
+				"directory")
+		f.TimeVar(&c.Clock, "clock", c.Clock, []string{time.RFC3339},
+			"Start the cluster's clock at this time, such as 2028-02-29T23:59:00Z; it cannot go back (default: "+
+				"resume the stored clock). See kuberow clock")
+		f.StringVar(&c.Deterministic, "deterministic", "",
+			"Seed that makes the same commands produce the same rows. IDs and keys derive from the seed, writes "+
+				"run one at a time and return once the controllers are idle, and pods are simulated. The clock "+
+				"starts at 2026-01-01T00:00:00Z or at any --clock, and advances only by one second per write and by "+
+				"kuberow clock")
+	})
+	addGroup(f, storageFlags, func(f *pflag.FlagSet) {
+		f.BoolVar(&c.UnsafeNoFsync, "unsafe-no-fsync", false,
+			"Disable fsync; a power failure may lose recent writes or corrupt the database")
+		f.Int64Var(&c.RetainRevisions, "retain-revisions", c.RetainRevisions,
+			"Number of revisions to keep, excluding heartbeats, up to 256 MB; -1 keeps all")
+	})
+	addGroup(f, membershipFlags, func(f *pflag.FlagSet) {
+		f.StringVar(&c.Name, "name", "", "Name of this member in a multi-member cluster")
+		f.StringVar(&c.ListenPeerURL, "listen-peer-urls", "",
+			"URL to listen on for other members, as https://ADDRESS:PORT (default: the stored URL; without one, "+
+				"the cluster has a single member)")
+		f.StringVar(&c.AdvertisePeerURL, "initial-advertise-peer-urls", "",
+			"URL at which other members reach this one (default: --listen-peer-urls)")
+		f.StringVar(&c.InitialCluster, "initial-cluster", "",
+			"Members of a new cluster, as NAME=https://ADDRESS:PORT,...; all need the same ca and sa files in "+
+				"pki/")
+		f.StringVar(&c.InitialClusterState, "initial-cluster-state", "",
+			"Either new, or existing for a member added with --join")
+		f.StringVar(&c.Join, "join", "", "Join a cluster with the token printed by kuberow member add")
+		f.BoolVar(&c.Lab, "lab", false,
+			"Allow kuberow raft to partition or pause this member and to drop or delay its messages. A "+
+				"partitioned leader then does not step down, and appends writes that are never committed")
+		f.BoolVar(&c.ForceNewCluster, "force-new-cluster", false,
+			"Recover from permanent quorum loss by removing all other members; use for one start only")
+	})
+	addGroup(f, servingFlags, func(f *pflag.FlagSet) {
+		f.IntVar(&c.InsecurePort, "insecure-port", c.InsecurePort,
+			"Loopback HTTP port that treats every request as a cluster administrator's; 0 picks a free port, -1 "+
+				"disables it")
+		f.StringSliceVar(&c.ListenClientURLs, "listen-client-urls", nil,
+			"URLs for the etcd v3 API, such as http://127.0.0.1:2379. http is unauthenticated and limited to "+
+				"loopback; https requires an administrator's certificate, such as pki/admin.crt. Writes bypass "+
+				"admission")
+	})
+	addGroup(f, networkFlags, func(f *pflag.FlagSet) {
+		f.StringVar(&c.ClusterCIDR, "cluster-cidr", c.ClusterCIDR, "CIDR range for pod IPs")
+		f.StringVar(&c.ClusterSubnet, "cluster-subnet", c.ClusterSubnet,
+			"Subnet of the Docker network; must contain the pod and Service ranges")
+		f.StringVar(&c.ClusterGateway, "cluster-gateway", c.ClusterGateway,
+			"Gateway of the Docker network; must be in --cluster-cidr")
+		f.StringVar(&c.ClusterDomain, "cluster-domain", c.ClusterDomain, "DNS domain of the cluster")
+	})
+	addGroup(f, nodeFlags, func(f *pflag.FlagSet) {
+		f.StringSliceVar(&c.Controllers, "controllers", c.Controllers,
+			"Controllers to run: '*' enables all, 'name' enables one, '-name' disables one, '-*' disables all")
+		f.IntVar(&c.Nodes, "nodes", c.Nodes, "Number of virtual nodes")
+		f.IntVar(&c.NodePods, "max-pods", c.NodePods, "Maximum number of pods per node")
+		f.StringArrayVar(&c.NodeCapacity, "node-capacity", nil,
+			"Node capacity, such as cpu=4,memory=8Gi,pods=20 (default: cpu=32,memory=256Gi). Repeat for each "+
+				"node; the last value applies to the rest")
+		f.StringSliceVar(&c.Zones, "zones", c.Zones, "Zones to assign to nodes, round-robin; '' for none")
+		f.StringVar(&c.ContainerRuntime, "container-runtime", c.ContainerRuntime,
+			"Pod runtime: docker, simulated, or auto (Docker if reachable)")
+	})
 }
 
 // AddServerFlags adds those that kube-apiserver has, too.
 func (c *Config) AddServerFlags(f *pflag.FlagSet) {
-	f.StringVar(&c.BindAddress, "bind-address", c.BindAddress, "address that the API server listens on")
-	f.IntVar(&c.SecurePort, "secure-port", c.SecurePort, "HTTPS port of the API server; 0 takes any free port")
-	f.StringVar(&c.AdvertiseAddress, "advertise-address", c.AdvertiseAddress, "address at which pods reach the API server (default: the gateway of the Docker network)")
-	f.StringVar(&c.Keys.Cert, "tls-cert-file", "", "certificate that the API server shows, and those that signed it (default: one of the cluster's own CA)")
-	f.StringVar(&c.Keys.Key, "tls-private-key-file", "", "key of --tls-cert-file")
-	f.StringVar(&c.Keys.ClientCA, "client-ca-file", "", "authorities that sign certificates of clients, beside the cluster's own CA")
-	f.StringVar(&c.Keys.ProxyCA, "requestheader-client-ca-file", "", "authorities that sign certificates of front proxies, who say in headers in whose name they ask; beside the cluster's own")
-	f.StringSliceVar((*[]string)(&c.RequestHeaders.Names), "requestheader-allowed-names", c.RequestHeaders.Names, "common names in the certificates of front proxies; '' for any")
-	f.StringSliceVar((*[]string)(&c.RequestHeaders.Users), "requestheader-username-headers", c.RequestHeaders.Users, "headers in which front proxies name the user")
-	f.StringSliceVar((*[]string)(&c.RequestHeaders.UIDs), "requestheader-uid-headers", c.RequestHeaders.UIDs, "headers in which they give the user's UID")
-	f.StringSliceVar((*[]string)(&c.RequestHeaders.Groups), "requestheader-group-headers", c.RequestHeaders.Groups, "headers in which they name the user's groups")
-	f.StringSliceVar((*[]string)(&c.RequestHeaders.ExtraPrefixes), "requestheader-extra-headers-prefix", c.RequestHeaders.ExtraPrefixes, "how the headers begin that say more of the user")
-	f.StringVar(&c.Keys.ProxyCert, "proxy-client-cert-file", "", "certificate that the API servers of APIServices are shown (default: one of the cluster's own front-proxy CA)")
-	f.StringVar(&c.Keys.ProxyKey, "proxy-client-key-file", "", "key of --proxy-client-cert-file")
-	f.StringVar(&c.Keys.AccountSigner, "service-account-signing-key-file", "", "key that signs tokens of service accounts (default: one of the cluster's own)")
-	f.StringArrayVar(&c.Keys.Accounts, "service-account-key-file", nil, "key or certificate by which tokens are known that others signed; repeated for more")
-	f.StringVar(&c.ServiceAccountIssuer, "service-account-issuer", c.ServiceAccountIssuer, "issuer that tokens of service accounts name")
-	f.StringSliceVar(&c.APIAudiences, "api-audiences", nil, "audiences of which a token must have one (default: the issuer)")
-	f.StringVar(&c.TokenAuthFile, "token-auth-file", c.TokenAuthFile, "file of static tokens: lines of token,user,uid,\"group,group\"")
-	f.StringVar(&c.OIDC.IssuerURL, "oidc-issuer-url", "", "https URL of an OpenID Connect issuer whose tokens log users in")
-	f.StringVar(&c.OIDC.ClientID, "oidc-client-id", "", "audience that the issuer's tokens must have")
-	f.StringVar(&c.OIDC.UsernameClaim, "oidc-username-claim", c.OIDC.UsernameClaim, "claim that holds the user's name")
-	f.StringVar(&c.OIDC.UsernamePrefix, "oidc-username-prefix", "", "stands before the name; - is nothing (default: the issuer's URL and #, nothing for the claim email)")
-	f.StringVar(&c.OIDC.GroupsClaim, "oidc-groups-claim", "", "claim that holds the user's groups")
-	f.StringVar(&c.OIDC.GroupsPrefix, "oidc-groups-prefix", "", "stands before each group")
-	f.StringToStringVar(&c.OIDC.RequiredClaims, "oidc-required-claim", nil, "claim=value that a token must have")
-	f.StringVar(&c.OIDC.CAFile, "oidc-ca-file", "", "certificates that the issuer's must chain to (default: the host's)")
-	f.StringSliceVar(&c.OIDC.SigningAlgs, "oidc-signing-algs", c.OIDC.SigningAlgs, "signature algorithms that are accepted")
-	f.StringSliceVar(&c.AuthorizationMode, "authorization-mode", c.AuthorizationMode, "authorizers in order: Node, RBAC, AlwaysAllow, AlwaysDeny")
-	f.BoolVar(&c.AnonymousAuth, "anonymous-auth", c.AnonymousAuth, "let requests without credentials in as system:anonymous")
-	f.StringSliceVar(&c.EnableAdmissionPlugins, "enable-admission-plugins", nil, "admission plugins to run beside the default ones")
-	f.StringSliceVar(&c.DisableAdmissionPlugins, "disable-admission-plugins", nil, "admission plugins not to run")
-	f.StringVar(&c.ServiceClusterIPRange, "service-cluster-ip-range", c.ServiceClusterIPRange, "range of ClusterIPs")
-	f.StringVar(&c.ServiceNodePortRange, "service-node-port-range", c.ServiceNodePortRange, "range of node ports")
-	f.DurationVar(&c.EventTTL, "event-ttl", c.EventTTL, "how long events are kept")
-	f.DurationVar(&c.RequestTimeout, "request-timeout", c.RequestTimeout, "how long a request may take that is not long-running")
-	f.BoolVar(&c.PriorityAndFairness, "enable-priority-and-fairness", c.PriorityAndFairness, `queue requests by FlowSchemas and priority levels,
-which share out the sum of the next two; without it each of the two is a limit of its own, and 0 is none`)
-	f.IntVar(&c.MaxInflight, "max-requests-inflight", c.MaxInflight, "reading requests at a time")
-	f.IntVar(&c.MaxMutatingInflight, "max-mutating-requests-inflight", c.MaxMutatingInflight, "writing requests at a time")
-	f.StringVar(&c.AuditLogPath, "audit-log-path", c.AuditLogPath, "file that audit events are appended to; - is standard output")
-	f.StringVar(&c.AuditPolicyFile, "audit-policy-file", c.AuditPolicyFile, "policy that says which events are audited; without it none are")
+	addGroup(f, storageFlags, func(f *pflag.FlagSet) {
+		f.DurationVar(&c.EventTTL, "event-ttl", c.EventTTL, "How long to keep events")
+	})
+	addGroup(f, servingFlags, func(f *pflag.FlagSet) {
+		f.StringVar(&c.BindAddress, "bind-address", c.BindAddress, "IP address that the API server listens on")
+		f.IntVar(&c.SecurePort, "secure-port", c.SecurePort, "HTTPS port of the API server; 0 picks a free port")
+		f.StringVar(&c.AdvertiseAddress, "advertise-address", c.AdvertiseAddress,
+			"Address at which pods reach the API server (default: the gateway of the Docker network)")
+		f.StringVar(&c.Keys.Cert, "tls-cert-file", "",
+			"Serving certificate, followed by its CA certificates (default: issued by the cluster's CA)")
+		f.StringVar(&c.Keys.Key, "tls-private-key-file", "", "Private key for --tls-cert-file")
+		f.DurationVar(&c.RequestTimeout, "request-timeout", c.RequestTimeout,
+			"Timeout for requests that are not long-running")
+		f.BoolVar(&c.PriorityAndFairness, "enable-priority-and-fairness", c.PriorityAndFairness,
+			"Queue requests by FlowSchema and priority level, sharing the sum of the two in-flight limits. If "+
+				"false, each limit applies separately and 0 means no limit")
+		f.IntVar(&c.MaxInflight, "max-requests-inflight", c.MaxInflight, "Maximum number of concurrent read requests")
+		f.IntVar(&c.MaxMutatingInflight, "max-mutating-requests-inflight", c.MaxMutatingInflight,
+			"Maximum number of concurrent write requests")
+	})
+	addGroup(f, networkFlags, func(f *pflag.FlagSet) {
+		f.StringVar(&c.ServiceClusterIPRange, "service-cluster-ip-range", c.ServiceClusterIPRange,
+			"IPv4 CIDR range for ClusterIPs; an existing cluster keeps its range")
+		f.StringVar(&c.ServiceNodePortRange, "service-node-port-range", c.ServiceNodePortRange,
+			"Port range for NodePort Services")
+	})
+	addGroup(f, authenticationFlags, func(f *pflag.FlagSet) {
+		f.StringVar(&c.Keys.ClientCA, "client-ca-file", "",
+			"CA certificates used to verify clients, in addition to the cluster's CA")
+		f.BoolVar(&c.AnonymousAuth, "anonymous-auth", c.AnonymousAuth,
+			"Treat requests without credentials as system:anonymous")
+		f.StringVar(&c.TokenAuthFile, "token-auth-file", c.TokenAuthFile,
+			"CSV file of static tokens, one per line: token,user,uid,\"group,group\"")
+		f.StringVar(&c.Keys.AccountSigner, "service-account-signing-key-file", "",
+			"Private key used to sign service account tokens (default: pki/sa.key)")
+		f.StringArrayVar(&c.Keys.Accounts, "service-account-key-file", nil,
+			"Key or certificate used to verify service account tokens (repeatable)")
+		f.StringVar(&c.ServiceAccountIssuer, "service-account-issuer", c.ServiceAccountIssuer,
+			"Issuer of service account tokens")
+		f.StringSliceVar(&c.APIAudiences, "api-audiences", nil, "Accepted token audiences (default: the issuer)")
+	})
+	addGroup(f, oidcFlags, func(f *pflag.FlagSet) {
+		f.StringVar(&c.OIDC.IssuerURL, "oidc-issuer-url", "", "HTTPS URL of the OpenID Connect issuer")
+		f.StringVar(&c.OIDC.ClientID, "oidc-client-id", "", "Client ID that tokens must have as an audience")
+		f.StringVar(&c.OIDC.UsernameClaim, "oidc-username-claim", c.OIDC.UsernameClaim,
+			"Claim to use as the username")
+		f.StringVar(&c.OIDC.UsernamePrefix, "oidc-username-prefix", "",
+			"Prefix for usernames; '-' for none (default: the issuer URL and '#', or none for the email claim)")
+		f.StringVar(&c.OIDC.GroupsClaim, "oidc-groups-claim", "", "Claim to use as the user's groups")
+		f.StringVar(&c.OIDC.GroupsPrefix, "oidc-groups-prefix", "", "Prefix for group names")
+		f.StringToStringVar(&c.OIDC.RequiredClaims, "oidc-required-claim", nil, "Required claim, as name=value")
+		f.StringVar(&c.OIDC.CAFile, "oidc-ca-file", "",
+			"CA certificates used to verify the issuer (default: the host's)")
+		f.StringSliceVar(&c.OIDC.SigningAlgs, "oidc-signing-algs", c.OIDC.SigningAlgs, "Accepted signing algorithms")
+	})
+	addGroup(f, aggregationFlags, func(f *pflag.FlagSet) {
+		f.StringVar(&c.Keys.ProxyCA, "requestheader-client-ca-file", "",
+			"CA certificates used to verify front proxies, in addition to the cluster's front-proxy CA")
+		f.StringSliceVar((*[]string)(&c.RequestHeaders.Names), "requestheader-allowed-names", c.RequestHeaders.Names,
+			"Common names allowed in front proxy certificates; '' allows any")
+		f.StringSliceVar((*[]string)(&c.RequestHeaders.Users), "requestheader-username-headers",
+			c.RequestHeaders.Users,
+			"Headers in which a front proxy passes the username")
+		f.StringSliceVar((*[]string)(&c.RequestHeaders.UIDs), "requestheader-uid-headers", c.RequestHeaders.UIDs,
+			"Headers in which a front proxy passes the user's UID")
+		f.StringSliceVar((*[]string)(&c.RequestHeaders.Groups), "requestheader-group-headers",
+			c.RequestHeaders.Groups,
+			"Headers in which a front proxy passes the user's groups")
+		f.StringSliceVar((*[]string)(&c.RequestHeaders.ExtraPrefixes), "requestheader-extra-headers-prefix",
+			c.RequestHeaders.ExtraPrefixes,
+			"Prefixes of headers in which a front proxy passes extra user attributes")
+		f.StringVar(&c.Keys.ProxyCert, "proxy-client-cert-file", "",
+			"Client certificate for aggregated API servers (default: issued by the cluster's front-proxy CA)")
+		f.StringVar(&c.Keys.ProxyKey, "proxy-client-key-file", "", "Private key for --proxy-client-cert-file")
+	})
+	addGroup(f, policyFlags, func(f *pflag.FlagSet) {
+		f.StringSliceVar(&c.AuthorizationMode, "authorization-mode", c.AuthorizationMode,
+			"Ordered list of authorizers: Node, RBAC, AlwaysAllow, AlwaysDeny")
+		f.StringSliceVar(&c.EnableAdmissionPlugins, "enable-admission-plugins", nil,
+			"Admission plugins to enable in addition to the defaults")
+		f.StringSliceVar(&c.DisableAdmissionPlugins, "disable-admission-plugins", nil, "Admission plugins to disable")
+		f.StringVar(&c.AuditLogPath, "audit-log-path", c.AuditLogPath,
+			"File to append audit events to; '-' for standard output")
+		f.StringVar(&c.AuditPolicyFile, "audit-policy-file", c.AuditPolicyFile,
+			"Audit policy; without one, no events are logged")
+	})
 }
 
 // A FlagError is a flag, of those that AddFlags adds, with a value that cannot be: exit status 2.

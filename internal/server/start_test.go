@@ -227,3 +227,15 @@ func TestReadyLineQuotesPaths(t *testing.T) {
 		t.Errorf("%s does not contain %s", c.Ready(), want)
 	}
 }
+
+func TestFlagUsagesListsEveryFlagOnce(t *testing.T) {
+	f := pflag.NewFlagSet("serve", pflag.ContinueOnError)
+	new(Config).AddFlags(f)
+	f.Bool("ungrouped", false, "")
+	usages := FlagUsages(f)
+	f.VisitAll(func(flag *pflag.Flag) {
+		if n := strings.Count(usages, "\n      --"+flag.Name+" "); n != 1 {
+			t.Errorf("--%s is listed %d times", flag.Name, n)
+		}
+	})
+}
