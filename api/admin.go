@@ -38,7 +38,7 @@ func (s *Server) LocalAdmin() http.Handler {
 		writes.Method = http.MethodPost // reads are held to the same: a WebSocket begins as one, and can be a shell
 		if !Loopback(req.Host) || pages.Check(&writes) != nil {
 			err := apierrors.NewForbidden(schema.GroupResource{}, "", errors.New(
-				"--insecure-port answers programs on this machine, not pages of a browser; use the kubeconfig"))
+				"--insecure-port accepts only local programs, not requests from web pages; use the kubeconfig"))
 			wire.WriteStatus(w, req, err.Status())
 			return
 		}

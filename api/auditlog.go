@@ -99,7 +99,7 @@ func (l *AuditLog) run(out io.WriteCloser) {
 
 func (l *AuditLog) lost(err error) {
 	l.failed.Add(1)
-	l.log.Error("an audit event was not written", "error", err)
+	l.log.Error("failed to write an audit event", "error", err)
 }
 
 // Close writes what is left, and ends.

@@ -149,7 +149,8 @@ func (s *Server) recovered(p any, w *writer, req *http.Request, id string) {
 	if w.code != 0 {
 		panic(http.ErrAbortHandler)
 	}
-	err := apierrors.NewInternalError(fmt.Errorf("the server could not handle the request; its log says why at audit id %s", id))
+	err := apierrors.NewInternalError(fmt.Errorf(
+		"the server could not handle the request; search its log for audit id %s", id))
 	wire.WriteStatus(w, req, err.Status())
 }
 

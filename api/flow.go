@@ -63,7 +63,7 @@ func newGate(s *Server) *gate {
 func (g *gate) pass(s *Server, w *writer, req *http.Request, info *request.RequestInfo) {
 	if g.config != nil {
 		if err := g.config.current(req.Context()); err != nil {
-			s.Logger.Warn("requests are queued by old FlowSchemas", "error", err)
+			s.Logger.Warn("failed to reload FlowSchemas; using the previous ones", "error", err)
 		}
 	}
 	g.ServeHTTP(w, req)

@@ -62,7 +62,7 @@ func (f *flowSizes) get(resource string) (storage.Stats, error) {
 func (f *flowSizes) take(size *flowSize, prefix string) {
 	n, bytes, err := f.s.Store.Weigh(f.s.stopping, prefix, sqlstore.PrefixEnd(prefix))
 	if err != nil {
-		f.s.Logger.Debug("not known how much there is to list", "prefix", prefix, "error", err)
+		f.s.Logger.Debug("failed to estimate the list size", "prefix", prefix, "error", err)
 		return
 	}
 	f.mu.Lock()

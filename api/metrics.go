@@ -52,27 +52,27 @@ func newMetrics(s *Server) *metrics {
 		}, append(slices.Clone(dryRunLabels), "code")),
 		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "apiserver_request_duration_seconds", Buckets: durationBuckets,
-			Help: "Seconds until a request was answered.",
+			Help: "Request latency in seconds.",
 		}, dryRunLabels),
 		sli: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "apiserver_request_sli_duration_seconds", Buckets: durationBuckets[2:],
-			Help: "Seconds until a request was answered, without what others took of them (webhooks: there are none).",
+			Help: "Request latency in seconds, for service level indicators. Includes time spent in webhooks.",
 		}, targetLabels),
 		sizes: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "apiserver_response_sizes", Buckets: prometheus.ExponentialBuckets(1000, 10, 7),
-			Help: "Bytes of answers.",
+			Help: "Response size in bytes.",
 		}, targetLabels),
 		running: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "apiserver_longrunning_requests",
-			Help: "Long-running requests that are under way.",
+			Help: "Number of active long-running requests.",
 		}, targetLabels),
 		ended: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "apiserver_request_terminations_total",
-			Help: "Requests that were refused in self-defence.",
+			Help: "Number of requests terminated to protect the server.",
 		}, append(slices.Clone(targetLabels), "code")),
 		store: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "etcd_request_duration_seconds", Buckets: durationBuckets,
-			Help: "Seconds that the store took, by operation and kind of object.",
+			Help: "Storage latency in seconds, by operation and object type.",
 		}, storeLabels),
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "etcd_requests_total",

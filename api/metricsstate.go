@@ -13,19 +13,19 @@ import (
 
 var (
 	inflightDesc = prometheus.NewDesc("apiserver_current_inflight_requests",
-		"Requests under way, of those that the limits of in-flight requests count.", []string{"request_kind"}, nil)
+		"Number of active requests that count toward the in-flight limits.", []string{"request_kind"}, nil)
 	objectsDesc = prometheus.NewDesc("apiserver_resource_objects",
 		"Objects in the store, by kind.", []string{"group", "resource"}, nil)
 	oldObjectsDesc = prometheus.NewDesc("apiserver_storage_objects",
-		"Objects in the store, by resource; apiserver_resource_objects tells it better.", []string{"resource"}, nil)
+		"Number of stored objects, by resource. Prefer apiserver_resource_objects.", []string{"resource"}, nil)
 	sizeDesc = prometheus.NewDesc("apiserver_storage_size_bytes",
-		"Bytes of the database file.", []string{"storage_cluster_id"}, nil)
+		"Size of the database file in bytes.", []string{"storage_cluster_id"}, nil)
 	buildDesc = prometheus.NewDesc("kubernetes_build_info",
-		"Always 1; the labels say which version is served.",
+		"Always 1; the labels describe the server version.",
 		[]string{"major", "minor", "git_version", "git_commit", "git_tree_state", "build_date", "go_version", "compiler", "platform"}, nil)
 	unavailableDesc = prometheus.NewDesc("aggregator_unavailable_apiservice",
 		"1 for an APIService whose condition Available is not True, 0 for the others.", []string{"name"}, nil)
-	auditDesc = prometheus.NewDesc("apiserver_audit_event_total", "Audit events that were handed to the log.", nil, nil)
+	auditDesc = prometheus.NewDesc("apiserver_audit_event_total", "Number of audit events sent to the log.", nil, nil)
 	auditFail = prometheus.NewDesc("apiserver_audit_error_total", "Audit events that could not be written.", []string{"plugin"}, nil)
 )
 
@@ -52,7 +52,7 @@ func (c stateCollector) Collect(out chan<- prometheus.Metric) {
 	out <- prometheus.MustNewConstMetric(auditDesc, prometheus.CounterValue, float64(written))
 	out <- prometheus.MustNewConstMetric(auditFail, prometheus.CounterValue, float64(failed), "log")
 	if err := errors.Join(c.objects(gauge), c.apiServices(gauge)); err != nil {
-		c.s.Logger.Warn("metrics of the store are missing", "error", err)
+		c.s.Logger.Warn("failed to collect storage metrics", "error", err)
 	}
 }
 

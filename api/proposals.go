@@ -113,7 +113,7 @@ func (s *Server) compact(ctx context.Context, to sql.NullString) error {
 	if to.Valid {
 		var err error
 		if revision, err = strconv.ParseInt(to.String, 10, 64); err != nil {
-			return fmt.Errorf("%s wants a revision, and got %q", CompactKey, to.String)
+			return fmt.Errorf("%s requires a revision, got %q", CompactKey, to.String)
 		}
 	}
 	_, err := s.Proposer.Propose(ctx, &sqlstore.Command{
@@ -132,7 +132,7 @@ func (s *Server) carryOut(ctx context.Context, p sqlstore.Proposal) error {
 	var gv schema.GroupVersion
 	if p.Value.Valid {
 		if err := json.Unmarshal([]byte(p.Value.String), &body); err != nil {
-			return fmt.Errorf("value is no JSON object: %w", err)
+			return fmt.Errorf("value is not a JSON object: %w", err)
 		}
 		var apiVersion string
 		_ = json.Unmarshal(body["apiVersion"], &apiVersion) // what it is if not a text, the request will say
@@ -204,7 +204,9 @@ func (s *Server) place(key string, gv schema.GroupVersion) (place, error) {
 		found = append(found, p)
 	}
 	if len(found) == 0 {
-		return place{}, fmt.Errorf("key %q names no object: keys look like /registry/configmaps/NAMESPACE/NAME; SELECT prefix FROM resource shows those in use", key)
+		return place{}, fmt.Errorf(
+			"key %q does not identify an object: keys look like /registry/configmaps/NAMESPACE/NAME; SELECT prefix"+
+				" FROM resource lists the prefixes", key)
 	}
 	return found[0], nil
 }
@@ -230,7 +232,7 @@ func (p place) complete(body map[string]json.RawMessage, revision int64) ([]byte
 	metadata := map[string]json.RawMessage{}
 	if raw, there := body["metadata"]; there {
 		if err := json.Unmarshal(raw, &metadata); err != nil {
-			return nil, fmt.Errorf("metadata is no JSON object: %w", err)
+			return nil, fmt.Errorf("metadata is not a JSON object: %w", err)
 		}
 	}
 	if metadata == nil { // the object says null
@@ -242,7 +244,7 @@ func (p place) complete(body map[string]json.RawMessage, revision int64) ([]byte
 		}
 		var has string
 		if err := json.Unmarshal(metadata[field], &has); said != "" && (err != nil || has != said) {
-			return nil, fmt.Errorf("the key says that metadata.%s is %q, the object says %s", field, said, metadata[field])
+			return nil, fmt.Errorf("metadata.%s is %q in the key but %s in the object", field, said, metadata[field])
 		}
 	}
 	if _, there := metadata["resourceVersion"]; !there && revision > 0 {
@@ -279,7 +281,7 @@ func (s *Server) ask(ctx context.Context, method, path string, body []byte) erro
 	}
 	var status metav1.Status
 	if err := json.Unmarshal(a.body.Bytes(), &status); err != nil {
-		return fmt.Errorf("%s %s answered %d: %s", method, path, a.code, a.body.String())
+		return fmt.Errorf("%s %s returned %d: %s", method, path, a.code, a.body.String())
 	}
 	return apierrors.FromObject(&status)
 }

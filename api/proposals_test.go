@@ -86,13 +86,13 @@ func TestARefusedProposalSaysWhy(t *testing.T) {
 		value any
 		why   string
 	}{
-		{"/registry/configmaps/default/x", `{"data":`, "value is no JSON object: "},
-		{"/registry/configmaps/default/x", `{"metadata":{"name":"y"}}`, `the key says that metadata.name is "x", the object says "y"`},
-		{"/registry/configmaps/default/x", `{"metadata":{"namespace":"other"}}`, `the key says that metadata.namespace is "default", the object says "other"`},
+		{"/registry/configmaps/default/x", `{"data":`, "value is not a JSON object: "},
+		{"/registry/configmaps/default/x", `{"metadata":{"name":"y"}}`, `metadata.name is "x" in the key but "y" in the object`},
+		{"/registry/configmaps/default/x", `{"metadata":{"namespace":"other"}}`, `metadata.namespace is "default" in the key but "other" in the object`},
 		{"/registry/configmaps/default/x", `{"dat":{"a":"1"}}`, `strict decoding error: unknown field "dat"`},
 		{"/registry/configmaps/nowhere/x", nil, `configmaps "x" not found`},
-		{"/registry/nosuch/x", `{}`, `key "/registry/nosuch/x" names no object`},
-		{"/registry/configmaps/x", `{}`, `names no object`},
+		{"/registry/nosuch/x", `{}`, `key "/registry/nosuch/x" does not identify an object`},
+		{"/registry/configmaps/x", `{}`, `does not identify an object`},
 		{pod, `{"spec":{"containers":[]}}`, `Pod "p" is invalid: spec.containers: Required value`},
 		{pod, `{"apiVersion":"v1","kind":"Service"}`, `Service`},
 	} {

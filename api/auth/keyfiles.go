@@ -40,7 +40,7 @@ func (p *PKI) openTLS() error {
 	if f.ClientCA != "" {
 		data, err := textfile.Read(f.ClientCA)
 		if err == nil && !p.clients.AppendCertsFromPEM(data) {
-			err = errors.New("there is no certificate in it")
+			err = errors.New("no certificate found")
 		}
 		if err != nil {
 			return fmt.Errorf("read --client-ca-file=%s: %w", f.ClientCA, err)

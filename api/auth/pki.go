@@ -133,7 +133,8 @@ func (p *PKI) openCA(file, name string) (Pair, error) {
 	}
 	if found {
 		if now := p.o.Now(); now.After(pair.Cert.NotAfter) {
-			return Pair{}, fmt.Errorf("open pki: %s ended at %s; move %s away to make a new CA (kubeconfigs and tokens given out before stop working)",
+			return Pair{}, fmt.Errorf(
+				"%s expired at %s; move %s to generate a new CA (existing kubeconfigs and tokens will stop working)",
 				filepath.Join(p.o.Dir, file+".crt"), pair.Cert.NotAfter.Format(time.RFC3339), p.o.Dir)
 		}
 		return pair, nil
@@ -215,7 +216,7 @@ func (p *PKI) openServiceAccountKey() (*ecdsa.PrivateKey, error) {
 		return key, err
 	}
 	if key, err = newKey(p.o.Random); err != nil {
-		return nil, fmt.Errorf("make service account key: %w", err)
+		return nil, fmt.Errorf("generate the service account key: %w", err)
 	}
 	return key, p.stageKey("sa", key)
 }
@@ -273,7 +274,7 @@ func (p *PKI) issue(name string, ca *Pair, template *x509.Certificate) (Pair, er
 	}
 	cert, err := Sign(template, parent, key.Public(), signer, p.o.Random)
 	if err != nil {
-		return Pair{}, fmt.Errorf("make certificate of %s: %w", name, err)
+		return Pair{}, fmt.Errorf("generate the %s certificate: %w", name, err)
 	}
 	return p.stagePair(name, cert, key)
 }

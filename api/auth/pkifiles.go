@@ -68,7 +68,8 @@ func readPair(dir, name string) (Pair, bool, error) {
 	}
 	cert, err := parseCertificate(certPEM)
 	if err != nil {
-		return Pair{}, false, fmt.Errorf("read %s: %w; move it and its key away to have them made again", filepath.Join(dir, name+".crt"), err)
+		return Pair{}, false, fmt.Errorf("read %s: %w; move it and its key to generate new ones",
+			filepath.Join(dir, name+".crt"), err)
 	}
 	if !key.PublicKey.Equal(cert.PublicKey) {
 		return Pair{}, false, nil // one half is of an interrupted renewal
@@ -84,7 +85,7 @@ func readKey(path string) (*ecdsa.PrivateKey, bool, error) {
 	}
 	block, _ := pem.Decode(data)
 	if block == nil {
-		return nil, false, fmt.Errorf("read %s: no PEM block in it; move it away to have a key made again", path)
+		return nil, false, fmt.Errorf("read %s: no PEM data found; move it to generate a new key", path)
 	}
 	key, err := x509.ParseECPrivateKey(block.Bytes)
 	if err != nil {
@@ -229,7 +230,7 @@ func EncodeCertificate(der []byte) []byte {
 func parseCertificate(data []byte) (*x509.Certificate, error) {
 	block, _ := pem.Decode(data)
 	if block == nil || block.Type != "CERTIFICATE" {
-		return nil, errors.New("no certificate in it")
+		return nil, errors.New("no certificate found")
 	}
 	return x509.ParseCertificate(block.Bytes)
 }

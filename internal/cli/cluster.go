@@ -32,13 +32,14 @@ import (
 
 func clusterCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use: "cluster", Short: "run a cluster of several members on this machine",
-		Long: `Run a cluster of several members on this machine. Each member is a server with an API and a database of its own, in DIR/1, DIR/2 and so on; what one
-acknowledges, a majority has on disk. Kill one, the leader too: the others go on.`,
+		Use: "cluster", Short: "Run a multi-member cluster on this machine",
+		Long: `Run a multi-member cluster on this machine. Each member is a process with its own API server and
+database, in DIR/1, DIR/2 and so on. A write is acknowledged once a majority has it on disk. The cluster stays
+available while a majority is running, even if you kill the leader.`,
 		Example: "  kuberow cluster up 3 --data-dir members\n  kill -9 $(cat members/2/pid)\n  kuberow cluster start members/2",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return Usage("cluster can up COUNT and start DIR, and got %q", args[0])
+				return Usage("unknown command %q for kuberow cluster; use up or start", args[0])
 			}
 			return nil
 		},
@@ -53,7 +54,7 @@ func clusterUp() *cobra.Command {
 	var lab bool
 	var page int
 	c := &cobra.Command{
-		Use: "up COUNT [-- FLAGS]", Short: "run as many members until interrupted; each gets the flags, which are those of kuberow serve",
+		Use: "up COUNT [-- FLAGS]", Short: "Run COUNT members until interrupted, passing FLAGS to each kuberow serve",
 		RunE: func(c *cobra.Command, args []string) error {
 			args, more := membersFlags(c, args)
 			count, err := 0, error(nil)
@@ -61,7 +62,7 @@ func clusterUp() *cobra.Command {
 				count, err = strconv.Atoi(args[0])
 			}
 			if err != nil || count < 1 || count > 7 {
-				return Usage("cluster up wants the number of members, 3 or 5, and got %q", args)
+				return Usage("cluster up requires the number of members (1 to 7, usually 3 or 5), got %q", args)
 			}
 			common := append([]string{"--container-runtime", pods}, more...)
 			if lab {
@@ -83,7 +84,8 @@ func clusterUp() *cobra.Command {
 				return err
 			}
 			if len(members) != count {
-				return Usage("%s has %d members already; start as many, or choose another --data-dir", dir, len(members))
+				return Usage("%s already has %d members; use that number, or choose another --data-dir",
+					dir, len(members))
 			}
 			reopened, err := server.Reopen(c.Context(), members)
 			if err != nil {
@@ -97,7 +99,9 @@ func clusterUp() *cobra.Command {
 				all.Go(func() {
 					err := runMember(c.Context(), member, flags[i], os.Stderr)
 					if c.Context().Err() == nil {
-						fmt.Fprintf(os.Stderr, "kuberow: member %s has ended (%v); kuberow cluster start %s starts it again\n", filepath.Base(member), err, member)
+						fmt.Fprintf(os.Stderr,
+							"kuberow: member %s exited (%v); restart it with kuberow cluster start %s\n",
+							filepath.Base(member), err, member)
 					}
 				})
 			}
@@ -108,10 +112,13 @@ func clusterUp() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().StringVar(&dir, "data-dir", "members", "directory of the members' directories")
-	c.Flags().StringVar(&pods, "container-runtime", "simulated", "what runs pods: docker, simulated, or auto; see kuberow serve")
-	c.Flags().BoolVar(&lab, "lab", false, "let kuberow raft cut members off, pause them, and lose or delay what they say; see kuberow serve")
-	c.Flags().IntVar(&page, "page-port", -1, "port on loopback of the first member's page, which shows all members' logs; the others have the next ones. 0 takes any free ports, -1 turns them off")
+	c.Flags().StringVar(&dir, "data-dir", "members", "Parent of the members' data directories")
+	c.Flags().StringVar(&pods, "container-runtime", "simulated", "Pod runtime: docker, simulated, or auto")
+	c.Flags().BoolVar(&lab, "lab", false,
+		"Allow kuberow raft to partition or pause members and to drop or delay messages")
+	c.Flags().IntVar(&page, "page-port", -1,
+		"Loopback port for the first member's web UI, which shows all Raft logs; the others use the following "+
+			"ports. 0 picks free ports, -1 disables it")
 	return c
 }
 
@@ -120,14 +127,15 @@ func clusterStart() *cobra.Command {
 	var page int
 	var alone bool
 	c := &cobra.Command{
-		Use: "start DIR/N [-- FLAGS]", Short: "run one member again until interrupted, with those flags of kuberow serve",
+		Use: "start DIR/N [-- FLAGS]", Short: "Restart one member and run it until interrupted, passing FLAGS to " +
+			"kuberow serve",
 		RunE: func(c *cobra.Command, args []string) error {
 			args, more := membersFlags(c, args)
 			if len(args) != 1 {
-				return Usage("cluster start wants the directory of one member, such as members/2")
+				return Usage("cluster start requires one member's directory, such as members/2")
 			}
 			if _, err := os.Stat(filepath.Join(args[0], "cluster.db")); err != nil {
-				return fmt.Errorf("there is no member in %s: %w; kuberow cluster up makes some", args[0], err)
+				return fmt.Errorf("no member found in %s: %w; create a cluster with kuberow cluster up", args[0], err)
 			}
 			flags := []string{"--container-runtime", pods, "--page-port", strconv.Itoa(page), "--force-new-cluster=" + strconv.FormatBool(alone)}
 			if lab, _ := datadir.HasLab(c.Context(), args[0]); lab { // as it was; what is wrong with the file the server says
@@ -140,9 +148,11 @@ func clusterStart() *cobra.Command {
 			return err
 		},
 	}
-	c.Flags().StringVar(&pods, "container-runtime", "simulated", "what runs pods: docker, simulated, or auto; see kuberow serve")
-	c.Flags().IntVar(&page, "page-port", -1, "port on loopback of the member's page; 0 takes any free port, -1 turns it off")
-	c.Flags().BoolVar(&alone, "force-new-cluster", false, "when most members are gone for ever: go on with this one alone; see kuberow serve")
+	c.Flags().StringVar(&pods, "container-runtime", "simulated", "Pod runtime: docker, simulated, or auto")
+	c.Flags().IntVar(&page, "page-port", -1,
+		"Loopback port for the member's web UI; 0 picks a free port, -1 disables it")
+	c.Flags().BoolVar(&alone, "force-new-cluster", false,
+		"Recover from permanent quorum loss by removing all other members")
 	return c
 }
 

@@ -10,14 +10,17 @@ import (
 
 func envtestCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "envtest", Short: "print a directory for KUBEBUILDER_ASSETS, so that the tests of operators run on kuberow", Args: NoArgs,
-		Long: `Print a directory in which kube-apiserver, etcd and kubectl are this program. Any suite that uses controller-runtime's envtest runs with it, unchanged.
+		Use: "envtest", Short: "Print a KUBEBUILDER_ASSETS directory for running operator tests on kuberow",
+		Args: NoArgs,
+		Long: `Print a directory in which kube-apiserver, etcd and kubectl are links to kuberow. Test suites that use
+controller-runtime's envtest run with it unchanged.
 
-No controllers act, as suites expect. ` + envtest.Controllers + `='*' gives them a whole cluster of simulated nodes, in which namespaces end, garbage is
-collected and Deployments have pods; 'namespace,garbage-collector' would be these two.
+By default no controllers run, as with upstream envtest. ` + envtest.Controllers + `='*' runs a full cluster
+with virtual nodes, so that namespaces terminate, garbage is collected and Deployments get pods. You can also list
+controllers, such as 'namespace,garbage-collector'.
 
-` + envtest.Keep + `=DIRECTORY leaves the cluster.db of each suite there, in a directory named after its package. See what a failed test did with
-kuberow ripple, why, history and sql, and --data-dir.`,
+` + envtest.Keep + `=DIRECTORY saves each suite's cluster.db in a subdirectory named after its package. To debug a
+failed test, pass that subdirectory as --data-dir to kuberow ripple, why, history or sql.`,
 		Example: `  KUBEBUILDER_ASSETS=$(kuberow envtest) go test ./...
   ` + envtest.Keep + `=/tmp/kept KUBEBUILDER_ASSETS=$(kuberow envtest) go test ./internal/controller
   kuberow why pod/web-1 --data-dir /tmp/kept/controller-1`,

@@ -15,9 +15,9 @@ import (
 func etcdCommand() *cobra.Command {
 	var config server.EtcdConfig
 	c := &cobra.Command{
-		Use: "etcd", Short: "run the store alone, as an etcd whose data is one SQLite file", Args: NoArgs,
-		Long: `Run the store alone, without an API server. It answers what speaks to an etcd v3: etcdctl, client libraries, a genuine kube-apiserver. The flags
-have the names and meanings of etcd's. While it runs and afterwards, everything is to be read in cluster.db.`,
+		Use: "etcd", Short: "Run a standalone etcd v3 server backed by one SQLite file", Args: NoArgs,
+		Long: `Run a standalone etcd v3 server for etcdctl, client libraries or an upstream kube-apiserver. Flags have
+the same names and meanings as in etcd. You can query cluster.db while it runs and after it exits.`,
 		Example: `  kuberow etcd --data-dir /tmp/store
   etcdctl put greeting hello
   kube-apiserver --etcd-servers http://127.0.0.1:2379 ...

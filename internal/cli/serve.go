@@ -116,7 +116,7 @@ func (o *serveOptions) withPagePorts(ctx context.Context, run func(own, class ne
 // forTests gives a cluster that nobody looks at, unless a flag says otherwise, a free port and no containers.
 func forTests(f *pflag.FlagSet, config *server.Config) error {
 	if f.Changed("data-dir") {
-		return Usage("--ephemeral takes a new directory, and leaves nothing in it: give it or --data-dir")
+		return Usage("--ephemeral uses a temporary directory and cannot be combined with --data-dir")
 	}
 	if !f.Changed("secure-port") {
 		config.SecurePort = 0

@@ -35,9 +35,9 @@ func APIServer(args []string) *cobra.Command {
 	var gates, apis map[string]string
 	var level int
 	c := &cobra.Command{
-		Use: "kube-apiserver", Short: "the API server of kuberow, for suites that start kube-apiserver and etcd",
-		Long: `The API server of kuberow, for suites that start kube-apiserver and etcd. Its etcd must be kuberow's, too.
-No controllers act unless the environment variable ` + Controllers + ` names some; '*' gives a whole cluster of simulated nodes.`,
+		Use: "kube-apiserver", Short: "Run kuberow as kube-apiserver for envtest suites",
+		Long: `Run kuberow as kube-apiserver for envtest suites. It requires kuberow's etcd.
+No controllers run unless the environment variable ` + Controllers + ` lists them; '*' runs a full cluster with virtual nodes.`,
 		SilenceUsage: true, SilenceErrors: true,
 		RunE: func(c *cobra.Command, _ []string) error {
 			ctx, stop := server.WhileParentLives(c.Context())
@@ -67,12 +67,13 @@ No controllers act unless the environment variable ` + Controllers + ` names som
 	f := c.Flags()
 	config.AddServerFlags(f)
 	f.StringSliceVar(&etcds, "etcd-servers", nil, "URL of kuberow's etcd")
-	f.StringVar(&config.Keys.CertDir, "cert-dir", "", "directory of apiserver.crt and apiserver.key, which are made when they are missing")
-	f.StringToStringVar(&gates, "feature-gates", nil, "features are as v1.37 has them by default: others get a warning")
-	f.StringToStringVar(&apis, "runtime-config", nil, "APIs are as v1.37 serves them by default: others get a warning")
-	f.IntVarP(&level, "v", "v", 0, "from 4 on, log what happens")
+	f.StringVar(&config.Keys.CertDir, "cert-dir", "",
+		"Directory for apiserver.crt and apiserver.key, which are generated if missing")
+	f.StringToStringVar(&gates, "feature-gates", nil, "Ignored with a warning; the v1.37 defaults apply")
+	f.StringToStringVar(&apis, "runtime-config", nil, "Ignored, with a warning if it differs from the v1.37 defaults")
+	f.IntVarP(&level, "v", "v", 0, "Log verbosity; 4 or more enables debug messages")
 	for _, name := range moot {
-		f.String(name, "", "taken, and without effect")
+		f.String(name, "", "Accepted for compatibility and ignored")
 		f.Lookup(name).NoOptDefVal = "true"
 	}
 	setArgs(c, args, os.Stderr)
@@ -89,7 +90,8 @@ func logLevel(klog int) slog.Level {
 // gateWarnings names the features that somebody wants otherwise than they are.
 func gateWarnings(gates map[string]string) (texts []string) {
 	for _, name := range slices.Sorted(maps.Keys(gates)) {
-		texts = append(texts, fmt.Sprintf("--feature-gates=%s=%s has no effect: features are as v1.37 has them by default", name, gates[name]))
+		texts = append(texts, fmt.Sprintf("--feature-gates=%s=%s has no effect: the v1.37 defaults apply",
+			name, gates[name]))
 	}
 	return texts
 }
@@ -105,7 +107,8 @@ func apiWarnings(apis map[string]string) (texts []string) {
 	for _, name := range slices.Sorted(maps.Keys(apis)) {
 		version := strings.TrimPrefix(name, "api/")
 		if wish := apis[name] != "false"; wish != served[version] {
-			texts = append(texts, fmt.Sprintf("--runtime-config=%s=%s has no effect: APIs are as v1.37 serves them by default", name, apis[name]))
+			texts = append(texts, fmt.Sprintf("--runtime-config=%s=%s has no effect: the v1.37 defaults apply",
+				name, apis[name]))
 		}
 	}
 	return texts

@@ -29,7 +29,7 @@ func Directory() (string, error) {
 	place := sha256.Sum256([]byte(program))
 	dir := filepath.Join(cache, "kuberow", "envtest", hex.EncodeToString(place[:6]))
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("make the directory of the binaries: %w", err)
+		return "", fmt.Errorf("create the envtest directory: %w", err)
 	}
 	for _, name := range []string{"kube-apiserver", "etcd", "kubectl"} {
 		name = fileOf(dir, name)
@@ -37,7 +37,7 @@ func Directory() (string, error) {
 			return "", fmt.Errorf("%s was not created by kuberow; move it and try again", name)
 		}
 		if err := standIn(program, name); err != nil {
-			return "", fmt.Errorf("make %s: %w", name, err)
+			return "", fmt.Errorf("create %s: %w", name, err)
 		}
 	}
 	return dir, nil

@@ -23,9 +23,9 @@ const Keep = "KUBEROW_KEEP"
 func Etcd(args []string) *cobra.Command {
 	var config server.EtcdConfig
 	c := &cobra.Command{
-		Use: "etcd", Short: "the store of a cluster, for suites that start kube-apiserver and etcd",
-		Long: `The store of a cluster, for suites that start kube-apiserver and etcd. It is what kuberow etcd is, and lends its cluster.db to the kube-apiserver of
-kuberow. With the environment variable ` + Keep + `=DIRECTORY a copy of cluster.db is left there at the end.`,
+		Use: "etcd", Short: "Run kuberow as etcd for envtest suites",
+		Long: `Run kuberow etcd for envtest suites. It hands cluster.db over to kuberow's kube-apiserver while that runs.
+Set ` + Keep + `=DIRECTORY to save a copy of cluster.db there on exit.`,
 		SilenceUsage: true, SilenceErrors: true,
 		RunE: func(c *cobra.Command, _ []string) error {
 			ctx, stop := server.WhileParentLives(c.Context())
@@ -71,7 +71,7 @@ func keep(dir, into string, stderr io.Writer) error {
 		if err != nil {
 			return fmt.Errorf("keep the database in %s: %w", kept, err)
 		}
-		fmt.Fprintf(stderr, "kuberow: kept; read it with kuberow ripple --data-dir %s\n", kept)
+		fmt.Fprintf(stderr, "kuberow: saved the database; inspect it with kuberow ripple --data-dir %s\n", kept)
 		return nil
 	}
 }

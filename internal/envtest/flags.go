@@ -14,7 +14,7 @@ func setArgs(c *cobra.Command, args []string, stderr io.Writer) {
 	c.InitDefaultHelpFlag()
 	kept, unknown := split(c.Flags(), args)
 	for _, arg := range unknown {
-		fmt.Fprintf(stderr, "kuberow: %s has no %s here: it goes on without it\n", c.Name(), arg)
+		fmt.Fprintf(stderr, "kuberow: %s: ignoring unsupported argument %s\n", c.Name(), arg)
 	}
 	c.SetArgs(kept)
 }

@@ -115,7 +115,7 @@ func lend(ctx context.Context, borrower net.Conn, l loan) {
 // borrow takes the store from the etcd at one of urls, which may have been started in the same moment, for as long as this process lives.
 func borrow(ctx context.Context, urls []string) (l loan, err error) {
 	if len(urls) == 0 {
-		return l, errors.New("--etcd-servers is missing: give the URL of an etcd that kuberow envtest made")
+		return l, errors.New("--etcd-servers is required: use the URL of the etcd from kuberow envtest")
 	}
 	client := &http.Client{Transport: &http.Transport{}} // which knows of no proxy
 	for deadline := time.Now().Add(handoverTimeout); ; {
@@ -124,7 +124,7 @@ func borrow(ctx context.Context, urls []string) (l loan, err error) {
 			return l, err
 		}
 		if time.Now().After(deadline) {
-			return l, fmt.Errorf("ask the etcd at %s for its store: %w", urls[0], err)
+			return l, fmt.Errorf("request the store from etcd at %s: %w", urls[0], err)
 		}
 		select {
 		case <-ctx.Done():
@@ -145,8 +145,8 @@ func ask(ctx context.Context, client *http.Client, url string) (l loan, found bo
 		return l, false, err
 	}
 	if err = json.NewDecoder(answer.Body).Decode(&l); err != nil || l.DataDir == "" {
-		return l, true, fmt.Errorf(`%s answers %s: it is not kuberow's etcd, or another kube-apiserver has its store. Take both binaries from the directory that
-kuberow envtest prints, and one kube-apiserver for each etcd`, url, answer.Status)
+		return l, true, fmt.Errorf(`%s returned %s: it is not kuberow's etcd, or another kube-apiserver is using it.
+Use both binaries from the directory that kuberow envtest prints, and one kube-apiserver per etcd`, url, answer.Status)
 	}
 	return l, true, nil
 }

@@ -22,7 +22,7 @@ const (
 )
 
 // errOvertaken says that another member changed the key first: look again.
-var errOvertaken = errors.New("another member was faster")
+var errOvertaken = errors.New("another member changed the key first")
 
 // readAgreed reads a key, and leaves value alone when there is none.
 func (m *member) readAgreed(ctx context.Context, key string, value any) (revision int64, err error) {

@@ -162,7 +162,7 @@ func (a *apiServer) awaitQuorum(ctx context.Context) error {
 			if err == nil || ctx.Err() != nil {
 				return err
 			}
-			a.log.Warn("the first objects of the cluster are not there yet", "error", err)
+			a.log.Warn("failed to create the bootstrap objects; retrying", "error", err)
 		} else if a.node.Status().Leader != 0 {
 			short, cancel := context.WithTimeout(ctx, time.Second)
 			err := a.node.ReadIndex(short)

@@ -42,8 +42,9 @@ func (f *forwarder) freshFor() func(*http.Request) error {
 		}
 		err := fresh(req.Context())
 		if errors.Is(err, context.DeadlineExceeded) { // without Retry-After: it has been tried long enough, and kubectl would ask ten times before it tells
-			return apierrors.NewServiceUnavailable(fmt.Sprintf("no majority of the members has answered for %s, so nobody knows whether this one is up to date; "+
-				"a read with resourceVersion=0 takes what it has", freshPatience))
+			return apierrors.NewServiceUnavailable(fmt.Sprintf(
+				"no majority of the members responded within %s, so this member may be out of date; "+
+					"use resourceVersion=0 to read its local data", freshPatience))
 		}
 		return err
 	}
@@ -95,7 +96,7 @@ func (f *forwarder) aside() http.Handler {
 				<-look.C
 				continue
 			} else if err == nil { // it can write again, and leads
-				err = &sqlstore.Error{Code: sqlstore.CodeNoLeader, Message: "the leadership has just moved; try again"}
+				err = &sqlstore.Error{Code: sqlstore.CodeNoLeader, Message: "the leader has changed; try again"}
 			}
 			if err != nil {
 				wire.WriteStatus(w, r, rest.StatusOf(err))
@@ -108,7 +109,7 @@ func (f *forwarder) aside() http.Handler {
 func (f *forwarder) forward(w http.ResponseWriter, r *http.Request) error {
 	address, err := url.Parse(f.peers.URL(f.node.Status().Leader))
 	if err != nil || address.Host == "" || r.Header.Get(userHeader) != "" { // no second time: the leadership has just moved
-		return apierrors.NewServiceUnavailable("the members have no leader at the moment; try again")
+		return apierrors.NewServiceUnavailable("the cluster has no leader; try again")
 	}
 	who := &user.DefaultInfo{}
 	if u, ok := request.UserFrom(r.Context()); ok {
@@ -130,7 +131,8 @@ func (f *forwarder) forward(w http.ResponseWriter, r *http.Request) error {
 		},
 		Transport: f.peers.RoundTripper(), FlushInterval: -1,
 		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
-			wire.WriteStatus(w, r, apierrors.NewServiceUnavailable(fmt.Sprintf("the leader does not answer: %v", err)).Status())
+			wire.WriteStatus(w, r, apierrors.NewServiceUnavailable(fmt.Sprintf("the leader is unreachable: %v",
+				err)).Status())
 		},
 	}
 	proxy.ServeHTTP(w, r)

@@ -67,7 +67,7 @@ func (c *Config) notBack(now time.Time) error {
 	if c.Clock.Sub(now) >= -time.Second {
 		return nil
 	}
-	return wrongFlag("--clock=%s: the cluster's clock is at %s, and time does not go back; give a later one",
+	return wrongFlag("--clock=%s: the cluster's clock is at %s and cannot go back; use a later time",
 		c.Clock.Format(time.RFC3339), now.UTC().Format(time.RFC3339))
 }
 
@@ -80,7 +80,7 @@ func (c *clockMover) watch(context.Context) error {
 	c.onChange(func(ctx context.Context) error {
 		err := move(ctx)
 		if err != nil && ctx.Err() == nil {
-			c.log.Warn("the clock waits", "error", err)
+			c.log.Warn("failed to advance the clock; retrying", "error", err)
 		}
 		return err
 	})

@@ -95,53 +95,58 @@ func (c *Config) validate() error {
 	switch c.ContainerRuntime {
 	case "auto", "docker", "simulated":
 	default:
-		return wrongFlag("--container-runtime=%s: choose auto, docker or simulated", c.ContainerRuntime)
+		return wrongFlag("--container-runtime=%s: must be auto, docker or simulated", c.ContainerRuntime)
 	}
 	if err := c.Membership.validate(); err != nil {
 		return err
 	}
 	if c.Membership.ListenPeerURL != "" && (c.Deterministic != "" || c.Ephemeral) {
-		return wrongFlag("--listen-peer-urls=%s: a cluster with --deterministic or --ephemeral has one member", c.ListenPeerURL)
+		return wrongFlag("--listen-peer-urls=%s: --deterministic and --ephemeral require a single-member cluster",
+			c.ListenPeerURL)
 	}
 	if c.Deterministic != "" && c.ContainerRuntime == "docker" {
-		return wrongFlag("--deterministic=%s: containers do not start in the same moment twice; leave out --container-runtime=docker", c.Deterministic)
+		return wrongFlag("--deterministic=%s requires simulated pods; omit --container-runtime=docker",
+			c.Deterministic)
 	}
 	if c.PriorityAndFairness && c.MaxInflight+c.MaxMutatingInflight <= 0 {
-		return wrongFlag("--max-requests-inflight=%d and --max-mutating-requests-inflight=%d leave nothing for priority levels to share: "+
-			"raise one, or add --enable-priority-and-fairness=false", c.MaxInflight, c.MaxMutatingInflight)
+		return wrongFlag(
+			"--max-requests-inflight=%d and --max-mutating-requests-inflight=%d must sum to more than 0: "+
+				"raise one, or add --enable-priority-and-fairness=false", c.MaxInflight, c.MaxMutatingInflight)
 	}
 	if c.Deterministic != "" && len(c.ListenClientURLs) > 0 {
-		return wrongFlag("--deterministic=%s: its clients write one after the other, and etcd's would not; leave out --listen-client-urls", c.Deterministic)
+		return wrongFlag("--deterministic=%s does not support the etcd API; omit --listen-client-urls",
+			c.Deterministic)
 	}
 	for _, text := range c.ListenClientURLs {
 		if at, err := clientAddress(text); err != nil {
 			return err
 		} else if !at.tls && !at.loopback() {
-			return wrongFlag("--listen-client-urls=%s: without TLS it must be an address of loopback; give https://", text)
+			return wrongFlag("--listen-client-urls=%s: http is allowed only on loopback; use https", text)
 		}
 	}
 	if c.Nodes < 0 {
-		return wrongFlag("--nodes=%d: give the number of nodes, 0 or more", c.Nodes)
+		return wrongFlag("--nodes=%d: must be 0 or more", c.Nodes)
 	}
 	if c.NodePods < 0 {
-		return wrongFlag("--max-pods=%d: give the number of pods of a node, 0 or more", c.NodePods)
+		return wrongFlag("--max-pods=%d: must be 0 or more", c.NodePods)
 	}
 	if _, err := c.capacities(); err != nil {
 		return err
 	}
 	for _, zone := range c.Zones {
 		if len(validation.IsValidLabelValue(zone)) > 0 {
-			return wrongFlag("--zones=%s: %q cannot be the value of a label; give names such as a,b,c", strings.Join(c.Zones, ","), zone)
+			return wrongFlag("--zones=%s: %q is not a valid label value", strings.Join(c.Zones, ","), zone)
 		}
 	}
 	if c.SecurePort < 0 || c.SecurePort > 65535 {
-		return wrongFlag("--secure-port=%d: give a port, or 0 for any free one", c.SecurePort)
+		return wrongFlag("--secure-port=%d: must be a port number, or 0 for any free port", c.SecurePort)
 	}
 	if c.InsecurePort < -1 || c.InsecurePort > 65535 {
-		return wrongFlag("--insecure-port=%d: give a port, 0 for any free one, or -1 for none", c.InsecurePort)
+		return wrongFlag("--insecure-port=%d: must be a port number, 0 for any free port, or -1 to disable it",
+			c.InsecurePort)
 	}
 	if net.ParseIP(c.BindAddress) == nil {
-		return wrongFlag("--bind-address=%s: give an IP address", c.BindAddress)
+		return wrongFlag("--bind-address=%s: must be an IP address", c.BindAddress)
 	}
 	if _, _, err := c.nodePorts(); err != nil {
 		return err
@@ -175,26 +180,27 @@ func (c *Config) validateNetwork() error {
 	_, services, err := net.ParseCIDR(c.ServiceClusterIPRange)
 	first, tooSmall := bootstrap.FirstServiceIP([]string{c.ServiceClusterIPRange})
 	if err != nil || tooSmall != nil || !first.Is4() {
-		return wrongFlag("--service-cluster-ip-range=%s: give a range such as 10.96.0.0/16", c.ServiceClusterIPRange)
+		return wrongFlag("--service-cluster-ip-range=%s: must be an IPv4 CIDR range such as 10.96.0.0/16",
+			c.ServiceClusterIPRange)
 	}
 	_, subnet, err := net.ParseCIDR(c.ClusterSubnet)
 	if err != nil {
-		return wrongFlag("--cluster-subnet=%s: give a range such as 10.96.0.0/11", c.ClusterSubnet)
+		return wrongFlag("--cluster-subnet=%s: must be a CIDR range such as 10.96.0.0/11", c.ClusterSubnet)
 	}
 	_, pods, err := net.ParseCIDR(c.ClusterCIDR)
 	if err != nil {
-		return wrongFlag("--cluster-cidr=%s: give a range such as 10.112.0.0/16", c.ClusterCIDR)
+		return wrongFlag("--cluster-cidr=%s: must be a CIDR range such as 10.112.0.0/16", c.ClusterCIDR)
 	}
 	for flag, inner := range map[string]*net.IPNet{"--service-cluster-ip-range": services, "--cluster-cidr": pods} {
 		if c.ContainerRuntime != "simulated" && !subnet.Contains(inner.IP) { // simulated pods have no network
-			return wrongFlag("%s=%s: it must lie inside --cluster-subnet=%s", flag, inner, subnet)
+			return wrongFlag("%s=%s: must be within --cluster-subnet=%s", flag, inner, subnet)
 		}
 	}
 	if services.Contains(pods.IP) || pods.Contains(services.IP) {
-		return wrongFlag("--cluster-cidr=%s and --service-cluster-ip-range=%s overlap: choose two apart", pods, services)
+		return wrongFlag("--cluster-cidr=%s and --service-cluster-ip-range=%s must not overlap", pods, services)
 	}
 	if gateway := net.ParseIP(c.ClusterGateway); gateway == nil || !pods.Contains(gateway) {
-		return wrongFlag("--cluster-gateway=%s: give an address inside --cluster-cidr=%s", c.ClusterGateway, pods)
+		return wrongFlag("--cluster-gateway=%s: must be an address within --cluster-cidr=%s", c.ClusterGateway, pods)
 	}
 	return nil
 }
@@ -205,7 +211,8 @@ func (c *Config) nodePorts() (first, last int, err error) {
 	first, err1 := strconv.Atoi(a)
 	last, err2 := strconv.Atoi(b)
 	if err1 != nil || err2 != nil || first < 1 || last < first || last > 65535 {
-		return 0, 0, wrongFlag("--service-node-port-range=%s: give a range such as 30000-32767", c.ServiceNodePortRange)
+		return 0, 0, wrongFlag("--service-node-port-range=%s: must be a range such as 30000-32767",
+			c.ServiceNodePortRange)
 	}
 	return first, last, nil
 }

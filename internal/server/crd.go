@@ -65,6 +65,6 @@ func (a *apiServer) installCustomViews(ctx context.Context) {
 		return err
 	})
 	if err != nil && ctx.Err() == nil {
-		a.log.Warn("some custom resources have no view in cluster.db", "error", err)
+		a.log.Warn("failed to create SQL views for some custom resources", "error", err)
 	}
 }

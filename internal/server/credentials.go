@@ -56,7 +56,7 @@ func (c *credentials) load(context.Context) (err error) {
 	c.authn.BelieveFrontProxies(c.pki.ProxyCAs(), c.config.RequestHeaders)
 	if path := c.config.TokenAuthFile; path != "" {
 		if c.authn.TokenFile, err = auth.ReadTokenFile(path); err != nil {
-			return wrongFlag("--token-auth-file=%s: %v; give a file of lines token,user,uid", path, err)
+			return wrongFlag("--token-auth-file=%s: %v; expected lines of the form token,user,uid", path, err)
 		}
 	}
 	if c.config.OIDC.IssuerURL != "" {

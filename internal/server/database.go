@@ -22,7 +22,7 @@ func (d *database) createEphemeralDir(context.Context) error {
 	}
 	dir, err := os.MkdirTemp("", "kuberow-")
 	if err != nil {
-		return fmt.Errorf("make a directory for the cluster: %w", err)
+		return fmt.Errorf("create a temporary data directory: %w", err)
 	}
 	d.config.DataDir, d.config.UnsafeNoFsync = dir, true
 	d.onStop(func() error { return os.RemoveAll(dir) })
@@ -79,7 +79,7 @@ func (s *shared) removeOnFailure(path string) {
 func (d *database) options() sqlstore.Options {
 	return sqlstore.Options{
 		Path: d.config.database(), Logger: d.log, ClusterID: d.config.clusterID(), NoSync: d.config.UnsafeNoFsync,
-		OnFailure: func(err error) { d.fail("the database cannot be written any more", err) },
+		OnFailure: func(err error) { d.fail("the database is no longer writable", err) },
 	}
 }
 

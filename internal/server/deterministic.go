@@ -124,7 +124,11 @@ func (d *database) sameSeed() error {
 	if want := d.config.seededID(); id == 0 || id == want || want == 0 && id%2 != 0 {
 		return nil
 	} else if want != 0 {
-		return wrongFlag("--deterministic=%s: the cluster in %s did not begin with this seed; choose another --data-dir", d.config.Deterministic, d.config.DataDir)
+		return wrongFlag(
+			"--deterministic=%s: the cluster in %s was not created with this seed; choose another --data-dir",
+			d.config.Deterministic, d.config.DataDir)
 	}
-	return wrongFlag("the cluster in %s began with --deterministic: start it with the same seed, or go on from it in a real run with kuberow fork", d.config.DataDir)
+	return wrongFlag(
+		"the cluster in %s was created with --deterministic; use the same seed, or make a regular cluster from it "+
+			"with kuberow fork", d.config.DataDir)
 }

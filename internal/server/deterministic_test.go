@@ -171,7 +171,7 @@ func rowsOf(t *testing.T, dir string) (all []string) {
 func TestASeedIsForLife(t *testing.T) {
 	dir := t.TempDir()
 	for _, start := range []struct{ seed, refusal string }{
-		{"7", ""}, {"8", "did not begin with this seed"}, {"", "kuberow fork"}, {"7", ""},
+		{"7", ""}, {"8", "was not created with this seed"}, {"", "kuberow fork"}, {"7", ""},
 	} {
 		running, err := startSeeded(t, dir, start.seed)
 		if err == nil {

@@ -59,32 +59,42 @@ const (
 
 // AddFlags lets a command line change c.
 func (c *EtcdConfig) AddFlags(f *pflag.FlagSet) {
-	f.StringVar(&c.DataDir, "data-dir", "default.etcd", "directory of cluster.db")
-	f.BoolVar(&c.UnsafeNoFsync, "unsafe-no-fsync", false, "do not wait for the disk: a power cut may take the newest writes, or the whole file")
-	f.StringVar(&c.Name, "name", "default", "name of this member")
-	f.StringSliceVar(&c.ListenClientURLs, "listen-client-urls", []string{"http://localhost:2379"}, "URLs that clients are answered at; port 0 is any free one")
-	f.StringSliceVar(&c.AdvertiseURLs, "advertise-client-urls", nil, "URLs that clients are told of (default: --listen-client-urls)")
-	f.StringSliceVar(&c.PeerURLs, "initial-advertise-peer-urls", []string{"http://localhost:2380"}, "URLs that clients are told of as this member's own; nobody listens there")
-	f.StringVar(&c.CertFile, "cert-file", "", "certificate for https")
-	f.StringVar(&c.KeyFile, "key-file", "", "key of --cert-file")
-	f.StringVar(&c.TrustedCAFile, "trusted-ca-file", "", "authorities that sign certificates of clients")
-	f.BoolVar(&c.ClientCertAuth, "client-cert-auth", false, "refuse clients without a certificate of --trusted-ca-file")
-	f.IntVar(&c.MaxRequestBytes, "max-request-bytes", 3<<19, "largest request")
-	f.IntVar(&c.MaxTxnOps, "max-txn-ops", 128, "most operations of a transaction")
-	f.Int64Var(&c.QuotaBytes, "quota-backend-bytes", 0, "largest cluster.db: nothing can be written to a larger one until some of it is deleted; 0: no limit")
-	f.DurationVar(&c.NotifyInterval, "watch-progress-notify-interval", 10*time.Minute, "how often a silent watch hears of the revision, if it wants to")
-	f.StringVar(&c.CompactionMode, "auto-compaction-mode", "periodic", "periodic: --auto-compaction-retention is a time; revision: it is a number of revisions")
-	f.StringVar(&c.CompactionRetention, "auto-compaction-retention", "0", "history to keep, such as 30m, or 1 for an hour; 0: --retain-revisions alone decides")
-	f.Int64Var(&c.RetainRevisions, "retain-revisions", 100_000, "revisions of history to keep, as long as they hold no more than 256 MB; -1 keeps all")
+	f.StringVar(&c.DataDir, "data-dir", "default.etcd", "Directory for cluster.db")
+	f.BoolVar(&c.UnsafeNoFsync, "unsafe-no-fsync", false,
+		"Disable fsync; a power failure may lose recent writes or corrupt the database")
+	f.StringVar(&c.Name, "name", "default", "Name of this member")
+	f.StringSliceVar(&c.ListenClientURLs, "listen-client-urls", []string{"http://localhost:2379"},
+		"URLs to listen on for clients; port 0 picks a free port")
+	f.StringSliceVar(&c.AdvertiseURLs, "advertise-client-urls", nil,
+		"Client URLs to advertise (default: --listen-client-urls)")
+	f.StringSliceVar(&c.PeerURLs, "initial-advertise-peer-urls", []string{"http://localhost:2380"},
+		"Peer URLs to report in the member list; nothing listens on them")
+	f.StringVar(&c.CertFile, "cert-file", "", "Serving certificate for https URLs")
+	f.StringVar(&c.KeyFile, "key-file", "", "Private key for --cert-file")
+	f.StringVar(&c.TrustedCAFile, "trusted-ca-file", "", "CA certificates used to verify clients")
+	f.BoolVar(&c.ClientCertAuth, "client-cert-auth", false, "Require a client certificate signed by --trusted-ca-file")
+	f.IntVar(&c.MaxRequestBytes, "max-request-bytes", 3<<19, "Maximum request size in bytes")
+	f.IntVar(&c.MaxTxnOps, "max-txn-ops", 128, "Maximum number of operations per transaction")
+	f.Int64Var(&c.QuotaBytes, "quota-backend-bytes", 0,
+		"Size of cluster.db above which writes fail until data is deleted; 0 means no limit")
+	f.DurationVar(&c.NotifyInterval, "watch-progress-notify-interval", 10*time.Minute,
+		"Interval between progress notifications for idle watches that request them")
+	f.StringVar(&c.CompactionMode, "auto-compaction-mode", "periodic",
+		"Unit of --auto-compaction-retention: periodic (a duration) or revision (a count)")
+	f.StringVar(&c.CompactionRetention, "auto-compaction-retention", "0",
+		"History to keep, such as 30m, or 1 for one hour; with 0, only --retain-revisions applies")
+	f.Int64Var(&c.RetainRevisions, "retain-revisions", 100_000,
+		"Number of revisions to keep, up to 256 MB; -1 keeps all")
 	f.StringVar(&c.StorageMediaType, "storage-media-type", protobufType,
-		"how objects of Kubernetes are answered, whichever way they came: "+protobufType+", or "+jsonType+"; as kube-apiserver's flag")
-	f.DurationVar(&c.NotifyInterval, "experimental-watch-progress-notify-interval", 10*time.Minute, "older name of --watch-progress-notify-interval")
+		"Encoding of returned Kubernetes objects: "+protobufType+" or "+jsonType)
+	f.DurationVar(&c.NotifyInterval, "experimental-watch-progress-notify-interval", 10*time.Minute,
+		"Former name of --watch-progress-notify-interval")
 	f.Lookup("experimental-watch-progress-notify-interval").Hidden = true
-	f.StringSliceVar(&c.InitialCluster, "initial-cluster", nil, "members as NAME=URL; there can be one")
+	f.StringSliceVar(&c.InitialCluster, "initial-cluster", nil, "Members, as NAME=URL; only one is supported")
 	f.Lookup("initial-cluster").Hidden = true
 	for _, name := range []string{"listen-peer-urls", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-auth", "initial-cluster-state",
 		"initial-cluster-token", "heartbeat-interval", "election-timeout", "snapshot-count", "log-level", "logger", "log-outputs"} {
-		f.String(name, "", "taken, and without effect: there is one member, and it logs to standard error")
+		f.String(name, "", "Ignored: there is one member, and it logs to standard error")
 		f.Lookup(name).Hidden = true
 	}
 	f.Lookup("peer-client-cert-auth").NoOptDefVal = "true"
@@ -92,11 +102,13 @@ func (c *EtcdConfig) AddFlags(f *pflag.FlagSet) {
 
 // compaction reads the flags of it: how many revisions are kept, or for how long.
 func (c *EtcdConfig) compaction() (revisions int64, period time.Duration, err error) {
-	wrong := wrongFlag("--auto-compaction-retention=%s: give a number of revisions, or with --auto-compaction-mode=periodic a time such as 30m", c.CompactionRetention)
+	wrong := wrongFlag(
+		"--auto-compaction-retention=%s: must be a number of revisions, or in periodic mode a duration such as 30m",
+		c.CompactionRetention)
 	n, err := strconv.ParseInt(c.CompactionRetention, 10, 64)
 	switch {
 	case c.CompactionMode != "periodic" && c.CompactionMode != "revision":
-		return 0, 0, wrongFlag("--auto-compaction-mode=%s: choose periodic or revision", c.CompactionMode)
+		return 0, 0, wrongFlag("--auto-compaction-mode=%s: must be periodic or revision", c.CompactionMode)
 	case err == nil && n < 0, err != nil && c.CompactionMode == "revision":
 		return 0, 0, wrong
 	case err == nil && n == 0:
@@ -117,7 +129,7 @@ func (c *EtcdConfig) tls() (*tls.Config, error) {
 	if c.CertFile == "" && c.KeyFile == "" {
 		for _, text := range c.ListenClientURLs {
 			if at, err := clientAddress(text); err == nil && at.tls {
-				return nil, wrongFlag("--listen-client-urls=%s: https wants --cert-file and --key-file", text)
+				return nil, wrongFlag("--listen-client-urls=%s: https requires --cert-file and --key-file", text)
 			}
 		}
 		return nil, nil
@@ -136,7 +148,7 @@ func (c *EtcdConfig) tls() (*tls.Config, error) {
 		}
 		config.ClientCAs = x509.NewCertPool()
 		if !config.ClientCAs.AppendCertsFromPEM(text) {
-			return nil, wrongFlag("--trusted-ca-file=%s: it holds no certificate", c.TrustedCAFile)
+			return nil, wrongFlag("--trusted-ca-file=%s: no certificate found", c.TrustedCAFile)
 		}
 	}
 	if c.TrustedCAFile != "" || c.ClientCertAuth { // a CA without --client-cert-auth asks for certificates as well, as etcd does
@@ -153,10 +165,11 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 		return err
 	}
 	if c.StorageMediaType != protobufType && c.StorageMediaType != jsonType {
-		return wrongFlag("--storage-media-type=%s: choose %s or %s", c.StorageMediaType, protobufType, jsonType)
+		return wrongFlag("--storage-media-type=%s: must be %s or %s", c.StorageMediaType, protobufType, jsonType)
 	}
 	if len(c.InitialCluster) > 1 {
-		return wrongFlag("--initial-cluster=%s: kuberow etcd has one member, and no way to others yet", strings.Join(c.InitialCluster, ","))
+		return wrongFlag("--initial-cluster=%s: kuberow etcd supports only one member",
+			strings.Join(c.InitialCluster, ","))
 	}
 	config, err := c.tls()
 	if err != nil {
@@ -176,7 +189,7 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 	}
 	store, err := sqlstore.Open(ctx, sqlstore.Options{
 		Path: path, Logger: log, NoSync: c.UnsafeNoFsync,
-		OnFailure: func(err error) { life.fail("the database cannot be written any more", err) },
+		OnFailure: func(err error) { life.fail("the database is no longer writable", err) },
 	})
 	if err != nil {
 		return err
@@ -237,7 +250,7 @@ func compactPeriodically(ctx context.Context, store *sqlstore.Store, node *raftl
 		_, err := node.Propose(ctx, &sqlstore.Command{
 			Request: sqlstore.Request{At: time.Now().UnixNano(), User: "etcd", Agent: "auto-compaction", Verb: "compact"}, Compact: &sqlstore.Compact{Revision: old}})
 		if err != nil && ctx.Err() == nil && sqlstore.CodeOf(err) != sqlstore.CodeCompacted {
-			log.Warn("history was not compacted, it will be tried again", "error", err)
+			log.Warn("compaction failed; retrying", "error", err)
 		}
 	}
 }

@@ -22,7 +22,7 @@ type address struct {
 func clientAddress(text string) (address, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Port() == "" || u.Path != "" && u.Path != "/" {
-		return address{}, wrongFlag("--listen-client-urls=%s: give a URL such as http://127.0.0.1:2379", text)
+		return address{}, wrongFlag("--listen-client-urls=%s: must be a URL such as http://127.0.0.1:2379", text)
 	}
 	return address{u.Host, u.Scheme == "https"}, nil
 }

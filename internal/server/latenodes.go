@@ -17,7 +17,8 @@ type lateNodes struct{ *member }
 
 func (l lateNodes) nodes() (stream.Nodes, error) {
 	if l.mode == historical {
-		return nil, apierrors.NewServiceUnavailable("this is the past, where no container runs; ask the running cluster")
+		return nil, apierrors.NewServiceUnavailable(
+			"no containers run in a historical view; query the running cluster")
 	}
 	k := l.kubelet.Load()
 	if k == nil {

@@ -96,7 +96,9 @@ func listen(ctx context.Context, address string, port int, flag string) (net.Lis
 	at := net.JoinHostPort(address, strconv.Itoa(port))
 	listener, err := openAt(ctx, at)
 	if err != nil {
-		return nil, fmt.Errorf("listen on %s: %w; is another cluster running? Choose another port with %s (0 takes any free one)", at, err, flag)
+		return nil, fmt.Errorf(
+			"listen on %s: %w; is another cluster running? Choose another port with %s (0 picks a free port)",
+			at, err, flag)
 	}
 	return listener, nil
 }

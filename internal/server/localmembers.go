@@ -40,7 +40,7 @@ func Found(ctx context.Context, dir string, count int) ([]string, error) {
 		initial, err = beginToFound(ctx, dir, count)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("found cluster: %w", err)
+		return nil, fmt.Errorf("create cluster: %w", err)
 	}
 	if !foundingFormat.Match(initial) {
 		return nil, fmt.Errorf("%s was not written by kuberow; move it or choose another --data-dir",
@@ -49,11 +49,11 @@ func Found(ctx context.Context, dir string, count int) ([]string, error) {
 	for _, member := range strings.Split(string(initial), ",") {
 		name, _, _ := strings.Cut(member, "=")
 		if err := foundMember(ctx, filepath.Join(dir, name), Membership{Name: name, InitialCluster: string(initial)}); err != nil {
-			return nil, fmt.Errorf("found cluster: %w", err)
+			return nil, fmt.Errorf("create cluster: %w", err)
 		}
 	}
 	if err := os.Remove(filepath.Join(dir, founding)); err != nil {
-		return nil, fmt.Errorf("found cluster: %w", err)
+		return nil, fmt.Errorf("create cluster: %w", err)
 	}
 	return datadir.Members(dir)
 }
@@ -147,7 +147,7 @@ func Reopen(ctx context.Context, dirs []string) (members []Membership, err error
 		err = db.GetContext(ctx, &self, `SELECT member_id AS id, coalesce(peer_url, '') AS url FROM raft_state LEFT JOIN raft_member ON id = member_id`)
 		db.Close()
 		if err != nil {
-			return members, fmt.Errorf("read where the member of %s listens: %w", dir, err)
+			return members, fmt.Errorf("read the peer URL of %s: %w", dir, err)
 		}
 		at := cmp.Or(strings.TrimPrefix(self.URL, "https://"), "127.0.0.1:0") // one that was removed has no address, and says so when it starts
 		l, err := openAt(ctx, at)

@@ -41,10 +41,10 @@ func (c *controllerManager) start(ctx context.Context) error {
 func (c *controllerManager) followLeadership(context.Context) error {
 	c.poll(leaderInterval, func(ctx context.Context) {
 		if c.removed() {
-			c.fail("this server ends", errRemoved)
+			c.fail("shutting down", errRemoved)
 		} else if term, leads := c.node.Leads(); leads {
 			if err := c.lead(ctx, term); err != nil && ctx.Err() == nil {
-				c.log.Error("this member leads, but its controllers do not work", "error", err)
+				c.log.Error("failed to start the controllers on the leader", "error", err)
 			}
 		}
 	})
@@ -77,7 +77,7 @@ func (c *controllerManager) beginTerm(ctx context.Context) error {
 	c.work.Go(func() {
 		err := bootstrap.Reconcile(ctx, c.api.registry, c.api.server.Reader(), c.api.server.Client())
 		if err != nil && ctx.Err() == nil {
-			c.log.Warn("default roles are not as they should be", "error", err)
+			c.log.Warn("failed to reconcile the default RBAC roles", "error", err)
 		}
 	})
 	c.work.Go(func() {

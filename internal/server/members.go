@@ -48,16 +48,16 @@ type Membership struct {
 func (m *Membership) validate() error {
 	for flag, text := range map[string]string{"--listen-peer-urls": m.ListenPeerURL, "--initial-advertise-peer-urls": m.AdvertisePeerURL} {
 		if u, err := url.Parse(text); text != "" && (err != nil || u.Scheme != "https" || u.Port() == "") {
-			return wrongFlag("%s=%s: give https://ADDRESS:PORT; members speak TLS only", flag, text)
+			return wrongFlag("%s=%s: must have the form https://ADDRESS:PORT", flag, text)
 		}
 	}
 	switch {
 	case m.InitialClusterState != "" && m.InitialClusterState != "new" && m.InitialClusterState != "existing":
-		return wrongFlag("--initial-cluster-state=%s: choose new or existing", m.InitialClusterState)
+		return wrongFlag("--initial-cluster-state=%s: must be new or existing", m.InitialClusterState)
 	case (m.InitialCluster != "" || m.Join != "") && m.ListenPeerURL == "":
-		return wrongFlag("--initial-cluster and --join need --listen-peer-urls: where the other members reach this one")
+		return wrongFlag("--initial-cluster and --join require --listen-peer-urls")
 	case m.InitialCluster != "" && m.Join != "":
-		return wrongFlag("--join=%s: the token knows the cluster; leave out --initial-cluster", "...")
+		return wrongFlag("--join=%s cannot be combined with --initial-cluster", "...")
 	}
 	_, err := m.founders()
 	return err
@@ -82,7 +82,7 @@ func (m *Membership) founders() (all []sqlstore.Member, err error) {
 		self = self || all[i].Name == m.Name
 	}
 	if !self {
-		return nil, wrongFlag("--initial-cluster names no member %q: --name says which one this is", m.Name)
+		return nil, wrongFlag("--initial-cluster has no member %q; set --name to one of its members", m.Name)
 	}
 	return all, nil
 }
@@ -168,7 +168,7 @@ func (m *member) tellAddress(ctx context.Context) {
 		if err == nil {
 			return
 		}
-		m.log.Debug("the members do not know this one's address yet", "error", err)
+		m.log.Debug("failed to publish this member's peer URL; retrying", "error", err)
 		select {
 		case <-time.After(time.Second):
 		case <-ctx.Done():
@@ -177,7 +177,8 @@ func (m *member) tellAddress(ctx context.Context) {
 }
 
 // errRemoved is how a member ends that somebody has removed.
-var errRemoved = errors.New("this member was removed from the cluster: delete its directory; kuberow member add makes a new one")
+var errRemoved = errors.New(
+	"this member was removed from the cluster; delete its directory and rejoin with kuberow member add")
 
 // removed says that this member belongs to the cluster no more, as far as it knows or has been told.
 func (m *member) removed() bool {

@@ -76,7 +76,7 @@ func (h *membersHandler) members(r *http.Request) (any, error) {
 	id, err := strconv.ParseUint(text, 10, 64)
 	switch {
 	case err != nil:
-		return nil, apierrors.NewBadRequest(fmt.Sprintf("%q is no number of a member", text))
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("%q is not a member ID", text))
 	case r.Method == http.MethodPost:
 		err = h.node.PromoteMember(r.Context(), id)
 	case r.Method == http.MethodDelete:
@@ -111,13 +111,15 @@ func (h *membersHandler) memberStatus(r *http.Request) (any, error) {
 
 func (h *membersHandler) addMember(r *http.Request) (any, error) {
 	if h.mode != replicated {
-		return nil, apierrors.NewBadRequest("this server listens for no other members: start it with --listen-peer-urls https://ADDRESS:PORT")
+		return nil, apierrors.NewBadRequest(
+			"this server has no peer listener; restart it with --listen-peer-urls https://ADDRESS:PORT")
 	}
 	q := r.URL.Query()
 	name, at := q.Get("name"), q.Get("url")
 	m := Membership{Name: name, ListenPeerURL: at}
 	if err := m.validate(); err != nil || name == "" || at == "" {
-		return nil, apierrors.NewBadRequest("a new member needs a name and the address where it will listen, https://ADDRESS:PORT")
+		return nil, apierrors.NewBadRequest(
+			"a new member needs a name and a peer URL of the form https://ADDRESS:PORT")
 	}
 	id, err := h.node.AddMember(r.Context(), name, at)
 	if err != nil {

@@ -97,7 +97,9 @@ func (c *Config) capacities() ([]corev1.ResourceList, error) {
 			_, known := usual[corev1.ResourceName(name)]
 			known = known || strings.Contains(name, "/") && len(validation.IsQualifiedName(name)) == 0 // such as example.com/gpu
 			if err != nil || amount.Sign() < 0 || !known {
-				return nil, wrongFlag("--node-capacity=%s: %q is no resource with its amount; give some of cpu=4,memory=8Gi,pods=20,example.com/gpu=1", text, part)
+				return nil, wrongFlag(
+					"--node-capacity=%s: invalid entry %q; use the form cpu=4,memory=8Gi,pods=20,example.com/gpu=1",
+					text, part)
 			}
 			one[corev1.ResourceName(name)] = amount
 		}

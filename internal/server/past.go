@@ -35,6 +35,8 @@ type past datadir.Moment
 func (p past) Propose(context.Context, *sqlstore.Command) (*sqlstore.Result, error) {
 	return nil, &apierrors.StatusError{ErrStatus: metav1.Status{
 		Status: metav1.StatusFailure, Code: http.StatusMethodNotAllowed, Reason: metav1.StatusReasonMethodNotAllowed,
-		Message: fmt.Sprintf("this is the cluster as it was at revision %d, and the past does not change; kuberow fork --at %d DIR makes a cluster that goes on from there", p.Revision, p.Revision),
+		Message: fmt.Sprintf(
+			"this is a read-only view of revision %d; create a writable copy with kuberow fork --at %d DIR",
+			p.Revision, p.Revision),
 	}}
 }

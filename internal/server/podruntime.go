@@ -64,7 +64,7 @@ func whatRunsPods(choice, system string, connect func() (version string, err err
 	case choice == "simulated":
 		return false, "simulated, as --container-runtime says", nil
 	case system != "linux" && choice == "docker":
-		return false, "", wrongFlag("--container-runtime=docker: pods run on Docker only where kuberow runs on Linux; choose simulated, or run kuberow in a Linux machine")
+		return false, "", wrongFlag("--container-runtime=docker requires Linux; choose simulated, or use a Linux VM")
 	case system != "linux":
 		return false, "simulated, as containers need Linux", nil
 	}
@@ -73,7 +73,7 @@ func whatRunsPods(choice, system string, connect func() (version string, err err
 	case err == nil:
 		return true, "containers of Docker " + version, nil
 	case choice == "docker":
-		return false, "", fmt.Errorf("%w; start the engine, or run with --container-runtime=simulated", err)
+		return false, "", fmt.Errorf("%w; start Docker, or use --container-runtime=simulated", err)
 	}
 	return false, "simulated, since no Docker engine answers", nil
 }

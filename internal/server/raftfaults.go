@@ -37,7 +37,7 @@ func (f *raftFaults) start(ctx context.Context) error {
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("open the lab: %w", err)
+		return fmt.Errorf("initialize raft_lab: %w", err)
 	}
 	if !f.config.Lab {
 		return nil

@@ -20,7 +20,8 @@ func (a *apiServer) serveSettled(w http.ResponseWriter, req *http.Request) {
 	text := req.URL.Query().Get("revision")
 	revision, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
-		err = apierrors.NewBadRequest(fmt.Sprintf("revision=%q is no number: ask for %s?revision=37", text, SettledPath))
+		err = apierrors.NewBadRequest(fmt.Sprintf("revision=%q is not a number; use the form %s?revision=37",
+			text, SettledPath))
 	} else {
 		ctx, cancel := context.WithCancel(req.Context())
 		defer cancel()

@@ -96,7 +96,7 @@ func (t *turns) pass(by time.Duration) {
 	t.steps(by)
 	err = errors.Join(err, t.store.SyncCommits(true), t.store.PinClock(t.ctx, t.clock.Now().Unix()))
 	if err != nil && t.ctx.Err() == nil {
-		t.log.Error("the clock is not in the file", "error", err)
+		t.log.Error("failed to store the clock", "error", err)
 	}
 }
 
@@ -105,7 +105,7 @@ func (t *turns) steps(by time.Duration) {
 	for end := t.clock.Now().Add(by); t.ctx.Err() == nil; {
 		runner := t.runner.Load()
 		if err := errors.Join(t.node.KeepHouse(t.ctx), runner.RunUntilQuiet(t.ctx)); err != nil && t.ctx.Err() == nil {
-			t.log.Error("a turn went wrong", "error", err)
+			t.log.Error("failed to run the controllers", "error", err)
 		}
 		now, next := t.clock.Now(), runner.Next()
 		if !now.Before(end) {
@@ -116,7 +116,7 @@ func (t *turns) steps(by time.Duration) {
 		}
 		if second := next.Add(time.Second - 1).Unix(); second != now.Add(time.Second-1).Unix() {
 			if err := t.store.PinClock(t.ctx, second); err != nil && t.ctx.Err() == nil {
-				t.log.Error("the clock is not in the file", "error", err)
+				t.log.Error("failed to store the clock", "error", err)
 			}
 		}
 		t.fake.SetTime(next)
@@ -137,7 +137,7 @@ func (t *turns) listen() {
 		t.hear()
 		t.mu.Unlock()
 		if err := errors.Join(t.store.CheckPlace(), t.store.TendWAL()); err != nil && t.ctx.Err() == nil {
-			t.log.Warn("housekeeping failed, it will be tried again", "error", err)
+			t.log.Warn("housekeeping failed; retrying", "error", err)
 		}
 	}
 }
@@ -151,7 +151,7 @@ func (t *turns) hear() {
 	if err = errors.Join(err, t.switchControllers(), t.takeProposals(), t.moveClock()); err == nil {
 		t.heard = version
 	} else if t.ctx.Err() == nil {
-		t.log.Warn("the wishes of other processes wait", "error", err)
+		t.log.Warn("failed to apply requests from other processes; retrying", "error", err)
 	}
 }
 
