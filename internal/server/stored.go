@@ -5,13 +5,13 @@ import (
 	"errors"
 	"io/fs"
 	"net/netip"
-	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/dbfile"
 	"kuberow/sqlstore"
 )
 
@@ -50,8 +50,7 @@ func readStoredFile(ctx context.Context, path string) (storedState, error) {
 	if !exists(path+"-wal") && !exists(path+"-journal") {
 		query += "&immutable=1" // otherwise SQLite creates -wal and -shm files and leaves them behind
 	}
-	name := url.URL{Scheme: "file", Opaque: (&url.URL{Path: path}).EscapedPath(), RawQuery: query}
-	db, err := sqlx.Open("sqlite", name.String())
+	db, err := sqlx.Open("sqlite", dbfile.URI(path, query))
 	if err != nil {
 		return storedState{}, err
 	}
