@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"strings"
+	"time"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -127,8 +128,10 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 		Names: controllers.FleetNames(c.config.Nodes), Addresses: c.addresses, Capacity: capacity, Zones: c.config.Zones,
 		Info: c.kubelet.Load().NodeInfo(ctx), Conditions: c.kubelet.Load().NodeConditions, Starting: c.kubelet.Load().Starting,
 	}
-	if c.fixed.machine != nil {
+	if c.mode == deterministic {
 		options.Fleet.Info = *c.fixed.machine
+	} else {
+		options.NamespaceDelay = 5 * time.Second // as in kube-controller-manager; see openTurn for deterministic mode
 	}
 	all := append(controllers.All(options), scheduler.New(), c.kubelet.Load().Controller())
 	if c.pods.onDocker {

@@ -27,6 +27,7 @@ type turns struct {
 	sessions *lru.Cache // of kubectl, to how the rows name them
 
 	mu     sync.Mutex // held during a turn; guards draws and all below
+	open   *openTurn  // nil unless kubectl is deleting a namespace
 	heard  int64      // data_version of the file
 	begun  int64      // revision at which the newest session began,
 	others int        // and how many did
@@ -42,13 +43,27 @@ func (t *turns) inTurn(next http.Handler) http.Handler {
 			next.ServeHTTP(w, req)
 			return
 		}
-		t.mu.Lock()
+		session := req.Header.Get("Kubectl-Session")
+		deletes := session != "" && req.Method == http.MethodDelete
+		t.lock(session)
 		defer t.mu.Unlock()
-		t.hear()
-		t.act(func() {
-			t.nameSession(req)
-			next.ServeHTTP(w, req)
-		})
+		if t.open != nil && !deletes { // kubectl has started to wait
+			t.closeTurn()
+		}
+		if t.open == nil {
+			t.hear()
+			if deletes && namespacePath.MatchString(req.URL.Path) {
+				t.open = &openTurn{session: session, applied: t.node.Status().Applied, closed: make(chan struct{})}
+				t.draws.from(t.store.Revision())
+			}
+		}
+		t.nameSession(req)
+		if t.open == nil {
+			t.act(func() { next.ServeHTTP(w, req) })
+			return
+		}
+		next.ServeHTTP(w, req)
+		t.open.expires = time.Now().Add(openTurnTimeout)
 	})
 }
 
@@ -73,7 +88,7 @@ func (t *turns) nameSession(req *http.Request) {
 
 // settled waits for the end of the turn: what was written before is settled then.
 func (t *turns) settled() error {
-	t.mu.Lock()
+	t.lock("")
 	defer t.mu.Unlock()
 	return t.ctx.Err()
 }
@@ -133,7 +148,7 @@ func (t *turns) listen() {
 			return
 		case <-tick.C:
 		}
-		t.mu.Lock()
+		t.lock("")
 		t.hear()
 		t.mu.Unlock()
 		if err := errors.Join(t.store.CheckPlace(), t.store.TendWAL()); err != nil && t.ctx.Err() == nil {
