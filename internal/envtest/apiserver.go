@@ -37,7 +37,8 @@ func APIServer(args []string) *cobra.Command {
 	c := &cobra.Command{
 		Use: "kube-apiserver", Short: "Run kuberow as kube-apiserver for envtest suites",
 		Long: `Run kuberow as kube-apiserver for envtest suites. It requires kuberow's etcd.
-No controllers run unless the environment variable ` + Controllers + ` lists them; '*' runs a full cluster with virtual nodes.`,
+No controllers run unless the environment variable ` + Controllers + ` lists them;
+'*' runs a full cluster with virtual nodes.`,
 		SilenceUsage: true, SilenceErrors: true,
 		RunE: func(c *cobra.Command, _ []string) error {
 			ctx, stop := server.WhileParentLives(c.Context())

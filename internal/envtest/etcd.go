@@ -24,8 +24,8 @@ func Etcd(args []string) *cobra.Command {
 	var config server.EtcdConfig
 	c := &cobra.Command{
 		Use: "etcd", Short: "Run kuberow as etcd for envtest suites",
-		Long: `Run kuberow etcd for envtest suites. It hands cluster.db over to kuberow's kube-apiserver while that runs.
-Set ` + Keep + `=DIRECTORY to save a copy of cluster.db there on exit.`,
+		Long: `Run kuberow etcd for envtest suites. It hands cluster.db over to kuberow's kube-apiserver while
+that runs. Set ` + Keep + `=DIRECTORY to save a copy of cluster.db there on exit.`,
 		SilenceUsage: true, SilenceErrors: true,
 		RunE: func(c *cobra.Command, _ []string) error {
 			ctx, stop := server.WhileParentLives(c.Context())

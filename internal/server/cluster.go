@@ -66,7 +66,8 @@ func (c *Cluster) Ready() string {
 	if len(c.listeners.etcd.urls) > 0 {
 		endpoints = ", etcdctl --endpoints " + strings.Join(c.listeners.etcd.urls, ",")
 	}
-	return fmt.Sprintf("kuberow: ready; %s, sqlite3 %s%s; pods are %s", variable, QuotePath(c.config.database()), endpoints, c.manager.pods.description)
+	return fmt.Sprintf("kuberow: ready; %s, sqlite3 %s%s; pods are %s",
+		variable, QuotePath(c.config.database()), endpoints, c.manager.pods.description)
 }
 
 // DataDir is the directory of the cluster.

@@ -123,7 +123,10 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	options := controllers.Options{Sign: c.keys.pki.SignRequest, SignToken: c.keys.accounts.IssueForSecret, RemoveVolume: remove, Others: c.api.aggregator, CheckTypes: dynamic.TypeCheck(c.api.registry, openapi.Schema)}
+	options := controllers.Options{
+		Sign: c.keys.pki.SignRequest, SignToken: c.keys.accounts.IssueForSecret, RemoveVolume: remove,
+		Others: c.api.aggregator, CheckTypes: dynamic.TypeCheck(c.api.registry, openapi.Schema),
+	}
 	options.Fleet = controllers.Fleet{
 		Names: controllers.FleetNames(c.config.Nodes), Addresses: c.addresses, Capacity: capacity, Zones: c.config.Zones,
 		Info: c.kubelet.Load().NodeInfo(ctx), Conditions: c.kubelet.Load().NodeConditions, Starting: c.kubelet.Load().Starting,
@@ -147,8 +150,9 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 	}
 	chosen = append(chosen, own...)
 	runner, err := controllers.NewRunner(controllers.Config{
-		Store: c.store, Client: c.api.server.Client(), Registry: c.api.registry, Cluster: c.api.settings, Controllers: chosen,
-		Objects: c.api.server.Objects(), Clock: c.clock, Random: c.random, Logger: c.log, Parallel: c.fixed.writes,
+		Store: c.store, Client: c.api.server.Client(), Registry: c.api.registry, Cluster: c.api.settings,
+		Controllers: chosen, Objects: c.api.server.Objects(), Clock: c.clock, Random: c.random,
+		Logger: c.log, Parallel: c.fixed.writes,
 	})
 	if err == nil {
 		c.runner.Store(runner)

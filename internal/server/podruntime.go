@@ -57,9 +57,9 @@ func dockerVersion(ctx context.Context) (string, error) {
 	return engine.Version(ctx)
 }
 
-// whatRunsPods decides for a value of --container-runtime and a system. Docker's network is inside of a virtual machine on
-// macOS and Windows: this process could not reach a pod, nor a pod this process.
-func whatRunsPods(choice, system string, connect func() (version string, err error)) (onDocker bool, why string, err error) {
+// whatRunsPods applies --container-runtime. On macOS and Windows, Docker's network is inside a virtual machine,
+// so the server and its pods could not reach each other.
+func whatRunsPods(choice, system string, connect func() (string, error)) (onDocker bool, why string, err error) {
 	switch {
 	case choice == "simulated":
 		return false, "simulated, as --container-runtime says", nil

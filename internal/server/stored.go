@@ -87,7 +87,7 @@ func readStored(ctx context.Context, db *sqlx.DB) (s storedState, err error) {
 	return s, err
 }
 
-// keepServiceRange prefers the stored range to the flag, as kube-apiserver does: existing Services have addresses in it.
+// keepServiceRange prefers the stored range to the flag, as kube-apiserver does. Existing Services use it.
 func (s *shared) keepServiceRange() {
 	stored, err := netip.ParsePrefix(s.stored.serviceRange)
 	given, _ := netip.ParsePrefix(s.config.ServiceClusterIPRange)
