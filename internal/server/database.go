@@ -9,6 +9,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/datadir"
 	"kuberow/sqlstore"
 	"kuberow/tables"
 )
@@ -79,6 +80,7 @@ func (s *shared) removeOnFailure(path string) {
 func (d *database) options() sqlstore.Options {
 	return sqlstore.Options{
 		Path: d.config.database(), Logger: d.log, ClusterID: d.config.clusterID(), NoSync: d.config.UnsafeNoFsync,
+		Fields:    datadir.FieldsOf,
 		OnFailure: func(err error) { d.fail("the database is no longer writable", err) },
 	}
 }

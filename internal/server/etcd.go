@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"kuberow/api/etcd"
+	"kuberow/internal/datadir"
 	"kuberow/internal/textfile"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
@@ -189,6 +190,7 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 	}
 	store, err := sqlstore.Open(ctx, sqlstore.Options{
 		Path: path, Logger: log, NoSync: c.UnsafeNoFsync,
+		Fields:    datadir.FieldsOf,
 		OnFailure: func(err error) { life.fail("the database is no longer writable", err) },
 	})
 	if err != nil {
