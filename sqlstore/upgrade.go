@@ -109,11 +109,10 @@ func migrate(ctx context.Context, tx *sqlx.Tx, from int64, disposable bool) erro
 	return nil
 }
 
-// introduced is the schema version that first used a name. It includes the views of package tables.
+// introduced is the schema version that first used a name. Package tables handles the names of its views.
 var introduced = map[string]int64{
-	"clock_step": 2, "controller": 2, "live_lease": 2, "request_origin": 2, "changes": 2, "labels": 2, "lab": 2,
+	"clock_step": 2, "controller": 2, "live_lease": 2, "request_origin": 2,
 	"client_compaction": 3, "raft_lab": 3, "raft_overwritten": 3, "raft_progress": 3, "kv_ended": 3,
-	"raft_status": 3, "verdicts": 3,
 }
 
 // conflicts reports whether an object in a file of the given version is the user's, and has a name that kuberow
@@ -122,9 +121,6 @@ func conflicts(o schemaObject, version int64) bool {
 	if o.Type == "trigger" {
 		return slices.ContainsFunc(guards(), func(guard schemaObject) bool { return guard.id() == o.id() }) &&
 			!strings.Contains(o.SQL, guardFunction)
-	}
-	if o.Type == "view" && version == 2 && (o.Name == "raft_status" || o.Name == "verdicts") {
-		return false // later builds of version 2 had them
 	}
 	return introduced[o.id()] > version
 }

@@ -124,7 +124,7 @@ func TestEachSchemaVersionKeepsDataAndUserObjects(t *testing.T) {
 func TestMigrationRejectsWhatItWouldDestroy(t *testing.T) {
 	for message, statement := range map[string]string{
 		"table Controller":    `CREATE TABLE Controller (a); CREATE INDEX mine ON controller (a)`,
-		"view labels":         `CREATE VIEW labels AS SELECT 1`,
+		"view raft_lab":       `CREATE VIEW raft_lab AS SELECT 1`,
 		"trigger kv_insert":   `CREATE TRIGGER kv_insert AFTER INSERT ON kv BEGIN SELECT 1; END`,
 		"column request.note": `ALTER TABLE request ADD COLUMN note TEXT`,
 	} {
