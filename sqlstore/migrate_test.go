@@ -44,10 +44,10 @@ func TestAFileOfAnOlderVersionGoesOn(t *testing.T) {
 	}
 }
 
-// version2.db.gz is what `kuberow etcd` of schema version 2 left: three keys were put, and one deleted. It had its guards already.
+// version2-etcd.db.gz is what `kuberow etcd` of schema version 2 left: three keys were put, and one deleted. It had its guards already.
 func TestAFileOfVersion2GoesOn(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "cluster.db")
-	unpack(t, "testdata/version2.db.gz", path)
+	unpack(t, "testdata/version2-etcd.db.gz", path)
 	s := storetest.OpenWith(t, sqlstore.Options{Path: path})
 	if s.Revision() != 5 {
 		t.Errorf("revision %d, want 5", s.Revision())

@@ -18,6 +18,8 @@ import (
 )
 
 // fixture unpacks the database that an earlier build wrote, and runs statements on it.
+// Version 2 is the version 1 file, upgraded by the store and views of commit 6289cfb. Version 3 and snapshot3 were
+// written by the f4636c9 binary, with one Deployment and a deleted ConfigMap.
 func fixture(t *testing.T, version int, statements ...string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "cluster.db")

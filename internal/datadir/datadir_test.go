@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -226,4 +227,18 @@ func TestCopyKeysKeepsOtherKeys(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(dir, "pki", "ca.key"), []byte("mine"), 0o600))
 	defer unchanged(t, dir)()
 	wantError(t, CopyKeys(from, dir), "ca.key already exists")
+}
+
+func TestRestoreIncludesTheWAL(t *testing.T) {
+	s, crashed, dir := running(t, t.TempDir(), time.Now(), time.Now()), t.TempDir(), t.TempDir()
+	must(t, s.Write(t.Context(), func(db sqlstore.Execer) error { // this store has no Raft log
+		_, err := db.ExecContext(t.Context(), `UPDATE raft_state
+			SET commit_index = applied_index, snapshot_index = applied_index, term = 1, snapshot_term = 1`)
+		return err
+	}))
+	must(t, exec.Command("cp", s.Path(), s.Path()+"-wal", crashed).Run())
+	must(t, RestoreSnapshot(t.Context(), databasePath(crashed), RestoreOptions{DataDir: dir, SkipHashCheck: true}))
+	if got := query(t, dir, `SELECT count(*) FROM live`); got != "2" {
+		t.Errorf("the restored cluster has %s keys, want 2", got)
+	}
 }

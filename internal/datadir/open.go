@@ -53,7 +53,7 @@ type database struct {
 	version int64  // the schema version of the user's file
 }
 
-// openFile opens a database of any supported version as it is. If it succeeds, Close also calls onClose.
+// openFile opens a database of any supported version as it is. Closing it calls onClose, if set.
 func openFile(ctx context.Context, path string, access dbfile.Access, params string, onClose func()) (database, error) {
 	uri, release, err := dbfile.Source(path, access)
 	if errors.Is(err, fs.ErrNotExist) {
