@@ -79,7 +79,7 @@ func list[T any](a *Attributes, gr schema.GroupResource) ([]T, error) {
 
 func accessOf(a *Attributes) (kinds.Access, error) {
 	if a.Cluster == nil || a.Cluster.Access == nil {
-		return nil, apierrors.NewInternalError(fmt.Errorf("admit %s: there is no authorizer", a.Resource.Name))
+		return nil, apierrors.NewInternalError(fmt.Errorf("admit %s: no authorizer is configured", a.Resource.Name))
 	}
 	return a.Cluster.Access, nil
 }

@@ -27,7 +27,7 @@ func Default(o Options) ([]Plugin, error) {
 			for _, p := range all {
 				names = append(names, p.Name)
 			}
-			return nil, fmt.Errorf("choose admission plugins: there is no %q; there are %s", name, strings.Join(names, ", "))
+			return nil, fmt.Errorf("unknown admission plugin %q; available plugins: %s", name, strings.Join(names, ", "))
 		}
 	}
 	return slices.DeleteFunc(all, func(p Plugin) bool { return slices.Contains(o.Disable, p.Name) }), nil

@@ -353,7 +353,7 @@ func restrictPodCertificate(a *Attributes, node string) error {
 	}
 	pod, ok := o.(*corev1.Pod)
 	if !ok || pod.UID != req.Spec.PodUID || pod.Spec.NodeName != node || pod.Spec.ServiceAccountName != req.Spec.ServiceAccountName {
-		return forbidden(a, "PodCertificateRequest for pod %q does not agree with the pod", req.Spec.PodName)
+		return forbidden(a, "PodCertificateRequest for pod %q does not match the pod", req.Spec.PodName)
 	}
 	return nil
 }

@@ -42,7 +42,7 @@ func podSecurity(l *lookup) Plugin {
 	p := &podSecurityChecks{lookup: l, evaluator: sync.OnceValue(func() policy.Evaluator {
 		e, err := policy.NewEvaluator(policy.DefaultChecks(), nil)
 		if err != nil {
-			panic(fmt.Sprintf("the library refuses its own checks: %v", err))
+			panic(fmt.Sprintf("initialize Pod Security checks: %v", err))
 		}
 		return e
 	})}

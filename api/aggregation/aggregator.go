@@ -74,7 +74,7 @@ func (a *Aggregator) changed(kv *sqlstore.KV) {
 	var s apiregistrationv1.APIService
 	if kv.Version != 0 {
 		if err := json.Unmarshal(kv.Value, &s); err != nil {
-			a.Logger.Error("an APIService cannot be read, and who serves it is as before", "apiservice", name, "error", err)
+			a.Logger.Error("cannot read APIService; keeping the previous route", "apiservice", name, "error", err)
 			return
 		}
 	}

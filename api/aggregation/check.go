@@ -29,7 +29,7 @@ const (
 )
 
 // errAlone is why no other server is reached where a cluster is shown as it was: it would answer of today.
-var errAlone = errors.New("other API servers are not asked about the past")
+var errAlone = errors.New("aggregated API servers are unavailable at a historical revision")
 
 // checker is who asks for a server's health. He may read everything, so that a refusal is never about him.
 var checker = &user.DefaultInfo{Name: "system:kube-aggregator", Groups: []string{user.SystemPrivilegedGroup}}
@@ -81,7 +81,7 @@ func (m *member) discover(ctx context.Context) ([]apidiscoveryv2.APIResourceDisc
 	}
 	var list metav1.APIResourceList
 	if err := json.NewDecoder(io.LimitReader(resp.Body, mostDocument)).Decode(&list); err != nil {
-		m.Logger.Debug("the discovery of an API server cannot be read", "apiservice", m.name, "error", err)
+		m.Logger.Debug("cannot read discovery from an aggregated API server", "apiservice", m.name, "error", err)
 		return nil, nil // it answers, and that is what was asked
 	}
 	return endpoints.ConvertGroupVersionIntoToDiscovery(list.APIResources)

@@ -52,7 +52,7 @@ func (a *Aggregator) documented(ctx context.Context, read func(*member, context.
 			m.documents.mu.Lock()
 			defer m.documents.mu.Unlock()
 			if err := read(m, ctx); err != nil {
-				m.Logger.Warn("the OpenAPI documents of an API server are as they were", "apiservice", m.name, "error", err)
+				m.Logger.Warn("cannot refresh OpenAPI from an aggregated API server", "apiservice", m.name, "error", err)
 			}
 		})
 	}

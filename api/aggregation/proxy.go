@@ -99,7 +99,7 @@ func (m *member) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 	location, err := m.locate(req.URL.Path)
 	if err != nil {
-		m.Logger.Warn("the server of an APIService is not found", "apiservice", m.name, "error", err)
+		m.Logger.Warn("cannot resolve the endpoint of an APIService", "apiservice", m.name, "error", err)
 		http.Error(w, "service unavailable", http.StatusServiceUnavailable)
 		return
 	}

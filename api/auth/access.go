@@ -32,7 +32,7 @@ func (a Access) AuthenticateToken(ctx context.Context, token string, audiences [
 // IssueToken signs a service account token.
 func (a Access) IssueToken(t kinds.Token) (string, error) {
 	if a.Authenticator.ServiceAccounts == nil {
-		return "", errors.New("issue token: this server signs no service account tokens")
+		return "", errors.New("issue token: no service account signing key is configured")
 	}
 	return a.Authenticator.ServiceAccounts.Issue(t)
 }

@@ -191,7 +191,7 @@ func certificateUID(c *x509.Certificate) (string, error) {
 		}
 		s, ok := n.Value.(string)
 		if !ok || s == "" || uid != "" {
-			return "", fmt.Errorf("verify client certificate %s: expected 1 UID, a string that is not empty", c.Subject)
+			return "", fmt.Errorf("verify client certificate %s: expected exactly one non-empty UID", c.Subject)
 		}
 		uid = s
 	}

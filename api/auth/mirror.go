@@ -70,7 +70,7 @@ func (m *Mirror) Sync(ctx context.Context) error {
 			return m.load(ctx)
 		}
 		if err != nil {
-			return fmt.Errorf("follow the store: %w", err)
+			return fmt.Errorf("watch the store: %w", err)
 		}
 		for _, c := range changes {
 			if slices.ContainsFunc(m.prefixes, func(p string) bool { return strings.HasPrefix(c.Key, p) }) {

@@ -44,7 +44,7 @@ type secretClaims struct {
 // IssueForSecret signs the token that t.Secret is to hold. Of t only the namespace, the account and the Secret's name count.
 func (s *ServiceAccounts) IssueForSecret(t kinds.Token) (string, error) {
 	if t.Secret == nil {
-		return "", errors.New("sign token: it is for no Secret")
+		return "", errors.New("sign token: no Secret is specified")
 	}
 	text, err := jwt.Signed(s.signer).Claims(jwt.Claims{
 		Issuer: secretTokenIssuer, Subject: serviceaccount.MakeUsername(t.Namespace, t.Account.Name),
@@ -168,6 +168,6 @@ func (s *ServiceAccounts) noteUse(ctx context.Context, secret *corev1.Secret) {
 		},
 	})
 	if err != nil {
-		s.Logger.Error("label service account token with the day of its use", "namespace", secret.Namespace, "secret", secret.Name, "error", err)
+		s.Logger.Error("label service account token with its last-used date", "namespace", secret.Namespace, "secret", secret.Name, "error", err)
 	}
 }

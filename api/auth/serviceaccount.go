@@ -68,7 +68,7 @@ func NewServiceAccounts(key crypto.Signer, issuer string, others ...crypto.Publi
 	var err error
 	s.signer, err = jose.NewSigner(jose.SigningKey{Algorithm: algorithmOf(key.Public()), Key: namedSigner{cryptosigner.Opaque(key), &s.keys[0]}}, nil)
 	if err != nil {
-		return nil, fmt.Errorf("make token signer: %w", err)
+		return nil, fmt.Errorf("create token signer: %w", err)
 	}
 	return s, nil
 }
@@ -300,7 +300,7 @@ func (l living) that(resource, namespace string, b kinds.Bound) error {
 	}
 	m, ok := o.(metav1.Object)
 	if !ok {
-		return fmt.Errorf("check token: %s %s/%s is no API object", resource, namespace, b.Name)
+		return fmt.Errorf("check token: %s %s/%s is not an API object", resource, namespace, b.Name)
 	}
 	if string(m.GetUID()) != b.UID {
 		return fmt.Errorf(mismatches[resource], m.GetUID(), b.UID)

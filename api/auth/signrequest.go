@@ -68,7 +68,7 @@ func (p *PKI) SignRequest(req *x509.CertificateRequest, usages []certificatesv1.
 	}
 	end := p.CA.Cert.NotAfter
 	if !now.Before(end) {
-		return nil, fmt.Errorf("sign certificate request: the CA ended at %s", end.Format(time.RFC3339))
+		return nil, fmt.Errorf("sign certificate request: the CA certificate expired at %s", end.Format(time.RFC3339))
 	}
 	if end.Before(template.NotAfter) {
 		template.NotAfter = end

@@ -48,5 +48,5 @@ func Webhooks(services webhook.ServiceResolver, clients webhook.AuthenticationIn
 }
 
 func errNoConverter(name string) error {
-	return apierrors.NewInternalError(fmt.Errorf("%s converts its versions by a webhook, and this server cannot call one", name))
+	return apierrors.NewInternalError(fmt.Errorf("%s requires a conversion webhook, which this server cannot call", name))
 }

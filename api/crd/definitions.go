@@ -53,7 +53,7 @@ func (s *definitions) changed(kv *sqlstore.KV) {
 	if kv.Version != 0 {
 		var err error
 		if d, err = readDefinition(kv.Value); err != nil {
-			s.Logger.Error("a definition cannot be read, and its resource is as before", "definition", name, "error", err)
+			s.Logger.Error("cannot read CustomResourceDefinition; keeping the previous one", "definition", name, "error", err)
 			return
 		}
 	}

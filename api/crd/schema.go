@@ -50,7 +50,7 @@ func (s *schemas) definition(ctx context.Context) (*v1.CustomResourceDefinition,
 		return nil, fmt.Errorf("read schema: %w", err)
 	}
 	if !there {
-		return nil, fmt.Errorf("read schema: %s is gone", s.key)
+		return nil, fmt.Errorf("read schema: %s no longer exists", s.key)
 	}
 	d := &v1.CustomResourceDefinition{}
 	return d, wire.DecodeStored(kv.Value, d)

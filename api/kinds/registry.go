@@ -35,7 +35,7 @@ func (g *Registry) Add(r *Resource) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if _, there := g.byGR[r.GroupResource()]; there {
-		return fmt.Errorf("register %s: it is registered already", r.GroupResource())
+		return fmt.Errorf("register %s: already registered", r.GroupResource())
 	}
 	g.byGR[r.GroupResource()] = r
 	if r.Prefix != "" {

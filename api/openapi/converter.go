@@ -32,7 +32,7 @@ func TypeConverter(resources []*kinds.Resource) (managedfields.TypeConverter, er
 	}
 	converter, err := managedfields.NewTypeConverter(schemas, false)
 	if err != nil {
-		return nil, fmt.Errorf("make type converter: %w", err)
+		return nil, fmt.Errorf("create type converter: %w", err)
 	}
 	return converter, nil
 }

@@ -53,11 +53,11 @@ func mergeOthers(w io.Writer, others []*spec.Swagger, own func(io.Writer) error)
 	}
 	whole := &spec.Swagger{}
 	if err := whole.UnmarshalJSON(text.Bytes()); err != nil {
-		return fmt.Errorf("read own document: %w", err)
+		return fmt.Errorf("read the local OpenAPI document: %w", err)
 	}
 	for _, o := range others {
 		if err := aggregator.MergeSpecsIgnorePathConflictRenamingDefinitionsAndParameters(whole, o); err != nil {
-			return fmt.Errorf("merge the document of another API server: %w", err)
+			return fmt.Errorf("merge OpenAPI from an aggregated API server: %w", err)
 		}
 	}
 	return json.NewEncoder(w).Encode(whole)

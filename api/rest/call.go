@@ -43,7 +43,7 @@ const (
 func (r *REST) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	if err := r.serve(w, req); err != nil {
 		if started, ok := w.(interface{ Started() bool }); ok && started.Started() {
-			r.Logger.Warn("answer ended early", "path", req.URL.Path, "error", err)
+			r.Logger.Warn("response aborted", "path", req.URL.Path, "error", err)
 			panic(http.ErrAbortHandler) // a cut connection is the only way left to say that it failed
 		}
 		wire.WriteStatus(w, req, StatusOf(err))

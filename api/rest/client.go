@@ -33,7 +33,7 @@ type reader struct{ rest *REST }
 func (r reader) Get(ctx context.Context, gr schema.GroupResource, namespace, name string) (runtime.Object, error) {
 	res := r.rest.Registry.Get(gr)
 	if res == nil {
-		return nil, fmt.Errorf("get %s %q: it is not served", gr, name)
+		return nil, fmt.Errorf("get %s %q: the resource is not served", gr, name)
 	}
 	kv, there, err := r.rest.read(ctx, res, res.Key(namespace, name))
 	if err != nil {
@@ -49,7 +49,7 @@ func (r reader) Get(ctx context.Context, gr schema.GroupResource, namespace, nam
 func (r reader) List(ctx context.Context, gr schema.GroupResource, namespace string, s labels.Selector) ([]runtime.Object, error) {
 	res := r.rest.Registry.Get(gr)
 	if res == nil {
-		return nil, fmt.Errorf("list %s: it is not served", gr)
+		return nil, fmt.Errorf("list %s: the resource is not served", gr)
 	}
 	l := &lister{rest: r.rest, res: res, selector: selector{labels: s}}
 	l.from, l.to = l.selector.reach(res, namespace)
@@ -84,13 +84,13 @@ type client struct {
 func (c client) op(ctx context.Context, verb string, w *kinds.Write) (*op, error) {
 	res := c.rest.Registry.Get(w.Resource)
 	if res == nil {
-		return nil, fmt.Errorf("%s %s: it is not served", verb, w.Resource)
+		return nil, fmt.Errorf("%s %s: the resource is not served", verb, w.Resource)
 	}
 	var sub *kinds.Subresource
 	version := hubVersion(res)
 	if w.Subresource != "" {
 		if sub = res.Subresource(version.GVK.Version, w.Subresource); sub == nil {
-			return nil, fmt.Errorf("%s %s/%s: there is no such subresource", verb, w.Resource, w.Subresource)
+			return nil, fmt.Errorf("%s %s/%s: unknown subresource", verb, w.Resource, w.Subresource)
 		}
 	}
 	sender := who{user: w.User, agent: w.Agent, path: WritePath(res, w)}

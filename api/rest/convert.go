@@ -22,7 +22,7 @@ type converter struct{ res *kinds.Resource }
 func (c converter) ConvertToVersion(in runtime.Object, to runtime.GroupVersioner) (runtime.Object, error) {
 	gv, ok := to.(schema.GroupVersion)
 	if !ok {
-		return nil, fmt.Errorf("convert %s to %s: not one version", c.res.Name, to.Identifier())
+		return nil, fmt.Errorf("convert %s to %s: the target must be a single version", c.res.Name, to.Identifier())
 	}
 	in, err := c.structured(in)
 	if err != nil {
@@ -106,7 +106,7 @@ func (c converter) Convert(in, out, _ any) error {
 		return err
 	}
 	if reflect.TypeOf(made) != reflect.TypeOf(out) {
-		return fmt.Errorf("convert %T to %T: it became a %T", in, out, made)
+		return fmt.Errorf("convert %T to %T: unexpected result type %T", in, out, made)
 	}
 	reflect.ValueOf(out).Elem().Set(reflect.ValueOf(made).Elem())
 	return nil

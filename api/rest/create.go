@@ -188,7 +188,7 @@ func (e nameTakenError) Unwrap() error { return e.error }
 // overtaken ends a create that others were faster than in every round.
 func (o *op) overtaken() error {
 	err := apierrors.NewServerTimeout(o.groupResource(), o.Verb, 1)
-	err.ErrStatus.Message = fmt.Sprintf("%s: other writes changed what this one depends on %d times, try again", o.Resource.Name, maxRounds)
+	err.ErrStatus.Message = fmt.Sprintf("%s: create conflicted with concurrent writes %d times; try again", o.Resource.Name, maxRounds)
 	return err
 }
 

@@ -26,7 +26,7 @@ func fits(key string, bytes int) error {
 	if bytes <= maxObject {
 		return nil
 	}
-	return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("%s would take %d bytes, the limit is %d", key, bytes, maxObject))
+	return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("%s is too large: %d bytes, the limit is %d", key, bytes, maxObject))
 }
 
 // managed decodes the managedFields of a row.
@@ -51,7 +51,7 @@ func (r *REST) put(c *kinds.Context, res *kinds.Resource, obj runtime.Object) (s
 		return op, err
 	}
 	if len(op.Value) > maxObject {
-		return op, apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("%s would take %d bytes, the limit is %d", op.Key, len(op.Value), maxObject))
+		return op, apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("%s is too large: %d bytes, the limit is %d", op.Key, len(op.Value), maxObject))
 	}
 	if res.TTL != nil {
 		if op.Lease, err = r.leases.forTTL(c.Ctx, res.TTL(r.Cluster), c.Now); err != nil {
@@ -146,7 +146,7 @@ func FieldsOf(res *kinds.Resource, value []byte) ([]sqlstore.Pair, error) {
 // then no key stands twice in it, each field has its type, and all that reads rows may rely on that.
 func CheckStored(res *kinds.Resource, key string, value []byte) error {
 	if len(value) > maxObject {
-		return fmt.Errorf("%s has %d bytes, and no object more than %d", key, len(value), maxObject)
+		return fmt.Errorf("%s is too large: %d bytes, the limit is %d", key, len(value), maxObject)
 	}
 	obj := res.Hub.New()
 	err := wire.CheckNumbers(value, wire.JSON, obj)
@@ -154,15 +154,15 @@ func CheckStored(res *kinds.Resource, key string, value []byte) error {
 		err = wire.DecodeStored(value, obj)
 	}
 	if err != nil {
-		return fmt.Errorf("%s is no %s: %w", key, res.Kind, err)
+		return fmt.Errorf("%s is not a valid %s: %w", key, res.Kind, err)
 	}
 	m, err := meta.Accessor(obj)
 	if err != nil {
-		return fmt.Errorf("%s is no %s: %w", key, res.Kind, err)
+		return fmt.Errorf("%s is not a valid %s: %w", key, res.Kind, err)
 	}
 	again, err := json.Marshal(obj)
 	if err != nil || !bytes.Equal(again, value) || res.Key(m.GetNamespace(), m.GetName()) != key {
-		return fmt.Errorf("%s is not as the API writes a %s", key, res.Kind)
+		return fmt.Errorf("%s is not a %s in the API server's storage format", key, res.Kind)
 	}
 	return nil
 }

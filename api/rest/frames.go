@@ -55,7 +55,7 @@ func (c *call) newFramer() (*framer, error) {
 
 // errNoFrame ends a watch that asked for its objects as lists: upstream finds out
 // at the first event that an object is none, and says nothing more.
-var errNoFrame = errors.New("an event has no list of metadata")
+var errNoFrame = errors.New("a watch event cannot be a PartialObjectMetadataList")
 
 func (f *framer) wantsLists() bool {
 	return f.out.As != nil && f.out.As.Kind == "PartialObjectMetadataList"

@@ -193,7 +193,7 @@ type jsonPatchOp struct {
 func applyOperations(patch jsonpatch.Patch, text []byte) (out []byte, err error) {
 	defer func() {
 		if fault := recover(); fault != nil {
-			err = fmt.Errorf("an operation lacks what it needs: %v", fault)
+			err = fmt.Errorf("an operation is missing a required field: %v", fault)
 		}
 	}()
 	return patch.Apply(text)

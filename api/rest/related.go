@@ -43,7 +43,7 @@ func (o *op) related(obj, old runtime.Object) (ops []sqlstore.Op, compares []sql
 	for _, rel := range list {
 		res := o.rest.Registry.Get(rel.Resource)
 		if res == nil {
-			return nil, nil, fmt.Errorf("write %s with %s: it is not served", rel.Resource, o.Resource.Name)
+			return nil, nil, fmt.Errorf("write %s with %s: the resource is not served", rel.Resource, o.Resource.Name)
 		}
 		key := res.Key(rel.Namespace, rel.Name)
 		if rel.Object == nil {

@@ -25,7 +25,7 @@ func spread(n, least int, do func(from, to int) error) error {
 		all.Go(func() {
 			defer func() {
 				if p := recover(); p != nil {
-					errs[i] = fmt.Errorf("work on rows panicked: %v", p)
+					errs[i] = fmt.Errorf("panic while processing rows: %v", p)
 				}
 			}()
 			errs[i] = do(i*n/parts, (i+1)*n/parts)

@@ -118,8 +118,8 @@ func (o *op) warnStray(now, before map[string]string) {
 	}
 	for _, key := range slices.Sorted(maps.Keys(now)) {
 		if strings.HasPrefix(key, simulate.Prefix) {
-			o.Warn(fmt.Sprintf("metadata.annotations[%s]: nobody reads it here; "+
-				"it belongs to a pod or a template of pods (spec.template.metadata.annotations)", key))
+			o.Warn(fmt.Sprintf("metadata.annotations[%s]: has no effect on this object; "+
+				"set it on a pod or a pod template (spec.template.metadata.annotations)", key))
 		}
 	}
 }

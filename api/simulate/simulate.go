@@ -1,6 +1,6 @@
 // Package simulate has the annotations by which a person scripts what kuberow plays: simulated pods, and the nodes of its fleet.
 //
-// Purpose: one list, which the players read (controllers/kubelet/simulated, controllers/nodefailure.go), the API warns from when a
+// Purpose: one list, which the players read (controllers/kubelet/simulated, controllers/internal/node), the API warns from when a
 // key or a value is misspelt, and kuberow fail --help prints. Why here: all of these may import it, and it imports none of them.
 // The hard part is to warn of all that would be passed over in silence, and of nothing else. Nothing can be lost.
 package simulate
@@ -62,17 +62,17 @@ func PodAnnotations() []Annotation {
 	text := func(string) error { return nil }
 	const span, count = "a duration such as 30s", `a number, such as "1"`
 	return []Annotation{
-		{StartDelay, "5s", "it stays in ContainerCreating for that long", true, span, duration},
-		{ReadyDelay, "10s", "it is not ready for that long", false, span, duration},
-		{ExitAfter, "30s", "its containers end after that time,", false, span, duration},
-		{ExitCode, `"1"`, "with this status (alone: after a second),", false, count, number},
-		{ExitReason, "OOMKilled", "for this reason,", false, "", text},
-		{ExitTimes, `"2"`, "and only the first two times", false, count, number},
-		{ProbeFailsAfter, "20s", "its probes fail from then on", false, span, duration},
-		{StopDelay, "20s", "it takes that long to stop, or is killed", false, span, duration},
-		{MissingImage, "busybox:1.38", "it cannot pull this image; * is any", true, "", text},
+		{StartDelay, "5s", "stay in ContainerCreating for this long", true, span, duration},
+		{ReadyDelay, "10s", "stay unready for this long", false, span, duration},
+		{ExitAfter, "30s", "containers exit after this long", false, span, duration},
+		{ExitCode, `"1"`, "exit code (after 1s, unless exit-after is set)", false, count, number},
+		{ExitReason, "OOMKilled", "termination reason to report", false, "", text},
+		{ExitTimes, `"2"`, "exit only this many times", false, count, number},
+		{ProbeFailsAfter, "20s", "probes start failing after this long", false, span, duration},
+		{StopDelay, "20s", "take this long to stop, up to the grace period", false, span, duration},
+		{MissingImage, "busybox:1.38", "fail to pull this image; * matches any", true, "", text},
 		{Log, "hello", "kubectl logs shows this text", false, "", text},
-		{CrashAt, "2026-12-17T10:00:00Z", "what runs then crashes, once", false, "a time such as 2026-12-17T10:00:00Z", moment},
+		{CrashAt, "2026-12-17T10:00:00Z", "running containers crash once at this time", false, "a time such as 2026-12-17T10:00:00Z", moment},
 	}
 }
 
@@ -100,13 +100,13 @@ func checkPodKey(key, value string, containers []string) string {
 	i := slices.IndexFunc(all, func(a Annotation) bool { return a.Key == Prefix+name })
 	switch {
 	case i < 0 || !strings.HasPrefix(key, Prefix):
-		return "nobody reads it; of a pod kuberow reads " + names(all)
+		return "unknown annotation; pods support " + names(all)
 	case one && all[i].OfPod:
-		return "this is of the whole pod: leave out ." + container
+		return "this annotation applies to the whole pod; remove the suffix ." + container
 	case one && !slices.Contains(containers, container):
 		return fmt.Sprintf("the pod has no container %q; it has %s", container, strings.Join(containers, ", "))
 	case all[i].reads(value) != nil:
-		return fmt.Sprintf("%q is not understood: it wants %s", value, all[i].wants)
+		return fmt.Sprintf("invalid value %q: expected %s", value, all[i].wants)
 	}
 	return ""
 }
@@ -129,7 +129,7 @@ func CheckNode(annotations map[string]string) map[string]string {
 				wrong[key] = err.Error()
 			}
 		} else if strings.HasPrefix(key, Prefix) {
-			wrong[key] = "nobody reads it; of a node kuberow reads " + strings.TrimPrefix(NodeFailure, Own)
+			wrong[key] = "unknown annotation; nodes support " + strings.TrimPrefix(NodeFailure, Own)
 		}
 	}
 	return wrong
@@ -141,5 +141,5 @@ func CheckFailure(how string) error {
 	if slices.Contains(can, how) {
 		return nil
 	}
-	return fmt.Errorf("a node cannot fail like %q; it can be %s", how, strings.Join(can, ", "))
+	return fmt.Errorf("unknown node failure %q; valid values: %s", how, strings.Join(can, ", "))
 }

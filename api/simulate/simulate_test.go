@@ -27,11 +27,11 @@ func TestCheckPod(t *testing.T) {
 	const keys = "simulate-crash-at, simulate-exit-after, simulate-exit-code, simulate-exit-reason, simulate-exit-times, simulate-log, " +
 		"simulate-missing-image, simulate-probe-fails-after, simulate-ready-delay, simulate-start-delay, simulate-stop-delay"
 	want := map[string]string{
-		"kuberow.dev/simulate-exti-code":       "nobody reads it; of a pod kuberow reads " + keys,
-		"kuberow.dev/exit-code":                "nobody reads it; of a pod kuberow reads " + keys,
-		"kuberow.dev/simulate-exit-after":      `"30" is not understood: it wants a duration such as 30s`,
+		"kuberow.dev/simulate-exti-code":       "unknown annotation; pods support " + keys,
+		"kuberow.dev/exit-code":                "unknown annotation; pods support " + keys,
+		"kuberow.dev/simulate-exit-after":      `invalid value "30": expected a duration such as 30s`,
 		"kuberow.dev/simulate-exit-code.app":   `the pod has no container "app"; it has web, side`,
-		"kuberow.dev/simulate-start-delay.web": "this is of the whole pod: leave out .web",
+		"kuberow.dev/simulate-start-delay.web": "this annotation applies to the whole pod; remove the suffix .web",
 	}
 	given := map[string]string{}
 	for key := range want {
@@ -45,8 +45,8 @@ func TestCheckPod(t *testing.T) {
 func TestCheckNode(t *testing.T) {
 	got := simulate.CheckNode(map[string]string{simulate.NodeFailure: "sleepy", "kuberow.dev/simulate-exit-code": "1", "node.alpha.kubernetes.io/ttl": "0"})
 	want := map[string]string{
-		simulate.NodeFailure:             `a node cannot fail like "sleepy"; it can be disk-pressure, memory-pressure, not-ready, pid-pressure, silent`,
-		"kuberow.dev/simulate-exit-code": "nobody reads it; of a node kuberow reads simulate-failure",
+		simulate.NodeFailure:             `unknown node failure "sleepy"; valid values: disk-pressure, memory-pressure, not-ready, pid-pressure, silent`,
+		"kuberow.dev/simulate-exit-code": "unknown annotation; nodes support simulate-failure",
 	}
 	if d := cmp.Diff(want, got); d != "" {
 		t.Errorf("(-want +got):\n%s", d)

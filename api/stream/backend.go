@@ -107,7 +107,7 @@ func (h *Handler) Dial(ctx context.Context, network, address string) (net.Conn, 
 	dot := strings.LastIndexByte(pod, '.')
 	port, err := strconv.ParseInt(number, 10, 32)
 	if err != nil || dot < 0 {
-		return nil, fmt.Errorf("connect to %s: it is no port of a pod", address)
+		return nil, fmt.Errorf("connect to %s: not a pod address and port", address)
 	}
 	obj, err := h.Reader.Get(ctx, schema.GroupResource{Resource: "pods"}, pod[dot+1:], pod[:dot])
 	if err != nil {

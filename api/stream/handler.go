@@ -37,7 +37,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w = hijackable{w}
 	info, ok := request.RequestInfoFrom(r.Context())
 	if !ok {
-		h.Fail(w, r, apierrors.NewInternalError(fmt.Errorf("request without its RequestInfo")))
+		h.Fail(w, r, apierrors.NewInternalError(fmt.Errorf("the request has no RequestInfo")))
 		return
 	}
 	var err error

@@ -56,7 +56,7 @@ func webSocketPorts(r *http.Request) (*portforward.V4Options, error) {
 	for _, text := range strings.Split(strings.Join(r.URL.Query()["ports"], ","), ",") {
 		n, err := strconv.ParseUint(strings.TrimSpace(text), 10, 16)
 		if err != nil || n == 0 {
-			return nil, fmt.Errorf("query parameter \"ports\" is required and must hold port numbers")
+			return nil, fmt.Errorf("query parameter \"ports\" is required and must contain port numbers")
 		}
 		ports = append(ports, int32(n))
 	}
@@ -141,7 +141,7 @@ func (u *rawUpgrade) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	}
 	head.WriteString("\r\n")
 	if _, err := io.WriteString(conn, head.String()); err != nil {
-		return nil, nil, fmt.Errorf("write the upgrade answer: %w", err)
+		return nil, nil, fmt.Errorf("write the upgrade response: %w", err)
 	}
 	return conn, bufio.NewReadWriter(bufio.NewReader(conn), bufio.NewWriter(conn)), nil
 }

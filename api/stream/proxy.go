@@ -49,7 +49,7 @@ func (h *Handler) proxy(w http.ResponseWriter, r *http.Request, info *request.Re
 				Message: fmt.Sprintf("no preferred addresses found; known addresses: %v", known),
 			}}
 		}
-		return apierrors.NewServiceUnavailable("nodes of kuberow serve no port of their own: use pods/proxy, logs or exec")
+		return apierrors.NewServiceUnavailable("kuberow does not support nodes/proxy; use pods/proxy, logs or exec")
 	}
 	if err != nil {
 		return err

@@ -24,7 +24,7 @@ const (
 )
 
 // errEndless is the error of a text with such a number.
-var errEndless = errors.New("a quantity has so many digits, written or by its exponent, that it would take hours to read")
+var errEndless = errors.New("a quantity has too many digits or too large an exponent")
 
 // CheckNumbers refuses a text that is to become an object like obj if it has a quantity that takes hours to read.
 func CheckNumbers(text []byte, mediaType string, obj any) error {

@@ -153,7 +153,7 @@ func metadataOf(value []byte) (place, error) {
 	return place{}, fmt.Errorf("splice object: it has no metadata")
 }
 
-var errTruncated = fmt.Errorf("splice object: the JSON is cut short or not as it was stored")
+var errTruncated = fmt.Errorf("splice object: the JSON is truncated or not in storage format")
 
 // skipKey gives the index of the colon after the key that starts at b[i].
 func skipKey(b []byte, i int) (int, error) {

@@ -59,8 +59,8 @@ func (s *server) answers(exchanges []exchange) []string {
 func record(args []string) error {
 	flags := flag.NewFlagSet("record", flag.ExitOnError)
 	bin := flags.String("bin", "bin", "directory with etcd and kube-apiserver")
-	out := flags.String("out", "golden/reference/answers", "directory for the answers")
-	port := flags.Int("port", 17443, "port of kube-apiserver; the two after it are etcd's")
+	out := flags.String("out", "golden/reference/answers", "directory for the recorded responses")
+	port := flags.Int("port", 17443, "port of kube-apiserver; etcd uses the next two")
 	flags.Parse(args)
 	for _, name := range flags.Args() {
 		exchanges, err := readFile(name)

@@ -199,8 +199,8 @@ func etcd(args []string) (differences int, err error) {
 	flags := flag.NewFlagSet("etcd", flag.ExitOnError)
 	bin := flags.String("bin", "bin", "directory with etcd and kuberow")
 	port := flags.Int("port", 17600, "first of three ports")
-	seed := flags.Uint64("seed", uint64(time.Now().UnixNano()), "what the sequences are made from")
-	count := flags.Int("count", 300, "how many sequences")
+	seed := flags.Uint64("seed", uint64(time.Now().UnixNano()), "random seed")
+	count := flags.Int("count", 300, "number of sequences")
 	flags.Parse(args)
 	plane, err := newPlane()
 	if err != nil {

@@ -137,7 +137,7 @@ func (s *server) send(x exchange) (answer, error) {
 		err = ctx.Err() // a server that sees its client leave may end the stream well, and faster than the client closes it
 	}
 	if err != nil {
-		return answer{}, fmt.Errorf("read answer to %s: %w", x.ID, err)
+		return answer{}, fmt.Errorf("read response to %s: %w", x.ID, err)
 	}
 	if strings.HasPrefix(resp.Header.Get("Content-Type"), "application/yaml") {
 		if asJSON, err := yaml.YAMLToJSON(raw); err == nil {

@@ -59,8 +59,8 @@ func load(args []string) error {
 	flags := flag.NewFlagSet("load", flag.ExitOnError)
 	bin := flags.String("bin", "bin", "directory with etcd and kuberow")
 	port := flags.Int("port", 17500, "first of twenty ports")
-	turn := flags.Duration("turn", time.Second, "how long each works at a time")
-	turns := flags.Int("turns", 4, "turns of each, for each load")
+	turn := flags.Duration("turn", time.Second, "duration of one round")
+	turns := flags.Int("turns", 4, "rounds per server and workload")
 	flags.Parse(args)
 	fmt.Println("members  load            clients   kuberow/s      etcd/s  ratio   CPU for each, in µs, of all members: kuberow, etcd")
 	for _, members := range []int{1, 3} {

@@ -8,7 +8,7 @@ import (
 
 func main() {
 	if len(os.Args) < 2 {
-		fail(2, "reference: want a command: up, replay, mutate, record, load or etcd")
+		fail(2, "reference: expected a command: up, replay, mutate, record, load or etcd")
 	}
 	var err error
 	differences := 0
@@ -26,7 +26,7 @@ func main() {
 	case "etcd":
 		differences, err = etcd(args)
 	default:
-		fail(2, "reference: no command "+name+"; want up, replay, mutate, record, load or etcd")
+		fail(2, "reference: unknown command "+name+"; expected up, replay, mutate, record, load or etcd")
 	}
 	if err != nil {
 		fail(2, "reference: "+err.Error())
@@ -44,8 +44,8 @@ func fail(code int, message string) {
 // sides adds the flags that name the two servers.
 func sides(flags *flag.FlagSet) (reference, own *server) {
 	reference, own = &server{name: "reference"}, &server{name: "kuberow"}
-	flags.StringVar(&reference.url, "reference", "https://127.0.0.1:17443", "address of the real server")
+	flags.StringVar(&reference.url, "reference", "https://127.0.0.1:17443", "address of the upstream server")
 	flags.StringVar(&own.url, "kuberow", "https://127.0.0.1:16443", "address of kuberow")
-	flags.StringVar(&reference.token, "token", "admintoken", "bearer token that both servers take")
+	flags.StringVar(&reference.token, "token", "admintoken", "bearer token that both servers accept")
 	return reference, own
 }

@@ -106,7 +106,7 @@ func (r *runner) object(base map[string]any, ways []string) error {
 	live, ok1 := want.body.(map[string]any)
 	own, ok2 := got.body.(map[string]any)
 	if want.status != 201 || got.status != 201 || !ok1 || !ok2 {
-		fmt.Printf("base object of %s is refused: %d %s | %d %s\n", k.name, want.status, short(want.body), got.status, short(got.body))
+		fmt.Printf("base object of %s was rejected: %d %s | %d %s\n", k.name, want.status, short(want.body), got.status, short(got.body))
 		if want.status != 201 {
 			return nil
 		}
@@ -158,7 +158,7 @@ func (r *runner) withStatus(kind, path string, status any, live, own map[string]
 	want, ok1 := answers[0].body.(map[string]any)
 	got, ok2 := answers[1].body.(map[string]any)
 	if answers[0].status != 200 || answers[1].status != 200 || !ok1 || !ok2 {
-		fmt.Printf("base status of %s is refused: %d %s | %d %s\n", kind, answers[0].status, gist(answers[0].body), answers[1].status, gist(answers[1].body))
+		fmt.Printf("base status of %s was rejected: %d %s | %d %s\n", kind, answers[0].status, gist(answers[0].body), answers[1].status, gist(answers[1].body))
 		return live, own
 	}
 	return want, got

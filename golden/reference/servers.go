@@ -56,8 +56,8 @@ func up(args []string) error {
 	flags := flag.NewFlagSet("up", flag.ExitOnError)
 	p := &plane{}
 	flags.StringVar(&p.bin, "bin", "bin", "directory with etcd, kube-apiserver and, for -controllers, kube-controller-manager and kube-scheduler")
-	own := flags.String("own", "", "the kuberow binary; none is started without")
-	refPort := flags.Int("reference-port", 17443, "port of kube-apiserver; the two after it are etcd's")
+	own := flags.String("own", "", "the kuberow binary; if empty, only upstream is started")
+	refPort := flags.Int("reference-port", 17443, "port of kube-apiserver; etcd uses the next two")
 	ownPort := flags.Int("port", 16443, "port of kuberow")
 	flags.BoolVar(&p.controllers, "controllers", false, "also start the controllers and the scheduler, on both sides")
 	nodes := flags.Int("nodes", 0, "simulated nodes of kuberow")
@@ -176,7 +176,7 @@ func (p *plane) kuberow(binary string, port, nodes int, tokenFile string) (addre
 	}
 	if err != nil {
 		said, _ := os.ReadFile(filepath.Join(p.dir, "kuberow.log"))
-		return "", fmt.Errorf("%w; it says\n%s", err, said)
+		return "", fmt.Errorf("%w; server log:\n%s", err, said)
 	}
 	return address, nil
 }
@@ -200,7 +200,7 @@ func addressIn(config string) (string, error) {
 func (p *plane) start(name string, program string, args ...string) error {
 	log, err := os.Create(filepath.Join(p.dir, name+".log"))
 	if err != nil {
-		return fmt.Errorf("make log of %s: %w", name, err)
+		return fmt.Errorf("create log for %s: %w", name, err)
 	}
 	defer log.Close()
 	cmd := exec.Command(program, args...)

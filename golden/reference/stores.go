@@ -35,7 +35,7 @@ func (p *plane) ownStore(port, members int) (*store, error) {
 	for i := range members {
 		if _, err := addressIn(filepath.Join(dir, strconv.Itoa(i+1), "kubeconfig")); err != nil {
 			said, _ := os.ReadFile(filepath.Join(p.dir, "own.log")) // which goes with the directory
-			return nil, fmt.Errorf("%w; kuberow cluster up said:\n%s", err, said)
+			return nil, fmt.Errorf("%w; kuberow cluster up printed:\n%s", err, said)
 		}
 	}
 	p.stop()

@@ -140,7 +140,7 @@ func (o Options) missing(present map[string]bool) ([]sqlstore.Op, error) {
 	for _, p := range append(prepared, network...) {
 		res := o.Registry.Get(schema.GroupResource{Group: p.Group, Resource: p.Resource})
 		if res == nil {
-			return nil, fmt.Errorf("make bootstrap object %s/%s: %s is not served", p.Namespace, p.Name, p.Resource)
+			return nil, fmt.Errorf("create bootstrap object %s/%s: %s is not served", p.Namespace, p.Name, p.Resource)
 		}
 		if key := res.Key(p.Namespace, p.Name); !present[key] {
 			op, err := o.put(res, key, p)
@@ -199,7 +199,7 @@ func (o Options) network() ([]Object, error) {
 			return nil, fmt.Errorf("encode %s %s: %w", t.Resource, t.Object.GetName(), err)
 		}
 		if managed[i].Resource != t.Resource {
-			return nil, fmt.Errorf("prepare %s: managed.txt has %s in its place; run make generate", t.Resource, managed[i].Resource)
+			return nil, fmt.Errorf("prepare %s: the embedded bootstrap data is out of date: found %s", t.Resource, managed[i].Resource)
 		}
 		out = append(out, Object{Group: t.Group, Resource: t.Resource, Namespace: t.Object.GetNamespace(), Name: t.Object.GetName(),
 			Labels: pairs(t.Object.GetLabels()), Value: string(value), Managed: managed[i].Managed})
@@ -228,7 +228,7 @@ func (o Options) follow(ctx context.Context) error {
 		key := res.Key(t.Object.GetNamespace(), t.Object.GetName())
 		kv, found, err := o.Store.Get(ctx, key, 0)
 		if err != nil {
-			return fmt.Errorf("follow the API server's address: %w", err)
+			return fmt.Errorf("update the API server's address: %w", err)
 		}
 		if !found {
 			continue
@@ -313,7 +313,7 @@ func (o Options) propose(ctx context.Context, verb string, ops []sqlstore.Op, co
 		return fmt.Errorf("%s bootstrap objects: %w", verb, result.Err)
 	}
 	if !result.Succeeded {
-		return fmt.Errorf("%s bootstrap objects: another server wrote one of them at the same time; start again", verb)
+		return fmt.Errorf("%s bootstrap objects: another server wrote one concurrently; restart this server", verb)
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ func FirstServiceIP(cidrs []string) (netip.Addr, error) {
 	}
 	first := prefix.Masked().Addr().Next()
 	if !prefix.Contains(first) {
-		return netip.Addr{}, fmt.Errorf("find service address: --service-cluster-ip-range %s holds no address", prefix)
+		return netip.Addr{}, fmt.Errorf("find service address: --service-cluster-ip-range %s contains no usable address", prefix)
 	}
 	return first, nil
 }

@@ -57,13 +57,13 @@ func Parse(text string) ([]Object, error) {
 		for i := range lines {
 			line, rest, ok := strings.Cut(text, "\n")
 			if !ok {
-				return nil, fmt.Errorf("parse prepared objects: record %d is cut short", len(out)+1)
+				return nil, fmt.Errorf("parse prepared objects: record %d is truncated", len(out)+1)
 			}
 			lines[i], text = line, rest
 		}
 		head := strings.Split(lines[0], "\t")
 		if len(head) < 4 {
-			return nil, fmt.Errorf("parse prepared objects: record %d names no object", len(out)+1)
+			return nil, fmt.Errorf("parse prepared objects: record %d has no object name", len(out)+1)
 		}
 		o := Object{Group: head[0], Resource: head[1], Namespace: head[2], Name: head[3], Value: lines[1], Managed: lines[2]}
 		for _, l := range head[4:] {

@@ -116,7 +116,7 @@ func assign(into, from runtime.Object) error {
 	case *rbacv1.RoleBinding:
 		*into = *from.(*rbacv1.RoleBinding)
 	default:
-		return fmt.Errorf("reconcile: %T is no role or binding", into)
+		return fmt.Errorf("reconcile: %T is not a role or binding", into)
 	}
 	return nil
 }

@@ -84,7 +84,7 @@ func account(r *kinds.Context, req *authenticationv1.TokenRequest) (*corev1.Serv
 	}
 	account, ok := o.(*corev1.ServiceAccount)
 	if !ok {
-		return nil, apierrors.NewInternalError(fmt.Errorf("read service account %s/%s: it is a %T", r.Namespace, r.Name, o))
+		return nil, apierrors.NewInternalError(fmt.Errorf("read service account %s/%s: unexpected type %T", r.Namespace, r.Name, o))
 	}
 	if req.UID != "" && req.UID != account.UID {
 		return nil, apierrors.NewConflict(schema.GroupResource{Group: tokenKind.Group, Resource: tokenKind.Kind}, r.Name,

@@ -54,7 +54,7 @@ func (aboutOther) Value(any) any { return nil }
 
 func accessOf(r *kinds.Context) (kinds.Access, error) {
 	if r.Cluster == nil || r.Cluster.Access == nil {
-		return nil, apierrors.NewInternalError(errors.New("authenticate token: there is no authenticator"))
+		return nil, apierrors.NewInternalError(errors.New("authenticate token: no authenticator is configured"))
 	}
 	return r.Cluster.Access, nil
 }

@@ -17,7 +17,7 @@ func selfSubjectRulesReview(r *kinds.Context, in runtime.Object) (runtime.Object
 		return nil, apierrors.NewBadRequest("no namespace on request")
 	}
 	if r.Cluster == nil || r.Cluster.Access == nil {
-		return nil, apierrors.NewInternalError(errors.New("review rules: there is no authorizer"))
+		return nil, apierrors.NewInternalError(errors.New("review rules: no authorizer is configured"))
 	}
 	resource, other, incomplete, err := r.Cluster.Access.RulesFor(r.Ctx, r.User, review.Spec.Namespace)
 	out := &authorizationv1.SelfSubjectRulesReview{

@@ -114,7 +114,7 @@ func subject(spec authorizationv1.SubjectAccessReviewSpec) user.Info {
 
 func answer(r *kinds.Context, u user.Info, resource *authorizationv1.ResourceAttributes, other *authorizationv1.NonResourceAttributes) (authorizationv1.SubjectAccessReviewStatus, error) {
 	if r.Cluster == nil || r.Cluster.Access == nil {
-		return authorizationv1.SubjectAccessReviewStatus{}, apierrors.NewInternalError(errors.New("review access: there is no authorizer"))
+		return authorizationv1.SubjectAccessReviewStatus{}, apierrors.NewInternalError(errors.New("review access: no authorizer is configured"))
 	}
 	var a authorizer.AttributesRecord
 	if resource != nil {

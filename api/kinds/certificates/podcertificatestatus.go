@@ -30,7 +30,7 @@ func validatePodStatus(r *kinds.Context, o, old *podRequest) field.ErrorList {
 	}
 	signer := field.NewPath("spec", "signerName")
 	if r.Cluster == nil || r.Cluster.Access == nil {
-		return field.ErrorList{field.InternalError(signer, errors.New("there is no authorizer"))}
+		return field.ErrorList{field.InternalError(signer, errors.New("no authorizer is configured"))}
 	}
 	if !AuthorizedForSigner(r.Ctx, r.Cluster.Access, r.User, "sign", old.Spec.SignerName) {
 		return field.ErrorList{field.Forbidden(signer, fmt.Sprintf("User %q is not permitted to \"sign\" for signer %q", r.User.GetName(), old.Spec.SignerName))}

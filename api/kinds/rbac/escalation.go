@@ -100,7 +100,7 @@ func holds(r *kinds.Context, a authorizer.AttributesRecord) bool {
 
 func accessOf(r *kinds.Context) (kinds.Access, error) {
 	if r.Cluster == nil || r.Cluster.Access == nil {
-		return nil, apierrors.NewInternalError(errors.New("check escalation: there is no authorizer"))
+		return nil, apierrors.NewInternalError(errors.New("check escalation: no authorizer is configured"))
 	}
 	return r.Cluster.Access, nil
 }
