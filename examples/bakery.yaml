@@ -1,4 +1,4 @@
-# Another API server, which runs on this machine, serves the loaves: docs/extensions.md, "A server of your own".
+# Proxies the Loaf API to a second server on this machine. See docs/extensions.md, "Aggregated API servers".
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,37 +1,107 @@
-# The words of the trade, in the order in which the lessons introduce them. A lesson that introduces a word has it in **bold**, once, and no
-# lesson before uses it: a test compares. The book's list of words is made from this.
-- {word: cluster, lesson: 1, means: several machines that keep programs running together}
-- {word: row, lesson: 1, means: one change of one thing; the table only ever gets more of them}
-- {word: Deployment, lesson: 1, means: the wish for some equal copies of a program}
-- {word: controller, lesson: 1, means: "a program that watches the table, and answers rows with rows"}
-- {word: ReplicaSet, lesson: 1, means: "says how many copies there shall be; the replicaset-controller counts them"}
-- {word: pod, lesson: 1, means: one copy of a program}
-- {word: node, lesson: 1, means: a machine that pods run on}
-- {word: event, lesson: 1, means: "a note for people about what happened, such as \"Created pod\""}
-- {word: revision, lesson: 1, means: the number of a change}
-- {word: label, lesson: 2, means: "a name and a value attached to an object, by which others find it"}
-- {word: ConfigMap, lesson: 3, means: "settings, names and values, for programs to read"}
-- {word: Binding, lesson: 4, means: "a short text that names a pod and its node; schedulers send it"}
-- {word: owner, lesson: 5, means: "the object that another one was made for, and with which it goes"}
-- {word: garbage collector, lesson: 5, means: the controller that deletes what has lost its owner}
-- {word: finalizer, lesson: 5, means: "a word in an object that keeps it from going until somebody has done something, and takes the word out"}
-- {word: Service, lesson: 6, means: "one address that stays, and passes each visitor on to a pod"}
-- {word: selector, lesson: 6, means: "the labels that a Service, or a ReplicaSet, looks for"}
-- {word: EndpointSlice, lesson: 6, means: the addresses of the pods that a Service has found}
-- {word: template, lesson: 7, means: the text in a Deployment from which each of its pods is made}
-- {word: image, lesson: 7, means: a program packed with its files}
-- {word: rollout, lesson: 8, means: "the exchange of old pods for new ones, some at a time"}
-- {word: strategy, lesson: 8, means: "how many pods may be missing in a rollout, and how many there may be too many"}
-- {word: lease, lesson: 10, means: "an object that says: I am still here; its owner renews it every few seconds"}
-- {word: resourceVersion, lesson: 10, means: the revision of an object's last change}
-- {word: conflict, lesson: 11, means: "the answer to a change of something that somebody else has changed since you read it"}
-- {word: watch, lesson: 12, means: "a request that is answered with a line for each change, as soon as it happens"}
-- {word: namespace, lesson: 12, means: "a folder for objects; in two of them the same name means two things"}
-- {word: manager, lesson: 13, means: who has said that a field of an object is his or hers}
-- {word: zone, lesson: 14, means: "a part of a building, or of a town, that can lose its power alone"}
-- {word: Secret, lesson: 15, means: "an object like a ConfigMap, for what not everybody may read"}
-- {word: role, lesson: 15, means: a list of what one may do with which kinds of objects}
-- {word: RoleBinding, lesson: 15, means: "gives a role to somebody, in one namespace"}
-- {word: member, lesson: 16, means: one of the servers that keep a cluster's rows together}
-- {word: leader, lesson: 16, means: "the member that decides what comes next; the others follow it"}
-- {word: term, lesson: 16, means: the time from one election to the next; it has one leader at most}
+# The terms that the lessons introduce, in order. A test checks that each is **bold** once, in its lesson, and that no
+# earlier lesson uses it. Another checks that docs/vocabulary.md has the same definitions.
+- word: cluster
+  lesson: 1
+  means: A set of machines that run containerized applications together
+- word: row
+  lesson: 1
+  means: One stored change to one object; later changes add rows instead of updating it
+- word: Deployment
+  lesson: 1
+  means: An object that declares a pod template and a replica count, and rolls out changes to them
+- word: controller
+  lesson: 1
+  means: A control loop that watches objects and moves the actual state toward the desired state
+- word: ReplicaSet
+  lesson: 1
+  means: An object that keeps a given number of identical pods running
+- word: pod
+  lesson: 1
+  means: One or more containers that run together on a node and share an IP address
+- word: node
+  lesson: 1
+  means: A machine that runs pods
+- word: event
+  lesson: 1
+  means: A short-lived object that reports what happened to another object
+- word: revision
+  lesson: 1
+  means: A cluster-wide counter that increases with every write
+- word: label
+  lesson: 2
+  means: A key-value pair by which selectors find an object
+- word: ConfigMap
+  lesson: 3
+  means: An object that holds non-secret configuration as key-value pairs
+- word: Binding
+  lesson: 4
+  means: The request with which a scheduler assigns a pod to a node
+- word: owner
+  lesson: 5
+  means: An object listed in another object's ownerReferences; by default its dependents are deleted with it
+- word: garbage collector
+  lesson: 5
+  means: The controller that deletes objects whose owners no longer exist
+- word: finalizer
+  lesson: 5
+  means: A metadata entry that delays deletion until a controller has cleaned up and removed it
+- word: Service
+  lesson: 6
+  means: A stable name and IP address that forwards connections to a set of pods
+- word: selector
+  lesson: 6
+  means: A query that matches objects by their labels
+- word: EndpointSlice
+  lesson: 6
+  means: An object that lists the addresses of the pods behind a Service
+- word: template
+  lesson: 7
+  means: The pod specification from which a controller creates pods
+- word: image
+  lesson: 7
+  means: A program packaged with the files that it needs to run in a container
+- word: rollout
+  lesson: 8
+  means: The replacement of a workload's pods after its template changes
+- word: strategy
+  lesson: 8
+  means: The rules for a rollout, such as how many pods may be unavailable or surplus
+- word: lease
+  lesson: 10
+  means: An object that its holder renews regularly, for heartbeats or leader election
+- word: resourceVersion
+  lesson: 10
+  means: The revision of an object's last change
+- word: conflict
+  lesson: 11
+  means: The 409 error for an update that is based on an outdated resourceVersion
+- word: watch
+  lesson: 12
+  means: A request whose response streams one event per change
+- word: namespace
+  lesson: 12
+  means: A scope for object names, permissions and quotas
+- word: manager
+  lesson: 13
+  means: A client that is recorded in managedFields as owning some of an object's fields
+- word: zone
+  lesson: 14
+  means: A group of nodes that can fail together, such as one data center
+- word: Secret
+  lesson: 15
+  means: An object that holds sensitive data, such as a password or token
+- word: role
+  lesson: 15
+  means: A set of permissions that each allow some verbs on some resources
+- word: RoleBinding
+  lesson: 15
+  means: An object that grants a role to users, groups or service accounts in one namespace
+- word: member
+  lesson: 16
+  means: One of the servers that replicate the database with Raft
+- word: leader
+  lesson: 16
+  means: The member that orders writes and replicates them to the others
+- word: term
+  lesson: 16
+  means: A numbered period that starts with a Raft election and has at most one leader
