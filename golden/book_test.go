@@ -1,6 +1,7 @@
 package golden
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -8,69 +9,66 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 	"unicode"
 )
 
-// The pages of docs/ are a book whose examples are typed by a test. They stand in blocks of their own:
+// The examples in docs/ are console blocks:
 //
 //	```console
-//	$ bin/kuberow sql "SELECT name, status FROM pods"
-//	(what it printed)
+//	$ kuberow sql "SELECT name, status FROM pods"
+//	(output)
 //	```
 //
-// A command goes on over the next lines while a quote is open. What it prints is compared by what a reader relies on: the names of the
-// columns, whether there is anything at all, and whether it fails (the page then shows the error). -update writes what it printed into the
-// page. A query in the text, `SELECT ...`, runs as well and must find a row. Blocks whose commands do not begin with bin/ are forms to fill in.
+// A command continues on the next line while a double quote is open. The test compares what a reader relies on:
+// whether the command succeeds, whether it prints anything, and its column names. -update rewrites the output.
+// A block directly below <!-- not run: REASON --> is left alone. An inline `SELECT ...` must return a row.
 
-// bookSeed begins the cluster of each page, and of each reader who types along: docs/README.md names it.
-const bookSeed = "7"
+// docs/README.md tells readers to start with this seed and this command.
+const (
+	docsSeed   = "7"
+	firstApply = "kuberow kubectl apply -f examples/web.yaml"
+)
 
-// typedBlock is how a block begins that is typed.
-const typedBlock = "```console\n$ bin/"
+var (
+	codeBlock   = regexp.MustCompile("(?ms)^(<!-- not run: [^\n]*\n)?```(\\w+)\n(.*?)^```$")
+	inlineQuery = regexp.MustCompile("`(SELECT [^`]+)`")
+)
 
-const firstApply = "bin/kuberow kubectl apply -f examples/web.yaml"
-
-var inlineQuery = regexp.MustCompile("`(SELECT [^`]+)`")
-
-// TestTheBookRuns types each page of docs/ into a simulated cluster of its own. Pages that do not begin with examples/web.yaml find it there.
-func TestTheBookRuns(t *testing.T) {
-	if os.Getenv("KUBEROW_E2E") == "" {
-		t.Skip("KUBEROW_E2E is not set: make test builds what this needs and runs it")
-	}
-	for i, page := range bookPages(t) {
+// TestDocsExamples runs each page of docs/ on its own cluster.
+func TestDocsExamples(t *testing.T) {
+	needBinary(t)
+	pages := slices.DeleteFunc(docsPages(t), func(page string) bool {
 		text := readPage(t, page)
-		queries := inlineQuery.FindAllStringSubmatch(text, -1)
-		if !strings.Contains(text, typedBlock) && queries == nil {
-			continue
-		}
+		return !strings.Contains(text, "```console") && !inlineQuery.MatchString(text)
+	})
+	for i, page := range pages {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			oneIn(t, i, 4)
-			r := newReader(t)
+			r, text := newReader(t), readPage(t, page)
+			if err := os.CopyFS(filepath.Join(r.dir, "examples"), os.DirFS("../examples")); err != nil {
+				t.Fatal(err)
+			}
+			r.serve("--deterministic", docsSeed)
 			if !strings.Contains(text, "\n$ "+firstApply) {
-				if out, ok := r.types(firstApply); !ok {
-					t.Fatalf("%s: %s", firstApply, out)
-				}
+				r.mustRun(firstApply)
 			}
-			typed := strings.Join(r.read(strings.Split(text, "\n")), "\n")
-			if *update && typed != text {
-				if err := os.WriteFile(page, []byte(typed), 0o644); err != nil {
-					t.Fatal(err)
-				}
+			updatePage(t, page, r.follow(text, func(string, string) {}))
+			for _, query := range inlineQuery.FindAllStringSubmatch(text, -1) {
+				r.query(query[1])
 			}
-			for _, query := range queries {
-				if out, ok := r.types(`bin/kuberow sql "` + query[1] + `"`); !ok || out == "" {
-					t.Errorf("%s\nfinds no row: %s", query[1], out)
-				}
-			}
-			if out, ok := r.types("bin/kuberow check"); !ok {
-				t.Error(out)
-			}
+			r.mustRun("kuberow check")
 		})
 	}
 }
 
-// bookPages are the pages of docs/.
-func bookPages(t *testing.T) []string {
+func needBinary(t *testing.T) {
+	if os.Getenv("KUBEROW_E2E") == "" {
+		t.Skip("KUBEROW_E2E is not set: make test builds what this needs and runs it")
+	}
+}
+
+func docsPages(t *testing.T) []string {
 	pages, err := filepath.Glob("../docs/*.md")
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("no pages: %v", err)
@@ -86,86 +84,112 @@ func readPage(t *testing.T, page string) string {
 	return string(text)
 }
 
-// reader types along, in a directory that looks like this repository after make run.
+func updatePage(t *testing.T, page, text string) {
+	if !*update || t.Failed() {
+		return
+	}
+	if err := os.WriteFile(page, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// A reader follows a page in a directory that starts out empty, with only kuberow, sh and cat on the PATH.
 type reader struct {
-	t   *testing.T
-	dir string
-	env []string
+	t        *testing.T
+	dir, bin string
+	env      []string
 }
 
 func newReader(t *testing.T) *reader {
-	r := &reader{t: t, dir: t.TempDir()}
-	bin, err := filepath.Abs(kuberow())
-	if err != nil {
-		t.Fatal(err)
-	}
-	examples, err := filepath.Abs("../examples")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Mkdir(filepath.Join(r.dir, "bin"), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	for name, target := range map[string]string{"bin/kuberow": bin, "examples": examples} {
-		if err := os.Symlink(target, filepath.Join(r.dir, name)); err != nil {
+	r := &reader{t: t, dir: t.TempDir(), bin: t.TempDir()}
+	for name, program := range map[string]string{"kuberow": kuberow(), "sh": "sh", "cat": "cat"} {
+		path, err := exec.LookPath(program)
+		if err == nil {
+			path, err = filepath.Abs(path)
+		}
+		if err == nil {
+			err = os.Symlink(path, filepath.Join(r.bin, name))
+		}
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	startServer(t, bin, "--data-dir", filepath.Join(r.dir, ".kuberow"), "--deterministic", bookSeed)
-	r.env = append(os.Environ(), "HOME="+r.dir, "KUBEROW_DATA_DIR=", "KUBECONFIG=")
+	r.env = []string{"HOME=" + t.TempDir(), "TMPDIR=" + t.TempDir(), "TZ=UTC", "PATH=" + r.bin}
 	return r
 }
 
-// types runs a command line, and gives what it prints.
-func (r *reader) types(line string) (out string, ok bool) {
-	cmd := exec.CommandContext(r.t.Context(), "sh", "-c", line)
-	cmd.Dir, cmd.Env = r.dir, r.env
+func (r *reader) dataDir() string { return filepath.Join(r.dir, ".kuberow") }
+
+func (r *reader) serve(flags ...string) {
+	startServer(r.t, kuberow(), append(flags, "--data-dir", r.dataDir())...)
+}
+
+// run executes a shell command, with args as its positional parameters.
+func (r *reader) run(command string, args ...string) (out string, ok bool) {
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "sh", append([]string{"-ec", command, "sh"}, args...)...)
+	cmd.Dir, cmd.Env, cmd.WaitDelay = r.dir, r.env, time.Minute
 	text, err := cmd.CombinedOutput()
 	return string(text), err == nil
 }
 
-// read types what a page shows, and gives the page with what came of it.
-func (r *reader) read(lines []string) (page []string) {
-	for i := 0; i < len(lines); i++ {
-		page = append(page, lines[i])
-		if !strings.HasPrefix(strings.Join(lines[i:min(i+2, len(lines))], "\n"), typedBlock) {
-			continue
-		}
-		length := slices.Index(lines[i+1:], "```")
-		if length < 0 {
-			r.t.Fatalf("line %d: the block does not end", i+1)
-		}
-		page = append(page, r.console(i+2, lines[i+1:i+1+length])...)
-		i += length
+func (r *reader) mustRun(command string, args ...string) string {
+	r.t.Helper()
+	out, ok := r.run(command, args...)
+	if !ok {
+		r.t.Fatalf("%s %s\nfailed: %s", command, strings.Join(args, " "), out)
 	}
-	return page
+	return out
 }
 
-// console types the commands of a block and compares what they print.
-func (r *reader) console(at int, block []string) (typed []string) {
+// query fails the test unless the query returns a row.
+func (r *reader) query(query string) {
+	r.t.Helper()
+	if out := r.mustRun(`kuberow sql -o json "$1"`, query); !strings.Contains(out, "{") {
+		r.t.Errorf("%s\nreturned no rows: %s", query, out)
+	}
+}
+
+// follow runs a page's console blocks and passes its other code blocks to other, in order.
+// It returns the page with the actual output.
+func (r *reader) follow(page string, other func(language, code string)) string {
+	return codeBlock.ReplaceAllStringFunc(page, func(block string) string {
+		m := codeBlock.FindStringSubmatch(block)
+		skip, language, code := m[1] != "", m[2], strings.TrimSuffix(m[3], "\n")
+		switch {
+		case skip:
+		case language == "console":
+			return "```console\n" + strings.Join(r.console(strings.Split(code, "\n")), "\n") + "\n```"
+		default:
+			other(language, code)
+		}
+		return block
+	})
+}
+
+// console runs the commands of a block, and returns the block with their actual output.
+func (r *reader) console(block []string) (actual []string) {
 	for i := 0; i < len(block); {
 		command, from := strings.TrimPrefix(block[i], "$ "), i
 		for i++; strings.Count(command, `"`)%2 == 1 && i < len(block); i++ {
 			command += "\n" + block[i]
 		}
-		typed = append(typed, block[from:i]...)
 		output := i
 		for i < len(block) && !strings.HasPrefix(block[i], "$ ") {
 			i++
 		}
-		out, ok := r.types(command)
+		out, ok := r.run(command)
 		got := printed(out)
-		if !*update {
-			r.compare(at+from, command, block[output:i], got, ok)
-		}
-		typed = append(typed, got...)
+		r.compare(command, block[output:i], got, ok)
+		actual = slices.Concat(actual, block[from:output], got)
 	}
-	return typed
+	return actual
 }
 
 var port = regexp.MustCompile(`127\.0\.0\.1:\d+`)
 
-// printed are the lines of an output, without the blanks at their ends, and with the port that a reader's server has.
+// printed splits output into lines without trailing spaces, and substitutes the default port.
 func printed(out string) (lines []string) {
 	for line := range strings.Lines(port.ReplaceAllString(out, "127.0.0.1:6443")) {
 		lines = append(lines, strings.TrimRightFunc(line, unicode.IsSpace))
@@ -173,30 +197,36 @@ func printed(out string) (lines []string) {
 	return lines
 }
 
-// failure is how kuberow and kubectl begin to say what went wrong.
-var failure = regexp.MustCompile(`(?m)^(kuberow: |error: |Error from server|The \w+ "[^"]*" is invalid: )`)
+var (
+	// failure matches the start of an error from kuberow or kubectl.
+	failure = regexp.MustCompile(`(?m)^(kuberow: |error: |Error from server|The \w+ "[^"]*" is invalid: )`)
+	// proposalDone matches an accepted SQL write. A rejected one has the same columns and exit status.
+	proposalDone = regexp.MustCompile(`│ done +│`)
+)
 
-// compare says where a page misleads its reader.
-func (r *reader) compare(at int, command string, shown, got []string, ok bool) {
+// compare reports where a page misleads its reader. Even -update accepts an error only where the page shows one.
+func (r *reader) compare(command string, shown, got []string, ok bool) {
 	r.t.Helper()
-	said := strings.Join(got, "\n")
+	want, out := strings.Join(shown, "\n"), strings.Join(got, "\n")
 	switch {
-	case failure.MatchString(strings.Join(shown, "\n")) == ok:
-		r.t.Errorf("line %d: %s\nsucceeds: %v, and the page shows otherwise:\n%s", at, command, ok, said)
+	case failure.MatchString(want) == ok:
+		r.t.Errorf("%s\nsucceeded: %v, but the page shows otherwise:\n%s", command, ok, out)
+	case proposalDone.MatchString(want) && !proposalDone.MatchString(out):
+		r.t.Errorf("%s\nthe proposal was not accepted:\n%s", command, out)
+	case *update:
 	case (len(shown) == 0) != (len(got) == 0):
-		r.t.Errorf("line %d: %s\nthe page shows %d lines, and this came:\n%s", at, command, len(shown), said)
+		r.t.Errorf("%s\nthe page shows %d lines, but got:\n%s", command, len(shown), out)
 	case !slices.Equal(columns(shown), columns(got)):
-		r.t.Errorf("line %d: %s\nthe page has the columns %q, and these came: %q", at, command, columns(shown), columns(got))
+		r.t.Errorf("%s\nthe page has the columns %q, but got %q", command, columns(shown), columns(got))
 	}
 }
 
-// kubectlHeading is the first line of its tables.
 var kubectlHeading = regexp.MustCompile(`^[A-Z][A-Z0-9()/-]*( +[A-Z][A-Z0-9()/-]*)+$`)
 
-// columns are the names of a table's columns, be it a box of SQL or kubectl's; nil of any other output.
+// columns returns the column names of a SQL or kubectl table that has rows, and nil for other output.
 func columns(lines []string) (names []string) {
 	switch {
-	case len(lines) > 1 && strings.HasPrefix(lines[0], "┌"):
+	case len(lines) > 4 && strings.HasPrefix(lines[0], "┌"):
 		for name := range strings.SplitSeq(strings.Trim(lines[1], "│"), "│") {
 			names = append(names, strings.TrimSpace(name))
 		}

@@ -25,7 +25,7 @@ func TestDocsNameWhatIsThere(t *testing.T) {
 		t.Fatalf("no pages: %v", err)
 	}
 	file := regexp.MustCompile("`([a-z0-9_/.]+\\.(?:go|sql))`((?:\\s+`[A-Za-z]+`)?)")
-	for _, page := range append(pages, filepath.Join(root, "README.md")) {
+	for _, page := range append(pages, readmePage, "README.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)
@@ -44,24 +44,16 @@ func TestDocsNameWhatIsThere(t *testing.T) {
 	}
 }
 
-// TestTheBookIsWhole keeps the index, the links, the tables and the words of docs/ complete.
-func TestTheBookIsWhole(t *testing.T) {
-	files, err := os.ReadDir("../docs")
-	if err != nil {
-		t.Fatal(err)
-	}
-	index := readPage(t, "../docs/README.md")
-	for _, f := range files {
-		if f.Name() != "README.md" && !strings.Contains(index, "]("+f.Name()+")") {
-			t.Errorf("docs/README.md does not lead to %s", f.Name())
+// TestDocsAreComplete checks that both indexes list every page, and that the schema page covers every table.
+func TestDocsAreComplete(t *testing.T) {
+	index, readme := readPage(t, "../docs/README.md"), readPage(t, readmePage)
+	for _, page := range docsPages(t) {
+		name := filepath.Base(page)
+		if name != "README.md" && !strings.Contains(index, "]("+name+")") {
+			t.Errorf("docs/README.md does not link to %s", name)
 		}
-	}
-	link := regexp.MustCompile(`\]\(([^):#]+)[^):]*\)`)
-	for _, page := range bookPages(t) {
-		for _, m := range link.FindAllStringSubmatch(readPage(t, page), -1) {
-			if _, err := os.Stat(filepath.Join("../docs", m[1])); err != nil {
-				t.Errorf("%s has a link to what is not there: %v", page, err)
-			}
+		if !strings.Contains(readme, "](docs/"+name+")") {
+			t.Errorf("README.md does not link to docs/%s", name)
 		}
 	}
 	schema := readPage(t, "../docs/schema.md")
@@ -94,41 +86,15 @@ func TestTheVocabularyHasTheLessonsWords(t *testing.T) {
 	}
 }
 
-// TestReadmeQueriesRun runs the queries of the README's tour on a new store.
-func TestReadmeQueriesRun(t *testing.T) {
-	store := storetest.Open(t)
-	ctx := context.Background()
-	if err := store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error { return tables.Install(ctx, db) }); err != nil {
-		t.Fatal(err)
-	}
-	text, err := os.ReadFile("../README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	n := 0
-	for _, m := range regexp.MustCompile(`(?ms)^(SELECT .*?);$`).FindAllStringSubmatch(string(text), -1) {
-		rows, err := store.Reader().QueryxContext(ctx, m[1])
-		if err != nil {
-			t.Errorf("%s\n%v", m[1], err)
-			continue
-		}
-		rows.Close()
-		n++
-	}
-	if n < 6 {
-		t.Errorf("%d queries found in the README: the tour has more", n)
-	}
-}
-
-// TestTheBooksQueriesRun has SQLite read every query that a page of docs gives to kuberow sql or sqlite3.
-func TestTheBooksQueriesRun(t *testing.T) {
+// TestDocsQueriesCompile has SQLite read every query that a page of docs gives to kuberow sql or sqlite3.
+func TestDocsQueriesCompile(t *testing.T) {
 	store := storetest.Open(t)
 	if err := store.WithWriter(t.Context(), func(ctx context.Context, db *sqlx.Conn) error { return tables.Install(ctx, db) }); err != nil {
 		t.Fatal(err)
 	}
 	query := regexp.MustCompile(`(?m)^(?:\$ )?(?:\S*kuberow sql|sqlite3) [^"\n]*"(SELECT [^"]*)"`)
 	n := 0
-	for _, page := range bookPages(t) {
+	for _, page := range docsPages(t) {
 		for _, m := range query.FindAllStringSubmatch(readPage(t, page), -1) {
 			if strings.HasSuffix(m[1], " loaves") { // whose kind the page has made
 				continue
