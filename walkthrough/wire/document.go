@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 
-	"github.com/rogpeppe/go-internal/txtar"
+	"golang.org/x/tools/txtar"
 
 	"kuberow/internal/textfile"
 	"kuberow/walkthrough/internal/escape"
@@ -38,7 +38,7 @@ var (
 )
 
 func parseDocument(path string, raw []byte) (*document, error) {
-	// If the first marker is intact, no editor has converted the file, and the input files are meant byte for byte.
+	// Unless an editor has converted the file to CRLF or UTF-16, its input files are meant byte for byte.
 	archive := &txtar.Archive{Comment: raw}
 	if firstLine, _, _ := bytes.Cut(raw, []byte("\n")); !bytes.ContainsAny(firstLine, "\r\x00") {
 		if intact := txtar.Parse(raw); len(intact.Files) > 0 {

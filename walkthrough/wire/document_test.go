@@ -76,6 +76,7 @@ func FuzzRecording(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(old)
+	f.Add([]byte("-- --"))
 	f.Add([]byte(sampleRecording))
 	f.Add([]byte("# kubectl: 1.32 1.37\n$ a\n[1.32]\n> GET /\x1b -> 200\n< ADDED\n-- f --\n"))
 	s, output := observe(io.Discard, `PUT /a {"x":2}; print done`)

@@ -95,8 +95,8 @@ func (p *parser) line(n int, line string) (err error) {
 	}
 	kind, rest, _ := strings.Cut(line, " ")
 	switch {
-	case strings.HasPrefix(line, formatHeader):
-		p.file.format, err = parseFormat(line[len(formatHeader):])
+	case strings.HasPrefix(squeeze(line), formatHeader) && kind != "": // a missed header would make the file lenient
+		p.file.format, err = parseFormat(squeeze(line)[len(formatHeader):])
 		return err
 	case kind == "ignore":
 		return p.ignore(line)
