@@ -103,11 +103,8 @@ func Read(ctx context.Context, db *sqlx.DB) ([]*kinds.Resource, error) {
 	}
 	var out []*kinds.Resource
 	for _, value := range values {
-		d, err := readDefinition(value)
-		if err != nil {
-			return nil, fmt.Errorf("read definitions: %w", err)
-		}
-		if d.accepted() {
+		// The etcd API can store anything under the prefix. Like the server, skip what is not a CRD.
+		if d, err := readDefinition(value); err == nil && d.accepted() {
 			out = append(out, (&definitions{}).resource(d, 0))
 		}
 	}
