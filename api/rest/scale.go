@@ -3,12 +3,14 @@ package rest
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"net/http"
 
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -36,6 +38,9 @@ func (c *call) serveScale() error {
 		}
 		if current == nil {
 			return c.notFound()
+		}
+		if path := c.missingReplicas(current.obj); path != "" {
+			return apierrors.NewInternalError(fmt.Errorf("the spec replicas field %q does not exist", path))
 		}
 		s, err := c.scaleOf(current.obj)
 		if err != nil {
@@ -121,6 +126,9 @@ func (c scaling) Desired(current *row) (runtime.Object, error) {
 	if !ok {
 		return nil, apierrors.NewBadRequest("expected input object type to be Scale")
 	}
+	if path := c.missingReplicas(current.obj); path != "" && s.Spec.Replicas == unsetReplicas {
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("the spec replicas field %q cannot be empty", path))
+	}
 	c.scales = &scaleChange{now: s, before: before.complete()}
 	if s.Spec.Replicas < 0 && !c.Resource.Custom { // whose schema says what may be
 		return nil, apierrors.NewInvalid(schema.GroupKind{Group: autoscalingv1.GroupName, Kind: "Scale"}, c.Name, field.ErrorList{
@@ -146,6 +154,19 @@ func (c scaling) Desired(current *row) (runtime.Object, error) {
 	}
 	m.SetManagedFields(entries)
 	return out, nil
+}
+
+// unsetReplicas stands for a missing field in a Scale, so that a patch that leaves it alone does not scale to zero.
+const unsetReplicas = math.MinInt32
+
+// missingReplicas returns the path of the replicas field if obj is a custom resource that lacks it, and otherwise "".
+func (o *op) missingReplicas(obj runtime.Object) string {
+	if u, ok := obj.(*unstructured.Unstructured); ok {
+		if _, found, _ := unstructured.NestedFieldNoCopy(u.Object, o.sub.Scale.Replicas...); !found {
+			return replicasPath(o.sub.Scale).String()
+		}
+	}
+	return ""
 }
 
 // replicasPaths returns the replicas field of each version; nil for a version without a scale subresource.
@@ -187,6 +208,9 @@ func (c *call) scaleRow(handler *managedfields.ScaleHandler, current *row) (*row
 	s, err := c.scaleOf(current.obj)
 	if err != nil {
 		return nil, err
+	}
+	if c.missingReplicas(current.obj) != "" {
+		s.Spec.Replicas = unsetReplicas
 	}
 	entries, err := handler.ToSubresource()
 	if err != nil {
