@@ -9,6 +9,7 @@ package main
 //	/patch/BASE64    answers with this JSON patch, in base64 for URLs
 //	/convert         converts between versions: what v1 has in spec.at ("host:port") is spec.host and spec.port in all others
 //	/convert/HOW     converts wrongly: fail, half (drops the last object), rename (another name), same (leaves the version)
+//	                 or imperfectly: nulls, adds, drops (see distort)
 
 import (
 	"crypto/tls"
@@ -77,6 +78,7 @@ func converted(request object, how string) object {
 		if spec, ok := o["spec"].(object); ok {
 			convertSpec(spec, strings.HasSuffix(version, "/v1"))
 		}
+		distort(o, how, version)
 		if how != "same" {
 			o["apiVersion"] = version
 		}
@@ -93,6 +95,29 @@ func converted(request object, how string) object {
 		out = out[:len(out)-1]
 	}
 	return object{"uid": request["uid"], "convertedObjects": out, "result": result}
+}
+
+// distort makes a conversion differ from its inverse, as the webhooks of real operators do.
+func distort(o object, how, version string) {
+	part := func(name string) object {
+		if o[name] == nil {
+			o[name] = object{}
+		}
+		return o[name].(object)
+	}
+	switch how {
+	case "nulls": // a Go type without omitempty
+		for _, p := range []object{part("spec"), part("status")} {
+			if _, set := p["items"]; !set {
+				p["items"] = nil
+			}
+		}
+	case "adds":
+		part("spec")["added"] = "webhook"
+		part("metadata")["annotations"] = object{"converted-to": version}
+	case "drops":
+		delete(part("spec"), "note")
+	}
 }
 
 func convertSpec(spec object, toV1 bool) {
