@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// TestAnswersAreUpstreams sends the exchanges to kuberow, and holds each answer to the digest of upstream's in answers/. Those
-// that cannot agree are in answers/known.txt, with why. Some answers depend on when a second ends or on what a server does by
-// itself meanwhile: as upstream has two runs to be of one mind, kuberow has two to agree with it, and the second has the machine
-// for itself. KUBEROW names the binary. The files are spread over several days.
+// TestAnswersAreUpstreams sends the exchanges to the binary that KUBEROW names, and compares each response with the
+// digest of upstream's in answers/. Exchanges in answers/known.txt are not compared. Those in answers/retry.txt depend
+// on timing and get a second attempt, with no other server running. Any other mismatch fails the test at once.
+// The files are spread over several dates of the cluster's clock.
 func TestAnswersAreUpstreams(t *testing.T) {
 	binary := os.Getenv("KUBEROW")
 	if binary == "" {
@@ -22,7 +22,7 @@ func TestAnswersAreUpstreams(t *testing.T) {
 	if err != nil || len(names) == 0 {
 		t.Fatalf("exchanges: %v %v", names, err)
 	}
-	known := knownDifferences(t)
+	known, retry := namedExchanges(t, "answers/known.txt"), namedExchanges(t, "answers/retry.txt")
 	files := make([]*expected, len(names))
 	t.Run("together", func(t *testing.T) {
 		for i, name := range names {
@@ -31,6 +31,17 @@ func TestAnswersAreUpstreams(t *testing.T) {
 			t.Run(f.name, func(t *testing.T) {
 				t.Parallel() // most of it is waiting
 				f.differ = f.compare(startKuberow(t, binary, days()[i%len(days())]))
+				for i, x := range f.exchanges {
+					isWatch := x.Watch > 0 || strings.Contains(x.Path, "watch=")
+					switch got := f.differ[i]; {
+					case got == "":
+					case retry[f.name+" "+x.ID], isWatch && retry[f.name+" (watches)"]:
+						t.Logf("retrying %s: want %s, got %s", x.ID, f.want[i], got)
+					default:
+						t.Errorf("%s %s: want %s, got %s", x.Method, x.Path, f.want[i], got)
+						delete(f.differ, i)
+					}
+				}
 			})
 		}
 	})
@@ -112,15 +123,15 @@ func startKuberow(t *testing.T, binary string, day string) *server {
 	return &server{name: "kuberow", url: address, token: "admintoken"}
 }
 
-// knownDifferences are FILE ID pairs; "#" begins the reason for those that follow.
-func knownDifferences(t *testing.T) map[string]bool {
-	known := map[string]bool{}
-	for _, line := range readLinesOf(t, "answers/known.txt") {
+// namedExchanges reads "FILE ID" lines. A line that starts with "#" gives the reason for those that follow.
+func namedExchanges(t *testing.T, file string) map[string]bool {
+	named := map[string]bool{}
+	for _, line := range readLinesOf(t, file) {
 		if !strings.HasPrefix(line, "#") {
-			known[line] = true
+			named[line] = true
 		}
 	}
-	return known
+	return named
 }
 
 func readLinesOf(t *testing.T, name string) (lines []string) {
