@@ -13,7 +13,8 @@ import (
 
 func startWithFreeField(t *testing.T) server {
 	s := start(t)
-	s.define(strings.Replace(definition, `"color":{`, `"free":{"x-kubernetes-preserve-unknown-fields":true},"color":{`, 1))
+	s.define(strings.Replace(definition, `"color":{`,
+		`"free":{"x-kubernetes-preserve-unknown-fields":true},"color":{`, 1))
 	return s
 }
 

@@ -22,7 +22,8 @@ func (t fieldTracker) Update(live, obj runtime.Object) {
 	isNew := live == nil
 	live = t.orEmpty(live)
 	// Upstream records no manager for a subresource that cannot be updated, such as a pod's binding.
-	if t.unmanaged || t.sub != nil && !slices.Contains(t.sub.Verbs, "update") && !slices.Contains(t.sub.Verbs, "patch") {
+	updatable := t.sub == nil || slices.Contains(t.sub.Verbs, "update") || slices.Contains(t.sub.Verbs, "patch")
+	if t.unmanaged || !updatable {
 		keepManaged(live, obj)
 		return
 	}
@@ -43,18 +44,18 @@ func (t fieldTracker) Update(live, obj runtime.Object) {
 	}
 }
 
-// Apply merges a server-side apply configuration into live. The result may share memory with config.
-func (t fieldTracker) Apply(live runtime.Object, config *unstructured.Unstructured, force bool) (runtime.Object, error) {
+// Apply merges a server-side apply configuration into live. The result may share memory with cfg.
+func (t fieldTracker) Apply(live runtime.Object, cfg *unstructured.Unstructured, force bool) (runtime.Object, error) {
 	m, err := t.fieldManager(true)
 	if err != nil {
 		return nil, err
 	}
-	if err := t.checkSize(config); err != nil {
+	if err := t.checkSize(cfg); err != nil {
 		return nil, err
 	}
 	live = t.orEmpty(live)
 	times := t.toLibrary(live)
-	obj, err := m.Apply(live, config, t.manager, force)
+	obj, err := m.Apply(live, cfg, t.manager, force)
 	if err != nil {
 		return nil, err
 	}
