@@ -3,11 +3,8 @@ package sqlstore
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
-
-	"modernc.org/sqlite"
 
 	"kuberow/internal/dbfile"
 )
@@ -15,11 +12,6 @@ import (
 // Copies of the file. A copy is made through SQLite's backup API and never by
 // reading cluster.db: the newest commits are in the WAL, and closing a
 // descriptor of the file would drop SQLite's locks (see lock.go).
-
-// backuper is what the driver's connections can do.
-type backuper interface {
-	NewBackup(dst string) (*sqlite.Backup, error)
-}
 
 // Backup copies the whole file as of one moment to dst, which must not exist.
 // Writes go on meanwhile; the copy is one snapshot, so it holds the WAL until it is done.
@@ -48,18 +40,7 @@ func (s *Store) copyTo(ctx context.Context, dst string) error {
 		return err
 	}
 	defer c.Close()
-	return c.Raw(func(driverConn any) error {
-		b, ok := driverConn.(backuper)
-		if !ok {
-			return fmt.Errorf("the driver %T cannot make backups", driverConn)
-		}
-		backup, err := b.NewBackup(dsn(dst, 0, "rw"))
-		if err != nil {
-			return err
-		}
-		_, err = backup.Step(-1) // all pages in one read transaction
-		return errors.Join(err, backup.Finish())
-	})
+	return dbfile.Backup(c.Conn, dsn(dst, 0, "rw"))
 }
 
 // reserve claims path for a new database.

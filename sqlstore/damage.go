@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/jmoiron/sqlx"
+	sqlite3 "modernc.org/sqlite/lib"
 
 	"kuberow/internal/dbfile"
 )
@@ -32,7 +33,11 @@ func (s *Store) checkBeforeRecovery(ctx context.Context) error {
 
 func quickCheck(ctx context.Context, db sqlx.QueryerContext) error {
 	var result string
-	if err := sqlx.GetContext(ctx, db, &result, `PRAGMA main.quick_check(1)`); err != nil || result == "ok" {
+	err := sqlx.GetContext(ctx, db, &result, `PRAGMA main.quick_check(1)`)
+	if resultClass(err) == sqlite3.SQLITE_ERROR {
+		return nil // not damage: a user's object needs a collation or function that only their own tool has
+	}
+	if err != nil || result == "ok" {
 		return err
 	}
 	return &Error{CodeCorrupt, Damaged, errors.New(result)}
@@ -97,7 +102,7 @@ func (s *Store) rescueCommits() string {
 		return "all writes are saved in cluster.db, so you can restart"
 	}
 	rescued := s.unusedName("rescued") // a reader blocks the checkpoint
-	if dbfile.Copy(context.Background(), s.writer.c, rescued) != nil {
+	if dbfile.Copy(context.Background(), s.writer.c.Conn, rescued) != nil {
 		return putBack
 	}
 	return "all writes are saved in " + rescued + "; close all programs that use cluster.db, " +

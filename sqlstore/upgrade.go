@@ -20,7 +20,7 @@ func (s *Store) upgrade(ctx context.Context, version int64, o Options) (err erro
 		backup = s.unusedName(fmt.Sprintf("v%d-backup", version))
 		s.log.Warn("upgrading the database schema; an older kuberow can only open the backup",
 			"path", s.name, "from", version, "to", SchemaVersion, "backup", backup)
-		if err := dbfile.Copy(ctx, s.writer.c, backup); err != nil {
+		if err := dbfile.Copy(ctx, s.writer.c.Conn, backup); err != nil {
 			return wrap("write the backup "+backup, err)
 		}
 	}

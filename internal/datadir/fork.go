@@ -105,7 +105,12 @@ func copyDatabase(ctx context.Context, from, to string) error {
 		return err
 	}
 	defer db.Close()
-	if err := dbfile.Copy(ctx, db, to); err != nil {
+	conn, err := db.Conn(ctx)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	if err := dbfile.Copy(ctx, conn, to); err != nil {
 		return fmt.Errorf("copy %s: %w", from, err)
 	}
 	return nil

@@ -2,12 +2,15 @@ package dbfile
 
 import (
 	"context"
+	"database/sql"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 
-	"github.com/jmoiron/sqlx"
+	"modernc.org/sqlite"
+	sqlite3 "modernc.org/sqlite/lib"
 )
 
 // Vacant returns an error that matches fs.ErrExist unless a new database can be put at path. The names of its
@@ -39,7 +42,7 @@ func Reserve(path string) error {
 }
 
 // Copy writes a consistent copy of db to path, which must be vacant. The file appears only once it is complete.
-func Copy(ctx context.Context, db sqlx.ExecerContext, path string) error {
+func Copy(ctx context.Context, db *sql.Conn, path string) error {
 	if err := Vacant(path); err != nil {
 		return err
 	}
@@ -52,10 +55,33 @@ func Copy(ctx context.Context, db sqlx.ExecerContext, path string) error {
 	if err := Reserve(partial); err != nil {
 		return err
 	}
-	if _, err := db.ExecContext(ctx, `VACUUM INTO ?`, URI(partial, "")); err != nil {
+	_, err = db.ExecContext(ctx, `VACUUM INTO ?`, URI(partial, ""))
+	if e, ok := errors.AsType[*sqlite.Error](err); ok && e.Code()&0xff == sqlite3.SQLITE_ERROR {
+		// VACUUM recreates the user's objects, which may need a function or collation that only their own tool has.
+		err = Backup(db, URI(partial, ""))
+	}
+	if err != nil {
 		return err
 	}
 	return Publish(partial, path)
+}
+
+// Backup copies db page by page, in one read transaction, into the database with the given URI.
+func Backup(db *sql.Conn, uri string) error {
+	return db.Raw(func(conn any) error {
+		source, ok := conn.(interface {
+			NewBackup(uri string) (*sqlite.Backup, error)
+		})
+		if !ok {
+			return fmt.Errorf("the driver %T cannot make backups", conn)
+		}
+		backup, err := source.NewBackup(uri)
+		if err != nil {
+			return err
+		}
+		_, err = backup.Step(-1)
+		return errors.Join(err, backup.Finish())
+	})
 }
 
 // Publish durably moves a closed database to a vacant path on the same file system.
