@@ -56,6 +56,16 @@ func TestExportRejectsOtherDirectories(t *testing.T) {
 	s.wantRejected(export, "not made by kuberow")
 }
 
+func TestExportIntoNewRepository(t *testing.T) {
+	s, dir := newSource(t, 1), t.TempDir()
+	runGit(t, dir, "init", "-b", "main")
+	for _, name := range []string{"a", "b"} {
+		s.put("configmaps", "default", name, "1")
+		s.export(dir)
+		runGit(t, dir, "cat-file", "-e", "HEAD:default/configmaps/"+name+".yaml")
+	}
+}
+
 func TestExportKeepsUserChanges(t *testing.T) {
 	s, dir, outside := newSource(t, 1), t.TempDir(), filepath.Join(t.TempDir(), "linked")
 	for _, name := range []string{"updated", "deleted", "edited", "edited-deleted", "staged"} {

@@ -59,7 +59,7 @@ func openRepository(dir string) (*git.Repository, *object.Commit, error) {
 	switch {
 	case err != nil:
 		return nil, nil, fmt.Errorf("read branch main: %w", err)
-	case !marked && !descendsFromBaseline(head):
+	case !marked && !descendsFromBaseline(head) && (len(entries) > 1 || !justInitialized(repository, dir)):
 		return nil, nil, errNotExport
 	case head != nil && !isExported(head):
 		return nil, nil, fmt.Errorf("commit %.7s on main was not made by kuberow; "+
@@ -69,6 +69,13 @@ func openRepository(dir string) (*git.Repository, *object.Commit, error) {
 		return nil, nil, errors.New(`branch main is not checked out; run "git switch main" there first`)
 	}
 	return repository, head, nil
+}
+
+// justInitialized reports whether a repository is as git init -b main leaves it: on main, and without any object.
+func justInitialized(repository *git.Repository, dir string) bool {
+	objects, _ := fs.Glob(os.DirFS(dir), git.GitDirName+"/objects/*/*") // the pattern is valid
+	head, err := repository.Reference(plumbing.HEAD, false)
+	return len(objects) == 0 && err == nil && head.Target() == branch
 }
 
 func branchTip(repository *git.Repository) (*object.Commit, error) {
