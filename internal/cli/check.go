@@ -15,5 +15,5 @@ func check() *cobra.Command {
 		},
 	}
 	dataDir(c, &dir)
-	return c
+	return cleansUpOnBrokenPipe(c)
 }

@@ -4,8 +4,11 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os/signal"
 	"strings"
+	"syscall"
 
 	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
@@ -95,4 +98,22 @@ func resourceOf(ctx context.Context, db *sqlx.DB, kind string) (string, error) {
 		return "", err
 	}
 	return r.Name, nil
+}
+
+// cleansUpOnBrokenPipe lets a read command remove its temporary copy of an older database when its output is closed
+// early, as head does.
+func cleansUpOnBrokenPipe(c *cobra.Command) *cobra.Command {
+	run := c.RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if follow, _ := c.Flags().GetBool("follow"); follow {
+			return run(c, args) // only the signal stops it
+		}
+		signal.Ignore(syscall.SIGPIPE)
+		err := run(c, args)
+		if errors.Is(err, syscall.EPIPE) {
+			return ExitStatus(128 + syscall.SIGPIPE)
+		}
+		return err
+	}
+	return c
 }

@@ -63,7 +63,7 @@ FROM and TO are each ` + moments + `.`,
 	dataDir(c, &dir)
 	namespaced(c, &namespace)
 	c.Flags().StringVar(&kind, "kind", "", "Show only objects of this kind")
-	return takesMoments(c)
+	return takesMoments(cleansUpOnBrokenPipe(c))
 }
 
 // splitDiffArgs separates revisions and times from the object after them, whose kind starts with a letter.

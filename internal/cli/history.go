@@ -59,7 +59,7 @@ func history() *cobra.Command {
 	c.Flags().IntVar(&f.Limit, "limit", 100, "Number of recent changes to show; -1 shows all")
 	c.Flags().BoolVar(&diff, "diff", false, "Show old and new field values; only a terminal shortens them")
 	c.Flags().BoolVarP(&follow, "follow", "f", false, "Keep printing new changes")
-	return c
+	return cleansUpOnBrokenPipe(c)
 }
 
 func printHistory(c *cobra.Command, db *sqlx.DB, f ripple.Filter, diff, follow bool) error {

@@ -67,7 +67,7 @@ reacting to it.`,
 	namespaced(c, &namespace)
 	c.Flags().BoolVar(&all, "all", false, "Print every line, even if they do not fit on the screen")
 	c.Flags().BoolVarP(&follow, "follow", "f", false, "Keep drawing later commands")
-	return c
+	return cleansUpOnBrokenPipe(c)
 }
 
 // printRipple fits it to a screen, with room for the sentence above, the sum below and the next prompt.

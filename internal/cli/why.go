@@ -40,5 +40,5 @@ func why() *cobra.Command {
 	}
 	dataDir(c, &dir)
 	namespaced(c, &namespace)
-	return c
+	return cleansUpOnBrokenPipe(c)
 }
