@@ -85,7 +85,7 @@ func readKey(path string) (*ecdsa.PrivateKey, bool, error) {
 	}
 	block, _ := pem.Decode(data)
 	if block == nil {
-		return nil, false, fmt.Errorf("read %s: no PEM data found; move it to generate a new key", path)
+		return nil, false, fmt.Errorf("read %s: no PEM data found; move it and its .crt or .pub file away", path)
 	}
 	key, err := x509.ParseECPrivateKey(block.Bytes)
 	if err != nil {

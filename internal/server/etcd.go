@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -179,7 +178,7 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 	log := cmp.Or(c.Logger, slog.Default())
 	quietLibraries(log)
 	life := &lifecycle{log: log, failed: make(chan struct{})}
-	defer func() { err = errors.Join(err, life.stop()) }()
+	defer func() { err = cmp.Or(err, life.stop()) }()
 	path := filepath.Join(c.DataDir, "cluster.db")
 	if err := sqlstore.CheckUnlocked(path); err != nil {
 		return err

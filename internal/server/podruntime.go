@@ -40,7 +40,8 @@ func (p *podRuntime) choose(ctx context.Context) (err error) {
 	}
 	if p.onDocker {
 		if err := p.config.validateNetwork(); err != nil { // the service range may now be the stored one
-			return fmt.Errorf("%w; this cluster keeps its service range, so another range needs a new --data-dir", err)
+			return fmt.Errorf("%w; a cluster keeps its first Service range, so use the subnet it was created with, "+
+				"--container-runtime=simulated, or a new --data-dir", err)
 		}
 	}
 	return p.config.validateControllers(p.onDocker)

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -21,7 +22,7 @@ func Run(ctx context.Context, config Config, ready func(*Cluster) error) error {
 	case <-ctx.Done():
 	case <-running.Failed():
 	}
-	return errors.Join(running.failure(), running.Stop())
+	return cmp.Or(running.failure(), running.Stop()) // Stop repeats a failure of the store
 }
 
 // WhileParentLives ends with ctx, or when the process has ended that started this one, however it did: a test that was killed leaves no server behind.
