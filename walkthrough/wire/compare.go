@@ -103,10 +103,13 @@ func inOrder(uri string) string {
 	for i, one := range asked {
 		name, value, _ := strings.Cut(one, "=")
 		terms := strings.Split(value, ",")
-		slices.Sort(terms)
+		if name != "command" { // an argument of exec
+			slices.Sort(terms)
+		}
 		asked[i] = name + "=" + strings.Join(terms, ",")
 	}
-	slices.Sort(asked)
+	parameter := func(term string) string { name, _, _ := strings.Cut(term, "="); return name }
+	slices.SortStableFunc(asked, func(a, b string) int { return strings.Compare(parameter(a), parameter(b)) })
 	return path + "?" + strings.Join(asked, "&")
 }
 

@@ -58,7 +58,8 @@ func sameBodyField(recorded, sent *spoken, key string, b *binding) bool {
 	now, isSet := sent.fields[key]
 	switch {
 	case wasSet && isSet:
-		return same(was, now, b)
+		// Masking adjusts the spaces after a placeholder, and quoted keys are summary lines. Elsewhere space is data.
+		return same(was, now, b) && (was == now || name.MatchString(was) || strings.Contains(key, `"`))
 	case was == "{}" || was == "[]": // the children are reported, or ignored, under their own keys
 		return sent.hasChildren(key)
 	case now == "{}" || now == "[]":

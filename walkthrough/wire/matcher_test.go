@@ -68,6 +68,8 @@ func TestRecordAndCompare(t *testing.T) {
 		"masked key":   {`PUT /a {"node-1":1}`, `PUT /a {"node-1":1,"node-2":1}`, "", "<node>"},
 		"long value":   {`PUT /a {"x":"` + long + `1"}`, `PUT /a {"x":"` + long + `2"}`, "", "long2"},
 		"long element": {`PUT /a ["` + long + `1",{"x":null}]`, `PUT /a ["` + long + `2",{"x":null}]`, "", "long2"},
+		"indentation":  {`PUT /a {"x":"a:\n  b: 1"}`, `PUT /a {"x":"a:\nb: 1"}`, "", "x: recorded"},
+		"arguments":    {"POST /exec?command=a&command=b", "POST /exec?command=b&command=a", "", "not recorded"},
 		"duration":     {`PUT /a {"x":"30s"}`, `PUT /a {"x":"60s"}`, "", "recorded 30s, now 60s"},
 		"order":        {post + "; DELETE /b", "DELETE /b; " + post, "", "now comes before"},
 
