@@ -77,11 +77,12 @@ func (c *comparison) compareRequests(m matcher, recorded *Recording, command int
 	}
 	markSuperseded(entries)
 	p := pair(m, entries, now.requests)
+	stable := withoutDeletionWaits(now.requests) // format 1 recorded those reads, whose results depend on timing
 	for i, r := range entries {
 		c.total++
 		what, follows := "", false
 		if p.pairs[i] >= 0 {
-			if what = p.outOfOrder(i); what == "" {
+			if what = p.outOfOrder(i); what == "" && slices.Contains(stable, p.sent[p.pairs[i]]) {
 				what, follows = c.differs(m, r, p.sent[p.pairs[i]])
 			}
 		} else if !p.optional(r) {
@@ -155,7 +156,11 @@ var index = regexp.MustCompile(`\.(\d+)(\.|$)`)
 
 // differs names the first field that is not as recorded, "" when all are. follows: it is so because of another one, which was told.
 func (c *comparison) differs(m matcher, r, a *spoken) (what string, follows bool) {
-	for _, path := range m.mismatches(r, a, &c.names) {
+	names := &c.names
+	if !r.isWrite() && name.MatchString(r.path()) { // pairing cannot tell reads of generated names apart
+		names = nil
+	}
+	for _, path := range m.mismatches(r, a, names) {
 		was, now := r.fields[path], a.value(path)
 		if c.sameNow(was, now) && !same(was, now, nil) {
 			what, follows = path, true

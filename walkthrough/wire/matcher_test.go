@@ -50,6 +50,12 @@ func TestRecordAndCompare(t *testing.T) {
 		return `GET /a => 200 {"kind":"A","metadata":{"name":"a","uid":"` + uid + id +
 			`","resourceVersion":"` + version + `"},"status":` + version + `}`
 	}
+	pod := func(method, suffix, id string) string {
+		name := "web-5d8f7c9b6d-x2x4" + suffix
+		return method + " /pods/" + name + ` => 200 {"kind":"Pod","metadata":{"generateName":"web-5d8f7c9b6d-",` +
+			`"name":"` + name + `","uid":"` + uid + id + `"}}`
+	}
+	twoPods := pod("POST", "b", "1") + "; " + pod("POST", "c", "2") + "; "
 	version := func(v string) string {
 		return `GET /version => 200 {"major":"1","goVersion":"` + v + `"}; print "gitCommit": "x` + v + `"`
 	}
@@ -92,6 +98,11 @@ func TestRecordAndCompare(t *testing.T) {
 		"no watch":      {"GET /a; " + watch + "5m1s", "GET /a", "", ""},
 		"build":         {version("go1.26.0"), version("go1.27rc1"), "", ""},
 		"deletion wait": {"DELETE /a; GET /a => 404", "DELETE /a; GET /a; " + watch + "1s", "", ""},
+		"generated names": {
+			twoPods + pod("GET", "b", "1") + "; " + pod("GET", "c", "2"),
+			twoPods + pod("GET", "c", "2") + "; " + pod("GET", "b", "1"),
+			"", "",
+		},
 		"watch version": {
 			get("1", "5") + "; " + watch + "1s&resourceVersion=6",
 			get("1", "5") + "; " + watch + "1s&resourceVersion=5", "", "",
