@@ -177,7 +177,9 @@ func (s *Server) Guard(authn authenticator.Request, authz authorizer.Uncondition
 }
 
 // SetAdmission replaces Config.Admission, for plugins that need the server's Reader. Call it before the first request.
-func (s *Server) SetAdmission(plugins []admission.Plugin) { s.Admission, s.rest.Admission = plugins, plugins }
+func (s *Server) SetAdmission(plugins []admission.Plugin) {
+	s.Admission, s.rest.Admission = plugins, plugins
+}
 
 // door is the authorizer as it is at the time of a request.
 type door struct{ s *Server }

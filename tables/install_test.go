@@ -235,7 +235,7 @@ func TestViewsTakeWishes(t *testing.T) {
 		}
 	}
 	for _, wrong := range []string{"'many'", "''", "-1", "NULL", "'2/'"} {
-		if _, err := s.Exec(`UPDATE deployments SET ready = ` + wrong); err == nil || !strings.Contains(err.Error(), "ready takes the number of replicas, such as 5") {
+		if _, err := s.Exec(`UPDATE deployments SET ready = ` + wrong); err == nil || !strings.Contains(err.Error(), "ready must be a number of replicas, such as 5") {
 			t.Errorf("ready = %s: %v", wrong, err)
 		}
 	}

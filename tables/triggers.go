@@ -30,7 +30,7 @@ func (t Table) triggers() []View {
 		"CREATE TRIGGER %s INSTEAD OF DELETE ON %s BEGIN INSERT INTO proposal (key) VALUES (%s); END", quote(t.Name+"_delete"), quote(t.Name), key)}}
 	if column := replicas[t.Name]; column != "" {
 		made = append(made, View{Name: t.Name + "_replicas", SQL: fmt.Sprintf(`CREATE TRIGGER %[1]s_replicas INSTEAD OF UPDATE OF %[2]s ON %[1]s BEGIN
-  SELECT RAISE(ABORT, '%[2]s takes the number of replicas, such as 5')
+  SELECT RAISE(ABORT, '%[2]s must be a number of replicas, such as 5')
   FROM (SELECT substr(NEW.%[2]s, instr(NEW.%[2]s, '/') + 1) AS n) WHERE n IS NULL OR n = '' OR n GLOB '*[^0-9]*';
   INSERT INTO proposal (key, patch)
   VALUES (%[3]s, json_object('spec', json_object('replicas', CAST(substr(NEW.%[2]s, instr(NEW.%[2]s, '/') + 1) AS INTEGER))));

@@ -23,12 +23,12 @@ const moments = "a revision (37), a time (15:04:05, 2026-12-17T15:04:05Z), a dur
 func at() *cobra.Command {
 	var dir string
 	c := &cobra.Command{
-		Use:   "at MOMENT -- COMMAND...",
+		Use:   "at REVISION_OR_TIME -- COMMAND...",
 		Short: "Run a command against an earlier state of the cluster",
 		Long: `Run a command against a read-only copy of the cluster at an earlier point. Objects and their ages
 appear as they did then. This works with kubectl and any other client that uses KUBECONFIG.
 
-MOMENT is ` + moments + `.`,
+REVISION_OR_TIME is ` + moments + `.`,
 		Example: "  kuberow at 37 -- kubectl get pods\n  kuberow at -5m -- kubectl describe deployment web\n  kuberow at 14:05 -- sh",
 		RunE: func(c *cobra.Command, args []string) error {
 			if c.ArgsLenAtDash() != 1 || len(args) < 2 {

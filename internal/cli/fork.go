@@ -12,13 +12,13 @@ func fork() *cobra.Command {
 	var dir, when string
 	var start bool
 	c := &cobra.Command{
-		Use:   "fork [--at MOMENT] [--serve] DIR",
+		Use:   "fork [--at REVISION_OR_TIME] [--serve] DIR",
 		Short: "Create a new cluster from the current or an earlier state",
 		Long: `Create an independent cluster in DIR from the current or an earlier state. Writes to one cluster
 do not affect the other. The fork's pods are simulated unless you start it with
 --container-runtime=docker. Existing files are never replaced.
 
-MOMENT is ` + moments + `.`,
+REVISION_OR_TIME is ` + moments + `.`,
 		Example: "  kuberow fork --at -5m before\n  kuberow serve --data-dir before --secure-port 0\n  kuberow fork --serve whatif",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
