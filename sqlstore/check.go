@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/jmoiron/sqlx"
+	sqlite3 "modernc.org/sqlite/lib"
 )
 
 // Check: the invariants of schema.sql as queries. Each looks for rows that
@@ -41,7 +43,11 @@ func check(ctx context.Context, db sqlx.QueryerContext, invariants []Invariant) 
 	for _, inv := range invariants {
 		var details []string
 		query := fmt.Sprintf(`SELECT * FROM (%s) LIMIT %d`, inv.Query, perInvariant)
-		if err := sqlx.SelectContext(ctx, db, &details, query); err != nil {
+		err := sqlx.SelectContext(ctx, db, &details, query)
+		if inv.Query == integrityCheck && resultClass(err) == sqlite3.SQLITE_ERROR {
+			err = sqlx.SelectContext(ctx, db, &details, ownTablesIntegrityCheck())
+		}
+		if err != nil {
 			return problems, wrap("check that "+inv.Sentence, err)
 		}
 		for _, d := range details {
@@ -68,11 +74,23 @@ func (s *Store) CheckFile(ctx context.Context) ([]Problem, error) {
 	return Check(ctx, tx)
 }
 
+const integrityCheck = `SELECT integrity_check FROM pragma_integrity_check WHERE integrity_check <> 'ok'`
+
+// ownTablesIntegrityCheck leaves out the user's tables, which may need a function or collation that kuberow lacks.
+func ownTablesIntegrityCheck() string {
+	var queries []string
+	for _, o := range ownObjects() {
+		if strings.EqualFold(o.Type, "table") {
+			queries = append(queries, strings.Replace(integrityCheck, " WHERE", "('"+o.Name+"') WHERE", 1))
+		}
+	}
+	return fmt.Sprintf("%s LIMIT %d", strings.Join(queries, " UNION ALL "), perInvariant)
+}
+
 // Invariants are the sentences that hold of every file between two transactions.
 func Invariants() []Invariant {
 	return slices.Concat([]Invariant{
-		{"SQLite's integrity check passes",
-			`SELECT integrity_check FROM pragma_integrity_check WHERE integrity_check <> 'ok'`},
+		{"SQLite's integrity check passes", integrityCheck},
 		{"every foreign key has its row",
 			`SELECT "table" || ' row ' || coalesce(rowid, '?') || ' has no ' || parent FROM pragma_foreign_key_check`},
 	}, counters(), []Invariant{
