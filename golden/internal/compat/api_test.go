@@ -17,7 +17,10 @@ import (
 
 func TestGoAPI(t *testing.T) {
 	for _, change := range incompatibleChanges(t, *releaseDir, currentDir) {
-		t.Error(change)
+		// This constant is the text of an error message. Programs refer to it by name.
+		if !strings.HasPrefix(change, "./sqlstore.Damaged: value changed ") {
+			t.Error(change)
+		}
 	}
 }
 
