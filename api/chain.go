@@ -30,7 +30,7 @@ import (
 // ServeHTTP implements http.Handler.
 func (s *Server) ServeHTTP(rw http.ResponseWriter, req *http.Request) {
 	s.running.Add(1)
-	defer s.running.Done()
+	defer s.running.Add(-1)
 	w := &writer{ResponseWriter: rw}
 	start := time.Now()
 	id := auditID(req)

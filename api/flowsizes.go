@@ -51,7 +51,11 @@ func (f *flowSizes) get(resource string) (storage.Stats, error) {
 	}
 	if time.Since(size.at) > sizeAge {
 		size.at = time.Now()
-		f.s.running.Go(func() { f.take(size, res.Range("")) })
+		f.s.running.Add(1)
+		go func() {
+			defer f.s.running.Add(-1)
+			f.take(size, res.Range(""))
+		}()
 	}
 	if !size.counted {
 		return storage.Stats{}, flowrequest.ObjectCountNotFoundErr

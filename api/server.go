@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
@@ -103,7 +103,7 @@ type Server struct {
 	ready    atomic.Bool
 	stopping context.Context
 	stop     context.CancelFunc
-	running  sync.WaitGroup // requests under way
+	running  atomic.Int64 // requests under way; not a WaitGroup, because more may arrive during Shutdown
 }
 
 // New builds a server. It reads and writes nothing yet.
@@ -216,17 +216,11 @@ func (s *Server) SetReady() { s.ready.Store(true) }
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.ready.Store(false)
 	s.stop()
-	done := make(chan struct{})
-	go func() {
-		s.running.Wait()
-		close(done)
-	}()
-	select {
-	case <-done:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("shut down API server: %w", ctx.Err())
+	idle := func(context.Context) (bool, error) { return s.running.Load() == 0, nil }
+	if err := wait.PollUntilContextCancel(ctx, time.Millisecond, true, idle); err != nil {
+		return fmt.Errorf("shut down API server: %w", err)
 	}
+	return nil
 }
 
 // Stopping ends when the server shuts down, for handlers of long requests.
