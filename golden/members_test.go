@@ -119,7 +119,9 @@ func (m *members) awaitMember(member int) {
 		if err != nil {
 			m.t.Fatal(err)
 		}
-		if client.Get().Namespace(killNamespace).Resource("configmaps").Do(m.t.Context()).Error() != nil {
+		// A Table needs the SQL views, which are the last write of a start. A full disk before it fails the start.
+		table := client.Get().SetHeader("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io")
+		if table.Resource("namespaces").Do(m.t.Context()).Error() != nil {
 			return false
 		}
 		if m.clients[member] == nil { // a member has the address that it had before
