@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,6 +61,10 @@ func TestTranscripts(t *testing.T) {
 					oneIn(t, i, 8)
 					t.Parallel()
 					differences := runTranscript(t, file, kubectl, version, kuberow, day)
+					for retries := 2; retries > 0 && onlyTimingDiffers(differences); retries-- {
+						t.Logf("retrying after:\n%s", strings.Join(differences, "\n"))
+						differences = runTranscript(t, file, kubectl, version, kuberow, day)
+					}
 					for _, d := range differences {
 						t.Error(d)
 					}
@@ -67,6 +72,26 @@ func TestTranscripts(t *testing.T) {
 			}
 		})
 	}
+}
+
+// timingDependent names the commands that have more than one correct result. No other command is retried.
+var timingDependent = []string{
+	// The scheduler dates events in microseconds and the kubelet in seconds, so a new second reorders them.
+	"kubectl events --for=pod/seen\n",
+	"kubectl describe pod",
+	// The object may be gone before kubectl first looks for it.
+	"kubectl delete statefulset store --cascade=orphan\n",
+	"kubectl drain $(cat node) --force",
+}
+
+func onlyTimingDiffers(differences []string) bool {
+	for _, d := range differences {
+		named := func(command string) bool { return strings.HasPrefix(d, "$ "+command) }
+		if !slices.ContainsFunc(timingDependent, named) {
+			return false
+		}
+	}
+	return len(differences) > 0
 }
 
 // oneIn leaves out all but each nth of many tests where nobody wants to wait: make test-all runs the rest.
