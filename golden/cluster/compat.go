@@ -30,8 +30,13 @@ func Start(ctx context.Context, config Config) (*Cluster, error) { return server
 // Config is [server.Config].
 type Config = server.Config
 
-// DefaultConfig calls [server.DefaultConfig].
-func DefaultConfig() Config { return server.DefaultConfig() }
+// DefaultConfig returns the defaults of kuberow serve, except that simulated pods stay Ready, which suits most tests.
+// Set PodSimulation to "full" to let commands and probes fail.
+func DefaultConfig() Config {
+	config := server.DefaultConfig()
+	config.PodSimulation = server.SimulateReady
+	return config
+}
 
 // EtcdConfig is [server.EtcdConfig].
 type EtcdConfig = server.EtcdConfig

@@ -66,6 +66,7 @@ type Config struct {
 	NodeCapacity            []string // cpu=8,memory=32Gi for each node in turn; those after have what the last has
 	Zones                   []string // which the nodes are in, in turn
 	ContainerRuntime        string   // auto, docker, simulated
+	PodSimulation           string   // full or ready; empty for the stored or default mode
 	RetainRevisions         int64
 	Deterministic           string    // a seed: the same commands give the same rows; "" for a real run
 	Clock                   time.Time // where the cluster's clock starts; zero: where it was, for a new cluster this machine's time
@@ -75,6 +76,12 @@ type Config struct {
 	Served   func(api.Served) // is told about every request; nil: nobody asks
 	Overhear int              // as api.Config's
 }
+
+// The values of Config.PodSimulation.
+const (
+	SimulateFull  = "full"  // commands and probes decide the state of a simulated pod
+	SimulateReady = "ready" // probes pass, and only trivial commands exit
+)
 
 // DefaultConfig is a cluster as the README starts it.
 func DefaultConfig() Config {
@@ -96,6 +103,11 @@ func (c *Config) validate() error {
 	case "auto", "docker", "simulated":
 	default:
 		return wrongFlag("--container-runtime=%s: must be auto, docker or simulated", c.ContainerRuntime)
+	}
+	switch c.PodSimulation {
+	case "", SimulateFull, SimulateReady:
+	default:
+		return wrongFlag("--pod-simulation=%s: must be full or ready", c.PodSimulation)
 	}
 	if err := c.Membership.validate(); err != nil {
 		return err

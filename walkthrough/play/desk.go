@@ -90,6 +90,7 @@ func startMember(ctx context.Context, o *Options, dir string, as server.Membersh
 	config := server.DefaultConfig()
 	config.DataDir, config.SecurePort, config.ContainerRuntime, config.Membership, config.Lab = dir, 0, "simulated", as, o.Members > 1
 	config.Logger = slog.New(slog.DiscardHandler) // the terminal is the learner's
+	config.PodSimulation = server.SimulateReady
 	if o.Config != nil {
 		o.Config(&config)
 	}
