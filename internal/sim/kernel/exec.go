@@ -1,0 +1,126 @@
+package kernel
+
+import (
+	"cmp"
+	"errors"
+	"path"
+	"slices"
+	"strings"
+
+	"kuberow/internal/sim/vfs"
+)
+
+// DefaultPath is searched if PATH is not set.
+const DefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
+// MaxDepth limits the nesting of commands, functions and expressions.
+const MaxDepth = 200
+
+const (
+	elfMagic     = "\x7fELF"
+	binaryPrefix = elfMagic + " simulated program: "
+)
+
+// Binary returns an executable file that runs the entry of ContainerConfig.Programs with the file's base name.
+func Binary(file string) vfs.Entry {
+	return vfs.Entry{Path: file, Mode: 0o755, Data: []byte(binaryPrefix + path.Base(file) + "\n")}
+}
+
+// LookPath finds an executable file in a list of directories like PATH.
+func (p *Process) LookPath(name, directories string) (string, error) {
+	if strings.Contains(name, "/") {
+		return name, p.executable(name)
+	}
+	for dir := range strings.SplitSeq(cmp.Or(directories, DefaultPath), ":") {
+		if file := cmp.Or(dir, ".") + "/" + name; p.executable(file) == nil {
+			return file, nil
+		}
+	}
+	return "", vfs.ErrNotExist
+}
+
+func (p *Process) executable(name string) error {
+	info, err := p.FS().Stat(p.absolute(name))
+	if err != nil {
+		return err
+	}
+	if !info.Mode().IsRegular() {
+		return vfs.ErrAccess
+	}
+	return p.FS().Access(p.absolute(name), vfs.MayExecute)
+}
+
+// Lookup returns the program for a command name. If the program is not simulated, running it says so.
+func (p *Process) Lookup(name string) (Program, error) {
+	file, err := p.LookPath(name, p.Getenv("PATH"))
+	if errors.Is(err, vfs.ErrNotExist) && p.Container.UnknownImage {
+		return unsupported(name), nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	line, err := p.firstLine(file)
+	if err != nil {
+		return nil, err
+	}
+	if strings.HasPrefix(line, elfMagic) {
+		if program := p.Container.Programs[strings.TrimPrefix(line, binaryPrefix)]; program != nil {
+			return program, nil
+		}
+		return unsupported(name), nil
+	}
+	interpreter := []string{"/bin/sh"}
+	if rest, ok := strings.CutPrefix(line, "#!"); ok && strings.TrimSpace(rest) != "" {
+		interpreter = strings.Fields(rest)
+	}
+	if err := p.executable(interpreter[0]); err != nil && !p.Container.UnknownImage {
+		return nil, err
+	}
+	return func(p *Process) int { return p.Exec(slices.Concat(interpreter, []string{file}, p.Args[1:])) }, nil
+}
+
+func unsupported(name string) Program {
+	return func(p *Process) int { return p.NotSimulated("the program %s", name) }
+}
+
+func (p *Process) firstLine(name string) (string, error) {
+	file, err := p.FS().Open(p.absolute(name), vfs.Read, 0)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	var head [128]byte
+	n, _ := file.Read(head[:]) // an empty file is an empty script
+	line, _, _ := strings.Cut(string(head[:n]), "\n")
+	return line, nil
+}
+
+// Exec replaces the process's program with a command, or reports why it cannot. The caller must return the result.
+func (p *Process) Exec(args []string) int {
+	program, err := p.Lookup(args[0])
+	if err != nil {
+		p.Errorf("can't execute '%s': %v", args[0], err)
+		return LookupStatus(err)
+	}
+	return p.Become(program, args)
+}
+
+// LookupStatus returns the exit status for an error of Lookup.
+func LookupStatus(err error) int {
+	if errors.Is(err, vfs.ErrNotExist) {
+		return 127
+	}
+	return 126
+}
+
+// Become is Exec for a program that has been looked up.
+func (p *Process) Become(program Program, args []string) int {
+	if p.execs++; p.execs > MaxDepth {
+		p.Abort(ReasonNesting, "nested too deeply: a simulated process may call exec %d times", MaxDepth)
+	}
+	if p.rescuer != nil && p.rescuer.process == p {
+		p.rescuer = nil
+	}
+	p.Args, p.handlers = args, nil
+	return program(p)
+}

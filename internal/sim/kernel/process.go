@@ -1,0 +1,241 @@
+package kernel
+
+import (
+	"fmt"
+	"io/fs"
+	"iter"
+	"math"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"kuberow/internal/sim/vfs"
+)
+
+// Program is the code of a process. It returns the exit status.
+// A killed program is unwound by a panic from its next kernel call: deferred calls run, and must not recover.
+type Program func(p *Process) int
+
+// Process is a running program.
+type Process struct {
+	Container *Container
+	PID, PPID int
+	Args      []string
+	Env       []string // NAME=value; shared with other processes, so replace it instead of modifying it
+	Dir       string
+	Umask     fs.FileMode
+
+	session  *session
+	group    *Process // the leader of the process group
+	rescuer  *rescuer
+	files    [MaxFiles]*File
+	handlers []handler
+	ignored  uint32 // one bit per signal
+	cleanups []func()
+	memory   int64
+	bytes    int // of work that does not add up to a step yet
+	execs    int
+
+	timer  Timer                   // resumes the process
+	resume func() (struct{}, bool) // nil once the program has returned
+	yield  func(struct{}) bool
+
+	lingering, interrupted bool
+	killed, done           bool
+	abandoned              bool // a main process that stays idle once its program is unwound
+	exit                   Exit
+	exited                 WaitQueue
+}
+
+// unwind is the panic that ends a killed program.
+type unwind struct{}
+
+func (p *Process) start(program Program) {
+	c, k := p.Container, p.Kernel()
+	c.processes++
+	c.pids.last++
+	p.PID = c.pids.last
+	c.pids.processes = append(c.pids.processes, p)
+	k.coroutines[p] = struct{}{}
+	p.timer = Timer{kernel: k, container: c, fire: p.run}
+	p.resume = func() (struct{}, bool) {
+		// The coroutine always runs to its end, so it needs no stop function.
+		p.resume, _ = iter.Pull(func(yield func(struct{}) bool) {
+			p.yield = yield
+			p.execute(program)
+		})
+		return p.resume()
+	}
+	p.timer.reset(k.now)
+}
+
+func (p *Process) execute(program Program) {
+	defer func() {
+		if r := recover(); r != nil && !Unwinding(r) {
+			message := fmt.Sprintf("the simulation of %s failed: %v", p.Name(), r)
+			p.Container.Kill(Exit{Code: 139, Reason: ReasonPanic, Message: message})
+		}
+	}()
+	p.unwindIfKilled()
+	if code := program(p); !p.killed {
+		p.exit.Code = code & 0xff
+	}
+}
+
+// Unwinding reports whether a recovered value is the panic that ends a killed program. It must be passed on.
+func Unwinding(recovered any) bool {
+	_, ok := recovered.(unwind)
+	return ok
+}
+
+// run continues the process when its timer fires.
+func (p *Process) run() {
+	if k := p.Kernel(); p.resume != nil {
+		k.current = p
+		_, waiting := p.resume()
+		k.current = nil
+		if waiting {
+			return
+		}
+		p.resume, p.yield = nil, nil
+		delete(k.coroutines, p)
+		if p.lingering && !p.killed {
+			return
+		}
+	}
+	p.release()
+	if !p.abandoned {
+		p.finish()
+		return
+	}
+	cause := p.exit.NotSimulated
+	p.abandoned, p.killed, p.exit = false, false, Exit{}
+	p.Container.OnNotSimulated(cause)
+}
+
+func (p *Process) release() {
+	for _, cleanup := range slices.Backward(p.cleanups) {
+		cleanup()
+	}
+	p.timer.Stop()
+	p.Container.memory.Charge(-p.memory)
+	p.cleanups, p.handlers, p.ignored, p.memory = nil, nil, 0, 0
+}
+
+func (p *Process) finish() {
+	c := p.Container
+	p.done = true
+	for fd := range p.files {
+		p.SetFile(fd, nil)
+	}
+	c.processes--
+	c.pids.processes = slices.DeleteFunc(c.pids.processes, func(other *Process) bool { return other == p })
+	p.Args, p.Env = []string{strings.Clone(p.Name())}, nil
+	if p == c.main {
+		c.Kill(p.exit)
+	}
+	p.exited.Wake()
+	if s := p.session; p == s.leader && s.onExit != nil && !c.kernel.closed {
+		s.onExit(p.exit)
+	}
+}
+
+func (p *Process) kill(exit Exit) {
+	if !p.done && !p.killed {
+		p.killed, p.exit = true, exit
+		p.timer.reset(p.Now())
+	}
+}
+
+func (p *Process) unwindIfKilled() {
+	if p.killed && p.Kernel().current == p {
+		panic(unwind{})
+	}
+}
+
+// Exit ends the process with a status. If the process itself calls it, it does not return.
+func (p *Process) Exit(code int) {
+	p.kill(Exit{Code: code & 0xff})
+	p.unwindIfKilled()
+}
+
+// Forever is a duration that never passes.
+const Forever time.Duration = math.MaxInt64
+
+// Linger keeps the process alive without a coroutine, for d or until it is killed. Its files, signal handlers and
+// OnExit functions stay in place. A server or a sleep ends with "return p.Linger(d)".
+func (p *Process) Linger(d time.Duration) int {
+	p.unwindIfKilled()
+	p.lingering = true
+	if p.timer.Stop(); d != Forever {
+		p.timer.reset(p.Now().Add(d))
+	}
+	return 0
+}
+
+// OnExit registers a function to call when the process has ended. It must not block.
+func (p *Process) OnExit(cleanup func()) { p.cleanups = append(p.cleanups, cleanup) }
+
+// Fork starts a child with the same arguments, environment, directory and files.
+// The caller can change those until it next blocks.
+func (p *Process) Fork(program Program) *Process {
+	p.unwindIfKilled()
+	if err := p.Container.checkProcessLimits(); err != nil {
+		p.Abort(ReasonProcesses, "%v", err)
+	}
+	child := &Process{
+		Container: p.Container, PPID: p.PID, Args: p.Args, Env: p.Env, Dir: p.Dir, Umask: p.Umask,
+		session: p.session, group: p.group, rescuer: p.rescuer, ignored: p.ignored,
+	}
+	for fd, file := range p.files {
+		child.SetFile(fd, file)
+	}
+	child.start(program)
+	return child
+}
+
+// Join waits for another process to exit and returns its status.
+func (p *Process) Join(other *Process) int {
+	for !other.done {
+		other.exited.park(p, time.Time{})
+	}
+	return other.exit.Code
+}
+
+// Result returns how the process ended, and whether it has.
+func (p *Process) Result() (Exit, bool) { return p.exit, p.done }
+
+// Exited returns the queue that is woken when the process ends.
+func (p *Process) Exited() *WaitQueue { return &p.exited }
+
+// Next returns when the command that p belongs to next continues by itself, or zero if it waits only for input.
+// The background jobs of an interactive shell do not count.
+func (p *Process) Next() time.Time {
+	return p.Container.next(func(other *Process) bool {
+		r := other.rescuer
+		return other.session == p.session && (r == nil || other.group == r.process.group || r.waiting)
+	})
+}
+
+// Kernel returns the process's kernel.
+func (p *Process) Kernel() *Kernel { return p.Container.kernel }
+
+// Now returns the virtual time.
+func (p *Process) Now() time.Time { return p.Container.kernel.now }
+
+// FS returns the container's files. Pass names through Path first.
+func (p *Process) FS() *vfs.FS { return p.Container.FS }
+
+// Name returns the name of the program.
+func (p *Process) Name() string { return path.Base(p.Args[0]) }
+
+// Getenv returns the value of an environment variable, or "".
+func (p *Process) Getenv(name string) string {
+	for _, pair := range slices.Backward(p.Env) {
+		if key, value, _ := strings.Cut(pair, "="); key == name {
+			return value
+		}
+	}
+	return ""
+}

@@ -1,0 +1,80 @@
+package kernel
+
+import (
+	"bytes"
+	"context"
+	"io"
+)
+
+// Terminal is a pseudo-terminal. Ctrl-C acts when it is typed; other keys are edited and echoed when a process reads.
+type Terminal struct {
+	Width  int  // in characters
+	NoEcho bool // hides what is typed
+
+	keys       *Pipe
+	screen     io.Writer
+	line       []byte // entered but not yet read
+	afterCR    bool
+	foreground *Process
+}
+
+// NewTerminal returns a terminal that displays on screen, which is a Pipe or never blocks.
+// It may also be called outside the kernel.
+func (k *Kernel) NewTerminal(screen io.Writer) *Terminal {
+	return &Terminal{Width: 80, keys: k.NewPipe(), screen: screen}
+}
+
+// Keyboard returns the writer through which an outside goroutine types.
+func (t *Terminal) Keyboard(ctx context.Context) io.Writer { return outsidePipe{ctx, t.keys, t.Type} }
+
+// Type enters keys from inside the kernel. It fails with ErrWouldBlock when the input buffer is full.
+func (t *Terminal) Type(keys []byte) (int, error) {
+	start := bytes.LastIndexByte(keys, ctrlC) + 1
+	if start > 0 {
+		t.keys.data, t.line = nil, nil
+		t.force([]byte("^C"))
+		if t.foreground != nil {
+			t.foreground.SignalGroup(SIGINT)
+			t.keys.kernel.Run() // the interrupted read must not see the keys that follow
+		}
+	}
+	n, err := t.keys.Write(keys[start:])
+	return start + n, err
+}
+
+// CloseInput makes reads return io.EOF after the remaining keys.
+func (t *Terminal) CloseInput() { t.keys.CloseWrite() }
+
+// SetForeground directs Ctrl-C to p's process group.
+func (t *Terminal) SetForeground(p *Process) { t.foreground = p }
+
+// Read returns input once a line is complete.
+func (t *Terminal) Read(b []byte) (int, error) {
+	if len(t.line) == 0 {
+		line, err := t.ReadLine(Prompt{})
+		if err != nil {
+			return 0, err
+		}
+		t.line = []byte(line)
+	}
+	n := copy(b, t.line)
+	t.line = t.line[n:]
+	return n, nil
+}
+
+func (t *Terminal) Write(b []byte) (int, error) {
+	if _, err := t.screen.Write(withCR(b)); err != nil {
+		return 0, err
+	}
+	return len(b), nil
+}
+
+func (t *Terminal) force(b []byte) {
+	if pipe, ok := t.screen.(*Pipe); ok {
+		pipe.force(withCR(b))
+	} else {
+		_, _ = t.Write(b) // there is nowhere to report a broken screen
+	}
+}
+
+func withCR(b []byte) []byte { return bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n")) }

@@ -1,0 +1,52 @@
+package kernel
+
+import "fmt"
+
+// StatusNotSimulated is the exit status of an abandoned command.
+const StatusNotSimulated = 126
+
+// NotSimulatedError names a program, flag or syntax that works in a real container but not here.
+type NotSimulatedError struct{ What string }
+
+func (e *NotSimulatedError) Error() string { return e.What + " is not simulated" }
+
+// NotSimulated abandons the whole Command, so that no script continues on an invented status. The message bypasses
+// redirections. It does not return; the result type lets a program write "return p.NotSimulated(...)".
+func (p *Process) NotSimulated(format string, args ...any) int {
+	p.unwindIfKilled()
+	err := &NotSimulatedError{What: fmt.Sprintf("%.200s", fmt.Sprintf(format, args...))}
+	p.session.report(err.Error())
+	c, r := p.Container, p.rescuer
+	for _, other := range c.Processes() {
+		switch {
+		case other.session != p.session || other.killed || r != nil && other.group != p.group:
+		case r != nil && other == r.process:
+			defer r.abandon()
+		default:
+			other.abandoned = other == c.main && c.OnNotSimulated != nil
+			other.kill(Exit{Code: StatusNotSimulated, NotSimulated: err})
+		}
+	}
+	panic(unwind{})
+}
+
+// rescuer is the interactive shell that a process was started from.
+type rescuer struct {
+	process *Process
+	abandon func()
+	waiting bool // for background jobs
+}
+
+// Rescue is for interactive shells. It confines NotSimulated in p and its descendants to one process group. If that is
+// p's group, p is not killed: abandon is called instead, and must panic if p is the running process.
+func (p *Process) Rescue(abandon func()) {
+	p.NewGroup()
+	p.rescuer = &rescuer{process: p, abandon: abandon}
+}
+
+// SetWaitingForJobs makes the background jobs of an interactive shell count for Next.
+func (p *Process) SetWaitingForJobs(waiting bool) {
+	if p.rescuer != nil && p.rescuer.process == p {
+		p.rescuer.waiting = waiting
+	}
+}

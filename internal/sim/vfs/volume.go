@@ -1,0 +1,207 @@
+package vfs
+
+import (
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"time"
+)
+
+// nameCost is charged for each directory entry, so that a quota also limits the number of files.
+const nameCost = 256
+
+type node struct {
+	volume   *Volume // the only volume that may modify the node
+	mode     fs.FileMode
+	uid, gid int
+	modTime  time.Time
+	data     []byte
+	shared   bool // data must be copied before bytes in it are overwritten
+	lazy     func() ([]byte, error)
+	children map[string]*node
+
+	links, opens int // data is charged until both are zero
+}
+
+func (n *node) content() ([]byte, error) {
+	if n.lazy != nil {
+		return n.lazy()
+	}
+	return n.data, nil
+}
+
+func (n *node) setChild(name string, child *node) {
+	if n.children == nil {
+		n.children = map[string]*node{}
+	}
+	n.children[name] = child
+}
+
+func (n *node) freeIfUnused() {
+	if n.links == 0 && n.opens == 0 {
+		n.volume.quota.add(-int64(len(n.data)))
+		n.data = nil
+	}
+}
+
+func (n *node) height() int {
+	height := 0
+	for _, child := range n.children {
+		height = max(height, child.height()+1)
+	}
+	return height
+}
+
+// emptyDir is the root of new volumes, and stands in for missing parents of mount points.
+var emptyDir = &node{mode: fs.ModeDir | 0o755, links: 1}
+
+// Volume is a tree of files.
+type Volume struct {
+	// OnChange is called after each change made through an FS. It should only note that there was one.
+	OnChange func()
+
+	root     *node
+	quota    Quota
+	watchers []*func()
+}
+
+// NewVolume returns an empty volume that containers can fill up to limit bytes. Its root belongs to user 0 and has
+// mode 0755; Put can change that. The volume's size is also charged to shared, which may be nil.
+func NewVolume(limit int64, shared *Quota) *Volume {
+	return &Volume{root: emptyDir, quota: Quota{Limit: limit, Parent: shared}}
+}
+
+// NewImage returns a volume with the given files and no room for more, for Overlay or a read-only mount.
+func NewImage(entries ...Entry) *Volume {
+	v := NewVolume(0, nil)
+	v.Put(entries...)
+	return v
+}
+
+// Overlay returns a copy-on-write copy of v, which must not change afterwards.
+func (v *Volume) Overlay(limit int64, shared *Quota) *Volume {
+	return &Volume{root: v.root, quota: Quota{Limit: limit, Parent: shared}}
+}
+
+// Size returns the bytes in use, not counting the image below an overlay.
+func (v *Volume) Size() int64 { return v.quota.used }
+
+// Limit returns the volume's capacity in bytes.
+func (v *Volume) Limit() int64 { return v.quota.Limit }
+
+// Release returns the volume's bytes to the shared quota. Call it when the volume is discarded.
+func (v *Volume) Release() {
+	v.quota.Parent.add(-v.quota.used)
+	v.quota.Parent = nil
+}
+
+// Put adds or replaces files and creates their parents, regardless of permissions and limits.
+// An entry for an existing directory keeps the files in it.
+func (v *Volume) Put(entries ...Entry) {
+	for _, e := range entries {
+		n := v.own(path.Clean("/" + e.Path))
+		if !e.Mode.IsDir() {
+			v.empty(n)
+		}
+		v.quota.add(int64(len(e.Data) - len(n.data)))
+		n.mode, n.uid, n.gid, n.modTime = e.Mode, e.UID, e.GID, e.ModTime
+		n.data, n.shared, n.lazy = slices.Clip(e.Data), true, e.Lazy
+	}
+	v.notify()
+}
+
+// Replace makes entries the volume's only files. Open files keep their old content.
+func (v *Volume) Replace(entries ...Entry) {
+	v.empty(v.own(""))
+	v.Put(entries...)
+}
+
+// Entries returns all files in a fixed order, parents first, beginning with the root as ".".
+// The result stays valid when the volume changes. Hard links appear as separate files.
+func (v *Volume) Entries() []Entry { return v.appendEntries(nil, ".", v.root) }
+
+func (v *Volume) appendEntries(list []Entry, name string, n *node) []Entry {
+	if n.volume == v && !n.shared {
+		n.shared = true
+	}
+	list = append(list, Entry{
+		Path: name, Mode: n.mode, UID: n.uid, GID: n.gid, ModTime: n.modTime, Data: slices.Clip(n.data), Lazy: n.lazy,
+	})
+	for _, child := range slices.Sorted(maps.Keys(n.children)) {
+		list = v.appendEntries(list, path.Join(name, child), n.children[child])
+	}
+	return list
+}
+
+func (v *Volume) find(name string) *node {
+	n := v.root
+	for part := range strings.SplitSeq(name, "/") {
+		if part != "" && n != nil {
+			n = n.children[part]
+		}
+	}
+	return n
+}
+
+// own returns a node that v may modify. It copies the path from the image and creates what is missing as directories.
+func (v *Volume) own(name string) *node {
+	v.root = v.adopt(v.root)
+	n := v.root
+	for part := range strings.SplitSeq(name, "/") {
+		if part == "" {
+			continue
+		}
+		child := n.children[part]
+		if child == nil {
+			child = v.adopt(emptyDir)
+			child.modTime = n.modTime
+		}
+		child = v.adopt(child)
+		n.setChild(part, child)
+		n = child
+	}
+	return n
+}
+
+func (v *Volume) adopt(n *node) *node {
+	if n.volume == v {
+		return n
+	}
+	private := *n
+	private.volume, private.children, private.links, private.opens = v, maps.Clone(n.children), 1, 0
+	private.data, private.shared = slices.Clip(n.data), true
+	v.quota.add(nameCost + int64(len(n.data)))
+	return &private
+}
+
+func (v *Volume) empty(dir *node) {
+	for name := range dir.children {
+		v.unlink(dir, name)
+	}
+}
+
+func (v *Volume) unlink(dir *node, name string) {
+	n := dir.children[name]
+	delete(dir.children, name)
+	if n != nil && n.volume == v {
+		v.empty(n)
+		v.quota.add(-nameCost)
+		n.links--
+		n.freeIfUnused()
+	}
+}
+
+func (v *Volume) changed() {
+	if v.OnChange != nil {
+		v.OnChange()
+	}
+	v.notify()
+}
+
+func (v *Volume) notify() {
+	for _, watcher := range v.watchers {
+		(*watcher)()
+	}
+}
