@@ -143,7 +143,9 @@ func TestMembersAreAddedAtOnce(t *testing.T) {
 		}
 	}
 	adding.Wait()
-	if got := rows(t, ms.stores[ms.leader()], `SELECT count(*) FROM raft_member`); got != "12" {
+	leader := ms.leader()
+	must(t, ms.nodes[leader].ReadIndex(t.Context())) // a follower may apply an entry before the leader does
+	if got := rows(t, ms.stores[leader], `SELECT count(*) FROM raft_member`); got != "12" {
 		t.Errorf("%s members, want 12", got)
 	}
 }
