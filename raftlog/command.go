@@ -13,7 +13,8 @@ import (
 // raft_log.op and key for those who read the table.
 //
 // While members are replaced one by one, old and new ones read the same log. So a field that is new here is written one release after the one
-// that reads it first, and none is taken away. A member that meets a field which it does not know ends, and says so (work.go): to leave
+// that reads it first, or once the members report a schema that has it (PodData), and none is taken away.
+// A member that meets a field which it does not know ends, and says so (work.go): to leave
 // it out would give it other rows than the others have. The newer kuberow then goes on in its directory.
 
 // encode is a command as bytes.
@@ -84,6 +85,8 @@ func gist(cmd *sqlstore.Command) (op, key string) {
 		return "lease keep", ""
 	case cmd.LeaseRenew != nil:
 		return "lease renew all", ""
+	case cmd.PodData != nil:
+		return "pod data", ""
 	case cmd.Compact != nil:
 		return "compact", ""
 	case cmd.Member != nil && cmd.Member.Removed:

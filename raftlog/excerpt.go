@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/sqlstore"
 )
 
 // An Excerpt is the end of a member's log as people may see it: what each entry is about, and nothing of what it says.
@@ -17,6 +19,8 @@ type Excerpt struct {
 	Entries []Gist `json:"entries"` // in order, without a gap
 
 	Overwritten []Gist `json:"overwritten"` // what stood where some of these are now
+
+	Schema int `json:"schema,omitempty"` // the member's schema version; 0 for versions before 4
 }
 
 // A Gist is a row of raft_log without its data.
@@ -36,6 +40,7 @@ const (
 // Excerpt reads the end of this member's log.
 func (n *Node) Excerpt(ctx context.Context) (*Excerpt, error) {
 	e := &Excerpt{Member: n.member, Leader: n.Status().Leader, Entries: []Gist{}, Overwritten: []Gist{}}
+	e.Schema = sqlstore.SchemaVersion
 	db := n.store.Reader()
 	// The state comes first: so no entry counts as committed that was overwritten between the two.
 	if err := db.QueryRowContext(ctx, `SELECT term, commit_index, applied_index FROM raft_state`).Scan(&e.Term, &e.Commit, &e.Applied); err != nil {

@@ -20,11 +20,7 @@ func (s *Store) Backup(ctx context.Context, dst string) error {
 	if err := reserve(dst); err != nil {
 		return wrap(doing, err)
 	}
-	err := s.copyTo(ctx, dst)
-	if err == nil {
-		err = removeSweepColumns(ctx, dst)
-	}
-	if err != nil {
+	if err := s.copyTo(ctx, dst); err != nil {
 		_ = os.Remove(dst) // half a copy would look like a whole one
 		return wrap(doing, err)
 	}

@@ -90,6 +90,9 @@ func (o *original) copy(ctx context.Context, tx *sqlx.Tx) error {
 	script := copyRows("original", "kv", living) + copyRows("original", "request", neededRequests) +
 		copyRows("original", "resource", `true`) + copyRows("original", "clock_step", `true`) +
 		copyRows("original", "live", `id IN (SELECT id FROM main.kv)`)
+	for _, table := range []string{"volume_file", "container_log", "setting"} {
+		script += copyRows("original", table, `true`) // no history, so a fork of the past gets the current rows
+	}
 	for _, table := range []string{"label", "field", "owner"} {
 		script += copyRows("original", table, `key IN (SELECT key FROM main.live)`)
 	}

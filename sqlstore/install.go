@@ -23,7 +23,8 @@ import (
 // CodeCompacted only where it would have heard it from the sender.
 
 // Replicated are the tables that are the same on every member: they change when a command is applied, and only from what it carries.
-var Replicated = []string{"kv", "live", "label", "field", "owner", "resource", "lease", "request", "store"}
+var Replicated = []string{"kv", "live", "label", "field", "owner", "resource", "lease", "request", "store",
+	"volume_file", "container_log", "setting"}
 
 // travelling are all that a snapshot brings.
 var travelling = append([]string{"sweep", "raft_member"}, Replicated...)

@@ -9,6 +9,8 @@ func migrations() []string {
 			definition("clock_step") + definition("controller"),
 		definition("raft_overwritten") + definition("raft_progress") + definition("raft_lab") +
 			definition("client_compaction") + toVersion3,
+		definition("volume_file") + definition("container_log") + definition("setting") + toVersion4 +
+			rebuild("sweep", `INSERT INTO sweep (one, revision) SELECT one, revision FROM temp.old;`),
 	}
 }
 
@@ -83,3 +85,6 @@ const toVersion3 = `
 	INSERT INTO field (name, value, key) SELECT 'spec.serviceAccountName', '', key FROM live
 	WHERE key >= '/registry/pods/' AND key < '/registry/pods0'
 	AND NOT EXISTS (SELECT 1 FROM field WHERE field.key = live.key AND name = 'spec.serviceAccountName');`
+
+// An existing cluster's simulated pods stay Ready, as they did when it was created.
+const toVersion4 = `INSERT INTO setting (name, value) VALUES ('pod-simulation', 'ready');`

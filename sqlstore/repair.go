@@ -48,7 +48,7 @@ func schemaChanges(ctx context.Context, db sqlx.QueryerContext) (changes []schem
 	}
 	for _, want := range ownObjects() {
 		got, exists := have[want.id()]
-		if exists && (got.definedAs(want.SQL) || got.definedAs(plainSweep)) {
+		if exists && got.definedAs(want.SQL) {
 			continue
 		}
 		c := schemaChange{detail: want.String() + " is missing"}

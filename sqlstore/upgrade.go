@@ -41,7 +41,7 @@ func (s *Store) upgrade(ctx context.Context, version int64, o Options) (err erro
 	for _, c := range changes {
 		s.log.Warn("another program changed the database schema", "change", c.detail, "repaired", c.fix != "")
 	}
-	return convertSweep(ctx, s.writer.c, true)
+	return nil
 }
 
 // migrateAndRepair only reads if the file is up to date.
@@ -91,15 +91,21 @@ func migrate(ctx context.Context, tx *sqlx.Tx, from int64, disposable bool) erro
 			}
 		}
 	}
-	if from == 1 && !disposable {
-		if err := rejectAddedColumns(ctx, tx); err != nil {
+	if !disposable {
+		if err := rejectAddedColumns(ctx, tx, from); err != nil {
 			return err
 		}
+	}
+	if _, exists := have["sweep"]; !exists { // the last step reads it
+		before = append(before, definition("sweep")+recreatable["sweep"])
 	}
 	script := slices.Concat(before, migrations()[from-1:])
 	script = append(script, `UPDATE store SET schema_version = `+itoa(SchemaVersion))
 	for _, guard := range guards() {
-		script = append(script, guard.drop()+guard.SQL)
+		// repair recreates a table that another program dropped, and its guards.
+		if _, exists := have[guard.Table]; exists || introduced[guard.Table] > from {
+			script = append(script, guard.drop()+guard.SQL)
+		}
 	}
 	for _, statements := range append(script, after...) {
 		if _, err := tx.ExecContext(ctx, statements); err != nil {
@@ -113,6 +119,7 @@ func migrate(ctx context.Context, tx *sqlx.Tx, from int64, disposable bool) erro
 var introduced = map[string]int64{
 	"clock_step": 2, "controller": 2, "live_lease": 2, "request_origin": 2,
 	"client_compaction": 3, "raft_lab": 3, "raft_overwritten": 3, "raft_progress": 3, "kv_ended": 3,
+	"volume_file": 4, "container_log": 4, "setting": 4,
 }
 
 // conflicts reports whether an object in a file of the given version is the user's, and has a name that kuberow
@@ -125,9 +132,13 @@ func conflicts(o schemaObject, version int64) bool {
 	return introduced[o.id()] > version
 }
 
-// rejectAddedColumns protects the user's columns in the tables that the step from version 1 replaces.
-func rejectAddedColumns(ctx context.Context, tx *sqlx.Tx) error {
-	for _, table := range []string{"request", "raft_state", "live", "sweep", "proposal", "store"} {
+// rejectAddedColumns protects the user's columns in the tables that the migration replaces.
+func rejectAddedColumns(ctx context.Context, tx *sqlx.Tx, from int64) error {
+	replaced := []string{"sweep"}
+	if from == 1 {
+		replaced = append(replaced, "request", "raft_state", "live", "proposal", "store")
+	}
+	for _, table := range replaced {
 		var columns []string
 		if err := tx.SelectContext(ctx, &columns, `SELECT name FROM pragma_table_xinfo(?)`, table); err != nil {
 			return err

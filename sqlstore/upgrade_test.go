@@ -19,7 +19,7 @@ import (
 
 // fixture unpacks the database that an earlier build wrote, and runs statements on it.
 // Version 2 is the version 1 file, upgraded by the store and views of commit 6289cfb. Version 3 and snapshot3 were
-// written by the f4636c9 binary, with one Deployment and a deleted ConfigMap.
+// written by the f4636c9 binary, with one Deployment and a deleted ConfigMap. Version 4 is version 3, upgraded.
 func fixture(t *testing.T, version int, statements ...string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "cluster.db")
@@ -138,15 +138,12 @@ func TestMigrationRejectsWhatItWouldDestroy(t *testing.T) {
 	}
 }
 
-func TestEarlierReleaseCanInstallABackup(t *testing.T) {
-	backup := filepath.Join(t.TempDir(), "backup.db")
-	must(t, open(t).Backup(t.Context(), backup))
-	script := `ATTACH '` + backup + `' AS snapshot;`
-	for _, table := range append([]string{"sweep", "raft_member"}, sqlstore.Replicated...) {
-		script += fmt.Sprintf(`DELETE FROM main.%[1]s; INSERT INTO main.%[1]s SELECT * FROM snapshot.%[1]s;`, table)
+func TestUpgradeRecreatesDroppedLocalTables(t *testing.T) {
+	path := fixture(t, 3, `DROP TABLE sweep; DROP TABLE raft_progress`)
+	storetest.OpenWith(t, sqlstore.Options{Path: path, Logger: warningsTo(&bytes.Buffer{})})
+	if got := queryText(t, path, `SELECT value FROM setting, sweep WHERE name = 'pod-simulation'`); got != "ready" {
+		t.Errorf("an upgraded cluster has the pod simulation mode %q", got)
 	}
-	_, err := foreign(t, fixture(t, 3)).Exec(script)
-	must(t, err)
 }
 
 func TestOpenAcceptsAReloadedDump(t *testing.T) {

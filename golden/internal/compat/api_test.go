@@ -17,8 +17,9 @@ import (
 
 func TestGoAPI(t *testing.T) {
 	for _, change := range incompatibleChanges(t, *releaseDir, currentDir) {
-		// This constant is the text of an error message. Programs refer to it by name.
-		if !strings.HasPrefix(change, "./sqlstore.Damaged: value changed ") {
+		// An error message and the current schema version. Programs refer to both by name.
+		if !strings.HasPrefix(change, "./sqlstore.Damaged: value changed ") &&
+			!strings.HasPrefix(change, "./sqlstore.SchemaVersion: value changed ") {
 			t.Error(change)
 		}
 	}

@@ -1,0 +1,178 @@
+// Package podstore keeps the persistent volumes and final logs of simulated pods in the tables volume_file and
+// container_log, so that they survive a restart, a fork and a change of leader.
+//
+// Writes go through Raft and wait for the commit. The leader's simulator is the only writer, and makes one write at
+// a time. The rows may contain secrets: the class port, exports and submissions must not read them.
+package podstore
+
+import (
+	"bytes"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/sqlstore"
+)
+
+// Size limits. A volume fits in one Raft entry, so it is saved atomically.
+const (
+	MaxVolumeBytes = 4 << 20
+	MaxTotalBytes  = 64 << 20  // of all volumes
+	FileOverhead   = 64        // a file counts as this, plus the lengths of its path and content
+	MaxLogBytes    = 256 << 10 // a longer log loses its first lines
+)
+
+// ErrFull reports that a volume was not saved because it would exceed a size limit.
+var ErrFull = errors.New("no space left for simulated volumes")
+
+type (
+	// File is a file, directory or symbolic link in a volume.
+	File = sqlstore.VolumeFile
+	// Log is the log of one attempt of a container.
+	Log = sqlstore.ContainerLog
+)
+
+// Store reads and writes the tables.
+type Store struct {
+	DB      *sqlx.DB
+	Propose func(context.Context, *sqlstore.PodData) error
+}
+
+const modeSetting = "pod-simulation"
+
+// Mode returns the stored value of --pod-simulation, which is empty for a new cluster.
+func (s *Store) Mode(ctx context.Context) (mode string, err error) {
+	err = s.DB.GetContext(ctx, &mode, `SELECT coalesce(max(value), '') FROM setting WHERE name = ?`, modeSetting)
+	return mode, err
+}
+
+// SetMode stores the value of --pod-simulation.
+func (s *Store) SetMode(ctx context.Context, mode string) error {
+	return s.Propose(ctx, &sqlstore.PodData{Settings: []sqlstore.Pair{{Name: modeSetting, Value: mode}}})
+}
+
+// Volumes returns the size of each stored volume, by handle.
+func (s *Store) Volumes(ctx context.Context) (map[string]int, error) {
+	var rows []struct {
+		Volume string
+		Size   int
+	}
+	err := s.DB.SelectContext(ctx, &rows, `SELECT volume, sum(octet_length(path) + octet_length(content) + ?) AS size
+		FROM volume_file GROUP BY volume`, FileOverhead)
+	sizes := map[string]int{}
+	for _, row := range rows {
+		sizes[row.Volume] = row.Size
+	}
+	return sizes, err
+}
+
+// Volume returns the files of a volume, each directory before its contents. An unknown volume has none.
+func (s *Store) Volume(ctx context.Context, handle string) (files []File, err error) {
+	err = s.DB.SelectContext(ctx, &files, `SELECT path, type, mode, uid, gid, modified, content
+		FROM volume_file WHERE volume = ? ORDER BY path <> '.', path`, handle)
+	return files, err
+}
+
+// SaveVolume replaces the contents of a volume, and writes only the files that differ. Saving no files removes it.
+func (s *Store) SaveVolume(ctx context.Context, handle string, files []File) error {
+	if err := s.checkSize(ctx, handle, files); err != nil {
+		return err
+	}
+	stored, err := s.Volume(ctx, handle)
+	if err != nil {
+		return err
+	}
+	old := map[string]File{}
+	for _, f := range stored {
+		old[f.Path] = f
+	}
+	change := &sqlstore.PodData{Volume: handle}
+	for _, f := range files {
+		if !equal(f, old[f.Path]) {
+			change.Files = append(change.Files, f)
+		}
+		delete(old, f.Path)
+	}
+	change.DeletePaths = slices.Sorted(maps.Keys(old))
+	if len(change.Files)+len(change.DeletePaths) == 0 {
+		return nil
+	}
+	return s.Propose(ctx, change)
+}
+
+func (s *Store) checkSize(ctx context.Context, handle string, files []File) error {
+	size := 0
+	for _, f := range files {
+		size += len(f.Path) + len(f.Content) + FileOverhead
+	}
+	if size > MaxVolumeBytes {
+		return fmt.Errorf("%w: volume %s exceeds %d MiB", ErrFull, handle, MaxVolumeBytes>>20)
+	}
+	others, err := s.Volumes(ctx)
+	if err != nil {
+		return err
+	}
+	delete(others, handle)
+	for _, other := range others {
+		size += other
+	}
+	if size > MaxTotalBytes {
+		return fmt.Errorf("%w: together they exceed %d MiB", ErrFull, MaxTotalBytes>>20)
+	}
+	return nil
+}
+
+func equal(a, b File) bool {
+	return a.Type == b.Type && a.Mode == b.Mode && a.UID == b.UID && a.GID == b.GID && a.Modified == b.Modified &&
+		bytes.Equal(a.Content, b.Content)
+}
+
+// Log returns the stored log of one attempt of a container.
+func (s *Store) Log(ctx context.Context, podUID, container string, attempt int) (log []byte, found bool, err error) {
+	err = s.DB.GetContext(ctx, &log, `SELECT log FROM container_log WHERE pod_uid = ? AND container = ? AND attempt = ?`,
+		podUID, container, attempt)
+	if errors.Is(err, sql.ErrNoRows) {
+		return nil, false, nil
+	}
+	return log, err == nil, err
+}
+
+// PodsWithLogs returns the UIDs of the pods that have stored logs.
+func (s *Store) PodsWithLogs(ctx context.Context) (uids []string, err error) {
+	err = s.DB.SelectContext(ctx, &uids, `SELECT DISTINCT pod_uid FROM container_log ORDER BY pod_uid`)
+	return uids, err
+}
+
+// SaveLogs stores logs, which must be in the order of their attempts. Each container keeps its last two.
+func (s *Store) SaveLogs(ctx context.Context, logs []Log) error {
+	for batch := range slices.Chunk(slices.Clone(logs), MaxVolumeBytes/MaxLogBytes) {
+		for i := range batch {
+			batch[i].Log = lastLines(batch[i].Log)
+		}
+		if err := s.Propose(ctx, &sqlstore.PodData{Logs: batch}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// DeleteLogs removes all logs of the given pods.
+func (s *Store) DeleteLogs(ctx context.Context, podUIDs []string) error {
+	if len(podUIDs) == 0 {
+		return nil
+	}
+	return s.Propose(ctx, &sqlstore.PodData{DeleteLogsOf: podUIDs})
+}
+
+// lastLines returns the complete lines at the end of log that fit in MaxLogBytes.
+func lastLines(log []byte) []byte {
+	if len(log) > MaxLogBytes {
+		_, log, _ = bytes.Cut(log[len(log)-MaxLogBytes-1:], []byte("\n"))
+	}
+	return log
+}

@@ -1,0 +1,48 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"kuberow/internal/podstore"
+	"kuberow/sqlstore"
+)
+
+// podStore returns the simulator's storage for the current leader term. Raft rejects its writes in later terms.
+func (m *member) podStore() *podstore.Store {
+	term, _ := m.node.Leads()
+	var upgraded atomic.Bool
+	return &podstore.Store{DB: m.store.Reader(), Propose: func(ctx context.Context, data *sqlstore.PodData) error {
+		if !upgraded.Load() {
+			if err := m.checkPeersStorePodData(ctx); err != nil {
+				return err
+			}
+			upgraded.Store(true)
+		}
+		_, err := m.node.Propose(ctx, &sqlstore.Command{Term: term, PodData: data})
+		return err
+	}}
+}
+
+// checkPeersStorePodData protects a rolling upgrade: an older member exits when it reads a PodData entry.
+// A member that is down does not block writes, and has to be upgraded before it returns.
+func (m *member) checkPeersStorePodData(ctx context.Context) error {
+	if m.mode != replicated {
+		return nil
+	}
+	members, err := m.store.Members(ctx)
+	for _, peer := range members {
+		if peer.ID == m.id {
+			continue
+		}
+		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+		excerpt, err := m.peers.Excerpt(ctx, peer.ID)
+		cancel()
+		if err == nil && excerpt.Schema < 4 {
+			return fmt.Errorf("member %s runs an older kuberow; volumes and logs are saved once it is upgraded", peer.Name)
+		}
+	}
+	return err
+}
