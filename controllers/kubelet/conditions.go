@@ -8,12 +8,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// The conditions of a pod. The kubelet owns five of them and PodScheduled of a
-// bound pod; all others (readiness gates, DisruptionTarget, resize) belong to
+// The conditions of a pod. The kubelet owns those below, PodScheduled only of a
+// bound pod; all others (readiness gates, DisruptionTarget) belong to
 // somebody else and are kept as they are.
 
 var ownConditions = []corev1.PodConditionType{
 	corev1.PodReadyToStartContainers, corev1.PodInitialized, corev1.PodReady, corev1.ContainersReady, corev1.PodScheduled,
+	corev1.PodResizePending, corev1.PodResizeInProgress,
 }
 
 // conditions sets all of them in upstream's order.
@@ -31,7 +32,7 @@ func conditions(in statusInput, s *corev1.PodStatus) {
 		containers,
 		{Type: corev1.PodScheduled, Status: corev1.ConditionTrue},
 	}
-	for _, c := range own {
+	for _, c := range append(resizeConditions(in), own...) {
 		c.ObservedGeneration = in.pod.Generation
 		c.LastTransitionTime = stamp(in.now)
 		if old := findCondition(in.pod.Status.Conditions, c.Type); old != nil {

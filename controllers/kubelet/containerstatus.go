@@ -35,6 +35,9 @@ func containerStatus(in statusInput, c specContainer, old *corev1.ContainerStatu
 	} else {
 		st = attemptStatus(c, tries, old)
 	}
+	if applied, ok := in.resize.outdated[st.ContainerID]; ok {
+		st.Resources = applied.DeepCopy()
+	}
 	if !endedWell(c, st) && wantsStart(c.Container, in.pod, newest(tries)) && !in.stopped {
 		if r, ok := in.reasons[c.Name]; ok {
 			if st.State.Terminated != nil {

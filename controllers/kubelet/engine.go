@@ -2,6 +2,8 @@ package kubelet
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -18,6 +20,7 @@ func (k *Kubelet) connect() (<-chan types.UID, error) {
 	if _, err := k.Runtime.Version(k.ctx); err != nil {
 		return nil, err
 	}
+	k.checkNetwork()
 	sub, cancel := context.WithCancel(k.ctx)
 	events, err := k.Runtime.Events(sub)
 	if err == nil {
@@ -97,6 +100,7 @@ func (k *Kubelet) follow() {
 		case err == nil:
 			if told {
 				k.Logger.Info("container runtime is reachable again", "runtime", k.Runtime.Name())
+				k.retryAll()
 			}
 			k.nodesChanged()
 			k.wakeAll()
@@ -121,6 +125,20 @@ func (k *Kubelet) follow() {
 		case <-retry.C():
 		}
 		retry.Stop()
+	}
+}
+
+// retryAll clears every back-off after an outage: the failures that they counted were not the pods' fault.
+func (k *Kubelet) retryAll() {
+	k.mu.Lock()
+	all := slices.Collect(maps.Values(k.pods))
+	k.mu.Unlock()
+	for _, w := range all {
+		w.mu.Lock()
+		clear(w.backoff)
+		w.stale, w.retryAt = true, time.Time{}
+		w.mu.Unlock()
+		k.poke(w)
 	}
 }
 

@@ -3,6 +3,7 @@ package kubelet
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/distribution/reference"
@@ -10,6 +11,33 @@ import (
 )
 
 // Having a container's image: the pull policy, pulling, and the back-off after a pull that failed.
+
+// ensureImages makes the container's image and those of its image volumes present.
+func (k *Kubelet) ensureImages(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer) reason {
+	for _, v := range pod.Spec.Volumes {
+		mounts := func(m corev1.VolumeMount) bool { return m.Name == v.Name }
+		if v.Image == nil || k.sim != nil || !slices.ContainsFunc(c.VolumeMounts, mounts) {
+			continue
+		}
+		source := &corev1.Container{Name: c.Name, Image: v.Image.Reference, ImagePullPolicy: v.Image.PullPolicy}
+		if why := k.ensureImage(ctx, w, pod, specContainer{source, c.kind}); why.Reason != "" {
+			return why
+		}
+	}
+	return k.ensureImage(ctx, w, pod, c)
+}
+
+// explainPullError adds a hint for an image that was built locally.
+func (k *Kubelet) explainPullError(ctx context.Context, pod *corev1.Pod, c specContainer, err error) error {
+	if k.sim != nil || c.ImagePullPolicy != corev1.PullAlways {
+		return err
+	}
+	if present, _ := k.Runtime.ImagePresent(ctx, pod, c.Image); !present {
+		return err
+	}
+	return fmt.Errorf("%w; the image is present locally, but imagePullPolicy is Always (the default for the tag "+
+		"latest): use another tag or set imagePullPolicy: IfNotPresent", err)
+}
 
 // ensureImage makes the image present as the pull policy says; an empty reason is success.
 func (k *Kubelet) ensureImage(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer) reason {
@@ -84,6 +112,7 @@ func (k *Kubelet) pull(ctx context.Context, w *worker, pod *corev1.Pod, c specCo
 		if ctx.Err() != nil {
 			return reason{reasonPull, err.Error()}
 		}
+		err = k.explainPullError(ctx, pod, c, err)
 		k.event(pod, path, corev1.EventTypeWarning, "Failed", fmt.Sprintf("Failed to pull image %q: %v", c.Image, err))
 		failed := k.Clock.Now()
 		w.mu.Lock()

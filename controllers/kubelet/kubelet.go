@@ -55,6 +55,8 @@ type Kubelet struct {
 	up    atomic.Bool // the engine answers and what it runs has been listed
 	asked atomic.Bool // that has been tried once
 
+	networkErr atomic.Pointer[error] // why pods have no network; nil when they do
+
 	mu     sync.Mutex
 	pods   map[types.UID]*worker
 	byName map[controllers.Key]*worker // the worker of the pod that has this name now
@@ -87,6 +89,9 @@ func (k *Kubelet) Start(ctx context.Context) error {
 	k.started = k.Clock.Now()
 	if k.sim == nil {
 		k.spawn(k.follow)
+		if _, ok := k.Runtime.(NetworkEnsurer); ok {
+			k.spawn(k.watchNetwork)
+		}
 		return nil
 	}
 	if err := k.restore(ctx); err != nil {

@@ -24,17 +24,29 @@ func (k *Kubelet) NodeInfo(ctx context.Context) corev1.NodeSystemInfo {
 	if err != nil {
 		version = "unknown"
 	}
+	info := k.hostInfo(ctx)
+	info.ContainerRuntimeVersion = k.Runtime.Name() + "://" + version
+	info.KubeletVersion, info.OperatingSystem = Version, "linux"
+	return info
+}
+
+// hostInfo describes the machine that runs the containers.
+func (k *Kubelet) hostInfo(ctx context.Context) corev1.NodeSystemInfo {
+	if host, ok := k.Runtime.(Host); ok {
+		info, err := host.DescribeHost(ctx)
+		if err != nil {
+			return corev1.NodeSystemInfo{Architecture: runtime.GOARCH} // nodes need it for a label
+		}
+		return info
+	}
 	id := readLine("/etc/machine-id")
 	return corev1.NodeSystemInfo{
-		MachineID:               id,
-		SystemUUID:              id,
-		BootID:                  readLine("/proc/sys/kernel/random/boot_id"),
-		KernelVersion:           readLine("/proc/sys/kernel/osrelease"),
-		OSImage:                 osImage(),
-		ContainerRuntimeVersion: k.Runtime.Name() + "://" + version,
-		KubeletVersion:          Version,
-		OperatingSystem:         "linux",
-		Architecture:            runtime.GOARCH,
+		MachineID:     id,
+		SystemUUID:    id,
+		BootID:        readLine("/proc/sys/kernel/random/boot_id"),
+		KernelVersion: readLine("/proc/sys/kernel/osrelease"),
+		OSImage:       osImage(),
+		Architecture:  runtime.GOARCH,
 	}
 }
 
@@ -63,6 +75,9 @@ func (k *Kubelet) NodeConditions(now metav1.Time) []corev1.NodeCondition {
 	ready := corev1.NodeCondition{Type: corev1.NodeReady, Status: corev1.ConditionTrue, Reason: "KubeletReady", Message: "kubelet is posting ready status"}
 	if !k.up.Load() {
 		ready.Status, ready.Reason, ready.Message = corev1.ConditionFalse, "KubeletNotReady", "container runtime is down"
+	} else if err := k.networkErr.Load(); err != nil {
+		ready.Status, ready.Reason = corev1.ConditionFalse, "KubeletNotReady"
+		ready.Message = "container runtime network not ready: " + (*err).Error()
 	}
 	out := []corev1.NodeCondition{
 		{Type: corev1.NodeMemoryPressure, Status: corev1.ConditionFalse, Reason: "KubeletHasSufficientMemory", Message: "kubelet has sufficient memory available"},

@@ -32,6 +32,7 @@ type planInput struct {
 	pod     *corev1.Pod
 	sandbox *Sandbox
 	probes  func(id string, kind probeKind) (verdict, *corev1.Probe)
+	resize  resizeState
 }
 
 // makePlan decides on one pass.
@@ -133,6 +134,10 @@ func planSidecar(in planInput, p *plan, c specContainer, last *Container) bool {
 		p.replace(kill{last.ID, c, fmt.Sprintf("Init container %s definition changed", c.Name), nil})
 		return false
 	}
+	if in.resize.needsRestart(last.ID, c.Container) {
+		p.replace(kill{last.ID, c, fmt.Sprintf("Container %s resize requires restart", c.Name), nil})
+		return false
+	}
 	if v, probe := in.probes(last.ID, startupProbe); v == failing {
 		p.replace(kill{last.ID, c, fmt.Sprintf("Init container %s failed startup probe", c.Name), probe.TerminationGracePeriodSeconds})
 		return false
@@ -188,6 +193,9 @@ func planMain(in planInput, p *plan) {
 func unwanted(in planInput, c specContainer, last *Container) (message string, restart bool, grace *int64) {
 	if last.SpecHash != "" && last.SpecHash != specHash(c.Container) {
 		return fmt.Sprintf("Container %s definition changed", c.Name), true, nil
+	}
+	if in.resize.needsRestart(last.ID, c.Container) {
+		return fmt.Sprintf("Container %s resize requires restart", c.Name), true, nil
 	}
 	restart = mayRestartRunning(c.Container, in.pod)
 	if v, probe := in.probes(last.ID, livenessProbe); v == failing {

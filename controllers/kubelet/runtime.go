@@ -107,15 +107,16 @@ type Container struct {
 
 // ContainerConfig is all that starting one attempt needs, with everything resolved: no config map is read any more.
 type ContainerConfig struct {
-	Pod       *corev1.Pod
-	Container *corev1.Container
-	Attempt   int
-	Command   []string // of the container with $(VAR) expanded; nil for the image's entrypoint
-	Args      []string // the same; nil for the image's command
-	Env       []EnvVar // sorted by name; overrides the image's
-	Mounts    []Mount
-	SpecHash  string
-	Target    string // ID of the container whose process namespace an ephemeral container joins, or ""
+	Pod        *corev1.Pod
+	Container  *corev1.Container
+	Attempt    int
+	Command    []string // of the container with $(VAR) expanded; nil for the image's entrypoint
+	Args       []string // the same; nil for the image's command
+	Env        []EnvVar // sorted by name; overrides the image's
+	Mounts     []Mount
+	SpecHash   string
+	Target     string // ID of the container whose process namespace an ephemeral container joins, or ""
+	NodeMemory int64  // the node's capacity in bytes, for the OOM score; 0 when not known
 	// TerminationMessagePath of the container is read when it exits (with FallbackToLogsOnError the end of its log).
 }
 
@@ -163,7 +164,7 @@ type Simulator interface {
 // EnvVar is one resolved variable.
 type EnvVar struct{ Name, Value string }
 
-// Mount is one resolved mount: exactly one of HostPath, EmptyDir, Files and Persistent is set.
+// Mount is one resolved mount: exactly one of HostPath, EmptyDir, Files, Persistent and Image is set.
 type Mount struct {
 	Volume      string // the volume's name in the pod
 	Path        string // in the container
@@ -174,13 +175,15 @@ type Mount struct {
 	Files       []File // configMap, secret, downwardAPI, projected: the content; changed content is written again through UpdateFiles
 	Propagation string
 	Persistent  string // the handle of a volume that the runtime keeps beyond its pods, made at its first use
+	Image       string // an image that is present and whose files are the volume
 }
 
 // File is one file of a volume.
 type File struct {
-	Path string // relative to the mount
-	Data []byte
-	Mode int32
+	Path  string // relative to the mount
+	Data  []byte
+	Mode  int32
+	Group int64 // the pod's fsGroup
 }
 
 // FilesUpdater is a Runtime that can rewrite the files of a running pod's volumes (config maps change, tokens rotate).

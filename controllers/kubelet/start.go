@@ -33,12 +33,12 @@ const (
 // that the runtime's state changed, failed that the container does not run.
 func (k *Kubelet) startContainer(ctx context.Context, w *worker, c specContainer) (started, failed bool) {
 	w.mu.Lock()
-	pod := w.pod
+	pod := w.resize.allocatedPod(w.pod)
 	w.mu.Unlock()
 	if k.inRestartBackoff(w, pod, c) || k.showsPullError(w, c) {
 		return false, true
 	}
-	if why := k.ensureImage(ctx, w, pod, c); why.Reason != "" {
+	if why := k.ensureImages(ctx, w, pod, c); why.Reason != "" {
 		if ctx.Err() == nil {
 			if why.Reason != reasonPullBackOff || w.reasonOf(c.Name) != reasonPullBackOff {
 				k.event(pod, c.fieldPath(), corev1.EventTypeWarning, "Failed", "Error: "+why.Reason)
@@ -105,6 +105,8 @@ func (w *worker) reasonOf(container string) string {
 	return w.reasons[container].Reason
 }
 
+func restartKey(c specContainer) string { return "restart/" + c.Name + "/" + c.Image }
+
 // inRestartBackoff says whether a container that ended has to wait, and counts
 // the attempt when it has not.
 func (k *Kubelet) inRestartBackoff(w *worker, pod *corev1.Pod, c specContainer) bool {
@@ -119,7 +121,7 @@ func (k *Kubelet) inRestartBackoff(w *worker, pod *corev1.Pod, c specContainer) 
 	if ended.IsZero() { // it was created, but did not start
 		ended = last.Created
 	}
-	b := w.backoffOf("restart/" + c.Name + "/" + c.Image)
+	b := w.backoffOf(restartKey(c))
 	if t := b.until(ended, now); !t.IsZero() {
 		if w.reasons[c.Name].Reason != reasonCrashLoop {
 			k.event(pod, c.fieldPath(), corev1.EventTypeWarning, "BackOff",
@@ -160,6 +162,11 @@ func (k *Kubelet) containerConfig(ctx context.Context, w *worker, pod *corev1.Po
 	} else if old != nil && (old.State.Terminated != nil || old.State.Running != nil) {
 		// The runtime has lost it (its engine was wiped): go on counting.
 		config.Attempt = int(old.RestartCount) + 1
+	}
+	if k.sim == nil {
+		if node := k.nodeOf(ctx, pod); node != nil {
+			config.NodeMemory = node.Status.Capacity.Memory().Value()
+		}
 	}
 	env, err := k.environment(ctx, pod, c.Container, podIPs(s, k.hostIPs(pod)))
 	if err != nil {

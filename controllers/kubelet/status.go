@@ -24,13 +24,18 @@ type statusInput struct {
 	stopped  bool
 	hostIPs  []string
 	now      time.Time
+
+	resize      resizeState
+	unallocated bool // pod has the allocated resources, and the stored spec asks for others
 }
 
 // statusInput takes a worker's report; mu is held, and has to be until the status is made.
 func (k *Kubelet) statusInput(w *worker, pod *corev1.Pod, now time.Time) statusInput {
+	allocated := w.resize.allocatedPod(pod)
 	return statusInput{
-		pod: pod, sandbox: w.sandbox, reasons: w.reasons, probes: w.verdict,
+		pod: allocated, sandbox: w.sandbox, reasons: w.reasons, probes: w.verdict,
 		evict: w.evict, rejected: w.rejected, stopped: w.stopped, hostIPs: k.hostIPs(pod), now: now,
+		resize: w.resize, unallocated: allocated != pod,
 	}
 }
 

@@ -63,20 +63,22 @@ func terminalPhase(p corev1.PodPhase) bool {
 
 // bringUp makes plans and carries them out.
 func (k *Kubelet) bringUp(ctx context.Context, w *worker) {
-	if k.pastDeadline(w) || !k.admit(ctx, w) {
+	if k.pastDeadline(w) || !k.admit(ctx, w) || k.exceedsSizeLimit(ctx, w) {
 		k.terminate(ctx, w)
 		return
 	}
+	k.allocate(ctx, w)
 	if err := k.mountVolumes(ctx, w); err != nil {
 		return
 	}
 	for range maxPasses {
+		k.applyResize(ctx, w)
 		due := k.probe(w)
 		w.mu.Lock()
 		if k.sim != nil {
 			w.again(due)
 		}
-		p := makePlan(planInput{pod: w.pod, sandbox: w.sandbox, probes: w.verdict})
+		p := makePlan(planInput{pod: w.resize.allocatedPod(w.pod), sandbox: w.sandbox, probes: w.verdict, resize: w.resize})
 		w.mu.Unlock()
 		if p.end {
 			k.end(ctx, w)
@@ -196,9 +198,11 @@ func (k *Kubelet) engineFailed(ctx context.Context, w *worker, what string, err 
 	now := k.Clock.Now()
 	w.mu.Lock()
 	b := w.backoffOf("sandbox")
-	b.quick(now)
-	w.stale = true
-	w.again(now.Add(b.delay))
+	if b.until(b.last, now).IsZero() { // a sync that an event caused during the delay does not lengthen it
+		b.quick(now)
+	}
+	w.stale, w.retryAt = true, b.last.Add(b.delay)
+	w.again(w.retryAt)
 	w.mu.Unlock()
 	k.Logger.Warn("kubelet: "+what, "pod", w.key.Namespace+"/"+w.key.Name, "err", err)
 }

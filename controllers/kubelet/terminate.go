@@ -117,6 +117,7 @@ func (k *Kubelet) killContainer(ctx context.Context, w *worker, c specContainer,
 	pod := w.pod
 	first := !w.killed[id] // a shortened grace period comes here again
 	w.killed[id] = true
+	evicted := w.evict != nil && w.evict.Reason == reasonEvicted
 	w.mu.Unlock()
 	if message == "" {
 		message = "Stopping container " + c.Name
@@ -127,6 +128,9 @@ func (k *Kubelet) killContainer(ctx context.Context, w *worker, c specContainer,
 	left := grace(pod)
 	if own != nil && pod.DeletionGracePeriodSeconds == nil {
 		left = time.Duration(*own) * time.Second
+	}
+	if evicted { // it must not go on filling the disk
+		left = 0
 	}
 	if k.sim == nil {
 		if first && c.Lifecycle != nil && c.Lifecycle.PreStop != nil && left > 0 {

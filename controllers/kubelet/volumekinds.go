@@ -3,8 +3,7 @@ package kubelet
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
+	"path"
 	"slices"
 	"strings"
 
@@ -38,7 +37,9 @@ func (k *Kubelet) resolveVolume(ctx context.Context, pod *corev1.Pod, v *corev1.
 	case k.sim != nil:
 		return Mount{EmptyDir: &corev1.EmptyDirVolumeSource{}}, nil
 	case v.HostPath != nil:
-		return hostPath(v.HostPath)
+		return k.hostPath(ctx, v.HostPath)
+	case v.Image != nil:
+		return Mount{Image: v.Image.Reference, ReadOnly: true}, nil
 	case v.PersistentVolumeClaim != nil:
 		return k.claim(ctx, pod, v.PersistentVolumeClaim.ClaimName, v.PersistentVolumeClaim.ReadOnly)
 	case v.Ephemeral != nil:
@@ -49,7 +50,18 @@ func (k *Kubelet) resolveVolume(ctx context.Context, pod *corev1.Pod, v *corev1.
 	if err != nil {
 		return Mount{}, err
 	}
-	return Mount{Files: files.list(), ReadOnly: true}, nil
+	return Mount{Files: withFSGroup(pod, files.list()), ReadOnly: true}, nil
+}
+
+// withFSGroup makes files readable by the pod's fsGroup.
+func withFSGroup(pod *corev1.Pod, files []File) []File {
+	if sc := pod.Spec.SecurityContext; sc != nil && sc.FSGroup != nil {
+		for i := range files {
+			files[i].Group = *sc.FSGroup
+			files[i].Mode |= 0o440
+		}
+	}
+	return files
 }
 
 // volumeType names the source that is set, for a message.
@@ -63,8 +75,6 @@ func volumeType(v *corev1.Volume) string {
 		return "iscsi"
 	case v.FC != nil:
 		return "fc"
-	case v.Image != nil:
-		return "image"
 	}
 	return "of another storage system"
 }
@@ -158,55 +168,9 @@ func (k *Kubelet) downwardFiles(pod *corev1.Pod, items []corev1.DownwardAPIVolum
 		if err != nil {
 			return err
 		}
-		into.add(filepath.Clean(item.Path), []byte(value), m)
+		into.add(path.Clean(item.Path), []byte(value), m)
 	}
 	return nil
-}
-
-// hostPath checks or makes the path as its type says.
-func hostPath(s *corev1.HostPathVolumeSource) (Mount, error) {
-	m := Mount{HostPath: s.Path}
-	if s.Type == nil || *s.Type == corev1.HostPathUnset {
-		return m, nil
-	}
-	info, err := os.Stat(s.Path)
-	var fits bool
-	switch *s.Type {
-	case corev1.HostPathDirectoryOrCreate:
-		if os.IsNotExist(err) {
-			return m, os.MkdirAll(s.Path, 0o755)
-		}
-		fits = err == nil && info.IsDir()
-	case corev1.HostPathFileOrCreate:
-		if os.IsNotExist(err) {
-			return m, os.WriteFile(s.Path, nil, 0o644)
-		}
-		fits = err == nil && info.Mode().IsRegular()
-	case corev1.HostPathDirectory:
-		fits = err == nil && info.IsDir()
-	case corev1.HostPathFile:
-		fits = err == nil && info.Mode().IsRegular()
-	case corev1.HostPathSocket:
-		fits = err == nil && info.Mode()&os.ModeSocket != 0
-	case corev1.HostPathCharDev:
-		fits = err == nil && info.Mode()&os.ModeCharDevice != 0
-	case corev1.HostPathBlockDev:
-		fits = err == nil && info.Mode()&os.ModeDevice != 0 && info.Mode()&os.ModeCharDevice == 0
-	}
-	if !fits {
-		return m, fmt.Errorf("hostPath type check failed: %s is not a %s", s.Path, hostPathKinds[*s.Type])
-	}
-	return m, nil
-}
-
-var hostPathKinds = map[corev1.HostPathType]string{
-	corev1.HostPathDirectoryOrCreate: "directory",
-	corev1.HostPathDirectory:         "directory",
-	corev1.HostPathFileOrCreate:      "file",
-	corev1.HostPathFile:              "file",
-	corev1.HostPathSocket:            "socket file",
-	corev1.HostPathCharDev:           "character device",
-	corev1.HostPathBlockDev:          "block device",
 }
 
 // claim follows a claim to its volume: a path of the host, or one that the runtime keeps.
@@ -229,7 +193,7 @@ func (k *Kubelet) claim(ctx context.Context, pod *corev1.Pod, name string, readO
 	var m Mount
 	switch {
 	case pv != nil && pv.Spec.HostPath != nil:
-		m, err = hostPath(pv.Spec.HostPath)
+		m, err = k.hostPath(ctx, pv.Spec.HostPath)
 	case pv != nil && pv.Spec.Local != nil:
 		m = Mount{HostPath: pv.Spec.Local.Path}
 	case pv != nil && pv.Spec.CSI != nil && pv.Spec.CSI.Driver == controllers.VolumeDriver:

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"path/filepath"
+	"path"
 	"reflect"
 	"slices"
 	"strings"
@@ -23,6 +23,8 @@ type volumeSet struct {
 	byName  map[string]Mount          // without Path, SubPath, ReadOnly: those are of each container
 	tokens  map[string]projectedToken // by volume/path
 	refresh time.Time                 // when the first token is to be renewed; zero for never
+
+	unwritten []string // volumes whose last update failed
 }
 
 // mountVolumes resolves the pod's volumes, or what changed in them.
@@ -62,6 +64,9 @@ func (k *Kubelet) mountVolumes(ctx context.Context, w *worker) error {
 	w.volumes = set
 	delete(w.backoff, "volumes")
 	w.again(set.refresh)
+	if len(set.unwritten) > 0 {
+		w.again(now.Add(retryStart))
+	}
 	return nil
 }
 
@@ -98,17 +103,23 @@ func isFiles(v *corev1.Volume) bool {
 // updateFiles has the runtime write again what changed.
 func (k *Kubelet) updateFiles(ctx context.Context, w *worker, old, set *volumeSet) {
 	up, ok := k.Runtime.(FilesUpdater)
-	if old == nil || !ok {
+	w.mu.Lock()
+	ready := w.sandbox != nil && w.sandbox.Ready
+	w.mu.Unlock()
+	if !ok || !ready { // a container that starts gets the current files
 		return
+	}
+	if old == nil { // an adopted pod: its files may be out of date
+		old = &volumeSet{}
 	}
 	for _, name := range slices.Sorted(maps.Keys(set.byName)) {
 		files := set.byName[name].Files
-		if files == nil || reflect.DeepEqual(files, old.byName[name].Files) {
+		if files == nil || !slices.Contains(old.unwritten, name) && reflect.DeepEqual(files, old.byName[name].Files) {
 			continue
 		}
 		if err := up.UpdateFiles(ctx, w.uid, name, files); err != nil && ctx.Err() == nil {
 			k.Logger.Warn("kubelet: update files of volume", "pod", w.key.Namespace+"/"+w.key.Name, "volume", name, "err", err)
-			set.byName[name] = old.byName[name] // tried again at the next look
+			set.unwritten = append(set.unwritten, name)
 		}
 	}
 }
@@ -160,10 +171,10 @@ func (k *Kubelet) mounts(pod *corev1.Pod, c *corev1.Container, set *volumeSet, e
 				return nil, fmt.Errorf("missing value for %q", missing)
 			}
 		}
-		if filepath.IsAbs(sub) {
+		if path.IsAbs(sub) {
 			return nil, fmt.Errorf("error SubPath `%s` must not be an absolute path", sub)
 		}
-		if slices.Contains(strings.Split(filepath.ToSlash(sub), "/"), "..") {
+		if slices.Contains(strings.Split(sub, "/"), "..") {
 			return nil, fmt.Errorf("unable to provision SubPath `%s`: must not contain '..'", sub)
 		}
 		m.Path, m.SubPath = vm.MountPath, sub

@@ -53,6 +53,10 @@ type worker struct {
 	stop     *stopping       // set once the pod has to end
 	stopped  bool            // nothing of the pod runs and nothing will be started
 	removed  bool            // the runtime has forgotten it
+
+	resize    resizeState
+	retryAt   time.Time // after a runtime error, stale alone causes no sync before this
+	measureAt time.Time // when emptyDirs are next compared with their limits
 }
 
 // reason is what a waiting container says.
@@ -105,7 +109,8 @@ func (w *worker) observe(pod *corev1.Pod) {
 func (w *worker) needsSync(now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.dirty || w.stale || w.pod.ResourceVersion != w.synced || !w.next.IsZero() && !w.next.After(now)
+	stale := w.stale && !now.Before(w.retryAt)
+	return w.dirty || stale || w.pod.ResourceVersion != w.synced || !w.next.IsZero() && !w.next.After(now)
 }
 
 // lost notes that the API has the pod no more.
@@ -124,6 +129,9 @@ func (k *Kubelet) kick(w *worker) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.dirty = true
+	if !k.up.Load() {
+		w.next = time.Time{} // no sync will clear it, and Step would spin on a time in the past
+	}
 	if w.busy || !k.up.Load() || k.ctx.Err() != nil { // connect wakes all when the engine is there
 		return
 	}
@@ -210,6 +218,7 @@ func (w *worker) dropOld() {
 		}
 	}
 	maps.DeleteFunc(w.probes, func(k probeKey, _ *probeState) bool { return !runs[k.id] })
+	maps.DeleteFunc(w.resize.outdated, func(id string, _ corev1.ResourceRequirements) bool { return !runs[id] })
 	maps.DeleteFunc(w.killed, func(id string, _ bool) bool { return !there[id] })
 }
 
