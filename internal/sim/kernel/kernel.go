@@ -41,6 +41,7 @@ type Kernel struct {
 	cpu           throttle
 	round         uint64 // counts calls of advance
 	roundSteps    int64
+	jump          *jump // nil unless SetJump announced one
 
 	calls     int // Process.Outside calls in progress
 	callsDone WaitQueue

@@ -58,6 +58,7 @@ func (t *throttle) charge(now time.Time, steps, perSecond int64) {
 func (p *Process) Step(n int) {
 	p.unwindIfKilled()
 	c, k, steps := p.Container, p.Kernel(), int64(n)
+	p.chargeJump(steps)
 	if c.round != k.round {
 		c.round, c.roundSteps = k.round, 0
 	}
