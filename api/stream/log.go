@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/gorilla/websocket"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,6 +40,9 @@ func (h *Handler) log(w http.ResponseWriter, r *http.Request, info *request.Requ
 	}
 	if err := h.onNode(r, pod); err != nil {
 		return err
+	}
+	if websocket.IsWebSocketUpgrade(r) {
+		return h.logSocket(w, r, pod, options)
 	}
 	if err := h.Nodes.Logs(r.Context(), pod, options, out); err != nil && !out.started {
 		return err

@@ -1,7 +1,9 @@
 package stream
 
 import (
+	"cmp"
 	"context"
+	"crypto/tls"
 	"fmt"
 	"net"
 	"net/http"
@@ -17,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/apimachinery/pkg/util/proxy"
 	"k8s.io/apiserver/pkg/endpoints/request"
 )
 
@@ -55,28 +58,34 @@ func (h *Handler) proxy(w http.ResponseWriter, r *http.Request, info *request.Re
 		return err
 	}
 	prefix := strings.Join([]string{"", "api", "v1", "namespaces", info.Namespace, info.Resource, info.Name, "proxy"}, "/")
-	target := &url.URL{Scheme: scheme, Host: net.JoinHostPort(pod.Name, strconv.Itoa(int(number)))}
-	(&httputil.ReverseProxy{
+	if r.URL.Path == prefix && (r.Method == http.MethodGet || r.Method == http.MethodHead) &&
+		r.Header.Get("Upgrade") == "" {
+		// Relative links resolve below the prefix only if the URL ends with a slash.
+		w.Header().Set("Location", (&url.URL{Path: prefix + "/", RawQuery: r.URL.RawQuery}).String())
+		w.WriteHeader(http.StatusMovedPermanently)
+		return nil
+	}
+	h.podProxy(pod, scheme, number, prefix).ServeHTTP(w, r)
+	return nil
+}
+
+// podProxy removes prefix from requests, and adds it to the links and redirects in responses.
+func (h *Handler) podProxy(pod *corev1.Pod, scheme string, port int32, prefix string) http.Handler {
+	return &httputil.ReverseProxy{
 		Rewrite: func(p *httputil.ProxyRequest) {
-			p.Out.URL.Scheme, p.Out.URL.Host = target.Scheme, target.Host
-			p.Out.URL.Path = strings.TrimPrefix(p.In.URL.Path, prefix)
-			if p.Out.URL.Path == "" {
-				p.Out.URL.Path = "/"
-			}
-			p.Out.URL.RawPath = ""
+			p.Out.URL.Scheme, p.Out.URL.Host = scheme, net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(int(port)))
+			p.Out.URL.Path, p.Out.URL.RawPath = cmp.Or(strings.TrimPrefix(p.In.URL.Path, prefix), "/"), ""
 			p.SetXForwarded()
 		},
-		Transport: &http.Transport{
+		Transport: &proxy.Transport{PathPrepend: prefix, RoundTripper: &http.Transport{
 			DisableKeepAlives: true,
+			TLSClientConfig:   &tls.Config{InsecureSkipVerify: true}, // as upstream: no CA is known for pods
 			DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-				return h.Nodes.Dial(ctx, pod, "tcp", number)
+				return h.Nodes.Dial(ctx, pod, "tcp", port)
 			},
-		},
-		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
-			h.Fail(w, r, apierrors.NewServiceUnavailable(fmt.Sprintf("error trying to reach service: %v", err)))
-		},
-	}).ServeHTTP(w, r)
-	return nil
+		}},
+		ErrorHandler: h.Fail,
+	}
 }
 
 // podPort is the pod and the port: the one named, else the first one declared.
