@@ -224,6 +224,10 @@ func (w *world) step(names ...string) int {
 func (w *world) apply(x controllers.Write) {
 	w.t.Helper()
 	w.writes = append(w.writes, fmt.Sprintf("%s %s %s", x.Verb, x.Subresource, x.Name))
+	if x.Verb == controllers.Create {
+		w.put(x.Resource, x.Object)
+		return
+	}
 	p := w.pod(x.Name)
 	if p == nil || x.UID != "" && p.UID != x.UID {
 		return

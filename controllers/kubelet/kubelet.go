@@ -3,6 +3,7 @@ package kubelet
 import (
 	"context"
 	"fmt"
+	"io"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -32,6 +33,8 @@ type Config struct {
 	// NodesChanged is told when the engine went away or came back (nil: nobody is): the nodes' conditions changed.
 	NodesChanged func()
 	Logger       *slog.Logger
+	// KeySeed makes the keys of pod certificates reproducible, for deterministic mode. nil: they are random.
+	KeySeed io.Reader
 }
 
 // TokenSource makes a service account token, as a kubelet asks the API server

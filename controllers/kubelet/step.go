@@ -41,6 +41,9 @@ func (k *Kubelet) Controller() controllers.Controller {
 			nodeResource:      returnedKeys,
 			configMapResource: k.refKeys("configmap"),
 			secretResource:    k.refKeys("secret"),
+
+			trustBundleResource:        k.trustBundleKeys,
+			certificateRequestResource: k.certificateRequestKeys,
 		},
 		Step:  k.Step,
 		Busy:  k.busy,

@@ -36,9 +36,9 @@ func (k *Kubelet) projectedFiles(ctx context.Context, pod *corev1.Pod, v *corev1
 				err = k.tokenFile(ctx, pod, v.Name, s.ServiceAccountToken, m, set, into)
 			}
 		case s.ClusterTrustBundle != nil:
-			if o := s.ClusterTrustBundle.Optional; o == nil || !*o {
-				err = fmt.Errorf("ClusterTrustBundle projection is not supported in static kubelet mode")
-			}
+			err = k.trustBundleFile(ctx, s.ClusterTrustBundle, m, into)
+		case s.PodCertificate != nil:
+			err = k.certificateFiles(ctx, pod, v.Name, s.PodCertificate, m, set, into)
 		default:
 			err = fmt.Errorf("unsupported source of a projected volume")
 		}

@@ -27,6 +27,8 @@ type worker struct {
 	born time.Time // when it was first seen
 	sim  Simulator // nil for a real runtime
 
+	certificates map[string]*podCertificate // by volume/path; only sync uses it
+
 	mu sync.Mutex // guards all below
 
 	// Inputs.
