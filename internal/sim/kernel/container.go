@@ -29,6 +29,8 @@ type ContainerConfig struct {
 	SharePIDs *Container
 	// Network is the pod's network, for the programs that use it.
 	Network any
+	// MemoryLimit is the limit for Reserve in bytes, or zero for none.
+	MemoryLimit int64
 
 	// OnSkip reports that a long clock jump skipped this much of the container's run.
 	OnSkip func(gap time.Duration)
@@ -48,6 +50,7 @@ type Container struct {
 	processes int
 	exit      *Exit // set once the container is ending
 	random    rand.PCG
+	reserved  int64
 
 	memory              vfs.Quota
 	cpu                 throttle
@@ -244,8 +247,20 @@ type Usage struct {
 // Usage returns the container's counters.
 func (c *Container) Usage() Usage {
 	cpu := c.work + time.Duration(c.steps)*(time.Second/time.Duration(c.kernel.config.Limits.Steps))
-	return Usage{Steps: c.steps, CPU: cpu, Skipped: c.skipped, Memory: c.memory.Used(), Processes: c.processes}
+	memory := c.memory.Used() + c.reserved
+	return Usage{Steps: c.steps, CPU: cpu, Skipped: c.skipped, Memory: memory, Processes: c.processes}
 }
 
 // AddCPU adds modelled work, such as serving a request, to the container's usage. It delays nothing.
 func (c *Container) AddCPU(d time.Duration) { c.work += d }
+
+// Reserve adds n modelled bytes to the container's usage until the process exits. Nothing is allocated.
+// If they exceed MemoryLimit, the container is killed and Reserve does not return.
+func (p *Process) Reserve(n int64) {
+	c := p.Container
+	if c.MemoryLimit > 0 && n >= c.MemoryLimit-c.reserved {
+		p.Abort(ReasonMemory, "out of memory: the container's limit is %d MiB", c.MemoryLimit>>20)
+	}
+	c.reserved += n
+	p.OnExit(func() { c.reserved -= n })
+}
