@@ -70,6 +70,8 @@ type Runtime struct {
 
 	opening sync.Mutex // held while a persistent volume is made
 
+	readings readings // for Usage
+
 	messages sync.Map // ID of an ended container -> its termination message: read once, as it cannot change any more
 }
 
