@@ -28,6 +28,8 @@ type Options struct {
 
 	CheckTypes CheckTypes // of policies; nil: they get no status
 
+	Autoscaler autoscaler.Config // zero: there are no metrics
+
 	Others OtherServers // nil: there are none
 
 	// NamespaceDelay is how long the objects in a deleted namespace are left alone, so that a client can finish
@@ -69,7 +71,7 @@ func All(o Options) []Controller {
 		statefulset.New(),
 		daemonset.New(),
 		disruption.New(),
-		autoscaler.New(),
+		autoscaler.New(o.Autoscaler),
 		volume.VolumeBinder(),
 		volume.VolumeProvisioner(o.RemoveVolume),
 		volume.EphemeralVolume(),

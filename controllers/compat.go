@@ -287,7 +287,7 @@ type OtherServers = namespace.OtherServers
 func ResourceQuota() Controller { return namespace.ResourceQuota() }
 
 // Autoscaler calls [autoscaler.New].
-func Autoscaler() Controller { return autoscaler.New() }
+func Autoscaler() Controller { return autoscaler.New(autoscaler.Config{}) }
 
 // Disruption calls [disruption.New].
 func Disruption() Controller { return disruption.New() }

@@ -92,7 +92,10 @@ func (m *member) ask(ctx context.Context, u user.Info, method, path string) (res
 	if m.server.wrong != nil {
 		return nil, path, m.server.wrong
 	}
-	location, err := m.locate(path)
+	location, err := m.locate("")
+	if err == nil {
+		location, err = location.Parse(path) // which may have a query
+	}
 	if err != nil {
 		return nil, path, err
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"slices"
 
 	apidiscoveryv2 "k8s.io/api/apidiscovery/v2"
@@ -74,7 +75,7 @@ func (m *member) empty(ctx context.Context, namespace string, r *apidiscoveryv2.
 		return len(list.Items), m.do(ctx, http.MethodDelete, path, nil)
 	}
 	for _, o := range list.Items {
-		if err := m.do(ctx, http.MethodDelete, path+"/"+o.Name, nil); err != nil {
+		if err := m.do(ctx, http.MethodDelete, path+"/"+url.PathEscape(o.Name), nil); err != nil {
 			return len(list.Items), err
 		}
 	}

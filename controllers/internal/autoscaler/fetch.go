@@ -1,0 +1,121 @@
+package autoscaler
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/metrics/metricsclient"
+)
+
+// A step holds a read transaction and serves every autoscaler, so it must not wait for Docker or a metrics adapter.
+// It starts a fetch and returns; the fetch wakes the key, and the next step uses the results.
+
+const (
+	fetchTimeout = 10 * time.Second // per metric, in real time
+	maxFetchAge  = 5 * time.Minute  // results get this old if the controller is stopped in between
+)
+
+// fetch is one round of queries, one for each metric of an autoscaler.
+type fetch struct {
+	generation int64
+	started    time.Time
+	results    []result // belongs to run until done is set
+	done       atomic.Bool
+}
+
+type result struct {
+	query   metricsclient.Query
+	samples []metricsclient.Sample
+	err     error
+}
+
+// results returns one result per metric, or false if they have not arrived yet.
+func (a *autoscale) results() ([]result, bool) {
+	f := a.awaited
+	if f == nil || f.generation != a.h.Generation || a.Now().Sub(f.started) > maxFetchAge {
+		f = &fetch{generation: a.h.Generation, started: a.Now(), results: make([]result, len(a.h.Spec.Metrics))}
+		for i, m := range a.h.Spec.Metrics {
+			f.results[i].query, f.results[i].err = a.query(m)
+		}
+		if a.Wake != nil {
+			go func(ctx context.Context) {
+				f.run(ctx, a.Metrics)
+				a.Wake(name, a.Key)
+			}(a.Context())
+			a.state.fetch = f
+			return nil, false
+		}
+		f.run(a.Context(), a.Metrics)
+	}
+	if !f.done.Load() {
+		a.state.fetch = f
+		return nil, false
+	}
+	return f.results, true
+}
+
+func (f *fetch) run(ctx context.Context, client metricsclient.Client) {
+	for i := range f.results {
+		if r := &f.results[i]; r.err == nil {
+			ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
+			r.samples, r.err = client.Fetch(ctx, r.query)
+			cancel()
+		}
+	}
+	f.done.Store(true)
+}
+
+// fetching returns the keys that wait for results. A clock jump waits for them too.
+func (c *controller) fetching() (keys []reconcile.Key) {
+	for key, s := range c.states {
+		if s.fetch != nil {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// query returns the query for a metric's samples.
+func (a *autoscale) query(m autoscalingv2.MetricSpec) (q metricsclient.Query, err error) {
+	var id autoscalingv2.MetricIdentifier
+	switch {
+	case m.Resource != nil:
+		q.API, q.PodSelector, id.Name = metricsclient.Resource, a.target.selector, string(m.Resource.Name)
+	case m.ContainerResource != nil:
+		q.API, q.PodSelector, id.Name = metricsclient.Resource, a.target.selector, string(m.ContainerResource.Name)
+		q.Container = m.ContainerResource.Container
+	case m.Pods != nil:
+		q.API, q.PodSelector, q.Object, id = metricsclient.Custom, a.target.selector, "pods/*", m.Pods.Metric
+	case m.Object != nil:
+		q.API, id = metricsclient.Custom, m.Object.Metric
+		q.Object, err = a.objectPath(m.Object.DescribedObject)
+	case m.External != nil:
+		q.API, id = metricsclient.External, m.External.Metric
+	default:
+		err = fmt.Errorf("unknown metric source type %q", m.Type)
+	}
+	selector, invalid := metav1.LabelSelectorAsSelector(id.Selector)
+	if err := errors.Join(err, invalid); err != nil {
+		return q, err
+	}
+	q.Namespace, q.Metric, q.MetricSelector = a.h.Namespace, id.Name, selector.String()
+	return q, nil
+}
+
+func (a *autoscale) objectPath(ref autoscalingv2.CrossVersionObjectReference) (string, error) {
+	res, err := resourceOf(a.View, ref)
+	if err != nil {
+		return "", err
+	}
+	if res.GroupResource() == reconcile.Namespaces { // always the autoscaler's own, whatever ref names
+		return "metrics", nil
+	}
+	return res.GroupResource().String() + "/" + ref.Name, nil
+}
