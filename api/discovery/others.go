@@ -52,6 +52,9 @@ func join(own []*group, versions []Version) []*group {
 		g.elsewhere[v.Version] = v.Elsewhere
 		g.addVersion(v.Version)
 	}
+	if !slices.ContainsFunc(versions, func(v Version) bool { return v.GroupPriority != 0 }) {
+		return own // versions without an APIService come last and change no order
+	}
 	slices.SortStableFunc(own, func(a, b *group) int {
 		return cmp.Or(cmp.Compare(groupRank[b.name], groupRank[a.name]), cmp.Compare(a.name, b.name))
 	})

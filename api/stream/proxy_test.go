@@ -46,7 +46,9 @@ func (p onePod) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		},
 		"n": &corev1.Node{Status: corev1.NodeStatus{Addresses: make([]corev1.NodeAddress, 1)}},
 	}}}
-	h.Fail = func(w http.ResponseWriter, _ *http.Request, err error) { http.Error(w, err.Error(), http.StatusBadGateway) }
+	h.Fail = func(w http.ResponseWriter, _ *http.Request, err error) {
+		http.Error(w, err.Error(), http.StatusBadGateway)
+	}
 	parts := strings.Split(r.URL.Path, "/")
 	info := &request.RequestInfo{Namespace: parts[4], Resource: parts[5], Name: parts[6], Subresource: parts[7]}
 	h.ServeHTTP(w, r.WithContext(request.WithRequestInfo(r.Context(), info)))

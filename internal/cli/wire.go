@@ -17,6 +17,7 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/metrics"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/screen"
 	"kuberow/walkthrough/wire"
@@ -149,7 +150,7 @@ file. * matches any text, and --update keeps the lines.
 
 // replayFile replays one recording, on a cluster of its own unless the user chose a server.
 func replayFile(ctx context.Context, p wire.Replay, kubeconfig, address, path string) (same bool, err error) {
-	stop, err := replayServer(ctx, kubeconfig, address, &p)
+	stop, err := replayServer(ctx, kubeconfig, address, path, &p)
 	if err != nil {
 		return false, err
 	}
@@ -158,7 +159,7 @@ func replayFile(ctx context.Context, p wire.Replay, kubeconfig, address, path st
 }
 
 // replayServer finds the server that is meant, or starts a cluster, which stop ends.
-func replayServer(ctx context.Context, kubeconfig, address string, p *wire.Replay) (stop func(), err error) {
+func replayServer(ctx context.Context, kubeconfig, address, path string, p *wire.Replay) (stop func(), err error) {
 	if kubeconfig != "" || address != "" {
 		p.Config, _, err = anyKubeconfig(kubeconfig)
 		if err != nil || address == "" {
@@ -173,6 +174,9 @@ func replayServer(ctx context.Context, kubeconfig, address string, p *wire.Repla
 	}
 	c := server.DefaultConfig()
 	c.Ephemeral, c.SecurePort, c.ContainerRuntime, c.Logger = true, 0, "simulated", slog.New(slog.DiscardHandler)
+	if !p.Update && wire.HasFirstFormat(path) { // recorded on a cluster without metrics
+		c.Controllers = append(c.Controllers, "-"+metrics.Name)
+	}
 	running, err := server.Start(ctx, c)
 	if err != nil {
 		return nil, err

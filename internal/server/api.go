@@ -17,13 +17,13 @@ import (
 	"kuberow/api/aggregation"
 	"kuberow/api/auth"
 	"kuberow/api/auth/bootstrap"
-	"kuberow/api/discovery"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/builtin"
 	"kuberow/api/openapi"
 	"kuberow/api/rest"
 	"kuberow/api/stream"
 	"kuberow/api/wire"
+	"kuberow/internal/metrics"
 )
 
 // apiServer is the request pipeline.
@@ -35,6 +35,7 @@ type apiServer struct {
 	registry   *kinds.Registry
 	settings   *kinds.Cluster
 	aggregator *aggregation.Aggregator
+	metrics    *metrics.Server
 	audit      *api.Audit // nil if auditing is off
 }
 
@@ -56,6 +57,7 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 	if a.aggregator, err = aggregation.Follow(ctx, aggregated); err != nil {
 		return err
 	}
+	a.metrics = a.newMetrics()
 	leader := &forwarder{a.member}
 	a.server, err = api.New(api.Config{
 		RequestTimeout: a.config.RequestTimeout, PriorityAndFairness: a.config.PriorityAndFairness,
@@ -63,13 +65,14 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 		Audit: a.audit, Served: a.config.Served, Overhear: a.config.Overhear, Logger: a.log,
 		Store: a.store, Views: a.views, Proposer: a.proposer, Registry: a.registry, Cluster: a.settings,
 		Impersonate: auth.NewImpersonator().Impersonate, Clock: a.clock.Now, Random: a.random, UID: a.uid,
-		Discovery: discovery.Handler(a.registry, a.settings, a.aggregator), Elsewhere: a.aggregator.Handler,
+		Discovery: a.discovery(leader), Elsewhere: a.unstoredAPIs(leader),
 		Connect: leader.atLeader(streams), Fresh: leader.freshFor(), Aside: leader.aside,
 		Types: openapi.TypeConverter, Prefixes: a.routes(leader),
 	})
 	if err != nil {
 		return err
 	}
+	a.metrics.Reader = a.server.Reader()
 	a.onStop(a.drain)
 	return a.addAccessControl(streams)
 }

@@ -20,6 +20,7 @@ import (
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/scheduler"
 	"kuberow/docker"
+	"kuberow/internal/metrics"
 )
 
 // Config is what the flags of serve set. The zero value is not usable: begin
@@ -182,6 +183,7 @@ func (c *Config) validateControllers(onDocker bool) error {
 	if onDocker {
 		all = append(all, docker.NewServiceProxy(nil).Controller())
 	}
+	all = append(all, metrics.Controller())
 	if _, err := controllers.Select(all, c.Controllers); err != nil {
 		return wrongFlag("%v", err)
 	}

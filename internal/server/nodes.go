@@ -20,6 +20,8 @@ import (
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/scheduler"
 	"kuberow/docker"
+	"kuberow/internal/metrics"
+	"kuberow/internal/metrics/metricsclient"
 )
 
 // startNodes starts the one kubelet that serves the whole fleet. On Docker the
@@ -36,6 +38,7 @@ func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 	client := c.api.server.Client()
 	k := kubelet.New(kubelet.Config{
 		Runtime: c.runtime, Clock: c.clock, Reader: c.api.server.Reader(), Cluster: c.api.settings, Logger: c.log,
+		KeySeed: c.fixed.keys,
 		Wake: func(k controllers.Key) {
 			if runner := c.runner.Load(); runner != nil {
 				runner.Wake(kubelet.Name, k)
@@ -127,6 +130,7 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 		Sign: c.keys.pki.SignRequest, SignToken: c.keys.accounts.IssueForSecret, RemoveVolume: remove,
 		Others: c.api.aggregator, CheckTypes: dynamic.TypeCheck(c.api.registry, openapi.Schema),
 	}
+	options.Autoscaler.Metrics = metricsclient.Client{Builtin: c.api.metrics, Aggregated: c.api.aggregator}
 	options.Fleet = controllers.Fleet{
 		Names: controllers.FleetNames(c.config.Nodes), Addresses: c.addresses, Capacity: capacity, Zones: c.config.Zones,
 		Info: c.kubelet.Load().NodeInfo(ctx), Conditions: c.kubelet.Load().NodeConditions, Starting: c.kubelet.Load().Starting,
@@ -134,12 +138,14 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 	if c.mode == deterministic {
 		options.Fleet.Info = *c.fixed.machine
 	} else {
+		options.Autoscaler.Wake = c.wakeController
 		options.NamespaceDelay = 5 * time.Second // as in kube-controller-manager; see openTurn for deterministic mode
 	}
 	all := append(controllers.All(options), scheduler.New(), c.kubelet.Load().Controller())
 	if c.pods.onDocker {
 		all = append(all, c.proxy.Controller())
 	}
+	all = append(all, metrics.Controller())
 	chosen, err := controllers.Select(all, c.config.Controllers)
 	if err != nil {
 		return err

@@ -118,7 +118,8 @@ func (t *teller) discovered(o object) (lines []string) {
 				for _, short := range items(resource, "shortNames") {
 					names = append(names, fmt.Sprint(short))
 				}
-				if i == 0 && t.names(names) {
+				// On a command line, pods and nodes mean the core kinds, not their metrics.
+				if i == 0 && t.names(names) && text(group, "metadata", "name") != "metrics.k8s.io" {
 					lines = append(lines, fmt.Sprintf("%s (%s): %s, %s, kind %s", names[0], strings.Join(names[1:], ", "),
 						text(version, "version"), text(resource, "scope"), text(resource, "responseKind", "kind")))
 				}

@@ -3,6 +3,7 @@ package wire
 import (
 	"fmt"
 	"net/http"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -30,6 +31,15 @@ func parseFormat(text string) (int, error) {
 		return 0, fmt.Errorf("recording format %d needs a newer kuberow; this one reads up to %d", format, strictFormat)
 	}
 	return format, nil
+}
+
+// HasFirstFormat reports whether path is a readable recording in format 1.
+func HasFirstFormat(path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+		return false
+	}
+	d, err := readDocument(path)
+	return err == nil && d.file.format < strictFormat
 }
 
 // style returns how exchanges are written in the file.

@@ -1,0 +1,83 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"kuberow/api/discovery"
+	"kuberow/controllers"
+	"kuberow/controllers/kubelet"
+	"kuberow/internal/datadir"
+	"kuberow/internal/metrics"
+)
+
+// newMetrics returns the resource metrics API. The caller sets its Reader once the API server exists.
+func (a *apiServer) newMetrics() *metrics.Server {
+	// Select rejects names that are not in its list.
+	items := slices.DeleteFunc(slices.Clone(a.config.Controllers), func(item string) bool {
+		return item != "*" && strings.TrimPrefix(item, "-") != metrics.Name
+	})
+	selected, _ := controllers.Select([]controllers.Controller{metrics.Controller()}, items)
+	return &metrics.Server{
+		Enabled:  len(selected) > 0 && a.mode != historical,
+		Registry: a.registry, Aggregated: a.aggregator,
+		Nodes: controllers.FleetNames(a.config.Nodes), Usage: a.usage, Now: a.clock.Now,
+	}
+}
+
+func (a *apiServer) usage(ctx context.Context, pods []types.UID) ([]kubelet.ContainerUsage, error) {
+	switches, err := datadir.SwitchesIn(ctx, a.store.Reader())
+	if err != nil {
+		return nil, err
+	}
+	if running, listed := switches[metrics.Name]; listed && !running {
+		return nil, fmt.Errorf("%s is stopped; see kuberow controllers", metrics.Name)
+	}
+	k := a.kubelet.Load()
+	if k == nil {
+		return nil, errors.New("the nodes are starting; try again in a moment")
+	}
+	reporter, ok := k.Runtime.(kubelet.UsageReporter)
+	if !ok {
+		return nil, fmt.Errorf("the %s runtime does not report it", k.Runtime.Name())
+	}
+	return reporter.Usage(ctx, pods)
+}
+
+// unstoredAPIs routes the APIs whose objects are not in the store. They need the leader, whose kubelet runs the pods.
+func (a *apiServer) unstoredAPIs(leader *forwarder) func(path string) http.Handler {
+	return func(path string) http.Handler {
+		if aggregated := a.aggregator.Handler(path); aggregated != nil {
+			return leader.atLeader(aggregated)
+		}
+		if a.metrics.Serves(path) {
+			return leader.whoeverKnows(a.metrics)
+		}
+		return nil
+	}
+}
+
+// discovery lists all APIs. Only the leader checks aggregated servers, so only it knows their resources.
+func (a *apiServer) discovery(leader *forwarder) http.Handler {
+	local := discovery.Handler(a.registry, a.settings, a.metrics)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if len(a.aggregator.Silent()) > 0 {
+			leader.whoeverKnows(local).ServeHTTP(w, r)
+			return
+		}
+		local.ServeHTTP(w, r)
+	})
+}
+
+// wakeController is Runner.Wake for a runner that may not exist yet.
+func (m *member) wakeController(name string, key controllers.Key) {
+	if runner := m.runner.Load(); runner != nil {
+		runner.Wake(name, key)
+	}
+}
