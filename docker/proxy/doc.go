@@ -1,16 +1,5 @@
-// Package proxy is what runs inside the proxy container: it answers for every
-// ClusterIP and for cluster DNS.
+// Package proxy is a standalone userspace Service proxy and DNS server, which reads one JSON Table per line.
 //
-// Shape. The container's kernel takes the whole service range as local
-// ("ip route add local RANGE dev lo", route_linux.go), so it answers ARP for
-// each ClusterIP on the pods' network, and a listener can bind to any of them
-// (forward.go). Connections are copied to an endpoint in user space. DNS
-// (dns.go) answers from the same Table. Tables come as lines of JSON on
-// standard input, each one whole: there is nothing to merge and nothing to lose.
-//
-// Real Kubernetes has kube-proxy rewrite packets with iptables or nftables on
-// every node, and CoreDNS in pods. Here a Service's client address is the
-// proxy's, since the connection ends here.
-//
-// What can be lost: connections in flight, when the container is replaced.
+// Clusters do not use it: their agent (docker/internal/agent) also enforces NetworkPolicies and preserves client
+// addresses. It remains for the hidden proxy command and for programs that import it.
 package proxy

@@ -7,6 +7,13 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
+	"net/netip"
+	"time"
+
+	"kuberow/docker/internal/agent/forward"
+	"kuberow/docker/internal/agent/nameserver"
+	"kuberow/internal/netmodel"
 )
 
 // Options of the container's command line.
@@ -24,16 +31,21 @@ const maxTable = 64 << 20
 // Run takes the service range and obeys the tables that come on in, until it
 // ends or ctx does.
 func Run(ctx context.Context, o Options, in io.Reader) error {
-	if err := routeLocal(o.ServiceCIDR); err != nil {
+	services, err := netip.ParsePrefix(o.ServiceCIDR)
+	if err != nil {
 		return fmt.Errorf("route the service range %s: %w", o.ServiceCIDR, err)
 	}
-	f := newForwarder(o.Log)
-	defer f.close()
-	d, err := newDNS(o)
+	if err := forward.Claim(services); err != nil {
+		return err
+	}
+	var proxy forward.Proxy
+	defer proxy.Close()
+	addresses := netmodel.Addresses{Domain: o.Domain, Services: services}
+	dns, err := nameserver.Listen(net.JoinHostPort(o.DNS, "53"), Table{}.model(addresses), nameserver.Upstream(o.Upstream))
 	if err != nil {
 		return err
 	}
-	defer d.close()
+	defer dns.Close()
 	lines := bufio.NewScanner(in)
 	lines.Buffer(make([]byte, 0, 1<<16), maxTable)
 	for lines.Scan() {
@@ -42,12 +54,19 @@ func Run(ctx context.Context, o Options, in io.Reader) error {
 			o.Log.Error("read the service table", "error", err)
 			continue
 		}
-		f.set(t)
-		d.set(t)
+		model := t.model(addresses)
+		if err := proxy.Set(proxy.Routes(model, services, dial)); err != nil {
+			o.Log.Error("listen", "error", err)
+		}
+		dns.SetModel(model)
 	}
 	if err := lines.Err(); err != nil {
 		return fmt.Errorf("read tables: %w", err)
 	}
 	<-ctx.Done() // the input ended, the last table holds
 	return nil
+}
+
+func dial(network string, _ netip.Addr, backend netip.AddrPort) (net.Conn, error) {
+	return net.DialTimeout(network, backend.String(), 3*time.Second)
 }

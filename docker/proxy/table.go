@@ -48,8 +48,11 @@ func Build(services []*corev1.Service, slices []*discoveryv1.EndpointSlice) Tabl
 	}
 	var t Table
 	for _, svc := range services {
-		entry := Service{Namespace: svc.Namespace, Name: svc.Name, ExternalName: svc.Spec.ExternalName,
+		entry := Service{Namespace: svc.Namespace, Name: svc.Name,
 			Affinity: svc.Spec.SessionAffinity == corev1.ServiceAffinityClientIP}
+		if svc.Spec.Type == corev1.ServiceTypeExternalName || svc.Spec.Type == "" {
+			entry.ExternalName = svc.Spec.ExternalName
+		}
 		if svc.Spec.ClusterIP != corev1.ClusterIPNone {
 			entry.ClusterIP = svc.Spec.ClusterIP
 		}

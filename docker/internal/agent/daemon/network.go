@@ -1,0 +1,147 @@
+//go:build linux
+
+package daemon
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net"
+	"net/netip"
+	"sync"
+
+	"kuberow/docker/internal/agent"
+	"kuberow/docker/internal/agent/firewall"
+	"kuberow/docker/internal/agent/forward"
+	"kuberow/docker/internal/agent/nameserver"
+	"kuberow/internal/netmodel"
+)
+
+// network is the agent's state. Connections and DNS queries never wait for its lock.
+type network struct {
+	mu        sync.Mutex
+	cluster   firewall.Cluster // Model is nil until a server sends one
+	subnet    netip.Prefix
+	server    *agent.Session      // nil while none is attached
+	sandboxes map[string]*sandbox // by pod UID
+	fallback  error               // why sandboxes get no rules
+	node      *namespace          // the engine's; nil if the agent cannot enter containers
+
+	dns                   *nameserver.Server
+	clusterIPs, nodePorts forward.Proxy
+	listenError           string // the last one logged
+}
+
+func newNetwork() *network { return &network{sandboxes: map[string]*sandbox{}} }
+
+func (n *network) set(state agent.Network, server *agent.Session) (agent.Response, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.dns == nil {
+		if err := n.start(state); err != nil {
+			return agent.Response{}, err
+		}
+	}
+	n.cluster.Model, n.cluster.Gateway, n.cluster.API = state.Model, state.Gateway, state.API
+	if !server.Closed() {
+		n.server = server
+	}
+	if n.node == nil {
+		n.fallback = n.checkSupport(state.Node)
+	}
+	failed := n.syncSandboxes() // before DNS, so that a Service works as soon as its name resolves
+	n.syncListeners()
+	n.dns.SetModel(state.Model)
+	if err := errors.Join(n.fallback, failed); err != nil {
+		return agent.Response{PolicyError: err.Error(), Retry: failed != nil}, nil
+	}
+	return agent.Response{}, nil
+}
+
+func (n *network) start(state agent.Network) error {
+	own, err := addressNear(state.Gateway)
+	if err != nil {
+		return err
+	}
+	n.cluster.Agent, n.subnet = own.Addr(), own.Masked()
+	if err := forward.Claim(state.Model.Addresses.Services); err != nil {
+		return err
+	}
+	address := netip.AddrPortFrom(state.Model.Addresses.DNS, 53).String()
+	n.dns, err = nameserver.Listen(address, state.Model, nameserver.Upstream("/etc/resolv.conf"))
+	return err
+}
+
+// checkSupport tries once what every sandbox needs, so that users are warned before any pod depends on a policy.
+func (n *network) checkSupport(node *agent.Process) error {
+	if node == nil {
+		return errors.New("the engine does not share its namespaces with containers")
+	}
+	ns, err := openNamespace(*node)
+	if err != nil {
+		return err
+	}
+	if err := ns.enter(n.forgetPredecessor); err != nil {
+		return errors.Join(err, ns.Close())
+	}
+	n.node = ns
+	return inNewNamespace(firewall.Check)
+}
+
+// detach closes the listeners that need a server, so that clients are refused and the next server can bind the port.
+func (n *network) detach(session *agent.Session) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.server == session {
+		n.server = nil
+		n.syncListeners()
+	}
+}
+
+func (n *network) syncListeners() {
+	c := n.cluster
+	routes := n.clusterIPs.Routes(c.Model, c.Model.Addresses.Services, backendDialer(c))
+	for _, port := range []uint16{80, 443} {
+		ingress := netip.AddrPortFrom(c.Model.Addresses.Ingress, port)
+		n.routeToServer(routes, ingress, ingress)
+	}
+	n.routeToServer(routes, c.Redirect(netmodel.TCP, c.API), c.API)
+	err := n.clusterIPs.Set(routes)
+
+	if n.node != nil { // only on the gateway: the host's other addresses may be public
+		routes = n.nodePorts.Routes(c.Model, netip.PrefixFrom(c.Gateway, 32), backendDialer(c))
+		n.routeToServer(routes, netip.AddrPortFrom(c.Gateway, c.API.Port()), c.API)
+		err = errors.Join(err, n.node.enter(func() error { return n.nodePorts.Set(routes) }))
+	}
+	if err != nil && err.Error() != n.listenError {
+		n.listenError = err.Error()
+		slog.Warn("cannot listen", "error", err)
+	}
+}
+
+func (n *network) routeToServer(routes map[forward.Socket]forward.Route, listen, to netip.AddrPort) {
+	server := n.server
+	if server == nil || !to.IsValid() {
+		return
+	}
+	deliver := func(client netip.AddrPort) (net.Conn, error) {
+		ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
+		defer cancel()
+		return server.Deliver(ctx, agent.Inbound{From: client, To: to})
+	}
+	routes[forward.Socket{Protocol: netmodel.TCP, Addr: listen}] = forward.Route{Dial: deliver}
+}
+
+// backendDialer lends the agent's address, which policies exempt, only to the node.
+func backendDialer(c firewall.Cluster) forward.Dialer {
+	return func(network string, client netip.Addr, backend netip.AddrPort) (net.Conn, error) {
+		d := agent.Dial{Network: network, Address: backend.String()}
+		if network == "tcp" {
+			d.Address = c.Redirect(netmodel.TCP, backend).String()
+		}
+		if pod := c.Model.Peer(backend.Addr()).Pod; client != c.Gateway && pod != nil {
+			d.Source = c.Model.Addresses.External
+		}
+		return dial(d)
+	}
+}

@@ -1,0 +1,122 @@
+// Package firewall implements Services and NetworkPolicies with nftables in each pod's network namespace.
+//
+// The client's own kernel tables replace a Service address with an endpoint. Packets then travel straight from pod
+// to pod and keep their source address, which the destination's policies need. The table "inet kuberow" has:
+//
+//	services  nat, output hook          looks up the destination in the map "frontends"
+//	TCP/IP/N  one chain per frontend    picks an endpoint
+//	egress    filter, postrouting hook  sees the translated destination
+//	ingress   filter, input hook
+//
+// The rules belong to the namespace, so they keep working without the agent and disappear with the pod.
+package firewall
+
+import (
+	"errors"
+	"net/netip"
+	"time"
+
+	"kuberow/internal/netmodel"
+)
+
+// Cluster is what the rules of all pods are computed from.
+type Cluster struct {
+	Model   *netmodel.Model
+	Gateway netip.Addr
+	Agent   netip.Addr     // the source of probes
+	API     netip.AddrPort // redirected to the same port of Agent
+}
+
+// Redirect returns the address at which an endpoint is really served.
+func (c Cluster) Redirect(protocol netmodel.Protocol, endpoint netip.AddrPort) netip.AddrPort {
+	if protocol == netmodel.TCP && endpoint == c.API {
+		return netip.AddrPortFrom(c.Agent, endpoint.Port())
+	}
+	return endpoint
+}
+
+// Rules is the desired content of one pod's table.
+type Rules struct {
+	services        map[socket]service
+	ingress, egress filter
+}
+
+type socket struct {
+	protocol netmodel.Protocol
+	addr     netip.AddrPort
+}
+
+type service struct {
+	backends []netip.AddrPort // packets are dropped if there are none
+	affinity time.Duration
+}
+
+type filter struct {
+	netmodel.Filter
+	overrides map[socket]bool // verdicts by destination, which take precedence
+}
+
+// Rules computes the rules of a pod.
+func (c Cluster) Rules(pod netmodel.Peer) Rules {
+	r := Rules{
+		services: c.services(pod),
+		ingress:  filter{Filter: c.Model.IngressFilter(pod.Pod)},
+		egress:   filter{Filter: c.Model.EgressFilter(pod.Pod), overrides: c.overrides(pod)},
+	}
+	for _, node := range []netip.Addr{c.Agent, c.Gateway} {
+		r.ingress.Allow = append(r.ingress.Allow, netmodel.Allow{Peers: []netmodel.AddrRange{{First: node, Last: node}}})
+	}
+	return r
+}
+
+func (c Cluster) services(pod netmodel.Peer) map[socket]service {
+	services := map[socket]service{}
+	var node string
+	if pod.Pod != nil {
+		node = pod.Pod.Node
+	}
+	for _, f := range c.Model.Frontends {
+		s := service{affinity: f.Affinity}
+		backends, err := c.Model.Backends(&f, node)
+		for _, b := range backends {
+			s.backends = append(s.backends, c.Redirect(f.Protocol, b.Addr))
+		}
+		if errors.Is(err, netmodel.ErrNoEndpoints) {
+			// Nothing can listen on port 0, so the pod's own network stack refuses the connection. With a reject
+			// rule, UDP clients would get EPERM instead.
+			s = service{backends: []netip.AddrPort{netip.AddrPortFrom(pod.Addr, 0)}}
+		}
+		services[socket{f.Protocol, f.Addr}] = s
+	}
+	if c.API.Addr().Is4() {
+		services[socket{netmodel.TCP, c.API}] = service{backends: []netip.AddrPort{c.Redirect(netmodel.TCP, c.API)}}
+	}
+	return services
+}
+
+// overrides covers the destinations that the agent serves. Policies must see the API server's advertised address,
+// and the built-in servers have no namespace in which to enforce their ingress policies.
+func (c Cluster) overrides(pod netmodel.Peer) map[socket]bool {
+	verdicts := map[socket]bool{}
+	decide := func(protocol netmodel.Protocol, to netip.AddrPort) {
+		flow := netmodel.Flow{From: pod, To: c.Model.Peer(to.Addr()), Protocol: protocol, Port: to.Port()}
+		verdicts[socket{protocol, c.Redirect(protocol, to)}] = c.Model.Allows(flow)
+	}
+	if c.API.Addr().Is4() {
+		decide(netmodel.TCP, c.API)
+	}
+	for _, server := range c.Model.Pods {
+		if server.Builtin && len(server.Ingress) > 0 {
+			for _, port := range server.Ports {
+				decide(port.Protocol, netip.AddrPortFrom(server.Addr, port.Port))
+			}
+		}
+	}
+	return verdicts
+}
+
+// WithPoliciesOf returns r with the policies of other.
+func (r Rules) WithPoliciesOf(other Rules) Rules {
+	other.services = r.services
+	return other
+}
