@@ -2,154 +2,147 @@ package docker
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"strconv"
+	"strings"
+	"syscall"
 	"time"
 
-	"github.com/docker/docker/api/types"
-	"github.com/docker/docker/api/types/container"
-	"github.com/docker/docker/pkg/stdcopy"
-	apitypes "k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/types"
+
+	"kuberow/docker/internal/agent"
+	"kuberow/internal/netmodel"
 )
 
-// dialTimeout bounds the direct attempt: the bridge answers at once or not at all.
+// dialTimeout bounds a connection that does not go through the agent.
 const dialTimeout = 2 * time.Second
 
-// Dial connects to a port of a pod. The pod's address is tried first (on Linux
-// the host has a route to it). What listens on the pod's own loopback only, or a
-// pod behind a virtual machine, is reached through a short-lived container of
-// this binary that joins the pod's network and copies its standard streams.
-func (r *Runtime) Dial(ctx context.Context, uid apitypes.UID, network string, port int32) (io.ReadWriteCloser, error) {
-	pod, there, err := r.Sandbox(ctx, uid)
+// Dial connects to a port at a pod's address, as its node would. NetworkPolicies do not apply.
+func (r *Runtime) Dial(ctx context.Context, uid types.UID, network string, port int32) (io.ReadWriteCloser, error) {
+	sandbox, err := r.runningSandbox(ctx, uid)
 	if err != nil {
 		return nil, err
 	}
-	if !there || !pod.Ready {
-		return nil, fmt.Errorf("dial port %d: the sandbox of pod %s is not running", port, uid)
+	return r.DialFromNode(ctx, network, r.podAddress(sandbox, port))
+}
+
+func (r *Runtime) podAddress(sandbox agent.Sandbox, port int32) string {
+	addr := sandbox.Addr
+	if !addr.IsValid() {
+		addr = r.networkModel().Addresses.Node
 	}
-	number := strconv.Itoa(int(port))
-	host := "127.0.0.1" // a pod on the host's network
-	if len(pod.IPs) > 0 {
-		host = pod.IPs[0]
+	return net.JoinHostPort(addr.String(), strconv.Itoa(int(port)))
+}
+
+// DialFromNode connects to any address as the engine's host would.
+func (r *Runtime) DialFromNode(ctx context.Context, network, address string) (net.Conn, error) {
+	d := agent.Dial{Network: network, Address: address}
+	if to, _ := netip.ParseAddrPort(address); !r.InCluster(to.Addr()) || to.Addr().String() == r.Gateway {
+		if c, err := r.connectAgent(ctx); err == nil {
+			d.Inside = c.node
+		}
 	}
-	conn, direct := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, network, net.JoinHostPort(host, number))
-	if direct == nil {
+	conn, err := r.dialAgent(ctx, d)
+	if errors.Is(err, agent.ErrNoAccess) { // the agent's own namespace reaches everything but the node's loopback
+		d.Inside = nil
+		return r.dialAgent(ctx, d)
+	}
+	return conn, err
+}
+
+// InCluster reports whether an address is on the pod network, to which this machine may have no route.
+func (r *Runtime) InCluster(addr netip.Addr) bool {
+	return within(r.Subnet, addr) || within(r.ServiceCIDR, addr)
+}
+
+func within(cidr string, addr netip.Addr) bool {
+	prefix, err := netip.ParsePrefix(cidr)
+	return err == nil && prefix.Contains(addr)
+}
+
+// DialFrom connects to an endpoint from an address in the Service range, subject to the endpoint's policies.
+func (r *Runtime) DialFrom(
+	ctx context.Context, source netip.Addr, protocol netmodel.Protocol, to netip.AddrPort,
+) (net.Conn, error) {
+	d := agent.Dial{Network: strings.ToLower(string(protocol)), Address: to.String()}
+	if r.InCluster(to.Addr()) && to.Addr().String() != r.Gateway { // others may have no route back to the source
+		d.Source = source
+	}
+	return r.dialAgent(ctx, d)
+}
+
+func (r *Runtime) dialAgent(ctx context.Context, d agent.Dial) (net.Conn, error) {
+	session, err := r.agentSession(ctx)
+	if errors.Is(err, errNoAgent) { // some engines give this machine a route to containers
+		conn, direct := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, d.Network, d.Address)
+		if direct != nil {
+			return nil, fmt.Errorf("%w; %w", direct, err)
+		}
 		return conn, nil
 	}
-	if network != "tcp" {
-		return nil, fmt.Errorf("dial port %d: %w", port, direct)
-	}
-	return r.dialInside(ctx, uid, number)
-}
-
-// dialInside runs "kuberow dial 127.0.0.1:PORT" in the pod's network.
-func (r *Runtime) dialInside(ctx context.Context, uid apitypes.UID, port string) (io.ReadWriteCloser, error) {
-	image, err := r.ensureSelf(ctx)
 	if err != nil {
 		return nil, err
 	}
-	made, err := r.engine.ContainerCreate(ctx, &container.Config{
-		Image: image, Cmd: []string{"dial", net.JoinHostPort("127.0.0.1", port)}, OpenStdin: true, StdinOnce: true,
-		AttachStdin: true, AttachStdout: true, AttachStderr: true, Labels: map[string]string{LabelCluster: r.Cluster, labelRole: "dial"},
-	}, &container.HostConfig{NetworkMode: container.NetworkMode("container:" + r.sandboxName(uid)), AutoRemove: true}, nil, nil, "")
+	return session.Dial(ctx, d)
+}
+
+// DialLoopback connects to a TCP port from inside a pod, for port forwarding.
+func (r *Runtime) DialLoopback(ctx context.Context, uid types.UID, port int32) (net.Conn, error) {
+	sandbox, err := r.runningSandbox(ctx, uid)
 	if err != nil {
-		return nil, fmt.Errorf("create the port-forward container: %w", err)
+		return nil, err
 	}
-	stream, err := r.engine.ContainerAttach(ctx, made.ID, container.AttachOptions{Stream: true, Stdin: true, Stdout: true, Stderr: true})
+	conn, err := r.dialInside(ctx, sandbox.Process, net.JoinHostPort("localhost", strconv.Itoa(int(port))))
+	if errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, errNoAgent) {
+		return r.DialFromNode(ctx, "tcp", r.podAddress(sandbox, port))
+	}
+	return conn, err
+}
+
+func (r *Runtime) dialInside(ctx context.Context, sandbox agent.Process, address string) (net.Conn, error) {
+	session, err := r.agentSession(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("attach to the port-forward container: %w", err)
+		return nil, err
 	}
-	if err := r.engine.ContainerStart(ctx, made.ID, container.StartOptions{}); err != nil {
-		stream.Close()
-		return nil, fmt.Errorf("start the port-forward container: %w", err)
+	conn, err := session.Dial(ctx, agent.Dial{Network: "tcp", Address: address, Inside: &sandbox})
+	if !errors.Is(err, agent.ErrNoAccess) {
+		return conn, err
 	}
-	return newInside(ctx, stream)
-}
-
-// inside is the connection through the container: its stdin and stdout.
-type inside struct {
-	stream types.HijackedResponse
-	out    *io.PipeReader
-}
-
-// connectedMark is what "kuberow dial" says on stderr once it is connected.
-const connectedMark = "connected\n"
-
-// insideTimeout bounds how long the container may take to start and to connect.
-const insideTimeout = 30 * time.Second
-
-// newInside waits for the word that the port answered.
-func newInside(ctx context.Context, stream types.HijackedResponse) (*inside, error) {
-	ctx, cancel := context.WithTimeout(ctx, insideTimeout)
-	defer cancel()
-	out, fill := io.Pipe()
-	said := &firstLine{line: make(chan string, 1)}
-	go func() {
-		_, err := stdcopy.StdCopy(fill, said, stream.Reader)
-		said.end()
-		fill.CloseWithError(err) // nil is io.EOF
-	}()
-	var err error
-	select {
-	case line := <-said.line:
-		if line == connectedMark {
-			return &inside{stream: stream, out: out}, nil
-		}
-		err = fmt.Errorf("dial inside the pod: %s", line)
-	case <-ctx.Done():
-		err = fmt.Errorf("dial inside the pod: %w", ctx.Err())
+	helper, err := r.startHelper(ctx, confined("container:"+sandbox.Container))
+	if err != nil {
+		return nil, err
 	}
-	stream.Close()
-	out.Close()
-	return nil, err
-}
-
-func (c *inside) Read(p []byte) (int, error)  { return c.out.Read(p) }
-func (c *inside) Write(p []byte) (int, error) { return c.stream.Conn.Write(p) }
-func (c *inside) CloseWrite() error           { return c.stream.CloseWrite() }
-
-// Close ends the container too: its stdin is gone.
-func (c *inside) Close() error {
-	c.stream.Close()
-	return c.out.Close()
-}
-
-// firstLine gives the first line that is written, and drops the rest.
-type firstLine struct {
-	line chan string
-	got  []byte
-	done bool
-}
-
-func (f *firstLine) Write(p []byte) (int, error) {
-	if !f.done {
-		f.got = append(f.got, p...)
-		if f.got[len(f.got)-1] == '\n' {
-			f.done = true
-			f.line <- string(f.got)
-		}
+	if conn, err = helper.Dial(ctx, agent.Dial{Network: "tcp", Address: address}); err != nil {
+		return nil, errors.Join(err, helper.Close())
 	}
-	return len(p), nil
+	return helperConn{conn.(halfCloser), helper}, nil
 }
 
-func (f *firstLine) end() {
-	if !f.done {
-		f.done = true
-		f.line <- string(f.got)
-	}
+type halfCloser interface {
+	net.Conn
+	CloseWrite() error
 }
 
-// DialStdio is the other end of dialInside, run in the pod's network: it says
-// "connected" on errOut, then copies both ways.
+// helperConn is the only connection of a helper container.
+type helperConn struct {
+	halfCloser
+	helper *agent.Session
+}
+
+func (c helperConn) Close() error { return c.helper.Close() }
+
+// DialStdio connects to a TCP address, prints "connected" on errOut, and then copies in both directions.
 func DialStdio(ctx context.Context, address string, in io.Reader, out, errOut io.Writer) error {
 	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return fmt.Errorf("dial %s: %w", address, err)
 	}
 	defer conn.Close()
-	if _, err := io.WriteString(errOut, connectedMark); err != nil {
+	if _, err := io.WriteString(errOut, "connected\n"); err != nil {
 		return fmt.Errorf("confirm the connection: %w", err)
 	}
 	go func() {

@@ -5,13 +5,10 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"encoding/base64"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	"github.com/docker/docker/api/types/image"
@@ -26,7 +23,6 @@ import (
 // Images made from this very binary; nothing is pulled for the cluster itself.
 const (
 	pauseImage = "kuberow.dev/pause:1"
-	selfImage  = "kuberow.dev/kuberow"
 )
 
 // ImagePresent asks the engine without pulling.
@@ -125,41 +121,6 @@ func (r *Runtime) ensurePause(ctx context.Context) (string, error) {
 	}
 	r.pauseID = pauseImage
 	return r.pauseID, nil
-}
-
-// ensureSelf imports the running binary as an image, one for each content:
-// the tag carries the cluster binary's hash, so a new build makes a new image.
-func (r *Runtime) ensureSelf(ctx context.Context) (string, error) {
-	path := r.Program
-	if path == "" {
-		own, err := os.Executable()
-		if err != nil {
-			return "", fmt.Errorf("find the kuberow executable: %w", err)
-		}
-		path = own
-	}
-	file, err := os.Open(path)
-	if err != nil {
-		return "", fmt.Errorf("open the kuberow executable: %w", err)
-	}
-	defer file.Close()
-	sum := sha256.New()
-	size, err := io.Copy(sum, file)
-	if err != nil {
-		return "", fmt.Errorf("read the kuberow executable: %w", err)
-	}
-	name := selfImage + ":" + hex.EncodeToString(sum.Sum(nil))[:12]
-	if there, err := r.present(ctx, name); err != nil || there {
-		return name, err
-	}
-	if _, err := file.Seek(0, io.SeekStart); err != nil {
-		return "", fmt.Errorf("read the kuberow executable: %w", err)
-	}
-	libraries, err := sharedLibraries(ctx, file)
-	if err != nil {
-		return "", fmt.Errorf("find the shared libraries of %s: %w; rebuild it for Linux with CGO_ENABLED=0", path, err)
-	}
-	return name, r.importProgram(ctx, name, "kuberow", file, size, libraries...)
 }
 
 // importProgram makes an image from nothing: one executable and its libraries. The layer

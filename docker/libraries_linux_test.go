@@ -25,11 +25,10 @@ func TestImageOfDynamicProgram(t *testing.T) {
 			t.Errorf("tar: %v: %s", err, out)
 		}
 	})
-	r.Program = "/bin/sh"
-	if _, err := r.ensureSelf(t.Context()); err != nil {
+	if _, err := r.importExecutable(t.Context(), "/bin/sh"); err != nil {
 		t.Fatal(err)
 	}
-	program, err := os.Open(root + "/kuberow")
+	program, err := os.Open(root + "/" + agentProgram)
 	if err != nil {
 		t.Fatal(err)
 	}

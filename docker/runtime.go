@@ -63,6 +63,7 @@ type Clock interface {
 type Runtime struct {
 	Config
 	engine *client.Client
+	link   agentLink
 
 	mu        sync.Mutex
 	pauseID   string // image of the sandboxes, once imported
@@ -98,7 +99,10 @@ func Connect(ctx context.Context, c Config) (*Runtime, error) {
 }
 
 // Close forgets the connection; containers go on.
-func (r *Runtime) Close() error { return r.engine.Close() }
+func (r *Runtime) Close() error {
+	r.link.close()
+	return r.engine.Close()
+}
 
 // Name is what container IDs start with.
 func (r *Runtime) Name() string { return "docker" }

@@ -2,6 +2,7 @@ package docker
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 
@@ -57,6 +58,9 @@ func (r *Runtime) RunSandbox(ctx context.Context, pod *corev1.Pod) (kubelet.Sand
 	}
 	if err := r.engine.ContainerStart(ctx, made.ID, container.StartOptions{}); err != nil {
 		return kubelet.Sandbox{}, fmt.Errorf("start the sandbox of pod %s/%s: %w", pod.Namespace, pod.Name, err)
+	}
+	if err := r.setUpNetwork(ctx, pod, made.ID); err != nil {
+		return kubelet.Sandbox{}, errors.Join(err, r.remove(context.WithoutCancel(ctx), made.ID))
 	}
 	found, _, err := r.Sandbox(ctx, pod.UID)
 	return found, err

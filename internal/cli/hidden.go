@@ -10,7 +10,7 @@ import (
 	"kuberow/docker/proxy"
 )
 
-// proxyCommand is what the proxy container runs.
+// proxyCommand runs the standalone Service proxy. Clusters use the agent instead.
 func proxyCommand() *cobra.Command {
 	o := proxy.Options{Upstream: "/etc/resolv.conf"}
 	c := &cobra.Command{
@@ -26,7 +26,7 @@ func proxyCommand() *cobra.Command {
 	return c
 }
 
-// dialCommand joins standard input and output with a port; docker/dial.go runs it inside a pod's network.
+// dialCommand joins standard input and output with a TCP port.
 func dialCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "dial ADDRESS", Hidden: true, Args: cobra.ExactArgs(1),

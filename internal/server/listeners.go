@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"net/netip"
 	"strconv"
 	"time"
 
@@ -22,7 +23,6 @@ type listeners struct {
 
 	secure, insecure net.Listener
 	https            *http.Server
-	toPods           bool // https also listens on the pod network's gateway
 	etcd             etcdListeners
 }
 
@@ -103,28 +103,14 @@ func listen(ctx context.Context, address string, port int, flag string) (net.Lis
 	return listener, nil
 }
 
-// openToPods also listens at the gateway of the pods' network, once it is
-// there: pods cannot reach the loopback of the host.
+// openToPods serves the connections that pods make to the kubernetes Service, until ctx is done.
 func (l *listeners) openToPods(ctx context.Context, engine *docker.Runtime) {
-	const retry = 2 * time.Second
-	for said := false; !l.toPods; {
-		err := engine.EnsureNetwork(ctx)
-		if err == nil {
-			var listener net.Listener
-			if listener, err = listen(ctx, l.config.ClusterGateway, l.port, "--secure-port"); err == nil {
-				go l.serve(l.https, tls.NewListener(listener, l.https.TLSConfig))
-				l.toPods = true
-				return
-			}
-		}
-		if !said {
-			said = true
-			l.log.Warn("pods cannot reach the API server yet", "error", err)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(retry):
-		}
+	addr, err := netip.ParseAddr(l.config.AdvertiseAddress)
+	if err != nil {
+		l.log.Warn("pods cannot reach the API server: --advertise-address is not an IP address", "error", err)
+		return
 	}
+	listener := engine.ListenAPI(netip.AddrPortFrom(addr, uint16(l.port)))
+	context.AfterFunc(ctx, func() { closeAll(listener) })
+	go func() { _ = l.https.Serve(tls.NewListener(listener, l.https.TLSConfig)) }() // returns only when closed
 }

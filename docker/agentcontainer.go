@@ -1,0 +1,219 @@
+package docker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strings"
+
+	cerrdefs "github.com/containerd/errdefs"
+	"github.com/docker/docker/api/types"
+	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/api/types/network"
+	"github.com/docker/docker/api/types/versions"
+	"github.com/docker/docker/pkg/stdcopy"
+
+	"kuberow/docker/internal/agent"
+)
+
+// roleHelper marks a container that exists for one operation.
+const roleHelper = "helper"
+
+// Suffixes that NetworkName gets in container names.
+const (
+	agentSuffix = "-agent"
+	nodeSuffix  = "-node"  // holds the engine's network namespace, where the agent listens on node ports
+	proxySuffix = "-proxy" // the agent's predecessor in earlier releases
+)
+
+// agentMAC is fixed, so that ARP entries for ClusterIPs stay valid when the agent is replaced.
+const agentMAC = "02:6b:72:6f:77:01"
+
+// The agent drops all capabilities except these.
+var (
+	// Route the Service range, listen on it, and program nftables.
+	networkCapabilities = []string{"NET_ADMIN", "NET_BIND_SERVICE"}
+	// Write to volumes that other users own, and set owners and modes.
+	fileCapabilities = []string{"DAC_OVERRIDE", "CHOWN", "FOWNER", "FSETID"}
+	// Open a sandbox's /proc entries, and join its network namespace.
+	enterCapabilities = []string{"SYS_PTRACE", "SYS_ADMIN"}
+)
+
+func (r *Runtime) roleLabels(role string) map[string]string {
+	return map[string]string{LabelCluster: r.Cluster, labelRole: role}
+}
+
+func confined(mode string, capabilities ...string) *container.HostConfig {
+	return &container.HostConfig{
+		NetworkMode: container.NetworkMode(mode), CapDrop: []string{"ALL"}, CapAdd: capabilities,
+		ReadonlyRootfs: true, SecurityOpt: []string{"no-new-privileges"},
+	}
+}
+
+// ensureAgent adopts the running agent, or replaces one that has exited or belongs to another build.
+func (r *Runtime) ensureAgent(ctx context.Context) (agent.Process, error) {
+	image, err := r.ensureAgentImage(ctx)
+	if err != nil {
+		return agent.Process{}, err
+	}
+	if err := r.EnsureNetwork(ctx); err != nil {
+		return agent.Process{}, err
+	}
+	if err := r.removeOwn(ctx, proxySuffix); err != nil {
+		return agent.Process{}, err
+	}
+	config := &container.Config{Image: image, Cmd: []string{agent.CommandServe}}
+	endpoint := &network.EndpointSettings{}
+	if versions.LessThan(r.engine.ClientVersion(), "1.44") {
+		config.MacAddress = agentMAC //nolint:staticcheck // older engines have only this field
+	} else {
+		endpoint.MacAddress = agentMAC
+	}
+	join := &network.NetworkingConfig{EndpointsConfig: map[string]*network.EndpointSettings{r.NetworkName(): endpoint}}
+	host := confined(r.NetworkName(), slices.Concat(networkCapabilities, fileCapabilities, enterCapabilities)...)
+	host.PidMode = "host"
+	// Rate limits would turn some refused UDP datagrams into timeouts. The agent proxies, and never routes.
+	host.Sysctls = map[string]string{"net.ipv4.icmp_ratelimit": "0", "net.ipv4.ip_forward": "0"}
+	process, err := r.ensureRunning(ctx, agentSuffix, config, host, join)
+	if forbidden(err) {
+		r.Logger.Warn("the engine restricts the agent; falling back to a userspace proxy", "error", err)
+		return r.ensureRunning(ctx, agentSuffix, config, confined(r.NetworkName(), networkCapabilities...), join)
+	}
+	return process, err
+}
+
+// forbidden distinguishes an engine that rejects a container's settings from one that has a temporary problem.
+func forbidden(err error) bool {
+	return err != nil && (cerrdefs.IsPermissionDenied(err) || slices.ContainsFunc(
+		[]string{"not permitted", "not allowed", "denied", "capabilit", "user namespace"},
+		func(text string) bool { return strings.Contains(err.Error(), text) }))
+}
+
+// ensureNode returns a process in the engine's network namespace, or nil if the engine does not allow one.
+func (r *Runtime) ensureNode(ctx context.Context) (*agent.Process, error) {
+	image, err := r.ensurePause(ctx)
+	if err != nil {
+		return nil, err
+	}
+	process, err := r.ensureRunning(ctx, nodeSuffix, &container.Config{Image: image}, confined("host"), nil)
+	if forbidden(err) {
+		return nil, nil
+	}
+	return &process, err
+}
+
+// ensureRunning sets no restart policy: the pods do not survive an engine restart either.
+func (r *Runtime) ensureRunning(
+	ctx context.Context, suffix string, config *container.Config, host *container.HostConfig,
+	join *network.NetworkingConfig,
+) (agent.Process, error) {
+	name := r.NetworkName() + suffix
+	found, err := r.engine.ContainerInspect(ctx, name)
+	if err == nil && found.State.Running && found.Config.Image == config.Image {
+		return processOf(found), nil
+	}
+	if err := r.removeOwn(ctx, suffix); err != nil {
+		return agent.Process{}, err
+	}
+	config.Labels = r.roleLabels(roleProxy)
+	created, err := r.engine.ContainerCreate(ctx, config, host, join, nil, name)
+	if err == nil {
+		err = r.engine.ContainerStart(ctx, created.ID, container.StartOptions{})
+	}
+	if err == nil {
+		found, err = r.engine.ContainerInspect(ctx, created.ID)
+	}
+	if err != nil {
+		return agent.Process{}, fmt.Errorf("start container %s: %w", name, err)
+	}
+	return processOf(found), nil
+}
+
+func processOf(c container.InspectResponse) agent.Process {
+	return agent.Process{Container: c.ID, PID: c.State.Pid}
+}
+
+// removeOwn removes the containers with these suffixes, if they belong to this cluster.
+func (r *Runtime) removeOwn(ctx context.Context, suffixes ...string) error {
+	options := container.ListOptions{All: true, Filters: r.mine("", labelRole+"="+roleProxy)}
+	found, err := r.engine.ContainerList(ctx, options)
+	for _, c := range found {
+		for _, suffix := range suffixes {
+			if slices.Contains(c.Names, "/"+r.NetworkName()+suffix) {
+				err = errors.Join(err, r.remove(ctx, c.ID))
+			}
+		}
+	}
+	return err
+}
+
+// attachAgent attaches to a relay process instead of the agent's own standard streams. Each session then has its own
+// stream, and a server that is killed in the middle of a frame leaves nothing behind for the next one to misread.
+func (r *Runtime) attachAgent(ctx context.Context, id string) (*agent.Session, error) {
+	relay, err := r.engine.ContainerExecCreate(ctx, id, container.ExecOptions{
+		Cmd: []string{"/" + agentProgram, agent.CommandRelay}, AttachStdin: true, AttachStdout: true,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("attach to the agent: %w", err)
+	}
+	stream, err := r.engine.ContainerExecAttach(ctx, relay.ID, container.ExecAttachOptions{})
+	if err != nil {
+		return nil, fmt.Errorf("attach to the agent: %w", err)
+	}
+	return agent.Connect(newAttachment(stream, func() {}))
+}
+
+// startHelper runs an agent with other mounts or in another network. Closing the session removes it.
+func (r *Runtime) startHelper(ctx context.Context, host *container.HostConfig) (*agent.Session, error) {
+	image, err := r.ensureAgentImage(ctx)
+	if err != nil {
+		return nil, err
+	}
+	host.AutoRemove = true       // in case the server is killed
+	host.LogConfig.Type = "none" // the output is the session's data
+	created, err := r.engine.ContainerCreate(ctx, &container.Config{
+		Image: image, Cmd: []string{agent.CommandHelper}, Labels: r.roleLabels(roleHelper),
+		OpenStdin: true, StdinOnce: true, AttachStdin: true, AttachStdout: true,
+	}, host, nil, nil, "")
+	if err != nil {
+		return nil, fmt.Errorf("create a helper container: %w", err)
+	}
+	remove := func() { _ = r.remove(context.WithoutCancel(ctx), created.ID) } // kuberow down removes leftovers
+	options := container.AttachOptions{Stream: true, Stdin: true, Stdout: true}
+	stream, err := r.engine.ContainerAttach(ctx, created.ID, options)
+	if err != nil {
+		remove()
+		return nil, fmt.Errorf("attach to a helper container: %w", err)
+	}
+	conn := newAttachment(stream, remove)
+	if err := r.engine.ContainerStart(ctx, created.ID, container.StartOptions{}); err != nil {
+		return nil, errors.Join(fmt.Errorf("start a helper container: %w", err), conn.Close())
+	}
+	return agent.Connect(conn)
+}
+
+// attachment is a connection to a process's standard input and output.
+type attachment struct {
+	net.Conn
+	stdout  *io.PipeReader
+	onClose func()
+}
+
+func newAttachment(stream types.HijackedResponse, onClose func()) *attachment {
+	stdout, fill := io.Pipe()
+	go func() {
+		_, err := stdcopy.StdCopy(fill, io.Discard, stream.Reader)
+		fill.CloseWithError(err)
+	}()
+	return &attachment{stream.Conn, stdout, onClose}
+}
+
+func (a *attachment) Read(p []byte) (int, error) { return a.stdout.Read(p) }
+
+func (a *attachment) Close() error {
+	defer a.onClose()
+	return errors.Join(a.Conn.Close(), a.stdout.Close())
+}

@@ -1,0 +1,96 @@
+package docker
+
+import (
+	"archive/tar"
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"time"
+
+	cerrdefs "github.com/containerd/errdefs"
+	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/api/types/mount"
+	corev1 "k8s.io/api/core/v1"
+)
+
+var hostPathTypes = map[corev1.HostPathType]struct {
+	name string
+	mode fs.FileMode
+}{
+	corev1.HostPathDirectoryOrCreate: {"directory", fs.ModeDir},
+	corev1.HostPathDirectory:         {"directory", fs.ModeDir},
+	corev1.HostPathFileOrCreate:      {"file", 0},
+	corev1.HostPathFile:              {"file", 0},
+	corev1.HostPathSocket:            {"socket file", fs.ModeSocket},
+	corev1.HostPathCharDev:           {"character device", fs.ModeDevice | fs.ModeCharDevice},
+	corev1.HostPathBlockDev:          {"block device", fs.ModeDevice},
+}
+
+// hostMount is where a container that never runs mounts the host path under examination. Only the engine knows what
+// such a path refers to: it may be on another machine, or shared with a virtual machine.
+const hostMount = "/host"
+
+// checkHostPath checks the type of a path on the engine's host, and creates the path if the type asks for that.
+func (r *Runtime) checkHostPath(ctx context.Context, name string, kind corev1.HostPathType) error {
+	want, checked := hostPathTypes[kind]
+	if !checked {
+		return nil
+	}
+	host := bindExisting(name)
+	if kind == corev1.HostPathDirectoryOrCreate {
+		host = &container.HostConfig{Binds: []string{name + ":" + hostMount}} // this form creates a missing source
+	}
+	var found container.PathStat
+	err := r.withMounts(ctx, host, func(id string) (err error) {
+		found, err = r.engine.ContainerStatPath(ctx, id, hostMount)
+		return err
+	})
+	if err != nil && kind == corev1.HostPathFileOrCreate {
+		err = r.createHostFile(ctx, name)
+	}
+	if err != nil {
+		return fmt.Errorf("hostPath type check failed: %s is not a %s: %w", name, want.name, err)
+	}
+	if found.Mode.Type() != want.mode {
+		return fmt.Errorf("hostPath type check failed: %s is not a %s", name, want.name)
+	}
+	return nil
+}
+
+func (r *Runtime) createHostFile(ctx context.Context, name string) error {
+	return r.withMounts(ctx, bindExisting(path.Dir(name)), func(id string) error {
+		// Copying overwrites, so be sure that the earlier failure meant a missing file.
+		if _, err := r.engine.ContainerStatPath(ctx, id, path.Join(hostMount, path.Base(name))); err == nil {
+			return errors.New("it exists but cannot be mounted")
+		} else if !cerrdefs.IsNotFound(err) {
+			return err
+		}
+		var archive bytes.Buffer
+		w := tar.NewWriter(&archive)
+		header := &tar.Header{Name: path.Base(name), Mode: 0o644, ModTime: time.Now()}
+		if err := errors.Join(w.WriteHeader(header), w.Close()); err != nil {
+			return err
+		}
+		return r.engine.CopyToContainer(ctx, id, hostMount, &archive, container.CopyToContainerOptions{})
+	})
+}
+
+func bindExisting(name string) *container.HostConfig {
+	return &container.HostConfig{Mounts: []mount.Mount{{Type: mount.TypeBind, Source: name, Target: hostMount}}}
+}
+
+func (r *Runtime) withMounts(ctx context.Context, host *container.HostConfig, use func(id string) error) error {
+	image, err := r.ensurePause(ctx)
+	if err != nil {
+		return err
+	}
+	config := &container.Config{Image: image, Labels: r.roleLabels(roleHelper)}
+	created, err := r.engine.ContainerCreate(ctx, config, host, nil, nil, "")
+	if err != nil {
+		return err
+	}
+	return errors.Join(use(created.ID), r.remove(context.WithoutCancel(ctx), created.ID))
+}

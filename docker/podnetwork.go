@@ -1,0 +1,121 @@
+package docker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+
+	cerrdefs "github.com/containerd/errdefs"
+	"github.com/docker/docker/api/types/container"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"kuberow/docker/internal/agent"
+	"kuberow/internal/netmodel"
+	"kuberow/internal/netmodel/build"
+)
+
+var (
+	_ netmodel.Runtime        = (*Runtime)(nil)
+	_ netmodel.PolicyReporter = (*Runtime)(nil)
+)
+
+var errSandboxStopped = errors.New("the pod's sandbox is not running")
+
+// AttachNetwork gives the runtime the server's network model and Ingress proxy.
+func (r *Runtime) AttachNetwork(host netmodel.Host) { r.link.host.Store(&host) }
+
+// PolicyError returns the reason why NetworkPolicies are not enforced, or nil.
+func (r *Runtime) PolicyError() error {
+	if err := r.link.policyErr.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+func (r *Runtime) networkModel() *netmodel.Model {
+	if host := r.link.host.Load(); host != nil {
+		return host.Model()
+	}
+	if model := r.link.model.Load(); model != nil {
+		return model
+	}
+	return r.buildModel(build.Objects{})
+}
+
+// buildModel is for programs that use this package without the server. The agent reports invalid addresses.
+func (r *Runtime) buildModel(objects build.Objects) *netmodel.Model {
+	services, _ := netip.ParsePrefix(r.ServiceCIDR)
+	gateway, _ := netip.ParseAddr(r.Gateway)
+	addresses := netmodel.NewAddresses(r.ClusterDomain, services, gateway)
+	if dns, err := netip.ParseAddr(r.ClusterDNS); err == nil {
+		addresses.DNS = dns
+	}
+	return build.Model(addresses, objects)
+}
+
+// setUpNetwork installs the current Services and policies in a sandbox. No container may start before it succeeds.
+func (r *Runtime) setUpNetwork(ctx context.Context, pod *corev1.Pod, id string) error {
+	sandbox, err := r.inspectSandbox(ctx, id)
+	if err != nil {
+		return err
+	}
+	r.link.sandboxes.Store(pod.UID, sandbox)
+	c, err := r.connectAgent(ctx)
+	if err == nil {
+		err = r.push(ctx, c)
+	}
+	if err == nil && sandbox.Addr.IsValid() {
+		_, err = c.session.Call(ctx, agent.Request{SetUp: &sandbox})
+	}
+	if err != nil && !errors.Is(err, errNoAgent) {
+		return fmt.Errorf("set up the network of pod %s/%s: %w", pod.Namespace, pod.Name, err)
+	}
+	return nil
+}
+
+// forgetNetwork makes the agent release a sandbox. If that fails, the agent does so at its next update.
+func (r *Runtime) forgetNetwork(ctx context.Context, uid types.UID) {
+	if _, known := r.link.sandboxes.LoadAndDelete(uid); !known {
+		return
+	}
+	if session, err := r.agentSession(ctx); err == nil {
+		_, _ = session.Call(ctx, agent.Request{Forget: string(uid)})
+	}
+}
+
+func (r *Runtime) runningSandbox(ctx context.Context, uid types.UID) (agent.Sandbox, error) {
+	if known, ok := r.link.sandboxes.Load(uid); ok {
+		return known.(agent.Sandbox), nil
+	}
+	running, err := r.engine.ContainerList(ctx, container.ListOptions{Filters: r.mine(uid, labelRole+"="+roleSandbox)})
+	if err != nil {
+		return agent.Sandbox{}, fmt.Errorf("find the pod's sandbox: %w", err)
+	}
+	if len(running) == 0 {
+		return agent.Sandbox{}, errSandboxStopped
+	}
+	sandbox, err := r.inspectSandbox(ctx, running[0].ID)
+	if err == nil {
+		r.link.sandboxes.LoadOrStore(uid, sandbox)
+	}
+	return sandbox, err
+}
+
+func (r *Runtime) inspectSandbox(ctx context.Context, id string) (agent.Sandbox, error) {
+	c, err := r.engine.ContainerInspect(ctx, id)
+	if cerrdefs.IsNotFound(err) || err == nil && !c.State.Running {
+		return agent.Sandbox{}, errSandboxStopped
+	}
+	if err != nil {
+		return agent.Sandbox{}, fmt.Errorf("inspect the pod's sandbox: %w", err)
+	}
+	sandbox := agent.Sandbox{Process: processOf(c), PodUID: c.Config.Labels[labelPodUID]}
+	if endpoint := c.NetworkSettings.Networks[r.NetworkName()]; endpoint != nil {
+		if sandbox.Addr, err = netip.ParseAddr(endpoint.IPAddress); err != nil {
+			return agent.Sandbox{}, errSandboxStopped // the engine has released its address
+		}
+	}
+	return sandbox, nil
+}
