@@ -78,12 +78,6 @@ func (m *Model) Certificate(host string) (secret Ref, ok bool) {
 	return secret, best > 0
 }
 
-// NamesHost reports whether a rule matches host by name or wildcard.
-func (m *Model) NamesHost(host string) bool {
-	host = HostName(host)
-	return slices.ContainsFunc(m.Routes, func(r Route) bool { return r.Host != "" && matchHost(r.Host, host) > 0 })
-}
-
 // matchHost returns 0 for no match, and more for a more specific pattern. A wildcard covers exactly one label.
 func matchHost(pattern, host string) int {
 	label, parent, _ := strings.Cut(host, ".")

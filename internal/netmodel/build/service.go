@@ -26,6 +26,11 @@ func Proxied(svc *corev1.Service) bool {
 	return !other && svc.Spec.Type != corev1.ServiceTypeExternalName && parseAddr(svc.Spec.ClusterIP).Is4()
 }
 
+// Balanced reports whether a Service uses the built-in load balancer.
+func Balanced(svc *corev1.Service) bool {
+	return svc.Spec.Type == corev1.ServiceTypeLoadBalancer && svc.Spec.LoadBalancerClass == nil && Proxied(svc)
+}
+
 // addFrontends adds allocated addresses first, so that an external IP cannot take over another Service's address.
 func (b *builder) addFrontends() {
 	var external []netmodel.Frontend
