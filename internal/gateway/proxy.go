@@ -1,0 +1,180 @@
+package gateway
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httputil"
+	"net/netip"
+	"net/url"
+	"strings"
+	"time"
+
+	"kuberow/internal/netmodel"
+)
+
+// proxy routes HTTP requests by the Ingress rules. Connections from the host and from pods share one server.
+type proxy struct {
+	gateway   *Gateway
+	incoming  connQueue
+	server    *http.Server
+	transport *http.Transport
+}
+
+func newProxy(g *Gateway) *proxy {
+	p := &proxy{gateway: g, incoming: connQueue{conns: make(chan net.Conn), done: g.ctx.Done()}}
+	p.server = &http.Server{
+		Handler: p, ReadHeaderTimeout: time.Minute, IdleTimeout: time.Minute,
+		BaseContext: func(net.Listener) context.Context { return g.ctx }, // also ends upgraded connections
+		ErrorLog:    slog.NewLogLogger(g.config.Logger.Handler(), slog.LevelDebug),
+	}
+	p.transport = &http.Transport{
+		DisableKeepAlives:  true, // an idle connection would outlive a new NetworkPolicy
+		DisableCompression: true,
+		DialContext: func(_ context.Context, _, endpoint string) (net.Conn, error) {
+			return g.dial(g.config.Model().Addresses.Ingress, netmodel.TCP, netip.MustParseAddrPort(endpoint))
+		},
+	}
+	return p
+}
+
+func (p *proxy) serve() { _ = p.server.Serve(p.incoming) } // the queue fails only when the term is over
+
+// ServeIngress implements [netmodel.Host.ServeIngress].
+func (g *Gateway) ServeIngress(conn net.Conn, secure bool) { go g.proxy.take(conn, secure, "") }
+
+// take serves a connection. If alias is not empty, it replaces localhost as the requested host.
+func (p *proxy) take(conn net.Conn, secure bool, alias string) {
+	if alias != "" {
+		conn = aliasConn{conn, alias}
+	}
+	if secure {
+		conn = tls.Server(conn, p.gateway.tlsConfig(alias))
+	}
+	select {
+	case p.incoming.conns <- conn:
+	case <-p.incoming.done:
+		_ = conn.Close()
+	}
+}
+
+func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	local, _ := r.Context().Value(http.LocalAddrContextKey).(aliasAddr)
+	m, host := p.gateway.config.Model(), effectiveHost(r.Host, local.alias)
+	route := m.Route(host, r.URL.Path)
+	if route == nil {
+		respond(w, http.StatusNotFound, fmt.Sprintf("no Ingress rule matches host %q and path %q", host, r.URL.Path))
+		return
+	}
+	client, _ := netip.ParseAddrPort(r.RemoteAddr)
+	endpoint, err := p.gateway.pick(m, &route.Backend, client.Addr())
+	if err != nil {
+		respond(w, http.StatusServiceUnavailable, routeProblem(route))
+		return
+	}
+	forwarder := httputil.ReverseProxy{
+		Transport: p.transport, ErrorLog: p.server.ErrorLog,
+		Rewrite: func(pr *httputil.ProxyRequest) { rewrite(pr, host, endpoint) },
+		ModifyResponse: func(response *http.Response) error {
+			replaceHost(response.Header, "Location", scheme(r.TLS != nil), host, r.Host)
+			return nil
+		},
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
+			backendFailed(w, fmt.Sprintf("endpoint %s of Service %s", endpoint, route.Backend.Service), err)
+		},
+	}
+	forwarder.ServeHTTP(w, r)
+}
+
+func rewrite(r *httputil.ProxyRequest, host string, endpoint netip.AddrPort) {
+	r.Out.URL.Scheme, r.Out.URL.Host, r.Out.URL.RawQuery = "http", endpoint.String(), r.In.URL.RawQuery
+	r.Out.Host = host
+	r.SetXForwarded()
+	r.Out.Header.Set("X-Forwarded-Host", host)
+	for _, name := range []string{"Origin", "Referer"} { // servers compare these with Host
+		replaceHost(r.Out.Header, name, scheme(r.In.TLS != nil), r.In.Host, host)
+	}
+}
+
+// replaceHost translates a URL in a header between an Ingress host and the local address that stands for it.
+func replaceHost(header http.Header, name, scheme, from, to string) {
+	u, err := url.Parse(header.Get(name))
+	if from != to && err == nil && u.Scheme == scheme && strings.EqualFold(u.Host, from) {
+		u.Host = to
+		header.Set(name, u.String())
+	}
+}
+
+func scheme(secure bool) string {
+	if secure {
+		return "https"
+	}
+	return "http"
+}
+
+func effectiveHost(requested, alias string) string {
+	name := netmodel.HostName(requested)
+	if alias != "" && (name == "" || name == "localhost" || name == loopback.String()) {
+		return alias
+	}
+	return requested
+}
+
+// routeProblem returns why a route cannot serve requests, or "".
+func routeProblem(route *netmodel.Route) string {
+	if route.Problem == "" && len(route.Backend.Endpoints) == 0 {
+		return noEndpoints(route.Backend.Service)
+	}
+	return route.Problem
+}
+
+func noEndpoints(service netmodel.Ref) string {
+	return fmt.Sprintf("Service %s has no ready endpoints", service)
+}
+
+func backendFailed(w http.ResponseWriter, backend string, err error) {
+	if failure, ok := errors.AsType[net.Error](err); ok && failure.Timeout() {
+		respond(w, http.StatusGatewayTimeout, backend+" timed out; a NetworkPolicy may block the connection")
+		return
+	}
+	respond(w, http.StatusBadGateway, fmt.Sprintf("%s: %v", backend, err))
+}
+
+func respond(w http.ResponseWriter, status int, reason string) {
+	http.Error(w, fmt.Sprintf("%d %s: %s", status, http.StatusText(status), reason), status)
+}
+
+// aliasConn passes its alias to the handler in its local address, which TLS and HTTP/2 both preserve.
+type aliasConn struct {
+	net.Conn
+	alias string
+}
+
+type aliasAddr struct {
+	net.Addr
+	alias string
+}
+
+func (c aliasConn) LocalAddr() net.Addr { return aliasAddr{c.Conn.LocalAddr(), c.alias} }
+
+// connQueue is a net.Listener for connections that were accepted elsewhere.
+type connQueue struct {
+	conns chan net.Conn
+	done  <-chan struct{}
+}
+
+func (q connQueue) Accept() (net.Conn, error) {
+	select {
+	case conn := <-q.conns:
+		return conn, nil
+	case <-q.done:
+		return nil, net.ErrClosed
+	}
+}
+
+func (connQueue) Close() error   { return nil }
+func (connQueue) Addr() net.Addr { return &net.TCPAddr{} }

@@ -1,0 +1,52 @@
+package gateway
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+	certutil "k8s.io/client-go/util/cert"
+)
+
+// selfSigned is the certificate of hosts that have no usable Secret.
+var selfSigned = sync.OnceValues(func() (*tls.Certificate, error) {
+	cert, key, err := certutil.GenerateSelfSignedCertKey("kuberow-ingress", nil, nil)
+	if err != nil {
+		return nil, err
+	}
+	pair, err := tls.X509KeyPair(cert, key)
+	return &pair, err
+})
+
+func (g *Gateway) tlsConfig(alias string) *tls.Config {
+	return &tls.Config{
+		MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1"},
+		GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+			cert, err := g.certificate(hello.Context(), effectiveHost(hello.ServerName, alias))
+			if err != nil {
+				g.config.Logger.Warn("serving an Ingress with a self-signed certificate", "error", err)
+				return selfSigned()
+			}
+			return cert, nil
+		},
+	}
+}
+
+// certificate reads the Secret for each handshake, so a renewed certificate is used immediately.
+func (g *Gateway) certificate(ctx context.Context, host string) (*tls.Certificate, error) {
+	ref, _ := g.config.Model().Certificate(host)
+	if ref.Name == "" {
+		return selfSigned()
+	}
+	secret, err := g.config.Secret(ctx, ref)
+	if err != nil {
+		return nil, fmt.Errorf("read TLS Secret %s: %w", ref, err)
+	}
+	pair, err := tls.X509KeyPair(secret.Data[corev1.TLSCertKey], secret.Data[corev1.TLSPrivateKeyKey])
+	if err != nil {
+		return nil, fmt.Errorf("read TLS Secret %s: %w", ref, err)
+	}
+	return &pair, nil
+}
