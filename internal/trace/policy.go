@@ -1,0 +1,109 @@
+package trace
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/labels"
+
+	"kuberow/internal/netmodel"
+)
+
+// deliver checks every endpoint that the connection may reach. It reports the first that fails, or else the first.
+func (t *tracer) deliver(endpoints ...netip.AddrPort) {
+	var shown Result
+	failures := 0
+	for i, endpoint := range endpoints {
+		attempt := *t
+		attempt.result = Result{}
+		if flow := t.flow(endpoint); attempt.checkEgress(flow) && attempt.checkIngress(flow) {
+			attempt.checkPort(flow)
+		}
+		failed := !attempt.result.OK()
+		if i == 0 || failed && failures == 0 {
+			shown = attempt.result
+		}
+		if failed {
+			failures++
+		}
+	}
+	if 0 < failures && failures < len(endpoints) {
+		shown.Cause += fmt.Sprintf(". Connections fail for %d of %d endpoints", failures, len(endpoints))
+	}
+	t.result = Result{Steps: append(t.result.Steps, shown.Steps...), Cause: shown.Cause}
+}
+
+func (t *tracer) flow(to netip.AddrPort) netmodel.Flow {
+	f := netmodel.Flow{From: t.from, To: t.model.Peer(to.Addr()), Protocol: t.Protocol, Port: to.Port()}
+	if to.Addr().IsLoopback() {
+		f.To = t.from
+	}
+	return f
+}
+
+func (t *tracer) checkEgress(f netmodel.Flow) bool {
+	if f.From.Pod != nil && f.From.Pod.Builtin {
+		return true
+	}
+	verdict := t.model.Egress(f)
+	if !verdict.Allowed && f.To.Addr == unknownAddress && t.someBlockAllows(f) {
+		t.add(stepEgress, Unknown, t.cite(policyKind, verdict.Policies...), "an ipBlock decides; trace the address itself")
+		return true
+	}
+	return t.report(stepEgress, "to", verdict, f, f.From, f.To)
+}
+
+// someBlockAllows reports whether the flow would be allowed to some address in an ipBlock.
+func (t *tracer) someBlockAllows(f netmodel.Flow) bool {
+	return slices.ContainsFunc(f.From.Pod.Egress, func(i int) bool {
+		return slices.ContainsFunc(t.model.Policies[i].Egress, func(r netmodel.Rule) bool {
+			if len(r.Blocks) == 0 {
+				return false
+			}
+			f.To = netmodel.Peer{Addr: r.Blocks[0].First}
+			return t.model.Egress(f).Allowed
+		})
+	})
+}
+
+func (t *tracer) checkIngress(f netmodel.Flow) bool {
+	return t.report(stepIngress, "from", t.model.Ingress(f), f, f.To, f.From)
+}
+
+// report records the verdict of subject's policies on traffic to or from peer.
+func (t *tracer) report(step, direction string, v netmodel.Verdict, f netmodel.Flow, subject, peer netmodel.Peer) bool {
+	objects := t.cite(policyKind, v.Policies...)
+	traffic := fmt.Sprintf("%d/%s %s %s", f.Port, f.Protocol, direction, t.peerName(peer))
+	switch {
+	case v.Exempt:
+		t.add(step, Passed, nil, "traffic from a pod itself or from its node is always allowed")
+	case len(v.Policies) == 0:
+		if subject.Pod != nil { // its labels decide
+			objects = t.cite(podKind, subject.Pod.Ref)
+		}
+		t.add(step, Passed, objects, "no policy selects %s", t.peerName(subject))
+	case v.Allowed:
+		t.add(step, Passed, objects, "rule %d allows %s", v.Rule+1, traffic)
+	default:
+		t.add(step, Failed, objects, "%s is blocked, so connections time out", traffic)
+		if policy := t.name(policyKind, v.Policies[0]); v.WrongPort {
+			t.blame("%s allows this peer, but not port %d/%s; policies apply to the pod's port, not a Service's",
+				policy, f.Port, f.Protocol)
+		} else {
+			t.blame("%s isolates %s, and no %q rule matches %s", policy, t.peerName(subject), direction, t.identity(peer))
+		}
+	}
+	return v.Allowed
+}
+
+// identity describes what a rule would have to match.
+func (t *tracer) identity(p netmodel.Peer) string {
+	switch {
+	case p.Pod == nil:
+		return t.peerName(p) + ", which needs an ipBlock"
+	case p.Pod.Builtin:
+		return p.Pod.Name + " in namespace " + p.Pod.Namespace
+	}
+	return fmt.Sprintf("the labels {%s} in namespace %s", labels.Set(t.pod(p.Pod.Ref).Labels), p.Pod.Namespace)
+}

@@ -1,0 +1,103 @@
+package trace
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/internal/netmodel"
+	"kuberow/internal/netmodel/build"
+)
+
+// imagePorts are the TCP ports of common images. kubectl run and kubectl create deployment declare no port by
+// default, so without these the most common wrong targetPort would go unnoticed.
+var imagePorts = map[string]int32{"nginx": 80, "httpd": 80, "redis": 6379}
+
+// checkPort judges whether anything listens. The database holds no sockets, so it relies on the pod's spec.
+func (t *tracer) checkPort(f netmodel.Flow) {
+	port, name := portName(int32(f.Port), corev1.Protocol(f.Protocol)), t.peerName(f.To)
+	isPort := func(p netmodel.NamedPort) bool { return p.Port == f.Port && p.Protocol == f.Protocol }
+	switch {
+	case t.via == netmodel.Ref{Namespace: "default", Name: "kubernetes"}:
+		t.add(stepPort, Passed, nil, "the API server listens on %s", port)
+	case f.To.Addr == t.model.Addresses.Node:
+		t.add(stepPort, Unknown, nil, "%s is not a node port; only a program on the node's network could listen", port)
+	case f.To.Pod == nil:
+		t.add(stepPort, Unknown, nil, "%s is not a pod, so its ports are unknown", name)
+	case !f.To.Pod.Builtin:
+		t.checkPodPort(t.pod(f.To.Pod.Ref), port, f.Port)
+	case slices.ContainsFunc(f.To.Pod.Ports, isPort):
+		t.add(stepPort, Passed, nil, "%s listens on %s", name, port)
+	default:
+		t.add(stepPort, Failed, nil, "%s does not listen on %s", name, port)
+		t.blame("wrong port; DNS uses 53, and Ingress uses TCP ports 80 and 443")
+	}
+}
+
+func (t *tracer) checkPodPort(pod *corev1.Pod, port string, number uint16) {
+	objects, name := t.cite(podKind, build.Ref(pod)), t.name(podKind, build.Ref(pod))
+	declared, defaults := declaredPorts(pod), defaultPorts(pod)
+	known := slices.Compact(slices.Sorted(slices.Values(slices.Concat(declared, defaults))))
+	running := func(c corev1.ContainerStatus) bool { return c.State.Running != nil }
+	switch {
+	case !slices.ContainsFunc(slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses), running):
+		t.add(stepPort, Failed, objects, "%s has no running container", name)
+		t.blame("%s", podState(pod))
+	case slices.Contains(defaults, port):
+		t.add(stepPort, Passed, objects, "the image of %s listens on %s", name, port)
+	case slices.Contains(declared, port) && len(defaults) == len(pod.Spec.Containers):
+		t.add(stepPort, Unknown, objects, "%s declares %s, but its image normally listens on %s", name, port, list(defaults))
+	case slices.Contains(declared, port):
+		t.add(stepPort, Passed, objects, "%s declares %s", name, port)
+	case len(declared) == 0 && len(defaults) < len(pod.Spec.Containers), mentions(pod, number):
+		t.add(stepPort, Unknown, objects, "%s does not declare %s, but may listen on it", name, port)
+	default:
+		t.add(stepPort, Failed, append(t.cite(serviceKind, t.via), objects...), "%s has no port %s", name, port)
+		if t.via.Name != "" {
+			t.blame("wrong targetPort: the Service forwards to %s, but the pod has %s", port, list(known))
+		} else {
+			t.blame("wrong port: the pod has %s", list(known))
+		}
+	}
+}
+
+func portName(number int32, protocol corev1.Protocol) string {
+	return fmt.Sprintf("%d/%s", number, protocol)
+}
+
+func declaredPorts(pod *corev1.Pod) (ports []string) {
+	for _, p := range build.ContainerPorts(pod) {
+		ports = append(ports, portName(p.ContainerPort, p.Protocol))
+	}
+	return ports
+}
+
+// defaultPorts returns a port for each container that runs a known image with its default configuration.
+func defaultPorts(pod *corev1.Pod) (ports []string) {
+	configures := func(m corev1.VolumeMount) bool {
+		return strings.Contains(m.MountPath, "/etc") || strings.Contains(m.MountPath, "conf")
+	}
+	for _, c := range pod.Spec.Containers {
+		image, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(c.Image, "docker.io/"), "library/"), ":")
+		port, known := imagePorts[strings.TrimSuffix(image, "@sha256")]
+		if known && len(c.Command)+len(c.Args) == 0 && !slices.ContainsFunc(c.VolumeMounts, configures) {
+			ports = append(ports, portName(port, corev1.ProtocolTCP))
+		}
+	}
+	return ports
+}
+
+// mentions reports whether a container's command or environment contains a port number.
+func mentions(pod *corev1.Pod, port uint16) bool {
+	var words []string
+	for _, c := range pod.Spec.Containers {
+		words = slices.Concat(words, c.Command, c.Args)
+		for _, variable := range c.Env {
+			words = append(words, variable.Value)
+		}
+	}
+	return slices.ContainsFunc(words, regexp.MustCompile(fmt.Sprintf(`\b%d\b`, port)).MatchString)
+}

@@ -1,0 +1,164 @@
+package trace
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"encoding/json"
+	"fmt"
+	"net/netip"
+	"strings"
+
+	"github.com/jmoiron/sqlx"
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"kuberow/internal/netmodel"
+	"kuberow/internal/netmodel/build"
+)
+
+// A kind is a type of object that a trace reads.
+type kind struct {
+	name   string // as kubectl prints it
+	prefix string // of its keys
+	empty  runtime.Object
+}
+
+var (
+	podKind     = &kind{"pod", "/registry/pods/", &corev1.Pod{}}
+	serviceKind = &kind{"service", "/registry/services/specs/", &corev1.Service{}}
+	sliceKind   = &kind{"endpointslice", "/registry/endpointslices/", &discoveryv1.EndpointSlice{}}
+	policyKind  = &kind{"networkpolicy", "/registry/networkpolicies/", &networkingv1.NetworkPolicy{}}
+	ingressKind = &kind{"ingress", "/registry/ingress/", &networkingv1.Ingress{}}
+	rangeKind   = &kind{"servicecidr", "/registry/servicecidrs/", &networkingv1.ServiceCIDR{}}
+
+	allKinds = []*kind{
+		podKind, serviceKind, sliceKind, policyKind, ingressKind, rangeKind,
+		{"ingressclass", "/registry/ingressclasses/", &networkingv1.IngressClass{}},
+		{"namespace", "/registry/namespaces/", &corev1.Namespace{}},
+		{"node", "/registry/minions/", &corev1.Node{}},
+	}
+)
+
+// Snapshot is the network at one revision, with the last change of each object.
+type Snapshot struct {
+	revision int64
+	rows     map[string]row // by key, including deleted objects
+	objects  build.Objects
+	model    *netmodel.Model
+}
+
+type row struct {
+	Key, User, Agent, Command string
+	Revision, Version         int64
+	Value                     []byte
+	object                    runtime.Object // nil if deleted
+}
+
+// Load reads a snapshot. Revision 0 is the newest.
+func Load(ctx context.Context, db *sqlx.DB, revision int64) (*Snapshot, error) {
+	tx, err := db.BeginTxx(ctx, &sql.TxOptions{ReadOnly: true})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = tx.Rollback() }()
+	var oldest, newest int64
+	err = tx.QueryRowContext(ctx, `SELECT compact_revision, current_revision FROM store`).Scan(&oldest, &newest)
+	if err != nil {
+		return nil, err
+	}
+	s := &Snapshot{revision: cmp.Or(revision, newest), rows: map[string]row{}}
+	if s.revision < oldest || s.revision > newest {
+		return nil, fmt.Errorf("revision %d is outside the retained history, %d to %d", revision, oldest, newest)
+	}
+	for _, k := range allKinds {
+		if err := s.load(ctx, tx, k); err != nil {
+			return nil, fmt.Errorf("read revision %d: %w", s.revision, err)
+		}
+	}
+	s.SetDomain("cluster.local")
+	return s, nil
+}
+
+func (s *Snapshot) load(ctx context.Context, tx *sqlx.Tx, k *kind) error {
+	var rows []row
+	err := tx.SelectContext(ctx, &rows, `
+		SELECT kv.key, kv.mod_revision AS revision, kv.version, CAST(kv.value AS BLOB) AS value,
+		       coalesce(q.user, '') AS user, coalesce(q.agent, '') AS agent, coalesce(q.command, '') AS command
+		FROM (SELECT key, max(mod_revision) AS mod_revision FROM kv
+		      WHERE key >= ?1 AND key < ?1 || '~' AND mod_revision <= ?2 GROUP BY key)
+		JOIN kv USING (key, mod_revision) LEFT JOIN request AS q ON q.id = kv.request_id
+		ORDER BY kv.key`, k.prefix, s.revision)
+	if err != nil {
+		return err
+	}
+	for _, r := range rows {
+		if r.Version > 0 {
+			r.object = k.empty.DeepCopyObject()
+			if err := json.Unmarshal(r.Value, r.object); err != nil {
+				return fmt.Errorf("decode %s: %w", r.Key, err)
+			}
+			s.objects.Add(r.object)
+		}
+		r.Value = nil
+		s.rows[r.Key] = r
+	}
+	return nil
+}
+
+// SetDomain sets the cluster's DNS domain, which the database does not store. The default is cluster.local.
+func (s *Snapshot) SetDomain(domain string) {
+	if s.model != nil && s.model.Addresses.Domain == domain {
+		return
+	}
+	var services netip.Prefix
+	if c, ok := s.rows[rangeKind.prefix+"kubernetes"].object.(*networkingv1.ServiceCIDR); ok && len(c.Spec.CIDRs) > 0 {
+		services, _ = netip.ParsePrefix(c.Spec.CIDRs[0])
+	}
+	s.model = build.Model(netmodel.NewAddresses(domain, services, s.nodeAddress()), s.objects)
+}
+
+// nodeAddress returns the API server's advertised address, which the virtual nodes share. Users can add other Nodes.
+func (s *Snapshot) nodeAddress() (addr netip.Addr) {
+	slice, ok := s.rows[sliceKind.prefix+"default/kubernetes"].object.(*discoveryv1.EndpointSlice)
+	if ok && len(slice.Endpoints) > 0 && len(slice.Endpoints[0].Addresses) > 0 {
+		addr, _ = netip.ParseAddr(slice.Endpoints[0].Addresses[0])
+	}
+	return addr
+}
+
+func (s *Snapshot) row(k *kind, ref netmodel.Ref) row { return s.rows[k.prefix+ref.String()] }
+
+func (s *Snapshot) pod(ref netmodel.Ref) *corev1.Pod {
+	pod, _ := s.row(podKind, ref).object.(*corev1.Pod)
+	return pod
+}
+
+func (s *Snapshot) service(ref netmodel.Ref) *corev1.Service {
+	svc, _ := s.row(serviceKind, ref).object.(*corev1.Service)
+	return svc
+}
+
+// change describes who wrote the row, and when.
+func (r row) change() string {
+	verb := "changed"
+	switch r.Version {
+	case 0:
+		verb = "deleted"
+	case 1:
+		verb = "created"
+	}
+	text := fmt.Sprintf("%s at revision %d", verb, r.Revision)
+	agent, _, external := strings.Cut(r.Agent, "/") // built-in controllers send no version
+	switch {
+	case r.User == "": // the request has been compacted
+		return text
+	case agent == "" && r.Command == "":
+		return text + " by " + r.User
+	case strings.HasPrefix(r.User, "system:") && !external:
+		return text + " by " + agent
+	}
+	return text + " by " + r.User + " with " + cmp.Or(r.Command, agent)
+}
