@@ -16,7 +16,7 @@ KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help build run test test-all quick race fuzz bench load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance golden reference recordings release clean
+.PHONY: help build run test test-all quick race fuzz bench load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods golden reference recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -58,10 +58,22 @@ storage-tests: bin/kuberow ## Run upstream's storage tests on kuberow etcd; STOR
 		ETCD_UNDER_TEST="$(CURDIR)/bin/kuberow etcd --unsafe-no-fsync" ETCD_LOG=etcd.log ./$(STORAGE).test
 STORAGE ?= etcd3
 
+RUNTIME ?= simulated
+SUITE ?= conformance
+WORKERS ?= $(if $(filter conformance,$(SUITE)),12,4)
+UPSTREAM_SOURCE = $$(go -C golden/conformance list -m -f '{{.Dir}}' k8s.io/kubernetes)
+IMAGE_PROGRAMS = $(addprefix bin/e2e/,agnhost nonewprivs sample-apiserver etcd pause registry)
 conformance: export FOCUS := $(FOCUS)
-conformance: bin/kuberow bin/e2e.test $(KUBECTL) ## Run the conformance tests that need no images, or those that match FOCUS
-	cd golden/conformance && go vet . && go build -o $(CURDIR)/bin/conformance .
-	bin/conformance -kubectl $(KUBECTL) -focus "$$FOCUS"
+conformance: $(if $(filter docker,$(RUNTIME)),$(IMAGE_PROGRAMS))
+conformance: bin/kuberow bin/e2e.test bin/e2e/ginkgo $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker (as root), SUITE=networkpolicy or sample, FOCUS, WORKERS
+	cd golden/conformance && go test -vet=off . && go build -o $(CURDIR)/bin/conformance .
+	bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$FOCUS"
+
+# The second run has no route to the containers, as with Docker Desktop.
+PODS = $(E2E) go test -vet=off -count=1 -timeout 30m -parallel 6 ./golden/internal/pods
+pods: bin/kuberow $(KUBECTL) ## Run the pod suite on both runtimes, then on Docker from another network namespace (Linux)
+	KUBEROW_REQUIRE_DOCKER=1 $(PODS) -all
+	KUBEROW_REQUIRE_DOCKER=1 unshare --map-root-user --net sh -c 'ip link set lo up && $(PODS) -run TestDocker -all'
 
 golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## Record the kubectl transcripts again; review the diff before you commit it
 	$(E2E_ALL) go test -count=1 -run 'TestTranscripts$$' ./golden -update
@@ -167,9 +179,23 @@ bin/sqlite337: golden/sqlite337/go.mod golden/sqlite337/main.go
 bin/etcdctl: golden/etcdctl/go.mod
 	cd golden/etcdctl && go build -o $(CURDIR)/$@ go.etcd.io/etcd/etcdctl/v3
 
-bin/e2e.test: golden/conformance/go.mod
+# Some tests compare their own version with the kubelet's.
+bin/e2e.test: golden/conformance/go.mod golden/conformance/internal/e2e/e2e_test.go
 	@[ -e $@ ] || echo "building $@ from k8s.io/kubernetes; the first build takes a few minutes"
-	cd golden/conformance && go test -vet=off -c -ldflags "-s -w" -o $(CURDIR)/$@ k8s.io/kubernetes/test/e2e
+	cd golden/conformance && go test -tags e2e -vet=off -c -ldflags "$(LDFLAGS)" -o $(CURDIR)/$@ ./internal/e2e
+
+bin/e2e/ginkgo: PACKAGE = github.com/onsi/ginkgo/v2/ginkgo
+bin/e2e/agnhost bin/e2e/nonewprivs: PACKAGE = k8s.io/kubernetes/test/images/$(@F)
+bin/e2e/sample-apiserver: PACKAGE = k8s.io/sample-apiserver
+bin/e2e/etcd: PACKAGE = go.etcd.io/etcd/server/v3
+bin/e2e/%: golden/conformance/go.mod
+	cd golden/conformance && CGO_ENABLED=0 go build -ldflags "-s -w" -o $(CURDIR)/$@ $(PACKAGE)
+
+bin/e2e/pause: bin/e2e/agnhost
+	$(CC) -static -Os -o $@ "$(UPSTREAM_SOURCE)/build/pause/linux/pause.c"
+
+bin/e2e/registry: FORCE
+	go build -o $@ ./golden/internal/images/registry
 
 golden/clients/node/node_modules: golden/clients/node/package-lock.json
 	if command -v npm >/dev/null; then cd golden/clients/node && npm ci --no-audit --no-fund --silent && touch node_modules; \

@@ -1,19 +1,13 @@
-// Command conformance runs upstream's conformance tests against kuberow: it starts a new cluster of simulated pods,
-// runs e2e.test on it, and says what passed, what failed and what was skipped.
+// Command conformance runs upstream's end-to-end tests on new kuberow clusters and prints the results per SIG. It is a
+// nested module, so that kuberow never depends on k8s.io/kubernetes. `make conformance` builds what it needs.
 //
-// # Shape
+// The run has its own network namespace with no route out. Tests run in parallel on one cluster, while those that
+// upstream marks [Serial] run one at a time on a second cluster.
 //
-// This is a nested module, so that upstream's tests never become a dependency of kuberow. `make conformance` builds
-// e2e.test from k8s.io/kubernetes as it is. No image is downloaded: tests.txt names the tests that can pass without, and
-// they are what runs unless -focus says otherwise. The tests of webhooks want a server in a pod; servers.go runs
-// upstream's own on this machine, at the address that the pod has.
+// With -runtime docker it starts a private Docker engine and a registry of stand-in images, which needs root. With
+// simulated pods it runs the tests in tests.txt, and servers.go runs upstream's webhook servers at their pods'
+// addresses. Arguments after -- are passed to kuberow serve.
 //
-// # The hardest part
-//
-// A simulated pod has an address at which nobody answers. network.go gives the whole run a network of its own, in which
-// all addresses of pods are this machine's.
-//
-// # What can be lost
-//
-// Nothing: cluster, log and report live in a new directory, which goes when all tests passed.
+// The exit status is 1 if a test did not pass and causes.go finds no cause in the machine, and 2 if the tests could
+// not run. Databases, logs and reports are kept unless every test passed.
 package main

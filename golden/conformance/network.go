@@ -4,35 +4,48 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"syscall"
 )
 
-// podAddresses is kuberow's --cluster-cidr.
-const podAddresses = "10.112.0.0/16"
+// isolatedVariable is set in the environment once the process has its own namespaces.
+const isolatedVariable = "CONFORMANCE_OWN_NETWORK"
 
-// alone is set in a process that has a network of its own.
-const alone = "CONFORMANCE_OWN_NETWORK"
+// simulatedSetup makes every address in kuberow's default --cluster-cidr local, so that servers.go can listen there.
+const simulatedSetup = `ip link set lo up; ip route add local 10.112.0.0/16 dev lo; exec "$@"`
 
-// withOwnNetwork begins this program anew, in a network that has nothing but this machine, and in which each pod's
-// address is this machine's. It needs no rights, but Linux, and the commands unshare and ip; without them the tests of webhooks fail
-// to reach their servers, so they are skipped.
-func withOwnNetwork() error {
-	if os.Getenv(alone) != "" {
+// dockerSetup hides the machine's own engine behind an empty /run, into which resolv.conf may link. The shell stays
+// as process 1 to reap orphans. When it exits, the kernel removes every container and the engine's data.
+const dockerSetup = `ip link set lo up
+resolver=$(readlink -m /etc/resolv.conf)
+mount -t tmpfs -o mode=755 tmpfs /run
+case $resolver in /run/*) install -D -m 644 /dev/null "$resolver" ;; esac
+trap : INT
+"$@"; exit`
+
+func isolated() bool { return os.Getenv(isolatedVariable) != "" }
+
+// isolate restarts this program in a network namespace with no route out. Simulated pods can do without one.
+func isolate(o options) error {
+	if isolated() {
 		return nil
 	}
-	script := `ip link set lo up && ip route add local ` + podAddresses + ` dev lo && exec "$@"`
-	if out, err := exec.Command("unshare", "--map-root-user", "--net", "sh", "-c", script, "sh", "true").CombinedOutput(); err != nil {
-		fmt.Printf("tests of webhooks are left out, as nobody can answer at a pod's address here: %v %s\n", err, out)
+	args := []string{"--net", "--map-root-user", "sh", "-ec", simulatedSetup, "sh"}
+	if o.docker() {
+		args = []string{"--net", "--pid", "--mount-proc", "--kill-child", "sh", "-ec", dockerSetup, "sh"}
+	}
+	trial := exec.Command("unshare", append(args, "true")...)
+	if out, err := trial.CombinedOutput(); err != nil {
+		if o.docker() {
+			return fmt.Errorf("a private Docker engine needs Linux, root, unshare and ip: %w: %s", err, out)
+		}
+		fmt.Printf("Leaving out the webhook tests, which need Linux, unshare and ip: %v: %s\n", err, out)
 		return nil
 	}
 	self, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	unshare, err := exec.LookPath("unshare")
-	if err != nil {
-		return err
-	}
-	args := append([]string{"unshare", "--map-root-user", "--net", "sh", "-c", script, "sh", self}, os.Args[1:]...)
-	return syscall.Exec(unshare, args, append(os.Environ(), alone+"=1"))
+	args = slices.Concat([]string{"unshare"}, args, []string{self}, os.Args[1:])
+	return syscall.Exec(trial.Path, args, append(os.Environ(), isolatedVariable+"=1"))
 }

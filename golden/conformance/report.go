@@ -1,75 +1,131 @@
 package main
 
 import (
-	"bytes"
-	_ "embed"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
+	"maps"
 	"os"
-	"regexp"
+	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/onsi/ginkgo/v2/types"
 )
 
-//go:embed tests.txt
-var tests string
+type outcome int
 
-// withoutContainers matches the tests of tests.txt.
-func withoutContainers() string {
-	var names []string
-	for line := range strings.Lines(tests) {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
-			names = append(names, regexp.QuoteMeta(line))
+const (
+	notRun outcome = iota // skipped, or never reached
+	passed
+	failed
+	explained // failed, with a cause in the machine or the engine
+	outcomes
+)
+
+func (o outcome) String() string { return [...]string{"NOT RUN", "passed", "FAILED", "explained"}[o] }
+
+type result struct {
+	outcome outcome
+	reason  string
+}
+
+// report collects the files that internal/e2e writes, one per test.
+type report struct {
+	dir     string
+	names   []string // of the tests that should run
+	causes  []cause
+	results map[string]result // by test name
+}
+
+// follow prints results as they arrive, until done is closed.
+func (r *report) follow(done <-chan struct{}) error {
+	var errs error
+	seen := map[string]bool{}
+	for finished := false; !finished; {
+		select {
+		case <-done:
+			finished = true
+		case <-time.After(time.Second):
 		}
-	}
-	return strings.Join(names, "|")
-}
-
-// dots shows that tests end: ginkgo writes one for each, and much more.
-type dots struct{}
-
-func (dots) Write(b []byte) (int, error) {
-	fmt.Print(strings.Repeat(".", bytes.Count(b, []byte("•"))))
-	return len(b), nil
-}
-
-// report prints what came of each test, and why where it did not pass.
-func (r *run) report() (failed bool, err error) {
-	data, err := os.ReadFile(r.results())
-	if err != nil {
-		return false, fmt.Errorf("read report: %w", err)
-	}
-	var reports []types.Report
-	if err := json.Unmarshal(data, &reports); err != nil {
-		return false, fmt.Errorf("read report: %w", err)
-	}
-	found := map[string][]string{}
-	for _, report := range reports {
-		failed = failed || !report.SuiteSucceeded
-		for _, spec := range report.SpecReports {
-			switch name := spec.FullText(); {
-			case spec.State.Is(types.SpecStateFailureStates):
-				found["failed"] = append(found["failed"], name+"\n  "+reason(spec))
-			case spec.State == types.SpecStateSkipped && spec.Failure.Message != "": // the others were not asked for
-				found["skipped"] = append(found["skipped"], name+"\n  "+reason(spec))
-			case spec.State == types.SpecStatePassed && spec.LeafNodeType == types.NodeTypeIt:
-				found["passed"] = append(found["passed"], name)
+		paths, err := filepath.Glob(filepath.Join(r.dir, "*.json"))
+		errs = errors.Join(errs, err)
+		for _, path := range paths {
+			if !seen[path] {
+				seen[path] = true
+				errs = errors.Join(errs, r.read(path))
 			}
 		}
 	}
-	fmt.Println()
-	for _, state := range []string{"passed", "skipped", "failed"} {
-		for _, text := range found[state] {
-			fmt.Println(state, text)
-		}
-	}
-	fmt.Printf("%d passed, %d failed, %d skipped\n", len(found["passed"]), len(found["failed"]), len(found["skipped"]))
-	return failed, nil
+	return errs
 }
 
-// reason is why a test did not pass, in a line.
-func reason(spec types.SpecReport) string {
-	text, _, _ := strings.Cut(strings.TrimSpace(spec.Failure.Message), "\n")
-	return fmt.Sprintf("%s (%s)", text, spec.Failure.Location)
+func (r *report) read(path string) error {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	var spec types.SpecReport
+	if err := json.Unmarshal(data, &spec); err != nil {
+		return fmt.Errorf("read %s: %w", path, err)
+	}
+	name := spec.FullText()
+	r.results[name] = r.classify(spec)
+	fmt.Printf("%3d/%d %s %.0fs %s\n", len(r.results), len(r.names), r.results[name].outcome, spec.RunTime.Seconds(), name)
+	return nil
+}
+
+func (r *report) classify(spec types.SpecReport) result {
+	reason := fmt.Sprintf("%s (%s)", firstLine(spec.Failure.Message), spec.Failure.Location)
+	switch spec.State {
+	case types.SpecStatePassed:
+		return result{outcome: passed}
+	case types.SpecStateSkipped, types.SpecStateInterrupted:
+		return result{notRun, reason}
+	}
+	for _, c := range r.causes {
+		if c.tests.MatchString(spec.FullText()) {
+			return result{explained, c.text}
+		}
+	}
+	return result{failed, reason}
+}
+
+func (r *report) allPassed() bool {
+	return !slices.ContainsFunc(r.names, func(name string) bool { return r.results[name].outcome != passed })
+}
+
+// summarize prints the tests that did not pass and a table. It returns errFailed unless each of them is explained.
+func (r *report) summarize(w io.Writer) error {
+	var text strings.Builder
+	var total [outcomes]int
+	bySIG := map[string][outcomes]int{}
+	for _, name := range r.names {
+		result, ok := r.results[name]
+		if !ok {
+			result.reason = "no result; see tests.log"
+		}
+		if result.outcome != passed {
+			fmt.Fprintf(&text, "\n%s %s\n  %s\n", result.outcome, name, result.reason)
+		}
+		sig, _, _ := strings.Cut(strings.TrimPrefix(name, "[sig-"), "]")
+		counts := bySIG[sig]
+		counts[result.outcome]++
+		bySIG[sig] = counts
+		total[result.outcome]++
+	}
+	const row = "%-16s %7v %7v %10v %8v\n"
+	fmt.Fprintf(&text, "\n"+row, "SIG", "PASSED", "FAILED", "EXPLAINED", "NOT RUN")
+	for _, sig := range slices.Sorted(maps.Keys(bySIG)) {
+		n := bySIG[sig]
+		fmt.Fprintf(&text, row, sig, n[passed], n[failed], n[explained], n[notRun])
+	}
+	fmt.Fprintf(&text, row, "total", total[passed], total[failed], total[explained], total[notRun])
+	_, err := io.WriteString(w, text.String())
+	if total[failed]+total[notRun] > 0 {
+		return errFailed
+	}
+	return err
 }

@@ -46,8 +46,8 @@ const account = "/run/secrets/kubernetes.io/serviceaccount"
 
 // runServers runs the program of each webhook server's pod on this machine, from when the simulated pod runs until it is
 // deleted. One that cannot listen yet, as the last test's still does, is started again, as its pod's restartPolicy says.
-func (r *run) runServers() error {
-	config, err := clientcmd.BuildConfigFromFlags("", r.kubeconfig())
+func (c *cluster) runServers(ctx context.Context) error {
+	config, err := clientcmd.BuildConfigFromFlags("", c.kubeconfig())
 	if err != nil {
 		return fmt.Errorf("read kubeconfig: %w", err)
 	}
@@ -59,7 +59,7 @@ func (r *run) runServers() error {
 	if err != nil {
 		return fmt.Errorf("read kubeconfig: %w", err)
 	}
-	r.host, r.port = address.Hostname(), address.Port()
+	c.host, c.port = address.Hostname(), address.Port()
 	running := map[string]context.CancelFunc{} // by uid; the informer calls one handler at a time
 	started := func(object any) {
 		pod := object.(*corev1.Pod)
@@ -67,9 +67,9 @@ func (r *run) runServers() error {
 		if len(args) == 0 || !isServer(args[0]) || pod.Status.Phase != corev1.PodRunning || running[string(pod.UID)] != nil {
 			return
 		}
-		ctx, cancel := context.WithCancel(context.Background())
+		ctx, cancel := context.WithCancel(ctx)
 		running[string(pod.UID)] = cancel
-		go r.runServer(ctx, client, pod)
+		go c.runServer(ctx, client, pod)
 	}
 	factory := informers.NewSharedInformerFactory(client, 0)
 	pods := factory.Core().V1().Pods().Informer()
@@ -82,14 +82,14 @@ func (r *run) runServers() error {
 			}
 		},
 	})
-	factory.Start(context.Background().Done())
+	factory.Start(ctx.Done())
 	return nil
 }
 
-func (r *run) runServer(ctx context.Context, client kubernetes.Interface, pod *corev1.Pod) {
-	args, err := r.mount(ctx, client, pod)
+func (c *cluster) runServer(ctx context.Context, client kubernetes.Interface, pod *corev1.Pod) {
+	args, err := c.mount(ctx, client, pod)
 	if err == nil {
-		err = r.logIn(ctx, client, pod)
+		err = c.logIn(ctx, client, pod)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "conformance:", err)
@@ -100,7 +100,7 @@ func (r *run) runServer(ctx context.Context, client kubernetes.Interface, pod *c
 		fmt.Fprintln(os.Stderr, "conformance:", err)
 		return
 	}
-	log, err := os.Create(filepath.Join(r.dir, pod.Namespace+".log"))
+	log, err := os.Create(filepath.Join(c.dir, pod.Namespace+".log"))
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "conformance:", err)
 		return
@@ -108,8 +108,8 @@ func (r *run) runServer(ctx context.Context, client kubernetes.Interface, pod *c
 	defer log.Close()
 	script := "mount -t tmpfs none /run && mkdir -p $1 && cp $0/* $1 && shift && exec \"$@\""
 	for ctx.Err() == nil {
-		cmd := exec.CommandContext(ctx, "unshare", append([]string{"--mount", "sh", "-c", script, r.accountOf(pod), account, self}, args...)...)
-		cmd.Env = append(os.Environ(), "KUBERNETES_SERVICE_HOST="+r.host, "KUBERNETES_SERVICE_PORT="+r.port)
+		cmd := exec.CommandContext(ctx, "unshare", append([]string{"--mount", "sh", "-c", script, c.accountOf(pod), account, self}, args...)...)
+		cmd.Env = append(os.Environ(), "KUBERNETES_SERVICE_HOST="+c.host, "KUBERNETES_SERVICE_PORT="+c.port)
 		cmd.Stdout, cmd.Stderr = log, log
 		cmd.Run()
 		time.Sleep(50 * time.Millisecond)
@@ -117,7 +117,7 @@ func (r *run) runServer(ctx context.Context, client kubernetes.Interface, pod *c
 }
 
 // mount writes the Secrets that the pod mounts into files, and returns its arguments with the paths of these.
-func (r *run) mount(ctx context.Context, client kubernetes.Interface, pod *corev1.Pod) ([]string, error) {
+func (c *cluster) mount(ctx context.Context, client kubernetes.Interface, pod *corev1.Pod) ([]string, error) {
 	args := pod.Spec.Containers[0].Args
 	for _, volume := range pod.Spec.Volumes {
 		if volume.Secret == nil {
@@ -127,7 +127,7 @@ func (r *run) mount(ctx context.Context, client kubernetes.Interface, pod *corev
 		if err != nil {
 			return nil, fmt.Errorf("read what pod %s mounts: %w", pod.Name, err)
 		}
-		dir := filepath.Join(r.dir, "mounts", string(pod.UID), volume.Name)
+		dir := filepath.Join(c.dir, "mounts", string(pod.UID), volume.Name)
 		if err := write(dir, secret.Data); err != nil {
 			return nil, err
 		}
@@ -140,12 +140,12 @@ func (r *run) mount(ctx context.Context, client kubernetes.Interface, pod *corev
 	return args, nil
 }
 
-func (r *run) accountOf(pod *corev1.Pod) string {
-	return filepath.Join(r.dir, "mounts", string(pod.UID), "account")
+func (c *cluster) accountOf(pod *corev1.Pod) string {
+	return filepath.Join(c.dir, "mounts", string(pod.UID), "account")
 }
 
 // logIn writes what a program in the pod reaches the API server with.
-func (r *run) logIn(ctx context.Context, client kubernetes.Interface, pod *corev1.Pod) error {
+func (c *cluster) logIn(ctx context.Context, client kubernetes.Interface, pod *corev1.Pod) error {
 	token, err := client.CoreV1().ServiceAccounts(pod.Namespace).CreateToken(ctx, pod.Spec.ServiceAccountName, &authenticationv1.TokenRequest{}, metav1.CreateOptions{})
 	if err != nil {
 		return fmt.Errorf("get token for pod %s: %w", pod.Name, err)
@@ -155,7 +155,7 @@ func (r *run) logIn(ctx context.Context, client kubernetes.Interface, pod *corev
 		return fmt.Errorf("get authority for pod %s: %w", pod.Name, err)
 	}
 	files := map[string][]byte{"token": []byte(token.Status.Token), "ca.crt": []byte(root.Data["ca.crt"]), "namespace": []byte(pod.Namespace)}
-	return write(r.accountOf(pod), files)
+	return write(c.accountOf(pod), files)
 }
 
 func write(dir string, files map[string][]byte) error {
