@@ -1,0 +1,160 @@
+package pods
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rogpeppe/go-internal/testscript"
+)
+
+const onDocker = "--container-runtime=docker"
+
+var timeout = flag.Duration("wait", 5*time.Minute, "timeout for each condition that a script waits for")
+
+type cluster struct {
+	bin, data string
+}
+
+// startCluster starts a server that is stopped, checked and removed after the test and its subtests.
+func startCluster(t *testing.T, flags ...string) *cluster {
+	c := &cluster{bin: t.TempDir(), data: filepath.Join(t.TempDir(), "data")}
+	for _, name := range []string{"kuberow", "kubectl"} {
+		if err := os.Symlink(os.Getenv(strings.ToUpper(name)), filepath.Join(c.bin, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	log := filepath.Join(t.TempDir(), "log")
+	server := c.kuberow(append([]string{"serve", "--secure-port=0", "--nodes=2"}, flags...)...)
+	_, stop, err := startUntil(server, log, "kuberow: ready")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		stop()
+		err := run(c.kuberow("check"))
+		if slices.Contains(flags, onDocker) {
+			err = errors.Join(err, run(c.kuberow("down", "--volumes")))
+		}
+		if err != nil {
+			t.Error(err)
+		}
+		if text, err := os.ReadFile(log); err == nil && t.Failed() {
+			t.Logf("server log:\n%s", text)
+		}
+	})
+	return c
+}
+
+func (c *cluster) kuberow(args ...string) *exec.Cmd {
+	return exec.Command(os.Getenv("KUBEROW"), append(args, "--data-dir", c.data)...)
+}
+
+func (c *cluster) run(t *testing.T, files []string, env map[string]string) {
+	cache := t.TempDir()
+	deadline, _ := t.Deadline()
+	testscript.Run(t, testscript.Params{Files: files, Cmds: commands, Deadline: deadline,
+		Setup: func(e *testscript.Env) error {
+			for name, value := range env {
+				e.Setenv(name, value)
+			}
+			e.Setenv("PATH", c.bin+string(os.PathListSeparator)+e.Getenv("PATH"))
+			e.Setenv("HOME", e.WorkDir)
+			e.Setenv("KUBECACHEDIR", cache)
+			e.Setenv("DATA", c.data)
+			return c.createNamespace(t, e)
+		},
+	})
+}
+
+// createNamespace gives a script a namespace, and a kubeconfig that selects it.
+func (c *cluster) createNamespace(t *testing.T, e *testscript.Env) error {
+	namespace := strings.TrimPrefix(filepath.Base(e.WorkDir), "script-")
+	e.Setenv("NS", namespace)
+	e.Setenv("KUBECONFIG", filepath.Join(e.WorkDir, "kubeconfig"))
+	config, err := os.ReadFile(filepath.Join(c.data, "kubeconfig"))
+	if err != nil {
+		return err
+	}
+	if err := os.WriteFile(e.Getenv("KUBECONFIG"), config, 0o600); err != nil {
+		return err
+	}
+	e.Defer(func() {
+		if err := run(kubectl(e.Getenv, "delete", "namespace", namespace, "--wait=false")); err != nil {
+			t.Error(err)
+		}
+	})
+	return errors.Join(
+		run(kubectl(e.Getenv, "config", "set-context", "--current", "--namespace", namespace)),
+		run(kubectl(e.Getenv, "create", "namespace", namespace)),
+		run(kubectl(e.Getenv, "wait", "--for=create", "serviceaccount/default", "--timeout", timeout.String())),
+	)
+}
+
+// kubectl returns a command that uses the kubeconfig in a script's environment.
+func kubectl(getenv func(string) string, args ...string) *exec.Cmd {
+	cmd := exec.Command(os.Getenv("KUBECTL"), args...)
+	for _, name := range []string{"HOME", "KUBECONFIG", "KUBECACHEDIR"} {
+		cmd.Env = append(cmd.Env, name+"="+getenv(name))
+	}
+	return cmd
+}
+
+func run(cmd *exec.Cmd) error {
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", cmd, err, out)
+	}
+	return nil
+}
+
+// startUntil starts a command, waits until its output matches pattern, and returns the submatches.
+func startUntil(cmd *exec.Cmd, logPath, pattern string) (match []string, stop func(), err error) {
+	log, err := os.Create(logPath)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer log.Close()
+	cmd.Stdout, cmd.Stderr = log, log
+	if err := cmd.Start(); err != nil {
+		return nil, nil, err
+	}
+	running, exited := context.WithCancelCause(context.Background())
+	go func() { exited(cmd.Wait()) }()
+	stop = func() {
+		_ = cmd.Process.Signal(os.Interrupt) // it may have exited
+		<-running.Done()
+	}
+	var text []byte
+	poll(func() bool {
+		done := running.Err() != nil
+		text, err = os.ReadFile(logPath)
+		match = regexp.MustCompile(pattern).FindStringSubmatch(string(text))
+		return done || err != nil || match != nil
+	})
+	if match == nil {
+		stop()
+		return nil, nil, fmt.Errorf("%s did not print %q:\n%s", cmd, pattern, text)
+	}
+	return match, stop, nil
+}
+
+// poll reports whether the condition became true in time. It backs off, because most conditions start a process.
+func poll(condition func() bool) bool {
+	deadline := time.Now().Add(*timeout)
+	for delay := 200 * time.Millisecond; !condition(); delay = min(2*delay, 2*time.Second) {
+		if time.Now().After(deadline) {
+			return false
+		}
+		time.Sleep(delay)
+	}
+	return true
+}

@@ -1,0 +1,76 @@
+// Package pods tests that simulated pods and Docker pods behave alike, by running the same scripts on both.
+//
+// Each runtime has one cluster, and each script in testdata has its own namespace, $NS. Scripts name their images as
+// $BUSYBOX, $NGINX and $AGNHOST, and use the commands in commands_test.go in addition to testscript's own.
+package pods
+
+import (
+	"errors"
+	"flag"
+	"os"
+	"path/filepath"
+	"runtime"
+	"testing"
+
+	"kuberow/docker/dockertest"
+	"kuberow/golden/internal/images"
+)
+
+var all = flag.Bool("all", false, "run every script on Docker too, instead of a sample")
+
+var sample = []string{
+	"testdata/exec-streams-and-status.txtar",
+	"testdata/files-follow-configmap.txtar",
+	"testdata/outside-node-port.txtar",
+	"testdata/policy-pod-label.txtar",
+}
+
+func TestSimulated(t *testing.T) {
+	files := scripts(t, !testing.Short())
+	c := startCluster(t, "--container-runtime=simulated", "--pod-simulation=full")
+	c.run(t, files, map[string]string{
+		"BUSYBOX":       "busybox:1.37",
+		"NGINX":         "nginx:1.27.3",
+		"NGINX_VERSION": `1\.27\.3`,
+		"AGNHOST":       "registry.k8s.io/e2e-test-images/agnhost:2.53",
+	})
+}
+
+func TestDocker(t *testing.T) {
+	files := scripts(t, *all)
+	if !dockertest.Answers(t) || runtime.GOOS != "linux" {
+		t.Skip("needs a Docker engine, and Linux programs for the images")
+	}
+	env := map[string]string{
+		"BUSYBOX":       load(t, images.BusyBox()),
+		"NGINX":         load(t, images.Nginx()),
+		"NGINX_VERSION": `1\.\d+\.\d+`,
+		"AGNHOST":       load(t, images.ServeHostname()),
+	}
+	startCluster(t, onDocker).run(t, files, env)
+}
+
+func scripts(t *testing.T, every bool) []string {
+	if os.Getenv("KUBEROW") == "" || os.Getenv("KUBECTL") == "" {
+		t.Skip("KUBEROW or KUBECTL is not set: run make test or make pods")
+	}
+	if !every {
+		return sample
+	}
+	files, err := filepath.Glob("testdata/*.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files
+}
+
+func load(t *testing.T, image images.Image) string {
+	err := image.Load(t.Context())
+	if errors.Is(err, images.ErrNotInstalled) && os.Getenv("KUBEROW_REQUIRE_DOCKER") == "" {
+		t.Skip(err)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return image.Reference()
+}
