@@ -137,7 +137,7 @@ func openPages(ctx context.Context, running *server.Cluster, dir string, own, cl
 			return err
 		}
 		context.AfterFunc(ctx, func() { db.Close() })
-		c.SQL = db
+		c.SQL, c.Kubeconfig = db, running.Kubeconfig()
 		page.Own(ctx, own, c, os.Stderr)
 	}
 	if class != nil {

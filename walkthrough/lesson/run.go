@@ -111,7 +111,9 @@ func (a *Attempt) terminal(ctx context.Context, all []*Lesson, withPage bool, be
 		if err != nil {
 			return wish{}, err
 		}
-		page.Own(shell, l, page.Config{Store: a.Desk.Cluster().Store(), SQL: a.Desk.Database()}, &firstLine{out: os.Stdout})
+		running := a.Desk.Cluster()
+		config := page.Config{Store: running.Store(), SQL: a.Desk.Database(), Kubeconfig: running.Kubeconfig()}
+		page.Own(shell, l, config, &firstLine{out: os.Stdout})
 	}
 	if err := begin(ctx); err != nil {
 		return wish{}, err

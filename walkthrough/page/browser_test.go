@@ -121,7 +121,7 @@ func (s *served) apply(name string, replicas int32) int64 {
 	labels := map[string]string{"app": name}
 	made, err := s.kubectl("kubectl apply").AppsV1().Deployments("default").Create(s.t.Context(), &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: appsv1.DeploymentSpec{
 		Replicas: &replicas, Selector: &metav1.LabelSelector{MatchLabels: labels},
-		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "busybox:1.37"}}}},
+		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "nginx"}}}},
 	}}, metav1.CreateOptions{})
 	if err != nil {
 		s.t.Fatal(err)
@@ -184,8 +184,6 @@ func TestTheRippleIsDrawn(t *testing.T) {
 			t.Errorf("revision %d shows %s pods, want %s", revision, got, want)
 		}
 	}
-	b.do(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`go({ at: %d })`, origin)))
-	b.until(`document.querySelector('#sql').innerText.includes('not the revision selected on the timeline')`)
 	// Somebody else begins a command: each has a lane below the strip.
 	anna := rest.CopyConfig(s.config)
 	anna.Impersonate = rest.ImpersonationConfig{UserName: "anna", Groups: []string{"system:masters"}}

@@ -93,7 +93,10 @@ func TestClassPortHidesSecrets(t *testing.T) {
 		key, secret("a"), key, secret("b"), key, "",
 		"/registry/secrets/default/raw", `"`+plain+`"`,
 		"/registry/configmaps/default/c", `{"kind":"ConfigMap","data":{"password":"visible"}}`,
-		bundle, `{"spec":`+secret("a")+`}`, bundle, `{"spec":`+secret("b")+`}`)
+		bundle, `{"spec":`+secret("a")+`}`, bundle, `{"spec":`+secret("b")+`}`,
+		"/registry/apiextensions.k8s.io/customresourcedefinitions/bundles.example.com",
+		`{"spec":{"group":"example.com","scope":"Namespaced","names":{"plural":"bundles"},"versions":[{"storage":true,
+			"additionalPrinterColumns":[{"name":"Password","type":"string","jsonPath":".spec.data.password"}]}]}}`)
 	dir := filepath.Dir(store.Path())
 	if err := store.Backup(t.Context(), filepath.Join(dir, "backup")); err != nil {
 		t.Fatal(err)
@@ -128,6 +131,8 @@ func TestClassPortHidesSecrets(t *testing.T) {
 	}
 	for n := range store.Revision() + 2 {
 		get("/row?id=%d", n)
+		get("/object?id=%d", n)
+		get("/state?at=%d&kind=bundles.example.com", n)
 		get("/ripple?origin=%d", n)
 		get("/state?at=%d&kind=secrets", n)
 		for other := range store.Revision() + 2 {
@@ -141,13 +146,15 @@ func TestClassPortHidesSecrets(t *testing.T) {
 		}
 	}
 	for path, want := range map[string]string{
-		"/row?id=3":             `["data.password","(hidden)","(hidden)"],["metadata.`,
-		"/row?id=6&beside=2":    `["data.password","(hidden)","visible"]`,
-		"/entry?index=3&term=0": "--from-literal (hidden)",
-		"/feed":                 "--from-literal (hidden)",
-		"/save":                 "data.password",
-		"/get/":                 `curl -o "Lab 1.md" ` + s.url + "/get/Lab%201.md",
-		"/get/Lab 1.md":         "task",
+		"/row?id=3":                            `["data.password","(hidden)","(hidden)"],["metadata.`,
+		"/row?id=6&beside=2":                   `["data.password","(hidden)","visible"]`,
+		"/entry?index=3&term=0":                "--from-literal (hidden)",
+		"/object?id=3":                         "password: (hidden)",
+		"/state?at=9&kind=bundles.example.com": `"(hidden)"]`,
+		"/feed":                                "--from-literal (hidden)",
+		"/save":                                "data.password",
+		"/get/":                                `curl -o "Lab 1.md" ` + s.url + "/get/Lab%201.md",
+		"/get/Lab 1.md":                        "task",
 	} {
 		if !strings.Contains(responses[path], want) {
 			t.Errorf("%s: got %.500s, want %s", path, responses[path], want)

@@ -20,6 +20,7 @@ import (
 	"kuberow/api"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
+	"kuberow/sqlstore/cache"
 )
 
 //go:embed static
@@ -35,6 +36,10 @@ type Page struct {
 	grown grown
 	logs  logs
 	turns map[string]*sync.Mutex // by path: who asks for a large ripple keeps nobody from the rest
+
+	kubeconfig string                       // for logs; "" for a class
+	summaries  *cache.Cache[int64, summary] // by kv.id
+	rendered   *cache.Cache[int64, []byte]  // table cells by kv.id
 
 	mu      sync.Mutex
 	answers map[string]answer // by cacheKey; those of a revision do not change
@@ -53,13 +58,20 @@ type Config struct {
 	Excerpt func(ctx context.Context, member uint64) (*raftlog.Excerpt, error)
 	// Link is told the key of each new link: http://ADDRESS/?key=KEY works once. nil lets everybody in.
 	Link func(key string)
+	// Kubeconfig is the path of the credentials for reading container logs. Logs also need SQL to be set.
+	Kubeconfig string
 }
 
 // New makes a page. It follows the store until ctx ends.
 func New(ctx context.Context, c Config) *Page {
 	p := &Page{ctx: ctx, store: c.Store, sql: c.SQL, newLink: c.Link, answers: map[string]answer{}, feed: feed{store: c.Store, grown: make(chan struct{})}, dots: dots{byID: map[int64]dot{}},
-		turns: map[string]*sync.Mutex{"/ripple": {}, "/state": {}, "/row": {}, "/entry": {}, "/save": {}},
-		logs:  logs{ctx: ctx, store: c.Store, excerpt: c.Excerpt, heard: map[uint64]*heard{}, news: make(chan struct{})}}
+		turns: map[string]*sync.Mutex{"/ripple": {}, "/state": {}, "/row": {}, "/entry": {}, "/save": {},
+			"/object": {}, "/podlogs": {}, "/sql": {}},
+		summaries: cache.New[int64, summary](cacheBytes), rendered: cache.New[int64, []byte](cacheBytes),
+		logs: logs{ctx: ctx, store: c.Store, excerpt: c.Excerpt, heard: map[uint64]*heard{}, news: make(chan struct{})}}
+	if c.SQL != nil {
+		p.kubeconfig = c.Kubeconfig
+	}
 	if c.Link != nil {
 		p.visitor = rand.Text()
 		p.printLink()
@@ -85,6 +97,10 @@ func (p *Page) Handler() http.Handler {
 	mux.HandleFunc("GET /save", p.serveSave)
 	for path, f := range map[string]func(context.Context, *http.Request) (any, error){"ripple": p.ripple, "state": p.state, "row": p.row, "entry": p.entry} {
 		mux.HandleFunc("GET /"+path, p.serve(f))
+	}
+	mux.HandleFunc("GET /object", p.serve(p.object))
+	if p.kubeconfig != "" {
+		mux.HandleFunc("GET /podlogs", p.serve(p.podLogs))
 	}
 	if p.sql != nil {
 		mux.HandleFunc("POST /sql", p.serveSQL)
@@ -153,10 +169,13 @@ const (
 	cacheBytes  = 16 << 20
 )
 
+// cacheEntryBytes estimates what an entry of a row cache costs besides its text.
+const cacheEntryBytes = 160
+
 // cacheKey identifies a response by the parameters that the routes read.
 func cacheKey(req *http.Request) string {
 	parts, query := []string{req.URL.Path}, req.URL.Query()
-	for _, name := range []string{"id", "beside", "origin", "at", "kind", "index", "term"} {
+	for _, name := range []string{"id", "beside", "origin", "at", "kind", "index", "term", "namespace", "filter", "page"} {
 		parts = append(parts, query.Get(name))
 	}
 	return fmt.Sprintf("%q", parts)
@@ -200,8 +219,13 @@ func (p *Page) answer(req *http.Request, f func(context.Context, *http.Request) 
 	p.mu.Lock()
 	a, ok := p.answers[key]
 	p.mu.Unlock()
-	// An entry of the log may be applied without a revision; what else there is beside ripples belongs to one.
-	if ok && req.URL.Path != "/entry" && (a.at == now || req.URL.Path != "/ripple") {
+	switch req.URL.Path {
+	case "/entry", "/podlogs": // these change without a new revision
+		ok = false
+	case "/ripple", "/object": // these grow; all others belong to one revision
+		ok = ok && a.at == now
+	}
+	if ok {
 		return a.text, nil
 	}
 	ctx, cancel := context.WithTimeout(req.Context(), answerTime)

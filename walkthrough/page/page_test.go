@@ -70,7 +70,7 @@ func serve(t *testing.T) *served {
 	t.Cleanup(func() { sql.Close() })
 	s := &served{t: t, running: running, client: kubernetes.NewForConfigOrDie(restConfig), config: restConfig}
 	ctx, cancel := context.WithCancel(t.Context())
-	server := httptest.NewServer(page.New(ctx, page.Config{Store: running.Store(), SQL: sql, Link: func(key string) { s.links = append(s.links, key) }}).Handler())
+	server := httptest.NewServer(page.New(ctx, page.Config{Store: running.Store(), SQL: sql, Kubeconfig: running.Kubeconfig(), Link: func(key string) { s.links = append(s.links, key) }}).Handler())
 	t.Cleanup(func() { cancel(); server.Close() })
 	s.url = server.URL
 	s.browser.Jar, _ = cookiejar.New(nil)

@@ -29,15 +29,16 @@ type picture struct {
 }
 
 type line struct {
-	Lane  string   `json:"lane"`
-	Up    int      `json:"up"` // the line that it answers; -1 for none
-	Kind  string   `json:"kind"`
-	Texts []string `json:"texts"` // the longest first, without the number of rows
-	News  bool     `json:"news"`  // status that flows back
-	New   bool     `json:"new"`
-	Gone  bool     `json:"gone"`
-	Rows  []int    `json:"rows"` // numbers of rows
-	More  []int    `json:"more"` // of steps and events
+	Lane    string   `json:"lane"`
+	Up      int      `json:"up"` // the line that it answers; -1 for none
+	Kind    string   `json:"kind"`
+	Texts   []string `json:"texts"` // the longest first, without the number of rows
+	News    bool     `json:"news"`  // status that flows back
+	New     bool     `json:"new"`
+	Gone    bool     `json:"gone"`
+	Failing bool     `json:"failing,omitempty"`
+	Rows    []int    `json:"rows"` // numbers of rows
+	More    []int    `json:"more"` // of steps and events
 }
 
 // linesKept bounds the picture: later lines join the last one of their writer.
@@ -139,6 +140,11 @@ func (p *Page) picture(ctx context.Context, origin int64) (*picture, error) {
 }
 
 func (p *Page) line(ctx context.Context, l *ripple.Line) (line, error) {
+	summaries, err := p.summarize(ctx, []int64{l.ID})
+	if err != nil {
+		return line{}, err
+	}
+	failing := summaries[l.ID].failure.at(l.At/int64(time.Second)) != ""
 	texts, err := l.Texts(ctx, p.store.Reader())
 	for i := range texts {
 		texts[i], _, _ = strings.Cut(texts[i], " ×")
@@ -150,7 +156,8 @@ func (p *Page) line(ctx context.Context, l *ripple.Line) (line, error) {
 			texts[i] = "scheduled"
 		}
 	}
-	return line{Lane: l.Lane, Up: -1, Kind: l.Kind, Texts: texts, News: l.News, New: l.Version == 1, Gone: l.Version == 0, Rows: []int{}, More: []int{}}, err
+	return line{Lane: l.Lane, Up: -1, Kind: l.Kind, Texts: texts, News: l.News, New: l.Version == 1, Gone: l.Version == 0,
+		Failing: failing, Rows: []int{}, More: []int{}}, err
 }
 
 func number(req *http.Request, name string) (int64, error) {

@@ -23,6 +23,7 @@ type detail struct {
 	Message  string  `json:"message,omitempty"` // of an event
 	Causes   []cause `json:"causes"`            // the nearest first
 	Fields   []field `json:"fields"`
+	Logs     bool    `json:"logs,omitempty"` // whether /podlogs serves this row
 }
 
 type cause struct {
@@ -48,7 +49,11 @@ func (p *Page) row(ctx context.Context, req *http.Request) (any, error) {
 			return nil, err
 		}
 	}
-	return p.detail(ctx, id, beside)
+	d, err := p.detail(ctx, id, beside)
+	if err == nil {
+		d.Logs = d.Kind == "Pod" && p.kubeconfig != ""
+	}
+	return d, err
 }
 
 // detail tells of a row, and how it differs from another one; -1 is the one that it replaced.

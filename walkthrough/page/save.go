@@ -28,6 +28,7 @@ type answers struct {
 	Ripples map[int64]*picture `json:"ripples"`
 	States  map[string]states  `json:"states"` // by kind
 	Rows    map[int64]*detail  `json:"rows"`
+	YAML    map[int64]string   `json:"yaml"` // by row
 }
 
 type states []*state
@@ -67,13 +68,17 @@ func (p *Page) save(ctx context.Context) ([]byte, error) {
 		err = errors.Join(err, readErr)
 		return file
 	}
+	var script []byte
+	for _, name := range []string{"format", "focus", "table", "object", "sql", "page"} {
+		script = append(script, part(name+".js")...)
+	}
 	var out bytes.Buffer
 	page := struct {
 		Style   template.CSS
 		Body    template.HTML
 		Answers template.JS
 		Script  template.JS
-	}{template.CSS(part("page.css")), template.HTML(body.Find(part("index.html"))), template.JS(text), template.JS(part("page.js"))}
+	}{template.CSS(part("page.css")), template.HTML(body.Find(part("index.html"))), template.JS(text), template.JS(script)}
 	if err == nil {
 		err = saved.Execute(&out, page)
 	}
@@ -86,6 +91,7 @@ func (p *Page) answersToSave(ctx context.Context) (*answers, error) {
 		return nil, errors.New("there is no history to save yet")
 	}
 	a := &answers{Ripples: map[int64]*picture{}, States: map[string]states{}, Rows: map[int64]*detail{}}
+	a.YAML = map[int64]string{}
 	from := len(whole.Commands)
 	for rows := 0; from > 0; from-- {
 		r, err := p.picture(ctx, whole.Commands[from-1].Revision)
@@ -121,6 +127,9 @@ func (p *Page) saveRows(ctx context.Context, a *answers, r *picture) error {
 			return err
 		}
 		a.Rows[id] = d
+		if _, text, err := p.manifest(ctx, id); err == nil { // a deletion may have lost its object to compaction
+			a.YAML[id] = text
+		}
 	}
 	return nil
 }
@@ -138,10 +147,11 @@ func (p *Page) saveStates(ctx context.Context, a *answers) error {
 			return fmt.Errorf("read the history of %s: %w", kind, err)
 		}
 		for _, at := range revisions {
-			s, err := p.stateAt(ctx, at, kind)
+			s, err := p.stateAt(ctx, at, kind, selection{})
 			if err != nil {
 				return err
 			}
+			s.Kinds = nil
 			if kind != kindsSaved[0] { // the first has them for all
 				s.Nodes, s.Log = nil, entries{}
 			}

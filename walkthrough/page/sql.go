@@ -4,11 +4,14 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"time"
 	"unicode/utf8"
+
+	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/sqlquery"
 )
@@ -38,18 +41,39 @@ func (p *Page) serveSQL(w http.ResponseWriter, req *http.Request) {
 		rejectBody(w)
 		return
 	}
-	ctx, cancel := context.WithTimeout(req.Context(), questionTime)
-	defer cancel()
+	if req.URL.Query().Get("format") == "csv" {
+		p.serveCSV(w, req, string(text))
+		return
+	}
 	r := result{Columns: []string{}, Rows: [][]string{}}
-	limits := sqlquery.Limits{Rows: rowsAnswered + 1, Columns: maxColumns, RowBytes: maxRowBytes}
-	if err := sqlquery.Read(ctx, p.sql.DB, string(text), limits, r.scan); err != nil {
+	if err := p.runQuery(req, string(text), rowsAnswered+1, r.scan); err != nil {
 		r = result{Error: err.Error()}
-		if ctx.Err() != nil {
-			r.Error = "the query took longer than a second and was stopped; narrow it, or use kuberow sql"
-		}
 	}
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(r)
+}
+
+// runQuery reads the current database, or the revision in the request's parameter "at".
+func (p *Page) runQuery(req *http.Request, query string, rows int, scan func(*sql.Rows) error) error {
+	run := func(db *sqlx.DB) error {
+		_, _ = db.ExecContext(req.Context(), `SELECT now FROM clock`) // loading the schema is not part of the query's time
+		ctx, cancel := context.WithTimeout(req.Context(), questionTime)
+		defer cancel()
+		limits := sqlquery.Limits{Rows: rows, Columns: maxColumns, RowBytes: maxRowBytes}
+		err := sqlquery.Read(ctx, db.DB, query, limits, scan)
+		if err != nil && ctx.Err() != nil {
+			return errors.New("the query took longer than a second and was stopped; narrow it, or use kuberow sql")
+		}
+		return err
+	}
+	if !req.URL.Query().Has("at") {
+		return run(p.sql)
+	}
+	at, err := number(req, "at")
+	if err != nil {
+		return err
+	}
+	return p.queryAt(req.Context(), at, run)
 }
 
 // scan replaces the result with the rows of a statement, so a script shows those of its last query.

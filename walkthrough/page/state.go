@@ -8,11 +8,10 @@ import (
 	"fmt"
 	"net/http"
 	"path"
-	"slices"
+	"strconv"
 	"strings"
 
 	"kuberow/sqlstore"
-	"kuberow/tables"
 	"kuberow/walkthrough/ripple"
 )
 
@@ -28,29 +27,30 @@ type state struct {
 	Nodes    []node   `json:"nodes"`
 	Each     int      `json:"each"` // how many pods a dot stands for
 	Log      entries  `json:"log"`
-}
 
-// cells are a line of the table. An age is the unix second since when.
-type cells struct {
-	ID    int64  `json:"id"`
-	Lane  string `json:"lane"`
-	Cells []any  `json:"cells"`
+	Page       int           `json:"page"` // from 1
+	Pages      int           `json:"pages"`
+	Kinds      []string      `json:"kinds,omitempty"`
+	Namespaces []string      `json:"namespaces"` // that have objects of the kind; nil if it is cluster-scoped
+	Failing    []failingKind `json:"failing"`
 }
 
 type node struct {
-	Name  string `json:"name"`            // "" for pods that have none yet
-	Nodes int    `json:"nodes,omitempty"` // of a fleet: how many are one
-	Total int    `json:"total"`
-	Pods  []dot  `json:"pods"` // each one, or of a crowd every tenth
+	Name    string `json:"name"`            // "" for pods that have none yet
+	Nodes   int    `json:"nodes,omitempty"` // of a fleet: how many are one
+	Total   int    `json:"total"`
+	Failing int    `json:"failing,omitempty"`
+	Pods    []dot  `json:"pods"` // each one, or of a crowd every tenth
 }
 
 // dot is a pod.
 type dot struct {
-	ID    int64  `json:"id"`
-	Name  string `json:"name"`
-	Lane  string `json:"lane"` // of its last writer
-	State string `json:"state"`
-	node  string
+	ID      int64  `json:"id"`
+	Name    string `json:"name"`
+	Lane    string `json:"lane"` // of its last writer
+	State   string `json:"state"`
+	Failure string `json:"failure,omitempty"`
+	node    string
 }
 
 // entries are the newest of the log.
@@ -61,28 +61,22 @@ type entries struct {
 }
 
 const (
-	linesShown   = 10  // of the table
 	shelvesShown = 40  // nodes; of a larger fleet one shelf says more than a thousand
 	dotsShown    = 400 // of a shelf
 	entriesShown = 160 // of the log
 )
-
-// own are the namespaces that a cluster begins with.
-var own = []string{"kube-system", "kube-public", "kube-node-lease"}
 
 func (p *Page) state(ctx context.Context, req *http.Request) (any, error) {
 	at, err := number(req, "at")
 	if err != nil {
 		return nil, err
 	}
-	return p.stateAt(ctx, at, req.URL.Query().Get("kind"))
+	query := req.URL.Query()
+	page, _ := strconv.Atoi(query.Get("page"))
+	return p.stateAt(ctx, at, query.Get("kind"), selection{query.Get("namespace"), query.Get("filter"), page})
 }
 
-func (p *Page) stateAt(ctx context.Context, at int64, kind string) (*state, error) {
-	i := slices.IndexFunc(tables.All(), func(t tables.Table) bool { return t.Name == kind })
-	if i < 0 {
-		return nil, &problem{http.StatusBadRequest, fmt.Sprintf("unknown resource type %q", kind)}
-	}
+func (p *Page) stateAt(ctx context.Context, at int64, kind string, want selection) (*state, error) {
 	s := &state{Revision: at, Kind: kind}
 	db := p.store.Reader()
 	err := db.GetContext(ctx, &s.At, `SELECT at / 1000000000 FROM request WHERE revision <= ? ORDER BY revision DESC LIMIT 1`, at)
@@ -99,13 +93,20 @@ func (p *Page) stateAt(ctx context.Context, at int64, kind string) (*state, erro
 	if err := p.nodes(ctx, s, pods); err != nil {
 		return nil, err
 	}
-	t, rows := tables.All()[i], pods
+	if err := p.findFailures(ctx, s, pods); err != nil {
+		return nil, err
+	}
+	t, err := p.tableFor(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	rows := pods
 	if t.Prefix != podsPrefix {
 		if rows, err = p.living(ctx, t.Prefix, at); err != nil {
 			return nil, err
 		}
 	}
-	if err := p.table(ctx, s, t, rows); err != nil {
+	if err := p.table(ctx, s, t, rows, want); err != nil {
 		return nil, err
 	}
 	return s, p.log(ctx, s)
@@ -122,86 +123,6 @@ func (p *Page) living(ctx context.Context, prefix string, at int64) ([]sqlstore.
 
 const podsPrefix = "/registry/pods/"
 
-// table reads of the living rows of a table those that are shown, and only these.
-func (p *Page) table(ctx context.Context, s *state, t tables.Table, rows []sqlstore.KV) error {
-	several := false
-	if t.Namespaced {
-		rows = slices.DeleteFunc(rows, func(kv sqlstore.KV) bool { return slices.Contains(own, namespaceOf(kv.Key, t.Prefix)) })
-		several = slices.ContainsFunc(rows, func(kv sqlstore.KV) bool { return namespaceOf(kv.Key, t.Prefix) != "default" })
-	}
-	s.Total = len(rows)
-	var columns []tables.Column
-	if several {
-		s.Heads = append(s.Heads, "NAMESPACE")
-	}
-	for _, c := range t.Columns {
-		if c.Declared() && c.Priority == 0 {
-			columns = append(columns, c)
-			s.Heads = append(s.Heads, strings.ToUpper(c.Name))
-		}
-	}
-	s.Rows = []cells{}
-	for _, kv := range rows[:min(len(rows), linesShown)] {
-		one, err := p.cells(ctx, t.Name, columns, kv)
-		if err != nil {
-			return err
-		}
-		if several {
-			one.Cells = slices.Insert(one.Cells, 0, any(namespaceOf(kv.Key, t.Prefix)))
-		}
-		s.Rows = append(s.Rows, one)
-	}
-	return nil
-}
-
-func namespaceOf(key, prefix string) string {
-	namespace, _, _ := strings.Cut(strings.TrimPrefix(key, prefix), "/")
-	return namespace
-}
-
-// malformed reports whether a view failed on a field of the wrong JSON type, which an etcd client can store.
-func malformed(err error) bool { return err != nil && strings.Contains(err.Error(), "malformed JSON") }
-
-// cells renders a row of kv.
-func (p *Page) cells(ctx context.Context, table string, columns []tables.Column, kv sqlstore.KV) (cells, error) {
-	id, rendered := kv.ID, map[string]any{}
-	if err := p.store.Reader().QueryRowxContext(ctx, `SELECT * FROM `+table+`_row WHERE id = ?`, id).MapScan(rendered); malformed(err) {
-		rendered["name"] = path.Base(kv.Key)
-	} else if err != nil {
-		return cells{}, fmt.Errorf("render row %d of %s: %w", id, table, err)
-	}
-	var born, seen int64
-	var writer ripple.Row
-	err := p.store.Reader().QueryRowxContext(ctx, `
-		SELECT coalesce(CAST(strftime('%s', o.value ->> '$.metadata.creationTimestamp') AS INTEGER), 0),
-			coalesce(CAST(strftime('%s', coalesce(o.value ->> '$.lastTimestamp', o.value ->> '$.eventTime', o.value ->> '$.metadata.creationTimestamp')) AS INTEGER), 0),
-			q.user, q.agent, q.step FROM kv JOIN object AS o USING (id) JOIN request AS q ON q.id = kv.request_id WHERE kv.id = ?`, id).Scan(&born, &seen, &writer.User, &writer.Agent, &writer.Step)
-	if err != nil {
-		return cells{}, fmt.Errorf("read row %d of %s: %w", id, table, err)
-	}
-	one := cells{ID: id, Lane: writer.Lane()}
-	for _, c := range columns {
-		if c.Display {
-			c.SQL += "_display"
-		}
-		switch v := rendered[c.SQL].(type) {
-		case []byte:
-			one.Cells = append(one.Cells, string(v))
-		case nil:
-			one.Cells = append(one.Cells, "")
-		default:
-			one.Cells = append(one.Cells, fmt.Sprint(v))
-		}
-		switch { // the view measures these against now
-		case c.SQL == "age" && born != 0:
-			one.Cells[len(one.Cells)-1] = born
-		case c.SQL == "last_seen" && seen != 0:
-			one.Cells[len(one.Cells)-1] = seen
-		}
-	}
-	return one, nil
-}
-
 // dots remembers how rows of pods look: a row does not change, and of ten thousand pods few have a new one.
 type dots struct{ byID map[int64]dot }
 
@@ -216,6 +137,10 @@ func (p *Page) nodes(ctx context.Context, s *state, pods []sqlstore.KV) error {
 	if err := p.look(ctx, pods); err != nil {
 		return err
 	}
+	summaries, err := p.summarize(ctx, idsOf(pods))
+	if err != nil {
+		return err
+	}
 	at := map[string]int{}
 	for _, kv := range nodes {
 		name := strings.TrimPrefix(kv.Key, "/registry/minions/")
@@ -224,6 +149,7 @@ func (p *Page) nodes(ctx context.Context, s *state, pods []sqlstore.KV) error {
 	}
 	for _, kv := range pods {
 		d := p.dots.byID[kv.ID]
+		d.Failure = summaries[kv.ID].failure.at(s.At)
 		i, ok := at[d.node]
 		if !ok {
 			i = len(s.Nodes)
@@ -257,6 +183,12 @@ func (s *state) fold() {
 	}
 	s.Each = (most + dotsShown - 1) / dotsShown
 	for i, n := range s.Nodes {
+		n.Pods = failingFirst(n.Pods, func(d dot) bool { return d.Failure != "" }) // so the sample includes one
+		for _, d := range n.Pods {
+			if d.Failure != "" {
+				s.Nodes[i].Failing++
+			}
+		}
 		shown := n.Pods[:0]
 		for j := 0; j < n.Total; j += s.Each {
 			shown = append(shown, n.Pods[j])

@@ -10,8 +10,8 @@ const termAt = (l, index) => l.terms[index - l.first];
 function hear(told) {
   logs = told;
   document.documentElement.classList.toggle('members', logs.lanes.length > 1);
-  lanes();
-  if ($('#row').dataset.waits) { delete $('#row').dataset.key; panel(); }
+  redraw($('#logs'), lanes);
+  if ('waits' in $('#row').dataset) { delete $('#row').dataset.key; panel(); }
 }
 
 // An entry that only says that somebody lives is a tick, where all members have the same.

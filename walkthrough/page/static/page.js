@@ -2,8 +2,6 @@
 // The server folds rows into lines and renders tables, this file draws them. A saved page has the answers inside, as SAVED.
 'use strict';
 const $ = s => document.querySelector(s);
-const write = (el, html) => { if (el.written !== html) { el.innerHTML = html; el.written = html; } };
-const esc = s => String(s).replace(/[&<>"]/g, c => `&#${c.charCodeAt(0)};`);
 const saved = typeof SAVED === 'undefined' ? null : SAVED;
 const calm = matchMedia('(prefers-reduced-motion: reduce)').matches;
 
@@ -21,7 +19,8 @@ const resized = () => measure() && requestAnimationFrame(show);
 const feed = { first: 1, last: 0, marks: '', commands: [] };   // how far the cluster is; a mark for each revision
 const ripples = new Map();                                     // by the first revision of their command
 let state = null, connected = true;                            // the cluster at a revision
-const view = { at: null, row: null, other: null, entry: null, kind: 'pods' };
+const view = { at: null, row: null, other: null, entry: null, kind: 'pods', namespace: null, filter: null, page: null, tab: null, sql: null };
+const query = values => new URLSearchParams(Object.entries(values).filter(([, value]) => value));
 
 async function ask(path) {
   if (saved) return recall(path);
@@ -32,8 +31,12 @@ async function ask(path) {
 function recall(path) {
   const [what, query] = path.split('?'), q = new URLSearchParams(query), n = k => +q.get(k);
   const state = kind => saved.states[kind].findLast(s => s.revision <= n('at')) || saved.states[kind][0];
+  if (what === 'state' && !Object.hasOwn(saved.states, q.get('kind'))) throw new Error('unknown resource type');
+  const history = () => Object.values(saved.rows).filter(r => r.object === saved.rows[n('id')].object).reverse();
+  const failing = () => Object.keys(saved.states).map(state).sort((a, b) => b.revision - a.revision)[0].failing;
   const found = what === 'ripple' ? saved.ripples[n('origin')] : what === 'row' ? !q.has('beside') && saved.rows[n('id')]
-    : { ...state(q.get('kind')), revision: n('at'), nodes: state('pods').nodes, each: state('pods').each, log: state('pods').log };
+    : what === 'object' ? saved.yaml[n('id')] && { yaml: saved.yaml[n('id')], history: history() }
+    : { ...state(q.get('kind')), kinds: Object.keys(saved.states), failing: failing(), revision: n('at'), nodes: state('pods').nodes, each: state('pods').each, log: state('pods').log };
   if (!found) throw new Error('Not included in this saved page.');
   return found;
 }
@@ -57,7 +60,7 @@ function follow() {
   source.onerror = () => { connected = false; show(); };
 }
 function grow(c) {
-  if (c.whole) { Object.assign(feed, c, { commands: c.commands || [] }); ripples.clear(); $('#sql').hidden = !c.asks; }
+  if (c.whole) { Object.assign(feed, c, { commands: c.commands || [] }); ripples.clear(); $('#sql').hidden = $('[data-jump=sql]').hidden = !c.asks; }
   else { feed.marks += c.marks; feed.last = c.last; feed.commands.push(...c.commands || []); }
   for (const o of c.origins || []) if (ripples.has(o)) ripples.get(o).old = true;
   drawn.strip = null;
@@ -85,16 +88,14 @@ const commandOf = at => feed.commands.findLast(c => c.revision <= at);
 
 // ---- 2. the ripple: lines get a slot in time and a lane
 
-const HUES = { you: 'you', 'deployment-controller': 'deployment', 'job-controller': 'job', 'garbage-collector-controller': 'garbage', 'replicaset-controller': 'replicaset',
-  scheduler: 'scheduler', kubelet: 'kubelet', endpoints: 'endpoints' };
 const ORDER = ['you', 'cronjob-controller', 'deployment-controller', 'statefulset-controller', 'daemonset-controller', 'job-controller', 'namespace-controller',
   'garbage-collector-controller', 'replicaset-controller', 'scheduler', 'kubelet', 'endpoints'];
 const place = lane => (i => i < 0 ? ORDER.length : i)(ORDER.indexOf(lane));
-const hue = lane => `var(--${HUES[lane] || 'others'})`;
 const several = () => new Set(feed.commands.map(c => c.user)).size > 1;
 const called = (lane, r) => lane === 'you' ? several() ? r.user : r.by : lane.replace(/-controller$/, '').replace('garbage-collector', 'garbage collector');
+const role = lane => lane === 'endpoints' || /(?<!collector)-controller$/.test(lane) ? '<small>controller</small>' : '';
+const ink = line => line.failing ? 'var(--bad)' : hue(line.lane);
 const radius = n => n ? Math.min(13, 4.5 + Math.log2(n) * 1.3) : 4.5;
-const num = (format => n => format.format(n))(new Intl.NumberFormat('en'));
 const span = ms => ms < 1000 ? `${Math.round(ms)} ms` : ms < 60000 ? `${(ms / 1000).toFixed(1)} s` : `${Math.round(ms / 60000)} min`;
 const ruler = document.createElement('canvas').getContext('2d');
 
@@ -122,13 +123,12 @@ function draw(r) {
     svg += `<path class="link ${kind}" pathLength="1" data-line="${l.i}" d="M${c.x} ${c.y}V${turn - round}q0 ${round} ${way * round} ${round}H${into - way * round}q${way * round} 0 ${way * round} ${round}V${l.y - round}q0 ${round} ${round} ${round}H${l.x}" stroke="${hue(l.lane)}" stroke-width="${(1.4 + Math.log2(n) * .3).toFixed(1)}"/>`
       + (narrow || n > 8 ? '' : `<path class="tip ${kind}" data-line="${l.i}" d="M${tip} ${l.y}l-6 -4v8z" fill="${hue(l.lane)}"/>`);
   }
-  for (const l of lines) svg += `<circle class="dot ${l.news ? 'status' : ''} ${late(l)}" data-line="${l.i}" cx="${l.x}" cy="${l.y}" r="${radius(l.rows.length)}" fill="${l.news ? 'var(--paper)' : hue(l.lane)}" stroke="${hue(l.lane)}" stroke-width="2"/>`
+  for (const l of lines) svg += `<circle class="dot ${l.news ? 'status' : ''} ${late(l)}" data-line="${l.i}" cx="${l.x}" cy="${l.y}" r="${radius(l.rows.length)}" fill="${l.news && !l.failing ? 'var(--paper)' : ink(l)}" stroke="${ink(l)}" stroke-width="2"/>`
     + (l.gone ? `<path class="dot ${late(l)}" data-line="${l.i}" d="M${l.x - 2.5} ${l.y - 2.5}l5 5m0 -5l-5 5" stroke="var(--paper)" stroke-width="1.5"/>` : '');
-  const held = box.contains(document.activeElement) && document.activeElement.dataset.line;
-  box.innerHTML = `<svg aria-hidden="true">${svg}</svg>` + (narrow ? '' : lanes.map((l, i) => `<span class="name" style="left:${left + i * step - 6}px;--c:${hue(l)}">${esc(called(l, r))}</span>`).join(''))
+  box.innerHTML = `<svg aria-hidden="true">${svg}</svg>` + (narrow ? '' : lanes.map((l, i) => `<span class="name" style="left:${left + i * step - 6}px;--c:${hue(l)}">${esc(called(l, r))}${role(l)}</span>`).join(''))
     + lines.map((l, i) => (lines[i - 1]?.slot === l.slot || narrow ? '' : `${l.gap ? `<span class="ms ${late(l)}" data-line="${l.i}" style="top:${l.y - high}px">⋮</span>` : ''}<span class="ms ${late(l)}" data-line="${l.i}" style="top:${l.y}px">${span(l.t)}</span>`)
-      + (narrow ? `<span class="by ${late(l)}" data-line="${l.i}" style="top:${l.y}px;--c:${hue(l.lane)}">${esc(called(l.lane, r))}</span>` : '')
-      + `<button class="chip ${l.news ? 'status' : 'make'} ${late(l)}" data-line="${l.i}" style="left:${(narrow ? left + lanes.length * step : l.x + radius(l.rows.length) + 7)}px;top:${l.y}px;--c:${hue(l.lane)}"></button>`).join('');
+      + (narrow ? `<span class="by ${late(l)}" data-line="${l.i}" style="top:${l.y}px;--c:${hue(l.lane)}">${esc(called(l.lane, r))}${role(l.lane)}</span>` : '')
+      + `<button tabindex="-1" class="chip ${l.news ? 'status' : 'make'} ${l.failing ? 'bad' : ''} ${late(l)}" data-line="${l.i}" style="left:${(narrow ? left + lanes.length * step : l.x + radius(l.rows.length) + 7)}px;top:${l.y}px;--c:${hue(l.lane)}"></button>`).join('');
   box.classList.toggle('tight', tight);
   // The longest text that has room up to the next dot of its slot, or the edge.
   const style = getComputedStyle(document.body), names = narrow ? Math.max(...[...box.querySelectorAll('.by')].map(e => e.offsetWidth)) : 0;
@@ -139,7 +139,6 @@ function draw(r) {
     const texts = l.new || l.gone ? [l.texts[0], l.kind] : l.texts;
     l.text = texts.find(t => ruler.measureText(t).width <= room) ?? texts.at(-1);
   }
-  if (held) box.querySelector(`button[data-line="${held}"]`)?.focus({ preventScroll: true });
   drawn = { ...drawn, ripple: r, width, height, parts: null, upto: same ? drawn.upto : 0 };
   box.offsetWidth; // what is new begins unseen, and so can move
 }
@@ -166,31 +165,15 @@ function paint(at) {
 
 // ---- 3. the cluster at a revision
 
-function age(s) {
-  const two = (a, x, b, y) => `${a}${x}` + (b ? `${b}${y}` : ''), m = s / 60 | 0, h = m / 60 | 0, d = h / 24 | 0;   // as kubectl counts
-  return s < 120 ? `${Math.max(0, s)}s` : m < 10 ? two(m, 'm', s % 60, 's') : m < 180 ? `${m}m` : h < 8 ? two(h, 'h', m % 60, 'm') : h < 48 ? `${h}h`
-    : d < 8 ? two(d, 'd', h % 24, 'h') : d < 730 ? `${d}d` : d < 2920 ? two(d / 365 | 0, 'y', d % 365, 'd') : `${d / 365 | 0}y`;
-}
-
-function table() {
-  const s = state, now = s.at + (view.at || saved ? 0 : (performance.now() - s.got) / 1000 | 0);
-  const cells = s.rows.map(r => r.cells.map(c => typeof c === 'number' ? age(now - c) : c)), gap = sizes.window < 700 ? 2 : 3;
-  const wide = s.heads.map((h, i) => Math.max(h.length, ...cells.map(c => c[i].length)) + gap), line = c => c.map((t, i) => i === c.length - 1 ? t : t.padEnd(wide[i])).join('');
-  $('#kind').value = s.kind;
-  $('#table pre').innerHTML = !s.total ? '<span class="soft">No resources found in default namespace.</span>'
-    : `<span class="soft">  ${esc(line(s.heads))}</span>\n` + cells.map((c, i) => `<button data-row="${s.rows[i].id}"><b style="background:${hue(s.rows[i].lane)}"></b> ${esc(line(c))}</button>`).join('\n')
-    + (s.total > s.rows.length ? `\n<span class="soft">  and ${num(s.total - s.rows.length)} more</span>` : '');
-}
-
 // A pod is a dot, as in the ripple, in the hue of who wrote it last: filled when ready. It travels from "Unscheduled" to its node.
 function shelves() {
   const nodes = state.nodes || [], most = Math.max(1, ...nodes.map(n => n.pods.length)), size = Math.max(5, Math.min(16, Math.sqrt(9000 / most) - 4 | 0));
   const few = nodes.reduce((sum, n) => sum + n.total, 0) <= 150;
   const was = new Map(calm || !few ? [] : [...document.querySelectorAll('#nodes [data-pod]')].map(e => [e.dataset.pod, e.getBoundingClientRect()]));
   $('#nodes').style.setProperty('--size', size + 'px');
-  write($('#nodes'), nodes.map(n => `<div><h2><b>${esc(n.nodes ? `${num(n.nodes)} nodes` : n.name || 'Unscheduled')}</b> ${n.total ? num(n.total) : 'no'} pod${n.total === 1 ? '' : 's'}</h2><p>` + n.pods.map(p => {
-    const is = p.state === 'ready' ? 'ready' : /Err|BackOff|Failed|Evicted|Unknown|Lost|Killed/.test(p.state) ? 'bad' : '', says = esc(`${p.name}: ${p.state}`);
-    return `<button class="pod ${is}" data-pod="${esc(p.name)}" data-row="${p.id}" style="color:${hue(p.lane)}" title="${says}" aria-label="${says}"></button>`;
+  write($('#nodes'), nodes.map(n => `<div><h2><b>${esc(n.nodes ? `${num(n.nodes)} nodes` : n.name || 'Unscheduled')}</b> ${n.total ? num(n.total) : 'no'} pod${n.total === 1 ? '' : 's'}${n.failing ? `<span class="bad">, ${num(n.failing)} failing</span>` : ''}</h2><p>` + n.pods.map(p => {
+    const is = p.failure ? 'bad' : p.state === 'ready' ? 'ready' : '', says = esc(`${p.name}: ${p.failure || p.state}`);
+    return `<button tabindex="-1" class="pod ${is}" data-pod="${esc(p.name)}" data-row="${p.id}" style="color:${hue(p.lane)}" title="${says}" aria-label="${says}"></button>`;
   }).join('') + '</p>' + (state.each > 1 ? `<small class="soft">Each dot represents ${state.each} pods</small>` : '') + '</div>').join(''));
   if (was.size) for (const e of document.querySelectorAll('#nodes [data-pod]')) {
     const a = was.get(e.dataset.pod), b = a && e.getBoundingClientRect();
@@ -252,24 +235,27 @@ const changes = fields => [...fields].sort((a, b) => dull.test(a[0]) - dull.test
 const folded = (list, n = 9) => `<ul class="code diff">${list.slice(0, n).join('')}</ul>` + (list.length > n ? `<details><summary>${list.length - n} more fields</summary><ul class="code diff">${list.slice(n).join('')}</ul></details>` : '');
 const lineOf = id => { const r = drawn.ripple, n = r && id ? upTo(r.ids, id) - 1 : -1; return r?.ids[n] === id ? r?.lineAt[n] : undefined; };
 
+const TABS = { yaml: yamlTab, history: historyTab, logs: logsTab };
 const opens = () => !!(view.row || view.entry);
 function panel() {
   const el = $('#row'), [index, term] = view.entry?.split('-') || [];
   const key = view.entry ? `entry?index=${index}&term=${term}` : `row?id=${view.row}` + (view.other ? `&beside=${view.other}` : '');
   el.hidden = !opens();
-  if (!opens() || el.dataset.key === key) return;
-  want('row', key, (d, e) => {
-    if (!opens()) return;
-    el.dataset.key = key;
+  if (!opens() || el.dataset.key === key + view.tab) return;
+  const wanted = el.dataset.key = key + view.tab, fill = html => el.dataset.key === wanted && redraw(el, () => { el.innerHTML = html; });
+  want('row', key, async (d, e) => {
     el.toggleAttribute('data-waits', d?.state === 'waiting');
-    if (e) { el.innerHTML = `<button class="close" data-close aria-label="close">×</button><p>${esc(e.message)}</p>`; return; }
-    if (view.entry) { el.innerHTML = entry(d); return; }
+    if (e) return fill(`<button class="close" data-close aria-label="close">×</button><p>${esc(e.message)}</p>`);
+    if (index) return fill(entry(d));
+    const tab = view.other || view.tab === 'logs' && !d.logs ? 'cause' : view.tab || 'cause';
+    const content = tab !== 'cause' && await ask(`${tab === 'logs' ? 'podlogs' : 'object'}?id=${d.id}`)
+      .then(found => TABS[tab](found, d.id), error => `<p>${esc(error.message)}</p>`);
     const line = lineOf(d.id), mates = line ? [...line.rows, ...line.more].map(n => drawn.ripple.ids[n]) : [d.id], i = mates.indexOf(d.id);
     const [resource, ...name] = d.object.split('/'), what = `${resource}/${name.at(-1)}` + (name.length > 1 && name[0] !== 'default' ? ` -n ${name[0]}` : '');
-    el.innerHTML = `<button class="close" data-close aria-label="close">×</button>
+    fill(`<button class="close" data-close aria-label="close">×</button>
       <p class="soft">revision ${d.revision}${mates.length > 1 ? ` <span class="pager"><button data-row="${mates.at(i - 1)}" aria-label="previous">‹</button> ${i + 1} of ${mates.length} <button data-row="${mates[(i + 1) % mates.length]}" aria-label="next">›</button></span>` : ''}</p>
-      <h3>${esc(d.kind)} <span>${esc(name.at(-1))}</span></h3>`
-      + (view.other ? `<h2>Compared with another row</h2>${folded(changes(d.fields), 24)}` : `
+      <h3>${esc(d.kind)} <span>${esc(name.at(-1))}</span></h3>${tabBar(tab, d.logs)}`
+      + (content ? content : view.other ? `<h2>Compared with another row</h2>${folded(changes(d.fields), 24)}` : `
       <ol><li style="--c:${hue(d.lane)}">${d.did} by <b>${esc(d.by)}</b></li>`
       + d.causes.map(c => `<li style="--c:${hue(c.lane)}"><button data-row="${c.id}">because ${esc(c.by)} ${c.did} <b>${esc(c.object)}</b></button></li>`).join('') + `</ol>
       ${d.message ? `<blockquote>${esc(d.message)}</blockquote>` : ''}
@@ -277,14 +263,8 @@ function panel() {
       ${folded(changes(d.fields))}
       <h2>View in a terminal</h2>
       ${copy('sqlite3', `SELECT json(value) FROM kv WHERE id = ${d.id}`)}
-      ${copy('$', `kuberow at ${d.did === 'deleted' ? d.revision - 1 : d.revision} -- kubectl get ${what} -o yaml`)}`);
+      ${copy('$', `kuberow at ${d.did === 'deleted' ? d.revision - 1 : d.revision} -- kubectl get ${what} -o yaml`)}`));
   });
-}
-
-async function question() {
-  const answer = await fetch('sql', { method: 'POST', body: $('#question').value }), a = answer.ok ? await answer.json() : { error: await answer.text() };
-  $('#answer').innerHTML = a.error ? `<p>${esc(a.error)}</p>` : `<table class="code"><tr>${a.columns.map(c => `<th>${esc(c)}</th>`).join('')}</tr>${a.rows.map(r => `<tr>${r.map(c => `<td>${esc(c)}</td>`).join('')}</tr>`).join('')}</table>`
-    + `<small class="soft">${num(a.rows.length)} row${a.rows.length === 1 ? '' : 's'}${a.more ? ' (truncated)' : ''} from the current database, queried at ${new Date().toLocaleTimeString()}</small>`;
 }
 
 // ---- 6. the page: one function shows the state, everything else changes the state
@@ -309,17 +289,25 @@ function show() {
   Object.entries({ 'aria-valuemin': feed.first, 'aria-valuemax': feed.last, 'aria-valuenow': at }).forEach(([k, v]) => $('#time').setAttribute(k, v));
   const r = command && ripples.get(command.revision);
   if (command && (!r || r.old)) load(command.revision, show);
-  if (!command) nothing(); else if (r) tell(r, at);
+  redraw($('#ripple'), () => command ? r && tell(r, at) : nothing());
   if (state && drawn.wide !== sizes.window) cluster();
-  if (state?.revision !== at || state.kind !== view.kind) want('state', `state?at=${at}&kind=${view.kind}`, s => {
-    if (!s) return;
-    state = s; state.got = performance.now();
+  const path = `state?${query({ at, kind: view.kind, namespace: view.namespace, filter: view.filter, page: view.page })}`;
+  if (state?.path !== path) want('state', path, (s, error) => {
+    if (!s) return view.kind !== 'pods' && /unknown resource/.test(error.message) ? go({ kind: 'pods' }) : write($('#rows pre'), esc(error.message));
+    state = { ...s, path, got: performance.now() };
     cluster();
   });
-  if (!saved) lanes();
+  if (!saved) redraw($('#logs'), lanes);
+  if (feed.asks && !playing) sqlBox.follow(view.sql || '', at, at === feed.last);
   panel();
 }
-function cluster() { drawn.wide = sizes.window; shelves(); table(); raft(); }
+function cluster() {
+  drawn.wide = sizes.window;
+  redraw($('#nodes'), shelves);
+  drawFailures(state.failing);
+  drawTable(state, view, state.at + (view.at || saved ? 0 : (performance.now() - state.got) / 1000 | 0));
+  raft();
+}
 function nothing() {
   write($('#title'), 'No commands yet.');
   $('#sentence').textContent = 'Run a kubectl command to see every write it causes.';
@@ -345,11 +333,13 @@ function go(change) {
   if (view.at >= feed.last) view.at = null;
   show();
   if (change.row) $('.chip[aria-pressed=true]')?.scrollIntoView({ block: 'nearest' });
-  if (!playing) history.replaceState(null, '', '#' + new URLSearchParams(Object.entries(view).filter(([k, v]) => v && !(k === 'kind' && v === 'pods'))));
+  if (!playing) history.replaceState(null, '', '#' + query({ ...view, kind: view.kind !== 'pods' && view.kind }));
 }
 function read() {
-  const q = new URLSearchParams(location.hash.slice(1)), n = k => +q.get(k) || null, kinds = [...$('#kind').options].map(o => o.value);
-  Object.assign(view, { at: n('at') && Math.max(feed.first, Math.min(feed.last, n('at'))), row: n('row'), other: n('other'), entry: !saved && /^\d+-\d+$/.test(q.get('entry')) ? q.get('entry') : null, kind: kinds.includes(q.get('kind')) ? q.get('kind') : 'pods' });
+  const q = new URLSearchParams(location.hash.slice(1)), n = k => +q.get(k) || null;
+  Object.assign(view, { at: n('at') && Math.max(feed.first, Math.min(feed.last, n('at'))), row: n('row'), other: n('other'), entry: !saved && /^\d+-\d+$/.test(q.get('entry')) ? q.get('entry') : null,
+    kind: q.get('kind') || 'pods', namespace: q.get('namespace'), filter: q.get('filter'), page: n('page'),
+    tab: Object.hasOwn(TABS, q.get('tab')) ? q.get('tab') : null, sql: q.get('sql') });
 }
 
 // Light falls on one line, its causes up to you, and all that came of it.
@@ -385,10 +375,11 @@ function play(end) {
 }
 
 document.addEventListener('click', e => {
-  const el = e.target.closest('[data-copy], [data-row], [data-line], [data-entry], [data-close], #live, #play, #theme, #ask'), d = el?.dataset;
+  const el = e.target.closest('[data-copy], [data-row], [data-line], [data-entry], [data-close], [data-tab], #live, #play, #theme'), d = el?.dataset;
   if (!el) return;
   if (d.copy) { navigator.clipboard?.writeText(d.copy); el.classList.add('copied'); setTimeout(() => el.classList.remove('copied'), 900); }
   else if (d.close !== undefined) go({ row: null, other: null });
+  else if (d.tab) { delete $('#row').dataset.key; go({ tab: d.tab === 'cause' ? null : d.tab, row: +d.row || view.row, other: null }); }
   else if (d.entry) go({ row: null, other: null, entry: d.entry === view.entry ? null : d.entry });
   else if (d.row || d.line) {
     const r = drawn.ripple, rows = upTo(r?.revisions || [], view.at ?? feed.last), id = +d.row || r.ids[r.lines[d.line].rows.findLast(n => n < rows)];
@@ -396,20 +387,19 @@ document.addEventListener('click', e => {
   }
   else if (el.id === 'live') go({ at: null });
   else if (el.id === 'play') play();
-  else if (el.id === 'ask') question();
   else document.documentElement.style.colorScheme = (document.documentElement.style.colorScheme || (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light')) === 'dark' ? 'light' : 'dark';
 });
 for (const type of ['mouseover', 'focusin']) $('#lanes').addEventListener(type, e => light(drawn.ripple?.lines[e.target.closest('[data-line]')?.dataset.line] || lineOf(view.row)));
 $('#lanes').addEventListener('mouseleave', () => light(lineOf(view.row)));
-$('#kind').addEventListener('change', e => go({ kind: e.target.value }));
+watchTable(go);
+const sqlBox = new SQLBox(go);
 const drag = e => e.buttons && go({ at: revAt(e.clientX - $('#time').getBoundingClientRect().left) });
 $('#time').addEventListener('pointerdown', e => { if (playing) play(true); $('#time').setPointerCapture(e.pointerId); drag(e); });
 $('#time').addEventListener('pointermove', drag);
 $('#time').addEventListener('wheel', e => { e.preventDefault(); shown = Math.max(1, Math.min(Math.max(40, feed.commands.length), Math.round(shown * (e.deltaY > 0 ? 1.3 : .7)))); show(); }, { passive: false });
-$('#question').addEventListener('keydown', e => { if (e.key === 'Enter' && (e.ctrlKey || e.metaKey)) question(); });
 
 document.addEventListener('keydown', e => {
-  if (e.ctrlKey || e.metaKey || e.altKey || /SELECT|TEXTAREA/.test(e.target.tagName)) return;
+  if (e.ctrlKey || e.metaKey || e.altKey || /SELECT|TEXTAREA|INPUT/.test(e.target.tagName)) return;
   const at = view.at ?? feed.last, chips = [...document.querySelectorAll('.chip:not(.future)')], i = chips.indexOf(document.activeElement), now = feed.commands.findLastIndex(c => c.revision <= at);
   const keys = {
     ArrowLeft: () => go({ at: e.shiftKey ? (feed.commands[now]?.revision ?? feed.first + 1) - 1 : Math.max(feed.first, at - 1) }),
@@ -425,5 +415,5 @@ document.addEventListener('keydown', e => {
 addEventListener('resize', resized);
 for (const id of ['#lanes', '#time', '#raft']) new ResizeObserver(resized).observe($(id));
 addEventListener('hashchange', () => { read(); show(); });
-if (saved) $('#save').hidden = true;
+document.documentElement.classList.toggle('saved', !!saved);
 follow();
