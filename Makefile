@@ -136,7 +136,8 @@ bin/_$(RELEASED)/kuberow:
 
 # A file that was only moved is not new. Git finds such files by their similarity.
 GOLANGCI_LINT ?= go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.12.2
-lint: ## Run golangci-lint on the files added after the last release
+lint: ## Run golangci-lint, ESLint and tsc on the files added after the last release (needs npm)
+	cd walkthrough/page && npm ci --no-audit --no-fund --silent && npm run --silent lint
 	@mkdir -p bin
 	@set -e; for module in . golden/clients golden/conformance golden/reference; do cd $(CURDIR)/$$module; \
 		git diff --relative --find-renames=30% -l0 --diff-filter=A $(RELEASED) -- '*.go' >$(CURDIR)/bin/added.patch; \
