@@ -8,9 +8,11 @@
 package network
 
 import (
+	"context"
 	"net/http"
 	"net/netip"
 	"slices"
+	"time"
 
 	"kuberow/internal/netmodel"
 	"kuberow/internal/sim/kernel"
@@ -33,6 +35,8 @@ type Config struct {
 	Model func() *netmodel.Model
 	// API serves the Service default/kubernetes. It is called outside the kernel, and must authenticate requests.
 	API http.Handler
+	// Outside runs each call of API while p waits. The default, Process.Outside, completes calls in no fixed order.
+	Outside func(p *kernel.Process, deadline time.Time, call func(context.Context)) error
 }
 
 // Network is the network of one cluster.
@@ -48,6 +52,9 @@ type Network struct {
 
 // New returns a network without hosts. It may be called outside the kernel.
 func New(k *kernel.Kernel, config Config) *Network {
+	if config.Outside == nil {
+		config.Outside = (*kernel.Process).Outside
+	}
 	n := &Network{config: config, kernel: k, hosts: map[netip.Addr][]*Host{}}
 	if config.API != nil {
 		n.api = &Listener{Certificate: ClusterCertificate, Accept: (&Server{Handler: n.serveAPI}).Accept}
