@@ -10,6 +10,7 @@ import (
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/disruption"
 	"kuberow/controllers/internal/garbagecollector"
+	"kuberow/controllers/internal/ingress"
 	"kuberow/controllers/internal/job"
 	"kuberow/controllers/internal/namespace"
 	"kuberow/controllers/internal/node"
@@ -80,5 +81,7 @@ func All(o Options) []Controller {
 		volume.AttributesClassProtection(),
 		service.ServiceCIDR(),
 		apiserver.PolicyStatus(o.CheckTypes),
+		service.LoadBalancer(),
+		ingress.New(),
 	}
 }

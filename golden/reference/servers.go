@@ -161,7 +161,7 @@ func (p *plane) upstream(port int, tokenFile string) error {
 func (p *plane) kuberow(binary string, port, nodes int, tokenFile string) (address string, err error) {
 	controllers := "-*"
 	if p.controllers {
-		controllers = "*,-resource-metrics,-volume-provisioner" // upstream's control plane has no default StorageClass
+		controllers = "*,-host-ports,-ingress,-service-lb,-resource-metrics,-volume-provisioner" // upstream's control plane has no default StorageClass
 	}
 	data := filepath.Join(p.dir, "kuberow")
 	serve := append([]string{"serve", "--data-dir", data, "--secure-port", fmt.Sprint(port), "--token-auth-file", tokenFile,

@@ -174,8 +174,9 @@ func replayServer(ctx context.Context, kubeconfig, address, path string, p *wire
 	}
 	c := server.DefaultConfig()
 	c.Ephemeral, c.SecurePort, c.ContainerRuntime, c.Logger = true, 0, "simulated", slog.New(slog.DiscardHandler)
-	if !p.Update && wire.HasFirstFormat(path) { // recorded on a cluster without metrics
-		c.Controllers = append(c.Controllers, "-"+metrics.Name)
+	c.Controllers = append(c.Controllers, "-host-ports") // a busy port would add events
+	if !p.Update && wire.HasFirstFormat(path) {          // recorded on a cluster without these
+		c.Controllers = append(c.Controllers, "-"+metrics.Name, "-service-lb", "-ingress")
 	}
 	running, err := server.Start(ctx, c)
 	if err != nil {

@@ -28,12 +28,6 @@ type Host struct {
 	ServeIngress func(conn net.Conn, secure bool)
 }
 
-// Receiver is a Runtime that needs every new model.
-type Receiver interface {
-	// SetModel must not block.
-	SetModel(*Model)
-}
-
 // PolicyReporter is a Runtime that may be unable to enforce policies.
 type PolicyReporter interface {
 	// PolicyError returns the reason why policies are not enforced, or nil. It must not block.

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"kuberow/api"
@@ -23,13 +24,16 @@ import (
 	"kuberow/api/rest"
 	"kuberow/api/stream"
 	"kuberow/api/wire"
+	"kuberow/internal/gateway"
 	"kuberow/internal/metrics"
 )
 
 // apiServer is the request pipeline.
 type apiServer struct {
 	*member
-	settled func(ctx context.Context, revision int64) error
+	settled     func(ctx context.Context, revision int64) error
+	policyError func() error
+	gateway     atomic.Pointer[gateway.Gateway] // nil unless this member leads
 
 	server     *api.Server
 	registry   *kinds.Registry
@@ -98,6 +102,7 @@ func (a *apiServer) routes(leader *forwarder) map[string]http.Handler {
 		auth.OpenIDConfigPath: a.keys.accounts.ServeOpenIDConfig(func() string { return address }),
 		auth.JWKSPath:         a.keys.accounts.ServeJWKS(),
 		"/openapi/v2":         schemas, "/openapi/v3": schemas, "/openapi/v3/": schemas, // upstream lists all three
+		URLsPath:    leader.atLeader(http.HandlerFunc(a.serveURLs)),
 		SettledPath: leader.atLeader(http.HandlerFunc(a.serveSettled)),
 		MembersPath: leader.whoeverKnows(members), MembersPath + "/": leader.atLeader(members),
 	}
@@ -123,7 +128,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	a.settings.Access = auth.Access{Authorizer: authz, Authenticator: a.keys.authn}
 	streams.Reader, streams.Authorizer = reader, authz
 	a.server.Guard(a.keys.authn, authz)
-	a.server.SetAdmission(plugins)
+	a.server.SetAdmission(append(plugins, a.policyWarning()))
 	if a.mode == replicated {
 		a.peers.ServeOthers(http.HandlerFunc(a.forwarded))
 	}

@@ -183,7 +183,7 @@ func (c *Config) validateControllers(onDocker bool) error {
 	if onDocker {
 		all = append(all, docker.NewServiceProxy(nil).Controller())
 	}
-	all = append(all, metrics.Controller())
+	all = append(all, metrics.Controller(), controllers.Controller{Name: hostPortsName})
 	if _, err := controllers.Select(all, c.Controllers); err != nil {
 		return wrongFlag("%v", err)
 	}

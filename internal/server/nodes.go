@@ -31,6 +31,7 @@ func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 	if c.runtime, err = c.pods.forKubelet(c.api.server.Reader()); err != nil {
 		return err
 	}
+	c.startGateway(ctx)
 	fleet := map[string]bool{}
 	for _, name := range controllers.FleetNames(c.config.Nodes) {
 		fleet[name] = true
@@ -71,7 +72,7 @@ func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 		return k.Start(ctx)
 	}
 	c.proxy = docker.NewServiceProxy(c.pods.docker)
-	c.work.Go(func() { c.listeners.openToPods(ctx, c.pods.docker) })
+	c.listeners.openToPods(ctx, c.pods.docker)
 	c.work.Go(func() { c.proxy.Run(ctx) })
 	return k.Start(ctx)
 }
@@ -145,7 +146,7 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 	if c.pods.onDocker {
 		all = append(all, c.proxy.Controller())
 	}
-	all = append(all, metrics.Controller())
+	all = append(all, metrics.Controller(), c.hostPorts())
 	chosen, err := controllers.Select(all, c.config.Controllers)
 	if err != nil {
 		return err

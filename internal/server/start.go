@@ -117,6 +117,7 @@ func newCluster(config Config) *Cluster {
 	c.manager = &controllerManager{
 		member: m, api: c.api, listeners: c.listeners, switches: switches, pods: &podRuntime{shared: s},
 	}
+	c.api.policyError = c.manager.pods.policyError
 	return c
 }
 
