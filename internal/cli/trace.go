@@ -1,0 +1,134 @@
+package cli
+
+import (
+	"fmt"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/internal/datadir"
+	"kuberow/internal/netmodel"
+	"kuberow/internal/server"
+	"kuberow/internal/trace"
+	"kuberow/walkthrough/screen"
+)
+
+type traceOptions struct {
+	dir, at, protocol, domain string
+	request                   trace.Request
+}
+
+func traceCommand() *cobra.Command {
+	var o traceOptions
+	c := &cobra.Command{
+		Use: "trace pod/NAME DESTINATION", Short: "Explain whether a pod can connect to a destination, step by step",
+		Long: `Follow a connection through DNS, the Service, its EndpointSlices, egress and ingress policies, and the target
+port. Each line names the deciding object and its last change. The trace stops at the first step that fails, names the
+likely mistake, and exits with status 1. It reads only the database and sends no traffic.
+
+DESTINATION is HOST:PORT, pod/NAME:PORT, service/NAME:PORT, ingress/NAME or a URL. The default port is 80.
+--at takes ` + moments + `.`,
+		Example: "  kuberow trace pod/client web:80\n  kuberow trace pod/client db.prod:5432 --at -5m\n" +
+			"  kuberow trace pod/client pod/syslog:514/udp\n  kuberow trace pod/client ingress/shop/cart",
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := o.parse(args); err != nil {
+				return misuse(c, "%w", err)
+			}
+			return o.run(c)
+		},
+	}
+	dataDir(c, &o.dir)
+	namespaced(c, &o.request.Namespace)
+	c.Flags().StringVar(&o.at, "at", "now", "Revision or time to trace at")
+	c.Flags().StringVar(&o.protocol, "protocol", "TCP", "Protocol: TCP or UDP")
+	c.Flags().StringVar(&o.request.HTTPHost, "host", "", "Host header for an Ingress (default: that of its first rule)")
+	c.Flags().StringVar(&o.domain, "cluster-domain", server.DefaultConfig().ClusterDomain,
+		"DNS domain that the server was started with")
+	return cleansUpOnBrokenPipe(c)
+}
+
+func (o *traceOptions) parse(args []string) error {
+	if len(args) < 2 {
+		return fmt.Errorf("expected a pod and a destination, such as pod/client web:80, got %q", args)
+	}
+	source := objectOf(args[:len(args)-1])
+	kind, name, hasKind := strings.Cut(source, "/")
+	if !hasKind {
+		kind, name = "pod", source
+	}
+	if networkKind(kind) != "pod" || name == "" || strings.Contains(name, "/") {
+		return fmt.Errorf("the source must be one pod/NAME, got %q", args[:len(args)-1])
+	}
+	o.request.Pod = name
+	if err := o.parseDestination(args[len(args)-1]); err != nil {
+		return err
+	}
+	o.request.Protocol = netmodel.Protocol(strings.ToUpper(o.protocol))
+	if o.request.Protocol != netmodel.TCP && o.request.Protocol != netmodel.UDP {
+		return fmt.Errorf("protocol %q is not supported; use TCP or UDP", o.protocol)
+	}
+	return nil
+}
+
+func (o *traceOptions) parseDestination(destination string) error {
+	r, text := &o.request, destination
+	if kind, rest, ok := strings.Cut(text, "/"); ok && networkKind(kind) != "" {
+		r.Kind, text = networkKind(kind), rest
+	}
+	if !strings.Contains(text, "://") {
+		text = "//" + text
+	}
+	u, err := url.Parse(text)
+	if err != nil || u.Hostname() == "" || strings.HasSuffix(u.Host, ":") {
+		return fmt.Errorf("invalid destination %q; expected HOST:PORT with a numeric port", destination)
+	}
+	r.Host, r.Path, r.Port = u.Hostname(), u.Path, 80
+	switch suffix := strings.ToLower(u.Path); {
+	case u.Scheme == "https":
+		r.Port = 443
+	case u.Scheme == "udp":
+		o.protocol = u.Scheme
+	case u.Scheme == "" && (suffix == "/tcp" || suffix == "/udp" || suffix == "/sctp"):
+		o.protocol, r.Path = suffix[1:], ""
+	}
+	if u.Port() != "" {
+		port, err := strconv.ParseUint(u.Port(), 10, 16)
+		if err != nil || port == 0 {
+			return fmt.Errorf("invalid port %s; expected 1 to 65535", u.Port())
+		}
+		r.Port = uint16(port)
+	}
+	return nil
+}
+
+func (o *traceOptions) run(c *cobra.Command) error {
+	db, err := datadir.OpenToRead(o.dir)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	moment, err := datadir.MomentOf(c.Context(), db, o.at)
+	if err != nil {
+		return err
+	}
+	snapshot, err := trace.Load(c.Context(), db, moment.Revision)
+	if err != nil {
+		return err
+	}
+	snapshot.SetDomain(o.domain)
+	result, err := snapshot.Trace(o.request)
+	if err != nil {
+		return err
+	}
+	for _, line := range result.Lines() {
+		if _, err := fmt.Fprintln(c.OutOrStdout(), screen.Plain(line)); err != nil {
+			return err
+		}
+	}
+	if !result.OK() {
+		return ExitStatus(1)
+	}
+	return nil
+}
