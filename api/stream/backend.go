@@ -102,7 +102,7 @@ func (h *Handler) Dial(ctx context.Context, network, address string) (net.Conn, 
 	}
 	pod, isPod := strings.CutSuffix(host, podSuffix)
 	if !isPod {
-		return (&net.Dialer{}).DialContext(ctx, network, address)
+		return dialEndpoint(ctx, h.Nodes, network, address)
 	}
 	dot := strings.LastIndexByte(pod, '.')
 	port, err := strconv.ParseInt(number, 10, 32)

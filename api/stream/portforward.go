@@ -75,7 +75,7 @@ func (f *forwarder) serve(w http.ResponseWriter, r *http.Request, o *portforward
 
 // PortForward copies both ways until both ends have said all.
 func (f *forwarder) PortForward(ctx context.Context, _, _ string, port int32, stream io.ReadWriteCloser) error {
-	conn, err := f.nodes.Dial(ctx, f.pod, "tcp", port)
+	conn, err := dialLoopback(ctx, f.nodes, f.pod, port)
 	if err != nil {
 		return fmt.Errorf("failed to connect to port %d of pod %s: %w", port, f.pod.Name, err)
 	}

@@ -2,10 +2,8 @@ package kubelet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"net"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -172,28 +170,4 @@ func runtimeStreams(ctx context.Context, s stream.Streams) Streams {
 		}
 	}()
 	return out
-}
-
-// errNoSandbox is the answer to a connection to a pod that has no network.
-var errNoSandbox = errors.New("pod has no network: it is not running")
-
-// Dial connects to a port inside a pod's network.
-func (k *Kubelet) Dial(ctx context.Context, pod *corev1.Pod, network string, port int32) (net.Conn, error) {
-	k.mu.Lock()
-	w := k.pods[pod.UID]
-	k.mu.Unlock()
-	if w == nil {
-		return nil, errNoSandbox
-	}
-	w.mu.Lock()
-	ready := w.sandbox != nil && w.sandbox.Ready
-	w.mu.Unlock()
-	if !ready {
-		return nil, errNoSandbox
-	}
-	rw, err := k.Runtime.Dial(ctx, pod.UID, network, port)
-	if err != nil {
-		return nil, err
-	}
-	return asConn(rw), nil
 }

@@ -9,13 +9,14 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"kuberow/api/stream"
+	"kuberow/controllers/kubelet"
 )
 
 // lateNodes are the nodes as soon as there are any: the API is built before
 // the kubelet is, and answers that it is early until then.
 type lateNodes struct{ *member }
 
-func (l lateNodes) nodes() (stream.Nodes, error) {
+func (l lateNodes) nodes() (*kubelet.Kubelet, error) {
 	if l.mode == historical {
 		return nil, apierrors.NewServiceUnavailable(
 			"no containers run in a historical view; query the running cluster")
@@ -57,4 +58,21 @@ func (l lateNodes) Dial(ctx context.Context, pod *corev1.Pod, network string, po
 		return nil, err
 	}
 	return n.Dial(ctx, pod, network, port)
+}
+
+var _ stream.PodNetwork = lateNodes{}
+
+func (l lateNodes) DialLoopback(ctx context.Context, pod *corev1.Pod, port int32) (net.Conn, error) {
+	n, err := l.nodes()
+	if err != nil {
+		return nil, err
+	}
+	return n.DialLoopback(ctx, pod, port)
+}
+
+func (l lateNodes) DialEndpoint(ctx context.Context, network, address string) (net.Conn, error) {
+	if k := l.kubelet.Load(); k != nil {
+		return k.DialEndpoint(ctx, network, address)
+	}
+	return (&net.Dialer{}).DialContext(ctx, network, address)
 }
