@@ -19,7 +19,7 @@ const (
 	maxConnections = 512 // per server
 	bufferSize     = 512
 	// maxLog is the request log of one server per minute. It keeps a load test from exceeding the container's limit.
-	maxLog = 2 << 20
+	maxLog = 1 << 20
 )
 
 // Request is an HTTP request whose body has been read.
@@ -27,6 +27,8 @@ type Request struct {
 	*http.Request
 	Data []byte
 	Conn *Conn
+	// Logged is false while the server is over its log limit.
+	Logged bool
 }
 
 // Response is a handler's result.
@@ -60,6 +62,8 @@ type Handler func(*Request) Response
 type Server struct {
 	Handler Handler
 	Log     io.Writer
+	// Raw, if set, serves each connection instead of HTTP. It may block.
+	Raw func(*Conn)
 
 	conns     []*Conn
 	logMinute int64
@@ -74,7 +78,11 @@ func (s *Server) Accept(c *Conn) {
 		s.conns = without(s.conns, c)
 	}
 	serve := func(p *kernel.Process) int {
-		s.serve(p, c)
+		if s.Raw != nil {
+			s.Raw(c)
+		} else {
+			s.serve(p, c)
+		}
 		return 0
 	}
 	if len(s.conns) > maxConnections || c.network.spawn(serve, release) != nil {
@@ -124,7 +132,7 @@ func (s *Server) exchange(p *kernel.Process, c *Conn, request *http.Request) boo
 		return c.reject(http.StatusBadRequest, "400 Bad Request\n")
 	}
 	request.RemoteAddr, request.Body = c.Remote.String(), io.NopCloser(bytes.NewReader(data))
-	response := s.Handler(&Request{Request: request, Data: data, Conn: c})
+	response := s.Handler(&Request{Request: request, Data: data, Conn: c, Logged: s.logged <= maxLog})
 	if response.Stream != nil {
 		defer response.Stream.Close()
 	}
