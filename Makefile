@@ -16,7 +16,7 @@ KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help build run test test-all quick race fuzz bench load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods golden reference recordings release clean
+.PHONY: help build run test test-all quick race fuzz bench bench-docker load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods golden reference recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -103,6 +103,9 @@ fuzz: ## Run each fuzz target in FUZZED for FUZZTIME
 bench: ## Run the Go benchmarks
 	go test -run '^$$' -bench . -benchmem ./sqlstore/... ./raftlog/... ./tables/... ./api/...
 
+bench-docker: bin/kuberow $(KUBECTL) ## Measure pod start-up, Service throughput and the agent's memory on Docker
+	$(E2E) KUBEROW_REQUIRE_DOCKER=1 go test -vet=off -run '^$$' -bench . -benchtime 15x ./golden/internal/datapath
+
 load: bin/kuberow ## Compare the etcd API's throughput with etcd's, with one member and with three
 	cd golden/reference && go build -o $(CURDIR)/bin/reference . && go build -o $(CURDIR)/bin/etcd go.etcd.io/etcd/server/v3
 	bin/reference load
@@ -162,6 +165,15 @@ recordings: reference $(KUBECTL) ## Record golden/recordings from upstream, and 
 	PATH=$(CURDIR)/bin/path:$$PATH bin/reference up -controllers sh -c 'bin/kuberow replay --kubeconfig "$$KUBECONFIG" --update golden/recordings/upstream.txt'
 	PATH=$(CURDIR)/bin/path:$$PATH bin/reference up -controllers sh -c 'bin/kuberow replay --kubeconfig "$$KUBECONFIG" golden/recordings/kuberow.txt'
 
+# kuberow embeds the agent for both engine architectures. The build is reproducible, and an unchanged agent is not
+# rewritten, so Go's caches stay valid and running clusters keep their agent.
+AGENT_ARCHS ?= amd64 arm64
+AGENTS = $(AGENT_ARCHS:%=docker/internal/agent/embedded/bin/agent-%.gz)
+bin/kuberow quick race fault linear fuzz bench: $(AGENTS)
+docker/internal/agent/embedded/bin/agent-%.gz: FORCE
+	CGO_ENABLED=0 GOOS=linux GOARCH=$* GOAMD64=v1 go build -buildvcs=false -ldflags "-s -w" -o bin/agent-$* ./docker/internal/agent/cmd
+	@gzip -dc $@ 2>/dev/null | cmp -s - bin/agent-$* || { gzip -nc bin/agent-$* >bin/$(@F) && mv bin/$(@F) $@; }
+
 bin/kuberow: FORCE
 	@[ -e $@ ] || echo "building $@; the first build takes a few minutes"
 	go build -ldflags "$(LDFLAGS)" -o $@ .
@@ -213,7 +225,7 @@ release: bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in 
 	go run ./internal/tools/archive bin/release bin/release/extras
 	@rm -r bin/release/extras
 
-clean: ## Remove bin
-	rm -rf bin
+clean: ## Remove bin and the built agents
+	rm -rf bin $(AGENTS)
 
 FORCE:
