@@ -25,6 +25,7 @@ type Process struct {
 	Env       []string // NAME=value; shared with other processes, so replace it instead of modifying it
 	Dir       string
 	Umask     fs.FileMode
+	Deadline  time.Time // for a Wait that has none of its own
 
 	session  *session
 	group    *Process // the leader of the process group

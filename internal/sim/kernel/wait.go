@@ -60,6 +60,9 @@ func (p *Process) park(deadline time.Time) {
 // Wait blocks until ready returns true, checking each time q is woken. It fails with ErrTimeout at the deadline,
 // unless that is zero, and with ErrInterrupted after Interrupt.
 func (p *Process) Wait(q *WaitQueue, deadline time.Time, ready func() bool) error {
+	if deadline.IsZero() {
+		deadline = p.Deadline
+	}
 	for p.interrupted = false; !ready(); q.park(p, deadline) {
 		if p.interrupted {
 			return ErrInterrupted

@@ -101,6 +101,13 @@ func (f *File) Path() string { return f.name }
 // Stat describes the file.
 func (f *File) Stat() Info { return f.node.info(path.Base(f.name)) }
 
+// RewindIfTruncated goes back to the start if the file has become shorter than the position.
+func (f *File) RewindIfTruncated() {
+	if f.offset > len(f.node.data) {
+		f.offset = 0
+	}
+}
+
 func (f *File) Read(b []byte) (int, error) {
 	switch {
 	case f.flag&Read == 0:
