@@ -1,0 +1,122 @@
+package shell
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"strings"
+
+	"mvdan.cc/sh/v3/expand"
+	"mvdan.cc/sh/v3/syntax"
+
+	"kuberow/internal/sim/coreutils"
+	"kuberow/internal/sim/kernel"
+	"kuberow/internal/sim/vfs"
+)
+
+func (s *shell) expander() *expand.Config {
+	config := &expand.Config{Env: environment{s}, CmdSubst: s.substitute, NoUnset: s.has(noUnset)}
+	if !s.has(noGlob) {
+		config.ReadDir2 = s.readDir
+	}
+	return config
+}
+
+// check ends the script if an expansion failed.
+func (s *shell) check(err error) {
+	if err == nil {
+		return
+	}
+	if unset, ok := errors.AsType[expand.UnsetParameterError](err); ok {
+		if unset.Message == "" || unset.Message == "unbound variable" && !s.bash {
+			unset.Message = "parameter not set"
+		}
+		s.fail("%v", unset)
+	}
+	switch message := err.Error(); {
+	case strings.Contains(message, "would exceed"):
+		s.p.Abort(kernel.ReasonMemory, "out of memory: %.200s", message)
+	case strings.Contains(message, "is deeper than"):
+		s.tooDeep()
+	}
+	s.fail("%v", err)
+}
+
+func (s *shell) fields(words ...*syntax.Word) []string {
+	var fields []string
+	for field, err := range expand.FieldsSeq(s.expander(), words...) {
+		fields = append(fields, s.result(field, err))
+	}
+	return fields
+}
+
+func (s *shell) result(text string, err error) string {
+	s.check(err)
+	s.borrow(fieldCost + len(text))
+	s.p.Work(fieldCost + len(text))
+	return text
+}
+
+func (s *shell) literal(word *syntax.Word) string {
+	return s.result(expand.Literal(s.expander(), word))
+}
+
+func (s *shell) matches(pattern *syntax.Word, text string) bool {
+	return coreutils.Match(s.p, s.result(expand.Pattern(s.expander(), pattern)), text)
+}
+
+func (s *shell) readDir(name string) ([]fs.DirEntry, error) {
+	infos, err := s.p.FS().ReadDir(s.p.Path(name))
+	if errors.Is(err, vfs.ErrAccess) {
+		err = nil // a pattern matches nothing in an unreadable directory
+	}
+	s.borrow(len(infos) * (entryCost + len(name)))
+	s.p.Work((len(infos) + 1) * entryCost)
+	entries := make([]fs.DirEntry, len(infos))
+	for i, info := range infos {
+		entries[i] = fs.FileInfoToDirEntry(info)
+	}
+	return entries, err
+}
+
+func (s *shell) substitute(out io.Writer, subst *syntax.CmdSubst) error {
+	if subst.ReplyVar {
+		_, err := fmt.Fprint(out, s.arithmetic(subst.Stmts[0].Cmd.(*syntax.ArithmCmd).X))
+		return err
+	}
+	r, w := s.p.Pipe()
+	defer r.Close()
+	child := s.fork(func(child *shell) {
+		if child.conditions = 0; s.bash {
+			child.options &^= errExit
+		}
+		if file := bareInput(subst.Stmts); file != nil && s.bash {
+			child.status = child.external([]string{"cat", child.literal(file)}, true)
+			return
+		}
+		child.stmts(subst.Stmts, true)
+	})
+	child.SetFile(1, w)
+	w.Close()
+	_, err := kernel.Copy(scratchWriter{s, out, expandCost}, r)
+	s.substStatus = s.join(child)
+	return err
+}
+
+// bareInput returns the file in bash's $(<file).
+func bareInput(stmts []*syntax.Stmt) *syntax.Word {
+	if len(stmts) == 1 && stmts[0].Cmd == nil && len(stmts[0].Redirs) == 1 && stmts[0].Redirs[0].Op == syntax.RdrIn {
+		return stmts[0].Redirs[0].Word
+	}
+	return nil
+}
+
+func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'"'"'`) + "'" }
+
+func quoteIfNeeded(text string) string {
+	if text == "" || strings.ContainsAny(text, " \t\n'\"\\$`*?[]()<>|&;#~!{}") {
+		return quote(text)
+	}
+	return text
+}
