@@ -3,7 +3,6 @@ package network
 import (
 	"bufio"
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -18,6 +17,7 @@ const (
 	maxRequestBody = 1 << 20
 	maxConnections = 512 // per server
 	bufferSize     = 512
+	tlsHandshake   = 0x16 // the first byte of a ClientHello
 	// maxLog is the request log of one server per minute. It keeps a load test from exceeding the container's limit.
 	maxLog = 1 << 20
 )
@@ -102,10 +102,14 @@ func (s *Server) serve(p *kernel.Process, c *Conn) {
 	reader := bufio.NewReaderSize(limited, bufferSize)
 	for {
 		limited.N = maxHead
-		request, err := http.ReadRequest(reader)
-		if errors.Is(err, io.EOF) {
+		if first, err := reader.Peek(1); err != nil {
 			return
-		} else if err != nil {
+		} else if first[0] == tlsHandshake {
+			c.reject(http.StatusBadRequest, "kuberow: TLS from outside a pod is not simulated\n")
+			return
+		}
+		request, err := http.ReadRequest(reader)
+		if err != nil {
 			c.reject(http.StatusBadRequest, "400 Bad Request\n")
 			return
 		}

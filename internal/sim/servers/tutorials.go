@@ -40,7 +40,8 @@ func Bootcamp(version int) kernel.Program {
 		mustListen(p, ":8080", func(*network.Request) network.Response {
 			requests++
 			response := textf("Hello Kubernetes bootcamp! | Running on: %s | v=%d\n", host, version)
-			response.Log = fmt.Sprintf("Running On: %s | Total Requests: %d | App Uptime: %.3f seconds | Log Time: %s\n",
+			response.Log = fmt.Sprintf(
+				"Running On: %s | Total Requests: %d | App Uptime: %.3f seconds | Log Time: %s\n",
 				host, requests, p.Now().Sub(started).Seconds(), p.Now().UTC().Format(timeFormat))
 			return response
 		})
