@@ -24,7 +24,7 @@ func traceCommand() *cobra.Command {
 	var o traceOptions
 	c := &cobra.Command{
 		Use: "trace pod/NAME DESTINATION", Short: "Explain whether a pod can connect to a destination, step by step",
-		Long: `Follow a connection through DNS, the Service, its EndpointSlices, egress and ingress policies, and the target
+		Long: `Follow a connection through DNS, the Service, EndpointSlices, egress and ingress policies, and the target
 port. Each line names the deciding object and its last change. The trace stops at the first step that fails, names the
 likely mistake, and exits with status 1. It reads only the database and sends no traffic.
 

@@ -25,7 +25,8 @@ type urlOptions struct {
 func urlCommand() *cobra.Command {
 	var o urlOptions
 	c := &cobra.Command{
-		Use: "url (service/NAME | ingress/NAME)", Short: "Print a URL that reaches a Service or Ingress from this machine",
+		Use:   "url (service/NAME | ingress/NAME)",
+		Short: "Print a URL that reaches a Service or Ingress from this machine",
 		Long: `Print a loopback URL for the first port of a Service or the first rule of an Ingress.
 
 The server opens a free port for a ClusterIP Service, for each Ingress host, and if the usual port is unavailable.

@@ -113,7 +113,8 @@ func expect(t *testing.T, url, want string) *http.Response {
 	t.Helper()
 	response := must(transport.RoundTrip(must(http.NewRequest(http.MethodGet, url, nil))))
 	defer response.Body.Close()
-	if got := fmt.Sprintf("%d %s", response.StatusCode, must(io.ReadAll(response.Body))); !strings.HasPrefix(got, want) {
+	got := fmt.Sprintf("%d %s", response.StatusCode, must(io.ReadAll(response.Body)))
+	if !strings.HasPrefix(got, want) {
 		t.Errorf("%s: got %q, want %q", url, got, want)
 	}
 	return response

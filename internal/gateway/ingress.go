@@ -107,5 +107,6 @@ func notServed(ing *networkingv1.Ingress) error {
 		class = fmt.Sprintf("class %q", name)
 	}
 	return fmt.Errorf("ingress/%s has %s, which the built-in controller does not serve; "+
-		"set spec.ingressClassName to kuberow, or run kuberow url on the Service of its own controller", ing.Name, class)
+		"set spec.ingressClassName to kuberow, or run kuberow url on the Service of its own controller",
+		ing.Name, class)
 }

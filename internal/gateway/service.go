@@ -82,7 +82,8 @@ func (g *Gateway) ServiceURLs(svc *corev1.Service, only string) (urls []URL, err
 	for _, port := range svc.Spec.Ports {
 		u := URL{Target: strings.TrimSpace(fmt.Sprintf("%d/%s %s", port.Port, port.Protocol, port.Name))}
 		known = append(known, u.Target)
-		if port.Protocol == corev1.ProtocolSCTP || only != "" && only != port.Name && only != strconv.Itoa(int(port.Port)) {
+		if port.Protocol == corev1.ProtocolSCTP ||
+			only != "" && only != port.Name && only != strconv.Itoa(int(port.Port)) {
 			continue
 		}
 		bindings := g.serviceBindings(svc, port)
@@ -98,7 +99,8 @@ func (g *Gateway) ServiceURLs(svc *corev1.Service, only string) (urls []URL, err
 		urls = append(urls, u)
 	}
 	if len(urls) == 0 {
-		return nil, fmt.Errorf("service/%s has no matching TCP or UDP port; it has %s", svc.Name, strings.Join(known, ", "))
+		return nil, fmt.Errorf("service/%s has no matching TCP or UDP port; it has %s",
+			svc.Name, strings.Join(known, ", "))
 	}
 	return urls, nil
 }
@@ -126,10 +128,11 @@ func portScheme(port corev1.ServicePort) string {
 // policyProblem names a policy that blocks a source from one of f's endpoints, or returns "".
 func policyProblem(m *netmodel.Model, source netip.Addr, f *netmodel.Frontend) string {
 	for _, e := range f.Endpoints {
-		flow := netmodel.Flow{From: m.Peer(source), To: m.Peer(e.Addr.Addr()), Protocol: f.Protocol, Port: e.Addr.Port()}
+		to := m.Peer(e.Addr.Addr())
+		flow := netmodel.Flow{From: m.Peer(source), To: to, Protocol: f.Protocol, Port: e.Addr.Port()}
 		if verdict := m.Ingress(flow); !verdict.Allowed {
 			return fmt.Sprintf("NetworkPolicy %s blocks these connections, which reach pod %s from %s",
-				verdict.Policies[0], flow.To.Pod.Name, source)
+				verdict.Policies[0], to.Pod.Name, source)
 		}
 	}
 	return ""

@@ -58,6 +58,7 @@ func (s *modelSource) validAt(ctx context.Context, revision int64) bool {
 		return false
 	}
 	return !slices.ContainsFunc(changes, func(c *sqlstore.Change) bool {
-		return slices.Contains(build.Resources, schema.GroupResource{Group: c.Object.Group, Resource: c.Object.Resource})
+		resource := schema.GroupResource{Group: c.Object.Group, Resource: c.Object.Resource}
+		return slices.Contains(build.Resources, resource)
 	})
 }

@@ -69,7 +69,7 @@ func (a *apiServer) activeGateway() (*gateway.Gateway, error) {
 	case g == nil || runner == nil:
 		return nil, apierrors.NewTooManyRequests("the controllers are starting", 1) // clients retry this
 	case !slices.Contains(runner.Names(), hostPortsName):
-		return nil, apierrors.NewBadRequest("the server opens no ports, because --controllers disables " + hostPortsName)
+		return nil, apierrors.NewBadRequest("the server opens no ports: --controllers disables " + hostPortsName)
 	}
 	return g, nil
 }

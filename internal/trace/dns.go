@@ -31,7 +31,8 @@ func (t *tracer) resolve() {
 	switch {
 	case !usesCluster && t.looksInternal(t.Host):
 		t.add(stepDNS, Failed, t.cite(podKind, t.local(t.Pod)), "the pod does not use the cluster's DNS server")
-		t.blame("dnsPolicy is %s; use ClusterFirst, or ClusterFirstWithHostNet with hostNetwork", t.client.Spec.DNSPolicy)
+		t.blame("dnsPolicy is %s; use ClusterFirst, or ClusterFirstWithHostNet with hostNetwork",
+			t.client.Spec.DNSPolicy)
 	case !usesCluster:
 		t.leaveCluster(t.Host, nil)
 	case t.reachesDNS():
@@ -59,7 +60,8 @@ func (t *tracer) hostsFile() (netip.Addr, bool) {
 func (t *tracer) resolverConfig() (search []string, ndots int, usesCluster bool) {
 	spec := &t.client.Spec
 	ndots = 1
-	if spec.DNSPolicy == corev1.DNSClusterFirstWithHostNet || spec.DNSPolicy == corev1.DNSClusterFirst && !spec.HostNetwork {
+	if spec.DNSPolicy == corev1.DNSClusterFirstWithHostNet ||
+		spec.DNSPolicy == corev1.DNSClusterFirst && !spec.HostNetwork {
 		search, ndots, usesCluster = t.model.Addresses.Search(t.Namespace), 5, true
 	}
 	config := ptr.Deref(spec.DNSConfig, corev1.PodDNSConfig{})
@@ -149,9 +151,11 @@ func (t *tracer) unknownName(search []string) {
 		t.blame("%s was deleted", t.name(serviceKind, ref))
 	case len(others) > 0:
 		ref = others[0]
-		t.blame("the Service is in namespace %s; use %s.%[1]s.svc.%[3]s", ref.Namespace, ref.Name, t.model.Addresses.Domain)
+		t.blame("the Service is in namespace %s; use %s.%[1]s.svc.%[3]s",
+			ref.Namespace, ref.Name, t.model.Addresses.Domain)
 	case t.pod(t.local(first)) != nil:
-		t.blame("a pod's name is not a DNS name; create a Service with kubectl expose, or trace pod/%s:%d", first, t.Port)
+		t.blame("a pod's name is not a DNS name; create a Service with kubectl expose, or trace pod/%s:%d",
+			first, t.Port)
 	default:
 		t.blame("no Service is named %s; check the spelling with kubectl get services -A", first)
 	}

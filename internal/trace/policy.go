@@ -48,7 +48,8 @@ func (t *tracer) checkEgress(f netmodel.Flow) bool {
 	}
 	verdict := t.model.Egress(f)
 	if !verdict.Allowed && f.To.Addr == unknownAddress && t.someBlockAllows(f) {
-		t.add(stepEgress, Unknown, t.cite(policyKind, verdict.Policies...), "an ipBlock decides; trace the address itself")
+		t.add(stepEgress, Unknown, t.cite(policyKind, verdict.Policies...),
+			"an ipBlock decides; trace the address itself")
 		return true
 	}
 	return t.report(stepEgress, "to", verdict, f, f.From, f.To)
@@ -91,7 +92,8 @@ func (t *tracer) report(step, direction string, v netmodel.Verdict, f netmodel.F
 			t.blame("%s allows this peer, but not port %d/%s; policies apply to the pod's port, not a Service's",
 				policy, f.Port, f.Protocol)
 		} else {
-			t.blame("%s isolates %s, and no %q rule matches %s", policy, t.peerName(subject), direction, t.identity(peer))
+			t.blame("%s isolates %s, and no %q rule matches %s",
+				policy, t.peerName(subject), direction, t.identity(peer))
 		}
 	}
 	return v.Allowed

@@ -49,7 +49,8 @@ func (t *tracer) checkPodPort(pod *corev1.Pod, port string, number uint16) {
 	case slices.Contains(defaults, port):
 		t.add(stepPort, Passed, objects, "the image of %s listens on %s", name, port)
 	case slices.Contains(declared, port) && len(defaults) == len(pod.Spec.Containers):
-		t.add(stepPort, Unknown, objects, "%s declares %s, but its image normally listens on %s", name, port, list(defaults))
+		t.add(stepPort, Unknown, objects, "%s declares %s, but its image normally listens on %s",
+			name, port, list(defaults))
 	case slices.Contains(declared, port):
 		t.add(stepPort, Passed, objects, "%s declares %s", name, port)
 	case len(declared) == 0 && len(defaults) < len(pod.Spec.Containers), mentions(pod, number):

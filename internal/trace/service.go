@@ -19,7 +19,9 @@ import (
 // connect continues a trace once the destination's address is known.
 func (t *tracer) connect(addr netip.Addr) {
 	to, fixed := netip.AddrPortFrom(addr, t.Port), t.model.Addresses
-	owner := slices.IndexFunc(t.objects.Services, func(s *corev1.Service) bool { return s.Spec.ClusterIP == addr.String() })
+	owner := slices.IndexFunc(t.objects.Services, func(s *corev1.Service) bool {
+		return s.Spec.ClusterIP == addr.String()
+	})
 	switch f := t.model.Frontend(t.Protocol, to); {
 	case f != nil && f.Kind == netmodel.HostPort:
 		backends, _ := t.model.Backends(f, t.client.Spec.NodeName) // a host port always has its pod
@@ -65,7 +67,8 @@ func (t *tracer) wrongServicePort(svc *corev1.Service) {
 
 func (t *tracer) enterService(f *netmodel.Frontend, node string) {
 	svc := t.service(f.Service)
-	port := &svc.Spec.Ports[slices.IndexFunc(svc.Spec.Ports, func(p corev1.ServicePort) bool { return p.Name == f.PortName })]
+	i := slices.IndexFunc(svc.Spec.Ports, func(p corev1.ServicePort) bool { return p.Name == f.PortName })
+	port := &svc.Spec.Ports[i]
 	t.via = f.Service
 	t.add(stepService, Passed, t.cite(serviceKind, f.Service), "port %d/%s forwards to targetPort %s",
 		port.Port, port.Protocol, port.TargetPort.String())
@@ -141,7 +144,8 @@ func (t *tracer) whyNoEndpoints(svc *corev1.Service, port *corev1.ServicePort) s
 	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return !hasPort(p) })
 	switch {
 	case len(pods) == 0:
-		return fmt.Sprintf("wrong targetPort: no selected pod has a %s port named %q", port.Protocol, port.TargetPort.StrVal)
+		return fmt.Sprintf("wrong targetPort: no selected pod has a %s port named %q",
+			port.Protocol, port.TargetPort.StrVal)
 	case !slices.ContainsFunc(pods, isReady):
 		return fmt.Sprintf("no ready pod matches %s; %s is not ready: %s",
 			selector, t.name(podKind, build.Ref(pods[0])), podState(pods[0]))

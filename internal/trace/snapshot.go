@@ -83,14 +83,22 @@ func Load(ctx context.Context, db *sqlx.DB, revision int64) (*Snapshot, error) {
 }
 
 func (s *Snapshot) load(ctx context.Context, tx *sqlx.Tx, k *kind) error {
+	// The controller that publishes an address would hide the author of the spec.
+	skipStatus := k == serviceKind || k == ingressKind
 	var rows []row
 	err := tx.SelectContext(ctx, &rows, `
-		SELECT kv.key, kv.mod_revision AS revision, kv.version, CAST(kv.value AS BLOB) AS value,
+		SELECT kv.key, CAST(kv.value AS BLOB) AS value, cited.mod_revision AS revision, cited.version,
 		       coalesce(q.user, '') AS user, coalesce(q.agent, '') AS agent, coalesce(q.command, '') AS command
 		FROM (SELECT key, max(mod_revision) AS mod_revision FROM kv
 		      WHERE key >= ?1 AND key < ?1 || '~' AND mod_revision <= ?2 GROUP BY key)
-		JOIN kv USING (key, mod_revision) LEFT JOIN request AS q ON q.id = kv.request_id
-		ORDER BY kv.key`, k.prefix, s.revision)
+		JOIN kv USING (key, mod_revision)
+		JOIN kv AS cited ON cited.id = coalesce((
+			SELECT old.id FROM kv AS old JOIN request ON request.id = old.request_id
+			WHERE ?3 AND kv.version > 0 AND old.key = kv.key AND old.mod_revision BETWEEN kv.create_revision AND ?2
+			  AND request.path NOT LIKE '%/namespaces/%/%/%/status'
+			ORDER BY old.mod_revision DESC LIMIT 1), kv.id)
+		LEFT JOIN request AS q ON q.id = cited.request_id
+		ORDER BY kv.key`, k.prefix, s.revision, skipStatus)
 	if err != nil {
 		return err
 	}

@@ -115,7 +115,8 @@ func (b *builder) addPods() {
 		if !hasSandbox(pod) {
 			continue
 		}
-		p := netmodel.Pod{Ref: Ref(pod), UID: string(pod.UID), Addr: parseAddr(pod.Status.PodIP), Node: pod.Spec.NodeName}
+		p := netmodel.Pod{Ref: Ref(pod), UID: string(pod.UID), Node: pod.Spec.NodeName}
+		p.Addr = parseAddr(pod.Status.PodIP)
 		for _, port := range ContainerPorts(pod) {
 			if port.Name != "" {
 				p.Ports = append(p.Ports, netmodel.NamedPort{

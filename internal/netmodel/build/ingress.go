@@ -76,12 +76,12 @@ func (b *builder) addRoute(ing *networkingv1.Ingress, route netmodel.Route, back
 		route.Problem = "resource backends are not supported"
 	} else {
 		service := netmodel.Ref{Namespace: ing.Namespace, Name: backend.Service.Name}
-		route.Backend, route.Problem = b.ingressBackend(service, backend.Service.Port)
+		route.Backend, route.Problem = b.backendOf(service, backend.Service.Port)
 	}
 	b.model.Routes = append(b.model.Routes, route)
 }
 
-func (b *builder) ingressBackend(service netmodel.Ref, want networkingv1.ServiceBackendPort) (netmodel.Frontend, string) {
+func (b *builder) backendOf(service netmodel.Ref, want networkingv1.ServiceBackendPort) (netmodel.Frontend, string) {
 	svc, empty := b.services[service], netmodel.Frontend{Service: service, Protocol: netmodel.TCP}
 	if svc == nil {
 		return empty, fmt.Sprintf("Service %s does not exist", service)
@@ -97,7 +97,8 @@ func (b *builder) ingressBackend(service netmodel.Ref, want networkingv1.Service
 			return b.frontend(svc, port), ""
 		}
 	}
-	return empty, fmt.Sprintf("Service %s has no TCP port %s", Ref(svc), cmp.Or(want.Name, strconv.Itoa(int(want.Number))))
+	return empty, fmt.Sprintf("Service %s has no TCP port %s",
+		Ref(svc), cmp.Or(want.Name, strconv.Itoa(int(want.Number))))
 }
 
 // aliased returns the Service that an ExternalName Service points to, or nil.
