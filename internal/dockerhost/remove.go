@@ -1,0 +1,128 @@
+package dockerhost
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	cerrdefs "github.com/containerd/errdefs"
+	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/api/types/image"
+)
+
+const (
+	// settleTime is how long the engine gets to finish the requests of a server that has just exited.
+	settleTime = 5 * time.Second
+	// parallelRemovals bounds the load on the engine.
+	parallelRemovals = 8
+)
+
+// Remove removes a cluster's containers, pod volumes and network, and its data volumes if withData is set.
+func (e *Engine) Remove(ctx context.Context, o Owner, withData bool) error {
+	var failure error
+	for range settleTime / retryInterval {
+		c, err := e.Cluster(ctx, o.ID)
+		if err != nil {
+			return err
+		}
+		switch {
+		case c.Active() || withData && len(c.DataVolumes) > 0:
+		case len(c.DataVolumes) > 0:
+			return e.RecordLocation(ctx, c, o.DataDir)
+		default:
+			return e.removeLocation(ctx, c)
+		}
+		if failure = e.removeOnce(ctx, c, withData); failure != nil && pause(ctx) != nil {
+			break
+		}
+	}
+	if failure == nil {
+		failure = errors.New("its containers keep being recreated; stop its server")
+	}
+	return fmt.Errorf("remove cluster %s: %w", o.ID, failure)
+}
+
+func (e *Engine) removeOnce(ctx context.Context, c *Cluster, withData bool) error {
+	errs := make([]error, len(c.Containers))
+	slots := make(chan struct{}, parallelRemovals)
+	var removals sync.WaitGroup
+	for i, one := range c.Containers {
+		slots <- struct{}{}
+		removals.Go(func() {
+			defer func() { <-slots }()
+			options := container.RemoveOptions{Force: true, RemoveVolumes: true} // anonymous volumes only
+			errs[i] = ignoreMissing(e.ContainerRemove(ctx, one.ID, options))
+		})
+	}
+	removals.Wait()
+	volumes := c.PodVolumes
+	if withData {
+		volumes = slices.Concat(volumes, c.DataVolumes)
+	}
+	for _, name := range volumes {
+		errs = append(errs, ignoreMissing(e.VolumeRemove(ctx, name, false)))
+	}
+	if err := errors.Join(errs...); err != nil {
+		return err // the network goes last, because its label ties the rest to the data directory
+	}
+	for _, id := range c.Networks {
+		errs = append(errs, ignoreMissing(e.NetworkRemove(ctx, id)))
+	}
+	return errors.Join(errs...)
+}
+
+func ignoreMissing(err error) error {
+	if cerrdefs.IsNotFound(err) {
+		return nil
+	}
+	return err
+}
+
+// HasServer reports whether a server is connected to the cluster's agent, where it keeps an exec session open. Unlike
+// the data directory's lock, this still works after the directory has been moved or deleted.
+func (e *Engine) HasServer(ctx context.Context, c *Cluster) bool {
+	hasSession := func(one container.Summary) bool {
+		if one.Labels[LabelRole] != RoleAgent || one.State != container.StateRunning {
+			return false
+		}
+		agent, err := e.ContainerInspect(ctx, one.ID)
+		return err == nil && slices.ContainsFunc(agent.ExecIDs, func(id string) bool {
+			session, err := e.ContainerExecInspect(ctx, id)
+			return err == nil && session.Running
+		})
+	}
+	for range settleTime / retryInterval {
+		if !slices.ContainsFunc(c.Containers, hasSession) || pause(ctx) != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// PruneImages removes the agent images that kuberow has imported, one per build, once no cluster is active.
+func (e *Engine) PruneImages(ctx context.Context) error {
+	images, err := e.ImageList(ctx, image.ListOptions{})
+	if err != nil {
+		return fmt.Errorf("list images: %w", err)
+	}
+	clusters, err := e.Clusters(ctx)
+	if err != nil || slices.ContainsFunc(clusters, (*Cluster).Active) {
+		return err
+	}
+	for _, one := range images {
+		for _, tag := range one.RepoTags {
+			if !strings.HasPrefix(tag, "kuberow.dev/agent:") && !strings.HasPrefix(tag, "kuberow.dev/kuberow:") {
+				continue
+			}
+			_, err := e.ImageRemove(ctx, tag, image.RemoveOptions{})
+			if ignoreMissing(err) != nil && !cerrdefs.IsConflict(err) { // a conflict means that it is in use
+				return fmt.Errorf("remove image %s: %w", tag, err)
+			}
+		}
+	}
+	return nil
+}

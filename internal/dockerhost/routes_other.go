@@ -1,0 +1,10 @@
+//go:build !linux && !darwin && !windows
+
+package dockerhost
+
+import (
+	"errors"
+	"net/netip"
+)
+
+func routingTable() ([]netip.Prefix, error) { return nil, errors.ErrUnsupported }
