@@ -3,13 +3,10 @@ package docker
 import (
 	"context"
 	"fmt"
-	"path"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/docker/docker/api/types/container"
-	"github.com/docker/docker/api/types/mount"
 	"github.com/docker/docker/api/types/strslice"
 	"github.com/docker/docker/errdefs"
 	corev1 "k8s.io/api/core/v1"
@@ -24,24 +21,27 @@ func (r *Runtime) StartContainer(ctx context.Context, c kubelet.ContainerConfig)
 	if err := r.verifyNonRoot(ctx, c); err != nil {
 		return "", err
 	}
-	sandbox := r.sandboxName(c.Pod.UID)
-	message := messageFile(c.Container.Name, c.Attempt)
-	if err := r.touchMessage(ctx, sandbox, message); err != nil {
-		return "", err
+	if p := seccompProfile(c); p != nil && p.Type == corev1.SeccompProfileTypeLocalhost {
+		r.Logger.Warn("Localhost seccomp profiles are not supported; using the engine's default profile",
+			"pod", c.Pod.Namespace+"/"+c.Pod.Name)
 	}
-	for _, m := range c.Mounts {
-		if m.Files != nil {
-			if err := r.writeFiles(ctx, sandbox, m.Volume, fsGroup(c.Pod), m.Files); err != nil {
-				return "", err
-			}
-		}
-	}
-	host, err := r.containerHost(ctx, c, message)
+	f, err := r.openPodFiles(ctx, c.Pod.UID)
 	if err != nil {
 		return "", err
 	}
-	config := r.containerConfig(c, message)
-	name := fmt.Sprintf("%s-%s-%d", sandbox, c.Container.Name, c.Attempt)
+	defer f.Close()
+	return r.startContainer(ctx, f, c)
+}
+
+func (r *Runtime) startContainer(ctx context.Context, f *podFiles, c kubelet.ContainerConfig) (id string, err error) {
+	config, host := r.containerConfig(c), containerHost(c, f.sandbox.ID)
+	if config.User, err = r.user(ctx, c); err != nil {
+		return "", err
+	}
+	if err := r.addMounts(ctx, host, f, c); err != nil {
+		return "", err
+	}
+	name := fmt.Sprintf("%s_%s_%d", r.sandboxName(c.Pod), c.Container.Name, c.Attempt)
 	made, err := r.engine.ContainerCreate(ctx, config, host, nil, nil, name)
 	if errdefs.IsConflict(err) {
 		// An earlier process died between create and start: that attempt never ran.
@@ -59,12 +59,12 @@ func (r *Runtime) StartContainer(ctx context.Context, c kubelet.ContainerConfig)
 	return idPrefix + made.ID, nil
 }
 
-func (r *Runtime) containerConfig(c kubelet.ContainerConfig, message string) *container.Config {
+func (r *Runtime) containerConfig(c kubelet.ContainerConfig) *container.Config {
 	labels := r.podLabels(c.Pod, roleContainer)
 	labels[labelContainer] = c.Container.Name
 	labels[labelAttempt] = strconv.Itoa(c.Attempt)
 	labels[labelSpecHash] = c.SpecHash
-	labels[labelMessage] = message
+	labels[labelMessage] = messageFile(c)
 	if c.Container.TerminationMessagePolicy == corev1.TerminationMessageFallbackToLogsOnError {
 		labels[labelMessageLog] = "true"
 	}
@@ -73,7 +73,6 @@ func (r *Runtime) containerConfig(c kubelet.ContainerConfig, message string) *co
 		Tty: c.Container.TTY, OpenStdin: c.Container.Stdin, StdinOnce: c.Container.StdinOnce,
 		Entrypoint: strslice.StrSlice(c.Command), Cmd: strslice.StrSlice(c.Args),
 		Healthcheck: &container.HealthConfig{Test: []string{"NONE"}}, // probes are the kubelet's
-		User:        user(c),
 	}
 	for _, e := range c.Env {
 		config.Env = append(config.Env, e.Name+"="+e.Value)
@@ -81,9 +80,8 @@ func (r *Runtime) containerConfig(c kubelet.ContainerConfig, message string) *co
 	return config
 }
 
-// user is runAsUser:runAsGroup, the container's before the pod's; "" leaves the image's.
-func user(c kubelet.ContainerConfig) string {
-	var uid, gid *int64
+// runAs returns runAsUser and runAsGroup. The container's override the pod's.
+func runAs(c kubelet.ContainerConfig) (uid, gid *int64) {
 	if sc := c.Pod.Spec.SecurityContext; sc != nil {
 		uid, gid = sc.RunAsUser, sc.RunAsGroup
 	}
@@ -95,19 +93,26 @@ func user(c kubelet.ContainerConfig) string {
 			gid = sc.RunAsGroup
 		}
 	}
-	if uid == nil {
-		return ""
-	}
-	text := strconv.FormatInt(*uid, 10)
-	if gid != nil {
-		text += ":" + strconv.FormatInt(*gid, 10)
-	}
-	return text
+	return uid, gid
 }
 
-// containerHost joins the sandbox's namespaces and sets mounts, limits and rights.
-func (r *Runtime) containerHost(ctx context.Context, c kubelet.ContainerConfig, message string) (*container.HostConfig, error) {
-	sandbox := "container:" + r.sandboxName(c.Pod.UID)
+// user returns Docker's user setting; "" leaves the image's. Docker cannot set only the group.
+func (r *Runtime) user(ctx context.Context, c kubelet.ContainerConfig) (string, error) {
+	switch uid, gid := runAs(c); {
+	case uid != nil && gid != nil:
+		return fmt.Sprintf("%d:%d", *uid, *gid), nil
+	case uid != nil:
+		return strconv.FormatInt(*uid, 10), nil
+	case gid != nil:
+		name, err := r.imageUser(ctx, c.Container.Image)
+		return fmt.Sprintf("%s:%d", name, *gid), err
+	}
+	return "", nil
+}
+
+// containerHost joins the sandbox's namespaces and sets limits and rights.
+func containerHost(c kubelet.ContainerConfig, sandboxID string) *container.HostConfig {
+	sandbox := "container:" + sandboxID
 	host := &container.HostConfig{
 		NetworkMode:   container.NetworkMode(sandbox),
 		IpcMode:       container.IpcMode(sandbox),
@@ -120,64 +125,15 @@ func (r *Runtime) containerHost(ctx context.Context, c kubelet.ContainerConfig, 
 		host.PidMode = container.PidMode("container:" + engineID(c.Target))
 	case c.Pod.Spec.HostPID:
 		host.PidMode = "host"
-	case c.Pod.Spec.ShareProcessNamespace != nil && *c.Pod.Spec.ShareProcessNamespace:
+	case sharesProcesses(c.Pod):
 		host.PidMode = container.PidMode(sandbox)
 	}
 	if c.Pod.Spec.HostNetwork {
 		host.NetworkMode = "host"
 	}
-	host.Resources = resources(c.Container.Resources)
+	host.Resources = resources(c.Pod, c.Container)
 	rights(host, c)
-	own, err := r.mountpoint(ctx, r.volumeName(c.Pod.UID, ownVolume))
-	if err != nil {
-		return nil, err
-	}
-	host.Binds = append(host.Binds, path.Join(own, message)+":"+c.Container.TerminationMessagePath)
-	return host, r.mounts(ctx, host, c)
-}
-
-// mounts adds the volume mounts. A whole volume is mounted by name; a path of
-// the host or a part of a volume is a bind, which the engine creates as a
-// directory where it is not there.
-func (r *Runtime) mounts(ctx context.Context, host *container.HostConfig, c kubelet.ContainerConfig) error {
-	for _, m := range c.Mounts {
-		source := m.HostPath
-		if source == "" {
-			name := r.volumeName(c.Pod.UID, m.Volume)
-			if m.Persistent != "" {
-				var err error
-				if name, err = r.ensurePersistent(ctx, m.Persistent); err != nil {
-					return err
-				}
-			}
-			if m.SubPath == "" {
-				host.Mounts = append(host.Mounts, mount.Mount{Type: mount.TypeVolume, Source: name, Target: m.Path, ReadOnly: m.ReadOnly,
-					VolumeOptions: &mount.VolumeOptions{NoCopy: true}})
-				continue
-			}
-			at, err := r.mountpoint(ctx, name)
-			if err != nil {
-				return err
-			}
-			source = at
-		}
-		options := []string{}
-		if m.ReadOnly {
-			options = append(options, "ro")
-		}
-		switch corev1.MountPropagationMode(m.Propagation) {
-		case corev1.MountPropagationHostToContainer:
-			options = append(options, "rslave")
-		case corev1.MountPropagationBidirectional:
-			options = append(options, "rshared")
-		}
-		bind := path.Join(source, m.SubPath) + ":" + m.Path
-		if len(options) > 0 {
-			bind += ":" + strings.Join(options, ",")
-		}
-		host.Binds = append(host.Binds, bind)
-	}
-	return nil
+	return host
 }
 
 // StopContainer sends the stop signal, waits grace, kills.

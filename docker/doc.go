@@ -1,23 +1,13 @@
-// Package docker runs pods as containers of a Docker engine: it implements the
-// kubelet's Runtime, and connects Services and cluster DNS through one proxy
-// container.
+// Package docker runs pods as containers of a Docker engine. It implements the kubelet's Runtime.
 //
-// Shape. A pod is a sandbox container, which owns the pod's address, hostname
-// and resolver, and containers that join its namespaces. All state is the
-// engine's: labels on containers and volumes say which cluster, pod, container
-// and attempt they are, so a restarted server finds what runs (list.go) and
-// keeps nothing of its own. Volumes of a pod are Docker volumes, mounted in the
-// sandbox too, and the sandbox is the door through which files are written
-// into them (files.go). This process opens no path of the engine's host, so the
-// engine may be anywhere; hostPath volumes and subPaths are paths that it resolves.
+// A pod is a sandbox container, which owns the pod's address and hostname, and containers that join its namespaces.
+// All state is in the engine: labels identify the cluster, pod, container and attempt, so a restarted server finds
+// what is running (list.go).
 //
-// One network carries pods and Services: its subnet holds both ranges, and the
-// proxy container answers for every ClusterIP (docker/proxy).
+// A pod's volumes are Docker volumes. The sandbox mounts them all, and files are written through it before a container
+// is created (prepare.go, mounts.go).
 //
-// Hardest part: starting a container in the right order, container.go: files
-// first, then create, then start, and an error of the start is not an error
-// of the create.
-//
-// What can be lost: output of a container whose log the engine rotated; nothing
-// of the cluster, whose state is in the store.
+// The package uses only the engine's socket, so the engine may be in a virtual machine or on another host. Whatever
+// has to happen on the engine's side, such as Services, DNS, dialing pods and atomic file updates, is done by an agent
+// container (internal/agent). Without the agent, files are copied through the engine's API (copier.go).
 package docker

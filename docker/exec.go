@@ -1,6 +1,7 @@
 package docker
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -31,6 +32,12 @@ func (r *Runtime) Exec(ctx context.Context, id string, command []string, s kubel
 	resizing, stop := context.WithCancel(ctx)
 	defer stop()
 	go resize(resizing, s.Resize, func(o container.ResizeOptions) error { return r.engine.ContainerExecResize(ctx, made.ID, o) })
+	if !s.TTY && s.Stdout != nil && s.Stderr != nil {
+		s.Stdout = &execOutput{stdout: s.Stdout, stderr: s.Stderr, started: func() bool {
+			state, err := r.engine.ContainerExecInspect(ctx, made.ID)
+			return err != nil || state.Pid != 0 || state.Running
+		}}
+	}
 	if err := join(ctx, stream, s); err != nil {
 		return err
 	}
@@ -42,6 +49,19 @@ func (r *Runtime) Exec(ctx context.Context, id string, command []string, s kubel
 		return &kubelet.ExitError{Code: ended.ExitCode}
 	}
 	return nil
+}
+
+// execOutput moves the error of a command that could not start to stderr. The engine writes it to stdout.
+type execOutput struct {
+	stdout, stderr io.Writer
+	started        func() bool
+}
+
+func (o *execOutput) Write(p []byte) (int, error) {
+	if bytes.HasPrefix(p, []byte("OCI runtime exec failed")) && !o.started() {
+		return o.stderr.Write(p)
+	}
+	return o.stdout.Write(p)
 }
 
 // Attach joins the streams of a container's first process.

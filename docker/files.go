@@ -1,109 +1,95 @@
 package docker
 
 import (
-	"archive/tar"
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
+	"io/fs"
 	"path"
-	"sort"
 	"strings"
-	"time"
 
 	"github.com/docker/docker/api/types/container"
-	"github.com/docker/docker/errdefs"
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/docker/internal/agent"
 )
 
-// Files of configMap, secret, downwardAPI and projected volumes. As on a real
-// node the files are links into ..data, itself a link to a directory that holds
-// one version; a new version is a new directory and one changed link, so that a
-// reader never sees half of it. Real Kubernetes also removes the old directory
-// and the links of removed keys; here the engine cannot delete through its copy
-// call, so a removed key is left as a link to nothing: opening it fails as it should.
+// fileSystem gives access to volumes on the engine's side. agent.Files documents the methods; copier is the fallback.
+type fileSystem interface {
+	WriteVolume(ctx context.Context, dir string, files []agent.File) error
+	WriteFile(ctx context.Context, dir string, file agent.File) error
+	MakeDir(ctx context.Context, dir string, mode uint32, uid, gid int) error
+	SetGroup(ctx context.Context, dir string, gid int) error
+	SubPath(ctx context.Context, dir, sub string) (string, error)
+	ReadFile(ctx context.Context, dir, name string, limit int64) ([]byte, error)
+	Usage(ctx context.Context, dir string) (int64, error)
+	Close() error
+}
+
+// podFiles is the file system of a sandbox, which mounts the pod's volumes.
+type podFiles struct {
+	fileSystem
+	sandbox container.Summary
+	noAgent bool // this build has none, so there is no cluster DNS either
+}
+
+// openPodFiles falls back to copying if the agent is unavailable; ServiceProxy reports why. Close the result.
+func (r *Runtime) openPodFiles(ctx context.Context, uid types.UID) (*podFiles, error) {
+	sandbox, err := r.findSandbox(ctx, uid)
+	if err != nil {
+		return nil, err
+	}
+	files, err := r.sandboxFiles(ctx, sandbox.ID)
+	if err != nil {
+		return &podFiles{copier{r.engine, sandbox.ID}, sandbox, errors.Is(err, errNoAgent)}, nil
+	}
+	return &podFiles{fileSystem: files, sandbox: sandbox}, nil
+}
+
+// once runs a step unless it has succeeded for this pod before. A marker file makes that hold across server restarts.
+func (f *podFiles) once(ctx context.Context, name string, step func() error) error {
+	marker := agent.File{Path: "done-" + name, Mode: 0o600}
+	if _, err := f.ReadFile(ctx, sandboxOwn, marker.Path, 1); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := step(); err != nil {
+		return err
+	}
+	return f.WriteFile(ctx, sandboxOwn, marker)
+}
+
+func (f *podFiles) project(ctx context.Context, volume string, files []kubelet.File) error {
+	converted := make([]agent.File, len(files))
+	for i, file := range files {
+		converted[i] = agent.File{Path: file.Path, Data: file.Data, Mode: uint32(file.Mode), GID: int(file.Group)}
+	}
+	return f.WriteVolume(ctx, path.Join(sandboxVolumes, volume), converted)
+}
 
 // UpdateFiles writes a new version of a volume of a running pod.
 func (r *Runtime) UpdateFiles(ctx context.Context, uid types.UID, volume string, files []kubelet.File) error {
-	return r.writeFiles(ctx, r.sandboxName(uid), volume, 0, files)
-}
-
-func (r *Runtime) writeFiles(ctx context.Context, sandbox, volume string, gid int, files []kubelet.File) error {
-	version := "..v" + time.Now().UTC().Format("2006_01_02_15_04_05.000000000")
-	archive, err := filesArchive(version, gid, files)
+	f, err := r.openPodFiles(ctx, uid)
 	if err != nil {
-		return fmt.Errorf("write the files of volume %s: %w", volume, err)
-	}
-	err = r.engine.CopyToContainer(ctx, sandbox, path.Join(sandboxVolumes, volume), archive, container.CopyToContainerOptions{})
-	if err != nil {
-		return fmt.Errorf("copy the files of volume %s: %w", volume, err)
-	}
-	return nil
-}
-
-// filesArchive is a tar of the version's directory, then the links to it.
-func filesArchive(version string, gid int, files []kubelet.File) (io.Reader, error) {
-	out := &bytes.Buffer{}
-	w := tar.NewWriter(out)
-	dirs := map[string]bool{}
-	tops := map[string]bool{}
-	put := func(h *tar.Header, data []byte) error {
-		h.Gid = gid
-		if err := w.WriteHeader(h); err != nil {
-			return err
-		}
-		_, err := w.Write(data)
 		return err
 	}
-	var errs []error
-	errs = append(errs, put(&tar.Header{Typeflag: tar.TypeDir, Name: version + "/", Mode: 0o755}, nil))
-	for _, f := range files {
-		parts := strings.Split(path.Clean(f.Path), "/")
-		tops[parts[0]] = true
-		for i := 1; i < len(parts); i++ {
-			dir := path.Join(append([]string{version}, parts[:i]...)...) + "/"
-			if !dirs[dir] {
-				dirs[dir] = true
-				errs = append(errs, put(&tar.Header{Typeflag: tar.TypeDir, Name: dir, Mode: 0o755}, nil))
-			}
-		}
-		errs = append(errs, put(&tar.Header{Typeflag: tar.TypeReg, Name: path.Join(version, f.Path), Mode: int64(f.Mode), Size: int64(len(f.Data))}, f.Data))
+	defer f.Close()
+	return f.project(ctx, volume, files)
+}
+
+// VolumeUsage returns the bytes that an emptyDir uses.
+func (r *Runtime) VolumeUsage(ctx context.Context, uid types.UID, volume string) (int64, error) {
+	f, err := r.openPodFiles(ctx, uid)
+	if err != nil {
+		return 0, err
 	}
-	errs = append(errs, put(&tar.Header{Typeflag: tar.TypeSymlink, Name: "..data", Linkname: version, Mode: 0o777}, nil))
-	names := make([]string, 0, len(tops))
-	for name := range tops {
-		names = append(names, name)
-	}
-	sort.Strings(names)
-	for _, name := range names {
-		errs = append(errs, put(&tar.Header{Typeflag: tar.TypeSymlink, Name: name, Linkname: "..data/" + name, Mode: 0o777}, nil))
-	}
-	errs = append(errs, w.Close())
-	return out, errors.Join(errs...)
+	defer f.Close()
+	return f.Usage(ctx, path.Join(sandboxVolumes, volume))
 }
 
 // messageFile names a container's termination message inside the pod's own volume.
-func messageFile(container string, attempt int) string {
-	return fmt.Sprintf("message-%s-%d", container, attempt)
-}
-
-// touchMessage makes the empty file that a container's terminationMessagePath is.
-func (r *Runtime) touchMessage(ctx context.Context, sandbox, file string) error {
-	archive := &bytes.Buffer{}
-	w := tar.NewWriter(archive)
-	if err := w.WriteHeader(&tar.Header{Typeflag: tar.TypeReg, Name: file, Mode: 0o666}); err != nil {
-		return fmt.Errorf("write %s: %w", file, err)
-	}
-	if err := w.Close(); err != nil {
-		return fmt.Errorf("write %s: %w", file, err)
-	}
-	if err := r.engine.CopyToContainer(ctx, sandbox, sandboxOwn, archive, container.CopyToContainerOptions{}); err != nil {
-		return fmt.Errorf("create %s: %w", file, err)
-	}
-	return nil
+func messageFile(c kubelet.ContainerConfig) string {
+	return fmt.Sprintf("message-%s-%d", c.Container.Name, c.Attempt)
 }
 
 // Limits of a termination message, as the kubelet's.
@@ -115,44 +101,37 @@ const (
 
 // terminationMessage reads what an exited container left at its
 // terminationMessagePath, or the end of its log where the policy says so.
-func (r *Runtime) terminationMessage(ctx context.Context, c container.InspectResponse) string {
+func (r *Runtime) terminationMessage(ctx context.Context, c container.InspectResponse) (string, error) {
 	file := c.Config.Labels[labelMessage]
 	if file == "" {
-		return ""
+		return "", nil
 	}
-	sandbox := r.sandboxName(types.UID(c.Config.Labels[labelPodUID]))
-	if text := r.readFile(ctx, sandbox, path.Join(sandboxOwn, file), maxMessage); text != "" {
-		return text
+	sandbox, err := r.findSandbox(ctx, types.UID(c.Config.Labels[labelPodUID]))
+	if err != nil {
+		return "", err
 	}
-	if c.Config.Labels[labelMessageLog] == "" || c.State.ExitCode == 0 {
-		return ""
+	message, err := r.readOwnFile(ctx, sandbox, file)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", err
+	}
+	if len(message) > 0 || c.Config.Labels[labelMessageLog] == "" || c.State.ExitCode == 0 {
+		return string(message), nil
 	}
 	tail := int64(maxMessageLines)
 	log := &strings.Builder{}
-	if err := r.Logs(ctx, c.ID, kubelet.LogOptions{TailLines: &tail}, log, log); err != nil {
-		return ""
-	}
-	text := log.String()
-	return text[max(0, len(text)-maxMessageLog):]
+	err = r.Logs(ctx, c.ID, kubelet.LogOptions{TailLines: &tail}, log, log)
+	return log.String()[max(0, log.Len()-maxMessageLog):], err
 }
 
-// readFile gives a file of a container, "" when it is not there: a message that cannot be read is no message.
-func (r *Runtime) readFile(ctx context.Context, id, file string, limit int64) string {
-	archive, _, err := r.engine.CopyFromContainer(ctx, id, file)
-	if err != nil {
-		if !errdefs.IsNotFound(err) {
-			r.Logger.Warn("read a termination message", "container", id, "file", file, "error", err)
+// readOwnFile prefers the agent, which is much faster, except that it needs a helper container for a stopped sandbox.
+func (r *Runtime) readOwnFile(ctx context.Context, sandbox container.Summary, name string) ([]byte, error) {
+	if sandbox.State == container.StateRunning {
+		if files, err := r.sandboxFiles(ctx, sandbox.ID); err == nil {
+			defer files.Close()
+			if data, err := files.ReadFile(ctx, sandboxOwn, name, maxMessage); err == nil {
+				return data, nil
+			}
 		}
-		return ""
 	}
-	defer archive.Close()
-	t := tar.NewReader(archive)
-	if _, err := t.Next(); err != nil {
-		return ""
-	}
-	text, err := io.ReadAll(io.LimitReader(t, limit))
-	if err != nil {
-		return ""
-	}
-	return string(text)
+	return copier{r.engine, sandbox.ID}.ReadFile(ctx, sandboxOwn, name, maxMessage)
 }

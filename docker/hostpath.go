@@ -33,8 +33,8 @@ var hostPathTypes = map[corev1.HostPathType]struct {
 // such a path refers to: it may be on another machine, or shared with a virtual machine.
 const hostMount = "/host"
 
-// checkHostPath checks the type of a path on the engine's host, and creates the path if the type asks for that.
-func (r *Runtime) checkHostPath(ctx context.Context, name string, kind corev1.HostPathType) error {
+// CheckHostPath checks the type of a path on the engine's host, and creates the path if the type asks for that.
+func (r *Runtime) CheckHostPath(ctx context.Context, name string, kind corev1.HostPathType) error {
 	want, checked := hostPathTypes[kind]
 	if !checked {
 		return nil

@@ -9,8 +9,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"strings"
+	"time"
 
+	"github.com/distribution/reference"
+	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/image"
 	"github.com/docker/docker/api/types/registry"
 	"github.com/docker/docker/errdefs"
@@ -20,10 +22,8 @@ import (
 	"kuberow/controllers/kubelet"
 )
 
-// Images made from this very binary; nothing is pulled for the cluster itself.
-const (
-	pauseImage = "kuberow.dev/pause:1"
-)
+// pauseImage is generated, so that the cluster itself pulls nothing.
+const pauseImage = "kuberow.dev/pause:1"
 
 // ImagePresent asks the engine without pulling.
 func (r *Runtime) ImagePresent(ctx context.Context, _ *corev1.Pod, name string) (bool, error) {
@@ -73,15 +73,25 @@ func (r *Runtime) PullImage(ctx context.Context, _ *corev1.Pod, name string, aut
 	return kubelet.Image{ID: found.ID, Size: found.Size}, nil
 }
 
-// pull reads the progress to its end: an error may come in the middle of it.
+// stallTimeout is how long a pull may go without progress. A slow download has no deadline.
+const stallTimeout = 5 * time.Minute
+
 func (r *Runtime) pull(ctx context.Context, name, token string) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	stalled := time.AfterFunc(stallTimeout, func() { cancel(fmt.Errorf("no progress for %s", stallTimeout)) })
+	defer stalled.Stop()
 	progress, err := r.engine.ImagePull(ctx, name, image.PullOptions{RegistryAuth: token})
-	if err != nil {
-		return err
+	if err == nil {
+		defer progress.Close()
+		err = readProgress(progress, func() { stalled.Reset(stallTimeout) })
 	}
-	defer progress.Close()
-	lines := json.NewDecoder(progress)
-	for {
+	return cmp.Or(context.Cause(ctx), err)
+}
+
+// readProgress reads the messages of a pull or import to their end, because any of them may be an error.
+func readProgress(progress io.Reader, advanced func()) error {
+	for lines := json.NewDecoder(progress); ; advanced() {
 		var line struct {
 			Error  string                   `json:"error"`
 			Detail struct{ Message string } `json:"errorDetail"`
@@ -97,13 +107,11 @@ func (r *Runtime) pull(ctx context.Context, name, token string) error {
 	}
 }
 
-// ensurePause imports the sandbox's image for the engine's architecture.
+// ensurePause imports the sandbox's image for the engine's architecture. It checks every time, because a prune may
+// have removed the image.
 func (r *Runtime) ensurePause(ctx context.Context) (string, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.pauseID != "" {
-		return r.pauseID, nil
-	}
 	if there, err := r.present(ctx, pauseImage); err != nil {
 		return "", err
 	} else if !there {
@@ -119,8 +127,7 @@ func (r *Runtime) ensurePause(ctx context.Context) (string, error) {
 			return "", err
 		}
 	}
-	r.pauseID = pauseImage
-	return r.pauseID, nil
+	return pauseImage, nil
 }
 
 // importProgram makes an image from nothing: one executable and its libraries. The layer
@@ -154,12 +161,29 @@ func (r *Runtime) importProgram(
 		return fmt.Errorf("import image %s: %w", name, err)
 	}
 	defer answer.Close()
-	said, err := io.ReadAll(answer)
-	if err != nil {
+	if err := readProgress(answer, func() {}); err != nil {
 		return fmt.Errorf("import image %s: %w", name, err)
 	}
-	if strings.Contains(string(said), `"error"`) {
-		return fmt.Errorf("import image %s: the engine reported %s", name, said)
-	}
 	return nil
+}
+
+// imageID returns the repository digest of a container's image, or the local ID if the image was never pulled.
+func (r *Runtime) imageID(ctx context.Context, c container.InspectResponse) string {
+	if id, ok := r.imageIDs.Load(c.ID); ok {
+		return id.(string)
+	}
+	id := idPrefix + c.Image
+	found, err := r.engine.ImageInspect(ctx, c.Image)
+	if err != nil {
+		return id
+	}
+	if name, err := reference.ParseNormalizedNamed(c.Config.Image); err == nil {
+		for _, text := range found.RepoDigests {
+			if digest, err := reference.ParseNormalizedNamed(text); err == nil && digest.Name() == name.Name() {
+				id = digest.String()
+			}
+		}
+	}
+	r.imageIDs.Store(c.ID, id)
+	return id
 }

@@ -2,6 +2,7 @@ package docker
 
 import (
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -21,7 +22,7 @@ func stubEngine(t *testing.T, handler http.HandlerFunc) *Runtime {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Runtime{engine: engine}
+	return &Runtime{engine: engine, Config: Config{Logger: slog.New(slog.DiscardHandler)}}
 }
 
 func TestPullImageReportsTheRealError(t *testing.T) {

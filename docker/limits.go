@@ -7,6 +7,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/strslice"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"kuberow/controllers/kubelet"
 )
@@ -16,29 +17,39 @@ const (
 	cpuPeriod    = 100_000 // microseconds
 	minQuota     = 1_000
 	minShares    = 2
+	maxShares    = 1 << 18
 	sharesPerCPU = 1024
 	milliPerCPU  = 1000
 )
 
-// resources maps requests and limits on cgroup settings.
-func resources(r corev1.ResourceRequirements) container.Resources {
-	out := container.Resources{CPUShares: minShares}
-	request, asked := r.Requests[corev1.ResourceCPU]
+// minMemory is the smallest limit that Docker accepts.
+const minMemory = 6 << 20
+
+// resources maps requests and limits to cgroup settings.
+func resources(pod *corev1.Pod, c *corev1.Container) container.Resources {
+	request, asked := c.Resources.Requests[corev1.ResourceCPU]
 	if !asked {
-		request, asked = r.Limits[corev1.ResourceCPU]
+		request = c.Resources.Limits[corev1.ResourceCPU]
 	}
-	if asked {
-		out.CPUShares = max(minShares, request.MilliValue()*sharesPerCPU/milliPerCPU)
-	}
-	if limit, there := r.Limits[corev1.ResourceCPU]; there && !limit.IsZero() {
+	out := container.Resources{CPUShares: min(max(minShares, request.MilliValue()*sharesPerCPU/milliPerCPU), maxShares)}
+	if limit := limitOf(pod, c, corev1.ResourceCPU); !limit.IsZero() {
 		out.CPUPeriod = cpuPeriod
 		out.CPUQuota = max(minQuota, limit.MilliValue()*cpuPeriod/milliPerCPU)
 	}
-	if limit, there := r.Limits[corev1.ResourceMemory]; there && !limit.IsZero() {
-		out.Memory = limit.Value()
-		out.MemorySwap = limit.Value() // no swap beyond the limit
+	if limit := limitOf(pod, c, corev1.ResourceMemory); !limit.IsZero() {
+		out.Memory = max(minMemory, limit.Value())
+		out.MemorySwap = out.Memory // no swap beyond the limit
 	}
 	return out
+}
+
+// limitOf returns the container's limit, or else the pod's.
+func limitOf(pod *corev1.Pod, c *corev1.Container, name corev1.ResourceName) resource.Quantity {
+	limit := c.Resources.Limits[name]
+	if limit.IsZero() && pod.Spec.Resources != nil {
+		return pod.Spec.Resources.Limits[name]
+	}
+	return limit
 }
 
 // oomScore is who dies first when memory is short: best effort, then burstable.
@@ -50,7 +61,8 @@ func oomScore(c kubelet.ContainerConfig) int {
 	case corev1.PodQOSGuaranteed:
 		return 0
 	case corev1.PodQOSBurstable:
-		return 500
+		share := 1000 * c.Container.Resources.Requests.Memory().Value() / max(c.NodeMemory, 1)
+		return int(min(max(3, 1000-share), 999)) // strictly between the other classes
 	default:
 		return 1000
 	}
@@ -65,7 +77,9 @@ func rights(host *container.HostConfig, c kubelet.ContainerConfig) {
 		if sc.FSGroup != nil {
 			host.GroupAdd = append(host.GroupAdd, strconv.FormatInt(*sc.FSGroup, 10))
 		}
-		host.SecurityOpt = append(host.SecurityOpt, seccomp(sc.SeccompProfile)...)
+	}
+	if p := seccompProfile(c); p != nil && p.Type == corev1.SeccompProfileTypeUnconfined {
+		host.SecurityOpt = append(host.SecurityOpt, "seccomp=unconfined")
 	}
 	sc := c.Container.SecurityContext
 	if sc == nil {
@@ -79,16 +93,17 @@ func rights(host *container.HostConfig, c kubelet.ContainerConfig) {
 	if sc.Capabilities != nil {
 		host.CapAdd, host.CapDrop = capabilities(sc.Capabilities.Add), capabilities(sc.Capabilities.Drop)
 	}
-	if sc.SeccompProfile != nil {
-		host.SecurityOpt = append(host.SecurityOpt, seccomp(sc.SeccompProfile)...)
-	}
 }
 
-func seccomp(p *corev1.SeccompProfile) []string {
-	if p != nil && p.Type == corev1.SeccompProfileTypeUnconfined {
-		return []string{"seccomp=unconfined"}
+// seccompProfile returns the container's profile, or else the pod's. Without one, the engine's default applies.
+func seccompProfile(c kubelet.ContainerConfig) *corev1.SeccompProfile {
+	if sc := c.Container.SecurityContext; sc != nil && sc.SeccompProfile != nil {
+		return sc.SeccompProfile
 	}
-	return nil // RuntimeDefault is what the engine does unasked
+	if sc := c.Pod.Spec.SecurityContext; sc != nil {
+		return sc.SeccompProfile
+	}
+	return nil
 }
 
 func capabilities(in []corev1.Capability) strslice.StrSlice {

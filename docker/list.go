@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/errdefs"
 	"k8s.io/apimachinery/pkg/types"
@@ -36,17 +37,12 @@ func (r *Runtime) list(ctx context.Context, uid types.UID) ([]kubelet.Sandbox, e
 	}
 	pods := map[types.UID]*kubelet.Sandbox{}
 	for _, summary := range all {
-		c, err := r.engine.ContainerInspect(ctx, summary.ID)
+		c, err := r.inspect(ctx, summary)
 		if errdefs.IsNotFound(err) {
 			continue // removed between the two calls
 		}
-		if err != nil && summary.State == "running" {
-			return nil, fmt.Errorf("inspect container %s: %w", summary.ID, err)
-		}
 		if err != nil {
-			// An engine that died may have lost the container's files and answers so for ever: what ran is over.
-			r.Logger.Warn("cannot inspect a container; treating it as exited", "container", summary.ID, "error", err)
-			c = lost(summary)
+			return nil, fmt.Errorf("inspect container %s: %w", summary.ID, err)
 		}
 		owner := types.UID(c.Config.Labels[labelPodUID])
 		pod := pods[owner]
@@ -69,7 +65,27 @@ func (r *Runtime) list(ctx context.Context, uid types.UID) ([]kubelet.Sandbox, e
 		out = append(out, *pod)
 	}
 	sort.Slice(out, func(i, j int) bool { return out[i].PodUID < out[j].PodUID })
-	return out, nil
+	return out, ctx.Err() // after a cancellation, messages and image IDs may be missing
+}
+
+// lostAfter is how long the engine must fail to inspect a stopped container before it counts as lost.
+const lostAfter = 3 * time.Second
+
+// inspect returns transient errors. But an engine that crashed may have lost a container's files, and then fails
+// forever; that must not block every pod.
+func (r *Runtime) inspect(ctx context.Context, s container.Summary) (container.InspectResponse, error) {
+	c, err := r.engine.ContainerInspect(ctx, s.ID)
+	if err == nil {
+		r.failing.Delete(s.ID)
+	}
+	if !cerrdefs.IsInternal(err) || s.State == container.StateRunning {
+		return c, err
+	}
+	if since, _ := r.failing.LoadOrStore(s.ID, time.Now()); time.Since(since.(time.Time)) < lostAfter {
+		return c, err
+	}
+	r.Logger.Warn("cannot inspect a container; treating it as exited", "container", s.ID, "error", err)
+	return lost(s), nil
 }
 
 // lost is what the list still knows of a container that cannot be inspected.
@@ -96,7 +112,7 @@ func (r *Runtime) describe(ctx context.Context, c container.InspectResponse) kub
 	attempt, _ := strconv.Atoi(c.Config.Labels[labelAttempt]) // written by container.go; 0 when someone else made it
 	out := kubelet.Container{
 		ID: idPrefix + c.ID, Name: c.Config.Labels[labelContainer], Attempt: attempt,
-		Image: c.Config.Image, ImageID: "docker://" + c.Image, SpecHash: c.Config.Labels[labelSpecHash],
+		Image: c.Config.Image, ImageID: r.imageID(ctx, c), SpecHash: c.Config.Labels[labelSpecHash],
 		Created: r.clusterTime(c.Created), Started: r.clusterTime(c.State.StartedAt), Finished: r.clusterTime(c.State.FinishedAt),
 		StopSignal: c.Config.StopSignal,
 	}
@@ -127,8 +143,8 @@ func (r *Runtime) message(ctx context.Context, c container.InspectResponse) stri
 	if text, ok := r.messages.Load(c.ID); ok {
 		return text.(string)
 	}
-	text := r.terminationMessage(ctx, c)
-	if ctx.Err() == nil {
+	text, err := r.terminationMessage(ctx, c)
+	if err == nil {
 		r.messages.Store(c.ID, text)
 	}
 	return text

@@ -1,6 +1,7 @@
 package docker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -16,28 +17,36 @@ func (r *Runtime) verifyNonRoot(ctx context.Context, c kubelet.ContainerConfig) 
 		return nil
 	}
 	which := fmt.Sprintf("(pod: \"%s_%s(%s)\", container: %s)", c.Pod.Name, c.Pod.Namespace, c.Pod.UID, c.Container.Name)
-	uid, _, _ := strings.Cut(user(c), ":")
-	if uid == "0" {
+	uid, _ := runAs(c)
+	if uid != nil && *uid == 0 {
 		return &kubelet.ConfigError{Err: fmt.Errorf("container's runAsUser breaks non-root policy %s", which)}
 	}
-	if uid != "" {
+	if uid != nil {
 		return nil
 	}
-	image, err := r.engine.ImageInspect(ctx, c.Container.Image)
+	name, err := r.imageUser(ctx, c.Container.Image)
 	if err != nil {
-		return fmt.Errorf("inspect image %s: %w", c.Container.Image, err)
+		return err
 	}
-	name := ""
-	if image.Config != nil {
-		name, _, _ = strings.Cut(image.Config.User, ":")
-	}
-	if name == "" || name == "0" {
+	if name == "0" {
 		return &kubelet.ConfigError{Err: fmt.Errorf("container has runAsNonRoot and image will run as root %s", which)}
 	}
 	if _, err := strconv.Atoi(name); err != nil {
 		return &kubelet.ConfigError{Err: fmt.Errorf("container has runAsNonRoot and image has non-numeric user (%s), cannot verify user is non-root %s", name, which)}
 	}
 	return nil
+}
+
+// imageUser returns the name or ID of the user that an image runs as.
+func (r *Runtime) imageUser(ctx context.Context, name string) (user string, err error) {
+	image, err := r.engine.ImageInspect(ctx, name)
+	if err != nil {
+		return "", fmt.Errorf("inspect image %s: %w", name, err)
+	}
+	if image.Config != nil {
+		user, _, _ = strings.Cut(image.Config.User, ":")
+	}
+	return cmp.Or(user, "0"), nil
 }
 
 // mustBeNonRoot is runAsNonRoot, the container's before the pod's.

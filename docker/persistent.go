@@ -13,7 +13,7 @@ import (
 // Persistent volumes are Docker volumes without a pod: they stay when pods go, until their PersistentVolume is deleted. As
 // other volumes of pods they belong to the cluster whose label they carry.
 
-func (r *Runtime) persistentName(handle string) string { return "kuberow-" + r.short() + "-" + handle }
+func (r *Runtime) persistentName(handle string) string { return r.NetworkName() + "-" + handle }
 
 // ensurePersistent gives the name of a volume. At its first use a container that never runs has the engine make it, and opens it to
 // everyone, as an emptyDir is. That container goes when all is done: one that is there tells of an earlier process that did not
@@ -45,7 +45,7 @@ func (r *Runtime) ensurePersistent(ctx context.Context, handle string) (string, 
 	if err != nil {
 		return "", fmt.Errorf("create the volume %s: %w", name, err)
 	}
-	if err := r.openVolumes(ctx, made.ID, 0, handle); err != nil {
+	if err := (copier{r.engine, made.ID}).MakeDir(ctx, path.Join(sandboxVolumes, handle), 0o777, 0, 0); err != nil {
 		return "", err
 	}
 	return name, r.remove(ctx, made.ID)

@@ -13,14 +13,15 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/dockerhost"
 )
 
 // LabelCluster marks everything that a cluster owns in the engine with its ID.
-const LabelCluster = "kuberow.dev/cluster"
+const LabelCluster = dockerhost.LabelCluster
 
 // The other labels say what it is.
 const (
-	labelRole       = "kuberow.dev/role" // sandbox, container, volume, proxy, persistent-volume
+	labelRole       = dockerhost.LabelRole // sandbox, container, volume, proxy, persistent-volume
 	labelPodUID     = "kuberow.dev/pod-uid"
 	labelNamespace  = "kuberow.dev/namespace"
 	labelPod        = "kuberow.dev/pod"
@@ -32,17 +33,17 @@ const (
 	labelMessageLog = "kuberow.dev/termination-message-log" // set for FallbackToLogsOnError
 	labelVolume     = "kuberow.dev/volume"
 
-	roleSandbox   = "sandbox"
+	roleSandbox   = dockerhost.RoleSandbox
 	roleContainer = "container"
 	roleVolume    = "volume"
-	roleProxy     = "proxy"
-	rolePersist   = "persistent-volume"
+	roleProxy     = dockerhost.RoleAgent
+	rolePersist   = dockerhost.RolePersistent
 )
 
 // Config says which cluster the runtime works for.
 type Config struct {
 	Cluster       string // the store's cluster_id: what the labels hold
-	Subnet        string // of the Docker network; holds PodCIDR and ServiceCIDR: 10.96.0.0/11
+	Subnet        string // of the Docker network; holds PodCIDR and usually ServiceCIDR: 10.96.0.0/11
 	Gateway       string // of the Docker network, where pods reach the API server: 10.112.0.1
 	PodCIDR       string // 10.112.0.0/16
 	ServiceCIDR   string // 10.96.0.0/16
@@ -51,6 +52,7 @@ type Config struct {
 	Program       string // the executable that the proxy and dials inside pods run; "" is this process's own
 	Clock         Clock  // nil: the cluster's clock is the engine's
 	Logger        *slog.Logger
+	DataDir       string // recorded on the network, for kuberow down
 }
 
 // Clock tells the cluster's time from the machine's, which is the engine's: the cluster's may have been moved forward.
@@ -65,35 +67,35 @@ type Runtime struct {
 	engine *client.Client
 	link   agentLink
 
-	mu        sync.Mutex
-	pauseID   string // image of the sandboxes, once imported
-	networkID string
+	mu sync.Mutex // held while the network or the pause image is created
 
 	opening sync.Mutex // held while a persistent volume is made
 
 	readings readings // for Usage
 
 	messages sync.Map // ID of an ended container -> its termination message: read once, as it cannot change any more
+	imageIDs sync.Map // container ID -> its imageID
+	failing  sync.Map // container ID -> since when it cannot be inspected
 }
 
 var _ kubelet.Runtime = (*Runtime)(nil)
 var _ kubelet.FilesUpdater = (*Runtime)(nil)
 var _ kubelet.VolumeKeeper = (*Runtime)(nil)
+var _ kubelet.VolumeMeter = (*Runtime)(nil)
+var _ kubelet.Resizer = (*Runtime)(nil)
+var _ kubelet.NetworkEnsurer = (*Runtime)(nil)
+var _ kubelet.Host = (*Runtime)(nil)
 
-// Connect finds the engine that the docker command would use ($DOCKER_HOST and
-// so on). An error says that none answers.
+// Connect finds the engine that the docker command would use ($DOCKER_HOST or
+// the current context). It fails if that engine is unreachable.
 func Connect(ctx context.Context, c Config) (*Runtime, error) {
-	engine, err := client.NewClientWithOpts(client.FromEnv, client.WithAPIVersionNegotiation())
+	engine, err := dockerhost.Connect(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("read the Docker settings: %w", err)
+		return nil, err
 	}
-	r := &Runtime{Config: c, engine: engine}
+	r := &Runtime{Config: c, engine: engine.Client}
 	if r.Logger == nil {
 		r.Logger = slog.Default()
-	}
-	if _, err := r.Version(ctx); err != nil {
-		engine.Close()
-		return nil, err
 	}
 	return r, nil
 }
@@ -126,12 +128,6 @@ func (r *Runtime) mine(uid types.UID, more ...string) filters.Args {
 		f.Add("label", m)
 	}
 	return f
-}
-
-// short is the cluster's mark in names that people see.
-func (r *Runtime) short() string {
-	id := strings.ReplaceAll(r.Cluster, "-", "")
-	return id[:min(8, len(id))]
 }
 
 const idPrefix = "docker://"

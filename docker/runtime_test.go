@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,6 +20,7 @@ import (
 
 	"kuberow/controllers/kubelet"
 	"kuberow/docker/dockertest"
+	"kuberow/internal/dockerhost"
 )
 
 const testImage = "kuberow.test/busybox:1"
@@ -33,8 +35,18 @@ func engine(t *testing.T) *Runtime {
 	if err := dockertest.Busybox(ctx, testImage); err != nil {
 		t.Fatal(err)
 	}
-	r, err := Connect(ctx, Config{Cluster: string(uuid.NewUUID()), Subnet: "10.160.0.0/11", Gateway: "10.176.0.1", PodCIDR: "10.176.0.0/16",
-		ServiceCIDR: "10.160.0.0/16", ClusterDNS: "10.160.0.10", ClusterDomain: "cluster.local"})
+	host, err := dockerhost.Connect(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer host.Close()
+	owner := dockerhost.Owner{ID: string(uuid.NewUUID())}
+	ranges, err := host.Reserve(ctx, owner, netip.MustParsePrefix("10.160.0.0/16"), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := Connect(ctx, Config{Cluster: owner.ID, Subnet: ranges.Subnet.String(), Gateway: ranges.Gateway.String(),
+		PodCIDR: ranges.Pods.String(), ServiceCIDR: "10.160.0.0/16", ClusterDNS: "10.160.0.10", ClusterDomain: "cluster.local"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -125,7 +137,7 @@ func TestAPodRunsAndIsFoundAgain(t *testing.T) {
 	}
 	defer again.Close()
 	s, there, err := again.Sandbox(ctx, p.UID)
-	if err != nil || !there || !s.Ready || len(s.IPs) != 1 || !strings.HasPrefix(s.IPs[0], "10.176.") {
+	if err != nil || !there || !s.Ready || len(s.IPs) != 1 || !strings.HasPrefix(s.IPs[0], strings.TrimSuffix(r.PodCIDR, "0.0/16")) {
 		t.Fatalf("Sandbox = %+v, %v, %v; want a ready one with an address", s, there, err)
 	}
 	if c := s.Containers[0]; c.ID != id || c.State != kubelet.StateRunning || c.SpecHash != "h" || c.Name != "c" {

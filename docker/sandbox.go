@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/network"
@@ -21,7 +22,7 @@ func (r *Runtime) RunSandbox(ctx context.Context, pod *corev1.Pod) (kubelet.Sand
 	if found, there, err := r.Sandbox(ctx, pod.UID); err != nil {
 		return kubelet.Sandbox{}, err
 	} else if there && found.Ready {
-		return found, nil
+		return found, r.setUpNetwork(ctx, pod, found.ID)
 	} else if there && found.ID != "" {
 		if err := r.remove(ctx, found.ID); err != nil {
 			return kubelet.Sandbox{}, err
@@ -30,43 +31,64 @@ func (r *Runtime) RunSandbox(ctx context.Context, pod *corev1.Pod) (kubelet.Sand
 	if err := r.EnsureNetwork(ctx); err != nil {
 		return kubelet.Sandbox{}, err
 	}
-	image, err := r.ensurePause(ctx)
-	if err != nil {
-		return kubelet.Sandbox{}, err
-	}
-	mounts, err := r.ensureVolumes(ctx, pod)
-	if err != nil {
-		return kubelet.Sandbox{}, err
-	}
-	host, join := r.sandboxHost(pod)
-	host.Mounts = mounts
-	config := &container.Config{
-		Image:        image,
-		Labels:       r.podLabels(pod, roleSandbox),
-		ExposedPorts: nat.PortSet{},
-	}
-	if !pod.Spec.HostNetwork {
-		config.Hostname = hostname(pod)
-		publish(pod, config, host)
-	}
-	made, err := r.engine.ContainerCreate(ctx, config, host, join, nil, r.sandboxName(pod.UID))
+	id, err := r.createSandbox(ctx, pod)
 	if err != nil {
 		return kubelet.Sandbox{}, fmt.Errorf("create the sandbox of pod %s/%s: %w", pod.Namespace, pod.Name, err)
 	}
-	if err := r.prepareVolumes(ctx, made.ID, pod); err != nil {
-		return kubelet.Sandbox{}, err
-	}
-	if err := r.engine.ContainerStart(ctx, made.ID, container.StartOptions{}); err != nil {
+	if err := r.engine.ContainerStart(ctx, id, container.StartOptions{}); err != nil {
 		return kubelet.Sandbox{}, fmt.Errorf("start the sandbox of pod %s/%s: %w", pod.Namespace, pod.Name, err)
 	}
-	if err := r.setUpNetwork(ctx, pod, made.ID); err != nil {
-		return kubelet.Sandbox{}, errors.Join(err, r.remove(context.WithoutCancel(ctx), made.ID))
+	if err := r.setUpNetwork(ctx, pod, id); err != nil {
+		// No container may start without the rules. The stopped sandbox lets the kubelet find the volumes.
+		return kubelet.Sandbox{}, errors.Join(err, r.kill(context.WithoutCancel(ctx), id))
 	}
 	found, _, err := r.Sandbox(ctx, pod.UID)
 	return found, err
 }
 
-// sandboxHost holds the pod's namespaces, resolver and kernel parameters.
+func (r *Runtime) createSandbox(ctx context.Context, pod *corev1.Pod) (id string, err error) {
+	host, join := r.sandboxHost(pod)
+	config := &container.Config{Labels: r.podLabels(pod, roleSandbox), ExposedPorts: nat.PortSet{}}
+	if !sharesProcesses(pod) { // pause ignores SIGTERM, which would delay the engine's shutdown by 10 seconds
+		config.StopSignal = "SIGKILL"
+	}
+	if !pod.Spec.HostNetwork {
+		if config.Hostname, err = r.kernelHostname(pod); err != nil {
+			return "", err
+		}
+		publish(pod, config, host)
+	}
+	if config.Image, err = r.ensurePause(ctx); err != nil {
+		return "", err
+	}
+	// The kubelet finds volumes only through their sandbox, so deleting the pod must not interrupt these two steps.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
+	defer cancel()
+	if host.Mounts, err = r.ensureVolumes(ctx, pod); err != nil {
+		return "", err
+	}
+	created, err := r.engine.ContainerCreate(ctx, config, host, join, nil, r.sandboxName(pod))
+	return created.ID, err
+}
+
+func sharesProcesses(pod *corev1.Pod) bool {
+	return pod.Spec.ShareProcessNamespace != nil && *pod.Spec.ShareProcessNamespace
+}
+
+// findSandbox searches by label, because earlier releases named sandboxes differently.
+func (r *Runtime) findSandbox(ctx context.Context, uid types.UID) (container.Summary, error) {
+	options := container.ListOptions{All: true, Filters: r.mine(uid, labelRole+"="+roleSandbox)}
+	found, err := r.engine.ContainerList(ctx, options)
+	if err != nil {
+		return container.Summary{}, fmt.Errorf("find the sandbox of pod %s: %w", uid, err)
+	}
+	if len(found) == 0 {
+		return container.Summary{}, fmt.Errorf("pod %s has no sandbox", uid)
+	}
+	return found[0], nil
+}
+
+// sandboxHost holds the pod's namespaces and kernel parameters.
 func (r *Runtime) sandboxHost(pod *corev1.Pod) (*container.HostConfig, *network.NetworkingConfig) {
 	host := &container.HostConfig{
 		RestartPolicy: container.RestartPolicy{Name: container.RestartPolicyDisabled},
@@ -85,41 +107,12 @@ func (r *Runtime) sandboxHost(pod *corev1.Pod) (*container.HostConfig, *network.
 			host.Sysctls[s.Name] = s.Value
 		}
 	}
-	for _, a := range pod.Spec.HostAliases {
-		for _, name := range a.Hostnames {
-			host.ExtraHosts = append(host.ExtraHosts, name+":"+a.IP)
-		}
-	}
-	host.DNS, host.DNSSearch, host.DNSOptions = r.resolver(pod)
 	if pod.Spec.HostNetwork {
 		host.NetworkMode = "host"
 		return host, nil
 	}
 	host.NetworkMode = container.NetworkMode(r.NetworkName())
 	return host, &network.NetworkingConfig{EndpointsConfig: map[string]*network.EndpointSettings{r.NetworkName(): {}}}
-}
-
-// resolver gives servers, search list and options as dnsPolicy and dnsConfig say.
-func (r *Runtime) resolver(pod *corev1.Pod) (servers, search, options []string) {
-	cluster := pod.Spec.DNSPolicy == corev1.DNSClusterFirstWithHostNet ||
-		(pod.Spec.DNSPolicy == corev1.DNSClusterFirst || pod.Spec.DNSPolicy == "") && !pod.Spec.HostNetwork
-	if cluster {
-		servers = []string{r.ClusterDNS}
-		search = []string{pod.Namespace + ".svc." + r.ClusterDomain, "svc." + r.ClusterDomain, r.ClusterDomain}
-		options = []string{"ndots:5"}
-	}
-	if c := pod.Spec.DNSConfig; c != nil {
-		servers = append(servers, c.Nameservers...)
-		search = append(search, c.Searches...)
-		for _, o := range c.Options {
-			text := o.Name
-			if o.Value != nil {
-				text += ":" + *o.Value
-			}
-			options = append(options, text)
-		}
-	}
-	return servers, search, options
 }
 
 // publish binds the pod's host ports on the engine's host.
@@ -153,6 +146,7 @@ func (r *Runtime) StopSandbox(ctx context.Context, uid types.UID) error {
 			}
 		}
 	}
+	r.forgetNetwork(ctx, uid)
 	if found.Ready {
 		return r.kill(ctx, found.ID)
 	}
@@ -175,6 +169,7 @@ func (r *Runtime) RemoveSandbox(ctx context.Context, uid types.UID) error {
 			}
 		}
 	}
+	r.forgetNetwork(ctx, uid)
 	return r.removeVolumes(ctx, uid)
 }
 
@@ -188,6 +183,8 @@ func (r *Runtime) kill(ctx context.Context, id string) error {
 
 func (r *Runtime) remove(ctx context.Context, id string) error {
 	r.messages.Delete(id)
+	r.imageIDs.Delete(id)
+	r.failing.Delete(id)
 	err := r.engine.ContainerRemove(ctx, id, container.RemoveOptions{Force: true, RemoveVolumes: true})
 	if err == nil || errdefs.IsNotFound(err) || errdefs.IsConflict(err) {
 		return nil // gone, or being removed right now
@@ -195,8 +192,9 @@ func (r *Runtime) remove(ctx context.Context, id string) error {
 	return fmt.Errorf("remove container %s: %w", id, err)
 }
 
-func (r *Runtime) sandboxName(uid types.UID) string {
-	return "kuberow-" + r.short() + "-" + string(uid)
+// sandboxName is what docker ps shows. The UID distinguishes successive pods of the same name.
+func (r *Runtime) sandboxName(pod *corev1.Pod) string {
+	return fmt.Sprintf("%s_%s_%.63s_%.8s", r.NetworkName(), pod.Namespace, pod.Name, pod.UID)
 }
 
 func (r *Runtime) podLabels(pod *corev1.Pod, role string) map[string]string {

@@ -1,0 +1,102 @@
+package docker
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/api/types/mount"
+	"github.com/docker/docker/api/types/versions"
+	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers/kubelet"
+	"kuberow/docker/internal/agent"
+)
+
+// source is a Docker volume, or an existing path in one that contains no symbolic links.
+type source struct{ volume, subPath string }
+
+// addMounts prepares everything that a container mounts and adds it to host.
+func (r *Runtime) addMounts(
+	ctx context.Context, host *container.HostConfig, f *podFiles, c kubelet.ContainerConfig,
+) error {
+	if err := f.once(ctx, f.sandbox.ID, func() error { return r.preparePod(ctx, f, c.Pod) }); err != nil {
+		return fmt.Errorf("prepare the pod's files: %w", err)
+	}
+	if err := f.WriteFile(ctx, sandboxOwn, agent.File{Path: messageFile(c), Mode: 0o666}); err != nil {
+		return fmt.Errorf("create the termination message file: %w", err)
+	}
+	for _, m := range c.Mounts {
+		if m.HostPath != "" {
+			host.Binds = append(host.Binds, bind(path.Join(m.HostPath, m.SubPath), m))
+			continue
+		}
+		prepare := r.prepareVolume
+		if m.Persistent != "" {
+			prepare = r.prepareClaim
+		}
+		s, err := prepare(ctx, f, c.Pod, m)
+		if err == nil {
+			err = r.mountVolume(ctx, host, s, m)
+		}
+		if err != nil {
+			return fmt.Errorf("mount %q at %s: %w", path.Join(m.Volume, m.SubPath), m.Path, err)
+		}
+	}
+	return r.mountOwnFiles(ctx, host, c)
+}
+
+// mountOwnFiles adds the files that the kubelet manages, except where the container mounts something else.
+func (r *Runtime) mountOwnFiles(ctx context.Context, host *container.HostConfig, c kubelet.ContainerConfig) error {
+	for target, name := range map[string]string{
+		"/etc/hosts": hostsName, "/etc/resolv.conf": resolverName, c.Container.TerminationMessagePath: messageFile(c),
+	} {
+		replaces := func(m kubelet.Mount) bool { return path.Join("/", m.Path) == target }
+		if target == "" || slices.ContainsFunc(c.Mounts, replaces) {
+			continue
+		}
+		m := kubelet.Mount{Path: target, ReadOnly: host.ReadonlyRootfs && name == resolverName}
+		if err := r.mountVolume(ctx, host, source{r.ownVolume(c.Pod.UID), name}, m); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// mountVolume mounts by name where the engine can. Before API 1.45, part of a volume has to be bound by its path on
+// the engine's host.
+func (r *Runtime) mountVolume(ctx context.Context, host *container.HostConfig, s source, m kubelet.Mount) error {
+	if s.subPath == "." {
+		s.subPath = ""
+	}
+	if s.subPath == "" || !versions.LessThan(r.engine.ClientVersion(), "1.45") {
+		host.Mounts = append(host.Mounts, mount.Mount{
+			Type: mount.TypeVolume, Source: s.volume, Target: path.Join("/", m.Path), ReadOnly: m.ReadOnly,
+			VolumeOptions: &mount.VolumeOptions{NoCopy: true, Subpath: s.subPath},
+		})
+		return nil
+	}
+	v, err := r.engine.VolumeInspect(ctx, s.volume)
+	if err != nil {
+		return fmt.Errorf("inspect the volume %s: %w", s.volume, err)
+	}
+	host.Binds = append(host.Binds, bind(path.Join(v.Mountpoint, s.subPath), m))
+	return nil
+}
+
+// bind formats a bind mount. In this form, the engine creates a missing source as a directory.
+func bind(from string, m kubelet.Mount) string {
+	options := "rw"
+	if m.ReadOnly {
+		options = "ro"
+	}
+	switch corev1.MountPropagationMode(m.Propagation) {
+	case corev1.MountPropagationHostToContainer:
+		options += ",rslave"
+	case corev1.MountPropagationBidirectional:
+		options += ",rshared"
+	}
+	return from + ":" + path.Join("/", m.Path) + ":" + options
+}

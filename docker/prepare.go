@@ -1,0 +1,180 @@
+package docker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+
+	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/api/types/mount"
+	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers/kubelet"
+	"kuberow/docker/internal/agent"
+)
+
+// Everything that a container mounts is written before the container is created.
+
+const (
+	hostsName    = "hosts"
+	resolverName = "resolv.conf"
+	maxEtcFile   = 10 << 20
+
+	groupWritable = 0o2770 // what fsGroup adds to a directory
+)
+
+// preparePod runs once per sandbox, because a new sandbox has a new address and empty tmpfs volumes.
+func (r *Runtime) preparePod(ctx context.Context, f *podFiles, pod *corev1.Pod) error {
+	mode, group := uint32(0o777), 0
+	if id := fsGroup(pod); id != nil {
+		mode, group = mode|groupWritable, int(*id)
+	}
+	for _, v := range pod.Spec.Volumes {
+		if v.EmptyDir == nil {
+			continue
+		}
+		if err := f.MakeDir(ctx, path.Join(sandboxVolumes, v.Name), mode, 0, group); err != nil {
+			return fmt.Errorf("set the permissions of volume %q: %w", v.Name, err)
+		}
+	}
+	return errors.Join(r.writeHosts(ctx, f, pod), r.writeResolver(ctx, f, pod))
+}
+
+func fsGroup(pod *corev1.Pod) *int64 {
+	if pod.Spec.SecurityContext == nil {
+		return nil
+	}
+	return pod.Spec.SecurityContext.FSGroup
+}
+
+// nodeFile reads a file that the engine derived from its host's /etc for the sandbox.
+func (r *Runtime) nodeFile(ctx context.Context, f *podFiles, name string) ([]byte, error) {
+	return copier{r.engine, f.sandbox.ID}.ReadFile(ctx, "/etc", name, maxEtcFile)
+}
+
+func (r *Runtime) writeHosts(ctx context.Context, f *podFiles, pod *corev1.Pod) (err error) {
+	var ip string
+	var node []byte
+	if pod.Spec.HostNetwork {
+		node, err = r.nodeFile(ctx, f, hostsName)
+	} else {
+		ip, err = r.sandboxIP(ctx, f.sandbox.ID)
+	}
+	if err != nil {
+		return err
+	}
+	return f.WriteFile(ctx, sandboxOwn, agent.File{Path: hostsName, Data: r.hostsFile(pod, ip, node), Mode: 0o644})
+}
+
+func (r *Runtime) sandboxIP(ctx context.Context, id string) (string, error) {
+	found, err := r.engine.ContainerInspect(ctx, id)
+	if err != nil {
+		return "", fmt.Errorf("inspect the sandbox: %w", err)
+	}
+	if endpoint := found.NetworkSettings.Networks[r.NetworkName()]; endpoint != nil && endpoint.IPAddress != "" {
+		return endpoint.IPAddress, nil
+	}
+	return "", errors.New("the sandbox has no IP address")
+}
+
+func (r *Runtime) writeResolver(ctx context.Context, f *podFiles, pod *corev1.Pod) error {
+	var config resolver
+	if usesClusterDNS(pod) && !f.noAgent {
+		config = r.clusterResolver(pod.Namespace)
+	} else if pod.Spec.DNSPolicy != corev1.DNSNone {
+		text, err := r.nodeFile(ctx, f, resolverName)
+		if err != nil {
+			return err
+		}
+		config = parseResolver(text)
+	}
+	config.merge(pod.Spec.DNSConfig)
+	return f.WriteFile(ctx, sandboxOwn, agent.File{Path: resolverName, Data: config.format(), Mode: 0o644})
+}
+
+// prepareVolume fills a volume that belongs to the pod.
+func (r *Runtime) prepareVolume(ctx context.Context, f *podFiles, pod *corev1.Pod, m kubelet.Mount) (source, error) {
+	var err error
+	s, dir := source{volume: r.volumeName(pod.UID, m.Volume)}, path.Join(sandboxVolumes, m.Volume)
+	switch {
+	case m.Files != nil:
+		err = f.project(ctx, m.Volume, m.Files)
+	case m.Image != "":
+		err = f.once(ctx, "image-"+m.Volume, func() error { return r.unpackImage(ctx, m.Image, f.sandbox.ID, dir) })
+	}
+	if err == nil && m.SubPath != "" {
+		s.subPath, err = f.SubPath(ctx, dir, m.SubPath)
+	}
+	return s, err
+}
+
+// unpackImage copies an image's files into a directory of the sandbox. Only recent engines can mount an image.
+func (r *Runtime) unpackImage(ctx context.Context, image, sandbox, dir string) (err error) {
+	config := &container.Config{Image: image, Cmd: []string{"never-started"}, Labels: r.roleLabels(roleHelper)}
+	created, err := r.engine.ContainerCreate(ctx, config, nil, nil, nil, "")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, r.remove(context.WithoutCancel(ctx), created.ID)) }()
+	archive, err := r.engine.ContainerExport(ctx, created.ID)
+	if err != nil {
+		return err
+	}
+	defer archive.Close()
+	return r.engine.CopyToContainer(ctx, sandbox, dir, archive, container.CopyToContainerOptions{})
+}
+
+// claimDir is where a helper container mounts a persistent volume.
+const claimDir = sandboxVolumes + "/claim"
+
+// prepareClaim applies fsGroup only once per pod, so that permissions that an init container sets are kept.
+func (r *Runtime) prepareClaim(ctx context.Context, f *podFiles, pod *corev1.Pod, m kubelet.Mount) (source, error) {
+	name, err := r.ensurePersistent(ctx, m.Persistent)
+	s, claim := source{volume: name}, mount.Mount{Type: mount.TypeVolume, Source: name, Target: claimDir}
+	if err == nil && fsGroup(pod) != nil && !m.ReadOnly {
+		err = f.once(ctx, "fsgroup-"+m.Volume, func() error {
+			return r.applyFSGroup(ctx, claim, pod.Spec.SecurityContext)
+		})
+	}
+	if err == nil && m.SubPath != "" {
+		err = r.withFiles(ctx, claim, func(files fileSystem) (err error) {
+			s.subPath, err = files.SubPath(ctx, claimDir, m.SubPath)
+			return err
+		})
+	}
+	return s, err
+}
+
+func (r *Runtime) applyFSGroup(ctx context.Context, claim mount.Mount, sc *corev1.PodSecurityContext) error {
+	group := int(*sc.FSGroup)
+	if policy := sc.FSGroupChangePolicy; policy != nil && *policy == corev1.FSGroupChangeOnRootMismatch {
+		matches := false
+		err := r.withCopier(ctx, claim, func(c copier) error {
+			root, err := c.stat(ctx, claimDir)
+			matches = err == nil && root.Gid == group && root.Mode&groupWritable == groupWritable
+			return err
+		})
+		if err != nil || matches {
+			return err
+		}
+	}
+	return r.withFiles(ctx, claim, func(files fileSystem) error { return files.SetGroup(ctx, claimDir, group) })
+}
+
+// withFiles gives access to a volume that the sandbox does not mount.
+func (r *Runtime) withFiles(ctx context.Context, m mount.Mount, use func(fileSystem) error) error {
+	files, err := r.mountedFiles(ctx, m)
+	if errors.Is(err, errNoAgent) {
+		return r.withCopier(ctx, m, func(c copier) error { return use(c) })
+	} else if err != nil {
+		return err
+	}
+	defer files.Close()
+	return use(files)
+}
+
+func (r *Runtime) withCopier(ctx context.Context, m mount.Mount, use func(copier) error) error {
+	host := &container.HostConfig{Mounts: []mount.Mount{m}}
+	return r.withMounts(ctx, host, func(id string) error { return use(copier{r.engine, id}) })
+}
