@@ -36,7 +36,7 @@ func All() []*cobra.Command {
 		lessonCommand(), labCommand(), kubectlCommand(), sqlCommand(), rippleCommand(), why(), history(), watchCommand(), wireCommand(), replay(),
 		at(), diff(), fork(), export(), snapshotCommand(), clock(), compact(), controllersCommand(), clusterCommand(), memberCommand(), raftCommand(), fail(),
 		urlCommand(), traceCommand(),
-		etcdCommand(), envtestCommand(), check(), version(),
+		etcdCommand(), envtestCommand(), check(), downCommand(), version(),
 	}
 }
 

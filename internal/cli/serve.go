@@ -83,11 +83,17 @@ func (o *serveOptions) run(ctx context.Context) error {
 		defer stop()
 	}
 	return o.withPagePorts(ctx, func(own, class net.Listener) error {
-		return server.Run(ctx, o.config, func(running *server.Cluster) error {
+		var started *server.Cluster
+		err := server.Run(ctx, o.config, func(running *server.Cluster) error {
+			started = running
 			fmt.Fprintln(os.Stderr, running.Ready())
 			requests.Follow(ctx, running)
 			return openPages(ctx, running, running.DataDir(), own, class, o.classFiles)
 		})
+		if started != nil && server.Leftovers(started) != "" {
+			fmt.Fprintln(os.Stderr, server.Leftovers(started))
+		}
+		return err
 	})
 }
 

@@ -114,6 +114,9 @@ func (e *Engine) PruneImages(ctx context.Context) error {
 		return err
 	}
 	for _, one := range images {
+		if time.Since(time.Unix(one.Created, 0)) < 10*time.Minute {
+			continue // a starting cluster may be about to use it
+		}
 		for _, tag := range one.RepoTags {
 			if !strings.HasPrefix(tag, "kuberow.dev/agent:") && !strings.HasPrefix(tag, "kuberow.dev/kuberow:") {
 				continue

@@ -76,6 +76,9 @@ type Config struct {
 	Usable   func(*Cluster)   // is called as soon as clients are answered and have a kubeconfig, while the start goes on; nil: nobody waits
 	Served   func(api.Served) // is told about every request; nil: nobody asks
 	Overhear int              // as api.Config's
+
+	flagChanged func(name string) bool // set by AddFlags
+	explicit    explicitRanges
 }
 
 // The values of Config.PodSimulation.
@@ -206,6 +209,9 @@ func (c *Config) validateNetwork() error {
 		return wrongFlag("--cluster-cidr=%s: must be a CIDR range such as 10.112.0.0/16", c.ClusterCIDR)
 	}
 	for flag, inner := range map[string]*net.IPNet{"--service-cluster-ip-range": services, "--cluster-cidr": pods} {
+		if inner == services && (!c.explicit.services || !c.explicit.subnet) {
+			continue // pods can use a Service range outside the subnet
+		}
 		if c.ContainerRuntime != "simulated" && !subnet.Contains(inner.IP) { // simulated pods have no network
 			return wrongFlag("%s=%s: must be within --cluster-subnet=%s", flag, inner, subnet)
 		}

@@ -11,6 +11,7 @@ import (
 
 // AddFlags lets a command line change c.
 func (c *Config) AddFlags(f *pflag.FlagSet) {
+	c.flagChanged = f.Changed
 	c.AddServerFlags(f)
 	addGroup(f, generalFlags, func(f *pflag.FlagSet) {
 		f.StringVar(&c.DataDir, "data-dir", c.DataDir,
@@ -66,7 +67,8 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 	addGroup(f, networkFlags, func(f *pflag.FlagSet) {
 		f.StringVar(&c.ClusterCIDR, "cluster-cidr", c.ClusterCIDR, "CIDR range for pod IPs")
 		f.StringVar(&c.ClusterSubnet, "cluster-subnet", c.ClusterSubnet,
-			"Subnet of the Docker network; must contain the pod and Service ranges")
+			"Subnet of the Docker network; must contain the pod and Service ranges. Without this flag, "+
+				"--cluster-cidr and --cluster-gateway, a cluster on Docker picks free ranges instead of the defaults")
 		f.StringVar(&c.ClusterGateway, "cluster-gateway", c.ClusterGateway,
 			"Gateway of the Docker network; must be in --cluster-cidr")
 		f.StringVar(&c.ClusterDomain, "cluster-domain", c.ClusterDomain, "DNS domain of the cluster")

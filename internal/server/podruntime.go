@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"time"
 
 	"kuberow/api/kinds"
@@ -11,11 +10,12 @@ import (
 	"kuberow/controllers/kubelet/simulated"
 	"kuberow/docker"
 	"kuberow/internal/datadir"
+	"kuberow/internal/dockerhost"
 )
 
-// engineTimeout bounds the question whether a Docker engine is there. A missing
-// socket answers at once; this is for an engine that hangs.
-const engineTimeout = 2 * time.Second
+// engineTimeout bounds a request to an engine that hangs; a missing socket fails at once. Docker Desktop may need
+// several seconds to wake its virtual machine.
+const engineTimeout = 10 * time.Second
 
 // podRuntime selects Docker or the simulator.
 type podRuntime struct {
@@ -23,6 +23,10 @@ type podRuntime struct {
 	onDocker    bool
 	description string // for the ready line
 	docker      *docker.Runtime
+	keys        *credentials
+	engine      *dockerhost.Engine
+	owner       dockerhost.Owner
+	leftovers   string // for the line at exit
 }
 
 func (p *podRuntime) choose(ctx context.Context) (err error) {
@@ -32,51 +36,43 @@ func (p *podRuntime) choose(ctx context.Context) (err error) {
 	case p.stored.forked && p.config.ContainerRuntime == "auto": // there may be many forks of a large cluster
 		p.description = "simulated, as this is a fork; --container-runtime=docker makes containers"
 	default:
-		connect := func() (string, error) { return dockerVersion(ctx) }
-		p.onDocker, p.description, err = whatRunsPods(p.config.ContainerRuntime, runtime.GOOS, connect)
+		connect := func() (string, error) { return p.findEngine(ctx) }
+		p.onDocker, p.description, err = whatRunsPods(p.config.ContainerRuntime, connect)
 	}
 	if err != nil {
 		return err
 	}
-	if p.onDocker {
-		if err := p.config.validateNetwork(); err != nil { // the service range may now be the stored one
-			return fmt.Errorf("%w; a cluster keeps its first Service range, so use the subnet it was created with, "+
-				"--container-runtime=simulated, or a new --data-dir", err)
+	if p.onDocker && p.config.explicit.network() {
+		if err := p.checkExplicitRanges(ctx, datadir.DockerName(p.stored.clusterID)); err != nil {
+			return err
 		}
 	}
 	return p.config.validateControllers(p.onDocker)
 }
 
-func dockerVersion(ctx context.Context) (string, error) {
+func (p *podRuntime) findEngine(ctx context.Context) (product string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, engineTimeout)
 	defer cancel()
-	engine, err := docker.Connect(ctx, docker.Config{})
-	if err != nil {
+	if p.engine, err = dockerhost.Connect(ctx); err != nil {
 		return "", err
 	}
-	defer engine.Close()
-	return engine.Version(ctx)
+	p.onStop(p.engine.Close)
+	return p.engine.Product, nil
 }
 
-// whatRunsPods applies --container-runtime. On macOS and Windows, Docker's network is inside a virtual machine,
-// so the server and its pods could not reach each other.
-func whatRunsPods(choice, system string, connect func() (string, error)) (onDocker bool, why string, err error) {
-	switch {
-	case choice == "simulated":
+// whatRunsPods applies --container-runtime.
+func whatRunsPods(choice string, connect func() (string, error)) (onDocker bool, why string, err error) {
+	if choice == "simulated" {
 		return false, "simulated, as --container-runtime says", nil
-	case system != "linux" && choice == "docker":
-		return false, "", wrongFlag("--container-runtime=docker requires Linux; choose simulated, or use a Linux VM")
-	case system != "linux":
-		return false, "simulated, as containers need Linux", nil
 	}
-	version, err := connect()
+	product, err := connect()
 	switch {
 	case err == nil:
-		return true, "containers of Docker " + version, nil
+		return true, "containers of " + product, nil
 	case choice == "docker":
 		return false, "", fmt.Errorf("%w; start Docker, or use --container-runtime=simulated", err)
 	}
-	return false, "simulated, since no Docker engine answers", nil
+	return false, fmt.Sprintf("simulated, since no Docker engine is reachable (%v)", err), nil
 }
 
 // connect is separate from choose because containers are labeled with the cluster ID, which needs the store.
@@ -90,8 +86,14 @@ func (p *podRuntime) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	p.owner = dockerhost.Owner{ID: datadir.DockerName(id), DataDir: dockerhost.CanonicalDir(p.clusterDir())}
+	p.onStop(p.leave)
+	if err := p.reserveRanges(ctx); err != nil {
+		return err
+	}
+	p.spawn(p.checkDataDir)
 	p.docker, err = docker.Connect(ctx, docker.Config{
-		Cluster: datadir.DockerName(id), Subnet: p.config.ClusterSubnet, Gateway: p.config.ClusterGateway,
+		Cluster: p.owner.ID, DataDir: p.owner.DataDir, Subnet: p.config.ClusterSubnet, Gateway: p.config.ClusterGateway,
 		PodCIDR: p.config.ClusterCIDR, ServiceCIDR: p.config.ServiceClusterIPRange, ClusterDNS: p.config.serviceIP(10),
 		ClusterDomain: p.config.ClusterDomain, Clock: p.moving, Logger: p.log,
 	})

@@ -57,6 +57,7 @@ func (c *Cluster) components() (checks, steps []component) {
 		{replicated, c.member.redeemToken},
 		{always, c.database.open},
 		{replicated, c.member.initialize},
+		{live, c.manager.pods.connect},
 		{always, c.member.keys.save},
 		{writable, c.mover.save},
 		{replicated, c.member.openPeers},
@@ -67,7 +68,6 @@ func (c *Cluster) components() (checks, steps []component) {
 		{always, c.api.build},
 		{single | deterministic, c.api.ensureObjects},
 		{replicated, c.api.awaitQuorum},
-		{live, c.manager.pods.connect},
 		{deterministic | historical, c.database.installViews},
 		{deterministic, c.manager.start},
 		{deterministic, c.turns.start},
@@ -104,7 +104,7 @@ type shared struct {
 func newCluster(config Config) *Cluster {
 	s := &shared{config: config, mode: single, random: rand.String, uid: uuid.NewUUID, views: make(chan struct{})}
 	s.log, s.failed = slog.New(withoutRepeats(cmp.Or(config.Logger, slog.Default()).Handler())), make(chan struct{})
-	s.config.AdvertiseAddress = cmp.Or(config.AdvertiseAddress, config.ClusterGateway)
+	s.config.completeRanges()
 	if config.Deterministic != "" {
 		s.mode = deterministic
 	}
@@ -115,7 +115,7 @@ func newCluster(config Config) *Cluster {
 	c.turns = &turns{member: m, api: c.api, switches: switches}
 	c.listeners = &listeners{member: m, api: c.api, turns: c.turns}
 	c.manager = &controllerManager{
-		member: m, api: c.api, listeners: c.listeners, switches: switches, pods: &podRuntime{shared: s},
+		member: m, api: c.api, listeners: c.listeners, switches: switches, pods: &podRuntime{shared: s, keys: m.keys},
 	}
 	c.api.policyError = c.manager.pods.policyError
 	return c

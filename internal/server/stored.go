@@ -94,8 +94,10 @@ func (s *shared) keepServiceRange() {
 	if err != nil || !stored.Addr().Is4() || stored.Masked() == given.Masked() {
 		return
 	}
-	s.log.Warn("ignoring --service-cluster-ip-range: a cluster keeps the range it was created with",
-		"flag", given, "using", stored)
+	if s.config.explicit.services {
+		s.log.Warn("ignoring --service-cluster-ip-range: a cluster keeps the range it was created with",
+			"flag", given, "using", stored)
+	}
 	s.config.ServiceClusterIPRange = stored.String()
 }
 

@@ -1,0 +1,62 @@
+//go:build linux && engine
+
+package lifecycle
+
+import (
+	"os"
+	"testing"
+	"time"
+)
+
+// privateEngine points DOCKER_HOST at a dockerd in its own namespaces, and returns a function that restarts it.
+func privateEngine(t *testing.T) (restart func()) {
+	dir, err := os.MkdirTemp("", "engine") // t.TempDir is too long for a socket's path
+	must(t, err)
+	host := "unix://" + dir + "/sock"
+	t.Setenv("DOCKER_HOST", host)
+	var daemon *process
+	start := func() {
+		daemon = spawn(t, dir+"/log", "unshare", "--net", "--mount", "dockerd", "--host", host, "--bridge=none",
+			"--data-root", dir+"/data", "--exec-root", dir+"/run", "--pidfile", dir+"/pid",
+			"--containerd-namespace=kuberow-test")
+		eventually(t, "Server Version", func() string { return run("docker", "info") })
+	}
+	t.Cleanup(func() {
+		daemon.stop()
+		must(t, os.RemoveAll(dir))
+	})
+	start()
+	setUp(t)
+	return func() { daemon.stop(); start() }
+}
+
+func TestPodsReturnAfterEngineRestarts(t *testing.T) {
+	restart := privateEngine(t)
+	c := newCluster(t).serve()
+	c.deploy()
+	c.awaitStarts("1")
+	for _, starts := range []string{"2", "3", "4"} { // repeated, because back-offs would add up
+		restart()
+		began := time.Now()
+		c.awaitStarts(starts)
+		took := time.Since(began)
+		if t.Logf("the Service was back after %s", took); took > 15*time.Second {
+			t.Error("want at most 15 s")
+		}
+	}
+}
+
+func TestExplicitSubnetWaitsUntilItIsFree(t *testing.T) {
+	privateEngine(t)
+	run("docker", "network", "create", "--subnet=10.50.0.0/24", "other")
+	c := newCluster(t).serve("--cluster-subnet=10.50.0.0/16")
+	c.deploy()
+	c.await("overlaps the network other", "describe nodes")
+	c.await("NotReady", "get nodes")
+	run("docker", "network", "rm", "other")
+	c.awaitStarts("1")
+	c.stop()
+	want(t, c.kuberow("serve", "--secure-port=0", "--cluster-subnet=10.60.0.0/16"), "remove the network first")
+	want(t, c.serve().kubectl("get pods -o wide"), "10.50.128.")
+	c.awaitStarts("1")
+}

@@ -1,0 +1,51 @@
+//go:build unix
+
+package lifecycle
+
+import (
+	"os"
+	"testing"
+)
+
+func TestClustersShareAnEngine(t *testing.T) {
+	setUp(t)
+	t.Log("two clusters start at once, without range flags")
+	first, second := newCluster(t).serve(), newCluster(t).serve()
+	first.deploy()
+	second.deploy()
+	first.awaitStarts("1")
+	second.awaitStarts("1")
+	stored := second.serviceRange()
+	if first.serviceRange() == stored {
+		t.Fatalf("both clusters use %s", stored)
+	}
+
+	t.Log("down needs a stopped server and keeps data")
+	want(t, second.kuberow("down"), "stop it first")
+	want(t, second.stop(), "1 pod is still running")
+	want(t, second.output(), "kuberow down --data-dir "+second.dir)
+	want(t, second.kuberow("down"), "Kept persistent volumes: 1")
+	second.serve().awaitStarts("2")
+	want(t, second.serviceRange(), stored)
+
+	t.Log("a fork runs with the Service range that its original holds")
+	fork := newCluster(t)
+	t.Log(second.kuberow("fork", fork.dir))
+	fork.serve().awaitStarts("1")
+	want(t, fork.serviceRange(), stored)
+
+	t.Log("a deleted data directory can be reused")
+	first.stop()
+	must(t, os.RemoveAll(first.dir))
+	first.serve().deploy()
+	first.awaitStarts("1")
+	eventually(t, "an earlier cluster in this data directory", first.output)
+
+	t.Log("down finds both of its clusters without it, and no others")
+	first.stop()
+	must(t, os.RemoveAll(first.dir))
+	want(t, first.kuberow("down"), "Kept persistent volumes: 1")
+	want(t, first.kuberow("down", "--volumes"), "(containers: 0, networks: 0, volumes: 1)")
+	want(t, first.kuberow("down"), "Nothing to remove")
+	second.awaitStarts("2")
+}

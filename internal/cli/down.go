@@ -1,0 +1,186 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/internal/datadir"
+	"kuberow/internal/dockerhost"
+	"kuberow/internal/server"
+	"kuberow/sqlstore"
+	"kuberow/walkthrough/screen"
+)
+
+type downOptions struct {
+	dir, cluster  string
+	volumes, list bool
+}
+
+func downCommand() *cobra.Command {
+	var o downOptions
+	c := &cobra.Command{
+		Use:   "down",
+		Short: "Remove a stopped cluster's containers and network from Docker",
+		Long: `Remove a stopped cluster's containers and network from Docker. This also works after the data directory
+has been deleted, and covers earlier clusters in the same directory.
+
+The data directory is not changed, so kuberow serve starts the pods again. The contents of PersistentVolumes are
+kept unless you pass --volumes. Container logs and emptyDir volumes are removed.`,
+		Example: `  kuberow down                       # the cluster in .kuberow
+  kuberow down --volumes             # also delete its persistent data
+  kuberow down --list                # show every cluster on the engine
+  kuberow down --cluster 3f9c01ab    # select one from that list`,
+		Args: NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			given := c.Flags().Changed
+			switch {
+			case o.list && (given("cluster") || given("data-dir") || o.volumes):
+				return misuse(c, "--list cannot be combined with other flags")
+			case given("cluster") && given("data-dir"):
+				return misuse(c, "use either --cluster or --data-dir")
+			case given("cluster") && o.cluster == "" || o.dir == "":
+				return misuse(c, "--cluster and --data-dir must not be empty")
+			}
+			return o.run(c.Context(), c.OutOrStdout())
+		},
+	}
+	c.Flags().StringVar(&o.dir, "data-dir", server.DefaultConfig().DataDir, "Data directory; it does not have to exist")
+	c.Flags().StringVar(&o.cluster, "cluster", "", "Select the cluster by its ID, or by the first 8 characters of it")
+	c.Flags().BoolVar(&o.volumes, "volumes", false, "Also delete the contents of PersistentVolumes")
+	c.Flags().BoolVar(&o.list, "list", false, "List the clusters on the engine and remove nothing")
+	return c
+}
+
+func (o *downOptions) run(ctx context.Context, out io.Writer) error {
+	engine, err := dockerhost.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer engine.Close()
+	all, err := engine.Clusters(ctx)
+	if err != nil {
+		return err
+	}
+	if o.list {
+		return printClusters(out, all)
+	}
+	chosen, err := o.choose(all)
+	if err != nil {
+		return err
+	}
+	if len(chosen) == 0 {
+		fmt.Fprintf(out, "Nothing to remove for %s.\n", o.dir)
+		if len(all) == 0 {
+			return nil
+		}
+		fmt.Fprintln(out, "To remove another cluster, run kuberow down --cluster ID:")
+		return printClusters(out, all)
+	}
+	for _, c := range chosen {
+		if isLocked(c) || engine.HasServer(ctx, c) {
+			return fmt.Errorf("the server of cluster %s is running and would recreate its pods; stop it first", c.ID)
+		}
+	}
+	for _, c := range chosen {
+		if err := o.remove(ctx, engine, c, out); err != nil {
+			return err
+		}
+	}
+	return engine.PruneImages(ctx)
+}
+
+// choose returns the clusters that the flags select.
+func (o *downOptions) choose(all []*dockerhost.Cluster) (chosen []*dockerhost.Cluster, err error) {
+	if o.cluster != "" {
+		for _, c := range all {
+			if c.ID == o.cluster || c.Name() == "kuberow-"+strings.TrimPrefix(o.cluster, "kuberow-") {
+				chosen = append(chosen, c)
+			}
+		}
+		if len(chosen) != 1 {
+			return nil, fmt.Errorf("%d clusters have the ID %q; see kuberow down --list", len(chosen), o.cluster)
+		}
+		return chosen, nil
+	}
+	dir := dockerhost.CanonicalDir(o.dir)
+	id, err := clusterIn(o.dir)
+	for _, c := range all {
+		if c.ID == id && !isLocked(c) { // a copy of the directory must not hide a server in the original
+			c.DataDir = dir
+		}
+		if c.ID == id || c.DataDir == dir {
+			chosen = append(chosen, c)
+		}
+	}
+	if len(chosen) == 0 && err != nil { // a damaged database matters only if no label matches
+		return nil, fmt.Errorf("%w; to select the cluster by ID, see kuberow down --list", err)
+	}
+	return chosen, nil
+}
+
+func (o *downOptions) remove(ctx context.Context, e *dockerhost.Engine, c *dockerhost.Cluster, out io.Writer) error {
+	volumes := len(c.PodVolumes)
+	if o.volumes {
+		volumes += len(c.DataVolumes)
+	}
+	fmt.Fprintf(out, "Removing cluster %s (containers: %d, networks: %d, volumes: %d)\n",
+		c.ID, len(c.Containers), len(c.Networks), volumes)
+	if err := e.Remove(ctx, c.Owner, o.volumes); err != nil {
+		return err
+	}
+	if !o.volumes && len(c.DataVolumes) > 0 {
+		fmt.Fprintf(out, "Kept persistent volumes: %d. To delete them, run kuberow down --cluster %s --volumes\n",
+			len(c.DataVolumes), c.ID)
+	}
+	return nil
+}
+
+// clusterIn returns the ID of the cluster in dir, or "" if there is none.
+func clusterIn(dir string) (string, error) {
+	if _, err := os.Stat(filepath.Join(datadir.FirstDir(dir), "cluster.db")); errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	label, err := datadir.DockerLabel(dir)
+	return strings.TrimPrefix(label, dockerhost.LabelCluster+"="), err
+}
+
+// isLocked reports whether a server of this cluster, and not of a successor, holds its data directory.
+func isLocked(c *dockerhost.Cluster) bool {
+	if c.DataDir == "" {
+		return false
+	}
+	members, _ := datadir.MemberDirs(c.DataDir) // HasServer covers a directory that cannot be read
+	return slices.ContainsFunc(members, func(dir string) bool {
+		if sqlstore.CheckUnlocked(filepath.Join(dir, "cluster.db")) == nil {
+			return false
+		}
+		id, err := clusterIn(dir)
+		return err != nil || id == c.ID
+	})
+}
+
+func printClusters(out io.Writer, all []*dockerhost.Cluster) error {
+	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	fmt.Fprintln(w, "ID\tRUNNING PODS\tCONTAINERS\tPERSISTENT VOLUMES\tDATA DIRECTORY")
+	for _, c := range all {
+		dir := screen.Plain(c.DataDir)
+		if dir == "" {
+			dir = "<unknown>"
+		} else if id, err := clusterIn(c.DataDir); err == nil && id != c.ID {
+			dir += " (deleted or moved)"
+		}
+		pods, _ := c.Running()
+		fmt.Fprintf(w, "%s\t%d\t%d\t%d\t%s\n", c.ID, pods, len(c.Containers), len(c.DataVolumes), dir)
+	}
+	return w.Flush()
+}

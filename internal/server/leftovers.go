@@ -1,0 +1,83 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"kuberow/internal/datadir"
+	"kuberow/internal/dockerhost"
+)
+
+// Containers outlive the server, so that a restart does not disturb pods. This file makes sure that the user knows.
+
+// clusterDir is the directory that stands for the whole cluster: for kuberow cluster up, the members' parent.
+func (p *podRuntime) clusterDir() string {
+	dir := filepath.Clean(p.config.DataDir)
+	if p.mode == replicated {
+		if members, err := datadir.MemberDirs(filepath.Dir(dir)); err == nil && slices.Contains(members, dir) {
+			return filepath.Dir(dir)
+		}
+	}
+	return dir
+}
+
+func (p *podRuntime) downCommand() string {
+	if dir := p.clusterDir(); dir != DefaultConfig().DataDir {
+		return "kuberow down --data-dir " + QuotePath(dir)
+	}
+	return "kuberow down"
+}
+
+// checkDataDir records the data directory on the engine, and warns about earlier clusters that used it. They are not
+// removed, because their directory may only have been moved.
+func (p *podRuntime) checkDataDir(ctx context.Context) {
+	all, err := p.engine.Clusters(ctx)
+	for _, c := range all {
+		if c.ID == p.owner.ID {
+			err = p.engine.RecordLocation(ctx, c, p.owner.DataDir)
+		} else if c.DataDir == p.owner.DataDir && c.Active() {
+			pods, _ := c.Running()
+			p.log.Warn("an earlier cluster in this data directory is still on Docker; remove it with "+
+				"kuberow down --cluster "+c.ID, "runningPods", pods)
+		}
+	}
+	if err != nil && ctx.Err() == nil {
+		p.log.Warn("cannot record the data directory for kuberow down", "error", err)
+	}
+}
+
+// leave runs after the kubelet has stopped. An ephemeral cluster cannot be restarted, so it leaves nothing behind.
+func (p *podRuntime) leave() error {
+	if p.config.Ephemeral {
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+		defer cancel()
+		return p.engine.Remove(ctx, p.owner, true)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), engineTimeout)
+	defer cancel()
+	left := "containers may still be running"
+	if c, err := p.engine.Cluster(ctx, p.owner.ID); err == nil {
+		left = describeRunning(c)
+	}
+	p.leftovers = fmt.Sprintf("kuberow: stopped; %s on %s. To remove the cluster's containers and network, run %s",
+		left, p.engine.Product, p.downCommand())
+	return nil
+}
+
+func describeRunning(c *dockerhost.Cluster) string {
+	switch pods, containers := c.Running(); {
+	case pods > 1:
+		return fmt.Sprintf("%d pods are still running", pods)
+	case pods == 1:
+		return "1 pod is still running"
+	case containers > 0:
+		return "the network agent is still running"
+	}
+	return "nothing is running"
+}
+
+// Leftovers returns a line about what a stopped cluster has left on Docker, or "" if it has left nothing.
+func Leftovers(c *Cluster) string { return c.manager.pods.leftovers }
