@@ -54,6 +54,7 @@ func TestMain(m *testing.M) {
 	testfiles.AddFileSource(manifests.GetE2ETestingManifestsFS())
 	testfiles.AddFileSource(fixtures.GetTestFixturesFS())
 	framework.AfterReadingAllFlags(&framework.TestContext)
+	ginkgo.ReportAfterEach(saveResult) // only now: the call above previews the suite, which drops top-level hooks
 	os.Exit(m.Run())
 }
 
@@ -80,7 +81,7 @@ func takesContext(arg any) bool {
 	return body.Kind() == reflect.Func && body.Type().NumIn() == 1
 }
 
-var _ = ginkgo.ReportAfterEach(func(report ginkgo.SpecReport) {
+func saveResult(report ginkgo.SpecReport) {
 	if *resultsDir == "" || report.NumAttempts == 0 {
 		return
 	}
@@ -90,4 +91,4 @@ var _ = ginkgo.ReportAfterEach(func(report ginkgo.SpecReport) {
 	path := filepath.Join(*resultsDir, fmt.Sprintf("%d-%d", time.Now().UnixNano(), os.Getpid()))
 	framework.ExpectNoError(os.WriteFile(path, data, 0o644))
 	framework.ExpectNoError(os.Rename(path, path+".json"))
-})
+}
