@@ -7,10 +7,13 @@ package simulate
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"k8s.io/apimachinery/pkg/api/resource"
 )
 
 // Own is what the keys of all annotations begin with that are meant for kuberow, and Prefix what those of this package do.
@@ -32,6 +35,8 @@ const (
 	CrashAt         = Prefix + "crash-at"
 	MissingImage    = Prefix + "missing-image"
 	Log             = Prefix + "log"
+	CPU             = Prefix + "cpu"
+	Memory          = Prefix + "memory"
 )
 
 // NodeFailure is the annotation of a node.
@@ -59,6 +64,7 @@ func PodAnnotations() []Annotation {
 	duration := func(v string) error { _, err := time.ParseDuration(v); return err }
 	number := func(v string) error { _, err := strconv.ParseUint(v, 10, 31); return err }
 	moment := func(v string) error { _, err := time.Parse(time.RFC3339Nano, v); return err }
+	quantity := func(v string) error { _, err := ParseUsage(v); return err }
 	text := func(string) error { return nil }
 	const span, count = "a duration such as 30s", `a number, such as "1"`
 	return []Annotation{
@@ -72,8 +78,22 @@ func PodAnnotations() []Annotation {
 		{StopDelay, "20s", "take this long to stop, unless killed", false, span, duration},
 		{MissingImage, "busybox:1.38", "fail to pull this image; * matches any", true, "", text},
 		{Log, "hello", "kubectl logs shows this text", false, "", text},
+		{CPU, "250m", "report this CPU usage", false, "a quantity such as 250m", quantity},
+		{Memory, "64Mi", "report this memory usage", false, "a quantity such as 64Mi", quantity},
 		{CrashAt, "2026-12-17T10:00:00Z", "running containers crash once at this time", false, "a time such as 2026-12-17T10:00:00Z", moment},
 	}
+}
+
+// usageSyntax excludes signs, and exponents, which can take minutes to parse.
+var usageSyntax = regexp.MustCompile(`^\d{1,15}(\.\d{1,9})?([numkMGT]|[KMGT]i)?$`)
+
+// ParseUsage returns the value of a CPU or Memory annotation, in cores or bytes.
+func ParseUsage(value string) (float64, error) {
+	if !usageSyntax.MatchString(value) {
+		return 0, fmt.Errorf("invalid quantity %q", value)
+	}
+	q, err := resource.ParseQuantity(value)
+	return q.AsApproximateFloat64(), err
 }
 
 // CheckPod says what is wrong with the annotations of a pod that has these containers: keys that nobody reads and values that

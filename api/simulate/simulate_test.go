@@ -24,7 +24,7 @@ func TestCheckPod(t *testing.T) {
 	if wrong := simulate.CheckPod(right, []string{"web"}); wrong != nil {
 		t.Errorf("what is explained is refused: %v", wrong)
 	}
-	const keys = "simulate-crash-at, simulate-exit-after, simulate-exit-code, simulate-exit-reason, simulate-exit-times, simulate-log, " +
+	const keys = "simulate-cpu, simulate-crash-at, simulate-exit-after, simulate-exit-code, simulate-exit-reason, simulate-exit-times, simulate-log, simulate-memory, " +
 		"simulate-missing-image, simulate-probe-fails-after, simulate-ready-delay, simulate-start-delay, simulate-stop-delay"
 	want := map[string]string{
 		"kuberow.dev/simulate-exti-code":       "unknown annotation; pods support " + keys,

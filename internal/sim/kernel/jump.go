@@ -47,3 +47,18 @@ func (p *Process) chargeJump(steps int64) {
 		j.steps[p.session] = 0 // the jump is over, or a signal handler has to run
 	}
 }
+
+// Rewind sets the virtual time back, so that commands can be replayed from when they first started. The next Do
+// catches up with the present. No process may have run yet.
+func (k *Kernel) Rewind(to time.Time) {
+	if to.Before(k.now) {
+		k.now = to
+	}
+}
+
+// Inspect is Do without advancing or running anything, so it is safe to call from Config.OnNext.
+func (k *Kernel) Inspect(f func()) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	f()
+}
