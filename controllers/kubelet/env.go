@@ -93,12 +93,10 @@ func expand(s string, lookup func(string) (string, bool)) string {
 
 // environment resolves all variables of a container.
 func (k *Kubelet) environment(ctx context.Context, pod *corev1.Pod, c *corev1.Container, ips []string) (environ, error) {
-	e := environ{declared: map[string]string{}}
-	if k.sim == nil {
-		var err error
-		if e.services, err = k.serviceEnv(ctx, pod); err != nil {
-			return e, err
-		}
+	services, err := k.sharedServiceEnv(ctx, pod)
+	e := environ{declared: map[string]string{}, services: services}
+	if err != nil {
+		return e, err
 	}
 	for _, from := range c.EnvFrom {
 		if err := k.envFrom(ctx, pod, from, e.declared); err != nil {

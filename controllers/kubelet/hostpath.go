@@ -26,7 +26,7 @@ var hostPathKinds = map[corev1.HostPathType]struct {
 // hostPath checks or creates a path on the machine that runs the containers.
 func (k *Kubelet) hostPath(ctx context.Context, s *corev1.HostPathVolumeSource) (Mount, error) {
 	m := Mount{HostPath: s.Path}
-	if s.Type == nil || *s.Type == corev1.HostPathUnset {
+	if s.Type == nil || *s.Type == corev1.HostPathUnset || k.sim != nil { // a simulated node has its own files
 		return m, nil
 	}
 	if host, ok := k.Runtime.(Host); ok {

@@ -49,6 +49,9 @@ type Kubelet struct {
 	told    told
 	starts  chan struct{} // a token for each sandbox or container that may be started at once
 
+	programs    programRunner                       // sim, if it runs programs
+	serviceEnvs map[serviceEnvKey]map[string]string // of the current Step; only with a Simulator
+
 	ctx    context.Context
 	cancel context.CancelFunc
 
@@ -80,6 +83,8 @@ func New(c Config) *Kubelet {
 		refs:   map[ref]map[types.UID]bool{},
 	}
 	k.sim, _ = c.Runtime.(Simulator)
+	k.programs, _ = k.sim.(programRunner)
+	k.serviceEnvs = map[serviceEnvKey]map[string]string{}
 	return k
 }
 
@@ -100,8 +105,7 @@ func (k *Kubelet) Start(ctx context.Context) error {
 	if err := k.restore(ctx); err != nil {
 		return fmt.Errorf("restore simulated pods: %w", err)
 	}
-	_, err := k.connect()
-	return err
+	return nil
 }
 
 // Stop ends all work. Containers keep running.
@@ -147,6 +151,11 @@ func (k *Kubelet) restore(ctx context.Context) error {
 	}
 	k.sim.Restore(pods)
 	k.sim.Reserve(others)
+	if _, err := k.connect(); err != nil || k.programs == nil {
+		return err
+	}
+	k.programs.OnChange(func() { k.Wake(simulatorKey) })
+	k.resume(ctx, pods)
 	return nil
 }
 

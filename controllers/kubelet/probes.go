@@ -44,6 +44,7 @@ type probeState struct {
 	run     int  // how often in a row
 	due     time.Time
 	busy    bool // a goroutine runs it
+	resting bool // simulated: it passes, and nothing has happened that could change that
 	held    bool // it has said all it will say of this attempt
 }
 
@@ -64,6 +65,9 @@ func (w *worker) probeSpec(c *corev1.Container, kind probeKind) *corev1.Probe {
 
 // verdict says what a probe found; a container without it passes. Called with mu held.
 func (w *worker) verdict(id string, kind probeKind) (verdict, *corev1.Probe) {
+	if kind == startupProbe && w.postStart != nil && w.postStart.id == id {
+		return unknown, nil
+	}
 	if p := w.probes[probeKey{id, kind}]; p != nil {
 		return p.verdict, p.spec
 	}
@@ -149,7 +153,7 @@ func (k *Kubelet) probeOne(w *worker, pod *corev1.Pod, c specContainer, r *Conta
 	startup, _ := w.verdict(r.ID, startupProbe)
 	waits := kind != startupProbe && startup != passing && startup != adopted // its result brings us here again
 	ending := pod.DeletionTimestamp != nil && kind != readinessProbe
-	if p.busy || p.held || w.stopped || ending || waits {
+	if p.busy || p.held || p.resting || w.stopped || ending || waits {
 		w.mu.Unlock()
 		return due
 	}
@@ -157,12 +161,10 @@ func (k *Kubelet) probeOne(w *worker, pod *corev1.Pod, c specContainer, r *Conta
 		defer w.mu.Unlock()
 		return p.due
 	}
-	p.busy = true
+	p.busy = k.sim == nil
 	w.mu.Unlock()
 	if k.sim != nil {
-		failure, until := k.sim.Probe(pod, c.Container, string(kind), r.Started)
-		k.probed(w, pod, c, key, p, probeResult{ok: failure == "", output: failure})
-		return k.settle(w, p, until)
+		return k.simulateProbe(w, pod, c, r, kind, p)
 	}
 	k.spawn(func() {
 		k.probed(w, pod, c, key, p, k.runProbe(k.ctx, w, pod, c, r.ID, spec))

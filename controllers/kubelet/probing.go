@@ -64,16 +64,7 @@ func (k *Kubelet) probeOnce(ctx context.Context, w *worker, pod *corev1.Pod, c s
 
 func (k *Kubelet) probeExec(ctx context.Context, c specContainer, id string, a *corev1.ExecAction, timeout time.Duration) probeResult {
 	var out limitedBuffer
-	command := make([]string, len(a.Command))
-	static := map[string]string{}
-	for _, e := range c.Env {
-		if e.ValueFrom == nil {
-			static[e.Name] = e.Value
-		}
-	}
-	for i, s := range a.Command {
-		command[i] = expand(s, lookupIn(static))
-	}
+	command := probeCommand(c, a)
 	err := k.Runtime.Exec(ctx, id, command, Streams{Stdout: &out, Stderr: &out})
 	var exit *ExitError
 	switch {
@@ -85,6 +76,21 @@ func (k *Kubelet) probeExec(ctx context.Context, c specContainer, id string, a *
 		return probeResult{output: fmt.Sprintf("command timed out: %q timed out after %s", strings.Join(command, " "), timeout)}
 	}
 	return probeResult{err: err}
+}
+
+// probeCommand expands the variables that have literal values.
+func probeCommand(c specContainer, a *corev1.ExecAction) []string {
+	command := make([]string, len(a.Command))
+	static := map[string]string{}
+	for _, e := range c.Env {
+		if e.ValueFrom == nil {
+			static[e.Name] = e.Value
+		}
+	}
+	for i, s := range a.Command {
+		command[i] = expand(s, lookupIn(static))
+	}
+	return command
 }
 
 // limitedBuffer keeps the first maxProbeOutput bytes.
@@ -120,11 +126,13 @@ func (k *Kubelet) probeHTTP(ctx context.Context, w *worker, pod *corev1.Pod, c s
 	return probeResult{output: fmt.Sprintf("HTTP probe failed with statuscode: %d", res.StatusCode)}
 }
 
-// httpGet makes the request of a probe or hook, and the client that reaches the pod.
-func (k *Kubelet) httpGet(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, a *corev1.HTTPGetAction, purpose string) (*http.Request, *http.Client, error) {
+// httpRequest returns the request of a probe or hook, and its port.
+func (k *Kubelet) httpRequest(
+	ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, a *corev1.HTTPGetAction, purpose string,
+) (*http.Request, int32, error) {
 	port, err := containerPort(a.Port, c.Container)
 	if err != nil {
-		return nil, nil, err
+		return nil, 0, err
 	}
 	host := a.Host
 	if host == "" {
@@ -141,7 +149,7 @@ func (k *Kubelet) httpGet(ctx context.Context, w *worker, pod *corev1.Pod, c spe
 	u.Host = net.JoinHostPort(host, strconv.Itoa(int(port)))
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
 	if err != nil {
-		return nil, nil, err
+		return nil, 0, err
 	}
 	for _, h := range a.HTTPHeaders {
 		req.Header.Add(h.Name, h.Value)
@@ -155,13 +163,22 @@ func (k *Kubelet) httpGet(ctx context.Context, w *worker, pod *corev1.Pod, c spe
 		req.Header.Del("Accept")
 	}
 	req.Host = req.Header.Get("Host")
+	return req, port, nil
+}
+
+// httpGet makes the request of a probe or hook, and the client that reaches the pod.
+func (k *Kubelet) httpGet(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, a *corev1.HTTPGetAction, purpose string) (*http.Request, *http.Client, error) {
+	req, port, err := k.httpRequest(ctx, w, pod, c, a, purpose)
+	if err != nil {
+		return nil, nil, err
+	}
 	client := &http.Client{
 		Transport: &http.Transport{
 			TLSClientConfig:    &tls.Config{InsecureSkipVerify: true}, // as upstream: a probe asks whether it answers, not who it is
 			DisableKeepAlives:  true,
 			DisableCompression: true,
 			DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
-				if addr != u.Host { // a redirect
+				if addr != req.URL.Host { // a redirect
 					return (&net.Dialer{}).DialContext(ctx, network, addr)
 				}
 				return k.dialPod(ctx, w, pod, a.Host, port)

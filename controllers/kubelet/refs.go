@@ -2,6 +2,7 @@ package kubelet
 
 import (
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -111,6 +112,7 @@ func (k *Kubelet) refKeys(kind string) func(controllers.View, controllers.Object
 				keys = append(keys, w.key)
 			}
 		}
+		slices.SortFunc(keys, func(a, b controllers.Key) int { return strings.Compare(a.Name, b.Name) })
 		return keys
 	}
 }

@@ -142,8 +142,8 @@ type ConfigError struct{ Err error }
 func (e *ConfigError) Error() string { return e.Err.Error() }
 func (e *ConfigError) Unwrap() error { return e.Err }
 
-// Simulator is a Runtime that runs nothing. Its calls never wait, so the kubelet makes them inside a Step (one pass from
-// bound to running), asks it for the results of probes and hooks, and does not ask for tokens that nobody would read.
+// Simulator is a Runtime that starts no real processes. Its calls never wait, so the kubelet makes them inside a Step
+// (one pass from bound to running). It gets no service account tokens from the kubelet, since most are never read.
 type Simulator interface {
 	Runtime
 	// Restore gives it the pods of an earlier process: what their status says was running runs.

@@ -74,8 +74,11 @@ func (k *Kubelet) startContainer(ctx context.Context, w *worker, c specContainer
 	k.event(pod, c.fieldPath(), corev1.EventTypeNormal, "Started", "Container started")
 	w.report(c.Name, reason{})
 	k.prune(ctx, w, c.Name)
-	if k.sim == nil && c.Lifecycle != nil && c.Lifecycle.PostStart != nil {
-		return true, k.postStart(ctx, w, pod, c, id)
+	if c.Lifecycle != nil && c.Lifecycle.PostStart != nil {
+		if k.sim == nil {
+			return true, k.postStart(ctx, w, pod, c, id)
+		}
+		k.beginPostStart(w, c, id)
 	}
 	return true, false
 }

@@ -110,8 +110,11 @@ func (k *Kubelet) Step(v controllers.View, keys []controllers.Key) controllers.O
 			k.housekeep()
 			continue
 		}
-		k.stepPod(v, key, &out)
+		if key != simulatorKey {
+			k.stepPod(v, key, &out)
+		}
 	}
+	k.stepSimulator(&out)
 	out.Writes = append(out.Writes, k.told.take()...)
 	return out
 }

@@ -21,6 +21,9 @@ const maxPasses = 64
 func (k *Kubelet) sync(ctx context.Context, w *worker) {
 	w.mu.Lock()
 	w.next = time.Time{}
+	if w.stale {
+		w.wakeProbes(k.Clock.Now())
+	}
 	stale := w.stale || k.sim != nil && w.sandbox != nil
 	pod := w.pod
 	w.mu.Unlock()
@@ -54,7 +57,7 @@ func (k *Kubelet) sync(ctx context.Context, w *worker) {
 
 // mustEnd says whether the pod is only to be stopped. Called with mu held.
 func (w *worker) mustEnd() bool {
-	return w.pod != nil && (w.pod.DeletionTimestamp != nil || w.stop != nil || w.evict != nil || terminalPhase(w.pod.Status.Phase))
+	return w.pod != nil && (w.pod.DeletionTimestamp != nil || w.ending || w.evict != nil || terminalPhase(w.pod.Status.Phase))
 }
 
 func terminalPhase(p corev1.PodPhase) bool {
@@ -72,6 +75,9 @@ func (k *Kubelet) bringUp(ctx context.Context, w *worker) {
 		return
 	}
 	for range maxPasses {
+		if !k.finishPostStart(ctx, w) {
+			return
+		}
 		k.applyResize(ctx, w)
 		due := k.probe(w)
 		w.mu.Lock()
@@ -96,7 +102,7 @@ func (k *Kubelet) bringUp(ctx context.Context, w *worker) {
 // end stops a pod that has run out of work; its phase follows from its containers.
 func (k *Kubelet) end(ctx context.Context, w *worker) {
 	w.mu.Lock()
-	w.stop = &stopping{}
+	w.ending = true
 	w.mu.Unlock()
 	k.terminate(ctx, w)
 }
@@ -116,6 +122,9 @@ func (k *Kubelet) carryOut(ctx context.Context, w *worker, p plan) (progress boo
 	for _, c := range p.start {
 		started, failed := k.startContainer(ctx, w, c)
 		progress = progress || started
+		if w.postStart != nil {
+			break
+		}
 		if failed && c.kind == initContainer && !isSidecar(c.Container) {
 			return false
 		}
@@ -192,7 +201,7 @@ func (k *Kubelet) startSlot(ctx context.Context) func() {
 
 // engineFailed has a pod tried again soon after the runtime refused something.
 func (k *Kubelet) engineFailed(ctx context.Context, w *worker, what string, err error) {
-	if ctx.Err() != nil {
+	if ctx.Err() != nil || errors.Is(err, errStopping) {
 		return
 	}
 	now := k.Clock.Now()

@@ -16,12 +16,6 @@ import (
 // minGrace is what a container gets at least between its stop signal and the kill.
 const minGrace = 2 * time.Second
 
-// stopping is set while a pod ends.
-type stopping struct {
-	since time.Time // simulator: when it was told to stop,
-	due   time.Time // and when its containers end, after preStop and the scripted delay
-}
-
 // grace is the pod's grace period: that of the delete, else that of the spec.
 func grace(pod *corev1.Pod) time.Duration {
 	switch {
@@ -37,14 +31,9 @@ func grace(pod *corev1.Pod) time.Duration {
 func (k *Kubelet) terminate(ctx context.Context, w *worker) {
 	w.mu.Lock()
 	pod, s, done := w.pod, w.sandbox, w.stopped
-	if w.stop == nil {
-		w.stop = &stopping{}
-	}
+	w.ending = true
 	w.mu.Unlock()
 	if done {
-		return
-	}
-	if k.sim != nil && !k.simulatedStopDue(w, pod, s) {
 		return
 	}
 	if err := k.stopContainers(ctx, w, pod, s); err != nil {
@@ -139,6 +128,8 @@ func (k *Kubelet) killContainer(ctx context.Context, w *worker, c specContainer,
 		if order != nil && left > 0 {
 			left -= order.wait(ctx, k.Clock, c.Name, left)
 		}
+	} else if !k.stopIsDue(w, c, id, left, order) {
+		return errStopping
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -150,33 +141,6 @@ func (k *Kubelet) killContainer(ctx context.Context, w *worker, c specContainer,
 		order.stopped(c.Name)
 	}
 	return nil
-}
-
-// simulatedStopDue says whether a simulated pod's containers end now: at once, or
-// when sleeping preStop hooks have slept and slow programs are done, within the grace period.
-func (k *Kubelet) simulatedStopDue(w *worker, pod *corev1.Pod, s *Sandbox) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	now := k.Clock.Now()
-	if w.stop.due.IsZero() {
-		w.stop.since, w.stop.due = now, now
-		for _, r := range s.running() {
-			end := now.Add(k.sim.StopDelay(pod, r.Name))
-			if c, ok := findContainer(pod, r.Name); ok && c.Lifecycle != nil && c.Lifecycle.PreStop != nil && c.Lifecycle.PreStop.Sleep != nil {
-				end = end.Add(time.Duration(c.Lifecycle.PreStop.Sleep.Seconds) * time.Second)
-			}
-			w.stop.due = later(w.stop.due, end)
-		}
-	}
-	due := w.stop.due
-	if limit := w.stop.since.Add(grace(pod)); limit.Before(due) {
-		due = limit
-	}
-	if due.After(now) {
-		w.again(due)
-		return false
-	}
-	return true
 }
 
 func later(a, b time.Time) time.Time {

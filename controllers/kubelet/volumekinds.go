@@ -11,13 +11,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"kuberow/controllers"
+	"kuberow/controllers/kubelet/internal/simapi"
 )
 
 // What each kind of volume resolves to: a directory of the host, an emptyDir of
 // the runtime, or files with their content.
 
-// resolveVolume resolves one volume. A simulator mounts nothing: only what a
-// pod would wait for (config maps, secrets) is looked at.
+// resolveVolume resolves one volume.
 func (k *Kubelet) resolveVolume(ctx context.Context, pod *corev1.Pod, v *corev1.Volume, set *volumeSet) (Mount, error) {
 	var files fileSet
 	var err error
@@ -35,7 +35,7 @@ func (k *Kubelet) resolveVolume(ctx context.Context, pod *corev1.Pod, v *corev1.
 	case v.EmptyDir != nil:
 		return Mount{EmptyDir: v.EmptyDir}, nil
 	case k.sim != nil:
-		return Mount{EmptyDir: &corev1.EmptyDirVolumeSource{}}, nil
+		return k.simulatedVolume(ctx, pod, v)
 	case v.HostPath != nil:
 		return k.hostPath(ctx, v.HostPath)
 	case v.Image != nil:
@@ -198,6 +198,8 @@ func (k *Kubelet) claim(ctx context.Context, pod *corev1.Pod, name string, readO
 		m = Mount{HostPath: pv.Spec.Local.Path}
 	case pv != nil && pv.Spec.CSI != nil && pv.Spec.CSI.Driver == controllers.VolumeDriver:
 		m = Mount{Persistent: pv.Spec.CSI.VolumeHandle}
+	case pv != nil && k.sim != nil:
+		m = Mount{Persistent: simapi.VolumePrefix + pv.Name}
 	default:
 		err = fmt.Errorf("unsupported volume type of PersistentVolume %s: only hostPath and local volumes and those of %s can be mounted",
 			pvc.Spec.VolumeName, controllers.VolumeDriver)

@@ -34,8 +34,12 @@ func (k *Kubelet) mountVolumes(ctx context.Context, w *worker) error {
 	pod, old := w.pod, w.volumes
 	b := w.backoffOf("volumes")
 	wait, note := b.until(b.last, now), b.note
+	current := k.sim != nil && old != nil && !w.volumesStale && (old.refresh.IsZero() || now.Before(old.refresh))
+	if w.volumesStale = false; current {
+		w.again(old.refresh)
+	}
 	w.mu.Unlock()
-	if old != nil && (k.sim != nil || !needsRefresh(pod)) {
+	if old != nil && (current || !needsRefresh(pod)) {
 		return nil
 	}
 	if old == nil && !wait.IsZero() && k.refVersions(pod) == note {

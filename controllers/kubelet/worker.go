@@ -52,9 +52,14 @@ type worker struct {
 	next     time.Time       // when sync wants to run though nothing changed; zero for never
 	evict    *reason         // phase Failed with this reason, whatever the containers say
 	rejected bool            // by its node: the status has the reason and no containers
-	stop     *stopping       // set once the pod has to end
+	ending   bool            // set once the pod has to end
 	stopped  bool            // nothing of the pod runs and nothing will be started
 	removed  bool            // the runtime has forgotten it
+
+	// Only with a Simulator. Its workers run inside Step, which may therefore read these without mu.
+	postStart    *pendingHook
+	stops        map[string]*containerStop // by container ID
+	volumesStale bool                      // a source of a volume may have changed
 
 	resize    resizeState
 	retryAt   time.Time // after a runtime error, stale alone causes no sync before this
@@ -98,6 +103,7 @@ func (w *worker) observe(pod *corev1.Pod) {
 	defer w.mu.Unlock()
 	old := w.pod
 	w.pod = pod
+	w.volumesStale = w.volumesStale || w.dirty || changesVolumes(old, pod)
 	if w.cancel == nil {
 		return
 	}
@@ -221,6 +227,7 @@ func (w *worker) dropOld() {
 	}
 	maps.DeleteFunc(w.probes, func(k probeKey, _ *probeState) bool { return !runs[k.id] })
 	maps.DeleteFunc(w.resize.outdated, func(id string, _ corev1.ResourceRequirements) bool { return !runs[id] })
+	maps.DeleteFunc(w.stops, func(id string, _ *containerStop) bool { return !runs[id] })
 	maps.DeleteFunc(w.killed, func(id string, _ bool) bool { return !there[id] })
 }
 

@@ -1,0 +1,171 @@
+package kubelet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers/kubelet/internal/simapi"
+)
+
+// The hooks and the termination of simulated containers. They follow hooks.go and terminate.go, but keep their
+// progress in the worker instead of waiting.
+
+// errStopping means that a simulated container has not stopped yet. Another sync is already scheduled.
+var errStopping = errors.New("the container is stopping")
+
+// pendingHook is a postStart hook in progress. No other container of the pod starts in the meantime.
+type pendingHook struct {
+	container specContainer
+	id        string
+	since     time.Time
+	failed    bool // and the container is being stopped
+}
+
+// containerStop is the progress of stopping one container.
+type containerStop struct {
+	since    time.Time
+	hookDone bool
+	signaled time.Time
+}
+
+// reached reports whether it is t yet, and otherwise schedules a sync for then.
+func (k *Kubelet) reached(w *worker, t time.Time) bool {
+	if !k.Clock.Now().Before(t) {
+		return true
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.again(t)
+	return false
+}
+
+// pollHook starts or collects a hook that began at since.
+func (k *Kubelet) pollHook(
+	w *worker, c specContainer, id, name string, h *corev1.LifecycleHandler, since time.Time,
+) (result simapi.Result, done bool) {
+	action := simapi.Action{Name: name}
+	switch {
+	case h.Sleep != nil:
+		return result, k.reached(w, since.Add(time.Duration(h.Sleep.Seconds)*time.Second))
+	case k.programs == nil:
+		return result, true
+	case h.Exec != nil:
+		action.Command = h.Exec.Command
+	case h.HTTPGet != nil:
+		action.Host = h.HTTPGet.Host
+		action.Request, action.Port, result.Err = k.httpRequest(k.ctx, w, w.pod, c, h.HTTPGet, "lifecycle")
+	default:
+		result.Err = fmt.Errorf("invalid handler: %v", h)
+	}
+	if done = result.Err != nil; !done {
+		result, done = k.programs.Poll(id, action)
+	}
+	if k.programs.KeepsReady() {
+		return simapi.Result{}, true
+	}
+	return result, done
+}
+
+func (k *Kubelet) beginPostStart(w *worker, c specContainer, id string) {
+	if k.programs != nil && (c.Lifecycle.PostStart.Sleep == nil || !k.programs.KeepsReady()) {
+		w.setPostStart(&pendingHook{container: c, id: id, since: k.Clock.Now()})
+	}
+}
+
+func (w *worker) setPostStart(h *pendingHook) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.postStart = h
+}
+
+// finishPostStart continues the pending postStart hook, and reports whether the pod may proceed.
+func (k *Kubelet) finishPostStart(ctx context.Context, w *worker) bool {
+	h := w.postStart
+	if h == nil {
+		return true
+	}
+	c := h.container
+	if !h.failed {
+		result, done := k.pollHook(w, c, h.id, "PostStart hook", c.Lifecycle.PostStart, h.since)
+		if !done {
+			return false
+		}
+		if h.failed = result.Err != nil; h.failed {
+			k.event(w.pod, c.fieldPath(), corev1.EventTypeWarning, "FailedPostStartHook", "PostStartHook failed")
+			message := fmt.Sprintf("Lifecycle hook for Container %q in Pod %q failed - error: %v, message: %q",
+				c.Name, describe(w.pod), result.Err, result.Output)
+			w.report(c.Name, reason{reasonPostStart, message})
+		}
+	}
+	if h.failed && k.killContainer(ctx, w, c, h.id, "FailedPostStartHook", nil, nil) != nil {
+		return false
+	}
+	w.setPostStart(nil)
+	return k.refresh(ctx, w) == nil
+}
+
+// stopIsDue takes a container through its preStop hook, its turn among the sidecars and its stop signal. It reports
+// whether all that is over, or the grace period is.
+func (k *Kubelet) stopIsDue(w *worker, c specContainer, id string, grace time.Duration, order *stopOrder) bool {
+	now := k.Clock.Now()
+	s := w.stopOf(id, now)
+	deadline := s.since.Add(grace)
+	if w.gone || !now.Before(deadline) {
+		k.signal(id)
+		return true
+	}
+	if !s.hookDone && c.Lifecycle != nil && c.Lifecycle.PreStop != nil {
+		var result simapi.Result
+		if result, s.hookDone = k.pollHook(w, c, id, "PreStop hook", c.Lifecycle.PreStop, s.since); !s.hookDone {
+			return k.reached(w, deadline)
+		}
+		if result.Err != nil {
+			k.event(w.pod, c.fieldPath(), corev1.EventTypeWarning, "FailedPreStopHook", "PreStopHook failed")
+		}
+	}
+	if !order.isTurnOf(c.Name) {
+		return k.reached(w, deadline)
+	}
+	if s.signaled.IsZero() {
+		s.signaled = now
+	}
+	if delay := k.sim.StopDelay(w.pod, c.Name); delay > 0 && w.ending {
+		return k.reached(w, s.signaled.Add(delay)) || k.reached(w, deadline)
+	}
+	return !k.signal(id) || k.reached(w, deadline)
+}
+
+func (k *Kubelet) signal(id string) (stopping bool) {
+	return k.programs != nil && k.programs.Signal(id)
+}
+
+func (w *worker) stopOf(id string, now time.Time) *containerStop {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.stops == nil {
+		w.stops = map[string]*containerStop{}
+	}
+	if w.stops[id] == nil {
+		w.stops[id] = &containerStop{since: now}
+	}
+	return w.stops[id]
+}
+
+// isTurnOf reports whether all containers that stop before this one have stopped.
+func (o *stopOrder) isTurnOf(name string) bool {
+	if o == nil {
+		return true
+	}
+	for _, other := range o.before[name] {
+		select {
+		case <-o.ended[other]:
+		default:
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,75 @@
+package kubelet
+
+import (
+	"errors"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers/kubelet/internal/simapi"
+)
+
+// simulateProbe runs or collects one probe of a simulated container, and returns when it is next due. The time is zero
+// while the probe is running, and while it rests because its result cannot change.
+func (k *Kubelet) simulateProbe(
+	w *worker, pod *corev1.Pod, c specContainer, r *Container, kind probeKind, p *probeState,
+) time.Time {
+	key := probeKey{r.ID, kind}
+	if k.programs == nil || k.programs.KeepsReady() || k.sim.ReadyDelayed(pod, c.Container) || !hasHandler(p.spec) {
+		failure, until := k.sim.Probe(pod, c.Container, string(kind), r.Started)
+		k.probed(w, pod, c, key, p, probeResult{ok: failure == "", output: failure})
+		return k.settle(w, p, until)
+	}
+	action, err := k.probeAction(w, pod, c, p.spec)
+	if err != nil {
+		k.probed(w, pod, c, key, p, probeResult{err: err})
+		return p.due
+	}
+	action.Name = string(kind) + " probe"
+	result, done := k.programs.Poll(r.ID, action)
+	if !done {
+		return time.Time{}
+	}
+	if result.Err != nil && !errors.As(result.Err, new(*ExitError)) {
+		result.Output = result.Err.Error()
+	}
+	k.probed(w, pod, c, key, p, probeResult{ok: result.Err == nil, output: result.Output})
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if p.resting = result.Steady && p.last && p.verdict == passing; p.resting || p.held {
+		return time.Time{}
+	}
+	return p.due
+}
+
+// hasHandler is false for the probe that stands in for the ready-delay annotation.
+func hasHandler(p *corev1.Probe) bool { return p.ProbeHandler != corev1.ProbeHandler{} }
+
+func (k *Kubelet) probeAction(w *worker, pod *corev1.Pod, c specContainer, p *corev1.Probe) (simapi.Action, error) {
+	action := simapi.Action{Probe: true, Timeout: time.Duration(max(p.TimeoutSeconds, 1)) * time.Second}
+	var err error
+	switch {
+	case p.Exec != nil:
+		action.Command = probeCommand(c, p.Exec)
+	case p.HTTPGet != nil:
+		action.Host = p.HTTPGet.Host
+		action.Request, action.Port, err = k.httpRequest(k.ctx, w, pod, c, p.HTTPGet, "probe")
+	case p.TCPSocket != nil:
+		action.Host = p.TCPSocket.Host
+		action.Port, err = containerPort(p.TCPSocket.Port, c.Container)
+	case p.GRPC != nil:
+		action.Port, action.GRPC = p.GRPC.Port, true
+	}
+	return action, err
+}
+
+// wakeProbes resumes the resting probes at their next regular time. Called with mu held.
+func (w *worker) wakeProbes(now time.Time) {
+	for _, p := range w.probes {
+		if p.resting && p.due.Before(now) {
+			period := time.Duration(max(p.spec.PeriodSeconds, 1)) * time.Second
+			p.due = now.Add(period - now.Sub(p.due)%period)
+		}
+		p.resting = false
+	}
+}
