@@ -79,6 +79,7 @@ func (c *clockMover) watch(context.Context) error {
 	}
 	c.onChange(func(ctx context.Context) error {
 		err := move(ctx)
+		c.announceJump(0)
 		if err != nil && ctx.Err() == nil {
 			c.log.Warn("failed to advance the clock; retrying", "error", err)
 		}
@@ -89,6 +90,7 @@ func (c *clockMover) watch(context.Context) error {
 
 // nextStep is how many seconds the clock can go on, of those that are left, when all that is due by now is done.
 func (c *clockMover) nextStep(ctx context.Context, runner *controllers.Runner, left int64) (seconds int64, err error) {
+	c.announceJump(left)
 	next, err := runner.Quiet(ctx, stepPatience)
 	if err != nil {
 		return 0, err

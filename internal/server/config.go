@@ -68,6 +68,7 @@ type Config struct {
 	Zones                   []string // which the nodes are in, in turn
 	ContainerRuntime        string   // auto, docker, simulated
 	PodSimulation           string   // full or ready; empty for the stored or default mode
+	InertPods               bool     // in ready mode, run only trivial commands, as recordings of format 1 expect
 	RetainRevisions         int64
 	Deterministic           string    // a seed: the same commands give the same rows; "" for a real run
 	Clock                   time.Time // where the cluster's clock starts; zero: where it was, for a new cluster this machine's time

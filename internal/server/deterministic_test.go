@@ -8,7 +8,9 @@ import (
 	"log/slog"
 	"net/http"
 	"path/filepath"
+	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -33,6 +35,9 @@ POST /apis/batch/v1/namespaces/default/jobs {"metadata":{"name":"fails"},"spec":
 POST /apis/batch/v1/namespaces/default/cronjobs {"metadata":{"name":"tick"},"spec":{"schedule":"* * * * *","jobTemplate":{"spec":{"template":{"spec":{"restartPolicy":"OnFailure","containers":[{"name":"c","image":"busybox","command":["true"]}]}}}}}}
 POST /apis/apps/v1/namespaces/default/daemonsets {"metadata":{"name":"each"},"spec":{"selector":{"matchLabels":{"app":"each"}},"template":{"metadata":{"labels":{"app":"each"}},"spec":{"containers":[{"name":"c","image":"nginx"}]}}}}
 POST /apis/apps/v1/namespaces/default/statefulsets {"metadata":{"name":"db"},"spec":{"replicas":3,"serviceName":"db","selector":{"matchLabels":{"app":"db"}},"template":{"metadata":{"labels":{"app":"db"}},"spec":{"containers":[{"name":"c","image":"nginx"}]}},"volumeClaimTemplates":[{"metadata":{"name":"data"},"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}}}}]}}
+POST /api/v1/namespaces/default/pods {"metadata":{"name":"client"},"spec":{"restartPolicy":"Never","volumes":[{"name":"v","hostPath":{"path":"/out"}}],"containers":[{"name":"c","image":"busybox","volumeMounts":[{"name":"v","mountPath":"/out"}],"command":["sh","-c","for j in a b c; do for i in 1 2 3; do echo $j $RANDOM; wget -qO- web | grep title | tee -a /out/$j; sleep 0.$RANDOM; done & done; wait"]}]}}
+POST /apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings {"metadata":{"name":"edit"},"roleRef":{"kind":"ClusterRole","name":"cluster-admin"},"subjects":[{"kind":"ServiceAccount","name":"default"}]}
+POST /api/v1/namespaces/default/pods {"metadata":{"name":"writer"},"spec":{"restartPolicy":"Never","containers":[{"name":"c","image":"curlimages/curl","env":[{"name":"BODY","value":"{\"metadata\":{\"generateName\":\"from-pod-\"}}"}],"command":["sh","-c","sleep 2; T=$(cat /run/secrets/*/*/token); echo $T; for i in 1 2 3; do curl -sk -H \"Authorization: Bearer $T\" -H 'Content-Type: application/json' -d $BODY https://kubernetes/api/v1/namespaces/default/configmaps & done; wait"]}]}}
 3m
 POST /api/v1/namespaces/default/secrets {"metadata":{"name":"token","annotations":{"kubernetes.io/service-account.name":"default"}},"type":"kubernetes.io/service-account-token"}
 POST /api/v1/namespaces {"metadata":{"name":"shop"}}
@@ -60,6 +65,11 @@ func TestTheSameSeedGivesTheSameRows(t *testing.T) {
 	second := takeTour(t, "7")
 	if len(first) < 1000 {
 		t.Errorf("a tour of %d rows", len(first))
+	}
+	for _, want := range []string{`container_log .*Welcome to nginx`, `volume_file .*out/c`, `kv .*/default/from-pod-`} {
+		if !slices.ContainsFunc(first, regexp.MustCompile("^"+want).MatchString) {
+			t.Errorf("no row matches %s", want)
+		}
 	}
 	for i := range min(len(first), len(second)) {
 		if first[i] != second[i] {

@@ -95,4 +95,5 @@ func (c *controllerManager) endTerm(cancel context.CancelFunc) {
 	if k := c.kubelet.Swap(nil); k != nil {
 		k.Stop()
 	}
+	c.closeSimulator()
 }

@@ -19,6 +19,7 @@ import (
 	"kuberow/api/rest"
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated"
 	"kuberow/internal/datadir"
 	"kuberow/raftlog"
 	"kuberow/raftlog/peer"
@@ -114,8 +115,9 @@ type member struct {
 	welcome   *peer.Welcome // only in the start that joins
 
 	// Set while this member leads.
-	kubelet atomic.Pointer[kubelet.Kubelet]
-	runner  atomic.Pointer[controllers.Runner]
+	kubelet   atomic.Pointer[kubelet.Kubelet]
+	simulator atomic.Pointer[simulated.Runtime] // nil on Docker
+	runner    atomic.Pointer[controllers.Runner]
 }
 
 func (m *member) startRaft(ctx context.Context) (err error) {

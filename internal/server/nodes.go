@@ -28,7 +28,7 @@ import (
 // network comes first; making it takes longer than a start should, so that
 // and the listener for pods wait in the background.
 func (c *controllerManager) startNodes(ctx context.Context) (err error) {
-	if c.runtime, err = c.pods.forKubelet(c.api.server.Reader()); err != nil {
+	if c.runtime, err = c.openRuntime(ctx); err != nil {
 		return err
 	}
 	c.startGateway(ctx)
@@ -36,7 +36,6 @@ func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 	for _, name := range controllers.FleetNames(c.config.Nodes) {
 		fleet[name] = true
 	}
-	client := c.api.server.Client()
 	k := kubelet.New(kubelet.Config{
 		Runtime: c.runtime, Clock: c.clock, Reader: c.api.server.Reader(), Cluster: c.api.settings, Logger: c.log,
 		KeySeed: c.fixed.keys,
@@ -56,18 +55,9 @@ func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 			}
 			return c.addresses(node)
 		},
-		Tokens: func(ctx context.Context, namespace, account string, tr *authenticationv1.TokenRequest) (*authenticationv1.TokenRequest, error) {
-			made, err := client.Create(ctx, kinds.Write{
-				User: &user.DefaultInfo{Name: "system:apiserver", Groups: []string{user.SystemPrivilegedGroup}}, Agent: "kubelet",
-				Resource: schema.GroupResource{Resource: "serviceaccounts"}, Subresource: "token", Namespace: namespace, Name: account, Object: tr,
-			})
-			if err != nil {
-				return nil, err
-			}
-			return made.(*authenticationv1.TokenRequest), nil
-		},
+		Tokens: c.issueToken,
 	})
-	c.kubelet.Store(k)
+	defer c.kubelet.Store(k) // after Start, so that no request sees a half-restored pod
 	if !c.pods.onDocker {
 		return k.Start(ctx)
 	}
@@ -75,6 +65,21 @@ func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 	c.listeners.openToPods(ctx, c.pods.docker)
 	c.work.Go(func() { c.proxy.Run(ctx) })
 	return k.Start(ctx)
+}
+
+// issueToken implements kubelet.TokenSource.
+func (c *controllerManager) issueToken(
+	ctx context.Context, namespace, account string, request *authenticationv1.TokenRequest,
+) (*authenticationv1.TokenRequest, error) {
+	made, err := c.api.server.Client().Create(ctx, kinds.Write{
+		User:  &user.DefaultInfo{Name: "system:apiserver", Groups: []string{user.SystemPrivilegedGroup}},
+		Agent: "kubelet", Resource: schema.GroupResource{Resource: "serviceaccounts"}, Subresource: "token",
+		Namespace: namespace, Name: account, Object: request,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return made.(*authenticationv1.TokenRequest), nil
 }
 
 // addresses of a node: every node is this host, which pods see as their gateway.

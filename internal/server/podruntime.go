@@ -5,9 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"kuberow/api/kinds"
-	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
 	"kuberow/docker"
 	"kuberow/internal/datadir"
 	"kuberow/internal/dockerhost"
@@ -102,13 +99,4 @@ func (p *podRuntime) connect(ctx context.Context) error {
 	}
 	p.onStop(func() error { p.docker.Close(); return nil })
 	return nil
-}
-
-// forKubelet returns the runtime for a new kubelet. A simulator starts empty, because another leader may have
-// changed the pods since; the kubelet restores them from the store.
-func (p *podRuntime) forKubelet(reader kinds.Reader) (kubelet.Runtime, error) {
-	if p.onDocker {
-		return p.docker, nil
-	}
-	return simulated.New(p.clock, p.config.ClusterCIDR, reader)
 }

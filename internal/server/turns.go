@@ -134,7 +134,7 @@ func (t *turns) steps(by time.Duration) {
 				t.log.Error("failed to store the clock", "error", err)
 			}
 		}
-		t.fake.SetTime(next)
+		t.setTime(next)
 	}
 }
 
@@ -192,6 +192,7 @@ func (t *turns) takeProposals() error {
 
 // moveClock makes the moves of the table clock_step, a minute at a time: who asked may give up waiting.
 func (t *turns) moveClock() error {
+	defer t.announceJump(0)
 	for {
 		m, more, err := t.store.NextClockStep(t.ctx)
 		if err != nil || !more {
@@ -203,6 +204,7 @@ func (t *turns) moveClock() error {
 				return err
 			}
 		}
+		t.announceJump(m.Seconds - m.Gone)
 		seconds := min(m.Seconds-m.Gone, 60)
 		t.draws.from(t.store.Revision())
 		t.pass(time.Duration(seconds) * time.Second)

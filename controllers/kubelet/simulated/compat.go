@@ -14,3 +14,11 @@ const (
 	ExitTimes       = simulate.ExitTimes
 	ProbeFailsAfter = simulate.ProbeFailsAfter
 )
+
+// Refusal is the error of Exec with [Config.Inert]. Recordings contain its text.
+type Refusal struct{ What, Instead string }
+
+func (e *Refusal) Error() string {
+	return e.What + ": this pod is simulated, no process runs in it; " + e.Instead +
+		"start kuberow with --container-runtime docker for real containers"
+}

@@ -32,7 +32,7 @@ const (
 
 // typos are wrong on purpose where people learn: on kubernetes.io (Deployments; the tutorial on rolling updates), in the
 // exercises for the CKAD, and in upstream's own tests.
-var typos = []string{"nginx:1.161", "kubernetes-bootcamp:v10", "nginx:1.91", "webserver:404"}
+var typos = []string{"nginx:1.161", "kubernetes-bootcamp:v10", "nginx:1.91", "nginx:2.3.5", "webserver:404"}
 
 // A tag says that it does not exist in one of these words, which may follow a version; a name wants to be plainer. fix-typo
 // and missing-header are branches that somebody built.
@@ -61,8 +61,8 @@ func (r *Runtime) missing(ctx context.Context, pod *corev1.Pod, image string) bo
 		return true
 	}
 	said := pod.Annotations[simulate.MissingImage]
-	if r.reader != nil {
-		o, _ := r.reader.Get(ctx, schema.GroupResource{Resource: "configmaps"}, RegistryNamespace, Registry) // without it all are there
+	if r.config.Reader != nil {
+		o, _ := r.config.Reader.Get(ctx, schema.GroupResource{Resource: "configmaps"}, RegistryNamespace, Registry) // without it all are there
 		if m, ok := o.(*corev1.ConfigMap); ok {
 			said += "\n" + m.Data[Missing]
 		}

@@ -26,7 +26,7 @@ func (o one) List(context.Context, schema.GroupResource, string, labels.Selector
 // An image is missing when the pod, the cluster or its own name says so, however it is written; all others are there.
 func TestMissingImages(t *testing.T) {
 	r, _ := runtime(t, "")
-	r.reader = one{&corev1.ConfigMap{Data: map[string]string{Missing: "busybox:1.38\nregistry.example:5000/team/app"}}}
+	r.config.Reader = one{&corev1.ConfigMap{Data: map[string]string{Missing: "busybox:1.38\nregistry.example:5000/team/app"}}}
 	for image, want := range map[string]bool{
 		"busybox:1.37": false, "busybox": false, "nginx:1.16.1": false, "web:404": false, "registry.example:5000/team/app:2": false,
 		"web:fix-typo": false, "web:1.2-fix-missing-header": false, "web:v2-invalidation": false, "missing:1": false, "typo3:12": false,

@@ -1,9 +1,9 @@
 package simulated
 
 import (
-	"net/netip"
+	"context"
+	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,121 +11,119 @@ import (
 	"kuberow/controllers/kubelet"
 )
 
-// Restore makes the sandboxes that the pods' status tells of.
+// Restore recreates the sandboxes and containers that the pods' status describes. Resume starts their commands.
 func (r *Runtime) Restore(pods []*corev1.Pod) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, spec := range pods {
-		if p := r.restored(spec); p != nil {
-			r.pods[spec.UID] = p
+	r.kernel.Do(func() {
+		for _, spec := range pods {
+			r.restore(spec)
 		}
-	}
+	})
 }
 
-// restored gives a pod's sandbox, nil when nothing of it had started.
-func (r *Runtime) restored(spec *corev1.Pod) *pod {
+func (r *Runtime) restore(spec *corev1.Pod) {
 	st := &spec.Status
-	p := &pod{spec: spec, node: spec.Spec.NodeName, ready: st.Phase != corev1.PodSucceeded && st.Phase != corev1.PodFailed}
-	for _, list := range [][]corev1.ContainerStatus{st.InitContainerStatuses, st.ContainerStatuses, st.EphemeralContainerStatuses} {
-		for i := range list {
-			p.containers = append(p.containers, attempts(spec, &list[i])...)
+	p := &pod{runtime: r, spec: spec, ready: st.Phase != corev1.PodSucceeded && st.Phase != corev1.PodFailed}
+	for _, c := range slices.Concat(st.InitContainerStatuses, st.ContainerStatuses, st.EphemeralContainerStatuses) {
+		previous := int(c.RestartCount) - 1
+		if c.State.Waiting != nil { // the count is still that of the last attempt
+			previous++
 		}
+		p.restoreAttempt(&c, previous, c.LastTerminationState)
+		p.restoreAttempt(&c, int(c.RestartCount), c.State)
 	}
 	if len(p.containers) == 0 {
-		return nil
+		return
 	}
-	if st.StartTime != nil {
+	if r.pods[spec.UID] = p; st.StartTime != nil {
 		p.created = st.StartTime.Time
 	}
 	if p.ready {
 		p.ip = r.take(spec)
+		p.connect()
 	}
-	return p
 }
 
-// Reserve takes the addresses of pods whose sandboxes are not here.
+func (p *pod) restoreAttempt(st *corev1.ContainerStatus, attempt int, state corev1.ContainerState) {
+	c := kubelet.Container{ID: st.ContainerID, Name: st.Name, Attempt: attempt, Image: st.Image, ImageID: st.ImageID}
+	switch t := state.Terminated; {
+	case state.Running != nil:
+		c.State, c.Started = kubelet.StateRunning, state.Running.StartedAt.Time
+	case t != nil && t.ContainerID != "":
+		c.ID, c.State, c.Started, c.Finished = t.ContainerID, kubelet.StateExited, t.StartedAt.Time, t.FinishedAt.Time
+		c.ExitCode, c.Reason, c.Message = t.ExitCode, t.Reason, t.Message
+	default:
+		return
+	}
+	if c.Created = c.Started; c.ID == "" { // a client wrote this status
+		c.ID = containerID(p.spec.UID, c.Name, attempt)
+	}
+	p.addContainer(c)
+}
+
+// Reserve keeps the addresses and stored logs of pods whose nodes are not running.
 func (r *Runtime) Reserve(pods []*corev1.Pod) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, spec := range pods {
-		r.take(spec)
-	}
+	r.kernel.Do(func() {
+		for _, spec := range pods {
+			r.take(spec)
+			r.reserved[spec.UID] = true
+		}
+	})
 }
 
-// take makes the address of a pod's status its own; the zero Addr when it has none.
-func (r *Runtime) take(spec *corev1.Pod) netip.Addr {
-	ip, err := netip.ParseAddr(spec.Status.PodIP)
-	if err != nil || spec.Spec.HostNetwork {
-		return netip.Addr{}
-	}
-	r.used[ip] = spec.UID
-	if r.ips.Contains(ip) && r.last.Less(ip) {
-		r.last = ip
-	}
-	return ip
-}
-
-// attempts gives the one before and the current one of a container.
-func attempts(spec *corev1.Pod, st *corev1.ContainerStatus) []*container {
-	var out []*container
-	n := int(st.RestartCount)
-	add := func(attempt int, id string, s corev1.ContainerState) {
-		c := &container{Container: kubelet.Container{ID: id, Name: st.Name, Attempt: attempt, Image: st.Image, ImageID: st.ImageID}}
-		switch {
-		case s.Running != nil:
-			c.State, c.Started = kubelet.StateRunning, s.Running.StartedAt.Time
-			c.Created = c.Started
-			c.plan(spec, storedProgram(spec, st.Name, c.Started))
-		case s.Terminated != nil && id != "":
-			c.Started = s.Terminated.StartedAt.Time
-			c.Created = c.Started
-			c.exit(s.Terminated.FinishedAt.Time, s.Terminated.ExitCode, s.Terminated.Reason)
-			c.Message = s.Terminated.Message
-		default:
-			return
-		}
-		out = append(out, c)
-	}
-	if t := st.LastTerminationState.Terminated; t != nil {
-		attempt := n - 1
-		if st.State.Waiting != nil { // it waits for its next attempt: the count is still that of the last
-			attempt = n
-		}
-		add(attempt, t.ContainerID, st.LastTerminationState)
-	}
-	if t := st.State.Terminated; t != nil {
-		add(n, t.ContainerID, st.State)
-	} else {
-		add(n, st.ContainerID, st.State)
-	}
-	return out
-}
-
-// storedProgram is the program of a container as far as the pod's spec tells: with variables that have their values there.
-func storedProgram(pod *corev1.Pod, name string, start time.Time) *program {
-	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers, ephemeral(pod)) {
-		command := slices.Concat(c.Command, c.Args)
-		if c.Name != name || slices.ContainsFunc(command, unresolved) {
-			continue
-		}
-		var env []string
-		for _, v := range c.Env {
-			if v.ValueFrom == nil && !unresolved(v.Value) {
-				env = append(env, v.Name+"="+v.Value)
+// Resume starts the commands of restored containers. It must precede any other start.
+func (r *Runtime) Resume(_ context.Context, configs []kubelet.ContainerConfig) {
+	r.kernel.Do(func() {
+		r.reports.resuming = true
+		r.removeOrphans()
+		now := r.kernel.Now()
+		for _, config := range configs {
+			for c := range r.pods[config.Pod.UID].running {
+				if c.Name == config.Container.Name && c.pod.ready {
+					c.resume(config, now)
+				}
 			}
 		}
-		return programOf(command, env, start)
-	}
-	return nil
+	})
+	r.kernel.Do(func() {
+		for _, id := range slices.Sorted(maps.Keys(r.containers)) {
+			if c := r.containers[id]; c.running() && c.processes == nil && c.pod.ready {
+				c.resumeWithoutCommand()
+			}
+		}
+		r.reports.resuming = false
+	})
 }
 
-func unresolved(text string) bool { return strings.Contains(text, "$(") }
-
-// ephemeral gives the containers that kubectl debug added.
-func ephemeral(pod *corev1.Pod) []corev1.Container {
-	var out []corev1.Container
-	for _, c := range pod.Spec.EphemeralContainers {
-		out = append(out, corev1.Container(c.EphemeralContainerCommon))
+// resume schedules the start of the command: a trivial one at its original time, then servers, then the scripts that
+// may depend on them.
+func (c *container) resume(config kubelet.ContainerConfig, now time.Time) {
+	k, at := c.pod.runtime.kernel, now.Add(-time.Millisecond)
+	own := slices.Concat(config.Command, config.Args)
+	switch {
+	case isTrivial(config):
+		at = earliest(c.Started, at)
+	case len(own) > 0 && isShell(own[0]):
+		at = now
+		c.restartEvent("so the script of container " + c.Name + " starts again from the beginning")
 	}
-	return out
+	k.Rewind(at)
+	k.After(at.Sub(k.Now()), func() {
+		if c.running() && c.processes == nil {
+			_ = c.run(config) // the container's status shows the error
+		}
+	})
+}
+
+func (c *container) resumeWithoutCommand() {
+	c.restartEvent("and the volumes or variables of container " + c.Name + " are no longer available; " +
+		"it keeps running without its command")
+	c.create(kubelet.ContainerConfig{Pod: c.pod.spec, Container: c.spec()})
+	c.pin(c.now())
+	c.standIn()
+}
+
+func (c *container) restartEvent(consequence string) {
+	if !c.pod.runtime.config.KeepReady {
+		c.event(corev1.EventTypeNormal, "SimulationRestarted", "The simulator restarted, "+consequence)
+	}
 }

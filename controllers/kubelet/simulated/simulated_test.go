@@ -2,7 +2,6 @@ package simulated
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"strconv"
@@ -29,6 +28,7 @@ func runtime(t *testing.T, ips string) (*Runtime, *clocktesting.FakeClock) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() { _ = r.Close(t.Context()) })
 	return r, c
 }
 
@@ -116,7 +116,7 @@ func TestExit(t *testing.T) {
 	}
 }
 
-// Logs say that they are simulated, within the options; all else refuses.
+// Logs say that they are simulated, within the options.
 func TestStreams(t *testing.T) {
 	r, c := runtime(t, "")
 	p := newPod("p", nil)
@@ -158,13 +158,6 @@ func TestStreams(t *testing.T) {
 	r.Update(p)
 	if d := cmp.Diff("one\ntwo\n", log(kubelet.LogOptions{Follow: true})); d != "" {
 		t.Errorf("log as the annotation says (-want +got):\n%s", d)
-	}
-	var refusal *Refusal
-	if err := r.Exec(ctx, id, nil, kubelet.Streams{}); !errors.As(err, &refusal) {
-		t.Errorf("exec: %v", err)
-	}
-	if _, err := r.Dial(ctx, "p", "tcp", 80); !errors.As(err, &refusal) || !strings.Contains(err.Error(), "port 80") {
-		t.Errorf("dial: %v", err)
 	}
 }
 

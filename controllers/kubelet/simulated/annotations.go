@@ -9,10 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"kuberow/api/simulate"
-	"kuberow/controllers/kubelet"
 )
 
-// The annotations that script a pod are in api/simulate; doc.go explains them. A value that cannot
+// The annotations that script a pod are in api/simulate. A value that cannot
 // be read counts as not given: the simulation of a pod must not stop it.
 
 // shortMoment is how long a container runs that is expected to end.
@@ -79,51 +78,54 @@ func startDelay(pod *corev1.Pod) time.Time {
 	return from.Add(d)
 }
 
-// plan decides when and how a container that has just started ends. What the pod's annotations say goes before what its program
-// (nil when it is not known) would do.
-func (c *container) plan(pod *corev1.Pod, p *program) {
+// planExit applies the exit annotations to a container that has just started.
+func (c *container) planExit() {
+	pod := c.pod.spec
 	once, after := runsOnce(pod, c.Name)
 	d, timed := scriptTime(pod, c.Name, simulate.ExitAfter)
 	code, coded := scriptNumber(pod, c.Name, simulate.ExitCode)
 	switch {
 	case timed:
 		after = d
-	case coded && once:
-	case coded:
-		after = shortMoment
-	case p != nil:
-		c.program, c.end, c.code = p, p.end, p.code
+	case !coded:
 		return
 	case !once:
-		return
+		after = shortMoment
 	}
-	if times, ok := scriptNumber(pod, c.Name, simulate.ExitTimes); ok && c.Attempt >= times {
-		return
-	}
-	c.end = c.Started.Add(after)
-	c.code = int32(code)
-	c.reason, _ = script(pod, c.Name, simulate.ExitReason)
+	c.pinned = true
+	c.exitAt(c.Started.Add(after), code)
 }
 
-// Update has the containers crash that an annotation names a time for: those that run then, once.
-func (r *Runtime) Update(pod *corev1.Pod) {
-	if len(pod.Annotations) == 0 {
-		return
+// pin stops the command from deciding when the container exits. An init container or a Job's container then succeeds
+// shortly after from, and any other keeps running.
+func (c *container) pin(from time.Time) {
+	if once, after := runsOnce(c.pod.spec, c.Name); once && !c.pinned {
+		c.exitAt(from.Add(after), 0)
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	p := r.pods[pod.UID]
-	if p != nil {
-		p.spec = pod
+	c.pinned = true
+}
+
+func (c *container) exitAt(t time.Time, code int) {
+	if times, ok := scriptNumber(c.pod.spec, c.Name, simulate.ExitTimes); !ok || c.Attempt < times {
+		reason, _ := script(c.pod.spec, c.Name, simulate.ExitReason)
+		c.planned = &plannedExit{t, code, reason}
 	}
-	for _, c := range containersOf(p) {
-		text, ok := script(pod, c.Name, simulate.CrashAt)
-		at, err := time.Parse(time.RFC3339Nano, text)
-		if !ok || err != nil || c.State != kubelet.StateRunning || at.Before(c.Started) || !c.end.IsZero() && c.end.Before(at) {
-			continue
+}
+
+// Update shows the runtime a pod's current annotations and resources.
+func (r *Runtime) Update(spec *corev1.Pod) {
+	r.withPod(spec.UID, func(p *pod) {
+		if p.spec = spec; len(spec.Annotations) == 0 {
+			return
 		}
-		c.end, c.code, c.reason = at, 1, "Error"
-	}
+		for c := range p.running {
+			text, _ := script(spec, c.Name, simulate.CrashAt)
+			at, err := time.Parse(time.RFC3339Nano, text)
+			if err == nil && !at.Before(c.Started) && (c.planned == nil || !c.planned.at.Before(at)) {
+				c.planned = &plannedExit{at: at, code: 1}
+			}
+		}
+	})
 }
 
 // StopDelay is how long a container takes to stop when it is told to.
@@ -144,7 +146,7 @@ func (r *Runtime) ReadyDelayed(pod *corev1.Pod, c *corev1.Container) bool {
 
 // Probe answers as scripted: success, but for the time before ready-delay and after probe-fails-after.
 func (r *Runtime) Probe(pod *corev1.Pod, c *corev1.Container, kind string, started time.Time) (failure string, until time.Time) {
-	now := r.clock.Now()
+	now := r.config.Clock.Now()
 	if d, ok := scriptTime(pod, c.Name, simulate.ReadyDelay); ok && kind == "Readiness" {
 		if at := started.Add(d); now.Before(at) {
 			return "simulated: not ready before " + at.UTC().Format(time.TimeOnly), at

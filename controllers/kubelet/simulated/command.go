@@ -1,0 +1,178 @@
+package simulated
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"kuberow/controllers/kubelet"
+	"kuberow/internal/sim/images"
+	"kuberow/internal/sim/kernel"
+)
+
+// commandLine combines the container's command and arguments with the image's, as Kubernetes does.
+func (c *container) commandLine(config kubelet.ContainerConfig) []string {
+	switch {
+	case len(config.Command) > 0 || c.trivial && len(config.Args) > 0 && c.pod.runtime.config.KeepReady:
+		return slices.Concat(config.Command, config.Args)
+	case len(config.Args) > 0:
+		return slices.Concat(c.image.Entrypoint, config.Args)
+	}
+	return slices.Concat(c.image.Entrypoint, c.image.Cmd)
+}
+
+// run creates the container's files and starts its command. After an error, the container has exited.
+func (c *container) run(config kubelet.ContainerConfig) error {
+	r := c.pod.runtime
+	if c.trivial = isTrivial(config); r.config.KeepReady && !c.trivial {
+		c.pin(c.Started)
+	}
+	c.create(config)
+	if !c.image.Known && len(config.Command)+len(config.Args) == 0 || r.config.Inert && !c.trivial {
+		c.log.note(c.Started, fmt.Sprintf("simulated: container %s of pod %s/%s, image %s: "+
+			"nothing runs, this line is all there is", c.Name, c.pod.spec.Namespace, c.pod.spec.Name, c.Image))
+		c.fallBack("the image " + c.Image)
+		return nil
+	}
+	command := c.loggedCommand(c.commandLine(config))
+	command.OnExit = c.commandExited
+	if spec := config.Container; spec.Stdin || spec.TTY {
+		c.input = newInput(r.kernel, &command, spec.TTY)
+	}
+	_, err := c.processes.Start(command)
+	if err != nil && c.trivial && r.config.KeepReady { // in this mode, such a command works in any image
+		c.image = images.Lookup("")
+		c.create(config)
+		_, err = c.processes.Start(command)
+	}
+	if err != nil {
+		return c.startFailed(err)
+	}
+	return nil
+}
+
+func (c *container) startFailed(err error) error {
+	err = fmt.Errorf("unable to start container process: %w", err)
+	if c.pinned {
+		c.log.note(c.now(), "kuberow: "+err.Error())
+		c.standIn()
+		return nil
+	}
+	c.Message = err.Error()
+	c.exit(c.now(), 128, "StartError")
+	return err
+}
+
+func (c *container) create(config kubelet.ContainerConfig) {
+	r := c.pod.runtime
+	user, home := c.user()
+	dir := cmp.Or(config.Container.WorkingDir, c.image.Dir, "/")
+	c.processes = r.kernel.NewContainer(kernel.ContainerConfig{
+		ID: c.ID, Hostname: c.pod.hostname(), FS: c.mount(config, user, dir), Env: c.environment(config, home), Dir: dir,
+		Programs: c.image.Programs, UnknownImage: !c.image.Known, MemoryLimit: config.Container.Resources.Limits.Memory().Value(),
+		SharePIDs: c.pod.pidNamespace(config.Target), Network: c.pod.host, OnSkip: c.skipped,
+	})
+}
+
+// pidNamespace returns the container whose processes a new one can see, or nil.
+func (p *pod) pidNamespace(target string) *kernel.Container {
+	if !ptr.Deref(p.spec.Spec.ShareProcessNamespace, false) {
+		if c := p.runtime.containers[target]; c != nil {
+			return c.processes
+		}
+		return nil
+	}
+	if p.pause == nil {
+		p.pause = p.runtime.kernel.NewContainer(kernel.ContainerConfig{FS: p.pauseFiles()})
+		idle := func(p *kernel.Process) int { return p.Linger(kernel.Forever) }
+		// This fails only at the cluster's process limit, which the container's own start then reports.
+		_, _ = p.pause.Start(kernel.Command{Args: []string{"/pause"}, Program: idle})
+	}
+	return p.pause
+}
+
+func (c *container) loggedCommand(args []string) kernel.Command {
+	k := c.pod.runtime.kernel
+	return kernel.Command{Args: args, Stdout: logStream{c.log, k, false}, Stderr: logStream{c.log, k, true}}
+}
+
+func (c *container) commandExited(e kernel.Exit) {
+	// kubectl run -i waits for the container, so it must not be kept running.
+	interactive := c.attached || c.spec().StdinOnce
+	switch {
+	case !c.running():
+	case c.pinned && (c.planned != nil || !interactive):
+		c.log.note(c.now(), fmt.Sprintf("kuberow: the command exited with code %d; the container keeps running "+
+			"because of an annotation or --pod-simulation=ready", e.Code))
+		c.standIn()
+	case e.NotSimulated != nil && !interactive && !c.signaled:
+		c.fallBack(e.NotSimulated.What)
+	case e.Code != 0 && !interactive && !c.signaled && c.mayNeedImageFiles(c.log.lastLines(3)):
+		c.fallBack("the content of the image " + c.Image)
+	default:
+		c.Message, c.pinned = e.Message, false
+		c.exit(c.now(), e.Code, e.Reason)
+	}
+}
+
+// mayNeedImageFiles reports whether a command may have failed only because the files of its image are unknown.
+func (c *container) mayNeedImageFiles(output []byte) bool {
+	return !c.image.Known &&
+		(bytes.Contains(output, []byte("No such file")) || bytes.Contains(output, []byte("nonexistent directory")))
+}
+
+// fallBack gives up on the container's command, and says so in an event.
+func (c *container) fallBack(what string) {
+	outcome := "the container keeps running and passes its probes"
+	if once, _ := runsOnce(c.pod.spec, c.Name); once {
+		outcome = "the container is assumed to succeed"
+	}
+	if c.pinned {
+		outcome = "the container passes its probes and exits as its annotations specify"
+	}
+	c.notSimulated(what, outcome)
+	if c.pin(c.now()); c.planned != nil {
+		c.pod.markChanged()
+	}
+	c.standIn()
+}
+
+// standIn replaces the container's processes with a server that answers on its ports. Its files stay.
+func (c *container) standIn() {
+	c.replaced = true
+	if c.processes.Main() != nil {
+		config := c.processes.ContainerConfig
+		config.SharePIDs = c.pod.pause
+		c.processes, c.usage = c.pod.runtime.kernel.NewContainer(config), usageHistory{}
+	}
+	command := c.loggedCommand([]string{"simulated"})
+	command.Program = c.placeholder()
+	command.OnExit = func(e kernel.Exit) { c.exit(c.now(), e.Code, e.Reason) }
+	if _, err := c.processes.Start(command); err != nil {
+		c.Message = err.Error()
+		c.exit(c.now(), 128, "StartError")
+	}
+}
+
+// maxReported limits the NotSimulated events of one container.
+const maxReported = 8
+
+// notSimulated reports an assumed result once. KeepReady asks for such results, so it needs no event.
+func (c *container) notSimulated(what, outcome string) {
+	if r := c.pod.runtime; r.config.KeepReady || r.reports.resuming {
+		return
+	}
+	if rest, ok := strings.CutPrefix(what, "the "); ok {
+		what = "The " + rest
+	}
+	message := what + " is not simulated: " + outcome
+	if len(c.reported) < maxReported && !slices.Contains(c.reported, message) {
+		c.reported = append(c.reported, message)
+		c.event(corev1.EventTypeWarning, "NotSimulated", message)
+	}
+}

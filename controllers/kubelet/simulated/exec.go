@@ -1,0 +1,97 @@
+package simulated
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"sync"
+
+	"kuberow/controllers/kubelet"
+	"kuberow/internal/sim/kernel"
+)
+
+// Exec runs a command in a container. If the client disconnects, the command is killed.
+func (r *Runtime) Exec(ctx context.Context, id string, args []string, streams kubelet.Streams) error {
+	if r.config.Inert {
+		return &Refusal{What: "cannot exec"}
+	}
+	ctx, cancel := r.untilClosed(ctx)
+	defer cancel()
+	var exit kernel.Exit
+	stdout, stderr := r.kernel.NewPipe(), r.kernel.NewPipe()
+	command := kernel.Command{Args: args, Stdout: stdout, Stderr: stderr, OnExit: func(e kernel.Exit) {
+		exit = e
+		stdout.CloseWrite()
+		stderr.CloseWrite()
+	}}
+	s := &session{runtime: r, streams: streams, closesInput: true}
+	if streams.Stdin != nil || streams.TTY {
+		s.input = newInput(r.kernel, &command, streams.TTY)
+	}
+	if err := s.open(id, func(c *container) (err error) {
+		if s.process, err = c.processes.Start(command); err != nil {
+			return fmt.Errorf("unable to start container process: %w", err)
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	err := s.serve(ctx, func() error { return copyOutput(ctx, streams, stdout, stderr) })
+	s.close(func() {
+		if err != nil {
+			s.process.SignalSession(kernel.SIGKILL)
+		}
+	})
+	if err == nil && exit.Code != 0 {
+		return &kubelet.ExitError{Code: exit.Code}
+	}
+	return err
+}
+
+// copyOutput copies both pipes to the client until they are closed or a copy fails.
+func copyOutput(ctx context.Context, streams kubelet.Streams, stdout, stderr *kernel.Pipe) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	var copies sync.WaitGroup
+	for pipe, out := range map[*kernel.Pipe]io.Writer{stdout: streams.Stdout, stderr: streams.Stderr} {
+		if out == nil {
+			out = io.Discard
+		}
+		copies.Go(func() {
+			if _, err := io.Copy(out, pipe.Outside(ctx)); err != nil {
+				cancel(err)
+			}
+		})
+	}
+	copies.Wait()
+	return context.Cause(ctx)
+}
+
+// Attach connects a client to a container's command until that exits or the client disconnects.
+func (r *Runtime) Attach(ctx context.Context, id string, streams kubelet.Streams) error {
+	ctx, cancel := r.untilClosed(ctx)
+	defer cancel()
+	var log *containerLog
+	var offset int
+	s := &session{runtime: r, streams: streams}
+	if err := s.open(id, func(c *container) error {
+		if c.replaced {
+			return errors.New("cannot attach: the container's command has exited or is not simulated; see its log")
+		}
+		if streams.Stdin != nil && c.input != nil {
+			c.attached, s.input, s.closesInput = true, c.input, c.spec().StdinOnce
+		}
+		s.process, log, offset = c.processes.Main(), c.log, c.log.end()
+		log.followers++
+		return nil
+	}); err != nil {
+		return err
+	}
+	if !s.closesInput {
+		s.detach = cancel
+	}
+	w := &logWriter{stdout: streams.Stdout, stderr: streams.Stderr}
+	defer s.close(func() {})
+	return s.serve(ctx, func() error { return r.follow(ctx, log, offset, w) })
+}

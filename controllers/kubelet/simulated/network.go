@@ -1,0 +1,133 @@
+package simulated
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/netip"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"kuberow/internal/netmodel"
+	"kuberow/internal/sim/kernel"
+	"kuberow/internal/sim/network"
+	"kuberow/internal/sim/servers"
+)
+
+var _ netmodel.Runtime = (*Runtime)(nil)
+
+// AttachNetwork gives pods their Services, DNS and policies. It must be called before any pod starts.
+func (r *Runtime) AttachNetwork(host netmodel.Host) {
+	config := network.Config{Model: host.Model, API: r.config.API}
+	if r.config.Turn != nil {
+		config.Outside = r.queueCall
+	}
+	r.network = network.New(r.kernel, config)
+}
+
+func (r *Runtime) nodeAddress() netip.Addr {
+	if addr, err := netip.ParseAddr(r.config.Cluster.AdvertiseAddress); err == nil {
+		return addr
+	}
+	return r.ips.Addr().Next()
+}
+
+func (p *pod) address() netip.Addr {
+	if p.ip.IsValid() {
+		return p.ip
+	}
+	return p.runtime.nodeAddress()
+}
+
+func (p *pod) connect() {
+	p.host = p.runtime.network.AddHost(
+		network.Pod{UID: string(p.spec.UID), Name: p.spec.Name, Node: p.spec.Spec.NodeName, Addr: p.address()})
+	p.host.OnChange = p.disturb
+}
+
+// placeholder returns a program that answers on the container's declared ports, or on all if it declares none.
+func (c *container) placeholder() kernel.Program {
+	var ports []uint16
+	for _, port := range c.spec().Ports {
+		if port.Protocol == "" || port.Protocol == corev1.ProtocolTCP {
+			ports = append(ports, uint16(port.ContainerPort))
+		}
+	}
+	return func(p *kernel.Process) int {
+		servers.Placeholder(p, ports)
+		return p.Linger(kernel.Forever)
+	}
+}
+
+// DialFrom connects to a pod from outside the cluster, subject to its policies.
+func (r *Runtime) DialFrom(
+	ctx context.Context, source netip.Addr, protocol netmodel.Protocol, to netip.AddrPort,
+) (net.Conn, error) {
+	return r.network.DialFrom(ctx, source, protocol, to)
+}
+
+// Dial connects from the node to a port on the pod's address.
+func (r *Runtime) Dial(ctx context.Context, uid types.UID, protocol string, port int32) (io.ReadWriteCloser, error) {
+	if protocol != "tcp" {
+		return nil, &kernel.NotSimulatedError{What: strings.ToUpper(protocol)}
+	}
+	return r.dial(ctx, uid, uint16(port), (*network.Host).DialAsNode)
+}
+
+// DialLoopback connects to a TCP port on the pod's loopback interface.
+func (r *Runtime) DialLoopback(ctx context.Context, uid types.UID, port int32) (net.Conn, error) {
+	return r.dial(ctx, uid, uint16(port), (*network.Host).DialLoopback)
+}
+
+func (r *Runtime) dial(
+	ctx context.Context, uid types.UID, port uint16, simulate func(*network.Host, uint16) (net.Conn, error),
+) (net.Conn, error) {
+	var ip netip.Addr
+	var host *network.Host
+	if r.withPod(uid, func(p *pod) { ip, host = p.ip, p.host }); host == nil {
+		return nil, errors.New("pod has no network: it is not running")
+	}
+	// A user can give the pod's address to this machine and run the real program there, such as a webhook server.
+	// Binding to that address first keeps the connection from leaving the machine.
+	if ip.IsValid() {
+		dialer := net.Dialer{LocalAddr: net.TCPAddrFromAddrPort(netip.AddrPortFrom(ip, 0))}
+		if conn, err := dialer.DialContext(ctx, "tcp", netip.AddrPortFrom(ip, port).String()); err == nil {
+			return conn, nil
+		}
+	}
+	return simulate(host, port)
+}
+
+// queuedCallTimeout bounds, in real time, a request that waits for the standing clock or for the turn it is a part of.
+const queuedCallTimeout = 10 * time.Second
+
+// queueCall has the next report serve a pod's API request, so that requests are served in order and within a turn.
+func (r *Runtime) queueCall(p *kernel.Process, deadline time.Time, call func(context.Context)) error {
+	var served kernel.WaitQueue
+	var done bool
+	r.apiCalls = append(r.apiCalls, func() {
+		ctx, cancel := context.WithTimeout(r.ctx, queuedCallTimeout)
+		defer cancel()
+		call(ctx)
+		r.kernel.Do(func() { done = true; served.Wake() })
+	})
+	r.requestReport()
+	return p.Wait(&served, deadline, func() bool { return done })
+}
+
+// serveQueuedCalls terminates because scripts are throttled and the clock stands still.
+func (r *Runtime) serveQueuedCalls() {
+	for {
+		var calls []func()
+		if r.kernel.Do(func() { calls, r.apiCalls = r.apiCalls, nil }); len(calls) == 0 {
+			return
+		}
+		for _, call := range calls {
+			call()
+		}
+	}
+}

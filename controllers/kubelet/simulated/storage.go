@@ -1,0 +1,201 @@
+package simulated
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"kuberow/controllers/kubelet"
+	"kuberow/internal/podstore"
+	"kuberow/internal/sim/vfs"
+)
+
+// Volumes are saved when a container exits and before an exec returns. Other changes wait for saveDelay, and longer in
+// a large volume, because each save writes every changed file to the Raft log.
+const (
+	saveDelay          = time.Second
+	saveBytesPerSecond = 256 << 10
+	jumpSaveDelay      = 10 * time.Minute
+	saveRetry          = 10 * time.Second
+	saveTimeout        = 10 * time.Second
+)
+
+// storage is what outlives the Runtime.
+type storage struct {
+	saving sync.Mutex // orders the saves; taken outside the kernel
+
+	quota    vfs.Quota
+	volumes  map[string]*vfs.Volume // by handle
+	withLogs map[string]bool        // UIDs of pods
+
+	due         time.Time // zero if the following are empty
+	dirty       map[string]bool
+	exited      []*container
+	deletedLogs []string
+}
+
+// saveBatch is a copy of the unsaved changes.
+type saveBatch struct {
+	volumes     map[string][]podstore.File
+	exited      []*container
+	logs        []podstore.Log
+	deletedLogs []string
+}
+
+func (r *Runtime) load(ctx context.Context) error {
+	s, store := &r.storage, r.config.Store
+	s.quota.Limit = podstore.MaxTotalBytes
+	s.volumes, s.withLogs, s.dirty = map[string]*vfs.Volume{}, map[string]bool{}, map[string]bool{}
+	if store == nil {
+		return nil
+	}
+	sizes, err := store.Volumes(ctx)
+	if err != nil {
+		return err
+	}
+	for handle := range sizes {
+		files, err := store.Volume(ctx, handle)
+		if err != nil {
+			return err
+		}
+		r.storedVolume(handle).Put(toEntries(files)...)
+	}
+	uids, err := store.PodsWithLogs(ctx)
+	for _, uid := range uids {
+		s.withLogs[uid] = true
+	}
+	return err
+}
+
+func (r *Runtime) saveAfter(d time.Duration) {
+	if due := earliest(r.storage.due, r.kernel.Now().Add(d)); !due.Equal(r.storage.due) {
+		r.storage.due = due
+		r.requestReport()
+	}
+}
+
+func (r *Runtime) volumeChanged(handle string, size int64) {
+	r.storage.dirty[handle] = true
+	jump := min(r.reports.jumpEnd.Sub(r.kernel.Now()), jumpSaveDelay)
+	r.saveAfter(max(jump, saveDelay+time.Duration(size/saveBytesPerSecond)*time.Second))
+}
+
+// storeResults schedules the save of what an exited container leaves behind.
+func (c *container) storeResults() {
+	r := c.pod.runtime
+	if r.config.Store == nil {
+		return
+	}
+	// The log of a pod that is about to disappear is not worth two writes.
+	if meta := &c.pod.spec.ObjectMeta; c.log.end() > 0 && (meta.DeletionTimestamp == nil || len(meta.Finalizers) > 0) {
+		r.storage.exited = append(r.storage.exited, c)
+	}
+	if once, _ := runsOnce(c.pod.spec, c.Name); once && !isMain(c.pod.spec, c.Name) && c.ExitCode == 0 {
+		c.pod.storeEmptyDirs()
+	}
+	r.saveAfter(0)
+}
+
+func (r *Runtime) deleteLogs(uid string) {
+	if s := &r.storage; s.withLogs[uid] {
+		delete(s.withLogs, uid)
+		s.deletedLogs = append(s.deletedLogs, uid)
+		r.saveAfter(0)
+	}
+}
+
+func (r *Runtime) saveIfDue(ctx context.Context) {
+	var due bool
+	r.kernel.Do(func() { due = !r.storage.due.IsZero() && !r.storage.due.After(r.kernel.Now()) })
+	if due {
+		r.saveOrWarn(ctx)
+	}
+}
+
+func (r *Runtime) saveOrWarn(ctx context.Context) {
+	if err := r.save(ctx); err != nil && ctx.Err() == nil {
+		r.config.Logger.Warn("failed to store the volumes or logs of simulated pods; retrying", "error", err)
+	}
+}
+
+// save stores all changes. After an error they are still unsaved, and a later report tries again.
+func (r *Runtime) save(ctx context.Context) error {
+	s := &r.storage
+	s.saving.Lock()
+	defer s.saving.Unlock()
+	var batch saveBatch
+	if r.kernel.Do(func() { batch = r.takeBatch() }); r.config.Store == nil {
+		return nil
+	}
+	err := batch.write(ctx, r.config.Store)
+	r.kernel.Do(func() {
+		if len(batch.logs) > 0 {
+			s.exited = append(batch.exited, s.exited...)
+		} else {
+			for _, c := range batch.exited {
+				c.log = nil
+			}
+		}
+		for handle := range batch.volumes {
+			s.dirty[handle] = true
+		}
+		if s.deletedLogs = append(s.deletedLogs, batch.deletedLogs...); err != nil {
+			r.saveAfter(saveRetry)
+		}
+	})
+	return err
+}
+
+func (r *Runtime) takeBatch() saveBatch {
+	s := &r.storage
+	batch := saveBatch{volumes: map[string][]podstore.File{}, deletedLogs: s.deletedLogs}
+	for handle := range s.dirty {
+		if batch.volumes[handle] = nil; s.volumes[handle] != nil {
+			batch.volumes[handle] = toFiles(s.volumes[handle].Entries())
+		}
+	}
+	for _, c := range s.exited {
+		if r.containers[c.ID] == c {
+			batch.exited, batch.logs = append(batch.exited, c), append(batch.logs, c.finalLog())
+			s.withLogs[string(c.pod.spec.UID)] = true
+		}
+	}
+	clear(s.dirty)
+	s.due, s.exited, s.deletedLogs = time.Time{}, nil, nil
+	return batch
+}
+
+func (c *container) finalLog() podstore.Log {
+	var text bytes.Buffer
+	w := logWriter{options: kubelet.LogOptions{Timestamps: true}, stdout: &text, stderr: &text}
+	_ = w.write(c.viewLog().chunks) // a bytes.Buffer does not fail
+	pod := c.pod.spec
+	return podstore.Log{
+		Namespace: pod.Namespace, Pod: pod.Name, PodUID: string(pod.UID), Container: c.Name, Attempt: c.Attempt,
+		Log: text.Bytes(),
+	}
+}
+
+// write removes from the batch what it has stored.
+func (b *saveBatch) write(ctx context.Context, store *podstore.Store) error {
+	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
+	defer cancel()
+	var errs []error
+	for _, handle := range slices.Sorted(maps.Keys(b.volumes)) {
+		if err := store.SaveVolume(ctx, handle, b.volumes[handle]); err != nil {
+			errs = append(errs, fmt.Errorf("volume %s: %w", handle, err))
+		} else {
+			delete(b.volumes, handle)
+		}
+	}
+	err := errors.Join(store.SaveLogs(ctx, b.logs), store.DeleteLogs(ctx, b.deletedLogs))
+	if err == nil {
+		b.logs, b.deletedLogs = nil, nil
+	}
+	return errors.Join(append(errs, err)...)
+}

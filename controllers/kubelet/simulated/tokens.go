@@ -1,0 +1,74 @@
+package simulated
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"time"
+
+	authenticationv1 "k8s.io/api/authentication/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"kuberow/internal/sim/vfs"
+)
+
+// tokenTimeout is short because all programs wait while a token is issued.
+const tokenTimeout = 5 * time.Second
+
+// token is a service account token that is issued when it is first read. Signing one for every pod would be slow.
+type token struct {
+	pod    *pod
+	source *corev1.ServiceAccountTokenProjection
+	value  []byte
+	renew  time.Time
+}
+
+func (p *pod) tokenEntries(volume *corev1.ProjectedVolumeSource) (entries []vfs.Entry) {
+	if volume == nil || p.runtime.config.Tokens == nil {
+		return nil
+	}
+	for _, s := range volume.Sources {
+		if s.ServiceAccountToken == nil {
+			continue
+		}
+		t := &token{pod: p, source: s.ServiceAccountToken}
+		e := vfs.Entry{
+			Path: t.source.Path, Mode: fs.FileMode(ptr.Deref(volume.DefaultMode, 0o644)).Perm(),
+			UID: int(ptr.Deref(p.security().RunAsUser, 0)), ModTime: p.runtime.kernel.Now(), Lazy: t.read,
+		}
+		if group := p.security().FSGroup; group != nil {
+			e.GID, e.Mode = int(*group), 0o640
+		}
+		entries = append(entries, e)
+	}
+	return entries
+}
+
+func (t *token) read() ([]byte, error) {
+	r, pod := t.pod.runtime, t.pod.spec
+	now := r.kernel.Now()
+	if now.Before(t.renew) {
+		return t.value, nil
+	}
+	request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{
+		ExpirationSeconds: t.source.ExpirationSeconds,
+		BoundObjectRef:    &authenticationv1.BoundObjectReference{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID},
+	}}
+	if t.source.Audience != "" {
+		request.Spec.Audiences = []string{t.source.Audience}
+	}
+	ctx, cancel := context.WithTimeout(r.ctx, tokenTimeout)
+	defer cancel()
+	issued, err := r.config.Tokens(ctx, pod.Namespace, pod.Spec.ServiceAccountName, request)
+	switch {
+	case err == nil:
+		life := issued.Status.ExpirationTimestamp.Sub(now)
+		t.value, t.renew = []byte(issued.Status.Token), now.Add(min(life/10*8, 24*time.Hour))
+	case t.value == nil:
+		return nil, fmt.Errorf("failed to fetch token: %w", err)
+	default:
+		t.renew = now.Add(time.Minute)
+	}
+	return t.value, nil
+}

@@ -1,0 +1,190 @@
+package simulated
+
+import (
+	"context"
+	"io/fs"
+	"path"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"kuberow/controllers/kubelet"
+	"kuberow/internal/sim/vfs"
+)
+
+// messageFile is the volume below each container's terminationMessagePath.
+var messageFile = vfs.NewImage(vfs.Entry{Path: "message", Mode: 0o666})
+
+// mount builds the container's file system: its image, the files that a kubelet provides, and its volumes.
+func (c *container) mount(config kubelet.ContainerConfig, user vfs.User, workingDir string) *vfs.FS {
+	p, k, spec := c.pod, c.pod.runtime.kernel, config.Container
+	readOnly := spec.SecurityContext != nil && ptr.Deref(spec.SecurityContext.ReadOnlyRootFilesystem, false)
+	root := c.overlay(c.image.Files)
+	mounts := []vfs.Mount{{Path: "/", Volume: root, Type: "overlay", ReadOnly: readOnly}}
+	for _, name := range []string{"/etc/hostname", "/etc/hosts", "/etc/resolv.conf"} {
+		mounts = append(mounts, vfs.Mount{Path: name, Volume: p.etcFiles(), SubPath: path.Base(name), ReadOnly: readOnly})
+	}
+	if at := path.Join("/", spec.TerminationMessagePath); at != "/" {
+		mounts = append(mounts, vfs.Mount{Path: at, Volume: c.overlay(messageFile), SubPath: "message"})
+	}
+	for _, m := range config.Mounts {
+		mounts = append(mounts, c.mountVolume(m))
+	}
+	files := vfs.New(user, k.Now, mounts...)
+	if workingDir != "/" && files.As(vfs.User{}).MkdirAll(workingDir, 0o755) != nil && readOnly {
+		root.Put(vfs.Entry{Path: workingDir, Mode: fs.ModeDir | 0o755, ModTime: k.Now()})
+	}
+	return files
+}
+
+func (c *container) overlay(image *vfs.Volume) *vfs.Volume {
+	k := c.pod.runtime.kernel
+	v := image.Overlay(k.Limits().Files, k.FileQuota())
+	c.private = append(c.private, v)
+	return v
+}
+
+func (p *pod) pauseFiles() *vfs.FS {
+	const pauseUser = 65535
+	user := vfs.User{UID: pauseUser, GID: pauseUser}
+	return vfs.New(user, p.runtime.kernel.Now, vfs.Mount{Path: "/", Volume: vfs.NewImage()})
+}
+
+func (c *container) mountVolume(m kubelet.Mount) vfs.Mount {
+	p, r := c.pod, c.pod.runtime
+	mount := vfs.Mount{Path: path.Join("/", m.Path), SubPath: m.SubPath, ReadOnly: m.ReadOnly}
+	source := p.volumeSource(m.Volume)
+	switch {
+	case m.Persistent != "":
+		if mount.Volume = r.storedVolume(m.Persistent); !m.ReadOnly {
+			p.applyFSGroup(mount.Volume)
+		}
+	case m.HostPath != "":
+		mount.Volume, mount.SubPath = c.hostPath(m.HostPath, source.HostPath), path.Join(m.HostPath, m.SubPath)
+	case m.Files != nil && m.SubPath != "": // gets no updates, as upstream
+		mount.Volume = vfs.NewImage(p.projectedEntries(m.Volume, m.Files)...)
+	default:
+		mount.Volume = p.localVolume(m)
+	}
+	if m.Files != nil && source.ConfigMap == nil || m.EmptyDir != nil && m.EmptyDir.Medium == corev1.StorageMediumMemory {
+		mount.Type = "tmpfs"
+	}
+	return mount
+}
+
+func (p *pod) volumeSource(name string) corev1.VolumeSource {
+	if i := slices.IndexFunc(p.spec.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == name }); i >= 0 {
+		return p.spec.Spec.Volumes[i].VolumeSource
+	}
+	return corev1.VolumeSource{}
+}
+
+// localVolume returns a volume that the pod's containers share.
+func (p *pod) localVolume(m kubelet.Mount) *vfs.Volume {
+	if p.volumes == nil {
+		p.volumes = map[string]*vfs.Volume{}
+	}
+	switch {
+	case p.volumes[m.Volume] != nil:
+	case m.Files != nil:
+		p.volumes[m.Volume] = vfs.NewImage(p.projectedEntries(m.Volume, m.Files)...)
+	default:
+		p.volumes[m.Volume] = p.newEmptyDir(m)
+	}
+	return p.volumes[m.Volume]
+}
+
+func (p *pod) newEmptyDir(m kubelet.Mount) *vfs.Volume {
+	k := p.runtime.kernel
+	limit := k.Limits().Files
+	if e := m.EmptyDir; e != nil && e.Medium == corev1.StorageMediumMemory && e.SizeLimit != nil && !e.SizeLimit.IsZero() {
+		limit = min(limit, e.SizeLimit.Value())
+	}
+	v := vfs.NewVolume(limit, k.FileQuota())
+	v.Put(vfs.Entry{Mode: fs.ModeDir | 0o777, ModTime: k.Now()})
+	p.applyFSGroup(v)
+	if stored := p.runtime.storage.volumes[p.emptyDirHandle(m.Volume)]; stored != nil {
+		v.Put(stored.Entries()...)
+	}
+	return v
+}
+
+// applyFSGroup gives a volume to the pod's fsGroup, unless its root already belongs to that.
+func (p *pod) applyFSGroup(v *vfs.Volume) {
+	group := p.security().FSGroup
+	if group == nil {
+		return
+	}
+	for i, e := range v.Entries() {
+		if i == 0 && e.GID == int(*group) && e.Mode&fs.ModeSetgid != 0 {
+			return
+		}
+		if e.GID, e.Mode = int(*group), e.Mode|0o660; e.Mode.IsDir() {
+			e.Mode |= fs.ModeSetgid | 0o110
+		}
+		v.Put(e)
+	}
+}
+
+// hostPath returns the files of the pod's node, which start empty, after creating name in them if necessary.
+func (c *container) hostPath(name string, source *corev1.HostPathVolumeSource) *vfs.Volume {
+	v := c.pod.runtime.storedVolume(nodePrefix + c.pod.spec.Spec.NodeName)
+	if _, err := vfs.New(vfs.User{}, c.now, vfs.Mount{Path: "/", Volume: v}).Lstat(name); err == nil {
+		return v
+	}
+	kind, mode := corev1.HostPathUnset, fs.FileMode(0o644)
+	if source != nil {
+		kind = ptr.Deref(source.Type, kind)
+	}
+	if kind == corev1.HostPathUnset || kind == corev1.HostPathDirectory || kind == corev1.HostPathDirectoryOrCreate {
+		mode = fs.ModeDir | 0o755
+	}
+	if kind != corev1.HostPathUnset && kind != corev1.HostPathDirectoryOrCreate && kind != corev1.HostPathFileOrCreate {
+		c.notSimulated("the node's operating system", "hostPath "+name+" is assumed to exist, and is empty")
+	}
+	v.Put(vfs.Entry{Path: name, Mode: mode, ModTime: c.now()})
+	return v
+}
+
+// projectedEntries returns the files of a ConfigMap, Secret, downward API or projected volume.
+func (p *pod) projectedEntries(volume string, files []kubelet.File) []vfs.Entry {
+	now := p.runtime.kernel.Now()
+	entries := []vfs.Entry{{Mode: fs.ModeDir | 0o777, GID: int(ptr.Deref(p.security().FSGroup, 0)), ModTime: now}}
+	for _, f := range files {
+		entries = append(entries,
+			vfs.Entry{Path: f.Path, Mode: fs.FileMode(f.Mode).Perm(), GID: int(f.Group), ModTime: now, Data: f.Data})
+	}
+	return append(entries, p.tokenEntries(p.volumeSource(volume).Projected)...)
+}
+
+// UpdateFiles replaces the files of a volume.
+func (r *Runtime) UpdateFiles(_ context.Context, uid types.UID, volume string, files []kubelet.File) error {
+	r.withPod(uid, func(p *pod) {
+		if v := p.volumes[volume]; v != nil {
+			v.Replace(p.projectedEntries(volume, files)...)
+		}
+	})
+	return nil
+}
+
+// VolumeUsage returns the size of an emptyDir, or 0 with KeepReady, which evicts no pod.
+func (r *Runtime) VolumeUsage(_ context.Context, uid types.UID, volume string) (size int64, _ error) {
+	r.withPod(uid, func(p *pod) {
+		if v := p.volumes[volume]; v != nil && !r.config.KeepReady {
+			size = v.Size()
+		}
+	})
+	return size, nil
+}
+
+func (p *pod) releaseVolumes() {
+	for _, v := range p.volumes {
+		v.Release()
+	}
+	for _, v := range p.spec.Spec.Volumes {
+		p.runtime.removeStored(p.emptyDirHandle(v.Name))
+	}
+	p.volumes, p.etc = nil, nil
+}

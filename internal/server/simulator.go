@@ -1,0 +1,90 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated"
+	"kuberow/internal/podstore"
+)
+
+// openRuntime returns the runtime for a new kubelet. A simulator starts without pods, because another leader may have
+// changed them since; the kubelet restores them from the store.
+func (c *controllerManager) openRuntime(ctx context.Context) (kubelet.Runtime, error) {
+	store := c.podStore()
+	mode, err := c.simulationMode(ctx, store)
+	if err != nil || c.pods.onDocker {
+		return c.pods.docker, err
+	}
+	config := simulated.Config{
+		Clock: c.clock, PodCIDR: c.config.ClusterCIDR, KeepReady: mode == SimulateReady, Cluster: c.api.settings,
+		Reader: c.api.server.Reader(), Tokens: c.issueToken, API: c.api.server, Store: store, Logger: c.log,
+	}
+	config.Inert = config.KeepReady && c.config.InertPods
+	if c.mode == deterministic {
+		config.Turn = c.listeners.turns.take
+	}
+	simulator, err := simulated.Open(ctx, config)
+	c.simulator.Store(simulator)
+	return simulator, err
+}
+
+// simulationMode returns the value of --pod-simulation, the stored mode or the default, and stores it.
+func (c *controllerManager) simulationMode(ctx context.Context, store *podstore.Store) (string, error) {
+	stored, err := store.Mode(ctx)
+	if err != nil {
+		return "", err
+	}
+	mode := cmp.Or(c.config.PodSimulation, stored)
+	if mode == "" && c.config.Ephemeral {
+		mode = SimulateReady
+	}
+	if mode != stored {
+		if err := store.SetMode(ctx, mode); err != nil {
+			c.log.Warn("failed to store --pod-simulation; pass it again at the next start", "error", err)
+		}
+	}
+	return cmp.Or(mode, SimulateFull), nil
+}
+
+func (m *member) closeSimulator() {
+	simulator := m.simulator.Swap(nil)
+	if simulator == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
+	defer cancel()
+	if err := simulator.Close(ctx); err != nil {
+		m.log.Warn("the latest changes to the volumes and logs of simulated pods were not stored", "error", err)
+	}
+}
+
+// announceJump tells the simulator how many seconds of a clock move are left.
+func (m *member) announceJump(seconds int64) {
+	if simulator := m.simulator.Load(); simulator != nil {
+		simulator.Jump(time.Duration(seconds) * time.Second)
+	}
+}
+
+// take gives a turn to an exec or attach session.
+func (t *turns) take(f func(pass func(time.Duration))) {
+	t.lock("")
+	defer t.mu.Unlock()
+	t.draws.from(t.store.Revision())
+	f(func(d time.Duration) {
+		if t.ctx.Err() == nil {
+			t.draws.from(t.store.Revision())
+			t.pass(d)
+		}
+	})
+}
+
+// setTime moves the standing clock. The simulator catches up before any controller runs.
+func (t *turns) setTime(now time.Time) {
+	t.fake.SetTime(now)
+	if simulator := t.simulator.Load(); simulator != nil {
+		simulator.Advance()
+	}
+}
