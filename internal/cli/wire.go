@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 
 	"kuberow/internal/datadir"
 	"kuberow/internal/metrics"
+	"kuberow/internal/podstore"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/screen"
 	"kuberow/walkthrough/wire"
@@ -54,6 +56,9 @@ Tokens and Secret values are masked. Passwords stored elsewhere are not, so revi
 			s := wire.NewScreen(os.Stderr, args)
 			s.Screen, s.Shared = screen.Of(os.Stderr), sameFile(os.Stdout, os.Stderr)
 			s.Whole, s.Bytes, s.Ripple = whole, field, own
+			if record != "" {
+				s.PodSimulation = podSimulationOf(c.Context(), config)
+			}
 			if sql {
 				if !own {
 					return errors.New("--sql needs the server's database; set KUBEROW_DATA_DIR to the data directory of the kuberow cluster in the kubeconfig")
@@ -148,6 +153,25 @@ file. * matches any text, and --update keeps the lines.
 	return c
 }
 
+// podSimulationOf returns the stored mode of the cluster whose data directory holds the kubeconfig. For any other
+// cluster it returns the mode that is closest to real containers.
+func podSimulationOf(ctx context.Context, config *clientcmdapi.Config) string {
+	current := config.Contexts[config.CurrentContext]
+	if current == nil {
+		return server.SimulateFull
+	}
+	db, err := datadir.OpenReadOnly(filepath.Dir(current.LocationOfOrigin))
+	if err != nil {
+		return server.SimulateFull
+	}
+	defer db.Close()
+	mode, err := (&podstore.Store{DB: db}).Mode(ctx)
+	if err != nil { // the schema of an earlier release
+		return server.SimulateReady
+	}
+	return cmp.Or(mode, server.SimulateFull)
+}
+
 // replayFile replays one recording, on a cluster of its own unless the user chose a server.
 func replayFile(ctx context.Context, p wire.Replay, kubeconfig, address, path string) (same bool, err error) {
 	stop, err := replayServer(ctx, kubeconfig, address, path, &p)
@@ -177,6 +201,10 @@ func replayServer(ctx context.Context, kubeconfig, address, path string, p *wire
 	c.Controllers = append(c.Controllers, "-host-ports") // a busy port would add events
 	if !p.Update && wire.HasFirstFormat(path) {          // recorded on a cluster without these
 		c.Controllers = append(c.Controllers, "-"+metrics.Name, "-service-lb", "-ingress")
+		c.InertPods = true
+	}
+	if c.PodSimulation, err = wire.PodSimulation(path); err != nil {
+		return nil, err
 	}
 	running, err := server.Start(ctx, c)
 	if err != nil {

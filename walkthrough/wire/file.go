@@ -34,8 +34,9 @@ type File struct {
 	Steps    []*Step
 	Trailer  []string // prose after the last command
 
-	format int         // 0 without a header, which means format 1
-	ignore ignoreRules // for all commands; their lines are kept with the prose
+	format     int         // 0 without a header, which means format 1
+	simulation string      // the value of --pod-simulation for a replay; empty in recordings of earlier releases
+	ignore     ignoreRules // for all commands; their lines are kept with the prose
 }
 
 // Step is one command with what precedes it.
@@ -97,6 +98,9 @@ func (p *parser) line(n int, line string) (err error) {
 	switch {
 	case strings.HasPrefix(squeeze(line), formatHeader) && kind != "": // a missed header would make the file lenient
 		p.file.format, err = parseFormat(squeeze(line)[len(formatHeader):])
+		return err
+	case strings.HasPrefix(squeeze(line), simulationHeader) && kind != "":
+		p.file.simulation, err = parseSimulation(squeeze(line)[len(simulationHeader):])
 		return err
 	case kind == "ignore":
 		return p.ignore(line)
@@ -173,6 +177,9 @@ func (f *File) String() string {
 	var b strings.Builder
 	if f.format > 0 {
 		fmt.Fprintf(&b, "%s%d\n", formatHeader, f.format)
+	}
+	if f.simulation != "" {
+		fmt.Fprintln(&b, simulationHeader+f.simulation)
 	}
 	if len(f.Versions) > 0 {
 		fmt.Fprintln(&b, versionsLine+strings.Join(f.Versions, " "))

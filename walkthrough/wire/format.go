@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"os"
@@ -40,6 +41,24 @@ func HasFirstFormat(path string) bool {
 	}
 	d, err := readDocument(path)
 	return err == nil && d.file.format < strictFormat
+}
+
+const simulationHeader = "# pod-simulation: "
+
+func parseSimulation(mode string) (string, error) {
+	if mode != "full" && mode != "ready" {
+		return "", fmt.Errorf("invalid pod-simulation %q; must be full or ready", mode)
+	}
+	return mode, nil
+}
+
+// PodSimulation returns the value of --pod-simulation that a recording needs.
+func PodSimulation(path string) (string, error) {
+	d, err := readDocument(path)
+	if err != nil {
+		return "", err
+	}
+	return cmp.Or(d.file.simulation, "ready"), nil
 }
 
 // style returns how exchanges are written in the file.

@@ -64,6 +64,9 @@ func (a *addition) end(s *Screen, exit int) error {
 		return err
 	}
 	f := d.file
+	if f.Commands() == 0 && f.simulation == "" {
+		f.simulation = s.PodSimulation
+	}
 	r := s.recording(f.ignore, a.output.String(), exit, f.Commands() > 0)
 	NewNames(f.String()).name(s.inFile, r)
 	step := &Step{Command: s.teller.masks.Text(commandLine(s.Command)), Recordings: map[string]*Recording{}, Prose: f.Trailer}

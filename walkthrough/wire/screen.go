@@ -25,6 +25,8 @@ type Screen struct {
 	Ripple  bool     // the server's cluster is one that kuberow ripple knows
 	SQL     *sqlx.DB // the database of that cluster, when its part is to be shown
 
+	PodSimulation string // the cluster's mode, for the header of a new recording
+
 	mu       sync.Mutex
 	teller   *teller
 	keep     bool      // all exchanges, for a File
