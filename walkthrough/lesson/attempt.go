@@ -41,7 +41,7 @@ type Attempt struct {
 
 // Start gives a student a cluster that is set up, and a directory with the lesson's files. The seed chooses the names.
 func (l *Lesson) Start(ctx context.Context, seed string, on screen.Screen) (*Attempt, error) {
-	desk, err := play.Open(ctx, play.Options{Members: l.Members})
+	desk, err := play.Open(ctx, play.Options{Members: l.Members, PodSimulation: l.PodSimulation})
 	if err != nil {
 		return nil, err
 	}
@@ -69,11 +69,8 @@ func (a *Attempt) unpack() error {
 	a.unpacked = map[string]string{}
 	for name, text := range a.files {
 		name, text = chosen.Replace(name), chosen.Replace(text)
-		if !filepath.IsLocal(name) {
-			return fmt.Errorf("lesson file %q is outside the lesson's directory", name)
-		}
 		a.unpacked[name] = text
-		if err := os.WriteFile(filepath.Join(a.Desk.Dir(), name), []byte(text), 0o600); err != nil {
+		if err := a.Desk.WriteFile(name, text); err != nil {
 			return fmt.Errorf("write lesson file: %w", err)
 		}
 	}
@@ -113,7 +110,7 @@ func (a *Attempt) back(ctx context.Context) (*Attempt, error) {
 		}
 		return b, nil
 	}
-	desk, err := play.Open(ctx, play.Options{Begin: a.copy()})
+	desk, err := play.Open(ctx, play.Options{Begin: a.copy(), PodSimulation: a.PodSimulation})
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +126,7 @@ func (a *Attempt) exercising() bool { return a.step == len(a.steps)-1 }
 
 // awaited is the command that the student types next.
 func (a *Attempt) awaited() string {
-	return a.names.Replace(a.steps[a.step].commands[a.typed])
+	return a.names.Replace(a.steps[a.step].commands[a.typed].line)
 }
 
 // toType shows it so that it can be copied.

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -38,16 +39,39 @@ func (a *Attempt) ask(ctx context.Context) ([]fact, error) {
 	defer cancel()
 	facts := make([]fact, len(a.Checks))
 	for i, c := range a.Checks {
-		_, found, err := a.cell(ctx, c.SQL)
-		if err == nil && !found && c.Sees != "" {
-			facts[i].sees, _, err = a.cell(ctx, c.Sees)
-		}
-		if err != nil {
+		var err error
+		if facts[i], err = a.evaluate(ctx, c); err != nil {
 			return nil, fmt.Errorf("%s: %w", c.Fact, err)
 		}
-		facts[i].true = found
 	}
 	return facts, nil
+}
+
+// evaluate runs a check's query, and its command only if the query found a row.
+func (a *Attempt) evaluate(ctx context.Context, c check) (f fact, err error) {
+	f.true = true
+	if c.SQL != "" {
+		_, f.true, err = a.cell(ctx, c.SQL)
+	}
+	if err == nil && f.true && c.Run != "" {
+		f, err = a.runCheck(ctx, c)
+	}
+	if err == nil && !f.true && c.Sees != "" {
+		f.sees, _, err = a.cell(ctx, c.Sees)
+	}
+	return f, err
+}
+
+func (a *Attempt) runCheck(ctx context.Context, c check) (fact, error) {
+	output, status, err := a.Desk.Type(ctx, a.names.ReplaceContext(ctx, c.Run))
+	if err != nil {
+		return fact{}, err
+	}
+	matches, err := regexp.MatchString(a.names.ReplaceContext(ctx, c.Output), output)
+	output, _, _ = strings.Cut(output, "command terminated with exit code") // added by kubectl exec
+	output = strings.TrimSpace(output)
+	lastLine := output[strings.LastIndex(output, "\n")+1:]
+	return fact{true: matches && (status != 0) == c.Fails, sees: screen.Plain(lastLine)}, err
 }
 
 // cell gives the first cell that a query finds, in the file of one member or another: not all that one knows the others do.

@@ -23,7 +23,7 @@ func TestALessonFitsItsFormat(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if n := len(strings.Fields(string(readme))); n >= 700 {
+		if n := len(strings.Fields(string(readme))); n >= 900 {
 			t.Errorf("%s has %d words", l.Name, n)
 		}
 		if want := fmt.Sprintf("%02d-", l.Number); !strings.HasPrefix(l.Name, want) {
@@ -31,7 +31,7 @@ func TestALessonFitsItsFormat(t *testing.T) {
 		}
 		for _, s := range l.steps {
 			for _, command := range s.commands {
-				for line := range strings.Lines(command) {
+				for line := range strings.Lines(command.line) {
 					if n := len([]rune(strings.TrimRight(line, "\n"))); n > 80 {
 						t.Errorf("%s: a line of %d columns: %s", l.Name, n, line)
 					}

@@ -59,7 +59,7 @@ func Next(all []*Lesson) (*Lesson, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read lesson progress: %w", err)
 	}
-	for _, l := range all {
+	for _, l := range inSuggestedOrder(all) {
 		if !slices.Contains(done, l.Name) {
 			return l, nil
 		}
@@ -67,19 +67,26 @@ func Next(all []*Lesson) (*Lesson, error) {
 	return all[0], nil
 }
 
-// List prints the lessons, with a full dot before those that are solved.
+// List prints the lessons by track, with a full dot before those that are solved.
 func List(all []*Lesson, on screen.Screen, out io.Writer) error {
 	done, err := solved()
 	if err != nil {
 		return fmt.Errorf("read lesson progress: %w", err)
 	}
-	for _, l := range all {
+	var b strings.Builder
+	previous := ""
+	for _, l := range inSuggestedOrder(all) {
+		if track, _ := trackOf(l.Number); track != previous {
+			b.WriteString(on.Paint(screen.Strong, track) + "\n")
+			previous = track
+		}
 		dot := "○"
 		if slices.Contains(done, l.Name) {
 			dot = "●"
 		}
-		question := strings.ReplaceAll(strings.Join(strings.Fields(l.Question), " "), "`", "")
-		fmt.Fprintln(out, screen.Cut(fmt.Sprintf("%s %2d  %-26s  %s", dot, l.Number, l.Title, question), on.Width))
+		b.WriteString(screen.Cut(fmt.Sprintf("  %s %2d  %s", dot, l.Number, l.Title), on.Width) + "\n")
 	}
-	return nil
+	b.WriteString("\n● solved. Run kuberow lesson to continue in this order, or kuberow lesson N.\n")
+	_, err = io.WriteString(out, b.String())
+	return err
 }

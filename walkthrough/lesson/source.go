@@ -7,12 +7,13 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
+	"mvdan.cc/sh/v3/syntax"
 	"sigs.k8s.io/yaml"
 
+	"kuberow/internal/server"
 	"kuberow/internal/textfile"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/lessons"
@@ -34,11 +35,20 @@ type Lesson struct {
 // step is a text, and the commands that the student types after it; the last has none, and ends with the exercise.
 type step struct {
 	text     string
-	commands []string
+	commands []command
+}
+
+// command is one command of a console block.
+type command struct {
+	line  string
+	fails bool // the lesson demonstrates an error
 }
 
 // spec is lesson.yaml.
 type spec struct {
+	Version       int    `json:"version"` // of the format; 0 means 1
+	PodSimulation string `json:"podSimulation"`
+
 	Members int        `json:"members"` // of the cluster; 0 for a server that is alone
 	Names   play.Names `json:"names"`
 	Setup   []string   `json:"setup"`
@@ -50,10 +60,13 @@ type spec struct {
 }
 
 type check struct {
-	Fact  string   `json:"fact"`
-	SQL   string   `json:"sql"`
-	Sees  string   `json:"sees"`
-	Hints []string `json:"hints"`
+	Fact   string   `json:"fact"`
+	SQL    string   `json:"sql"`
+	Run    string   `json:"run"`    // a command that must succeed
+	Fails  bool     `json:"fails"`  // Run must fail instead
+	Output string   `json:"output"` // a regular expression that the output of Run must match
+	Sees   string   `json:"sees"`
+	Hints  []string `json:"hints"`
 }
 
 type wrong struct {
@@ -92,21 +105,11 @@ func Open(dir string) (*Lesson, error) {
 }
 
 func read(name string, folder fs.FS) (*Lesson, error) {
-	l := &Lesson{Name: name, files: map[string]string{}}
-	entries, err := fs.ReadDir(folder, ".")
+	files, err := readFiles(folder)
 	if err != nil {
 		return nil, fmt.Errorf("read the lesson %s: %w", name, err)
 	}
-	for _, e := range entries {
-		if !e.Type().IsRegular() {
-			continue
-		}
-		text, err := readFile(folder, e.Name())
-		if err != nil {
-			return nil, fmt.Errorf("read the lesson %s: %w", name, err)
-		}
-		l.files[e.Name()] = string(text)
-	}
+	l := &Lesson{Name: name, files: files}
 	readme, spec := l.files["README.md"], l.files["lesson.yaml"]
 	delete(l.files, "README.md")
 	delete(l.files, "lesson.yaml")
@@ -119,6 +122,42 @@ func read(name string, folder fs.FS) (*Lesson, error) {
 		return nil, fmt.Errorf("README.md of %s: %w", name, err)
 	}
 	return l, l.valid()
+}
+
+// maxLessonBytes limits the total size of a lesson's files, which are held in memory.
+const maxLessonBytes = 64 << 20
+
+// readFiles returns the files of a lesson by path, except for hidden files and links.
+func readFiles(folder fs.FS) (map[string]string, error) {
+	for _, required := range []string{"lesson.yaml", "README.md"} {
+		if _, err := fs.Stat(folder, required); err != nil {
+			return nil, err
+		}
+	}
+	files, size := map[string]string{}, int64(0)
+	err := fs.WalkDir(folder, ".", func(path string, e fs.DirEntry, err error) error {
+		if err != nil || path == "." {
+			return err
+		}
+		hidden := strings.HasPrefix(e.Name(), ".")
+		if hidden && e.IsDir() {
+			return fs.SkipDir
+		}
+		if hidden || !e.Type().IsRegular() {
+			return nil
+		}
+		info, err := e.Info()
+		if err != nil {
+			return err
+		}
+		if size += info.Size(); size > maxLessonBytes {
+			return fmt.Errorf("its files exceed %d MiB", maxLessonBytes>>20)
+		}
+		text, err := readFile(folder, path)
+		files[path] = string(text)
+		return err
+	})
+	return files, err
 }
 
 // readFile decodes a text file. A file for the student's directory may also be binary.
@@ -147,6 +186,7 @@ func (l *Lesson) escapeSpec() {
 var (
 	title    = regexp.MustCompile(`^# (\d+)\. (.+)\n`)
 	aside    = regexp.MustCompile(`(?ms)^<!--.*?-->\n|^>.*?\n`) // for readers on GitHub, and for authors
+	failMark = regexp.MustCompile(`\s+# fails$`)
 	consoles = regexp.MustCompile("(?ms)^```console\n(.*?)^```\n")
 )
 
@@ -173,7 +213,7 @@ func (l *Lesson) parse(readme string) (err error) {
 		if len(commands) == 0 {
 			return errors.New("a console block has no line that begins with $")
 		}
-		l.steps = append(l.steps, step{text[at:block[0]], commands})
+		l.steps = append(l.steps, step{text[at:block[0]], markFailures(commands)})
 		at = block[1]
 	}
 	l.steps = append(l.steps, step{text: text[at:]})
@@ -192,33 +232,53 @@ func Commands(block string) (commands []string) {
 		} else {
 			continue // output
 		}
-		_, err := play.Words(commands[len(commands)-1])
-		open = err != nil && strings.Count(commands[len(commands)-1], `"`)%2 == 1
+		open = incomplete(commands[len(commands)-1])
 	}
 	return commands
 }
 
-// lines are the command lines of an entry of lesson.yaml.
-func lines(entry string) []string {
-	var block strings.Builder
-	open := false
-	for line := range strings.Lines(strings.TrimSpace(entry)) {
-		if !open && strings.TrimSpace(line) != "" {
-			block.WriteString("$ ")
-		}
-		block.WriteString(line)
-		if strings.Count(strings.ReplaceAll(line, `\"`, ""), `"`)%2 == 1 {
-			open = !open
+// incomplete reports whether a command ends inside quotes.
+func incomplete(command string) bool {
+	_, err := syntax.NewParser().Parse(strings.NewReader(command), "")
+	return syntax.IsIncomplete(err)
+}
+
+func markFailures(lines []string) (commands []command) {
+	for _, line := range lines {
+		commands = append(commands, command{failMark.ReplaceAllString(line, ""), failMark.MatchString(line)})
+	}
+	return commands
+}
+
+// lines splits an entry of lesson.yaml into commands.
+func lines(entry string) (commands []string) {
+	for line := range strings.SplitSeq(strings.TrimSpace(entry), "\n") {
+		if last := len(commands) - 1; last >= 0 && incomplete(commands[last]) {
+			commands[last] += "\n" + line
+		} else if strings.TrimSpace(line) != "" {
+			commands = append(commands, line)
 		}
 	}
-	return Commands(block.String())
+	return commands
 }
 
 func (l *Lesson) valid() error {
+	if l.Version < 0 || l.Version > 2 {
+		return fmt.Errorf("lesson.yaml of %s has version %d; this kuberow reads versions 1 and 2", l.Name, l.Version)
+	}
+	if mode := l.PodSimulation; mode != "" && mode != server.SimulateFull && mode != server.SimulateReady {
+		return fmt.Errorf("lesson.yaml of %s: podSimulation must be full or ready, not %q", l.Name, mode)
+	}
 	facts := map[string]bool{}
 	for _, c := range l.Checks {
-		if c.Fact == "" || c.SQL == "" || len(c.Hints) == 0 {
-			return fmt.Errorf("lesson.yaml of %s: check %q requires fact, sql and hints", l.Name, c.Fact)
+		if c.Fact == "" || c.SQL+c.Run == "" || len(c.Hints) == 0 {
+			return fmt.Errorf("lesson.yaml of %s: check %q requires fact, hints, and sql or run", l.Name, c.Fact)
+		}
+		if c.Run == "" && (c.Fails || c.Output != "") {
+			return fmt.Errorf("lesson.yaml of %s: check %q has fails or output, but no run", l.Name, c.Fact)
+		}
+		if _, err := regexp.Compile(c.Output); err != nil {
+			return fmt.Errorf("lesson.yaml of %s: output of check %q: %w", l.Name, c.Fact, err)
 		}
 		facts[c.Fact] = true
 	}
@@ -241,13 +301,4 @@ func Find(all []*Lesson, number string) (*Lesson, error) {
 		}
 	}
 	return nil, fmt.Errorf("lesson %s not found; see kuberow lesson list", number)
-}
-
-// After gives the one that comes after a lesson; nil when that is the last.
-func After(all []*Lesson, l *Lesson) *Lesson {
-	i := slices.IndexFunc(all, func(other *Lesson) bool { return other.Number > l.Number })
-	if i < 0 {
-		return nil
-	}
-	return all[i]
 }

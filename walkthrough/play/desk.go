@@ -1,6 +1,7 @@
 package play
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,8 @@ type Options struct {
 	Begin  string               // a copy of a cluster.db to go on from; "" for a new cluster
 
 	Members int // of the cluster, each with a file of its own (members.go); 0 for a server that is alone
+
+	PodSimulation string // full or ready; empty means ready, which exercises of earlier releases rely on
 }
 
 // Desk is a running cluster, and what one needs to work with it.
@@ -90,7 +93,7 @@ func startMember(ctx context.Context, o *Options, dir string, as server.Membersh
 	config := server.DefaultConfig()
 	config.DataDir, config.SecurePort, config.ContainerRuntime, config.Membership, config.Lab = dir, 0, "simulated", as, o.Members > 1
 	config.Logger = slog.New(slog.DiscardHandler) // the terminal is the learner's
-	config.PodSimulation = server.SimulateReady
+	config.PodSimulation = cmp.Or(o.PodSimulation, server.SimulateReady)
 	if o.Config != nil {
 		o.Config(&config)
 	}

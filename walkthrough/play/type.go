@@ -14,10 +14,14 @@ import (
 
 // Type runs one command line, as a person would type it, and returns when all that it caused has settled. The output is what
 // the terminal would show; status is the command's. err says that it could not be run, or did not settle.
+// The commands "edit FILE OLD NEW" and "write FILE TEXT" stand for a text editor.
 func (d *Desk) Type(ctx context.Context, line string) (output string, status int, err error) {
 	words, err := Words(line)
 	if err != nil {
 		return "", 0, err
+	}
+	if words[0] == "edit" || words[0] == "write" {
+		return "", 0, d.changeFile(words)
 	}
 	if !slices.Contains(programs, words[0]) {
 		return "", 0, fmt.Errorf("%s: unsupported command; an exercise can run only %s", line, strings.Join(programs, ", "))

@@ -1,0 +1,61 @@
+package play
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// changeFile runs edit or write, which stand for the student's editor in a sample answer.
+func (d *Desk) changeFile(words []string) error {
+	switch {
+	case words[0] == "write" && len(words) == 3:
+		return d.WriteFile(words[1], words[2])
+	case words[0] == "edit" && len(words) == 4 && words[2] != "":
+		return d.editFile(words[1], words[2], words[3])
+	}
+	return errors.New("expected edit FILE OLD NEW, or write FILE TEXT")
+}
+
+// WriteFile writes a file in the student's directory, and creates its folders.
+func (d *Desk) WriteFile(name, text string) error {
+	return d.withRoot(name, func(root *os.Root) error {
+		if err := root.MkdirAll(filepath.Dir(name), 0o700); err != nil {
+			return err
+		}
+		return root.WriteFile(name, []byte(text), 0o600)
+	})
+}
+
+func (d *Desk) editFile(name, old, replacement string) error {
+	return d.withRoot(name, func(root *os.Root) error {
+		text, err := root.ReadFile(name)
+		if err != nil {
+			return err
+		}
+		if !strings.Contains(string(text), old) {
+			return fmt.Errorf("%s does not contain %q", name, old)
+		}
+		return root.WriteFile(name, []byte(strings.ReplaceAll(string(text), old, replacement)), 0o600)
+	})
+}
+
+func (d *Desk) withRoot(name string, use func(*os.Root) error) error {
+	if !isStudentFile(name) {
+		return fmt.Errorf("file %q is hidden or outside the exercise's directory", name)
+	}
+	root, err := os.OpenRoot(d.dir)
+	if err != nil {
+		return err
+	}
+	return errors.Join(use(root), root.Close())
+}
+
+// isStudentFile excludes hidden paths, because .kuberow and .git configure programs that run on the host.
+// On Windows, a short name with a tilde can refer to a hidden folder.
+func isStudentFile(name string) bool {
+	path := "/" + filepath.ToSlash(filepath.Clean(name))
+	return filepath.IsLocal(name) && !strings.Contains(path, "/.") && !strings.Contains(filepath.Dir(path), "~")
+}
