@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"context"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/server"
 )
 
 // The commands that change something in a running server. They tell it through the file.
@@ -43,8 +46,22 @@ starts all controllers.`,
 				}
 				return nil
 			},
-			RunE: func(c *cobra.Command, args []string) error { return datadir.Switch(c.Context(), dir, args[0], running) },
+			RunE: func(c *cobra.Command, args []string) error {
+				return switchController(c.Context(), dir, args[0], running)
+			},
 		})
 	}
 	return c
+}
+
+// switchController updates the table, and has the server read it now, so that the next command sees the effect.
+// A server that cannot be reached finds the change by polling.
+func switchController(ctx context.Context, dir, name string, running bool) error {
+	if err := datadir.Switch(ctx, dir, name, running); err != nil {
+		return err
+	}
+	if client, err := clientOf(dir, "kuberow controllers"); err == nil {
+		client.Get().AbsPath(server.SettledPath).Param("revision", "1").Timeout(5 * time.Second).MaxRetries(0).Do(ctx)
+	}
+	return nil
 }

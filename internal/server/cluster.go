@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"path/filepath"
@@ -41,6 +42,10 @@ func (c *Cluster) Settled(ctx context.Context, revision int64) error {
 		return c.turns.settled()
 	}
 	if r := c.member.runner.Load(); r != nil {
+		// kuberow controllers relies on this to return only after its change has taken effect.
+		if err := c.manager.switches.readSwitches(ctx); err != nil && !errors.Is(err, errOvertaken) {
+			return err
+		}
 		return r.Settled(ctx, revision)
 	}
 	return nil
