@@ -15,7 +15,7 @@ var (
 	// Bold and Code find words between these marks.
 	Bold = regexp.MustCompile(`\*\*([^*]+)\*\*`)
 	Code = regexp.MustCompile("`([^`]+)`")
-	link = regexp.MustCompile(`\[([^\]]+)\]\([^)]*\)`)
+	link = regexp.MustCompile(`\[([^\]]+)\]\(([^)]*)\)`)
 	rule = regexp.MustCompile(`^[|: -]+$`)
 )
 
@@ -55,7 +55,18 @@ func (s Screen) Markdown(text string) string {
 			continue
 		}
 		part, text, _ = strings.Cut(text, "\n\n")
-		b.WriteString(s.part(part) + "\n\n")
+		b.WriteString(s.part(link.ReplaceAllString(part, "$1")) + addresses(part) + "\n\n")
+	}
+	return b.String()
+}
+
+// addresses lists the web links of a paragraph, each unbroken on its own line, so that a terminal can open it.
+func addresses(text string) string {
+	var b strings.Builder
+	for _, found := range link.FindAllStringSubmatch(text, -1) {
+		if strings.Contains(found[2], "://") {
+			b.WriteString("\n" + found[2])
+		}
 	}
 	return b.String()
 }
@@ -125,7 +136,6 @@ func (s Screen) table(text string) string {
 
 // inline shows the marks between words as colours. Where there are none, code keeps its marks.
 func (s Screen) inline(text string) string {
-	text = link.ReplaceAllString(text, "$1")
 	if !s.Color {
 		return Bold.ReplaceAllString(text, "$1")
 	}
