@@ -149,11 +149,7 @@ func (p *Page) line(ctx context.Context, l *ripple.Line) (line, error) {
 	for i := range texts {
 		texts[i], _, _ = strings.Cut(texts[i], " ×")
 		if l.Version == 0 { // which is struck out
-			texts[i] = strings.TrimSuffix(texts[i], " gone")
-		} else if l.Verb == "delete" || strings.HasSuffix(l.Path, "/eviction") {
-			texts[i] = strings.Replace(texts[i], "must go", "terminating", 1)
-		} else if texts[i] == "placed" && strings.HasSuffix(l.Path, "/binding") {
-			texts[i] = "scheduled"
+			texts[i] = strings.TrimSuffix(texts[i], " deleted")
 		}
 	}
 	return line{Lane: l.Lane, Up: -1, Kind: l.Kind, Texts: texts, News: l.News, New: l.Version == 1, Gone: l.Version == 0,

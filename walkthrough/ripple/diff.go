@@ -48,7 +48,7 @@ func printDiff(ctx context.Context, db sqlx.QueryerContext, a, b int64, resource
 		case o.Was == nil:
 			fmt.Fprintf(out, "%s: new\n", o.Object)
 		case o.Now == nil:
-			fmt.Fprintf(out, "%s: gone\n", o.Object)
+			fmt.Fprintf(out, "%s: deleted\n", o.Object)
 		default:
 			fmt.Fprintf(out, "%s\n", o.Object)
 			for _, f := range fields {

@@ -182,7 +182,7 @@ func (f Field) words() (long, short string) {
 	case f.Was == "":
 		return name + " " + f.Now, name + " " + f.Now
 	case f.Now == "":
-		return "without " + name, "without " + name
+		return name + " removed", name + " removed"
 	}
 	return name + " " + f.Was + " → " + f.Now, name + " " + f.Now
 }

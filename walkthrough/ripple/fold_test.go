@@ -31,7 +31,7 @@ func TestTenThousandRequestsOfOneSession(t *testing.T) {
 One kubectl
 \u009b2J\u202e`+strings.Repeat("x", 60-15)+`…
 10000 rows.
-Nobody answered.
+No controller reacted.
 
     0 ms  ●  you  ConfigMap ×10000
 `)
@@ -53,7 +53,7 @@ func TestTheRippleOfAnOperator(t *testing.T) {
 	}
 	compare(t, text.String(), `
 One create by operator, 2 rows.
-operator wrote 1. One other answered with 1 more, in 1 ms.
+operator wrote 1. One component wrote 1 more in 1 ms.
 
     0 ms  ●    operator               ReplicaSet web
     1 ms  ╰─●  replicaset-controller  Pod web-1

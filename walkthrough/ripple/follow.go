@@ -84,7 +84,7 @@ func (f *Follower) writes(ctx context.Context, after int64) (wrote []ownWrite, n
 			ORDER BY revision LIMIT ?`, after, next, writesAtOnce)
 	}
 	if err != nil {
-		return nil, 0, fmt.Errorf("look for new command lines: %w", err)
+		return nil, 0, fmt.Errorf("find new commands: %w", err)
 	}
 	if len(wrote) == writesAtOnce {
 		next = wrote[len(wrote)-1].Revision

@@ -166,7 +166,7 @@ func (r *Row) what(ctx context.Context, db sqlx.QueryerContext) (string, []Field
 	if word == "" {
 		word = "created"
 	}
-	if word == "created" || word == "gone" {
+	if word == "created" || word == "deleted" {
 		return word, nil, nil
 	}
 	now, was, err := values(ctx, db, r.PrevID, r.ID)
@@ -177,10 +177,10 @@ func (r *Row) what(ctx context.Context, db sqlx.QueryerContext) (string, []Field
 	if r.Status != "" {
 		return r.Status, fields, nil
 	}
-	if word == "must go" && slices.ContainsFunc(fields, func(f Field) bool { return f.Path == "metadata.deletionTimestamp" && f.Was == "" }) {
+	if word == "terminating" && slices.ContainsFunc(fields, func(f Field) bool { return f.Path == "metadata.deletionTimestamp" && f.Was == "" }) {
 		return word, fields, nil
 	}
-	if i := slices.IndexFunc(fields, func(f Field) bool { return f.Path == "spec.nodeName" }); word == "placed" && i >= 0 {
+	if i := slices.IndexFunc(fields, func(f Field) bool { return f.Path == "spec.nodeName" }); word == "scheduled" && i >= 0 {
 		return "on " + fields[i].Now, fields, nil
 	}
 	best := byMeaning(fields)

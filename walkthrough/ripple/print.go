@@ -79,32 +79,32 @@ func leftOut(lines, room int) (from, to int) {
 
 // headline is the answer to "what did my line do?"; the lines are its proof.
 func (r *Ripple) headline(width int) string {
-	answer := "Nobody answered."
+	answer := "No controller reacted."
 	if n := len(r.Others); n > 0 {
-		answer = fmt.Sprintf("%s wrote %d. %s answered with %d more, in %s.", capital(r.By), r.Yours, capital(others(n)), r.Rows-r.Yours, took(r.Took))
+		answer = fmt.Sprintf("%s wrote %d. %s wrote %d more in %s.", capital(r.By), r.Yours, capital(others(n)), r.Rows-r.Yours, took(r.Took))
 	}
 	return screen.Wrap(fmt.Sprintf("One %s, %s.", r.Title, count(r.Rows, "row")), "", width) + "\n" + screen.Wrap(answer, "", width)
 }
 
-// Sentence is the summary in one line: One kubectl apply, 34 rows: you wrote 4, five others answered with 30 more, in 213 ms.
+// Sentence is the summary in one line: One kubectl apply, 34 rows: you wrote 4, five components wrote 30 more in 213 ms.
 func (r *Ripple) Sentence() string {
-	answer := "nobody answered"
+	answer := "no controller reacted"
 	if n := len(r.Others); n > 0 {
-		answer = fmt.Sprintf("%s wrote %d, %s answered with %d more, in %s", r.By, r.Yours, others(n), r.Rows-r.Yours, took(r.Took))
+		answer = fmt.Sprintf("%s wrote %d, %s wrote %d more in %s", r.By, r.Yours, others(n), r.Rows-r.Yours, took(r.Took))
 	}
 	return fmt.Sprintf("One %s, %s: %s.", r.Title, count(r.Rows, "row"), answer)
 }
 
 func others(n int) string {
 	if n == 1 {
-		return "one other"
+		return "one component"
 	}
-	return spell(n) + " others"
+	return spell(n) + " components"
 }
 
 // capital begins a sentence; the name of a program stays as it is.
 func capital(word string) string {
-	if word == "you" || strings.Contains(word, " other") {
+	if word == "you" || strings.Contains(word, " component") {
 		return strings.ToUpper(word[:1]) + word[1:]
 	}
 	return word
@@ -120,7 +120,7 @@ func (r *Ripple) rest(hidden int) string {
 		parts = append(parts, count(r.Events, "event"))
 	}
 	if r.Steps > 0 {
-		parts = append(parts, count(r.Steps, "step")+" in between")
+		parts = append(parts, count(r.Steps, "intermediate update"))
 	}
 	if len(parts) == 0 {
 		return ""

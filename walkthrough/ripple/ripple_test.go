@@ -82,31 +82,31 @@ func TestTheRippleOfADeployment(t *testing.T) {
 	rest()
 	compare(t, draw(t, e, ripple.Options{}), `
 One create by test, 17 rows.
-test wrote 1. Four others answered with 16 more, in N ms.
+test wrote 1. Four components wrote 16 more in N ms.
 
     N ms  ●          test                   Deployment web
     N ms  ╰─●        deployment-controller  ReplicaSet web-5bb7767f96
     N ms    ╰─●      replicaset-controller  Pod ×2
-    N ms      ╰─●    scheduler              placed ×2
+    N ms      ╰─●    scheduler              scheduled ×2
     N ms        ╰─●  instant-kubelet        Running ×2
     N ms      ○───╯  replicaset-controller  2 of 2 ready
     N ms    ○─╯      deployment-controller  2 of 2 ready
-                     and 5 events, 2 steps in between
+                     and 5 events, 2 intermediate updates
 `)
 	e.Mutate(controllers.Deployments, "default", "web", "", func(obj runtime.Object) { *obj.(*appsv1.Deployment).Spec.Replicas = 40 })
 	rest()
 	compare(t, draw(t, e, ripple.Options{Width: 60}), `
 One update by test, 167 rows.
-test wrote 1. Four others answered with 166 more, in N ms.
+test wrote 1. Four components wrote 166 more in N ms.
 
     N ms  ●          test             web replicas 2 → 40
     N ms  ╰─●        deployment       replicas 2 → 40
     N ms    ╰─●      replicaset       Pod ×38
-    N ms      ╰─●    scheduler        placed ×38
+    N ms      ╰─●    scheduler        scheduled ×38
     N ms        ╰─●  instant-kubelet  Running ×38
     N ms      ○───╯  replicaset       40 of 40 ready
     N ms    ○─╯      deployment       40 of 40 ready
-                     and 47 events, 2 steps in between
+                     and 47 events, 2 intermediate updates
 `)
 }
 

@@ -21,11 +21,11 @@ func (r *Row) word() string {
 	case r.Version == 1:
 		return ""
 	case r.Version == 0:
-		return "gone"
+		return "deleted"
 	case r.Verb == "delete", strings.HasSuffix(r.Path, "/eviction"):
-		return "must go"
+		return "terminating"
 	case strings.HasSuffix(r.Path, "/binding"):
-		return "placed"
+		return "scheduled"
 	}
 	return "changed"
 }
@@ -41,8 +41,8 @@ func (l *Line) say(ctx context.Context, db sqlx.QueryerContext) ([]string, error
 		return []string{"Secret " + l.name() + " changed", l.name() + " changed"}, nil
 	case n > 1 && l.Status != "":
 		return []string{fmt.Sprintf("%s ×%d", l.Status, n)}, nil
-	case n > 1 && word == "placed":
-		return []string{fmt.Sprintf("placed ×%d", n)}, nil
+	case n > 1 && word == "scheduled":
+		return []string{fmt.Sprintf("scheduled ×%d", n)}, nil
 	case n > 1 && word == "changed":
 		return l.changes(ctx, db)
 	case n > 1 && word == "":
@@ -52,7 +52,7 @@ func (l *Line) say(ctx context.Context, db sqlx.QueryerContext) ([]string, error
 		return []string{l.Kind + " " + text, text}, nil
 	case l.Status != "":
 		return []string{l.Status}, nil
-	case word != "changed" && word != "placed":
+	case word != "changed" && word != "scheduled":
 		text := strings.TrimSpace(l.name() + " " + word)
 		return []string{l.Kind + " " + text, text, strings.TrimSpace(l.Kind + " " + word)}, nil
 	}
@@ -60,7 +60,7 @@ func (l *Line) say(ctx context.Context, db sqlx.QueryerContext) ([]string, error
 	if err != nil {
 		return nil, err
 	}
-	if word == "placed" {
+	if word == "scheduled" {
 		var pod struct{ Spec struct{ NodeName string } }
 		err := json.Unmarshal(now, &pod)
 		return []string{"on " + pod.Spec.NodeName}, err
