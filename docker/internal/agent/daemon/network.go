@@ -37,15 +37,19 @@ func newNetwork() *network { return &network{sandboxes: map[string]*sandbox{}} }
 func (n *network) set(state agent.Network, server *agent.Session) (agent.Response, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if server.Closed() {
+		return agent.Response{}, agent.ErrUnavailable
+	}
 	if n.dns == nil {
 		if err := n.start(state); err != nil {
 			return agent.Response{}, err
 		}
 	}
 	n.cluster.Model, n.cluster.Gateway, n.cluster.API = state.Model, state.Gateway, state.API
-	if !server.Closed() {
-		n.server = server
+	if previous := n.server; previous != nil && previous != server {
+		_ = previous.Close() // if that member is the leader after all, it attaches again
 	}
+	n.server = server
 	if n.node == nil {
 		n.fallback = n.checkSupport(state.Node)
 	}
