@@ -163,7 +163,20 @@ func (r *Runtime) attachAgent(ctx context.Context, id string) (*agent.Session, e
 	if err != nil {
 		return nil, fmt.Errorf("attach to the agent: %w", err)
 	}
-	return agent.Connect(newAttachment(stream, func() {}))
+	attached, detach := context.WithCancel(context.WithoutCancel(ctx))
+	conn := newAttachment(stream, detach)
+	go r.closeOnExit(attached, id, conn)
+	return agent.Connect(conn)
+}
+
+// closeOnExit is needed because the engine leaves an exec stream open if the container exits before the process.
+func (r *Runtime) closeOnExit(ctx context.Context, id string, conn io.Closer) {
+	exited, failed := r.engine.ContainerWait(ctx, id, container.WaitConditionNotRunning)
+	select {
+	case <-exited:
+	case <-failed:
+	}
+	_ = conn.Close()
 }
 
 // startHelper runs an agent with other mounts or in another network. Closing the session removes it.
