@@ -179,7 +179,7 @@ func (k *Kubelet) httpGet(ctx context.Context, w *worker, pod *corev1.Pod, c spe
 			DisableCompression: true,
 			DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
 				if addr != req.URL.Host { // a redirect
-					return (&net.Dialer{}).DialContext(ctx, network, addr)
+					return k.dialFromNode(ctx, network, addr)
 				}
 				return k.dialPod(ctx, w, pod, a.Host, port)
 			},
@@ -213,7 +213,7 @@ func (k *Kubelet) podAddress(w *worker, pod *corev1.Pod) string {
 // dialPod connects to a port of the pod, or of another host when one is named.
 func (k *Kubelet) dialPod(ctx context.Context, w *worker, pod *corev1.Pod, host string, port int32) (net.Conn, error) {
 	if host != "" {
-		return (&net.Dialer{}).DialContext(ctx, "tcp", net.JoinHostPort(host, strconv.Itoa(int(port))))
+		return k.dialFromNode(ctx, "tcp", net.JoinHostPort(host, strconv.Itoa(int(port))))
 	}
 	rw, err := k.Runtime.Dial(ctx, w.uid, "tcp", port)
 	if err != nil {
