@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"kuberow/internal/sim/kernel"
+	"kuberow/internal/sim/options"
 	"kuberow/internal/sim/vfs"
 )
 
@@ -20,7 +21,7 @@ const lineCost = 32
 // command is one run of a program.
 type command struct {
 	*kernel.Process
-	Flags
+	*options.Options
 	name    string
 	args    []string // the operands
 	out     io.Writer
@@ -51,9 +52,10 @@ func Run(p *kernel.Process, args []string) (status int) {
 
 func (c *command) parse(spec string) {
 	var err error
-	if c.Flags, c.args, err = ParseFlags(c.Process, append([]string{c.name}, c.args...), spec); err != nil {
+	if c.Options, err = options.TryParse(c.Process, c.name, c.args, spec); err != nil {
 		c.fatal("%v", err)
 	}
+	c.args = c.Operands
 }
 
 func (c *command) need(operands int) {
@@ -217,6 +219,8 @@ func (c *command) chunks(r io.Reader) iter.Seq[[]byte] {
 	}
 }
 
+func isDigit(b byte) bool { return b >= '0' && b <= '9' }
+
 func chomp(line string) string { return strings.TrimSuffix(line, "\n") }
 
 var sizeSuffixes = map[string]int{
@@ -234,11 +238,11 @@ func (c *command) number(text string) int {
 	return n * unit
 }
 
-func (c *command) numberFlag(letter byte, fallback int) int {
+func (c *command) numberFlag(letter string, fallback int) int {
 	if !c.Has(letter) {
 		return fallback
 	}
-	return c.number(c.Value(letter, ""))
+	return c.number(c.String(letter, ""))
 }
 
 // limitExpression bounds the recursion of the programs whose operands form an expression.

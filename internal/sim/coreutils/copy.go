@@ -25,9 +25,9 @@ type copier struct {
 }
 
 func cp(c *command) {
-	recursive := c.Has('r') || c.Has('R') || c.Has('a')
-	follow := c.Has('L') || !recursive && !c.Has('P') && !c.Has('d')
-	c.eachDestination(true, copier{c, recursive, c.Has('p') || c.Has('a'), follow}.copyTree)
+	recursive := c.Has("r", "R", "a")
+	follow := c.Has("L") || !recursive && !c.Has("P", "d")
+	c.eachDestination(true, copier{c, recursive, c.Has("p", "a"), follow}.copyTree)
 }
 
 func (c copier) copyTree(from, to string) {
@@ -43,7 +43,7 @@ func (c copier) copyTree(from, to string) {
 		c.warn("omitting directory '%s'", from)
 	case info.IsDir():
 		copied = c.copyDir(from, to, info)
-	case err == nil && c.Has('n'):
+	case err == nil && c.Has("n"):
 	case info.IsLink():
 		target, _ := c.FS().Readlink(c.Path(from)) // Symlink rejects an empty target
 		c.unlink(to)
@@ -59,7 +59,7 @@ func (c copier) copyTree(from, to string) {
 		_ = c.FS().Chmod(c.Path(to), info.Mode())
 		_ = c.FS().Chown(c.Path(to), info.UID, info.GID)
 	}
-	if copied && c.Has('v') {
+	if copied && c.Has("v") {
 		c.printf("'%s' -> '%s'\n", from, to)
 	}
 }
@@ -88,7 +88,7 @@ func (c copier) copyDir(from, to string, info vfs.Info) bool {
 }
 
 func (c copier) copyContent(r io.Reader, to string, info vfs.Info) bool {
-	if c.Has('f') && c.FS().Access(c.Path(to), vfs.MayWrite) != nil {
+	if c.Has("f") && c.FS().Access(c.Path(to), vfs.MayWrite) != nil {
 		c.unlink(to)
 	}
 	_, missing := c.stat(to)
@@ -105,11 +105,11 @@ func (c copier) copyContent(r io.Reader, to string, info vfs.Info) bool {
 
 func mv(c *command) {
 	c.eachDestination(true, func(from, to string) {
-		if _, err := c.lstat(to); err == nil && c.Has('n') {
+		if _, err := c.lstat(to); err == nil && c.Has("n") {
 			return
 		}
 		if err := c.FS().Rename(c.Path(from), c.Path(to)); !errors.Is(err, vfs.ErrCrossDevice) {
-			if c.ok(err, "can't rename '%s'", from) && c.Has('v') {
+			if c.ok(err, "can't rename '%s'", from) && c.Has("v") {
 				c.printf("'%s' -> '%s'\n", from, to)
 			}
 			return
@@ -128,16 +128,16 @@ func ln(c *command) {
 	if len(c.args) == 1 {
 		c.args = append(c.args, path.Base(c.args[0]))
 	}
-	c.eachDestination(!c.Has('n'), func(from, to string) {
-		if !c.Has('s') {
+	c.eachDestination(!c.Has("n"), func(from, to string) {
+		if !c.Has("s") {
 			if _, err := c.lstat(from); !c.ok(err, bareName, from) {
 				return
 			}
 			from = c.Path(from)
 		}
-		if c.Has('f') {
+		if c.Has("f") {
 			c.unlink(to)
 		}
-		c.ok(choose(c.Has('s'), c.FS().Symlink, c.FS().Link)(from, c.Path(to)), bareName, to)
+		c.ok(choose(c.Has("s"), c.FS().Symlink, c.FS().Link)(from, c.Path(to)), bareName, to)
 	})
 }

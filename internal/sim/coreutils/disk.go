@@ -28,30 +28,30 @@ func humanSize(bytes int64) string {
 }
 
 func (c *command) formatUsage(bytes int64) string {
-	unit := choose[int64](c.Has('m'), 1<<20, 1<<10)
-	return choose(c.Has('h'), humanSize(bytes), strconv.FormatInt((bytes+unit-1)/unit, 10))
+	unit := choose[int64](c.Has("m"), 1<<20, 1<<10)
+	return choose(c.Has("h"), humanSize(bytes), strconv.FormatInt((bytes+unit-1)/unit, 10))
 }
 
 func du(c *command) {
-	maxDepth := c.numberFlag('d', choose(c.Has('s'), 0, math.MaxInt))
+	maxDepth := c.numberFlag("d", choose(c.Has("s"), 0, math.MaxInt))
 	below := map[int]int64{} // by depth: the usage of the files visited so far in the current directory
 	for _, root := range c.operandsOr(".") {
 		c.walk(root, nil, func(name string, info vfs.Info, depth int) {
 			size := diskUsage(info) + below[depth+1]
 			below[depth], below[depth+1] = below[depth]+size, 0
-			if depth <= maxDepth && (depth == 0 || info.IsDir() || c.Has('a')) {
+			if depth <= maxDepth && (depth == 0 || info.IsDir() || c.Has("a")) {
 				c.printf("%s\t%s\n", c.formatUsage(size), name)
 			}
 		})
 	}
-	if c.Has('c') {
+	if c.Has("c") {
 		c.printf("%s\ttotal\n", c.formatUsage(below[0]))
 	}
 }
 
 func df(c *command) {
 	const format = "%-20s %9s %9s %9s %3v%% %s\n"
-	c.printf(format, "Filesystem", choose(c.Has('h'), "Size", "1K-blocks"), "Used", "Available", "Use", "Mounted on")
+	c.printf(format, "Filesystem", choose(c.Has("h"), "Size", "1K-blocks"), "Used", "Available", "Use", "Mounted on")
 	mounts := choose(len(c.args) == 0, c.FS().Mounts(), nil)
 	for _, name := range c.args {
 		if m, err := c.FS().MountOf(c.Path(name)); c.ok(err, bareName, name) {

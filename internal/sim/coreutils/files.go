@@ -57,15 +57,15 @@ func (c *command) walk(root string, before func(string, vfs.Info, int) bool, aft
 
 func touch(c *command) {
 	when := c.Now()
-	if c.Has('d') {
-		when = c.parseDate(c.Value('d', ""))
+	if c.Has("d") {
+		when = c.parseDate(c.String("d", ""))
 	}
 	for _, name := range c.args {
 		err := c.FS().SetModTime(c.Path(name), when)
 		switch {
 		case errors.Is(err, vfs.ErrNotPermitted):
 			err = vfs.ErrAccess
-		case errors.Is(err, vfs.ErrNotExist) && c.Has('c'):
+		case errors.Is(err, vfs.ErrNotExist) && c.Has("c"):
 			err = nil
 		case errors.Is(err, vfs.ErrNotExist):
 			err = cmp.Or(c.FS().WriteFile(c.Path(name), nil, 0o666&^c.Umask), c.FS().SetModTime(c.Path(name), when))
@@ -75,18 +75,18 @@ func touch(c *command) {
 }
 
 func mkdir(c *command) {
-	create := choose(c.Has('p'), c.FS().MkdirAll, c.FS().Mkdir)
+	create := choose(c.Has("p"), c.FS().MkdirAll, c.FS().Mkdir)
 	for _, name := range c.args {
 		existed := c.isDir(name)
-		if c.ok(create(c.Path(name), 0o777&^c.Umask), "can't create directory '%s'", name) && c.Has('m') && !existed {
-			c.ok(c.FS().Chmod(c.Path(name), c.applyMode(c.Value('m', ""), 0o777)), bareName, name)
+		if c.ok(create(c.Path(name), 0o777&^c.Umask), "can't create directory '%s'", name) && c.Has("m") && !existed {
+			c.ok(c.FS().Chmod(c.Path(name), c.applyMode(c.String("m", ""), 0o777)), bareName, name)
 		}
 	}
 }
 
 func rmdir(c *command) {
 	for _, name := range c.args {
-		for c.ok(c.FS().Remove(c.Path(name+"/")), "'%s'", name) && c.Has('p') {
+		for c.ok(c.FS().Remove(c.Path(name+"/")), "'%s'", name) && c.Has("p") {
 			if name = path.Dir(path.Clean(name)); name == "." || name == "/" {
 				break
 			}
@@ -95,17 +95,17 @@ func rmdir(c *command) {
 }
 
 func rm(c *command) {
-	c.need(choose(c.Has('f'), 0, 1))
+	c.need(choose(c.Has("f"), 0, 1))
 	for _, name := range c.args {
 		switch info, err := c.lstat(name); {
-		case errors.Is(err, vfs.ErrNotExist) && c.Has('f'):
+		case errors.Is(err, vfs.ErrNotExist) && c.Has("f"):
 		case !c.ok(err, "can't remove '%s'", name):
 		case path.Base(name) == "." || path.Base(name) == "..":
 			c.warn("can't remove '.' or '..'")
-		case info.IsDir() && !c.Has('r') && !c.Has('R'):
+		case info.IsDir() && !c.Has("r", "R"):
 			c.warn("'%s' is a directory", name)
 		default:
-			c.removeAll(name, c.Has('v'))
+			c.removeAll(name, c.Has("v"))
 		}
 	}
 }
@@ -132,10 +132,10 @@ func mktemp(c *command) {
 	if !ok {
 		c.fatal("%v", vfs.ErrInvalid)
 	}
-	if name += c.randomSuffix(); len(c.args) == 0 || c.Has('t') || c.Has('p') {
-		name = childPath(c.Value('p', cmp.Or(c.Getenv("TMPDIR"), "/tmp")), name)
+	if name += c.randomSuffix(); len(c.args) == 0 || c.Has("t", "p") {
+		name = childPath(c.String("p", cmp.Or(c.Getenv("TMPDIR"), "/tmp")), name)
 	}
-	if c.Has('d') {
+	if c.Has("d") {
 		c.must(c.FS().Mkdir(c.Path(name), 0o700), bareName, name)
 	} else {
 		c.must(c.FS().WriteFile(c.Path(name), nil, 0o600), bareName, name)
@@ -159,7 +159,7 @@ func dirname(c *command) {
 }
 
 func pwd(c *command) {
-	if c.args = []string{c.Dir}; c.Has('P') {
+	if c.args = []string{c.Dir}; c.Has("P") {
 		realpath(c)
 	} else {
 		c.println(c.Dir)
@@ -176,10 +176,10 @@ func realpath(c *command) {
 
 func readlink(c *command) {
 	c.atMost(1)
-	target, err := choose(c.Has('f'), c.FS().RealPath, c.FS().Readlink)(c.Path(c.args[0]))
+	target, err := choose(c.Has("f"), c.FS().RealPath, c.FS().Readlink)(c.Path(c.args[0]))
 	if err != nil {
 		c.status = 1
 		return
 	}
-	c.print(target + choose(c.Has('n'), "", "\n"))
+	c.print(target + choose(c.Has("n"), "", "\n"))
 }

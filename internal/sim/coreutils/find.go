@@ -153,24 +153,24 @@ func xargs(c *command) {
 		c.status = choose(status == 0, c.status, 123)
 	}
 	switch {
-	case c.Has('I'):
+	case c.Has("I"):
 		for _, item := range items {
-			record(c.spawnWith(template, c.Value('I', ""), item))
+			record(c.spawnWith(template, c.String("I", ""), item))
 		}
-	case len(items) == 0 && !c.Has('r'):
+	case len(items) == 0 && !c.Has("r"):
 		record(c.spawn(template))
 	default:
-		for batch := range slices.Chunk(items, max(1, c.numberFlag('n', len(items)))) {
+		for batch := range slices.Chunk(items, max(1, c.numberFlag("n", len(items)))) {
 			record(c.spawn(slices.Concat(template, batch)))
 		}
 	}
 }
 
 func (c *command) splitItems(text string) (items []string) {
-	separators := choose(c.Has('0'), "\x00", choose(c.Has('I'), "\n", " \t\n"))
+	separators := choose(c.Has("0"), "\x00", choose(c.Has("I"), "\n", " \t\n"))
 	quoting := len(separators) > 1
 	for {
-		if text = strings.TrimLeft(text, choose(c.Has('0'), "\x00", " \t\n")); text == "" {
+		if text = strings.TrimLeft(text, choose(c.Has("0"), "\x00", " \t\n")); text == "" {
 			return items
 		}
 		var item []byte

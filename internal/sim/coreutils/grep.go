@@ -10,7 +10,7 @@ import (
 	"kuberow/internal/sim/vfs"
 )
 
-const grepFlags = "EFivnclLqsowxhHrRae:m:A:B:C: color"
+const grepFlags = "E F i v n c l L q s o w x h H r R a e= m= A= B= C= color?"
 
 type searcher struct {
 	*command
@@ -21,18 +21,18 @@ type searcher struct {
 
 func grep(c *command) {
 	c.failure = 2
-	context := c.numberFlag('C', 0)
+	context := c.numberFlag("C", 0)
 	s := searcher{
-		command: c, pattern: c.grepPattern(), limit: c.numberFlag('m', math.MaxInt),
-		before: c.numberFlag('B', context), after: c.numberFlag('A', context),
+		command: c, pattern: c.grepPattern(), limit: c.numberFlag("m", math.MaxInt),
+		before: c.numberFlag("B", context), after: c.numberFlag("A", context),
 	}
-	if c.Has('s') {
+	if c.Has("s") {
 		c.SetFile(2, nil)
 	}
-	recursive := c.Has('r') || c.Has('R')
+	recursive := c.Has("r", "R")
 	for _, name := range c.operandsOr(choose(recursive, ".", "-")) {
 		dir := c.isDir(name)
-		if s.showNames = (len(c.args) > 1 || dir || c.Has('H')) && !c.Has('h'); !dir {
+		if s.showNames = (len(c.args) > 1 || dir || c.Has("H")) && !c.Has("h"); !dir {
 			c.withInput(name, bareName, s.search)
 		} else if recursive {
 			c.walk(childPath(name, ""), func(name string, info vfs.Info, _ int) bool {
@@ -49,19 +49,19 @@ func grep(c *command) {
 }
 
 func (c *command) grepPattern() *matcher {
-	if !c.Has('e') {
-		c.Flags['e'] = []string{c.shift()}
+	if !c.Has("e") {
+		c.Set("e", c.shift())
 	}
 	var choices []string
-	for text := range strings.SplitSeq(strings.Join(c.Flags['e'], "\n"), "\n") {
-		if c.Has('F') || c.name == "fgrep" {
+	for text := range strings.SplitSeq(strings.Join(c.All("e"), "\n"), "\n") {
+		if c.Has("F") || c.name == "fgrep" {
 			choices = append(choices, regexp.QuoteMeta(text))
 		} else {
-			choices = append(choices, c.translate(text, c.Has('E') || c.name == "egrep"))
+			choices = append(choices, c.translate(text, c.Has("E") || c.name == "egrep"))
 		}
 	}
-	expr := choose(c.Has('i'), "(?i:", "(?:") + strings.Join(choices, "|") + ")"
-	return c.compile(choose(c.Has('x'), "^"+expr+"$", expr))
+	expr := choose(c.Has("i"), "(?i:", "(?:") + strings.Join(choices, "|") + ")"
+	return c.compile(choose(c.Has("x"), "^"+expr+"$", expr))
 }
 
 func isWordAt(line string, i int) bool {
@@ -71,7 +71,7 @@ func isWordAt(line string, i int) bool {
 // parts returns the matching parts of a line.
 func (s *searcher) parts(line string) (parts []string) {
 	for _, at := range s.pattern.findAll(line) {
-		if at[0] < at[1] && (!s.Has('w') || !isWordAt(line, at[0]-1) && !isWordAt(line, at[1])) {
+		if at[0] < at[1] && (!s.Has("w") || !isWordAt(line, at[0]-1) && !isWordAt(line, at[1])) {
 			parts = append(parts, line[at[0]:at[1]])
 		}
 	}
@@ -79,28 +79,28 @@ func (s *searcher) parts(line string) (parts []string) {
 }
 
 func (s *searcher) selects(line string) bool {
-	return (s.pattern.matches(line) && (!s.Has('w') || len(s.parts(line)) > 0)) != s.Has('v')
+	return (s.pattern.matches(line) && (!s.Has("w") || len(s.parts(line)) > 0)) != s.Has("v")
 }
 
 func (s *searcher) search(name string, r io.Reader) {
 	name = choose(name == "-", "(standard input)", name)
-	if !s.Has('q') && !s.Has('c') && !s.Has('l') && !s.Has('L') {
+	if !s.Has("q", "c") && !s.Has("l", "L") {
 		s.printMatches(name, r)
 		return
 	}
 	count := 0
 	for line := range s.lines(r) {
 		if s.selects(chomp(line)) {
-			if count++; !s.Has('c') || count >= s.limit {
+			if count++; !s.Has("c") || count >= s.limit {
 				break
 			}
 		}
 	}
-	listed := (count > 0) != s.Has('L')
+	listed := (count > 0) != s.Has("L")
 	switch s.found = s.found || listed; {
-	case s.Has('q') && listed:
+	case s.Has("q") && listed:
 		s.Exit(0)
-	case s.Has('c'):
+	case s.Has("c"):
 		s.printf("%s%d\n", choose(s.showNames, name+":", ""), count)
 	case listed:
 		s.println(name)
@@ -115,7 +115,7 @@ func (s *searcher) printMatches(name string, r io.Reader) {
 			s.println("--")
 		}
 		printed = number
-		s.println(choose(s.showNames, name+mark, "") + choose(s.Has('n'), strconv.Itoa(number)+mark, "") + text)
+		s.println(choose(s.showNames, name+mark, "") + choose(s.Has("n"), strconv.Itoa(number)+mark, "") + text)
 	}
 	for line := range s.lines(r) {
 		number++
@@ -126,7 +126,7 @@ func (s *searcher) printMatches(name string, r io.Reader) {
 				show(number-n, "-", recent.pop())
 			}
 			parts := []string{line}
-			if s.Has('o') {
+			if s.Has("o") {
 				parts = s.parts(line)
 			}
 			for _, part := range parts {

@@ -36,7 +36,7 @@ func (w *window) pop() string {
 func (c *command) headings() func(name string) {
 	previous := ""
 	return func(name string) {
-		if name != previous && (len(c.args) > 1 && !c.Has('q') || c.Has('v')) {
+		if name != previous && (len(c.args) > 1 && !c.Has("q") || c.Has("v")) {
 			c.printf("%s==> %s <==\n", choose(previous == "", "", "\n"), choose(name == "-", "standard input", name))
 		}
 		previous = name
@@ -44,14 +44,14 @@ func (c *command) headings() func(name string) {
 }
 
 func head(c *command) {
-	text, allBut := strings.CutPrefix(c.Value('c', c.Value('n', "10")), "-")
+	text, allBut := strings.CutPrefix(c.String("c", c.String("n", "10")), "-")
 	count, heading := c.number(text), c.headings()
 	c.eachInput(bareName, func(name string, r io.Reader) {
 		switch heading(name); {
-		case c.Has('c') && allBut:
+		case c.Has("c") && allBut:
 			data := c.readAll(r)
 			c.print(data[:max(0, len(data)-count)])
-		case c.Has('c') || count == 0 && !allBut:
+		case c.Has("c") || count == 0 && !allBut:
 			c.copy(io.LimitReader(r, int64(count)))
 		case allBut:
 			held := window{command: c, size: count}
@@ -84,7 +84,7 @@ type followed struct {
 
 func tail(c *command) {
 	if len(c.args) > 0 && strings.HasPrefix(c.args[0], "+") {
-		c.Flags['n'] = []string{c.shift()}
+		c.Set("n", c.shift())
 	}
 	heading, opened := c.headings(), 0
 	var files []*followed
@@ -97,14 +97,14 @@ func tail(c *command) {
 			heading(name)
 			c.printTail(file)
 		}
-		if f.regular() != nil || err != nil && c.Has('F') {
+		if f.regular() != nil || err != nil && c.Has("F") {
 			files = append(files, f)
 		}
 	}
 	switch {
 	case opened == 0 && len(files) == 0:
 		c.fatal("no files")
-	case !c.Has('f') && !c.Has('F'):
+	case !c.Has("f", "F"):
 	case len(files) == 0:
 		c.Linger(kernel.Forever) // tail -f /dev/null
 	default:
@@ -113,9 +113,9 @@ func tail(c *command) {
 }
 
 func (c *command) printTail(r io.Reader) {
-	text, fromStart := strings.CutPrefix(c.Value('c', c.Value('n', "10")), "+")
+	text, fromStart := strings.CutPrefix(c.String("c", c.String("n", "10")), "+")
 	count := c.number(strings.TrimPrefix(text, "-"))
-	if c.Has('c') {
+	if c.Has("c") {
 		data := c.readAll(r)
 		c.print(data[min(len(data), max(0, choose(fromStart, count-1, len(data)-count))):])
 		return
@@ -152,7 +152,7 @@ func (c *command) follow(files []*followed, heading func(string)) {
 	for c.Wait(&queue, time.Time{}, func() bool { return changed }) == nil {
 		changed = false
 		for _, f := range files {
-			if c.Step(1); c.Has('F') {
+			if c.Step(1); c.Has("F") {
 				c.reopen(f)
 			}
 			if file := f.regular(); file != nil {

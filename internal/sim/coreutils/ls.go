@@ -17,7 +17,7 @@ type listed struct {
 	name, path string
 }
 
-func (c *command) longListing() bool { return c.Has('l') || c.Has('n') }
+func (c *command) longListing() bool { return c.Has("l", "n") }
 
 func ls(c *command) {
 	var files, dirs []listed
@@ -26,10 +26,10 @@ func ls(c *command) {
 		if !c.ok(err, bareName, name) {
 			continue
 		}
-		if target, err := c.stat(name); err == nil && (c.Has('L') || !c.longListing() && !c.Has('F')) {
+		if target, err := c.stat(name); err == nil && (c.Has("L") || !c.longListing() && !c.Has("F")) {
 			info = target
 		}
-		if info.IsDir() && !c.Has('d') {
+		if info.IsDir() && !c.Has("d") {
 			dirs = append(dirs, listed{info, name, name})
 		} else {
 			files = append(files, listed{info, name, name})
@@ -44,23 +44,23 @@ func ls(c *command) {
 func (c *command) sortListing(files []listed) []listed {
 	slices.SortFunc(files, func(a, b listed) int {
 		order := 0
-		if c.Has('S') {
+		if c.Has("S") {
 			order = cmp.Compare(b.Size(), a.Size())
-		} else if c.Has('t') {
+		} else if c.Has("t") {
 			order = b.ModTime().Compare(a.ModTime())
 		}
-		return cmp.Or(order, cmp.Compare(a.name, b.name)) * choose(c.Has('r'), -1, 1)
+		return cmp.Or(order, cmp.Compare(a.name, b.name)) * choose(c.Has("r"), -1, 1)
 	})
 	return files
 }
 
 func (c *command) listDir(dir string, first bool) {
-	if len(c.args) > 1 || c.Has('R') {
+	if len(c.args) > 1 || c.Has("R") {
 		c.printf("%s%s:\n", choose(first, "", "\n"), dir)
 	}
-	names := choose(c.Has('a'), []string{".", ".."}, nil)
+	names := choose(c.Has("a"), []string{".", ".."}, nil)
 	for _, info := range c.readDir(dir) {
-		if c.Has('a') || c.Has('A') || !strings.HasPrefix(info.Name(), ".") {
+		if c.Has("a", "A") || !strings.HasPrefix(info.Name(), ".") {
 			names = append(names, info.Name())
 		}
 	}
@@ -68,7 +68,7 @@ func (c *command) listDir(dir string, first bool) {
 	var total int64
 	for _, name := range names {
 		file := childPath(dir, name)
-		if info, err := choose(c.Has('L'), c.stat, c.lstat)(file); c.ok(err, bareName, file) {
+		if info, err := choose(c.Has("L"), c.stat, c.lstat)(file); c.ok(err, bareName, file) {
 			if files = append(files, listed{info, name, file}); c.longListing() {
 				total += diskUsage(info)
 			}
@@ -79,7 +79,7 @@ func (c *command) listDir(dir string, first bool) {
 	}
 	c.listFiles(c.sortListing(files))
 	for _, f := range files {
-		if c.Has('R') && f.IsDir() && f.name != "." && f.name != ".." {
+		if c.Has("R") && f.IsDir() && f.name != "." && f.name != ".." {
 			c.listDir(f.path, false)
 		}
 	}
@@ -90,9 +90,9 @@ func (c *command) listFiles(files []listed) {
 	for _, f := range files {
 		width = max(width, len(c.markedName(f))+2)
 	}
-	if terminal := c.Terminal(1); terminal != nil && terminal.Width > 0 && !c.Has('1') {
+	if terminal := c.Terminal(1); terminal != nil && terminal.Width > 0 && !c.Has("1") {
 		columns = terminal.Width / max(width, 1)
-	} else if c.Has('C') {
+	} else if c.Has("C") {
 		columns = 80 / max(width, 1)
 	}
 	if columns == 0 || c.longListing() {
@@ -110,11 +110,11 @@ func (c *command) listFiles(files []listed) {
 
 func (c *command) markedName(f listed) string {
 	switch {
-	case f.IsDir() && (c.Has('F') || c.Has('p')):
+	case f.IsDir() && (c.Has("F", "p")):
 		return f.name + "/"
-	case c.Has('F') && f.IsLink():
+	case c.Has("F") && f.IsLink():
 		return f.name + "@"
-	case c.Has('F') && f.Mode()&0o111 != 0:
+	case c.Has("F") && f.Mode()&0o111 != 0:
 		return f.name + "*"
 	}
 	return f.name
@@ -122,13 +122,13 @@ func (c *command) markedName(f listed) string {
 
 func (c *command) longLine(f listed) string {
 	user, group, name := strconv.Itoa(f.UID), strconv.Itoa(f.GID), c.markedName(f)
-	if !c.Has('n') {
+	if !c.Has("n") {
 		user, group = UserName(c.Process, f.UID), c.groupName(f.GID)
 	}
 	if target, err := c.FS().Readlink(c.Path(f.path)); err == nil && f.IsLink() {
 		name = f.name + " -> " + target
 	}
-	size := choose(c.Has('h'), fmt.Sprintf("%7s", humanSize(f.Size())), fmt.Sprintf("%9d", f.Size()))
+	size := choose(c.Has("h"), fmt.Sprintf("%7s", humanSize(f.Size())), fmt.Sprintf("%9d", f.Size()))
 	age := c.Now().Sub(f.ModTime())
 	when := f.ModTime().UTC().Format(choose(age > -time.Hour && age < 182*24*time.Hour, "Jan _2 15:04", "Jan _2  2006"))
 	return fmt.Sprintf("%s %4d %-8.8s %-8.8s %s %s %s", modeString(f.Info), f.Links, user, group, size, when, name)
@@ -139,11 +139,11 @@ const statFormat = "  File: %N\n  Size: %-10s\tBlocks: %-10b IO Block: 4096   %F
 
 func stat(c *command) {
 	for _, name := range c.args {
-		info, err := choose(c.Has('L'), c.stat, c.lstat)(name)
+		info, err := choose(c.Has("L"), c.stat, c.lstat)(name)
 		if !c.ok(err, "can't stat '%s'", name) {
 			continue
 		}
-		for format := c.Value('c', statFormat) + "\n"; format != ""; {
+		for format := c.String("c", statFormat) + "\n"; format != ""; {
 			text, directive, _ := strings.Cut(format, "%")
 			c.print(text)
 			if format = strings.TrimLeft(directive, "-0123456789"); format != "" {

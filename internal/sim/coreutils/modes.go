@@ -103,7 +103,7 @@ func (c *command) changeEach(change func(name string, info vfs.Info) error) {
 					c.ok(change(c.Path(name), info), bareName, name)
 				}
 			}
-			return c.Has('R')
+			return c.Has("R")
 		}, nil)
 	}
 }

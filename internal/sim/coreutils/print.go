@@ -174,11 +174,11 @@ func seq(c *command) {
 			values[i], decimals = value, max(decimals, len(fraction))
 		}
 	}
-	width = choose(c.Has('w'), width+decimals+min(decimals, 1), 0)
+	width = choose(c.Has("w"), width+decimals+min(decimals, 1), 0)
 	at := func(i int) float64 { return values[0] + float64(float64(i)*values[1]) }
 	within := func(i int) bool { return choose(values[1] >= 0, at(i) <= values[2], at(i) >= values[2]) }
 	for i := 0; within(i); i++ {
 		c.Work(lineCost)
-		c.print(fmt.Sprintf("%0*.*f", width, decimals, at(i)) + choose(within(i+1), c.Value('s', "\n"), "\n"))
+		c.print(fmt.Sprintf("%0*.*f", width, decimals, at(i)) + choose(within(i+1), c.String("s", "\n"), "\n"))
 	}
 }

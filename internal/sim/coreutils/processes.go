@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kuberow/internal/sim/kernel"
+	"kuberow/internal/sim/options"
 	"kuberow/internal/sim/vfs"
 )
 
@@ -33,7 +34,7 @@ func commandLine(p *kernel.Process) string {
 func ps(c *command) {
 	row := func(cell func(psColumn) any) {
 		var line []byte
-		for name := range strings.SplitSeq(choose(c.Has('o'), strings.Join(c.Flags['o'], ","), "pid,user,time,args"), ",") {
+		for name := range strings.SplitSeq(choose(c.Has("o"), strings.Join(c.All("o"), ","), "pid,user,time,args"), ",") {
 			column, ok := psColumns[name]
 			if !ok || len(line) > maxWidth {
 				c.unsupported("-o " + name)
@@ -81,7 +82,7 @@ func (c *command) send(signal kernel.Signal, p *kernel.Process, group bool) {
 
 func kill(c *command) {
 	signal := c.signalOperand()
-	c.parse("-")
+	c.parse(options.Negatives)
 	c.need(1)
 	for _, arg := range c.args {
 		pid, err := strconv.Atoi(arg)
@@ -121,8 +122,8 @@ func (c *command) processesNamed(names ...string) []*kernel.Process {
 
 func (c *command) processesMatching() []*kernel.Process {
 	expr := c.translate(c.shift(), true)
-	re := c.compile(choose(c.Has('x'), "^(?:"+expr+")$", expr))
-	return c.findProcesses(func(p *kernel.Process) bool { return re.matches(choose(c.Has('f'), commandLine(p), p.Name())) })
+	re := c.compile(choose(c.Has("x"), "^(?:"+expr+")$", expr))
+	return c.findProcesses(func(p *kernel.Process) bool { return re.matches(choose(c.Has("f"), commandLine(p), p.Name())) })
 }
 
 func pidof(c *command) {
@@ -133,13 +134,13 @@ func pidof(c *command) {
 
 func pgrep(c *command) {
 	for _, p := range c.processesMatching() {
-		c.printf("%d%s\n", p.PID, choose(c.Has('l'), " "+p.Name(), ""))
+		c.printf("%d%s\n", p.PID, choose(c.Has("l"), " "+p.Name(), ""))
 	}
 }
 
 func pkill(c *command) {
 	signal := c.signalOperand()
-	c.parse("fx")
+	c.parse("f x")
 	for _, p := range c.processesMatching() {
 		c.send(signal, p, false)
 	}
@@ -150,7 +151,7 @@ func killall(c *command) {
 	c.parse("q")
 	for _, name := range c.args {
 		found := c.processesNamed(name)
-		if len(found) == 0 && !c.Has('q') {
+		if len(found) == 0 && !c.Has("q") {
 			c.warn("%s: no process killed", name)
 		}
 		for _, p := range found {

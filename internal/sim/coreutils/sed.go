@@ -38,15 +38,15 @@ type streamEditor struct {
 }
 
 func sed(c *command) {
-	if !c.Has('e') {
-		c.Flags['e'] = []string{c.shift()}
+	if !c.Has("e") {
+		c.Set("e", c.shift())
 	}
-	e := streamEditor{command: c, script: strings.Join(c.Flags['e'], "\n")}
+	e := streamEditor{command: c, script: strings.Join(c.All("e"), "\n")}
 	for e.take("; \t\n"); e.script != ""; e.take("; \t\n") {
 		c.Alloc(4 * lineCost)
 		e.commands = append(e.commands, e.parseCommand())
 	}
-	if !c.Has('i') {
+	if !c.Has("i") {
 		e.edit(c.operandsOr("-"))
 		return
 	}
@@ -154,7 +154,7 @@ func (e *streamEditor) pattern(expr string, ignoreCase bool) *matcher {
 	if expr == "" {
 		e.unsupported("with an empty pattern")
 	}
-	return e.compile(choose(ignoreCase, "(?i)", "") + e.translate(expr, e.Has('r') || e.Has('E')))
+	return e.compile(choose(ignoreCase, "(?i)", "") + e.translate(expr, e.Has("r", "E")))
 }
 
 // editInPlace replaces the file by renaming, so it needs a writable directory, as the real sed does.
@@ -173,7 +173,7 @@ func (e *streamEditor) editInPlace(name string) {
 	defer func() { _ = e.FS().Remove(e.Path(temp)) }() // it only remains after an error
 	e.must(e.FS().WriteFile(e.Path(temp), result.Data, info.Mode().Perm()), "can't create temp file '%s'", temp)
 	_ = e.FS().Chown(e.Path(temp), info.UID, info.GID) // only root can keep another user's ownership
-	if suffix := e.Value('i', ""); suffix != "" {
+	if suffix := e.String("i", ""); suffix != "" {
 		e.must(e.FS().Rename(e.Path(name), e.Path(name+suffix)), "can't move '%s' to '%s'", name, name+suffix)
 	}
 	e.must(e.FS().Rename(e.Path(temp), e.Path(name)), "can't move '%s' to '%s'", temp, name)
@@ -234,7 +234,7 @@ func (e *streamEditor) editLine(line string, last bool) {
 		}
 		deleted, e.quit = cmd.verb == 'd' || cmd.verb == 'c', cmd.verb == 'q'
 	}
-	if !deleted && !e.Has('n') {
+	if !deleted && !e.Has("n") {
 		e.emit(line, newline)
 	}
 	for _, text := range appended {

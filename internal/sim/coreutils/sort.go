@@ -16,7 +16,7 @@ type sortKey struct {
 func sortProgram(c *command) {
 	c.failure = 2
 	var keys []sortKey
-	for _, text := range choose(c.Has('k'), c.Flags['k'], []string{"1"}) {
+	for _, text := range choose(c.Has("k"), c.All("k"), []string{"1"}) {
 		keys = append(keys, c.parseSortKey(text))
 	}
 	byKeys := func(a, b string) int {
@@ -32,13 +32,13 @@ func sortProgram(c *command) {
 	if c.status != 0 {
 		return
 	}
-	tieBreak := choose(c.Has('s'), 0, choose(c.Has('r'), -1, 1))
+	tieBreak := choose(c.Has("s"), 0, choose(c.Has("r"), -1, 1))
 	slices.SortStableFunc(lines, func(a, b string) int { return cmp.Or(byKeys(a, b), tieBreak*cmp.Compare(a, b)) })
-	if c.Has('u') {
+	if c.Has("u") {
 		lines = slices.CompactFunc(lines, func(a, b string) bool { return byKeys(a, b) == 0 })
 	}
-	if c.Has('o') {
-		defer c.outputTo(c.Value('o', "")).Close()
+	if c.Has("o") {
+		defer c.outputTo(c.String("o", "")).Close()
 	}
 	for _, line := range lines {
 		c.println(line)
@@ -49,19 +49,18 @@ func (c *command) parseSortKey(text string) sortKey {
 	if strings.Trim(text, "0123456789,nrf") != "" {
 		c.unsupported("-k " + text)
 	}
-	has := c.Has
-	if strings.ContainsAny(text, "nrf") {
-		has = func(letter byte) bool { return strings.IndexByte(text, letter) >= 0 }
+	has := func(letter string) bool { // a key with options of its own ignores the global ones
+		return choose(strings.ContainsAny(text, "nrf"), strings.Contains(text, letter), c.Has(letter))
 	}
 	first, last, _ := strings.Cut(text, ",")
 	return sortKey{
 		first: c.number(strings.TrimRight(first, "nrf")), last: c.number("0" + strings.TrimRight(last, "nrf")),
-		numeric: has('n'), reverse: has('r'), fold: has('f'),
+		numeric: has("n"), reverse: has("r"), fold: has("f"),
 	}
 }
 
 func (c *command) keyText(key sortKey, line string) string {
-	separator := c.Value('t', "")
+	separator := c.String("t", "")
 	skip := func(text string, fields int) string {
 		for ; fields > 0 && text != ""; fields-- {
 			if separator != "" {
@@ -102,24 +101,24 @@ func leadingNumber(text string) float64 {
 
 func shuf(c *command) {
 	lines := c.args
-	if !c.Has('e') && !c.Has('i') {
+	if !c.Has("e", "i") {
 		lines = c.allLines()
 	}
 	count, item := len(lines), func(i int) string { return lines[i] }
-	if c.Has('i') {
-		first, last, ok := strings.Cut(c.Value('i', ""), "-")
+	if c.Has("i") {
+		first, last, ok := strings.Cut(c.String("i", ""), "-")
 		if !ok || c.number(last) < c.number(first) {
-			c.fatal("bad range '%s'", c.Value('i', ""))
+			c.fatal("bad range '%s'", c.String("i", ""))
 		}
 		low := c.number(first)
 		count, item = c.number(last)-low+1, func(i int) string { return strconv.Itoa(low + i) }
 	}
-	if c.Has('o') {
-		defer c.outputTo(c.Value('o', "")).Close()
+	if c.Has("o") {
+		defer c.outputTo(c.String("o", "")).Close()
 	}
 	// A Fisher-Yates shuffle that stores only the displaced items, so a sample of a large range is cheap.
 	offsets, random := map[int]int{}, c.Container.Rand()
-	for i := range min(count, c.numberFlag('n', count)) {
+	for i := range min(count, c.numberFlag("n", count)) {
 		j := i + random.IntN(count-i)
 		c.Alloc(lineCost)
 		c.println(item(j + offsets[j]))

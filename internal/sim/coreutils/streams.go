@@ -20,7 +20,7 @@ import (
 )
 
 func cat(c *command) {
-	if !c.Has('n') {
+	if !c.Has("n") {
 		c.eachInput(cantOpen, func(_ string, r io.Reader) { c.copy(r) })
 		return
 	}
@@ -34,7 +34,7 @@ func cat(c *command) {
 func tee(c *command) {
 	outputs := []io.Writer{c.out}
 	for _, name := range c.args {
-		if file, err := c.Open(name, choose(c.Has('a'), vfs.Extend, vfs.Overwrite)); c.ok(err, bareName, name) {
+		if file, err := c.Open(name, choose(c.Has("a"), vfs.Extend, vfs.Overwrite)); c.ok(err, bareName, name) {
 			defer file.Close()
 			outputs = append(outputs, file)
 		}
@@ -47,15 +47,17 @@ func tee(c *command) {
 type counts [4]int
 
 func wc(c *command) {
-	if len(c.Flags) == 0 {
-		c.Flags = Flags{'l': {""}, 'w': {""}, 'c': {""}}
+	if len(c.Given) == 0 {
+		c.Set("l", "")
+		c.Set("w", "")
+		c.Set("c", "")
 	}
 	var total counts
 	report := func(name string, counted counts) {
 		var columns []string
 		for i, n := range counted {
-			if total[i] += n; c.Has("lwmc"[i]) {
-				columns = append(columns, fmt.Sprintf("%*d", choose(len(c.Flags) == 1 && len(c.args) < 2, 0, 9), n))
+			if total[i] += n; c.Has("lwmc"[i : i+1]) {
+				columns = append(columns, fmt.Sprintf("%*d", choose(len(c.Given) == 1 && len(c.args) < 2, 0, 9), n))
 			}
 		}
 		c.println(strings.Join(columns, " ") + choose(len(c.args) > 0, " "+name, ""))
@@ -85,11 +87,11 @@ func (c *command) count(r io.Reader) counts {
 func base64Program(c *command) {
 	c.atMost(1)
 	c.eachInput(bareName, func(_ string, r io.Reader) {
-		if c.Has('d') {
+		if c.Has("d") {
 			c.decodeBase64(r)
 			return
 		}
-		width, pending := c.numberFlag('w', 76), &kernel.Buffer{Process: c.Process}
+		width, pending := c.numberFlag("w", 76), &kernel.Buffer{Process: c.Process}
 		encoder := base64.NewEncoder(base64.StdEncoding, choose[io.Writer](width == 0, c, pending))
 		flush := func(least int) {
 			for width > 0 && len(pending.Data) >= least {
@@ -146,7 +148,7 @@ func checksum(c *command) {
 
 func compare(c *command) {
 	c.atMost(2)
-	if c.failure = 2; c.Has('s') {
+	if c.failure = 2; c.Has("s") {
 		c.out = io.Discard
 		c.SetFile(2, nil)
 	}

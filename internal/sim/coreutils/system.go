@@ -6,12 +6,12 @@ import (
 )
 
 func env(c *command) {
-	vars := choose(c.Has('i') || c.accept("-"), nil, slices.Clone(c.Env))
+	vars := choose(c.Has("i") || c.accept("-"), nil, slices.Clone(c.Env))
 	unset := func(name string) {
 		c.Work(len(vars))
 		vars = slices.DeleteFunc(vars, func(pair string) bool { return strings.HasPrefix(pair, name+"=") })
 	}
-	for _, name := range c.Flags['u'] {
+	for _, name := range c.All("u") {
 		unset(name)
 	}
 	for len(c.args) > 0 && strings.Contains(c.args[0], "=") {
@@ -63,10 +63,10 @@ func which(c *command) {
 func hostname(c *command) {
 	c.atMost(0)
 	name := c.Container.Hostname
-	if c.Has('s') {
+	if c.Has("s") {
 		name, _, _ = strings.Cut(name, ".")
 	}
-	if len(c.Flags) == 0 || c.Has('s') {
+	if len(c.Given) == 0 || c.Has("s") {
 		c.println(name)
 		return
 	}
@@ -74,7 +74,7 @@ func hostname(c *command) {
 	for line := range strings.Lines(string(hosts)) {
 		if fields := strings.Fields(line); slices.Index(fields, name) > 0 && line[0] != '#' {
 			_, domain, _ := strings.Cut(fields[1], ".")
-			c.println(choose(c.Has('i'), fields[0], choose(c.Has('d'), domain, fields[1])))
+			c.println(choose(c.Has("i"), fields[0], choose(c.Has("d"), domain, fields[1])))
 			return
 		}
 	}
@@ -84,7 +84,7 @@ func hostname(c *command) {
 func uname(c *command) {
 	var words []string
 	for i, word := range []string{"Linux", c.Container.Hostname, "6.0.0-simulated", "x86_64"} {
-		if c.Has('a') || c.Has("snrm"[i]) || i == 0 && len(c.Flags) == 0 {
+		if c.Has("a") || c.Has("snrm"[i:i+1]) || i == 0 && len(c.Given) == 0 {
 			words = append(words, word)
 		}
 	}

@@ -18,23 +18,20 @@ import (
 // gzipMemory is about what a compressor allocates.
 const gzipMemory = 1 << 20
 
-const (
-	applyUmask = "\x01" // a flag without a letter
-	tarFlags   = "cxtzvmopOf:C:" + applyUmask + " no-same-owner=o no-same-permissions=" + applyUmask
-)
+const tarFlags = "c x t z v m p O f= C= o|no-same-owner no-same-permissions"
 
 func tarProgram(c *command) {
 	if letters := c.args[0]; !strings.HasPrefix(letters, "-") { // in "tar cfz NAME", f takes the next word
 		c.args[0] = "-" + strings.Replace(letters, "f", "", 1) + choose(strings.Contains(letters, "f"), "f", "")
 	}
 	c.parse(tarFlags)
-	if c.Has('z') {
+	if c.Has("z") {
 		c.Alloc(gzipMemory)
 	}
-	switch name := c.Value('f', "-"); {
-	case c.Has('c'):
+	switch name := c.String("f", "-"); {
+	case c.Has("c"):
 		c.createArchive(name)
-	case c.Has('x') || c.Has('t'):
+	case c.Has("x", "t"):
 		c.withInput(name, cantOpen, c.readArchive)
 	default:
 		c.fatal("one of -c, -x and -t is required")
@@ -42,7 +39,7 @@ func tarProgram(c *command) {
 }
 
 func (c *command) enterTarDir() {
-	dir := c.Value('C', ".")
+	dir := c.String("C", ".")
 	c.must(c.FS().Access(c.Path(dir+"/"), vfs.MayExecute), "can't change directory to '%s'", dir)
 	c.Dir = c.Path(dir)
 }
@@ -65,7 +62,7 @@ func (c *command) createArchive(archive string) {
 		defer c.outputTo(archive).Close()
 	}
 	self, _ := c.stat(archive) // the zero Info is the same as no file
-	if c.enterTarDir(); c.Has('z') {
+	if c.enterTarDir(); c.Has("z") {
 		out = gzip.NewWriter(c)
 	}
 	w, warned := tar.NewWriter(out), false
@@ -77,7 +74,7 @@ func (c *command) createArchive(archive string) {
 				c.Errorf("removing leading '%s' from member names", prefix)
 			}
 			if member != "" && !info.Same(self) {
-				if c.addMember(w, name, member, info); c.Has('v') {
+				if c.addMember(w, name, member, info); c.Has("v") {
 					fmt.Fprintln(names, member)
 				}
 			}
@@ -119,7 +116,7 @@ func (c *command) addMember(w *tar.Writer, name, member string, info vfs.Info) {
 }
 
 func (c *command) readArchive(name string, input io.Reader) {
-	if c.enterTarDir(); c.Has('z') || strings.HasSuffix(name, "gz") {
+	if c.enterTarDir(); c.Has("z") || strings.HasSuffix(name, "gz") {
 		unzipped, err := gzip.NewReader(input)
 		if err != nil {
 			c.fatal("invalid magic")
@@ -148,15 +145,15 @@ func (c *command) readArchive(name string, input io.Reader) {
 }
 
 func (c *command) readMember(h *tar.Header, content io.Reader) {
-	if c.Has('t') && c.Has('v') {
+	if c.Has("t") && c.Has("v") {
 		c.printf("%v %d/%d %9d %s ", h.FileInfo().Mode(), h.Uid, h.Gid, h.Size, c.strftime("%F %T", h.ModTime.UTC()))
 	}
-	if c.Has('t') || c.Has('v') {
+	if c.Has("t", "v") {
 		c.println(h.Name)
 	}
 	switch {
-	case c.Has('t') || h.Typeflag == tar.TypeXGlobalHeader:
-	case c.Has('O'):
+	case c.Has("t") || h.Typeflag == tar.TypeXGlobalHeader:
+	case c.Has("O"):
 		c.copy(content)
 	default:
 		c.extract(h, content)
@@ -188,11 +185,11 @@ func (c *command) extract(h *tar.Header, content io.Reader) {
 		c.unsupported("of the special file " + h.Name)
 	}
 	// Attributes are restored as far as the user is allowed to.
-	_ = c.FS().Chmod(name, fileMode(h.Mode)&^choose(c.Has(applyUmask[0]), c.Umask, 0))
-	if !c.Has('m') {
+	_ = c.FS().Chmod(name, fileMode(h.Mode)&^choose(c.Has("no-same-permissions"), c.Umask, 0))
+	if !c.Has("m") {
 		_ = c.FS().SetModTime(name, h.ModTime)
 	}
-	if !c.Has('o') {
+	if !c.Has("o") {
 		_ = c.FS().Chown(name, h.Uid, h.Gid)
 	}
 }

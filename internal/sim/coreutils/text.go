@@ -10,14 +10,14 @@ import (
 )
 
 func cut(c *command) {
-	if !c.Has('f') && !c.Has('c') && !c.Has('b') {
+	if !c.Has("f", "c", "b") {
 		c.fatal("expected a list of bytes, characters, or fields")
 	}
-	selected := c.positions(c.Value('f', c.Value('c', c.Value('b', ""))))
-	delimiter := choose(c.Has('f'), (c.Value('d', "\t") + "\x00")[:1], "")
+	selected := c.positions(c.String("f", c.String("c", c.String("b", ""))))
+	delimiter := choose(c.Has("f"), (c.String("d", "\t") + "\x00")[:1], "")
 	c.eachLine(func(line string) {
 		if !strings.Contains(line, delimiter) {
-			c.print(choose(c.Has('s'), "", line+"\n"))
+			c.print(choose(c.Has("s"), "", line+"\n"))
 			return
 		}
 		var out strings.Builder
@@ -58,21 +58,21 @@ func (c *command) positions(list string) func(int) bool {
 func tr(c *command) {
 	c.atMost(2)
 	from, to := c.characterSet(c.shift()), c.characterSet(c.nextOrEmpty())
-	if listed := from; c.Has('c') {
+	if listed := from; c.Has("c") {
 		from = bytesWhere(func(b byte) bool { return !slices.Contains(listed, b) })
 	}
-	if len(to) == 0 && !c.Has('d') && !c.Has('s') {
+	if len(to) == 0 && !c.Has("d", "s") {
 		c.fatal("STRING2 cannot be empty")
 	}
 	var deleted, squeezed [256]bool
 	mapping := bytesWhere(func(byte) bool { return true })
 	for i, b := range from {
-		if deleted[b] = c.Has('d'); len(to) > 0 {
+		if deleted[b] = c.Has("d"); len(to) > 0 {
 			mapping[b] = to[min(i, len(to)-1)]
 		}
 	}
 	for _, b := range choose(len(to) > 0, to, from) {
-		squeezed[b] = c.Has('s')
+		squeezed[b] = c.Has("s")
 	}
 	previous := -1
 	for data := range c.chunks(c.Stdin()) {
@@ -130,16 +130,16 @@ func uniq(c *command) {
 	c.atMost(1)
 	previous, count := "", 0
 	flush := func() {
-		if count == 0 || c.Has(choose[byte](count > 1, 'u', 'd')) {
+		if count == 0 || c.Has(choose(count > 1, "u", "d")) {
 			return
 		}
-		if c.Has('c') {
+		if c.Has("c") {
 			c.printf("%7d ", count)
 		}
 		c.println(previous)
 	}
 	c.eachLine(func(line string) {
-		if line != previous && (!c.Has('i') || !strings.EqualFold(line, previous)) {
+		if line != previous && (!c.Has("i") || !strings.EqualFold(line, previous)) {
 			flush()
 			previous, count = line, 0
 		}

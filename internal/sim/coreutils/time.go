@@ -43,7 +43,7 @@ func pause(c *command) {
 
 // timeout becomes the command and leaves a watcher behind, as in BusyBox. The status after a timeout is the signal's.
 func timeout(c *command) {
-	signal, limit := c.signal(c.Value('s', "TERM")), c.duration(c.shift())
+	signal, limit := c.signal(c.String("s", "TERM")), c.duration(c.shift())
 	watcher := c.Fork(func(watcher *kernel.Process) int {
 		watcher.Sleep(limit)
 		c.Signal(signal)
@@ -54,9 +54,9 @@ func timeout(c *command) {
 }
 
 func watch(c *command) {
-	interval, text := c.duration(c.Value('n', "2")), strings.Join(c.args, " ")
+	interval, text := c.duration(c.String("n", "2")), strings.Join(c.args, " ")
 	for ; ; c.Sleep(interval) {
-		if c.print("\x1b[H\x1b[J"); !c.Has('t') {
+		if c.print("\x1b[H\x1b[J"); !c.Has("t") {
 			title := fmt.Sprintf("Every %.1fs: %s", interval.Seconds(), text)
 			c.printf("%-59s %s\n\n", title, c.Now().UTC().Format(time.DateTime))
 		}
@@ -69,25 +69,25 @@ var isoFormats = map[string]string{
 }
 
 func date(c *command) {
-	if zone := c.Getenv("TZ"); !c.Has('u') && zone != "" && zone != "UTC" && zone != "Etc/UTC" {
+	if zone := c.Getenv("TZ"); !c.Has("u") && zone != "" && zone != "UTC" && zone != "Etc/UTC" {
 		c.unsupported("in the time zone " + zone)
 	}
 	when, format := c.Now(), "%a %b %e %T %Z %Y"
-	if c.Has('d') {
-		when = c.parseDate(c.Value('d', ""))
-	} else if c.Has('r') {
-		info, err := c.stat(c.Value('r', ""))
-		c.must(err, "can't stat '%s'", c.Value('r', ""))
+	if c.Has("d") {
+		when = c.parseDate(c.String("d", ""))
+	} else if c.Has("r") {
+		info, err := c.stat(c.String("r", ""))
+		c.must(err, "can't stat '%s'", c.String("r", ""))
 		when = info.ModTime()
 	}
 	switch {
 	case len(c.args) > 0 && strings.HasPrefix(c.args[0], "+"):
 		format = c.shift()[1:]
-	case c.Has('R'):
+	case c.Has("R"):
 		format = "%a, %d %b %Y %T %z"
-	case c.Has('I'):
-		if format = isoFormats[c.Value('I', "")]; format == "" {
-			c.unsupported("-I" + c.Value('I', ""))
+	case c.Has("I"):
+		if format = isoFormats[c.String("I", "")]; format == "" {
+			c.unsupported("-I" + c.String("I", ""))
 		}
 	}
 	c.atMost(0)

@@ -61,7 +61,8 @@ func whoami(c *command) {
 }
 
 func groups(c *command) {
-	c.Flags = Flags{'G': {""}, 'n': {""}}
+	c.Set("G", "")
+	c.Set("n", "")
 	id(c)
 }
 
@@ -71,11 +72,11 @@ func id(c *command) {
 	others := slices.DeleteFunc(slices.Clone(user.Groups), func(gid int) bool { return gid == user.GID })
 	all := append([]int{user.GID}, others...)
 	switch {
-	case c.Has('u'):
+	case c.Has("u"):
 		c.println(c.formatIDs(passwdFile, user.UID))
-	case c.Has('g'):
+	case c.Has("g"):
 		c.println(c.formatIDs(groupFile, user.GID))
-	case c.Has('G'):
+	case c.Has("G"):
 		c.println(c.formatIDs(groupFile, all...))
 	default:
 		slices.Sort(all)
@@ -89,14 +90,14 @@ func (c *command) formatIDs(file string, ids ...int) string {
 	for _, id := range ids {
 		word := strconv.Itoa(id)
 		switch name := accountName(c.Process, file, id); {
-		case c.Has('n') && name == "":
+		case c.Has("n") && name == "":
 			c.warn("unknown ID %d", id)
-		case c.Has('n'):
+		case c.Has("n"):
 			word = name
-		case len(c.Flags) == 0 && name != "":
+		case len(c.Given) == 0 && name != "":
 			word += "(" + name + ")"
 		}
 		words = append(words, word)
 	}
-	return strings.Join(words, choose(c.Has('G'), " ", ","))
+	return strings.Join(words, choose(c.Has("G"), " ", ","))
 }

@@ -9,18 +9,18 @@ import (
 
 	"mvdan.cc/sh/v3/expand"
 
-	"kuberow/internal/sim/coreutils"
+	"kuberow/internal/sim/options"
 )
 
 func (s *shell) read(args []string) int {
-	flags, names, err := coreutils.ParseFlags(s.p, args, "+rsp:t:n:d:")
-	limit, limitErr := strconv.Atoi(flags.Value('n', "0"))
-	timeout, timeoutErr := time.ParseDuration(flags.Value('t', "0") + "s")
+	flags, err := options.TryParse(s.p, "read", args[1:], options.Leading+"r s p= t= n= d=")
+	limit, limitErr := strconv.Atoi(flags.String("n", "0"))
+	timeout, timeoutErr := time.ParseDuration(flags.String("t", "0") + "s")
 	if cmp.Or(err, limitErr, timeoutErr) != nil {
 		s.errorf("read: missing or invalid option value")
 		return 2
 	}
-	if flags.Has('t') {
+	if flags.Has("t") {
 		if timeout <= 0 {
 			return s.p.NotSimulated("read -t 0")
 		}
@@ -28,17 +28,17 @@ func (s *shell) read(args []string) int {
 		defer func() { s.p.Deadline = time.Time{} }()
 	}
 	if terminal := s.p.Terminal(0); terminal != nil {
-		fmt.Fprint(s.p.Stderr(), flags.Value('p', ""))
-		terminal.NoEcho = flags.Has('s')
+		fmt.Fprint(s.p.Stderr(), flags.String("p", ""))
+		terminal.NoEcho = flags.Has("s")
 		defer func() { terminal.NoEcho = false }()
 	}
-	line, complete := s.readRecord((flags.Value('d', "\n") + "\x00")[0], limit, flags.Has('r'))
+	line, complete := s.readRecord((flags.String("d", "\n") + "\x00")[0], limit, flags.Has("r"))
 	s.checkAbandoned()
-	config := s.expander()
+	names, config := flags.Operands, s.expander()
 	if len(names) == 0 {
 		names, config.Env = []string{"REPLY"}, expand.ListEnviron("IFS=")
 	}
-	for i, value := range expand.ReadFields(config, line, len(names), flags.Has('r')) {
+	for i, value := range expand.ReadFields(config, line, len(names), flags.Has("r")) {
 		s.assign(names[i], value)
 	}
 	return statusOf(complete)
