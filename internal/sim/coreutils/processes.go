@@ -32,9 +32,10 @@ func commandLine(p *kernel.Process) string {
 
 // ps lists all processes whatever its selection flags, as BusyBox does.
 func ps(c *command) {
+	names := choose(c.Has("o"), strings.Join(c.All("o"), ","), "pid,user,time,args")
 	row := func(cell func(psColumn) any) {
 		var line []byte
-		for name := range strings.SplitSeq(choose(c.Has("o"), strings.Join(c.All("o"), ","), "pid,user,time,args"), ",") {
+		for name := range strings.SplitSeq(names, ",") {
 			column, ok := psColumns[name]
 			if !ok || len(line) > maxWidth {
 				c.unsupported("-o " + name)
@@ -123,7 +124,9 @@ func (c *command) processesNamed(names ...string) []*kernel.Process {
 func (c *command) processesMatching() []*kernel.Process {
 	expr := c.translate(c.shift(), true)
 	re := c.compile(choose(c.Has("x"), "^(?:"+expr+")$", expr))
-	return c.findProcesses(func(p *kernel.Process) bool { return re.matches(choose(c.Has("f"), commandLine(p), p.Name())) })
+	return c.findProcesses(func(p *kernel.Process) bool {
+		return re.matches(choose(c.Has("f"), commandLine(p), p.Name()))
+	})
 }
 
 func pidof(c *command) {

@@ -80,6 +80,15 @@ func Match(p *kernel.Process, glob, text string) bool {
 	return glob == text
 }
 
+// MatchRegexp reports whether text contains a match of an extended regular expression.
+func MatchRegexp(p *kernel.Process, expr, text string) bool {
+	m, err := newMatcher(p, "(?s)"+expr)
+	if err != nil {
+		p.NotSimulated("the regular expression %s", expr)
+	}
+	return m.matches(text)
+}
+
 // compile accepts Go's syntax, as produced by translate.
 func (c *command) compile(expr string) *matcher {
 	m, err := newMatcher(c.Process, "(?s)"+expr)

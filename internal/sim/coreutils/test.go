@@ -138,10 +138,10 @@ func holds(op string, order int) bool {
 func (c *command) testInteger(text string) int {
 	n, err := strconv.Atoi(strings.TrimSpace(text))
 	if text == "" {
-		c.fatal("out of range")
+		c.fatal("bad number")
 	}
 	if err != nil {
-		c.fatal("%s: %s", text, choose(isDigit(text[0]), "bad number", "out of range"))
+		c.fatal("%s: bad number", text)
 	}
 	return n
 }

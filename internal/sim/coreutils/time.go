@@ -65,7 +65,8 @@ func watch(c *command) {
 }
 
 var isoFormats = map[string]string{
-	"": "%F", "date": "%F", "hours": "%FT%H+00:00", "minutes": "%FT%R+00:00", "seconds": "%FT%T+00:00", "s": "%FT%T+00:00",
+	"": "%F", "date": "%F", "hours": "%FT%H+00:00", "minutes": "%FT%R+00:00",
+	"seconds": "%FT%T+00:00", "s": "%FT%T+00:00",
 }
 
 func date(c *command) {

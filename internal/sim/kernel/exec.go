@@ -67,7 +67,7 @@ func (p *Process) Lookup(name string) (Program, error) {
 		if program := p.Container.Programs[strings.TrimPrefix(line, binaryPrefix)]; program != nil {
 			return program, nil
 		}
-		return unsupported(name), nil
+		return unsupported(path.Base(name)), nil
 	}
 	interpreter := []string{"/bin/sh"}
 	if rest, ok := strings.CutPrefix(line, "#!"); ok && strings.TrimSpace(rest) != "" {

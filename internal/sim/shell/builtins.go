@@ -32,12 +32,12 @@ func init() {
 		"cd": (*shell).cd, "read": (*shell).read, "getopts": (*shell).getopts, "umask": (*shell).umask,
 		"wait": (*shell).wait, "jobs": (*shell).listJobs, "fg": (*shell).fg, "kill": (*shell).kill,
 		"alias": (*shell).alias, "unalias": (*shell).unalias, "history": (*shell).listHistory,
-		"command": (*shell).commandBuiltin, "type": (*shell).typeBuiltin,
+		"command": (*shell).commandBuiltin, "type": (*shell).typeBuiltin, "hash": (*shell).hash,
 	}
 	for name := range strings.FieldsSeq("echo printf test [ true false pwd") {
 		regularBuiltins[name] = (*shell).utility
 	}
-	for name := range strings.FieldsSeq("bg chdir hash help let times ulimit") {
+	for name := range strings.FieldsSeq("bg chdir help let times ulimit") {
 		regularBuiltins[name] = (*shell).unsupportedBuiltin
 	}
 }

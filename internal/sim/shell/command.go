@@ -3,6 +3,7 @@ package shell
 import (
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -142,13 +143,31 @@ func (s *shell) execute(args []string, final bool) int {
 	return s.external(args, final && len(s.traps) == 0)
 }
 
+// maxFound is the number of programs whose location the shell remembers.
+const maxFound = 32
+
+func (s *shell) hash(args []string) int {
+	if len(args) != 2 || args[1] != "-r" {
+		return s.p.NotSimulated("hash without -r")
+	}
+	clear(s.found)
+	return 0
+}
+
 func (s *shell) lookup(name string) (kernel.Program, error) {
+	if file, ok := s.found[name]; ok {
+		if program, err := s.p.Lookup(file); err == nil {
+			return program, nil
+		}
+	}
 	file, err := s.p.LookPath(name, s.get("PATH"))
 	if err != nil && !s.p.Container.UnknownImage {
 		return nil, err
 	}
 	if err != nil {
 		file = name
+	} else if len(s.found) < maxFound && file != name && file[0] == '/' {
+		s.found[path.Base(file)] = file
 	}
 	return s.p.Lookup(file)
 }
@@ -179,47 +198,6 @@ func (s *shell) reportLookup(name string, err error) {
 	default:
 		s.errorf("%s: not found", name)
 	}
-}
-
-// extendedTest evaluates [[ ]].
-func (s *shell) extendedTest(expr syntax.TestExpr) int {
-	switch e := expr.(type) {
-	case *syntax.ParenTest:
-		return s.extendedTest(e.X)
-	case *syntax.UnaryTest:
-		if e.Op == syntax.TsNot {
-			return statusOf(s.extendedTest(e.X) != 0)
-		}
-		return s.utility([]string{"test", e.Op.String(), s.literal(s.testWord(e.X))})
-	case *syntax.BinaryTest:
-		return s.binaryTest(e)
-	}
-	return statusOf(s.literal(s.testWord(expr)) != "")
-}
-
-func (s *shell) binaryTest(e *syntax.BinaryTest) int {
-	if e.Op == syntax.AndTest || e.Op == syntax.OrTest {
-		if status := s.extendedTest(e.X); (status == 0) == (e.Op == syntax.OrTest) {
-			return status
-		}
-		return s.extendedTest(e.Y)
-	}
-	left, right := s.literal(s.testWord(e.X)), s.testWord(e.Y)
-	switch e.Op {
-	case syntax.TsMatch, syntax.TsMatchShort, syntax.TsNoMatch:
-		return statusOf(s.matches(right, left) != (e.Op == syntax.TsNoMatch))
-	case syntax.TsReMatch:
-		return s.p.NotSimulated("=~ in [[ ]]")
-	}
-	return s.utility([]string{"test", left, e.Op.String(), s.literal(right)})
-}
-
-func (s *shell) testWord(expr syntax.TestExpr) *syntax.Word {
-	word, ok := expr.(*syntax.Word)
-	if !ok {
-		s.p.NotSimulated("this form of [[ ]]")
-	}
-	return word
 }
 
 // utility runs a program of package coreutils in the shell's own process.

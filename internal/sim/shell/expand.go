@@ -31,6 +31,9 @@ func (s *shell) check(err error) {
 	if unset, ok := errors.AsType[expand.UnsetParameterError](err); ok {
 		if unset.Message == "" || unset.Message == "unbound variable" && !s.bash {
 			unset.Message = "parameter not set"
+			if exp := unset.Node.Exp; exp != nil && exp.Op == syntax.ErrorUnsetOrNull {
+				unset.Message += " or null"
+			}
 		}
 		s.fail("%v", unset)
 	}
@@ -39,16 +42,30 @@ func (s *shell) check(err error) {
 		s.p.Abort(kernel.ReasonMemory, "out of memory: %.200s", message)
 	case strings.Contains(message, "is deeper than"):
 		s.tooDeep()
+	case message == "division by zero":
+		s.fail("divide by zero")
 	}
 	s.fail("%v", err)
 }
 
 func (s *shell) fields(words ...*syntax.Word) []string {
-	var fields []string
+	fields := make([]string, 0, len(words))
+	for ; len(words) > 0 && isPlain(words[0]); words = words[1:] {
+		fields = append(fields, s.result(words[0].Lit(), nil))
+	}
+	if len(words) == 0 {
+		return fields
+	}
 	for field, err := range expand.FieldsSeq(s.expander(), words...) {
 		fields = append(fields, s.result(field, err))
 	}
 	return fields
+}
+
+// isPlain reports whether a word expands to itself, as most do.
+func isPlain(word *syntax.Word) bool {
+	text := word.Lit()
+	return text == "[" || text != "" && !strings.ContainsAny(text, `*?[{~\`)
 }
 
 func (s *shell) result(text string, err error) string {
@@ -81,6 +98,9 @@ func (s *shell) readDir(name string) ([]fs.DirEntry, error) {
 }
 
 func (s *shell) substitute(out io.Writer, subst *syntax.CmdSubst) error {
+	if s.unusedWords > 0 {
+		return nil
+	}
 	if subst.ReplyVar {
 		_, err := fmt.Fprint(out, s.arithmetic(subst.Stmts[0].Cmd.(*syntax.ArithmCmd).X))
 		return err
@@ -88,9 +108,8 @@ func (s *shell) substitute(out io.Writer, subst *syntax.CmdSubst) error {
 	r, w := s.p.Pipe()
 	defer r.Close()
 	child := s.fork(func(child *shell) {
-		if child.conditions = 0; s.bash {
-			child.options &^= errExit
-		}
+		child.conditions = 0
+		child.options &^= errExit
 		if file := bareInput(subst.Stmts); file != nil && s.bash {
 			child.status = child.external([]string{"cat", child.literal(file)}, true)
 			return
@@ -99,7 +118,7 @@ func (s *shell) substitute(out io.Writer, subst *syntax.CmdSubst) error {
 	})
 	child.SetFile(1, w)
 	w.Close()
-	_, err := kernel.Copy(scratchWriter{s, out, expandCost}, r)
+	_, err := io.CopyBuffer(scratchWriter{s, out, expandCost}, r, make([]byte, 128)) // most output is short
 	s.substStatus = s.join(child)
 	return err
 }

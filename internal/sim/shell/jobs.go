@@ -116,7 +116,10 @@ func (s *shell) wait(args []string) (status int) {
 		if !s.await(j) {
 			return s.pending[0].Status()
 		}
-		status = s.p.Join(j.process)
+		exit, _ := j.process.Result()
+		if status = exit.Code; exit.NotSimulated != nil {
+			s.p.NotSimulated("%s", exit.NotSimulated.What) // an interactive shell outlived the job
+		}
 	}
 	if len(names) == 0 {
 		return 0
@@ -149,7 +152,11 @@ func (s *shell) fg(args []string) int {
 		terminal.SetForeground(j.process)
 		defer terminal.SetForeground(s.p)
 	}
-	return s.wait([]string{"wait", strconv.Itoa(j.process.PID)})
+	status := s.wait([]string{"wait", strconv.Itoa(j.process.PID)})
+	if status == kernel.SIGINT.Status() {
+		s.abandonLine(status)
+	}
+	return status
 }
 
 func (s *shell) listJobs(args []string) int {

@@ -47,13 +47,14 @@ func (s *shell) prepare(file *syntax.File) {
 // rejectBashSyntax fails as ash does.
 func (s *shell) rejectBashSyntax(node syntax.Node) {
 	switch n := node.(type) {
-	case *syntax.ArrayExpr:
-		s.fail(`syntax error: unexpected "("`)
 	case *syntax.CStyleLoop:
 		s.fail("syntax error: bad for loop variable")
 	case *syntax.ArithmCmd:
 		s.p.NotSimulated("(( )) outside bash")
 	case *syntax.Assign:
+		if n.Array != nil {
+			s.fail(`syntax error: unexpected "("`)
+		}
 		if n.Append {
 			s.p.NotSimulated("+= outside bash")
 		}
@@ -111,6 +112,7 @@ func (s *shell) adapt(node syntax.Node) {
 	case *syntax.DblQuoted:
 		interceptArithmetic(n.Parts)
 	case *syntax.ParamExp:
+		markConditionalWord(n)
 		if n.Slice != nil {
 			n.Slice.Offset, n.Slice.Length = interceptedWord(n.Slice.Offset), interceptedWord(n.Slice.Length)
 		}

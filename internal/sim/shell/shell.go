@@ -40,6 +40,7 @@ type shell struct {
 	jump        jump
 	jumpLevels  int
 	substStatus int // of the current command's last substitution
+	unusedWords int // see wordStart
 	replacement *replacement
 
 	memory  int // bytes charged to the process
@@ -59,6 +60,7 @@ type inherited struct {
 	environ   []string            // the exported variables; nil if they have changed
 	locals    map[string]variable // the outer values of the current function's local variables
 	functions map[string]*syntax.Stmt
+	found     map[string]string // programs found in PATH; shared with subshells until PATH changes
 	aliases   map[string]string
 	expanding []string // aliases in progress
 	optOffset int      // position of getopts within an argument
@@ -159,7 +161,7 @@ func (s *shell) catch(body func()) (exit bool) {
 		switch r := recover().(type) {
 		case nil:
 		case stop:
-			s.status, exit = r.status, r.exit
+			s.status, s.unusedWords, exit = r.status, 0, r.exit
 		default:
 			panic(r)
 		}

@@ -47,6 +47,9 @@ func (s *shell) get(name string) string { return s.vars[name].value }
 func (s *shell) store(name string, v variable) {
 	old := s.vars[name]
 	s.alloc(v.cost(name) - old.cost(name))
+	if name == "PATH" {
+		s.found = map[string]string{}
+	}
 	if old.exported || v.exported {
 		s.environ = nil
 	}
@@ -170,6 +173,12 @@ type environment struct{ shell *shell }
 
 func (e environment) Get(name string) expand.Variable {
 	s := e.shell
+	if s.passMarker(name) {
+		return expand.Variable{Set: true, Kind: expand.String}
+	}
+	if s.unusedWords > 0 {
+		return expand.Variable{Set: true, Kind: expand.String, Str: "unused"}
+	}
 	if name == "@" || name == "*" {
 		s.borrow(4 * size(s.params))
 		s.p.Work(size(s.params))
