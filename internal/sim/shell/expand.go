@@ -85,8 +85,14 @@ func (s *shell) matches(pattern *syntax.Word, text string) bool {
 
 func (s *shell) readDir(name string) ([]fs.DirEntry, error) {
 	infos, err := s.p.FS().ReadDir(s.p.Path(name))
-	if errors.Is(err, vfs.ErrAccess) {
-		err = nil // a pattern matches nothing in an unreadable directory
+	// A pattern matches nothing in a directory that is unreadable or has been removed. That is not an error.
+	switch {
+	case err == nil || vfs.Within(s.p.Dir, name):
+		err = nil
+	case s.p.FS().Access(s.p.Path(name), 0) != nil:
+		err = vfs.ErrNotExist
+	case errors.Is(err, vfs.ErrAccess):
+		err = nil
 	}
 	s.borrow(len(infos) * (entryCost + len(name)))
 	s.p.Work((len(infos) + 1) * entryCost)

@@ -147,7 +147,7 @@ func (f *FS) resolve(name string, follow bool) (location, error) {
 		case !f.permits(at.node, MayExecute):
 			return at, ErrAccess
 		}
-		next := f.locate(path.Join(at.path, part))
+		next := f.locate(descend(at.path, part))
 		if n := next.node; n == nil || n.mode&fs.ModeSymlink == 0 || !follow && !slash {
 			if at = next; slash && n != nil && !n.mode.IsDir() {
 				return at, ErrNotDir
@@ -165,6 +165,14 @@ func (f *FS) resolve(name string, follow bool) (location, error) {
 		}
 	}
 	return at, nil
+}
+
+// descend is a faster path.Join for a clean directory and one element.
+func descend(dir, element string) string {
+	if element == "." || element == ".." {
+		return path.Join(dir, element)
+	}
+	return strings.TrimSuffix(dir, "/") + "/" + element
 }
 
 func (f *FS) existing(name string, follow bool) (location, error) {
