@@ -24,6 +24,8 @@ import (
 type downOptions struct {
 	dir, cluster  string
 	volumes, list bool
+
+	current string // the ID of the cluster that is in dir now, if any
 }
 
 func downCommand() *cobra.Command {
@@ -113,12 +115,12 @@ func (o *downOptions) choose(all []*dockerhost.Cluster) (chosen []*dockerhost.Cl
 		return chosen, nil
 	}
 	dir := dockerhost.CanonicalDir(o.dir)
-	id, err := clusterIn(o.dir)
+	o.current, err = clusterIn(o.dir)
 	for _, c := range all {
-		if c.ID == id && !isLocked(c) { // a copy of the directory must not hide a server in the original
+		if c.ID == o.current && !isLocked(c) { // a copy of the directory must not hide a server in the original
 			c.DataDir = dir
 		}
-		if c.ID == id || c.DataDir == dir {
+		if c.ID == o.current || c.DataDir == dir {
 			chosen = append(chosen, c)
 		}
 	}
@@ -129,16 +131,18 @@ func (o *downOptions) choose(all []*dockerhost.Cluster) (chosen []*dockerhost.Cl
 }
 
 func (o *downOptions) remove(ctx context.Context, e *dockerhost.Engine, c *dockerhost.Cluster, out io.Writer) error {
+	// A predecessor of the current cluster may only have been moved aside, so its data needs a request of its own.
+	withData := o.volumes && (o.current == "" || o.current == c.ID)
 	volumes := len(c.PodVolumes)
-	if o.volumes {
+	if withData {
 		volumes += len(c.DataVolumes)
 	}
 	fmt.Fprintf(out, "Removing cluster %s (containers: %d, networks: %d, volumes: %d)\n",
 		c.ID, len(c.Containers), len(c.Networks), volumes)
-	if err := e.Remove(ctx, c.Owner, o.volumes); err != nil {
+	if err := e.Remove(ctx, c.Owner, withData); err != nil {
 		return err
 	}
-	if !o.volumes && len(c.DataVolumes) > 0 {
+	if !withData && len(c.DataVolumes) > 0 {
 		fmt.Fprintf(out, "Kept persistent volumes: %d. To delete them, run kuberow down --cluster %s --volumes\n",
 			len(c.DataVolumes), c.ID)
 	}

@@ -97,6 +97,7 @@ func newCluster(t *testing.T) *cluster {
 		if c.process != nil {
 			t.Log(c.stop())
 		}
+		must(t, os.RemoveAll(c.dir)) // down has to work from the labels alone
 		if out := c.kuberow("down", "--volumes"); strings.Contains(out, "exit status") {
 			t.Error(out)
 		}

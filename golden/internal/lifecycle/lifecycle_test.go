@@ -41,10 +41,10 @@ func TestClustersShareAnEngine(t *testing.T) {
 	first.awaitStarts("1")
 	eventually(t, "an earlier cluster in this data directory", first.output)
 
-	t.Log("down finds both of its clusters without it, and no others")
+	t.Log("down removes both, but keeps the earlier one's data until the directory is gone")
 	first.stop()
+	want(t, first.kuberow("down", "--volumes"), "Kept persistent volumes: 1")
 	must(t, os.RemoveAll(first.dir))
-	want(t, first.kuberow("down"), "Kept persistent volumes: 1")
 	want(t, first.kuberow("down", "--volumes"), "(containers: 0, networks: 0, volumes: 1)")
 	want(t, first.kuberow("down"), "Nothing to remove")
 	second.awaitStarts("2")
