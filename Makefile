@@ -16,7 +16,7 @@ KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help build run test test-all quick race fuzz bench bench-docker load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods golden reference recordings release clean
+.PHONY: help lifecycle build run test test-all quick race fuzz bench bench-docker load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods golden reference recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -74,6 +74,9 @@ PODS = $(E2E) go test -vet=off -count=1 -timeout 30m -parallel 6 ./golden/intern
 pods: bin/kuberow $(KUBECTL) ## Run the pod suite on both runtimes, then on Docker from another network namespace (Linux)
 	KUBEROW_REQUIRE_DOCKER=1 $(PODS) -all
 	KUBEROW_REQUIRE_DOCKER=1 unshare --map-root-user --net sh -c 'ip link set lo up && $(PODS) -run TestDocker -all'
+
+lifecycle: bin/kuberow $(KUBECTL) ## Test kuberow down, address ranges and engine restarts (Linux, as root)
+	$(E2E) KUBEROW_REQUIRE_DOCKER=1 go test -tags engine -vet=off -count=1 ./golden/internal/lifecycle
 
 golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## Record the kubectl transcripts again; review the diff before you commit it
 	$(E2E_ALL) go test -count=1 -run 'TestTranscripts$$' ./golden -update
