@@ -74,7 +74,7 @@ func runningName(ctx context.Context, db *sqlx.DB, name string) (string, error) 
 	}
 	all := slices.Sorted(maps.Keys(rows))
 	for _, long := range all {
-		if controllers.Named(name, long) {
+		if controllers.Named(strings.TrimPrefix(name, "kube-"), long) { // as in kube-scheduler
 			return long, nil
 		}
 	}
