@@ -28,16 +28,18 @@ type Options struct {
 	Members int // of the cluster, each with a file of its own (members.go); 0 for a server that is alone
 
 	PodSimulation string // full or ready; empty means ready, which exercises of earlier releases rely on
+	Restricted    bool   // Type rejects commands that could run host programs or write outside Dir
 }
 
 // Desk is a running cluster, and what one needs to work with it.
 type Desk struct {
-	dir       string
-	temporary bool
-	keepFiles bool
-	several   bool
-	members   []*member // the first is the one that the desk's programs ask; a server that is alone is the only one
-	settled   int64     // the newest revision that Settle has seen settle
+	dir        string
+	temporary  bool
+	keepFiles  bool
+	restricted bool
+	several    bool
+	members    []*member // the first is the one that the desk's programs ask; a server that is alone is the only one
+	settled    int64     // the newest revision that Settle has seen settle
 }
 
 // member is a server, and a way to read its file.
@@ -48,7 +50,7 @@ type member struct {
 
 // Open starts the cluster of a directory, or starts it again.
 func Open(ctx context.Context, o Options) (_ *Desk, err error) {
-	d := &Desk{dir: o.Dir, temporary: o.Dir == "", several: o.Members > 1}
+	d := &Desk{dir: o.Dir, temporary: o.Dir == "", several: o.Members > 1, restricted: o.Restricted}
 	if d.temporary {
 		d.dir, err = os.MkdirTemp("", "kuberow-")
 	} else {

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"kuberow/walkthrough/internal/cmdline"
 )
 
 // changeFile runs edit or write, which stand for the student's editor in a sample answer.
@@ -43,7 +45,7 @@ func (d *Desk) editFile(name, old, replacement string) error {
 }
 
 func (d *Desk) withRoot(name string, use func(*os.Root) error) error {
-	if !isStudentFile(name) {
+	if !cmdline.IsStudentFile(name) {
 		return fmt.Errorf("file %q is hidden or outside the exercise's directory", name)
 	}
 	root, err := os.OpenRoot(d.dir)
@@ -51,11 +53,4 @@ func (d *Desk) withRoot(name string, use func(*os.Root) error) error {
 		return err
 	}
 	return errors.Join(use(root), root.Close())
-}
-
-// isStudentFile excludes hidden paths, because .kuberow and .git configure programs that run on the host.
-// On Windows, a short name with a tilde can refer to a hidden folder.
-func isStudentFile(name string) bool {
-	path := "/" + filepath.ToSlash(filepath.Clean(name))
-	return filepath.IsLocal(name) && !strings.Contains(path, "/.") && !strings.Contains(filepath.Dir(path), "~")
 }

@@ -14,6 +14,9 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"kuberow/walkthrough/internal/pager"
+	"kuberow/walkthrough/screen"
 )
 
 // When one of the desk's programs has ended, it tells whoever keeps the desk what it was asked to do, and prints what it hears back. So an
@@ -68,11 +71,19 @@ func Inside() bool { return ear != "" }
 
 // Exit ends the process as os.Exit does; at a desk it first says what there is to say.
 func Exit(status int) {
-	if Inside() {
+	if Inside() && !isCompletion(os.Args[1:]) {
 		words := append([]string{strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe")}, os.Args[1:]...)
-		fmt.Fprint(os.Stderr, tell(ear, said{words, status}))
+		pager.Print(context.Background(), os.Stderr, tell(ear, said{words, status}), interactive())
 	}
 	os.Exit(status)
+}
+
+// Print writes text to standard output. In a terminal, it pauses after each screenful.
+func Print(ctx context.Context, text string) { pager.Print(ctx, os.Stdout, text, interactive()) }
+
+// interactive is false in a pipeline or a background job, where a pause would block or steal input.
+func interactive() bool {
+	return screen.Of(os.Stdout).Terminal && screen.Of(os.Stderr).Terminal && inForeground()
 }
 
 // tell gives the answer. When nobody listens any more, the program ends as it would anywhere else.

@@ -71,6 +71,16 @@ func (c *Chosen) On(files ...*sqlx.DB) *Chosen {
 	return &Chosen{names: c.names, words: maps.Clone(c.words), files: files}
 }
 
+// Words returns the replacements that have been chosen so far.
+func (c *Chosen) Words() map[string]string { return maps.Clone(c.words) }
+
+// Restore continues with the replacements that [Chosen.Words] returned.
+func (n Names) Restore(words map[string]string, files ...*sqlx.DB) *Chosen {
+	c := n.Choose("", files...)
+	maps.Copy(c.words, words)
+	return c
+}
+
 // Replace puts them into a text. A word whose query finds nothing yet stays.
 func (c *Chosen) Replace(text string) string { return c.ReplaceContext(context.Background(), text) }
 

@@ -52,18 +52,20 @@ func (d *Desk) startOf(shell, prompt string) (start, error) {
 	}
 	switch strings.TrimSuffix(filepath.Base(shell), ".exe") {
 	case "bash": // exec is nothing meanwhile: some start another shell so
-		rc, err := write("bashrc", "alias exec=:\n[ -r ~/.bashrc ] && . ~/.bashrc\nunalias exec\nunset PROMPT_COMMAND HISTFILE\ntrap - DEBUG\n"+d.posix(prompt))
+		rc, err := write("bashrc", "alias exec=:\n[ -r ~/.bashrc ] && . ~/.bashrc\nunalias exec\nunset PROMPT_COMMAND HISTFILE\ntrap - DEBUG\n"+
+			d.posix(prompt)+bashCompletion)
 		return start{program: shell, args: []string{"--rcfile", rc, "-i"}}, err
 	case "zsh":
 		own := `${KUBEROW_ZDOTDIR:-$HOME}`
 		_, err := write(".zshenv", "alias exec=:\n[ -r "+own+"/.zshenv ] && . "+own+"/.zshenv\nZDOTDIR="+quote(at)+"\n")
 		if err == nil {
 			_, err = write(".zshrc", "ZDOTDIR="+own+"\n[ -r $ZDOTDIR/.zshrc ] && . $ZDOTDIR/.zshrc\nunalias exec\nunset HISTFILE\n"+
-				"precmd_functions=() preexec_functions=() chpwd_functions=()\nunset -f precmd preexec chpwd 2>/dev/null\nunset RPROMPT\n"+d.posix(prompt))
+				"precmd_functions=() preexec_functions=() chpwd_functions=()\nunset -f precmd preexec chpwd 2>/dev/null\nunset RPROMPT\n"+
+				d.posix(prompt)+zshCompletion)
 		}
 		return start{program: shell, args: []string{"-i"}, env: []string{"ZDOTDIR=" + at, "KUBEROW_ZDOTDIR=" + os.Getenv("ZDOTDIR")}}, err
 	case "fish":
-		rc, err := write("config.fish", d.fish(prompt))
+		rc, err := write("config.fish", d.fish(prompt)+fishCompletion)
 		return start{program: shell, args: []string{"--private", "--init-command", "source " + quote(rc)}}, err
 	case "pwsh", "powershell": // a file would need the right to run scripts
 		return start{program: shell, args: []string{"-NoLogo", "-NoExit", "-Command", d.powershell(prompt)}}, nil
@@ -90,6 +92,7 @@ func (d *Desk) posix(prompt string) string {
 		fmt.Fprintf(&b, "unalias %s 2>/dev/null\nunset -f %s 2>/dev/null\n", name, name)
 		fmt.Fprintf(&b, "[ \"$(command -v %s)\" = %s ] || exit %d\n", name, quote(d.program(name)), otherKubectl)
 	}
+	b.WriteString(posixAlias)
 	fmt.Fprintf(&b, "PS1=%s\n", quote(prompt+" $ "))
 	return b.String()
 }
@@ -122,7 +125,7 @@ func (d *Desk) powershell(prompt string) string {
 	}
 	fmt.Fprintf(&b, "if (Get-Command Set-PSReadLineOption -ErrorAction Ignore) { Set-PSReadLineOption -HistorySaveStyle SaveNothing }\n")
 	fmt.Fprintf(&b, "function global:prompt { %s }\n", literal(prompt+" > "))
-	return b.String()
+	return b.String() + powershellCompletion
 }
 
 // quote is for sh, zsh and fish alike.

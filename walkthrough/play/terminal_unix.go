@@ -27,3 +27,9 @@ func keep(terminal *os.File) (bringBack func()) {
 		_ = term.Restore(fd, was)
 	}
 }
+
+// inForeground reports whether this process can read the terminal without being stopped.
+func inForeground() bool {
+	group, err := unix.IoctlGetInt(int(os.Stdin.Fd()), unix.TIOCGPGRP)
+	return err == nil && group == unix.Getpgrp()
+}

@@ -17,3 +17,5 @@ func keep(terminal *os.File) (bringBack func()) {
 	}
 	return func() { _ = term.Restore(fd, was) }
 }
+
+func inForeground() bool { return true }

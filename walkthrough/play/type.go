@@ -4,13 +4,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/syntax"
+
+	"kuberow/walkthrough/internal/cmdline"
 )
+
+// ErrRestricted is wrapped by the error for a command that [Options.Restricted] forbids.
+var ErrRestricted = errors.New("an untrusted exercise can use only its own cluster and directory")
 
 // Type runs one command line, as a person would type it, and returns when all that it caused has settled. The output is what
 // the terminal would show; status is the command's. err says that it could not be run, or did not settle.
@@ -25,6 +31,11 @@ func (d *Desk) Type(ctx context.Context, line string) (output string, status int
 	}
 	if !slices.Contains(programs, words[0]) {
 		return "", 0, fmt.Errorf("%s: unsupported command; an exercise can run only %s", line, strings.Join(programs, ", "))
+	}
+	if d.restricted {
+		if err := cmdline.Confine(words, os.DirFS(d.dir)); err != nil {
+			return "", 0, fmt.Errorf("%w; %w", err, ErrRestricted)
+		}
 	}
 	cmd := exec.CommandContext(ctx, d.program(words[0]), words[1:]...)
 	cmd.Dir, cmd.Env = d.dir, d.Env()

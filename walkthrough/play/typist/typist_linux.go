@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"kuberow/walkthrough/internal/pager"
 )
 
 // Typist is somebody at a terminal of 80 columns.
@@ -127,10 +129,14 @@ func (p *Typist) End() string {
 }
 
 // control are the bytes that colour a text or move in it.
-var control = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]|\x1b\][^\x07]*\x07|\r`)
+var control = regexp.MustCompile(`\r +\r|\x1b\[[0-9;?]*[A-Za-z]|\x1b\][^\x07]*\x07|\r`)
 
 func (p *Typist) take(more string) {
 	more = control.ReplaceAllString(more, "")
 	p.unread += more
 	p.Screen.WriteString(more)
+	if before, after, paused := strings.Cut(p.unread, pager.Prompt); paused {
+		p.unread = before + after
+		p.Type("")
+	}
 }
