@@ -1,87 +1,181 @@
 package cli
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"os"
 	"regexp"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/server"
 	"kuberow/walkthrough/lesson"
 	"kuberow/walkthrough/play"
 	"kuberow/walkthrough/screen"
 )
 
-func lessonCommand() *cobra.Command {
-	var page bool
-	c := &cobra.Command{
-		Use:   "lesson [N]",
-		Short: "Learn Kubernetes with interactive lessons",
-		Long: `Open a shell with a temporary cluster for lesson N, or for the first lesson that you have not solved.
+// In a lesson's shell, most of these commands only exit. The running lesson is told of them, and does the work.
 
-Lessons need no Docker, kubectl or network, and do not touch your other clusters. Typing exit deletes the cluster.
-If you created or edited files, their temporary directory is kept and its path is printed.`,
-		Example: "  kuberow lesson\n  kuberow lesson 2 --page",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) > 1 || len(args) == 1 && !number.MatchString(args[0]) {
-				return Usage("expected a lesson number, got %q; see kuberow lesson list", args)
-			}
-			return nil
-		},
-		RunE: func(c *cobra.Command, args []string) error {
-			if play.Inside() { // the lesson answers at the end of this process
+const lessonTrustUsage = "Let the lesson run programs and write files on this machine"
+
+func lessonCommand() *cobra.Command {
+	var session lesson.Session
+	var trust bool
+	c := &cobra.Command{
+		Use:   "lesson [N | FOLDER | ZIP | GIT_URL]",
+		Short: "Learn Kubernetes with interactive lessons",
+		Long: `Open a shell with a private cluster for a lesson. Without an argument, resume
+the lesson that you left, or start the first one that you have not solved.
+
+Lessons need no Docker, kubectl or network, and do not touch your other
+clusters. In the shell, Tab completes commands, k is short for kubectl,
+kuberow lesson repeats the task, and exit saves your work.`,
+		Example: "  kuberow lesson\n  kuberow lesson 2 --page\n  kuberow lesson week-3.zip",
+		Args:    lessonArgs,
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			if play.Inside() {
 				return nil
 			}
-			all, err := lesson.All()
-			if err != nil {
+			if session.Lessons, err = lesson.All(); err != nil {
 				return err
 			}
 			var l *lesson.Lesson
-			if len(args) == 0 {
-				l, err = lesson.Next(all)
-			} else {
-				l, err = lesson.Find(all, args[0])
+			if len(args) > 0 {
+				if l, err = findLesson(c.Context(), session.Lessons, args[0], trust); err != nil {
+					return err
+				}
 			}
-			if err != nil {
-				return err
-			}
-			return lesson.Run(c.Context(), all, l, page)
+			return suggestLessonTrust(session.Run(c.Context(), l))
 		},
 	}
-	c.Flags().BoolVar(&page, "page", false, "Print a link to the web UI for the lesson's cluster")
-	c.AddCommand(lessonList(), lessonTest())
-	for word, does := range map[string]string{"hint": "Show a hint for the exercise", "reset": "Restart the lesson", "back": "Undo all changes since the exercise started"} {
-		c.AddCommand(&cobra.Command{
-			Use: word, Short: does + " (in a lesson's shell)", Args: NoArgs,
-			RunE: func(*cobra.Command, []string) error {
-				if play.Inside() {
-					return nil
-				}
-				return Usage("%s works only in a lesson's shell; start one with kuberow lesson", word)
-			},
-		})
-	}
+	c.Flags().BoolVar(&session.Page, "page", false, "Print a link to the web UI for the lesson's cluster")
+	c.Flags().BoolVar(&session.Reset, "reset", false, "Start the lesson over instead of resuming it")
+	c.Flags().BoolVar(&trust, "trust", false, lessonTrustUsage)
+	c.AddCommand(lessonList(), lessonNew(), lessonNext(), lessonTest(),
+		lessonControl("back", "Undo all changes since the exercise started"),
+		lessonControl("check", "Show which checks of the exercise pass"),
+		lessonControl("hint", "Show a hint for the exercise"),
+		lessonControl("reset", "Restart the lesson"),
+		lessonControl("solution", "Show a solution, after the last hint"))
 	return c
 }
 
 var number = regexp.MustCompile(`^[0-9]+$`)
 
+func lessonArgs(_ *cobra.Command, args []string) error {
+	if len(args) == 0 || len(args) == 1 && number.MatchString(args[0]) {
+		return nil
+	}
+	if _, err := os.Stat(args[0]); len(args) > 1 || err != nil && !strings.ContainsAny(args[0], `./\:`) {
+		return Usage("expected a lesson number, folder, zip file or Git URL, got %q; see kuberow lesson --help",
+			strings.Join(args, " "))
+	}
+	if play.Inside() {
+		return Usage("type exit to leave this shell before opening %s", args[0])
+	}
+	return nil
+}
+
+func findLesson(ctx context.Context, all []*lesson.Lesson, arg string, trust bool) (*lesson.Lesson, error) {
+	if number.MatchString(arg) {
+		return lesson.Find(all, arg)
+	}
+	l, err := lesson.Load(ctx, arg, trust)
+	return l, suggestLessonTrust(err)
+}
+
+func suggestLessonTrust(err error) error {
+	if errors.Is(err, play.ErrRestricted) {
+		return fmt.Errorf("%w\nIf you trust the lesson's author, pass --trust", err)
+	}
+	return err
+}
+
+func lessonControl(word, short string) *cobra.Command {
+	return &cobra.Command{
+		Use: word, Short: short + " (in a lesson's shell)", Args: NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			if play.Inside() {
+				return nil
+			}
+			return Usage("%s works only in a lesson's shell; start one with kuberow lesson", word)
+		},
+	}
+}
+
+func lessonNext() *cobra.Command {
+	return &cobra.Command{
+		Use: "next", Short: "Open the next lesson in the suggested order", Args: NoArgs,
+		Long: `In a lesson's shell, move to the following lesson, and save this one if it is
+unfinished. Elsewhere, open the first lesson that you have not solved.`,
+		RunE: func(c *cobra.Command, _ []string) error {
+			all, err := lesson.All()
+			if err != nil || play.Inside() {
+				return err
+			}
+			l, err := lesson.Next(all)
+			if err != nil {
+				return err
+			}
+			return lesson.Run(c.Context(), all, l, false)
+		},
+	}
+}
+
+func lessonNew() *cobra.Command {
+	return &cobra.Command{
+		Use: "new FOLDER", Short: "Create a working example lesson to edit", Example: "  kuberow lesson new week-3",
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) != 1 || args[0] == "" {
+				return Usage("expected the name of a new folder, as in: kuberow lesson new week-3")
+			}
+			dir := args[0]
+			if err := lesson.Create(dir); err != nil {
+				return err
+			}
+			if !strings.ContainsAny(dir, `/\`) { // it could be taken for a number or a subcommand
+				dir = "./" + dir
+			}
+			_, err := fmt.Fprintf(c.OutOrStdout(), `Created %[1]s with:
+  README.md    the text, and the commands that students type
+  lesson.yaml  the setup, checks, hints and sample answers
+  web.yaml     a starter file; students get every file but the two above
+
+Test it:  kuberow lesson test %[1]s
+Take it:  kuberow lesson %[1]s
+Share it as a folder, a zip file or a Git repository.
+`, screen.Plain(server.QuotePath(dir)))
+			return err
+		},
+	}
+}
+
 func lessonList() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List the lessons and your progress", Args: NoArgs,
+		Use: "list", Short: "List the lessons by track, and your progress", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			all, err := lesson.All()
 			if err != nil {
 				return err
 			}
-			return lesson.List(all, screen.Of(os.Stdout), c.OutOrStdout())
+			on := screen.Of(os.Stdout)
+			if !on.Terminal {
+				return lesson.List(all, on, c.OutOrStdout())
+			}
+			var text strings.Builder
+			err = lesson.List(all, on, &text)
+			play.Print(c.Context(), text.String())
+			return err
 		},
 	}
 }
 
 func lessonTest() *cobra.Command {
-	var verbose bool
+	var verbose, trust bool
 	c := &cobra.Command{
-		Use: "test [DIR | N]...", Short: "Test lessons with their sample answers",
+		Use: "test [N | FOLDER | ZIP | GIT_URL]...", Short: "Test lessons with their sample answers",
 		Example: "  kuberow lesson test 2 -v\n  kuberow lesson test ./my-lesson",
 		RunE: func(c *cobra.Command, args []string) error {
 			all, err := lesson.All()
@@ -91,22 +185,16 @@ func lessonTest() *cobra.Command {
 			if len(args) == 0 {
 				return lesson.Test(c.Context(), all, verbose, c.OutOrStdout())
 			}
-			var some []*lesson.Lesson
-			for _, arg := range args {
-				var l *lesson.Lesson
-				if number.MatchString(arg) {
-					l, err = lesson.Find(all, arg)
-				} else {
-					l, err = lesson.Open(arg)
-				}
-				if err != nil {
+			some := make([]*lesson.Lesson, len(args))
+			for i, arg := range args {
+				if some[i], err = findLesson(c.Context(), all, arg, trust); err != nil {
 					return err
 				}
-				some = append(some, l)
 			}
 			return lesson.Test(c.Context(), some, verbose, c.OutOrStdout())
 		},
 	}
 	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "Print what a student would see")
+	c.Flags().BoolVar(&trust, "trust", false, lessonTrustUsage)
 	return c
 }

@@ -5,128 +5,125 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 
 	"kuberow/walkthrough/internal/escape"
+	"kuberow/walkthrough/internal/pager"
 	"kuberow/walkthrough/play"
 	"kuberow/walkthrough/ripple"
 	"kuberow/walkthrough/screen"
 )
 
-// Attempt is a student at a lesson. First the lesson waits for its own commands, one after the other; then for facts.
+// Attempt is one student's cluster and position in a lesson: first in the guided steps, then in the exercise.
 type Attempt struct {
 	*Lesson
 	Desk  *play.Desk
+	home  string // the parent of its directory; empty if that is temporary
 	seed  string
 	names *play.Chosen
 	on    screen.Screen
 	guess string
 
-	unpacked map[string]string // the lesson's files as they were written to the student's directory
+	unpacked   map[string]string // checksums of the starter files, by path
+	whenSolved func() string     // returns the closing text; may be nil
 
-	whenSolved func() string // gives the last words; nil for none
-
-	mu     sync.Mutex // of all below; a terminal can be two, with tmux
-	step   int        // whose commands are awaited; the last is the exercise
-	typed  int        // of them
-	facts  []fact
-	begun  *play.Chosen // names as they were when the exercise began
-	newest int64        // origin of the student's last line that wrote
-	solved bool
+	mu      sync.Mutex // guards the fields below, because commands can run concurrently
+	step    int        // index in steps; the last one is the exercise
+	typed   int        // completed commands of that step
+	strayed bool       // the student made a write that no step asked for
+	facts   []fact
+	hints   map[int]int  // how many were shown, by check
+	begun   *play.Chosen // names as they were when the exercise began
+	newest  int64        // origin of the last command that wrote
+	solved  bool
 }
 
-// Start gives a student a cluster that is set up, and a directory with the lesson's files. The seed chooses the names.
+// Start sets up a cluster in a temporary directory with the starter files. The seed chooses the names.
 func (l *Lesson) Start(ctx context.Context, seed string, on screen.Screen) (*Attempt, error) {
-	desk, err := play.Open(ctx, play.Options{Members: l.Members, PodSimulation: l.PodSimulation})
+	return l.start(ctx, "", seed, on)
+}
+
+func (l *Lesson) start(ctx context.Context, home, seed string, on screen.Screen) (*Attempt, error) {
+	desk, err := l.newDesk(ctx, home, "")
 	if err != nil {
 		return nil, err
 	}
-	a := &Attempt{Lesson: l, Desk: desk, seed: seed, names: l.Names.Choose(seed, desk.Databases()...), on: on}
-	if err := a.unpack(); err != nil {
-		return nil, errors.Join(err, desk.Close())
-	}
-	for _, entry := range l.Setup {
-		for _, line := range lines(entry) {
-			output, status, err := desk.Type(ctx, a.names.ReplaceContext(ctx, line))
-			if err == nil && status != 0 {
-				err = errors.New(escape.Text(output))
-			}
-			if err != nil {
-				return nil, errors.Join(fmt.Errorf("set up lesson %d: %s: %w", l.Number, line, err), desk.Close())
-			}
-		}
+	a := &Attempt{Lesson: l, Desk: desk, home: home, seed: seed, names: l.Names.Choose(seed, desk.Databases()...), on: on}
+	if err := a.setUp(ctx); err != nil {
+		return nil, errors.Join(fmt.Errorf("set up lesson %d: %w", l.Number, err), a.leave(io.Discard))
 	}
 	return a, nil
 }
 
-// unpack puts the lesson's files into the student's directory.
-func (a *Attempt) unpack() error {
-	chosen := a.names.On() // what is asked of the cluster is not there yet
-	a.unpacked = map[string]string{}
-	for name, text := range a.files {
-		name, text = chosen.Replace(name), chosen.Replace(text)
-		a.unpacked[name] = text
-		if err := a.Desk.WriteFile(name, text); err != nil {
-			return fmt.Errorf("write lesson file: %w", err)
+func (a *Attempt) setUp(ctx context.Context) (err error) {
+	if a.unpacked, err = a.unpackTo(a.Desk); err != nil {
+		return err
+	}
+	for _, entry := range a.Setup {
+		for _, line := range lines(entry) {
+			output, status, err := a.Desk.Type(ctx, a.names.ReplaceContext(ctx, line))
+			if err == nil && status != 0 {
+				err = errors.New(escape.Text(output))
+			}
+			if err != nil {
+				return fmt.Errorf("%s: %w", line, err)
+			}
 		}
 	}
-	return nil
+	_, _, err = a.lastWrite(ctx)
+	return err
 }
 
-// leave stops the cluster. The directory stays if the student has created or edited a file in it.
-func (a *Attempt) leave(out io.Writer) error {
-	entries, err := os.ReadDir(a.Desk.Dir())
-	if err != nil && !errors.Is(err, os.ErrNotExist) || slices.ContainsFunc(entries, a.writtenByStudent) {
-		a.Desk.KeepFiles()
-		fmt.Fprintf(out, "\nYour files from this attempt are kept in %s\n", a.Desk.Dir())
-	}
-	return a.Desk.Close()
-}
-
-func (a *Attempt) writtenByStudent(e os.DirEntry) bool {
-	original, ours := a.unpacked[e.Name()]
-	if !ours {
-		return e.Name() != ".kuberow"
-	}
-	text, err := os.ReadFile(filepath.Join(a.Desk.Dir(), e.Name()))
-	return err != nil || string(text) != original
-}
-
-// back gives another attempt, with the cluster as it was when the exercise began. Several members cannot be copied in one moment: they begin anew, and the
-// exercise of such a lesson needs nothing of what was typed before it.
+// back returns a new attempt at the beginning of the exercise.
 func (a *Attempt) back(ctx context.Context) (*Attempt, error) {
-	if a.Members > 1 {
-		b, err := a.Start(ctx, a.seed, a.on)
-		if err != nil {
-			return nil, err
-		}
-		b.step = a.step
-		if err := b.exercise(ctx); err != nil {
-			return nil, errors.Join(err, b.Desk.Close())
-		}
-		return b, nil
-	}
-	desk, err := play.Open(ctx, play.Options{Begin: a.copy(), PodSimulation: a.PodSimulation})
+	b, err := a.restore(ctx)
 	if err != nil {
 		return nil, err
 	}
-	b := &Attempt{Lesson: a.Lesson, Desk: desk, names: a.begun.On(desk.Database()), on: a.on, step: a.step}
-	if err = errors.Join(b.unpack(), b.exercise(ctx)); err != nil {
-		return nil, errors.Join(err, desk.Close())
+	b.step, b.hints = a.step, a.hints
+	if err := b.exercise(ctx); err != nil {
+		return nil, errors.Join(err, b.leave(io.Discard))
 	}
 	return b, nil
 }
+
+// restore starts the copy that exercise made. Several members cannot be copied at one instant, so they are set up
+// again, and their exercise must not depend on the guided steps.
+func (a *Attempt) restore(ctx context.Context) (*Attempt, error) {
+	if a.Members > 1 {
+		return a.start(ctx, a.home, a.seed, a.on)
+	}
+	desk, err := a.newDesk(ctx, a.home, a.copy())
+	if err != nil {
+		return nil, err
+	}
+	b := &Attempt{Lesson: a.Lesson, Desk: desk, home: a.home, seed: a.seed, names: a.begun.On(desk.Database()), on: a.on}
+	if b.unpacked, err = b.unpackTo(desk); err != nil {
+		return nil, errors.Join(err, b.leave(io.Discard))
+	}
+	return b, nil
+}
+
+// lastWrite returns the origin of the last command that wrote, and whether it is new since the previous call.
+func (a *Attempt) lastWrite(ctx context.Context) (origin int64, isNew bool, err error) {
+	origin, err = ripple.Newest(ctx, a.Desk.Database())
+	if err != nil && !errors.Is(err, ripple.ErrNobody) {
+		return 0, false, err
+	}
+	isNew, a.newest = origin > a.newest, origin
+	return origin, isNew, nil
+}
+
+func (a *Attempt) command() command { return a.steps[a.step].commands[a.typed] }
 
 // exercising says whether the lesson waits for facts.
 func (a *Attempt) exercising() bool { return a.step == len(a.steps)-1 }
 
 // awaited is the command that the student types next.
 func (a *Attempt) awaited() string {
-	return a.names.Replace(a.steps[a.step].commands[a.typed].line)
+	return a.names.Replace(a.command().line)
 }
 
 // toType shows it so that it can be copied.
@@ -144,11 +141,11 @@ func (a *Attempt) tell(ctx context.Context) (string, error) {
 	if !a.exercising() {
 		return text + a.toType(), nil
 	}
-	return text + a.on.Markdown("Stuck? `kuberow lesson hint` shows a hint, and `kuberow lesson back` undoes your changes from here on."), a.exercise(ctx)
+	return text + a.on.Markdown(exerciseHelp), a.exercise(ctx)
 }
 
 // copy is a file with the cluster as it was when the exercise began, with all its history: what is checked asks for that.
-func (a *Attempt) copy() string { return filepath.Join(a.Desk.Dir(), ".kuberow", "exercise.db") }
+func (a *Attempt) copy() string { return filepath.Join(a.Desk.Dir(), clusterDir, "exercise.db") }
 
 // exercise begins it.
 func (a *Attempt) exercise(ctx context.Context) (err error) {
@@ -160,7 +157,7 @@ func (a *Attempt) exercise(ctx context.Context) (err error) {
 		}
 	}
 	a.begun = a.names.On()
-	if a.newest, err = ripple.Newest(ctx, a.Desk.Database()); err != nil && !errors.Is(err, ripple.ErrNobody) {
+	if _, _, err := a.lastWrite(ctx); err != nil {
 		return err
 	}
 	facts, err := a.ask(ctx)
@@ -170,44 +167,57 @@ func (a *Attempt) exercise(ctx context.Context) (err error) {
 
 const checkerFailed = "The checker failed"
 
-// Heard answers a command line.
+// Heard is [Attempt.Ran] for a command that is assumed to have exited as the lesson expects.
 func (a *Attempt) Heard(ctx context.Context, words []string) string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	return a.respond(ctx, words, !a.exercising() && a.command().fails)
+}
+
+// Ran reports a command and its exit status, and returns the text to print after its output.
+func (a *Attempt) Ran(ctx context.Context, words []string, status int) string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.respond(ctx, words, status != 0)
+}
+
+func (a *Attempt) respond(ctx context.Context, words []string, failed bool) string {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	text, err := a.answer(ctx, words)
+	step, typed := a.step, a.typed
+	text, err := a.answer(ctx, words, failed)
 	if err != nil {
-		text += fmt.Sprintf("%s, which is not your fault: %v\n", checkerFailed, escape.Text(err.Error()))
+		text += fmt.Sprintf("%s: %v\n", checkerFailed, escape.Text(err.Error()))
 		again := "reset"
 		if a.exercising() {
 			again = "back"
 		}
-		text += a.on.Markdown("`kuberow lesson " + again + "` restores the cluster.") // unless it is the lesson's fault: somebody may have dropped a view
+		text += a.on.Markdown("`kuberow lesson " + again + "` restores the cluster.") // a view may have been dropped
 	}
-	if text != "" {
-		text = "\n" + text
+	if text == "" {
+		return ""
 	}
-	return text
+	used := 2 // a command and one line of output
+	if step != a.step || typed != a.typed {
+		used = a.steps[step].commands[typed].rows(a.on)
+	}
+	return pager.Break("\n"+text, a.on, used)
 }
 
-func (a *Attempt) answer(ctx context.Context, words []string) (string, error) {
+// rows estimates how much of the screen a command's output fills, so that the next text does not push it away.
+func (c command) rows(on screen.Screen) int {
+	if c.sample == "" {
+		return on.Height / 2
+	}
+	return pager.Rows(c.line+"\n"+c.sample, on)
+}
+
+func (a *Attempt) answer(ctx context.Context, words []string, failed bool) (string, error) {
 	if err := a.Desk.Settle(ctx); err != nil {
 		return "", err
 	}
 	if a.exercising() {
 		return a.judge(ctx)
 	}
-	expected, err := play.Words(a.awaited())
-	if err != nil {
-		return "", err
-	}
-	if !slices.EqualFunc(words, expected, func(a, b string) bool { return slices.Equal(strings.Fields(a), strings.Fields(b)) }) {
-		return "To continue, run this command:\n\n" + a.on.Paint(screen.Typed, a.awaited()) + "\n\n", nil
-	}
-	if a.typed++; a.typed < len(a.steps[a.step].commands) {
-		return a.toType(), nil
-	}
-	a.step, a.typed = a.step+1, 0
-	return a.tell(ctx)
+	return a.advance(ctx, words, failed)
 }

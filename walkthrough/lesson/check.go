@@ -3,7 +3,6 @@ package lesson
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -30,7 +29,6 @@ type fact struct {
 	true   bool
 	sees   string // what is there instead
 	origin int64  // of the command line that made it true; 0 for the beginning
-	hints  int    // given
 }
 
 // ask looks at all facts. The first that fails is the error.
@@ -105,22 +103,20 @@ func (a *Attempt) judge(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	origin, err := ripple.Newest(ctx, a.Desk.Database())
-	if err != nil && !errors.Is(err, ripple.ErrNobody) {
+	origin, wrote, err := a.lastWrite(ctx)
+	if err != nil {
 		return "", err
 	}
-	wrote := origin != a.newest
-	a.newest = origin
 	var b strings.Builder
 	lost := -1 // the last fact that was just said to be false
 	for i, was := range a.facts {
-		now[i].hints, now[i].origin = was.hints, was.origin
+		now[i].origin = was.origin
 		switch name := a.names.Replace(a.Checks[i].Fact); {
 		case now[i].true && !was.true:
 			now[i].origin = origin
-			fmt.Fprintf(&b, "%s %s\n", a.on.Paint(screen.Good, "now true:"), name)
+			b.WriteString(a.labeled(screen.Good, "now true:", name))
 		case was.true && !now[i].true:
-			fmt.Fprintf(&b, "%s %s\n", a.on.Paint(screen.Missing, "no longer true:"), name)
+			b.WriteString(a.labeled(screen.Missing, "no longer true:", name))
 			lost = i
 		}
 	}
@@ -142,11 +138,18 @@ func (a *Attempt) judge(ctx context.Context) (string, error) {
 
 // notYet says what is missing, and what is there instead.
 func (a *Attempt) notYet(i int) string {
-	text := fmt.Sprintf("%s %s\n", a.on.Paint(screen.Missing, "not yet:"), a.names.Replace(a.Checks[i].Fact))
+	const label = "not yet:"
+	text := a.labeled(screen.Missing, label, a.names.Replace(a.Checks[i].Fact))
 	if sees := a.facts[i].sees; sees != "" {
-		text += fmt.Sprintf("         %s\n", sees)
+		text += screen.Wrap(sees, strings.Repeat(" ", len(label)+1), a.on.Width) + "\n"
 	}
 	return text
+}
+
+// labeled wraps text to the right of a colored label.
+func (a *Attempt) labeled(color, label, text string) string {
+	text = screen.Wrap(text, strings.Repeat(" ", len(label)+1), a.on.Width)
+	return a.on.Paint(color, label) + " " + strings.TrimLeft(text, " ") + "\n"
 }
 
 // missing is the first fact that is false; -1 when none is.
@@ -154,28 +157,10 @@ func (a *Attempt) missing() int {
 	return slices.IndexFunc(a.facts, func(f fact) bool { return !f.true })
 }
 
-// hint gives the next step towards the first fact that is false.
-func (a *Attempt) hint() string {
-	if !a.exercising() {
-		return a.toType()
-	}
-	first := a.missing()
-	if a.solved || first < 0 {
-		return "The exercise is solved.\n"
-	}
-	f, hints := &a.facts[first], a.Checks[first].Hints
-	f.hints = min(f.hints+1, len(hints))
-	text := a.notYet(first) + "\n" + a.on.Markdown(a.names.Replace(hints[f.hints-1]))
-	if f.hints < len(hints) {
-		text += a.on.Markdown("`kuberow lesson hint` shows another hint.")
-	}
-	return text
-}
-
 // end shows what the student did: the ripples of the lines that made a fact true.
 func (a *Attempt) end(ctx context.Context) (string, error) {
 	var b strings.Builder
-	b.WriteString("\n" + a.on.Paint(screen.Strong, "Solved.") + " This is what you did:\n\n")
+	b.WriteString("\n" + a.on.Paint(screen.Strong, "Solved.") + " Your commands caused these writes:\n\n")
 	var origins []int64
 	for _, f := range a.facts {
 		if f.origin > 0 {
@@ -188,7 +173,7 @@ func (a *Attempt) end(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if err := ripple.Print(ctx, a.Desk.Database(), ripple.Fold(rows), ripple.Options{Width: a.on.Width, Color: a.on.Color, Lines: 18}, &b); err != nil {
+		if err := ripple.Print(ctx, a.Desk.Database(), ripple.Fold(rows), ripple.Options{Width: a.on.Width, Color: a.on.Color, Lines: 14}, &b); err != nil {
 			return "", err
 		}
 		b.WriteString("\n")

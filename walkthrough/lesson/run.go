@@ -5,76 +5,144 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/signal"
 	"slices"
-	"strconv"
-	"strings"
 
 	"golang.org/x/term"
 
-	"kuberow/walkthrough/page"
 	"kuberow/walkthrough/play"
 	"kuberow/walkthrough/screen"
 )
 
-// Run plays lessons at this terminal, from one on, until the student leaves. With a page its link is printed first.
+// Session runs lessons in this process's terminal.
+type Session struct {
+	Lessons []*Lesson // the course, in which "next" and numbers are looked up
+	Page    bool      // serve the web UI, and print its link
+	Reset   bool      // discard a saved attempt at the first lesson
+}
+
+// Run runs lessons, starting with l, until the student leaves.
 func Run(ctx context.Context, all []*Lesson, l *Lesson, withPage bool) error {
+	return Session{Lessons: all, Page: withPage}.Run(ctx, l)
+}
+
+// Run runs lessons until the student leaves. If l is nil, it starts with the most recent unfinished lesson,
+// or else with the first unsolved one.
+func (s Session) Run(ctx context.Context, l *Lesson) (err error) {
 	if !term.IsTerminal(int(os.Stdin.Fd())) || !term.IsTerminal(int(os.Stdout.Fd())) {
 		return errors.New("lessons need an interactive terminal")
 	}
 	ctx, stop := play.Attended(ctx)
 	defer stop()
-	for l != nil {
-		a, err := l.Start(ctx, rand.Text(), screen.Of(os.Stdout))
-		if err != nil {
-			return err
-		}
-		l, err = a.play(ctx, all, withPage)
-		if errors.Is(err, context.Canceled) { // by Ctrl-C, or the terminal is gone
-			return nil
-		}
-		if err != nil {
-			return err
-		}
+	next := transition{lesson: l, reset: s.Reset, byNumber: l != nil && l.source == ""}
+	if l == nil {
+		next.lesson, err = s.current()
 	}
-	return nil
+	for err == nil && next.lesson != nil {
+		next, err = s.take(ctx, next)
+	}
+	if errors.Is(err, context.Canceled) { // by Ctrl-C, or because the terminal was closed
+		return nil
+	}
+	return err
 }
 
-// play goes through a lesson, and gives the one that the student wants next; nil for none.
-func (a *Attempt) play(ctx context.Context, all []*Lesson, withPage bool) (*Lesson, error) {
-	for begin := a.open; ; begin = a.again {
-		wish, err := a.terminal(ctx, all, withPage, begin)
-		if err != nil || !wish.back {
-			return wish.lesson, errors.Join(err, a.leave(os.Stdout))
+// transition is what follows a lesson's shell. The zero value leaves.
+type transition struct {
+	lesson   *Lesson
+	byNumber bool // the student chose the lesson, rather than asking to continue
+	reset    bool // discard the attempt
+	back     bool // restart the exercise
+}
+
+func (s Session) current() (*Lesson, error) {
+	for _, saved := range savedAttempts(attemptsDir()) {
+		resumes := func(l *Lesson) bool { return l.id() == saved.Lesson && l.canResume(saved) }
+		if i := slices.IndexFunc(s.Lessons, resumes); i >= 0 {
+			return s.Lessons[i], nil
+		}
+	}
+	return Next(s.Lessons)
+}
+
+// take runs one lesson.
+func (s Session) take(ctx context.Context, t transition) (transition, error) {
+	a, fresh, err := open(ctx, t)
+	for err == nil {
+		if t, err = s.shell(ctx, a, fresh); err != nil || !t.back {
+			return t, errors.Join(err, a.close(t))
 		}
 		before := a
 		if a, err = before.back(ctx); err != nil {
-			return nil, errors.Join(err, before.leave(os.Stdout))
+			return t, errors.Join(err, before.close(transition{}))
 		}
-		if err := before.leave(os.Stdout); err != nil {
-			return nil, errors.Join(err, a.leave(os.Stdout))
+		if fresh, err = false, before.leave(os.Stdout); err != nil {
+			return t, errors.Join(err, a.leave(os.Stdout))
 		}
 	}
+	return t, err
 }
 
-// open asks the question, and for a guess.
-func (a *Attempt) open(ctx context.Context) (err error) {
-	fmt.Printf("\n%s\n\n%s", a.on.Paint(screen.Strong, fmt.Sprintf("%d. %s", a.Number, a.Title)), a.on.Markdown(a.names.Replace(a.opening)))
+// open resumes the saved attempt at a lesson, or starts a fresh one.
+func open(ctx context.Context, t transition) (a *Attempt, fresh bool, err error) {
+	l, home, on := t.lesson, attemptsDir(), screen.Of(os.Stdout)
+	for _, saved := range savedAttempts(home) {
+		if saved.Lesson != l.id() {
+			continue
+		}
+		// During the first experiment, the introduction is worth more than the few commands that were typed.
+		if restart := t.reset || t.byNumber && saved.Step == 0; !restart && l.canResume(saved) {
+			fmt.Print("\n", on.Markdown("Resuming where you left off. `kuberow lesson reset` starts over."))
+			a, err = l.resume(ctx, saved, on)
+			return a, false, err
+		}
+		if saved.Checksum != l.checksum {
+			fmt.Println("This lesson has changed since you left it, so it starts over.")
+		}
+		if err := discard(saved.dir, saved.Files, os.Stdout); err != nil {
+			return nil, false, err
+		}
+	}
+	a, err = l.start(ctx, home, rand.Text(), on)
+	return a, true, err
+}
+
+// close stops the cluster, and keeps the attempt if it can be resumed.
+func (a *Attempt) close(next transition) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if next.reset && next.lesson == a.Lesson || a.home == "" || !a.canResume(a.state()) {
+		return a.leave(os.Stdout)
+	}
+	if err := errors.Join(a.save(), a.Desk.Close()); err != nil || next.lesson != nil {
+		return err
+	}
+	how := "Run `kuberow lesson` to resume."
+	if a.source != "" {
+		how = "Open the lesson again to resume."
+	}
+	fmt.Print(a.on.Markdown("Your work is saved. " + how))
+	return nil
+}
+
+// greet prints the introduction of a fresh attempt and asks for a guess. Otherwise it repeats the task.
+func (a *Attempt) greet(ctx context.Context, fresh bool) (err error) {
+	heading := "\n" + a.on.Paint(screen.Strong, fmt.Sprintf("%d. %s", a.Number, a.Title)) + "\n\n"
+	if !fresh {
+		play.Print(ctx, heading+a.task())
+		return nil
+	}
+	play.Print(ctx, heading+a.on.Markdown(a.names.Replace(a.opening)))
 	if a.guess, err = ask(ctx, "Your guess: "); err != nil {
 		return err
 	}
 	text, err := a.tell(ctx)
-	fmt.Printf("\n%s", text)
+	if len(a.files) > 0 {
+		text = "This lesson's files are in the shell's working directory:\n" + a.Desk.Dir() + "\n\n" + text
+	}
+	play.Print(ctx, "\n"+text)
 	return err
-}
-
-// again says once more what there is to do.
-func (a *Attempt) again(context.Context) error {
-	text := a.steps[a.step].text
-	fmt.Printf("\n%s", a.on.Markdown(a.names.Replace(text[strings.LastIndex(text, "\n## ")+1:])))
-	return nil
 }
 
 // ask reads the answer to a question, unless the student leaves.
@@ -94,112 +162,4 @@ func ask(ctx context.Context, question string) (string, error) {
 		fmt.Println()
 		return "", ctx.Err()
 	}
-}
-
-// wish is what shall come after a terminal.
-type wish struct {
-	back   bool    // to the beginning of the exercise
-	lesson *Lesson // else; nil to leave
-}
-
-// terminal says what there is to say at the beginning, and gives the student a shell, until that ends or kuberow lesson in it asks for something else.
-func (a *Attempt) terminal(ctx context.Context, all []*Lesson, withPage bool, begin func(context.Context) error) (wish, error) {
-	shell, hangUp := context.WithCancel(ctx)
-	defer hangUp()
-	if withPage {
-		l, err := page.Listen(shell, "127.0.0.1", 0, "--page-port")
-		if err != nil {
-			return wish{}, err
-		}
-		running := a.Desk.Cluster()
-		config := page.Config{Store: running.Store(), SQL: a.Desk.Database(), Kubeconfig: running.Kubeconfig()}
-		page.Own(shell, l, config, &firstLine{out: os.Stdout})
-	}
-	if err := begin(ctx); err != nil {
-		return wish{}, err
-	}
-	a.whenSolved = func() string { return solvedNow(all, a.Lesson) }
-	var w wish
-	heard := func(ctx context.Context, words []string, _ int) string {
-		if len(words) > 1 && words[0] == "kuberow" && words[1] == "lesson" {
-			text, next := a.asked(all, words[2:])
-			if next != nil {
-				w = *next
-				hangUp()
-			}
-			return text
-		}
-		return a.Heard(ctx, words)
-	}
-	err := a.Desk.Terminal(shell, play.Terminal{Prompt: fmt.Sprintf("lesson %d", a.Number), Heard: heard})
-	if ctx.Err() == nil && shell.Err() != nil {
-		err = nil
-	}
-	return w, err
-}
-
-// asked answers kuberow lesson, typed in the terminal of one.
-func (a *Attempt) asked(all []*Lesson, args []string) (string, *wish) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	word := strings.Join(slices.DeleteFunc(args, func(arg string) bool { return arg == "--page" }), " ")
-	switch word {
-	case "hint":
-		return "\n" + a.hint(), nil
-	case "reset":
-		return "", &wish{lesson: a.Lesson}
-	case "back":
-		if !a.exercising() {
-			return a.on.Markdown("`back` restarts the exercise, which you have not reached yet. `kuberow lesson reset` restarts the lesson."), nil
-		}
-		return "", &wish{back: true}
-	case "":
-		next := After(all, a.Lesson)
-		if !a.solved {
-			text := fmt.Sprintf("Lesson %d is not solved yet. `kuberow lesson hint` shows a hint", a.Number)
-			if next != nil {
-				text += fmt.Sprintf(", and `kuberow lesson %d` skips to the next lesson", next.Number)
-			}
-			return a.on.Markdown(text + "."), nil
-		}
-		if next == nil {
-			return "This was the last lesson.\n", nil
-		}
-		return "", &wish{lesson: next}
-	}
-	if _, err := strconv.Atoi(word); err != nil { // list, test and --help speak for themselves
-		return "", nil
-	}
-	l, err := Find(all, word)
-	if err != nil {
-		return fmt.Sprintln(err), nil
-	}
-	return "", &wish{lesson: l}
-}
-
-// solvedNow remembers it, and says in Markdown how to go on.
-func solvedNow(all []*Lesson, l *Lesson) string {
-	kept := ""
-	if err := remember(l); err != nil {
-		kept = fmt.Sprintf("(Your progress could not be saved: %v.)\n\n", err)
-	}
-	next := After(all, l)
-	if next == nil {
-		return kept + "This was the last lesson. Type `exit` to leave."
-	}
-	return kept + fmt.Sprintf("Type `kuberow lesson` for the next one, %q, or `exit` to stop.", next.Title)
-}
-
-// firstLine lets one line through: the page prints a new link after each visit, while somebody types.
-type firstLine struct {
-	out  io.Writer
-	done bool
-}
-
-func (f *firstLine) Write(p []byte) (int, error) {
-	if f.done {
-		return len(p), nil
-	}
-	f.done = true
-	return f.out.Write(p)
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -15,6 +16,8 @@ import (
 
 	"kuberow/internal/server"
 	"kuberow/internal/textfile"
+	"kuberow/walkthrough/internal/archive"
+	"kuberow/walkthrough/internal/cmdline"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/lessons"
 	"kuberow/walkthrough/play"
@@ -30,6 +33,10 @@ type Lesson struct {
 	steps    []step
 	files    map[string]string // for the student's directory
 	spec
+
+	checksum   string // of all its files
+	source     string // identifies where Load found it; empty for a lesson of the course
+	restricted bool   // its commands must not affect the host
 }
 
 // step is a text, and the commands that the student types after it; the last has none, and ends with the exercise.
@@ -40,8 +47,9 @@ type step struct {
 
 // command is one command of a console block.
 type command struct {
-	line  string
-	fails bool // the lesson demonstrates an error
+	line   string
+	fails  bool   // the lesson demonstrates an error
+	sample string // its output in the README
 }
 
 // spec is lesson.yaml.
@@ -49,14 +57,15 @@ type spec struct {
 	Version       int    `json:"version"` // of the format; 0 means 1
 	PodSimulation string `json:"podSimulation"`
 
-	Members int        `json:"members"` // of the cluster; 0 for a server that is alone
-	Names   play.Names `json:"names"`
-	Setup   []string   `json:"setup"`
-	Checks  []check    `json:"checks"`
-	Solve   []string   `json:"solve"`
-	Wrong   []wrong    `json:"wrong"`
-	Debrief string     `json:"debrief"`
-	Can     string     `json:"can"`
+	Members  int        `json:"members"` // of the cluster; 0 for a server that is alone
+	Names    play.Names `json:"names"`
+	Setup    []string   `json:"setup"`
+	Checks   []check    `json:"checks"`
+	Solve    []string   `json:"solve"`
+	Solution string     `json:"solution"` // explains the first entry of Solve
+	Wrong    []wrong    `json:"wrong"`
+	Debrief  string     `json:"debrief"`
+	Can      string     `json:"can"`
 }
 
 type check struct {
@@ -104,8 +113,17 @@ func Open(dir string) (*Lesson, error) {
 	return read(filepath.Base(dir), os.DirFS(dir))
 }
 
-func read(name string, folder fs.FS) (*Lesson, error) {
-	files, err := readFiles(folder)
+func read(name string, fsys fs.FS) (*Lesson, error) {
+	folder, err := archive.ReadFS(name, fsys)
+	if err != nil {
+		return nil, fmt.Errorf("read the lesson %s: %w", name, err)
+	}
+	return fromFolder(folder)
+}
+
+func fromFolder(folder *archive.Folder) (*Lesson, error) {
+	name := folder.Name
+	files, err := decodeFiles(folder.Files)
 	if err != nil {
 		return nil, fmt.Errorf("read the lesson %s: %w", name, err)
 	}
@@ -121,57 +139,36 @@ func read(name string, folder fs.FS) (*Lesson, error) {
 	if err := l.parse(readme); err != nil {
 		return nil, fmt.Errorf("README.md of %s: %w", name, err)
 	}
+	l.checksum = checksum(fmt.Append(nil, readme, spec, l.files))
 	return l, l.valid()
 }
 
-// maxLessonBytes limits the total size of a lesson's files, which are held in memory.
-const maxLessonBytes = 64 << 20
-
-// readFiles returns the files of a lesson by path, except for hidden files and links.
-func readFiles(folder fs.FS) (map[string]string, error) {
-	for _, required := range []string{"lesson.yaml", "README.md"} {
-		if _, err := fs.Stat(folder, required); err != nil {
+// decodeFiles converts text files to UTF-8 and omits hidden files. A starter file may be binary.
+func decodeFiles(raw map[string][]byte) (map[string]string, error) {
+	required := []string{"lesson.yaml", "README.md"}
+	for _, name := range required {
+		if _, ok := raw[name]; !ok {
+			return nil, fmt.Errorf("%s is missing; kuberow lesson new creates an example", name)
+		}
+	}
+	files := map[string]string{}
+	for name, data := range raw {
+		if text, err := textfile.Decode(name, data); err == nil {
+			data = text
+		} else if slices.Contains(required, name) {
 			return nil, err
 		}
+		if cmdline.IsStudentFile(name) {
+			files[name] = string(data)
+		}
 	}
-	files, size := map[string]string{}, int64(0)
-	err := fs.WalkDir(folder, ".", func(path string, e fs.DirEntry, err error) error {
-		if err != nil || path == "." {
-			return err
-		}
-		hidden := strings.HasPrefix(e.Name(), ".")
-		if hidden && e.IsDir() {
-			return fs.SkipDir
-		}
-		if hidden || !e.Type().IsRegular() {
-			return nil
-		}
-		info, err := e.Info()
-		if err != nil {
-			return err
-		}
-		if size += info.Size(); size > maxLessonBytes {
-			return fmt.Errorf("its files exceed %d MiB", maxLessonBytes>>20)
-		}
-		text, err := readFile(folder, path)
-		files[path] = string(text)
-		return err
-	})
-	return files, err
-}
-
-// readFile decodes a text file. A file for the student's directory may also be binary.
-func readFile(folder fs.FS, name string) ([]byte, error) {
-	text, err := textfile.ReadFS(folder, name)
-	if err != nil && name != "README.md" && name != "lesson.yaml" {
-		return fs.ReadFile(folder, name)
-	}
-	return text, err
+	return files, nil
 }
 
 // escapeSpec escapes control characters in the parts of lesson.yaml that are printed.
 func (l *Lesson) escapeSpec() {
 	l.Debrief, l.Can = escape.Text(l.Debrief), escape.Text(l.Can)
+	l.Solution = escape.Text(l.Solution)
 	for i, c := range l.Checks {
 		l.Checks[i].Fact = escape.Text(c.Fact)
 		for j, hint := range c.Hints {
@@ -193,7 +190,7 @@ var (
 func (l *Lesson) parse(readme string) (err error) {
 	head := title.FindStringSubmatch(readme)
 	if head == nil {
-		return errors.New("the first line must be a numbered title, such as # 1. One command")
+		return errors.New("the first line must be a numbered title, such as # 1. Pods")
 	}
 	if l.Number, err = strconv.Atoi(head[1]); err != nil {
 		return err
@@ -209,11 +206,11 @@ func (l *Lesson) parse(readme string) (err error) {
 	l.opening, text = text[:experiment], text[experiment:]
 	at := 0
 	for _, block := range consoles.FindAllStringSubmatchIndex(text, -1) {
-		commands := Commands(text[block[2]:block[3]])
+		commands := parseConsole(text[block[2]:block[3]])
 		if len(commands) == 0 {
 			return errors.New("a console block has no line that begins with $")
 		}
-		l.steps = append(l.steps, step{text[at:block[0]], markFailures(commands)})
+		l.steps = append(l.steps, step{text[at:block[0]], commands})
 		at = block[1]
 	}
 	l.steps = append(l.steps, step{text: text[at:]})
@@ -222,17 +219,26 @@ func (l *Lesson) parse(readme string) (err error) {
 
 // Commands gives those of a console block: they begin with $, and go on in the next line while a quotation is open.
 func Commands(block string) (commands []string) {
-	open := false
+	for _, c := range parseConsole(block) {
+		commands = append(commands, c.line)
+	}
+	return commands
+}
+
+func parseConsole(block string) (commands []command) {
 	for line := range strings.Lines(block) {
 		line = strings.TrimRight(line, "\n")
-		if command, ok := strings.CutPrefix(line, "$ "); ok && !open {
-			commands = append(commands, command)
-		} else if open {
-			commands[len(commands)-1] += "\n" + line
-		} else {
-			continue // output
+		switch last := len(commands) - 1; {
+		case last >= 0 && incomplete(commands[last].line):
+			commands[last].line += "\n" + line
+		case strings.HasPrefix(line, "$ "):
+			commands = append(commands, command{line: line[2:]})
+		case last >= 0:
+			commands[last].sample += line + "\n"
 		}
-		open = incomplete(commands[len(commands)-1])
+	}
+	for i, c := range commands {
+		commands[i].line, commands[i].fails = failMark.ReplaceAllString(c.line, ""), failMark.MatchString(c.line)
 	}
 	return commands
 }
@@ -241,13 +247,6 @@ func Commands(block string) (commands []string) {
 func incomplete(command string) bool {
 	_, err := syntax.NewParser().Parse(strings.NewReader(command), "")
 	return syntax.IsIncomplete(err)
-}
-
-func markFailures(lines []string) (commands []command) {
-	for _, line := range lines {
-		commands = append(commands, command{failMark.ReplaceAllString(line, ""), failMark.MatchString(line)})
-	}
-	return commands
 }
 
 // lines splits an entry of lesson.yaml into commands.

@@ -19,8 +19,8 @@ import (
 func typeFirst(t *testing.T, a *lesson.Attempt, e lesson.Entry) {
 	t.Helper()
 	said := make(chan string, 1)
-	heard := func(ctx context.Context, words []string, _ int) string {
-		text := a.Heard(ctx, words)
+	heard := func(ctx context.Context, words []string, status int) string {
+		text := a.Ran(ctx, words, status)
 		said <- text
 		return text
 	}
@@ -31,9 +31,13 @@ func typeFirst(t *testing.T, a *lesson.Attempt, e lesson.Entry) {
 	p := typist.Sit(t, shell)
 	p.Until("lesson $ ")
 	err = a.Follow(t.Context(), e, func(line string) error {
+		if strings.HasPrefix(line, "edit ") || strings.HasPrefix(line, "write ") {
+			_, _, err := a.Desk.Type(t.Context(), line)
+			return err
+		}
 		p.Type(line)
 		shown := p.Until("lesson $ ")
-		if text := <-said; strings.Contains(text, "The checker failed") || !strings.Contains(shown, strings.TrimSpace(text)) {
+		if text := <-said; strings.Contains(text, "The checker failed") || !strings.Contains(squeeze(shown), squeeze(text)) {
 			return errors.New("the lesson says " + text)
 		}
 		return nil
@@ -42,6 +46,8 @@ func typeFirst(t *testing.T, a *lesson.Attempt, e lesson.Entry) {
 		t.Fatalf("%v\n%s", err, &p.Screen)
 	}
 }
+
+func squeeze(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // toType is how the screen asks for a line.
 var toType = regexp.MustCompile(`(?s)Type this:\n\n(.*?)\n\n`)

@@ -44,7 +44,8 @@ func (a *Attempt) Follow(ctx context.Context, e Entry, types func(line string) e
 			return err
 		}
 		if a.step == step && a.typed == typed {
-			return fmt.Errorf("the lesson did not advance after %s", a.awaited())
+			return fmt.Errorf("the lesson did not advance after %s; a command must end in \"# fails\" "+
+				"if, and only if, it is meant to fail", a.awaited())
 		}
 	}
 	return a.way(ctx, e, types)
@@ -94,11 +95,11 @@ func (a *Attempt) types(ctx context.Context, show io.Writer) func(line string) e
 		if err != nil {
 			return err
 		}
-		output, _, err := a.Desk.Type(ctx, line)
+		output, status, err := a.Desk.Type(ctx, line)
 		if err != nil {
 			return err
 		}
-		said := a.Heard(ctx, words)
+		said := a.Ran(ctx, words, status)
 		fmt.Fprintf(show, "$ %s\n%s%s\n", line, output, said)
 		if strings.Contains(said, checkerFailed) {
 			return errors.New(strings.TrimSpace(said))

@@ -1,0 +1,48 @@
+# In README.md, the student types each "$ " line of a console block.
+# End such a line with "# fails" if the command is meant to fail.
+version: 2
+podSimulation: full # probes and commands can fail
+
+# Each attempt replaces the word with one from its list, in every file.
+names:
+  web: [shop, blog, wiki]
+
+# These commands run before the lesson starts.
+setup:
+  - kubectl run client --image=busybox -- sleep infinity
+  - kubectl create service clusterip web --tcp=80
+
+# A check passes if its query returns a row and its command succeeds.
+checks:
+  - fact: web responds to requests
+    sql: SELECT 1 FROM deployments WHERE name = 'web' AND ready = '1/1'
+    run: kubectl exec client -- wget -qO- http://web
+    hints:
+      - What does `kubectl get pods` report?
+      - Correct the image in `web.yaml`, and apply the file again.
+  - fact: web runs nginx:1.29
+    sql: SELECT 1 FROM deployments WHERE name = 'web' AND images = 'nginx:1.29'
+    sees: SELECT 'its image is ' || images FROM deployments WHERE name = 'web'
+    hints:
+      - The tag is the part after the colon.
+
+# Two or more right answers. Students can see the first after the last hint.
+# "edit FILE OLD NEW" and "write FILE TEXT" stand for a text editor.
+solve:
+  - |
+    edit web.yaml nginx:typo nginx:1.29
+    kubectl apply -f web.yaml
+    kubectl rollout status deployment web
+  - |
+    kubectl set image deployment web nginx=nginx:1.29
+    kubectl rollout status deployment web
+
+# One or more wrong answers, each with the only check that it fails.
+wrong:
+  - type: |
+      kubectl set image deployment web nginx=nginx:1.28
+      kubectl rollout status deployment web
+    red: web runs nginx:1.29
+
+debrief: Changing the image created a new ReplicaSet, and with it a new pod.
+can: You can now diagnose and fix a wrong image tag.

@@ -1,0 +1,98 @@
+package lesson
+
+import (
+	"fmt"
+	"strings"
+
+	"kuberow/walkthrough/internal/escape"
+	"kuberow/walkthrough/play"
+	"kuberow/walkthrough/screen"
+)
+
+const exerciseHelp = "Stuck? Run `kuberow lesson hint`. To undo your changes, run `kuberow lesson back`."
+
+// task repeats the current step, or the exercise.
+func (a *Attempt) task() string {
+	text := a.names.Replace(a.steps[a.step].text)
+	if !a.exercising() {
+		return a.on.Markdown(text) + a.toType()
+	}
+	return a.on.Markdown(text[strings.LastIndex(text, "\n## ")+1:]) + a.on.Markdown(exerciseHelp)
+}
+
+// checklist shows the state of every check.
+func (a *Attempt) checklist() string {
+	var b strings.Builder
+	for i, f := range a.facts {
+		if f.true {
+			b.WriteString(a.labeled(screen.Good, "   done:", a.names.Replace(a.Checks[i].Fact)))
+		} else {
+			b.WriteString(a.notYet(i))
+		}
+	}
+	return b.String()
+}
+
+// hint returns the next hint of the first failing check.
+func (a *Attempt) hint() string {
+	if !a.exercising() {
+		return a.toType()
+	}
+	first := a.missing()
+	if a.solved || first < 0 {
+		return "The exercise is solved.\n"
+	}
+	if a.hints == nil {
+		a.hints = map[int]int{}
+	}
+	hints := a.Checks[first].Hints
+	n := min(max(a.hints[first], 0)+1, len(hints))
+	a.hints[first] = n
+	more := "`kuberow lesson hint` shows another hint."
+	if n == len(hints) {
+		more = "That was the last hint. `kuberow lesson solution` shows a solution."
+	}
+	return a.notYet(first) + "\n" + a.on.Markdown(a.names.Replace(hints[n-1])) + a.on.Markdown(more)
+}
+
+func (a *Attempt) sawLastHint() bool {
+	for i, c := range a.Checks {
+		if a.hints[i] >= len(c.Hints) {
+			return true
+		}
+	}
+	return false
+}
+
+// solution shows the first sample answer, once the student has solved the exercise or run out of hints.
+func (a *Attempt) solution() string {
+	if !a.exercising() {
+		return "You have not reached the exercise yet. " + a.toType()
+	}
+	if !a.solved && !a.sawLastHint() {
+		return a.on.Markdown("The solution is available after the last hint. Run `kuberow lesson hint`.")
+	}
+	names := a.names.On(a.Desk.Databases()...) // a copy, so that looking does not fix the value of a name
+	var b strings.Builder
+	b.WriteString(a.on.Markdown("This solution starts from the beginning of the exercise, " +
+		"which `kuberow lesson back` restores."))
+	b.WriteString(a.on.Markdown(a.names.On().Replace(a.Solution)))
+	for _, line := range lines(a.Solve[0]) {
+		b.WriteString(a.instruction(escape.Text(names.Replace(line))) + "\n\n")
+	}
+	return b.String()
+}
+
+// instruction shows a command, or describes in words a change to a file.
+func (a *Attempt) instruction(line string) string {
+	paint := func(text string) string { return a.on.Paint(screen.Typed, strings.Trim(text, "\n")) }
+	switch words, _ := play.Words(line); {
+	case len(words) == 4 && words[0] == "edit" && words[3] == "":
+		return fmt.Sprintf("In %s, remove:\n%s", words[1], paint(words[2]))
+	case len(words) == 4 && words[0] == "edit":
+		return fmt.Sprintf("In %s, replace:\n%s\nwith:\n%s", words[1], paint(words[2]), paint(words[3]))
+	case len(words) == 3 && words[0] == "write":
+		return fmt.Sprintf("Save this as %s:\n%s", words[1], paint(words[2]))
+	}
+	return paint(line)
+}
