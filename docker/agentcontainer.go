@@ -98,7 +98,8 @@ func (r *Runtime) ensureNode(ctx context.Context) (*agent.Process, error) {
 	if err != nil {
 		return nil, err
 	}
-	process, err := r.ensureRunning(ctx, nodeSuffix, &container.Config{Image: image}, confined("host"), nil)
+	config := &container.Config{Image: image, StopSignal: "SIGKILL"} // pause ignores SIGTERM
+	process, err := r.ensureRunning(ctx, nodeSuffix, config, confined("host"), nil)
 	if forbidden(err) {
 		return nil, nil
 	}

@@ -35,6 +35,7 @@ func (r *Runtime) StartContainer(ctx context.Context, c kubelet.ContainerConfig)
 
 func (r *Runtime) startContainer(ctx context.Context, f *podFiles, c kubelet.ContainerConfig) (id string, err error) {
 	config, host := r.containerConfig(c), containerHost(c, f.sandbox.ID)
+	host.UTSMode = r.utsMode(f.sandbox.ID)
 	if config.User, err = r.user(ctx, c); err != nil {
 		return "", err
 	}

@@ -66,6 +66,7 @@ type Runtime struct {
 	Config
 	engine *client.Client
 	link   agentLink
+	podman bool
 
 	mu sync.Mutex // held while the network or the pause image is created
 
@@ -93,7 +94,7 @@ func Connect(ctx context.Context, c Config) (*Runtime, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Runtime{Config: c, engine: engine.Client}
+	r := &Runtime{Config: c, engine: engine.Client, podman: strings.HasPrefix(engine.Product, "Podman")}
 	if r.Logger == nil {
 		r.Logger = slog.Default()
 	}

@@ -24,7 +24,7 @@ func (r *Runtime) RunSandbox(ctx context.Context, pod *corev1.Pod) (kubelet.Sand
 	} else if there && found.Ready {
 		return found, r.setUpNetwork(ctx, pod, found.ID)
 	} else if there && found.ID != "" {
-		if err := r.remove(ctx, found.ID); err != nil {
+		if err := r.removeDeadSandbox(ctx, found); err != nil {
 			return kubelet.Sandbox{}, err
 		}
 	}

@@ -1,0 +1,30 @@
+package docker
+
+import (
+	"context"
+	"errors"
+
+	"github.com/docker/docker/api/types/container"
+
+	"kuberow/controllers/kubelet"
+)
+
+// utsMode gives a container its pod's hostname. Docker passes that on with the network, and rejects this mode.
+func (r *Runtime) utsMode(sandbox string) container.UTSMode {
+	if !r.podman {
+		return ""
+	}
+	return container.UTSMode("container:" + sandbox)
+}
+
+// removeDeadSandbox keeps the pod's exited containers and their logs, except on Podman, which cannot remove a
+// container while others refer to its namespaces.
+func (r *Runtime) removeDeadSandbox(ctx context.Context, sandbox kubelet.Sandbox) error {
+	var err error
+	if r.podman {
+		for _, c := range sandbox.Containers { // one may depend on another; the kubelet retries
+			err = errors.Join(err, r.RemoveContainer(ctx, c.ID))
+		}
+	}
+	return errors.Join(err, r.remove(ctx, sandbox.ID))
+}
