@@ -1,0 +1,107 @@
+package datapath
+
+import (
+	"flag"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+var podCount = flag.Int("pods", 50, "number of pods in BenchmarkAgentMemory")
+
+func timed(f func()) float64 {
+	start := time.Now()
+	f()
+	return time.Since(start).Seconds()
+}
+
+func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
+
+// BenchmarkPodStart alternates between "docker run -d" and the time from "kubectl run" to Ready.
+func BenchmarkPodStart(b *testing.B) {
+	c := newCluster(b)
+	c.run(peer("default", "first", "web"))
+	label := c.label()
+	var bare, pod []float64
+	for b.Loop() {
+		bare = append(bare, timed(func() {
+			c.check(exec.Command("docker", "run", "-d", "--label", label, peerImage).Run())
+		}))
+		pod = append(pod, timed(func() { c.runUntilReady(fmt.Sprint("pod-", len(pod))) }))
+	}
+	b.ReportMetric(1000*median(bare), "docker-ms")
+	b.ReportMetric(1000*median(pod), "pod-ms")
+	b.ReportMetric(median(pod)/median(bare), "pod/docker")
+}
+
+func (c *cluster) runUntilReady(name string) {
+	options := metav1.ListOptions{FieldSelector: "metadata.name=" + name, TimeoutSeconds: new(int64(patience.Seconds()))}
+	watch, err := c.api.CoreV1().Pods("default").Watch(c.Context(), options)
+	c.check(err)
+	defer watch.Stop()
+	c.kubectl("run " + name + " --image " + peerImage)
+	for event := range watch.ResultChan() {
+		if pod, ok := event.Object.(*corev1.Pod); ok && ready(pod) {
+			return
+		}
+	}
+	c.Fatalf("pod %s did not become ready", name)
+}
+
+// BenchmarkThroughput alternates between sending to a pod's address and to its ClusterIP.
+func BenchmarkThroughput(b *testing.B) {
+	c := newCluster(b)
+	client, server := peer("default", "client", "client"), peer("default", "server", "web")
+	service := c.expose("default", "web", "app", "web")
+	c.run(client, server)
+	c.expect(client, "tcp web:8", "^ok")
+	rate := func(address string) float64 {
+		return 256 / timed(func() {
+			if outcome := c.connect(client, "tcp-256MiB "+address+" 1m")[0]; !strings.HasPrefix(outcome, "ok") {
+				b.Fatal(outcome)
+			}
+		})
+	}
+	var direct, translated []float64
+	for b.Loop() {
+		direct = append(direct, rate(server.Status.PodIP+":80"))
+		translated = append(translated, rate(service.Spec.ClusterIP+":8"))
+	}
+	b.ReportMetric(median(direct), "pod-MiB/s")
+	b.ReportMetric(median(translated), "service-MiB/s")
+	b.ReportMetric(median(translated)/median(direct), "service/pod")
+}
+
+// BenchmarkAgentMemory gives each pod a Service, a policy and a probe every second. It adds up the resident memory
+// of the agent and its relay, which counts their shared executable twice.
+func BenchmarkAgentMemory(b *testing.B) {
+	c := newCluster(b)
+	c.kubectl("create -f testdata/isolate.yaml")
+	pods := []*corev1.Pod{peer("default", "observer", "observer")}
+	for i := 1; i < *podCount; i++ {
+		pods = append(pods, peer("default", fmt.Sprint("pod-", i), "isolated"))
+		c.expose("default", pods[i].Name, "name", pods[i].Name)
+	}
+	c.run(pods...)
+	var peak int
+	for b.Loop() {
+		c.settle(pods[0])
+		top, err := c.engine.ContainerTop(b.Context(), c.agentID(), []string{"-eo", "pid,rss"})
+		c.check(err)
+		total := 0
+		for _, process := range top.Processes {
+			kibibytes, err := strconv.Atoi(process[1])
+			c.check(err)
+			total += kibibytes << 10
+		}
+		peak = max(peak, total)
+	}
+	b.ReportMetric(float64(peak)/1e6, "agent-MB")
+}
