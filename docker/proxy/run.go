@@ -41,7 +41,8 @@ func Run(ctx context.Context, o Options, in io.Reader) error {
 	var proxy forward.Proxy
 	defer proxy.Close()
 	addresses := netmodel.Addresses{Domain: o.Domain, Services: services}
-	dns, err := nameserver.Listen(net.JoinHostPort(o.DNS, "53"), Table{}.model(addresses), nameserver.Upstream(o.Upstream))
+	upstream := nameserver.Upstream(o.Upstream)
+	dns, err := nameserver.Listen(net.JoinHostPort(o.DNS, "53"), Table{}.model(addresses), upstream)
 	if err != nil {
 		return err
 	}

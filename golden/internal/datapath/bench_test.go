@@ -42,7 +42,8 @@ func BenchmarkPodStart(b *testing.B) {
 }
 
 func (c *cluster) runUntilReady(name string) {
-	options := metav1.ListOptions{FieldSelector: "metadata.name=" + name, TimeoutSeconds: new(int64(patience.Seconds()))}
+	options := metav1.ListOptions{FieldSelector: "metadata.name=" + name}
+	options.TimeoutSeconds = new(int64(patience.Seconds()))
 	watch, err := c.api.CoreV1().Pods("default").Watch(c.Context(), options)
 	c.check(err)
 	defer watch.Stop()

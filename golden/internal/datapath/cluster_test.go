@@ -69,7 +69,8 @@ func newCluster(t testing.TB, env ...string) *cluster {
 	t.Cleanup(func() {
 		c.kill()
 		if t.Failed() {
-			t.Logf("server log:\n%s", regexp.MustCompile(`(?m)^(\d| ).*\n`).ReplaceAll(c.log.Bytes(), nil)) // no requests
+			requests := regexp.MustCompile(`(?m)^(\d| ).*\n`)
+			t.Logf("server log:\n%s", requests.ReplaceAll(c.log.Bytes(), nil))
 		}
 		c.check(errors.Join(engine.Close(), dockertest.RemoveAll(context.Background(), c.label())))
 	})
@@ -218,8 +219,9 @@ func (c *cluster) expose(namespace, name, key, value string) *corev1.Service {
 		ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.ServiceSpec{Selector: map[string]string{key: value}},
 	}
 	for _, protocol := range protocols {
-		service.Spec.Ports = append(service.Spec.Ports,
-			corev1.ServicePort{Name: portName(protocol, 0), Protocol: protocol, Port: 8, TargetPort: intstr.FromInt(80)})
+		service.Spec.Ports = append(service.Spec.Ports, corev1.ServicePort{
+			Name: portName(protocol, 0), Protocol: protocol, Port: 8, TargetPort: intstr.FromInt(80),
+		})
 	}
 	service, err := c.api.CoreV1().Services(namespace).Create(c.Context(), service, metav1.CreateOptions{})
 	c.check(err)

@@ -62,7 +62,8 @@ func TestTraceAgreesWithTraffic(t *testing.T) {
 func (c *cluster) targets(observer *corev1.Pod, pods []*corev1.Pod) (targets []trace.Request) {
 	add := func(host string, port int32) {
 		for _, protocol := range protocols {
-			targets = append(targets, trace.Request{Host: host, Port: uint16(port), Protocol: netmodel.Protocol(protocol)})
+			targets = append(targets,
+				trace.Request{Host: host, Port: uint16(port), Protocol: netmodel.Protocol(protocol)})
 		}
 	}
 	for _, pod := range pods {
@@ -154,7 +155,8 @@ func (g generator) selector(key string, values ...string) *metav1.LabelSelector 
 
 func (g generator) peer() networkingv1.NetworkPolicyPeer {
 	block := func(bits ...int) string {
-		return netip.PrefixFrom(netip.MustParseAddr(oneOf(g, g.pods...).Status.PodIP), oneOf(g, bits...)).Masked().String()
+		addr := netip.MustParseAddr(oneOf(g, g.pods...).Status.PodIP)
+		return netip.PrefixFrom(addr, oneOf(g, bits...)).Masked().String()
 	}
 	pods, spaces := g.selector("app", "web", "db"), g.selector(corev1.LabelMetadataName, "x", "y", "kube-system")
 	return oneOf(g, []networkingv1.NetworkPolicyPeer{

@@ -13,6 +13,7 @@ import (
 	"net"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"syscall"
 	"time"
 
@@ -30,8 +31,10 @@ const connectTimeout = 30 * time.Second
 
 // Main runs the command in os.Args, and exits.
 func Main() {
-	runtime.LockOSThread()                            // "docker exec" joins the main thread's namespace
-	runtime.GOMAXPROCS(min(4, runtime.GOMAXPROCS(0))) // memory use grows with this
+	runtime.LockOSThread() // "docker exec" joins the main thread's namespace
+	// The agent is mostly idle, so it trades speed for memory.
+	runtime.GOMAXPROCS(2)
+	debug.SetGCPercent(50)
 	syscall.Umask(0o022)
 	err := errors.New("this program is started by kuberow serve")
 	switch os.Args[len(os.Args)-1] {

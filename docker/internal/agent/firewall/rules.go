@@ -64,7 +64,8 @@ func (c Cluster) Rules(pod netmodel.Peer) Rules {
 		egress:   filter{Filter: c.Model.EgressFilter(pod.Pod), overrides: c.overrides(pod)},
 	}
 	for _, node := range []netip.Addr{c.Agent, c.Gateway} {
-		r.ingress.Allow = append(r.ingress.Allow, netmodel.Allow{Peers: []netmodel.AddrRange{{First: node, Last: node}}})
+		peers := []netmodel.AddrRange{{First: node, Last: node}}
+		r.ingress.Allow = append(r.ingress.Allow, netmodel.Allow{Peers: peers})
 	}
 	return r
 }

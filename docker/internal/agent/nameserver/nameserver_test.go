@@ -56,7 +56,8 @@ func TestAnswers(t *testing.T) {
 			server = s.tcp.Addr()
 		}
 		reply, _, err := (&dns.Client{Net: server.Network(), Timeout: time.Minute}).Exchange(query, server.String())
-		if err != nil || len(reply.Answer) != test.answers || reply.Truncated != test.truncated || reply.Rcode != test.code {
+		if err != nil || len(reply.Answer) != test.answers || reply.Truncated != test.truncated ||
+			reply.Rcode != test.code {
 			t.Errorf("%+v: error %v, reply:\n%v", test, err, reply)
 		}
 	}
