@@ -29,6 +29,7 @@ type Served struct {
 
 // serving is a request under way that somebody will be told of; nil when nobody asks.
 type serving struct {
+	upgrade bool
 	told    Served
 	tell    func(Served)
 	receipt rest.Receipt
@@ -51,6 +52,7 @@ func (s *Server) serving(w *writer, req *http.Request, info *request.RequestInfo
 		}
 		t.told.Object = strings.Join(strings.FieldsFunc(strings.Join(parts, "/"), func(r rune) bool { return r == '/' }), "/")
 	}
+	t.upgrade = req.Header.Get("Upgrade") != ""
 	if s.Overhear > 0 {
 		t.told.Exchange = overhear(w, req, info, s.Overhear)
 	}
@@ -69,6 +71,9 @@ func (t *serving) end() {
 		return
 	}
 	t.told.Took, t.told.Code = time.Since(t.told.At), t.w.code
+	if t.told.Code == 0 && t.upgrade { // a WebSocket handshake is written to the hijacked connection
+		t.told.Code = http.StatusSwitchingProtocols
+	}
 	var name string
 	if t.told.Revision, t.told.Origin, name = t.receipt.Written(); !t.named && name != "" {
 		t.told.Object += "/" + name
