@@ -73,12 +73,15 @@ func (c *command) signalOperand() kernel.Signal {
 }
 
 func (c *command) send(signal kernel.Signal, p *kernel.Process, group bool) {
-	if uid := c.FS().User.UID; uid != 0 && uid != p.FS().User.UID {
+	if user := c.FS().User; !user.Can(vfs.CapKill) && user.UID != p.FS().User.UID {
 		c.warn("can't kill pid %d: %v", p.PID, vfs.ErrNotPermitted)
 		return
 	}
 	choose(group, p.SignalGroup, p.Signal)(signal)
-	c.Sleep(0) // let the signal take effect
+	// Let the signal take effect, unless that would stop the container before this command can exit.
+	if p != c.Container.Main() || p == c.Process {
+		c.Sleep(0)
+	}
 }
 
 func kill(c *command) {

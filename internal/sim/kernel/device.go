@@ -18,7 +18,7 @@ func SystemFiles() []vfs.Entry {
 	}
 	for name := range strings.FieldsSeq(`/dev/null /dev/zero /dev/random /dev/urandom /dev/tty /dev/stdin /dev/stdout
 		/dev/stderr /dev/fd/0 /dev/fd/1 /dev/fd/2 /proc/self/fd/0 /proc/self/fd/1 /proc/self/fd/2
-		/proc/1/fd/1 /proc/1/fd/2 /proc/1/cmdline /proc/1/environ /proc/mounts`) {
+		/proc/1/fd/1 /proc/1/fd/2 /proc/1/cmdline /proc/1/environ /proc/1/status /proc/self/status /proc/mounts`) {
 		entries = append(entries, vfs.Entry{Path: name, Mode: fs.ModeDevice | fs.ModeCharDevice | 0o666})
 	}
 	return entries
@@ -43,6 +43,10 @@ func (p *Process) openDevice(name string) (*File, error) {
 		content = strings.NewReader(strings.Join(first.Args, "\x00") + "\x00")
 	case "/proc/1/environ":
 		content = strings.NewReader(strings.Join(first.Env, "\x00") + "\x00")
+	case "/proc/1/status":
+		content = p.readStatus(first)
+	case "/proc/self/status":
+		content = p.readStatus(p)
 	case "/proc/mounts":
 		content = strings.NewReader(p.MountTable("%s %s %s %s 0 0\n"))
 	case "/dev/null":
@@ -60,6 +64,19 @@ func (p *Process) openDevice(name string) (*File, error) {
 		return nil, errNoDevice
 	}
 	return p.NewFile(content, null{}, nil), nil
+}
+
+// readStatus returns a process's status file. It notes that fields are missing, which grep would otherwise hide.
+func (p *Process) readStatus(of *Process) io.Reader {
+	p.session.report("a simulated process's status has only its name, IDs and capabilities")
+	var status strings.Builder
+	user := of.FS().User
+	effective, bounding := user.Capabilities()
+	fmt.Fprintf(&status, "Name:\t%.15s\nPid:\t%d\nPPid:\t%d\n", of.Name(), of.PID, of.PPID)
+	fmt.Fprintf(&status, "Uid:\t%d\t%[1]d\t%[1]d\t%[1]d\nGid:\t%d\t%[2]d\t%[2]d\t%[2]d\n", user.UID, user.GID)
+	fmt.Fprintf(&status, "CapInh:\t%016x\nCapPrm:\t%016x\nCapEff:\t%016x\nCapBnd:\t%016x\nCapAmb:\t%016x\n",
+		0, effective, effective, bounding, 0)
+	return strings.NewReader(status.String())
 }
 
 func (p *Process) reopen(fd int) (*File, error) {

@@ -8,7 +8,16 @@ import (
 	"kuberow/internal/sim/kernel"
 	"kuberow/internal/sim/network"
 	"kuberow/internal/sim/options"
+	"kuberow/internal/sim/vfs"
 )
+
+// RawPing is the ping of the busybox image, which needs a raw socket.
+func RawPing(p *kernel.Process) int {
+	if !p.FS().User.Can(vfs.CapNetRaw) {
+		return p.Errorf("permission denied (are you root?)")
+	}
+	return ping(p)
+}
 
 func ping(p *kernel.Process) int {
 	o := options.Parse(p, p.Args[1:], "c= i= w= W= q n 4")

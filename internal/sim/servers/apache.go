@@ -60,6 +60,7 @@ func apacheVersion(p *kernel.Process) string {
 }
 
 func serveApache(p *kernel.Process) int {
+	requireWorkerSwitch(p)
 	if err := p.FS().Access(apacheLogs, vfs.MayWrite); err != nil {
 		return p.Errorf("(%d)%v: AH00099: could not create %s/httpd.pid", errno(err), err, apacheLogs)
 	}

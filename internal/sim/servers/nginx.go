@@ -134,6 +134,10 @@ type nginxServer struct {
 
 func (n *Nginx) serve(p *kernel.Process) int {
 	nginxCheck(p, "mkdir", n.TempDir, p.FS().Access(path.Dir(n.TempDir), vfs.MayWrite))
+	if user := p.FS().User; user.UID == 0 && !user.Can(vfs.CapChown) {
+		return p.Errorf("[emerg] chown(%q, %d) failed (1: %v)", n.TempDir, nginxUser, vfs.ErrNotPermitted)
+	}
+	requireWorkerSwitch(p)
 	nginxCheck(p, "open", n.PIDFile, p.FS().Access(path.Dir(n.PIDFile), vfs.MayWrite))
 	s := &nginxServer{Process: p, errorLog: openNginxLog(p, nginxErrorLog)}
 	l := &network.Listener{Addr: network.AnyAddr(n.Port)}

@@ -13,6 +13,7 @@ import (
 
 	"kuberow/internal/sim/kernel"
 	"kuberow/internal/sim/network"
+	"kuberow/internal/sim/vfs"
 )
 
 const (
@@ -111,6 +112,13 @@ func notSimulated(what string) network.Response {
 func requireNoArguments(p *kernel.Process, args []string) {
 	if len(args) > 0 {
 		p.NotSimulated("%s %s", p.Name(), args[0])
+	}
+}
+
+// requireWorkerSwitch abandons a server that starts as root and cannot change the user of its workers.
+func requireWorkerSwitch(p *kernel.Process) {
+	if user := p.FS().User; user.UID == 0 && !user.Can(vfs.CapSetUID|vfs.CapSetGID) {
+		p.NotSimulated("%s as root without the capabilities SETUID and SETGID", p.Name())
 	}
 }
 

@@ -191,11 +191,11 @@ const (
 )
 
 func (f *FS) inGroup(gid int) bool { return gid == f.User.GID || slices.Contains(f.User.Groups, gid) }
-func (f *FS) owns(n *node) bool    { return f.User.UID == 0 || f.User.UID == n.uid }
+func (f *FS) owns(n *node) bool    { return f.User.Can(CapFOwner) || f.User.UID == n.uid }
 
 func (f *FS) permits(n *node, want fs.FileMode) bool {
 	switch {
-	case f.User.UID == 0:
+	case f.User.Can(CapDACOverride):
 		return want&MayExecute == 0 || n.mode&(fs.ModeDir|0o111) != 0
 	case f.User.UID == n.uid:
 		want <<= 6

@@ -201,7 +201,7 @@ func (f *FS) Chmod(name string, mode fs.FileMode) error {
 // Chown sets a file's owner and group.
 func (f *FS) Chown(name string, uid, gid int) error {
 	allowed := func(n *node) bool {
-		return f.User.UID == 0 || f.owns(n) && uid == n.uid && (gid == n.gid || f.inGroup(gid))
+		return f.User.Can(CapChown) || f.User.UID == n.uid && uid == n.uid && (gid == n.gid || f.inGroup(gid))
 	}
 	return f.setAttributes(name, allowed, func(n *node) { n.uid, n.gid = uid, gid })
 }

@@ -56,6 +56,8 @@ type Entry struct {
 type User struct {
 	UID, GID int
 	Groups   []int // supplementary
+
+	toggled Capabilities // the difference from DefaultCapabilities, so that the zero User is an ordinary root
 }
 
 // Quota limits a number of bytes. A nil Quota has no limit.
