@@ -81,7 +81,9 @@ func (c *command) createArchive(archive string) {
 			return true
 		}, nil)
 	}
-	c.must(w.Close(), "write error")
+	// kubectl cp exits as soon as it reads the end marker, and would miss the error.
+	finish := choose(c.status != 0 && archive == "-", w.Flush, w.Close)
+	c.must(finish(), "write error")
 	if compressor, ok := out.(*gzip.Writer); ok {
 		c.must(compressor.Close(), "write error")
 	}

@@ -22,6 +22,8 @@ var (
 	alpineTag     = regexp.MustCompile(`alpine`)
 	secondVersion = regexp.MustCompile(`^v?2`)
 	oldBusyBox    = regexp.MustCompile(`^1\.2[0-8]\b`)
+	// frozenBusyBox matches the copies in the Kubernetes registries, whose latest tag is an old version.
+	frozenBusyBox = regexp.MustCompile(`(^registry\.k8s\.io|^k8s\.gcr\.io|/google[-_]containers)/busybox(:latest)?$`)
 )
 
 var unknown = &definition{base: busybox, tools: "curl", Image: Image{Memory: 16 * mib}, files: append(
@@ -30,8 +32,8 @@ var unknown = &definition{base: busybox, tools: "curl", Image: Image{Memory: 16 
 
 // catalog lists the known images. The first match applies.
 var catalog = []*definition{
-	system("busybox", busybox, "sh").with("/bin/nslookup", nettools.LibcLookup).forTags(oldBusyBox),
-	system("busybox", busybox, "sh"),
+	busyboxImage().with("/bin/nslookup", nettools.LibcLookup).forTags(oldBusyBox),
+	busyboxImage(),
 	system("radial/busyboxplus", busybox, "/bin/sh").with("/bin/nslookup", nettools.LibcLookup).withTools("curl"),
 	system("alpine", alpine, "/bin/sh"),
 	system("debian", debian, "bash"),
@@ -87,6 +89,10 @@ func entrypoint(names string, b *base, file string, program kernel.Program, cmd 
 	d := application(names, b, file, program)
 	d.Entrypoint, d.Cmd = d.Cmd, cmd
 	return d
+}
+
+func busyboxImage() *definition {
+	return system("busybox", busybox, "sh").with("/bin/ping", nettools.RawPing)
 }
 
 func node(names string, program kernel.Program) *definition {

@@ -65,6 +65,9 @@ var buildTime = time.Date(2025, time.January, 1, 0, 0, 0, 0, time.UTC)
 // It is safe for concurrent use.
 func Lookup(reference string) Image {
 	repository, tag := splitReference(reference)
+	if repository == "busybox" && frozenBusyBox.MatchString(reference) {
+		tag = "1.27"
+	}
 	d := find(repository, tag)
 	d.once.Do(d.build)
 	image := d.Image

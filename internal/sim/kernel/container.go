@@ -160,6 +160,9 @@ func (p *Process) connect(command Command) {
 	if t := command.Terminal; t != nil {
 		command.Stdin, command.Stdout, command.Stderr = t, t, t
 		t.foreground = p
+		if p.Getenv("TERM") == "" {
+			p.Env = append(slices.Clip(p.Env), "TERM=xterm")
+		}
 	}
 	p.session = &session{leader: p, stderr: command.Stderr, onExit: command.OnExit}
 	if command.Stdin == nil {

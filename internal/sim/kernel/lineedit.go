@@ -41,6 +41,8 @@ type editor struct {
 func (t *Terminal) ReadLine(prompt Prompt) (string, error) {
 	e := editor{Prompt: prompt, terminal: t, recalled: len(prompt.History)}
 	e.print(e.Text)
+	t.editing = &e
+	defer func() { t.editing = nil }()
 	for {
 		key, err := t.readKey()
 		afterCR := t.afterCR

@@ -16,6 +16,7 @@ type Terminal struct {
 	line       []byte // entered but not yet read
 	afterCR    bool
 	foreground *Process
+	editing    *editor // nil unless a process is reading a line
 }
 
 // NewTerminal returns a terminal that displays on screen, which is a Pipe or never blocks.
@@ -47,6 +48,15 @@ func (t *Terminal) CloseInput() { t.keys.CloseWrite() }
 
 // SetForeground directs Ctrl-C to p's process group.
 func (t *Terminal) SetForeground(p *Process) { t.foreground = p }
+
+// RepeatPrompt shows a waiting prompt to a client that has just attached. A real shell does so when the client sets the
+// window size. It never blocks.
+func (t *Terminal) RepeatPrompt() {
+	if e := t.editing; e != nil && e.Text != "" && !t.NoEcho {
+		t.force([]byte("\r" + e.Text + string(e.line)))
+		e.cursor = len(e.line)
+	}
+}
 
 // Read returns input once a line is complete.
 func (t *Terminal) Read(b []byte) (int, error) {

@@ -1,5 +1,5 @@
-// Package nettools implements the network clients of simulated containers: curl, and BusyBox's wget, nc, nslookup,
-// ping and netstat.
+// Package nettools implements the network clients of simulated containers: curl, getent, and BusyBox's wget, nc,
+// nslookup, ping and netstat.
 package nettools
 
 import (
@@ -17,7 +17,7 @@ import (
 // Programs returns a new map of the programs by name.
 func Programs() map[string]kernel.Program {
 	return map[string]kernel.Program{
-		"curl": curl, "nc": nc, "netstat": netstat, "nslookup": nslookup, "ping": ping, "wget": wget,
+		"curl": curl, "getent": getent, "nc": nc, "netstat": netstat, "nslookup": nslookup, "ping": ping, "wget": wget,
 	}
 }
 

@@ -112,21 +112,27 @@ func (r *Resolver) Resolve(name string) ([]netip.Addr, error) {
 	if addr, err := netip.ParseAddr(name); err == nil {
 		return []netip.Addr{addr.Unmap()}, nil
 	}
+	_, addrs, err := r.LookupHost(name)
+	return addrs, err
+}
+
+// LookupHost returns the canonical form of a name and at least one address, from /etc/hosts or DNS.
+func (r *Resolver) LookupHost(name string) (string, []netip.Addr, error) {
 	for _, fields := range readConfig(r.process, "/etc/hosts") {
 		addr, err := netip.ParseAddr(fields[0])
 		if err == nil && slices.ContainsFunc(fields[1:], func(s string) bool { return strings.EqualFold(s, name) }) {
-			return []netip.Addr{addr}, nil
+			return fields[1], []netip.Addr{addr}, nil
 		}
 	}
 	m, err := r.reach()
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
 	answer := m.Resolve(name, r.Search, r.Dots)
 	if addrs := answer.Addrs(); len(addrs) > 0 {
-		return addrs, nil
+		return strings.TrimSuffix(answer.Records[len(answer.Records)-1].Name, "."), addrs, nil
 	}
-	return nil, AnswerError(answer)
+	return "", nil, AnswerError(answer)
 }
 
 // AnswerError returns why an answer has no addresses. A single label would not resolve on the internet either.
