@@ -1,0 +1,34 @@
+package drill
+
+import "slices"
+
+const lastHint = "Pods read their environment only at startup, and failed pods are retried with a growing delay. " +
+	"`kubectl rollout restart deployment` replaces them now. Check your own changes too, with `kuberow history`.\n\n" +
+	"There are no more hints. To give up, run `kuberow drill solution`."
+
+// nextHint returns Markdown. It skips faults that were undone, and postpones those that the student has worked on.
+func (d *drill) nextHint(changes []change) string {
+	var untouched, attempted []*incident
+	fixes := attribute(d.incidents, changes)
+	for _, i := range d.incidents {
+		switch {
+		case i.hintsShown > len(i.Hints) || i.undoneBy(changes):
+		case len(fixes[i]) == 0:
+			untouched = append(untouched, i)
+		default:
+			attempted = append(attempted, i)
+		}
+	}
+	remaining := slices.Concat(untouched, attempted)
+	if len(remaining) == 0 {
+		return lastHint
+	}
+	i, label := remaining[0], "**Hint:** "
+	if i.hintsShown == 0 && slices.ContainsFunc(d.incidents, func(i *incident) bool { return i.hintsShown > 0 }) {
+		label = "**Hint for another fault:** "
+	}
+	if i.hintsShown++; i.hintsShown > len(i.Hints) {
+		return "**Cause:** " + i.Cause
+	}
+	return label + i.Hints[i.hintsShown-1]
+}

@@ -1,0 +1,153 @@
+package drill
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/width"
+
+	"kuberow/walkthrough/screen"
+)
+
+const (
+	minWidth, maxWidth = 40, 80
+	maxColumnLines     = 16
+	maxValueLength     = 70
+	divider            = " │ "
+)
+
+func widthOf(on screen.Screen) int { return max(minWidth, min(maxWidth, cmp.Or(on.Width, maxWidth))) }
+
+// review shows the writes of each fault beside the student's.
+func (d *drill) review(on screen.Screen, changes []change) string {
+	var b strings.Builder
+	fixes := attribute(d.incidents, changes)
+	columns := (widthOf(on) - len([]rune(divider))) / 2
+	for n, i := range d.incidents {
+		left, right := listChanges(i.changes, columns), listChanges(fixes[i], columns)
+		if len(right) == 0 {
+			right = wrap("No change to this object", columns)
+		}
+		b.WriteString(heading(on, n, i))
+		left, right = slices.Insert(left, 0, "WHAT BROKE IT"), slices.Insert(right, 0, "YOUR FIX")
+		rows := max(len(left), len(right))
+		left, right = append(left, make([]string, rows)...), append(right, make([]string, rows)...)
+		for row := range rows {
+			padding := strings.Repeat(" ", columns-cells(left[row]))
+			line := on.Paint(screen.Missing, left[row]) + padding + divider + on.Paint(screen.Good, right[row])
+			b.WriteString(strings.TrimRight(line, " ") + "\n")
+		}
+		b.WriteString("\n")
+	}
+	if others := listChanges(fixes[nil], widthOf(on)); len(others) > 0 {
+		fmt.Fprintf(&b, "%s\n%s\n\n", on.Paint(screen.Strong, "You also ran"), strings.Join(others, "\n"))
+	}
+	return b.String()
+}
+
+// solution shows the writes of each fault, and commands that repair it.
+func (d *drill) solution(on screen.Screen, changes []change) string {
+	var b strings.Builder
+	for n, i := range d.incidents {
+		b.WriteString(heading(on, n, i) + strings.Join(listChanges(i.changes, widthOf(on)), "\n"))
+		if i.undoneBy(changes) {
+			b.WriteString("\n\nYou have undone this write. The sample fix is:\n")
+		} else {
+			b.WriteString("\n\nOne way to fix it:\n")
+		}
+		b.WriteString(on.Paint(screen.Typed, strings.Join(i.solution(), "\n")) + "\n\n")
+	}
+	return b.String()
+}
+
+func heading(on screen.Screen, n int, i *incident) string {
+	return on.Paint(screen.Strong, screen.Wrap(fmt.Sprintf("%d. %s", n+1, i.Cause), "", widthOf(on))) + "\n"
+}
+
+// listChanges returns lines that name each write, followed by its fields.
+func listChanges(changes []change, columns int) (lines []string) {
+	var revision int64
+	var parent string
+	for _, c := range changes {
+		if c.by.Revision != revision {
+			revision, parent = c.by.Revision, ""
+			title := fmt.Sprintf("rev %d: %s %s", revision, c.by.Command, strings.ToLower(string(c.object)))
+			lines = append(lines, wrap(title, columns)...)
+		}
+		if c.Path == "" || c.isRestart() {
+			continue
+		}
+		dir, name := splitPath(c.Path)
+		if dir != parent && dir != "" {
+			lines = append(lines, wrap("  "+dir+":", columns)...)
+		}
+		if parent = dir; dir != "" {
+			name = "  " + name
+		}
+		lines = append(lines, wrap("  "+describeField(name, c), columns)...)
+	}
+	if extra := len(lines) - maxColumnLines; extra > 1 {
+		return append(lines[:maxColumnLines], wrap(fmt.Sprintf("(%d more lines)", extra), columns)...)
+	}
+	return lines
+}
+
+// splitPath separates a field's name from its parent. Fields of a pod template are relative to the pod's spec.
+func splitPath(path string) (parent, name string) {
+	path = strings.TrimPrefix(path, "spec.template.spec.")
+	end := len(path)
+	if strings.HasSuffix(path, "]") { // a key in brackets can contain dots
+		end = max(0, strings.LastIndexByte(path, '['))
+	}
+	dot := strings.LastIndexByte(path[:end], '.')
+	return path[:max(0, dot)], path[dot+1:]
+}
+
+func describeField(name string, c change) string {
+	was, now := c.Was, c.Now
+	// In a file, skip to the first line that differs.
+	if same := strings.LastIndexByte(was[:commonPrefix(was, now)], '\n'); same >= 0 {
+		was, now = "…"+was[same+1:], "…"+now[same+1:]
+	}
+	was, now = screen.Cut(was, maxValueLength), screen.Cut(now, maxValueLength)
+	switch {
+	case was == "":
+		return fmt.Sprintf("%s: %s (added)", name, now)
+	case now == "":
+		return fmt.Sprintf("%s: %s (removed)", name, was)
+	}
+	return fmt.Sprintf("%s: %s → %s", name, was, now)
+}
+
+// wrap escapes a line, and breaks it after a space or a dot if possible. Unlike [screen.Wrap], it cuts nothing off.
+func wrap(line string, columns int) (lines []string) {
+	const indent = "      "
+	for line = screen.Plain(line); cells(line) > columns; {
+		end := 0
+		for i := range line {
+			if cells(line[:i]) <= columns {
+				end = i
+			}
+		}
+		if space := strings.LastIndexByte(line[:end+1], ' '); space > len(indent) {
+			end = space
+		} else if dot := strings.LastIndexByte(line[:end], '.'); dot > len(indent) {
+			end = dot + 1
+		}
+		lines, line = append(lines, line[:end]), indent+strings.TrimLeft(line[end:], " ")
+	}
+	return append(lines, line)
+}
+
+// cells returns the number of terminal columns that text occupies.
+func cells(text string) (n int) {
+	for _, r := range text {
+		n++
+		if kind := width.LookupRune(r).Kind(); kind == width.EastAsianWide || kind == width.EastAsianFullwidth {
+			n++
+		}
+	}
+	return n
+}
