@@ -78,7 +78,7 @@ func statusOf(err error) int {
 
 // groups are how kuberow --help lists the commands.
 var groups = []struct{ title, commands string }{
-	{"Getting started:", "down kubectl lesson serve sql url"},
+	{"Getting started:", "down drill kubectl lesson serve sql url"},
 	{"Inspecting history and traffic:", "at diff history ripple trace watch why wire"},
 	{"Simulation and maintenance:", "clock compact controllers fail"},
 	{"Backup and export:", "check export fork snapshot"},

@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/internal/drill"
+	"kuberow/walkthrough/play"
+)
+
+// drillSeed allows only characters that need no quoting in a command line or a shell prompt.
+var drillSeed = regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,31}$`)
+
+func drillCommand() *cobra.Command {
+	var o drill.Options
+	c := &cobra.Command{
+		Use:   "drill [NUMBER]",
+		Short: "Practice troubleshooting on a broken application",
+		Long: `Start a small web shop on a private cluster, break it in one to three ways, and
+open a shell in which you repair it. When requests succeed again, the drill
+shows each write that broke the shop beside your fix.
+
+The same seed gives everyone the same drill. NUMBER is short for --seed NUMBER.
+Drills need no Docker, kubectl or network, and do not touch your other clusters.`,
+		Example: "  kuberow drill\n  kuberow drill --faults 1\n  kuberow drill --seed week-3",
+		Args:    func(c *cobra.Command, args []string) error { return parseDrillArgs(c, args, &o) },
+		RunE: func(c *cobra.Command, _ []string) error {
+			if drill.Inside() && o == (drill.Options{}) {
+				return nil // the running drill repeats the task
+			}
+			if play.Inside() {
+				return Usage("type exit to leave this shell before starting a drill")
+			}
+			err := drill.Run(c.Context(), o)
+			if errors.Is(err, context.Canceled) {
+				return errors.New("the drill was interrupted")
+			}
+			return err
+		},
+	}
+	c.Flags().StringVar(&o.Seed, "seed", "", "Number or word that selects the faults (default: random)")
+	c.Flags().IntVar(&o.Faults, "faults", 0, "Number of faults, from 1 to 3 (default: set by the seed)")
+	c.AddCommand(drillCheck(), drillControl("hint", "Show the next hint"),
+		drillControl("solution", "Give up, and show the faults and their fixes", "give-up"))
+	return c
+}
+
+func parseDrillArgs(c *cobra.Command, args []string, o *drill.Options) error {
+	seeded := c.Flags().Changed("seed")
+	if len(args) > 0 {
+		if strings.Trim(args[0], "0123456789") != "" {
+			return misuse(c, "unknown command %q; to use a word as the seed, pass --seed", args[0])
+		}
+		if seeded || len(args) > 1 {
+			return misuse(c, "expected only one seed")
+		}
+		o.Seed, seeded = args[0], true
+	}
+	if seeded && !drillSeed.MatchString(o.Seed) {
+		return Usage("invalid seed %q: use up to 32 letters, digits, dots, hyphens and underscores, "+
+			"starting with a letter or digit", o.Seed)
+	}
+	if c.Flags().Changed("faults") && (o.Faults < 1 || o.Faults > drill.MaxFaults) {
+		return Usage("--faults must be from 1 to %d, got %d", drill.MaxFaults, o.Faults)
+	}
+	return nil
+}
+
+// drillControl returns a command that only exits. The running drill is notified of it, and prints the response.
+func drillControl(name, short string, aliases ...string) *cobra.Command {
+	return &cobra.Command{
+		Use: name, Aliases: aliases, Short: short + " (in a drill's shell)", Args: NoArgs,
+		PreRunE: func(*cobra.Command, []string) error {
+			if !drill.Inside() {
+				return Usage("%s works only in a drill's shell; start one with kuberow drill", name)
+			}
+			return nil
+		},
+		RunE: func(*cobra.Command, []string) error { return nil },
+	}
+}
+
+func drillCheck() *cobra.Command {
+	c := drillControl("check", "Send requests, and exit with 1 if one fails")
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		works, err := drill.Check(c.Context(), c.OutOrStdout())
+		if err == nil && !works {
+			return ExitStatus(1)
+		}
+		return err
+	}
+	return c
+}

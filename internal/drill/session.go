@@ -1,0 +1,201 @@
+package drill
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"kuberow/walkthrough/play"
+	"kuberow/walkthrough/screen"
+)
+
+const (
+	trafficInterval = 2 * time.Second
+	promptDelay     = time.Second     // how long a check may hold up the prompt after a write
+	scriptGrace     = 5 * time.Second // for pods to start after the last line of piped input
+)
+
+const taskText = "# The shop is down\n\nIt worked a moment ago. Now customers get this:\n\n```\n%s\n```\n\n" +
+	"The shop runs in the namespace `default`. The Ingress `shop` sends requests to `web`, which gets the products " +
+	"from `catalog` and today's offer from the Kubernetes API. Repair it with `kubectl`; there may be more than one " +
+	"fault. The drill notices when requests succeed again.\n\n" +
+	"| `kuberow drill` | Show this again |\n" +
+	"| `kuberow drill check` | Send a request now |\n" +
+	"| `kuberow drill hint` | Get a hint |\n" +
+	"| `kuberow drill solution` | Give up, and see what broke |\n" +
+	"| `exit` | Leave, and delete the cluster and this directory |"
+
+// A session connects a drill to the student's shell.
+type session struct {
+	*drill
+	options Options
+	started time.Time
+
+	mu        sync.Mutex // guards the fields below, the incidents' hint counters and desk.Settle
+	result    error      // of the last complete check; it stays nil once the drill is solved
+	checked   int64      // the revision of the newest change that triggered a check
+	fixes     []change   // the student's changes when the drill was solved
+	took      time.Duration
+	gaveUp    bool
+	announced bool // the review has been shown
+}
+
+func (s *session) solved() bool { return s.result == nil }
+
+func (s *session) run(ctx context.Context) error {
+	play.Print(ctx, s.task())
+	terminal := play.Terminal{Prompt: "drill " + s.options.Seed, Heard: s.afterCommand}
+	piped := !screen.Of(os.Stdin).Terminal && runtime.GOOS != "windows"
+	if piped { // an interactive zsh or fish would read the terminal instead
+		terminal.Shell = "/bin/sh"
+		if bash, err := exec.LookPath("bash"); err == nil {
+			terminal.Shell = bash
+		}
+	}
+	var customers sync.WaitGroup
+	traffic, stop := context.WithCancel(ctx)
+	customers.Go(func() { s.sendTraffic(traffic) })
+	err := s.desk.Terminal(ctx, terminal)
+	stop()
+	customers.Wait()
+	if err == nil {
+		play.Print(ctx, s.finish(ctx, piped))
+	}
+	return err
+}
+
+// sendTraffic keeps the application's logs current, and notices a recovery that happens between commands.
+func (s *session) sendTraffic(ctx context.Context) {
+	for solved := false; ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(trafficInterval):
+		}
+		if solved { // a command that was running has had one interval to show the review
+			s.interrupt()
+			return
+		}
+		result := s.check(ctx)
+		s.mu.Lock()
+		s.record(ctx, result)
+		solved = s.solved()
+		s.mu.Unlock()
+	}
+}
+
+// interrupt announces success while the shell has the keyboard. A review that needs paging waits for the next command.
+func (s *session) interrupt() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.announced {
+		return
+	}
+	on, text := screen.Of(os.Stdout), s.success()
+	if on.Height > 0 && strings.Count(text, "\n") >= on.Height-1 {
+		text = "\n" + on.Markdown("**Requests succeed again.** Run `kuberow drill` to review your fix.")
+	} else {
+		s.announced = true
+	}
+	if on.Terminal { // which may be in raw mode
+		text = strings.ReplaceAll("\n"+text, "\n", "\r\n") + "Press Enter for a prompt. "
+	}
+	fmt.Print(text)
+}
+
+// record stores the result of a check, unless it was inconclusive. The next check tries again.
+func (s *session) record(ctx context.Context, result error) {
+	switch {
+	case s.solved():
+	case isSymptom(result):
+		s.result = result
+	case result == nil:
+		if changes, err := s.changesSince(ctx, s.broken); err == nil {
+			s.result, s.fixes, s.took = nil, changes, time.Since(s.started)
+		}
+	}
+}
+
+// afterCommand returns the text to print after a kubectl, kuberow or sqlite3 command.
+func (s *session) afterCommand(ctx context.Context, words []string, status int) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	command, on := strings.Join(words, " "), screen.Of(os.Stdout)
+	changes, err := s.changesSince(ctx, s.broken)
+	if err != nil {
+		return fmt.Sprintf("kuberow: %v\n", err)
+	}
+	if command == "kuberow drill check" && status == 0 {
+		s.record(ctx, nil)
+	}
+	s.checkAfterWrite(ctx, changes)
+	switch {
+	case command == "kuberow drill solution" || command == "kuberow drill give-up":
+		s.gaveUp = s.gaveUp || !s.solved()
+		return "\n" + s.solution(on, changes)
+	case s.solved() && (!s.announced || command == "kuberow drill" || command == "kuberow drill hint"):
+		s.announced = true
+		return s.success()
+	case command == "kuberow drill":
+		return "\n" + s.task()
+	case command == "kuberow drill hint":
+		return "\n" + on.Markdown(s.nextHint(changes))
+	case strings.HasPrefix(command, "kuberow lesson") && status == 0 && !slices.Contains(words, "--help"):
+		return "This is a drill's shell. Type exit before you start a lesson.\n"
+	}
+	return ""
+}
+
+// checkAfterWrite shows a fix that works at once before the next prompt. Commands that only read are not delayed.
+func (s *session) checkAfterWrite(ctx context.Context, changes []change) {
+	if s.solved() || len(changes) == 0 || changes[len(changes)-1].by.Revision == s.checked {
+		return
+	}
+	s.checked = changes[len(changes)-1].by.Revision
+	limited, cancel := context.WithTimeout(ctx, promptDelay)
+	defer cancel()
+	if s.desk.Settle(limited) == nil {
+		s.record(ctx, s.check(limited))
+	}
+}
+
+// finish checks once more if the student changed anything, and returns the closing text.
+func (s *session) finish(ctx context.Context, piped bool) (text string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if changes, err := s.changesSince(ctx, s.broken); err == nil && len(changes) > 0 && !s.solved() {
+		grace := promptDelay
+		if piped {
+			grace = scriptGrace
+		}
+		s.record(ctx, retry(ctx, grace, s.check))
+	}
+	if !s.solved() {
+		text = "The shop was still down. "
+	} else if !s.announced {
+		text = s.verdict()
+	}
+	return text + "To repeat or share this drill:\n  " + s.options.command() + "\n"
+}
+
+func (s *session) task() string {
+	return screen.Of(os.Stdout).Markdown(fmt.Sprintf(taskText, describe(s.result)))
+}
+
+func (s *session) success() string {
+	return s.verdict() + screen.Of(os.Stdout).Markdown("Type `exit`, then `kuberow drill` for a new drill.")
+}
+
+func (s *session) verdict() string {
+	on, how := screen.Of(os.Stdout), "in "+s.took.Round(time.Second).String()
+	if s.gaveUp {
+		how = "with the help of the solution"
+	}
+	return "\n" + on.Markdown("**Requests succeed again.** Solved "+how+".") + s.review(on, s.fixes)
+}
