@@ -16,7 +16,7 @@ KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help lifecycle build run test test-all quick race fuzz bench bench-docker load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods golden reference recordings release clean
+.PHONY: help lifecycle build run test test-all quick race fuzz bench bench-docker load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -80,6 +80,9 @@ lifecycle: bin/kuberow $(KUBECTL) ## Test kuberow down, address ranges and engin
 
 golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## Record the kubectl transcripts again; review the diff before you commit it
 	$(E2E_ALL) go test -count=1 -run 'TestTranscripts$$' ./golden -update
+
+drills: ## Solve 100 seeded drills, and one with every fault
+	go test -tags drills -vet=off -count=1 -timeout 30m ./internal/drill -seeds 100
 
 quick: ## Run only the tests that need no other program
 	go test ./...

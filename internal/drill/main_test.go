@@ -1,0 +1,18 @@
+package drill_test
+
+import (
+	"os"
+	"slices"
+	"testing"
+
+	"kuberow/internal/cli"
+	"kuberow/walkthrough/play/typist"
+)
+
+// TestMain lets the test binary stand in for kuberow and kubectl.
+func TestMain(m *testing.M) {
+	if slices.Contains(cli.Names, cli.Called()) || len(os.Args) > 1 && os.Args[1] == "drill" {
+		cli.Main()
+	}
+	os.Exit(typist.OnEmptyMachine(m))
+}
