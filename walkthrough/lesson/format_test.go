@@ -26,6 +26,12 @@ func TestALessonFitsItsFormat(t *testing.T) {
 		if n := len(strings.Fields(string(readme))); n >= 900 {
 			t.Errorf("%s has %d words", l.Name, n)
 		}
+		if track, _ := trackOf(l.Number); track == otherTrack {
+			t.Errorf("%s is in no track", l.Name)
+		}
+		if !strings.Contains(string(readme), "](https://kubernetes.io/docs/") {
+			t.Errorf("%s does not link to the Kubernetes documentation", l.Name)
+		}
 		if want := fmt.Sprintf("%02d-", l.Number); !strings.HasPrefix(l.Name, want) {
 			t.Errorf("the folder of lesson %d is %s", l.Number, l.Name)
 		}
@@ -46,6 +52,11 @@ type word struct {
 	Word   string `json:"word"`
 	Lesson int    `json:"lesson"`
 	Means  string `json:"means"`
+}
+
+// stem ignores capitals, line breaks and a plural s.
+func stem(term string) string {
+	return strings.TrimSuffix(strings.ToLower(strings.Join(strings.Fields(term), " ")), "s")
 }
 
 func TestAWordIsIntroducedBeforeItIsUsed(t *testing.T) {
@@ -69,12 +80,12 @@ func TestAWordIsIntroducedBeforeItIsUsed(t *testing.T) {
 		}
 		prose = regexp.MustCompile("(?ms)^```.*?^```$").ReplaceAllString(prose, "")
 		for _, found := range screen.Bold.FindAllStringSubmatch(prose, -1) {
-			introduced[word{Word: strings.TrimSuffix(found[1], "s"), Lesson: l.Number}] = true
+			introduced[word{Word: stem(found[1]), Lesson: l.Number}] = true
 		}
-		prose = screen.Code.ReplaceAllString(prose, "")
+		prose = regexp.MustCompile(`\[[^]]*]\([^)]*\)`).ReplaceAllString(screen.Code.ReplaceAllString(prose, ""), "")
 		for _, w := range words {
-			use := regexp.MustCompile(`(?i)\b` + w.Word + `s?\b`)
-			if l.Number < w.Lesson && use.MatchString(prose) {
+			use := regexp.MustCompile(`\b` + w.Word + `s?\b`)
+			if comparePositions(l, &Lesson{Number: w.Lesson}) < 0 && use.MatchString(prose) {
 				t.Errorf("%s uses the word %q, which lesson %d introduces", l.Name, w.Word, w.Lesson)
 			}
 		}
@@ -83,7 +94,7 @@ func TestAWordIsIntroducedBeforeItIsUsed(t *testing.T) {
 		if w.Means == "" {
 			t.Errorf("words.yaml does not say what %s means", w.Word)
 		}
-		w.Means = ""
+		w.Word, w.Means = stem(w.Word), ""
 		if !introduced[w] {
 			t.Errorf("lesson %d does not have %s in bold, as words.yaml says", w.Lesson, w.Word)
 		}

@@ -1,11 +1,26 @@
-# The terms that the lessons introduce, in order. A test checks that each is **bold** once, in its lesson, and that no
-# earlier lesson uses it. Another checks that docs/vocabulary.md has the same definitions.
+# The terms that the lessons introduce. A test checks that each is **bold** in its lesson only, and that no lesson
+# before it in the suggested order uses it. Another checks that docs/vocabulary.md has the same definitions.
 - word: cluster
   lesson: 1
   means: A set of machines that run containerized applications together
-- word: row
+- word: node
   lesson: 1
-  means: One stored change to one object; later changes add rows instead of updating it
+  means: A machine that runs pods
+- word: image
+  lesson: 1
+  means: An application packaged with the files that it needs to run
+- word: container
+  lesson: 1
+  means: A running instance of an image, isolated from other processes
+- word: replica
+  lesson: 1
+  means: One of several identical pods of an application
+- word: API server
+  lesson: 1
+  means: The component that validates, stores and serves objects; every other component is its client
+- word: object
+  lesson: 1
+  means: A record in the Kubernetes API, with a kind and a name
 - word: Deployment
   lesson: 1
   means: An object that declares a pod template and a replica count, and rolls out changes to them
@@ -18,90 +33,174 @@
 - word: pod
   lesson: 1
   means: One or more containers that run together on a node and share an IP address
-- word: node
+- word: scheduler
   lesson: 1
-  means: A machine that runs pods
-- word: event
+  means: The component that assigns each new pod to a node
+- word: kubelet
   lesson: 1
-  means: A short-lived object that reports what happened to another object
+  means: The agent on each node that runs its pods' containers and reports their status
 - word: revision
   lesson: 1
   means: A cluster-wide counter that increases with every write
+- word: control plane
+  lesson: 1
+  means: The API server, its database, the scheduler and the controllers
+- word: desired state
+  lesson: 2
+  means: What you declare should be true, as opposed to the steps that make it so
+- word: reconciliation
+  lesson: 2
+  means: Comparing the desired state with the actual state, and correcting the difference
+- word: spec
+  lesson: 2
+  means: The part of an object that holds its desired state
+- word: status
+  lesson: 2
+  means: The part of an object in which a controller reports the actual state
 - word: label
   lesson: 2
   means: A key-value pair by which selectors find an object
 - word: ConfigMap
   lesson: 3
   means: An object that holds non-secret configuration as key-value pairs
+- word: namespace
+  lesson: 3
+  means: A scope for object names, permissions and quotas
+- word: resource
+  lesson: 3
+  means: The API's name for a collection of objects of one kind, such as pods
+- word: etcd
+  lesson: 3
+  means: The key-value database in which Kubernetes stores its objects
 - word: Binding
   lesson: 4
   means: The request with which a scheduler assigns a pod to a node
-- word: owner
-  lesson: 5
-  means: An object listed in another object's ownerReferences; by default its dependents are deleted with it
+- word: manifest
+  lesson: 4
+  means: A YAML or JSON file that describes objects
 - word: garbage collector
   lesson: 5
   means: The controller that deletes objects whose owners no longer exist
+- word: cascading deletion
+  lesson: 5
+  means: Deleting an object together with the objects that it owns
+- word: owner reference
+  lesson: 5
+  means: A metadata entry that links an object to the object that it depends on
 - word: finalizer
   lesson: 5
   means: A metadata entry that delays deletion until a controller has cleaned up and removed it
 - word: Service
   lesson: 6
   means: A stable name and IP address that forwards connections to a set of pods
-- word: selector
+- word: ClusterIP
+  lesson: 6
+  means: The stable IP address of a Service inside the cluster
+- word: label selector
   lesson: 6
   means: A query that matches objects by their labels
 - word: EndpointSlice
   lesson: 6
   means: An object that lists the addresses of the pods behind a Service
-- word: template
+- word: pod template
   lesson: 7
   means: The pod specification from which a controller creates pods
-- word: image
+- word: event
   lesson: 7
-  means: A program packaged with the files that it needs to run in a container
+  means: A short-lived object that reports what happened to another object
+- word: resource request
+  lesson: 7
+  means: The CPU or memory that a node must reserve for a container
+- word: log
+  lesson: 7
+  means: The output of a container; in Raft, the ordered list of writes
 - word: rollout
   lesson: 8
   means: The replacement of a workload's pods after its template changes
-- word: strategy
+- word: rollback
   lesson: 8
-  means: The rules for a rollout, such as how many pods may be unavailable or surplus
-- word: lease
+  means: A rollout that restores an earlier pod template
+- word: rolling update
+  lesson: 8
+  means: A rollout that replaces pods gradually, within the bounds of maxUnavailable and maxSurge
+- word: audit log
+  lesson: 9
+  means: The API server's optional record of each request and the user who made it
+- word: Lease
   lesson: 10
   means: An object that its holder renews regularly, for heartbeats or leader election
 - word: resourceVersion
   lesson: 10
   means: The revision of an object's last change
-- word: conflict
+- word: lost update
   lesson: 11
-  means: The 409 error for an update that is based on an outdated resourceVersion
+  means: A change that is overwritten by a client that had not seen it
+- word: optimistic concurrency
+  lesson: 11
+  means: Rejecting a write with 409 Conflict if its resourceVersion is stale, instead of locking
 - word: watch
   lesson: 12
   means: A request whose response streams one event per change
-- word: namespace
+- word: compaction
   lesson: 12
-  means: A scope for object names, permissions and quotas
-- word: manager
+  means: Discarding the history before a revision, while keeping existing objects
+- word: informer
+  lesson: 12
+  means: A client-side cache that stays current by listing and then watching
+- word: server-side apply
+  lesson: 13
+  means: An update in which the API server merges a manifest and tracks who owns each field
+- word: field manager
   lesson: 13
   means: A client that is recorded in managedFields as owning some of an object's fields
 - word: zone
   lesson: 14
   means: A group of nodes that can fail together, such as one data center
-- word: Secret
+- word: taint
+  lesson: 14
+  means: A mark on a node that repels pods without a matching toleration
+- word: toleration
+  lesson: 14
+  means: An entry in a pod's spec that lets it run on nodes with a matching taint
+- word: topology spread constraint
+  lesson: 14
+  means: A scheduling rule that limits how unevenly pods are spread across zones or nodes
+- word: RBAC
   lesson: 15
-  means: An object that holds sensitive data, such as a password or token
-- word: role
+  means: Role-based access control, which allows a request only if a role bound to its user permits it
+- word: Role
   lesson: 15
-  means: A set of permissions that each allow some verbs on some resources
+  means: A set of permissions in one namespace, each allowing some verbs on some resources
 - word: RoleBinding
   lesson: 15
   means: An object that grants a role to users, groups or service accounts in one namespace
+- word: ClusterRole
+  lesson: 15
+  means: A set of permissions that can be granted in any namespace, or across the cluster
+- word: service account
+  lesson: 15
+  means: The identity with which a pod or controller calls the API server
+- word: security context
+  lesson: 15
+  means: The settings that restrict a container's user, privileges and filesystem
+- word: least privilege
+  lesson: 15
+  means: Granting only the permissions that a task needs
 - word: member
   lesson: 16
   means: One of the servers that replicate the database with Raft
+- word: Raft
+  lesson: 16
+  means: The consensus algorithm with which members agree on one log despite failures
 - word: leader
   lesson: 16
   means: The member that orders writes and replicates them to the others
+- word: quorum
+  lesson: 16
+  means: A majority of the voting members
+- word: network partition
+  lesson: 16
+  means: A failure that leaves groups of running machines unable to reach each other
 - word: term
   lesson: 16
   means: A numbered period that starts with a Raft election and has at most one leader

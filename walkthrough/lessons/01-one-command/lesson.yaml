@@ -1,15 +1,17 @@
 # The format is described in docs/lessons.md.
+version: 2
+
 names:
   heron: [heron, otter, raven, ibex]
 
 checks:
-  - fact: something is called heron
+  - fact: an object named heron exists
     sql: SELECT key FROM live WHERE name = 'heron'
     hints:
-      - You have made something called web already. Which word of that line was its name?
-      - The word before the name says what kind of thing it is. `kubectl create --help` lists the kinds.
+      - In `kubectl create deployment web`, which word was the kind, and which was the name?
+      - "`kubectl create --help` lists the kinds. Look for one that only stores data."
 
-  - fact: you made it, and nobody reacted
+  - fact: you created it, and no controller reacted
     sql: |
       SELECT object FROM history AS mine
       WHERE object LIKE '%/heron' AND change = 'created' AND cause_revision IS NULL
@@ -18,21 +20,23 @@ checks:
       SELECT agent || ' reacted to ' || cause_object FROM history
       WHERE cause_object LIKE '%/heron' ORDER BY revision DESC LIMIT 1
     hints:
-      - Type `kuberow ripple`. What work did the others find in your row?
-      - Nobody has work with a thing that only keeps text. `kubectl create --help` says what each kind is for.
+      - Run `kuberow ripple`. What work did your object give the controllers?
+      - >-
+        No controller acts on an object that only stores data, such as configuration. Objects of different kinds can
+        share a name, so try another kind.
 
 solve:
   - kubectl create configmap heron
   - kubectl create serviceaccount heron
 
 wrong:
-  - type: kubectl create deployment heron --image=nginx --replicas=0   # no pod, and still an answer
-    red: you made it, and nobody reacted
-  - type: kubectl create service clusterip heron --tcp=80   # leaves a second heron, which a controller made
-    red: you made it, and nobody reacted
+  - type: kubectl create deployment heron --image=nginx --replicas=0
+    red: you created it, and no controller reacted
+  - type: kubectl create service clusterip heron --tcp=80
+    red: you created it, and no controller reacted
 
-debrief: >
-  Many rows the first time, one row now. The table takes any row. What follows is up to
-  the controllers that watch it.
+debrief: >-
+  One command wrote one row. The API server only stores objects. Everything else that happens in a cluster is the work
+  of a controller.
 
-can: You can say what one line of kubectl sets in motion, and who reacts to whom.
+can: You can now explain each step from `kubectl create deployment` to a running container.

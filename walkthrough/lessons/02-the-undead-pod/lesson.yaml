@@ -1,62 +1,69 @@
 # The format is described in docs/lessons.md.
+version: 2
+
 names:
-  web-5fc9f4bf66-dkk67: SELECT name FROM pods ORDER BY name LIMIT 1
-  web-5fc9f4bf66-l6td7: SELECT name FROM live JOIN kv USING (id) WHERE resource = 'pods' ORDER BY create_revision DESC LIMIT 1
+  web-5fc9f4bf66-nz57s: SELECT name FROM pods ORDER BY name LIMIT 1
+  web-5fc9f4bf66-g2fhk: SELECT name FROM live JOIN kv USING (id) WHERE resource = 'pods' ORDER BY create_revision DESC LIMIT 1
 
 setup:
   - kubectl create deployment web --image=nginx --replicas=2
 
 checks:
-  - fact: a pod runs that no ReplicaSet counts
+  - fact: a running pod belongs to no ReplicaSet
     sql: |
       SELECT name FROM pods
       WHERE status = 'Running' AND '/registry/pods/default/' || name NOT IN (SELECT key FROM owner)
     hints:
-      - The replicaset-controller does not know pods by their names. What does it count by?
-      - That can be changed while the pod runs. `kubectl label --help` has examples.
+      - A ReplicaSet doesn't know its pods by name. How does it find them?
+      - You can change or remove a label on a running pod. See the examples in `kubectl label --help`.
 
-  - fact: it is a pod that web had made
+  - fact: that pod came from web
     sql: |
       SELECT name FROM why JOIN pods USING (namespace, name)
       WHERE resource = 'pods' AND step = 0 AND agent = 'replicaset-controller'
         AND status = 'Running' AND key NOT IN (SELECT key FROM owner)
     sees: |
-      SELECT 'you made ' || name || ' yourself' FROM why
+      SELECT 'you created ' || name || ' yourself' FROM why
       WHERE resource = 'pods' AND step = 0 AND agent <> 'replicaset-controller'
     hints:
-      - What went wrong is inside the old pod. A new one, even of the same name, starts without it.
+      - A new pod has none of the old pod's files, so the evidence is lost. Change the labels of an existing pod.
 
-  - fact: web has 2 of 2 ready
+  - fact: web has 2 of 2 replicas ready
     sql: SELECT name FROM deployments WHERE name = 'web' AND ready = '2/2'
     hints:
-      - "`kubectl get deployment web` says how many pods are ready, and how many web wants."
+      - >-
+        `kubectl get deployment web` shows the ready and desired replicas, and `kubectl scale` sets the desired
+        number.
 
-  - fact: it is the same web as before
+  - fact: the Deployment web was never deleted
     sql: |
       SELECT object FROM history
       WHERE object = 'deployments/default/web' AND change = 'created'
       GROUP BY object HAVING count(*) = 1
     hints:
-      - While web was deleted nobody kept its pods alive. `kuberow lesson back` undoes that; leave web as it is.
+      - While the Deployment was missing, nothing managed its pods. `kuberow lesson back` restores it.
 
 solve:
-  - kubectl label pod web-5fc9f4bf66-l6td7 app-
+  - kubectl label pod web-5fc9f4bf66-g2fhk app-
   - |
     kubectl scale deployment web --replicas=3
-    kubectl label pod web-5fc9f4bf66-l6td7 pod-template-hash=odd --overwrite
+    kubectl label pod web-5fc9f4bf66-g2fhk pod-template-hash=odd --overwrite
     kubectl scale deployment web --replicas=2
 
 wrong:
   - type: kubectl run copy --image=nginx
-    red: it is a pod that web had made
+    red: that pod came from web
   - type: |
       kubectl delete deployment web --cascade=orphan
       kubectl delete replicaset --all --cascade=orphan
       kubectl create deployment web --image=httpd --replicas=2
-    red: it is the same web as before
+    red: the Deployment web was never deleted
 
-debrief: >
-  Find the row in which the replicaset-controller changes your pod: it lets the pod go.
-  Nobody replaces that pod now. Delete it when you have seen enough.
+solution: >-
+  A trailing minus sign removes a label.
 
-can: You can take a running pod out of a Deployment, look into it, and nobody who uses the rest notices.
+debrief: >-
+  The ReplicaSet controller released the pod that no longer matched, and created a replacement. Nothing manages the
+  old pod now, so you can inspect it for as long as you like.
+
+can: You can now explain reconciliation, and isolate a pod for debugging.

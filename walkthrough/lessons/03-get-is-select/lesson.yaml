@@ -1,21 +1,23 @@
 # The format is described in docs/lessons.md.
+version: 2
+
 names:
   Lima: [Lima, Oslo, Quito, Turin]
-  # what a student looks up, for the answers below
+  # Used by the sample answers.
   CLOSED: SELECT group_concat(name, ' ') FROM live JOIN kv USING (id) WHERE json_extract(value, '$.data.city') = 'Lima'
 
-# Two dozen shops in six cities. One of them is elsewhere, in a street that is called after the city.
+# 24 shops in six cities. One shop in another city is on a street named after Lima.
 setup:
   - >
-    sqlite3 .kuberow/cluster.db "WITH RECURSIVE shop(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM shop WHERE n < 24)
+    kuberow sql "WITH RECURSIVE shop(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM shop WHERE n < 24)
     INSERT INTO proposal (key, value) SELECT '/registry/configmaps/default/shop-' || n, json_object(
     'apiVersion', 'v1', 'kind', 'ConfigMap', 'metadata', json_object('name', 'shop-' || n, 'namespace', 'default'), 'data', json_object(
     'city', json_array('Lima', 'Accra', 'Bern', 'Cork', 'Dakar', 'Hanoi') ->> (n * n * 11 % 41 % 6),
     'street', iif(n = 17, 'Lima', json_array('Church', 'Mill', 'Park') ->> (n % 3)) || ' Road')) FROM shop"
 
-# first: each shop as it was at the beginning, so that nobody can move one instead of closing it.
+# first is each shop's original version, so changing its city does not count as deleting it.
 checks:
-  - fact: all other shops are as they were
+  - fact: the other shops are unchanged
     sql: |
       WITH first AS (SELECT key, value, min(id) FROM kv WHERE key LIKE '/registry/configmaps/default/shop-%' GROUP BY key),
         now AS (SELECT live.key, value FROM live JOIN kv USING (id))
@@ -29,39 +31,41 @@ checks:
       FROM first LEFT JOIN now USING (key) WHERE json_extract(first.value, '$.data.city') <> 'Lima'
         AND json_extract(now.value, '$.data') IS NOT json_extract(first.value, '$.data')
     hints:
-      - A word can stand in more than one place of a row. In which did you look?
-      - With `kuberow lesson back` the shops are there again. Then give the table a column for the city.
+      - A city's name can appear in more than one field. Which field did you search?
+      - "`kuberow lesson back` restores the shops. Then list them with a column for the city."
 
-  - fact: the shops in Lima are gone
+  - fact: the shops in Lima are deleted
     sql: |
       WITH first AS (SELECT key, value, min(id) FROM kv WHERE key LIKE '/registry/configmaps/default/shop-%' GROUP BY key)
       SELECT 'gone' WHERE NOT EXISTS (
         SELECT * FROM first JOIN live USING (key) WHERE json_extract(value, '$.data.city') = 'Lima')
     sees: |
       WITH first AS (SELECT key, value, min(id) FROM kv WHERE key LIKE '/registry/configmaps/default/shop-%' GROUP BY key)
-      SELECT count(*) || ' of them are still there' FROM first JOIN live USING (key) WHERE json_extract(value, '$.data.city') = 'Lima'
+      SELECT count(*) || ' remaining' FROM first JOIN live USING (key) WHERE json_extract(value, '$.data.city') = 'Lima'
     hints:
-      - The city is in no column of that table. Where did you find out when the café closes?
-      - Give the table a column for the city. You have seen how in SQL, and `kubectl get --help` has an example, too.
+      - Look at one shop with `-o yaml`. Which field holds the city?
+      - >-
+        `-o custom-columns` accepts several columns, separated by commas. You need `.metadata.name` and the city.
+        `kubectl delete configmap` accepts several names.
 
 solve:
-  - sqlite3 .kuberow/cluster.db "DELETE FROM configmaps WHERE name IN (SELECT name FROM live JOIN kv USING (id) WHERE value -> 'data' ->> 'city' = 'Lima')"
   - |
     kubectl get configmaps -o custom-columns=NAME:.metadata.name,CITY:.data.city
     kubectl delete configmap CLOSED
+  - kuberow sql "DELETE FROM configmaps WHERE name IN (SELECT name FROM live JOIN kv USING (id) WHERE value -> 'data' ->> 'city' = 'Lima')"
 
 wrong:
-  # the word alone is also in a street elsewhere
-  - type: sqlite3 .kuberow/cluster.db "DELETE FROM configmaps WHERE name IN (SELECT name FROM live JOIN kv USING (id) WHERE value LIKE '%Lima%')"
-    red: all other shops are as they were
-  # moves them, and closes none
+  # Also matches the street.
+  - type: kuberow sql "DELETE FROM configmaps WHERE name IN (SELECT name FROM live JOIN kv USING (id) WHERE value LIKE '%Lima%')"
+    red: the other shops are unchanged
+  # Changes the shops instead of deleting them.
   - type: >
-      sqlite3 .kuberow/cluster.db "INSERT INTO proposal (key, patch) SELECT live.key, json_object('data', json_object('city', 'closed'))
+      kuberow sql "INSERT INTO proposal (key, patch) SELECT live.key, json_object('data', json_object('city', 'closed'))
       FROM live JOIN kv USING (id) WHERE value -> 'data' ->> 'city' = 'Lima'"
-    red: the shops in Lima are gone
+    red: the shops in Lima are deleted
 
-debrief: >
-  Each shop that you deleted is a row more, not a row less: `SELECT * FROM kv` still has what it was.
-  `kubectl get` shows nothing of that, because it asks only for what lives.
+debrief: >-
+  Even a deletion adds a row. `kubectl get` shows only current objects, but `kuberow history --kind configmaps` still
+  lists the shops that you deleted.
 
-can: You can ask the cluster for what no column shows, and act on the answer.
+can: You can now read an object's YAML, and list any field as a column.

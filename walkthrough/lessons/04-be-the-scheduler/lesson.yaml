@@ -1,6 +1,8 @@
 # The format is described in docs/lessons.md.
+version: 2
+
 names:
-  # what a student looks up, for the answers and a check below. README.md shows the Binding to node-1: that is never the answer
+  # The README shows the Binding for node-1, so that is never the answer.
   FAST: SELECT name FROM nodes WHERE name <> 'node-1' ORDER BY random() LIMIT 1
   SLOW: SELECT name FROM nodes WHERE name <> 'FAST' LIMIT 1
 
@@ -9,21 +11,21 @@ setup:
   - kubectl label node FAST disk=fast
 
 checks:
-  - fact: heron runs
+  - fact: the pod heron is running
     sql: SELECT name FROM pods WHERE name = 'heron' AND status = 'Running'
-    sees: SELECT 'heron is there, and has no node' FROM pods WHERE name = 'heron' AND node = '<none>'
+    sees: SELECT 'heron exists, but has no node' FROM pods WHERE name = 'heron' AND node = '<none>'
     hints:
-      - What did the pod lack that waited in the lesson? Which of your files would give it that?
-      - You have sent one file to the cluster already. Another goes the same way.
+      - Create the pod from `heron.yaml`. Which field does it need before a kubelet will start it?
+      - Find the fast node with `kubectl get nodes -L disk`, then send its Binding with `kubectl create -f`.
 
   - fact: its node has a fast disk
-    sql: SELECT node FROM pods WHERE name = 'heron' AND node = 'FAST' # whatever somebody writes on the others
+    sql: SELECT node FROM pods WHERE name = 'heron' AND node = 'FAST'
     sees: SELECT node || ' has a slow disk' FROM pods WHERE name = 'heron' AND node <> '<none>'
     hints:
-      - Which node has the label? `kubectl get --help` says how to ask only for what has a certain label.
-      - A pod keeps its node as long as it lives. Delete it, and create it again from its file.
+      - "`kubectl get nodes -L disk` shows the label as a column."
+      - A pod can't move to another node. Delete it, and create it again from its manifest.
 
-  - fact: you chose its node
+  - fact: you chose the node, not the default scheduler
     sql: |
       SELECT node FROM pods JOIN live USING (namespace, name) JOIN kv USING (id)
       WHERE live.key = '/registry/pods/default/heron' AND node <> '<none>' AND NOT EXISTS (
@@ -31,24 +33,25 @@ checks:
           AND field = 'spec.nodeName' AND agent = 'default-scheduler')
     sees: SELECT 'the scheduler chose ' || node FROM pods WHERE name = 'heron' AND node <> '<none>'
     hints:
-      - Who gave it its node? `kuberow history pod/heron` says so. Why did that one not leave your pod alone?
-      - "`kubectl explain pod.spec.schedulerName` says who takes care of a pod. `heron.yaml` has that line."
+      - "`kuberow history pod/heron` shows what assigned the node."
+      - The default scheduler ignores a pod with another `schedulerName`. Delete yours, and use `heron.yaml`.
 
 solve:
   - |
+    kubectl get nodes -L disk
     kubectl create -f heron.yaml
     kubectl create -f FAST.yaml
-  # a pod that is born with a node needs no scheduler
+  # A pod that is created with a node needs no scheduler.
   - |
     kubectl run heron --image=nginx --overrides='{"spec":{"nodeName":"FAST"}}'
-  # the first choice was bad
+  # Recovers from a wrong choice.
   - |
     kubectl create -f heron.yaml
     kubectl create -f SLOW.yaml
     kubectl delete pod heron
     kubectl create -f heron.yaml
     kubectl create -f FAST.yaml
-  # the usual scheduler has tried, and found no node
+  # The default scheduler tries first, and finds no node.
   - |
     kubectl cordon node-1 node-2 node-3
     kubectl run heron --image=nginx
@@ -59,18 +62,17 @@ wrong:
       kubectl create -f heron.yaml
       kubectl create -f SLOW.yaml
     red: its node has a fast disk
-  # a label makes no disk faster
+  # Labeling a node does not make its disk faster.
   - type: |
       kubectl create -f heron.yaml
       kubectl create -f SLOW.yaml
       kubectl label node SLOW disk=fast
     red: its node has a fast disk
-  # the right node, chosen by the scheduler
   - type: |
       kubectl run heron --image=nginx --overrides='{"spec":{"nodeSelector":{"disk":"fast"}}}'
-    red: you chose its node
+    red: you chose the node, not the default scheduler
 
-debrief: >
-  Your Binding is one row, and in it is one word. The kubelet answered as it answers the scheduler: it does not ask who wrote.
+debrief: >-
+  The kubelet started the pod as soon as `spec.nodeName` was set. It doesn't care who made the decision.
 
-can: You can tell what the scheduler does and what it does not, and put a pod on a node without it.
+can: You can now explain what the scheduler does, and create objects from manifests.

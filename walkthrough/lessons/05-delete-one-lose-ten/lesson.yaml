@@ -1,4 +1,6 @@
 # The format is described in docs/lessons.md.
+version: 2
+
 names:
   heron: [heron, otter, raven, ibex]
 
@@ -8,47 +10,47 @@ setup:
   - kubectl create deployment heron --image=nginx --replicas=3
 
 checks:
-  - fact: the Deployment heron is gone
+  - fact: the Deployment heron is deleted
     sql: SELECT 'gone' WHERE NOT EXISTS (SELECT * FROM deployments WHERE name = 'heron')
     hints:
-      - You have deleted two Deployments, in two ways. Would the pods be there afterwards?
-      - There is a third way. `kubectl delete --help` lists them.
+      - Both background and foreground deletion would delete the pods too.
+      - "`--cascade` has a third value. See `kubectl delete --help`."
 
-  - fact: its ReplicaSet is gone
+  - fact: its ReplicaSet is deleted
     sql: SELECT 'gone' WHERE NOT EXISTS (SELECT * FROM replicasets WHERE name LIKE 'heron-%')
-    sees: SELECT name || ' still keeps ' || desired || ' pods' FROM replicasets WHERE name LIKE 'heron-%'
+    sees: SELECT name || ' still manages ' || desired || ' pods' FROM replicasets WHERE name LIKE 'heron-%'
     hints:
-      - Who owned whom? The Deployment was only the first of two above the pods.
+      - The ReplicaSet still owns the pods. Find it with `kubectl get replicasets`, and delete it in the same way.
 
-  # talking: the first three pods that came for the newest Deployment of that name. Who replaces them has cut people off.
-  - fact: the same three pods run on
+  # original is the first three pods of the newest Deployment with that name.
+  - fact: the original three pods are running
     sql: |
-      WITH talking(key) AS (
+      WITH original(key) AS (
         SELECT key FROM kv WHERE key LIKE '/registry/pods/default/heron-%' AND version = 1 AND mod_revision > (
           SELECT max(mod_revision) FROM kv WHERE key = '/registry/deployments/default/heron' AND version = 1)
         ORDER BY id LIMIT 3
       )
-      SELECT 'three' WHERE 3 = (SELECT count(*) FROM talking JOIN live USING (key) JOIN pods USING (namespace, name) WHERE status = 'Running')
+      SELECT 'three' WHERE 3 = (SELECT count(*) FROM original JOIN live USING (key) JOIN pods USING (namespace, name) WHERE status = 'Running')
     sees: |
-      WITH talking(key) AS (
+      WITH original(key) AS (
         SELECT key FROM kv WHERE key LIKE '/registry/pods/default/heron-%' AND version = 1 AND mod_revision > (
           SELECT max(mod_revision) FROM kv WHERE key = '/registry/deployments/default/heron' AND version = 1)
         ORDER BY id LIMIT 3
       )
-      SELECT count(*) || ' of them are left' FROM talking JOIN live USING (key) JOIN pods USING (namespace, name) WHERE status = 'Running'
+      SELECT count(*) || ' remaining' FROM original JOIN live USING (key) JOIN pods USING (namespace, name) WHERE status = 'Running'
     hints:
-      - Type `kuberow ripple`. Who deleted the pods, and what had gone before?
-      - With `kuberow lesson back` they are there again. Then look for a third way to delete, which `kubectl delete --help` lists.
+      - Run `kuberow ripple`. What deleted the pods, and why?
+      - "`kuberow lesson back` restores them. Then read about `--cascade` in `kubectl delete --help`."
 
 solve:
   - |
     kubectl delete deployment heron --cascade=orphan
     kubectl delete replicaset -l app=heron --cascade=orphan
-  # as in lesson 2: what nobody counts, nobody owns. The three that replace them go instead
+  # The ReplicaSet releases the pods, so only their replacements are deleted.
   - |
     kubectl label pod -l app=heron app-
     kubectl delete deployment heron
-  # the first attempt cuts them off
+  # Recovers from a failed attempt.
   - |
     kubectl delete deployment heron
     kubectl create deployment heron --image=nginx --replicas=3
@@ -57,26 +59,26 @@ solve:
 
 wrong:
   - type: kubectl delete deployment heron --cascade=orphan
-    red: its ReplicaSet is gone
+    red: its ReplicaSet is deleted
   - type: |
       kubectl delete deployment heron --cascade=orphan
       kubectl delete replicaset -l app=heron
-    red: the same three pods run on
-  # three pods run on, and they are new
+    red: the original three pods are running
+  # Three pods are running, but they are replacements.
   - type: |
       kubectl delete pod -l app=heron
       kubectl delete deployment heron --cascade=orphan
       kubectl delete replicaset -l app=heron --cascade=orphan
-    red: the same three pods run on
+    red: the original three pods are running
   - type: |
       kubectl delete deployment heron
       kubectl run heron-1 --image=nginx
       kubectl run heron-2 --image=nginx
       kubectl run heron-3 --image=nginx
-    red: the same three pods run on
+    red: the original three pods are running
 
-debrief: >
-  Who owns the three pods now? Look for the row in which they lost their owner.
-  They are on their own: if one of them ends, no other comes.
+debrief: >-
+  The pods lost their owner references, so the garbage collector leaves them alone. They are now orphans: if one is
+  deleted, nothing replaces it.
 
-can: You can say what goes along before you delete something, and keep it if you want to.
+can: You can now predict what a deletion will remove, and explain why an object is stuck terminating.

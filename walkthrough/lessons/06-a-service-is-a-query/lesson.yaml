@@ -1,10 +1,12 @@
 # The format is described in docs/lessons.md.
+version: 2
+
 names:
   heron: [heron, otter, raven, ibex]
-  ADDRESS: SELECT clusterip FROM services WHERE name = 'heron'
 
-# The Service asks for a stage that no pod has. A pod with a version that nobody may see yet has the rest of the labels.
+# The selector has stage=prod, but the pods have stage=production.
 setup:
+  - kubectl run client --image=curlimages/curl --command -- sleep infinity
   - kubectl create deployment web --image=nginx --replicas=2
   - kubectl expose deployment web --port=80
   - kubectl create deployment heron --image=nginx:1.28 --replicas=0
@@ -15,9 +17,8 @@ setup:
   - kubectl create service clusterip heron --tcp=80
   - kubectl set selector service heron app=heron,stage=prod
 
-# reached: the pods to which the Service sends its visitors.
 checks:
-  - fact: visitors reach both pods of the Deployment
+  - fact: both pods of the Deployment receive traffic
     sql: |
       WITH reached AS (
         SELECT DISTINCT json_extract(e.value, '$.targetRef.name') AS name
@@ -25,38 +26,41 @@ checks:
         WHERE label.name = 'kubernetes.io/service-name' AND label.value = 'heron' AND json_extract(e.value, '$.conditions.ready'))
       SELECT 'both' WHERE 2 <= (
         SELECT count(*) FROM reached JOIN owner ON owner.key = '/registry/pods/default/' || reached.name WHERE reached.name LIKE 'heron-%')
+    run: kubectl exec client -- curl -sS -m 5 http://heron
     sees: |
-      SELECT 'the Service asks for ' || selector FROM services WHERE name = 'heron'
+      SELECT 'the Service selects ' || selector || ' and should forward port 80 to port 80' FROM services WHERE name = 'heron'
     hints:
-      - What does this Service ask for, and which of its pods has that?
-      - "`kubectl get pods --show-labels` shows what they have. Either side can be changed: `kubectl set --help`, `kubectl label --help`."
+      - Compare the selector in `kubectl describe service heron` with `kubectl get pods --show-labels`.
+      - A pod must match every label in the selector. See `kubectl set selector --help`.
 
-  - fact: heron-test runs, and nobody reaches it
+  - fact: heron-test is running, but receives no traffic
     sql: |
       SELECT name FROM pods WHERE name = 'heron-test' AND status = 'Running' AND NOT EXISTS (
         SELECT * FROM label JOIN live USING (key) JOIN kv USING (id), json_each(kv.value, '$.endpoints') AS e
         WHERE label.name = 'kubernetes.io/service-name' AND label.value = 'heron' AND json_extract(e.value, '$.targetRef.name') = 'heron-test')
-    sees: SELECT 'the Service asks for ' || selector || ', and heron-test has that' FROM services WHERE name = 'heron'
+    sees: |
+      SELECT iif(EXISTS (SELECT * FROM pods WHERE name = 'heron-test' AND status = 'Running'),
+        'heron-test matches the selector', 'heron-test is not running')
     hints:
-      - A question can be too wide as well as too narrow. What do only the two pods have, and `heron-test` has not?
+      - A selector can also match too much. Which label separates the Deployment's pods from `heron-test`?
 
-  - fact: the Service has its old address
+  - fact: the Service has its original ClusterIP
     sql: |
       SELECT clusterip FROM services WHERE name = 'heron' AND clusterip = (
         SELECT json_extract(value, '$.spec.clusterIP') FROM kv WHERE key = '/registry/services/specs/default/heron' ORDER BY id LIMIT 1)
     sees: |
       SELECT 'it was ' || json_extract(value, '$.spec.clusterIP') FROM kv WHERE key = '/registry/services/specs/default/heron' ORDER BY id LIMIT 1
     hints:
-      - A new Service gets a new address, and visitors still come to the old one. What it asks for can be changed in place.
-      - "`kubectl create service clusterip --help` says how to ask for a certain address."
+      - A recreated Service gets a new ClusterIP, which breaks clients that still use the old one.
+      - Run `kuberow lesson back`, and change the selector in place.
 
 solve:
   - kubectl set selector service heron app=heron,stage=production
   - kubectl label pod -l stage=production stage=prod --overwrite
-  # so that the next pods have it, too
+  # Changes the template, so that future pods match too.
   - |
     kubectl patch deployment heron -p '{"spec":{"template":{"metadata":{"labels":{"stage":"prod"}}}}}'
-  # the other pod gives way; and a third one of the Deployment is no fault
+  # Relabels the test pod. A third replica is also acceptable.
   - |
     kubectl label pod heron-test app=test --overwrite
     kubectl set selector service heron app=heron
@@ -64,19 +68,19 @@ solve:
 
 wrong:
   - type: kubectl set selector service heron app=heron
-    red: heron-test runs, and nobody reaches it
+    red: heron-test is running, but receives no traffic
   - type: |
       kubectl set selector service heron app=heron
       kubectl delete pod heron-test
-    red: heron-test runs, and nobody reaches it
+    red: heron-test is running, but receives no traffic
   - type: |
       kubectl delete service heron
       kubectl create service clusterip heron --tcp=80
       kubectl set selector service heron stage=production
-    red: the Service has its old address
+    red: the Service has its original ClusterIP
 
-debrief: >
-  You changed one object, and the addresses followed. Nobody told the controller which pods you meant: it asked the Service's
-  question once more.
+debrief: >-
+  You never listed any addresses. Once the selector and the labels matched, the EndpointSlice controller filled them
+  in.
 
-can: You can find out why a Service leads nowhere, and say exactly which pods it shall lead to.
+can: You can now diagnose a Service that has no endpoints, and control which pods receive its traffic.

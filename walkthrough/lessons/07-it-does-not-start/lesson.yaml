@@ -1,53 +1,61 @@
 # The format is described in docs/lessons.md.
+version: 2
+podSimulation: full
+
 names:
-  otter-6bf9db4dc6-zn2bm: SELECT name FROM pods WHERE status = 'Pending'
+  otter-6bf9db4dc6-bn5tq: SELECT name FROM pods WHERE name LIKE 'otter-%' AND status = 'Pending'
   heron: [heron, ibex]
   otter: [otter, lynx]
   raven: [raven, kite]
 
-# Each fault is there before the first pod, so that no good pod is left over from before.
+# Each mistake is made before the first pod exists, so no healthy pod is left over.
 setup:
   - kubectl create deployment heron --image=nginx:1.29-typo
   - kubectl create deployment otter --image=httpd --replicas=0
   - kubectl set resources deployment otter --requests=cpu=64
   - kubectl scale deployment otter --replicas=1
-  - kubectl create deployment raven --image=busybox --replicas=0 -- sh -c 'echo OPEN is $OPEN; $OPEN && sleep infinity'
-  - kubectl set env deployment raven OPEN=false
-  - kubectl scale deployment raven --replicas=1
+  - |
+    kubectl create deployment raven --image=busybox -- sh -c '
+    [ -n "$QUEUE" ] || { echo "fatal: the environment variable QUEUE is not set"; exit 1; }
+    echo "waiting for work on $QUEUE"; trap exit TERM; sleep infinity & wait'
 
 checks:
-  - fact: heron is ready
-    sql: SELECT name FROM deployments WHERE name = 'heron' AND ready = '1/1'
-    sees: SELECT 'its pod says ' || status FROM pods WHERE name LIKE 'heron-%'
+  - fact: heron is ready, and runs nginx:1.29
+    sql: |
+      SELECT name FROM deployments WHERE name = 'heron' AND ready = '1/1'
+        AND images IN ('nginx:1.29', 'docker.io/nginx:1.29', 'docker.io/library/nginx:1.29')
+    sees: SELECT ready || ' ready, with the image ' || images FROM deployments WHERE name = 'heron'
     hints:
-      - Its pod has a node, and never started. Which image does its event name? Can that be right?
-      - "`kubectl set --help` lists what can be changed in a template."
+      - "`kubectl describe pod -l app=heron` ends with the events. Which image is the kubelet trying to pull?"
+      - See `kubectl set image --help`. The container is named `nginx`.
 
   - fact: otter is ready
     sql: SELECT name FROM deployments WHERE name = 'otter' AND ready = '1/1'
-    sees: SELECT 'its pod says ' || status FROM pods WHERE name LIKE 'otter-%'
+    sees: SELECT 'its pod has the status ' || status FROM pods WHERE name LIKE 'otter-%'
     hints:
-      - What does its event say that the nodes lack? `kubectl describe node` says how much of it one has.
-      - "`kubectl set --help` lists what can be changed in a template."
+      - Compare Requests in `kubectl describe deployment otter` with Allocatable in `kubectl describe node node-1`.
+      - See `kubectl set resources --help`.
 
-  - fact: raven is ready
+  - fact: raven is ready, and has its setting
     sql: SELECT name FROM deployments WHERE name = 'raven' AND ready = '1/1'
-    sees: SELECT 'its pod says ' || status FROM pods WHERE name LIKE 'raven-%'
+    # A crashing container can be ready for an instant.
+    run: kubectl exec deployment/raven -- sh -c 'test -n "$QUEUE"'
+    sees: SELECT 'its pod has the status ' || status FROM pods WHERE name LIKE 'raven-%'
     hints:
-      - Its program starts, and ends by itself. What did it write before?
-      - A program finds such a word in its environment. `kubectl set --help` lists what can be changed in a template.
+      - According to its log, what is missing?
+      - "`kubectl set env --help` shows how to add an environment variable to a pod template."
 
-  - fact: otter asks for a whole processor, or more
+  - fact: otter requests at least 1 CPU
     sql: |
       SELECT request FROM (
         SELECT coalesce(json_extract(value, '$.spec.template.spec.containers[0].resources.requests.cpu'),
-          json_extract(value, '$.spec.template.spec.containers[0].resources.limits.cpu')) AS request -- who names only a limit asks for as much
+          json_extract(value, '$.spec.template.spec.containers[0].resources.limits.cpu')) AS request -- the request defaults to the limit
         FROM kv JOIN live USING (id) WHERE live.key = '/registry/deployments/default/otter')
       WHERE CASE WHEN request LIKE '%m' THEN CAST(request AS REAL) / 1000 ELSE CAST(request AS REAL) END >= 1
     hints:
-      - Now it fits anywhere, and may have to share one processor with a hundred others. How many has a node?
+      - With a smaller request, the pod could be starved on a busy node. `1` is one CPU, and `100m` is a tenth.
 
-  - fact: they are the Deployments that you found
+  - fact: none of the Deployments was deleted
     sql: |
       SELECT 'kept' WHERE NOT EXISTS (
         SELECT * FROM history WHERE change = 'deleted'
@@ -56,41 +64,46 @@ checks:
       SELECT 'you deleted ' || object FROM history
       WHERE object LIKE 'deployments/default/%' AND change = 'deleted' ORDER BY revision DESC LIMIT 1
     hints:
-      - What else was in it went with it. `kuberow lesson reset` begins anew; `kubectl set --help` lists what can be changed in place.
+      - Recreating a Deployment loses its other settings. Run `kuberow lesson back`, and use `kubectl set`.
 
 solve:
   - |
     kubectl set image deployment heron nginx=nginx:1.29
     kubectl set resources deployment otter --requests=cpu=2
-    kubectl set env deployment raven OPEN=true
-  # by way of the table, and with a setting that is an object of its own
+    kubectl set env deployment raven QUEUE=orders
+    kubectl rollout status deployment
   - |
-    sqlite3 .kuberow/cluster.db "UPDATE deployments SET ready = 0 WHERE name = 'heron'"
-    kubectl set image deployment heron *=httpd
-    kubectl scale deployment heron --replicas=1
-    kubectl patch deployment otter --type json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/resources/requests/cpu","value":"1500m"}]'
-    kubectl create configmap hours --from-literal=OPEN=true
-    kubectl set env deployment raven --from=configmap/hours
-  - |
-    kubectl patch deployment otter -p '{"spec":{"template":{"spec":{"containers":[{"name":"httpd","resources":{"limits":{"cpu":"2"},"requests":null}}]}}}}'
-    kubectl set image deployment heron nginx=nginx
-    kubectl patch deployment raven --type json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/command","value":["sleep","infinity"]}]'
+    kubectl set image deployment heron nginx=nginx:1.29
+    kubectl set resources deployment otter --requests=cpu=1500m
+    kubectl create configmap worker --from-literal=QUEUE=mail
+    kubectl set env deployment raven --from=configmap/worker
+    kubectl rollout status deployment
 
 wrong:
+  # The simulator starts an unknown image, but a real pull would fail.
+  - type: |
+      kubectl set image deployment heron nginx=ngnix:1.29
+      kubectl set resources deployment otter --requests=cpu=2
+      kubectl set env deployment raven QUEUE=orders
+      kubectl rollout status deployment
+    red: heron is ready, and runs nginx:1.29
   - type: |
       kubectl set image deployment heron nginx=nginx:1.29
       kubectl set resources deployment otter --requests=cpu=0
-      kubectl set env deployment raven OPEN=true
-    red: otter asks for a whole processor, or more
+      kubectl set env deployment raven QUEUE=orders
+      kubectl rollout status deployment
+    red: otter requests at least 1 CPU
   - type: |
       kubectl set image deployment heron nginx=nginx:1.29
       kubectl set resources deployment otter --requests=cpu=2
       kubectl delete deployment raven
-      kubectl create deployment raven --image=busybox -- sleep infinity
-    red: they are the Deployments that you found
+      kubectl create deployment raven --image=nginx
+      kubectl set env deployment raven QUEUE=orders
+      kubectl rollout status deployment
+    red: none of the Deployments was deleted
 
-debrief: >
-  A changed template is a new ReplicaSet, and that makes a pod of its own.
-  Find the row in which the stuck pod must go: what had to happen first?
+debrief: >-
+  Each change to a pod template created a new ReplicaSet, and with it a new pod. You didn't have to delete the broken
+  pods: the Deployment replaced them.
 
-can: You can say where a pod got stuck, who knows the reason, and mend what it was made from.
+can: You can now diagnose Pending, ImagePullBackOff and CrashLoopBackOff from events and logs.

@@ -1,28 +1,34 @@
 # The format is described in docs/lessons.md.
+version: 2
+
 names:
   heron: [heron, otter, raven, ibex]
 
 setup:
+  - kubectl run client --image=curlimages/curl --command -- sleep infinity
   - kubectl create deployment shop --image=nginx:1.28 --replicas=4
+  - kubectl expose deployment shop --port=80
   - kubectl create deployment heron --image=nginx:1.28 --replicas=4
   - |
     kubectl patch deployment heron -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}'
 
 checks:
-  - fact: all 4 pods of heron run nginx 1.29
+  - fact: all 4 pods of heron run nginx:1.29
     sql: |
       SELECT name FROM deployments
       WHERE name = 'heron' AND ready = '4/4' AND uptodate = 4 AND images LIKE '%nginx:1.29'
     sees: |
-      SELECT 'heron has ' || ready || ' ready, ' || uptodate || ' of them made for ' || images
+      SELECT 'heron has ' || ready || ' ready, ' || uptodate || ' created from ' || images
       FROM deployments WHERE name = 'heron'
     hints:
-      - "`kubectl get deployment heron -o wide` says which image it wants, and UP-TO-DATE how many pods have it. What keeps the others?"
-      - You have brought a new image to `shop` before. `kubectl get pods` says whether the image is there.
+      - Change the strategy before the image. Which field allowed `shop` to drop to three ready pods?
+      - >-
+        `kubectl explain deployment.spec.strategy --recursive` lists the fields. Then set the image as you did for
+        `shop`.
 
-  # moment: each revision of the last rollout that changed a pod of heron. at_that: how many were ready then, as kubectl would have shown them.
-  # sure: how many its strategy kept, when the first pod moved. A new pod can be ready so soon that nobody sees the one that was allowed to be missing.
-  - fact: at every revision of its last rollout 4 pods were ready, and not by luck
+  # at_that counts the ready pods at each revision of the last rollout.
+  # sure is what the strategy guaranteed, so that a pod that happens to start quickly cannot pass the check.
+  - fact: the last rollout guaranteed 4 ready pods throughout
     sql: |
       WITH moment(revision) AS (
         SELECT mod_revision FROM kv WHERE key LIKE '/registry/pods/default/heron-%' AND mod_revision >= (
@@ -47,29 +53,30 @@ checks:
           SELECT max(id) FROM kv WHERE key LIKE '/registry/pods/default/heron-%' AND mod_revision <= revision GROUP BY key))
         FROM moment
       )
-      SELECT iif(ready < 4, 'only ' || ready || ' were ready at revision ' || revision, 'no pod was seen missing, but one was allowed to be')
+      SELECT iif(ready < 4, 'only ' || ready || ' ready at revision ' || revision, 'the strategy allowed fewer than 4 ready pods')
       FROM at_that ORDER BY ready, revision LIMIT 1
     hints:
-      - When `shop` got its new image, how many of its pods were missing at a time? What allowed that?
-      - The strategy has two numbers. `kubectl explain deployment.spec.strategy.rollingUpdate` says what they do, and
-        `kubectl edit deployment heron` opens the place where they stand.
+      - Which field allowed `shop` to drop to three ready pods?
+      - >-
+        See `kubectl explain deployment.spec.strategy.rollingUpdate`. After changing the strategy, start another
+        rollout with `kubectl rollout restart`.
 
 solve:
   - |
     kubectl patch deployment heron -p '{"spec":{"strategy":{"type":"RollingUpdate","rollingUpdate":{"maxUnavailable":0}}}}'
     kubectl set image deployment heron nginx=nginx:1.29
-  # a quarter of five, rounded down, may be missing: one more pod than needed makes up for it
+  # 25% of five rounds down to one, which the extra replica makes up for.
   - |
     kubectl scale deployment heron --replicas=5
     kubectl patch deployment heron -p '{"spec":{"strategy":{"type":"RollingUpdate"}}}'
     kubectl set image deployment heron nginx=nginx:1.29
     kubectl scale deployment heron --replicas=4
-  # the first attempt closes the shop, the second does not
+  # Only the last rollout counts.
   - |
     kubectl set image deployment heron nginx=nginx:1.29
     kubectl patch deployment heron -p '{"spec":{"strategy":{"type":"RollingUpdate","rollingUpdate":{"maxUnavailable":0}}}}'
     kubectl rollout restart deployment heron
-  # the image first, but nothing moves before the strategy is there
+  # Pausing lets the image change before the strategy.
   - |
     kubectl rollout pause deployment heron
     kubectl set image deployment heron nginx=nginx:1.29
@@ -80,17 +87,17 @@ wrong:
   - type: |
       kubectl patch deployment heron -p '{"spec":{"strategy":{"type":"RollingUpdate"}}}'
       kubectl set image deployment heron nginx=nginx:1.29
-    red: at every revision of its last rollout 4 pods were ready, and not by luck
+    red: the last rollout guaranteed 4 ready pods throughout
   - type: kubectl set image deployment heron nginx=nginx:1.29
-    red: at every revision of its last rollout 4 pods were ready, and not by luck
-  # 4 of 4 are ready all the time, because nothing is replaced
+    red: the last rollout guaranteed 4 ready pods throughout
+  # Four pods stay ready, but none is replaced.
   - type: |
       kubectl patch deployment heron -p '{"spec":{"strategy":{"type":"RollingUpdate","rollingUpdate":{"maxUnavailable":0}}}}'
       kubectl set image deployment heron nginx=nginx:1.29-typo
-    red: all 4 pods of heron run nginx 1.29
+    red: all 4 pods of heron run nginx:1.29
 
-debrief: >
-  Follow the two ReplicaSets from line to line: which of them moves first?
-  Each new pod was ready before an old one had to go.
+debrief: >-
+  An old pod was terminated only when four others were ready. The price of this guarantee is spare capacity: the
+  cluster needs room for an extra pod.
 
-can: You can exchange a program while people use it, and prove from the history that it was never away.
+can: You can now roll out a new version without downtime, and roll back a bad one.

@@ -1,6 +1,8 @@
 # The format is described in docs/lessons.md.
+version: 2
+
 names:
-  "285": SELECT revision - 1 FROM changes WHERE field = 'data.bread' AND now = '50'
+  "298": SELECT revision - 1 FROM changes WHERE field = 'data.bread' AND now = '50'
   node-1: SELECT node FROM pods WHERE name NOT LIKE 'shop-%'
   radio: [radio, printer, camera]
   anna: [anna, alba, amir]
@@ -8,13 +10,12 @@ names:
   carla: [carla, chloe, cem]
   dana: [dana, doris, david]
   erik: [erik, ella, emre]
-  # what a student looks up, for the answers below
-  MUSTGO: SELECT revision FROM history WHERE agent = 'taint-eviction-controller' AND verb = 'delete' AND object NOT LIKE '%/shop-%'
-  GONE: SELECT revision FROM history WHERE change = 'deleted' AND object LIKE 'pods/%' AND object NOT LIKE '%/shop-%'
+  # Used by the sample answers.
+  EVICTED: SELECT revision FROM history WHERE agent = 'taint-eviction-controller' AND verb = 'delete' AND object NOT LIKE '%/shop-%'
+  REMOVED: SELECT revision FROM history WHERE change = 'deleted' AND object LIKE 'pods/%' AND object NOT LIKE '%/shop-%'
   TAINT: SELECT min(revision) FROM changes WHERE object LIKE 'nodes/%' AND now = 'repair'
   CULPRIT: SELECT user FROM history WHERE revision = (SELECT min(revision) FROM changes WHERE object LIKE 'nodes/%' AND now = 'repair')
 
-# A morning in the shop, in the lines that its people typed.
 setup:
   - kubectl create clusterrolebinding staff --clusterrole=cluster-admin --user=anna --user=ben --user=carla --user=dana --user=erik
   - kubectl --as anna create deployment shop --image=nginx:1.28 --replicas=6
@@ -38,64 +39,72 @@ setup:
     kubectl --as anna patch configmap prices -p '{"data":{"eggs":"7"}}'
 
 checks:
-  - fact: the answer names a revision in which radio was being deleted
+  - fact: revision is one at which radio was terminating or deleted
     sql: |
-      SELECT said.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/answer' AND said.key = 'revision' AND trim(said.value) IN (
+      SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'revision' AND trim(entry.value) IN (
         SELECT CAST(mod_revision AS TEXT) FROM kv WHERE key = '/registry/pods/default/radio'
           AND (version = 0 OR json_extract(value, '$.metadata.deletionTimestamp') IS NOT NULL))
     sees: |
-      SELECT 'you say ' || said.value || coalesce(', a change of ' || (SELECT object FROM history WHERE revision = trim(said.value)), '')
-      FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/answer' AND said.key = 'revision'
+      SELECT 'you answered ' || entry.value || coalesce(', a write to ' || (SELECT object FROM history WHERE revision = trim(entry.value)), '')
+      FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'revision'
+      UNION ALL SELECT 'the key revision is missing; keys are case-sensitive' FROM live
+      WHERE key = '/registry/configmaps/default/answer'
     hints:
-      - What is gone has a history as well. You have asked for that of a ConfigMap.
-      - "`kubectl create configmap --help` shows how to give it keys and values, and `kubectl edit` how to correct them."
+      - "`kuberow history` also works for a pod that no longer exists."
+      - Create the ConfigMap with one `--from-literal=KEY=VALUE` per key. `kubectl edit` can correct it later.
 
-  - fact: it names the line that led to it
+  - fact: cause is the revision of the command that led to it
     sql: |
-      SELECT said.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/answer' AND said.key = 'cause' AND trim(said.value) = (
+      SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'cause' AND trim(entry.value) = (
         SELECT CAST(origin AS TEXT) FROM request JOIN kv AS last ON last.request_id = request.id
         WHERE last.key = '/registry/pods/default/radio' AND last.version = 0 ORDER BY last.id LIMIT 1)
     sees: |
-      SELECT 'you say ' || said.value || coalesce(', a change by ' || (SELECT coalesce(command, agent) FROM history WHERE revision = trim(said.value)), '')
-      FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/answer' AND said.key = 'cause'
+      SELECT 'you answered ' || entry.value || coalesce(', a write by ' || (SELECT coalesce(command, agent) FROM history WHERE revision = trim(entry.value)), '')
+      FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'cause'
+      UNION ALL SELECT 'the key cause is missing; keys are case-sensitive' FROM live
+      WHERE key = '/registry/configmaps/default/answer'
     hints:
-      - The row that ended `radio` was written by a program. Which row did it answer? Its number stands at the end of the line.
-      - "`kuberow --help` lists a command that goes from cause to cause, also for what is gone."
+      - A controller deleted `radio`. What was it reacting to?
+      - "`kuberow why pod/radio` follows the causes back to a command."
 
-  - fact: it names who typed that line
+  - fact: who is the user who ran that command
     sql: |
-      SELECT said.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/answer' AND said.key = 'who' AND lower(trim(said.value)) = (
+      SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'who' AND lower(trim(entry.value)) = (
         SELECT asked.user FROM kv AS last JOIN request ON last.request_id = request.id JOIN request AS asked ON asked.revision = request.origin
         WHERE last.key = '/registry/pods/default/radio' AND last.version = 0 ORDER BY last.id LIMIT 1)
     sees: |
-      SELECT 'you say ' || said.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/answer' AND said.key = 'who'
+      SELECT 'you answered ' || entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'who'
+      UNION ALL SELECT 'the key who is missing; keys are case-sensitive' FROM live
+      WHERE key = '/registry/configmaps/default/answer'
     hints:
-      - Who touched `radio` last need not be the one. Whose is the row that you named as the cause?
-      - "`SELECT * FROM history WHERE revision = ...` has all that is known of a row."
+      - The last user to touch the pod isn't necessarily responsible.
+      - The last line of `kuberow why pod/radio` names the user.
 
 solve:
-  - kubectl create configmap answer --from-literal=revision=MUSTGO --from-literal=cause=TAINT --from-literal=who=CULPRIT
-  # a first attempt is corrected, by way of the table
   - |
-    kubectl create configmap answer --from-literal=revision=1 --from-literal=cause=GONE --from-literal=who=ben
-    sqlite3 .kuberow/cluster.db "INSERT INTO proposal (key, patch) VALUES ('/registry/configmaps/default/answer', '{\"data\":{\"revision\":\"GONE\",\"cause\":\"TAINT\",\"who\":\"CULPRIT\"}}')"
+    kuberow why pod/radio
+    kubectl create configmap answer --from-literal=revision=EVICTED --from-literal=cause=TAINT --from-literal=who=CULPRIT
+  # Corrects a first answer, using SQL.
+  - |
+    kubectl create configmap answer --from-literal=revision=1 --from-literal=cause=REMOVED --from-literal=who=ben
+    kuberow sql "INSERT INTO proposal (key, patch) VALUES ('/registry/configmaps/default/answer', '{\"data\":{\"revision\":\"REMOVED\",\"cause\":\"TAINT\",\"who\":\"CULPRIT\"}}')"
 
 wrong:
-  # stops at the first cause, which is a controller's
-  - type: kubectl create configmap answer --from-literal=revision=GONE --from-literal=cause=MUSTGO --from-literal=who=CULPRIT
-    red: it names the line that led to it
-  # suspects who touched the pod last
-  - type: kubectl create configmap answer --from-literal=revision=GONE --from-literal=cause=TAINT --from-literal=who=erik
-    red: it names who typed that line
+  # Stops at the controller's write.
+  - type: kubectl create configmap answer --from-literal=revision=REMOVED --from-literal=cause=EVICTED --from-literal=who=CULPRIT
+    red: cause is the revision of the command that led to it
+  # Blames the last user who changed the pod.
+  - type: kubectl create configmap answer --from-literal=revision=REMOVED --from-literal=cause=TAINT --from-literal=who=erik
+    red: who is the user who ran that command
 
-debrief: >
-  Now draw the line that you found: `kuberow ripple` takes its revision. A taint with NoExecute drives the pods from a node.
-  Those of `shop` came back elsewhere, because a ReplicaSet counts them. Nobody counted `radio`.
+debrief: >-
+  That command put a NoExecute taint on a node, which evicts its pods. Run `kuberow ripple TAINT` to see the full
+  effect. The pods of `shop` were replaced, but `radio` had no ReplicaSet to replace it.
 
-can: You can find the row that broke something, the person behind it, and what else that person's line did.
+can: You can now trace a change back to the user and the command that caused it.

@@ -1,6 +1,8 @@
 # The format is described in docs/lessons.md.
+version: 2
+
 names:
-  "40": SELECT create_revision FROM kv WHERE key = '/registry/configmaps/default/nest'
+  "45": SELECT create_revision FROM kv WHERE key = '/registry/configmaps/default/nest'
   heron: [heron, otter, raven, ibex]
 
 setup:
@@ -11,35 +13,35 @@ checks:
     sql: SELECT version FROM kv JOIN live USING (id) WHERE live.key = '/registry/configmaps/default/heron' AND version = 4
     sees: SELECT 'it is at version ' || version FROM kv JOIN live USING (id) WHERE live.key = '/registry/configmaps/default/heron'
     hints:
-      - You typed two lines that label `nest`. Why did its version grow by one only? And what does a new life do to it?
-      - "`kubectl label --help` has examples that add, change and remove."
+      - You need three writes, and each must change something. If you overshoot, run `kuberow lesson back`.
+      - "`kubectl label --help` shows how to add, change and remove a label."
 
-  # Every field that has a value, but for kubectl apply's own note.
-  - fact: it says what it said at version 1
+  # Compares every field except the annotation that kubectl apply adds.
+  - fact: its content is the same as at version 1
     sql: |
-      WITH said(version, at, text) AS (
+      WITH content(version, at, text) AS (
         SELECT version, create_revision, (
           SELECT group_concat(fullkey || '=' || atom, char(10)) FROM json_tree(kv.value)
           WHERE atom IS NOT NULL AND fullkey NOT LIKE '%last-applied-configuration%')
         FROM kv WHERE key = '/registry/configmaps/default/heron'
       )
       SELECT 'same' FROM live JOIN kv USING (id)
-        JOIN said AS first ON first.at = kv.create_revision AND first.version = 1
-        JOIN said AS last ON last.at = kv.create_revision AND last.version = kv.version
+        JOIN content AS first ON first.at = kv.create_revision AND first.version = 1
+        JOIN content AS last ON last.at = kv.create_revision AND last.version = kv.version
       WHERE live.key = '/registry/configmaps/default/heron' AND last.text = first.text
     sees: |
-      SELECT 'since then ' || field || ' went from ' || coalesce(was, 'nothing') || ' to ' || coalesce(now, 'nothing')
+      SELECT field || ' changed from ' || coalesce(was, 'unset') || ' to ' || coalesce(now, 'unset')
       FROM changes WHERE object = 'configmaps/default/heron' ORDER BY revision DESC LIMIT 1
     hints:
-      - The number only grows. What the object says can go back. Which of your changes can you take back?
-      - Version 4 is three changes after version 1. If you have gone past it, begin a new life.
+      - The version only increases, but the content can change back. Which write would undo the other two?
+      - Run `kuberow lesson back`, and plan three writes to one label.
 
 solve:
   - |
     kubectl label configmap heron tree=oak
     kubectl label configmap heron tree=elm --overwrite
     kubectl label configmap heron tree-
-  # after going too far: a new life, and two settings that come and go
+  # Overshoots, then recreates the object.
   - |
     kubectl label configmap heron a=1 b=2
     kubectl label configmap heron a-
@@ -56,22 +58,22 @@ wrong:
       kubectl label configmap heron tree=oak
       kubectl label configmap heron tree=elm --overwrite
       kubectl label configmap heron tree=ash --overwrite
-    red: it says what it said at version 1
-  # the second line writes nothing
+    red: its content is the same as at version 1
+  # The second command writes nothing.
   - type: |
       kubectl label configmap heron tree=oak
       kubectl label configmap heron tree=oak --overwrite
       kubectl label configmap heron tree-
     red: heron is at version 4
-  # four rows, and the last is the first of a new life
+  # Recreating the object restarts its version.
   - type: |
       kubectl label configmap heron tree=oak
       kubectl delete configmap heron
       kubectl create configmap heron --from-literal=eggs=3
     red: heron is at version 4
 
-debrief: >
-  Version 4 and version 1 say the same, word for word, and their resourceVersions differ.
-  Who looked at both moments would see no change without that number. Lesson 11 needs it.
+debrief: >-
+  Versions 1 and 4 have identical content, and only the resourceVersion reveals the writes in between. The next lesson
+  uses it to keep two clients from overwriting each other.
 
-can: You can tell from two numbers whether somebody changed an object behind your back, and who writes while nobody types.
+can: You can now explain what a resourceVersion means, and how a cluster detects a failed node.

@@ -1,87 +1,99 @@
 # The format is described in docs/lessons.md.
-names:
-  "139": SELECT create_revision FROM kv WHERE key = '/registry/configmaps/default/cat'
-  # the last box was there
-  "69": SELECT max(first) FROM (SELECT min(mod_revision) AS first FROM kv WHERE key LIKE '/registry/configmaps/attic/%' GROUP BY key)
-  # what a student counts: for the answers, and for the checks, which ask when the exercise begins. Later somebody may compact the history
-  BORN: SELECT count(*) FROM kv WHERE key LIKE '/registry/configmaps/attic/%' AND mod_revision > 69 AND version = 1
-  CHANGED: SELECT count(*) FROM kv WHERE key LIKE '/registry/configmaps/attic/%' AND mod_revision > 69 AND version > 1
-  GONE: SELECT count(*) FROM kv WHERE key LIKE '/registry/configmaps/attic/%' AND mod_revision > 69 AND version = 0
+version: 2
 
-# Two dozen boxes get another shelf; some are thrown away, and some of these come back.
+names:
+  "113": SELECT create_revision FROM kv WHERE key = '/registry/configmaps/default/cat'
+  # The revision at which the last of the original ConfigMaps was created.
+  "71": SELECT max(first) FROM (SELECT min(mod_revision) AS first FROM kv WHERE key LIKE '/registry/configmaps/attic/%' GROUP BY key)
+  # Resolved when the exercise begins, so that a later compaction cannot change the answer.
+  CREATIONS: SELECT count(*) FROM kv WHERE key LIKE '/registry/configmaps/attic/%' AND mod_revision > 71 AND version = 1
+  UPDATES: SELECT count(*) FROM kv WHERE key LIKE '/registry/configmaps/attic/%' AND mod_revision > 71 AND version > 1
+  DELETIONS: SELECT count(*) FROM kv WHERE key LIKE '/registry/configmaps/attic/%' AND mod_revision > 71 AND version = 0
+
+# Of 24 ConfigMaps, most are modified, some are deleted, and three of those are recreated.
 setup:
   - kuberow compact
   - kubectl create namespace attic
   - >
-    sqlite3 .kuberow/cluster.db "WITH RECURSIVE box(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM box WHERE n < 24)
+    kuberow sql "WITH RECURSIVE box(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM box WHERE n < 24)
     INSERT INTO proposal (key, value) SELECT '/registry/configmaps/attic/box-' || n, json_object('apiVersion', 'v1', 'kind', 'ConfigMap',
     'metadata', json_object('name', 'box-' || n, 'namespace', 'attic'), 'data', json_object('shelf', '1')) FROM box"
   - >
-    sqlite3 .kuberow/cluster.db "INSERT INTO proposal (key, patch) SELECT key, json_object('data', json_object('shelf', '2'))
+    kuberow sql "INSERT INTO proposal (key, patch) SELECT key, json_object('data', json_object('shelf', '2'))
     FROM live WHERE key LIKE '/registry/configmaps/attic/box-%' AND name NOT LIKE '%5'"
   - >
-    sqlite3 .kuberow/cluster.db "INSERT INTO proposal (key) SELECT key
+    kuberow sql "INSERT INTO proposal (key) SELECT key
     FROM live WHERE key LIKE '/registry/configmaps/attic/box-2%'"
   - >
-    sqlite3 .kuberow/cluster.db "WITH RECURSIVE box(n) AS (SELECT 20 UNION ALL SELECT n + 1 FROM box WHERE n < 22)
+    kuberow sql "WITH RECURSIVE box(n) AS (SELECT 20 UNION ALL SELECT n + 1 FROM box WHERE n < 22)
     INSERT INTO proposal (key, value) SELECT '/registry/configmaps/attic/box-' || n, json_object('apiVersion', 'v1', 'kind', 'ConfigMap',
     'metadata', json_object('name', 'box-' || n, 'namespace', 'attic'), 'data', json_object('shelf', '3')) FROM box"
   - >
-    sqlite3 .kuberow/cluster.db "INSERT INTO proposal (key, patch) SELECT key, json_object('data', json_object('shelf', '4'))
+    kuberow sql "INSERT INTO proposal (key, patch) SELECT key, json_object('data', json_object('shelf', '4'))
     FROM live WHERE key LIKE '/registry/configmaps/attic/box-1%'"
 
 checks:
-  - fact: missed says how many events were ADDED
+  - fact: the key added has the number of ADDED events
     sql: |
-      SELECT said.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/missed' AND said.key = 'added' AND trim(said.value) = 'BORN'
+      SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'added' AND trim(entry.value) = 'CREATIONS'
     sees: |
-      SELECT 'you say ' || said.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/missed' AND said.key = 'added'
+      SELECT 'you answered ' || entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'added'
+      UNION ALL SELECT 'the key added is missing; keys are case-sensitive' FROM live
+      WHERE key = '/registry/configmaps/default/missed'
     hints:
-      - You have seen the events of one namespace, and the rows that they are. Which column tells their types apart?
-      - "`kuberow watch --help` names the option for another namespace, and has a query that gives each event its type."
+      - Replay the watch with `-n attic`, or query `kv`. Which column determines the type of an event?
+      - In SQL, `sum(version = 1)` counts the ADDED events. The keys start with `/registry/configmaps/attic/`.
 
-  - fact: missed says how many events were MODIFIED
+  - fact: the key modified has the number of MODIFIED events
     sql: |
-      SELECT said.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/missed' AND said.key = 'modified' AND trim(said.value) = 'CHANGED'
+      SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'modified' AND trim(entry.value) = 'UPDATES'
     sees: |
-      SELECT 'you say ' || said.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/missed' AND said.key = 'modified'
+      SELECT 'you answered ' || entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'modified'
+      UNION ALL SELECT 'the key modified is missing; keys are case-sensitive' FROM live
+      WHERE key = '/registry/configmaps/default/missed'
     hints:
-      - A box that was thrown away and came back is no changed box. Neither is one that was asked to be as it was.
+      - Count events, not objects. Some ConfigMaps were modified twice.
 
-  - fact: missed says how many events were DELETED
+  - fact: the key deleted has the number of DELETED events
     sql: |
-      SELECT said.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/missed' AND said.key = 'deleted' AND trim(said.value) = 'GONE'
+      SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'deleted' AND trim(entry.value) = 'DELETIONS'
     sees: |
-      SELECT 'you say ' || said.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS said
-      WHERE live.key = '/registry/configmaps/default/missed' AND said.key = 'deleted'
+      SELECT 'you answered ' || entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
+      WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'deleted'
+      UNION ALL SELECT 'the key deleted is missing; keys are case-sensitive' FROM live
+      WHERE key = '/registry/configmaps/default/missed'
     hints:
-      - A box that is there today may have been thrown away meanwhile. A list cannot tell you.
+      - A ConfigMap that exists now may have been deleted and recreated. A list can't show that, but a watch can.
 
 solve:
   - |
+    kuberow sql "SELECT sum(version = 1), sum(version > 1), sum(version = 0) FROM kv
+      WHERE key LIKE '/registry/configmaps/attic/%' AND mod_revision > 71"
+    kubectl create configmap missed --from-literal=added=CREATIONS --from-literal=modified=UPDATES --from-literal=deleted=DELETIONS
+  - |
     kuberow compact
-    kubectl create configmap missed --from-literal=added=BORN --from-literal=modified=CHANGED --from-literal=deleted=GONE
-  # the database counts, and writes the answer itself
+    kubectl create configmap missed --from-literal=added=CREATIONS --from-literal=modified=UPDATES --from-literal=deleted=DELETIONS
+  # Counts and answers in one statement.
   - >
-    sqlite3 .kuberow/cluster.db "INSERT INTO proposal (key, value) SELECT '/registry/configmaps/default/missed', json_object(
+    kuberow sql "INSERT INTO proposal (key, value) SELECT '/registry/configmaps/default/missed', json_object(
     'apiVersion', 'v1', 'kind', 'ConfigMap', 'metadata', json_object('name', 'missed'), 'data', json_object(
     'added', CAST(sum(version = 1) AS TEXT), 'modified', CAST(sum(version > 1) AS TEXT), 'deleted', CAST(sum(version = 0) AS TEXT)))
-    FROM kv WHERE key LIKE '/registry/configmaps/attic/%' AND mod_revision > 69"
+    FROM kv WHERE key LIKE '/registry/configmaps/attic/%' AND mod_revision > 71"
 
 wrong:
-  # compares the lists of then and now: three boxes are there again, and seem never to have been away
-  - type: kubectl create configmap missed --from-literal=added=0 --from-literal=modified=CHANGED --from-literal=deleted=GONE
-    red: missed says how many events were ADDED
-  - type: kubectl create configmap missed --from-literal=added=BORN --from-literal=modified=CHANGED --from-literal=deleted=2
-    red: missed says how many events were DELETED
+  # Comparing two lists misses the recreated objects.
+  - type: kubectl create configmap missed --from-literal=added=0 --from-literal=modified=UPDATES --from-literal=deleted=DELETIONS
+    red: the key added has the number of ADDED events
+  - type: kubectl create configmap missed --from-literal=added=CREATIONS --from-literal=modified=UPDATES --from-literal=deleted=2
+    red: the key deleted has the number of DELETED events
 
-debrief: >
-  Compare with `kuberow diff 69 --kind configmaps`: a list then and a list now. What happened in between is only in the events.
-  `kuberow compact` throws the old ones away. Try your query after it.
+debrief: >-
+  Now run `kuberow diff 71 --kind configmaps`. That net difference is all that the controller could learn after a
+  compaction, and it must be enough to reconcile.
 
-can: You can tell what a program missed while it was away, and when it has to begin anew.
+can: You can now explain how controllers list, watch and recover from 410 Gone.

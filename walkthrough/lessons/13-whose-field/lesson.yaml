@@ -1,16 +1,18 @@
 # The format is described in docs/lessons.md.
+version: 2
+
 setup:
   - kubectl apply --server-side --field-manager=ana -f shop.yaml
 
 checks:
-  - fact: shop has 5 of 5 ready
+  - fact: shop has 5 of 5 replicas ready
     sql: SELECT name FROM deployments WHERE name = 'shop' AND ready = '5/5'
     sees: SELECT 'it has ' || ready FROM deployments WHERE name = 'shop'
     hints:
-      - What did the error offer to those who want a field that somebody else has?
-      - "`kubectl apply --help` has the word for it. `kubectl --help` lists commands that need no file."
+      - Ana manages `spec.replicas`. Which of the three ways to resolve a conflict transfers ownership?
+      - Reduce `five.yaml` to the kind, API version, name and replica count, and apply it under your own name.
 
-  - fact: the number of pods is yours, not ana's
+  - fact: you manage spec.replicas, and ana does not
     sql: |
       SELECT 'yours' FROM live JOIN kv USING (id), json_each(managed_fields) AS who
       WHERE live.key = '/registry/deployments/default/shop' AND json_extract(who.value, '$.fieldsV1."f:spec"."f:replicas"') IS NOT NULL
@@ -20,10 +22,10 @@ checks:
       FROM live JOIN kv USING (id), json_each(managed_fields) AS who
       WHERE live.key = '/registry/deployments/default/shop' AND json_extract(who.value, '$.fieldsV1."f:spec"."f:replicas"') IS NOT NULL
     hints:
-      - Ask for the managers of `shop`, as you did for `menu`. In whose name did you speak?
-      - Who says the same as Ana has the field together with her. Say another number.
+      - Run the `managed_fields` query for `shop`. Which field manager did you use?
+      - Applying Ana's value only shares the field. Run `kuberow lesson back`, and use your own manager name.
 
-  - fact: the image is ana's alone
+  - fact: only ana manages the image
     sql: |
       SELECT 'hers' FROM live JOIN kv USING (id), json_each(managed_fields) AS who
       WHERE live.key = '/registry/deployments/default/shop' AND who.value LIKE '%"f:image"%'
@@ -33,24 +35,30 @@ checks:
       FROM live JOIN kv USING (id), json_each(managed_fields) AS who
       WHERE live.key = '/registry/deployments/default/shop' AND who.value LIKE '%"f:image"%'
     hints:
-      - Every line of the file that you applied is a field that you claim. How many do you need?
-      - Take out of the file what is not yours, and apply it again. What is no longer in it, you give back.
+      - You claim every field in the manifest that you apply. Which ones do you need?
+      - Remove the selector and the template from `five.yaml`, and apply it again to release them.
 
-# A third right way is five.yaml without the lines that are Ana's; only a person with an editor can take it.
 solve:
-  - kubectl scale deployment shop --replicas=5
   - |
-    kubectl patch deployment shop --field-manager=me -p '{"spec":{"replicas":5}}'
+    write five.yaml 'apiVersion: apps/v1
+    kind: Deployment
+    metadata:
+      name: shop
+    spec:
+      replicas: 5
+    '
+    kubectl apply --server-side --field-manager=me --force-conflicts -f five.yaml
+  - kubectl scale deployment shop --replicas=5
 
 wrong:
-  # claims the image as well
+  # Also claims the image.
   - type: kubectl apply --server-side --force-conflicts -f five.yaml
-    red: the image is ana's alone
-  # speaks in Ana's name
+    red: only ana manages the image
   - type: kubectl apply --server-side --field-manager=ana -f five.yaml
-    red: the number of pods is yours, not ana's
+    red: you manage spec.replicas, and ana does not
 
-debrief: >
-  Ana does not know yet. Apply her `shop.yaml` once more in her name, and read what she is told.
+debrief: >-
+  You took over exactly one field. If Ana applies `shop.yaml` again, she gets a conflict instead of silently scaling
+  back to two replicas. Try it.
 
-can: You can share one object with others, each with fields of your own, and take over a single field on purpose.
+can: You can now share an object between field managers, and resolve an apply conflict.

@@ -1,22 +1,23 @@
 # The format is described in docs/lessons.md.
+version: 2
+
 names:
-  heron-6fb766c8dd-2sntd: SELECT name FROM pods WHERE name LIKE 'heron-%' LIMIT 1
-  heron-6fb766c8dd-xmthk: SELECT name FROM pods WHERE name LIKE 'heron-%' AND node = 'node-2'
+  heron-6fb766c8dd-7v6kl: SELECT name FROM pods WHERE name LIKE 'heron-%' LIMIT 1
+  heron-6fb766c8dd-5bwgk: SELECT name FROM pods WHERE name LIKE 'heron-%' AND node = 'node-2'
   heron: [heron, ibex]
   otter: [otter, lynx]
 
-# A node has 32 processors. otter takes nearly all of node-1, and node-2 is closed, before heron gets its pods.
+# otter reserves 31 of the 32 CPUs of node-1, and node-2 is cordoned, before heron is created.
 setup:
+  - kubectl cordon node-2 node-3
   - kubectl create deployment otter --image=httpd --replicas=0
   - kubectl set resources deployment otter --requests=cpu=31
   - kubectl scale deployment otter --replicas=1
-  - kubectl cordon node-2
-  - kubectl create deployment heron --image=nginx --replicas=0
-  - kubectl set resources deployment heron --requests=cpu=2
-  - kubectl scale deployment heron --replicas=3
+  - kubectl uncordon node-3
+  - kubectl apply -f heron.yaml
 
 checks:
-  - fact: heron has three pods, each in another zone
+  - fact: a scheduling rule keeps one ready pod of heron in each zone
     sql: |
       SELECT zones FROM (
         SELECT count(DISTINCT zone.value) AS zones, count(*) AS pods
@@ -24,55 +25,104 @@ checks:
         JOIN labels AS app ON app.resource = 'pods' AND app.name = pods.name AND app.label = 'app' AND app.value = 'heron'
         JOIN labels AS zone ON zone.resource = 'nodes' AND zone.name = pods.node AND zone.label = 'topology.kubernetes.io/zone'
         WHERE pods.ready = '1/1')
-      WHERE zones = 3 AND pods = 3
+      WHERE zones = 3 AND pods = 3 AND EXISTS (
+        SELECT * FROM live JOIN kv USING (id), json_tree(kv.value, '$.spec.template.spec') AS rule
+        WHERE live.key = '/registry/deployments/default/heron' AND CASE rule.type WHEN 'object' THEN
+          rule.value ->> 'topologyKey' = 'topology.kubernetes.io/zone'
+          AND rule.value ->> 'labelSelector' LIKE '%"heron"%'
+          AND (rule.path LIKE '%podAntiAffinity.required%'
+            OR rule.value ->> 'whenUnsatisfiable' = 'DoNotSchedule' AND rule.value ->> 'maxSkew' = 1) END)
     sees: |
-      SELECT 'they are on ' || group_concat(node, ', ') FROM (SELECT node FROM pods WHERE name LIKE 'heron-%' ORDER BY node)
+      SELECT 'its pods are on ' || group_concat(node, ', ')
+        || iif(count(DISTINCT nullif(node, '<none>')) = 3 AND count(*) = 3, ', but no rule about zones enforces that', '')
+      FROM (SELECT node FROM pods WHERE name LIKE 'heron-%' ORDER BY node)
     hints:
-      - What does `verdicts` say of the newest pod? Which node could not take it, and what was missing there? Or had it only fewer points?
-      - Two Deployments want processors. `kubectl set --help` lists what can be changed in a template, and `kubectl rollout --help` how all pods become new.
+      - >-
+        Add the constraint from this lesson to `heron.yaml`, next to `containers`, and apply the file. `kubectl
+        explain pod.spec.topologySpreadConstraints` lists its fields.
+      - If a pod stays Pending, read its events. A rule can't make room on `node-1`, but a smaller CPU request can.
 
-  - fact: otter has its pod
+  - fact: otter has a ready pod
     sql: SELECT name FROM deployments WHERE name = 'otter' AND ready = '1/1'
-    sees: SELECT 'its pod says ' || status FROM pods WHERE name LIKE 'otter-%'
+    sees: SELECT 'its pod has the status ' || status FROM pods WHERE name LIKE 'otter-%'
     hints:
-      - Does it still find a node that has as many processors as it asks for? Does it need so many?
-      - "`kubectl set --help` lists what can be changed in a template."
+      - Does any node still have 31 unreserved CPUs?
+      - Lower its request. See `kubectl set resources --help`.
 
-  - fact: it is the otter that you found
+  - fact: the Deployment otter was never deleted
     sql: |
       SELECT 'kept' WHERE NOT EXISTS (SELECT * FROM history WHERE change = 'deleted' AND object = 'deployments/default/otter')
     hints:
-      - What else was in it went with it. `kuberow lesson reset` begins anew; `kubectl set --help` lists what can be changed in place.
+      - Recreating a Deployment loses its other settings. `kuberow lesson back` restores it.
 
 solve:
-  - kubectl set resources deployment heron --requests=cpu=1
-  # the other one gives way, and all pods of heron come anew
+  - |
+    edit heron.yaml 'cpu: 2' 'cpu: 1'
+    edit heron.yaml '      containers:' '      topologySpreadConstraints:
+          - maxSkew: 1
+            topologyKey: topology.kubernetes.io/zone
+            whenUnsatisfiable: DoNotSchedule
+            labelSelector:
+              matchLabels:
+                app: heron
+          containers:'
+    kubectl apply -f heron.yaml
   - |
     kubectl set resources deployment otter --requests=cpu=4
-    kubectl rollout restart deployment heron
-  # a rule
-  - |
-    kubectl set resources deployment otter --requests=cpu=500m
-    kubectl patch deployment heron -p '{"spec":{"template":{"spec":{"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"DoNotSchedule","labelSelector":{"matchLabels":{"app":"heron"}},"matchLabelKeys":["pod-template-hash"]}]}}}}'
+    edit heron.yaml '      containers:' '      affinity:
+            podAntiAffinity:
+              requiredDuringSchedulingIgnoredDuringExecution:
+              - topologyKey: topology.kubernetes.io/zone
+                labelSelector: {matchLabels: {app: heron}}
+          containers:'
+    kubectl apply -f heron.yaml
 
 wrong:
+  # The pods may spread out, but nothing guarantees it.
   - type: |
-      kubectl delete deployment otter
-      kubectl rollout restart deployment heron
-      kubectl create deployment otter --image=httpd
-    red: it is the otter that you found
-  # room for heron, and none for otter afterwards
+      kubectl set resources deployment heron --requests=cpu=1
+    red: a scheduling rule keeps one ready pod of heron in each zone
+  # The third pod does not fit on node-1.
+  - type: |
+      edit heron.yaml '      containers:' '      topologySpreadConstraints:
+            - maxSkew: 1
+              topologyKey: topology.kubernetes.io/zone
+              whenUnsatisfiable: DoNotSchedule
+              labelSelector:
+                matchLabels:
+                  app: heron
+            containers:'
+      kubectl apply -f heron.yaml
+    red: a scheduling rule keeps one ready pod of heron in each zone
   - type: |
       kubectl scale deployment otter --replicas=0
-      kubectl rollout restart deployment heron
+      edit heron.yaml '      containers:' '      topologySpreadConstraints:
+            - maxSkew: 1
+              topologyKey: topology.kubernetes.io/zone
+              whenUnsatisfiable: DoNotSchedule
+              labelSelector:
+                matchLabels:
+                  app: heron
+            containers:'
+      kubectl apply -f heron.yaml
       kubectl scale deployment otter --replicas=1
-    red: otter has its pod
-  # two nodes are enough for three pods, not for three zones
-  - type: kubectl rollout restart deployment heron
-    red: heron has three pods, each in another zone
+    red: otter has a ready pod
+  - type: |
+      kubectl delete deployment otter
+      edit heron.yaml '      containers:' '      topologySpreadConstraints:
+            - maxSkew: 1
+              topologyKey: topology.kubernetes.io/zone
+              whenUnsatisfiable: DoNotSchedule
+              labelSelector:
+                matchLabels:
+                  app: heron
+            containers:'
+      kubectl apply -f heron.yaml
+      kubectl create deployment otter --image=httpd
+    red: the Deployment otter was never deleted
 
-debrief: >
-  Nobody moved a pod. You changed a template, new pods came, and each asked all nodes again.
-  Look for the line in which the scheduler names node-1: what had to be true before?
+debrief: >-
+  No pod moved. Changing the template created new pods, and the scheduler placed each one under your rule. Losing a
+  zone now costs one replica instead of all three.
 
-can: You can say why a pod is on its node, and what kept it from the others.
+can: You can now explain why a pod is on its node, and spread replicas across zones.

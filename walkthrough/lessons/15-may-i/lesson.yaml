@@ -1,129 +1,171 @@
 # The format is described in docs/lessons.md.
-names:
-  # one that a student deletes, for the answers below
-  HANGS: SELECT name FROM pods WHERE name LIKE 'shop-%' LIMIT 1
+version: 2
 
 setup:
   - kubectl create secret generic bank --from-literal=pin=4711
   - kubectl create rolebinding ana-edits --clusterrole=edit --user=ana
   - kubectl create deployment shop --image=nginx --replicas=2
+  - kubectl create configmap monitor --from-file=list-pods
+  - kubectl apply -f monitor.yaml
+  - kubectl rollout status deployment monitor
 
-# bound: the bindings of ben, and of all who have a name, but for those that each cluster begins with. can: what they allow, one row for each verb, kind and namespace ('' for all).
 checks:
-  - fact: ben can list and delete the pods in default
+  - fact: monitor runs as the service account monitor
     sql: |
-      WITH bound(space, kind, role) AS (
-        SELECT live.namespace, json_extract(kv.value, '$.roleRef.kind'), json_extract(kv.value, '$.roleRef.name')
-        FROM live JOIN kv USING (id), json_each(kv.value, '$.subjects') AS who
-        WHERE resource IN ('rolebindings', 'clusterrolebindings')
-          AND (json_extract(who.value, '$.kind') = 'User' AND json_extract(who.value, '$.name') = 'ben'
-            OR json_extract(who.value, '$.name') = 'system:authenticated' AND live.name NOT LIKE 'system:%')
-      ), can(space, verb, object) AS (
-        SELECT space, verb.value, ltrim(grp.value || '/' || object.value, '/') ||
-          CASE WHEN json_extract(rule.value, '$.resourceNames') IS NULL THEN '' ELSE ' of one name' END
-        FROM bound JOIN live ON live.name = role AND (
-          kind = 'ClusterRole' AND resource = 'clusterroles' OR kind = 'Role' AND resource = 'roles' AND live.namespace = space)
-        JOIN kv USING (id), json_each(kv.value, '$.rules') AS rule, json_each(rule.value, '$.verbs') AS verb,
-          json_each(rule.value, '$.apiGroups') AS grp, json_each(rule.value, '$.resources') AS object
-      ), pods(verb) AS (SELECT verb FROM can WHERE space IN ('default', '') AND object IN ('pods', '*/pods', '*', '*/*'))
-      SELECT 'both' WHERE EXISTS (SELECT * FROM pods WHERE verb IN ('list', '*'))
-        AND EXISTS (SELECT * FROM pods WHERE verb IN ('delete', '*'))
-    hints:
-      - Ana got her right by way of two objects. Which of them says what may be done, and which says who?
-      - "`kubectl create role --help` and `kubectl create rolebinding --help` have examples."
-
-  # Who may list pods has read them: get and watch give nothing new.
-  - fact: he can do nothing else
-    sql: |
-      WITH bound(space, kind, role) AS (
-        SELECT live.namespace, json_extract(kv.value, '$.roleRef.kind'), json_extract(kv.value, '$.roleRef.name')
-        FROM live JOIN kv USING (id), json_each(kv.value, '$.subjects') AS who
-        WHERE resource IN ('rolebindings', 'clusterrolebindings')
-          AND (json_extract(who.value, '$.kind') = 'User' AND json_extract(who.value, '$.name') = 'ben'
-            OR json_extract(who.value, '$.name') = 'system:authenticated' AND live.name NOT LIKE 'system:%')
-      ), can(space, verb, object) AS (
-        SELECT space, verb.value, ltrim(grp.value || '/' || object.value, '/') ||
-          CASE WHEN json_extract(rule.value, '$.resourceNames') IS NULL THEN '' ELSE ' of one name' END
-        FROM bound JOIN live ON live.name = role AND (
-          kind = 'ClusterRole' AND resource = 'clusterroles' OR kind = 'Role' AND resource = 'roles' AND live.namespace = space)
-        JOIN kv USING (id), json_each(kv.value, '$.rules') AS rule, json_each(rule.value, '$.verbs') AS verb,
-          json_each(rule.value, '$.apiGroups') AS grp, json_each(rule.value, '$.resources') AS object
-      )
-      SELECT 'nothing' WHERE NOT EXISTS (
-        SELECT * FROM can WHERE NOT (space = 'default' AND object = 'pods' AND verb IN ('list', 'delete', 'get', 'watch')))
+      SELECT name FROM pods JOIN live USING (namespace, name) JOIN kv USING (id)
+      WHERE live.key LIKE '/registry/pods/default/monitor-%' AND status = 'Running'
+        AND value ->> '$.spec.serviceAccountName' = 'monitor'
     sees: |
-      WITH bound(space, kind, role) AS (
-        SELECT live.namespace, json_extract(kv.value, '$.roleRef.kind'), json_extract(kv.value, '$.roleRef.name')
-        FROM live JOIN kv USING (id), json_each(kv.value, '$.subjects') AS who
-        WHERE resource IN ('rolebindings', 'clusterrolebindings')
-          AND (json_extract(who.value, '$.kind') = 'User' AND json_extract(who.value, '$.name') = 'ben'
-            OR json_extract(who.value, '$.name') = 'system:authenticated' AND live.name NOT LIKE 'system:%')
-      ), can(space, verb, object) AS (
-        SELECT space, verb.value, ltrim(grp.value || '/' || object.value, '/') ||
-          CASE WHEN json_extract(rule.value, '$.resourceNames') IS NULL THEN '' ELSE ' of one name' END
-        FROM bound JOIN live ON live.name = role AND (
-          kind = 'ClusterRole' AND resource = 'clusterroles' OR kind = 'Role' AND resource = 'roles' AND live.namespace = space)
-        JOIN kv USING (id), json_each(kv.value, '$.rules') AS rule, json_each(rule.value, '$.verbs') AS verb,
-          json_each(rule.value, '$.apiGroups') AS grp, json_each(rule.value, '$.resources') AS object
-      )
-      SELECT 'he can also ' || verb || ' ' || object || CASE space WHEN '' THEN ' in all namespaces' ELSE ' in ' || space END
-      FROM can WHERE NOT (space = 'default' AND object = 'pods' AND verb IN ('list', 'delete', 'get', 'watch')) LIMIT 1
+      SELECT 'that service account does not exist'
+      WHERE NOT EXISTS (SELECT * FROM serviceaccounts WHERE namespace = 'default' AND name = 'monitor')
     hints:
-      - "`kubectl auth can-i --list --as=ben` has a line for each thing that he may do. Which of them does he not need?"
-      - There are two kinds of binding. One counts in its own namespace, the other everywhere. Delete what is too much.
+      - Create the service account first. The API server rejects a pod that names a missing one.
+      - In `monitor.yaml`, set `serviceAccountName` next to `containers`, and apply the file.
 
-  - fact: ben has deleted a pod of shop
-    sql: SELECT object FROM history WHERE user = 'ben' AND verb = 'delete' AND object LIKE 'pods/default/shop-%'
+  - fact: its pod can list pods
+    sql: |
+      SELECT name FROM live JOIN kv USING (id), json_each(kv.value, '$.subjects') AS subject
+      WHERE resource IN ('rolebindings', 'clusterrolebindings') AND name NOT LIKE 'system:%'
+        AND subject.value LIKE '%serviceaccount%'
+    run: kubectl exec deployment/monitor -- sh /app/list-pods
     hints:
-      - In whose name did you read the PIN? Now be Ben.
+      - A permission takes two objects. Which one says what is allowed, and which says for whom?
+      - See `kubectl create role --help`, and `--serviceaccount` in `kubectl create rolebinding --help`.
+
+  # excess covers grants to the account and its groups, except the built-in ones. get and watch add nothing to list.
+  - fact: the service account is granted nothing else
+    sql: |
+      WITH bound(namespace, kind, role) AS (
+        SELECT live.namespace, kv.value ->> '$.roleRef.kind', kv.value ->> '$.roleRef.name'
+        FROM live JOIN kv USING (id), json_each(kv.value, '$.subjects') AS subject
+        WHERE resource IN ('rolebindings', 'clusterrolebindings') AND live.name NOT LIKE 'system:%'
+          AND (subject.value ->> 'kind' = 'ServiceAccount' AND subject.value ->> 'name' = 'monitor'
+            OR subject.value ->> 'name' IN ('system:serviceaccount:default:monitor', 'system:authenticated',
+              'system:serviceaccounts', 'system:serviceaccounts:default'))
+      ), excess(namespace, verb, resource) AS (
+        SELECT bound.namespace, verb.value, target.value
+        FROM bound JOIN live ON live.name = role AND live.resource = lower(kind) || 's'
+          AND live.namespace IN ('', bound.namespace)
+        JOIN kv USING (id), json_each(kv.value, '$.rules') AS rule,
+          json_each(rule.value, '$.verbs') AS verb, json_each(rule.value, '$.resources') AS target
+        WHERE NOT (bound.namespace = 'default' AND target.value = 'pods' AND verb.value IN ('get', 'list', 'watch'))
+      )
+      SELECT 1 WHERE NOT EXISTS (SELECT * FROM excess)
+    sees: |
+      WITH bound(namespace, kind, role) AS (
+        SELECT live.namespace, kv.value ->> '$.roleRef.kind', kv.value ->> '$.roleRef.name'
+        FROM live JOIN kv USING (id), json_each(kv.value, '$.subjects') AS subject
+        WHERE resource IN ('rolebindings', 'clusterrolebindings') AND live.name NOT LIKE 'system:%'
+          AND (subject.value ->> 'kind' = 'ServiceAccount' AND subject.value ->> 'name' = 'monitor'
+            OR subject.value ->> 'name' IN ('system:serviceaccount:default:monitor', 'system:authenticated',
+              'system:serviceaccounts', 'system:serviceaccounts:default'))
+      ), excess(namespace, verb, resource) AS (
+        SELECT bound.namespace, verb.value, target.value
+        FROM bound JOIN live ON live.name = role AND live.resource = lower(kind) || 's'
+          AND live.namespace IN ('', bound.namespace)
+        JOIN kv USING (id), json_each(kv.value, '$.rules') AS rule,
+          json_each(rule.value, '$.verbs') AS verb, json_each(rule.value, '$.resources') AS target
+        WHERE NOT (bound.namespace = 'default' AND target.value = 'pods' AND verb.value IN ('get', 'list', 'watch'))
+      )
+      SELECT 'it can ' || verb || ' ' || resource || ' in ' || iif(namespace = '', 'all namespaces', namespace)
+      FROM excess
+    hints:
+      - Run `kubectl auth can-i --list --as=system:serviceaccount:default:monitor`. What doesn't it need?
+      - A ClusterRoleBinding applies in every namespace, and `view` covers far more than pods. Delete the excess.
+
+  - fact: the container is non-root, cannot escalate privileges and is read-only
+    sql: |
+      SELECT name FROM live JOIN kv USING (id) WHERE live.key LIKE '/registry/pods/default/monitor-%'
+        AND value ->> '$.spec.containers[0].securityContext.readOnlyRootFilesystem'
+        AND NOT value ->> '$.spec.containers[0].securityContext.allowPrivilegeEscalation'
+    run: kubectl exec deployment/monitor -- id
+    output: uid=[1-9]
+    hints:
+      - The `securityContext` belongs in the container, next to `image`. This lesson showed two of the three fields.
+      - "`kubectl explain pod.spec.containers.securityContext` lists the third."
 
 solve:
   - |
-    kubectl create role night --verb=list,delete --resource=pods
-    kubectl create rolebinding night --role=night --user=ben
-    kubectl delete pod HANGS --as=ben
-  # too much at first, then a role for any namespace, which is bound in one
+    kubectl create serviceaccount monitor
+    kubectl create role read-pods --verb=list --resource=pods
+    kubectl create rolebinding monitor --role=read-pods --serviceaccount=default:monitor
+    edit monitor.yaml '      containers:' '      serviceAccountName: monitor
+          containers:'
+    edit monitor.yaml '        volumeMounts:' '        securityContext:
+              runAsUser: 1000
+              allowPrivilegeEscalation: false
+              readOnlyRootFilesystem: true
+            volumeMounts:'
+    kubectl apply -f monitor.yaml
+    kubectl rollout status deployment monitor
+  # A RoleBinding limits a ClusterRole to one namespace.
   - |
-    kubectl create rolebinding night --clusterrole=edit --user=ben
-    kubectl delete pods -l app=shop --as=ben
-    kubectl delete rolebinding night
-    kubectl create clusterrole watchman --verb=get,list,watch,delete --resource=pods
-    kubectl create rolebinding night --clusterrole=watchman --user=ben
+    kubectl create serviceaccount monitor
+    kubectl create clusterrole read-pods --verb=get,list,watch --resource=pods
+    kubectl create rolebinding monitor --clusterrole=read-pods --serviceaccount=default:monitor
+    edit monitor.yaml '      containers:' '      serviceAccountName: monitor
+          containers:'
+    edit monitor.yaml '        volumeMounts:' '        securityContext:
+              runAsUser: 1000
+              allowPrivilegeEscalation: false
+              readOnlyRootFilesystem: true
+            volumeMounts:'
+    kubectl apply -f monitor.yaml
+    kubectl rollout status deployment monitor
 
 wrong:
+  # Grants access to every pod that uses the default account.
   - type: |
-      kubectl create rolebinding night --clusterrole=edit --user=ben
-      kubectl delete pod HANGS --as=ben
-    red: he can do nothing else
-  # everywhere, and not only in default
+      kubectl create role read-pods --verb=list --resource=pods
+      kubectl create rolebinding monitor --role=read-pods --serviceaccount=default:default
+      edit monitor.yaml '        volumeMounts:' '        securityContext:
+                runAsUser: 1000
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+              volumeMounts:'
+      kubectl apply -f monitor.yaml
+      kubectl rollout status deployment monitor
+    red: monitor runs as the service account monitor
   - type: |
-      kubectl create clusterrole watchman --verb=list,delete --resource=pods
-      kubectl create clusterrolebinding night --clusterrole=watchman --user=ben
-      kubectl delete pod HANGS --as=ben
-    red: he can do nothing else
-  # he is one of all
+      kubectl create serviceaccount monitor
+      kubectl create clusterrole read-pods --verb=get,list,watch --resource=pods
+      kubectl create clusterrolebinding monitor --clusterrole=read-pods --serviceaccount=default:monitor
+      edit monitor.yaml '      containers:' '      serviceAccountName: monitor
+            containers:'
+      edit monitor.yaml '        volumeMounts:' '        securityContext:
+                runAsUser: 1000
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+              volumeMounts:'
+      kubectl apply -f monitor.yaml
+      kubectl rollout status deployment monitor
+    red: the service account is granted nothing else
   - type: |
-      kubectl create role night --verb=list,delete --resource=pods
-      kubectl create rolebinding night --role=night --user=ben
-      kubectl create rolebinding all --clusterrole=view --group=system:authenticated
-      kubectl delete pod HANGS --as=ben
-    red: he can do nothing else
+      kubectl create serviceaccount monitor
+      kubectl create role read-pods --verb=get --resource=pods
+      kubectl create rolebinding monitor --role=read-pods --serviceaccount=default:monitor
+      edit monitor.yaml '      containers:' '      serviceAccountName: monitor
+            containers:'
+      edit monitor.yaml '        volumeMounts:' '        securityContext:
+                runAsUser: 1000
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+              volumeMounts:'
+      kubectl apply -f monitor.yaml
+      kubectl rollout status deployment monitor
+    red: its pod can list pods
   - type: |
-      kubectl create role night --verb=list,delete --resource=pods
-      kubectl create rolebinding night --role=night --user=ben
-      kubectl delete pod HANGS
-    red: ben has deleted a pod of shop
-  # the next pod that hangs will stay
-  - type: |
-      kubectl create rolebinding night --clusterrole=edit --user=ben
-      kubectl delete pod HANGS --as=ben
-      kubectl delete rolebinding night
-      kubectl create role night --verb=list --resource=pods
-      kubectl create rolebinding night --role=night --user=ben
-    red: ben can list and delete the pods in default
+      kubectl create serviceaccount monitor
+      kubectl create role read-pods --verb=list --resource=pods
+      kubectl create rolebinding monitor --role=read-pods --serviceaccount=default:monitor
+      edit monitor.yaml '      containers:' '      serviceAccountName: monitor
+            containers:'
+      kubectl apply -f monitor.yaml
+      kubectl rollout status deployment monitor
+    red: the container is non-root, cannot escalate privileges and is read-only
 
-debrief: >
-  Ben may not make a pod, and still there is a new one. The replicaset-controller made it, and has a binding
-  of its own: `kubectl get clusterrolebindings` lists it.
+debrief: >-
+  The RoleBinding took effect immediately, because the API server checks every request. The service account and the
+  security context needed a new pod. An intruder in that container could now read pods, and little else.
 
-can: You can find the binding that allows something, and give a person what the work needs and no more.
+can: You can now give a workload its own identity, minimal permissions and a restricted container.
