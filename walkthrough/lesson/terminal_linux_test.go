@@ -79,14 +79,15 @@ func TestAStudentNeedsNothingButKuberow(t *testing.T) {
 	if !strings.Contains(p.Screen.String(), "You guessed: 12") {
 		t.Errorf("the guess is forgotten")
 	}
-	asked := regexp.MustCompile(`called (\w+)`).FindStringSubmatch(shown)
+	asked := regexp.MustCompile(`called\s+\W?(\w+)`).FindStringSubmatch(shown)
 	if asked == nil {
 		t.Fatalf("the exercise has no name in it:\n%s", shown)
 	}
 	for _, x := range []struct{ line, want string }{
-		{"kubectl create deployment " + asked[1] + " --image=nginx", "not yet: you made it, and nobody reacted"},
-		{"kubectl get pods", asked[1]},
-		{"kuberow lesson hint", "What work did the others find in your row?"},
+		{"kubectl create deployment " + asked[1] + " --image=nginx", "not yet: you created it, and no controller reacted"},
+		{"k get deployment " + asked[1][:2] + "\t", "1/1"},
+		{"kuberow lesson hint", "What work did your object give"},
+		{"kuberow lesson check", "done: an object named"},
 		{`sqlite3 .kuberow/cluster.db "DROP VIEW history"`, "kuberow lesson back"},
 		{"kuberow lesson back", "Your turn"},
 		{"kubectl get deployment " + asked[1], "NotFound"},
@@ -102,10 +103,21 @@ func TestAStudentNeedsNothingButKuberow(t *testing.T) {
 	if got := p.Until("lesson 1 $ "); strings.Contains(got, "no longer true") {
 		t.Errorf("what is solved does not stay so:\n%s", got)
 	}
-	p.Type("kuberow lesson")
+	p.Type("kuberow lesson next")
 	p.Until("Your guess: ")
 	p.Type("")
 	p.Until("lesson 2 $ ")
+	p.Type("k get po")
+	p.Until("lesson 2 $ ")
+	p.Type("exit")
+	p.End()
+
+	again := exec.Command(binary, "lesson")
+	again.Env = student.Env
+	p = typist.Sit(t, again)
+	if got := p.Until("lesson 2 $ "); !strings.Contains(got, "Type this:\n\nkubectl exec") {
+		t.Errorf("the lesson did not resume at its second command:\n%s", got)
+	}
 	p.Type("exit")
 	p.End()
 }

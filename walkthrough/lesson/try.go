@@ -100,7 +100,7 @@ func (a *Attempt) types(ctx context.Context, show io.Writer) func(line string) e
 			return err
 		}
 		said := a.Ran(ctx, words, status)
-		fmt.Fprintf(show, "$ %s\n%s%s\n", line, output, said)
+		fmt.Fprintf(show, "$ %s\n%s%s\n", line, strings.ReplaceAll(output, "\r\n", "\n"), said)
 		if strings.Contains(said, checkerFailed) {
 			return errors.New(strings.TrimSpace(said))
 		}

@@ -26,6 +26,7 @@ _kuberow_complete() {
 	((directive & 2)) && compopt -o nospace 2>/dev/null
 	return 0
 }
+bind 'set match-hidden-files off'
 complete -o default -F _kuberow_complete k kubectl kuberow
 `
 
