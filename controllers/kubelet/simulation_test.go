@@ -177,6 +177,14 @@ func TestLongClockJump(t *testing.T) {
 	s.expect(fmt.Sprint(s.usage().NanoCores, s.usage().MemoryBytes), "^1500000000 1024$")
 }
 
+func TestSkippedScriptKeepsPassingItsProbe(t *testing.T) {
+	heartbeat := shell("while :; do touch /beat; done") + ", livenessProbe: {exec: {command: [rm, /beat]}, periodSeconds: 10}"
+	s := startPod(t, false, heartbeat, "")
+	s.runtime.Jump(time.Hour)
+	s.run(time.Hour)
+	s.expect(s.log()+s.state(), `skips .*\nReady$`)
+}
+
 func TestLongLogKeepsItsEnd(t *testing.T) {
 	s := startPod(t, false, "command: [seq, '100000']", "")
 	s.run(10 * time.Minute)

@@ -58,6 +58,8 @@ func (a *action) start() {
 		a.finish(kernel.ErrNotRunning, false)
 	case c.replaced && a.Probe:
 		a.finish(nil, true)
+	case a.Probe && c.now().Before(c.skipsTo) && !c.pod.runtime.reports.jumpEnd.IsZero():
+		c.pod.runtime.kernel.After(jumpLanding, a.start) // a suspended script must not fail its probes
 	case a.GRPC:
 		a.assume("gRPC")
 	case !ownHost:

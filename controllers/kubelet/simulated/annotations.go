@@ -115,11 +115,15 @@ func (c *container) exitAt(t time.Time, code int) {
 // Update shows the runtime a pod's current annotations and resources.
 func (r *Runtime) Update(spec *corev1.Pod) {
 	r.withPod(spec.UID, func(p *pod) {
-		if p.spec = spec; len(spec.Annotations) == 0 {
-			return
-		}
+		p.spec = spec
 		for c := range p.running {
-			text, _ := script(spec, c.Name, simulate.CrashAt)
+			if c.processes != nil {
+				c.processes.MemoryLimit = c.spec().Resources.Limits.Memory().Value()
+			}
+			text, ok := script(spec, c.Name, simulate.CrashAt)
+			if !ok {
+				continue
+			}
 			at, err := time.Parse(time.RFC3339Nano, text)
 			if err == nil && !at.Before(c.Started) && (c.planned == nil || !c.planned.at.Before(at)) {
 				c.planned = &plannedExit{at: at, code: 1}

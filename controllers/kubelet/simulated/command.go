@@ -107,8 +107,10 @@ func (c *container) commandExited(e kernel.Exit) {
 	switch {
 	case !c.running():
 	case c.pinned && (c.planned != nil || !interactive):
-		c.log.note(c.now(), fmt.Sprintf("kuberow: the command exited with code %d; the container keeps running "+
-			"because of an annotation or --pod-simulation=ready", e.Code))
+		if c.planned == nil || c.planned.code != e.Code {
+			c.log.note(c.now(), fmt.Sprintf(
+				"kuberow: the command exited with code %d, which an annotation or --pod-simulation=ready overrides", e.Code))
+		}
 		c.standIn()
 	case e.NotSimulated != nil && !interactive && !c.signaled:
 		c.fallBack(e.NotSimulated.What)

@@ -31,6 +31,7 @@ type container struct {
 	private   []*vfs.Volume     // released when the container exits
 	input     *input            // nil without stdin and tty
 	planned   *plannedExit
+	skipsTo   time.Time // its script is suspended until then, unless the clock jump is canceled
 
 	trivial  bool // see isTrivial
 	pinned   bool // the container outlives its command

@@ -122,6 +122,7 @@ func (r *Runtime) Jump(d time.Duration) {
 func (c *container) skipped(gap time.Duration) {
 	if c.running() {
 		c.log.note(c.now(), fmt.Sprintf("kuberow: the clock jumped; this script skips %s", gap.Round(time.Second)))
-		c.pod.runtime.holdUsage(c.now().Add(gap + jumpLanding))
+		c.skipsTo = c.now().Add(gap)
+		c.pod.runtime.holdUsage(c.skipsTo.Add(jumpLanding))
 	}
 }

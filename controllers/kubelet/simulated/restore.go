@@ -98,6 +98,9 @@ func (r *Runtime) Resume(_ context.Context, configs []kubelet.ContainerConfig) {
 // may depend on them.
 func (c *container) resume(config kubelet.ContainerConfig, now time.Time) {
 	k, at := c.pod.runtime.kernel, now.Add(-time.Millisecond)
+	if c.Image == config.Container.Image {
+		c.SpecHash = config.SpecHash
+	}
 	own := slices.Concat(config.Command, config.Args)
 	switch {
 	case isTrivial(config):

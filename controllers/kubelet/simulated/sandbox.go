@@ -73,7 +73,7 @@ func (p *pod) sandbox() kubelet.Sandbox {
 		if c.planned != nil {
 			s.Next = earliest(s.Next, c.planned.at)
 		}
-		if c.trivial { // reports are rounded, but the exit of a plain sleep is noticed on time
+		if c.trivial && c.processes != nil { // reports are rounded, but the exit of a plain sleep is noticed on time
 			s.Next = earliest(s.Next, c.processes.Next())
 		}
 	}
