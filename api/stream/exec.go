@@ -40,7 +40,15 @@ func (h *Handler) command(w http.ResponseWriter, r *http.Request, info *request.
 		return apierrors.NewBadRequest("you must specify at least 1 of stdin, stdout, stderr")
 	}
 	session := &session{nodes: h.Nodes, pod: pod, container: container, command: q["command"], attach: info.Subresource == "attach"}
-	spdy := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { session.serve(w, r, options) })
+	connected, disconnect := context.WithCancel(context.Background())
+	defer disconnect()
+	w = disconnectNotifier{hijackable{w}, disconnect}
+	spdy := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		ctx, cancel := context.WithCancel(r.Context())
+		defer cancel()
+		defer context.AfterFunc(connected, cancel)()
+		session.serve(w, r.WithContext(ctx), options)
+	})
 	if !wsstream.IsWebSocketRequestWithStreamCloseProtocol(r) {
 		spdy.ServeHTTP(w, r)
 		return nil

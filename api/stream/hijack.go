@@ -30,6 +30,37 @@ func (h hijackable) Flush() { _ = http.NewResponseController(h.ResponseWriter).F
 // Unwrap lets http.ResponseController see through.
 func (h hijackable) Unwrap() http.ResponseWriter { return h.ResponseWriter }
 
+// disconnectNotifier calls notify when a read from the hijacked connection fails. A request's context is not canceled
+// then, so a silent command would outlive its client.
+type disconnectNotifier struct {
+	hijackable
+	notify func()
+}
+
+// Hijack implements http.Hijacker.
+func (d disconnectNotifier) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	conn, buffered, err := http.NewResponseController(d.ResponseWriter).Hijack()
+	if err != nil {
+		return nil, nil, err
+	}
+	conn = notifyingConn{conn, buffered.Reader, d.notify}
+	return conn, bufio.NewReadWriter(bufio.NewReader(conn), buffered.Writer), nil
+}
+
+type notifyingConn struct {
+	net.Conn
+	reader io.Reader
+	notify func()
+}
+
+func (c notifyingConn) Read(b []byte) (int, error) {
+	n, err := c.reader.Read(b)
+	if err != nil {
+		c.notify()
+	}
+	return n, err
+}
+
 // lingering is a connection that is closed when the client has had its say. The
 // client of an exec may be sending (input, a ping) while the server answers that it is over. Were the connection closed
 // at once, the system would answer what comes late with a reset, and who reads
