@@ -177,7 +177,7 @@ func serverFor(t *testing.T, kuberow string, day string) (*clientcmdapi.Config, 
 	if kubeconfig == "" {
 		dir := filepath.Join(t.TempDir(), "data")
 		// upstream's control plane has no default StorageClass
-		startServer(t, kuberow, append(strings.Fields(day), "--data-dir", dir, "--container-runtime", "simulated", "--nodes", "4", "--zones", "", "--controllers", "*,-host-ports,-ingress,-service-lb,-resource-metrics,-volume-provisioner")...)
+		startServer(t, kuberow, append(strings.Fields(day), "--data-dir", dir, "--container-runtime", "simulated", "--pod-simulation=ready", "--nodes", "4", "--zones", "", "--controllers", "*,-host-ports,-ingress,-service-lb,-resource-metrics,-volume-provisioner")...)
 		kubeconfig = filepath.Join(dir, "kubeconfig")
 	} else {
 		namespace = "golden-" + strings.ReplaceAll(strings.ToLower(filepath.Base(t.Name())), "_", "-")

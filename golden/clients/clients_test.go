@@ -56,7 +56,7 @@ func start(t *testing.T) *server {
 			t.Skip("KUBEROW is not set: it names the kuberow to start, make test builds one")
 		}
 		dir := filepath.Join(t.TempDir(), "data")
-		cmd := exec.Command(binary, "serve", "--data-dir", dir, "--secure-port", "0", "--container-runtime", "simulated", "--nodes", "2")
+		cmd := exec.Command(binary, "serve", "--data-dir", dir, "--secure-port", "0", "--container-runtime", "simulated", "--pod-simulation=ready", "--nodes", "2")
 		stderr, err := cmd.StderrPipe()
 		if err != nil {
 			t.Fatal(err)

@@ -165,7 +165,7 @@ func (p *plane) kuberow(binary string, port, nodes int, tokenFile string) (addre
 	}
 	data := filepath.Join(p.dir, "kuberow")
 	serve := append([]string{"serve", "--data-dir", data, "--secure-port", fmt.Sprint(port), "--token-auth-file", tokenFile,
-		"--nodes", fmt.Sprint(nodes), "--container-runtime", "simulated", "--controllers=" + controllers}, strings.Fields(p.more.own)...)
+		"--nodes", fmt.Sprint(nodes), "--container-runtime", "simulated", "--pod-simulation=ready", "--controllers=" + controllers}, strings.Fields(p.more.own)...)
 	if err := p.start("kuberow", binary, serve...); err != nil {
 		return "", err
 	}
