@@ -19,7 +19,11 @@ const viewRest = 20
 // serveCustom serves custom resources as long as their definitions live, and keeps a view of each for who reads the file.
 func (a *apiServer) serveCustom(ctx context.Context, network *stream.Handler) error {
 	changed := make(chan struct{}, 1)
-	err := crd.Follow(ctx, crd.Options{Store: a.store, Registry: a.registry, Logger: a.log, Converter: crd.Webhooks(network, dynamic.Clients(network)), Changed: func() {
+	var converter crd.Converter
+	if !a.untrusted {
+		converter = crd.Webhooks(network, dynamic.Clients(network))
+	}
+	err := crd.Follow(ctx, crd.Options{Store: a.store, Registry: a.registry, Logger: a.log, Converter: converter, Changed: func() {
 		select {
 		case changed <- struct{}{}:
 		default: // they will be looked at in any case

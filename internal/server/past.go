@@ -22,6 +22,21 @@ func StartPast(ctx context.Context, config Config, m datadir.Moment) (*Cluster, 
 	return c.start(ctx)
 }
 
+// UntrustedSetting names a row in the setting table that marks a database as someone else's, such as a student's.
+// Forks inherit it.
+const UntrustedSetting = "untrusted"
+
+// checkTrust disables the webhooks of an untrusted database. A read can reach a conversion webhook,
+// and even a rejected write passes admission first.
+func (m *member) checkTrust(ctx context.Context) error {
+	const query = `SELECT EXISTS (SELECT * FROM setting WHERE name = ?)`
+	err := m.store.Reader().GetContext(ctx, &m.untrusted, query, UntrustedSetting)
+	if m.untrusted {
+		m.config.DisableAdmissionPlugins = []string{"MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"}
+	}
+	return err
+}
+
 // rejectWrites takes the place of Raft in a historical cluster, and stops the views' clock at its moment.
 func (m *member) rejectWrites(ctx context.Context) error {
 	m.proposer = past(m.moment)

@@ -63,6 +63,7 @@ func (c *Cluster) components() (checks, steps []component) {
 		{replicated, c.member.openPeers},
 		{writable, c.member.startRaft},
 		{historical, c.member.rejectWrites},
+		{historical, c.member.checkTrust},
 		{replicated, c.mover.followClock},
 		{live, c.faults.start},
 		{always, c.api.build},
@@ -98,6 +99,8 @@ type shared struct {
 	random  func(n int) string
 	uid     func() types.UID
 	fixed   fixed
+
+	untrusted bool // set only in historical mode; see checkTrust
 }
 
 // newCluster connects the components without starting them.
