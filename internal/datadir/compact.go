@@ -31,6 +31,15 @@ func Compact(ctx context.Context, dir string, revision int64, out io.Writer) err
 		return err
 	}
 	defer db.Close()
+	var isLab bool
+	err = db.GetContext(ctx, &isLab, `SELECT EXISTS (SELECT * FROM kv
+		WHERE key = '/registry/configmaps/kube-public/lab' AND value ->> '$.data.student' IS NOT NULL)`)
+	if err != nil {
+		return fmt.Errorf("check whether the cluster is a lab: %w", err)
+	}
+	if isLab {
+		return errors.New("cannot compact a lab's cluster, because grading needs its history")
+	}
 	if revision == 0 {
 		if err := db.GetContext(ctx, &revision, `SELECT current_revision FROM store`); err != nil {
 			return fmt.Errorf("read the newest revision: %w", err)
