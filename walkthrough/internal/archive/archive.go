@@ -1,7 +1,7 @@
 // Package archive reads untrusted folders, archives and Git repositories.
 //
 // Contents are read into memory, within size limits, so no entry's name is ever used to write a file.
-// Links inside them are not followed: one could point to a private file of the user.
+// Links in archives, lessons and labs are not followed: one could point to a private file of the user.
 package archive
 
 import (

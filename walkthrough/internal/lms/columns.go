@@ -1,0 +1,141 @@
+package lms
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A role is what a column holds.
+type role int
+
+const (
+	other role = iota
+	grade
+	maximum
+	firstName // this role and those below identify a student
+	lastName
+	fullName
+	account     // an email address, login name or student number
+	participant // Moodle's "Participant 1702"
+)
+
+// headings are in the form that fold returns.
+var headings = map[role]string{
+	grade:     "grade score points mark bewertung punkte calificacion valutazione cijfer",
+	maximum:   "maximumgrade maxpoints maximumpoints bestwertung notemaximale calificacionmaxima",
+	firstName: "firstname first givenname forename vorname prenom nombre nome voornaam имя",
+	lastName: "lastname last surname familyname nachname nom nomdefamille apellido apellidos cognome sobrenome " +
+		"achternaam фамилия",
+	fullName: "name fullname student students studentname vollstandigername nomcomplet nombrecompleto nomecompleto " +
+		"naam volledigenaam полноеимя фио 姓名 全名 氏名",
+	account: "id idnumber sid studentid studentnumber sisuserid sisloginid userid loginid orgdefinedid netid login " +
+		"user username email mail emailaddress studentemail emailadresse matrikelnummer anmeldename courriel " +
+		"adressedecourriel correo direcciondecorreo 学号",
+	participant: "identifier identifiant identificador identificativo",
+}
+
+// rolesOf reads a row as a header, and counts the columns that identify students.
+func rolesOf(r row) (roles []role, identifying int) {
+	roles = make([]role, len(r.cells))
+	for i := range r.cells {
+		for _, text := range r.readings(i) {
+			for role, words := range headings {
+				if slices.Contains(strings.Fields(words), fold(text)) {
+					roles[i] = role
+				}
+			}
+		}
+		if roles[i] >= firstName {
+			identifying++
+		}
+	}
+	return roles, identifying
+}
+
+// maxTitleRows is how far down the header may be.
+const maxTitleRows = 30
+
+// findHeader picks the separator and row that give the most identifying columns, and then the most columns.
+func findHeader(blank sheet, text string) (*Gradebook, error) {
+	var best *Gradebook
+	most := 0
+	err := errors.New("no column identifies the students; expected a heading such as Name, Email, Username or ID")
+	for _, separator := range []string{",", ";", "\t", "|", ":"} {
+		s := blank
+		s.separator = separator
+		splitErr := s.split(text)
+		for i, r := range s.rows[:min(len(s.rows), maxTitleRows)] {
+			if roles, n := rolesOf(r); n > most || n > 0 && n == most && len(roles) > len(best.roles) {
+				best, most, err = &Gradebook{sheet: s, header: i, roles: roles}, n, splitErr
+			}
+		}
+	}
+	return best, err
+}
+
+// decoration is what an LMS adds to an assignment's name: "Assignment: repair (Real)", "repair (1234)".
+var decoration = regexp.MustCompile(`^\pL+\s?:\s|\s?[(（][^()（）]*[)）]$`)
+
+// columnsWhere returns the columns that match and do not identify students.
+func (g *Gradebook) columnsWhere(matches func(heading string, r role) bool) (found []int) {
+	for i, r := range g.roles {
+		if r < firstName && slices.ContainsFunc(g.rows[g.header].readings(i), func(h string) bool { return matches(h, r) }) {
+			found = append(found, i)
+		}
+	}
+	return found
+}
+
+func (g *Gradebook) columnsNamed(name string) []int {
+	if exact := g.columnsWhere(func(h string, _ role) bool { return strings.EqualFold(h, name) }); exact != nil {
+		return exact
+	}
+	return g.columnsWhere(func(h string, _ role) bool {
+		return h != "" && !strings.HasSuffix(h, "(Feedback)") && fold(decoration.ReplaceAllString(h, "")) == fold(name)
+	})
+}
+
+// chooseColumn picks the requested column, or else the assignment's, a generic one such as Grade, or a new one.
+func (g *Gradebook) chooseColumn(requested, assignment string) error {
+	found := g.columnsNamed(assignment)
+	if requested != "" {
+		found = g.columnsNamed(requested)
+	} else if found == nil {
+		found = g.columnsWhere(func(_ string, r role) bool { return r == grade })
+	}
+	switch {
+	case len(found) == 1:
+		g.column = found[0]
+	case len(found) > 1:
+		return fmt.Errorf("several columns could hold the grade: %q; choose one with --column", g.headingsOf(found))
+	case requested != "":
+		all := g.columnsWhere(func(string, role) bool { return true })
+		return fmt.Errorf("no grade column is named %q; the candidates are %q", requested, g.headingsOf(all))
+	default:
+		g.addColumn(assignment)
+	}
+	return nil
+}
+
+func (g *Gradebook) headingsOf(columns []int) (names []string) {
+	for _, i := range columns {
+		names = append(names, g.rows[g.header].value(i))
+	}
+	return names
+}
+
+func (g *Gradebook) addColumn(name string) {
+	g.added = true
+	for _, r := range g.rows[g.header:] {
+		g.column = max(g.column, len(r.cells))
+	}
+	for i := g.header; i < len(g.rows); i++ {
+		if r := g.rows[i]; len(r.cells) > 1 || r.value(0) != "" {
+			g.set(i, g.column, "")
+		}
+	}
+	g.set(g.header, g.column, name)
+}

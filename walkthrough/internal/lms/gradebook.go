@@ -1,0 +1,179 @@
+package lms
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Gradebook is an exported table with one row per student, and one column to fill in.
+type Gradebook struct {
+	sheet
+	header   int // index of the row
+	possible int // index of Canvas's Points Possible row; 0 if there is none
+	roles    []role
+	students []*student
+	column   int
+	added    bool // the column is new
+}
+
+// Score is the result of one submission.
+type Score struct {
+	Student  string // as written in the submission
+	File     string
+	Uploader Uploader
+	Points   float64
+	Ungraded bool
+}
+
+// Report describes what Fill did.
+type Report struct {
+	Column           string
+	Filled, Students int
+	Missing          []string // students without a submission
+	Unresolved       []string // submissions that were not entered, with the reason
+	Warnings         []string
+}
+
+// Parse reads a gradebook. If column is empty, it looks for the assignment's column, or adds one.
+func Parse(raw []byte, column, assignment string) (*Gradebook, error) {
+	blank, text, err := decode(raw)
+	if err != nil {
+		return nil, err
+	}
+	g, err := findHeader(blank, text)
+	if err != nil {
+		return nil, err
+	}
+	if err := g.readStudents(); err != nil {
+		return nil, err
+	}
+	return g, g.chooseColumn(column, assignment)
+}
+
+var summary = regexp.MustCompile(`(?i)^(totals?|average):?$`)
+
+func (g *Gradebook) readStudents() error {
+	for i := g.header + 1; i < len(g.rows); i++ {
+		switch r, s := g.rows[i], g.studentAt(i); {
+		case slices.ContainsFunc(r.cells, func(cell string) bool { return fold(cell) == "pointspossible" }):
+			g.possible = i
+		case len(s.keys) == 0, summary.MatchString(r.value(0)), slices.Equal(r.cells, g.rows[g.header].cells):
+		case r.value(len(g.roles)) != "":
+			return fmt.Errorf("row %d has more cells than the header; quote values that contain %q", i+1, g.separator)
+		default:
+			g.students = append(g.students, s)
+		}
+	}
+	if len(g.students) == 0 {
+		return errors.New("there are no students below the header")
+	}
+	return nil
+}
+
+// Fill enters each score that belongs to exactly one student who has no other. total is the highest possible score.
+func (g *Gradebook) Fill(scores []Score, total float64) Report {
+	report := Report{Column: g.rows[g.header].value(g.column), Students: len(g.students)}
+	matched, mentioned := map[*student][]Score{}, map[*student]bool{}
+	for _, score := range scores {
+		rows, err := g.match(score)
+		for _, s := range rows {
+			mentioned[s] = true
+		}
+		switch {
+		case err != nil:
+			report.unresolved(score, err.Error())
+		case score.Ungraded:
+			report.unresolved(score, "this submission of "+labels(rows)+" could not be graded")
+		default:
+			matched[rows[0]] = append(matched[rows[0]], score)
+		}
+	}
+	format := g.numberFormat()
+	g.checkMaximum(total, format(total), &report)
+	for _, s := range g.students {
+		if !mentioned[s] {
+			report.Missing = append(report.Missing, s.label)
+		}
+		for _, score := range matched[s] {
+			if n := len(matched[s]); n > 1 {
+				report.unresolved(score, fmt.Sprintf("one of %d submissions that match %s", n, s.label))
+			} else {
+				g.enter(s, score, format(score.Points), &report)
+			}
+		}
+	}
+	return report
+}
+
+func (r *Report) unresolved(score Score, reason string) {
+	r.Unresolved = append(r.Unresolved, score.File+": "+reason)
+}
+
+func (r *Report) warn(format string, args ...any) {
+	r.Warnings = append(r.Warnings, fmt.Sprintf(format, args...))
+}
+
+// enter keeps text such as Canvas's EX (excused). Moodle exports a missing grade as a dash.
+func (g *Gradebook) enter(s *student, score Score, text string, report *Report) {
+	old := g.rows[s.row].value(g.column)
+	switch points, err := number(old); {
+	case old == "" || old == "-":
+	case err != nil:
+		report.unresolved(score, fmt.Sprintf("kept %q for %s; the score is %s", old, s.label, text))
+		return
+	case points != score.Points:
+		report.warn("%s: replaced %s with %s", s.label, old, text)
+	}
+	if !slices.Contains(s.keys, key(score.Student)) {
+		report.warn("%s: matched by the upload; the submission names %q", s.label, score.Student)
+	}
+	g.set(s.row, g.column, text)
+	report.Filled++
+}
+
+func (g *Gradebook) checkMaximum(total float64, text string, report *Report) {
+	if g.added {
+		report.warn("added the column %q; to fill in an existing one, pass --column", report.Column)
+		if g.possible > 0 {
+			g.set(g.possible, g.column, text)
+		}
+		return
+	}
+	stated := g.rows[g.students[0].row].value(slices.Index(g.roles, maximum))
+	if g.possible > 0 {
+		stated = g.rows[g.possible].value(g.column)
+	}
+	if points, err := number(stated); err == nil && points != total {
+		report.warn("the gradebook's maximum is %s, but the lab's is %s; scores were not scaled", stated, text)
+	}
+}
+
+func number(text string) (float64, error) {
+	return strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64)
+}
+
+// decimal excludes three digits after the mark, which may be thousands.
+var decimal = regexp.MustCompile(`^\d+([.,])(\d\d?|\d{4,})$`)
+
+// numberFormat uses the file's usual decimal mark. Without examples, semicolons imply a decimal comma.
+func (g *Gradebook) numberFormat() func(float64) string {
+	count := map[string]int{}
+	for _, r := range g.rows[g.header+1:] {
+		for i := range r.cells {
+			if m := decimal.FindStringSubmatch(r.value(i)); m != nil {
+				count[m[1]]++
+			}
+		}
+	}
+	mark := "."
+	if count[","] > count["."] || len(count) == 0 && g.separator == ";" {
+		mark = ","
+	}
+	return func(points float64) string {
+		return strings.Replace(strconv.FormatFloat(points, 'f', -1, 64), ".", mark, 1)
+	}
+}

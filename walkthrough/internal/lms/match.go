@@ -1,0 +1,160 @@
+package lms
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/cases"
+	"golang.org/x/text/unicode/norm"
+)
+
+// A student is a row of the gradebook.
+type student struct {
+	row   int
+	label string
+	keys  []string          // every way to refer to the student, as key returns it
+	ids   map[string]string // by Uploader.System
+}
+
+var (
+	email         = regexp.MustCompile(`[^\s<>(),;:"@]+@[^\s<>(),;:"@]+`)
+	participantID = regexp.MustCompile(`^(\pL\D{3,})(\d+)$`)
+)
+
+// fold drops case, accents, spaces and punctuation. The vowel signs of other scripts are not accents, and stay.
+func fold(text string) string {
+	return strings.Map(func(r rune) rune {
+		if accent := r >= 0x300 && r <= 0x36f; accent || !unicode.In(r, unicode.L, unicode.N, unicode.M) {
+			return -1
+		}
+		return r
+	}, norm.NFKD.String(cases.Fold().String(text)))
+}
+
+// key returns the email address in text, or else the folded text.
+func key(text string) string {
+	if address := email.FindString(text); address != "" {
+		return strings.ToLower(address)
+	}
+	return fold(text)
+}
+
+// addName allows the family name to come first or last.
+func (s *student) addName(name string) {
+	words := strings.Fields(strings.ReplaceAll(name, ",", " "))
+	for i := range words {
+		s.keys = append(s.keys, key(strings.Join(slices.Concat(words[i:], words[:i]), " ")))
+	}
+}
+
+func (s *student) addAccount(text string) {
+	local, _, _ := strings.Cut(key(text), "@")
+	s.keys = append(s.keys, key(text), fold(local))
+}
+
+// studentAt reads a row. It has no keys if it identifies no student.
+func (g *Gradebook) studentAt(index int) *student {
+	s, r := &student{row: index, ids: map[string]string{}}, g.rows[index]
+	first, last := slices.Index(g.roles, firstName), slices.Index(g.roles, lastName)
+	if first >= 0 && last < 0 { // beside a first name, Name is the family name
+		last = slices.Index(g.roles, fullName)
+	}
+	given, family := r.readings(first), r.readings(last)
+	for page := range max(len(given), len(family)) {
+		s.addName(given[page%len(given)] + " " + family[page%len(family)])
+	}
+	s.label = strings.TrimSpace(given[0] + " " + family[0])
+	var accounts []string
+	for i, role := range g.roles {
+		switch value := r.value(i); {
+		case value == "":
+		case role == fullName && i != last:
+			s.label = value
+			for _, name := range r.readings(i) {
+				s.addName(name)
+			}
+		case role >= account, role == other && email.FindString(value) == value:
+			value = strings.TrimSuffix(value, ".0") // an ID that was saved as a decimal number
+			s.addAccount(value)
+			g.readID(s, i, value)
+			accounts = append(accounts, value)
+		}
+	}
+	if len(accounts) > 0 {
+		s.label = strings.TrimPrefix(s.label+", "+accounts[len(accounts)-1], ", ")
+	}
+	s.label += fmt.Sprintf(" (row %d)", index+1)
+	s.keys = slices.DeleteFunc(s.keys, func(k string) bool { return k == "" })
+	return s
+}
+
+// readID records the number that the LMS also puts into file names.
+func (g *Gradebook) readID(s *student, column int, value string) {
+	header := g.rows[g.header]
+	isID := fold(header.value(column)) == "id"
+	worksheet := g.roles[column] == participant || isID && slices.Contains(g.roles, maximum)
+	if m := participantID.FindStringSubmatch(value); m != nil && worksheet {
+		s.ids[moodle] = m[2]
+	}
+	if isID && slices.ContainsFunc(header.cells, func(h string) bool { return fold(h) == "sisloginid" }) {
+		s.ids[canvas] = value
+	}
+}
+
+func (g *Gradebook) where(matches func(*student) bool) []*student {
+	return slices.DeleteFunc(slices.Clone(g.students), func(s *student) bool { return !matches(s) })
+}
+
+func (g *Gradebook) named(name string) []*student {
+	k := key(name)
+	return g.where(func(s *student) bool { return slices.Contains(s.keys, k) })
+}
+
+// uploaders returns the rows that may be the uploader's, and whether the gradebook has the IDs to be sure.
+func (g *Gradebook) uploaders(u Uploader) (rows []*student, byID bool) {
+	if !slices.ContainsFunc(g.students, func(s *student) bool { return s.ids[u.System] != "" }) {
+		return g.named(u.Name), false
+	}
+	return g.where(func(s *student) bool { return s.ids[u.System] == u.ID }), true
+}
+
+// match finds the one row that agrees with both the name in a submission and the account that uploaded it.
+// With an error, it returns the rows that the submission might belong to.
+func (g *Gradebook) match(score Score) ([]*student, error) {
+	rows := g.named(score.Student)
+	uploaders, byID := g.uploaders(score.Uploader)
+	both := g.where(func(s *student) bool { return slices.Contains(rows, s) && slices.Contains(uploaders, s) })
+	switch u := score.Uploader; {
+	case len(uploaders) == 0 && byID:
+		return nil, fmt.Errorf("its uploader %s (%s ID %s) is not in the gradebook", u.Name, u.System, u.ID)
+	case len(both) > 0:
+		rows = both
+	case len(rows) == 0 && u.System == moodle:
+		// A group's ID looks like a participant's, so the name must agree too. It is "Participant" if anonymized.
+		rows = slices.DeleteFunc(uploaders, func(s *student) bool {
+			return !slices.Contains(s.keys, key(u.Name)) && !slices.Contains(s.keys, key(u.Name+u.ID))
+		})
+	case len(rows) == 0:
+		rows = uploaders
+	case len(uploaders) > 0:
+		return uploaders, fmt.Errorf("it names %s, but was uploaded by %s", labels(rows), labels(uploaders))
+	}
+	switch len(rows) {
+	case 0:
+		return nil, fmt.Errorf("no row matches %q", score.Student)
+	case 1:
+		return rows, nil
+	}
+	return rows, fmt.Errorf("%q could be %s", score.Student, labels(rows))
+}
+
+func labels(students []*student) string {
+	var all []string
+	for _, s := range students {
+		all = append(all, s.label)
+	}
+	return strings.Join(all, " or ")
+}
