@@ -6,11 +6,10 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/user"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
+	"mvdan.cc/sh/v3/syntax"
 
 	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play"
@@ -23,10 +22,11 @@ const whichLab = "LAB is the name of a built-in lab, a folder, a zip file, or th
 
 func labCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use: "lab", Short: "Start, submit and grade lab exercises",
+		Use: "lab", Short: "Take, write and grade lab exercises",
 		Example: "  kuberow lab list\n  kuberow lab start repair\n  kuberow lab submit\n  kuberow lab grade repair monday/",
 	}
-	c.AddCommand(labList(), labStart(), labSubmit(), labReset(), labPack(), labGrade(), labTest(), labJudge())
+	c.AddCommand(labList(), labStart(), labCheck(), labSubmit(), labReset())
+	c.AddCommand(labNew(), labTest(), labPack(), labGrade(), labOpen(), labJudge())
 	return c
 }
 
@@ -60,34 +60,76 @@ func labStart() *cobra.Command {
 			return l.Work(c.Context(), student, screen.Of(os.Stdout), c.OutOrStdout())
 		},
 	}
-	c.Flags().StringVar(&student, "student", "", "Your name, as your teacher knows it")
+	c.Flags().StringVar(&student, "student", "", "Your full name or email address, as your teacher knows it")
 	return c
 }
 
-// askForName offers the one that the computer knows.
+// askForName offers no default, because cloned machines share a login name.
 func askForName(in io.Reader, out io.Writer) (string, error) {
 	if in == os.Stdin && !screen.Of(os.Stdin).Terminal {
 		return "", errors.New("a student name is required; pass --student")
 	}
-	offer := ""
-	if u, err := user.Current(); err == nil {
-		name := strings.ToLower(u.Username[strings.LastIndex(u.Username, `\`)+1:]) // Windows has DOMAIN\ada
-		if lab.CheckStudent(name) == nil {
-			offer = " [" + name + "]"
-		}
-	}
 	for {
-		fmt.Fprintf(out, "Your name, as your teacher knows it%s: ", offer)
-		name, ended := screen.Ask(in)
-		if name = strings.ToLower(strings.Join(strings.Fields(name), ".")); name == "" { // Enter takes the offer
-			name = strings.Trim(offer, " []")
-		}
+		fmt.Fprint(out, "Your full name or email address, as your teacher knows it: ")
+		var typed strings.Builder // Ask would escape the joiners and wide spaces of some scripts
+		_, ended := screen.Ask(io.TeeReader(in, &typed))
+		name := strings.Join(strings.Fields(typed.String()), " ")
 		err := lab.CheckStudent(name)
 		if err == nil || ended != nil {
 			return name, err
 		}
 		fmt.Fprintln(out, err)
 	}
+}
+
+func labCheck() *cobra.Command {
+	var dir string
+	c := &cobra.Command{
+		Use: "check", Short: "Check your work, if the lab allows it", Args: NoArgs,
+		Long: "Show which criteria your work meets, if the lab allows it. The exit status is 1 until it meets all.",
+		RunE: func(c *cobra.Command, _ []string) error {
+			settled := func(ctx context.Context, revision int64) (bool, error) { return hasSettled(ctx, dir, revision) }
+			result, err := lab.Check(c.Context(), dir, settled)
+			if err != nil {
+				return err
+			}
+			result.One(c.OutOrStdout())
+			if !result.Passed() {
+				return ExitStatus(1)
+			}
+			fmt.Fprintln(c.OutOrStdout(), "All checks pass. To write your submission, run kuberow lab submit.")
+			return nil
+		},
+	}
+	dataDir(c, &dir)
+	return c
+}
+
+func labNew() *cobra.Command {
+	return &cobra.Command{
+		Use: "new FOLDER", Short: "Create a working example lab to edit", Args: exactly(1, "a folder name"),
+		Example: "  kuberow lab new my-lab",
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := lab.New(args[0]); err != nil {
+				return err
+			}
+			fmt.Fprintf(c.OutOrStdout(), `Created %[1]s. The comments in its lab.yaml explain each file.
+
+Try it:       kuberow lab start %[1]s
+Test it:      kuberow lab test %[1]s
+Hand it out:  kuberow lab pack %[1]s
+`, quoteLab(args[0]))
+			return nil
+		},
+	}
+}
+
+// quoteLab quotes a path for a command that the user will copy.
+func quoteLab(path string) string {
+	if quoted, err := syntax.Quote(path, syntax.LangPOSIX); err == nil {
+		return quoted
+	}
+	return screen.Plain(path)
 }
 
 func labSubmit() *cobra.Command {
@@ -101,7 +143,7 @@ func labSubmit() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(c.OutOrStdout(), "Wrote %s (%d KB). Send it to your teacher. You can keep working and submit again.\n", name, (size+1023)>>10)
+			fmt.Fprintf(c.OutOrStdout(), "Wrote %s (%d KB). Send it to your teacher.\nYou can keep working and submit again.\n", name, (size+1023)>>10)
 			return nil
 		},
 	}
@@ -136,55 +178,17 @@ func labPack() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(c.OutOrStdout(), "Wrote %s with the task and setup, but no solutions. Students run: kuberow lab start %s\n", name, name)
+			out := c.OutOrStdout()
+			included, omitted := l.Contents()
+			fmt.Fprintf(out, "Wrote %s.\nIncluded: %s\n", name, screen.Plain(strings.Join(included, ", ")))
+			if len(omitted) > 0 {
+				fmt.Fprintf(out, "Left out: %s\n", screen.Plain(strings.Join(omitted, ", ")))
+				fmt.Fprintln(out, "To hand out another file, put it in the lab's files/ folder.")
+			}
+			fmt.Fprintf(out, "Students run: kuberow lab start %s\n", quoteLab(name))
 			return nil
 		},
 	}
-}
-
-func labGrade() *cobra.Command {
-	var asCSV, asJSON bool
-	each := 10 * time.Second
-	c := &cobra.Command{
-		Use: "grade LAB FOLDER", Short: "Grade submissions",
-		Long:    "Grade one submission (STUDENT.handin), or all submissions in a folder.\n" + whichLab,
-		Example: "  kuberow lab grade repair monday/\n  kuberow lab grade repair monday/ --csv > monday.csv\n  kuberow lab grade repair monday/ada.handin",
-		Args:    exactly(2, "a lab and a folder"),
-		RunE: func(c *cobra.Command, args []string) error {
-			l, err := lab.Open(c.Context(), args[0])
-			if err != nil {
-				return err
-			}
-			progress := func(int, int) {}
-			if screen.Of(os.Stderr).Terminal {
-				progress = func(done, all int) {
-					fmt.Fprintf(os.Stderr, "\r%d of %d graded", done, all)
-					if done == all {
-						fmt.Fprint(os.Stderr, "\r\x1b[K")
-					}
-				}
-			}
-			class, err := l.Grade(c.Context(), args[1], each, progress)
-			switch out := c.OutOrStdout(); {
-			case err != nil:
-				return err
-			case asCSV:
-				return class.CSV(out)
-			case asJSON:
-				return class.JSON(out)
-			case len(class.Handins) == 1:
-				class.Handins[0].One(out)
-			default:
-				class.Table(out)
-			}
-			return nil
-		},
-	}
-	c.Flags().BoolVar(&asCSV, "csv", false, "Print CSV with one row per submission")
-	c.Flags().BoolVar(&asJSON, "json", false, "Print JSON, including observed values and hints")
-	c.Flags().DurationVar(&each, "timeout", each, "Time limit for grading one submission")
-	c.MarkFlagsMutuallyExclusive("csv", "json")
-	return c
 }
 
 func labTest() *cobra.Command {

@@ -2,8 +2,6 @@ package lab
 
 import (
 	"crypto/sha256"
-	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,17 +12,6 @@ import (
 
 // An attempt is a lab as one student has it. A hash of lab and student chooses each word, so that grading finds the same ones without
 // asking anybody.
-
-// student is what a student may be called: it becomes the name of a file, and a cell of a spreadsheet.
-var student = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]{0,62}$`)
-
-// CheckStudent refuses a name that no student can have.
-func CheckStudent(name string) error {
-	if !student.MatchString(name) {
-		return fmt.Errorf("invalid student name %q: use up to 63 lowercase letters, digits, dots and dashes, as in ada.lovelace", name)
-	}
-	return nil
-}
 
 // attempt is a lab with the names of one student; without a student it keeps those of its files.
 type attempt struct {
@@ -46,7 +33,7 @@ func (l *Lab) attempt(student string, files ...*sqlx.DB) *attempt {
 	for word, source := range l.Names {
 		if source.Query == "" {
 			own := a.names.Replace(word)
-			if has(string(l.files["setup.yaml"]), word) || has(string(l.files["setup.txt"]), word) {
+			if l.inSetup(word) {
 				a.own = append(a.own, own)
 			}
 			words[own] = play.NameSource{OneOf: []string{word}}

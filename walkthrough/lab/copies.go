@@ -40,10 +40,27 @@ func (m *marks) add(table string, row []any) {
 // chance is how many marks two clusters may share: some machines count time in microseconds, and a class works in the same hour.
 const chance = 2
 
-// copies gives the students whose hand-ins have more marks in common, in groups.
-func copies(handins []Handin) [][]string {
+// findCopies replaces the marks with the names of the students who share them.
+func (c *Class) findCopies() {
+	for _, group := range copies(c.Handins) {
+		var names []string
+		for _, i := range group {
+			names = append(names, c.Handins[i].Student)
+		}
+		for n, i := range group {
+			c.Handins[i].Copies = slices.Concat(names[:n], names[n+1:])
+		}
+		c.Copies = append(c.Copies, names)
+	}
+	for i := range c.Handins {
+		c.Handins[i].Marks = nil
+	}
+}
+
+// copies groups the indexes of submissions that share more marks than chance explains.
+func copies(handins []Handin) [][]int {
 	first := map[uint64]int{} // a mark, and the group that had it first
-	groups := make([][]string, len(handins))
+	groups := make([][]int, len(handins))
 	for i, h := range handins {
 		group, common := i, map[int]int{}
 		for _, mark := range h.Marks {
@@ -58,7 +75,7 @@ func copies(handins []Handin) [][]string {
 				first[mark] = group
 			}
 		}
-		groups[group] = append(groups[group], h.Student)
+		groups[group] = append(groups[group], i)
 	}
-	return slices.DeleteFunc(groups, func(group []string) bool { return len(group) < 2 })
+	return slices.DeleteFunc(groups, func(group []int) bool { return len(group) < 2 })
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"strings"
 
 	"kuberow/walkthrough/internal/escape"
@@ -17,13 +16,15 @@ import (
 // begin plays the start.
 func (a *attempt) begin(ctx context.Context, d *play.Desk) error {
 	var lines []string
+	files := a.starterFiles() // the originals, even if the student has edited them before a reset
 	if a.files["setup.yaml"] != nil {
-		lines = append(lines, "kubectl apply -f setup.yaml")
+		lines, files = append(lines, "kubectl apply -f setup.yaml"), append(files, "setup.yaml")
 	}
-	if err := a.within(d, "setup.yaml", func() error { return a.typeAll(ctx, d, append(lines, a.story()...), typeLine) }); err != nil {
+	lines = append(lines, a.story()...)
+	if err := a.within(d, files, func() error { return a.typeAll(ctx, d, lines, typeLine) }); err != nil {
 		return err
 	}
-	return typeLine(ctx, d, fmt.Sprintf("kubectl create configmap lab -n kube-public --from-literal=lab=%s --from-literal=student=%s", a.Name, a.student))
+	return a.writeMarker(ctx, d)
 }
 
 // typeAll types line after line, with the student's names in them. One that begins with ! must fail, as in a shell.
@@ -57,15 +58,17 @@ func typeLine(ctx context.Context, d *play.Desk, line string) error {
 }
 
 // within does something while files of the lab lie on the desk, with the student's names in them.
-func (a *attempt) within(d *play.Desk, pattern string, do func() error) (err error) {
-	for name, text := range a.files {
-		if ok, _ := filepath.Match(pattern, name); ok {
-			restore, failed := borrowPath(filepath.Join(d.Dir(), filepath.Base(name)), a.names.Replace(string(text)))
-			if failed != nil {
-				return fmt.Errorf("write lab file: %w", failed)
-			}
-			defer func() { err = errors.Join(err, restore()) }()
+func (a *attempt) within(d *play.Desk, files []string, do func() error) (err error) {
+	for _, file := range files {
+		target, contents, failed := a.place(d.Dir(), file)
+		if failed != nil {
+			return fmt.Errorf("write %s: %w", file, failed)
 		}
+		restore, failed := borrowPath(target, contents)
+		if failed != nil {
+			return fmt.Errorf("write %s: %w", file, failed)
+		}
+		defer func() { err = errors.Join(err, restore()) }()
 	}
 	return do()
 }

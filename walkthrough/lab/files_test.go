@@ -52,6 +52,7 @@ func requireReleasedGrade(t *testing.T, submission string) {
 	must(t, err)
 	class, err := l.Grade(t.Context(), submission, 5*time.Minute, func(int, int) {})
 	must(t, err)
+	class.Handins[0].File = "" // not in the released format
 	var got strings.Builder
 	must(t, class.JSON(&got))
 	if diff := cmp.Diff(contents(t, "testdata/grade.json"), got.String()); diff != "" {

@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"compress/gzip"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -130,13 +129,16 @@ func checkReplaceable(path string) error {
 }
 
 func isSubmission(path string) bool {
-	const firstRow = `["store",`
 	f, err := os.Open(path)
 	if err != nil {
 		return false
 	}
 	defer f.Close()
-	rows, err := gzip.NewReader(f)
+	return startsAsSubmission(f)
+}
+
+func startsAsSubmission(file io.Reader) bool {
+	rows, err := decompress(file)
 	if err != nil {
 		return false
 	}

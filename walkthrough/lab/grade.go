@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +14,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"kuberow/walkthrough/internal/archive"
 )
 
 // Grading a class: a process for each hand-in (judge.go), as many at a time as there are cores. Whatever one can do to us, the next is graded.
@@ -24,49 +25,80 @@ type Class struct {
 	Lab     string     `json:"lab"`
 	Handins []Handin   `json:"handins"`
 	Copies  [][]string `json:"copies,omitempty"` // students who handed in the same cluster
+
+	Skipped []archive.Skipped `json:"skipped,omitempty"`
 }
 
-// suffix is what a hand-in's name ends with; before it stands the student's.
+// suffix is the extension of a submission file.
 const suffix = ".handin"
 
-// Grade grades a hand-in, or all of a folder, each within a time. progress is told how many are done.
+// Grade grades the submissions in a file, folder or archive, each within a time limit.
+// It calls progress after each one. Use [Class.Err] to learn whether the checker worked.
 func (l *Lab) Grade(ctx context.Context, path string, each time.Duration, progress func(done, all int)) (*Class, error) {
-	files, err := handins(path)
-	if err != nil {
-		return nil, err
-	}
-	return l.gradeAll(ctx, files, each, progress)
-}
-
-func (l *Lab) gradeAll(ctx context.Context, files []string, each time.Duration, progress func(done, all int)) (*Class, error) {
-	if _, err := l.file("grade.sql"); err != nil {
-		return nil, err
-	}
 	dir, err := os.MkdirTemp("", "kuberow-lab-")
 	if err != nil {
 		return nil, fmt.Errorf("create a temporary directory: %w", err)
 	}
 	defer os.RemoveAll(dir)
+	uploads, skipped, err := collect(ctx, path, dir)
+	if err != nil {
+		return nil, err
+	}
+	verdicts, err := l.gradeAll(ctx, dir, uploads, each, progress)
+	if err != nil {
+		return nil, err
+	}
+	class := &Class{Lab: l.Name, Skipped: skipped}
+	class.addLatest(verdicts)
+	class.agree()
+	class.findCopies()
+	class.annotate()
+	return class, nil
+}
+
+// Err returns an error if the checker failed or exceeded a limit. An invalid submission is not an error.
+func (c *Class) Err() error {
+	var reasons []string
+	for _, h := range c.Handins {
+		for _, prefix := range []string{unanswered, timedOut, outOfMemory} {
+			if strings.HasPrefix(h.Refused, prefix) {
+				reasons = append(reasons, h.Refused)
+			}
+		}
+	}
+	if reasons == nil {
+		return nil
+	}
+	return fmt.Errorf("could not grade %s: %s", plural(float64(len(reasons)), "submission"), plain(reasons[0], 0))
+}
+
+// gradeAll keeps its temporary files in dir.
+func (l *Lab) gradeAll(
+	ctx context.Context, dir string, uploads []upload, each time.Duration, progress func(done, all int),
+) ([]verdict, error) {
+	if _, err := l.file("grade.sql"); err != nil {
+		return nil, err
+	}
 	empty := filepath.Join(dir, "empty.db")
 	if err := makeEmpty(ctx, empty); err != nil {
 		return nil, err
 	}
-	class := &Class{Lab: l.Name, Handins: make([]Handin, len(files))}
-	var told sync.Mutex
+	verdicts := make([]verdict, len(uploads))
+	var mu sync.Mutex // guards done
 	done := 0
-	abreast(len(files), func(i int) {
-		class.Handins[i] = judged(ctx, each, &task{Lab: l.Name, Files: l.files, Handin: files[i], Scratch: filepath.Join(dir, fmt.Sprint(i, ".db")), Empty: empty})
-		told.Lock()
-		defer told.Unlock()
-		done++
-		progress(done, len(files))
+	abreast(len(uploads), func(i int) {
+		u, scratch := uploads[i], filepath.Join(dir, fmt.Sprint(i, ".db"))
+		defer os.Remove(scratch) // a class may fill a disk
+		verdicts[i] = judged(ctx, each, &task{Lab: l.Name, Files: l.files, Handin: u.path, Scratch: scratch, Empty: empty})
+		h := &verdicts[i].Handin
+		h.Student, h.File, h.Uploader = cmp.Or(h.Student, u.uploader.Name, studentOf(u.source)), u.source, u.uploader
+		mu.Lock()
+		defer mu.Unlock()
+		if done++; ctx.Err() == nil {
+			progress(done, len(uploads))
+		}
 	})
-	class.agree()
-	class.Copies = copies(class.Handins)
-	for i := range class.Handins {
-		class.Handins[i].Marks = nil
-	}
-	return class, ctx.Err()
+	return verdicts, ctx.Err()
 }
 
 // abreast does n things, as many at a time as there are cores.
@@ -83,39 +115,9 @@ func abreast(n int, do func(i int)) {
 	work.Wait()
 }
 
-func handins(path string) ([]string, error) {
-	info, err := os.Stat(path)
-	if err != nil {
-		return nil, fmt.Errorf("find submissions: %w", err)
-	}
-	if !info.IsDir() {
-		return []string{path}, nil
-	}
-	var files []string
-	err = filepath.WalkDir(path, func(name string, e fs.DirEntry, err error) error { // a school's server packs a folder for each student
-		hidden := name != path && strings.HasPrefix(e.Name(), ".") // a Mac adds ._ada.handin
-		handin := !hidden && name != path && strings.EqualFold(filepath.Ext(name), suffix)
-		if handin {
-			files = append(files, name)
-		}
-		if err == nil && e.IsDir() && (hidden || handin) {
-			return fs.SkipDir
-		}
-		return err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("find submissions: %w", err)
-	}
-	if len(files) == 0 {
-		return nil, fmt.Errorf("no submissions found in %s; expected files named *%s", path, suffix)
-	}
-	return files, nil
-}
-
 // judged gives the verdict of a process, or says why there is none.
-func judged(ctx context.Context, each time.Duration, t *task) Handin {
-	h := Handin{Student: studentOf(t.Handin)}
-	defer os.Remove(t.Scratch) // a class may fill a disk
+func judged(ctx context.Context, each time.Duration, t *task) (v verdict) {
+	h := &v.Handin
 	var say, wrong bytes.Buffer
 	err := func() error {
 		self, err := os.Executable()
@@ -135,18 +137,18 @@ func judged(ctx context.Context, each time.Duration, t *task) Handin {
 	ended := new(exec.ExitError)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		h.Refused = fmt.Sprintf("grading timed out after %s; increase --timeout", each)
+		h.Refused = fmt.Sprintf(timedOut+" after %s; increase --timeout", each)
 	case errors.As(err, &ended) && ended.ExitCode() == outOfRoom:
-		h.Refused = fmt.Sprintf("grading needs more than %d MB of memory", maxMemory>>20)
+		h.Refused = fmt.Sprintf(outOfMemory+"; the limit is %d MB", maxMemory>>20)
 	case err != nil:
 		first, _, _ := strings.Cut(wrong.String(), "\n")
 		h.Refused = unanswered + said(cmp.Or(first, err.Error()))
 	default:
-		if err := json.Unmarshal(say.Bytes(), &h); err != nil {
+		if err := json.Unmarshal(say.Bytes(), &v); err != nil {
 			h.Refused = unanswered + err.Error()
 		}
 	}
-	return h
+	return v
 }
 
 // JudgeCommand is how this program is told to call Judge.
@@ -157,7 +159,7 @@ func (c *Class) agree() {
 	asked := func(h *Handin) string {
 		var b strings.Builder
 		for _, r := range h.Results {
-			fmt.Fprintln(&b, r.Points, r.Criterion)
+			fmt.Fprintln(&b, r.worth(), r.Criterion)
 		}
 		return b.String()
 	}

@@ -171,10 +171,9 @@ func hostile(ada lines) map[string]struct {
 		"elsewhere": {own("elsewhere").with(`,0,"/registry/pods/default/window`, "window", "till").packed(), "is not a Pod in the API server"},
 		"twice":     {own("twice").with("/registry/configmaps/default/search-settings", `{\"kind\"`, `{\"data\":{\"language\":\"pt\"},\"kind\"`).packed(), "is not a ConfigMap in the API server"},
 		"strange":   {add("strange", object("/elsewhere/configmaps/default/c", "{}")), "unknown Kubernetes storage key"},
-		"copy":      {ada.packed(), "it belongs to ada"},
+		"copy":      {ada.packed(), ""},
 		"other-lab": {own("other-lab").with("configmaps/kube-public/lab", `\"repair\"`, `\"detect\"`).packed(), `submitted for lab "detect"`},
-		"=cmd()":    {own("x").packed(), "invalid student name"},
-		"again (1)": {own("again").packed(), "it belongs to again, so rename it to again.handin"},
+		"escape":    {own(`\\u001b`).packed(), "invalid student name"},
 		"neighbour": {ada.with("configmaps/kube-public/lab", `\"student\":\"ada\"`, `\"student\":\"neighbour\"`).packed(), ""},
 	}
 }
@@ -198,7 +197,7 @@ func TestHostileHandinsHarmNobody(t *testing.T) {
 		}
 		students := map[string]lab.Handin{}
 		for _, h := range class.Handins {
-			students[h.Student] = h
+			students[strings.TrimSuffix(filepath.Base(h.File), ".handin")] = h
 		}
 		return class, students
 	}
@@ -217,17 +216,17 @@ func TestHostileHandinsHarmNobody(t *testing.T) {
 	}
 	class, all := grade()
 	for _, student := range honest {
-		if d := cmp.Diff(alone[student], all[student]); d != "" {
+		if d := cmp.Diff(alone[student].Results, all[student].Results); d != "" {
 			t.Errorf("the grade of %s changed:\n%s", student, d)
 		}
 	}
 	for student, h := range files {
 		got := all[student]
-		if !strings.Contains(got.Refused, h.says) || got.Refused == "" && student != "neighbour" {
+		if !strings.Contains(got.Refused, h.says) || got.Refused == "" && student != "neighbour" && student != "copy" {
 			t.Errorf("%s: refused because %q, want %q", student, got.Refused, h.says)
 		}
 	}
-	if len(class.Copies) != 1 || !slices.Equal(class.Copies[0], []string{"ada", "copy", "neighbour"}) {
+	if len(class.Copies) != 1 || !slices.Equal(class.Copies[0], []string{"ada", "ada", "neighbour"}) {
 		t.Errorf("copies are %v, want those of ada", class.Copies)
 	}
 }

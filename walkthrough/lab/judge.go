@@ -1,15 +1,18 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"runtime/metrics"
+	"strconv"
 	"strings"
 	"time"
 
@@ -29,24 +32,15 @@ type task struct {
 	Handin  string
 	Scratch string // a file that does not exist yet
 	Empty   string // a database without rows
+
+	LoadOnly bool // validate the submission and leave it in Scratch, without grading
 }
 
-// Result is one criterion of one student.
-type Result struct {
-	Criterion string `json:"criterion"`
-	Points    int    `json:"points"`
-	Passed    bool   `json:"passed"`
-	Seen      string `json:"seen"`
-	Hint      string `json:"hint,omitempty"`
-}
-
-// Handin is what became of one file.
-type Handin struct {
-	Student string   `json:"student"`
-	Points  int      `json:"points"`
-	Results []Result `json:"results,omitempty"`
-	Refused string   `json:"refused,omitempty"` // why it has no results
-	Marks   marks    `json:"marks,omitempty"`   // not for people: see copies.go
+// verdict is the process's response.
+type verdict struct {
+	Handin Handin
+	// The cluster's ID, its creation time and its last revision order a student's submissions.
+	Cluster, Created, Revision int64
 }
 
 const (
@@ -54,6 +48,8 @@ const (
 	outOfRoom   = 3 // the exit status when that is not enough
 	maxCriteria = 10_000
 	maxSaid     = 300
+	timedOut    = "grading timed out"
+	outOfMemory = "grading ran out of memory"
 	unanswered  = "the checker failed: "
 )
 
@@ -64,22 +60,11 @@ func Judge(ctx context.Context, in io.Reader, out io.Writer) error {
 	if err := json.NewDecoder(in).Decode(&t); err != nil {
 		return fmt.Errorf("read the grading request: %w", err)
 	}
-	l := &Lab{Name: t.Lab, files: t.Files}
-	if err := l.parse(); err != nil {
-		return err
+	var v verdict
+	if err := t.run(ctx, &v); err != nil {
+		v.Handin.Refused = said(err.Error())
 	}
-	h := Handin{Student: studentOf(t.Handin)}
-	results, err := l.results(ctx, &t, &h)
-	if err != nil {
-		h.Refused = said(err.Error())
-	}
-	h.Results = results
-	for _, r := range results {
-		if r.Passed {
-			h.Points += r.Points
-		}
-	}
-	return json.NewEncoder(out).Encode(&h)
+	return json.NewEncoder(out).Encode(&v)
 }
 
 // watchMemory ends the process before it can harm its neighbours.
@@ -99,66 +84,63 @@ func studentOf(file string) string {
 // said is as much of a stranger's text as is worth keeping.
 func said(text string) string { return screen.Cut(text, maxSaid) }
 
-func (l *Lab) results(ctx context.Context, t *task, h *Handin) ([]Result, error) {
+var errNotLab = errors.New("the submitted cluster is not a lab")
+
+// run loads the submission, identifies its student and grades it.
+func (t *task) run(ctx context.Context, v *verdict) error {
 	f, err := os.Open(t.Handin)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer f.Close()
-	db, err := receive(ctx, t, f, &h.Marks)
+	db, err := receive(ctx, t, f, &v.Handin.Marks)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	begin, err := startOf(ctx, db)
+	if begin == nil {
+		return cmp.Or(err, errNotLab)
+	}
+	if err := CheckStudent(begin.Student); err != nil || t.LoadOnly {
+		return err
+	}
+	v.Handin.Student = begin.Student
+	err = db.GetContext(ctx, v, `SELECT cluster_id AS cluster, current_revision AS revision,
+		(SELECT at FROM request ORDER BY id LIMIT 1) AS created FROM store`)
+	if err != nil {
+		return err
+	}
+	l := &Lab{Name: t.Lab, files: t.Files}
+	if err := l.parse(); err != nil {
+		return err
+	}
+	if begin.Lab == l.Name && l.editedSince(begin) {
+		v.Handin.Notes = []string{"started from another version of the lab (" + said(begin.Version) + ")"}
+	}
+	v.Handin.Results, err = l.results(ctx, db, begin)
+	return err
+}
+
+func (l *Lab) results(ctx context.Context, db *sqlx.DB, begin *start) ([]Result, error) {
+	if begin.Lab != l.Name {
+		return nil, fmt.Errorf("it was submitted for lab %q, not %q", begin.Lab, l.Name)
+	}
+	if begin.Forgotten {
+		return nil, errors.New("the history needed for grading was compacted")
+	}
+	a, err := l.resume(begin) // without a database, so names that are queries stay as they are
 	if err != nil {
 		return nil, err
 	}
-	defer db.Close()
-	if err := CheckStudent(h.Student); err != nil {
-		if begin, _ := startOf(ctx, db); begin != nil && CheckStudent(begin.Student) == nil { // a browser calls the second one ada (1).handin
-			err = fmt.Errorf("it belongs to %s, so rename it to %s%s: %w", begin.Student, begin.Student, suffix, err)
-		}
-		return nil, err
-	}
-	a := l.attempt(h.Student) // who asks in SQL can also ask for what a query finds: such words stay
-	if err := a.isOf(ctx, db); err != nil {
+	if err := a.checkNames(ctx, db, begin); err != nil {
 		return nil, err
 	}
 	return a.grade(ctx, db)
 }
 
-// start says which lab a cluster began as, and whose.
-type start struct {
-	Revision     int64
-	Lab, Student string
-	Forgotten    bool // what the student did has been compacted
-}
-
-// startOf gives nil where no lab has begun.
-func startOf(ctx context.Context, db *sqlx.DB) (*start, error) {
-	s := new(start)
-	err := db.GetContext(ctx, s, `SELECT revision, coalesce(lab, '') AS lab, coalesce(student, '') AS student,
-		revision < compact_revision AS forgotten FROM lab, store`)
-	if errors.Is(err, sql.ErrNoRows) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("find the lab's first revision: %w", err)
-	}
-	return s, nil
-}
-
-// isOf refuses a cluster that began as another lab, or as that of another student.
-func (a *attempt) isOf(ctx context.Context, db *sqlx.DB) error {
-	begin, err := startOf(ctx, db)
-	switch {
-	case err != nil:
-		return err
-	case begin == nil:
-		return errors.New("the submitted cluster is not a lab")
-	case begin.Lab != a.Name:
-		return fmt.Errorf("it was submitted for lab %q, not %q", begin.Lab, a.Name)
-	case begin.Student != a.student:
-		return fmt.Errorf("it belongs to %s", begin.Student)
-	case begin.Forgotten:
-		return errors.New("the history needed for grading was compacted")
-	}
+// checkNames rejects a cluster that was set up with other names, which grade.sql would not find.
+func (a *attempt) checkNames(ctx context.Context, db *sqlx.DB, begin *start) error {
 	var texts []string
 	if err := db.SelectContext(ctx, &texts, `SELECT value FROM kv WHERE mod_revision <= ? AND value IS NOT NULL
 		UNION ALL SELECT key FROM raft_overwritten`, begin.Revision); err != nil {
@@ -167,7 +149,7 @@ func (a *attempt) isOf(ctx context.Context, db *sqlx.DB) error {
 	text := strings.Join(texts, "\n")
 	for _, own := range a.own {
 		if !has(text, own) {
-			return errors.New("its object names do not match those assigned to this student")
+			return errOtherNames
 		}
 	}
 	return nil
@@ -179,12 +161,7 @@ func (a *attempt) grade(ctx context.Context, db *sqlx.DB) ([]Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	var rows []struct {
-		Criterion  string
-		Points     int
-		Passed     *bool
-		Seen, Hint *string
-	}
+	var rows []criterionRow
 	err = sqlquery.Read(ctx, db.DB, a.names.Replace(query), sqlquery.Limits{Rows: maxCriteria + 1}, func(result *sql.Rows) error {
 		rows = nil // the last statement with a result counts
 		return sqlx.StructScan(result, &rows)
@@ -204,13 +181,36 @@ func (a *attempt) grade(ctx context.Context, db *sqlx.DB) ([]Result, error) {
 	}
 	results := make([]Result, len(rows))
 	for i, r := range rows {
-		text := func(s *string) string {
-			if s == nil {
-				return ""
-			}
-			return a.words.Replace(said(*s))
+		if results[i], err = a.result(r); err != nil {
+			return nil, fmt.Errorf(unanswered+"%w", err)
 		}
-		results[i] = Result{text(&r.Criterion), r.Points, r.Passed != nil && *r.Passed, text(r.Seen), text(r.Hint)}
 	}
 	return results, nil
+}
+
+// criterionRow is a row of grade.sql.
+type criterionRow struct {
+	Criterion          string
+	Points, Seen, Hint sql.NullString
+	Passed             sql.NullBool
+}
+
+func (a *attempt) result(row criterionRow) (Result, error) {
+	title := said(row.Criterion)
+	r := Result{
+		Criterion: a.words.Replace(title), Passed: row.Passed.Bool,
+		Seen: said(row.Seen.String), Hint: said(row.Hint.String),
+	}
+	if title != r.Criterion {
+		r.Title = title
+	}
+	if common := a.words.Replace(r.Seen); common != r.Seen {
+		r.CommonSeen = common
+	}
+	points, err := strconv.ParseFloat(row.Points.String, 64)
+	if err != nil || math.IsNaN(points) || math.Abs(points) > math.MaxInt32 {
+		return r, fmt.Errorf("the points of %q must be a number such as 3 or 2.5, not %q", title, row.Points.String)
+	}
+	r.setWorth(points)
+	return r, nil
 }

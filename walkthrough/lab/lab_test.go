@@ -4,7 +4,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -67,16 +66,12 @@ func TestHandinsInFoldersAreGraded(t *testing.T) {
 	}
 }
 
-// ofTheDocs makes a folder of the lab that the page for teachers has.
-func ofTheDocs(t *testing.T) string {
+// example returns the folder that kuberow lab new creates.
+func example(t testing.TB) string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/labs.md")
-	if err != nil {
+	dir := filepath.Join(t.TempDir(), "Lab 1")
+	if err := lab.New(dir); err != nil {
 		t.Fatal(err)
-	}
-	dir := filepath.Join(t.TempDir(), "second-till")
-	for _, m := range regexp.MustCompile("(?ms)^(\\w+\\.\\w+), [^\\n]*\\n\\n```\\w+\\n(.*?)^```$").FindAllStringSubmatch(string(page), -1) {
-		write(t, filepath.Join(dir, m[1]), []byte(m[2]), nil)
 	}
 	return dir
 }
@@ -85,10 +80,11 @@ func ofTheDocs(t *testing.T) string {
 func TestSlipsOfAnAuthor(t *testing.T) {
 	for _, slip := range []struct{ file, was, is, want string }{
 		{"grade.sql", "AS passed", "AS ok", "the checker failed: grade.sql returns unknown column ok; expected criterion, points, passed, seen and hint"},
-		{"setup.txt", "kubectl", "kubctl", "set up lab second-till: "},
-		{"lab.yaml", "right:", "rihgt:", "read lab.yaml of second-till: "},
+		{"setup.txt", "kubectl apply", "kubctl apply", "set up lab Lab 1: "},
+		{"lab.yaml", "Simulation: full", "Simulation: real", "must be full or ready"},
+		{"lab.yaml", "right:", "rihgt:", "read lab.yaml of Lab 1: "},
 	} {
-		dir := ofTheDocs(t)
+		dir := example(t)
 		text, err := os.ReadFile(filepath.Join(dir, slip.file))
 		if err != nil {
 			t.Fatal(err)
@@ -104,13 +100,13 @@ func TestSlipsOfAnAuthor(t *testing.T) {
 	}
 }
 
-func TestTheLabOfTheDocsWorks(t *testing.T) {
-	l, err := lab.Open(t.Context(), ofTheDocs(t))
+func TestExampleLab(t *testing.T) {
+	l, err := lab.Open(t.Context(), example(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var told strings.Builder
-	if err := l.Try(t.Context(), "", &told); err != nil || strings.Count(told.String(), "of 3 points") != 2 {
+	if err := l.Try(t.Context(), "", &told); err != nil || strings.Count(told.String(), "of 4 points") != 2 {
 		t.Errorf("%v\n%s", err, &told)
 	}
 }

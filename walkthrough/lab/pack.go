@@ -2,58 +2,109 @@ package lab
 
 import (
 	"archive/zip"
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
+	"slices"
 
 	"sigs.k8s.io/yaml"
 )
 
-// toStudents are the files of a lab that its students need. All others have answers in them, and so has most of lab.yaml.
-var toStudents = []string{"task.md", "setup.txt", "setup.yaml"}
-
 // Pack writes the zip file that is handed out.
 func (l *Lab) Pack() (name string, err error) {
-	names, words := map[string]any{}, ""
-	for _, file := range toStudents {
-		words += string(l.files[file]) + "\n"
+	packed, err := l.zip()
+	if err != nil {
+		return "", err
 	}
+	name = l.Name + ".zip"
+	return name, writeNew(name, packed)
+}
+
+// Contents lists the files that Pack hands out, and those that it omits.
+func (l *Lab) Contents() (included, omitted []string) {
+	files := l.studentFiles()
+	for _, name := range slices.Sorted(maps.Keys(l.files)) {
+		switch {
+		case files[name] != nil:
+			included = append(included, name)
+		case name == "lab.yaml":
+			included = append(included, "lab.yaml (without answers)")
+		case name == "grade.sql" && l.Check && l.files["check.sql"] == nil:
+			included = append(included, "grade.sql (as check.sql)")
+		default:
+			omitted = append(omitted, name)
+		}
+	}
+	return included, omitted
+}
+
+// studentFiles are handed out unchanged. Any other file may contain answers.
+func (l *Lab) studentFiles() map[string][]byte {
+	files := map[string][]byte{"check.sql": l.checkQuery()}
+	for _, name := range append(l.starterFiles(), "task.md", "setup.txt", "setup.yaml") {
+		files[name] = l.files[name]
+	}
+	maps.DeleteFunc(files, func(_ string, data []byte) bool { return data == nil })
+	return files
+}
+
+// studentSpec is lab.yaml without the answers, and without the queries that only they use.
+func (l *Lab) studentSpec() ([]byte, error) {
+	text := string(bytes.Join(slices.Collect(maps.Values(l.studentFiles())), []byte("\n")))
+	names := map[string]any{}
 	for word, source := range l.Names {
 		if source.Query == "" { // one word's choice depends on the others' lists
 			names[word] = source.OneOf
-		} else if has(words, word) {
+		} else if has(text, word) {
 			names[word] = source.Query
 		}
 	}
-	spec, err := yaml.Marshal(map[string]any{"members": l.Members, "names": names})
-	if err != nil {
-		return "", fmt.Errorf("write lab.yaml for students: %w", err)
+	spec := map[string]any{"members": l.Members, "names": names}
+	if l.PodSimulation != "" {
+		spec["podSimulation"] = l.PodSimulation
 	}
-	name = l.Name + ".zip"
-	f, err := os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
+	return yaml.Marshal(spec)
+}
+
+func (l *Lab) zip() (_ []byte, err error) {
+	files := l.studentFiles()
+	if files["lab.yaml"], err = l.studentSpec(); err != nil {
+		return nil, fmt.Errorf("write lab.yaml for students: %w", err)
+	}
+	var packed bytes.Buffer
+	z := zip.NewWriter(&packed)
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		w, err := z.Create(l.Name + "/" + name) // the folder keeps the lab's name if the zip file is renamed
+		if err != nil {
+			return nil, err
+		}
+		if _, err := w.Write(files[name]); err != nil {
+			return nil, err
+		}
+	}
+	err = z.Close()
+	return packed.Bytes(), err
+}
+
+// writeNew writes a file that must not exist yet.
+func writeNew(path string, data []byte) error {
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
 	if errors.Is(err, fs.ErrExist) {
-		return "", fmt.Errorf("%s already exists; move or delete it first", name)
+		return existsError(path)
 	}
 	if err != nil {
-		return "", fmt.Errorf("create the zip file: %w", err)
+		return err
 	}
-	z := zip.NewWriter(f)
-	add := func(file string, text []byte) {
-		w, failed := z.Create(l.Name + "/" + file) // the folder keeps the lab's name when somebody renames the zip file
-		if failed == nil {
-			_, failed = w.Write(text)
-		}
-		err = errors.Join(err, failed)
+	_, err = f.Write(data)
+	if err := errors.Join(err, f.Close()); err != nil {
+		return errors.Join(err, os.Remove(path))
 	}
-	for _, file := range toStudents {
-		if text := l.files[file]; text != nil {
-			add(file, text)
-		}
-	}
-	add("lab.yaml", spec)
-	if err := errors.Join(err, z.Close(), f.Close()); err != nil {
-		return "", fmt.Errorf("write %s: %w", name, errors.Join(err, os.Remove(name)))
-	}
-	return name, nil
+	return nil
+}
+
+func existsError(path string) error {
+	return fmt.Errorf("%s already exists; move or delete it first", path)
 }

@@ -13,9 +13,11 @@ import (
 	"log/slog"
 	"net/url"
 	"os"
+	"path"
 	"strings"
 
 	"github.com/jmoiron/sqlx"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
@@ -123,16 +125,20 @@ func fill(ctx context.Context, db *sqlx.DB, handin io.Reader, marks *marks) erro
 		return err
 	}
 	defer tx.Rollback()
+	if err := insert(ctx, tx, handin, byPrefix, marks); err != nil {
+		return err
+	}
 	for prefix, r := range byPrefix {
 		if _, err := tx.ExecContext(ctx, `INSERT INTO resource (prefix, api_group, resource) VALUES (?, ?, ?)`, prefix, r.Group, r.Name); err != nil {
 			return err
 		}
 	}
-	if err := insert(ctx, tx, handin, byPrefix, marks); err != nil {
-		return err
-	}
 	fields := func(o sqlstore.ObjectRef, value []byte) ([]sqlstore.Pair, error) {
-		return rest.FieldsOf(registry.Get(schema.GroupResource{Group: o.Group, Resource: o.Resource}), value)
+		r := registry.Get(schema.GroupResource{Group: o.Group, Resource: o.Resource})
+		if r == nil { // a custom resource
+			return nil, nil
+		}
+		return rest.FieldsOf(r, value)
 	}
 	if err := sqlstore.Derive(ctx, tx, fields); err != nil {
 		return err
@@ -147,9 +153,21 @@ func fill(ctx context.Context, db *sqlx.DB, handin io.Reader, marks *marks) erro
 	return tx.Commit()
 }
 
+// firstRow is how the rows of every submission begin.
+const firstRow = `["store",`
+
+// decompress also accepts a file that a browser or mail program has already decompressed.
+func decompress(file io.Reader) (io.Reader, error) {
+	r := bufio.NewReader(file)
+	if head, _ := r.Peek(len(firstRow)); string(head) == firstRow {
+		return r, nil
+	}
+	return gzip.NewReader(r)
+}
+
 // insert reads line after line, within the limits.
 func insert(ctx context.Context, tx *sqlx.Tx, handin io.Reader, byPrefix map[string]*kinds.Resource, marks *marks) error {
-	packed, err := gzip.NewReader(handin)
+	packed, err := decompress(handin)
 	if err != nil {
 		return fmt.Errorf("not a submission file: %w", err)
 	}
@@ -241,11 +259,29 @@ func checkObject(byPrefix map[string]*kinds.Resource, row []any) error {
 	parts := strings.SplitAfterN(key, "/", 5)
 	for n := min(len(parts), 4); n > 2; n-- { // /registry/services/specs/ or /registry/pods/
 		if r := byPrefix[strings.Join(parts[:n], "")]; r != nil {
-			return rest.CheckStored(r, key, []byte(value))
+			return checkResource(byPrefix, r, key, []byte(value))
 		}
 	}
 	if json.Unmarshal([]byte(value), new(string)) != nil { // a node port that is taken holds a name
 		return fmt.Errorf("unknown Kubernetes storage key %s", key)
 	}
 	return nil
+}
+
+// checkResource validates an object of a known resource. A CRD makes its resource known for the rows that follow.
+func checkResource(byPrefix map[string]*kinds.Resource, r *kinds.Resource, key string, value []byte) error {
+	if r.Custom {
+		var o metav1.PartialObjectMetadata
+		if err := json.Unmarshal(value, &o); err != nil || key != path.Join(r.Prefix, o.Namespace, o.Name) {
+			return fmt.Errorf("%s is not a custom resource in the API server's storage format", key)
+		}
+		return nil
+	}
+	if r.Kind == "CustomResourceDefinition" {
+		plural, group, _ := strings.Cut(path.Base(key), ".")
+		if prefix := "/registry/" + group + "/" + plural; strings.Contains(group, ".") && byPrefix[prefix+"/"] == nil {
+			byPrefix[prefix+"/"] = &kinds.Resource{Group: group, Name: plural, Prefix: prefix, Custom: true}
+		}
+	}
+	return rest.CheckStored(r, key, value)
 }

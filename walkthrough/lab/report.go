@@ -2,16 +2,14 @@ package lab
 
 import (
 	"cmp"
-	"encoding/csv"
-	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
-	"kuberow/walkthrough/internal/escape"
+	"kuberow/walkthrough/internal/archive"
 	"kuberow/walkthrough/screen"
 )
 
@@ -32,19 +30,64 @@ func (c *Class) Table(out io.Writer) {
 		criteria(out, graded)
 		ranking(out, graded)
 	}
-	if len(refused) > 0 {
-		fmt.Fprintln(out, "\nnot graded")
-		for _, h := range refused {
-			fmt.Fprintf(out, "  %s: %s\n", plain(h.Student, 64), plain(h.Refused, 200))
-		}
+	var reasons, copies []string
+	for _, h := range refused {
+		reasons = append(reasons, h.label()+": "+h.Refused)
 	}
-	if len(c.Copies) > 0 {
-		fmt.Fprintln(out, "\nsubmitted the same cluster")
-		for _, who := range c.Copies {
-			fmt.Fprintf(out, "  %s\n", plain(strings.Join(who, ", "), 200))
-		}
+	for _, who := range c.Copies {
+		copies = append(copies, strings.Join(who, ", "))
 	}
+	section(out, "not graded", reasons)
+	section(out, "submitted the same cluster", copies)
+	c.printNotes(out)
+	c.PrintSkipped(out)
 	fmt.Fprintln(out, "\n"+unproven)
+}
+
+// PrintSkipped lists the files that were not graded as submissions.
+func (c *Class) PrintSkipped(out io.Writer) { section(out, "skipped", skippedLines(c.Skipped)) }
+
+func skippedLines(skipped []archive.Skipped) (lines []string) {
+	for _, s := range skipped {
+		lines = append(lines, s.File+": "+s.Reason)
+	}
+	return lines
+}
+
+func (c *Class) printNotes(out io.Writer) {
+	who := map[string][]string{}
+	for _, h := range c.Handins {
+		for _, note := range h.Notes {
+			who[note] = append(who[note], h.label())
+		}
+	}
+	for _, note := range slices.Sorted(maps.Keys(who)) {
+		section(out, note, who[note])
+	}
+}
+
+// section prints a titled list, unless it is empty.
+func section(out io.Writer, title string, lines []string) {
+	if len(lines) > 0 {
+		fmt.Fprintf(out, "\n%s\n", plain(title, 0))
+	}
+	for _, line := range lines {
+		fmt.Fprintf(out, "  %s\n", plain(line, 1000))
+	}
+}
+
+func (h *Handin) label() string {
+	if h.File == "" {
+		return h.Student
+	}
+	return h.Student + " (" + h.File + ")"
+}
+
+func plural(n float64, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return formatPoints(n) + " " + noun
 }
 
 func (c *Class) split() (graded, refused []Handin) {
@@ -59,20 +102,17 @@ func (c *Class) split() (graded, refused []Handin) {
 }
 
 func (c *Class) summary(out io.Writer, graded []Handin) {
-	total, whole := 0, 0
-	for _, r := range graded[0].Results {
-		total += r.Points
-	}
-	points := make([]int, len(graded))
+	total, whole := graded[0].maximum(), 0
+	points := make([]float64, len(graded))
 	for i, h := range graded {
-		points[i] = h.Points
-		if h.Points == total {
+		if points[i] = h.Score(); points[i] == total {
 			whole++
 		}
 	}
 	slices.Sort(points)
-	median := float64(points[(len(points)-1)/2]+points[len(points)/2]) / 2
-	fmt.Fprintf(out, "%s: %d of %d submissions graded. %d scored all %d points; the median is %s.", c.Lab, len(graded), len(c.Handins), whole, total, strconv.FormatFloat(median, 'f', -1, 64))
+	median := (points[(len(points)-1)/2] + points[len(points)/2]) / 2
+	fmt.Fprintf(out, "%s: %d of %s graded. %d scored the full %s; the median is %s.", c.Lab, len(graded),
+		plural(float64(len(c.Handins)), "submission"), whole, plural(total, "point"), formatPoints(median))
 	most, stuck := 0, 0
 	for i := range graded[0].Results {
 		if n := len(failures(graded, i)); n > most {
@@ -89,7 +129,7 @@ func (c *Class) summary(out io.Writer, graded []Handin) {
 func failures(graded []Handin, criterion int) (seen []string) {
 	for _, h := range graded {
 		if r := h.Results[criterion]; !r.Passed && !strings.HasPrefix(r.Hint, waiting) {
-			seen = append(seen, alike.ReplaceAllString(r.Seen, ""))
+			seen = append(seen, alike.ReplaceAllString(cmp.Or(r.CommonSeen, r.Seen), ""))
 		}
 	}
 	return seen
@@ -102,11 +142,11 @@ var alike = regexp.MustCompile(` at revision \d+|-[a-z0-9]{5,10}-[a-z0-9]{5}\b`)
 const bar = 14
 
 func criteria(out io.Writer, graded []Handin) {
-	width := len("criterion")
+	width, digits := len("criterion"), max(2, len(fmt.Sprint(len(graded))))
 	for _, r := range graded[0].Results {
 		width = max(width, len([]rune(plain(r.Criterion, 48))))
 	}
-	fmt.Fprintf(out, "   %-*s %-*s  most common failure\n", width, "criterion", bar+3, "passed")
+	fmt.Fprintf(out, "   %-*s %-*s  most common failure\n", width, "criterion", digits+1+bar, "passed")
 	for i, r := range graded[0].Results {
 		passed := 0
 		for _, h := range graded {
@@ -114,7 +154,8 @@ func criteria(out io.Writer, graded []Handin) {
 				passed++
 			}
 		}
-		line := fmt.Sprintf("%2d %-*s %2d %-*s  %s", i+1, width, plain(r.Criterion, 48), passed, bar, strings.Repeat("█", (passed*bar+len(graded)/2)/len(graded)), mostOf(failures(graded, i)))
+		line := fmt.Sprintf("%2d %-*s %*d %-*s  %s", i+1, width, plain(r.Criterion, 48), digits, passed, bar,
+			strings.Repeat("█", (passed*bar+len(graded)/2)/len(graded)), mostOf(failures(graded, i)))
 		fmt.Fprintln(out, strings.TrimRight(line, " "))
 	}
 }
@@ -137,14 +178,14 @@ func mostOf(seen []string) string {
 // ranking has a line for all who passed the same.
 func ranking(out io.Writer, graded []Handin) {
 	who := map[string][]string{}
-	points := map[string]int{}
+	points := map[string]float64{}
 	for _, h := range graded {
 		var dots strings.Builder
 		for _, r := range h.Results {
 			dots.WriteString(map[bool]string{true: " ●", false: " ·"}[r.Passed])
 		}
-		who[dots.String()] = append(who[dots.String()], h.Student)
-		points[dots.String()] = h.Points
+		who[dots.String()] = append(who[dots.String()], plain(h.Student, 64))
+		points[dots.String()] = h.Score()
 	}
 	lines := make([]string, 0, len(who))
 	for dots := range who {
@@ -157,76 +198,33 @@ func ranking(out io.Writer, graded []Handin) {
 	for i := range graded[0].Results {
 		fmt.Fprintf(out, " %d", (i+1)%10)
 	}
-	fmt.Fprintln(out, "   who")
+	fmt.Fprintln(out, "   students")
 	for _, dots := range lines {
-		fmt.Fprintf(out, "%6d %s   %s\n", points[dots], dots, strings.Join(who[dots], ", "))
+		fmt.Fprintf(out, "%6s %s   %s\n", formatPoints(points[dots]), dots, strings.Join(who[dots], ", "))
 	}
 }
 
-// One prints what is known of a single hand-in, with the hints.
+// One prints a student's feedback, with that student's object names.
 func (h *Handin) One(out io.Writer) {
-	total := 0
-	for _, r := range h.Results {
-		total += r.Points
-		fmt.Fprintf(out, "%s %2d  %-36s %s\n", map[bool]string{true: "●", false: "·"}[r.Passed], r.Points, plain(r.Criterion, 48), plain(r.Seen, 100))
-		if !r.Passed {
-			fmt.Fprintf(out, "%44s? %s\n", "", plain(r.Hint, 200))
-		}
-	}
 	if h.Results == nil {
-		fmt.Fprintf(out, "%s is not graded: %s\n", plain(h.Student, 64), plain(h.Refused, 200))
+		fmt.Fprintf(out, "%s is not graded: %s\n", plain(h.Student, 64), plain(h.Refused, 0))
 		return
 	}
-	fmt.Fprintf(out, "  %2d of %d points\n", h.Points, total)
-}
-
-// CSV prints a line for each hand-in, for a spreadsheet.
-func (c *Class) CSV(out io.Writer) error {
-	graded, _ := c.split()
-	head := []string{"student", "points"}
-	if len(graded) > 0 {
-		for _, r := range graded[0].Results {
-			head = append(head, cell(r.Criterion))
+	const indent, width = "        ", 80
+	for _, r := range h.Results {
+		mark := "·"
+		if r.Passed {
+			mark = "●"
+		}
+		fmt.Fprintf(out, "%s %4s  %s\n", mark, formatPoints(r.worth()), plain(r.title(), 0))
+		if text := r.feedback(); text != "" {
+			fmt.Fprintln(out, screen.Wrap(plain(text, 0), indent, width))
 		}
 	}
-	lines := csv.NewWriter(out)
-	_ = lines.Write(append(head, "not graded because")) // Error has it
-	for _, h := range c.Handins {
-		line := []string{cell(h.Student), strconv.Itoa(h.Points)}
-		for i := range len(head) - 2 {
-			points := ""
-			if h.Results != nil {
-				points = strconv.Itoa(map[bool]int{true: h.Results[i].Points}[h.Results[i].Passed])
-			}
-			line = append(line, points)
-		}
-		if h.Results == nil {
-			line[1] = ""
-		}
-		_ = lines.Write(append(line, cell(h.Refused)))
+	fmt.Fprintf(out, "%s: %s of %s\n", plain(h.Student, 64), formatPoints(h.Score()), plural(h.maximum(), "point"))
+	for _, note := range h.Notes {
+		fmt.Fprintf(out, "Note: %s\n", plain(note, 0))
 	}
-	lines.Flush()
-	return lines.Error()
-}
-
-// JSON prints all that is known.
-func (c *Class) JSON(out io.Writer) error {
-	text, err := json.MarshalIndent(c, "", "  ")
-	if err != nil {
-		return err
-	}
-	// encoding/json leaves DEL and the C1 controls as they are. Go's escapes for the latter are also valid JSON.
-	_, err = fmt.Fprintln(out, escape.Text(strings.ReplaceAll(string(text), "\x7f", `\u007f`)))
-	return err
 }
 
 func plain(text string, width int) string { return screen.Cut(screen.Plain(text), width) }
-
-// cell is a text that no spreadsheet takes for a formula.
-func cell(text string) string {
-	text = plain(text, 200)
-	if text != "" && strings.ContainsAny(text[:1], "=+-@") {
-		return "'" + text
-	}
-	return text
-}

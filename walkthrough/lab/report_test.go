@@ -34,14 +34,14 @@ func class() *lab.Class {
 func TestATeacherSeesWhereAClassGotStuck(t *testing.T) {
 	var out strings.Builder
 	class().Table(&out)
-	const want = `repair: 4 of 6 submissions graded. 2 scored all 8 points; the median is 6. Criterion 1 failed most often.
+	const want = `repair: 4 of 6 submissions graded. 2 scored the full 8 points; the median is 6. Criterion 1 failed most often.
 
    criterion            passed             most common failure
  1 till runs             2 ███████         2 × till crashes
  2 mail runs             4 ██████████████
  3 till was always open  2 ███████
 
-points  1 2 3   who
+points  1 2 3   students
      8  ● ● ●   ada, ken
      4  · ● ·   brian, grace
 
@@ -64,13 +64,13 @@ func TestNothingInASpreadsheetIsAFormula(t *testing.T) {
 	if err := class().CSV(&out); err != nil {
 		t.Fatal(err)
 	}
-	const want = `student,points,till runs,mail runs,till was always open,not graded because
-ada,8,3,4,1,
-brian,4,0,4,0,
-grace,4,0,4,0,
-ken,8,3,4,1,
-'=cmd(),,,,,its name is \x1b[2J\u202e
-tim,,,,,it is ada's
+	const want = `student,points,till runs,mail runs,till was always open,not graded because,copies,source file,maximum,feedback,notes
+ada,8,3,4,1,,,,8,,
+brian,4,0,4,0,,,,8,till runs: till-5c9d9c7f58-2mv54 crashes at revision 97. Why? | till was always open: always. This counts when it runs.,
+grace,4,0,4,0,,,,8,till runs: till-7f55f6fc8f-mkz4c crashes at revision 312. Why? | till was always open: always. This counts when it runs.,
+ken,8,3,4,1,,,,8,,
+'=cmd(),,,,,its name is \x1b[2J\u202e,,,,,
+tim,,,,,it is ada's,,,,,
 `
 	if d := cmp.Diff(want, out.String()); d != "" {
 		t.Errorf("-want +got:\n%s", d)

@@ -1,32 +1,24 @@
 package lab
 
 import (
-	"archive/zip"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"maps"
-	"os"
-	gopath "path"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/go-git/go-git/v5"
-	"github.com/go-git/go-git/v5/plumbing/object"
-	"github.com/go-git/go-git/v5/storage/memory"
 	"sigs.k8s.io/yaml"
 
+	"kuberow/internal/server"
 	"kuberow/internal/textfile"
+	"kuberow/walkthrough/internal/archive"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/labs"
 	"kuberow/walkthrough/play"
 )
-
-// A lab comes from this binary, from a folder or from a Git repository. It is read whole, and only regular files of it: a link in a
-// stranger's repository must not bring a file of the student's into the cluster, from where it would be handed in.
 
 // Lab is one lab as its teacher wrote it.
 type Lab struct {
@@ -41,6 +33,9 @@ type spec struct {
 	Names   play.Names `json:"names"`
 	Right   []string   `json:"right"`
 	Wrong   []wrong    `json:"wrong"`
+
+	PodSimulation string `json:"podSimulation"` // full or ready; empty means ready
+	Check         bool   `json:"check"`         // students may run grade.sql
 }
 
 // wrong are lines that fail exactly the criteria of Red.
@@ -49,32 +44,22 @@ type wrong struct {
 	Red  []string `json:"red"`
 }
 
-const (
-	maxFiles = 1000
-	maxBytes = 16 << 20
-)
-
-// Open reads a lab: one that kuberow brings along, by its name, else a folder or the URL of a repository.
+// Open reads a built-in lab by its name, or else a folder, a zip file or a Git repository.
 func Open(ctx context.Context, from string) (*Lab, error) {
-	if builtin, err := fs.Sub(labs.Files, from); err == nil && fs.ValidPath(from) && from != "." {
-		if l, err := read(from, builtin, false); err == nil {
-			return l, nil
-		}
+	if builtin, err := fs.Sub(labs.Files, from); err == nil && slices.Contains(Names(), from) {
+		return read(from, builtin, false)
 	}
-	if strings.HasSuffix(from, ".zip") && !strings.Contains(from, "://") {
-		return unzip(from)
+	folder, err := archive.Open(ctx, from, "task.md")
+	if errors.Is(err, archive.ErrNotFound) {
+		return nil, fmt.Errorf(
+			"lab %s not found; specify a built-in lab (%s), a folder, a zip file, or the URL of a Git repository",
+			from, strings.Join(Names(), ", "))
 	}
-	if info, err := os.Stat(from); err == nil && info.IsDir() {
-		folder, err := filepath.Abs(from)
-		if err != nil {
-			return nil, fmt.Errorf("find the folder %s: %w", from, err)
-		}
-		return read(filepath.Base(folder), os.DirFS(folder), false)
+	if err != nil {
+		return nil, fmt.Errorf("read the lab %s: %w", from, err)
 	}
-	if strings.Contains(from, "://") || strings.HasPrefix(from, "git@") || strings.HasSuffix(from, ".git") {
-		return clone(ctx, from)
-	}
-	return nil, fmt.Errorf("lab %s not found; specify a built-in lab (%s), a folder, a zip file, or the URL of a Git repository", from, strings.Join(Names(), ", "))
+	l := &Lab{Name: folder.Name, files: folder.Files}
+	return l, l.load(folder.Zipped && l.files["grade.sql"] == nil)
 }
 
 // Names are those that kuberow brings along.
@@ -94,7 +79,7 @@ func List(out io.Writer) error {
 			return err
 		}
 		title, about := l.title()
-		fmt.Fprintf(out, "%-10s %s. %s\n", name, title, about)
+		fmt.Fprintf(out, "%-10s %s\n%-10s %s\n", name, title, "", about)
 	}
 	fmt.Fprintln(out, "\nTo start a lab: kuberow lab start NAME")
 	return nil
@@ -109,102 +94,17 @@ func (l *Lab) title() (title, about string) {
 	return strings.TrimPrefix(lines[0], "# "), lines[1]
 }
 
-func read(name string, folder fs.FS, zipped bool) (*Lab, error) {
-	l := &Lab{Name: name, files: map[string][]byte{}}
-	err := fs.WalkDir(folder, ".", func(file string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() && strings.HasPrefix(d.Name(), ".") && file != "." {
-			return fs.SkipDir
-		}
-		if err != nil || !d.Type().IsRegular() {
-			return err
-		}
-		f, err := folder.Open(file)
-		if err != nil {
-			return err
-		}
-		defer f.Close()
-		return l.add(file, f)
-	})
+func read(name string, fsys fs.FS, packed bool) (*Lab, error) {
+	folder, err := archive.ReadFS(name, fsys)
 	if err != nil {
 		return nil, fmt.Errorf("read the lab %s: %w", name, err)
 	}
-	return l, l.load(zipped && l.files["grade.sql"] == nil)
-}
-
-// unzip reads a zip file, in which the lab may be a folder.
-func unzip(path string) (*Lab, error) {
-	z, err := zip.OpenReader(path)
-	if err != nil {
-		return nil, fmt.Errorf("open the lab %s: %w", path, err)
-	}
-	defer z.Close()
-	name := strings.TrimSuffix(filepath.Base(path), ".zip")
-	if inner, err := fs.Glob(z, "*/task.md"); err == nil && len(inner) == 1 {
-		folder, err := fs.Sub(z, gopath.Dir(inner[0]))
-		if err != nil {
-			return nil, fmt.Errorf("open the lab %s: %w", path, err)
-		}
-		return read(gopath.Dir(inner[0]), folder, true)
-	}
-	return read(name, z, true)
-}
-
-// clone reads the newest commit of a repository, which never touches the disk.
-func clone(ctx context.Context, url string) (*Lab, error) {
-	doing := "fetch the lab " + url
-	repository, err := git.CloneContext(ctx, memory.NewStorage(), nil, &git.CloneOptions{URL: url, Depth: 1, SingleBranch: true, Tags: git.NoTags})
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", doing, err)
-	}
-	head, err := repository.Head()
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", doing, err)
-	}
-	commit, err := repository.CommitObject(head.Hash())
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", doing, err)
-	}
-	files, err := commit.Files()
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", doing, err)
-	}
-	l := &Lab{Name: strings.TrimSuffix(gopath.Base(strings.TrimSuffix(filepath.ToSlash(url), "/")), ".git"), files: map[string][]byte{}}
-	err = files.ForEach(func(f *object.File) error {
-		if !f.Mode.IsRegular() || !fs.ValidPath(f.Name) {
-			return nil
-		}
-		r, err := f.Reader()
-		if err != nil {
-			return err
-		}
-		defer r.Close()
-		return l.add(f.Name, r)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", doing, err)
-	}
-	return l, l.load(false)
-}
-
-// add takes a file, as long as the lab is no larger than one can be.
-func (l *Lab) add(name string, r io.Reader) error {
-	text, err := io.ReadAll(io.LimitReader(r, maxBytes+1))
-	if err != nil {
-		return err
-	}
-	size := len(text)
-	for _, f := range l.files {
-		size += len(f)
-	}
-	if size > maxBytes || len(l.files) == maxFiles {
-		return fmt.Errorf("a lab is limited to %d files and %d MB; check that this is the right folder", maxFiles, maxBytes>>20)
-	}
-	l.files[name] = text
-	return nil
+	l := &Lab{Name: name, files: folder.Files}
+	return l, l.load(packed)
 }
 
 // textFiles must be text. Other files, such as images, need not be.
-var textFiles = []string{"task.md", "lab.yaml", "setup.txt", "setup.yaml", "grade.sql"}
+var textFiles = []string{"task.md", "lab.yaml", "setup.txt", "setup.yaml", "grade.sql", "check.sql"}
 
 // load decodes and parses the files. Earlier releases packed labs in any encoding, and a student
 // cannot repair one, so in a packed lab a file that cannot be decoded is used as it is.
@@ -217,7 +117,7 @@ func (l *Lab) load(packed bool) error {
 		switch {
 		case err != nil && !packed && slices.Contains(textFiles, name):
 			return err
-		case err != nil:
+		case err != nil, strings.HasPrefix(name, starterDir) && isBinary(l.files[name]):
 			continue
 		case name == "task.md" || name == "setup.txt":
 			text = textfile.TrimLines(text)
@@ -233,6 +133,9 @@ func (l *Lab) parse() error {
 	}
 	if err := yaml.UnmarshalStrict(l.files["lab.yaml"], &l.spec); err != nil {
 		return fmt.Errorf("read lab.yaml of %s: %w", l.Name, err)
+	}
+	if mode := l.PodSimulation; mode != "" && mode != server.SimulateFull && mode != server.SimulateReady {
+		return fmt.Errorf("read lab.yaml of %s: podSimulation must be full or ready, not %q", l.Name, mode)
 	}
 	return nil
 }

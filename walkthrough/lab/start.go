@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"slices"
 	"sync"
 
+	"kuberow/internal/server"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/play"
@@ -30,7 +32,7 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 	}
 	ctx, done := play.Attended(ctx)
 	defer done()
-	dir := l.Name + "-" + student
+	dir := l.Name + "-" + slug(student)
 	if here, err := os.Getwd(); err == nil && filepath.Base(here) == dir { // who comes back may begin in it
 		dir = "."
 	}
@@ -45,13 +47,11 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 		defer resetting.Unlock()
 		err = errors.Join(err, d.Close())
 	}()
-	task := l.attempt(student, d.Database()).names.ReplaceContext(ctx, escape.Text(string(l.files["task.md"])))
-	taskFile, err := writeTask(d.Dir(), task)
+	task, err := l.openingScreen(ctx, d)
 	if err != nil {
-		return fmt.Errorf("write the task: %w", err)
+		return err
 	}
-	fmt.Fprintf(out, "\n%s", on.Markdown(aside.ReplaceAllString(task, "")+"\n\nThis text is also in `"+filepath.ToSlash(filepath.Join(dir, taskFile))+
-		"`. Type `exit` to leave. Your work is saved, and the same `kuberow lab start` command resumes it."))
+	fmt.Fprint(out, "\n"+on.Markdown(task))
 	return d.Terminal(ctx, play.Terminal{Prompt: l.Name, Heard: func(_ context.Context, words []string, status int) string {
 		if status != 0 || !slices.Equal(words, ResetCommand) {
 			return ""
@@ -63,7 +63,10 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 			return fmt.Sprintf("kuberow: %v\nClose this terminal, and start the lab again.\n", err)
 		}
 		d = again
-		return "The lab was reset. Your previous cluster is in " + filepath.Join(".kuberow", before) + ".\n"
+		if _, err := l.openingScreen(ctx, d); err != nil { // the names may have changed
+			return fmt.Sprintf("kuberow: %v\n", err)
+		}
+		return l.resetMessage()
 	}})
 }
 
@@ -79,28 +82,92 @@ func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error
 	if err != nil {
 		return nil, err
 	}
-	d, err := play.Open(ctx, play.Options{Dir: dir, Members: l.Members})
+	d, err := l.openDesk(ctx, dir, old)
 	if locked := new(sqlstore.Error); errors.As(err, &locked) && locked.Code == sqlstore.CodeLocked {
 		return nil, fmt.Errorf("this lab is open in another terminal. To use its cluster from this one, change to the folder %s and run kuberow kubectl", dir)
 	}
 	if err != nil {
 		return nil, err
 	}
-	a := l.attempt(student, d.Databases()...)
-	switch whose, err := startOf(ctx, d.Database()); {
-	case err != nil:
-		return nil, errors.Join(err, d.Close())
-	case whose != nil && (whose.Lab != l.Name || whose.Student != student):
-		return nil, errors.Join(fmt.Errorf("%s already contains lab %s for student %s; use another directory", dir, screen.Plain(whose.Lab), screen.Plain(whose.Student)), d.Close())
-	case whose != nil:
-		return d, nil
-	case old: // its start was cut short
+	switch whose, failed := startOf(ctx, d.Database()); {
+	case failed != nil:
+		err = failed
+	case whose == nil && old: // its setup was interrupted
 		return l.reset(ctx, d, student)
+	case whose == nil:
+		err = l.attempt(student, d.Databases()...).begin(ctx, d)
+	case whose.Lab != l.Name || slug(whose.Student) != slug(student):
+		err = fmt.Errorf("%s already contains lab %s for student %s; use another directory",
+			dir, screen.Plain(whose.Lab), screen.Plain(whose.Student))
 	}
-	if err := a.begin(ctx, d); err != nil {
+	if err == nil {
+		err = l.writeFiles(ctx, d)
+	}
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("set up lab %s: %w", l.Name, err), d.Close())
 	}
 	return d, nil
+}
+
+// openDesk starts the lab's cluster. An existing one keeps the pod simulation mode that it has stored.
+func (l *Lab) openDesk(ctx context.Context, dir string, existing bool) (*play.Desk, error) {
+	mode := cmp.Or(l.PodSimulation, server.SimulateReady)
+	if existing {
+		mode = ""
+	}
+	configure := func(c *server.Config) { c.PodSimulation = mode }
+	return play.Open(ctx, play.Options{Dir: dir, Members: l.Members, Config: configure})
+}
+
+// attemptAt returns the attempt of a desk whose setup has finished.
+func (l *Lab) attemptAt(ctx context.Context, d *play.Desk) (*attempt, error) {
+	for _, db := range d.Databases() { // a partitioned member may lack the marker
+		s, err := startOf(ctx, db)
+		if err != nil {
+			return nil, err
+		}
+		if s != nil {
+			return l.resume(s, d.Databases()...)
+		}
+	}
+	return nil, errNotLab
+}
+
+func (l *Lab) writeFiles(ctx context.Context, d *play.Desk) error {
+	a, err := l.attemptAt(ctx, d)
+	if err != nil {
+		return err
+	}
+	return errors.Join(a.writeStarterFiles(d.Dir()), l.saveCheck(d.Dir()))
+}
+
+// openingScreen saves the task, and returns it as Markdown with the commands that every lab has.
+func (l *Lab) openingScreen(ctx context.Context, d *play.Desk) (string, error) {
+	a, err := l.attemptAt(ctx, d)
+	if err != nil {
+		return "", err
+	}
+	task := a.names.ReplaceContext(ctx, escape.Text(string(l.files["task.md"])))
+	file, err := writeTask(d.Dir(), task)
+	if err != nil {
+		return "", fmt.Errorf("write the task: %w", err)
+	}
+	text := aside.ReplaceAllString(task, "") + "\n\n## Commands\n\n"
+	if l.checkQuery() != nil {
+		text += "| `kuberow lab check` | See which criteria you meet so far. |\n"
+	}
+	return text + "| `kuberow lab submit` | Write the file to send to your teacher. |\n" +
+		"| `kuberow lab reset` | Start over with a new cluster. |\n" +
+		"| `exit` | Leave. Start the lab again to resume your work. |\n\n" +
+		"The task is also in `" + filepath.ToSlash(file) + "`.", nil
+}
+
+func (l *Lab) resetMessage() string {
+	text := "The lab was reset. Your previous cluster is in " + filepath.Join(".kuberow", before) + ".\n"
+	if len(l.starterFiles()) > 0 {
+		text += "Your files were kept. To restore a starter file, delete it and reset again.\n"
+	}
+	return text
 }
 
 // before is where the cluster of before a reset lies.
@@ -108,6 +175,9 @@ const before = "before"
 
 // reset puts a cluster aside and begins anew. The programs stay: one of them may be waiting for the answer.
 func (l *Lab) reset(ctx context.Context, d *play.Desk, student string) (*play.Desk, error) {
+	if s, err := startOf(ctx, d.Database()); err == nil && s != nil {
+		student = s.Student // another spelling would choose other names
+	}
 	if err := d.Close(); err != nil {
 		return nil, err
 	}

@@ -28,6 +28,7 @@ import (
 
 // handedIn are the rows that a hand-in has, in this order. Of the other tables, live, label, field, owner and resource follow from these, and the rest
 // is a member's own. raft_overwritten is, too, but no other row tells what was lost: the hand-in has that of all members.
+// volume_file and container_log stay out, because they may contain secrets.
 var handedIn = []string{"store", "lease", "request", "kv", overwritten}
 
 const overwritten = "raft_overwritten"
@@ -46,6 +47,12 @@ const patience = time.Minute
 // HandIn writes the hand-in of a data directory's cluster into the folder where one is, when all that the student's last lines caused has settled, or
 // after a while.
 func HandIn(ctx context.Context, dir string, settled func(ctx context.Context, revision int64) (bool, error)) (name string, size int64, err error) {
+	return handIn(ctx, dir, "", settled)
+}
+
+func handIn(
+	ctx context.Context, dir, into string, settled func(context.Context, int64) (bool, error),
+) (name string, size int64, err error) {
 	notHere := fmt.Errorf("no lab was started in %s; run this command in the lab's shell or folder", dir)
 	if _, err := os.Stat(dir); err != nil {
 		return "", 0, notHere
@@ -71,7 +78,7 @@ func HandIn(ctx context.Context, dir string, settled func(ctx context.Context, r
 	if whose == nil {
 		return "", 0, notHere
 	}
-	if err := CheckStudent(whose.Student); err != nil { // it becomes a file name
+	if err := CheckStudent(whose.Student); err != nil {
 		return "", 0, err
 	}
 	if whose.Forgotten {
@@ -90,7 +97,7 @@ func HandIn(ctx context.Context, dir string, settled func(ctx context.Context, r
 			typed = typed[1:]
 		}
 	}
-	name = whose.Student + suffix
+	name = filepath.Join(into, slug(whose.Student)+suffix)
 	if err := SubmitTo(ctx, files, name); err != nil {
 		return "", 0, err
 	}

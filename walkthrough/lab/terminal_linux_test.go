@@ -44,8 +44,8 @@ func hand(t *testing.T) lab.Typing {
 // A student gets what the teacher hands out, begins, hands in too early, mends, goes away, comes back into the folder, and begins anew. Each
 // hand-in has what was there then.
 func TestAStudentAtATerminal(t *testing.T) {
-	folder, home := ofTheDocs(t), t.TempDir()
-	own := filepath.Join(home, "second-till-ada.lovelace")
+	folder, home := example(t), t.TempDir()
+	own := filepath.Join(home, "Lab 1-ada.lovelace")
 	l, err := lab.Open(t.Context(), folder)
 	if err != nil {
 		t.Fatal(err)
@@ -64,40 +64,46 @@ func TestAStudentAtATerminal(t *testing.T) {
 		start.Dir, start.Env = dir, append(os.Environ(), "SHELL=/bin/sh", "HOME="+home)
 		p := typist.Sit(t, start)
 		p.Until("as your teacher knows it")
-		p.Type("Ada!")
+		p.Type(" ")
 		p.Until("as your teacher knows it")
 		p.Type("Ada Lovelace")
-		p.Until("second-till $ ")
+		p.Until("Lab 1 $ ")
 		return p
 	}
-	handIn := func(p *typist.Typist, want int) {
+	handIn := func(p *typist.Typist, want float64) {
 		t.Helper()
 		p.Type("kuberow lab submit")
-		if got := p.Until("second-till $ "); !strings.Contains(got, "Wrote ada.lovelace.handin") {
+		if got := p.Until("Lab 1 $ "); !strings.Contains(got, "Wrote ada.lovelace.handin") {
 			t.Errorf("got\n%s", got)
 		}
 		class, err := l.Grade(t.Context(), own, 5*time.Minute, func(int, int) {})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if h := class.Handins[0]; h.Points != want || h.Refused != "" {
-			t.Errorf("%s has %d points, want %d: %s", h.Student, h.Points, want, h.Refused)
+		if h := class.Handins[0]; h.Score() != want || h.Refused != "" {
+			t.Errorf("%s has %v points, want %v: %s", h.Student, h.Score(), want, h.Refused)
 		}
 	}
 	p := sit(home)
 	handIn(p, 0)
 	p.Type("kubectl scale deployment --all --replicas=2")
-	p.Until("second-till $ ")
-	handIn(p, 3)
+	p.Until("Lab 1 $ ")
+	handIn(p, 1.5)
+	for line, want := range map[string]string{"kuberow lab check": "1.5 of 4", "kuberow compact": "cannot compact"} {
+		p.Type(line)
+		if got := p.Until("Lab 1 $ "); !strings.Contains(got, want) {
+			t.Errorf("%s: got\n%s", line, got)
+		}
+	}
 	p.Type("exit")
 	p.End()
 	p = sit(own)
-	handIn(p, 3)
+	handIn(p, 1.5)
 	if _, err := l.Begin(t.Context(), "ada.lovelace", own); err == nil || !strings.Contains(err.Error(), "open in another terminal") {
 		t.Errorf("a second terminal gets %v", err)
 	}
 	p.Type("kuberow lab reset")
-	if got := p.Until("second-till $ "); !strings.Contains(got, "The lab was reset") {
+	if got := p.Until("Lab 1 $ "); !strings.Contains(got, "The lab was reset") {
 		t.Errorf("got\n%s", got)
 	}
 	handIn(p, 0)

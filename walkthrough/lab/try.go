@@ -75,11 +75,11 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 	if err != nil {
 		return err
 	}
-	files := make([]string, len(answers))
+	files := make([]upload, len(answers))
 	err = all(len(answers), func(i int) error {
 		student := students[i%len(students)]
-		files[i] = filepath.Join(dir, answers[i].kind, student+suffix)
-		if err := l.try(ctx, &answers[i], student, filepath.Join(dir, student), files[i]); err != nil {
+		files[i].path = filepath.Join(dir, answers[i].kind, student+suffix)
+		if err := l.try(ctx, &answers[i], student, filepath.Join(dir, student), files[i].path); err != nil {
 			return fmt.Errorf("run %s: %w", answers[i].kind, err)
 		}
 		return nil
@@ -87,10 +87,15 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 	if err != nil {
 		return err
 	}
-	class, err := l.gradeAll(ctx, files, time.Minute, func(int, int) {})
+	verdicts, err := l.gradeAll(ctx, dir, files, time.Minute, func(int, int) {})
 	if err != nil {
 		return err
 	}
+	var class Class
+	for _, v := range verdicts {
+		class.Handins = append(class.Handins, v.Handin)
+	}
+	class.agree()
 	bad := len(early) > 0
 	for _, name := range early {
 		fmt.Fprintf(out, "FAILED: %q passes before the student does anything\n", name)
@@ -106,6 +111,7 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 	if bad {
 		return fmt.Errorf("lab %s failed its tests", l.Name)
 	}
+	fmt.Fprintf(out, "\n%s passed: %s graded as expected.\n", l.Name, plural(float64(len(answers)), "answer"))
 	return nil
 }
 
@@ -125,6 +131,11 @@ func (l *Lab) tryStart(ctx context.Context, student, dir string) (early []string
 	defer func() { err = errors.Join(err, d.Close()) }()
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
+	if l.files["check.sql"] != nil {
+		if _, err := l.checker().attempt(student).grade(ctx, d.Database()); err != nil {
+			return nil, fmt.Errorf("run check.sql in place of grade.sql: %w", err)
+		}
+	}
 	results, err := l.attempt(student).grade(ctx, d.Database())
 	for _, r := range results {
 		if r.Passed {
@@ -140,13 +151,14 @@ func (l *Lab) try(ctx context.Context, answer *answer, student, start, handin st
 	if err := copyCluster(filepath.Join(start, ".kuberow"), filepath.Join(dir, ".kuberow")); err != nil {
 		return fmt.Errorf("copy the initial cluster: %w", err)
 	}
-	d, err := play.Open(ctx, play.Options{Dir: dir, Members: l.Members})
+	d, err := l.openDesk(ctx, dir, true)
 	if err != nil {
 		return err
 	}
 	defer d.Close()
 	a := l.attempt(student, d.Databases()...)
-	if err := a.within(d, "answers/*", func() error { return a.typeAll(ctx, d, linesOf(answer.typed), answer.by) }); err != nil {
+	files := append(l.starterFiles(), l.filesIn("answers/")...)
+	if err := a.within(d, files, func() error { return a.typeAll(ctx, d, linesOf(answer.typed), answer.by) }); err != nil {
 		return err
 	}
 	return SubmitTo(ctx, d.Databases(), handin)

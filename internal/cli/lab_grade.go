@@ -1,0 +1,109 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/walkthrough/lab"
+	"kuberow/walkthrough/screen"
+)
+
+type gradeOptions struct {
+	csv, json, gradescope  bool
+	roster, column, output string
+	timeout                time.Duration
+}
+
+func labGrade() *cobra.Command {
+	var o gradeOptions
+	c := &cobra.Command{
+		Use: "grade LAB SUBMISSIONS", Short: "Grade submissions",
+		Long: `Grade one submission, a folder, or a zip file as Moodle and Canvas produce it. Students are identified
+by the contents of their files, and every skipped file is listed. The exit status is 1 if the lab's
+grading query fails or times out.
+` + whichLab,
+		Example: `  kuberow lab grade repair submissions.zip --roster gradebook.csv
+  kuberow lab grade repair monday/ --csv > monday.csv
+  kuberow lab grade repair monday/ada.handin`,
+		Args: exactly(2, "a lab and a file or folder of submissions"),
+		RunE: o.run,
+	}
+	f := c.Flags()
+	f.BoolVar(&o.csv, "csv", false, "Print CSV with one row per submission")
+	f.BoolVar(&o.json, "json", false, "Print JSON, including observed values and hints")
+	f.BoolVar(&o.gradescope, "gradescope", false, "Print Gradescope's results.json for one student's upload")
+	f.StringVar(&o.roster, "roster", "", "Fill in a copy of this exported gradebook (CSV), and list missing students")
+	f.StringVar(&o.column, "column", "", "Gradebook column to fill in (default: the lab's name, Grade, or a new one)")
+	f.StringVarP(&o.output, "output", "o", "", "New file for the filled-in gradebook (default: ROSTER-graded.csv)")
+	f.DurationVar(&o.timeout, "timeout", 10*time.Second, "Time limit for grading one submission")
+	c.MarkFlagsMutuallyExclusive("csv", "json", "gradescope")
+	c.MarkFlagsMutuallyExclusive("roster", "gradescope")
+	return c
+}
+
+func (o *gradeOptions) run(c *cobra.Command, args []string) error {
+	if o.roster == "" && (o.column != "" || o.output != "") {
+		return misuse(c, "--column and --output require --roster")
+	}
+	l, err := lab.Open(c.Context(), args[0])
+	if err != nil {
+		return err
+	}
+	var gradebook *lab.Gradebook
+	if o.roster != "" {
+		if gradebook, err = l.OpenGradebook(o.roster, o.column, o.output); err != nil {
+			return err
+		}
+	}
+	class, err := l.Grade(c.Context(), args[1], o.timeout, showGradingProgress)
+	if o.gradescope && errors.Is(err, lab.ErrNoSubmissions) { // the student's mistake, which results.json explains
+		c.PrintErrln(err)
+		class, err = &lab.Class{}, nil
+	}
+	if err != nil {
+		return err
+	}
+	if err := o.print(class, c.OutOrStdout(), c.ErrOrStderr()); err != nil {
+		return err
+	}
+	if gradebook != nil {
+		err = gradebook.Fill(class, c.ErrOrStderr())
+	}
+	return errors.Join(class.Err(), err)
+}
+
+func (o *gradeOptions) print(class *lab.Class, out, log io.Writer) (err error) {
+	switch {
+	case o.csv:
+		err = class.CSV(out)
+	case o.json:
+		err = class.JSON(out)
+	case o.gradescope:
+		err = class.Gradescope(out)
+	case len(class.Handins) == 1:
+		class.Handins[0].One(out)
+	default:
+		class.Table(out) // includes the skipped files
+		return nil
+	}
+	class.PrintSkipped(log)
+	return err
+}
+
+// showGradingProgress updates one line on a terminal, and otherwise prints a line now and then.
+func showGradingProgress(done, all int) {
+	const every = 20
+	switch terminal := screen.Of(os.Stderr).Terminal; {
+	case terminal && done == all:
+		fmt.Fprint(os.Stderr, "\r\x1b[K")
+	case terminal:
+		fmt.Fprintf(os.Stderr, "\r%d of %d graded", done, all)
+	case done%every == 0:
+		fmt.Fprintf(os.Stderr, "%d of %d graded\n", done, all)
+	}
+}

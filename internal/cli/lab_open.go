@@ -1,0 +1,77 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/walkthrough/lab"
+	"kuberow/walkthrough/page"
+	"kuberow/walkthrough/play"
+	"kuberow/walkthrough/wire"
+)
+
+func labOpen() *cobra.Command {
+	var port int
+	c := &cobra.Command{
+		Use: "open FILE [-- COMMAND...]", Short: "Inspect a submission with kubectl, SQL and the web UI",
+		Long: `Open a shell and the web UI on a read-only copy of a submission, or run one command against it.
+No controller, pod or webhook runs, and the file is not changed. FILE may be a path inside an
+archive, as kuberow lab grade prints it.`,
+		Example: `  kuberow lab open ada.handin
+  kuberow lab open ada.handin -- kubectl get pods
+  kuberow lab open submissions.zip/lovelaceada_17_204_ada.handin -- kuberow history deployment/web`,
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) == 0 || len(args) > 1 && c.ArgsLenAtDash() != 1 {
+				return misuse(c, "open requires one submission, optionally followed by -- and a command")
+			}
+			if len(args) > 1 && !c.Flags().Changed("page-port") {
+				port = -1
+			}
+			return lab.Inspect(c.Context(), args[0], func(d *play.Desk, description string) error {
+				return inspectSubmission(c.Context(), d, description, port, args[1:])
+			})
+		},
+	}
+	c.Flags().IntVar(&port, "page-port", 0, "Loopback port for the web UI; 0 picks a free port, -1 disables it")
+	return c
+}
+
+func inspectSubmission(ctx context.Context, d *play.Desk, description string, port int, command []string) error {
+	attended, done := play.Attended(ctx)
+	defer done()
+	listener, err := page.Listen(ctx, "127.0.0.1", port, "--page-port")
+	if err != nil {
+		return err
+	}
+	if listener != nil { // without a kubeconfig, which is only for logs: a submission has none
+		defer listener.Close()
+		page.Own(attended, listener, page.Config{Store: d.Cluster().Store(), SQL: d.Database()}, os.Stderr)
+	}
+	if len(command) > 0 {
+		return runOnSubmission(ctx, d, command)
+	}
+	fmt.Printf("%s\nThis copy is read-only. Try kubectl get all, kuberow history or kuberow sql.\n"+
+		"Type exit to close it.\n", description)
+	return d.Terminal(attended, play.Terminal{Prompt: "submission"})
+}
+
+func runOnSubmission(ctx context.Context, d *play.Desk, command []string) error {
+	if builtin, err := exec.LookPath(filepath.Join(d.Cluster().DataDir(), "bin", command[0])); err == nil {
+		command = append([]string{builtin}, command[1:]...)
+	}
+	run, err := client(command)
+	if err != nil {
+		return err
+	}
+	run.Env = d.Env()
+	status, err := wire.Wait(ctx, run)
+	if err == nil && status != 0 {
+		return ExitStatus(status)
+	}
+	return err
+}

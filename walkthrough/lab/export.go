@@ -1,0 +1,124 @@
+package lab
+
+import (
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"kuberow/walkthrough/internal/escape"
+	"kuberow/walkthrough/screen"
+)
+
+// CSV prints a row for each submission.
+func (c *Class) CSV(out io.Writer) error {
+	head := []string{"student", "points"}
+	criteria := c.sample().Results
+	for _, r := range criteria {
+		head = append(head, cell(r.Criterion))
+	}
+	rows := [][]string{append(head, "not graded because", "copies", "source file", "maximum", "feedback", "notes")}
+	for _, h := range c.Handins {
+		row := make([]string, 2+len(criteria))
+		row[0] = cell(h.Student)
+		maximum := ""
+		if h.Results != nil {
+			row[1], maximum = formatPoints(h.Score()), formatPoints(h.maximum())
+		}
+		var feedback []string
+		for i, r := range h.Results {
+			row[2+i] = formatPoints(r.earned())
+			if !r.Passed {
+				feedback = append(feedback, strings.TrimSuffix(r.title()+": "+r.feedback(), ": "))
+			}
+		}
+		rows = append(rows, append(row,
+			cell(h.Refused), cell(h.Copies...), cell(h.File), maximum, cell(feedback...), cell(h.Notes...)))
+	}
+	return csv.NewWriter(out).WriteAll(rows)
+}
+
+// sample returns a graded submission, or an empty one. All have the same criteria.
+func (c *Class) sample() *Handin {
+	if graded, _ := c.split(); len(graded) > 0 {
+		return &graded[0]
+	}
+	return &Handin{}
+}
+
+func (r Result) feedback() string {
+	if r.Passed || r.Hint == "" {
+		return r.Seen
+	}
+	return strings.TrimPrefix(r.Seen+". "+r.Hint, ". ")
+}
+
+// cell joins texts so that a spreadsheet does not take them for a formula.
+func cell(texts ...string) string {
+	text := strings.TrimSpace(screen.Plain(strings.Join(texts, " | ")))
+	if text != "" && strings.ContainsAny(text[:1], "=+-@") {
+		return "'" + text
+	}
+	return text
+}
+
+// JSON prints all results.
+func (c *Class) JSON(out io.Writer) error { return printJSON(out, c) }
+
+func printJSON(out io.Writer, value any) error {
+	text, err := json.MarshalIndent(value, "", "  ")
+	if err != nil {
+		return err
+	}
+	// encoding/json leaves DEL and the C1 controls as they are. Go's escapes for the latter are also valid JSON.
+	_, err = fmt.Fprintln(out, escape.Text(strings.ReplaceAll(string(text), "\x7f", `\u007f`)))
+	return err
+}
+
+// gradescopeResults is results.json in Gradescope's autograder specification.
+type gradescopeResults struct {
+	Score        float64          `json:"score"`
+	Output       string           `json:"output"`
+	OutputFormat string           `json:"output_format"`
+	TestFormat   string           `json:"test_output_format"`
+	Tests        []gradescopeTest `json:"tests,omitempty"`
+}
+
+type gradescopeTest struct {
+	Name     string  `json:"name"`
+	Number   string  `json:"number"`
+	Score    float64 `json:"score"`
+	MaxScore float64 `json:"max_score"`
+	Status   string  `json:"status"`
+	Output   string  `json:"output"`
+}
+
+// Gradescope prints results.json for one student's upload. An invalid upload scores 0, with an explanation.
+// If the checker failed, it prints nothing, so that no score is recorded.
+func (c *Class) Gradescope(out io.Writer) error {
+	if err := c.Err(); err != nil {
+		return err
+	}
+	results := gradescopeResults{OutputFormat: "text", TestFormat: "text"} // never HTML: it quotes the submission
+	switch {
+	case len(c.Handins) != 1:
+		results.Output = fmt.Sprintf("Found %d submissions. Upload the one %s file that kuberow lab submit wrote.",
+			len(c.Handins), suffix)
+	case c.Handins[0].Results == nil:
+		results.Output = "Not graded: " + c.Handins[0].Refused
+	default:
+		h := &c.Handins[0]
+		results.Score = h.Score()
+		results.Output = strings.Join(append([]string{"Submitted by " + h.Student}, h.Notes...), "\nNote: ")
+		for i, r := range h.Results {
+			test := gradescopeTest{r.title(), strconv.Itoa(i + 1), r.earned(), r.worth(), "failed", r.feedback()}
+			if r.Passed {
+				test.Status = "passed"
+			}
+			results.Tests = append(results.Tests, test)
+		}
+	}
+	return printJSON(out, results)
+}

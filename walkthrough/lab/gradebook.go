@@ -1,0 +1,73 @@
+package lab
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"kuberow/walkthrough/internal/lms"
+)
+
+const maxGradebookBytes = 32 << 20
+
+// Gradebook is an exported gradebook, and the path of its filled-in copy.
+type Gradebook struct {
+	book   *lms.Gradebook
+	output string
+}
+
+// OpenGradebook reads a gradebook. An empty column is detected, and an empty output is a new file next to path.
+func (l *Lab) OpenGradebook(path, column, output string) (*Gradebook, error) {
+	if info, err := os.Stat(path); err == nil && info.Size() > maxGradebookBytes {
+		return nil, fmt.Errorf("the gradebook %s is larger than %d MB", path, maxGradebookBytes>>20)
+	}
+	raw, err := os.ReadFile(path) // not textfile: the copy keeps the encoding and line endings
+	if err != nil {
+		return nil, fmt.Errorf("read the gradebook: %w", err)
+	}
+	book, err := lms.Parse(raw, column, l.Name)
+	if err != nil {
+		return nil, fmt.Errorf("read the gradebook %s: %w", path, err)
+	}
+	if output == "" {
+		ext := filepath.Ext(path)
+		stem := strings.TrimSuffix(path, ext) + "-graded"
+		output = stem + ext
+		for n := 2; exists(output); n++ {
+			output = fmt.Sprintf("%s-%d%s", stem, n, ext)
+		}
+	}
+	if exists(output) {
+		return nil, existsError(output)
+	}
+	return &Gradebook{book, output}, nil
+}
+
+// Fill writes the copy with the scores of a class, and reports to log what it could not fill in.
+func (g *Gradebook) Fill(c *Class, log io.Writer) error {
+	if c.sample().Results == nil {
+		return fmt.Errorf("%s was not written, because no submission could be graded", g.output)
+	}
+	var scores []lms.Score
+	for _, h := range c.Handins {
+		scores = append(scores, lms.Score{
+			Student: h.Student, File: h.File, Uploader: h.Uploader, Points: h.Score(), Ungraded: h.Results == nil,
+		})
+	}
+	report := g.book.Fill(scores, c.sample().maximum())
+	filled, err := g.book.Bytes()
+	if err == nil {
+		err = writeNew(g.output, filled)
+	}
+	if err != nil {
+		return fmt.Errorf("write the gradebook: %w", err)
+	}
+	section(log, "missing: no submission found", report.Missing)
+	section(log, "not entered in the gradebook", report.Unresolved)
+	section(log, "check before importing", report.Warnings)
+	_, err = fmt.Fprintf(log, "\nWrote %s: filled in %q for %d of %s.\n",
+		g.output, report.Column, report.Filled, plural(float64(report.Students), "student"))
+	return err
+}

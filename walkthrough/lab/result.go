@@ -1,0 +1,123 @@
+package lab
+
+import (
+	"cmp"
+	"encoding/json"
+	"math"
+	"slices"
+	"strconv"
+
+	"kuberow/walkthrough/internal/lms"
+)
+
+// Result is one criterion of one student. It is worth Points + Fraction, which JSON shows as one number.
+type Result struct {
+	Criterion string  `json:"criterion"` // with the names in the lab's files, so the same for the whole class
+	Points    int     `json:"points"`
+	Passed    bool    `json:"passed"`
+	Seen      string  `json:"seen"`
+	Hint      string  `json:"hint,omitempty"`
+	Fraction  float64 `json:"-"`
+
+	Title      string `json:"title,omitempty"`      // Criterion with the student's names, if different
+	CommonSeen string `json:"commonSeen,omitempty"` // Seen with the names in the lab's files, if different
+}
+
+// Handin is the outcome for one submission.
+type Handin struct {
+	Student string   `json:"student"`
+	Points  int      `json:"points"` // the whole part of Score; JSON has the exact value
+	Results []Result `json:"results,omitempty"`
+	Refused string   `json:"refused,omitempty"` // why it has no results
+	Marks   marks    `json:"marks,omitempty"`   // only during grading: see copies.go
+
+	File     string       `json:"file,omitempty"`
+	Uploader lms.Uploader `json:"uploader,omitzero"`
+	Copies   []string     `json:"copies,omitempty"` // the other students who submitted this cluster
+	Notes    []string     `json:"notes,omitempty"`
+}
+
+// round removes the error of binary fractions, so that 0.1 + 0.2 is 0.3 and three thirds are 1.
+func round(points float64) float64 { return math.Round(points*1e4) / 1e4 }
+
+func formatPoints(points float64) string { return strconv.FormatFloat(round(points), 'f', -1, 64) }
+
+func (r Result) title() string { return cmp.Or(r.Title, r.Criterion) }
+
+func (r Result) worth() float64 { return float64(r.Points) + r.Fraction }
+
+func (r *Result) setWorth(points float64) {
+	whole, fraction := math.Modf(points)
+	r.Points, r.Fraction = int(whole), fraction
+}
+
+func (r Result) earned() float64 {
+	if r.Passed {
+		return r.worth()
+	}
+	return 0
+}
+
+// Score returns the points that the submission earned.
+func (h *Handin) Score() float64 {
+	if h.Results == nil {
+		return float64(h.Points)
+	}
+	return h.sum(Result.earned)
+}
+
+// Passed reports whether the submission was graded and meets every criterion.
+func (h *Handin) Passed() bool {
+	return h.Results != nil && !slices.ContainsFunc(h.Results, func(r Result) bool { return !r.Passed })
+}
+
+func (h *Handin) maximum() float64 { return h.sum(Result.worth) }
+
+func (h *Handin) sum(points func(Result) float64) (total float64) {
+	for _, r := range h.Results {
+		total += points(r)
+	}
+	return round(total)
+}
+
+// The JSON forms shadow the integer Points with the exact value, and the first field to keep the order.
+type (
+	resultFields Result
+	resultJSON   struct {
+		Criterion *string `json:"criterion"`
+		Points    float64 `json:"points"`
+		*resultFields
+	}
+	handinFields Handin
+	handinJSON   struct {
+		Student *string `json:"student"`
+		Points  float64 `json:"points"`
+		*handinFields
+	}
+)
+
+// MarshalJSON implements json.Marshaler.
+func (r Result) MarshalJSON() ([]byte, error) {
+	return json.Marshal(resultJSON{&r.Criterion, r.worth(), (*resultFields)(&r)})
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (r *Result) UnmarshalJSON(text []byte) error {
+	exact := resultJSON{&r.Criterion, 0, (*resultFields)(r)}
+	err := json.Unmarshal(text, &exact)
+	r.setWorth(exact.Points)
+	return err
+}
+
+// MarshalJSON implements json.Marshaler.
+func (h Handin) MarshalJSON() ([]byte, error) {
+	return json.Marshal(handinJSON{&h.Student, h.Score(), (*handinFields)(&h)})
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (h *Handin) UnmarshalJSON(text []byte) error {
+	exact := handinJSON{&h.Student, 0, (*handinFields)(h)}
+	err := json.Unmarshal(text, &exact)
+	h.Points = int(exact.Points)
+	return err
+}

@@ -1,0 +1,62 @@
+package lab
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// starterDir holds the files that are copied to the student's folder.
+const starterDir = "files/"
+
+func (l *Lab) starterFiles() []string { return l.filesIn(starterDir) }
+
+// filesIn lists the files below a directory of the lab, except for Finder's metadata.
+func (l *Lab) filesIn(dir string) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(l.files)), func(name string) bool {
+		return !strings.HasPrefix(name, dir) || path.Base(name) == ".DS_Store"
+	})
+}
+
+func isBinary(data []byte) bool {
+	utf16 := bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff"))
+	return !utf16 && (!utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0)
+}
+
+// place returns where a file of the lab goes in dir, and its contents with the student's names.
+// It creates the parent directory.
+func (a *attempt) place(dir, file string) (target, contents string, err error) {
+	name := a.names.Replace(file[strings.Index(file, "/")+1:])
+	if !filepath.IsLocal(name) {
+		return "", "", fmt.Errorf("%q is outside the lab's folder", name)
+	}
+	target, contents = filepath.Join(dir, name), string(a.files[file])
+	if !isBinary(a.files[file]) {
+		contents = a.names.Replace(contents)
+	}
+	return target, contents, os.MkdirAll(filepath.Dir(target), 0o700)
+}
+
+// writeStarterFiles writes those that are missing. An existing one may hold the student's work.
+func (a *attempt) writeStarterFiles(dir string) error {
+	for _, file := range a.starterFiles() {
+		target, contents, err := a.place(dir, file)
+		if err == nil && !exists(target) {
+			mode := os.FileMode(0o600)
+			if strings.HasPrefix(contents, "#!") {
+				mode = 0o700
+			}
+			err = os.WriteFile(target, []byte(contents), mode)
+		}
+		if err != nil {
+			return fmt.Errorf("copy %s: %w", file, err)
+		}
+	}
+	return nil
+}

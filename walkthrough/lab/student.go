@@ -1,0 +1,46 @@
+package lab
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+const (
+	maxStudentLength = 254 // characters, as for an email address
+	maxSlugBytes     = 100
+)
+
+// CheckStudent accepts any name or email address that is safe to print.
+func CheckStudent(name string) error {
+	unsafe := func(r rune) bool { return r == utf8.RuneError || unicode.In(r, unicode.Cc, unicode.Bidi_Control) }
+	switch {
+	case strings.TrimSpace(name) == "":
+		return errors.New("invalid student name: it is empty")
+	case utf8.RuneCountInString(name) > maxStudentLength:
+		return fmt.Errorf("invalid student name: it is longer than %d characters", maxStudentLength)
+	case strings.ContainsFunc(name, unsafe):
+		return fmt.Errorf("invalid student name %q: it contains a control character or is not UTF-8", name)
+	}
+	return nil
+}
+
+// slug derives a file name from a student's name: Ada Lovelace becomes ada.lovelace.
+// The names that earlier releases accepted stay as they are, so their folders are found again.
+func slug(student string) string {
+	dotted := norm.NFC.String(strings.ToLower(strings.Join(strings.Fields(student), ".")))
+	name := strings.TrimLeft(strings.Map(func(r rune) rune {
+		if unicode.In(r, unicode.L, unicode.N, unicode.M) || strings.ContainsRune("._-@+", r) {
+			return r
+		}
+		return -1
+	}, dotted), "._-@+")
+	if name == "" || len(name) > maxSlugBytes {
+		return fmt.Sprintf("%s%x", strings.ToValidUTF8(name[:min(len(name), maxSlugBytes)], ""), hash(dotted)[:4])
+	}
+	return name
+}
