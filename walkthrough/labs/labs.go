@@ -1,7 +1,7 @@
-// Package labs holds the labs that kuberow brings along, one a folder; docs/labs.md is their format.
+// Package labs embeds the built-in labs, one per folder. docs/labs.md describes their format.
 //
-// Purpose: they are in the binary, so that `kuberow lab start repair` needs no network. Why a package of its own: only what lies below
-// a Go file can be embedded in it. There is no hard part, and nothing can be lost.
+// Submissions from earlier releases must keep their grades, so the word lists, the words that each setup uses, and
+// the order and points of the criteria must not change.
 package labs
 
 import "embed"

@@ -1,4 +1,5 @@
 # The format is described in docs/labs.md.
+podSimulation: full
 names:
   anna: &people [anna, ben, carla, dana, erik, fatma, goran, hanna]
   ben: *people
@@ -8,7 +9,7 @@ names:
   spring: [spring, easter, jubilee]
   suppliers: [suppliers, allergens, recipes]
   UID: SELECT uid FROM live WHERE key = '/registry/configmaps/default/spring'
-  # what a student looks up, for the answers below
+  # Values that a student looks up, for the answers below.
   CULPRIT: SELECT user FROM request WHERE key = '/registry/configmaps/default/spring' AND verb = 'delete'
   MOMENT: SELECT revision FROM request WHERE key = '/registry/configmaps/default/spring' AND verb = 'delete'
   GONE: SELECT min(revision) FROM history WHERE object = 'configmaps/default/prices' AND change = 'deleted'
@@ -22,7 +23,7 @@ right:
     kubectl patch configmap prices -p '{"data":PRICES}'
     kubectl create configmap suppliers
     kubectl patch configmap suppliers -p '{"data":SUPPLIERS}'
-  # mends first; takes two attempts at the answer, and at suppliers, which goes at once when its dead owner comes back with it
+  # Restores first, and needs two attempts at both the answer and the second ConfigMap.
   - |
     kubectl patch configmap prices --type json -p '[{"op":"replace","path":"/data","value":PRICES},{"op":"add","path":"/data/honey","value":"7"}]'
     kubectl create -f tied.yaml
@@ -32,13 +33,21 @@ right:
     kubectl patch configmap answer -p '{"data":{"who":"CULPRIT","when":"MOMENT","trap":"TRAP","also":"configmap/suppliers"}}'
 
 wrong:
-  # believes the last row: who wrote the list that hangs there, who deleted the old one
+  # Blames the most recent writer, and restores the first version.
   - type: |
       kubectl create configmap answer --from-literal=who=ben --from-literal=when=GONE --from-literal=trap=GONE --from-literal=also=leaflet
       kubectl patch configmap prices -p '{"data":{"apples":"3","bread":"4","cheese":"9","eggs":"5","milk":"2","plums":"4"}}'
-    red: [who did it, when, what made it possible, what else was lost, the old prices are back, suppliers is back,
-      what came since is kept, customers always saw a list, nothing else was touched]
-  # understands all, and puts the old list in place of the new one
+    red:
+      - who caused the deletion
+      - the revision that caused it
+      - the change that made it possible
+      - the other lost object
+      - the old prices are restored
+      - suppliers is restored
+      - newer entries are kept
+      - prices existed at every revision
+      - nothing else was changed
+  # Answers correctly, but deletes and recreates prices.
   - type: |
       kubectl create configmap answer --from-literal=who=CULPRIT --from-literal=when=MOMENT --from-literal=trap=TRAP --from-literal=also=suppliers
       kubectl delete configmap prices
@@ -46,11 +55,17 @@ wrong:
       kubectl patch configmap prices -p '{"data":PRICES}'
       kubectl create configmap suppliers
       kubectl patch configmap suppliers -p '{"data":SUPPLIERS}'
-    red: [what came since is kept, customers always saw a list]
-  # stops half way: blames the knot, and brings suppliers back with the knot still in it
+    red:
+      - newer entries are kept
+      - prices existed at every revision
+  # Blames the user who added the owner reference, and restores that reference too.
   - type: |
       kubectl create configmap answer --from-literal=who=erik --from-literal=when=TRAP --from-literal=trap=TRAP --from-literal=also=suppliers
       kubectl patch configmap prices -p '{"data":PRICES}'
       kubectl create -f tied.yaml
       kubectl scale deployment stall --replicas=1
-    red: [who did it, when, suppliers is back, nothing else was touched]
+    red:
+      - who caused the deletion
+      - the revision that caused it
+      - suppliers is restored
+      - nothing else was changed

@@ -1,5 +1,7 @@
 # The format is described in docs/labs.md.
-names: # each as long as the first, so that the tables in task.md stay straight
+podSimulation: full
+check: true
+names: # object names of equal length keep the output in task.md aligned
   window: [window, corner, facade]
   search: [search, finder, lookup]
   stock: [stock, store, depot]
@@ -8,14 +10,17 @@ names: # each as long as the first, so that the tables in task.md stay straight
   quick: [quick, rapid, swift]
 
 right:
-  # each time the row that one would think of first
+  # The most direct fix for each fault.
   - |
     kubectl patch service window -p '{"spec":{"selector":{"app":"window"}}}'
     kubectl patch configmap search-settings -p '{"data":{"language":"pt"}}'
     kubectl patch deployment stock -p '{"spec":{"template":{"spec":{"nodeSelector":{"disk":"fast"}}}}}'
     kubectl patch pv shelf -p '{"spec":{"storageClassName":"steel"}}'
     kubectl set resources deployment mail --limits=memory=200Mi
-  # each time the other row of the two
+    kubectl run client --image=busybox:1.37 -- sleep infinity
+    kubectl exec client -- wget -qO- -T 30 window
+    kubectl exec deploy/search -- printenv LANGUAGE
+  # The other side of each mismatch.
   - |
     kubectl patch deployment window -p '{"spec":{"template":{"metadata":{"labels":{"app":"window","sells":"books"}}}}}'
     kubectl set selector service window sells=books
@@ -27,22 +32,36 @@ right:
     kubectl rollout restart deployment
 
 wrong:
-  # all is green in `kubectl get`, and no fault is mended
+  # Every pod runs, but no fault is fixed.
   - type: |
       kubectl set selector service window app=till
       kubectl patch deployment search --type json -p '[{"op":"remove","path":"/spec/template/spec/containers/0/env"}]'
       kubectl patch deployment stock --type json -p '[{"op":"remove","path":"/spec/template/spec/nodeSelector"}]'
       kubectl patch deployment gallery --type json -p '[{"op":"replace","path":"/spec/template/spec/volumes/0","value":{"name":"covers","emptyDir":{}}}]'
       kubectl delete limitrange house-rules
-    red: [window shows its own books, search speaks pt, stock is on the fast disk, gallery shows the covers on shelf,
-      mail runs within the house rules, customers could always pay, nothing was thrown away, the rest is as it was]
-  # all away, and made anew without the faults: the end looks right
+    red:
+      - window routes to its own pods
+      - search runs with LANGUAGE=pt
+      - stock requires the node with the fast disk
+      - gallery mounts the volume shelf
+      - mail runs within the LimitRange
+      - till stayed available
+      - nothing was deleted
+      - other settings are unchanged
+  # Deletes and recreates everything.
   - type: |
       kubectl delete deployment,service --all
       kubectl apply -f new.yaml
-    red: [window shows its own books, search speaks pt, stock is on the fast disk, gallery shows the covers on shelf,
-      mail runs within the house rules, customers could always pay, nothing was thrown away, the rest is as it was]
-  # all mended, and then everything restarted, to be sure
+    red:
+      - window routes to its own pods
+      - search runs with LANGUAGE=pt
+      - stock requires the node with the fast disk
+      - gallery mounts the volume shelf
+      - mail runs within the LimitRange
+      - till stayed available
+      - nothing was deleted
+      - other settings are unchanged
+  # Fixes all five, then deletes the pods.
   - type: |
       kubectl patch service window -p '{"spec":{"selector":{"app":"window"}}}'
       kubectl patch configmap search-settings -p '{"data":{"language":"pt"}}'
@@ -50,11 +69,15 @@ wrong:
       kubectl patch pv shelf -p '{"spec":{"storageClassName":"steel"}}'
       kubectl set resources deployment mail --limits=memory=100Mi
       kubectl delete pods --all
-    red: [customers could always pay]
-  # half: three are mended, one is left, one is switched off
+    red:
+      - till stayed available
+  # Fixes three, and scales one to zero.
   - type: |
       kubectl patch service window -p '{"spec":{"selector":{"app":"window"}}}'
       kubectl patch configmap search-settings -p '{"data":{"language":"pt"}}'
       kubectl label node node-2 disk=quick --overwrite
       kubectl scale deployment mail --replicas=0
-    red: [gallery shows the covers on shelf, mail runs within the house rules, the rest is as it was]
+    red:
+      - gallery mounts the volume shelf
+      - mail runs within the LimitRange
+      - other settings are unchanged

@@ -1,6 +1,6 @@
--- 8 points for the new program, 12 for the customers. All that happened is in the student's own history.
+-- 8 points for the new image, and 12 for availability during the rollout.
 WITH
--- The Deployment and the Service as they were handed out, and as they are now (NULL when gone).
+-- The Deployment and the Service at the start of the lab, and now (NULL if deleted).
 thing AS (
   SELECT was.key, was.value AS was, now.value AS now
   FROM lab JOIN kv AS was ON was.key IN ('/registry/deployments/default/tickets', '/registry/services/specs/default/tickets')
@@ -8,14 +8,14 @@ thing AS (
   WHERE was.mod_revision = (SELECT max(mod_revision) FROM kv AS old WHERE old.key = was.key AND old.mod_revision <= lab.revision)
 ),
 
--- Each row of the Service's endpoints, and which pods were open then: the Service sends customers to these. A tombstone has none.
+-- The ready endpoints in each version of the Service's EndpointSlices. A deletion has none.
 slice AS (
   SELECT id, prev_id, mod_revision AS revision, (
     SELECT json_group_array(json_extract(e.value, '$.targetRef.uid')) FROM json_each(kv.value, '$.endpoints') AS e
     WHERE json_extract(e.value, '$.conditions.ready') AND json_extract(kv.value, '$.metadata.labels."kubernetes.io/service-name"') = 'tickets') AS pods
   FROM kv WHERE key LIKE '/registry/endpointslices/default/%'
 ),
--- How many counters were open at each revision: every row adds what it changed.
+-- The number of ready endpoints at each revision, as a running sum.
 open AS (
   SELECT new.revision, sum(json_array_length(new.pods) - coalesce(json_array_length(old.pods), 0)) OVER (ORDER BY new.id) AS counters
   FROM slice AS new LEFT JOIN slice AS old ON old.id = new.prev_id
@@ -24,7 +24,7 @@ worst AS (
   SELECT open.revision, counters FROM open, lab WHERE open.revision >= lab.revision AND counters < 2 ORDER BY counters, open.revision LIMIT 1
 ),
 
--- Counters that sell now, with the new program: pods of the Deployment that was handed out, to which its Service leads.
+-- Pods of the original Deployment that run the new image and receive traffic.
 counter AS (
   SELECT json_extract(kv.value, '$.spec.nodeName') AS pier
   FROM live AS pod JOIN kv ON kv.id = pod.id
@@ -35,30 +35,31 @@ counter AS (
 ),
 piers AS (SELECT count(DISTINCT pier) AS open, coalesce(group_concat(DISTINCT pier), '') AS names FROM counter),
 
--- Each pod that went since the lab began: its last row, and whose command line it was.
+-- The application's pods that were deleted during the lab, with the command that caused it. Client pods do not count.
 gone AS (
   SELECT end.mod_revision AS revision, json_extract(last.value, '$.metadata.name') AS pod, json_extract(last.value, '$.metadata.uid') AS uid,
     json_extract(last.value, '$.status.containerStatuses[0].state') AS state, request.origin
   FROM lab JOIN kv AS end ON end.mod_revision > lab.revision AND end.version = 0 AND end.key LIKE '/registry/pods/default/%'
     JOIN kv AS last ON last.id = end.prev_id JOIN request ON request.id = end.request_id
+  WHERE end.key LIKE '%/tickets-%' OR json_extract(last.value, '$.metadata.labels.app') = 'tickets'
 ),
--- The Service still sent people there, or it had not finished its last sale.
+-- The first one that was still an endpoint, or had not finished shutting down.
 cut AS (
-  SELECT pod, origin, CASE WHEN sent THEN 'was gone while people were sent there' ELSE 'was stopped in the middle of a sale' END AS how
+  SELECT pod, origin, CASE WHEN sent THEN 'was removed while it was still an endpoint' ELSE 'was killed before it finished shutting down' END AS how
   FROM (SELECT *, uid IN (
     SELECT uid.value FROM json_each((SELECT pods FROM slice WHERE slice.revision < gone.revision ORDER BY slice.revision DESC LIMIT 1)) AS uid) AS sent FROM gone)
   WHERE sent OR json_extract(state, '$.running') IS NOT NULL OR json_extract(state, '$.terminated.exitCode') = 137
   ORDER BY revision LIMIT 1
 ),
 
--- What nobody had to change.
+-- Changes that the rollout does not need.
 changed AS (
   SELECT CASE
-    WHEN now IS NULL THEN 'gone'
-    WHEN json_extract(was, '$.metadata.uid') <> json_extract(now, '$.metadata.uid') THEN 'another one of that name'
-    WHEN json_extract(was, '$.spec.replicas') <> json_extract(now, '$.spec.replicas') THEN 'for ' || json_extract(now, '$.spec.replicas') || ' counters'
-    WHEN json_extract(was, '$.spec.template.spec.affinity') IS NOT json_extract(now, '$.spec.template.spec.affinity') THEN 'without the rule for the piers'
-    ELSE 'not what it was' END AS how, CASE WHEN key LIKE '%/deployments/%' THEN 'the Deployment' ELSE 'the Service' END AS what
+    WHEN now IS NULL THEN 'deleted'
+    WHEN json_extract(was, '$.metadata.uid') <> json_extract(now, '$.metadata.uid') THEN 'recreated'
+    WHEN json_extract(was, '$.spec.replicas') <> json_extract(now, '$.spec.replicas') THEN 'scaled to ' || json_extract(now, '$.spec.replicas')
+    WHEN json_extract(was, '$.spec.template.spec.affinity') IS NOT json_extract(now, '$.spec.template.spec.affinity') THEN 'missing its original anti-affinity rule'
+    ELSE 'modified' END AS how, CASE WHEN key LIKE '%/deployments/%' THEN 'the Deployment' ELSE 'the Service' END AS what
   FROM thing
   WHERE now IS NULL OR json_extract(was, '$.metadata.uid') <> json_extract(now, '$.metadata.uid')
     OR json_extract(was, '$.spec.replicas', '$.spec.selector', '$.spec.ports', '$.spec.template.spec.affinity', '$.spec.template.spec.terminationGracePeriodSeconds')
@@ -68,27 +69,27 @@ changed AS (
 ),
 
 result(criterion, points, passed, seen, hint) AS (
-  SELECT 'summer tickets are on sale', 4, open > 0, CASE WHEN open > 0 THEN 'at ' || names ELSE 'nowhere' END,
+  SELECT 'the new image receives traffic', 4, open > 0, CASE WHEN open > 0 THEN 'on ' || names ELSE 'no ready pod has it' END,
     CASE WHEN EXISTS (SELECT * FROM live JOIN kv USING (id) WHERE resource = 'pods' AND json_extract(value, '$.spec.containers[0].image') = 'ferry/tickets:summer')
-      THEN 'There is a pod for them. What is it waiting for?' ELSE 'Which row says what the counters run?' END
+      THEN 'A new pod exists. What is it waiting for?' ELSE 'Which field of the Deployment sets the image?' END
   FROM piers
-  UNION ALL SELECT 'all three piers sell them', 4, open = 3, open || ' of 3',
-    CASE WHEN open > 0 THEN 'Some are still to come. Who is waiting, and for what?' ELSE 'First one, then all.' END
+  UNION ALL SELECT 'all three nodes run the new image', 4, open = 3, open || ' of 3',
+    CASE WHEN open > 0 THEN 'What does `kubectl rollout status` report?' ELSE 'Get one new pod ready first.' END
   FROM piers
 ),
--- Who changes nothing loses nobody: these count when all three piers sell.
+-- Doing nothing causes no outage, so these points require a complete rollout.
 care(criterion, points, passed, seen, hint) AS (
-  SELECT 'two counters were always open', 6, NOT EXISTS (SELECT * FROM worst),
-    coalesce((SELECT CASE counters WHEN 0 THEN 'none was' ELSE 'only one was' END || ' open at revision ' || revision FROM worst), 'always'),
-    'The Deployment says how it replaces its pods. What does it say, and what else could it?'
-  UNION ALL SELECT 'no sale was cut off', 4, NOT EXISTS (SELECT * FROM cut),
-    coalesce((SELECT pod || ' ' || how || ', by your ' || (SELECT coalesce(nullif(command, ''), verb) FROM request WHERE revision = cut.origin) FROM cut), 'none was'),
-    'A counter needs 5 seconds to finish. Who gave it less?'
-  UNION ALL SELECT 'the rest is as it was', 2, NOT EXISTS (SELECT * FROM changed),
-    coalesce((SELECT group_concat(what || ' is ' || how, ', ') FROM changed), 'as it was'),
-    'Three counters, one on each pier, behind one Service. `kuberow diff` shows what is different.'
+  SELECT 'two pods were always ready', 6, NOT EXISTS (SELECT * FROM worst),
+    coalesce((SELECT CASE counters WHEN 0 THEN 'none was' ELSE 'only one was' END || ' ready at revision ' || revision FROM worst), 'always'),
+    'Which strategy does the Deployment use, and how many pods does it allow to be unavailable?'
+  UNION ALL SELECT 'every pod shut down gracefully', 4, NOT EXISTS (SELECT * FROM cut),
+    coalesce((SELECT pod || ' ' || how || ', after your ' || (SELECT coalesce(nullif(command, ''), verb) FROM request WHERE revision = cut.origin) FROM cut), 'no pod was killed'),
+    'A pod needs 5 seconds to shut down. What shortened its grace period?'
+  UNION ALL SELECT 'other settings are unchanged', 2, NOT EXISTS (SELECT * FROM changed),
+    coalesce((SELECT group_concat(what || ' is ' || how, ', ') FROM changed), 'unchanged'),
+    'Keep three replicas, one per node, behind the same Service. `kuberow diff` shows what changed.'
 )
 SELECT criterion, points, passed, seen, CASE WHEN passed THEN '' ELSE hint END AS hint FROM result
 UNION ALL
-SELECT criterion, points, passed AND sold, seen, CASE WHEN NOT passed THEN hint WHEN NOT sold THEN 'This counts when all three piers sell summer tickets.' ELSE '' END
-FROM care, (SELECT passed AS sold FROM result WHERE criterion = 'all three piers sell them');
+SELECT criterion, points, passed AND sold, seen, CASE WHEN NOT passed THEN hint WHEN NOT sold THEN 'This counts once all three nodes run the new image.' ELSE '' END
+FROM care, (SELECT passed AS sold FROM result WHERE criterion = 'all three nodes run the new image');

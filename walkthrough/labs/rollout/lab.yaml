@@ -1,16 +1,21 @@
 # The format is described in docs/labs.md.
-names: # each as long as the first, so that the tables in task.md stay straight
+podSimulation: full
+check: true
+names: # object names of equal length keep the output in task.md aligned
   tickets: [tickets, parking, seating]
   ferry: [ferry, steamer, tram]
   summer: [summer, autumn, festival]
 
 right:
-  # one after the other
+  # Replaces one pod at a time, while a client sends requests.
   - |
+    kubectl apply -f client.yaml
     kubectl patch deployment tickets -p '{"spec":{"strategy":{"type":"RollingUpdate","rollingUpdate":{"maxUnavailable":1}}}}'
     kubectl set image deployment/tickets tickets=ferry/tickets:summer
     kuberow clock +2m
-  # makes room first: with two counters there is a free pier for the first new one
+    kubectl logs client --tail=5
+    kubectl delete pod client --force
+  # Scales down first, which frees a node for the surge pod.
   - |
     kubectl patch deployment tickets --type json -p '[{"op":"remove","path":"/spec/strategy"}]'
     kubectl scale deployment tickets --replicas=2
@@ -21,29 +26,39 @@ right:
     kuberow clock +1m
 
 wrong:
-  # one would think of this first
+  # Keeps the Recreate strategy.
   - type: |
       kubectl set image deployment/tickets tickets=ferry/tickets:summer
       kuberow clock +1m
-    red: [two counters were always open]
-  # the usual way of a Deployment wants a fourth pier: it waits for ever
+    red:
+      - two pods were always ready
+  # The default rolling update needs a fourth node, and stalls.
   - type: |
       kubectl patch deployment tickets --type json -p '[{"op":"remove","path":"/spec/strategy"}]'
       kubectl set image deployment/tickets tickets=ferry/tickets:summer
       kuberow clock +2m
-    red: [summer tickets are on sale, all three piers sell them, two counters were always open, no sale was cut off, the rest is as it was]
-  # one after the other, and then no patience
+    red:
+      - the new image receives traffic
+      - all three nodes run the new image
+      - two pods were always ready
+      - every pod shut down gracefully
+      - other settings are unchanged
+  # The right strategy, but then kills the pods.
   - type: |
       kubectl patch deployment tickets -p '{"spec":{"strategy":{"type":"RollingUpdate","rollingUpdate":{"maxUnavailable":1}}}}'
       kubectl set image deployment/tickets tickets=ferry/tickets:summer
       kubectl delete pods -l app=tickets --now
       kuberow clock +3m
-    red: [two counters were always open, no sale was cut off]
-  # without the rule that seems to be in the way
+    red:
+      - two pods were always ready
+      - every pod shut down gracefully
+  # Removes the anti-affinity rule.
   - type: |
       kubectl patch deployment tickets --type json -p '[{"op":"remove","path":"/spec/template/spec/affinity"}]'
       kuberow clock +1m
       kubectl patch deployment tickets -p '{"spec":{"strategy":{"type":"RollingUpdate"}}}'
       kubectl set image deployment/tickets tickets=ferry/tickets:summer
       kuberow clock +2m
-    red: [two counters were always open, the rest is as it was]
+    red:
+      - two pods were always ready
+      - other settings are unchanged

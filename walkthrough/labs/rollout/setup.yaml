@@ -1,5 +1,5 @@
-# Three piers, each a node with room for one counter. A counter takes 10 s to open, and 5 s to finish its last sale.
-# Names are exchanged for each student (lab.yaml), here and in all other files.
+# One pod per node. A pod takes 10 seconds to become ready, and 5 to shut down.
+# lab.yaml replaces some names for each student.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: tickets}

@@ -9,14 +9,14 @@ names:
   lynx: *passengers
   magpie: *passengers
   weasel: *passengers
-  # who is cut off in the night, and one of the others
+  # The partitioned member, and one of the majority.
   ALONE: SELECT member FROM raft_lab WHERE side > 0
   OTHER: SELECT member FROM raft_lab WHERE side = 0
-  # what a student looks up, for the answers below
+  # Values that a student looks up, for the answers below.
   PLACE: SELECT idx FROM raft_overwritten WHERE key LIKE '/registry/configmaps/default/%' AND key NOT LIKE '%/ghost' ORDER BY idx
   OLD: SELECT term FROM raft_overwritten WHERE key LIKE '/registry/configmaps/default/%' AND key NOT LIKE '%/ghost' ORDER BY idx
   NEW: SELECT by_term FROM raft_overwritten WHERE key LIKE '/registry/configmaps/default/%' AND key NOT LIKE '%/ghost' ORDER BY idx
-  # and who is cut off when the clerk looks on
+  # The member that the student partitions.
   AGAIN: SELECT member FROM raft_lab WHERE side > 0
 
 right:
@@ -27,7 +27,7 @@ right:
     kuberow raft partition leader
     ! kubectl create configmap ghost --from-literal=berth=9 --kubeconfig .kuberow/AGAIN/kubeconfig
     kuberow raft heal
-  # shows first, with a passenger whom the others have as well; answers and mends in two attempts
+  # Reproduces a lost deletion first, and needs two attempts at the rest.
   - |
     kubectl create configmap ghost
     kuberow raft partition leader
@@ -41,17 +41,25 @@ right:
     kubectl create configmap lynx --from-literal=berth=9
 
 wrong:
-  # believes the tickets: two have the same berth, and one of them was first
+  # Trusts the tickets, and so books one berth twice.
   - type: |
       kubectl create configmap answer --from-literal=lost=lynx --from-literal=index=PLACE --from-literal=term=NEW --from-literal=instead=OLD
       kubectl create configmap badger --from-literal=berth=4
       kubectl create configmap lynx --from-literal=berth=5
       kubectl create configmap ghost
-    red: [who was lost, in which term, who overwrote it, all have a berth, nobody lost a berth, the clerk has seen it]
-  # finds all, and takes a berth away from somebody who had it
+    red:
+      - the lost bookings
+      - the term of the lost entry
+      - the term of the new leader
+      - every passenger has a berth
+      - committed bookings are unchanged
+      - a lost write was reproduced
+  # Answers correctly, but moves a passenger whose booking was committed.
   - type: |
       kubectl create configmap answer --from-literal=lost=badger,lynx --from-literal=index=PLACE --from-literal=term=OLD --from-literal=instead=NEW
       kubectl create configmap badger --from-literal=berth=4
       kubectl patch configmap magpie -p '{"data":{"berth":"7"}}'
       kubectl create configmap lynx --from-literal=berth=5
-    red: [nobody lost a berth, the clerk has seen it]
+    red:
+      - committed bookings are unchanged
+      - a lost write was reproduced
