@@ -17,6 +17,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"kuberow/internal/dbfile"
 	"kuberow/walkthrough/screen"
 )
 
@@ -205,7 +206,8 @@ func inLab(ctx context.Context, dir string, write func(db *sqlx.Tx) error) error
 }
 
 func writeWish(ctx context.Context, member string, write func(db *sqlx.Tx) error) error {
-	db, err := openToWrite(member)
+	// Not openToWrite: a lab heals its members before they start and upgrade, and raft_lab has never changed.
+	db, err := openFile(ctx, databasePath(member), dbfile.Write, "", nil)
 	if err != nil {
 		return err
 	}
