@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"compress/gzip"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -13,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/jmoiron/sqlx"
 
 	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play"
@@ -123,7 +126,9 @@ func TestGradeDownload(t *testing.T) {
 	write(t, "moodle.zip", zipped(t, map[string][]byte{
 		"Ada L_1_assignsubmission_file/ada (1).handin": scaled.packed(),
 		"Ada L_1_assignsubmission_file/ada.handin":     untouched.packed(),
-		zoe:                                      zipped(t, map[string][]byte{"z.gz": packed(string(scaled.of("Li, Zoë").packed())), "notes.txt": nil}),
+
+		zoe: zipped(t, map[string][]byte{"z.gz": packed(string(scaled.of("Li, Zoë").packed())), "notes.txt": nil}),
+
 		"Bob K_3_assignsubmission_file_mine.txt": []byte(strings.Join(scaled, "")),
 	}), nil)
 	const roster = "Identifier;Full name;Email address;Grade\r\nParticipant 1;Ada L;ada@example.edu;%s\r\n" +
@@ -178,6 +183,28 @@ func TestEditedLab(t *testing.T) {
 	write(t, file, submit(t, d, scaleUp).packed(), nil)
 	out, _ := runLab(t, 0, "grade", folder, file)
 	contains(t, out, "Zoë O'Neil 李: 1.5 of 4 points", "another version of the lab")
+}
+
+func TestSubmissionOmitsLogsAndVolumes(t *testing.T) {
+	d := begin(t, "testdata/scale", "ada", "")
+	defer d.Close()
+	check(t, d.Cluster().Store().WithWriter(t.Context(), func(ctx context.Context, db *sqlx.Conn) error {
+		for _, table := range []string{"volume_file", "container_log"} {
+			var values string
+			err := db.GetContext(ctx, &values,
+				`SELECT group_concat('CAST(''private-data'' AS ' || type || ')') FROM pragma_table_info(?)`, table)
+			if err == nil {
+				_, err = db.ExecContext(ctx, `INSERT INTO `+table+` VALUES (`+values+`)`)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	}))
+	if strings.Contains(strings.Join(submit(t, d), ""), "private-data") {
+		t.Error("the submission contains a log or a volume's file")
+	}
 }
 
 // The f4636c9 binary wrote these submissions, and graded them as listed.

@@ -69,7 +69,8 @@ func TestOpenedSubmissionIsInert(t *testing.T) {
 			convert:                           "cannot call",
 			"kuberow at now -- " + convert:    "cannot call",
 		} {
-			output, _, _ := d.Type(t.Context(), line) // nothing settles without controllers
+			output, _, err := d.Type(t.Context(), line)
+			check(t, err)
 			contains(t, output, want)
 		}
 		return nil

@@ -51,7 +51,11 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(out, "\n"+on.Markdown(task))
+	if text := "\n" + on.Markdown(task); out == os.Stdout {
+		play.Print(ctx, text)
+	} else {
+		fmt.Fprint(out, text)
+	}
 	return d.Terminal(ctx, play.Terminal{Prompt: l.Name, Heard: func(_ context.Context, words []string, status int) string {
 		if status != 0 || !slices.Equal(words, ResetCommand) {
 			return ""
