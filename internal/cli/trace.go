@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"net/url"
+	"os"
 	"strconv"
 	"strings"
 
@@ -122,8 +123,9 @@ func (o *traceOptions) run(c *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+	width := screen.Of(os.Stdout).Width
 	for _, line := range result.Lines() {
-		if _, err := fmt.Fprintln(c.OutOrStdout(), screen.Plain(line)); err != nil {
+		if _, err := fmt.Fprintln(c.OutOrStdout(), trace.Wrap(screen.Plain(line), width)); err != nil {
 			return err
 		}
 	}
