@@ -1,0 +1,6 @@
+resources:
+  - base
+namespace: production
+images:
+  - name: server
+    newTag: "1.27"

@@ -1,0 +1,85 @@
+# The format is described in docs/lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven, ibex]
+
+setup:
+  - kubectl run content --image=hashicorp/http-echo -- -text=Hello
+  - kubectl apply -f heron.yaml
+
+checks:
+  # The query rejects a page that was written into the server's own file system.
+  - fact: nginx serves the price list from a shared volume
+    sql: |
+      SELECT 1 FROM live JOIN kv USING (id) WHERE live.key = '/registry/deployments/default/heron'
+        AND json_extract(value, '$.status.readyReplicas') = json_extract(value, '$.status.replicas')
+        AND json_extract(value, '$.spec.template.spec.containers') LIKE '%/usr/share/nginx%'
+    run: kubectl exec deployment/heron -c server -- curl -sS localhost
+    output: Prices as of
+    sees: |
+      SELECT coalesce(
+        (SELECT name || ' is in ' || status FROM pods WHERE name LIKE 'heron-%' AND status <> 'Running'),
+        'run curl localhost in the container server to see what it serves')
+    hints:
+      - What is the kubelet waiting for, and will that ever happen? Once nginx runs, which directory does it serve?
+      - Compare `refresh` with `logger` in `site.yaml`, and then the `volumeMounts` of the two servers.
+
+  - fact: refresh keeps running
+    sql: |
+      SELECT 1 FROM live JOIN kv USING (id), json_tree(kv.value, '$.status') AS c
+      WHERE resource = 'pods' AND name LIKE 'heron-%' AND c.type = 'object'
+        AND json_extract(kv.value, '$.metadata.deletionTimestamp') IS NULL
+        AND json_extract(c.value, '$.name') = 'refresh' AND json_extract(c.value, '$.state.running') IS NOT NULL
+    hints:
+      - If `refresh` exits, how old will the prices be tomorrow?
+      - Keep the loop, and see `kubectl explain pod.spec.initContainers.restartPolicy`.
+
+  - fact: a container that writes the list starts before nginx
+    sql: |
+      SELECT 1 FROM live JOIN kv USING (id), json_each(kv.value, '$.spec.template.spec.initContainers') AS c
+      WHERE live.key = '/registry/deployments/default/heron'
+        AND json_array_length(c.value, '$.volumeMounts') > 0 AND c.value LIKE '%index.html%'
+    hints:
+      - Which of a pod's two lists of containers has a guaranteed order?
+      - A container can stay in `initContainers` and keep running, as `logger` does in `site.yaml`.
+
+solution: >
+  An endless loop must be a sidecar, and the volume must be mounted where nginx looks for pages.
+
+solve:
+  - |
+    edit heron.yaml '          image: busybox' '          image: busybox
+              restartPolicy: Always'
+    edit heron.yaml /var/www /usr/share/nginx/html
+    kubectl apply -f heron.yaml
+  # The older pattern: an init container writes the first page, and an ordinary container refreshes it.
+  - |
+    edit heron.yaml '      containers:' ''
+    edit heron.yaml 'initContainers:' 'initContainers:
+            - name: first
+              image: busybox
+              command: [sh, -c, "echo Prices as of $(date) >/page/index.html"]
+              volumeMounts: [{name: page, mountPath: /page}]
+          containers:'
+    edit heron.yaml /var/www /usr/share/nginx/html
+    kubectl apply -f heron.yaml
+
+wrong:
+  - type: |
+      edit heron.yaml 'sleep 10 & wait' break
+      edit heron.yaml /var/www /usr/share/nginx/html
+      kubectl apply -f heron.yaml
+    red: refresh keeps running
+  - type: |
+      edit heron.yaml '      containers:' ''
+      edit heron.yaml initContainers containers
+      edit heron.yaml /var/www /usr/share/nginx/html
+      kubectl apply -f heron.yaml
+    red: a container that writes the list starts before nginx
+
+debrief: >
+  The kubelet waits for an init container to finish, but only for a sidecar to start.
+  If the application must not start until the sidecar has done some work, give the sidecar a startup probe.
+
+can: You can order the containers of a pod, and share files between them.

@@ -1,0 +1,23 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: heron
+spec:
+  selector:
+    matchLabels: {app: heron}
+  template:
+    metadata:
+      labels: {app: heron}
+    spec:
+      containers:
+        - name: app
+          image: nginx
+          volumeMounts:
+            - {name: data, mountPath: /data}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 1Gi}

@@ -1,0 +1,80 @@
+# The format is described in docs/lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven, ibex]
+  vol1: [vol1, disk1, store1]
+  ORIGINAL: SELECT volume FROM volume_file WHERE path = 'orders'
+
+# The orders are written while the claim template has an earlier name.
+setup:
+  - |
+    edit heron.yaml 'name: data' 'name: vol1'
+    kubectl apply -f heron.yaml
+    kubectl exec heron-0 -- sh -c 'echo order 1042: two loaves >/data/orders'
+    kubectl delete statefulset heron
+    edit heron.yaml 'name: vol1' 'name: data'
+    kubectl apply -f heron.yaml -f db.yaml
+
+checks:
+  - fact: heron-0 has the orders in /data/orders
+    run: kubectl exec heron-0 -- cat /data/orders
+    output: order 1042
+    hints:
+      - Adapt the lesson's query to find `orders`. Which claim has the file, and which does `heron-0` mount?
+      - >
+        The claim's name comes from the template, and the mount refers to the same name. You cannot rename the template
+        of an existing StatefulSet, but you can delete and recreate the StatefulSet. Do not delete the claims.
+
+  - fact: heron-0 uses the original volume
+    sql: |
+      SELECT 1 FROM live JOIN kv USING (id), json_each(kv.value, '$.spec.volumes') AS v, persistentvolumeclaims AS c
+      WHERE live.key = '/registry/pods/default/heron-0'
+        AND c.name = json_extract(v.value, '$.persistentVolumeClaim.claimName') AND c.volume = 'ORIGINAL'
+    sees: |
+      SELECT 'that volume was deleted; kuberow lesson back restores it'
+      WHERE NOT EXISTS (SELECT 1 FROM persistentvolumes WHERE name = 'ORIGINAL')
+    hints:
+      - Compare `kubectl get pvc` with the claim in `kubectl describe pod heron-0`. Which claim is older?
+      - Make the StatefulSet generate the old claim's name again.
+
+  - fact: the StatefulSet manages heron-0
+    sql: |
+      SELECT 1 FROM owner JOIN live USING (uid)
+      WHERE owner.key = '/registry/pods/default/heron-0' AND live.resource = 'statefulsets'
+    hints:
+      - If `heron-0` were deleted, what would recreate it?
+      - Delete the standalone pod, and make the change in `heron.yaml` instead.
+
+solution: >
+  The orders are in the claim `vol1-heron-0`. Restore the old name in both the template and the mount, and recreate
+  the StatefulSet.
+
+solve:
+  - |
+    edit heron.yaml 'name: data' 'name: vol1'
+    kubectl delete statefulset heron
+    kubectl apply -f heron.yaml
+  # With one replica, the pod template can name the claim directly.
+  - |
+    edit heron.yaml '{name: data, mountPath: /data}' '{name: old, mountPath: /data}
+          volumes:
+            - {name: old, persistentVolumeClaim: {claimName: vol1-heron-0}}'
+    kubectl apply -f heron.yaml
+
+wrong:
+  - type: |
+      kubectl exec heron-0 -- sh -c 'echo order 1042: two loaves >/data/orders'
+    red: heron-0 uses the original volume
+  - type: |
+      kubectl delete statefulset heron
+      kubectl run heron-0 --image=nginx --overrides='{"spec":{
+        "containers":[{"name":"app","image":"nginx","volumeMounts":[{"name":"old","mountPath":"/data"}]}],
+        "volumes":[{"name":"old","persistentVolumeClaim":{"claimName":"vol1-heron-0"}}]}}'
+    red: the StatefulSet manages heron-0
+
+debrief: >
+  The orders never moved. Renaming the template made the controller look for a different claim, and create an empty one.
+  `kubectl get pvc` lists such claims until you delete them, and a cloud provider charges for them until then.
+
+can: You can keep data across pod replacements, and reconnect a pod to its volume.
