@@ -1,0 +1,86 @@
+# The format is described in docs/lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven, ibex]
+
+setup:
+  - kubectl create namespace shop
+  - kubectl apply -f web.yaml -f heron.yaml
+  - kubectl run client --image=busybox -- sleep infinity
+
+checks:
+  - fact: the Ingress sends every path of heron.example to the Service
+    sql: |
+      SELECT 1 FROM live JOIN kv USING (id), json_tree(kv.value, '$.spec') AS backend
+      WHERE resource = 'ingresses' AND backend.fullkey LIKE '%.service.name' AND backend.atom = 'heron'
+    run: |
+      kubectl exec client -- sh -ec 'for path in / /cart /help/returns; do
+        wget -qO- -T 5 --header Host:heron.example 10.96.0.9$path; done'
+    output: heron
+    hints:
+      - At which step does `kuberow trace pod/client ingress/heron/cart` fail? Run it again after each fix.
+      - >
+        404 means that no rule matches; see `kubectl explain ingress.spec.rules.http.paths.pathType`.
+        503 means that the rule leads to no pod; compare its port with the Service's.
+
+  # The share is computed from the endpoints, because a sample of requests would vary.
+  - fact: one request in five reaches the canary
+    sql: |
+      WITH ready AS (
+        SELECT DISTINCT json_extract(e.value, '$.targetRef.name') AS pod
+        FROM label JOIN live USING (key) JOIN kv USING (id), json_each(kv.value, '$.endpoints') AS e
+        WHERE label.name = 'kubernetes.io/service-name' AND label.value = 'heron'
+          AND json_extract(e.value, '$.conditions.ready'))
+      SELECT 1 FROM (
+        SELECT count(*) AS total, sum(pod LIKE 'heron-canary-%') AS canary, sum(pod LIKE 'heron-stable-%') AS stable
+        FROM ready)
+      WHERE total = 5 * canary AND stable = 4 * canary
+    sees: |
+      SELECT printf('the canary has %d of %d ready endpoints', total(e.value LIKE '%heron-canary-%'), count(*))
+      FROM label JOIN live USING (key) JOIN kv USING (id), json_each(kv.value, '$.endpoints') AS e
+      WHERE label.name = 'kubernetes.io/service-name' AND label.value = 'heron'
+        AND json_extract(e.value, '$.conditions.ready')
+    hints:
+      - Compare the Service's selector with `kubectl get pods --show-labels`. Which pods does it match?
+      - Select only the label that both versions share. Then scale so that one pod in five is a canary.
+
+solution: >
+  The rule must match a prefix and name the Service's port. The Service must select both tracks, and one canary needs
+  four stable pods.
+
+solve:
+  - |
+    edit heron.yaml 'pathType: Exact' 'pathType: Prefix'
+    edit heron.yaml 'number: 8080' 'number: 80'
+    edit heron.yaml 'selector: {app: heron, track: stable}' 'selector: {app: heron}'
+    edit heron.yaml 'replicas: 2' 'replicas: 4'
+    kubectl apply -f heron.yaml
+  - |
+    kubectl delete ingress heron
+    kubectl create ingress public --rule='heron.example/*=heron:80'
+    kubectl set selector service heron app=heron
+    kubectl scale deployment heron-canary --replicas=2
+    kubectl scale deployment heron-stable --replicas=8
+
+wrong:
+  - type: |
+      edit heron.yaml Exact Prefix
+      edit heron.yaml 8080 80
+      edit heron.yaml 'replicas: 2' 'replicas: 4'
+      kubectl apply -f heron.yaml
+    red: one request in five reaches the canary
+  - type: |
+      edit heron.yaml 'path: /' 'path: /cart'
+      edit heron.yaml 8080 80
+      edit heron.yaml 'selector: {app: heron, track: stable}' 'selector: {app: heron}'
+      edit heron.yaml 'replicas: 2' 'replicas: 4'
+      kubectl apply -f heron.yaml
+    red: the Ingress sends every path of heron.example to the Service
+
+debrief: >
+  The API server accepted every one of these mistakes, because it does not check that an Ingress, a Service and their
+  pods fit together. The narrow selector has its own use: switching it from one track to the other moves all traffic
+  at once, which is called a blue/green release.
+
+can: You can reach a Service by name, publish it with an Ingress, and give a new version a share of its traffic.
