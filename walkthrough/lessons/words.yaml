@@ -204,3 +204,114 @@
 - word: term
   lesson: 16
   means: A numbered period that starts with a Raft election and has at most one leader
+- word: Kustomize
+  lesson: 17
+  means: A tool built into kubectl that produces variants of a set of manifests
+- word: base
+  lesson: 17
+  means: A Kustomize folder with the manifests that several environments share
+- word: overlay
+  lesson: 17
+  means: A Kustomize folder that describes changes to a base
+- word: configuration drift
+  lesson: 17
+  means: A difference between the manifests and the objects in the cluster
+- word: idempotent
+  lesson: 17
+  means: Having the same effect whether it is done once or repeated
+- word: volume
+  lesson: 18
+  means: A directory that the kubelet mounts into the containers of a pod
+- word: Secret
+  lesson: 18
+  means: An object like a ConfigMap for passwords and keys, stored unencrypted by default
+- word: probe
+  lesson: 19
+  means: A test of a container that the kubelet repeats
+- word: readiness probe
+  lesson: 19
+  means: A probe whose failure stops Services from sending traffic to the pod
+- word: liveness probe
+  lesson: 19
+  means: A probe whose failure makes the kubelet restart the container
+- word: startup probe
+  lesson: 19
+  means: A probe that holds back the other probes until it has succeeded once
+- word: init container
+  lesson: 20
+  means: A container that runs to completion before the pod's next container starts
+- word: sidecar container
+  lesson: 20
+  means: An init container that keeps running beside the application
+- word: emptyDir
+  lesson: 20
+  means: A volume that starts empty and is deleted with its pod
+- word: Job
+  lesson: 21
+  means: An object that runs pods until a task succeeds or has failed too often
+- word: CronJob
+  lesson: 21
+  means: An object that creates Jobs on a schedule
+- word: exponential backoff
+  lesson: 21
+  means: Doubling the delay before each retry
+- word: PersistentVolume
+  lesson: 22
+  means: Storage that exists independently of any pod
+- word: PersistentVolumeClaim
+  lesson: 22
+  means: A request for a PersistentVolume, which pods mount by name
+- word: StorageClass
+  lesson: 22
+  means: An object that describes how to create volumes for new claims
+- word: StatefulSet
+  lesson: 22
+  means: An object that gives each replica a fixed name and claims of its own
+- word: reclaim policy
+  lesson: 22
+  means: Whether a PersistentVolume is retained or deleted after its claim is deleted
+- word: resource limit
+  lesson: 23
+  means: The most CPU or memory that a container may use
+- word: HorizontalPodAutoscaler
+  lesson: 23
+  means: An object that adjusts a replica count to keep a metric near its target
+- word: ResourceQuota
+  lesson: 23
+  means: An object that caps the total requests, limits or object counts of a namespace
+- word: admission control
+  lesson: 23
+  means: The step in which the API server can modify or reject an object before storing it
+- word: cluster DNS
+  lesson: 24
+  means: The name server that resolves Service names for pods
+- word: Ingress
+  lesson: 24
+  means: An object that maps HTTP host names and paths to Services
+- word: Ingress controller
+  lesson: 24
+  means: A proxy that routes requests as the Ingresses describe
+- word: canary release
+  lesson: 24
+  means: Sending a small share of traffic to a new version before it replaces the old one
+- word: NetworkPolicy
+  lesson: 25
+  means: An object that lists the connections that the selected pods may accept or open
+- word: isolated pod
+  lesson: 25
+  means: A pod that a NetworkPolicy selects, so that only allowed connections pass in that direction
+- word: default deny
+  lesson: 25
+  means: A NetworkPolicy that selects every pod in a namespace and allows nothing
+- word: CustomResourceDefinition
+  lesson: 26
+  means: An object that adds a kind to the API
+- word: custom resource
+  lesson: 26
+  means: An object of a kind that a CustomResourceDefinition added
+- word: level-triggered
+  lesson: 26
+  means: Acting on the current state instead of on individual changes
+- word: operator
+  lesson: 26
+  means: A controller that uses custom resources to run an application
