@@ -380,7 +380,7 @@
   topic: Probes
   objects: [Deployment/web]
   set:
-    /spec/template/spec/containers/0/startupProbe: {tcpSocket: {port: 80}, periodSeconds: 5}
+    /spec/template/spec/containers/0/startupProbe: {tcpSocket: {port: 80}, periodSeconds: 2, failureThreshold: 30}
   hints:
     - A Service sends traffic only to ready pods. Look at the READY column of `kubectl get pods`.
     - Read the events at the end of `kubectl describe pods -l app=web`. Which port does the container listen on?
