@@ -116,13 +116,17 @@ func (t *tracer) follow(answer netmodel.Answer, search []string) {
 func (t *tracer) looksInternal(name string) bool {
 	labels := strings.Split(strings.ToLower(strings.TrimSuffix(name, ".")), ".")
 	last := labels[len(labels)-1]
+	hasService := len(labels) == 2 && len(t.servicesNamed(labels[0])) > 0
+	hasNamespace := slices.ContainsFunc(t.objects.Namespaces, func(n *corev1.Namespace) bool { return n.Name == last })
+	if len(labels) > 1 && slices.Contains(commonDomains, last) {
+		return hasService && hasNamespace
+	}
 	return len(labels) == 1 || slices.Contains(labels, "svc") || t.service(t.local(last)) != nil ||
-		len(labels) == 2 && len(t.servicesNamed(labels[0])) > 0 && !slices.Contains(commonDomains, last) ||
-		slices.ContainsFunc(t.objects.Namespaces, func(ns *corev1.Namespace) bool { return ns.Name == last })
+		hasService || hasNamespace
 }
 
-// commonDomains keeps nginx.org from being taken for the Service nginx in a misspelled namespace.
-var commonDomains = []string{"com", "org", "net", "io"}
+// commonDomains keeps nginx.org from being taken for the Service nginx, and go.dev for a name in the namespace dev.
+var commonDomains = []string{"com", "org", "net", "io", "dev", "app", "ai", "cloud"}
 
 func (t *tracer) servicesNamed(name string) (refs []netmodel.Ref) {
 	for _, svc := range t.objects.Services {

@@ -39,7 +39,7 @@ func (t *tracer) checkPort(f netmodel.Flow) {
 
 func (t *tracer) checkPodPort(pod *corev1.Pod, port string, number uint16) {
 	objects, name := t.cite(podKind, build.Ref(pod)), t.name(podKind, build.Ref(pod))
-	declared, defaults := declaredPorts(pod), defaultPorts(pod)
+	declared, defaults := declaredPorts(pod), defaultPorts(servers(pod)...)
 	known := slices.Compact(slices.Sorted(slices.Values(slices.Concat(declared, defaults))))
 	running := func(c corev1.ContainerStatus) bool { return c.State.Running != nil }
 	switch {
@@ -48,15 +48,18 @@ func (t *tracer) checkPodPort(pod *corev1.Pod, port string, number uint16) {
 		t.blame("%s", podState(pod))
 	case slices.Contains(defaults, port):
 		t.add(stepPort, Passed, objects, "the image of %s listens on %s", name, port)
-	case slices.Contains(declared, port) && len(defaults) == len(pod.Spec.Containers):
+	case slices.Contains(declared, port) && len(defaults) == len(servers(pod)):
 		t.add(stepPort, Unknown, objects, "%s declares %s, but its image normally listens on %s",
 			name, port, list(defaults))
 	case slices.Contains(declared, port):
 		t.add(stepPort, Passed, objects, "%s declares %s", name, port)
-	case len(declared) == 0 && len(defaults) < len(pod.Spec.Containers), mentions(pod, number):
+	case len(known) == 0, mentions(pod, number):
 		t.add(stepPort, Unknown, objects, "%s does not declare %s, but may listen on it", name, port)
+	case slices.ContainsFunc(servers(pod), hasUnknownPorts):
+		t.add(stepPort, Unknown, objects, "%s has %s, not %s, but one of its containers declares no ports",
+			name, list(known), port)
 	default:
-		t.add(stepPort, Failed, append(t.cite(serviceKind, t.via), objects...), "%s has no port %s", name, port)
+		t.add(stepPort, Failed, append(t.cite(serviceKind, t.via), objects...), "%s declares no port %s", name, port)
 		if t.via.Name != "" {
 			t.blame("wrong targetPort: the Service forwards to %s, but the pod has %s", port, list(known))
 		} else {
@@ -76,12 +79,21 @@ func declaredPorts(pod *corev1.Pod) (ports []string) {
 	return ports
 }
 
+// servers returns the containers that may listen: the regular ones and the sidecars.
+func servers(pod *corev1.Pod) []corev1.Container {
+	return append(slices.DeleteFunc(slices.Clone(pod.Spec.InitContainers), func(c corev1.Container) bool {
+		return c.RestartPolicy == nil || *c.RestartPolicy != corev1.ContainerRestartPolicyAlways
+	}), pod.Spec.Containers...)
+}
+
+func hasUnknownPorts(c corev1.Container) bool { return len(c.Ports)+len(defaultPorts(c)) == 0 }
+
 // defaultPorts returns a port for each container that runs a known image with its default configuration.
-func defaultPorts(pod *corev1.Pod) (ports []string) {
+func defaultPorts(containers ...corev1.Container) (ports []string) {
 	configures := func(m corev1.VolumeMount) bool {
 		return strings.Contains(m.MountPath, "/etc") || strings.Contains(m.MountPath, "conf")
 	}
-	for _, c := range pod.Spec.Containers {
+	for _, c := range containers {
 		image, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(c.Image, "docker.io/"), "library/"), ":")
 		port, known := imagePorts[strings.TrimSuffix(image, "@sha256")]
 		if known && len(c.Command)+len(c.Args) == 0 && !slices.ContainsFunc(c.VolumeMounts, configures) {
@@ -91,14 +103,31 @@ func defaultPorts(pod *corev1.Pod) (ports []string) {
 	return ports
 }
 
-// mentions reports whether a container's command or environment contains a port number.
+// mentions reports whether a container's command, environment or probes contain a port number.
 func mentions(pod *corev1.Pod, port uint16) bool {
 	var words []string
-	for _, c := range pod.Spec.Containers {
-		words = slices.Concat(words, c.Command, c.Args)
+	for _, c := range servers(pod) {
+		words = slices.Concat(words, c.Command, c.Args,
+			probeTarget(c.StartupProbe), probeTarget(c.ReadinessProbe), probeTarget(c.LivenessProbe))
 		for _, variable := range c.Env {
 			words = append(words, variable.Value)
 		}
 	}
 	return slices.ContainsFunc(words, regexp.MustCompile(fmt.Sprintf(`\b%d\b`, port)).MatchString)
+}
+
+// probeTarget returns the port or the command of a probe, which may be nil.
+func probeTarget(p *corev1.Probe) []string {
+	switch {
+	case p == nil:
+	case p.HTTPGet != nil:
+		return []string{p.HTTPGet.Port.String()}
+	case p.TCPSocket != nil:
+		return []string{p.TCPSocket.Port.String()}
+	case p.GRPC != nil:
+		return []string{fmt.Sprint(p.GRPC.Port)}
+	case p.Exec != nil:
+		return p.Exec.Command
+	}
+	return nil
 }
