@@ -98,7 +98,10 @@ func (o *downOptions) run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 	}
-	return engine.PruneImages(ctx)
+	if err := engine.PruneImages(ctx); err != nil { // another down may be removing the same images
+		fmt.Fprintf(out, "Unused agent images may remain: %v\n", err)
+	}
+	return nil
 }
 
 // choose returns the clusters that the flags select.
@@ -124,7 +127,8 @@ func (o *downOptions) choose(all []*dockerhost.Cluster) (chosen []*dockerhost.Cl
 			chosen = append(chosen, c)
 		}
 	}
-	if len(chosen) == 0 && err != nil { // a damaged database matters only if no label matches
+	// Labels can stand in for a damaged database, but they do not distinguish its data from a predecessor's.
+	if err != nil && (len(chosen) == 0 || o.volumes) {
 		return nil, fmt.Errorf("%w; to select the cluster by ID, see kuberow down --list", err)
 	}
 	return chosen, nil
