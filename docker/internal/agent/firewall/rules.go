@@ -95,25 +95,13 @@ func (c Cluster) services(pod netmodel.Peer) map[socket]service {
 	return services
 }
 
-// overrides covers the destinations that the agent serves. Policies must see the API server's advertised address,
-// and the built-in servers have no namespace in which to enforce their ingress policies.
+// overrides makes policies see the API server's advertised address, although its packets go to the agent.
 func (c Cluster) overrides(pod netmodel.Peer) map[socket]bool {
-	verdicts := map[socket]bool{}
-	decide := func(protocol netmodel.Protocol, to netip.AddrPort) {
-		flow := netmodel.Flow{From: pod, To: c.Model.Peer(to.Addr()), Protocol: protocol, Port: to.Port()}
-		verdicts[socket{protocol, c.Redirect(protocol, to)}] = c.Model.Allows(flow)
+	if !c.API.Addr().Is4() {
+		return nil
 	}
-	if c.API.Addr().Is4() {
-		decide(netmodel.TCP, c.API)
-	}
-	for _, server := range c.Model.Pods {
-		if server.Builtin && len(server.Ingress) > 0 {
-			for _, port := range server.Ports {
-				decide(port.Protocol, netip.AddrPortFrom(server.Addr, port.Port))
-			}
-		}
-	}
-	return verdicts
+	flow := netmodel.Flow{From: pod, To: c.Model.Peer(c.API.Addr()), Protocol: netmodel.TCP, Port: c.API.Port()}
+	return map[socket]bool{{netmodel.TCP, c.Redirect(netmodel.TCP, c.API)}: c.Model.Allows(flow)}
 }
 
 // WithPoliciesOf returns r with the policies of other.
