@@ -144,6 +144,19 @@ func TestHostPathTypes(t *testing.T) {
 	}
 }
 
+func TestHostSubPathStaysInItsVolume(t *testing.T) {
+	r, dir := engine(t), t.TempDir()
+	noError(t, os.WriteFile(dir+"/file", nil, 0o644))
+	for name, target := range map[string]string{"inside": dir + "/file", "outside": t.TempDir(), "up": ".."} {
+		noError(t, os.Symlink(target, filepath.Join(dir, name)))
+	}
+	for sub, want := range map[string]string{"new": dir + "/new", "inside": dir + "/file", "outside": "", "up/x": ""} {
+		if got, err := r.hostSubPath(t.Context(), dir, sub); (err != nil) != (want == "") || err == nil && got != want {
+			t.Errorf("%s: got %q, %v; want %q", sub, got, err, want)
+		}
+	}
+}
+
 func TestPodLevelMemoryLimitIsRoundedUp(t *testing.T) {
 	p := pod("")
 	p.Spec.Resources = &corev1.ResourceRequirements{Limits: corev1.ResourceList{"memory": resource.MustParse("4Mi")}}

@@ -1,19 +1,18 @@
 package docker
 
 import (
-	"archive/tar"
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path"
-	"time"
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/mount"
 	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/docker/internal/agent"
 )
 
 var hostPathTypes = map[corev1.HostPathType]struct {
@@ -68,14 +67,25 @@ func (r *Runtime) createHostFile(ctx context.Context, name string) error {
 		} else if !cerrdefs.IsNotFound(err) {
 			return err
 		}
-		var archive bytes.Buffer
-		w := tar.NewWriter(&archive)
-		header := &tar.Header{Name: path.Base(name), Mode: 0o644, ModTime: time.Now()}
-		if err := errors.Join(w.WriteHeader(header), w.Close()); err != nil {
-			return err
-		}
-		return r.engine.CopyToContainer(ctx, id, hostMount, &archive, container.CopyToContainerOptions{})
+		return copier{r.engine, id}.WriteFile(ctx, hostMount, agent.File{Path: path.Base(name), Mode: 0o644})
 	})
+}
+
+// hostSubPath resolves a subPath of a host directory, and creates it if it is missing. The engine would follow a
+// symbolic link that a pod has left there to anywhere on the host.
+func (r *Runtime) hostSubPath(ctx context.Context, dir, sub string) (string, error) {
+	if dir = path.Clean(dir); sub == "" || dir == "/" {
+		return path.Join(dir, sub), nil
+	}
+	target := dir // so that absolute links within the directory resolve
+	if !path.IsAbs(dir) {
+		target = hostMount // a Windows path
+	}
+	err := r.withMounts(ctx, &container.HostConfig{Binds: []string{dir + ":" + target}}, func(id string) (err error) {
+		sub, err = copier{r.engine, id}.SubPath(ctx, target, sub)
+		return err
+	})
+	return path.Join(dir, sub), err
 }
 
 func bindExisting(name string) *container.HostConfig {

@@ -29,23 +29,32 @@ func (r *Runtime) addMounts(
 		return fmt.Errorf("create the termination message file: %w", err)
 	}
 	for _, m := range c.Mounts {
-		if m.HostPath != "" {
-			host.Binds = append(host.Binds, bind(path.Join(m.HostPath, m.SubPath), m))
-			continue
-		}
-		prepare := r.prepareVolume
-		if m.Persistent != "" {
-			prepare = r.prepareClaim
-		}
-		s, err := prepare(ctx, f, c.Pod, m)
-		if err == nil {
-			err = r.mountVolume(ctx, host, s, m)
-		}
-		if err != nil {
+		if err := r.addMount(ctx, host, f, c.Pod, m); err != nil {
 			return fmt.Errorf("mount %q at %s: %w", path.Join(m.Volume, m.SubPath), m.Path, err)
 		}
 	}
 	return r.mountOwnFiles(ctx, host, c)
+}
+
+func (r *Runtime) addMount(
+	ctx context.Context, host *container.HostConfig, f *podFiles, pod *corev1.Pod, m kubelet.Mount,
+) error {
+	if m.HostPath != "" {
+		from, err := r.hostSubPath(ctx, m.HostPath, m.SubPath)
+		if err == nil {
+			host.Binds = append(host.Binds, bind(from, m))
+		}
+		return err
+	}
+	prepare := r.prepareVolume
+	if m.Persistent != "" {
+		prepare = r.prepareClaim
+	}
+	s, err := prepare(ctx, f, pod, m)
+	if err != nil {
+		return err
+	}
+	return r.mountVolume(ctx, host, s, m)
 }
 
 // mountOwnFiles adds the files that the kubelet manages, except where the container mounts something else.

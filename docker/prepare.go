@@ -54,28 +54,18 @@ func (r *Runtime) nodeFile(ctx context.Context, f *podFiles, name string) ([]byt
 }
 
 func (r *Runtime) writeHosts(ctx context.Context, f *podFiles, pod *corev1.Pod) (err error) {
-	var ip string
+	var sandbox agent.Sandbox
 	var node []byte
 	if pod.Spec.HostNetwork {
 		node, err = r.nodeFile(ctx, f, hostsName)
 	} else {
-		ip, err = r.sandboxIP(ctx, f.sandbox.ID)
+		sandbox, err = r.inspectSandbox(ctx, f.sandbox.ID)
 	}
 	if err != nil {
 		return err
 	}
-	return f.WriteFile(ctx, sandboxOwn, agent.File{Path: hostsName, Data: r.hostsFile(pod, ip, node), Mode: 0o644})
-}
-
-func (r *Runtime) sandboxIP(ctx context.Context, id string) (string, error) {
-	found, err := r.engine.ContainerInspect(ctx, id)
-	if err != nil {
-		return "", fmt.Errorf("inspect the sandbox: %w", err)
-	}
-	if endpoint := found.NetworkSettings.Networks[r.NetworkName()]; endpoint != nil && endpoint.IPAddress != "" {
-		return endpoint.IPAddress, nil
-	}
-	return "", errors.New("the sandbox has no IP address")
+	text := r.hostsFile(pod, sandbox.Addr.String(), node)
+	return f.WriteFile(ctx, sandboxOwn, agent.File{Path: hostsName, Data: text, Mode: 0o644})
 }
 
 func (r *Runtime) writeResolver(ctx context.Context, f *podFiles, pod *corev1.Pod) error {
