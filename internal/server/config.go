@@ -67,6 +67,7 @@ type Config struct {
 	NodeCapacity            []string // cpu=8,memory=32Gi for each node in turn; those after have what the last has
 	Zones                   []string // which the nodes are in, in turn
 	ContainerRuntime        string   // auto, docker, simulated
+	KeepStopped             bool     // controllers that were stopped stay stopped after a restart
 	PodSimulation           string   // full or ready; empty for the stored or default mode
 	InertPods               bool     // in ready mode, run only trivial commands, as recordings of format 1 expect
 	RetainRevisions         int64

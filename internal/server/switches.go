@@ -48,6 +48,11 @@ func (s *switches) listSwitches(ctx context.Context) error {
 			return err
 		}
 		wished = s.wish(table, agreed)
+	} else if s.config.KeepStopped {
+		var err error
+		if agreed, err = datadir.SwitchesIn(ctx, s.store.Reader()); err != nil {
+			return err
+		}
 	}
 	runner := s.runner.Load()
 	for _, name := range runner.Names() {

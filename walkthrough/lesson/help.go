@@ -9,7 +9,7 @@ import (
 	"kuberow/walkthrough/screen"
 )
 
-const exerciseHelp = "Stuck? Run `kuberow lesson hint`. To undo your changes, run `kuberow lesson back`."
+const exerciseHelp = "Stuck? Run `kuberow lesson hint`, or `kuberow lesson back` to undo your changes."
 
 // task repeats the current step, or the exercise.
 func (a *Attempt) task() string {
@@ -74,8 +74,8 @@ func (a *Attempt) solution() string {
 	}
 	names := a.names.On(a.Desk.Databases()...) // a copy, so that looking does not fix the value of a name
 	var b strings.Builder
-	b.WriteString(a.on.Markdown("This solution starts from the beginning of the exercise, " +
-		"which `kuberow lesson back` restores."))
+	b.WriteString(a.on.Markdown("If you have changed anything, run `kuberow lesson back` first: " +
+		"this solution starts from the beginning of the exercise."))
 	b.WriteString(a.on.Markdown(a.names.On().Replace(a.Solution)))
 	for _, line := range lines(a.Solve[0]) {
 		b.WriteString(a.instruction(escape.Text(names.Replace(line))) + "\n\n")

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/term"
 
+	"kuberow/walkthrough/internal/pager"
 	"kuberow/walkthrough/play"
 	"kuberow/walkthrough/screen"
 )
@@ -93,7 +94,7 @@ func open(ctx context.Context, t transition) (a *Attempt, fresh bool, err error)
 		}
 		// During the first experiment, the introduction is worth more than the few commands that were typed.
 		if restart := t.reset || t.byNumber && saved.Step == 0; !restart && l.canResume(saved) {
-			fmt.Print("\n", on.Markdown("Resuming where you left off. `kuberow lesson reset` starts over."))
+			fmt.Println("Resuming where you left off. To start over, run: kuberow lesson reset")
 			a, err = l.resume(ctx, saved, on)
 			return a, false, err
 		}
@@ -130,7 +131,7 @@ func (a *Attempt) close(next transition) error {
 func (a *Attempt) greet(ctx context.Context, fresh bool) (err error) {
 	heading := "\n" + a.on.Paint(screen.Strong, fmt.Sprintf("%d. %s", a.Number, a.Title)) + "\n\n"
 	if !fresh {
-		play.Print(ctx, heading+a.task())
+		play.Print(ctx, pager.Break(heading+a.task(), a.on, 2)) // below the notice about resuming or files
 		return nil
 	}
 	play.Print(ctx, heading+a.on.Markdown(a.names.Replace(a.opening)))

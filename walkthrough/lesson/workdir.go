@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"kuberow/internal/server"
 	"kuberow/walkthrough/play"
 )
 
@@ -17,7 +18,10 @@ import (
 const clusterDir = ".kuberow"
 
 func (l *Lesson) options(dir string) play.Options {
-	return play.Options{Dir: dir, Members: l.Members, PodSimulation: l.PodSimulation, Restricted: l.restricted}
+	return play.Options{
+		Dir: dir, Members: l.Members, PodSimulation: l.PodSimulation, Restricted: l.restricted,
+		Config: func(c *server.Config) { c.KeepStopped = true }, // resuming restarts the server
+	}
 }
 
 // newDesk starts a cluster in a new directory under home, or in a temporary one if home is empty.
