@@ -91,8 +91,11 @@ func Conformance(source, programs string) []Image {
 		data := filepath.Join(source, "test/images", name, "html/data.json")
 		return onAgnhost(name, "test-webserver", newLayer().copy("/data.json", 0o644, data))
 	}
+	// One test expects BusyBox's own error message from /bin/sh. Those that need bash look up sh in the PATH.
+	shells := newLayer().link("/bin/sh", "busybox").link("/usr/bin/sh", "/bin/bash")
 	return []Image{
-		BusyBox(), Nginx(), onAgnhost("agnhost", "pause"), site("nautilus"), site("kitten"),
+		{Name: "busybox", layers: []*layer{base(), shells}, cmd: []string{"sh"}},
+		Nginx(), onAgnhost("agnhost", "pause"), site("nautilus"), site("kitten"),
 		{Name: "glibc-dns-testing", layers: []*layer{base(), curl(), tools}, cmd: []string{"bash"}},
 		{Name: "pause", layers: []*layer{built("/pause", 0o755, "pause")}, entrypoint: []string{"/pause"}},
 		{Name: "nonewprivs", layers: []*layer{built("/bin/nnp", 0o6755, "nonewprivs")}, cmd: []string{"nnp"}},
