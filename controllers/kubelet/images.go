@@ -80,8 +80,11 @@ const showPullError = 2 * time.Second
 func (k *Kubelet) showsPullError(w *worker, c specContainer) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if w.reasons[c.Name].Reason != reasonPull {
+		return false
+	}
 	until := w.backoffOf("pull/" + c.Image).last.Add(showPullError)
-	if w.reasons[c.Name].Reason != reasonPull || !k.Clock.Now().Before(until) {
+	if !k.Clock.Now().Before(until) {
 		return false
 	}
 	w.again(until)

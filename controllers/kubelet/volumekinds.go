@@ -113,12 +113,20 @@ func (k *Kubelet) configMapFiles(ctx context.Context, pod *corev1.Pod, name stri
 	}
 	data := make(map[string][]byte, len(m.Data)+len(m.BinaryData))
 	for key, v := range m.Data {
-		data[key] = []byte(v)
+		data[key] = k.fileContent(v)
 	}
 	for key, v := range m.BinaryData {
 		data[key] = v
 	}
 	return addItems(data, items, mode, optional, "configmap references non-existent config key: %s", into)
+}
+
+// fileContent converts a ConfigMap's value. Every pod mounts the cluster's CA certificate, so they share one copy.
+func (k *Kubelet) fileContent(value string) []byte {
+	if k.Cluster != nil && value != "" && value == string(k.Cluster.CertificateCA) {
+		return k.Cluster.CertificateCA
+	}
+	return []byte(value)
 }
 
 func (k *Kubelet) secretFiles(ctx context.Context, pod *corev1.Pod, name string, items []corev1.KeyToPath, mode int32, optional *bool, into *fileSet) error {

@@ -173,6 +173,9 @@ func (k *Kubelet) work(w *worker) {
 
 		w.mu.Lock()
 		w.cancel = nil
+		if len(w.backoff) == 0 {
+			w.backoff = map[string]*backoff{} // an emptied map keeps its memory
+		}
 		w.mu.Unlock()
 		cancel()
 	}

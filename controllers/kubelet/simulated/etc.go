@@ -17,18 +17,21 @@ const (
 	maxEtcBytes = 64 << 10
 )
 
-// etcFiles returns the files that a kubelet writes for each pod. Their content is computed when they are read.
+// etcFiles returns the files that a kubelet writes for each pod.
 func (p *pod) etcFiles() *vfs.Volume {
 	if p.etc == nil {
-		file := func(name string, content func(*pod) string) vfs.Entry {
-			lazy := func() ([]byte, error) { return []byte(content(p)), nil }
-			return vfs.Entry{Path: name, Mode: 0o644, ModTime: p.created, Lazy: lazy}
-		}
-		p.etc = vfs.NewVolume(maxEtcBytes, nil)
-		p.etc.Put(file("hosts", (*pod).hostsFile), file("resolv.conf", (*pod).resolvConf),
-			file("hostname", func(p *pod) string { return p.hostname() + "\n" }))
+		p.etc = vfs.NewDeferred(maxEtcBytes, p.etcEntries)
 	}
 	return p.etc
+}
+
+func (p *pod) etcEntries() []vfs.Entry {
+	file := func(name, content string) vfs.Entry {
+		return vfs.Entry{Path: name, Mode: 0o644, ModTime: p.created, Data: []byte(content)}
+	}
+	return []vfs.Entry{
+		file("hostname", p.hostname()+"\n"), file("hosts", p.hostsFile()), file("resolv.conf", p.resolvConf()),
+	}
 }
 
 func (p *pod) hostname() string {

@@ -35,7 +35,7 @@ func (p *pod) tokenEntries(volume *corev1.ProjectedVolumeSource) (entries []vfs.
 		t := &token{pod: p, source: s.ServiceAccountToken}
 		e := vfs.Entry{
 			Path: t.source.Path, Mode: fs.FileMode(ptr.Deref(volume.DefaultMode, 0o644)).Perm(),
-			UID: int(ptr.Deref(p.security().RunAsUser, 0)), ModTime: p.runtime.kernel.Now(), Lazy: t.read,
+			UID: int(ptr.Deref(p.security().RunAsUser, 0)), ModTime: p.created, Lazy: t.read,
 		}
 		if group := p.security().FSGroup; group != nil {
 			e.GID, e.Mode = int(*group), 0o640

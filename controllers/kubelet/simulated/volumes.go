@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -64,7 +65,7 @@ func (c *container) mountVolume(m kubelet.Mount) vfs.Mount {
 	case m.HostPath != "":
 		mount.Volume, mount.SubPath = c.hostPath(m.HostPath, source.HostPath), path.Join(m.HostPath, m.SubPath)
 	case m.Files != nil && m.SubPath != "": // gets no updates, as upstream
-		mount.Volume = vfs.NewImage(p.projectedEntries(m.Volume, m.Files)...)
+		mount.Volume = vfs.NewImage(p.projectedEntries(m.Volume, m.Files, c.now())...)
 	default:
 		mount.Volume = p.localVolume(m)
 	}
@@ -89,7 +90,8 @@ func (p *pod) localVolume(m kubelet.Mount) *vfs.Volume {
 	switch {
 	case p.volumes[m.Volume] != nil:
 	case m.Files != nil:
-		p.volumes[m.Volume] = vfs.NewImage(p.projectedEntries(m.Volume, m.Files)...)
+		name, files := m.Volume, m.Files
+		p.volumes[name] = vfs.NewDeferred(0, func() []vfs.Entry { return p.projectedEntries(name, files, p.created) })
 	default:
 		p.volumes[m.Volume] = p.newEmptyDir(m)
 	}
@@ -149,8 +151,7 @@ func (c *container) hostPath(name string, source *corev1.HostPathVolumeSource) *
 }
 
 // projectedEntries returns the files of a ConfigMap, Secret, downward API or projected volume.
-func (p *pod) projectedEntries(volume string, files []kubelet.File) []vfs.Entry {
-	now := p.runtime.kernel.Now()
+func (p *pod) projectedEntries(volume string, files []kubelet.File, now time.Time) []vfs.Entry {
 	entries := []vfs.Entry{{Mode: fs.ModeDir | 0o777, GID: int(ptr.Deref(p.security().FSGroup, 0)), ModTime: now}}
 	for _, f := range files {
 		entries = append(entries,
@@ -163,7 +164,7 @@ func (p *pod) projectedEntries(volume string, files []kubelet.File) []vfs.Entry 
 func (r *Runtime) UpdateFiles(_ context.Context, uid types.UID, volume string, files []kubelet.File) error {
 	r.withPod(uid, func(p *pod) {
 		if v := p.volumes[volume]; v != nil {
-			v.Replace(p.projectedEntries(volume, files)...)
+			v.Replace(p.projectedEntries(volume, files, r.kernel.Now())...)
 		}
 	})
 	return nil

@@ -44,7 +44,7 @@ func New(user User, now func() time.Time, mounts ...Mount) *FS {
 		if m.SubPath != "" {
 			m.SubPath = path.Join("/", m.SubPath)
 		}
-		if m.Volume.find(m.SubPath) == nil {
+		if m.Volume.deferred == nil && m.Volume.find(m.SubPath) == nil {
 			root := m.Volume.root
 			m.Volume.Put(Entry{Path: m.SubPath, Mode: root.mode, UID: root.uid, GID: root.gid, ModTime: now()})
 		}

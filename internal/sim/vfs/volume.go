@@ -65,6 +65,7 @@ type Volume struct {
 	root     *node
 	quota    Quota
 	watchers []*func()
+	deferred func() []Entry // the files, until they are first needed
 }
 
 // NewVolume returns an empty volume that containers can fill up to limit bytes. Its root belongs to user 0 and has
@@ -80,9 +81,23 @@ func NewImage(entries ...Entry) *Volume {
 	return v
 }
 
+// NewDeferred returns a volume whose files are created when it is first used, because most mounts never are.
+// They must include every SubPath that is mounted.
+func NewDeferred(limit int64, files func() []Entry) *Volume {
+	return &Volume{root: emptyDir, quota: Quota{Limit: limit}, deferred: files}
+}
+
+func (v *Volume) loadedRoot() *node {
+	if files := v.deferred; files != nil {
+		v.deferred = nil
+		v.Put(files()...)
+	}
+	return v.root
+}
+
 // Overlay returns a copy-on-write copy of v, which must not change afterwards.
 func (v *Volume) Overlay(limit int64, shared *Quota) *Volume {
-	return &Volume{root: v.root, quota: Quota{Limit: limit, Parent: shared}}
+	return &Volume{root: v.loadedRoot(), quota: Quota{Limit: limit, Parent: shared}}
 }
 
 // Size returns the bytes in use, not counting the image below an overlay.
@@ -120,7 +135,7 @@ func (v *Volume) Replace(entries ...Entry) {
 
 // Entries returns all files in a fixed order, parents first, beginning with the root as ".".
 // The result stays valid when the volume changes. Hard links appear as separate files.
-func (v *Volume) Entries() []Entry { return v.appendEntries(nil, ".", v.root) }
+func (v *Volume) Entries() []Entry { return v.appendEntries(nil, ".", v.loadedRoot()) }
 
 func (v *Volume) appendEntries(list []Entry, name string, n *node) []Entry {
 	if n.volume == v && !n.shared {
@@ -136,7 +151,7 @@ func (v *Volume) appendEntries(list []Entry, name string, n *node) []Entry {
 }
 
 func (v *Volume) find(name string) *node {
-	n := v.root
+	n := v.loadedRoot()
 	for part := range strings.SplitSeq(name, "/") {
 		if part != "" && n != nil {
 			n = n.children[part]
@@ -147,7 +162,7 @@ func (v *Volume) find(name string) *node {
 
 // own returns a node that v may modify. It copies the path from the image and creates what is missing as directories.
 func (v *Volume) own(name string) *node {
-	v.root = v.adopt(v.root)
+	v.root = v.adopt(v.loadedRoot())
 	n := v.root
 	for part := range strings.SplitSeq(name, "/") {
 		if part == "" {
