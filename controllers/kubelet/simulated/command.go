@@ -33,6 +33,9 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 		c.pin(c.Started)
 	}
 	c.create(config)
+	if c.pod.spec.Spec.HostPID {
+		c.notSimulated("the node's operating system", "hostPID shows no other processes, and hostPath no system files")
+	}
 	if !c.image.Known && len(config.Command)+len(config.Args) == 0 || r.config.Inert && !c.trivial {
 		c.log.note(c.Started, fmt.Sprintf("simulated: container %s of pod %s/%s, image %s: "+
 			"nothing runs, this line is all there is", c.Name, c.pod.spec.Namespace, c.pod.spec.Name, c.Image))

@@ -13,6 +13,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/kubelet"
 	"kuberow/internal/sim/images"
@@ -142,16 +143,25 @@ func (c *container) stopSignal() kernel.Signal {
 	return cmp.Or(c.image.StopSignal, kernel.SIGTERM)
 }
 
-// StopContainer ends a container now. The exit code is 0, or 137 if the container has used up its grace period.
+// StopContainer ends a container now. The exit code is 0, or 137 if the container counts as killed.
 func (r *Runtime) StopContainer(_ context.Context, id string, grace time.Duration) error {
 	r.withContainer(id, func(c *container) {
 		code := 0
-		if c.signaled || r.StopDelay(c.pod.spec, c.Name) > grace {
+		if c.signaled || c.stopIsFailure() || r.StopDelay(c.pod.spec, c.Name) > grace {
 			code = kernel.SIGKILL.Status()
 		}
 		c.exit(c.now(), code, "")
 	})
 	return nil
+}
+
+// stopIsFailure reports whether code 0 would pass an interrupted command off as a success, as after a failed probe or
+// a deadline. Stopping a sidecar or deleting a pod that never completes is routine.
+func (c *container) stopIsFailure() bool {
+	pod := c.pod.spec
+	sidecar := ptr.Deref(c.spec().RestartPolicy, "") == corev1.ContainerRestartPolicyAlways
+	routine := sidecar || pod.DeletionTimestamp != nil && pod.Spec.RestartPolicy == corev1.RestartPolicyAlways
+	return !routine && !c.pinned && !c.pod.runtime.config.KeepReady
 }
 
 // exit records the end of a running container and kills its remaining processes.

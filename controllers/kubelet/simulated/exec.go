@@ -84,6 +84,9 @@ func (r *Runtime) Attach(ctx context.Context, id string, streams kubelet.Streams
 		}
 		s.process, log, offset = c.processes.Main(), c.log, c.log.end()
 		log.followers++
+		if s.input != nil && s.input.terminal != nil {
+			s.input.terminal.RepeatPrompt()
+		}
 		return nil
 	}); err != nil {
 		return err

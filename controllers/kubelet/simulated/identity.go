@@ -48,6 +48,11 @@ func (c *container) user() (user vfs.User, home string) {
 	for _, group := range pod.SupplementalGroups {
 		user.Groups = append(user.Groups, int(group))
 	}
+	if ptr.Deref(own.Privileged, false) {
+		user.SetCapabilities(vfs.AllCapabilities)
+	} else if own.Capabilities != nil {
+		user.SetCapabilities(vfs.GrantedCapabilities(own.Capabilities.Add, own.Capabilities.Drop))
+	}
 	return user, home
 }
 
