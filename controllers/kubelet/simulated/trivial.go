@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/syntax"
 
 	"kuberow/controllers/kubelet"
@@ -57,7 +58,11 @@ func isTrivialNode(node syntax.Node, env []kubelet.EnvVar) bool {
 			}
 			words[i] = outline(word.Parts)
 		}
-		return len(n.Assigns) == 0 && (words[0] == "exit" || isTrivialCall(words))
+		if len(n.Assigns) > 0 {
+			return false
+		}
+		words = append(commandWords(n.Args[0], env), words[1:]...)
+		return len(words) > 0 && (words[0] == "exit" || isTrivialCall(words))
 	case *syntax.ParamExp:
 		return n.Exp != nil || slices.ContainsFunc(env, func(v kubelet.EnvVar) bool { return v.Name == n.Param.Value })
 	case *syntax.IfClause:
@@ -66,6 +71,22 @@ func isTrivialNode(node syntax.Node, env []kubelet.EnvVar) bool {
 		return false
 	}
 	return true
+}
+
+// commandWords expands the first word of a command, which may be a variable that holds true or false.
+// It returns an empty name if the word needs more than the variables.
+func commandWords(word *syntax.Word, env []kubelet.EnvVar) []string {
+	var pairs []string
+	for _, v := range env {
+		if len(v.Value) <= maxTrivialScript {
+			pairs = append(pairs, v.Name+"="+v.Value)
+		}
+	}
+	text, err := expand.Literal(&expand.Config{Env: expand.ListEnviron(pairs...)}, word)
+	if err != nil {
+		return []string{""}
+	}
+	return strings.Fields(text)
 }
 
 // outline returns a word without its quotes, and with 1 in place of each expansion.
