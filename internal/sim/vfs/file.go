@@ -86,7 +86,7 @@ func (f *FS) openExisting(at location, flag Flag) (*node, error) {
 		if flag&Truncate != 0 {
 			data, n.modTime = nil, f.now()
 		}
-		n.volume.quota.add(int64(len(data) - len(n.data)))
+		n.volume.quota.add(n.cost(len(data) - len(n.data)))
 		n.data, n.lazy = data, nil
 		n.volume.changed()
 	case n.lazy != nil:
@@ -134,7 +134,7 @@ func (f *File) Write(b []byte) (int, error) {
 		f.offset = len(n.data)
 	}
 	growth := max(0, f.offset+len(b)-len(n.data))
-	if !n.volume.quota.Charge(int64(growth)) {
+	if !n.volume.quota.Charge(n.cost(growth)) {
 		return 0, ErrNoSpace
 	}
 	if n.shared && f.offset < len(n.data) {

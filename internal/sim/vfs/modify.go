@@ -10,8 +10,8 @@ import (
 
 func (f *FS) parent(at location) location { return f.locate(path.Dir(at.path)) }
 
-// insert gives n a name, and charges for the name and size more bytes.
-func (f *FS) insert(at location, n *node, size int) error {
+// insert gives n a name, and charges for the name and the data.
+func (f *FS) insert(at location, n *node) error {
 	if at.node != nil {
 		return ErrExist
 	}
@@ -19,7 +19,7 @@ func (f *FS) insert(at location, n *node, size int) error {
 	if err := f.check(parent, MayWrite); err != nil {
 		return err
 	}
-	if !n.volume.quota.Charge(nameCost + int64(size)) {
+	if !n.volume.quota.Charge(nameCost + int64(len(n.data))) {
 		return ErrNoSpace
 	}
 	dir := parent.own()
@@ -37,7 +37,7 @@ func (f *FS) create(at location, mode fs.FileMode, data []byte) (*node, error) {
 			n.mode |= fs.ModeSetgid
 		}
 	}
-	return n, f.insert(at, n, len(data))
+	return n, f.insert(at, n)
 }
 
 // Mkdir creates a directory.
@@ -108,7 +108,7 @@ func (f *FS) Link(oldName, newName string) error {
 	case from.mount != to.mount:
 		return ErrCrossDevice
 	}
-	return f.insert(to, from.own(), 0)
+	return f.insert(to, from.own())
 }
 
 func (f *FS) checkRemove(at location) error {

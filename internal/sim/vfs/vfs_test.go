@@ -121,3 +121,18 @@ func TestLazyFileIsProducedOnEachOpen(t *testing.T) {
 	wantContent(t, f, "/token", "1")
 	wantContent(t, f, "/token", "2")
 }
+
+func TestHardLinksCountAsCopies(t *testing.T) {
+	v := NewVolume(10_000, nil)
+	f := mounted(v)
+	wantError(t, f.WriteFile("/a", make([]byte, 4000), 0o644), nil)
+	size := v.Size()
+	wantError(t, f.Link("/a", "/b"), nil)
+	wantError(t, f.Link("/a", "/c"), ErrNoSpace)
+	wantError(t, f.WriteFile("/b", make([]byte, 6000), 0o644), ErrNoSpace)
+	wantError(t, f.WriteFile("/b", make([]byte, 4000), 0o644), nil)
+	wantError(t, f.Remove("/a"), nil)
+	if v.Size() != size {
+		t.Errorf("with one name left, the size is %d, want %d", v.Size(), size)
+	}
+}

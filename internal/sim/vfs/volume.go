@@ -39,6 +39,10 @@ func (n *node) setChild(name string, child *node) {
 	n.children[name] = child
 }
 
+// cost returns the charge for bytes of data. Each hard link counts as a copy, because Entries lists it as one:
+// a volume within its limit must also fit when it is stored.
+func (n *node) cost(bytes int) int64 { return int64(bytes) * int64(max(n.links, 1)) }
+
 func (n *node) freeIfUnused() {
 	if n.links == 0 && n.opens == 0 {
 		n.volume.quota.add(-int64(len(n.data)))
@@ -120,7 +124,7 @@ func (v *Volume) Put(entries ...Entry) {
 		if !e.Mode.IsDir() {
 			v.empty(n)
 		}
-		v.quota.add(int64(len(e.Data) - len(n.data)))
+		v.quota.add(n.cost(len(e.Data) - len(n.data)))
 		n.mode, n.uid, n.gid, n.modTime = e.Mode, e.UID, e.GID, e.ModTime
 		n.data, n.shared, n.lazy = slices.Clip(e.Data), true, e.Lazy
 	}
@@ -203,7 +207,9 @@ func (v *Volume) unlink(dir *node, name string) {
 	if n != nil && n.volume == v {
 		v.empty(n)
 		v.quota.add(-nameCost)
-		n.links--
+		if n.links--; n.links > 0 {
+			v.quota.add(-int64(len(n.data)))
+		}
 		n.freeIfUnused()
 	}
 }
