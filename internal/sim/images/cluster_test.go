@@ -101,14 +101,29 @@ func (c *cluster) run(name, reference string, args ...string) *pod {
 		p.Container = c.kernel.NewContainer(kernel.ContainerConfig{
 			ID: name, Hostname: name, Env: image.Env, Dir: image.Dir, Programs: image.Programs, FS: c.files(image),
 			Network: p.host, UnknownImage: !image.Known, MemoryLimit: 200 << 20,
-			OnNotSimulated: func(*kernel.NotSimulatedError) { servers.Placeholder(p.Main(), nil) },
 		})
 		command := kernel.Command{Args: slices.Concat(image.Entrypoint, args), Stdout: &p.log, Stderr: &p.log}
+		command.OnExit = p.replaceIfNotSimulated
 		if _, err := p.Start(command); err != nil {
 			c.Fatal(err)
 		}
 	})
 	return p
+}
+
+// replaceIfNotSimulated starts a placeholder server, as the simulated runtime does.
+func (p *pod) replaceIfNotSimulated(e kernel.Exit) {
+	if e.NotSimulated == nil {
+		return
+	}
+	p.Container = p.Kernel().NewContainer(p.ContainerConfig)
+	_, err := p.Start(kernel.Command{Args: []string{"simulated"}, Program: func(main *kernel.Process) int {
+		servers.Placeholder(main, nil)
+		return main.Linger(kernel.Forever)
+	}})
+	if err != nil {
+		p.cluster.Error(err)
+	}
 }
 
 var podFiles = vfs.NewImage(

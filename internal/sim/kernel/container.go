@@ -34,9 +34,6 @@ type ContainerConfig struct {
 
 	// OnSkip reports that a long clock jump skipped this much of the container's run.
 	OnSkip func(gap time.Duration)
-	// OnNotSimulated reports that the main command was abandoned. The container keeps running, with an idle main
-	// process, until it is killed. If OnNotSimulated is nil, the main command fails like any other.
-	OnNotSimulated func(*NotSimulatedError)
 }
 
 // Container is a set of processes that share files and limits.
@@ -204,7 +201,7 @@ func (c *Container) Kill(exit Exit) {
 			p.session.report(exit.Message)
 		}
 		if p == c.main {
-			p.killed, p.abandoned = false, false
+			p.killed = false
 			p.kill(exit)
 		} else {
 			p.kill(Exit{Code: SIGKILL.Status(), Reason: exit.Reason, Message: exit.Message})

@@ -98,20 +98,14 @@ func TestClusterLimits(t *testing.T) {
 	}
 }
 
-func TestAbandonedMainCommandStaysIdle(t *testing.T) {
+func TestUnsupportedProgramEndsItsCommand(t *testing.T) {
 	c := newCluster(t, DefaultLimits)
-	what := ""
-	p := c.start(func(p *Process) int {
-		p.Container.OnNotSimulated = func(err *NotSimulatedError) { what = err.What }
+	exit, done := c.start(func(p *Process) int {
 		p.Fork(spin)
 		return p.Join(p.Fork(unsupported("perl")))
-	})
-	if what != "the program perl" || p.done || len(c.coroutines) != 0 {
-		t.Fatalf("reported %q; done: %v, coroutines: %d", what, p.done, len(c.coroutines))
-	}
-	c.Do(func() { p.Container.Kill(Exit{Code: 7}) })
-	if exit, done := p.Result(); !done || exit.Code != 7 {
-		t.Errorf("after Kill: %+v, done: %v", exit, done)
+	}).Result()
+	if !done || exit.NotSimulated == nil || exit.NotSimulated.What != "the program perl" || len(c.coroutines) != 0 {
+		t.Errorf("got %+v; done: %v, coroutines: %d", exit, done, len(c.coroutines))
 	}
 }
 

@@ -44,7 +44,6 @@ type Process struct {
 
 	lingering, interrupted bool
 	killed, done           bool
-	abandoned              bool // a main process that stays idle once its program is unwound
 	exit                   Exit
 	exited                 WaitQueue
 }
@@ -106,13 +105,7 @@ func (p *Process) run() {
 		}
 	}
 	p.release()
-	if !p.abandoned {
-		p.finish()
-		return
-	}
-	cause := p.exit.NotSimulated
-	p.abandoned, p.killed, p.exit = false, false, Exit{}
-	p.Container.OnNotSimulated(cause)
+	p.finish()
 }
 
 func (p *Process) release() {

@@ -23,7 +23,6 @@ func (p *Process) NotSimulated(format string, args ...any) int {
 		case r != nil && other == r.process:
 			defer r.abandon()
 		default:
-			other.abandoned = other == c.main && c.OnNotSimulated != nil
 			other.kill(Exit{Code: StatusNotSimulated, NotSimulated: err})
 		}
 	}
