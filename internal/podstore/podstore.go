@@ -169,10 +169,17 @@ func (s *Store) DeleteLogs(ctx context.Context, podUIDs []string) error {
 	return s.Propose(ctx, &sqlstore.PodData{DeleteLogsOf: podUIDs})
 }
 
-// lastLines returns the complete lines at the end of log that fit in MaxLogBytes.
+// lastLines returns the complete lines at the end of log that fit in MaxLogBytes. If even the last line is too long,
+// it keeps its timestamp and its end.
 func lastLines(log []byte) []byte {
-	if len(log) > MaxLogBytes {
-		_, log, _ = bytes.Cut(log[len(log)-MaxLogBytes-1:], []byte("\n"))
+	excess := len(log) - MaxLogBytes
+	if excess <= 0 {
+		return log
 	}
-	return log
+	if _, rest, _ := bytes.Cut(log[excess-1:], []byte("\n")); len(rest) > 0 {
+		return rest
+	}
+	line := log[bytes.LastIndexByte(log[:excess], '\n')+1:]
+	stamp := line[:bytes.IndexByte(line[:MaxLogBytes], ' ')+1]
+	return slices.Concat(stamp, log[excess+len(stamp):])
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"kuberow/raftlog"
@@ -96,4 +97,13 @@ func TestLogRetention(t *testing.T) {
 	wantLog("129", 0, bytes.Repeat(line, MaxLogBytes/len(line)))
 	must(t, s.DeleteLogs(t.Context(), []string{"129"}))
 	wantLog("129", 0, nil)
+}
+
+func TestOversizedLineKeepsItsTimestampAndEnd(t *testing.T) {
+	for _, end := range []string{"end", "end\n"} {
+		got := string(lastLines([]byte("t1 first\nt2 " + strings.Repeat("x", MaxLogBytes) + end)))
+		if len(got) != MaxLogBytes || !strings.HasPrefix(got, "t2 x") || !strings.HasSuffix(got, end) {
+			t.Errorf("got %d bytes: %.20q", len(got), got)
+		}
+	}
 }
