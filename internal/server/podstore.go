@@ -27,12 +27,17 @@ func (m *member) podStore() *podstore.Store {
 }
 
 // checkPeersStorePodData protects a rolling upgrade: an older member exits when it reads a PodData entry.
-// A member that is down does not block writes, and has to be upgraded before it returns.
+// A member that is down does not block writes, and has to be upgraded before it returns. A slow member looks the same,
+// so a quorum must confirm its version.
 func (m *member) checkPeersStorePodData(ctx context.Context) error {
 	if m.mode != replicated {
 		return nil
 	}
 	members, err := m.store.Members(ctx)
+	if err != nil {
+		return err
+	}
+	upgraded, unknown := 1, 0 // voters
 	for _, peer := range members {
 		if peer.ID == m.id {
 			continue
@@ -40,9 +45,18 @@ func (m *member) checkPeersStorePodData(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 		excerpt, err := m.peers.Excerpt(ctx, peer.ID)
 		cancel()
-		if err == nil && excerpt.Schema < 4 {
+		switch {
+		case err == nil && excerpt.Schema < 4:
 			return fmt.Errorf("member %s runs an older kuberow; volumes and logs are saved once it is upgraded", peer.Name)
+		case peer.Learner:
+		case err == nil:
+			upgraded++
+		default:
+			unknown++
 		}
 	}
-	return err
+	if upgraded <= unknown {
+		return fmt.Errorf("%d of %d voting members did not report their version", unknown, upgraded+unknown)
+	}
+	return nil
 }
