@@ -51,16 +51,18 @@ func NodeLifecycle() reconcile.Controller {
 				looked = v.Now()
 			}
 			var out reconcile.Outcome
-			for _, node := range reconcile.Typed[*corev1.Node](v.List(reconcile.Nodes, "", nil)) {
+			nodes := reconcile.Typed[*corev1.Node](v.List(reconcile.Nodes, "", nil))
+			zones := countZones(nodes)
+			for _, node := range nodes {
 				k := reconcile.NameKey(node)
 				switch {
 				case slices.Contains(keys, reconcile.Key{}):
 					if !watchNode(v, k, node, began, &out) {
-						taintNode(v, k, node, &out)
+						taintNode(v, k, node, zones, &out)
 					}
 				case slices.Contains(keys, k):
 					labelNode(k, node, &out)
-					taintNode(v, k, node, &out)
+					taintNode(v, k, node, zones, &out)
 				}
 			}
 			for _, k := range keys {
@@ -219,8 +221,11 @@ var ownedTaints = map[string]bool{
 }
 
 // taintNode brings the taints to what the conditions mean, and tells pods of a node that is not ready.
-func taintNode(v reconcile.View, k reconcile.Key, n *corev1.Node, out *reconcile.Outcome) {
+func taintNode(v reconcile.View, k reconcile.Key, n *corev1.Node, zones zoneHealth, out *reconcile.Outcome) {
 	want := conditionTaints(n)
+	if !zones.mayEvict(n) {
+		maps.DeleteFunc(want, func(t corev1.Taint, _ bool) bool { return t.Effect == corev1.TaintEffectNoExecute })
+	}
 	if !sameTaints(n, want) {
 		now := metav1.NewTime(v.Now())
 		out.Writes = append(out.Writes, reconcile.Mutation(k, reconcile.Nodes, "", n, func(node *corev1.Node) error {

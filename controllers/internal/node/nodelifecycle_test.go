@@ -43,7 +43,7 @@ func TestASilentNodeBecomesUnknownThenTainted(t *testing.T) {
 	if got := n.Status.Conditions[0]; got.Status != corev1.ConditionUnknown || got.Message != "Kubelet stopped posting node status." {
 		t.Errorf("after the grace period: %+v", got)
 	}
-	v = controllertest.NewView(t, n)
+	v = controllertest.NewView(t, n, node("node-2"))
 	out = c.Step(v, []controllers.Key{{Name: "node-1"}})
 	n = v.Changed(out, controllers.Nodes, "", "node-1").(*corev1.Node)
 	var taints []string

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"slices"
 	"sort"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 )
 
 // The pod garbage collector removes pods that nobody else will: those of nodes
-// that are gone, those that were deleted before they had a node, and the oldest of very many
+// that are gone or out of service, those that were deleted before they had a node, and the oldest of very many
 // that have ended. Key{} every twenty seconds, and when a pod or node may be such a case.
 
 const (
@@ -51,6 +52,7 @@ func PodGC() reconcile.Controller {
 					out.Writes = append(out.Writes, forced(reconcile.NameKey(p), p))
 				}
 			}
+			collectOutOfService(v, pods, &out)
 			collectOrphans(v, pods, missing, &out)
 			collectEnded(pods, &out)
 			return out
@@ -64,6 +66,30 @@ func forced(k reconcile.Key, p *corev1.Pod) reconcile.Write {
 	now := int64(0)
 	w.GracePeriodSeconds = &now
 	return w
+}
+
+// collectOutOfService removes terminating pods from nodes that an administrator has declared shut down.
+func collectOutOfService(v reconcile.View, pods []*corev1.Pod, out *reconcile.Outcome) {
+	outOfService := func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService }
+	for _, p := range pods {
+		if p.DeletionTimestamp == nil || p.Spec.NodeName == "" {
+			continue
+		}
+		n := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", p.Spec.NodeName)
+		if n == nil || workload.NodeReady(n) || !slices.ContainsFunc(n.Spec.Taints, outOfService) {
+			continue
+		}
+		k := reconcile.NameKey(p)
+		if !workload.PodEnded(p) {
+			w := reconcile.Mutation(k, reconcile.Pods, "status", p, func(now *corev1.Pod) error {
+				now.Status.Phase = corev1.PodFailed
+				return nil
+			})
+			w.Ignore, w.Patch = reconcile.Gone, true
+			out.Writes = append(out.Writes, w)
+		}
+		out.Writes = append(out.Writes, forced(k, p))
+	}
 }
 
 // collectOrphans removes the pods of nodes that have been gone for a while.

@@ -5,7 +5,9 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
 
 	"kuberow/controllers/internal/reconcile"
@@ -18,31 +20,40 @@ import (
 
 // TaintEviction is taint-eviction-controller.
 func TaintEviction() reconcile.Controller {
+	countdowns := map[reconcile.Key]countdown{}
 	return reconcile.Controller{
 		Name:    "taint-eviction-controller",
 		Account: "node-controller",
 		Keys:    reconcile.Watches{reconcile.Pods: taintedPodKeys, reconcile.Nodes: taintedNodeKeys},
-		Step: reconcile.Each(reconcile.Pods, func(s *reconcile.Step, p *corev1.Pod) {
-			if p.Spec.NodeName == "" || p.DeletionTimestamp != nil {
-				return
-			}
-			if n := reconcile.Get[*corev1.Node](s, reconcile.Nodes, "", p.Spec.NodeName); n != nil {
-				evictTainted(s, p, n)
-			}
+		Step: reconcile.EachKey(func(s *reconcile.Step) {
+			c := countdowns[s.Key]
+			delete(countdowns, s.Key)
+			reconcile.With(s, reconcile.Pods, func(s *reconcile.Step, p *corev1.Pod) {
+				n := reconcile.Get[*corev1.Node](s, reconcile.Nodes, "", p.Spec.NodeName)
+				if n == nil || p.DeletionTimestamp != nil {
+					return
+				}
+				if c.pod != p.UID {
+					c = countdown{pod: p.UID, start: s.Now()}
+				}
+				if until, bounded := toleratedUntil(p, noExecute(n), c.start); bounded {
+					countdowns[s.Key] = c
+					evictAt(s, p, until)
+				}
+			})
 		}),
 	}
 }
 
-// evictTainted deletes the pod when it is time, or asks to be called then.
-func evictTainted(s *reconcile.Step, p *corev1.Pod, n *corev1.Node) {
-	taints := noExecute(n)
-	if len(taints) == 0 {
-		return
-	}
-	until, bounded := toleratedUntil(p, taints, s.Now())
-	if !bounded {
-		return
-	}
+// countdown is when a pod was first seen on a tainted node. It stands in for timeAdded, which kubectl taint omits.
+// As upstream, a restart resets it.
+type countdown struct {
+	pod   types.UID
+	start time.Time
+}
+
+// evictAt deletes the pod if the time has come, and requeues it otherwise.
+func evictAt(s *reconcile.Step, p *corev1.Pod, until time.Time) {
 	if until.After(s.Now()) {
 		s.RequeueAt(until)
 		return
@@ -67,7 +78,7 @@ func noExecute(n *corev1.Node) []corev1.Taint {
 
 // taintedPodKeys wakes a pod that comes to a tainted node, or is on one and changes.
 func taintedPodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
-	p, _ := c.Now.(*corev1.Pod)
+	p, _ := c.Current().(*corev1.Pod)
 	if p == nil || p.Spec.NodeName == "" {
 		return nil
 	}
@@ -81,10 +92,11 @@ func taintedPodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 // taintedNodeKeys wakes the pods of a node whose taints changed.
 func taintedNodeKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	now, _ := c.Now.(*corev1.Node)
-	if now == nil || len(noExecute(now)) == 0 {
-		return nil
+	var before []corev1.Taint
+	if prev, ok := c.Prev.(*corev1.Node); ok {
+		before = noExecute(prev)
 	}
-	if prev, _ := c.Prev.(*corev1.Node); prev != nil && len(noExecute(prev)) == len(noExecute(now)) && fmt.Sprint(noExecute(prev)) == fmt.Sprint(noExecute(now)) {
+	if now == nil || equality.Semantic.DeepEqual(before, noExecute(now)) {
 		return nil
 	}
 	var keys []reconcile.Key
@@ -96,11 +108,12 @@ func taintedNodeKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	return keys
 }
 
-// toleratedUntil is when a pod's patience with taints is over: now, at a time, or never (ok is false).
-func toleratedUntil(p *corev1.Pod, taints []corev1.Taint, now time.Time) (until time.Time, ok bool) {
+// toleratedUntil returns when a pod's tolerations expire, or false if they never do. A taint without timeAdded
+// counts from seen.
+func toleratedUntil(p *corev1.Pod, taints []corev1.Taint, seen time.Time) (until time.Time, ok bool) {
 	for i := range taints {
 		t := &taints[i]
-		since := now
+		since := seen
 		if t.TimeAdded != nil {
 			since = t.TimeAdded.Time
 		}
@@ -120,7 +133,7 @@ func toleratedUntil(p *corev1.Pod, taints []corev1.Taint, now time.Time) (until 
 			}
 		}
 		if !borne {
-			return now, true
+			return seen, true
 		}
 		if bounded && (!ok || end.Before(until)) {
 			until, ok = end, true
