@@ -242,36 +242,24 @@ func scaleOf(v reconcile.View, namespace string, ref *metav1.OwnerReference) (ui
 	if err != nil {
 		return "", 0, err
 	}
-	var obj runtime.Object
-	var replicas *int32
-	switch gk := (schema.GroupKind{Group: gv.Group, Kind: ref.Kind}); gk {
-	case workload.ReplicaSetKind.GroupKind():
-		if rs := reconcile.Get[*appsv1.ReplicaSet](v, reconcile.ReplicaSets, namespace, ref.Name); rs != nil &&
-			rs.UID == ref.UID {
-			if up := reconcile.ControllerOf(rs); up != nil && up.Kind == workload.DeploymentKind.Kind {
-				return scaleOf(v, namespace, up)
-			}
-			obj, replicas = rs, rs.Spec.Replicas
-		}
-	case workload.DeploymentKind.GroupKind():
-		if d := reconcile.Get[*appsv1.Deployment](v, reconcile.Deployments, namespace, ref.Name); d != nil {
-			obj, replicas = d, d.Spec.Replicas
-		}
-	case workload.StatefulSetKind.GroupKind():
-		if s := reconcile.Get[*appsv1.StatefulSet](v, reconcile.StatefulSets, namespace, ref.Name); s != nil {
-			obj, replicas = s, s.Spec.Replicas
-		}
-	case corev1.SchemeGroupVersion.WithKind("ReplicationController").GroupKind():
-		if rc := reconcile.Get[*corev1.ReplicationController](v, reconcile.ReplicationControllers,
-			namespace, ref.Name); rc != nil {
-			obj, replicas = rc, rc.Spec.Replicas
-		}
-	default:
-		gr, _ := meta.UnsafeGuessKindToResource(gv.WithKind(ref.Kind))
-		return "", 0, fmt.Errorf("%s does not implement the scale subresource", gr.GroupResource())
+	kind := gv.WithKind(ref.Kind).GroupKind()
+	res := v.Registry().ForKind(kind)
+	if res == nil || res.Custom && res.Version(gv.Version) == nil {
+		return "", 0, &meta.NoKindMatchError{GroupKind: kind, SearchedVersions: []string{gv.Version}}
 	}
-	if obj == nil || reconcile.Meta(obj).GetUID() != ref.UID || replicas == nil {
+	sub := res.Subresource(gv.Version, "scale")
+	if sub == nil || sub.Scale == nil {
+		return "", 0, fmt.Errorf("%s does not implement the scale subresource", res.GroupResource())
+	}
+	obj := v.Get(res.GroupResource(), namespace, ref.Name)
+	if obj == nil || reconcile.Meta(obj).GetUID() != ref.UID {
 		return "", 0, nil
 	}
-	return ref.UID, *replicas, nil
+	if rs, ok := obj.(*appsv1.ReplicaSet); ok {
+		if owner := reconcile.ControllerOf(rs); owner != nil && owner.Kind == workload.DeploymentKind.Kind {
+			return scaleOf(v, namespace, owner)
+		}
+	}
+	size, _, _, err = sub.Scale.Get(obj)
+	return ref.UID, size, err
 }
