@@ -2,8 +2,10 @@
 package garbagecollector
 
 import (
+	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -83,13 +85,16 @@ func ownersToRecheck(v reconcile.View, was metav1.Object, now []metav1.OwnerRefe
 	return keys
 }
 
-// resourceOf finds the resource of an owner, nil when it is not served.
+// resourceOf finds the resource of an owner, nil when it is not served in that version.
 func resourceOf(v reconcile.View, ref metav1.OwnerReference) *kinds.Resource {
 	gv, err := schema.ParseGroupVersion(ref.APIVersion)
 	if err != nil {
 		return nil
 	}
-	return v.Registry().ForKind(gv.WithKind(ref.Kind).GroupKind())
+	if res := v.Registry().ForKind(gv.WithKind(ref.Kind).GroupKind()); res != nil && res.Version(gv.Version) != nil {
+		return res
+	}
+	return nil
 }
 
 // waitsForDependents says that an object is deleted in the foreground.
@@ -224,6 +229,11 @@ func (g *garbage) owners(m metav1.Object) (solid, dangling, waiting []metav1.Own
 func (g *garbage) judge(k reconcile.Key, obj runtime.Object, why reconcile.Key) {
 	m := reconcile.Meta(obj)
 	solid, dangling, waiting := g.owners(m)
+	if m.GetNamespace() == "" {
+		g.reportInvalidOwners(k, obj, solid, why)
+	} else if why.UID == "" { // an owner's deletion needs no search in other namespaces
+		g.reportInvalidOwners(k, obj, dangling, why)
+	}
 	lost := append(dangling, waiting...)
 	if len(lost) == 0 {
 		return
@@ -246,6 +256,26 @@ func (g *garbage) judge(k reconcile.Key, obj runtime.Object, why reconcile.Key) 
 	w.ResourceVersion = m.GetResourceVersion()
 	w.Propagation = string(g.policy(m, len(waiting) > 0))
 	g.write(w, why)
+}
+
+// reportInvalidOwners records an event for each of refs whose owner exists, but in another namespace.
+func (g *garbage) reportInvalidOwners(k reconcile.Key, obj runtime.Object, refs []metav1.OwnerReference,
+	why reconcile.Key) {
+	for _, ref := range refs {
+		elsewhere := func(owner runtime.Object) bool {
+			m := reconcile.Meta(owner)
+			return m.GetUID() == ref.UID && m.GetNamespace() != k.Namespace
+		}
+		res, own := resourceOf(g.v, ref), g.v.Registry().Get(k.Resource)
+		if res == nil || own == nil || !res.Namespaced ||
+			!slices.ContainsFunc(g.v.List(res.GroupResource(), "", nil), elsewhere) {
+			continue
+		}
+		message := fmt.Sprintf("ownerRef [%s/%s, namespace: %s, name: %s, uid: %s] does not exist in namespace %q",
+			ref.APIVersion, ref.Kind, k.Namespace, ref.Name, ref.UID, k.Namespace)
+		g.write(reconcile.NewEvent(k, "garbage-collector-controller", reconcile.Reference(obj, own.Hub.GVK),
+			corev1.EventTypeWarning, "OwnerRefInvalidNamespace", message), why)
+	}
 }
 
 // policy is how a dependent goes: in the foreground when its owner waits and it has dependents itself, else as its finalizers ask.
