@@ -1,11 +1,13 @@
 package namespace
 
 import (
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/api/admission/quota"
 	"kuberow/controllers/internal/reconcile"
@@ -25,13 +27,19 @@ const recountPeriod = 5 * time.Minute
 // chargePatience is how long after its charge an object is surely there, or never.
 const chargePatience = time.Second
 
+// discoveryPeriod is how often a quota looks again for a resource that is not served.
+const discoveryPeriod = 30 * time.Second
+
 // ResourceQuota is resourcequota-controller.
 func ResourceQuota() reconcile.Controller {
 	return reconcile.Controller{
 		Name:  "resourcequota-controller",
 		Every: recountPeriod,
-		Keys:  reconcile.Watches{reconcile.ResourceQuotas: changedQuota},
-		Any:   chargedQuotas,
+		Keys: reconcile.Watches{
+			reconcile.ResourceQuotas:            changedQuota,
+			reconcile.CustomResourceDefinitions: incompleteQuotas,
+		},
+		Any: chargedQuotas,
 		Step: reconcile.EachKey(func(s *reconcile.Step) {
 			if s.Key != (reconcile.Key{}) {
 				reconcile.With(s, reconcile.ResourceQuotas, recount)
@@ -49,7 +57,11 @@ func recount(s *reconcile.Step, q *corev1.ResourceQuota) {
 	names := quota.Keys(q.Spec.Hard)
 	used := corev1.ResourceList{}
 	for _, name := range names {
-		used[name] = *resource.NewQuantity(0, resource.DecimalSI)
+		if countable(s, name) {
+			used[name] = *resource.NewQuantity(0, resource.DecimalSI)
+		} else {
+			s.RequeueAt(s.Now().Add(discoveryPeriod))
+		}
 	}
 	seen := map[string]bool{}
 	for _, res := range s.Registry().All() {
@@ -69,6 +81,26 @@ func recount(s *reconcile.Step, q *corev1.ResourceQuota) {
 	}
 	s.RequeueAt(s.Now().Add(chargePatience))
 	s.Add(s.ConditionalStatusWrite(corev1.ResourceQuotaStatus{Hard: q.Spec.Hard, Used: used}))
+}
+
+// countable is false for count/RESOURCE if quotas do not apply to any such resource.
+func countable(v reconcile.View, name corev1.ResourceName) bool {
+	counted, ok := strings.CutPrefix(string(name), "count/")
+	if !ok {
+		return true
+	}
+	res := v.Registry().Get(schema.ParseGroupResource(counted))
+	return res != nil && res.Namespaced && !quota.Ignored(res.GroupResource())
+}
+
+// incompleteQuotas returns the quotas that lack a usage, which a new CRD may supply.
+func incompleteQuotas(v reconcile.View, _ reconcile.Object) (keys []reconcile.Key) {
+	for _, q := range reconcile.Typed[*corev1.ResourceQuota](v.List(reconcile.ResourceQuotas, "", nil)) {
+		if len(q.Status.Used) < len(q.Spec.Hard) {
+			keys = append(keys, reconcile.NameKey(q))
+		}
+	}
+	return keys
 }
 
 // changedQuota wakes a quota whose limits are new.
@@ -91,7 +123,7 @@ func chargedQuotas(v reconcile.View, c reconcile.Object) []reconcile.Key {
 		if len(quota.Names(c.Resource, quota.Keys(q.Spec.Hard))) == 0 {
 			continue
 		}
-		if c.Now != nil &&
+		if c.Now != nil && quota.Matches(q, c.Resource, c.Now) == quota.Matches(q, c.Resource, c.Prev) &&
 			equality.Semantic.DeepEqual(quota.Usage(c.Resource, c.Now, v.Now()), quota.Usage(c.Resource, c.Prev, v.Now())) {
 			continue
 		}
