@@ -63,6 +63,7 @@ func syncSlices(s *reconcile.Step, svc *corev1.Service) {
 		key := groupKey(slice.AddressType, slice.Ports)
 		have[key] = append(have[key], slice)
 	}
+	addHints(s, svc, groups, have)
 	keys := make([]string, 0, len(groups))
 	for key := range groups {
 		keys = append(keys, key)
@@ -100,7 +101,7 @@ func zoneKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 		return node.Labels[corev1.LabelTopologyZone]
 	}
 	if zone(c.Now) == zone(c.Prev) {
-		return nil
+		return autoHintKeys(v, c)
 	}
 	var keys []reconcile.Key
 	for _, s := range v.List(reconcile.Services, "", nil) {
