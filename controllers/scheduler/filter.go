@@ -29,6 +29,8 @@ type question struct {
 	affinity nodeaffinity.RequiredNodeAffinity
 	names    map[string]bool // the only nodes that node affinity by name leaves; nil for all
 	volumes  []nodeNeed
+	zones    []volumeZone
+	limited  []csiVolume                     // volumes that count against a node's limit
 	late     []*corev1.PersistentVolumeClaim // that get a volume when the node is known
 	alone    []types.NamespacedName          // claims that one pod may use at a time
 	spread   []spreadCount
@@ -43,7 +45,7 @@ type check func(c *cluster, q *question, n *nodeState) *verdict
 // remembered (opinion.go); those of the second look further.
 var (
 	nodeChecks    = []check{checkName, checkUnschedulable, checkTaints, checkAffinity, checkPorts, checkResources}
-	clusterChecks = []check{checkAlone, checkVolumes, checkSpread, checkPeers}
+	clusterChecks = []check{checkAlone, checkVolumeLimits, checkVolumes, checkVolumeZones, checkSpread, checkPeers}
 )
 
 func run(checks []check, c *cluster, q *question, n *nodeState) *verdict {
@@ -127,8 +129,10 @@ func (c *cluster) ask(p *corev1.Pod) (*question, string) {
 	if refused = c.askVolumes(q); refused != "" {
 		return nil, refused
 	}
+	q.limited = c.limitedVolumes(p)
 	c.lookAround(q)
-	q.local = q.names == nil && q.peers == nil && len(p.Spec.TopologySpreadConstraints)+len(q.volumes)+len(q.late)+len(q.alone) == 0
+	q.local = q.names == nil && q.peers == nil && len(q.zones)+len(q.limited) == 0 &&
+		len(p.Spec.TopologySpreadConstraints)+len(q.volumes)+len(q.late)+len(q.alone) == 0
 	return q, ""
 }
 

@@ -47,6 +47,9 @@ type cluster struct {
 	stock    *controllers.VolumeStock // nil until a pod asks
 	given    map[types.UID]lateChoice // what claims got in this Step
 
+	limits  map[string]map[string]int // see volumeLimits
+	limited map[types.UID][]csiVolume // see limitedVolumes
+
 	nominations
 	evicted map[types.UID]bool // in this Step
 	alike   map[string]*alike  // by what pods ask; see opinion.go
@@ -56,7 +59,8 @@ type cluster struct {
 
 func newCluster(v controllers.View, nodes []*corev1.Node, pods []*corev1.Pod) *cluster {
 	c := &cluster{
-		v: v, version: 1, byName: map[string]*nodeState{}, crowds: map[string]*crowd{}, refusals: map[string]*refusal{},
+		limited: map[types.UID][]csiVolume{},
+		v:       v, version: 1, byName: map[string]*nodeState{}, crowds: map[string]*crowd{}, refusals: map[string]*refusal{},
 		users: map[types.NamespacedName]int{}, given: map[types.UID]lateChoice{}, evicted: map[types.UID]bool{}, alike: map[string]*alike{}, scratch: make([]opinion, len(nodes)),
 	}
 	for i, n := range nodes {

@@ -13,6 +13,7 @@ import (
 
 	"kuberow/api/kinds"
 	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 	"kuberow/sqlstore"
 )
 
@@ -49,6 +50,9 @@ func New() controllers.Controller {
 			controllers.PersistentVolumes:      retryAlways,
 			controllers.PersistentVolumeClaims: retryAlways,
 			controllers.StorageClasses:         retryAlways,
+			reconcile.CSINodes:                 retryAlways,
+			reconcile.CSIDrivers:               driverKeys,
+			storageCapacities:                  retryAlways,
 		},
 		Step: step,
 	}

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+	"k8s.io/component-helpers/storage/ephemeral"
 	volumehelper "k8s.io/component-helpers/storage/volume"
 
 	"kuberow/controllers"
@@ -44,6 +45,11 @@ func (c *cluster) askVolumes(q *question) string {
 		if claim.DeletionTimestamp != nil {
 			return fmt.Sprintf("persistentvolumeclaim %q is being deleted", name)
 		}
+		if q.pod.Spec.Volumes[i].Ephemeral != nil {
+			if err := ephemeral.VolumeIsForPod(q.pod, claim); err != nil {
+				return err.Error()
+			}
+		}
 		if slices.Contains(claim.Spec.AccessModes, corev1.ReadWriteOncePod) {
 			q.alone = append(q.alone, types.NamespacedName{Namespace: claim.Namespace, Name: name})
 		}
@@ -70,6 +76,7 @@ func (c *cluster) askVolume(q *question, name string) {
 		q.volumes = append(q.volumes, nodeNeed{selector: nowhere(), reason: why})
 		return
 	}
+	q.zones = append(q.zones, zonesOf(volume)...)
 	if volume.Spec.NodeAffinity != nil && volume.Spec.NodeAffinity.Required != nil {
 		if s, err := nodeaffinity.NewNodeSelector(volume.Spec.NodeAffinity.Required); err == nil {
 			q.volumes = append(q.volumes, nodeNeed{selector: s, reason: "node(s) didn't match PersistentVolume's node affinity"})
@@ -105,8 +112,14 @@ func checkVolumes(c *cluster, q *question, n *nodeState) *verdict {
 		}
 	}
 	if len(q.late) > 0 {
-		if _, ok := c.chooseLate(q, n.node); !ok {
+		choices, ok := c.chooseLate(q, n.node)
+		if !ok {
 			return noEver("node(s) didn't find available persistent volumes to bind")
+		}
+		for _, choice := range choices {
+			if choice.volume == nil && !c.hasCapacity(choice.claim, n.node) {
+				return noEver("node(s) did not have enough free storage")
+			}
 		}
 	}
 	return nil
