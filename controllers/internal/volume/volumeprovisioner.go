@@ -39,7 +39,7 @@ func VolumeProvisioner(remove RemoveVolume) reconcile.Controller {
 		Every: time.Hour,
 		Keys: reconcile.Watches{
 			reconcile.PersistentVolumeClaims: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
-				if claim, ok := c.Now.(*corev1.PersistentVolumeClaim); ok && asksUs(claim) {
+				if claim, ok := c.Now.(*corev1.PersistentVolumeClaim); ok && (asksUs(claim) || enlarged(claim)) {
 					return []reconcile.Key{claimKey(claim.Namespace, claim.Name)}
 				}
 				return nil
@@ -55,6 +55,7 @@ func VolumeProvisioner(remove RemoveVolume) reconcile.Controller {
 			switch s.Key.Resource {
 			case reconcile.PersistentVolumeClaims:
 				reconcile.With(s, s.Key.Resource, provision)
+				reconcile.With(s, s.Key.Resource, expand)
 			case reconcile.PersistentVolumes:
 				reconcile.With(s, s.Key.Resource, func(s *reconcile.Step, pv *corev1.PersistentVolume) {
 					if madeByUs(pv) {
