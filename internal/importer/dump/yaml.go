@@ -1,0 +1,120 @@
+package dump
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+
+	"sigs.k8s.io/yaml"
+)
+
+var (
+	separator = regexp.MustCompile(`^(---|\.\.\.)\s*(#.*\s*)?$`)
+	itemsKey  = regexp.MustCompile(`^items:\s*(#.*\s*)?$`)
+)
+
+// yamlSplitter cuts a document into the entries of its top-level items and the rest, because YAML parsers hold a
+// whole document in memory. An alias cannot refer to an anchor in another entry; kubectl writes neither.
+type yamlSplitter struct {
+	*document
+	rest, entry fragment
+	inItems     bool
+	dashColumn  int // of the current entry
+}
+
+// fragment is YAML text and the number of lines that precede it.
+type fragment struct {
+	text   []byte
+	offset int
+}
+
+func (f *fragment) add(line []byte, offset int) {
+	if len(f.text) == 0 {
+		f.offset = offset
+	}
+	f.text = append(f.text, line...)
+}
+
+// take converts the fragment to JSON and empties it.
+func (f *fragment) take() ([]byte, error) {
+	text, err := yaml.YAMLToJSONStrict(f.text)
+	if err != nil { // again, for an error with the file's line numbers
+		_, err = yaml.YAMLToJSONStrict(append(bytes.Repeat([]byte("\n"), f.offset), f.text...))
+		return nil, fmt.Errorf("invalid YAML: %w", err)
+	}
+	f.text = f.text[:0]
+	return text, nil
+}
+
+func readYAML(in *bufio.Reader, visit func(Object) error) error {
+	s := &yamlSplitter{document: newDocument(visit)}
+	for offset := 0; ; offset++ {
+		line, readErr := in.ReadBytes('\n')
+		if readErr != nil && !errors.Is(readErr, io.EOF) {
+			return readErr
+		}
+		if err := s.line(line, offset); err != nil {
+			return err
+		}
+		if readErr != nil {
+			return s.endDocument()
+		}
+	}
+}
+
+func (s *yamlSplitter) line(line []byte, offset int) (err error) {
+	content := bytes.TrimSpace(line)
+	column := len(line) - len(bytes.TrimLeft(line, " \t"))
+	blank := len(content) == 0 || content[0] == '#'
+	dash := bytes.HasPrefix(content, []byte("- ")) || string(content) == "-"
+	switch inEntry := len(s.entry.text) > 0; {
+	case column == 0 && separator.Match(line):
+		return s.endDocument()
+	case inEntry && (blank || column > s.dashColumn):
+		s.entry.add(line, offset)
+		line = []byte("\n")
+	case s.inItems && dash:
+		err, s.dashColumn = s.endEntry(), column
+		s.entry.add(line, offset)
+		line = []byte("\n")
+	case bytes.HasPrefix(line, []byte("%YAML")):
+		line = []byte("\n")
+	case !blank:
+		err, s.inItems = s.endEntry(), itemsKey.Match(line)
+	}
+	s.rest.add(line, offset)
+	return err
+}
+
+func (s *yamlSplitter) endEntry() error {
+	if len(s.entry.text) == 0 {
+		return nil
+	}
+	list, err := s.entry.take()
+	if err != nil {
+		return err
+	}
+	return s.item(list[1 : len(list)-1]) // a list of one
+}
+
+func (s *yamlSplitter) endDocument() error {
+	if err := s.endEntry(); err != nil {
+		return err
+	}
+	d := s.document
+	s.document, s.inItems = newDocument(d.visit), false
+	text, err := s.rest.take()
+	if err != nil || string(text) == "null" {
+		return err
+	}
+	in := json.NewDecoder(bytes.NewReader(text))
+	first, err := in.Token()
+	if err != nil {
+		return err
+	}
+	return d.decode(in, first)
+}
