@@ -58,7 +58,9 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 	if a.mode != historical { // aggregated servers would return their current state
 		aggregated.Network = streams
 	}
-	if a.aggregator, err = aggregation.Follow(ctx, aggregated); err != nil {
+	if a.stored.importedFrom != "" { // ignore the APIServices: their servers are in the source
+		a.aggregator = &aggregation.Aggregator{Options: aggregated}
+	} else if a.aggregator, err = aggregation.Follow(ctx, aggregated); err != nil {
 		return err
 	}
 	a.metrics = a.newMetrics()

@@ -21,6 +21,9 @@ func (l lateNodes) nodes() (*kubelet.Kubelet, error) {
 		return nil, apierrors.NewServiceUnavailable(
 			"no containers run in a historical view; query the running cluster")
 	}
+	if l.mode == inert {
+		return nil, apierrors.NewServiceUnavailable("an imported cluster has no containers or logs; query its source")
+	}
 	k := l.kubelet.Load()
 	if k == nil {
 		return nil, apierrors.NewServiceUnavailable("the nodes are starting; try again in a moment")
@@ -71,6 +74,9 @@ func (l lateNodes) DialLoopback(ctx context.Context, pod *corev1.Pod, port int32
 }
 
 func (l lateNodes) DialEndpoint(ctx context.Context, network, address string) (net.Conn, error) {
+	if l.stored.importedFrom != "" {
+		return nil, errImportedEndpoint
+	}
 	if k := l.kubelet.Load(); k != nil {
 		return k.DialEndpoint(ctx, network, address)
 	}

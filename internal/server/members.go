@@ -105,6 +105,7 @@ type member struct {
 	keys     *credentials
 	node     *raftlog.Node  // unset in historical mode
 	moment   datadir.Moment // set in historical mode
+	baseline *baseline      // set in a fork of an imported cluster
 	proposer rest.Proposer
 
 	// Set in replicated mode.

@@ -25,9 +25,9 @@ func (a *apiServer) newMetrics() *metrics.Server {
 	})
 	selected, _ := controllers.Select([]controllers.Controller{metrics.Controller()}, items)
 	return &metrics.Server{
-		Enabled:  len(selected) > 0 && a.mode != historical,
+		Enabled:  len(selected) > 0 && a.mode&writable != 0,
 		Registry: a.registry, Aggregated: a.aggregator,
-		Nodes: controllers.FleetNames(a.config.Nodes), Usage: a.usage, Now: a.clock.Now,
+		Nodes: a.nodeNames(), Usage: a.usage, Now: a.clock.Now,
 	}
 }
 

@@ -33,7 +33,7 @@ func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 	}
 	c.startGateway(ctx)
 	fleet := map[string]bool{}
-	for _, name := range controllers.FleetNames(c.config.Nodes) {
+	for _, name := range c.nodeNames() {
 		fleet[name] = true
 	}
 	k := kubelet.New(kubelet.Config{
@@ -84,6 +84,9 @@ func (c *controllerManager) issueToken(
 
 // addresses of a node: every node is this host, which pods see as their gateway.
 func (c *controllerManager) addresses(node string) []corev1.NodeAddress {
+	if c.baseline != nil && len(c.baseline.addresses[node]) > 0 {
+		return c.baseline.addresses[node]
+	}
 	return []corev1.NodeAddress{
 		{Type: corev1.NodeInternalIP, Address: c.config.AdvertiseAddress},
 		{Type: corev1.NodeHostName, Address: node},
@@ -138,8 +141,9 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 	}
 	options.Autoscaler.Metrics = metricsclient.Client{Builtin: c.api.metrics, Aggregated: c.api.aggregator}
 	options.Fleet = controllers.Fleet{
-		Names: controllers.FleetNames(c.config.Nodes), Addresses: c.addresses, Capacity: capacity, Zones: c.config.Zones,
+		Names: c.nodeNames(), Addresses: c.addresses, Capacity: capacity, Zones: c.config.Zones,
 		Info: c.kubelet.Load().NodeInfo(ctx), Conditions: c.kubelet.Load().NodeConditions, Starting: c.kubelet.Load().Starting,
+		Imported: c.hasImportedNodes(),
 	}
 	if c.mode == deterministic {
 		options.Fleet.Info = *c.fixed.machine
@@ -161,6 +165,9 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 		return err
 	}
 	chosen = append(chosen, own...)
+	if c.baseline != nil {
+		c.baseline.restrain(chosen)
+	}
 	runner, err := controllers.NewRunner(controllers.Config{
 		Store: c.store, Client: c.api.server.Client(), Registry: c.api.registry, Cluster: c.api.settings,
 		Controllers: chosen, Objects: c.api.server.Objects(), Clock: c.clock, Random: c.random,

@@ -30,6 +30,8 @@ func (p *podRuntime) choose(ctx context.Context) (err error) {
 	switch {
 	case p.mode == deterministic:
 		p.description = "simulated, and the same for the same seed"
+	case p.stored.importedFrom != "":
+		p.description = "simulated, as this is a fork of an imported cluster"
 	case p.stored.forked && p.config.ContainerRuntime == "auto": // there may be many forks of a large cluster
 		p.description = "simulated, as this is a fork; --container-runtime=docker makes containers"
 	default:

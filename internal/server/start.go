@@ -23,10 +23,11 @@ const (
 	replicated                     // one of several members, or a member that others can join
 	deterministic                  // --deterministic: seeded IDs, a fake clock, one writer at a time
 	historical                     // kuberow at: a read-only fork, without Raft or controllers
+	inert                          // kuberow import: a read-only API and no controllers; only the importer writes
 
 	live     = single | replicated
 	writable = live | deterministic
-	always   = writable | historical
+	always   = writable | historical | inert
 )
 
 // A component is one step of the start. It may use the steps before it, and registers its own cleanup.
@@ -42,10 +43,11 @@ func (c *Cluster) components() (checks, steps []component) {
 		{always, c.database.createEphemeralDir},
 		{always, c.database.inspect},
 		{live, c.member.selectMode},
+		{always, c.restrictImported},
 		{always, c.member.check},
 		{deterministic, c.turns.seed},
 		{deterministic, c.turns.loadClock},
-		{live | historical, c.mover.load},
+		{live | historical | inert, c.mover.load},
 		{always, c.member.keys.load},
 		{always, c.listeners.bind},
 		{replicated, c.member.bindPeers},
@@ -61,15 +63,18 @@ func (c *Cluster) components() (checks, steps []component) {
 		{always, c.member.keys.save},
 		{writable, c.mover.save},
 		{replicated, c.member.openPeers},
-		{writable, c.member.startRaft},
+		{writable | inert, c.member.startRaft},
+		{inert, c.member.rejectAPIWrites},
+		{single, c.member.loadBaseline},
 		{historical, c.member.rejectWrites},
 		{historical, c.member.checkTrust},
 		{replicated, c.mover.followClock},
 		{live, c.faults.start},
 		{always, c.api.build},
 		{single | deterministic, c.api.ensureObjects},
+		{single, c.api.adoptNodes},
 		{replicated, c.api.awaitQuorum},
-		{deterministic | historical, c.database.installViews},
+		{deterministic | historical | inert, c.database.installViews},
 		{deterministic, c.manager.start},
 		{deterministic, c.turns.start},
 		{always, c.listeners.serveAPI},
@@ -79,7 +84,7 @@ func (c *Cluster) components() (checks, steps []component) {
 		{single, c.manager.start},
 		{replicated, c.manager.followLeadership},
 		{live, c.manager.switches.watch},
-		{live, c.api.takeProposals},
+		{live | inert, c.api.takeProposals},
 		{live, c.mover.watch},
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/dbfile"
 	"kuberow/sqlstore"
 )
@@ -26,6 +27,7 @@ type storedState struct {
 	clockSteps   []sqlstore.ClockStep
 	pinnedClock  int64
 	serviceRange string // of the default ServiceCIDR
+	importedFrom string // empty unless the cluster, or the original of this fork, was imported
 }
 
 // self returns this member's row. A new or removed member has none.
@@ -80,6 +82,10 @@ func readStored(ctx context.Context, db *sqlx.DB) (s storedState, err error) {
 	if slices.Contains(names, "clock_step") {
 		err = errors.Join(err, db.SelectContext(ctx, &s.clockSteps,
 			`SELECT began, ahead FROM clock_step WHERE began IS NOT NULL ORDER BY id`))
+	}
+	if version >= 4 {
+		err = errors.Join(err, db.GetContext(ctx, &s.importedFrom,
+			`SELECT coalesce(max(value), '') FROM setting WHERE name = ?`, datadir.ImportedSetting))
 	}
 	if slices.Contains(names, "clock_pin") {
 		err = errors.Join(err, db.GetContext(ctx, &s.pinnedClock, `SELECT coalesce(max(now), 0) FROM clock_pin`))

@@ -66,6 +66,8 @@ func (a *apiServer) activeGateway() (*gateway.Gateway, error) {
 	switch {
 	case a.mode == historical:
 		return nil, apierrors.NewBadRequest("a historical view carries no traffic; use kuberow trace --at")
+	case a.mode == inert:
+		return nil, apierrors.NewBadRequest("an imported cluster carries no traffic; use kuberow trace")
 	case g == nil || runner == nil:
 		return nil, apierrors.NewTooManyRequests("the controllers are starting", 1) // clients retry this
 	case !slices.Contains(runner.Names(), hostPortsName):

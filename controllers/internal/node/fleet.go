@@ -36,6 +36,8 @@ type Fleet struct {
 	Starting func() bool
 	// Labels are added to each node when it registers.
 	Labels map[string]string
+	// Imported nodes keep their capacity, addresses and system information; only their conditions are reported.
+	Imported bool
 }
 
 // FleetNames names n nodes.
@@ -135,7 +137,6 @@ func (f Fleet) keepNode(v reconcile.View, k reconcile.Key, out *reconcile.Outcom
 func (f Fleet) report(n *corev1.Node, now metav1.Time) {
 	s, want := &n.Status, f.node(n.Name, now).Status
 	complain(n.Annotations[simulate.NodeFailure], want.Conditions, now)
-	s.Addresses, s.NodeInfo, s.DaemonEndpoints = want.Addresses, want.NodeInfo, want.DaemonEndpoints
 	for _, c := range want.Conditions {
 		old := nodeCondition(n, c.Type)
 		if old == nil {
@@ -147,6 +148,10 @@ func (f Fleet) report(n *corev1.Node, now metav1.Time) {
 		}
 		*old = c
 	}
+	if f.Imported {
+		return
+	}
+	s.Addresses, s.NodeInfo, s.DaemonEndpoints = want.Addresses, want.NodeInfo, want.DaemonEndpoints
 	if s.Capacity == nil {
 		s.Capacity = corev1.ResourceList{}
 	}

@@ -1,0 +1,163 @@
+package server
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apiserver/pkg/authentication/user"
+
+	"kuberow/api/kinds"
+	"kuberow/api/simulate"
+	"kuberow/api/wire"
+	"kuberow/controllers"
+	"kuberow/controllers/kubelet"
+	"kuberow/sqlstore"
+)
+
+const baselineSetting = "import-baseline"
+
+// baseline describes an imported cluster at the first start of its fork. The fork should change only in response to
+// its user, although the simulator cannot reproduce the source's containers, and the import may be incomplete.
+type baseline struct {
+	Revision      int64       `json:"revision"`
+	Nodes         []string    `json:"nodes"`         // including those that only pods name
+	MissingOwners []types.UID `json:"missingOwners"` // sorted
+
+	saved     bool
+	addresses map[string][]corev1.NodeAddress
+}
+
+// nodeNames returns the nodes that the kubelet serves.
+func (m *member) nodeNames() []string {
+	if m.hasImportedNodes() {
+		return m.baseline.Nodes
+	}
+	return controllers.FleetNames(m.config.Nodes)
+}
+
+func (m *member) hasImportedNodes() bool { return m.baseline != nil && len(m.baseline.Nodes) > 0 }
+
+// loadBaseline reads the baseline of a fork of an imported cluster, or computes it.
+func (m *member) loadBaseline(ctx context.Context) error {
+	if m.stored.importedFrom == "" {
+		return nil
+	}
+	db, b := m.store.Reader(), &baseline{Revision: m.store.Revision(), addresses: map[string][]corev1.NodeAddress{}}
+	m.baseline = b
+	var text []byte
+	err := db.GetContext(ctx, &text, `SELECT value FROM setting WHERE name = ?`, baselineSetting)
+	if b.saved = err == nil; b.saved {
+		return json.Unmarshal(text, b)
+	} else if !errors.Is(err, sql.ErrNoRows) {
+		return err
+	}
+	return errors.Join(
+		db.SelectContext(ctx, &b.Nodes, `SELECT name FROM live WHERE api_group = '' AND resource = 'nodes'
+			UNION SELECT value FROM field WHERE name = 'spec.nodeName' AND key LIKE '/registry/pods/%' ORDER BY 1`),
+		db.SelectContext(ctx, &b.MissingOwners, `SELECT uid FROM owner EXCEPT SELECT uid FROM live ORDER BY 1`))
+}
+
+// adoptNodes prepares the imported nodes for the kubelet, and saves a new baseline.
+func (a *apiServer) adoptNodes(ctx context.Context) error {
+	b := a.baseline
+	if b == nil {
+		return nil
+	}
+	nodes, err := a.server.Reader().List(ctx, controllers.Nodes, "", nil)
+	for _, obj := range nodes {
+		node := obj.(*corev1.Node)
+		b.addresses[node.Name] = node.Status.Addresses
+		if how := failureOf(node); how != "" && !b.saved {
+			a.failNode(ctx, node.Name, how)
+		}
+	}
+	if err != nil || b.saved {
+		return err
+	}
+	text, err := json.Marshal(b)
+	if err != nil {
+		return err
+	}
+	store := a.podStore()
+	if err := store.SetMode(ctx, SimulateReady); err != nil { // real applications would fail simulated probes
+		return err
+	}
+	return store.Propose(ctx, &sqlstore.PodData{Settings: []sqlstore.Pair{{Name: baselineSetting, Value: string(text)}}})
+}
+
+// failureOf returns the simulated failure that keeps a node as unhealthy as it was, or "".
+func failureOf(node *corev1.Node) (how string) {
+	pressures := map[corev1.NodeConditionType]string{
+		corev1.NodeMemoryPressure: simulate.MemoryPressure, corev1.NodeDiskPressure: simulate.DiskPressure,
+		corev1.NodePIDPressure: simulate.PIDPressure,
+	}
+	for _, c := range node.Status.Conditions {
+		switch {
+		case c.Type == corev1.NodeReady && c.Status == corev1.ConditionUnknown:
+			return simulate.Silent
+		case c.Type == corev1.NodeReady && c.Status == corev1.ConditionFalse:
+			return simulate.NotReady
+		case c.Status == corev1.ConditionTrue && pressures[c.Type] != "":
+			how = pressures[c.Type]
+		}
+	}
+	return how
+}
+
+func (a *apiServer) failNode(ctx context.Context, name, how string) {
+	_, err := a.server.Client().Mutate(ctx, kinds.Write{
+		User:  &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}},
+		Agent: "fork", Resource: controllers.Nodes, Name: name,
+		Mutate: func(obj runtime.Object) error {
+			metav1.SetMetaDataAnnotation(&obj.(*corev1.Node).ObjectMeta, simulate.NodeFailure, how)
+			return nil
+		},
+	})
+	if err != nil {
+		a.log.Warn("a node that was unhealthy in the source will become healthy", "node", name, "error", err)
+	}
+}
+
+// restrain hides keys from the controllers that would otherwise rewrite or delete imported objects.
+func (b *baseline) restrain(all []controllers.Controller) {
+	filters := map[string]func(controllers.View, controllers.Key) bool{
+		kubelet.Name: b.isUntouchedPod, "garbage-collector-controller": b.lacksOwner,
+	}
+	for i, c := range all {
+		if hide := filters[c.Name]; hide != nil {
+			all[i].Step = func(v controllers.View, keys []controllers.Key) controllers.Outcome {
+				return c.Step(v, slices.DeleteFunc(slices.Clone(keys), func(k controllers.Key) bool { return hide(v, k) }))
+			}
+		}
+	}
+}
+
+func (b *baseline) isUntouchedPod(v controllers.View, k controllers.Key) bool {
+	pod, _ := v.Get(controllers.Pods, k.Namespace, k.Name).(*corev1.Pod)
+	if pod == nil || pod.DeletionTimestamp != nil {
+		return false
+	}
+	revision, err := wire.ParseRevision(pod.ResourceVersion)
+	return err == nil && revision <= b.Revision
+}
+
+func (b *baseline) lacksOwner(v controllers.View, k controllers.Key) bool {
+	if len(b.MissingOwners) == 0 || v.Registry().Get(k.Resource) == nil {
+		return false
+	}
+	obj, ok := v.Get(k.Resource, k.Namespace, k.Name).(metav1.Object)
+	if !ok || obj.GetDeletionTimestamp() != nil {
+		return false
+	}
+	return slices.ContainsFunc(obj.GetOwnerReferences(), func(owner metav1.OwnerReference) bool {
+		_, missing := slices.BinarySearch(b.MissingOwners, owner.UID)
+		return missing
+	})
+}
