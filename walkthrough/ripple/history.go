@@ -51,7 +51,8 @@ func Changes(ctx context.Context, db sqlx.QueryerContext, f Filter) ([]Row, erro
 		SELECT `+columns+` FROM kv JOIN request AS q ON q.id = kv.request_id `+joined+`
 		WHERE kv.id > ?1 AND (?2 = '' OR kv.key = ?2) AND q.at >= ?3
 			AND CASE ?4 WHEN '' THEN ?2 <> '' OR coalesce(r.resource, '') NOT IN ('events', 'leases') ELSE r.resource = ?4 END
-			AND (?5 IN ('', q.user, q.agent, replace(q.agent, 'default-', ''), substr(q.agent, 1, instr(q.agent, '/') - 1)) OR ?5 = 'you' AND q.step = 0 AND q.user NOT LIKE 'system:%')
+			AND (?5 IN ('', q.user, q.agent, replace(q.agent, ' (inferred)', ''),
+				replace(q.agent, 'default-', ''), substr(q.agent, 1, instr(q.agent, '/') - 1)) OR ?5 = 'you' AND q.step = 0 AND q.user NOT LIKE 'system:%')
 		ORDER BY kv.id DESC LIMIT ?6`, f.After, f.Key, since, f.Resource, f.By, f.Limit)
 	if err != nil {
 		return nil, fmt.Errorf("read the history: %w", err)
@@ -88,6 +89,9 @@ func PrintChanges(ctx context.Context, db sqlx.QueryerContext, rows []Row, f For
 		revision, at, cause, object := fmt.Sprint(r.Revision), r.time().Local(), "", r.short()
 		if r.Cause != 0 {
 			cause = fmt.Sprintf("← %d", r.Cause)
+			if strings.HasSuffix(r.Agent, " (inferred)") { // imported
+				cause += " (inferred)"
+			}
 		}
 		if f.One {
 			object = ""

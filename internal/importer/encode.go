@@ -1,0 +1,124 @@
+package importer
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+
+	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/uuid"
+	"k8s.io/apimachinery/pkg/version"
+	kjson "sigs.k8s.io/json"
+
+	"kuberow/api/kinds"
+	"kuberow/api/rest"
+	"kuberow/api/wire"
+	"kuberow/sqlstore"
+)
+
+var listIndex = regexp.MustCompile(`\[\d+\]`)
+
+// encoded is an object in its storage form.
+type encoded struct {
+	resource *kinds.Resource
+	meta     metav1.Object
+	managers []metav1.ManagedFieldsEntry
+	op       sqlstore.Op
+}
+
+// decode returns the object in the storage version of its resource, which must serve the object's version.
+func (w *writer) decode(r *kinds.Resource, o *object) (runtime.Object, error) {
+	v := r.Version(o.gvk.Version)
+	obj := v.New()
+	var target any = obj
+	if custom, ok := obj.(*unstructured.Unstructured); ok {
+		target = &custom.Object
+	} else if err := wire.CheckNumbers(o.json, wire.JSON, obj); err != nil {
+		return nil, err
+	}
+	unknown, err := kjson.UnmarshalStrict(o.json, target, kjson.DisallowUnknownFields)
+	if err != nil {
+		return nil, err
+	}
+	obj.GetObjectKind().SetGroupVersionKind(v.GVK)
+	if v.Prune != nil {
+		pruned, err := v.Prune(obj)
+		if err != nil {
+			return nil, err
+		}
+		for _, path := range pruned {
+			unknown = append(unknown, fmt.Errorf("unknown field %q", path))
+		}
+	}
+	for _, field := range unknown {
+		w.report.add("Dropped fields", r.Kind+": "+listIndex.ReplaceAllString(field.Error(), "[]"))
+	}
+	if v.ToHub != nil {
+		return v.ToHub(obj)
+	}
+	return obj, nil
+}
+
+// encode fills in what a manifest or an older cluster leaves out, and encodes obj.
+func (w *writer) encode(r *kinds.Resource, obj runtime.Object) (e encoded, err error) {
+	if !r.Custom {
+		r = w.registry.ForKind(r.Hub.GVK.GroupKind()) // Events belong to the core group
+		if r.Strategy != nil && r.Strategy.Default != nil {
+			r.Strategy.Default(obj)
+		}
+	}
+	if definition, ok := obj.(*apiextensionsv1.CustomResourceDefinition); ok {
+		establish(definition)
+		w.avoidConversion(definition)
+	}
+	m := obj.(metav1.Object)
+	if m.SetNamespace(cmp.Or(m.GetNamespace(), metav1.NamespaceDefault)); !r.Namespaced {
+		m.SetNamespace("")
+	}
+	if m.GetUID() == "" {
+		m.SetUID(uuid.NewUUID())
+	}
+	if m.GetCreationTimestamp().Time.IsZero() {
+		m.SetCreationTimestamp(metav1.Now())
+	}
+	e = encoded{resource: r, meta: m, managers: m.GetManagedFields()}
+	e.op, err = rest.OpOf(r, obj)
+	return e, err
+}
+
+// establish gives a CRD that no cluster has seen the status that it needs to be served.
+func establish(d *apiextensionsv1.CustomResourceDefinition) {
+	if d.UID != "" || d.Status.AcceptedNames.Plural != "" {
+		return
+	}
+	d.Status.AcceptedNames = d.Spec.Names
+	apihelpers.SetCRDCondition(d, apiextensionsv1.CustomResourceDefinitionCondition{
+		Type: apiextensionsv1.Established, Status: apiextensionsv1.ConditionTrue, Reason: "Imported",
+	})
+}
+
+// avoidConversion stores the preferred version of a CRD that has a conversion webhook. That is the version that
+// was exported and that kubectl requests, and the copy cannot convert it.
+func (w *writer) avoidConversion(d *apiextensionsv1.CustomResourceDefinition) {
+	if d.Spec.Conversion == nil || d.Spec.Conversion.Strategy != apiextensionsv1.WebhookConverter {
+		return
+	}
+	preferred := ""
+	for _, v := range d.Spec.Versions {
+		if v.Served && (preferred == "" || version.CompareKubeAwareVersionStrings(v.Name, preferred) > 0) {
+			preferred = v.Name
+		}
+	}
+	if preferred == "" || len(d.Spec.Versions) == 1 {
+		return
+	}
+	for i, v := range d.Spec.Versions {
+		d.Spec.Versions[i].Storage = v.Name == preferred
+	}
+	d.Status.StoredVersions = []string{preferred}
+	w.report.add("Stored and readable in one version, because the others need a webhook", d.Name+" "+preferred)
+}

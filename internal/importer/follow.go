@@ -1,0 +1,115 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"kuberow/api/rest"
+	"kuberow/sqlstore"
+)
+
+// reorderWindow is how long an event waits for earlier ones. Each resource has its own watch, so a pod can arrive
+// before the ReplicaSet that created it.
+const reorderWindow = 250 * time.Millisecond
+
+// follower runs one watcher per resource, and merges their events into one history.
+type follower struct {
+	*writer
+	fail     context.CancelCauseFunc
+	watchers sync.WaitGroup
+
+	mu      sync.Mutex // held for every write, so a slow disk slows the watchers down
+	pending []change
+	watched map[schema.GroupResource]bool
+}
+
+// change is a watch event that has not been written yet.
+type change struct {
+	revision uint64 // in the source
+	arrived  time.Time
+	write    func(context.Context) error
+}
+
+// Follow records the source's changes since Import in the reopened copy, until ctx is done or a write fails.
+func (c *Copy) Follow(ctx context.Context, store *sqlstore.Store, raft rest.Proposer) error {
+	w, err := c.newWriter(ctx, store, raft)
+	if err != nil {
+		return err
+	}
+	running, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	f := &follower{writer: w, fail: fail, watched: map[schema.GroupResource]bool{}}
+	for _, feed := range c.feeds {
+		f.start(running, *feed)
+	}
+	wait.UntilWithContext(running, func(ctx context.Context) {
+		f.flush(ctx, reorderWindow)
+		f.startCustom(ctx)
+		c.report.flush()
+	}, reorderWindow/2)
+	f.watchers.Wait()
+	if ctx.Err() == nil {
+		return context.Cause(running)
+	}
+	f.flush(running, 0)
+	c.report.flush()
+	return nil
+}
+
+// start watches a feed, unless its resource is already watched.
+func (f *follower) start(ctx context.Context, feed feed) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	name := feed.gvr.GroupResource()
+	if !f.watched[name] && !feed.denied {
+		w := &watcher{follower: f, feed: &feed, resource: f.registry.Get(name), heard: time.Now()}
+		f.watchers.Go(func() { w.run(ctx) })
+	}
+	f.watched[name] = true
+}
+
+// startCustom watches the resources of new CRDs.
+func (f *follower) startCustom(ctx context.Context) {
+	for _, r := range f.registry.All() {
+		if r.Custom {
+			f.start(ctx, feed{gvr: r.GroupResource().WithVersion(r.Versions[0].GVK.Version), kind: r.Kind})
+		}
+	}
+}
+
+func (f *follower) enqueue(revision uint64, write func(context.Context) error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.pending = append(f.pending, change{revision, time.Now(), write})
+}
+
+// flush writes, in the source's order, the changes that have waited long enough and all that precede them.
+func (f *follower) flush(ctx context.Context, age time.Duration) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	slices.SortStableFunc(f.pending, func(a, b change) int { return cmp.Compare(a.revision, b.revision) })
+	due := len(f.pending)
+	for due > 0 && time.Since(f.pending[due-1].arrived) < age {
+		due--
+	}
+	for _, next := range f.pending[:due] {
+		if err := next.write(context.WithoutCancel(ctx)); err != nil { // an interrupt loses no received event
+			f.fail(err)
+			break
+		}
+	}
+	f.pending = slices.Delete(f.pending, 0, due)
+}
+
+// writeNow runs write after all pending changes.
+func (f *follower) writeNow(ctx context.Context, write func(context.Context) error) {
+	f.enqueue(math.MaxUint64, write)
+	f.flush(ctx, 0)
+}

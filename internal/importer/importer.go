@@ -1,0 +1,131 @@
+// Package importer copies another cluster, or files exported from one, into a new data directory.
+//
+// Objects are first collected in a spool (files.go, source.go), then written with their dependencies first (load.go).
+// They go through Raft but bypass validation and admission, which would reset UIDs, timestamps and status
+// (writer.go). Follow then applies the source's watch events. Package server keeps the copy inert.
+package importer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"path/filepath"
+	"strings"
+
+	"github.com/jmoiron/sqlx"
+	"k8s.io/utils/lru"
+
+	"kuberow/internal/datadir"
+	"kuberow/raftlog"
+	"kuberow/sqlstore"
+	"kuberow/tables"
+)
+
+// Options describe an import. Either Source or Files is set.
+type Options struct {
+	DataDir string
+	Source  *Source
+	Files   []string  // files and directories; "-" is Stdin
+	Stdin   io.Reader // needed only for "-"
+	Secrets bool      // keep the values of Secrets
+	Log     io.Writer // for progress, and what was skipped
+}
+
+// Copy is an imported cluster.
+type Copy struct {
+	Objects  int   // imported, not counting placeholders
+	Revision int64 // at which the copy was complete
+
+	options Options
+	report  *report
+	feeds   []*feed    // what Follow watches
+	causes  *lru.Cache // by UID, the object's latest change that its dependents may react to
+}
+
+const maxCauses = 200_000
+
+var quiet = slog.New(slog.DiscardHandler)
+
+// Import creates the cluster. If it fails or is interrupted, it leaves nothing behind.
+func Import(ctx context.Context, o Options) (*Copy, error) {
+	c := &Copy{options: o, report: newReport(o.Log), causes: lru.New(maxCauses)}
+	defer c.report.flush()
+	err := datadir.Create(o.DataDir, func(path string) error {
+		objects, err := newSpool(filepath.Dir(path))
+		if err != nil {
+			return err
+		}
+		defer func() { _ = objects.file.Close() }()
+		read := c.readFiles
+		if o.Source != nil {
+			read = c.readSource
+		}
+		if err := read(ctx, objects); err != nil {
+			return err
+		}
+		return c.createDatabase(ctx, path, objects)
+	})
+	return c, err
+}
+
+func (c *Copy) createDatabase(ctx context.Context, path string, objects *spool) (err error) {
+	store, err := sqlstore.Open(ctx, sqlstore.Options{Path: path, Logger: quiet, Fields: datadir.FieldsOf})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, store.Close()) }()
+	node, err := raftlog.Start(context.WithoutCancel(ctx), store, raftlog.Options{Logger: quiet, RetainRevisions: -1})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, node.Stop()) }()
+	w, err := c.newWriter(ctx, store, node)
+	if err != nil {
+		return err
+	}
+	if c.Objects, err = w.load(ctx, objects); err != nil {
+		return err
+	}
+	if c.Objects == 0 {
+		return fmt.Errorf("found no Kubernetes objects to import in %s", c.origin())
+	}
+	c.Revision = store.Revision()
+	return w.finish(ctx)
+}
+
+// finish marks the cluster as imported. History starts here, because the source never was in the earlier states.
+func (w *writer) finish(ctx context.Context) error {
+	settings := []sqlstore.Pair{{Name: datadir.ImportedSetting, Value: w.origin()}}
+	for _, command := range []*sqlstore.Command{
+		{PodData: &sqlstore.PodData{Settings: settings}},
+		{Compact: &sqlstore.Compact{Revision: w.Revision}},
+	} {
+		if _, err := w.raft.Propose(ctx, command); err != nil {
+			return err
+		}
+	}
+	var custom []tables.Definition
+	for _, r := range w.registry.All() {
+		if r.Custom {
+			custom = append(custom, *r.Versions[0].Printer)
+		}
+	}
+	return w.store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error {
+		if err := tables.Install(ctx, db); err != nil {
+			return err
+		}
+		if _, err := tables.InstallCustom(ctx, db, custom); err != nil {
+			w.report.add("Some custom resources have no SQL view", err.Error())
+		}
+		return ctx.Err()
+	})
+}
+
+func (c *Copy) origin() string {
+	if c.options.Source != nil {
+		return c.options.Source.name
+	}
+	return strings.Join(c.options.Files, ", ")
+}

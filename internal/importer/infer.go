@@ -1,0 +1,148 @@
+package importer
+
+import (
+	"encoding/json"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"kuberow/api/kinds"
+	"kuberow/api/rest"
+	"kuberow/sqlstore"
+)
+
+// A watch does not say who made a change, or why. The author is inferred from managedFields, and the cause from
+// owner references.
+
+const (
+	inferredSuffix = " (inferred)" // of request.agent; it also applies to the request's cause
+	unknownManager = "unknown"
+)
+
+// ownRequest describes a write that has no counterpart in the source.
+func ownRequest() sqlstore.Request {
+	return sqlstore.Request{At: time.Now().UnixNano(), User: "system:import", Agent: "import", Verb: "create"}
+}
+
+func inferredRequest(verb, manager string, r *kinds.Resource, m metav1.Object) sqlstore.Request {
+	user := "system:unknown"
+	if isCommandLine(manager) { // ripple starts at the writes of users outside system:
+		user = "unknown"
+	}
+	program, _, _ := strings.Cut(manager, "/") // readers cut an agent here, which would hide the suffix
+	return sqlstore.Request{
+		At: time.Now().UnixNano(), User: user, Agent: program + inferredSuffix, Verb: verb,
+		Path: rest.WritePath(r, &kinds.Write{Namespace: m.GetNamespace(), Name: m.GetName()}),
+	}
+}
+
+func isCommandLine(manager string) bool {
+	return strings.HasPrefix(manager, "kubectl") || manager == "helm"
+}
+
+// inferWrite describes the request that turned old, which may be nil, into e. Only creations, deletions and changes
+// of the desired state pass from an owner to its dependents.
+func (w *writer) inferWrite(e encoded, old []byte) (request sqlstore.Request, affectsDependents bool) {
+	verb, manager, affectsDependents := "create", creator(e.managers), true
+	if before, err := metadataOf(old); err == nil {
+		verb, manager = "update", updater(e.managers, old, e.op.Value)
+		if before.DeletionTimestamp == nil && e.meta.GetDeletionTimestamp() != nil {
+			verb = "delete"
+		}
+		affectsDependents = verb == "delete" || before.Generation != e.meta.GetGeneration()
+	}
+	request = inferredRequest(verb, manager, e.resource, e.meta)
+	if affectsDependents && !isCommandLine(manager) {
+		request.Cause = w.causeOf(e.meta)
+	}
+	return request, affectsDependents
+}
+
+func (w *writer) causeOf(m metav1.Object) sqlstore.Cause {
+	value, _ := w.causes.Get(ownerOf(m))
+	cause, _ := value.(sqlstore.Cause)
+	return cause
+}
+
+// oldestFirst sorts a copy of the entries. Those of the scale subresource have no time.
+func oldestFirst(entries []metav1.ManagedFieldsEntry) []metav1.ManagedFieldsEntry {
+	return slices.SortedStableFunc(slices.Values(entries), func(a, b metav1.ManagedFieldsEntry) int {
+		return ptr.Deref(a.Time, metav1.Time{}).Compare(ptr.Deref(b.Time, metav1.Time{}).Time)
+	})
+}
+
+// creator returns the oldest manager of the object itself.
+func creator(entries []metav1.ManagedFieldsEntry) string {
+	for _, entry := range oldestFirst(entries) {
+		if entry.Subresource == "" {
+			return entry.Manager
+		}
+	}
+	return unknownManager
+}
+
+// updater returns the newest manager of a field that changed. Times alone are too coarse: they are whole seconds.
+func updater(entries []metav1.ManagedFieldsEntry, old, current []byte) string {
+	before, after := decodeMap(old), decodeMap(current)
+	for _, entry := range slices.Backward(oldestFirst(entries)) {
+		text, _ := json.Marshal(entry.FieldsV1) // it was decoded from JSON
+		if fields := decodeMap(text); len(fields) > 0 && differs(fields, before, after) {
+			return entry.Manager
+		}
+	}
+	return unknownManager
+}
+
+// decodeMap returns nil unless text is a JSON object.
+func decodeMap(text []byte) (m map[string]any) {
+	_ = json.Unmarshal(text, &m)
+	return m
+}
+
+// differs reports whether two values differ in a set of fields, which is in the FieldsV1 format.
+func differs(fields map[string]any, before, after any) bool {
+	if len(fields) == 0 {
+		return !reflect.DeepEqual(before, after)
+	}
+	for step, below := range fields {
+		children, _ := below.(map[string]any)
+		if differs(children, child(before, step), child(after, step)) {
+			return true
+		}
+	}
+	return false
+}
+
+// child follows one step: f:NAME is a field, k:KEYS a list item with those keys, and v:VALUE an item of a set.
+func child(parent any, step string) any {
+	form, argument, _ := strings.Cut(step, ":")
+	if fields, ok := parent.(map[string]any); ok && form == "f" {
+		return fields[argument]
+	}
+	items, _ := parent.([]any)
+	var want any
+	if json.Unmarshal([]byte(argument), &want) != nil {
+		return nil
+	}
+	for _, item := range items {
+		if form == "k" && hasKeys(item, want) || form == "v" && reflect.DeepEqual(item, want) {
+			return item
+		}
+	}
+	return nil
+}
+
+func hasKeys(item, keys any) bool {
+	have, _ := item.(map[string]any)
+	want, _ := keys.(map[string]any)
+	for name, value := range want {
+		if !reflect.DeepEqual(have[name], value) {
+			return false
+		}
+	}
+	return true
+}

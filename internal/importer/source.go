@@ -1,0 +1,195 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"kuberow/api/kinds"
+	"kuberow/api/kinds/builtin"
+	"kuberow/internal/importer/dump"
+)
+
+// pageTimeout bounds one list request.
+const pageTimeout = 2 * time.Minute
+
+// Source is a live cluster. It receives only GET requests.
+type Source struct {
+	name      string
+	namespace string // of the context, for resources that the user may not list in all namespaces
+	discovery *discovery.DiscoveryClient
+	client    rest.Interface // without a timeout, for watches
+}
+
+// NewSource reads a kubeconfig. KUBECONFIG and the default file are used only to look up a named context.
+func NewSource(kubeconfig, contextName string) (*Source, error) {
+	if kubeconfig == "" && contextName == "" {
+		return nil, errors.New("name the source with --kubeconfig or --context")
+	}
+	rules := clientcmd.NewDefaultClientConfigLoadingRules()
+	rules.ExplicitPath, rules.MigrationRules = kubeconfig, nil
+	file, err := rules.Load()
+	if err != nil {
+		return nil, fmt.Errorf("read the kubeconfig: %w", err)
+	}
+	contextName = cmp.Or(contextName, file.CurrentContext)
+	if file.Contexts[contextName] == nil {
+		return nil, fmt.Errorf("the kubeconfig has no context %q; choose one with --context", contextName)
+	}
+	// Unlike the usual deferred loader, this one never falls back to an in-cluster configuration.
+	loader := clientcmd.NewNonInteractiveClientConfig(*file, contextName, &clientcmd.ConfigOverrides{}, rules)
+	config, err := loader.ClientConfig()
+	if err != nil {
+		return nil, fmt.Errorf("context %s: %w", contextName, err)
+	}
+	config.UserAgent, config.WarningHandler, config.QPS, config.Burst = "kuberow-import", rest.NoWarnings{}, 50, 300
+	s := &Source{name: "context " + contextName, namespace: cmp.Or(file.Contexts[contextName].Namespace, "default")}
+	return s, s.connect(config)
+}
+
+func (s *Source) connect(config *rest.Config) (err error) {
+	if s.discovery, err = discovery.NewDiscoveryClientForConfig(config); err != nil {
+		return err
+	}
+	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
+	s.client, err = rest.UnversionedRESTClientFor(config)
+	return err
+}
+
+// feed is one resource of the source, and how far it has been read.
+type feed struct {
+	gvr        schema.GroupVersionResource
+	kind       string
+	namespaced bool
+	namespace  string // empty for all
+	position   string // the resourceVersion to watch from; empty if a list is needed
+	denied     bool
+}
+
+func (f *feed) String() string { return f.gvr.GroupResource().String() }
+
+func (s *Source) get(f *feed) *rest.Request {
+	root := path.Join("/apis", f.gvr.Group)
+	if f.gvr.Group == "" {
+		root = "/api"
+	}
+	return s.client.Get().AbsPath(root, f.gvr.Version).NamespaceIfScoped(f.namespace, f.namespace != "").
+		Resource(f.gvr.Resource).SetHeader("Accept", "application/json")
+}
+
+// list visits all objects of a feed, and then sets its position.
+func (s *Source) list(ctx context.Context, f *feed, visit func(dump.Object) error) error {
+	for next := ""; ; {
+		page, err := s.listPage(ctx, f, next, visit)
+		if err != nil {
+			return err
+		}
+		if next = page.Continue; next == "" {
+			f.position = page.ResourceVersion
+			return nil
+		}
+	}
+}
+
+func (s *Source) listPage(ctx context.Context, f *feed, next string, visit func(dump.Object) error) (dump.Page, error) {
+	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
+	defer cancel()
+	body, err := s.get(f).Param("limit", "500").Param("continue", next).Stream(ctx)
+	if err != nil {
+		return dump.Page{}, err
+	}
+	defer func() { _ = body.Close() }()
+	return dump.ReadPage(body, visit)
+}
+
+func expired(err error) bool { return apierrors.IsResourceExpired(err) || apierrors.IsGone(err) }
+
+func (c *Copy) readSource(ctx context.Context, into *spool) error {
+	c.report.progress("Reading %s", c.origin())
+	if err := c.discover(ctx); err != nil {
+		return fmt.Errorf("read %s: %w", c.origin(), err)
+	}
+	for _, f := range c.feeds {
+		switch err := c.readFeed(ctx, f, into); {
+		case err == nil && f.namespace != "":
+			c.report.add(forbidden, fmt.Sprintf("%s outside the namespace %s", f, f.namespace))
+		case apierrors.IsForbidden(err):
+			f.denied = true
+			c.report.add(forbidden, f.String())
+		case errors.As(err, new(*apierrors.StatusError)) && !apierrors.IsUnauthorized(err):
+			c.report.add(unreadable, fmt.Sprintf("%s: %v", f, err))
+		case err != nil:
+			return fmt.Errorf("list %s in %s: %w", f, c.origin(), err)
+		}
+	}
+	return nil
+}
+
+// readFeed adds all objects of a feed to the spool, or none.
+func (c *Copy) readFeed(ctx context.Context, f *feed, into *spool) (err error) {
+	before := len(into.entries)
+	for range 3 {
+		if err = c.options.Source.list(ctx, f, c.collect(f.String(), into)); err == nil {
+			break
+		}
+		into.entries = into.entries[:before]
+		if apierrors.IsForbidden(err) && f.namespaced && f.namespace == "" {
+			f.namespace = c.options.Source.namespace
+		} else if !expired(err) {
+			break
+		}
+	}
+	return err
+}
+
+// discover creates a feed for each stored resource, in the version that the source prefers.
+func (c *Copy) discover(ctx context.Context) error {
+	known, err := kinds.NewRegistry(builtin.Resources()...)
+	if err != nil {
+		return err
+	}
+	lists, err := c.options.Source.discovery.ServerPreferredResourcesWithContext(ctx)
+	failed, partial := discovery.GroupDiscoveryFailedErrorGroups(err)
+	if err != nil && !partial {
+		return err
+	}
+	for version, err := range failed {
+		c.report.add(unreadable, fmt.Sprintf("%s: %v", version, err))
+	}
+	for _, list := range lists {
+		version, err := schema.ParseGroupVersion(list.GroupVersion)
+		if err != nil {
+			return err
+		}
+		for _, r := range list.APIResources {
+			c.addFeed(known, version, r)
+		}
+	}
+	slices.SortFunc(c.feeds, func(a, b *feed) int { return strings.Compare(a.String(), b.String()) })
+	return nil
+}
+
+func (c *Copy) addFeed(known *kinds.Registry, version schema.GroupVersion, r metav1.APIResource) {
+	f := &feed{gvr: version.WithResource(r.Name), kind: r.Kind, namespaced: r.Namespaced}
+	switch own := known.Get(f.gvr.GroupResource()); {
+	case !slices.Contains(r.Verbs, "list"):
+	case own != nil && (own.Prefix == "" || own.Hub.GVK.Group != own.Group): // computed, or the second Event API
+	case !slices.Contains(r.Verbs, "watch"):
+		c.report.add("Left out", f.String()+", which the source computes on request")
+	default:
+		c.feeds = append(c.feeds, f)
+	}
+}

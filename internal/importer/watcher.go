@@ -1,0 +1,219 @@
+package importer
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/watch"
+
+	"kuberow/api/kinds"
+	"kuberow/internal/importer/dump"
+	"kuberow/sqlstore"
+)
+
+const (
+	gapPrefix          = "/kuberow/import/gaps/"
+	watchTimeout       = 5 * time.Minute
+	minRetry, maxRetry = 250 * time.Millisecond, 15 * time.Second
+)
+
+// gap is a period in which a resource was not watched.
+type gap struct {
+	Resource string    `json:"resource"`
+	From     time.Time `json:"from"`
+	To       time.Time `json:"to"`
+	Reason   string    `json:"reason"`
+	Lost     bool      `json:"lost"` // changes may be missing; otherwise all changes arrived, but late
+}
+
+// watcher follows one feed. client-go's Reflector would hide the gaps, and hold each list in memory.
+type watcher struct {
+	*follower
+	feed     *feed
+	resource *kinds.Resource // as last served by the copy; guarded by mu
+	heard    time.Time       // when the source last responded
+	gap      *gap            // nil while connected
+	delay    time.Duration   // before the next attempt
+}
+
+func (w *watcher) run(ctx context.Context) {
+	for ctx.Err() == nil {
+		switch err := w.listAndWatch(ctx); {
+		case ctx.Err() != nil:
+		case apierrors.IsNotFound(err) && w.definitionDeleted(ctx):
+			return
+		case err != nil:
+			w.openGap(err)
+		}
+		w.delay = min(max(2*w.delay, minRetry), maxRetry)
+		select {
+		case <-ctx.Done():
+		case <-time.After(wait.Jitter(w.delay, 0.5)):
+		}
+	}
+	if w.gap != nil { // the recording ends in a gap
+		w.gap.Lost = true
+		w.closeGap()
+	}
+}
+
+func (w *watcher) listAndWatch(ctx context.Context) error {
+	if r := w.registry.Get(w.feed.gvr.GroupResource()); r != nil && r.Custom {
+		if preferred := r.Versions[0].GVK.Version; preferred != w.feed.gvr.Version {
+			w.feed.gvr.Version, w.feed.position = preferred, ""
+		}
+	}
+	if w.feed.position == "" {
+		if err := w.relist(ctx); err != nil {
+			return err
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, watchTimeout+time.Minute)
+	defer cancel()
+	body, err := w.options.Source.get(w.feed).Param("watch", "true").Param("allowWatchBookmarks", "true").
+		Param("resourceVersion", w.feed.position).Param("timeoutSeconds", fmt.Sprint(watchTimeout.Seconds())).
+		MaxRetries(0).Stream(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = body.Close() }()
+	if w.gap != nil {
+		w.report.progress("Resumed the watch of %s", w.feed)
+		w.closeGap()
+	}
+	for events := json.NewDecoder(body); ; w.heard, w.delay = time.Now(), 0 {
+		var event metav1.WatchEvent
+		if err := events.Decode(&event); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		if err := w.receive(watch.EventType(event.Type), event.Object.Raw); err != nil {
+			return err
+		}
+	}
+}
+
+func (w *watcher) receive(event watch.EventType, text []byte) error {
+	if event == watch.Error {
+		failure := &apierrors.StatusError{}
+		return errors.Join(failure, json.Unmarshal(text, &failure.ErrStatus))
+	}
+	m, err := metadataOf(text)
+	if err != nil {
+		return err
+	}
+	w.feed.position = m.ResourceVersion
+	revision, _ := strconv.ParseUint(m.ResourceVersion, 10, 64) // without a number, events keep their arrival order
+	switch event {
+	case watch.Deleted:
+		w.enqueue(revision, func(ctx context.Context) error {
+			if w.resource == nil {
+				return nil
+			}
+			return w.remove(ctx, w.resource, w.resource.Key(m.Namespace, m.Name))
+		})
+	case watch.Added, watch.Modified:
+		raw := dump.Object{APIVersion: w.feed.gvr.GroupVersion().String(), Kind: w.feed.kind, JSON: text}
+		if o := w.accept(w.feed.String(), raw); o != nil {
+			w.enqueue(revision, func(ctx context.Context) error { return w.update(ctx, o) })
+		}
+	}
+	return nil
+}
+
+func (w *watcher) update(ctx context.Context, o *object) error {
+	stored, err := w.put(ctx, o)
+	if stored {
+		w.resource = w.registry.ForKind(o.gvk.GroupKind())
+	}
+	return err
+}
+
+// relist writes the difference between the copy and the source's current objects.
+func (w *watcher) relist(ctx context.Context) error {
+	listed := map[string]bool{}
+	err := w.options.Source.list(ctx, w.feed, func(raw dump.Object) error {
+		if o := w.accept(w.feed.String(), raw); o != nil {
+			w.writeNow(ctx, func(ctx context.Context) error {
+				err := w.update(ctx, o)
+				if w.resource != nil {
+					listed[w.resource.Key(o.namespace, o.name)] = true
+				}
+				return err
+			})
+		}
+		return ctx.Err()
+	})
+	if err == nil {
+		w.keepOnly(ctx, listed)
+	}
+	return err
+}
+
+func (w *watcher) keepOnly(ctx context.Context, keys map[string]bool) {
+	w.writeNow(ctx, func(ctx context.Context) error {
+		if w.resource == nil {
+			return nil
+		}
+		return w.removeExcept(ctx, w.resource, keys)
+	})
+}
+
+// definitionDeleted reports whether the feed's CRD is gone. If so, it removes the remaining objects.
+func (w *watcher) definitionDeleted(ctx context.Context) bool {
+	w.flush(ctx, 0)
+	name := w.feed.gvr.GroupResource()
+	if w.registry.Get(name) != nil {
+		return false
+	}
+	w.keepOnly(ctx, nil)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	delete(w.watched, name)
+	return true
+}
+
+func (w *watcher) openGap(err error) {
+	if w.gap == nil {
+		w.gap = &gap{Resource: w.feed.String(), From: w.heard.UTC(), Reason: err.Error()}
+		w.report.progress("Lost the watch of %s: %v; retrying", w.feed, err)
+	}
+	if apierrors.IsForbidden(err) {
+		w.report.add("Forbidden to watch", w.feed.String())
+	}
+	// A source that was restored from a backup has not reached the position.
+	if expired(err) || apierrors.HasStatusCause(err, metav1.CauseTypeResourceVersionTooLarge) {
+		w.feed.position, w.gap.Lost, w.gap.Reason = "", true, err.Error()
+	}
+}
+
+// closeGap records the gap. A 410 can still follow as the watch's first event; the gap then reopens with the same
+// start, and so replaces this record.
+func (w *watcher) closeGap() {
+	g := *w.gap
+	g.To, w.gap = time.Now().UTC(), nil
+	if g.Lost {
+		w.heard = g.To
+		w.report.add("Changes may be missing", fmt.Sprintf("%s from %s to %s",
+			g.Resource, g.From.Format(time.RFC3339), g.To.Format(time.RFC3339)))
+	}
+	w.enqueue(0, func(ctx context.Context) error {
+		value, err := json.Marshal(g)
+		if err != nil {
+			return err
+		}
+		key := gapPrefix + g.Resource + "/" + g.From.Format("20060102T150405.000Z")
+		txn := &sqlstore.Txn{Then: []sqlstore.Op{{Type: sqlstore.OpPut, Key: key, Value: value}}}
+		_, err = w.raft.Propose(ctx, &sqlstore.Command{Request: ownRequest(), Txn: txn})
+		return err
+	})
+}
