@@ -35,7 +35,7 @@ func All() []*cobra.Command {
 	return []*cobra.Command{
 		lessonCommand(), labCommand(), kubectlCommand(), sqlCommand(), rippleCommand(), why(), history(), watchCommand(), wireCommand(), replay(),
 		at(), diff(), fork(), export(), snapshotCommand(), clock(), compact(), controllersCommand(), clusterCommand(), memberCommand(), raftCommand(), fail(),
-		urlCommand(), traceCommand(), drillCommand(),
+		urlCommand(), traceCommand(), importCommand(), drillCommand(),
 		etcdCommand(), envtestCommand(), check(), downCommand(), version(),
 	}
 }

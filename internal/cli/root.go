@@ -81,7 +81,7 @@ var groups = []struct{ title, commands string }{
 	{"Getting started:", "down drill kubectl lesson serve sql url"},
 	{"Inspecting history and traffic:", "at diff history ripple trace watch why wire"},
 	{"Simulation and maintenance:", "clock compact controllers fail"},
-	{"Backup and export:", "check export fork snapshot"},
+	{"Backup and export:", "check export fork import snapshot"},
 	{"High availability:", "cluster member raft"},
 	{"Teaching and testing:", "envtest etcd lab replay"},
 }

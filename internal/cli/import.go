@@ -1,0 +1,110 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/internal/importer"
+	"kuberow/internal/server"
+)
+
+type importOptions struct {
+	importer.Options
+	kubeconfig, context string
+	follow              bool
+	serve               serveOptions
+}
+
+func importCommand() *cobra.Command {
+	o := importOptions{serve: serveOptions{config: server.DefaultConfig(), classPort: -1}}
+	c := &cobra.Command{
+		Use:   "import --data-dir DIR (--kubeconfig FILE | --context NAME | FILE...)",
+		Short: "Copy another cluster, or its exported files, to query it with SQL",
+		Long: `Create a read-only copy of a cluster in DIR, with its UIDs, status, ages, owners and custom resources.
+The source is only read, and an existing cluster in DIR is never replaced. No controllers, containers or
+webhooks run in the copy; kuberow fork turns it into a simulated cluster.
+
+FILE is the output of kubectl get -o yaml, kubectl get -o json or kubectl cluster-info dump, a directory
+of such files, or - for standard input.`,
+		Example: "  kuberow import --data-dir prod --context prod\n" +
+			"  kuberow import --data-dir prod --context prod --follow --page-port 8001\n" +
+			"  kubectl get all,nodes -A -o yaml | kuberow import --data-dir prod -",
+		RunE: func(c *cobra.Command, args []string) error {
+			o.Files, o.Stdin, o.Log = append(o.Files, args...), c.InOrStdin(), c.ErrOrStderr()
+			if err := o.complete(c); err != nil {
+				return err
+			}
+			return o.serve.withPagePorts(c.Context(), func(page, _ net.Listener) error { return o.run(c, page) })
+		},
+	}
+	f, config := c.Flags(), &o.serve.config
+	f.StringVar(&o.DataDir, "data-dir", "", "Directory for the copy (required)")
+	f.StringVar(&o.kubeconfig, "kubeconfig", "", "Kubeconfig of the source")
+	f.StringVar(&o.context, "context", "", "Context of the source, in --kubeconfig or else in kubectl's configuration")
+	f.StringArrayVarP(&o.Files, "filename", "f", nil, "Same as a FILE argument (repeatable)")
+	f.BoolVar(&o.Secrets, "include-secret-values", false, "Store the values of Secrets, unencrypted")
+	f.BoolVar(&o.follow, "follow", false, "Serve the copy and record the source's changes until interrupted")
+	f.IntVar(&config.SecurePort, "secure-port", 0, "With --follow, the copy's HTTPS port (default: a free port)")
+	f.IntVar(&o.serve.pagePort, "page-port", -1,
+		"With --follow, the loopback port for the web UI; 0 picks a free port, -1 disables it")
+	f.Int64Var(&config.RetainRevisions, "retain-revisions", config.RetainRevisions,
+		"With --follow, the number of revisions to keep, up to 256 MB; -1 keeps all")
+	return c
+}
+
+func (o *importOptions) complete(c *cobra.Command) (err error) {
+	for _, name := range []string{"secure-port", "page-port", "retain-revisions"} {
+		if c.Flags().Changed(name) && !o.follow {
+			return misuse(c, "--%s requires --follow", name)
+		}
+	}
+	switch live := o.kubeconfig != "" || o.context != ""; {
+	case o.DataDir == "":
+		return misuse(c, "import requires --data-dir, a directory for the copy")
+	case !live && len(o.Files) == 0:
+		return misuse(c, "name a source: --kubeconfig, --context or files")
+	case live && len(o.Files) > 0:
+		return misuse(c, "files cannot be combined with --kubeconfig or --context")
+	case o.follow && !live:
+		return misuse(c, "--follow requires --kubeconfig or --context")
+	case live:
+		o.Source, err = importer.NewSource(o.kubeconfig, o.context)
+	}
+	return err
+}
+
+func (o *importOptions) run(c *cobra.Command, page net.Listener) error {
+	imported, err := importer.Import(c.Context(), o.Options)
+	if err != nil && c.Context().Err() != nil {
+		return errors.New("interrupted; nothing was imported")
+	} else if err != nil {
+		return err
+	}
+	out, dir := c.OutOrStdout(), server.QuotePath(o.DataDir)
+	fmt.Fprintf(out, "Imported %d objects into %s at revision %d.\n", imported.Objects, dir, imported.Revision)
+	if o.follow {
+		return o.serveAndFollow(c.Context(), imported, page)
+	}
+	fmt.Fprintf(out, "Query it with: kuberow sql --data-dir %s\n", dir)
+	fmt.Fprintf(out, "Serve it with: kuberow serve --data-dir %s --secure-port 0 --page-port 0\n", dir)
+	return nil
+}
+
+func (o *importOptions) serveAndFollow(ctx context.Context, imported *importer.Copy, page net.Listener) error {
+	config := o.serve.config
+	config.DataDir = o.DataDir
+	config.Logger = slog.New(slog.NewTextHandler(o.Log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	return server.Run(ctx, config, func(running *server.Cluster) error {
+		fmt.Fprintln(o.Log, running.Ready())
+		if err := openPages(ctx, running, o.DataDir, page, nil, ""); err != nil {
+			return err
+		}
+		fmt.Fprintln(o.Log, "Recording changes until interrupted.")
+		return imported.Follow(ctx, running.Store(), server.Raft(running))
+	})
+}
