@@ -45,9 +45,9 @@ func writePods(b *testing.B, format string, count int) string {
 	}
 	file, err := os.Create(filepath.Join(b.TempDir(), "pods"))
 	must(b, err)
-	out := bufio.NewWriter(file)
+	out := bufio.NewWriter(file) // Flush reports its errors
 	for i := range count {
-		_, _ = out.WriteString(before + strings.ReplaceAll(string(pod), "NUMBER", fmt.Sprint(i))) // Flush reports errors
+		_, _ = out.WriteString(before + strings.ReplaceAll(string(pod), "NUMBER", fmt.Sprint(i)))
 		before = between
 	}
 	_, _ = out.WriteString(after)

@@ -93,7 +93,8 @@ func TestNoConnectionToTheSourcesServers(t *testing.T) {
 	for _, c := range []*cluster{original, original.fork()} {
 		contains(t, c.do("GET", "/apis/example.com/v2/cakes", ""), "lemon")
 		for _, path := range []string{
-			"/apis/example.com/v1/cakes", "/apis/other.example.com/v1", "/api/v1/namespaces/default/services/outside/proxy",
+			"/apis/example.com/v1/cakes", "/apis/other.example.com/v1",
+			"/api/v1/namespaces/default/services/outside/proxy",
 		} {
 			if _, err := c.try("GET", path, ""); err == nil {
 				t.Errorf("GET %s succeeded", path)

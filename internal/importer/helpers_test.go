@@ -115,4 +115,5 @@ func (c *cluster) deploy(image string) {
 }
 
 const podImages = `SELECT json_extract(value, '$.spec.containers[0].image') || ' ' ||
-	json_extract(value, '$.status.phase') FROM live JOIN kv USING (id) WHERE resource = 'pods' AND namespace = 'default'`
+	json_extract(value, '$.status.phase')
+	FROM live JOIN kv USING (id) WHERE resource = 'pods' AND namespace = 'default'`

@@ -89,7 +89,8 @@ func (a *apiServer) adoptNodes(ctx context.Context) error {
 	if err := store.SetMode(ctx, SimulateReady); err != nil { // real applications would fail simulated probes
 		return err
 	}
-	return store.Propose(ctx, &sqlstore.PodData{Settings: []sqlstore.Pair{{Name: baselineSetting, Value: string(text)}}})
+	settings := []sqlstore.Pair{{Name: baselineSetting, Value: string(text)}}
+	return store.Propose(ctx, &sqlstore.PodData{Settings: settings})
 }
 
 // failureOf returns the simulated failure that keeps a node as unhealthy as it was, or "".
@@ -133,7 +134,8 @@ func (b *baseline) restrain(all []controllers.Controller) {
 	for i, c := range all {
 		if hide := filters[c.Name]; hide != nil {
 			all[i].Step = func(v controllers.View, keys []controllers.Key) controllers.Outcome {
-				return c.Step(v, slices.DeleteFunc(slices.Clone(keys), func(k controllers.Key) bool { return hide(v, k) }))
+				hidden := func(k controllers.Key) bool { return hide(v, k) }
+				return c.Step(v, slices.DeleteFunc(slices.Clone(keys), hidden))
 			}
 		}
 	}
