@@ -22,7 +22,8 @@ import (
 //
 // A command continues on the next line while a double quote is open. The test compares what a reader relies on:
 // whether the command succeeds, whether it prints anything, and its column names. -update rewrites the output.
-// A block directly below <!-- not run: REASON --> is left alone. An inline `SELECT ...` must return a row.
+// A block directly below <!-- not run: REASON --> is left alone, and so is Markdown quoted in four backticks.
+// An inline `SELECT ...` must return a row.
 
 // docs/README.md tells readers to start with this seed and this command.
 const (
@@ -31,7 +32,7 @@ const (
 )
 
 var (
-	codeBlock   = regexp.MustCompile("(?ms)^(<!-- not run: [^\n]*\n)?```(\\w+)\n(.*?)^```$")
+	codeBlock   = regexp.MustCompile("(?ms)^````.*?^````$|^(<!-- not run: [^\n]*\n)?```(\\w+)\n(.*?)^```$")
 	inlineQuery = regexp.MustCompile("`(SELECT [^`]+)`")
 )
 
@@ -156,7 +157,7 @@ func (r *reader) query(query string) {
 func (r *reader) follow(page string, other func(language, code string)) string {
 	return codeBlock.ReplaceAllStringFunc(page, func(block string) string {
 		m := codeBlock.FindStringSubmatch(block)
-		skip, language, code := m[1] != "", m[2], strings.TrimSuffix(m[3], "\n")
+		skip, language, code := m[1] != "" || m[2] == "", m[2], strings.TrimSuffix(m[3], "\n")
 		switch {
 		case skip:
 		case language == "console":

@@ -31,6 +31,9 @@ func TestDocsNameWhatIsThere(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, m := range file.FindAllStringSubmatch(string(text), -1) {
+			if m[1] == "grade.sql" || m[1] == "check.sql" { // files of the reader's own lab
+				continue
+			}
 			source, err := os.ReadFile(filepath.Join(root, m[1]))
 			if err != nil {
 				t.Errorf("%s names %s: %v", page, m[1], err)
