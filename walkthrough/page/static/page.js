@@ -311,7 +311,7 @@ function cluster() {
 function nothing() {
   write($('#title'), 'No commands yet.');
   $('#sentence').textContent = 'Run a kubectl command to see every write it causes.';
-  write($('#query'), copy('$', 'kuberow kubectl create deployment hello --image=busybox:1.37'));
+  write($('#query'), copy('$', 'kuberow kubectl create deployment hello --image=nginx'));
   $('#lanes').innerHTML = ''; $('#lanes').style.height = 0;
   drawn = { upto: 0, strip: drawn.strip, wide: drawn.wide };
   document.title = 'kuberow: no commands yet';
