@@ -1,6 +1,5 @@
-# A small web site: a ConfigMap that is its page, a Deployment that serves it, a
-# Service in front. On Docker the image must be there or pullable; simulated
-# pods run any image.
+# A small website: a ConfigMap with the page, a Deployment that serves it, and a Service.
+# After applying it, run: curl $(kuberow url service/web)
 apiVersion: v1
 kind: ConfigMap
 metadata:
