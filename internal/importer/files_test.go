@@ -36,6 +36,7 @@ func TestIncompleteExport(t *testing.T) {
 	contains(t, c.do("GET", "/apis/example.com/v1/gateways", ""), "Zürich")
 	contains(t, c.do("GET", "/api/v1/secrets", ""), `"password":""`)
 	c.await(`SELECT name FROM gateways`, "edge")
+	c.await(`SELECT current_revision - compact_revision FROM store`, "1")
 	response, _ := c.try("DELETE", crashing, "")
 	contains(t, response, "read-only")
 

@@ -91,21 +91,29 @@ func (c *Copy) createDatabase(ctx context.Context, path string, objects *spool) 
 	if c.Objects == 0 {
 		return fmt.Errorf("found no Kubernetes objects to import in %s", c.origin())
 	}
-	c.Revision = store.Revision()
 	return w.finish(ctx)
 }
 
 // finish marks the cluster as imported. History starts here, because the source never was in the earlier states.
 func (w *writer) finish(ctx context.Context) error {
 	settings := []sqlstore.Pair{{Name: datadir.ImportedSetting, Value: w.origin()}}
+	// The web UI needs at least one revision after the compaction.
+	summary := fmt.Appendf(nil, `{"objects":%d}`, w.Objects)
+	completed := sqlstore.Op{Type: sqlstore.OpPut, Key: "/kuberow/import/completed", Value: summary}
 	for _, command := range []*sqlstore.Command{
 		{PodData: &sqlstore.PodData{Settings: settings}},
-		{Compact: &sqlstore.Compact{Revision: w.Revision}},
+		{Compact: &sqlstore.Compact{Revision: w.store.Revision()}},
+		{Request: ownRequest(), Txn: &sqlstore.Txn{Then: []sqlstore.Op{completed}}},
 	} {
 		if _, err := w.raft.Propose(ctx, command); err != nil {
 			return err
 		}
 	}
+	w.Revision = w.store.Revision()
+	return w.installViews(ctx)
+}
+
+func (w *writer) installViews(ctx context.Context) error {
 	var custom []tables.Definition
 	for _, r := range w.registry.All() {
 		if r.Custom {
