@@ -63,7 +63,7 @@ func (c *custom) version(r *kinds.Resource, v *version) *kinds.Version {
 		GVK: gvk, New: func() runtime.Object { return named(&unstructured.Unstructured{}, gvk) },
 		NewList: func() runtime.Object { return named(&unstructured.UnstructuredList{}, list) },
 		Prune:   func(obj runtime.Object) ([]string, error) { return c.prune(obj, false) },
-		OpenAPI: func() (*spec3.OpenAPI, error) { return c.schemas.openAPI(v.Name) },
+		OpenAPI: func() (*spec3.OpenAPI, error) { return c.schemas.published(v.Name) },
 		Swagger: func() (*spec.Swagger, error) { return c.schemas.swagger(v.Name) },
 		Printer: columnsOf(r, v), Deprecated: c.warning(v),
 	}

@@ -2,7 +2,9 @@ package crd
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
@@ -43,6 +45,9 @@ func newSchemas(store *sqlstore.Store, key string) *schemas {
 	return &schemas{store: store, key: key, known: map[string]*rules{}}
 }
 
+// errRemoved means that a CRD or one of its versions was removed after a request found it in the registry.
+var errRemoved = errors.New("no longer exists")
+
 // definition reads the whole definition.
 func (s *schemas) definition(ctx context.Context) (*v1.CustomResourceDefinition, error) {
 	kv, there, err := s.store.Get(ctx, s.key, 0)
@@ -50,7 +55,7 @@ func (s *schemas) definition(ctx context.Context) (*v1.CustomResourceDefinition,
 		return nil, fmt.Errorf("read schema: %w", err)
 	}
 	if !there {
-		return nil, fmt.Errorf("read schema: %s no longer exists", s.key)
+		return nil, fmt.Errorf("read schema: %s %w", s.key, errRemoved)
 	}
 	d := &v1.CustomResourceDefinition{}
 	return d, wire.DecodeStored(kv.Value, d)
@@ -132,9 +137,33 @@ func propsOf(d *v1.CustomResourceDefinition, version string) (*apiextensions.JSO
 	return out.OpenAPIV3Schema, err
 }
 
+// withVersion reads the CRD, and checks that it still has the version.
+func (s *schemas) withVersion(version string) (*v1.CustomResourceDefinition, error) {
+	d, err := s.definition(context.Background())
+	if err == nil && !slices.ContainsFunc(d.Spec.Versions, func(v v1.CustomResourceDefinitionVersion) bool {
+		return v.Name == version
+	}) {
+		return nil, fmt.Errorf("read schema: version %s of %s %w", version, d.Name, errRemoved)
+	}
+	return d, err
+}
+
+// published is the version's part of a shared OpenAPI document. The part of a removed version is empty, so that
+// clients of other resources get no error.
+func (s *schemas) published(version string) (*spec3.OpenAPI, error) {
+	doc, err := s.openAPI(version)
+	if errors.Is(err, errRemoved) {
+		return &spec3.OpenAPI{Version: "3.0.0", Info: crdInfo, Paths: &spec3.Paths{}, Components: &spec3.Components{}}, nil
+	}
+	return doc, err
+}
+
+// crdInfo is the header that upstream's builder gives every document.
+var crdInfo = &spec.Info{InfoProps: spec.InfoProps{Title: "Kubernetes CRD Swagger", Version: "v0.1.0"}}
+
 // openAPI writes the document about a version.
 func (s *schemas) openAPI(version string) (*spec3.OpenAPI, error) {
-	d, err := s.definition(context.Background())
+	d, err := s.withVersion(version)
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +172,10 @@ func (s *schemas) openAPI(version string) (*spec3.OpenAPI, error) {
 
 // swagger writes the same as version 2 of OpenAPI.
 func (s *schemas) swagger(version string) (*spec.Swagger, error) {
-	d, err := s.definition(context.Background())
+	d, err := s.withVersion(version)
+	if errors.Is(err, errRemoved) { // as in published
+		return &spec.Swagger{SwaggerProps: spec.SwaggerProps{Paths: &spec.Paths{}}}, nil
+	}
 	if err != nil {
 		return nil, err
 	}
