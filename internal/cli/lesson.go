@@ -176,6 +176,10 @@ func lessonTest() *cobra.Command {
 	var verbose, trust bool
 	c := &cobra.Command{
 		Use: "test [N | FOLDER | ZIP | GIT_URL]...", Short: "Test lessons with their sample answers",
+		Long: `Test lessons with their sample answers.
+
+A folder is taken to be your own, and is trusted. Pass --trust=false for
+someone else's, or to test under the limits that apply to students.`,
 		Example: "  kuberow lesson test 2 -v\n  kuberow lesson test ./my-lesson",
 		RunE: func(c *cobra.Command, args []string) error {
 			all, err := lesson.All()
@@ -187,7 +191,10 @@ func lessonTest() *cobra.Command {
 			}
 			some := make([]*lesson.Lesson, len(args))
 			for i, arg := range args {
-				if some[i], err = findLesson(c.Context(), all, arg, trust); err != nil {
+				info, err := os.Stat(arg)
+				ownFolder := err == nil && info.IsDir()
+				trusted := trust || ownFolder && !c.Flags().Changed("trust")
+				if some[i], err = findLesson(c.Context(), all, arg, trusted); err != nil {
 					return err
 				}
 			}

@@ -5,6 +5,7 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 
@@ -45,6 +46,9 @@ func Load(ctx context.Context, from string, trusted bool) (*Lesson, error) {
 		}
 	}
 	l.source, l.restricted = checksum([]byte(from)), !trusted // a URL can contain a password
+	if l.restricted {
+		maps.DeleteFunc(l.files, func(name, _ string) bool { return !cmdline.IsStudentFile(name) })
+	}
 	return l, l.confineSteps()
 }
 

@@ -17,7 +17,6 @@ import (
 	"kuberow/internal/server"
 	"kuberow/internal/textfile"
 	"kuberow/walkthrough/internal/archive"
-	"kuberow/walkthrough/internal/cmdline"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/lessons"
 	"kuberow/walkthrough/play"
@@ -143,7 +142,7 @@ func fromFolder(folder *archive.Folder) (*Lesson, error) {
 	return l, l.valid()
 }
 
-// decodeFiles converts text files to UTF-8 and omits hidden files. A starter file may be binary.
+// decodeFiles converts text files to UTF-8. A starter file may be binary.
 func decodeFiles(raw map[string][]byte) (map[string]string, error) {
 	required := []string{"lesson.yaml", "README.md"}
 	for _, name := range required {
@@ -158,9 +157,7 @@ func decodeFiles(raw map[string][]byte) (map[string]string, error) {
 		} else if slices.Contains(required, name) {
 			return nil, err
 		}
-		if cmdline.IsStudentFile(name) {
-			files[name] = string(data)
-		}
+		files[name] = string(data)
 	}
 	return files, nil
 }
