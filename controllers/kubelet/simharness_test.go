@@ -1,6 +1,7 @@
 package kubelet_test
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"regexp"
@@ -65,7 +66,9 @@ func (s *simulation) run(d time.Duration) {
 		for len(s.woken) > 0 {
 			s.again[<-s.woken] = s.clock.Now()
 		}
-		due := slices.SortedFunc(maps.Keys(s.again), func(a, b controllers.Key) int { return s.again[a].Compare(s.again[b]) })
+		due := slices.SortedFunc(maps.Keys(s.again), func(a, b controllers.Key) int {
+			return cmp.Or(s.again[a].Compare(s.again[b]), cmp.Compare(a.Name, b.Name))
+		})
 		if len(due) == 0 || s.again[due[0]].After(end) {
 			s.clock.SetTime(end)
 			return

@@ -38,6 +38,8 @@ func TestSimulationModes(t *testing.T) {
 		"slow probe": {sleeper + "readinessProbe: {exec: {command: [sleep, '2']}}", "", "Unready", "Ready", "timed out"},
 		"patient probe": {sleeper + "readinessProbe: {exec: {command: [sleep, '2']}, timeoutSeconds: 3}", "",
 			"Ready", "Ready", ""},
+		"one connection": {shell("nc -l -p 80; sleep 999") + ", readinessProbe: {tcpSocket: {port: 80}}", "",
+			"Unready", "Ready", "refused"},
 		"gRPC probe": {sleeper + "readinessProbe: {grpc: {port: 1}}", "", "Ready", "Ready", "gRPC is not simulated"},
 		"server that breaks": {"image: agnhost, args: [liveness], readinessProbe: {httpGet: {path: /healthz, port: 8080}}",
 			"", "Unready", "Ready", "statuscode: 500"},

@@ -29,6 +29,7 @@ type action struct {
 // Poll starts a probe or hook unless it is in progress, and returns its result once there is one.
 func (r *Runtime) Poll(id string, spec simapi.Action) (result simapi.Result, done bool) {
 	found := r.withContainer(id, func(c *container) {
+		before := c.pod.serverChanges
 		i := slices.IndexFunc(c.actions, func(a *action) bool { return a.Name == spec.Name })
 		if i < 0 {
 			i, c.actions = len(c.actions), append(c.actions, &action{Action: spec, container: c})
@@ -41,7 +42,7 @@ func (r *Runtime) Poll(id string, spec simapi.Action) (result simapi.Result, don
 			return
 		}
 		result, done, c.actions = *a.result, true, slices.Delete(c.actions, i, i+1)
-		if result.Steady {
+		if result.Steady = result.Steady && c.pod.serverChanges == before; result.Steady {
 			c.pod.watch()
 		}
 	})

@@ -46,7 +46,10 @@ func (p *pod) address() netip.Addr {
 func (p *pod) connect() {
 	p.host = p.runtime.network.AddHost(
 		network.Pod{UID: string(p.spec.UID), Name: p.spec.Name, Node: p.spec.Spec.NodeName, Addr: p.address()})
-	p.host.OnChange = p.disturb
+	p.host.OnChange = func() {
+		p.serverChanges++
+		p.disturb()
+	}
 }
 
 // placeholder returns a program that answers on the container's declared ports, or on all if it declares none.

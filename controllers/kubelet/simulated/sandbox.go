@@ -29,8 +29,9 @@ type pod struct {
 	etc     *vfs.Volume            // hosts, hostname and resolv.conf
 	volumes map[string]*vfs.Volume // those that end with the pod, by name
 
-	changed bool // the next report names the pod
-	steady  bool // a probe is resting
+	changed       bool // the next report names the pod
+	steady        bool // a probe is resting
+	serverChanges int  // a probe can cause one, and must not rest then
 }
 
 // running iterates over the running containers.
