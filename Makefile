@@ -16,7 +16,7 @@ KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help lifecycle build run test test-all quick race fuzz bench bench-docker load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference recordings release clean
+.PHONY: help lifecycle build run test test-all quick race fuzz bench bench-docker load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference scenarios recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -164,6 +164,10 @@ reference: bin/kuberow ## Build upstream's control plane and the tool that compa
 		go build -o $(CURDIR)/bin/reference . && go build -o $(CURDIR)/bin/etcd go.etcd.io/etcd/server/v3 && \
 		go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=37" \
 			-o $(CURDIR)/bin/ k8s.io/kubernetes/cmd/kube-apiserver k8s.io/kubernetes/cmd/kube-controller-manager k8s.io/kubernetes/cmd/kube-scheduler
+
+scenarios: reference ## Run the controller scenarios on upstream's control plane and on kuberow
+	$(E2E) bin/reference up -controllers sh -c 'go test -vet=off -count=1 -timeout 60m -parallel 50 \
+		./golden/internal/scenarios -all -wait 10m -upstream "$$KUBECONFIG"'
 
 recordings: reference $(KUBECTL) ## Record golden/recordings from upstream, and replay kuberow's recording there
 	mkdir -p bin/path && ln -sf ../kubectl-1.37 bin/path/kubectl
