@@ -34,7 +34,7 @@ var headings = map[role]string{
 	account: "id idnumber sid studentid studentnumber sisuserid sisloginid userid loginid orgdefinedid netid login " +
 		"user username email mail emailaddress studentemail emailadresse matrikelnummer anmeldename courriel " +
 		"adressedecourriel correo direcciondecorreo 学号",
-	participant: "identifier identifiant identificador identificativo",
+	participant: "identifier identifiant identificador identificativo", //nolint:misspell // Italian
 }
 
 // rolesOf reads a row as a header, and counts the columns that identify students.
