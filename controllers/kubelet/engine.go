@@ -32,12 +32,12 @@ func (k *Kubelet) connect() (<-chan types.UID, error) {
 	}
 	context.AfterFunc(k.ctx, cancel)
 	k.up.Store(true)
-	k.orphans()
+	k.orphans(nil)
 	return events, nil
 }
 
-// orphans removes what runs for pods that the API has no more.
-func (k *Kubelet) orphans() {
+// orphans removes what runs for pods that the API has no more. It does not ask about the pods in existing.
+func (k *Kubelet) orphans(existing map[types.UID]bool) {
 	k.mu.Lock()
 	all := make([]*worker, 0, len(k.pods))
 	for _, w := range k.pods {
@@ -45,7 +45,7 @@ func (k *Kubelet) orphans() {
 	}
 	k.mu.Unlock()
 	for _, w := range all {
-		if k.isGone(w) {
+		if !existing[w.uid] && k.isGone(w) {
 			w.lost()
 			k.kick(w)
 		}

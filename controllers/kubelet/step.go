@@ -10,6 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
 	"kuberow/api/simulate"
@@ -107,7 +108,7 @@ func (k *Kubelet) Step(v controllers.View, keys []controllers.Key) controllers.O
 	out := controllers.Outcome{Again: map[controllers.Key]time.Time{}}
 	for _, key := range keys {
 		if key == (controllers.Key{}) {
-			k.housekeep()
+			k.housekeep(v)
 			continue
 		}
 		if key != simulatorKey {
@@ -273,8 +274,12 @@ func (k *Kubelet) statusWrite(key controllers.Key, pod *corev1.Pod, status corev
 
 // housekeep finds what no change told of: sandboxes whose pod is gone, and
 // events of the engine that were missed.
-func (k *Kubelet) housekeep() {
-	k.orphans()
+func (k *Kubelet) housekeep(v controllers.View) {
+	existing := map[types.UID]bool{}
+	for _, pod := range v.List(podResource, "", nil) {
+		existing[pod.(*corev1.Pod).UID] = true
+	}
+	k.orphans(existing)
 	if k.sim == nil && k.up.Load() {
 		k.spawn(func() {
 			if err := k.relist(k.ctx); err != nil && k.ctx.Err() == nil {
