@@ -32,7 +32,8 @@ func startEngine(ctx context.Context, o options, dir string) (stop func(), err e
 	); err != nil {
 		return nil, err
 	}
-	cmd := exec.Command(filepath.Join(o.tools, "registry"), "-listen", registry, "-source", o.source, "-programs", o.tools)
+	cmd := exec.Command(filepath.Join(o.tools, "registry"),
+		"-listen", registry, "-source", o.source, "-programs", o.tools)
 	stopRegistry, err := startDaemon(ctx, cmd, filepath.Join(dir, "registry.log"), "listening on")
 	if err != nil {
 		return nil, err

@@ -73,7 +73,8 @@ func (r *report) read(path string) error {
 	}
 	name := spec.FullText()
 	r.results[name] = r.classify(spec)
-	fmt.Printf("%3d/%d %s %.0fs %s\n", len(r.results), len(r.names), r.results[name].outcome, spec.RunTime.Seconds(), name)
+	fmt.Printf("%3d/%d %s %.0fs %s\n",
+		len(r.results), len(r.names), r.results[name].outcome, spec.RunTime.Seconds(), name)
 	return nil
 }
 
