@@ -35,7 +35,7 @@ const (
 )
 
 // loop is a controller and what the runner remembers about its keys. All
-// fields but mu, woken and bell belong to the goroutine that calls pass.
+// fields but mu, woken, waking and bell belong to the goroutine that calls pass.
 type loop struct {
 	r    *Runner
 	c    *Controller
@@ -55,8 +55,9 @@ type loop struct {
 
 	postponed map[Key]bool // keys that their last step postponed
 
-	mu    sync.Mutex
-	woken []Key // by Wake
+	mu     sync.Mutex
+	woken  []Key // by Wake
+	waking bool  // the current pass took keys from woken and has not published its progress
 
 	bell  chan struct{} // rings when there may be work
 	slots chan struct{} // one token for each write under way: its own, or a webhook that does not answer one controller would hold all
@@ -308,7 +309,7 @@ func (l *loop) forget(keys []Key) {
 func (l *loop) takeWoken() {
 	l.mu.Lock()
 	woken := l.woken
-	l.woken = nil
+	l.woken, l.waking = nil, len(woken) > 0
 	l.mu.Unlock()
 	for _, k := range woken {
 		l.again(k)

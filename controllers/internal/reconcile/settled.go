@@ -66,6 +66,9 @@ func (l *loop) publish() {
 	l.progress.mu.Lock()
 	l.progress.acted, l.progress.open, l.progress.later = l.after, open, later
 	l.progress.mu.Unlock()
+	l.mu.Lock()
+	l.waking = false
+	l.mu.Unlock()
 	l.r.moved.ring()
 }
 
@@ -136,7 +139,7 @@ func (r *Runner) progress(origin int64) (acted int64, open bool) {
 			continue
 		}
 		l.mu.Lock()
-		open = open || len(l.woken) > 0 // for whatever reason; the next pass tells
+		open = open || len(l.woken) > 0 || l.waking // for whatever reason; the next pass tells
 		l.mu.Unlock()
 		l.progress.mu.Lock()
 		acted = min(acted, l.progress.acted)

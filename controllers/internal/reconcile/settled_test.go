@@ -54,6 +54,30 @@ func TestSettledMeansThatNothingIsLeft(t *testing.T) {
 	}
 }
 
+func TestSettledWaitsForAWokenStep(t *testing.T) {
+	e := controllertest.New(t)
+	revision := revisionOf(t, e.Create(controllers.ConfigMaps, fixture.ConfigMap("c")))
+	var r *controllers.Runner
+	var duringStep error
+	r = e.Runner(1, watching(func(controllers.View, []controllers.Key) (out controllers.Outcome) {
+		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+		defer cancel()
+		duringStep = r.Settled(ctx, revision)
+		return out
+	}))
+	fixture.Run(t, r)
+	r.Wake("test", controllers.Key{Namespace: "default", Name: "c"})
+	fixture.Run(t, r)
+	if duringStep == nil {
+		t.Error("Settled returned while the step was running")
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), fixture.Timeout)
+	defer cancel()
+	if err := r.Settled(ctx, revision); err != nil {
+		t.Errorf("after the step: %v", err)
+	}
+}
+
 // A deletion in the foreground goes down from owner to dependent and comes back up: all of it goes back to who asked, and has
 // settled when the owner is gone.
 func TestForegroundDeletionIsOneRipple(t *testing.T) {
