@@ -13,7 +13,7 @@ const readmePage = "../README.md"
 
 // Nodes become schedulable just after the ready line, sooner than a user can switch terminals. If a pod has to wait
 // for one, the node's update is the cause of its start, which is then missing from the command's ripple.
-const schedulableNodes = `SELECT live.name FROM live JOIN kv USING (id)
+const schedulableNodes = `SELECT 'schedulable=' || count(*) AS nodes FROM live JOIN kv USING (id)
 	WHERE live.resource = 'nodes' AND json_extract(value, '$.spec.taints[0]') IS NULL
 	AND live.name IN (SELECT name FROM nodes WHERE status = 'Ready')`
 
@@ -66,7 +66,7 @@ func followReadme(r *reader, text string, flags ...string) string {
 				}
 			case strings.HasPrefix(line, "kuberow serve"):
 				r.serve(append(words[2:], flags...)...)
-				r.mustRun(`until case $(kuberow sql "$1") in *node-*) ;; *) false; esac; do :; done`, schedulableNodes)
+				r.mustRun(`until case $(kuberow sql "$1") in *=3*) ;; *) false; esac; do :; done`, schedulableNodes)
 			case strings.HasPrefix(line, "export KUBECONFIG="):
 				r.mustRun(line + "\n" + `kuberow kubectl --kubeconfig "$KUBECONFIG" get deployment web`)
 			case r.mustRun(line) == "":

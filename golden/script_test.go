@@ -26,7 +26,7 @@ import (
 //
 // Commands beside testscript's own: serve starts a server (its flags follow)
 // and sets KUBECONFIG; down ends it (stop is testscript's own: it ends the script); eventually repeats a command until it
-// succeeds; images imports what containers run.
+// succeeds; images imports what containers run; settle waits until the controllers are idle.
 func TestScripts(t *testing.T) {
 	if os.Getenv("KUBEROW_E2E") == "" {
 		t.Skip("KUBEROW_E2E is not set: make test builds what these scripts need and runs them")
@@ -96,6 +96,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"serve":      cmdServe,
+			"settle":     cmdSettle,
 			"down":       cmdDown,
 			"eventually": cmdEventually,
 			"images":     cmdImages,
@@ -208,6 +209,22 @@ func cmdServe(ts *testscript.TestScript, neg bool, args []string) {
 	case <-time.After(patience):
 		s.end(os.Kill)
 		ts.Fatalf("serve: not ready after %s\n%s", patience, s.stderr)
+	}
+}
+
+// cmdSettle waits until the controllers have reacted to every write. The ready line precedes their first writes, such
+// as the nodes, and a pod that waits for one of those has it as its cause.
+func cmdSettle(ts *testscript.TestScript, _ bool, _ []string) {
+	for after := "0"; ; {
+		query := "SELECT DISTINCT origin FROM request WHERE origin > " + after + " ORDER BY origin"
+		ts.Check(ts.Exec("kuberow", "sql", "--data-dir", "data", "-o", "csv", query))
+		origins := strings.Fields(strings.TrimPrefix(ts.ReadFile("stdout"), "origin"))
+		if len(origins) == 0 {
+			return
+		}
+		for _, after = range origins {
+			ts.Check(ts.Exec("kubectl", "get", "--raw", "/settled?revision="+after))
+		}
 	}
 }
 
