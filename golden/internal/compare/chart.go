@@ -1,0 +1,134 @@
+package main
+
+import (
+	"fmt"
+	"html"
+	"math"
+	"strings"
+)
+
+// Dimensions of the chart, in pixels.
+const (
+	margin      = 20
+	labelWidth  = 190
+	panelsWidth = 650 // shared by the panels
+	minPanel    = 300
+	valueWidth  = 64 // to the right of a panel's bars
+	rowsTop     = 104
+	rowHeight   = 24
+	barHeight   = 14
+	tickSpacing = 40 // at least
+)
+
+// The background is opaque, because a page's theme can differ from the color scheme that an image sees.
+const chartStyle = `<style>
+text { font: 13px system-ui, sans-serif; fill: #1f2328 }
+.title { font-size: 17px } .title, .heading { font-weight: 600 }
+.tick { font-size: 12px; text-anchor: middle }
+.background { fill: #fff } .stripe { fill: #f3f5f7 } .grid { stroke: #d1d9e0 } .baseline { stroke: #1f2328 }
+.better { fill: #0969da } .worse { fill: #bc4c00 }
+@media (prefers-color-scheme: dark) {
+  text { fill: #e6edf3 }
+  .background { fill: #0d1117 } .stripe { fill: #171d26 } .grid { stroke: #30363d } .baseline { stroke: #e6edf3 }
+  .better { fill: #58a6ff } .worse { fill: #f0883e }
+}
+</style>
+`
+
+// chart draws the ratios as bars that start at 1, in one panel per size. It requires r.hasRatios.
+func chart(r *results) string {
+	panelWidth := max(minPanel, panelsWidth/len(r.Sizes))
+	width, height := margin+labelWidth+panelWidth*len(r.Sizes), rowTop(len(r.metrics()))+2*margin
+	title := "kuberow compared with kube-apiserver on " + strings.Join(systemNames(r.Systems[1:]), " or ")
+
+	var s svg
+	fmt.Fprintf(&s, `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d" `+
+		`role="img" aria-labelledby="title" aria-describedby="desc">`+"\n", width, height)
+	fmt.Fprintf(&s, "<title id=\"title\">%s</title>\n<desc id=\"desc\">%s</desc>\n%s",
+		html.EscapeString(title), html.EscapeString(describe(r)), chartStyle)
+	s.rect("background", 0, 0, width, height)
+	s.text("title", margin, 32, title)
+	s.text("subtitle", margin, 54, "Ratio to the better peer in each row, on a log scale. "+
+		"To the right of 1×, kuberow is faster or uses less memory.")
+	for i, m := range r.metrics() {
+		if i%2 == 0 {
+			s.rect("stripe", margin/2, rowTop(i), width-margin, rowHeight)
+		}
+		s.text("label", margin, rowBaseline(i), m.label)
+	}
+	low, high := ratioRange(r)
+	for i, size := range r.Sizes {
+		s.panel(r, size, axis{margin + labelWidth + i*panelWidth, panelWidth - valueWidth, low, high})
+	}
+	return s.String() + "</svg>\n"
+}
+
+// describe returns the chart's content for screen readers.
+func describe(r *results) string {
+	var b strings.Builder
+	b.WriteString("Ratios to the better peer. Above 1, kuberow is better.")
+	for _, size := range r.Sizes {
+		fmt.Fprintf(&b, "\nWith %s:", pods(size))
+		for _, m := range r.metrics() {
+			fmt.Fprintf(&b, "\n%s: %s.", m.label, formatNumber(r.ratio(m, size)))
+		}
+	}
+	return b.String()
+}
+
+func rowTop(row int) int      { return rowsTop + row*rowHeight }
+func rowBaseline(row int) int { return rowTop(row) + rowHeight*2/3 }
+
+// An axis maps the ratios from 2^low to 2^high to x coordinates.
+type axis struct{ left, width, low, high int }
+
+func (a axis) x(ratio float64) int {
+	return a.left + int(math.Round(float64(a.width)*(math.Log2(ratio)-float64(a.low))/float64(a.high-a.low)))
+}
+
+// ratioRange returns the exponents of two that enclose every ratio, so that all panels have the same scale.
+func ratioRange(r *results) (low, high int) {
+	high = 1
+	for _, size := range r.Sizes {
+		for _, m := range r.metrics() {
+			exponent := math.Log2(r.ratio(m, size))
+			low, high = min(low, int(math.Floor(exponent))), max(high, int(math.Ceil(exponent)))
+		}
+	}
+	return low, high
+}
+
+type svg struct{ strings.Builder }
+
+func (s *svg) panel(r *results, size int, a axis) {
+	one, bottom := a.x(1), rowTop(len(r.metrics()))
+	s.text("heading", one, rowsTop-12, pods(size))
+	stride := 1 + tickSpacing*(a.high-a.low)/a.width
+	for exponent := a.low / stride * stride; exponent <= a.high; exponent += stride {
+		ratio := math.Ldexp(1, exponent)
+		s.verticalLine("grid", a.x(ratio), rowsTop, bottom)
+		s.text("tick", a.x(ratio), bottom+margin, fmt.Sprintf("%.4g×", ratio))
+	}
+	for i, m := range r.metrics() {
+		ratio, class := r.ratio(m, size), "better"
+		if ratio < 1 {
+			class = "worse"
+		}
+		left, right := min(one, a.x(ratio)), max(one, a.x(ratio))
+		s.rect(class, left, rowTop(i)+(rowHeight-barHeight)/2, right-left, barHeight)
+		s.text("value", right+6, rowBaseline(i), formatNumber(ratio)+"×")
+	}
+	s.verticalLine("baseline", one, rowsTop, bottom)
+}
+
+func (s *svg) rect(class string, x, y, width, height int) {
+	fmt.Fprintf(s, `<rect class="%s" x="%d" y="%d" width="%d" height="%d"/>`+"\n", class, x, y, width, height)
+}
+
+func (s *svg) verticalLine(class string, x, top, bottom int) {
+	fmt.Fprintf(s, `<path class="%s" d="M%d %dV%d"/>`+"\n", class, x, top, bottom)
+}
+
+func (s *svg) text(class string, x, y int, text string) {
+	fmt.Fprintf(s, `<text class="%s" x="%d" y="%d">%s</text>`+"\n", class, x, y, html.EscapeString(text))
+}

@@ -1,0 +1,127 @@
+// Compare runs one workload on kuberow, on kube-apiserver with etcd and on kube-apiserver with kine, and writes the
+// results as JSON, Markdown tables and an SVG chart. Run it with make compare.
+// docs/performance.md describes the method.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+)
+
+type options struct {
+	sizes     []int // ascending
+	systems   []system
+	binaries  map[string]*string // by program name
+	settings  settings
+	out, page string
+	render    string
+}
+
+func main() {
+	// The load generator shares its cores with the servers. Unlike GOGC, this setting is not passed on to them.
+	debug.SetGCPercent(800)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	err := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
+	if err != nil && ctx.Err() != nil {
+		err = errors.New("interrupted")
+	}
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "compare:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context, args []string, stdout, progress io.Writer) error {
+	o, err := parseOptions(args)
+	if err != nil {
+		return err
+	}
+	if o.page != "" { // report a wrong path now, not after ten minutes
+		if _, _, err := splitPage(o.page); err != nil {
+			return err
+		}
+	}
+	if err := os.MkdirAll(o.out, 0o755); err != nil {
+		return err
+	}
+	var r *results
+	if o.render != "" {
+		r, err = readResults(o.render)
+	} else if r, err = measureAll(ctx, o, progress); err == nil {
+		err = r.write(filepath.Join(o.out, resultsFile))
+	}
+	if err != nil {
+		return err
+	}
+	fmt.Fprint(stdout, report(r))
+	return publish(r, o.out, o.page)
+}
+
+func parseOptions(args []string) (o options, err error) {
+	flags := flag.NewFlagSet("compare", flag.ExitOnError)
+	sizes := flags.String("sizes", "5000,50000", "numbers of pods, separated by commas")
+	systems := flags.String("systems", "kuberow,etcd,kine", "systems to measure, separated by commas")
+	kineFsync := flags.Bool("kine-fsync", false, "make kine fsync every commit, which it does not do by default")
+	bin := flags.String("bin", "bin", "directory of the binaries")
+	o.binaries = map[string]*string{}
+	for _, name := range []string{kuberow, apiserver, etcd, kine} {
+		o.binaries[name] = flags.String(name, "", "path of the "+name+" binary (default: in -bin)")
+	}
+	flags.IntVar(&o.settings.Writes, "writes", 2000, "requests per write test, limited to the number of pods")
+	flags.IntVar(&o.settings.Gets, "gets", 10000, "get requests")
+	flags.IntVar(&o.settings.Lists, "lists", 5, "requests per list test")
+	flags.IntVar(&o.settings.Changes, "changes", 1000, "changes sent to the watchers")
+	flags.IntVar(&o.settings.Starts, "starts", 3, "starts per start-up test; 0 skips those tests")
+	flags.DurationVar(&o.settings.Idle, "idle", 5*time.Second, "time to wait before measuring idle memory")
+	flags.StringVar(&o.out, "out", "bin", "directory for comparison.{json,md,svg} and the servers' temporary data")
+	flags.StringVar(&o.page, "page", "", "Markdown page to update; the chart is written next to it")
+	flags.StringVar(&o.render, "render", "", "render this "+resultsFile+" instead of measuring")
+	if err := flags.Parse(args); err != nil {
+		return o, err
+	}
+	if flags.NArg() > 0 {
+		return o, fmt.Errorf("unexpected argument %q", flags.Arg(0))
+	}
+	if s := o.settings; min(s.Writes, s.Gets, s.Lists, s.Changes) < 1 || s.Starts < 0 || s.Idle < 0 {
+		return o, errors.New("-writes, -gets, -lists and -changes must be positive, and -starts and -idle at least 0")
+	}
+	for name, path := range o.binaries {
+		if *path == "" {
+			*path = filepath.Join(*bin, name)
+		}
+		if *path, err = filepath.Abs(*path); err != nil {
+			return o, err
+		}
+	}
+	if o.sizes, err = parseSizes(*sizes); err != nil {
+		return o, err
+	}
+	o.systems, err = selectSystems(strings.Split(*systems, ","), *kineFsync)
+	return o, err
+}
+
+func parseSizes(list string) ([]int, error) {
+	var sizes []int
+	for field := range strings.SplitSeq(list, ",") {
+		size, err := strconv.Atoi(field)
+		if err != nil || size < 1 {
+			return nil, fmt.Errorf("-sizes: %q is not a positive integer", field)
+		}
+		sizes = append(sizes, size)
+	}
+	slices.Sort(sizes)
+	return slices.Compact(sizes), nil
+}

@@ -1,0 +1,146 @@
+package main
+
+import (
+	"encoding/xml"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+// example gives all metrics the same values, so kuberow leads in times and memory, and trails in rates.
+func example() *results {
+	system := func(name string, small, large float64) systemResults {
+		s := systemResults{name, name + " v1", "fsync", map[int]values{5000: {}, 50000: {}}}
+		for _, m := range allMetrics {
+			s.Values[5000][m.id], s.Values[50000][m.id] = small, large
+		}
+		return s
+	}
+	return &results{Sizes: []int{5000, 50000}, Settings: settings{Starts: 1}, Systems: []systemResults{
+		system(kuberow, 100, 500), system(etcd, 200, 4000), system(kine, 400, 2000),
+	}}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func wantText(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("%q is missing from:\n%s", part, text)
+		}
+	}
+}
+
+func wantError(t *testing.T, err error, part string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), part) {
+		t.Errorf("got error %v, want one with %q", err, part)
+	}
+}
+
+func TestReport(t *testing.T) {
+	wantText(t, report(example()),
+		"| kine | kine v1 | fsync |",
+		"### 50,000 pods",
+		"| List as JSON | 100 ms | 200 ms | 400 ms | 2.00 |",
+		"| List as JSON | 500 ms | 4,000 ms | 2,000 ms | 4.00 |",
+		"| Get | 100/s | 200/s | 400/s | 0.25 |",
+		"| List as JSON | 5.00 | 20.0 | 5.00 |",
+		"| Get | 2.00 | 0.50 | 2.00 |",
+	)
+}
+
+func TestReportOmitsWhatWasNotMeasured(t *testing.T) {
+	r := example()
+	for _, systems := range [][]systemResults{r.Systems[:1], r.Systems[1:]} {
+		text := report(&results{Sizes: r.Sizes[:1], Systems: systems})
+		for _, word := range []string{"Ratio", "Scaling", "Start-up", "Restart"} {
+			if strings.Contains(text, word) {
+				t.Errorf("unexpected %q in:\n%s", word, text)
+			}
+		}
+	}
+}
+
+func TestChart(t *testing.T) {
+	type rect struct {
+		Class string `xml:"class,attr"`
+		X     int    `xml:"x,attr"`
+		Width int    `xml:"width,attr"`
+	}
+	var image struct {
+		Width int    `xml:"width,attr"`
+		Title string `xml:"title"`
+		Desc  string `xml:"desc"`
+		Rects []rect `xml:"rect"`
+	}
+	r := example()
+	r.Systems[2].Name = "<&>"
+	must(t, xml.Unmarshal([]byte(chart(r)), &image))
+	wantText(t, image.Title, "etcd or <&>")
+	wantText(t, image.Desc, "With 5,000 pods", "Get: 0.25.")
+
+	bars := map[string][]rect{}
+	for _, r := range image.Rects {
+		bars[r.Class] = append(bars[r.Class], r)
+		if r.X < 0 || r.X+r.Width > image.Width {
+			t.Errorf("%+v is outside the image", r)
+		}
+	}
+	if n := len(bars["better"]) + len(bars["worse"]); n != 2*len(allMetrics) {
+		t.Fatalf("got %d bars, want one per metric and size", n)
+	}
+	double, quarter := bars["better"][0], bars["worse"][0]
+	if diff := quarter.Width - 2*double.Width; quarter.X+quarter.Width != double.X || diff < -2 || diff > 2 {
+		t.Errorf("the bar for 1/4, %+v, must end at the bar for 2, %+v, and be twice as long", quarter, double)
+	}
+}
+
+func TestRenderReplacesOnlyTheMarkedText(t *testing.T) {
+	out, docs := t.TempDir(), t.TempDir()
+	saved, page := filepath.Join(out, resultsFile), filepath.Join(docs, "page.md")
+	render := func() error {
+		return run(t.Context(), []string{"-render", saved, "-out", out, "-page", page}, io.Discard, io.Discard)
+	}
+	r := example()
+	must(t, r.write(saved))
+	must(t, os.WriteFile(page, []byte(endMarker+beginMarker), 0o600))
+	wantError(t, render(), "must contain")
+
+	must(t, os.WriteFile(page, []byte("above\n"+beginMarker+"outdated"+endMarker+"\nbelow"), 0o600))
+	must(t, render())
+	must(t, render())
+	text, err := os.ReadFile(page)
+	must(t, err)
+	wantText(t, string(text), "above\n"+beginMarker+"\n\n![", endMarker+"\nbelow")
+	if strings.Contains(string(text), "outdated") || strings.Count(string(text), report(r)) != 1 {
+		t.Errorf("want only one report between the markers:\n%s", text)
+	}
+	_, err = os.Stat(filepath.Join(docs, chartFile))
+	must(t, err)
+
+	delete(r.Systems[1].Values[5000], get.id)
+	must(t, r.write(saved))
+	wantError(t, render(), "no get result for etcd with 5,000 pods")
+}
+
+func TestPerformancePageHasMarkers(t *testing.T) {
+	_, _, err := splitPage("../../../docs/performance.md")
+	must(t, err)
+}
+
+func TestPercentile(t *testing.T) {
+	times := []time.Duration{9 * time.Millisecond, time.Millisecond, 2 * time.Millisecond}
+	if p50, p99 := percentile(times, 50), percentile(times, 99); p50 != 2 || p99 != 9 {
+		t.Errorf("got %v and %v, want 2 and 9", p50, p99)
+	}
+}

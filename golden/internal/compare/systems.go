@@ -1,0 +1,104 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+)
+
+// The names of the programs. A system is named after the program that stores its data.
+const (
+	kuberow   = "kuberow"
+	apiserver = "kube-apiserver"
+	etcd      = "etcd"
+	kine      = "kine"
+)
+
+// A system is a set of programs that together serve the Kubernetes API.
+type system struct {
+	name       string
+	durability string
+	programs   []program // in the order that they start; the last one serves the API
+}
+
+// A program runs in its cluster's directory, and keeps its data in dataDir below that.
+type program struct {
+	name string
+	args func(ports) []string
+}
+
+const dataDir = "data"
+
+type ports struct{ api, store, peer string }
+
+func loopback(port string) string { return "127.0.0.1:" + port }
+
+func selectSystems(names []string, kineFsync bool) ([]system, error) {
+	all := []system{kuberowSystem(), etcdSystem(), kineSystem(kineFsync)}
+	for _, name := range names {
+		if !slices.ContainsFunc(all, func(s system) bool { return s.name == name }) {
+			return nil, fmt.Errorf("-systems: unknown system %q; use kuberow, etcd or kine", name)
+		}
+	}
+	return slices.DeleteFunc(all, func(s system) bool { return !slices.Contains(names, s.name) }), nil
+}
+
+// servingArgs returns the flags that every API server gets.
+func servingArgs(p ports) []string {
+	return []string{
+		"--bind-address=127.0.0.1", "--secure-port=" + p.api,
+		"--tls-cert-file=" + certFile, "--tls-private-key-file=" + keyFile,
+		"--token-auth-file=" + tokenFile, "--authorization-mode=Node,RBAC",
+		"--service-account-issuer=https://kubernetes.default.svc",
+		"--service-account-key-file=" + keyFile, "--service-account-signing-key-file=" + keyFile,
+		"--service-cluster-ip-range=10.96.0.0/16",
+	}
+}
+
+func apiserverArgs(p ports) []string {
+	// The endpoint reconciler rejects a loopback address.
+	return append(servingArgs(p), "--etcd-servers=http://"+loopback(p.store),
+		"--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none")
+}
+
+func kuberowSystem() system {
+	args := func(p ports) []string {
+		return append([]string{
+			"serve", "--data-dir=" + dataDir, "--nodes=0", "--controllers=-*", "--container-runtime=simulated",
+		}, servingArgs(p)...)
+	}
+	durability := "Waits for fsync before it acknowledges a write: SQLite WAL, `synchronous=FULL` (default)"
+	return system{kuberow, durability, []program{{kuberow, args}}}
+}
+
+func etcdSystem() system {
+	args := func(p ports) []string {
+		client, peer := "http://"+loopback(p.store), "http://"+loopback(p.peer)
+		return []string{
+			"--data-dir=" + dataDir, "--listen-client-urls=" + client, "--advertise-client-urls=" + client,
+			"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer, "--initial-cluster=default=" + peer,
+			"--unsafe-no-fsync=false", // explicit, so that an environment variable cannot change it
+		}
+	}
+	durability := "Waits for fsync of its write-ahead log before it acknowledges a write (default)"
+	return system{etcd, durability, []program{{etcd, args}, {apiserver, apiserverArgs}}}
+}
+
+func kineSystem(fsync bool) system {
+	synchronous := "NORMAL"
+	durability := "Does not fsync each commit, so a power failure can lose acknowledged writes: " +
+		"SQLite WAL, `synchronous=NORMAL` (default)"
+	if fsync {
+		synchronous = "FULL"
+		durability = "Waits for fsync before it acknowledges a write: SQLite WAL, `synchronous=FULL` (not its default)"
+	}
+	// These are kine's sqlite.DefaultParams, which it does not add to an explicit endpoint.
+	params := "_journal_mode=WAL&_busy_timeout=30000&_synchronous=" + synchronous +
+		"&_txlock=immediate&_stmt_cache_size=20&cache=shared"
+	args := func(p ports) []string {
+		return []string{
+			"--endpoint=sqlite://./" + dataDir + "/state.db?" + params,
+			"--listen-address=" + loopback(p.store), "--metrics-bind-address=0",
+		}
+	}
+	return system{kine, durability, []program{{kine, args}, {apiserver, apiserverArgs}}}
+}

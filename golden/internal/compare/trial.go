@@ -1,0 +1,146 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+)
+
+// measureAll runs one system at a time. Trials of the same size are adjacent, because a machine's speed drifts.
+func measureAll(ctx context.Context, o options, progress io.Writer) (*results, error) {
+	r := &results{Date: time.Now().Format(time.DateOnly), Machine: machine(), Sizes: o.sizes, Settings: o.settings}
+	for _, s := range o.systems {
+		versions, err := programVersions(ctx, s, o.binaries)
+		if err != nil {
+			return nil, err
+		}
+		r.Systems = append(r.Systems, systemResults{s.name, versions, s.durability, map[int]values{}})
+	}
+	for _, size := range o.sizes {
+		for i, s := range o.systems {
+			fmt.Fprintf(progress, "%s, %s\n", s.name, pods(size))
+			t := trial{&cluster{system: s, binaries: o.binaries}, size, o.settings, values{}, progress}
+			if err := t.run(ctx, o.out); err != nil {
+				return nil, fmt.Errorf("%s, %s: %w", s.name, pods(size), err)
+			}
+			r.Systems[i].Values[size] = t.values
+		}
+	}
+	return r, nil
+}
+
+// A trial measures one system at one size.
+type trial struct {
+	cluster  *cluster
+	size     int
+	settings settings
+	values   values
+	progress io.Writer
+}
+
+type step func(context.Context) error
+
+func runSteps(ctx context.Context, steps ...step) error {
+	for _, step := range steps {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// run keeps the cluster's files below dir. The system's temporary directory is often in memory, where fsync is free.
+func (t *trial) run(ctx context.Context, dir string) (err error) {
+	c := t.cluster
+	if c.dir, err = os.MkdirTemp(dir, "compare-"); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, c.reset(), os.RemoveAll(c.dir)) }()
+	if c.endpoint, err = writeCredentials(c.dir); err != nil {
+		return err
+	}
+	if err := runSteps(ctx, t.startEmpty, t.idle, t.loadWithPeakMemory, t.restart); err != nil {
+		return fmt.Errorf("%w%s", err, c.logTails())
+	}
+	return c.stop()
+}
+
+func (t *trial) record(m metric, value float64, details ...string) {
+	t.values[m.id] = value
+	fmt.Fprintf(t.progress, "  %-26s %10s  %s\n", m.label, m.format(value), strings.Join(details, "  "))
+}
+
+func (t *trial) startEmpty(ctx context.Context) error {
+	if t.settings.Starts == 0 {
+		_, err := t.cluster.start(ctx)
+		return err
+	}
+	return t.timeStarts(ctx, startEmpty, t.cluster.reset)
+}
+
+func (t *trial) restart(ctx context.Context) error {
+	if t.settings.Starts == 0 {
+		return nil
+	}
+	if err := t.timeStarts(ctx, restart, t.cluster.stop); err != nil {
+		return err
+	}
+	return t.cluster.once(ctx, t.cluster.getPod(t.size-1), io.Discard) // the data must still be there
+}
+
+// timeStarts records the median start-up time, and leaves the cluster running.
+func (t *trial) timeStarts(ctx context.Context, m metric, shutDown func() error) (err error) {
+	times := make([]time.Duration, t.settings.Starts)
+	for i := range times {
+		if err := shutDown(); err != nil {
+			return err
+		}
+		if times[i], err = t.cluster.start(ctx); err != nil {
+			return err
+		}
+	}
+	t.record(m, percentile(times, 50))
+	return nil
+}
+
+func (t *trial) idle(ctx context.Context) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(t.settings.Idle):
+	}
+	resident, err := residentMiB(t.cluster.pids())
+	if err != nil {
+		return err
+	}
+	t.record(memoryIdle, resident, fmt.Sprintf("https://%s, PIDs %v", t.cluster.address, t.cluster.pids()))
+	return nil
+}
+
+// loadWithPeakMemory samples the sum over all processes. Adding up their separate peaks would overstate it.
+func (t *trial) loadWithPeakMemory(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	done := make(chan error)
+	go func() { done <- t.load(ctx) }()
+	for peak := 0.0; ; {
+		resident, err := residentMiB(t.cluster.pids())
+		if err != nil {
+			cancel()
+			return errors.Join(err, <-done)
+		}
+		peak = max(peak, resident)
+		select {
+		case <-time.After(100 * time.Millisecond):
+		case err := <-done:
+			if err == nil {
+				t.record(memoryPeak, peak)
+			}
+			return err
+		}
+	}
+}

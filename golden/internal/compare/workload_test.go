@@ -1,0 +1,88 @@
+package main
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestSample(t *testing.T) {
+	if os.Getenv("KUBEROW") == "" {
+		t.Skip("KUBEROW is not set; run make test")
+	}
+	out := t.TempDir()
+	args := strings.Fields("-systems kuberow -sizes 25 -writes 10 -gets 30 -lists 1 -changes 5 -starts 1 -idle 0s")
+	must(t, run(t.Context(), append(args, "-kuberow", os.Getenv("KUBEROW"), "-out", out), io.Discard, t.Output()))
+	r, err := readResults(filepath.Join(out, resultsFile)) // fails unless every metric has a value
+	must(t, err)
+	wantText(t, r.Systems[0].Versions, "+kuberow")
+	if files, _ := os.ReadDir(out); len(files) != 2 {
+		t.Errorf("want only the results and the report, got %v", files)
+	}
+}
+
+func TestInvalidArguments(t *testing.T) {
+	for args, want := range map[string]string{
+		"-sizes 5,0":     `"0" is not a positive integer`,
+		"-systems mysql": `unknown system "mysql"`,
+		"-lists 0":       "must be positive",
+		"-bin missing":   "set -kuberow",
+		"5000":           "unexpected argument",
+	} {
+		args := append([]string{"-out", t.TempDir()}, strings.Fields(args)...)
+		wantError(t, run(t.Context(), args, io.Discard, io.Discard), want)
+	}
+}
+
+func TestWrongResponsesFailTheRun(t *testing.T) {
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `{"name":"`+podName(0)+`"}`+"\n")
+	}))
+	defer server.Close()
+	config := server.Client().Transport.(*http.Transport).TLSClientConfig
+	e := endpoint{server.Listener.Addr().String(), "token", config}
+	trial := trial{&cluster{endpoint: e}, 2, settings{Lists: 1, Changes: 1}, values{}, io.Discard}
+
+	wantError(t, trial.throughput(createMany, 2, 2, e.createPod)(t.Context()), "status 200, want 201")
+	wantError(t, trial.list(listJSON, "", jsonType, 2)(t.Context()), "has 1 pod names, want 2")
+	wantError(t, trial.watch(t.Context()), "expected change 0")
+	if len(trial.values) > 0 {
+		t.Errorf("failed tests recorded %v", trial.values)
+	}
+}
+
+func TestWatcherNeedsEveryChange(t *testing.T) {
+	changes := []*change{newChange(endpoint{}, 0, 0), newChange(endpoint{}, 1, 0)}
+	must(t, receive(strings.NewReader("#0#\n#1#\n"), 0, changes))
+	wantError(t, receive(strings.NewReader("#0#\n#0#\n"), 1, changes), "expected change 1")
+	wantError(t, receive(strings.NewReader("#0#\n"), 2, changes), "did not receive change 1")
+}
+
+func TestNamesAreCountedAcrossWrites(t *testing.T) {
+	text := []byte(podName(1) + "zpod z" + podPrefix + podPrefix)
+	for size := 1; size <= len(text); size++ {
+		var counter nameCounter
+		for chunk := range slices.Chunk(text, size) {
+			_, err := counter.Write(chunk)
+			must(t, err)
+		}
+		if counter.count != 3 {
+			t.Errorf("writes of %d bytes: got %d names, want 3", size, counter.count)
+		}
+	}
+}
+
+func TestSpread(t *testing.T) {
+	for size, want := range map[int][]int{3: {0, 1, 2, 0}, 4: {0, 1, 2, 3}, 10: {0, 2, 5, 7}} {
+		for i, pod := range want {
+			if got := spread(i, len(want), size); got != pod {
+				t.Errorf("spread(%d, %d, %d) = %d, want %d", i, len(want), size, got, pod)
+			}
+		}
+	}
+}
