@@ -16,7 +16,7 @@ KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help lifecycle build run test test-all quick race fuzz bench bench-docker load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference scenarios recordings release clean
+.PHONY: help lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference scenarios recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -112,12 +112,15 @@ bench: ## Run the Go benchmarks
 bench-docker: bin/kuberow $(KUBECTL) ## Measure pod start-up, Service throughput and the agent's memory on Docker
 	$(E2E) KUBEROW_REQUIRE_DOCKER=1 go test -vet=off -run '^$$' -bench . -benchtime 15x ./golden/internal/datapath
 
-load: bin/kuberow ## Compare the etcd API's throughput with etcd's, with one member and with three
-	cd golden/reference && go build -o $(CURDIR)/bin/reference . && go build -o $(CURDIR)/bin/etcd go.etcd.io/etcd/server/v3
+COMPARE ?= -page docs/performance.md
+compare: bin/kuberow bin/kube-apiserver bin/etcd bin/kine ## Benchmark against kube-apiserver on etcd and on kine (needs a C compiler); COMPARE sets flags
+	go build -o bin/compare ./golden/internal/compare
+	bin/compare $(COMPARE)
+
+load: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's throughput with etcd's, with one member and with three
 	bin/reference load
 
-etcd: bin/kuberow ## Compare the etcd API's responses to random requests with etcd's; SEED repeats a run
-	cd golden/reference && go build -o $(CURDIR)/bin/reference . && go build -o $(CURDIR)/bin/etcd go.etcd.io/etcd/server/v3
+etcd: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's responses to random requests with etcd's; SEED repeats a run
 	bin/reference etcd $(if $(SEED),-seed $(SEED))
 
 soak: bin/kuberow ## Simulate two busy hours, and check that storage and latency stay bounded
@@ -159,11 +162,7 @@ fmt: ## Run gofmt
 
 kubectl: $(KUBECTL) ## Build kubectl 1.37
 
-reference: bin/kuberow ## Build upstream's control plane and the tool that compares it with kuberow
-	cd golden/reference && mkdir -p $(CURDIR)/bin && version=$$(go list -m -f "{{.Version}}" k8s.io/kubernetes) && \
-		go build -o $(CURDIR)/bin/reference . && go build -o $(CURDIR)/bin/etcd go.etcd.io/etcd/server/v3 && \
-		go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=37" \
-			-o $(CURDIR)/bin/ k8s.io/kubernetes/cmd/kube-apiserver k8s.io/kubernetes/cmd/kube-controller-manager k8s.io/kubernetes/cmd/kube-scheduler
+reference: bin/kuberow bin/reference bin/etcd bin/kube-apiserver bin/kube-controller-manager bin/kube-scheduler ## Build upstream's control plane and the tool that compares it with kuberow
 
 scenarios: reference ## Run the controller scenarios on upstream's control plane and on kuberow
 	$(E2E) bin/reference up -controllers sh -c 'go test -vet=off -count=1 -timeout 60m -parallel 50 \
@@ -201,6 +200,24 @@ bin/sqlite337: golden/sqlite337/go.mod golden/sqlite337/main.go
 
 bin/etcdctl: golden/etcdctl/go.mod
 	cd golden/etcdctl && go build -o $(CURDIR)/$@ go.etcd.io/etcd/etcdctl/v3
+
+bin/reference: FORCE
+	cd golden/reference && go build -o $(CURDIR)/$@ .
+
+bin/etcd: golden/reference/go.mod
+	cd golden/reference && go build -o $(CURDIR)/$@ go.etcd.io/etcd/server/v3
+
+bin/kube-%: golden/reference/go.mod
+	@[ -e $@ ] || echo "building $@ from k8s.io/kubernetes; the first build takes a few minutes"
+	cd golden/reference && version=$$(go list -m -f "{{.Version}}" k8s.io/kubernetes) && \
+		go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=37" \
+			-o $(CURDIR)/$@ k8s.io/kubernetes/cmd/$(@F)
+
+# The SQLite driver and option of kine's release build (scripts/buildx), with -O2 and without the embedded NATS server.
+bin/kine: golden/kine/go.mod
+	@[ -e $@ ] || echo "building $@ from github.com/k3s-io/kine; the first build takes a few minutes"
+	cd golden/kine && version=$$(go list -m -f "{{.Version}}" github.com/k3s-io/kine) && CGO_ENABLED=1 CGO_CFLAGS="-O2 -DSQLITE_USE_ALLOCA=1" \
+		go build -ldflags "-s -w -X github.com/k3s-io/kine/pkg/version.Version=$$version" -o $(CURDIR)/$@ github.com/k3s-io/kine
 
 # Some tests compare their own version with the kubelet's.
 bin/e2e.test: golden/conformance/go.mod golden/conformance/internal/e2e/e2e_test.go
