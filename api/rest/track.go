@@ -10,7 +10,7 @@ import (
 )
 
 // fieldTracker maintains managedFields for one op. The rest of the pipeline calls only Update and Apply. Both give
-// the results of apimachinery's field manager; track_fast.go, shape.go and keyorder.go only make them cheaper.
+// the results of apimachinery's field manager; track_*.go, shape.go and keyorder.go only make them cheaper.
 //
 // In both, live is the current object with its managedFields, or nil for a create. Its metadata may be modified.
 type fieldTracker struct{ *op }
@@ -40,7 +40,7 @@ func (t fieldTracker) Update(live, obj runtime.Object) {
 	case isNew:
 		t.compareByShape(m, live, obj)
 	default:
-		t.compareDiffering(m, live, obj)
+		t.compareByChange(m, live, obj)
 	}
 }
 

@@ -50,7 +50,7 @@ func dropEqual(a, b reflect.Value) {
 		fa, fb := a.Field(i), b.Field(i)
 		switch {
 		case a.Type().Field(i).Anonymous:
-		case reflect.DeepEqual(fa.Interface(), fb.Interface()):
+		case equalValues(fa, fb):
 			fa.SetZero()
 			fb.SetZero()
 		case fa.Kind() == reflect.Struct && strings.HasPrefix(fa.Type().PkgPath(), "k8s.io/api/"):
