@@ -64,24 +64,52 @@ func (p jsonPatch) Desired(current *row) (runtime.Object, error) {
 	return p.finishJSON(current, text)
 }
 
-// mergePatch is a partial object. It is kept as text, the only form that the library accepts.
+// mergePatch is a partial object.
 type mergePatch struct {
 	*patcher
-	body []byte
+	body    []byte         // the only form that the library accepts
+	members map[string]any // nil unless the body is an object without duplicate keys
 }
 
 func parseMergePatch(p *patcher, body []byte) mergePatch {
+	var members map[string]any
+	strictErrs, err := kjson.UnmarshalStrict(body, &members)
+	if err != nil || len(strictErrs) > 0 {
+		members = nil
+	}
 	if p.strict() {
-		var err error
-		if p.strictErrs, err = kjson.UnmarshalStrict(body, &map[string]any{}); err != nil {
+		if p.strictErrs = strictErrs; err != nil {
 			p.malformed = apierrors.NewBadRequest(fmt.Sprintf("error decoding patch: %v", err))
 		}
 	}
-	return mergePatch{p, body}
+	return mergePatch{p, body, members}
 }
 
 // Desired implements change.
 func (p mergePatch) Desired(current *row) (runtime.Object, error) {
+	if obj := p.patchMembers(current, p.members, p.mergePart); obj != nil {
+		return p.finish(current, p.Version, obj)
+	}
+	return p.patchWhole(current)
+}
+
+// mergePart is the merge function of patchMembers.
+func (p mergePatch) mergePart(part runtime.Object) runtime.Object {
+	text, err := json.Marshal(part)
+	if err == nil {
+		text, err = jsonpatch.MergePatch(text, p.body)
+	}
+	if err != nil || wire.CheckNumbers(p.body, wire.JSON, part) != nil {
+		return nil
+	}
+	obj := p.Version.New()
+	if strictErrs, err := kjson.UnmarshalStrict(text, obj); err != nil || len(strictErrs) > 0 {
+		return nil
+	}
+	return obj
+}
+
+func (p mergePatch) patchWhole(current *row) (runtime.Object, error) {
 	text, err := p.originalJSON(current)
 	if err != nil {
 		return nil, err

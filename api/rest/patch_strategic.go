@@ -3,6 +3,7 @@ package rest
 import (
 	"errors"
 	"fmt"
+	"maps"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -33,6 +34,28 @@ func parseStrategicMergePatch(p *patcher, body []byte) strategicMergePatch {
 
 // Desired implements change.
 func (p strategicMergePatch) Desired(current *row) (runtime.Object, error) {
+	if obj := p.patchMembers(current, p.patch, p.mergePart); obj != nil {
+		return p.finish(current, p.Version, obj)
+	}
+	return p.patchWhole(current)
+}
+
+// mergePart is the merge function of patchMembers.
+func (p strategicMergePatch) mergePart(part runtime.Object) runtime.Object {
+	original, err := runtime.DefaultUnstructuredConverter.ToUnstructured(part)
+	if err != nil {
+		return nil
+	}
+	maps.DeleteFunc(original, func(name string, _ any) bool { return p.patch[name] == nil })
+	obj := p.Version.New()
+	merged, err := strategicpatch.StrategicMergeMapPatch(original, runtime.DeepCopyJSON(p.patch), obj)
+	if err != nil || runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(merged, obj, true) != nil {
+		return nil
+	}
+	return obj
+}
+
+func (p strategicMergePatch) patchWhole(current *row) (runtime.Object, error) {
 	before, err := p.original(current)
 	if err != nil {
 		return nil, err
