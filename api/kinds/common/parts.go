@@ -1,8 +1,11 @@
 package common
 
 import (
+	"reflect"
+
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"kuberow/api/kinds"
 )
 
@@ -54,4 +57,6 @@ func BumpGeneration(obj, old metav1.Object, changed bool) {
 }
 
 // Equal compares as upstream does: empty and nil are the same, quantities by their amount.
-func Equal(a, b any) bool { return apiequality.Semantic.DeepEqual(a, b) }
+func Equal(a, b any) bool {
+	return reflect.DeepEqual(a, b) || apiequality.Semantic.DeepEqual(a, b) // the first is faster and usually true
+}
