@@ -19,12 +19,12 @@ import (
 type rows = cache.Cache[int64, *KV]
 
 // rowsBytes bounds them. Those of the newest changes are in newest as well.
-const rowsBytes = 64 << 20
+const rowsBytes = 256 << 20
 
 func newRows() *rows { return cache.New[int64, *KV](room()) }
 
 // room is rowsBytes, or less where GOMEMLIMIT is small.
-func room() int { return int(min(rowsBytes, debug.SetMemoryLimit(-1)/16)) }
+func room() int { return int(min(rowsBytes, debug.SetMemoryLimit(-1)/8)) }
 
 // size is about what a row takes in memory.
 func (kv *KV) size() int { return len(kv.Key) + len(kv.Value) + len(kv.ManagedFields) + 200 }

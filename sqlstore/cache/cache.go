@@ -1,17 +1,11 @@
-// Package cache keeps in memory what was used last.
+// Package cache is a least-recently-used cache with a limit in bytes.
 //
-// Why this shape: everything that is kept belongs to a row of kv, which is never updated. So an entry is never wrong, only
-// old, and what has to be decided is how much to keep. A small cluster at rest should take little memory and a large one
-// at work what it needs: so the limit of a cache is generous, and what nobody asks for leaves it after a while.
-//
-// Hardest part: forgetting without a list of all entries in the order of their use. There are two generations; what is used
-// goes into the young one, and at each turn the old one is dropped and the young one becomes old. A turn comes when
-// the young one is full, and after Idle.
-//
-// What can be lost: all of it, at any time.
+// Rows of kv are never updated, so an entry derived from one is never wrong, and may be dropped at any time. Limits are
+// generous, so that a large, busy cluster has what it needs. Unused entries expire, so that an idle one stays small.
 package cache
 
 import (
+	"maps"
 	"sync"
 	"time"
 )
@@ -25,51 +19,54 @@ type Cache[K comparable, V any] struct {
 
 	mu sync.Mutex
 	// guarded by mu
-	young, old map[K]entry[V]
-	size       int  // of young
-	aging      bool // a turn is due after Idle
+	entries map[K]*entry[K, V]
+	root    entry[K, V] // of a circular list: root.next was used last, and root.prev is evicted first
+	size    int
+	period  int  // counts the calls of age
+	aging   bool // age is scheduled
 }
 
-type entry[V any] struct {
-	value V
-	size  int
+type entry[K comparable, V any] struct {
+	prev, next *entry[K, V]
+	key        K
+	value      V
+	size       int
+	period     int // of its last use
 }
 
 // New makes an empty cache.
 func New[K comparable, V any](limit int) *Cache[K, V] {
-	return &Cache[K, V]{limit: limit, young: map[K]entry[V]{}}
+	c := &Cache[K, V]{limit: limit, entries: map[K]*entry[K, V]{}}
+	c.root.prev, c.root.next = &c.root, &c.root
+	return c
 }
 
 // Get finds a value, which counts as a use of it.
 func (c *Cache[K, V]) Get(key K) (value V, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	e, ok := c.young[key]
-	if !ok {
-		if e, ok = c.old[key]; ok {
-			c.put(key, e)
-		}
+	e := c.entries[key]
+	if e == nil {
+		return value, false
 	}
-	return e.value, ok
+	e.unlink()
+	c.pushFront(e)
+	return e.value, true
 }
 
 // Put keeps a value that takes about size bytes, unless it is larger than half of the limit.
 func (c *Cache[K, V]) Put(key K, value V, size int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.remove(key)
-	if e := (entry[V]{value, size + overhead}); e.size <= c.limit/2 {
-		c.put(key, e)
-	}
+	c.put(key, value, size+overhead)
 }
 
 // Offer keeps a value if there is room for it without forgetting another: who reads everything once would leave nothing else.
 func (c *Cache[K, V]) Offer(key K, value V, size int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if e := (entry[V]{value, size + overhead}); c.size+e.size <= c.limit/2 {
-		c.remove(key)
-		c.put(key, e)
+	if c.size+size+overhead <= c.limit {
+		c.put(key, value, size+overhead)
 	}
 }
 
@@ -80,38 +77,55 @@ const overhead = 100
 func (c *Cache[K, V]) Delete(key K) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.remove(key)
+	c.remove(c.entries[key])
 }
 
-func (c *Cache[K, V]) remove(key K) {
-	c.size -= c.young[key].size
-	delete(c.young, key)
-	delete(c.old, key)
-}
-
-// put makes a value young that is not.
-func (c *Cache[K, V]) put(key K, e entry[V]) {
-	if c.size+e.size > c.limit/2 {
-		c.turn()
+func (c *Cache[K, V]) put(key K, value V, size int) {
+	c.remove(c.entries[key])
+	if size > c.limit/2 {
+		return
 	}
-	c.young[key] = e
-	c.size += e.size
+	for c.size+size > c.limit {
+		c.remove(c.root.prev)
+	}
+	e := &entry[K, V]{key: key, value: value, size: size}
+	c.entries[key] = e
+	c.size += size
+	c.pushFront(e)
 	if !c.aging {
 		c.aging = true
 		time.AfterFunc(Idle, c.age)
 	}
 }
 
-func (c *Cache[K, V]) turn() {
-	c.old, c.young, c.size = c.young, map[K]entry[V]{}, 0
+func (c *Cache[K, V]) remove(e *entry[K, V]) {
+	if e != nil {
+		e.unlink()
+		delete(c.entries, e.key)
+		c.size -= e.size
+	}
 }
 
-// age turns as long as there is anything to forget.
+func (c *Cache[K, V]) pushFront(e *entry[K, V]) {
+	e.prev, e.next, e.period = &c.root, c.root.next, c.period
+	e.prev.next, e.next.prev = e, e
+}
+
+func (e *entry[K, V]) unlink() { e.prev.next, e.next.prev = e.next, e.prev }
+
+// age drops the entries that were not used since its last call, and runs again while any are left.
 func (c *Cache[K, V]) age() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.turn()
-	if c.aging = len(c.old) > 0; c.aging {
+	before := len(c.entries)
+	for len(c.entries) > 0 && c.root.prev.period < c.period {
+		c.remove(c.root.prev)
+	}
+	if len(c.entries) <= before/2 { // a map never shrinks by itself
+		c.entries = maps.Collect(maps.All(c.entries))
+	}
+	c.period++
+	if c.aging = len(c.entries) > 0; c.aging {
 		time.AfterFunc(Idle, c.age)
 	}
 }

@@ -27,15 +27,16 @@ func TestLimit(t *testing.T) {
 			t.Fatalf("a value that is used all the time is gone after %d others", i)
 		}
 	}
-	if n := held(c, 1000); n < 50 || n > 101 {
+	if n := held(c, 1000); n != 100 {
 		t.Errorf("%d values of 1000 bytes fit into 100000", n)
 	}
 	for range 1000 {
 		c.Put(2000, "v", 900)
 	}
-	if n := held(c, 1000); n < 50 {
+	if n := held(c, 1000); n != 99 {
 		t.Errorf("writing one value again and again left %d others", n)
 	}
+	c.Put(0, "v", 1)
 	c.Put(1, "v", 1)
 	c.Put(2, "v", 1)
 	c.Delete(1)
@@ -78,7 +79,7 @@ func TestOffer(t *testing.T) {
 	if n := held(c, 10); n != 10 {
 		t.Errorf("%d of 10 values are left", n)
 	}
-	if n := held(c, 1010); n != 50 {
-		t.Errorf("%d values of 1000 bytes are in a half of 100000", n)
+	if n := held(c, 1010); n != 100 {
+		t.Errorf("%d values of 1000 bytes fit into 100000", n)
 	}
 }
