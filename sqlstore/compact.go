@@ -35,19 +35,22 @@ type Retention struct {
 // retentionStep is how many revisions one snapshot looks at: while it lasts, no checkpoint can empty the WAL.
 const retentionStep = 2000
 
-// weigh adds up the requests of revisions above ?5 up to ?6, from the newest down, to ?1 revisions with ?2 bytes: it says how many they are then, and
-// which was the first to be more than ?3, or to hold more than ?4.
-//
-// Heartbeats (node leases and the status of nodes) are not counted, as a few hundred nodes would push out everything else within an hour, nor
-// are the steps of a clock that several members move.
-const weigh = `
-	SELECT coalesce(max(revisions), ?1), coalesce(max(bytes), ?2),
-	       coalesce(max(revision) FILTER (WHERE revisions > ?3), 0), coalesce(max(revision) FILTER (WHERE bytes > ?4), 0)
-	FROM (SELECT revision, ?2 + sum(bytes) OVER down AS bytes, ?1 + count(*) FILTER (WHERE
-	             NOT (key >= '/registry/leases/kube-node-lease/' AND key < '/registry/leases/kube-node-lease0')
-	             AND NOT (key >= '/registry/minions/' AND key < '/registry/minions0' AND path GLOB '*/status')
-	             AND key <> '/kuberow/clock') OVER down AS revisions
-	      FROM request WHERE revision > ?5 AND revision <= ?6 WINDOW down AS (ORDER BY revision DESC))`
+// retained is the condition that a request counts as a revision of history. Heartbeats (node leases and the status of
+// nodes) do not, as a few hundred nodes would push out everything else within an hour, nor do steps of the clock.
+const retained = `NOT (key >= '/registry/leases/kube-node-lease/' AND key < '/registry/leases/kube-node-lease0')
+	AND NOT (key >= '/registry/minions/' AND key < '/registry/minions0' AND path GLOB '*/status')
+	AND key <> '/kuberow/clock'`
+
+// weigh adds up the requests of the revisions above ?1 up to ?2.
+const weigh = `SELECT count(*) FILTER (WHERE ` + retained + `), coalesce(sum(bytes), 0)
+	FROM request WHERE revision > ?1 AND revision <= ?2`
+
+// firstBeyond goes down the same requests, and finds the first that makes more than ?3 revisions, and the first that
+// makes more than ?4 bytes. It takes several times as long as weigh.
+const firstBeyond = `
+	SELECT coalesce(max(revision) FILTER (WHERE revisions > ?3), 0), coalesce(max(revision) FILTER (WHERE bytes > ?4), 0)
+	FROM (SELECT revision, sum(bytes) OVER down AS bytes, count(*) FILTER (WHERE ` + retained + `) OVER down AS revisions
+	      FROM request WHERE revision > ?1 AND revision <= ?2 WINDOW down AS (ORDER BY revision DESC))`
 
 // RetentionRevision is the revision to compact to so that about keep stays, 0 when there is nothing to do yet. What weigh does not count may
 // not grow without bound either: no more than three times keep revisions stay in all.
@@ -57,13 +60,21 @@ func (s *Store) RetentionRevision(ctx context.Context, keep Retention) (int64, e
 	var revisions, bytes int64 // so far
 	var tooMany, tooMuch int64 // the newest revision that is, once one is
 	for through := newest; through > compact && revisions <= most; through -= retentionStep {
+		after := max(through-retentionStep, compact)
+		var step Retention
 		var many, much int64
 		err := s.query(ctx, "read retention", func(c *conn) error {
-			return c.get(weigh, []any{revisions, bytes, keep.Revisions, keep.Bytes, max(through-retentionStep, compact), through}, &revisions, &bytes, &many, &much)
+			err := c.get(weigh, []any{after, through}, &step.Revisions, &step.Bytes)
+			room := Retention{keep.Revisions - revisions, keep.Bytes - bytes}
+			if err == nil && (tooMany == 0 && step.Revisions > room.Revisions || tooMuch == 0 && step.Bytes > room.Bytes) {
+				err = c.get(firstBeyond, []any{after, through, room.Revisions, room.Bytes}, &many, &much)
+			}
+			return err
 		})
 		if err != nil {
 			return 0, err
 		}
+		revisions, bytes = revisions+step.Revisions, bytes+step.Bytes
 		tooMany, tooMuch = cmp.Or(tooMany, many), cmp.Or(tooMuch, much)
 	}
 	if revisions <= most {
