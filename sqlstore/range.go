@@ -48,7 +48,7 @@ func (s *Store) Range(ctx context.Context, q Query) (Page, error) {
 			page.Revision = q.Revision
 		}
 		var err error
-		if page.Revision == current {
+		if page.Revision == current || s.unchangedSince(&q, current) {
 			known := s.newest.known()
 			if known != before {
 				known = nil // a snapshot was installed meanwhile, and this read may be of the time before
@@ -67,6 +67,13 @@ func (s *Store) Range(ctx context.Context, q Query) (Page, error) {
 		return Page{}, err
 	}
 	return page, nil
+}
+
+// unchangedSince reports whether the query's range is known to be the same at current as at the query's revision.
+// It is for most pages of a long list, whatever happens to other resources meanwhile.
+func (s *Store) unchangedSince(q *Query, current int64) bool {
+	b, known := s.ring.after(q.From, q.To, q.Revision, 1)
+	return known && len(b.changes) == 0 && b.through >= current
 }
 
 // A statement is SQL with its arguments, in parts: its reader puts the columns between them.
