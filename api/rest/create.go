@@ -172,7 +172,7 @@ func (o *op) namedVersion(obj runtime.Object) (int64, error) {
 // alreadyExists is the 409 of a create, which says more when the object is on its way out.
 func (o *op) alreadyExists(kv *sqlstore.KV) error {
 	err := apierrors.NewAlreadyExists(o.groupResource(), o.Name)
-	if current, decodeErr := o.rest.objects.Object(kv, o.Resource); decodeErr == nil {
+	if current, decodeErr := o.rest.objects.Transient(kv, o.Resource); decodeErr == nil {
 		if m, accessErr := meta.Accessor(current); accessErr == nil && m.GetDeletionTimestamp() != nil {
 			err.ErrStatus.Message = "object is being deleted: " + err.ErrStatus.Message
 		}

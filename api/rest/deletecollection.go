@@ -36,7 +36,7 @@ func (c *call) serveDeleteCollection() error {
 			return c.listError(err, l, o)
 		}
 		for i := range rows {
-			obj, err := c.rest.objects.Object(&rows[i], c.Resource)
+			obj, err := c.rest.objects.Transient(&rows[i], c.Resource)
 			if err != nil {
 				return err
 			}

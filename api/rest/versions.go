@@ -45,7 +45,7 @@ func (o *op) storedAsWorking(kv *sqlstore.KV) bool {
 // fromStorage decodes a row into the working version. The result may be shared, and has no managedFields.
 func (o *op) fromStorage(kv *sqlstore.KV) (runtime.Object, error) {
 	if o.storedAsWorking(kv) {
-		return o.rest.objects.Object(kv, o.Resource)
+		return o.rest.objects.Transient(kv, o.Resource)
 	}
 	bare := *kv
 	bare.ManagedFields = nil

@@ -284,7 +284,7 @@ func (w *watcher) selects(kv *sqlstore.KV) (bool, error) {
 	if w.selector.empty() {
 		return true, nil
 	}
-	obj, err := w.call.rest.objects.Object(kv, w.Resource)
+	obj, err := w.call.rest.objects.Transient(kv, w.Resource)
 	if err != nil {
 		return false, err
 	}

@@ -14,8 +14,18 @@ import (
 
 // Cache holds decoded objects of kv rows. They are shared by everybody who reads: DeepCopy before changing one.
 // They carry their resourceVersion and no managedFields.
+//
+// An object takes three times the memory of its JSON. So one that was only written, or that has been replaced, is kept
+// just long enough for watchers and controllers to see the change.
 type Cache struct {
-	objects *cache.Cache[cacheKey, runtime.Object]
+	requested *cache.Cache[cacheKey, cached] // current objects that a reader asked for
+	recent    *cache.Cache[cacheKey, cached] // all others
+}
+
+type cached struct {
+	obj      runtime.Object
+	size     int // of its JSON
+	replaced bool
 }
 
 // cacheKey is a kv.id. A row that is older than its custom resource's definition means something else after each change of it.
@@ -28,13 +38,18 @@ func keyOf(res *kinds.Resource, id int64) cacheKey {
 	return cacheKey{id, 0}
 }
 
-// cacheBytes bounds the JSON behind the objects, which take three times as much. A cluster of ten thousand pods at work wants
-// all of it: with less it needs more memory, for what is decoded again and again. A small one at rest has forgotten its start.
-const cacheBytes = 256 << 20
+// The limits count the JSON behind the objects.
+const (
+	requestedBytes = 128 << 20
+	recentBytes    = 2 << 20
+)
 
 // NewCache makes an empty one. Where GOMEMLIMIT is set, the objects may have about a third of it.
 func NewCache() *Cache {
-	return &Cache{cache.New[cacheKey, runtime.Object](int(min(cacheBytes, debug.SetMemoryLimit(-1)/8)))}
+	return &Cache{
+		requested: cache.New[cacheKey, cached](int(min(requestedBytes, debug.SetMemoryLimit(-1)/8))),
+		recent:    cache.New[cacheKey, cached](recentBytes),
+	}
 }
 
 // Object decodes the value of a row, or finds it decoded.
@@ -46,8 +61,33 @@ func (c *Cache) Object(kv *sqlstore.KV, res *kinds.Resource) (runtime.Object, er
 	if err != nil {
 		return nil, err
 	}
-	c.Put(kv, res, obj)
+	keep(c.requested, kv, res, obj)
 	return obj, nil
+}
+
+// Transient is Object for a caller that will not ask for the row again, such as a watch or an update.
+func (c *Cache) Transient(kv *sqlstore.KV, res *kinds.Resource) (runtime.Object, error) {
+	if obj, ok := c.Peek(res, kv.ID); ok {
+		return obj, nil
+	}
+	obj, err := Decoded(kv, res)
+	if err != nil {
+		return nil, err
+	}
+	keep(c.recent, kv, res, obj)
+	return obj, nil
+}
+
+// Peek is Find for a caller that will not ask for the row again.
+func (c *Cache) Peek(res *kinds.Resource, id int64) (runtime.Object, bool) {
+	if res.Outline != nil {
+		return nil, false
+	}
+	e, ok := c.recent.Get(keyOf(res, id))
+	if !ok {
+		e, ok = c.requested.Get(keyOf(res, id))
+	}
+	return e.obj, ok
 }
 
 // Find gives the object of kv row id when all of it is known.
@@ -55,7 +95,7 @@ func (c *Cache) Find(res *kinds.Resource, id int64) (runtime.Object, bool) {
 	if res != nil && res.Outline != nil {
 		return nil, false
 	}
-	return c.objects.Get(keyOf(res, id))
+	return c.FindOutline(res, id)
 }
 
 // Outline is Object for who needs the outline only.
@@ -72,18 +112,40 @@ func (c *Cache) Outline(kv *sqlstore.KV, res *kinds.Resource) (runtime.Object, e
 
 // FindOutline is Find for who needs the outline only.
 func (c *Cache) FindOutline(res *kinds.Resource, id int64) (runtime.Object, bool) {
-	return c.objects.Get(keyOf(res, id))
+	key := keyOf(res, id)
+	e, ok := c.requested.Get(key)
+	if !ok {
+		if e, ok = c.recent.Get(key); ok && !e.replaced {
+			c.requested.Put(key, e, e.size)
+			c.recent.Delete(key)
+		}
+	}
+	return e.obj, ok
 }
 
 // Put remembers the object that was just written as kv; it is shared from now on.
 func (c *Cache) Put(kv *sqlstore.KV, res *kinds.Resource, obj runtime.Object) {
+	previous := keyOf(res, kv.PrevID)
+	e, ok := c.requested.Get(previous)
+	if !ok {
+		e, ok = c.recent.Get(previous)
+	}
+	if ok {
+		e.replaced = true
+		c.recent.Put(previous, e, e.size)
+		c.requested.Delete(previous)
+	}
+	keep(c.recent, kv, res, obj)
+}
+
+func keep(in *cache.Cache[cacheKey, cached], kv *sqlstore.KV, res *kinds.Resource, obj runtime.Object) {
 	if kv.ID == 0 { // a dry run has none
 		return
 	}
 	if res.Outline != nil {
 		obj = res.Outline(obj)
 	}
-	c.objects.Put(keyOf(res, kv.ID), obj, len(kv.Value))
+	in.Put(keyOf(res, kv.ID), cached{obj: obj, size: len(kv.Value)}, len(kv.Value))
 }
 
 // Decoded decodes the value of a row.
