@@ -72,6 +72,11 @@ func decode(d runtime.Decoder, body []byte, mediaType string, t Target) (obj run
 	if err := CheckNumbers(body, mediaType, t.New()); err != nil {
 		return nil, &t.GVK, nil, err
 	}
+	if mediaType == JSON {
+		if obj := decodeExact(body, t); obj != nil {
+			return obj, &t.GVK, nil, nil
+		}
+	}
 	defaults := &t.GVK
 	if t.Named {
 		defaults = nil
@@ -81,6 +86,20 @@ func decode(d runtime.Decoder, body []byte, mediaType string, t Target) (obj run
 		return obj, gvk, s.Errors(), nil
 	}
 	return obj, gvk, nil, err
+}
+
+// decodeExact returns the object if body is a built-in object of exactly the target's kind, with no unknown or
+// duplicate field. The serializer would first parse all of it just to find the kind.
+func decodeExact(body []byte, t Target) runtime.Object {
+	obj := t.New()
+	if _, custom := obj.(runtime.Unstructured); custom {
+		return nil
+	}
+	strictErrs, err := kjson.UnmarshalStrict(body, obj)
+	if err != nil || len(strictErrs) > 0 || obj.GetObjectKind().GroupVersionKind() != t.GVK {
+		return nil
+	}
+	return obj
 }
 
 // Unreadable is the 400 for a body that cannot be an object of the kind.
