@@ -79,6 +79,11 @@ func (s *Server) serveAPI(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 	if info != nil && info.IsResourceRequest {
+		res := s.Registry.Get(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource})
+		if res != nil && res.Version(info.APIVersion) != nil && inScope(res, info) { // spares two searches
+			s.rest.ServeHTTP(w, req)
+			return
+		}
 		registered := func(r *kinds.Resource) bool {
 			return r.Group == info.APIGroup && r.Version(info.APIVersion) != nil
 		}

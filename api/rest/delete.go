@@ -296,7 +296,7 @@ func (o *op) remove(current *row) (row, error) {
 	last := *current
 	last.kv.ModRevision = txn.Revision
 	last.kv.ID = 0
-	last.obj = last.obj.DeepCopyObject()
+	last.obj = shallow(last.obj)
 	if m, err := meta.Accessor(last.obj); err == nil {
 		m.SetResourceVersion(fmt.Sprint(txn.Revision))
 	}
