@@ -96,9 +96,12 @@ func (tx *Tx) compacted(after int64, limit int) (rows []oldRow, upTo int64, err 
 
 // sweepBehind deletes what a row replaced, and the row itself when it is a tombstone. It says how large the replaced value was.
 func (tx *Tx) sweepBehind(row oldRow) (size int64, err error) {
+	if row.prev == 0 && row.version != 0 { // the first row of a key replaced none
+		return 0, nil
+	}
 	var wrote, created int64 // the revisions that wrote the replaced row, and that created its key
 	err = tx.s.writer.get(`DELETE FROM kv WHERE id = ? RETURNING mod_revision, create_revision, coalesce(octet_length(value), 0)`, []any{row.prev}, &wrote, &created, &size)
-	if err != nil && !noRows(err) { // the first row of a key replaced none
+	if err != nil && !noRows(err) {
 		return 0, err
 	}
 	if err := tx.freeRequest(wrote); err != nil || row.version != 0 {
