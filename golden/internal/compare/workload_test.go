@@ -17,7 +17,12 @@ func TestSample(t *testing.T) {
 	}
 	out := t.TempDir()
 	args := strings.Fields("-systems kuberow -sizes 25 -writes 10 -gets 30 -lists 1 -changes 5 -starts 1 -idle 0s")
-	must(t, run(t.Context(), append(args, "-kuberow", os.Getenv("KUBEROW"), "-out", out), io.Discard, t.Output()))
+	args = append(args, "-kuberow", os.Getenv("KUBEROW"), "-out", out)
+	err := run(t.Context(), args, io.Discard, t.Output())
+	if err != nil && strings.Contains(err.Error(), "in use") { // another package's test took the free port first
+		err = run(t.Context(), args, io.Discard, t.Output())
+	}
+	must(t, err)
 	r, err := readResults(filepath.Join(out, resultsFile)) // fails unless every metric has a value
 	must(t, err)
 	wantText(t, r.Systems[0].Versions, "+kuberow")
