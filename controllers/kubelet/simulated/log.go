@@ -24,7 +24,7 @@ type logBudget struct{ large int }
 // containerLog is the output of one container. It is packed into one slice, because there may be thousands.
 type containerLog struct {
 	budget    *logBudget
-	data      []byte // chunks, each after its header; bytes are never overwritten, so readers may keep them
+	data      []byte // chunks, each after its header
 	dropped   int    // bytes that preceded data
 	followers int
 	changed   kernel.WaitQueue
@@ -95,7 +95,10 @@ func (l *containerLog) trim() {
 		_, rest = nextChunk(rest)
 	}
 	l.dropped += len(l.data) - len(rest)
-	l.data = append(make([]byte, 0, limit+limit/8), rest...)
+	if capacity := limit + limit/8; cap(l.data) > capacity {
+		l.data = make([]byte, 0, capacity)
+	}
+	l.data = append(l.data[:0], rest...)
 }
 
 func (l *containerLog) close() {
@@ -108,9 +111,9 @@ func (l *containerLog) close() {
 // end returns the offset of the next chunk.
 func (l *containerLog) end() int { return l.dropped + len(l.data) }
 
-// from returns the chunks that are still kept from an offset on.
+// from returns a copy of the chunks that are still kept from an offset on.
 func (l *containerLog) from(offset int) (chunks []chunk) {
-	for rest := l.data[max(0, offset-l.dropped):]; len(rest) > 0; {
+	for rest := bytes.Clone(l.data[max(0, offset-l.dropped):]); len(rest) > 0; {
 		var c chunk
 		c, rest = nextChunk(rest)
 		chunks = append(chunks, c)

@@ -33,8 +33,10 @@ type command struct {
 type quit struct{}
 
 // Run runs the program args[0], which must be one of Programs, in the calling process.
-func Run(p *kernel.Process, args []string) (status int) {
-	c := &command{Process: p, name: args[0], args: args[1:], out: p.Stdout(), failure: 1}
+func Run(p *kernel.Process, args []string) int { return runNamed(p, args[0], args[1:]) }
+
+func runNamed(p *kernel.Process, name string, args []string) (status int) {
+	c := &command{Process: p, name: name, args: args, out: p.Stdout(), failure: 1}
 	defer func() {
 		if r := recover(); r != nil && r != (quit{}) {
 			panic(r)

@@ -108,7 +108,7 @@ var programs = map[string]program{
 func Programs() map[string]kernel.Program {
 	all := map[string]kernel.Program{}
 	for name := range programs {
-		all[name] = func(p *kernel.Process) int { return Run(p, slices.Concat([]string{name}, p.Args[1:])) }
+		all[name] = func(p *kernel.Process) int { return runNamed(p, name, slices.Clone(p.Args[1:])) }
 	}
 	return all
 }

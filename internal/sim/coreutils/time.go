@@ -118,7 +118,7 @@ var dateLayouts = map[byte]string{
 }
 
 func (c *command) strftime(format string, t time.Time) string {
-	var out []byte
+	out := make([]byte, 0, 64)
 	for i := 0; i < len(format); i++ {
 		if format[i] != '%' || i == len(format)-1 {
 			out = append(out, format[i])

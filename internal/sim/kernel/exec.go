@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"path"
@@ -17,6 +18,7 @@ const DefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 const MaxDepth = 200
 
 const (
+	maxFirstLine = 128
 	elfMagic     = "\x7fELF"
 	binaryPrefix = elfMagic + " simulated program: "
 )
@@ -39,16 +41,7 @@ func (p *Process) LookPath(name, directories string) (string, error) {
 	return "", vfs.ErrNotExist
 }
 
-func (p *Process) executable(name string) error {
-	info, err := p.FS().Stat(p.absolute(name))
-	if err != nil {
-		return err
-	}
-	if !info.Mode().IsRegular() {
-		return vfs.ErrAccess
-	}
-	return p.FS().Access(p.absolute(name), vfs.MayExecute)
-}
+func (p *Process) executable(name string) error { return p.FS().CheckExecutable(p.absolute(name)) }
 
 // Lookup returns the program for a command name. If the program is not simulated, running it says so.
 func (p *Process) Lookup(name string) (Program, error) {
@@ -59,16 +52,22 @@ func (p *Process) Lookup(name string) (Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	line, err := p.firstLine(file)
+	head, err := p.FS().Peek(p.absolute(file), maxFirstLine)
 	if err != nil {
 		return nil, err
 	}
-	if strings.HasPrefix(line, elfMagic) {
-		if program := p.Container.Programs[strings.TrimPrefix(line, binaryPrefix)]; program != nil {
+	line, _, _ := bytes.Cut(head, []byte("\n"))
+	if bytes.HasPrefix(line, []byte(elfMagic)) {
+		if program := p.Container.Programs[string(bytes.TrimPrefix(line, []byte(binaryPrefix)))]; program != nil {
 			return program, nil
 		}
 		return unsupported(path.Base(name)), nil
 	}
+	return p.script(file, string(line))
+}
+
+// script returns a program that runs a file with the interpreter that its first line names.
+func (p *Process) script(file, line string) (Program, error) {
 	interpreter := []string{"/bin/sh"}
 	if rest, ok := strings.CutPrefix(line, "#!"); ok && strings.TrimSpace(rest) != "" {
 		interpreter = strings.Fields(rest)
@@ -81,18 +80,6 @@ func (p *Process) Lookup(name string) (Program, error) {
 
 func unsupported(name string) Program {
 	return func(p *Process) int { return p.NotSimulated("the program %s", name) }
-}
-
-func (p *Process) firstLine(name string) (string, error) {
-	file, err := p.FS().Open(p.absolute(name), vfs.Read, 0)
-	if err != nil {
-		return "", err
-	}
-	defer file.Close()
-	var head [128]byte
-	n, _ := file.Read(head[:]) // an empty file is an empty script
-	line, _, _ := strings.Cut(string(head[:n]), "\n")
-	return line, nil
 }
 
 // Exec replaces the process's program with a command, or reports why it cannot. The caller must return the result.

@@ -35,6 +35,7 @@ type Kernel struct {
 	sequence   uint64
 	current    *Process              // nil unless a program is running
 	coroutines map[*Process]struct{} // processes whose program has not returned
+	spare      *coroutine            // only during advance, so that an idle kernel has no goroutine
 	closed     bool
 
 	memory, files vfs.Quota
@@ -89,14 +90,19 @@ func (k *Kernel) advance(target time.Time) {
 	k.roundSteps = 0
 	for len(k.timers) > 0 && !k.timers[0].at.After(target) {
 		t := k.timers[0]
-		if t.container != nil && t.container.skip(t.at, target) {
+		if t.process != nil && t.process.Container.skip(t.at, target) {
 			t.reset(target)
 			continue
 		}
 		t.Stop()
 		k.now = later(k.now, t.at)
-		t.fire()
+		if t.process != nil {
+			t.process.run()
+		} else {
+			t.fire()
+		}
 	}
+	k.setSpare(nil)
 	k.now = target
 }
 
@@ -140,12 +146,12 @@ func later(a, b time.Time) time.Time {
 
 // Timer is a pending call.
 type Timer struct {
-	kernel    *Kernel
-	container *Container // set if the timer resumes a process
-	fire      func()
-	at        time.Time
-	sequence  uint64
-	position  int // in the heap, from 1; 0 if the timer is not pending
+	kernel   *Kernel
+	process  *Process // if set, the timer resumes it instead of calling fire
+	fire     func()
+	at       time.Time
+	sequence uint64
+	position int // in the heap, from 1; 0 if the timer is not pending
 }
 
 // After calls f inside the kernel after d. f must not block.

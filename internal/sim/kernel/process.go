@@ -3,7 +3,6 @@ package kernel
 import (
 	"fmt"
 	"io/fs"
-	"iter"
 	"math"
 	"path"
 	"slices"
@@ -32,16 +31,16 @@ type Process struct {
 	rescuer  *rescuer
 	files    [MaxFiles]*File
 	handlers []handler
-	ignored  uint32 // one bit per signal
 	cleanups []func()
 	memory   int64
 	bytes    int // of work that does not add up to a step yet
 	execs    int
 
-	timer  Timer                   // resumes the process
-	resume func() (struct{}, bool) // nil once the program has returned
-	yield  func(struct{}) bool
+	timer     Timer      // resumes the process
+	program   Program    // nil once it has returned
+	coroutine *coroutine // nil unless the program is in progress
 
+	ignored                uint32 // one bit per signal
 	lingering, interrupted bool
 	killed, done           bool
 	exit                   Exit
@@ -58,19 +57,11 @@ func (p *Process) start(program Program) {
 	p.PID = c.pids.last
 	c.pids.processes = append(c.pids.processes, p)
 	k.coroutines[p] = struct{}{}
-	p.timer = Timer{kernel: k, container: c, fire: p.run}
-	p.resume = func() (struct{}, bool) {
-		// The coroutine always runs to its end, so it needs no stop function.
-		p.resume, _ = iter.Pull(func(yield func(struct{}) bool) {
-			p.yield = yield
-			p.execute(program)
-		})
-		return p.resume()
-	}
+	p.program, p.timer = program, Timer{kernel: k, process: p}
 	p.timer.reset(k.now)
 }
 
-func (p *Process) execute(program Program) {
+func (p *Process) execute() {
 	defer func() {
 		if r := recover(); r != nil && !Unwinding(r) {
 			message := fmt.Sprintf("the simulation of %s failed: %v", p.Name(), r)
@@ -78,7 +69,7 @@ func (p *Process) execute(program Program) {
 		}
 	}()
 	p.unwindIfKilled()
-	if code := program(p); !p.killed {
+	if code := p.program(p); !p.killed {
 		p.exit.Code = code & 0xff
 	}
 }
@@ -91,14 +82,18 @@ func Unwinding(recovered any) bool {
 
 // run continues the process when its timer fires.
 func (p *Process) run() {
-	if k := p.Kernel(); p.resume != nil {
+	if k := p.Kernel(); p.program != nil {
+		if p.coroutine == nil {
+			p.coroutine = k.takeCoroutine()
+		}
 		k.current = p
-		_, waiting := p.resume()
+		blocked, _ := p.coroutine.resume()
 		k.current = nil
-		if waiting {
+		if blocked {
 			return
 		}
-		p.resume, p.yield = nil, nil
+		k.setSpare(p.coroutine)
+		p.program, p.coroutine = nil, nil
 		delete(k.coroutines, p)
 		if p.lingering && !p.killed {
 			return

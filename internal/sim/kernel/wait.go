@@ -40,7 +40,7 @@ func (q *WaitQueue) park(p *Process, deadline time.Time) {
 }
 
 func (p *Process) wake() {
-	if p.resume != nil && p.Kernel().current != p && (p.timer.position == 0 || p.timer.at.After(p.Now())) {
+	if p.program != nil && p.Kernel().current != p && (p.timer.position == 0 || p.timer.at.After(p.Now())) {
 		p.timer.reset(p.Now())
 	}
 }
@@ -53,7 +53,7 @@ func (p *Process) park(deadline time.Time) {
 	if !deadline.IsZero() {
 		p.timer.reset(deadline)
 	}
-	p.yield(struct{}{})
+	p.coroutine.yield(true)
 	p.unwindIfKilled()
 }
 

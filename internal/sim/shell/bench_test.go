@@ -8,6 +8,14 @@ import (
 
 // BenchmarkLoggingLoops measures one virtual second of 1,000 containers that each log a line.
 func BenchmarkLoggingLoops(b *testing.B) {
+	b.Run("date", func(b *testing.B) { benchmarkLoop(b, `while true; do date; sleep 1; done`) })
+	b.Run("counter", func(b *testing.B) {
+		benchmarkLoop(b, `i=0; while true; do echo "$i: $(date)"; i=$((i+1)); sleep 1; done`)
+	})
+}
+
+func benchmarkLoop(b *testing.B, text string) {
+	b.ReportAllocs()
 	const containers = 1000
 	inUse := func() float64 {
 		var stats runtime.MemStats
@@ -20,8 +28,7 @@ func BenchmarkLoggingLoops(b *testing.B) {
 	defer k.Close()
 	k.Do(func() {
 		for range containers {
-			loop := script(`while true; do echo "$(date) tick"; sleep 1; done`)
-			if _, err := k.NewContainer(template.ContainerConfig).Start(loop); err != nil {
+			if _, err := k.NewContainer(template.ContainerConfig).Start(script(text)); err != nil {
 				b.Fatal(err)
 			}
 		}

@@ -57,6 +57,7 @@ type inherited struct {
 	bash      bool
 	options   option
 	vars      map[string]variable
+	varUsers  *int                // the shells that share vars; store copies it if there are several
 	environ   []string            // the exported variables; nil if they have changed
 	locals    map[string]variable // the outer values of the current function's local variables
 	functions map[string]*syntax.Stmt
@@ -189,9 +190,11 @@ func (s *shell) fail(format string, args ...any) {
 // fork starts a subshell. It does not block, so the caller can still change the descriptors of its new children.
 func (s *shell) fork(body func(child *shell)) *kernel.Process {
 	child := &shell{inherited: s.inherited, jobs: slices.Clone(s.jobs)}
-	child.vars, child.locals = maps.Clone(s.vars), maps.Clone(s.locals)
+	*s.varUsers++
+	child.locals = maps.Clone(s.locals)
 	child.functions, child.aliases = maps.Clone(s.functions), maps.Clone(s.aliases)
 	child.p = s.p.Fork(func(p *kernel.Process) int {
+		defer func() { *child.varUsers-- }()
 		p.Work(fieldCost * (len(child.vars) + len(child.functions) + len(child.aliases)))
 		return child.main(func() { body(child) })
 	})

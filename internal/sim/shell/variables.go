@@ -26,7 +26,7 @@ func (v variable) cost(name string) int {
 }
 
 func (s *shell) importEnvironment() {
-	s.vars = map[string]variable{}
+	s.vars, s.varUsers = map[string]variable{}, new(1)
 	s.assign("PATH", kernel.DefaultPath)
 	s.assign("HOSTNAME", s.p.Container.Hostname)
 	for _, pair := range s.p.Env {
@@ -52,6 +52,10 @@ func (s *shell) store(name string, v variable) {
 	}
 	if old.exported || v.exported {
 		s.environ = nil
+	}
+	if *s.varUsers > 1 {
+		*s.varUsers--
+		s.vars, s.varUsers = maps.Clone(s.vars), new(1)
 	}
 	if s.vars[name] = v; v == (variable{}) {
 		delete(s.vars, name)

@@ -170,6 +170,19 @@ func (f *FS) ReadFile(name string) ([]byte, error) {
 	return slices.Clone(file.node.data), nil
 }
 
+// Peek returns up to n bytes from the start of a file. They are read-only, and valid until the file is written to.
+func (f *FS) Peek(name string, n int) ([]byte, error) {
+	at, err := f.existing(name, true)
+	if err != nil {
+		return nil, err
+	}
+	if err := f.check(at, MayRead); err != nil {
+		return nil, err
+	}
+	data, err := at.node.content()
+	return data[:min(n, len(data))], err
+}
+
 // WriteFile creates or overwrites a file.
 func (f *FS) WriteFile(name string, data []byte, perm fs.FileMode) error {
 	file, err := f.Open(name, Overwrite, perm)

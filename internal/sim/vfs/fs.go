@@ -134,7 +134,7 @@ func (f *FS) resolve(name string, follow bool) (location, error) {
 	if name == "" {
 		return at, ErrNotExist
 	}
-	for links := 0; name != ""; {
+	for whole, links := name, 0; name != ""; {
 		part, rest, slash := strings.Cut(name, "/")
 		if name = rest; part == "" {
 			continue
@@ -147,7 +147,7 @@ func (f *FS) resolve(name string, follow bool) (location, error) {
 		case !f.permits(at.node, MayExecute):
 			return at, ErrAccess
 		}
-		next := f.locate(descend(at.path, part))
+		next := f.locate(descend(at.path, part, whole))
 		if n := next.node; n == nil || n.mode&fs.ModeSymlink == 0 || !follow && !slash {
 			if at = next; slash && n != nil && !n.mode.IsDir() {
 				return at, ErrNotDir
@@ -168,11 +168,16 @@ func (f *FS) resolve(name string, follow bool) (location, error) {
 }
 
 // descend is a faster path.Join for a clean directory and one element.
-func descend(dir, element string) string {
+// The result is usually a prefix of the whole path being resolved, and then needs no allocation.
+func descend(dir, element, whole string) string {
 	if element == "." || element == ".." {
 		return path.Join(dir, element)
 	}
-	return strings.TrimSuffix(dir, "/") + "/" + element
+	dir = strings.TrimSuffix(dir, "/")
+	if rest, ok := strings.CutPrefix(whole, dir); ok && path.IsAbs(rest) && strings.HasPrefix(rest[1:], element) {
+		return whole[:len(dir)+1+len(element)]
+	}
+	return dir + "/" + element
 }
 
 func (f *FS) existing(name string, follow bool) (location, error) {
@@ -222,6 +227,18 @@ func (f *FS) Access(name string, want fs.FileMode) error {
 		return err
 	}
 	return f.check(at, want)
+}
+
+// CheckExecutable checks that name is a regular file that the user may execute.
+func (f *FS) CheckExecutable(name string) error {
+	at, err := f.existing(name, true)
+	if err != nil {
+		return err
+	}
+	if !at.node.mode.IsRegular() {
+		return ErrAccess
+	}
+	return f.check(at, MayExecute)
 }
 
 // Stat describes a file, following symbolic links.

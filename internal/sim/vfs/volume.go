@@ -36,7 +36,7 @@ func (n *node) setChild(name string, child *node) {
 	if n.children == nil {
 		n.children = map[string]*node{}
 	}
-	n.children[name] = child
+	n.children[strings.Clone(name)] = child // a substring would keep a longer path alive
 }
 
 // cost returns the charge for bytes of data. Each hard link counts as a copy, because Entries lists it as one:
