@@ -69,6 +69,9 @@ func draw(t *testing.T, e *controllertest.Env, o ripple.Options) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if got, err := ripple.Summary(t.Context(), db, origin); err != nil || got != ripple.Fold(rows).Sentence() {
+		t.Errorf("Summary = %q, %v; want %q", got, err, ripple.Fold(rows).Sentence())
+	}
 	var text strings.Builder
 	if err := ripple.Print(t.Context(), db, ripple.Fold(rows), o, &text); err != nil {
 		t.Fatal(err)

@@ -119,34 +119,34 @@ const pause = 100 * time.Millisecond
 
 // tell says what a ripple came to, once it has settled and its command line has written no more.
 func (t *Terminal) tell(origin int64) {
-	rows, err := t.settled(origin)
+	summary, err := t.settled(origin)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	delete(t.waiting, origin)
-	if err != nil || len(rows) == 0 {
+	if err != nil || summary == "" {
 		return
 	}
-	text := screen.Wrap(ripple.Fold(rows).Sentence(), strings.Repeat(" ", 10), t.Screen.Width)
+	text := screen.Wrap(summary, strings.Repeat(" ", 10), t.Screen.Width)
 	if t.Screen.Color {
 		text = "\x1b[1m" + text + "\x1b[0m"
 	}
 	fmt.Fprintln(t.Out, text)
 }
 
-func (t *Terminal) settled(origin int64) ([]ripple.Row, error) {
+func (t *Terminal) settled(origin int64) (summary string, err error) {
 	for before, now := -1, 0; before != now; {
 		if err := t.cluster.Settled(t.ctx, origin); err != nil {
-			return nil, err
+			return "", err
 		}
 		select {
 		case <-t.ctx.Done():
-			return nil, t.ctx.Err()
+			return "", t.ctx.Err()
 		case <-time.After(pause):
 		}
 		before = now
 		if err := t.cluster.Database().GetContext(t.ctx, &now, `SELECT count(*) FROM request WHERE origin = ?`, origin); err != nil {
-			return nil, err
+			return "", err
 		}
 	}
-	return ripple.Read(t.ctx, t.cluster.Database(), origin)
+	return ripple.Summary(t.ctx, t.cluster.Database(), origin)
 }
