@@ -13,7 +13,7 @@ import (
 	"kuberow/internal/sim/vfs"
 )
 
-// tokenTimeout is short because all programs wait while a token is issued.
+// tokenTimeout is short because all programs may wait while a token is issued.
 const tokenTimeout = 5 * time.Second
 
 // token is a service account token that is issued when it is first read. Signing one for every pod would be slow.
@@ -58,10 +58,9 @@ func (t *token) read() ([]byte, error) {
 	if t.source.Audience != "" {
 		request.Spec.Audiences = []string{t.source.Audience}
 	}
-	ctx, cancel := context.WithTimeout(r.ctx, tokenTimeout)
-	defer cancel()
-	issued, err := r.config.Tokens(ctx, pod.Namespace, pod.Spec.ServiceAccountName, request)
+	issued, err := r.issueToken(pod, request)
 	switch {
+	case now.Before(t.renew): // another process has read the file in the meantime
 	case err == nil:
 		life := issued.Status.ExpirationTimestamp.Sub(now)
 		t.value, t.renew = []byte(issued.Status.Token), now.Add(min(life/10*8, 24*time.Hour))
@@ -71,4 +70,24 @@ func (t *token) read() ([]byte, error) {
 		t.renew = now.Add(time.Minute)
 	}
 	return t.value, nil
+}
+
+// issueToken lets other programs run during the request, which may pass through admission webhooks. It holds the kernel
+// if the caller cannot block, or if the clock is not real time and the delay would change what the script sees.
+func (r *Runtime) issueToken(
+	pod *corev1.Pod, request *authenticationv1.TokenRequest,
+) (*authenticationv1.TokenRequest, error) {
+	var issued *authenticationv1.TokenRequest
+	var issueErr error
+	issue := func(ctx context.Context) {
+		ctx, cancel := context.WithTimeout(ctx, tokenTimeout)
+		defer cancel()
+		issued, issueErr = r.config.Tokens(ctx, pod.Namespace, pod.Spec.ServiceAccountName, request)
+	}
+	if p := r.kernel.Current(); p == nil || r.config.Turn != nil || !r.reports.jumpEnd.IsZero() {
+		issue(r.ctx)
+	} else if err := p.Outside(time.Time{}, issue); err != nil {
+		return nil, err
+	}
+	return issued, issueErr
 }
