@@ -166,7 +166,7 @@ func foreignConditions(s *corev1.PodStatus) (out []corev1.PodCondition) {
 // are not its own, and what the kubelet does not write, are the stored ones.
 func mergeStatus(stored, mine corev1.PodStatus) corev1.PodStatus {
 	out := mine
-	out.Conditions = foreignConditions(&stored)
+	out.Conditions = slices.Grow(foreignConditions(&stored), len(mine.Conditions))
 	for _, c := range mine.Conditions {
 		if slices.Contains(ownConditions, c.Type) {
 			out.Conditions = append(out.Conditions, c)
