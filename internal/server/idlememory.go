@@ -8,29 +8,34 @@ import (
 )
 
 const (
-	idleInterval   = 15 * time.Second
+	idleInterval   = 5 * time.Second
+	busyAllocation = 32 << 20 // bytes in one interval
 	worthReleasing = 16 << 20
+	releaseSpacing = 3 // intervals; each release is a full collection
 )
 
-// releaseIdleMemory returns the garbage of a start or a burst of work to the operating system. The runtime would keep
-// up to twice the live heap. A busy server collects by itself in every interval, and is left alone.
+// releaseIdleMemory returns garbage to the operating system, whether it comes from a start, a burst of work or a
+// trickle such as pods that log. The runtime would keep up to twice the live heap. A busy server would need the memory
+// again at once, and is left alone.
 func releaseIdleMemory(ctx context.Context) {
 	ticker := time.NewTicker(idleInterval)
 	defer ticker.Stop()
 	var now, released runtime.MemStats
-	for {
+	for intervals := 1; ; intervals++ {
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
 		}
-		collections := now.NumGC
+		before := now.TotalAlloc
 		runtime.ReadMemStats(&now)
-		allocated := now.TotalAlloc - released.TotalAlloc
-		if now.NumGC == collections && allocated > max(worthReleasing, released.HeapAlloc/4) {
+		if intervals < releaseSpacing || now.TotalAlloc-before > busyAllocation {
+			continue
+		}
+		if now.TotalAlloc-released.TotalAlloc > max(worthReleasing, released.HeapAlloc/4) {
 			debug.FreeOSMemory()
-			runtime.ReadMemStats(&now)
-			released = now
+			runtime.ReadMemStats(&released)
+			intervals = 0
 		}
 	}
 }
