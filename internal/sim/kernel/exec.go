@@ -70,7 +70,8 @@ func (p *Process) Lookup(name string) (Program, error) {
 func (p *Process) script(file, line string) (Program, error) {
 	interpreter := []string{"/bin/sh"}
 	if rest, ok := strings.CutPrefix(line, "#!"); ok && strings.TrimSpace(rest) != "" {
-		interpreter = strings.Fields(rest)
+		// As on Linux, the carriage return of a Windows line ending is part of the name.
+		interpreter = strings.FieldsFunc(rest, func(r rune) bool { return r == ' ' || r == '\t' })
 	}
 	if err := p.executable(interpreter[0]); err != nil && !p.Container.UnknownImage {
 		return nil, err

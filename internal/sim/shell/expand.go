@@ -42,6 +42,8 @@ func (s *shell) check(err error) {
 		s.p.Abort(kernel.ReasonMemory, "out of memory: %.200s", message)
 	case strings.Contains(message, "is deeper than"):
 		s.tooDeep()
+	case strings.HasSuffix(message, "value too great for base") && !s.bash:
+		s.fail("arithmetic syntax error")
 	case message == "division by zero":
 		s.fail("divide by zero")
 	}

@@ -62,6 +62,7 @@ func TestNoScriptContinuesAfterSomethingNotSimulated(t *testing.T) {
 	commands := []string{
 		"awk 1", "ls -Z", "grep --perl-regexp a", "sed h", "find -newer f", "date +%V", "set -m", "ulimit -n",
 		"cat <(ls)", "cat /proc/meminfo", "kill -STOP 1", `bash -c "a=(1)"`, "read -u 3", "tar cjf a b", "exec 20>f",
+		`sh -c "$(printf "cd /\r\nls")"`,
 	}
 	contexts := []string{
 		"CMD", "CMD 2>/dev/null || echo no", "x=$(CMD)", "CMD | wc -l", "if ! (CMD); then echo no; fi", "CMD & wait",

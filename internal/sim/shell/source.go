@@ -85,6 +85,9 @@ func (r *commandReader) Read(b []byte) (int, error) {
 			return 0, io.EOF
 		}
 		r.line, r.input.ended = r.input.readLine(continued)
+		if strings.HasSuffix(r.line, "\r\n") { // the parser would drop the carriage return, which a real shell keeps
+			r.shell.p.NotSimulated("a script with Windows (CRLF) line endings")
+		}
 		r.unread = r.line
 		r.input.lines++
 		r.shell.borrow(len(r.line) * syntaxCost)
@@ -121,6 +124,8 @@ func (s *shell) syntaxError(err error) {
 	switch {
 	case strings.HasPrefix(message, "nesting is deeper"):
 		s.tooDeep()
+	case strings.Contains(message, "floating point arithmetic"):
+		s.fail("arithmetic syntax error")
 	case strings.Contains(message, "arithmetic operator"), strings.Contains(message, "UTF-8"):
 		// A real shell may accept these, as in $((1 $op 2)).
 		s.p.NotSimulated("this shell syntax (%s)", message)
