@@ -45,7 +45,11 @@ func (p *Process) executable(name string) error { return p.FS().CheckExecutable(
 
 // Lookup returns the program for a command name. If the program is not simulated, running it says so.
 func (p *Process) Lookup(name string) (Program, error) {
-	file, err := p.LookPath(name, p.Getenv("PATH"))
+	var directories string
+	if !strings.Contains(name, "/") { // the environment can be long, with several variables per Service
+		directories = p.Getenv("PATH")
+	}
+	file, err := p.LookPath(name, directories)
 	if errors.Is(err, vfs.ErrNotExist) && p.Container.UnknownImage {
 		return unsupported(name), nil
 	}

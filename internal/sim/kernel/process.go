@@ -222,8 +222,8 @@ func (p *Process) Name() string { return path.Base(p.Args[0]) }
 // Getenv returns the value of an environment variable, or "".
 func (p *Process) Getenv(name string) string {
 	for _, pair := range slices.Backward(p.Env) {
-		if key, value, _ := strings.Cut(pair, "="); key == name {
-			return value
+		if rest, ok := strings.CutPrefix(pair, name); ok && strings.HasPrefix(rest, "=") {
+			return rest[1:]
 		}
 	}
 	return ""

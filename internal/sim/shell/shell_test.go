@@ -185,3 +185,10 @@ func TestInteractiveSession(t *testing.T) {
 		t.Errorf("after Ctrl-D: %+v, want status 4", b.exit)
 	}
 }
+
+func TestSharedTreesKeepShellsApart(t *testing.T) {
+	const text = `for shell in sh bash bash sh; do $shell -c 'for i in {1,2}; do echo -n "$0$i "; done'; done`
+	if got, want := newBox(t).run(t, text).stdout.String(), "sh{1,2} bash1 bash2 bash1 bash2 sh{1,2} "; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

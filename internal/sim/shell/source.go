@@ -76,6 +76,7 @@ type commandReader struct {
 	input        *source
 	parser       *syntax.Parser
 	line, unread string
+	text         strings.Builder // all lines
 }
 
 func (r *commandReader) Read(b []byte) (int, error) {
@@ -89,6 +90,7 @@ func (r *commandReader) Read(b []byte) (int, error) {
 			r.shell.p.NotSimulated("a script with Windows (CRLF) line endings")
 		}
 		r.unread = r.line
+		r.text.WriteString(r.line)
 		r.input.lines++
 		r.shell.borrow(len(r.line) * syntaxCost)
 		r.shell.p.Work(8*len(r.line) + 128)
@@ -105,7 +107,8 @@ func endsInEscape(line string) bool {
 
 func (s *shell) parse(input *source) []*syntax.Stmt {
 	parser := syntax.NewParser() // Bash's grammar, since ash has several of its extensions
-	file, err := parser.Parse(&commandReader{shell: s, input: input, parser: parser}, "")
+	reader := &commandReader{shell: s, input: input, parser: parser}
+	file, err := parser.Parse(reader, "")
 	if s.line > 0 {
 		s.line = input.lines
 	}
@@ -113,7 +116,7 @@ func (s *shell) parse(input *source) []*syntax.Stmt {
 		s.syntaxError(err)
 	}
 	s.prepare(file)
-	return file.Stmts
+	return s.share(reader.text.String(), file.Stmts)
 }
 
 func (s *shell) syntaxError(err error) {
