@@ -10,8 +10,8 @@ import (
 const (
 	idleInterval   = 5 * time.Second
 	busyAllocation = 32 << 20 // bytes in one interval
-	worthReleasing = 16 << 20
-	releaseSpacing = 3 // intervals; each release is a full collection
+	worthReleasing = 8 << 20
+	releaseSpacing = 2 // intervals; each release is a full collection
 )
 
 // releaseIdleMemory returns garbage to the operating system, whether it comes from a start, a burst of work or a
