@@ -37,7 +37,8 @@ func downCommand() *cobra.Command {
 has been deleted, and covers earlier clusters in the same directory.
 
 The data directory is not changed, so kuberow serve starts the pods again. The contents of PersistentVolumes are
-kept unless you pass --volumes. Container logs and emptyDir volumes are removed.`,
+kept unless you pass --volumes. A cluster that is no longer in its directory may only have been moved, so deleting
+its data also requires --cluster. Container logs and emptyDir volumes are removed.`,
 		Example: `  kuberow down                       # the cluster in .kuberow
   kuberow down --volumes             # also delete its persistent data
   kuberow down --list                # show every cluster on the engine
@@ -135,8 +136,8 @@ func (o *downOptions) choose(all []*dockerhost.Cluster) (chosen []*dockerhost.Cl
 }
 
 func (o *downOptions) remove(ctx context.Context, e *dockerhost.Engine, c *dockerhost.Cluster, out io.Writer) error {
-	// A predecessor of the current cluster may only have been moved aside, so its data needs a request of its own.
-	withData := o.volumes && (o.current == "" || o.current == c.ID)
+	// A moved data directory looks like a deleted one, so a former location is not enough to select data.
+	withData := o.volumes && (o.cluster != "" || o.current == c.ID)
 	volumes := len(c.PodVolumes)
 	if withData {
 		volumes += len(c.DataVolumes)
@@ -147,6 +148,9 @@ func (o *downOptions) remove(ctx context.Context, e *dockerhost.Engine, c *docke
 		return err
 	}
 	if !withData && len(c.DataVolumes) > 0 {
+		if o.volumes {
+			fmt.Fprintf(out, "This cluster is no longer in %s. If it was moved, it still needs its data.\n", o.dir)
+		}
 		fmt.Fprintf(out, "Kept persistent volumes: %d. To delete them, run kuberow down --cluster %s --volumes\n",
 			len(c.DataVolumes), c.ID)
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -98,11 +99,20 @@ func newCluster(t *testing.T) *cluster {
 			t.Log(c.stop())
 		}
 		must(t, os.RemoveAll(c.dir)) // down has to work from the labels alone
-		if out := c.kuberow("down", "--volumes"); strings.Contains(out, "exit status") {
+		if out := c.purge(); strings.Contains(out, "exit status") {
 			t.Error(out)
 		}
 	})
 	return c
+}
+
+// purge runs down, and then the commands that it suggests for deleting data.
+func (c *cluster) purge() string {
+	out := c.kuberow("down", "--volumes")
+	for _, command := range regexp.MustCompile(`down --cluster \w+ --volumes`).FindAllString(out, -1) {
+		out += run(os.Getenv("KUBEROW"), strings.Fields(command)...)
+	}
+	return out
 }
 
 func (c *cluster) serve(flags ...string) *cluster {

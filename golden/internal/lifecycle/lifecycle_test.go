@@ -25,6 +25,11 @@ func TestClustersShareAnEngine(t *testing.T) {
 	want(t, second.stop(), "1 pod is still running")
 	want(t, second.output(), "kuberow down --data-dir "+second.dir)
 	want(t, second.kuberow("down"), "Kept persistent volumes: 1")
+
+	t.Log("down --volumes keeps the data of a cluster that was moved")
+	must(t, os.Rename(second.dir, second.dir+"-moved"))
+	want(t, second.kuberow("down", "--volumes"), "If it was moved")
+	must(t, os.Rename(second.dir+"-moved", second.dir))
 	second.serve().awaitStarts("2")
 	want(t, second.serviceRange(), stored)
 
@@ -41,11 +46,11 @@ func TestClustersShareAnEngine(t *testing.T) {
 	first.awaitStarts("1")
 	eventually(t, "an earlier cluster in this data directory", first.output)
 
-	t.Log("down removes both, but keeps the earlier one's data until the directory is gone")
+	t.Log("down removes both, but keeps the earlier one's data until it is selected by ID")
 	first.stop()
 	want(t, first.kuberow("down", "--volumes"), "Kept persistent volumes: 1")
 	must(t, os.RemoveAll(first.dir))
-	want(t, first.kuberow("down", "--volumes"), "(containers: 0, networks: 0, volumes: 1)")
+	want(t, first.purge(), "(containers: 0, networks: 0, volumes: 1)")
 	want(t, first.kuberow("down"), "Nothing to remove")
 	second.awaitStarts("2")
 }
