@@ -22,6 +22,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
@@ -69,6 +70,7 @@ func serve(t *testing.T) *served {
 	}
 	t.Cleanup(func() { sql.Close() })
 	s := &served{t: t, running: running, client: kubernetes.NewForConfigOrDie(restConfig), config: restConfig}
+	s.awaitSchedulable(config.Nodes)
 	ctx, cancel := context.WithCancel(t.Context())
 	server := httptest.NewServer(page.New(ctx, page.Config{Store: running.Store(), SQL: sql, Kubeconfig: running.Kubeconfig(), Link: func(key string) { s.links = append(s.links, key) }}).Handler())
 	t.Cleanup(func() { cancel(); server.Close() })
@@ -76,6 +78,21 @@ func serve(t *testing.T) *served {
 	s.browser.Jar, _ = cookiejar.New(nil)
 	s.get("/?key=" + s.links[0])
 	return s
+}
+
+// awaitSchedulable waits for what a pod needs and controllers create after Start: nodes and a service account.
+func (s *served) awaitSchedulable(nodes int) {
+	s.t.Helper()
+	const query = `SELECT (SELECT count(*) FROM nodes WHERE status = 'Ready') = ?
+		AND EXISTS (SELECT 1 FROM serviceaccounts WHERE namespace = 'default' AND name = 'default')`
+	err := wait.PollUntilContextTimeout(s.t.Context(), 20*time.Millisecond, patience, true,
+		func(ctx context.Context) (ready bool, err error) {
+			err = s.running.Database().GetContext(ctx, &ready, query, nodes)
+			return ready, err
+		})
+	if err != nil {
+		s.t.Fatalf("wait for nodes and the default service account: %v", err)
+	}
 }
 
 func (s *served) get(path string) string {
