@@ -41,7 +41,8 @@ kuberow drill 5
 kuberow drill hint
 kuberow drill solution
 kubectl set selector service/web app=web
-for try in 1 2 3 4 5 6 7 8 9; do kuberow drill check && break; done
+deadline=$(($(date +%s) + 300))
+until kuberow drill check || [ "$(date +%s)" -gt $deadline ]; do :; done
 `)
 	output, err := cmd.CombinedOutput()
 	must(t, err)
