@@ -150,7 +150,7 @@ func (k *Kubelet) kick(w *worker) {
 		w.mu.Lock()
 		return
 	}
-	if !k.spawn(func() { k.work(w); k.Wake(w.key) }) {
+	if !k.spawn(func() { k.work(w) }) {
 		w.busy = false
 	}
 }
@@ -161,6 +161,9 @@ func (k *Kubelet) work(w *worker) {
 		w.mu.Lock()
 		if !w.dirty || k.ctx.Err() != nil {
 			w.busy = false
+			if k.sim == nil {
+				k.Wake(w.key) // under the lock: a pod that is neither busy nor queued counts as settled
+			}
 			w.mu.Unlock()
 			return
 		}

@@ -138,13 +138,13 @@ func (r *Runner) progress(origin int64) (acted int64, open bool) {
 		if l.stopped.Load() {
 			continue
 		}
-		l.mu.Lock()
+		l.mu.Lock() // held across both reads, or a key that moves from busy to woken could be missed
 		open = open || len(l.woken) > 0 || l.waking // for whatever reason; the next pass tells
-		l.mu.Unlock()
 		l.progress.mu.Lock()
 		acted = min(acted, l.progress.acted)
 		open = open || l.progress.open[origin] || slices.Contains(l.progress.later, origin)
 		l.progress.mu.Unlock()
+		l.mu.Unlock()
 	}
 	return acted, open || r.recorder.waits(origin)
 }

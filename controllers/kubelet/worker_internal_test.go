@@ -1,0 +1,22 @@
+package kubelet
+
+import (
+	"testing"
+
+	"kuberow/controllers"
+)
+
+func TestWorkerQueuesItsPodBeforeItLooksIdle(t *testing.T) {
+	k, w, wakes := &Kubelet{}, &worker{busy: true}, 0
+	k.Wake = func(controllers.Key) {
+		wakes++
+		if w.mu.TryLock() {
+			w.mu.Unlock()
+			t.Error("the runner can see busy change separately from the wake-up")
+		}
+	}
+	k.work(w)
+	if wakes != 1 || w.busy {
+		t.Errorf("got %d wake-ups and busy = %t; want 1 and false", wakes, w.busy)
+	}
+}
