@@ -250,6 +250,7 @@ func cmdDown(ts *testscript.TestScript, neg bool, args []string) {
 }
 
 // cmdEventually repeats a command until it succeeds: eventually [-out REGEXP] COMMAND ARGS.
+// ^ and $ match at every line, so empty output is \A\z.
 func cmdEventually(ts *testscript.TestScript, neg bool, args []string) {
 	var want *regexp.Regexp
 	if args[0] == "-out" {
@@ -264,6 +265,7 @@ func cmdEventually(ts *testscript.TestScript, neg bool, args []string) {
 		cmd := exec.CommandContext(ctx, lookPath(ts, args[0]), args[1:]...)
 		cmd.Dir = ts.MkAbs(".")
 		cmd.Env = []string{"PATH=" + ts.Getenv("PATH"), "HOME=" + ts.Getenv("HOME"), "KUBECONFIG=" + ts.Getenv("KUBECONFIG")}
+		cmd.Env = append(cmd.Env, "DOCKER_HOST="+ts.Getenv("DOCKER_HOST"))
 		out, err := cmd.CombinedOutput()
 		good := err == nil && (want == nil || want.Match(out))
 		if good != neg {
