@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kuberow/internal/podstore"
+	"kuberow/raftlog"
 	"kuberow/sqlstore"
 )
 
@@ -27,8 +28,6 @@ func (m *member) podStore() *podstore.Store {
 }
 
 // checkPeersStorePodData protects a rolling upgrade: an older member exits when it reads a PodData entry.
-// A member that is down does not block writes, and has to be upgraded before it returns. A slow member looks the same,
-// so a quorum must confirm its version.
 func (m *member) checkPeersStorePodData(ctx context.Context) error {
 	if m.mode != replicated {
 		return nil
@@ -37,13 +36,21 @@ func (m *member) checkPeersStorePodData(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	return checkPeerVersions(ctx, m.id, members, m.peers.Excerpt)
+}
+
+type excerptFunc func(ctx context.Context, member uint64) (*raftlog.Excerpt, error)
+
+// checkPeerVersions fails if a peer is too old for PodData entries. A member that is down does not block writes, and
+// has to be upgraded before it returns. A slow member looks the same, so a quorum must confirm its version.
+func checkPeerVersions(ctx context.Context, self uint64, members []sqlstore.Member, fetch excerptFunc) error {
 	upgraded, unknown := 1, 0 // voters
 	for _, peer := range members {
-		if peer.ID == m.id {
+		if peer.ID == self {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-		excerpt, err := m.peers.Excerpt(ctx, peer.ID)
+		excerpt, err := fetch(ctx, peer.ID)
 		cancel()
 		switch {
 		case err == nil && excerpt.Schema < 4:
