@@ -249,6 +249,7 @@ release: bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in 
 	cp -R LICENSE README.md docs examples bin/release/extras
 	set -e; for shell in bash zsh fish; do bin/kuberow completion $$shell >bin/release/extras/completions/kuberow.$$shell; done
 	bin/kuberow completion powershell >bin/release/extras/completions/kuberow.ps1
+	go run ./internal/tools/licenses bin/release/kuberow-* $(AGENT_ARCHS:%=bin/agent-%) >bin/release/extras/THIRD_PARTY_LICENSES.txt
 	go run ./internal/tools/archive bin/release bin/release/extras
 	@rm -r bin/release/extras
 
