@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 
 	cerrdefs "github.com/containerd/errdefs"
@@ -13,20 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/docker/internal/agent"
+	"kuberow/internal/hostpath"
 )
-
-var hostPathTypes = map[corev1.HostPathType]struct {
-	name string
-	mode fs.FileMode
-}{
-	corev1.HostPathDirectoryOrCreate: {"directory", fs.ModeDir},
-	corev1.HostPathDirectory:         {"directory", fs.ModeDir},
-	corev1.HostPathFileOrCreate:      {"file", 0},
-	corev1.HostPathFile:              {"file", 0},
-	corev1.HostPathSocket:            {"socket file", fs.ModeSocket},
-	corev1.HostPathCharDev:           {"character device", fs.ModeDevice | fs.ModeCharDevice},
-	corev1.HostPathBlockDev:          {"block device", fs.ModeDevice},
-}
 
 // hostMount is where a container that never runs mounts the host path under examination. Only the engine knows what
 // such a path refers to: it may be on another machine, or shared with a virtual machine.
@@ -34,7 +21,7 @@ const hostMount = "/host"
 
 // CheckHostPath checks the type of a path on the engine's host, and creates the path if the type asks for that.
 func (r *Runtime) CheckHostPath(ctx context.Context, name string, kind corev1.HostPathType) error {
-	want, checked := hostPathTypes[kind]
+	want, checked := hostpath.Types[kind]
 	if !checked {
 		return nil
 	}
@@ -51,10 +38,10 @@ func (r *Runtime) CheckHostPath(ctx context.Context, name string, kind corev1.Ho
 		err = r.createHostFile(ctx, name)
 	}
 	if err != nil {
-		return fmt.Errorf("hostPath type check failed: %s is not a %s: %w", name, want.name, err)
+		return fmt.Errorf("%w: %w", want.Mismatch(name), err)
 	}
-	if found.Mode.Type() != want.mode {
-		return fmt.Errorf("hostPath type check failed: %s is not a %s", name, want.name)
+	if found.Mode.Type() != want.Mode {
+		return want.Mismatch(name)
 	}
 	return nil
 }

@@ -3,25 +3,13 @@ package kubelet
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 
 	corev1 "k8s.io/api/core/v1"
-)
 
-var hostPathKinds = map[corev1.HostPathType]struct {
-	name string
-	mode fs.FileMode
-}{
-	corev1.HostPathDirectoryOrCreate: {"directory", fs.ModeDir},
-	corev1.HostPathDirectory:         {"directory", fs.ModeDir},
-	corev1.HostPathFileOrCreate:      {"file", 0},
-	corev1.HostPathFile:              {"file", 0},
-	corev1.HostPathSocket:            {"socket file", fs.ModeSocket},
-	corev1.HostPathCharDev:           {"character device", fs.ModeDevice | fs.ModeCharDevice},
-	corev1.HostPathBlockDev:          {"block device", fs.ModeDevice},
-}
+	"kuberow/internal/hostpath"
+)
 
 // hostPath checks or creates a path on the machine that runs the containers.
 func (k *Kubelet) hostPath(ctx context.Context, s *corev1.HostPathVolumeSource) (Mount, error) {
@@ -33,9 +21,9 @@ func (k *Kubelet) hostPath(ctx context.Context, s *corev1.HostPathVolumeSource) 
 		return m, host.CheckHostPath(ctx, s.Path, *s.Type)
 	}
 	mode, err := statOrCreate(s.Path, *s.Type)
-	want := hostPathKinds[*s.Type]
-	if errors.Is(err, fs.ErrNotExist) || err == nil && mode.Type() != want.mode {
-		err = fmt.Errorf("hostPath type check failed: %s is not a %s", s.Path, want.name)
+	want := hostpath.Types[*s.Type]
+	if errors.Is(err, fs.ErrNotExist) || err == nil && mode.Type() != want.Mode {
+		err = want.Mismatch(s.Path)
 	}
 	return m, err
 }
