@@ -24,9 +24,8 @@ import (
 	"kuberow/internal/metrics/metricsclient"
 )
 
-// startNodes starts the one kubelet that serves the whole fleet. On Docker the
-// network comes first; making it takes longer than a start should, so that
-// and the listener for pods wait in the background.
+// startNodes starts the container runtime, the gateway and the one kubelet that serves all nodes. On Docker, it also
+// starts the Service proxy and the API listener for pods.
 func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 	if c.runtime, err = c.openRuntime(ctx); err != nil {
 		return err
