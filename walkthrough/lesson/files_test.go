@@ -82,6 +82,22 @@ func TestLessonFilesAsEditorsSaveThem(t *testing.T) {
 	}
 }
 
+func TestNoBreakSpacesAndFileNameCase(t *testing.T) {
+	dir := writeLesson(t, "$ kubectl get pods\n$ kubectl get nothing # fails", "")
+	want, folder := load(t, dir), fstest.MapFS{}
+	pasted := strings.NewReplacer(" # ", "\u00a0#\u00a0", "# ", "#\u00a0", "$ ", "$\u00a0", "Try it", "Try\u00a0it")
+	for name, saved := range map[string]string{"README.md": "Readme.md", "lesson.yaml": "lesson.YAML"} {
+		text, err := os.ReadFile(filepath.Join(dir, name))
+		must(t, err)
+		folder[saved] = &fstest.MapFile{Data: []byte(pasted.Replace(string(text)))}
+	}
+	got, err := read(want.Name, folder)
+	must(t, err)
+	if !reflect.DeepEqual(got.steps, want.steps) || len(got.files) > 0 {
+		t.Errorf("got steps %+v and starter files %v; want %+v and none", got.steps, got.files, want.steps)
+	}
+}
+
 func TestLeavingKeepsStudentFiles(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	for _, name := range []string{"", "note.txt", "new.yaml"} {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -146,7 +147,7 @@ func fromFolder(folder *archive.Folder) (*Lesson, error) {
 func decodeFiles(raw map[string][]byte) (map[string]string, error) {
 	required := []string{"lesson.yaml", "README.md"}
 	for _, name := range required {
-		if _, ok := raw[name]; !ok {
+		if !normalizeName(raw, name) {
 			return nil, fmt.Errorf("%s is missing; kuberow lesson new creates an example", name)
 		}
 	}
@@ -160,6 +161,21 @@ func decodeFiles(raw map[string][]byte) (map[string]string, error) {
 		files[name] = string(data)
 	}
 	return files, nil
+}
+
+// normalizeName reports whether files has name. If only the case differs, as in Readme.md, it renames that entry.
+func normalizeName(files map[string][]byte, name string) bool {
+	if _, ok := files[name]; ok {
+		return true
+	}
+	for _, other := range slices.Sorted(maps.Keys(files)) {
+		if strings.EqualFold(other, name) {
+			files[name] = files[other]
+			delete(files, other)
+			return true
+		}
+	}
+	return false
 }
 
 // escapeSpec escapes control characters in the parts of lesson.yaml that are printed.
@@ -182,9 +198,11 @@ var (
 	aside    = regexp.MustCompile(`(?ms)^<!--.*?-->\n|^>.*?\n`) // for readers on GitHub, and for authors
 	failMark = regexp.MustCompile(`\s+# fails$`)
 	consoles = regexp.MustCompile("(?ms)^```console\n(.*?)^```\n")
+	markup   = regexp.MustCompile(`(?m)^#.*|^\$.|.#.fails$`) // where a no-break space must count as a space
 )
 
 func (l *Lesson) parse(readme string) (err error) {
+	readme = markup.ReplaceAllStringFunc(readme, strings.NewReplacer("\u00a0", " ").Replace)
 	head := title.FindStringSubmatch(readme)
 	if head == nil {
 		return errors.New("the first line must be a numbered title, such as # 1. Pods")

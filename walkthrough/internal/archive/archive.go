@@ -113,7 +113,7 @@ func rootOf(files []*zip.File, marker string) string {
 	var roots []string
 	for _, f := range files {
 		dir, name := path.Split(entryName(f.Name))
-		if name == marker && strings.Count(dir, "/") <= 1 && fs.ValidPath(dir+name) && !hidden(dir) {
+		if strings.EqualFold(name, marker) && strings.Count(dir, "/") <= 1 && fs.ValidPath(dir+name) && !hidden(dir) {
 			roots = append(roots, dir)
 		}
 	}
