@@ -65,18 +65,26 @@ func Import(ctx context.Context, o Options) (*Copy, error) {
 		if err := read(ctx, objects); err != nil {
 			return err
 		}
+		if err := objects.buffer.Flush(); err != nil {
+			return err
+		}
 		return c.createDatabase(ctx, path, objects)
 	})
 	return c, err
 }
 
 func (c *Copy) createDatabase(ctx context.Context, path string, objects *spool) (err error) {
-	store, err := sqlstore.Open(ctx, sqlstore.Options{Path: path, Logger: quiet, Fields: datadir.FieldsOf})
+	// datadir.Create syncs the file once it is complete, and no other member will ever need the Raft log.
+	store, err := sqlstore.Open(ctx, sqlstore.Options{
+		Path: path, Logger: quiet, Fields: datadir.FieldsOf, NoSync: true, WALPages: 8000,
+	})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
-	node, err := raftlog.Start(context.WithoutCancel(ctx), store, raftlog.Options{Logger: quiet, RetainRevisions: -1})
+	node, err := raftlog.Start(context.WithoutCancel(ctx), store, raftlog.Options{
+		Logger: quiet, RetainRevisions: -1, RetainLog: parallelWrites,
+	})
 	if err != nil {
 		return err
 	}

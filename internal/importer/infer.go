@@ -63,7 +63,7 @@ func (w *writer) inferWrite(e encoded, old []byte) (request sqlstore.Request, af
 }
 
 func (w *writer) causeOf(m metav1.Object) sqlstore.Cause {
-	value, _ := w.causes.Get(ownerOf(m))
+	value, _ := w.causes.Get(ownerOf(m.GetOwnerReferences()))
 	cause, _ := value.(sqlstore.Cause)
 	return cause
 }

@@ -54,16 +54,16 @@ func parse(raw dump.Object) (*object, error) {
 	if raw.Kind == "" || raw.APIVersion == "" {
 		return nil, errors.New("a document has no kind or apiVersion; use kubectl get -o yaml or -o json")
 	}
-	m, err := metadataOf(raw.JSON)
-	if err != nil {
-		return nil, fmt.Errorf("%s %s: %w", raw.Kind, m.Name, err)
+	m := raw.Metadata
+	if m.Name == "" {
+		return nil, fmt.Errorf("%s: metadata.name is missing or is not a string", raw.Kind)
 	}
-	if m.Name == "" || !isKeySegment(m.Name) || !isKeySegment(m.Namespace) {
+	if !isKeySegment(m.Name) || !isKeySegment(m.Namespace) {
 		return nil, fmt.Errorf("%s has an invalid name %q or namespace %q", raw.Kind, m.Name, m.Namespace)
 	}
 	return &object{
 		gvk:       schema.FromAPIVersionAndKind(raw.APIVersion, raw.Kind),
-		namespace: m.Namespace, name: m.Name, uid: m.UID, owner: ownerOf(m), json: raw.JSON,
+		namespace: m.Namespace, name: m.Name, uid: m.UID, owner: ownerOf(m.OwnerReferences), json: raw.JSON,
 	}, nil
 }
 
@@ -75,11 +75,13 @@ func metadataOf(text []byte) (*metav1.ObjectMeta, error) {
 }
 
 // ownerOf returns the UID of the controller, or else of the first owner.
-func ownerOf(m metav1.Object) types.UID {
-	if controller := metav1.GetControllerOfNoCopy(m); controller != nil {
-		return controller.UID
+func ownerOf(owners []metav1.OwnerReference) types.UID {
+	for _, owner := range owners {
+		if owner.Controller != nil && *owner.Controller {
+			return owner.UID
+		}
 	}
-	if owners := m.GetOwnerReferences(); len(owners) > 0 {
+	if len(owners) > 0 {
 		return owners[0].UID
 	}
 	return ""

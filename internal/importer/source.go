@@ -81,6 +81,12 @@ type feed struct {
 
 func (f *feed) String() string { return f.gvr.GroupResource().String() }
 
+// typed sets the type of an object, which the items of a list omit.
+func (f *feed) typed(o dump.Object) dump.Object {
+	o.APIVersion, o.Kind = f.gvr.GroupVersion().String(), f.kind
+	return o
+}
+
 func (s *Source) get(f *feed) *rest.Request {
 	root := path.Join("/apis", f.gvr.Group)
 	if f.gvr.Group == "" {

@@ -107,10 +107,8 @@ func (w *watcher) receive(event watch.EventType, text []byte) error {
 		failure := &apierrors.StatusError{}
 		return errors.Join(failure, json.Unmarshal(text, &failure.ErrStatus))
 	}
-	m, err := metadataOf(text)
-	if err != nil {
-		return err
-	}
+	raw := w.feed.typed(dump.Parse(text))
+	m := raw.Metadata
 	w.feed.position = m.ResourceVersion
 	revision, _ := strconv.ParseUint(m.ResourceVersion, 10, 64) // without a number, events keep their arrival order
 	switch event {
@@ -122,7 +120,6 @@ func (w *watcher) receive(event watch.EventType, text []byte) error {
 			return w.remove(ctx, w.resource, w.resource.Key(m.Namespace, m.Name))
 		})
 	case watch.Added, watch.Modified:
-		raw := dump.Object{APIVersion: w.feed.gvr.GroupVersion().String(), Kind: w.feed.kind, JSON: text}
 		if o := w.accept(w.feed.String(), raw); o != nil {
 			w.enqueue(revision, func(ctx context.Context) error { return w.update(ctx, o) })
 		}

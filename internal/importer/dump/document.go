@@ -2,6 +2,7 @@ package dump
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"encoding/json"
 	"errors"
@@ -9,25 +10,11 @@ import (
 	"strings"
 )
 
-// header identifies a document. It is empty if the document is not a Kubernetes object.
-type header struct {
-	APIVersion, Kind string
-	Metadata         struct{ Name string }
-}
-
-func headerOf(text []byte) (h header) {
-	_ = json.Unmarshal(text, &h) // fields of the wrong type stay empty
-	return h
-}
-
-// isList is false for an object whose kind happens to end in List, such as an AccessList.
-func (h header) isList() bool { return strings.HasSuffix(h.Kind, "List") && h.Metadata.Name == "" }
-
 // document is a top-level value that is being read. Its items are passed on as soon as their kind is known.
 type document struct {
 	visit    func(Object) error
 	fields   map[string]json.RawMessage // other than items
-	header   header                     // of the fields so far
+	header   Object                     // of the fields so far
 	hasItems bool
 
 	// With sorted keys, the kind of a typed list follows its items. Those wait here, compressed. They cannot go
@@ -40,40 +27,42 @@ func newDocument(visit func(Object) error) *document {
 	return &document{visit: visit, fields: map[string]json.RawMessage{}}
 }
 
-// encode returns the fields as JSON, and updates the header.
-func (d *document) encode() []byte {
+func (d *document) updateHeader() {
 	text, _ := json.Marshal(d.fields) // the values are valid JSON
-	d.header = headerOf(text)
-	return text
+	d.header = Parse(text)
 }
 
 func (d *document) item(text []byte) error {
 	d.hasItems = true
-	switch h := headerOf(text); {
-	case h.isList():
-		return readJSON(bytes.NewReader(text), d.visit)
-	case h.Kind != "" && h.APIVersion != "" && h.Metadata.Name != "":
-		return d.visit(Object{h.APIVersion, h.Kind, text})
+	o := Parse(text)
+	switch {
+	case o.isList():
+		return readJSON(bytes.NewReader(o.JSON), d.visit)
+	case o.Kind != "" && o.APIVersion != "" && o.Metadata.Name != "":
+		return d.visit(o)
 	case d.header.isList() && d.header.APIVersion != "":
-		return d.typedItem(text)
+		return d.typedItem(o)
 	}
 	if d.compressor == nil {
 		d.compressor, _ = gzip.NewWriterLevel(&d.waiting, gzip.BestSpeed) // the level is valid
 	}
-	_, err := d.compressor.Write(append(text, '\n'))
+	_, err := d.compressor.Write(append(o.JSON, '\n'))
 	return err
 }
 
-func (d *document) typedItem(text []byte) error {
-	return d.visit(Object{d.header.APIVersion, strings.TrimSuffix(d.header.Kind, "List"), text})
+// typedItem passes on an item, which by default has the type of its list.
+func (d *document) typedItem(o Object) error {
+	o.APIVersion = cmp.Or(o.APIVersion, d.header.APIVersion)
+	o.Kind = cmp.Or(o.Kind, strings.TrimSuffix(d.header.Kind, "List"))
+	return d.visit(o)
 }
 
 // finish passes on the remaining items of a list, or else the document itself.
 func (d *document) finish() error {
-	text := d.encode()
+	d.updateHeader()
 	switch {
 	case d.header.isList():
-		return d.eachWaiting(d.typedItem)
+		return d.eachWaiting(func(item []byte) error { return d.typedItem(Parse(item)) })
 	case d.hasItems && d.header.Kind == "":
 		return errors.New("a list has items but no kind; the file may be truncated")
 	case d.hasItems: // an ordinary field of a custom resource
@@ -82,9 +71,9 @@ func (d *document) finish() error {
 			return err
 		}
 		d.fields["items"] = json.RawMessage("[" + string(bytes.Join(items, []byte(","))) + "]")
-		text = d.encode()
+		d.updateHeader()
 	}
-	return d.visit(Object{d.header.APIVersion, d.header.Kind, text})
+	return d.visit(d.header)
 }
 
 func (d *document) eachWaiting(visit func([]byte) error) error {

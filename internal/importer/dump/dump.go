@@ -13,13 +13,6 @@ import (
 	"kuberow/internal/textfile"
 )
 
-// Object is a document, or an item of a list. Items of typed lists have no apiVersion or kind in their JSON.
-// Kind is empty for a document that is not a Kubernetes object.
-type Object struct {
-	APIVersion, Kind string
-	JSON             []byte
-}
-
 // Read calls visit for each object in a JSON or YAML file. The name appears in errors.
 func Read(name string, file io.Reader, visit func(Object) error) error {
 	// Logs may be binary, so they are removed before decoding. In UTF-16 they can be found only afterwards.

@@ -8,7 +8,7 @@ import (
 func summary(text string) (string, error) {
 	var found []string
 	err := Read("in", strings.NewReader(text), func(o Object) error {
-		found = append(found, o.Kind+"/"+headerOf(o.JSON).Metadata.Name)
+		found = append(found, o.Kind+"/"+o.Metadata.Name)
 		return nil
 	})
 	return strings.Join(found, " "), err

@@ -46,7 +46,7 @@ func readJSON(r io.Reader, visit func(Object) error) error {
 // decode reads the rest of a document after its first token.
 func (d *document) decode(in *json.Decoder, first json.Token) error {
 	if first == json.Delim('[') { // as jq .items prints it
-		d.header = header{APIVersion: "v1", Kind: "List"}
+		d.header = Object{APIVersion: "v1", Kind: "List"}
 		return eachValue(in, d.item)
 	}
 	if first != json.Delim('{') {
@@ -80,6 +80,6 @@ func (d *document) decodeField(in *json.Decoder, name string) error {
 	case first != json.Delim('['):
 		return errors.New("the top-level field items is not a list")
 	}
-	d.encode()
+	d.updateHeader()
 	return eachValue(in, d.item)
 }

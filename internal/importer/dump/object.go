@@ -1,0 +1,48 @@
+package dump
+
+import (
+	"bytes"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	kjson "sigs.k8s.io/json"
+)
+
+// Object is a document, or an item of a list. Items of typed lists have no apiVersion or kind in their JSON.
+// Kind is empty for a document that is not a Kubernetes object.
+type Object struct {
+	APIVersion string   `json:"apiVersion"`
+	Kind       string   `json:"kind"`
+	Metadata   Metadata `json:"metadata"`
+	JSON       []byte   `json:"-"`
+}
+
+// Metadata is the part of an object's metadata that identifies and orders it.
+type Metadata struct {
+	Name            string                  `json:"name"`
+	Namespace       string                  `json:"namespace"`
+	UID             types.UID               `json:"uid"`
+	ResourceVersion string                  `json:"resourceVersion"`
+	OwnerReferences []metav1.OwnerReference `json:"ownerReferences"`
+}
+
+// Parse identifies a valid JSON value, and takes ownership of text. Fields of the wrong type stay empty.
+func Parse(text []byte) Object {
+	o := Object{JSON: unindent(text)}
+	_ = kjson.UnmarshalCaseSensitivePreserveInts(o.JSON, &o)
+	return o
+}
+
+// unindent removes, in place, the indentation that makes up half of kubectl's output. Unlike json.Compact, it need
+// not parse the text, because a JSON string cannot span lines.
+func unindent(text []byte) []byte {
+	out := text[:0]
+	for line := range bytes.Lines(text) {
+		out = append(out, bytes.TrimSpace(line)...)
+	}
+	return out
+}
+
+// isList is false for an object whose kind happens to end in List, such as an AccessList.
+func (o Object) isList() bool { return strings.HasSuffix(o.Kind, "List") && o.Metadata.Name == "" }
