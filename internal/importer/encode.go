@@ -76,9 +76,7 @@ func (w *writer) encode(r *kinds.Resource, obj runtime.Object) (e encoded, err e
 		w.avoidConversion(definition)
 	}
 	m := obj.(metav1.Object)
-	if m.SetNamespace(cmp.Or(m.GetNamespace(), metav1.NamespaceDefault)); !r.Namespaced {
-		m.SetNamespace("")
-	}
+	m.SetNamespace(namespaceIn(r, m.GetNamespace()))
 	if m.GetUID() == "" {
 		m.SetUID(uuid.NewUUID())
 	}
@@ -88,6 +86,14 @@ func (w *writer) encode(r *kinds.Resource, obj runtime.Object) (e encoded, err e
 	e = encoded{resource: r, meta: m, managers: m.GetManagedFields()}
 	e.op, err = rest.OpOf(r, obj)
 	return e, err
+}
+
+// namespaceIn returns the namespace that an object of r is stored in, given the one in its metadata.
+func namespaceIn(r *kinds.Resource, namespace string) string {
+	if !r.Namespaced {
+		return ""
+	}
+	return cmp.Or(namespace, metav1.NamespaceDefault)
 }
 
 // establish gives a CRD that no cluster has seen the status that it needs to be served.

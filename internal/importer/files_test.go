@@ -109,3 +109,19 @@ func TestNoConnectionToTheSourcesServers(t *testing.T) {
 		t.Errorf("got %d connections", n)
 	}
 }
+
+func TestManifestsWithoutNamespaceOrDefinition(t *testing.T) {
+	const input = `
+--- {apiVersion: example.com/v1, kind: Pie, metadata: {name: apple}, items: []}
+--- {apiVersion: example.com/v1, kind: Pie, metadata: {name: apple, namespace: a}}
+--- {apiVersion: example.com/v2, kind: Pie, metadata: {name: apple, namespace: b}}
+--- {apiVersion: v1, kind: ConfigMap, metadata: {name: c}, data: {copy: first}}
+--- {apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: default}, data: {copy: last}}
+--- {apiVersion: v1, kind: List, items: [{apiVersion: v1, kind: Pod, metadata: {generateName: p}}]}`
+	imported, log := runImport(t, Options{Files: []string{"-"}, Stdin: strings.NewReader(input)})
+	contains(t, log, "duplicate", "Pod: metadata.name is missing")
+	c := serve(t, imported.options.DataDir)
+	c.await(`SELECT namespace FROM pies ORDER BY 1`, "a,b,default")
+	contains(t, c.do("GET", "/apis/example.com/v2/namespaces/default/pies/apple", ""), `"items":[]`)
+	contains(t, c.do("GET", "/api/v1/configmaps", ""), `"copy":"last"`)
+}

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/jmoiron/sqlx"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/lru"
 
 	"kuberow/internal/datadir"
@@ -40,6 +41,7 @@ type Copy struct {
 
 	options Options
 	report  *report
+	plurals map[schema.GroupKind]string
 	feeds   []*feed    // what Follow watches
 	causes  *lru.Cache // by UID, the object's latest change that its dependents may react to
 }
@@ -51,6 +53,7 @@ var quiet = slog.New(slog.DiscardHandler)
 // Import creates the cluster. If it fails or is interrupted, it leaves nothing behind.
 func Import(ctx context.Context, o Options) (*Copy, error) {
 	c := &Copy{options: o, report: newReport(o.Log), causes: lru.New(maxCauses)}
+	c.plurals = map[schema.GroupKind]string{}
 	defer c.report.flush()
 	err := datadir.Create(o.DataDir, func(path string) error {
 		objects, err := newSpool(filepath.Dir(path))

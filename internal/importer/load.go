@@ -13,36 +13,53 @@ import (
 const (
 	// parallelWrites is how many objects can share one commit.
 	parallelWrites = 128
+	// parallelDefinitions is lower, because a decoded CRD can take tens of megabytes.
+	parallelDefinitions = 4
 	// maxOwnerDepth ends the walk along owner references, which may form a cycle.
 	maxOwnerDepth = 8
 )
 
-// load writes the spool, and returns the number of objects that it stored.
+// load writes the spool to an empty store, and returns the number of objects that it stored.
 func (w *writer) load(ctx context.Context, objects *spool) (int, error) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	entries := w.withoutDuplicates(objects.entries)
+	w.loading = true
 	var count atomic.Int64
-	write := func(entry *spooled) {
-		o, err := objects.read(entry)
-		stored := false
-		if err == nil {
-			stored, err = w.put(ctx, o)
-		}
-		if err != nil {
-			fail(err)
-		} else if stored {
-			w.report.progress("Writing object %d of %d", count.Add(1), len(entries))
-		}
+	write := func(entries []*spooled, workers int) {
+		workqueue.ParallelizeUntil(ctx, workers, len(entries), func(i int) {
+			o, err := objects.read(entries[i])
+			stored := false
+			if err == nil {
+				stored, err = w.put(ctx, o)
+			}
+			if err != nil {
+				fail(err)
+			} else if stored {
+				w.report.progress("Writing object %d of %d", count.Add(1), len(objects.entries))
+			}
+		})
 	}
-	for n, stage := range stages(entries) {
-		workers := parallelWrites
-		if n == 0 { // a decoded CRD can take tens of megabytes
-			workers = 4
-		}
-		workqueue.ParallelizeUntil(ctx, workers, len(stage), func(i int) { write(stage[i]) })
+	prerequisites, others := splitPrerequisites(objects.entries)
+	write(w.withoutDuplicates(prerequisites), parallelDefinitions)
+	if err := w.ensureDefinitions(ctx, others); err != nil {
+		fail(err)
+	}
+	for _, stage := range ownersFirst(w.withoutDuplicates(others)) {
+		write(stage, parallelWrites)
 	}
 	return int(count.Load()), context.Cause(ctx)
+}
+
+// splitPrerequisites separates namespaces and CRDs from the objects that need them.
+func splitPrerequisites(entries []*spooled) (prerequisites, others []*spooled) {
+	for _, entry := range entries {
+		if kind := entry.gvk.GroupKind(); kind == namespaceKind || kind == crdKind {
+			prerequisites = append(prerequisites, entry)
+		} else {
+			others = append(others, entry)
+		}
+	}
+	return prerequisites, others
 }
 
 // withoutDuplicates keeps the last occurrence of each object.
@@ -56,6 +73,7 @@ func (w *writer) withoutDuplicates(entries []*spooled) (unique []*spooled) {
 		id := identity{entry.gvk.GroupKind(), entry.namespace, entry.name}
 		if r := w.registry.ForKind(id.kind); r != nil {
 			id.kind = r.Hub.GVK.GroupKind() // Events have two API groups
+			id.namespace = namespaceIn(r, id.namespace)
 		}
 		if seen[id] {
 			w.report.add("Kinds with duplicate objects, of which the last was kept", id.kind.String())
@@ -67,21 +85,17 @@ func (w *writer) withoutDuplicates(entries []*spooled) (unique []*spooled) {
 	return unique
 }
 
-// stages groups objects so that each depends only on earlier groups: namespaces and CRDs come first, and owners
-// precede their dependents.
-func stages(entries []*spooled) [][]*spooled {
+// ownersFirst groups objects so that each owner is in an earlier group than its dependents.
+func ownersFirst(entries []*spooled) [][]*spooled {
 	owners := map[types.UID]types.UID{}
 	for _, entry := range entries {
 		owners[entry.uid] = entry.owner
 	}
 	all := make([][]*spooled, maxOwnerDepth+1)
 	for _, entry := range entries {
-		stage := 1
+		stage := 0
 		for uid := entry.owner; uid != "" && stage < maxOwnerDepth; uid = owners[uid] {
 			stage++
-		}
-		if kind := entry.gvk.GroupKind(); kind == namespaceKind || kind == crdKind {
-			stage = 0
 		}
 		all[stage] = append(all[stage], entry)
 	}

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"kuberow/api/kinds"
@@ -76,16 +77,29 @@ func (w *writer) removeNamespace(ctx context.Context, namespace sqlstore.Object)
 	return w.writePlaceholder(ctx, w.namespaces(), placeholderNamespace(namespace.Ref.Name))
 }
 
-// ensureDefinition creates a CRD without a schema for an unknown kind, unless its API group is built in.
-func (w *writer) ensureDefinition(ctx context.Context, o *object) error {
-	w.placeholders.Lock()
-	defer w.placeholders.Unlock()
+// ensureDefinitions calls ensureDefinition for each kind.
+func (w *writer) ensureDefinitions(ctx context.Context, entries []*spooled) error {
+	byKind := map[schema.GroupKind][]*object{}
+	for _, entry := range entries {
+		byKind[entry.gvk.GroupKind()] = append(byKind[entry.gvk.GroupKind()], &entry.object)
+	}
+	for _, objects := range byKind {
+		if err := w.ensureDefinition(ctx, objects...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ensureDefinition creates a CRD without a schema for objects of one unknown kind, unless its API group is built in.
+func (w *writer) ensureDefinition(ctx context.Context, objects ...*object) error {
+	o := objects[0]
 	builtIn := func(r *kinds.Resource) bool { return !r.Custom && r.Group == o.gvk.Group }
 	if w.registry.ForKind(o.gvk.GroupKind()) != nil || slices.ContainsFunc(w.registry.All(), builtIn) {
 		return nil
 	}
-	d, definitions := w.placeholderDefinition(o), w.registry.ForKind(crdKind)
-	if !strings.Contains(o.gvk.Group, ".") || len(validation.IsDNS1123Subdomain(o.gvk.Version+"."+d.Name)) > 0 {
+	d, definitions := w.placeholderDefinition(objects), w.registry.ForKind(crdKind)
+	if !strings.Contains(o.gvk.Group, ".") || len(validation.IsDNS1123Subdomain(d.Name)) > 0 || d.Spec.Versions == nil {
 		return nil
 	}
 	if _, found, err := w.store.Get(ctx, definitions.Key("", d.Name), 0); found || err != nil {
@@ -94,30 +108,39 @@ func (w *writer) ensureDefinition(ctx context.Context, o *object) error {
 	return w.writePlaceholder(ctx, definitions, d)
 }
 
-func (w *writer) placeholderDefinition(o *object) *apiextensionsv1.CustomResourceDefinition {
-	plural, singular := meta.UnsafeGuessKindToResource(o.gvk)
-	if strings.HasSuffix(singular.Resource, "ay") || strings.HasSuffix(singular.Resource, "ey") {
-		plural.Resource = singular.Resource + "s" // the guess is "gatewaies"
-	}
-	for _, f := range w.feeds {
-		if f.gvr.Group == o.gvk.Group && f.kind == o.gvk.Kind {
-			plural.Resource = f.gvr.Resource
-		}
-	}
-	scope := apiextensionsv1.NamespaceScoped
-	if o.namespace == "" {
-		scope = apiextensionsv1.ClusterScoped
+// placeholderDefinition serves every version of the objects. It is namespaced if any of them has a namespace.
+func (w *writer) placeholderDefinition(objects []*object) *apiextensionsv1.CustomResourceDefinition {
+	gvk := objects[0].gvk
+	spec := apiextensionsv1.CustomResourceDefinitionSpec{
+		Group: gvk.Group, Scope: apiextensionsv1.ClusterScoped,
+		Names: apiextensionsv1.CustomResourceDefinitionNames{Plural: w.pluralOf(gvk), Kind: gvk.Kind},
 	}
 	anything := &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: new(true)}
-	return &apiextensionsv1.CustomResourceDefinition{
-		ObjectMeta: placeholderMeta(plural.GroupResource().String()),
-		Spec: apiextensionsv1.CustomResourceDefinitionSpec{
-			Group: o.gvk.Group, Scope: scope,
-			Names: apiextensionsv1.CustomResourceDefinitionNames{Plural: plural.Resource, Kind: o.gvk.Kind},
-			Versions: []apiextensionsv1.CustomResourceDefinitionVersion{{
-				Name: o.gvk.Version, Served: true, Storage: true,
+	served := map[string]bool{}
+	for _, o := range objects {
+		if o.namespace != "" {
+			spec.Scope = apiextensionsv1.NamespaceScoped
+		}
+		if version := o.gvk.Version; !served[version] && len(validation.IsDNS1123Label(version)) == 0 {
+			served[version] = true
+			spec.Versions = append(spec.Versions, apiextensionsv1.CustomResourceDefinitionVersion{
+				Name: version, Served: true, Storage: len(served) == 1,
 				Schema: &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: anything},
-			}},
-		},
+			})
+		}
 	}
+	name := spec.Names.Plural + "." + spec.Group
+	return &apiextensionsv1.CustomResourceDefinition{ObjectMeta: placeholderMeta(name), Spec: spec}
+}
+
+// pluralOf returns the source's name for a resource. Files do not contain it, so it may be a guess.
+func (w *writer) pluralOf(gvk schema.GroupVersionKind) string {
+	if plural, ok := w.plurals[gvk.GroupKind()]; ok {
+		return plural
+	}
+	plural, singular := meta.UnsafeGuessKindToResource(gvk)
+	if strings.HasSuffix(singular.Resource, "ay") || strings.HasSuffix(singular.Resource, "ey") {
+		return singular.Resource + "s" // the guess is "gatewaies"
+	}
+	return plural.Resource
 }

@@ -81,6 +81,10 @@ type feed struct {
 
 func (f *feed) String() string { return f.gvr.GroupResource().String() }
 
+func (f *feed) groupKind() schema.GroupKind {
+	return schema.GroupKind{Group: f.gvr.Group, Kind: f.kind}
+}
+
 // typed sets the type of an object, which the items of a list omit.
 func (f *feed) typed(o dump.Object) dump.Object {
 	o.APIVersion, o.Kind = f.gvr.GroupVersion().String(), f.kind
@@ -129,6 +133,7 @@ func (c *Copy) readSource(ctx context.Context, into *spool) error {
 		return fmt.Errorf("read %s: %w", c.origin(), err)
 	}
 	for _, f := range c.feeds {
+		c.plurals[f.groupKind()] = f.gvr.Resource
 		switch err := c.readFeed(ctx, f, into); {
 		case err == nil && f.namespace != "":
 			c.report.add(forbidden, fmt.Sprintf("%s outside the namespace %s", f, f.namespace))

@@ -128,6 +128,9 @@ func (w *watcher) receive(event watch.EventType, text []byte) error {
 }
 
 func (w *watcher) update(ctx context.Context, o *object) error {
+	if err := w.ensureDefinition(ctx, o); err != nil {
+		return err
+	}
 	stored, err := w.put(ctx, o)
 	if stored {
 		w.resource = w.registry.ForKind(o.gvk.GroupKind())

@@ -25,8 +25,9 @@ type writer struct {
 	store    *sqlstore.Store
 	raft     rest.Proposer
 	registry *kinds.Registry // includes the CRDs written so far
+	loading  bool            // every key is new, so there is nothing to compare an object with
 
-	placeholders sync.Mutex // held from looking for a namespace or CRD until its placeholder exists
+	placeholders sync.Mutex // held from looking for a namespace until its placeholder exists
 }
 
 func (c *Copy) newWriter(ctx context.Context, store *sqlstore.Store, raft rest.Proposer) (*writer, error) {
@@ -40,9 +41,6 @@ func (c *Copy) newWriter(ctx context.Context, store *sqlstore.Store, raft rest.P
 
 // put creates or updates an object, and reports whether the copy now has it.
 func (w *writer) put(ctx context.Context, o *object) (bool, error) {
-	if err := w.ensureDefinition(ctx, o); err != nil {
-		return false, err
-	}
 	r := w.registry.ForKind(o.gvk.GroupKind())
 	if r == nil || r.Version(o.gvk.Version) == nil {
 		w.report.add(notUnderstood, fmt.Sprintf("every %s in %s: unsupported API", o.gvk.Kind, o.gvk.GroupVersion()))
@@ -64,6 +62,9 @@ func (w *writer) put(ctx context.Context, o *object) (bool, error) {
 }
 
 func (w *writer) write(ctx context.Context, e encoded) error {
+	if w.loading {
+		return w.record(ctx, e, sqlstore.KV{})
+	}
 	old, found, err := w.store.ByKey(ctx, e.op.Key)
 	if err != nil || bytes.Equal(old.Value, e.op.Value) && bytes.Equal(old.ManagedFields, e.op.ManagedFields) {
 		return err
@@ -75,6 +76,11 @@ func (w *writer) write(ctx context.Context, e encoded) error {
 		}
 		old = sqlstore.Object{}
 	}
+	return w.record(ctx, e, old.KV)
+}
+
+// record commits the change from old to e, with its inferred author and cause.
+func (w *writer) record(ctx context.Context, e encoded, old sqlstore.KV) error {
 	request, affectsDependents := w.inferWrite(e, old.Value)
 	cause, err := w.commit(ctx, e.resource, request, e.op, old.Value)
 	if err == nil && affectsDependents {

@@ -13,7 +13,7 @@ import (
 // document is a top-level value that is being read. Its items are passed on as soon as their kind is known.
 type document struct {
 	visit    func(Object) error
-	fields   map[string]json.RawMessage // other than items
+	fields   map[string]json.RawMessage // without the contents of items
 	header   Object                     // of the fields so far
 	hasItems bool
 

@@ -28,11 +28,14 @@ func TestFormats(t *testing.T) {
 		"array":     "[" + a + "," + b + "]",
 		"JSON dump": `{"kind":"EventList","apiVersion":"v1","items":null}` +
 			`{"kind":"PodList","apiVersion":"v1","items":[{"metadata":{"name":"a"}}]}` + "\n" + log + b,
-		"YAML dump": "apiVersion: v1\nitems: []\nkind: EventList\n---\n" + typed + log + "---\n",
-		"indented":  "kind: List\napiVersion: v1\nitems:\n  - " + a + "\n  - " + b,
-		"documents": "---\n" + a + "\n--- # next\n" + b,
-		"Windows":   "\ufeff" + strings.ReplaceAll(typed, "\n", "\r\n"),
-		"UTF-16":    "\xff\xfe" + strings.Join(strings.Split(typed, ""), "\x00") + "\x00",
+		"YAML dump":        "apiVersion: v1\nitems: []\nkind: EventList\n---\n" + typed + log + "---\n",
+		"indented":         "kind: List\napiVersion: v1\nitems:\n  - " + a + "\n  - " + b,
+		"documents":        "---\n" + a + "\n--- # next\n" + b,
+		"inline documents": "--- " + a + "\n--- " + b,
+		"appended": "apiVersion: v1\nitems:\n- " + a + "\nkind: List\n" +
+			"apiVersion: v1\nkind: Pod\nmetadata: {name: b}\n",
+		"Windows": "\ufeff" + strings.ReplaceAll(typed, "\n", "\r\n"),
+		"UTF-16":  "\xff\xfe" + strings.Join(strings.Split(typed, ""), "\x00") + "\x00",
 	} {
 		if got, err := summary(text); got != "Pod/a Pod/b" || err != nil {
 			t.Errorf("%s: got %q, %v", name, got, err)
@@ -62,5 +65,12 @@ func TestDamagedFiles(t *testing.T) {
 		if _, err := summary(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
+	}
+}
+
+func TestOnlyIndentationIsRemoved(t *testing.T) {
+	got := Parse([]byte("{\r\n    \"a\": [\n\t\"  b\\n  c \",\n  1\n  ]\n}")).JSON
+	if want := `{"a": ["  b\n  c ",1]}`; string(got) != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -80,6 +80,7 @@ func (d *document) decodeField(in *json.Decoder, name string) error {
 	case first != json.Delim('['):
 		return errors.New("the top-level field items is not a list")
 	}
+	d.fields[name] = json.RawMessage("[]") // in case this is a custom resource; see finish
 	d.updateHeader()
 	return eachValue(in, d.item)
 }

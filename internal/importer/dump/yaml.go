@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	separator = regexp.MustCompile(`^(---|\.\.\.)\s*(#.*\s*)?$`)
+	separator = regexp.MustCompile(`^(---|\.\.\.)(\s|$)`)
 	itemsKey  = regexp.MustCompile(`^items:\s*(#.*\s*)?$`)
 )
 
@@ -23,7 +23,8 @@ type yamlSplitter struct {
 	*document
 	rest, entry fragment
 	inItems     bool
-	dashColumn  int // of the current entry
+	appendable  bool // the document starts with apiVersion, as kubectl's output does
+	dashColumn  int  // of the current entry
 }
 
 // fragment is YAML text and the number of lines that precede it.
@@ -73,7 +74,9 @@ func (s *yamlSplitter) line(line []byte, offset int) (err error) {
 	dash := bytes.HasPrefix(content, []byte("- ")) || string(content) == "-"
 	switch inEntry := len(s.entry.text) > 0; {
 	case column == 0 && separator.Match(line):
-		return s.endDocument()
+		err, line = s.endDocument(), bytes.TrimLeft(line[len("---"):], " \t") // a document can start on this line
+	case bytes.HasPrefix(line, []byte("apiVersion:")):
+		err = s.versionKey()
 	case inEntry && (blank || column > s.dashColumn):
 		s.entry.add(line, offset)
 		line = []byte("\n")
@@ -87,6 +90,18 @@ func (s *yamlSplitter) line(line []byte, offset int) (err error) {
 		err, s.inItems = s.endEntry(), itemsKey.Match(line)
 	}
 	s.rest.add(line, offset)
+	return err
+}
+
+// versionKey handles a top-level apiVersion. A second one starts a document, because kubectl get -o yaml >> FILE
+// writes no separator.
+func (s *yamlSplitter) versionKey() error {
+	end := s.endEntry
+	if s.appendable {
+		end = s.endDocument
+	}
+	err := end()
+	s.inItems, s.appendable = false, len(bytes.TrimSpace(s.rest.text)) == 0
 	return err
 }
 
@@ -106,7 +121,7 @@ func (s *yamlSplitter) endDocument() error {
 		return err
 	}
 	d := s.document
-	s.document, s.inItems = newDocument(d.visit), false
+	s.document, s.inItems, s.appendable = newDocument(d.visit), false, false
 	text, err := s.rest.take()
 	if err != nil || string(text) == "null" {
 		return err
