@@ -1,20 +1,17 @@
 package importer
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	kjson "sigs.k8s.io/json"
 
 	"kuberow/internal/importer/dump"
-	"kuberow/internal/redact"
 )
 
 var (
@@ -38,10 +35,7 @@ func (o *object) String() string { return o.gvk.Kind + " " + path.Join(o.namespa
 func (c *Copy) accept(from string, raw dump.Object) *object {
 	o, err := parse(raw)
 	if err == nil && !c.options.Secrets {
-		if o.gvk.GroupKind() == secretKind {
-			c.report.add("Left out", "the values of Secrets; --include-secret-values keeps them")
-		}
-		err = o.removeSecretValues()
+		err = c.removeSecretValues(o)
 	}
 	if err != nil {
 		c.report.add(notUnderstood, fmt.Sprintf("%s: %v", from, err))
@@ -85,31 +79,4 @@ func ownerOf(owners []metav1.OwnerReference) types.UID {
 		return owners[0].UID
 	}
 	return ""
-}
-
-// removeSecretValues empties the values of a Secret, or of the Secrets embedded in another object. Keys stay.
-func (o *object) removeSecretValues() (err error) {
-	if o.gvk.GroupKind() != secretKind {
-		o.json = redact.ValueFunc("", o.json, func(string) string { return "" })
-		return nil
-	}
-	var secret corev1.Secret
-	if err := json.Unmarshal(o.json, &secret); err != nil {
-		return fmt.Errorf("%s: %w", o, err)
-	}
-	empty := map[string][]byte{}
-	for key := range secret.Data {
-		empty[key] = []byte{}
-	}
-	for key := range secret.StringData {
-		empty[key] = []byte{}
-	}
-	secret.Data, secret.StringData = empty, nil
-	for name := range secret.Annotations { // tools keep copies of values here
-		if name != corev1.ServiceAccountNameKey && name != corev1.ServiceAccountUIDKey {
-			secret.Annotations[name] = ""
-		}
-	}
-	o.json, err = json.Marshal(&secret)
-	return err
 }
