@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -22,11 +23,13 @@ const reorderWindow = 250 * time.Millisecond
 // follower runs one watcher per resource, and merges their events into one history.
 type follower struct {
 	*writer
-	fail     context.CancelCauseFunc
-	watchers sync.WaitGroup
+	stop        context.CancelFunc
+	watchers    sync.WaitGroup
+	reconnected atomic.Value // a chan struct{} that is closed and replaced when the source is reachable again
 
 	mu      sync.Mutex // held for every write, so a slow disk slows the watchers down
 	pending []change
+	err     error // of the first failed write, after which nothing is written
 	watched map[schema.GroupResource]bool
 }
 
@@ -43,24 +46,24 @@ func (c *Copy) Follow(ctx context.Context, store *sqlstore.Store, raft rest.Prop
 	if err != nil {
 		return err
 	}
-	running, fail := context.WithCancelCause(ctx)
-	defer fail(nil)
-	f := &follower{writer: w, fail: fail, watched: map[schema.GroupResource]bool{}}
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	f := &follower{writer: w, stop: stop, watched: map[schema.GroupResource]bool{}}
+	f.reconnected.Store(make(chan struct{}))
 	for _, feed := range c.feeds {
 		f.start(running, *feed)
 	}
+	interval := cmp.Or(c.options.discoveryInterval, 30*time.Second)
+	f.watchers.Go(func() { wait.UntilWithContext(running, f.startDiscovered, interval) })
 	wait.UntilWithContext(running, func(ctx context.Context) {
 		f.flush(ctx, reorderWindow)
 		f.startCustom(ctx)
 		c.report.flush()
 	}, reorderWindow/2)
 	f.watchers.Wait()
-	if ctx.Err() == nil {
-		return context.Cause(running)
-	}
 	f.flush(running, 0)
 	c.report.flush()
-	return nil
+	return f.err
 }
 
 // start watches a feed, unless its resource is already watched.
@@ -69,6 +72,7 @@ func (f *follower) start(ctx context.Context, feed feed) {
 	defer f.mu.Unlock()
 	name := feed.gvr.GroupResource()
 	if !f.watched[name] && !feed.denied {
+		f.plurals[feed.groupKind()] = name.Resource
 		w := &watcher{follower: f, feed: &feed, resource: f.registry.Get(name), heard: time.Now()}
 		f.watchers.Go(func() { w.run(ctx) })
 	}
@@ -79,10 +83,23 @@ func (f *follower) start(ctx context.Context, feed feed) {
 func (f *follower) startCustom(ctx context.Context) {
 	for _, r := range f.registry.All() {
 		if r.Custom {
-			f.start(ctx, feed{gvr: r.GroupResource().WithVersion(r.Versions[0].GVK.Version), kind: r.Kind})
+			gvr := r.GroupResource().WithVersion(r.Versions[0].GVK.Version)
+			f.start(ctx, feed{gvr: gvr, kind: r.Kind, namespaced: r.Namespaced})
 		}
 	}
 }
+
+// startDiscovered watches the new resources that startCustom cannot see: those of aggregated API servers, and of CRDs
+// that the user may not read.
+func (f *follower) startDiscovered(ctx context.Context) {
+	feeds, _ := f.discover(ctx) // the watchers report an unreachable source
+	for _, feed := range feeds {
+		f.start(ctx, *feed)
+	}
+}
+
+// wakeWatchers ends every backoff. Missed events can be put in order only if the watches resume together.
+func (f *follower) wakeWatchers() { close(f.reconnected.Swap(make(chan struct{})).(chan struct{})) }
 
 func (f *follower) enqueue(revision uint64, write func(context.Context) error) {
 	f.mu.Lock()
@@ -100,10 +117,12 @@ func (f *follower) flush(ctx context.Context, age time.Duration) {
 		due--
 	}
 	for _, next := range f.pending[:due] {
-		if err := next.write(context.WithoutCancel(ctx)); err != nil { // an interrupt loses no received event
-			f.fail(err)
-			break
+		if f.err == nil {
+			f.err = next.write(context.WithoutCancel(ctx)) // an interrupt loses no received event
 		}
+	}
+	if f.err != nil {
+		f.stop()
 	}
 	f.pending = slices.Delete(f.pending, 0, due)
 }

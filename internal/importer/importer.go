@@ -13,6 +13,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/jmoiron/sqlx"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -32,6 +33,8 @@ type Options struct {
 	Stdin   io.Reader // needed only for "-"
 	Secrets bool      // keep the values of Secrets
 	Log     io.Writer // for progress, and what was skipped
+
+	discoveryInterval time.Duration // of Follow; only tests set it
 }
 
 // Copy is an imported cluster.

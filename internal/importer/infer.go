@@ -44,11 +44,11 @@ func isCommandLine(manager string) bool {
 	return strings.HasPrefix(manager, "kubectl") || manager == "helm"
 }
 
-// inferWrite describes the request that turned old, which may be nil, into e. Only creations, deletions and changes
-// of the desired state pass from an owner to its dependents.
-func (w *writer) inferWrite(e encoded, old []byte) (request sqlstore.Request, affectsDependents bool) {
+// inferWrite describes the request that turned old, which may be empty, into e. Only creations, deletions and
+// changes of the desired state pass from an owner to its dependents.
+func (w *writer) inferWrite(e encoded, old sqlstore.KV) (request sqlstore.Request, affectsDependents bool) {
 	verb, manager, affectsDependents := "create", creator(e.managers), true
-	if before, err := metadataOf(old); err == nil {
+	if before, err := metadataOf(old.Value); err == nil {
 		verb, manager = "update", updater(e.managers, old, e.op.Value)
 		if before.DeletionTimestamp == nil && e.meta.GetDeletionTimestamp() != nil {
 			verb = "delete"
@@ -86,11 +86,25 @@ func creator(entries []metav1.ManagedFieldsEntry) string {
 }
 
 // updater returns the newest manager of a field that changed. Times alone are too coarse: they are whole seconds.
-func updater(entries []metav1.ManagedFieldsEntry, old, current []byte) string {
-	before, after := decodeMap(old), decodeMap(current)
+func updater(entries []metav1.ManagedFieldsEntry, old sqlstore.KV, current []byte) string {
+	before, after := decodeMap(old.Value), decodeMap(current)
 	for _, entry := range slices.Backward(oldestFirst(entries)) {
 		text, _ := json.Marshal(entry.FieldsV1) // it was decoded from JSON
 		if fields := decodeMap(text); len(fields) > 0 && differs(fields, before, after) {
+			return entry.Manager
+		}
+	}
+	return renewedManager(entries, old.ManagedFields)
+}
+
+// renewedManager returns the manager whose entry has a new time. It explains changes that the copy cannot see, such as
+// a Secret's new value.
+func renewedManager(entries []metav1.ManagedFieldsEntry, old []byte) string {
+	var before []metav1.ManagedFieldsEntry
+	_ = json.Unmarshal(old, &before) // empty if the object had no managers
+	for _, entry := range slices.Backward(oldestFirst(entries)) {
+		same := func(e metav1.ManagedFieldsEntry) bool { return e.Manager == entry.Manager && e.Time.Equal(entry.Time) }
+		if !slices.ContainsFunc(before, same) {
 			return entry.Manager
 		}
 	}

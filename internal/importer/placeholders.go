@@ -108,6 +108,16 @@ func (w *writer) ensureDefinition(ctx context.Context, objects ...*object) error
 	return w.writePlaceholder(ctx, definitions, d)
 }
 
+// removePlaceholderDefinition deletes the CRD of a resource, if it is a placeholder.
+func (w *writer) removePlaceholderDefinition(ctx context.Context, name schema.GroupResource) error {
+	definitions := w.registry.ForKind(crdKind)
+	old, _, err := w.store.ByKey(ctx, definitions.Key("", name.String()))
+	if err != nil || !isPlaceholder(old.Value) {
+		return err
+	}
+	return w.delete(ctx, definitions, old)
+}
+
 // placeholderDefinition serves every version of the objects. It is namespaced if any of them has a namespace.
 func (w *writer) placeholderDefinition(objects []*object) *apiextensionsv1.CustomResourceDefinition {
 	gvk := objects[0].gvk

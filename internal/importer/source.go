@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -15,16 +16,20 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/kubernetes/scheme"
+	_ "k8s.io/client-go/plugin/pkg/client/auth/oidc" // kubectl accepts this auth-provider
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/builtin"
 	"kuberow/internal/importer/dump"
 )
 
-// pageTimeout bounds one list request.
-const pageTimeout = 2 * time.Minute
+const (
+	pageTimeout  = 2 * time.Minute // of one list request
+	listAttempts = 4               // per resource, in the initial import
+)
 
 // Source is a live cluster. It receives only GET requests.
 type Source struct {
@@ -46,8 +51,8 @@ func NewSource(kubeconfig, contextName string) (*Source, error) {
 		return nil, fmt.Errorf("read the kubeconfig: %w", err)
 	}
 	contextName = cmp.Or(contextName, file.CurrentContext)
-	if file.Contexts[contextName] == nil {
-		return nil, fmt.Errorf("the kubeconfig has no context %q; choose one with --context", contextName)
+	if err := checkContext(file, contextName); err != nil {
+		return nil, err
 	}
 	// Unlike the usual deferred loader, this one never falls back to an in-cluster configuration.
 	loader := clientcmd.NewNonInteractiveClientConfig(*file, contextName, &clientcmd.ConfigOverrides{}, rules)
@@ -58,6 +63,21 @@ func NewSource(kubeconfig, contextName string) (*Source, error) {
 	config.UserAgent, config.WarningHandler, config.QPS, config.Burst = "kuberow-import", rest.NoWarnings{}, 50, 300
 	s := &Source{name: "context " + contextName, namespace: cmp.Or(file.Contexts[contextName].Namespace, "default")}
 	return s, s.connect(config)
+}
+
+func checkContext(file *clientcmdapi.Config, name string) error {
+	choices := strings.Join(slices.Sorted(maps.Keys(file.Contexts)), ", ")
+	switch chosen := file.Contexts[name]; {
+	case len(file.Contexts) == 0:
+		return errors.New("found no contexts; name the source's kubeconfig with --kubeconfig")
+	case name == "":
+		return fmt.Errorf("the kubeconfig has no current context; set --context to one of: %s", choices)
+	case chosen == nil:
+		return fmt.Errorf("the kubeconfig has no context %q; set --context to one of: %s", name, choices)
+	case file.Clusters[chosen.Cluster] == nil:
+		return fmt.Errorf("context %s: the kubeconfig has no cluster %q", name, chosen.Cluster)
+	}
+	return nil
 }
 
 func (s *Source) connect(config *rest.Config) (err error) {
@@ -76,6 +96,7 @@ type feed struct {
 	namespaced bool
 	namespace  string // empty for all
 	position   string // the resourceVersion to watch from; empty if a list is needed
+	listed     bool   // at least once, which fixes the namespace
 	denied     bool
 }
 
@@ -100,15 +121,20 @@ func (s *Source) get(f *feed) *rest.Request {
 		Resource(f.gvr.Resource).SetHeader("Accept", "application/json")
 }
 
-// list visits all objects of a feed, and then sets its position.
+// list visits all objects of a feed, and then sets its position. If the first list of all namespaces is forbidden,
+// it restricts the feed to the context's namespace.
 func (s *Source) list(ctx context.Context, f *feed, visit func(dump.Object) error) error {
 	for next := ""; ; {
 		page, err := s.listPage(ctx, f, next, visit)
+		if apierrors.IsForbidden(err) && f.namespaced && f.namespace == "" && !f.listed && next == "" {
+			f.namespace = s.namespace
+			continue
+		}
 		if err != nil {
 			return err
 		}
 		if next = page.Continue; next == "" {
-			f.position = page.ResourceVersion
+			f.position, f.listed = page.ResourceVersion, true
 			return nil
 		}
 	}
@@ -122,60 +148,70 @@ func (s *Source) listPage(ctx context.Context, f *feed, next string, visit func(
 		return dump.Page{}, err
 	}
 	defer func() { _ = body.Close() }()
-	return dump.ReadPage(body, visit)
+	return dump.ReadPage(body, func(o dump.Object) error { return visit(f.typed(o)) })
 }
 
 func expired(err error) bool { return apierrors.IsResourceExpired(err) || apierrors.IsGone(err) }
 
-func (c *Copy) readSource(ctx context.Context, into *spool) error {
+func (c *Copy) readSource(ctx context.Context, into *spool) (err error) {
 	c.report.progress("Reading %s", c.origin())
-	if err := c.discover(ctx); err != nil {
+	if c.feeds, err = c.discover(ctx); err != nil {
 		return fmt.Errorf("read %s: %w", c.origin(), err)
 	}
 	for _, f := range c.feeds {
 		c.plurals[f.groupKind()] = f.gvr.Resource
 		switch err := c.readFeed(ctx, f, into); {
-		case err == nil && f.namespace != "":
-			c.report.add(forbidden, fmt.Sprintf("%s outside the namespace %s", f, f.namespace))
+		case err == nil:
+			c.reportRestriction(f)
 		case apierrors.IsForbidden(err):
 			f.denied = true
 			c.report.add(forbidden, f.String())
-		case errors.As(err, new(*apierrors.StatusError)) && !apierrors.IsUnauthorized(err):
+		case errors.As(err, new(*apierrors.StatusError)) && !apierrors.IsUnauthorized(err),
+			errors.Is(err, dump.ErrNotAList):
 			c.report.add(unreadable, fmt.Sprintf("%s: %v", f, err))
-		case err != nil:
+		default:
 			return fmt.Errorf("list %s in %s: %w", f, c.origin(), err)
 		}
 	}
 	return nil
 }
 
-// readFeed adds all objects of a feed to the spool, or none.
-func (c *Copy) readFeed(ctx context.Context, f *feed, into *spool) (err error) {
-	before := len(into.entries)
-	for range 3 {
-		if err = c.options.Source.list(ctx, f, c.collect(f.String(), into)); err == nil {
-			break
-		}
-		into.entries = into.entries[:before]
-		if apierrors.IsForbidden(err) && f.namespaced && f.namespace == "" {
-			f.namespace = c.options.Source.namespace
-		} else if !expired(err) {
-			break
-		}
+func (c *Copy) reportRestriction(f *feed) {
+	if f.namespace != "" {
+		c.report.add(forbidden, fmt.Sprintf("%s outside the namespace %s", f, f.namespace))
 	}
-	return err
 }
 
-// discover creates a feed for each stored resource, in the version that the source prefers.
-func (c *Copy) discover(ctx context.Context) error {
+// readFeed adds all objects of a feed to the spool, or none.
+func (c *Copy) readFeed(ctx context.Context, f *feed, into *spool) error {
+	before := len(into.entries)
+	for attempt := 1; ; attempt++ {
+		err := c.options.Source.list(ctx, f, c.collect(f.String(), into))
+		if err == nil {
+			return nil
+		}
+		into.entries = into.entries[:before]
+		if attempt == listAttempts || ctx.Err() != nil || apierrors.IsForbidden(err) || apierrors.IsNotFound(err) {
+			return err
+		}
+		c.report.progress("Failed to list %s: %v; retrying", f, err)
+		select {
+		case <-ctx.Done():
+		case <-time.After(minRetry << attempt):
+		}
+	}
+}
+
+// discover returns a feed for each stored resource, in the version that the source prefers.
+func (c *Copy) discover(ctx context.Context) (feeds []*feed, err error) {
 	known, err := kinds.NewRegistry(builtin.Resources()...)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	lists, err := c.options.Source.discovery.ServerPreferredResourcesWithContext(ctx)
 	failed, partial := discovery.GroupDiscoveryFailedErrorGroups(err)
 	if err != nil && !partial {
-		return err
+		return nil, err
 	}
 	for version, err := range failed {
 		c.report.add(unreadable, fmt.Sprintf("%s: %v", version, err))
@@ -183,17 +219,20 @@ func (c *Copy) discover(ctx context.Context) error {
 	for _, list := range lists {
 		version, err := schema.ParseGroupVersion(list.GroupVersion)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for _, r := range list.APIResources {
-			c.addFeed(known, version, r)
+			if f := c.newFeed(known, version, r); f != nil {
+				feeds = append(feeds, f)
+			}
 		}
 	}
-	slices.SortFunc(c.feeds, func(a, b *feed) int { return strings.Compare(a.String(), b.String()) })
-	return nil
+	slices.SortFunc(feeds, func(a, b *feed) int { return strings.Compare(a.String(), b.String()) })
+	return feeds, nil
 }
 
-func (c *Copy) addFeed(known *kinds.Registry, version schema.GroupVersion, r metav1.APIResource) {
+// newFeed returns nil for a resource that has no stored objects of its own.
+func (c *Copy) newFeed(known *kinds.Registry, version schema.GroupVersion, r metav1.APIResource) *feed {
 	f := &feed{gvr: version.WithResource(r.Name), kind: r.Kind, namespaced: r.Namespaced}
 	switch own := known.Get(f.gvr.GroupResource()); {
 	case !slices.Contains(r.Verbs, "list"):
@@ -201,6 +240,7 @@ func (c *Copy) addFeed(known *kinds.Registry, version schema.GroupVersion, r met
 	case !slices.Contains(r.Verbs, "watch"):
 		c.report.add("Left out", f.String()+", which the source computes on request")
 	default:
-		c.feeds = append(c.feeds, f)
+		return f
 	}
+	return nil
 }

@@ -42,6 +42,7 @@ type watcher struct {
 	heard    time.Time       // when the source last responded
 	gap      *gap            // nil while connected
 	delay    time.Duration   // before the next attempt
+	rejected bool            // the last watch request failed
 }
 
 func (w *watcher) run(ctx context.Context) {
@@ -49,6 +50,7 @@ func (w *watcher) run(ctx context.Context) {
 		switch err := w.listAndWatch(ctx); {
 		case ctx.Err() != nil:
 		case apierrors.IsNotFound(err) && w.definitionDeleted(ctx):
+			w.abandonGap()
 			return
 		case err != nil:
 			w.openGap(err)
@@ -56,19 +58,17 @@ func (w *watcher) run(ctx context.Context) {
 		w.delay = min(max(2*w.delay, minRetry), maxRetry)
 		select {
 		case <-ctx.Done():
+		case <-w.reconnected.Load().(chan struct{}):
 		case <-time.After(wait.Jitter(w.delay, 0.5)):
 		}
 	}
-	if w.gap != nil { // the recording ends in a gap
-		w.gap.Lost = true
-		w.closeGap()
-	}
+	w.abandonGap()
 }
 
 func (w *watcher) listAndWatch(ctx context.Context) error {
 	if r := w.registry.Get(w.feed.gvr.GroupResource()); r != nil && r.Custom {
-		if preferred := r.Versions[0].GVK.Version; preferred != w.feed.gvr.Version {
-			w.feed.gvr.Version, w.feed.position = preferred, ""
+		if preferred := r.Versions[0].GVK.Version; preferred != w.feed.gvr.Version || r.Kind != w.feed.kind {
+			w.feed.gvr.Version, w.feed.kind, w.feed.position = preferred, r.Kind, ""
 		}
 	}
 	if w.feed.position == "" {
@@ -81,7 +81,10 @@ func (w *watcher) listAndWatch(ctx context.Context) error {
 	body, err := w.options.Source.get(w.feed).Param("watch", "true").Param("allowWatchBookmarks", "true").
 		Param("resourceVersion", w.feed.position).Param("timeoutSeconds", fmt.Sprint(watchTimeout.Seconds())).
 		MaxRetries(0).Stream(ctx)
-	if err != nil {
+	if err == nil && w.rejected {
+		w.wakeWatchers()
+	}
+	if w.rejected = err != nil; w.rejected {
 		return err
 	}
 	defer func() { _ = body.Close() }()
@@ -89,6 +92,15 @@ func (w *watcher) listAndWatch(ctx context.Context) error {
 		w.report.progress("Resumed the watch of %s", w.feed)
 		w.closeGap()
 	}
+	opened := time.Now()
+	err = w.readEvents(body)
+	if time.Since(opened) > maxRetry { // the watch worked, even if the resource was idle
+		w.delay = 0
+	}
+	return err
+}
+
+func (w *watcher) readEvents(body io.Reader) error {
 	for events := json.NewDecoder(body); ; w.heard, w.delay = time.Now(), 0 {
 		var event metav1.WatchEvent
 		if err := events.Decode(&event); errors.Is(err, io.EOF) {
@@ -154,6 +166,7 @@ func (w *watcher) relist(ctx context.Context) error {
 		return ctx.Err()
 	})
 	if err == nil {
+		w.reportRestriction(w.feed)
 		w.keepOnly(ctx, listed)
 	}
 	return err
@@ -168,10 +181,11 @@ func (w *watcher) keepOnly(ctx context.Context, keys map[string]bool) {
 	})
 }
 
-// definitionDeleted reports whether the feed's CRD is gone. If so, it removes the remaining objects.
+// definitionDeleted reports whether a resource that the source no longer serves has also lost its CRD, or never had
+// more than a placeholder. If so, it removes the remaining objects.
 func (w *watcher) definitionDeleted(ctx context.Context) bool {
-	w.flush(ctx, 0)
 	name := w.feed.gvr.GroupResource()
+	w.writeNow(ctx, func(ctx context.Context) error { return w.removePlaceholderDefinition(ctx, name) })
 	if w.registry.Get(name) != nil {
 		return false
 	}
@@ -193,6 +207,14 @@ func (w *watcher) openGap(err error) {
 	// A source that was restored from a backup has not reached the position.
 	if expired(err) || apierrors.HasStatusCause(err, metav1.CauseTypeResourceVersionTooLarge) {
 		w.feed.position, w.gap.Lost, w.gap.Reason = "", true, err.Error()
+	}
+}
+
+// abandonGap records the gap, if any, of a watch that will not resume.
+func (w *watcher) abandonGap() {
+	if w.gap != nil {
+		w.gap.Lost = true
+		w.closeGap()
 	}
 }
 

@@ -81,7 +81,7 @@ func (w *writer) write(ctx context.Context, e encoded) error {
 
 // record commits the change from old to e, with its inferred author and cause.
 func (w *writer) record(ctx context.Context, e encoded, old sqlstore.KV) error {
-	request, affectsDependents := w.inferWrite(e, old.Value)
+	request, affectsDependents := w.inferWrite(e, old)
 	cause, err := w.commit(ctx, e.resource, request, e.op, old.Value)
 	if err == nil && affectsDependents {
 		w.causes.Add(e.meta.GetUID(), cause)

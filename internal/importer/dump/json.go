@@ -7,22 +7,6 @@ import (
 	"io"
 )
 
-// Page is the metadata of a list response.
-type Page struct{ ResourceVersion, Continue string }
-
-// ReadPage calls visit for each item of an API server's response to a list request.
-func ReadPage(body io.Reader, visit func(Object) error) (page Page, err error) {
-	in, d := json.NewDecoder(body), newDocument(visit)
-	first, err := in.Token()
-	if err == nil {
-		err = d.decode(in, first)
-	}
-	if err == nil && d.fields["metadata"] != nil {
-		err = json.Unmarshal(d.fields["metadata"], &page)
-	}
-	return page, err
-}
-
 // readJSON reads any number of concatenated documents.
 func readJSON(r io.Reader, visit func(Object) error) error {
 	for in := json.NewDecoder(r); ; {
@@ -52,19 +36,36 @@ func (d *document) decode(in *json.Decoder, first json.Token) error {
 	if first != json.Delim('{') {
 		return d.visit(Object{})
 	}
+	if err := eachField(in, func(name string) error { return d.decodeField(in, name) }); err != nil {
+		return err
+	}
+	return d.finish()
+}
+
+// eachField has decode consume the value of each remaining field of an object, and consumes the closing brace.
+func eachField(in *json.Decoder, decode func(name string) error) error {
 	for in.More() {
 		name, err := in.Token()
 		if err == nil {
-			err = d.decodeField(in, fmt.Sprint(name))
+			err = decode(fmt.Sprint(name))
 		}
 		if err != nil {
 			return err
 		}
 	}
-	if _, err := in.Token(); err != nil {
-		return err
+	_, err := in.Token()
+	return err
+}
+
+// openItems consumes the first token of the field items, and reports whether it opens an array. It may be null.
+func openItems(in *json.Decoder) (bool, error) {
+	switch first, err := in.Token(); {
+	case err != nil || first == nil:
+		return false, err
+	case first != json.Delim('['):
+		return false, errors.New("the top-level field items is not a list")
 	}
-	return d.finish()
+	return true, nil
 }
 
 func (d *document) decodeField(in *json.Decoder, name string) error {
@@ -74,11 +75,8 @@ func (d *document) decodeField(in *json.Decoder, name string) error {
 		d.fields[name] = value
 		return err
 	}
-	switch first, err := in.Token(); {
-	case err != nil || first == nil:
+	if open, err := openItems(in); !open {
 		return err
-	case first != json.Delim('['):
-		return errors.New("the top-level field items is not a list")
 	}
 	d.fields[name] = json.RawMessage("[]") // in case this is a custom resource; see finish
 	d.updateHeader()
