@@ -79,6 +79,11 @@ func (o *importOptions) complete(c *cobra.Command) (err error) {
 }
 
 func (o *importOptions) run(c *cobra.Command, page net.Listener) error {
+	if o.follow { // a recording cannot be started later, so reject a busy port before the directory is used up
+		if err := server.Check(c.Context(), o.serverConfig()); err != nil {
+			return err
+		}
+	}
 	imported, err := importer.Import(c.Context(), o.Options)
 	if err != nil && c.Context().Err() != nil {
 		return errors.New("interrupted; nothing was imported")
@@ -95,11 +100,15 @@ func (o *importOptions) run(c *cobra.Command, page net.Listener) error {
 	return nil
 }
 
-func (o *importOptions) serveAndFollow(ctx context.Context, imported *importer.Copy, page net.Listener) error {
+func (o *importOptions) serverConfig() server.Config {
 	config := o.serve.config
-	config.DataDir = o.DataDir
+	config.DataDir, config.ContainerRuntime = o.DataDir, "simulated"
 	config.Logger = slog.New(slog.NewTextHandler(o.Log, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	return server.Run(ctx, config, func(running *server.Cluster) error {
+	return config
+}
+
+func (o *importOptions) serveAndFollow(ctx context.Context, imported *importer.Copy, page net.Listener) error {
+	return server.Run(ctx, o.serverConfig(), func(running *server.Cluster) error {
 		fmt.Fprintln(o.Log, running.Ready())
 		if err := openPages(ctx, running, o.DataDir, page, nil, ""); err != nil {
 			return err

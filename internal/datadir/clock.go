@@ -46,6 +46,9 @@ func Clock(ctx context.Context, dir string, by time.Duration, out io.Writer) err
 
 // moveForward asks the server for a move, and returns when it is made. Who gives up waiting stops the clock where it is.
 func moveForward(ctx context.Context, db *sqlx.DB, seconds int64) error {
+	if err := rejectImported(ctx, db); err != nil {
+		return err
+	}
 	var id int64
 	if err := db.GetContext(ctx, &id, `INSERT INTO clock_step (seconds) VALUES (?) RETURNING id`, seconds); err != nil {
 		return fmt.Errorf("request a clock step: %w", err)

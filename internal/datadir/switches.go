@@ -38,6 +38,9 @@ func Controllers(ctx context.Context, dir string, out io.Writer) error {
 		return err
 	}
 	defer db.Close()
+	if err := rejectImported(ctx, db); err != nil {
+		return err
+	}
 	all, err := SwitchesIn(ctx, db)
 	if err != nil {
 		return err
@@ -56,6 +59,9 @@ func Switch(ctx context.Context, dir, name string, running bool) error {
 		return err
 	}
 	defer db.Close()
+	if err := rejectImported(ctx, db); err != nil {
+		return err
+	}
 	long, err := runningName(ctx, db, name)
 	if err != nil {
 		return err

@@ -9,7 +9,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 )
 
@@ -39,8 +41,11 @@ func TestIncompleteExport(t *testing.T) {
 	c.await(`SELECT current_revision - compact_revision FROM store`, "1")
 	response, _ := c.try("DELETE", crashing, "")
 	contains(t, response, "read-only")
+	contains(t, fmt.Sprint(datadir.Clock(t.Context(), c.DataDir(), time.Hour, io.Discard)), "kuberow fork")
+	contains(t, fmt.Sprint(datadir.Switch(t.Context(), c.DataDir(), "scheduler", true)), "kuberow fork")
 
 	fork := c.fork()
+	must(t, datadir.Controllers(t.Context(), fork.DataDir(), io.Discard))
 	fork.deploy("nginx:1")
 	fork.await(`SELECT name || ' ' || status FROM nodes ORDER BY name`, "big Ready,broken NotReady")
 	contains(t, fork.do("GET", "/api/v1/nodes/big", ""), `"cpu":"3500m"`)
