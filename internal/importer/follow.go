@@ -20,17 +20,26 @@ import (
 // before the ReplicaSet that created it.
 const reorderWindow = 250 * time.Millisecond
 
+// catchUpWindow is how long all writes wait after a reconnection, while the watches deliver what they missed.
+const catchUpWindow = time.Second
+
 // follower runs one watcher per resource, and merges their events into one history.
 type follower struct {
 	*writer
-	stop        context.CancelFunc
-	watchers    sync.WaitGroup
-	reconnected atomic.Value // a chan struct{} that is closed and replaced when the source is reachable again
+	stop     context.CancelFunc
+	watchers sync.WaitGroup
+	latest   atomic.Pointer[connection]
 
 	mu      sync.Mutex // held for every write, so a slow disk slows the watchers down
 	pending []change
 	err     error // of the first failed write, after which nothing is written
 	watched map[schema.GroupResource]bool
+}
+
+// connection is the period since a watcher last found the source reachable again.
+type connection struct {
+	since    time.Time
+	replaced chan struct{} // closed at the next reconnection
 }
 
 // change is a watch event that has not been written yet.
@@ -49,7 +58,7 @@ func (c *Copy) Follow(ctx context.Context, store *sqlstore.Store, raft rest.Prop
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	f := &follower{writer: w, stop: stop, watched: map[schema.GroupResource]bool{}}
-	f.reconnected.Store(make(chan struct{}))
+	f.latest.Store(&connection{replaced: make(chan struct{})})
 	for _, feed := range c.feeds {
 		f.start(running, *feed)
 	}
@@ -98,8 +107,10 @@ func (f *follower) startDiscovered(ctx context.Context) {
 	}
 }
 
-// wakeWatchers ends every backoff. Missed events can be put in order only if the watches resume together.
-func (f *follower) wakeWatchers() { close(f.reconnected.Swap(make(chan struct{})).(chan struct{})) }
+// reconnected ends every backoff. Missed events can be put in order only if the watches resume together.
+func (f *follower) reconnected() {
+	close(f.latest.Swap(&connection{since: time.Now(), replaced: make(chan struct{})}).replaced)
+}
 
 func (f *follower) enqueue(revision uint64, write func(context.Context) error) {
 	f.mu.Lock()
@@ -109,6 +120,7 @@ func (f *follower) enqueue(revision uint64, write func(context.Context) error) {
 
 // flush writes, in the source's order, the changes that have waited long enough and all that precede them.
 func (f *follower) flush(ctx context.Context, age time.Duration) {
+	time.Sleep(time.Until(f.latest.Load().since.Add(catchUpWindow)))
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	slices.SortStableFunc(f.pending, func(a, b change) int { return cmp.Compare(a.revision, b.revision) })

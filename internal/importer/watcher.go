@@ -58,7 +58,7 @@ func (w *watcher) run(ctx context.Context) {
 		w.delay = min(max(2*w.delay, minRetry), maxRetry)
 		select {
 		case <-ctx.Done():
-		case <-w.reconnected.Load().(chan struct{}):
+		case <-w.latest.Load().replaced:
 		case <-time.After(wait.Jitter(w.delay, 0.5)):
 		}
 	}
@@ -82,7 +82,8 @@ func (w *watcher) listAndWatch(ctx context.Context) error {
 		Param("resourceVersion", w.feed.position).Param("timeoutSeconds", fmt.Sprint(watchTimeout.Seconds())).
 		MaxRetries(0).Stream(ctx)
 	if err == nil && w.rejected {
-		w.wakeWatchers()
+		w.delay = 0 // a 410 may follow, and its list should not wait
+		w.reconnected()
 	}
 	if w.rejected = err != nil; w.rejected {
 		return err
