@@ -1,6 +1,7 @@
 package dump
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -72,5 +73,16 @@ func TestOnlyIndentationIsRemoved(t *testing.T) {
 	got := Parse([]byte("{\r\n    \"a\": [\n\t\"  b\\n  c \",\n  1\n  ]\n}")).JSON
 	if want := `{"a": ["  b\n  c ",1]}`; string(got) != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestLongYAMLListKeepsItsOrder(t *testing.T) {
+	text, want := "apiVersion: v1\nkind: PodList\nitems:\n", []string{}
+	for i := range 25 {
+		text += fmt.Sprintf("- metadata: {name: p%d}\n  x: %s\n", i, strings.Repeat("x", batchBytes/10))
+		want = append(want, fmt.Sprint("Pod/p", i))
+	}
+	if got, err := summary(text); got != strings.Join(want, " ") || err != nil {
+		t.Errorf("got %q, %v", got, err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"sync"
 
 	"sigs.k8s.io/yaml"
 )
@@ -17,6 +18,9 @@ var (
 	itemsKey  = regexp.MustCompile(`^items:\s*(#.*\s*)?$`)
 )
 
+// batchBytes is how much YAML is converted concurrently. The parser needs many times that in memory.
+const batchBytes = 256 << 10
+
 // yamlSplitter cuts a document into the entries of its top-level items and the rest, because YAML parsers hold a
 // whole document in memory. An alias cannot refer to an anchor in another entry; kubectl writes neither.
 type yamlSplitter struct {
@@ -25,6 +29,9 @@ type yamlSplitter struct {
 	inItems     bool
 	appendable  bool // the document starts with apiVersion, as kubectl's output does
 	dashColumn  int  // of the current entry
+
+	batch     []fragment // complete entries
+	batchSize int
 }
 
 // fragment is YAML text and the number of lines that precede it.
@@ -43,12 +50,17 @@ func (f *fragment) add(line []byte, offset int) {
 // take converts the fragment to JSON and empties it.
 func (f *fragment) take() ([]byte, error) {
 	text, err := yaml.YAMLToJSONStrict(f.text)
-	if err != nil { // again, for an error with the file's line numbers
-		_, err = yaml.YAMLToJSONStrict(append(bytes.Repeat([]byte("\n"), f.offset), f.text...))
-		return nil, fmt.Errorf("invalid YAML: %w", err)
+	if err != nil {
+		return nil, f.syntaxError()
 	}
 	f.text = f.text[:0]
 	return text, nil
+}
+
+// syntaxError parses an invalid fragment again, for an error with the file's line numbers.
+func (f *fragment) syntaxError() error {
+	_, err := yaml.YAMLToJSONStrict(append(bytes.Repeat([]byte("\n"), f.offset), f.text...))
+	return fmt.Errorf("invalid YAML: %w", err)
 }
 
 func readYAML(in *bufio.Reader, visit func(Object) error) error {
@@ -109,15 +121,37 @@ func (s *yamlSplitter) endEntry() error {
 	if len(s.entry.text) == 0 {
 		return nil
 	}
-	list, err := s.entry.take()
-	if err != nil {
-		return err
+	s.batch, s.batchSize = append(s.batch, s.entry), s.batchSize+len(s.entry.text)
+	s.entry = fragment{text: make([]byte, 0, len(s.entry.text))}
+	if s.batchSize < batchBytes {
+		return nil
 	}
-	return s.item(list[1 : len(list)-1]) // a list of one
+	return s.endBatch()
+}
+
+// endBatch converts the complete entries, which is the slowest step of an import, and passes them on in order.
+func (s *yamlSplitter) endBatch() error {
+	batch := s.batch
+	s.batch, s.batchSize = nil, 0
+	lists := make([][]byte, len(batch))
+	var converting sync.WaitGroup
+	for i, entry := range batch {
+		converting.Go(func() { lists[i], _ = yaml.YAMLToJSONStrict(entry.text) })
+	}
+	converting.Wait()
+	for i, list := range lists {
+		if list == nil {
+			return batch[i].syntaxError()
+		}
+		if err := s.item(list[1 : len(list)-1]); err != nil { // a list of one
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *yamlSplitter) endDocument() error {
-	if err := s.endEntry(); err != nil {
+	if err := errors.Join(s.endEntry(), s.endBatch()); err != nil {
 		return err
 	}
 	d := s.document
