@@ -96,7 +96,8 @@ contexts: [{name: good, context: {cluster: c, user: u}}, {name: stale, context: 
 }
 
 func TestAuthorOfAHiddenChange(t *testing.T) {
-	old := sqlstore.KV{Value: []byte(`{}`), ManagedFields: []byte(`[{"manager":"vault","time":"1970-01-01T00:00:01Z"}]`)}
+	const managers = `[{"manager":"vault","time":"1970-01-01T00:00:01Z"}]`
+	old := sqlstore.KV{Value: []byte(`{}`), ManagedFields: []byte(managers)}
 	for seconds, want := range map[int64]string{1: unknownManager, 2: "vault"} {
 		entries := []metav1.ManagedFieldsEntry{{Manager: "vault", Time: new(metav1.Unix(seconds, 0))}}
 		contains(t, updater(entries, old, old.Value), want)
