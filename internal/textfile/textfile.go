@@ -123,7 +123,26 @@ func (r *reader) detect() error {
 	return nil
 }
 
+// plainLines consumes the complete lines that are already buffered, if none needs decoding. The result is valid until
+// the next read.
+func (r *reader) plainLines() []byte {
+	if r.order != nil || !r.started {
+		return nil
+	}
+	text, _ := r.in.Peek(r.in.Buffered())
+	text = text[:bytes.LastIndexByte(text, '\n')+1]
+	if bytes.IndexByte(text, '\r') >= 0 || bytes.IndexByte(text, 0) >= 0 || !utf8.Valid(text) {
+		return nil
+	}
+	r.line += bytes.Count(text, []byte("\n"))
+	_, _ = r.in.Discard(len(text)) // it is buffered
+	return text
+}
+
 func (r *reader) readLine() ([]byte, error) {
+	if lines := r.plainLines(); len(lines) > 0 {
+		return lines, nil
+	}
 	var line []byte
 	for {
 		c, err := r.readRune()
