@@ -97,7 +97,8 @@ func (c *cluster) place(p *corev1.Pod) decision {
 	}
 	d := c.preempt(q, verdicts, alike)
 	d.why, d.heard = afterFilters(len(c.nodes), verdicts, d.why), c.hear(verdicts, nil, nil)
-	if d.evictions == nil && d.nominated == "" {
+	// A rejection that may depend on this pod's volumes or peers does not apply to similar pods.
+	if q.local && d.evictions == nil && d.nominated == "" {
 		alike.refusal, alike.heard, alike.refusedAt = d.why, d.heard, c.version
 	}
 	return d
