@@ -2,6 +2,8 @@ package node
 
 import (
 	"fmt"
+	"math"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,7 +17,7 @@ import (
 )
 
 // The taint eviction controller deletes pods from nodes with a NoExecute taint:
-// at once, or when the shortest tolerationSeconds of those tolerations that match is over. Key: a
+// at once, or when the shortest tolerationSeconds has passed. Key: a
 // Pod. Woken by it and by its node.
 
 // TaintEviction is taint-eviction-controller.
@@ -33,23 +35,25 @@ func TaintEviction() reconcile.Controller {
 				if n == nil || p.DeletionTimestamp != nil {
 					return
 				}
-				if c.pod != p.UID {
-					c = countdown{pod: p.UID, start: s.Now()}
+				until, bounded := toleratedUntil(p, noExecute(n), s.Now())
+				if !bounded {
+					return
 				}
-				if until, bounded := toleratedUntil(p, noExecute(n), c.start); bounded {
-					countdowns[s.Key] = c
-					evictAt(s, p, until)
+				if c.pod != p.UID || until.Before(c.deadline) {
+					c = countdown{pod: p.UID, deadline: until}
 				}
+				countdowns[s.Key] = c
+				evictAt(s, p, c.deadline)
 			})
 		}),
 	}
 }
 
-// countdown is when a pod was first seen on a tainted node. It stands in for timeAdded, which kubectl taint omits.
-// As upstream, a restart resets it.
+// countdown is a pending eviction. Its deadline is never extended, even if one taint replaces another.
+// As upstream, a restart forgets it.
 type countdown struct {
-	pod   types.UID
-	start time.Time
+	pod      types.UID
+	deadline time.Time
 }
 
 // evictAt deletes the pod if the time has come, and requeues it otherwise.
@@ -108,38 +112,39 @@ func taintedNodeKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	return keys
 }
 
-// toleratedUntil returns when a pod's tolerations expire, or false if they never do. A taint without timeAdded
-// counts from seen.
-func toleratedUntil(p *corev1.Pod, taints []corev1.Taint, seen time.Time) (until time.Time, ok bool) {
-	for i := range taints {
-		t := &taints[i]
-		since := seen
-		if t.TimeAdded != nil {
-			since = t.TimeAdded.Time
+// toleratedUntil returns when a pod's tolerations expire, or false if they never do. Only the first toleration that
+// matches a taint applies.
+func toleratedUntil(p *corev1.Pod, taints []corev1.Taint, now time.Time) (until time.Time, ok bool) {
+	for _, taint := range taints {
+		i := slices.IndexFunc(p.Spec.Tolerations, func(t corev1.Toleration) bool {
+			return t.ToleratesTaint(klog.Background(), &taint, false)
+		})
+		if i < 0 {
+			return now, true
 		}
-		borne, end, bounded := false, time.Time{}, false
-		for j := range p.Spec.Tolerations {
-			tol := &p.Spec.Tolerations[j]
-			if !tol.ToleratesTaint(klog.Background(), t, false) {
-				continue
-			}
-			borne = true
-			if tol.TolerationSeconds == nil {
-				continue
-			}
-			at := since.Add(time.Duration(max(0, *tol.TolerationSeconds)) * time.Second)
-			if !bounded || at.Before(end) {
-				end, bounded = at, true
-			}
+		seconds := p.Spec.Tolerations[i].TolerationSeconds
+		if seconds == nil || *seconds > int64(math.MaxInt64/time.Second) {
+			continue
 		}
-		if !borne {
-			return seen, true
-		}
-		if bounded && (!ok || end.Before(until)) {
+		end := taintedSince(p, taint, now).Add(time.Duration(max(0, *seconds)) * time.Second)
+		if !ok || end.Before(until) {
 			until, ok = end, true
 		}
 	}
 	return until, ok
+}
+
+// taintedSince returns when both the pod and the taint were first on the node. kubectl taint sets no timeAdded, so
+// its taints count from now.
+func taintedSince(p *corev1.Pod, taint corev1.Taint, now time.Time) time.Time {
+	if taint.TimeAdded == nil {
+		return now
+	}
+	times := []time.Time{taint.TimeAdded.Time, p.CreationTimestamp.Time}
+	if c := workload.PodCondition(p, corev1.PodScheduled); c != nil {
+		times = append(times, c.LastTransitionTime.Time)
+	}
+	return slices.MaxFunc(times, time.Time.Compare)
 }
 
 // disrupt makes the write of the condition that tells why a pod is being deleted by the cluster, not by a user.
