@@ -47,11 +47,7 @@ func PodGC() reconcile.Controller {
 		Step: func(v reconcile.View, _ []reconcile.Key) reconcile.Outcome {
 			var out reconcile.Outcome
 			pods := reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, "", nil))
-			for _, p := range pods {
-				if p.Spec.NodeName == "" && p.DeletionTimestamp != nil {
-					out.Writes = append(out.Writes, forced(reconcile.NameKey(p), p))
-				}
-			}
+			collectUnscheduled(pods, &out)
 			collectOutOfService(v, pods, &out)
 			collectOrphans(v, pods, missing, &out)
 			collectEnded(pods, &out)
@@ -68,6 +64,32 @@ func forced(k reconcile.Key, p *corev1.Pod) reconcile.Write {
 	return w
 }
 
+// markFailed sets the final phase in place of a kubelet. A Job may wait for it before it replaces the pod.
+func markFailed(p *corev1.Pod, out *reconcile.Outcome) {
+	if workload.PodEnded(p) {
+		return
+	}
+	w := reconcile.Mutation(reconcile.NameKey(p), reconcile.Pods, "status", p, func(now *corev1.Pod) error {
+		now.Status.Phase = corev1.PodFailed
+		return nil
+	})
+	w.Ignore, w.Patch = reconcile.Gone, true
+	out.Writes = append(out.Writes, w)
+}
+
+// collectUnscheduled removes terminating pods that have no node. The phase matters only if a finalizer keeps the pod.
+func collectUnscheduled(pods []*corev1.Pod, out *reconcile.Outcome) {
+	for _, p := range pods {
+		if p.DeletionTimestamp == nil || p.Spec.NodeName != "" {
+			continue
+		}
+		if len(p.Finalizers) > 0 {
+			markFailed(p, out)
+		}
+		out.Writes = append(out.Writes, forced(reconcile.NameKey(p), p))
+	}
+}
+
 // collectOutOfService removes terminating pods from nodes that an administrator has declared shut down.
 func collectOutOfService(v reconcile.View, pods []*corev1.Pod, out *reconcile.Outcome) {
 	outOfService := func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService }
@@ -79,16 +101,8 @@ func collectOutOfService(v reconcile.View, pods []*corev1.Pod, out *reconcile.Ou
 		if n == nil || workload.NodeReady(n) || !slices.ContainsFunc(n.Spec.Taints, outOfService) {
 			continue
 		}
-		k := reconcile.NameKey(p)
-		if !workload.PodEnded(p) {
-			w := reconcile.Mutation(k, reconcile.Pods, "status", p, func(now *corev1.Pod) error {
-				now.Status.Phase = corev1.PodFailed
-				return nil
-			})
-			w.Ignore, w.Patch = reconcile.Gone, true
-			out.Writes = append(out.Writes, w)
-		}
-		out.Writes = append(out.Writes, forced(k, p))
+		markFailed(p, out)
+		out.Writes = append(out.Writes, forced(reconcile.NameKey(p), p))
 	}
 }
 
