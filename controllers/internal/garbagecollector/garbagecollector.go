@@ -4,6 +4,7 @@ package garbagecollector
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"kuberow/api/kinds"
 	"kuberow/controllers/internal/reconcile"
@@ -25,6 +27,9 @@ import (
 //	resource, namespace, name   an object with owners, or one that waits for its dependents
 //	uid                         an object that is gone: its dependents are looked at
 
+// discoveryPeriod is how often an object is checked again while its owner's kind is not served.
+const discoveryPeriod = 30 * time.Second
+
 // New is garbage-collector-controller.
 func New() reconcile.Controller {
 	return reconcile.Controller{
@@ -33,6 +38,7 @@ func New() reconcile.Controller {
 		Any:     garbageKeys,
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 			g := &garbage{v: v, seen: map[reconcile.Key]bool{}, waiting: map[types.UID]bool{}}
+			g.keys = sets.New(keys...)
 			for _, k := range keys {
 				if k.UID != "" {
 					g.ownerGone(k)
@@ -74,7 +80,7 @@ func ownersToRecheck(v reconcile.View, was metav1.Object, now []metav1.OwnerRefe
 		if slices.ContainsFunc(now, func(r metav1.OwnerReference) bool { return r.UID == ref.UID && blocks(r) }) {
 			continue
 		}
-		if res := resourceOf(v, ref); res != nil {
+		if res, _ := resourceOf(v, ref); res != nil {
 			k := reconcile.Key{Resource: res.GroupResource(), Name: ref.Name}
 			if res.Namespaced {
 				k.Namespace = was.GetNamespace()
@@ -85,16 +91,14 @@ func ownersToRecheck(v reconcile.View, was metav1.Object, now []metav1.OwnerRefe
 	return keys
 }
 
-// resourceOf finds the resource of an owner, nil when it is not served in that version.
-func resourceOf(v reconcile.View, ref metav1.OwnerReference) *kinds.Resource {
+// resourceOf returns the resource of an owner's kind, if any, and whether it is served in the reference's version.
+func resourceOf(v reconcile.View, ref metav1.OwnerReference) (res *kinds.Resource, served bool) {
 	gv, err := schema.ParseGroupVersion(ref.APIVersion)
 	if err != nil {
-		return nil
+		return nil, false
 	}
-	if res := v.Registry().ForKind(gv.WithKind(ref.Kind).GroupKind()); res != nil && res.Version(gv.Version) != nil {
-		return res
-	}
-	return nil
+	res = v.Registry().ForKind(gv.WithKind(ref.Kind).GroupKind())
+	return res, res != nil && res.Version(gv.Version) != nil
 }
 
 // waitsForDependents says that an object is deleted in the foreground.
@@ -116,6 +120,7 @@ func blocks(ref metav1.OwnerReference) bool {
 type garbage struct {
 	v    reconcile.View
 	out  reconcile.Outcome
+	keys sets.Set[reconcile.Key]
 	seen map[reconcile.Key]bool // looked at in this step already
 	// waiting are the objects whose dependents are being looked at because they wait for them.
 	waiting map[types.UID]bool
@@ -201,10 +206,19 @@ func (g *garbage) foreground(k reconcile.Key, obj runtime.Object) {
 }
 
 // owners sorts an object's owners into those that keep it, those that are gone, and those that wait for it to go.
-func (g *garbage) owners(m metav1.Object) (solid, dangling, waiting []metav1.OwnerReference) {
+func (g *garbage) owners(k reconcile.Key, m metav1.Object) (solid, dangling, waiting []metav1.OwnerReference) {
 	for _, ref := range m.GetOwnerReferences() {
-		res := resourceOf(g.v, ref)
-		if res == nil || (res.Namespaced && m.GetNamespace() == "") {
+		res, served := resourceOf(g.v, ref)
+		if deleted := (reconcile.Key{UID: ref.UID}); res == nil && g.keys.Has(deleted) {
+			// The CRD is gone too. Only this key proves the owner's deletion, so keep it in case the write fails.
+			g.out.RequeueAt(deleted, g.v.Now().Add(discoveryPeriod))
+			dangling = append(dangling, ref)
+			continue
+		}
+		if !served {
+			g.out.RequeueAt(k, g.v.Now().Add(discoveryPeriod))
+		}
+		if !served || (res.Namespaced && m.GetNamespace() == "") {
 			solid = append(solid, ref) // nobody can say that it is gone
 			continue
 		}
@@ -228,7 +242,7 @@ func (g *garbage) owners(m metav1.Object) (solid, dangling, waiting []metav1.Own
 // judge deletes an object without solid owners, or takes the others out of one that has some.
 func (g *garbage) judge(k reconcile.Key, obj runtime.Object, why reconcile.Key) {
 	m := reconcile.Meta(obj)
-	solid, dangling, waiting := g.owners(m)
+	solid, dangling, waiting := g.owners(k, m)
 	if m.GetNamespace() == "" {
 		g.reportInvalidOwners(k, obj, solid, why)
 	} else if why.UID == "" { // an owner's deletion needs no search in other namespaces
@@ -266,7 +280,8 @@ func (g *garbage) reportInvalidOwners(k reconcile.Key, obj runtime.Object, refs 
 			m := reconcile.Meta(owner)
 			return m.GetUID() == ref.UID && m.GetNamespace() != k.Namespace
 		}
-		res, own := resourceOf(g.v, ref), g.v.Registry().Get(k.Resource)
+		res, _ := resourceOf(g.v, ref)
+		own := g.v.Registry().Get(k.Resource)
 		if res == nil || own == nil || !res.Namespaced ||
 			!slices.ContainsFunc(g.v.List(res.GroupResource(), "", nil), elsewhere) {
 			continue

@@ -2,9 +2,12 @@ package reconcile
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"sort"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/sqlstore"
@@ -94,16 +97,27 @@ func (l *loop) object(c *sqlstore.Change) (Object, bool) {
 	o := Object{Resource: gr, Cause: c.Cause()}
 	var err error
 	if c.Version != 0 {
-		o.Now, err = l.r.decode(gr, &c.KV)
+		o.Now, err = l.decodeChange(gr, &c.KV)
 	}
 	if err == nil && c.Prev != nil && c.Prev.Version != 0 {
-		o.Prev, err = l.r.decode(gr, c.Prev)
+		o.Prev, err = l.decodeChange(gr, c.Prev)
 	}
 	if err != nil {
 		l.r.cfg.Logger.Warn("skipping a change that cannot be decoded", "controller", l.c.Name, "key", c.Key, "error", err)
 		return o, false
 	}
 	return o, true
+}
+
+// decodeChange decodes one side of a change. If its CRD has been deleted since, Any still gets the metadata, because
+// the garbage collector must see an owner's deletion.
+func (l *loop) decodeChange(gr schema.GroupResource, row *sqlstore.KV) (runtime.Object, error) {
+	obj, err := l.r.decode(gr, row)
+	if err != nil && l.c.Keys[gr] == nil && l.r.cfg.Registry.Get(gr) == nil {
+		obj = &metav1.PartialObjectMetadata{}
+		err = json.Unmarshal(row.Value, obj)
+	}
+	return obj, err
 }
 
 // list takes every living object as a change.
