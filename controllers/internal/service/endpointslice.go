@@ -45,7 +45,7 @@ func EndpointSlice() reconcile.Controller {
 
 // syncSlices brings the slices of a Service to what its pods are.
 func syncSlices(s *reconcile.Step, svc *corev1.Service) {
-	if !endpointsWanted(svc) || svc.DeletionTimestamp != nil {
+	if !endpointsWanted(svc) {
 		return
 	}
 	pods := selectedPods(s, svc)
@@ -57,7 +57,9 @@ func syncSlices(s *reconcile.Step, svc *corev1.Service) {
 			discoveryv1.LabelServiceName: svc.Name, discoveryv1.LabelManagedBy: sliceManager,
 		}))) {
 		if !metav1.IsControlledBy(slice, svc) {
-			w.spare = append(w.spare, slice) // of an earlier Service of this name
+			if svc.DeletionTimestamp == nil { // otherwise it may just have been orphaned
+				w.spare = append(w.spare, slice) // of an earlier Service of this name
+			}
 			continue
 		}
 		key := groupKey(slice.AddressType, slice.Ports)
@@ -352,6 +354,9 @@ func (w *sliceWriter) finish() {
 			w.update(w.spare[i], slice.Ports, slice.Endpoints)
 			w.spare = append(w.spare[:i:i], w.spare[i+1:]...)
 			continue
+		}
+		if w.s.DeletionTimestamp != nil {
+			continue // a new slice would block a foreground deletion
 		}
 		c := reconcile.Creation(w.Key, reconcile.EndpointSlices, slice)
 		c.Ignore = reconcile.Terminating
