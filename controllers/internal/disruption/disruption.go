@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -257,7 +258,10 @@ func scaleOf(v reconcile.View, namespace string, ref *metav1.OwnerReference) (ui
 	}
 	if rs, ok := obj.(*appsv1.ReplicaSet); ok {
 		if owner := reconcile.ControllerOf(rs); owner != nil && owner.Kind == workload.DeploymentKind.Kind {
-			return scaleOf(v, namespace, owner)
+			d := reconcile.Get[*appsv1.Deployment](v, reconcile.Deployments, namespace, owner.Name)
+			if d != nil && d.UID == owner.UID {
+				return d.UID, ptr.Deref(d.Spec.Replicas, 1), nil
+			}
 		}
 	}
 	size, _, _, err = sub.Scale.Get(obj)
