@@ -7,7 +7,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/api/admission/quota"
 	"kuberow/controllers/internal/reconcile"
@@ -59,7 +58,7 @@ func recount(s *reconcile.Step, q *corev1.ResourceQuota) {
 	for _, name := range names {
 		if countable(s, name) {
 			used[name] = *resource.NewQuantity(0, resource.DecimalSI)
-		} else {
+		} else if strings.HasPrefix(string(name), "count/") {
 			s.RequeueAt(s.Now().Add(discoveryPeriod))
 		}
 	}
@@ -83,14 +82,15 @@ func recount(s *reconcile.Step, q *corev1.ResourceQuota) {
 	s.Add(s.ConditionalStatusWrite(corev1.ResourceQuotaStatus{Hard: q.Spec.Hard, Used: used}))
 }
 
-// countable is false for count/RESOURCE if quotas do not apply to any such resource.
+// countable reports whether any served resource is charged under this name.
 func countable(v reconcile.View, name corev1.ResourceName) bool {
-	counted, ok := strings.CutPrefix(string(name), "count/")
-	if !ok {
-		return true
+	for _, res := range v.Registry().All() {
+		gr := res.GroupResource()
+		if res.Namespaced && !quota.Ignored(gr) && len(quota.Names(gr, []corev1.ResourceName{name})) > 0 {
+			return true
+		}
 	}
-	res := v.Registry().Get(schema.ParseGroupResource(counted))
-	return res != nil && res.Namespaced && !quota.Ignored(res.GroupResource())
+	return false
 }
 
 // incompleteQuotas returns the quotas that lack a usage, which a new CRD may supply.
