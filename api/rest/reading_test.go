@@ -66,6 +66,8 @@ func TestFieldSelectorsOfNowAndOfThePast(t *testing.T) {
 	want(t, s, 200, "PATCH", pods+"/never/status", `{"status":{"phase":"Failed"}}`, "Content-Type", "application/merge-patch+json")
 	want(t, s, 200, "PATCH", pods+"/never/status", `{"status":{"phase":"Pending"}}`, "Content-Type", "application/merge-patch+json")
 	revision := s.Store.Revision()
+	// Without a later change, the index would answer for the old revision too.
+	want(t, s, 200, "PATCH", pods+"/usual", `{"metadata":{"labels":{"a":"b"}}}`, "Content-Type", "application/merge-patch+json")
 	for query, names := range map[string]string{
 		"status.phase=Pending":                              "[never other usual]",
 		"status.phase!=Pending":                             "[bound]",
@@ -112,6 +114,31 @@ func TestPagesAreOneRevision(t *testing.T) {
 	}
 	if got := fmt.Sprint(names); got != "[c00 c01 c02 c03 c04 c05 c06]" {
 		t.Errorf("pages give %s", got)
+	}
+}
+
+// Later pages use the label index until the listed resource changes, and the objects' old labels from then on.
+func TestSelectedPagesAreOneRevision(t *testing.T) {
+	s := start(t)
+	many(t, s, 12)
+	relabel := func(name, tier string) {
+		want(t, s, 200, "PATCH", configmaps+"/"+name, `{"metadata":{"labels":{"tier":"`+tier+`"}}}`,
+			"Content-Type", "application/merge-patch+json")
+	}
+	var names []string
+	next := ""
+	for _, change := range []func(){
+		func() {},
+		func() { want(t, s, 201, "POST", "/api/v1/namespaces/default/secrets", `{"metadata":{"name":"s"}}`) },
+		func() { relabel("c04", "t0") },
+		func() { relabel("c09", "t1") },
+	} {
+		change()
+		page := want(t, s, 200, "GET", configmaps+"?labelSelector=tier%3Dt0&limit=1&continue="+next, "")
+		names, next = append(names, page.names()...), page.text("metadata", "continue")
+	}
+	if got := fmt.Sprint(names); got != "[c00 c03 c06 c09]" {
+		t.Errorf("the pages have %s", got)
 	}
 }
 
