@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/sha256"
+	"fmt"
 	"reflect"
 	"slices"
 	"strconv"
@@ -16,7 +17,7 @@ import (
 
 // The fast path of fieldTracker for updates. The field manager parses and encodes every entry of managedFields, so it
 // is given only those that the update can affect. Its result depends on those entries and on which fields changed,
-// so one change to many similar objects is computed once.
+// so it is cached for the same change to similar objects. Changes to lists match only if their values do.
 
 // maxUpdateManagers is the number of entries beyond which the field manager merges the oldest ones.
 const maxUpdateManagers = 10
@@ -61,13 +62,21 @@ func (t fieldTracker) compareByChange(m *managedfields.FieldManager, live, obj r
 	setEntries(obj, result)
 }
 
-// separable reports whether the field manager treats each entry on its own: it neither merges nor converts any, and
+// separable reports whether the field manager treats each entry on its own: it merges, converts and drops none, and
 // the client did not replace them.
 func (t fieldTracker) separable(entries, requested []metav1.ManagedFieldsEntry) bool {
 	version := t.ownEntry().APIVersion
-	unusual := func(e metav1.ManagedFieldsEntry) bool { return e.APIVersion != version || e.FieldsV1 == nil }
-	return len(entries) > 0 && len(entries) < maxUpdateManagers && !slices.ContainsFunc(entries, unusual) &&
-		(requested == nil || reflect.DeepEqual(entries, requested))
+	if len(entries) == 0 || len(entries) >= maxUpdateManagers {
+		return false
+	}
+	for i, e := range entries {
+		duplicate := func(earlier metav1.ManagedFieldsEntry) bool { return sameManager(e, earlier) }
+		empty := e.FieldsV1 == nil || len(e.FieldsV1.GetRawBytes()) <= len("{}")
+		if empty || e.APIVersion != version || e.FieldsType != "FieldsV1" || slices.ContainsFunc(entries[:i], duplicate) {
+			return false
+		}
+	}
+	return requested == nil || reflect.DeepEqual(entries, requested)
 }
 
 // updateEntries runs the field manager on some entries. It does not track an object that has none, hence the
@@ -139,7 +148,12 @@ func describeChange(a, b reflect.Value) (change []byte, members []string) {
 // appendChange describes two values that differ. Lists are described in full, because their values may be keys.
 func appendChange(s []byte, a, b reflect.Value) []byte {
 	switch kind := a.Kind(); {
-	case !a.IsValid() || !b.IsValid() || a.IsZero() || b.IsZero(), kind == reflect.Slice, marshals(a.Type()):
+	case !a.IsValid() || !b.IsValid() || a.IsZero() || b.IsZero(), kind == reflect.Slice:
+		return appendSide(appendSide(s, a), b)
+	case a.Type() == reflect.TypeFor[metav1.MicroTime](): // all renewals of a Lease are the same change
+		x, y := a.Interface().(metav1.MicroTime), b.Interface().(metav1.MicroTime)
+		s = fmt.Append(s, x.IsZero(), y.IsZero(), x.UnixMicro() == y.UnixMicro())
+	case marshals(a.Type()):
 		return appendSide(appendSide(s, a), b)
 	case kind == reflect.Pointer:
 		return appendChange(append(s, '*'), a.Elem(), b.Elem())

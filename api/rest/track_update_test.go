@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -124,6 +125,22 @@ func TestUpdateTrackingMergesOldManagers(t *testing.T) {
 	}
 	if len(live.ManagedFields) != maxUpdateManagers {
 		t.Errorf("got %d entries, want %d", len(live.ManagedFields), maxUpdateManagers)
+	}
+}
+
+func TestUpdateTrackingOfLeases(t *testing.T) {
+	r := builtinREST(t)
+	o := opOn(r, r.Registry.Get(coordinationv1.Resource("leases")))
+	live := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{UID: "u", Labels: map[string]string{"a": ""}}}
+	o.fields().Update(nil, live)
+	empty := live.ManagedFields[0] // as an import or a webhook may leave it
+	empty.Manager, empty.FieldsV1 = "empty", metav1.NewFieldsV1("{}")
+	live.ManagedFields = append(live.ManagedFields, empty)
+	for _, nanoseconds := range []int64{0, 1000, 1001, 2000, 2001} { // only microseconds are stored
+		obj := live.DeepCopy()
+		obj.Spec.RenewTime = &metav1.MicroTime{Time: time.Unix(1, nanoseconds)}
+		trackBothWays(t, o, live, obj)
+		live = obj
 	}
 }
 
