@@ -15,10 +15,10 @@ import (
 // Cache holds decoded objects of kv rows. They are shared by everybody who reads: DeepCopy before changing one.
 // They carry their resourceVersion and no managedFields.
 //
-// An object takes three times the memory of its JSON. So one that was only written, or that has been replaced, is kept
+// An object takes three times the memory of its JSON. So one that was only written, or that a write replaced, is kept
 // just long enough for watchers and controllers to see the change.
 type Cache struct {
-	requested *cache.Cache[cacheKey, cached] // current objects that a reader asked for
+	requested *cache.Cache[cacheKey, cached] // objects that a reader asked for, until they expire or Put replaces them
 	recent    *cache.Cache[cacheKey, cached] // all others
 }
 
@@ -74,7 +74,7 @@ func (c *Cache) Transient(kv *sqlstore.KV, res *kinds.Resource) (runtime.Object,
 	if err != nil {
 		return nil, err
 	}
-	keep(c.recent, kv, res, obj)
+	keep(c.briefly(len(kv.Value)), kv, res, obj)
 	return obj, nil
 }
 
@@ -132,10 +132,19 @@ func (c *Cache) Put(kv *sqlstore.KV, res *kinds.Resource, obj runtime.Object) {
 	}
 	if ok {
 		e.replaced = true
-		c.recent.Put(previous, e, e.size)
 		c.requested.Delete(previous)
+		c.briefly(e.size).Put(previous, e, e.size)
 	}
-	keep(c.recent, kv, res, obj)
+	keep(c.briefly(len(kv.Value)), kv, res, obj)
+}
+
+// briefly returns the cache for an object that is not needed for long. A large one would leave recent before every
+// watcher has seen it.
+func (c *Cache) briefly(size int) *cache.Cache[cacheKey, cached] {
+	if size > recentBytes/8 {
+		return c.requested
+	}
+	return c.recent
 }
 
 func keep(in *cache.Cache[cacheKey, cached], kv *sqlstore.KV, res *kinds.Resource, obj runtime.Object) {
