@@ -8,7 +8,8 @@ import (
 )
 
 // Range reads keys in order. Now is a scan of live, with the selector's terms
-// as conditions, and mostly memory: see present.go. The past goes through history from key to key and takes the newest row of each at or
+// as conditions, and mostly memory: see present.go. So is a range that has not changed since the revision asked for.
+// Otherwise the past goes through history from key to key and takes the newest row of each at or
 // below the revision. Both read one snapshot, which keeps SQLite from
 // checkpointing the WAL as long as it lasts: so a caller with a big list sets
 // Limit, and asks on with From just after the last key and Revision = Page.Revision.
@@ -90,7 +91,7 @@ type statement struct {
 // Terms cannot be answered there, since label and field speak of now.
 func pastStatement(q *Query) (statement, error) {
 	if len(q.Terms) > 0 {
-		return statement{}, newError(CodeInvalid, "read keys at old revision %d: selectors only work at the newest revision", q.Revision)
+		return statement{}, newError(CodeInvalid, "read keys at old revision %d: selectors need a range that has not changed since", q.Revision)
 	}
 	before, end := ` AND key < ?`, []any{q.To}
 	switch q.To {

@@ -91,6 +91,19 @@ func TestRangeAtAnOldRevisionShowsThePast(t *testing.T) {
 	wantCode(t, err, sqlstore.CodeFuture)
 }
 
+func TestSelectorsWorkUntilTheRangeChanges(t *testing.T) {
+	d := open(t)
+	d.do(txn(put("a", "1"))) // 2
+	d.do(txn(put("b", "1")))
+	term := sqlstore.Term{Name: "app", Op: sqlstore.NotExists}
+	if diff := cmp.Diff([]string{"a=1@2/2/1"}, d.all("a", 2, term)); diff != "" {
+		t.Error(diff)
+	}
+	d.do(txn(del("a")))
+	_, err := d.Range(t.Context(), sqlstore.Query{From: "a", To: "b", Revision: 2, Terms: []sqlstore.Term{term}})
+	wantCode(t, err, sqlstore.CodeInvalid)
+}
+
 // A big list is read in pages, all at the revision of the first, whatever is written meanwhile.
 func TestPagesContinueAtTheirRevision(t *testing.T) {
 	d := open(t)

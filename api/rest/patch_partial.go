@@ -12,7 +12,7 @@ import (
 // TestPartialPatches compares this with patching the whole object, and BenchmarkPatch measures both.
 
 // patchMembers returns the patched object without managedFields, or nil if the whole object must be patched. That
-// includes every error and warning, because their messages quote the whole object; merge returns nil for those.
+// includes every error and warning, so that one path words them; merge returns nil for those.
 func (p *patcher) patchMembers(
 	current *row, patch map[string]any, merge func(runtime.Object) runtime.Object,
 ) runtime.Object {

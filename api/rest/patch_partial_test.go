@@ -17,6 +17,8 @@ import (
 
 type partialPatch interface {
 	change
+	mergePart(part runtime.Object) runtime.Object
+	patchMembers(current *row, patch map[string]any, merge func(runtime.Object) runtime.Object) runtime.Object
 	patchWhole(current *row) (runtime.Object, error)
 }
 
@@ -74,6 +76,11 @@ func TestPartialPatches(t *testing.T) {
 				`{"$patch":"delete"}`, `{"status":{"$patch":"replace"}}`, `{"status":{},"status":null}`,
 				`{"metadata":{"$deleteFromPrimitiveList/finalizers":["finalizersValue"]}}`,
 				`{"spec":{"overhead":{"cpu":"1e-2000000000"}}}`)
+		}
+		for name, patch := range partialPatches(o, []byte(bodies[0])) {
+			if patch.patchMembers(current, map[string]any{"metadata": map[string]any{}}, patch.mergePart) == nil {
+				t.Errorf("a %s patch of the labels of %s does not take the fast path", name, res.Name)
+			}
 		}
 		for _, body := range bodies {
 			for name, patch := range partialPatches(o, []byte(body)) {
