@@ -24,7 +24,7 @@ const rowsBytes = 256 << 20
 func newRows() *rows { return cache.New[int64, *KV](room()) }
 
 // room is rowsBytes, or less where GOMEMLIMIT is small.
-func room() int { return int(min(rowsBytes, debug.SetMemoryLimit(-1)/8)) }
+func room() int { return int(min(rowsBytes, debug.SetMemoryLimit(-1)/16)) }
 
 // size is about what a row takes in memory.
 func (kv *KV) size() int { return len(kv.Key) + len(kv.Value) + len(kv.ManagedFields) + 200 }
