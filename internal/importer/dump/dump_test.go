@@ -44,6 +44,18 @@ func TestFormats(t *testing.T) {
 	}
 }
 
+func TestAppendedObjectsKeepTheirFirstKeys(t *testing.T) {
+	const text = "# note\naction: a\napiVersion: v1\nkind: A\n" + "apiVersion: v1\nkind: B\n" +
+		"action: c\nallowed:\n- x\napiVersion: v1\nkind: C\n"
+	const want = `{"action":"a","apiVersion":"v1","kind":"A"}{"apiVersion":"v1","kind":"B"}` +
+		`{"action":"c","allowed":["x"],"apiVersion":"v1","kind":"C"}`
+	var got string
+	err := Read("in", strings.NewReader(text), func(o Object) error { got += string(o.JSON); return nil })
+	if err != nil || got != want {
+		t.Errorf("got %s, %v; want %s", got, err, want)
+	}
+}
+
 func TestObjectThatResemblesAList(t *testing.T) {
 	const text = "apiVersion: a.io/v1\nitems:\n- milk\n- 2\nkind: ShoppingList\nmetadata:\n  name: a\n"
 	var got string

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
+	"strings"
 	"sync"
 
 	"sigs.k8s.io/yaml"
@@ -15,8 +17,11 @@ import (
 
 var (
 	separator = regexp.MustCompile(`^(---|\.\.\.)(\s|$)`)
+	plainKey  = regexp.MustCompile(`^\w+:(\s|$)`)
 	itemsKey  = regexp.MustCompile(`^items:\s*(#.*\s*)?$`)
 )
+
+const versionKey = "apiVersion"
 
 // batchBytes is how much YAML is converted concurrently. The parser needs many times that in memory.
 const batchBytes = 256 << 10
@@ -27,11 +32,17 @@ type yamlSplitter struct {
 	*document
 	rest, entry fragment
 	inItems     bool
-	appendable  bool // the document starts with apiVersion, as kubectl's output does
-	dashColumn  int  // of the current entry
+	keys        []topKey
+	dashColumn  int // of the current entry
 
 	batch     []fragment // complete entries
 	batchSize int
+}
+
+// topKey is a top-level key, and where its line starts in rest and in the file.
+type topKey struct {
+	name          string
+	start, offset int
 }
 
 // fragment is YAML text and the number of lines that precede it.
@@ -87,8 +98,8 @@ func (s *yamlSplitter) line(line []byte, offset int) (err error) {
 	switch inEntry := len(s.entry.text) > 0; {
 	case column == 0 && separator.Match(line):
 		err, line = s.endDocument(), bytes.TrimLeft(line[len("---"):], " \t") // a document can start on this line
-	case bytes.HasPrefix(line, []byte("apiVersion:")):
-		err = s.versionKey()
+	case column == 0 && plainKey.Match(line):
+		err = s.topLevelKey(line, offset)
 	case inEntry && (blank || column > s.dashColumn):
 		s.entry.add(line, offset)
 		line = []byte("\n")
@@ -99,21 +110,45 @@ func (s *yamlSplitter) line(line []byte, offset int) (err error) {
 	case bytes.HasPrefix(line, []byte("%YAML")):
 		line = []byte("\n")
 	case !blank:
-		err, s.inItems = s.endEntry(), itemsKey.Match(line)
+		err, s.inItems = s.endEntry(), false
 	}
 	s.rest.add(line, offset)
 	return err
 }
 
-// versionKey handles a top-level apiVersion. A second one starts a document, because kubectl get -o yaml >> FILE
-// writes no separator.
-func (s *yamlSplitter) versionKey() error {
-	end := s.endEntry
-	if s.appendable {
-		end = s.endDocument
+func (s *yamlSplitter) topLevelKey(line []byte, offset int) error {
+	name, _, _ := bytes.Cut(line, []byte(":"))
+	err := s.endEntry()
+	if err == nil && string(name) == versionKey {
+		err = s.splitAppended()
 	}
-	err := end()
-	s.inItems, s.appendable = false, len(bytes.TrimSpace(s.rest.text)) == 0
+	s.keys, s.inItems = append(s.keys, topKey{string(name), len(s.rest.text), offset}), itemsKey.Match(line)
+	return err
+}
+
+// splitAppended ends the document before a second apiVersion, because kubectl get -o yaml >> FILE writes no separator.
+// kubectl sorts keys, so those just before it, such as aggregationRule, belong to the next document. Documents in
+// another order cannot be told apart, and fail on their duplicate keys.
+func (s *yamlSplitter) splitAppended() error {
+	first := slices.IndexFunc(s.keys, func(k topKey) bool { return k.name >= versionKey })
+	if first < 0 || s.keys[first].name != versionKey {
+		return nil
+	}
+	end := len(s.keys)
+	for s.keys[end-1].name < versionKey {
+		end--
+	}
+	if end == len(s.keys) {
+		return s.endDocument()
+	}
+	if !slices.IsSortedFunc(s.keys[:end], func(a, b topKey) int { return strings.Compare(a.name, b.name) }) {
+		return nil
+	}
+	key := s.keys[end]
+	next := bytes.Clone(s.rest.text[key.start:])
+	s.rest.text = s.rest.text[:key.start]
+	err := s.endDocument()
+	s.rest.add(next, key.offset)
 	return err
 }
 
@@ -155,7 +190,7 @@ func (s *yamlSplitter) endDocument() error {
 		return err
 	}
 	d := s.document
-	s.document, s.inItems, s.appendable = newDocument(d.visit), false, false
+	s.document, s.inItems, s.keys = newDocument(d.visit), false, nil
 	text, err := s.rest.take()
 	if err != nil || string(text) == "null" {
 		return err
