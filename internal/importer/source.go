@@ -124,6 +124,9 @@ func (s *Source) get(f *feed) *rest.Request {
 // list visits all objects of a feed, and then sets its position. If the first list of all namespaces is forbidden,
 // it restricts the feed to the context's namespace.
 func (s *Source) list(ctx context.Context, f *feed, visit func(dump.Object) error) error {
+	if !f.listed {
+		f.namespace = "" // access may have been granted since the last attempt
+	}
 	for next := ""; ; {
 		page, err := s.listPage(ctx, f, next, visit)
 		if apierrors.IsForbidden(err) && f.namespaced && f.namespace == "" && !f.listed && next == "" {

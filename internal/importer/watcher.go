@@ -49,7 +49,7 @@ func (w *watcher) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		switch err := w.listAndWatch(ctx); {
 		case ctx.Err() != nil:
-		case apierrors.IsNotFound(err) && w.definitionDeleted(ctx):
+		case apierrors.IsNotFound(err) && w.definitionDeleted(ctx, err):
 			w.abandonGap()
 			return
 		case err != nil:
@@ -184,11 +184,18 @@ func (w *watcher) keepOnly(ctx context.Context, keys map[string]bool) {
 
 // definitionDeleted reports whether a resource that the source no longer serves has also lost its CRD, or never had
 // more than a placeholder. If so, it removes the remaining objects.
-func (w *watcher) definitionDeleted(ctx context.Context) bool {
+func (w *watcher) definitionDeleted(ctx context.Context, notFound error) bool {
 	name := w.feed.gvr.GroupResource()
-	w.writeNow(ctx, func(ctx context.Context) error { return w.removePlaceholderDefinition(ctx, name) })
+	inferred := false
+	w.writeNow(ctx, func(ctx context.Context) error {
+		inferred = w.registry.Get(name) != nil
+		return w.removePlaceholderDefinition(ctx, name)
+	})
 	if w.registry.Get(name) != nil {
 		return false
+	}
+	if inferred { // no deletion of a CRD was seen, so the objects may still exist in another version
+		w.openGap(notFound)
 	}
 	w.keepOnly(ctx, nil)
 	w.mu.Lock()
