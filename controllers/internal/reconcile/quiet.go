@@ -60,9 +60,8 @@ func (r *Runner) resting(since time.Time) (next time.Time, quiet, turned bool) {
 		if l.stopped.Load() {
 			continue
 		}
-		l.mu.Lock()
+		l.mu.Lock() // held across both reads, as in progress
 		woken := len(l.woken) > 0
-		l.mu.Unlock()
 		l.progress.mu.Lock()
 		asleep := !woken && l.progress.until.After(now)
 		quiet = quiet && asleep && len(l.progress.open) == 0 && l.progress.acted >= revision
@@ -71,6 +70,7 @@ func (r *Runner) resting(since time.Time) (next time.Time, quiet, turned bool) {
 			next = l.progress.until
 		}
 		l.progress.mu.Unlock()
+		l.mu.Unlock()
 	}
 	if !quiet {
 		next = time.Time{}
