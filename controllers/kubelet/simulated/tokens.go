@@ -2,6 +2,7 @@ package simulated
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"time"
@@ -10,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
+	"kuberow/internal/sim/kernel"
 	"kuberow/internal/sim/vfs"
 )
 
@@ -86,7 +88,9 @@ func (r *Runtime) issueToken(
 	}
 	if p := r.kernel.Current(); p == nil || r.config.Turn != nil || !r.reports.jumpEnd.IsZero() {
 		issue(r.ctx)
-	} else if err := p.Outside(time.Time{}, issue); err != nil {
+	} else if err := p.Outside(time.Time{}, issue); errors.Is(err, kernel.ErrInterrupted) {
+		return r.issueToken(pod, request) // a signal does not interrupt reading a file
+	} else if err != nil {
 		return nil, err
 	}
 	return issued, issueErr
