@@ -11,6 +11,7 @@ import (
 	"log"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -32,7 +33,7 @@ func main() {
 	if len(os.Args) < 2 {
 		log.Fatal("usage: licenses BINARY...")
 	}
-	text, err := collect(os.Args[1:])
+	text, err := collect([]string{"Go"}, os.Args[1:])
 	if err == nil {
 		_, err = os.Stdout.Write(text)
 	}
@@ -41,13 +42,14 @@ func main() {
 	}
 }
 
-func collect(binaries []string) ([]byte, error) {
+// collect returns the licenses of the extra components and of the modules in the binaries.
+func collect(extra, binaries []string) ([]byte, error) {
 	modules, err := linkedModules(binaries)
 	if err != nil {
 		return nil, err
 	}
 	out := bytes.NewBufferString(preface)
-	for _, module := range append([]string{"Go"}, modules...) {
+	for _, module := range slices.Concat(extra, modules) {
 		dir, err := sourceDir(module)
 		if err == nil {
 			err = writeLicenses(out, module, os.DirFS(dir))
@@ -91,6 +93,9 @@ func sourceDir(module string) (string, error) {
 	dir := strings.TrimSpace(string(out))
 	if err == nil && dir == "" {
 		err = errors.New("not in the module cache; build the binaries again")
+	}
+	if _, missing := os.Stat(filepath.Join(dir, "LICENSE")); err == nil && module == "Go" && missing != nil {
+		err = fmt.Errorf("%w; build releases with a toolchain from go.dev", missing)
 	}
 	return dir, err
 }

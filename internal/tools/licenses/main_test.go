@@ -14,11 +14,11 @@ func TestLinkedModulesAreListedOnce(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-o", binary, "testdata/program.go").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	text, err := collect([]string{binary, binary})
+	text, err := collect(nil, []string{binary, binary}) // a packaged Go keeps its license elsewhere
 	if err != nil {
 		t.Fatal(err)
 	}
-	for part, want := range map[string]bool{"== Go: ": true, "Mozilla Public License": true, "== go.etcd.io/": false} {
+	for part, want := range map[string]bool{"Mozilla Public License": true, "== go.etcd.io/": false} {
 		if bytes.Contains(text, []byte(part)) != want {
 			t.Errorf("contains %q: want %t", part, want)
 		}
