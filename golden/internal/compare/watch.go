@@ -76,6 +76,8 @@ func (e endpoint) deliver(ctx context.Context, changes []*change) error {
 		}
 		select {
 		case <-c.done:
+		case <-time.After(timeout):
+			return fmt.Errorf("only %d of %d watchers received change %s", c.count.Load(), watchers, c.marker)
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
@@ -103,6 +105,9 @@ func (e endpoint) openWatches(ctx context.Context) ([]io.Reader, error) {
 			return nil, err
 		}
 		if streams[i], err = c.send(r); err != nil {
+			return nil, err
+		}
+		if err := c.conn.SetDeadline(time.Time{}); err != nil { // deliver bounds each change instead
 			return nil, err
 		}
 	}
