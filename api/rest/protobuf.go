@@ -28,7 +28,7 @@ func (c *call) listProtobuf(l *lister, m metav1.ListMeta, rows []sqlstore.KV) er
 	var work sync.WaitGroup
 	defer work.Wait()
 	for {
-		p := &page{encoder: c.encoder(), rows: rows}
+		p := &page{encoder: c.encoder(), rows: rows, goType: reflect.TypeOf(c.Version.New()).Elem()}
 		pages = append(pages, p)
 		work.Go(p.encode)
 		if l.done() {
@@ -56,10 +56,11 @@ func (c *call) listProtobuf(l *lister, m metav1.ListMeta, rows []sqlstore.KV) er
 // page is a part of a list.
 type page struct {
 	encoder
-	rows  []sqlstore.KV
-	text  []byte // room for the JSON of one item
-	items []byte
-	err   error
+	goType reflect.Type
+	rows   []sqlstore.KV
+	text   []byte // room for the JSON of one item
+	items  []byte
+	err    error
 }
 
 func (p *page) encode() {
@@ -73,11 +74,18 @@ func (p *page) encode() {
 		if item, p.err = p.appendMessage(item[:0], &p.rows[i]); p.err != nil {
 			return
 		}
-		if i == 0 {
-			p.items = make([]byte, 0, (len(item)+8)*len(p.rows)*9/8)
+		if i == 0 { // the other messages relate to their rows about as the first does
+			p.items = make([]byte, 0, int64(len(item)+len(item)/32+8)*storedBytes(p.rows)/max(storedBytes(p.rows[:1]), 1))
 		}
 		p.items = wire.AppendItem(p.items, item)
 	}
+}
+
+func storedBytes(rows []sqlstore.KV) (n int64) {
+	for i := range rows {
+		n += int64(len(rows[i].Value) + len(rows[i].ManagedFields))
+	}
+	return n
 }
 
 // appendMessage appends the message of a row: made from its JSON where the version is the stored one and nothing special is in it.
@@ -86,7 +94,7 @@ func (p *page) appendMessage(dst []byte, kv *sqlstore.KV) (_ []byte, err error) 
 		if p.text, err = p.splice(kv, true).Append(p.text[:0], kv.Value); err != nil {
 			return dst, err
 		}
-		if message, err := wire.Transcode(dst, p.text, reflect.TypeOf(p.version.New()).Elem()); err == nil {
+		if message, err := wire.Transcode(dst, p.text, p.goType); err == nil {
 			return message, nil
 		}
 	}
