@@ -88,6 +88,7 @@ func (o *serveOptions) run(ctx context.Context) error {
 			started = running
 			fmt.Fprintln(os.Stderr, running.Ready())
 			requests.Follow(ctx, running)
+			go adjustHeapTarget(ctx)
 			return openPages(ctx, running, running.DataDir(), own, class, o.classFiles)
 		})
 		if started != nil && server.Leftovers(started) != "" {

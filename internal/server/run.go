@@ -18,7 +18,6 @@ func Run(ctx context.Context, config Config, ready func(*Cluster) error) error {
 	if err := ready(running); err != nil {
 		return errors.Join(err, running.Stop())
 	}
-	running.spawn(releaseIdleMemory)
 	select {
 	case <-ctx.Done():
 	case <-running.Failed():

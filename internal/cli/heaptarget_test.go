@@ -1,0 +1,22 @@
+package cli
+
+import "testing"
+
+func TestGCPercent(t *testing.T) {
+	for name, c := range map[string]struct {
+		liveMiB, scannedMiB uint64
+		quiet               bool
+		want                int
+	}{
+		"before the first collection": {0, 0, false, 100},
+		"small and busy":              {40, 10, false, 100},
+		"mostly decoded objects":      {400, 450, false, 100},
+		"mostly JSON":                 {200, 100, false, 50},
+		"small and quiet":             {16, 10, true, 50},
+		"large and quiet":             {400, 300, true, 20},
+	} {
+		if got := gcPercent(c.liveMiB<<20, c.scannedMiB<<20, c.quiet); got != c.want {
+			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}
