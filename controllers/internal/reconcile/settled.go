@@ -138,7 +138,7 @@ func (r *Runner) progress(origin int64) (acted int64, open bool) {
 		if l.stopped.Load() {
 			continue
 		}
-		l.mu.Lock() // held across both reads, or a key that moves from busy to woken could be missed
+		l.mu.Lock()                                 // held across both reads, or a key that moves from busy to woken could be missed
 		open = open || len(l.woken) > 0 || l.waking // for whatever reason; the next pass tells
 		l.progress.mu.Lock()
 		acted = min(acted, l.progress.acted)
