@@ -35,11 +35,12 @@ func (s *Store) Install(ctx context.Context, path string, also func(tx *Tx) erro
 	if err := CheckCopy(ctx, path); err != nil {
 		return wrap(doing, err)
 	}
-	if err := s.outside(`ATTACH ? AS snapshot`, immutable(path)); err != nil {
+	// The journal of a statement that replaces a table is as large as the table, so it belongs in a file.
+	if err := s.outside(`ATTACH ? AS snapshot; PRAGMA temp_store = FILE`, immutable(path)); err != nil {
 		return wrap(doing, err)
 	}
 	err := s.replace(ctx, also)
-	if detached := s.outside(`DETACH snapshot`); err == nil {
+	if detached := s.outside(`DETACH snapshot; PRAGMA temp_store = MEMORY`); err == nil {
 		err = detached
 	}
 	return wrap(doing, err)
