@@ -36,16 +36,7 @@ type Target struct {
 // lists unknown and duplicate fields in strictErrs beside the object; an
 // error is ready to be sent.
 func Decode(body []byte, mediaType string, t Target, strict bool) (obj runtime.Object, strictErrs []error, err error) {
-	var d runtime.Decoder
-	c := creater{t}
-	switch mediaType {
-	case Protobuf:
-		d = protobuf.NewSerializer(c, nil)
-	default:
-		d = json.NewSerializerWithOptions(json.DefaultMetaFactory, c, nil,
-			json.SerializerOptions{Yaml: mediaType == YAML, Strict: strict})
-	}
-	obj, gvk, strictErrs, err := decode(d, body, mediaType, t)
+	obj, gvk, strictErrs, err := decode(body, mediaType, t, strict)
 	if other, ok := err.(*otherVersion); ok {
 		return nil, nil, apierrors.NewBadRequest(other.Error())
 	}
@@ -60,46 +51,48 @@ func Decode(body []byte, mediaType string, t Target, strict bool) (obj runtime.O
 
 // DecodeJSON is Decode for a text that the server made (a patched object): its error is the decoder's own.
 func DecodeJSON(text []byte, t Target, strict bool) (obj runtime.Object, strictErrs []error, err error) {
-	d := json.NewSerializerWithOptions(json.DefaultMetaFactory, creater{t}, nil, json.SerializerOptions{Strict: strict})
-	obj, _, strictErrs, err = decode(d, text, JSON, t)
+	obj, _, strictErrs, err = decode(text, JSON, t, strict)
 	return obj, strictErrs, err
 }
 
-func decode(d runtime.Decoder, body []byte, mediaType string, t Target) (obj runtime.Object, gvk *schema.GroupVersionKind, strictErrs []error, err error) {
+func serializer(mediaType string, t Target, strict bool) runtime.Decoder {
+	if mediaType == Protobuf {
+		return protobuf.NewSerializer(creater{t}, nil)
+	}
+	return json.NewSerializerWithOptions(json.DefaultMetaFactory, creater{t}, nil,
+		json.SerializerOptions{Yaml: mediaType == YAML, Strict: strict})
+}
+
+func decode(body []byte, mediaType string, t Target, strict bool) (obj runtime.Object, gvk *schema.GroupVersionKind, strictErrs []error, err error) {
 	if mediaType == Protobuf && deep(body[min(len(body), len(protobufPrefix)):], mostDepth) {
 		return nil, &t.GVK, nil, errDeep
 	}
-	if err := CheckNumbers(body, mediaType, t.New()); err != nil {
+	obj = t.New()
+	if err := CheckNumbers(body, mediaType, obj); err != nil {
 		return nil, &t.GVK, nil, err
 	}
-	if mediaType == JSON {
-		if obj := decodeExact(body, t); obj != nil {
-			return obj, &t.GVK, nil, nil
-		}
+	if mediaType == JSON && decodeExact(body, obj, t.GVK) {
+		return obj, &t.GVK, nil, nil
 	}
 	defaults := &t.GVK
 	if t.Named {
 		defaults = nil
 	}
-	obj, gvk, err = d.Decode(body, defaults, nil)
+	obj, gvk, err = serializer(mediaType, t, strict).Decode(body, defaults, nil)
 	if s, ok := runtime.AsStrictDecodingError(err); ok && obj != nil {
 		return obj, gvk, s.Errors(), nil
 	}
 	return obj, gvk, nil, err
 }
 
-// decodeExact returns the object if body is a built-in object of exactly the target's kind, with no unknown or
+// decodeExact fills obj, and reports whether body is a built-in object of exactly that kind, with no unknown or
 // duplicate field. The serializer would first parse all of it just to find the kind.
-func decodeExact(body []byte, t Target) runtime.Object {
-	obj := t.New()
+func decodeExact(body []byte, obj runtime.Object, gvk schema.GroupVersionKind) bool {
 	if _, custom := obj.(runtime.Unstructured); custom {
-		return nil
+		return false
 	}
 	strictErrs, err := kjson.UnmarshalStrict(body, obj)
-	if err != nil || len(strictErrs) > 0 || obj.GetObjectKind().GroupVersionKind() != t.GVK {
-		return nil
-	}
-	return obj
+	return err == nil && len(strictErrs) == 0 && obj.GetObjectKind().GroupVersionKind() == gvk
 }
 
 // Unreadable is the 400 for a body that cannot be an object of the kind.

@@ -1,6 +1,8 @@
 package core
 
 import (
+	"strings"
+
 	"github.com/distribution/reference"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -191,6 +193,10 @@ func defaultHTTPGet(a *corev1.HTTPGetAction) {
 
 // pullPolicy: what is called latest may have changed, what has another tag or a digest did not.
 func pullPolicy(image string) corev1.PullPolicy {
+	last := image[strings.LastIndexByte(image, '/')+1:]
+	if strings.Contains(last, ":") && !strings.Contains(last, ":latest") { // another tag or a digest, if it is valid
+		return corev1.PullIfNotPresent
+	}
 	named, err := reference.ParseNormalizedNamed(image)
 	if err != nil { // validation speaks about it
 		return corev1.PullIfNotPresent
