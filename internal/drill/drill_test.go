@@ -2,6 +2,7 @@ package drill
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"io"
 	"slices"
@@ -58,12 +59,26 @@ func (s student) run(commands ...string) (output string) {
 	s.t.Helper()
 	for _, command := range commands {
 		text, status, err := s.desk.Type(s.t.Context(), command)
+		if strings.Contains(text, "within the past second") { // kubectl restarts a Deployment once a second at most
+			s.awaitNextSecond()
+			text, status, err = s.desk.Type(s.t.Context(), command)
+		}
 		if err != nil || status != 0 {
 			s.t.Fatalf("%s: status %d, %v\n%s", command, status, err, text)
 		}
 		output += text
 	}
 	return output
+}
+
+func (s student) awaitNextSecond() {
+	second := time.Now().Unix()
+	must(s.t, retry(s.t.Context(), setupTimeout, func(context.Context) error {
+		if time.Now().Unix() == second {
+			return errors.New("the clock has not advanced")
+		}
+		return nil
+	}))
 }
 
 func (s student) advanceClock(ctx context.Context) error {
