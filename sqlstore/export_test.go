@@ -13,5 +13,5 @@ func PastQuery(q Query) (string, []any) {
 func (s *Store) Forget() {
 	s.newest.mu.Lock()
 	defer s.newest.mu.Unlock()
-	s.newest.byID = newRows()
+	s.newest.byID = newNewest(s.newest.limit).byID
 }

@@ -4,7 +4,7 @@ import "testing"
 
 // TestNewestRefusesOldRows: a read that began before a commit of its key and ends in it or behind it leaves nothing.
 func TestNewestRefusesOldRows(t *testing.T) {
-	n := newNewest()
+	n := newNewest(rowsBytes)
 	old, change := &current{live: true}, &Change{KV: KV{Key: "a", Version: 2}}
 	_, commits := n.get("a")
 	n.before([]*Change{change})

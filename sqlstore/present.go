@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"runtime/debug"
@@ -18,13 +19,13 @@ import (
 // rows holds rows of kv by their id, without Sub, PrevID and RequestID.
 type rows = cache.Cache[int64, *KV]
 
-// rowsBytes bounds them. Those of the newest changes are in newest as well.
+// rowsBytes bounds them by default. Those of the newest changes are in newest as well.
 const rowsBytes = 256 << 20
 
-func newRows() *rows { return cache.New[int64, *KV](room()) }
-
-// room is rowsBytes, or less where GOMEMLIMIT is small.
-func room() int { return int(min(rowsBytes, debug.SetMemoryLimit(-1)/16)) }
+// room is the configured limit, or less where GOMEMLIMIT is small.
+func room(limit int) int {
+	return int(min(int64(cmp.Or(limit, rowsBytes)), debug.SetMemoryLimit(-1)/16))
+}
 
 // size is about what a row takes in memory.
 func (kv *KV) size() int { return len(kv.Key) + len(kv.Value) + len(kv.ManagedFields) + 200 }

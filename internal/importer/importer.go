@@ -83,6 +83,7 @@ func (c *Copy) createDatabase(ctx context.Context, path string, objects *spool) 
 	// datadir.Create syncs the file once it is complete, and no other member will ever need the Raft log.
 	store, err := sqlstore.Open(ctx, sqlstore.Options{
 		Path: path, Logger: quiet, Fields: datadir.FieldsOf, NoSync: true, WALPages: 8000,
+		CacheBytes: 16 << 20, // few rows are read back
 	})
 	if err != nil {
 		return err
