@@ -10,9 +10,9 @@ import (
 	"kuberow/controllers"
 )
 
-// Which pods read which config maps and secrets: when one changes, those pods are looked at.
+// Which pods read which config maps, secrets and claims: when one changes, those pods are looked at.
 
-// ref is a config map or secret that a pod reads.
+// ref is a config map, secret or claim that a pod reads.
 type ref struct{ kind, namespace, name string }
 
 // podRefs are those of its volumes and its environment.
@@ -30,6 +30,10 @@ func podRefs(pod *corev1.Pod) []ref {
 			add("configmap", v.ConfigMap.Name)
 		case v.Secret != nil:
 			add("secret", v.Secret.SecretName)
+		case v.PersistentVolumeClaim != nil:
+			add("claim", v.PersistentVolumeClaim.ClaimName)
+		case v.Ephemeral != nil:
+			add("claim", pod.Name+"-"+v.Name)
 		case v.Projected != nil:
 			for _, s := range v.Projected.Sources {
 				if s.ConfigMap != nil {
@@ -87,7 +91,17 @@ func (k *Kubelet) dropRefs(pod *corev1.Pod) {
 	}
 }
 
-// refKeys gives the pods that read a changed config map or secret.
+// claimKeys returns the pods of a claim that has just been bound, so that they need not wait for their backoff.
+func (k *Kubelet) claimKeys(v controllers.View, o controllers.Object) []controllers.Key {
+	now, _ := o.Now.(*corev1.PersistentVolumeClaim)
+	prev, _ := o.Prev.(*corev1.PersistentVolumeClaim)
+	if !isBound(now) || isBound(prev) {
+		return nil
+	}
+	return k.refKeys("claim")(v, o)
+}
+
+// refKeys gives the pods that read a changed object.
 func (k *Kubelet) refKeys(kind string) func(controllers.View, controllers.Object) []controllers.Key {
 	return func(_ controllers.View, o controllers.Object) []controllers.Key {
 		obj := o.Now

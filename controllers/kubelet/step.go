@@ -42,6 +42,7 @@ func (k *Kubelet) Controller() controllers.Controller {
 			nodeResource:      returnedKeys,
 			configMapResource: k.refKeys("configmap"),
 			secretResource:    k.refKeys("secret"),
+			claimResource:     k.claimKeys,
 
 			trustBundleResource:        k.trustBundleKeys,
 			certificateRequestResource: k.certificateRequestKeys,

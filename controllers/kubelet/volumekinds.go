@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	volumehelper "k8s.io/component-helpers/storage/volume"
 
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet/internal/simapi"
@@ -181,6 +182,16 @@ func (k *Kubelet) downwardFiles(pod *corev1.Pod, items []corev1.DownwardAPIVolum
 	return nil
 }
 
+// isBound reports whether a claim can be mounted. The scheduler places a pod as soon as it sees the bind-completed
+// annotation, which the binder writes one revision before the phase.
+func isBound(pvc *corev1.PersistentVolumeClaim) bool {
+	if pvc == nil || pvc.Spec.VolumeName == "" {
+		return false
+	}
+	_, completed := pvc.Annotations[volumehelper.AnnBindCompleted]
+	return pvc.Status.Phase == corev1.ClaimBound || completed && pvc.Status.Phase == corev1.ClaimPending
+}
+
 // claim follows a claim to its volume: a path of the host, or one that the runtime keeps.
 func (k *Kubelet) claim(ctx context.Context, pod *corev1.Pod, name string, readOnly bool) (Mount, error) {
 	o, err := k.Reader.Get(ctx, claimResource, pod.Namespace, name)
@@ -190,8 +201,8 @@ func (k *Kubelet) claim(ctx context.Context, pod *corev1.Pod, name string, readO
 	if err != nil {
 		return Mount{}, err
 	}
-	pvc, ok := o.(*corev1.PersistentVolumeClaim)
-	if !ok || pvc.Spec.VolumeName == "" || pvc.Status.Phase != corev1.ClaimBound {
+	pvc, _ := o.(*corev1.PersistentVolumeClaim)
+	if !isBound(pvc) {
 		return Mount{}, fmt.Errorf("PVC %s/%s is not bound", pod.Namespace, name)
 	}
 	if o, err = k.Reader.Get(ctx, volumeResource, "", pvc.Spec.VolumeName); err != nil {

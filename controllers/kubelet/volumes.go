@@ -82,8 +82,11 @@ func (k *Kubelet) refVersions(pod *corev1.Pod) string {
 	var out strings.Builder
 	for _, r := range podRefs(pod) {
 		gr := configMapResource
-		if r.kind == "secret" {
+		switch r.kind {
+		case "secret":
 			gr = secretResource
+		case "claim":
+			gr = claimResource
 		}
 		if o, err := k.Reader.Get(k.ctx, gr, r.namespace, r.name); err == nil {
 			if m, ok := o.(interface{ GetResourceVersion() string }); ok {

@@ -135,6 +135,32 @@ func TestMissingVolume(t *testing.T) {
 	w.until("v", "ready", func() bool { return w.ready("v") })
 }
 
+// The clock does not move, so only the claim's change can end the backoff.
+func TestPodStartsAsSoonAsItsClaimIsBound(t *testing.T) {
+	claims := schema.GroupResource{Resource: "persistentvolumeclaims"}
+	for name, source := range map[string]corev1.VolumeSource{
+		"data":   {PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}},
+		"v-disk": {Ephemeral: &corev1.EphemeralVolumeSource{}},
+	} {
+		w, _ := withFake(t)
+		pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pv"}}
+		pv.Spec.Local = &corev1.LocalVolumeSource{Path: t.TempDir()}
+		w.put(schema.GroupResource{Resource: "persistentvolumes"}, pv)
+		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}}
+		claim.Spec.VolumeName, claim.Status.Phase = "pv", corev1.ClaimPending
+		w.put(claims, claim.DeepCopy())
+		w.put(pods, newPod("v", withVolumes(volume("disk", source))))
+		w.rest("v")
+		if got := w.reason("v"); got != "ContainerCreating" {
+			t.Fatalf("%s: the pod waits with reason %q, want ContainerCreating", name, got)
+		}
+		claim.Annotations = map[string]string{"pv.kubernetes.io/bind-completed": "yes"}
+		w.put(claims, claim)
+		w.wake(claims, name)
+		w.until("v", "ready", func() bool { return w.ready("v") })
+	}
+}
+
 // What cannot be mounted says why.
 func TestUnmountable(t *testing.T) {
 	w, _ := withFake(t)
