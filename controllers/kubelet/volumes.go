@@ -42,7 +42,11 @@ func (k *Kubelet) mountVolumes(ctx context.Context, w *worker) error {
 	if old != nil && (current || !needsRefresh(pod)) {
 		return nil
 	}
-	if old == nil && !wait.IsZero() && k.refVersions(pod) == note {
+	var versions string
+	if old == nil {
+		versions = k.refVersions(pod) // before the attempt, so that a change during it ends the backoff
+	}
+	if old == nil && !wait.IsZero() && versions == note {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.again(wait)
@@ -54,7 +58,6 @@ func (k *Kubelet) mountVolumes(ctx context.Context, w *worker) error {
 			return nil // what is mounted stays
 		}
 		k.event(pod, "", corev1.EventTypeWarning, "FailedMount", fmt.Sprintf("MountVolume.SetUp failed for volume %q : %v", failed, err))
-		versions := k.refVersions(pod)
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		b.quick(now)

@@ -13,6 +13,7 @@ import (
 	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/controllers"
@@ -133,6 +134,43 @@ func TestMissingVolume(t *testing.T) {
 	w.put(configMaps, configMap("m", map[string]string{"a": "1"}))
 	w.wake(configMaps, "m")
 	w.until("v", "ready", func() bool { return w.ready("v") })
+}
+
+// lateReader calls missed after each read that finds nothing.
+type lateReader struct {
+	*world
+	missed func()
+}
+
+func (r lateReader) Get(ctx context.Context, gr schema.GroupResource, namespace, name string) (runtime.Object, error) {
+	obj, err := r.world.Get(ctx, gr, namespace, name)
+	if err != nil && gr == configMaps {
+		r.missed()
+	}
+	return obj, err
+}
+
+// The config map appears right after the first or second failed read. The clock does not move.
+func TestPodStartsIfItsVolumeAppearsDuringTheMount(t *testing.T) {
+	source := corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: named("m")}}
+	for misses := 1; misses <= 2; misses++ {
+		w, left := newWorld(t), misses
+		create := func() { w.put(configMaps, configMap("m", nil)) }
+		w.start(newFake(w.clock), func(c *kubelet.Config) {
+			c.Reader = lateReader{w, func() {
+				if left--; left == 0 {
+					create()
+				}
+			}}
+		})
+		w.put(pods, newPod("v", withVolumes(volume("conf", source))))
+		w.rest("v")
+		if left > 0 {
+			create()
+		}
+		w.wake(configMaps, "m")
+		w.until("v", "ready", func() bool { return w.ready("v") })
+	}
 }
 
 // The clock does not move, so only the claim's change can end the backoff.
