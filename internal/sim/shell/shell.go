@@ -26,16 +26,17 @@ type shell struct {
 	p *kernel.Process
 	inherited
 
-	interactive bool
-	history     []string
-	jobs        []*job
+	interactive      bool
+	catchesInterrupt bool // see catchInterrupt
+	history          []string
+	jobs             []*job
 
 	traps         map[kernel.Signal]string
 	pending       []kernel.Signal // caught, but their traps have not run yet
 	inTrap        bool
 	trapStatus    int  // $? when the running trap began
 	interruptible bool // in a wait that a trapped signal ends
-	abandon       int  // if not 0, the status with which the interactive command line is abandoned
+	abandon       int  // if not 0, the status with which the script or the typed line is abandoned
 
 	jump        jump
 	jumpLevels  int
@@ -114,10 +115,12 @@ func (s *shell) start(args []string) {
 		if s.params = args[1:]; len(args) > 1 {
 			s.name, s.params = args[1], args[2:]
 		}
+		s.catchInterrupt()
 		s.runText(args[0], true)
 	case len(args) > 0 && !strings.Contains(mode, "s"):
 		text := s.readScript(args[0])
 		s.name, s.params, s.line = args[0], args[1:], 1
+		s.catchInterrupt()
 		s.runText(text, false)
 	case strings.Contains(mode, "i") || s.p.Terminal(0) != nil && s.p.Terminal(1) != nil:
 		s.interact()
@@ -145,7 +148,7 @@ func (s *shell) readScript(name string) string {
 func (s *shell) main(body func()) int {
 	s.catch(body)
 	if action := s.traps[0]; action != "" && s.replacement == nil {
-		s.jump = noJump
+		s.jump, s.abandon = noJump, 0
 		s.catch(func() { s.runTrap(action) })
 	}
 	if r := s.replacement; r != nil {

@@ -133,6 +133,41 @@ func TestTrapWaitsForAProgramButInterruptsWait(t *testing.T) {
 	}
 }
 
+// The results are those of BusyBox as process 1 of a new PID namespace.
+func TestCtrlCStopsAScriptThatIsProcess1(t *testing.T) {
+	const stillRunning = -1
+	for _, c := range []struct {
+		text, output string
+		status       int
+	}{
+		{"while true; do sleep 9; echo no; done", "", 130},
+		{"while sleep 9; do :; done", "", 130},
+		{"while :; do :; done", "", 130},
+		{"sleep 99 & wait; echo no", "", 130},
+		{"read x; echo no", "", 130},
+		{"trap 'echo bye' EXIT; sleep 9; echo no", "bye", 130},
+		{"trap : INT; trap - INT; sleep 9; echo no", "", 130},
+		{"echo 'sleep 9; echo no' >f; exec sh f", "", 130},
+		{"trap 'echo caught' INT; sleep 9; exit 3", "caught", 3},
+		{"trap '' INT; exec sh -c 'sleep 9; echo no'", "", stillRunning},
+		{"exec sleep 9", "", stillRunning},
+	} {
+		b := newBox(t)
+		command := script(c.text)
+		command.Terminal = b.Kernel().NewTerminal(&b.stdout)
+		b.start(t, command).advance(time.Second)
+		b.Kernel().Do(func() { _, _ = command.Terminal.Type([]byte("\x03")) })
+		status := stillRunning
+		if b.advance(time.Second).exit != nil {
+			status = b.exit.Code
+		}
+		output := strings.TrimSpace(strings.TrimPrefix(b.stdout.String(), "^C"))
+		if status != c.status || output != c.output {
+			t.Errorf("%s: status %d, output %q; want %d, %q", c.text, status, output, c.status, c.output)
+		}
+	}
+}
+
 func TestRunsAreRepeatable(t *testing.T) {
 	const text = "for i in 1 2 3 4; do (echo $RANDOM; shuf -i 1-9 | cat; mktemp; env) & done; wait"
 	first := newBox(t).run(t, text).stdout.String()

@@ -60,10 +60,17 @@ func (s *shell) setTrap(signal kernel.Signal, action string) {
 
 // defaultHandler leaves TERM unhandled even in an interactive shell, so that its pod stops quickly.
 func (s *shell) defaultHandler(signal kernel.Signal) func() {
-	if s.interactive && signal == kernel.SIGINT {
+	if (s.interactive || s.catchesInterrupt) && signal == kernel.SIGINT {
 		return func() { s.abandonLine(signal.Status()) }
 	}
 	return nil
+}
+
+// catchInterrupt lets Ctrl-C stop a script that is process 1, as ash does. The default action stops any other.
+func (s *shell) catchInterrupt() {
+	if s.catchesInterrupt = s.p.PID == 1; s.catchesInterrupt && !s.p.Handles(kernel.SIGINT) {
+		s.p.Handle(kernel.SIGINT, s.defaultHandler(kernel.SIGINT))
+	}
 }
 
 func (s *shell) interrupt() {
