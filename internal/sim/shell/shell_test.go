@@ -133,7 +133,7 @@ func TestTrapWaitsForAProgramButInterruptsWait(t *testing.T) {
 	}
 }
 
-// The results are those of BusyBox as process 1 of a new PID namespace.
+// BusyBox ash catches SIGINT in a script, so it receives the signal even as process 1.
 func TestCtrlCStopsAScriptThatIsProcess1(t *testing.T) {
 	const stillRunning = -1
 	for _, c := range []struct {
