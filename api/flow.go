@@ -48,7 +48,13 @@ func newGate(s *Server) *gate {
 		AsFieldManager: flowcontrol.ConfigConsumerAsFieldManager, ServerConcurrencyLimit: s.MaxInflight + s.MaxMutatingInflight,
 		InformerFactory: flowInformers{flowConfig: config}, FlowcontrolClient: noFlowStatus{}, FoundToDangling: config.digesting,
 	})
-	config.start = sync.OnceFunc(func() { go controller.Run(s.stopping.Done()) })
+	config.start = sync.OnceFunc(func() {
+		s.running.Add(1) // Shutdown waits, so that the controller does not log after the server has stopped
+		go func() {
+			defer s.running.Add(-1)
+			_ = controller.Run(s.stopping.Done()) // fails only if the server stops first
+		}()
+	})
 	estimate := flowrequest.NewWorkEstimator(newFlowSizes(s).get, controller.GetInterestedWatchCount,
 		flowrequest.DefaultWorkEstimatorConfig(), controller.GetMaxSeats)
 	debug := mux.NewPathRecorderMux("flowcontrol")
