@@ -3,6 +3,8 @@ package server
 import (
 	"context"
 	"log/slog"
+	"sync"
+	"sync/atomic"
 
 	"github.com/go-logr/logr"
 	"k8s.io/klog/v2"
@@ -12,9 +14,39 @@ import (
 // call a client that hung up an error. What they say becomes debug lines here;
 // what is an error of kuberow's, kuberow says itself.
 
-// quietLibraries sends klog to the log, at level debug.
+// quietLibraries sends klog to the log, at level debug. A process has one klog, so the latest call decides.
 func quietLibraries(log *slog.Logger) {
-	klog.SetLogger(logr.FromSlogHandler(debugOnly{log.Handler()}))
+	libraryLog.target.Store(log)
+	// SetLogger is not safe while another cluster in this process logs.
+	libraryLog.install.Do(func() { klog.SetLogger(logr.FromSlogHandler(debugOnly{&libraryLog})) })
+}
+
+var libraryLog switchedLog
+
+// switchedLog is a handler whose target can be replaced while it is in use.
+type switchedLog struct {
+	install sync.Once
+	target  atomic.Pointer[slog.Logger]
+}
+
+// Enabled implements slog.Handler.
+func (s *switchedLog) Enabled(ctx context.Context, level slog.Level) bool {
+	return s.target.Load().Enabled(ctx, level)
+}
+
+// Handle implements slog.Handler.
+func (s *switchedLog) Handle(ctx context.Context, r slog.Record) error {
+	return s.target.Load().Handler().Handle(ctx, r)
+}
+
+// WithAttrs implements slog.Handler.
+func (s *switchedLog) WithAttrs(a []slog.Attr) slog.Handler {
+	return s.target.Load().Handler().WithAttrs(a)
+}
+
+// WithGroup implements slog.Handler.
+func (s *switchedLog) WithGroup(name string) slog.Handler {
+	return s.target.Load().Handler().WithGroup(name)
 }
 
 // debugOnly makes every record a debug record.
