@@ -82,7 +82,9 @@ func (s *session) serve(w http.ResponseWriter, r *http.Request, o *remotecommand
 
 // ExecInContainer runs the command on the pod's node.
 func (s *session) ExecInContainer(ctx context.Context, _, _, container string, command []string, in io.Reader, out, errOut io.WriteCloser, tty bool, resize <-chan remotecommand.TerminalSize, _ time.Duration) error {
-	err := s.nodes.Exec(ctx, s.pod, container, command, streams(ctx, in, out, errOut, tty, resize))
+	sizes, awaitSize := terminalSizes(ctx, resize)
+	defer awaitSize()
+	err := s.nodes.Exec(ctx, s.pod, container, command, streams(in, out, errOut, tty, sizes))
 	var exit ExitError
 	if errors.As(err, &exit) {
 		return exited{exit}
@@ -92,7 +94,9 @@ func (s *session) ExecInContainer(ctx context.Context, _, _, container string, c
 
 // AttachContainer joins the streams of the container's first process.
 func (s *session) AttachContainer(ctx context.Context, _, _, container string, in io.Reader, out, errOut io.WriteCloser, tty bool, resize <-chan remotecommand.TerminalSize) error {
-	return s.nodes.Attach(ctx, s.pod, container, streams(ctx, in, out, errOut, tty, resize))
+	sizes, awaitSize := terminalSizes(ctx, resize)
+	defer awaitSize()
+	return s.nodes.Attach(ctx, s.pod, container, streams(in, out, errOut, tty, sizes))
 }
 
 // exited is an ExitError in k8s.io/utils/exec's shape, which cri-streaming
@@ -102,8 +106,8 @@ type exited struct{ ExitError }
 func (exited) Exited() bool     { return true }
 func (e exited) String() string { return e.Error() }
 
-func streams(ctx context.Context, in io.Reader, out, errOut io.WriteCloser, tty bool, resize <-chan remotecommand.TerminalSize) Streams {
-	s := Streams{TTY: tty}
+func streams(in io.Reader, out, errOut io.WriteCloser, tty bool, sizes <-chan TerminalSize) Streams {
+	s := Streams{TTY: tty, Resize: sizes}
 	// An interface that holds a nil stream is not nil: only set what is there.
 	if in != nil {
 		s.Stdin = in
@@ -113,20 +117,6 @@ func streams(ctx context.Context, in io.Reader, out, errOut io.WriteCloser, tty 
 	}
 	if errOut != nil {
 		s.Stderr = errOut
-	}
-	if resize != nil {
-		sizes := make(chan TerminalSize)
-		s.Resize = sizes
-		go func() {
-			defer close(sizes)
-			for size := range resize {
-				select {
-				case sizes <- TerminalSize{Width: size.Width, Height: size.Height}:
-				case <-ctx.Done():
-					return
-				}
-			}
-		}()
 	}
 	return s
 }
