@@ -106,6 +106,8 @@ func (s *stream) connect(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	body, into := io.Pipe()
+	// A canceled request returns only after net/http's read of the body does, and an idle stream writes nothing.
+	context.AfterFunc(ctx, func() { _ = into.CloseWithError(ctx.Err()) })
 	ended := make(chan error, 1)
 	go func() {
 		err := s.t.listen(ctx, cancel, s.url+messagesPath, body)

@@ -1,0 +1,52 @@
+package peer
+
+import (
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"kuberow/sqlstore"
+)
+
+// An idle stream has no failed write to end its request, so cancellation alone must do that.
+func TestIdleStreamSurvivesAMemberThatNeverResponds(t *testing.T) {
+	ca, key := newCA(t)
+	requests, release := make(chan struct{}), make(chan struct{})
+	mute := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		select {
+		case requests <- struct{}{}:
+			<-release
+		case <-release:
+		}
+	}))
+	var err error
+	mute.TLS, _, err = Identity{Cluster: 1, Member: 2, CA: ca, Key: key}.TLS()
+	must(t, err)
+	mute.StartTLS()
+	defer mute.Close()
+	defer mute.CloseClientConnections()
+	defer close(release)
+
+	transport, err := New(Identity{Cluster: 1, Member: 1, CA: ca, Key: key}, nil, slog.New(slog.DiscardHandler))
+	must(t, err)
+	transport.SetMembers([]sqlstore.Member{{ID: 2, PeerURL: mute.URL}})
+	await := func(event <-chan struct{}, failure string) {
+		t.Helper()
+		select {
+		case <-event:
+		case <-time.After(time.Minute):
+			t.Error(failure)
+		}
+	}
+	await(requests, "the stream did not connect")
+	await(requests, "the stream did not connect again after the silence")
+
+	closed := make(chan struct{})
+	go func() {
+		transport.Close()
+		close(closed)
+	}()
+	await(closed, "Close did not return")
+}
