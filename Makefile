@@ -4,11 +4,9 @@ export CGO_ENABLED ?= 0
 export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
 # The last release. make compat compares with it, and make lint checks the files added after it.
 RELEASED = f4636c9
-# The version that the kubectl inside of kuberow says, and tells the server as its User-Agent: request.agent keeps it.
-LDFLAGS = -s -w -X k8s.io/component-base/version.gitVersion=v1.37.2 -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=37 \
-	-X k8s.io/client-go/pkg/version.gitVersion=v1.37.2 -X k8s.io/client-go/pkg/version.gitCommit= \
-	-X kuberow/internal/cli.build=$(BUILD)
-BUILD ?= $(shell git describe --tags --always --dirty 2>/dev/null)
+# BUILD replaces the version that is derived from Git. kuberow embeds a Docker agent for each of AGENT_ARCHS.
+AGENT_ARCHS ?= amd64 arm64
+GOBUILD = go run ./internal/tools/build -agents "$(AGENT_ARCHS)" -version "$(BUILD)"
 KUBECTL = bin/kubectl-1.37
 KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 
@@ -16,7 +14,7 @@ KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference scenarios recordings release clean
+.PHONY: help agents lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference scenarios recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -174,18 +172,12 @@ recordings: reference $(KUBECTL) ## Record golden/recordings from upstream, and 
 	PATH=$(CURDIR)/bin/path:$$PATH bin/reference up -controllers sh -c 'bin/kuberow replay --kubeconfig "$$KUBECONFIG" --update golden/recordings/upstream.txt'
 	PATH=$(CURDIR)/bin/path:$$PATH bin/reference up -controllers sh -c 'bin/kuberow replay --kubeconfig "$$KUBECONFIG" golden/recordings/kuberow.txt'
 
-# kuberow embeds the agent for both engine architectures. The build is reproducible, and an unchanged agent is not
-# rewritten, so Go's caches stay valid and running clusters keep their agent.
-AGENT_ARCHS ?= amd64 arm64
-AGENTS = $(AGENT_ARCHS:%=docker/internal/agent/embedded/bin/agent-%.gz)
-bin/kuberow quick race fault linear fuzz bench: $(AGENTS)
-docker/internal/agent/embedded/bin/agent-%.gz: FORCE
-	CGO_ENABLED=0 GOOS=linux GOARCH=$* GOAMD64=v1 go build -buildvcs=false -ldflags "-s -w" -o bin/agent-$* ./docker/internal/agent/cmd
-	@gzip -dc $@ 2>/dev/null | cmp -s - bin/agent-$* || { gzip -nc bin/agent-$* >bin/$(@F) && mv bin/$(@F) $@; }
+quick race fault linear fuzz bench: agents
+agents:
+	$(GOBUILD) -only-agents
 
 bin/kuberow: FORCE
-	@[ -e $@ ] || echo "building $@; the first build takes a few minutes"
-	go build -ldflags "$(LDFLAGS)" -o $@ .
+	$(GOBUILD) -o $@
 
 bin/kubectl-%: golden/kubectl/%/go.mod golden/kubectl/%/main.go
 	@[ -e $@ ] || echo "building $@ from k8s.io/kubectl; the first build takes a few minutes"
@@ -222,7 +214,9 @@ bin/kine: golden/kine/go.mod
 # Some tests compare their own version with the kubelet's.
 bin/e2e.test: golden/conformance/go.mod golden/conformance/internal/e2e/e2e_test.go
 	@[ -e $@ ] || echo "building $@ from k8s.io/kubernetes; the first build takes a few minutes"
-	cd golden/conformance && go test -tags e2e -vet=off -c -ldflags "$(LDFLAGS)" -o $(CURDIR)/$@ ./internal/e2e
+	cd golden/conformance && go test -tags e2e -vet=off -c -o $(CURDIR)/$@ \
+		-ldflags "-s -w -X k8s.io/component-base/version.gitVersion=v1.37.2 -X k8s.io/component-base/version.gitMajor=1 \
+		-X k8s.io/component-base/version.gitMinor=37 -X k8s.io/client-go/pkg/version.gitVersion=v1.37.2" ./internal/e2e
 
 bin/e2e/ginkgo: PACKAGE = github.com/onsi/ginkgo/v2/ginkgo
 bin/e2e/agnhost bin/e2e/nonewprivs: PACKAGE = k8s.io/kubernetes/test/images/$(@F)
@@ -245,7 +239,7 @@ PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 win
 release: bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in bin/release
 	@rm -rf bin/release; mkdir -p bin/release/extras/completions
 	@set -e; for platform in $(PLATFORMS); do os=$${platform%/*}; name=kuberow-$$os-$${platform#*/}; [ $$os != windows ] || name=$$name.exe; \
-		echo "building bin/release/$$name"; GOOS=$$os GOARCH=$${platform#*/} go build -ldflags "$(LDFLAGS)" -o bin/release/$$name .; done
+		$(GOBUILD) -platform $$platform -o bin/release/$$name; done
 	cp -R LICENSE README.md docs examples bin/release/extras
 	set -e; for shell in bash zsh fish; do bin/kuberow completion $$shell >bin/release/extras/completions/kuberow.$$shell; done
 	bin/kuberow completion powershell >bin/release/extras/completions/kuberow.ps1
@@ -254,6 +248,6 @@ release: bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in 
 	@rm -r bin/release/extras
 
 clean: ## Remove bin and the built agents
-	rm -rf bin $(AGENTS)
+	rm -rf bin docker/internal/agent/embedded/bin/*.gz
 
 FORCE:

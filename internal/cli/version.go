@@ -4,16 +4,13 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"runtime/debug"
 
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/server"
+	buildversion "kuberow/internal/version"
 	"kuberow/walkthrough/screen"
 )
-
-// build names the release or commit. The Makefile sets it.
-var build string
 
 func version() *cobra.Command {
 	return &cobra.Command{
@@ -32,16 +29,5 @@ names the build. kuberow --version always prints both.`,
 }
 
 func describeBuild() string {
-	return fmt.Sprintf("build %s, %s, %s/%s", buildName(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
-}
-
-// buildName falls back to the module version, which go build and go install derive from the Git checkout.
-func buildName() string {
-	if build != "" {
-		return build
-	}
-	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" && info.Main.Version != "(devel)" {
-		return info.Main.Version
-	}
-	return "unknown"
+	return fmt.Sprintf("build %s, %s, %s/%s", buildversion.String(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }

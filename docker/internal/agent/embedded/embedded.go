@@ -1,4 +1,4 @@
-// Package embedded holds the agent's executables, which make builds into the bin directory.
+// Package embedded holds the agent's executables, which internal/tools/build writes into the bin directory.
 package embedded
 
 import (
