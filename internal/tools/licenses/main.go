@@ -72,9 +72,7 @@ func linkedModules(binaries []string) (modules []string, err error) {
 			if dep.Replace != nil {
 				dep = dep.Replace
 			}
-			if !strings.HasPrefix(dep.Path, "./") { // a directory of this repository
-				modules = append(modules, dep.Path+"@"+dep.Version)
-			}
+			modules = append(modules, dep.Path+"@"+dep.Version)
 		}
 	}
 	slices.Sort(modules)

@@ -1,9 +1,6 @@
-// This program links a third-party module and a module of this repository.
+// This program links a third-party module.
 package main
 
-import (
-	_ "a.kuberow/locale"
-	_ "github.com/libp2p/go-yamux/v5"
-)
+import _ "github.com/libp2p/go-yamux/v5"
 
 func main() {}

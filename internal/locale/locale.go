@@ -2,7 +2,7 @@
 //
 // kubectl loads them while packages are initialised, which every start of kuberow would pay with a fifth of its time and 4 MB. Its
 // hook has to be set before. Of two packages that wait for the same one, Go initialises that first whose path comes first in the
-// alphabet: so this is a module of its own, with a name that does.
+// alphabet. kubectl's commands wait for many more packages than this one does; TestInitializationOrder checks it.
 package locale
 
 import (

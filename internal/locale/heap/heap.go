@@ -1,6 +1,6 @@
 // Package heap raises the garbage collector's target while packages are initialized. Nearly everything allocated then
-// stays live, so collecting it only delays the start. Like package locale, its import path sorts first, so it is
-// initialized first. Only package main may import it.
+// stays live, so collecting it only delays the start. It imports almost nothing, so it is
+// initialized early. Only package main may import it.
 package heap
 
 import (

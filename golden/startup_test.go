@@ -1,0 +1,28 @@
+package golden
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// These two packages make the start cheaper only if they run before the packages that they configure.
+func TestInitializationOrder(t *testing.T) {
+	needBinary(t)
+	cmd := exec.CommandContext(t.Context(), kuberow(), "version")
+	cmd.Env = append(os.Environ(), "GODEBUG=inittrace=1")
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	for early, late := range map[string]string{
+		"kuberow/internal/locale ":      "k8s.io/kubectl/pkg/cmd",
+		"kuberow/internal/locale/heap ": "k8s.io/api/",
+	} {
+		first, second := strings.Index(string(out), "init "+early), strings.Index(string(out), "init "+late)
+		if first < 0 || first > second {
+			t.Errorf("%sis not initialized before %s:\n%s", early, late, out)
+		}
+	}
+}
