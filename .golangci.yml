@@ -1,4 +1,4 @@
-# make lint applies this to the files that were added after the last release.
+# make lint applies this to the files that were added after LINT_BASELINE in the Makefile.
 version: "2"
 run:
   build-tags: [compat]

@@ -2,8 +2,10 @@
 export CGO_ENABLED ?= 0
 # Builds do not depend on the checkout's path, so clones and release builds share Go's build cache.
 export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
-# The last release. make compat compares with it, and make lint checks the files added after it.
-RELEASED = f4636c9
+# The last release. make compat compares with it.
+RELEASED = d44d064
+# make lint checks the files that were added after this commit.
+LINT_BASELINE = f4636c9
 # BUILD replaces the version that is derived from Git. kuberow embeds a Docker agent for each of AGENT_ARCHS.
 AGENT_ARCHS ?= amd64 arm64
 GOBUILD = go run ./internal/tools/build -agents "$(AGENT_ARCHS)" -version "$(BUILD)"
@@ -146,11 +148,11 @@ bin/_$(RELEASED)/kuberow:
 
 # A file that was only moved is not new. Git finds such files by their similarity.
 GOLANGCI_LINT ?= go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.12.2
-lint: ## Run golangci-lint, ESLint and tsc on the files added after the last release (needs npm)
+lint: ## Run golangci-lint, ESLint and tsc on the files added after LINT_BASELINE (needs npm)
 	cd walkthrough/page && npm ci --no-audit --no-fund --silent && npm run --silent lint
 	@mkdir -p bin
 	@set -e; for module in . golden/clients golden/conformance golden/reference; do cd $(CURDIR)/$$module; \
-		git diff --relative --find-renames=30% -l0 --diff-filter=A $(RELEASED) -- '*.go' >$(CURDIR)/bin/added.patch; \
+		git diff --relative --find-renames=30% -l0 --diff-filter=A $(LINT_BASELINE) -- '*.go' >$(CURDIR)/bin/added.patch; \
 		[ -s $(CURDIR)/bin/added.patch ] || continue; \
 		echo "golangci-lint in $$module"; $(GOLANGCI_LINT) run --new-from-patch $(CURDIR)/bin/added.patch ./...; \
 	done
