@@ -14,8 +14,8 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/program"
 	"kuberow/internal/server"
-	"kuberow/walkthrough/internal/program"
 )
 
 // Options say what a desk is like.

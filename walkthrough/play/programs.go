@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"kuberow/walkthrough/internal/program"
+	"kuberow/internal/program"
 )
 
 // programs are what lies on the desk. All are kuberow, which looks at the name that it is called by.

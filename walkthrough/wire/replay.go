@@ -16,8 +16,8 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"kuberow/internal/program"
 	"kuberow/internal/redact"
-	"kuberow/walkthrough/internal/program"
 	"kuberow/walkthrough/ripple"
 )
 
