@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -61,10 +59,7 @@ func inspectSubmission(ctx context.Context, d *play.Desk, description string, po
 }
 
 func runOnSubmission(ctx context.Context, d *play.Desk, command []string) error {
-	if builtin, err := exec.LookPath(filepath.Join(d.Cluster().DataDir(), "bin", command[0])); err == nil {
-		command = append([]string{builtin}, command[1:]...)
-	}
-	run, err := client(command)
+	run, err := client(append([]string{d.Program(command[0])}, command[1:]...))
 	if err != nil {
 		return err
 	}

@@ -8,9 +8,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/spf13/pflag"
+
+	"kuberow/internal/program"
 )
 
 func TestFlagsOfOtherVersionsAreLeftOut(t *testing.T) {
@@ -31,45 +32,6 @@ func TestFlagsOfOtherVersionsAreLeftOut(t *testing.T) {
 		if err := f.Parse(kept); err != nil {
 			t.Errorf("%s: %v", c.args, err)
 		}
-	}
-}
-
-// A program that was replaced is the new one under its other names, too, whichever way it stands there.
-func TestStandInsFollowTheProgram(t *testing.T) {
-	dir := t.TempDir()
-	program := filepath.Join(dir, "kuberow")
-	for name, stand := range map[string]func(name string) error{
-		"etcd":    func(name string) error { return standIn(program, name) },
-		"kubectl": func(name string) error { return duplicate(program, name) }, // where the system allows no links
-	} {
-		name = filepath.Join(dir, name)
-		for n, text := range []string{"first", "second one"} {
-			next := program + ".new"
-			if err := os.WriteFile(next, []byte(text), 0o755); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.Chtimes(next, time.Time{}, time.Unix(int64(n+1), 0)); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.Rename(next, program); err != nil {
-				t.Fatal(err)
-			}
-			if n == 0 {
-				if err := stand(name); err != nil {
-					t.Fatal(err)
-				}
-			}
-			if err := standIn(program, name); err != nil {
-				t.Fatal(err)
-			}
-			if got, err := os.ReadFile(name); err != nil || string(got) != text {
-				t.Errorf("%s is %q, %v; want %q", name, got, err, text)
-			}
-		}
-	}
-	files, err := filepath.Glob(filepath.Join(dir, "*"))
-	if err != nil || len(files) != 3 {
-		t.Errorf("it leaves %q, %v", files, err)
 	}
 }
 
@@ -120,7 +82,7 @@ func TestDirectoryKeepsForeignFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	path := fileOf(dir, "etcd")
+	path := program.Path(dir, "etcd")
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}

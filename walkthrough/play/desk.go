@@ -34,6 +34,7 @@ type Options struct {
 // Desk is a running cluster, and what one needs to work with it.
 type Desk struct {
 	dir        string
+	bin        string // holds kubectl, sqlite3 and kuberow
 	temporary  bool
 	keepFiles  bool
 	restricted bool
@@ -125,7 +126,6 @@ func (d *Desk) Databases() (all []*sqlx.DB) {
 }
 
 func (d *Desk) data() string { return filepath.Join(d.dir, ".kuberow") }
-func (d *Desk) bin() string  { return filepath.Join(d.data(), "bin") }
 
 // Check looks whether the files are sound.
 func (d *Desk) Check(ctx context.Context) error {
@@ -203,7 +203,7 @@ func (d *Desk) set() [][2]string {
 
 // Env is the environment of whatever runs at the desk.
 func (d *Desk) Env() []string {
-	path := d.bin() + string(os.PathListSeparator) + os.Getenv("PATH")
+	path := d.bin + string(os.PathListSeparator) + os.Getenv("PATH")
 	env := append(os.Environ(), "PATH="+path)
 	for _, v := range d.set() {
 		env = append(env, strings.Join(v[:], "="))

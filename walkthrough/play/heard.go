@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"time"
 
@@ -91,6 +92,9 @@ func tell(url string, s said) string {
 	text, err := json.Marshal(s)
 	if err != nil {
 		return ""
+	}
+	if runtime.GOOS == "windows" { // the session may delete the directory, which fails while a process is in it
+		_ = os.Chdir(os.TempDir())
 	}
 	// Ctrl-C closes the connection, which cancels a check that is still running.
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"kuberow/internal/program"
 )
@@ -21,15 +22,18 @@ func (d *Desk) layOut(binary string) (err error) {
 	if err != nil {
 		return fmt.Errorf("find the kuberow executable: %w", err)
 	}
-	if err := os.MkdirAll(d.bin(), 0o700); err != nil {
-		return fmt.Errorf("create a directory for kubectl: %w", err)
-	}
-	for _, name := range programs {
-		if err := program.Link(binary, d.program(name)); err != nil {
-			return fmt.Errorf("link kuberow as %s: %w", name, err)
-		}
+	if d.bin, err = program.Install(binary, filepath.Join(d.data(), "bin"), programs...); err != nil {
+		return fmt.Errorf("provide kubectl: %w", err)
 	}
 	return nil
 }
 
-func (d *Desk) program(name string) string { return program.Path(d.bin(), name) }
+func (d *Desk) program(name string) string { return program.Path(d.bin, name) }
+
+// Program returns the path of the built-in kubectl, sqlite3 or kuberow. It returns any other name unchanged.
+func (d *Desk) Program(name string) string {
+	if slices.Contains(programs, name) {
+		return d.program(name)
+	}
+	return name
+}

@@ -61,7 +61,7 @@ func (d *Desk) startOf(shell, prompt string) (start, error) {
 		if err == nil {
 			_, err = write(".zshrc", "ZDOTDIR="+own+"\n[ -r $ZDOTDIR/.zshrc ] && . $ZDOTDIR/.zshrc\nunalias exec\nunset HISTFILE\n"+
 				"precmd_functions=() preexec_functions=() chpwd_functions=()\nunset -f precmd preexec chpwd 2>/dev/null\nunset RPROMPT\n"+
-				d.posix(prompt)+zshCompletion)
+				d.posix(prompt)+zshHangUp+zshCompletion)
 		}
 		return start{program: shell, args: []string{"-i"}, env: []string{"ZDOTDIR=" + at, "KUBEROW_ZDOTDIR=" + os.Getenv("ZDOTDIR")}}, err
 	case "fish":
@@ -78,13 +78,24 @@ func (d *Desk) startOf(shell, prompt string) (start, error) {
 			return d.startOf(path, prompt)
 		}
 	}
-	return start{}, fmt.Errorf("unsupported shell %s; set SHELL to another one, such as /bin/sh", shell)
+	return start{}, fmt.Errorf("unsupported shell %s; %s", shell, shellAdvice(runtime.GOOS))
 }
+
+// shellAdvice says how to get another shell. Windows ignores SHELL.
+func shellAdvice(goos string) string {
+	if goos == "windows" {
+		return "put another PowerShell (pwsh.exe or powershell.exe) on PATH"
+	}
+	return "choose another shell, such as SHELL=/bin/sh"
+}
+
+// zshHangUp exits without the warning "1 jobs SIGHUPed" about the command that asked to leave the shell.
+const zshHangUp = "TRAPHUP() { unsetopt check_jobs; exec 2>/dev/null; exit 129 }\n"
 
 // posix is for all shells that descend from sh.
 func (d *Desk) posix(prompt string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "PATH=%s:$PATH\nexport PATH\n", quote(d.bin()))
+	fmt.Fprintf(&b, "PATH=%s:$PATH\nexport PATH\n", quote(d.bin))
 	for _, v := range d.set() {
 		fmt.Fprintf(&b, "%s=%s\nexport %s\n", v[0], quote(v[1]), v[0])
 	}
@@ -99,7 +110,7 @@ func (d *Desk) posix(prompt string) string {
 
 func (d *Desk) fish(prompt string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "set -gx PATH %s $PATH\n", quote(d.bin()))
+	fmt.Fprintf(&b, "set -gx PATH %s $PATH\n", quote(d.bin))
 	for _, v := range d.set() {
 		fmt.Fprintf(&b, "set -gx %s %s\n", v[0], quote(v[1]))
 	}
@@ -114,7 +125,7 @@ func (d *Desk) fish(prompt string) string {
 func (d *Desk) powershell(prompt string) string {
 	literal := func(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 	var b strings.Builder
-	fmt.Fprintf(&b, "$env:PATH = %s + $env:PATH\n", literal(d.bin()+string(os.PathListSeparator)))
+	fmt.Fprintf(&b, "$env:PATH = %s + $env:PATH\n", literal(d.bin+string(os.PathListSeparator)))
 	for _, v := range d.set() {
 		fmt.Fprintf(&b, "$env:%s = %s\n", v[0], literal(v[1]))
 	}

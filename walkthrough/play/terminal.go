@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"runtime"
 	"syscall"
 	"time"
 )
@@ -65,11 +66,12 @@ func (d *Desk) Terminal(ctx context.Context, t Terminal) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case errors.As(err, &ended) && ended.ExitCode() == otherKubectl:
-		return fmt.Errorf("%s would run a different kubectl, which may use another cluster; remove its alias or function from the shell's startup files, or choose another shell, such as SHELL=/bin/sh", shell.Path)
+		return fmt.Errorf("%s would run a different kubectl, which may use another cluster; "+
+			"remove its alias or function from the shell's startup files, or %s", shell.Path, shellAdvice(runtime.GOOS))
 	case errors.As(err, &ended): // with the status of the last command in it
 		return nil
 	case err != nil:
-		return fmt.Errorf("start %s: %w; choose another shell with SHELL=/bin/sh", shell.Path, err)
+		return fmt.Errorf("start %s: %w; %s", shell.Path, err, shellAdvice(runtime.GOOS))
 	}
 	return nil
 }

@@ -102,3 +102,31 @@ func TestATerminalWithAnotherKubectlDoesNotOpen(t *testing.T) {
 		t.Errorf("got\n%s", end)
 	}
 }
+
+// Commands such as kuberow lesson next close the shell while they are still running in it.
+func TestAShellClosesQuietly(t *testing.T) {
+	t.Parallel()
+	d := open(t, t.TempDir())
+	defer closed(t, d)
+	for _, name := range []string{"bash", "zsh"} {
+		path, err := exec.LookPath(name)
+		if err != nil {
+			t.Logf("%s is not installed", name)
+			continue
+		}
+		ctx, hangUp := context.WithCancel(t.Context())
+		shell, err := d.Shell(ctx, play.Terminal{Shell: path, Prompt: "desk"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		shell.Env = append(shell.Env, "HOME="+t.TempDir())
+		p := typist.Sit(t, shell)
+		p.Until("desk $ ")
+		p.Type("sh -c 'echo star$0; read line' ted")
+		p.Until("started")
+		hangUp()
+		if end := p.End(); strings.Contains(end, "jobs") {
+			t.Errorf("%s printed %q", name, end)
+		}
+	}
+}
