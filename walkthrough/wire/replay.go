@@ -61,6 +61,9 @@ func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 	if p.file.Commands() == 0 {
 		return false, fmt.Errorf("%s has no commands; record one with kuberow wire --record %s -- COMMAND", path, path)
 	}
+	if _, err := exec.LookPath("sh"); err != nil {
+		return false, fmt.Errorf("replay runs commands with sh; put one on PATH, such as that of Git for Windows: %w", err)
+	}
 	if p.temp, err = os.MkdirTemp("", "kuberow-replay-"); err != nil {
 		return false, fmt.Errorf("create a temporary directory: %w", err)
 	}
@@ -114,13 +117,14 @@ func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 // ownKubectl puts this program on the PATH of the commands under the name kubectl, by which it is that.
 func (p *Replay) ownKubectl() error {
 	self, err := os.Executable()
+	var bin string
 	if err == nil {
-		err = program.Link(self, program.Path(p.temp, "kubectl"))
+		bin, err = program.Install(self, p.temp, "kubectl")
 	}
 	if err != nil {
 		return fmt.Errorf("kubectl is not on PATH, and linking the built-in one failed: %w", err)
 	}
-	p.Env = append(p.Env, "PATH="+p.temp+string(os.PathListSeparator)+os.Getenv("PATH"))
+	p.Env = append(p.Env, "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	return nil
 }
 
