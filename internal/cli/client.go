@@ -2,11 +2,9 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"strconv"
-	"syscall"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -15,6 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"kuberow/internal/errno"
 	"kuberow/internal/server"
 )
 
@@ -65,7 +64,7 @@ func hasSettled(ctx context.Context, dir string, revision int64) (bool, error) {
 	}
 	err = client.Get().AbsPath(server.SettledPath).Param("revision", strconv.FormatInt(revision, 10)).Param("timeout", look.String()).Do(ctx).Error()
 	switch {
-	case err == nil, errors.Is(err, syscall.ECONNREFUSED):
+	case err == nil, errno.ConnectionRefused(err):
 		return true, nil
 	case apierrors.IsTimeout(err):
 		return false, nil

@@ -4,7 +4,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os/signal"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/errno"
 	"kuberow/internal/server"
 )
 
@@ -106,12 +106,11 @@ func resourceOf(ctx context.Context, db *sqlx.DB, kind string) (string, error) {
 func cleansUpOnBrokenPipe(c *cobra.Command) *cobra.Command {
 	run := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if follow, _ := c.Flags().GetBool("follow"); follow {
-			return run(c, args) // only the signal stops it
+		if follow, _ := c.Flags().GetBool("follow"); !follow { // a command that follows needs the signal to stop it
+			signal.Ignore(syscall.SIGPIPE)
 		}
-		signal.Ignore(syscall.SIGPIPE)
 		err := run(c, args)
-		if errors.Is(err, syscall.EPIPE) {
+		if errno.BrokenPipe(err) {
 			return ExitStatus(128 + syscall.SIGPIPE)
 		}
 		return err

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"syscall"
 
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/kubernetes"
 
 	"kuberow/api/simulate"
 	"kuberow/internal/datadir"
+	"kuberow/internal/errno"
 )
 
 // fail breaks nodes, pods and images; what each can have is in breaking.go.
@@ -47,7 +47,7 @@ func fail() *cobra.Command {
 				return err
 			}
 			b.name, b.now, b.out = name, now, c.OutOrStdout()
-			if err := act(c.Context(), client); !errors.Is(err, syscall.ECONNREFUSED) {
+			if err := act(c.Context(), client); !errno.ConnectionRefused(err) {
 				return err
 			}
 			return errors.New("the server is not running; start it with kuberow serve")

@@ -1,0 +1,10 @@
+//go:build unix
+
+package errno
+
+import "syscall"
+
+var (
+	connectionRefused = []error{syscall.ECONNREFUSED}
+	brokenPipe        = []error{syscall.EPIPE}
+)
