@@ -51,8 +51,8 @@ func (s *session) solved() bool { return s.result == nil }
 func (s *session) run(ctx context.Context) error {
 	play.Print(ctx, s.task())
 	terminal := play.Terminal{Prompt: "drill " + s.options.Seed, Heard: s.afterCommand}
-	piped := !screen.Of(os.Stdin).Terminal && runtime.GOOS != "windows"
-	if piped { // an interactive zsh or fish would read the terminal instead
+	piped := !screen.Of(os.Stdin).Terminal
+	if piped && runtime.GOOS != "windows" { // an interactive zsh or fish would read the terminal instead
 		terminal.Shell = "/bin/sh"
 		if bash, err := exec.LookPath("bash"); err == nil {
 			terminal.Shell = bash

@@ -26,13 +26,14 @@ type Screen struct {
 	Color    bool // on a terminal, unless NO_COLOR is set (https://no-color.org)
 }
 
-// Of looks at an open file.
+// Of looks at an open file. It prepares a Windows console for escape sequences.
 func Of(f *os.File) Screen {
 	width, height, err := term.GetSize(int(f.Fd()))
 	if err != nil {
-		return Screen{}
+		return Screen{Terminal: term.IsTerminal(int(f.Fd()))} // on Windows, a console's input has no size
 	}
-	return Screen{Terminal: true, Width: width, Height: height, Color: os.Getenv("NO_COLOR") == ""}
+	color := enableEscapes(f) && os.Getenv("NO_COLOR") == ""
+	return Screen{Terminal: true, Width: width, Height: height, Color: color}
 }
 
 // Ask reads a line, and not a letter more: what was typed ahead is for whoever reads next.
