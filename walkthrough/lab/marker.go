@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -72,16 +73,27 @@ func (l *Lab) wordLists() map[string][]string {
 }
 
 // version is a hash of what determines a student's starting point. The task and the queries are not part of it.
-func (l *Lab) version() string {
+func (l *Lab) version() string { return l.versionWith(l.starterFiles()) }
+
+// formerVersion is the version as earlier releases computed it. They skipped no system file but .DS_Store.
+func (l *Lab) formerVersion() string {
+	return l.versionWith(slices.DeleteFunc(slices.Sorted(maps.Keys(l.files)), func(name string) bool {
+		return !strings.HasPrefix(name, starterDir) || path.Base(name) == ".DS_Store"
+	}))
+}
+
+func (l *Lab) versionWith(starterFiles []string) string {
 	h := sha256.New()
 	fmt.Fprintf(h, "%d %q %q", l.Members, l.PodSimulation, l.wordLists())
-	for _, name := range append(l.starterFiles(), "setup.txt", "setup.yaml") {
+	for _, name := range append(starterFiles, "setup.txt", "setup.yaml") {
 		fmt.Fprintf(h, "%q %x", name, sha256.Sum256(l.files[name]))
 	}
 	return fmt.Sprintf("%x", h.Sum(nil)[:6])
 }
 
-func (l *Lab) editedSince(s *start) bool { return s.Version != "" && s.Version != l.version() }
+func (l *Lab) editedSince(s *start) bool {
+	return s.Version != "" && s.Version != l.version() && s.Version != l.formerVersion()
+}
 
 // plainWord cannot close a string or open a comment in SQL.
 var plainWord = regexp.MustCompile(`^[\pL\pN]+([._:/@-][\pL\pN]+)*$`)

@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"kuberow/walkthrough/internal/archive"
 )
 
 //go:embed template
@@ -17,7 +19,7 @@ func New(dir string) error {
 	if name := filepath.Base(dir); slices.Contains(Names(), name) {
 		return fmt.Errorf("%s is the name of a built-in lab; choose another", name)
 	}
-	if entries, err := os.ReadDir(dir); len(entries) > 0 || err != nil && exists(dir) {
+	if used, err := archive.HasContent(dir); used || err != nil && exists(dir) {
 		return fmt.Errorf("%s already exists and is not an empty folder; choose another name", dir)
 	}
 	files, err := fs.Sub(template, "template")

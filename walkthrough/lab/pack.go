@@ -26,7 +26,7 @@ func (l *Lab) Pack() (name string, err error) {
 // Contents lists the files that Pack hands out, and those that it omits.
 func (l *Lab) Contents() (included, omitted []string) {
 	files := l.studentFiles()
-	for _, name := range slices.Sorted(maps.Keys(l.files)) {
+	for _, name := range l.filesIn("") {
 		switch {
 		case files[name] != nil:
 			included = append(included, name)

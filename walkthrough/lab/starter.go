@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"kuberow/walkthrough/internal/archive"
 )
 
 // starterDir holds the files that are copied to the student's folder.
@@ -17,10 +18,10 @@ const starterDir = "files/"
 
 func (l *Lab) starterFiles() []string { return l.filesIn(starterDir) }
 
-// filesIn lists the files below a directory of the lab, except for Finder's metadata.
+// filesIn lists the files below a directory of the lab, except for system files.
 func (l *Lab) filesIn(dir string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(l.files)), func(name string) bool {
-		return !strings.HasPrefix(name, dir) || path.Base(name) == ".DS_Store"
+		return !strings.HasPrefix(name, dir) || archive.IsSystemFile(name)
 	})
 }
 

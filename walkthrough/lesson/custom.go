@@ -19,7 +19,7 @@ var example embed.FS
 
 // Create writes a working example lesson into a new or empty directory.
 func Create(dir string) error {
-	if entries, _ := os.ReadDir(dir); len(entries) > 0 { // CopyFS reports other problems, and overwrites nothing
+	if used, _ := archive.HasContent(dir); used { // CopyFS reports other problems, and overwrites nothing
 		return fmt.Errorf("%s is not empty; choose a new folder for the lesson", dir)
 	}
 	files, err := fs.Sub(example, "example")

@@ -92,10 +92,23 @@ func savedAttempts(home string) (all []savedAttempt) {
 	return all
 }
 
+// compatibleEdits maps the checksum of a released lesson to that of its current text, if positions in it stay valid.
+// It has the first 32 digits of each.
+var compatibleEdits = map[string]string{
+	// Lessons 8 and 11: the solution's patch became YAML.
+	"7de2635d02f12696d227b914aa1d0067": "20442521078a9b13d0a35d350a9e629b",
+	"a4725451319fbcc980212bed56b62cf3": "ca3389991b875ee0a1441cce9a52d498",
+}
+
+func (l *Lesson) changedSince(s savedAttempt) bool {
+	compatible := compatibleEdits[fmt.Sprintf("%.32s", s.Checksum)] == fmt.Sprintf("%.32s", l.checksum)
+	return s.Checksum != l.checksum && s.Checksum != l.formerChecksum && !compatible
+}
+
 // canResume excludes the guided steps of a multi-member lesson, because a restart heals its partitions.
 func (l *Lesson) canResume(s savedAttempt) bool {
 	exercise := len(l.steps) - 1
-	if s.Checksum != l.checksum || s.Solved || s.Step < 0 || s.Step > exercise || s.Typed < 0 {
+	if l.changedSince(s) || s.Solved || s.Step < 0 || s.Step > exercise || s.Typed < 0 {
 		return false
 	}
 	return s.Step == exercise || l.Members < 2 && s.Step+s.Typed > 0 && s.Typed < len(l.steps[s.Step].commands)

@@ -98,7 +98,7 @@ func open(ctx context.Context, t transition) (a *Attempt, fresh bool, err error)
 			a, err = l.resume(ctx, saved, on)
 			return a, false, err
 		}
-		if saved.Checksum != l.checksum {
+		if l.changedSince(saved) {
 			fmt.Println("This lesson has changed since you left it, so it starts over.")
 		}
 		if err := discard(saved.dir, saved.Files, os.Stdout); err != nil {

@@ -34,7 +34,9 @@ type Lesson struct {
 	files    map[string]string // for the student's directory
 	spec
 
-	checksum   string // of all its files
+	checksum       string // of its files
+	formerChecksum string // includes system files, as in earlier releases
+
 	source     string // identifies where Load found it; empty for a lesson of the course
 	restricted bool   // its commands must not affect the host
 }
@@ -139,6 +141,8 @@ func fromFolder(folder *archive.Folder) (*Lesson, error) {
 	if err := l.parse(readme); err != nil {
 		return nil, fmt.Errorf("README.md of %s: %w", name, err)
 	}
+	l.formerChecksum = checksum(fmt.Append(nil, readme, spec, l.files))
+	maps.DeleteFunc(l.files, func(name, _ string) bool { return archive.IsSystemFile(name) })
 	l.checksum = checksum(fmt.Append(nil, readme, spec, l.files))
 	return l, l.valid()
 }

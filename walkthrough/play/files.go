@@ -45,7 +45,10 @@ func (d *Desk) editFile(name, old, replacement string) error {
 }
 
 func (d *Desk) withRoot(name string, use func(*os.Root) error) error {
-	if !cmdline.IsStudentFile(name) {
+	// A trusted exercise may have hidden files, such as .gitignore, but no hidden folders.
+	trusted := !d.restricted && filepath.IsLocal(name) &&
+		(filepath.Dir(name) == "." || cmdline.IsStudentFile(filepath.Dir(name)))
+	if !trusted && !cmdline.IsStudentFile(name) {
 		return fmt.Errorf("file %q is hidden or outside the exercise's directory", name)
 	}
 	root, err := os.OpenRoot(d.dir)

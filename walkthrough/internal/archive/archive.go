@@ -14,6 +14,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/go-git/go-git/v5"
@@ -80,6 +81,19 @@ func hidden(name string) bool {
 		}
 	}
 	return false
+}
+
+// IsSystemFile reports whether a file manager or Git created a file, rather than the author of its folder.
+func IsSystemFile(name string) bool {
+	base := strings.ToLower(path.Base(name))
+	known := []string{".ds_store", ".directory", ".git", "desktop.ini", "ehthumbs.db", "icon\r", "thumbs.db"}
+	return strings.HasPrefix(base, "._") || slices.Contains(known, base)
+}
+
+// HasContent reports whether a directory holds anything but system files.
+func HasContent(dir string) (bool, error) {
+	entries, err := os.ReadDir(dir)
+	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return !IsSystemFile(e.Name()) }), err
 }
 
 // entryName cleans the name of an archive entry. Some Windows programs write backslashes.

@@ -63,7 +63,7 @@ checks:
 
 solve:
   - |
-    kubectl patch deployment heron -p '{"spec":{"strategy":{"type":"RollingUpdate","rollingUpdate":{"maxUnavailable":0}}}}'
+    kubectl patch deployment heron -p 'spec: {strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 0}}}'
     kubectl set image deployment heron nginx=nginx:1.29
   # 25% of five rounds down to one, which the extra replica makes up for.
   - |

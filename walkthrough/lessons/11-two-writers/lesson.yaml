@@ -51,7 +51,7 @@ checks:
 
 solve:
   - |
-    kubectl patch configmap drinks -p '{"data":{"juice":"5","coffee":"3"}}'
+    kubectl patch configmap drinks -p "data: {juice: '5', coffee: '3'}"
   # Recovers from a failed attempt, using SQL.
   - |
     kubectl apply -f carla.yaml

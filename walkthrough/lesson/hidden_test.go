@@ -1,0 +1,63 @@
+package lesson
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kuberow/walkthrough/screen"
+)
+
+func TestHiddenAndSystemFiles(t *testing.T) {
+	dir := t.TempDir()
+	write := func(name string) { must(t, os.WriteFile(filepath.Join(dir, name), []byte("x"), 0o600)) }
+	write(".DS_Store")
+	must(t, Create(dir))
+	write(".gitignore")
+	before := load(t, dir).checksum
+	system := []string{".DS_Store", "Thumbs.db", "desktop.ini", "._web.yaml", ".git"}
+	for _, name := range system {
+		write(name)
+	}
+	for _, trusted := range []bool{false, true} {
+		l, err := Load(t.Context(), dir, trusted)
+		must(t, err)
+		if l.checksum != before {
+			t.Error("system files made the lesson start over")
+		}
+		if l.formerChecksum == before || l.changedSince(savedAttempt{Checksum: l.formerChecksum}) {
+			t.Error("an attempt that an earlier release saved with system files would start over")
+		}
+		l.Setup = nil
+		a, err := l.Start(t.Context(), "", screen.Screen{})
+		must(t, err)
+		for _, name := range append(system, ".gitignore") {
+			_, err := os.Stat(filepath.Join(a.Desk.Dir(), name))
+			if want := trusted && name == ".gitignore"; (err == nil) != want {
+				t.Errorf("trusted %t: %s: want copied %t, got %v", trusted, name, want, err)
+			}
+		}
+		if a.Desk.WriteFile(".kuberow/kubeconfig", "") == nil {
+			t.Errorf("trusted %t: the lesson overwrote its kubeconfig", trusted)
+		}
+		must(t, a.Desk.Close())
+	}
+}
+
+// testdata/checksums identifies each lesson's text in the attempts that release d44d064 saved.
+func TestReleasedAttemptsResume(t *testing.T) {
+	released, err := os.ReadFile("testdata/checksums")
+	must(t, err)
+	all, err := All()
+	must(t, err)
+	for line := range strings.Lines(string(released)) {
+		name, sum, _ := strings.Cut(strings.TrimSpace(line), " ")
+		l, err := Find(all, name[:2])
+		must(t, err)
+		if !l.canResume(savedAttempt{Checksum: sum, Step: len(l.steps) - 1}) {
+			t.Errorf("%s starts over; if its steps are the same, add to compatibleEdits:\n%.32q: %.32q,",
+				name, sum, l.checksum)
+		}
+	}
+}
