@@ -73,7 +73,22 @@ func (c Command) confineFlags() error {
 			}
 		}
 	}
+	for _, file := range c.templateFiles() {
+		if !localSource(".", file) {
+			return fmt.Errorf("%s is outside the exercise's directory", file)
+		}
+	}
 	return nil
+}
+
+// templateFiles returns the files that an output format reads, as in -o jsonpath-file=FILE or with --template=FILE.
+func (c Command) templateFiles() (files []string) {
+	for _, output := range c.Flags["output"] {
+		if format, file, _ := strings.Cut(output, "="); strings.HasSuffix(strings.ToLower(format), "file") {
+			files = append(append(files, file), c.Flags["template"]...)
+		}
+	}
+	return files
 }
 
 // localSources checks a list of files, such as a.txt,key=b.txt.
