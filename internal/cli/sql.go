@@ -41,6 +41,10 @@ the query, and .help lists example queries.`,
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
+			if slices.Equal(args, []string{".help"}) {
+				shell.Help(c.OutOrStdout())
+				return nil
+			}
 			s, err := shell.Open(filepath.Join(datadir.FirstDir(dir), "cluster.db"), c.OutOrStdout())
 			if err != nil {
 				return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"regexp"
 	"strconv"
 	"strings"
@@ -26,6 +27,14 @@ End each statement with a semicolon. Tab completes names. Ctrl-C clears the line
 
 var dotWord = regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`)
 
+// Help prints the output of .help, which needs no database.
+func Help(out io.Writer) {
+	for _, q := range Questions() {
+		fmt.Fprintf(out, "-- %s\n%s;\n", q.Asks, q.SQL)
+	}
+	fmt.Fprint(out, dotHelp)
+}
+
 // dot runs a command that starts with a dot. Its arguments may be quoted.
 func (s *Shell) dot(ctx context.Context, line string) error {
 	var words []string
@@ -34,10 +43,7 @@ func (s *Shell) dot(ctx context.Context, line string) error {
 	}
 	switch command, args := words[0], words[1:]; command {
 	case ".help":
-		for _, q := range Questions() {
-			fmt.Fprintf(s.out, "-- %s\n%s;\n", q.Asks, q.SQL)
-		}
-		fmt.Fprint(s.out, dotHelp)
+		Help(s.out)
 		return nil
 	case ".quit", ".exit":
 		return nil
