@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -49,17 +50,20 @@ func Kubectl(args []string) int {
 	if dash := slices.Index(args, "--"); dash >= 0 {
 		own = args[:dash]
 	}
+	var noCluster error
 	if !slices.ContainsFunc(own, given) && !envtest.StandsIn(os.Args[0]) {
-		config, err := kubeconfig()
-		if err != nil {
-			fmt.Fprintf(os.Stderr, "kuberow: %v\n", err)
-			return 1
+		var config string
+		if config, noCluster = kubeconfig(); noCluster != nil {
+			config = os.DevNull
 		}
 		os.Setenv("KUBECONFIG", config)
 		if strings.ContainsRune(config, filepath.ListSeparator) { // the variable is a list, and has no quoting
 			args = append([]string{"--kubeconfig=" + config}, args...)
 		}
-		if resting = refuses(config); resting != "" { // client-go would say so in a line for each attempt
+		if noCluster == nil {
+			resting = refuses(config)
+		}
+		if resting != "" { // client-go would say so in a line for each attempt
 			klog.LogToStderr(false)
 			klog.SetOutput(io.Discard)
 		}
@@ -75,16 +79,36 @@ func Kubectl(args []string) int {
 		play.Exit(status)
 	})
 	flags := genericclioptions.NewConfigFlags(true).WithDeprecatedPasswordFlag().WithDiscoveryBurst(300).WithDiscoveryQPS(50)
-	command := cmd.NewDefaultKubectlCommandWithArgs(cmd.KubectlOptions{
-		PluginHandler: cmd.NewDefaultPluginHandler([]string{"kubectl"}), Arguments: os.Args,
-		ConfigFlags: flags, IOStreams: streams(),
-	})
-	supplyKubectlVersion(command, flags)
-	if err := cli.RunNoErrOutput(command); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
+	options := cmd.KubectlOptions{Arguments: os.Args, ConfigFlags: flags, IOStreams: streams()}
+	if noCluster == nil { // a plugin would run before the check below
+		options.PluginHandler = cmd.NewDefaultPluginHandler([]string{"kubectl"})
 	}
+	command := cmd.NewDefaultKubectlCommandWithArgs(options)
+	supplyKubectlVersion(command, flags)
+	prepare := command.PersistentPreRunE // Cobra handles --help before it
+	command.PersistentPreRunE = func(c *cobra.Command, args []string) error {
+		if noCluster != nil && needsCluster(c) {
+			return noCluster
+		}
+		return prepare(c, args)
+	}
+	err := cli.RunNoErrOutput(command)
+	if noCluster != nil && errors.Is(err, noCluster) {
+		return statusOf(err)
+	}
+	cmdutil.CheckErr(err)
 	return 0
+}
+
+// needsCluster reports whether a kubectl command uses a kubeconfig. Without one, it would try localhost:8080.
+func needsCluster(c *cobra.Command) bool {
+	switch c.CommandPath() {
+	case "kubectl", "kubectl help", "kubectl options", "kubectl completion", "kubectl kustomize":
+		return false
+	case "kubectl version":
+		return !cmdutil.GetFlagBool(c, "client")
+	}
+	return true
 }
 
 func streams() genericiooptions.IOStreams {
