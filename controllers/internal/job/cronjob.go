@@ -8,6 +8,7 @@ import (
 	"sort"
 	"strconv"
 	"time"
+	_ "time/tzdata" // Windows and slim containers have no time zone database
 
 	"github.com/robfig/cron/v3"
 	batchv1 "k8s.io/api/batch/v1"
