@@ -67,6 +67,10 @@ func backend(w http.ResponseWriter, r *http.Request) {
 		_ = conn.Close()
 	case "/app/old":
 		http.Redirect(w, r, "http://"+r.Host+"/app/new", http.StatusFound)
+	case "/app/redirect":
+		http.Redirect(w, r, r.URL.RawQuery, http.StatusFound)
+	case "/app/headers":
+		_ = r.Header.WriteSubset(w, map[string]bool{"User-Agent": true, "Connection": true})
 	default:
 		_, _ = fmt.Fprintf(w, "%s://%s%s", r.Header.Get("X-Forwarded-Proto"), r.Host, r.RequestURI)
 	}
@@ -166,4 +170,40 @@ func TestIngress(t *testing.T) {
 	upgrade := must(http.NewRequest(http.MethodGet, app+"/socket", nil))
 	upgrade.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {"websocket"}}
 	expectEcho(t, must(transport.RoundTrip(upgrade)).Body.(io.ReadWriteCloser))
+}
+
+func TestIngressReplacesTheClientsForwardingHeaders(t *testing.T) {
+	g, objects := start(t)
+	for secure, want := range map[bool]string{
+		false: "X-Forwarded-Port: 80\r\nX-Forwarded-Proto: http",
+		true:  "X-Forwarded-Port: 443\r\nX-Forwarded-Proto: https",
+	} {
+		app := must(g.IngressURLs(objects.Ingresses[0], "", secure))[0].URL
+		request := must(http.NewRequest(http.MethodGet, app+"/headers", nil))
+		for _, name := range []string{"Forwarded", "X-Forwarded-Port", "X-Forwarded-Prefix", "X-Real-IP"} {
+			request.Header.Set(name, "forged")
+		}
+		response := must(transport.RoundTrip(request))
+		got := string(must(io.ReadAll(response.Body)))
+		_ = response.Body.Close()
+		if strings.Contains(got, "forged") || !strings.Contains(got, want+"\r\nX-Real-Ip: 127.0.0.1\r\n") {
+			t.Errorf("%s: the backend received\n%s", app, got)
+		}
+	}
+}
+
+func TestIngressTranslatesRedirectsToTheDefaultPort(t *testing.T) {
+	g, objects := start(t)
+	plain := must(g.IngressURLs(objects.Ingresses[0], "", false))[0].URL
+	secure := must(g.IngressURLs(objects.Ingresses[0], "", true))[0].URL
+	for _, c := range [][3]string{
+		{plain, "http://shop.test:80/app", plain},
+		{secure, "https://SHOP.test:443/app", secure},
+		{plain, "http://shop.test:443/app", "http://shop.test:443/app"},
+		{plain, "http://other.test:80/app", "http://other.test:80/app"},
+	} {
+		if got := expect(t, c[0]+"/redirect?"+c[1], "302").Header.Get("Location"); got != c[2] {
+			t.Errorf("a redirect to %s became %s, want %s", c[1], got, c[2])
+		}
+	}
 }

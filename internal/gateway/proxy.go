@@ -1,11 +1,13 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httputil"
@@ -93,8 +95,12 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func rewrite(r *httputil.ProxyRequest, host string, endpoint netip.AddrPort) {
 	r.Out.URL.Scheme, r.Out.URL.Host, r.Out.URL.RawQuery = "http", endpoint.String(), r.In.URL.RawQuery
 	r.Out.Host = host
+	// Backends trust these headers, so none may come from the client.
+	maps.DeleteFunc(r.Out.Header, func(name string, _ []string) bool { return strings.HasPrefix(name, "X-Forwarded-") })
 	r.SetXForwarded()
 	r.Out.Header.Set("X-Forwarded-Host", host)
+	r.Out.Header.Set("X-Forwarded-Port", port(&url.URL{Scheme: scheme(r.In.TLS != nil), Host: host}))
+	r.Out.Header.Set("X-Real-Ip", r.Out.Header.Get("X-Forwarded-For"))
 	for _, name := range []string{"Origin", "Referer"} { // servers compare these with Host
 		replaceHost(r.Out.Header, name, scheme(r.In.TLS != nil), r.In.Host, host)
 	}
@@ -103,10 +109,22 @@ func rewrite(r *httputil.ProxyRequest, host string, endpoint netip.AddrPort) {
 // replaceHost translates a URL in a header between an Ingress host and the local address that stands for it.
 func replaceHost(header http.Header, name, scheme, from, to string) {
 	u, err := url.Parse(header.Get(name))
-	if from != to && err == nil && u.Scheme == scheme && strings.EqualFold(u.Host, from) {
+	if from == to || err != nil || u.Scheme != scheme {
+		return
+	}
+	if old := (&url.URL{Scheme: scheme, Host: from}); strings.EqualFold(u.Hostname(), old.Hostname()) &&
+		port(u) == port(old) {
 		u.Host = to
 		header.Set(name, u.String())
 	}
+}
+
+// port returns the port of a URL, or the default of its scheme.
+func port(u *url.URL) string {
+	if u.Scheme == "https" {
+		return cmp.Or(u.Port(), "443")
+	}
+	return cmp.Or(u.Port(), "80")
 }
 
 func scheme(secure bool) string {

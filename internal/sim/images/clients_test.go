@@ -123,3 +123,13 @@ func FuzzPrograms(f *testing.F) {
 		}
 	})
 }
+
+func TestIngressReplacesTheClientsForwardingHeaders(t *testing.T) {
+	c := newCluster(t)
+	c.run("web", "agnhost", "netexec", "--http-port=80")
+	c.run("client", "example.test/tools", "sleep", "9999").check(`
+		for name in X-Forwarded-Port X-Forwarded-Prefix Forwarded X-Real-IP; do
+			curl -H Host:web.test -H $name:forged 10.96.0.9/header?key=$name; echo -n ,
+		done
+		curl -k -H Host:web.test https://10.96.0.9/header?key=X-Forwarded-Port`, 0, "80,,,10.244.0.2,443")
+}

@@ -1,10 +1,14 @@
 package network
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
+	"net/url"
+	"strings"
 	"time"
 
 	"kuberow/internal/sim/kernel"
@@ -45,12 +49,18 @@ func (n *Network) serveIngress(r *Request) Response {
 }
 
 func forwarded(r *Request) Call {
-	scheme := "http"
+	scheme, port := "http", "80"
 	if r.Conn.secure {
-		scheme = "https"
+		scheme, port = "https", "443"
 	}
+	// Backends trust these headers, so none may come from the client.
+	maps.DeleteFunc(r.Header, func(name string, _ []string) bool {
+		return name == "Forwarded" || strings.HasPrefix(name, "X-Forwarded-")
+	})
+	r.Header.Set("X-Real-Ip", r.Conn.Remote.Addr().String())
 	r.Header.Set("X-Forwarded-For", r.Conn.Remote.Addr().String())
 	r.Header.Set("X-Forwarded-Host", r.Host)
+	r.Header.Set("X-Forwarded-Port", cmp.Or((&url.URL{Host: r.Host}).Port(), port))
 	r.Header.Set("X-Forwarded-Proto", scheme)
 	header := append([]string{"Host: " + r.Host}, HeaderLines(r.Header)...)
 	return Call{Method: r.Method, URL: r.URL, Header: header, Body: r.Data}
