@@ -2,12 +2,15 @@ package sqlstore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 
 	"github.com/jmoiron/sqlx"
+	"modernc.org/sqlite"
+	sqlite3 "modernc.org/sqlite/lib"
 
 	"kuberow/internal/dbfile"
 )
@@ -25,23 +28,32 @@ func (s *Store) upgrade(ctx context.Context, version int64, o Options) (err erro
 		}
 	}
 	var changes []schemaChange
+	committing := false
 	err = inTransaction(ctx, s.writer.c, func(tx *sqlx.Tx) error {
 		changes, err = migrateAndRepair(ctx, tx, version, o)
 		if err == nil {
 			err = s.load()
 		}
-		if err != nil && backup != "" {
-			_ = os.Remove(backup) // nothing is committed, so the original is intact
-		}
+		committing = err == nil
 		return err
 	})
 	if err != nil {
+		if backup != "" && (!committing || writeFailed(err)) {
+			_ = os.Remove(backup) // the original is intact, and the next attempt needs the space
+		}
 		return err
 	}
 	for _, c := range changes {
 		s.log.Warn("another program changed the database schema", "change", c.detail, "repaired", c.fix != "")
 	}
 	return nil
+}
+
+// writeFailed reports whether a commit failed while it wrote the WAL, and so had no effect. After another error, such
+// as a failed fsync, the next start may still find the transaction.
+func writeFailed(err error) bool {
+	e, ok := errors.AsType[*sqlite.Error](err)
+	return ok && (e.Code() == sqlite3.SQLITE_FULL || e.Code() == sqlite3.SQLITE_IOERR_WRITE)
 }
 
 // migrateAndRepair only reads if the file is up to date.

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"kuberow/sqlstore"
+	"kuberow/sqlstore/faultvfs"
 	"kuberow/sqlstore/storetest"
 )
 
@@ -179,4 +180,34 @@ func TestOpenFollowsASymbolicLink(t *testing.T) {
 	must(t, s.CheckPlace())
 	_, err = openAt(t, target)
 	wantCode(t, err, sqlstore.CodeLocked)
+}
+
+func TestFailedCommitKeepsTheBackupOnlyIfItMayHaveSucceeded(t *testing.T) {
+	for fault, op := range map[faultvfs.Fault]faultvfs.Op{
+		faultvfs.NoSpace: faultvfs.Write, faultvfs.WriteError: faultvfs.Write, faultvfs.SyncError: faultvfs.Sync,
+	} {
+		path := fixture(t, 3)
+		history := queryText(t, path, allHistory)
+		disk, err := faultvfs.Under(filepath.Dir(path), 1)
+		must(t, err)
+		disk.Before = func(o faultvfs.Op, file string) faultvfs.Fault {
+			if o == op && strings.HasSuffix(file, "-wal") {
+				return fault
+			}
+			return faultvfs.None
+		}
+		var log bytes.Buffer
+		_, err = sqlstore.Open(t.Context(),
+			sqlstore.Options{Path: path, Logger: warningsTo(&log), Faults: &sqlstore.Faults{VFS: faultvfs.Name}})
+		if err == nil || strings.Contains(err.Error(), "backup") || !strings.Contains(log.String(), "upgrading") {
+			t.Fatalf("fault %d: want the upgrade to fail after its backup, got %v", fault, err)
+		}
+		if _, err := os.Stat(path + ".v3-backup"); (err == nil) != (fault == faultvfs.SyncError) {
+			t.Errorf("fault %d: the backup: %v", fault, err)
+		}
+		storetest.OpenWith(t, sqlstore.Options{Path: path, Logger: warningsTo(&log)})
+		if queryText(t, path, allHistory) != history {
+			t.Errorf("fault %d: the history changed", fault)
+		}
+	}
 }
