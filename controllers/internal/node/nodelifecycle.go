@@ -10,6 +10,8 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -42,7 +44,11 @@ func NodeLifecycle() reconcile.Controller {
 		Name:    "node-lifecycle-controller",
 		Account: "node-controller",
 		Every:   monitorPeriod,
-		Keys:    reconcile.Watches{reconcile.Nodes: nodeLifecycleKeys},
+		Keys: reconcile.Watches{
+			reconcile.Nodes:  nodeLifecycleKeys,
+			reconcile.Leases: func(reconcile.View, reconcile.Object) []reconcile.Key { return nil },
+		},
+		Heartbeats: heartbeats,
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 			if began.IsZero() || slices.Contains(keys, reconcile.Key{}) {
 				if v.Now().Sub(looked) > pause {
@@ -100,20 +106,27 @@ func registerNode(v reconcile.View, k reconcile.Key, out *reconcile.Outcome) {
 		fmt.Sprintf("Node %s event: "+what, k.Name, k.Name)))
 }
 
+// heartbeats are the timestamps that a kubelet renews. They come from the node's clock, so only their changes count.
+var heartbeats = reconcile.Heartbeats{
+	reconcile.Nodes: func(obj runtime.Object) time.Time {
+		n := obj.(*corev1.Node)
+		if c := nodeCondition(n, corev1.NodeReady); c != nil && !c.LastHeartbeatTime.IsZero() {
+			return c.LastHeartbeatTime.Time
+		}
+		return n.CreationTimestamp.Time
+	},
+	reconcile.Leases: func(obj runtime.Object) time.Time {
+		return ptr.Deref(obj.(*coordinationv1.Lease).Spec.RenewTime, metav1.MicroTime{}).Time
+	},
+}
+
 // lastSign is when a node was last heard of.
 func lastSign(v reconcile.View, n *corev1.Node, began time.Time) time.Time {
-	at := n.CreationTimestamp.Time
-	if began.After(at) {
-		at = began
+	times := []time.Time{began, heartbeats.LastHeartbeat(v, reconcile.Nodes, n)}
+	if lease := v.Get(reconcile.Leases, leaseNamespace, n.Name); lease != nil {
+		times = append(times, heartbeats.LastHeartbeat(v, reconcile.Leases, lease))
 	}
-	if c := nodeCondition(n, corev1.NodeReady); c != nil && c.LastHeartbeatTime.After(at) {
-		at = c.LastHeartbeatTime.Time
-	}
-	if l := reconcile.Get[*coordinationv1.Lease](v, reconcile.Leases, leaseNamespace, n.Name); l != nil &&
-		l.Spec.RenewTime != nil && l.Spec.RenewTime.After(at) {
-		at = l.Spec.RenewTime.Time
-	}
-	return at
+	return slices.MaxFunc(times, time.Time.Compare)
 }
 
 // watchNode says that a silent node's state is unknown; true when it had to.

@@ -54,6 +54,7 @@ func (l *loop) readChanges(ctx context.Context) (bool, error) {
 				}
 			}
 			if obj, ok := l.object(c); ok {
+				l.noteHeartbeat(obj)
 				for _, k := range l.ask(keysOf, v, obj) {
 					l.mark(k, obj, own)
 				}
@@ -132,8 +133,10 @@ func (l *loop) list(ctx context.Context) error {
 		grs = append(grs, gr)
 	}
 	sort.Slice(grs, func(i, j int) bool { return grs[i].String() < grs[j].String() })
+	l.heartbeats = map[Key]heartbeat{}
 	for _, gr := range grs {
 		for _, o := range v.all(gr) {
+			l.noteHeartbeat(o)
 			for _, k := range l.ask(l.c.Keys[gr], v, o) {
 				l.mark(k, o, false)
 			}

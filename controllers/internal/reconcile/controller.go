@@ -47,6 +47,9 @@ type Controller struct {
 	// is given at start what has an owner or is being deleted.
 	Any func(v View, c Object) []Key
 
+	// Heartbeats has the runner time the heartbeats of some of the resources in Keys.
+	Heartbeats Heartbeats
+
 	// Step brings the given keys closer to what is wanted. It reads v only, and
 	// says what to write and when to be called again. The same key comes back
 	// when a write of the outcome failed.

@@ -53,7 +53,8 @@ type loop struct {
 	own      map[int64]bool // revisions of own writes, until they are read back
 	tick     time.Time      // when Every is up
 
-	postponed map[Key]bool // keys that their last step postponed
+	postponed  map[Key]bool // keys that their last step postponed
+	heartbeats map[Key]heartbeat
 
 	mu     sync.Mutex
 	woken  []Key // by Wake
@@ -224,6 +225,7 @@ func (l *loop) step(ctx context.Context, keys []Key) (out Outcome, causes map[Ke
 		return out, nil, err
 	}
 	defer v.close()
+	v.heartbeats = l.heartbeats
 	for _, k := range keys {
 		if l.byTime[k] && l.c.For.Resource != "" {
 			l.causes[k] = l.beginning(v, k)

@@ -35,6 +35,8 @@ type storeView struct {
 	causes  map[Key]sqlstore.Cause
 	memo    map[string][]runtime.Object // lists of this view, by question
 	err     error
+
+	heartbeats map[Key]heartbeat
 }
 
 // view opens a View of now. Close it.
