@@ -23,9 +23,20 @@ import (
 const (
 	MaxVolumeBytes = 4 << 20
 	MaxTotalBytes  = 64 << 20  // of all volumes
-	FileOverhead   = 64        // a file counts as this, plus the lengths of its path and content
 	MaxLogBytes    = 256 << 10 // a longer log loses its first lines
+
+	// reserve is room for the directories that the kubelet creates even in a full volume, such as a subPath.
+	reserve = 256 << 10
 )
+
+// Size returns what files count against the limits. The simulated file system charges the same, and rejects a write
+// that would exceed MaxVolumeBytes or MaxTotalBytes.
+func Size(files []File) (size int) {
+	for _, f := range files {
+		size += max(256, len(f.Path)+64) + len(f.Content)
+	}
+	return size
+}
 
 // ErrFull reports that a volume was not saved because it would exceed a size limit.
 var ErrFull = errors.New("no space left for simulated volumes")
@@ -56,19 +67,10 @@ func (s *Store) SetMode(ctx context.Context, mode string) error {
 	return s.Propose(ctx, &sqlstore.PodData{Settings: []sqlstore.Pair{{Name: modeSetting, Value: mode}}})
 }
 
-// Volumes returns the size of each stored volume, by handle.
-func (s *Store) Volumes(ctx context.Context) (map[string]int, error) {
-	var rows []struct {
-		Volume string
-		Size   int
-	}
-	err := s.DB.SelectContext(ctx, &rows, `SELECT volume, sum(octet_length(path) + octet_length(content) + ?) AS size
-		FROM volume_file GROUP BY volume`, FileOverhead)
-	sizes := map[string]int{}
-	for _, row := range rows {
-		sizes[row.Volume] = row.Size
-	}
-	return sizes, err
+// Volumes returns the handles of the stored volumes.
+func (s *Store) Volumes(ctx context.Context) (handles []string, err error) {
+	err = s.DB.SelectContext(ctx, &handles, `SELECT DISTINCT volume FROM volume_file ORDER BY volume`)
+	return handles, err
 }
 
 // Volume returns the files of a volume, each directory before its contents. An unknown volume has none.
@@ -80,12 +82,13 @@ func (s *Store) Volume(ctx context.Context, handle string) (files []File, err er
 
 // SaveVolume replaces the contents of a volume, and writes only the files that differ. Saving no files removes it.
 func (s *Store) SaveVolume(ctx context.Context, handle string, files []File) error {
-	if err := s.checkSize(ctx, handle, files); err != nil {
-		return err
-	}
 	stored, err := s.Volume(ctx, handle)
 	if err != nil {
 		return err
+	}
+	// Earlier releases charged less for some files, so a stored volume may be over the limit. It must not grow.
+	if Size(files) > max(MaxVolumeBytes+reserve, Size(stored)) {
+		return fmt.Errorf("%w: volume %s exceeds %d MiB", ErrFull, handle, MaxVolumeBytes>>20)
 	}
 	old := map[string]File{}
 	for _, f := range stored {
@@ -103,28 +106,6 @@ func (s *Store) SaveVolume(ctx context.Context, handle string, files []File) err
 		return nil
 	}
 	return s.Propose(ctx, change)
-}
-
-func (s *Store) checkSize(ctx context.Context, handle string, files []File) error {
-	size := 0
-	for _, f := range files {
-		size += len(f.Path) + len(f.Content) + FileOverhead
-	}
-	if size > MaxVolumeBytes {
-		return fmt.Errorf("%w: volume %s exceeds %d MiB", ErrFull, handle, MaxVolumeBytes>>20)
-	}
-	others, err := s.Volumes(ctx)
-	if err != nil {
-		return err
-	}
-	delete(others, handle)
-	for _, other := range others {
-		size += other
-	}
-	if size > MaxTotalBytes {
-		return fmt.Errorf("%w: together they exceed %d MiB", ErrFull, MaxTotalBytes>>20)
-	}
-	return nil
 }
 
 func equal(a, b File) bool {

@@ -62,7 +62,7 @@ func TestVolumeSurvivesAForkAndCreatesNoRevision(t *testing.T) {
 func TestOversizedVolumeKeepsItsStoredFiles(t *testing.T) {
 	s := open(t, storetest.Open(t))
 	must(t, s.SaveVolume(t.Context(), "v", []File{{Path: "a", Type: "file", Content: []byte("kept")}}))
-	err := s.SaveVolume(t.Context(), "v", []File{{Path: "a", Type: "file", Content: make([]byte, MaxVolumeBytes)}})
+	err := s.SaveVolume(t.Context(), "v", []File{{Path: "a", Type: "file", Content: make([]byte, 2*MaxVolumeBytes)}})
 	if !errors.Is(err, ErrFull) {
 		t.Errorf("got error %v", err)
 	}
@@ -105,5 +105,16 @@ func TestOversizedLineKeepsItsTimestampAndEnd(t *testing.T) {
 		if len(got) != MaxLogBytes || !strings.HasPrefix(got, "t2 x") || !strings.HasSuffix(got, end) {
 			t.Errorf("got %d bytes: %.20q", len(got), got)
 		}
+	}
+}
+
+func TestVolumeThatWasStoredOverTheLimitCanStillChange(t *testing.T) {
+	s := open(t, storetest.Open(t))
+	files := []File{{Path: "a", Type: "file", Content: make([]byte, MaxVolumeBytes+reserve)}, {Path: "b", Type: "file"}}
+	must(t, s.Propose(t.Context(), &sqlstore.PodData{Volume: "v", Files: files}))
+	files[1].Mode = 0o600
+	must(t, s.SaveVolume(t.Context(), "v", files))
+	if err := s.SaveVolume(t.Context(), "v", append(files, File{Path: "c", Type: "file"})); !errors.Is(err, ErrFull) {
+		t.Errorf("growing it: got error %v", err)
 	}
 }

@@ -1,6 +1,7 @@
 package simulated
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,12 +39,12 @@ func (r *Runtime) Exec(ctx context.Context, id string, args []string, streams ku
 		return err
 	}
 	err := s.serve(ctx, func() error { return copyOutput(ctx, streams, stdout, stderr) })
-	s.close(func() {
+	unsaved := s.close(func() {
 		if err != nil {
 			s.process.SignalSession(kernel.SIGKILL)
 		}
 	})
-	if err == nil && exit.Code != 0 {
+	if err = cmp.Or(unsaved, err); err == nil && exit.Code != 0 {
 		return &kubelet.ExitError{Code: exit.Code}
 	}
 	return err
@@ -95,6 +96,6 @@ func (r *Runtime) Attach(ctx context.Context, id string, streams kubelet.Streams
 		s.detach = cancel
 	}
 	w := &logWriter{stdout: streams.Stdout, stderr: streams.Stderr}
-	defer s.close(func() {})
-	return s.serve(ctx, func() error { return r.follow(ctx, log, offset, w) })
+	err := s.serve(ctx, func() error { return r.follow(ctx, log, offset, w) })
+	return cmp.Or(s.close(func() {}), err)
 }

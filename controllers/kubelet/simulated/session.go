@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"time"
 
 	"kuberow/controllers/kubelet"
@@ -44,9 +45,10 @@ type session struct {
 	runtime     *Runtime
 	streams     kubelet.Streams
 	process     *kernel.Process
-	input       *input // may be nil
-	closesInput bool   // when the client's input ends
-	detach      func() // called instead
+	input       *input   // may be nil
+	closesInput bool     // when the client's input ends
+	detach      func()   // called instead
+	written     []string // handles of the stored volumes that the command has changed
 
 	waits    int
 	nextWait time.Time // in real time
@@ -78,22 +80,31 @@ func (s *session) open(id string, start func(*container) error) (err error) {
 		c := s.runtime.containers[id]
 		if c == nil || c.processes == nil {
 			err = kernel.ErrNotRunning
-		} else {
-			err = start(c)
+		} else if err = start(c); err == nil {
+			s.runtime.storage.sessions = append(s.runtime.storage.sessions, s)
 		}
 	})
 	return err
 }
 
-// close stores what the session has written, so that a client that saw it succeed can rely on it.
-func (s *session) close(cleanup func()) {
+// close stores what the session has written, so that a client that saw it succeed can rely on it. It fails only if a
+// volume that the command itself changed could not be saved.
+func (s *session) close(cleanup func()) (err error) {
+	r := s.runtime
 	s.act(func() {
 		if s.input != nil && s.closesInput {
 			s.input.close()
 		}
 		cleanup()
 	})
-	s.turn(func(func(time.Duration)) { s.runtime.saveOrWarn(s.runtime.ctx) })
+	s.turn(func(func(time.Duration)) { r.saveOrWarn(r.ctx) })
+	r.kernel.Inspect(func() {
+		r.storage.sessions = slices.DeleteFunc(r.storage.sessions, func(other *session) bool { return other == s })
+		for _, handle := range s.written {
+			err = errors.Join(err, r.storage.failures[handle])
+		}
+	})
+	return err
 }
 
 // serve feeds the command until output returns.

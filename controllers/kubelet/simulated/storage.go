@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"kuberow/controllers/kubelet"
 	"kuberow/internal/podstore"
 	"kuberow/internal/sim/vfs"
@@ -37,6 +39,10 @@ type storage struct {
 	dirty       map[string]bool
 	exited      []*container
 	deletedLogs []string
+
+	sessions []*session            // the open ones
+	writers  map[string]*container // by handle: the last container to write, until it is saved or has an event
+	failures map[string]error      // by handle: why the last save failed
 }
 
 // saveBatch is a copy of the unsaved changes.
@@ -45,20 +51,22 @@ type saveBatch struct {
 	exited      []*container
 	logs        []podstore.Log
 	deletedLogs []string
+	failures    map[string]error // by handle
 }
 
 func (r *Runtime) load(ctx context.Context) error {
 	s, store := &r.storage, r.config.Store
 	s.quota.Limit = podstore.MaxTotalBytes
 	s.volumes, s.withLogs, s.dirty = map[string]*vfs.Volume{}, map[string]bool{}, map[string]bool{}
+	s.writers = map[string]*container{}
 	if store == nil {
 		return nil
 	}
-	sizes, err := store.Volumes(ctx)
+	handles, err := store.Volumes(ctx)
 	if err != nil {
 		return err
 	}
-	for handle := range sizes {
+	for _, handle := range handles {
 		files, err := store.Volume(ctx, handle)
 		if err != nil {
 			return err
@@ -81,6 +89,14 @@ func (r *Runtime) saveAfter(d time.Duration) {
 
 func (r *Runtime) volumeChanged(handle string, size int64) {
 	r.storage.dirty[handle] = true
+	if writer := r.kernel.Current(); writer != nil {
+		r.storage.writers[handle] = r.containers[writer.Container.ID]
+		for _, s := range r.storage.sessions {
+			if writer.SameCommand(s.process) && !slices.Contains(s.written, handle) {
+				s.written = append(s.written, handle)
+			}
+		}
+	}
 	jump := min(r.reports.jumpEnd.Sub(r.kernel.Now()), jumpSaveDelay)
 	r.saveAfter(max(jump, saveDelay+time.Duration(size/saveBytesPerSecond)*time.Second))
 }
@@ -130,6 +146,7 @@ func (r *Runtime) save(ctx context.Context) error {
 	defer s.saving.Unlock()
 	var batch saveBatch
 	if r.kernel.Do(func() { batch = r.takeBatch() }); r.config.Store == nil {
+		r.kernel.Do(func() { clear(s.writers) })
 		return nil
 	}
 	err := batch.write(ctx, r.config.Store)
@@ -144,6 +161,7 @@ func (r *Runtime) save(ctx context.Context) error {
 		for handle := range batch.volumes {
 			s.dirty[handle] = true
 		}
+		r.reportFailures(batch.failures)
 		if s.deletedLogs = append(s.deletedLogs, batch.deletedLogs...); err != nil {
 			r.saveAfter(saveRetry)
 		}
@@ -151,9 +169,24 @@ func (r *Runtime) save(ctx context.Context) error {
 	return err
 }
 
+// reportFailures records the result of a save. A container's own command does not wait for one, so its pod gets an
+// event.
+func (r *Runtime) reportFailures(failures map[string]error) {
+	s := &r.storage
+	for _, handle := range slices.Sorted(maps.Keys(failures)) {
+		if c := s.writers[handle]; c != nil {
+			c.event(corev1.EventTypeWarning, "FailedVolumeSave", failures[handle].Error())
+		}
+	}
+	s.failures = failures
+	maps.DeleteFunc(s.writers, func(handle string, _ *container) bool {
+		return failures[handle] != nil || !s.dirty[handle]
+	})
+}
+
 func (r *Runtime) takeBatch() saveBatch {
 	s := &r.storage
-	batch := saveBatch{volumes: map[string][]podstore.File{}, deletedLogs: s.deletedLogs}
+	batch := saveBatch{volumes: map[string][]podstore.File{}, deletedLogs: s.deletedLogs, failures: map[string]error{}}
 	for handle := range s.dirty {
 		if batch.volumes[handle] = nil; s.volumes[handle] != nil {
 			batch.volumes[handle] = toFiles(s.volumes[handle].Entries())
@@ -188,7 +221,9 @@ func (b *saveBatch) write(ctx context.Context, store *podstore.Store) error {
 	var errs []error
 	for _, handle := range slices.Sorted(maps.Keys(b.volumes)) {
 		if err := store.SaveVolume(ctx, handle, b.volumes[handle]); err != nil {
-			errs = append(errs, fmt.Errorf("volume %s: %w", handle, err))
+			b.failures[handle] = fmt.Errorf(
+				"changes to volume %s could not be saved, and are lost if the server stops: %w", handle, err)
+			errs = append(errs, b.failures[handle])
 		} else {
 			delete(b.volumes, handle)
 		}

@@ -18,6 +18,9 @@ const DefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 const MaxDepth = 200
 
 const (
+	longPath     = 128 // searching a longer PATH costs lookupCost bytes of work for each directory
+	lookupCost   = 32
+	freeExecs    = 4 // further calls of exec are charged for the arguments that their callers' stacks still hold
 	maxFirstLine = 128
 	elfMagic     = "\x7fELF"
 	binaryPrefix = elfMagic + " simulated program: "
@@ -33,6 +36,9 @@ func (p *Process) LookPath(name, directories string) (string, error) {
 	if strings.Contains(name, "/") {
 		return name, p.executable(name)
 	}
+	if len(directories) > longPath {
+		p.payForLookups(lookupCost * strings.Count(directories, ":"))
+	}
 	for dir := range strings.SplitSeq(cmp.Or(directories, DefaultPath), ":") {
 		if file := cmp.Or(dir, ".") + "/" + name; p.executable(file) == nil {
 			return file, nil
@@ -41,7 +47,10 @@ func (p *Process) LookPath(name, directories string) (string, error) {
 	return "", vfs.ErrNotExist
 }
 
-func (p *Process) executable(name string) error { return p.FS().CheckExecutable(p.absolute(name)) }
+func (p *Process) executable(name string) error {
+	p.payForLookups(0)
+	return p.FS().CheckExecutable(p.absolute(name))
+}
 
 // Lookup returns the program for a command name. If the program is not simulated, running it says so.
 func (p *Process) Lookup(name string) (Program, error) {
@@ -109,6 +118,9 @@ func LookupStatus(err error) int {
 func (p *Process) Become(program Program, args []string) int {
 	if p.execs++; p.execs > MaxDepth {
 		p.Abort(ReasonNesting, "nested too deeply: a simulated process may call exec %d times", MaxDepth)
+	}
+	if p.execs > freeExecs {
+		p.Alloc(lookupCost * (len(args) + len(p.Env)))
 	}
 	if p.rescuer != nil && p.rescuer.process == p {
 		p.rescuer = nil

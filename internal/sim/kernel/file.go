@@ -115,13 +115,24 @@ func (p *Process) absolute(name string) string {
 
 // Path makes a file name absolute. Most of /proc and /sys is missing, and naming it is reported as not simulated.
 func (p *Process) Path(name string) string {
-	name = p.absolute(name)
-	if p.Kernel().current == p && (strings.HasPrefix(name, "/proc/") || strings.HasPrefix(name, "/sys/")) {
+	if name = p.absolute(name); p.Kernel().current != p {
+		return name
+	}
+	p.payForLookups(0)
+	if strings.HasPrefix(name, "/proc/") || strings.HasPrefix(name, "/sys/") {
 		if _, err := p.FS().Lstat(name); err != nil {
 			p.NotSimulated("the file %s", name)
 		}
 	}
 	return name
+}
+
+// payForLookups charges for the file system's work so far, and for extra bytes. Container.Start looks up a command
+// before there is a process to delay.
+func (p *Process) payForLookups(extra int) {
+	if work := p.FS().TakeWork() + extra; work > 0 && p.Kernel().current == p {
+		p.Work(work)
+	}
 }
 
 // Open opens a file or device. The caller must close it.

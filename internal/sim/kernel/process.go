@@ -207,6 +207,9 @@ func (p *Process) Next() time.Time {
 	})
 }
 
+// SameCommand reports whether both processes descend from one call of Container.Start.
+func (p *Process) SameCommand(other *Process) bool { return other != nil && p.session == other.session }
+
 // Kernel returns the process's kernel.
 func (p *Process) Kernel() *Kernel { return p.Container.kernel }
 

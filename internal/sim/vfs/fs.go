@@ -14,6 +14,12 @@ const (
 	maxName  = 255
 	maxDepth = 64
 	maxLinks = 16
+
+	// A lookup visits at most maxElements, including those in symbolic links. The first freeElements are part of the
+	// caller's own cost; each further one counts as elementWork bytes.
+	maxElements  = 256
+	freeElements = 16
+	elementWork  = 64
 )
 
 // Mount places a volume, or one file or directory of it, at a path.
@@ -31,6 +37,15 @@ type FS struct {
 
 	now    func() time.Time
 	mounts []Mount // sorted by path, so a mount follows those that contain it
+	work   int     // see TakeWork
+}
+
+// TakeWork returns the work in bytes that long paths and large trees have caused since the last call. An operation
+// cannot be delayed halfway, so the kernel charges for it before the next one.
+func (f *FS) TakeWork() int {
+	work := f.work
+	f.work = 0
+	return work
 }
 
 // New returns a file system. One of the mounts must have the path "/". Mount points need not exist.
@@ -134,14 +149,22 @@ func (f *FS) resolve(name string, follow bool) (location, error) {
 	if name == "" {
 		return at, ErrNotExist
 	}
-	for whole, links := name, 0; name != ""; {
+	if len(name) > maxName {
+		f.work += len(name)
+	}
+	for whole, links, elements := name, 0, 0; name != ""; {
 		part, rest, slash := strings.Cut(name, "/")
 		if name = rest; part == "" {
 			continue
 		}
+		if elements++; elements > freeElements {
+			f.work += elementWork + len(at.path)
+		}
 		switch {
 		case at.node == nil:
 			return at, ErrNotExist
+		case elements > maxElements:
+			return at, ErrTooLong
 		case len(part) > maxName || len(rest) > maxPath || strings.Count(at.path, "/") >= maxDepth:
 			return at, ErrTooLong
 		case !f.permits(at.node, MayExecute):

@@ -2,6 +2,7 @@ package vfs
 
 import (
 	"cmp"
+	"errors"
 	"io/fs"
 	"path"
 	"strings"
@@ -19,7 +20,7 @@ func (f *FS) insert(at location, n *node) error {
 	if err := f.check(parent, MayWrite); err != nil {
 		return err
 	}
-	if !n.volume.quota.Charge(nameCost + int64(len(n.data))) {
+	if !n.volume.quota.Charge(nameCost(len(at.inVolume())) + int64(len(n.data))) {
 		return ErrNoSpace
 	}
 	dir := parent.own()
@@ -54,8 +55,8 @@ func (f *FS) MkdirAll(name string, perm fs.FileMode) error {
 	if len(name) > maxPath {
 		return ErrTooLong
 	}
-	if info, err := f.Stat(name); err == nil && info.IsDir() {
-		return nil
+	if info, err := f.Stat(name); err == nil && info.IsDir() || errors.Is(err, ErrTooLong) {
+		return err
 	}
 	if parent, _ := path.Split(strings.TrimRight(name, "/")); parent != "" {
 		if err := f.MkdirAll(parent, perm); err != nil {
@@ -138,7 +139,7 @@ func (f *FS) Remove(name string) error {
 	}
 	dir := f.parent(at).own()
 	dir.modTime = f.now()
-	dir.volume.unlink(dir, path.Base(at.path))
+	dir.volume.unlink(dir, path.Base(at.path), len(at.inVolume()))
 	dir.volume.changed()
 	return nil
 }
@@ -149,26 +150,38 @@ func (f *FS) Rename(oldName, newName string) error {
 	if err != nil || from.node == to.node {
 		return err
 	}
-	if err := cmp.Or(f.checkRemove(from), checkRename(from, to)); err != nil {
+	v := from.mount.Volume
+	plan := func() move { return v.planMove(from.node, len(from.inVolume()), len(to.inVolume())) }
+	m := plan()
+	f.work += (m.files - 1) * elementWork
+	if err := cmp.Or(f.checkRemove(from), checkRename(from, to, m.height)); err != nil {
 		return err
+	}
+	if from.node.volume != v {
+		from.node = from.own()
+		m = plan()
+	}
+	if !v.quota.Charge(m.growth) {
+		return ErrNoSpace
 	}
 	if to.node != nil {
 		if err := f.Remove(to.path); err != nil {
+			v.quota.add(-m.growth)
 			return err
 		}
 	}
-	n := from.own()
+	n := from.node
 	delete(f.parent(from).own().children, path.Base(from.path))
 	f.parent(to).own().setChild(path.Base(to.path), n)
 	n.volume.changed()
 	return nil
 }
 
-func checkRename(from, to location) error {
+func checkRename(from, to location, height int) error {
 	switch {
 	case Within(to.path, from.path):
 		return ErrInvalid
-	case strings.Count(to.path, "/")+from.node.height() > maxDepth:
+	case strings.Count(to.path, "/")+height > maxDepth:
 		return ErrTooLong
 	case to.node == nil || to.node.mode.IsDir() == from.node.mode.IsDir():
 		return nil

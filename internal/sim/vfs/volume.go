@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// nameCost is charged for each directory entry, so that a quota also limits the number of files.
-const nameCost = 256
+// nameCost returns the charge for a directory entry, so that a quota also limits the number of files. length is that of
+// its path in the volume, with the leading slash. A stored volume has a row with that path, and is charged the same.
+func nameCost(length int) int64 { return int64(max(256, length-1+64)) }
 
 type node struct {
 	volume   *Volume // the only volume that may modify the node
@@ -50,12 +51,23 @@ func (n *node) freeIfUnused() {
 	}
 }
 
-func (n *node) height() int {
-	height := 0
-	for _, child := range n.children {
-		height = max(height, child.height()+1)
+// move describes giving a tree of files a new path.
+type move struct {
+	height, files int
+	growth        int64 // of the charges for its names
+}
+
+// planMove measures the tree at n, whose path would change from one length to another.
+func (v *Volume) planMove(n *node, from, to int) move {
+	m := move{files: 1}
+	if n.volume == v {
+		m.growth = nameCost(to) - nameCost(from)
 	}
-	return height
+	for name, child := range n.children {
+		below := v.planMove(child, from+1+len(name), to+1+len(name))
+		m = move{max(m.height, below.height+1), m.files + below.files, m.growth + below.growth}
+	}
+	return m
 }
 
 // emptyDir is the root of new volumes, and stands in for missing parents of mount points.
@@ -120,9 +132,10 @@ func (v *Volume) Release() {
 // An entry for an existing directory keeps the files in it.
 func (v *Volume) Put(entries ...Entry) {
 	for _, e := range entries {
-		n := v.own(path.Clean("/" + e.Path))
+		name := strings.TrimSuffix(path.Clean("/"+e.Path), "/")
+		n := v.own(name)
 		if !e.Mode.IsDir() {
-			v.empty(n)
+			v.empty(n, len(name))
 		}
 		v.quota.add(n.cost(len(e.Data) - len(n.data)))
 		n.mode, n.uid, n.gid, n.modTime = e.Mode, e.UID, e.GID, e.ModTime
@@ -133,7 +146,7 @@ func (v *Volume) Put(entries ...Entry) {
 
 // Replace makes entries the volume's only files. Open files keep their old content.
 func (v *Volume) Replace(entries ...Entry) {
-	v.empty(v.own(""))
+	v.empty(v.own(""), 0)
 	v.Put(entries...)
 }
 
@@ -166,47 +179,48 @@ func (v *Volume) find(name string) *node {
 
 // own returns a node that v may modify. It copies the path from the image and creates what is missing as directories.
 func (v *Volume) own(name string) *node {
-	v.root = v.adopt(v.loadedRoot())
-	n := v.root
+	v.root = v.adopt(v.loadedRoot(), 0)
+	n, length := v.root, 0
 	for part := range strings.SplitSeq(name, "/") {
 		if part == "" {
 			continue
 		}
+		length += 1 + len(part)
 		child := n.children[part]
 		if child == nil {
-			child = v.adopt(emptyDir)
+			child = v.adopt(emptyDir, length)
 			child.modTime = n.modTime
 		}
-		child = v.adopt(child)
+		child = v.adopt(child, length)
 		n.setChild(part, child)
 		n = child
 	}
 	return n
 }
 
-func (v *Volume) adopt(n *node) *node {
+func (v *Volume) adopt(n *node, pathLength int) *node {
 	if n.volume == v {
 		return n
 	}
 	private := *n
 	private.volume, private.children, private.links, private.opens = v, maps.Clone(n.children), 1, 0
 	private.data, private.shared = slices.Clip(n.data), true
-	v.quota.add(nameCost + int64(len(n.data)))
+	v.quota.add(nameCost(pathLength) + int64(len(n.data)))
 	return &private
 }
 
-func (v *Volume) empty(dir *node) {
+func (v *Volume) empty(dir *node, pathLength int) {
 	for name := range dir.children {
-		v.unlink(dir, name)
+		v.unlink(dir, name, pathLength+1+len(name))
 	}
 }
 
-func (v *Volume) unlink(dir *node, name string) {
+func (v *Volume) unlink(dir *node, name string, pathLength int) {
 	n := dir.children[name]
 	delete(dir.children, name)
 	if n != nil && n.volume == v {
-		v.empty(n)
-		v.quota.add(-nameCost)
+		v.empty(n, pathLength)
+		v.quota.add(-nameCost(pathLength))
 		if n.links--; n.links > 0 {
 			v.quota.add(-int64(len(n.data)))
 		}
