@@ -153,6 +153,9 @@ func (c *command) openInput(name string) (*kernel.File, error) {
 	return c.Open(name, vfs.Read)
 }
 
+// literalPath spells a file name so that it is not taken for standard input.
+func literalPath(name string) string { return choose(name == "-", "./-", name) }
+
 // The two ways in which BusyBox words a failure to open an input.
 const (
 	cantOpen = "can't open '%s'"
@@ -257,6 +260,7 @@ func (c *command) limitExpression() {
 // spawn runs a command in a child process and returns its status.
 func (c *command) spawn(args []string) int {
 	c.Step(1)
+	c.Work(len(args))
 	return c.Join(c.Fork(func(child *kernel.Process) int { return child.Exec(args) }))
 }
 

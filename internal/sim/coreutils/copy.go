@@ -51,7 +51,7 @@ func (c copier) copyTree(from, to string) {
 	case c.recursive && !info.Mode().IsRegular():
 		c.unsupported("of the device " + from)
 	default:
-		c.withInput(from, cantOpen, func(_ string, r io.Reader) { copied = c.copyContent(r, to, info) })
+		c.withInput(literalPath(from), cantOpen, func(_ string, r io.Reader) { copied = c.copyContent(r, to, info) })
 	}
 	if copied && c.preserve && !info.IsLink() {
 		// Attributes are kept as far as the user is allowed to.

@@ -30,7 +30,7 @@ var programs = map[string]program{
 	"chmod":     {chmod, ownFlags, 2},
 	"chown":     {chown, "R", 2},
 	"clear":     {func(c *command) { c.print("\x1b[H\x1b[J") }, "", 0},
-	"cmp":       {compare, "s", 2},
+	"cmp":       {compare, "s", 1},
 	"cp":        {cp, "r R a p f n v L P d", 2},
 	"cut":       {cut, "b= c= d= f= s", 0},
 	"date":      {date, "u|utc d|date= r= R I?", 0},

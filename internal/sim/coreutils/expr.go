@@ -53,7 +53,9 @@ func (c *command) exprPrimary() string {
 	case "match":
 		return c.exprBinary(c.exprPrimary(), ":", c.exprPrimary())
 	case "index":
-		return strconv.Itoa(strings.IndexAny(c.exprPrimary(), c.exprPrimary()) + 1)
+		text, chars := c.exprPrimary(), c.exprPrimary()
+		chargeMatch(c.Process, len(chars), len(text))
+		return strconv.Itoa(strings.IndexAny(text, chars) + 1)
 	case "substr":
 		text := c.exprPrimary()
 		from, _ := strconv.Atoi(c.exprPrimary())

@@ -31,7 +31,7 @@ func grep(c *command) {
 	}
 	recursive := c.Has("r", "R")
 	for _, name := range c.operandsOr(choose(recursive, ".", "-")) {
-		dir := c.isDir(name)
+		dir := name != "-" && c.isDir(name)
 		if s.showNames = (len(c.args) > 1 || dir || c.Has("H")) && !c.Has("h"); !dir {
 			c.withInput(name, bareName, s.search)
 		} else if recursive {

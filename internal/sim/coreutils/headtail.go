@@ -152,7 +152,7 @@ func (c *command) follow(files []*followed, heading func(string)) {
 	for c.Wait(&queue, time.Time{}, func() bool { return changed }) == nil {
 		changed = false
 		for _, f := range files {
-			if c.Step(1); c.Has("F") {
+			if c.Step(1); c.Has("F") && f.name != "-" {
 				c.reopen(f)
 			}
 			if file := f.regular(); file != nil {

@@ -66,6 +66,9 @@ func (c *command) listDir(dir string, first bool) {
 	}
 	var files []listed
 	var total int64
+	held := len(names) * (lineCost + len(dir)) // while the subdirectories are listed
+	c.Alloc(held)
+	defer c.Alloc(-held)
 	for _, name := range names {
 		file := childPath(dir, name)
 		if info, err := choose(c.Has("L"), c.stat, c.lstat)(file); c.ok(err, bareName, file) {
@@ -143,6 +146,7 @@ func stat(c *command) {
 		if !c.ok(err, "can't stat '%s'", name) {
 			continue
 		}
+		c.Work(len(c.String("c", "")) / 16)
 		for format := c.String("c", statFormat) + "\n"; format != ""; {
 			text, directive, _ := strings.Cut(format, "%")
 			c.print(text)

@@ -14,6 +14,7 @@ const maxWidth = 1 << 16
 func echo(c *command) {
 	flags := ""
 	for len(c.args) > 0 && len(c.args[0]) > 1 && c.args[0][0] == '-' && strings.Trim(c.args[0][1:], "neE") == "" {
+		c.Work(len(flags))
 		flags += c.shift()
 	}
 	text, stopped := strings.Join(c.args, " "), false
@@ -64,6 +65,7 @@ func printf(c *command) {
 	format := c.shift()
 	for {
 		unused := len(c.args)
+		c.Work(len(format) / 16)
 		for rest := format; rest != ""; {
 			text, directive, found := strings.Cut(rest, "%")
 			c.printEscaped(text, false)

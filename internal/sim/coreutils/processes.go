@@ -109,6 +109,7 @@ func kill(c *command) {
 // findProcesses returns the other processes that match, and sets the status to 1 if there are none.
 func (c *command) findProcesses(match func(*kernel.Process) bool) []*kernel.Process {
 	found := slices.DeleteFunc(c.Container.Processes(), func(p *kernel.Process) bool {
+		c.Work(1 + len(c.args)/16)
 		return p == c.Process || !match(p)
 	})
 	if len(found) == 0 {

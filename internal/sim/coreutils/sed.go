@@ -165,7 +165,7 @@ func (e *streamEditor) editInPlace(name string) {
 	}
 	result, status := &kernel.Buffer{Process: e.Process}, e.status
 	e.out, e.lineNumber, e.unended, e.status = result, 0, false, 0
-	if e.edit([]string{name}); e.status != 0 {
+	if e.edit([]string{literalPath(name)}); e.status != 0 {
 		return
 	}
 	e.status = status

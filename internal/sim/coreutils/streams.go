@@ -34,7 +34,9 @@ func cat(c *command) {
 func tee(c *command) {
 	outputs := []io.Writer{c.out}
 	for _, name := range c.args {
-		if file, err := c.Open(name, choose(c.Has("a"), vfs.Extend, vfs.Overwrite)); c.ok(err, bareName, name) {
+		if name == "-" {
+			outputs = append(outputs, c.out)
+		} else if file, err := c.Open(name, choose(c.Has("a"), vfs.Extend, vfs.Overwrite)); c.ok(err, bareName, name) {
 			defer file.Close()
 			outputs = append(outputs, file)
 		}
@@ -147,7 +149,9 @@ func checksum(c *command) {
 }
 
 func compare(c *command) {
-	c.atMost(2)
+	if c.atMost(2); len(c.args) == 1 {
+		c.args = append(c.args, "-")
+	}
 	if c.failure = 2; c.Has("s") {
 		c.out = io.Discard
 		c.SetFile(2, nil)

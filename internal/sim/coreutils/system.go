@@ -9,7 +9,8 @@ func env(c *command) {
 	vars := choose(c.Has("i") || c.accept("-"), nil, slices.Clone(c.Env))
 	unset := func(name string) {
 		c.Work(len(vars))
-		vars = slices.DeleteFunc(vars, func(pair string) bool { return strings.HasPrefix(pair, name+"=") })
+		prefix := name + "="
+		vars = slices.DeleteFunc(vars, func(pair string) bool { return strings.HasPrefix(pair, prefix) })
 	}
 	for _, name := range c.All("u") {
 		unset(name)
@@ -32,7 +33,8 @@ func printenv(c *command) {
 	}
 	for _, name := range c.args {
 		c.Work(len(c.Env))
-		if slices.ContainsFunc(c.Env, func(pair string) bool { return strings.HasPrefix(pair, name+"=") }) {
+		prefix := name + "="
+		if slices.ContainsFunc(c.Env, func(pair string) bool { return strings.HasPrefix(pair, prefix) }) {
 			c.println(c.Getenv(name))
 		} else {
 			c.status = 1
@@ -49,6 +51,7 @@ func busybox(c *command) {
 
 func which(c *command) {
 	for _, name := range c.args {
+		c.Work(fileCost + len(c.Env))
 		switch file, err := c.LookPath(name, c.Getenv("PATH")); {
 		case err == nil:
 			c.println(file)

@@ -57,11 +57,12 @@ func (c *command) createArchive(archive string) {
 		c.fatal("empty archive")
 	}
 	names, out := c.Stderr(), io.Writer(c)
+	var self vfs.Info // the zero Info is the same as no file
 	if archive != "-" {
 		names = c.Stdout()
 		defer c.outputTo(archive).Close()
+		self, _ = c.stat(archive)
 	}
-	self, _ := c.stat(archive) // the zero Info is the same as no file
 	if c.enterTarDir(); c.Has("z") {
 		out = gzip.NewWriter(c)
 	}
@@ -106,7 +107,7 @@ func (c *command) addMember(w *tar.Writer, name, member string, info vfs.Info) {
 	case !info.Mode().IsRegular():
 		c.unsupported("of the device " + name)
 	default:
-		c.withInput(name, cantOpen, func(_ string, r io.Reader) {
+		c.withInput(literalPath(name), cantOpen, func(_ string, r io.Reader) {
 			header.Size = info.Size()
 			c.must(w.WriteHeader(header), bareName, name)
 			_, err := kernel.Copy(w, io.LimitReader(r, header.Size))
@@ -135,6 +136,9 @@ func (c *command) readArchive(name string, input io.Reader) {
 			c.fatal("%s", choose(errors.Is(err, io.ErrUnexpectedEOF), "short read", "invalid tar magic"))
 		}
 		header.Name = memberName(header.Name)
+		for _, arg := range c.args {
+			c.Work(len(arg) + len(header.Name))
+		}
 		selects := func(arg string) bool { return vfs.Within(path.Clean(header.Name), path.Clean(arg)) }
 		if len(c.args) == 0 || slices.ContainsFunc(c.args, selects) {
 			missing = slices.DeleteFunc(missing, selects)

@@ -58,6 +58,7 @@ func (c *command) positions(list string) func(int) bool {
 func tr(c *command) {
 	c.atMost(2)
 	from, to := c.characterSet(c.shift()), c.characterSet(c.nextOrEmpty())
+	c.Work(len(from) + len(to))
 	if listed := from; c.Has("c") {
 		from = bytesWhere(func(b byte) bool { return !slices.Contains(listed, b) })
 	}

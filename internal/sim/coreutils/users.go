@@ -2,6 +2,7 @@ package coreutils
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,11 +17,12 @@ const nameColumn, idColumn, homeColumn = 0, 2, 5
 
 // lookupAccount returns one column of the first line that has key in another, or "".
 func lookupAccount(p *kernel.Process, file string, keyColumn int, key string, column int) string {
-	data, _ := p.FS().ReadFile(file) // without the file, there are no accounts
+	data, _ := p.FS().Peek(file, math.MaxInt) // without the file, there are no accounts
 	p.Work(len(data) / 4)
+	data, _ = p.FS().Peek(file, math.MaxInt) // it may have changed during the delay
 	for line := range strings.Lines(string(data)) {
 		if fields := strings.SplitN(line, ":", 7); len(fields) > max(keyColumn, column) && fields[keyColumn] == key {
-			return fields[column]
+			return strings.Clone(fields[column])
 		}
 	}
 	return ""

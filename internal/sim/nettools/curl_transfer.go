@@ -174,6 +174,9 @@ func (t *transfer) call() network.Call {
 	if t.url.Host != t.first.Host {
 		custom = overrideHeaders(custom, []string{"Host:", "Authorization:", "Cookie:"})
 	}
+	for _, line := range custom {
+		t.Work(len(custom) * len(line) / 16) // each is compared with the others
+	}
 	header = overrideHeaders(header, custom)
 	return network.Call{Method: o.String("X", method), URL: t.url, Header: header, Body: t.data}
 }

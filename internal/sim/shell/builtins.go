@@ -70,6 +70,7 @@ func (s *shell) flags(args []string, known string) (letters string, operands []s
 		case strings.Trim(arg[1:], known) != "":
 			s.p.NotSimulated("%s %s", args[0], arg)
 		}
+		s.p.Work(len(letters))
 		letters += arg[1:]
 	}
 	return letters, nil
@@ -133,6 +134,7 @@ func (s *shell) dot(args []string) int {
 	}
 	name := args[1]
 	for dir := range strings.SplitSeq(s.get("PATH"), ":") {
+		s.p.Work(fieldCost + len(name))
 		if file := path.Join(dir, name); !strings.Contains(name, "/") && s.p.FS().Access(s.p.Path(file), 0) == nil {
 			name = file
 		}

@@ -61,7 +61,7 @@ func (s *shell) assignAll(assigns []*syntax.Assign, outer map[string]variable) (
 }
 
 func (s *shell) assignedValue(a *syntax.Assign) string {
-	value := s.result(expand.AssignValue(s.expander(), a.Value))
+	value := s.result(expand.AssignValue(s.expander(a.Value), a.Value))
 	if a.Append {
 		return s.result(s.get(a.Name.Value)+value, nil)
 	}
@@ -111,7 +111,7 @@ func (s *shell) define(name string, body *syntax.Stmt) {
 		if body == nil {
 			return 0
 		}
-		return frameCost + len(name) + syntaxCost*max(0, int(body.End().Offset())-int(body.Pos().Offset()))
+		return frameCost + len(name) + syntaxCost*sourceLength(body)
 	}
 	s.alloc(cost(body) - cost(s.functions[name]))
 	if s.functions == nil {

@@ -22,12 +22,9 @@ func markConditionalWord(param *syntax.ParamExp) {
 		_, literal := part.(*syntax.Lit)
 		return !literal
 	})
-	marker := func(name string) []syntax.WordPart {
-		return []syntax.WordPart{&syntax.ParamExp{Param: &syntax.Lit{Value: name}}}
-	}
 	if first >= 0 {
 		start := marker(wordStart + e.Op.String() + " " + param.Param.Value)
-		e.Word.Parts = slices.Concat(parts[:first], start, parts[first:], marker(wordEnd))
+		e.Word.Parts = append(slices.Insert(parts, first, start), marker(wordEnd))
 	}
 }
 

@@ -15,10 +15,16 @@ import (
 	"kuberow/internal/sim/vfs"
 )
 
-func (s *shell) expander() *expand.Config {
+// expander returns the configuration for expanding words, and charges for scanning the long ones.
+func (s *shell) expander(words ...*syntax.Word) *expand.Config {
+	for _, word := range words {
+		if word != nil && len(word.Parts) > 0 && sourceLength(word) > longWord {
+			s.p.Work(sourceLength(word))
+		}
+	}
 	config := &expand.Config{Env: environment{s}, CmdSubst: s.substitute, NoUnset: s.has(noUnset)}
 	if !s.has(noGlob) {
-		config.ReadDir2 = s.readDir
+		config.ReadDir2 = s.globDir
 	}
 	return config
 }
@@ -58,7 +64,12 @@ func (s *shell) fields(words ...*syntax.Word) []string {
 	if len(words) == 0 {
 		return fields
 	}
-	for field, err := range expand.FieldsSeq(s.expander(), words...) {
+	s.globs = globWeight{}
+	for _, word := range words {
+		s.chargeBraces(*word)
+		s.globs.addWords(word.Parts)
+	}
+	for field, err := range expand.FieldsSeq(s.expander(words...), words...) {
 		fields = append(fields, s.result(field, err))
 	}
 	return fields
@@ -78,11 +89,11 @@ func (s *shell) result(text string, err error) string {
 }
 
 func (s *shell) literal(word *syntax.Word) string {
-	return s.result(expand.Literal(s.expander(), word))
+	return s.result(expand.Literal(s.expander(word), word))
 }
 
 func (s *shell) matches(pattern *syntax.Word, text string) bool {
-	return coreutils.Match(s.p, s.result(expand.Pattern(s.expander(), pattern)), text)
+	return coreutils.Match(s.p, s.pattern(pattern), text)
 }
 
 func (s *shell) readDir(name string) ([]fs.DirEntry, error) {
@@ -107,6 +118,10 @@ func (s *shell) readDir(name string) ([]fs.DirEntry, error) {
 
 func (s *shell) substitute(out io.Writer, subst *syntax.CmdSubst) error {
 	if s.unusedWords > 0 {
+		return nil
+	}
+	if subst.TempFile {
+		s.expandOperands(subst)
 		return nil
 	}
 	if subst.ReplyVar {

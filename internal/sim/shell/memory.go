@@ -53,5 +53,6 @@ type scratchWriter struct {
 
 func (w scratchWriter) Write(b []byte) (int, error) {
 	w.shell.borrow(len(b) * w.cost)
+	w.shell.globs.add(string(b), 1)
 	return w.to.Write(b)
 }

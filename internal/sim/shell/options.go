@@ -53,7 +53,7 @@ func (s *shell) parseOptions(args []string, extra string) (operands []string, fo
 			}
 			switch {
 			case strings.ContainsRune(extra, letter):
-				found += string(letter)
+				found = strings.ReplaceAll(found, string(letter), "") + string(letter)
 			case bit < 0:
 				s.p.NotSimulated("the shell option %s", name)
 			case arg[0] == '-':

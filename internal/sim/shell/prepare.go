@@ -8,31 +8,17 @@ import (
 	"kuberow/internal/sim/kernel"
 )
 
-// maxReplacements limits ${a//b/c} in one statement, since each result can be large before it is charged.
-const maxReplacements = 8
-
 // prepare checks a parsed command before any of it runs, and adapts its words for package expand.
 func (s *shell) prepare(file *syntax.File) {
 	var open []syntax.Node
-	replacements := 0
 	syntax.Walk(file, func(node syntax.Node) bool {
-		switch n := node.(type) {
-		case nil:
+		if node == nil {
 			s.adapt(open[len(open)-1])
 			open = open[:len(open)-1]
 			return true
-		case *syntax.Stmt:
-			replacements = 0
-		case *syntax.ParamExp:
-			if n.Repl != nil && n.Repl.All {
-				replacements++
-			}
 		}
 		if open = append(open, node); len(open) > 2*kernel.MaxDepth { // a level is a statement and its command
 			s.tooDeep()
-		}
-		if replacements > maxReplacements {
-			s.p.NotSimulated("a command with more than %d ${name//pattern/text}", maxReplacements)
 		}
 		if !s.bash {
 			s.rejectBashSyntax(node)
@@ -113,6 +99,7 @@ func (s *shell) adapt(node syntax.Node) {
 		interceptArithmetic(n.Parts)
 	case *syntax.ParamExp:
 		markConditionalWord(n)
+		interceptPattern(n)
 		if n.Slice != nil {
 			n.Slice.Offset, n.Slice.Length = interceptedWord(n.Slice.Offset), interceptedWord(n.Slice.Length)
 		}

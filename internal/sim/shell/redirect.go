@@ -133,5 +133,5 @@ func (s *shell) hereDocument(r *syntax.Redirect) string {
 	if delimiter := r.Word.Lit(); delimiter == "" || strings.Contains(delimiter, `\`) {
 		return r.Hdoc.Lit() // a quoted delimiter turns off expansion
 	}
-	return s.result(expand.Document(s.expander(), r.Hdoc))
+	return s.result(expand.Document(s.expander(r.Hdoc), r.Hdoc))
 }

@@ -44,6 +44,9 @@ type shell struct {
 	unusedWords int // see wordStart
 	replacement *replacement
 
+	operands [2]string // see expandOperands
+	globs    globWeight
+
 	memory  int // bytes charged to the process
 	scratch int // the part of memory that is released when the current statements end
 }

@@ -72,11 +72,12 @@ func (s *shell) readByte() (byte, error) {
 
 // commandReader feeds lines to a parser until they form a complete command.
 type commandReader struct {
-	shell        *shell
-	input        *source
-	parser       *syntax.Parser
-	line, unread string
-	text         strings.Builder // all lines
+	shell         *shell
+	input         *source
+	parser        *syntax.Parser
+	line, unread  string
+	text          strings.Builder // all lines
+	open, deepest int             // brackets, as an estimate of the parser's depth
 }
 
 func (r *commandReader) Read(b []byte) (int, error) {
@@ -93,11 +94,30 @@ func (r *commandReader) Read(b []byte) (int, error) {
 		r.text.WriteString(r.line)
 		r.input.lines++
 		r.shell.borrow(len(r.line) * syntaxCost)
+		r.chargeDepth()
 		r.shell.p.Work(8*len(r.line) + 128)
 	}
 	n := copy(b, r.unread)
 	r.unread = r.unread[n:]
 	return n, nil
+}
+
+// parserDepth is the nesting at which the parser gives up. prepare applies the shell's own limit only afterwards.
+const parserDepth = 10_000
+
+// chargeDepth charges for the stack that the parser holds while it waits for the next line.
+func (r *commandReader) chargeDepth() {
+	for _, char := range r.line {
+		switch char {
+		case '(', '{':
+			if r.open++; r.open > r.deepest && r.deepest < parserDepth {
+				r.deepest++
+				r.shell.borrow(frameCost)
+			}
+		case ')', '}':
+			r.open = max(0, r.open-1)
+		}
+	}
 }
 
 func endsInEscape(line string) bool {

@@ -29,6 +29,7 @@ func (s *shell) importEnvironment() {
 	s.vars, s.varUsers = map[string]variable{}, new(1)
 	s.assign("PATH", kernel.DefaultPath)
 	s.assign("HOSTNAME", s.p.Container.Hostname)
+	s.p.Work(len(s.p.Env))
 	for _, pair := range s.p.Env {
 		name, value, _ := strings.Cut(pair, "=")
 		s.store(name, variable{value: value, set: true, exported: true})
@@ -183,9 +184,17 @@ func (e environment) Get(name string) expand.Variable {
 	if s.unusedWords > 0 {
 		return expand.Variable{Set: true, Kind: expand.String, Str: "unused"}
 	}
-	if name == "@" || name == "*" {
+	switch name {
+	case patternOperand:
+		return expand.Variable{Set: true, Kind: expand.String, Str: s.operands[0]}
+	case replacementOperand:
+		return expand.Variable{Set: true, Kind: expand.String, Str: s.operands[1]}
+	case "@", "*":
 		s.borrow(4 * size(s.params))
 		s.p.Work(size(s.params))
+		for _, param := range s.params {
+			s.globs.add(param, 1)
+		}
 		return expand.Variable{Set: true, Kind: expand.Indexed, List: s.params}
 	}
 	value, set := s.parameter(name)
@@ -193,7 +202,11 @@ func (e environment) Get(name string) expand.Variable {
 	if !set {
 		return expand.Variable{}
 	}
+	if name == "IFS" && len(value) > maxIFS {
+		s.p.NotSimulated("an IFS of more than %d bytes", maxIFS)
+	}
 	s.borrow(expandCost * len(value))
+	s.globs.add(value, 1)
 	return expand.Variable{Set: true, Kind: expand.String, Str: value}
 }
 
