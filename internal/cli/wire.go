@@ -37,7 +37,8 @@ func wireCommand() *cobra.Command {
 
 The server and credentials come from the first of --kubeconfig, KUBECONFIG, the cluster in .kuberow and
 ~/.kube/config. The command gets a kubeconfig that points to the proxy. For a client that does not read a kubeconfig,
-{} is replaced by a URL that needs no credentials. Requests are limited to 1 MiB of headers and 64 MiB of body.
+the {} in {}/PATH or --server={} is replaced by a URL that needs no credentials. Other braces, as in JSON, are kept.
+Requests are limited to 1 MiB of headers and 64 MiB of body.
 
 Tokens and Secret values are masked. Passwords stored elsewhere are not, so review a recording before you share it.`,
 		Example: `  kuberow wire -- kubectl get pods

@@ -23,7 +23,10 @@ import (
 
 // TestMain is also the client that these tests listen to: this binary, called with the name of what it should do.
 func TestMain(m *testing.M) {
-	does, ok := map[string]func(context.Context, kubernetes.Interface) error{"prepare": prepare, "keep": keep, "poll": poll, "secrets": secrets}[os.Args[len(os.Args)-1]]
+	does, ok := map[string]func(context.Context, kubernetes.Interface) error{
+		"prepare": prepare, "keep": keep, "poll": poll, "secrets": secrets,
+		"without-proxy": withoutProxy, "by-address": byAddress,
+	}[os.Args[len(os.Args)-1]]
 	if !ok {
 		os.Exit(m.Run())
 	}

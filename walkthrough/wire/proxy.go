@@ -15,6 +15,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/client-go/tools/clientcmd"
@@ -29,6 +30,8 @@ import (
 //	             token or plugin. So the command never has the real ones.
 //	Address      plain HTTP, for clients that read no kubeconfig. They are the kubeconfig's current user.
 //
+// A command's kubeconfig also replaces the servers' addresses, for clients that ignore proxy-url: see direct.go.
+//
 // Who brings a token of his own is who that says. Who speaks HTTP/2 to the proxy is spoken for in HTTP/2, and so for HTTP/1.1, which
 // alone has upgrades.
 type Proxy struct {
@@ -40,6 +43,8 @@ type Proxy struct {
 	key      *certificate
 	upstream upstreams
 	servers  [2]*http.Server // the port, and what comes out of tunnels
+	direct   sync.Map        // the real server's URL by the address of its direct listener
+	used     atomic.Bool     // a request has arrived
 	passing  sync.WaitGroup
 	cancel   context.CancelFunc // of all that pass
 }
@@ -95,16 +100,23 @@ func (p *Proxy) Close() error {
 func (p *Proxy) Address() string { return "http://" + p.listener.Addr().String() + "/" + p.password }
 
 // Kubeconfig is the user's, but for how to come here and who one is here.
-func (p *Proxy) Kubeconfig() ([]byte, error) {
-	config := p.config.DeepCopy()
+func (p *Proxy) Kubeconfig() ([]byte, error) { return p.kubeconfig(p.config.DeepCopy()) }
+
+func (p *Proxy) kubeconfig(config *clientcmdapi.Config) ([]byte, error) {
 	for _, c := range config.Clusters {
 		c.ProxyURL = "http://wire:" + p.password + "@" + p.listener.Addr().String()
 		c.CertificateAuthority, c.CertificateAuthorityData, c.InsecureSkipTLSVerify = "", p.key.pem, false
 	}
-	for name, user := range config.AuthInfos {
+	config.AuthInfos = map[string]*clientcmdapi.AuthInfo{}
+	for name, user := range p.config.AuthInfos {
 		config.AuthInfos[name] = &clientcmdapi.AuthInfo{
 			Token:       p.password + "." + url.PathEscape(name),
 			Impersonate: user.Impersonate, ImpersonateUID: user.ImpersonateUID, ImpersonateGroups: user.ImpersonateGroups, ImpersonateUserExtra: user.ImpersonateUserExtra,
+		}
+	}
+	for _, c := range config.Contexts {
+		if c.AuthInfo == "" { // a direct listener requires a token even from an anonymous user
+			c.AuthInfo, config.AuthInfos[anonymous] = anonymous, &clientcmdapi.AuthInfo{Token: p.password + "."}
 		}
 	}
 	text, err := clientcmd.Write(*config)
@@ -168,12 +180,22 @@ func (p *Proxy) serveTunnel(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "kuberow wire: cannot forward a client certificate passed as a flag; put it in the kubeconfig", http.StatusUnauthorized)
 		return
 	}
-	p.pass(w, r, "https://"+r.Context().Value(tunnelKey{}).(*tunnel).target, p.userOf(r, ""))
+	conn := r.Context().Value(tunnelKey{}).(*tunnel)
+	server := "https://" + conn.target
+	if target, ok := p.direct.Load(conn.target); ok {
+		server = target.(string)
+	}
+	if conn.direct && !p.admitsDirect(r, server) {
+		http.Error(w, "kuberow wire: use the token in the command's kubeconfig", http.StatusUnauthorized)
+		return
+	}
+	p.pass(w, r, server, p.userOf(r, ""))
 }
 
 // pass sends a request on to a server as a user, and the answer back.
 func (p *Proxy) pass(w http.ResponseWriter, r *http.Request, address, user string) {
 	e := &Exchange{Method: r.Method, URI: r.URL.RequestURI(), Began: time.Now(), Sent: Message{Header: r.Header.Clone()}}
+	p.used.Store(true)
 	p.passing.Add(1)
 	defer p.passing.Done()
 	tap := newTap(e, p.witness)

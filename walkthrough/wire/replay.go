@@ -178,16 +178,26 @@ func (p *Replay) step(ctx context.Context, step *Step, version string) error {
 		return err
 	}
 	defer proxy.Close()
-	env, err := proxy.environment(p.temp)
+	env, err := environment(p.temp, proxy.directKubeconfig)
 	if err != nil {
 		return err
 	}
 	p.shell.Env = slices.Concat(p.Env, env, []string{"KUBECACHEDIR=" + filepath.Join(p.temp, "cache")})
-	command = strings.ReplaceAll(command, "{}", proxy.Address())
+	command = expandLine(command, proxy.Address())
+	output, exit, err := p.shell.Run(ctx, command)
+	// Earlier releases replaced every {}. A command that relies on that cannot have reached the server.
+	expectsRequests := step.Recordings[version] != nil && len(step.Recordings[version].Requests) > 0
+	if old := expandBare(command, proxy.Address()); old != command && err == nil && !proxy.used.Load() &&
+		(expectsRequests || step.Until && exit != 0) {
+		command = old
+		output, exit, err = p.shell.Run(ctx, command)
+	}
 	if step.Until {
+		if err == nil && exit == 0 {
+			return nil
+		}
 		return p.shell.Until(ctx, command)
 	}
-	output, exit, err := p.shell.Run(ctx, command)
 	if err != nil {
 		return fmt.Errorf("run %q: %w; a recorded command must exit on its own within 5 minutes", step.Command, err)
 	}

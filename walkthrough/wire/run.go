@@ -32,14 +32,16 @@ func (s *Screen) Run(ctx context.Context, config *clientcmdapi.Config, cmd *exec
 		return 0, fmt.Errorf("create a directory for the command's kubeconfig: %w", err)
 	}
 	defer os.RemoveAll(dir)
-	env, err := proxy.environment(dir)
+	kubeconfig := proxy.directKubeconfig
+	if name := strings.TrimSuffix(filepath.Base(cmd.Path), ".exe"); name == "kubectl" || name == "kuberow" {
+		kubeconfig = proxy.Kubeconfig // with the server's own address, kubectl uses the discovery that it has cached
+	}
+	env, err := environment(dir, kubeconfig)
 	if err != nil {
 		return 0, err
 	}
 	cmd.Env = append(cmd.Env, env...)
-	for i := range cmd.Args {
-		cmd.Args[i] = strings.ReplaceAll(cmd.Args[i], "{}", proxy.Address())
-	}
+	expandArgs(cmd.Args, proxy.Address())
 	if added != nil {
 		cmd.Env = append(cmd.Env, "KUBECACHEDIR="+filepath.Join(dir, "cache")) // empty, as it will be for replay
 		cmd.Stdout, cmd.Stderr = &tee{cmd.Stdout, s, &added.output}, &tee{cmd.Stderr, s, &added.output}
@@ -59,8 +61,8 @@ func (s *Screen) Run(ctx context.Context, config *clientcmdapi.Config, cmd *exec
 }
 
 // environment writes the command's kubeconfig, and gives the variables that name it. kuberow's own kubectl looks into its data directory.
-func (p *Proxy) environment(dir string) ([]string, error) {
-	text, err := p.Kubeconfig()
+func environment(dir string, kubeconfig func() ([]byte, error)) ([]string, error) {
+	text, err := kubeconfig()
 	if err != nil {
 		return nil, err
 	}

@@ -23,6 +23,7 @@ type tunnelKey struct{}
 type tunnel struct {
 	net.Conn
 	target string // host:port
+	direct bool   // it came from a direct listener, without the proxy's password
 }
 
 // tunnels is a listener for connections that are open already.
@@ -64,6 +65,7 @@ type certificate struct {
 
 // hosts are the names that the servers of a kubeconfig are known by.
 func hosts(config *clientcmdapi.Config) (names []string) {
+	names = []string{loopback}
 	for _, c := range config.Clusters {
 		if server, err := url.Parse(c.Server); err == nil {
 			names = append(names, server.Hostname())

@@ -1,0 +1,80 @@
+package wire
+
+// Some clients, such as the Python one, ignore a kubeconfig's proxy-url. So each server also gets a direct listener on
+// loopback, whose address replaces the server's. The proxy-url stays, so that --server still passes through the proxy.
+
+import (
+	"fmt"
+	"hash/crc32"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+)
+
+const (
+	loopback  = "127.0.0.1"
+	anonymous = "kuberow-wire-anonymous" // the user of a context that has none
+)
+
+// directKubeconfig is Kubeconfig with the addresses of direct listeners, which it opens.
+func (p *Proxy) directKubeconfig() ([]byte, error) {
+	config := p.config.DeepCopy()
+	listeners := map[string]string{} // by the server's scheme, host and port
+	for _, c := range config.Clusters {
+		u, err := url.Parse(c.Server)
+		if err != nil || u.Host == "" {
+			continue // the client reports it, if it uses this cluster
+		}
+		server := u.Scheme + "://" + u.Host
+		if u.Scheme == "https" && u.Port() == "" {
+			server += ":443"
+		}
+		if listeners[server] == "" {
+			if listeners[server], err = p.listenDirect(server); err != nil {
+				return nil, err
+			}
+		}
+		u.Scheme, u.Host = "https", listeners[server]
+		c.Server = u.String()
+	}
+	return p.kubeconfig(config)
+}
+
+// listenDirect accepts TLS connections for a server until the proxy closes. It prefers the same port on every run,
+// because kubectl caches discovery by address. The range is below those of node ports and ephemeral ports.
+func (p *Proxy) listenDirect(server string) (address string, err error) {
+	port := 20000 + int(crc32.ChecksumIEEE([]byte(server))%10000)
+	listener, err := net.Listen("tcp", net.JoinHostPort(loopback, strconv.Itoa(port)))
+	if err != nil {
+		listener, err = net.Listen("tcp", loopback+":0")
+	}
+	if err != nil {
+		return "", fmt.Errorf("listen on loopback: %w", err)
+	}
+	address = listener.Addr().String()
+	p.direct.Store(address, server)
+	p.passing.Go(func() {
+		<-p.tunnels.closed
+		_ = listener.Close() // nothing is buffered
+	})
+	go func() {
+		for {
+			conn, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			p.tunnels.add(&tunnel{Conn: conn, target: address, direct: true})
+		}
+	}()
+	return address, nil
+}
+
+// admitsDirect reports whether to forward a request from a direct listener, which any local process can reach. A token
+// of the client's own is left to the server to check, unless that would lend the client the user's own proxy.
+func (p *Proxy) admitsDirect(r *http.Request, server string) bool {
+	given := r.Header.Get("Authorization")
+	return strings.HasPrefix(given, "Bearer "+p.password+".") ||
+		given != "" && p.config.Clusters[p.upstream.clusterAt(server)].ProxyURL == ""
+}
