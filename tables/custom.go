@@ -118,8 +118,8 @@ func customCell(c CustomColumn) string {
 	if c.Type == "date" && c.JSONPath == ".metadata.creationTimestamp" {
 		return "o.age"
 	}
-	doc, path, err := jsonPath(c.JSONPath)
-	if err != nil {
+	query, ok := jsonPath(c.JSONPath)
+	if !ok {
 		return "NULL"
 	}
 	// v is the value and type its type in JSON; without FROM, so that they are computed once
@@ -138,11 +138,7 @@ func customCell(c CustomColumn) string {
 	if err != nil {
 		return "NULL"
 	}
-	from := ""
-	if doc != "o.value" {
-		from, doc = " FROM (SELECT ("+doc+") AS doc)", "doc"
-	}
-	return "(SELECT " + sql + " FROM (SELECT json_extract(" + doc + ", " + path + ") AS v, json_type(" + doc + ", " + path + ") AS type" + from + "))"
+	return "(SELECT " + sql + " FROM (" + query + "))"
 }
 
 // freeName is columnName made unique: headings may differ in marks only.

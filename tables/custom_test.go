@@ -19,7 +19,7 @@ var cronTab = Definition{
 		{Name: "First", Type: "string", JSONPath: ".spec.list[0]"},
 		{Name: "Last", Type: "string", JSONPath: ".spec.list[-1]"},
 		{Name: "Label", Type: "string", JSONPath: `.metadata.labels.example\.com/a`},
-		{Name: "Label!", Type: "string", JSONPath: `.metadata.labels['example.com/a']`},
+		{Name: "Label!", Type: "string", JSONPath: `.metadata.labels['example\.com/a']`},
 		{Name: "Map", Type: "string", JSONPath: ".spec.map"},
 		{Name: "Seen", Type: "date", JSONPath: ".status.seen"},
 		{Name: "Whole", Type: "string", JSONPath: "."},
