@@ -67,4 +67,7 @@ type Plugin struct {
 	Name     string // as in --enable-admission-plugins
 	Mutate   func(a *Attributes) error
 	Validate func(a *Attributes) error
+
+	optional  bool                    // off unless enabled
+	configure func(data []byte) error // receives its entry of the configuration file, or nil
 }

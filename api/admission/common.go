@@ -57,6 +57,15 @@ func (a *Attributes) newPod() *corev1.Pod {
 	return pod
 }
 
+// writtenPod returns the pod that is being created or updated, and nil for subresources and every other write.
+func (a *Attributes) writtenPod() *corev1.Pod {
+	if !a.is("", "pods", "") {
+		return nil
+	}
+	pod, _ := a.Object.(*corev1.Pod)
+	return pod
+}
+
 func mirrorPod(pod *corev1.Pod) bool {
 	_, is := pod.Annotations[corev1.MirrorPodAnnotationKey]
 	return is

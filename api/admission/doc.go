@@ -4,7 +4,7 @@
 // Purpose: a plugin completes an object by what the cluster knows (the service
 // account of a pod, a default storage class) or refuses what the cluster does
 // not allow (a terminating namespace, a quota). Default lists those that
-// kube-apiserver has on, in its order; first all of them may change the
+// are enabled, in kube-apiserver's order; first all of them may change the
 // object, then all of them may refuse it.
 //
 // Why this shape: a plugin is two functions and a file of its own, so that its

@@ -25,9 +25,9 @@ func dynamicPlugins(o Options, l *lookup) []Plugin {
 	hooks := dynamic.New(c)
 	return []Plugin{
 		{Name: "MutatingAdmissionPolicy", Mutate: ask(hooks.MutatingPolicies)},
-		{Name: "MutatingAdmissionWebhook", Mutate: ask(hooks.MutatingWebhooks)},
+		{Name: "MutatingAdmissionWebhook", Mutate: ask(hooks.MutatingWebhooks), configure: hooks.ConfigureMutating},
 		{Name: "ValidatingAdmissionPolicy", Validate: ask(hooks.ValidatingPolicies)},
-		{Name: "ValidatingAdmissionWebhook", Validate: ask(hooks.ValidatingWebhooks)},
+		{Name: "ValidatingAdmissionWebhook", Validate: ask(hooks.ValidatingWebhooks), configure: hooks.ConfigureValidating},
 	}
 }
 

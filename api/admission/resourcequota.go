@@ -14,7 +14,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/authentication/user"
 	"kuberow/api/admission/quota"
 	"kuberow/api/kinds"
 )
@@ -97,8 +96,7 @@ func fits(a *Attributes, q *corev1.ResourceQuota, usage corev1.ResourceList) err
 // charge raises status.used, checking against the quota as it is at that moment.
 func charge(a *Attributes, name string, usage corev1.ResourceList) error {
 	_, err := a.Client.Mutate(a.Ctx, kinds.Write{
-		User:  &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}},
-		Agent: "kube-apiserver", Cause: a.Cause,
+		User: apiServerUser, Agent: "kube-apiserver", Cause: a.Cause,
 		Resource: schema.GroupResource{Resource: "resourcequotas"}, Subresource: "status", Namespace: a.Namespace, Name: name,
 		Mutate: func(o runtime.Object) error {
 			q := o.(*corev1.ResourceQuota)

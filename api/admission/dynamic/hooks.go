@@ -46,6 +46,7 @@ type Hooks struct {
 	mirror    *auth.Mirror
 	informers map[string]*informer // by the prefix of their keys
 
+	mutatingConfig, validatingConfig     []byte
 	mutatingWebhooks, validatingWebhooks func() (Judge, error)
 	mutatingPolicies, validatingPolicies func() Judge
 }

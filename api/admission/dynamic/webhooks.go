@@ -1,11 +1,15 @@
 package dynamic
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/admission/plugin/webhook/config"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/generic"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/mutating"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
@@ -17,7 +21,7 @@ import (
 // Webhooks are upstream's plugins as they are. They call the mutating ones one after the other, the validating ones side by side.
 
 func (h *Hooks) newMutatingWebhooks() (Judge, error) {
-	p, err := mutating.NewMutatingWebhook(nil)
+	p, err := mutating.NewMutatingWebhook(reader(h.mutatingConfig))
 	if err == nil {
 		err = h.prepare(p.Webhook)
 	}
@@ -28,7 +32,7 @@ func (h *Hooks) newMutatingWebhooks() (Judge, error) {
 }
 
 func (h *Hooks) newValidatingWebhooks() (Judge, error) {
-	p, err := validating.NewValidatingAdmissionWebhook(nil)
+	p, err := validating.NewValidatingAdmissionWebhook(reader(h.validatingConfig))
 	if err == nil {
 		err = h.prepare(p.Webhook)
 	}
@@ -36,6 +40,38 @@ func (h *Hooks) newValidatingWebhooks() (Judge, error) {
 		return nil, fmt.Errorf("prepare validating webhooks: %w", err)
 	}
 	return validated(p), nil
+}
+
+// ConfigureMutating sets the WebhookAdmissionConfiguration with the credentials for mutating webhooks; nil for none.
+func (h *Hooks) ConfigureMutating(data []byte) error {
+	h.mutatingConfig = data
+	return checkConfig(data)
+}
+
+// ConfigureValidating is ConfigureMutating for validating webhooks.
+func (h *Hooks) ConfigureValidating(data []byte) error {
+	h.validatingConfig = data
+	return checkConfig(data)
+}
+
+// checkConfig finds errors at start-up. The plugins themselves are built on first use.
+func checkConfig(data []byte) error {
+	c, err := config.LoadConfig(reader(data))
+	if err != nil {
+		return err
+	}
+	if c.StaticManifestsDir != "" {
+		return errors.New("staticManifestsDir is not supported; create the webhook configurations through the API")
+	}
+	_, err = webhookutil.NewDefaultAuthenticationInfoResolver(c.KubeConfigFile)
+	return err
+}
+
+func reader(data []byte) io.Reader {
+	if data == nil {
+		return nil
+	}
+	return bytes.NewReader(data)
 }
 
 // prepare gives a plugin what upstream's initializers give it.
