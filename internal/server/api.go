@@ -119,6 +119,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	}
 	plugins, err := admission.Default(admission.Options{
 		Source: a.store, Enable: a.config.EnableAdmissionPlugins, Disable: a.config.DisableAdmissionPlugins,
+		ConfigFile: a.config.AdmissionConfigFile, Now: a.clock.Now, Logger: a.log,
 		Dynamic: dynamic.Config{
 			Registry: a.registry, Network: streams, Reader: reader, Authorizer: authz, Types: a.server.SchemaOf,
 		},

@@ -48,6 +48,7 @@ type Config struct {
 	AnonymousAuth           bool
 	EnableAdmissionPlugins  []string
 	DisableAdmissionPlugins []string
+	AdmissionConfigFile     string
 	ServiceClusterIPRange   string
 	ServiceNodePortRange    string
 	ClusterCIDR             string // of the pods
@@ -175,9 +176,11 @@ func (c *Config) validate() error {
 	if _, err := auth.NewAuthorizer(c.AuthorizationMode, nil, nil); err != nil {
 		return wrongFlag("%v", err)
 	}
-	plugins := admission.Options{Enable: c.EnableAdmissionPlugins, Disable: c.DisableAdmissionPlugins}
+	plugins := admission.Options{
+		Enable: c.EnableAdmissionPlugins, Disable: c.DisableAdmissionPlugins, ConfigFile: c.AdmissionConfigFile,
+	}
 	if _, err := admission.Default(plugins); err != nil {
-		return wrongFlag("--enable-admission-plugins, --disable-admission-plugins: %v", err)
+		return wrongFlag("%v", err)
 	}
 	return cmp.Or(c.validateControllers(c.ContainerRuntime != "simulated"), c.validateNetwork())
 }

@@ -173,6 +173,8 @@ func (c *Config) AddServerFlags(f *pflag.FlagSet) {
 		f.StringSliceVar(&c.EnableAdmissionPlugins, "enable-admission-plugins", nil,
 			"Admission plugins to enable in addition to the defaults")
 		f.StringSliceVar(&c.DisableAdmissionPlugins, "disable-admission-plugins", nil, "Admission plugins to disable")
+		f.StringVar(&c.AdmissionConfigFile, "admission-control-config-file", "",
+			"AdmissionConfiguration file with the settings of admission plugins")
 		f.StringVar(&c.AuditLogPath, "audit-log-path", c.AuditLogPath,
 			"File to append audit events to; '-' for standard output")
 		f.StringVar(&c.AuditPolicyFile, "audit-policy-file", c.AuditPolicyFile,
