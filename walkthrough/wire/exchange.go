@@ -78,7 +78,7 @@ func (e *Exchange) secret() bool { return slices.Contains(strings.Split(e.path()
 func (e *Exchange) stays() bool {
 	_, query, _ := strings.Cut(e.URI, "?")
 	for term := range strings.SplitSeq(query, "&") {
-		switch term {
+		switch strings.ToLower(term) { // Python sends True
 		case "watch=true", "watch=1", "follow=true":
 			return e.Status == http.StatusOK
 		}

@@ -29,3 +29,9 @@ func TestPlaceholder(t *testing.T) {
 		}
 	}
 }
+
+func TestPythonsWatchIsAStream(t *testing.T) {
+	if e := (Exchange{URI: "/api/v1/pods?watch=True", Status: 200}); !e.stays() {
+		t.Error("watch=True is not recognized")
+	}
+}
