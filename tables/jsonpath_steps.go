@@ -36,7 +36,8 @@ func pipelineQuery(nodes []jsonpath.Node) (query string, ok bool) {
 	at, rest := sqlitePath(nodes, false)
 	// A list is one level deeper than the object, which may already be at SQLite's limit.
 	first := p.define(fmt.Sprintf("SELECT iif(json_valid(l), l, NULL) AS l FROM (SELECT %s AS l FROM "+
-		"(SELECT v AS value, type FROM (%s)) AS e WHERE type NOT NULL)", listOf(encoded("e")), selectValue("o.value", at)))
+		"(SELECT v AS value, type FROM (%s)) AS e WHERE type NOT NULL)",
+		listOf(encoded("e")), selectValue("o.value", at)))
 	last := p.chain(first, rest)
 	return "WITH " + strings.Join(p.tables, ",\n    ") + "\n    " + selectValue("l", "'$[0]'") + " FROM " + last,
 		p.steps <= maxSteps

@@ -70,7 +70,8 @@ func (g pathGenerator) step() string {
 	return "[?(" + pick(g,
 		"@.n"+pick(g, "==", "!=", "<", "<=", ">", ">=", "=")+pick(g, "1", "1", "0", "1.5", "@.n", "@.a"),
 		"@.t"+pick(g, "==", "!=", "<", ">=")+pick(g, "'x'", "'y'", "x", "@.b", "true"),
-		pick(g, "@", "@.a", "@.a[0]", "@.b[*].n", "@..n", "@['a','n']")+pick(g, "", "", "==1", "!=true", "<2.5", "=='x'"),
+		pick(g, "@", "@.a", "@.a[0]", "@.b[*].n", "@..n", "@['a','n']")+
+			pick(g, "", "", "==1", "!=true", "<2.5", "=='x'"),
 	) + ")]"
 }
 
@@ -252,8 +253,10 @@ func TestUnusualJSONPaths(t *testing.T) {
 		`.spec.conditions[?(@.type=="` + attack + `")].reason`, `.spec.conditions[?(@.type=="Created")]`,
 		`.spec.mixed[?(@.type=="A")].type`, `.spec.map[?(@.type=="Created")].type`, ".spec.lists[*][*]",
 		".spec.exact[?(@==0.3)]", ".spec.a->b", `.spec.\{\{since\}\}`, `.spec.(SELECT\ clock\.now\ FROM\ clock)`,
-		".spec.a\x00b", ".spec.\xff", ".spec.a\\\nb", ".spec['" + attack + "']", `.spec["map"]`, ".spec[", ".", "..reason",
-		".spec.map.k.type}-{.spec.map", `.spec "text"`, ".spec.conditions[*] 5", ".spec.conditions[9223372036854775807]",
+		".spec.a\x00b", ".spec.\xff", ".spec.a\\\nb", ".spec['" + attack + "']", `.spec["map"]`, ".spec[",
+		".", "..reason",
+		".spec.map.k.type}-{.spec.map", `.spec "text"`, ".spec.conditions[*] 5",
+		".spec.conditions[9223372036854775807]",
 		".spec.conditions[0,?(@.type)]", ".spec.conditions[0,?(@.reason)].type", ".spec.conditions[?()].type",
 		".spec" + strings.Repeat("['*']", 3) + strings.Repeat("[?(@..a)]", 14),
 		".spec" + strings.Repeat("[?(@.a=='b')]", 70), ".spec" + strings.Repeat("[*]", 300), strings.Repeat(".a", 1000),
@@ -286,7 +289,8 @@ func TestViewOfAnEarlierReleaseIsReplaced(t *testing.T) {
 	s, d := openStore(t), cronTab
 	d.Columns = []CustomColumn{{Name: "Last", Type: "string", JSONPath: ".list[-1:]"}}
 	s.MustExec("CREATE VIEW \"crontabs_row\" AS\n-- made for crontabs.stable.example.com\n" +
-		"SELECT o.id,\n  o.namespace,\n  o.name,\n  NULL AS \"last\",\n  o.age_seconds AS \"age_seconds\"\nFROM object AS o")
+		"SELECT o.id,\n  o.namespace,\n  o.name,\n  NULL AS \"last\",\n" +
+		"  o.age_seconds AS \"age_seconds\"\nFROM object AS o")
 	putCustom(t, s, d, "o", `{"list":["a","b"]}`)
 	if _, err := InstallCustom(t.Context(), s, []Definition{d}); err != nil {
 		t.Fatal(err)

@@ -52,7 +52,8 @@ func readConfigFile(path string) ([]apiserverv1.AdmissionPluginConfiguration, er
 	// Two plugins predate AdmissionConfiguration, and their own file may stand in for it.
 	if fields["kind"] == nil && (fields["imagePolicy"] != nil || fields["podNodeSelectorPluginConfig"] != nil) {
 		return []apiserverv1.AdmissionPluginConfiguration{
-			{Name: "ImagePolicyWebhook", Path: filepath.Base(path)}, {Name: "PodNodeSelector", Path: filepath.Base(path)},
+			{Name: "ImagePolicyWebhook", Path: filepath.Base(path)},
+			{Name: "PodNodeSelector", Path: filepath.Base(path)},
 		}, nil
 	}
 	var config apiserverv1.AdmissionConfiguration
@@ -88,7 +89,8 @@ func checkKind(data []byte, kind string, versions ...string) error {
 		return err
 	}
 	if got.Kind != kind || !slices.Contains(versions, got.APIVersion) {
-		return fmt.Errorf("expected kind %s and apiVersion %s, got %q and %q", kind, versions[0], got.Kind, got.APIVersion)
+		return fmt.Errorf("expected kind %s and apiVersion %s, got %q and %q",
+			kind, versions[0], got.Kind, got.APIVersion)
 	}
 	return nil
 }

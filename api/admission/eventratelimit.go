@@ -67,7 +67,8 @@ func (l *eventLimits) configure(data []byte) error {
 	for i, limit := range l.Limits {
 		path := field.NewPath("limits").Index(i)
 		if bucketKeys[limit.Type] == nil {
-			errs = append(errs, field.NotSupported(path.Child("type"), limit.Type, slices.Sorted(maps.Keys(bucketKeys))))
+			errs = append(errs, field.NotSupported(path.Child("type"), limit.Type,
+				slices.Sorted(maps.Keys(bucketKeys))))
 		}
 		if limit.Burst <= 0 {
 			errs = append(errs, field.Invalid(path.Child("burst"), limit.Burst, "must be positive"))
@@ -96,7 +97,8 @@ func (l *eventLimits) validate(a *Attributes) error {
 		key := bucketKeys[limit.Type](a, event)
 		bucket, ok := limit.buckets.Get(key)
 		if !ok {
-			bucket = flowcontrol.NewTokenBucketPassiveRateLimiterWithClock(float32(limit.QPS), int(limit.Burst), l.clock)
+			bucket = flowcontrol.NewTokenBucketPassiveRateLimiterWithClock(
+				float32(limit.QPS), int(limit.Burst), l.clock)
 			limit.buckets.Add(key, bucket)
 		}
 		if !bucket.(flowcontrol.PassiveRateLimiter).TryAccept() {

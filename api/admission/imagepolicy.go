@@ -73,7 +73,8 @@ func (p *imagePolicy) configure(data []byte) error {
 	} {
 		switch most := int64(d.most / d.unit); {
 		case d.given < -1 || d.given > most:
-			return fmt.Errorf("imagePolicy.%s is %d; use 1 to %d, 0 for the default or -1 for none", d.name, d.given, most)
+			return fmt.Errorf("imagePolicy.%s is %d; use 1 to %d, 0 for the default or -1 for none",
+				d.name, d.given, most)
 		case d.given == 0:
 			*d.into = d.standard
 		case d.given > 0:
@@ -90,7 +91,8 @@ func (p *imagePolicy) configure(data []byte) error {
 	}
 	p.defaultAllow = config.DefaultAllow
 	p.webhook, err = webhook.NewGenericWebhook(scheme, serializer.NewCodecFactory(scheme), client,
-		[]schema.GroupVersion{imagepolicyv1alpha1.SchemeGroupVersion}, webhook.DefaultRetryBackoffWithInitialDelay(backoff))
+		[]schema.GroupVersion{imagepolicyv1alpha1.SchemeGroupVersion},
+		webhook.DefaultRetryBackoffWithInitialDelay(backoff))
 	return err
 }
 

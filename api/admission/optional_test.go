@@ -83,11 +83,13 @@ func TestOptionalPodPlugins(t *testing.T) {
 			wantJSON: `{"pullPolicy":"Always"}}],"containers":[{"name":"c","image":"i","resources":{},` +
 				`"imagePullPolicy":"Always"}]`},
 		{plugin: "LimitPodHardAntiAffinityTopology", wantError: "has TopologyKey zone but only key",
-			spec: "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}]}}"},
+			spec: "affinity: {podAntiAffinity: " +
+				"{requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}]}}"},
 		{plugin: "ExtendedResourceToleration", spec: "initContainers: [{resources: {requests: {cpu: 1, a.b/gpu: 1}}}]",
 			wantJSON: `"tolerations":[{"key":"a.b/gpu","operator":"Exists","effect":"NoSchedule"}]`},
 		{plugin: "PodNodeSelector", settings: selectors, spec: "nodeSelector: {b: '2'}", wantJSON: `{"a":"1","b":"2"}`},
-		{plugin: "PodNodeSelector", settings: selectors, spec: "nodeSelector: {a: '2'}", wantError: "conflicts with its"},
+		{plugin: "PodNodeSelector", settings: selectors, spec: "nodeSelector: {a: '2'}",
+			wantError: "conflicts with its"},
 		{plugin: "PodNodeSelector", settings: selectors, spec: "nodeSelector: {c: '3'}", wantError: "whitelist"},
 		{plugin: "PodNodeSelector", settings: selectors, annotation: nodeSelectorAnnotation + ": b=2",
 			wantJSON: `"nodeSelector":{"b":"2"}`},
@@ -155,7 +157,7 @@ func TestImagePolicyWebhook(t *testing.T) {
 			func() time.Time { return now })
 		calls.Store(0)
 		for range 2 { // a denial expires after 30 seconds, and an approval does not
-			for image, want := range map[string]string{"good": "", "broken": onFailure, "bad": "denied one or more images: "} {
+			for image, want := range map[string]string{"good": "", "broken": onFailure, "bad": "denied one"} {
 				p := pod(func(p *corev1.Pod) { p.Spec.Containers[0].Image = image })
 				wantError(t, admit(w.write("pods", "", p, nil)), want)
 			}
@@ -177,9 +179,11 @@ func TestAdmissionConfigErrors(t *testing.T) {
 		{"PodSecurity", writeTemp(t, ""), "expected kind AdmissionConfiguration"},
 		{"PodSecurity", writeTemp(t, header+"plugin: []"), `unknown field "plugin"`},
 		{"PodSecurity", writeTemp(t, header+"plugins: [{name: PodSecurity, path: absent}]"), "absent"},
-		{"PodSecurity", configFile(t, "PodSecurity", "{"+securityKind+"defaults: {warn: loose}}"), "warn: must be one of"},
+		{"PodSecurity", configFile(t, "PodSecurity", "{"+securityKind+"defaults: {warn: loose}}"),
+			"warn: must be one of"},
 		{"PodSecurity", configFile(t, "EventRateLimit", "{ignored: unless enabled}"), ""},
-		{"EventRateLimit", configFile(t, "EventRateLimit", "{"+eventKind+"limits: [{type: User}]}"), "must be positive"},
+		{"EventRateLimit", configFile(t, "EventRateLimit", "{"+eventKind+"limits: [{type: User}]}"),
+			"must be positive"},
 		{"PodNodeSelector", writeTemp(t, "podNodeSelectorPluginConfig: {ns: a}"), "podNodeSelectorPluginConfig.ns"},
 		{"ImagePolicyWebhook", writeTemp(t, "imagePolicy: {denyTTL: 1}"), "kubeConfigFile is required"},
 		{"ImagePolicyWebhook", writeTemp(t, "imagePolicy: {kubeConfigFile: a, denyTTL: 9999}"), "denyTTL is 9999"},
@@ -192,7 +196,8 @@ func TestAdmissionConfigErrors(t *testing.T) {
 	}
 	var log strings.Builder
 	_, err := Default(Options{
-		ConfigFile: configFile(t, "ResourceQuota", "{limitedResources: []}"), Logger: slog.New(slog.NewTextHandler(&log, nil)),
+		ConfigFile: configFile(t, "ResourceQuota", "{limitedResources: []}"),
+		Logger:     slog.New(slog.NewTextHandler(&log, nil)),
 	})
 	if err != nil || !strings.Contains(log.String(), "plugin=ResourceQuota") {
 		t.Errorf("unsupported settings: error %v, log %q", err, &log)

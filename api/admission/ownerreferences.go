@@ -28,8 +28,8 @@ func ownerReferencesPermissionEnforcement(registry *kinds.Registry) Plugin {
 		}
 		if a.Operation == update {
 			err := require(a, "cannot set an ownerRef on a resource you can't delete", authorizer.AttributesRecord{
-				Verb: "delete", APIGroup: a.Resource.Group, APIVersion: a.Version.GVK.Version, Resource: a.Resource.Name,
-				Subresource: a.Subresource, Namespace: a.Namespace, Name: a.Name,
+				Verb: "delete", APIGroup: a.Resource.Group, APIVersion: a.Version.GVK.Version,
+				Resource: a.Resource.Name, Subresource: a.Subresource, Namespace: a.Namespace, Name: a.Name,
 			})
 			if err != nil {
 				return err
