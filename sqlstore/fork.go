@@ -93,6 +93,7 @@ func (o *original) copy(ctx context.Context, tx *sqlx.Tx) error {
 	for _, table := range []string{"volume_file", "container_log", "setting"} {
 		script += copyRows("original", table, `true`) // no history, so a fork of the past gets the current rows
 	}
+	script += `DELETE FROM main.setting WHERE name = 'container-runtime';` // a fork starts no containers unasked
 	for _, table := range []string{"label", "field", "owner"} {
 		script += copyRows("original", table, `key IN (SELECT key FROM main.live)`)
 	}
