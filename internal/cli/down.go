@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,7 +39,8 @@ has been deleted, and covers earlier clusters in the same directory.
 
 The data directory is not changed, so kuberow serve starts the pods again. The contents of PersistentVolumes are
 kept unless you pass --volumes. A cluster that is no longer in its directory may only have been moved, so deleting
-its data also requires --cluster. Container logs and emptyDir volumes are removed.`,
+its data also requires --cluster. Container logs and emptyDir volumes are removed. In a copy of a data directory,
+down removes nothing.`,
 		Example: `  kuberow down                       # the cluster in .kuberow
   kuberow down --volumes             # also delete its persistent data
   kuberow down --list                # show every cluster on the engine
@@ -77,7 +79,7 @@ func (o *downOptions) run(ctx context.Context, out io.Writer) error {
 	if o.list {
 		return printClusters(out, all)
 	}
-	chosen, err := o.choose(all)
+	chosen, err := o.choose(ctx, all)
 	if err != nil {
 		return err
 	}
@@ -106,7 +108,7 @@ func (o *downOptions) run(ctx context.Context, out io.Writer) error {
 }
 
 // choose returns the clusters that the flags select.
-func (o *downOptions) choose(all []*dockerhost.Cluster) (chosen []*dockerhost.Cluster, err error) {
+func (o *downOptions) choose(ctx context.Context, all []*dockerhost.Cluster) (chosen []*dockerhost.Cluster, err error) {
 	if o.cluster != "" {
 		for _, c := range all {
 			if c.ID == o.cluster || c.Name() == "kuberow-"+strings.TrimPrefix(o.cluster, "kuberow-") {
@@ -121,10 +123,12 @@ func (o *downOptions) choose(all []*dockerhost.Cluster) (chosen []*dockerhost.Cl
 	dir := dockerhost.CanonicalDir(o.dir)
 	o.current, err = clusterIn(o.dir)
 	for _, c := range all {
-		if c.ID == o.current && !isLocked(c) { // a copy of the directory must not hide a server in the original
-			c.DataDir = dir
+		if c.ID == o.current {
+			if err := o.checkOwnership(ctx, dir, c); err != nil {
+				return nil, err
+			}
 		}
-		if c.ID == o.current || c.DataDir == dir {
+		if c.ID == o.current || c.IsAt(dir) {
 			chosen = append(chosen, c)
 		}
 	}
@@ -133,6 +137,23 @@ func (o *downOptions) choose(all []*dockerhost.Cluster) (chosen []*dockerhost.Cl
 		return nil, fmt.Errorf("%w; to select the cluster by ID, see kuberow down --list", err)
 	}
 	return chosen, nil
+}
+
+// checkOwnership keeps a copy of a data directory from removing what belongs to the original.
+func (o *downOptions) checkOwnership(ctx context.Context, dir string, c *dockerhost.Cluster) error {
+	ownership, recorded := datadir.OwnershipOf(ctx, dir, c)
+	switch recorded = server.QuotePath(screen.Plain(recorded)); {
+	case ownership == datadir.Copied:
+		return fmt.Errorf("%s is a copy of %s, which owns the cluster's containers and volumes; nothing was removed. "+
+			"To remove the original's, run kuberow down --data-dir %[2]s", o.dir, recorded)
+	case ownership == datadir.Displaced, ownership == datadir.Unverified && o.volumes:
+		return fmt.Errorf("this cluster last ran in %s, and %s may be a copy; nothing was removed. "+
+			"If no other directory needs the cluster, select it with --cluster %s", recorded, o.dir, c.ID)
+	case !c.IsAt(dir): // a server may hold the new directory
+		c.Locations = append(c.Locations, dockerhost.Location{Dir: dir})
+		c.DataDir = cmp.Or(c.DataDir, dir)
+	}
+	return nil
 }
 
 func (o *downOptions) remove(ctx context.Context, e *dockerhost.Engine, c *dockerhost.Cluster, out io.Writer) error {
@@ -168,10 +189,11 @@ func clusterIn(dir string) (string, error) {
 
 // isLocked reports whether a server of this cluster, and not of a successor, holds its data directory.
 func isLocked(c *dockerhost.Cluster) bool {
-	if c.DataDir == "" {
-		return false
+	var members []string
+	for _, l := range c.Locations {
+		dirs, _ := datadir.MemberDirs(l.Dir) // HasServer covers a directory that cannot be read
+		members = append(members, dirs...)
 	}
-	members, _ := datadir.MemberDirs(c.DataDir) // HasServer covers a directory that cannot be read
 	return slices.ContainsFunc(members, func(dir string) bool {
 		if sqlstore.CheckUnlocked(filepath.Join(dir, "cluster.db")) == nil {
 			return false

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/volume"
@@ -16,10 +17,10 @@ import (
 type Cluster struct {
 	Owner
 	Containers  []container.Summary
-	Networks    []string // IDs
-	PodVolumes  []string // volumes that last only as long as their pod
-	DataVolumes []string // the contents of PersistentVolumes
-	location    string   // the volume that RecordLocation created, if any
+	Networks    []string   // IDs
+	PodVolumes  []string   // volumes that last only as long as their pod
+	DataVolumes []string   // the contents of PersistentVolumes
+	Locations   []Location // DataDir is the first
 }
 
 // Running counts the running pods, and all running containers including kuberow's own.
@@ -37,6 +38,9 @@ func (c *Cluster) Running() (pods, containers int) {
 
 // Active reports whether the cluster has more than stored data on the engine.
 func (c *Cluster) Active() bool { return len(c.Containers)+len(c.Networks)+len(c.PodVolumes) > 0 }
+
+// Exists reports whether the engine has anything of the cluster.
+func (c *Cluster) Exists() bool { return c.Active() || len(c.DataVolumes)+len(c.Locations) > 0 }
 
 // Clusters lists the clusters that own anything on the engine.
 func (e *Engine) Clusters(ctx context.Context) ([]*Cluster, error) {
@@ -65,7 +69,7 @@ func (e *Engine) inventory(ctx context.Context, id string) (inventory, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list containers: %w", err)
 	}
-	volumes, err := e.VolumeList(ctx, volume.ListOptions{Filters: ownedBy(id)})
+	volumes, err := e.VolumeList(ctx, volume.ListOptions{})
 	if err != nil {
 		return nil, fmt.Errorf("list volumes: %w", err)
 	}
@@ -75,48 +79,53 @@ func (e *Engine) inventory(ctx context.Context, id string) (inventory, error) {
 	}
 	all := inventory{}
 	for _, one := range containers {
-		c := all.owner(one.Labels)
-		c.Containers = append(c.Containers, one)
+		if Created(one) {
+			c := all.owner(one.Labels)
+			c.Containers = append(c.Containers, one)
+		}
 	}
 	for _, n := range networks {
 		c := all.owner(n.Labels)
 		c.Networks, c.DataDir = append(c.Networks, n.ID), n.Labels[labelDataDir]
 	}
 	for _, v := range volumes.Volumes {
+		if id != "" && v.Labels[LabelCluster] != id {
+			continue
+		}
 		switch c := all.owner(v.Labels); v.Labels[LabelRole] {
 		case RolePersistent:
 			c.DataVolumes = append(c.DataVolumes, v.Name)
 		case roleLocation:
-			c.location, c.DataDir = v.Name, v.Labels[labelDataDir]
+			c.Locations = append(c.Locations, Location{v.Labels[labelDataDir], v.Labels[labelFileID], v.Name})
 		default:
 			c.PodVolumes = append(c.PodVolumes, v.Name)
 		}
 	}
 	delete(all, "") // not kuberow's
+	for _, c := range all {
+		for _, v := range volumes.Volumes { // on Podman, earlier releases created them without labels
+			if v.Labels[LabelCluster] == "" && strings.HasPrefix(v.Name, c.Name()+"-pvc-") {
+				c.DataVolumes = append(c.DataVolumes, v.Name)
+			}
+		}
+		if len(c.Locations) > 0 {
+			slices.SortFunc(c.Locations, func(a, b Location) int { return cmp.Compare(a.Dir, b.Dir) })
+			c.DataDir = c.Locations[0].Dir
+		} else if c.DataDir != "" {
+			c.Locations = []Location{{Dir: c.DataDir}}
+		}
+	}
 	return all, nil
 }
 
-// RecordLocation notes a cluster's data directory when its network does not: the directory has moved, or the network
-// is gone or predates the label. Labels cannot change, so an empty volume carries the new one.
-func (e *Engine) RecordLocation(ctx context.Context, c *Cluster, dir string) error {
-	if c.DataDir == dir {
-		return nil
-	}
-	if err := e.removeLocation(ctx, c); err != nil {
-		return err
-	}
-	_, err := e.VolumeCreate(ctx, volume.CreateOptions{
-		Name:   c.Name() + "_location",
-		Labels: map[string]string{LabelCluster: c.ID, LabelRole: roleLocation, labelDataDir: dir},
-	})
-	return err
-}
-
-func (e *Engine) removeLocation(ctx context.Context, c *Cluster) error {
-	if c.location == "" {
-		return nil
-	}
-	return ignoreMissing(e.VolumeRemove(ctx, c.location, false))
+// Created reports whether kuberow created a container that has its labels. docker commit copies the labels into an
+// image, and every container of that image inherits them, but not the name. Only short-lived helpers have no name.
+func Created(c container.Summary) bool {
+	prefix := "/" + Owner{ID: c.Labels[LabelCluster]}.Name()
+	return c.Labels[LabelRole] == RoleHelper || c.Labels[LabelRole] == roleDial ||
+		slices.ContainsFunc(c.Names, func(name string) bool {
+			return strings.HasPrefix(name, prefix+"_") || strings.HasPrefix(name, prefix+"-")
+		})
 }
 
 // CanonicalDir returns the form of a data directory that labels hold. The directory does not have to exist.

@@ -2,6 +2,7 @@ package dockerhost
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -22,7 +23,8 @@ import (
 // context, then the default socket.
 func clientOptions() ([]client.Opt, error) {
 	if host := os.Getenv(client.EnvOverrideHost); host != "" {
-		return []client.Opt{client.FromEnv}, checkScheme(host)
+		options, err := defaultTLS(host)
+		return append(options, client.FromEnv), cmp.Or(err, checkScheme(host))
 	}
 	dir, name := configDir(), os.Getenv("DOCKER_CONTEXT")
 	if name == "" && dir != "" {
@@ -42,6 +44,19 @@ func clientOptions() ([]client.Opt, error) {
 		return nil, fmt.Errorf("use the Docker context %q: %w", name, err)
 	}
 	return options, nil
+}
+
+// defaultTLS uses the certificates in the docker command's directory. FromEnv reads only those in DOCKER_CERT_PATH.
+func defaultTLS(host string) ([]client.Opt, error) {
+	verify := os.Getenv(client.EnvTLSVerify) != ""
+	if !strings.HasPrefix(host, "tcp://") || os.Getenv(client.EnvOverrideCertPath) != "" ||
+		!verify && os.Getenv("DOCKER_TLS") == "" {
+		return nil, nil
+	}
+	if _, err := os.Stat(filepath.Join(configDir(), "ca.pem")); verify && err != nil {
+		return nil, fmt.Errorf("DOCKER_TLS_VERIFY needs the engine's CA certificate: %w; set DOCKER_CERT_PATH", err)
+	}
+	return tlsOptions(configDir(), !verify)
 }
 
 func configDir() string {

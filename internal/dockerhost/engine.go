@@ -1,14 +1,18 @@
 // Package dockerhost manages whole clusters on a Docker engine: it finds the engine, reserves each cluster's address
 // ranges, and lists and removes what clusters own. Package docker runs the pods.
 //
-// Ownership is decided by labels alone, never by name.
+// Ownership is decided by labels. Containers can inherit labels, so they also need a name that kuberow gave them.
 package dockerhost
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
+	"slices"
 	"strings"
 
+	"github.com/docker/docker/api/types"
 	"github.com/docker/docker/api/types/filters"
 	"github.com/docker/docker/client"
 )
@@ -19,6 +23,7 @@ const (
 	LabelRole    = "kuberow.dev/role"
 
 	labelDataDir  = "kuberow.dev/data-dir"
+	labelFileID   = "kuberow.dev/data-dir-id"
 	labelPods     = "kuberow.dev/pod-range"
 	labelServices = "kuberow.dev/service-range"
 )
@@ -28,14 +33,38 @@ const (
 	RoleSandbox    = "sandbox"
 	RoleAgent      = "proxy"
 	RolePersistent = "persistent-volume"
+	RoleHelper     = "helper" // exists for one operation
 
 	roleLocation = "location"
+	roleDial     = "dial" // the helper of earlier releases
 )
 
 // Engine is a connection to a Docker-compatible engine.
 type Engine struct {
 	*client.Client
-	Product string // name and version, such as "Podman 5.8.2"
+	Product  string // name and version, such as "Podman 5.8.2"
+	Identity        // set by Identify
+}
+
+// Identity tells engines apart. Neither field is enough: a socket can be linked to another engine, and before Docker
+// 23 all engines of a machine share an ID.
+type Identity struct {
+	Host string `json:"host"`
+	ID   string `json:"id,omitempty"`
+}
+
+// Identify sets the engine's Identity.
+func (e *Engine) Identify(ctx context.Context) error {
+	e.Host = e.DaemonHost()
+	if strings.HasPrefix(e.Product, "Podman") { // which returns a new ID every time
+		return nil
+	}
+	info, err := e.Info(ctx)
+	if err != nil {
+		return fmt.Errorf("describe the Docker engine at %s: %w", e.Host, err)
+	}
+	e.ID = info.ID
+	return nil
 }
 
 // Connect connects to the engine that the docker command would use.
@@ -54,18 +83,30 @@ func Connect(ctx context.Context) (*Engine, error) {
 	}
 	if err != nil {
 		_ = c.Close()
-		if !strings.Contains(err.Error(), c.DaemonHost()) {
-			err = fmt.Errorf("connect to the Docker engine at %s: %w", c.DaemonHost(), err)
-		}
-		return nil, err
+		return nil, connectError(c.DaemonHost(), err)
 	}
 	name := "Docker"
-	for _, component := range version.Components {
-		if strings.HasPrefix(component.Name, "Podman") {
-			name = "Podman"
-		}
+	if IsPodman(version) {
+		name = "Podman"
 	}
-	return &Engine{c, name + " " + version.Version}, nil
+	return &Engine{Client: c, Product: name + " " + version.Version}, nil
+}
+
+func connectError(host string, err error) error {
+	switch {
+	case errors.Is(err, fs.ErrNotExist): // for a missing named pipe, the SDK's long message blames privileges
+		return fmt.Errorf("no Docker engine is running at %s", host)
+	case strings.Contains(err.Error(), host):
+		return err
+	}
+	return fmt.Errorf("connect to the Docker engine at %s: %w", host, err)
+}
+
+// IsPodman reports whether an engine's version is Podman's.
+func IsPodman(version types.Version) bool {
+	return slices.ContainsFunc(version.Components, func(c types.ComponentVersion) bool {
+		return strings.HasPrefix(c.Name, "Podman")
+	})
 }
 
 // Owner identifies a cluster.

@@ -9,10 +9,10 @@ import (
 
 // Ranges are a cluster's IPv4 addresses.
 type Ranges struct {
-	Subnet   netip.Prefix // of the Docker network
-	Pods     netip.Prefix // within Subnet
-	Gateway  netip.Addr   // within Pods
-	Services netip.Prefix // within Subnet if possible; only then can the engine's host reach ClusterIPs
+	Subnet   netip.Prefix `json:"subnet"`   // of the Docker network
+	Pods     netip.Prefix `json:"pods"`     // within Subnet
+	Gateway  netip.Addr   `json:"gateway"`  // within Pods
+	Services netip.Prefix `json:"services"` // within Subnet if possible, so that the engine's host reaches ClusterIPs
 }
 
 // ParseRanges leaves invalid values zero.
@@ -56,6 +56,15 @@ func pick(services netip.Prefix, used []netip.Prefix) (Ranges, error) {
 	}
 	pods, err := firstFree(rangeBits, append(slices.Clip(used), services))
 	return newRanges(pods, pods, services), err
+}
+
+// Guess returns the ranges that Reserve picks if their gateway and Service range are these.
+func Guess(services netip.Prefix, gateway netip.Addr) Ranges {
+	if r, _ := around(services); r.Gateway == gateway {
+		return r
+	}
+	pods := netip.PrefixFrom(gateway, rangeBits).Masked()
+	return newRanges(pods, pods, services)
 }
 
 // around puts the pod range next to services. For a range that pick chose, that reproduces the original choice.

@@ -31,10 +31,12 @@ func (e *Engine) Remove(ctx context.Context, o Owner, withData bool) error {
 		}
 		switch {
 		case c.Active() || withData && len(c.DataVolumes) > 0:
-		case len(c.DataVolumes) > 0:
-			return e.RecordLocation(ctx, c, o.DataDir)
+		case len(c.DataVolumes) == 0:
+			return e.removeLocations(ctx, c, func(Location) bool { return true })
+		case len(c.Locations) == 0 && o.DataDir != "": // only the network had recorded it
+			return e.RecordLocation(ctx, c, o.DataDir, nil)
 		default:
-			return e.removeLocation(ctx, c)
+			return nil
 		}
 		if failure = e.removeOnce(ctx, c, withData); failure != nil && pause(ctx) != nil {
 			break
