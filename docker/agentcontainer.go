@@ -17,10 +17,11 @@ import (
 	"github.com/docker/docker/pkg/stdcopy"
 
 	"kuberow/docker/internal/agent"
+	"kuberow/internal/dockerhost"
 )
 
 // roleHelper marks a container that exists for one operation.
-const roleHelper = "helper"
+const roleHelper = dockerhost.RoleHelper
 
 // Suffixes that NetworkName gets in container names.
 const (
@@ -140,7 +141,7 @@ func processOf(c container.InspectResponse) agent.Process {
 // removeOwn removes the containers with these suffixes, if they belong to this cluster.
 func (r *Runtime) removeOwn(ctx context.Context, suffixes ...string) error {
 	options := container.ListOptions{All: true, Filters: r.mine("", labelRole+"="+roleProxy)}
-	found, err := r.engine.ContainerList(ctx, options)
+	found, err := r.containers(ctx, options)
 	for _, c := range found {
 		for _, suffix := range suffixes {
 			if slices.Contains(c.Names, "/"+r.NetworkName()+suffix) {

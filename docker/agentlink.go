@@ -169,7 +169,7 @@ func (r *Runtime) reportPolicyError(reason string) {
 
 // adoptSandboxes tells a new agent about the pods that are already running.
 func (r *Runtime) adoptSandboxes(ctx context.Context, session *agent.Session) error {
-	running, err := r.engine.ContainerList(ctx, container.ListOptions{Filters: r.mine("", labelRole+"="+roleSandbox)})
+	running, err := r.containers(ctx, container.ListOptions{Filters: r.mine("", labelRole+"="+roleSandbox)})
 	if err != nil {
 		return fmt.Errorf("list sandboxes: %w", err)
 	}

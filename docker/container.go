@@ -42,6 +42,7 @@ func (r *Runtime) startContainer(ctx context.Context, f *podFiles, c kubelet.Con
 	if err := r.addMounts(ctx, host, f, c); err != nil {
 		return "", err
 	}
+	r.protectTempDirs(host, c)
 	name := fmt.Sprintf("%s_%s_%d", r.sandboxName(c.Pod), c.Container.Name, c.Attempt)
 	made, err := r.engine.ContainerCreate(ctx, config, host, nil, nil, name)
 	if errdefs.IsConflict(err) {
@@ -66,6 +67,7 @@ func (r *Runtime) containerConfig(c kubelet.ContainerConfig) *container.Config {
 	labels[labelAttempt] = strconv.Itoa(c.Attempt)
 	labels[labelSpecHash] = c.SpecHash
 	labels[labelMessage] = messageFile(c)
+	labels[labelMessageLog] = "" // overrides the label of an image that was committed from a pod
 	if c.Container.TerminationMessagePolicy == corev1.TerminationMessageFallbackToLogsOnError {
 		labels[labelMessageLog] = "true"
 	}

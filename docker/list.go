@@ -31,12 +31,15 @@ func (r *Runtime) Sandbox(ctx context.Context, uid types.UID) (kubelet.Sandbox, 
 }
 
 func (r *Runtime) list(ctx context.Context, uid types.UID) ([]kubelet.Sandbox, error) {
-	all, err := r.engine.ContainerList(ctx, container.ListOptions{All: true, Filters: r.mine(uid, labelPodUID)})
+	all, err := r.containers(ctx, container.ListOptions{All: true, Filters: r.mine(uid, labelPodUID)})
 	if err != nil {
 		return nil, fmt.Errorf("list containers: %w", err)
 	}
 	pods := map[types.UID]*kubelet.Sandbox{}
 	for _, summary := range all {
+		if summary.Labels[labelRole] == roleHelper {
+			continue // its image was committed from a pod
+		}
 		c, err := r.inspect(ctx, summary)
 		if errdefs.IsNotFound(err) {
 			continue // removed between the two calls

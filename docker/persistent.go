@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"time"
 
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/mount"
+	"github.com/docker/docker/api/types/volume"
 	"github.com/docker/docker/errdefs"
 )
 
@@ -39,9 +41,9 @@ func (r *Runtime) ensurePersistent(ctx context.Context, handle string) (string, 
 		return "", err
 	}
 	labels := map[string]string{LabelCluster: r.Cluster, labelRole: rolePersist, labelVolume: handle}
-	made, err := r.engine.ContainerCreate(ctx, &container.Config{Image: image, Labels: labels}, &container.HostConfig{Mounts: []mount.Mount{
-		{Type: mount.TypeVolume, Source: name, Target: path.Join(sandboxVolumes, handle), VolumeOptions: &mount.VolumeOptions{Labels: labels}},
-	}}, nil, nil, opener)
+	made, err := r.createPersistent(ctx, &container.Config{Image: image, Labels: labels}, opener, mount.Mount{
+		Type: mount.TypeVolume, Source: name, Target: path.Join(sandboxVolumes, handle),
+	})
 	if err != nil {
 		return "", fmt.Errorf("create the volume %s: %w", name, err)
 	}
@@ -51,12 +53,30 @@ func (r *Runtime) ensurePersistent(ctx context.Context, handle string) (string, 
 	return name, r.remove(ctx, made.ID)
 }
 
+// createPersistent creates a volume and the container that opens it.
+func (r *Runtime) createPersistent(
+	ctx context.Context, config *container.Config, opener string, m mount.Mount,
+) (made container.CreateResponse, err error) {
+	// Podman ignores the labels of a mount, so there the volume has to be created first. A crash before the next step
+	// would leave it writable only by root, so Docker creates both at once.
+	if _, missing := r.engine.VolumeInspect(ctx, m.Source); missing != nil && r.podman.Load() {
+		if _, err := r.engine.VolumeCreate(ctx, volume.CreateOptions{Name: m.Source, Labels: config.Labels}); err != nil {
+			return made, err
+		}
+	}
+	m.VolumeOptions = &mount.VolumeOptions{Labels: config.Labels}
+	// Deleting the pod must not separate the two steps.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
+	defer cancel()
+	return r.engine.ContainerCreate(ctx, config, &container.HostConfig{Mounts: []mount.Mount{m}}, nil, nil, opener)
+}
+
 // RemoveVolume removes a persistent volume, and before it containers of pods that are gone: the engine may not have got to them yet.
 func (r *Runtime) RemoveVolume(ctx context.Context, handle string) error {
 	name := r.persistentName(handle)
 	users := r.mine("")
 	users.Add("volume", name)
-	left, err := r.engine.ContainerList(ctx, container.ListOptions{All: true, Filters: users})
+	left, err := r.containers(ctx, container.ListOptions{All: true, Filters: users})
 	if err != nil {
 		return fmt.Errorf("list the containers that use the volume %s: %w", name, err)
 	}

@@ -89,7 +89,7 @@ func (r *Runtime) runningSandbox(ctx context.Context, uid types.UID) (agent.Sand
 	if known, ok := r.link.sandboxes.Load(uid); ok {
 		return known.(agent.Sandbox), nil
 	}
-	running, err := r.engine.ContainerList(ctx, container.ListOptions{Filters: r.mine(uid, labelRole+"="+roleSandbox)})
+	running, err := r.containers(ctx, container.ListOptions{Filters: r.mine(uid, labelRole+"="+roleSandbox)})
 	if err != nil {
 		return agent.Sandbox{}, fmt.Errorf("find the pod's sandbox: %w", err)
 	}

@@ -1,13 +1,17 @@
 package docker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/filters"
 	"github.com/docker/docker/client"
 	"k8s.io/apimachinery/pkg/types"
@@ -66,7 +70,8 @@ type Runtime struct {
 	Config
 	engine *client.Client
 	link   agentLink
-	podman bool
+	ports  hostPorts
+	podman atomic.Bool // set by Version, because the engine may be down at first
 
 	mu sync.Mutex // held while the network or the pause image is created
 
@@ -94,11 +99,15 @@ func Connect(ctx context.Context, c Config) (*Runtime, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Runtime{Config: c, engine: engine.Client, podman: strings.HasPrefix(engine.Product, "Podman")}
-	if r.Logger == nil {
-		r.Logger = slog.Default()
-	}
+	r := New(engine.Client, c)
+	r.podman.Store(strings.HasPrefix(engine.Product, "Podman"))
 	return r, nil
+}
+
+// New returns a runtime for an engine that need not be reachable yet. Version must succeed before a pod is started.
+func New(engine *client.Client, c Config) *Runtime {
+	c.Logger = cmp.Or(c.Logger, slog.Default())
+	return &Runtime{Config: c, engine: engine}
 }
 
 // Close forgets the connection; containers go on.
@@ -116,6 +125,7 @@ func (r *Runtime) Version(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("get the Docker engine's version: %w", err)
 	}
+	r.podman.Store(dockerhost.IsPodman(v))
 	return v.Version, nil
 }
 
@@ -129,6 +139,12 @@ func (r *Runtime) mine(uid types.UID, more ...string) filters.Args {
 		f.Add("label", m)
 	}
 	return f
+}
+
+// containers lists containers, except those that have only inherited this cluster's labels from their image.
+func (r *Runtime) containers(ctx context.Context, options container.ListOptions) ([]container.Summary, error) {
+	all, err := r.engine.ContainerList(ctx, options)
+	return slices.DeleteFunc(all, func(c container.Summary) bool { return !dockerhost.Created(c) }), err
 }
 
 const idPrefix = "docker://"

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/docker/docker/api/types/container"
@@ -31,12 +30,9 @@ func (r *Runtime) RunSandbox(ctx context.Context, pod *corev1.Pod) (kubelet.Sand
 	if err := r.EnsureNetwork(ctx); err != nil {
 		return kubelet.Sandbox{}, err
 	}
-	id, err := r.createSandbox(ctx, pod)
+	id, err := r.startSandbox(ctx, pod)
 	if err != nil {
-		return kubelet.Sandbox{}, fmt.Errorf("create the sandbox of pod %s/%s: %w", pod.Namespace, pod.Name, err)
-	}
-	if err := r.engine.ContainerStart(ctx, id, container.StartOptions{}); err != nil {
-		return kubelet.Sandbox{}, fmt.Errorf("start the sandbox of pod %s/%s: %w", pod.Namespace, pod.Name, err)
+		return kubelet.Sandbox{}, err
 	}
 	if err := r.setUpNetwork(ctx, pod, id); err != nil {
 		// No container may start without the rules. The stopped sandbox lets the kubelet find the volumes.
@@ -44,6 +40,22 @@ func (r *Runtime) RunSandbox(ctx context.Context, pod *corev1.Pod) (kubelet.Sand
 	}
 	found, _, err := r.Sandbox(ctx, pod.UID)
 	return found, err
+}
+
+func (r *Runtime) startSandbox(ctx context.Context, pod *corev1.Pod) (string, error) {
+	if len(hostPortsOf(pod)) > 0 {
+		r.ports.mu.Lock()
+		defer r.ports.mu.Unlock()
+		defer r.ports.synced.Store(false)
+	}
+	id, err := r.createSandbox(ctx, pod)
+	if err != nil {
+		return "", fmt.Errorf("create the sandbox of pod %s/%s: %w", pod.Namespace, pod.Name, err)
+	}
+	if err := r.engine.ContainerStart(ctx, id, container.StartOptions{}); err != nil {
+		return "", fmt.Errorf("start the sandbox of pod %s/%s: %w", pod.Namespace, pod.Name, err)
+	}
+	return id, nil
 }
 
 func (r *Runtime) createSandbox(ctx context.Context, pod *corev1.Pod) (id string, err error) {
@@ -56,7 +68,9 @@ func (r *Runtime) createSandbox(ctx context.Context, pod *corev1.Pod) (id string
 		if config.Hostname, err = r.kernelHostname(pod); err != nil {
 			return "", err
 		}
-		publish(pod, config, host)
+	}
+	if err := r.publishFree(ctx, hostPortsOf(pod), config, host); err != nil {
+		return "", err
 	}
 	if config.Image, err = r.ensurePause(ctx); err != nil {
 		return "", err
@@ -78,7 +92,7 @@ func sharesProcesses(pod *corev1.Pod) bool {
 // findSandbox searches by label, because earlier releases named sandboxes differently.
 func (r *Runtime) findSandbox(ctx context.Context, uid types.UID) (container.Summary, error) {
 	options := container.ListOptions{All: true, Filters: r.mine(uid, labelRole+"="+roleSandbox)}
-	found, err := r.engine.ContainerList(ctx, options)
+	found, err := r.containers(ctx, options)
 	if err != nil {
 		return container.Summary{}, fmt.Errorf("find the sandbox of pod %s: %w", uid, err)
 	}
@@ -115,26 +129,9 @@ func (r *Runtime) sandboxHost(pod *corev1.Pod) (*container.HostConfig, *network.
 	return host, &network.NetworkingConfig{EndpointsConfig: map[string]*network.EndpointSettings{r.NetworkName(): {}}}
 }
 
-// publish binds the pod's host ports on the engine's host.
-func publish(pod *corev1.Pod, config *container.Config, host *container.HostConfig) {
-	for _, c := range pod.Spec.Containers {
-		for _, p := range c.Ports {
-			if p.HostPort == 0 {
-				continue
-			}
-			proto := "tcp"
-			if p.Protocol == corev1.ProtocolUDP {
-				proto = "udp"
-			}
-			port := nat.Port(strconv.Itoa(int(p.ContainerPort)) + "/" + proto)
-			config.ExposedPorts[port] = struct{}{}
-			host.PortBindings[port] = append(host.PortBindings[port], nat.PortBinding{HostIP: p.HostIP, HostPort: strconv.Itoa(int(p.HostPort))})
-		}
-	}
-}
-
 // StopSandbox kills what runs in it, then it. Volumes and exited containers stay.
 func (r *Runtime) StopSandbox(ctx context.Context, uid types.UID) error {
+	defer r.ports.synced.Store(false)
 	found, there, err := r.Sandbox(ctx, uid)
 	if err != nil || !there {
 		return err
@@ -155,7 +152,8 @@ func (r *Runtime) StopSandbox(ctx context.Context, uid types.UID) error {
 
 // RemoveSandbox removes all containers of the pod and its volumes.
 func (r *Runtime) RemoveSandbox(ctx context.Context, uid types.UID) error {
-	all, err := r.engine.ContainerList(ctx, container.ListOptions{All: true, Filters: r.mine(uid)})
+	defer r.ports.synced.Store(false)
+	all, err := r.containers(ctx, container.ListOptions{All: true, Filters: r.mine(uid)})
 	if err != nil {
 		return fmt.Errorf("list the containers of pod %s: %w", uid, err)
 	}

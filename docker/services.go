@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/controllers"
+	"kuberow/internal/dockerhost"
 	"kuberow/internal/netmodel/build"
 )
 
@@ -64,15 +65,24 @@ func (p *ServiceProxy) Run(ctx context.Context) {
 		case <-p.changed:
 		}
 	}
-	var last error
+	r.ports.synced.Store(false) // another leader may have stopped pods
+	var last, lastPorts error
 	for pending := true; ; {
 		c, err := r.connectAgent(ctx)
 		if err == nil && pending {
 			err = r.push(ctx, c)
 		}
+		var ports error
+		if err == nil {
+			ports = r.syncForwarders(ctx)
+		}
 		if ctx.Err() != nil {
 			return
 		}
+		if ports != nil && lastPorts == nil {
+			r.Logger.Warn("cannot pass a host port to the next pod; retrying", "error", ports)
+		}
+		lastPorts = ports
 		p.report(last, err)
 		last, pending = err, err != nil || r.PolicyError() != nil
 		select {
@@ -88,6 +98,9 @@ func (p *ServiceProxy) report(last, err error) {
 	r := p.runtime
 	if errors.Is(err, errNoAgent) {
 		r.link.policyErr.Store(&err)
+	}
+	if errors.Is(err, dockerhost.ErrNotAttached) {
+		return // the server reports why
 	}
 	if err != nil && (last == nil || last.Error() != err.Error()) {
 		r.Logger.Warn("the agent is not running; Services and DNS are unavailable", "error", err)

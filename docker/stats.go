@@ -43,7 +43,7 @@ type readings struct {
 
 // Usage implements kubelet.UsageReporter.
 func (r *Runtime) Usage(ctx context.Context, pods []types.UID) ([]kubelet.ContainerUsage, error) {
-	running, err := r.engine.ContainerList(ctx, container.ListOptions{Filters: r.mine("", labelRole+"="+roleContainer)})
+	running, err := r.containers(ctx, container.ListOptions{Filters: r.mine("", labelRole+"="+roleContainer)})
 	if err != nil {
 		return nil, fmt.Errorf("list containers: %w", err)
 	}

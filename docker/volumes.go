@@ -76,6 +76,9 @@ func (r *Runtime) removeVolumes(ctx context.Context, uid types.UID) error {
 		return fmt.Errorf("list the volumes of pod %s: %w", uid, err)
 	}
 	for _, v := range found.Volumes {
+		if v.Labels[LabelCluster] != r.Cluster || v.Labels[labelPodUID] != string(uid) {
+			continue // Podman returns the volumes that match any of the labels
+		}
 		if err := r.engine.VolumeRemove(ctx, v.Name, true); err != nil && !errdefs.IsNotFound(err) {
 			return fmt.Errorf("remove the volume %s: %w", v.Name, err)
 		}

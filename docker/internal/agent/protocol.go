@@ -15,11 +15,13 @@ import (
 	"kuberow/internal/netmodel"
 )
 
-// The agent takes one of these as its only argument.
+// The agent takes one of these as its last argument.
 const (
 	CommandServe  = "serve"  // run until stopped
 	CommandRelay  = "relay"  // connect standard input and output to the running agent
 	CommandHelper = "helper" // serve one session on standard input and output
+
+	CommandForward = "forward" // after a protocol and ADDRESS:PORT, proxy the same port to that address
 )
 
 // Request has exactly one field set. The agent sends only Inbound.

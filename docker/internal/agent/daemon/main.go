@@ -42,6 +42,8 @@ func Main() {
 		err = serve()
 	case agent.CommandRelay:
 		err = relay()
+	case agent.CommandForward:
+		err = forwardPort(os.Args[1 : len(os.Args)-1])
 	case agent.CommandHelper:
 		inner, outer := net.Pipe()
 		go newNetwork().serveSession(inner)
