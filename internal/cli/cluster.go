@@ -64,7 +64,11 @@ func clusterUp() *cobra.Command {
 			if err != nil || count < 1 || count > 7 {
 				return Usage("cluster up requires the number of members (1 to 7, usually 3 or 5), got %q", args)
 			}
-			common := append([]string{"--container-runtime", pods}, more...)
+			existing, err := datadir.Members(dir)
+			if err != nil {
+				return err
+			}
+			common := append([]string{"--container-runtime", memberRuntime(c, pods, existing...)}, more...)
 			if lab {
 				common = append(common, "--lab")
 			}
@@ -113,7 +117,7 @@ func clusterUp() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&dir, "data-dir", "members", "Parent of the members' data directories")
-	c.Flags().StringVar(&pods, "container-runtime", "simulated", "Pod runtime: docker, simulated, or auto")
+	c.Flags().StringVar(&pods, "container-runtime", "simulated", memberRuntimeUsage)
 	c.Flags().BoolVar(&lab, "lab", false,
 		"Allow kuberow raft to partition or pause members and to drop or delay messages")
 	c.Flags().IntVar(&page, "page-port", -1,
@@ -137,7 +141,10 @@ func clusterStart() *cobra.Command {
 			if _, err := os.Stat(filepath.Join(args[0], "cluster.db")); err != nil {
 				return fmt.Errorf("no member found in %s: %w; create a cluster with kuberow cluster up", args[0], err)
 			}
-			flags := []string{"--container-runtime", pods, "--page-port", strconv.Itoa(page), "--force-new-cluster=" + strconv.FormatBool(alone)}
+			flags := []string{
+				"--container-runtime", memberRuntime(c, pods, args[0]), "--page-port", strconv.Itoa(page),
+				"--force-new-cluster=" + strconv.FormatBool(alone),
+			}
 			if lab, _ := datadir.HasLab(c.Context(), args[0]); lab { // as it was; what is wrong with the file the server says
 				flags = append(flags, "--lab")
 			}
@@ -148,12 +155,23 @@ func clusterStart() *cobra.Command {
 			return err
 		},
 	}
-	c.Flags().StringVar(&pods, "container-runtime", "simulated", "Pod runtime: docker, simulated, or auto")
+	c.Flags().StringVar(&pods, "container-runtime", "simulated", memberRuntimeUsage)
 	c.Flags().IntVar(&page, "page-port", -1,
 		"Loopback port for the member's web UI; 0 picks a free port, -1 disables it")
 	c.Flags().BoolVar(&alone, "force-new-cluster", false,
 		"Recover from permanent quorum loss by removing all other members")
 	return c
+}
+
+const memberRuntimeUsage = "Pod runtime: docker, simulated, or auto; without this flag, an existing cluster keeps its own"
+
+// memberRuntime returns the value of --container-runtime, whose default applies only to a new cluster.
+func memberRuntime(c *cobra.Command, flag string, members ...string) string {
+	remembers := func(dir string) bool { return server.RemembersRuntime(c.Context(), dir) }
+	if !c.Flags().Changed("container-runtime") && slices.ContainsFunc(members, remembers) {
+		return "auto"
+	}
+	return flag
 }
 
 // membersFlags are what stands behind --.

@@ -83,7 +83,7 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 				"node; the last value applies to the rest")
 		f.StringSliceVar(&c.Zones, "zones", c.Zones, "Zones to assign to nodes, round-robin; '' for none")
 		f.StringVar(&c.ContainerRuntime, "container-runtime", c.ContainerRuntime,
-			"Pod runtime: docker, simulated, or auto (Docker if reachable)")
+			"Pod runtime: docker, simulated, or auto (the cluster's own; for a new cluster, Docker if reachable)")
 		f.StringVar(&c.PodSimulation, "pod-simulation", c.PodSimulation,
 			"Simulated pods: full (commands and probes can fail) or ready (pods stay Ready); a cluster remembers "+
 				"its mode (default full; ready for --ephemeral and for clusters from earlier releases)")

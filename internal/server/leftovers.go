@@ -31,39 +31,45 @@ func (p *podRuntime) downCommand() string {
 	return "kuberow down"
 }
 
-// checkDataDir records the data directory on the engine, and warns about earlier clusters that used it. They are not
+// claim records the data directory on the engine, and warns about earlier clusters that used it. They are not
 // removed, because their directory may only have been moved.
-func (p *podRuntime) checkDataDir(ctx context.Context) {
-	all, err := p.engine.Clusters(ctx)
+func (p *podRuntime) claim(ctx context.Context, engine *dockerhost.Engine) error {
+	all, err := engine.Clusters(ctx)
+	if err != nil {
+		return err
+	}
+	own := &dockerhost.Cluster{Owner: p.owner}
 	for _, c := range all {
 		if c.ID == p.owner.ID {
-			err = p.engine.RecordLocation(ctx, c, p.owner.DataDir)
-		} else if c.DataDir == p.owner.DataDir && c.Active() {
+			own = c
+		} else if c.IsAt(p.owner.DataDir) && c.Active() {
 			pods, _ := c.Running()
 			p.log.Warn("an earlier cluster in this data directory is still on Docker; remove it with "+
 				"kuberow down --cluster "+c.ID, "runningPods", pods)
 		}
 	}
-	if err != nil && ctx.Err() == nil {
-		p.log.Warn("cannot record the data directory for kuberow down", "error", err)
-	}
+	return datadir.Claim(ctx, engine, own, p.owner.DataDir)
 }
 
 // leave runs after the kubelet has stopped. An ephemeral cluster cannot be restarted, so it leaves nothing behind.
 func (p *podRuntime) leave() error {
+	engine := p.engine.Load()
+	if engine == nil {
+		return nil
+	}
 	if p.config.Ephemeral {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
-		return p.engine.Remove(ctx, p.owner, true)
+		return engine.Remove(ctx, p.owner, true)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), engineTimeout)
 	defer cancel()
 	left := "containers may still be running"
-	if c, err := p.engine.Cluster(ctx, p.owner.ID); err == nil {
+	if c, err := engine.Cluster(ctx, p.owner.ID); err == nil {
 		left = describeRunning(c)
 	}
 	p.leftovers = fmt.Sprintf("kuberow: stopped; %s on %s. To remove the cluster's containers and network, run %s",
-		left, p.engine.Product, p.downCommand())
+		left, engine.Product, p.downCommand())
 	return nil
 }
 

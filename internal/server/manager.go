@@ -25,9 +25,10 @@ type controllerManager struct {
 	switches  *switches
 
 	// These belong to the current term.
-	runtime kubelet.Runtime
-	proxy   *docker.ServiceProxy
-	work    sync.WaitGroup
+	onDocker bool
+	runtime  kubelet.Runtime
+	proxy    *docker.ServiceProxy
+	work     sync.WaitGroup
 }
 
 // start is for a member that always leads.

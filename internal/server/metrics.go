@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -19,13 +17,8 @@ import (
 
 // newMetrics returns the resource metrics API. The caller sets its Reader once the API server exists.
 func (a *apiServer) newMetrics() *metrics.Server {
-	// Select rejects names that are not in its list.
-	items := slices.DeleteFunc(slices.Clone(a.config.Controllers), func(item string) bool {
-		return item != "*" && strings.TrimPrefix(item, "-") != metrics.Name
-	})
-	selected, _ := controllers.Select([]controllers.Controller{metrics.Controller()}, items)
 	return &metrics.Server{
-		Enabled:  len(selected) > 0 && a.mode&writable != 0,
+		Enabled:  a.config.enables(metrics.Name) && a.mode&writable != 0,
 		Registry: a.registry, Aggregated: a.aggregator,
 		Nodes: a.nodeNames(), Usage: a.usage, Now: a.clock.Now,
 	}

@@ -57,7 +57,7 @@ func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 		Tokens: c.issueToken,
 	})
 	defer c.kubelet.Store(k) // after Start, so that no request sees a half-restored pod
-	if !c.pods.onDocker {
+	if !c.onDocker {
 		return k.Start(ctx)
 	}
 	c.proxy = docker.NewServiceProxy(c.pods.docker)
@@ -144,6 +144,11 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 		Info: c.kubelet.Load().NodeInfo(ctx), Conditions: c.kubelet.Load().NodeConditions, Starting: c.kubelet.Load().Starting,
 		Imported: c.hasImportedNodes(),
 	}
+	if c.onDocker && c.pods.engine.Load() == nil { // the nodes keep describing the engine that they wait for
+		if last, err := lastNodeStatus(ctx, c.store.Reader()); err == nil && last.NodeInfo.Architecture != "" {
+			options.Fleet.Info = last.NodeInfo
+		}
+	}
 	if c.mode == deterministic {
 		options.Fleet.Info = *c.fixed.machine
 	} else {
@@ -151,7 +156,7 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 		options.NamespaceDelay = 5 * time.Second // as in kube-controller-manager; see openTurn for deterministic mode
 	}
 	all := append(controllers.All(options), scheduler.New(), c.kubelet.Load().Controller())
-	if c.pods.onDocker {
+	if c.onDocker {
 		all = append(all, c.proxy.Controller())
 	}
 	all = append(all, metrics.Controller(), c.hostPorts())

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/dockerhost"
 )
 
@@ -76,7 +77,7 @@ func (c *Config) setRanges(r dockerhost.Ranges) {
 }
 
 // reserveRanges adopts the ranges of the cluster's network, and creates the network if necessary.
-func (p *podRuntime) reserveRanges(ctx context.Context) error {
+func (p *podRuntime) reserveRanges(ctx context.Context, engine *dockerhost.Engine) error {
 	if p.config.explicit.network() {
 		return nil // the kubelet creates the network, and nodes are not ready until it can
 	}
@@ -85,12 +86,33 @@ func (p *podRuntime) reserveRanges(ctx context.Context) error {
 	if p.config.explicit.services || p.stored.serviceRange != "" || p.mode == replicated {
 		services = p.config.ranges().Services
 	}
-	r, err := p.engine.Reserve(ctx, p.owner, services, p.hostRoutes())
+	r, err := engine.Reserve(ctx, p.owner, services, p.hostRoutes())
 	if err != nil {
 		return fmt.Errorf("%w; to run without Docker, use --container-runtime=simulated", err)
 	}
 	p.config.setRanges(r)
 	return p.keys.load(ctx) // again, because the serving certificate names addresses in these ranges
+}
+
+// recallRanges takes the place of reserveRanges while the engine is down.
+func (p *podRuntime) recallRanges(ctx context.Context) error {
+	if p.config.explicit.network() {
+		return nil
+	}
+	r, usual := p.stored.runtime.Ranges, p.config.ranges()
+	if !r.Subnet.IsValid() { // earlier releases stored only the gateway, as the nodes' address
+		status, err := lastNodeStatus(ctx, p.store.Reader())
+		if err != nil || len(status.Addresses) == 0 {
+			return err
+		}
+		gateway, _ := netip.ParseAddr(status.Addresses[0].Address)
+		if !gateway.Is4() || gateway == usual.Gateway {
+			return nil
+		}
+		r = dockerhost.Guess(usual.Services, gateway)
+	}
+	p.config.setRanges(r)
+	return p.keys.load(ctx)
 }
 
 func (p *podRuntime) hostRoutes() []netip.Prefix {
@@ -101,13 +123,13 @@ func (p *podRuntime) hostRoutes() []netip.Prefix {
 	return routes
 }
 
-// checkExplicitRanges compares the flags with the stored Service range and with the network of the cluster id.
-func (p *podRuntime) checkExplicitRanges(ctx context.Context, id string) error {
+// checkExplicitRanges compares the flags with the stored Service range and with the cluster's network.
+func (p *podRuntime) checkExplicitRanges(ctx context.Context, engine *dockerhost.Engine) error {
 	want := p.config.ranges()
 	if want.Pods.Overlaps(want.Services) {
 		return wrongFlag("--cluster-cidr=%s must not overlap the cluster's Service range %s", want.Pods, want.Services)
 	}
-	have, exists, err := p.engine.Ranges(ctx, id)
+	have, exists, err := engine.Ranges(ctx, datadir.DockerName(p.stored.clusterID))
 	have.Services = want.Services
 	switch {
 	case err != nil:

@@ -9,12 +9,13 @@ import (
 	"time"
 )
 
-// Run is a whole server process: it starts a cluster, tells ready of it, and returns when ctx has ended or the cluster cannot go on.
+// Run is a whole server process: it starts a cluster, calls ready once its nodes are schedulable, and returns when ctx has ended or the cluster cannot go on.
 func Run(ctx context.Context, config Config, ready func(*Cluster) error) error {
 	running, err := Start(ctx, config)
 	if err != nil {
 		return err
 	}
+	running.awaitNodes(ctx)
 	if err := ready(running); err != nil {
 		return errors.Join(err, running.Stop())
 	}

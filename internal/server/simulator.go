@@ -12,10 +12,13 @@ import (
 
 // openRuntime returns the runtime for a new kubelet. A simulator starts without pods, because another leader may have
 // changed them since; the kubelet restores them from the store.
-func (c *controllerManager) openRuntime(ctx context.Context) (kubelet.Runtime, error) {
+func (c *controllerManager) openRuntime(ctx context.Context) (_ kubelet.Runtime, err error) {
+	if c.onDocker, err = c.selectRuntime(ctx); err != nil {
+		return nil, err
+	}
 	store := c.podStore()
 	mode, err := c.simulationMode(ctx, store)
-	if err != nil || c.pods.onDocker {
+	if err != nil || c.onDocker {
 		return c.pods.docker, err
 	}
 	config := simulated.Config{

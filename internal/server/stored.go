@@ -28,6 +28,7 @@ type storedState struct {
 	pinnedClock  int64
 	serviceRange string // of the default ServiceCIDR
 	importedFrom string // empty unless the cluster, or the original of this fork, was imported
+	runtime      runtimeRecord
 }
 
 // self returns this member's row. A new or removed member has none.
@@ -89,6 +90,9 @@ func readStored(ctx context.Context, db *sqlx.DB) (s storedState, err error) {
 	}
 	if slices.Contains(names, "clock_pin") {
 		err = errors.Join(err, db.GetContext(ctx, &s.pinnedClock, `SELECT coalesce(max(now), 0) FROM clock_pin`))
+	}
+	if err == nil {
+		s.runtime, err = readRuntime(ctx, db, version >= 4, s.forked)
 	}
 	return s, err
 }
