@@ -169,7 +169,7 @@ func TestOnlyLastingInspectErrorsCountAsExits(t *testing.T) {
 	r := stubEngine(t, func(w http.ResponseWriter, req *http.Request) {
 		switch {
 		case strings.HasSuffix(req.URL.Path, "/containers/json"):
-			fmt.Fprint(w, `[{"Id":"c","State":"exited","Image":"web:1","ImageID":"sha256:1"}]`)
+			fmt.Fprint(w, `[{"Id":"c","Names":["/kuberow-_c"],"State":"exited","Image":"web:1","ImageID":"sha256:1"}]`)
 		case strings.Contains(req.URL.Path, "/images/"):
 			fmt.Fprintf(w, `{"RepoDigests":["web@sha256:%064d","other@sha256:%064d"]}`, 1, 2)
 		default:
