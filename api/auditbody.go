@@ -15,10 +15,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
-	"sigs.k8s.io/yaml"
 
 	"kuberow/api/rest"
 	"kuberow/api/wire"
+	"kuberow/internal/yamllimit"
 )
 
 // The objects of an audited request. Bodies are collected as they pass by, and
@@ -173,7 +173,7 @@ func (t *trail) json(body []byte, contentType string) []byte {
 		if contentType == wire.JSON {
 			return nil
 		}
-		text, err := yaml.YAMLToJSON(body)
+		text, err := yamllimit.ToJSON(body)
 		if err != nil {
 			return nil
 		}

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apiserver/pkg/audit/policy"
 
 	"kuberow/internal/textfile"
+	"kuberow/internal/yamllimit"
 )
 
 // The audit log's file. Requests hand their lines to one goroutine, which
@@ -39,6 +40,9 @@ func OpenAudit(path, policyFile string, log *slog.Logger) (*Audit, error) {
 	text, err := textfile.Read(policyFile)
 	if err != nil {
 		return nil, fmt.Errorf("--audit-policy-file: %w", err)
+	}
+	if err := yamllimit.Check(text); err != nil {
+		return nil, fmt.Errorf("--audit-policy-file=%s: %w", policyFile, err)
 	}
 	p, err := policy.LoadPolicyFromBytes(text)
 	if err != nil {

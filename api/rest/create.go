@@ -115,7 +115,7 @@ func (o *op) insert(obj runtime.Object) (row, error) {
 	}
 	obj, put, err := o.toStorage(obj)
 	if err == nil {
-		err = checkDepth(&put)
+		err = CheckDepth(&put)
 	}
 	if err != nil {
 		return row{}, err

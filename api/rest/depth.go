@@ -13,8 +13,8 @@ import (
 // that looks into the row.
 const maxDepth = 1000
 
-// checkDepth rejects an object that SQLite could not parse.
-func checkDepth(put *sqlstore.Op) error {
+// CheckDepth rejects an object that SQLite could not parse.
+func CheckDepth(put *sqlstore.Op) error {
 	if !tooDeep(put.Value, put.ManagedFields) {
 		return nil
 	}

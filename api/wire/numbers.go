@@ -11,6 +11,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/yaml"
+
+	"kuberow/internal/yamllimit"
 )
 
 // The library that reads quantities computes with every digit that is written or meant: 1e-2000000000 is
@@ -26,8 +28,14 @@ const (
 // errEndless is the error of a text with such a number.
 var errEndless = errors.New("a quantity has too many digits or too large an exponent")
 
-// CheckNumbers refuses a text that is to become an object like obj if it has a quantity that takes hours to read.
+// CheckNumbers refuses a text that is to become an object like obj if it has a quantity that takes hours to read,
+// or YAML aliases that expand too much.
 func CheckNumbers(text []byte, mediaType string, obj any) error {
+	if mediaType != JSON && mediaType != Protobuf {
+		if err := yamllimit.Check(text); err != nil {
+			return err
+		}
+	}
 	t := reflect.TypeOf(obj)
 	if !hasQuantity(t) {
 		return nil

@@ -84,8 +84,10 @@ func (w *writer) encode(r *kinds.Resource, obj runtime.Object) (e encoded, err e
 		m.SetCreationTimestamp(metav1.Now())
 	}
 	e = encoded{resource: r, meta: m, managers: m.GetManagedFields()}
-	e.op, err = rest.OpOf(r, obj)
-	return e, err
+	if e.op, err = rest.OpOf(r, obj); err != nil {
+		return e, err
+	}
+	return e, rest.CheckDepth(&e.op)
 }
 
 // namespaceIn returns the namespace that an object of r is stored in, given the one in its metadata.

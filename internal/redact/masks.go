@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/yaml"
+	"kuberow/internal/yamllimit"
 )
 
 // Masks hide what lets somebody in: the data of Secrets, issued tokens, private keys. A value that was in a Secret is
@@ -102,7 +102,7 @@ func (m *Masks) LearnOutput(output string) {
 	if strings.Contains(output, "Secret") {
 		for _, document := range strings.Split(output, "\n---\n") {
 			var printed any
-			if yaml.Unmarshal([]byte(document), &printed) == nil {
+			if yamllimit.Unmarshal([]byte(document), &printed) == nil {
 				m.Learn(printed, false)
 			}
 		}

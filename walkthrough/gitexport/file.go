@@ -11,6 +11,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"kuberow/internal/redact"
+	"kuberow/internal/yamllimit"
 )
 
 const (
@@ -62,13 +63,17 @@ func escape(name, suffix string) string {
 // content returns the object as kubectl get -o yaml prints it, with embedded Secrets redacted.
 func (r *row) content() ([]byte, error) {
 	var object map[string]any
-	if utiljson.Unmarshal(redact.Value(r.Key, r.Value), &object) != nil || object == nil {
+	value := redact.Value(r.Key, r.Value)
+	if utiljson.Unmarshal(value, &object) != nil || object == nil {
 		// An etcd client can store any bytes. They are left out, because they cannot be checked for Secrets.
 		return fmt.Appendf(nil, "# The value of %q at revision %d is not a JSON object (%d bytes).\n",
 			r.Key, r.Revision, len(r.Value)), nil
 	}
 	if metadata, ok := object["metadata"].(map[string]any); ok {
 		metadata["resourceVersion"] = strconv.FormatInt(r.Revision, 10)
+	}
+	if !yamllimit.Indentable(value) {
+		return utiljson.Marshal(object) // JSON is valid YAML
 	}
 	// sigs.k8s.io/yaml uses the same encoder, but first parses JSON as YAML, which fails on long keys and on
 	// some control characters.

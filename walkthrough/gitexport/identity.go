@@ -10,7 +10,8 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing/object"
 	"github.com/jmoiron/sqlx"
-	"sigs.k8s.io/yaml"
+
+	"kuberow/internal/yamllimit"
 )
 
 // bindCluster checks that the history in db continues the export in dir, and records the cluster ID in the marker.
@@ -62,7 +63,7 @@ func sameSystemNamespace(ctx context.Context, db *sqlx.DB, commit *object.Commit
 		return false, err
 	}
 	var namespace struct{ Metadata struct{ UID string } }
-	if err := yaml.Unmarshal([]byte(text), &namespace); err != nil {
+	if err := yamllimit.Unmarshal([]byte(text), &namespace); err != nil {
 		return false, err
 	}
 	var same bool

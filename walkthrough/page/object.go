@@ -10,9 +10,8 @@ import (
 	"slices"
 	"strconv"
 
-	"sigs.k8s.io/yaml"
-
 	"kuberow/internal/redact"
+	"kuberow/internal/yamllimit"
 	"kuberow/walkthrough/ripple"
 )
 
@@ -79,6 +78,9 @@ func (p *Page) manifest(ctx context.Context, id int64) (key, text string, err er
 		metadata["resourceVersion"], _ = json.Marshal(strconv.FormatInt(revision, 10))
 		fields["metadata"], _ = json.Marshal(metadata)
 	}
-	encoded, err := yaml.Marshal(fields)
+	encoded, err := json.Marshal(fields)
+	if err == nil {
+		encoded, err = yamllimit.FromJSON(encoded)
+	}
 	return key, string(encoded), err
 }

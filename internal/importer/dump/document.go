@@ -6,9 +6,13 @@ import (
 	"compress/gzip"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 )
+
+// maxListDepth bounds lists within lists, because each level holds a copy of all that it contains.
+const maxListDepth = 10
 
 // document is a top-level value that is being read. Its items are passed on as soon as their kind is known.
 type document struct {
@@ -16,6 +20,7 @@ type document struct {
 	fields   map[string]json.RawMessage // without the contents of items
 	header   Object                     // of the fields so far
 	hasItems bool
+	depth    int // the number of lists around it
 
 	// With sorted keys, the kind of a typed list follows its items. Those wait here, compressed. They cannot go
 	// to a temporary file, because they may be Secrets.
@@ -23,8 +28,8 @@ type document struct {
 	compressor *gzip.Writer
 }
 
-func newDocument(visit func(Object) error) *document {
-	return &document{visit: visit, fields: map[string]json.RawMessage{}}
+func newDocument(depth int, visit func(Object) error) *document {
+	return &document{depth: depth, visit: visit, fields: map[string]json.RawMessage{}}
 }
 
 func (d *document) updateHeader() {
@@ -36,8 +41,10 @@ func (d *document) item(text []byte) error {
 	d.hasItems = true
 	o := Parse(text)
 	switch {
+	case o.isList() && d.depth+1 == maxListDepth:
+		return fmt.Errorf("lists of objects are nested more than %d levels deep", maxListDepth)
 	case o.isList():
-		return readJSON(bytes.NewReader(o.JSON), d.visit)
+		return readJSON(bytes.NewReader(o.JSON), d.depth+1, d.visit)
 	case o.Kind != "" && o.APIVersion != "" && o.Metadata.Name != "":
 		return d.visit(o)
 	case d.header.isList() && d.header.APIVersion != "":

@@ -21,7 +21,7 @@ func Read(name string, file io.Reader, visit func(Object) error) error {
 	switch {
 	case err != nil && !errors.Is(err, io.EOF):
 	case bytes.IndexAny(bytes.TrimSpace(head), "{[") == 0:
-		err = readJSON(in, visit)
+		err = readJSON(in, 0, visit)
 	default:
 		err = readYAML(in, visit)
 	}

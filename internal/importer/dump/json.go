@@ -8,13 +8,13 @@ import (
 )
 
 // readJSON reads any number of concatenated documents.
-func readJSON(r io.Reader, visit func(Object) error) error {
+func readJSON(r io.Reader, depth int, visit func(Object) error) error {
 	for in := json.NewDecoder(r); ; {
 		first, err := in.Token()
 		if errors.Is(err, io.EOF) {
 			return nil
 		} else if err == nil {
-			err = newDocument(visit).decode(in, first)
+			err = newDocument(depth, visit).decode(in, first)
 		}
 		switch {
 		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):

@@ -13,6 +13,8 @@ import (
 	"sync"
 
 	"sigs.k8s.io/yaml"
+
+	"kuberow/internal/yamllimit"
 )
 
 var (
@@ -37,6 +39,8 @@ type yamlSplitter struct {
 
 	batch     []fragment // complete entries
 	batchSize int
+
+	aliases yamllimit.Budget
 }
 
 // topKey is a top-level key, and where its line starts in rest and in the file.
@@ -75,7 +79,7 @@ func (f *fragment) syntaxError() error {
 }
 
 func readYAML(in *bufio.Reader, visit func(Object) error) error {
-	s := &yamlSplitter{document: newDocument(visit)}
+	s := &yamlSplitter{document: newDocument(0, visit)}
 	for offset := 0; ; offset++ {
 		line, readErr := in.ReadBytes('\n')
 		if readErr != nil && !errors.Is(readErr, io.EOF) {
@@ -152,9 +156,20 @@ func (s *yamlSplitter) splitAppended() error {
 	return err
 }
 
+// checkAliases must precede the conversion of a fragment.
+func (s *yamlSplitter) checkAliases(f fragment) error {
+	if err := s.aliases.Check(f.text); err != nil {
+		return fmt.Errorf("the object at line %d: %w", f.offset+1, err)
+	}
+	return nil
+}
+
 func (s *yamlSplitter) endEntry() error {
 	if len(s.entry.text) == 0 {
 		return nil
+	}
+	if err := s.checkAliases(s.entry); err != nil {
+		return err
 	}
 	s.batch, s.batchSize = append(s.batch, s.entry), s.batchSize+len(s.entry.text)
 	s.entry = fragment{text: make([]byte, 0, len(s.entry.text))}
@@ -186,11 +201,11 @@ func (s *yamlSplitter) endBatch() error {
 }
 
 func (s *yamlSplitter) endDocument() error {
-	if err := errors.Join(s.endEntry(), s.endBatch()); err != nil {
+	if err := errors.Join(s.endEntry(), s.endBatch(), s.checkAliases(s.rest)); err != nil {
 		return err
 	}
 	d := s.document
-	s.document, s.inItems, s.keys = newDocument(d.visit), false, nil
+	s.document, s.inItems, s.keys = newDocument(0, d.visit), false, nil
 	text, err := s.rest.take()
 	if err != nil || string(text) == "null" {
 		return err
