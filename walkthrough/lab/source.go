@@ -10,10 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/yaml"
-
 	"kuberow/internal/server"
 	"kuberow/internal/textfile"
+	"kuberow/internal/yamllimit"
 	"kuberow/walkthrough/internal/archive"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/labs"
@@ -131,7 +130,7 @@ func (l *Lab) parse() error {
 	if l.files["task.md"] == nil {
 		return fmt.Errorf("%s is not a lab: task.md is missing", l.Name)
 	}
-	if err := yaml.UnmarshalStrict(l.files["lab.yaml"], &l.spec); err != nil {
+	if err := yamllimit.UnmarshalStrict(l.files["lab.yaml"], &l.spec); err != nil {
 		return fmt.Errorf("read lab.yaml of %s: %w", l.Name, err)
 	}
 	if mode := l.PodSimulation; mode != "" && mode != server.SimulateFull && mode != server.SimulateReady {

@@ -13,10 +13,10 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
-	"sigs.k8s.io/yaml"
 
 	"kuberow/internal/server"
 	"kuberow/internal/textfile"
+	"kuberow/internal/yamllimit"
 	"kuberow/walkthrough/internal/archive"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/lessons"
@@ -133,7 +133,7 @@ func fromFolder(folder *archive.Folder) (*Lesson, error) {
 	readme, spec := l.files["README.md"], l.files["lesson.yaml"]
 	delete(l.files, "README.md")
 	delete(l.files, "lesson.yaml")
-	if err := yaml.UnmarshalStrict([]byte(spec), &l.spec); err != nil {
+	if err := yamllimit.UnmarshalStrict([]byte(spec), &l.spec); err != nil {
 		return nil, fmt.Errorf("read lesson.yaml of %s: %w", name, err)
 	}
 	l.escapeSpec()

@@ -10,6 +10,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"kuberow/internal/yamllimit"
 	"kuberow/walkthrough/ripple"
 )
 
@@ -161,7 +162,11 @@ func (s *spoken) block(half string, lines []string) {
 	if lossless { // masking can make two keys equal; such a body is compared line by line
 		toJSON = yaml.YAMLToJSONStrict
 	}
-	text, err := toJSON([]byte(strings.Join(object, "\n")))
+	text := []byte(strings.Join(object, "\n"))
+	err := yamllimit.Check(text)
+	if err == nil {
+		text, err = toJSON(text)
+	}
 	if err != nil || len(object) == 0 || !strings.ContainsAny(string(text[:1]), "{[") {
 		for _, line := range object {
 			s.line(half, line)

@@ -7,7 +7,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
-	"sigs.k8s.io/yaml"
+
+	"kuberow/internal/yamllimit"
 )
 
 // object is any object as JSON has it, whatever it was sent as.
@@ -33,7 +34,7 @@ func decode(mediaType string, body []byte) any {
 		return plain
 	case strings.HasSuffix(mediaType, "yaml"):
 		var err error
-		if body, err = yaml.YAMLToJSON(body); err != nil {
+		if body, err = yamllimit.ToJSON(body); err != nil {
 			return nil
 		}
 	case !strings.HasSuffix(mediaType, "json"):

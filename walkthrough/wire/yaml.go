@@ -8,8 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"sigs.k8s.io/yaml"
-
+	"kuberow/internal/yamllimit"
 	"kuberow/walkthrough/screen"
 )
 
@@ -138,7 +137,7 @@ func flow(v any) string {
 // scalar writes a string as it is where YAML reads it back so, also between brackets; else in quotes.
 func scalar(s string) string {
 	var back []any
-	if err := yaml.Unmarshal([]byte("["+s+"]"), &back); err == nil && len(back) == 1 && back[0] == s {
+	if err := yamllimit.Unmarshal([]byte("["+s+"]"), &back); err == nil && len(back) == 1 && back[0] == s {
 		return s
 	}
 	quoted, _ := json.Marshal(s) // a string always has a JSON

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"kuberow/internal/sqlquery"
+	"kuberow/internal/yamllimit"
 )
 
 var (
@@ -147,6 +148,9 @@ func confineKustomization(dir fs.FS, file string) error {
 	text, err := fs.ReadFile(dir, file)
 	if err != nil {
 		return err
+	}
+	if err := yamllimit.Check(text); err != nil {
+		return fmt.Errorf("%s: %w", file, err)
 	}
 	var k struct{ Resources, Bases, Components, Generators, Transformers, Validators []string }
 	if yaml.Unmarshal(text, &k) != nil {
