@@ -16,7 +16,7 @@ func TestEmbeddedSecrets(t *testing.T) {
 		secret + reference:                      "\n" + reference,
 		reference:                               reference,
 		configMap(secret):                       configMap("\n"),
-		`{kind: "Secret", data: {a: YQ==}}`:     "\n",
+		`{kind: "Secret", data: {a: YQ==}}`:     "data:\n  a: \"\"\nkind: Secret\n",
 		`{"kind":"Secret","data":{"a":"YQ=="}}`: `{"kind":"Secret","data":{"a":""}}`,
 	} {
 		var log strings.Builder

@@ -1,29 +1,34 @@
 package redact
 
 import (
+	"bufio"
 	"bytes"
+	"compress/gzip"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
-	"strings"
 )
 
-// inspectedBytes is how much of a file Sensitive reads.
-const inspectedBytes = 1 << 20
+const (
+	// inspectedBytes is how much of a file Sensitive reads.
+	inspectedBytes = 64 << 20
+	// windowBytes is how much it holds at once. Windows overlap by half, which is more than the size of a Secret.
+	windowBytes = 4 << 20
+
+	database = "a database that may hold Secrets"
+)
 
 var (
 	databaseName = regexp.MustCompile(`^cluster\.db|-(wal|shm|journal)$`)
-	keyFile      = regexp.MustCompile(`PRIVATE KEY-----\r?\n|client-key-data"?: `)
-	secretKind   = regexp.MustCompile(`\bkind"?:\s*["']?Secret(List)?\b`)
-	secretData   = regexp.MustCompile(`\b(data|stringData)"?:`)
+	pemKey       = regexp.MustCompile(`PRIVATE KEY-----(\r|\n|\\+[rn])`)
+	clientKey    = regexp.MustCompile(`client-key-data` + colon + `([|>]-?\s+)?[A-Za-z0-9+/]{16}`)
 )
 
 // Sensitive describes a file that must not be published, such as "a private key", or returns "" for any other file.
-// It catches accidents, such as sharing a data directory, and does not look inside archives.
+// It catches accidents, such as sharing a data directory, and does not look inside archives or programs.
 func Sensitive(path string) (string, error) {
-	const database = "a database that may hold Secrets"
 	// These are not even opened: closing a file drops the locks that SQLite holds on it in this process.
 	if _, err := os.Stat(path + "-shm"); err == nil || databaseName.MatchString(filepath.Base(path)) {
 		return database, nil
@@ -33,19 +38,61 @@ func Sensitive(path string) (string, error) {
 		return "", err
 	}
 	defer file.Close()
-	head, err := io.ReadAll(io.LimitReader(file, inspectedBytes))
-	if err != nil {
-		return "", err
+	in := bufio.NewReader(file)
+	if head, _ := in.Peek(len(gzipMagic)); string(head) == gzipMagic { // the next read repeats an error
+		unpacked, err := gzip.NewReader(in)
+		if err != nil {
+			return "", err
+		}
+		in = bufio.NewReader(unpacked)
 	}
-	const boltMagic = "\xed\xda\x0c\xed" // at offset 16 of an etcd snapshot
-	manifest := slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(path)))
-	switch {
-	case bytes.HasPrefix(head, []byte("SQLite format 3\x00")), len(head) >= 20 && string(head[16:20]) == boltMagic:
+	const boltMagic = "\xed\xda\x0c\xed" // of an etcd snapshot
+	switch head, _ := in.Peek(512); {
+	case hasAt(head, 0, "SQLite format 3\x00"), hasAt(head, 16, boltMagic):
 		return database, nil
-	case !bytes.Contains(head, []byte{0}) && keyFile.Match(head):
-		return "a private key", nil
-	case manifest && secretKind.Match(head) && secretData.Match(head):
-		return "a Secret", nil
+	case isArchiveOrProgram(head):
+		return "", nil
+	}
+	var window bytes.Buffer
+	for read := 0; read < inspectedBytes; window.Next(windowBytes / 2) {
+		n, err := io.CopyN(&window, in, int64(windowBytes-window.Len()))
+		if err != nil && !errors.Is(err, io.EOF) {
+			return "", err
+		}
+		if what := sensitiveText(window.String()); what != "" || err != nil {
+			return what, nil
+		}
+		read += int(n)
 	}
 	return "", nil
+}
+
+func hasAt(head []byte, offset int, magic string) bool {
+	return bytes.HasPrefix(head[min(offset, len(head)):], []byte(magic))
+}
+
+// isArchiveOrProgram recognizes zip, tar, ELF, Mach-O and PE. Programs such as helm contain sample manifests and keys.
+func isArchiveOrProgram(head []byte) bool {
+	for _, magic := range []string{"PK\x03\x04", "\x7fELF", "\xcf\xfa\xed\xfe", "\xca\xfe\xba\xbe", "MZ"} {
+		if hasAt(head, 0, magic) {
+			return bytes.Contains(head, []byte{0})
+		}
+	}
+	return hasAt(head, 257, "ustar\x00") || hasAt(head, 257, "ustar  \x00")
+}
+
+func sensitiveText(text string) string {
+	var key, secret bool
+	r := redactor{
+		keepValid: true, // so that annotations alone do not count
+		replace:   func(value string) string { secret = secret || value != ""; return "" },
+		observe:   func(text string) { key = key || pemKey.MatchString(text) || clientKey.MatchString(text) },
+	}
+	switch r.text(text); {
+	case key:
+		return "a private key"
+	case secret:
+		return "a Secret"
+	}
+	return ""
 }

@@ -1,9 +1,8 @@
-// Package redact hides Secret values in everything that is meant to be shared: the web UI, saved pages, Git exports,
-// recordings and lab submissions.
+// Package redact hides Secret values in everything that is meant to be shared: imports, the web UI, saved pages, class
+// files, Git exports, recordings and lab submissions.
 //
-// A Secret is recognized by its storage key or by its kind, including where another object embeds it or holds it as
-// a JSON string, as the last-applied-configuration annotation does. A value that a user copied into an ordinary
-// field, such as a container's env, is not recognized in stored objects.
+// A Secret is recognized by its storage key or by its kind, including where another object embeds it or holds it in a
+// string, as JSON or YAML and in any nesting of base64, gzip and UTF-16. docs/limits.md lists what is not recognized.
 package redact
 
 import (
@@ -15,7 +14,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"strings"
+
+	"kuberow/internal/yamllimit"
 )
 
 // Hidden is shown in place of a value.
@@ -51,29 +53,43 @@ func Hashed(key string, value, salt []byte) []byte {
 	}}).stored(key, value)
 }
 
+// redactor redacts one value.
 type redactor struct {
 	replace   func(string) string
-	keepValid bool // see Hashed
-	found     int  // Secrets seen so far
+	keepValid bool         // see Hashed
+	observe   func(string) // if set, receives the text of each layer
+	found     int          // Secrets seen so far
+
+	layers, work int // see maxLayers
+	aliases      yamllimit.Budget
 }
 
 func (r *redactor) stored(key string, value []byte) []byte {
 	secret := IsSecret(key) || bytes.HasPrefix(value, []byte(protobufSecret))
-	if len(value) == 0 || !secret && !bytes.Contains(value, []byte("Secret")) {
+	text := string(value)
+	if text == "" || !secret && !mayHoldSecret(text) {
 		return value
 	}
-	before := r.found
 	var decoded any
 	decoder := json.NewDecoder(bytes.NewReader(value))
 	decoder.UseNumber()
-	err := decoder.Decode(&decoded)
-	if _, isObject := decoded.(map[string]any); secret && (err != nil || !isObject) {
-		return []byte(r.replace(string(value)))
+	isJSON := decoder.Decode(&decoded) == nil && strings.TrimSpace(text[decoder.InputOffset():]) == ""
+	switch object, isObject := decoded.(map[string]any); {
+	case secret && isJSON && isObject:
+		r.secret(object, true)
+		return encode(object)
+	case secret:
+		return []byte(r.replace(text))
+	case isJSON:
+		return []byte(r.jsonDocument(text, decoded))
 	}
-	if decoded = r.walk(decoded, secret); r.found == before {
-		return value
-	}
-	return encode(decoded)
+	return []byte(r.text(text))
+}
+
+// hide replaces text that holds a Secret and cannot be redacted in part.
+func (r *redactor) hide(text string) string {
+	r.found++
+	return r.replace(text)
 }
 
 // encode keeps kind as the first field, where the readers of stored rows look for it.
@@ -87,37 +103,49 @@ func encode(v any) []byte {
 	return text
 }
 
-// walk redacts the Secrets in v. If secret is set, v is a Secret, or a list of them, whatever its kind says.
-func (r *redactor) walk(v any, secret bool) any {
+// otherGroup matches an apiVersion outside the core group, where Secret is just the name of a custom resource.
+var otherGroup = regexp.MustCompile(`^[a-z0-9-]+(\.[a-z0-9-]+)+/`)
+
+// walk redacts the Secrets in v. If listed is set, v is the items of a SecretList, which need no kind.
+func (r *redactor) walk(v any, listed bool) any {
 	switch v := v.(type) {
 	case map[string]any:
+		kind := v["kind"]
+		if version, ok := v["apiVersion"].(string); ok && otherGroup.MatchString(version) {
+			kind = nil
+		}
 		// An object reference has a kind too, but no data.
-		if secret || v["kind"] == "Secret" && (v["data"] != nil || v["stringData"] != nil || v["metadata"] != nil) {
-			r.secret(v)
+		if listed || kind == "Secret" && (v["data"] != nil || v["stringData"] != nil || v["metadata"] != nil) {
+			r.secret(v, false)
 			break
 		}
 		for name, field := range v {
-			v[name] = r.walk(field, name == "items" && v["kind"] == "SecretList")
+			if name != "openAPIV3Schema" { // the descriptions in a CRD contain examples
+				v[name] = r.walk(field, name == "items" && kind == "SecretList")
+			}
 		}
 	case []any:
 		for i := range v {
-			v[i] = r.walk(v[i], secret)
+			v[i] = r.walk(v[i], listed)
 		}
 	case string:
-		if text := strings.TrimSpace(v); strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[") {
-			return string(r.stored("", []byte(v)))
-		}
+		return r.text(v)
 	}
 	return v
 }
 
-// secret hides every field that is not known to be harmless.
-func (r *redactor) secret(object map[string]any) {
+// secret hides a Secret's data and annotations. In a stored Secret it also hides unknown fields. In an embedded one,
+// those belong to the enclosing object, such as a policy that generates Secrets.
+func (r *redactor) secret(object map[string]any, stored bool) {
 	r.found++
 	var values []string
 	for name, field := range object {
 		switch name {
 		case "kind", "apiVersion", "type", "immutable", "metadata":
+			continue
+		}
+		if !stored && name != "data" && name != "stringData" {
+			object[name] = r.walk(field, false)
 			continue
 		}
 		object[name] = mapLeaves(field, func(text string) string {
@@ -132,6 +160,7 @@ func (r *redactor) secret(object map[string]any) {
 	}
 	metadata, _ := object["metadata"].(map[string]any)
 	if annotations, ok := metadata["annotations"].(map[string]any); ok && r.keepValid {
+		r.walk(annotations[lastApplied], false) // so that Sensitive sees its values
 		delete(annotations, lastApplied)
 	}
 	if metadata["annotations"] == nil {
@@ -139,7 +168,7 @@ func (r *redactor) secret(object map[string]any) {
 	}
 	metadata["annotations"] = mapLeaves(metadata["annotations"], func(text string) string {
 		if r.keepValid && !containsAny(text, values) {
-			return string(r.stored("", []byte(text))) // it may be a copy of an earlier version
+			return r.text(text) // it may be a copy of an earlier version
 		}
 		return r.replace(text)
 	})
