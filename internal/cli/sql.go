@@ -20,15 +20,19 @@ import (
 
 func sqlCommand() *cobra.Command {
 	var dir, format string
-	formats := []string{"table", "csv", "json"}
+	formats := []string{"table", "csv", "spreadsheet", "json"}
 	c := &cobra.Command{
 		Use: "sql [QUERY]", Short: "Run a SQL query on cluster.db, or open an interactive shell",
 		Long: `Run a SQL query on cluster.db. Without a query, read statements from standard input.
 
 In the interactive shell, Tab completes names, Ctrl-C clears the line or interrupts
-the query, and .help lists example queries.`,
+the query, and .help lists example queries.
+
+-o csv prints exact values, for scripts. For Excel and similar programs, use
+-o spreadsheet: it is CSV in which no value can run as a formula.`,
 		Example: `  kuberow sql "SELECT name, ready, status FROM pods"
   kuberow sql -o csv "SELECT name, restarts, age FROM pods ORDER BY age_seconds"
+  kuberow sql -o spreadsheet "SELECT * FROM events" > events.csv
   kuberow sql < report.sql
   kuberow sql .help`,
 		Args: func(_ *cobra.Command, args []string) error {
@@ -36,7 +40,7 @@ the query, and .help lists example queries.`,
 				return Usage("expected one query, got %d arguments; put the query in quotes", len(args))
 			}
 			if !slices.Contains(formats, format) {
-				return Usage("unsupported output format %q; use table, csv or json", format)
+				return Usage("unsupported output format %q; use table, csv, spreadsheet or json", format)
 			}
 			return nil
 		},
@@ -55,7 +59,7 @@ the query, and .help lists example queries.`,
 		},
 	}
 	dataDir(c, &dir)
-	c.Flags().StringVarP(&format, "output", "o", "table", "Output format: table, csv or json")
+	c.Flags().StringVarP(&format, "output", "o", "table", "Output format: table, csv, spreadsheet or json")
 	complete := cobra.FixedCompletions(formats, cobra.ShellCompDirectiveNoFileComp)
 	_ = c.RegisterFlagCompletionFunc("output", complete) // fails only for an unknown flag
 	return c

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kuberow/internal/spreadsheet"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/screen"
 )
@@ -57,11 +58,7 @@ func (r Result) feedback() string {
 
 // cell joins texts so that a spreadsheet does not take them for a formula.
 func cell(texts ...string) string {
-	text := strings.TrimSpace(screen.Plain(strings.Join(texts, " | ")))
-	if text != "" && strings.ContainsAny(text[:1], "=+-@") {
-		return "'" + text
-	}
-	return text
+	return spreadsheet.Cell(strings.TrimSpace(screen.Plain(strings.Join(texts, " | "))))
 }
 
 // JSON prints all results.

@@ -4,12 +4,10 @@ import (
 	"bytes"
 	"database/sql"
 	"encoding/csv"
-	"encoding/hex"
 	"fmt"
 	"net/http"
-	"strconv"
-	"strings"
-	"unicode/utf8"
+
+	"kuberow/internal/spreadsheet"
 )
 
 const (
@@ -30,9 +28,13 @@ func (p *Page) serveCSV(w http.ResponseWriter, req *http.Request, query string) 
 
 func writeCSV(out *bytes.Buffer, rows *sql.Rows) error {
 	out.Reset() // a script exports its last query
-	record, err := rows.Columns()
+	columns, err := rows.Columns()
 	if err != nil {
 		return err
+	}
+	record := make([]string, len(columns))
+	for i, name := range columns {
+		record[i] = spreadsheet.Cell(name)
 	}
 	w := csv.NewWriter(out)
 	_ = w.Write(record) // writes to a buffer do not fail
@@ -40,31 +42,19 @@ func writeCSV(out *bytes.Buffer, rows *sql.Rows) error {
 	for i := range values {
 		targets[i] = &values[i]
 	}
-	record = make([]string, len(values))
 	for n := 0; rows.Next(); n++ {
 		if n == maxCSVRows || out.Len() > maxCSVBytes {
-			return fmt.Errorf("the result exceeds %d rows or %d MiB; export it with kuberow sql",
+			return fmt.Errorf("the result exceeds %d rows or %d MiB; export it with kuberow sql -o spreadsheet",
 				maxCSVRows, maxCSVBytes>>20)
 		}
 		if err := rows.Scan(targets...); err != nil {
 			return err
 		}
 		for i, value := range values {
-			record[i] = csvField(value.String)
+			record[i] = spreadsheet.Cell(value.String)
 		}
 		_ = w.Write(record)
 	}
 	w.Flush()
 	return rows.Err()
-}
-
-// csvField writes binary data in hex, and keeps a spreadsheet from running stored text as a formula.
-func csvField(text string) string {
-	if !utf8.ValidString(text) {
-		return hex.EncodeToString([]byte(text))
-	}
-	if _, err := strconv.ParseFloat(text, 64); err != nil && strings.IndexAny(text, "=+-@\t\r") == 0 {
-		return "'" + text
-	}
-	return text
 }

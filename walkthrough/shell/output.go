@@ -13,6 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"kuberow/internal/spreadsheet"
 	"kuberow/walkthrough/screen"
 )
 
@@ -22,7 +23,9 @@ func (s *Shell) print(ctx context.Context, r result, width int) (err error) {
 	switch {
 	case len(r.columns) == 0:
 	case s.Format == "csv":
-		err = s.writeCSV(&text, r)
+		err = s.writeCSV(&text, r, cellText)
+	case s.Format == "spreadsheet":
+		err = s.writeCSV(&text, r, spreadsheetCell)
 	case s.Format == "json":
 		err = writeJSON(&text, r)
 	case len(r.rows) > 0:
@@ -71,6 +74,16 @@ func cellText(v any) string {
 	return fmt.Sprint(v)
 }
 
+func spreadsheetCell(v any) string {
+	switch v := v.(type) {
+	case []byte:
+		return spreadsheet.Cell(string(v))
+	case string:
+		return spreadsheet.Cell(v)
+	}
+	return spreadsheet.Cell(cellText(v))
+}
+
 // escape makes stored text safe for a terminal, keeping its line breaks.
 func escape(text string) string {
 	lines := strings.Split(text, "\n")
@@ -81,10 +94,10 @@ func escape(text string) string {
 }
 
 // writeCSV escapes control characters only on a terminal, because a CSV reader could not restore them.
-func (s *Shell) writeCSV(out *bytes.Buffer, r result) error {
-	format := cellText
+func (s *Shell) writeCSV(out *bytes.Buffer, r result, cell func(any) string) error {
+	format := cell
 	if f, ok := s.out.(*os.File); ok && screen.Of(f).Terminal {
-		format = func(v any) string { return escape(cellText(v)) }
+		format = func(v any) string { return escape(cell(v)) }
 	}
 	lines, w := r.texts(format), csv.NewWriter(out)
 	if s.NoHeader {

@@ -19,7 +19,7 @@ import (
 // Shell runs SQL on one database file.
 type Shell struct {
 	Width    int       // of the screen: wider tables are printed one column per line; 0 for no limit
-	Format   string    // "csv" or "json"; anything else prints a table
+	Format   string    // "csv", "spreadsheet" or "json"; anything else prints a table
 	NoHeader bool      // omit the header line of CSV
 	Bail     bool      // stop reading a pipe or file at the first error
 	Stderr   io.Writer // receives errors and notices; Open sets it to the output

@@ -90,3 +90,17 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheSpreadsheetFormatGuardsFormulas(t *testing.T) {
+	const query = `SELECT '=1+1' AS "=a", ' @x' AS b, -1.5e30 AS c, '-1+1' AS d, x'fb' AS e, NULL AS f, 'a=1' AS g`
+	for format, want := range map[string]string{
+		"csv":         "=a,b,c,d,e,f,g\n=1+1,\" @x\",-1.5e+30,-1+1,+w==,,a=1\n",
+		"spreadsheet": "'=a,b,c,d,e,f,g\n'=1+1,' @x,-1.5e+30,'-1+1,fb,,a=1\n",
+	} {
+		s, out := open(t)
+		s.Format = format
+		if err := s.Run(t.Context(), query); err != nil || out.String() != want {
+			t.Errorf("%s: got %q, %v; want %q", format, out, err, want)
+		}
+	}
+}
