@@ -3,6 +3,7 @@ package page
 import (
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"net/http"
 	"net/url"
@@ -16,8 +17,24 @@ import (
 	"kuberow/internal/redact"
 )
 
-// downloads maps the names under the class port's /get/ to their paths.
-type downloads map[string]string
+// downloads maps the names under the class port's /get/ to their files.
+type downloads map[string]download
+
+type download struct {
+	path    string
+	checked fs.FileInfo // as it was before the check at start-up; nil for a binary
+}
+
+// recheckBytes is the size up to which a file is checked for every download, even if it seems unchanged.
+const recheckBytes = 64 << 10
+
+// shareable checks the file again, because it may have changed since start-up.
+func (d download) shareable() bool {
+	now, err := os.Stat(d.path)
+	unchanged := err == nil && d.checked != nil && os.SameFile(now, d.checked) &&
+		now.Size() == d.checked.Size() && now.ModTime().Equal(d.checked.ModTime())
+	return unchanged && now.Size() > recheckBytes || checkShareable(d.path) == nil
+}
 
 var (
 	releaseBinary = regexp.MustCompile(`^kuberow-((?:linux|darwin|windows|\w+bsd)-\w+)(\.exe)?$`)
@@ -41,17 +58,21 @@ func findDownloads(dir string, out io.Writer) (downloads, error) {
 			continue
 		}
 		path := filepath.Join(dir, e.Name())
-		if err := checkShareable(path); err != nil {
+		info, err := os.Stat(path)
+		if err == nil {
+			err = checkShareable(path)
+		}
+		if err != nil {
 			fmt.Fprintf(out, "kuberow: not sharing %q: %v\n", e.Name(), err)
 			continue
 		}
-		files[e.Name()] = path
+		files[e.Name()] = download{path, info}
 	}
 	for _, dir := range []string{filepath.Dir(self), filepath.Join(filepath.Dir(self), "release")} {
 		entries, _ := os.ReadDir(dir) // releases are optional
 		for _, e := range entries {
 			if !e.IsDir() && releaseBinary.MatchString(e.Name()) {
-				files[e.Name()] = filepath.Join(dir, e.Name())
+				files[e.Name()] = download{path: filepath.Join(dir, e.Name())}
 			}
 		}
 	}
@@ -59,7 +80,7 @@ func findDownloads(dir string, out io.Writer) (downloads, error) {
 	if runtime.GOOS == "windows" {
 		name += ".exe"
 	}
-	files[name] = self
+	files[name] = download{path: self}
 	return files, nil
 }
 
@@ -72,23 +93,28 @@ func checkShareable(path string) error {
 }
 
 func (d downloads) serveList(w http.ResponseWriter, req *http.Request) {
+	curl := "curl"
+	if strings.Contains(req.UserAgent(), "Windows") {
+		curl = "curl.exe"
+	}
 	for _, name := range slices.Sorted(maps.Keys(d)) {
-		fmt.Fprintln(w, downloadCommand(name, req.Host))
+		fmt.Fprintln(w, downloadCommand(curl, name, req.Host))
 	}
 }
 
 func (d downloads) serveFile(w http.ResponseWriter, req *http.Request) {
-	path, ok := d[req.PathValue("name")]
-	if !ok || checkShareable(path) != nil { // the file may have changed since start-up
+	file, ok := d[req.PathValue("name")]
+	if !ok || !file.shareable() {
 		http.Error(w, "kuberow: file not found; /get/ lists the available files", http.StatusNotFound)
 		return
 	}
 	w.Header().Set("Content-Disposition", "attachment")
-	http.ServeFile(w, req, path)
+	http.ServeFile(w, req, file.path)
 }
 
-// downloadCommand returns the command that a student pastes into sh, cmd or PowerShell.
-func downloadCommand(name, host string) string {
+// downloadCommand returns the command that a student pastes into sh, cmd or PowerShell. In PowerShell 5.1, curl
+// without .exe is Invoke-WebRequest, which reads -O as -OutFile, so the command always names the file.
+func downloadCommand(curl, name, host string) string {
 	escaped := strings.ReplaceAll(url.QueryEscape(name), "+", "%20")
 	link := "http://" + host + "/get/" + escaped
 	switch binary := releaseBinary.FindStringSubmatch(name); {
@@ -96,8 +122,6 @@ func downloadCommand(name, host string) string {
 		return "curl.exe -o kuberow.exe " + link
 	case binary != nil:
 		return fmt.Sprintf("curl -o kuberow %s && chmod +x kuberow    # %s", link, binary[1])
-	case escaped != name:
-		return fmt.Sprintf(`curl -o "%s" %s`, unsafeInShell.ReplaceAllString(name, "_"), link)
 	}
-	return "curl -O " + link
+	return fmt.Sprintf(`%s -o "%s" %s`, curl, unsafeInShell.ReplaceAllString(name, "_"), link)
 }

@@ -1,5 +1,5 @@
 // Helpers that turn values into HTML. The scripts share one scope, so that a saved page can inline them in order.
-/* exported element, write, esc, num, age, hue */
+/* exported element, write, esc, shellWord, num, age, hue */
 'use strict';
 
 /**
@@ -31,6 +31,12 @@ function write(target, html) {
 
 /** @param {string | number} text */
 const esc = text => String(text).replace(/[&<>"]/g, c => `&#${c.charCodeAt(0)};`);
+
+/**
+ * Quotes an argument so that neither sh nor PowerShell runs a part of it. PowerShell also accepts curly quotes.
+ * @param {string} text
+ */
+const shellWord = text => /^\w[\w./:-]*$/.test(text) ? text : `'${text.replace(/['\u2018-\u201b]/g, `'"$&"'`)}'`;
 
 const num = new Intl.NumberFormat('en').format;
 

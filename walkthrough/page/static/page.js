@@ -251,7 +251,7 @@ function panel() {
     const content = tab !== 'cause' && await ask(`${tab === 'logs' ? 'podlogs' : 'object'}?id=${d.id}`)
       .then(found => TABS[tab](found, d.id), error => `<p>${esc(error.message)}</p>`);
     const line = lineOf(d.id), mates = line ? [...line.rows, ...line.more].map(n => drawn.ripple.ids[n]) : [d.id], i = mates.indexOf(d.id);
-    const [resource, ...name] = d.object.split('/'), what = `${resource}/${name.at(-1)}` + (name.length > 1 && name[0] !== 'default' ? ` -n ${name[0]}` : '');
+    const [resource, ...name] = d.object.split('/'), what = shellWord(`${resource}/${name.at(-1)}`) + (name.length > 1 && name[0] !== 'default' ? ` -n ${shellWord(name[0])}` : '');
     fill(`<button class="close" data-close aria-label="close">×</button>
       <p class="soft">revision ${d.revision}${mates.length > 1 ? ` <span class="pager"><button data-row="${mates.at(i - 1)}" aria-label="previous">‹</button> ${i + 1} of ${mates.length} <button data-row="${mates[(i + 1) % mates.length]}" aria-label="next">›</button></span>` : ''}</p>
       <h3>${esc(d.kind)} <span>${esc(name.at(-1))}</span></h3>${tabBar(tab, d.logs)}`
