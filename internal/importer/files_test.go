@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -10,6 +11,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"kuberow/internal/datadir"
 	"kuberow/internal/server"
@@ -96,7 +99,14 @@ func TestNoConnectionToTheSourcesServers(t *testing.T) {
 	input := strings.ReplaceAll(string(text), "PORT", fmt.Sprint(listener.Addr().(*net.TCPAddr).Port))
 	imported, _ := runImport(t, Options{Files: []string{"-"}, Stdin: strings.NewReader(input)})
 	original := serve(t, imported.options.DataDir)
-	for _, c := range []*cluster{original, original.fork()} {
+	fork := original.fork()
+	// The imported pod has this machine's address. It can be dialed as soon as the kubelet has restored it.
+	dialed := func(context.Context) (bool, error) {
+		problem := fork.portForward("local", listener.Addr().(*net.TCPAddr).Port)
+		return !strings.Contains(problem, "no network") && !strings.Contains(problem, "starting"), nil
+	}
+	must(t, wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, 2*time.Minute, true, dialed))
+	for _, c := range []*cluster{original, fork} {
 		contains(t, c.do("GET", "/apis/example.com/v2/cakes", ""), "lemon")
 		for _, path := range []string{
 			"/apis/example.com/v1/cakes", "/apis/other.example.com/v1",

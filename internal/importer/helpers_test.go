@@ -3,12 +3,16 @@ package importer
 import (
 	"context"
 	"io"
+	"net/http"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/client-go/transport/spdy"
 
 	"kuberow/internal/datadir"
 	"kuberow/internal/server"
@@ -88,6 +92,29 @@ func (c *cluster) do(method, path, body string) string {
 		c.t.Fatalf("%s %s: %v: %s", method, path, err, response)
 	}
 	return response
+}
+
+// portForward connects to a port of a pod in the default namespace, and returns the error that the server reports.
+func (c *cluster) portForward(pod string, port int) string {
+	c.t.Helper()
+	config, err := clientcmd.BuildConfigFromFlags("", c.Kubeconfig())
+	must(c.t, err)
+	transport, upgrader, err := spdy.RoundTripperFor(config)
+	must(c.t, err)
+	url := c.client.Post().AbsPath("/api/v1/namespaces/default/pods", pod, "portforward").URL()
+	conn, _, err := spdy.NewDialer(upgrader, &http.Client{Transport: transport}, "POST", url).Dial("portforward.k8s.io")
+	must(c.t, err)
+	defer func() { _ = conn.Close() }()
+	header := http.Header{"Port": {strconv.Itoa(port)}, "Requestid": {"0"}, "Streamtype": {"error"}}
+	problems, err := conn.CreateStream(header)
+	must(c.t, err)
+	header.Set("Streamtype", "data")
+	data, err := conn.CreateStream(header)
+	must(c.t, err)
+	_ = data.Close() // the server may have closed it first
+	problem, err := io.ReadAll(problems)
+	must(c.t, err)
+	return string(problem)
 }
 
 func (c *cluster) query(query string) string {

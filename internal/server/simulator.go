@@ -26,6 +26,7 @@ func (c *controllerManager) openRuntime(ctx context.Context) (_ kubelet.Runtime,
 		Reader: c.api.server.Reader(), Tokens: c.issueToken, API: c.api.server, Store: store, Logger: c.log,
 	}
 	config.Inert = config.KeepReady && c.config.InertPods
+	config.Imported = c.stored.importedFrom != ""
 	if c.mode == deterministic {
 		config.Turn = c.listeners.turns.take
 	}

@@ -32,6 +32,7 @@ type Config struct {
 	PodCIDR   string
 	KeepReady bool // probes and hooks succeed, and only trivial commands exit
 	Inert     bool // with KeepReady: other commands do not run, and exec fails
+	Imported  bool // pod addresses may be another cluster's, so none is tried on this machine
 
 	Cluster *kinds.Cluster
 	Reader  kinds.Reader

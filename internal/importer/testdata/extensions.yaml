@@ -39,6 +39,27 @@ spec:
   externalName: 127.0.0.1
   ports: [{port: PORT}]
 ---
+apiVersion: v1
+kind: Node
+metadata: {name: worker}
+status:
+  addresses: [{type: InternalIP, address: 127.0.0.1}]
+  conditions:
+  - {type: Ready, status: "True"}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: local}
+spec:
+  nodeName: worker
+  containers: [{name: web, image: nginx}]
+status:
+  phase: Running
+  podIP: 127.0.0.1
+  podIPs: [{ip: 127.0.0.1}]
+  containerStatuses:
+  - {name: web, ready: true, started: true, state: {running: {startedAt: "2024-01-02T03:04:05Z"}}}
+---
 apiVersion: apiregistration.k8s.io/v1
 kind: APIService
 metadata: {name: v1.other.example.com}
