@@ -80,13 +80,19 @@ func (f *fragment) syntaxError() error {
 
 func readYAML(in *bufio.Reader, visit func(Object) error) error {
 	s := &yamlSplitter{document: newDocument(0, visit)}
-	for offset := 0; ; offset++ {
-		line, readErr := in.ReadBytes('\n')
+	for offset := 0; ; {
+		text, readErr := in.ReadBytes('\n')
 		if readErr != nil && !errors.Is(readErr, io.EOF) {
 			return readErr
 		}
-		if err := s.line(line, offset); err != nil {
-			return err
+		if bytes.IndexByte(text, '\r') >= 0 { // a lone CR ends a line too, and the parser reads only one document
+			text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
+		}
+		for line := range bytes.Lines(text) {
+			if err := s.line(line, offset); err != nil {
+				return err
+			}
+			offset++
 		}
 		if readErr != nil {
 			return s.endDocument()
