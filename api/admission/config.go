@@ -13,6 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apiserverv1 "k8s.io/apiserver/pkg/apis/apiserver/v1"
 	"sigs.k8s.io/yaml"
+
+	"kuberow/internal/yamllimit"
 )
 
 var errNoConfig = errors.New("the plugin is enabled, but has no configuration")
@@ -25,6 +27,9 @@ func configure(plugins []Plugin, o Options) error {
 	}
 	for _, p := range plugins {
 		data, err := configOf(p.Name, entries, filepath.Dir(o.ConfigFile))
+		if err == nil {
+			err = yamllimit.Check(data)
+		}
 		if err == nil && p.configure != nil {
 			err = p.configure(data)
 		} else if data != nil && o.Logger != nil {
@@ -46,7 +51,7 @@ func readConfigFile(path string) ([]apiserverv1.AdmissionPluginConfiguration, er
 		return nil, err
 	}
 	var fields map[string]any
-	if err := yaml.Unmarshal(data, &fields); err != nil {
+	if err := yamllimit.Unmarshal(data, &fields); err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
 	// Two plugins predate AdmissionConfiguration, and their own file may stand in for it.
