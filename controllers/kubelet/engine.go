@@ -81,7 +81,7 @@ func (k *Kubelet) relist(ctx context.Context) error {
 	}
 	k.mu.Unlock()
 	for _, w := range changed {
-		k.poke(w)
+		k.driver.poke(w)
 	}
 	return nil
 }
@@ -91,7 +91,7 @@ const retryEngine = 2 * time.Second
 
 // follow connects to the engine, hands each event to its pod's worker, and
 // connects again when the engine went away.
-func (k *Kubelet) follow() {
+func (k blocking) follow() {
 	told := false
 	for k.ctx.Err() == nil {
 		events, err := k.connect()
@@ -129,7 +129,7 @@ func (k *Kubelet) follow() {
 }
 
 // retryAll clears every back-off after an outage: the failures that they counted were not the pods' fault.
-func (k *Kubelet) retryAll() {
+func (k blocking) retryAll() {
 	k.mu.Lock()
 	all := slices.Collect(maps.Values(k.pods))
 	k.mu.Unlock()
@@ -138,7 +138,7 @@ func (k *Kubelet) retryAll() {
 		clear(w.backoff)
 		w.stale, w.retryAt = true, time.Time{}
 		w.mu.Unlock()
-		k.poke(w)
+		k.driver.poke(w)
 	}
 }
 
@@ -159,5 +159,5 @@ func (k *Kubelet) changed(uid types.UID) {
 	w.mu.Lock()
 	w.stale = true
 	w.mu.Unlock()
-	k.poke(w)
+	k.driver.poke(w)
 }

@@ -93,7 +93,7 @@ func expand(s string, lookup func(string) (string, bool)) string {
 
 // environment resolves all variables of a container.
 func (k *Kubelet) environment(ctx context.Context, pod *corev1.Pod, c *corev1.Container, ips []string) (environ, error) {
-	services, err := k.sharedServiceEnv(ctx, pod)
+	services, err := k.driver.serviceVariables(ctx, pod)
 	e := environ{declared: map[string]string{}, services: services}
 	if err != nil {
 		return e, err

@@ -36,8 +36,8 @@ func (k *Kubelet) event(pod *corev1.Pod, field, kind, why, message string) {
 	first := len(k.told.writes) == 0
 	k.told.writes = append(k.told.writes, w)
 	k.told.mu.Unlock()
-	if first && k.sim == nil {
-		k.Wake(key)
+	if first {
+		k.driver.wake(key)
 	}
 }
 

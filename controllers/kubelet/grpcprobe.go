@@ -18,7 +18,7 @@ import (
 )
 
 // probeGRPC asks grpc.health.v1.Health of the pod.
-func (k *Kubelet) probeGRPC(ctx context.Context, w *worker, pod *corev1.Pod, a *corev1.GRPCAction, timeout time.Duration) probeResult {
+func (k blocking) probeGRPC(ctx context.Context, w *worker, pod *corev1.Pod, a *corev1.GRPCAction, timeout time.Duration) probeResult {
 	creds := insecure.NewCredentials()
 	if a.Mode != nil && *a.Mode == corev1.GRPCProbeModeTLS {
 		creds = credentials.NewTLS(&tls.Config{InsecureSkipVerify: true}) // as upstream

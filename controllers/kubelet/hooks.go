@@ -14,7 +14,7 @@ import (
 // signal and its time counts against the grace period; its failure is only told.
 
 // postStart runs the hook of a container that has just started, and says whether it failed.
-func (k *Kubelet) postStart(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string) (failed bool) {
+func (k blocking) postStart(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string) (failed bool) {
 	message, err := k.runHook(ctx, w, pod, c, id, c.Lifecycle.PostStart)
 	if err == nil || ctx.Err() != nil {
 		return false
@@ -28,8 +28,22 @@ func (k *Kubelet) postStart(ctx context.Context, w *worker, pod *corev1.Pod, c s
 	return true
 }
 
+// finishPostStart has nothing to do, because postStart has waited for the hook.
+func (blocking) finishPostStart(context.Context, *worker) bool { return true }
+
+func (k blocking) beforeStop(ctx context.Context, w *worker, s stopRequest) (time.Duration, error) {
+	c, left := s.container, s.grace
+	if s.first && c.Lifecycle != nil && c.Lifecycle.PreStop != nil && left > 0 {
+		left -= k.preStop(ctx, w, s.pod, c, s.id, left)
+	}
+	if s.order != nil && left > 0 {
+		left -= s.order.wait(ctx, k.Clock, c.Name, left)
+	}
+	return left, nil
+}
+
 // preStop runs the hook for at most left, and says how long it took.
-func (k *Kubelet) preStop(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string, left time.Duration) time.Duration {
+func (k blocking) preStop(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string, left time.Duration) time.Duration {
 	start := k.Clock.Now()
 	hook, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -52,7 +66,7 @@ func (k *Kubelet) preStop(ctx context.Context, w *worker, pod *corev1.Pod, c spe
 }
 
 // runHook runs one hook; message is what the status may say of a failure.
-func (k *Kubelet) runHook(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string, h *corev1.LifecycleHandler) (message string, err error) {
+func (k blocking) runHook(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string, h *corev1.LifecycleHandler) (message string, err error) {
 	switch {
 	case h.Exec != nil:
 		var out limitedBuffer
@@ -81,7 +95,7 @@ func (k *Kubelet) runHook(ctx context.Context, w *worker, pod *corev1.Pod, c spe
 }
 
 // hookHTTP asks; any answer is success.
-func (k *Kubelet) hookHTTP(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, a *corev1.HTTPGetAction) error {
+func (k blocking) hookHTTP(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, a *corev1.HTTPGetAction) error {
 	req, client, err := k.httpGet(ctx, w, pod, c, a, "lifecycle")
 	if err != nil {
 		return err

@@ -11,21 +11,20 @@ import (
 	"kuberow/internal/hostpath"
 )
 
-// hostPath checks or creates a path on the machine that runs the containers.
-func (k *Kubelet) hostPath(ctx context.Context, s *corev1.HostPathVolumeSource) (Mount, error) {
-	m := Mount{HostPath: s.Path}
-	if s.Type == nil || *s.Type == corev1.HostPathUnset || k.sim != nil { // a simulated node has its own files
-		return m, nil
+// checkHostPath checks or creates a path on the machine that runs the containers.
+func (k blocking) checkHostPath(ctx context.Context, s *corev1.HostPathVolumeSource) error {
+	if s.Type == nil || *s.Type == corev1.HostPathUnset {
+		return nil
 	}
 	if host, ok := k.Runtime.(Host); ok {
-		return m, host.CheckHostPath(ctx, s.Path, *s.Type)
+		return host.CheckHostPath(ctx, s.Path, *s.Type)
 	}
 	mode, err := statOrCreate(s.Path, *s.Type)
 	want := hostpath.Types[*s.Type]
 	if errors.Is(err, fs.ErrNotExist) || err == nil && mode.Type() != want.Mode {
 		err = want.Mismatch(s.Path)
 	}
-	return m, err
+	return err
 }
 
 // statOrCreate returns the mode of a path on this machine.

@@ -14,9 +14,12 @@ import (
 
 // ensureImages makes the container's image and those of its image volumes present.
 func (k *Kubelet) ensureImages(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer) reason {
+	w.mu.Lock()
+	volumes := w.volumes
+	w.mu.Unlock()
 	for _, v := range pod.Spec.Volumes {
 		mounts := func(m corev1.VolumeMount) bool { return m.Name == v.Name }
-		if v.Image == nil || k.sim != nil || !slices.ContainsFunc(c.VolumeMounts, mounts) {
+		if volumes == nil || volumes.byName[v.Name].Image == "" || !slices.ContainsFunc(c.VolumeMounts, mounts) {
 			continue
 		}
 		source := &corev1.Container{Name: c.Name, Image: v.Image.Reference, ImagePullPolicy: v.Image.PullPolicy}
@@ -28,8 +31,8 @@ func (k *Kubelet) ensureImages(ctx context.Context, w *worker, pod *corev1.Pod, 
 }
 
 // explainPullError adds a hint for an image that was built locally.
-func (k *Kubelet) explainPullError(ctx context.Context, pod *corev1.Pod, c specContainer, err error) error {
-	if k.sim != nil || c.ImagePullPolicy != corev1.PullAlways {
+func (k blocking) explainPullError(ctx context.Context, pod *corev1.Pod, c specContainer, err error) error {
+	if c.ImagePullPolicy != corev1.PullAlways {
 		return err
 	}
 	if present, _ := k.Runtime.ImagePresent(ctx, pod, c.Image); !present {
@@ -115,7 +118,7 @@ func (k *Kubelet) pull(ctx context.Context, w *worker, pod *corev1.Pod, c specCo
 		if ctx.Err() != nil {
 			return reason{reasonPull, err.Error()}
 		}
-		err = k.explainPullError(ctx, pod, c, err)
+		err = k.driver.explainPullError(ctx, pod, c, err)
 		k.event(pod, path, corev1.EventTypeWarning, "Failed", fmt.Sprintf("Failed to pull image %q: %v", c.Image, err))
 		failed := k.Clock.Now()
 		w.mu.Lock()

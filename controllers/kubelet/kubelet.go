@@ -2,7 +2,6 @@ package kubelet
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"log/slog"
 	"sync"
@@ -44,13 +43,12 @@ type TokenSource func(ctx context.Context, namespace, serviceAccount string, tr 
 // Kubelet runs the pods of a fleet of nodes on one Runtime.
 type Kubelet struct {
 	Config
-	sim     Simulator // the Runtime, when it is one: workers then run inside Step
+	driver  driver
 	started time.Time
 	told    told
 	starts  chan struct{} // a token for each sandbox or container that may be started at once
 
-	programs    programRunner                       // sim, if it runs programs
-	serviceEnvs map[serviceEnvKey]map[string]string // of the current Step; only with a Simulator
+	canResize bool // the resources of a running container may change
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -82,9 +80,15 @@ func New(c Config) *Kubelet {
 		byName: map[controllers.Key]*worker{},
 		refs:   map[ref]map[types.UID]bool{},
 	}
-	k.sim, _ = c.Runtime.(Simulator)
-	k.programs, _ = k.sim.(programRunner)
-	k.serviceEnvs = map[serviceEnvKey]map[string]string{}
+	switch r := c.Runtime.(type) {
+	case programRunner:
+		k.driver, k.canResize = &polled{Kubelet: k, sim: r, resumes: true}, true
+	case Simulator:
+		k.driver, k.canResize = &polled{Kubelet: k, sim: withoutPrograms{r}}, true
+	default:
+		k.driver = blocking{k}
+		_, k.canResize = r.(Resizer)
+	}
 	return k
 }
 
@@ -95,17 +99,7 @@ func New(c Config) *Kubelet {
 func (k *Kubelet) Start(ctx context.Context) error {
 	k.ctx, k.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	k.started = k.Clock.Now()
-	if k.sim == nil {
-		k.spawn(k.follow)
-		if _, ok := k.Runtime.(NetworkEnsurer); ok {
-			k.spawn(k.watchNetwork)
-		}
-		return nil
-	}
-	if err := k.restore(ctx); err != nil {
-		return fmt.Errorf("restore simulated pods: %w", err)
-	}
-	return nil
+	return k.driver.start(ctx)
 }
 
 // Stop ends all work. Containers keep running.
@@ -131,41 +125,6 @@ func (k *Kubelet) spawn(f func()) bool {
 		f()
 	}()
 	return true
-}
-
-// restore tells a simulator what the pods' status says was running.
-func (k *Kubelet) restore(ctx context.Context) error {
-	objs, err := k.Reader.List(ctx, podResource, "", nil)
-	if err != nil {
-		return err
-	}
-	var pods, others []*corev1.Pod
-	for _, o := range objs {
-		switch p, ok := o.(*corev1.Pod); {
-		case !ok || p.Spec.NodeName == "":
-		case k.NodeAddresses(p.Spec.NodeName) != nil:
-			pods = append(pods, p)
-		default:
-			others = append(others, p)
-		}
-	}
-	k.sim.Restore(pods)
-	k.sim.Reserve(others)
-	if _, err := k.connect(); err != nil || k.programs == nil {
-		return err
-	}
-	k.programs.OnChange(func() { k.Wake(simulatorKey) })
-	k.resume(ctx, pods)
-	return nil
-}
-
-// poke has a worker look again: a simulator's inside the next Step, another's in its goroutine.
-func (k *Kubelet) poke(w *worker) {
-	if k.sim != nil {
-		k.Wake(w.key)
-		return
-	}
-	k.kick(w)
 }
 
 func (k *Kubelet) wakeAll() {

@@ -6,7 +6,7 @@ import "time"
 const networkInterval = 5 * time.Second
 
 // watchNetwork keeps the nodes' Ready condition in step with the pod network.
-func (k *Kubelet) watchNetwork() {
+func (k blocking) watchNetwork() {
 	for {
 		timer := k.Clock.NewTimer(networkInterval)
 		select {

@@ -97,7 +97,7 @@ const engineAnswers = 10 * time.Second
 // Starting says that nothing is known yet of the engine. After a start, or at a new leader, its containers run as they did, and a node that was not ready for a
 // moment would take the pods from their Services.
 func (k *Kubelet) Starting() bool {
-	return k.sim == nil && !k.asked.Load() && k.Clock.Now().Sub(k.started) < engineAnswers
+	return !k.asked.Load() && k.Clock.Now().Sub(k.started) < engineAnswers
 }
 
 // Up says whether the engine answers: whether the nodes are ready.

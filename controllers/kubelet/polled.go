@@ -2,7 +2,7 @@ package kubelet
 
 import (
 	"context"
-	"maps"
+	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -10,9 +10,18 @@ import (
 	"kuberow/controllers/kubelet/internal/simapi"
 )
 
-// programRunner is a Simulator whose containers run programs. Workers must not wait inside Step, so they poll: what
-// takes time is started by one sync, and collected by a later one after a report has named the pod.
+// polled is the driver of a Simulator. What takes time is started by one sync, and collected by a later one after a
+// report has named the pod. Its probes and hooks are in polledprobes.go and polledhooks.go.
+type polled struct {
+	*Kubelet
+	sim         programRunner
+	resumes     bool                                // restored containers have programs to start
+	serviceEnvs map[serviceEnvKey]map[string]string // of the current Step
+}
+
+// programRunner is a Simulator whose containers run programs.
 type programRunner interface {
+	Simulator
 	// OnChange sets the function to call when a report is due earlier than announced.
 	OnChange(func())
 	// Report runs the programs up to the present and stores what has to survive a restart.
@@ -27,16 +36,72 @@ type programRunner interface {
 	KeepsReady() bool
 }
 
+// withoutPrograms adapts a Simulator that has only the exported methods. Its hooks succeed and it stops at once.
+type withoutPrograms struct{ Simulator }
+
+func (withoutPrograms) OnChange(func())                      {}
+func (withoutPrograms) Report(context.Context) simapi.Report { return simapi.Report{} }
+func (withoutPrograms) Poll(string, simapi.Action) (simapi.Result, bool) {
+	return simapi.Result{}, true
+}
+func (withoutPrograms) Signal(string) bool                        { return false }
+func (withoutPrograms) Resume(context.Context, []ContainerConfig) {}
+func (withoutPrograms) KeepsReady() bool                          { return true }
+
+// start gives the simulator the containers that the pods' status shows as running.
+func (k *polled) start(ctx context.Context) error {
+	k.asked.Store(true)
+	objs, err := k.Reader.List(ctx, podResource, "", nil)
+	if err != nil {
+		return fmt.Errorf("restore simulated pods: %w", err)
+	}
+	var pods, others []*corev1.Pod
+	for _, o := range objs {
+		switch p, ok := o.(*corev1.Pod); {
+		case !ok || p.Spec.NodeName == "":
+		case k.NodeAddresses(p.Spec.NodeName) != nil:
+			pods = append(pods, p)
+		default:
+			others = append(others, p)
+		}
+	}
+	k.sim.Restore(pods)
+	k.sim.Reserve(others)
+	if _, err := k.connect(); err != nil {
+		return fmt.Errorf("restore simulated pods: %w", err)
+	}
+	k.sim.OnChange(func() { k.Wake(simulatorKey) })
+	if k.resumes {
+		k.resume(ctx, pods)
+	}
+	return nil
+}
+
+func (*polled) run(f func()) bool       { f(); return true }
+func (k *polled) poke(w *worker)        { k.Wake(w.key) }
+func (*polled) wake(controllers.Key)    {}
+func (*polled) busy() []controllers.Key { return nil }
+
+// beginSync has every sync read the sandbox again, because an annotation or the time may have changed it.
+func (k *polled) beginSync(w *worker) {
+	w.mu.Lock()
+	if w.stale {
+		w.wakeProbes(k.Clock.Now())
+	}
+	w.stale = w.stale || w.sandbox != nil
+	w.mu.Unlock()
+	if w.pod != nil {
+		k.sim.Update(w.pod)
+	}
+}
+
 // simulatorKey schedules the simulator's reports. No pod has this key, because it has no namespace.
 var simulatorKey = controllers.Key{Name: "simulator"}
 
-// stepSimulator ends each Step, so a container's final log is stored before its status shows that it has exited.
-func (k *Kubelet) stepSimulator(out *controllers.Outcome) {
+// endStep takes the simulator's report, so a container's final log is stored before its status shows that it exited.
+func (k *polled) endStep(_ []controllers.Key, out *controllers.Outcome) {
 	clear(k.serviceEnvs)
-	if k.programs == nil {
-		return
-	}
-	report := k.programs.Report(k.ctx)
+	report := k.sim.Report(k.ctx)
 	for _, uid := range report.Changed {
 		k.changed(uid)
 	}
@@ -53,10 +118,10 @@ type serviceEnvKey struct {
 	links     bool
 }
 
-// sharedServiceEnv is serviceEnv, computed once for all simulated containers of a namespace that start in one Step.
-func (k *Kubelet) sharedServiceEnv(ctx context.Context, pod *corev1.Pod) (map[string]string, error) {
-	if k.sim == nil {
-		return k.serviceEnv(ctx, pod)
+// serviceVariables are computed once for all containers of a namespace that start in one Step.
+func (k *polled) serviceVariables(ctx context.Context, pod *corev1.Pod) (map[string]string, error) {
+	if k.serviceEnvs == nil {
+		k.serviceEnvs = map[serviceEnvKey]map[string]string{}
 	}
 	key := serviceEnvKey{pod.Namespace, pod.Spec.EnableServiceLinks == nil || *pod.Spec.EnableServiceLinks}
 	var err error
@@ -66,15 +131,9 @@ func (k *Kubelet) sharedServiceEnv(ctx context.Context, pod *corev1.Pod) (map[st
 	return k.serviceEnvs[key], err
 }
 
-// changesVolumes reports whether an update of a pod can change its downward API volumes.
-func changesVolumes(old, pod *corev1.Pod) bool {
-	return old != nil && old != pod && (old.Generation != pod.Generation ||
-		!maps.Equal(old.Labels, pod.Labels) || !maps.Equal(old.Annotations, pod.Annotations))
-}
-
 // resume resolves the environment and volumes of restored containers, and has the simulator start their programs.
 // A container whose ConfigMap or Secret is gone is left out, which the simulator reports.
-func (k *Kubelet) resume(ctx context.Context, pods []*corev1.Pod) {
+func (k *polled) resume(ctx context.Context, pods []*corev1.Pod) {
 	var configs []ContainerConfig
 	for _, pod := range pods {
 		w := k.pods[pod.UID]
@@ -96,28 +155,37 @@ func (k *Kubelet) resume(ctx context.Context, pods []*corev1.Pod) {
 			}
 		}
 	}
-	k.programs.Resume(ctx, configs)
+	k.sim.Resume(ctx, configs)
 }
 
-// simulatedVolume resolves a volume whose files are outside the pod. Other storage systems become an emptyDir.
-func (k *Kubelet) simulatedVolume(ctx context.Context, pod *corev1.Pod, v *corev1.Volume) (m Mount, err error) {
-	empty := Mount{EmptyDir: &corev1.EmptyDirVolumeSource{}}
-	lenient := k.programs == nil || k.programs.KeepsReady()
+// externalVolume checks no host path, because a simulated node has its own files. Other storage systems become an
+// emptyDir, or a stored volume if they are behind a claim.
+func (k *polled) externalVolume(ctx context.Context, pod *corev1.Pod, v *corev1.Volume) (Mount, error) {
 	switch {
 	case v.HostPath != nil:
-		return k.hostPath(ctx, v.HostPath)
-	case v.PersistentVolumeClaim != nil:
-		m, err = k.claim(ctx, pod, v.PersistentVolumeClaim.ClaimName, v.PersistentVolumeClaim.ReadOnly)
-	case v.Ephemeral != nil:
-		m, err = k.claim(ctx, pod, pod.Name+"-"+v.Name, false)
-	default:
-		if m = empty; !lenient {
-			k.event(pod, "", corev1.EventTypeWarning, "NotSimulated",
-				"The storage behind volume "+v.Name+" is not simulated; it is an empty directory")
+		return Mount{HostPath: v.HostPath.Path}, nil
+	case v.PersistentVolumeClaim != nil || v.Ephemeral != nil:
+		m, pv, err := k.claimedVolume(ctx, pod, v)
+		if err == nil && m.HostPath == "" && m.Persistent == "" {
+			m.Persistent = simapi.VolumePrefix + pv.Name
 		}
+		if err == nil || !k.sim.KeepsReady() {
+			return m, err
+		}
+	case !k.sim.KeepsReady():
+		k.event(pod, "", corev1.EventTypeWarning, "NotSimulated",
+			"The storage behind volume "+v.Name+" is not simulated; it is an empty directory")
 	}
-	if err != nil && lenient {
-		return empty, nil
-	}
-	return m, err
+	return Mount{EmptyDir: &corev1.EmptyDirVolumeSource{}}, nil
+}
+
+// tokenFile adds nothing: most tokens are never read, so the simulator requests one when a program opens it.
+func (*polled) tokenFile(
+	context.Context, *corev1.Pod, string, *corev1.ServiceAccountTokenProjection, int32, *volumeSet, *fileSet,
+) error {
+	return nil
+}
+
+func (*polled) explainPullError(_ context.Context, _ *corev1.Pod, _ specContainer, err error) error {
+	return err
 }

@@ -33,7 +33,7 @@ type containerStop struct {
 }
 
 // reached reports whether it is t yet, and otherwise schedules a sync for then.
-func (k *Kubelet) reached(w *worker, t time.Time) bool {
+func (k *polled) reached(w *worker, t time.Time) bool {
 	if !k.Clock.Now().Before(t) {
 		return true
 	}
@@ -44,15 +44,13 @@ func (k *Kubelet) reached(w *worker, t time.Time) bool {
 }
 
 // pollHook starts or collects a hook that began at since.
-func (k *Kubelet) pollHook(
+func (k *polled) pollHook(
 	w *worker, c specContainer, id, name string, h *corev1.LifecycleHandler, since time.Time,
 ) (result simapi.Result, done bool) {
 	action := simapi.Action{Name: name}
 	switch {
 	case h.Sleep != nil:
 		return result, k.reached(w, since.Add(time.Duration(h.Sleep.Seconds)*time.Second))
-	case k.programs == nil:
-		return result, true
 	case h.Exec != nil:
 		action.Command = h.Exec.Command
 	case h.HTTPGet != nil:
@@ -62,18 +60,20 @@ func (k *Kubelet) pollHook(
 		result.Err = fmt.Errorf("invalid handler: %v", h)
 	}
 	if done = result.Err != nil; !done {
-		result, done = k.programs.Poll(id, action)
+		result, done = k.sim.Poll(id, action)
 	}
-	if k.programs.KeepsReady() {
+	if k.sim.KeepsReady() {
 		return simapi.Result{}, true
 	}
 	return result, done
 }
 
-func (k *Kubelet) beginPostStart(w *worker, c specContainer, id string) {
-	if k.programs != nil && (c.Lifecycle.PostStart.Sleep == nil || !k.programs.KeepsReady()) {
+// postStart only notes the hook. finishPostStart runs it.
+func (k *polled) postStart(_ context.Context, w *worker, _ *corev1.Pod, c specContainer, id string) (failed bool) {
+	if c.Lifecycle.PostStart.Sleep == nil || !k.sim.KeepsReady() {
 		w.setPostStart(&pendingHook{container: c, id: id, since: k.Clock.Now()})
 	}
+	return false
 }
 
 func (w *worker) setPostStart(h *pendingHook) {
@@ -83,7 +83,7 @@ func (w *worker) setPostStart(h *pendingHook) {
 }
 
 // finishPostStart continues the pending postStart hook, and reports whether the pod may proceed.
-func (k *Kubelet) finishPostStart(ctx context.Context, w *worker) bool {
+func (k *polled) finishPostStart(ctx context.Context, w *worker) bool {
 	h := w.postStart
 	if h == nil {
 		return true
@@ -108,14 +108,21 @@ func (k *Kubelet) finishPostStart(ctx context.Context, w *worker) bool {
 	return k.refresh(ctx, w) == nil
 }
 
+func (k *polled) beforeStop(_ context.Context, w *worker, s stopRequest) (time.Duration, error) {
+	if !k.stopIsDue(w, s.container, s.id, s.grace, s.order) {
+		return 0, errStopping
+	}
+	return s.grace, nil
+}
+
 // stopIsDue takes a container through its preStop hook, its turn among the sidecars and its stop signal. It reports
 // whether all that is over, or the grace period is.
-func (k *Kubelet) stopIsDue(w *worker, c specContainer, id string, grace time.Duration, order *stopOrder) bool {
+func (k *polled) stopIsDue(w *worker, c specContainer, id string, grace time.Duration, order *stopOrder) bool {
 	now := k.Clock.Now()
 	s := w.stopOf(id, now)
 	deadline := s.since.Add(grace)
 	if w.gone || !now.Before(deadline) {
-		k.signal(id)
+		k.sim.Signal(id)
 		return true
 	}
 	if !s.hookDone && c.Lifecycle != nil && c.Lifecycle.PreStop != nil {
@@ -136,11 +143,7 @@ func (k *Kubelet) stopIsDue(w *worker, c specContainer, id string, grace time.Du
 	if delay := k.sim.StopDelay(w.pod, c.Name); delay > 0 && w.ending {
 		return k.reached(w, s.signaled.Add(delay)) || k.reached(w, deadline)
 	}
-	return !k.signal(id) || k.reached(w, deadline)
-}
-
-func (k *Kubelet) signal(id string) (stopping bool) {
-	return k.programs != nil && k.programs.Signal(id)
+	return !k.sim.Signal(id) || k.reached(w, deadline)
 }
 
 func (w *worker) stopOf(id string, now time.Time) *containerStop {

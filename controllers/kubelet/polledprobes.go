@@ -9,13 +9,33 @@ import (
 	"kuberow/controllers/kubelet/internal/simapi"
 )
 
-// simulateProbe runs or collects one probe of a simulated container, and returns when it is next due. The time is zero
-// while the probe is running, and while it rests because its result cannot change.
-func (k *Kubelet) simulateProbe(
+// Probes run inside sync, which acts on their results at once.
+func (*polled) stepProbes(*worker) time.Time { return time.Time{} }
+
+func (k *polled) syncProbes(w *worker) {
+	due := k.probe(w)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.again(due)
+}
+
+// readinessProbe returns one even if the spec has none, for a container that is to become ready late.
+func (k *polled) readinessProbe(pod *corev1.Pod, c *corev1.Container) *corev1.Probe {
+	if c.ReadinessProbe == nil && k.sim.ReadyDelayed(pod, c) {
+		return &corev1.Probe{PeriodSeconds: 10}
+	}
+	return c.ReadinessProbe
+}
+
+// runProbe starts or collects one probe. The time is also zero while the probe rests because its result cannot change.
+func (k *polled) runProbe(
 	w *worker, pod *corev1.Pod, c specContainer, r *Container, kind probeKind, p *probeState,
 ) time.Time {
+	w.mu.Lock()
+	p.busy = false // nothing delivers the result, so the next sync must poll again
+	w.mu.Unlock()
 	key := probeKey{r.ID, kind}
-	if k.programs == nil || k.programs.KeepsReady() || k.sim.ReadyDelayed(pod, c.Container) || !hasHandler(p.spec) {
+	if k.sim.KeepsReady() || k.sim.ReadyDelayed(pod, c.Container) || !hasHandler(p.spec) {
 		failure, until := k.sim.Probe(pod, c.Container, string(kind), r.Started)
 		k.probed(w, pod, c, key, p, probeResult{ok: failure == "", output: failure})
 		return k.settle(w, p, until)
@@ -26,7 +46,7 @@ func (k *Kubelet) simulateProbe(
 		return p.due
 	}
 	action.Name = string(kind) + " probe"
-	result, done := k.programs.Poll(r.ID, action)
+	result, done := k.sim.Poll(r.ID, action)
 	if !done {
 		return time.Time{}
 	}
@@ -42,10 +62,27 @@ func (k *Kubelet) simulateProbe(
 	return p.due
 }
 
+// settle returns when a probe is next due, given that its result stays the same until a time.
+func (k *polled) settle(w *worker, p *probeState, until time.Time) time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch {
+	case p.last && p.verdict == passing:
+		p.held = until.IsZero()
+		p.due = later(p.due, until)
+	case !p.last && !until.IsZero() && until.Before(p.due):
+		p.due = until
+	}
+	if p.held {
+		return time.Time{}
+	}
+	return p.due
+}
+
 // hasHandler is false for the probe that stands in for the ready-delay annotation.
 func hasHandler(p *corev1.Probe) bool { return p.ProbeHandler != corev1.ProbeHandler{} }
 
-func (k *Kubelet) probeAction(w *worker, pod *corev1.Pod, c specContainer, p *corev1.Probe) (simapi.Action, error) {
+func (k *polled) probeAction(w *worker, pod *corev1.Pod, c specContainer, p *corev1.Probe) (simapi.Action, error) {
 	action := simapi.Action{Probe: true, Timeout: time.Duration(max(p.TimeoutSeconds, 1)) * time.Second}
 	var err error
 	switch {

@@ -48,8 +48,7 @@ type probeState struct {
 	held    bool // it has said all it will say of this attempt
 }
 
-// probeSpec finds the probe of a container. A simulated pod that is to become
-// ready late has a readiness probe even when its spec has none.
+// probeSpec finds the probe of a container.
 func (w *worker) probeSpec(c *corev1.Container, kind probeKind) *corev1.Probe {
 	switch kind {
 	case startupProbe:
@@ -57,10 +56,7 @@ func (w *worker) probeSpec(c *corev1.Container, kind probeKind) *corev1.Probe {
 	case livenessProbe:
 		return c.LivenessProbe
 	}
-	if c.ReadinessProbe == nil && w.sim != nil && w.sim.ReadyDelayed(w.pod, c) {
-		return &corev1.Probe{PeriodSeconds: 10}
-	}
-	return c.ReadinessProbe
+	return w.driver.readinessProbe(w.pod, c)
 }
 
 // verdict says what a probe found; a container without it passes. Called with mu held.
@@ -161,33 +157,9 @@ func (k *Kubelet) probeOne(w *worker, pod *corev1.Pod, c specContainer, r *Conta
 		defer w.mu.Unlock()
 		return p.due
 	}
-	p.busy = k.sim == nil
+	p.busy = true
 	w.mu.Unlock()
-	if k.sim != nil {
-		return k.simulateProbe(w, pod, c, r, kind, p)
-	}
-	k.spawn(func() {
-		k.probed(w, pod, c, key, p, k.runProbe(k.ctx, w, pod, c, r.ID, spec))
-	})
-	return due
-}
-
-// settle lets a simulated probe that passes rest until its answer may change, and makes one that fails again as soon as it
-// does; it says when.
-func (k *Kubelet) settle(w *worker, p *probeState, until time.Time) time.Time {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	switch {
-	case p.last && p.verdict == passing:
-		p.held = until.IsZero()
-		p.due = later(p.due, until)
-	case !p.last && !until.IsZero() && until.Before(p.due):
-		p.due = until
-	}
-	if p.held {
-		return time.Time{}
-	}
-	return p.due
+	return k.driver.runProbe(w, pod, c, r, kind, p)
 }
 
 // probeResult is one answer.
@@ -198,19 +170,16 @@ type probeResult struct {
 	warning bool  // ok, but the output should be seen
 }
 
-// probed counts a result against the thresholds.
-func (k *Kubelet) probed(w *worker, pod *corev1.Pod, c specContainer, key probeKey, p *probeState, r probeResult) {
+// probed counts a result against the thresholds, and reports whether the verdict has changed.
+func (k *Kubelet) probed(w *worker, pod *corev1.Pod, c specContainer, key probeKey, p *probeState, r probeResult) bool {
 	k.probeEvent(pod, c, key.kind, r)
 	w.mu.Lock()
+	defer w.mu.Unlock()
 	p.busy = false
 	period := time.Duration(max(p.spec.PeriodSeconds, 1)) * time.Second
 	p.due = k.Clock.Now().Add(period)
 	if w.probes[key] != p || r.err != nil {
-		w.mu.Unlock()
-		if k.sim == nil {
-			k.Wake(w.key)
-		}
-		return
+		return false
 	}
 	if p.run > 0 && p.last == r.ok {
 		p.run++
@@ -226,15 +195,7 @@ func (k *Kubelet) probed(w *worker, pod *corev1.Pod, c specContainer, key probeK
 		p.verdict = failing
 		p.held = key.kind != readinessProbe
 	}
-	news := p.verdict != old
-	w.mu.Unlock()
-	if k.sim != nil {
-		return
-	}
-	if news && key.kind != readinessProbe {
-		k.kick(w) // a failed one is to be killed, a started sidecar lets the next container start
-	}
-	k.Wake(w.key)
+	return p.verdict != old
 }
 
 // probeEvent says what went wrong.

@@ -25,8 +25,8 @@ import (
 // maxProbeOutput is how much of a probe's answer is read.
 const maxProbeOutput = 10 << 10
 
-// runProbe makes one probe, again when it could not be made (three times, as upstream).
-func (k *Kubelet) runProbe(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string, p *corev1.Probe) probeResult {
+// tryProbe makes one probe, again when it could not be made (three times, as upstream).
+func (k blocking) tryProbe(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string, p *corev1.Probe) probeResult {
 	var r probeResult
 	for range 3 {
 		if r = k.probeOnce(ctx, w, pod, c, id, p); r.err == nil || ctx.Err() != nil {
@@ -36,7 +36,7 @@ func (k *Kubelet) runProbe(ctx context.Context, w *worker, pod *corev1.Pod, c sp
 	return r
 }
 
-func (k *Kubelet) probeOnce(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string, p *corev1.Probe) probeResult {
+func (k blocking) probeOnce(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string, p *corev1.Probe) probeResult {
 	timeout := time.Duration(max(p.TimeoutSeconds, 1)) * time.Second
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -62,7 +62,7 @@ func (k *Kubelet) probeOnce(ctx context.Context, w *worker, pod *corev1.Pod, c s
 	return probeResult{err: fmt.Errorf("missing probe handler for %s:%s", describe(pod), c.Name)}
 }
 
-func (k *Kubelet) probeExec(ctx context.Context, c specContainer, id string, a *corev1.ExecAction, timeout time.Duration) probeResult {
+func (k blocking) probeExec(ctx context.Context, c specContainer, id string, a *corev1.ExecAction, timeout time.Duration) probeResult {
 	var out limitedBuffer
 	command := probeCommand(c, a)
 	err := k.Runtime.Exec(ctx, id, command, Streams{Stdout: &out, Stderr: &out})
@@ -103,7 +103,7 @@ func (b *limitedBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (k *Kubelet) probeHTTP(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, a *corev1.HTTPGetAction, timeout time.Duration) probeResult {
+func (k blocking) probeHTTP(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, a *corev1.HTTPGetAction, timeout time.Duration) probeResult {
 	req, client, err := k.httpGet(ctx, w, pod, c, a, "probe")
 	if err != nil {
 		return probeResult{err: err}
@@ -167,7 +167,7 @@ func (k *Kubelet) httpRequest(
 }
 
 // httpGet makes the request of a probe or hook, and the client that reaches the pod.
-func (k *Kubelet) httpGet(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, a *corev1.HTTPGetAction, purpose string) (*http.Request, *http.Client, error) {
+func (k blocking) httpGet(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, a *corev1.HTTPGetAction, purpose string) (*http.Request, *http.Client, error) {
 	req, port, err := k.httpRequest(ctx, w, pod, c, a, purpose)
 	if err != nil {
 		return nil, nil, err
@@ -211,7 +211,7 @@ func (k *Kubelet) podAddress(w *worker, pod *corev1.Pod) string {
 }
 
 // dialPod connects to a port of the pod, or of another host when one is named.
-func (k *Kubelet) dialPod(ctx context.Context, w *worker, pod *corev1.Pod, host string, port int32) (net.Conn, error) {
+func (k blocking) dialPod(ctx context.Context, w *worker, pod *corev1.Pod, host string, port int32) (net.Conn, error) {
 	if host != "" {
 		return k.dialFromNode(ctx, "tcp", net.JoinHostPort(host, strconv.Itoa(int(port))))
 	}

@@ -135,7 +135,7 @@ func (w *worker) markOutdated(before, after *corev1.Pod) {
 
 // admitResize returns why the node cannot provide the desired resources, or the zero value if it can.
 func (k *Kubelet) admitResize(ctx context.Context, current, desired *corev1.Pod) reason {
-	if _, ok := k.Runtime.(Resizer); !ok && k.sim == nil {
+	if !k.canResize {
 		return reason{corev1.PodReasonInfeasible, "The container runtime does not support in-place resize"}
 	}
 	node := k.nodeOf(ctx, desired)

@@ -10,6 +10,7 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/controllers"
+	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated"
 )
 
@@ -320,5 +321,37 @@ func BenchmarkSimulatedPod(b *testing.B) {
 	for _, n := range names {
 		w.step(n)
 		w.step(n)
+	}
+}
+
+// A Simulator from another module has only the exported methods.
+func TestSimulatorWithoutPrograms(t *testing.T) {
+	w := newWorld(t)
+	start := func() {
+		r, err := simulated.New(w.clock, "", w)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.start(struct{ kubelet.Simulator }{r})
+	}
+	start()
+	pod, fails := newPod("a"), &corev1.ExecAction{Command: []string{"false"}}
+	hook := &corev1.LifecycleHandler{Exec: fails}
+	pod.Spec.Containers[0].Lifecycle = &corev1.Lifecycle{PostStart: hook, PreStop: hook}
+	pod.Spec.Containers[0].ReadinessProbe = &corev1.Probe{ProbeHandler: corev1.ProbeHandler{Exec: fails}}
+	w.put(pods, pod)
+	if n := w.step("a"); n != 1 || condition(w.pod("a"), corev1.PodReady) != "True  " {
+		t.Fatalf("after %d writes: %+v", n, w.pod("a").Status)
+	}
+	start()
+	if n := w.step("a"); n != 0 {
+		t.Errorf("%d writes after a restart: %q", n, w.writes)
+	}
+	pod = w.pod("a")
+	pod.DeletionTimestamp = &metav1.Time{Time: w.clock.Now()}
+	w.put(pods, pod)
+	w.step("a")
+	if w.step("a"); w.pod("a") != nil {
+		t.Errorf("the deleted pod remains: %+v", w.pod("a").Status)
 	}
 }

@@ -75,10 +75,7 @@ func (k *Kubelet) startContainer(ctx context.Context, w *worker, c specContainer
 	w.report(c.Name, reason{})
 	k.prune(ctx, w, c.Name)
 	if c.Lifecycle != nil && c.Lifecycle.PostStart != nil {
-		if k.sim == nil {
-			return true, k.postStart(ctx, w, pod, c, id)
-		}
-		k.beginPostStart(w, c, id)
+		return true, k.driver.postStart(ctx, w, pod, c, id)
 	}
 	return true, false
 }
@@ -166,10 +163,8 @@ func (k *Kubelet) containerConfig(ctx context.Context, w *worker, pod *corev1.Po
 		// The runtime has lost it (its engine was wiped): go on counting.
 		config.Attempt = int(old.RestartCount) + 1
 	}
-	if k.sim == nil {
-		if node := k.nodeOf(ctx, pod); node != nil {
-			config.NodeMemory = node.Status.Capacity.Memory().Value()
-		}
+	if node := k.nodeOf(ctx, pod); node != nil {
+		config.NodeMemory = node.Status.Capacity.Memory().Value()
 	}
 	env, err := k.environment(ctx, pod, c.Container, podIPs(s, k.hostIPs(pod)))
 	if err != nil {

@@ -48,26 +48,9 @@ func (k *Kubelet) Controller() controllers.Controller {
 			certificateRequestResource: k.certificateRequestKeys,
 		},
 		Step:  k.Step,
-		Busy:  k.busy,
+		Busy:  k.driver.busy,
 		Every: housekeeping,
 	}
-}
-
-// busy gives the pods whose worker is at work: a container starts, or an image is pulled.
-func (k *Kubelet) busy() (keys []controllers.Key) {
-	if k.sim != nil { // its workers run inside Step
-		return nil
-	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	for key, w := range k.byName {
-		w.mu.Lock()
-		if w.busy {
-			keys = append(keys, key)
-		}
-		w.mu.Unlock()
-	}
-	return keys
 }
 
 // podKeys gives pods that are or were bound.
@@ -110,13 +93,11 @@ func (k *Kubelet) Step(v controllers.View, keys []controllers.Key) controllers.O
 	for _, key := range keys {
 		if key == (controllers.Key{}) {
 			k.housekeep(v)
-			continue
-		}
-		if key != simulatorKey {
+		} else if key.Namespace != "" { // a driver's own keys have none
 			k.stepPod(v, key, &out)
 		}
 	}
-	k.stepSimulator(&out)
+	k.driver.endStep(keys, &out)
 	out.Writes = append(out.Writes, k.told.take()...)
 	return out
 }
@@ -136,10 +117,7 @@ func (k *Kubelet) stepPod(v controllers.View, key controllers.Key, out *controll
 	if w.needsSync(now) {
 		k.kick(w)
 	}
-	var probe time.Time
-	if k.sim == nil {
-		probe = k.probe(w)
-	}
+	probe := k.driver.stepProbes(w)
 	k.write(key, w, pod, now, out)
 	w.mu.Lock()
 	next := w.next
@@ -273,19 +251,11 @@ func (k *Kubelet) statusWrite(key controllers.Key, pod *corev1.Pod, status corev
 	}
 }
 
-// housekeep finds what no change told of: sandboxes whose pod is gone, and
-// events of the engine that were missed.
+// housekeep finds what no change told of: sandboxes whose pod is gone.
 func (k *Kubelet) housekeep(v controllers.View) {
 	existing := map[types.UID]bool{}
 	for _, pod := range v.List(podResource, "", nil) {
 		existing[pod.(*corev1.Pod).UID] = true
 	}
 	k.orphans(existing)
-	if k.sim == nil && k.up.Load() {
-		k.spawn(func() {
-			if err := k.relist(k.ctx); err != nil && k.ctx.Err() == nil {
-				k.Logger.Warn("kubelet: list containers", "err", err)
-			}
-		})
-	}
 }

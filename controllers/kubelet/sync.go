@@ -19,17 +19,11 @@ const maxPasses = 64
 
 // sync brings a pod one round closer.
 func (k *Kubelet) sync(ctx context.Context, w *worker) {
+	k.driver.beginSync(w)
 	w.mu.Lock()
 	w.next = time.Time{}
-	if w.stale {
-		w.wakeProbes(k.Clock.Now())
-	}
-	stale := w.stale || k.sim != nil && w.sandbox != nil
-	pod := w.pod
+	stale := w.stale
 	w.mu.Unlock()
-	if k.sim != nil && pod != nil {
-		k.sim.Update(pod)
-	}
 	if stale {
 		if err := k.refresh(ctx, w); err != nil {
 			k.engineFailed(ctx, w, "inspect pod", err)
@@ -38,7 +32,7 @@ func (k *Kubelet) sync(ctx context.Context, w *worker) {
 	}
 	w.mu.Lock()
 	gone, ending := w.gone, w.mustEnd()
-	pod = w.pod
+	pod := w.pod
 	if pod != nil {
 		w.synced = pod.ResourceVersion
 	}
@@ -75,15 +69,12 @@ func (k *Kubelet) bringUp(ctx context.Context, w *worker) {
 		return
 	}
 	for range maxPasses {
-		if !k.finishPostStart(ctx, w) {
+		if !k.driver.finishPostStart(ctx, w) {
 			return
 		}
 		k.applyResize(ctx, w)
-		due := k.probe(w)
+		k.driver.syncProbes(w)
 		w.mu.Lock()
-		if k.sim != nil {
-			w.again(due)
-		}
 		p := makePlan(planInput{pod: w.resize.allocatedPod(w.pod), sandbox: w.sandbox, probes: w.verdict, resize: w.resize})
 		w.mu.Unlock()
 		if p.end {
@@ -134,9 +125,7 @@ func (k *Kubelet) carryOut(ctx context.Context, w *worker, p plan) (progress boo
 			k.engineFailed(ctx, w, "inspect pod", err)
 			return false
 		}
-		if k.sim == nil {
-			k.Wake(w.key)
-		}
+		k.driver.wake(w.key)
 	}
 	return progress
 }

@@ -1,6 +1,7 @@
 package kubelet
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -70,23 +71,16 @@ func (k *Kubelet) stopContainers(ctx context.Context, w *worker, pod *corev1.Pod
 		}
 		errs[i] = k.killContainer(ctx, w, c, running[i].ID, "", nil, order)
 	}
-	if k.sim != nil {
-		for i := range running {
-			stop(i)
-		}
-	} else {
-		var all sync.WaitGroup
-		for i := range running {
-			all.Go(func() { stop(i) })
-		}
-		all.Wait()
-	}
-	for _, err := range errs {
-		if err != nil {
-			return err
+	var all sync.WaitGroup
+	for i := range running {
+		all.Add(1)
+		if !k.driver.run(func() { defer all.Done(); stop(i) }) {
+			errs[i] = context.Canceled
+			all.Done()
 		}
 	}
-	return nil
+	all.Wait()
+	return cmp.Or(errs...)
 }
 
 // stopRank orders containers: main ones first, then sidecars, the last one first.
@@ -97,6 +91,16 @@ func stopRank(pod *corev1.Pod, name string) int {
 		}
 	}
 	return 0
+}
+
+// stopRequest describes a container that is about to be stopped.
+type stopRequest struct {
+	pod       *corev1.Pod
+	container specContainer
+	id        string
+	first     bool // no earlier sync has begun to stop it
+	grace     time.Duration
+	order     *stopOrder // nil unless it is stopped together with sidecars
 }
 
 // killContainer runs the preStop hook and stops one container. own is a grace
@@ -121,18 +125,9 @@ func (k *Kubelet) killContainer(ctx context.Context, w *worker, c specContainer,
 	if evicted { // it must not go on filling the disk
 		left = 0
 	}
-	if k.sim == nil {
-		if first && c.Lifecycle != nil && c.Lifecycle.PreStop != nil && left > 0 {
-			left -= k.preStop(ctx, w, pod, c, id, left)
-		}
-		if order != nil && left > 0 {
-			left -= order.wait(ctx, k.Clock, c.Name, left)
-		}
-	} else if !k.stopIsDue(w, c, id, left, order) {
-		return errStopping
-	}
-	if ctx.Err() != nil {
-		return ctx.Err()
+	left, err := k.driver.beforeStop(ctx, w, stopRequest{pod, c, id, first, left, order})
+	if err = cmp.Or(err, ctx.Err()); err != nil {
+		return err
 	}
 	if err := k.Runtime.StopContainer(ctx, id, max(left, minGrace)); err != nil {
 		return err

@@ -32,9 +32,7 @@ func (k *Kubelet) projectedFiles(ctx context.Context, pod *corev1.Pod, v *corev1
 		case s.DownwardAPI != nil:
 			err = k.downwardFiles(pod, s.DownwardAPI.Items, m, into)
 		case s.ServiceAccountToken != nil:
-			if k.sim == nil {
-				err = k.tokenFile(ctx, pod, v.Name, s.ServiceAccountToken, m, set, into)
-			}
+			err = k.driver.tokenFile(ctx, pod, v.Name, s.ServiceAccountToken, m, set, into)
 		case s.ClusterTrustBundle != nil:
 			err = k.trustBundleFile(ctx, s.ClusterTrustBundle, m, into)
 		case s.PodCertificate != nil:
@@ -50,7 +48,7 @@ func (k *Kubelet) projectedFiles(ctx context.Context, pod *corev1.Pod, v *corev1
 }
 
 // tokenFile adds a token, a new one when there is none or it is old.
-func (k *Kubelet) tokenFile(ctx context.Context, pod *corev1.Pod, volume string, s *corev1.ServiceAccountTokenProjection, mode int32, set *volumeSet, into *fileSet) error {
+func (k blocking) tokenFile(ctx context.Context, pod *corev1.Pod, volume string, s *corev1.ServiceAccountTokenProjection, mode int32, set *volumeSet, into *fileSet) error {
 	key, now := volume+"/"+s.Path, k.Clock.Now()
 	t, ok := set.tokens[key]
 	if !ok || !now.Before(t.renew) {
@@ -72,7 +70,7 @@ func (k *Kubelet) tokenFile(ctx context.Context, pod *corev1.Pod, volume string,
 	return nil
 }
 
-func (k *Kubelet) requestToken(ctx context.Context, pod *corev1.Pod, s *corev1.ServiceAccountTokenProjection, now time.Time) (projectedToken, error) {
+func (k blocking) requestToken(ctx context.Context, pod *corev1.Pod, s *corev1.ServiceAccountTokenProjection, now time.Time) (projectedToken, error) {
 	if k.Tokens == nil {
 		return projectedToken{}, fmt.Errorf("no token issuer is configured")
 	}

@@ -12,7 +12,6 @@ import (
 	volumehelper "k8s.io/component-helpers/storage/volume"
 
 	"kuberow/controllers"
-	"kuberow/controllers/kubelet/internal/simapi"
 )
 
 // What each kind of volume resolves to: a directory of the host, an emptyDir of
@@ -35,18 +34,8 @@ func (k *Kubelet) resolveVolume(ctx context.Context, pod *corev1.Pod, v *corev1.
 		err = k.downwardFiles(pod, v.DownwardAPI.Items, mode(v.DownwardAPI.DefaultMode), &files)
 	case v.EmptyDir != nil:
 		return Mount{EmptyDir: v.EmptyDir}, nil
-	case k.sim != nil:
-		return k.simulatedVolume(ctx, pod, v)
-	case v.HostPath != nil:
-		return k.hostPath(ctx, v.HostPath)
-	case v.Image != nil:
-		return Mount{Image: v.Image.Reference, ReadOnly: true}, nil
-	case v.PersistentVolumeClaim != nil:
-		return k.claim(ctx, pod, v.PersistentVolumeClaim.ClaimName, v.PersistentVolumeClaim.ReadOnly)
-	case v.Ephemeral != nil:
-		return k.claim(ctx, pod, pod.Name+"-"+v.Name, false)
 	default:
-		return Mount{}, fmt.Errorf("unsupported volume type %s", volumeType(v))
+		return k.driver.externalVolume(ctx, pod, v)
 	}
 	if err != nil {
 		return Mount{}, err
@@ -192,37 +181,39 @@ func isBound(pvc *corev1.PersistentVolumeClaim) bool {
 	return pvc.Status.Phase == corev1.ClaimBound || completed && pvc.Status.Phase == corev1.ClaimPending
 }
 
-// claim follows a claim to its volume: a path of the host, or one that the runtime keeps.
-func (k *Kubelet) claim(ctx context.Context, pod *corev1.Pod, name string, readOnly bool) (Mount, error) {
+// claimedVolume follows the claim of a persistentVolumeClaim or ephemeral volume to its PersistentVolume. The Mount
+// has a source only if that is a path of the node or a volume that the runtime keeps.
+func (k *Kubelet) claimedVolume(
+	ctx context.Context, pod *corev1.Pod, v *corev1.Volume,
+) (m Mount, pv *corev1.PersistentVolume, err error) {
+	name := pod.Name + "-" + v.Name
+	if source := v.PersistentVolumeClaim; source != nil {
+		name, m.ReadOnly = source.ClaimName, source.ReadOnly
+	}
 	o, err := k.Reader.Get(ctx, claimResource, pod.Namespace, name)
 	if apierrors.IsNotFound(err) {
-		return Mount{}, fmt.Errorf("error getting PVC %s/%s: persistentvolumeclaim %q not found", pod.Namespace, name, name)
+		return m, nil, fmt.Errorf("error getting PVC %s/%s: persistentvolumeclaim %q not found", pod.Namespace, name, name)
 	}
 	if err != nil {
-		return Mount{}, err
+		return m, nil, err
 	}
 	pvc, _ := o.(*corev1.PersistentVolumeClaim)
 	if !isBound(pvc) {
-		return Mount{}, fmt.Errorf("PVC %s/%s is not bound", pod.Namespace, name)
+		return m, nil, fmt.Errorf("PVC %s/%s is not bound", pod.Namespace, name)
 	}
 	if o, err = k.Reader.Get(ctx, volumeResource, "", pvc.Spec.VolumeName); err != nil {
-		return Mount{}, err
+		return m, nil, err
 	}
-	pv, _ := o.(*corev1.PersistentVolume)
-	var m Mount
+	pv, ok := o.(*corev1.PersistentVolume)
 	switch {
-	case pv != nil && pv.Spec.HostPath != nil:
-		m, err = k.hostPath(ctx, pv.Spec.HostPath)
-	case pv != nil && pv.Spec.Local != nil:
-		m = Mount{HostPath: pv.Spec.Local.Path}
-	case pv != nil && pv.Spec.CSI != nil && pv.Spec.CSI.Driver == controllers.VolumeDriver:
-		m = Mount{Persistent: pv.Spec.CSI.VolumeHandle}
-	case pv != nil && k.sim != nil:
-		m = Mount{Persistent: simapi.VolumePrefix + pv.Name}
-	default:
-		err = fmt.Errorf("unsupported volume type of PersistentVolume %s: only hostPath and local volumes and those of %s can be mounted",
-			pvc.Spec.VolumeName, controllers.VolumeDriver)
+	case !ok:
+		return m, nil, fmt.Errorf("get PersistentVolume %s: got a %T", pvc.Spec.VolumeName, o)
+	case pv.Spec.HostPath != nil:
+		m.HostPath = pv.Spec.HostPath.Path
+	case pv.Spec.Local != nil:
+		m.HostPath = pv.Spec.Local.Path
+	case pv.Spec.CSI != nil && pv.Spec.CSI.Driver == controllers.VolumeDriver:
+		m.Persistent = pv.Spec.CSI.VolumeHandle
 	}
-	m.ReadOnly = readOnly
-	return m, err
+	return m, pv, nil
 }

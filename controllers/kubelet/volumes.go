@@ -34,7 +34,7 @@ func (k *Kubelet) mountVolumes(ctx context.Context, w *worker) error {
 	pod, old := w.pod, w.volumes
 	b := w.backoffOf("volumes")
 	wait, note := b.until(b.last, now), b.note
-	current := k.sim != nil && old != nil && !w.volumesStale && (old.refresh.IsZero() || now.Before(old.refresh))
+	current := old != nil && !w.volumesStale && (old.refresh.IsZero() || now.Before(old.refresh))
 	if w.volumesStale = false; current {
 		w.again(old.refresh)
 	}
@@ -201,3 +201,9 @@ var (
 	claimResource  = schema.GroupResource{Resource: "persistentvolumeclaims"}
 	volumeResource = schema.GroupResource{Resource: "persistentvolumes"}
 )
+
+// changesVolumes reports whether an update of a pod can change its downward API volumes.
+func changesVolumes(old, pod *corev1.Pod) bool {
+	return old != nil && old != pod && (old.Generation != pod.Generation ||
+		!maps.Equal(old.Labels, pod.Labels) || !maps.Equal(old.Annotations, pod.Annotations))
+}

@@ -25,7 +25,8 @@ type worker struct {
 	uid  types.UID
 	node string
 	born time.Time // when it was first seen
-	sim  Simulator // nil for a real runtime
+
+	driver driver
 
 	certificates map[string]*podCertificate // by volume/path; only sync uses it
 
@@ -36,6 +37,8 @@ type worker struct {
 	synced string      // resourceVersion of the pod that sync saw last
 	gone   bool        // the API has it no more
 	stale  bool        // the runtime's state changed; ask it again
+
+	volumesStale bool // a source of a volume may have changed
 
 	// Who works.
 	busy   bool
@@ -56,10 +59,9 @@ type worker struct {
 	stopped  bool            // nothing of the pod runs and nothing will be started
 	removed  bool            // the runtime has forgotten it
 
-	// Only with a Simulator. Its workers run inside Step, which may therefore read these without mu.
-	postStart    *pendingHook
-	stops        map[string]*containerStop // by container ID
-	volumesStale bool                      // a source of a volume may have changed
+	// Set only by the polled driver. Its workers run inside Step, which may therefore read these without mu.
+	postStart *pendingHook
+	stops     map[string]*containerStop // by container ID
 
 	resize    resizeState
 	retryAt   time.Time // after a runtime error, stale alone causes no sync before this
@@ -71,7 +73,7 @@ type reason struct{ Reason, Message string }
 
 func (k *Kubelet) newWorker(key controllers.Key, uid types.UID, node string) *worker {
 	return &worker{
-		key: key, uid: uid, node: node, born: k.Clock.Now(), sim: k.sim,
+		key: key, uid: uid, node: node, born: k.Clock.Now(), driver: k.driver,
 		reasons: map[string]reason{},
 		backoff: map[string]*backoff{},
 		probes:  map[probeKey]*probeState{},
@@ -131,27 +133,20 @@ func (w *worker) lost() {
 	}
 }
 
-// kick has sync run: in this call for a simulator, else in a goroutine that
-// ends when there is nothing more to do.
+// kick has the driver run sync until there is nothing more to do.
 func (k *Kubelet) kick(w *worker) {
 	w.mu.Lock()
-	defer w.mu.Unlock()
 	w.dirty = true
 	if !k.up.Load() {
 		w.next = time.Time{} // no sync will clear it, and Step would spin on a time in the past
 	}
-	if w.busy || !k.up.Load() || k.ctx.Err() != nil { // connect wakes all when the engine is there
-		return
-	}
-	w.busy = true
-	if k.sim != nil {
-		w.mu.Unlock()
-		k.work(w)
+	start := !w.busy && k.up.Load() && k.ctx.Err() == nil // connect wakes all when the engine is there
+	w.busy = w.busy || start
+	w.mu.Unlock()
+	if start && !k.driver.run(func() { k.work(w) }) {
 		w.mu.Lock()
-		return
-	}
-	if !k.spawn(func() { k.work(w) }) {
 		w.busy = false
+		w.mu.Unlock()
 	}
 }
 
@@ -161,9 +156,7 @@ func (k *Kubelet) work(w *worker) {
 		w.mu.Lock()
 		if !w.dirty || k.ctx.Err() != nil {
 			w.busy = false
-			if k.sim == nil {
-				k.Wake(w.key) // under the lock: a pod that is neither busy nor queued counts as settled
-			}
+			k.driver.wake(w.key) // under the lock: a pod that is neither busy nor queued counts as settled
 			w.mu.Unlock()
 			return
 		}

@@ -8,6 +8,7 @@ import (
 
 func TestWorkerQueuesItsPodBeforeItLooksIdle(t *testing.T) {
 	k, w, wakes := &Kubelet{}, &worker{busy: true}, 0
+	k.driver = blocking{k}
 	k.Wake = func(controllers.Key) {
 		wakes++
 		if w.mu.TryLock() {

@@ -1,0 +1,46 @@
+package kubelet
+
+import (
+	"context"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers"
+)
+
+// driver is everything that differs between the two kinds of runtime. New chooses one, and no other code tests which.
+//
+//   - [blocking] is for a container engine. Its calls take time, so workers and probes run in goroutines and wait.
+//   - [polled] is for a [Simulator]. Workers run inside Step and must not wait, so one sync starts what takes time and
+//     a later one collects the result. That makes simulated runs repeatable.
+type driver interface {
+	// Running workers.
+	start(ctx context.Context) error // finds the containers that are already running
+	run(f func()) bool               // calls f, or returns false after Stop
+	poke(w *worker)                  // requests a sync from outside Step
+	wake(key controllers.Key)        // requests a Step for a worker's results, unless one is in progress
+	busy() []controllers.Key         // the pods whose workers are running outside Step
+	beginSync(w *worker)             // marks what the sync must read again
+	endStep(keys []controllers.Key, out *controllers.Outcome)
+
+	// Probes. They are timed either by Step or by sync. runProbe returns when the probe is next due, or zero if its
+	// result will wake the pod.
+	stepProbes(w *worker) (next time.Time)
+	syncProbes(w *worker)
+	runProbe(w *worker, pod *corev1.Pod, c specContainer, r *Container, kind probeKind, p *probeState) time.Time
+	readinessProbe(pod *corev1.Pod, c *corev1.Container) *corev1.Probe
+
+	// Hooks. beforeStop runs the preStop hook and waits for the container's turn. It returns the rest of the grace
+	// period, or errStopping if a later sync has to continue.
+	postStart(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string) (failed bool)
+	finishPostStart(ctx context.Context, w *worker) (done bool)
+	beforeStop(ctx context.Context, w *worker, s stopRequest) (time.Duration, error)
+
+	// What a container gets from its node.
+	externalVolume(ctx context.Context, pod *corev1.Pod, v *corev1.Volume) (Mount, error)
+	tokenFile(ctx context.Context, pod *corev1.Pod, volume string, s *corev1.ServiceAccountTokenProjection,
+		mode int32, set *volumeSet, into *fileSet) error
+	serviceVariables(ctx context.Context, pod *corev1.Pod) (map[string]string, error)
+	explainPullError(ctx context.Context, pod *corev1.Pod, c specContainer, err error) error
+}
