@@ -9,6 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	resourcehelper "k8s.io/component-helpers/resource"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // A node's own word on a pod that was put on it past the scheduler (its
@@ -25,7 +27,7 @@ func (k *Kubelet) admit(ctx context.Context, w *worker) bool {
 	if !fresh || pod.Status.StartTime != nil || placed {
 		return true
 	}
-	o, err := k.Reader.Get(ctx, nodeResource, "", pod.Spec.NodeName)
+	o, err := k.Reader.Get(ctx, reconcile.Nodes, "", pod.Spec.NodeName)
 	if err != nil {
 		return true // nothing to compare with
 	}
@@ -49,7 +51,7 @@ func (k *Kubelet) misfit(ctx context.Context, pod *corev1.Pod, node *corev1.Node
 	if fits, err := nodeaffinity.GetRequiredNodeAffinity(pod).Match(node); err != nil || !fits {
 		return "NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"
 	}
-	objs, err := k.Reader.List(ctx, podResource, "", nil)
+	objs, err := k.Reader.List(ctx, reconcile.Pods, "", nil)
 	if err != nil {
 		return "", ""
 	}

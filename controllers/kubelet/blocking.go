@@ -8,7 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/volume"
 )
 
 // blocking is the driver of a container engine. Its larger parts are in engine.go, probing.go and hooks.go.
@@ -22,11 +23,11 @@ func (k blocking) start(context.Context) error {
 	return nil
 }
 
-func (k blocking) run(f func()) bool        { return k.spawn(f) }
-func (k blocking) poke(w *worker)           { k.kick(w) }
-func (k blocking) wake(key controllers.Key) { k.Wake(key) }
+func (k blocking) run(f func()) bool      { return k.spawn(f) }
+func (k blocking) poke(w *worker)         { k.kick(w) }
+func (k blocking) wake(key reconcile.Key) { k.Wake(key) }
 
-func (k blocking) busy() (keys []controllers.Key) {
+func (k blocking) busy() (keys []reconcile.Key) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for key, w := range k.byName {
@@ -47,8 +48,8 @@ func (blocking) beginSync(w *worker) {
 }
 
 // endStep lists the containers during housekeeping, in case an event of the engine was missed.
-func (k blocking) endStep(keys []controllers.Key, _ *controllers.Outcome) {
-	if slices.Contains(keys, controllers.Key{}) && k.up.Load() {
+func (k blocking) endStep(keys []reconcile.Key, _ *reconcile.Outcome) {
+	if slices.Contains(keys, reconcile.Key{}) && k.up.Load() {
 		k.spawn(func() {
 			if err := k.relist(k.ctx); err != nil && k.ctx.Err() == nil {
 				k.Logger.Warn("kubelet: list containers", "err", err)
@@ -98,7 +99,7 @@ func (k blocking) externalVolume(ctx context.Context, pod *corev1.Pod, v *corev1
 		err = k.checkHostPath(ctx, pv.Spec.HostPath)
 	case m.HostPath == "" && m.Persistent == "":
 		err = fmt.Errorf("unsupported volume type of PersistentVolume %s: "+
-			"only hostPath and local volumes and those of %s can be mounted", pv.Name, controllers.VolumeDriver)
+			"only hostPath and local volumes and those of %s can be mounted", pv.Name, volume.VolumeDriver)
 	}
 	return m, err
 }

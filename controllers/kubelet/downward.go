@@ -9,7 +9,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The downward API: fields of the pod and resources of its containers, as
@@ -84,8 +85,6 @@ func formatMap(m map[string]string) string {
 	return strings.Join(lines, "\n")
 }
 
-var nodeResource = schema.GroupResource{Resource: "nodes"}
-
 // resourceField is the value of a resourceFieldRef, in units of its divisor and
 // rounded up. A limit that is not set is the pod's, else the node's allocatable.
 func (k *Kubelet) resourceField(pod *corev1.Pod, c *corev1.Container, ref *corev1.ResourceFieldSelector) (string, error) {
@@ -124,7 +123,7 @@ func (k *Kubelet) defaultLimit(pod *corev1.Pod, r corev1.ResourceName) resource.
 			return q
 		}
 	}
-	if o, err := k.Reader.Get(k.ctx, nodeResource, "", pod.Spec.NodeName); err == nil {
+	if o, err := k.Reader.Get(k.ctx, reconcile.Nodes, "", pod.Spec.NodeName); err == nil {
 		if n, ok := o.(*corev1.Node); ok {
 			return n.Status.Allocatable[r]
 		}

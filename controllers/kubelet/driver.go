@@ -6,7 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // driver is everything that differs between the two kinds of runtime. New chooses one, and no other code tests which.
@@ -19,10 +19,10 @@ type driver interface {
 	start(ctx context.Context) error // finds the containers that are already running
 	run(f func()) bool               // calls f, or returns false after Stop
 	poke(w *worker)                  // requests a sync from outside Step
-	wake(key controllers.Key)        // requests a Step for a worker's results, unless one is in progress
-	busy() []controllers.Key         // the pods whose workers are running outside Step
+	wake(key reconcile.Key)          // requests a Step for a worker's results, unless one is in progress
+	busy() []reconcile.Key           // the pods whose workers are running outside Step
 	beginSync(w *worker)             // marks what the sync must read again
-	endStep(keys []controllers.Key, out *controllers.Outcome)
+	endStep(keys []reconcile.Key, out *reconcile.Outcome)
 
 	// Probes. They are timed either by Step or by sync. runProbe returns when the probe is next due, or zero if its
 	// result will wake the pod.

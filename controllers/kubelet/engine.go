@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The kubelet and its engine: finding what an earlier process left running,
@@ -67,7 +67,7 @@ func (k *Kubelet) relist(ctx context.Context) error {
 		seen[s.PodUID] = true
 		w := k.pods[s.PodUID]
 		if w == nil {
-			w = k.newWorker(controllers.Key{Namespace: s.Namespace, Name: s.Name}, s.PodUID, s.Node)
+			w = k.newWorker(reconcile.Key{Namespace: s.Namespace, Name: s.Name}, s.PodUID, s.Node)
 			k.pods[s.PodUID] = w
 		}
 		if news := w.learn(s); news && w.knownPod() {

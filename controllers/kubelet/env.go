@@ -8,6 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The environment of a container: services first, envFrom over them, env over
@@ -190,7 +192,7 @@ func (k *Kubelet) envSource(ctx context.Context, pod *corev1.Pod, c *corev1.Cont
 
 // configMap and secret read through the Reader; a NotFound has upstream's words: configmap "x" not found.
 func (k *Kubelet) configMap(ctx context.Context, namespace, name string) (*corev1.ConfigMap, error) {
-	o, err := k.Reader.Get(ctx, configMapResource, namespace, name)
+	o, err := k.Reader.Get(ctx, reconcile.ConfigMaps, namespace, name)
 	if err != nil {
 		return nil, singular(err, "configmap", name)
 	}
@@ -202,7 +204,7 @@ func (k *Kubelet) configMap(ctx context.Context, namespace, name string) (*corev
 }
 
 func (k *Kubelet) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
-	o, err := k.Reader.Get(ctx, secretResource, namespace, name)
+	o, err := k.Reader.Get(ctx, reconcile.Secrets, namespace, name)
 	if err != nil {
 		return nil, singular(err, "secret", name)
 	}

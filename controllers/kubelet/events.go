@@ -5,8 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/api/kinds"
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Events that the kubelet tells: they wait here until the next Step hands them
@@ -15,23 +14,17 @@ import (
 // told keeps what has been told; mu guards it.
 type told struct {
 	mu     sync.Mutex
-	writes []controllers.Write
+	writes []reconcile.Write
 }
 
 // event tells something about a pod, or about a container when field is its path.
 func (k *Kubelet) event(pod *corev1.Pod, field, kind, why, message string) {
-	key := controllers.Key{Namespace: pod.Namespace, Name: pod.Name}
-	w := controllers.Write{
-		Verb: controllers.Record, Key: key,
-		Write: kinds.Write{User: controllers.NodeUser(pod.Spec.NodeName), Agent: Name},
-		Event: &controllers.Event{
-			Regarding: corev1.ObjectReference{
-				APIVersion: "v1", Kind: "Pod", Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID,
-				ResourceVersion: pod.ResourceVersion, FieldPath: field,
-			},
-			Type: kind, Reason: why, Message: message, Component: "kubelet", Host: pod.Spec.NodeName,
-		},
-	}
+	key := reconcile.Key{Namespace: pod.Namespace, Name: pod.Name}
+	w := reconcile.NewEvent(key, Name, corev1.ObjectReference{
+		APIVersion: "v1", Kind: "Pod", Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID,
+		ResourceVersion: pod.ResourceVersion, FieldPath: field,
+	}, kind, why, message)
+	w.User, w.Agent, w.Event.Host = reconcile.NodeUser(pod.Spec.NodeName), Name, pod.Spec.NodeName
 	k.told.mu.Lock()
 	first := len(k.told.writes) == 0
 	k.told.writes = append(k.told.writes, w)
@@ -42,7 +35,7 @@ func (k *Kubelet) event(pod *corev1.Pod, field, kind, why, message string) {
 }
 
 // take gives what has been told since the last take.
-func (t *told) take() []controllers.Write {
+func (t *told) take() []reconcile.Write {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	out := t.writes

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // This file is the Kubelet itself: what it is made of, how it starts and stops.
@@ -21,9 +21,9 @@ import (
 // Config is what a Kubelet needs.
 type Config struct {
 	Runtime Runtime
-	Clock   controllers.Clock
+	Clock   reconcile.Clock
 	// Wake makes the controller runner call Step for a key: Runner.Wake with the controller's name.
-	Wake    func(controllers.Key)
+	Wake    func(reconcile.Key)
 	Reader  kinds.Reader
 	Tokens  TokenSource // nil: projected service account tokens fail to mount
 	Cluster *kinds.Cluster
@@ -63,8 +63,8 @@ type Kubelet struct {
 
 	mu     sync.Mutex
 	pods   map[types.UID]*worker
-	byName map[controllers.Key]*worker // the worker of the pod that has this name now
-	refs   map[ref]map[types.UID]bool  // which pods read a config map or a secret
+	byName map[reconcile.Key]*worker  // the worker of the pod that has this name now
+	refs   map[ref]map[types.UID]bool // which pods read a config map or a secret
 }
 
 // parallelStarts is how many sandboxes and containers an engine is asked to
@@ -77,7 +77,7 @@ func New(c Config) *Kubelet {
 		Config: c,
 		starts: make(chan struct{}, parallelStarts),
 		pods:   map[types.UID]*worker{},
-		byName: map[controllers.Key]*worker{},
+		byName: map[reconcile.Key]*worker{},
 		refs:   map[ref]map[types.UID]bool{},
 	}
 	switch r := c.Runtime.(type) {
@@ -129,7 +129,7 @@ func (k *Kubelet) spawn(f func()) bool {
 
 func (k *Kubelet) wakeAll() {
 	k.mu.Lock()
-	keys := make([]controllers.Key, 0, len(k.byName))
+	keys := make([]reconcile.Key, 0, len(k.byName))
 	for key := range k.byName {
 		keys = append(keys, key)
 	}

@@ -7,7 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // stopOrder makes sidecars wait: each ends after all main containers and after
@@ -50,7 +50,7 @@ func newStopOrder(pod *corev1.Pod, s *Sandbox) *stopOrder {
 }
 
 // wait waits for a container's turn, at most left, and says how long it took.
-func (o *stopOrder) wait(ctx context.Context, c controllers.Clock, name string, left time.Duration) time.Duration {
+func (o *stopOrder) wait(ctx context.Context, c reconcile.Clock, name string, left time.Duration) time.Duration {
 	start := c.Now()
 	timer := c.NewTimer(left)
 	defer timer.Stop()

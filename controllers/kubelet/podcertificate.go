@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // For a podCertificate source the kubelet generates a key and creates a PodCertificateRequest. The mount fails until
@@ -145,7 +145,7 @@ func (k *Kubelet) requestCertificate(
 	if err != nil {
 		return err
 	}
-	node, err := k.Reader.Get(ctx, nodeResource, "", pod.Spec.NodeName)
+	node, err := k.Reader.Get(ctx, reconcile.Nodes, "", pod.Spec.NodeName)
 	if err != nil {
 		return err
 	}
@@ -164,14 +164,14 @@ func (k *Kubelet) requestCertificate(
 	}
 	k.told.mu.Lock()
 	defer k.told.mu.Unlock()
-	k.told.writes = append(k.told.writes, controllers.Write{
-		Verb: controllers.Create, Key: controllers.Key{Namespace: pod.Namespace, Name: pod.Name},
+	k.told.writes = append(k.told.writes, reconcile.Write{
+		Verb: reconcile.Create, Key: reconcile.Key{Namespace: pod.Namespace, Name: pod.Name},
 		Write: kinds.Write{
-			User: controllers.NodeUser(pod.Spec.NodeName), Agent: Name,
+			User: reconcile.NodeUser(pod.Spec.NodeName), Agent: Name,
 			Resource: certificateRequestResource, Namespace: pod.Namespace, Name: name, Object: req,
 		},
 		Ignore: apierrors.IsAlreadyExists,
-		Failed: func(err error) []controllers.Write {
+		Failed: func(err error) []reconcile.Write {
 			k.event(pod, "", corev1.EventTypeWarning, "FailedMount", "Cannot request a certificate: "+err.Error())
 			return nil
 		},
@@ -180,7 +180,7 @@ func (k *Kubelet) requestCertificate(
 }
 
 // certificateRequestKeys returns the pod of a request that was updated or deleted.
-func (k *Kubelet) certificateRequestKeys(_ controllers.View, o controllers.Object) []controllers.Key {
+func (k *Kubelet) certificateRequestKeys(_ reconcile.View, o reconcile.Object) []reconcile.Key {
 	req, ok := o.Prev.(*certificatesv1.PodCertificateRequest)
 	if !ok {
 		return nil
@@ -192,5 +192,5 @@ func (k *Kubelet) certificateRequestKeys(_ controllers.View, o controllers.Objec
 		return nil
 	}
 	w.remount()
-	return []controllers.Key{w.key}
+	return []reconcile.Key{w.key}
 }

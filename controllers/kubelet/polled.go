@@ -6,7 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/kubelet/internal/simapi"
 )
 
@@ -51,7 +51,7 @@ func (withoutPrograms) KeepsReady() bool                          { return true 
 // start gives the simulator the containers that the pods' status shows as running.
 func (k *polled) start(ctx context.Context) error {
 	k.asked.Store(true)
-	objs, err := k.Reader.List(ctx, podResource, "", nil)
+	objs, err := k.Reader.List(ctx, reconcile.Pods, "", nil)
 	if err != nil {
 		return fmt.Errorf("restore simulated pods: %w", err)
 	}
@@ -77,10 +77,10 @@ func (k *polled) start(ctx context.Context) error {
 	return nil
 }
 
-func (*polled) run(f func()) bool       { f(); return true }
-func (k *polled) poke(w *worker)        { k.Wake(w.key) }
-func (*polled) wake(controllers.Key)    {}
-func (*polled) busy() []controllers.Key { return nil }
+func (*polled) run(f func()) bool     { f(); return true }
+func (k *polled) poke(w *worker)      { k.Wake(w.key) }
+func (*polled) wake(reconcile.Key)    {}
+func (*polled) busy() []reconcile.Key { return nil }
 
 // beginSync has every sync read the sandbox again, because an annotation or the time may have changed it.
 func (k *polled) beginSync(w *worker) {
@@ -96,10 +96,10 @@ func (k *polled) beginSync(w *worker) {
 }
 
 // simulatorKey schedules the simulator's reports. No pod has this key, because it has no namespace.
-var simulatorKey = controllers.Key{Name: "simulator"}
+var simulatorKey = reconcile.Key{Name: "simulator"}
 
 // endStep takes the simulator's report, so a container's final log is stored before its status shows that it exited.
-func (k *polled) endStep(_ []controllers.Key, out *controllers.Outcome) {
+func (k *polled) endStep(_ []reconcile.Key, out *reconcile.Outcome) {
 	clear(k.serviceEnvs)
 	report := k.sim.Report(k.ctx)
 	for _, uid := range report.Changed {

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Which pods read which config maps, secrets and claims: when one changes, those pods are looked at.
@@ -92,7 +92,7 @@ func (k *Kubelet) dropRefs(pod *corev1.Pod) {
 }
 
 // claimKeys returns the pods of a claim that has just been bound, so that they need not wait for their backoff.
-func (k *Kubelet) claimKeys(v controllers.View, o controllers.Object) []controllers.Key {
+func (k *Kubelet) claimKeys(v reconcile.View, o reconcile.Object) []reconcile.Key {
 	now, _ := o.Now.(*corev1.PersistentVolumeClaim)
 	prev, _ := o.Prev.(*corev1.PersistentVolumeClaim)
 	if !isBound(now) || isBound(prev) {
@@ -102,8 +102,8 @@ func (k *Kubelet) claimKeys(v controllers.View, o controllers.Object) []controll
 }
 
 // refKeys gives the pods that read a changed object.
-func (k *Kubelet) refKeys(kind string) func(controllers.View, controllers.Object) []controllers.Key {
-	return func(_ controllers.View, o controllers.Object) []controllers.Key {
+func (k *Kubelet) refKeys(kind string) func(reconcile.View, reconcile.Object) []reconcile.Key {
+	return func(_ reconcile.View, o reconcile.Object) []reconcile.Key {
 		obj := o.Now
 		if obj == nil {
 			obj = o.Prev
@@ -117,7 +117,7 @@ func (k *Kubelet) refKeys(kind string) func(controllers.View, controllers.Object
 		}
 		k.mu.Lock()
 		defer k.mu.Unlock()
-		var keys []controllers.Key
+		var keys []reconcile.Key
 		for uid := range k.refs[ref{kind, m.GetNamespace(), m.GetName()}] {
 			if w := k.pods[uid]; w != nil {
 				w.mu.Lock()
@@ -126,7 +126,7 @@ func (k *Kubelet) refKeys(kind string) func(controllers.View, controllers.Object
 				keys = append(keys, w.key)
 			}
 		}
-		slices.SortFunc(keys, func(a, b controllers.Key) int { return strings.Compare(a.Name, b.Name) })
+		slices.SortFunc(keys, func(a, b reconcile.Key) int { return strings.Compare(a.Name, b.Name) })
 		return keys
 	}
 }

@@ -10,6 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	resourcehelper "k8s.io/component-helpers/resource"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // In-place resize. A container's resources pass through three states:
@@ -164,7 +166,7 @@ func (k *Kubelet) admitResize(ctx context.Context, current, desired *corev1.Pod)
 
 // nodeOf returns nil if the pod's node cannot be read.
 func (k *Kubelet) nodeOf(ctx context.Context, pod *corev1.Pod) *corev1.Node {
-	o, err := k.Reader.Get(ctx, nodeResource, "", pod.Spec.NodeName)
+	o, err := k.Reader.Get(ctx, reconcile.Nodes, "", pod.Spec.NodeName)
 	if err != nil {
 		return nil
 	}
@@ -179,7 +181,7 @@ func requested(pod *corev1.Pod, name corev1.ResourceName) int64 {
 // allocatedToOthers sums a resource over the other pods of the node. Their pending resizes do not count, or two
 // deferred pods would block each other.
 func (k *Kubelet) allocatedToOthers(ctx context.Context, pod *corev1.Pod, name corev1.ResourceName) (int64, error) {
-	all, err := k.Reader.List(ctx, podResource, "", nil)
+	all, err := k.Reader.List(ctx, reconcile.Pods, "", nil)
 	var sum int64
 	for _, o := range all {
 		p, ok := o.(*corev1.Pod)

@@ -8,13 +8,15 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // serviceEnv gives the variables that tell of services: default/kubernetes
 // always, and those of the pod's namespace unless enableServiceLinks is false.
 func (k *Kubelet) serviceEnv(ctx context.Context, pod *corev1.Pod) (map[string]string, error) {
 	out := map[string]string{}
-	if o, err := k.Reader.Get(ctx, serviceResource, "default", "kubernetes"); err == nil {
+	if o, err := k.Reader.Get(ctx, reconcile.Services, "default", "kubernetes"); err == nil {
 		if s, ok := o.(*corev1.Service); ok {
 			serviceVars(s, out)
 		}
@@ -22,7 +24,7 @@ func (k *Kubelet) serviceEnv(ctx context.Context, pod *corev1.Pod) (map[string]s
 	if pod.Spec.EnableServiceLinks != nil && !*pod.Spec.EnableServiceLinks {
 		return out, nil
 	}
-	list, err := k.Reader.List(ctx, serviceResource, pod.Namespace, nil)
+	list, err := k.Reader.List(ctx, reconcile.Services, pod.Namespace, nil)
 	if err != nil {
 		return nil, fmt.Errorf("failed to list services when setting up env vars")
 	}

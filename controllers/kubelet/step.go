@@ -9,12 +9,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
 	"kuberow/api/simulate"
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The controller: how the kubelet hangs on the runner. Step shows each pod to
@@ -23,26 +22,19 @@ import (
 // Name is the controller's name and the field manager of its writes.
 const Name = "kubelet"
 
-var (
-	podResource       = schema.GroupResource{Resource: "pods"}
-	configMapResource = schema.GroupResource{Resource: "configmaps"}
-	secretResource    = schema.GroupResource{Resource: "secrets"}
-	serviceResource   = schema.GroupResource{Resource: "services"}
-)
-
 // housekeeping is how often missed events and orphans are looked for.
 const housekeeping = 30 * time.Second
 
 // Controller gives the control loop of this kubelet.
-func (k *Kubelet) Controller() controllers.Controller {
-	return controllers.Controller{
+func (k *Kubelet) Controller() reconcile.Controller {
+	return reconcile.Controller{
 		Name: Name, Manager: Name,
-		Keys: map[schema.GroupResource]func(controllers.View, controllers.Object) []controllers.Key{
-			podResource:       podKeys,
-			nodeResource:      returnedKeys,
-			configMapResource: k.refKeys("configmap"),
-			secretResource:    k.refKeys("secret"),
-			claimResource:     k.claimKeys,
+		Keys: reconcile.Watches{
+			reconcile.Pods:                   podKeys,
+			reconcile.Nodes:                  returnedKeys,
+			reconcile.ConfigMaps:             k.refKeys("configmap"),
+			reconcile.Secrets:                k.refKeys("secret"),
+			reconcile.PersistentVolumeClaims: k.claimKeys,
 
 			trustBundleResource:        k.trustBundleKeys,
 			certificateRequestResource: k.certificateRequestKeys,
@@ -54,10 +46,10 @@ func (k *Kubelet) Controller() controllers.Controller {
 }
 
 // podKeys gives pods that are or were bound.
-func podKeys(_ controllers.View, o controllers.Object) []controllers.Key {
+func podKeys(_ reconcile.View, o reconcile.Object) []reconcile.Key {
 	for _, obj := range []runtime.Object{o.Now, o.Prev} {
 		if p, ok := obj.(*corev1.Pod); ok && p != nil && p.Spec.NodeName != "" {
-			return []controllers.Key{{Namespace: p.Namespace, Name: p.Name}}
+			return []reconcile.Key{{Namespace: p.Namespace, Name: p.Name}}
 		}
 	}
 	return nil
@@ -75,23 +67,23 @@ func idle(node runtime.Object) bool {
 }
 
 // returnedKeys gives the pods of a node that takes care of them again.
-func returnedKeys(v controllers.View, o controllers.Object) (keys []controllers.Key) {
+func returnedKeys(v reconcile.View, o reconcile.Object) (keys []reconcile.Key) {
 	if !idle(o.Prev) || idle(o.Now) {
 		return nil
 	}
-	for _, p := range v.List(podResource, "", nil) {
+	for _, p := range v.List(reconcile.Pods, "", nil) {
 		if p, ok := p.(*corev1.Pod); ok && p.Spec.NodeName == o.Prev.(*corev1.Node).Name {
-			keys = append(keys, controllers.Key{Namespace: p.Namespace, Name: p.Name})
+			keys = append(keys, reconcile.Key{Namespace: p.Namespace, Name: p.Name})
 		}
 	}
 	return keys
 }
 
 // Step looks at pods; see Controller.
-func (k *Kubelet) Step(v controllers.View, keys []controllers.Key) controllers.Outcome {
-	out := controllers.Outcome{Again: map[controllers.Key]time.Time{}}
+func (k *Kubelet) Step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+	out := reconcile.Outcome{Again: map[reconcile.Key]time.Time{}}
 	for _, key := range keys {
-		if key == (controllers.Key{}) {
+		if key == (reconcile.Key{}) {
 			k.housekeep(v)
 		} else if key.Namespace != "" { // a driver's own keys have none
 			k.stepPod(v, key, &out)
@@ -103,9 +95,9 @@ func (k *Kubelet) Step(v controllers.View, keys []controllers.Key) controllers.O
 }
 
 // stepPod handles one key.
-func (k *Kubelet) stepPod(v controllers.View, key controllers.Key, out *controllers.Outcome) {
-	pod, _ := v.Get(podResource, key.Namespace, key.Name).(*corev1.Pod)
-	if pod != nil && idle(v.Get(nodeResource, "", pod.Spec.NodeName)) {
+func (k *Kubelet) stepPod(v reconcile.View, key reconcile.Key, out *reconcile.Outcome) {
+	pod, _ := v.Get(reconcile.Pods, key.Namespace, key.Name).(*corev1.Pod)
+	if pod != nil && idle(v.Get(reconcile.Nodes, "", pod.Spec.NodeName)) {
 		return
 	}
 	w := k.match(key, pod)
@@ -126,15 +118,15 @@ func (k *Kubelet) stepPod(v controllers.View, key controllers.Key, out *controll
 	setAgain(out, key, probe)
 }
 
-func setAgain(out *controllers.Outcome, key controllers.Key, t time.Time) {
-	if old, ok := out.Again[key]; !t.IsZero() && (!ok || t.Before(old)) {
-		out.Again[key] = t
+func setAgain(out *reconcile.Outcome, key reconcile.Key, t time.Time) {
+	if !t.IsZero() {
+		out.RequeueAt(key, t)
 	}
 }
 
 // match finds the worker of a key's pod, making it. A worker whose pod is gone
 // (deleted, or replaced by another of its name) is told so. nil when there is nothing of ours.
-func (k *Kubelet) match(key controllers.Key, pod *corev1.Pod) *worker {
+func (k *Kubelet) match(key reconcile.Key, pod *corev1.Pod) *worker {
 	if pod != nil && (pod.Spec.NodeName == "" || k.NodeAddresses(pod.Spec.NodeName) == nil) {
 		pod = nil
 	}
@@ -164,7 +156,7 @@ func (k *Kubelet) match(key controllers.Key, pod *corev1.Pod) *worker {
 // isGone asks the API whether a worker's pod is there no more. A View that
 // could not be read has no pods either, and must not stop what runs.
 func (k *Kubelet) isGone(w *worker) bool {
-	o, err := k.Reader.Get(k.ctx, podResource, w.key.Namespace, w.key.Name)
+	o, err := k.Reader.Get(k.ctx, reconcile.Pods, w.key.Namespace, w.key.Name)
 	if err != nil {
 		return apierrors.IsNotFound(err)
 	}
@@ -187,7 +179,7 @@ func (k *Kubelet) forget(w *worker) {
 const patience = 100 * time.Millisecond
 
 // write wants the status write, or the delete, that a pod needs.
-func (k *Kubelet) write(key controllers.Key, w *worker, pod *corev1.Pod, now time.Time, out *controllers.Outcome) {
+func (k *Kubelet) write(key reconcile.Key, w *worker, pod *corev1.Pod, now time.Time, out *reconcile.Outcome) {
 	w.mu.Lock()
 	if !k.up.Load() {
 		w.mu.Unlock()
@@ -208,10 +200,10 @@ func (k *Kubelet) write(key controllers.Key, w *worker, pod *corev1.Pod, now tim
 	}
 	if pod.DeletionTimestamp != nil && in.stopped && terminalPhase(status.Phase) {
 		zero := int64(0)
-		out.Writes = append(out.Writes, controllers.Write{
-			Verb: controllers.Delete, Key: key, Ignore: goneOrOther,
+		out.Writes = append(out.Writes, reconcile.Write{
+			Verb: reconcile.Delete, Key: key, Ignore: goneOrOther,
 			Write: kinds.Write{
-				User: controllers.NodeUser(pod.Spec.NodeName), Agent: Name, Resource: podResource,
+				User: reconcile.NodeUser(pod.Spec.NodeName), Agent: Name, Resource: reconcile.Pods,
 				Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID, GracePeriodSeconds: &zero,
 			},
 		})
@@ -228,13 +220,13 @@ func goneOrOther(err error) bool {
 
 // statusWrite puts the status on the pod as it is when the write is made:
 // what others wrote into it meanwhile stays.
-func (k *Kubelet) statusWrite(key controllers.Key, pod *corev1.Pod, status corev1.PodStatus) controllers.Write {
+func (k *Kubelet) statusWrite(key reconcile.Key, pod *corev1.Pod, status corev1.PodStatus) reconcile.Write {
 	uid := pod.UID
-	return controllers.Write{
-		Verb: controllers.Mutate, Key: key,
+	return reconcile.Write{
+		Verb: reconcile.Mutate, Key: key,
 		Ignore: func(err error) bool { return apierrors.IsNotFound(err) || errors.Is(err, errOtherPod) },
 		Write: kinds.Write{
-			User: controllers.NodeUser(pod.Spec.NodeName), Agent: Name, Resource: podResource, Subresource: "status",
+			User: reconcile.NodeUser(pod.Spec.NodeName), Agent: Name, Resource: reconcile.Pods, Subresource: "status",
 			Namespace: pod.Namespace, Name: pod.Name,
 			Mutate: func(obj runtime.Object) error {
 				p, ok := obj.(*corev1.Pod)
@@ -252,9 +244,9 @@ func (k *Kubelet) statusWrite(key controllers.Key, pod *corev1.Pod, status corev
 }
 
 // housekeep finds what no change told of: sandboxes whose pod is gone.
-func (k *Kubelet) housekeep(v controllers.View) {
+func (k *Kubelet) housekeep(v reconcile.View) {
 	existing := map[types.UID]bool{}
-	for _, pod := range v.List(podResource, "", nil) {
+	for _, pod := range v.List(reconcile.Pods, "", nil) {
 		existing[pod.(*corev1.Pod).UID] = true
 	}
 	k.orphans(existing)

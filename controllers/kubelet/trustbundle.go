@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 var trustBundleResource = certificatesv1.Resource("clustertrustbundles")
@@ -72,7 +72,7 @@ func certificateBlocks(text string) (blocks []string) {
 }
 
 // trustBundleKeys returns every pod that projects a trust bundle. Bundles change too rarely to need an index.
-func (k *Kubelet) trustBundleKeys(controllers.View, controllers.Object) (keys []controllers.Key) {
+func (k *Kubelet) trustBundleKeys(reconcile.View, reconcile.Object) (keys []reconcile.Key) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for key, w := range k.byName {
@@ -84,7 +84,7 @@ func (k *Kubelet) trustBundleKeys(controllers.View, controllers.Object) (keys []
 			keys = append(keys, key)
 		}
 	}
-	slices.SortFunc(keys, func(a, b controllers.Key) int {
+	slices.SortFunc(keys, func(a, b reconcile.Key) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})
 	return keys

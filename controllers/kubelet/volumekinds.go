@@ -11,7 +11,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	volumehelper "k8s.io/component-helpers/storage/volume"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/volume"
 )
 
 // What each kind of volume resolves to: a directory of the host, an emptyDir of
@@ -190,7 +191,7 @@ func (k *Kubelet) claimedVolume(
 	if source := v.PersistentVolumeClaim; source != nil {
 		name, m.ReadOnly = source.ClaimName, source.ReadOnly
 	}
-	o, err := k.Reader.Get(ctx, claimResource, pod.Namespace, name)
+	o, err := k.Reader.Get(ctx, reconcile.PersistentVolumeClaims, pod.Namespace, name)
 	if apierrors.IsNotFound(err) {
 		return m, nil, fmt.Errorf("error getting PVC %s/%s: persistentvolumeclaim %q not found", pod.Namespace, name, name)
 	}
@@ -201,7 +202,7 @@ func (k *Kubelet) claimedVolume(
 	if !isBound(pvc) {
 		return m, nil, fmt.Errorf("PVC %s/%s is not bound", pod.Namespace, name)
 	}
-	if o, err = k.Reader.Get(ctx, volumeResource, "", pvc.Spec.VolumeName); err != nil {
+	if o, err = k.Reader.Get(ctx, reconcile.PersistentVolumes, "", pvc.Spec.VolumeName); err != nil {
 		return m, nil, err
 	}
 	pv, ok := o.(*corev1.PersistentVolume)
@@ -212,7 +213,7 @@ func (k *Kubelet) claimedVolume(
 		m.HostPath = pv.Spec.HostPath.Path
 	case pv.Spec.Local != nil:
 		m.HostPath = pv.Spec.Local.Path
-	case pv.Spec.CSI != nil && pv.Spec.CSI.Driver == controllers.VolumeDriver:
+	case pv.Spec.CSI != nil && pv.Spec.CSI.Driver == volume.VolumeDriver:
 		m.Persistent = pv.Spec.CSI.VolumeHandle
 	}
 	return m, pv, nil

@@ -11,7 +11,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The volumes of a pod: resolved before its sandbox is made, as a real kubelet
@@ -84,12 +85,12 @@ var errWaiting = fmt.Errorf("waiting to mount volumes again")
 func (k *Kubelet) refVersions(pod *corev1.Pod) string {
 	var out strings.Builder
 	for _, r := range podRefs(pod) {
-		gr := configMapResource
+		gr := reconcile.ConfigMaps
 		switch r.kind {
 		case "secret":
-			gr = secretResource
+			gr = reconcile.Secrets
 		case "claim":
-			gr = claimResource
+			gr = reconcile.PersistentVolumeClaims
 		}
 		if o, err := k.Reader.Get(k.ctx, gr, r.namespace, r.name); err == nil {
 			if m, ok := o.(interface{ GetResourceVersion() string }); ok {
@@ -196,11 +197,6 @@ func (k *Kubelet) mounts(pod *corev1.Pod, c *corev1.Container, set *volumeSet, e
 	}
 	return out, nil
 }
-
-var (
-	claimResource  = schema.GroupResource{Resource: "persistentvolumeclaims"}
-	volumeResource = schema.GroupResource{Resource: "persistentvolumes"}
-)
 
 // changesVolumes reports whether an update of a pod can change its downward API volumes.
 func changesVolumes(old, pod *corev1.Pod) bool {

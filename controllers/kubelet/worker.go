@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // A worker is what is known of one pod, and who works on it.
@@ -21,7 +21,7 @@ import (
 // set while it does, and dirty asks for another round. A sync lets go of mu while
 // it waits for the runtime.
 type worker struct {
-	key  controllers.Key
+	key  reconcile.Key
 	uid  types.UID
 	node string
 	born time.Time // when it was first seen
@@ -71,7 +71,7 @@ type worker struct {
 // reason is what a waiting container says.
 type reason struct{ Reason, Message string }
 
-func (k *Kubelet) newWorker(key controllers.Key, uid types.UID, node string) *worker {
+func (k *Kubelet) newWorker(key reconcile.Key, uid types.UID, node string) *worker {
 	return &worker{
 		key: key, uid: uid, node: node, born: k.Clock.Now(), driver: k.driver,
 		reasons: map[string]reason{},

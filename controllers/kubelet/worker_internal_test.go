@@ -3,13 +3,13 @@ package kubelet
 import (
 	"testing"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestWorkerQueuesItsPodBeforeItLooksIdle(t *testing.T) {
 	k, w, wakes := &Kubelet{}, &worker{busy: true}, 0
 	k.driver = blocking{k}
-	k.Wake = func(controllers.Key) {
+	k.Wake = func(reconcile.Key) {
 		wakes++
 		if w.mu.TryLock() {
 			w.mu.Unlock()

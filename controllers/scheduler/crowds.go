@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Counting pods by what others say about them. Affinity, anti-affinity and spreading ask again and again for the same few
@@ -162,7 +162,7 @@ func (c *cluster) namespaces(p *corev1.Pod, t *corev1.PodAffinityTerm) map[strin
 		if selector.Empty() {
 			return nil
 		}
-		for _, ns := range c.v.List(controllers.Namespaces, "", selector) {
+		for _, ns := range c.v.List(reconcile.Namespaces, "", selector) {
 			if n, ok := ns.(*corev1.Namespace); ok {
 				out[n.Name] = true
 			}

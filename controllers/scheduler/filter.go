@@ -7,7 +7,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/klog/v2"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Filtering: which nodes can take a pod at all. The checks run in the order of
@@ -249,7 +249,7 @@ func checkResources(_ *cluster, q *question, n *nodeState) *verdict {
 }
 
 // get is View.Get with a type.
-func get[T any](v controllers.View, gr controllers.Resource, namespace, name string) (T, bool) {
+func get[T any](v reconcile.View, gr reconcile.Resource, namespace, name string) (T, bool) {
 	t, ok := any(v.Get(gr, namespace, name)).(T)
 	return t, ok
 }

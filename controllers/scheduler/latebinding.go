@@ -11,7 +11,8 @@ import (
 	volumehelper "k8s.io/component-helpers/storage/volume"
 
 	"kuberow/api/kinds"
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/volume"
 )
 
 // Claims that wait for their first consumer: the pod's node decides which volume they get. So the scheduler chooses the node
@@ -26,9 +27,9 @@ type lateChoice struct {
 }
 
 // stocked counts the volumes when the first pod asks for one.
-func (c *cluster) stocked() *controllers.VolumeStock {
+func (c *cluster) stocked() *volume.VolumeStock {
 	if c.stock == nil {
-		c.stock = controllers.NewVolumeStock(c.v)
+		c.stock = volume.NewVolumeStock(c.v)
 	}
 	return c.stock
 }
@@ -41,7 +42,7 @@ func (c *cluster) volumesAsked(p *corev1.Pod) bool {
 		if name == "" {
 			continue
 		}
-		claim, ok := get[*corev1.PersistentVolumeClaim](c.v, controllers.PersistentVolumeClaims, p.Namespace, name)
+		claim, ok := get[*corev1.PersistentVolumeClaim](c.v, reconcile.PersistentVolumeClaims, p.Namespace, name)
 		if !ok {
 			return false
 		}
@@ -104,10 +105,10 @@ func provisions(class *storagev1.StorageClass, n *corev1.Node) bool {
 }
 
 // reserve makes the writes that get a pod's claims their volumes on the node that was chosen.
-func (c *cluster) reserve(q *question, n *corev1.Node) []controllers.Write {
-	var writes []controllers.Write
+func (c *cluster) reserve(q *question, n *corev1.Node) []reconcile.Write {
+	var writes []reconcile.Write
 	if q.pod.Status.NominatedNodeName != n.Name {
-		writes = append(writes, changeOf(q.pod, controllers.Pods, q.pod, "status", func(now runtime.Object) {
+		writes = append(writes, changeOf(q.pod, reconcile.Pods, q.pod, "status", func(now runtime.Object) {
 			now.(*corev1.Pod).Status.NominatedNodeName = n.Name
 		}))
 	}
@@ -120,13 +121,13 @@ func (c *cluster) reserve(q *question, n *corev1.Node) []controllers.Write {
 		c.given[claim.UID] = late
 		switch {
 		case pv == nil && claim.Annotations[volumehelper.AnnSelectedNode] == "":
-			writes = append(writes, changeOf(q.pod, controllers.PersistentVolumeClaims, claim, "", func(now runtime.Object) {
+			writes = append(writes, changeOf(q.pod, reconcile.PersistentVolumeClaims, claim, "", func(now runtime.Object) {
 				metav1.SetMetaDataAnnotation(&now.(*corev1.PersistentVolumeClaim).ObjectMeta, volumehelper.AnnSelectedNode, n.Name)
 			}))
 		case pv != nil && (pv.Spec.ClaimRef == nil || pv.Spec.ClaimRef.UID != claim.UID):
 			c.stock.Take(pv)
-			ref := controllers.Reference(claim, corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim"))
-			writes = append(writes, changeOf(q.pod, controllers.PersistentVolumes, pv, "", func(now runtime.Object) {
+			ref := reconcile.Reference(claim, corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim"))
+			writes = append(writes, changeOf(q.pod, reconcile.PersistentVolumes, pv, "", func(now runtime.Object) {
 				v := now.(*corev1.PersistentVolume)
 				if v.Spec.ClaimRef == nil {
 					metav1.SetMetaDataAnnotation(&v.ObjectMeta, volumehelper.AnnBoundByController, "yes")
@@ -141,8 +142,8 @@ func (c *cluster) reserve(q *question, n *corev1.Node) []controllers.Write {
 }
 
 // changeOf makes a write on behalf of a pod that changes what was seen, and nothing that has taken its name since.
-func changeOf(p *corev1.Pod, gr controllers.Resource, seen metav1.Object, sub string, change func(now runtime.Object)) controllers.Write {
-	return controllers.Write{Verb: controllers.Mutate, Key: keyOf(p), Ignore: apierrors.IsNotFound, Write: kinds.Write{
+func changeOf(p *corev1.Pod, gr reconcile.Resource, seen metav1.Object, sub string, change func(now runtime.Object)) reconcile.Write {
+	return reconcile.Write{Verb: reconcile.Mutate, Key: keyOf(p), Ignore: apierrors.IsNotFound, Write: kinds.Write{
 		Resource: gr, Subresource: sub, Namespace: seen.GetNamespace(), Name: seen.GetName(),
 		Mutate: func(now runtime.Object) error {
 			if m, ok := now.(metav1.Object); ok && m.GetUID() == seen.GetUID() {

@@ -7,7 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/volume"
 )
 
 // The state of the cluster during one Step: what nodes have, what is asked of them, and which pods are on them. What the
@@ -37,14 +38,14 @@ type resident struct {
 
 // cluster is all nodes, and what was counted over them.
 type cluster struct {
-	v      controllers.View
+	v      reconcile.View
 	nodes  []*nodeState
 	byName map[string]*nodeState
 
 	crowds   map[string]*crowd   // pods that somebody asked for, by the terms' keys
 	refusals map[string]*refusal // required anti-affinity of pods that have a place, by the term's key
 	users    map[types.NamespacedName]int
-	stock    *controllers.VolumeStock // nil until a pod asks
+	stock    *volume.VolumeStock      // nil until a pod asks
 	given    map[types.UID]lateChoice // what claims got in this Step
 
 	limits  map[string]map[string]int // see volumeLimits
@@ -57,7 +58,7 @@ type cluster struct {
 	version int // counts changes of any node's pods
 }
 
-func newCluster(v controllers.View, nodes []*corev1.Node, pods []*corev1.Pod) *cluster {
+func newCluster(v reconcile.View, nodes []*corev1.Node, pods []*corev1.Pod) *cluster {
 	c := &cluster{
 		limited: map[types.UID][]csiVolume{},
 		v:       v, version: 1, byName: map[string]*nodeState{}, crowds: map[string]*crowd{}, refusals: map[string]*refusal{},

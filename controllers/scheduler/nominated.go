@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Pods that were promised a node and are not on it yet: they wait until those leave that were preempted for them, or until
@@ -66,15 +66,15 @@ func (c *cluster) turnOf(p *corev1.Pod) {
 }
 
 // displace takes a node from the nominated pods that are less important than the one that preempts there. They look for another.
-func (c *cluster) displace(p *corev1.Pod, node string) []controllers.Write {
-	var writes []controllers.Write
+func (c *cluster) displace(p *corev1.Pod, node string) []reconcile.Write {
+	var writes []reconcile.Write
 	for _, o := range c.later {
 		if priority(o) >= priority(p) || c.nominee[o.UID] != node {
 			continue
 		}
 		delete(c.nominee, o.UID)
 		c.displaced = append(c.displaced, o)
-		writes = append(writes, changeOf(o, controllers.Pods, o, "status", func(now runtime.Object) {
+		writes = append(writes, changeOf(o, reconcile.Pods, o, "status", func(now runtime.Object) {
 			now.(*corev1.Pod).Status.NominatedNodeName = ""
 		}))
 	}

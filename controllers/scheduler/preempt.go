@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/api/kinds"
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Preemption: a pod that fits nowhere may have the place of pods of lower priority. They are deleted, and the pod waits for
@@ -149,7 +149,7 @@ func (c *cluster) fits(q *question, n *nodeState) *verdict {
 // violating are the pods that no budget allows to go, when they are asked in this order.
 func (c *cluster) violating(pods []*resident) map[*resident]bool {
 	out, allowed := map[*resident]bool{}, map[*policyv1.PodDisruptionBudget]int32{}
-	budgets := list[*policyv1.PodDisruptionBudget](c.v, controllers.PodDisruptionBudgets)
+	budgets := list[*policyv1.PodDisruptionBudget](c.v, reconcile.PodDisruptionBudgets)
 	for _, b := range budgets {
 		allowed[b] = b.Status.DisruptionsAllowed
 	}
@@ -199,8 +199,8 @@ func startOf(p *corev1.Pod) metav1.Time {
 
 // evictAll makes the writes that send a plan's victims off, but for those that are going already, and frees the nominated pods
 // that the preempting one takes the node from.
-func (c *cluster) evictAll(p *corev1.Pod, e *plan) []controllers.Write {
-	var writes []controllers.Write
+func (c *cluster) evictAll(p *corev1.Pod, e *plan) []reconcile.Write {
+	var writes []reconcile.Write
 	for _, victim := range e.victims {
 		if victim.DeletionTimestamp == nil && !c.evicted[victim.UID] {
 			c.evicted[victim.UID] = true
@@ -211,10 +211,10 @@ func (c *cluster) evictAll(p *corev1.Pod, e *plan) []controllers.Write {
 }
 
 // evict makes the writes that send a victim off.
-func evict(v controllers.View, p, victim *corev1.Pod, node string) []controllers.Write {
+func evict(v reconcile.View, p, victim *corev1.Pod, node string) []reconcile.Write {
 	k, at := keyOf(p), metav1.NewTime(v.Now())
-	target := kinds.Write{Resource: controllers.Pods, Namespace: victim.Namespace, Name: victim.Name}
-	note := controllers.Write{Verb: controllers.Mutate, Key: k, Ignore: apierrors.IsNotFound, Write: target}
+	target := kinds.Write{Resource: reconcile.Pods, Namespace: victim.Namespace, Name: victim.Name}
+	note := reconcile.Write{Verb: reconcile.Mutate, Key: k, Ignore: apierrors.IsNotFound, Write: target}
 	note.Subresource = "status"
 	note.Mutate = func(obj runtime.Object) error {
 		now, ok := obj.(*corev1.Pod)
@@ -227,12 +227,12 @@ func evict(v controllers.View, p, victim *corev1.Pod, node string) []controllers
 		now.Status.Conditions = append(slices.DeleteFunc(slices.Clone(now.Status.Conditions), same), c)
 		return nil
 	}
-	gone := controllers.Write{Verb: controllers.Delete, Key: k, Write: target,
+	gone := reconcile.Write{Verb: reconcile.Delete, Key: k, Write: target,
 		Ignore: func(err error) bool { return apierrors.IsNotFound(err) || apierrors.IsConflict(err) }}
 	gone.UID = victim.UID
-	gone.Done = func(runtime.Object) []controllers.Write {
+	gone.Done = func(runtime.Object) []reconcile.Write {
 		w := event(k, victim, corev1.EventTypeNormal, "Preempted", "Preempting", fmt.Sprintf("Preempted by pod %s on node %s", p.UID, node))
-		return []controllers.Write{w}
+		return []reconcile.Write{w}
 	}
-	return []controllers.Write{note, gone}
+	return []reconcile.Write{note, gone}
 }

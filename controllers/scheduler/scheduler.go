@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/api/kinds"
-	"kuberow/controllers"
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/sqlstore"
 )
@@ -28,31 +27,31 @@ const flushInterval = 5 * time.Minute
 
 var (
 	// retry is the key of all refused pods.
-	retry = controllers.Key{Resource: controllers.Nodes}
+	retry = reconcile.Key{Resource: reconcile.Nodes}
 	// company is the key of those that a newcomer may help: who must be near others, or spread evenly with them. The rest sleeps while
 	// thousands are placed.
-	company = controllers.Key{Resource: controllers.Pods}
+	company = reconcile.Key{Resource: reconcile.Pods}
 )
 
 // podKind is what events regard.
 var podKind = corev1.SchemeGroupVersion.WithKind("Pod")
 
 // New is the controller.
-func New() controllers.Controller {
-	retryAlways := func(controllers.View, controllers.Object) []controllers.Key { return []controllers.Key{retry} }
-	return controllers.Controller{
+func New() reconcile.Controller {
+	retryAlways := func(reconcile.View, reconcile.Object) []reconcile.Key { return []reconcile.Key{retry} }
+	return reconcile.Controller{
 		Name: Name, Manager: "kube-scheduler",
 		User:  "system:kube-scheduler",
 		Every: flushInterval,
-		Keys: map[controllers.Resource]controllers.KeysFunc{
-			controllers.Pods:                   podKeys,
-			controllers.Nodes:                  nodeKeys,
-			controllers.PersistentVolumes:      retryAlways,
-			controllers.PersistentVolumeClaims: retryAlways,
-			controllers.StorageClasses:         retryAlways,
-			reconcile.CSINodes:                 retryAlways,
-			reconcile.CSIDrivers:               driverKeys,
-			storageCapacities:                  retryAlways,
+		Keys: map[reconcile.Resource]reconcile.KeysFunc{
+			reconcile.Pods:                   podKeys,
+			reconcile.Nodes:                  nodeKeys,
+			reconcile.PersistentVolumes:      retryAlways,
+			reconcile.PersistentVolumeClaims: retryAlways,
+			reconcile.StorageClasses:         retryAlways,
+			reconcile.CSINodes:               retryAlways,
+			reconcile.CSIDrivers:             driverKeys,
+			storageCapacities:                retryAlways,
 		},
 		Step: step,
 	}
@@ -71,7 +70,7 @@ func ended(p *corev1.Pod) bool {
 
 // podKeys wakes a pod that waits when it is new or changed by others than this
 // scheduler, and refused ones when a pod made room or may be what they ask for.
-func podKeys(_ controllers.View, c controllers.Object) []controllers.Key {
+func podKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 	now, _ := c.Now.(*corev1.Pod)
 	prev, _ := c.Prev.(*corev1.Pod)
 	if now != nil && waits(now) {
@@ -79,15 +78,15 @@ func podKeys(_ controllers.View, c controllers.Object) []controllers.Key {
 			equality.Semantic.DeepEqual(prev.Spec, now.Spec) && equality.Semantic.DeepEqual(prev.Labels, now.Labels) {
 			return nil // only its status: most likely our own refusal
 		}
-		return []controllers.Key{keyOf(now)}
+		return []reconcile.Key{keyOf(now)}
 	}
 	placed := func(p *corev1.Pod) bool { return p != nil && p.Spec.NodeName != "" && !ended(p) }
 	switch {
 	case placed(now) && !placed(prev):
-		return []controllers.Key{company}
+		return []reconcile.Key{company}
 	case placed(prev) != placed(now),
 		placed(now) && (prev.Generation != now.Generation || !equality.Semantic.DeepEqual(prev.Labels, now.Labels)):
-		return []controllers.Key{retry}
+		return []reconcile.Key{retry}
 	}
 	return nil
 }
@@ -100,8 +99,8 @@ func likesCompany(p *corev1.Pod) bool {
 }
 
 // waker gives the one of the keys that a pod was woken by.
-func waker(keys map[controllers.Key]bool, p *corev1.Pod) (by controllers.Key, ok bool) {
-	for _, k := range []controllers.Key{keyOf(p), retry, {}, company} {
+func waker(keys map[reconcile.Key]bool, p *corev1.Pod) (by reconcile.Key, ok bool) {
+	for _, k := range []reconcile.Key{keyOf(p), retry, {}, company} {
 		if keys[k] && (k != company || likesCompany(p)) {
 			return k, true
 		}
@@ -110,7 +109,7 @@ func waker(keys map[controllers.Key]bool, p *corev1.Pod) (by controllers.Key, ok
 }
 
 // nodeKeys wakes the refused pods when a node changed in what is asked of it.
-func nodeKeys(_ controllers.View, c controllers.Object) []controllers.Key {
+func nodeKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 	now, _ := c.Now.(*corev1.Node)
 	prev, _ := c.Prev.(*corev1.Node)
 	if now != nil && prev != nil &&
@@ -118,21 +117,21 @@ func nodeKeys(_ controllers.View, c controllers.Object) []controllers.Key {
 		equality.Semantic.DeepEqual(now.Status.Allocatable, prev.Status.Allocatable) {
 		return nil
 	}
-	return []controllers.Key{retry}
+	return []reconcile.Key{retry}
 }
 
-func keyOf(p *corev1.Pod) controllers.Key {
-	return controllers.Key{Namespace: p.Namespace, Name: p.Name}
+func keyOf(p *corev1.Pod) reconcile.Key {
+	return reconcile.Key{Namespace: p.Namespace, Name: p.Name}
 }
 
 // step places what waits.
-func step(v controllers.View, keys []controllers.Key) controllers.Outcome {
-	out := controllers.Outcome{Again: map[controllers.Key]time.Time{}}
-	asked := map[controllers.Key]bool{}
+func step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+	out := reconcile.Outcome{Again: map[reconcile.Key]time.Time{}}
+	asked := map[reconcile.Key]bool{}
 	for _, k := range keys {
 		asked[k] = true
 	}
-	pods := list[*corev1.Pod](v, controllers.Pods)
+	pods := list[*corev1.Pod](v, reconcile.Pods)
 	var queue []*corev1.Pod
 	for _, p := range pods {
 		if _, woken := waker(asked, p); woken && waits(p) {
@@ -143,7 +142,7 @@ func step(v controllers.View, keys []controllers.Key) controllers.Outcome {
 		return out
 	}
 	sort.SliceStable(queue, func(i, j int) bool { return goesFirst(queue[i], queue[j]) })
-	c := newCluster(v, list[*corev1.Node](v, controllers.Nodes), pods)
+	c := newCluster(v, list[*corev1.Node](v, reconcile.Nodes), pods)
 	for _, p := range queue {
 		c.turnOf(p)
 		by, _ := waker(asked, p)
@@ -163,10 +162,10 @@ func step(v controllers.View, keys []controllers.Key) controllers.Outcome {
 }
 
 // because gives a write, and what follows from it, a cause.
-func because(w controllers.Write, cause sqlstore.Cause) controllers.Write {
+func because(w reconcile.Write, cause sqlstore.Cause) reconcile.Write {
 	w.Cause = cause
 	if done := w.Done; done != nil {
-		w.Done = func(obj runtime.Object) []controllers.Write {
+		w.Done = func(obj runtime.Object) []reconcile.Write {
 			next := done(obj)
 			for i := range next {
 				next[i] = because(next[i], cause)
@@ -178,7 +177,7 @@ func because(w controllers.Write, cause sqlstore.Cause) controllers.Write {
 }
 
 // carryOut makes the writes of a decision, and has it count for the pods that come after.
-func (c *cluster) carryOut(p *corev1.Pod, d decision) []controllers.Write {
+func (c *cluster) carryOut(p *corev1.Pod, d decision) []reconcile.Write {
 	if d.node == nil {
 		delete(c.nominee, p.UID)
 		if d.nominated != "" {
@@ -195,7 +194,7 @@ func (c *cluster) carryOut(p *corev1.Pod, d decision) []controllers.Write {
 	if len(d.question.late) > 0 {
 		return c.reserve(d.question, d.node.node)
 	}
-	return []controllers.Write{bind(p, d.node.node.Name, d.heard)}
+	return []reconcile.Write{bind(p, d.node.node.Name, d.heard)}
 }
 
 // goesFirst orders the queue: by priority, then by age.
@@ -214,12 +213,12 @@ func priority(p *corev1.Pod) int32 {
 }
 
 // bind makes the write that gives a pod its node. Somebody else may have bound or deleted it: then there is nothing to do.
-func bind(p *corev1.Pod, node string, heard map[string]string) controllers.Write {
+func bind(p *corev1.Pod, node string, heard map[string]string) reconcile.Write {
 	k := keyOf(p)
-	return controllers.Write{
-		Verb: controllers.Create, Key: k,
+	return reconcile.Write{
+		Verb: reconcile.Create, Key: k,
 		Write: kinds.Write{
-			Resource: controllers.Pods, Subresource: "binding", Namespace: p.Namespace, Name: p.Name,
+			Resource: reconcile.Pods, Subresource: "binding", Namespace: p.Namespace, Name: p.Name,
 			Object: &corev1.Binding{
 				TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Binding"},
 				ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name, UID: p.UID},
@@ -227,21 +226,21 @@ func bind(p *corev1.Pod, node string, heard map[string]string) controllers.Write
 			},
 		},
 		Ignore: apierrors.IsNotFound,
-		Done: func(runtime.Object) []controllers.Write {
+		Done: func(runtime.Object) []reconcile.Write {
 			told := event(k, p, corev1.EventTypeNormal, "Scheduled", "Binding", fmt.Sprintf("Successfully assigned %s/%s to %s", p.Namespace, p.Name, node))
 			told.Event.Annotations = heard
-			return []controllers.Write{told}
+			return []reconcile.Write{told}
 		},
 	}
 }
 
 // refuse makes the writes that tell why a pod has no node: an event, and the status when it is news. A nominated node is
 // where the pod will have a place soon; "" for none.
-func refuse(v controllers.View, p *corev1.Pod, d *decision) []controllers.Write {
+func refuse(v reconcile.View, p *corev1.Pod, d *decision) []reconcile.Write {
 	k, why, nominated := keyOf(p), d.why, d.nominated
 	told := event(k, p, corev1.EventTypeWarning, "FailedScheduling", "Scheduling", shorten(why))
 	told.Event.Annotations = d.heard
-	writes := []controllers.Write{told}
+	writes := []reconcile.Write{told}
 	old := condition(p)
 	if old != nil && old.Status == corev1.ConditionFalse && old.Reason == corev1.PodReasonUnschedulable && old.Message == why &&
 		p.Status.NominatedNodeName == nominated {
@@ -254,10 +253,10 @@ func refuse(v controllers.View, p *corev1.Pod, d *decision) []controllers.Write 
 	if old != nil && old.Status == c.Status {
 		c.LastTransitionTime = old.LastTransitionTime
 	}
-	return append(writes, controllers.Write{
-		Verb: controllers.Mutate, Key: k, Ignore: apierrors.IsNotFound,
+	return append(writes, reconcile.Write{
+		Verb: reconcile.Mutate, Key: k, Ignore: apierrors.IsNotFound,
 		Write: kinds.Write{
-			Resource: controllers.Pods, Subresource: "status", Namespace: p.Namespace, Name: p.Name,
+			Resource: reconcile.Pods, Subresource: "status", Namespace: p.Namespace, Name: p.Name,
 			Mutate: func(obj runtime.Object) error {
 				now, ok := obj.(*corev1.Pod)
 				if !ok || now.UID != p.UID || now.Spec.NodeName != "" {
@@ -286,9 +285,9 @@ func condition(p *corev1.Pod) *corev1.PodCondition {
 }
 
 // event makes a Record of the newer API, which the scheduler uses.
-func event(k controllers.Key, p *corev1.Pod, eventType, reason, action, message string) controllers.Write {
-	return controllers.Write{Verb: controllers.Record, Key: k, Event: &controllers.Event{
-		Regarding: controllers.Reference(p, podKind), Type: eventType, Reason: reason, Action: action, Message: message, Component: Name,
+func event(k reconcile.Key, p *corev1.Pod, eventType, reason, action, message string) reconcile.Write {
+	return reconcile.Write{Verb: reconcile.Record, Key: k, Event: &reconcile.Event{
+		Regarding: reconcile.Reference(p, podKind), Type: eventType, Reason: reason, Action: action, Message: message, Component: Name,
 	}}
 }
 
@@ -304,13 +303,6 @@ func shorten(message string) string {
 }
 
 // list gives all objects of a resource with their type.
-func list[T runtime.Object](v controllers.View, gr controllers.Resource) []T {
-	objs := v.List(gr, "", nil)
-	out := make([]T, 0, len(objs))
-	for _, obj := range objs {
-		if t, ok := obj.(T); ok {
-			out = append(out, t)
-		}
-	}
-	return out
+func list[T runtime.Object](v reconcile.View, gr reconcile.Resource) []T {
+	return reconcile.Typed[T](v.List(gr, "", nil))
 }

@@ -10,7 +10,7 @@ import (
 	"k8s.io/component-helpers/storage/ephemeral"
 	volumehelper "k8s.io/component-helpers/storage/volume"
 
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // Claims of a pod: they must exist and be bound, and their volumes may be reachable from some nodes only.
@@ -32,7 +32,7 @@ func (c *cluster) askVolumes(q *question) string {
 		if name == "" {
 			continue
 		}
-		claim, ok := get[*corev1.PersistentVolumeClaim](c.v, controllers.PersistentVolumeClaims, q.pod.Namespace, name)
+		claim, ok := get[*corev1.PersistentVolumeClaim](c.v, reconcile.PersistentVolumeClaims, q.pod.Namespace, name)
 		if !ok {
 			if q.pod.Spec.Volumes[i].Ephemeral != nil {
 				return fmt.Sprintf("waiting for ephemeral volume controller to create the persistentvolumeclaim %q", name)
@@ -70,7 +70,7 @@ func (c *cluster) askVolumes(q *question) string {
 
 // askVolume adds what a bound volume asks of the node.
 func (c *cluster) askVolume(q *question, name string) {
-	volume, ok := get[*corev1.PersistentVolume](c.v, controllers.PersistentVolumes, "", name)
+	volume, ok := get[*corev1.PersistentVolume](c.v, reconcile.PersistentVolumes, "", name)
 	if !ok {
 		why := "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)"
 		q.volumes = append(q.volumes, nodeNeed{selector: nowhere(), reason: why})
