@@ -2,6 +2,7 @@ package kubelet
 
 import (
 	"context"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -30,4 +31,22 @@ type Host interface {
 // VolumeMeter is a Runtime that can measure an emptyDir, so that the kubelet can enforce its sizeLimit.
 type VolumeMeter interface {
 	VolumeUsage(ctx context.Context, uid types.UID, volume string) (bytes int64, err error)
+}
+
+// UsageReporter is a Runtime that measures the resources that containers use.
+type UsageReporter interface {
+	// Usage returns the usage of the running containers of the given pods, in any order. Unknown pods are omitted.
+	//
+	// It is called on demand, from any goroutine. A Simulator is also called from a controller's step: it must not
+	// wait, and the call must not change any later result, because reads are not part of a recording.
+	Usage(ctx context.Context, pods []types.UID) ([]ContainerUsage, error)
+}
+
+// ContainerUsage is one sample of one running container.
+type ContainerUsage struct {
+	Pod         types.UID
+	Container   string        // the name in the pod's spec
+	NanoCores   int64         // average CPU use during Window; 1e9 is one core
+	MemoryBytes int64         // working set
+	Window      time.Duration // the interval that ends now; zero if NanoCores is an instantaneous value
 }
