@@ -66,9 +66,7 @@ func (k *Kubelet) dialFromNode(ctx context.Context, network, address string) (ne
 }
 
 func (k *Kubelet) hasNetwork(pod *corev1.Pod) bool {
-	k.mu.Lock()
-	w := k.pods[pod.UID]
-	k.mu.Unlock()
+	w := k.workerOf(pod.UID)
 	if w == nil {
 		return false
 	}
@@ -103,7 +101,7 @@ func (c *streamConn) SetDeadline(t time.Time) error {
 		c.timer = nil
 	}
 	if !t.IsZero() {
-		c.timer = time.AfterFunc(time.Until(t), func() { c.ReadWriteCloser.Close() })
+		c.timer = time.AfterFunc(time.Until(t), func() { _ = c.Close() })
 	}
 	return nil
 }

@@ -39,10 +39,7 @@ func (k *Kubelet) connect() (<-chan types.UID, error) {
 // orphans removes what runs for pods that the API has no more. It does not ask about the pods in existing.
 func (k *Kubelet) orphans(existing map[types.UID]bool) {
 	k.mu.Lock()
-	all := make([]*worker, 0, len(k.pods))
-	for _, w := range k.pods {
-		all = append(all, w)
-	}
+	all := slices.Collect(maps.Values(k.pods))
 	k.mu.Unlock()
 	for _, w := range all {
 		if !existing[w.uid] && k.isGone(w) {
@@ -150,9 +147,7 @@ func (k *Kubelet) nodesChanged() {
 
 // changed notes that the runtime said something of a pod's containers happened.
 func (k *Kubelet) changed(uid types.UID) {
-	k.mu.Lock()
-	w := k.pods[uid]
-	k.mu.Unlock()
+	w := k.workerOf(uid)
 	if w == nil {
 		return
 	}

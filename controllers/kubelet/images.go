@@ -56,9 +56,7 @@ func (k *Kubelet) ensureImage(ctx context.Context, w *worker, pod *corev1.Pod, c
 		case err != nil:
 			msg := fmt.Sprintf("Failed to inspect image %q: %v", c.Image, err)
 			k.event(pod, path, corev1.EventTypeWarning, "InspectFailed", msg)
-			w.mu.Lock()
-			w.again(k.Clock.Now().Add(retryStart))
-			w.mu.Unlock()
+			w.schedule(k.Clock.Now().Add(retryStart))
 			return reason{reasonInspect, msg}
 		case present:
 			k.event(pod, path, corev1.EventTypeNormal, "Pulled",
@@ -67,9 +65,7 @@ func (k *Kubelet) ensureImage(ctx context.Context, w *worker, pod *corev1.Pod, c
 		case c.ImagePullPolicy == corev1.PullNever:
 			msg := fmt.Sprintf("Container image %q is not present with pull policy of Never", c.Image)
 			k.event(pod, path, corev1.EventTypeWarning, "ErrImageNeverPull", msg)
-			w.mu.Lock()
-			w.again(k.Clock.Now().Add(retryStart))
-			w.mu.Unlock()
+			w.schedule(k.Clock.Now().Add(retryStart))
 			return reason{reasonNeverPull, msg}
 		}
 	}

@@ -84,8 +84,9 @@ func (k *Kubelet) pullSecrets(ctx context.Context, pod *corev1.Pod) []RegistryAu
 		out = append(out, registryAuths(s)...)
 	}
 	if len(missing) > 0 {
-		k.event(pod, "", corev1.EventTypeWarning, "FailedToRetrieveImagePullSecret",
-			fmt.Sprintf("Unable to retrieve some image pull secrets (%s); attempting to pull the image may not succeed.", strings.Join(missing, ", ")))
+		k.event(pod, "", corev1.EventTypeWarning, "FailedToRetrieveImagePullSecret", fmt.Sprintf(
+			"Unable to retrieve some image pull secrets (%s); attempting to pull the image may not succeed.",
+			strings.Join(missing, ", ")))
 	}
 	return out
 }

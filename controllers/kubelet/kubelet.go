@@ -4,6 +4,8 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -43,12 +45,11 @@ type TokenSource func(ctx context.Context, namespace, serviceAccount string, tr 
 // Kubelet runs the pods of a fleet of nodes on one Runtime.
 type Kubelet struct {
 	Config
-	driver  driver
-	started time.Time
-	told    told
-	starts  chan struct{} // a token for each sandbox or container that may be started at once
-
-	canResize bool // the resources of a running container may change
+	driver    driver
+	started   time.Time
+	told      told
+	starts    chan struct{} // a token for each sandbox or container that may be started at once
+	canResize bool          // the resources of a running container may change
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -129,12 +130,16 @@ func (k *Kubelet) spawn(f func()) bool {
 
 func (k *Kubelet) wakeAll() {
 	k.mu.Lock()
-	keys := make([]reconcile.Key, 0, len(k.byName))
-	for key := range k.byName {
-		keys = append(keys, key)
-	}
+	keys := slices.Collect(maps.Keys(k.byName))
 	k.mu.Unlock()
 	for _, key := range keys {
 		k.Wake(key)
 	}
+}
+
+// workerOf returns the worker of a pod, or nil.
+func (k *Kubelet) workerOf(uid types.UID) *worker {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.pods[uid]
 }

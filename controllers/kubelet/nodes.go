@@ -48,9 +48,7 @@ func (k *Kubelet) Logs(ctx context.Context, pod *corev1.Pod, o *corev1.PodLogOpt
 
 // currentStatus is the status that the pod has or is about to get.
 func (k *Kubelet) currentStatus(pod *corev1.Pod) *corev1.PodStatus {
-	k.mu.Lock()
-	w := k.pods[pod.UID]
-	k.mu.Unlock()
+	w := k.workerOf(pod.UID)
 	if w == nil {
 		return &pod.Status
 	}

@@ -73,9 +73,7 @@ func (k *Kubelet) certificateFiles(ctx context.Context, pod *corev1.Pod, volume 
 
 // certificate returns the state of a source. Only the pod's sync may call it and use the result.
 func (k *Kubelet) certificate(pod types.UID, volume string, s *corev1.PodCertificateProjection) *podCertificate {
-	k.mu.Lock()
-	w := k.pods[pod]
-	k.mu.Unlock()
+	w := k.workerOf(pod)
 	if w.certificates == nil {
 		w.certificates = map[string]*podCertificate{}
 	}

@@ -50,7 +50,8 @@ func (withoutPrograms) KeepsReady() bool                          { return true 
 
 // start gives the simulator the containers that the pods' status shows as running.
 func (k *polled) start(ctx context.Context) error {
-	k.asked.Store(true)
+	k.serviceEnvs = map[serviceEnvKey]map[string]string{}
+	k.asked.Store(true) // a simulator is never Starting
 	objs, err := k.Reader.List(ctx, reconcile.Pods, "", nil)
 	if err != nil {
 		return fmt.Errorf("restore simulated pods: %w", err)
@@ -120,9 +121,6 @@ type serviceEnvKey struct {
 
 // serviceVariables are computed once for all containers of a namespace that start in one Step.
 func (k *polled) serviceVariables(ctx context.Context, pod *corev1.Pod) (map[string]string, error) {
-	if k.serviceEnvs == nil {
-		k.serviceEnvs = map[serviceEnvKey]map[string]string{}
-	}
 	key := serviceEnvKey{pod.Namespace, pod.Spec.EnableServiceLinks == nil || *pod.Spec.EnableServiceLinks}
 	var err error
 	if k.serviceEnvs[key] == nil {

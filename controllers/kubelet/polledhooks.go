@@ -37,9 +37,7 @@ func (k *polled) reached(w *worker, t time.Time) bool {
 	if !k.Clock.Now().Before(t) {
 		return true
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.again(t)
+	w.schedule(t)
 	return false
 }
 

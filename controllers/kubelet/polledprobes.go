@@ -12,12 +12,7 @@ import (
 // Probes run inside sync, which acts on their results at once.
 func (*polled) stepProbes(*worker) time.Time { return time.Time{} }
 
-func (k *polled) syncProbes(w *worker) {
-	due := k.probe(w)
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.again(due)
-}
+func (k *polled) syncProbes(w *worker) { w.schedule(k.probe(w)) }
 
 // readinessProbe returns one even if the spec has none, for a container that is to become ready late.
 func (k *polled) readinessProbe(pod *corev1.Pod, c *corev1.Container) *corev1.Probe {

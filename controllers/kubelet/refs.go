@@ -104,17 +104,7 @@ func (k *Kubelet) claimKeys(v reconcile.View, o reconcile.Object) []reconcile.Ke
 // refKeys gives the pods that read a changed object.
 func (k *Kubelet) refKeys(kind string) func(reconcile.View, reconcile.Object) []reconcile.Key {
 	return func(_ reconcile.View, o reconcile.Object) []reconcile.Key {
-		obj := o.Now
-		if obj == nil {
-			obj = o.Prev
-		}
-		m, ok := obj.(interface {
-			GetNamespace() string
-			GetName() string
-		})
-		if !ok {
-			return nil
-		}
+		m := reconcile.Meta(o.Current())
 		k.mu.Lock()
 		defer k.mu.Unlock()
 		var keys []reconcile.Key

@@ -93,9 +93,7 @@ func (k *Kubelet) startFailed(ctx context.Context, w *worker, pod *corev1.Pod, c
 	}
 	k.event(pod, c.fieldPath(), corev1.EventTypeWarning, "Failed", "Error: "+err.Error())
 	w.report(c.Name, reason{why, err.Error()})
-	w.mu.Lock()
-	w.again(k.Clock.Now().Add(retryStart))
-	w.mu.Unlock()
+	w.schedule(k.Clock.Now().Add(retryStart))
 	return true
 }
 

@@ -85,9 +85,7 @@ func (k *Kubelet) bringUp(ctx context.Context, w *worker) {
 			return
 		}
 	}
-	w.mu.Lock()
-	w.again(k.Clock.Now().Add(time.Second))
-	w.mu.Unlock()
+	w.schedule(k.Clock.Now().Add(time.Second))
 }
 
 // end stops a pod that has run out of work; its phase follows from its containers.
@@ -158,9 +156,7 @@ func (k *Kubelet) makeSandbox(ctx context.Context, w *worker, changed bool) bool
 	release()
 	var notYet *NotYet
 	if errors.As(err, &notYet) {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		w.again(notYet.Until)
+		w.schedule(notYet.Until)
 		return false
 	}
 	if err != nil {

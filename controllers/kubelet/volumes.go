@@ -48,9 +48,7 @@ func (k *Kubelet) mountVolumes(ctx context.Context, w *worker) error {
 		versions = k.refVersions(pod) // before the attempt, so that a change during it ends the backoff
 	}
 	if old == nil && !wait.IsZero() && versions == note {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		w.again(wait)
+		w.schedule(wait)
 		return errWaiting
 	}
 	set, failed, err := k.resolveVolumes(ctx, pod, old)

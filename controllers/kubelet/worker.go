@@ -21,11 +21,10 @@ import (
 // set while it does, and dirty asks for another round. A sync lets go of mu while
 // it waits for the runtime.
 type worker struct {
-	key  reconcile.Key
-	uid  types.UID
-	node string
-	born time.Time // when it was first seen
-
+	key    reconcile.Key
+	uid    types.UID
+	node   string
+	born   time.Time // when it was first seen
 	driver driver
 
 	certificates map[string]*podCertificate // by volume/path; only sync uses it
@@ -182,6 +181,13 @@ func (w *worker) again(t time.Time) {
 	if !t.IsZero() && (w.next.IsZero() || t.Before(w.next)) {
 		w.next = t
 	}
+}
+
+// schedule is again for a caller that does not hold mu.
+func (w *worker) schedule(t time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.again(t)
 }
 
 // report publishes a waiting reason; "" clears it.
