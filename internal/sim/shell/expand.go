@@ -72,6 +72,9 @@ func (s *shell) fields(words ...*syntax.Word) []string {
 	for field, err := range expand.FieldsSeq(s.expander(words...), words...) {
 		fields = append(fields, s.result(field, err))
 	}
+	if !s.has(noGlob) {
+		s.p.Work(fieldCost * s.globs.wildcards) // for compiling them, even if there was no file to match
+	}
 	return fields
 }
 

@@ -37,6 +37,7 @@ func TestMemoryIsChargedBeforeItIsUsed(t *testing.T) {
 		strings.Repeat("{,}", 19) + `"${u:+` + strings.Repeat("x", 999) + `}"`,
 		`$(repeat 'env ' 150) true $(repeat 'a ' 9999)`,
 		`for i in 1 2 3; do { repeat '(' 9000; echo; sleep 9999; } | sh & done; wait`,
+		`for i in 1 2 3; do { repeat 'if ' 9000; echo; sleep 9999; } | sh & done; wait`,
 	} {
 		b := newBox(t).start(t, bash(text)).advance(time.Hour)
 		if b.exit == nil || b.exit.Reason != kernel.ReasonMemory {
@@ -56,6 +57,7 @@ func TestHiddenWorkIsCharged(t *testing.T) {
 		{"", ":" + strings.Repeat("{,}", 12), 50},
 		{"f() { : " + strings.Repeat("''", 30000) + "; }", "f", 50},
 		{`touch $(repeat a 250){1..20}; p=$(repeat '*' 500)b`, ": $p", 200},
+		{`p=$(repeat '?a' 5000)`, ": /missing/$p", 80},
 		{`repeat a 800 >f`, `sed -E 's/a|a.*b//g' f`, 200},
 		{deep + `ln -s $d l`, "touch l/{1..20}", 100},
 		{`mkdir a; touch a/{1..999}`, "mv a b; : >f", 50},

@@ -143,10 +143,10 @@ func (s *shell) chargeBraces(word syntax.Word) {
 
 // globWeight bounds the costly elements of the globs in the words being expanded. Package expand does not reveal a
 // glob, so this counts them in all the text that the words are made of.
-type globWeight struct{ stars, hops int }
+type globWeight struct{ wildcards, hops int }
 
 func (w *globWeight) add(text string, times int) {
-	w.stars += times * strings.Count(text, "*")
+	w.wildcards += times * (strings.Count(text, "*") + strings.Count(text, "?") + strings.Count(text, "["))
 	for _, hop := range []string{"///", "/./", "/../"} {
 		w.hops += times * strings.Count(text, hop)
 	}
@@ -181,7 +181,7 @@ func (e globEntry) Name() string {
 		s.p.NotSimulated("a glob with more than %d path elements", maxGlobHops)
 	}
 	s.borrow(fieldCost * s.globs.hops)
-	s.p.Work(fieldCost*s.globs.hops + (s.globs.stars+len(name))*len(name)/16)
+	s.p.Work(fieldCost*s.globs.hops + (s.globs.wildcards+len(name))*len(name)/16)
 	return name
 }
 

@@ -77,7 +77,7 @@ type commandReader struct {
 	parser        *syntax.Parser
 	line, unread  string
 	text          strings.Builder // all lines
-	open, deepest int             // brackets, as an estimate of the parser's depth
+	open, deepest int             // brackets and keywords, as an estimate of the parser's depth
 }
 
 func (r *commandReader) Read(b []byte) (int, error) {
@@ -107,17 +107,19 @@ const parserDepth = 10_000
 
 // chargeDepth charges for the stack that the parser holds while it waits for the next line.
 func (r *commandReader) chargeDepth() {
-	for _, char := range r.line {
-		switch char {
-		case '(', '{':
-			if r.open++; r.open > r.deepest && r.deepest < parserDepth {
-				r.deepest++
-				r.shell.borrow(frameCost)
-			}
-		case ')', '}':
-			r.open = max(0, r.open-1)
+	for word := range strings.FieldsSeq(r.line) {
+		brackets := strings.Count(word, "(") + strings.Count(word, "{") - strings.Count(word, ")") -
+			strings.Count(word, "}")
+		r.open = max(0, r.open+brackets+nestingKeywords[strings.TrimRight(word, ";")])
+		if depth := min(r.open, parserDepth); depth > r.deepest {
+			r.shell.borrow(frameCost * (depth - r.deepest))
+			r.deepest = depth
 		}
 	}
+}
+
+var nestingKeywords = map[string]int{
+	"if": 1, "while": 1, "until": 1, "for": 1, "case": 1, "fi": -1, "done": -1, "esac": -1,
 }
 
 func endsInEscape(line string) bool {
