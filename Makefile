@@ -16,7 +16,7 @@ KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help agents lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference scenarios recordings release clean
+.PHONY: help agents vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference scenarios recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -74,6 +74,11 @@ PODS = $(E2E) go test -vet=off -count=1 -timeout 30m -parallel 6 ./golden/intern
 pods: bin/kuberow $(KUBECTL) ## Run the pod suite on both runtimes, then on Docker from another network namespace (Linux)
 	KUBEROW_REQUIRE_DOCKER=1 $(PODS) -all
 	KUBEROW_REQUIRE_DOCKER=1 unshare --map-root-user --net sh -c 'ip link set lo up && $(PODS) -run TestDocker -all'
+
+test-windows: ## Run the smoke test on the Windows binary under Wine 10 (Linux, as root)
+	$(GOBUILD) -platform windows/amd64 -o bin/windows/kuberow.exe
+	GOOS=windows GOARCH=amd64 go test -vet=off -c -o bin/windows/smoke.test.exe ./golden/internal/smoke
+	KUBEROW=kuberow.exe .ci/wine bin/windows smoke.test.exe -test.v -test.timeout=20m
 
 lifecycle: bin/kuberow $(KUBECTL) ## Test kuberow down, address ranges and engine restarts (Linux, as root)
 	$(E2E) KUBEROW_REQUIRE_DOCKER=1 go test -tags engine -vet=off -count=1 ./golden/internal/lifecycle

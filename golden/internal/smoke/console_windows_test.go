@@ -1,0 +1,38 @@
+package smoke
+
+import (
+	"bufio"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+	"testing"
+
+	"golang.org/x/sys/windows"
+)
+
+// A console's input handle has no size, so it takes another test than the output handle to recognize it.
+func TestLabAsksForANameInAConsole(t *testing.T) {
+	const inConsole = "KUBEROW_TEST_CONSOLE"
+	if os.Getenv(inConsole) == "" { // a test runner may have no console, so the test restarts itself in a hidden one
+		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env = append(os.Environ(), inConsole+"=1")
+		cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_NO_WINDOW}
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		return
+	}
+	console, err := os.OpenFile("CONIN$", os.O_RDWR, 0)
+	must(t, err)
+	defer console.Close()
+	cmd := newUser(t).command("lab", "start", "repair")
+	output, err := cmd.StdoutPipe()
+	must(t, err)
+	cmd.Stdin, cmd.Stderr = console, cmd.Stdout
+	must(t, cmd.Start())
+	defer func() { _, _ = cmd.Process.Kill(), cmd.Wait() }()
+	if prompt, err := bufio.NewReader(output).ReadString(':'); !strings.Contains(prompt, "your teacher") {
+		t.Errorf("got %q, %v; want a prompt for the student's name", prompt, err)
+	}
+}

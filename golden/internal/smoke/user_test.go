@@ -1,0 +1,89 @@
+package smoke
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+)
+
+const commandTimeout = 5 * time.Minute
+
+// user has a home directory with a copy of the binary, in a path that needs quoting.
+type user struct {
+	t            *testing.T
+	home, binary string
+}
+
+func newUser(t *testing.T) user {
+	t.Helper()
+	if os.Getenv("KUBEROW") == "" {
+		t.Skip("KUBEROW does not name a binary")
+	}
+	home := filepath.Join(t.TempDir(), "My Lábs")
+	u := user{t: t, home: home, binary: filepath.Join(home, "kuberow")}
+	if runtime.GOOS == "windows" {
+		u.binary += ".exe"
+	}
+	// Copied, because Windows links a program into a lab only if both are on one volume.
+	program, err := os.ReadFile(os.Getenv("KUBEROW"))
+	must(t, err)
+	must(t, os.Mkdir(home, 0o700))
+	must(t, os.WriteFile(u.binary, program, 0o755))
+	return u
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (u user) command(args ...string) *exec.Cmd {
+	ctx, cancel := context.WithTimeout(u.t.Context(), commandTimeout)
+	u.t.Cleanup(cancel)
+	cmd := exec.CommandContext(ctx, u.binary, args...)
+	cmd.Dir, cmd.WaitDelay = u.home, time.Second
+	cmd.Env = append(os.Environ(), "KUBECONFIG=", "KUBEROW_DATA_DIR=", "SHELL=/bin/sh")
+	for _, name := range []string{"HOME", "USERPROFILE", "AppData", "LocalAppData", "XDG_CONFIG_HOME", "XDG_CACHE_HOME"} {
+		cmd.Env = append(cmd.Env, name+"="+u.home)
+	}
+	return cmd
+}
+
+// run requires that the command succeeds and prints want. Its input is empty, so a shell that it starts exits at once.
+func (u user) run(want string, args ...string) {
+	u.t.Helper()
+	if out, err := u.command(args...).CombinedOutput(); err != nil || !strings.Contains(string(out), want) {
+		u.t.Fatalf("kuberow %s: %v; want %q in:\n%s", strings.Join(args, " "), err, want, out)
+	}
+}
+
+var serveArgs = []string{"serve", "--secure-port=0", "--container-runtime=simulated"}
+
+// serve waits for the ready line, and returns a function that kills the server.
+func (u user) serve() (kill func()) {
+	u.t.Helper()
+	cmd := u.command(serveArgs...)
+	stderr, err := cmd.StderrPipe()
+	must(u.t, err)
+	must(u.t, cmd.Start())
+	kill = func() { _, _ = cmd.Process.Kill(), cmd.Wait() } // both fail if it has exited already
+	u.t.Cleanup(kill)
+	for lines := bufio.NewScanner(stderr); lines.Scan(); {
+		if strings.HasPrefix(lines.Text(), "kuberow: ready") {
+			go func() { _, _ = io.Copy(io.Discard, stderr) }()
+			return kill
+		}
+		u.t.Log(lines.Text())
+	}
+	u.t.Fatal("the server exited before it was ready")
+	return nil
+}
