@@ -16,7 +16,7 @@ KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help agents vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference scenarios recordings release clean
+.PHONY: help agents test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference scenarios recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -36,12 +36,24 @@ run: bin/kuberow ## Start a cluster in .kuberow, with Docker pods if Docker is a
 E2E = KUBEROW_E2E=1 KUBEROW=$(CURDIR)/bin/kuberow KUBECTL=$(CURDIR)/$(KUBECTL)
 E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/bin/kubectl-1.34 SQLITE_337=$(CURDIR)/bin/sqlite337 ETCDCTL=$(CURDIR)/bin/etcdctl
 
-# Without go vet, which make verify runs.
-test: bin/kuberow $(KUBECTL) ## Run the short test suite, including Docker tests if Docker is available
-	$(E2E) go test -short -vet=off -timeout 30m ./...
+# make test and make test-long share no test, and together they run all tests of this module. Linking a test costs
+# about as much as running it, so they divide the packages; only golden is divided by test name.
+LONG = ./golden/cluster ./golden/internal/... ./api/etcd ./api/openapi ./controllers/internal/reconcile ./docker \
+	./internal/datadir ./internal/drill ./internal/importer/... ./internal/server/... ./raftlog/... ./walkthrough/...
+SHORT = $(filter-out kuberow/golden $(shell go list $(LONG)),$(shell go list ./...))
+GOLDEN_SHORT = '^(TestReadme|TestRecordingsReplay|TestMarkdownLinks|TestDocsNameWhatIsThere|TestDocsAreComplete)$$'
 
-test-all: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) bin/sqlite337 bin/etcdctl clients answers storage-tests ## Run every test, with three kubectl versions, SQLite 3.37, etcdctl and other clients
-	$(E2E_ALL) KUBEROW_SOAK=10m $(GOTEST) -vet=off -timeout 60m ./...
+# Without go vet, which make verify runs. SQLite 3.37 is tested too once test-tools has built it.
+test: bin/kuberow $(KUBECTL) ## Run the short test suite: the API, controllers, store and README
+	@$(E2E) SQLITE_337=$$(ls $(CURDIR)/bin/sqlite337 2>/dev/null) $(GOTEST) -vet=off -timeout 30m $(SHORT)
+	$(E2E) $(GOTEST) -vet=off -timeout 30m -run $(GOLDEN_SHORT) ./golden
+
+test-long: bin/kuberow test-tools ## Run what make test leaves out: Raft, Docker, lessons, labs and end-to-end tests
+	$(E2E_ALL) KUBEROW_SOAK=10m $(GOTEST) -vet=off -timeout 60m -skip $(GOLDEN_SHORT) ./golden $(LONG)
+
+test-tools: $(KUBECTL) $(KUBECTLS_OLD) bin/sqlite337 bin/etcdctl
+
+test-all: test-tools test test-long clients answers storage-tests ## Run every test, with three kubectl versions, SQLite 3.37, etcdctl and other clients
 
 clients: bin/kuberow golden/clients/node/node_modules ## Test with client-go, controller-runtime, Helm and client-node
 	cd golden/clients && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 .
@@ -161,6 +173,9 @@ lint: ## Run golangci-lint, ESLint and tsc on the files added after LINT_BASELIN
 		[ -s $(CURDIR)/bin/added.patch ] || continue; \
 		echo "golangci-lint in $$module"; $(GOLANGCI_LINT) run --new-from-patch $(CURDIR)/bin/added.patch ./...; \
 	done
+
+vulncheck: ## Look up known vulnerabilities in the code that the binary calls (needs the Go vulnerability database)
+	go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 . ./docker/internal/agent/cmd
 
 fmt: ## Run gofmt
 	gofmt -w .
