@@ -1,0 +1,31 @@
+name: long suites
+on:
+  schedule:
+    - cron: "23 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  suite:
+    strategy:
+      fail-fast: false
+      matrix:
+        make:
+          - conformance RUNTIME=simulated
+          - conformance RUNTIME=docker
+          - conformance RUNTIME=docker SUITE=networkpolicy
+          - scenarios
+          - pods
+          - lifecycle
+          - fault
+          - linear
+          - drills
+          - soak
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+      - run: sudo env "PATH=$PATH" CI=true bash .ci/run make ${{ matrix.make }}

@@ -1,0 +1,31 @@
+name: release
+on:
+  push:
+    tags: ["v[0-9]*"]
+permissions:
+  contents: write
+jobs:
+  publish:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+          cache: false
+      - run: make release
+      - name: Test the Linux binary, and check that the tag is its version
+        run: |
+          export KUBEROW="$PWD/bin/release/kuberow-linux-amd64"
+          "$KUBEROW" --version | grep -F "(build $GITHUB_REF_NAME,"
+          go test -count=1 ./golden/internal/smoke
+      - name: Publish the archives and checksums
+        run: |
+          case $GITHUB_REF_NAME in *-*) prerelease=true ;; *) prerelease=false ;; esac
+          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes --prerelease="$prerelease" bin/release/*
+        env:
+          GH_TOKEN: ${{ github.token }}
