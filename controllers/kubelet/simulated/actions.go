@@ -9,7 +9,7 @@ import (
 
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/internal/simapi"
-	"kuberow/internal/sim/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
 )
 
 const maxActionOutput = 10 << 10

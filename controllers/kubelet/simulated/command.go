@@ -11,8 +11,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/sim/images"
-	"kuberow/internal/sim/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/images"
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
 )
 
 // commandLine combines the container's command and arguments with the image's, as Kubernetes does.

@@ -16,9 +16,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/sim/images"
-	"kuberow/internal/sim/kernel"
-	"kuberow/internal/sim/vfs"
+	"kuberow/controllers/kubelet/simulated/internal/images"
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
 
 // container is one attempt of a container.

@@ -1,5 +1,5 @@
 // Package simulated is the container runtime for a machine without Docker. Containers run a shell, common programs and
-// a few servers inside the server process, on in-memory files and an in-memory network (see internal/sim).
+// a few servers inside the server process, on in-memory files and an in-memory network (see ./internal).
 //
 // The runtime has no timer. Each call first runs the programs up to the present, and [Runtime.Report] tells the kubelet
 // when to call again, so a run on an injected clock is repeatable. The kernel's lock guards all state: exported methods

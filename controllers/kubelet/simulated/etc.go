@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
-	"kuberow/internal/sim/vfs"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/sim/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
 )
 
 // Exec runs a command in a container. If the client disconnects, the command is killed.

@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/sim/vfs"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
 
 func (p *pod) security() *corev1.PodSecurityContext {

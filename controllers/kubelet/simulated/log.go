@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/internal/podstore"
-	"kuberow/internal/sim/kernel"
 )
 
 // A log drops its oldest lines when it outgrows its share of the cluster's budget.

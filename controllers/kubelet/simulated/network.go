@@ -12,10 +12,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/network"
+	"kuberow/controllers/kubelet/simulated/internal/servers"
 	"kuberow/internal/netmodel"
-	"kuberow/internal/sim/kernel"
-	"kuberow/internal/sim/network"
-	"kuberow/internal/sim/servers"
 )
 
 var _ netmodel.Runtime = (*Runtime)(nil)

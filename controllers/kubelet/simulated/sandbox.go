@@ -10,9 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/sim/kernel"
-	"kuberow/internal/sim/network"
-	"kuberow/internal/sim/vfs"
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/network"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
 
 // pod is one sandbox.

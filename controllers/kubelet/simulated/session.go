@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/sim/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
 )
 
 const (

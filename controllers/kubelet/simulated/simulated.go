@@ -14,10 +14,10 @@ import (
 
 	"kuberow/api/kinds"
 	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/internal/netmodel"
 	"kuberow/internal/podstore"
-	"kuberow/internal/sim/kernel"
-	"kuberow/internal/sim/network"
 )
 
 // Name is what container IDs start with.

@@ -13,8 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
 	"kuberow/internal/podstore"
-	"kuberow/internal/sim/vfs"
 )
 
 // Volumes are saved when a container exits and before an exec returns. Other changes wait for saveDelay, and longer in

@@ -14,8 +14,8 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
 	"kuberow/internal/podstore"
-	"kuberow/internal/sim/vfs"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 	"kuberow/sqlstore/storetest"

@@ -10,8 +10,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
 	"kuberow/internal/podstore"
-	"kuberow/internal/sim/vfs"
 )
 
 // The handles of stored volumes, other than those of PersistentVolumes.

@@ -11,8 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
-	"kuberow/internal/sim/kernel"
-	"kuberow/internal/sim/vfs"
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
 
 // tokenTimeout is short because all programs may wait while a token is issued.

@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/sim/vfs"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
 
 // messageFile is the volume below each container's terminationMessagePath.

@@ -1,0 +1,201 @@
+package coreutils
+
+import (
+	"crypto/md5"
+	"crypto/sha1"
+	"crypto/sha256"
+	"crypto/sha512"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"math"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
+)
+
+func cat(c *command) {
+	if !c.Has("n") {
+		c.eachInput(cantOpen, func(_ string, r io.Reader) { c.copy(r) })
+		return
+	}
+	number := 0
+	c.eachLine(func(line string) {
+		number++
+		c.printf("%6d\t%s\n", number, line)
+	})
+}
+
+func tee(c *command) {
+	outputs := []io.Writer{c.out}
+	for _, name := range c.args {
+		if name == "-" {
+			outputs = append(outputs, c.out)
+		} else if file, err := c.Open(name, choose(c.Has("a"), vfs.Extend, vfs.Overwrite)); c.ok(err, bareName, name) {
+			defer file.Close()
+			outputs = append(outputs, file)
+		}
+	}
+	c.out = io.MultiWriter(outputs...)
+	c.copy(c.Stdin())
+}
+
+// counts holds lines, words, characters and bytes, in the order of wc's output.
+type counts [4]int
+
+func wc(c *command) {
+	if len(c.Given) == 0 {
+		c.Set("l", "")
+		c.Set("w", "")
+		c.Set("c", "")
+	}
+	var total counts
+	report := func(name string, counted counts) {
+		var columns []string
+		for i, n := range counted {
+			if total[i] += n; c.Has("lwmc"[i : i+1]) {
+				columns = append(columns, fmt.Sprintf("%*d", choose(len(c.Given) == 1 && len(c.args) < 2, 0, 9), n))
+			}
+		}
+		c.println(strings.Join(columns, " ") + choose(len(c.args) > 0, " "+name, ""))
+	}
+	c.eachInput(bareName, func(name string, r io.Reader) { report(name, c.count(r)) })
+	if len(c.args) > 1 {
+		report("total", total)
+	}
+}
+
+func (c *command) count(r io.Reader) counts {
+	var lines, words, characters, bytes int
+	inWord := false
+	for data := range c.chunks(r) {
+		bytes += len(data)
+		for _, b := range data {
+			space := b == ' ' || b >= '\t' && b <= '\r'
+			lines += choose(b == '\n', 1, 0)
+			words += choose(!space && !inWord, 1, 0)
+			characters += choose(utf8.RuneStart(b), 1, 0)
+			inWord = !space
+		}
+	}
+	return counts{lines, words, characters, bytes}
+}
+
+func base64Program(c *command) {
+	c.atMost(1)
+	c.eachInput(bareName, func(_ string, r io.Reader) {
+		if c.Has("d") {
+			c.decodeBase64(r)
+			return
+		}
+		width, pending := c.numberFlag("w", 76), &kernel.Buffer{Process: c.Process}
+		encoder := base64.NewEncoder(base64.StdEncoding, choose[io.Writer](width == 0, c, pending))
+		flush := func(least int) {
+			for width > 0 && len(pending.Data) >= least {
+				n := min(width, len(pending.Data))
+				c.println(string(pending.Data[:n]))
+				c.Alloc(-n)
+				pending.Data = pending.Data[n:]
+			}
+		}
+		for data := range c.chunks(r) {
+			_, _ = encoder.Write(data) // neither destination returns errors
+			flush(width)
+		}
+		encoder.Close()
+		flush(1)
+	})
+}
+
+// decodeBase64 skips characters outside the alphabet, and prints what precedes a truncated group, as BusyBox does.
+func (c *command) decodeBase64(r io.Reader) {
+	var group []byte
+	for data := range c.chunks(r) {
+		var out []byte
+		for _, b := range data {
+			if isDigit(b) || b|0x20 >= 'a' && b|0x20 <= 'z' || b == '+' || b == '/' || b == '=' && len(group) > 1 {
+				group = append(group, b)
+			}
+			if len(group) == 4 {
+				var err error
+				out, err = base64.StdEncoding.AppendDecode(out, group)
+				c.must(err, "invalid input")
+				group = group[:0]
+			}
+		}
+		c.print(string(out))
+	}
+	if len(group) > 0 {
+		c.fatal("truncated input")
+	}
+}
+
+var hashes = map[string]func() hash.Hash{
+	"md5sum": md5.New, "sha1sum": sha1.New, "sha256sum": sha256.New, "sha512sum": sha512.New,
+}
+
+func checksum(c *command) {
+	c.eachInput(cantOpen, func(name string, r io.Reader) {
+		sum := hashes[c.name]()
+		if _, err := kernel.Copy(sum, r); c.ok(err, "can't read '%s'", name) {
+			c.printf("%x  %s\n", sum.Sum(nil), name)
+		}
+	})
+}
+
+func compare(c *command) {
+	if c.atMost(2); len(c.args) == 1 {
+		c.args = append(c.args, "-")
+	}
+	if c.failure = 2; c.Has("s") {
+		c.out = io.Discard
+		c.SetFile(2, nil)
+	}
+	var data []string
+	c.eachInput(bareName, func(_ string, r io.Reader) { data = append(data, c.readAll(r)) })
+	if c.status != 0 || data[0] == data[1] {
+		return
+	}
+	c.status = 1
+	for i := range min(len(data[0]), len(data[1])) {
+		if data[0][i] != data[1][i] {
+			c.printf("%s %s differ: char %d, line %d\n", c.args[0], c.args[1], i+1, strings.Count(data[0][:i], "\n")+1)
+			return
+		}
+	}
+	c.Errorf("EOF on %s", choose(len(data[0]) < len(data[1]), c.args[0], c.args[1]))
+}
+
+func dd(c *command) {
+	settings := map[string]string{"if": "-", "bs": "512"}
+	for _, arg := range c.args {
+		key, value, _ := strings.Cut(arg, "=")
+		if settings[key] = value; !slices.Contains([]string{"if", "of", "bs", "count"}, key) && arg != "status=none" {
+			c.unsupported(arg)
+		}
+	}
+	size, count := int64(c.number(settings["bs"])), math.MaxInt
+	if size == 0 {
+		c.fatal("invalid number '0'")
+	}
+	if text, ok := settings["count"]; ok {
+		count = c.number(text)
+	}
+	c.withInput(settings["if"], cantOpen, func(_ string, r io.Reader) {
+		if name, ok := settings["of"]; ok {
+			defer c.outputTo(name).Close()
+		}
+		n, err := io.CopyN(c, r, min(int64(count), math.MaxInt64/size)*size)
+		if !errors.Is(err, io.EOF) {
+			c.must(err, "read error")
+		}
+		if settings["status"] == "" {
+			fmt.Fprintf(c.Stderr(), "%[1]d+%[2]d records in\n%[1]d+%[2]d records out\n", n/size, min(n%size, 1))
+		}
+	})
+}

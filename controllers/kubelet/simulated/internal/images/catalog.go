@@ -1,0 +1,178 @@
+package images
+
+import (
+	"io/fs"
+	"regexp"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/nettools"
+	"kuberow/controllers/kubelet/simulated/internal/servers"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
+)
+
+const mib = 1 << 20
+
+// namespaces hold copies of the same images, and are removed from a repository's name.
+var namespaces = []string{
+	"docker/library/", "library/", "google-containers/", "google_containers/", "google-samples/", "containers/gke/",
+	"e2e-test-images/", "kubernetes-e2e-test-images/",
+}
+
+var (
+	alpineTag     = regexp.MustCompile(`alpine`)
+	secondVersion = regexp.MustCompile(`^v?2`)
+	oldBusyBox    = regexp.MustCompile(`^1\.2[0-8]\b`)
+	// frozenBusyBox matches the copies in the Kubernetes registries, whose latest tag is an old version.
+	frozenBusyBox = regexp.MustCompile(`(^registry\.k8s\.io|^k8s\.gcr\.io|/google[-_]containers)/busybox(:latest)?$`)
+)
+
+var unknown = &definition{base: busybox, tools: "curl", Image: Image{Memory: 16 * mib}, files: append(
+	directories(0o755, "/mnt /opt /run /srv /var/lib /var/log"), kernel.Binary("/bin/bash"), link("/var/run", "/run"),
+)}
+
+// catalog lists the known images. The first match applies.
+var catalog = []*definition{
+	busyboxImage().with("/bin/nslookup", nettools.LibcLookup).forTags(oldBusyBox),
+	busyboxImage(),
+	system("radial/busyboxplus", busybox, "/bin/sh").with("/bin/nslookup", nettools.LibcLookup).withTools("curl"),
+	system("alpine", alpine, "/bin/sh"),
+	system("debian", debian, "bash"),
+	system("ubuntu", ubuntu, "/bin/bash"),
+	system("dnsutils jessie-dnsutils tutum/dnsutils", debian, "bash").withBIND().withTools("ip ping " + procps),
+	system("nicolaka/netshoot", alpine, "bash").withBIND().withTools(
+		"ab bash curl drill git iperf iperf3 iptables jq mtr nft nmap openssl socat ss strace tcpdump vim zsh"),
+	curl("curlimages/curl curl/curl", 100, 101),
+	curl("alpine/curl appropriate/curl", 0, 0),
+
+	nginx(alpine).forTags(alpineTag), nginx(debian),
+	unprivilegedNginx(alpine).forTags(alpineTag), unprivilegedNginx(debian),
+	apache(alpine).forTags(alpineTag), apache(debian),
+	redis(alpine).forTags(alpineTag), redis(debian),
+
+	entrypoint("pause", nil, "/pause", servers.Pause).withUser(65535).withMemory(mib / 4),
+	entrypoint("agnhost", alpine, "/agnhost", servers.Agnhost, "pause").with("/usr/bin/agnhost", servers.Agnhost).
+		with("/agnhost-2", servers.Agnhost).withBIND().withTools("bash curl iperf openssl socat ss"),
+	entrypoint("serve_hostname serve-hostname", busybox, "/serve_hostname", servers.ServeHostname),
+	entrypoint("goproxy", nil, "/goproxy", servers.GoProxy),
+	entrypoint("hashicorp/http-echo", nil, "/http-echo", servers.HTTPEcho).
+		withUser(65532).withEnv("ECHO_TEXT=hello-world"),
+	entrypoint("ahmet/app-on-two-ports", alpine, "/app", servers.TwoPorts),
+	entrypoint("vish/stress", nil, "/stress", servers.GoStress),
+	entrypoint("progrium/stress", ubuntu, "/usr/bin/stress", servers.Stress),
+	system("polinux/stress", alpine, "/bin/sh").with("/usr/local/bin/stress", servers.Stress).withTools("bash"),
+
+	application("liveness", nil, "/server", servers.Liveness),
+	application("hello-app", alpine, "/hello-app", servers.HelloApp(2)).withEnv("PORT=8080").forTags(secondVersion),
+	application("hello-app", alpine, "/hello-app", servers.HelloApp(1)).withEnv("PORT=8080"),
+	application("echoserver", ubuntu, "/usr/local/bin/run.sh", servers.EchoServer).withTools("curl"),
+	application("hpa-example", debian, "/usr/local/bin/apache2-foreground", servers.HPAExample).
+		withTools("curl php " + procps).withMemory(10 * mib),
+
+	node("kubernetes-bootcamp jocatalin/kubernetes-bootcamp", servers.Bootcamp(2)).forTags(secondVersion),
+	node("kubernetes-bootcamp jocatalin/kubernetes-bootcamp", servers.Bootcamp(1)),
+	node("node-hello", servers.Greeting(":8080", "Hello Kubernetes!")),
+	node("dgkanatsios/simpleapp", servers.Greeting(":8080", "Hello world from $HOSTNAME and version 2.0\n")),
+}
+
+// system defines an image whose default command is part of its base.
+func system(names string, b *base, cmd ...string) *definition {
+	return &definition{names: names, base: b, programs: programs{}, Image: Image{Cmd: cmd, Memory: mib / 2}}
+}
+
+// application defines an image with a program that a container's arguments replace.
+func application(names string, b *base, file string, program kernel.Program) *definition {
+	return system(names, b, file).with(file, program).withMemory(4 * mib)
+}
+
+// entrypoint defines an image with a program that receives a container's arguments.
+func entrypoint(names string, b *base, file string, program kernel.Program, cmd ...string) *definition {
+	d := application(names, b, file, program)
+	d.Entrypoint, d.Cmd = d.Cmd, cmd
+	return d
+}
+
+func busyboxImage() *definition {
+	return system("busybox", busybox, "sh").with("/bin/ping", nettools.RawPing)
+}
+
+func node(names string, program kernel.Program) *definition {
+	d := system(names, debian, "node", "server.js").with("/usr/local/bin/node", servers.Script("/server.js", program))
+	d.files = []vfs.Entry{textFile("/server.js", "// This application is simulated. Its source is not run.\n")}
+	return d.withTools("curl npm wget " + procps).withMemory(12 * mib)
+}
+
+func curl(names string, uid, gid int) *definition {
+	d := entrypoint(names, alpine, "/entrypoint.sh", servers.EntrypointOrOperands("curl"), "curl")
+	if d.UID, d.GID = uid, gid; uid != 0 {
+		d.Dir, d.user = "/home/curl_user", "curl_user:x:100:101::/home/curl_user:/sbin/nologin"
+		d.files = []vfs.Entry{{Path: d.Dir, Mode: fs.ModeDir | 0o755, UID: uid, GID: gid}}
+	}
+	return d.withTools("curl").withMemory(mib / 2)
+}
+
+func nginx(b *base) *definition {
+	server := &servers.Nginx{Port: 80, TempDir: "/var/cache/nginx/client_temp", PIDFile: "/var/run/nginx.pid"}
+	return nginxImage("nginx nginx-slim nginx/nginx", b, server)
+}
+
+func unprivilegedNginx(b *base) *definition {
+	server := &servers.Nginx{Port: 8080, TempDir: "/tmp/proxy_temp", PIDFile: "/tmp/nginx.pid"}
+	return nginxImage("nginxinc/nginx-unprivileged nginx/nginx-unprivileged", b, server).withUser(101)
+}
+
+func nginxImage(names string, b *base, server *servers.Nginx) *definition {
+	d := entrypoint(names, b, "/docker-entrypoint.sh", servers.Entrypoint("nginx"), "nginx", "-g", "daemon off;")
+	d.files, d.user = server.Files(), "nginx:x:101:101:nginx user:/nonexistent:/bin/false"
+	d.versionVariable, d.latest, d.StopSignal = "NGINX_VERSION", "1.29.0", kernel.SIGQUIT
+	return d.with("/usr/sbin/nginx", server.Run).withTools("curl envsubst nginx-debug openssl").withMemory(3 * mib)
+}
+
+func apache(b *base) *definition {
+	d := application("httpd", b, "/usr/local/bin/httpd-foreground", servers.ApacheForeground)
+	d.files, d.Dir = servers.ApacheFiles(), "/usr/local/apache2"
+	d.versionVariable, d.latest, d.StopSignal = "HTTPD_VERSION", "2.4.63", kernel.SIGWINCH
+	return d.with("/usr/local/apache2/bin/httpd", servers.Apache).
+		withTools("ab apachectl htpasswd httpd").withMemory(6 * mib)
+}
+
+func redis(b *base) *definition {
+	script := servers.EntrypointOrOperands("redis-server")
+	d := entrypoint("redis", b, "/usr/local/bin/docker-entrypoint.sh", script, "redis-server")
+	d.Dir, d.user = "/data", "redis:x:999:999::/home/redis:/bin/sh"
+	d.versionVariable, d.latest = "REDIS_VERSION", "8.0.0"
+	return d.with("/usr/local/bin/redis-server", servers.Redis).withTools("redis-benchmark redis-cli redis-sentinel")
+}
+
+func (d *definition) forTags(tags *regexp.Regexp) *definition {
+	d.tags = tags
+	return d
+}
+
+func (d *definition) with(file string, program kernel.Program) *definition {
+	d.programs[file] = program
+	return d
+}
+
+func (d *definition) withTools(names string) *definition {
+	d.tools += " " + names
+	return d
+}
+
+func (d *definition) withBIND() *definition {
+	return d.with("/usr/bin/nslookup", nettools.BINDLookup).withTools("dig host")
+}
+
+func (d *definition) withEnv(variable string) *definition {
+	d.Env = append(d.Env, variable)
+	return d
+}
+
+func (d *definition) withUser(id int) *definition {
+	d.UID, d.GID = id, id
+	return d
+}
+
+func (d *definition) withMemory(bytes int64) *definition {
+	d.Memory = bytes
+	return d
+}

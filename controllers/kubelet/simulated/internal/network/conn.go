@@ -1,0 +1,107 @@
+package network
+
+import (
+	"net/netip"
+	"time"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+)
+
+// Conn is one end of a connection.
+type Conn struct {
+	Local, Remote netip.AddrPort
+	// A Read or Write fails with kernel.ErrTimeout at Deadline, or after waiting for Timeout. Zero means no limit.
+	Deadline time.Time
+	Timeout  time.Duration
+
+	network  *Network
+	listener *Listener
+	peer     *Conn
+	in       *kernel.Pipe
+	secure   bool
+
+	// readableAt models a slow server. The client waits instead of the server, because a stopped clock advances only
+	// for the timers of the command that the user is running.
+	readableAt time.Time
+	relayTo    *Conn // the client that waits instead, if this end belongs to a proxy
+}
+
+// Linux's range of ephemeral ports.
+const (
+	firstEphemeralPort = 32768
+	ephemeralPorts     = 28232
+)
+
+// open connects to a listener, which may be nil.
+func (n *Network) open(source netip.Addr, to netip.AddrPort, l *Listener) (*Conn, error) {
+	if l == nil {
+		return nil, ErrRefused
+	}
+	l.accepted++
+	from := netip.AddrPortFrom(source, firstEphemeralPort+l.accepted%ephemeralPorts)
+	client := &Conn{Local: from, Remote: to, network: n, listener: l, in: n.kernel.NewPipe()}
+	client.peer = &Conn{Local: to, Remote: from, network: n, listener: l, in: n.kernel.NewPipe(), peer: client}
+	l.Accept(client.peer)
+	return client, nil
+}
+
+// StartTLS marks a client's connection as encrypted and returns the server's certificate.
+func (c *Conn) StartTLS() Certificate {
+	c.peer.secure = true
+	return c.listener.Certificate
+}
+
+func (c *Conn) deadline() time.Time {
+	return Earliest(c.Deadline, After(c.network.kernel.Now(), c.Timeout))
+}
+
+func (c *Conn) Read(b []byte) (int, error) {
+	c.in.Deadline = c.deadline()
+	n, err := c.in.Read(b)
+	if k := c.network.kernel; k.Now().Before(c.readableAt) {
+		k.Current().Sleep(Earliest(c.readableAt, c.deadline()).Sub(k.Now()))
+		if k.Now().Before(c.readableAt) {
+			return 0, kernel.ErrTimeout
+		}
+	}
+	return n, err
+}
+
+func (c *Conn) Write(b []byte) (int, error) {
+	c.peer.in.Deadline = c.deadline()
+	return c.peer.in.Write(b)
+}
+
+// delay makes the client wait for d before it sees what is written next.
+func (c *Conn) delay(d time.Duration) {
+	client := c.peer
+	for client.relayTo != nil {
+		client = client.relayTo
+	}
+	client.readableAt = c.network.kernel.Now().Add(d)
+}
+
+// CloseWrite makes the peer read io.EOF after the remaining data.
+func (c *Conn) CloseWrite() { c.peer.in.CloseWrite() }
+
+// Close closes both directions.
+func (c *Conn) Close() {
+	c.in.CloseRead()
+	c.CloseWrite()
+}
+
+// After returns the deadline for a timeout. Zero means no limit in both.
+func After(now time.Time, timeout time.Duration) time.Time {
+	if timeout <= 0 {
+		return time.Time{}
+	}
+	return now.Add(timeout)
+}
+
+// Earliest returns the earlier of two deadlines.
+func Earliest(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}

@@ -1,0 +1,122 @@
+package network
+
+import (
+	"errors"
+	"net/netip"
+	"time"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/internal/netmodel"
+)
+
+const (
+	// connectTimeout is how long Linux retransmits a SYN.
+	connectTimeout = 127 * time.Second
+	// refusalYields is how often a client lets other processes run before it accepts a refusal. Virtual time does not
+	// pass between commands, so a loop around "nc -l" would otherwise have no chance to listen again.
+	refusalYields = 16
+)
+
+var apiService = netmodel.Ref{Namespace: "default", Name: "kubernetes"}
+
+// Dial connects the running process to an address. It fails with ErrRefused, ErrUnreachable or, after waiting,
+// kernel.ErrTimeout. The caller must close the connection.
+func Dial(p *kernel.Process, to netip.AddrPort, deadline time.Time) (*Conn, error) {
+	p.Step(1)
+	deadline = Earliest(deadline, p.Now().Add(connectTimeout))
+	connect := HostOf(p).route(to)
+	for backoff, yields := time.Second, 0; ; {
+		conn, err := connect()
+		switch {
+		case errors.Is(err, ErrRefused) && yields < refusalYields:
+			yields++
+			p.Sleep(0)
+		case errors.Is(err, kernel.ErrTimeout) && p.Now().Before(deadline):
+			p.Sleep(min(backoff, deadline.Sub(p.Now())))
+			backoff *= 2
+		default:
+			return conn, err
+		}
+	}
+}
+
+// attempt sends one SYN. It returns kernel.ErrTimeout immediately if the packet is dropped.
+type attempt func() (*Conn, error)
+
+func failWith(err error) attempt { return func() (*Conn, error) { return nil, err } }
+
+// route picks the destination. As with connection tracking, retransmissions go to the same endpoint of a Service.
+func (h *Host) route(to netip.AddrPort) attempt {
+	n := h.network
+	if to.Addr().IsUnspecified() {
+		to = netip.AddrPortFrom(loopback, to.Port())
+	}
+	if to.Addr().IsLoopback() {
+		return func() (*Conn, error) { return n.open(to.Addr(), to, findListener(to, h)) }
+	}
+	m := n.config.Model()
+	if frontend := m.Frontend(netmodel.TCP, to); frontend != nil {
+		if frontend.Service == apiService {
+			return func() (*Conn, error) { return h.connectAPI(frontend) }
+		}
+		backends, err := m.Backends(frontend, h.Node)
+		if errors.Is(err, netmodel.ErrNoLocalEndpoints) {
+			return failWith(kernel.ErrTimeout)
+		} else if err != nil {
+			return failWith(ErrRefused)
+		}
+		to = n.balancer.Pick(frontend, backends, h.Addr, n.kernel.Now()).Addr
+	}
+	return func() (*Conn, error) {
+		m := n.config.Model()
+		return n.connect(m, h.peer(m), to)
+	}
+}
+
+// connect applies policies and connects to an endpoint.
+func (n *Network) connect(m *netmodel.Model, from netmodel.Peer, to netip.AddrPort) (*Conn, error) {
+	addr, port := to.Addr(), to.Port()
+	var l *Listener
+	switch {
+	case !m.Allows(netmodel.Flow{From: from, To: n.peer(m, addr), Protocol: netmodel.TCP, Port: port}):
+		return nil, kernel.ErrTimeout
+	case addr == m.Addresses.Ingress && port == 80:
+		l = n.ingress
+	case addr == m.Addresses.Ingress && port == 443:
+		l = n.secureIngress
+	case addr == m.Addresses.DNS && port == dnsPort:
+		l = n.dns
+	case n.exists(m, addr):
+		l = findListener(to, n.hosts[addr]...)
+	case m.Addresses.Services.Contains(addr):
+		return nil, kernel.ErrTimeout // kube-proxy has no rule for the port, and no interface has the address
+	default:
+		return nil, ErrUnreachable
+	}
+	return n.open(from.Addr, to, l)
+}
+
+func (n *Network) exists(m *netmodel.Model, addr netip.Addr) bool {
+	return len(n.hosts[addr]) > 0 || addr == m.Addresses.Node
+}
+
+func (n *Network) peer(m *netmodel.Model, addr netip.Addr) netmodel.Peer {
+	if hosts := n.hosts[addr]; len(hosts) > 0 {
+		return hosts[0].peer(m)
+	}
+	return m.Peer(addr)
+}
+
+// Ping sends one ICMP echo request without waiting. Only a policy rule without ports allows ICMP, and Service
+// addresses never reply. The error is kernel.ErrTimeout or ErrUnreachable.
+func (h *Host) Ping(addr netip.Addr) error {
+	n, m := h.network, h.network.config.Model()
+	flow := netmodel.Flow{From: h.peer(m), To: n.peer(m, addr), Protocol: "ICMP"}
+	switch {
+	case !m.Allows(flow) || m.Addresses.Services.Contains(addr):
+		return kernel.ErrTimeout
+	case addr.IsLoopback() || n.exists(m, addr):
+		return nil
+	}
+	return ErrUnreachable
+}

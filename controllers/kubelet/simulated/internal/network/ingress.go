@@ -1,0 +1,90 @@
+package network
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+)
+
+const (
+	ingressDialTimeout = 5 * time.Second
+	ingressReadTimeout = time.Minute
+)
+
+// serveIngress proxies a pod's request. The proxy behind the host's listeners uses goroutines and real timers, so it
+// would make runs differ.
+func (n *Network) serveIngress(r *Request) Response {
+	m := n.config.Model()
+	route := m.Route(r.Host, r.URL.Path)
+	if route == nil {
+		return ingressError(http.StatusNotFound)
+	}
+	backends, err := m.Backends(&route.Backend, "")
+	if err != nil {
+		return ingressError(http.StatusServiceUnavailable)
+	}
+	backend := n.balancer.Pick(&route.Backend, backends, r.Conn.Remote.Addr(), n.kernel.Now())
+	conn, err := n.connect(m, m.Peer(m.Addresses.Ingress), backend.Addr)
+	if err != nil {
+		return backendError(err, ingressDialTimeout)
+	}
+	conn.Timeout, conn.relayTo = ingressReadTimeout, r.Conn.peer
+	reply, err := conn.RoundTrip(forwarded(r))
+	if err != nil {
+		conn.Close()
+		return backendError(err, 0)
+	}
+	return Response{
+		Status: reply.StatusCode, Header: HeaderLines(reply.Header),
+		Stream: proxiedBody{reply.Body, conn}, Length: reply.ContentLength,
+	}
+}
+
+func forwarded(r *Request) Call {
+	scheme, port := "http", "80"
+	if r.Conn.secure {
+		scheme, port = "https", "443"
+	}
+	// Backends trust these headers, so none may come from the client.
+	maps.DeleteFunc(r.Header, func(name string, _ []string) bool {
+		return name == "Forwarded" || strings.HasPrefix(name, "X-Forwarded-")
+	})
+	r.Header.Set("X-Real-Ip", r.Conn.Remote.Addr().String())
+	r.Header.Set("X-Forwarded-For", r.Conn.Remote.Addr().String())
+	r.Header.Set("X-Forwarded-Host", r.Host)
+	r.Header.Set("X-Forwarded-Port", cmp.Or((&url.URL{Host: r.Host}).Port(), port))
+	r.Header.Set("X-Forwarded-Proto", scheme)
+	header := append([]string{"Host: " + r.Host}, HeaderLines(r.Header)...)
+	return Call{Method: r.Method, URL: r.URL, Header: header, Body: r.Data}
+}
+
+func backendError(err error, timeout time.Duration) Response {
+	if !errors.Is(err, kernel.ErrTimeout) {
+		return ingressError(http.StatusBadGateway)
+	}
+	response := ingressError(http.StatusGatewayTimeout)
+	response.Delay = timeout
+	return response
+}
+
+func ingressError(status int) Response {
+	return Text(status, fmt.Sprintf("%d %s\n", status, http.StatusText(status)))
+}
+
+type proxiedBody struct {
+	io.Reader
+	conn *Conn
+}
+
+func (b proxiedBody) Close() error {
+	b.conn.Close()
+	return nil
+}

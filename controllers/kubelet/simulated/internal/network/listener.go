@@ -1,0 +1,86 @@
+package network
+
+import (
+	"net/netip"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+)
+
+// Certificate is what a listener presents to a TLS client.
+type Certificate uint8
+
+// The kinds of certificate.
+const (
+	NoCertificate      Certificate = iota // the listener does not speak TLS
+	ClusterCertificate                    // signed by the CA in a pod's service account volume
+	UntrustedCertificate
+)
+
+// Listener is a listening TCP socket.
+type Listener struct {
+	Addr        netip.AddrPort
+	Certificate Certificate
+	// Fallback marks a stand-in for an unknown server. It conflicts with no other listener, is chosen last and accepts
+	// connections with or without TLS. With port 0, it listens on every port.
+	Fallback bool
+	// Accept takes over a connection. It must not block.
+	Accept func(*Conn)
+
+	owner    *kernel.Process
+	accepted uint16 // numbers the clients' ports
+}
+
+// AnyAddr returns the address that listens on a port of every interface.
+func AnyAddr(port uint16) netip.AddrPort { return netip.AddrPortFrom(netip.IPv4Unspecified(), port) }
+
+// Listen opens the socket until it is closed or its owner exits.
+func (l *Listener) Listen(owner *kernel.Process) error {
+	h := HostOf(owner)
+	if addr := l.Addr.Addr(); !addr.IsUnspecified() && !addr.IsLoopback() && addr != h.Addr {
+		return ErrNotAvailable
+	}
+	for _, other := range h.listeners {
+		if !l.Fallback && !other.Fallback && (other.matches(l.Addr) || l.matches(other.Addr)) {
+			return ErrInUse
+		}
+	}
+	l.owner = owner
+	h.listeners = append(h.listeners, l)
+	owner.OnExit(l.Close)
+	h.Changed()
+	return nil
+}
+
+// Close stops accepting connections. Those that were accepted stay open.
+func (l *Listener) Close() {
+	h := HostOf(l.owner)
+	h.listeners = without(h.listeners, l)
+	h.Changed()
+}
+
+// Owner returns the process that opened the socket.
+func (l *Listener) Owner() *kernel.Process { return l.owner }
+
+func (l *Listener) matches(to netip.AddrPort) bool {
+	return (l.Addr.Port() == to.Port() || l.Fallback && l.Addr.Port() == 0) &&
+		(l.Addr.Addr().IsUnspecified() || l.Addr.Addr() == to.Addr())
+}
+
+// Listeners returns the host's open sockets, oldest first.
+func (h *Host) Listeners() []*Listener { return append([]*Listener(nil), h.listeners...) }
+
+// findListener returns the best listener for an address on any of the hosts, or nil.
+func findListener(to netip.AddrPort, hosts ...*Host) (fallback *Listener) {
+	for _, h := range hosts {
+		for _, l := range h.listeners {
+			switch {
+			case !l.matches(to):
+			case !l.Fallback:
+				return l
+			case fallback == nil || fallback.Addr.Port() == 0 && l.Addr.Port() != 0:
+				fallback = l
+			}
+		}
+	}
+	return fallback
+}

@@ -1,0 +1,161 @@
+package shell
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"kuberow/controllers/kubelet/simulated/internal/coreutils"
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
+)
+
+const maxHistory = 100
+
+// interact reads commands at a prompt. An error, Ctrl-C or something that is not simulated ends only the command line.
+func (s *shell) interact() {
+	s.interactive = true
+	s.p.Handle(kernel.SIGINT, s.defaultHandler(kernel.SIGINT))
+	s.p.Rescue(func() { s.abandonLine(kernel.StatusNotSimulated) })
+	for input := (&source{readLine: s.readPromptedLine}); !input.ended; {
+		if s.catch(func() { s.runNext(input, false) }) {
+			return
+		}
+		if s.abandon == kernel.SIGINT.Status() {
+			fmt.Fprintln(s.p.Stderr())
+		}
+		s.abandon, s.conditions, s.loops, s.jump, s.inTrap = 0, 0, 0, noJump, false
+		s.reportJobs((*job).done)
+	}
+}
+
+func (s *shell) abandonLine(status int) {
+	s.abandon = status
+	if s.p.Kernel().Current() == s.p {
+		s.checkAbandoned()
+	}
+	s.interrupt()
+}
+
+func (s *shell) checkAbandoned() {
+	if s.abandon != 0 {
+		panic(stop{status: s.abandon})
+	}
+}
+
+func (s *shell) readPromptedLine(continued bool) (string, bool) {
+	text := s.prompt("PS1", `\w \$ `)
+	if continued {
+		text = s.prompt("PS2", "> ")
+	} else if s.bash {
+		text = s.prompt("PS1", `\u@\h:\w\$ `)
+	}
+	terminal := s.p.Terminal(0)
+	if terminal == nil {
+		fmt.Fprint(s.p.Stderr(), text)
+		return s.readStdinLine(continued)
+	}
+	terminal.SetForeground(s.p)
+	for {
+		s.checkSignals()
+		s.interruptible = true
+		line, err := terminal.ReadLine(kernel.Prompt{Text: text, History: s.history, Complete: s.complete})
+		if s.interruptible = false; errors.Is(err, kernel.ErrInterrupted) {
+			continue
+		}
+		if err != nil {
+			fmt.Fprintln(terminal)
+		}
+		if err != nil && continued {
+			s.fail("syntax error: unexpected end of file")
+		}
+		if strings.TrimSpace(line) != "" {
+			s.history = append(s.history[max(0, len(s.history)+1-maxHistory):], strings.TrimSuffix(line, "\n"))
+		}
+		return line, err != nil
+	}
+}
+
+func (s *shell) prompt(name, fallback string) string {
+	text, set := s.parameter(name)
+	if !set {
+		text = fallback
+	}
+	if text = text[:min(len(text), 256)]; !strings.Contains(text, `\`) {
+		return text
+	}
+	dir, sign := s.p.Dir, "$"
+	if home := s.get("HOME"); len(home) > 1 && vfs.Within(dir, home) {
+		dir = "~" + dir[len(home):]
+	}
+	if s.p.FS().User.UID == 0 {
+		sign = "#"
+	}
+	return strings.NewReplacer(`\w`, dir, `\W`, path.Base(dir), `\$`, sign, `\h`, s.p.Container.Hostname,
+		`\u`, coreutils.UserName(s.p, s.p.FS().User.UID), `\n`, "\n", `\e`, "\x1b", `\[`, "", `\]`, "").Replace(text)
+}
+
+// typedText returns a background command as it was typed, if it is on the last line.
+func (s *shell) typedText(stmt *syntax.Stmt) string {
+	if len(s.history) == 0 {
+		return ""
+	}
+	line := s.history[len(s.history)-1]
+	if from, to := int(stmt.Pos().Offset()), int(stmt.Semicolon.Offset()); from < to && to < len(line) {
+		line = line[from:to]
+	}
+	return strings.TrimSpace(line)
+}
+
+func (s *shell) listHistory([]string) int {
+	for i, line := range s.history {
+		s.p.Printf("%4d %s\n", i, line)
+	}
+	return 0
+}
+
+// complete extends the first word to a program and other words to a file.
+func (s *shell) complete(line string) (insert string, choices []string) {
+	start := strings.LastIndexAny(line, " <>|;&=(") + 1
+	if strings.TrimSpace(line) == "" {
+		return " ", nil // indentation in pasted text
+	}
+	dir, prefix := path.Split(line[start:])
+	dirs := []string{dir + "."}
+	if dir == "" && strings.TrimSpace(line[:start]) == "" {
+		dirs = strings.Split(s.get("PATH"), ":")
+	}
+	if choices = s.completions(dirs, prefix); len(choices) == 0 {
+		return "", nil
+	}
+	common := choices[0]
+	for !strings.HasPrefix(choices[len(choices)-1], common) {
+		common = common[:len(common)-1]
+	}
+	if len(common) > len(prefix) {
+		return strings.ToValidUTF8(common[len(prefix):], ""), nil
+	}
+	return "", choices
+}
+
+func (s *shell) completions(dirs []string, prefix string) (names []string) {
+	for _, dir := range dirs {
+		entries, _ := s.readDir(dir) // a missing directory offers nothing
+		for _, entry := range entries {
+			if !strings.HasPrefix(entry.Name(), prefix) {
+				continue
+			}
+			suffix := " "
+			if info, err := s.p.FS().Stat(s.p.Path(dir + "/" + entry.Name())); err == nil && info.IsDir() {
+				suffix = "/"
+			}
+			names = append(names, entry.Name()+suffix)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

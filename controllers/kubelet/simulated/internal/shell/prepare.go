@@ -1,0 +1,144 @@
+package shell
+
+import (
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+)
+
+// prepare checks a parsed command before any of it runs, and adapts its words for package expand.
+func (s *shell) prepare(file *syntax.File) {
+	var open []syntax.Node
+	syntax.Walk(file, func(node syntax.Node) bool {
+		if node == nil {
+			s.adapt(open[len(open)-1])
+			open = open[:len(open)-1]
+			return true
+		}
+		if open = append(open, node); len(open) > 2*kernel.MaxDepth { // a level is a statement and its command
+			s.tooDeep()
+		}
+		if !s.bash {
+			s.rejectBashSyntax(node)
+		}
+		if what := unsupported(node); what != "" {
+			s.p.NotSimulated("%s", what)
+		}
+		return true
+	})
+}
+
+// rejectBashSyntax fails as ash does.
+func (s *shell) rejectBashSyntax(node syntax.Node) {
+	switch n := node.(type) {
+	case *syntax.CStyleLoop:
+		s.fail("syntax error: bad for loop variable")
+	case *syntax.ArithmCmd:
+		s.p.NotSimulated("(( )) outside bash")
+	case *syntax.Assign:
+		if n.Array != nil {
+			s.fail(`syntax error: unexpected "("`)
+		}
+		if n.Append {
+			s.p.NotSimulated("+= outside bash")
+		}
+	case *syntax.Redirect:
+		if n.Op == syntax.WordHdoc {
+			s.fail("syntax error: unexpected redirection")
+		}
+	case *syntax.ParamExp:
+		if n.Excl || n.Index != nil || n.Exp != nil && n.Exp.Op >= syntax.UpperFirst {
+			s.fail("syntax error: bad substitution")
+		}
+	}
+}
+
+// unsupported names the syntax of a node if the shell does not implement it.
+func unsupported(node syntax.Node) string {
+	when := func(condition bool, what string) string {
+		if condition {
+			return what
+		}
+		return ""
+	}
+	switch n := node.(type) {
+	case *syntax.ProcSubst:
+		return "process substitution"
+	case *syntax.ExtGlob:
+		return "extended globbing"
+	case *syntax.CoprocClause:
+		return "coproc"
+	case *syntax.TimeClause:
+		return "time"
+	case *syntax.FuncDecl:
+		return when(n.Name == nil || n.Body == nil, "an anonymous or empty function")
+	case *syntax.ForClause:
+		return when(n.Select, "select")
+	case *syntax.CaseItem:
+		return when(n.Op != syntax.Break, n.Op.String()+" in case")
+	case *syntax.CmdSubst:
+		return when(n.TempFile || n.ReplyVar, "${ command; }")
+	case *syntax.Assign:
+		return when(n.Array != nil || n.Index != nil, "a shell array")
+	case *syntax.ParamExp:
+		if n.Index != nil {
+			return "a shell array"
+		}
+		return when(n.Param == nil || n.Excl || n.Exp != nil && n.Exp.Op == syntax.OtherParamOps, "this form of ${ }")
+	}
+	return ""
+}
+
+func (s *shell) adapt(node syntax.Node) {
+	switch n := node.(type) {
+	case *syntax.Word:
+		interceptArithmetic(n.Parts)
+	case *syntax.DblQuoted:
+		interceptArithmetic(n.Parts)
+	case *syntax.ParamExp:
+		markConditionalWord(n)
+		interceptPattern(n)
+		if n.Slice != nil {
+			n.Slice.Offset, n.Slice.Length = interceptedWord(n.Slice.Offset), interceptedWord(n.Slice.Length)
+		}
+	case *syntax.CallExpr:
+		s.quoteBraces(n.Args)
+	case *syntax.WordIter:
+		s.quoteBraces(n.Items)
+	case *syntax.Redirect:
+		if n.Op == syntax.DashHdoc && n.Hdoc != nil {
+			stripTabs(n.Hdoc)
+		}
+	}
+}
+
+var braceQuoter = strings.NewReplacer(`\\`, `\\`, `\{`, `\{`, `{`, `\{`)
+
+// quoteBraces prevents brace expansion, which only bash has.
+func (s *shell) quoteBraces(words []*syntax.Word) {
+	for _, word := range words {
+		for _, part := range word.Parts {
+			if lit, ok := part.(*syntax.Lit); ok && !s.bash && strings.Contains(lit.Value, "{") {
+				lit.Value = braceQuoter.Replace(lit.Value)
+			}
+		}
+	}
+}
+
+func stripTabs(document *syntax.Word) {
+	for i, part := range document.Parts {
+		lit, ok := part.(*syntax.Lit)
+		if !ok {
+			continue
+		}
+		lines := strings.Split(lit.Value, "\n")
+		for j, line := range lines {
+			if i == 0 || j > 0 {
+				lines[j] = strings.TrimLeft(line, "\t")
+			}
+		}
+		lit.Value = strings.Join(lines, "\n")
+	}
+}
