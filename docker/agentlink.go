@@ -14,7 +14,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 
 	"kuberow/docker/internal/agent"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // agentTimeout bounds starting the agent, and each update of its state.

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/docker/internal/agent"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // dialTimeout bounds a connection that does not go through the agent.

@@ -9,7 +9,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/internal/dockerhost"
-	"kuberow/internal/netmodel/build"
+	"kuberow/internal/network/netmodel/build"
 )
 
 // agentInterval is how often the connection to the agent is checked, and a failed update is retried.

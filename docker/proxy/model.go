@@ -8,7 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 func (t Table) model(addresses netmodel.Addresses) *netmodel.Model {

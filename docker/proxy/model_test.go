@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"testing"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 func TestTableAsModel(t *testing.T) {

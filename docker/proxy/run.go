@@ -13,7 +13,7 @@ import (
 
 	"kuberow/docker/internal/agent/forward"
 	"kuberow/docker/internal/agent/nameserver"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // Options of the container's command line.

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/datadir"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/trace"
 	"kuberow/internal/server"
-	"kuberow/internal/trace"
 	"kuberow/walkthrough/screen"
 )
 

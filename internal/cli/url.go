@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"kuberow/internal/gateway"
+	"kuberow/internal/network/gateway"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/screen"
 )

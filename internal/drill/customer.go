@@ -13,7 +13,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"kuberow/internal/gateway"
+	"kuberow/internal/network/gateway"
 	"kuberow/internal/server"
 )
 

@@ -24,8 +24,8 @@ import (
 	"kuberow/api/rest"
 	"kuberow/api/stream"
 	"kuberow/api/wire"
-	"kuberow/internal/gateway"
 	"kuberow/internal/metrics"
+	"kuberow/internal/network/gateway"
 )
 
 // apiServer is the request pipeline.

@@ -16,9 +16,9 @@ import (
 
 	"kuberow/api/admission"
 	"kuberow/controllers"
-	"kuberow/internal/gateway"
-	"kuberow/internal/netmodel"
-	"kuberow/internal/netmodel/build"
+	"kuberow/internal/network/gateway"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/netmodel/build"
 )
 
 // hostPortsName is the controller that opens the host's ports for Services and Ingresses.

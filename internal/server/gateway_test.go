@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"kuberow/internal/gateway"
+	"kuberow/internal/network/gateway"
 )
 
 func TestBusyNodePort(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/api/kinds"
-	"kuberow/internal/netmodel"
-	"kuberow/internal/netmodel/build"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/netmodel/build"
 	"kuberow/sqlstore"
 )
 

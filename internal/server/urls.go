@@ -11,8 +11,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"kuberow/internal/gateway"
-	"kuberow/internal/netmodel/build"
+	"kuberow/internal/network/gateway"
+	"kuberow/internal/network/netmodel/build"
 )
 
 // URLsPath returns the URLs of a Service or an Ingress as a JSON list of [gateway.URL]. The parameters are namespace,

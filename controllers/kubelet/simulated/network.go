@@ -15,7 +15,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/controllers/kubelet/simulated/internal/servers"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 var _ netmodel.Runtime = (*Runtime)(nil)

@@ -12,7 +12,7 @@ import (
 	"net/netip"
 	"time"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // The agent takes one of these as its last argument.

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"kuberow/internal/datadir"
-	"kuberow/internal/netmodel"
-	"kuberow/internal/trace"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/trace"
 )
 
 var (

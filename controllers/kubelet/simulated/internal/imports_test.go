@@ -18,7 +18,7 @@ var allowed = strings.Fields(`
 	archive/tar bufio bytes cmp compress/gzip container/heap crypto/md5 crypto/sha1 crypto/sha256 crypto/sha512
 	embed encoding/base64 encoding/binary encoding/hex encoding/json errors fmt hash hash/fnv html io io/fs iter
 	maps math net/netip net/url path regexp regexp/syntax slices sort strconv strings sync sync/atomic unicode
-	unicode/utf8 mvdan.cc/sh/v3/expand mvdan.cc/sh/v3/pattern mvdan.cc/sh/v3/syntax kuberow/internal/netmodel`)
+	unicode/utf8 mvdan.cc/sh/v3/expand mvdan.cc/sh/v3/pattern mvdan.cc/sh/v3/syntax kuberow/internal/network/netmodel`)
 
 // Packages that can reach the host, with the names in them that cannot.
 var restricted = map[string]string{
@@ -57,7 +57,7 @@ func hostAccess(t *testing.T, name string, source any) (found []string) {
 }
 
 func TestSimulatorCannotReachTheHost(t *testing.T) {
-	files, err := filepath.Glob("../../../../internal/netmodel/*.go")
+	files, err := filepath.Glob("../../../../internal/network/netmodel/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

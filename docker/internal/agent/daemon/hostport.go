@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"kuberow/docker/internal/agent/forward"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // forwardPort proxies a published port to a pod, until the container is removed.

@@ -10,7 +10,7 @@ import (
 
 	"kuberow/docker/internal/agent"
 	"kuberow/docker/internal/agent/firewall"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 type sandbox struct {

@@ -16,7 +16,7 @@ import (
 	"net/netip"
 	"time"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // Cluster is what the rules of all pods are computed from.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"kuberow/docker/internal/agent"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // Socket is an address to listen on.

@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/utils/lru"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // Server answers queries over UDP and TCP.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 func start(t *testing.T, domain string, records []netmodel.Record, upstream ...string) *Server {

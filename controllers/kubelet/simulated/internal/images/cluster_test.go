@@ -15,7 +15,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/controllers/kubelet/simulated/internal/servers"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 const accountDir = "/var/run/secrets/kubernetes.io/serviceaccount"

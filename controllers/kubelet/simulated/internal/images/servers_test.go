@@ -16,7 +16,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/images"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 func TestServersRespond(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/controllers/kubelet/simulated/internal/options"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 var recordTypes = map[string]netmodel.RecordType{

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 const (

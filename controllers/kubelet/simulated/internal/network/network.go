@@ -16,7 +16,7 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // The errors of sockets, with the C library's text. A timeout is kernel.ErrTimeout.

@@ -11,7 +11,7 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // The errors of lookups, in addition to kernel.ErrTimeout.

@@ -12,7 +12,7 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 var contentTypes = map[string]string{

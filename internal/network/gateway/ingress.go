@@ -9,8 +9,8 @@ import (
 
 	networkingv1 "k8s.io/api/networking/v1"
 
-	"kuberow/internal/netmodel"
-	"kuberow/internal/netmodel/build"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/netmodel/build"
 )
 
 // SyncIngress opens and closes the proxy's listeners after a change to an Ingress. It returns an error for each

@@ -9,7 +9,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/utils/ptr"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // ProxyNameLabel hands a Service to a proxy other than the default one.

@@ -12,8 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
-	"kuberow/internal/netmodel"
-	"kuberow/internal/netmodel/build"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/netmodel/build"
 )
 
 // URL is a way to reach a Service port or an Ingress rule from the host.

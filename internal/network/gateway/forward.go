@@ -13,7 +13,7 @@ import (
 
 	"k8s.io/utils/lru"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // proxy routes HTTP requests by the Ingress rules. Connections from the host and from pods share one server.

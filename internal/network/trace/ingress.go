@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 // connectToIngress takes the host and path from the Ingress's first rule, unless the request has its own.

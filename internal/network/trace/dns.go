@@ -9,8 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
-	"kuberow/internal/netmodel"
-	"kuberow/internal/netmodel/build"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/netmodel/build"
 )
 
 // unknownAddress stands for the address of a name outside the cluster. It is reserved for documentation.

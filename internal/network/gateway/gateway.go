@@ -18,7 +18,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/internal/netmodel"
+	"kuberow/internal/network/netmodel"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/internal/netmodel"
-	"kuberow/internal/netmodel/build"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/netmodel/build"
 )
 
 // imagePorts are the TCP ports of common images. kubectl run and kubectl create deployment declare no port by

@@ -15,8 +15,8 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"kuberow/internal/netmodel"
-	"kuberow/internal/netmodel/build"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/netmodel/build"
 )
 
 // A kind is a type of object that a trace reads.

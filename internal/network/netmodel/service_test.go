@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"kuberow/internal/netmodel"
-	"kuberow/internal/netmodel/modeltest"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/netmodel/modeltest"
 )
 
 const services = `

@@ -3,7 +3,7 @@ package netmodel_test
 import (
 	"testing"
 
-	"kuberow/internal/netmodel/modeltest"
+	"kuberow/internal/network/netmodel/modeltest"
 )
 
 func TestRoute(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"kuberow/internal/netmodel/modeltest"
+	"kuberow/internal/network/netmodel/modeltest"
 )
 
 func TestTargetPortFailsOnlyWithEvidence(t *testing.T) {

@@ -18,9 +18,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	certutil "k8s.io/client-go/util/cert"
 
-	"kuberow/internal/netmodel"
-	"kuberow/internal/netmodel/build"
-	"kuberow/internal/netmodel/modeltest"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/netmodel/build"
+	"kuberow/internal/network/netmodel/modeltest"
 )
 
 const manifest = `

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"kuberow/internal/netmodel"
-	"kuberow/internal/netmodel/modeltest"
+	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/netmodel/modeltest"
 )
 
 const policyObjects = `
