@@ -15,6 +15,7 @@ import (
 
 	"kuberow/api/admission"
 	"kuberow/api/kinds"
+	"kuberow/api/rest/internal/fields"
 )
 
 // The two stages of admission, and what a write looks like to those who decide there. The built-in plugins get the working version.
@@ -135,7 +136,7 @@ func (o *op) record(a *admission.Attributes, current *row) *admission.Record {
 	return &admission.Record{
 		Attributes: apiserver.NewAttributesRecord(obj, old, version.GVK, namespace, name, resource, o.Subresource,
 			apiserver.Operation(a.Operation), a.Options, o.DryRun, sender),
-		Objects: objects{converter{body}, equivalents{o.rest.Registry}},
+		Objects: objects{fields.Converter{Resource: body}, equivalents{o.rest.Registry}},
 	}
 }
 
@@ -144,7 +145,7 @@ func (o *op) body() (*kinds.Resource, *kinds.Version) {
 	if o.sub == nil || !o.sub.OwnBody() {
 		return o.Resource, o.Version
 	}
-	part := o.rest.fields.part(o.Resource, o.sub.GVK, func() runtime.Object { return newPart(o.sub.GVK) })
+	part := o.rest.fields.Part(o.Resource, o.sub.GVK)
 	return part, part.Hub
 }
 

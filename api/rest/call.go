@@ -20,6 +20,7 @@ import (
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
 	"kuberow/api/kinds"
+	"kuberow/api/rest/internal/render"
 	"kuberow/api/wire"
 )
 
@@ -30,6 +31,10 @@ type call struct {
 	req  *http.Request
 	out  wire.Output
 	info *request.RequestInfo
+}
+
+func (c *call) response() *render.Response {
+	return &render.Response{Encoder: c.encoder(), Ctx: c.Ctx, W: c.w, Req: c.req, Out: c.out, Sub: c.sub}
 }
 
 const (

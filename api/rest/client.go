@@ -55,7 +55,7 @@ func (r reader) List(ctx context.Context, gr schema.GroupResource, namespace str
 	l.from, l.to = l.selector.reach(res, namespace)
 	var out []runtime.Object
 	for {
-		rows, err := l.next(ctx)
+		rows, err := l.Next(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -66,7 +66,7 @@ func (r reader) List(ctx context.Context, gr schema.GroupResource, namespace str
 			}
 			out = append(out, obj)
 		}
-		if l.done() {
+		if l.Done() {
 			return out, nil
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
 	"kuberow/api/kinds"
+	"kuberow/api/rest/internal/fields"
 )
 
 // What is no request and answer: exec, attach, port-forward, the proxies and logs. Package stream serves them; before that
@@ -41,7 +42,7 @@ func (r *REST) admitConnect(req *http.Request, o *op, info *request.RequestInfo)
 	if o.sub.Name == "proxy" { // whose query belongs to the other side
 		query.Set("path", proxyPath(info))
 	}
-	options := newPart(o.sub.GVK)
+	options := fields.NewPart(o.sub.GVK)
 	if err := readOptions(query, options); err != nil {
 		return nil, apierrors.NewBadRequest(err.Error())
 	}

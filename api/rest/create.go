@@ -218,5 +218,5 @@ func (c *call) serveCreate() error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusCreated, res)
+	return c.response().Row(http.StatusCreated, res.kv, res.obj)
 }

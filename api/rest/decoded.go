@@ -36,7 +36,7 @@ func (c *call) tellDecoded(obj runtime.Object, complete func(obj runtime.Object)
 // completeHub gives a hub object as a client of the URL's version would write it in full.
 func (c *call) completeHub(hub runtime.Object) (runtime.Object, error) {
 	c.defaults(hub)
-	return c.encoder().fromHub(hub)
+	return c.encoder().FromHub(hub)
 }
 
 // completePart does the same for a subresource's own kind.

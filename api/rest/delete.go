@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
+	"kuberow/api/rest/internal/fields"
 	"kuberow/sqlstore"
 )
 
@@ -245,7 +246,7 @@ func (o *op) mark(obj runtime.Object, current *row) (deleted, error) {
 	if err != nil {
 		return deleted{}, fmt.Errorf("delete %s: %w", current.kv.Key, err)
 	}
-	m.SetManagedFields(managed(&current.kv))
+	m.SetManagedFields(fields.Stored(&current.kv))
 	res, err := o.replace(obj, current)
 	return deleted{row: res}, err
 }
@@ -296,7 +297,7 @@ func (o *op) remove(current *row) (row, error) {
 	last := *current
 	last.kv.ModRevision = txn.Revision
 	last.kv.ID = 0
-	last.obj = shallow(last.obj)
+	last.obj = fields.Shallow(last.obj)
 	if m, err := meta.Accessor(last.obj); err == nil {
 		m.SetResourceVersion(fmt.Sprint(txn.Revision))
 	}
@@ -319,9 +320,9 @@ func (c *call) serveDelete() error {
 		code = http.StatusAccepted
 	}
 	if res.gone && !c.Resource.ReturnsDeleted {
-		return c.answerStatus(code, c.success(res.obj))
+		return c.response().Status(code, c.success(res.obj))
 	}
-	return c.answer(code, res.row)
+	return c.response().Row(code, res.kv, res.obj)
 }
 
 // warnDefaultPropagation warns of a default that surprises.

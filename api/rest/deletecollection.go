@@ -31,7 +31,7 @@ func (c *call) serveDeleteCollection() error {
 	}
 	var all []sqlstore.KV
 	for {
-		rows, err := l.next(c.Ctx)
+		rows, err := l.Next(c.Ctx)
 		if err != nil {
 			return c.listError(err, l, o)
 		}
@@ -51,14 +51,14 @@ func (c *call) serveDeleteCollection() error {
 			}
 		}
 		all = append(all, rows...)
-		if l.done() {
+		if l.Done() {
 			break
 		}
 	}
 	if c.out.As != nil && c.out.As.Kind == "PartialObjectMetadata" {
-		return c.listAsObject()
+		return c.response().ListAsObject()
 	}
-	return c.answerList(l, c.listMeta(l, o), all)
+	return c.response().List(l, c.listMeta(l, o), all)
 }
 
 // ended tells whether an error only says that the client went away.

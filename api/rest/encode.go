@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/api/kinds"
+	"kuberow/api/rest/internal/render"
 	"kuberow/api/wire"
 	"kuberow/sqlstore"
 )
@@ -27,18 +28,6 @@ func fits(key string, bytes int) error {
 		return nil
 	}
 	return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("%s is too large: %d bytes, the limit is %d", key, bytes, maxObject))
-}
-
-// managed decodes the managedFields of a row.
-func managed(kv *sqlstore.KV) []metav1.ManagedFieldsEntry {
-	if len(kv.ManagedFields) == 0 {
-		return nil
-	}
-	var entries []metav1.ManagedFieldsEntry
-	if json.Unmarshal(kv.ManagedFields, &entries) != nil {
-		return nil // the row was written by hand; what manages it is then unknown
-	}
-	return entries
 }
 
 // put makes the operation that writes obj.
@@ -172,4 +161,14 @@ func allFields(res *kinds.Resource, obj runtime.Object) []sqlstore.Pair {
 		return nil
 	}
 	return res.Strategy.Fields(obj)
+}
+
+// CheckDepth rejects an object that SQLite could not parse.
+func CheckDepth(put *sqlstore.Op) error {
+	if !render.TooDeep(put.Value, put.ManagedFields) {
+		return nil
+	}
+	return apierrors.NewBadRequest(fmt.Sprintf(
+		"%s %q is nested too deeply: kuberow stores at most %d levels of objects and arrays, including managedFields",
+		put.Object.Resource, put.Object.Name, render.MaxDepth))
 }

@@ -41,7 +41,7 @@ func (c *call) serveGet() error {
 	if !there {
 		return c.notFound()
 	}
-	return c.answer(http.StatusOK, row{kv: kv})
+	return c.response().Row(http.StatusOK, kv, nil)
 }
 
 // refuseExport: a parameter that once meant something is not ignored, but where it says no.
@@ -80,9 +80,9 @@ func (c *call) serveRead() error {
 	}
 	obj.GetObjectKind().SetGroupVersionKind(gvk)
 	if c.out.IsTable() && c.Resource.Table != nil {
-		return c.answerComputed(obj)
+		return c.response().Computed(obj)
 	}
-	return c.answerObject(http.StatusOK, obj)
+	return c.response().Unstored(http.StatusOK, obj)
 }
 
 // readList is the list of a computed resource, of which the selectors choose.

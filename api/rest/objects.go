@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/api/kinds"
+	"kuberow/api/rest/internal/fields"
 )
 
 // What k8s.io/apiserver's admission asks about kinds: to make, complete and convert objects of the one that a
@@ -14,14 +15,14 @@ import (
 
 // objects implements admission.ObjectInterfaces of k8s.io/apiserver.
 type objects struct {
-	converter
+	fields.Converter
 	equivalents
 }
 
-func (o objects) GetObjectCreater() runtime.ObjectCreater                       { return o.converter }
-func (o objects) GetObjectTyper() runtime.ObjectTyper                           { return o.converter }
-func (o objects) GetObjectDefaulter() runtime.ObjectDefaulter                   { return o.converter }
-func (o objects) GetObjectConvertor() runtime.ObjectConvertor                   { return o.converter }
+func (o objects) GetObjectCreater() runtime.ObjectCreater                       { return o.Converter }
+func (o objects) GetObjectTyper() runtime.ObjectTyper                           { return o.Converter }
+func (o objects) GetObjectDefaulter() runtime.ObjectDefaulter                   { return o.Converter }
+func (o objects) GetObjectConvertor() runtime.ObjectConvertor                   { return o.Converter }
 func (o objects) GetEquivalentResourceMapper() runtime.EquivalentResourceMapper { return o.equivalents }
 
 // equivalents finds the resources that show the same stored objects.

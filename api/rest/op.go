@@ -13,6 +13,8 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
 	"kuberow/api/kinds"
+	"kuberow/api/rest/internal/fields"
+	"kuberow/api/rest/internal/render"
 )
 
 // op is one request on its way through the stages. The embedded Context is
@@ -75,6 +77,15 @@ func (r *REST) newOp(ctx context.Context, w who, verb string, res *kinds.Resourc
 	}
 	return o
 }
+
+func (o *op) fields() fields.Tracker {
+	return fields.Tracker{
+		Context: &o.Context, Managers: o.rest.fields, Sub: o.sub, Strategy: o.strategy, Working: o.working(),
+		Manager: o.manager, Unmanaged: o.unmanaged,
+	}
+}
+
+func (o *op) encoder() render.Encoder { return o.rest.renderer.Encoder(o.Resource, o.Version) }
 
 // groupResource names the resource in errors.
 func (o *op) groupResource() schema.GroupResource { return o.Resource.GroupResource() }

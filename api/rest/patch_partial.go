@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"kuberow/api/rest/internal/fields"
 )
 
 // The fast path of merge patches and strategic merge patches. Their libraries work on JSON, and converting the object
@@ -22,7 +24,7 @@ func (p *patcher) patchMembers(
 	}
 	var named []int
 	for field := range reflect.TypeOf(current.obj).Elem().Fields() {
-		name := jsonName(field)
+		name := fields.JSONName(field)
 		if _, ok := patch[name]; ok && name != "" {
 			named = append(named, field.Index[0])
 		}

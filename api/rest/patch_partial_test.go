@@ -3,14 +3,18 @@ package rest
 import (
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"kuberow/api/kinds"
+	"kuberow/api/kinds/builtin"
 	"kuberow/api/wire/wiretest"
 	"kuberow/sqlstore"
 )
@@ -37,7 +41,7 @@ func storedRow(t testing.TB, o *op, text []byte) *row {
 		t.Fatal(err)
 	}
 	o.Name, o.Namespace = obj.(metav1.Object).GetName(), obj.(metav1.Object).GetNamespace()
-	setEntries(obj, nil)
+	obj.(metav1.Object).SetManagedFields(nil)
 	o.defaults(obj)
 	o.fields().Update(nil, obj)
 	put, err := OpOf(o.Resource, obj)
@@ -113,4 +117,45 @@ func BenchmarkPatch(b *testing.B) {
 		run("partial", patch.Desired)
 		run("whole", patch.patchWhole)
 	}
+}
+
+func builtinREST(t testing.TB) *REST {
+	t.Helper()
+	registry, err := kinds.NewRegistry(builtin.Resources()...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return New(Config{Registry: registry, Logger: slog.Default()})
+}
+
+func opOn(r *REST, res *kinds.Resource) *op {
+	c := kinds.Context{Resource: res, Version: res.Hub, Now: time.Unix(1, 0)}
+	return &op{rest: r, strategy: res.Strategy, Context: c}
+}
+
+// storedAs gives the resource that stores objects of o's kind in o's version.
+func storedAs(registry *kinds.Registry, o wiretest.Object) *kinds.Resource {
+	for _, res := range registry.All() {
+		if res.Prefix != "" && res.Hub.GVK == o.GVK && res.Group == o.GVK.Group {
+			return res
+		}
+	}
+	return nil
+}
+
+func membersOf(t testing.TB, text []byte) (members map[string]json.RawMessage) {
+	t.Helper()
+	if err := json.Unmarshal(text, &members); err != nil {
+		t.Fatal(err)
+	}
+	return members
+}
+
+func mustMarshal(t testing.TB, v any) []byte {
+	t.Helper()
+	text, err := json.Marshal(v)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
 }

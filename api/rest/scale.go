@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"kuberow/api/kinds"
+	"kuberow/api/rest/internal/fields"
 	"kuberow/tables"
 )
 
@@ -58,8 +59,7 @@ func (c *call) changeScale() error {
 	part := *c
 	inner := *c.op
 	part.op = &inner
-	inner.Resource = c.rest.fields.part(c.Resource, autoscalingv1.SchemeGroupVersion.WithKind("Scale"),
-		func() runtime.Object { return &autoscalingv1.Scale{} })
+	inner.Resource = c.rest.fields.Part(c.Resource, autoscalingv1.SchemeGroupVersion.WithKind("Scale"))
 	inner.Version = inner.Resource.Hub
 	inner.sub = nil
 	changed, err := part.readChange()
@@ -85,21 +85,14 @@ func (c *call) changeScale() error {
 // answerScale writes a Scale, also as a Table: its cells are in no view, since no row holds it.
 func (c *call) answerScale(s *autoscalingv1.Scale) error {
 	if !c.out.IsTable() {
-		return c.answerObject(http.StatusOK, s)
+		return c.response().Unstored(http.StatusOK, s)
 	}
-	t, err := c.newTable()
-	if err != nil {
-		return err
-	}
-	t.table, t.known = tables.For(autoscalingv1.GroupName, "scale")
+	columns, _ := tables.For(autoscalingv1.GroupName, "scale")
 	if c.Resource.Custom {
-		t.table = tables.CustomScale()
+		columns = tables.CustomScale()
 	}
 	age := duration.HumanDuration(c.Now.Sub(s.CreationTimestamp.Time))
-	return c.answerRows([]runtime.Object{s}, &metav1.Table{
-		ListMeta: metav1.ListMeta{ResourceVersion: s.ResourceVersion}, ColumnDefinitions: t.definitions(),
-		Rows: []metav1.TableRow{{Cells: []any{s.Name, s.Spec.Replicas, s.Status.Replicas, age}}},
-	})
+	return c.response().OneRow(s, s.ResourceVersion, columns, s.Name, s.Spec.Replicas, s.Status.Replicas, age)
 }
 
 // scaling changes an object through its scale subresource.
@@ -113,7 +106,7 @@ func (c scaling) Desired(current *row) (runtime.Object, error) {
 	if current == nil {
 		return nil, c.notFound()
 	}
-	handler := managedfields.NewScaleHandler(managed(&current.kv), c.Version.GVK.GroupVersion(), replicasPaths(c.Resource))
+	handler := managedfields.NewScaleHandler(fields.Stored(&current.kv), c.Version.GVK.GroupVersion(), replicasPaths(c.Resource))
 	before, err := c.scaleRow(handler, current)
 	if err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/api/kinds"
+	"kuberow/api/rest/internal/fields"
 	"kuberow/sqlstore"
 )
 
@@ -29,9 +30,9 @@ func (r *row) complete() runtime.Object {
 	if r == nil {
 		return nil
 	}
-	live := shallow(r.obj)
+	live := fields.Shallow(r.obj)
 	if m, err := meta.Accessor(live); err == nil {
-		m.SetManagedFields(managed(&r.kv))
+		m.SetManagedFields(fields.Stored(&r.kv))
 	}
 	return live
 }

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
+	"kuberow/api/rest/internal/fields"
 	"kuberow/api/wire"
 )
 
@@ -59,9 +60,9 @@ func (c *call) serveCreateFunc() error {
 		if s.Code == 0 {
 			s.Code = http.StatusCreated
 		}
-		return c.answerStatus(int(s.Code), s)
+		return c.response().Status(int(s.Code), s)
 	}
-	return c.answerObject(http.StatusCreated, out)
+	return c.response().Unstored(http.StatusCreated, out)
 }
 
 // trackPart records the managedFields of what is only answered: Real Kubernetes does, too.
@@ -73,12 +74,7 @@ func (c *call) trackPart(in runtime.Object) {
 }
 
 // emptyPart makes an object of the subresource's kind; decodeSub has made sure that there is one.
-func (c *call) emptyPart() runtime.Object { return newPart(c.sub.GVK) }
-
-func newPart(gvk schema.GroupVersionKind) runtime.Object {
-	obj, _ := clientscheme.Scheme.New(gvk)
-	return obj
-}
+func (c *call) emptyPart() runtime.Object { return fields.NewPart(c.sub.GVK) }
 
 // decodeSub reads the body as the kind of the subresource.
 func (c *call) decodeSub(body []byte, mediaType, fieldValidation string) (runtime.Object, error) {

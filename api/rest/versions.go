@@ -39,7 +39,7 @@ func (o *op) toWorking(v *kinds.Version, obj runtime.Object) (runtime.Object, er
 
 // storedAsWorking reports whether a row needs no conversion, pruning or defaulting to reach the working version.
 func (o *op) storedAsWorking(kv *sqlstore.KV) bool {
-	return !o.Resource.Custom || o.encoder().splices(kv)
+	return !o.Resource.Custom || o.encoder().Splices(kv)
 }
 
 // fromStorage decodes a row into the working version. The result may be shared, and has no managedFields.
@@ -49,7 +49,7 @@ func (o *op) fromStorage(kv *sqlstore.KV) (runtime.Object, error) {
 	}
 	bare := *kv
 	bare.ManagedFields = nil
-	return o.encoder().object(&bare)
+	return o.encoder().Object(&bare)
 }
 
 // toStorage converts obj to the storage version, and returns the result with the operation that writes it.

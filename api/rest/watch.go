@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/util/flowcontrol"
 
+	"kuberow/api/rest/internal/render"
 	"kuberow/api/wire"
 	"kuberow/sqlstore"
 )
@@ -28,7 +29,7 @@ const (
 
 type watcher struct {
 	*call
-	*framer
+	framer    *render.Framer
 	selector  selector
 	from, to  string // keys
 	position  int64  // every change of them up to here was seen
@@ -53,7 +54,7 @@ func (c *call) serveWatch() error {
 	if err != nil {
 		return err
 	}
-	f, err := c.newFramer()
+	f, err := c.response().NewFramer()
 	if err != nil {
 		return err
 	}
@@ -99,10 +100,10 @@ func (w *watcher) run(revision int64, initial bool, early error) error {
 	if err == nil {
 		err = w.stream(initial)
 	}
-	if err == nil || ended(err) || errors.Is(err, errNoFrame) || errors.Is(err, context.DeadlineExceeded) || w.Ctx.Err() != nil {
+	if err == nil || ended(err) || errors.Is(err, render.ErrNoFrame) || errors.Is(err, context.DeadlineExceeded) || w.Ctx.Err() != nil {
 		return nil
 	}
-	b, encodeErr := w.failure(w.failed(err))
+	b, encodeErr := w.framer.Failure(w.failed(err))
 	if encodeErr != nil {
 		return nil
 	}
@@ -184,7 +185,7 @@ func (w *watcher) scheduleBookmark() {
 }
 
 func (w *watcher) sendBookmark(endOfInitial bool) error {
-	b, err := w.framer.bookmark(w.Ctx, w.position, endOfInitial)
+	b, err := w.framer.Bookmark(w.Ctx, w.position, endOfInitial)
 	if err != nil {
 		return err
 	}
@@ -199,11 +200,11 @@ func (w *watcher) sendBookmark(endOfInitial bool) error {
 func (w *watcher) sendInitial() error {
 	l := &lister{rest: w.call.rest, res: w.Resource, selector: w.selector, from: w.from, to: w.to}
 	for {
-		rows, err := l.next(w.Ctx)
+		rows, err := l.Next(w.Ctx)
 		if err != nil {
 			return err
 		}
-		cells, err := w.cellsOf(rows)
+		cells, err := w.framer.Cells(w.Ctx, rows)
 		if err != nil {
 			return err
 		}
@@ -212,7 +213,7 @@ func (w *watcher) sendInitial() error {
 				return err
 			}
 		}
-		if l.done() {
+		if l.Done() {
 			break
 		}
 	}
@@ -222,13 +223,6 @@ func (w *watcher) sendInitial() error {
 		return nil
 	}
 	return w.sendBookmark(true)
-}
-
-func (w *watcher) cellsOf(rows []sqlstore.KV) (map[int64][]any, error) {
-	if w.table == nil {
-		return nil, nil
-	}
-	return w.table.cells(w.Ctx, rows, false)
 }
 
 // send writes those of the changes that concern the watcher.
@@ -241,7 +235,7 @@ func (w *watcher) send(changes []*sqlstore.Change) error {
 		if event == "" {
 			continue
 		}
-		cells, err := w.cellsOf([]sqlstore.KV{*shown})
+		cells, err := w.framer.Cells(w.Ctx, []sqlstore.KV{*shown})
 		if err != nil {
 			return err
 		}
@@ -292,7 +286,7 @@ func (w *watcher) selects(kv *sqlstore.KV) (bool, error) {
 }
 
 func (w *watcher) event(event string, id int64, shown *sqlstore.KV, cells []any) error {
-	b, err := w.framer.frame(event, id, shown, cells)
+	b, err := w.framer.Frame(event, id, shown, cells)
 	if err != nil {
 		return err
 	}

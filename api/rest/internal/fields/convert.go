@@ -1,4 +1,4 @@
-package rest
+package fields
 
 import (
 	"fmt"
@@ -15,14 +15,14 @@ import (
 // Conversion as apimachinery's field managers and k8s.io/apiserver's admission want it: any version of a kind
 // to any other, by way of the hub for a built-in kind and directly for a custom resource.
 
-// converter is what they ask of a kind.
-type converter struct{ res *kinds.Resource }
+// Converter is what they ask of a kind.
+type Converter struct{ Resource *kinds.Resource }
 
 // ConvertToVersion implements runtime.ObjectConvertor for the versions of the kind.
-func (c converter) ConvertToVersion(in runtime.Object, to runtime.GroupVersioner) (runtime.Object, error) {
+func (c Converter) ConvertToVersion(in runtime.Object, to runtime.GroupVersioner) (runtime.Object, error) {
 	gv, ok := to.(schema.GroupVersion)
 	if !ok {
-		return nil, fmt.Errorf("convert %s to %s: the target must be a single version", c.res.Name, to.Identifier())
+		return nil, fmt.Errorf("convert %s to %s: the target must be a single version", c.Resource.Name, to.Identifier())
 	}
 	in, err := c.structured(in)
 	if err != nil {
@@ -32,25 +32,25 @@ func (c converter) ConvertToVersion(in runtime.Object, to runtime.GroupVersioner
 	if from == gv {
 		return in, nil
 	}
-	if c.res.Compare != nil {
-		return c.res.Compare(in, gv.Version)
+	if c.Resource.Compare != nil {
+		return c.Resource.Compare(in, gv.Version)
 	}
-	if from != c.res.Hub.GVK.GroupVersion() {
+	if from != c.Resource.Hub.GVK.GroupVersion() {
 		v := c.version(from)
 		if v == nil || v.ToHub == nil {
-			return nil, runtime.NewNotRegisteredErrForTarget(c.res.Name, nilType, to)
+			return nil, runtime.NewNotRegisteredErrForTarget(c.Resource.Name, nilType, to)
 		}
 		if in, err = v.ToHub(in); err != nil {
 			return nil, err
 		}
-		in.GetObjectKind().SetGroupVersionKind(c.res.Hub.GVK)
+		in.GetObjectKind().SetGroupVersionKind(c.Resource.Hub.GVK)
 	}
-	if gv == c.res.Hub.GVK.GroupVersion() {
+	if gv == c.Resource.Hub.GVK.GroupVersion() {
 		return in, nil
 	}
 	v := c.version(gv)
 	if v == nil || v.FromHub == nil {
-		return nil, runtime.NewNotRegisteredErrForTarget(c.res.Name, nilType, to)
+		return nil, runtime.NewNotRegisteredErrForTarget(c.Resource.Name, nilType, to)
 	}
 	out, err := v.FromHub(in)
 	if err != nil {
@@ -61,9 +61,9 @@ func (c converter) ConvertToVersion(in runtime.Object, to runtime.GroupVersioner
 }
 
 // structured makes a typed object of an unstructured one, unless the kind is custom.
-func (c converter) structured(in runtime.Object) (runtime.Object, error) {
+func (c Converter) structured(in runtime.Object) (runtime.Object, error) {
 	u, ok := in.(*unstructured.Unstructured)
-	if !ok || c.res.Custom {
+	if !ok || c.Resource.Custom {
 		return in, nil
 	}
 	gvk := u.GroupVersionKind()
@@ -78,8 +78,8 @@ func (c converter) structured(in runtime.Object) (runtime.Object, error) {
 	return out, nil
 }
 
-func (c converter) version(gv schema.GroupVersion) *kinds.Version {
-	for _, v := range c.res.Versions {
+func (c Converter) version(gv schema.GroupVersion) *kinds.Version {
+	for _, v := range c.Resource.Versions {
 		if v.GVK.GroupVersion() == gv {
 			return v
 		}
@@ -88,14 +88,14 @@ func (c converter) version(gv schema.GroupVersion) *kinds.Version {
 }
 
 // Convert implements runtime.ObjectConvertor: out becomes what in is in its version.
-func (c converter) Convert(in, out, _ any) error {
+func (c Converter) Convert(in, out, _ any) error {
 	from, isObject := in.(runtime.Object)
 	to, wanted := out.(runtime.Object)
 	if !isObject || !wanted {
 		return fmt.Errorf("convert %T to %T: not supported", in, out)
 	}
-	if gvk := from.GetObjectKind().GroupVersionKind(); gvk.Kind != c.res.Hub.GVK.Kind && !c.res.Custom { // a webhook may say so, and upstream's words are these
-		return fmt.Errorf("converting (%s.%s) to (%s.%s): unknown conversion", gvk.Version, gvk.Kind, wire.InternalPackage(c.res.Hub.GVK.Group), c.res.Hub.GVK.Kind)
+	if gvk := from.GetObjectKind().GroupVersionKind(); gvk.Kind != c.Resource.Hub.GVK.Kind && !c.Resource.Custom { // a webhook may say so, and upstream's words are these
+		return fmt.Errorf("converting (%s.%s) to (%s.%s): unknown conversion", gvk.Version, gvk.Kind, wire.InternalPackage(c.Resource.Hub.GVK.Group), c.Resource.Hub.GVK.Kind)
 	}
 	gv := to.GetObjectKind().GroupVersionKind().GroupVersion()
 	if from.GetObjectKind().GroupVersionKind().GroupVersion() != gv {
@@ -113,23 +113,23 @@ func (c converter) Convert(in, out, _ any) error {
 }
 
 // ConvertFieldLabel implements runtime.ObjectConvertor; field managers do not call it.
-func (c converter) ConvertFieldLabel(_ schema.GroupVersionKind, label, value string) (string, string, error) {
+func (c Converter) ConvertFieldLabel(_ schema.GroupVersionKind, label, value string) (string, string, error) {
 	return label, value, nil
 }
 
 // Default implements runtime.ObjectDefaulter on an object of any version.
-func (c converter) Default(in runtime.Object) {
-	if c.res.Strategy == nil {
+func (c Converter) Default(in runtime.Object) {
+	if c.Resource.Strategy == nil {
 		return
 	}
-	fill, gv := c.res.Strategy.Default, in.GetObjectKind().GroupVersionKind().GroupVersion()
+	fill, gv := c.Resource.Strategy.Default, in.GetObjectKind().GroupVersionKind().GroupVersion()
 	if v := c.version(gv); v != nil && v.Default != nil {
 		fill = v.Default
 	}
-	hubGV := c.res.Hub.GVK.GroupVersion()
+	hubGV := c.Resource.Hub.GVK.GroupVersion()
 	switch {
 	case fill == nil:
-	case gv == hubGV, c.res.Custom: // whose versions have defaults of their own, and know them
+	case gv == hubGV, c.Resource.Custom: // whose versions have defaults of their own, and know them
 		fill(in)
 	default:
 		if hub, err := c.ConvertToVersion(in.DeepCopyObject(), hubGV); err == nil {
@@ -140,21 +140,24 @@ func (c converter) Default(in runtime.Object) {
 }
 
 // ObjectKinds implements runtime.ObjectTyper. Nobody's type is known by it: what is decoded then becomes the type that was asked for.
-func (c converter) ObjectKinds(obj runtime.Object) ([]schema.GroupVersionKind, bool, error) {
-	return nil, false, runtime.NewNotRegisteredErrForType(c.res.Name, reflect.TypeOf(obj))
+func (c Converter) ObjectKinds(obj runtime.Object) ([]schema.GroupVersionKind, bool, error) {
+	return nil, false, runtime.NewNotRegisteredErrForType(c.Resource.Name, reflect.TypeOf(obj))
 }
 
 // Recognizes implements runtime.ObjectTyper.
-func (converter) Recognizes(schema.GroupVersionKind) bool { return false }
+func (Converter) Recognizes(schema.GroupVersionKind) bool { return false }
 
 // New implements runtime.ObjectCreater.
-func (c converter) New(gvk schema.GroupVersionKind) (runtime.Object, error) {
-	for _, v := range append([]*kinds.Version{c.res.Hub}, c.res.Versions...) {
+func (c Converter) New(gvk schema.GroupVersionKind) (runtime.Object, error) {
+	for _, v := range append([]*kinds.Version{c.Resource.Hub}, c.Resource.Versions...) {
 		if v.GVK == gvk {
 			obj := v.New()
 			obj.GetObjectKind().SetGroupVersionKind(gvk)
 			return obj, nil
 		}
 	}
-	return nil, runtime.NewNotRegisteredErrForKind(c.res.Name, gvk)
+	return nil, runtime.NewNotRegisteredErrForKind(c.Resource.Name, gvk)
 }
+
+// nilType stands for a type that is unknown in apimachinery's errors.
+var nilType = reflect.TypeFor[struct{}]()

@@ -1,4 +1,4 @@
-package rest
+package fields
 
 import (
 	"cmp"
@@ -24,7 +24,7 @@ type entryTimes struct {
 }
 
 // toLibrary moves the entries of objects that the caller owns.
-func (o *op) toLibrary(objects ...runtime.Object) entryTimes {
+func (o Tracker) toLibrary(objects ...runtime.Object) entryTimes {
 	now := time.Now().Truncate(time.Second)
 	t := entryTimes{known: map[string]bool{}, moved: now.Sub(o.Now), asked: now.Unix()}
 	if t.moved.Abs() < time.Minute { // the request took as long
@@ -41,7 +41,7 @@ func (o *op) toLibrary(objects ...runtime.Object) entryTimes {
 
 // fromLibrary moves entries back. One that joins older ones has their time; an apply that changes only who owns what leaves
 // its entry without a time.
-func (o *op) fromLibrary(t entryTimes, obj runtime.Object) {
+func (o Tracker) fromLibrary(t entryTimes, obj runtime.Object) {
 	now := metav1.NewTime(o.Now.UTC())
 	eachEntry(obj, func(e *metav1.ManagedFieldsEntry) {
 		if e.Time != nil && e.Time.Unix() >= t.asked && !t.known[entryTime(e)] {

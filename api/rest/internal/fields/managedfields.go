@@ -1,7 +1,8 @@
-package rest
+package fields
 
 import (
 	"fmt"
+	"log/slog"
 	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -24,8 +25,17 @@ import (
 // The schema of the built-in kinds is one text that takes 115 ms and 15 MB to
 // parse. It is parsed at the first write, or by Warm after the server is ready.
 
-type fieldManagers struct {
-	rest *REST
+// Config is what Managers need of the server.
+type Config struct {
+	Registry *kinds.Registry
+	Logger   *slog.Logger
+	Types    func([]*kinds.Resource) (managedfields.TypeConverter, error) // see rest.Config
+	Fits     func(key string, bytes int) error                            // rejects an object that is too large
+}
+
+// Managers holds the field managers, schemas and cached results of one server.
+type Managers struct {
+	Config
 	conv func() managedfields.TypeConverter
 
 	large int // bytes of objects that keyOrder orders
@@ -50,38 +60,40 @@ type managerKey struct {
 	applies bool
 }
 
-func newFieldManagers(r *REST) *fieldManagers {
-	return &fieldManagers{
-		rest: r, large: largeObject, shapes: cache.New[shapeKey, []metav1.ManagedFieldsEntry](shapeBytes),
+// NewManagers parses no schema yet.
+func NewManagers(c Config) *Managers {
+	f := &Managers{
+		Config: c, large: largeObject, shapes: cache.New[shapeKey, []metav1.ManagedFieldsEntry](shapeBytes),
 		managers: map[managerKey]*managedfields.FieldManager{}, parts: map[partKey]*kinds.Resource{},
-		conv: sync.OnceValue(func() managedfields.TypeConverter {
-			return &typeConverter{
-				builtIn: applyconfigurations.NewTypeConverter(clientscheme.Scheme),
-				deduced: managedfields.NewDeducedTypeConverter(),
-				more:    sync.OnceValue(r.moreTypes),
-				which:   map[schema.GroupVersionKind]*kindSchema{},
-			}
-		}),
 	}
+	f.conv = sync.OnceValue(func() managedfields.TypeConverter {
+		return &typeConverter{
+			builtIn: applyconfigurations.NewTypeConverter(clientscheme.Scheme),
+			deduced: managedfields.NewDeducedTypeConverter(),
+			more:    sync.OnceValue(f.moreTypes),
+			which:   map[schema.GroupVersionKind]*kindSchema{},
+		}
+	})
+	return f
 }
 
 // Warm loads what the first write would otherwise wait for.
-func (r *REST) Warm() {
+func (f *Managers) Warm() {
 	probe := &metav1.PartialObjectMetadata{}
 	probe.SetGroupVersionKind(schema.GroupVersionKind{Version: "v1", Kind: "ConfigMap"})
-	_, _ = r.fields.conv().ObjectToTyped(probe, typed.AllowDuplicates)
+	_, _ = f.conv().ObjectToTyped(probe, typed.AllowDuplicates)
 }
 
 // fieldManager gives the field manager of the op's kind, version and path: one for applies, one for other writes.
-func (o *op) fieldManager(applies bool) (*managedfields.FieldManager, error) {
-	f := o.rest.fields
+func (o Tracker) fieldManager(applies bool) (*managedfields.FieldManager, error) {
+	f := o.Managers
 	key := managerKey{res: o.Resource, version: o.Version, sub: o.Subresource, applies: applies}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if m := f.managers[key]; m != nil {
 		return m, nil
 	}
-	c := converter{res: o.Resource}
+	c := Converter{o.Resource}
 	make, types := managedfields.NewDefaultFieldManager, o.Resource.Types
 	if o.Resource.Custom {
 		make = managedfields.NewDefaultCRDFieldManager
@@ -89,7 +101,7 @@ func (o *op) fieldManager(applies bool) (*managedfields.FieldManager, error) {
 	if types == nil {
 		types = f.conv()
 	}
-	m, err := make(keyOrder{types, !applies, f.large}, c, c, c, o.Version.GVK, o.working().GVK.GroupVersion(), o.Subresource, o.resetFields())
+	m, err := make(keyOrder{types, !applies, f.large}, c, c, c, o.Version.GVK, o.Working.GVK.GroupVersion(), o.Subresource, o.resetFields())
 	if err != nil {
 		return nil, fmt.Errorf("manage fields of %s: %w", o.Resource.Name, err)
 	}
@@ -98,12 +110,13 @@ func (o *op) fieldManager(applies bool) (*managedfields.FieldManager, error) {
 	return m, nil
 }
 
-// part gives the resource that stands for what a subresource reads and writes: a Scale, a TokenRequest.
-func (f *fieldManagers) part(parent *kinds.Resource, gvk schema.GroupVersionKind, empty func() runtime.Object) *kinds.Resource {
+// Part gives the resource that stands for what a subresource reads and writes: a Scale, a TokenRequest.
+func (f *Managers) Part(parent *kinds.Resource, gvk schema.GroupVersionKind) *kinds.Resource {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	k := partKey{parent, gvk}
 	if f.parts[k] == nil {
+		empty := func() runtime.Object { return NewPart(gvk) }
 		v, s := &kinds.Version{GVK: gvk, New: empty}, &kinds.Strategy[runtime.Object]{}
 		for _, sub := range parent.Subresources {
 			if sub.GVK == gvk {
@@ -118,10 +131,16 @@ func (f *fieldManagers) part(parent *kinds.Resource, gvk schema.GroupVersionKind
 	return f.parts[k]
 }
 
+// NewPart returns an empty object of a subresource's kind.
+func NewPart(gvk schema.GroupVersionKind) runtime.Object {
+	obj, _ := clientscheme.Scheme.New(gvk)
+	return obj
+}
+
 // prune drops what belongs to resources that are served no longer: a custom
 // resource whose definition changed is another Resource. f.mu is held.
-func (f *fieldManagers) prune() {
-	served := func(res *kinds.Resource) bool { return f.rest.Registry.Get(res.GroupResource()) == res }
+func (f *Managers) prune() {
+	served := func(res *kinds.Resource) bool { return f.Registry.Get(res.GroupResource()) == res }
 	for k := range f.managers {
 		if k.res.Custom && !served(k.res) {
 			delete(f.managers, k)
@@ -135,12 +154,12 @@ func (f *fieldManagers) prune() {
 }
 
 // resetFields are the fields that the op's path ignores, in each version.
-func (o *op) resetFields() map[fieldpath.APIVersion]fieldpath.Filter {
-	if len(o.strategy.ResetFields) == 0 {
+func (o Tracker) resetFields() map[fieldpath.APIVersion]fieldpath.Filter {
+	if len(o.Strategy.ResetFields) == 0 {
 		return nil
 	}
 	set := fieldpath.NewSet()
-	for _, text := range o.strategy.ResetFields {
+	for _, text := range o.Strategy.ResetFields {
 		var parts []any
 		for _, name := range splitPath(text) {
 			parts = append(parts, name)
@@ -152,7 +171,7 @@ func (o *op) resetFields() map[fieldpath.APIVersion]fieldpath.Filter {
 		// A custom resource has a status subresource per version. On the main path, upstream looks only at the
 		// version of the request.
 		hasStatus := o.Resource.Subresource(v.GVK.Version, "status") != nil
-		if o.Resource.Custom && (!hasStatus || o.sub == nil && v != o.Version) {
+		if o.Resource.Custom && (!hasStatus || o.Sub == nil && v != o.Version) {
 			continue
 		}
 		filters[fieldpath.APIVersion(v.GVK.GroupVersion().String())] = fieldpath.NewExcludeSetFilter(set)

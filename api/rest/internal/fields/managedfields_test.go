@@ -1,11 +1,9 @@
-package rest
+package fields
 
 import (
 	"encoding/json"
-	"log/slog"
 	"math/rand/v2"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -17,7 +15,6 @@ import (
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
 	"kuberow/api/kinds"
-	"kuberow/api/kinds/builtin"
 	"kuberow/api/wire/wiretest"
 )
 
@@ -25,33 +22,28 @@ import (
 // changed one, and the order in which large objects are walked, give for every kind what apimachinery's manager gives when it
 // checks and compares the whole objects.
 func TestManagedFieldsAreTheLibrarys(t *testing.T) {
-	registry, err := kinds.NewRegistry(builtin.Resources()...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := &REST{Config: Config{Registry: registry, Logger: slog.Default()}}
-	r.fields = newFieldManagers(r)
-	r.fields.large = -1 // all are
+	r := builtinManagers(t)
+	r.large = -1 // all are
 	types := applyconfigurations.NewTypeConverter(clientscheme.Scheme)
 	compared, known, applied := 0, 0, 0
 	for _, o := range wiretest.Every(t) {
-		res := storedAs(registry, o)
+		res := storedAs(r.Registry, o)
 		if res == nil {
 			continue
 		}
-		c := converter{res: res}
+		c := Converter{res}
 		library, err := managedfields.NewDefaultFieldManager(types, c, c, c, res.Hub.GVK, res.Hub.GVK.GroupVersion(), "", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		both := trackers{t, library, &op{rest: r, strategy: &kinds.Strategy[runtime.Object]{},
-			Context: kinds.Context{Resource: res, Version: res.Hub, Now: time.Unix(1, 0)}}, &applied}
+		both := trackers{t, library, trackerOn(r, res), &applied}
+		both.op.Strategy = &kinds.Strategy[runtime.Object]{}
 		random := rand.New(rand.NewPCG(1, 2))
 		for range 4 {
 			first := wiretest.Vary(t, random, o, o.JSON, wiretest.Odds{Drop: 8, Change: 8})
 			both.create(first)
 			second := wiretest.Vary(t, random, o, first, wiretest.Odds{Change: 3})
-			if _, ok := r.fields.ofShape(both.op.shapeKey(both.decode(second))); ok {
+			if _, ok := r.ofShape(both.op.shapeKey(both.decode(second))); ok {
 				known++
 			}
 			both.create(second)
@@ -80,16 +72,16 @@ func storedAs(registry *kinds.Registry, o wiretest.Object) *kinds.Resource {
 type trackers struct {
 	t       *testing.T
 	library *managedfields.FieldManager
-	op      *op
+	op      *Tracker
 	applied *int
 }
 
 func (b trackers) create(text []byte) {
 	b.t.Helper()
-	b.op.manager = "creator"
+	b.op.Manager = "creator"
 	got, want := b.decode(text), b.decode(text)
-	b.op.fields().Update(nil, got)
-	b.library.UpdateNoErrors(b.decode([]byte(`{}`)), want, b.op.manager)
+	b.op.Update(nil, got)
+	b.library.UpdateNoErrors(b.decode([]byte(`{}`)), want, b.op.Manager)
 	b.compare(got, want, text)
 }
 
@@ -99,10 +91,10 @@ func (b trackers) update(before, text []byte) {
 	b.library.UpdateNoErrors(b.decode([]byte(`{}`)), live, "creator")
 	live.(metav1.Object).SetUID("u") // what has none is new to the library
 	withoutTimes(live)
-	b.op.manager = "changer"
+	b.op.Manager = "changer"
 	got, want := b.decode(text), b.decode(text)
-	b.op.fields().Update(live.DeepCopyObject(), got)
-	b.library.UpdateNoErrors(live, want, b.op.manager)
+	b.op.Update(live.DeepCopyObject(), got)
+	b.library.UpdateNoErrors(live, want, b.op.Manager)
 	b.compare(got, want, text)
 }
 

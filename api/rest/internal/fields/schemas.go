@@ -1,4 +1,4 @@
-package rest
+package fields
 
 import (
 	"sync"
@@ -77,32 +77,32 @@ func (t *typeConverter) TypedToObject(v *typed.TypedValue) (runtime.Object, erro
 }
 
 // SchemaOf gives who knows the schema of a kind.
-func (r *REST) SchemaOf(gvk schema.GroupVersionKind) managedfields.TypeConverter {
-	if res := r.Registry.ForKind(gvk.GroupKind()); res != nil && res.Types != nil {
+func (f *Managers) SchemaOf(gvk schema.GroupVersionKind) managedfields.TypeConverter {
+	if res := f.Registry.ForKind(gvk.GroupKind()); res != nil && res.Types != nil {
 		return res.Types
 	}
-	return r.fields.conv()
+	return f.conv()
 }
 
 // moreTypes makes the schemas that client-go does not have, nil when nobody can.
-func (r *REST) moreTypes() managedfields.TypeConverter {
-	if r.Types == nil {
+func (f *Managers) moreTypes() managedfields.TypeConverter {
+	if f.Types == nil {
 		return nil
 	}
 	var others []*kinds.Resource
-	for _, res := range r.Registry.All() {
+	for _, res := range f.Registry.All() {
 		if !res.Custom && !clientscheme.Scheme.Recognizes(res.Hub.GVK) || res.Prefix == "" {
 			others = append(others, res)
 		}
 		for _, sub := range res.Subresources {
 			if sub.GVK != res.Hub.GVK && clientscheme.Scheme.Recognizes(sub.GVK) {
-				others = append(others, r.fields.part(res, sub.GVK, func() runtime.Object { return newPart(sub.GVK) }))
+				others = append(others, f.Part(res, sub.GVK))
 			}
 		}
 	}
-	c, err := r.Types(others)
+	c, err := f.Types(others)
 	if err != nil {
-		r.Logger.Warn("some kinds have no schema for managedFields", "error", err)
+		f.Logger.Warn("some kinds have no schema for managedFields", "error", err)
 		return nil
 	}
 	return c

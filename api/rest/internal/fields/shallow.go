@@ -1,4 +1,4 @@
-package rest
+package fields
 
 import (
 	"reflect"
@@ -7,9 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// shallow copies an object just so deep that its metadata can be set: the
+// Shallow copies an object just so deep that its metadata can be set: the
 // struct for a typed object, two maps for an unstructured one.
-func shallow(obj runtime.Object) runtime.Object {
+func Shallow(obj runtime.Object) runtime.Object {
 	if u, ok := obj.(*unstructured.Unstructured); ok {
 		out := make(map[string]any, len(u.Object))
 		for k, v := range u.Object {
@@ -36,6 +36,3 @@ func shallow(obj runtime.Object) runtime.Object {
 	}
 	return copied
 }
-
-// nilType stands for a type that is unknown in apimachinery's errors.
-var nilType = reflect.TypeFor[struct{}]()

@@ -1,4 +1,4 @@
-package rest
+package fields
 
 import (
 	"crypto/sha256"
@@ -31,19 +31,19 @@ type shapeKey struct {
 // shapeBytes bounds the managedFields that are kept: a kilobyte or two for each shape.
 const shapeBytes = 1 << 20
 
-func (o *op) shapeKey(obj runtime.Object) shapeKey {
+func (o Tracker) shapeKey(obj runtime.Object) shapeKey {
 	s := appendShape(make([]byte, 0, 1024), reflect.ValueOf(obj).Elem(), false)
-	return shapeKey{managerKey{o.Resource, o.Version, o.Subresource, false}, o.manager, sha256.Sum256(s)}
+	return shapeKey{managerKey{o.Resource, o.Version, o.Subresource, false}, o.Manager, sha256.Sum256(s)}
 }
 
 // ofShape gives the managedFields of a new object or of a change. The slice belongs to the caller; what the entries point to is shared and
 // never changed.
-func (f *fieldManagers) ofShape(key shapeKey) (entries []metav1.ManagedFieldsEntry, known bool) {
+func (f *Managers) ofShape(key shapeKey) (entries []metav1.ManagedFieldsEntry, known bool) {
 	entries, known = f.shapes.Get(key)
 	return slices.Clone(entries), known
 }
 
-func (f *fieldManagers) keepShape(key shapeKey, entries []metav1.ManagedFieldsEntry) {
+func (f *Managers) keepShape(key shapeKey, entries []metav1.ManagedFieldsEntry) {
 	size := 0
 	for i := range entries {
 		size += len(entries[i].FieldsV1.GetRawBytes())

@@ -1,39 +1,51 @@
-package rest
+// Package fields maintains managedFields, the record of which manager set each field. Start at Tracker.
+package fields
 
 import (
+	"encoding/json"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
+
+	"kuberow/api/kinds"
+	"kuberow/sqlstore"
 )
 
-// fieldTracker maintains managedFields for one op. The rest of the pipeline calls only Update and Apply. Both give
+// Tracker maintains managedFields for one request. The pipeline calls only Update and Apply. Both give
 // the results of apimachinery's field manager; track_*.go, shape.go and keyorder.go only make them cheaper.
 //
 // In both, live is the current object with its managedFields, or nil for a create. Its metadata may be modified.
-type fieldTracker struct{ *op }
-
-func (o *op) fields() fieldTracker { return fieldTracker{o} }
+type Tracker struct {
+	*kinds.Context
+	Managers  *Managers
+	Sub       *kinds.Subresource // nil for the object itself
+	Strategy  *kinds.Strategy[runtime.Object]
+	Working   *kinds.Version // the version of live and obj
+	Manager   string
+	Unmanaged bool // the change belongs to no manager
+}
 
 // Update records in obj's managedFields that the op's manager owns every field that differs from live.
-func (t fieldTracker) Update(live, obj runtime.Object) {
+func (t Tracker) Update(live, obj runtime.Object) {
 	isNew := live == nil
 	live = t.orEmpty(live)
 	// Upstream records no manager for a subresource that cannot be updated, such as a pod's binding.
-	updatable := t.sub == nil || slices.Contains(t.sub.Verbs, "update") || slices.Contains(t.sub.Verbs, "patch")
-	if t.unmanaged || !updatable {
+	updatable := t.Sub == nil || slices.Contains(t.Sub.Verbs, "update") || slices.Contains(t.Sub.Verbs, "patch")
+	if t.Unmanaged || !updatable {
 		keepManaged(live, obj)
 		return
 	}
 	m, err := t.fieldManager(false)
 	if err != nil {
-		t.rest.Logger.Warn("managedFields not recorded", "error", err)
+		t.Managers.Logger.Warn("managedFields not recorded", "error", err)
 		keepManaged(live, obj)
 		return
 	}
-	obj.GetObjectKind().SetGroupVersionKind(t.working().GVK)
+	obj.GetObjectKind().SetGroupVersionKind(t.Working.GVK)
 	switch {
 	case t.converts():
 		t.compare(m, live, obj)
@@ -45,7 +57,7 @@ func (t fieldTracker) Update(live, obj runtime.Object) {
 }
 
 // Apply merges a server-side apply configuration into live. The result may share memory with cfg.
-func (t fieldTracker) Apply(live runtime.Object, cfg *unstructured.Unstructured, force bool) (runtime.Object, error) {
+func (t Tracker) Apply(live runtime.Object, cfg *unstructured.Unstructured, force bool) (runtime.Object, error) {
 	m, err := t.fieldManager(true)
 	if err != nil {
 		return nil, err
@@ -55,7 +67,7 @@ func (t fieldTracker) Apply(live runtime.Object, cfg *unstructured.Unstructured,
 	}
 	live = t.orEmpty(live)
 	times := t.toLibrary(live)
-	obj, err := m.Apply(live, cfg, t.manager, force)
+	obj, err := m.Apply(live, cfg, t.Manager, force)
 	if err != nil {
 		return nil, err
 	}
@@ -64,18 +76,18 @@ func (t fieldTracker) Apply(live runtime.Object, cfg *unstructured.Unstructured,
 }
 
 // compare is the plain path of Update: the field manager walks both objects.
-func (t fieldTracker) compare(m *managedfields.FieldManager, live, obj runtime.Object) {
+func (t Tracker) compare(m *managedfields.FieldManager, live, obj runtime.Object) {
 	times := t.toLibrary(live, obj)
-	m.UpdateNoErrors(live, obj, t.manager)
+	m.UpdateNoErrors(live, obj, t.Manager)
 	t.fromLibrary(times, obj)
 }
 
 // orEmpty returns live, or an empty object in place of nil, with its kind set.
-func (t fieldTracker) orEmpty(live runtime.Object) runtime.Object {
+func (t Tracker) orEmpty(live runtime.Object) runtime.Object {
 	if live == nil {
-		live = t.working().New()
+		live = t.Working.New()
 	}
-	live.GetObjectKind().SetGroupVersionKind(t.working().GVK)
+	live.GetObjectKind().SetGroupVersionKind(t.Working.GVK)
 	return live
 }
 
@@ -87,4 +99,16 @@ func keepManaged(live, obj runtime.Object) {
 	if m, err := meta.Accessor(obj); err == nil {
 		m.SetManagedFields(l.GetManagedFields())
 	}
+}
+
+// Stored decodes the managedFields of a row.
+func Stored(kv *sqlstore.KV) []metav1.ManagedFieldsEntry {
+	if len(kv.ManagedFields) == 0 {
+		return nil
+	}
+	var entries []metav1.ManagedFieldsEntry
+	if json.Unmarshal(kv.ManagedFields, &entries) != nil {
+		return nil // the row was written by hand; what manages it is then unknown
+	}
+	return entries
 }

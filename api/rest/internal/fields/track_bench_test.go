@@ -1,4 +1,4 @@
-package rest
+package fields
 
 import (
 	"testing"
@@ -7,22 +7,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-
-	"kuberow/api/kinds"
-	"kuberow/api/kinds/core"
 )
 
 // BenchmarkFieldTracking compares the fast paths with the plain one, for a new pod and for a change of its labels.
 func BenchmarkFieldTracking(b *testing.B) {
-	registry, err := kinds.NewRegistry(core.Resources()...)
-	if err != nil {
-		b.Fatal(err)
-	}
-	res := registry.Get(corev1.Resource("pods"))
-	t := fieldTracker{&op{
-		rest: New(Config{Registry: registry}), strategy: res.Strategy, manager: "bench",
-		Context: kinds.Context{Resource: res, Version: res.Hub, Now: time.Now()},
-	}}
+	f := builtinManagers(b)
+	t := trackerOn(f, f.Registry.Get(corev1.Resource("pods")))
+	t.Manager, t.Now = "bench", time.Now()
 	m, err := t.fieldManager(false)
 	if err != nil {
 		b.Fatal(err)
@@ -35,19 +26,19 @@ func BenchmarkFieldTracking(b *testing.B) {
 			Env: []corev1.EnvVar{{Name: "A", Value: "1"}},
 		}}},
 	}
-	t.defaults(pod)
+	t.Strategy.Default(pod)
 	live, relabeled := pod.DeepCopy(), pod.DeepCopy()
 	t.Update(nil, live)
 	relabeled.Labels["tier"] = "front"
 	run := func(name string, update func(live, obj runtime.Object)) {
 		b.Run("create/"+name, func(b *testing.B) {
 			for b.Loop() {
-				update(nil, shallow(pod))
+				update(nil, Shallow(pod))
 			}
 		})
 		b.Run("update/"+name, func(b *testing.B) {
 			for b.Loop() {
-				update(shallow(live), shallow(relabeled))
+				update(Shallow(live), Shallow(relabeled))
 			}
 		})
 	}

@@ -1,4 +1,4 @@
-package rest
+package fields
 
 import (
 	"encoding/json"
@@ -11,36 +11,36 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 )
 
-// Fast paths of fieldTracker. Walking two objects along their schema costs more than the rest of a write.
+// Fast paths of Tracker. Walking two objects along their schema costs more than the rest of a write.
 // TestManagedFieldsAreTheLibrarys compares them with the plain path, and BenchmarkFieldTracking measures both.
 
 // compareByShape reuses the managedFields of an earlier new object that set the same fields.
-func (t fieldTracker) compareByShape(m *managedfields.FieldManager, empty, obj runtime.Object) {
+func (t Tracker) compareByShape(m *managedfields.FieldManager, empty, obj runtime.Object) {
 	objMeta, err := meta.Accessor(obj)
 	if err != nil || len(objMeta.GetManagedFields()) > 0 {
 		t.compareDiffering(m, empty, obj)
 		return
 	}
 	key := t.shapeKey(obj)
-	if entries, known := t.rest.fields.ofShape(key); known {
+	if entries, known := t.Managers.ofShape(key); known {
 		objMeta.SetManagedFields(entries)
 		t.fromLibrary(entryTimes{}, obj)
 		return
 	}
 	t.compareDiffering(m, empty, obj)
-	t.rest.fields.keepShape(key, objMeta.GetManagedFields())
+	t.Managers.keepShape(key, objMeta.GetManagedFields())
 }
 
 // compareDiffering shows the field manager only the parts that differ.
-func (t fieldTracker) compareDiffering(m *managedfields.FieldManager, live, obj runtime.Object) {
-	before, after := shallow(live), shallow(obj)
+func (t Tracker) compareDiffering(m *managedfields.FieldManager, live, obj runtime.Object) {
+	before, after := Shallow(live), Shallow(obj)
 	dropEqual(reflect.ValueOf(before).Elem(), reflect.ValueOf(after).Elem())
 	t.compare(m, before, after)
 	keepManaged(after, obj)
 }
 
 // converts reports whether the field manager may convert the objects, in which case it needs them complete.
-func (t fieldTracker) converts() bool {
+func (t Tracker) converts() bool {
 	return t.Resource.Custom || len(t.Resource.Versions) != 1 || t.Version.FromHub != nil
 }
 
@@ -60,11 +60,11 @@ func dropEqual(a, b reflect.Value) {
 }
 
 // checkSize rejects a configuration that is too large to store, before time is spent on merging it.
-func (t fieldTracker) checkSize(config *unstructured.Unstructured) error {
+func (t Tracker) checkSize(config *unstructured.Unstructured) error {
 	if !large(config, largeObject) {
 		return nil
 	}
-	fields, err := keyOrder{t.rest.SchemaOf(config.GroupVersionKind()), true, largeObject}.fields(config)
+	fields, err := keyOrder{t.Managers.SchemaOf(config.GroupVersionKind()), true, largeObject}.fields(config)
 	if err != nil {
 		return nil // the merge reports this in upstream's words
 	}
@@ -72,5 +72,5 @@ func (t fieldTracker) checkSize(config *unstructured.Unstructured) error {
 	if err != nil {
 		return nil
 	}
-	return fits(t.key(), len(value)+len(fields))
+	return t.Managers.Fits(t.Resource.Key(t.Namespace, t.Name), len(value)+len(fields))
 }

@@ -1,4 +1,4 @@
-package rest
+package fields
 
 import (
 	"bytes"
@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 )
 
-// The fast path of fieldTracker for updates. The field manager parses and encodes every entry of managedFields, so it
+// The fast path of Tracker for updates. The field manager parses and encodes every entry of managedFields, so it
 // is given only those that the update can affect. Its result depends on those entries and on which fields changed,
 // so it is cached for the same change to similar objects. Changes to lists match only if their values do.
 
@@ -23,13 +23,13 @@ import (
 const maxUpdateManagers = 10
 
 // compareByChange is compareDiffering for an existing object.
-func (t fieldTracker) compareByChange(m *managedfields.FieldManager, live, obj runtime.Object) {
+func (t Tracker) compareByChange(m *managedfields.FieldManager, live, obj runtime.Object) {
 	entries := entriesOf(live)
 	if !t.separable(entries, entriesOf(obj)) {
 		t.compareDiffering(m, live, obj)
 		return
 	}
-	before, after := shallow(live), shallow(obj)
+	before, after := Shallow(live), Shallow(obj)
 	setEntries(before, nil)
 	setEntries(after, nil)
 	a, b := reflect.ValueOf(before).Elem(), reflect.ValueOf(after).Elem()
@@ -50,11 +50,11 @@ func (t fieldTracker) compareByChange(m *managedfields.FieldManager, live, obj r
 		change = append(change, fields...)
 	}
 
-	key := shapeKey{managerKey{t.Resource, t.Version, t.Subresource, false}, t.manager, sha256.Sum256(change)}
-	updated, known := t.rest.fields.ofShape(key)
+	key := shapeKey{managerKey{t.Resource, t.Version, t.Subresource, false}, t.Manager, sha256.Sum256(change)}
+	updated, known := t.Managers.ofShape(key)
 	if !known {
 		updated = t.updateEntries(m, affected, before, after)
-		t.rest.fields.keepShape(key, updated)
+		t.Managers.keepShape(key, updated)
 	}
 	t.restoreTimes(updated, entries)
 	result = append(result, updated...)
@@ -64,7 +64,7 @@ func (t fieldTracker) compareByChange(m *managedfields.FieldManager, live, obj r
 
 // separable reports whether the field manager treats each entry on its own: it merges, converts and drops none, and
 // the client did not replace them.
-func (t fieldTracker) separable(entries, requested []metav1.ManagedFieldsEntry) bool {
+func (t Tracker) separable(entries, requested []metav1.ManagedFieldsEntry) bool {
 	version := t.ownEntry().APIVersion
 	if len(entries) == 0 || len(entries) >= maxUpdateManagers {
 		return false
@@ -81,7 +81,7 @@ func (t fieldTracker) separable(entries, requested []metav1.ManagedFieldsEntry) 
 
 // updateEntries runs the field manager on some entries. It does not track an object that has none, hence the
 // placeholder, which owns a field that no kind has.
-func (t fieldTracker) updateEntries(
+func (t Tracker) updateEntries(
 	m *managedfields.FieldManager, entries []metav1.ManagedFieldsEntry, before, after runtime.Object,
 ) []metav1.ManagedFieldsEntry {
 	placeholder := t.ownEntry()
@@ -91,14 +91,14 @@ func (t fieldTracker) updateEntries(
 		entries = append(entries, placeholder)
 	}
 	setEntries(before, entries)
-	m.UpdateNoErrors(before, after, t.manager)
+	m.UpdateNoErrors(before, after, t.Manager)
 	return slices.DeleteFunc(entriesOf(after), func(e metav1.ManagedFieldsEntry) bool {
 		return sameManager(e, placeholder)
 	})
 }
 
 // restoreTimes gives the renewed entry the time of the request, and the others their previous times.
-func (t fieldTracker) restoreTimes(updated, previous []metav1.ManagedFieldsEntry) {
+func (t Tracker) restoreTimes(updated, previous []metav1.ManagedFieldsEntry) {
 	for i, e := range updated {
 		if e.Time != nil {
 			updated[i].Time = &metav1.Time{Time: t.Now.UTC()}
@@ -113,9 +113,9 @@ func (t fieldTracker) restoreTimes(updated, previous []metav1.ManagedFieldsEntry
 }
 
 // ownEntry identifies the entry in which the op's changes are recorded.
-func (t fieldTracker) ownEntry() metav1.ManagedFieldsEntry {
+func (t Tracker) ownEntry() metav1.ManagedFieldsEntry {
 	return metav1.ManagedFieldsEntry{
-		Manager: cmp.Or(t.manager, "unknown"), Operation: metav1.ManagedFieldsOperationUpdate,
+		Manager: cmp.Or(t.Manager, "unknown"), Operation: metav1.ManagedFieldsOperationUpdate,
 		APIVersion: t.Version.GVK.GroupVersion().String(), Subresource: t.Subresource,
 	}
 }
@@ -139,7 +139,7 @@ func describeChange(a, b reflect.Value) (change []byte, members []string) {
 	for i := range a.NumField() {
 		if !equalValues(a.Field(i), b.Field(i)) {
 			change = appendChange(append(change, '{', byte(i)), a.Field(i), b.Field(i))
-			members = append(members, jsonName(a.Type().Field(i)))
+			members = append(members, JSONName(a.Type().Field(i)))
 		}
 	}
 	return change, members
@@ -202,8 +202,8 @@ func equalValues(a, b reflect.Value) bool {
 	return reflect.DeepEqual(a.Interface(), b.Interface())
 }
 
-// jsonName returns the name of a struct field in JSON, which is empty if the field is inlined.
-func jsonName(f reflect.StructField) string {
+// JSONName returns the name of a struct field in JSON, which is empty if the field is inlined.
+func JSONName(f reflect.StructField) string {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 	return name
 }

@@ -1,4 +1,4 @@
-package rest
+package fields
 
 import (
 	"encoding/json"
@@ -21,21 +21,22 @@ import (
 	"kuberow/api/wire/wiretest"
 )
 
-func builtinREST(t testing.TB) *REST {
+func builtinManagers(t testing.TB) *Managers {
 	t.Helper()
 	registry, err := kinds.NewRegistry(builtin.Resources()...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return New(Config{Registry: registry, Logger: slog.Default()})
+	return NewManagers(Config{Registry: registry, Logger: slog.Default()})
 }
 
-func opOn(r *REST, res *kinds.Resource) *op {
-	return &op{rest: r, strategy: res.Strategy, Context: kinds.Context{Resource: res, Version: res.Hub, Now: time.Unix(1, 0)}}
+func trackerOn(f *Managers, res *kinds.Resource) *Tracker {
+	c := &kinds.Context{Resource: res, Version: res.Hub, Now: time.Unix(1, 0)}
+	return &Tracker{Context: c, Managers: f, Strategy: res.Strategy, Working: res.Hub}
 }
 
 // trackBothWays updates obj's managedFields a second later, and compares them with those of the plain path.
-func trackBothWays(t *testing.T, o *op, live, obj runtime.Object) {
+func trackBothWays(t *testing.T, o *Tracker, live, obj runtime.Object) {
 	t.Helper()
 	o.Now = o.Now.Add(time.Second)
 	m, err := o.fieldManager(false)
@@ -43,8 +44,8 @@ func trackBothWays(t *testing.T, o *op, live, obj runtime.Object) {
 		t.Fatal(err)
 	}
 	want := obj.DeepCopyObject()
-	o.fields().compare(m, live.DeepCopyObject(), want)
-	o.fields().Update(live.DeepCopyObject(), obj)
+	o.compare(m, live.DeepCopyObject(), want)
+	o.Update(live.DeepCopyObject(), obj)
 	if diff := cmp.Diff(entriesOf(want), entriesOf(obj)); diff != "" {
 		t.Fatalf("%s (-plain +fast):\n%s\nfor the change\n%s", o.Resource.Name, diff, cmp.Diff(live, obj))
 	}
@@ -52,24 +53,24 @@ func trackBothWays(t *testing.T, o *op, live, obj runtime.Object) {
 
 // Several managers take turns at replacing one top-level member of every kind.
 func TestUpdateTrackingOfEveryKind(t *testing.T) {
-	r, random := builtinREST(t), rand.New(rand.NewPCG(3, 4))
+	r, random := builtinManagers(t), rand.New(rand.NewPCG(3, 4))
 	for _, sample := range wiretest.Every(t) {
 		res := storedAs(r.Registry, sample)
 		if res == nil {
 			continue
 		}
-		o := opOn(r, res)
+		o := trackerOn(r, res)
 		decoder := trackers{t: t, op: o}
 		members := membersOf(t, sample.JSON)
 		names := slices.Sorted(maps.Keys(members))
 		live := decoder.decode(sample.JSON)
-		o.fields().Update(nil, live)
+		o.Update(nil, live)
 		for range 8 {
 			name := names[random.IntN(len(names))]
 			members[name] = membersOf(t, wiretest.Vary(t, random, sample, sample.JSON, wiretest.Odds{Drop: 6, Change: 6}))[name]
 			obj := decoder.decode(mustMarshal(t, members))
 			live.(metav1.Object).SetUID("u")
-			o.manager = []string{"", "a", "b"}[random.IntN(3)]
+			o.Manager = []string{"", "a", "b"}[random.IntN(3)]
 			trackBothWays(t, o, live, obj)
 			live = obj
 		}
@@ -78,7 +79,7 @@ func TestUpdateTrackingOfEveryKind(t *testing.T) {
 
 // With so few values, most updates find a cached result, which must never be that of a different change.
 func TestCachedUpdateTracking(t *testing.T) {
-	r, random := builtinREST(t), rand.New(rand.NewPCG(5, 6))
+	r, random := builtinManagers(t), rand.New(rand.NewPCG(5, 6))
 	res := r.Registry.Get(corev1.Resource("pods"))
 	text := func() string { return []string{"", "a", "b"}[random.IntN(3)] }
 	edits := []func(*corev1.Pod){
@@ -95,15 +96,15 @@ func TestCachedUpdateTracking(t *testing.T) {
 		func(p *corev1.Pod) { p.ManagedFields = []metav1.ManagedFieldsEntry{{}}[:random.IntN(2)] },
 	}
 	for round := range 1500 {
-		o := opOn(r, res)
+		o := trackerOn(r, res)
 		live := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "u", Labels: map[string]string{"k": text()}}}
-		o.fields().Update(nil, live)
+		o.Update(nil, live)
 		for step := range 3 {
 			obj := live.DeepCopy()
 			edits[random.IntN(len(edits))](obj)
-			o.manager, o.Subresource, o.strategy = text(), "", res.Strategy
+			o.Manager, o.Subresource, o.Strategy = text(), "", res.Strategy
 			if (round+step)%4 == 0 {
-				o.Subresource, o.strategy = "status", res.Subresource("v1", "status").Strategy
+				o.Subresource, o.Strategy = "status", res.Subresource("v1", "status").Strategy
 			}
 			trackBothWays(t, o, live, obj)
 			live = obj
@@ -112,14 +113,14 @@ func TestCachedUpdateTracking(t *testing.T) {
 }
 
 func TestUpdateTrackingMergesOldManagers(t *testing.T) {
-	r := builtinREST(t)
-	o := opOn(r, r.Registry.Get(corev1.Resource("configmaps")))
+	r := builtinManagers(t)
+	o := trackerOn(r, r.Registry.Get(corev1.Resource("configmaps")))
 	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{UID: "u"}, Data: map[string]string{"a": ""}}
-	o.fields().Update(nil, live)
+	o.Update(nil, live)
 	for i := range maxUpdateManagers + 3 {
 		obj := live.DeepCopy()
-		o.manager = fmt.Sprint("m", i)
-		metav1.SetMetaDataLabel(&obj.ObjectMeta, o.manager, "")
+		o.Manager = fmt.Sprint("m", i)
+		metav1.SetMetaDataLabel(&obj.ObjectMeta, o.Manager, "")
 		trackBothWays(t, o, live, obj)
 		live = obj
 	}
@@ -129,10 +130,10 @@ func TestUpdateTrackingMergesOldManagers(t *testing.T) {
 }
 
 func TestUpdateTrackingOfLeases(t *testing.T) {
-	r := builtinREST(t)
-	o := opOn(r, r.Registry.Get(coordinationv1.Resource("leases")))
+	r := builtinManagers(t)
+	o := trackerOn(r, r.Registry.Get(coordinationv1.Resource("leases")))
 	live := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{UID: "u", Labels: map[string]string{"a": ""}}}
-	o.fields().Update(nil, live)
+	o.Update(nil, live)
 	empty := live.ManagedFields[0] // as an import or a webhook may leave it
 	empty.Manager, empty.FieldsV1 = "empty", metav1.NewFieldsV1("{}")
 	live.ManagedFields = append(live.ManagedFields, empty)

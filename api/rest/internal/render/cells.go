@@ -1,4 +1,4 @@
-package rest
+package render
 
 import (
 	"context"
@@ -17,13 +17,13 @@ const cellsBytes = 16 << 20
 
 // lastingCells gives the cells of stored rows as text for tables.Fill, and the time to fill in.
 func (t *tableWriter) lastingCells(ctx context.Context, rows []sqlstore.KV) (map[int64][]byte, time.Time, error) {
-	if err := t.rest.waitForViews(ctx); err != nil {
+	if err := t.waitForViews(ctx); err != nil {
 		return nil, time.Time{}, err
 	}
 	known := make(map[int64][]byte, len(rows))
 	var missing []*sqlstore.KV
 	for i := range rows {
-		if text, ok := t.rest.cells.Get(rows[i].ID); ok {
+		if text, ok := t.cellCache.Get(rows[i].ID); ok {
 			known[rows[i].ID] = text
 		} else {
 			missing = append(missing, &rows[i])
@@ -36,14 +36,14 @@ func (t *tableWriter) lastingCells(ctx context.Context, rows []sqlstore.KV) (map
 		defer mu.Unlock()
 		for id, text := range made {
 			known[id] = text
-			t.rest.cells.Put(id, text, len(text))
+			t.cellCache.Put(id, text, len(text))
 		}
 		return err
 	})
 	if err != nil {
 		return nil, time.Time{}, err
 	}
-	now, err := tables.Now(ctx, t.rest.Store.Reader())
+	now, err := tables.Now(ctx, t.store.Reader())
 	return known, now, err
 }
 
@@ -55,7 +55,7 @@ func (t *tableWriter) renderLasting(ctx context.Context, rows []*sqlstore.KV) (m
 	for i, kv := range rows {
 		ids[i] = kv.ID
 	}
-	made, err := tables.LastingCells(ctx, t.rest.Store.Reader(), t.table, ids)
+	made, err := tables.LastingCells(ctx, t.store.Reader(), t.table, ids)
 	if err != nil {
 		return nil, err
 	}

@@ -1,32 +1,15 @@
-package rest
+package render
 
-import (
-	"bytes"
-	"fmt"
+import "bytes"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
-	"kuberow/sqlstore"
-)
-
-// maxDepth is SQLITE_JSON_MAX_DEPTH. SQLite treats more deeply nested JSON as malformed, which fails every query
+// MaxDepth is SQLITE_JSON_MAX_DEPTH. SQLite treats more deeply nested JSON as malformed, which fails every query
 // that looks into the row.
-const maxDepth = 1000
+const MaxDepth = 1000
 
-// CheckDepth rejects an object that SQLite could not parse.
-func CheckDepth(put *sqlstore.Op) error {
-	if !tooDeep(put.Value, put.ManagedFields) {
-		return nil
-	}
-	return apierrors.NewBadRequest(fmt.Sprintf(
-		"%s %q is nested too deeply: kuberow stores at most %d levels of objects and arrays, including managedFields",
-		put.Object.Resource, put.Object.Name, maxDepth))
-}
-
-// tooDeep measures an object as clients see it, with managedFields two levels below the root.
-func tooDeep(value, managedFields []byte) bool {
-	_, deepValue := clipDepth(value, maxDepth)
-	_, deepFields := clipDepth(managedFields, maxDepth-2)
+// TooDeep measures an object as clients see it, with managedFields two levels below the root.
+func TooDeep(value, managedFields []byte) bool {
+	_, deepValue := clipDepth(value, MaxDepth)
+	_, deepFields := clipDepth(managedFields, MaxDepth-2)
 	return deepValue || deepFields
 }
 

@@ -1,4 +1,4 @@
-package rest
+package render
 
 import (
 	"context"
@@ -28,23 +28,23 @@ type frameKey struct {
 	variant string // media type, version, and what was asked for instead of the object
 }
 
-// framer makes the frames of one watch.
-type framer struct {
-	encoder
+// Framer makes the frames of one watch.
+type Framer struct {
+	Encoder
 	out     wire.Output
 	table   *tableWriter // nil unless a Table was asked for
 	headed  bool         // the column definitions were sent
 	variant string
 }
 
-// newFramer prepares the frames of a watch.
-func (c *call) newFramer() (*framer, error) {
-	f := &framer{encoder: c.encoder(), out: c.out}
-	f.variant = c.out.MediaType + " " + c.Version.GVK.String()
-	if c.out.As != nil {
-		f.variant += " " + c.out.As.String()
+// NewFramer prepares the frames of a watch.
+func (c *Response) NewFramer() (*Framer, error) {
+	f := &Framer{Encoder: c.Encoder, out: c.Out}
+	f.variant = c.Out.MediaType + " " + c.version.GVK.String()
+	if c.Out.As != nil {
+		f.variant += " " + c.Out.As.String()
 	}
-	if c.out.IsTable() {
+	if c.Out.IsTable() {
 		var err error
 		if f.table, err = c.newTable(); err != nil {
 			return nil, err
@@ -53,35 +53,35 @@ func (c *call) newFramer() (*framer, error) {
 	return f, nil
 }
 
-// errNoFrame ends a watch that asked for its objects as lists: upstream finds out
+// ErrNoFrame ends a watch that asked for its objects as lists: upstream finds out
 // at the first event that an object is none, and says nothing more.
-var errNoFrame = errors.New("a watch event cannot be a PartialObjectMetadataList")
+var ErrNoFrame = errors.New("a watch event cannot be a PartialObjectMetadataList")
 
-func (f *framer) wantsLists() bool {
+func (f *Framer) wantsLists() bool {
 	return f.out.As != nil && f.out.As.Kind == "PartialObjectMetadataList"
 }
 
-// frame gives the frame of an event. id is the kv row that the event is
+// Frame gives the frame of an event. id is the kv row that the event is
 // about, shown the row whose object it carries.
-func (f *framer) frame(event string, id int64, shown *sqlstore.KV, cells []any) ([]byte, error) {
+func (f *Framer) Frame(event string, id int64, shown *sqlstore.KV, cells []any) ([]byte, error) {
 	if f.wantsLists() {
-		return nil, errNoFrame
+		return nil, ErrNoFrame
 	}
 	if f.table != nil {
 		return f.tableFrame(event, shown, cells)
 	}
 	k := frameKey{id: id, event: event, variant: f.variant}
-	if b, ok := f.rest.frames.Get(k); ok {
+	if b, ok := f.frames.Get(k); ok {
 		return b, nil
 	}
 	b, err := f.encode(event, shown)
 	if err == nil {
-		f.rest.frames.Put(k, b, len(b))
+		f.frames.Put(k, b, len(b))
 	}
 	return b, err
 }
 
-func (f *framer) encode(event string, shown *sqlstore.KV) ([]byte, error) {
+func (f *Framer) encode(event string, shown *sqlstore.KV) ([]byte, error) {
 	if f.out.MediaType == wire.Protobuf {
 		var obj runtime.Object
 		var err error
@@ -92,7 +92,7 @@ func (f *framer) encode(event string, shown *sqlstore.KV) ([]byte, error) {
 				obj = p
 			}
 		} else {
-			obj, err = f.object(shown)
+			obj, err = f.Object(shown)
 		}
 		if err != nil {
 			return nil, err
@@ -129,7 +129,7 @@ func protobufFrame(event string, obj runtime.Object) ([]byte, error) {
 }
 
 // tableFrame is a Table of one row; the first carries the column definitions.
-func (f *framer) tableFrame(event string, shown *sqlstore.KV, cells []any) ([]byte, error) {
+func (f *Framer) tableFrame(event string, shown *sqlstore.KV, cells []any) ([]byte, error) {
 	columns := []byte("null")
 	if !f.headed {
 		var err error
@@ -153,10 +153,10 @@ func (f *framer) tableFrame(event string, shown *sqlstore.KV, cells []any) ([]by
 
 const initialEventsEnd = "k8s.io/initial-events-end"
 
-// bookmark is the event that only says how far the watch is.
-func (f *framer) bookmark(ctx context.Context, revision int64, endOfInitial bool) ([]byte, error) {
+// Bookmark is the event that only says how far the watch is.
+func (f *Framer) Bookmark(ctx context.Context, revision int64, endOfInitial bool) ([]byte, error) {
 	if f.wantsLists() {
-		return nil, errNoFrame
+		return nil, ErrNoFrame
 	}
 	obj := f.version.New()
 	obj.GetObjectKind().SetGroupVersionKind(f.version.GVK)
@@ -185,7 +185,7 @@ func (f *framer) bookmark(ctx context.Context, revision int64, endOfInitial bool
 }
 
 // tableBookmark shows an object that has nothing but its revision, as one row.
-func (f *framer) tableBookmark(ctx context.Context, m metav1.Object, obj runtime.Object) ([]byte, error) {
+func (f *Framer) tableBookmark(ctx context.Context, m metav1.Object, obj runtime.Object) ([]byte, error) {
 	empty := sqlstore.KV{Value: []byte(`{"metadata":{"name":""}}`)}
 	cells, err := f.table.cells(ctx, []sqlstore.KV{empty}, false)
 	if err != nil {
@@ -223,11 +223,19 @@ func jsonEvent(event string, obj any) ([]byte, error) {
 	return append(append(eventHead(event, len(b)+40), b...), "}\n"...), nil
 }
 
-// failure is the event that ends a watch which cannot go on.
-func (f *framer) failure(s metav1.Status) ([]byte, error) {
+// Failure is the event that ends a watch which cannot go on.
+func (f *Framer) Failure(s metav1.Status) ([]byte, error) {
 	s.Kind, s.APIVersion = "Status", "v1"
 	if f.out.MediaType == wire.Protobuf {
 		return protobufFrame("ERROR", &s)
 	}
 	return jsonEvent("ERROR", &s)
+}
+
+// Cells renders rows for Frame if a Table was requested.
+func (f *Framer) Cells(ctx context.Context, rows []sqlstore.KV) (map[int64][]any, error) {
+	if f.table == nil {
+		return nil, nil
+	}
+	return f.table.cells(ctx, rows, false)
 }

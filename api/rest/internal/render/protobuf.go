@@ -1,4 +1,4 @@
-package rest
+package render
 
 import (
 	"fmt"
@@ -16,26 +16,26 @@ import (
 // A list as protobuf. Its message carries its length in front, so all of it is there before the first byte
 // goes out; but the items of a page are encoded while the next page is read.
 
-func (c *call) listProtobuf(l *lister, m metav1.ListMeta, rows []sqlstore.KV) error {
-	if c.out.IsMetadata() {
-		rows, err := l.all(c.Ctx, rows)
+func (c *Response) listProtobuf(l Lister, m metav1.ListMeta, rows []sqlstore.KV) error {
+	if c.Out.IsMetadata() {
+		rows, err := l.All(c.Ctx, rows)
 		if err != nil {
 			return err
 		}
-		return c.listPartials(c.encoder(), m, rows)
+		return c.listPartials(c.Encoder, m, rows)
 	}
 	var pages []*page
 	var work sync.WaitGroup
 	defer work.Wait()
 	for {
-		p := &page{encoder: c.encoder(), rows: rows, goType: reflect.TypeOf(c.Version.New()).Elem()}
+		p := &page{Encoder: c.Encoder, rows: rows, goType: reflect.TypeOf(c.version.New()).Elem()}
 		pages = append(pages, p)
 		work.Go(p.encode)
-		if l.done() {
+		if l.Done() {
 			break
 		}
 		var err error
-		if rows, err = l.next(c.Ctx); err != nil {
+		if rows, err = l.Next(c.Ctx); err != nil {
 			return err
 		}
 	}
@@ -47,15 +47,15 @@ func (c *call) listProtobuf(l *lister, m metav1.ListMeta, rows []sqlstore.KV) er
 		}
 		items[i] = p.items
 	}
-	list := c.Version.NewList()
+	list := c.version.NewList()
 	setListMeta(list, m)
 	list.GetObjectKind().SetGroupVersionKind(c.listGVK())
-	return wire.WriteProtobufList(c.w, c.req, list, items)
+	return wire.WriteProtobufList(c.W, c.Req, list, items)
 }
 
 // page is a part of a list.
 type page struct {
-	encoder
+	Encoder
 	goType reflect.Type
 	rows   []sqlstore.KV
 	text   []byte // room for the JSON of one item
@@ -90,7 +90,7 @@ func storedBytes(rows []sqlstore.KV) (n int64) {
 
 // appendMessage appends the message of a row: made from its JSON where the version is the stored one and nothing special is in it.
 func (p *page) appendMessage(dst []byte, kv *sqlstore.KV) (_ []byte, err error) {
-	if p.splices(kv) {
+	if p.Splices(kv) {
 		if p.text, err = p.splice(kv, true).Append(p.text[:0], kv.Value); err != nil {
 			return dst, err
 		}
@@ -98,7 +98,7 @@ func (p *page) appendMessage(dst []byte, kv *sqlstore.KV) (_ []byte, err error) 
 			return message, nil
 		}
 	}
-	obj, err := p.object(kv)
+	obj, err := p.Object(kv)
 	if err != nil {
 		return dst, err
 	}
@@ -110,24 +110,24 @@ func (p *page) appendMessage(dst []byte, kv *sqlstore.KV) (_ []byte, err error) 
 	return append(dst, message...), err
 }
 
-func (c *call) listPartials(e encoder, m metav1.ListMeta, rows []sqlstore.KV) error {
+func (c *Response) listPartials(e Encoder, m metav1.ListMeta, rows []sqlstore.KV) error {
 	e, err := e.together(rows)
 	if err != nil {
 		return err
 	}
 	list := &metav1.PartialObjectMetadataList{ListMeta: m}
 	for i := range rows {
-		p, err := e.partialObject(&rows[i], c.out.As.Version)
+		p, err := e.partialObject(&rows[i], c.Out.As.Version)
 		if err != nil {
 			return err
 		}
 		list.Items = append(list.Items, *p)
 	}
-	list.SetGroupVersionKind(*c.out.As)
-	if c.out.As.Version == "v1beta1" {
+	list.SetGroupVersionKind(*c.Out.As)
+	if c.Out.As.Version == "v1beta1" {
 		old := &metav1beta1.PartialObjectMetadataList{ListMeta: m, Items: list.Items}
-		old.SetGroupVersionKind(*c.out.As)
-		return wire.WriteObject(c.w, c.req, http.StatusOK, c.out, old)
+		old.SetGroupVersionKind(*c.Out.As)
+		return wire.WriteObject(c.W, c.Req, http.StatusOK, c.Out, old)
 	}
-	return wire.WriteObject(c.w, c.req, http.StatusOK, c.out, list)
+	return wire.WriteObject(c.W, c.Req, http.StatusOK, c.Out, list)
 }

@@ -1,4 +1,4 @@
-package rest
+package render
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metainternal "k8s.io/apimachinery/pkg/apis/meta/internalversion/scheme"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -26,7 +27,7 @@ import (
 
 // tableWriter writes rows of one resource as a Table.
 type tableWriter struct {
-	encoder
+	Encoder
 	table   tables.Table
 	known   bool // the resource has a view
 	version string
@@ -34,17 +35,17 @@ type tableWriter struct {
 }
 
 // newTable reads the table options of the request.
-func (c *call) newTable() (*tableWriter, error) {
-	o := &metav1.TableOptions{}
-	if err := decodeQuery(c.req.URL.Query(), o); err != nil {
-		return nil, err
+func (c *Response) newTable() (*tableWriter, error) {
+	o, query := &metav1.TableOptions{}, c.Req.URL.Query()
+	if err := metainternal.ParameterCodec.DecodeParameters(query, metav1.SchemeGroupVersion, o); err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
 	}
 	if errs := validation.ValidateTableOptions(o); len(errs) > 0 {
 		return nil, apierrors.NewBadRequest(fmt.Sprintf("Unable to convert to Table as requested: %v", errs[0]))
 	}
-	t := &tableWriter{encoder: c.encoder(), version: c.out.As.Version, include: o.IncludeObject}
-	if t.table, t.known = tables.For(c.Resource.Group, c.Resource.Name); c.Version.Printer != nil {
-		t.table, t.known = tables.Custom(*c.Version.Printer), true
+	t := &tableWriter{Encoder: c.Encoder, version: c.Out.As.Version, include: o.IncludeObject}
+	if t.table, t.known = tables.For(c.res.Group, c.res.Name); c.version.Printer != nil {
+		t.table, t.known = tables.Custom(*c.version.Printer), true
 	}
 	return t, nil
 }
@@ -92,21 +93,21 @@ func (t *tableWriter) cells(ctx context.Context, rows []sqlstore.KV, inList bool
 	if !t.known {
 		return nil, nil
 	}
-	if len(rows) == 1 && rows[0].ID == 0 && (!t.res.Custom || t.splices(&rows[0])) { // what a dry run made
+	if len(rows) == 1 && rows[0].ID == 0 && (!t.res.Custom || t.Splices(&rows[0])) { // what a dry run made
 		return t.unstored(ctx, rows[0].Value)
 	}
-	if err := t.rest.waitForViews(ctx); err != nil {
+	if err := t.waitForViews(ctx); err != nil {
 		return nil, err
 	}
 	var err error
-	if t.encoder, err = t.together(rows); err != nil {
+	if t.Encoder, err = t.together(rows); err != nil {
 		return nil, err
 	}
 	ids := make([]int64, 0, len(rows))
 	converted := map[int64][]any{}
 	for i := range rows {
 		switch row := &rows[i]; {
-		case t.res.Custom && (!t.splices(row) || tooDeep(row.Value, row.ManagedFields)):
+		case t.res.Custom && (!t.Splices(row) || TooDeep(row.Value, row.ManagedFields)):
 			if converted[row.ID], err = t.convertedCells(ctx, row); err != nil {
 				return nil, err
 			}
@@ -121,7 +122,7 @@ func (t *tableWriter) cells(ctx context.Context, rows []sqlstore.KV, inList bool
 	var mu sync.Mutex
 	var all map[int64][]any
 	err = spread(len(ids), 50, func(from, to int) error {
-		cells, err := render(ctx, t.rest.Store.Reader(), t.table, ids[from:to])
+		cells, err := render(ctx, t.store.Reader(), t.table, ids[from:to])
 		if err != nil {
 			return err
 		}
@@ -147,16 +148,16 @@ func (t *tableWriter) convertedCells(ctx context.Context, kv *sqlstore.KV) ([]an
 	if err != nil {
 		return nil, err
 	}
-	value, _ = clipDepth(value, maxDepth)
-	return tables.CellsOf(ctx, t.rest.Store.Reader(), t.table, string(value))
+	value, _ = clipDepth(value, MaxDepth)
+	return tables.CellsOf(ctx, t.store.Reader(), t.table, string(value))
 }
 
 // unstored renders an object that is in no row.
 func (t *tableWriter) unstored(ctx context.Context, value []byte) (map[int64][]any, error) {
-	if err := t.rest.waitForViews(ctx); err != nil {
+	if err := t.waitForViews(ctx); err != nil {
 		return nil, err
 	}
-	cells, err := tables.CellsOf(ctx, t.rest.Store.Reader(), t.table, string(value))
+	cells, err := tables.CellsOf(ctx, t.store.Reader(), t.table, string(value))
 	return map[int64][]any{0: cells}, err
 }
 
@@ -202,7 +203,7 @@ func (t *tableWriter) appendConditions(dst []byte, kv *sqlstore.KV) ([]byte, err
 	if t.res.RowConditions == nil || t.res.MayHaveRowConditions != nil && !t.res.MayHaveRowConditions(kv.Value) {
 		return dst, nil
 	}
-	obj, err := t.rest.objects.Transient(kv, t.res)
+	obj, err := t.objects.Transient(kv, t.res)
 	if err != nil {
 		return dst, err
 	}
@@ -214,31 +215,44 @@ func (t *tableWriter) appendConditions(dst []byte, kv *sqlstore.KV) ([]byte, err
 	return append(append(dst, `,"conditions":`...), b...), err
 }
 
-// answerComputed writes objects that are stored nowhere as a Table.
-func (c *call) answerComputed(obj runtime.Object) error {
+// Computed writes objects that are stored nowhere as a Table.
+func (c *Response) Computed(obj runtime.Object) error {
 	objs := []runtime.Object{obj}
 	if meta.IsListType(obj) {
 		var err error
 		if objs, err = meta.ExtractList(obj); err != nil {
-			return fmt.Errorf("render %s: %w", c.Resource.Name, err)
+			return fmt.Errorf("render %s: %w", c.res.Name, err)
 		}
 	}
-	return c.answerRows(objs, c.Resource.Table(objs))
+	return c.answerRows(objs, c.res.Table(objs))
+}
+
+// OneRow writes an object that no view has, such as a Scale, as a Table with the given columns.
+func (c *Response) OneRow(obj runtime.Object, resourceVersion string, columns tables.Table, cells ...any) error {
+	t, err := c.newTable()
+	if err != nil {
+		return err
+	}
+	t.table, t.known = columns, true
+	return c.answerRows([]runtime.Object{obj}, &metav1.Table{
+		ListMeta: metav1.ListMeta{ResourceVersion: resourceVersion}, ColumnDefinitions: t.definitions(),
+		Rows: []metav1.TableRow{{Cells: cells}},
+	})
 }
 
 // answerRows writes a Table whose cells were computed in Go, with the metadata of each row's object.
-func (c *call) answerRows(objs []runtime.Object, table *metav1.Table) error {
+func (c *Response) answerRows(objs []runtime.Object, table *metav1.Table) error {
 	for i := range table.Rows {
 		m, err := meta.Accessor(objs[i])
 		if err != nil {
-			return fmt.Errorf("render %s: %w", c.Resource.Name, err)
+			return fmt.Errorf("render %s: %w", c.res.Name, err)
 		}
 		p := meta.AsPartialObjectMetadata(m)
-		p.SetGroupVersionKind(c.out.As.GroupVersion().WithKind("PartialObjectMetadata"))
+		p.SetGroupVersionKind(c.Out.As.GroupVersion().WithKind("PartialObjectMetadata"))
 		table.Rows[i].Object.Object = p
 	}
-	table.SetGroupVersionKind(*c.out.As)
-	return wire.WriteObject(c.w, c.req, http.StatusOK, wire.Output{MediaType: c.out.MediaType, Pretty: c.out.Pretty}, table)
+	table.SetGroupVersionKind(*c.Out.As)
+	return wire.WriteObject(c.W, c.Req, http.StatusOK, wire.Output{MediaType: c.Out.MediaType, Pretty: c.Out.Pretty}, table)
 }
 
 // plainCells are the name and the age: for a kind without a view.
@@ -255,7 +269,7 @@ func (t *tableWriter) plainCells(kv *sqlstore.KV) ([]any, error) {
 }
 
 // answerTable writes a Table of rows that are all at hand.
-func (c *call) answerTable(code int, m metav1.ListMeta, rows []sqlstore.KV, inList bool) error {
+func (c *Response) answerTable(code int, m metav1.ListMeta, rows []sqlstore.KV, inList bool) error {
 	t, err := c.newTable()
 	if err != nil {
 		return err
@@ -330,9 +344,9 @@ func (t *tableWriter) sort(rows []sqlstore.KV, cells map[int64][]any) {
 }
 
 // listTable writes a list as a Table. All rows are collected: a kind may want them sorted, and widths are small.
-func (c *call) listTable(l *lister, m metav1.ListMeta, rows []sqlstore.KV) error {
-	live := l.revision == c.rest.Store.Revision()
-	rows, err := l.all(c.Ctx, rows)
+func (c *Response) listTable(l Lister, m metav1.ListMeta, rows []sqlstore.KV) error {
+	live := l.Revision() == c.store.Revision()
+	rows, err := l.All(c.Ctx, rows)
 	if err != nil {
 		return err
 	}
@@ -340,12 +354,12 @@ func (c *call) listTable(l *lister, m metav1.ListMeta, rows []sqlstore.KV) error
 }
 
 // waitForViews waits out the first moments of a server, in which it answers already and makes its views.
-func (r *REST) waitForViews(ctx context.Context) error {
-	if r.Views == nil {
+func (r *Renderer) waitForViews(ctx context.Context) error {
+	if r.views == nil {
 		return nil
 	}
 	select {
-	case <-r.Views:
+	case <-r.views:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
