@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"mime"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/munnerz/goautoneg"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/endpoints/handlers/negotiation"
 )
 
 // The media types that are served, in order of preference.
@@ -57,23 +59,26 @@ func NegotiateMetadata(req *http.Request) (Output, error) {
 	return negotiate(req, func(o Output) bool { return !o.IsTable() })
 }
 
-func negotiate(req *http.Request, served func(Output) bool) (Output, error) {
-	header := req.Header.Get("Accept")
-	if header == "" {
-		return Output{MediaType: JSON, Pretty: pretty(req)}, nil
+// offered describes mediaTypes to the library, which only checks whether a StreamSerializer is set.
+var offered = []runtime.SerializerInfo{
+	offer(JSON, &runtime.StreamSerializerInfo{}), offer(YAML, nil), offer(Protobuf, &runtime.StreamSerializerInfo{}),
+}
+
+func offer(name string, stream *runtime.StreamSerializerInfo) runtime.SerializerInfo {
+	t, sub, _ := strings.Cut(name, "/")
+	return runtime.SerializerInfo{MediaType: name, MediaTypeType: t, MediaTypeSubType: sub, StreamSerializer: stream}
+}
+
+func negotiate(req *http.Request, served restrictions) (Output, error) {
+	chosen, ok := negotiation.NegotiateMediaTypeOptions(req.Header.Get("Accept"), offered, served)
+	if !ok {
+		return Output{}, NotAcceptable(mediaTypes)
 	}
-	for _, clause := range goautoneg.ParseAccept(header) {
-		for _, m := range mediaTypes {
-			if !clauseMatches(clause, m) {
-				continue
-			}
-			out := Output{MediaType: m, Pretty: clause.Params["pretty"] == "1" || pretty(req)}
-			if acceptParameters(clause.Params, &out) && served(out) {
-				return out, nil
-			}
-		}
+	out := Output{MediaType: chosen.Accepted.MediaType, Pretty: chosen.Pretty || pretty(req)}
+	if chosen.Convert != nil && !chosen.Convert.Empty() {
+		out.As = chosen.Convert
 	}
-	return Output{}, NotAcceptable(mediaTypes)
+	return out, nil
 }
 
 // NegotiateStream chooses a watch's media type: YAML has no framing.
@@ -86,43 +91,20 @@ func NegotiateStream(req *http.Request) (Output, error) {
 	return out, nil
 }
 
-func clauseMatches(c goautoneg.Accept, mediaType string) bool {
-	t, sub, _ := strings.Cut(mediaType, "/")
-	return c.Type == t && (c.SubType == sub || c.SubType == "*") || c.Type == "*" && c.SubType == "*"
-}
+// restrictions implements negotiation.EndpointRestrictions for an endpoint that serves the outputs it accepts.
+type restrictions func(Output) bool
 
-func acceptParameters(params map[string]string, out *Output) bool {
-	var as schema.GroupVersionKind
-	for k, v := range params {
-		switch k {
-		case "as":
-			as.Kind = v
-		case "g":
-			as.Group = v
-		case "v":
-			as.Version = v
-		case "stream":
-			if v != "" && (v != "watch" || out.MediaType == YAML) {
-				return false
-			}
-		case "sv":
-			if v != "" {
-				return false
-			}
-		}
+func (restrictions) AllowsServerVersion(string) bool  { return false }
+func (restrictions) AllowsStreamSchema(s string) bool { return s == "watch" }
+
+func (served restrictions) AllowsMediaTypeTransform(mimeType, subtype string, as *schema.GroupVersionKind) bool {
+	out := Output{MediaType: mimeType + "/" + subtype}
+	if as == nil || as.Empty() {
+		return served(out)
 	}
-	if as.Empty() {
-		return true
-	}
-	if as.Group != metav1.GroupName || as.Version != "v1" && as.Version != "v1beta1" {
-		return false
-	}
-	switch as.Kind {
-	case "Table", "PartialObjectMetadata", "PartialObjectMetadataList":
-		out.As = &as
-		return true
-	}
-	return false
+	out.As = as
+	return as.Group == metav1.GroupName && (as.Version == "v1" || as.Version == "v1beta1") &&
+		(out.IsTable() || out.IsMetadata()) && served(out)
 }
 
 // pretty tells whether the answer should be indented: ?pretty, or a person's client.
@@ -143,12 +125,8 @@ func InputType(req *http.Request) (string, error) {
 	if header == "" {
 		return JSON, nil
 	}
-	if t, _, err := mime.ParseMediaType(header); err == nil {
-		for _, m := range mediaTypes {
-			if t == m {
-				return m, nil
-			}
-		}
+	if t, _, err := mime.ParseMediaType(header); err == nil && slices.Contains(mediaTypes, t) {
+		return t, nil
 	}
 	return "", UnsupportedMediaType(mediaTypes)
 }
