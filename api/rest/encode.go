@@ -39,9 +39,6 @@ func (r *REST) put(c *kinds.Context, res *kinds.Resource, obj runtime.Object) (s
 	if err != nil {
 		return op, err
 	}
-	if len(op.Value) > maxObject {
-		return op, apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("%s is too large: %d bytes, the limit is %d", op.Key, len(op.Value), maxObject))
-	}
 	if res.TTL != nil {
 		if op.Lease, err = r.leases.forTTL(c.Ctx, res.TTL(r.Cluster), c.Now); err != nil {
 			return op, err

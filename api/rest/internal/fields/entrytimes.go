@@ -57,12 +57,6 @@ func (o Tracker) fromLibrary(t entryTimes, obj runtime.Object) {
 
 // entryOrder is the library's: by operation, time and manager.
 func entryOrder(a, b metav1.ManagedFieldsEntry) int {
-	second := func(e metav1.ManagedFieldsEntry) int64 {
-		if e.Time == nil {
-			return 0
-		}
-		return e.Time.Unix()
-	}
 	return cmp.Or(cmp.Compare(a.Operation, b.Operation), cmp.Compare(second(a), second(b)), cmp.Compare(a.Manager, b.Manager),
 		cmp.Compare(a.APIVersion, b.APIVersion), cmp.Compare(a.Subresource, b.Subresource))
 }
@@ -89,9 +83,12 @@ func moveEntry(e *metav1.ManagedFieldsEntry, by time.Duration) {
 
 // entryTime names an entry and its time.
 func entryTime(e *metav1.ManagedFieldsEntry) string {
-	second := int64(0)
-	if e.Time != nil {
-		second = e.Time.Unix()
+	return fmt.Sprint(e.Manager, "\x00", e.Operation, "\x00", e.APIVersion, "\x00", e.Subresource, "\x00", second(*e))
+}
+
+func second(e metav1.ManagedFieldsEntry) int64 {
+	if e.Time == nil {
+		return 0
 	}
-	return fmt.Sprint(e.Manager, "\x00", e.Operation, "\x00", e.APIVersion, "\x00", e.Subresource, "\x00", second)
+	return e.Time.Unix()
 }

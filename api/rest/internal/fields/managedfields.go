@@ -3,6 +3,8 @@ package fields
 import (
 	"fmt"
 	"log/slog"
+	"maps"
+	"strings"
 	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -140,17 +142,9 @@ func NewPart(gvk schema.GroupVersionKind) runtime.Object {
 // prune drops what belongs to resources that are served no longer: a custom
 // resource whose definition changed is another Resource. f.mu is held.
 func (f *Managers) prune() {
-	served := func(res *kinds.Resource) bool { return f.Registry.Get(res.GroupResource()) == res }
-	for k := range f.managers {
-		if k.res.Custom && !served(k.res) {
-			delete(f.managers, k)
-		}
-	}
-	for k := range f.parts {
-		if k.parent.Custom && !served(k.parent) {
-			delete(f.parts, k)
-		}
-	}
+	gone := func(res *kinds.Resource) bool { return res.Custom && f.Registry.Get(res.GroupResource()) != res }
+	maps.DeleteFunc(f.managers, func(k managerKey, _ *managedfields.FieldManager) bool { return gone(k.res) })
+	maps.DeleteFunc(f.parts, func(k partKey, _ *kinds.Resource) bool { return gone(k.parent) })
 }
 
 // resetFields are the fields that the op's path ignores, in each version.
@@ -161,7 +155,7 @@ func (o Tracker) resetFields() map[fieldpath.APIVersion]fieldpath.Filter {
 	set := fieldpath.NewSet()
 	for _, text := range o.Strategy.ResetFields {
 		var parts []any
-		for _, name := range splitPath(text) {
+		for _, name := range strings.FieldsFunc(text, func(c rune) bool { return c == '.' }) {
 			parts = append(parts, name)
 		}
 		set.Insert(fieldpath.MakePathOrDie(parts...))
@@ -177,18 +171,4 @@ func (o Tracker) resetFields() map[fieldpath.APIVersion]fieldpath.Filter {
 		filters[fieldpath.APIVersion(v.GVK.GroupVersion().String())] = fieldpath.NewExcludeSetFilter(set)
 	}
 	return filters
-}
-
-// splitPath cuts a.b.c, or \.a\.b as fieldpath prints it.
-func splitPath(text string) (parts []string) {
-	start := 0
-	for i := 0; i <= len(text); i++ {
-		if i == len(text) || text[i] == '.' {
-			if i > start {
-				parts = append(parts, text[start:i])
-			}
-			start = i + 1
-		}
-	}
-	return parts
 }

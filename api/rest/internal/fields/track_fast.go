@@ -2,6 +2,7 @@ package fields
 
 import (
 	"encoding/json"
+	"maps"
 	"reflect"
 	"strings"
 
@@ -73,4 +74,30 @@ func (t Tracker) checkSize(config *unstructured.Unstructured) error {
 		return nil
 	}
 	return t.Managers.Fits(t.Resource.Key(t.Namespace, t.Name), len(value)+len(fields))
+}
+
+// Shallow copies an object just so deep that its metadata can be set: the
+// struct for a typed object, two maps for an unstructured one.
+func Shallow(obj runtime.Object) runtime.Object {
+	if u, ok := obj.(*unstructured.Unstructured); ok {
+		out := make(map[string]any, len(u.Object))
+		maps.Copy(out, u.Object)
+		if m, ok := u.Object["metadata"].(map[string]any); ok {
+			copied := make(map[string]any, len(m)+1)
+			maps.Copy(copied, m)
+			out["metadata"] = copied
+		}
+		return &unstructured.Unstructured{Object: out}
+	}
+	v := reflect.ValueOf(obj)
+	if v.Kind() != reflect.Pointer {
+		return obj.DeepCopyObject()
+	}
+	out := reflect.New(v.Type().Elem())
+	out.Elem().Set(v.Elem())
+	copied, ok := out.Interface().(runtime.Object)
+	if !ok {
+		return obj.DeepCopyObject()
+	}
+	return copied
 }

@@ -42,26 +42,14 @@ func (c *Response) Row(code int, kv sqlstore.KV, obj runtime.Object) error {
 		return c.answerTable(code, metav1.ListMeta{ResourceVersion: wire.Revision(kv.ModRevision)}, []sqlstore.KV{kv}, false)
 	case c.Out.As != nil && c.Out.As.Kind == "PartialObjectMetadataList":
 		return c.notAList(obj)
-	case c.Out.IsMetadata() && c.Out.MediaType == wire.Protobuf:
-		p, err := c.partialObject(&kv, c.Out.As.Version)
-		if err != nil {
-			return err
-		}
-		return wire.WriteObject(c.W, c.Req, code, c.Out, p)
-	case c.Out.IsMetadata():
-		b, err := c.appendPartial(nil, &kv, c.Out.As.Version)
-		if err != nil {
-			return err
-		}
-		return wire.WriteJSON(c.W, c.Req, code, c.Out, append(b, '\n'))
 	case c.Out.MediaType == wire.Protobuf:
-		obj, err := c.Object(&kv)
+		message, err := c.message(c.Out, &kv)
 		if err != nil {
 			return err
 		}
-		return wire.WriteObject(c.W, c.Req, code, c.Out, obj)
+		return wire.WriteObject(c.W, c.Req, code, c.Out, message)
 	}
-	b, err := c.appendJSON(make([]byte, 0, len(kv.Value)+len(kv.ManagedFields)+64), &kv, false)
+	b, err := c.appendAs(make([]byte, 0, len(kv.Value)+len(kv.ManagedFields)+64), c.Out, &kv, false)
 	if err != nil {
 		return err
 	}
@@ -121,15 +109,11 @@ func (c *Response) stream(code int, parts func(writeFunc) error) error {
 		}
 		return body.Close()
 	}
-	var whole []byte
-	err := parts(func(b []byte) (int, error) {
-		whole = append(whole, b...)
-		return len(b), nil
-	})
-	if err != nil {
+	var whole bytes.Buffer
+	if err := parts(whole.Write); err != nil {
 		return err
 	}
-	return wire.WriteJSON(c.W, c.Req, code, c.Out, whole)
+	return wire.WriteJSON(c.W, c.Req, code, c.Out, whole.Bytes())
 }
 
 // streamList writes a list as JSON, item by item.
@@ -161,7 +145,7 @@ func (c *Response) streamList(write writeFunc, l Lister, m metav1.ListMeta, rows
 				buf = append(buf, ',')
 			}
 			first = false
-			if buf, err = c.appendItem(buf, e, &rows[i]); err != nil {
+			if buf, err = e.appendAs(buf, c.Out, &rows[i], true); err != nil {
 				return err
 			}
 			if len(buf) >= streamed {
@@ -184,13 +168,6 @@ func (c *Response) streamList(write writeFunc, l Lister, m metav1.ListMeta, rows
 	}
 	_, err = write(append(buf, "}\n"...))
 	return err
-}
-
-func (c *Response) appendItem(buf []byte, e Encoder, kv *sqlstore.KV) ([]byte, error) {
-	if !c.Out.IsMetadata() {
-		return e.appendJSON(buf, kv, true)
-	}
-	return e.appendPartial(buf, kv, c.Out.As.Version)
 }
 
 // listGVK is the kind of the list that is answered.

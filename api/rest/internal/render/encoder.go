@@ -220,3 +220,19 @@ func (e Encoder) partialObject(kv *sqlstore.KV, version string) (*metav1.Partial
 	p := &metav1.PartialObjectMetadata{}
 	return p, wire.DecodeStored(b, p)
 }
+
+// appendAs appends a row as JSON, or only its metadata if out says so.
+func (e Encoder) appendAs(dst []byte, out wire.Output, kv *sqlstore.KV, item bool) ([]byte, error) {
+	if out.IsMetadata() {
+		return e.appendPartial(dst, kv, out.As.Version)
+	}
+	return e.appendJSON(dst, kv, item)
+}
+
+// message is appendAs for protobuf.
+func (e Encoder) message(out wire.Output, kv *sqlstore.KV) (runtime.Object, error) {
+	if out.IsMetadata() {
+		return e.partialObject(kv, out.As.Version)
+	}
+	return e.Object(kv)
+}

@@ -83,28 +83,14 @@ func (f *Framer) Frame(event string, id int64, shown *sqlstore.KV, cells []any) 
 
 func (f *Framer) encode(event string, shown *sqlstore.KV) ([]byte, error) {
 	if f.out.MediaType == wire.Protobuf {
-		var obj runtime.Object
-		var err error
-		if f.out.IsMetadata() {
-			var p *metav1.PartialObjectMetadata
-			if p, err = f.partialObject(shown, f.out.As.Version); err == nil {
-				p.SetGroupVersionKind(f.out.As.GroupVersion().WithKind("PartialObjectMetadata"))
-				obj = p
-			}
-		} else {
-			obj, err = f.Object(shown)
-		}
+		obj, err := f.message(f.out, shown)
 		if err != nil {
 			return nil, err
 		}
 		return protobufFrame(event, obj)
 	}
 	b := eventHead(event, len(shown.Value)+len(shown.ManagedFields)+96)
-	if f.out.IsMetadata() {
-		b, err := f.appendPartial(b, shown, f.out.As.Version)
-		return append(b, "}\n"...), err
-	}
-	b, err := f.appendJSON(b, shown, false)
+	b, err := f.appendAs(b, f.out, shown, false)
 	return append(b, "}\n"...), err
 }
 
@@ -168,15 +154,15 @@ func (f *Framer) Bookmark(ctx context.Context, revision int64, endOfInitial bool
 	if endOfInitial {
 		m.SetAnnotations(map[string]string{initialEventsEnd: "true"})
 	}
-	if f.table != nil {
-		return f.tableBookmark(ctx, m, obj)
-	}
-	if f.out.IsMetadata() {
+	if f.out.IsMetadata() || f.table != nil && f.table.include != metav1.IncludeObject {
 		p := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{
 			ResourceVersion: m.GetResourceVersion(), Annotations: m.GetAnnotations(),
 		}}
 		p.SetGroupVersionKind(f.out.As.GroupVersion().WithKind("PartialObjectMetadata"))
 		obj = p
+	}
+	if f.table != nil {
+		return f.tableBookmark(ctx, m, obj)
 	}
 	if f.out.MediaType == wire.Protobuf {
 		return protobufFrame("BOOKMARK", obj)
@@ -196,13 +182,6 @@ func (f *Framer) tableBookmark(ctx context.Context, m metav1.Object, obj runtime
 		if row, err = f.table.plainCells(&empty); err != nil {
 			return nil, err
 		}
-	}
-	if f.table.include != metav1.IncludeObject {
-		p := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{
-			ResourceVersion: m.GetResourceVersion(), Annotations: m.GetAnnotations(),
-		}}
-		p.SetGroupVersionKind(f.out.As.GroupVersion().WithKind("PartialObjectMetadata"))
-		obj = p
 	}
 	t := metav1.Table{
 		TypeMeta: metav1.TypeMeta{Kind: "Table", APIVersion: f.out.As.GroupVersion().String()},

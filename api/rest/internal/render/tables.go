@@ -93,22 +93,23 @@ func (t *tableWriter) cells(ctx context.Context, rows []sqlstore.KV, inList bool
 	if !t.known {
 		return nil, nil
 	}
-	if len(rows) == 1 && rows[0].ID == 0 && (!t.res.Custom || t.Splices(&rows[0])) { // what a dry run made
-		return t.unstored(ctx, rows[0].Value)
-	}
 	if err := t.waitForViews(ctx); err != nil {
 		return nil, err
+	}
+	if len(rows) == 1 && rows[0].ID == 0 && (!t.res.Custom || t.Splices(&rows[0])) { // what a dry run made
+		cells, err := tables.CellsOf(ctx, t.store.Reader(), t.table, string(rows[0].Value))
+		return map[int64][]any{0: cells}, err
 	}
 	var err error
 	if t.Encoder, err = t.together(rows); err != nil {
 		return nil, err
 	}
 	ids := make([]int64, 0, len(rows))
-	converted := map[int64][]any{}
+	all := make(map[int64][]any, len(rows))
 	for i := range rows {
 		switch row := &rows[i]; {
 		case t.res.Custom && (!t.Splices(row) || TooDeep(row.Value, row.ManagedFields)):
-			if converted[row.ID], err = t.convertedCells(ctx, row); err != nil {
+			if all[row.ID], err = t.convertedCells(ctx, row); err != nil {
 				return nil, err
 			}
 		case row.ID != 0:
@@ -120,26 +121,13 @@ func (t *tableWriter) cells(ctx context.Context, rows []sqlstore.KV, inList bool
 		render = tables.ListCells
 	}
 	var mu sync.Mutex
-	var all map[int64][]any
-	err = spread(len(ids), 50, func(from, to int) error {
+	return all, spread(len(ids), 50, func(from, to int) error {
 		cells, err := render(ctx, t.store.Reader(), t.table, ids[from:to])
-		if err != nil {
-			return err
-		}
 		mu.Lock()
 		defer mu.Unlock()
-		if all == nil {
-			all = cells
-		} else {
-			maps.Copy(all, cells)
-		}
-		return nil
+		maps.Copy(all, cells)
+		return err
 	})
-	if all == nil {
-		return converted, err
-	}
-	maps.Copy(all, converted)
-	return all, err
 }
 
 // convertedCells renders a custom object that stands in its row in another form than the one that is asked for.
@@ -150,15 +138,6 @@ func (t *tableWriter) convertedCells(ctx context.Context, kv *sqlstore.KV) ([]an
 	}
 	value, _ = clipDepth(value, MaxDepth)
 	return tables.CellsOf(ctx, t.store.Reader(), t.table, string(value))
-}
-
-// unstored renders an object that is in no row.
-func (t *tableWriter) unstored(ctx context.Context, value []byte) (map[int64][]any, error) {
-	if err := t.waitForViews(ctx); err != nil {
-		return nil, err
-	}
-	cells, err := tables.CellsOf(ctx, t.store.Reader(), t.table, string(value))
-	return map[int64][]any{0: cells}, err
 }
 
 // appendRow appends one row. shown is the row whose object stands beside the
