@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 	"mvdan.cc/sh/v3/syntax"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 // Labs: what a student types, and what a teacher does.

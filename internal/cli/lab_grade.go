@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/lab"
-	"kuberow/walkthrough/screen"
 )
 
 type gradeOptions struct {

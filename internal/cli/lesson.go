@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/screen"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/lesson"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 // In a lesson's shell, most of these commands only exit. The running lesson is told of them, and does the work.

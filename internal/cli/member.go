@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/screen"
 	"kuberow/internal/server"
-	"kuberow/walkthrough/screen"
 )
 
 // Who belongs to the cluster. Any member can be asked.

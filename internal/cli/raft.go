@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/screen"
 	"kuberow/internal/server"
-	"kuberow/walkthrough/screen"
 )
 
 // raftCommand shows what the members make of each other, and disturbs them.

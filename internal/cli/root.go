@@ -14,10 +14,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/envtest"
+	"kuberow/internal/screen"
 	"kuberow/internal/server"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 // Names are what the binary can be called, by a copy or a link: it is that then.

@@ -12,8 +12,8 @@ import (
 	"kuberow/internal/datadir"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/trace"
+	"kuberow/internal/screen"
 	"kuberow/internal/server"
-	"kuberow/walkthrough/screen"
 )
 
 type traceOptions struct {

@@ -13,8 +13,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"kuberow/internal/network/gateway"
+	"kuberow/internal/screen"
 	"kuberow/internal/server"
-	"kuberow/walkthrough/screen"
 )
 
 type urlOptions struct {

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/screen"
 	"kuberow/internal/server"
 	buildversion "kuberow/internal/version"
-	"kuberow/walkthrough/screen"
 )
 
 func version() *cobra.Command {

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/datadir"
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/watch"
 )
 

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/ripple"
-	"kuberow/walkthrough/screen"
 )
 
 func why() *cobra.Command {

@@ -20,8 +20,8 @@ import (
 	"kuberow/internal/datadir"
 	"kuberow/internal/metrics"
 	"kuberow/internal/podstore"
+	"kuberow/internal/screen"
 	"kuberow/internal/server"
-	"kuberow/walkthrough/screen"
 	"kuberow/walkthrough/wire"
 )
 

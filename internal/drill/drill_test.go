@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"kuberow/internal/datadir"
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 var seeds = flag.Int("seeds", 2, "number of three-fault drills that TestCombinations solves")

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/width"
 
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 const (

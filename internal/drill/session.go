@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 const (

@@ -24,7 +24,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/redact"
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 // row is one row of kv with its request.

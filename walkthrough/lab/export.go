@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"kuberow/internal/screen"
 	"kuberow/internal/spreadsheet"
 	"kuberow/walkthrough/internal/escape"
-	"kuberow/walkthrough/screen"
 )
 
 // CSV prints a row for each submission.

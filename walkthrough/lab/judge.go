@@ -18,8 +18,8 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/screen"
 	"kuberow/internal/sqlquery"
-	"kuberow/walkthrough/screen"
 )
 
 // Judging one hand-in, in a process of its own: there are numbers that take Go minutes to read, and lists that unpack to gigabytes. The

@@ -12,11 +12,11 @@ import (
 	"slices"
 	"sync"
 
+	"kuberow/internal/screen"
 	"kuberow/internal/server"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 // A student's folder is called LAB-STUDENT and holds the task and the cluster, so that a lab goes on after a night, or a crash. Its terminal is

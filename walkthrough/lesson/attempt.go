@@ -9,11 +9,11 @@ import (
 	"strings"
 	"sync"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/internal/pager"
 	"kuberow/walkthrough/play"
 	"kuberow/walkthrough/ripple"
-	"kuberow/walkthrough/screen"
 )
 
 // Attempt is one student's cluster and position in a lesson: first in the guided steps, then in the exercise.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/screen"
 	"kuberow/internal/sqlquery"
 	"kuberow/walkthrough/ripple"
-	"kuberow/walkthrough/screen"
 )
 
 // Facts. A check asks the student's database for a row. That an SQL statement fails is the author's fault, never the student's.

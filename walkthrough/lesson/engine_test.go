@@ -11,8 +11,8 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 // writeLesson returns the folder of a lesson with the given guided commands and additions to lesson.yaml.

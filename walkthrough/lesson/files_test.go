@@ -12,7 +12,7 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 func must(t *testing.T, err error) {

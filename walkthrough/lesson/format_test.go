@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 func TestALessonFitsItsFormat(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 const exerciseHelp = "Stuck? Run `kuberow lesson hint`, or `kuberow lesson back` to undo your changes."

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 func TestHiddenAndSystemFiles(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/commands"
 	"kuberow/walkthrough/lesson"
 	"kuberow/walkthrough/play/typist"
-	"kuberow/walkthrough/screen"
 )
 
 // TestMain lets this binary be what is typed in a lesson.

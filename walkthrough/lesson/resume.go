@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/screen"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 // A student's attempt runs in the configuration directory, and its position is saved after every command.

@@ -11,9 +11,9 @@ import (
 
 	"golang.org/x/term"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/internal/pager"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 // Session runs lessons in this process's terminal.

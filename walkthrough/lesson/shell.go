@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/page"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 // shell runs the student's shell until it exits, or until a kuberow lesson command in it requests a transition.

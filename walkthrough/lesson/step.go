@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/internal/cmdline"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 // advance moves to the next command if the student's command did what the lesson asked for.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/screen"
 )
 
 // Trying a lesson: whoever writes one gives right and wrong ways through the exercise. The first is typed after all that the README has, the others on

@@ -16,8 +16,8 @@ import (
 	"strings"
 	"time"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/internal/pager"
-	"kuberow/walkthrough/screen"
 )
 
 // When one of the desk's programs has ended, it tells whoever keeps the desk what it was asked to do, and prints what it hears back. So an

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 // Ripple is all that one command line caused, in lines.

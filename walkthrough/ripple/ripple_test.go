@@ -17,9 +17,9 @@ import (
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/scheduler"
+	"kuberow/internal/screen"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/ripple"
-	"kuberow/walkthrough/screen"
 )
 
 // start gives a cluster with its controllers, at rest.

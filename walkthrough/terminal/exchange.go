@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"kuberow/api"
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 // Overhear is how much of each body is told at a level of -v; the levels and the lengths are kubectl's.

@@ -8,7 +8,7 @@ import (
 	"kuberow/api"
 	"kuberow/api/apitest"
 	"kuberow/api/kinds/core"
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/terminal"
 )
 

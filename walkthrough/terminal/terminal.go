@@ -21,8 +21,8 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 
 	"kuberow/api"
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/ripple"
-	"kuberow/walkthrough/screen"
 )
 
 // Cluster is what the terminal needs of the running cluster.

@@ -15,8 +15,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"kuberow/api/kinds"
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/ripple"
-	"kuberow/walkthrough/screen"
 )
 
 // Watch says what to watch, and where it is told.

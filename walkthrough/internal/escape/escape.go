@@ -4,7 +4,7 @@ package escape
 import (
 	"regexp"
 
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 // controls are the control characters other than tab and newline, and the bidirectional overrides.

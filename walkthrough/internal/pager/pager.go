@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/term"
 
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 // Prompt is shown at a page break.

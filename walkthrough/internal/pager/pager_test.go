@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 func TestEveryPageFits(t *testing.T) {

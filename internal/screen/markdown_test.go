@@ -3,7 +3,7 @@ package screen_test
 import (
 	"testing"
 
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 func TestMarkdownFitsATerminal(t *testing.T) {
