@@ -2,6 +2,7 @@ package datadir
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -41,8 +42,11 @@ func Kind(ctx context.Context, db *sqlx.DB, name string) (*kinds.Resource, error
 	if like := names.SuggestionsFor(kind); len(like) > 0 {
 		meant = "; did you mean " + like[0] + "?"
 	}
-	return nil, fmt.Errorf("unknown resource type %q (see kubectl api-resources)%s", name, meant)
+	return nil, fmt.Errorf("%w resource type %q (see kubectl api-resources)%s", ErrUnknown, name, meant)
 }
+
+// ErrUnknown is wrapped by the error for a name that is not a resource type, controller or member.
+var ErrUnknown = errors.New("unknown")
 
 // KeyOf finds the key of KIND/NAME.
 func KeyOf(ctx context.Context, db *sqlx.DB, namespace, object string) (string, error) {

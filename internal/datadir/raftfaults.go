@@ -237,7 +237,7 @@ func findMember(ctx context.Context, db sqlx.QueryerContext, name string) (int64
 	}
 	var names string
 	err := sqlx.GetContext(ctx, db, &names, `SELECT group_concat(name, ', ') FROM raft_member`)
-	return 0, errors.Join(err, fmt.Errorf("unknown member %q; the members are %s", name, screen.Plain(names)))
+	return 0, errors.Join(err, fmt.Errorf("%w member %q; the members are %s", ErrUnknown, name, screen.Plain(names)))
 }
 
 // awaitLab returns when a member obeys. One that does not run will when it starts.

@@ -84,5 +84,5 @@ func runningName(ctx context.Context, db *sqlx.DB, name string) (string, error) 
 			return long, nil
 		}
 	}
-	return "", fmt.Errorf("unknown controller %q; the controllers are %s", name, screen.Plain(strings.Join(all, ", ")))
+	return "", fmt.Errorf("%w controller %q; the controllers are %s", ErrUnknown, name, screen.Plain(strings.Join(all, ", ")))
 }
