@@ -34,7 +34,7 @@ REVISION_OR_TIME is ` + moments + `.`,
 			if c.ArgsLenAtDash() != 1 || len(args) < 2 {
 				return Usage("at requires a revision or time, then -- and a command: kuberow at -5m -- kubectl get pods")
 			}
-			return runAt(c.Context(), dir, args[0], args[1:])
+			return runAt(c, dir, args[0], args[1:])
 		},
 	}
 	dataDir(c, &dir)
@@ -42,7 +42,8 @@ REVISION_OR_TIME is ` + moments + `.`,
 }
 
 // runAt serves the moment while the command runs, out of a directory that nobody else sees.
-func runAt(ctx context.Context, dir, text string, command []string) error {
+func runAt(c *cobra.Command, dir, text string, command []string) error {
+	ctx := c.Context()
 	m, err := momentOf(ctx, dir, text)
 	if err != nil {
 		return err
@@ -62,7 +63,7 @@ func runAt(ctx context.Context, dir, text string, command []string) error {
 		return err
 	}
 	defer served.Stop()
-	run, err := client(command)
+	run, err := client(c, command)
 	if err != nil {
 		return err
 	}

@@ -41,7 +41,7 @@ func All() []*cobra.Command {
 }
 
 // ServerCommands returns serve and the hidden commands that its helper containers run. They are not part of [All],
-// because a program that calls [Main] may bring a serve command of its own.
+// because a program that calls [Run] may bring a serve command of its own.
 func ServerCommands() []*cobra.Command {
 	return []*cobra.Command{serve(), proxyCommand(), dialCommand()}
 }

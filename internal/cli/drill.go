@@ -29,11 +29,12 @@ Drills need no Docker, kubectl or network, and do not touch your other clusters.
 		Example: "  kuberow drill\n  kuberow drill --faults 1\n  kuberow drill --seed week-3",
 		Args:    func(c *cobra.Command, args []string) error { return parseDrillArgs(c, args, &o) },
 		RunE: func(c *cobra.Command, _ []string) error {
-			if drill.Inside() && o == (drill.Options{}) {
-				return nil // the running drill repeats the task
-			}
 			if play.Inside() {
-				return Usage("type exit to leave this shell before starting a drill")
+				nested := Usage("type exit to leave this shell before starting a drill")
+				if o != (drill.Options{}) {
+					return nested
+				}
+				return send(c, play.Request{Exercise: play.Drill, Action: play.Task}, nested)
 			}
 			err := drill.Run(c.Context(), o)
 			if errors.Is(err, context.Canceled) {
@@ -44,8 +45,9 @@ Drills need no Docker, kubectl or network, and do not touch your other clusters.
 	}
 	c.Flags().StringVar(&o.Seed, "seed", "", "Number or word that selects the faults (default: random)")
 	c.Flags().IntVar(&o.Faults, "faults", 0, "Number of faults, from 1 to 3 (default: set by the seed)")
-	c.AddCommand(drillCheck(), drillControl("hint", "Show the next hint"),
-		drillControl("solution", "Give up, and show the faults and their fixes", "give-up"))
+	c.AddCommand(control(play.Drill, play.Check, "Send requests, and exit with 1 if one fails"),
+		control(play.Drill, play.Hint, "Show the next hint"),
+		control(play.Drill, play.Solution, "Give up, and show the faults and their fixes", "give-up"))
 	return c
 }
 
@@ -68,30 +70,4 @@ func parseDrillArgs(c *cobra.Command, args []string, o *drill.Options) error {
 		return Usage("--faults must be from 1 to %d, got %d", drill.MaxFaults, o.Faults)
 	}
 	return nil
-}
-
-// drillControl returns a command that only exits. The running drill is notified of it, and prints the response.
-func drillControl(name, short string, aliases ...string) *cobra.Command {
-	return &cobra.Command{
-		Use: name, Aliases: aliases, Short: short + " (in a drill's shell)", Args: NoArgs,
-		PreRunE: func(*cobra.Command, []string) error {
-			if !drill.Inside() {
-				return Usage("%s works only in a drill's shell; start one with kuberow drill", name)
-			}
-			return nil
-		},
-		RunE: func(*cobra.Command, []string) error { return nil },
-	}
-}
-
-func drillCheck() *cobra.Command {
-	c := drillControl("check", "Send requests, and exit with 1 if one fails")
-	c.RunE = func(c *cobra.Command, _ []string) error {
-		works, err := drill.Check(c.Context(), c.OutOrStdout())
-		if err == nil && !works {
-			return ExitStatus(1)
-		}
-		return err
-	}
-	return c
 }

@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -24,7 +23,7 @@ the same names and meanings as in etcd. You can query cluster.db while it runs a
   kuberow sql --data-dir /tmp/store "SELECT key, version, value FROM kv"`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			stderr := c.ErrOrStderr()
-			config.Logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
+			config.Logger = slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
 			return server.RunEtcd(c.Context(), config, func(urls []string) {
 				database := server.QuotePath(filepath.Join(config.DataDir, "cluster.db"))
 				fmt.Fprintf(stderr, "kuberow: ready; etcdctl --endpoints %s, sqlite3 %s\n", strings.Join(urls, ","), database)

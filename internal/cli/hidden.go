@@ -2,7 +2,6 @@ package cli
 
 import (
 	"log/slog"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -16,8 +15,8 @@ func proxyCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "proxy", Hidden: true, Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			o.Log = slog.New(slog.NewTextHandler(os.Stderr, nil))
-			return proxy.Run(c.Context(), o, os.Stdin)
+			o.Log = slog.New(slog.NewTextHandler(c.ErrOrStderr(), nil))
+			return proxy.Run(c.Context(), o, c.InOrStdin())
 		},
 	}
 	c.Flags().StringVar(&o.ServiceCIDR, "service-cluster-ip-range", "", "Service IP range to serve")
@@ -31,7 +30,7 @@ func dialCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "dial ADDRESS", Hidden: true, Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			return docker.DialStdio(c.Context(), args[0], os.Stdin, os.Stdout, os.Stderr)
+			return docker.DialStdio(c.Context(), args[0], c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr())
 		},
 	}
 }

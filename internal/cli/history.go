@@ -2,7 +2,6 @@ package cli
 
 import (
 	"errors"
-	"os"
 	"time"
 
 	"github.com/jmoiron/sqlx"
@@ -63,7 +62,7 @@ func history() *cobra.Command {
 }
 
 func printHistory(c *cobra.Command, db *sqlx.DB, f ripple.Filter, diff, follow bool) error {
-	form := ripple.Form{Fields: diff, One: f.Key != "", Width: screen.Of(os.Stdout).Width}
+	form := ripple.Form{Fields: diff, One: f.Key != "", Width: screen.Of(c.OutOrStdout()).Width}
 	for first := true; ; first = false {
 		rows, err := ripple.Changes(c.Context(), db, f)
 		if err != nil {

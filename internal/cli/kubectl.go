@@ -13,7 +13,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
-	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/component-base/cli"
 	"k8s.io/klog/v2"
@@ -23,7 +22,6 @@ import (
 	"kuberow/internal/datadir"
 	"kuberow/internal/envtest"
 	"kuberow/internal/server"
-	"kuberow/walkthrough/play"
 )
 
 // kuberow kubectl is the real one, so that one download is enough. It asks the cluster of the data directory and no
@@ -37,12 +35,18 @@ that KUBEROW_DATA_DIR names. It ignores KUBECONFIG and ~/.kube/config; pass
 --kubeconfig to use another cluster.`,
 		Example:            "  kuberow kubectl get pods -o wide",
 		DisableFlagParsing: true, // they are kubectl's
-		Run:                func(_ *cobra.Command, args []string) { play.Exit(Kubectl(args)) },
+		RunE: func(c *cobra.Command, args []string) error {
+			streams := Streams{In: c.InOrStdin(), Out: c.OutOrStdout(), ErrOut: c.ErrOrStderr()}
+			if status := Kubectl(args, streams); status != 0 {
+				return ExitStatus(status)
+			}
+			return nil
+		},
 	}
 }
 
 // Kubectl runs kubectl with arguments, and gives its exit status.
-func Kubectl(args []string) int {
+func Kubectl(args []string, streams Streams) int {
 	signal.Reset(stopSignals()...) // kubectl proxy and others end by the signal itself, and never look at a context
 	given := func(a string) bool { return a == "--kubeconfig" || strings.HasPrefix(a, "--kubeconfig=") }
 	resting := "" // the address where the cluster's server would be, if it ran
@@ -53,7 +57,7 @@ func Kubectl(args []string) int {
 	var noCluster error
 	if !slices.ContainsFunc(own, given) && !envtest.StandsIn(os.Args[0]) {
 		var config string
-		if config, noCluster = kubeconfig(); noCluster != nil {
+		if config, noCluster = kubeconfigOf(server.DefaultConfig().DataDir); noCluster != nil {
 			config = os.DevNull
 		}
 		os.Setenv("KUBECONFIG", config)
@@ -68,18 +72,21 @@ func Kubectl(args []string) int {
 			klog.SetOutput(io.Discard)
 		}
 	}
-	os.Args = append([]string{"kubectl"}, args...)          // which is where kubectl looks for the names of plugins
+	defer func(original []string) { os.Args = original }(os.Args)
+	os.Args = append([]string{"kubectl"}, args...) // which is where kubectl looks for the names of plugins
+	exited := make(chan int)
 	cmdutil.BehaviorOnFatal(func(text string, status int) { // most commands end so when something is wrong
 		if resting != "" && strings.Contains(text, resting) && strings.Contains(text, "refused") {
 			text = fmt.Sprintf("kuberow: the server for %s is not running; start it with kuberow serve", server.DefaultConfig().DataDir)
 		}
 		if text != "" {
-			fmt.Fprintln(os.Stderr, strings.TrimSuffix(text, "\n"))
+			fmt.Fprintln(streams.ErrOut, strings.TrimSuffix(text, "\n"))
 		}
-		play.Exit(status)
+		exited <- status
+		select {} // kubectl does not expect this function to return
 	})
 	flags := genericclioptions.NewConfigFlags(true).WithDeprecatedPasswordFlag().WithDiscoveryBurst(300).WithDiscoveryQPS(50)
-	options := cmd.KubectlOptions{Arguments: os.Args, ConfigFlags: flags, IOStreams: streams()}
+	options := cmd.KubectlOptions{Arguments: os.Args, ConfigFlags: flags, IOStreams: streams}
 	if noCluster == nil { // a plugin would run before the check below
 		options.PluginHandler = cmd.NewDefaultPluginHandler([]string{"kubectl"})
 	}
@@ -92,12 +99,15 @@ func Kubectl(args []string) int {
 		}
 		return prepare(c, args)
 	}
-	err := cli.RunNoErrOutput(command)
-	if noCluster != nil && errors.Is(err, noCluster) {
-		return statusOf(err)
-	}
-	cmdutil.CheckErr(err)
-	return 0
+	setStreams(command, streams)
+	go func() {
+		err := cli.RunNoErrOutput(command)
+		if noCluster == nil || !errors.Is(err, noCluster) {
+			cmdutil.CheckErr(err)
+		}
+		exited <- statusOf(err, streams.ErrOut)
+	}()
+	return <-exited
 }
 
 // needsCluster reports whether a kubectl command uses a kubeconfig. Without one, it would try localhost:8080.
@@ -111,13 +121,9 @@ func needsCluster(c *cobra.Command) bool {
 	return true
 }
 
-func streams() genericiooptions.IOStreams {
-	return genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}
-}
-
 // ofKubectl tells whether a word is one of kubectl's commands.
 func ofKubectl(word string) bool {
-	all := cmd.NewKubectlCommand(cmd.KubectlOptions{ConfigFlags: genericclioptions.NewConfigFlags(true), IOStreams: streams()}).Commands()
+	all := cmd.NewKubectlCommand(cmd.KubectlOptions{ConfigFlags: genericclioptions.NewConfigFlags(true), IOStreams: StandardStreams()}).Commands()
 	return slices.ContainsFunc(all, func(c *cobra.Command) bool { return c.Name() == word || c.HasAlias(word) })
 }
 
@@ -134,11 +140,6 @@ func refuses(config string) string {
 	}
 	conn.Close()
 	return ""
-}
-
-// kubeconfig is the file of the cluster that is meant.
-func kubeconfig() (string, error) {
-	return kubeconfigOf(server.DefaultConfig().DataDir)
 }
 
 // kubeconfigOf is the file of a data directory.

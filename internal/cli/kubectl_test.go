@@ -16,7 +16,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if cli.Called() == "kubectl" {
-		cli.Main()
+		os.Exit(cli.Run(os.Args, cli.StandardStreams()))
 	}
 	os.Exit(m.Run())
 }

@@ -57,7 +57,7 @@ func labStart() *cobra.Command {
 					return err
 				}
 			}
-			return l.Work(c.Context(), student, screen.Of(os.Stdout), c.OutOrStdout())
+			return l.Work(c.Context(), student, screen.Of(c.OutOrStdout()), c.OutOrStdout())
 		},
 	}
 	c.Flags().StringVar(&student, "student", "", "Your full name or email address, as your teacher knows it")
@@ -151,15 +151,12 @@ func labSubmit() *cobra.Command {
 	return c
 }
 
-// labReset says nothing: the terminal that it is typed in begins anew (lab.Work).
 func labReset() *cobra.Command {
 	return &cobra.Command{
 		Use: "reset", Short: "Restart the current lab, keeping a copy of its cluster", Args: NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			if !play.Inside() {
-				return errors.New("run this command in the shell that kuberow lab start opens")
-			}
-			return nil
+		RunE: func(c *cobra.Command, _ []string) error {
+			outside := errors.New("run this command in the shell that kuberow lab start opens")
+			return send(c, play.Request{Exercise: play.Lab, Action: play.Reset}, outside)
 		},
 	}
 }
@@ -214,7 +211,9 @@ func labTest() *cobra.Command {
 func labJudge() *cobra.Command {
 	return &cobra.Command{
 		Use: "judge", Hidden: true, Args: NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error { return lab.Judge(c.Context(), os.Stdin, os.Stdout) },
+		RunE: func(c *cobra.Command, _ []string) error {
+			return lab.Judge(c.Context(), c.InOrStdin(), c.OutOrStdout())
+		},
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -60,7 +59,8 @@ func (o *gradeOptions) run(c *cobra.Command, args []string) error {
 			return err
 		}
 	}
-	class, err := l.Grade(c.Context(), args[1], o.timeout, showGradingProgress)
+	progress := func(done, all int) { showGradingProgress(c.ErrOrStderr(), done, all) }
+	class, err := l.Grade(c.Context(), args[1], o.timeout, progress)
 	if o.gradescope && errors.Is(err, lab.ErrNoSubmissions) { // the student's mistake, which results.json explains
 		c.PrintErrln(err)
 		class, err = &lab.Class{}, nil
@@ -96,14 +96,14 @@ func (o *gradeOptions) print(class *lab.Class, out, log io.Writer) (err error) {
 }
 
 // showGradingProgress updates one line on a terminal, and otherwise prints a line now and then.
-func showGradingProgress(done, all int) {
+func showGradingProgress(out io.Writer, done, all int) {
 	const every = 20
-	switch terminal := screen.Of(os.Stderr).Terminal; {
+	switch terminal := screen.Of(out).Terminal; {
 	case terminal && done == all:
-		fmt.Fprint(os.Stderr, "\r\x1b[K")
+		fmt.Fprint(out, "\r\x1b[K")
 	case terminal:
-		fmt.Fprintf(os.Stderr, "\r%d of %d graded", done, all)
+		fmt.Fprintf(out, "\r%d of %d graded", done, all)
 	case done%every == 0:
-		fmt.Fprintf(os.Stderr, "%d of %d graded\n", done, all)
+		fmt.Fprintf(out, "%d of %d graded\n", done, all)
 	}
 }

@@ -1,9 +1,7 @@
 package cli
 
 import (
-	"context"
 	"fmt"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -31,7 +29,7 @@ archive, as kuberow lab grade prints it.`,
 				port = -1
 			}
 			return lab.Inspect(c.Context(), args[0], func(d *play.Desk, description string) error {
-				return inspectSubmission(c.Context(), d, description, port, args[1:])
+				return inspectSubmission(c, d, description, port, args[1:])
 			})
 		},
 	}
@@ -39,32 +37,32 @@ archive, as kuberow lab grade prints it.`,
 	return c
 }
 
-func inspectSubmission(ctx context.Context, d *play.Desk, description string, port int, command []string) error {
-	attended, done := play.Attended(ctx)
+func inspectSubmission(c *cobra.Command, d *play.Desk, description string, port int, command []string) error {
+	attended, done := play.Attended(c.Context())
 	defer done()
-	listener, err := page.Listen(ctx, "127.0.0.1", port, "--page-port")
+	listener, err := page.Listen(c.Context(), "127.0.0.1", port, "--page-port")
 	if err != nil {
 		return err
 	}
 	if listener != nil { // without a kubeconfig, which is only for logs: a submission has none
 		defer listener.Close()
-		page.Own(attended, listener, page.Config{Store: d.Cluster().Store(), SQL: d.Database()}, os.Stderr)
+		page.Own(attended, listener, page.Config{Store: d.Cluster().Store(), SQL: d.Database()}, c.ErrOrStderr())
 	}
 	if len(command) > 0 {
-		return runOnSubmission(ctx, d, command)
+		return runOnSubmission(c, d, command)
 	}
 	fmt.Printf("%s\nThis copy is read-only. Try kubectl get all, kuberow history or kuberow sql.\n"+
 		"Type exit to close it.\n", description)
 	return d.Terminal(attended, play.Terminal{Prompt: "submission"})
 }
 
-func runOnSubmission(ctx context.Context, d *play.Desk, command []string) error {
-	run, err := client(append([]string{d.Program(command[0])}, command[1:]...))
+func runOnSubmission(c *cobra.Command, d *play.Desk, command []string) error {
+	run, err := client(c, append([]string{d.Program(command[0])}, command[1:]...))
 	if err != nil {
 		return err
 	}
 	run.Env = d.Env()
-	status, err := wire.Wait(ctx, run)
+	status, err := wire.Wait(c.Context(), run)
 	if err == nil && status != 0 {
 		return ExitStatus(status)
 	}

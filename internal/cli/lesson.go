@@ -16,8 +16,6 @@ import (
 	"kuberow/walkthrough/play"
 )
 
-// In a lesson's shell, most of these commands only exit. The running lesson is told of them, and does the work.
-
 const lessonTrustUsage = "Let the lesson run programs and write files on this machine"
 
 func lessonCommand() *cobra.Command {
@@ -36,7 +34,13 @@ kuberow lesson repeats the task, and exit saves your work.`,
 		Args:    lessonArgs,
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			if play.Inside() {
-				return nil
+				r := play.Request{Exercise: play.Lesson, Action: play.Task, Reset: session.Reset}
+				if len(args) > 0 {
+					r.Action, r.Lesson = play.Next, args[0]
+				} else if r.Reset {
+					r.Action = play.Reset
+				}
+				return send(c, r, nil)
 			}
 			if session.Lessons, err = lesson.All(); err != nil {
 				return err
@@ -54,11 +58,11 @@ kuberow lesson repeats the task, and exit saves your work.`,
 	c.Flags().BoolVar(&session.Reset, "reset", false, "Start the lesson over instead of resuming it")
 	c.Flags().BoolVar(&trust, "trust", false, lessonTrustUsage)
 	c.AddCommand(lessonList(), lessonNew(), lessonNext(), lessonTest(),
-		lessonControl("back", "Undo all changes since the exercise started"),
-		lessonControl("check", "Show which checks of the exercise pass"),
-		lessonControl("hint", "Show a hint for the exercise"),
-		lessonControl("reset", "Restart the lesson"),
-		lessonControl("solution", "Show a solution, after the last hint"))
+		control(play.Lesson, play.Back, "Undo all changes since the exercise started"),
+		control(play.Lesson, play.Check, "Show which checks of the exercise pass"),
+		control(play.Lesson, play.Hint, "Show a hint for the exercise"),
+		control(play.Lesson, play.Reset, "Restart the lesson"),
+		control(play.Lesson, play.Solution, "Show a solution, after the last hint"))
 	return c
 }
 
@@ -93,26 +97,17 @@ func suggestLessonTrust(err error) error {
 	return err
 }
 
-func lessonControl(word, short string) *cobra.Command {
-	return &cobra.Command{
-		Use: word, Short: short + " (in a lesson's shell)", Args: NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			if play.Inside() {
-				return nil
-			}
-			return Usage("%s works only in a lesson's shell; start one with kuberow lesson", word)
-		},
-	}
-}
-
 func lessonNext() *cobra.Command {
 	return &cobra.Command{
 		Use: "next", Short: "Open the next lesson in the suggested order", Args: NoArgs,
 		Long: `In a lesson's shell, move to the following lesson, and save this one if it is
 unfinished. Elsewhere, open the first lesson that you have not solved.`,
 		RunE: func(c *cobra.Command, _ []string) error {
+			if play.Inside() {
+				return send(c, play.Request{Exercise: play.Lesson, Action: play.Next}, nil)
+			}
 			all, err := lesson.All()
-			if err != nil || play.Inside() {
+			if err != nil {
 				return err
 			}
 			l, err := lesson.Next(all)
@@ -160,13 +155,9 @@ func lessonList() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			on := screen.Of(os.Stdout)
-			if !on.Terminal {
-				return lesson.List(all, on, c.OutOrStdout())
-			}
 			var text strings.Builder
-			err = lesson.List(all, on, &text)
-			play.Print(c.Context(), text.String())
+			err = lesson.List(all, screen.Of(c.OutOrStdout()), &text)
+			play.Fprint(c.Context(), c.OutOrStdout(), text.String())
 			return err
 		},
 	}

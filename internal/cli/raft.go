@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -114,7 +113,7 @@ func printLogs(members []string, lines []datadir.LogLine, out io.Writer) error {
 	for _, l := range lines {
 		rows = append(rows, row(strconv.FormatInt(l.Index, 10), strconv.FormatInt(l.Term, 10), l.Marks, l.Entry))
 	}
-	if err := screen.Table(out, screen.Of(os.Stdout).Width, rows); err != nil {
+	if err := screen.Table(out, screen.Of(out).Width, rows); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintf(out, "\n%s committed, as far as the member knows   %s not yet   %s overwritten\n", datadir.Committed, datadir.Uncommitted, datadir.Overwritten)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strconv"
 
 	"github.com/jmoiron/sqlx"
@@ -72,7 +71,7 @@ reacting to it.`,
 
 // printRipple fits it to a screen, with room for the sentence above, the sum below and the next prompt.
 func printRipple(c *cobra.Command, db *sqlx.DB, rows []ripple.Row, all bool) error {
-	on := screen.Of(os.Stdout)
+	on := screen.Of(c.OutOrStdout())
 	o := ripple.Options{Width: on.Width, Color: on.Color}
 	if on.Terminal && !all {
 		o.Lines = max(on.Height-6, 18)

@@ -4,15 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/envtest"
 	"kuberow/internal/screen"
 	"kuberow/internal/server"
@@ -24,29 +26,59 @@ import (
 var Names = []string{"kubectl", "sqlite3", "kube-apiserver", "etcd", "kuberow"}
 
 // Called is the name that the binary was called by.
-func Called() string { return strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") }
+func Called() string { return play.ProgramName(os.Args[0]) }
 
-// Main does what the command line says, and ends the process. own are commands beside those of this package.
-func Main(own ...*cobra.Command) {
+// Streams are a command's standard input, output and error.
+type Streams = genericiooptions.IOStreams
+
+// StandardStreams returns those of the process.
+func StandardStreams() Streams { return Streams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr} }
+
+// Run runs a command line, whose first word is the program, and returns its exit status. own are additional commands.
+// Interactive shells and the server's log use the process's streams.
+func Run(args []string, streams Streams, own ...*cobra.Command) int {
 	ctx, stop := signal.NotifyContext(context.Background(), stopSignals()...)
 	defer stop()
+	status := execute(ctx, args, streams, own)
+	play.Report(args, status, streams.ErrOut)
+	return status
+}
+
+func execute(ctx context.Context, args []string, streams Streams, own []*cobra.Command) int {
 	var root *cobra.Command
-	switch Called() {
+	var notFound error
+	switch play.ProgramName(args[0]) {
 	case "kubectl":
-		play.Exit(Kubectl(os.Args[1:]))
+		return Kubectl(args[1:], streams)
 	case "sqlite3":
 		root = SQLite3()
+		root.SetArgs(args[1:])
 	case "kube-apiserver":
-		root = envtest.APIServer(os.Args[1:])
+		root = envtest.APIServer(args[1:])
 	case "etcd":
-		root = envtest.Etcd(os.Args[1:])
+		root = envtest.Etcd(args[1:])
 	default:
 		root = kuberow(own)
-		if _, _, err := root.Find(os.Args[1:]); err != nil && ofKubectl(os.Args[1]) {
-			play.Exit(statusOf(Usage("%s is a kubectl command; run kuberow kubectl %s", os.Args[1], strings.Join(os.Args[1:], " "))))
+		root.SetArgs(args[1:])
+		if _, _, notFound = root.Find(args[1:]); notFound != nil && ofKubectl(args[1]) {
+			err := Usage("%s is a kubectl command; run kuberow kubectl %s", args[1], strings.Join(args[1:], " "))
+			return statusOf(err, streams.ErrOut)
 		}
 	}
-	play.Exit(statusOf(root.ExecuteContext(ctx)))
+	setStreams(root, streams)
+	err := root.ExecuteContext(ctx)
+	if err != nil && notFound != nil {
+		err = UsageError{err}
+	}
+	return statusOf(err, streams.ErrOut)
+}
+
+func setStreams(c *cobra.Command, streams Streams) {
+	c.SetIn(streams.In)
+	c.SetErr(streams.ErrOut)
+	if streams.Out != os.Stdout { // Cobra sends its warnings to any output that was set
+		c.SetOut(streams.Out)
+	}
 }
 
 // stopSignals returns the signals that stop a command cleanly. Closing a terminal sends SIGHUP; under nohup it is
@@ -60,7 +92,7 @@ func stopSignals() []os.Signal {
 }
 
 // statusOf prints an error, if there is one that nobody has printed.
-func statusOf(err error) int {
+func statusOf(err error, stderr io.Writer) int {
 	if err == nil {
 		return 0
 	}
@@ -68,9 +100,9 @@ func statusOf(err error) int {
 		return int(status)
 	}
 	for line := range strings.SplitSeq(fmt.Sprintf("kuberow: %v", sqlstore.Explain(err)), "\n") {
-		fmt.Fprintln(os.Stderr, screen.Plain(strings.ReplaceAll(line, "\t", "  "))) // errors quote stored text
+		fmt.Fprintln(stderr, screen.Plain(strings.ReplaceAll(line, "\t", "  "))) // errors quote stored text
 	}
-	if errors.As(err, new(UsageError)) || errors.As(err, new(*server.FlagError)) || strings.HasPrefix(err.Error(), "unknown ") {
+	if errors.As(err, new(UsageError)) || errors.As(err, new(*server.FlagError)) || errors.Is(err, datadir.ErrUnknown) {
 		return 2
 	}
 	return 1
@@ -78,7 +110,8 @@ func statusOf(err error) int {
 
 // groups are how kuberow --help lists the commands.
 var groups = []struct{ title, commands string }{
-	{"Getting started:", "down drill kubectl lesson serve sql url"},
+	{"Getting started:", "serve"},
+	{"Using and learning Kubernetes:", "down drill kubectl lesson sql url"},
 	{"Inspecting history and traffic:", "at diff history ripple trace watch why wire"},
 	{"Simulation and maintenance:", "clock compact controllers fail"},
 	{"Backup and export:", "check export fork import snapshot"},
@@ -88,8 +121,15 @@ var groups = []struct{ title, commands string }{
 
 func kuberow(own []*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
-		Use:           "kuberow",
-		Short:         "Kubernetes, row by row: a cluster in one process and one SQLite file",
+		Use:   "kuberow",
+		Short: "Kubernetes, row by row: a cluster in one process and one SQLite file",
+		Long: `Kubernetes, row by row: a cluster in one process and one SQLite file.
+
+  kuberow serve    # start a cluster; then, in a second terminal:
+  kuberow kubectl create deployment web --image=nginx
+  kuberow ripple   # show the writes that this command caused
+
+The manual starts at docs/README.md in the release archive and the source.`,
 		Version:       server.Version + " (" + describeBuild() + ")",
 		SilenceUsage:  true,
 		SilenceErrors: true,
@@ -98,12 +138,17 @@ func kuberow(own []*cobra.Command) *cobra.Command {
 	root.Flags().Bool("version", false, "Print the version and the build") // without Cobra's -v, which serve uses
 	root.AddCommand(own...)
 	root.AddCommand(All()...)
-	// Cobra would add these only in Execute, after Main has looked for kubectl commands of the same names.
+	// Cobra would add these only in Execute, after Run has looked for kubectl commands of the same names.
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	for _, c := range root.Commands() {
 		if c.HasSubCommands() && !c.Runnable() { // otherwise a misspelled subcommand prints the help and succeeds
 			c.Args, c.RunE = noSubcommand, func(c *cobra.Command, _ []string) error { return c.Help() }
+		}
+		for _, shell := range c.Commands() {
+			if c.Name() == "completion" { // Cobra's own check does not return a UsageError
+				shell.Args = noSubcommand
+			}
 		}
 	}
 	for _, g := range groups {

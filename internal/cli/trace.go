@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"net/url"
-	"os"
 	"strconv"
 	"strings"
 
@@ -123,7 +122,7 @@ func (o *traceOptions) run(c *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	width := screen.Of(os.Stdout).Width
+	width := screen.Of(c.OutOrStdout()).Width
 	for _, line := range result.Lines() {
 		if _, err := fmt.Fprintln(c.OutOrStdout(), trace.Wrap(screen.Plain(line), width)); err != nil {
 			return err

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"os"
 	"runtime"
 
 	"github.com/spf13/cobra"
@@ -21,7 +20,7 @@ names the build. kuberow --version always prints both.`,
 		Args: NoArgs,
 		Run: func(c *cobra.Command, _ []string) {
 			fmt.Fprintln(c.OutOrStdout(), server.Version)
-			if screen.Of(os.Stdout).Terminal { // scripts expect one line
+			if screen.Of(c.OutOrStdout()).Terminal { // scripts expect one line
 				fmt.Fprintln(c.OutOrStdout(), describeBuild())
 			}
 		},

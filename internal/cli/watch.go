@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -54,7 +53,7 @@ Events are rows too. This query returns those of kuberow watch pods --from 37:
 			if all || !w.Resource.Namespaced {
 				w.Namespace = ""
 			}
-			w.Name, w.Wire, w.Width = name, output == "json", screen.Of(os.Stdout).Width
+			w.Name, w.Wire, w.Width = name, output == "json", screen.Of(c.OutOrStdout()).Width
 			w.Out, w.Notes = c.OutOrStdout(), c.ErrOrStderr()
 			return w.Run(c.Context())
 		},

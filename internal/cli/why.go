@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -35,7 +34,7 @@ func why() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return ripple.PrintWhy(chain, screen.Of(os.Stdout).Width, c.OutOrStdout())
+			return ripple.PrintWhy(chain, screen.Of(c.OutOrStdout()).Width, c.OutOrStdout())
 		},
 	}
 	dataDir(c, &dir)

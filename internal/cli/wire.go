@@ -54,8 +54,8 @@ Tokens and Secret values are masked. Passwords stored elsewhere are not, so revi
 			if err != nil {
 				return err
 			}
-			s := wire.NewScreen(os.Stderr, args)
-			s.Screen, s.Shared = screen.Of(os.Stderr), sameFile(os.Stdout, os.Stderr)
+			s := wire.NewScreen(c.ErrOrStderr(), args)
+			s.Screen, s.Shared = screen.Of(c.ErrOrStderr()), sameFile(os.Stdout, os.Stderr)
 			s.Whole, s.Bytes, s.Ripple = whole, field, own
 			if record != "" {
 				s.PodSimulation = podSimulationOf(c.Context(), config)
@@ -69,7 +69,7 @@ Tokens and Secret values are masked. Passwords stored elsewhere are not, so revi
 				}
 				defer s.SQL.Close()
 			}
-			cmd, err := client(args)
+			cmd, err := client(c, args)
 			if err != nil {
 				return err
 			}
@@ -249,7 +249,7 @@ func anyKubeconfig(given string) (config *clientcmdapi.Config, own bool, err err
 }
 
 // client makes a command that uses this terminal. There is a kubectl inside, for who has none.
-func client(args []string) (*exec.Cmd, error) {
+func client(c *cobra.Command, args []string) (*exec.Cmd, error) {
 	name, args := args[0], args[1:]
 	if _, err := exec.LookPath(name); err != nil && name == "kubectl" {
 		if name, err = os.Executable(); err != nil {
@@ -258,7 +258,7 @@ func client(args []string) (*exec.Cmd, error) {
 		args = slices.Concat([]string{"kubectl"}, args)
 	}
 	cmd := exec.Command(name, args...)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = os.Stdin, os.Stdout, os.Stderr, os.Environ()
+	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr(), os.Environ()
 	return cmd, nil
 }
 

@@ -12,7 +12,7 @@ import (
 // TestMain lets the test binary stand in for kuberow and kubectl.
 func TestMain(m *testing.M) {
 	if slices.Contains(cli.Names, cli.Called()) || len(os.Args) > 1 && os.Args[1] == "drill" {
-		cli.Main()
+		os.Exit(cli.Run(os.Args, cli.StandardStreams()))
 	}
 	os.Exit(typist.OnEmptyMachine(m))
 }

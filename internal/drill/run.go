@@ -4,17 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
-	"os"
 	"strconv"
 	"time"
 
 	"kuberow/walkthrough/play"
 )
-
-// kubeconfigVariable is set in a drill's shell. Unlike KUBECONFIG, the student has no reason to change it.
-const kubeconfigVariable = "KUBEROW_DRILL_KUBECONFIG"
 
 // Options select a drill.
 type Options struct {
@@ -55,27 +50,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if !isSymptom(result) {
 		return errors.Join(errors.New("could not break the shop"), result)
 	}
-	if err := os.Setenv(kubeconfigVariable, d.desk.Cluster().Kubeconfig()); err != nil {
-		return err
-	}
 	ignoreInterrupts()
 	s := &session{drill: d, options: o, started: time.Now(), result: result}
 	return s.run(attended)
-}
-
-// Inside reports whether this process was started from a drill's shell.
-func Inside() bool { return play.Inside() && os.Getenv(kubeconfigVariable) != "" }
-
-// Check sends requests to the shop from inside a drill's shell, prints the result, and reports whether they succeeded.
-func Check(ctx context.Context, out io.Writer) (bool, error) {
-	c, err := newClient(os.Getenv(kubeconfigVariable))
-	if err != nil {
-		return false, err
-	}
-	result := c.check(ctx)
-	if result != nil && !isSymptom(result) {
-		return false, result
-	}
-	_, err = fmt.Fprintln(out, describe(result))
-	return result == nil, err
 }

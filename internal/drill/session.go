@@ -49,8 +49,8 @@ type session struct {
 func (s *session) solved() bool { return s.result == nil }
 
 func (s *session) run(ctx context.Context) error {
-	play.Print(ctx, s.task())
-	terminal := play.Terminal{Prompt: "drill " + s.options.Seed, Heard: s.afterCommand}
+	play.Print(ctx, s.task(screen.Of(os.Stdout)))
+	terminal := play.Terminal{Prompt: "drill " + s.options.Seed, Exercise: play.Drill, Actions: s.actions()}
 	piped := !screen.Of(os.Stdin).Terminal
 	if piped && runtime.GOOS != "windows" { // an interactive zsh or fish would read the terminal instead
 		terminal.Shell = "/bin/sh"
@@ -97,7 +97,8 @@ func (s *session) interrupt() {
 	if s.announced {
 		return
 	}
-	on, text := screen.Of(os.Stdout), s.success()
+	on := screen.Of(os.Stdout)
+	text := s.success(on)
 	if on.Height > 0 && strings.Count(text, "\n") >= on.Height-1 {
 		text = "\n" + on.Markdown("**Requests succeed again.** Run `kuberow drill` to review your fix.")
 	} else {
@@ -122,34 +123,57 @@ func (s *session) record(ctx context.Context, result error) {
 	}
 }
 
-// afterCommand returns the text to print after a kubectl, kuberow or sqlite3 command.
-func (s *session) afterCommand(ctx context.Context, words []string, status int) string {
+// actions returns the handlers for the student's commands.
+func (s *session) actions() play.Actions {
+	return play.Actions{
+		play.Check: s.checkNow,
+		play.Ran: s.handle(func(r play.Request, _ []change) string {
+			if r.Exercise == play.Lesson && r.Status == 0 && !slices.Contains(r.Words, "--help") {
+				return "This is a drill's shell. Type exit before you start a lesson.\n"
+			}
+			return ""
+		}),
+		play.Task: s.handle(func(r play.Request, _ []change) string { return "\n" + s.task(r.Screen) }),
+		play.Hint: s.handle(func(r play.Request, c []change) string { return "\n" + r.Screen.Markdown(s.nextHint(c)) }),
+		play.Solution: s.handle(func(r play.Request, changes []change) string {
+			s.gaveUp = s.gaveUp || !s.solved()
+			return "\n" + s.solution(r.Screen, changes)
+		}),
+	}
+}
+
+// handle checks the student's changes before each request. Once the drill is solved, the review replaces most replies.
+func (s *session) handle(text func(play.Request, []change) string) func(context.Context, play.Request) play.Reply {
+	return func(ctx context.Context, r play.Request) play.Reply {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		changes, err := s.changesSince(ctx, s.broken)
+		if err != nil {
+			return play.Reply{Text: fmt.Sprintf("kuberow: %v\n", err)}
+		}
+		s.checkAfterWrite(ctx, changes)
+		check := play.Condition{Fact: "requests succeed", Passed: s.solved(), Seen: describe(s.result)}
+		progress := play.Progress{Checks: []play.Condition{check}, Solved: s.solved()}
+		if s.solved() && (!s.announced && r.Action != play.Solution || r.Action == play.Task || r.Action == play.Hint) {
+			s.announced = true
+			return play.Reply{Text: s.success(r.Screen), Progress: progress}
+		}
+		return play.Reply{Text: text(r, changes), Progress: progress}
+	}
+}
+
+// checkNow reports the result of new requests, which can fail even after the drill was solved.
+func (s *session) checkNow(ctx context.Context, r play.Request) play.Reply {
+	result := s.check(ctx)
+	if result != nil && !isSymptom(result) {
+		return play.Reply{Text: fmt.Sprintf("kuberow: %v\n", result), Failed: true}
+	}
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	command, on := strings.Join(words, " "), screen.Of(os.Stdout)
-	changes, err := s.changesSince(ctx, s.broken)
-	if err != nil {
-		return fmt.Sprintf("kuberow: %v\n", err)
-	}
-	if command == "kuberow drill check" && status == 0 {
-		s.record(ctx, nil)
-	}
-	s.checkAfterWrite(ctx, changes)
-	switch {
-	case command == "kuberow drill solution" || command == "kuberow drill give-up":
-		s.gaveUp = s.gaveUp || !s.solved()
-		return "\n" + s.solution(on, changes)
-	case s.solved() && (!s.announced || command == "kuberow drill" || command == "kuberow drill hint"):
-		s.announced = true
-		return s.success()
-	case command == "kuberow drill":
-		return "\n" + s.task()
-	case command == "kuberow drill hint":
-		return "\n" + on.Markdown(s.nextHint(changes))
-	case strings.HasPrefix(command, "kuberow lesson") && status == 0 && !slices.Contains(words, "--help"):
-		return "This is a drill's shell. Type exit before you start a lesson.\n"
-	}
-	return ""
+	s.record(ctx, result)
+	s.mu.Unlock()
+	reply := s.handle(func(play.Request, []change) string { return "" })(ctx, r)
+	reply.Output, reply.Failed = describe(result)+"\n", result != nil
+	return reply
 }
 
 // checkAfterWrite shows a fix that works at once before the next prompt. Commands that only read are not delayed.
@@ -179,21 +203,21 @@ func (s *session) finish(ctx context.Context, piped bool) (text string) {
 	if !s.solved() {
 		text = "The shop was still down. "
 	} else if !s.announced {
-		text = s.verdict()
+		text = s.verdict(screen.Of(os.Stdout))
 	}
 	return text + "To repeat or share this drill:\n  " + s.options.command() + "\n"
 }
 
-func (s *session) task() string {
-	return screen.Of(os.Stdout).Markdown(fmt.Sprintf(taskText, describe(s.result)))
+func (s *session) task(on screen.Screen) string {
+	return on.Markdown(fmt.Sprintf(taskText, describe(s.result)))
 }
 
-func (s *session) success() string {
-	return s.verdict() + screen.Of(os.Stdout).Markdown("Type `exit`, then `kuberow drill` for a new drill.")
+func (s *session) success(on screen.Screen) string {
+	return s.verdict(on) + on.Markdown("Type `exit`, then `kuberow drill` for a new drill.")
 }
 
-func (s *session) verdict() string {
-	on, how := screen.Of(os.Stdout), "in "+s.took.Round(time.Second).String()
+func (s *session) verdict(on screen.Screen) string {
+	how := "in " + s.took.Round(time.Second).String()
 	if s.gaveUp {
 		how = "with the help of the solution"
 	}

@@ -1,9 +1,5 @@
 // Package screen fits text to where it goes: a terminal of some width, or a pipe.
-//
-// Purpose: all commands agree on when there is colour, how wide a line may be, and what of a stranger's text may reach a
-// terminal. Why this shape: small functions that each command calls on its way out. The hardest part: text that people did not
-// write for a terminal. An object, a path or a header can hold the bytes that clear a screen or turn the text around; they are
-// shown as what they are. Nothing can be lost: the file has everything as it came, and into a pipe it goes whole.
+// It escapes the control characters that objects, paths and headers can contain.
 package screen
 
 import (
@@ -26,8 +22,9 @@ type Screen struct {
 	Color    bool // on a terminal, unless NO_COLOR is set (https://no-color.org)
 }
 
-// Of looks at an open file. It prepares a Windows console for escape sequences.
-func Of(f *os.File) Screen {
+// Of looks at a stream. It prepares a Windows console for escape sequences.
+func Of(stream io.Writer) Screen {
+	f, _ := stream.(*os.File) // a nil file has an invalid descriptor
 	width, height, err := term.GetSize(int(f.Fd()))
 	if err != nil {
 		return Screen{Terminal: term.IsTerminal(int(f.Fd()))} // on Windows, a console's input has no size

@@ -2,6 +2,8 @@
 package commands
 
 import (
+	"os"
+
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/cli"
@@ -23,7 +25,7 @@ func All() []*cobra.Command { return cli.All() }
 func NoArgs(c *cobra.Command, args []string) error { return cli.NoArgs(c, args) }
 
 // Kubectl calls [cli.Kubectl].
-func Kubectl(args []string) int { return cli.Kubectl(args) }
+func Kubectl(args []string) int { return cli.Kubectl(args, cli.StandardStreams()) }
 
 // Names is a copy of [cli.Names].
 var Names = cli.Names
@@ -31,8 +33,8 @@ var Names = cli.Names
 // Called calls [cli.Called].
 func Called() string { return cli.Called() }
 
-// Main calls [cli.Main].
-func Main(own ...*cobra.Command) { cli.Main(own...) }
+// Main calls [cli.Run], and exits.
+func Main(own ...*cobra.Command) { os.Exit(cli.Run(os.Args, cli.StandardStreams(), own...)) }
 
 // SQLite3 calls [cli.SQLite3].
 func SQLite3() *cobra.Command { return cli.SQLite3() }

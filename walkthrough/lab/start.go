@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"sync"
 
 	"kuberow/internal/screen"
@@ -51,27 +50,21 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 	if err != nil {
 		return err
 	}
-	if text := "\n" + on.Markdown(task); out == os.Stdout {
-		play.Print(ctx, text)
-	} else {
-		fmt.Fprint(out, text)
-	}
-	return d.Terminal(ctx, play.Terminal{Prompt: l.Name, Heard: func(_ context.Context, words []string, status int) string {
-		if status != 0 || !slices.Equal(words, ResetCommand) {
-			return ""
-		}
+	play.Fprint(ctx, out, "\n"+on.Markdown(task))
+	reset := func(context.Context, play.Request) play.Reply {
 		resetting.Lock()
 		defer resetting.Unlock()
 		again, err := l.reset(ctx, d, student)
 		if err != nil {
-			return fmt.Sprintf("kuberow: %v\nClose this terminal, and start the lab again.\n", err)
+			return play.Reply{Text: fmt.Sprintf("kuberow: %v\nClose this terminal, and start the lab again.\n", err)}
 		}
 		d = again
 		if _, err := l.openingScreen(ctx, d); err != nil { // the names may have changed
-			return fmt.Sprintf("kuberow: %v\n", err)
+			return play.Reply{Text: fmt.Sprintf("kuberow: %v\n", err)}
 		}
-		return l.resetMessage()
-	}})
+		return play.Reply{Text: l.resetMessage()}
+	}
+	return d.Terminal(ctx, play.Terminal{Prompt: l.Name, Exercise: play.Lab, Actions: play.Actions{play.Reset: reset}})
 }
 
 // ResetCommand is what a student types to begin anew.

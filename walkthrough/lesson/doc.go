@@ -2,7 +2,7 @@
 // against the cluster's database. docs/lessons.md describes the format.
 //
 // A [Lesson] is parsed from a README.md and a lesson.yaml. An [Attempt] is one student's cluster and position in it.
-// Each command in the student's shell reports to the attempt when it exits, and prints the reply: the next step
-// (step.go) or the checks that changed (check.go). A [Session] owns the terminal, and saves and resumes attempts.
+// Each command in the student's shell sends a request (actions.go), and prints the reply: the next step (step.go),
+// the checks that changed (check.go) or help. A [Session] owns the terminal, and saves and resumes attempts.
 // [Test] runs a lesson's sample answers through the same code.
 package lesson

@@ -74,17 +74,22 @@ func List(all []*Lesson, on screen.Screen, out io.Writer) error {
 		return fmt.Errorf("read lesson progress: %w", err)
 	}
 	var b strings.Builder
-	previous := ""
+	size, position := map[string]int{}, map[string]int{}
+	for _, l := range all {
+		track, _ := trackOf(l.Number)
+		size[track]++
+	}
 	for _, l := range inSuggestedOrder(all) {
-		if track, _ := trackOf(l.Number); track != previous {
+		track, _ := trackOf(l.Number)
+		if position[track]++; position[track] == 1 {
 			b.WriteString(on.Paint(screen.Strong, track) + "\n")
-			previous = track
 		}
 		dot := "○"
 		if slices.Contains(done, l.Name) {
 			dot = "●"
 		}
-		b.WriteString(screen.Cut(fmt.Sprintf("  %s %2d  %s", dot, l.Number, l.Title), on.Width) + "\n")
+		line := fmt.Sprintf("  %s %2d/%d  lesson %2d  %s", dot, position[track], size[track], l.Number, l.Title)
+		b.WriteString(screen.Cut(line, on.Width) + "\n")
 	}
 	b.WriteString("\n● solved. Run kuberow lesson to continue in this order, or kuberow lesson N.\n")
 	_, err = io.WriteString(out, b.String())

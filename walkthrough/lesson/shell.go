@@ -5,11 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
-	"strconv"
-	"strings"
 
-	"kuberow/internal/screen"
 	"kuberow/walkthrough/page"
 	"kuberow/walkthrough/play"
 )
@@ -31,75 +27,16 @@ func (s Session) shell(ctx context.Context, a *Attempt, fresh bool) (transition,
 	}
 	a.whenSolved = func() string { return s.recordSolved(a.Lesson) }
 	var next transition
-	heard := func(ctx context.Context, words []string, status int) (text string) {
-		a.mu.Lock()
-		defer a.mu.Unlock()
-		a.on = screen.Of(os.Stdout) // the window may have been resized
-		if len(words) < 2 || words[0] != "kuberow" || words[1] != "lesson" {
-			text = a.respond(ctx, words, status != 0)
-		} else if status == 0 && shell.Err() == nil {
-			if text, next = s.control(ctx, a, words[2:]); next != (transition{}) {
-				hangUp()
-			}
-		}
-		if err := a.save(); err != nil {
-			text += fmt.Sprintf("Your position could not be saved: %v\n", err)
-		}
-		return text
-	}
-	err := a.Desk.Terminal(shell, play.Terminal{Prompt: fmt.Sprintf("lesson %d", a.Number), Heard: heard})
+	err := a.Desk.Terminal(shell, play.Terminal{
+		Prompt: fmt.Sprintf("lesson %d", a.Number), Exercise: play.Lesson,
+		Actions: s.actions(a, func(t transition) { next = t; hangUp() }),
+	})
 	if ctx.Err() == nil && shell.Err() != nil {
 		err = nil
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return next, err
-}
-
-// control handles a kuberow lesson command that was typed in a lesson's shell.
-func (s Session) control(ctx context.Context, a *Attempt, args []string) (string, transition) {
-	reset := slices.Contains(args, "--reset")
-	args = slices.DeleteFunc(args, func(arg string) bool { return arg == "--page" || arg == "--reset" })
-	word, stay := strings.Join(args, " "), transition{}
-	switch {
-	case word == "reset" || word == "" && reset:
-		return "", transition{lesson: a.Lesson, reset: true}
-	case word == "next" || word == "" && a.solved:
-		if next := s.after(a.Lesson); next != nil {
-			return "", transition{lesson: next}
-		}
-		return a.on.Markdown("There is no next lesson. Type `exit` to leave."), stay
-	case word == "":
-		return "\n" + a.task(), stay
-	case word == "solution":
-		return "\n" + a.solution(), stay
-	case (word == "back" || word == "check") && !a.exercising():
-		return "You have not reached the exercise yet. " + a.toType(), stay
-	case word == "back":
-		return "", transition{back: true}
-	case word == "check":
-		return a.afterChecking(ctx, a.checklist), stay
-	case word == "hint":
-		return a.afterChecking(ctx, a.hint), stay
-	}
-	if _, err := strconv.Atoi(word); err != nil { // list, new, test and --help have printed their own output
-		return "", stay
-	}
-	l, err := Find(s.Lessons, word)
-	if err != nil {
-		return fmt.Sprintln(err), stay
-	}
-	return "", transition{lesson: l, reset: reset, byNumber: true}
-}
-
-// afterChecking runs the checks before a report, because pods can have become ready since the last command.
-func (a *Attempt) afterChecking(ctx context.Context, report func() string) string {
-	if a.exercising() && !a.solved {
-		if text := a.respond(ctx, nil, false); a.solved || strings.Contains(text, checkerFailed) {
-			return text
-		}
-	}
-	return "\n" + report()
 }
 
 func (s Session) after(l *Lesson) *Lesson {

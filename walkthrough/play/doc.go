@@ -1,10 +1,6 @@
-// Package play gives an exercise a desk: a cluster of its own, and a terminal in which kubectl means that cluster and no other.
+// Package play runs a private cluster for a lesson, lab or drill ([Desk]), and a shell that uses only that cluster.
 //
-// Purpose: lessons and labs, and their tests, start, act and end in the same way. Why this shape: the cluster runs in this process,
-// so that whoever ends it leaves nothing behind; what a person types runs in processes of its own, with this very program under the names
-// kubectl, sqlite3 and kuberow, so that nothing need be installed. The hardest part is the terminal: people's shells set PATH,
-// KUBECONFIG and aliases when they start, and a learner's "delete" must never reach a cluster at work. So a shell gets the
-// desk's settings after its own, says itself what kubectl would be, and ends when that is anything else (shells.go).
-//
-// What can be lost: a desk in a temporary directory, with all that is on it, when it is closed.
+// The cluster runs in this process. The shell's kubectl, kuberow and sqlite3 are this binary under other names. Each
+// sends one [Request] to the session's [Actions], and prints the [Reply]. Startup files can point kubectl at another
+// cluster, so the shell applies its settings after them, and exits if it would still run another kubectl (shells.go).
 package play

@@ -18,6 +18,9 @@ type Terminal struct {
 	Shell  string // "" is the person's own, or the nearest one that is known
 	Prompt string // says where one is, such as lesson 1
 	Heard  Heard  // is told of each command line of the desk's programs; nil for nobody
+
+	Exercise Exercise // the kind of session
+	Actions  Actions  // its handlers
 }
 
 // otherKubectl is the exit status of a shell that would run another kubectl.
@@ -32,12 +35,12 @@ func Attended(ctx context.Context) (context.Context, context.CancelFunc) {
 // Shell gives a shell in the desk's directory that is not started yet. When ctx ends, it is told to end.
 func (d *Desk) Shell(ctx context.Context, t Terminal) (*exec.Cmd, error) {
 	env := d.Env()
-	if t.Heard != nil {
-		url, err := listen(ctx, t.Heard)
+	if t.Heard != nil || t.Actions != nil {
+		url, err := t.listen(ctx)
 		if err != nil {
 			return nil, err
 		}
-		env = append(env, earVariable+"="+url)
+		env = append(env, urlVariable+"="+url)
 	}
 	start, err := d.startOf(cmp.Or(t.Shell, usualShell()), t.Prompt)
 	if err != nil {

@@ -7,6 +7,7 @@ package pager
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"regexp"
 	"strings"
@@ -79,7 +80,7 @@ func blocks(text string) (all []string) {
 }
 
 // Print writes text to out. If interactive, it waits for Enter between pages; Ctrl-C prints the rest at once.
-func Print(ctx context.Context, out *os.File, text string, interactive bool) {
+func Print(ctx context.Context, out io.Writer, text string, interactive bool) {
 	for i, page := range strings.Split(Break(text, screen.Of(out), 0), pageBreak) {
 		if i > 0 && interactive {
 			interactive = pause(ctx, out)
@@ -89,7 +90,7 @@ func Print(ctx context.Context, out *os.File, text string, interactive bool) {
 }
 
 // pause reports whether the user pressed Enter.
-func pause(ctx context.Context, out *os.File) bool {
+func pause(ctx context.Context, out io.Writer) bool {
 	fd := int(os.Stdin.Fd())
 	state, err := term.MakeRaw(fd)
 	if err != nil {

@@ -1,0 +1,38 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/walkthrough/play"
+)
+
+// control returns a command that sends an action to the lesson or drill whose shell it runs in.
+func control(exercise play.Exercise, action play.Action, short string, aliases ...string) *cobra.Command {
+	return &cobra.Command{
+		Use: string(action), Aliases: aliases, Short: fmt.Sprintf("%s (in a %s's shell)", short, exercise), Args: NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			outside := Usage("%s works only in a %s's shell; start one with kuberow %[2]s", action, exercise)
+			return send(c, play.Request{Exercise: exercise, Action: action}, outside)
+		},
+	}
+}
+
+// send prints the reply to a request. It returns outside if no session handles the request.
+func send(c *cobra.Command, r play.Request, outside error) error {
+	reply, err := play.Send(r)
+	if errors.Is(err, errors.ErrUnsupported) {
+		if play.Inside() && r.Exercise != play.Drill {
+			return nil // another kind of session, which responds when the command exits
+		}
+		return outside
+	}
+	_, _ = fmt.Fprint(c.OutOrStdout(), reply.Output)
+	play.Fprint(c.Context(), c.ErrOrStderr(), reply.Text)
+	if reply.Failed || c.Context().Err() != nil {
+		return ExitStatus(1)
+	}
+	return err
+}

@@ -1,0 +1,37 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestRunReturnsTheStatus(t *testing.T) {
+	t.Setenv("KUBEROW_DATA_DIR", t.TempDir())
+	t.Setenv("KUBECONFIG", "") // restores what the built-in kubectl sets
+	for _, c := range []struct {
+		line           string
+		status         int
+		stdout, stderr string
+	}{
+		{"kuberow version", 0, "+kuberow\n", ""},
+		{"kuberow --help", 0, "Getting started:\n  serve ", ""},
+		{"kuberow lesson list", 0, "Fundamentals\n", ""},
+		{"kuberow kubectl version --client", 0, "Client Version", ""},
+		{"kuberow history", 1, "", "kuberow: "},
+		{"kubectl get pods", 1, "", "kuberow: no cluster found"},
+		{"kubectl get pods --foo", 1, "", "error: unknown flag: --foo"},
+		{"kuberow servr", 2, "", "Did you mean this?"},
+		{"kuberow get pods", 2, "", "run kuberow kubectl get pods"},
+		{"kuberow completion bash more", 2, "", `unknown command "more"`},
+		{"kuberow lesson hint", 2, "", "only in a lesson's shell"},
+		{"kuberow drill check", 2, "", "only in a drill's shell"},
+		{"sqlite3", 2, "", "expected a database file"},
+	} {
+		var stdout, stderr strings.Builder
+		streams := Streams{In: strings.NewReader(""), Out: &stdout, ErrOut: &stderr}
+		status := Run(strings.Fields(c.line), streams, ServerCommands()...)
+		if status != c.status || !strings.Contains(stdout.String(), c.stdout) || !strings.Contains(stderr.String(), c.stderr) {
+			t.Errorf("%s: status %d\n%s%s", c.line, status, &stdout, &stderr)
+		}
+	}
+}

@@ -1,0 +1,98 @@
+package lesson
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"kuberow/walkthrough/play"
+)
+
+// handler returns the text of a reply.
+type handler = func(context.Context, play.Request) string
+
+// actions returns the handlers for an attempt. They call leave, with the attempt locked, to close its shell.
+func (s Session) actions(a *Attempt, leave func(transition)) play.Actions {
+	move := func(t transition) handler {
+		return func(context.Context, play.Request) string { leave(t); return "" }
+	}
+	next := func(ctx context.Context, r play.Request) string {
+		if r.Lesson != "" {
+			l, err := Find(s.Lessons, r.Lesson)
+			if err != nil {
+				return fmt.Sprintln(err)
+			}
+			return move(transition{lesson: l, reset: r.Reset, byNumber: true})(ctx, r)
+		}
+		if l := s.after(a.Lesson); l != nil {
+			return move(transition{lesson: l})(ctx, r)
+		}
+		return a.on.Markdown("There is no next lesson. Type `exit` to leave.")
+	}
+	inExercise := func(h handler) handler {
+		return func(ctx context.Context, r play.Request) string {
+			if !a.exercising() {
+				return "You have not reached the exercise yet. " + a.toType()
+			}
+			return h(ctx, r)
+		}
+	}
+	return play.Actions{
+		play.Ran: a.handle(func(ctx context.Context, r play.Request) string {
+			if r.Exercise == play.Lesson { // such as kuberow lesson list, which is not an attempt at a step
+				return ""
+			}
+			return a.respond(ctx, r.Words, r.Status != 0)
+		}),
+		play.Task: a.handle(func(ctx context.Context, r play.Request) string {
+			if a.solved {
+				return next(ctx, r)
+			}
+			return "\n" + a.task()
+		}),
+		play.Next:     a.handle(next),
+		play.Check:    a.handle(inExercise(a.afterChecking(a.checklist))),
+		play.Hint:     a.handle(a.afterChecking(a.hint)),
+		play.Solution: a.handle(func(context.Context, play.Request) string { return "\n" + a.solution() }),
+		play.Back:     a.handle(inExercise(move(transition{back: true}))),
+		play.Reset:    a.handle(move(transition{lesson: a.Lesson, reset: true})),
+	}
+}
+
+// handle serializes requests, saves the position after each, and adds it to the reply.
+func (a *Attempt) handle(h handler) func(context.Context, play.Request) play.Reply {
+	return func(ctx context.Context, r play.Request) (reply play.Reply) {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		if ctx.Err() != nil { // an earlier request may have closed the shell
+			return reply
+		}
+		a.on = r.Screen
+		reply.Text = h(ctx, r)
+		if err := a.save(); err != nil {
+			reply.Text += fmt.Sprintf("Your position could not be saved: %v\n", err)
+		}
+		names := a.names.On() // a copy without databases, so that looking does not fix the value of a name
+		if reply.Progress.Solved = a.solved; !a.exercising() {
+			reply.Progress.Command = names.Replace(a.command().line)
+			return reply
+		}
+		for i, f := range a.facts {
+			check := play.Condition{Fact: names.Replace(a.Checks[i].Fact), Passed: f.true, Seen: f.sees}
+			reply.Progress.Checks = append(reply.Progress.Checks, check)
+		}
+		return reply
+	}
+}
+
+// afterChecking runs the checks before a report, because pods can have become ready since the last command.
+func (a *Attempt) afterChecking(report func() string) handler {
+	return func(ctx context.Context, _ play.Request) string {
+		if a.exercising() && !a.solved {
+			if text := a.respond(ctx, nil, false); a.solved || strings.Contains(text, checkerFailed) {
+				return text
+			}
+		}
+		return "\n" + report()
+	}
+}
