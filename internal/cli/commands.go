@@ -4,6 +4,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os/signal"
 	"strings"
@@ -77,6 +78,39 @@ func noSubcommand(c *cobra.Command, args []string) error {
 		return misuse(c, "unknown command %q", args[0])
 	}
 	return nil
+}
+
+// onlySubcommands rejects any argument, with a format that quotes it.
+func onlySubcommands(format string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		if len(args) > 0 {
+			return Usage(format, args[0])
+		}
+		return nil
+	}
+}
+
+func argCount(least, most int, usage string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		if len(args) < least || len(args) > most {
+			return UsageError{errors.New(usage)}
+		}
+		return nil
+	}
+}
+
+type handler = func(*cobra.Command, []string) error
+
+// withDatabase opens the cluster's database while a command runs.
+func withDatabase(dir *string, run func(*cobra.Command, *sqlx.DB, []string) error) handler {
+	return func(c *cobra.Command, args []string) error {
+		db, err := datadir.OpenToRead(*dir)
+		if err != nil {
+			return err
+		}
+		defer db.Close()
+		return run(c, db, args)
+	}
 }
 
 // objectOf returns KIND/NAME for both forms that kubectl accepts: KIND/NAME and KIND NAME.

@@ -23,12 +23,7 @@ Stopping a controller shows what it does: without the scheduler, pods get no nod
 kubelet, they never start. A controller catches up when you start it again. Restarting the server
 starts all controllers.`,
 		Example: "  kuberow controllers list\n  kuberow controllers stop scheduler\n  kuberow controllers start scheduler",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) > 0 {
-				return Usage("unknown subcommand %q; use list, stop NAME or start NAME", args[0])
-			}
-			return nil
-		},
+		Args:    onlySubcommands("unknown subcommand %q; use list, stop NAME or start NAME"),
 		RunE: func(c *cobra.Command, _ []string) error {
 			return datadir.Controllers(c.Context(), dir, c.OutOrStdout())
 		},
@@ -40,12 +35,7 @@ starts all controllers.`,
 	for use, running := range map[string]bool{"stop": false, "start": true} {
 		c.AddCommand(&cobra.Command{
 			Use: use + " NAME", Short: strings.ToUpper(use[:1]) + use[1:] + " a controller by its full or short name",
-			Args: func(_ *cobra.Command, args []string) error {
-				if len(args) != 1 {
-					return Usage("%s requires one controller name; see kuberow controllers list", use)
-				}
-				return nil
-			},
+			Args: argCount(1, 1, use+" requires one controller name; see kuberow controllers list"),
 			RunE: func(c *cobra.Command, args []string) error {
 				return switchController(c.Context(), dir, args[0], running)
 			},

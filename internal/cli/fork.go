@@ -20,12 +20,7 @@ do not affect the other. The fork's pods are simulated unless you start it with
 
 REVISION_OR_TIME is ` + moments + `.`,
 		Example: "  kuberow fork --at -5m before\n  kuberow serve --data-dir before --secure-port 0\n  kuberow fork --serve whatif",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return Usage("fork requires one target directory: kuberow fork --at -5m before")
-			}
-			return nil
-		},
+		Args:    argCount(1, 1, "fork requires one target directory: kuberow fork --at -5m before"),
 		RunE: func(c *cobra.Command, args []string) error {
 			revision := int64(0)
 			if when != "" {

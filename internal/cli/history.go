@@ -26,12 +26,7 @@ func history() *cobra.Command {
 			}
 			return oneObject(c, args)
 		},
-		RunE: func(c *cobra.Command, args []string) error {
-			db, err := datadir.OpenToRead(dir)
-			if err != nil {
-				return err
-			}
-			defer db.Close()
+		RunE: withDatabase(&dir, func(c *cobra.Command, db *sqlx.DB, args []string) (err error) {
 			if len(args) > 0 {
 				if f.Key, err = datadir.KeyOf(c.Context(), db, namespace, objectOf(args)); err != nil {
 					return err
@@ -48,7 +43,7 @@ func history() *cobra.Command {
 				f.Since = now.Add(-since)
 			}
 			return printHistory(c, db, f, diff, follow)
-		},
+		}),
 	}
 	dataDir(c, &dir)
 	namespaced(c, &namespace)

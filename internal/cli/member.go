@@ -41,13 +41,8 @@ func memberCommand() *cobra.Command {
 		Long: `List, add, promote or remove cluster members. A new member joins as a learner.
 The leader promotes it to voter once it has caught up.`,
 		Example: "  kuberow member list\n  kuberow member add second https://10.0.0.2:2380\n  kuberow member remove 3",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) > 0 {
-				return Usage("unknown member command %q; use list, add, promote or remove", args[0])
-			}
-			return nil
-		},
-		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
+		Args:    onlySubcommands("unknown member command %q; use list, add, promote or remove"),
+		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	serverDir(c.PersistentFlags(), &dir)
 	c.AddCommand(&cobra.Command{
@@ -67,10 +62,8 @@ The leader promotes it to voter once it has caught up.`,
 		},
 	}, &cobra.Command{
 		Use: "add NAME URL", Short: "Add a member with a peer URL and print the command that starts it",
+		Args: argCount(2, 2, "member add requires a name and a peer URL, such as https://10.0.0.2:2380"),
 		RunE: func(c *cobra.Command, args []string) error {
-			if len(args) != 2 {
-				return Usage("member add requires a name and a peer URL, such as https://10.0.0.2:2380")
-			}
 			var added server.MemberInvited
 			if err := ask(c, http.MethodPost, server.MembersPath, map[string]string{"name": args[0], "url": args[1]}, &added); err != nil {
 				return err

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,12 +31,7 @@ directory of one member, only that member applies the fault.`,
   kuberow raft status --data-dir members
   kuberow raft partition 1 --data-dir members      # isolates 1 from 2 and 3
   kuberow raft heal --data-dir members`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) > 0 {
-				return Usage("unknown raft command %q; use status, log, partition, heal, pause, resume, drop or delay", args[0])
-			}
-			return nil
-		},
+		Args: onlySubcommands("unknown raft command %q; use status, log, partition, heal, pause, resume, drop or delay"),
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	limit := 20
@@ -60,10 +56,8 @@ given, print only elections and the entries that contain one of the words.`,
 		RunE: func(c *cobra.Command, _ []string) error { return datadir.RaftStatus(c.Context(), dir, c.OutOrStdout()) },
 	}, &cobra.Command{
 		Use: "partition MEMBER[,MEMBER...]...", Short: "Isolate each group of members; MEMBER is an ID or \"leader\"",
+		Args: argCount(1, math.MaxInt, "raft partition requires the members to isolate, such as 1, or 1,2, or leader"),
 		RunE: func(c *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return Usage("raft partition requires the members to isolate, such as 1, or 1,2, or leader")
-			}
 			var groups [][]string
 			for _, group := range args {
 				groups = append(groups, strings.Split(group, ","))
@@ -85,12 +79,11 @@ given, print only elections and the entries that contain one of the words.`,
 		{"drop MEMBER PERCENT", "Drop a share of a member's messages, as in: drop 2 30%", datadir.Loss, percent, 0},
 		{"delay MEMBER TIME", "Delay a member's messages, as in: delay 2 200ms", datadir.Delay, milliseconds, 0},
 	} {
+		n := len(strings.Fields(t.use)) - 1
 		c.AddCommand(&cobra.Command{
 			Use: t.use, Short: t.short,
+			Args: argCount(n, n, "usage: kuberow raft "+t.use),
 			RunE: func(c *cobra.Command, args []string) error {
-				if len(args) != len(strings.Fields(t.use))-1 {
-					return Usage("usage: kuberow raft %s", t.use)
-				}
 				much := t.much
 				if t.read != nil {
 					var err error

@@ -38,12 +38,7 @@ reacting to it.`,
 			}
 			return nil
 		},
-		RunE: func(c *cobra.Command, args []string) error {
-			db, err := datadir.OpenToRead(dir)
-			if err != nil {
-				return err
-			}
-			defer db.Close()
+		RunE: withDatabase(&dir, func(c *cobra.Command, db *sqlx.DB, args []string) error {
 			origin, err := whichRipple(c.Context(), db, namespace, args)
 			tell := func(rows []ripple.Row) error { return printRipple(c, db, rows, all) }
 			if follow && (err == nil || errors.Is(err, ripple.ErrNobody)) {
@@ -60,7 +55,7 @@ reacting to it.`,
 				return err
 			}
 			return tell(rows)
-		},
+		}),
 	}
 	dataDir(c, &dir)
 	namespaced(c, &namespace)

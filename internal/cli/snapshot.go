@@ -20,13 +20,8 @@ cluster.db can be incomplete or damaged.
 A snapshot is a SQLite database with every object and its history, including unencrypted Secrets,
 so store it securely. It does not include the keys in pki/; back those up separately.`,
 		Example: "  kuberow snapshot save monday.db\n  kuberow snapshot status monday.db\n  kuberow snapshot restore monday.db --data-dir again --pki .kuberow/pki",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) > 0 {
-				return Usage("unknown subcommand %q; use save FILE, status FILE or restore FILE", args[0])
-			}
-			return nil
-		},
-		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
+		Args:    onlySubcommands("unknown subcommand %q; use save FILE, status FILE or restore FILE"),
+		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	c.AddCommand(snapshotSave(), &cobra.Command{
 		Use: "status FILE", Short: "Verify a snapshot and print its revision and size", Args: oneFile,

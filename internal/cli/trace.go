@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/datadir"
@@ -32,12 +33,13 @@ DESTINATION is HOST:PORT, pod/NAME:PORT, service/NAME:PORT, ingress/NAME or a UR
 --at takes ` + moments + `.`,
 		Example: "  kuberow trace pod/client web:80\n  kuberow trace pod/client db.prod:5432 --at -5m\n" +
 			"  kuberow trace pod/client pod/syslog:514/udp\n  kuberow trace pod/client ingress/shop/cart",
-		RunE: func(c *cobra.Command, args []string) error {
+		Args: func(c *cobra.Command, args []string) error {
 			if err := o.parse(args); err != nil {
 				return misuse(c, "%w", err)
 			}
-			return o.run(c)
+			return nil
 		},
+		RunE: withDatabase(&o.dir, o.run),
 	}
 	dataDir(c, &o.dir)
 	namespaced(c, &o.request.Namespace)
@@ -103,12 +105,7 @@ func (o *traceOptions) parseDestination(destination string) error {
 	return nil
 }
 
-func (o *traceOptions) run(c *cobra.Command) error {
-	db, err := datadir.OpenToRead(o.dir)
-	if err != nil {
-		return err
-	}
-	defer db.Close()
+func (o *traceOptions) run(c *cobra.Command, db *sqlx.DB, _ []string) error {
 	moment, err := datadir.MomentOf(c.Context(), db, o.at)
 	if err != nil {
 		return err

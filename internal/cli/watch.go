@@ -3,6 +3,7 @@ package cli
 import (
 	"strings"
 
+	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/datadir"
@@ -38,13 +39,9 @@ Events are rows too. This query returns those of kuberow watch pods --from 37:
 			}
 			return nil
 		},
-		RunE: func(c *cobra.Command, args []string) (err error) {
+		RunE: withDatabase(&dir, func(c *cobra.Command, db *sqlx.DB, args []string) (err error) {
 			kind, name, _ := strings.Cut(objectOf(args), "/")
-			if w.DB, err = datadir.OpenToRead(dir); err != nil {
-				return err
-			}
-			defer w.DB.Close()
-			if w.Resource, err = datadir.Kind(c.Context(), w.DB, kind); err != nil {
+			if w.Resource, err = datadir.Kind(c.Context(), db, kind); err != nil {
 				return err
 			}
 			if w.Client, err = clientOf(dir, "kuberow watch"); err != nil {
@@ -54,9 +51,9 @@ Events are rows too. This query returns those of kuberow watch pods --from 37:
 				w.Namespace = ""
 			}
 			w.Name, w.Wire, w.Width = name, output == "json", screen.Of(c.OutOrStdout()).Width
-			w.Out, w.Notes = c.OutOrStdout(), c.ErrOrStderr()
+			w.DB, w.Out, w.Notes = db, c.OutOrStdout(), c.ErrOrStderr()
 			return w.Run(c.Context())
-		},
+		}),
 	}
 	serverDir(c.Flags(), &dir)
 	namespaced(c, &w.Namespace)

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 
+	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/datadir"
@@ -16,12 +17,7 @@ func why() *cobra.Command {
 		Use: "why KIND/NAME", Short: "Show the chain of writes that created or deleted an object",
 		Example: "  kuberow why pod/web-5d8f7c-x2x4k",
 		Args:    oneObject,
-		RunE: func(c *cobra.Command, args []string) error {
-			db, err := datadir.OpenToRead(dir)
-			if err != nil {
-				return err
-			}
-			defer db.Close()
+		RunE: withDatabase(&dir, func(c *cobra.Command, db *sqlx.DB, args []string) error {
 			key, err := datadir.KeyOf(c.Context(), db, namespace, objectOf(args))
 			if err != nil {
 				return err
@@ -35,7 +31,7 @@ func why() *cobra.Command {
 				return err
 			}
 			return ripple.PrintWhy(chain, screen.Of(c.OutOrStdout()).Width, c.OutOrStdout())
-		},
+		}),
 	}
 	dataDir(c, &dir)
 	namespaced(c, &namespace)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -114,12 +115,7 @@ file. * matches any text, and --update keeps the lines.
 		Example: `  kuberow replay pods.txt
   kuberow replay --strict recordings/*.txt
   kuberow replay --kubeconfig test.kubeconfig pods.txt`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return Usage("expected at least one recording, as in: kuberow replay pods.txt")
-			}
-			return nil
-		},
+		Args: argCount(1, math.MaxInt, "expected at least one recording, as in: kuberow replay pods.txt"),
 		RunE: func(c *cobra.Command, args []string) error {
 			p := wire.Replay{Env: os.Environ(), Update: update, Strict: strict, Out: c.OutOrStdout()}
 			var failed []string
@@ -175,27 +171,18 @@ func podSimulationOf(ctx context.Context, config *clientcmdapi.Config) string {
 
 // replayFile replays one recording, on a cluster of its own unless the user chose a server.
 func replayFile(ctx context.Context, p wire.Replay, kubeconfig, address, path string) (same bool, err error) {
-	stop, err := replayServer(ctx, kubeconfig, address, path, &p)
-	if err != nil {
-		return false, err
-	}
-	defer stop()
-	return p.File(ctx, path)
-}
-
-// replayServer finds the server that is meant, or starts a cluster, which stop ends.
-func replayServer(ctx context.Context, kubeconfig, address, path string, p *wire.Replay) (stop func(), err error) {
 	if kubeconfig != "" || address != "" {
-		p.Config, _, err = anyKubeconfig(kubeconfig)
-		if err != nil || address == "" {
-			return func() {}, err
+		if p.Config, _, err = anyKubeconfig(kubeconfig); err != nil {
+			return false, err
 		}
-		current := p.Config.Contexts[p.Config.CurrentContext]
-		if current == nil || p.Config.Clusters[current.Cluster] == nil {
-			return nil, fmt.Errorf("--server=%s: no current context provides credentials and a CA; pass --kubeconfig", address)
+		if address != "" {
+			current := p.Config.Contexts[p.Config.CurrentContext]
+			if current == nil || p.Config.Clusters[current.Cluster] == nil {
+				return false, fmt.Errorf("--server=%s: no current context provides credentials and a CA; pass --kubeconfig", address)
+			}
+			p.Config.Clusters[current.Cluster].Server = address
 		}
-		p.Config.Clusters[current.Cluster].Server = address
-		return func() {}, nil
+		return p.File(ctx, path)
 	}
 	c := server.DefaultConfig()
 	c.Ephemeral, c.SecurePort, c.ContainerRuntime, c.Logger = true, 0, "simulated", slog.New(slog.DiscardHandler)
@@ -205,12 +192,13 @@ func replayServer(ctx context.Context, kubeconfig, address, path string, p *wire
 		c.InertPods = true
 	}
 	if c.PodSimulation, err = wire.PodSimulation(path); err != nil {
-		return nil, err
+		return false, err
 	}
 	running, err := server.Start(ctx, c)
 	if err != nil {
-		return nil, err
+		return false, err
 	}
+	defer func() { _ = running.Stop() }()
 	settled := int64(0)
 	p.Settled = func(ctx context.Context) error {
 		for ; settled < running.Store().Revision(); settled++ {
@@ -220,8 +208,10 @@ func replayServer(ctx context.Context, kubeconfig, address, path string, p *wire
 		}
 		return nil
 	}
-	p.Config, _, err = anyKubeconfig(running.Kubeconfig())
-	return func() { _ = running.Stop() }, err
+	if p.Config, _, err = anyKubeconfig(running.Kubeconfig()); err != nil {
+		return false, err
+	}
+	return p.File(ctx, path)
 }
 
 // anyKubeconfig reads the kubeconfig that is meant, as kubectl does. Without one, the cluster in .kuberow goes before ~/.kube/config:
