@@ -17,9 +17,9 @@ import (
 
 	"kuberow/internal/datadir"
 	"kuberow/internal/dockerhost"
+	"kuberow/internal/screen"
 	"kuberow/internal/server"
 	"kuberow/sqlstore"
-	"kuberow/walkthrough/screen"
 )
 
 type downOptions struct {

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/screen"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/page"
-	"kuberow/walkthrough/screen"
 	"kuberow/walkthrough/terminal"
 )
 

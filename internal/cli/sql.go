@@ -14,7 +14,7 @@ import (
 	"golang.org/x/term"
 
 	"kuberow/internal/datadir"
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/shell"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"io"
 
+	"kuberow/internal/screen"
 	"kuberow/sqlstore"
-	"kuberow/walkthrough/screen"
 )
 
 // Check verifies the schema and the invariants, prints the result of each, and fails if there is a problem.

@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"kuberow/internal/dbfile"
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 // kuberow raft: the other side of lab.go. It knows the members only by their files.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 // Headings of the report that several files use.

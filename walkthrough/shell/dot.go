@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"kuberow/internal/dbfile"
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 var dotCommands = []string{".backup", ".exit", ".help", ".quit", ".schema", ".tables", ".timeout"}

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/term"
 
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 // editor reads lines from a terminal, with history and completion.

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"kuberow/internal/screen"
 	"kuberow/internal/spreadsheet"
-	"kuberow/walkthrough/screen"
 )
 
 // print writes a result in the shell's format.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/ripple"
-	"kuberow/walkthrough/screen"
 )
 
 // told is what is new in an answer.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/ripple"
-	"kuberow/walkthrough/screen"
 )
 
 // Difference is one line of a file and one field.

@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 
 	"kuberow/internal/redact"
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 // An object in protobuf has three layers: four bytes, an envelope named Unknown, and in its field raw the object. They are shown

@@ -11,7 +11,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/redact"
-	"kuberow/walkthrough/screen"
+	"kuberow/internal/screen"
 )
 
 // Screen is a Witness that prints what passes, while it passes, and keeps it for a File.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/ripple"
-	"kuberow/walkthrough/screen"
 )
 
 // fact is what the last lines and the file need to know of an exchange.

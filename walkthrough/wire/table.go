@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/ripple"
-	"kuberow/walkthrough/screen"
 )
 
 // fewRows are shown of a table that has many.

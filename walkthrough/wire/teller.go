@@ -9,8 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/internal/redact"
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/ripple"
-	"kuberow/walkthrough/screen"
 )
 
 // teller puts exchanges into words. All that the client says is shown; of an answer what is new in it, which depends on what came before.
