@@ -22,8 +22,8 @@ import (
 //
 // A command continues on the next line while a double quote is open. The test compares what a reader relies on:
 // whether the command succeeds, whether it prints anything, and its column names. -update rewrites the output.
+// An sh block must succeed. Each line of a sql block, and an inline `SELECT ...`, must return a row.
 // A block directly below <!-- not run: REASON --> is left alone, and so is Markdown quoted in four backticks.
-// An inline `SELECT ...` must return a row.
 
 // docs/README.md tells readers to start with this seed and this command.
 const (
@@ -41,7 +41,7 @@ func TestDocsExamples(t *testing.T) {
 	needBinary(t)
 	pages := slices.DeleteFunc(docsPages(t), func(page string) bool {
 		text := readPage(t, page)
-		return !strings.Contains(text, "```console") && !inlineQuery.MatchString(text)
+		return page == tutorialPage || !slices.ContainsFunc(fences(text), fence.runs) && !inlineQuery.MatchString(text)
 	})
 	for i, page := range pages {
 		t.Run(filepath.Base(page), func(t *testing.T) {
@@ -50,11 +50,13 @@ func TestDocsExamples(t *testing.T) {
 			if err := os.CopyFS(filepath.Join(r.dir, "examples"), os.DirFS("../examples")); err != nil {
 				t.Fatal(err)
 			}
-			r.serve("--deterministic", docsSeed)
+			if !strings.Contains(text, "\nkuberow serve --deterministic "+docsSeed+"\n") {
+				r.serve("--deterministic", docsSeed)
+			}
 			if !strings.Contains(text, "\n$ "+firstApply) {
 				r.mustRun(firstApply)
 			}
-			updatePage(t, page, r.follow(text, func(string, string) {}))
+			updatePage(t, page, r.follow(text, r.block))
 			for _, query := range inlineQuery.FindAllStringSubmatch(text, -1) {
 				r.query(query[1])
 			}
@@ -94,7 +96,8 @@ func updatePage(t *testing.T, page, text string) {
 	}
 }
 
-// A reader follows a page in a directory that starts out empty, with only kuberow, sh and cat on the PATH.
+// A reader follows a page in a directory that starts out empty, with only kuberow, sh, cat and rm on the PATH.
+// KUBECONFIG names an invalid file, so an example fails if it would use the reader's own cluster.
 type reader struct {
 	t        *testing.T
 	dir, bin string
@@ -103,7 +106,7 @@ type reader struct {
 
 func newReader(t *testing.T) *reader {
 	r := &reader{t: t, dir: t.TempDir(), bin: t.TempDir()}
-	for name, program := range map[string]string{"kuberow": kuberow(), "sh": "sh", "cat": "cat"} {
+	for name, program := range map[string]string{"kuberow": kuberow(), "sh": "sh", "cat": "cat", "rm": "rm"} {
 		path, err := exec.LookPath(program)
 		if err == nil {
 			path, err = filepath.Abs(path)
@@ -115,7 +118,11 @@ func newReader(t *testing.T) *reader {
 			t.Fatal(err)
 		}
 	}
-	r.env = []string{"HOME=" + t.TempDir(), "TMPDIR=" + t.TempDir(), "TZ=UTC", "PATH=" + r.bin}
+	own := filepath.Join(t.TempDir(), "own.kubeconfig")
+	if err := os.WriteFile(own, []byte("the reader's own cluster\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r.env = []string{"HOME=" + t.TempDir(), "TMPDIR=" + t.TempDir(), "TZ=UTC", "PATH=" + r.bin, "KUBECONFIG=" + own}
 	return r
 }
 
@@ -149,6 +156,22 @@ func (r *reader) query(query string) {
 	r.t.Helper()
 	if out := r.mustRun(`kuberow sql -o json "$1"`, query); !strings.Contains(out, "{") {
 		r.t.Errorf("%s\nreturned no rows: %s", query, out)
+	}
+}
+
+// block runs an sh or sql block.
+func (r *reader) block(language, code string) {
+	r.t.Helper()
+	switch {
+	case language == "sql":
+		for line := range strings.SplitSeq(code, "\n") {
+			r.query(line)
+		}
+	case language != "sh":
+	case strings.HasPrefix(code, "kuberow serve ") && !strings.Contains(code, "\n"):
+		r.serve(strings.Fields(code)[2:]...)
+	default:
+		r.mustRun(code)
 	}
 }
 
@@ -199,8 +222,9 @@ func printed(out string) (lines []string) {
 }
 
 var (
-	// failure matches the start of an error from kuberow or kubectl.
-	failure = regexp.MustCompile(`(?m)^(kuberow: |error: |Error from server|The \w+ "[^"]*" is invalid: )`)
+	// failure matches the start of an error from kuberow or kubectl, of a failed exec, and of a failed trace's verdict.
+	failure = regexp.MustCompile(`(?m)^(kuberow: |error: |Error from server|The \w+ "[^"]*" is invalid: |` +
+		`command terminated with exit code |Likely cause: )`)
 	// proposalDone matches an accepted SQL write. A rejected one has the same columns and exit status.
 	proposalDone = regexp.MustCompile(`│ done +│`)
 )
