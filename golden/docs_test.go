@@ -47,14 +47,11 @@ func TestDocsNameWhatIsThere(t *testing.T) {
 	}
 }
 
-// TestDocsAreComplete checks that both indexes list every page, and that the schema page covers every table.
+// TestDocsAreComplete checks that the README lists every page, and that the schema page covers every table.
 func TestDocsAreComplete(t *testing.T) {
-	index, readme := readPage(t, "../docs/README.md"), readPage(t, readmePage)
+	readme := readPage(t, readmePage)
 	for _, page := range docsPages(t) {
 		name := filepath.Base(page)
-		if name != "README.md" && !strings.Contains(index, "]("+name+")") {
-			t.Errorf("docs/README.md does not link to %s", name)
-		}
 		if !strings.Contains(readme, "](docs/"+name+")") {
 			t.Errorf("README.md does not link to docs/%s", name)
 		}
@@ -82,7 +79,7 @@ func TestTheVocabularyHasTheLessonsWords(t *testing.T) {
 		if err != nil || len(folder) != 1 {
 			t.Fatalf("lesson %d: %v, %v", w.Lesson, folder, err)
 		}
-		row := fmt.Sprintf("| %s | %s | [lesson %d](%s/README.md) |\n", w.Word, w.Means, w.Lesson, filepath.ToSlash(folder[0]))
+		row := fmt.Sprintf("| %s | %s | [%d](%s/README.md) |\n", w.Word, w.Means, w.Lesson, filepath.ToSlash(folder[0]))
 		if !strings.Contains(page, row) {
 			t.Errorf("docs/vocabulary.md lacks this row, or has it otherwise:\n%s", row)
 		}

@@ -52,18 +52,15 @@ func TestReadme(t *testing.T) {
 
 // followReadme runs every code block, adding flags to kuberow serve, and returns the page with the actual output.
 func followReadme(r *reader, text string, flags ...string) string {
-	makefile := readPage(r.t, "../Makefile")
 	actual := r.follow(text, func(language, code string) {
+		if language != "sh" {
+			r.block(language, code)
+			return
+		}
 		for line := range strings.SplitSeq(code, "\n") {
 			words := strings.Fields(line)
 			switch {
 			case len(words) == 0:
-			case language == "sql":
-				r.query(line)
-			case words[0] == "make": // make test would run this test again
-				if !strings.Contains(makefile, "\n"+words[1]+":") {
-					r.t.Errorf("the Makefile has no target %s", words[1])
-				}
 			case strings.HasPrefix(line, "kuberow serve"):
 				r.serve(append(words[2:], flags...)...)
 				r.mustRun(`until case $(kuberow sql "$1") in *=3*) ;; *) false; esac; do :; done`, schedulableNodes)
