@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/docker/internal/agent"
+	"kuberow/docker/internal/agentlink"
 	"kuberow/internal/network/netmodel"
 )
 
@@ -42,8 +43,8 @@ func (r *Runtime) podAddress(sandbox agent.Sandbox, port int32) string {
 func (r *Runtime) DialFromNode(ctx context.Context, network, address string) (net.Conn, error) {
 	d := agent.Dial{Network: network, Address: address}
 	if to, _ := netip.ParseAddrPort(address); !r.InCluster(to.Addr()) || to.Addr().String() == r.Gateway {
-		if c, err := r.connectAgent(ctx); err == nil {
-			d.Inside = c.node
+		if c, err := r.link.Connect(ctx); err == nil {
+			d.Inside = c.Node
 		}
 	}
 	conn, err := r.dialAgent(ctx, d)
@@ -76,8 +77,8 @@ func (r *Runtime) DialFrom(
 }
 
 func (r *Runtime) dialAgent(ctx context.Context, d agent.Dial) (net.Conn, error) {
-	session, err := r.agentSession(ctx)
-	if errors.Is(err, errNoAgent) { // some engines give this machine a route to containers
+	session, err := r.link.Session(ctx)
+	if errors.Is(err, agentlink.ErrNoAgent) { // some engines give this machine a route to containers
 		conn, direct := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, d.Network, d.Address)
 		if direct != nil {
 			return nil, fmt.Errorf("%w; %w", direct, err)
@@ -97,14 +98,14 @@ func (r *Runtime) DialLoopback(ctx context.Context, uid types.UID, port int32) (
 		return nil, err
 	}
 	conn, err := r.dialInside(ctx, sandbox.Process, net.JoinHostPort("localhost", strconv.Itoa(int(port))))
-	if errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, errNoAgent) {
+	if errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, agentlink.ErrNoAgent) {
 		return r.DialFromNode(ctx, "tcp", r.podAddress(sandbox, port))
 	}
 	return conn, err
 }
 
 func (r *Runtime) dialInside(ctx context.Context, sandbox agent.Process, address string) (net.Conn, error) {
-	session, err := r.agentSession(ctx)
+	session, err := r.link.Session(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +113,7 @@ func (r *Runtime) dialInside(ctx context.Context, sandbox agent.Process, address
 	if !errors.Is(err, agent.ErrNoAccess) {
 		return conn, err
 	}
-	helper, err := r.startHelper(ctx, confined("container:"+sandbox.Container))
+	helper, err := r.link.StartHelper(ctx, agentlink.Confined("container:"+sandbox.Container))
 	if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"kuberow/controllers/kubelet"
 	"kuberow/docker/internal/agent"
+	"kuberow/docker/internal/agentlink"
 )
 
 // fileSystem gives access to volumes on the engine's side. agent.Files documents the methods; copier is the fallback.
@@ -40,9 +41,9 @@ func (r *Runtime) openPodFiles(ctx context.Context, uid types.UID) (*podFiles, e
 	if err != nil {
 		return nil, err
 	}
-	files, err := r.sandboxFiles(ctx, sandbox.ID)
+	files, err := r.link.SandboxFiles(ctx, sandbox.ID)
 	if err != nil {
-		return &podFiles{copier{r.engine, sandbox.ID}, sandbox, errors.Is(err, errNoAgent)}, nil
+		return &podFiles{copier{r.engine, sandbox.ID}, sandbox, errors.Is(err, agentlink.ErrNoAgent)}, nil
 	}
 	return &podFiles{fileSystem: files, sandbox: sandbox}, nil
 }
@@ -126,7 +127,7 @@ func (r *Runtime) terminationMessage(ctx context.Context, c container.InspectRes
 // readOwnFile prefers the agent, which is much faster, except that it needs a helper container for a stopped sandbox.
 func (r *Runtime) readOwnFile(ctx context.Context, sandbox container.Summary, name string) ([]byte, error) {
 	if sandbox.State == container.StateRunning {
-		if files, err := r.sandboxFiles(ctx, sandbox.ID); err == nil {
+		if files, err := r.link.SandboxFiles(ctx, sandbox.ID); err == nil {
 			defer files.Close()
 			if data, err := files.ReadFile(ctx, sandboxOwn, name, maxMessage); err == nil {
 				return data, nil

@@ -84,7 +84,7 @@ func (r *Runtime) withMounts(ctx context.Context, host *container.HostConfig, us
 	if err != nil {
 		return err
 	}
-	config := &container.Config{Image: image, Labels: r.roleLabels(roleHelper)}
+	config := &container.Config{Image: image, Labels: r.owner().Labels(roleHelper)}
 	created, err := r.engine.ContainerCreate(ctx, config, host, nil, nil, "")
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/docker/internal/agent"
+	"kuberow/docker/internal/agentlink"
 )
 
 // Real nodes each have their own host ports, but all virtual nodes share the engine's. So the first pod to ask for a
@@ -141,17 +142,17 @@ func (r *Runtime) startForwarder(ctx context.Context, id string, index int, p co
 	if err != nil {
 		return err
 	}
-	image, err := r.ensureAgentImage(ctx)
+	image, err := r.link.EnsureImage(ctx)
 	if err != nil {
 		return err
 	}
 	target := fmt.Sprintf("%s:%d", sandbox.Addr, p.PrivatePort)
 	config := &container.Config{
 		Image: image, Cmd: []string{strings.ToUpper(p.Type), target, agent.CommandForward}, StopSignal: "SIGKILL",
-		Labels: r.roleLabels(roleForwarder), ExposedPorts: nat.PortSet{},
+		Labels: r.owner().Labels(roleForwarder), ExposedPorts: nat.PortSet{},
 	}
 	config.Labels[labelSandbox] = id
-	host := confined(r.NetworkName(), "NET_BIND_SERVICE")
+	host := agentlink.Confined(r.NetworkName(), "NET_BIND_SERVICE")
 	host.PortBindings = nat.PortMap{}
 	publish(p, config, host)
 	name := fmt.Sprintf("%s-port-%.12s-%d", r.NetworkName(), id, index)

@@ -1,25 +1,24 @@
 package docker
 
 import (
-	"archive/tar"
 	"bytes"
 	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"io"
 	"time"
 
 	"github.com/distribution/reference"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/image"
 	"github.com/docker/docker/api/types/registry"
-	"github.com/docker/docker/errdefs"
 	corev1 "k8s.io/api/core/v1"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/docker/internal/agentlink"
+	"kuberow/internal/dockerhost"
 )
 
 // pauseImage is generated, so that the cluster itself pulls nothing.
@@ -27,18 +26,7 @@ const pauseImage = "kuberow.dev/pause:1"
 
 // ImagePresent asks the engine without pulling.
 func (r *Runtime) ImagePresent(ctx context.Context, _ *corev1.Pod, name string) (bool, error) {
-	return r.present(ctx, name)
-}
-
-func (r *Runtime) present(ctx context.Context, name string) (bool, error) {
-	_, err := r.engine.ImageInspect(ctx, name)
-	if errdefs.IsNotFound(err) {
-		return false, nil
-	}
-	if err != nil {
-		return false, fmt.Errorf("inspect image %s: %w", name, err)
-	}
-	return true, nil
+	return dockerhost.HasImage(ctx, r.engine, name)
 }
 
 // PullImage tries the credentials in order, and pulls anonymously only if there are none. The engine sends them to
@@ -84,27 +72,9 @@ func (r *Runtime) pull(ctx context.Context, name, token string) error {
 	progress, err := r.engine.ImagePull(ctx, name, image.PullOptions{RegistryAuth: token})
 	if err == nil {
 		defer progress.Close()
-		err = readProgress(progress, func() { stalled.Reset(stallTimeout) })
+		err = dockerhost.ReadProgress(progress, func() { stalled.Reset(stallTimeout) })
 	}
 	return cmp.Or(context.Cause(ctx), err)
-}
-
-// readProgress reads the messages of a pull or import to their end, because any of them may be an error.
-func readProgress(progress io.Reader, advanced func()) error {
-	for lines := json.NewDecoder(progress); ; advanced() {
-		var line struct {
-			Error  string                   `json:"error"`
-			Detail struct{ Message string } `json:"errorDetail"`
-		}
-		if err := lines.Decode(&line); err == io.EOF {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		if message := cmp.Or(line.Detail.Message, line.Error); message != "" {
-			return fmt.Errorf("%s", message)
-		}
-	}
 }
 
 // ensurePause imports the sandbox's image for the engine's architecture. It checks every time, because a prune may
@@ -112,7 +82,7 @@ func readProgress(progress io.Reader, advanced func()) error {
 func (r *Runtime) ensurePause(ctx context.Context) (string, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if there, err := r.present(ctx, pauseImage); err != nil {
+	if there, err := dockerhost.HasImage(ctx, r.engine, pauseImage); err != nil {
 		return "", err
 	} else if !there {
 		info, err := r.engine.Info(ctx)
@@ -123,48 +93,10 @@ func (r *Runtime) ensurePause(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if err := r.importProgram(ctx, pauseImage, "pause", bytes.NewReader(program), int64(len(program))); err != nil {
-			return "", err
-		}
+		size := int64(len(program))
+		return pauseImage, agentlink.ImportProgram(ctx, r.engine, pauseImage, "pause", bytes.NewReader(program), size)
 	}
 	return pauseImage, nil
-}
-
-// importProgram makes an image from nothing: one executable and its libraries. The layer
-// goes to the engine as it is read, since the program may be large.
-func (r *Runtime) importProgram(
-	ctx context.Context, name, file string, program io.Reader, size int64, libraries ...library,
-) error {
-	changes := []string{`ENTRYPOINT ["/` + file + `"]`}
-	if len(libraries) > 0 {
-		changes = append(changes, "ENV LD_LIBRARY_PATH="+libraryDir)
-	}
-	layer, fill := io.Pipe()
-	go func() {
-		w := tar.NewWriter(fill)
-		err := w.WriteHeader(&tar.Header{Name: file, Mode: 0o755, Size: size, Typeflag: tar.TypeReg})
-		if err == nil {
-			_, err = io.Copy(w, program)
-		}
-		if err == nil {
-			err = writeLibraries(w, libraries)
-		}
-		if err == nil {
-			err = w.Close()
-		}
-		fill.CloseWithError(err) // nil is the end of the layer
-	}()
-	defer layer.Close() // the writer ends when the engine refused
-	answer, err := r.engine.ImageImport(ctx, image.ImportSource{Source: layer, SourceName: "-"}, name,
-		image.ImportOptions{Changes: changes, Message: "created by kuberow"})
-	if err != nil {
-		return fmt.Errorf("import image %s: %w", name, err)
-	}
-	defer answer.Close()
-	if err := readProgress(answer, func() {}); err != nil {
-		return fmt.Errorf("import image %s: %w", name, err)
-	}
-	return nil
 }
 
 // imageID returns the repository digest of a container's image, or the local ID if the image was never pulled.

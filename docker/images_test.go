@@ -22,7 +22,7 @@ func stubEngine(t *testing.T, handler http.HandlerFunc) *Runtime {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Runtime{engine: engine, Config: Config{Logger: slog.New(slog.DiscardHandler)}}
+	return New(engine, Config{Logger: slog.New(slog.DiscardHandler)})
 }
 
 func TestPullImageReportsTheRealError(t *testing.T) {

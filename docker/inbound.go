@@ -13,7 +13,7 @@ import (
 func (r *Runtime) ListenAPI(endpoint netip.AddrPort) net.Listener {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &apiListener{addr: endpoint, conns: make(chan net.Conn), closed: ctx.Done(), close: cancel}
-	r.link.api.Store(l)
+	r.api.Store(l)
 	return l
 }
 
@@ -42,7 +42,7 @@ func (l *apiListener) Close() error {
 
 func (r *Runtime) acceptInbound(conn net.Conn) {
 	to := conn.LocalAddr().(*net.TCPAddr).AddrPort()
-	api, host := r.link.api.Load(), r.link.host.Load()
+	api, host := r.api.Load(), r.host.Load()
 	switch {
 	case api != nil && to == api.addr:
 		select {

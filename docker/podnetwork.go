@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/docker/internal/agent"
+	"kuberow/docker/internal/agentlink"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
 )
@@ -24,21 +25,21 @@ var (
 var errSandboxStopped = errors.New("the pod's sandbox is not running")
 
 // AttachNetwork gives the runtime the server's network model and Ingress proxy.
-func (r *Runtime) AttachNetwork(host netmodel.Host) { r.link.host.Store(&host) }
+func (r *Runtime) AttachNetwork(host netmodel.Host) { r.host.Store(&host) }
 
 // PolicyError returns the reason why NetworkPolicies are not enforced, or nil.
 func (r *Runtime) PolicyError() error {
-	if err := r.link.policyErr.Load(); err != nil {
+	if err := r.link.PolicyErr.Load(); err != nil {
 		return *err
 	}
 	return nil
 }
 
 func (r *Runtime) networkModel() *netmodel.Model {
-	if host := r.link.host.Load(); host != nil {
+	if host := r.host.Load(); host != nil {
 		return host.Model()
 	}
-	if model := r.link.model.Load(); model != nil {
+	if model := r.model.Load(); model != nil {
 		return model
 	}
 	return r.buildModel(build.Objects{})
@@ -61,15 +62,15 @@ func (r *Runtime) setUpNetwork(ctx context.Context, pod *corev1.Pod, id string) 
 	if err != nil {
 		return err
 	}
-	r.link.sandboxes.Store(pod.UID, sandbox)
-	c, err := r.connectAgent(ctx)
+	r.link.Sandboxes.Store(pod.UID, sandbox)
+	c, err := r.link.Connect(ctx)
 	if err == nil {
-		err = r.push(ctx, c)
+		err = r.link.Push(ctx, c)
 	}
 	if err == nil && sandbox.Addr.IsValid() {
-		_, err = c.session.Call(ctx, agent.Request{SetUp: &sandbox})
+		_, err = c.Session.Call(ctx, agent.Request{SetUp: &sandbox})
 	}
-	if err != nil && !errors.Is(err, errNoAgent) {
+	if err != nil && !errors.Is(err, agentlink.ErrNoAgent) {
 		return fmt.Errorf("set up the network of pod %s/%s: %w", pod.Namespace, pod.Name, err)
 	}
 	return nil
@@ -77,16 +78,16 @@ func (r *Runtime) setUpNetwork(ctx context.Context, pod *corev1.Pod, id string) 
 
 // forgetNetwork makes the agent release a sandbox. If that fails, the agent does so at its next update.
 func (r *Runtime) forgetNetwork(ctx context.Context, uid types.UID) {
-	if _, known := r.link.sandboxes.LoadAndDelete(uid); !known {
+	if _, known := r.link.Sandboxes.LoadAndDelete(uid); !known {
 		return
 	}
-	if session, err := r.agentSession(ctx); err == nil {
+	if session, err := r.link.Session(ctx); err == nil {
 		_, _ = session.Call(ctx, agent.Request{Forget: string(uid)})
 	}
 }
 
 func (r *Runtime) runningSandbox(ctx context.Context, uid types.UID) (agent.Sandbox, error) {
-	if known, ok := r.link.sandboxes.Load(uid); ok {
+	if known, ok := r.link.Sandboxes.Load(uid); ok {
 		return known.(agent.Sandbox), nil
 	}
 	running, err := r.containers(ctx, container.ListOptions{Filters: r.mine(uid, labelRole+"="+roleSandbox)})
@@ -98,7 +99,7 @@ func (r *Runtime) runningSandbox(ctx context.Context, uid types.UID) (agent.Sand
 	}
 	sandbox, err := r.inspectSandbox(ctx, running[0].ID)
 	if err == nil {
-		r.link.sandboxes.LoadOrStore(uid, sandbox)
+		r.link.Sandboxes.LoadOrStore(uid, sandbox)
 	}
 	return sandbox, err
 }
@@ -111,11 +112,43 @@ func (r *Runtime) inspectSandbox(ctx context.Context, id string) (agent.Sandbox,
 	if err != nil {
 		return agent.Sandbox{}, fmt.Errorf("inspect the pod's sandbox: %w", err)
 	}
-	sandbox := agent.Sandbox{Process: processOf(c), PodUID: c.Config.Labels[labelPodUID]}
+	sandbox := agent.Sandbox{Process: agentlink.ProcessOf(c), PodUID: c.Config.Labels[labelPodUID]}
 	if endpoint := c.NetworkSettings.Networks[r.NetworkName()]; endpoint != nil {
 		if sandbox.Addr, err = netip.ParseAddr(endpoint.IPAddress); err != nil {
 			return agent.Sandbox{}, errSandboxStopped // the engine has released its address
 		}
 	}
 	return sandbox, nil
+}
+
+func (r *Runtime) agentState() agent.Network {
+	state := agent.Network{Model: r.networkModel()}
+	state.Gateway, _ = netip.ParseAddr(r.Gateway) // the engine has accepted it
+	if api := r.api.Load(); api != nil {
+		state.API = api.addr
+	}
+	return state
+}
+
+// adoptSandboxes tells a new agent about the pods that are already running.
+func (r *Runtime) adoptSandboxes(ctx context.Context, session *agent.Session) error {
+	running, err := r.containers(ctx, container.ListOptions{Filters: r.mine("", labelRole+"="+roleSandbox)})
+	if err != nil {
+		return fmt.Errorf("list sandboxes: %w", err)
+	}
+	for _, c := range running {
+		sandbox, err := r.inspectSandbox(ctx, c.ID)
+		if err == nil && sandbox.Addr.IsValid() {
+			_, err = session.Call(ctx, agent.Request{SetUp: &sandbox})
+		}
+		if errors.Is(err, errSandboxStopped) || errors.Is(err, agent.ErrNoAccess) {
+			continue
+		}
+		if _, fromAgent := errors.AsType[*agent.Error](err); fromAgent {
+			r.Logger.Warn("cannot set up the network of a running pod", "pod", c.Labels[labelPod], "error", err)
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"kuberow/controllers/kubelet"
 	"kuberow/docker/internal/agent"
+	"kuberow/docker/internal/agentlink"
 )
 
 // Everything that a container mounts is written before the container is created.
@@ -101,7 +102,7 @@ func (r *Runtime) prepareVolume(ctx context.Context, f *podFiles, pod *corev1.Po
 
 // unpackImage copies an image's files into a directory of the sandbox. Only recent engines can mount an image.
 func (r *Runtime) unpackImage(ctx context.Context, image, sandbox, dir string) (err error) {
-	config := &container.Config{Image: image, Cmd: []string{"never-started"}, Labels: r.roleLabels(roleHelper)}
+	config := &container.Config{Image: image, Cmd: []string{"never-started"}, Labels: r.owner().Labels(roleHelper)}
 	created, err := r.engine.ContainerCreate(ctx, config, nil, nil, nil, "")
 	if err != nil {
 		return err
@@ -154,8 +155,8 @@ func (r *Runtime) applyFSGroup(ctx context.Context, claim mount.Mount, sc *corev
 
 // withFiles gives access to a volume that the sandbox does not mount.
 func (r *Runtime) withFiles(ctx context.Context, m mount.Mount, use func(fileSystem) error) error {
-	files, err := r.mountedFiles(ctx, m)
-	if errors.Is(err, errNoAgent) {
+	files, err := r.link.MountedFiles(ctx, m)
+	if errors.Is(err, agentlink.ErrNoAgent) {
 		return r.withCopier(ctx, m, func(c copier) error { return use(c) })
 	} else if err != nil {
 		return err

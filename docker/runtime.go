@@ -17,7 +17,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/docker/internal/agentlink"
 	"kuberow/internal/dockerhost"
+	"kuberow/internal/network/netmodel"
 )
 
 // LabelCluster marks everything that a cluster owns in the engine with its ID.
@@ -40,7 +42,7 @@ const (
 	roleSandbox   = dockerhost.RoleSandbox
 	roleContainer = "container"
 	roleVolume    = "volume"
-	roleProxy     = dockerhost.RoleAgent
+	roleHelper    = dockerhost.RoleHelper
 	rolePersist   = dockerhost.RolePersistent
 )
 
@@ -69,9 +71,13 @@ type Clock interface {
 type Runtime struct {
 	Config
 	engine *client.Client
-	link   agentLink
+	link   agentlink.Link
 	ports  hostPorts
 	podman atomic.Bool // set by Version, because the engine may be down at first
+
+	host  atomic.Pointer[netmodel.Host]
+	model atomic.Pointer[netmodel.Model] // used if there is no host
+	api   atomic.Pointer[apiListener]
 
 	mu sync.Mutex // held while the network or the pause image is created
 
@@ -107,12 +113,17 @@ func Connect(ctx context.Context, c Config) (*Runtime, error) {
 // New returns a runtime for an engine that need not be reachable yet. Version must succeed before a pod is started.
 func New(engine *client.Client, c Config) *Runtime {
 	c.Logger = cmp.Or(c.Logger, slog.Default())
-	return &Runtime{Config: c, engine: engine}
+	r := &Runtime{Config: c, engine: engine}
+	r.link = agentlink.Link{
+		Engine: engine, Owner: r.owner(), Executable: c.Program, Logger: c.Logger, EnsureNetwork: r.EnsureNetwork,
+		PauseImage: r.ensurePause, State: r.agentState, Inbound: r.acceptInbound, Adopt: r.adoptSandboxes,
+	}
+	return r
 }
 
 // Close forgets the connection; containers go on.
 func (r *Runtime) Close() error {
-	r.link.close()
+	r.link.Close()
 	return r.engine.Close()
 }
 

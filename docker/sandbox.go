@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/dockerhost"
 )
 
 // RunSandbox makes the pod's volumes and its sandbox container, and starts it.
@@ -183,11 +184,7 @@ func (r *Runtime) remove(ctx context.Context, id string) error {
 	r.messages.Delete(id)
 	r.imageIDs.Delete(id)
 	r.failing.Delete(id)
-	err := r.engine.ContainerRemove(ctx, id, container.RemoveOptions{Force: true, RemoveVolumes: true})
-	if err == nil || errdefs.IsNotFound(err) || errdefs.IsConflict(err) {
-		return nil // gone, or being removed right now
-	}
-	return fmt.Errorf("remove container %s: %w", id, err)
+	return dockerhost.RemoveContainer(ctx, r.engine, id)
 }
 
 // sandboxName is what docker ps shows. The UID distinguishes successive pods of the same name.

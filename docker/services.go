@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/controllers"
+	"kuberow/docker/internal/agentlink"
 	"kuberow/internal/dockerhost"
 	"kuberow/internal/network/netmodel/build"
 )
@@ -38,12 +39,12 @@ func (p *ServiceProxy) Controller() controllers.Controller {
 }
 
 func (p *ServiceProxy) step(v controllers.View, _ []controllers.Key) controllers.Outcome {
-	if r := p.runtime; r.link.host.Load() == nil {
+	if r := p.runtime; r.host.Load() == nil {
 		var objects build.Objects
 		for _, resource := range build.Resources {
 			objects.Add(v.List(resource, "", nil)...)
 		}
-		r.link.model.Store(r.buildModel(objects))
+		r.model.Store(r.buildModel(objects))
 	}
 	select {
 	case p.changed <- struct{}{}:
@@ -55,11 +56,11 @@ func (p *ServiceProxy) step(v controllers.View, _ []controllers.Key) controllers
 // Run updates the agent until ctx is done, and restarts it if it exits. The agent keeps serving after Run returns.
 func (p *ServiceProxy) Run(ctx context.Context) {
 	r := p.runtime
-	defer r.link.close()
-	defer context.AfterFunc(ctx, r.link.close)() // interrupts an update
+	defer r.link.Close()
+	defer context.AfterFunc(ctx, r.link.Close)() // interrupts an update
 	check := time.NewTicker(agentInterval)
 	defer check.Stop()
-	if r.link.host.Load() == nil { // an empty model must not replace the one that the agent has
+	if r.host.Load() == nil { // an empty model must not replace the one that the agent has
 		select {
 		case <-ctx.Done():
 		case <-p.changed:
@@ -68,9 +69,9 @@ func (p *ServiceProxy) Run(ctx context.Context) {
 	r.ports.synced.Store(false) // another leader may have stopped pods
 	var last, lastPorts error
 	for pending := true; ; {
-		c, err := r.connectAgent(ctx)
+		c, err := r.link.Connect(ctx)
 		if err == nil && pending {
-			err = r.push(ctx, c)
+			err = r.link.Push(ctx, c)
 		}
 		var ports error
 		if err == nil {
@@ -96,8 +97,8 @@ func (p *ServiceProxy) Run(ctx context.Context) {
 
 func (p *ServiceProxy) report(last, err error) {
 	r := p.runtime
-	if errors.Is(err, errNoAgent) {
-		r.link.policyErr.Store(&err)
+	if errors.Is(err, agentlink.ErrNoAgent) {
+		r.link.PolicyErr.Store(&err)
 	}
 	if errors.Is(err, dockerhost.ErrNotAttached) {
 		return // the server reports why
@@ -111,6 +112,5 @@ func (p *ServiceProxy) report(last, err error) {
 
 // Remove removes the agent's containers.
 func (p *ServiceProxy) Remove(ctx context.Context) error {
-	p.runtime.link.close()
-	return p.runtime.removeOwn(ctx, agentSuffix, nodeSuffix, proxySuffix)
+	return p.runtime.link.Remove(ctx)
 }

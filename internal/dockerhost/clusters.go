@@ -65,7 +65,7 @@ func (all inventory) owner(labels map[string]string) *Cluster {
 }
 
 func (e *Engine) inventory(ctx context.Context, id string) (inventory, error) {
-	containers, err := e.ContainerList(ctx, container.ListOptions{All: true, Filters: ownedBy(id)})
+	containers, err := e.ContainerList(ctx, container.ListOptions{All: true, Filters: OwnedBy(id)})
 	if err != nil {
 		return nil, fmt.Errorf("list containers: %w", err)
 	}

@@ -5,13 +5,17 @@
 package dockerhost
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"slices"
 	"strings"
 
+	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types"
 	"github.com/docker/docker/api/types/filters"
 	"github.com/docker/docker/client"
@@ -121,7 +125,42 @@ func (o Owner) Name() string {
 	return "kuberow-" + id[:min(8, len(id))]
 }
 
-// ownedBy selects the objects of one cluster, or of all if id is empty.
-func ownedBy(id string) filters.Args {
+// Labels returns the labels of an object that belongs to no pod.
+func (o Owner) Labels(role string) map[string]string {
+	return map[string]string{LabelCluster: o.ID, LabelRole: role}
+}
+
+// OwnedBy selects the objects of one cluster, or of all if id is empty.
+func OwnedBy(id string) filters.Args {
 	return filters.NewArgs(filters.Arg("label", strings.TrimSuffix(LabelCluster+"="+id, "=")))
+}
+
+// HasImage reports whether the engine has an image.
+func HasImage(ctx context.Context, engine *client.Client, name string) (bool, error) {
+	_, err := engine.ImageInspect(ctx, name)
+	if cerrdefs.IsNotFound(err) {
+		return false, nil
+	}
+	if err != nil {
+		return false, fmt.Errorf("inspect image %s: %w", name, err)
+	}
+	return true, nil
+}
+
+// ReadProgress reads the messages of a pull or import to their end, because any of them may be an error.
+func ReadProgress(progress io.Reader, advanced func()) error {
+	for lines := json.NewDecoder(progress); ; advanced() {
+		var line struct {
+			Error  string                   `json:"error"`
+			Detail struct{ Message string } `json:"errorDetail"`
+		}
+		if err := lines.Decode(&line); err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		if message := cmp.Or(line.Detail.Message, line.Error); message != "" {
+			return fmt.Errorf("%s", message)
+		}
+	}
 }

@@ -130,7 +130,7 @@ func isOverlap(err error) bool {
 func (e *Engine) networks(ctx context.Context, id string) ([]network.Summary, error) {
 	var options network.ListOptions
 	if id != "" {
-		options.Filters = ownedBy(id)
+		options.Filters = OwnedBy(id)
 	}
 	all, err := e.NetworkList(ctx, options)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/image"
+	"github.com/docker/docker/client"
 )
 
 const (
@@ -75,6 +76,15 @@ func (e *Engine) removeOnce(ctx context.Context, c *Cluster, withData bool) erro
 		errs = append(errs, ignoreMissing(e.NetworkRemove(ctx, id)))
 	}
 	return errors.Join(errs...)
+}
+
+// RemoveContainer removes a container and its anonymous volumes, unless it is gone or is being removed.
+func RemoveContainer(ctx context.Context, engine *client.Client, id string) error {
+	err := engine.ContainerRemove(ctx, id, container.RemoveOptions{Force: true, RemoveVolumes: true})
+	if ignoreMissing(err) == nil || cerrdefs.IsConflict(err) {
+		return nil
+	}
+	return fmt.Errorf("remove container %s: %w", id, err)
 }
 
 func ignoreMissing(err error) error {

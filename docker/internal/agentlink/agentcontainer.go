@@ -1,4 +1,4 @@
-package docker
+package agentlink
 
 import (
 	"context"
@@ -20,10 +20,7 @@ import (
 	"kuberow/internal/dockerhost"
 )
 
-// roleHelper marks a container that exists for one operation.
-const roleHelper = dockerhost.RoleHelper
-
-// Suffixes that NetworkName gets in container names.
+// Suffixes that the network's name gets in container names.
 const (
 	agentSuffix = "-agent"
 	nodeSuffix  = "-node"  // holds the engine's network namespace, where the agent listens on node ports
@@ -43,11 +40,8 @@ var (
 	enterCapabilities = []string{"SYS_PTRACE", "SYS_ADMIN"}
 )
 
-func (r *Runtime) roleLabels(role string) map[string]string {
-	return map[string]string{LabelCluster: r.Cluster, labelRole: role}
-}
-
-func confined(mode string, capabilities ...string) *container.HostConfig {
+// Confined returns the settings of a container that has a read-only root and only these capabilities.
+func Confined(mode string, capabilities ...string) *container.HostConfig {
 	return &container.HostConfig{
 		NetworkMode: container.NetworkMode(mode), CapDrop: []string{"ALL"}, CapAdd: capabilities,
 		ReadonlyRootfs: true, SecurityOpt: []string{"no-new-privileges"},
@@ -55,33 +49,33 @@ func confined(mode string, capabilities ...string) *container.HostConfig {
 }
 
 // ensureAgent adopts the running agent, or replaces one that has exited or belongs to another build.
-func (r *Runtime) ensureAgent(ctx context.Context) (agent.Process, error) {
-	image, err := r.ensureAgentImage(ctx)
+func (l *Link) ensureAgent(ctx context.Context) (agent.Process, error) {
+	image, err := l.EnsureImage(ctx)
 	if err != nil {
 		return agent.Process{}, err
 	}
-	if err := r.EnsureNetwork(ctx); err != nil {
+	if err := l.EnsureNetwork(ctx); err != nil {
 		return agent.Process{}, err
 	}
-	if err := r.removeOwn(ctx, proxySuffix); err != nil {
+	if err := l.removeOwn(ctx, proxySuffix); err != nil {
 		return agent.Process{}, err
 	}
 	config := &container.Config{Image: image, Cmd: []string{agent.CommandServe}}
 	endpoint := &network.EndpointSettings{}
-	if versions.LessThan(r.engine.ClientVersion(), "1.44") {
+	if versions.LessThan(l.Engine.ClientVersion(), "1.44") {
 		config.MacAddress = agentMAC //nolint:staticcheck // older engines have only this field
 	} else {
 		endpoint.MacAddress = agentMAC
 	}
-	join := &network.NetworkingConfig{EndpointsConfig: map[string]*network.EndpointSettings{r.NetworkName(): endpoint}}
-	host := confined(r.NetworkName(), slices.Concat(networkCapabilities, fileCapabilities, enterCapabilities)...)
+	join := &network.NetworkingConfig{EndpointsConfig: map[string]*network.EndpointSettings{l.Owner.Name(): endpoint}}
+	host := Confined(l.Owner.Name(), slices.Concat(networkCapabilities, fileCapabilities, enterCapabilities)...)
 	host.PidMode = "host"
 	// Rate limits would turn some refused UDP datagrams into timeouts. The agent proxies, and never routes.
 	host.Sysctls = map[string]string{"net.ipv4.icmp_ratelimit": "0", "net.ipv4.ip_forward": "0"}
-	process, err := r.ensureRunning(ctx, agentSuffix, config, host, join)
+	process, err := l.ensureRunning(ctx, agentSuffix, config, host, join)
 	if forbidden(err) {
-		r.Logger.Warn("the engine restricts the agent; falling back to a userspace proxy", "error", err)
-		return r.ensureRunning(ctx, agentSuffix, config, confined(r.NetworkName(), networkCapabilities...), join)
+		l.Logger.Warn("the engine restricts the agent; falling back to a userspace proxy", "error", err)
+		return l.ensureRunning(ctx, agentSuffix, config, Confined(l.Owner.Name(), networkCapabilities...), join)
 	}
 	return process, err
 }
@@ -94,13 +88,13 @@ func forbidden(err error) bool {
 }
 
 // ensureNode returns a process in the engine's network namespace, or nil if the engine does not allow one.
-func (r *Runtime) ensureNode(ctx context.Context) (*agent.Process, error) {
-	image, err := r.ensurePause(ctx)
+func (l *Link) ensureNode(ctx context.Context) (*agent.Process, error) {
+	image, err := l.PauseImage(ctx)
 	if err != nil {
 		return nil, err
 	}
 	config := &container.Config{Image: image, StopSignal: "SIGKILL"} // pause ignores SIGTERM
-	process, err := r.ensureRunning(ctx, nodeSuffix, config, confined("host"), nil)
+	process, err := l.ensureRunning(ctx, nodeSuffix, config, Confined("host"), nil)
 	if forbidden(err) {
 		return nil, nil
 	}
@@ -108,44 +102,50 @@ func (r *Runtime) ensureNode(ctx context.Context) (*agent.Process, error) {
 }
 
 // ensureRunning sets no restart policy: the pods do not survive an engine restart either.
-func (r *Runtime) ensureRunning(
+func (l *Link) ensureRunning(
 	ctx context.Context, suffix string, config *container.Config, host *container.HostConfig,
 	join *network.NetworkingConfig,
 ) (agent.Process, error) {
-	name := r.NetworkName() + suffix
-	found, err := r.engine.ContainerInspect(ctx, name)
+	name := l.Owner.Name() + suffix
+	found, err := l.Engine.ContainerInspect(ctx, name)
 	if err == nil && found.State.Running && found.Config.Image == config.Image {
-		return processOf(found), nil
+		return ProcessOf(found), nil
 	}
-	if err := r.removeOwn(ctx, suffix); err != nil {
+	if err := l.removeOwn(ctx, suffix); err != nil {
 		return agent.Process{}, err
 	}
-	config.Labels = r.roleLabels(roleProxy)
-	created, err := r.engine.ContainerCreate(ctx, config, host, join, nil, name)
+	config.Labels = l.Owner.Labels(dockerhost.RoleAgent)
+	created, err := l.Engine.ContainerCreate(ctx, config, host, join, nil, name)
 	if err == nil {
-		err = r.engine.ContainerStart(ctx, created.ID, container.StartOptions{})
+		err = l.Engine.ContainerStart(ctx, created.ID, container.StartOptions{})
 	}
 	if err == nil {
-		found, err = r.engine.ContainerInspect(ctx, created.ID)
+		found, err = l.Engine.ContainerInspect(ctx, created.ID)
 	}
 	if err != nil {
 		return agent.Process{}, fmt.Errorf("start container %s: %w", name, err)
 	}
-	return processOf(found), nil
+	return ProcessOf(found), nil
 }
 
-func processOf(c container.InspectResponse) agent.Process {
+// ProcessOf returns the first process of a container.
+func ProcessOf(c container.InspectResponse) agent.Process {
 	return agent.Process{Container: c.ID, PID: c.State.Pid}
 }
 
+// Remove detaches from the agent and removes its containers.
+func (l *Link) Remove(ctx context.Context) error {
+	l.Close()
+	return l.removeOwn(ctx, agentSuffix, nodeSuffix, proxySuffix)
+}
+
 // removeOwn removes the containers with these suffixes, if they belong to this cluster.
-func (r *Runtime) removeOwn(ctx context.Context, suffixes ...string) error {
-	options := container.ListOptions{All: true, Filters: r.mine("", labelRole+"="+roleProxy)}
-	found, err := r.containers(ctx, options)
+func (l *Link) removeOwn(ctx context.Context, suffixes ...string) error {
+	found, err := l.Engine.ContainerList(ctx, container.ListOptions{All: true, Filters: dockerhost.OwnedBy(l.Owner.ID)})
 	for _, c := range found {
 		for _, suffix := range suffixes {
-			if slices.Contains(c.Names, "/"+r.NetworkName()+suffix) {
-				err = errors.Join(err, r.remove(ctx, c.ID))
+			if slices.Contains(c.Names, "/"+l.Owner.Name()+suffix) {
+				err = errors.Join(err, dockerhost.RemoveContainer(ctx, l.Engine, c.ID))
 			}
 		}
 	}
@@ -154,26 +154,26 @@ func (r *Runtime) removeOwn(ctx context.Context, suffixes ...string) error {
 
 // attachAgent attaches to a relay process instead of the agent's own standard streams. Each session then has its own
 // stream, and a server that is killed in the middle of a frame leaves nothing behind for the next one to misread.
-func (r *Runtime) attachAgent(ctx context.Context, id string) (*agent.Session, error) {
-	relay, err := r.engine.ContainerExecCreate(ctx, id, container.ExecOptions{
-		Cmd: []string{"/" + agentProgram, agent.CommandRelay}, AttachStdin: true, AttachStdout: true,
+func (l *Link) attachAgent(ctx context.Context, id string) (*agent.Session, error) {
+	relay, err := l.Engine.ContainerExecCreate(ctx, id, container.ExecOptions{
+		Cmd: []string{"/" + Program, agent.CommandRelay}, AttachStdin: true, AttachStdout: true,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("attach to the agent: %w", err)
 	}
-	stream, err := r.engine.ContainerExecAttach(ctx, relay.ID, container.ExecAttachOptions{})
+	stream, err := l.Engine.ContainerExecAttach(ctx, relay.ID, container.ExecAttachOptions{})
 	if err != nil {
 		return nil, fmt.Errorf("attach to the agent: %w", err)
 	}
 	attached, detach := context.WithCancel(context.WithoutCancel(ctx))
 	conn := newAttachment(stream, detach)
-	go r.closeOnExit(attached, id, conn)
+	go l.closeOnExit(attached, id, conn)
 	return agent.Connect(conn)
 }
 
 // closeOnExit is needed because the engine leaves an exec stream open if the container exits before the process.
-func (r *Runtime) closeOnExit(ctx context.Context, id string, conn io.Closer) {
-	exited, failed := r.engine.ContainerWait(ctx, id, container.WaitConditionNotRunning)
+func (l *Link) closeOnExit(ctx context.Context, id string, conn io.Closer) {
+	exited, failed := l.Engine.ContainerWait(ctx, id, container.WaitConditionNotRunning)
 	select {
 	case <-exited:
 	case <-failed:
@@ -181,30 +181,31 @@ func (r *Runtime) closeOnExit(ctx context.Context, id string, conn io.Closer) {
 	_ = conn.Close()
 }
 
-// startHelper runs an agent with other mounts or in another network. Closing the session removes it.
-func (r *Runtime) startHelper(ctx context.Context, host *container.HostConfig) (*agent.Session, error) {
-	image, err := r.ensureAgentImage(ctx)
+// StartHelper runs an agent with other mounts or in another network. Closing the session removes it.
+func (l *Link) StartHelper(ctx context.Context, host *container.HostConfig) (*agent.Session, error) {
+	image, err := l.EnsureImage(ctx)
 	if err != nil {
 		return nil, err
 	}
 	host.AutoRemove = true       // in case the server is killed
 	host.LogConfig.Type = "none" // the output is the session's data
-	created, err := r.engine.ContainerCreate(ctx, &container.Config{
-		Image: image, Cmd: []string{agent.CommandHelper}, Labels: r.roleLabels(roleHelper),
+	created, err := l.Engine.ContainerCreate(ctx, &container.Config{
+		Image: image, Cmd: []string{agent.CommandHelper}, Labels: l.Owner.Labels(dockerhost.RoleHelper),
 		OpenStdin: true, StdinOnce: true, AttachStdin: true, AttachStdout: true,
 	}, host, nil, nil, "")
 	if err != nil {
 		return nil, fmt.Errorf("create a helper container: %w", err)
 	}
-	remove := func() { _ = r.remove(context.WithoutCancel(ctx), created.ID) } // kuberow down removes leftovers
+	// kuberow down removes leftovers.
+	remove := func() { _ = dockerhost.RemoveContainer(context.WithoutCancel(ctx), l.Engine, created.ID) }
 	options := container.AttachOptions{Stream: true, Stdin: true, Stdout: true}
-	stream, err := r.engine.ContainerAttach(ctx, created.ID, options)
+	stream, err := l.Engine.ContainerAttach(ctx, created.ID, options)
 	if err != nil {
 		remove()
 		return nil, fmt.Errorf("attach to a helper container: %w", err)
 	}
 	conn := newAttachment(stream, remove)
-	if err := r.engine.ContainerStart(ctx, created.ID, container.StartOptions{}); err != nil {
+	if err := l.Engine.ContainerStart(ctx, created.ID, container.StartOptions{}); err != nil {
 		return nil, errors.Join(fmt.Errorf("start a helper container: %w", err), conn.Close())
 	}
 	return agent.Connect(conn)

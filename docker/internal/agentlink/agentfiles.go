@@ -1,4 +1,4 @@
-package docker
+package agentlink
 
 import (
 	"context"
@@ -11,22 +11,22 @@ import (
 	"kuberow/docker/internal/agent"
 )
 
-// sandboxFiles gives access to the volumes of a sandbox, at the paths where it mounts them. Close the result.
-func (r *Runtime) sandboxFiles(ctx context.Context, sandbox string) (*agent.Files, error) {
-	session, err := r.agentSession(ctx)
+// SandboxFiles gives access to the volumes of a sandbox, at the paths where it mounts them. Close the result.
+func (l *Link) SandboxFiles(ctx context.Context, sandbox string) (*agent.Files, error) {
+	session, err := l.Session(ctx)
 	if err != nil {
 		return nil, err
 	}
-	found, err := r.engine.ContainerInspect(ctx, sandbox)
+	found, err := l.Engine.ContainerInspect(ctx, sandbox)
 	if err != nil {
 		return nil, fmt.Errorf("inspect the sandbox: %w", err)
 	}
-	process := processOf(found)
+	process := ProcessOf(found)
 	_, err = session.Call(ctx, agent.Request{Enter: &process})
 	if errors.Is(err, agent.ErrNoAccess) {
-		host := confined("none", fileCapabilities...)
+		host := Confined("none", fileCapabilities...)
 		host.VolumesFrom = []string{found.ID}
-		return r.helperFiles(ctx, host)
+		return l.helperFiles(ctx, host)
 	}
 	if err != nil {
 		return nil, err
@@ -34,15 +34,15 @@ func (r *Runtime) sandboxFiles(ctx context.Context, sandbox string) (*agent.File
 	return &agent.Files{Session: session, Inside: &process}, nil
 }
 
-// mountedFiles gives access to mounts that no sandbox has, at the cost of starting a container. Close the result.
-func (r *Runtime) mountedFiles(ctx context.Context, mounts ...mount.Mount) (*agent.Files, error) {
-	host := confined("none", fileCapabilities...)
+// MountedFiles gives access to mounts that no sandbox has, at the cost of starting a container. Close the result.
+func (l *Link) MountedFiles(ctx context.Context, mounts ...mount.Mount) (*agent.Files, error) {
+	host := Confined("none", fileCapabilities...)
 	host.Mounts = mounts
-	return r.helperFiles(ctx, host)
+	return l.helperFiles(ctx, host)
 }
 
-func (r *Runtime) helperFiles(ctx context.Context, host *container.HostConfig) (*agent.Files, error) {
-	session, err := r.startHelper(ctx, host)
+func (l *Link) helperFiles(ctx context.Context, host *container.HostConfig) (*agent.Files, error) {
+	session, err := l.StartHelper(ctx, host)
 	if err != nil {
 		return nil, err
 	}

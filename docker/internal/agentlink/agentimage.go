@@ -1,6 +1,7 @@
-package docker
+package agentlink
 
 import (
+	"archive/tar"
 	"bytes"
 	"context"
 	"crypto/sha256"
@@ -12,44 +13,49 @@ import (
 	"os"
 	"runtime"
 
+	"github.com/docker/docker/api/types/image"
+	"github.com/docker/docker/client"
+
 	"kuberow/docker/internal/agent/embedded"
+	"kuberow/internal/dockerhost"
 )
 
-const (
-	agentImage   = "kuberow.dev/agent"
-	agentProgram = "kuberow-agent"
-)
+const agentImage = "kuberow.dev/agent"
 
-var errNoAgent = errors.New("this kuberow binary was built without the Linux agent, which provides Services, DNS, " +
+// Program is the name of the agent's executable in its image.
+const Program = "kuberow-agent"
+
+// ErrNoAgent reports that this build has no agent for the engine.
+var ErrNoAgent = errors.New("this kuberow binary was built without the Linux agent, which provides Services, DNS, " +
 	`NetworkPolicy and port forwarding; install a release binary, or build from source with "make install"`)
 
-// ensureAgentImage imports the agent for the engine's architecture. The tag is a hash of the executable.
-func (r *Runtime) ensureAgentImage(ctx context.Context) (string, error) {
-	if name := r.link.image.Load(); name != nil {
-		if found, err := r.present(ctx, *name); found || err != nil {
+// EnsureImage imports the agent for the engine's architecture. The tag is a hash of the executable.
+func (l *Link) EnsureImage(ctx context.Context) (string, error) {
+	if name := l.image.Load(); name != nil {
+		if found, err := dockerhost.HasImage(ctx, l.Engine, *name); found || err != nil {
 			return *name, err
 		}
 	}
-	version, err := r.engine.ServerVersion(ctx)
+	version, err := l.Engine.ServerVersion(ctx)
 	if err != nil {
 		return "", fmt.Errorf("get the Docker engine's architecture: %w", err)
 	}
 	program, err := embedded.Agent(version.Arch)
 	switch {
 	case err == nil:
-		return r.importAgent(ctx, bytes.NewReader(program))
+		return l.importAgent(ctx, bytes.NewReader(program))
 	case !errors.Is(err, fs.ErrNotExist):
 		return "", fmt.Errorf("read the embedded agent: %w", err)
-	case r.Program != "":
-		return r.importExecutable(ctx, r.Program)
+	case l.Executable != "":
+		return l.importExecutable(ctx, l.Executable)
 	case runtime.GOOS == "linux" && runtime.GOARCH == version.Arch:
 		// Unlike the executable's path, this still works after a rebuild has replaced the file.
-		return r.importExecutable(ctx, fmt.Sprintf("/proc/%d/exe", os.Getpid()))
+		return l.importExecutable(ctx, fmt.Sprintf("/proc/%d/exe", os.Getpid()))
 	}
-	return "", errNoAgent
+	return "", ErrNoAgent
 }
 
-func (r *Runtime) importExecutable(ctx context.Context, path string) (string, error) {
+func (l *Link) importExecutable(ctx context.Context, path string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", fmt.Errorf("open the kuberow executable: %w", err)
@@ -57,21 +63,58 @@ func (r *Runtime) importExecutable(ctx context.Context, path string) (string, er
 	defer file.Close()
 	libraries, err := sharedLibraries(ctx, file)
 	if err != nil {
-		return "", fmt.Errorf("find the shared libraries of %s: %w: %w", path, err, errNoAgent)
+		return "", fmt.Errorf("find the shared libraries of %s: %w: %w", path, err, ErrNoAgent)
 	}
-	return r.importAgent(ctx, file, libraries...)
+	return l.importAgent(ctx, file, libraries...)
 }
 
-func (r *Runtime) importAgent(ctx context.Context, program io.ReaderAt, libraries ...library) (string, error) {
+func (l *Link) importAgent(ctx context.Context, program io.ReaderAt, libraries ...library) (string, error) {
 	hash := sha256.New()
 	size, err := io.Copy(hash, io.NewSectionReader(program, 0, math.MaxInt64))
 	if err != nil {
 		return "", fmt.Errorf("read the agent's executable: %w", err)
 	}
 	name := fmt.Sprintf("%s:%.6x", agentImage, hash.Sum(nil))
-	r.link.image.Store(&name)
-	if found, err := r.present(ctx, name); found || err != nil {
+	l.image.Store(&name)
+	if found, err := dockerhost.HasImage(ctx, l.Engine, name); found || err != nil {
 		return name, err
 	}
-	return name, r.importProgram(ctx, name, agentProgram, io.NewSectionReader(program, 0, size), size, libraries...)
+	return name, ImportProgram(ctx, l.Engine, name, Program, io.NewSectionReader(program, 0, size), size, libraries...)
+}
+
+// ImportProgram makes an image from nothing: one executable and its libraries. The layer
+// goes to the engine as it is read, since the program may be large.
+func ImportProgram(
+	ctx context.Context, engine *client.Client, name, file string, program io.Reader, size int64, libraries ...library,
+) error {
+	changes := []string{`ENTRYPOINT ["/` + file + `"]`}
+	if len(libraries) > 0 {
+		changes = append(changes, "ENV LD_LIBRARY_PATH="+libraryDir)
+	}
+	layer, fill := io.Pipe()
+	go func() {
+		w := tar.NewWriter(fill)
+		err := w.WriteHeader(&tar.Header{Name: file, Mode: 0o755, Size: size, Typeflag: tar.TypeReg})
+		if err == nil {
+			_, err = io.Copy(w, program)
+		}
+		if err == nil {
+			err = writeLibraries(w, libraries)
+		}
+		if err == nil {
+			err = w.Close()
+		}
+		fill.CloseWithError(err) // nil is the end of the layer
+	}()
+	defer layer.Close() // the writer ends when the engine refused
+	answer, err := engine.ImageImport(ctx, image.ImportSource{Source: layer, SourceName: "-"}, name,
+		image.ImportOptions{Changes: changes, Message: "created by kuberow"})
+	if err != nil {
+		return fmt.Errorf("import image %s: %w", name, err)
+	}
+	defer answer.Close()
+	if err := dockerhost.ReadProgress(answer, func() {}); err != nil {
+		return fmt.Errorf("import image %s: %w", name, err)
+	}
+	return nil
 }

@@ -1,4 +1,5 @@
-package docker
+// Package agentlink builds the agent's image, runs its containers and keeps the server attached to it.
+package agentlink
 
 import (
 	"bytes"
@@ -6,87 +7,96 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/netip"
+	"log/slog"
+	"net"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/client"
 
 	"kuberow/docker/internal/agent"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/dockerhost"
 )
 
 // agentTimeout bounds starting the agent, and each update of its state.
 const agentTimeout = 2 * time.Minute
 
-// agentLink is the server's side of the agent. The zero value is ready to use, and connects on demand.
-type agentLink struct {
-	mu      sync.Mutex
-	current *agentConnection
+// Link is the server's side of the agent. It connects on demand. Set the fields up to Adopt before the first call.
+type Link struct {
+	Engine     *client.Client
+	Owner      dockerhost.Owner
+	Executable string // runs as the agent if none is embedded; "" is this process's own
+	Logger     *slog.Logger
 
-	image     atomic.Pointer[string]
-	host      atomic.Pointer[netmodel.Host]
-	model     atomic.Pointer[netmodel.Model] // used if there is no host
-	api       atomic.Pointer[apiListener]
-	policyErr atomic.Pointer[error]
-	sandboxes sync.Map // pod UID -> agent.Sandbox; saves each probe a call to the engine
+	EnsureNetwork func(context.Context) error
+	PauseImage    func(context.Context) (string, error)
+	State         func() agent.Network                        // what the agent should serve now
+	Inbound       func(net.Conn)                              // takes a connection from a pod to the server
+	Adopt         func(context.Context, *agent.Session) error // reports the running pods to a new agent
+
+	Sandboxes sync.Map              // pod UID -> agent.Sandbox; saves each probe a call to the engine
+	PolicyErr atomic.Pointer[error] // why NetworkPolicies are not enforced
+
+	mu      sync.Mutex
+	current *Connection
+	image   atomic.Pointer[string]
 }
 
-// agentConnection is one attempt to attach, and the resulting session.
-type agentConnection struct {
+// Connection is one attempt to attach, and the resulting session.
+type Connection struct {
 	cancel  context.CancelFunc
 	ready   chan struct{} // closed once the next three fields are final
 	err     error
-	session *agent.Session
-	node    *agent.Process
+	Session *agent.Session
+	Node    *agent.Process
 
 	pushing sync.Mutex // keeps an older model from overtaking a newer one
 	sent    agent.Network
 	encoded []byte // sent, as JSON
 }
 
-func (c *agentConnection) broken() bool {
+func (c *Connection) broken() bool {
 	select {
 	case <-c.ready:
-		return c.err != nil || c.session.Closed()
+		return c.err != nil || c.Session.Closed()
 	default:
 		return false
 	}
 }
 
-// close detaches from the agent, which keeps running.
-func (l *agentLink) close() {
+// Close detaches from the agent, which keeps running.
+func (l *Link) Close() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if c := l.current; c != nil {
 		c.cancel()
 		if <-c.ready; c.err == nil {
-			_ = c.session.Close()
+			_ = c.Session.Close()
 		}
 		l.current = nil
 	}
 }
 
-// connectAgent returns the current connection. Callers share one attempt, which continues if they give up: the first
+// Connect returns the current connection. Callers share one attempt, which continues if they give up: the first
 // may be a probe with a timeout of one second.
-func (r *Runtime) connectAgent(ctx context.Context) (*agentConnection, error) {
+func (l *Link) Connect(ctx context.Context) (*Connection, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	r.link.mu.Lock()
-	c := r.link.current
+	l.mu.Lock()
+	c := l.current
 	if c == nil || c.broken() {
 		attempt, cancel := context.WithTimeout(context.Background(), agentTimeout)
-		c = &agentConnection{cancel: cancel, ready: make(chan struct{})}
-		r.link.current = c
+		c = &Connection{cancel: cancel, ready: make(chan struct{})}
+		l.current = c
 		go func() {
 			defer close(c.ready)
 			defer cancel()
-			c.err = r.establish(attempt, c)
+			c.err = l.establish(attempt, c)
 		}()
 	}
-	r.link.mu.Unlock()
+	l.mu.Unlock()
 	select {
 	case <-c.ready:
 		return c, c.err
@@ -95,46 +105,44 @@ func (r *Runtime) connectAgent(ctx context.Context) (*agentConnection, error) {
 	}
 }
 
-func (r *Runtime) agentSession(ctx context.Context) (*agent.Session, error) {
-	c, err := r.connectAgent(ctx)
+// Session returns the session of the current connection.
+func (l *Link) Session(ctx context.Context) (*agent.Session, error) {
+	c, err := l.Connect(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return c.session, nil
+	return c.Session, nil
 }
 
-func (r *Runtime) establish(ctx context.Context, c *agentConnection) error {
-	r.link.sandboxes.Clear() // the engine may have restarted, or another member may have replaced them
-	process, err := r.ensureAgent(ctx)
+func (l *Link) establish(ctx context.Context, c *Connection) error {
+	l.Sandboxes.Clear() // the engine may have restarted, or another member may have replaced them
+	process, err := l.ensureAgent(ctx)
 	if err != nil {
 		return err
 	}
-	if c.node, err = r.ensureNode(ctx); err != nil {
+	if c.Node, err = l.ensureNode(ctx); err != nil {
 		return err
 	}
-	if c.session, err = r.attachAgent(ctx, process.Container); err != nil {
+	if c.Session, err = l.attachAgent(ctx, process.Container); err != nil {
 		return err
 	}
-	defer context.AfterFunc(ctx, func() { _ = c.session.Close() })()
-	go c.session.ServeInbound(r.acceptInbound)
-	if err = r.push(ctx, c); err == nil {
-		err = r.adoptSandboxes(ctx, c.session)
+	defer context.AfterFunc(ctx, func() { _ = c.Session.Close() })()
+	go c.Session.ServeInbound(l.Inbound)
+	if err = l.Push(ctx, c); err == nil {
+		err = l.Adopt(ctx, c.Session)
 	}
 	if err != nil {
-		_ = c.session.Close()
+		_ = c.Session.Close()
 	}
 	return err
 }
 
-// push sends the current state, unless the agent has it already.
-func (r *Runtime) push(ctx context.Context, c *agentConnection) error {
+// Push sends the current state, unless the agent has it already.
+func (l *Link) Push(ctx context.Context, c *Connection) error {
 	c.pushing.Lock()
 	defer c.pushing.Unlock()
-	state := agent.Network{Model: r.networkModel(), Node: c.node}
-	state.Gateway, _ = netip.ParseAddr(r.Gateway) // the engine has accepted it
-	if api := r.link.api.Load(); api != nil {
-		state.API = api.addr
-	}
+	state := l.State()
+	state.Node = c.Node
 	if state == c.sent {
 		return nil
 	}
@@ -147,45 +155,22 @@ func (r *Runtime) push(ctx context.Context, c *agentConnection) error {
 	// An abandoned request could still be applied after the next one.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), agentTimeout)
 	defer cancel()
-	response, err := c.session.Call(ctx, agent.Request{Network: &state})
+	response, err := c.Session.Call(ctx, agent.Request{Network: &state})
 	if err != nil {
 		return fmt.Errorf("update the agent: %w", err)
 	}
-	r.reportPolicyError(response.PolicyError)
+	l.reportPolicyError(response.PolicyError)
 	if !response.Retry {
 		c.sent, c.encoded = state, encoded
 	}
 	return nil
 }
 
-func (r *Runtime) reportPolicyError(reason string) {
+func (l *Link) reportPolicyError(reason string) {
 	if reason == "" {
-		r.link.policyErr.Store(nil)
-	} else if r.link.policyErr.Swap(new(errors.New(reason))) == nil {
-		r.Logger.Warn("cannot install nftables rules in pods; NetworkPolicies are not enforced, "+
+		l.PolicyErr.Store(nil)
+	} else if l.PolicyErr.Swap(new(errors.New(reason))) == nil {
+		l.Logger.Warn("cannot install nftables rules in pods; NetworkPolicies are not enforced, "+
 			"and Services do not preserve client addresses", "error", reason)
 	}
-}
-
-// adoptSandboxes tells a new agent about the pods that are already running.
-func (r *Runtime) adoptSandboxes(ctx context.Context, session *agent.Session) error {
-	running, err := r.containers(ctx, container.ListOptions{Filters: r.mine("", labelRole+"="+roleSandbox)})
-	if err != nil {
-		return fmt.Errorf("list sandboxes: %w", err)
-	}
-	for _, c := range running {
-		sandbox, err := r.inspectSandbox(ctx, c.ID)
-		if err == nil && sandbox.Addr.IsValid() {
-			_, err = session.Call(ctx, agent.Request{SetUp: &sandbox})
-		}
-		if errors.Is(err, errSandboxStopped) || errors.Is(err, agent.ErrNoAccess) {
-			continue
-		}
-		if _, fromAgent := errors.AsType[*agent.Error](err); fromAgent {
-			r.Logger.Warn("cannot set up the network of a running pod", "pod", c.Labels[labelPod], "error", err)
-		} else if err != nil {
-			return err
-		}
-	}
-	return nil
 }

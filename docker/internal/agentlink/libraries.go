@@ -1,4 +1,4 @@
-package docker
+package agentlink
 
 import (
 	"archive/tar"

@@ -1,17 +1,20 @@
-package docker
+package agentlink
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/docker/docker/client"
 )
 
 func TestImageOfDynamicProgram(t *testing.T) {
 	root := t.TempDir()
-	r := stubEngine(t, func(w http.ResponseWriter, req *http.Request) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		if req.Method == http.MethodGet {
 			http.NotFound(w, req)
 			return
@@ -24,11 +27,16 @@ func TestImageOfDynamicProgram(t *testing.T) {
 		if out, err := extract.CombinedOutput(); err != nil {
 			t.Errorf("tar: %v: %s", err, out)
 		}
-	})
-	if _, err := r.importExecutable(t.Context(), "/bin/sh"); err != nil {
+	}))
+	defer server.Close()
+	engine, err := client.NewClientWithOpts(client.WithHost("tcp://" + server.Listener.Addr().String()))
+	if err != nil {
 		t.Fatal(err)
 	}
-	program, err := os.Open(root + "/" + agentProgram)
+	if _, err := (&Link{Engine: engine}).importExecutable(t.Context(), "/bin/sh"); err != nil {
+		t.Fatal(err)
+	}
+	program, err := os.Open(root + "/" + Program)
 	if err != nil {
 		t.Fatal(err)
 	}
