@@ -12,6 +12,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/internal/datadir"
 	"kuberow/internal/server"
+	"kuberow/internal/server/localmembers"
 	"kuberow/walkthrough/ripple"
 )
 
@@ -49,18 +50,18 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 // FlagError is [server.FlagError].
 type FlagError = server.FlagError
 
-// Found calls [server.Found].
+// Found calls [localmembers.Found].
 func Found(ctx context.Context, dir string, count int) ([]string, error) {
-	return server.Found(ctx, dir, count)
+	return localmembers.Found(ctx, dir, count)
 }
 
-// Reopen calls [server.Reopen].
+// Reopen calls [localmembers.Reopen].
 func Reopen(ctx context.Context, dirs []string) (members []Membership, err error) {
-	return server.Reopen(ctx, dirs)
+	return localmembers.Reopen(ctx, dirs)
 }
 
-// LastPort calls [server.LastPort].
-func LastPort(dir string) int { return server.LastPort(dir) }
+// LastPort calls [localmembers.LastPort].
+func LastPort(dir string) int { return localmembers.LastPort(dir) }
 
 // Membership is [server.Membership].
 type Membership = server.Membership

@@ -25,6 +25,7 @@ import (
 
 	"kuberow/internal/datadir"
 	"kuberow/internal/server"
+	"kuberow/internal/server/localmembers"
 	"kuberow/sqlstore"
 )
 
@@ -83,7 +84,7 @@ func clusterUp() *cobra.Command {
 			if err := checkMembers(c.Context(), dir, flags); err != nil {
 				return err
 			}
-			members, err := server.Found(c.Context(), dir, count)
+			members, err := localmembers.Found(c.Context(), dir, count)
 			if err != nil {
 				return err
 			}
@@ -91,7 +92,7 @@ func clusterUp() *cobra.Command {
 				return Usage("%s already has %d members; use that number, or choose another --data-dir",
 					dir, len(members))
 			}
-			reopened, err := server.Reopen(c.Context(), members)
+			reopened, err := localmembers.Reopen(c.Context(), members)
 			if err != nil {
 				return err
 			}
@@ -234,7 +235,7 @@ func runMember(ctx context.Context, dir string, flags []string, out io.Writer) e
 	if err != nil {
 		return err
 	}
-	args := append([]string{"serve", "--data-dir", dir, "--secure-port", strconv.Itoa(server.LastPort(dir))}, flags...)
+	args := append([]string{"serve", "--data-dir", dir, "--secure-port", strconv.Itoa(localmembers.LastPort(dir))}, flags...)
 	cmd := exec.CommandContext(ctx, self, args...)
 	cmd.Cancel = func() error {
 		if runtime.GOOS == "windows" {

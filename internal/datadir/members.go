@@ -1,12 +1,16 @@
 package datadir
 
 import (
+	"bytes"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
+
+	"kuberow/api/auth"
 )
 
 // Members are the directories of the members below dir: those with a number for a name. One that was removed has left a gap.
@@ -58,3 +62,45 @@ func MemberDirs(dir string) ([]string, error) {
 
 // SharedKeys are the files that all members have in common.
 var SharedKeys = []string{"ca.crt", "ca.key", "sa.pub", "sa.key"}
+
+// ReadSharedKeys reads the key files that all members have in common.
+func ReadSharedKeys(dir string) (keys map[string][]byte, err error) {
+	keys = map[string][]byte{}
+	for _, name := range SharedKeys {
+		if keys[name], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
+			return nil, fmt.Errorf("read the cluster's keys: %w", err)
+		}
+	}
+	return keys, nil
+}
+
+// CheckSharedKeys fails if writing keys to dir would replace a different file.
+func CheckSharedKeys(dir string, keys map[string][]byte) error {
+	for _, name := range SharedKeys {
+		path := filepath.Join(dir, name)
+		old, err := os.ReadFile(path)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		if len(old) > 0 && !bytes.Equal(old, keys[name]) {
+			return fmt.Errorf("%s does not belong to this cluster; move it or choose another --data-dir", path)
+		}
+	}
+	return nil
+}
+
+// WriteSharedKeys writes keys to dir, unless it holds those of another cluster.
+func WriteSharedKeys(dir string, keys map[string][]byte) error {
+	if err := CheckSharedKeys(dir, keys); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	for _, name := range SharedKeys { // keys may come from the network: ignore any other name
+		if err := auth.WriteSecretFile(filepath.Join(dir, name), keys[name]); err != nil {
+			return err
+		}
+	}
+	return nil
+}

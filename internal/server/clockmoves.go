@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kuberow/controllers"
+	"kuberow/internal/server/clock"
 	"kuberow/sqlstore"
 )
 
@@ -33,20 +34,20 @@ type clockMover struct {
 
 // load resumes the stored clock, or sets it to --clock.
 func (c *clockMover) load(context.Context) error {
-	var moves []move
+	var moves []clock.Move
 	for _, s := range c.stored.clockSteps {
-		moves = append(moves, move{began: time.Unix(s.Began, 0), ahead: time.Duration(s.Ahead) * time.Second})
+		moves = append(moves, clock.Move{Began: time.Unix(s.Began, 0), Ahead: time.Duration(s.Ahead) * time.Second})
 	}
 	if !c.config.Clock.IsZero() {
-		if err := c.config.notBack(newClock(moves...).Now()); err != nil {
+		if err := c.config.notBack(clock.New(moves...).Now()); err != nil {
 			return err
 		}
 		now := time.Now()
 		ahead := c.config.Clock.Sub(now).Round(time.Second)
 		c.jump = sqlstore.ClockStep{Began: now.Unix(), Ahead: int64(ahead / time.Second)}
-		moves = append(moves, move{began: now, ahead: ahead})
+		moves = append(moves, clock.Move{Began: now, Ahead: ahead})
 	}
-	c.moving = newClock(moves...)
+	c.moving = clock.New(moves...)
 	c.clock = c.moving
 	return nil
 }

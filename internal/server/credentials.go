@@ -1,20 +1,14 @@
 package server
 
 import (
-	"bytes"
 	"context"
 	"crypto/x509"
-	"errors"
-	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"time"
 
 	certutil "k8s.io/client-go/util/cert"
 
 	"kuberow/api/auth"
-	"kuberow/internal/datadir"
 )
 
 // credentials holds the cluster's keys and the authenticators built from them.
@@ -74,45 +68,4 @@ func (c *credentials) storedCA() *x509.Certificate {
 		return nil
 	}
 	return certs[0]
-}
-
-// readSharedKeys reads the key files that all members have in common.
-func readSharedKeys(dir string) (keys map[string][]byte, err error) {
-	keys = map[string][]byte{}
-	for _, name := range datadir.SharedKeys {
-		if keys[name], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
-			return nil, fmt.Errorf("read the cluster's keys: %w", err)
-		}
-	}
-	return keys, nil
-}
-
-// checkSharedKeys fails if writing keys to dir would replace a different file.
-func checkSharedKeys(dir string, keys map[string][]byte) error {
-	for _, name := range datadir.SharedKeys {
-		path := filepath.Join(dir, name)
-		old, err := os.ReadFile(path)
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-		if len(old) > 0 && !bytes.Equal(old, keys[name]) {
-			return fmt.Errorf("%s does not belong to this cluster; move it or choose another --data-dir", path)
-		}
-	}
-	return nil
-}
-
-func writeSharedKeys(dir string, keys map[string][]byte) error {
-	if err := checkSharedKeys(dir, keys); err != nil {
-		return err
-	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return err
-	}
-	for _, name := range datadir.SharedKeys { // keys may come from the network: ignore any other name
-		if err := auth.WriteSecretFile(filepath.Join(dir, name), keys[name]); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -18,6 +18,7 @@ import (
 
 	"kuberow/api/etcd"
 	"kuberow/internal/datadir"
+	"kuberow/internal/server/logging"
 	"kuberow/internal/textfile"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
@@ -176,7 +177,7 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 		return err
 	}
 	log := cmp.Or(c.Logger, slog.Default())
-	quietLibraries(log)
+	logging.QuietLibraries(log)
 	life := &lifecycle{log: log, failed: make(chan struct{})}
 	defer func() { err = cmp.Or(err, life.stop()) }()
 	path := filepath.Join(c.DataDir, "cluster.db")

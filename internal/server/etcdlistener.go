@@ -48,7 +48,7 @@ func (e *etcdListeners) bind(ctx context.Context, life *lifecycle, urls []string
 		if err != nil {
 			return err
 		}
-		listener, err := openAt(ctx, at.host)
+		listener, err := Listen(ctx, at.host)
 		if err != nil {
 			return fmt.Errorf("listen on %s: %w; choose another port with --listen-client-urls", at.host, err)
 		}

@@ -15,7 +15,7 @@ import (
 )
 
 // The names of the entries that auth.Kubeconfig writes.
-const kubeconfigCluster, kubeconfigUser = "kuberow", "admin"
+const KubeconfigCluster, kubeconfigUser = "kuberow", "admin"
 
 // readKubeconfig reads the kubeconfig of a data directory, and fails unless it is missing, empty or kuberow's own.
 func readKubeconfig(path string) (*clientcmdapi.Config, error) {
@@ -34,11 +34,11 @@ func readKubeconfig(path string) (*clientcmdapi.Config, error) {
 		return nil, err
 	}
 	config, err := clientcmd.Load(text)
-	if err != nil || config.Clusters[kubeconfigCluster] == nil {
+	if err != nil || config.Clusters[KubeconfigCluster] == nil {
 		return nil, foreign
 	}
 	for name, c := range config.Contexts {
-		if c.AuthInfo == kubeconfigUser && c.Cluster != kubeconfigCluster {
+		if c.AuthInfo == kubeconfigUser && c.Cluster != KubeconfigCluster {
 			return nil, fmt.Errorf("%s: context %q needs the user %q, which kuberow replaces; rename that user",
 				path, name, kubeconfigUser)
 		}

@@ -94,7 +94,7 @@ func (l *listeners) serve(server *http.Server, listener net.Listener) {
 // listen says what to do when the port is taken.
 func listen(ctx context.Context, address string, port int, flag string) (net.Listener, error) {
 	at := net.JoinHostPort(address, strconv.Itoa(port))
-	listener, err := openAt(ctx, at)
+	listener, err := Listen(ctx, at)
 	if err != nil {
 		return nil, fmt.Errorf(
 			"listen on %s: %w; is another cluster running? Choose another port with %s (0 picks a free port)",

@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/url"
 	"os"
@@ -152,6 +153,16 @@ func (m *member) transferLeadership() error {
 		time.Sleep(10 * time.Millisecond)
 	}
 	return nil
+}
+
+// CreateDatabase creates, at path, the database of a founder whose keys are in dataDir.
+func (m *Membership) CreateDatabase(ctx context.Context, dataDir, path string) error {
+	id := (&Config{DataDir: dataDir, Membership: *m}).clusterID()
+	store, err := sqlstore.Open(ctx, sqlstore.Options{Path: path, ClusterID: id, Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		return err
+	}
+	return errors.Join(m.found(ctx, store), store.Close())
 }
 
 // found makes a new store that of one of the founders.

@@ -29,7 +29,7 @@ func first(t *testing.T) *Cluster {
 // invite adds a member and makes its token.
 func (c *Cluster) invite(t *testing.T, name string) (id uint64, m Membership) {
 	t.Helper()
-	l, err := openAt(t.Context(), "127.0.0.1:0")
+	l, err := Listen(t.Context(), "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}

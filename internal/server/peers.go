@@ -34,7 +34,7 @@ func (m *member) check(context.Context) error {
 	case flags.Join != "":
 		ca := m.keys.storedCA()
 		if ca == nil && isNew {
-			return checkSharedKeys(m.config.pkiDir(), nil)
+			return datadir.CheckSharedKeys(m.config.pkiDir(), nil)
 		}
 		if ca == nil || !peer.Invites(flags.Join, ca) { // a restart may repeat the token
 			return fmt.Errorf("join cluster: there is another cluster in %s; choose another --data-dir",
@@ -44,7 +44,7 @@ func (m *member) check(context.Context) error {
 	case flags.InitialClusterState == "existing":
 		return wrongFlag("--initial-cluster-state=existing requires --join with the token from kuberow member add")
 	case strings.Contains(flags.InitialCluster, ","):
-		if _, err := readSharedKeys(m.config.pkiDir()); err != nil {
+		if _, err := datadir.ReadSharedKeys(m.config.pkiDir()); err != nil {
 			return fmt.Errorf("%w; copy the same %s to every member, or start one member and add the rest with --join",
 				err, strings.Join(datadir.SharedKeys, ", "))
 		}
@@ -71,7 +71,7 @@ func (m *member) bindPeers(ctx context.Context) error {
 		}
 	}
 	if m.listener = flags.PeerListener; m.listener == nil {
-		if m.listener, err = openAt(ctx, u.Host); err != nil {
+		if m.listener, err = Listen(ctx, u.Host); err != nil {
 			return fmt.Errorf("listen for peers on %s: %w; choose another address with --listen-peer-urls", u.Host, err)
 		}
 	}
@@ -121,7 +121,7 @@ func (m *member) initialize(ctx context.Context) (err error) {
 	case m.stored.applied != 0:
 		return nil
 	case m.config.Join != "":
-		if err = writeSharedKeys(m.config.pkiDir(), m.welcome.Keys); err == nil {
+		if err = datadir.WriteSharedKeys(m.config.pkiDir(), m.welcome.Keys); err == nil {
 			err = raftlog.Join(ctx, m.store, m.welcome.Member, m.welcome.Snapshot)
 		}
 	case m.config.InitialCluster != "":
@@ -149,7 +149,7 @@ func (m *member) openPeers(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	keys := func() (map[string][]byte, error) { return readSharedKeys(m.config.pkiDir()) }
+	keys := func() (map[string][]byte, error) { return datadir.ReadSharedKeys(m.config.pkiDir()) }
 	if m.peers, err = peer.New(m.identity(), keys, m.log); err != nil {
 		return err
 	}

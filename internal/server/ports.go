@@ -13,8 +13,8 @@ import (
 // Linux, 49152 and more in RFC 6335, section 6) and below Kubernetes' node ports.
 const firstKept, afterKept = 20000, 30000
 
-// openAt listens on address:port.
-func openAt(ctx context.Context, at string) (net.Listener, error) {
+// Listen listens on address:port.
+func Listen(ctx context.Context, at string) (net.Listener, error) {
 	var config net.ListenConfig
 	if host, port, err := net.SplitHostPort(at); err == nil && port == "0" {
 		for range 100 {

@@ -12,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/uuid"
 
 	"kuberow/controllers"
+	"kuberow/internal/server/clock"
+	"kuberow/internal/server/logging"
 	"kuberow/sqlstore"
 )
 
@@ -100,7 +102,7 @@ type shared struct {
 	views   chan struct{} // closed once the SQL views exist
 	port    int           // of the HTTPS listener
 	clock   controllers.Clock
-	moving  *steppedClock // the same clock; unset in deterministic mode
+	moving  *clock.Stepped // the same clock; unset in deterministic mode
 	random  func(n int) string
 	uid     func() types.UID
 	fixed   fixed
@@ -111,7 +113,8 @@ type shared struct {
 // newCluster connects the components without starting them.
 func newCluster(config Config) *Cluster {
 	s := &shared{config: config, mode: single, random: rand.String, uid: uuid.NewUUID, views: make(chan struct{})}
-	s.log, s.failed = slog.New(withoutRepeats(cmp.Or(config.Logger, slog.Default()).Handler())), make(chan struct{})
+	s.log = slog.New(logging.WithoutRepeats(cmp.Or(config.Logger, slog.Default()).Handler()))
+	s.failed = make(chan struct{})
 	s.config.completeRanges()
 	if config.Deterministic != "" {
 		s.mode = deterministic
@@ -150,7 +153,7 @@ func (c *Cluster) start(ctx context.Context) (*Cluster, error) {
 }
 
 func (c *Cluster) run(ctx context.Context, components []component) error {
-	quietLibraries(c.log)
+	logging.QuietLibraries(c.log)
 	if err := c.config.validate(); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package server
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -238,4 +240,29 @@ func TestFlagUsagesListsEveryFlagOnce(t *testing.T) {
 			t.Errorf("--%s is listed %d times", flag.Name, n)
 		}
 	})
+}
+
+// A start must not write process-wide state that another cluster reads. The race detector checks this.
+func TestClustersStartWhileOthersStop(t *testing.T) {
+	request := func(c *Cluster) {
+		_, err := clientOf(t, c).ServerVersion() // the first request starts the flow control controller, which logs
+		must(t, err)
+	}
+	running := mustStart(t, testConfig(t.TempDir()))
+	request(running)
+
+	var all sync.WaitGroup
+	var started [2]*Cluster
+	var errs [3]error
+	all.Go(func() { errs[2] = running.Stop() })
+	for i := range started {
+		config := testConfig(t.TempDir())
+		all.Go(func() { started[i], errs[i] = Start(t.Context(), config) })
+	}
+	all.Wait()
+	must(t, errors.Join(errs[:]...))
+	for _, c := range started {
+		request(c)
+		must(t, c.Stop())
+	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"kuberow/internal/datadir"
 	"kuberow/internal/server"
+	"kuberow/internal/server/localmembers"
 )
 
 // A cluster of several members at one desk. As with `kuberow cluster up` each has a directory, .kuberow/1 and so on; but all run in this process, so that
@@ -16,7 +17,7 @@ import (
 
 // startMembers starts them all, new ones or those that are there. Of the latter one may have been cut off, and would wait for the others for ever.
 func (d *Desk) startMembers(ctx context.Context, o *Options) error {
-	there, err := server.Found(ctx, d.data(), o.Members)
+	there, err := localmembers.Found(ctx, d.data(), o.Members)
 	if err == nil && len(there) != o.Members {
 		err = fmt.Errorf("%s has %d members, but %d are required; move it away and start again", d.data(), len(there), o.Members)
 	}
@@ -28,7 +29,7 @@ func (d *Desk) startMembers(ctx context.Context, o *Options) error {
 	if err != nil {
 		return err
 	}
-	as, err := server.Reopen(ctx, there)
+	as, err := localmembers.Reopen(ctx, there)
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,10 @@
-package server
+// Package clock is the cluster's clock: this machine's, and some seconds ahead of it. Everything that is about the cluster's
+// time asks it: creation times, leases, schedules, back-offs, the ends of tokens. What is about this machine
+// asks time.Now: how long a request took, when a silent connection is given up.
+//
+// It goes on by itself, and by Step. A timer is one of this machine, set to ring when the cluster's
+// clock will be there; a step sets all of them anew, and those that it passes over ring.
+package clock
 
 import (
 	"slices"
@@ -8,66 +14,59 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// The cluster's clock: this machine's, and some seconds ahead of it. Everything that is about the cluster's
-// time asks it: creation times, leases, schedules, back-offs, the ends of tokens. What is about this machine
-// asks time.Now: how long a request took, when a silent connection is given up.
-//
-// It goes on by itself, and by Step. A timer is one of this machine, set to ring when the cluster's
-// clock will be there; a step sets all of them anew, and those that it passes over ring.
-
-// steppedClock implements controllers.Clock and docker.Clock.
-type steppedClock struct {
+// Stepped implements controllers.Clock and docker.Clock.
+type Stepped struct {
 	mu sync.Mutex
 	// guarded by mu
 	ahead  time.Duration
-	moves  []move              // the last is how ahead came about
+	moves  []Move              // the last is how ahead came about
 	timers map[*timer]struct{} // that wait
 }
 
-// move is since when, by this machine's clock, the cluster's has been ahead by how much.
-type move struct {
-	began time.Time
-	ahead time.Duration
+// Move is since when, by this machine's clock, the cluster's has been ahead by how much.
+type Move struct {
+	Began time.Time
+	Ahead time.Duration
 }
 
-// newClock is where the moves have brought it.
-func newClock(moves ...move) *steppedClock {
-	c := &steppedClock{moves: moves, timers: map[*timer]struct{}{}}
+// New is where the moves have brought it.
+func New(moves ...Move) *Stepped {
+	c := &Stepped{moves: moves, timers: map[*timer]struct{}{}}
 	if n := len(moves); n > 0 {
-		c.ahead = moves[n-1].ahead
+		c.ahead = moves[n-1].Ahead
 	}
 	return c
 }
 
 // Now implements clock.PassiveClock. It is the time of day, as rows have it, without Go's monotonic reading: that one stands still while
 // the machine sleeps, and who compares two moments must see that an hour has passed.
-func (c *steppedClock) Now() time.Time {
+func (c *Stepped) Now() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return time.Now().Round(0).Add(c.ahead)
 }
 
 // Since implements clock.PassiveClock.
-func (c *steppedClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
+func (c *Stepped) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
 
 // ClusterTime implements docker.Clock: what the cluster's clock showed when this machine's showed t.
-func (c *steppedClock) ClusterTime(t time.Time) time.Time {
+func (c *Stepped) ClusterTime(t time.Time) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, m := range slices.Backward(c.moves) {
-		if !t.Before(m.began) {
-			return t.Add(m.ahead)
+		if !t.Before(m.Began) {
+			return t.Add(m.Ahead)
 		}
 	}
 	return t
 }
 
 // MachineTime implements docker.Clock: what this machine's clock showed when the cluster's showed t, or went past it.
-func (c *steppedClock) MachineTime(t time.Time) time.Time {
+func (c *Stepped) MachineTime(t time.Time) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, m := range slices.Backward(c.moves) {
-		if at := t.Add(-m.ahead); !at.Before(m.began) {
+		if at := t.Add(-m.Ahead); !at.Before(m.Began) {
 			return at
 		}
 	}
@@ -75,21 +74,21 @@ func (c *steppedClock) MachineTime(t time.Time) time.Time {
 }
 
 // Ahead is how far the clock is ahead of this machine's.
-func (c *steppedClock) Ahead() time.Duration {
+func (c *Stepped) Ahead() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.ahead
 }
 
 // Step moves the clock forward, as a part of the move that began then.
-func (c *steppedClock) Step(d time.Duration, began time.Time) {
+func (c *Stepped) Step(d time.Duration, began time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.ahead += d
-	if n := len(c.moves); n == 0 || !c.moves[n-1].began.Equal(began) {
-		c.moves = append(c.moves, move{began: began})
+	if n := len(c.moves); n == 0 || !c.moves[n-1].Began.Equal(began) {
+		c.moves = append(c.moves, Move{Began: began})
 	}
-	c.moves[len(c.moves)-1].ahead = c.ahead
+	c.moves[len(c.moves)-1].Ahead = c.ahead
 	for t := range c.timers {
 		t.due = t.due.Add(-d)
 		t.machine.Reset(time.Until(t.due))
@@ -97,7 +96,7 @@ func (c *steppedClock) Step(d time.Duration, began time.Time) {
 }
 
 // NewTimer implements controllers.Clock.
-func (c *steppedClock) NewTimer(d time.Duration) clock.Timer {
+func (c *Stepped) NewTimer(d time.Duration) clock.Timer {
 	t := &timer{clock: c, rings: make(chan time.Time, 1)}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -107,7 +106,7 @@ func (c *steppedClock) NewTimer(d time.Duration) clock.Timer {
 
 // timer implements clock.Timer.
 type timer struct {
-	clock *steppedClock
+	clock *Stepped
 	rings chan time.Time
 	// guarded by clock.mu
 	machine *time.Timer

@@ -1,4 +1,4 @@
-package server
+package clock
 
 import (
 	"testing"
@@ -8,7 +8,7 @@ import (
 
 func TestTimersRingWhenTheClockPassesThem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newClock(move{began: time.Now(), ahead: time.Hour})
+		c := New(Move{Began: time.Now(), Ahead: time.Hour})
 		began := time.Now()
 		near, far, stopped := c.NewTimer(time.Minute), c.NewTimer(time.Hour), c.NewTimer(time.Minute)
 		if !stopped.Stop() || stopped.Stop() {
@@ -46,7 +46,7 @@ func TestTimersRingWhenTheClockPassesThem(t *testing.T) {
 
 // Two moments of the clock are as far apart as the times of day that they name, also when the machine slept in between.
 func TestTheClockIsTheTimeOfDay(t *testing.T) {
-	if now := newClock().Now(); now != now.Round(0) {
+	if now := New().Now(); now != now.Round(0) {
 		t.Errorf("%s has a monotonic reading", now)
 	}
 }
@@ -54,7 +54,7 @@ func TestTheClockIsTheTimeOfDay(t *testing.T) {
 // What a Docker engine says of a container keeps its place in the cluster's time when the clock moves on.
 func TestPastMomentsKeepTheirPlace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, start := newClock(), time.Now()
+		c, start := New(), time.Now()
 		time.Sleep(time.Minute)
 		c.Step(time.Hour, time.Now())
 		time.Sleep(time.Minute)

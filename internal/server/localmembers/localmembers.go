@@ -1,4 +1,5 @@
-package server
+// Package localmembers prepares the members of `kuberow cluster up`: the directories 1, 2, 3 below one.
+package localmembers
 
 import (
 	"cmp"
@@ -6,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"log/slog"
 	"net"
 	"net/url"
 	"os"
@@ -19,10 +19,9 @@ import (
 
 	"kuberow/api/auth"
 	"kuberow/internal/datadir"
+	"kuberow/internal/server"
 	"kuberow/sqlstore"
 )
-
-// Several members on one machine: directories 1, 2, 3 below one, for `kuberow cluster up`.
 
 // founding is the file that says what the members of a new cluster are told: --initial-cluster. It is there until all of them have been, and no longer.
 const founding = "founding"
@@ -48,7 +47,7 @@ func Found(ctx context.Context, dir string, count int) ([]string, error) {
 	}
 	for _, member := range strings.Split(string(initial), ",") {
 		name, _, _ := strings.Cut(member, "=")
-		if err := foundMember(ctx, filepath.Join(dir, name), Membership{Name: name, InitialCluster: string(initial)}); err != nil {
+		if err := foundMember(ctx, filepath.Join(dir, name), server.Membership{Name: name, InitialCluster: string(initial)}); err != nil {
 			return nil, fmt.Errorf("create cluster: %w", err)
 		}
 	}
@@ -61,7 +60,7 @@ func Found(ctx context.Context, dir string, count int) ([]string, error) {
 // beginToFound chooses the members' addresses and makes their keys.
 func beginToFound(ctx context.Context, dir string, count int) (initial []byte, err error) {
 	for i := range count {
-		l, err := openAt(ctx, "127.0.0.1:0")
+		l, err := server.Listen(ctx, "127.0.0.1:0")
 		if err != nil {
 			return nil, fmt.Errorf("look for a free port: %w", err)
 		}
@@ -70,20 +69,20 @@ func beginToFound(ctx context.Context, dir string, count int) (initial []byte, e
 	}
 	initial = initial[1:]
 	pki := func(member int) string { return filepath.Join(dir, strconv.Itoa(member), "pki") }
-	keys, _ := readSharedKeys(pki(1)) // nil unless the user or an interrupted attempt left them
+	keys, _ := datadir.ReadSharedKeys(pki(1)) // nil unless the user or an interrupted attempt left them
 	for member := 2; member <= count; member++ {
-		if err := checkSharedKeys(pki(member), keys); err != nil {
+		if err := datadir.CheckSharedKeys(pki(member), keys); err != nil {
 			return nil, err
 		}
 	}
 	if _, err := auth.OpenPKI(auth.PKIOptions{Dir: pki(1)}); err != nil {
 		return nil, err
 	}
-	if keys, err = readSharedKeys(pki(1)); err != nil {
+	if keys, err = datadir.ReadSharedKeys(pki(1)); err != nil {
 		return nil, err
 	}
 	for member := 2; member <= count; member++ {
-		if err := writeSharedKeys(pki(member), keys); err != nil {
+		if err := datadir.WriteSharedKeys(pki(member), keys); err != nil {
 			return nil, err
 		}
 	}
@@ -99,7 +98,7 @@ func beginToFound(ctx context.Context, dir string, count int) (initial []byte, e
 }
 
 // foundMember makes the cluster.db of a founder, if it has none.
-func foundMember(ctx context.Context, dir string, m Membership) error {
+func foundMember(ctx context.Context, dir string, m server.Membership) error {
 	made := filepath.Join(dir, "cluster.db")
 	if _, err := os.Stat(made); !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -109,18 +108,13 @@ func foundMember(ctx context.Context, dir string, m Membership) error {
 		return err
 	}
 	defer os.RemoveAll(temporary)
-	config := Config{DataDir: dir, Membership: m}
-	store, err := sqlstore.Open(ctx, sqlstore.Options{Path: filepath.Join(temporary, "cluster.db"), ClusterID: config.clusterID(), Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(m.found(ctx, store), store.Close()); err != nil {
+	if err := m.CreateDatabase(ctx, dir, filepath.Join(temporary, "cluster.db")); err != nil {
 		return err
 	}
 	return datadir.Rename(filepath.Join(temporary, "cluster.db"), made)
 }
 
-func closeListeners(members []Membership) {
+func closeListeners(members []server.Membership) {
 	for _, m := range members {
 		m.PeerListener.Close()
 	}
@@ -128,7 +122,7 @@ func closeListeners(members []Membership) {
 
 // Reopen opens the ports where the members of these directories, none of which runs, listen for each other. Where another program has taken
 // one since, it is another port, and all members' files say so before the first of them runs.
-func Reopen(ctx context.Context, dirs []string) (members []Membership, err error) {
+func Reopen(ctx context.Context, dirs []string) (members []server.Membership, err error) {
 	defer func() {
 		if err != nil {
 			closeListeners(members)
@@ -150,14 +144,14 @@ func Reopen(ctx context.Context, dirs []string) (members []Membership, err error
 			return members, fmt.Errorf("read the peer URL of %s: %w", dir, err)
 		}
 		at := cmp.Or(strings.TrimPrefix(self.URL, "https://"), "127.0.0.1:0") // one that was removed has no address, and says so when it starts
-		l, err := openAt(ctx, at)
+		l, err := server.Listen(ctx, at)
 		if err != nil {
-			if l, err = openAt(ctx, "127.0.0.1:0"); err != nil {
+			if l, err = server.Listen(ctx, "127.0.0.1:0"); err != nil {
 				return members, fmt.Errorf("look for a free port: %w", err)
 			}
 			moved[self.ID] = "https://" + l.Addr().String()
 		}
-		members = append(members, Membership{PeerListener: l})
+		members = append(members, server.Membership{PeerListener: l})
 	}
 	if len(moved) > 0 {
 		err = moveMembers(ctx, dirs, moved)
@@ -199,7 +193,7 @@ func LastPort(dir string) int {
 	if err != nil {
 		return 0
 	}
-	if c := config.Clusters[kubeconfigCluster]; c != nil {
+	if c := config.Clusters[server.KubeconfigCluster]; c != nil {
 		if u, err := url.Parse(c.Server); err == nil {
 			if l, err := net.Listen("tcp", u.Host); err == nil {
 				l.Close()

@@ -1,4 +1,4 @@
-package server
+package localmembers
 
 import (
 	"bytes"
@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/server"
 )
 
 // However far the founding of a cluster came, the next start makes the same cluster of all members: none is one of its own.
@@ -22,7 +23,7 @@ func TestAnInterruptedFoundingGoesOn(t *testing.T) {
 		}
 		for i := range done {
 			name := strconv.Itoa(count - i)
-			if err := foundMember(t.Context(), filepath.Join(dir, name), Membership{Name: name, InitialCluster: string(initial)}); err != nil {
+			if err := foundMember(t.Context(), filepath.Join(dir, name), server.Membership{Name: name, InitialCluster: string(initial)}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -1,4 +1,4 @@
-package server
+package localmembers
 
 import (
 	"fmt"
@@ -15,7 +15,7 @@ func TestNoOutgoingConnectionTakesAMembersPort(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if first <= firstKept {
+	if first <= 20000 {
 		t.Skipf("this system gives outgoing connections all ports from %d", first)
 	}
 	dirs, err := Found(t.Context(), t.TempDir(), 5)

@@ -1,4 +1,5 @@
-package server
+// Package logging keeps libraries' messages and repeated warnings out of the server's log.
+package logging
 
 import (
 	"context"
@@ -14,8 +15,8 @@ import (
 // call a client that hung up an error. What they say becomes debug lines here;
 // what is an error of kuberow's, kuberow says itself.
 
-// quietLibraries sends klog to the log, at level debug. A process has one klog, so the latest call decides.
-func quietLibraries(log *slog.Logger) {
+// QuietLibraries sends klog to the log, at level debug. A process has one klog, so the latest call decides.
+func QuietLibraries(log *slog.Logger) {
 	libraryLog.target.Store(log)
 	// SetLogger is not safe while another cluster in this process logs.
 	libraryLog.install.Do(func() { klog.SetLogger(logr.FromSlogHandler(debugOnly{&libraryLog})) })

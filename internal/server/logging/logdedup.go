@@ -1,4 +1,4 @@
-package server
+package logging
 
 import (
 	"context"
@@ -32,7 +32,8 @@ type seenLine struct {
 	more int       // since then
 }
 
-func withoutRepeats(h slog.Handler) slog.Handler {
+// WithoutRepeats logs equal warnings and errors once a minute.
+func WithoutRepeats(h slog.Handler) slog.Handler {
 	return repeats{Handler: h, seen: &seenLines{lines: map[string]*seenLine{}}}
 }
 

@@ -1,4 +1,4 @@
-package server
+package logging
 
 import (
 	"bytes"
@@ -16,7 +16,7 @@ func TestAWarningIsRepeatedOnceAMinute(t *testing.T) {
 		}
 		return a
 	}
-	h := withoutRepeats(slog.NewTextHandler(&out, &slog.HandlerOptions{ReplaceAttr: noTime}))
+	h := WithoutRepeats(slog.NewTextHandler(&out, &slog.HandlerOptions{ReplaceAttr: noTime}))
 	start := time.Unix(0, 0)
 	say := func(h slog.Handler, second int, level slog.Level, message, about string) {
 		t.Helper()
