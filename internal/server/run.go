@@ -6,7 +6,16 @@ import (
 	"errors"
 	"os"
 	"runtime"
+	"slices"
+	"strings"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"kuberow/api/simulate"
+	"kuberow/controllers"
+	"kuberow/internal/datadir"
 )
 
 // Run is a whole server process: it starts a cluster, calls ready once its nodes are schedulable, and returns when ctx has ended or the cluster cannot go on.
@@ -49,4 +58,69 @@ func WhileParentLives(ctx context.Context) (context.Context, context.CancelFunc)
 		}
 	}()
 	return ctx, cancel
+}
+
+const (
+	nodesTimeout  = 15 * time.Second // after which the cluster is announced without its nodes
+	nodesInterval = 5 * time.Millisecond
+)
+
+// awaitNodes returns when the virtual nodes are schedulable, or when waiting would not make them so. A deterministic
+// cluster has registered them during its start, and a fork of an import keeps the source's.
+func (c *Cluster) awaitNodes(ctx context.Context) {
+	pods := c.manager.pods
+	if c.mode&live == 0 || c.stored.importedFrom != "" || pods.absent != nil || !c.runs(ctx, "node-fleet") {
+		return
+	}
+	pending, untaints := c.member.nodeNames(), c.runs(ctx, "node-lifecycle-controller")
+	err := wait.PollUntilContextTimeout(ctx, nodesInterval, nodesTimeout, true, func(ctx context.Context) (bool, error) {
+		for len(pending) > 0 {
+			obj, _ := c.api.server.Reader().Get(ctx, controllers.Nodes, "", pending[0]) // fails until it registers
+			if node, _ := obj.(*corev1.Node); node == nil || c.isStarting(node, untaints) {
+				break
+			}
+			pending = pending[1:]
+		}
+		return len(pending) == 0 || c.failure() != nil || c.mode == replicated && c.Member().Leader == 0, nil
+	})
+	if err != nil && ctx.Err() == nil {
+		c.log.Warn("a node is not ready yet; see kubectl describe nodes", "node", pending[0])
+	}
+}
+
+// isStarting reports whether a node that is not schedulable will become so without the user's help.
+func (c *Cluster) isStarting(node *corev1.Node, untaints bool) bool {
+	if node.Annotations[simulate.NodeFailure] != "" {
+		return false
+	}
+	if !isReady(node.Status.Conditions) {
+		k := c.member.kubelet.Load() // nil on a follower
+		return k == nil || k.Starting() || isReady(k.NodeConditions(node.CreationTimestamp))
+	}
+	return untaints && slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool {
+		return t.Key == corev1.TaintNodeNotReady || t.Key == corev1.TaintNodeUnreachable
+	})
+}
+
+func isReady(conditions []corev1.NodeCondition) bool {
+	return slices.ContainsFunc(conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+	})
+}
+
+// runs reports whether a controller is enabled and has not been stopped.
+func (c *Cluster) runs(ctx context.Context, name string) bool {
+	switches, _ := datadir.SwitchesIn(ctx, c.store.Reader()) // without them, the flag decides
+	running, listed := switches[name]
+	return c.config.enables(name) && (running || !listed)
+}
+
+// enables reports whether --controllers selects a controller.
+func (c *Config) enables(name string) bool {
+	// Select rejects names that are not in its list.
+	items := slices.DeleteFunc(slices.Clone(c.Controllers), func(item string) bool {
+		return item != "*" && !controllers.Named(strings.TrimPrefix(item, "-"), name)
+	})
+	selected, _ := controllers.Select([]controllers.Controller{{Name: name}}, items)
+	return len(selected) > 0
 }
