@@ -60,17 +60,17 @@ func (m *member) agree(ctx context.Context, key string, value any, revision int6
 
 // onChange calls apply after another process writes to the database, and again until it succeeds. In a replicated
 // cluster, new revisions and leadership changes also trigger it.
-func (m *member) onChange(apply func(context.Context) error) {
+func (s *shared) onChange(leader *leadership, apply func(context.Context) error) {
 	type state struct {
 		version, revision int64
 		leads             bool
 	}
 	var seen state
-	m.poll(movesInterval, func(ctx context.Context) {
-		version, err := m.store.DataVersion(ctx)
+	s.poll(movesInterval, func(ctx context.Context) {
+		version, err := s.store.DataVersion(ctx)
 		now := state{version: version}
-		if m.mode == replicated {
-			now.revision, now.leads = m.store.Revision(), m.runner.Load() != nil
+		if s.mode == replicated {
+			now.revision, now.leads = s.store.Revision(), leader.runner.Load() != nil
 		}
 		if err == nil && now != seen && apply(ctx) == nil {
 			seen = now

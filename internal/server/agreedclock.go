@@ -37,14 +37,14 @@ func (c *clockMover) followClock(ctx context.Context) error {
 func (c *clockMover) agreeOnMoves(ctx context.Context) error {
 	for {
 		var agreed agreedClock
-		revision, err := c.readAgreed(ctx, clockKey, &agreed)
+		revision, err := c.member.readAgreed(ctx, clockKey, &agreed)
 		if err != nil {
 			return err
 		}
 		ahead, now := int64(c.moving.Ahead()/time.Second), time.Now().Unix()
 		if ahead > agreed.Ahead { // by --clock, or from when this member was alone
-			next := agreedClock{Ahead: ahead, Goal: max(ahead, agreed.Goal), Began: now, By: c.id}
-			if err := c.agree(ctx, clockKey, next, revision); err != nil && !errors.Is(err, errOvertaken) {
+			next := agreedClock{Ahead: ahead, Goal: max(ahead, agreed.Goal), Began: now, By: c.member.id}
+			if err := c.member.agree(ctx, clockKey, next, revision); err != nil && !errors.Is(err, errOvertaken) {
 				return err
 			}
 			continue
@@ -53,10 +53,11 @@ func (c *clockMover) agreeOnMoves(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		next, goal, runner := agreed, agreed.Ahead+left, c.runner.Load()
+		next, goal, runner := agreed, agreed.Ahead+left, c.leader.runner.Load()
 		switch {
-		case goal > agreed.Goal, goal < agreed.Goal && agreed.By == c.id: // a wish, or who wished has given up waiting
-			next.Goal, next.Began, next.By = goal, now, c.id
+		case goal > agreed.Goal, goal < agreed.Goal && agreed.By == c.member.id:
+			// A new request, or its sender has stopped waiting.
+			next.Goal, next.Began, next.By = goal, now, c.member.id
 		case agreed.Goal == agreed.Ahead || runner == nil:
 			return nil
 		default:
@@ -66,7 +67,7 @@ func (c *clockMover) agreeOnMoves(ctx context.Context) error {
 			}
 			next.Ahead += step
 		}
-		if err := c.agree(ctx, clockKey, next, revision); err != nil && !errors.Is(err, errOvertaken) {
+		if err := c.member.agree(ctx, clockKey, next, revision); err != nil && !errors.Is(err, errOvertaken) {
 			return err
 		}
 	}

@@ -10,7 +10,6 @@ import (
 	"os"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -30,15 +29,17 @@ import (
 	"kuberow/api/wire"
 	"kuberow/controllers"
 	"kuberow/internal/metrics"
-	"kuberow/internal/network/gateway"
 )
 
 // apiServer is the request pipeline.
 type apiServer struct {
-	*member
+	*shared
+	member      *member
+	leader      *leadership
+	keys        *credentials
+	nodes       *virtualNodes
 	settled     func(ctx context.Context, revision int64) error
 	policyError func() error
-	gateway     atomic.Pointer[gateway.Gateway] // nil unless this member leads
 
 	server     *api.Server
 	registry   *kinds.Registry
@@ -55,7 +56,8 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 	if a.registry, err = kinds.NewRegistry(builtin.Resources()...); err != nil {
 		return err
 	}
-	streams := &stream.Handler{Nodes: lateNodes{a.member}, Fail: writeError}
+	router := nodeRouter{mode: a.mode, imported: a.stored.importedFrom != "", kubelet: a.leader.kubelet.Load}
+	streams := &stream.Handler{Nodes: router, Fail: writeError}
 	if err := a.serveCustom(ctx, streams); err != nil {
 		return err
 	}
@@ -68,13 +70,13 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 	} else if a.aggregator, err = aggregation.Follow(ctx, aggregated); err != nil {
 		return err
 	}
-	a.metrics = a.newMetrics()
-	leader := &forwarder{a.member}
+	a.metrics = a.newMetrics(router)
+	leader := &forwarder{node: a.member.node, peers: a.member.peers, fresh: a.member.fresh(), lab: a.config.Lab}
 	a.server, err = api.New(api.Config{
 		RequestTimeout: a.config.RequestTimeout, PriorityAndFairness: a.config.PriorityAndFairness,
 		MaxInflight: a.config.MaxInflight, MaxMutatingInflight: a.config.MaxMutatingInflight,
 		Audit: a.audit, Served: a.config.Served, Overhear: a.config.Overhear, Logger: a.log,
-		Store: a.store, Views: a.views, Proposer: a.proposer, Registry: a.registry, Cluster: a.settings,
+		Store: a.store, Views: a.views, Proposer: a.member.proposer, Registry: a.registry, Cluster: a.settings,
 		Impersonate: auth.NewImpersonator().Impersonate, Clock: a.clock.Now, Random: a.random, UID: a.uid,
 		Discovery: a.discovery(leader), Elsewhere: a.unstoredAPIs(leader),
 		Connect: leader.atLeader(streams), Fresh: leader.freshFor(), Aside: leader.aside,
@@ -104,7 +106,7 @@ func (a *apiServer) loadSettings() error {
 func (a *apiServer) routes(leader *forwarder) map[string]http.Handler {
 	address := net.JoinHostPort(a.settings.AdvertiseAddress, strconv.Itoa(a.settings.SecurePort))
 	schemas := openapi.Handler(a.registry, openapi.Options{Version: minorVersion, Others: a.aggregator})
-	members := &membersHandler{a.member}
+	members := &membersHandler{store: a.store, node: a.member.node, peers: a.member.peers, advertise: a.member.advertise}
 	return map[string]http.Handler{
 		auth.OpenIDConfigPath: a.keys.accounts.ServeOpenIDConfig(func() string { return address }),
 		auth.JWKSPath:         a.keys.accounts.ServeJWKS(),
@@ -138,7 +140,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	a.server.Guard(a.keys.authn, authz)
 	a.server.SetAdmission(append(plugins, a.policyWarning()))
 	if a.mode == replicated {
-		a.peers.ServeOthers(http.HandlerFunc(a.forwarded))
+		a.member.peers.ServeOthers(http.HandlerFunc(a.forwarded))
 	}
 	return nil
 }
@@ -170,18 +172,18 @@ func (a *apiServer) awaitQuorum(ctx context.Context) error {
 	defer look.Stop()
 	said := time.Now().Add(3 * time.Second)
 	for {
-		if a.removed() {
+		if a.member.removed() {
 			return errRemoved
 		}
-		if term, leads := a.node.Leads(); leads {
+		if term, leads := a.member.node.Leads(); leads {
 			err := a.ensureObjects(withTerm(ctx, term))
 			if err == nil || ctx.Err() != nil {
 				return err
 			}
 			a.log.Warn("failed to create the bootstrap objects; retrying", "error", err)
-		} else if a.node.Status().Leader != 0 {
+		} else if a.member.node.Status().Leader != 0 {
 			short, cancel := context.WithTimeout(ctx, time.Second)
-			err := a.node.ReadIndex(short)
+			err := a.member.node.ReadIndex(short)
 			cancel()
 			if _, found, getErr := a.store.Get(ctx, "/registry/namespaces/default", 0); err == nil && getErr == nil && found {
 				return nil
@@ -206,7 +208,7 @@ func (a *apiServer) awaitQuorum(ctx context.Context) error {
 func (a *apiServer) ensureObjects(ctx context.Context) error {
 	return bootstrap.Ensure(ctx, bootstrap.Options{
 		Settings: bootstrap.Settings{Cluster: a.settings, HostName: a.hostName(), Now: a.clock.Now()},
-		Store:    a.store, Proposer: a.proposer, Registry: a.registry, UID: a.uid,
+		Store:    a.store, Proposer: a.member.proposer, Registry: a.registry, UID: a.uid,
 	})
 }
 

@@ -17,6 +17,8 @@ import (
 
 	"kuberow/api/rest"
 	"kuberow/api/wire"
+	"kuberow/raftlog"
+	"kuberow/raftlog/peer"
 	"kuberow/sqlstore"
 )
 
@@ -27,20 +29,24 @@ import (
 const freshPatience = 5 * time.Second
 
 // forwarder sends requests to the leader.
-type forwarder struct{ *member }
+type forwarder struct {
+	node  *raftlog.Node
+	peers *peer.Transport // nil, like fresh, in a single-member cluster
+	fresh func(context.Context) error
+	lab   bool
+}
 
 // freshFor is fresh for a request. In a lab a leader believes in itself: it takes writes without asking whether somebody else leads, and so its log gets
 // what nobody will ever commit.
 func (f *forwarder) freshFor() func(*http.Request) error {
-	fresh := f.fresh()
-	if fresh == nil {
+	if f.fresh == nil {
 		return nil
 	}
 	return func(req *http.Request) error {
-		if f.config.Lab && req.Method != http.MethodGet && f.node.Leader() {
+		if f.lab && req.Method != http.MethodGet && f.node.Leader() {
 			return nil
 		}
-		err := fresh(req.Context())
+		err := f.fresh(req.Context())
 		if errors.Is(err, context.DeadlineExceeded) { // without Retry-After: it has been tried long enough, and kubectl would ask ten times before it tells
 			return apierrors.NewServiceUnavailable(fmt.Sprintf(
 				"no majority of the members responded within %s, so this member may be out of date; "+
@@ -56,7 +62,7 @@ const userHeader = "Kuberow-User"
 // atLeader serves a request where the leader is.
 func (f *forwarder) atLeader(local http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if f.mode != replicated || f.node.Leader() {
+		if f.peers == nil || f.node.Leader() {
 			local.ServeHTTP(w, r)
 			return
 		}
@@ -70,7 +76,7 @@ func (f *forwarder) atLeader(local http.Handler) http.Handler {
 func (f *forwarder) whoeverKnows(local http.Handler) http.Handler {
 	leader := f.atLeader(local)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if f.mode == replicated && r.Method == http.MethodGet && f.peers.URL(f.node.Status().Leader) == "" {
+		if f.peers != nil && r.Method == http.MethodGet && f.peers.URL(f.node.Status().Leader) == "" {
 			local.ServeHTTP(w, r)
 			return
 		}
@@ -81,7 +87,7 @@ func (f *forwarder) whoeverKnows(local http.Handler) http.Handler {
 // aside is the leader while this member cannot write its file, as when its disk is full: it falls behind, and could not answer for what it proposes. Who
 // leads may take a moment to find out; when nobody does, the request is refused with what is wrong here.
 func (f *forwarder) aside() http.Handler {
-	if f.mode != replicated || f.node.Status().HeldUp == nil {
+	if f.peers == nil || f.node.Status().HeldUp == nil {
 		return nil
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -28,8 +28,10 @@ const (
 
 // clockMover sets and advances the cluster's clock.
 type clockMover struct {
-	*member
-	jump sqlstore.ClockStep // to the time of --clock
+	*shared
+	member *member
+	leader *leadership
+	jump   sqlstore.ClockStep // to the time of --clock
 }
 
 // load resumes the stored clock, or sets it to --clock.
@@ -78,9 +80,9 @@ func (c *clockMover) watch(context.Context) error {
 	if c.mode == replicated {
 		move = c.agreeOnMoves
 	}
-	c.onChange(func(ctx context.Context) error {
+	c.onChange(c.leader, func(ctx context.Context) error {
 		err := move(ctx)
-		c.announceJump(0)
+		c.leader.announceJump(0)
 		if err != nil && ctx.Err() == nil {
 			c.log.Warn("failed to advance the clock; retrying", "error", err)
 		}
@@ -91,7 +93,7 @@ func (c *clockMover) watch(context.Context) error {
 
 // nextStep is how many seconds the clock can go on, of those that are left, when all that is due by now is done.
 func (c *clockMover) nextStep(ctx context.Context, runner *controllers.Runner, left int64) (seconds int64, err error) {
-	c.announceJump(left)
+	c.leader.announceJump(left)
 	next, err := runner.Quiet(ctx, stepPatience)
 	if err != nil {
 		return 0, err
@@ -116,7 +118,7 @@ func (c *clockMover) makeMoves(ctx context.Context) error {
 				return err
 			}
 		}
-		seconds, err := c.nextStep(ctx, c.runner.Load(), m.Seconds-m.Gone)
+		seconds, err := c.nextStep(ctx, c.leader.runner.Load(), m.Seconds-m.Gone)
 		if err != nil {
 			return err
 		}

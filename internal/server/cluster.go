@@ -32,6 +32,8 @@ type Cluster struct {
 	*shared
 	database  *database
 	member    *member
+	leader    *leadership
+	nodes     *virtualNodes
 	faults    *raftFaults
 	mover     *clockMover
 	api       *apiServer
@@ -45,7 +47,7 @@ func (c *Cluster) Settled(ctx context.Context, revision int64) error {
 	if c.mode == deterministic {
 		return c.turns.settled()
 	}
-	if r := c.member.runner.Load(); r != nil {
+	if r := c.leader.runner.Load(); r != nil {
 		// kuberow controllers relies on this to return only after its change has taken effect.
 		if err := c.manager.switches.readSwitches(ctx); err != nil && !errors.Is(err, errOvertaken) {
 			return err
@@ -95,7 +97,7 @@ func (c *Cluster) Stop() error { return c.stop() }
 func (c *Cluster) Member() raftlog.Status { return c.member.node.Status() }
 
 // Reigns says whether this member leads, and its controllers work.
-func (c *Cluster) Reigns() bool { return c.member.node.Leader() && c.member.runner.Load() != nil }
+func (c *Cluster) Reigns() bool { return c.member.node.Leader() && c.leader.runner.Load() != nil }
 
 // Excerpt reads the end of a member's log, where that member is.
 func (c *Cluster) Excerpt(ctx context.Context, member uint64) (*raftlog.Excerpt, error) {

@@ -5,6 +5,9 @@
 // Stop runs the cleanups in reverse (lifecycle.go). The first components only check flags, files and ports against
 // the stored state (stored.go), so a rejected start changes nothing.
 //
-// Docker is detected before requests are served. The SQL views and the controllers start after the kubeconfig is
-// written, except in deterministic mode. OpenAPI documents are built on first use.
+// A component embeds only the shared configuration, store and clock, and names the other components that it uses.
+// noderouter.go decides how a request reaches a pod. Docker is detected before requests are served.
+//
+// The SQL views and the controllers start after the kubeconfig is written, except in deterministic mode.
+// OpenAPI documents are built on first use.
 package server

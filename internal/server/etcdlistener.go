@@ -99,6 +99,7 @@ func (l *listeners) serveEtcd(ctx context.Context) error {
 		return nil
 	}
 	return l.etcd.serve(ctx, &l.lifecycle, etcd.Options{
-		Store: l.store, Log: l.node, Clock: l.clock.Now, Logger: l.log, Settle: l.fresh(), Name: l.config.Name,
+		Store: l.store, Log: l.member.node, Clock: l.clock.Now, Logger: l.log,
+		Settle: l.member.fresh(), Name: l.config.Name,
 	}, config)
 }

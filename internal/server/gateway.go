@@ -55,10 +55,10 @@ func (c *controllerManager) startGateway(ctx context.Context) {
 	if connected {
 		network.AttachNetwork(netmodel.Host{Model: config.Model, ServeIngress: g.ServeIngress})
 	}
-	c.api.gateway.Store(g)
+	c.leader.gateway.Store(g)
 	c.work.Go(func() {
 		g.Run()
-		c.api.gateway.Store(nil)
+		c.leader.gateway.Store(nil)
 	})
 }
 
@@ -99,7 +99,7 @@ func resourceKeys(resource schema.GroupResource, objects ...runtime.Object) (key
 
 // syncHostPorts returns an event for each unavailable port. obj is nil if it has been deleted.
 func (c *controllerManager) syncHostPorts(key controllers.Key, obj runtime.Object) (events []controllers.Write) {
-	g, ref := c.api.gateway.Load(), netmodel.Ref{Namespace: key.Namespace, Name: key.Name}
+	g, ref := c.leader.gateway.Load(), netmodel.Ref{Namespace: key.Namespace, Name: key.Name}
 	if g == nil {
 		return nil
 	}
@@ -193,7 +193,7 @@ func (a *apiServer) findURLs(r *http.Request) (urls []gateway.URL, err error) {
 }
 
 func (a *apiServer) activeGateway() (*gateway.Gateway, error) {
-	g, runner := a.gateway.Load(), a.runner.Load()
+	g, runner := a.leader.gateway.Load(), a.leader.runner.Load()
 	switch {
 	case a.mode == historical:
 		return nil, apierrors.NewBadRequest("a historical view carries no traffic; use kuberow trace --at")

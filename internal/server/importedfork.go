@@ -34,23 +34,29 @@ type baseline struct {
 	addresses map[string][]corev1.NodeAddress
 }
 
-// nodeNames returns the nodes that the kubelet serves.
-func (m *member) nodeNames() []string {
-	if m.hasImportedNodes() {
-		return m.baseline.Nodes
-	}
-	return controllers.FleetNames(m.config.Nodes)
+// virtualNodes knows which nodes this server runs.
+type virtualNodes struct {
+	*shared
+	baseline *baseline // set in a fork of an imported cluster
 }
 
-func (m *member) hasImportedNodes() bool { return m.baseline != nil && len(m.baseline.Nodes) > 0 }
+// nodeNames returns the nodes that the kubelet serves.
+func (n *virtualNodes) nodeNames() []string {
+	if n.hasImportedNodes() {
+		return n.baseline.Nodes
+	}
+	return controllers.FleetNames(n.config.Nodes)
+}
+
+func (n *virtualNodes) hasImportedNodes() bool { return n.baseline != nil && len(n.baseline.Nodes) > 0 }
 
 // loadBaseline reads the baseline of a fork of an imported cluster, or computes it.
-func (m *member) loadBaseline(ctx context.Context) error {
-	if m.stored.importedFrom == "" {
+func (n *virtualNodes) loadBaseline(ctx context.Context) error {
+	if n.stored.importedFrom == "" {
 		return nil
 	}
-	db, b := m.store.Reader(), &baseline{Revision: m.store.Revision(), addresses: map[string][]corev1.NodeAddress{}}
-	m.baseline = b
+	db, b := n.store.Reader(), &baseline{Revision: n.store.Revision(), addresses: map[string][]corev1.NodeAddress{}}
+	n.baseline = b
 	var text []byte
 	err := db.GetContext(ctx, &text, `SELECT value FROM setting WHERE name = ?`, baselineSetting)
 	if b.saved = err == nil; b.saved {
@@ -66,7 +72,7 @@ func (m *member) loadBaseline(ctx context.Context) error {
 
 // adoptNodes prepares the imported nodes for the kubelet, and saves a new baseline.
 func (a *apiServer) adoptNodes(ctx context.Context) error {
-	b := a.baseline
+	b := a.nodes.baseline
 	if b == nil {
 		return nil
 	}
@@ -85,7 +91,7 @@ func (a *apiServer) adoptNodes(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	store := a.podStore()
+	store := a.member.podStore()
 	if err := store.SetMode(ctx, SimulateReady); err != nil { // real applications would fail simulated probes
 		return err
 	}

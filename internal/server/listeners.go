@@ -18,9 +18,11 @@ import (
 
 // listeners serves the Kubernetes and etcd APIs.
 type listeners struct {
-	*member
-	api   *apiServer
-	turns *turns
+	*shared
+	member *member
+	keys   *credentials
+	api    *apiServer
+	turns  *turns
 
 	secure, insecure net.Listener
 	https            *http.Server

@@ -4,21 +4,44 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"kuberow/api/auth/bootstrap"
+	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated"
 	"kuberow/docker"
+	"kuberow/internal/gateway"
 )
 
 // leaderInterval is how often a member checks whether it leads.
 const leaderInterval = 100 * time.Millisecond
 
+// leadership holds what runs only while this member leads. The controller manager sets it for each term.
+type leadership struct {
+	kubelet   atomic.Pointer[kubelet.Kubelet]
+	simulator atomic.Pointer[simulated.Runtime] // nil on Docker
+	runner    atomic.Pointer[controllers.Runner]
+	gateway   atomic.Pointer[gateway.Gateway]
+}
+
+// wakeController is Runner.Wake for a runner that may not exist yet.
+func (l *leadership) wakeController(name string, key controllers.Key) {
+	if runner := l.runner.Load(); runner != nil {
+		runner.Wake(name, key)
+	}
+}
+
 // controllerManager runs the kubelet, the scheduler and the controllers while this member leads.
 type controllerManager struct {
-	*member
+	*shared
+	member    *member
+	leader    *leadership
+	keys      *credentials
+	nodes     *virtualNodes
 	api       *apiServer
 	listeners *listeners
 	pods      *podRuntime
@@ -41,9 +64,9 @@ func (c *controllerManager) start(ctx context.Context) error {
 // followLeadership runs the controllers during each term in which this member leads.
 func (c *controllerManager) followLeadership(context.Context) error {
 	c.poll(leaderInterval, func(ctx context.Context) {
-		if c.removed() {
+		if c.member.removed() {
 			c.fail("shutting down", errRemoved)
-		} else if term, leads := c.node.Leads(); leads {
+		} else if term, leads := c.member.node.Leads(); leads {
 			if err := c.lead(ctx, term); err != nil && ctx.Err() == nil {
 				c.log.Error("failed to start the controllers on the leader", "error", err)
 			}
@@ -55,13 +78,13 @@ func (c *controllerManager) followLeadership(context.Context) error {
 // lead returns when the term is over.
 func (c *controllerManager) lead(ctx context.Context, term uint64) error {
 	ctx, cancel := context.WithCancel(withTerm(ctx, term))
-	defer c.runner.Store(nil)
+	defer c.leader.runner.Store(nil)
 	defer c.endTerm(cancel)
 	if err := errors.Join(c.api.ensureObjects(ctx), c.beginTerm(ctx)); err != nil {
 		return err
 	}
 	return wait.PollUntilContextCancel(ctx, leaderInterval, true, func(context.Context) (bool, error) {
-		now, leads := c.node.Leads()
+		now, leads := c.member.node.Leads()
 		return !leads || now != term, nil
 	})
 }
@@ -82,7 +105,7 @@ func (c *controllerManager) beginTerm(ctx context.Context) error {
 		}
 	})
 	c.work.Go(func() {
-		if err := c.runner.Load().Run(ctx); err != nil && ctx.Err() == nil {
+		if err := c.leader.runner.Load().Run(ctx); err != nil && ctx.Err() == nil {
 			c.fail("the controllers stopped", err)
 		}
 	})
@@ -93,7 +116,7 @@ func (c *controllerManager) beginTerm(ctx context.Context) error {
 func (c *controllerManager) endTerm(cancel context.CancelFunc) {
 	cancel()
 	c.work.Wait()
-	if k := c.kubelet.Swap(nil); k != nil {
+	if k := c.leader.kubelet.Swap(nil); k != nil {
 		k.Stop()
 	}
 	c.closeSimulator()

@@ -14,13 +14,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"kuberow/api/rest"
-	"kuberow/controllers"
-	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
 	"kuberow/internal/datadir"
 	"kuberow/raftlog"
 	"kuberow/raftlog/peer"
@@ -106,7 +102,6 @@ type member struct {
 	keys     *credentials
 	node     *raftlog.Node  // unset in historical mode
 	moment   datadir.Moment // set in historical mode
-	baseline *baseline      // set in a fork of an imported cluster
 	proposer rest.Proposer
 
 	// Set in replicated mode.
@@ -115,11 +110,6 @@ type member struct {
 	advertise string
 	listener  net.Listener
 	welcome   *peer.Welcome // only in the start that joins
-
-	// Set while this member leads.
-	kubelet   atomic.Pointer[kubelet.Kubelet]
-	simulator atomic.Pointer[simulated.Runtime] // nil on Docker
-	runner    atomic.Pointer[controllers.Runner]
 }
 
 func (m *member) startRaft(ctx context.Context) (err error) {

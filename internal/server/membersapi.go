@@ -15,6 +15,7 @@ import (
 	"kuberow/api/rest"
 	"kuberow/api/wire"
 	"kuberow/raftlog"
+	"kuberow/raftlog/peer"
 	"kuberow/sqlstore"
 )
 
@@ -43,7 +44,12 @@ type MemberInvited struct {
 }
 
 // membersHandler serves MembersPath.
-type membersHandler struct{ *member }
+type membersHandler struct {
+	store     *sqlstore.Store
+	node      *raftlog.Node   // nil in historical mode
+	peers     *peer.Transport // nil in a single-member cluster
+	advertise string
+}
 
 func (h *membersHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	answer, err := h.members(r)
@@ -60,7 +66,7 @@ func (h *membersHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (h *membersHandler) members(r *http.Request) (any, error) {
-	if h.mode == historical {
+	if h.node == nil {
 		return nil, apierrors.NewServiceUnavailable("a historical view has no members; query the running cluster")
 	}
 	text := strings.Trim(strings.TrimPrefix(r.URL.Path, MembersPath), "/")
@@ -110,7 +116,7 @@ func (h *membersHandler) memberStatus(r *http.Request) (any, error) {
 }
 
 func (h *membersHandler) addMember(r *http.Request) (any, error) {
-	if h.mode != replicated {
+	if h.peers == nil {
 		return nil, apierrors.NewBadRequest(
 			"this server has no peer listener; restart it with --listen-peer-urls https://ADDRESS:PORT")
 	}

@@ -2,45 +2,38 @@ package server
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/discovery"
-	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
 	"kuberow/internal/datadir"
 	"kuberow/internal/metrics"
 )
 
 // newMetrics returns the resource metrics API. The caller sets its Reader once the API server exists.
-func (a *apiServer) newMetrics() *metrics.Server {
+func (a *apiServer) newMetrics(router nodeRouter) *metrics.Server {
 	return &metrics.Server{
 		Enabled:  a.config.enables(metrics.Name) && a.mode&writable != 0,
 		Registry: a.registry, Aggregated: a.aggregator,
-		Nodes: a.nodeNames(), Usage: a.usage, Now: a.clock.Now,
+		Nodes: a.nodes.nodeNames(), Now: a.clock.Now,
+		Usage: func(ctx context.Context, pods []types.UID) ([]kubelet.ContainerUsage, error) {
+			if err := a.checkMetricsRun(ctx); err != nil {
+				return nil, err
+			}
+			return router.usage(ctx, pods)
+		},
 	}
 }
 
-func (a *apiServer) usage(ctx context.Context, pods []types.UID) ([]kubelet.ContainerUsage, error) {
+func (a *apiServer) checkMetricsRun(ctx context.Context) error {
 	switches, err := datadir.SwitchesIn(ctx, a.store.Reader())
-	if err != nil {
-		return nil, err
-	}
 	if running, listed := switches[metrics.Name]; listed && !running {
-		return nil, fmt.Errorf("%s is stopped; see kuberow controllers", metrics.Name)
+		return fmt.Errorf("%s is stopped; see kuberow controllers", metrics.Name)
 	}
-	k := a.kubelet.Load()
-	if k == nil {
-		return nil, errors.New("the nodes are starting; try again in a moment")
-	}
-	reporter, ok := k.Runtime.(kubelet.UsageReporter)
-	if !ok {
-		return nil, fmt.Errorf("the %s runtime does not report it", k.Runtime.Name())
-	}
-	return reporter.Usage(ctx, pods)
+	return err
 }
 
 // unstoredAPIs routes the APIs whose objects are not in the store. They need the leader, whose kubelet runs the pods.
@@ -66,11 +59,4 @@ func (a *apiServer) discovery(leader *forwarder) http.Handler {
 		}
 		local.ServeHTTP(w, r)
 	})
-}
-
-// wakeController is Runner.Wake for a runner that may not exist yet.
-func (m *member) wakeController(name string, key controllers.Key) {
-	if runner := m.runner.Load(); runner != nil {
-		runner.Wake(name, key)
-	}
 }

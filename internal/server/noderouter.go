@@ -2,83 +2,104 @@ package server
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"net"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/stream"
 	"kuberow/controllers/kubelet"
 )
 
-// lateNodes are the nodes as soon as there are any: the API is built before
-// the kubelet is, and answers that it is early until then.
-type lateNodes struct{ *member }
+// nodeRouter decides how the API server reaches a pod or node: for logs, exec, attach, port forwarding, proxies,
+// webhooks, aggregated APIs and metrics. A follower forwards such a request to the leader first (atleader.go).
+type nodeRouter struct {
+	mode     mode
+	imported bool
+	kubelet  func() *kubelet.Kubelet // returns nil until the leader's kubelet has started
+}
 
-func (l lateNodes) nodes() (*kubelet.Kubelet, error) {
-	if l.mode == historical {
+// kubeletOf returns the kubelet that serves a node. One kubelet serves all of them, so the name does not matter.
+func (r nodeRouter) kubeletOf(string) (*kubelet.Kubelet, error) {
+	if r.mode == historical {
 		return nil, apierrors.NewServiceUnavailable(
 			"no containers run in a historical view; query the running cluster")
 	}
-	if l.mode == inert {
+	if r.mode == inert {
 		return nil, apierrors.NewServiceUnavailable("an imported cluster has no containers or logs; query its source")
 	}
-	k := l.kubelet.Load()
+	k := r.kubelet()
 	if k == nil {
 		return nil, apierrors.NewServiceUnavailable("the nodes are starting; try again in a moment")
 	}
 	return k, nil
 }
 
-func (l lateNodes) Logs(ctx context.Context, pod *corev1.Pod, o *corev1.PodLogOptions, w io.Writer) error {
-	n, err := l.nodes()
+func (r nodeRouter) Logs(ctx context.Context, pod *corev1.Pod, o *corev1.PodLogOptions, w io.Writer) error {
+	n, err := r.kubeletOf(pod.Spec.NodeName)
 	if err != nil {
 		return err
 	}
 	return n.Logs(ctx, pod, o, w)
 }
 
-func (l lateNodes) Exec(ctx context.Context, pod *corev1.Pod, container string, command []string, s stream.Streams) error {
-	n, err := l.nodes()
+func (r nodeRouter) Exec(
+	ctx context.Context, pod *corev1.Pod, container string, command []string, s stream.Streams,
+) error {
+	n, err := r.kubeletOf(pod.Spec.NodeName)
 	if err != nil {
 		return err
 	}
 	return n.Exec(ctx, pod, container, command, s)
 }
 
-func (l lateNodes) Attach(ctx context.Context, pod *corev1.Pod, container string, s stream.Streams) error {
-	n, err := l.nodes()
+func (r nodeRouter) Attach(ctx context.Context, pod *corev1.Pod, container string, s stream.Streams) error {
+	n, err := r.kubeletOf(pod.Spec.NodeName)
 	if err != nil {
 		return err
 	}
 	return n.Attach(ctx, pod, container, s)
 }
 
-func (l lateNodes) Dial(ctx context.Context, pod *corev1.Pod, network string, port int32) (net.Conn, error) {
-	n, err := l.nodes()
+func (r nodeRouter) Dial(ctx context.Context, pod *corev1.Pod, network string, port int32) (net.Conn, error) {
+	n, err := r.kubeletOf(pod.Spec.NodeName)
 	if err != nil {
 		return nil, err
 	}
 	return n.Dial(ctx, pod, network, port)
 }
 
-var _ stream.PodNetwork = lateNodes{}
+var _ stream.PodNetwork = nodeRouter{}
 
-func (l lateNodes) DialLoopback(ctx context.Context, pod *corev1.Pod, port int32) (net.Conn, error) {
-	n, err := l.nodes()
+func (r nodeRouter) DialLoopback(ctx context.Context, pod *corev1.Pod, port int32) (net.Conn, error) {
+	n, err := r.kubeletOf(pod.Spec.NodeName)
 	if err != nil {
 		return nil, err
 	}
 	return n.DialLoopback(ctx, pod, port)
 }
 
-func (l lateNodes) DialEndpoint(ctx context.Context, network, address string) (net.Conn, error) {
-	if l.stored.importedFrom != "" {
+func (r nodeRouter) DialEndpoint(ctx context.Context, network, address string) (net.Conn, error) {
+	if r.imported {
 		return nil, errImportedEndpoint
 	}
-	if k := l.kubelet.Load(); k != nil {
+	if k := r.kubelet(); k != nil {
 		return k.DialEndpoint(ctx, network, address)
 	}
 	return (&net.Dialer{}).DialContext(ctx, network, address)
+}
+
+func (r nodeRouter) usage(ctx context.Context, pods []types.UID) ([]kubelet.ContainerUsage, error) {
+	k, err := r.kubeletOf("")
+	if err != nil {
+		return nil, err
+	}
+	reporter, ok := k.Runtime.(kubelet.UsageReporter)
+	if !ok {
+		return nil, fmt.Errorf("the %s runtime does not report it", k.Runtime.Name())
+	}
+	return reporter.Usage(ctx, pods)
 }

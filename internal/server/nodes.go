@@ -32,22 +32,14 @@ func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 	}
 	c.startGateway(ctx)
 	fleet := map[string]bool{}
-	for _, name := range c.nodeNames() {
+	for _, name := range c.nodes.nodeNames() {
 		fleet[name] = true
 	}
 	k := kubelet.New(kubelet.Config{
 		Runtime: c.runtime, Clock: c.clock, Reader: c.api.server.Reader(), Cluster: c.api.settings, Logger: c.log,
-		KeySeed: c.fixed.keys,
-		Wake: func(k controllers.Key) {
-			if runner := c.runner.Load(); runner != nil {
-				runner.Wake(kubelet.Name, k)
-			}
-		},
-		NodesChanged: func() {
-			if runner := c.runner.Load(); runner != nil {
-				runner.Wake("node-fleet", controllers.Key{})
-			}
-		},
+		KeySeed:      c.fixed.keys,
+		Wake:         func(k controllers.Key) { c.leader.wakeController(kubelet.Name, k) },
+		NodesChanged: func() { c.leader.wakeController("node-fleet", controllers.Key{}) },
 		NodeAddresses: func(node string) []corev1.NodeAddress {
 			if !fleet[node] {
 				return nil
@@ -56,7 +48,7 @@ func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 		},
 		Tokens: c.issueToken,
 	})
-	defer c.kubelet.Store(k) // after Start, so that no request sees a half-restored pod
+	defer c.leader.kubelet.Store(k) // after Start, so that no request sees a half-restored pod
 	if !c.onDocker {
 		return k.Start(ctx)
 	}
@@ -83,8 +75,8 @@ func (c *controllerManager) issueToken(
 
 // addresses of a node: every node is this host, which pods see as their gateway.
 func (c *controllerManager) addresses(node string) []corev1.NodeAddress {
-	if c.baseline != nil && len(c.baseline.addresses[node]) > 0 {
-		return c.baseline.addresses[node]
+	if c.nodes.baseline != nil && len(c.nodes.baseline.addresses[node]) > 0 {
+		return c.nodes.baseline.addresses[node]
 	}
 	return []corev1.NodeAddress{
 		{Type: corev1.NodeInternalIP, Address: c.config.AdvertiseAddress},
@@ -139,10 +131,10 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 		Others: c.api.aggregator, CheckTypes: dynamic.TypeCheck(c.api.registry, openapi.Schema),
 	}
 	options.Autoscaler.Metrics = metricsclient.Client{Builtin: c.api.metrics, Aggregated: c.api.aggregator}
+	k := c.leader.kubelet.Load()
 	options.Fleet = controllers.Fleet{
-		Names: c.nodeNames(), Addresses: c.addresses, Capacity: capacity, Zones: c.config.Zones,
-		Info: c.kubelet.Load().NodeInfo(ctx), Conditions: c.kubelet.Load().NodeConditions, Starting: c.kubelet.Load().Starting,
-		Imported: c.hasImportedNodes(),
+		Names: c.nodes.nodeNames(), Addresses: c.addresses, Capacity: capacity, Zones: c.config.Zones,
+		Info: k.NodeInfo(ctx), Conditions: k.NodeConditions, Starting: k.Starting, Imported: c.nodes.hasImportedNodes(),
 	}
 	if c.onDocker && c.pods.engine.Load() == nil { // the nodes keep describing the engine that they wait for
 		if last, err := lastNodeStatus(ctx, c.store.Reader()); err == nil && last.NodeInfo.Architecture != "" {
@@ -152,10 +144,10 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 	if c.mode == deterministic {
 		options.Fleet.Info = *c.fixed.machine
 	} else {
-		options.Autoscaler.Wake = c.wakeController
+		options.Autoscaler.Wake = c.leader.wakeController
 		options.NamespaceDelay = 5 * time.Second // as in kube-controller-manager; see openTurn for deterministic mode
 	}
-	all := append(controllers.All(options), scheduler.New(), c.kubelet.Load().Controller())
+	all := append(controllers.All(options), scheduler.New(), k.Controller())
 	if c.onDocker {
 		all = append(all, c.proxy.Controller())
 	}
@@ -169,8 +161,8 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 		return err
 	}
 	chosen = append(chosen, own...)
-	if c.baseline != nil {
-		c.baseline.restrain(chosen)
+	if c.nodes.baseline != nil {
+		c.nodes.baseline.restrain(chosen)
 	}
 	runner, err := controllers.NewRunner(controllers.Config{
 		Store: c.store, Client: c.api.server.Client(), Registry: c.api.registry, Cluster: c.api.settings,
@@ -178,7 +170,7 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 		Logger: c.log, Parallel: c.fixed.writes,
 	})
 	if err == nil {
-		c.runner.Store(runner)
+		c.leader.runner.Store(runner)
 	}
 	return err
 }

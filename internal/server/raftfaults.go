@@ -22,7 +22,10 @@ type labRow struct {
 }
 
 // raftFaults injects the faults listed in raft_lab.
-type raftFaults struct{ *member }
+type raftFaults struct {
+	*shared
+	member *member
+}
 
 // start makes the rows and follows them, or deletes those of an earlier start.
 func (f *raftFaults) start(ctx context.Context) error {
@@ -67,7 +70,7 @@ func (f *raftFaults) obey(ctx context.Context, resume func()) (func(), error) {
 	}
 	var own labRow
 	for _, r := range rows {
-		if r.Member == f.id {
+		if r.Member == f.member.id {
 			own = r
 		}
 	}
@@ -76,11 +79,11 @@ func (f *raftFaults) obey(ctx context.Context, resume func()) (func(), error) {
 		lab.Apart[r.Member] = r.Side != own.Side
 		told = told && r.Obeyed
 	}
-	f.peers.SetLab(lab)
+	f.member.peers.SetLab(lab)
 	resume()
 	resume = func() {}
 	if own.Paused {
-		resume = f.node.Pause()
+		resume = f.member.node.Pause()
 	}
 	if told {
 		return resume, nil

@@ -72,7 +72,7 @@ func (c *Cluster) awaitNodes(ctx context.Context) {
 	if c.mode&live == 0 || c.stored.importedFrom != "" || pods.absent != nil || !c.runs(ctx, "node-fleet") {
 		return
 	}
-	pending, untaints := c.member.nodeNames(), c.runs(ctx, "node-lifecycle-controller")
+	pending, untaints := c.nodes.nodeNames(), c.runs(ctx, "node-lifecycle-controller")
 	err := wait.PollUntilContextTimeout(ctx, nodesInterval, nodesTimeout, true, func(ctx context.Context) (bool, error) {
 		for len(pending) > 0 {
 			obj, _ := c.api.server.Reader().Get(ctx, controllers.Nodes, "", pending[0]) // fails until it registers
@@ -94,7 +94,7 @@ func (c *Cluster) isStarting(node *corev1.Node, untaints bool) bool {
 		return false
 	}
 	if !isReady(node.Status.Conditions) {
-		k := c.member.kubelet.Load() // nil on a follower
+		k := c.leader.kubelet.Load() // nil on a follower
 		return k == nil || k.Starting() || isReady(k.NodeConditions(node.CreationTimestamp))
 	}
 	return untaints && slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool {

@@ -78,7 +78,7 @@ func (c *controllerManager) saveRuntime(ctx context.Context, r runtimeRecord) {
 	}
 	if err == nil && !saved {
 		settings := []sqlstore.Pair{{Name: runtimeSetting, Value: string(text)}}
-		err = c.podStore().Propose(ctx, &sqlstore.PodData{Settings: settings})
+		err = c.member.podStore().Propose(ctx, &sqlstore.PodData{Settings: settings})
 	}
 	if err != nil && ctx.Err() == nil {
 		c.log.Warn("failed to store the container runtime", "error", err)

@@ -20,7 +20,7 @@ func (c *controllerManager) openRuntime(ctx context.Context) (_ kubelet.Runtime,
 	if c.onDocker, err = c.selectRuntime(ctx); err != nil {
 		return nil, err
 	}
-	store := c.podStore()
+	store := c.member.podStore()
 	mode, err := c.simulationMode(ctx, store)
 	if err != nil || c.onDocker {
 		return c.pods.docker, err
@@ -35,7 +35,7 @@ func (c *controllerManager) openRuntime(ctx context.Context) (_ kubelet.Runtime,
 		config.Turn = c.listeners.turns.take
 	}
 	simulator, err := simulated.Open(ctx, config)
-	c.simulator.Store(simulator)
+	c.leader.simulator.Store(simulator)
 	return simulator, err
 }
 
@@ -57,21 +57,21 @@ func (c *controllerManager) simulationMode(ctx context.Context, store *podstore.
 	return cmp.Or(mode, SimulateFull), nil
 }
 
-func (m *member) closeSimulator() {
-	simulator := m.simulator.Swap(nil)
+func (c *controllerManager) closeSimulator() {
+	simulator := c.leader.simulator.Swap(nil)
 	if simulator == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
 	defer cancel()
 	if err := simulator.Close(ctx); err != nil {
-		m.log.Warn("the latest changes to the volumes and logs of simulated pods were not stored", "error", err)
+		c.log.Warn("the latest changes to the volumes and logs of simulated pods were not stored", "error", err)
 	}
 }
 
 // announceJump tells the simulator how many seconds of a clock move are left.
-func (m *member) announceJump(seconds int64) {
-	if simulator := m.simulator.Load(); simulator != nil {
+func (l *leadership) announceJump(seconds int64) {
+	if simulator := l.simulator.Load(); simulator != nil {
 		simulator.Jump(time.Duration(seconds) * time.Second)
 	}
 }
@@ -92,7 +92,7 @@ func (t *turns) take(f func(pass func(time.Duration))) {
 // setTime moves the standing clock. The simulator catches up before any controller runs.
 func (t *turns) setTime(now time.Time) {
 	t.fake.SetTime(now)
-	if simulator := t.simulator.Load(); simulator != nil {
+	if simulator := t.leader.simulator.Load(); simulator != nil {
 		simulator.Advance()
 	}
 }

@@ -67,7 +67,7 @@ func (c *Cluster) components() (checks, steps []component) {
 		{replicated, c.member.openPeers},
 		{writable | inert, c.member.startRaft},
 		{inert, c.member.rejectAPIWrites},
-		{single, c.member.loadBaseline},
+		{single, c.nodes.loadBaseline},
 		{historical, c.member.rejectWrites},
 		{historical, c.member.checkTrust},
 		{replicated, c.mover.followClock},
@@ -119,16 +119,21 @@ func newCluster(config Config) *Cluster {
 	if config.Deterministic != "" {
 		s.mode = deterministic
 	}
-	m := &member{shared: s, keys: &credentials{shared: s}}
-	c := &Cluster{shared: s, member: m, database: &database{s}, mover: &clockMover{member: m}, faults: &raftFaults{m}}
-	c.api = &apiServer{member: m, settled: c.Settled}
-	switches := &switches{member: m}
-	c.turns = &turns{member: m, api: c.api, switches: switches}
-	c.listeners = &listeners{member: m, api: c.api, turns: c.turns}
-	c.manager = &controllerManager{
-		member: m, api: c.api, listeners: c.listeners, switches: switches, pods: &podRuntime{shared: s, keys: m.keys},
+	keys, leader, nodes := &credentials{shared: s}, &leadership{}, &virtualNodes{shared: s}
+	m, pods := &member{shared: s, keys: keys}, &podRuntime{shared: s, keys: keys}
+	switches := &switches{shared: s, member: m, leader: leader}
+	c := &Cluster{shared: s, member: m, leader: leader, nodes: nodes, database: &database{s}, faults: &raftFaults{s, m}}
+	c.mover = &clockMover{shared: s, member: m, leader: leader}
+	c.api = &apiServer{
+		shared: s, member: m, leader: leader, keys: keys, nodes: nodes,
+		settled: c.Settled, policyError: pods.policyError,
 	}
-	c.api.policyError = c.manager.pods.policyError
+	c.turns = &turns{shared: s, member: m, leader: leader, api: c.api, switches: switches}
+	c.listeners = &listeners{shared: s, member: m, keys: keys, api: c.api, turns: c.turns}
+	c.manager = &controllerManager{
+		shared: s, member: m, leader: leader, keys: keys, nodes: nodes,
+		api: c.api, listeners: c.listeners, switches: switches, pods: pods,
+	}
 	return c
 }
 

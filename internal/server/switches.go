@@ -17,9 +17,11 @@ import (
 
 // switches are what the table says, as far as this process has written it.
 type switches struct {
-	*member
-	mu    sync.Mutex
-	known map[string]bool // guarded by mu
+	*shared
+	member *member
+	leader *leadership
+	mu     sync.Mutex
+	known  map[string]bool // guarded by mu
 }
 
 // wish puts into agreed what others have written into the table.
@@ -42,7 +44,7 @@ func (s *switches) listSwitches(ctx context.Context) error {
 	if s.mode == replicated {
 		table, err := datadir.SwitchesIn(ctx, s.store.Reader())
 		if err == nil {
-			revision, err = s.readAgreed(ctx, switchesKey, &agreed)
+			revision, err = s.member.readAgreed(ctx, switchesKey, &agreed)
 		}
 		if err != nil {
 			return err
@@ -54,13 +56,13 @@ func (s *switches) listSwitches(ctx context.Context) error {
 			return err
 		}
 	}
-	runner := s.runner.Load()
+	runner := s.leader.runner.Load()
 	for _, name := range runner.Names() {
 		running, known := agreed[name]
 		all[name] = running || !known
 	}
 	if s.mode == replicated && (wished || !maps.Equal(agreed, all)) {
-		if err := s.agree(ctx, switchesKey, all, revision); err != nil {
+		if err := s.member.agree(ctx, switchesKey, all, revision); err != nil {
 			return err
 		}
 	}
@@ -99,7 +101,7 @@ func stopped(all map[string]bool) (names []string) {
 
 // watch applies the changes that other processes make to the table.
 func (s *switches) watch(context.Context) error {
-	s.onChange(s.readSwitches)
+	s.onChange(s.leader, s.readSwitches)
 	return nil
 }
 
@@ -113,7 +115,7 @@ func (s *switches) readSwitches(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if runner := s.runner.Load(); runner != nil {
+	if runner := s.leader.runner.Load(); runner != nil {
 		runner.Stop(stopped(all))
 	}
 	return nil
@@ -122,12 +124,12 @@ func (s *switches) readSwitches(ctx context.Context) error {
 // agreeOnSwitches tells the other members what somebody wrote into this one's table, and the table what was written into theirs.
 func (s *switches) agreeOnSwitches(ctx context.Context, table map[string]bool) (map[string]bool, error) {
 	agreed := map[string]bool{}
-	revision, err := s.readAgreed(ctx, switchesKey, &agreed)
+	revision, err := s.member.readAgreed(ctx, switchesKey, &agreed)
 	if err != nil || revision == 0 { // nobody has led yet
 		return table, err
 	}
 	if s.wish(table, agreed) {
-		if err := s.agree(ctx, switchesKey, agreed, revision); err != nil {
+		if err := s.member.agree(ctx, switchesKey, agreed, revision); err != nil {
 			return nil, err
 		}
 	}

@@ -19,7 +19,9 @@ import (
 
 // turns gives everybody theirs.
 type turns struct {
-	*member
+	*shared
+	member   *member
+	leader   *leadership
 	api      *apiServer
 	switches *switches
 	ctx      context.Context // ends with the cluster
@@ -54,7 +56,8 @@ func (t *turns) inTurn(next http.Handler) http.Handler {
 		if t.open == nil {
 			t.hear()
 			if deletes && namespacePath.MatchString(req.URL.Path) {
-				t.open = &openTurn{session: session, applied: t.node.Status().Applied, closed: make(chan struct{})}
+				applied := t.member.node.Status().Applied
+				t.open = &openTurn{session: session, applied: applied, closed: make(chan struct{})}
 				t.draws.from(t.store.Revision())
 			}
 		}
@@ -96,10 +99,10 @@ func (t *turns) settled() error {
 
 // act has a client do something, and lets happen what comes of it.
 func (t *turns) act(do func()) {
-	before := t.node.Status().Applied
+	before := t.member.node.Status().Applied
 	t.draws.from(t.store.Revision())
 	defer func() { // also when the client's connection is cut, which is a panic
-		if t.node.Status().Applied != before {
+		if t.member.node.Status().Applied != before {
 			t.pass(time.Second)
 		}
 	}()
@@ -119,8 +122,9 @@ func (t *turns) pass(by time.Duration) {
 // steps moves the clock from one moment at which something is due to the next, as clockMover does.
 func (t *turns) steps(by time.Duration) {
 	for end := t.clock.Now().Add(by); t.ctx.Err() == nil; {
-		runner := t.runner.Load()
-		if err := errors.Join(t.node.KeepHouse(t.ctx), runner.RunUntilQuiet(t.ctx)); err != nil && t.ctx.Err() == nil {
+		runner := t.leader.runner.Load()
+		err := errors.Join(t.member.node.KeepHouse(t.ctx), runner.RunUntilQuiet(t.ctx))
+		if err != nil && t.ctx.Err() == nil {
 			t.log.Error("failed to run the controllers", "error", err)
 		}
 		now, next := t.clock.Now(), runner.Next()
@@ -193,7 +197,7 @@ func (t *turns) takeProposals() error {
 
 // moveClock makes the moves of the table clock_step, a minute at a time: who asked may give up waiting.
 func (t *turns) moveClock() error {
-	defer t.announceJump(0)
+	defer t.leader.announceJump(0)
 	for {
 		m, more, err := t.store.NextClockStep(t.ctx)
 		if err != nil || !more {
@@ -205,7 +209,7 @@ func (t *turns) moveClock() error {
 				return err
 			}
 		}
-		t.announceJump(m.Seconds - m.Gone)
+		t.leader.announceJump(m.Seconds - m.Gone)
 		seconds := min(m.Seconds-m.Gone, 60)
 		t.draws.from(t.store.Revision())
 		t.pass(time.Duration(seconds) * time.Second)
@@ -254,7 +258,7 @@ func (t *turns) closeTurn() {
 	open := t.open
 	t.open = nil
 	close(open.closed)
-	if t.node.Status().Applied != open.applied {
+	if t.member.node.Status().Applied != open.applied {
 		t.pass(time.Second)
 	}
 }
