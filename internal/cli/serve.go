@@ -31,6 +31,8 @@ func serve() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "serve",
 		Short: "Run a cluster until interrupted",
+		Long: `Run a cluster until interrupted. Once it prints its ready line, connect from another terminal: run
+kuberow kubectl get nodes in the same directory, or set KUBECONFIG to .kuberow/kubeconfig for any other client.`,
 		Example: `  kuberow serve                                      # use or create .kuberow
   kuberow serve --page-port 8001                     # also serve the web UI
   kuberow serve --data-dir second --secure-port 0    # run a second cluster`,

@@ -54,6 +54,7 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 		f.BoolVar(&c.Lab, "lab", false,
 			"Allow kuberow raft to partition or pause this member and to drop or delay its messages. A "+
 				"partitioned leader then does not step down, and appends writes that are never committed")
+		f.BoolVar(&c.Lab, "raft-faults", false, "Same as --lab")
 		f.BoolVar(&c.ForceNewCluster, "force-new-cluster", false,
 			"Recover from permanent quorum loss by removing all other members; use for one start only")
 	})

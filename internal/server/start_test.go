@@ -266,3 +266,8 @@ func TestClustersStartWhileOthersStop(t *testing.T) {
 		must(t, c.Stop())
 	}
 }
+
+func TestRaftFaultsIsAnAliasOfLab(t *testing.T) {
+	t.Chdir(t.TempDir())
+	wantRejected(t, "requires a multi-member cluster", serveWith(t, "data", "--raft-faults"))
+}
