@@ -21,7 +21,7 @@ import (
 	"kuberow/internal/screen"
 )
 
-// kuberow raft: the other side of lab.go. It knows the members only by their files.
+// kuberow raft: writes raft_lab in the members' files, which internal/server/raftfaults.go applies.
 
 // Partition cuts the members of each group off from all that are not in it. One may be called leader: then it returns when the one that was cut off
 // still leads, and knows that it is alone. On a busy machine the leadership may have moved just before the cut.
