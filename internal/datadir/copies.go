@@ -35,7 +35,7 @@ func OwnershipOf(ctx context.Context, dir string, c *dockerhost.Cluster) (Owners
 	for _, l := range c.Locations {
 		theirs, err := memberDirsOf(ctx, l.Dir, c.ID)
 		for id, path := range own {
-			if original, found := theirs[id]; found && !sameFile(path, original) {
+			if original, found := theirs[id]; found && !SameFile(path, original) {
 				return Copied, l.Dir
 			}
 		}
@@ -85,7 +85,8 @@ func lacksDatabase(dir string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-func sameFile(a, b string) bool {
+// SameFile reports whether two paths name one existing file.
+func SameFile(a, b string) bool {
 	first, errA := os.Stat(a)
 	second, errB := os.Stat(b)
 	return errA == nil && errB == nil && os.SameFile(first, second)

@@ -41,6 +41,7 @@ type apiServer struct {
 	settled     func(ctx context.Context, revision int64) error
 	policyError func() error
 
+	router     nodeRouter
 	server     *api.Server
 	registry   *kinds.Registry
 	settings   *kinds.Cluster
@@ -56,8 +57,8 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 	if a.registry, err = kinds.NewRegistry(builtin.Resources()...); err != nil {
 		return err
 	}
-	router := nodeRouter{mode: a.mode, imported: a.stored.importedFrom != "", kubelet: a.leader.kubelet.Load}
-	streams := &stream.Handler{Nodes: router, Fail: writeError}
+	a.router = nodeRouter{mode: a.mode, imported: a.stored.importedFrom != "", kubelet: a.leader.kubelet.Load}
+	streams := &stream.Handler{Nodes: a.router, Fail: writeError}
 	if err := a.serveCustom(ctx, streams); err != nil {
 		return err
 	}
@@ -70,7 +71,7 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 	} else if a.aggregator, err = aggregation.Follow(ctx, aggregated); err != nil {
 		return err
 	}
-	a.metrics = a.newMetrics(router)
+	a.metrics = a.newMetrics()
 	leader := &forwarder{node: a.member.node, peers: a.member.peers, fresh: a.member.fresh(), lab: a.config.Lab}
 	a.server, err = api.New(api.Config{
 		RequestTimeout: a.config.RequestTimeout, PriorityAndFairness: a.config.PriorityAndFairness,

@@ -2,11 +2,11 @@ package server
 
 import (
 	"context"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"kuberow/api"
+	"kuberow/internal/datadir"
 )
 
 func (a *apiServer) openAuditLog(context.Context) (err error) {
@@ -36,13 +36,8 @@ func (c *Config) usesFile(path string) bool {
 		k.Cert, k.Key, k.ClientCA, k.AccountSigner, k.ProxyCA, k.ProxyCert, k.ProxyKey,
 	}, k.Accounts...)
 	dir, name := filepath.Dir(path), filepath.Base(path)
-	return sameFile(dir, c.pkiDir()) || slices.ContainsFunc(used, func(other string) bool {
-		return sameFile(path, other) || name == filepath.Base(other) && sameFile(dir, filepath.Dir(other))
+	return datadir.SameFile(dir, c.pkiDir()) || slices.ContainsFunc(used, func(other string) bool {
+		return datadir.SameFile(path, other) ||
+			name == filepath.Base(other) && datadir.SameFile(dir, filepath.Dir(other))
 	})
-}
-
-func sameFile(a, b string) bool {
-	first, errA := os.Stat(a)
-	second, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(first, second)
 }

@@ -14,26 +14,23 @@ import (
 )
 
 // newMetrics returns the resource metrics API. The caller sets its Reader once the API server exists.
-func (a *apiServer) newMetrics(router nodeRouter) *metrics.Server {
+func (a *apiServer) newMetrics() *metrics.Server {
 	return &metrics.Server{
 		Enabled:  a.config.enables(metrics.Name) && a.mode&writable != 0,
 		Registry: a.registry, Aggregated: a.aggregator,
-		Nodes: a.nodes.nodeNames(), Now: a.clock.Now,
-		Usage: func(ctx context.Context, pods []types.UID) ([]kubelet.ContainerUsage, error) {
-			if err := a.checkMetricsRun(ctx); err != nil {
-				return nil, err
-			}
-			return router.usage(ctx, pods)
-		},
+		Nodes: a.nodes.nodeNames(), Usage: a.usage, Now: a.clock.Now,
 	}
 }
 
-func (a *apiServer) checkMetricsRun(ctx context.Context) error {
+func (a *apiServer) usage(ctx context.Context, pods []types.UID) ([]kubelet.ContainerUsage, error) {
 	switches, err := datadir.SwitchesIn(ctx, a.store.Reader())
-	if running, listed := switches[metrics.Name]; listed && !running {
-		return fmt.Errorf("%s is stopped; see kuberow controllers", metrics.Name)
+	if err != nil {
+		return nil, err
 	}
-	return err
+	if running, listed := switches[metrics.Name]; listed && !running {
+		return nil, fmt.Errorf("%s is stopped; see kuberow controllers", metrics.Name)
+	}
+	return a.router.usage(ctx, pods)
 }
 
 // unstoredAPIs routes the APIs whose objects are not in the store. They need the leader, whose kubelet runs the pods.

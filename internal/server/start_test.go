@@ -162,14 +162,6 @@ func TestStartKeepsUserFiles(t *testing.T) {
 		writeFile(t, name, text)
 		wantRejected(t, filepath.Base(name), serveWith(t, ".", ""))
 	}
-	for _, name := range []string{"founding", "1/pki/ca.crt", "3/pki/sa.key"} {
-		t.Chdir(t.TempDir())
-		writeFile(t, name, text)
-		wantRejected(t, filepath.Base(name), func() error {
-			_, err := Found(t.Context(), ".", 3)
-			return err
-		})
-	}
 }
 
 func TestRestartKeepsAddedKubeconfigEntries(t *testing.T) {

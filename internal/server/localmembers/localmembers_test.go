@@ -2,10 +2,13 @@ package localmembers
 
 import (
 	"bytes"
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"kuberow/internal/datadir"
@@ -75,5 +78,30 @@ func TestAClusterIsNotFoundedOverAnother(t *testing.T) {
 	}
 	if after, err := os.ReadFile(key); err != nil || !bytes.Equal(before, after) {
 		t.Errorf("member 2 has another key: %v", err)
+	}
+}
+
+func TestFoundKeepsUserFiles(t *testing.T) {
+	const text = "apiVersion: v1\nkind: Config\n"
+	for _, name := range []string{"founding", "1/pki/ca.crt", "3/pki/sa.key"} {
+		dir := t.TempDir()
+		path := filepath.Join(dir, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		entries := func() (paths []string) {
+			_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error { // never fails
+				paths = append(paths, path)
+				return nil
+			})
+			return paths
+		}
+		before := entries()
+		if _, err := Found(t.Context(), dir, 3); err == nil || !strings.Contains(err.Error(), filepath.Base(name)) {
+			t.Errorf("got %v, want an error that names %s", err, name)
+		}
+		if got, err := os.ReadFile(path); err != nil || string(got) != text || !slices.Equal(before, entries()) {
+			t.Errorf("%s contains %q, %v; the directory has %q", name, got, err, entries())
+		}
 	}
 }
