@@ -8,11 +8,13 @@ import (
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/errdefs"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/docker/internal/agent"
 	"kuberow/docker/internal/agentlink"
+	"kuberow/internal/dockerhost"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
 )
@@ -149,6 +151,29 @@ func (r *Runtime) adoptSandboxes(ctx context.Context, session *agent.Session) er
 		} else if err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// EnsureNetwork creates the cluster's network unless it exists.
+func (r *Runtime) EnsureNetwork(ctx context.Context) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	host := dockerhost.Engine{Client: r.engine}
+	return host.EnsureNetwork(ctx, r.owner(), dockerhost.ParseRanges(r.Subnet, r.PodCIDR, r.Gateway, r.ServiceCIDR))
+}
+
+func (r *Runtime) owner() dockerhost.Owner {
+	return dockerhost.Owner{ID: r.Cluster, DataDir: r.DataDir}
+}
+
+// NetworkName is what docker network ls shows.
+func (r *Runtime) NetworkName() string { return r.owner().Name() }
+
+// RemoveNetwork forgets the network; the pods must be gone.
+func (r *Runtime) RemoveNetwork(ctx context.Context) error {
+	if err := r.engine.NetworkRemove(ctx, r.NetworkName()); err != nil && !errdefs.IsNotFound(err) {
+		return fmt.Errorf("remove the network %s: %w", r.NetworkName(), err)
 	}
 	return nil
 }

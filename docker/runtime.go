@@ -14,6 +14,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/filters"
 	"github.com/docker/docker/client"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/kubelet"
@@ -161,3 +162,22 @@ func (r *Runtime) containers(ctx context.Context, options container.ListOptions)
 const idPrefix = "docker://"
 
 func engineID(id string) string { return strings.TrimPrefix(id, idPrefix) }
+
+// DescribeHost describes the engine's machine, which on macOS and Windows is a virtual one.
+func (r *Runtime) DescribeHost(ctx context.Context) (corev1.NodeSystemInfo, error) {
+	info, err := r.engine.Info(ctx)
+	if err != nil {
+		return corev1.NodeSystemInfo{}, fmt.Errorf("describe the Docker engine: %w", err)
+	}
+	architecture := info.Architecture
+	switch architecture {
+	case "x86_64":
+		architecture = "amd64"
+	case "aarch64":
+		architecture = "arm64"
+	}
+	return corev1.NodeSystemInfo{
+		MachineID: info.ID, SystemUUID: info.ID, KernelVersion: info.KernelVersion, OSImage: info.OperatingSystem,
+		Architecture: architecture,
+	}, nil
+}

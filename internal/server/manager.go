@@ -14,7 +14,7 @@ import (
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated"
 	"kuberow/docker"
-	"kuberow/internal/gateway"
+	"kuberow/internal/network/gateway"
 )
 
 // leaderInterval is how often a member checks whether it leads.
