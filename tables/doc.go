@@ -18,7 +18,7 @@
 // comment carries the column definitions that go over the wire, its body the
 // cells. What many views need (an age, a label selector) is a macro in double
 // braces, expanded when the file is loaded (expand.go), so the text that is
-// installed is plain SQL that a stock sqlite3 3.40 runs. Time comes from the
+// installed is plain SQL that a stock sqlite3 3.37 runs. Time comes from the
 // view clock only, which can be pinned.
 //
 // Views must stay flat: SQLite then merges NAME and NAME_row into the query,

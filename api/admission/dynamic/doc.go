@@ -12,7 +12,7 @@
 // first configuration of their kind exists; before that a write costs one comparison of revisions.
 //
 // Hardest part: versions. A webhook gets the object in the version that its rules name, and may
-// change it; package rest, which hands the request over, converts there and back (its record.go).
+// change it; package rest, which hands the request over, converts there and back (its admission.go).
 //
 // What can be lost: nothing; all is in the store.
 package dynamic
