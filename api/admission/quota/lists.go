@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	quotav1 "k8s.io/apiserver/pkg/quota/v1"
 )
 
 // Keys lists the names, sorted.
@@ -15,55 +16,21 @@ func Keys(l corev1.ResourceList) []corev1.ResourceName { return slices.Sorted(ma
 
 // Mask keeps the given names.
 func Mask(l corev1.ResourceList, names []corev1.ResourceName) corev1.ResourceList {
-	out := corev1.ResourceList{}
-	for _, n := range names {
-		if q, there := l[n]; there {
-			out[n] = q.DeepCopy()
-		}
-	}
-	return out
+	return quotav1.Mask(l, names)
 }
 
 // Add sums up, name by name.
-func Add(x, y corev1.ResourceList) corev1.ResourceList {
-	out := Mask(x, Keys(x))
-	for n, q := range y {
-		sum := out[n].DeepCopy()
-		if _, there := out[n]; !there {
-			sum = q.DeepCopy()
-		} else {
-			sum.Add(q)
-		}
-		out[n] = sum
-	}
-	return out
-}
+func Add(x, y corev1.ResourceList) corev1.ResourceList { return quotav1.Add(x, y) }
 
 // Growth is what x has more than y, without what it has not more of.
 func Growth(x, y corev1.ResourceList) corev1.ResourceList {
-	out := corev1.ResourceList{}
-	for n, q := range x {
-		d := q.DeepCopy()
-		if old, there := y[n]; there {
-			d.Sub(old)
-		}
-		if d.Sign() > 0 {
-			out[n] = d
-		}
-	}
-	return out
+	return quotav1.RemoveZeros(quotav1.SubtractWithNonNegativeResult(x, y))
 }
 
 // Exceeded lists the names of x that are over the limit.
 func Exceeded(x, limit corev1.ResourceList) []corev1.ResourceName {
-	var out []corev1.ResourceName
-	for _, n := range Keys(x) {
-		q := x[n]
-		if most, there := limit[n]; there && q.Cmp(most) > 0 {
-			out = append(out, n)
-		}
-	}
-	return out
+	_, over := quotav1.LessThanOrEqual(x, limit)
+	return slices.Sorted(slices.Values(over))
 }
 
 // Text prints name=quantity, as quota messages do.
