@@ -67,11 +67,11 @@ func record(args []string) error {
 		if err != nil {
 			return err
 		}
-		first, err := freshAnswers(*bin, *port, exchanges)
+		first, err := freshAnswers(*bin, *port, flagsOf(name), exchanges)
 		if err != nil {
 			return err
 		}
-		second, err := freshAnswers(*bin, *port, exchanges)
+		second, err := freshAnswers(*bin, *port, flagsOf(name), exchanges)
 		if err != nil {
 			return err
 		}
@@ -89,14 +89,20 @@ func record(args []string) error {
 	return nil
 }
 
+// flagsOf returns the server flags in NAME.flags for the exchanges in NAME.jsonl. DIR stands for their directory.
+func flagsOf(name string) string {
+	text, _ := os.ReadFile(strings.TrimSuffix(name, ".jsonl") + ".flags") // most files have none
+	return strings.ReplaceAll(string(text), "DIR", filepath.Dir(name))
+}
+
 // freshAnswers are those of a new etcd and kube-apiserver.
-func freshAnswers(bin string, port int, exchanges []exchange) ([]string, error) {
+func freshAnswers(bin string, port int, flags string, exchanges []exchange) ([]string, error) {
 	p, err := newPlane()
 	if err != nil {
 		return nil, err
 	}
 	defer p.remove()
-	p.bin, p.more.reference = bin, "--enable-admission-plugins=NodeRestriction"
+	p.bin, p.more.reference = bin, "--enable-admission-plugins=NodeRestriction "+flags
 	if err := p.upstream(port, p.tokenFile()); err != nil {
 		return nil, err
 	}

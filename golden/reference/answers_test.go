@@ -30,7 +30,7 @@ func TestAnswersAreUpstreams(t *testing.T) {
 			files[i] = f
 			t.Run(f.name, func(t *testing.T) {
 				t.Parallel() // most of it is waiting
-				f.differ = f.compare(startKuberow(t, binary, days()[i%len(days())]))
+				f.differ = f.compare(startKuberow(t, binary, days()[i%len(days())]+" "+flagsOf(name)))
 				for i, x := range f.exchanges {
 					isWatch := x.Watch > 0 || strings.Contains(x.Path, "watch=")
 					switch got := f.differ[i]; {
@@ -50,7 +50,7 @@ func TestAnswersAreUpstreams(t *testing.T) {
 			continue
 		}
 		t.Run(f.name, func(t *testing.T) {
-			again := f.compare(startKuberow(t, binary, days()[i%len(days())]))
+			again := f.compare(startKuberow(t, binary, days()[i%len(days())]+" "+flagsOf(names[i])))
 			for i, x := range f.exchanges {
 				if f.differ[i] != "" && again[i] != "" {
 					t.Errorf("%s %s: want %s, got %s", x.Method, x.Path, f.want[i], again[i])
@@ -108,13 +108,13 @@ func days() []string {
 	return []string{"", "--clock=" + now.AddDate(1, 0, 0).Format(time.RFC3339), "--clock=" + leap.Format(time.RFC3339)}
 }
 
-func startKuberow(t *testing.T, binary string, day string) *server {
+func startKuberow(t *testing.T, binary string, flags string) *server {
 	t.Helper()
 	p, err := newPlane()
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.more.own = day
+	p.more.own = flags
 	t.Cleanup(p.remove)
 	address, err := p.kuberow(binary, 0, 0, p.tokenFile())
 	if err != nil {
