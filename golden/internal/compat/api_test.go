@@ -84,11 +84,26 @@ func publicPackages(t *testing.T, dir string) map[string]*types.Package {
 	}
 	public := map[string]*types.Package{}
 	for _, p := range loaded {
-		if p.Name != "main" && !strings.Contains(p.PkgPath, "/internal/") {
+		if p.Name != "main" && !strings.Contains(p.PkgPath+"/", "/internal/") {
 			public[p.PkgPath] = p.Types
+		}
+		if path, moved := movedInternal[p.PkgPath]; moved {
+			relocate(p.Types, types.NewPackage(path, p.Name))
 		}
 	}
 	return public
+}
+
+// movedInternal has the released paths of internal packages whose types appear in public signatures. Other modules
+// cannot import either path, so they do not notice the move.
+var movedInternal = map[string]string{"kuberow/internal/network/netmodel": "kuberow/internal/netmodel"}
+
+func relocate(from, to *types.Package) {
+	for _, name := range from.Scope().Names() {
+		if obj, ok := from.Scope().Lookup(name).(*types.TypeName); ok {
+			*obj = *types.NewTypeName(obj.Pos(), to, name, obj.Type())
+		}
+	}
 }
 
 // undoMoves attributes each type that has moved behind an alias to the package it was released in. Otherwise apidiff
