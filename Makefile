@@ -41,7 +41,7 @@ E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/
 LONG = ./golden/cluster ./golden/internal/... ./api/etcd ./api/openapi ./controllers/internal/reconcile ./docker \
 	./internal/datadir ./internal/drill ./internal/importer/... ./internal/server/... ./raftlog/... ./walkthrough/...
 SHORT = $(filter-out kuberow/golden $(shell go list $(LONG)),$(shell go list ./...))
-GOLDEN_SHORT = '^(TestReadme|TestRecordingsReplay|TestMarkdownLinks|TestDocsNameWhatIsThere|TestDocsAreComplete)$$'
+GOLDEN_SHORT = '^(TestReadme|TestRecordingsReplay|TestMarkdownLinks|TestDocs(NameWhatIsThere|AreComplete|Blocks))$$'
 
 # Without go vet, which make verify runs. SQLite 3.37 is tested too once test-tools has built it.
 test: bin/kuberow $(KUBECTL) ## Run the short test suite: the API, controllers, store and README
@@ -89,8 +89,9 @@ pods: bin/kuberow $(KUBECTL) ## Run the pod suite on both runtimes, then on Dock
 
 test-windows: ## Run the smoke test on the Windows binary under Wine 10 (Linux, as root)
 	$(GOBUILD) -platform windows/amd64 -o bin/windows/kuberow.exe
-	GOOS=windows GOARCH=amd64 go test -vet=off -c -o bin/windows/smoke.test.exe ./golden/internal/smoke
-	KUBEROW=kuberow.exe .ci/wine bin/windows smoke.test.exe -test.v -test.timeout=20m
+	GOOS=windows GOARCH=amd64 go test -vet=off -c -o bin/windows/ ./golden/internal/smoke ./internal/errno ./internal/program
+	KUBEROW=kuberow.exe .ci/wine bin/windows cmd /c \
+		'errno.test.exe -test.skip=POSIX && program.test.exe && smoke.test.exe -test.v -test.timeout=20m'
 
 lifecycle: bin/kuberow $(KUBECTL) ## Test kuberow down, address ranges and engine restarts (Linux, as root)
 	$(E2E) KUBEROW_REQUIRE_DOCKER=1 go test -tags engine -vet=off -count=1 ./golden/internal/lifecycle
