@@ -40,7 +40,7 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 	if err != nil {
 		return err
 	}
-	var resetting sync.Mutex // guards d: a reset runs to its end even if the student interrupts the command
+	var resetting sync.Mutex // guards d and task: a reset runs to its end even if the student interrupts the command
 	defer func() {
 		resetting.Lock()
 		defer resetting.Unlock()
@@ -50,7 +50,6 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 	if err != nil {
 		return err
 	}
-	play.Fprint(ctx, out, "\n"+on.Markdown(task))
 	reset := func(context.Context, play.Request) play.Reply {
 		resetting.Lock()
 		defer resetting.Unlock()
@@ -59,12 +58,19 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 			return play.Reply{Text: fmt.Sprintf("kuberow: %v\nClose this terminal, and start the lab again.\n", err)}
 		}
 		d = again
-		if _, err := l.openingScreen(ctx, d); err != nil { // the names may have changed
+		if task, err = l.openingScreen(ctx, d); err != nil { // the names may have changed
 			return play.Reply{Text: fmt.Sprintf("kuberow: %v\n", err)}
 		}
 		return play.Reply{Text: l.resetMessage()}
 	}
-	return d.Terminal(ctx, play.Terminal{Prompt: l.Name, Exercise: play.Lab, Actions: play.Actions{play.Reset: reset}})
+	repeat := func(_ context.Context, r play.Request) play.Reply {
+		resetting.Lock()
+		defer resetting.Unlock()
+		return play.Reply{Text: "\n" + r.Screen.Markdown(task)}
+	}
+	play.Fprint(ctx, out, repeat(ctx, play.Request{Screen: on}).Text)
+	actions := play.Actions{play.Task: repeat, play.Reset: reset}
+	return d.Terminal(ctx, play.Terminal{Prompt: l.Name, Exercise: play.Lab, Actions: actions})
 }
 
 // ResetCommand is what a student types to begin anew.

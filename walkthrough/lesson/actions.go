@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"kuberow/internal/screen"
 	"kuberow/walkthrough/play"
 )
 
@@ -50,6 +51,10 @@ func (s Session) actions(a *Attempt, leave func(transition)) play.Actions {
 			}
 			return "\n" + a.task()
 		}),
+		play.Intro: a.handle(func(context.Context, play.Request) string {
+			return a.heading() + a.on.Markdown(a.names.Replace(a.opening))
+		}),
+		play.Guess:    a.handle(a.takeGuess),
 		play.Next:     a.handle(next),
 		play.Check:    a.handle(inExercise(a.afterChecking(a.checklist))),
 		play.Hint:     a.handle(a.afterChecking(a.hint)),
@@ -57,6 +62,26 @@ func (s Session) actions(a *Attempt, leave func(transition)) play.Actions {
 		play.Back:     a.handle(inExercise(move(transition{back: true}))),
 		play.Reset:    a.handle(move(transition{lesson: a.Lesson, reset: true})),
 	}
+}
+
+func (a *Attempt) heading() string {
+	return "\n" + a.on.Paint(screen.Strong, fmt.Sprintf("%d. %s", a.Number, a.Title)) + "\n\n"
+}
+
+// takeGuess returns the first step. Once the student has started it, a guess only repeats the task.
+func (a *Attempt) takeGuess(ctx context.Context, r play.Request) string {
+	if a.step > 0 || a.typed > 0 || a.begun != nil {
+		return "\n" + a.task()
+	}
+	a.guess = r.Guess
+	text, err := a.tell(ctx)
+	if err != nil {
+		text += fmt.Sprintf("kuberow: %v\n", err)
+	}
+	if len(a.files) > 0 {
+		text = "This lesson's files are in the shell's working directory:\n" + a.Desk.Dir() + "\n\n" + text
+	}
+	return "\n" + text
 }
 
 // handle serializes requests, saves the position after each, and adds it to the reply.

@@ -26,6 +26,8 @@ func TestActionsNeedNoTerminal(t *testing.T) {
 		}
 	}
 	guided := play.Progress{Command: "kubectl get pods"}
+	request(play.Request{Action: play.Intro}, "Well?", guided)
+	request(play.Request{Action: play.Guess, Guess: "None."}, "Type this", guided)
 	request(play.Request{Action: play.Task}, "Type this", guided)
 	request(play.Request{Action: play.Back}, "not reached the exercise", guided)
 	request(play.Request{Action: play.Next, Lesson: "9"}, "lesson 9 not found", guided)
@@ -34,7 +36,8 @@ func TestActionsNeedNoTerminal(t *testing.T) {
 	}
 
 	failing := play.Progress{Checks: []play.Condition{{Fact: "exists"}}}
-	request(play.Request{Action: play.Ran, Words: strings.Fields("kubectl get pods")}, "Your turn", failing)
+	request(play.Request{Action: play.Ran, Words: strings.Fields("kubectl get pods")}, "You guessed: None.", failing)
+	request(play.Request{Action: play.Guess, Guess: "Late."}, "Your turn", failing)
 	request(play.Request{Action: play.Hint}, "First.", failing)
 	_, _, err = a.Desk.Type(t.Context(), "kubectl create configmap otter")
 	must(t, err)

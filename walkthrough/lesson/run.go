@@ -128,21 +128,16 @@ func (a *Attempt) close(next transition) error {
 }
 
 // greet prints the introduction of a fresh attempt and asks for a guess. Otherwise it repeats the task.
-func (a *Attempt) greet(ctx context.Context, fresh bool) (err error) {
-	heading := "\n" + a.on.Paint(screen.Strong, fmt.Sprintf("%d. %s", a.Number, a.Title)) + "\n\n"
+func (a *Attempt) greet(ctx context.Context, actions play.Actions, fresh bool) error {
 	if !fresh {
-		play.Print(ctx, pager.Break(heading+a.task(), a.on, 2)) // below the notice about resuming or files
+		play.Print(ctx, pager.Break(a.heading()+a.task(), a.on, 2)) // below the notice about resuming or files
 		return nil
 	}
-	play.Print(ctx, heading+a.on.Markdown(a.names.Replace(a.opening)))
-	if a.guess, err = ask(ctx, "Your guess: "); err != nil {
-		return err
+	play.Print(ctx, actions[play.Intro](ctx, play.Request{Screen: a.on}).Text)
+	guess, err := ask(ctx, "Your guess: ")
+	if err == nil {
+		play.Print(ctx, actions[play.Guess](ctx, play.Request{Guess: guess, Screen: a.on}).Text)
 	}
-	text, err := a.tell(ctx)
-	if len(a.files) > 0 {
-		text = "This lesson's files are in the shell's working directory:\n" + a.Desk.Dir() + "\n\n" + text
-	}
-	play.Print(ctx, "\n"+text)
 	return err
 }
 

@@ -22,14 +22,14 @@ func (s Session) shell(ctx context.Context, a *Attempt, fresh bool) (transition,
 	if err := a.save(); err != nil {
 		return transition{}, err
 	}
-	if err := a.greet(ctx, fresh); err != nil {
+	var next transition
+	actions := s.actions(a, func(t transition) { next = t; hangUp() })
+	if err := a.greet(ctx, actions, fresh); err != nil {
 		return transition{}, err
 	}
 	a.whenSolved = func() string { return s.recordSolved(a.Lesson) }
-	var next transition
 	err := a.Desk.Terminal(shell, play.Terminal{
-		Prompt: fmt.Sprintf("lesson %d", a.Number), Exercise: play.Lesson,
-		Actions: s.actions(a, func(t transition) { next = t; hangUp() }),
+		Prompt: fmt.Sprintf("lesson %d", a.Number), Exercise: play.Lesson, Actions: actions,
 	})
 	if ctx.Err() == nil && shell.Err() != nil {
 		err = nil

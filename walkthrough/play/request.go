@@ -17,8 +17,10 @@ type Action string
 
 // A session supports some of these actions.
 const (
-	Ran      Action = "ran"  // react to a command that has exited
-	Task     Action = "task" // repeat the task
+	Ran      Action = "ran"   // react to a command that has exited
+	Task     Action = "task"  // repeat the task
+	Intro    Action = "intro" // a lesson's title and opening question
+	Guess    Action = "guess" // answer that question, and get the first step
 	Check    Action = "check"
 	Hint     Action = "hint"
 	Solution Action = "solution"
@@ -33,6 +35,7 @@ type Request struct {
 	Exercise Exercise `json:"exercise"`         // which session it is for; for Ran, the kuberow subcommand, if any
 	Lesson   string   `json:"lesson,omitempty"` // for Next: a lesson's number
 	Reset    bool     `json:"reset,omitempty"`  // for Next: discard that lesson's saved attempt
+	Guess    string   `json:"guess,omitempty"`  // for Guess
 	Words    []string `json:"words,omitempty"`  // for Ran: the command line, starting with the program's name
 	Status   int      `json:"status,omitempty"` // for Ran: its exit status
 
