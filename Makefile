@@ -60,7 +60,7 @@ clients: bin/kuberow golden/clients/node/node_modules ## Test with client-go, co
 	cd golden/clients && KUBEBUILDER_ASSETS=$$($(CURDIR)/bin/kuberow envtest) KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=5m KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT=5m go test -vet=off -count=1 $(addprefix sigs.k8s.io/controller-runtime/pkg/,client builder envtest)
 
 answers: bin/kuberow ## Compare responses with those recorded from upstream
-	cd golden/reference && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 .
+	cd golden/reference && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 -timeout 30m .
 
 storage-tests: bin/kuberow ## Run upstream's storage tests on kuberow etcd; STORAGE=cacher selects the cache tests
 	dir=$(CURDIR)/bin/storage; mkdir -p $$dir && rm -rf $$dir/src && cp golden/reference/go.mod golden/reference/go.sum $$dir && \
@@ -263,7 +263,7 @@ release: bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in 
 	@rm -rf bin/release; mkdir -p bin/release/extras/completions
 	@set -e; for platform in $(PLATFORMS); do os=$${platform%/*}; name=kuberow-$$os-$${platform#*/}; [ $$os != windows ] || name=$$name.exe; \
 		$(GOBUILD) -platform $$platform -o bin/release/$$name; done
-	cp -R LICENSE README.md docs examples bin/release/extras
+	cp -R LICENSE NOTICE README.md SECURITY.md docs examples bin/release/extras
 	set -e; for shell in bash zsh fish; do bin/kuberow completion $$shell >bin/release/extras/completions/kuberow.$$shell; done
 	bin/kuberow completion powershell >bin/release/extras/completions/kuberow.ps1
 	go run ./internal/tools/licenses bin/release/kuberow-* $(AGENT_ARCHS:%=bin/agent-%) >bin/release/extras/THIRD_PARTY_LICENSES.txt
