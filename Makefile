@@ -37,19 +37,21 @@ E2E = KUBEROW_E2E=1 KUBEROW=$(CURDIR)/bin/kuberow KUBECTL=$(CURDIR)/$(KUBECTL)
 E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/bin/kubectl-1.34 SQLITE_337=$(CURDIR)/bin/sqlite337 ETCDCTL=$(CURDIR)/bin/etcdctl
 
 # make test and make test-long share no test, and together they run all tests of this module. Linking a test costs
-# about as much as running it, so they divide the packages; only golden is divided by test name.
+# about as much as running it, so they divide the packages; only golden and api are divided by test name.
 LONG = ./golden/cluster ./golden/internal/... ./api/etcd ./api/openapi ./controllers/internal/reconcile ./docker \
 	./internal/datadir ./internal/drill ./internal/importer/... ./internal/server/... ./raftlog/... ./walkthrough/...
 SHORT = $(filter-out kuberow/golden $(shell go list $(LONG)),$(shell go list ./...))
+API_LONG = '^TestTimeGrowsWithTheObject$$'
 GOLDEN_SHORT = '^(TestReadme|TestRecordingsReplay|TestMarkdownLinks|TestDocs(NameWhatIsThere|AreComplete|Blocks))$$'
 
 # Without go vet, which make verify runs. SQLite 3.37 is tested too once test-tools has built it.
 test: bin/kuberow $(KUBECTL) ## Run the short test suite: the API, controllers, store and README
-	@$(E2E) SQLITE_337=$$(ls $(CURDIR)/bin/sqlite337 2>/dev/null) $(GOTEST) -vet=off -timeout 30m $(SHORT)
+	@$(E2E) SQLITE_337=$$(ls $(CURDIR)/bin/sqlite337 2>/dev/null) $(GOTEST) -vet=off -timeout 30m -skip $(API_LONG) $(SHORT)
 	$(E2E) $(GOTEST) -vet=off -timeout 30m -run $(GOLDEN_SHORT) ./golden
 
 test-long: bin/kuberow test-tools ## Run what make test leaves out: Raft, Docker, lessons, labs and end-to-end tests
 	$(E2E_ALL) KUBEROW_SOAK=10m $(GOTEST) -vet=off -timeout 60m -skip $(GOLDEN_SHORT) ./golden $(LONG)
+	$(GOTEST) -vet=off -run $(API_LONG) ./api
 
 test-tools: $(KUBECTL) $(KUBECTLS_OLD) bin/sqlite337 bin/etcdctl
 
