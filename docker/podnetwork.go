@@ -8,7 +8,6 @@ import (
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
-	"github.com/docker/docker/errdefs"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -172,7 +171,7 @@ func (r *Runtime) NetworkName() string { return r.owner().Name() }
 
 // RemoveNetwork forgets the network; the pods must be gone.
 func (r *Runtime) RemoveNetwork(ctx context.Context) error {
-	if err := r.engine.NetworkRemove(ctx, r.NetworkName()); err != nil && !errdefs.IsNotFound(err) {
+	if err := r.engine.NetworkRemove(ctx, r.NetworkName()); err != nil && !cerrdefs.IsNotFound(err) {
 		return fmt.Errorf("remove the network %s: %w", r.NetworkName(), err)
 	}
 	return nil
