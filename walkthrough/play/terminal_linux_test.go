@@ -108,13 +108,15 @@ func TestAShellClosesQuietly(t *testing.T) {
 	t.Parallel()
 	d := open(t, t.TempDir())
 	defer closed(t, d)
+	attended, done := play.Attended(t.Context()) // as a session does; under nohup, the shell would ignore SIGHUP
+	defer done()
 	for _, name := range []string{"bash", "zsh"} {
 		path, err := exec.LookPath(name)
 		if err != nil {
 			t.Logf("%s is not installed", name)
 			continue
 		}
-		ctx, hangUp := context.WithCancel(t.Context())
+		ctx, hangUp := context.WithCancel(attended)
 		shell, err := d.Shell(ctx, play.Terminal{Shell: path, Prompt: "desk"})
 		if err != nil {
 			t.Fatal(err)
