@@ -15,7 +15,9 @@ import (
 func TestLabAsksForANameInAConsole(t *testing.T) {
 	const inConsole = "KUBEROW_TEST_CONSOLE"
 	if os.Getenv(inConsole) == "" { // a test runner may have no console, so the test restarts itself in a hidden one
-		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+		self, err := os.Executable()
+		must(t, err)
+		cmd := exec.CommandContext(t.Context(), self, "-test.run=^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), inConsole+"=1")
 		cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_NO_WINDOW}
 		if out, err := cmd.CombinedOutput(); err != nil {
