@@ -67,7 +67,7 @@ func TestDocsExamples(t *testing.T) {
 
 func needBinary(t *testing.T) {
 	if os.Getenv("KUBEROW_E2E") == "" {
-		t.Skip("KUBEROW_E2E is not set: make test builds what this needs and runs it")
+		t.Skip("KUBEROW_E2E is not set: make test-all builds what this needs and runs it")
 	}
 }
 

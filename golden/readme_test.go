@@ -11,7 +11,7 @@ import (
 
 const readmePage = "../README.md"
 
-// Nodes become schedulable just after the ready line, sooner than a user can switch terminals. If a pod has to wait
+// The ready line waits only 15 seconds for the nodes, which a busy test machine can exceed. If a pod has to wait
 // for one, the node's update is the cause of its start, which is then missing from the command's ripple.
 const schedulableNodes = `SELECT 'schedulable=' || count(*) AS nodes FROM live JOIN kv USING (id)
 	WHERE live.resource = 'nodes' AND json_extract(value, '$.spec.taints[0]') IS NULL

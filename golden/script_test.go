@@ -29,7 +29,7 @@ import (
 // succeeds; images imports what containers run; settle waits until the controllers are idle.
 func TestScripts(t *testing.T) {
 	if os.Getenv("KUBEROW_E2E") == "" {
-		t.Skip("KUBEROW_E2E is not set: make test builds what these scripts need and runs them")
+		t.Skip("KUBEROW_E2E is not set: make test-all builds what these scripts need and runs them")
 	}
 	kubectl := os.Getenv("KUBECTL")
 	if kubectl == "" {
@@ -212,8 +212,8 @@ func cmdServe(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// cmdSettle waits until the controllers have reacted to every write. The ready line precedes their first writes, such
-// as the nodes, and a pod that waits for one of those has it as its cause.
+// cmdSettle waits until the controllers have reacted to every write. The ready line waits only for the nodes, not
+// for their other first writes, and a pod that waits for one of those has it as its cause.
 func cmdSettle(ts *testscript.TestScript, _ bool, _ []string) {
 	for after := "0"; ; {
 		query := "SELECT DISTINCT origin FROM request WHERE origin > " + after + " ORDER BY origin"

@@ -34,7 +34,7 @@ var (
 // -update records instead.
 func TestTranscripts(t *testing.T) {
 	if os.Getenv("KUBEROW_E2E") == "" {
-		t.Skip("KUBEROW_E2E is not set: make test builds what this needs and runs it")
+		t.Skip("KUBEROW_E2E is not set: make test-all builds what this needs and runs it")
 	}
 	files, err := filepath.Glob(filepath.Join(*transcripts, "*.txt"))
 	if err != nil || len(files) == 0 {
