@@ -17,9 +17,9 @@ import (
 // SQLite looks the function up when it prepares a statement. It never calls it, as the CASE says, so
 // the server's writes pay next to nothing.
 
-// guarded are the tables that change by Tx alone. Not here: proposal, clock_step, controller, clock_pin and raft_lab, which are for others to write.
+// guarded are the tables that change by Tx alone. Not here: proposal, clock_step, controller, clock_pin, raft_lab and fault_rule, which are for others to write.
 var guarded = []string{"kv", "live", "label", "field", "owner", "resource", "lease", "request", "store", "raft_log", "raft_state", "raft_member", "raft_overwritten",
-	"raft_progress", "sweep", "client_compaction", "volume_file", "container_log", "setting"}
+	"raft_progress", "sweep", "client_compaction", "volume_file", "container_log", "setting", "api_request"}
 
 const guardFunction = "only_the_server_writes_here__insert_into_proposal"
 

@@ -11,6 +11,7 @@ func migrations() []string {
 			definition("client_compaction") + toVersion3,
 		definition("volume_file") + definition("container_log") + definition("setting") + toVersion4 +
 			rebuild("sweep", `INSERT INTO sweep (one, revision) SELECT one, revision FROM temp.old;`),
+		definition("api_request") + definition("fault_rule"),
 	}
 }
 

@@ -108,7 +108,7 @@ func migrate(ctx context.Context, tx *sqlx.Tx, from int64, disposable bool) erro
 			return err
 		}
 	}
-	if _, exists := have["sweep"]; !exists { // the last step reads it
+	if _, exists := have["sweep"]; !exists { // the step to version 4 reads it
 		before = append(before, definition("sweep")+recreatable["sweep"])
 	}
 	script := slices.Concat(before, migrations()[from-1:])
@@ -132,6 +132,7 @@ var introduced = map[string]int64{
 	"clock_step": 2, "controller": 2, "live_lease": 2, "request_origin": 2,
 	"client_compaction": 3, "raft_lab": 3, "raft_overwritten": 3, "raft_progress": 3, "kv_ended": 3,
 	"volume_file": 4, "container_log": 4, "setting": 4,
+	"api_request": 5, "fault_rule": 5,
 }
 
 // conflicts reports whether an object in a file of the given version is the user's, and has a name that kuberow
@@ -146,7 +147,10 @@ func conflicts(o schemaObject, version int64) bool {
 
 // rejectAddedColumns protects the user's columns in the tables that the migration replaces.
 func rejectAddedColumns(ctx context.Context, tx *sqlx.Tx, from int64) error {
-	replaced := []string{"sweep"}
+	var replaced []string
+	if from < 4 {
+		replaced = append(replaced, "sweep")
+	}
 	if from == 1 {
 		replaced = append(replaced, "request", "raft_state", "live", "proposal", "store")
 	}

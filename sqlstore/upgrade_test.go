@@ -21,10 +21,14 @@ import (
 // fixture unpacks the database that an earlier build wrote, and runs statements on it.
 // Version 2 is the version 1 file, upgraded by the store and views of commit 6289cfb. Version 3 and snapshot3 were
 // written by the f4636c9 binary, with one Deployment and a deleted ConfigMap. Version 4 is version 3, upgraded.
+// The current version is the previous one, upgraded now.
 func fixture(t *testing.T, version int, statements ...string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "cluster.db")
-	unpack(t, fmt.Sprintf("testdata/version%d.db.gz", version), path)
+	unpack(t, fmt.Sprintf("testdata/version%d.db.gz", min(version, sqlstore.SchemaVersion-1)), path)
+	if version == sqlstore.SchemaVersion {
+		must(t, sqlstore.PrepareCopy(t.Context(), path))
+	}
 	must(t, foreign(t, path, statements...).Close())
 	return path
 }

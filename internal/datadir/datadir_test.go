@@ -105,7 +105,11 @@ func TestReadCommandsLeaveEachSchemaVersionUnchanged(t *testing.T) {
 		t.Run(fmt.Sprint(version), func(t *testing.T) {
 			ctx, dir := t.Context(), t.TempDir()
 			forked, saved, restored := t.TempDir(), t.TempDir(), t.TempDir()
-			unpack(t, fmt.Sprint("version", version), filepath.Join(dir, "1")) // as cluster up lays it out
+			stored := fmt.Sprint("version", min(version, sqlstore.SchemaVersion-1))
+			path := unpack(t, stored, filepath.Join(dir, "1")) // as cluster up lays it out
+			if version == sqlstore.SchemaVersion {
+				must(t, sqlstore.PrepareCopy(ctx, path))
+			}
 			t.Setenv("TMPDIR", dir)
 			defer unchanged(t, dir)()
 

@@ -19,7 +19,7 @@ import (
 // withoutHistory are the tables that are updated in place. A query for the past must not show their current rows.
 var withoutHistory = []string{
 	"volume_file", "container_log", "setting", "proposal", "controller", "client_compaction",
-	"raft_state", "raft_member", "raft_progress", "raft_overwritten", "raft_lab",
+	"raft_state", "raft_member", "raft_progress", "raft_overwritten", "raft_lab", "api_request", "fault_rule",
 }
 
 // queryAt calls query with a read-only, temporary copy of the database as it was at a revision.
