@@ -149,6 +149,7 @@ soak: bin/kuberow ## Simulate two busy hours, and check that storage and latency
 generate: ## Update generated files
 	cp schema.sql sqlstore/schema.sql
 	go generate ./...
+	go test ./tables -run TestSchemaReference -update
 	go test ./internal/cli -run TestReferenceIsCurrent -update
 
 verify: compat ## Check formatting, go vet, go.mod, generated files and compatibility

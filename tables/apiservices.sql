@@ -1,4 +1,4 @@
--- apiservices: what kubectl get apiservices prints.
+-- apiservices: one row per API group and version that the API server serves or forwards.
 --
 -- view: apiservices
 -- resource: apiregistration.k8s.io/apiservices
@@ -23,10 +23,12 @@ CREATE VIEW apiservices_row AS
 SELECT o.id, o.name,
   iif(o.value -> '$.spec.service' IS NULL, 'Local',
     coalesce(o.value ->> '$.spec.service.namespace', '') || '/' || coalesce(o.value ->> '$.spec.service.name', '')) AS service,
+    -- the Service that handles it, or Local for the API server itself
   coalesce((
     SELECT iif(value ->> '$.status' = 'True', 'True',
       (value ->> '$.status') || coalesce(' (' || nullif(value ->> '$.reason', '') || ')', ''))
     FROM json_each(o.value -> '$.status.conditions') WHERE value ->> '$.type' = 'Available' ORDER BY key LIMIT 1), 'Unknown') AS available,
+    -- True if it responds, otherwise False and the reason
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -54,11 +54,16 @@ func CellsOf(ctx context.Context, q sqlx.QueryerContext, t Table, value string) 
 	return cells[0], err
 }
 
-// rowBody is the query of NAME_row.
+// ownKind restricts NAME_row to the keys of its resource. With a range or GLOB, SQLite could choose to walk the
+// resource's whole history instead of looking up rows by id.
+func (t Table) ownKind() string { return "\nWHERE instr(o.kv_key, " + text(t.Prefix) + ") = 1" }
+
+// rowBody is the query of NAME_row, for a caller that chooses the rows itself.
 func (t Table) rowBody() (string, error) {
 	for _, v := range t.Views {
 		if v.Name == t.Name+"_row" {
-			return v.body()
+			body, err := v.body()
+			return strings.TrimSuffix(body, t.ownKind()), err
 		}
 	}
 	return "", fmt.Errorf("render %s: it has no view of rows", t.Name)

@@ -1,4 +1,4 @@
--- certificatesigningrequests: what kubectl get certificatesigningrequests prints.
+-- certificatesigningrequests: one row per request for a certificate.
 --
 -- view: certificatesigningrequests
 -- resource: certificates.k8s.io/certificatesigningrequests
@@ -41,8 +41,10 @@ CREATE VIEW certificatesigningrequests_row AS
 SELECT o.id, o.name,
   o.age,
   coalesce(nullif(o.value ->> '$.spec.signerName', ''), '<none>') AS signername,
-  coalesce(o.value ->> '$.spec.username', '') AS requestor,
+    -- the signer that is asked to issue it
+  coalesce(o.value ->> '$.spec.username', '') AS requestor, -- the user who made the request
   iif(o.value ->> '$.spec.expirationSeconds' IS NULL, '<none>', {{duration o.value ->> '$.spec.expirationSeconds'}}) AS requestedduration,
+    -- how long the certificate should be valid
   CASE
     WHEN {{condition Denied}} IS NOT NULL THEN 'Denied'
     WHEN {{condition Approved}} IS NOT NULL THEN 'Approved'
@@ -50,6 +52,7 @@ SELECT o.id, o.name,
   END
     || iif({{condition Failed}} IS NOT NULL, ',Failed', '')
     || iif(o.value ->> '$.status.certificate' <> '', ',Issued', '') AS condition,
+    -- Pending, Approved or Denied, followed by Failed or Issued
   o.age_seconds
 FROM object AS o;
 

@@ -1,4 +1,4 @@
--- changes: every change of every field: what it was and what it became. The rows that compaction kept.
+-- changes: one row per field that an update changed, with its old and new value. Only the rows that compaction kept.
 --
 -- view: changes
 --
@@ -10,8 +10,14 @@
 -- The fields of both values are put side by side by GROUP BY: a join of two json_tree reads one of them again for each field of the other.
 
 CREATE VIEW changes AS
-SELECT kv.mod_revision AS revision, {{named kv.key}} AS object,
-  json_extract(f.value, '$[0]') AS field, json_extract(f.value, '$[1]') AS was, json_extract(f.value, '$[2]') AS now, kv.key, kv.id
+SELECT
+  kv.mod_revision AS revision, -- the revision of the update
+  {{named kv.key}} AS object, -- such as deployments/default/web
+  json_extract(f.value, '$[0]') AS field, -- its path, such as spec.replicas
+  json_extract(f.value, '$[1]') AS was, -- the old value; NULL for a new field
+  json_extract(f.value, '$[2]') AS now, -- the new value; NULL for a removed field
+  kv.key, -- the object's key, which is faster to filter by than object
+  kv.id -- kv.id of the new version
 FROM kv JOIN kv AS prev ON prev.id = kv.prev_id JOIN json_each((
   SELECT json_group_array(json_array({{field fullkey}}, was, now)) FROM (
     SELECT fullkey, max(was) AS was, max(now) AS now FROM (

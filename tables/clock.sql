@@ -1,4 +1,4 @@
--- clock: the time that every AGE is measured against, in whole unix seconds.
+-- clock: a single row with the cluster's time, which every age is measured against.
 --
 -- view: clock
 --
@@ -8,4 +8,5 @@
 
 CREATE VIEW clock AS
 SELECT coalesce((SELECT max(now) FROM clock_pin), CAST(strftime('%s', 'now') AS INTEGER) +
-  coalesce((SELECT ahead FROM clock_step WHERE ahead IS NOT NULL ORDER BY id DESC LIMIT 1), 0)) AS now;
+  coalesce((SELECT ahead FROM clock_step WHERE ahead IS NOT NULL ORDER BY id DESC LIMIT 1), 0)) AS now -- in Unix seconds
+;

@@ -1,4 +1,4 @@
--- clusterroles: what kubectl get clusterroles prints.
+-- clusterroles: one row per set of permissions that any namespace can use.
 --
 -- view: clusterroles
 -- resource: rbac.authorization.k8s.io/clusterroles
@@ -17,7 +17,7 @@
 
 CREATE VIEW clusterroles_row AS
 SELECT o.id, o.name,
-  o.created AS created_at,
+  o.created AS created_at, -- when it was created, in RFC 3339 format
   o.age_seconds
 FROM object AS o;
 

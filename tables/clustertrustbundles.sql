@@ -1,4 +1,4 @@
--- clustertrustbundles: what kubectl get clustertrustbundles prints.
+-- clustertrustbundles: one row per bundle of trusted CA certificates.
 --
 -- view: clustertrustbundles
 -- resource: certificates.k8s.io/clustertrustbundles
@@ -22,6 +22,7 @@
 CREATE VIEW clustertrustbundles_row AS
 SELECT o.id, o.name,
   coalesce(nullif(o.value ->> '$.spec.signerName', ''), '<none>') AS signername,
+    -- the signer that the certificates belong to
   o.age_seconds
 FROM object AS o;
 

@@ -1,4 +1,4 @@
--- configmaps: what kubectl get configmaps prints.
+-- configmaps: one row per ConfigMap, a set of configuration values.
 --
 -- view: configmaps
 -- resource: core/configmaps
@@ -22,7 +22,7 @@
 CREATE VIEW configmaps_row AS
 SELECT o.id, o.namespace, o.name,
   (SELECT count(*) FROM json_each(o.value -> '$.data'))
-    + (SELECT count(*) FROM json_each(o.value -> '$.binaryData')) AS data,
+    + (SELECT count(*) FROM json_each(o.value -> '$.binaryData')) AS data, -- the number of keys
   o.age,
   o.age_seconds
 FROM object AS o;

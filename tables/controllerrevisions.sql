@@ -1,4 +1,4 @@
--- controllerrevisions: what kubectl get controllerrevisions prints.
+-- controllerrevisions: one row per saved version of a StatefulSet's or DaemonSet's template.
 --
 -- view: controllerrevisions
 -- resource: apps/controllerrevisions
@@ -28,8 +28,8 @@ SELECT o.id, o.namespace, o.name,
         '.' || lower(substr(value ->> '$.apiVersion', 1, instr(value ->> '$.apiVersion', '/') - 1)), '')
       || '/' || (value ->> '$.name')
     FROM json_each(o.value -> '$.metadata.ownerReferences')
-    WHERE value ->> '$.controller' ORDER BY key LIMIT 1), '<none>') AS controller,
-  coalesce(o.value ->> '$.revision', 0) AS revision,
+    WHERE value ->> '$.controller' ORDER BY key LIMIT 1), '<none>') AS controller, -- the StatefulSet or DaemonSet
+  coalesce(o.value ->> '$.revision', 0) AS revision, -- the version's number, as in kubectl rollout history
   o.age,
   o.age_seconds
 FROM object AS o;

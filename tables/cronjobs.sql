@@ -1,4 +1,4 @@
--- cronjobs: what kubectl get cronjobs prints.
+-- cronjobs: one row per CronJob, which creates Jobs on a schedule.
 --
 -- view: cronjobs
 -- resource: batch/cronjobs
@@ -43,17 +43,22 @@
 
 CREATE VIEW cronjobs_row AS
 SELECT o.id, o.namespace, o.name,
-  coalesce(o.value ->> '$.spec.schedule', '') AS schedule,
-  coalesce(o.value ->> '$.spec.timeZone', '<none>') AS timezone,
+  coalesce(o.value ->> '$.spec.schedule', '') AS schedule, -- in cron format
+  coalesce(o.value ->> '$.spec.timeZone', '<none>') AS timezone, -- the time zone of the schedule
   CASE o.value ->> '$.spec.suspend' WHEN 1 THEN 'True' WHEN 0 THEN 'False' ELSE '<unset>' END AS suspend,
-  coalesce(json_array_length(o.value, '$.status.active'), 0) AS active,
+    -- True while it creates no Jobs
+  coalesce(json_array_length(o.value, '$.status.active'), 0) AS active, -- the number of its Jobs that are running
   iif(o.value ->> '$.status.lastScheduleTime' IS NULL, '<none>', {{since o.value ->> '$.status.lastScheduleTime'}}) AS last_schedule,
+    -- how long ago a Job was last scheduled, as text
   o.age,
   {{containers $.spec.jobTemplate.spec.template; $.name}} AS containers,
-  {{containers $.spec.jobTemplate.spec.template; $.image}} AS images,
+    -- the names of the template's containers, separated by commas
+  {{containers $.spec.jobTemplate.spec.template; $.image}} AS images, -- the images of those containers
   coalesce({{selector o.value -> '$.spec.jobTemplate.spec.selector'}}, '<none>') AS selector,
+    -- the label selector for its pods
   o.age_seconds,
   {{elapsed o.value ->> '$.status.lastScheduleTime'}} AS last_schedule_seconds
+    -- last_schedule in seconds; NULL for never
 FROM object AS o;
 
 CREATE VIEW cronjobs AS

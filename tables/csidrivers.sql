@@ -1,4 +1,4 @@
--- csidrivers: what kubectl get csidrivers prints.
+-- csidrivers: one row per installed storage driver.
 --
 -- view: csidrivers
 -- resource: storage.k8s.io/csidrivers
@@ -73,12 +73,18 @@
 CREATE VIEW csidrivers_row AS
 SELECT o.id, o.name,
   iif(o.value ->> '$.spec.attachRequired' IS 0, 'false', 'true') AS attachrequired,
+    -- true if a volume must be attached to a node before it is mounted
   {{bool o.value ->> '$.spec.podInfoOnMount'}} AS podinfoonmount,
+    -- true if the driver is told which pod mounts a volume
   {{bool o.value ->> '$.spec.storageCapacity'}} AS storagecapacity,
+    -- true if the scheduler considers the driver's free space
   iif(o.value -> '$.spec.tokenRequests' IS NULL, '<unset>',
     coalesce((SELECT group_concat(value ->> '$.audience', ',') FROM json_each(o.value -> '$.spec.tokenRequests')), '')) AS tokenrequests,
+    -- the audiences of the service account tokens that the driver needs
   {{bool o.value ->> '$.spec.requiresRepublish'}} AS requiresrepublish,
+    -- true if mounted volumes are refreshed periodically
   coalesce(nullif({{join o.value -> '$.spec.volumeLifecycleModes'}}, ''), '<none>') AS modes,
+    -- the volume lifetimes that it supports: Persistent or Ephemeral
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -1,4 +1,4 @@
--- csinodes: what kubectl get csinodes prints.
+-- csinodes: one row per node that reports its storage drivers.
 --
 -- view: csinodes
 -- resource: storage.k8s.io/csinodes
@@ -19,7 +19,7 @@
 
 CREATE VIEW csinodes_row AS
 SELECT o.id, o.name,
-  coalesce(json_array_length(o.value, '$.spec.drivers'), 0) AS drivers,
+  coalesce(json_array_length(o.value, '$.spec.drivers'), 0) AS drivers, -- the number of drivers on the node
   o.age,
   o.age_seconds
 FROM object AS o;

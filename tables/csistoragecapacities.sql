@@ -1,4 +1,4 @@
--- csistoragecapacities: what kubectl get csistoragecapacities prints.
+-- csistoragecapacities: one row per report of a storage driver's free space.
 --
 -- view: csistoragecapacities
 -- resource: storage.k8s.io/csistoragecapacities
@@ -17,7 +17,7 @@
 
 CREATE VIEW csistoragecapacities_row AS
 SELECT o.id, o.namespace, o.name,
-  o.created AS created_at,
+  o.created AS created_at, -- when it was created, in RFC 3339 format
   o.age_seconds
 FROM object AS o;
 

@@ -5,8 +5,10 @@ package tables
 // the column declares; a value of another type shows nothing, as upstream.
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
+	"unicode"
 )
 
 // Definition is what a CustomResourceDefinition says about one version's table.
@@ -47,6 +49,11 @@ func Custom(d Definition) Table {
 		columns = []CustomColumn{{Name: "Age", Type: "date", Description: ageDescription(), JSONPath: ".metadata.creationTimestamp"}}
 	}
 	taken := map[string]bool{"id": true, "namespace": true, "name": true}
+	for _, name := range []string{"namespace", "name"} {
+		if t.Namespaced || name == "name" {
+			t.described = append(t.described, description{name, lookup(objectColumns(), name)})
+		}
+	}
 	var cells []string
 	for _, c := range columns {
 		column := Column{
@@ -57,22 +64,38 @@ func Custom(d Definition) Table {
 			column.Description = "Custom resource definition column (in JSONPath format): " + c.JSONPath
 		}
 		t.Columns = append(t.Columns, column)
+		t.described = append(t.described, description{column.SQL, c.describe()})
 		cells = append(cells, customCell(c)+" AS "+quote(column.SQL))
 	}
 	// These are named last, so that they never take the name of a printer column.
 	var numeric []string
-	add := func(name, sql string) {
+	add := func(name, sql, about string) {
 		name = freeName(name, taken)
 		numeric, cells = append(numeric, name), append(cells, sql+" AS "+quote(name))
+		t.described = append(t.described, description{name, about})
 	}
-	add("age_seconds", "o.age_seconds")
+	add("age_seconds", "o.age_seconds", lookup(objectColumns(), "age_seconds"))
 	for i, c := range columns {
 		if c.Type == "date" && c.JSONPath != ".metadata.creationTimestamp" {
 			c.Type = "elapsed"
-			add(t.Columns[i+1].SQL+"_seconds", customCell(c))
+			add(t.Columns[i+1].SQL+"_seconds", customCell(c), t.Columns[i+1].SQL+" in seconds")
 		}
 	}
 	return t.withViews(cells, numeric)
+}
+
+// describe returns the column's description as one short line, because it is installed in a comment.
+func (c CustomColumn) describe() string {
+	if c.Type == "date" && c.JSONPath == ".metadata.creationTimestamp" {
+		return lookup(objectColumns(), "age")
+	}
+	about := cmp.Or(strings.TrimSpace(c.Description), "the field "+c.JSONPath)
+	words := strings.FieldsFunc(about, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
+	line := []rune(strings.Join(words, " "))
+	if len(line) > 200 {
+		return string(line[:200]) + "..."
+	}
+	return string(line)
 }
 
 // CustomScale are the columns of a custom resource's Scale; they have other words than those of the built-in kinds.
@@ -104,7 +127,8 @@ func (t Table) withViews(cells, numeric []string) Table {
 	// the end of the range: the prefix with its last slash counted up by one
 	end := strings.TrimSuffix(t.Prefix, "/") + "0"
 	t.Views = []View{
-		{t.Name + "_row", t.customHeader(t.Name+"_row") + "SELECT " + strings.Join(rowColumns, ",\n  ") + "\nFROM object AS o"},
+		{t.Name + "_row", t.customHeader(t.Name+"_row") + "SELECT " + strings.Join(rowColumns, ",\n  ") +
+			"\nFROM object AS o" + t.ownKind()},
 		{t.Name, t.customHeader(t.Name) + "SELECT " + ns + list +
 			"\nFROM live AS l JOIN " + row + " AS r USING (id)" +
 			"\nWHERE l.key >= " + text(t.Prefix) + " AND l.key < " + text(end)},

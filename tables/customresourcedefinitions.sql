@@ -1,4 +1,4 @@
--- customresourcedefinitions: what kubectl get customresourcedefinitions prints.
+-- customresourcedefinitions: one row per definition of a custom resource.
 --
 -- view: customresourcedefinitions
 -- resource: apiextensions.k8s.io/customresourcedefinitions
@@ -29,16 +29,18 @@
 
 CREATE VIEW customresourcedefinitions_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.spec.scope', '') AS scope,
+  coalesce(o.value ->> '$.spec.scope', '') AS scope, -- Namespaced or Cluster
   coalesce((SELECT group_concat(version, ',') FROM (
     SELECT (value ->> '$.name') || iif(value ->> '$.storage', '(storage)', '') AS version
     FROM json_each(o.value -> '$.spec.versions') WHERE value ->> '$.served' ORDER BY 1)), '') AS versions,
-  o.created AS created_at,
-  coalesce(o.value ->> '$.spec.group', '') AS "group",
-  coalesce(o.value ->> '$.spec.names.kind', '') AS kind,
-  {{join o.value -> '$.spec.names.shortNames'}} AS shortnames,
+    -- the versions that are served; the stored one is marked
+  o.created AS created_at, -- when it was created, in RFC 3339 format
+  coalesce(o.value ->> '$.spec.group', '') AS "group", -- the API group of the resource
+  coalesce(o.value ->> '$.spec.names.kind', '') AS kind, -- the kind of its objects
+  {{join o.value -> '$.spec.names.shortNames'}} AS shortnames, -- the abbreviations that kubectl accepts
   iif(EXISTS (SELECT * FROM json_each(o.value -> '$.status.conditions')
     WHERE value ->> '$.type' = 'Established' AND value ->> '$.status' = 'True'), 'true', 'false') AS established,
+    -- true once the API serves the resource
   o.age_seconds
 FROM object AS o;
 

@@ -1,4 +1,4 @@
--- daemonsets: what kubectl get daemonsets prints.
+-- daemonsets: one row per DaemonSet, which runs a pod on each node.
 --
 -- view: daemonsets
 -- resource: apps/daemonsets
@@ -43,16 +43,19 @@
 
 CREATE VIEW daemonsets_row AS
 SELECT o.id, o.namespace, o.name,
-  coalesce(o.value ->> '$.status.desiredNumberScheduled', 0) AS desired,
-  coalesce(o.value ->> '$.status.currentNumberScheduled', 0) AS current,
-  coalesce(o.value ->> '$.status.numberReady', 0) AS ready,
+  coalesce(o.value ->> '$.status.desiredNumberScheduled', 0) AS desired, -- the number of nodes that should run the pod
+  coalesce(o.value ->> '$.status.currentNumberScheduled', 0) AS current, -- the number of those nodes that have the pod
+  coalesce(o.value ->> '$.status.numberReady', 0) AS ready, -- the number of nodes on which the pod is ready
   coalesce(o.value ->> '$.status.updatedNumberScheduled', 0) AS uptodate,
+    -- the number of nodes whose pod has the current template
   coalesce(o.value ->> '$.status.numberAvailable', 0) AS available,
+    -- the number of nodes whose pod has been ready for minReadySeconds
   {{labels o.value -> '$.spec.template.spec.nodeSelector'}} AS node_selector,
+    -- the labels that a node needs to get the pod
   o.age,
-  {{containers $.spec.template; $.name}} AS containers,
-  {{containers $.spec.template; $.image}} AS images,
-  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector,
+  {{containers $.spec.template; $.name}} AS containers, -- the names of the template's containers, separated by commas
+  {{containers $.spec.template; $.image}} AS images, -- the images of those containers
+  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector, -- the label selector for its pods
   o.age_seconds
 FROM object AS o;
 

@@ -1,4 +1,4 @@
--- deployments: what kubectl get deployments prints.
+-- deployments: one row per Deployment, which keeps a number of pods running and rolls out changes.
 --
 -- view: deployments
 -- resource: apps/deployments
@@ -32,19 +32,22 @@
 CREATE VIEW deployments_row AS
 SELECT o.id, o.namespace, o.name,
   coalesce(o.value ->> '$.status.readyReplicas', 0) || '/' || coalesce(o.value ->> '$.spec.replicas', 0) AS ready,
-  coalesce(o.value ->> '$.status.updatedReplicas', 0) AS uptodate,
+    -- ready pods and desired pods, as text: 2/3
+  coalesce(o.value ->> '$.status.updatedReplicas', 0) AS uptodate, -- the number of pods that have the current template
   coalesce(o.value ->> '$.status.availableReplicas', 0) AS available,
+    -- the number of pods that have been ready for minReadySeconds
   o.age,
-  {{containers $.spec.template; $.name}} AS containers,
-  {{containers $.spec.template; $.image}} AS images,
-  coalesce({{selector o.value -> '$.spec.selector'}}, '') AS selector,
+  {{containers $.spec.template; $.name}} AS containers, -- the names of the template's containers, separated by commas
+  {{containers $.spec.template; $.image}} AS images, -- the images of those containers
+  coalesce({{selector o.value -> '$.spec.selector'}}, '') AS selector, -- the label selector for its pods
   o.age_seconds,
-  coalesce(o.value ->> '$.status.readyReplicas', 0) AS ready_count,
-  coalesce(o.value ->> '$.spec.replicas', 0) AS desired_count
+  coalesce(o.value ->> '$.status.readyReplicas', 0) AS ready_count, -- the number of ready pods
+  coalesce(o.value ->> '$.spec.replicas', 0) AS desired_count, -- the number of desired pods
+  coalesce(o.value ->> '$.spec.replicas', 0) AS replicas -- spec.replicas; UPDATE it to scale
 FROM object AS o;
 
 CREATE VIEW deployments AS
 SELECT l.namespace, l.name, r.ready, r.uptodate, r.available, r.age, r.containers, r.images, r.selector,
-  r.age_seconds, r.ready_count, r.desired_count
+  r.age_seconds, r.ready_count, r.desired_count, r.replicas
 FROM live AS l JOIN deployments_row AS r USING (id)
 WHERE l.key >= '/registry/deployments/' AND l.key < '/registry/deployments0';

@@ -1,4 +1,4 @@
--- deviceclasses: what kubectl get deviceclasses prints.
+-- deviceclasses: one row per category of device that pods can claim.
 --
 -- view: deviceclasses
 -- resource: resource.k8s.io/deviceclasses

@@ -1,4 +1,4 @@
--- devicetaintrules: what kubectl get devicetaintrules prints.
+-- devicetaintrules: one row per taint on devices.
 --
 -- view: devicetaintrules
 -- resource: resource.k8s.io/devicetaintrules
@@ -33,10 +33,12 @@
 
 CREATE VIEW devicetaintrules_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.spec.taint.key', '') AS key,
-  coalesce(o.value ->> '$.spec.taint.value', '') AS value,
+  coalesce(o.value ->> '$.spec.taint.key', '') AS key, -- the taint's key
+  coalesce(o.value ->> '$.spec.taint.value', '') AS value, -- the taint's value
   coalesce(o.value ->> '$.spec.taint.effect', '') AS effect,
+    -- what happens to claims that do not tolerate it, such as NoSchedule
   iif(o.value ->> '$.spec.taint.timeAdded' IS NULL, '', {{since o.value ->> '$.spec.taint.timeAdded'}}) AS timeadded,
+    -- how long ago the taint was added, as text
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -4,7 +4,7 @@
 //
 // The cells of a Table answer and the rows of SELECT * FROM pods come from the
 // same view, so that kubectl and sqlite3 can not disagree. For each kind there
-// are two views: NAME_row renders any row of kv by its id, also an old one and
+// are two views: NAME_row renders a kv row of the kind by id, also an old one and
 // also a tombstone (as what it deleted), and NAME is NAME_row over the rows
 // that live points at.
 //

@@ -1,4 +1,4 @@
--- endpoints: what kubectl get endpoints prints: the first three addresses and how many more.
+-- endpoints: one row per list of a Service's addresses, in the API that EndpointSlices replace.
 --
 -- view: endpoints
 -- resource: core/endpoints
@@ -36,7 +36,7 @@ SELECT o.id, o.namespace, o.name,
         LEFT JOIN json_each(s.value -> '$.ports') AS p
         JOIN json_each(s.value -> '$.addresses') AS a
         ORDER BY 1))
-  END AS endpoints,
+  END AS endpoints, -- the first three ready addresses, and how many more there are
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -1,4 +1,4 @@
--- endpointslices: what kubectl get endpointslices prints: three ports, three addresses and how many more.
+-- endpointslices: one row per EndpointSlice, a list of addresses behind a Service.
 --
 -- view: endpointslices
 -- resource: discovery.k8s.io/endpointslices
@@ -31,9 +31,11 @@
 
 CREATE VIEW endpointslices_row AS
 SELECT o.id, o.namespace, o.name,
-  coalesce(o.value ->> '$.addressType', '') AS addresstype,
+  coalesce(o.value ->> '$.addressType', '') AS addresstype, -- IPv4, IPv6 or FQDN
   {{more SELECT key AS n, CAST(coalesce(value ->> '$.port', value ->> '$.name', '*') AS TEXT) AS item FROM json_each(o.value -> '$.ports')}} AS ports,
+    -- the first three ports, and how many more there are
   {{more SELECT row_number() OVER (ORDER BY e.key, a.key) - 1 AS n, a.value AS item FROM json_each(o.value -> '$.endpoints') AS e, json_each(e.value -> '$.addresses') AS a WHERE a.value IS NOT NULL}} AS endpoints,
+    -- the first three addresses, ready or not, and how many more there are
   o.age,
   o.age_seconds
 FROM object AS o;

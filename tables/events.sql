@@ -1,4 +1,4 @@
--- events: what kubectl get events prints.
+-- events: one row per Event, a report of something that happened to an object.
 --
 -- view: events
 -- resource: core/events, events.k8s.io/events
@@ -38,24 +38,28 @@
 CREATE VIEW events_row AS
 SELECT o.id,
   o.namespace,
-  {{since {{lastseen}}}} AS last_seen,
-  coalesce(o.value ->> '$.type', '') AS type,
-  coalesce(o.value ->> '$.reason', '') AS reason,
+  {{since {{lastseen}}}} AS last_seen, -- how long ago it last happened, as text
+  coalesce(o.value ->> '$.type', '') AS type, -- Normal or Warning
+  coalesce(o.value ->> '$.reason', '') AS reason, -- a short cause, such as BackOff
   lower(coalesce(o.value ->> '$.involvedObject.kind', ''))
     || coalesce('/' || nullif(o.value ->> '$.involvedObject.name', ''), '') AS object,
-  coalesce(o.value ->> '$.involvedObject.fieldPath', '') AS subobject,
+    -- the object that it is about, such as pod/web-1
+  coalesce(o.value ->> '$.involvedObject.fieldPath', '') AS subobject, -- the part of that object, such as a container
   coalesce(nullif(o.value ->> '$.source.component', ''), o.value ->> '$.reportingComponent', '')
     || coalesce(', ' || coalesce(nullif(o.value ->> '$.source.host', ''), nullif(o.value ->> '$.reportingInstance', '')), '') AS source,
-  trim(coalesce(o.value ->> '$.message', ''), char(9, 10, 11, 12, 13, 32, 133, 160)) AS message,
+    -- the component that reported it
+  trim(coalesce(o.value ->> '$.message', ''), char(9, 10, 11, 12, 13, 32, 133, 160)) AS message, -- what happened
   {{since coalesce(o.value ->> '$.firstTimestamp', o.value ->> '$.eventTime')}} AS first_seen,
+    -- how long ago it first happened, as text
   CASE
     WHEN o.value -> '$.series' IS NOT NULL THEN coalesce(o.value ->> '$.series.count', 0)
     ELSE coalesce(nullif(o.value ->> '$.count', 0), 1)
-  END AS count,
+  END AS count, -- how many times it happened
   o.name,
   o.age_seconds,
-  {{elapsed {{lastseen}}}} AS last_seen_seconds,
+  {{elapsed {{lastseen}}}} AS last_seen_seconds, -- last_seen in seconds
   {{elapsed coalesce(o.value ->> '$.firstTimestamp', o.value ->> '$.eventTime')}} AS first_seen_seconds
+    -- first_seen in seconds
 FROM object AS o;
 
 CREATE VIEW events AS

@@ -1,4 +1,5 @@
--- flowschemas: what kubectl get flowschemas prints: by precedence, not by name.
+-- flowschemas: one row per rule that assigns API requests to a priority level.
+-- kubectl lists them by precedence, not by name.
 --
 -- view: flowschemas
 -- resource: flowcontrol.apiserver.k8s.io/flowschemas
@@ -31,10 +32,13 @@
 CREATE VIEW flowschemas_row AS
 SELECT o.id, o.name,
   coalesce(o.value ->> '$.spec.priorityLevelConfiguration.name', '') AS prioritylevel,
+    -- the level that matching requests get
   coalesce(o.value ->> '$.spec.matchingPrecedence', 0) AS matchingprecedence,
+    -- among the rules that match, the lowest number wins
   coalesce(o.value ->> '$.spec.distinguisherMethod.type', '<none>') AS distinguishermethod,
+    -- how requests are grouped for fairness: ByUser or ByNamespace
   o.age,
-  coalesce({{condition Dangling}}, '?') AS missingpl,
+  coalesce({{condition Dangling}}, '?') AS missingpl, -- True if the priority level does not exist
   o.age_seconds
 FROM object AS o;
 

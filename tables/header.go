@@ -12,7 +12,8 @@ package tables
 //	--   COLUMN | HEADING | TYPE | FORMAT | PRIORITY [| bool or display]
 //	--     description, its lines joined by one space; \n is a line break
 //
-// A heading or format of "-" is none. Other comment lines are prose.
+// A heading or format of "-" is none. Other comment lines are prose. The descriptions in the header are upstream's,
+// for kubectl; describe.go explains those for readers of SQL.
 
 import (
 	"errors"

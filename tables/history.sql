@@ -1,4 +1,4 @@
--- history: every change, who asked for it and why; the rows that compaction kept.
+-- history: one row per change to an object, with its author, time and cause. Only the rows that compaction kept.
 --
 -- view: history
 --
@@ -8,18 +8,18 @@
 
 CREATE VIEW history AS
 SELECT
-  kv.mod_revision AS revision,
-  {{time r.at}} AS at,
-  r.user,
-  nullif(r.impersonator, '') AS impersonator,
-  r.agent,
-  nullif(r.command, '') AS command,
-  r.verb,
-  {{named kv.key}} AS object,
-  CASE kv.version WHEN 0 THEN 'deleted' WHEN 1 THEN 'created' ELSE 'updated' END AS change,
-  nullif(r.cause_revision, 0) AS cause_revision,
-  {{named {{causekey r}}}} AS cause_object,
-  r.path,
-  kv.key,
-  kv.id
+  kv.mod_revision AS revision, -- the revision of the change
+  {{time r.at}} AS at, -- when it was requested, in RFC 3339 format
+  r.user, -- the user or controller that wrote it
+  nullif(r.impersonator, '') AS impersonator, -- who acted as that user with kubectl --as; usually NULL
+  r.agent, -- the client's User-Agent, or the controller's name
+  nullif(r.command, '') AS command, -- such as kubectl apply; NULL for other clients
+  r.verb, -- such as create, update, patch or delete
+  {{named kv.key}} AS object, -- such as pods/default/web-1
+  CASE kv.version WHEN 0 THEN 'deleted' WHEN 1 THEN 'created' ELSE 'updated' END AS change, -- created, updated or deleted
+  nullif(r.cause_revision, 0) AS cause_revision, -- the change that a controller reacted to; NULL for none
+  {{named {{causekey r}}}} AS cause_object, -- the object of that change
+  r.path, -- the path of the HTTP request
+  kv.key, -- the object's key, which is faster to filter by than object
+  kv.id -- kv.id of the change, to join with kv or a NAME_row view
 FROM kv LEFT JOIN request AS r ON r.id = kv.request_id;

@@ -1,4 +1,4 @@
--- horizontalpodautoscalers: what kubectl get horizontalpodautoscalers prints: two metrics as current/target and how many more.
+-- horizontalpodautoscalers: one row per autoscaler, which sets a workload's replicas from metrics.
 --
 -- view: horizontalpodautoscalers
 -- resource: autoscaling/horizontalpodautoscalers
@@ -40,6 +40,7 @@
 CREATE VIEW horizontalpodautoscalers_row AS
 SELECT o.id, o.namespace, o.name,
   coalesce(o.value ->> '$.spec.scaleTargetRef.kind', '') || '/' || coalesce(o.value ->> '$.spec.scaleTargetRef.name', '') AS reference,
+    -- the workload that it scales
   coalesce((
     SELECT group_concat(metric, ', ') FILTER (WHERE n < 2) || iif(count(*) > 2, ' + ' || (count(*) - 2) || ' more...', '')
     FROM (
@@ -64,12 +65,14 @@ SELECT o.id, o.namespace, o.name,
             SELECT key AS n, value AS m, value ->> '$.type' AS type,
               lower(substr(value ->> '$.type', 1, 1)) || substr(value ->> '$.type', 2) AS field
             FROM json_each(o.value -> '$.spec.metrics')))))), '<none>') AS targets,
-  {{integer $.spec.minReplicas}} AS minpods,
-  coalesce(o.value ->> '$.spec.maxReplicas', 0) AS maxpods,
-  coalesce(o.value ->> '$.status.currentReplicas', 0) AS replicas,
+    -- the first two metrics as current/target, and how many more there are
+  {{integer $.spec.minReplicas}} AS minpods, -- the fewest replicas that it sets
+  coalesce(o.value ->> '$.spec.maxReplicas', 0) AS maxpods, -- the most replicas that it sets
+  coalesce(o.value ->> '$.status.currentReplicas', 0) AS replicas, -- the number of replicas that it last observed
   o.age,
   o.age_seconds,
   coalesce(CAST(o.value ->> '$.spec.minReplicas' AS TEXT), '<unset>') AS minpods_display
+    -- minpods as kubectl prints it
 FROM object AS o;
 
 CREATE VIEW horizontalpodautoscalers AS

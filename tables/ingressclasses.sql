@@ -1,4 +1,4 @@
--- ingressclasses: what kubectl get ingressclasses prints.
+-- ingressclasses: one row per type of Ingress controller.
 --
 -- view: ingressclasses
 -- resource: networking.k8s.io/ingressclasses
@@ -23,10 +23,11 @@ CREATE VIEW ingressclasses_row AS
 SELECT o.id,
   o.name
     || iif(o.value ->> '$.metadata.annotations."ingressclass.kubernetes.io/is-default-class"' = 'true', ' (default)', '') AS name,
-  coalesce(o.value ->> '$.spec.controller', '') AS controller,
+    -- its name, followed by (default) for the default class
+  coalesce(o.value ->> '$.spec.controller', '') AS controller, -- the controller that implements the class
   iif(o.value -> '$.spec.parameters' IS NULL, '<none>',
     (o.value ->> '$.spec.parameters.kind') || coalesce('.' || (o.value ->> '$.spec.parameters.apiGroup'), '')
-      || '/' || (o.value ->> '$.spec.parameters.name')) AS parameters,
+      || '/' || (o.value ->> '$.spec.parameters.name')) AS parameters, -- the object that configures the controller
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -1,4 +1,4 @@
--- ingresses: what kubectl get ingresses prints.
+-- ingresses: one row per Ingress, which routes HTTP requests to Services.
 --
 -- view: ingresses
 -- resource: networking.k8s.io/ingresses
@@ -25,7 +25,7 @@
 
 CREATE VIEW ingresses_row AS
 SELECT o.id, o.namespace, o.name,
-  coalesce(o.value ->> '$.spec.ingressClassName', '<none>') AS class,
+  coalesce(o.value ->> '$.spec.ingressClassName', '<none>') AS class, -- the IngressClass that handles it
   coalesce((
     -- three hosts; with more, upstream counts every rule beyond three, also one without a host
     SELECT group_concat(host, ',') FILTER (WHERE n <= 3)
@@ -33,10 +33,11 @@ SELECT o.id, o.namespace, o.name,
         ' + ' || (json_array_length(o.value, '$.spec.rules') - 3) || ' more...', '')
     FROM (SELECT key AS at, value ->> '$.host' AS host, row_number() OVER (ORDER BY key) AS n
       FROM json_each(o.value -> '$.spec.rules') WHERE value ->> '$.host' <> '')), '*') AS hosts,
+    -- the first three host names; * for any
   coalesce((SELECT group_concat(ip, ',') FROM (
     SELECT DISTINCT coalesce(nullif(value ->> '$.ip', ''), nullif(value ->> '$.hostname', '')) AS ip
-    FROM json_each(o.value -> '$.status.loadBalancer.ingress') ORDER BY 1)), '') AS address,
-  iif(json_array_length(o.value, '$.spec.tls') > 0, '80, 443', '80') AS ports,
+    FROM json_each(o.value -> '$.status.loadBalancer.ingress') ORDER BY 1)), '') AS address, -- where clients reach it
+  iif(json_array_length(o.value, '$.spec.tls') > 0, '80, 443', '80') AS ports, -- 80, and 443 if it has TLS
   o.age,
   o.age_seconds
 FROM object AS o;

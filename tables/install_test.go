@@ -222,6 +222,9 @@ func TestViewsTakeWishes(t *testing.T) {
 	for _, c := range []struct{ statement, wish string }{
 		{`DELETE FROM pods WHERE name = 'q'`, `/registry/pods/default/q`},
 		{`DELETE FROM namespaces WHERE name = 'team'`, `/registry/namespaces/team`},
+		{`UPDATE deployments SET replicas = 3`, `/registry/deployments/default/web {"spec":{"replicas":3}}`},
+		{`UPDATE deployments SET replicas = replicas - 2`, `/registry/deployments/default/web {"spec":{"replicas":0}}`},
+		{`UPDATE deployments SET replicas = 2`, `/registry/deployments/default/web {"spec":{"replicas":2}}`},
 		{`UPDATE deployments SET ready = 5 WHERE name = 'web'`, `/registry/deployments/default/web {"spec":{"replicas":5}}`},
 		{`UPDATE deployments SET ready = '0/7' WHERE name = 'web'`, `/registry/deployments/default/web {"spec":{"replicas":7}}`},
 		{`UPDATE labels SET value = 'shop' WHERE resource = 'pods' AND name = 'q' AND label = 'app'`, `/registry/pods/default/q {"metadata":{"labels":{"app":"shop"}}}`},
@@ -235,8 +238,11 @@ func TestViewsTakeWishes(t *testing.T) {
 		}
 	}
 	for _, wrong := range []string{"'many'", "''", "-1", "NULL", "'2/'"} {
-		if _, err := s.Exec(`UPDATE deployments SET ready = ` + wrong); err == nil || !strings.Contains(err.Error(), "ready must be a number of replicas, such as 5") {
+		if _, err := s.Exec(`UPDATE deployments SET ready = ` + wrong); err == nil || !strings.Contains(err.Error(), "must be a number of replicas, such as 5") {
 			t.Errorf("ready = %s: %v", wrong, err)
+		}
+		if _, err := s.Exec(`UPDATE deployments SET replicas = ` + wrong); err == nil {
+			t.Errorf("replicas = %s was accepted", wrong)
 		}
 	}
 }

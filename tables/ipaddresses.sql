@@ -1,4 +1,4 @@
--- ipaddresses: what kubectl get ipaddresses prints.
+-- ipaddresses: one row per IP address that is allocated to a Service.
 --
 -- view: ipaddresses
 -- resource: networking.k8s.io/ipaddresses
@@ -14,18 +14,18 @@
 --     object.
 --   age | - | string | - | 0
 
--- The API sends the age as a third cell without a heading, as upstream does; kubectl leaves it out, and so does ipaddresses.
+-- The API sends the age as a third cell without a heading, as upstream does; kubectl leaves it out.
 CREATE VIEW ipaddresses_row AS
 SELECT o.id, o.name,
   iif(o.value -> '$.spec.parentRef' IS NULL, '<none>',
     lower(coalesce(o.value ->> '$.spec.parentRef.resource', '') || coalesce('.' || nullif(o.value ->> '$.spec.parentRef.group', ''), ''))
       || coalesce('/' || nullif(o.value ->> '$.spec.parentRef.namespace', ''), '')
-      || '/' || coalesce(o.value ->> '$.spec.parentRef.name', '')) AS parentref,
+      || '/' || coalesce(o.value ->> '$.spec.parentRef.name', '')) AS parentref, -- the object that has the address
   o.age,
   o.age_seconds
 FROM object AS o;
 
 CREATE VIEW ipaddresses AS
-SELECT l.name, r.parentref, r.age_seconds
+SELECT l.name, r.parentref, r.age_seconds, r.age
 FROM live AS l JOIN ipaddresses_row AS r USING (id)
 WHERE l.key >= '/registry/ipaddresses/' AND l.key < '/registry/ipaddresses0';

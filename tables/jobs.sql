@@ -1,4 +1,4 @@
--- jobs: what kubectl get jobs prints.
+-- jobs: one row per Job, which runs pods until enough of them succeed.
 --
 -- view: jobs
 -- resource: batch/jobs
@@ -39,25 +39,26 @@ SELECT o.id, o.namespace, o.name,
     WHEN {{condition FailureTarget}} = 'True' THEN 'FailureTarget'
     WHEN {{condition SuccessCriteriaMet}} = 'True' THEN 'SuccessCriteriaMet'
     ELSE 'Running'
-  END AS status,
+  END AS status, -- such as Running, Complete, Failed or Suspended
   coalesce(o.value ->> '$.status.succeeded', 0) || '/' || CASE
     WHEN o.value -> '$.spec.completions' IS NOT NULL THEN o.value ->> '$.spec.completions'
     WHEN o.value ->> '$.spec.parallelism' > 1 THEN '1 of ' || (o.value ->> '$.spec.parallelism')
     ELSE '1'
-  END AS completions,
+  END AS completions, -- pods that succeeded and pods that must, as text: 1/3
   CASE
     WHEN o.value ->> '$.status.startTime' IS NULL THEN ''
     ELSE {{duration coalesce({{seconds o.value ->> '$.status.completionTime'}}, (SELECT now FROM clock)) - {{seconds o.value ->> '$.status.startTime'}}}}
-  END AS duration,
+  END AS duration, -- how long it has run, as text
   o.age,
-  {{containers $.spec.template; $.name}} AS containers,
-  {{containers $.spec.template; $.image}} AS images,
-  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector,
+  {{containers $.spec.template; $.name}} AS containers, -- the names of the template's containers, separated by commas
+  {{containers $.spec.template; $.image}} AS images, -- the images of those containers
+  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector, -- the label selector for its pods
   o.age_seconds,
-  coalesce(o.value ->> '$.status.succeeded', 0) AS succeeded_count,
-  coalesce(o.value ->> '$.spec.completions', 1) AS desired_count,
+  coalesce(o.value ->> '$.status.succeeded', 0) AS succeeded_count, -- the number of pods that succeeded
+  coalesce(o.value ->> '$.spec.completions', 1) AS desired_count, -- the number of pods that must succeed
   {{elapsed o.value ->> '$.status.startTime'}}
     - coalesce({{elapsed o.value ->> '$.status.completionTime'}}, 0) AS duration_seconds
+    -- duration in seconds; NULL before it starts
 FROM object AS o;
 
 CREATE VIEW jobs AS

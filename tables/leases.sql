@@ -1,4 +1,4 @@
--- leases: what kubectl get leases prints.
+-- leases: one row per Lease object, such as a node's heartbeat or a leader's lock.
 --
 -- view: leases
 -- resource: coordination.k8s.io/leases
@@ -20,7 +20,7 @@
 
 CREATE VIEW leases_row AS
 SELECT o.id, o.namespace, o.name,
-  coalesce(o.value ->> '$.spec.holderIdentity', '') AS holder,
+  coalesce(o.value ->> '$.spec.holderIdentity', '') AS holder, -- who holds it
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -1,4 +1,4 @@
--- limitranges: what kubectl get limitranges prints.
+-- limitranges: one row per set of defaults and bounds for the resources of a namespace's containers.
 --
 -- view: limitranges
 -- resource: core/limitranges
@@ -17,7 +17,7 @@
 
 CREATE VIEW limitranges_row AS
 SELECT o.id, o.namespace, o.name,
-  o.created AS created_at,
+  o.created AS created_at, -- when it was created, in RFC 3339 format
   o.age_seconds
 FROM object AS o;
 

@@ -1,4 +1,4 @@
--- mutatingadmissionpolicies: what kubectl get mutatingadmissionpolicies prints.
+-- mutatingadmissionpolicies: one row per policy that changes objects before they are stored.
 --
 -- view: mutatingadmissionpolicies
 -- resource: admissionregistration.k8s.io/mutatingadmissionpolicies
@@ -21,9 +21,10 @@
 
 CREATE VIEW mutatingadmissionpolicies_row AS
 SELECT o.id, o.name,
-  coalesce(json_array_length(o.value, '$.spec.mutations'), 0) AS mutations,
+  coalesce(json_array_length(o.value, '$.spec.mutations'), 0) AS mutations, -- the number of changes that it defines
   iif(o.value -> '$.spec.paramKind' IS NULL, '<unset>',
     coalesce(o.value ->> '$.spec.paramKind.apiVersion', '') || '/' || coalesce(o.value ->> '$.spec.paramKind.kind', '')) AS paramkind,
+    -- the kind of object that holds its parameters
   o.age,
   o.age_seconds
 FROM object AS o;

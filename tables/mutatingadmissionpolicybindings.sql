@@ -1,4 +1,4 @@
--- mutatingadmissionpolicybindings: what kubectl get mutatingadmissionpolicybindings prints.
+-- mutatingadmissionpolicybindings: one row per binding that puts a mutating policy into effect.
 --
 -- view: mutatingadmissionpolicybindings
 -- resource: admissionregistration.k8s.io/mutatingadmissionpolicybindings
@@ -21,8 +21,8 @@
 
 CREATE VIEW mutatingadmissionpolicybindings_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.spec.policyName', '') AS policyname,
-  {{paramref}} AS paramref,
+  coalesce(o.value ->> '$.spec.policyName', '') AS policyname, -- the policy that it binds
+  {{paramref}} AS paramref, -- the object that holds the parameters
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -1,4 +1,4 @@
--- mutatingwebhookconfigurations: what kubectl get mutatingwebhookconfigurations prints.
+-- mutatingwebhookconfigurations: one row per set of webhooks that can change objects before they are stored.
 --
 -- view: mutatingwebhookconfigurations
 -- resource: admissionregistration.k8s.io/mutatingwebhookconfigurations
@@ -19,7 +19,7 @@
 
 CREATE VIEW mutatingwebhookconfigurations_row AS
 SELECT o.id, o.name,
-  coalesce(json_array_length(o.value, '$.webhooks'), 0) AS webhooks,
+  coalesce(json_array_length(o.value, '$.webhooks'), 0) AS webhooks, -- the number of webhooks
   o.age,
   o.age_seconds
 FROM object AS o;

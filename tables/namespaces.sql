@@ -1,4 +1,4 @@
--- namespaces: what kubectl get namespaces prints.
+-- namespaces: one row per namespace, a named group of objects.
 --
 -- view: namespaces
 -- resource: core/namespaces
@@ -19,7 +19,7 @@
 
 CREATE VIEW namespaces_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.status.phase', '') AS status,
+  coalesce(o.value ->> '$.status.phase', '') AS status, -- Active or Terminating
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -1,4 +1,4 @@
--- networkpolicies: what kubectl get networkpolicies prints.
+-- networkpolicies: one row per NetworkPolicy, which restricts the traffic of some pods.
 --
 -- view: networkpolicies
 -- resource: networking.k8s.io/networkpolicies
@@ -23,6 +23,7 @@
 CREATE VIEW networkpolicies_row AS
 SELECT o.id, o.namespace, o.name,
   coalesce({{selector o.value -> '$.spec.podSelector'}}, '<none>') AS podselector,
+    -- the pods that it applies to; <none> means all in the namespace
   o.age,
   o.age_seconds
 FROM object AS o;

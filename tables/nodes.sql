@@ -1,4 +1,4 @@
--- nodes: what kubectl get nodes prints.
+-- nodes: one row per node, a machine that runs pods.
 --
 -- view: nodes
 -- resource: core/nodes
@@ -48,22 +48,26 @@ SELECT o.id, o.name,
   coalesce((SELECT CASE value ->> '$.status' WHEN 'True' THEN 'Ready' ELSE 'NotReady' END
     FROM json_each(o.value -> '$.status.conditions') WHERE value ->> '$.type' = 'Ready' ORDER BY key DESC LIMIT 1), 'Unknown')
     || iif(o.value ->> '$.spec.unschedulable', ',SchedulingDisabled', '') AS status,
+    -- Ready, NotReady or Unknown, and SchedulingDisabled if it is cordoned
   coalesce((SELECT group_concat(role, ',') FROM (
     SELECT DISTINCT iif(key = 'kubernetes.io/role', value, substr(key, length('node-role.kubernetes.io/') + 1)) AS role
     FROM json_each(o.value -> '$.metadata.labels')
     WHERE (key = 'kubernetes.io/role' AND value <> '')
       OR (key GLOB 'node-role.kubernetes.io/*' AND length(key) > length('node-role.kubernetes.io/'))
-    ORDER BY role)), '<none>') AS roles,
+    ORDER BY role)), '<none>') AS roles, -- its roles, from its labels
   o.age,
-  coalesce(o.value ->> '$.status.nodeInfo.kubeletVersion', '') AS version,
+  coalesce(o.value ->> '$.status.nodeInfo.kubeletVersion', '') AS version, -- the kubelet's version
   coalesce((SELECT value ->> '$.address' FROM json_each(o.value -> '$.status.addresses')
     WHERE value ->> '$.type' = 'InternalIP' ORDER BY key LIMIT 1), '<none>') AS internalip,
+    -- its address inside the cluster
   coalesce((SELECT value ->> '$.address' FROM json_each(o.value -> '$.status.addresses')
-    WHERE value ->> '$.type' = 'ExternalIP' ORDER BY key LIMIT 1), '<none>') AS externalip,
-  coalesce(nullif(o.value ->> '$.status.nodeInfo.osImage', ''), '<unknown>') AS osimage,
+    WHERE value ->> '$.type' = 'ExternalIP' ORDER BY key LIMIT 1), '<none>') AS externalip, -- its public address
+  coalesce(nullif(o.value ->> '$.status.nodeInfo.osImage', ''), '<unknown>') AS osimage, -- its operating system
   coalesce(nullif(o.value ->> '$.status.nodeInfo.kernelVersion', ''), '<unknown>')
     || coalesce(' (' || nullif(o.value ->> '$.status.nodeInfo.architecture', '') || ')', '') AS kernelversion,
+    -- its kernel and architecture
   coalesce(nullif(o.value ->> '$.status.nodeInfo.containerRuntimeVersion', ''), '<unknown>') AS containerruntime,
+    -- its container runtime and version
   o.age_seconds
 FROM object AS o;
 

@@ -89,13 +89,17 @@ func (o schemaObject) customResource() string {
 	return ""
 }
 
-// customHeader returns the first two lines of one of a custom resource's views.
+// customHeader returns the lines before the query of one of a custom resource's views.
 func (t Table) customHeader(view string) string {
 	mark := customMark + t.qualified()
 	if t.Name != t.Resource && t.Name != t.qualified() {
 		mark += " as " + view
 	}
-	return "CREATE VIEW " + quote(view) + " AS\n" + mark + "\n"
+	header := "CREATE VIEW " + quote(view) + " AS\n" + mark + "\n"
+	if strings.HasSuffix(view, "_row") {
+		return header
+	}
+	return header + block(description{view, "one row per custom resource of " + t.qualified()}, t.described) + "\n"
 }
 
 func (t Table) qualified() string { return t.Resource + "." + t.Group }

@@ -1,4 +1,4 @@
--- persistentvolumeclaims: what kubectl get persistentvolumeclaims prints.
+-- persistentvolumeclaims: one row per request for storage.
 --
 -- view: persistentvolumeclaims
 -- resource: core/persistentvolumeclaims
@@ -34,14 +34,19 @@
 CREATE VIEW persistentvolumeclaims_row AS
 SELECT o.id, o.namespace, o.name,
   iif(o.value -> '$.metadata.deletionTimestamp' IS NULL, coalesce(o.value ->> '$.status.phase', ''), 'Terminating') AS status,
-  coalesce(o.value ->> '$.spec.volumeName', '') AS volume,
+    -- Pending, Bound, Lost or Terminating
+  coalesce(o.value ->> '$.spec.volumeName', '') AS volume, -- the PersistentVolume that it is bound to
   -- until it is bound a claim has no size and no modes of its own
   iif(coalesce(o.value ->> '$.spec.volumeName', '') = '', '', coalesce(o.value ->> '$.status.capacity.storage', '0')) AS capacity,
+    -- the size of that volume, as text: 10Gi
   iif(coalesce(o.value ->> '$.spec.volumeName', '') = '', '', {{modes o.value -> '$.status.accessModes'}}) AS access_modes,
+    -- how it can be mounted: RWO, ROX, RWX or RWOP
   coalesce(o.value ->> '$.metadata.annotations."volume.beta.kubernetes.io/storage-class"', o.value ->> '$.spec.storageClassName', '') AS storageclass,
+    -- its StorageClass
   coalesce(o.value ->> '$.spec.volumeAttributesClassName', '<unset>') AS volumeattributesclass,
+    -- its VolumeAttributesClass
   o.age,
-  coalesce(o.value ->> '$.spec.volumeMode', '<unset>') AS volumemode,
+  coalesce(o.value ->> '$.spec.volumeMode', '<unset>') AS volumemode, -- Filesystem or Block
   o.age_seconds
 FROM object AS o;
 

@@ -1,4 +1,4 @@
--- persistentvolumes: what kubectl get persistentvolumes prints.
+-- persistentvolumes: one row per piece of storage.
 --
 -- view: persistentvolumes
 -- resource: core/persistentvolumes
@@ -46,17 +46,22 @@
 
 CREATE VIEW persistentvolumes_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.spec.capacity.storage', '0') AS capacity,
-  {{modes o.value -> '$.spec.accessModes'}} AS access_modes,
+  coalesce(o.value ->> '$.spec.capacity.storage', '0') AS capacity, -- its size, as text: 10Gi
+  {{modes o.value -> '$.spec.accessModes'}} AS access_modes, -- how it can be mounted: RWO, ROX, RWX or RWOP
   coalesce(o.value ->> '$.spec.persistentVolumeReclaimPolicy', '') AS reclaim_policy,
+    -- what happens to it when its claim is deleted, such as Retain or Delete
   iif(o.value -> '$.metadata.deletionTimestamp' IS NULL, coalesce(o.value ->> '$.status.phase', ''), 'Terminating') AS status,
+    -- such as Available, Bound or Released
   iif(o.value -> '$.spec.claimRef' IS NULL, '',
     coalesce(o.value ->> '$.spec.claimRef.namespace', '') || '/' || coalesce(o.value ->> '$.spec.claimRef.name', '')) AS claim,
+    -- the claim that it is bound to, as namespace/name
   coalesce(o.value ->> '$.metadata.annotations."volume.beta.kubernetes.io/storage-class"', o.value ->> '$.spec.storageClassName', '') AS storageclass,
+    -- its StorageClass
   coalesce(o.value ->> '$.spec.volumeAttributesClassName', '<unset>') AS volumeattributesclass,
-  coalesce(o.value ->> '$.status.reason', '') AS reason,
+    -- its VolumeAttributesClass
+  coalesce(o.value ->> '$.status.reason', '') AS reason, -- why it failed
   o.age,
-  coalesce(o.value ->> '$.spec.volumeMode', '<unset>') AS volumemode,
+  coalesce(o.value ->> '$.spec.volumeMode', '<unset>') AS volumemode, -- Filesystem or Block
   o.age_seconds
 FROM object AS o;
 

@@ -1,4 +1,4 @@
--- podcertificaterequests: what kubectl get podcertificaterequests prints.
+-- podcertificaterequests: one row per request for a pod's certificate.
 --
 -- view: podcertificaterequests
 -- resource: certificates.k8s.io/podcertificaterequests
@@ -32,13 +32,15 @@
 
 CREATE VIEW podcertificaterequests_row AS
 SELECT o.id, o.namespace, o.name,
-  coalesce(o.value ->> '$.spec.podName', '') AS podname,
-  coalesce(o.value ->> '$.spec.serviceAccountName', '') AS serviceaccountname,
-  coalesce(o.value ->> '$.spec.nodeName', '') AS nodename,
-  coalesce(o.value ->> '$.spec.signerName', '') AS signername,
+  coalesce(o.value ->> '$.spec.podName', '') AS podname, -- the pod that will mount the certificate
+  coalesce(o.value ->> '$.spec.serviceAccountName', '') AS serviceaccountname, -- that pod's service account
+  coalesce(o.value ->> '$.spec.nodeName', '') AS nodename, -- that pod's node
+  coalesce(o.value ->> '$.spec.signerName', '') AS signername, -- the signer that is asked to issue it
   coalesce((SELECT value ->> '$.type' FROM json_each(o.value -> '$.status.conditions')
     WHERE value ->> '$.type' IN ('Issued', 'Denied', 'Failed') ORDER BY key DESC LIMIT 1), 'Pending') AS state,
+    -- Pending, Issued, Denied or Failed
   {{labels o.value -> '$.spec.unverifiedUserAnnotations'}} AS unverifieduserannotations,
+    -- what the pod's author passes to the signer
   o.age_seconds
 FROM object AS o;
 

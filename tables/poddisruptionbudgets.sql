@@ -1,4 +1,4 @@
--- poddisruptionbudgets: what kubectl get poddisruptionbudgets prints.
+-- poddisruptionbudgets: one row per limit on how many pods may be evicted at once.
 --
 -- view: poddisruptionbudgets
 -- resource: policy/poddisruptionbudgets
@@ -23,13 +23,17 @@
 
 CREATE VIEW poddisruptionbudgets_row AS
 SELECT o.id, o.namespace, o.name,
-  {{intorpercent $.spec.minAvailable}} AS min_available,
+  {{intorpercent $.spec.minAvailable}} AS min_available, -- the number or percentage of pods that must stay available
   {{intorpercent $.spec.maxUnavailable}} AS max_unavailable,
+    -- the number or percentage of pods that may be unavailable
   coalesce(o.value ->> '$.status.disruptionsAllowed', 0) AS allowed_disruptions,
+    -- the number of pods that may be evicted now
   o.age,
   o.age_seconds,
   CAST(coalesce(o.value ->> '$.spec.minAvailable', 'N/A') AS TEXT) AS min_available_display,
+    -- min_available as kubectl prints it
   CAST(coalesce(o.value ->> '$.spec.maxUnavailable', 'N/A') AS TEXT) AS max_unavailable_display
+    -- max_unavailable as kubectl prints it
 FROM object AS o;
 
 CREATE VIEW poddisruptionbudgets AS

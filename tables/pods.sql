@@ -1,4 +1,5 @@
--- pods: what kubectl get pods prints. STATUS follows upstream's order of cases.
+-- pods: one row per pod, a group of containers that run together on a node.
+-- The status follows upstream's order of cases.
 --
 -- view: pods
 -- resource: core/pods
@@ -49,17 +50,20 @@ SELECT o.id,
   o.namespace,
   o.name,
   (p.value ->> '$.ready') || '/' || (p.value ->> '$.containers') AS ready,
+    -- ready containers and all containers, as text: 1/2
   CASE
     WHEN o.value -> '$.metadata.deletionTimestamp' IS NULL THEN p.value ->> '$.reason'
     WHEN o.value ->> '$.status.reason' = 'NodeLost' THEN 'Unknown'
     WHEN o.value ->> '$.status.phase' IN ('Succeeded', 'Failed') THEN p.value ->> '$.reason'
     ELSE 'Terminating'
-  END AS status,
-  CAST(p.value ->> '$.restarts' AS INTEGER) AS restarts,
+  END AS status, -- a summary of its state, such as Running, Pending or CrashLoopBackOff
+  CAST(p.value ->> '$.restarts' AS INTEGER) AS restarts, -- how many times its containers have restarted
   o.age,
-  coalesce(nullif(o.value ->> '$.status.podIPs[0].ip', ''), '<none>') AS ip,
+  coalesce(nullif(o.value ->> '$.status.podIPs[0].ip', ''), '<none>') AS ip, -- its IP address; <none> until it has one
   coalesce(nullif(o.value ->> '$.spec.nodeName', ''), '<none>') AS node,
+    -- the node that it is assigned to; <none> until it is scheduled
   coalesce(nullif(o.value ->> '$.status.nominatedNodeName', ''), '<none>') AS nominated_node,
+    -- the node on which other pods are being preempted for it
   coalesce((
     -- a gate counts when the first condition of its type is True
     SELECT nullif(count(*) FILTER (WHERE 'True' = (
@@ -67,13 +71,14 @@ SELECT o.id,
         WHERE value ->> '$.type' = gate.value ->> '$.conditionType' LIMIT 1))
       || '/' || count(*), '0/0')
     FROM json_each(o.value -> '$.spec.readinessGates') AS gate), '<none>') AS readiness_gates,
+    -- extra readiness conditions that are met and required, as text: 1/2
   o.age_seconds,
-  p.value ->> '$.ready' AS ready_count,
-  p.value ->> '$.containers' AS container_count,
+  p.value ->> '$.ready' AS ready_count, -- the number of ready containers
+  p.value ->> '$.containers' AS container_count, -- the number of containers, including sidecars
   CASE
     WHEN p.value ->> '$.restarts' = 0 OR p.value ->> '$.last' IS NULL THEN CAST(p.value ->> '$.restarts' AS TEXT)
     ELSE (p.value ->> '$.restarts') || ' (' || {{since p.value ->> '$.last'}} || ' ago)'
-  END AS restarts_display
+  END AS restarts_display -- restarts as kubectl prints it
 FROM object AS o, json_each(json_array((
   SELECT json_object(
     'ready', sidecars_ready + iif(started, containers_ready, 0),

@@ -1,4 +1,4 @@
--- podtemplates: what kubectl get podtemplates prints.
+-- podtemplates: one row per stand-alone pod template.
 --
 -- view: podtemplates
 -- resource: core/podtemplates
@@ -18,9 +18,9 @@
 
 CREATE VIEW podtemplates_row AS
 SELECT o.id, o.namespace, o.name,
-  {{containers $.template; $.name}} AS containers,
-  {{containers $.template; $.image}} AS images,
-  {{labels o.value -> '$.template.metadata.labels'}} AS pod_labels,
+  {{containers $.template; $.name}} AS containers, -- the names of the template's containers, separated by commas
+  {{containers $.template; $.image}} AS images, -- the images of those containers
+  {{labels o.value -> '$.template.metadata.labels'}} AS pod_labels, -- the labels that its pods get
   o.age_seconds
 FROM object AS o;
 

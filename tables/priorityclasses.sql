@@ -1,4 +1,4 @@
--- priorityclasses: what kubectl get priorityclasses prints.
+-- priorityclasses: one row per named pod priority.
 --
 -- view: priorityclasses
 -- resource: scheduling.k8s.io/priorityclasses
@@ -28,10 +28,11 @@
 
 CREATE VIEW priorityclasses_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.value', 0) AS value,
-  {{bool o.value ->> '$.globalDefault'}} AS globaldefault,
+  coalesce(o.value ->> '$.value', 0) AS value, -- the priority; higher is scheduled first
+  {{bool o.value ->> '$.globalDefault'}} AS globaldefault, -- true if pods without a class get this one
   o.age,
   coalesce(o.value ->> '$.preemptionPolicy', '') AS preemptionpolicy,
+    -- whether its pods may preempt others: PreemptLowerPriority or Never
   o.age_seconds
 FROM object AS o;
 

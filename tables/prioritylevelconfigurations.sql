@@ -1,4 +1,4 @@
--- prioritylevelconfigurations: what kubectl get prioritylevelconfigurations prints.
+-- prioritylevelconfigurations: one row per priority level of API requests.
 --
 -- view: prioritylevelconfigurations
 -- resource: flowcontrol.apiserver.k8s.io/prioritylevelconfigurations
@@ -50,20 +50,26 @@
 
 CREATE VIEW prioritylevelconfigurations_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.spec.type', '') AS type,
+  coalesce(o.value ->> '$.spec.type', '') AS type, -- Limited or Exempt
   {{integer $.spec.limited.nominalConcurrencyShares}} AS nominalconcurrencyshares,
-  {{integer $.spec.limited.limitResponse.queuing.queues}} AS queues,
-  {{integer $.spec.limited.limitResponse.queuing.handSize}} AS handsize,
+    -- its share of the server's concurrent requests
+  {{integer $.spec.limited.limitResponse.queuing.queues}} AS queues, -- the number of queues for waiting requests
+  {{integer $.spec.limited.limitResponse.queuing.handSize}} AS handsize, -- the number of queues that one flow may use
   {{integer $.spec.limited.limitResponse.queuing.queueLengthLimit}} AS queuelengthlimit,
+    -- the most requests that may wait in a queue
   o.age,
   o.age_seconds,
   iif(o.value -> '$.spec.limited' IS NULL, '<none>', coalesce(o.value ->> '$.spec.limited.nominalConcurrencyShares', 0)) AS nominalconcurrencyshares_display,
+    -- nominalconcurrencyshares as kubectl prints it
   iif(o.value -> '$.spec.limited.limitResponse.queuing' IS NULL, '<none>',
     coalesce(o.value ->> '$.spec.limited.limitResponse.queuing.queues', 0)) AS queues_display,
+    -- queues as kubectl prints it
   iif(o.value -> '$.spec.limited.limitResponse.queuing' IS NULL, '<none>',
     coalesce(o.value ->> '$.spec.limited.limitResponse.queuing.handSize', 0)) AS handsize_display,
+    -- handsize as kubectl prints it
   iif(o.value -> '$.spec.limited.limitResponse.queuing' IS NULL, '<none>',
     coalesce(o.value ->> '$.spec.limited.limitResponse.queuing.queueLengthLimit', 0)) AS queuelengthlimit_display
+    -- queuelengthlimit as kubectl prints it
 FROM object AS o;
 
 CREATE VIEW prioritylevelconfigurations AS

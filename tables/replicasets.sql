@@ -1,4 +1,4 @@
--- replicasets: what kubectl get replicasets prints.
+-- replicasets: one row per ReplicaSet, which keeps a number of identical pods running.
 --
 -- view: replicasets
 -- resource: apps/replicasets
@@ -34,17 +34,18 @@
 
 CREATE VIEW replicasets_row AS
 SELECT o.id, o.namespace, o.name,
-  coalesce(o.value ->> '$.spec.replicas', 0) AS desired,
-  coalesce(o.value ->> '$.status.replicas', 0) AS current,
-  coalesce(o.value ->> '$.status.readyReplicas', 0) AS ready,
+  coalesce(o.value ->> '$.spec.replicas', 0) AS desired, -- the number of desired pods
+  coalesce(o.value ->> '$.status.replicas', 0) AS current, -- the number of pods that exist
+  coalesce(o.value ->> '$.status.readyReplicas', 0) AS ready, -- the number of ready pods
   o.age,
-  {{containers $.spec.template; $.name}} AS containers,
-  {{containers $.spec.template; $.image}} AS images,
-  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector,
-  o.age_seconds
+  {{containers $.spec.template; $.name}} AS containers, -- the names of the template's containers, separated by commas
+  {{containers $.spec.template; $.image}} AS images, -- the images of those containers
+  coalesce({{selector o.value -> '$.spec.selector'}}, '<none>') AS selector, -- the label selector for its pods
+  o.age_seconds,
+  coalesce(o.value ->> '$.spec.replicas', 0) AS replicas -- spec.replicas; UPDATE it to scale
 FROM object AS o;
 
 CREATE VIEW replicasets AS
-SELECT l.namespace, l.name, r.desired, r.current, r.ready, r.age, r.containers, r.images, r.selector, r.age_seconds
+SELECT l.namespace, l.name, r.desired, r.current, r.ready, r.age, r.containers, r.images, r.selector, r.age_seconds, r.replicas
 FROM live AS l JOIN replicasets_row AS r USING (id)
 WHERE l.key >= '/registry/replicasets/' AND l.key < '/registry/replicasets0';

@@ -1,4 +1,4 @@
--- replicationcontrollers: what kubectl get replicationcontrollers prints.
+-- replicationcontrollers: one row per ReplicationController, the predecessor of the ReplicaSet.
 --
 -- view: replicationcontrollers
 -- resource: core/replicationcontrollers
@@ -35,17 +35,18 @@
 
 CREATE VIEW replicationcontrollers_row AS
 SELECT o.id, o.namespace, o.name,
-  coalesce(o.value ->> '$.spec.replicas', 0) AS desired,
-  coalesce(o.value ->> '$.status.replicas', 0) AS current,
-  coalesce(o.value ->> '$.status.readyReplicas', 0) AS ready,
+  coalesce(o.value ->> '$.spec.replicas', 0) AS desired, -- the number of desired pods
+  coalesce(o.value ->> '$.status.replicas', 0) AS current, -- the number of pods that exist
+  coalesce(o.value ->> '$.status.readyReplicas', 0) AS ready, -- the number of ready pods
   o.age,
-  {{containers $.spec.template; $.name}} AS containers,
-  {{containers $.spec.template; $.image}} AS images,
-  {{labels o.value -> '$.spec.selector'}} AS selector,
-  o.age_seconds
+  {{containers $.spec.template; $.name}} AS containers, -- the names of the template's containers, separated by commas
+  {{containers $.spec.template; $.image}} AS images, -- the images of those containers
+  {{labels o.value -> '$.spec.selector'}} AS selector, -- the label selector for its pods
+  o.age_seconds,
+  coalesce(o.value ->> '$.spec.replicas', 0) AS replicas -- spec.replicas; UPDATE it to scale
 FROM object AS o;
 
 CREATE VIEW replicationcontrollers AS
-SELECT l.namespace, l.name, r.desired, r.current, r.ready, r.age, r.containers, r.images, r.selector, r.age_seconds
+SELECT l.namespace, l.name, r.desired, r.current, r.ready, r.age, r.containers, r.images, r.selector, r.age_seconds, r.replicas
 FROM live AS l JOIN replicationcontrollers_row AS r USING (id)
 WHERE l.key >= '/registry/controllers/' AND l.key < '/registry/controllers0';

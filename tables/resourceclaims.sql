@@ -1,4 +1,4 @@
--- resourceclaims: what kubectl get resourceclaims prints.
+-- resourceclaims: one row per request for devices, such as GPUs.
 --
 -- view: resourceclaims
 -- resource: resource.k8s.io/resourceclaims
@@ -23,7 +23,7 @@ SELECT o.id, o.namespace, o.name,
     WHEN o.value -> '$.status.allocation' IS NULL THEN iif(o.value -> '$.metadata.deletionTimestamp' IS NULL, 'pending', 'deleted')
     ELSE iif(o.value -> '$.metadata.deletionTimestamp' IS NULL, '', 'deleted,')
       || 'allocated' || iif(json_array_length(o.value, '$.status.reservedFor') > 0, ',reserved', '')
-  END AS state,
+  END AS state, -- pending, allocated, reserved or deleted
   o.age,
   o.age_seconds
 FROM object AS o;

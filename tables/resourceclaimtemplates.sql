@@ -1,4 +1,4 @@
--- resourceclaimtemplates: what kubectl get resourceclaimtemplates prints.
+-- resourceclaimtemplates: one row per template from which each pod gets its own ResourceClaim.
 --
 -- view: resourceclaimtemplates
 -- resource: resource.k8s.io/resourceclaimtemplates

@@ -1,4 +1,4 @@
--- resourcequotas: what kubectl get resourcequotas prints.
+-- resourcequotas: one row per limit on a namespace's total use of resources.
 --
 -- view: resourcequotas
 -- resource: core/resourcequotas
@@ -25,9 +25,11 @@ SELECT o.id, o.namespace, o.name,
   coalesce((SELECT group_concat(key || ': ' || used || '/' || hard, ', ') FROM (
     SELECT key, value AS hard, coalesce((SELECT value FROM json_each(o.value -> '$.status.used') AS used WHERE used.key = hard.key), '0') AS used
     FROM json_each(o.value -> '$.status.hard') AS hard WHERE key NOT LIKE 'limits.%' ORDER BY key)), '') AS request,
+    -- used/allowed for requests and object counts, as text
   coalesce((SELECT group_concat(key || ': ' || used || '/' || hard, ', ') FROM (
     SELECT key, value AS hard, coalesce((SELECT value FROM json_each(o.value -> '$.status.used') AS used WHERE used.key = hard.key), '0') AS used
     FROM json_each(o.value -> '$.status.hard') AS hard WHERE key LIKE 'limits.%' ORDER BY key)), '') AS "limit",
+    -- used/allowed for limits, as text
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -1,4 +1,4 @@
--- resourceslices: what kubectl get resourceslices prints.
+-- resourceslices: one row per list of devices that a driver offers.
 --
 -- view: resourceslices
 -- resource: resource.k8s.io/resourceslices
@@ -33,9 +33,9 @@
 
 CREATE VIEW resourceslices_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.spec.nodeName', '') AS node,
-  coalesce(o.value ->> '$.spec.driver', '') AS driver,
-  coalesce(o.value ->> '$.spec.pool.name', '') AS pool,
+  coalesce(o.value ->> '$.spec.nodeName', '') AS node, -- the node that has the devices
+  coalesce(o.value ->> '$.spec.driver', '') AS driver, -- the driver that offers them
+  coalesce(o.value ->> '$.spec.pool.name', '') AS pool, -- the pool that they belong to
   o.age,
   o.age_seconds
 FROM object AS o;

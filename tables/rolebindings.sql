@@ -1,4 +1,4 @@
--- rolebindings: what kubectl get rolebindings prints.
+-- rolebindings: one row per grant of a Role or ClusterRole in one namespace.
 --
 -- view: rolebindings
 -- resource: rbac.authorization.k8s.io/rolebindings
@@ -27,10 +27,12 @@
 CREATE VIEW rolebindings_row AS
 SELECT o.id, o.namespace, o.name,
   coalesce(o.value ->> '$.roleRef.kind', '') || '/' || coalesce(o.value ->> '$.roleRef.name', '') AS role,
+    -- the role that it grants, as kind/name
   o.age,
-  {{subjects User; value ->> '$.name'}} AS users,
-  {{subjects Group; value ->> '$.name'}} AS groups,
+  {{subjects User; value ->> '$.name'}} AS users, -- the users who get the role
+  {{subjects Group; value ->> '$.name'}} AS groups, -- the groups that get the role
   {{subjects ServiceAccount; coalesce(value ->> '$.namespace', '') || '/' || (value ->> '$.name')}} AS serviceaccounts,
+    -- the service accounts that get the role, as namespace/name
   o.age_seconds
 FROM object AS o;
 

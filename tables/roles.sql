@@ -1,4 +1,4 @@
--- roles: what kubectl get roles prints.
+-- roles: one row per set of permissions in one namespace.
 --
 -- view: roles
 -- resource: rbac.authorization.k8s.io/roles
@@ -17,7 +17,7 @@
 
 CREATE VIEW roles_row AS
 SELECT o.id, o.namespace, o.name,
-  o.created AS created_at,
+  o.created AS created_at, -- when it was created, in RFC 3339 format
   o.age_seconds
 FROM object AS o;
 

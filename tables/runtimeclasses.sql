@@ -1,4 +1,4 @@
--- runtimeclasses: what kubectl get runtimeclasses prints.
+-- runtimeclasses: one row per container runtime configuration that pods can choose.
 --
 -- view: runtimeclasses
 -- resource: node.k8s.io/runtimeclasses
@@ -19,7 +19,7 @@
 
 CREATE VIEW runtimeclasses_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.handler', '') AS handler,
+  coalesce(o.value ->> '$.handler', '') AS handler, -- the name of that configuration on the nodes
   o.age,
   o.age_seconds
 FROM object AS o;

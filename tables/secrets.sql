@@ -1,4 +1,4 @@
--- secrets: what kubectl get secrets prints.
+-- secrets: one row per Secret, a set of confidential values.
 --
 -- view: secrets
 -- resource: core/secrets
@@ -24,8 +24,8 @@
 
 CREATE VIEW secrets_row AS
 SELECT o.id, o.namespace, o.name,
-  coalesce(o.value ->> '$.type', '') AS type,
-  (SELECT count(*) FROM json_each(o.value -> '$.data')) AS data,
+  coalesce(o.value ->> '$.type', '') AS type, -- such as Opaque or kubernetes.io/tls
+  (SELECT count(*) FROM json_each(o.value -> '$.data')) AS data, -- the number of keys
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -1,4 +1,4 @@
--- serviceaccounts: what kubectl get serviceaccounts prints.
+-- serviceaccounts: one row per identity for pods.
 --
 -- view: serviceaccounts
 -- resource: core/serviceaccounts

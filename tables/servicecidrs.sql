@@ -1,4 +1,4 @@
--- servicecidrs: what kubectl get servicecidrs prints.
+-- servicecidrs: one row per set of address ranges for Services.
 --
 -- view: servicecidrs
 -- resource: networking.k8s.io/servicecidrs
@@ -20,7 +20,7 @@
 
 CREATE VIEW servicecidrs_row AS
 SELECT o.id, o.name,
-  {{join o.value -> '$.spec.cidrs'}} AS cidrs,
+  {{join o.value -> '$.spec.cidrs'}} AS cidrs, -- the ranges
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -1,4 +1,4 @@
--- services: what kubectl get services prints.
+-- services: one row per Service, a stable name and address for a set of pods.
 --
 -- view: services
 -- resource: core/services
@@ -53,8 +53,9 @@
 
 CREATE VIEW services_row AS
 SELECT o.id, o.namespace, o.name,
-  coalesce(o.value ->> '$.spec.type', '') AS type,
+  coalesce(o.value ->> '$.spec.type', '') AS type, -- ClusterIP, NodePort, LoadBalancer or ExternalName
   coalesce(o.value ->> '$.spec.clusterIPs[0]', '<none>') AS clusterip,
+    -- its address inside the cluster; None for a headless Service
   CASE o.value ->> '$.spec.type'
     WHEN 'ExternalName' THEN coalesce(o.value ->> '$.spec.externalName', '')
     WHEN 'ClusterIP' THEN coalesce(nullif({{join o.value -> '$.spec.externalIPs'}}, ''), '<none>')
@@ -67,13 +68,13 @@ SELECT o.id, o.namespace, o.name,
         UNION ALL SELECT value FROM json_each(o.value -> '$.spec.externalIPs'))),
       '<pending>')
     ELSE '<unknown>'
-  END AS externalip,
+  END AS externalip, -- its addresses outside the cluster, or its external name
   coalesce((SELECT group_concat((value ->> '$.port')
       || iif(coalesce(value ->> '$.nodePort', 0) > 0, ':' || (value ->> '$.nodePort'), '')
       || '/' || coalesce(value ->> '$.protocol', ''), ',')
-    FROM json_each(o.value -> '$.spec.ports')), '<none>') AS ports,
+    FROM json_each(o.value -> '$.spec.ports')), '<none>') AS ports, -- each as PORT/PROTOCOL or PORT:NODEPORT/PROTOCOL
   o.age,
-  {{labels o.value -> '$.spec.selector'}} AS selector,
+  {{labels o.value -> '$.spec.selector'}} AS selector, -- the labels of the pods that receive its traffic
   o.age_seconds
 FROM object AS o;
 

@@ -1,4 +1,4 @@
--- statefulsets: what kubectl get statefulsets prints.
+-- statefulsets: one row per StatefulSet, which runs pods with stable names and their own volumes.
 --
 -- view: statefulsets
 -- resource: apps/statefulsets
@@ -24,15 +24,17 @@
 CREATE VIEW statefulsets_row AS
 SELECT o.id, o.namespace, o.name,
   coalesce(o.value ->> '$.status.readyReplicas', 0) || '/' || coalesce(o.value ->> '$.spec.replicas', 0) AS ready,
+    -- ready pods and desired pods, as text: 2/3
   o.age,
-  {{containers $.spec.template; $.name}} AS containers,
-  {{containers $.spec.template; $.image}} AS images,
+  {{containers $.spec.template; $.name}} AS containers, -- the names of the template's containers, separated by commas
+  {{containers $.spec.template; $.image}} AS images, -- the images of those containers
   o.age_seconds,
-  coalesce(o.value ->> '$.status.readyReplicas', 0) AS ready_count,
-  coalesce(o.value ->> '$.spec.replicas', 0) AS desired_count
+  coalesce(o.value ->> '$.status.readyReplicas', 0) AS ready_count, -- the number of ready pods
+  coalesce(o.value ->> '$.spec.replicas', 0) AS desired_count, -- the number of desired pods
+  coalesce(o.value ->> '$.spec.replicas', 0) AS replicas -- spec.replicas; UPDATE it to scale
 FROM object AS o;
 
 CREATE VIEW statefulsets AS
-SELECT l.namespace, l.name, r.ready, r.age, r.containers, r.images, r.age_seconds, r.ready_count, r.desired_count
+SELECT l.namespace, l.name, r.ready, r.age, r.containers, r.images, r.age_seconds, r.ready_count, r.desired_count, r.replicas
 FROM live AS l JOIN statefulsets_row AS r USING (id)
 WHERE l.key >= '/registry/statefulsets/' AND l.key < '/registry/statefulsets0';

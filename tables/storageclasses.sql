@@ -1,4 +1,4 @@
--- storageclasses: what kubectl get storageclasses prints.
+-- storageclasses: one row per type of storage that claims can request.
 --
 -- view: storageclasses
 -- resource: storage.k8s.io/storageclasses
@@ -31,10 +31,12 @@
 -- object (get NAME, watch) carries no mark, so the mark is made here and not in storageclasses_row.
 CREATE VIEW storageclasses_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.provisioner', '') AS provisioner,
+  coalesce(o.value ->> '$.provisioner', '') AS provisioner, -- the driver that creates its volumes
   coalesce(o.value ->> '$.reclaimPolicy', 'Delete') AS reclaimpolicy,
+    -- what happens to a volume when its claim is deleted: Retain or Delete
   coalesce(o.value ->> '$.volumeBindingMode', 'Immediate') AS volumebindingmode,
-  {{bool o.value ->> '$.allowVolumeExpansion'}} AS allowvolumeexpansion,
+    -- when a volume is created: Immediate or WaitForFirstConsumer
+  {{bool o.value ->> '$.allowVolumeExpansion'}} AS allowvolumeexpansion, -- true if claims can grow
   o.age,
   o.age_seconds
 FROM object AS o;
@@ -46,6 +48,7 @@ SELECT l.name || iif(l.name = (
       AND 'true' IN (value ->> '$.metadata.annotations."storageclass.kubernetes.io/is-default-class"',
         value ->> '$.metadata.annotations."storageclass.beta.kubernetes.io/is-default-class"')
     ORDER BY value ->> '$.metadata.creationTimestamp' DESC, key LIMIT 1), ' (default)', '') AS name,
+    -- its name; a list adds (default) to that of the default class
   r.provisioner, r.reclaimpolicy, r.volumebindingmode, r.allowvolumeexpansion, r.age, r.age_seconds
 FROM live AS l JOIN storageclasses_row AS r USING (id)
 WHERE l.key >= '/registry/storageclasses/' AND l.key < '/registry/storageclasses0';

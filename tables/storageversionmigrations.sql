@@ -1,4 +1,4 @@
--- storageversionmigrations: what kubectl get storageversionmigrations prints.
+-- storageversionmigrations: one row per request to rewrite a resource's stored objects.
 --
 -- view: storageversionmigrations
 -- resource: storagemigration.k8s.io/storageversionmigrations
@@ -17,9 +17,10 @@
 CREATE VIEW storageversionmigrations_row AS
 SELECT o.id, o.name,
   coalesce(o.value ->> '$.spec.resource.resource', '') || coalesce('.' || nullif(o.value ->> '$.spec.resource.group', ''), '') AS resource,
+    -- the resource to rewrite
   coalesce((SELECT value ->> '$.type' FROM json_each(o.value -> '$.status.conditions')
     WHERE value ->> '$.status' = 'True' AND value ->> '$.type' IN ('Running', 'Failed', 'Succeeded')
-    ORDER BY key DESC LIMIT 1), 'Unknown') AS status,
+    ORDER BY key DESC LIMIT 1), 'Unknown') AS status, -- Running, Succeeded, Failed or Unknown
   o.age_seconds
 FROM object AS o;
 

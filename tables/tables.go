@@ -29,6 +29,8 @@ type Table struct {
 	ListName   bool       // a list marks names in a way that a single object does not: see ListCells
 	Views      []View     // the statements that make it, in order
 	Inline     bool       // cells are rendered without the views, which may not be installed
+
+	described []description // the columns of a custom resource's view
 }
 
 // Resource is a group and the plural name of a resource in it.
@@ -63,6 +65,7 @@ var all = sync.OnceValue(func() []Table {
 		panic(fmt.Errorf("list embedded tables: %w", err))
 	}
 	var list []Table
+	var texts []string
 	for _, name := range names {
 		text, err := files.ReadFile(name)
 		if err != nil {
@@ -72,8 +75,9 @@ var all = sync.OnceValue(func() []Table {
 		if err != nil {
 			panic(fmt.Errorf("parse embedded table %s: %w", name, err))
 		}
-		list = append(list, t)
+		list, texts = append(list, t), append(texts, string(text))
 	}
+	describeViews(list, texts)
 	return list
 })
 

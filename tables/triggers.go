@@ -6,12 +6,13 @@ import "fmt"
 // wish into the table proposal, which the server takes through the same admission as a request:
 //
 //	DELETE FROM pods WHERE name = 'web-1';
-//	UPDATE deployments SET ready = 5 WHERE name = 'web';
+//	UPDATE deployments SET replicas = 5 WHERE name = 'web';
 //	UPDATE labels SET value = 'shop' WHERE resource = 'pods' AND name = 'web-1' AND label = 'app';
 //
 // An UPDATE wishes for a patch, not for an object: what others write meanwhile stays, and so do the other rows of the same statement.
 
-// replicas are the columns that tell how many there should be: after the slash in 2/5.
+// replicas lists the views that can be scaled, each with the column that can be set instead of replicas. In 2/5, the
+// number after the slash counts.
 var replicas = map[string]string{"deployments": "ready", "statefulsets": "ready", "replicasets": "desired", "replicationcontrollers": "desired"}
 
 // triggers gives the statements that let the table's view be written. SQLite drops them with the view.
@@ -29,11 +30,12 @@ func (t Table) triggers() []View {
 	made := []View{{Name: t.Name + "_delete", SQL: fmt.Sprintf(
 		"CREATE TRIGGER %s INSTEAD OF DELETE ON %s BEGIN INSERT INTO proposal (key) VALUES (%s); END", quote(t.Name+"_delete"), quote(t.Name), key)}}
 	if column := replicas[t.Name]; column != "" {
-		made = append(made, View{Name: t.Name + "_replicas", SQL: fmt.Sprintf(`CREATE TRIGGER %[1]s_replicas INSTEAD OF UPDATE OF %[2]s ON %[1]s BEGIN
-  SELECT RAISE(ABORT, '%[2]s must be a number of replicas, such as 5')
-  FROM (SELECT substr(NEW.%[2]s, instr(NEW.%[2]s, '/') + 1) AS n) WHERE n IS NULL OR n = '' OR n GLOB '*[^0-9]*';
+		made = append(made, View{Name: t.Name + "_replicas", SQL: fmt.Sprintf(`CREATE TRIGGER %[1]s_replicas INSTEAD OF UPDATE OF replicas, %[2]s ON %[1]s BEGIN
   INSERT INTO proposal (key, patch)
-  VALUES (%[3]s, json_object('spec', json_object('replicas', CAST(substr(NEW.%[2]s, instr(NEW.%[2]s, '/') + 1) AS INTEGER))));
+  SELECT %[3]s, json_object('spec', json_object('replicas', CASE
+    WHEN n <> '' AND n NOT GLOB '*[^0-9]*' THEN CAST(n AS INTEGER)
+    ELSE RAISE(ABORT, 'the value must be a number of replicas, such as 5') END))
+  FROM (SELECT iif(NEW.replicas IS OLD.replicas, substr(NEW.%[2]s, instr(NEW.%[2]s, '/') + 1), NEW.replicas) AS n);
 END`, t.Name, column, key)})
 	}
 	return made

@@ -1,4 +1,4 @@
--- validatingadmissionpolicies: what kubectl get validatingadmissionpolicies prints.
+-- validatingadmissionpolicies: one row per policy that checks objects before they are stored.
 --
 -- view: validatingadmissionpolicies
 -- resource: admissionregistration.k8s.io/validatingadmissionpolicies
@@ -21,9 +21,10 @@
 
 CREATE VIEW validatingadmissionpolicies_row AS
 SELECT o.id, o.name,
-  coalesce(json_array_length(o.value, '$.spec.validations'), 0) AS validations,
+  coalesce(json_array_length(o.value, '$.spec.validations'), 0) AS validations, -- the number of checks that it defines
   iif(o.value -> '$.spec.paramKind' IS NULL, '<unset>',
     coalesce(o.value ->> '$.spec.paramKind.apiVersion', '') || '/' || coalesce(o.value ->> '$.spec.paramKind.kind', '')) AS paramkind,
+    -- the kind of object that holds its parameters
   o.age,
   o.age_seconds
 FROM object AS o;

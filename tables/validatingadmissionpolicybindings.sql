@@ -1,4 +1,4 @@
--- validatingadmissionpolicybindings: what kubectl get validatingadmissionpolicybindings prints.
+-- validatingadmissionpolicybindings: one row per binding that puts a validating policy into effect.
 --
 -- view: validatingadmissionpolicybindings
 -- resource: admissionregistration.k8s.io/validatingadmissionpolicybindings
@@ -21,8 +21,8 @@
 
 CREATE VIEW validatingadmissionpolicybindings_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.spec.policyName', '') AS policyname,
-  {{paramref}} AS paramref,
+  coalesce(o.value ->> '$.spec.policyName', '') AS policyname, -- the policy that it binds
+  {{paramref}} AS paramref, -- the object that holds the parameters
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -1,4 +1,4 @@
--- validatingwebhookconfigurations: what kubectl get validatingwebhookconfigurations prints.
+-- validatingwebhookconfigurations: one row per set of webhooks that can reject requests.
 --
 -- view: validatingwebhookconfigurations
 -- resource: admissionregistration.k8s.io/validatingwebhookconfigurations
@@ -19,7 +19,7 @@
 
 CREATE VIEW validatingwebhookconfigurations_row AS
 SELECT o.id, o.name,
-  coalesce(json_array_length(o.value, '$.webhooks'), 0) AS webhooks,
+  coalesce(json_array_length(o.value, '$.webhooks'), 0) AS webhooks, -- the number of webhooks
   o.age,
   o.age_seconds
 FROM object AS o;

@@ -1,4 +1,4 @@
--- verdicts: one row is what one node said when the scheduler looked for a node for a pod: why it cannot take it, or that it can.
+-- verdicts: one row per node that the scheduler considered for a pod, with its score or why it was ruled out.
 --   SELECT node, verdict, score FROM verdicts WHERE pod = 'web-1';
 -- Among those that can, the highest score wins. A pod that was refused and placed later has rows of both decisions; the higher
 -- revision is the later one. They go with the pod's event, after an hour. Of more than ten nodes nobody writes this down.
@@ -6,16 +6,16 @@
 -- view: verdicts
 
 CREATE VIEW verdicts AS
-SELECT l.namespace,
-  o.value ->> '$.involvedObject.name' AS pod,
-  said.key AS node,
+SELECT l.namespace, -- the pod's namespace
+  o.value ->> '$.involvedObject.name' AS pod, -- the pod's name
+  said.key AS node, -- the node's name
   CASE
     WHEN said.type = 'text' THEN said.value
     WHEN o.value ->> '$.message' LIKE '% to ' || said.key THEN 'chosen'
     ELSE 'possible'
-  END AS verdict,
-  iif(said.type = 'integer', said.value, NULL) AS score,
-  kv.mod_revision AS revision
+  END AS verdict, -- chosen, possible, or why the node was ruled out
+  iif(said.type = 'integer', said.value, NULL) AS score, -- the highest score wins; NULL if the node was ruled out
+  kv.mod_revision AS revision -- when the decision was recorded; a pod can have several
 FROM live AS l JOIN kv USING (id) JOIN object AS o USING (id)
 JOIN json_each((SELECT iif(json_valid(heard), heard, NULL) -- anybody may write an event
   FROM (SELECT o.value ->> '$.metadata.annotations."kuberow.dev/verdicts"' AS heard))) AS said

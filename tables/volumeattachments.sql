@@ -1,4 +1,4 @@
--- volumeattachments: what kubectl get volumeattachments prints.
+-- volumeattachments: one row per request to attach a volume to a node.
 --
 -- view: volumeattachments
 -- resource: storage.k8s.io/volumeattachments
@@ -27,10 +27,10 @@
 
 CREATE VIEW volumeattachments_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.spec.attacher', '') AS attacher,
-  coalesce(o.value ->> '$.spec.source.persistentVolumeName', '') AS pv,
-  coalesce(o.value ->> '$.spec.nodeName', '') AS node,
-  {{bool o.value ->> '$.status.attached'}} AS attached,
+  coalesce(o.value ->> '$.spec.attacher', '') AS attacher, -- the driver that attaches it
+  coalesce(o.value ->> '$.spec.source.persistentVolumeName', '') AS pv, -- the PersistentVolume
+  coalesce(o.value ->> '$.spec.nodeName', '') AS node, -- the node to attach it to
+  {{bool o.value ->> '$.status.attached'}} AS attached, -- true once it is attached
   o.age,
   o.age_seconds
 FROM object AS o;

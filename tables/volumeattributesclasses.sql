@@ -1,4 +1,4 @@
--- volumeattributesclasses: what kubectl get volumeattributesclasses prints.
+-- volumeattributesclasses: one row per set of changeable volume settings.
 --
 -- view: volumeattributesclasses
 -- resource: storage.k8s.io/volumeattributesclasses
@@ -19,7 +19,7 @@
 
 CREATE VIEW volumeattributesclasses_row AS
 SELECT o.id, o.name,
-  coalesce(o.value ->> '$.driverName', '') AS drivername,
+  coalesce(o.value ->> '$.driverName', '') AS drivername, -- the driver that applies them
   o.age,
   o.age_seconds
 FROM object AS o;

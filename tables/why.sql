@@ -1,4 +1,5 @@
--- why: the chain of causes of everything that lives. Step 0 is the request that created the object, step 1 the
+-- why: one row per step from an existing object back to the command that caused it.
+-- Step 0 is the request that created the object, step 1 the
 -- change that request reacted to, and so on; the last step is what a person asked for.
 --
 -- view: why
@@ -11,18 +12,18 @@
 
 CREATE VIEW why AS
 SELECT
-  l.namespace,
-  l.resource,
-  l.name,
-  step.key AS step,
-  {{time r.at}} AS at,
-  r.user,
-  r.agent,
-  r.verb,
-  {{named step.value ->> '$.key'}} AS object,
-  r.path,
-  r.revision,
-  l.key
+  l.namespace, -- the namespace of the object that is explained
+  l.resource, -- its resource, such as pods
+  l.name, -- its name
+  step.key AS step, -- 0 for the write that created it, 1 for the cause of that write, and so on
+  {{time r.at}} AS at, -- when this step's write was requested, in RFC 3339 format
+  r.user, -- the user or controller that wrote it
+  r.agent, -- the client's User-Agent, or the controller's name
+  r.verb, -- such as create, update, patch or delete
+  {{named step.value ->> '$.key'}} AS object, -- the object that this step wrote
+  r.path, -- the path of the HTTP request
+  r.revision, -- the revision of this step's write
+  l.key -- the key of the object that is explained
 FROM resource AS p JOIN live AS l
   -- says nothing new, but lets SQLite make the key of resource, namespace and name
   ON l.api_group = p.api_group AND l.resource = p.resource

@@ -34,6 +34,7 @@ the query, and .help lists example queries.
   kuberow sql -o csv "SELECT name, restarts, age FROM pods ORDER BY age_seconds"
   kuberow sql -o spreadsheet "SELECT * FROM events" > events.csv
   kuberow sql < report.sql
+  kuberow sql ".describe pods"
   kuberow sql .help`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {

@@ -84,6 +84,8 @@ func TestOneFailingPodAmong300(t *testing.T) {
 	b.do(chromedp.Reload())
 	b.shows("#answer", fmt.Sprintf("1 row at revision %d", origin))
 	b.until(`$('#answer td').textContent === '0 pods' && $('#filter').value === 'run TALK'`)
+	b.click("#listtables")
+	b.shows("#answer", "one row per pod, a group of containers")
 }
 
 func TestEveryKindHasATable(t *testing.T) {
@@ -109,6 +111,9 @@ func TestSQLAtARevisionAsCSV(t *testing.T) {
 		`SELECT count(*) + 1 AS revisions FROM request`:     fmt.Sprintf("revisions\n%d\n", first),
 		`SELECT '=1+1' a, -2 b, NULL c, 'x,"y"' d, x'ff' e`: `'=1+1,-2,,"x,""y""",ff` + "\n",
 		`SELECT printf('%.3000c', 'x') AS long`:             strings.Repeat("x", 3000) + "\n",
+		`.describe clock`:                                   "now,in Unix seconds\n",
+		`SELECT verdict FROM pods`:                          ".describe pods lists its columns\n",
+		`.backup x`:                                         "SELECT * FROM start_here\n",
 		`SELECT * FROM volume_file`:                         "can only be queried under Live\n",
 	} {
 		if _, got := s.send("POST", fmt.Sprintf("/sql?format=csv&at=%d", first), query); !strings.HasSuffix(got, want) {

@@ -8,11 +8,13 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/sqlhelp"
 	"kuberow/internal/sqlquery"
 )
 
@@ -55,16 +57,23 @@ func (p *Page) serveSQL(w http.ResponseWriter, req *http.Request) {
 
 // runQuery reads the current database, or the revision in the request's parameter "at".
 func (p *Page) runQuery(req *http.Request, query string, rows int, scan func(*sql.Rows) error) error {
+	query, args, err := dotCommand(query)
+	if err != nil {
+		return err
+	}
 	run := func(db *sqlx.DB) error {
 		_, _ = db.ExecContext(req.Context(), `SELECT now FROM clock`) // loading the schema is not part of the query's time
 		ctx, cancel := context.WithTimeout(req.Context(), questionTime)
 		defer cancel()
 		limits := sqlquery.Limits{Rows: rows, Columns: maxColumns, RowBytes: maxRowBytes}
-		err := sqlquery.Read(ctx, db.DB, query, limits, scan)
+		err := sqlquery.Read(ctx, db.DB, query, limits, scan, args...)
 		if err != nil && ctx.Err() != nil {
 			return errors.New("the query took longer than a second and was stopped; narrow it, or use kuberow sql")
 		}
-		return err
+		if err != nil {
+			return sqlhelp.Explain(ctx, db, query, err)
+		}
+		return nil
 	}
 	if !req.URL.Query().Has("at") {
 		return run(p.sql)
@@ -74,6 +83,24 @@ func (p *Page) runQuery(req *http.Request, query string, rows int, scan func(*sq
 		return err
 	}
 	return p.queryAt(req.Context(), at, run)
+}
+
+// dotCommand translates the commands of kuberow sql that explore the schema into queries. It returns SQL unchanged.
+func dotCommand(text string) (query string, args []any, err error) {
+	words := strings.Fields(strings.TrimSuffix(strings.TrimSpace(text), ";"))
+	if len(words) == 0 || words[0][0] != '.' {
+		return text, nil, nil
+	}
+	switch command, name := words[0], strings.Trim(strings.Join(words[1:], " "), `"'`); {
+	case command == ".tables", command == ".describe" && name == "":
+		return sqlhelp.Tables, nil, nil
+	case command == ".describe":
+		return sqlhelp.Describe, []any{name}, nil
+	case command == ".schema" && name != "":
+		return sqlhelp.Definition, []any{name}, nil
+	}
+	return "", nil, errors.New("the SQL box supports .tables, .describe NAME and .schema NAME; " +
+		"to begin, run SELECT * FROM start_here")
 }
 
 // scan replaces the result with the rows of a statement, so a script shows those of its last query.

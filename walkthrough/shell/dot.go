@@ -11,16 +11,21 @@ import (
 
 	"kuberow/internal/dbfile"
 	"kuberow/internal/screen"
+	"kuberow/internal/sqlhelp"
 )
 
-var dotCommands = []string{".backup", ".exit", ".help", ".quit", ".schema", ".tables", ".timeout"}
+var dotCommands = []string{
+	".backup", ".describe", ".entry", ".exit", ".help", ".quit", ".schema", ".tables", ".timeout",
+}
 
 const dotHelp = `
-.backup FILE   Copy the database to a new file
-.quit          Exit (or press Ctrl-D)
-.schema NAME   Show the definition of a table or view
-.tables        List the tables and views
-.timeout MS    Set how long to wait for a locked database (default 30000)
+.backup FILE      Copy the database to a new file
+.describe [NAME]  Describe a table or view and its columns, or list them all
+.entry [INDEX]    Decode an entry of the Raft log, by default the newest
+.quit             Exit (or press Ctrl-D)
+.schema NAME      Show the definition of a table or view
+.tables           List the tables and views
+.timeout MS       Set how long to wait for a locked database (default 30000)
 
 End each statement with a semicolon. Tab completes names. Ctrl-C clears the line or interrupts the query.
 `
@@ -49,6 +54,10 @@ func (s *Shell) dot(ctx context.Context, line string) error {
 		return nil
 	case ".tables":
 		return s.tables(ctx)
+	case ".describe":
+		return s.describe(ctx, args)
+	case ".entry":
+		return s.entry(ctx, args)
 	case ".schema":
 		if len(args) != 1 {
 			return errors.New("usage: .schema NAME")
@@ -86,12 +95,47 @@ func (s *Shell) tables(ctx context.Context) error {
 		}
 		fmt.Fprintf(s.out, "%s:\n%s\n", group.title, screen.Wrap(strings.Join(names, " "), "  ", s.Width))
 	}
+	fmt.Fprintln(s.out, screen.Wrap("To begin, run SELECT * FROM start_here; or .describe NAME", "", s.Width))
+	return nil
+}
+
+// describe explains one table or view and its columns, or lists all of them.
+func (s *Shell) describe(ctx context.Context, names []string) error {
+	query, args := sqlhelp.Tables, []any{}
+	if len(names) > 1 {
+		return errors.New("usage: .describe [NAME]")
+	} else if len(names) == 1 {
+		query, args = sqlhelp.Describe, []any{names[0]}
+	}
+	r, err := s.query(ctx, query, args...)
+	if err == nil && len(r.rows) == 0 {
+		err = fmt.Errorf("no such table: %s", strings.Join(names, ""))
+	}
+	if err != nil {
+		return s.explain(ctx, "", err)
+	}
+	if s.Format == "csv" || s.Format == "spreadsheet" || s.Format == "json" {
+		return s.print(ctx, r, 0)
+	}
+	const column = 26 // where descriptions begin
+	indent := strings.Repeat(" ", column)
+	for i, line := range r.texts(tableCell)[1:] {
+		name, text := line[0], screen.Wrap(line[1], indent, s.Width)
+		if i > 0 && len(names) == 1 {
+			name = "  " + name
+		}
+		if len(name) >= column && text != "" {
+			name += "\n"
+		} else if text != "" {
+			text = text[len(name):]
+		}
+		fmt.Fprintln(s.out, name+text)
+	}
 	return nil
 }
 
 func (s *Shell) schema(ctx context.Context, name string) error {
-	statements, err := s.column(ctx, `SELECT replace(sql, char(9), '  ') || ';' FROM sqlite_schema
-		WHERE tbl_name = ? COLLATE NOCASE AND type <> 'trigger' AND sql IS NOT NULL`, name)
+	statements, err := s.column(ctx, sqlhelp.Definition, name)
 	for _, statement := range statements {
 		fmt.Fprintln(s.out, statement)
 	}

@@ -6,6 +6,7 @@ type question struct{ Asks, SQL string }
 // Questions are what .help lists.
 func Questions() []question {
 	return []question{
+		{"Where do I start?", "SELECT name, purpose, query FROM start_here"},
 		{"List pods", "SELECT namespace, name, ready, status, restarts, age, ip, node FROM pods"},
 		{"Which pods restarted, newest first?", "SELECT name, restarts, age FROM pods WHERE restarts > 0 ORDER BY age_seconds"},
 		{"Why does a pod exist?", "SELECT step, verb, object, user FROM why WHERE resource = 'pods' AND name LIKE 'web-%'"},
@@ -20,7 +21,7 @@ func Questions() []question {
 		{"Count pods per node", "SELECT node, count(*) FROM pods GROUP BY node"},
 		{"Show the latest Raft log entries", "SELECT idx, term, op, key FROM raft_log ORDER BY idx DESC LIMIT 10"},
 		{"Delete a pod", "DELETE FROM pods WHERE name = 'web-1'"},
-		{"Scale a Deployment", "UPDATE deployments SET ready = 5 WHERE name = 'web'"},
+		{"Scale a Deployment", "UPDATE deployments SET replicas = 5 WHERE name = 'web'"},
 		{"Change a label", "UPDATE labels SET value = 'shop' WHERE resource = 'pods' AND name = 'web-1' AND label = 'app'"},
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kuberow/internal/dbfile"
+	"kuberow/internal/sqlhelp"
 	"kuberow/internal/sqlquery"
 )
 
@@ -91,7 +92,7 @@ func (s *Shell) script(ctx context.Context, script string) error {
 	for _, statement := range sqlquery.Split(script) {
 		r, err := s.query(ctx, statement)
 		if err != nil {
-			return explain(err)
+			return s.explain(ctx, statement, err)
 		}
 		if err := s.print(ctx, r, s.Width); err != nil {
 			return err
@@ -142,14 +143,11 @@ func (s *Shell) query(ctx context.Context, statement string, args ...any) (resul
 }
 
 // explain adds a next step to common errors.
-func explain(err error) error {
-	switch text := err.Error(); {
-	case strings.Contains(text, "only_the_server_writes_here__insert_into_proposal"):
+func (s *Shell) explain(ctx context.Context, statement string, err error) error {
+	if strings.Contains(err.Error(), "only_the_server_writes_here__insert_into_proposal") {
 		return errors.New("only the server writes this table; insert into proposal, or write to a view as .help shows")
-	case strings.Contains(text, "no such table"):
-		return fmt.Errorf("%w; .tables lists the tables and views", err)
 	}
-	return err
+	return sqlhelp.Explain(ctx, s.file.conn, statement, err)
 }
 
 // proposalTimeout is how long the shell waits for the server, which polls for proposals five times a second.

@@ -21,6 +21,12 @@ class SQLBox {
       go({ sql: this.#input.value });
     };
     element('#ask', HTMLElement).addEventListener('click', submit);
+    for (const [button, query] of [['#starthere', 'SELECT * FROM start_here'], ['#listtables', '.tables']]) {
+      element(button, HTMLElement).addEventListener('click', () => {
+        this.#input.value = query;
+        submit();
+      });
+    }
     element('#csv', HTMLElement).addEventListener('click', () => this.#export().catch(error => this.#fail(error)));
     this.#input.addEventListener('keydown', e => e.key === 'Enter' && (e.ctrlKey || e.metaKey) && submit());
   }

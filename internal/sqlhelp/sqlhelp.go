@@ -1,0 +1,124 @@
+// Package sqlhelp explains a cluster's tables and views to someone who is typing SQL. kuberow sql and the web UI's
+// SQL box share it. All descriptions come from the view schema_descriptions.
+package sqlhelp
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Tables lists the tables and views with their descriptions, including the user's own. NAME_row views are left out.
+const Tables = `WITH described AS MATERIALIZED (SELECT * FROM schema_descriptions WHERE column_name IS NULL)
+	SELECT name, coalesce(description, '') AS description FROM sqlite_schema LEFT JOIN described ON table_name = name
+	WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*' AND (name NOT GLOB '*_row' OR description IS NULL)
+	ORDER BY name`
+
+// Describe lists a table or view, followed by its columns. It returns no rows for an unknown name.
+const Describe = `WITH described AS MATERIALIZED (
+		SELECT * FROM schema_descriptions WHERE table_name = ?1 COLLATE NOCASE)
+	SELECT name, coalesce(description, '') AS description FROM (
+		SELECT -1 AS cid, name, NULL AS wanted FROM sqlite_schema
+		WHERE name = ?1 COLLATE NOCASE AND type IN ('table', 'view')
+		UNION ALL SELECT cid, name, name FROM pragma_table_xinfo(?1)
+	) LEFT JOIN described ON column_name IS wanted ORDER BY cid`
+
+// Definition lists the statements that created a table or view, and its indexes.
+const Definition = `SELECT replace(sql, char(9), '  ') || ';' AS definition FROM sqlite_schema
+	WHERE tbl_name = ? COLLATE NOCASE AND type <> 'trigger' AND sql IS NOT NULL`
+
+// Queryer is a database or one of its connections.
+type Queryer interface {
+	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
+}
+
+var (
+	unknownColumn = regexp.MustCompile(`no such column: (?:[^\s"]+\.)?"?(\w+)`)
+	missingHelp   = regexp.MustCompile(`no such table: (main\.)?(schema_descriptions|start_here)\b`)
+	word          = regexp.MustCompile(`\w+`)
+)
+
+// Explain adds a next step to the error of a script, if it knows one.
+func Explain(ctx context.Context, db Queryer, script string, err error) error {
+	text := err.Error()
+	switch {
+	case missingHelp.MatchString(text):
+		return fmt.Errorf("%w; run kuberow serve once to update the views of an older file", err)
+	case strings.Contains(text, "no such table"):
+		return fmt.Errorf("%w; .tables lists the tables and views", err)
+	case strings.Contains(text, "because it is a view"):
+		return fmt.Errorf("%w; you can DELETE FROM a resource view, UPDATE deployments SET replicas = 3, "+
+			"UPDATE labels SET value = 'x', or INSERT INTO proposal (key, patch)", err)
+	}
+	if m := unknownColumn.FindStringSubmatch(text); m != nil {
+		words := word.FindAllString(strings.ToLower(script), -1)
+		if hint := suggest(columns(ctx, db), words, strings.ToLower(m[1])); hint != "" {
+			return fmt.Errorf("%w; %s", err, hint)
+		}
+	}
+	return err
+}
+
+type column struct{ table, name string }
+
+// columns lists the described columns, those of start_here's views first. A file without descriptions has none.
+func columns(ctx context.Context, db Queryer) (all []column) {
+	rows, err := db.QueryContext(ctx, `WITH first AS MATERIALIZED (SELECT step, name FROM start_here)
+		SELECT table_name, column_name FROM schema_descriptions LEFT JOIN first ON name = table_name
+		WHERE column_name IS NOT NULL ORDER BY step NULLS LAST, table_name`)
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = rows.Close() }()
+	for rows.Next() {
+		var c column
+		if rows.Scan(&c.table, &c.name) == nil {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// suggest names the columns of the script's own tables that resemble the missing one, and other tables that have it.
+func suggest(all []column, words []string, missing string) string {
+	var used, similar, related, others []string
+	for _, c := range all {
+		if !slices.Contains(words, c.table) {
+			continue
+		}
+		if !slices.Contains(used, c.table) {
+			used = append(used, c.table)
+		}
+		if c.name != missing && loose(c.name) == loose(missing) {
+			similar = append(similar, c.table+"."+c.name)
+		}
+	}
+	for _, c := range all {
+		switch {
+		case c.name != missing || slices.Contains(used, c.table):
+		case slices.ContainsFunc(used, func(t string) bool {
+			return strings.HasPrefix(c.table, strings.TrimSuffix(t, "s")+"_") || c.table == t+"_row"
+		}):
+			related = append(related, c.table) // pod_containers, for a query on pods
+		case !strings.HasSuffix(c.table, "_row"):
+			others = append(others, c.table)
+		}
+	}
+	var hints []string
+	if len(similar) > 0 {
+		hints = append(hints, "try "+strings.Join(similar, " or "))
+	}
+	if have := append(related, others...); len(have) > 0 {
+		hints = append(hints, missing+" is a column of "+strings.Join(have[:min(len(have), 3)], ", "))
+	}
+	if len(used) > 0 {
+		hints = append(hints, ".describe "+used[0]+" lists its columns")
+	}
+	return strings.Join(hints, "; ")
+}
+
+// loose ignores underscores and the plural, so that cluster_ip matches clusterip, and image matches images.
+func loose(name string) string { return strings.TrimSuffix(strings.ReplaceAll(name, "_", ""), "s") }

@@ -1,0 +1,207 @@
+package tables
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+type described struct{ Table, Column, Text string }
+
+func (s *store) descriptions(t *testing.T) (rows []described) {
+	t.Helper()
+	err := s.Select(&rows, `SELECT table_name AS "table", coalesce(column_name, '') AS "column", description AS text
+		FROM schema_descriptions`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return rows
+}
+
+func TestEverythingIsDescribed(t *testing.T) {
+	s := openStore(t)
+	s.install(t, cronTab, backups("a.io"), backups("b.io"))
+	texts := map[described]string{}
+	for _, d := range s.descriptions(t) {
+		key := described{Table: d.Table, Column: d.Column}
+		if _, repeated := texts[key]; repeated {
+			t.Errorf("%s.%s is described twice", d.Table, d.Column)
+		}
+		texts[key] = d.Text
+	}
+	var all []described
+	err := s.Select(&all, `WITH t AS (SELECT name FROM sqlite_schema WHERE type IN ('table', 'view'))
+		SELECT name AS "table", '' AS "column" FROM t
+		UNION ALL SELECT t.name, c.name FROM t, pragma_table_xinfo(t.name) AS c`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, d := range all {
+		switch {
+		case texts[d] != "":
+		case d.Column == "":
+			t.Errorf("%[1]s has no description. Begin the comment above its CREATE, or its file, with:\n"+
+				"-- %[1]s: one row per THING, with WHAT IT SHOWS.", d.Table)
+		default:
+			t.Errorf("%s.%s has no description. Give it a line in the table, or in the view's outermost SELECT:\n"+
+				"  ... %[2]s, -- what it holds, its unit, and what NULL means\n"+
+				"If that is too long, put the comment on the next line, indented by four spaces.", d.Table, d.Column)
+		}
+		delete(texts, d)
+	}
+	for d := range texts {
+		t.Errorf("%s has no column %q; name each column of its outermost SELECT with AS", d.Table, d.Column)
+	}
+}
+
+func TestDescriptionsInStockSQLite(t *testing.T) {
+	s, d := openStore(t), cronTab
+	d.Columns = []CustomColumn{
+		{Name: "Spec", Type: "string", JSONPath: ".spec.cronSpec", Description: "Like \"*/5\": a\\n\x00\n\n--| x: y"},
+		{Name: "Seen", Type: "date", JSONPath: ".status.seen"},
+	}
+	s.install(t, d)
+	s.MustExec("CREATE VIEW broken AS\n--| pods: \t\"\n\nSELECT 1; CREATE VIEW copy AS\n--| pods: mine\n\nSELECT 1")
+	for _, want := range []described{
+		{"kv", "", "one row per change to a key, with the object as it was written"},
+		{"kv", "prev_id", "kv.id of the row it replaced; 0 when the key did not exist before"},
+		{"pods", "", "one row per pod, a group of containers that run together on a node"},
+		{"pods", "ready", "ready containers and all containers, as text: 1/2"},
+		{"pods_row", "age_seconds", "seconds since it was created"},
+		{"crontabs", "spec", `Like "*/5": a\n --| x: y`},
+		{"crontabs.stable.example.com_row", "seen", "the field .status.seen"},
+	} {
+		s.expect(t, fmt.Sprintf(`SELECT description FROM schema_descriptions
+			WHERE table_name = '%s' AND coalesce(column_name, '') = '%s'`, want.Table, want.Column), want.Text)
+	}
+}
+
+func TestParseSelect(t *testing.T) {
+	q := parseSelect(`WITH w AS (SELECT 1 AS no) -- kept
+SELECT a, w.b, -- it's b,
+    -- continued
+  -- a note
+  CASE WHEN x THEN ', --' -- inside
+    ELSE (SELECT 1 FROM y -- nested
+    ) END AS "c", -- third
+  (1) AS d
+    -- last
+FROM w -- after`)
+	want := []description{{"a", ""}, {"b", "it's b, continued"}, {"c", "third"}, {"d", "last"}}
+	if !slices.Equal(q.columns, want) {
+		t.Errorf("got %q, want %q", q.columns, want)
+	}
+	if diff := cmp.Diff(`WITH w AS (SELECT 1 AS no) -- kept
+SELECT a, w.b,
+  -- a note
+  CASE WHEN x THEN ', --' -- inside
+    ELSE (SELECT 1 FROM y -- nested
+    ) END AS "c",
+  (1) AS d
+FROM w -- after`, q.rest); diff != "" {
+		t.Error(diff)
+	}
+	outer := parseSelect("SELECT c, w.*, b -- mine\nFROM live JOIN w")
+	want = slices.Concat(want[2:3], want, []description{{"b", "mine"}})
+	if got := outer.inherit(map[string]*selection{"w": q}); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestStartHere(t *testing.T) {
+	s := openStore(t)
+	var steps []struct{ Name, Query string }
+	if err := s.Select(&steps, "SELECT name, query FROM start_here"); err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for _, step := range steps {
+		names = append(names, step.Name)
+		if _, err := s.Exec(step.Query); err != nil || !strings.Contains(step.Query, "FROM "+step.Name) {
+			t.Errorf("%s: %s: %v", step.Name, step.Query, err)
+		}
+	}
+	if len(names) < 10 || names[0] != "pods" {
+		t.Errorf("start_here lists %q", names)
+	}
+	s.expect(t, "SELECT name FROM start_here", names...)
+}
+
+func TestRowViewsKeepToTheirKind(t *testing.T) {
+	s := openStore(t)
+	s.install(t, cronTab)
+	putCustom(t, s, cronTab, "nightly", `{"metadata":{"name":"nightly"}}`)
+	s.put(t, write{key: "/registry/podtemplates/default/t", value: `{"metadata":{"name":"t"}}`})
+	s.put(t, write{key: "/registry/pods/default/p", value: `{"metadata":{"name":"p"}}`})
+	s.put(t, write{key: "/registry/pods/default/p"})
+	s.expect(t, "SELECT name FROM pods_row", "p", "p")
+	s.expect(t, `SELECT name FROM "crontabs.stable.example.com_row"`, "nightly")
+	for _, table := range All() {
+		var n int
+		err := s.Get(&n, "SELECT count(*) FROM "+table.Name+"_row")
+		if want := map[string]int{"pods": 2, "podtemplates": 1}[table.Name]; err != nil || n != want {
+			t.Errorf("%s_row has %d rows, want %d: %v", table.Name, n, want, err)
+		}
+	}
+}
+
+func TestSchemaReference(t *testing.T) {
+	const path, command = "../docs/schema.md", "go test ./tables -run TestSchemaReference -update"
+	page, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	prose, got, found := strings.Cut(string(page), command+" -->\n")
+	if !found {
+		t.Fatalf("%s has no generated section", path)
+	}
+	want := reference(t, openStore(t))
+	if *update {
+		if err := os.WriteFile(path, []byte(prose+command+" -->\n"+want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	} else if got != want {
+		t.Errorf("%s is out of date; run: %s", path, command)
+	}
+}
+
+// reference formats the descriptions as Markdown. The columns that resource views share are listed once.
+func reference(t *testing.T, s *store) string {
+	t.Helper()
+	var isTable []string
+	if err := s.Select(&isTable, "SELECT name FROM sqlite_schema WHERE type = 'table'"); err != nil {
+		t.Fatal(err)
+	}
+	rows := s.descriptions(t)
+	slices.SortStableFunc(rows, func(a, b described) int { return strings.Compare(a.Table, b.Table) })
+	escape := strings.NewReplacer("<", `\<`, "|", `\|`, "*", `\*`, "[", `\[`).Replace
+	var tables, views, resources, common strings.Builder
+	for _, d := range rows {
+		out := &views
+		if slices.Contains(isTable, d.Table) {
+			out = &tables
+		} else if slices.ContainsFunc(All(), func(t Table) bool { return t.Name == d.Table }) {
+			out = &resources
+		}
+		if out == &resources && d.Column != "" && d.Text == lookup(objectColumns(), d.Column) {
+			if out = &common; d.Table != "pods" {
+				continue
+			}
+		}
+		switch {
+		case strings.HasSuffix(d.Table, "_row"):
+		case d.Column == "":
+			fmt.Fprintf(out, "\n**`%s`**: %s.\n\n", d.Table, escape(d.Text))
+		default:
+			fmt.Fprintf(out, "- `%s`: %s\n", d.Column, escape(d.Text))
+		}
+	}
+	text := "\n### Tables\n" + tables.String() + "\n### Views\n" + views.String() +
+		"\n### Resource views\n\nThese columns are not repeated below. Cluster-scoped resources have no `namespace`, " +
+		"and a few views have no `age`.\n\n" + common.String() + resources.String()
+	return strings.TrimRight(strings.ReplaceAll(text, "\n\n\n", "\n\n"), "\n") + "\n"
+}
