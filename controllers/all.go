@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"slices"
 	"time"
 
 	"kuberow/controllers/internal/apiserver"
@@ -12,6 +13,7 @@ import (
 	"kuberow/controllers/internal/garbagecollector"
 	"kuberow/controllers/internal/ingress"
 	"kuberow/controllers/internal/job"
+	"kuberow/controllers/internal/join"
 	"kuberow/controllers/internal/namespace"
 	"kuberow/controllers/internal/node"
 	"kuberow/controllers/internal/replicaset"
@@ -38,12 +40,18 @@ type Options struct {
 	NamespaceDelay time.Duration
 
 	RemoveVolume RemoveVolume // from the runtime that keeps persistent volumes; nil: there is nothing to remove
+
+	// RealNodes replaces the controllers for virtual nodes and their network with those that stock kubelets need.
+	// The other two fields apply only then.
+	RealNodes bool
+	PodRanges node.PodRanges
+	Join      join.Config
 }
 
 // All gives the controllers of kube-controller-manager, in the order in which
 // RunUntilQuiet runs them. The scheduler and the kubelet are made by their own packages.
 func All(o Options) []Controller {
-	return []Controller{
+	all := []Controller{
 		node.NodeFleet(o.Fleet),
 		namespace.New(o.Others, o.NamespaceDelay),
 		auth.ServiceAccountDefault(),
@@ -84,4 +92,17 @@ func All(o Options) []Controller {
 		service.LoadBalancer(),
 		ingress.New(),
 	}
+	if !o.RealNodes {
+		return all
+	}
+	virtual := []string{"node-fleet", "volume-provisioner-controller", "service-lb-controller", "ingress-controller"}
+	return append(slices.DeleteFunc(all, func(c Controller) bool { return slices.Contains(virtual, c.Name) }),
+		node.IPAM(o.PodRanges),
+		volume.AttachDetach(),
+		join.Signer(),
+		join.TokenCleaner(),
+		join.Kubeadm(o.Join),
+		join.KubeProxy(o.Join),
+		join.CoreDNS(o.Join),
+	)
 }

@@ -29,6 +29,10 @@ var shortNames = map[string]string{
 	"csrsigning":               "certificatesigningrequest-signing-controller",
 	"csrapproving":             "certificatesigningrequest-approving-controller",
 	"csrcleaner":               "certificatesigningrequest-cleaner-controller",
+	"bootstrapsigner":          "bootstrap-signer-controller",
+	"tokencleaner":             "token-cleaner-controller",
+	"nodeipam":                 "node-ipam-controller",
+	"attachdetach":             "persistentvolume-attach-detach-controller",
 	"scheduler":                "default-scheduler",
 
 	"legacy-service-account-token-cleaner": "legacy-serviceaccount-token-cleaner-controller",
@@ -72,7 +76,7 @@ func allNames(all []Controller) string {
 		names = append(names, c.Name)
 	}
 	slices.Sort(names)
-	return strings.Join(names, ", ")
+	return strings.Join(slices.Compact(names), ", ")
 }
 
 // selected says whether the items turn a controller on.
