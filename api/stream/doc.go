@@ -3,7 +3,7 @@
 //
 // Shape: a Handler finds the pod, checks the options as the real API server
 // does, and hands the bytes to Nodes, which stands where a real cluster has the
-// kubelet's HTTPS port. The framing (SPDY/3.1, WebSocket v4 and v5, SPDY inside
+// kubelet's HTTPS port; remote.go proxies to real kubelets. The framing (SPDY/3.1, WebSocket v4 and v5, SPDY inside
 // WebSocket for port-forward) is k8s.io/cri-streaming's and k8s.io/apiserver's.
 //
 // Hardest part: WebSocket v5 (kubectl 1.30 and newer), where closing stdin is a

@@ -40,6 +40,12 @@ func (h *Handler) command(w http.ResponseWriter, r *http.Request, info *request.
 		return apierrors.NewBadRequest("you must specify at least 1 of stdin, stdout, stderr")
 	}
 	session := &session{nodes: h.Nodes, pod: pod, container: container, command: q["command"], attach: info.Subresource == "attach"}
+	if n, err := h.remote(r.Context(), pod.Spec.NodeName); err != nil {
+		return err
+	} else if n != nil {
+		n.command(w, r, session, options)
+		return nil
+	}
 	connected, disconnect := context.WithCancel(context.Background())
 	defer disconnect()
 	w = disconnectNotifier{hijackable{w}, disconnect}

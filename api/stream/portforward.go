@@ -33,6 +33,12 @@ func (h *Handler) portForward(w http.ResponseWriter, r *http.Request, info *requ
 	if err := h.onNode(r, pod); err != nil {
 		return err
 	}
+	if n, err := h.remote(r.Context(), pod.Spec.NodeName); err != nil {
+		return err
+	} else if n != nil {
+		n.portForward(w, r, pod)
+		return nil
+	}
 	forward := &forwarder{nodes: h.Nodes, pod: pod}
 	if wsstream.IsWebSocketRequestWithTunnelingProtocol(r) {
 		proxy.NewTunnelingHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -52,7 +52,7 @@ func (h *Handler) proxy(w http.ResponseWriter, r *http.Request, info *request.Re
 				Message: fmt.Sprintf("no preferred addresses found; known addresses: %v", known),
 			}}
 		}
-		return apierrors.NewServiceUnavailable("kuberow does not support nodes/proxy; use pods/proxy, logs or exec")
+		return h.nodeProxy(w, r, info, scheme, name, port)
 	}
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-// Package metrics serves metrics.k8s.io, the API behind kubectl top, from the container runtime's statistics.
+// Package metrics serves metrics.k8s.io, the API behind kubectl top, from the container runtime or the kubelets.
 //
 // Usage is sampled per request and never stored. The API has no APIService object either, so the manifests of a
 // metrics server install without a conflict. While an APIService or a CRD claims the group, this package steps aside.
@@ -24,6 +24,7 @@ import (
 	"kuberow/api/discovery"
 	"kuberow/api/kinds"
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/kubelets"
 )
 
 // Server is the resource metrics API.
@@ -35,6 +36,9 @@ type Server struct {
 	Nodes      []string // the nodes whose pods the runtime runs
 	Usage      func(context.Context, []types.UID) ([]kubelet.ContainerUsage, error)
 	Now        func() time.Time
+
+	// Summary is set for real nodes, and replaces Nodes and Usage.
+	Summary func(ctx context.Context, node string) (*kubelets.Summary, error)
 }
 
 // Pods returns the metrics of the selected pods that have a running container.
@@ -69,8 +73,11 @@ func (s *Server) podMetrics(ctx context.Context, pods []runtime.Object) ([]metri
 	return items, nil
 }
 
-// nodeMetrics sums the pods of each node. Nodes share one machine, so they have no usage of their own.
+// nodeMetrics sums the pods of each virtual node. Those share one machine, so they have no usage of their own.
 func (s *Server) nodeMetrics(ctx context.Context, nodes []runtime.Object) ([]metricsv1.NodeMetrics, error) {
+	if s.Summary != nil {
+		return s.realNodeMetrics(ctx, nodes)
+	}
 	pods, err := s.Reader.List(ctx, corev1.Resource("pods"), "", nil)
 	if err != nil {
 		return nil, err
@@ -105,7 +112,8 @@ func (s *Server) reachable(nodes []runtime.Object) map[string]bool {
 	ours, reachable := sets.New(s.Nodes...), map[string]bool{}
 	for _, obj := range nodes {
 		node := obj.(*corev1.Node)
-		reachable[node.Name] = ours.Has(node.Name) && !slices.ContainsFunc(node.Status.Conditions, lost)
+		hasKubelet := s.Summary != nil || ours.Has(node.Name)
+		reachable[node.Name] = hasKubelet && !slices.ContainsFunc(node.Status.Conditions, lost)
 	}
 	return reachable
 }
@@ -114,6 +122,9 @@ func (s *Server) reachable(nodes []runtime.Object) map[string]bool {
 func (s *Server) sample(
 	ctx context.Context, pods []runtime.Object, nodes map[string]bool,
 ) (map[types.UID][]kubelet.ContainerUsage, error) {
+	if s.Summary != nil {
+		return s.sampleKubelets(ctx, pods, nodes)
+	}
 	var uids []types.UID
 	for _, obj := range pods {
 		if pod := obj.(*corev1.Pod); nodes[pod.Spec.NodeName] {
