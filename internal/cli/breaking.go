@@ -29,6 +29,7 @@ import (
 type breakage struct {
 	namespace, name, selector, how string
 	undo                           bool
+	imported                       bool      // the nodes are virtual, although they look real
 	now                            time.Time // of the cluster
 	out                            io.Writer
 }
@@ -44,6 +45,9 @@ func (b *breakage) node(ctx context.Context, client kubernetes.Interface) error 
 	nodes := client.CoreV1().Nodes()
 	list := func(o metav1.ListOptions) (runtime.Object, error) { return nodes.List(ctx, o) }
 	return b.each("node", list, func(name string) error {
+		if err := b.checkVirtual(ctx, client, name); err != nil {
+			return err
+		}
 		_, err := nodes.Patch(ctx, name, types.MergePatchType, set.patch(), metav1.PatchOptions{})
 		return err
 	})
@@ -69,9 +73,31 @@ func (b *breakage) pod(ctx context.Context, client kubernetes.Interface) error {
 	pods := client.CoreV1().Pods(b.namespace)
 	list := func(o metav1.ListOptions) (runtime.Object, error) { return pods.List(ctx, o) }
 	return b.each("pod", list, func(name string) error {
-		_, err := pods.Patch(ctx, name, types.MergePatchType, set.patch(), metav1.PatchOptions{})
+		pod, err := pods.Get(ctx, name, metav1.GetOptions{})
+		if err == nil && pod.Spec.NodeName != "" {
+			err = b.checkVirtual(ctx, client, pod.Spec.NodeName)
+		}
+		if err == nil {
+			_, err = pods.Patch(ctx, name, types.MergePatchType, set.patch(), metav1.PatchOptions{})
+		}
 		return err
 	})
+}
+
+// checkVirtual rejects a Node that a client has registered, because nothing would obey the annotations.
+func (b *breakage) checkVirtual(ctx context.Context, client kubernetes.Interface, name string) error {
+	if b.undo || b.imported {
+		return nil
+	}
+	node, err := client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
+		return err
+	}
+	runtime, _, _ := strings.Cut(node.Status.NodeInfo.ContainerRuntimeVersion, "://")
+	if runtime != "simulated" && runtime != "docker" || node.Status.DaemonEndpoints.KubeletEndpoint.Port != 0 {
+		return fmt.Errorf("node %s is not a virtual node, so failures cannot be simulated on it", name)
+	}
+	return nil
 }
 
 // each does something to the one object that has the name, or to all that have the labels.

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"os"
 	"strconv"
 	"time"
@@ -30,6 +31,7 @@ func configOf(dir, agent string) (*rest.Config, error) {
 		return nil, fmt.Errorf("read %s: %w", file, err)
 	}
 	config.UserAgent, config.QPS = agent, -1 // no throttle
+	config.Proxy = http.ProxyURL(nil)        // the server is on this machine, even if it does not listen on loopback
 	config.WarningHandler = rest.NewWarningWriter(os.Stderr, rest.WarningWriterOptions{})
 	return config, nil
 }

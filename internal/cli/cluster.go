@@ -164,7 +164,8 @@ func clusterStart() *cobra.Command {
 	return c
 }
 
-const memberRuntimeUsage = "Pod runtime: docker, simulated, or auto; without this flag, an existing cluster keeps its own"
+const memberRuntimeUsage = "Pod runtime: docker, simulated, none or auto; without this flag, an existing cluster " +
+	"keeps its own"
 
 // memberRuntime returns the value of --container-runtime, whose default applies only to a new cluster.
 func memberRuntime(c *cobra.Command, flag string, members ...string) string {

@@ -38,6 +38,10 @@ func fail() *cobra.Command {
 			if b.how != "" && b.undo {
 				return Usage("--undo and --how cannot be used together")
 			}
+			imported, err := checkSimulated(c.Context(), dir)
+			if err != nil {
+				return err
+			}
 			now, err := datadir.Now(c.Context(), dir)
 			if err != nil {
 				return err
@@ -46,7 +50,7 @@ func fail() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			b.name, b.now, b.out = name, now, c.OutOrStdout()
+			b.name, b.now, b.imported, b.out = name, now, imported, c.OutOrStdout()
 			if err := act(c.Context(), client); !errno.ConnectionRefused(err) {
 				return err
 			}
@@ -60,6 +64,21 @@ func fail() *cobra.Command {
 	c.Flags().StringVar(&b.how, "how", "", "Type of failure (see above)")
 	c.Flags().BoolVar(&b.undo, "undo", false, "Remove the simulated failure")
 	return c
+}
+
+// checkSimulated rejects a cluster with real nodes. It reports whether the cluster's objects were imported.
+func checkSimulated(ctx context.Context, dir string) (imported bool, err error) {
+	db, err := datadir.OpenToRead(dir)
+	if err != nil {
+		return false, err
+	}
+	defer func() { _ = db.Close() }()
+	if datadir.HasRealNodes(ctx, db) {
+		return false, errors.New("failures cannot be simulated on real nodes; stop a kubelet or a container on its " +
+			"machine, or use a copy from kuberow fork")
+	}
+	err = db.GetContext(ctx, &imported, `SELECT EXISTS (SELECT * FROM setting WHERE name = ?)`, datadir.ImportedSetting)
+	return imported, err
 }
 
 // failHelp is a page to print: no line is wider than 80 columns.
@@ -95,6 +114,6 @@ Annotations on a pod or pod template give finer control. Each key starts with
 kuberow.dev/simulate- and may end with .CONTAINER:
 ` + yaml.String() + `Nodes have one annotation: kuberow.dev/simulate-failure: silent
 
-Nodes are always virtual. With Docker pods, image pulls and crashes are real:
-use kubectl exec to stop a process.`
+Only virtual nodes and their pods can fail in this way. With Docker pods, image
+pulls and crashes are real: use kubectl exec to stop a process.`
 }

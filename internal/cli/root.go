@@ -115,7 +115,7 @@ var groups = []struct{ title, commands string }{
 	{"Inspecting history and traffic:", "at diff history ripple trace watch why wire"},
 	{"Simulation and maintenance:", "clock compact controllers fail"},
 	{"Backup and export:", "check export fork import snapshot"},
-	{"High availability:", "cluster member raft"},
+	{"More machines and high availability:", "cluster member node raft"},
 	{"Teaching and testing:", "envtest etcd lab replay"},
 }
 

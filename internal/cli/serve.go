@@ -35,7 +35,8 @@ func serve() *cobra.Command {
 kuberow kubectl get nodes in the same directory, or set KUBECONFIG to .kuberow/kubeconfig for any other client.`,
 		Example: `  kuberow serve                                      # use or create .kuberow
   kuberow serve --page-port 8001                     # also serve the web UI
-  kuberow serve --data-dir second --secure-port 0    # run a second cluster`,
+  kuberow serve --data-dir second --secure-port 0    # run a second cluster
+  kuberow serve --container-runtime none --advertise-address 192.0.2.1    # let real machines join`,
 		Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if o.config.Ephemeral {
@@ -88,6 +89,9 @@ func (o *serveOptions) run(ctx context.Context) error {
 		var started *server.Cluster
 		err := server.Run(ctx, o.config, func(running *server.Cluster) error {
 			started = running
+			if err := printFirstJoin(ctx, running, os.Stderr); err != nil && ctx.Err() == nil {
+				fmt.Fprintf(os.Stderr, "kuberow: cannot print a join command (%v); try kuberow node add\n", err)
+			}
 			fmt.Fprintln(os.Stderr, running.Ready())
 			requests.Follow(ctx, running)
 			go adjustHeapTarget(ctx)

@@ -119,6 +119,10 @@ func (o *traceOptions) run(c *cobra.Command, db *sqlx.DB, _ []string) error {
 	if err != nil {
 		return err
 	}
+	if datadir.HasRealNodes(c.Context(), db) {
+		c.PrintErrln("kuberow: warning: on real nodes, this shows only what the objects specify; " +
+			"the CNI plugin, kube-proxy and CoreDNS decide what happens")
+	}
 	width := screen.Of(c.OutOrStdout()).Width
 	for _, line := range result.Lines() {
 		if _, err := fmt.Fprintln(c.OutOrStdout(), trace.Wrap(screen.Plain(line), width)); err != nil {

@@ -49,6 +49,9 @@ func moveForward(ctx context.Context, db *sqlx.DB, seconds int64) error {
 	if err := rejectImported(ctx, db); err != nil {
 		return err
 	}
+	if HasRealNodes(ctx, db) {
+		return errors.New("real nodes keep their own time; to advance the clock, use a copy from kuberow fork")
+	}
 	var id int64
 	if err := db.GetContext(ctx, &id, `INSERT INTO clock_step (seconds) VALUES (?) RETURNING id`, seconds); err != nil {
 		return fmt.Errorf("request a clock step: %w", err)

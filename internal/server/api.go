@@ -10,6 +10,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -48,6 +49,7 @@ type apiServer struct {
 	aggregator *aggregation.Aggregator
 	metrics    *metrics.Server
 	audit      *api.Audit // nil if auditing is off
+	kept       atomic.Pointer[[]controllers.Kept]
 }
 
 func (a *apiServer) build(ctx context.Context) (err error) {
@@ -58,6 +60,7 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 		return err
 	}
 	a.router = nodeRouter{mode: a.mode, imported: a.stored.importedFrom != "", kubelet: a.leader.kubelet.Load}
+	a.router.remote = a.kubeletClient()
 	streams := &stream.Handler{Nodes: a.router, Fail: writeError}
 	if err := a.serveCustom(ctx, streams); err != nil {
 		return err
@@ -73,6 +76,10 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 	}
 	a.metrics = a.newMetrics()
 	leader := &forwarder{node: a.member.node, peers: a.member.peers, fresh: a.member.fresh(), lab: a.config.Lab}
+	connect := leader.atLeader(streams)
+	if a.realNodes { // every member reaches their kubelets
+		connect = streams
+	}
 	a.server, err = api.New(api.Config{
 		RequestTimeout: a.config.RequestTimeout, PriorityAndFairness: a.config.PriorityAndFairness,
 		MaxInflight: a.config.MaxInflight, MaxMutatingInflight: a.config.MaxMutatingInflight,
@@ -80,7 +87,7 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 		Store: a.store, Views: a.views, Proposer: a.member.proposer, Registry: a.registry, Cluster: a.settings,
 		Impersonate: auth.NewImpersonator().Impersonate, Clock: a.clock.Now, Random: a.random, UID: a.uid,
 		Discovery: a.discovery(leader), Elsewhere: a.unstoredAPIs(leader),
-		Connect: leader.atLeader(streams), Fresh: leader.freshFor(), Aside: leader.aside,
+		Connect: connect, Fresh: leader.freshFor(), Aside: leader.aside,
 		Types: openapi.TypeConverter, Prefixes: a.routes(leader),
 	})
 	if err != nil {
@@ -216,13 +223,19 @@ func (a *apiServer) ensureObjects(ctx context.Context) error {
 // The controllers that the API server runs inside itself: --controllers does not name them.
 
 func (a *apiServer) serverOwn() ([]controllers.Controller, error) {
+	return controllers.ServerOwn(func() []controllers.Kept { return *a.kept.Load() }, a.aggregator.Check), a.keep(nil)
+}
+
+// keep sets the objects that the keeper maintains, given the other members that are up.
+func (a *apiServer) keep(others []memberAddress) error {
 	typed, err := bootstrap.KeptObjects(bootstrap.Settings{Cluster: a.settings, HostName: a.hostName(), Now: a.clock.Now()})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	kept := make([]controllers.Kept, 0, len(typed))
 	for _, t := range typed {
 		obj := t.Object.(runtime.Object)
+		a.addEndpoints(obj, others)
 		if lease, ok := obj.(*coordinationv1.Lease); ok {
 			holder := strings.ReplaceAll(*lease.Spec.HolderIdentity, bootstrap.UIDPlace, string(a.uid()))
 			lease.Spec.HolderIdentity = &holder
@@ -232,7 +245,8 @@ func (a *apiServer) serverOwn() ([]controllers.Controller, error) {
 			Follow: func(have runtime.Object) bool { return bootstrap.Follow(have, t.Object) },
 		})
 	}
-	return controllers.ServerOwn(func() []controllers.Kept { return kept }, a.aggregator.Check), nil
+	a.kept.Store(&kept)
+	return nil
 }
 
 // hostName is what the server's lease says.

@@ -159,6 +159,10 @@ func (m *member) fresh() func(context.Context) error {
 
 // forwarded answers what another member sends.
 func (a *apiServer) forwarded(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == addressPath {
+		a.serveAddress(w)
+		return
+	}
 	who := &user.DefaultInfo{}
 	if err := json.Unmarshal([]byte(r.Header.Get(userHeader)), who); err != nil {
 		http.Error(w, "no user", http.StatusBadRequest)

@@ -76,6 +76,9 @@ func (c *Config) notBack(now time.Time) error {
 
 // watch carries out the moves that other processes ask for.
 func (c *clockMover) watch(context.Context) error {
+	if c.realNodes { // their certificates and tokens would be issued for the future
+		return nil
+	}
 	move := c.makeMoves
 	if c.mode == replicated {
 		move = c.agreeOnMoves

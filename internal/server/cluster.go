@@ -112,6 +112,9 @@ func (c *Cluster) publish(context.Context) error {
 	host := c.config.BindAddress
 	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
 		host = "127.0.0.1"
+		if addr := c.address().Addr(); c.realNodes && isLocal(addr) { // kubeadm token create prints this address
+			host = addr.String()
+		}
 	}
 	url := "https://" + net.JoinHostPort(host, strconv.Itoa(c.port))
 	err := writeKubeconfig(c.config.kubeconfig(), url, c.member.keys.pki)

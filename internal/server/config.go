@@ -18,9 +18,7 @@ import (
 	"kuberow/api/auth/bootstrap"
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/scheduler"
 	"kuberow/docker"
-	"kuberow/internal/metrics"
 )
 
 // Config is what the flags of serve set. The zero value is not usable: begin
@@ -67,7 +65,7 @@ type Config struct {
 	NodePods                int
 	NodeCapacity            []string // cpu=8,memory=32Gi for each node in turn; those after have what the last has
 	Zones                   []string // which the nodes are in, in turn
-	ContainerRuntime        string   // auto, docker, simulated
+	ContainerRuntime        string   // auto, docker, simulated, none
 	KeepStopped             bool     // controllers that were stopped stay stopped after a restart
 	PodSimulation           string   // full or ready; empty for the stored or default mode
 	InertPods               bool     // in ready mode, run only trivial commands, as recordings of format 1 expect
@@ -82,6 +80,7 @@ type Config struct {
 
 	flagChanged func(name string) bool // set by AddFlags
 	explicit    explicitRanges
+	real        realConfig
 }
 
 // The values of Config.PodSimulation.
@@ -101,15 +100,16 @@ func DefaultConfig() Config {
 		ServiceClusterIPRange: "10.96.0.0/16", ServiceNodePortRange: "30000-32767",
 		ClusterCIDR: "10.112.0.0/16", ClusterSubnet: "10.96.0.0/11", ClusterGateway: "10.112.0.1", ClusterDomain: "cluster.local",
 		EventTTL: time.Hour, RequestTimeout: time.Minute, MaxInflight: 400, MaxMutatingInflight: 200, PriorityAndFairness: true, Controllers: []string{"*"}, Nodes: 3, NodePods: 110, Zones: []string{"a", "b", "c"}, ContainerRuntime: "auto", RetainRevisions: 100_000,
+		real: defaultRealConfig(),
 	}
 }
 
 // validate says what is wrong with the flags, in the words of the flags.
 func (c *Config) validate() error {
 	switch c.ContainerRuntime {
-	case "auto", "docker", "simulated":
+	case "auto", "docker", "simulated", "none":
 	default:
-		return wrongFlag("--container-runtime=%s: must be auto, docker or simulated", c.ContainerRuntime)
+		return wrongFlag("--container-runtime=%s: must be auto, docker, simulated or none", c.ContainerRuntime)
 	}
 	switch c.PodSimulation {
 	case "", SimulateFull, SimulateReady:
@@ -182,16 +182,22 @@ func (c *Config) validate() error {
 	if _, err := admission.Default(plugins); err != nil {
 		return wrongFlag("%v", err)
 	}
-	return cmp.Or(c.validateControllers(c.ContainerRuntime != "simulated"), c.validateNetwork())
+	return cmp.Or(c.validateControllers(c.ContainerRuntime), c.validateNetwork(), c.real.validate())
 }
 
-// validateControllers checks --controllers against the names that makeRunner will have.
-func (c *Config) validateControllers(onDocker bool) error {
-	all := append(controllers.All(controllers.Options{}), scheduler.New(), controllers.Controller{Name: kubelet.Name})
-	if onDocker {
+// validateControllers checks --controllers against the names that makeRunner will have. For auto, any runtime's do.
+func (c *Config) validateControllers(runtime string) error {
+	var all []controllers.Controller
+	if runtime != runtimeNone {
+		all = controllersFor(controllers.Options{}, controllers.Controller{Name: kubelet.Name})
+		all = append(all, controllers.Controller{Name: hostPortsName})
+	}
+	if runtime == runtimeDocker || runtime == runtimeAuto {
 		all = append(all, docker.NewServiceProxy(nil).Controller())
 	}
-	all = append(all, metrics.Controller(), controllers.Controller{Name: hostPortsName})
+	if runtime == runtimeNone || runtime == runtimeAuto {
+		all = append(all, controllersFor(controllers.Options{RealNodes: true})...)
+	}
 	if _, err := controllers.Select(all, c.Controllers); err != nil {
 		return wrongFlag("%v", err)
 	}
@@ -217,7 +223,7 @@ func (c *Config) validateNetwork() error {
 		if inner == services && (!c.explicit.services || !c.explicit.subnet) {
 			continue // pods can use a Service range outside the subnet
 		}
-		if c.ContainerRuntime != "simulated" && !subnet.Contains(inner.IP) { // simulated pods have no network
+		if c.mayUseDocker() && !subnet.Contains(inner.IP) {
 			return wrongFlag("%s=%s: must be within --cluster-subnet=%s", flag, inner, subnet)
 		}
 	}
@@ -228,6 +234,11 @@ func (c *Config) validateNetwork() error {
 		return wrongFlag("--cluster-gateway=%s: must be an address within --cluster-cidr=%s", c.ClusterGateway, pods)
 	}
 	return nil
+}
+
+// mayUseDocker reports whether the ranges have to fit a Docker network.
+func (c *Config) mayUseDocker() bool {
+	return c.ContainerRuntime != runtimeSimulated && c.ContainerRuntime != runtimeNone
 }
 
 // nodePorts reads --service-node-port-range.

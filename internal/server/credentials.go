@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -25,6 +26,8 @@ type credentials struct {
 	pki      *auth.PKI
 	accounts *auth.ServiceAccounts
 	authn    *auth.Authenticator
+
+	kubeletTLS *tls.Config // set for real nodes
 }
 
 // load reads the keys and the files that flags name. Missing keys and certificates are generated in memory.
@@ -33,13 +36,19 @@ func (c *credentials) load(context.Context) (err error) {
 		return wrongFlag("--clock=%s: the cluster's CA certificate expires at %s; use an earlier time",
 			c.config.Clock.Format(time.RFC3339), ca.NotAfter.Format(time.RFC3339))
 	}
+	endpoint, _ := splitEndpoint(c.config.real.endpoint)
 	c.pki, err = auth.PreparePKI(auth.PKIOptions{
 		Dir: c.config.pkiDir(), ServiceIP: c.config.serviceIP(1), ClusterDomain: c.config.ClusterDomain,
-		Names: []string{c.config.BindAddress, c.config.AdvertiseAddress}, Files: c.config.Keys,
+		Names: []string{c.config.BindAddress, c.config.AdvertiseAddress, endpoint}, Files: c.config.Keys,
 		Now: c.clock.Now, Random: c.fixed.keys, Until: c.fixed.until,
 	})
 	if err != nil {
 		return err
+	}
+	if flags := c.config.real; c.realNodes {
+		if c.kubeletTLS, err = c.pki.KubeletTLS(flags.kubeletCA, flags.kubeletCert, flags.kubeletKey); err != nil {
+			return err
+		}
 	}
 	signer, others, err := c.pki.TokenKeys()
 	if err != nil {

@@ -86,11 +86,13 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 				"node; the last value applies to the rest")
 		f.StringSliceVar(&c.Zones, "zones", c.Zones, "Zones to assign to nodes, round-robin; '' for none")
 		f.StringVar(&c.ContainerRuntime, "container-runtime", c.ContainerRuntime,
-			"Pod runtime: docker, simulated, or auto (the cluster's own; for a new cluster, Docker if reachable)")
+			"Pod runtime: docker, simulated, none (real nodes join with kubeadm), or auto (the cluster's own; for a "+
+				"new cluster, Docker if reachable)")
 		f.StringVar(&c.PodSimulation, "pod-simulation", c.PodSimulation,
 			"Simulated pods: full (commands and probes can fail) or ready (pods stay Ready); a cluster remembers "+
 				"its mode (default full; ready for --ephemeral and for clusters from earlier releases)")
 	})
+	addGroup(f, realNodeFlags, c.real.addFlags)
 }
 
 // AddServerFlags adds those that kube-apiserver has, too.
@@ -102,7 +104,8 @@ func (c *Config) AddServerFlags(f *pflag.FlagSet) {
 		f.StringVar(&c.BindAddress, "bind-address", c.BindAddress, "IP address that the API server listens on")
 		f.IntVar(&c.SecurePort, "secure-port", c.SecurePort, "HTTPS port of the API server; 0 picks a free port")
 		f.StringVar(&c.AdvertiseAddress, "advertise-address", c.AdvertiseAddress,
-			"Address at which pods reach the API server (default: the gateway of the Docker network)")
+			"Address at which pods and real nodes reach the API server (default: the gateway of the Docker "+
+				"network, or --bind-address). With real nodes, it is also the default --bind-address")
 		f.StringVar(&c.Keys.Cert, "tls-cert-file", "",
 			"Serving certificate, followed by its CA certificates (default: issued by the cluster's CA)")
 		f.StringVar(&c.Keys.Key, "tls-private-key-file", "", "Private key for --tls-cert-file")
@@ -199,6 +202,7 @@ func wrongFlag(format string, args ...any) error {
 const (
 	generalFlags        = "General"
 	nodeFlags           = "Node and controller"
+	realNodeFlags       = "Real node"
 	servingFlags        = "Serving"
 	storageFlags        = "Storage"
 	networkFlags        = "Network"
@@ -225,7 +229,7 @@ func addGroup(f *pflag.FlagSet, heading string, define func(*pflag.FlagSet)) {
 func FlagUsages(f *pflag.FlagSet) string {
 	var out strings.Builder
 	for _, heading := range []string{
-		generalFlags, nodeFlags, servingFlags, storageFlags, networkFlags, membershipFlags,
+		generalFlags, nodeFlags, realNodeFlags, servingFlags, storageFlags, networkFlags, membershipFlags,
 		authenticationFlags, oidcFlags, aggregationFlags, policyFlags,
 	} {
 		var group pflag.FlagSet

@@ -199,6 +199,9 @@ func (a *apiServer) activeGateway() (*gateway.Gateway, error) {
 		return nil, apierrors.NewBadRequest("a historical view carries no traffic; use kuberow trace --at")
 	case a.mode == inert:
 		return nil, apierrors.NewBadRequest("an imported cluster carries no traffic; use kuberow trace")
+	case a.realNodes:
+		return nil, apierrors.NewBadRequest("this cluster has real nodes, and the server opens no ports for them; " +
+			"use a NodePort Service or kubectl port-forward")
 	case g == nil || runner == nil:
 		return nil, apierrors.NewTooManyRequests("the controllers are starting", 1) // clients retry this
 	case !slices.Contains(runner.Names(), hostPortsName):

@@ -30,6 +30,8 @@ func (c *Cluster) restrictImported(context.Context) error {
 	switch {
 	case config.ContainerRuntime == "docker":
 		return wrongFlag("--container-runtime=docker: an imported cluster and its forks never start containers")
+	case config.ContainerRuntime == runtimeNone:
+		return wrongFlag("--container-runtime=none: an imported cluster and its forks never contact real nodes")
 	case c.mode == replicated || c.mode == deterministic:
 		return wrongFlag("an imported cluster and its forks support neither other members nor --deterministic")
 	case c.stored.forked:

@@ -44,16 +44,24 @@ const maxHeaderBytes = 1 << 20
 // bind reserves the ports. Connections wait until serveAPI.
 func (l *listeners) bind(ctx context.Context) (err error) {
 	l.onStop(func() error { closeAll(l.secure, l.insecure); return nil })
-	if l.secure, err = listen(ctx, l.config.BindAddress, l.config.SecurePort, "--secure-port"); err != nil {
+	if err := l.bindSecure(ctx); err != nil {
 		return err
 	}
-	l.port = l.secure.Addr().(*net.TCPAddr).Port
 	if l.config.InsecurePort >= 0 {
 		if l.insecure, err = listen(ctx, "127.0.0.1", l.config.InsecurePort, "--insecure-port"); err != nil {
 			return err
 		}
 	}
 	return l.etcd.bind(ctx, &l.lifecycle, l.config.ListenClientURLs)
+}
+
+// bindSecure reserves the HTTPS port, in place of any that was reserved before.
+func (l *listeners) bindSecure(ctx context.Context) (err error) {
+	closeAll(l.secure)
+	if l.secure, err = listen(ctx, l.config.BindAddress, l.config.SecurePort, "--secure-port"); err == nil {
+		l.port = l.secure.Addr().(*net.TCPAddr).Port
+	}
+	return err
 }
 
 // closeAll closes listeners that may be nil or already closed.

@@ -98,6 +98,9 @@ func (c *controllerManager) beginTerm(ctx context.Context) error {
 	if c.mode == deterministic { // each turn runs the controllers itself
 		return nil
 	}
+	if c.mode == replicated && c.address().IsValid() && !c.onDocker { // on Docker, pods reach only the leader
+		c.work.Go(func() { c.followMembers(ctx) })
+	}
 	c.work.Go(func() {
 		err := bootstrap.Reconcile(ctx, c.api.registry, c.api.server.Reader(), c.api.server.Client())
 		if err != nil && ctx.Err() == nil {

@@ -10,25 +10,41 @@ import (
 	"kuberow/api/discovery"
 	"kuberow/controllers/kubelet"
 	"kuberow/internal/datadir"
+	"kuberow/internal/kubelets"
 	"kuberow/internal/metrics"
 )
 
 // newMetrics returns the resource metrics API. The caller sets its Reader once the API server exists.
 func (a *apiServer) newMetrics() *metrics.Server {
-	return &metrics.Server{
+	s := &metrics.Server{
 		Enabled:  a.config.enables(metrics.Name) && a.mode&writable != 0,
 		Registry: a.registry, Aggregated: a.aggregator,
 		Nodes: a.nodes.nodeNames(), Usage: a.usage, Now: a.clock.Now,
 	}
+	if a.realNodes {
+		s.Summary = a.summary
+	}
+	return s
+}
+
+func (a *apiServer) checkMetricsSwitch(ctx context.Context) error {
+	switches, err := datadir.SwitchesIn(ctx, a.store.Reader())
+	if running, listed := switches[metrics.Name]; listed && !running {
+		return fmt.Errorf("%s is stopped; see kuberow controllers", metrics.Name)
+	}
+	return err
+}
+
+func (a *apiServer) summary(ctx context.Context, node string) (*kubelets.Summary, error) {
+	if err := a.checkMetricsSwitch(ctx); err != nil {
+		return nil, err
+	}
+	return a.router.remote.Summary(ctx, node)
 }
 
 func (a *apiServer) usage(ctx context.Context, pods []types.UID) ([]kubelet.ContainerUsage, error) {
-	switches, err := datadir.SwitchesIn(ctx, a.store.Reader())
-	if err != nil {
+	if err := a.checkMetricsSwitch(ctx); err != nil {
 		return nil, err
-	}
-	if running, listed := switches[metrics.Name]; listed && !running {
-		return nil, fmt.Errorf("%s is stopped; see kuberow controllers", metrics.Name)
 	}
 	return a.router.usage(ctx, pods)
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http"
+	"net/url"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -12,17 +14,28 @@ import (
 
 	"kuberow/api/stream"
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/kubelets"
 )
 
 // nodeRouter decides how the API server reaches a pod or node: for logs, exec, attach, port forwarding, proxies,
-// webhooks, aggregated APIs and metrics. A follower forwards such a request to the leader first (atleader.go).
+// webhooks, aggregated APIs and metrics. For virtual nodes, a follower forwards such a request to the leader first
+// (atleader.go). For real ones, package stream proxies exec, attach and port forwarding to what LocateKubelet returns.
 type nodeRouter struct {
 	mode     mode
 	imported bool
 	kubelet  func() *kubelet.Kubelet // returns nil until the leader's kubelet has started
+	remote   *kubelets.Client        // nil unless the nodes are real
 }
 
-// kubeletOf returns the kubelet that serves a node. One kubelet serves all of them, so the name does not matter.
+// LocateKubelet returns a nil URL for a virtual node.
+func (r nodeRouter) LocateKubelet(ctx context.Context, node string) (*url.URL, *http.Transport, error) {
+	if r.remote == nil {
+		return nil, nil, nil
+	}
+	return r.remote.Locate(ctx, node)
+}
+
+// kubeletOf returns the kubelet that serves a virtual node. One kubelet serves them all, so the name is unused.
 func (r nodeRouter) kubeletOf(string) (*kubelet.Kubelet, error) {
 	if r.mode == historical {
 		return nil, apierrors.NewServiceUnavailable(
@@ -39,6 +52,9 @@ func (r nodeRouter) kubeletOf(string) (*kubelet.Kubelet, error) {
 }
 
 func (r nodeRouter) Logs(ctx context.Context, pod *corev1.Pod, o *corev1.PodLogOptions, w io.Writer) error {
+	if r.remote != nil {
+		return r.remote.Logs(ctx, pod, o, w)
+	}
 	n, err := r.kubeletOf(pod.Spec.NodeName)
 	if err != nil {
 		return err
@@ -65,6 +81,9 @@ func (r nodeRouter) Attach(ctx context.Context, pod *corev1.Pod, container strin
 }
 
 func (r nodeRouter) Dial(ctx context.Context, pod *corev1.Pod, network string, port int32) (net.Conn, error) {
+	if r.remote != nil {
+		return r.remote.DialPod(ctx, pod, port)
+	}
 	n, err := r.kubeletOf(pod.Spec.NodeName)
 	if err != nil {
 		return nil, err

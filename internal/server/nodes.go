@@ -27,6 +27,9 @@ import (
 // startNodes starts the container runtime, the gateway and the one kubelet that serves all nodes. On Docker, it also
 // starts the Service proxy and the API listener for pods.
 func (c *controllerManager) startNodes(ctx context.Context) (err error) {
+	if c.realNodes {
+		return nil
+	}
 	if c.runtime, err = c.openRuntime(ctx); err != nil {
 		return err
 	}
@@ -115,22 +118,23 @@ func (c *Config) capacities() ([]corev1.ResourceList, error) {
 	return all, nil
 }
 
-// makeRunner prepares the controllers that --controllers names, the scheduler
-// and the kubelet's part.
-func (c *controllerManager) makeRunner(ctx context.Context) error {
-	var remove controllers.RemoveVolume
+// controllersFor returns the controllers that every kind of node needs, with those of the kubelet in their place.
+func controllersFor(options controllers.Options, ofKubelet ...controllers.Controller) []controllers.Controller {
+	all := append(append(controllers.All(options), scheduler.New()), ofKubelet...)
+	return append(all, metrics.Controller())
+}
+
+// virtualControllers returns all controllers of a cluster with virtual nodes.
+func (c *controllerManager) virtualControllers(
+	ctx context.Context, options controllers.Options,
+) ([]controllers.Controller, error) {
 	if keeper, ok := c.runtime.(kubelet.VolumeKeeper); ok {
-		remove = func(handle string) error { return keeper.RemoveVolume(ctx, handle) }
+		options.RemoveVolume = func(handle string) error { return keeper.RemoveVolume(ctx, handle) }
 	}
 	capacity, err := c.config.capacities()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	options := controllers.Options{
-		Sign: c.keys.pki.SignRequest, SignToken: c.keys.accounts.IssueForSecret, RemoveVolume: remove,
-		Others: c.api.aggregator, CheckTypes: dynamic.TypeCheck(c.api.registry, openapi.Schema),
-	}
-	options.Autoscaler.Metrics = metricsclient.Client{Builtin: c.api.metrics, Aggregated: c.api.aggregator}
 	k := c.leader.kubelet.Load()
 	options.Fleet = controllers.Fleet{
 		Names: c.nodes.nodeNames(), Addresses: c.addresses, Capacity: capacity, Zones: c.config.Zones,
@@ -143,15 +147,34 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 	}
 	if c.mode == deterministic {
 		options.Fleet.Info = *c.fixed.machine
-	} else {
+	}
+	ofKubelet := []controllers.Controller{k.Controller()}
+	if c.onDocker {
+		ofKubelet = append(ofKubelet, c.proxy.Controller())
+	}
+	return append(controllersFor(options, ofKubelet...), c.hostPorts()), nil
+}
+
+// makeRunner prepares the controllers that --controllers names, the scheduler
+// and the kubelet's part.
+func (c *controllerManager) makeRunner(ctx context.Context) error {
+	options := controllers.Options{
+		Sign: c.keys.pki.SignRequest, SignToken: c.keys.accounts.IssueForSecret,
+		Others: c.api.aggregator, CheckTypes: dynamic.TypeCheck(c.api.registry, openapi.Schema),
+	}
+	options.Autoscaler.Metrics = metricsclient.Client{Builtin: c.api.metrics, Aggregated: c.api.aggregator}
+	if c.mode != deterministic {
 		options.Autoscaler.Wake = c.leader.wakeController
 		options.NamespaceDelay = 5 * time.Second // as in kube-controller-manager; see openTurn for deterministic mode
 	}
-	all := append(controllers.All(options), scheduler.New(), k.Controller())
-	if c.onDocker {
-		all = append(all, c.proxy.Controller())
+	list := c.virtualControllers
+	if c.realNodes {
+		list = c.realControllers
 	}
-	all = append(all, metrics.Controller(), c.hostPorts())
+	all, err := list(ctx, options)
+	if err != nil {
+		return err
+	}
 	chosen, err := controllers.Select(all, c.config.Controllers)
 	if err != nil {
 		return err

@@ -32,6 +32,9 @@ type podRuntime struct {
 func (p *podRuntime) choose(ctx context.Context) error {
 	p.onDocker, p.absent = false, nil
 	switch flag, last := p.config.ContainerRuntime, p.stored.runtime.Name; {
+	case p.realNodes:
+		p.description = p.describeRealNodes()
+		return p.config.validateControllers(runtimeNone)
 	case p.mode == deterministic:
 		p.description = "simulated, and the same for the same seed"
 	case p.stored.importedFrom != "":
@@ -47,7 +50,13 @@ func (p *podRuntime) choose(ctx context.Context) error {
 			return err
 		}
 	}
-	return p.config.validateControllers(p.onDocker)
+	if p.onDocker {
+		return p.config.validateControllers(runtimeDocker)
+	}
+	if p.mode != deterministic { // whose rows must not depend on the host
+		p.config.advertiseBindAddress()
+	}
+	return p.config.validateControllers(runtimeSimulated)
 }
 
 // chooseDocker falls back to the simulator only for a cluster that has never had a runtime.
@@ -83,7 +92,7 @@ func (p *podRuntime) connect(ctx context.Context) error {
 		}
 	}
 	// Another member may move the cluster to Docker before this one leads.
-	if !p.onDocker && (p.mode != replicated || p.config.ContainerRuntime != runtimeAuto) {
+	if p.realNodes || !p.onDocker && (p.mode != replicated || p.config.ContainerRuntime != runtimeAuto) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
@@ -142,6 +151,9 @@ func (c *controllerManager) selectRuntime(ctx context.Context) (onDocker bool, e
 	if c.mode == replicated {
 		if last, err = readRuntime(ctx, c.store.Reader(), true, c.stored.forked); err != nil {
 			return false, err
+		}
+		if last.Name == runtimeNone {
+			return false, c.mixedNodes()
 		}
 		if c.config.ContainerRuntime == runtimeAuto && last.Name != "" {
 			onDocker = last.Name == runtimeDocker

@@ -24,16 +24,15 @@ func (e explicitRanges) network() bool { return e.subnet || e.pods || e.gateway 
 // values for validateNetwork to report.
 func (c *Config) completeRanges() {
 	usual := DefaultConfig()
-	given := func(flag string) bool { return c.flagChanged != nil && c.flagChanged(flag) }
 	c.explicit = explicitRanges{
-		subnet:    given("cluster-subnet") || c.ClusterSubnet != usual.ClusterSubnet,
-		pods:      given("cluster-cidr") || c.ClusterCIDR != usual.ClusterCIDR,
-		gateway:   given("cluster-gateway") || c.ClusterGateway != usual.ClusterGateway,
-		services:  given("service-cluster-ip-range") || c.ServiceClusterIPRange != usual.ServiceClusterIPRange,
+		subnet:    c.given("cluster-subnet") || c.ClusterSubnet != usual.ClusterSubnet,
+		pods:      c.given("cluster-cidr") || c.ClusterCIDR != usual.ClusterCIDR,
+		gateway:   c.given("cluster-gateway") || c.ClusterGateway != usual.ClusterGateway,
+		services:  c.given("service-cluster-ip-range") || c.ServiceClusterIPRange != usual.ServiceClusterIPRange,
 		advertise: c.AdvertiseAddress != "",
 	}
 	const smallest = 27 // each half must hold the cluster's own addresses
-	if r := c.ranges(); r.Subnet.Addr().Is4() && r.Subnet.Bits() <= smallest && c.ContainerRuntime != "simulated" {
+	if r := c.ranges(); r.Subnet.Addr().Is4() && r.Subnet.Bits() <= smallest && c.mayUseDocker() {
 		c.splitSubnet(r)
 	}
 	r := c.ranges()
@@ -44,6 +43,13 @@ func (c *Config) completeRanges() {
 		c.ClusterGateway = r.Pods.Addr().Next().String()
 	}
 	c.AdvertiseAddress = cmp.Or(c.AdvertiseAddress, c.ClusterGateway)
+}
+
+// advertiseBindAddress replaces the default address, which only pods on Docker can reach.
+func (c *Config) advertiseBindAddress() {
+	if bind, _ := netip.ParseAddr(c.BindAddress); !c.explicit.advertise && bind.Is4() && bind.IsGlobalUnicast() {
+		c.AdvertiseAddress, c.explicit.advertise = bind.String(), true
+	}
 }
 
 // splitSubnet gives half of the subnet to each default range that does not fit in it.

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"net/url"
 	"path/filepath"
+	"slices"
 
 	"github.com/jmoiron/sqlx"
 	corev1 "k8s.io/api/core/v1"
@@ -20,6 +21,7 @@ const (
 	runtimeAuto      = "auto"
 	runtimeDocker    = "docker"
 	runtimeSimulated = "simulated"
+	runtimeNone      = "none"
 )
 
 // runtimeSetting names the row of the setting table that holds a runtimeRecord. sqlstore.Fork does not copy it.
@@ -28,7 +30,9 @@ const runtimeSetting = "container-runtime"
 // runtimeRecord is where a cluster's pods last ran. On another runtime or engine they would report results that their
 // containers never had, and find their volumes empty, so only a flag changes it.
 type runtimeRecord struct {
-	Name string `json:"name"` // docker or simulated; empty for a new cluster
+	Name string `json:"name"` // docker, simulated or none; empty for a new cluster
+
+	Real realRecord `json:"real,omitzero"` // set for none
 
 	// The rest is set on Docker. Engine binds only this cluster, and not one that is restored from its snapshot. It
 	// also binds only this machine, because members on other machines have their own engines.
@@ -44,7 +48,8 @@ func readRuntime(ctx context.Context, db *sqlx.DB, hasSettings, forked bool) (r 
 	if hasSettings {
 		err = db.GetContext(ctx, &text, `SELECT max(value) FROM setting WHERE name = ?`, runtimeSetting)
 	}
-	if err != nil || json.Unmarshal(text, &r) == nil && (r.Name == runtimeDocker || r.Name == runtimeSimulated) {
+	known := []string{runtimeDocker, runtimeSimulated, runtimeNone}
+	if err != nil || json.Unmarshal(text, &r) == nil && slices.Contains(known, r.Name) {
 		return r, err
 	}
 	// Container IDs and node versions start with the runtime's name. In a fork, the rows up to the compact revision

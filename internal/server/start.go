@@ -46,6 +46,7 @@ func (c *Cluster) components() (checks, steps []component) {
 		{always, c.database.inspect},
 		{live, c.member.selectMode},
 		{always, c.restrictImported},
+		{writable, c.selectNodes},
 		{always, c.member.check},
 		{deterministic, c.turns.seed},
 		{deterministic, c.turns.loadClock},
@@ -61,6 +62,7 @@ func (c *Cluster) components() (checks, steps []component) {
 		{replicated, c.member.redeemToken},
 		{always, c.database.open},
 		{replicated, c.member.initialize},
+		{replicated, c.reselectNodes},
 		{live, c.manager.pods.connect},
 		{always, c.member.keys.save},
 		{writable, c.mover.save},
@@ -108,6 +110,7 @@ type shared struct {
 	fixed   fixed
 
 	untrusted bool // set only in historical mode; see checkTrust
+	realNodes bool // see realnodes.go
 }
 
 // newCluster connects the components without starting them.
