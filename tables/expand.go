@@ -142,6 +142,46 @@ var macros = map[string]macro{
       || '},}'
     ELSE '<unset>'
   END`},
+
+	// The rest serve the views that build on all_objects. In them, o is a row of that view.
+
+	// {{quantity EXPONENT; TEXT}}: a quantity such as 1Gi or 250m, times 10^EXPONENT and rounded up as Kubernetes does.
+	// A decimal suffix joins the exponent in a number's text, because multiplying would turn 1.1k into 1100.0000000002.
+	"quantity": {2, `(SELECT CAST(x AS INTEGER) + (x > CAST(x AS INTEGER)) FROM (SELECT (
+    SELECT ((q + 0) || 'e' || (%1 + 3 * (instr('kMGTPE', substr(q, -1)) - instr('mun', substr(q, -1)))))
+      * (1 << 5 * instr(' KiMiGiTiPiEi', substr(q, -2))) FROM (SELECT %2 AS q)) AS x))`},
+
+	// {{amount RESOURCE; TEXT}}: a quantity in the usual unit of its resource: millicores for CPU, otherwise 1.
+	"amount": {2, "{{quantity 3 * ('.' || %1 GLOB '*.cpu'); %2}}"},
+
+	// {{unfinished}}: whether the pod o still holds its address and its share of a node.
+	"unfinished": {0, "coalesce(o.json ->> '$.status.phase', '') NOT IN ('Succeeded', 'Failed')"},
+
+	// {{probe KIND}}: the handler of a probe of the container c, which is its only field that is an object.
+	"probe": {1, "(SELECT key FROM json_each(c.value -> '$.%1Probe') WHERE type = 'object')"},
+
+	// {{inherited FIELD}}: a security setting of the container c, or else of its pod s.
+	"inherited": {1, "coalesce(c.value ->> '$.securityContext.%1', s.json ->> (spec_path || '.securityContext.%1'))"},
+
+	// {{strategy FIELD}}: a field of a workload's update strategy, which only Deployments call strategy.
+	"strategy": {1, "coalesce(json ->> '$.spec.strategy.%1', json ->> '$.spec.updateStrategy.%1')"},
+
+	// {{matches KEY; SELECTOR}}: whether an object's labels satisfy a label selector. NULL matches everything.
+	"matches": {2, `NOT EXISTS (SELECT * FROM json_each(%2, '$.matchLabels') AS m
+      WHERE NOT EXISTS (SELECT * FROM label AS l WHERE (l.name, l.value, l.key) = (m.key, m.value, %1)))
+    AND NOT EXISTS (SELECT * FROM json_each(%2, '$.matchExpressions') AS m
+      WHERE (m.value ->> '$.operator' IN ('In', 'Exists')) <> EXISTS (SELECT * FROM label AS l
+        WHERE l.key = %1 AND l.name = m.value ->> '$.key' AND (m.value ->> '$.operator' LIKE '%Exist%'
+          OR l.value IN (SELECT value FROM json_each(m.value -> '$.values')))))`},
+
+	// {{split TEXT}}: a list with commas as a JSON array. NULL becomes [null].
+	"split": {1, `replace(json_array(%1), ',', '","')`},
+
+	// {{after TEXT; SEPARATOR}}: what follows the first separator, or the whole text if it has none.
+	"after": {2, "substr(%1, instr(%1, '%2') + 1)"},
+
+	// {{ipv4 TEXT}}: an IPv4 address as a number. A prefix length after it is ignored.
+	"ipv4": {1, `(SELECT sum(value << 24 - 8 * key) FROM json_each(replace(json_array(%1), '.', '","')))`},
 }
 
 // expand replaces every macro of a view's text, and the operators that not every SQLite has.

@@ -35,7 +35,7 @@ func Install(ctx context.Context, db DB) error {
 	}
 	for _, t := range all() {
 		for _, v := range t.Views {
-			required := v.Name != t.Name || t.ListName || v.Name == "object" || v.Name == "clock"
+			required := v.Name == t.Name+"_row" || t.ListName || v.Name == "object" || v.Name == "clock"
 			if required && have.taken(v.Name) {
 				return fmt.Errorf("the name %s is reserved for a built-in view; rename or drop your %s of that name",
 					v.Name, have.objects[v.Name].Type)

@@ -1,0 +1,120 @@
+-- Views that apply to objects of every kind, including custom resources.
+--
+-- view: all_objects
+--
+-- all_objects is the base of the other relation views. They are joins of it and of json_each, without GROUP BY, so
+-- SQLite merges them into a query and reads only the objects that the query asks for. A value that several columns
+-- need is computed once in json_each(json_array(...)), which stands in for a lateral join.
+--
+-- Every connection parses every view, so a longer view slows all of them: see BenchmarkConnect.
+
+-- all_objects: one row per existing object, of any kind.
+CREATE VIEW all_objects AS
+SELECT
+  value ->> '$.kind' AS kind, -- the object's kind, such as Deployment
+  namespace, -- the object's namespace; '' for a cluster-scoped object
+  name, -- the object's name
+  api_group, -- such as apps; '' for the core group
+  resource, -- the plural that URLs and roles use, such as deployments
+  value ->> '$.metadata.creationTimestamp' AS created, -- when it was created, in RFC 3339 format
+  uid, -- metadata.uid, which differs if the object is deleted and created again
+  l.key, -- the object's key, which joins the other views
+  l.id, -- kv.id of its current version
+  value AS json -- the whole object; NULL if the stored value is not JSON
+FROM live AS l LEFT JOIN kv ON kv.id = l.id AND json_valid(value)
+WHERE resource <> '';
+
+-- object_fields: one row per field of an object, for whatever has no column in another view.
+CREATE VIEW object_fields AS
+SELECT
+  kind, -- the object's kind
+  namespace, -- the object's namespace
+  name, -- the object's name
+  {{field fullkey}} AS field, -- the path, such as spec.containers[0].image
+  atom AS value, -- the field's value; 1 and 0 for true and false
+  iif(atom GLOB '[0-9]*' AND atom NOT GLOB '*.*.*'
+      AND instr(' n u m k M G T P E Ki Mi Gi Ti Pi Ei  ', ' ' || ltrim(atom, '0123456789.') || ' '),
+    {{amount f.key; atom}}, NULL) AS amount, -- a quantity such as 1Gi as a whole number, in millicores for cpu
+  o.key -- the object's key
+FROM all_objects AS o, json_tree(o.json) AS f
+WHERE atom IS NOT NULL;
+
+-- object_conditions: one row per condition in an object's status.
+CREATE VIEW object_conditions AS
+SELECT
+  kind, -- the object's kind
+  namespace, -- the object's namespace
+  name, -- the object's name
+  value ->> '$.type' AS type, -- what the condition reports, such as Ready
+  value ->> '$.status' AS status, -- True, False or Unknown
+  value ->> '$.reason' AS reason, -- the cause in one word, such as Unschedulable
+  value ->> '$.message' AS message, -- the cause as a sentence
+  value ->> '$.lastTransitionTime' AS changed, -- when the status last changed
+  value ->> '$.lastHeartbeatTime' AS heartbeat, -- when a node last confirmed it
+  o.key -- the object's key
+FROM all_objects AS o, json_each(o.json -> '$.status.conditions') AS c
+WHERE c.type = 'object';
+
+-- object_owners: one row per owner reference, with the owner at the top of the chain.
+CREATE VIEW object_owners AS
+SELECT
+  kind, -- the kind of the object that is owned
+  namespace, -- its namespace
+  name, -- its name
+  ref.value ->> '$.kind' AS owner_kind, -- the owner's kind
+  ref.value ->> '$.name' AS owner_name, -- the owner's name
+  ref.value ->> '$.uid' AS owner_uid, -- the owner's UID
+  ref.value ->> '$.controller' IS 1 AS controller, -- 1 if this owner manages the object
+  EXISTS (SELECT * FROM live WHERE uid = ref.value ->> '$.uid' AND uid <> '') AS owner_exists, -- 0 if the owner is gone
+  top.value ->> '$.kind' AS top_kind, -- the kind of the last owner in the chain, such as Deployment for a pod
+  top.value ->> '$.name' AS top_name, -- that owner's name
+  o.key -- the key of the object that is owned
+FROM all_objects AS o, json_each(o.json -> '$.metadata.ownerReferences') AS ref, json_each(json_array((
+  -- Follow each owner's controller, or else its first owner. The limit ends a cycle.
+  WITH RECURSIVE chain(depth, link) AS (
+    SELECT 0, ref.value
+    UNION ALL
+    SELECT depth + 1, (SELECT value FROM json_each(parent.json -> '$.metadata.ownerReferences')
+      WHERE type = 'object' ORDER BY value ->> '$.controller' IS NOT 1, key)
+    FROM chain JOIN all_objects AS parent ON uid = link ->> '$.uid' AND uid <> ''
+    LIMIT 20)
+  SELECT link FROM chain WHERE link IS NOT NULL ORDER BY depth DESC))) AS top
+WHERE ref.type = 'object';
+
+-- object_references: one row per use of a ConfigMap, Secret, claim, service account or Service.
+-- It covers pods, pod templates, Ingresses, service accounts, role bindings, volumes, webhooks and API services.
+CREATE VIEW object_references AS
+SELECT kind, -- the kind of the object that refers to the target
+  namespace, -- its namespace
+  name, -- its name
+  field, -- where it names the target, such as spec.volumes[0].configMap.name
+  target_kind, -- ConfigMap, Secret, PersistentVolumeClaim, ServiceAccount or Service
+  target_namespace, -- the target's namespace
+  target_name, -- the target's name
+  EXISTS (SELECT * FROM live WHERE key = printf('/registry/%s/%s/%s',
+    iif(target_kind = 'Service', 'services/specs', lower(target_kind) || 's'), target_namespace, target_name))
+    AS target_exists, -- 0 if the target is missing
+  optional, -- 1 if the reference has optional: true
+  key -- the key of the object that refers to the target
+FROM (
+  SELECT kind, namespace, name, o.key, {{field fullkey}} AS field,
+    CASE
+      WHEN fullkey GLOB '*].configMap*.name' OR fullkey GLOB '*.configMapKeyRef.name' THEN 'ConfigMap'
+      WHEN fullkey GLOB '*.secret.*ame' OR fullkey GLOB '*[sS]ecret*Ref.name' OR fullkey GLOB '*[sS]ecrets[[]*].name'
+        OR fullkey GLOB '*.tls[[]*].secretName' OR fullkey GLOB '*.azureFile.secretName' THEN 'Secret'
+      WHEN fullkey GLOB '*Claim.claimName' OR fullkey GLOB '$.spec.volumes[[]*].name'
+        AND o.json -> (path || '.ephemeral') IS NOT NULL THEN 'PersistentVolumeClaim'
+      WHEN fullkey GLOB '*.spec.serviceAccountName' OR fullkey GLOB '$.subjects*'
+        AND o.json ->> (path || '.kind') = 'ServiceAccount' THEN 'ServiceAccount'
+      WHEN fullkey GLOB '*.service.name' OR fullkey = '$.spec.serviceName' THEN 'Service'
+    END AS target_kind,
+    coalesce(o.json ->> (path || '.namespace'), namespace) AS target_namespace,
+    -- The claim of an ephemeral volume is named POD-VOLUME.
+    iif(path GLOB '*.volumes[[]*]', name || '-' || atom, atom) AS target_name,
+    o.json ->> (path || '.optional') IS 1 AS optional
+  FROM all_objects AS o, json_tree(json_remove(o.json, '$.metadata', '$.status')) AS f
+  WHERE api_group IN ('', 'apps', 'batch', 'networking.k8s.io', 'rbac.authorization.k8s.io',
+      'admissionregistration.k8s.io', 'apiregistration.k8s.io')
+    AND resource NOT IN ('events', 'configmaps', 'secrets', 'controllerrevisions', 'endpoints')
+    AND f.key GLOB '*[nN]ame' AND atom <> '')
+WHERE target_kind IS NOT NULL;
