@@ -46,6 +46,7 @@ Drills need no Docker, kubectl or network, and do not touch your other clusters.
 	c.Flags().StringVar(&o.Seed, "seed", "", "Number or word that selects the faults (default: random)")
 	c.Flags().IntVar(&o.Faults, "faults", 0, "Number of faults, from 1 to 3 (default: set by the seed)")
 	c.AddCommand(control(play.Drill, play.Check, "Send requests, and exit with 1 if one fails"),
+		submitCommand(play.Drill, "SEED"),
 		control(play.Drill, play.Hint, "Show the next hint"),
 		control(play.Drill, play.Solution, "Give up, and show the faults and their fixes", "give-up"))
 	return c

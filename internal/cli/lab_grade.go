@@ -25,10 +25,12 @@ func labGrade() *cobra.Command {
 		Long: `Grade one submission, a folder, or a zip file as Moodle and Canvas produce it. Students are identified
 by the contents of their files, and every skipped file is listed. The exit status is 1 if the lab's
 grading query fails or times out.
-` + whichLab,
+` + whichLab + `
+It can also be lesson-N for a built-in lesson, your own lesson, or drill-SEED.`,
 		Example: `  kuberow lab grade repair submissions.zip --roster gradebook.csv
   kuberow lab grade repair monday/ --csv > monday.csv
-  kuberow lab grade repair monday/ada.handin`,
+  kuberow lab grade repair monday/ada.handin
+  kuberow lab grade lesson-19 monday/`,
 		Args: exactly(2, "a lab and a file or folder of submissions"),
 		RunE: o.run,
 	}
@@ -49,7 +51,7 @@ func (o *gradeOptions) run(c *cobra.Command, args []string) error {
 	if o.roster == "" && (o.column != "" || o.output != "") {
 		return misuse(c, "--column and --output require --roster")
 	}
-	l, err := lab.Open(c.Context(), args[0])
+	l, err := openToGrade(c.Context(), args[0])
 	if err != nil {
 		return err
 	}

@@ -58,6 +58,7 @@ kuberow lesson repeats the task, and exit saves your work.`,
 	c.Flags().BoolVar(&session.Reset, "reset", false, "Start the lesson over instead of resuming it")
 	c.Flags().BoolVar(&trust, "trust", false, lessonTrustUsage)
 	c.AddCommand(lessonList(), lessonNew(), lessonNext(), lessonTest(),
+		submitCommand(play.Lesson, "N | FOLDER | ZIP | GIT_URL"),
 		control(play.Lesson, play.Back, "Undo all changes since the exercise started"),
 		control(play.Lesson, play.Check, "Show which checks of the exercise pass"),
 		control(play.Lesson, play.Hint, "Show a hint for the exercise"),

@@ -126,7 +126,8 @@ func (s *session) record(ctx context.Context, result error) {
 // actions returns the handlers for the student's commands.
 func (s *session) actions() play.Actions {
 	return play.Actions{
-		play.Check: s.checkNow,
+		play.Check:  s.checkNow,
+		play.Submit: s.submit,
 		play.Ran: s.handle(func(r play.Request, _ []change) string {
 			if r.Exercise == play.Lesson && r.Status == 0 && !slices.Contains(r.Words, "--help") {
 				return "This is a drill's shell. Type exit before you start a lesson.\n"
@@ -152,7 +153,7 @@ func (s *session) handle(text func(play.Request, []change) string) func(context.
 			return play.Reply{Text: fmt.Sprintf("kuberow: %v\n", err)}
 		}
 		s.checkAfterWrite(ctx, changes)
-		check := play.Condition{Fact: "requests succeed", Passed: s.solved(), Seen: describe(s.result)}
+		check := play.Condition{Fact: factSolved, Passed: s.solved(), Seen: describe(s.result)}
 		progress := play.Progress{Checks: []play.Condition{check}, Solved: s.solved()}
 		if s.solved() && (!s.announced && r.Action != play.Solution || r.Action == play.Task || r.Action == play.Hint) {
 			s.announced = true
@@ -202,8 +203,8 @@ func (s *session) finish(ctx context.Context, piped bool) (text string) {
 	}
 	if !s.solved() {
 		text = "The shop was still down. "
-	} else if !s.announced {
-		text = s.verdict(screen.Of(os.Stdout))
+	} else if text = s.keepSolved(ctx); !s.announced {
+		text = s.verdict(screen.Of(os.Stdout)) + text
 	}
 	return text + "To repeat or share this drill:\n  " + s.options.command() + "\n"
 }

@@ -14,13 +14,15 @@ func drillCommand(t *testing.T, args ...string) *exec.Cmd {
 	self, err := os.Executable()
 	must(t, err)
 	cmd := exec.CommandContext(t.Context(), self, append([]string{"drill"}, args...)...)
-	cmd.Env = append(os.Environ(), "SHELL=/bin/sh")
+	cmd.Dir = t.TempDir()
+	cmd.Env = append(os.Environ(), "SHELL=/bin/sh", "XDG_CONFIG_HOME="+cmd.Dir)
 	return cmd
 }
 
 func TestRecoveryIsNoticedWithoutACommand(t *testing.T) {
 	t.Parallel()
-	terminal := typist.Sit(t, drillCommand(t, "32", "--faults=1"))
+	cmd := drillCommand(t, "32", "--faults=1")
+	terminal := typist.Sit(t, cmd)
 	opening := terminal.Until("drill 32 $ ")
 	wantText(t, opening, "seed 32", "503 Service Unavailable")
 	if strings.Count(opening, "\n") >= 23 || strings.Contains(opening, "endpoints") {
@@ -31,6 +33,21 @@ func TestRecoveryIsNoticedWithoutACommand(t *testing.T) {
 	wantText(t, terminal.Until("for a prompt"), "Requests succeed again", "web → frontend", "frontend → web")
 	terminal.Type("exit")
 	wantText(t, terminal.End(), "kuberow drill --seed 32 --faults 1")
+	wantText(t, runAfter(t, cmd, "drill", "submit", "--student=Ada"), "Wrote ada-drill-32-faults-1.handin")
+	wantText(t, runAfter(t, cmd, "lab", "grade", "drill-32-faults-1", "ada-drill-32-faults-1.handin"), "Ada: 1 of 1")
+	wantText(t, runAfter(t, cmd, "lab", "grade", "drill-32", "ada-drill-32-faults-1.handin"), `not "drill-32"`)
+}
+
+// runAfter runs kuberow in the directory and environment of a drill that has ended.
+func runAfter(t *testing.T, drill *exec.Cmd, args ...string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), drill.Path, args...)
+	cmd.Dir, cmd.Env = drill.Dir, drill.Env
+	output, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %v: %s", args, err, output)
+	}
+	return string(output)
 }
 
 func TestPipedInput(t *testing.T) {
@@ -39,6 +56,7 @@ func TestPipedInput(t *testing.T) {
 	cmd.Stdin = strings.NewReader(`kuberow drill check; echo status $?
 kuberow drill 5
 kuberow drill hint
+kuberow drill submit --student Ben
 kuberow drill solution
 kubectl set selector service/web app=web
 deadline=$(($(date +%s) + 300))
@@ -48,6 +66,7 @@ until kuberow drill check || [ "$(date +%s)" -gt $deadline ]; do :; done
 	must(t, err)
 	wantText(t, strings.ReplaceAll(string(output), "drill 32 $ ", ""), "status 1", "type exit to leave",
 		"Hint: Where does each Service", "One way to fix it", "200 OK", "with the help of the solution", "YOUR FIX")
+	wantText(t, runAfter(t, cmd, "lab", "grade", "drill-32-faults-1", "ben-drill-32-faults-1.handin"), "503", "Ben: 0 of 1")
 }
 
 func TestUsageErrors(t *testing.T) {

@@ -6,7 +6,7 @@
 //
 //	Student  start.go, starter.go, check.go, submit.go
 //	Author   new.go, try.go, pack.go
-//	Grader   collect.go, grade.go, judge.go, report.go, export.go, gradebook.go, inspect.go
+//	Grader   collect.go, grade.go, judge.go, report.go, export.go, gradebook.go, inspect.go, receipt.go
 //
 // Submissions are untrusted, and are only read. They contain no schema or statements: their rows are validated and
 // loaded into a new database (receive.go), in a separate process with time and memory limits.

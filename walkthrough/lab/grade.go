@@ -76,7 +76,7 @@ func (c *Class) Err() error {
 func (l *Lab) gradeAll(
 	ctx context.Context, dir string, uploads []upload, each time.Duration, progress func(done, all int),
 ) ([]verdict, error) {
-	if _, err := l.file("grade.sql"); err != nil {
+	if _, err := l.file("grade.sql"); err != nil && l.rubric == nil {
 		return nil, err
 	}
 	empty := filepath.Join(dir, "empty.db")
@@ -89,7 +89,9 @@ func (l *Lab) gradeAll(
 	abreast(len(uploads), func(i int) {
 		u, scratch := uploads[i], filepath.Join(dir, fmt.Sprint(i, ".db"))
 		defer os.Remove(scratch) // a class may fill a disk
-		verdicts[i] = judged(ctx, each, &task{Lab: l.Name, Files: l.files, Handin: u.path, Scratch: scratch, Empty: empty})
+		verdicts[i] = judged(ctx, each, &task{
+			Lab: l.Name, Files: l.files, Rubric: l.rubric, Handin: u.path, Scratch: scratch, Empty: empty,
+		})
 		h := &verdicts[i].Handin
 		h.Student, h.File, h.Uploader = cmp.Or(h.Student, u.uploader.Name, studentOf(u.source)), u.source, u.uploader
 		mu.Lock()

@@ -29,7 +29,8 @@ func Inspect(ctx context.Context, from string, use func(d *play.Desk, descriptio
 		err = errors.Join(err, os.RemoveAll(data))
 		_ = os.Remove(dir) // it stays if the user saved files in it
 	}()
-	if err := restore(ctx, from, data); err != nil {
+	description, err := restore(ctx, from, data)
+	if err != nil {
 		return err
 	}
 	cluster, err := serveReadOnly(ctx, data)
@@ -41,43 +42,39 @@ func Inspect(ctx context.Context, from string, use func(d *play.Desk, descriptio
 		return err
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
-	s, err := startOf(ctx, d.Database())
-	if err != nil {
-		return err
-	}
-	return use(d, fmt.Sprintf("%s, submitted by %s.\nThe student's changes follow revision %d.",
-		plain(s.Lab, 64), plain(s.Student, 64), s.Revision))
+	return use(d, description)
 }
 
 // restore validates the only submission in from, and turns it into a data directory.
-func restore(ctx context.Context, from, data string) error {
+func restore(ctx context.Context, from, data string) (description string, err error) {
 	scratch := filepath.Join(data, "scratch")
 	if err := os.MkdirAll(scratch, 0o700); err != nil {
-		return err
+		return "", err
 	}
 	defer os.RemoveAll(scratch)
 	uploads, _, err := collect(ctx, from, scratch)
 	if err != nil {
-		return err
+		return "", err
 	}
 	if len(uploads) > 1 {
 		var list strings.Builder
 		for _, u := range uploads {
 			list.WriteString("\n  " + plain(u.source, 0))
 		}
-		return fmt.Errorf("%s has %d submissions; specify one of these paths:%s", from, len(uploads), &list)
+		return "", fmt.Errorf("%s has %d submissions; specify one of these paths:%s", from, len(uploads), &list)
 	}
 	t := &task{
 		LoadOnly: true, Handin: uploads[0].path,
 		Scratch: filepath.Join(scratch, "rows.db"), Empty: filepath.Join(scratch, "empty.db"),
 	}
 	if err := makeEmpty(ctx, t.Empty); err != nil {
-		return err
+		return "", err
 	}
-	if reason := judged(ctx, 2*time.Minute, t).Handin.Refused; reason != "" {
-		return fmt.Errorf("open %s: %s", from, plain(reason, 0))
+	v := judged(ctx, 2*time.Minute, t)
+	if reason := v.Handin.Refused; reason != "" {
+		return "", fmt.Errorf("open %s: %s", from, plain(reason, 0))
 	}
-	return copyHistory(ctx, t.Scratch, filepath.Join(data, "cluster.db"))
+	return v.Description, copyHistory(ctx, t.Scratch, filepath.Join(data, "cluster.db"))
 }
 
 // copyHistory creates a complete database, with the triggers and Raft state that the grader's lacks.

@@ -18,6 +18,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/receipt"
 	"kuberow/internal/screen"
 	"kuberow/internal/sqlquery"
 )
@@ -29,6 +30,7 @@ import (
 type task struct {
 	Lab     string
 	Files   map[string][]byte
+	Rubric  *receipt.Rubric
 	Handin  string
 	Scratch string // a file that does not exist yet
 	Empty   string // a database without rows
@@ -41,6 +43,8 @@ type verdict struct {
 	Handin Handin
 	// The cluster's ID, its creation time and its last revision order a student's submissions.
 	Cluster, Created, Revision int64
+	// Description says whose work on what it is, for a submission that is only loaded.
+	Description string
 }
 
 const (
@@ -98,11 +102,13 @@ func (t *task) run(ctx context.Context, v *verdict) error {
 		return err
 	}
 	defer db.Close()
-	begin, err := startOf(ctx, db)
+	begin, err := submittedStart(ctx, db)
 	if begin == nil {
 		return cmp.Or(err, errNotLab)
 	}
 	if err := CheckStudent(begin.Student); err != nil || t.LoadOnly {
+		v.Description = fmt.Sprintf("%s, submitted by %s.\nThe student's changes follow revision %d.",
+			plain(begin.Lab, 64), plain(begin.Student, 64), begin.Revision)
 		return err
 	}
 	v.Handin.Student = begin.Student
@@ -110,6 +116,9 @@ func (t *task) run(ctx context.Context, v *verdict) error {
 		(SELECT at FROM request ORDER BY id LIMIT 1) AS created FROM store`)
 	if err != nil {
 		return err
+	}
+	if t.Rubric != nil || begin.receipt != nil {
+		return gradeReceipt(ctx, db, t.Rubric, begin, &v.Handin)
 	}
 	l := &Lab{Name: t.Lab, files: t.Files}
 	if err := l.parse(); err != nil {

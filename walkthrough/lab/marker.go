@@ -16,6 +16,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/play"
 )
 
@@ -28,6 +29,8 @@ type start struct {
 	Version      string // empty if an earlier release started the lab
 	Names        string // the word lists of that version, as JSON in base64 so that they spoil no answers
 	Forgotten    bool   // the student's history was compacted
+
+	receipt *receipt.Receipt // of a lesson or drill, which has no marker
 }
 
 // startOf returns nil if the cluster is not a lab.

@@ -25,6 +25,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/builtin"
 	"kuberow/api/rest"
+	"kuberow/internal/receipt"
 	"kuberow/internal/server"
 	"kuberow/sqlstore"
 	"kuberow/tables"
@@ -47,6 +48,8 @@ const (
 	maxText     = 32 << 20 // that SQL may make of it
 )
 
+const receiptTable = `CREATE TABLE ` + receipt.Row + ` (text TEXT NOT NULL)`
+
 // makeEmpty makes the file that each hand-in begins with.
 func makeEmpty(ctx context.Context, path string) error {
 	store, err := sqlstore.Open(ctx, sqlstore.Options{Path: path, Logger: slog.New(slog.DiscardHandler)})
@@ -61,7 +64,7 @@ func makeEmpty(ctx context.Context, path string) error {
 		if err := db.SelectContext(ctx, &drop, `SELECT 'DROP TRIGGER ' || name FROM sqlite_schema WHERE type = 'trigger'`); err != nil {
 			return err
 		}
-		_, err := db.ExecContext(ctx, strings.Join(append(drop, `DELETE FROM store`), ";\n"))
+		_, err := db.ExecContext(ctx, strings.Join(append(drop, `DELETE FROM store`, receiptTable), ";\n"))
 		return err
 	})
 	if err := errors.Join(err, store.Close()); err != nil {
@@ -172,7 +175,7 @@ func insert(ctx context.Context, tx *sqlx.Tx, handin io.Reader, byPrefix map[str
 		return fmt.Errorf("not a submission file: %w", err)
 	}
 	inserts := map[string]*sql.Stmt{}
-	for _, table := range handedIn {
+	for _, table := range append([]string{receipt.Row}, handedIn...) {
 		var columns int
 		if err := tx.GetContext(ctx, &columns, `SELECT count(*) FROM pragma_table_info(?)`, table); err != nil {
 			return err

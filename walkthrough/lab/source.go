@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"kuberow/internal/receipt"
 	"kuberow/internal/server"
 	"kuberow/internal/textfile"
 	"kuberow/internal/yamllimit"
@@ -24,6 +25,8 @@ type Lab struct {
 	Name  string
 	files map[string][]byte
 	spec
+
+	rubric *receipt.Rubric // replaces the files, for a lesson or drill
 }
 
 // spec is lab.yaml.

@@ -110,6 +110,10 @@ func handIn(
 
 // SubmitTo writes the file that a student hands in; it is there whole, or as it was.
 func SubmitTo(ctx context.Context, members []*sqlx.DB, path string) error {
+	return replaceSubmission(path, func(out io.Writer) error { return Submit(ctx, members, out) })
+}
+
+func replaceSubmission(path string, write func(io.Writer) error) error {
 	if err := checkReplaceable(path); err != nil {
 		return err
 	}
@@ -117,7 +121,7 @@ func SubmitTo(ctx context.Context, members []*sqlx.DB, path string) error {
 	if err != nil {
 		return fmt.Errorf("create the submission file: %w", err)
 	}
-	err = errors.Join(Submit(ctx, members, f), f.Sync(), f.Close())
+	err = errors.Join(write(f), f.Sync(), f.Close())
 	if err == nil {
 		err = os.Rename(f.Name(), path)
 	}

@@ -60,6 +60,7 @@ func (s Session) actions(a *Attempt, leave func(transition)) play.Actions {
 		play.Hint:     a.handle(a.afterChecking(a.hint)),
 		play.Solution: a.handle(func(context.Context, play.Request) string { return "\n" + a.solution() }),
 		play.Back:     a.handle(inExercise(move(transition{back: true}))),
+		play.Submit:   a.submit,
 		play.Reset:    a.handle(move(transition{lesson: a.Lesson, reset: true})),
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"kuberow/internal/receipt"
 	"kuberow/internal/screen"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/internal/pager"
@@ -38,6 +39,10 @@ type Attempt struct {
 	begun   *play.Chosen // names as they were when the exercise began
 	newest  int64        // origin of the last command that wrote
 	solved  bool
+
+	exerciseStart int64 // the revision at which the exercise began
+	sawSolution   bool  // before solving it
+	solvedWork    *receipt.Work
 }
 
 // Start sets up a cluster in a temporary directory with the starter files. The seed chooses the names.
@@ -82,7 +87,7 @@ func (a *Attempt) back(ctx context.Context) (*Attempt, error) {
 	if err != nil {
 		return nil, err
 	}
-	b.step, b.hints = a.step, a.hints
+	b.step, b.hints, b.sawSolution = a.step, a.hints, a.sawSolution
 	if err := b.exercise(ctx); err != nil {
 		return nil, errors.Join(err, b.leave(io.Discard))
 	}
@@ -156,7 +161,7 @@ func (a *Attempt) exercise(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	a.begun = a.names.On()
+	a.begun, a.exerciseStart = a.names.On(), a.Desk.Cluster().Store().Revision()
 	if _, _, err := a.lastWrite(ctx); err != nil {
 		return err
 	}

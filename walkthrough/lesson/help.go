@@ -72,6 +72,7 @@ func (a *Attempt) solution() string {
 	if !a.solved && !a.sawLastHint() {
 		return a.on.Markdown("The solution is available after the last hint. Run `kuberow lesson hint`.")
 	}
+	a.sawSolution = a.sawSolution || !a.solved
 	names := a.names.On(a.Desk.Databases()...) // a copy, so that looking does not fix the value of a name
 	var b strings.Builder
 	b.WriteString(a.on.Markdown("If you have changed anything, run `kuberow lesson back` first: " +

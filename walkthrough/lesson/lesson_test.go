@@ -14,7 +14,7 @@ import (
 
 // TestMain lets this binary be what is typed in a lesson.
 func TestMain(m *testing.M) {
-	if slices.Contains(commands.Names, commands.Called()) {
+	if slices.Contains(commands.Names, commands.Called()) || len(os.Args) > 1 && os.Args[1] == "lab" {
 		commands.Main()
 	}
 	os.Exit(typist.OnEmptyMachine(m))
@@ -46,6 +46,7 @@ func TestEveryWayThroughALessonEndsAsItsAuthorSays(t *testing.T) {
 			defer a.Desk.Close()
 			entries := l.Entries()
 			typeFirst(t, a, entries[0])
+			lesson.WantFullMarks(t, a)
 			for _, e := range entries[1:] {
 				var shown strings.Builder
 				if err := a.Again(t.Context(), e, &shown); err != nil {

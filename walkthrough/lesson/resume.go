@@ -37,6 +37,9 @@ type savedAttempt struct {
 	Names    map[string]string `json:"names"`
 	Begun    map[string]string `json:"exerciseNames"`
 	Files    map[string]string `json:"files"`
+
+	ExerciseStart int64 `json:"exerciseStart"`
+	SawSolution   bool  `json:"sawSolution"`
 }
 
 func attemptFile(dir string) string { return filepath.Join(dir, clusterDir, "attempt.json") }
@@ -58,6 +61,7 @@ func (a *Attempt) state() savedAttempt {
 	s := savedAttempt{
 		Lesson: a.id(), Checksum: a.checksum, Time: time.Now(), Seed: a.seed, Guess: a.guess, Step: a.step,
 		Typed: a.typed, Strayed: a.strayed, Solved: a.solved, Hints: a.hints, Names: a.names.Words(), Files: a.unpacked,
+		ExerciseStart: a.exerciseStart, SawSolution: a.sawSolution,
 	}
 	if a.begun != nil {
 		s.Begun = a.begun.Words()
@@ -124,6 +128,7 @@ func (l *Lesson) resume(ctx context.Context, s savedAttempt, on screen.Screen) (
 		Lesson: l, Desk: desk, home: filepath.Dir(s.dir), seed: s.Seed, on: on, guess: s.Guess, unpacked: s.Files,
 		names: l.Names.Restore(s.Names, desk.Databases()...), begun: l.Names.Restore(s.Begun),
 		step: s.Step, typed: s.Typed, strayed: s.Strayed, hints: s.Hints, facts: make([]fact, len(l.Checks)),
+		exerciseStart: s.ExerciseStart, sawSolution: s.SawSolution,
 	}
 	if _, _, err := a.lastWrite(ctx); err != nil {
 		return nil, errors.Join(err, desk.Close())

@@ -27,7 +27,7 @@ func (s Session) shell(ctx context.Context, a *Attempt, fresh bool) (transition,
 	if err := a.greet(ctx, actions, fresh); err != nil {
 		return transition{}, err
 	}
-	a.whenSolved = func() string { return s.recordSolved(a.Lesson) }
+	a.whenSolved = func() string { return a.keepSolved(ctx) + s.recordSolved(a.Lesson) }
 	err := a.Desk.Terminal(shell, play.Terminal{
 		Prompt: fmt.Sprintf("lesson %d", a.Number), Exercise: play.Lesson, Actions: actions,
 	})

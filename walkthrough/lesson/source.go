@@ -152,7 +152,7 @@ func decodeFiles(raw map[string][]byte) (map[string]string, error) {
 	required := []string{"lesson.yaml", "README.md"}
 	for _, name := range required {
 		if !normalizeName(raw, name) {
-			return nil, fmt.Errorf("%s is missing; kuberow lesson new creates an example", name)
+			return nil, missingError(name)
 		}
 	}
 	files := map[string]string{}
@@ -166,6 +166,14 @@ func decodeFiles(raw map[string][]byte) (map[string]string, error) {
 	}
 	return files, nil
 }
+
+// missingError names a required file.
+type missingError string
+
+func (e missingError) Error() string {
+	return string(e) + " is missing; kuberow lesson new creates an example"
+}
+func (missingError) Unwrap() error { return fs.ErrNotExist }
 
 // normalizeName reports whether files has name. If only the case differs, as in Readme.md, it renames that entry.
 func normalizeName(files map[string][]byte, name string) bool {

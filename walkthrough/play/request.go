@@ -2,7 +2,9 @@ package play
 
 import (
 	"context"
+	"os"
 
+	"kuberow/internal/receipt"
 	"kuberow/internal/screen"
 )
 
@@ -24,7 +26,8 @@ const (
 	Check    Action = "check"
 	Hint     Action = "hint"
 	Solution Action = "solution"
-	Back     Action = "back" // restart a lesson's exercise
+	Submit   Action = "submit" // get the work of a lesson or drill
+	Back     Action = "back"   // restart a lesson's exercise
 	Reset    Action = "reset"
 	Next     Action = "next" // move to the next lesson, or to Request.Lesson
 )
@@ -48,6 +51,17 @@ type Reply struct {
 	Progress Progress `json:"progress"`
 	Output   string   `json:"output,omitempty"` // a result for scripts, which goes to standard output
 	Failed   bool     `json:"failed,omitempty"` // the command exits with status 1
+
+	Work *receipt.Work `json:"work,omitempty"` // for Submit
+	Dir  string        `json:"dir,omitempty"`  // where to save it
+}
+
+// WithWork completes a reply to [Submit]. It fails if there is no work. The file belongs where the student started
+// the session, because the shell's own directory is temporary.
+func (r Reply) WithWork(work *receipt.Work) Reply {
+	r.Work, r.Failed = work, work == nil
+	r.Dir, _ = os.Getwd() // if that was deleted, the shell's directory is the next best
+	return r
 }
 
 // Progress is the student's position after a request.

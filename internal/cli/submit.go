@@ -1,0 +1,109 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/internal/drill"
+	"kuberow/internal/receipt"
+	"kuberow/internal/screen"
+	"kuberow/walkthrough/lab"
+	"kuberow/walkthrough/lesson"
+	"kuberow/walkthrough/play"
+)
+
+// submitCommand returns the submit command of lessons or drills.
+func submitCommand(exercise play.Exercise, argument string) *cobra.Command {
+	var student string
+	c := &cobra.Command{
+		Use: "submit [" + argument + "]", Short: "Write a submission file for your teacher", Args: cobra.MaximumNArgs(1),
+		Long: fmt.Sprintf(`Write a file with the cluster's history and your result, for kuberow lab grade.
+In a %[1]s's shell, it has that %[1]s, solved or not. Elsewhere, it has the
+%[1]s that you name, or the one that you solved last.`, exercise),
+		RunE: func(c *cobra.Command, args []string) error {
+			work, dir, err := findWork(c, exercise, args)
+			if err == nil && student == "" {
+				student, err = askForName(c.InOrStdin(), c.ErrOrStderr())
+			}
+			if err != nil {
+				return err
+			}
+			path, err := lab.SaveWork(work, student, dir)
+			if err == nil {
+				_, err = fmt.Fprintf(c.OutOrStdout(), "Wrote %s\nSend it to your teacher.\n", screen.Plain(path))
+			}
+			return err
+		},
+	}
+	c.Flags().StringVar(&student, "student", "", "Your full name or email address, as your teacher knows it")
+	return c
+}
+
+// findWork returns what to submit, and the directory for the file.
+func findWork(c *cobra.Command, exercise play.Exercise, args []string) (*receipt.Work, string, error) {
+	if play.Inside() {
+		if len(args) > 0 {
+			return nil, "", Usage("type exit to leave this shell before submitting %s", args[0])
+		}
+		reply, err := play.Send(play.Request{Exercise: exercise, Action: play.Submit})
+		if errors.Is(err, errors.ErrUnsupported) {
+			err = Usage("this is not a %s's shell; type exit first", exercise)
+		}
+		play.Fprint(c.Context(), c.ErrOrStderr(), reply.Text)
+		if err == nil && reply.Work == nil {
+			err = ExitStatus(1)
+		}
+		return reply.Work, reply.Dir, err
+	}
+	name := strings.Join(args, "")
+	switch {
+	case name == "":
+	case exercise == play.Drill:
+		name = drill.Options{Seed: name}.Name()
+	default:
+		all, err := lesson.All()
+		if err != nil {
+			return nil, "", err
+		}
+		l, err := findLesson(c.Context(), all, name, true) // nothing in it runs
+		if err != nil {
+			return nil, "", err
+		}
+		name = l.Rubric().Name
+	}
+	work, err := receipt.Kept(string(exercise), name)
+	return work, "", err
+}
+
+// openToGrade opens a lab, a teacher's lesson, lesson-N or drill-SEED. A folder of submissions may have such a name.
+func openToGrade(ctx context.Context, from string) (*lab.Lab, error) {
+	l, labErr := lab.Open(ctx, from)
+	if labErr == nil {
+		return l, nil
+	}
+	own, err := lesson.Load(ctx, from, true) // only its queries run, as a lab's do
+	n, isLesson := strings.CutPrefix(from, "lesson-")
+	switch {
+	case err == nil:
+	case l != nil && !errors.Is(err, fs.ErrNotExist): // it has a lesson.yaml, with a mistake
+		return nil, err
+	case isLesson && number.MatchString(n):
+		all, err := lesson.All()
+		if err == nil {
+			own, err = lesson.Find(all, n)
+		}
+		if err != nil {
+			return nil, err
+		}
+	case strings.HasPrefix(from, "drill-") && !strings.ContainsAny(from, `/\`) && !strings.HasSuffix(from, ".zip"):
+		return lab.FromRubric(drill.Rubric(from)), nil
+	default:
+		return nil, labErr
+	}
+	return lab.FromRubric(own.Rubric()), nil
+}

@@ -1,0 +1,72 @@
+package drill
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+
+	"kuberow/internal/receipt"
+	"kuberow/walkthrough/lab"
+	"kuberow/walkthrough/play"
+)
+
+const (
+	factSolved  = "requests succeed"
+	factUnaided = "the student did not give up"
+)
+
+// Name identifies the drill in submissions.
+func (o Options) Name() string {
+	if o.Faults == 0 {
+		return "drill-" + o.Seed
+	}
+	return fmt.Sprintf("drill-%s-faults-%d", o.Seed, o.Faults)
+}
+
+// Rubric returns what [lab.FromRubric] needs to grade the drill with a name from [Options.Name].
+func Rubric(name string) receipt.Rubric {
+	return receipt.Rubric{Name: name, Checks: []receipt.Check{{Fact: factSolved}, {Fact: factUnaided}}}
+}
+
+// work returns the drill's history and result. The caller holds s.mu.
+func (s *session) work(ctx context.Context) (*receipt.Work, error) {
+	var history bytes.Buffer
+	if err := lab.Submit(ctx, s.desk.Databases(), &history); err != nil {
+		return nil, err
+	}
+	r := receipt.Receipt{Exercise: s.options.Name(), Start: s.broken.revision, Results: map[string]receipt.Result{
+		factSolved:  {Passed: s.solved(), Seen: describe(s.result)},
+		factUnaided: {Passed: !s.gaveUp},
+	}}
+	for _, i := range s.incidents {
+		r.Hints += i.hintsShown
+	}
+	return &receipt.Work{History: history.Bytes(), Receipt: r}, nil
+}
+
+// keepSolved saves the work of a solved drill, and returns a line that says how to submit it.
+func (s *session) keepSolved(ctx context.Context) string {
+	work, err := s.work(ctx)
+	if err == nil {
+		err = work.Keep(string(play.Drill))
+	}
+	if err != nil {
+		return fmt.Sprintf("Your work could not be saved for kuberow drill submit: %v\n", err)
+	}
+	return "If a teacher assigned this drill, run: kuberow drill submit\n"
+}
+
+// submit replies with the drill's work, after sending requests once more.
+func (s *session) submit(ctx context.Context, r play.Request) play.Reply {
+	reply := s.checkNow(ctx, r)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	work, err := s.work(ctx)
+	if err != nil {
+		reply.Text += fmt.Sprintf("kuberow: %v\n", err)
+	} else if !s.solved() {
+		reply.Text += "The shop is still down. The submission shows how far you are.\n"
+	}
+	reply.Output = ""
+	return reply.WithWork(work)
+}

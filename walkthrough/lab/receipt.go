@@ -1,0 +1,114 @@
+package lab
+
+// Lessons and drills are submitted and graded like labs, with a receipt in place of the marker, and a rubric in place
+// of grade.sql. See package receipt.
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/receipt"
+	"kuberow/internal/sqlquery"
+	"kuberow/walkthrough/play"
+)
+
+// FromRubric returns a lab that can only grade, and accepts the submissions of a lesson or drill.
+func FromRubric(r receipt.Rubric) *Lab { return &Lab{Name: r.Name, rubric: &r} }
+
+// SaveWork writes the submission file for a lesson or drill into dir, and returns its path.
+func SaveWork(w *receipt.Work, student, dir string) (string, error) {
+	if err := CheckStudent(student); err != nil {
+		return "", err
+	}
+	path := filepath.Join(dir, slug(student)+"-"+slug(w.Receipt.Exercise)+suffix)
+	return path, replaceSubmission(path, func(out io.Writer) error {
+		_, err := out.Write(w.File(student))
+		return err
+	})
+}
+
+// submittedStart identifies a submission by its receipt, or else by its marker. It returns nil if there is neither.
+func submittedStart(ctx context.Context, db *sqlx.DB) (*start, error) {
+	var text []byte
+	err := db.GetContext(ctx, &text, `SELECT text FROM `+receipt.Row)
+	if errors.Is(err, sql.ErrNoRows) {
+		return startOf(ctx, db)
+	}
+	r := new(receipt.Receipt)
+	if err == nil {
+		err = json.Unmarshal(text, r)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the receipt: %w", err)
+	}
+	return &start{Revision: r.Start, Lab: said(r.Exercise), Student: r.Student, receipt: r}, nil
+}
+
+// gradeReceipt awards one point for a solved exercise. Its checks are worth none, because some hold from the start.
+func gradeReceipt(ctx context.Context, db *sqlx.DB, rubric *receipt.Rubric, begin *start, h *Handin) error {
+	r := begin.receipt
+	if rubric == nil || r == nil {
+		return fmt.Errorf("it was submitted for %q, which is another kind of exercise", begin.Lab)
+	}
+	renamed := rubric.Version != "" && r.Version == rubric.Version // as a download often is
+	if r.Exercise != rubric.Name && !renamed {
+		return fmt.Errorf("it was submitted for %q, not %q", begin.Lab, rubric.Name)
+	}
+	if r.Version != rubric.Version {
+		h.Notes = append(h.Notes, "done with another version of the exercise")
+	}
+	if r.Solution {
+		h.Notes = append(h.Notes, "viewed the solution")
+	}
+	names := recordedNames(rubric, r)
+	total := Result{Criterion: "the exercise is solved", Points: 1, Passed: true, Hint: waiting + " once all checks pass."}
+	for _, check := range rubric.Checks {
+		recorded, reached := r.Results[check.Fact]
+		result := Result{Criterion: check.Fact, Passed: recorded.Passed, Seen: said(recorded.Seen)}
+		if title := names.Replace(check.Fact); title != check.Fact {
+			result.Title = said(title)
+		}
+		switch {
+		case !reached:
+			result.Seen = "not checked"
+		case !result.Passed || check.SQL == "" || confirms(ctx, db, names.Replace(check.SQL)):
+		case rubric.Strict:
+			result.Passed, result.Seen = false, "reported as passed, but the history does not confirm it"
+		default:
+			h.Notes = append(h.Notes, "the history does not confirm that "+check.Fact)
+		}
+		h.Results, total.Passed = append(h.Results, result), total.Passed && result.Passed
+	}
+	if total.Passed {
+		total.Seen, total.Hint = "with "+plural(float64(r.Hints), "hint"), ""
+	}
+	h.Results = append(h.Results, total)
+	return nil
+}
+
+// recordedNames accepts only those of the student's names that are safe to substitute into a query.
+func recordedNames(rubric *receipt.Rubric, r *receipt.Receipt) *play.Chosen {
+	names, words := play.Names{}, map[string]string{}
+	for word, choices := range rubric.Names {
+		if name := r.Names[word]; plainWord.MatchString(name) || slices.Contains(choices, name) {
+			names[word], words[word] = play.NameSource{}, name
+		}
+	}
+	return names.Restore(words)
+}
+
+func confirms(ctx context.Context, db *sqlx.DB, query string) (found bool) {
+	err := sqlquery.Read(ctx, db.DB, query, sqlquery.Limits{Rows: 1}, func(rows *sql.Rows) error {
+		found = rows.Next()
+		return nil
+	})
+	return err == nil && found
+}

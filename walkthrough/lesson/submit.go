@@ -1,0 +1,79 @@
+package lesson
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+
+	"kuberow/internal/receipt"
+	"kuberow/walkthrough/lab"
+	"kuberow/walkthrough/play"
+)
+
+// Rubric returns what [lab.FromRubric] needs to grade the lesson.
+func (l *Lesson) Rubric() receipt.Rubric {
+	r := receipt.Rubric{Name: l.Name, Version: l.checksum, Names: map[string][]string{}}
+	if l.source == "" {
+		r.Name, r.Strict = fmt.Sprint("lesson-", l.Number), true
+	}
+	for word, source := range l.Names {
+		r.Names[word] = source.OneOf
+	}
+	for _, c := range l.Checks {
+		r.Checks = append(r.Checks, receipt.Check{Fact: c.Fact, SQL: c.SQL})
+	}
+	return r
+}
+
+// work returns the attempt as it is now, or as it was when it was solved: later experiments do not count.
+func (a *Attempt) work(ctx context.Context) (*receipt.Work, error) {
+	if a.solvedWork != nil {
+		return a.solvedWork, nil
+	}
+	var history bytes.Buffer
+	if err := lab.Submit(ctx, a.Desk.Databases(), &history); err != nil {
+		return nil, err
+	}
+	r := receipt.Receipt{
+		Exercise: a.Rubric().Name, Version: a.checksum, Start: a.exerciseStart, Names: a.names.Words(),
+		Results: map[string]receipt.Result{}, Solution: a.sawSolution,
+	}
+	for i, f := range a.facts {
+		r.Hints += a.hints[i]
+		if same, repeated := r.Results[a.Checks[i].Fact]; a.exercising() && (!repeated || same.Passed) {
+			r.Results[a.Checks[i].Fact] = receipt.Result{Passed: f.true, Seen: f.sees}
+		}
+	}
+	return &receipt.Work{History: history.Bytes(), Receipt: r}, nil
+}
+
+// keepSolved saves the work of an attempt that was just solved. It returns Markdown that says how to submit it.
+func (a *Attempt) keepSolved(ctx context.Context) (text string) {
+	var err error
+	if a.solvedWork, err = a.work(ctx); err == nil {
+		err = a.solvedWork.Keep(string(play.Lesson))
+	}
+	if err != nil {
+		return fmt.Sprintf("Your work could not be saved for `kuberow lesson submit`: %v\n\n", err)
+	}
+	return "If a teacher assigned this lesson, run `kuberow lesson submit`. "
+}
+
+// submit replies with the attempt's work, after running the checks once more.
+func (a *Attempt) submit(ctx context.Context, r play.Request) play.Reply {
+	var work *receipt.Work
+	reply := a.handle(func(ctx context.Context, _ play.Request) (text string) {
+		if a.exercising() && !a.solved {
+			text = a.respond(ctx, nil, false)
+		}
+		var err error
+		if work, err = a.work(ctx); err != nil {
+			return fmt.Sprintf("%skuberow: %v\n", text, err)
+		}
+		if !a.solved {
+			text += a.on.Markdown("The lesson is not solved yet. The submission shows how far you are.")
+		}
+		return text
+	})(ctx, r)
+	return reply.WithWork(work)
+}

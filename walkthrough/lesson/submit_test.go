@@ -1,0 +1,73 @@
+package lesson
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"kuberow/internal/receipt"
+	"kuberow/internal/screen"
+	"kuberow/walkthrough/lab"
+	"kuberow/walkthrough/play"
+)
+
+// graded returns the feedback for a submission.
+func graded(t *testing.T, by *lab.Lab, w *receipt.Work) string {
+	t.Helper()
+	file, err := lab.SaveWork(w, "Ada", t.TempDir())
+	must(t, err)
+	class, err := by.Grade(t.Context(), file, 5*time.Minute, func(int, int) {})
+	must(t, err)
+	var feedback strings.Builder
+	class.Handins[0].One(&feedback)
+	return feedback.String()
+}
+
+// WantFullMarks checks that the history of a solved attempt confirms all of its checks.
+func WantFullMarks(t *testing.T, a *Attempt) {
+	t.Helper()
+	w, err := a.work(t.Context())
+	must(t, err)
+	expect(t, graded(t, lab.FromRubric(a.Rubric()), w), "Ada: 1 of 1 point")
+}
+
+func TestSubmission(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	l := load(t, writeLesson(t, "$ kubectl get pods", ""))
+	a, err := l.Start(t.Context(), "seed", screen.Screen{})
+	must(t, err)
+	defer func() { must(t, a.Desk.Close()) }()
+	a.whenSolved = func() string { return a.keepSolved(t.Context()) }
+	submit := func() *receipt.Work { return a.submit(t.Context(), play.Request{}).Work }
+	rubric, strict := l.Rubric(), l.Rubric()
+	strict.Strict = true
+	grade := func(r receipt.Rubric, w *receipt.Work, want string) {
+		t.Helper()
+		expect(t, graded(t, lab.FromRubric(r), w), want)
+	}
+	grade(rubric, submit(), "not checked")
+
+	typeLine(t, a, "kubectl get pods")
+	a.hint()
+	forged := submit()
+	grade(rubric, forged, "Ada: 0 of 1 point")
+	forged.Receipt.Results["exists"] = receipt.Result{Passed: true}
+	forged.Receipt.Names["heron"] = "x' OR 'a' = 'a"
+	grade(strict, forged, "Ada: 0 of 1 point")
+	grade(rubric, forged, "Note: the history does not confirm that exists")
+
+	expect(t, typeLine(t, a, "kubectl create configmap otter"), "kuberow lesson submit")
+	typeLine(t, a, "kubectl delete configmap otter")
+	grade(strict, submit(), "with 1 hint\nAda: 1 of 1 point")
+	kept, err := receipt.Kept("lesson", "")
+	must(t, err)
+	strict.Name = "renamed"
+	grade(strict, kept, "Ada: 1 of 1 point")
+	strict.Version = "another"
+	grade(strict, kept, `not "renamed"`)
+
+	repair, err := lab.Open(t.Context(), "repair")
+	must(t, err)
+	kept.Receipt.Exercise = "repair"
+	expect(t, graded(t, repair, kept), "another kind of exercise")
+}
