@@ -17,6 +17,7 @@ func (tx *Tx) applyCompact(c *Compact, res *Result) {
 	case c.Revision > tx.st.revision:
 		res.Err = futureError(c.Revision, tx.st.revision)
 	default:
+		tx.fail("write where history begins", tx.setHistory(c))
 		tx.st.compact = c.Revision
 		res.Succeeded = true
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/jmoiron/sqlx"
 
@@ -71,7 +72,9 @@ func (o *original) copy(ctx context.Context, tx *sqlx.Tx) error {
 		return nil
 	}
 	var current, compact int64
-	if err := tx.QueryRowxContext(ctx, `SELECT current_revision, compact_revision FROM original.store`).Scan(&current, &compact); err != nil {
+	bounds := "SELECT current_revision, " + strings.Replace(dbfile.OldestRevision, "FROM ", "FROM original.", 1) +
+		" FROM original.store"
+	if err := tx.QueryRowxContext(ctx, bounds).Scan(&current, &compact); err != nil {
 		return err
 	}
 	living, revision := newestRows, o.revision
@@ -93,7 +96,10 @@ func (o *original) copy(ctx context.Context, tx *sqlx.Tx) error {
 	for _, table := range []string{"volume_file", "container_log", "setting"} {
 		script += copyRows("original", table, `true`) // no history, so a fork of the past gets the current rows
 	}
-	script += `DELETE FROM main.setting WHERE name = 'container-runtime';` // a fork starts no containers unasked
+	// A fork starts no containers unasked, and has no history. It treats real nodes as imported ones: it simulates them.
+	script += `UPDATE main.setting SET name = 'imported-from', value = 'a cluster with real nodes'
+			WHERE name = 'container-runtime' AND json_extract(value, '$.name') = 'none';
+		DELETE FROM main.setting WHERE name IN ('container-runtime', '` + dbfile.HistorySetting + `');`
 	for _, table := range []string{"label", "field", "owner"} {
 		script += copyRows("original", table, `key IN (SELECT key FROM main.live)`)
 	}

@@ -117,6 +117,7 @@ func (r *replaced) follow(s *Store, from int64) {
 	s.resource.mu.Unlock()
 	s.ring.reset(s.state.revision)
 	s.swept.Store(-1)
+	s.thinned.Store(0)
 	for i, f := range s.followers {
 		for _, kv := range r.changed[i] {
 			f.changed(kv)

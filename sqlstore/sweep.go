@@ -13,7 +13,7 @@ import (
 // It walks kv upward, from where it stopped to compact_revision. A row is in the way when the next row of its key is at or
 // below compact_revision too; that next row names it in prev_id. So each row that is walked over deletes the one that it
 // replaced; a tombstone goes as well. What stays at or below compact_revision is what a read at exactly compact_revision
-// would see.
+// would see. With real nodes, the walk stops at an older revision, and heartbeats.go does the rest.
 //
 // A request stays while a row that it wrote is there, while a key that it created lives or its tombstone is there, or while a
 // request that it caused is there. Each of these ends here and nowhere else, so each deletion looks whether its request was waiting for
@@ -41,7 +41,14 @@ func (s *Store) StepCompaction(ctx context.Context, limit int) (int, error) {
 	if err := s.writer.get(`SELECT revision FROM sweep`, nil, &swept); err != nil {
 		return 0, wrap("read sweep", err)
 	}
-	if swept >= tx.st.compact {
+	oldest, err := oldestRevision(s.writer)
+	if err != nil {
+		return 0, wrap("read sweep", err)
+	}
+	if swept >= oldest {
+		if thinned := max(swept, s.thinned.Load()); thinned < tx.st.compact {
+			return tx.sweepHeartbeats(thinned, limit)
+		}
 		shrunk, err := tx.shrink()
 		if err != nil {
 			return 0, wrap("shrink file", err)
@@ -52,7 +59,7 @@ func (s *Store) StepCompaction(ctx context.Context, limit int) (int, error) {
 		s.swept.Store(tx.st.compact)
 		return SweepDone, nil
 	}
-	rows, swept, err := tx.compacted(swept, limit)
+	rows, swept, err := tx.compacted(swept, oldest, limit)
 	for i, bytes := 0, int64(0); err == nil && i < len(rows); i++ {
 		if bytes >= sweepBytes && rows[i].revision != rows[i-1].revision {
 			rows, swept = rows[:i], rows[i-1].revision
@@ -75,9 +82,9 @@ func (s *Store) StepCompaction(ctx context.Context, limit int) (int, error) {
 type oldRow struct{ id, revision, version, prev int64 }
 
 // compacted reads the next rows to walk over, whole revisions, and says up to which revision they reach.
-func (tx *Tx) compacted(after int64, limit int) (rows []oldRow, upTo int64, err error) {
+func (tx *Tx) compacted(after, through int64, limit int) (rows []oldRow, upTo int64, err error) {
 	err = tx.s.writer.each(`SELECT id, mod_revision, version, prev_id FROM kv WHERE mod_revision > ? AND mod_revision <= ? ORDER BY mod_revision, sub`,
-		[]any{after, tx.st.compact}, func(r *sql.Rows) error {
+		[]any{after, through}, func(r *sql.Rows) error {
 			var c oldRow
 			if err := r.Scan(&c.id, &c.revision, &c.version, &c.prev); err != nil {
 				return err
@@ -91,7 +98,7 @@ func (tx *Tx) compacted(after int64, limit int) (rows []oldRow, upTo int64, err 
 	if errors.Is(err, errEnough) {
 		return rows, rows[len(rows)-1].revision, nil
 	}
-	return rows, tx.st.compact, err
+	return rows, through, err
 }
 
 // sweepBehind deletes what a row replaced, and the row itself when it is a tombstone. It says how large the replaced value was.
@@ -100,7 +107,12 @@ func (tx *Tx) sweepBehind(row oldRow) (size int64, err error) {
 		return 0, nil
 	}
 	var wrote, created int64 // the revisions that wrote the replaced row, and that created its key
-	err = tx.s.writer.get(`DELETE FROM kv WHERE id = ? RETURNING mod_revision, create_revision, coalesce(octet_length(value), 0)`, []any{row.prev}, &wrote, &created, &size)
+	const returning = ` RETURNING mod_revision, create_revision, coalesce(octet_length(value), 0)`
+	err = tx.s.writer.get(`DELETE FROM kv WHERE id = ?`+returning, []any{row.prev}, &wrote, &created, &size)
+	if noRows(err) { // sweepHeartbeats deleted it, so this row now follows an older one
+		err = tx.s.writer.get(`DELETE FROM kv WHERE key = (SELECT key FROM kv WHERE id = ?) AND mod_revision < ?`+returning,
+			[]any{row.id, row.revision}, &wrote, &created, &size)
+	}
 	if err != nil && !noRows(err) {
 		return 0, err
 	}

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/dbfile"
 )
 
 // Moment is a revision, and when it was written. It was the newest one until the next.
@@ -25,7 +27,8 @@ func MomentOf(ctx context.Context, db *sqlx.DB, text string) (m Moment, err erro
 	var first, newest, ahead int64
 	var pinned sql.NullInt64
 	// The view clock has only whole seconds, which would hide the newest writes.
-	err = db.QueryRowxContext(ctx, `SELECT max(compact_revision, 2), current_revision, (SELECT max(now) FROM clock_pin),
+	err = db.QueryRowxContext(ctx, `SELECT max(`+dbfile.OldestRevision+`, 2), current_revision,
+		(SELECT max(now) FROM clock_pin),
 		coalesce((SELECT ahead FROM clock_step WHERE ahead IS NOT NULL ORDER BY id DESC LIMIT 1), 0) FROM store`,
 	).Scan(&first, &newest, &pinned, &ahead)
 	if err != nil {

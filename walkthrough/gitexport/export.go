@@ -23,6 +23,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/object"
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/dbfile"
 	"kuberow/internal/redact"
 	"kuberow/internal/screen"
 )
@@ -87,7 +88,7 @@ func ExportWith(ctx context.Context, db *sqlx.DB, dir string, options Options) (
 func (e *exporter) run(ctx context.Context, db *sqlx.DB, dir string) error {
 	var clusterID string
 	var oldest, newest int64
-	err := db.QueryRowxContext(ctx, `SELECT cluster_id, max(compact_revision, 2), current_revision FROM store`).
+	err := db.QueryRowxContext(ctx, `SELECT cluster_id, max(`+dbfile.OldestRevision+`, 2), current_revision FROM store`).
 		Scan(&clusterID, &oldest, &newest)
 	if err != nil {
 		return fmt.Errorf("read the range of revisions: %w", err)
@@ -151,7 +152,7 @@ func (e *exporter) read(ctx context.Context, db *sqlx.DB, query string, args ...
 		return nil, err
 	}
 	var compacted int64
-	if err := db.GetContext(ctx, &compacted, `SELECT compact_revision FROM store`); err != nil {
+	if err := db.GetContext(ctx, &compacted, `SELECT `+dbfile.OldestRevision+` FROM store`); err != nil {
 		return nil, err
 	}
 	if compacted > e.revision {

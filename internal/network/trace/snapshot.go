@@ -15,6 +15,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"kuberow/internal/dbfile"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
 )
@@ -65,7 +66,7 @@ func Load(ctx context.Context, db *sqlx.DB, revision int64) (*Snapshot, error) {
 	}
 	defer func() { _ = tx.Rollback() }()
 	var oldest, newest int64
-	err = tx.QueryRowContext(ctx, `SELECT compact_revision, current_revision FROM store`).Scan(&oldest, &newest)
+	err = tx.QueryRowContext(ctx, `SELECT `+dbfile.OldestRevision+`, current_revision FROM store`).Scan(&oldest, &newest)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,9 @@
+package dbfile
+
+// HistorySetting names the row of the setting table that exists while history begins before compact_revision.
+// Between the two, only heartbeats have been deleted.
+const HistorySetting = "history-revision"
+
+// OldestRevision is an SQL expression over the store table: the oldest revision at which kv has all objects. The API
+// cannot read that far back, because a watch must not skip any change.
+const OldestRevision = `coalesce((SELECT value + 0 FROM setting WHERE name = '` + HistorySetting + `'), compact_revision)`

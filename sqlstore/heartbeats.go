@@ -1,0 +1,87 @@
+package sqlstore
+
+import (
+	"context"
+	"database/sql"
+	"math"
+
+	"kuberow/internal/dbfile"
+)
+
+// Five hundred nodes renew their Leases four million times a day, so any limit on history would soon be filled by
+// heartbeats alone. A compaction can therefore name a second, older revision (Compact.History). The sweep deletes
+// everything that was replaced up to there, and from there to compact_revision only heartbeats.
+
+// heartbeat is the condition that a request only shows that its client is alive: the renewal of any Lease, or the
+// status report of a kubelet. kubectl's requests have a command.
+const heartbeat = `(command = '' AND verb IN ('update', 'patch') AND (key GLOB '/registry/leases/*'
+	OR key GLOB '/registry/minions/*' AND path GLOB '*/status' AND user GLOB 'system:node:*'))`
+
+// oldestRevision returns where history begins.
+func oldestRevision(c *conn) (revision int64, err error) {
+	err = c.get(`SELECT `+dbfile.OldestRevision+` FROM store`, nil, &revision)
+	return revision, err
+}
+
+// HistoryRevision returns the value of Compact.History that keeps about keep, not counting heartbeats at all.
+func (s *Store) HistoryRevision(ctx context.Context, keep Retention) (int64, error) {
+	const query = `SELECT revision, bytes FROM request WHERE revision > ? AND revision < ? AND NOT ` + heartbeat + `
+		ORDER BY revision DESC LIMIT ?`
+	var oldest int64
+	err := s.query(ctx, "read retention", func(c *conn) (err error) {
+		oldest, err = oldestRevision(c)
+		return err
+	})
+	for revision, before := int64(math.MaxInt64), int64(0); err == nil && revision != before; {
+		before = revision
+		err = s.query(ctx, "read retention", func(c *conn) error {
+			return c.each(query, []any{oldest, before, int64(retentionStep)}, func(rows *sql.Rows) error {
+				var bytes int64
+				err := rows.Scan(&revision, &bytes)
+				keep.Revisions, keep.Bytes = keep.Revisions-1, keep.Bytes-bytes
+				if keep.Revisions < 0 || keep.Bytes < 0 {
+					oldest = max(oldest, revision) // which leaves the next query nothing to find
+				}
+				return err
+			})
+		})
+	}
+	return oldest, err
+}
+
+// setHistory records where history begins after a compaction.
+func (tx *Tx) setHistory(c *Compact) error {
+	if c.History == nil || *c.History >= c.Revision {
+		return tx.s.writer.exec(`DELETE FROM setting WHERE name = ?`, dbfile.HistorySetting)
+	}
+	// Another compaction may have come first. History never goes back.
+	return tx.s.writer.exec(`REPLACE INTO setting (name, value)
+		VALUES (?1, max(?2, coalesce((SELECT value + 0 FROM setting WHERE name = ?1), ?3)))`,
+		dbfile.HistorySetting, *c.History, tx.st.compact)
+}
+
+// sweepHeartbeats walks over up to limit rows after a revision, and deletes each heartbeat that another one replaced.
+// So the row before any other change stays, to be compared with it. So does one that created its key or
+// caused a write.
+func (tx *Tx) sweepHeartbeats(after int64, limit int) (int, error) {
+	rows, upTo, err := tx.compacted(after, tx.st.compact, limit)
+	for i := 0; err == nil && i < len(rows); i++ {
+		var wrote int64
+		err = tx.s.writer.get(`DELETE FROM kv WHERE id = ?1 AND version > 1
+			AND (SELECT count(*) FROM request WHERE revision IN (?2, kv.mod_revision) AND key = kv.key
+				AND `+heartbeat+`) = 2
+			AND NOT EXISTS (SELECT 1 FROM request WHERE cause_revision = kv.mod_revision AND cause_revision <> 0)
+			RETURNING mod_revision`, []any{rows[i].prev, rows[i].revision}, &wrote)
+		if err == nil || noRows(err) {
+			err = tx.freeRequest(wrote)
+		}
+	}
+	if err != nil {
+		return 0, wrap("delete old heartbeats", err)
+	}
+	if err := tx.Commit(); err != nil {
+		return 0, err
+	}
+	tx.s.thinned.Store(upTo)
+	return len(rows) + 1, nil
+}

@@ -1,0 +1,87 @@
+package sqlstore_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"kuberow/sqlstore"
+	"kuberow/sqlstore/storetest"
+)
+
+const leaseKey, nodeKey = "/registry/leases/kube-node-lease/w", "/registry/minions/w"
+
+// writeAs updates a key as a kubelet does, or as kubectl does if command is set.
+func (d *db) writeAs(command, key, value string) int64 {
+	cmd := txn(put(key, value))
+	cmd.Request.Verb, cmd.Request.User, cmd.Request.Path = "update", "system:node:w", key+"/status"
+	cmd.Request.Command = command
+	return d.do(cmd).Revision
+}
+
+func (d *db) compactHeartbeats(keep int64) {
+	d.t.Helper()
+	history, err := d.HistoryRevision(d.t.Context(), sqlstore.Retention{Revisions: keep, Bytes: 1 << 20})
+	must(d.t, err)
+	d.do(&sqlstore.Command{Compact: &sqlstore.Compact{Revision: d.Revision(), History: &history}})
+	d.sweep(7)
+}
+
+func TestHeartbeatsLeaveOtherChangesInTheHistory(t *testing.T) {
+	d := open(t)
+	beats := func(name string) {
+		for i := range 20 {
+			d.writeAs("", leaseKey, fmt.Sprint(name, i))
+			d.writeAs("", nodeKey, fmt.Sprint(name, i))
+		}
+	}
+	first := d.writeAs("kubectl apply", "a", "first")
+	beats("early")
+	d.writeAs("kubectl label", nodeKey, "labelled")
+	d.writeAs("kubectl apply", "a", "second")
+	beats("late")
+	d.compactHeartbeats(3)
+	const values = `SELECT CAST(value AS TEXT) FROM kv ORDER BY id`
+	want := []string{"first", "early0", "early0", "early19", "labelled", "second", "late19", "late19"}
+	if got := d.rows(values); !slices.Equal(got, want) {
+		t.Errorf("kept %q, want %q", got, want)
+	}
+	must(t, sqlstore.Fork(t.Context(), d.Path(), filepath.Join(t.TempDir(), "fork.db"), first, nil))
+	_, _, err := d.Get(t.Context(), "a", first)
+	wantCode(t, err, sqlstore.CodeCompacted)
+
+	d.writeAs("kubectl apply", "a", "third")
+	d.compact(d.Revision())
+	d.sweep(7)
+	if got, want := d.rows(values), []string{"late19", "late19", "third"}; !slices.Equal(got, want) {
+		t.Errorf("a plain compaction kept %q, want %q", got, want)
+	}
+}
+
+func TestHistoryStaysBoundedAmongHeartbeats(t *testing.T) {
+	const keep = 5
+	d, random := open(t), rand.New(rand.NewPCG(1, 2))
+	var changes []string
+	for i := range 300 {
+		key, command := []string{leaseKey, nodeKey}[random.IntN(2)], ""
+		switch random.IntN(20) {
+		case 0:
+			d.do(txn(del(key)))
+		case 1, 2:
+			command = "kubectl edit"
+			changes = append(changes, fmt.Sprint(i))
+		}
+		d.writeAs(command, key, fmt.Sprint(i))
+		if i%60 != 59 {
+			continue
+		}
+		d.compactHeartbeats(keep)
+		storetest.Check(t, d.Store)
+		kept := d.rows(`SELECT coalesce(CAST(value AS TEXT), '') FROM kv`)
+		if !slices.Contains(kept, changes[len(changes)-1]) || len(kept) > 3*keep+6 {
+			t.Fatalf("after the changes %q, kept %q", changes, kept)
+		}
+	}
+}
