@@ -27,6 +27,13 @@ const ranges = "/registry/ranges/"
 // Export writes all objects of a cluster.db, as of one moment, into an etcd that has none, each as a kube-apiserver would have stored it. What expires
 // gets its whole time again, as at a start. It says how many objects they were.
 func Export(ctx context.Context, db *sqlx.DB, into *clientv3.Client) (count int, err error) {
+	return ExportEdited(ctx, db, into, func(_ string, value []byte) ([]byte, error) { return value, nil })
+}
+
+// ExportEdited is Export with a function that replaces each stored value, or returns nil to omit the object.
+func ExportEdited(
+	ctx context.Context, db *sqlx.DB, into *clientv3.Client, edit func(key string, value []byte) ([]byte, error),
+) (count int, err error) {
 	there, err := into.Get(ctx, registry, clientv3.WithPrefix(), clientv3.WithCountOnly())
 	if err != nil {
 		return 0, fmt.Errorf("read the target etcd: %w", err)
@@ -51,6 +58,11 @@ func Export(ctx context.Context, db *sqlx.DB, into *clientv3.Client) (count int,
 		var lease, ttl *int64
 		if err := rows.Scan(&kv.Key, &kv.Value, &kv.ManagedFields, &lease, &ttl); err != nil {
 			return e.written, fmt.Errorf("read the objects: %w", err)
+		}
+		if kv.Value, err = edit(kv.Key, append([]byte{}, kv.Value...)); err != nil {
+			return e.written, fmt.Errorf("export %s: %w", kv.Key, err)
+		} else if kv.Value == nil {
+			continue
 		}
 		made := e.values.answer(&kv, false)
 		if lease != nil {

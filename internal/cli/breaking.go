@@ -20,6 +20,7 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/controllers/kubelet/simulated"
+	"kuberow/internal/datadir"
 )
 
 // What kuberow fail does is to write what a person could write with kubectl: annotations of nodes and pods, and a ConfigMap.
@@ -93,8 +94,7 @@ func (b *breakage) checkVirtual(ctx context.Context, client kubernetes.Interface
 	if err != nil {
 		return err
 	}
-	runtime, _, _ := strings.Cut(node.Status.NodeInfo.ContainerRuntimeVersion, "://")
-	if runtime != "simulated" && runtime != "docker" || node.Status.DaemonEndpoints.KubeletEndpoint.Port != 0 {
+	if !datadir.IsVirtualNode(node) {
 		return fmt.Errorf("node %s is not a virtual node, so failures cannot be simulated on it", name)
 	}
 	return nil

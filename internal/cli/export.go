@@ -25,7 +25,9 @@ that you added or changed there are kept. Secrets are always omitted; Events
 and Leases are omitted unless --include-events is given.
 
 With --etcd, copy all objects, including Secrets, to an empty etcd in the format
-that kube-apiserver uses. Stop the server first: later writes are not copied.`,
+that kube-apiserver uses. Stop the server first: later writes are not copied.
+If the cluster has virtual nodes, add --drop-virtual. Their pods and the claims
+of the built-in storage class then become pending; volume contents are not copied.`,
 		Example: `  kuberow export --git history
   git -C history log -p -- default/deployments.apps/web.yaml
   git -C history log --grep '^Revision: 37$'
@@ -39,11 +41,10 @@ that kube-apiserver uses. Stop the server first: later writes are not copied.`,
 				if c.Flags().Changed("include-events") {
 					return Usage("--include-events requires --git; --etcd always exports every object")
 				}
-				n, err := datadir.ExportEtcd(c.Context(), dir, into)
-				if err == nil {
-					fmt.Fprintf(c.OutOrStdout(), "%d objects written\n", n)
-				}
-				return err
+				return exportEtcd(c, dir, into)
+			}
+			if into.DropVirtual {
+				return Usage("--drop-virtual requires --etcd")
 			}
 			db, err := datadir.OpenToRead(dir)
 			if err != nil {
@@ -68,5 +69,20 @@ that kube-apiserver uses. Stop the server first: later writes are not copied.`,
 	f.StringVar(&into.CACert, "cacert", "", "CA bundle used to verify the etcd server")
 	f.StringVar(&into.Cert, "cert", "", "Client certificate for etcd")
 	f.StringVar(&into.CertKey, "key", "", "Private key for --cert")
+	f.BoolVar(&into.DropVirtual, "drop-virtual", false,
+		"With --etcd, omit virtual nodes and the built-in storage, load balancer and Ingress class")
 	return c
+}
+
+func exportEtcd(c *cobra.Command, dir string, into datadir.EtcdClient) error {
+	n, err := datadir.ExportEtcd(c.Context(), dir, into)
+	if err != nil {
+		return err
+	}
+	if !into.DropVirtual && datadir.HasVirtualObjects(c.Context(), dir) {
+		c.PrintErrln("kuberow: warning: the export has virtual nodes or volumes, which real nodes cannot use; " +
+			"see --drop-virtual")
+	}
+	_, err = fmt.Fprintf(c.OutOrStdout(), "%d objects written\n", n)
+	return err
 }

@@ -15,6 +15,8 @@ import (
 type EtcdClient struct {
 	Endpoints             []string
 	CACert, Cert, CertKey string
+
+	DropVirtual bool // see dropvirtual.go
 }
 
 // ExportEtcd writes the objects of dir into an etcd, and says how many there were.
@@ -41,5 +43,23 @@ func ExportEtcd(ctx context.Context, dir string, c EtcdClient) (int, error) {
 	if _, err := client.Get(probe, "/registry/", clientv3.WithCountOnly()); err != nil {
 		return 0, fmt.Errorf("connect to etcd at %v: %w", c.Endpoints, err)
 	}
-	return etcd.Export(ctx, db.DB, client)
+	if !c.DropVirtual {
+		return etcd.Export(ctx, db.DB, client)
+	}
+	virtual, err := findVirtual(ctx, db.DB)
+	if err != nil {
+		return 0, err
+	}
+	return etcd.ExportEdited(ctx, db.DB, client, virtual.drop)
+}
+
+// HasVirtualObjects reports whether dir has nodes or storage that only kuberow serves.
+func HasVirtualObjects(ctx context.Context, dir string) bool {
+	db, err := openCurrent(ctx, newestDatabase(ctx, dir), queryOnly)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = db.Close() }()
+	virtual, _ := findVirtual(ctx, db.DB) // the export reports errors
+	return len(virtual.nodes)+len(virtual.classes) > 0
 }
