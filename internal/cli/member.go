@@ -1,14 +1,18 @@
 package cli
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
+	"net"
 	"net/http"
+	"net/url"
 	"strconv"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/screen"
 	"kuberow/internal/server"
 )
@@ -70,7 +74,8 @@ The leader promotes it to voter once it has caught up.`,
 			}
 			fmt.Fprintf(c.ErrOrStderr(), "Member %d added. Start it with this command within an hour.\n"+
 				"The token works once and grants access to the cluster's keys:\n", added.ID)
-			fmt.Fprintf(c.OutOrStdout(), "kuberow serve --name %s --listen-peer-urls %s --join %s\n", args[0], args[1], added.Token)
+			fmt.Fprintf(c.OutOrStdout(), "kuberow serve --name %s --listen-peer-urls %s --join %s%s\n",
+				args[0], args[1], added.Token, advertiseFlag(c.Context(), dir, args[1]))
 			return nil
 		},
 	})
@@ -91,6 +96,23 @@ The leader promotes it to voter once it has caught up.`,
 		})
 	}
 	return c
+}
+
+// advertiseFlag lets real nodes reach a new member at the address of its peer URL.
+func advertiseFlag(ctx context.Context, dir, peerURL string) string {
+	db, err := datadir.OpenToRead(dir)
+	if err != nil {
+		return ""
+	}
+	defer func() { _ = db.Close() }()
+	u, err := url.Parse(peerURL)
+	if err != nil || !datadir.HasRealNodes(ctx, db) {
+		return ""
+	}
+	if ip := net.ParseIP(u.Hostname()); ip.To4() != nil {
+		return " --advertise-address " + ip.String()
+	}
+	return " --advertise-address IP"
 }
 
 // known is a cell that may be unknown.

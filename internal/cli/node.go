@@ -29,6 +29,7 @@ import (
 const (
 	defaultTokenTTL = 24 * time.Hour
 	joinGroup       = "system:bootstrappers:kubeadm:default-node-token"
+	firstJoinAgent  = "kuberow serve"
 	// controllerPatience is how long a controller gets to create or sign cluster-info.
 	controllerPatience = 10 * time.Second
 )
@@ -95,7 +96,7 @@ func printFirstJoin(ctx context.Context, running *server.Cluster, out io.Writer)
 	if !server.AcceptsWorkers(running) {
 		return nil
 	}
-	client, err := typedClientOf(running.DataDir(), "kuberow")
+	client, err := typedClientOf(running.DataDir(), firstJoinAgent)
 	if err != nil {
 		return err
 	}

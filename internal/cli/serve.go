@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"kuberow/api"
 	"kuberow/internal/datadir"
 	"kuberow/internal/screen"
 	"kuberow/internal/server"
@@ -79,7 +80,12 @@ func (o *serveOptions) run(ctx context.Context) error {
 	}
 	o.config.Logger = slog.New(slog.NewTextHandler(os.Stderr, &log))
 	requests := &terminal.Terminal{Out: os.Stderr, All: o.level > 0, Screen: screen.Of(os.Stderr)}
-	o.config.Served, o.config.Overhear = requests.Served, terminal.Overhear(o.level)
+	o.config.Overhear = terminal.Overhear(o.level)
+	o.config.Served = func(r api.Served) {
+		if r.Agent != firstJoinAgent || requests.All {
+			requests.Served(r)
+		}
+	}
 	if o.config.Ephemeral {
 		var stop context.CancelFunc
 		ctx, stop = server.WhileParentLives(ctx)

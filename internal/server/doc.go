@@ -6,7 +6,8 @@
 // the stored state (stored.go), so a rejected start changes nothing.
 //
 // A component embeds only the shared configuration, store and clock, and names the other components that it uses.
-// noderouter.go decides how a request reaches a pod. Docker is detected before requests are served.
+// noderouter.go decides how a request reaches a pod, and realnodes.go sets up a control plane for stock kubelets.
+// Docker is detected before requests are served.
 //
 // The SQL views and the controllers start after the kubeconfig is written, except in deterministic mode.
 // OpenAPI documents are built on first use.

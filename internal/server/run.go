@@ -68,6 +68,12 @@ const (
 // awaitNodes returns when the virtual nodes are schedulable, or when waiting would not make them so. A deterministic
 // cluster has registered them during its start, and a fork of an import keeps the source's.
 func (c *Cluster) awaitNodes(ctx context.Context) {
+	if c.realNodes { // a member that joins next must find the kind of nodes in its snapshot
+		_ = wait.PollUntilContextTimeout(ctx, nodesInterval, nodesTimeout, true, func(ctx context.Context) (bool, error) {
+			return datadir.HasRealNodes(ctx, c.store.Reader()), c.failure() // which the caller reports
+		})
+		return
+	}
 	pods := c.manager.pods
 	if c.mode&live == 0 || c.stored.importedFrom != "" || pods.absent != nil || !c.runs(ctx, "node-fleet") {
 		return

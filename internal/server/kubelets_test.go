@@ -1,0 +1,167 @@
+package server
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/httpstream"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/client-go/tools/portforward"
+	"k8s.io/client-go/tools/remotecommand"
+	"k8s.io/client-go/transport/spdy"
+)
+
+const webPod = "/api/v1/namespaces/default/pods/web"
+
+func (a rawAPI) patch(path, body string) {
+	a.t.Helper()
+	must(a.t, a.Patch(types.MergePatchType).AbsPath(path).Body([]byte(body)).Do(a.t.Context()).Error())
+}
+
+// addWorker registers a node whose kubelet is on a loopback port.
+func (a rawAPI) addWorker(name string, port int) {
+	a.t.Helper()
+	a.create("/api/v1/nodes", fmt.Sprintf(`{metadata: {name: %s,
+  annotations: {volumes.kubernetes.io/controller-managed-attach-detach: "true"}},
+  status: {addresses: [{type: InternalIP, address: 127.0.0.1}], daemonEndpoints: {kubeletEndpoint: {Port: %d}}}}`,
+		name, port))
+}
+
+// addWebPod creates a running pod on the node w. The server gets no route to it, so nothing leaves this machine.
+func addWebPod(t *testing.T, c *Cluster, kubeletPort int) rawAPI {
+	t.Helper()
+	c.api.router.remote.Routes = func() ([]netip.Prefix, error) { return nil, nil }
+	api := rawAPIOf(t, c)
+	api.addWorker("w", kubeletPort)
+	api.create("/api/v1/namespaces/default/serviceaccounts", `{metadata: {name: default}}`)
+	api.create("/api/v1/namespaces/default/pods",
+		`{metadata: {name: web}, spec: {nodeName: w, containers: [{name: c, image: web}]}}`)
+	api.patch(webPod+"/status", `{"status": {"phase": "Running", "podIP": "192.0.2.12"}}`)
+	return api
+}
+
+func target(t *testing.T, c *Cluster, path string) (*rest.Config, *url.URL) {
+	t.Helper()
+	config, err := clientcmd.BuildConfigFromFlags("", c.Kubeconfig())
+	must(t, err)
+	u, err := url.Parse(config.Host + path)
+	must(t, err)
+	return config, u
+}
+
+// streamBoth runs exec or attach over SPDY and over a WebSocket, and checks the output followed by the error.
+func streamBoth(t *testing.T, c *Cluster, path, want string) {
+	t.Helper()
+	config, u := target(t, c, webPod+path+"&stdin=1&stdout=1")
+	overSPDY, err := remotecommand.NewSPDYExecutor(config, http.MethodPost, u)
+	must(t, err)
+	overWebSocket, err := remotecommand.NewWebSocketExecutor(config, http.MethodGet, u.String())
+	must(t, err)
+	for _, executor := range []remotecommand.Executor{overSPDY, overWebSocket} {
+		var out bytes.Buffer
+		streams := remotecommand.StreamOptions{Stdin: strings.NewReader("input"), Stdout: &out}
+		err := executor.StreamWithContext(t.Context(), streams)
+		if got := fmt.Sprint(out.String(), "; ", err); !strings.Contains(got, want) {
+			t.Errorf("%s with %T: got %q, want %q", path, executor, got, want)
+		}
+	}
+}
+
+func forwardBoth(t *testing.T, c *Cluster) {
+	t.Helper()
+	config, u := target(t, c, webPod+"/portforward")
+	transport, upgrader, err := spdy.RoundTripperFor(config)
+	must(t, err)
+	tunneled, err := portforward.NewSPDYOverWebsocketDialer(u, config)
+	must(t, err)
+	direct := spdy.NewDialer(upgrader, &http.Client{Transport: transport}, http.MethodPost, u)
+	for _, dialer := range []httpstream.Dialer{direct, tunneled} {
+		conn, _, err := dialer.Dial(portforward.PortForwardProtocolV1Name)
+		must(t, err)
+		var data httpstream.Stream
+		for _, kind := range []string{corev1.StreamTypeError, corev1.StreamTypeData} {
+			data, err = conn.CreateStream(http.Header{"Streamtype": {kind}, "Port": {"80"}, "Requestid": {"0"}})
+			must(t, err)
+		}
+		_, err = io.WriteString(data, "GET /")
+		must(t, err)
+		if got, err := io.ReadAll(data); !bytes.HasSuffix(got, []byte("from the pod")) {
+			t.Errorf("port forwarding with %T: got %q, %v", dialer, got, err)
+		}
+		must(t, conn.Close())
+	}
+}
+
+func TestServerReachesKubeletsAndPods(t *testing.T) {
+	c := startWith(t, t.TempDir(), "--container-runtime=none --controllers=resource-metrics --kubelet-timeout=1m")
+	api := addWebPod(t, c, startKubelet(t, c))
+	for path, want := range map[string]string{
+		webPod + "/log?tailLines=3&follow=true": "log follow=true&tailLines=3",
+		webPod + "/log?previous=true":           `"no previous container","reason":"BadRequest"`,
+		webPod + ":80/proxy/":                   "from the pod",
+		webPod + ":81/proxy/":                   "connect to pod default/web on node w: error forwarding port 81",
+		"/api/v1/nodes/w:1/proxy/":              "address not allowed",
+
+		"/apis/metrics.k8s.io/v1beta1/nodes/w":                     `"usage":{"cpu":"900m","memory":"1Gi"}`,
+		"/apis/metrics.k8s.io/v1beta1/namespaces/default/pods/web": `"usage":{"cpu":"250m","memory":"2Mi"}`,
+	} {
+		api.await(path, want)
+	}
+	got, err := api.Get().AbsPath("/api/v1/nodes/w/proxy/whoami").SetHeader("Authorization", "Bearer x").DoRaw(t.Context())
+	if want := `CN=kube-apiserver-kubelet-client ""`; string(got) != want {
+		t.Errorf("the kubelet saw %s, %v; want %s", got, err, want)
+	}
+	streamBoth(t, c, "/exec?command=cat&command=-n", "cat -n < input; command terminated with exit code 7")
+	streamBoth(t, c, "/attach?", "input; <nil>")
+	forwardBoth(t, c)
+
+	canceled, cancel := context.WithCancel(t.Context()) // so that no packet is sent
+	cancel()
+	c.api.router.remote.Routes = func() ([]netip.Prefix, error) {
+		return []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")}, nil
+	}
+	for ip, want := range map[string]string{
+		"192.0.2.12": "dial tcp 192.0.2.12:80", "127.0.0.1": "is not allowed", "": "has no IP address",
+	} {
+		pod := &corev1.Pod{Status: corev1.PodStatus{PodIP: ip}}
+		if _, err := c.api.router.Dial(canceled, pod, "tcp", 80); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("dial a pod at %q: got %v, want %s", ip, err, want)
+		}
+	}
+}
+
+func TestErrorsNameTheUnreachableNode(t *testing.T) {
+	hung, err := net.Listen("tcp", "127.0.0.1:0") // never accepts
+	must(t, err)
+	t.Cleanup(func() { must(t, hung.Close()) })
+	c := startWith(t, t.TempDir(), "--container-runtime=none --controllers=resource-metrics --kubelet-timeout=100ms")
+	api := addWebPod(t, c, hung.Addr().(*net.TCPAddr).Port)
+	const want = "node w is unreachable"
+	for _, path := range []string{
+		webPod + "/log", webPod + ":80/proxy/", "/api/v1/nodes/w/proxy/healthz", "/apis/metrics.k8s.io/v1beta1/nodes",
+	} {
+		api.await(path, want)
+	}
+	streamBoth(t, c, "/exec?command=ls", want)
+}
+
+func TestKubeletsAreVerifiedOnRequest(t *testing.T) {
+	dir := t.TempDir()
+	must(t, startWith(t, dir, "--container-runtime=none").Stop())
+	c := startWith(t, dir, "--kubelet-timeout=1m --kubelet-certificate-authority="+filepath.Join(dir, "pki", "ca.crt"))
+	api := addWebPod(t, c, startKubelet(t, c))
+	api.await(webPod+"/log", "node w is unreachable: tls: failed to verify certificate")
+	api.await(webPod+"/log?insecureSkipTLSVerifyBackend=true", "log ")
+}
