@@ -1,13 +1,19 @@
 package screen
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/yuin/goldmark"
+	"github.com/yuin/goldmark/ast"
+	"github.com/yuin/goldmark/extension"
+	tableast "github.com/yuin/goldmark/extension/ast"
+	mdtext "github.com/yuin/goldmark/text"
 )
 
-// The texts of lessons and labs are Markdown, of which they use little: paragraphs, lists, headings, tables, code, bold words. Here they
-// become lines of a terminal.
+// The texts of lessons and labs are CommonMark with tables. Here they become lines of a terminal.
 
 const widest = 80 // longer lines are hard to read
 
@@ -15,8 +21,6 @@ var (
 	// Bold and Code find words between these marks.
 	Bold = regexp.MustCompile(`\*\*([^*]+)\*\*`)
 	Code = regexp.MustCompile("`([^`]+)`")
-	link = regexp.MustCompile(`\[([^\]]+)\]\(([^)]*)\)`)
-	rule = regexp.MustCompile(`^[|: -]+$`)
 )
 
 // Colours of Paint.
@@ -46,29 +50,97 @@ func (s Screen) prose() int {
 // Markdown lays out a text; it begins without an empty line and ends with one.
 func (s Screen) Markdown(text string) string {
 	var b strings.Builder
-	for text = strings.Trim(text, "\n"); text != ""; text = strings.TrimLeft(text, "\n") {
-		var part string
-		if strings.HasPrefix(text, "```") {
-			_, text, _ = strings.Cut(text, "\n")
-			part, text, _ = strings.Cut(text, "\n```")
-			b.WriteString(s.code(part) + "\n")
-			continue
+	l, document := s.parse(text)
+	for n := document.FirstChild(); n != nil; n = n.NextSibling() {
+		l.addresses = nil
+		if block := l.block(n, s.prose()); block != "" {
+			b.WriteString(strings.Join(append([]string{block}, l.addresses...), "\n") + "\n\n")
 		}
-		part, text, _ = strings.Cut(text, "\n\n")
-		b.WriteString(s.part(link.ReplaceAllString(part, "$1")) + addresses(part) + "\n\n")
 	}
 	return b.String()
 }
 
-// addresses lists the web links of a paragraph, each unbroken on its own line, so that a terminal can open it.
-func addresses(text string) string {
-	var b strings.Builder
-	for _, found := range link.FindAllStringSubmatch(text, -1) {
-		if strings.Contains(found[2], "://") {
-			b.WriteString("\n" + found[2])
+// layout renders one Markdown document.
+type layout struct {
+	Screen
+	source    []byte
+	addresses []string // the block's web links: each gets its own line, so that a terminal can open it
+}
+
+func (s Screen) parse(text string) (*layout, ast.Node) {
+	l := &layout{Screen: s, source: []byte(text)}
+	return l, goldmark.New(goldmark.WithExtensions(extension.Table)).Parser().Parse(mdtext.NewReader(l.source))
+}
+
+// block returns the lines of a block, without the last line break.
+func (l *layout) block(n ast.Node, width int) string {
+	switch n := n.(type) {
+	case *ast.Heading:
+		return l.Paint(Strong, l.inline(n))
+	case *ast.FencedCodeBlock, *ast.CodeBlock:
+		return strings.TrimSuffix(l.code(l.lines(n)), "\n")
+	case *ast.HTMLBlock:
+		if n.HTMLBlockType == ast.HTMLBlockType2 { // a comment
+			return ""
+		}
+		return l.lines(n)
+	case *ast.ThematicBreak:
+		return "---"
+	case *ast.Blockquote:
+		return prefixed(l.children(n, width-2, "\n\n"), "> ", "> ")
+	case *ast.List:
+		return l.list(n, width)
+	case *tableast.Table:
+		return l.table(n, width)
+	}
+	if rows := l.lines(n); strings.HasPrefix(rows, "|") { // a table without a header, as earlier releases accepted
+		first, _, _ := strings.Cut(rows, "\n")
+		columns := max(1, strings.Count(strings.TrimRight(first, "| "), "|"))
+		again, document := l.parse(strings.Repeat("| ", columns) + "|\n" + strings.Repeat("|-", columns) + "|\n" + rows)
+		if table, ok := document.FirstChild().(*tableast.Table); ok && table.NextSibling() == nil {
+			return again.table(table, width)
 		}
 	}
-	return b.String()
+	return fill(l.inline(n), width)
+}
+
+func (l *layout) lines(n ast.Node) string {
+	return strings.TrimSuffix(string(n.Lines().Value(l.source)), "\n")
+}
+
+func (l *layout) children(parent ast.Node, width int, separator string) string {
+	var blocks []string
+	for n := parent.FirstChild(); n != nil; n = n.NextSibling() {
+		if block := l.block(n, width); block != "" {
+			blocks = append(blocks, block)
+		}
+	}
+	return strings.Join(blocks, separator)
+}
+
+func (l *layout) list(list *ast.List, width int) string {
+	var items []string
+	separator := "\n\n"
+	if list.IsTight {
+		separator = "\n"
+	}
+	for n := list.FirstChild(); n != nil; n = n.NextSibling() {
+		mark := "- "
+		if list.IsOrdered() {
+			mark = fmt.Sprint(list.Start+len(items), ". ")
+		}
+		items = append(items, prefixed(l.children(n, width-len(mark), separator), mark, strings.Repeat(" ", len(mark))))
+	}
+	return strings.Join(items, separator)
+}
+
+// prefixed puts first before the first line of a text, and rest before the others.
+func prefixed(text, first, rest string) string {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		lines[i], first = strings.TrimRight(first+line, " "), rest
+	}
+	return strings.Join(lines, "\n")
 }
 
 // code indents what stands in a block. A command stays whole, so that it can be copied; what it printed is cut where the terminal ends.
@@ -85,68 +157,55 @@ func (s Screen) code(text string) string {
 	return b.String()
 }
 
-func (s Screen) part(text string) string {
-	switch {
-	case strings.HasPrefix(text, "#"):
-		return s.Paint(Strong, strings.TrimLeft(text, "# "))
-	case strings.HasPrefix(text, "|"):
-		return s.table(text)
-	case !strings.HasPrefix(text, "- "):
-		return s.inline(Wrap(text, "", s.prose()))
-	}
-	var items []string
-	for item := range strings.SplitSeq("\n"+text, "\n- ") {
-		if item != "" {
-			items = append(items, "- "+s.inline(Wrap(item, "  ", s.prose()))[2:])
-		}
-	}
-	return strings.Join(items, "\n")
-}
-
-// table sets cells in columns, of which the last takes as many lines as it needs.
-func (s Screen) table(text string) string {
+// table sets cells in columns, of which the last takes as many lines as it needs. It omits an empty header.
+func (l *layout) table(table *tableast.Table, width int) string {
 	var rows [][]string
-	var widths []int
-	for line := range strings.SplitSeq(text, "\n") {
-		if rule.MatchString(line) {
-			continue
+	widths := make([]int, len(table.Alignments))
+	for row := table.FirstChild(); row != nil; row = row.NextSibling() {
+		var cells []string
+		for cell := row.FirstChild(); cell != nil && len(cells) < len(widths); cell = cell.NextSibling() {
+			text := l.inline(cell)
+			widths[len(cells)] = max(widths[len(cells)], visibleLength(text))
+			cells = append(cells, text)
 		}
-		cells := strings.Split(strings.Trim(line, "|"), "|")
-		for i := range cells {
-			cells[i] = strings.TrimSpace(cells[i])
-			if i == len(widths) {
-				widths = append(widths, 0)
-			}
-			widths[i] = max(widths[i], s.length(cells[i]))
+		if strings.Join(cells, "") != "" {
+			rows = append(rows, cells)
 		}
-		rows = append(rows, cells)
 	}
 	var lines []string
 	for _, cells := range rows {
-		line, indent := "", 0
+		line := ""
 		for i, cell := range cells[:len(cells)-1] {
-			line += s.inline(cell) + strings.Repeat(" ", widths[i]-s.length(cell)+gap)
-			indent += widths[i] + gap
+			line += cell + strings.Repeat(" ", widths[i]-visibleLength(cell)+gap)
 		}
-		last := Wrap(cells[len(cells)-1], strings.Repeat(" ", indent), s.prose())
-		lines = append(lines, strings.TrimRight(line+s.inline(strings.TrimLeft(last, " ")), " "))
+		indent := visibleLength(line)
+		lines = append(lines, prefixed(fill(cells[len(cells)-1], width-indent), line, strings.Repeat(" ", indent)))
 	}
 	return strings.Join(lines, "\n")
 }
 
-// inline shows the marks between words as colours. Where there are none, code keeps its marks.
-func (s Screen) inline(text string) string {
-	if !s.Color {
-		return Bold.ReplaceAllString(text, "$1")
-	}
-	return Code.ReplaceAllString(Bold.ReplaceAllString(text, Strong+"$1"+usual), Typed+"$1"+usual)
+var colorCode = regexp.MustCompile(`\x1b\[\d+m`)
+
+func visibleLength(text string) int {
+	return utf8.RuneCountInString(colorCode.ReplaceAllString(text, ""))
 }
 
-// length is how many columns inline text takes.
-func (s Screen) length(text string) int {
-	plain := Screen{}.inline(text)
-	if s.Color {
-		plain = Code.ReplaceAllString(plain, "$1")
+// fill is Wrap for text with colors and line breaks. It never shortens a word, which could be an address.
+func fill(text string, width int) string {
+	var lines []string
+	for part := range strings.SplitSeq(text, "\n") {
+		line, length := "", 0
+		for _, word := range strings.Fields(part) {
+			n := visibleLength(word)
+			if line != "" && length+1+n > width {
+				lines, line, length = append(lines, line), "", 0
+			}
+			if line != "" {
+				line, length = line+" ", length+1
+			}
+			line, length = line+word, length+n
+		}
+		lines = append(lines, line)
 	}
-	return utf8.RuneCountInString(plain)
+	return strings.Join(lines, "\n")
 }

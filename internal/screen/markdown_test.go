@@ -29,8 +29,8 @@ No program has a fault. Five times, two rows do not fit together.
 `},
 		"narrow": {screen.Screen{Terminal: true, Width: 40}, `The shop
 
-No program has a fault. Five times,
-two rows do not fit together.
+No program has a fault. Five times, two
+rows do not fit together.
 
     $ kubectl get pods --all-namespaces -o wide --show-labels
     NAME   READY   STATUS    RESTARTS  …
@@ -50,5 +50,22 @@ two rows do not fit together.
 	colours := screen.Screen{Terminal: true, Width: 40, Color: true}
 	if got, want := colours.Markdown("| `a` | x |\n|---|---|\n| `bcd` | **y** |"), "\x1b[36ma\x1b[0m    x\n\x1b[36mbcd\x1b[0m  \x1b[1my\x1b[0m\n\n"; got != want {
 		t.Errorf("with colours: %q, want %q", got, want)
+	}
+}
+
+func TestCommonMark(t *testing.T) {
+	for text, want := range map[string]string{
+		"Do this:\n1. First.\n2. Second,\n   * nested\n   * again":    "Do this:\n\n1. First.\n2. Second,\n   - nested\n   - again",
+		"3) Run:\n\n   ```\n   ls\n   ```\n4) Stop.":                  "3. Run:\n\n       ls\n\n4. Stop.",
+		"> Due on\nFriday.\n>\n> At noon.":                            "> Due on Friday.\n>\n> At noon.",
+		"Title\n=====\n_One_  \ntwo \\*3\\* &amp; <name>":             "Title\n\nOne\ntwo *3* & <name>",
+		"![A map](map.png) [Docs][d]\n\n[d]: https://a.example/b_(c)": "[image: A map] Docs\nhttps://a.example/b_(c)",
+		"<!-- For\n\nauthors. -->\n\n`**a** &amp; \\.` &#27;[2J":      "`**a** &amp; \\.` \uFFFD[2J",
+		"| `a` | no header |\n| bcde | x |":                           "`a`   no header\nbcde  x",
+		"Name | Use\n-|-\n`a \\| b` | pipe":                           "Name     Use\n`a | b`  pipe",
+	} {
+		if got := (screen.Screen{}).Markdown(text); got != want+"\n\n" {
+			t.Errorf("%q:\ngot  %q\nwant %q", text, got, want)
+		}
 	}
 }
