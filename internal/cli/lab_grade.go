@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,6 +16,7 @@ import (
 type gradeOptions struct {
 	csv, json, gradescope  bool
 	roster, column, output string
+	scale                  string
 	timeout                time.Duration
 }
 
@@ -22,7 +24,7 @@ func labGrade() *cobra.Command {
 	var o gradeOptions
 	c := &cobra.Command{
 		Use: "grade LAB SUBMISSIONS", Short: "Grade submissions",
-		Long: `Grade one submission, a folder, or a zip file as Moodle and Canvas produce it. Students are identified
+		Long: `Grade one submission, a folder, or a zip file as an LMS produces it. Students are identified
 by the contents of their files, and every skipped file is listed. The exit status is 1 if the lab's
 grading query fails or times out.
 ` + whichLab + `
@@ -41,6 +43,7 @@ It can also be lesson-N for a built-in lesson, your own lesson, or drill-SEED.`,
 	f.StringVar(&o.roster, "roster", "", "Fill in a copy of this exported gradebook (CSV), and list missing students")
 	f.StringVar(&o.column, "column", "", "Gradebook column to fill in (default: the lab's name, Grade, or a new one)")
 	f.StringVarP(&o.output, "output", "o", "", "New file for the filled-in gradebook (default: ROSTER-graded.csv)")
+	f.StringVar(&o.scale, "scale", "", "Scale the scores to this maximum, or with auto, to the gradebook's")
 	f.DurationVar(&o.timeout, "timeout", 10*time.Second, "Time limit for grading one submission")
 	c.MarkFlagsMutuallyExclusive("csv", "json", "gradescope")
 	c.MarkFlagsMutuallyExclusive("roster", "gradescope")
@@ -61,11 +64,18 @@ func (o *gradeOptions) run(c *cobra.Command, args []string) error {
 			return err
 		}
 	}
+	maximum, err := o.maximum(gradebook)
+	if err != nil {
+		return err
+	}
 	progress := func(done, all int) { showGradingProgress(c.ErrOrStderr(), done, all) }
 	class, err := l.Grade(c.Context(), args[1], o.timeout, progress)
 	if o.gradescope && errors.Is(err, lab.ErrNoSubmissions) { // the student's mistake, which results.json explains
 		c.PrintErrln(err)
 		class, err = &lab.Class{}, nil
+	}
+	if err == nil && maximum > 0 {
+		err = class.Scale(maximum)
 	}
 	if err != nil {
 		return err
@@ -77,6 +87,23 @@ func (o *gradeOptions) run(c *cobra.Command, args []string) error {
 		err = gradebook.Fill(class, c.ErrOrStderr())
 	}
 	return errors.Join(class.Err(), err)
+}
+
+// maximum returns what --scale asks for, or 0.
+func (o *gradeOptions) maximum(gradebook *lab.Gradebook) (float64, error) {
+	switch points, err := strconv.ParseFloat(o.scale, 64); {
+	case o.scale == "":
+		return 0, nil
+	case o.scale == "auto" && gradebook == nil:
+		return 0, Usage("--scale auto requires --roster")
+	case o.scale == "auto" && gradebook.Maximum() == 0:
+		return 0, Usage("%s states no maximum for the grade column; pass a number, such as --scale 100", o.roster)
+	case o.scale == "auto":
+		return gradebook.Maximum(), nil
+	case err == nil && points >= 0.01 && points <= 1e6:
+		return points, nil
+	}
+	return 0, Usage("invalid --scale %q; expected auto, or a number from 0.01 to 1000000", o.scale)
 }
 
 func (o *gradeOptions) print(class *lab.Class, out, log io.Writer) (err error) {

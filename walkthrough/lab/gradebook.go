@@ -45,6 +45,9 @@ func (l *Lab) OpenGradebook(path, column, output string) (*Gradebook, error) {
 	return &Gradebook{book, output}, nil
 }
 
+// Maximum returns the highest score that the gradebook states for its column, or 0.
+func (g *Gradebook) Maximum() float64 { return g.book.Maximum() }
+
 // Fill writes the copy with the scores of a class, and reports to log what it could not fill in.
 func (g *Gradebook) Fill(c *Class, log io.Writer) error {
 	if c.sample().Results == nil {
@@ -69,5 +72,8 @@ func (g *Gradebook) Fill(c *Class, log io.Writer) error {
 	section(log, "check before importing", report.Warnings)
 	_, err = fmt.Fprintf(log, "\nWrote %s: filled in %q for %d of %s.\n",
 		g.output, report.Column, report.Filled, plural(float64(report.Students), "student"))
+	if g.Maximum() == 0 {
+		_, _ = fmt.Fprintf(log, "The scores are out of %s.\n", plural(c.sample().maximum(), "point"))
+	}
 	return err
 }

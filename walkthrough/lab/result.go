@@ -3,6 +3,7 @@ package lab
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -78,6 +79,22 @@ func (h *Handin) sum(points func(Result) float64) (total float64) {
 		total += points(r)
 	}
 	return round(total)
+}
+
+// Scale multiplies the points of all criteria, so that they add up to maximum.
+func (c *Class) Scale(maximum float64) error {
+	total := c.sample().maximum()
+	if total <= 0 && c.sample().Results != nil {
+		return fmt.Errorf("cannot scale the scores, because the criteria add up to %s", plural(total, "point"))
+	}
+	for i := range c.Handins {
+		h := &c.Handins[i]
+		for n, r := range h.Results {
+			h.Results[n].setWorth(r.worth() * maximum / total)
+		}
+		h.Points = int(h.Score())
+	}
+	return nil
 }
 
 // The JSON forms shadow the integer Points with the exact value, and the first field to keep the order.

@@ -15,7 +15,8 @@ const (
 	other role = iota
 	grade
 	maximum
-	firstName // this role and those below identify a student
+	repository // of GitHub Classroom
+	firstName  // this role and those below identify a student
 	lastName
 	fullName
 	account     // an email address, login name or student number
@@ -24,17 +25,18 @@ const (
 
 // headings are in the form that fold returns.
 var headings = map[role]string{
-	grade:     "grade score points mark bewertung punkte calificacion valutazione cijfer",
-	maximum:   "maximumgrade maxpoints maximumpoints bestwertung notemaximale calificacionmaxima",
-	firstName: "firstname first givenname forename vorname prenom nombre nome voornaam имя",
+	grade:      "grade score points mark bewertung punkte calificacion valutazione cijfer pointsawarded",
+	maximum:    "maximumgrade maxpoints maximumpoints bestwertung notemaximale calificacionmaxima pointsavailable",
+	repository: "studentrepositoryname",
+	firstName:  "firstname first givenname forename vorname prenom nombre nome voornaam имя",
 	lastName: "lastname last surname familyname nachname nom nomdefamille apellido apellidos cognome sobrenome " +
 		"achternaam фамилия",
 	fullName: "name fullname student students studentname vollstandigername nomcomplet nombrecompleto nomecompleto " +
 		"naam volledigenaam полноеимя фио 姓名 全名 氏名",
 	account: "id idnumber sid studentid studentnumber sisuserid sisloginid userid loginid orgdefinedid netid login " +
 		"user username email mail emailaddress studentemail emailadresse matrikelnummer anmeldename courriel " +
-		"adressedecourriel correo direcciondecorreo 学号",
-	participant: "identifier identifiant identificador identificativo", //nolint:misspell // Italian
+		"adressedecourriel correo direcciondecorreo 学号 benutzername githubusername",
+	participant: "identifier rosteridentifier identifiant identificador identificativo", //nolint:misspell // Italian
 }
 
 // rolesOf reads a row as a header, and counts the columns that identify students.
@@ -79,6 +81,13 @@ func findHeader(blank sheet, text string) (*Gradebook, error) {
 // decoration is what an LMS adds to an assignment's name: "Assignment: repair (Real)", "repair (1234)".
 var decoration = regexp.MustCompile(`^\pL+\s?:\s|\s?[(（][^()（）]*[)）]$`)
 
+// pointsSuffix is what Blackboard and Brightspace add: "[Total Pts: 20 Score] |1234", which is translated, and
+// "Points Grade <Numeric MaxPoints:20>".
+var pointsSuffix = regexp.MustCompile(`\s*(\[Total Pts:[^\]]*\]|\[[^\[\]]*\]\s*\|\d+| Points Grade\s*(<.*>)?)$`)
+
+// statedMaximum finds the maximum in that suffix.
+var statedMaximum = regexp.MustCompile(`(?:MaxPoints:|\[[^\[\]:]+: )(\d+(?:[.,]\d+)?)`)
+
 // columnsWhere returns the columns that match and do not identify students.
 func (g *Gradebook) columnsWhere(matches func(heading string, r role) bool) (found []int) {
 	for i, r := range g.roles {
@@ -94,6 +103,9 @@ func (g *Gradebook) columnsNamed(name string) []int {
 		return exact
 	}
 	return g.columnsWhere(func(h string, _ role) bool {
+		if bare := pointsSuffix.ReplaceAllString(h, ""); bare != h {
+			return fold(bare) == fold(name) || fold(decoration.ReplaceAllString(bare, "")) == fold(name)
+		}
 		return h != "" && !strings.HasSuffix(h, "(Feedback)") && fold(decoration.ReplaceAllString(h, "")) == fold(name)
 	})
 }
@@ -127,8 +139,20 @@ func (g *Gradebook) headingsOf(columns []int) (names []string) {
 	return names
 }
 
+func isEndOfLine(heading string) bool { return fold(heading) == "endoflineindicator" }
+
 func (g *Gradebook) addColumn(name string) {
 	g.added = true
+	if end := slices.IndexFunc(g.rows[g.header].cells, isEndOfLine); end >= 0 { // Brightspace needs it last
+		for i := g.header; i < len(g.rows); i++ {
+			if r := &g.rows[i]; len(r.cells) > end {
+				r.cells = slices.Insert(r.cells, end, "")
+			}
+		}
+		g.column, g.roles = end, slices.Insert(g.roles, end, other)
+		g.set(g.header, end, name+" Points Grade")
+		return
+	}
 	for _, r := range g.rows[g.header:] {
 		g.column = max(g.column, len(r.cells))
 	}

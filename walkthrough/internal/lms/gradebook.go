@@ -3,6 +3,7 @@ package lms
 import (
 	"errors"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -61,6 +62,9 @@ func (g *Gradebook) readStudents() error {
 		switch r, s := g.rows[i], g.studentAt(i); {
 		case slices.ContainsFunc(r.cells, func(cell string) bool { return fold(cell) == "pointspossible" }):
 			g.possible = i
+		case r.value(0) == "Points" && r.value(1) == "" && len(g.students) == 0: // Google Classroom
+			g.possible = i
+		case r.value(0) == "Date" && r.value(1) == "" && len(g.students) == 0:
 		case len(s.keys) == 0, summary.MatchString(r.value(0)), slices.Equal(r.cells, g.rows[g.header].cells):
 		case r.value(len(g.roles)) != "":
 			return fmt.Errorf("row %d has more cells than the header; quote values that contain %q", i+1, g.separator)
@@ -117,11 +121,14 @@ func (r *Report) warn(format string, args ...any) {
 	r.Warnings = append(r.Warnings, fmt.Sprintf(format, args...))
 }
 
+// placeholder is what Blackboard exports for an attempt without a grade. The grade of an earlier one may follow.
+var placeholder = regexp.MustCompile(`(?i)^(?:Needs (?:Grading|Marking)|In Progress) ?(?:\((.*)\))?$`)
+
 // enter keeps text such as Canvas's EX (excused). Moodle exports a missing grade as a dash.
 func (g *Gradebook) enter(s *student, score Score, text string, report *Report) {
-	old := g.rows[s.row].value(g.column)
+	old := placeholder.ReplaceAllString(g.rows[s.row].value(g.column), "$1")
 	switch points, err := number(old); {
-	case old == "" || old == "-":
+	case old == "" || old == "-", old == "0" && s.ids[github] != "": // GitHub Classroom has no empty cells
 	case err != nil:
 		report.unresolved(score, fmt.Sprintf("kept %q for %s; the score is %s", old, s.label, text))
 		return
@@ -143,13 +150,30 @@ func (g *Gradebook) checkMaximum(total float64, text string, report *Report) {
 		}
 		return
 	}
+	if stated := g.Maximum(); stated > 0 && stated != total {
+		report.warn("the gradebook's maximum is %v, but the lab's is %s; to scale the scores, pass --scale auto",
+			stated, text)
+	}
+	if m := displayedAs.FindStringSubmatch(report.Column); m != nil {
+		report.warn("Blackboard shows this column as %s, but it now holds points; display it as Score", m[1])
+	}
+}
+
+var displayedAs = regexp.MustCompile(`\[Total Pts: [\d.,]+ (Percentage|Letter|Complete/Incomplete)\]`)
+
+// Maximum returns the highest score that the gradebook states for the column, or 0.
+func (g *Gradebook) Maximum() float64 {
 	stated := g.rows[g.students[0].row].value(slices.Index(g.roles, maximum))
 	if g.possible > 0 {
 		stated = g.rows[g.possible].value(g.column)
 	}
-	if points, err := number(stated); err == nil && points != total {
-		report.warn("the gradebook's maximum is %s, but the lab's is %s; scores were not scaled", stated, text)
+	if m := statedMaximum.FindStringSubmatch(pointsSuffix.FindString(g.rows[g.header].value(g.column))); m != nil {
+		stated = m[1]
 	}
+	if points, err := number(stated); err == nil && points > 0 && !math.IsInf(points, 0) && !g.added {
+		return points
+	}
+	return 0
 }
 
 func number(text string) (float64, error) {

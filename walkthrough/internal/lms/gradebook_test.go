@@ -23,6 +23,12 @@ func TestFillKeepsTheRestOfTheFile(t *testing.T) {
 		"sep=;\nVorname;Name;Aufgabe: repair (Punkte);Aufgabe: repair (Feedback)\n\nZoë;Li;{2,5};\n;;;\n",
 		"Spring term\rLast name\tFirst name{\trepair}\r Li \tZoë{\t2.5}\rLi\tBo{\t}",
 		"Name,Quiz,Points\nZOE LI,\"1,5\"{,\"2,5\"}\n",
+		"\"Last Name\"\t\"First Name\"\t\"Total [Total Pts: up to 9 Score] |1\"\t\"repair [Total Pts: 4 Score] |47\"\n" +
+			"\"Li\"\t\"Zoë\"\t\"\"\t\"{2.5}\"\n",
+		"Last Name,First Name,repair Points Grade <Numeric MaxPoints:4 Weight:1>,End-of-Line Indicator\nLi,Zoë,{2.5},#\n",
+		"Username{,repair Points Grade},End-of-Line Indicator\n#zoe.li{,2.5},#\n#bo{,},#\n",
+		"assignment_name,roster_identifier,points_awarded,points_available\nrepair,\"Li, Zoë\",{2.5},4\n",
+		"Last Name,First Name,repair\nDate,,1-Dec\nPoints,,4\nLi,Zoë,{2.5}\n",
 		"Email{,repair}\nzoe.li@example.edu{,2.5}\n",
 	} {
 		for _, enc := range []encoding.Encoding{
@@ -82,6 +88,34 @@ Total,,,1
 		r := g.Fill(scores, 4)
 		if r.Filled != c.filled || len(r.Missing) != c.missing || !strings.Contains(fmt.Sprintf("%+v", r), c.report) {
 			t.Errorf("%+v: got %+v", c, r)
+		}
+	}
+}
+
+func TestUploadsIdentifyStudents(t *testing.T) {
+	const (
+		bb  = "Username,repair [Total Pts: 20 Score] |7\nli,Needs Grading(3.00)\nbo_li,Needs Grading\n4711,Exempt\n"
+		d2l = "Username,First Name,Last Name,repair Points Grade <Numeric MaxPoints:20>\n#bo,Al,Li,\n#x,Bo,Li-Wu,\n"
+		gh  = "github_username,student_repository_name,points_awarded,points_available\na,hw-a,0,20\nb,hw-b,0,20\n"
+	)
+	for _, c := range []struct{ book, file, want string }{
+		{bb, "week_1_bo_li_attempt_2026-12-02-10-11-12_a.handin", "bo_li,2\n"},
+		{bb, "hw_li_attempt_2026-12-02-10-11-12_bo_li_attempt_2026-12-02-10-11-12_a", "replaced 3.00 with 2"},
+		{bb, "week_1_4711_attempt_2026-12-02-10-11-12_a", `kept "Exempt"`},
+		{bb, "hw_eve_attempt_2026-12-02-10-11-12_a", "is not in the gradebook"},
+		{d2l, "101-55 - Bo Li-Wu - Dec 1, 2026 1011 AM/a", "Li-Wu,2\n"},
+		{d2l, "101-55 - bo Al Li - Dec 1, 2026 911 AM - a.handin", "Al,Li,2\n"},
+		{d2l, "101-55 - Bo Other - Dec 1, 2026 1011 AM/a", "no row matches"},
+		{gh, "hw-submissions/hw-b/hw-a/a.handin", "hw-b,2,20"},
+	} {
+		g, err := Parse([]byte(c.book), "", "repair")
+		if err != nil {
+			t.Fatal(err)
+		}
+		report := g.Fill([]Score{{Student: "me", File: c.file, Uploader: UploaderOf(c.file), Points: 2}}, 20)
+		filled, _ := g.Bytes()
+		if got := fmt.Sprintf("%s%+v", filled, report); !strings.Contains(got, c.want) || g.Maximum() != 20 {
+			t.Errorf("%s: want %q and the maximum 20, got %v and:\n%s", c.file, c.want, g.Maximum(), got)
 		}
 	}
 }

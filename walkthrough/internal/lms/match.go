@@ -13,10 +13,11 @@ import (
 
 // A student is a row of the gradebook.
 type student struct {
-	row   int
-	label string
-	keys  []string          // every way to refer to the student, as key returns it
-	ids   map[string]string // by Uploader.System
+	row     int
+	label   string
+	hasName bool
+	keys    []string          // every way to refer to the student, as key returns it
+	ids     map[string]string // by Uploader.System
 }
 
 var (
@@ -67,18 +68,25 @@ func (g *Gradebook) studentAt(index int) *student {
 		s.addName(given[page%len(given)] + " " + family[page%len(family)])
 	}
 	s.label = strings.TrimSpace(given[0] + " " + family[0])
+	s.hasName = s.label != ""
 	var accounts []string
 	for i, role := range g.roles {
 		switch value := r.value(i); {
 		case value == "":
+		case role == repository:
+			s.ids[github] = value
 		case role == fullName && i != last:
 			s.label = value
 			for _, name := range r.readings(i) {
 				s.addName(name)
 			}
 		case role >= account, role == other && email.FindString(value) == value:
-			value = strings.TrimSuffix(value, ".0") // an ID that was saved as a decimal number
-			s.addAccount(value)
+			value = strings.TrimSuffix(value, ".0")       // an ID that was saved as a decimal number
+			if s.addAccount(value); role == participant { // a roster of GitHub Classroom may have names
+				for _, name := range r.readings(i) {
+					s.addName(name)
+				}
+			}
 			g.readID(s, i, value)
 			accounts = append(accounts, value)
 		}
@@ -99,6 +107,9 @@ func (g *Gradebook) readID(s *student, column int, value string) {
 	if m := participantID.FindStringSubmatch(value); m != nil && worksheet {
 		s.ids[moodle] = m[2]
 	}
+	if heading := fold(header.value(column)); heading == "username" || heading == "benutzername" {
+		s.ids[blackboard] = strings.ToLower(value)
+	}
 	if isID && slices.ContainsFunc(header.cells, func(h string) bool { return fold(h) == "sisloginid" }) {
 		s.ids[canvas] = value
 	}
@@ -116,14 +127,40 @@ func (g *Gradebook) named(name string) []*student {
 // uploaders returns the rows that may be the uploader's, and whether the gradebook has the IDs to be sure.
 func (g *Gradebook) uploaders(u Uploader) (rows []*student, byID bool) {
 	if !slices.ContainsFunc(g.students, func(s *student) bool { return s.ids[u.System] != "" }) {
-		return g.named(u.Name), false
+		rows = g.named(u.Name)
+		if username, name, _ := strings.Cut(u.Name, " "); len(rows) == 0 && u.System == brightspace {
+			rows = slices.DeleteFunc(g.named(username), func(s *student) bool {
+				return s.hasName && !slices.Contains(s.keys, key(name)) // then it may be a first name
+			})
+		}
+		return rows, false
+	}
+	if u.System == blackboard { // the longest username that ends the ID
+		for id, more := strings.ToLower(u.ID), true; len(rows) == 0 && more; {
+			_, id, more = strings.Cut(id, "_")
+			rows = g.where(func(s *student) bool { return more && s.ids[blackboard] == id })
+		}
+		return rows, true
 	}
 	return g.where(func(s *student) bool { return s.ids[u.System] == u.ID }), true
+}
+
+// repositoryOf returns the outermost folder of a path that is a student's repository.
+func (g *Gradebook) repositoryOf(path string) Uploader {
+	for part := range strings.FieldsFuncSeq(path, func(r rune) bool { return r == '/' || r == '\\' }) {
+		if slices.ContainsFunc(g.students, func(s *student) bool { return s.ids[github] == part }) {
+			return Uploader{System: github, Name: part, ID: part}
+		}
+	}
+	return Uploader{}
 }
 
 // match finds the one row that agrees with both the name in a submission and the account that uploaded it.
 // With an error, it returns the rows that the submission might belong to.
 func (g *Gradebook) match(score Score) ([]*student, error) {
+	if u := g.repositoryOf(score.File); u.ID != "" {
+		score.Uploader = u
+	}
 	rows := g.named(score.Student)
 	uploaders, byID := g.uploaders(score.Uploader)
 	both := g.where(func(s *student) bool { return slices.Contains(rows, s) && slices.Contains(uploaders, s) })

@@ -1,4 +1,5 @@
-// Package lms understands the file names and gradebooks of learning management systems such as Moodle and Canvas.
+// Package lms understands the file names and gradebooks of learning management systems: Moodle, Canvas,
+// Blackboard, Brightspace and GitHub Classroom.
 package lms
 
 import (
@@ -15,24 +16,39 @@ type Uploader struct {
 }
 
 const (
-	moodle = "Moodle"
-	canvas = "Canvas"
+	moodle      = "Moodle"
+	canvas      = "Canvas"
+	blackboard  = "Blackboard"
+	brightspace = "Brightspace"
+	github      = "GitHub Classroom"
 )
 
 var (
 	moodleName = regexp.MustCompile(`^([^_]+)_(\d+)_assignsubmission_`)  // full name, participant ID
 	canvasName = regexp.MustCompile(`^([^\s_]+)_((?i)LATE_)?(\d+)_\d+_`) // lastfirst, user ID, attachment ID
+
+	// The assignment and the username can both contain underscores, so together they are the ID.
+	blackboardName = regexp.MustCompile(`^(.+?_[^_]+)_attempt_\d{4}(?:-\d\d){5}_`)
+	// User ID, assignment ID, a name that may begin with the username, and a date in the teacher's language
+	brightspaceName = regexp.MustCompile(`^(\d+)-\d+ - (.+?) ?- [^-]*\d{4}`)
 )
 
 // UploaderOf parses a slash-separated path within a download. It returns the zero value for other paths.
 // The outermost match counts, because the student chose the names below it.
 func UploaderOf(path string) Uploader {
 	for part := range strings.SplitSeq(path, "/") {
+		if m := brightspaceName.FindStringSubmatch(part); m != nil {
+			return Uploader{System: brightspace, Name: m[2], ID: m[1]}
+		}
 		if m := moodleName.FindStringSubmatch(part); m != nil {
 			return Uploader{System: moodle, Name: m[1], ID: m[2]}
 		}
-		if m := canvasName.FindStringSubmatch(part); m != nil {
+		// Blackboard's week_1_4711_attempt_DATE begins as a file of Canvas does.
+		if m := canvasName.FindStringSubmatch(part); m != nil && !strings.HasPrefix(part[len(m[0]):], "attempt_2") {
 			return Uploader{System: canvas, Name: m[1], ID: m[3], Late: m[2] != ""}
+		}
+		if m := blackboardName.FindStringSubmatch(part); m != nil {
+			return Uploader{System: blackboard, Name: m[1][strings.LastIndex(m[1], "_")+1:], ID: m[1]}
 		}
 	}
 	return Uploader{}
