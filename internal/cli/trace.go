@@ -18,6 +18,7 @@ import (
 
 type traceOptions struct {
 	dir, at, protocol, domain string
+	workload                  string // the kind of the source, unless it is a pod
 	request                   trace.Request
 }
 
@@ -29,6 +30,7 @@ func traceCommand() *cobra.Command {
 port. Each line names the deciding object and its last change. The trace stops at the first step that fails, names the
 likely mistake, and exits with status 1. It reads only the database and sends no traffic.
 
+The source can also be a workload, such as deploy/web, which stands for its newest running pod.
 DESTINATION is HOST:PORT, pod/NAME:PORT, service/NAME:PORT, ingress/NAME or a URL. The default port is 80.
 --at takes ` + moments + `.`,
 		Example: "  kuberow trace pod/client web:80\n  kuberow trace pod/client db.prod:5432 --at -5m\n" +
@@ -51,6 +53,14 @@ DESTINATION is HOST:PORT, pod/NAME:PORT, service/NAME:PORT, ingress/NAME or a UR
 	return cleansUpOnBrokenPipe(c)
 }
 
+var workloadKinds = map[string]string{
+	"deploy": "deployment", "deployment": "deployment", "deployments": "deployment",
+	"sts": "statefulset", "statefulset": "statefulset", "statefulsets": "statefulset",
+	"ds": "daemonset", "daemonset": "daemonset", "daemonsets": "daemonset",
+	"rs": "replicaset", "replicaset": "replicaset", "replicasets": "replicaset",
+	"job": "job", "jobs": "job",
+}
+
 func (o *traceOptions) parse(args []string) error {
 	if len(args) < 2 {
 		return fmt.Errorf("expected a pod and a destination, such as pod/client web:80, got %q", args)
@@ -60,8 +70,10 @@ func (o *traceOptions) parse(args []string) error {
 	if !hasKind {
 		kind, name = "pod", source
 	}
-	if networkKind(kind) != "pod" || name == "" || strings.Contains(name, "/") {
-		return fmt.Errorf("the source must be one pod/NAME, got %q", args[:len(args)-1])
+	o.workload = workloadKinds[strings.TrimSuffix(strings.ToLower(kind), ".apps")]
+	if networkKind(kind) != "pod" && o.workload == "" || name == "" || strings.Contains(name, "/") {
+		return fmt.Errorf("the source must be one pod/NAME, or a workload such as deploy/NAME, got %q",
+			args[:len(args)-1])
 	}
 	o.request.Pod = name
 	if err := o.parseDestination(args[len(args)-1]); err != nil {
@@ -115,6 +127,12 @@ func (o *traceOptions) run(c *cobra.Command, db *sqlx.DB, _ []string) error {
 		return err
 	}
 	snapshot.SetDomain(o.domain)
+	if r := &o.request; o.workload != "" {
+		if r.Pod, err = snapshot.PodOf(r.Namespace, o.workload, r.Pod); err != nil {
+			return err
+		}
+		c.PrintErrf("Tracing from pod/%s\n", screen.Plain(r.Pod))
+	}
 	result, err := snapshot.Trace(o.request)
 	if err != nil {
 		return err
