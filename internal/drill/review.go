@@ -16,6 +16,8 @@ const (
 	maxColumnLines     = 16
 	maxValueLength     = 70
 	divider            = " │ "
+
+	catalogPolicy ref = "NetworkPolicy/catalog"
 )
 
 func widthOf(on screen.Screen) int { return max(minWidth, min(maxWidth, cmp.Or(on.Width, maxWidth))) }
@@ -43,6 +45,10 @@ func (d *drill) review(on screen.Screen, changes []change) string {
 	}
 	if others := listChanges(fixes[nil], widthOf(on)); len(others) > 0 {
 		fmt.Fprintf(&b, "%s\n%s\n\n", on.Paint(screen.Strong, "You also ran"), strings.Join(others, "\n"))
+	}
+	if slices.ContainsFunc(changes, func(c change) bool { return c.object == catalogPolicy && c.Now == deleted }) {
+		b.WriteString(screen.Wrap("You deleted the NetworkPolicy that admitted only web to the catalog. Unless "+
+			"another policy protects the catalog, every pod can now connect to it.", "", widthOf(on)) + "\n\n")
 	}
 	return b.String()
 }

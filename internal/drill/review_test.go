@@ -35,3 +35,8 @@ func TestReviewFitsAnyValue(t *testing.T) {
 		}
 	}
 }
+
+func TestReviewMentionsLostProtection(t *testing.T) {
+	policy := []byte(`{"kind": "NetworkPolicy", "metadata": {"name": "catalog"}}`)
+	wantText(t, new(drill).review(screen.Screen{}, netChanges(policy, []write{{}})), "You deleted the NetworkPolicy")
+}
