@@ -22,6 +22,7 @@ import (
 	"kuberow/internal/datadir"
 	"kuberow/internal/envtest"
 	"kuberow/internal/server"
+	"kuberow/walkthrough/lesson"
 )
 
 // kuberow kubectl is the real one, so that one download is enough. It asks the cluster of the data directory and no
@@ -146,6 +147,10 @@ func refuses(config string) string {
 func kubeconfigOf(dir string) (string, error) {
 	config := filepath.Join(datadir.FirstDir(dir), "kubeconfig")
 	if _, err := os.Stat(config); err != nil {
+		if open := lesson.OpenDataDirs(); open != nil {
+			return "", fmt.Errorf("no cluster found in %s; to use the lesson that is open in another terminal, "+
+				"set KUBEROW_DATA_DIR to %s", dir, strings.Join(open, " or "))
+		}
 		return "", fmt.Errorf("no cluster found in %s; start one with kuberow serve, or set KUBEROW_DATA_DIR", dir)
 	}
 	return config, nil

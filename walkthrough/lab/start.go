@@ -21,8 +21,8 @@ import (
 // A student's folder is called LAB-STUDENT and holds the task and the cluster, so that a lab goes on after a night, or a crash. Its terminal is
 // the desk's: kubectl means this cluster and no other.
 
-// aside is what only readers on GitHub need.
-var aside = regexp.MustCompile(`(?m)^>.*\n\n?`)
+// aside is the line of a built-in lab that only readers on GitHub need.
+var aside = regexp.MustCompile("(?m)^> Start with `kuberow lab start .*\n\n?")
 
 // Work opens the terminal of a student, and returns when it has ended.
 func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io.Writer) (err error) {
@@ -150,7 +150,7 @@ func (l *Lab) openingScreen(ctx context.Context, d *play.Desk) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	task := a.names.ReplaceContext(ctx, escape.Text(string(l.files["task.md"])))
+	task := a.names.ReplaceMarkdown(ctx, escape.Text(string(l.files["task.md"])))
 	file, err := writeTask(d.Dir(), task)
 	if err != nil {
 		return "", fmt.Errorf("write the task: %w", err)

@@ -52,7 +52,7 @@ func (s Session) actions(a *Attempt, leave func(transition)) play.Actions {
 			return "\n" + a.task()
 		}),
 		play.Intro: a.handle(func(context.Context, play.Request) string {
-			return a.heading() + a.on.Markdown(a.names.Replace(a.opening))
+			return a.heading() + a.prose(a.opening)
 		}),
 		play.Guess:    a.handle(a.takeGuess),
 		play.Next:     a.handle(next),

@@ -131,6 +131,11 @@ func (a *Attempt) awaited() string {
 	return a.names.Replace(a.command().line)
 }
 
+// prose lays out Markdown of the lesson, with the attempt's names.
+func (a *Attempt) prose(text string) string {
+	return a.on.Markdown(a.names.ReplaceMarkdown(context.Background(), text))
+}
+
 // toType shows it so that it can be copied.
 func (a *Attempt) toType() string {
 	return "Type this:\n\n" + a.on.Paint(screen.Typed, a.awaited()) + "\n\n"
@@ -142,7 +147,7 @@ func (a *Attempt) tell(ctx context.Context) (string, error) {
 	if a.guess != "" && a.step > 0 && strings.Contains(text, "\n## ") { // the experiment is over
 		text, a.guess = "You guessed: "+a.guess+"\n\n"+text, ""
 	}
-	text = a.on.Markdown(a.names.ReplaceContext(ctx, text))
+	text = a.on.Markdown(a.names.ReplaceMarkdown(ctx, text))
 	if !a.exercising() {
 		return text + a.toType(), nil
 	}

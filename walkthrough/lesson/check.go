@@ -178,7 +178,7 @@ func (a *Attempt) end(ctx context.Context) (string, error) {
 		}
 		b.WriteString("\n")
 	}
-	b.WriteString(a.on.Markdown(a.names.Replace(a.Debrief)))
+	b.WriteString(a.prose(a.Debrief))
 	b.WriteString(a.on.Markdown(a.Can))
 	if a.whenSolved != nil {
 		b.WriteString(a.on.Markdown(a.whenSolved()))

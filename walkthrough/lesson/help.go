@@ -1,6 +1,7 @@
 package lesson
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -13,11 +14,11 @@ const exerciseHelp = "Stuck? Run `kuberow lesson hint`, or `kuberow lesson back`
 
 // task repeats the current step, or the exercise.
 func (a *Attempt) task() string {
-	text := a.names.Replace(a.steps[a.step].text)
+	text := a.steps[a.step].text
 	if !a.exercising() {
-		return a.on.Markdown(text) + a.toType()
+		return a.prose(text) + a.toType()
 	}
-	return a.on.Markdown(text[strings.LastIndex(text, "\n## ")+1:]) + a.on.Markdown(exerciseHelp)
+	return a.prose(text[strings.LastIndex(text, "\n## ")+1:]) + a.on.Markdown(exerciseHelp)
 }
 
 // checklist shows the state of every check.
@@ -40,7 +41,7 @@ func (a *Attempt) hint() string {
 	}
 	first := a.missing()
 	if a.solved || first < 0 {
-		return "The exercise is solved.\n"
+		return "The exercise is solved.\n\n" + a.prose(a.Debrief) + a.on.Markdown(a.Can)
 	}
 	if a.hints == nil {
 		a.hints = map[int]int{}
@@ -52,7 +53,7 @@ func (a *Attempt) hint() string {
 	if n == len(hints) {
 		more = "That was the last hint. `kuberow lesson solution` shows a solution."
 	}
-	return a.notYet(first) + "\n" + a.on.Markdown(a.names.Replace(hints[n-1])) + a.on.Markdown(more)
+	return a.notYet(first) + "\n" + a.prose(hints[n-1]) + a.on.Markdown(more)
 }
 
 func (a *Attempt) sawLastHint() bool {
@@ -77,7 +78,7 @@ func (a *Attempt) solution() string {
 	var b strings.Builder
 	b.WriteString(a.on.Markdown("If you have changed anything, run `kuberow lesson back` first: " +
 		"this solution starts from the beginning of the exercise."))
-	b.WriteString(a.on.Markdown(a.names.On().Replace(a.Solution)))
+	b.WriteString(a.on.Markdown(a.names.On().ReplaceMarkdown(context.Background(), a.Solution)))
 	for _, line := range lines(a.Solve[0]) {
 		b.WriteString(a.instruction(escape.Text(names.Replace(line))) + "\n\n")
 	}

@@ -96,12 +96,36 @@ func savedAttempts(home string) (all []savedAttempt) {
 	return all
 }
 
+// OpenDataDirs returns the data directories of the lessons that are open in some terminal.
+func OpenDataDirs() (dirs []string) {
+	progress, err := progressFile()
+	if err != nil {
+		return nil
+	}
+	home := filepath.Join(filepath.Dir(progress), "attempts")
+	entries, _ := os.ReadDir(home) // without the directory, none is open
+	for _, e := range entries {
+		data := filepath.Join(home, e.Name(), clusterDir)
+		err := sqlstore.CheckUnlocked(filepath.Join(datadir.FirstDir(data), "cluster.db"))
+		if locked, ok := errors.AsType[*sqlstore.Error](err); ok && locked.Code == sqlstore.CodeLocked {
+			dirs = append(dirs, data)
+		}
+	}
+	return dirs
+}
+
 // compatibleEdits maps the checksum of a released lesson to that of its current text, if positions in it stay valid.
 // It has the first 32 digits of each.
 var compatibleEdits = map[string]string{
 	// Lessons 8 and 11: the solution's patch became YAML.
 	"7de2635d02f12696d227b914aa1d0067": "20442521078a9b13d0a35d350a9e629b",
 	"a4725451319fbcc980212bed56b62cf3": "ca3389991b875ee0a1441cce9a52d498",
+	// Lessons 14 and 19 to 22: their checks reject more wrong answers.
+	"cc4346f973000a6730584322a9b4b961": "848164c39eb6abd070744dd6403c897b",
+	"232299432a5323131688afde19da06a9": "660c5fb517e62d1e9f029731247ff751",
+	"9b917705f048bdadec843246e7d17f52": "2c34726715fb90418c8fc887d0d6bae1",
+	"bc9b885a38f864a051f5d6e093f8a488": "cef1c07fe9267e5d5935b80c893ec26e",
+	"aae69cdc500740bc00ce27f7732f37de": "8497ee87c0ef36b25a34a1beb2510454",
 }
 
 func (l *Lesson) changedSince(s savedAttempt) bool {

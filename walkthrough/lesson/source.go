@@ -313,8 +313,17 @@ func (l *Lesson) valid() error {
 			return fmt.Errorf("lesson.yaml of %s: a wrong answer has red: %q, but no check has that fact", l.Name, w.Red)
 		}
 	}
-	if len(l.Checks) == 0 || len(l.Solve) < 2 || len(l.Wrong) == 0 || l.Debrief == "" {
-		return fmt.Errorf("lesson.yaml of %s requires checks, a debrief, at least two solve entries and at least one wrong entry", l.Name)
+	var missing []string
+	for need, lacking := range map[string]bool{
+		"checks": len(l.Checks) == 0, "a debrief": l.Debrief == "",
+		"at least two solve entries": len(l.Solve) < 2, "at least one wrong entry": len(l.Wrong) == 0,
+	} {
+		if lacking {
+			missing = append(missing, need)
+		}
+	}
+	if slices.Sort(missing); missing != nil {
+		return fmt.Errorf("lesson.yaml of %s requires %s", l.Name, strings.Join(missing, " and "))
 	}
 	return nil
 }

@@ -63,6 +63,7 @@ func TestAStudentNeedsNothingButKuberow(t *testing.T) {
 		t.Fatal(err)
 	}
 	student := exec.Command(binary, "lesson", "1")
+	student.Dir = t.TempDir()
 	student.Env = append(os.Environ(), "SHELL=/bin/bash", "XDG_CONFIG_HOME="+t.TempDir())
 	p := typist.Sit(t, student)
 	p.Until("Your guess: ")
@@ -88,10 +89,14 @@ func TestAStudentNeedsNothingButKuberow(t *testing.T) {
 		{"k get deployment " + asked[1][:2] + "\t", "1/1"},
 		{"kuberow lesson hint", "What work did your object give"},
 		{"kuberow lesson check", "done: an object named"},
+		{"KUBEROW_DATA_DIR=/none kuberow kubectl get pods", "open in another terminal"},
 		{`sqlite3 .kuberow/cluster.db "DROP VIEW history"`, "kuberow lesson back"},
 		{"kuberow lesson back", "Your turn"},
 		{"kubectl get deployment " + asked[1], "NotFound"},
-		{"kubectl create configmap " + asked[1], "Solved."},
+		{"kubectl create configmap " + asked[1] + " 2>/dev/null", "created"},
+		{"kubectl get configmaps", "Solved."},
+		{"kuberow lesson hint", "stores objects"},
+		{"kuberow lesson submit --student Ada", "ada-lesson-1.handin"},
 		{"kuberow lesson list", "●  1"},
 	} {
 		p.Type(x.line)

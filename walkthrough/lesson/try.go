@@ -146,6 +146,7 @@ func (l *Lesson) try(ctx context.Context, verbose bool, out io.Writer) (failed i
 	for _, e := range l.Entries() {
 		var shown strings.Builder
 		if e.Number == 1 {
+			shown.WriteString(a.heading() + a.prose(a.opening) + a.task())
 			err = a.Follow(ctx, e, a.types(ctx, &shown))
 		} else {
 			err = a.Again(ctx, e, &shown)

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -106,6 +107,24 @@ func (c *Chosen) ReplaceContext(ctx context.Context, text string) string {
 		before, text = 'a', text[len(word):]
 	}
 	return out.String()
+}
+
+// codeOrAddress matches code, in which an address is part of a command, or else a web address and its host.
+var codeOrAddress = regexp.MustCompile("(?s)```.*?```|`[^`]*`|" + `(\]\()?https?://([^\s/)>]+)[^\s)>]*`)
+
+// ReplaceMarkdown is ReplaceContext for prose. It leaves links as they are, and other addresses unless their host
+// has one of the words.
+func (c *Chosen) ReplaceMarkdown(ctx context.Context, text string) string {
+	var out strings.Builder
+	done := 0
+	for _, m := range codeOrAddress.FindAllStringSubmatchIndex(text, -1) {
+		isLink, isAddress := m[2] >= 0, m[4] >= 0
+		if isLink || isAddress && c.ReplaceContext(ctx, text[m[4]:m[5]]) == text[m[4]:m[5]] {
+			out.WriteString(c.ReplaceContext(ctx, text[done:m[0]]) + text[m[0]:m[1]])
+			done = m[1]
+		}
+	}
+	return out.String() + c.ReplaceContext(ctx, text[done:])
 }
 
 // Err is what went wrong with a query, if anything did: a fault of the exercise, not of who does it.

@@ -42,6 +42,8 @@ type Request struct {
 	Words    []string `json:"words,omitempty"`  // for Ran: the command line, starting with the program's name
 	Status   int      `json:"status,omitempty"` // for Ran: its exit status
 
+	Captured bool `json:"captured,omitempty"` // the command's standard error is not a terminal
+
 	Screen screen.Screen `json:"-"` // what to format the reply for; the zero value gives plain text
 }
 

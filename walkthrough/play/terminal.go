@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"runtime"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -21,6 +22,8 @@ type Terminal struct {
 
 	Exercise Exercise // the kind of session
 	Actions  Actions  // its handlers
+
+	held *heldText
 }
 
 // otherKubectl is the exit status of a shell that would run another kubectl.
@@ -55,6 +58,8 @@ func (d *Desk) Shell(ctx context.Context, t Terminal) (*exec.Cmd, error) {
 
 // Terminal gives the terminal of this process to a shell, and returns when that has ended, however it did.
 func (d *Desk) Terminal(ctx context.Context, t Terminal) error {
+	t.held = new(heldText)
+	defer func() { _, _ = fmt.Print(strings.ReplaceAll(t.held.take(), "\f", "")) }() // without page breaks
 	ctx, done := context.WithCancel(ctx)
 	defer done()
 	shell, err := d.Shell(ctx, t)

@@ -33,6 +33,9 @@ func (t Terminal) listen(ctx context.Context) (url string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("listen for the shell's commands: %w", err)
 	}
+	if t.held == nil {
+		t.held = new(heldText)
+	}
 	mux, secret := http.NewServeMux(), rand.Text()
 	mux.HandleFunc("POST /"+secret, t.serve)
 	base := func(net.Listener) context.Context { return ctx }
@@ -50,7 +53,7 @@ func (t Terminal) serve(w http.ResponseWriter, req *http.Request) {
 	case err != nil || json.Unmarshal(body, &r) != nil || r.Action == Ran && len(r.Words) == 0:
 		http.Error(w, "invalid or oversized request", http.StatusBadRequest)
 	case t.Actions[r.Action] != nil && (r.Action == Ran || r.Exercise == t.Exercise):
-		_ = json.NewEncoder(w).Encode(t.Actions[r.Action](req.Context(), r))
+		_ = json.NewEncoder(w).Encode(t.held.reply(r, func() Reply { return t.Actions[r.Action](req.Context(), r) }))
 	case r.Action == Ran && t.Heard != nil:
 		_ = json.NewEncoder(w).Encode(Reply{Text: t.Heard(req.Context(), r.Words, r.Status)})
 	default:
@@ -77,6 +80,7 @@ func Send(r Request) (reply Reply, err error) {
 	// Ctrl-C closes the connection, which cancels a check that is still running.
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
+	r.Captured = !screen.Of(os.Stderr).Terminal
 	body, _ := json.Marshal(r) // every field can be encoded
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, sessionURL, bytes.NewReader(body))
 	if err != nil {

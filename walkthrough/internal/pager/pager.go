@@ -96,10 +96,11 @@ func pause(ctx context.Context, out io.Writer) bool {
 	if err != nil {
 		return false
 	}
-	defer func() {
-		_ = term.Restore(fd, state)
-		_, _ = fmt.Fprint(out, "\r"+strings.Repeat(" ", len(Prompt))+"\r")
-	}()
+	defer func() { _ = term.Restore(fd, state) }()
+	if inputPending(fd) { // commands that were pasted or typed ahead are for the shell
+		return false
+	}
+	defer func() { _, _ = fmt.Fprint(out, "\r"+strings.Repeat(" ", len(Prompt))+"\r") }()
 	_, _ = fmt.Fprint(out, screen.Of(out).Paint(screen.Missing, Prompt))
 	entered := make(chan bool, 1)
 	go func() { entered <- readEnter() }()

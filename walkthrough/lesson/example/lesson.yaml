@@ -3,26 +3,27 @@
 version: 2
 podSimulation: full # probes and commands can fail
 
-# Each attempt replaces the word with one from its list, in every file.
+# Each attempt replaces the word with one from its list, in every file and in
+# the text. Choose a word that you use only as a name.
 names:
-  web: [shop, blog, wiki]
+  heron: [heron, otter, raven]
 
 # These commands run before the lesson starts.
 setup:
   - kubectl run client --image=busybox -- sleep infinity
-  - kubectl create service clusterip web --tcp=80
+  - kubectl create service clusterip heron --tcp=80
 
 # A check passes if its query returns a row and its command succeeds.
 checks:
-  - fact: web responds to requests
-    sql: SELECT 1 FROM deployments WHERE name = 'web' AND ready = '1/1'
-    run: kubectl exec client -- wget -qO- http://web
+  - fact: heron responds to requests
+    sql: SELECT 1 FROM deployments WHERE name = 'heron' AND ready = '1/1'
+    run: kubectl exec client -- wget -qO- http://heron
     hints:
       - What does `kubectl get pods` report?
       - Correct the image in `web.yaml`, and apply the file again.
-  - fact: web runs nginx:1.29
-    sql: SELECT 1 FROM deployments WHERE name = 'web' AND images = 'nginx:1.29'
-    sees: SELECT 'its image is ' || images FROM deployments WHERE name = 'web'
+  - fact: heron runs nginx:1.29
+    sql: SELECT 1 FROM deployments WHERE name = 'heron' AND images = 'nginx:1.29'
+    sees: SELECT 'its image is ' || images FROM deployments WHERE name = 'heron'
     hints:
       - The tag is the part after the colon.
 
@@ -32,17 +33,17 @@ solve:
   - |
     edit web.yaml nginx:typo nginx:1.29
     kubectl apply -f web.yaml
-    kubectl rollout status deployment web
+    kubectl rollout status deployment heron
   - |
-    kubectl set image deployment web nginx=nginx:1.29
-    kubectl rollout status deployment web
+    kubectl set image deployment heron nginx=nginx:1.29
+    kubectl rollout status deployment heron
 
 # One or more wrong answers, each with the only check that it fails.
 wrong:
   - type: |
-      kubectl set image deployment web nginx=nginx:1.28
-      kubectl rollout status deployment web
-    red: web runs nginx:1.29
+      kubectl set image deployment heron nginx=nginx:1.28
+      kubectl rollout status deployment heron
+    red: heron runs nginx:1.29
 
 debrief: Changing the image created a new ReplicaSet, and with it a new pod.
 can: You can now diagnose and fix a wrong image tag.

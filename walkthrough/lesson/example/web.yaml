@@ -1,15 +1,15 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: web
+  name: heron
 spec:
   selector:
     matchLabels:
-      app: web
+      app: heron
   template:
     metadata:
       labels:
-        app: web
+        app: heron
     spec:
       containers:
       - name: nginx
