@@ -27,6 +27,7 @@ type Receipt struct {
 	Version  string            `json:"version,omitempty"`
 	Student  string            `json:"student"`
 	Start    int64             `json:"start"`           // the revision that the student's changes follow
+	Now      int64             `json:"now"`             // the cluster's clock, in Unix seconds
 	Names    map[string]string `json:"names,omitempty"` // what the exercise's words were replaced with
 	Results  map[string]Result `json:"results"`         // by Check.Fact; empty if the exercise was not reached
 	Hints    int               `json:"hints"`

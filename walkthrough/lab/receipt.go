@@ -68,6 +68,9 @@ func gradeReceipt(ctx context.Context, db *sqlx.DB, rubric *receipt.Rubric, begi
 	if r.Solution {
 		h.Notes = append(h.Notes, "viewed the solution")
 	}
+	if _, err := db.ExecContext(ctx, `INSERT INTO clock_pin VALUES (?)`, r.Now); err != nil {
+		return fmt.Errorf(unanswered+"%w", err)
+	}
 	names := recordedNames(rubric, r)
 	total := Result{Criterion: "the exercise is solved", Points: 1, Passed: true, Hint: waiting + " once all checks pass."}
 	for _, check := range rubric.Checks {

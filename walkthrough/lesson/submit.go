@@ -38,6 +38,9 @@ func (a *Attempt) work(ctx context.Context) (*receipt.Work, error) {
 		Exercise: a.Rubric().Name, Version: a.checksum, Start: a.exerciseStart, Names: a.names.Words(),
 		Results: map[string]receipt.Result{}, Solution: a.sawSolution,
 	}
+	if err := a.Desk.Database().GetContext(ctx, &r.Now, `SELECT now FROM clock`); err != nil {
+		return nil, err
+	}
 	for i, f := range a.facts {
 		r.Hints += a.hints[i]
 		if same, repeated := r.Results[a.Checks[i].Fact]; a.exercising() && (!repeated || same.Passed) {

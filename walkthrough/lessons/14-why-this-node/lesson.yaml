@@ -29,7 +29,15 @@ checks:
         SELECT * FROM live JOIN kv USING (id), json_tree(kv.value, '$.spec.template.spec') AS rule
         WHERE live.key = '/registry/deployments/default/heron' AND CASE rule.type WHEN 'object' THEN
           rule.value ->> 'topologyKey' = 'topology.kubernetes.io/zone'
-          AND rule.value ->> 'labelSelector' LIKE '%"heron"%'
+          AND rule.value ->> 'labelSelector' IS NOT NULL AND NOT EXISTS ( -- it must select the pods
+            SELECT * FROM (
+              SELECT key AS label, 'In' AS operator, json_array(value) AS choices
+              FROM json_each(rule.value, '$.labelSelector.matchLabels')
+              UNION ALL SELECT value ->> 'key', value ->> 'operator', value -> 'values'
+              FROM json_each(rule.value, '$.labelSelector.matchExpressions'))
+            WHERE (operator IN ('In', 'Exists')) <> EXISTS (
+              SELECT * FROM json_each(kv.value, '$.spec.template.metadata.labels') AS own
+              WHERE own.key = label AND (choices IS NULL OR own.value IN (SELECT value FROM json_each(choices)))))
           AND (rule.path LIKE '%podAntiAffinity.required%'
             OR rule.value ->> 'whenUnsatisfiable' = 'DoNotSchedule' AND rule.value ->> 'maxSkew' = 1) END)
     sees: |
@@ -81,6 +89,17 @@ wrong:
   # The pods may spread out, but nothing guarantees it.
   - type: |
       kubectl set resources deployment heron --requests=cpu=1
+    red: a scheduling rule keeps one ready pod of heron in each zone
+  # The rule selects none of the pods.
+  - type: |
+      edit heron.yaml 'cpu: 2' 'cpu: 1'
+      edit heron.yaml '      containers:' '      topologySpreadConstraints:
+            - maxSkew: 1
+              topologyKey: topology.kubernetes.io/zone
+              whenUnsatisfiable: DoNotSchedule
+              labelSelector: {matchLabels: {name: heron}}
+            containers:'
+      kubectl apply -f heron.yaml
     red: a scheduling rule keeps one ready pod of heron in each zone
   # The third pod does not fit on node-1.
   - type: |

@@ -18,29 +18,51 @@ checks:
     run: kubectl exec client -- wget -qO- -T 5 heron
     sees: SELECT 'a new pod needs a minute; kuberow clock +90s skips the wait'
     hints:
-      - Read the events in `kubectl describe pod -l app=heron`. What stops the container, and after how long?
+      - Read `kubectl get events`. What stops the container, and after how long?
       - >
         See `kubectl explain pod.spec.containers.startupProbe`. A probe allows about `periodSeconds` times
         `failureThreshold` seconds. Leave some margin.
 
+  # The server listens 60 seconds after its container starts. Timestamps are rounded to seconds.
   - fact: a pod is not ready until it can respond
     sql: |
-      SELECT 1 FROM live JOIN kv USING (id), json_each(kv.value, '$.spec.template.spec.containers[0]') AS probe
-      WHERE live.key = '/registry/deployments/default/heron' AND probe.key IN ('startupProbe', 'readinessProbe')
-        AND (json_extract(probe.value, '$.exec') IS NULL OR probe.value LIKE '%curl%' OR probe.value LIKE '%nginx%')
-    sees: SELECT 'no readiness or startup probe tests the server'
+      SELECT 1 FROM (
+        SELECT min(strftime('%s', changed) - strftime('%s', started)) AS delay
+        FROM object_conditions JOIN (
+          SELECT key, json ->> '$.status.containerStatuses[0].state.running.startedAt' AS started FROM all_objects
+          WHERE key GLOB '/registry/pods/default/heron-*' AND json ->> '$.metadata.deletionTimestamp' IS NULL
+        ) USING (key) WHERE type = 'Ready' AND status = 'True')
+      WHERE delay >= 59
+    sees: |
+      SELECT iif(count(*), 'a pod became ready before its server was listening', 'no pod is ready yet')
+      FROM pods WHERE name GLOB 'heron-*' AND ready = '1/1' AND status = 'Running'
     hints:
       - What does `kubectl get pods` show under READY during a pod's first minute? What happens to requests then?
       - Without a readiness or startup probe that tests the server, a container is ready as soon as it runs.
 
+  # The pod must outlive the probe's first rounds, which shows that the probe reaches the server. A probe of a port
+  # name that the container lacks is ignored, so it would never fail.
   - fact: a liveness probe detects a hang within 15 seconds
     sql: |
-      SELECT 1 FROM live JOIN kv USING (id), json_each(kv.value, '$.spec.template.spec.containers[0]') AS probe
-      WHERE live.key = '/registry/deployments/default/heron' AND probe.key = 'livenessProbe'
-        AND (probe.value LIKE '%curl%' OR json_extract(probe.value, '$.httpGet.path') IN ('/', '/index.html')
-          AND (json_extract(probe.value, '$.httpGet.port') = 80 OR json_type(probe.value, '$.httpGet.port') = 'text'))
-        AND json_extract(probe.value, '$.periodSeconds') * json_extract(probe.value, '$.failureThreshold') <= 15
-        AND coalesce(json_extract(probe.value, '$.initialDelaySeconds'), 0) <= 120
+      WITH pod AS (
+        SELECT json -> '$.spec.containers[0].livenessProbe' AS probe, json -> '$.spec.containers[0].ports' AS ports,
+          strftime('%s', json ->> '$.status.containerStatuses[0].state.running.startedAt') AS started,
+          (SELECT strftime('%s', changed) FROM object_conditions AS c
+            WHERE c.key = o.key AND type = 'Ready' AND status = 'True') AS ready
+        FROM all_objects AS o
+        WHERE key GLOB '/registry/pods/default/heron-*' AND json ->> '$.metadata.deletionTimestamp' IS NULL
+      ), timed AS (
+        SELECT *, coalesce(probe ->> 'initialDelaySeconds', 0) AS delay,
+          (probe ->> 'periodSeconds') * (probe ->> 'failureThreshold') AS detection
+        FROM pod)
+      SELECT 1 FROM timed, clock GROUP BY now HAVING min(coalesce(
+        detection <= 15 AND delay <= 120 AND now >= max(started + delay, ready + 0, started + 60) + detection + 3
+        AND (json_type(probe, '$.httpGet.port') = 'integer'
+          OR probe ->> '$.httpGet.port' IN (SELECT value ->> 'name' FROM json_each(ports))
+          OR probe ->> '$.exec.command' LIKE '%curl%'), 0))
+    sees: |
+      SELECT 'a pod needs an HTTP liveness probe that is fast enough, and must then pass it for 15 seconds; '
+        || 'kuberow clock +1m skips the wait'
     hints:
       - If the server stopped responding after two minutes, which probe would notice, and how soon?
       - >
@@ -50,7 +72,8 @@ checks:
   - fact: the application still takes a minute to start
     sql: |
       SELECT 1 FROM live JOIN kv USING (id) WHERE live.key = '/registry/deployments/default/heron'
-        AND json_extract(value, '$.spec.template.spec.containers[0].command') LIKE '%sleep 60%nginx%'
+        AND replace(value ->> '$.spec.template.spec.containers[0].command[2]', ' ', '')
+          LIKE '%' || char(10) || 'sleep60' || char(10) || 'execnginx%'
     hints:
       - The `sleep 60` stands for work that a real application cannot skip. Is it still there?
       - Restore the command, and change only the probes.
@@ -86,6 +109,34 @@ wrong:
       kubectl apply -f heron.yaml
       kuberow clock +90s
     red: a pod is not ready until it can respond
+  # The file exists before the server listens.
+  - type: |
+      edit heron.yaml 'livenessProbe:' 'readinessProbe:
+                  exec: {command: [cat, /usr/share/nginx/html/index.html]}
+                livenessProbe:
+                  initialDelaySeconds: 70'
+      kubectl apply -f heron.yaml
+      kuberow clock +90s
+    red: a pod is not ready until it can respond
+  - type: |
+      edit heron.yaml '{path: /, port: 80}' '{port: http}
+                readinessProbe:
+                  httpGet: {port: 80}'
+      edit heron.yaml 'livenessProbe:' 'livenessProbe:
+                  periodSeconds: 5'
+      kubectl apply -f heron.yaml
+      kuberow clock +90s
+    red: a liveness probe detects a hang within 15 seconds
+  # The probe has not failed yet, but it will.
+  - type: |
+      edit heron.yaml 'httpGet: {path: /, port: 80}' 'exec: {command: [curl, "localhost:8080"]}
+                  initialDelaySeconds: 110'
+      edit heron.yaml 'livenessProbe:' 'readinessProbe:
+                  httpGet: {port: 80}
+                livenessProbe:'
+      kubectl apply -f heron.yaml
+      kuberow clock +90s
+    red: a liveness probe detects a hang within 15 seconds
 
 debrief: >
   The application was never broken; its liveness probe kept killing it. Because the pod now becomes ready only when it

@@ -12,9 +12,14 @@ checks:
   # The query rejects a page that was written into the server's own file system.
   - fact: nginx serves the price list from a shared volume
     sql: |
-      SELECT 1 FROM live JOIN kv USING (id) WHERE live.key = '/registry/deployments/default/heron'
-        AND json_extract(value, '$.status.readyReplicas') = json_extract(value, '$.status.replicas')
-        AND json_extract(value, '$.spec.template.spec.containers') LIKE '%/usr/share/nginx%'
+      WITH mounts AS (
+        SELECT c.value ->> 'name' AS container, m.value ->> 'name' AS volume, m.value ->> 'mountPath' AS path
+        FROM all_objects AS o, json_each(o.json, '$.spec.template.spec') AS list, json_each(list.value) AS c,
+          json_each(c.value, '$.volumeMounts') AS m
+        WHERE o.key = '/registry/deployments/default/heron' AND list.key IN ('containers', 'initContainers')
+          AND o.json ->> '$.status.readyReplicas' = o.json ->> '$.status.replicas')
+      SELECT 1 FROM mounts AS served JOIN mounts AS written USING (volume)
+      WHERE served.container = 'server' AND served.path GLOB '/usr/share/nginx*' AND written.container = 'refresh'
     run: kubectl exec deployment/heron -c server -- curl -sS localhost
     output: Prices as of
     sees: |
@@ -39,7 +44,12 @@ checks:
     sql: |
       SELECT 1 FROM live JOIN kv USING (id), json_each(kv.value, '$.spec.template.spec.initContainers') AS c
       WHERE live.key = '/registry/deployments/default/heron'
-        AND json_array_length(c.value, '$.volumeMounts') > 0 AND c.value LIKE '%index.html%'
+        AND c.value LIKE '%index.html%' AND EXISTS (
+          SELECT 1 FROM json_each(c.value, '$.volumeMounts') AS written,
+            json_each(kv.value, '$.spec.template.spec.containers') AS app,
+            json_each(app.value, '$.volumeMounts') AS served
+          WHERE app.value ->> 'name' = 'server' AND served.value ->> 'name' = written.value ->> 'name'
+            AND written.value ->> 'readOnly' IS NOT 1)
     hints:
       - Which of a pod's two lists of containers has a guaranteed order?
       - A container can stay in `initContainers` and keep running, as `logger` does in `site.yaml`.
@@ -71,6 +81,15 @@ wrong:
       edit heron.yaml /var/www /usr/share/nginx/html
       kubectl apply -f heron.yaml
     red: refresh keeps running
+  # nginx serves a page of its own, which is never refreshed.
+  - type: |
+      edit heron.yaml '          image: busybox' '          image: busybox
+                restartPolicy: Always'
+      edit heron.yaml 'image: nginx' 'image: nginx
+                command: [sh, -c, "echo Prices as of 1999 >/usr/share/nginx/html/index.html;
+                  exec nginx -g \"daemon off;\""]'
+      kubectl apply -f heron.yaml
+    red: nginx serves the price list from a shared volume
   - type: |
       edit heron.yaml '      containers:' ''
       edit heron.yaml initContainers containers

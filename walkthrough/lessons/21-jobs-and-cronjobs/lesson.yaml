@@ -29,9 +29,12 @@ checks:
     sql: |
       SELECT 1 FROM live JOIN kv USING (id) WHERE live.key = '/registry/cronjobs/default/heron'
         AND json_extract(value, '$.spec.concurrencyPolicy') = 'Forbid'
+        AND (value ->> '$.spec.jobTemplate.spec.activeDeadlineSeconds' <= 300) IS NOT 1
+        AND (value ->> '$.spec.jobTemplate.spec.template.spec.activeDeadlineSeconds' <= 300) IS NOT 1
     sees: |
       SELECT 'when the next backup is due, a slow one would be '
-        || iif(json_extract(value, '$.spec.concurrencyPolicy') = 'Replace', 'deleted', 'overlapped')
+        || CASE value ->> '$.spec.concurrencyPolicy'
+          WHEN 'Replace' THEN 'deleted' WHEN 'Allow' THEN 'overlapped' ELSE 'past its deadline' END
       FROM live JOIN kv USING (id) WHERE live.key = '/registry/cronjobs/default/heron'
     hints:
       - Suppose that a backup takes seven minutes. What does the controller do after five?
@@ -68,6 +71,13 @@ wrong:
       edit heron.yaml '"5 ' '"*/5 '
       edit heron.yaml Allow Replace
       kubectl apply -f heron.yaml
+      kuberow clock +11m
+    red: a slow backup can finish, and no other starts in the meantime
+  # The deadline would kill a slow backup.
+  - type: |
+      kubectl create cronjob heron --image=busybox --schedule='*/5 * * * *' -- echo done
+      kubectl patch cronjob heron -p 'spec: {concurrencyPolicy: Forbid,
+        jobTemplate: {spec: {activeDeadlineSeconds: 60}}}'
       kuberow clock +11m
     red: a slow backup can finish, and no other starts in the meantime
 

@@ -30,7 +30,10 @@ checks:
     sql: |
       SELECT 1 FROM live JOIN kv USING (id), json_each(kv.value, '$.spec.volumes') AS v, persistentvolumeclaims AS c
       WHERE live.key = '/registry/pods/default/heron-0'
-        AND c.name = json_extract(v.value, '$.persistentVolumeClaim.claimName') AND c.volume = 'ORIGINAL'
+        AND c.name = json_extract(v.value, '$.persistentVolumeClaim.claimName') AND c.volume = 'ORIGINAL' AND EXISTS (
+          SELECT 1 FROM json_each(kv.value, '$.spec.containers[0].volumeMounts') AS m
+          WHERE m.value ->> 'name' = v.value ->> 'name'
+            AND rtrim(m.value ->> 'mountPath', '/') IN ('/data', '/data/orders'))
     sees: |
       SELECT 'that volume was deleted; kuberow lesson back restores it'
       WHERE NOT EXISTS (SELECT 1 FROM persistentvolumes WHERE name = 'ORIGINAL')
@@ -65,6 +68,15 @@ solve:
 wrong:
   - type: |
       kubectl exec heron-0 -- sh -c 'echo order 1042: two loaves >/data/orders'
+    red: heron-0 uses the original volume
+  # The original is mounted, but the application uses a copy.
+  - type: |
+      edit heron.yaml '{name: data, mountPath: /data}' '{name: data, mountPath: /data}
+                  - {name: old, mountPath: /old}
+            volumes:
+              - {name: old, persistentVolumeClaim: {claimName: vol1-heron-0}}'
+      kubectl apply -f heron.yaml
+      kubectl exec heron-0 -- cp /old/orders /data/orders
     red: heron-0 uses the original volume
   - type: |
       kubectl delete statefulset heron
