@@ -55,7 +55,7 @@ rows do not fit together.
 
 func TestCommonMark(t *testing.T) {
 	for text, want := range map[string]string{
-		"Do this:\n1. First.\n2. Second,\n   * nested\n   * again":    "Do this:\n\n1. First.\n2. Second,\n   - nested\n   - again",
+		"Do:\n1. First.\n2. Then,\n   * a\n   * b":                    "Do:\n\n1. First.\n2. Then,\n   - a\n   - b",
 		"3) Run:\n\n   ```\n   ls\n   ```\n4) Stop.":                  "3. Run:\n\n       ls\n\n4. Stop.",
 		"> Due on\nFriday.\n>\n> At noon.":                            "> Due on Friday.\n>\n> At noon.",
 		"Title\n=====\n_One_  \ntwo \\*3\\* &amp; <name>":             "Title\n\nOne\ntwo *3* & <name>",

@@ -31,7 +31,7 @@ var (
 
 	clusterFile = regexp.MustCompile(`^\.kuberow(/\w+)?(/kubeconfig|/cluster\.db)?$`)
 	podFile     = regexp.MustCompile(`^[a-z0-9][a-z0-9/-]+:`)
-	dotQuery    = regexp.MustCompile(`^\.(help|tables|schema)( \w+)?$`)
+	dotQuery    = regexp.MustCompile(`^\.(help|tables|schema|describe|entry)( \w+)?$`)
 	dataSQL     = regexp.MustCompile(`(?i)^(SELECT|VALUES|WITH|INSERT|REPLACE|UPDATE|DELETE|BEGIN|COMMIT|ROLLBACK)\b`)
 )
 

@@ -83,10 +83,10 @@ var decoration = regexp.MustCompile(`^\pL+\s?:\s|\s?[(（][^()（）]*[)）]$`)
 
 // pointsSuffix is what Blackboard and Brightspace add: "[Total Pts: 20 Score] |1234", which is translated, and
 // "Points Grade <Numeric MaxPoints:20>".
-var pointsSuffix = regexp.MustCompile(`\s*(\[Total Pts:[^\]]*\]|\[[^\[\]]*\]\s*\|\d+| Points Grade\s*(<.*>)?)$`)
+var pointsSuffix = regexp.MustCompile(`(?i)\s*(\[Total Pts:[^\]]*\]|\[[^\[\]]*\]\s*\|\d+| Points Grade\s*(<.*>)?)$`)
 
 // statedMaximum finds the maximum in that suffix.
-var statedMaximum = regexp.MustCompile(`(?:MaxPoints:|\[[^\[\]:]+: )(\d+(?:[.,]\d+)?)`)
+var statedMaximum = regexp.MustCompile(`(?i)(?:Max[ _]?Points: ?|\[[^\[\]:]+: )(\d+(?:[.,]\d+)?)`)
 
 // columnsWhere returns the columns that match and do not identify students.
 func (g *Gradebook) columnsWhere(matches func(heading string, r role) bool) (found []int) {

@@ -25,7 +25,8 @@ func TestFillKeepsTheRestOfTheFile(t *testing.T) {
 		"Name,Quiz,Points\nZOE LI,\"1,5\"{,\"2,5\"}\n",
 		"\"Last Name\"\t\"First Name\"\t\"Total [Total Pts: up to 9 Score] |1\"\t\"repair [Total Pts: 4 Score] |47\"\n" +
 			"\"Li\"\t\"Zoë\"\t\"\"\t\"{2.5}\"\n",
-		"Last Name,First Name,repair Points Grade <Numeric MaxPoints:4 Weight:1>,End-of-Line Indicator\nLi,Zoë,{2.5},#\n",
+		"Last Name,First Name,REPAIR POINTS GRADE <Numeric MaxPoints:4 Weight:1>,End-of-Line Indicator\n" +
+			"Li,Zoë,{2.5},#\n",
 		"Username{,repair Points Grade},End-of-Line Indicator\n#zoe.li{,2.5},#\n#bo{,},#\n",
 		"assignment_name,roster_identifier,points_awarded,points_available\nrepair,\"Li, Zoë\",{2.5},4\n",
 		"Last Name,First Name,repair\nDate,,1-Dec\nPoints,,4\nLi,Zoë,{2.5}\n",
