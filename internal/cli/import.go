@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -29,10 +30,12 @@ func importCommand() *cobra.Command {
 The source is only read, and an existing cluster in DIR is never replaced. No controllers, containers or
 webhooks run in the copy; kuberow fork turns it into a simulated cluster.
 
-FILE is the output of kubectl get -o yaml, kubectl get -o json or kubectl cluster-info dump, a directory
-of such files, or - for standard input.`,
+FILE is the output of kubectl get -o yaml, kubectl get -o json or kubectl cluster-info dump, a Troubleshoot
+support bundle, a must-gather, a Velero backup, an etcd snapshot, or - for standard input. It may be a
+directory, or a zip, tar, tar.gz or tar.xz archive. What cannot be read is skipped and reported.`,
 		Example: "  kuberow import --data-dir prod --context prod\n" +
 			"  kuberow import --data-dir prod --context prod --follow --page-port 8001\n" +
+			"  kuberow import --data-dir case --include-logs support-bundle.tar.gz\n" +
 			"  kubectl get all,nodes -A -o yaml | kuberow import --data-dir prod -",
 		RunE: func(c *cobra.Command, args []string) error {
 			o.Files, o.Stdin, o.Log = append(o.Files, args...), c.InOrStdin(), c.ErrOrStderr()
@@ -48,6 +51,7 @@ of such files, or - for standard input.`,
 	f.StringVar(&o.context, "context", "", "Context of the source, in --kubeconfig or else in kubectl's configuration")
 	f.StringArrayVarP(&o.Files, "filename", "f", nil, "Same as a FILE argument (repeatable)")
 	f.BoolVar(&o.Secrets, "include-secret-values", false, "Store the values of Secrets, unencrypted")
+	f.BoolVar(&o.Logs, "include-logs", false, "Store the container logs in the files, for kubectl logs")
 	f.BoolVar(&o.follow, "follow", false, "Serve the copy and record the source's changes until interrupted")
 	f.IntVar(&config.SecurePort, "secure-port", 0, "With --follow, the copy's HTTPS port (default: a free port)")
 	f.IntVar(&o.serve.pagePort, "page-port", -1,
@@ -70,6 +74,8 @@ func (o *importOptions) complete(c *cobra.Command) (err error) {
 		return misuse(c, "name a source: --kubeconfig, --context or files")
 	case live && len(o.Files) > 0:
 		return misuse(c, "files cannot be combined with --kubeconfig or --context")
+	case o.Logs && live:
+		return misuse(c, "--include-logs requires files; kubectl cluster-info dump --all-namespaces exports logs")
 	case o.follow && !live:
 		return misuse(c, "--follow requires --kubeconfig or --context")
 	case live:
@@ -92,6 +98,12 @@ func (o *importOptions) run(c *cobra.Command, page net.Listener) error {
 	}
 	out, dir := c.OutOrStdout(), server.QuotePath(o.DataDir)
 	fmt.Fprintf(out, "Imported %d objects into %s at revision %d.\n", imported.Objects, dir, imported.Revision)
+	if o.Logs {
+		fmt.Fprintf(out, "Container logs stored: %d.\n", imported.Logs)
+	}
+	if !imported.Date.IsZero() {
+		fmt.Fprintf(out, "Ages are as of %s, the estimated date of the files.\n", imported.Date.Format(time.RFC3339))
+	}
 	if o.follow {
 		return o.serveAndFollow(c.Context(), imported, page)
 	}

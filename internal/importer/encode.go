@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/apimachinery/pkg/version"
 	kjson "sigs.k8s.io/json"
@@ -72,7 +73,9 @@ func (w *writer) encode(r *kinds.Resource, obj runtime.Object) (e encoded, err e
 		}
 	}
 	if definition, ok := obj.(*apiextensionsv1.CustomResourceDefinition); ok {
-		establish(definition)
+		if definition.UID == "" || w.options.Source == nil { // a live source is about to establish it
+			establish(definition)
+		}
 		w.avoidConversion(definition)
 	}
 	m := obj.(metav1.Object)
@@ -81,7 +84,7 @@ func (w *writer) encode(r *kinds.Resource, obj runtime.Object) (e encoded, err e
 		m.SetUID(uuid.NewUUID())
 	}
 	if m.GetCreationTimestamp().Time.IsZero() {
-		m.SetCreationTimestamp(metav1.Now())
+		m.SetCreationTimestamp(metav1.NewTime(w.now()))
 	}
 	e = encoded{resource: r, meta: m, managers: m.GetManagedFields()}
 	if e.op, err = rest.OpOf(r, obj); err != nil {
@@ -98,9 +101,9 @@ func namespaceIn(r *kinds.Resource, namespace string) string {
 	return cmp.Or(namespace, metav1.NamespaceDefault)
 }
 
-// establish gives a CRD that no cluster has seen the status that it needs to be served.
+// establish gives a CRD from a manifest, or from a backup without status, the status that it needs to be served.
 func establish(d *apiextensionsv1.CustomResourceDefinition) {
-	if d.UID != "" || d.Status.AcceptedNames.Plural != "" {
+	if d.Status.AcceptedNames.Plural != "" {
 		return
 	}
 	d.Status.AcceptedNames = d.Spec.Names
@@ -109,14 +112,18 @@ func establish(d *apiextensionsv1.CustomResourceDefinition) {
 	})
 }
 
-// avoidConversion stores the preferred version of a CRD that has a conversion webhook. That is the version that
-// was exported and that kubectl requests, and the copy cannot convert it.
+// avoidConversion stores a CRD that has a conversion webhook in the version of its objects, because the copy cannot
+// convert them. If there are none yet, they will come in the preferred version, which kubectl requests.
 func (w *writer) avoidConversion(d *apiextensionsv1.CustomResourceDefinition) {
 	if d.Spec.Conversion == nil || d.Spec.Conversion.Strategy != apiextensionsv1.WebhookConverter {
 		return
 	}
-	preferred := ""
-	for _, v := range d.Spec.Versions {
+	preferred, exported := "", w.exported[schema.GroupKind{Group: d.Spec.Group, Kind: d.Spec.Names.Kind}]
+	for i, v := range d.Spec.Versions {
+		if v.Name == exported {
+			preferred, d.Spec.Versions[i].Served = v.Name, true
+			break
+		}
 		if v.Served && (preferred == "" || version.CompareKubeAwareVersionStrings(v.Name, preferred) > 0) {
 			preferred = v.Name
 		}

@@ -1,64 +1,134 @@
 package importer
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
-	"slices"
+	"path"
+	"regexp"
 	"strings"
+	"time"
 
 	"kuberow/internal/importer/dump"
+	"kuberow/internal/importer/unpack"
+	"kuberow/internal/yamllimit"
 )
 
+// A small archive can expand to a great deal. Files that are not packed have none of these limits.
+var archiveLimits = unpack.Limits{Bytes: 8 << 30, Entries: 500_000}
+
+const (
+	maxPackedObjects     = 1_000_000
+	maxPackedObjectBytes = 32 << 20
+)
+
+// dumpStart recognizes saved output of kubectl.
+var dumpStart = regexp.MustCompile(`^(\x{feff}?\s*(\{\s*"(kind|apiVersion)"|apiVersion: )|==== START logs for )`)
+
+// fileReader collects the objects and logs of files. What is wrong with a file goes in the report; only an exceeded
+// limit, a full disk and an interrupt stop it.
+type fileReader struct {
+	*Copy
+	into    *spool
+	walker  unpack.Walker
+	aliases yamllimit.Budget
+	dates   dateFinder
+	packed  int // objects from archives
+	unasked int // logs
+}
+
 func (c *Copy) readFiles(ctx context.Context, into *spool) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	r := &fileReader{Copy: c, into: into, dates: dateFinder{now: time.Now()}}
+	r.walker = unpack.Walker{
+		Limits: cmp.Or(c.options.limits, archiveLimits), TempDir: into.dir, Stop: stop,
+		Visit:   func(f unpack.File) error { return r.readFile(ctx, f) },
+		Damaged: r.skip,
+		Ignored: func(name string) { c.report.add(otherFiles, name) },
+	}
 	for _, argument := range c.options.Files {
-		paths, err := expand(argument)
-		if err != nil {
+		if argument == "-" {
+			stdin := unpack.File{Path: "standard input", Modified: time.Now(), Named: true}
+			r.walker.Stream(ctx, stdin, closable(c.options.Stdin))
+		} else if err := r.walker.Path(ctx, argument); err != nil {
 			return err
 		}
-		for _, path := range paths {
-			if err := c.readFile(ctx, path, into); err != nil {
-				return err
-			}
-		}
+	}
+	if r.unasked > 0 {
+		c.report.add("Left out", fmt.Sprintf("container logs (%d); --include-logs keeps them", r.unasked))
+	}
+	c.Date = r.dates.date()
+	return context.Cause(ctx)
+}
+
+func (r *fileReader) skip(problem error) { r.report.add(damaged, problem.Error()) }
+
+func (r *fileReader) readFile(ctx context.Context, f unpack.File) error {
+	name := strings.TrimSuffix(strings.TrimSuffix(f.Path, ".gz"), ".xz")
+	extension := strings.ToLower(path.Ext(name))
+	log, isLog := logAt(name)
+	switch {
+	case isSnapshot(f):
+		return r.readSnapshot(ctx, f)
+	case f.Named:
+		return r.readText(f, name)
+	case isLog:
+		return r.readLog(log, f)
+	case isOtherVersion(name):
+		r.report.add("Skipped, copies in an API version that the source did not prefer", f.Path)
+	case extension == ".json", extension == ".yaml", extension == ".yml",
+		extension == ".txt" && dumpStart.Match(f.Head()):
+		return r.readText(f, name)
+	default:
+		r.report.add(otherFiles, f.Path)
 	}
 	return nil
 }
 
-// expand returns the JSON and YAML files below a directory, without hidden ones, or else the path itself.
-func expand(root string) (paths []string, err error) {
-	if info, err := os.Stat(root); err != nil || !info.IsDir() {
-		return []string{root}, nil
+func (r *fileReader) readText(f unpack.File, name string) error {
+	var objects, others int
+	options := dump.Options{
+		Skip: r.skip, ItemType: itemTypeAt(name), Aliases: &r.aliases,
+		Visit: func(o dump.Object) error {
+			if o.Kind == "" && !f.Named {
+				others++
+				return nil
+			}
+			objects++
+			return r.add(f, o)
+		},
+		Log: func(namespace, pod, container string, text io.Reader) error {
+			return r.readLog(spooledLog{namespace: namespace, pod: pod, container: container}, text)
+		},
 	}
-	root += string(filepath.Separator) // follows a link to a directory
-	err = filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || path == root {
-			return err
-		}
-		hidden, extension := strings.HasPrefix(entry.Name(), "."), strings.ToLower(filepath.Ext(path))
-		if hidden && entry.IsDir() {
-			return fs.SkipDir
-		}
-		if !hidden && !entry.IsDir() && slices.Contains([]string{".json", ".yaml", ".yml"}, extension) {
-			paths = append(paths, path)
-		}
-		return nil
-	})
-	return paths, err
+	if f.Packed() {
+		options.MaxObjectBytes = maxPackedObjectBytes
+	}
+	err := dump.Read(f.Path, f, options)
+	if others > 0 && objects == 0 {
+		r.report.add(otherFiles, f.Path)
+	} else if others > 0 {
+		r.report.add(notUnderstood, fmt.Sprintf("%s: documents without a kind (%d)", f.Path, others))
+	}
+	return err
 }
 
-func (c *Copy) readFile(ctx context.Context, path string, into *spool) (err error) {
-	var file io.ReadCloser
-	if path == "-" {
-		path, file = "standard input", closable(c.options.Stdin)
-	} else if file, err = os.Open(path); err != nil {
-		return err
+// add stops the walk if it fails.
+func (r *fileReader) add(f unpack.File, o dump.Object) error {
+	r.dates.see(o.JSON, f.Modified)
+	if f.Packed() {
+		r.packed++
 	}
-	defer func() { _ = file.Close() }()
-	defer context.AfterFunc(ctx, func() { _ = file.Close() })()
-	return dump.Read(path, file, c.collect(path, into))
+	err := r.collect(f.Path, o, r.into)
+	if r.packed > maxPackedObjects {
+		err = fmt.Errorf("%s: archives may hold at most %d objects; unpack it first", f.Path, maxPackedObjects)
+	}
+	if err != nil {
+		r.walker.Stop(err)
+	}
+	return err
 }
 
 // closable returns a reader whose Close interrupts a blocked Read, which closing a terminal does not.
@@ -71,13 +141,11 @@ func closable(in io.Reader) io.ReadCloser {
 	return r
 }
 
-// collect returns a visitor that adds objects to the spool.
-func (c *Copy) collect(from string, into *spool) func(dump.Object) error {
-	return func(raw dump.Object) error {
-		c.report.progress("Reading %s (%d objects so far)", from, len(into.entries))
-		if o := c.accept(from, raw); o != nil {
-			return into.add(o)
-		}
-		return nil
+// collect adds an object to the spool, unless it is unusable.
+func (c *Copy) collect(from string, raw dump.Object, into *spool) error {
+	c.report.progress("Reading %s (%d objects so far)", path.Base(from), len(into.entries))
+	if o := c.accept(from, raw); o != nil {
+		return into.add(o)
 	}
+	return nil
 }

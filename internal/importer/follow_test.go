@@ -81,7 +81,7 @@ func follow(t *testing.T, l *link) *cluster {
 	source := &Source{name: "test", namespace: "default"}
 	must(t, source.connect(&rest.Config{Host: l.URL, QPS: -1, WarningHandler: rest.NoWarnings{}}))
 	imported, log := runImport(t, Options{Source: source})
-	contains(t, log, "Forbidden to read:\n  leases.coordination.k8s.io\n  secrets outside the namespace default\n")
+	contains(t, log, "Forbidden to read (2):\n  leases.coordination.k8s.io\n  secrets outside the namespace default\n")
 	c := serve(t, imported.options.DataDir)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error)

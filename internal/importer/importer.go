@@ -1,11 +1,12 @@
 // Package importer copies another cluster, or files exported from one, into a new data directory.
 //
-// Objects are first collected in a spool (files.go, source.go), then written with their dependencies first (load.go).
-// They go through Raft but bypass validation and admission, which would reset UIDs, timestamps and status
-// (writer.go). Follow then applies the source's watch events. Package server keeps the copy inert.
+// Objects are first collected in a spool (files.go, etcd.go, source.go), then written with their dependencies first
+// (load.go). They go through Raft but bypass validation and admission, which would reset UIDs, timestamps and
+// status (writer.go). Follow then applies the source's watch events. Package server keeps the copy inert.
 package importer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,6 +21,7 @@ import (
 	"k8s.io/utils/lru"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/importer/unpack"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 	"kuberow/tables"
@@ -29,23 +31,28 @@ import (
 type Options struct {
 	DataDir string
 	Source  *Source
-	Files   []string  // files and directories; "-" is Stdin
+	Files   []string  // files, archives and directories; "-" is Stdin
 	Stdin   io.Reader // needed only for "-"
 	Secrets bool      // keep the values of Secrets
+	Logs    bool      // keep the container logs in Files
 	Log     io.Writer // for progress, and what was skipped
 
 	discoveryInterval time.Duration // of Follow; only tests set it
+	limits            unpack.Limits // likewise
 }
 
 // Copy is an imported cluster.
 type Copy struct {
-	Objects  int   // imported, not counting placeholders
-	Revision int64 // at which the copy was complete
+	Objects  int       // imported, not counting placeholders
+	Revision int64     // at which the copy was complete
+	Logs     int       // container logs that were stored
+	Date     time.Time // to which the clock is pinned; zero for a live source
 
 	options Options
 	report  *report
 	plurals map[schema.GroupKind]string
-	feeds   []*feed    // what Follow watches
+	feeds   []*feed // what Follow watches
+	logs    []*spooledLog
 	causes  *lru.Cache // by UID, the object's latest change that its dependents may react to
 }
 
@@ -76,6 +83,9 @@ func Import(ctx context.Context, o Options) (*Copy, error) {
 		}
 		return c.createDatabase(ctx, path, objects)
 	})
+	if err == nil {
+		c.report.abridge(filepath.Join(o.DataDir, reportFile))
+	}
 	return c, err
 }
 
@@ -104,7 +114,13 @@ func (c *Copy) createDatabase(ctx context.Context, path string, objects *spool) 
 		return err
 	}
 	if c.Objects == 0 {
+		if cause := cmp.Or(c.report.firstOf(damaged), c.report.firstOf(notUnderstood)); cause != "" {
+			return fmt.Errorf("found no Kubernetes objects to import: %s", cause)
+		}
 		return fmt.Errorf("found no Kubernetes objects to import in %s", c.origin())
+	}
+	if err := w.storeLogs(ctx, objects); err != nil {
+		return err
 	}
 	return w.finish(ctx)
 }
@@ -118,13 +134,18 @@ func (w *writer) finish(ctx context.Context) error {
 	for _, command := range []*sqlstore.Command{
 		{PodData: &sqlstore.PodData{Settings: settings}},
 		{Compact: &sqlstore.Compact{Revision: w.store.Revision()}},
-		{Request: ownRequest(), Txn: &sqlstore.Txn{Then: []sqlstore.Op{completed}}},
+		{Request: w.ownRequest(), Txn: &sqlstore.Txn{Then: []sqlstore.Op{completed}}},
 	} {
 		if _, err := w.raft.Propose(ctx, command); err != nil {
 			return err
 		}
 	}
 	w.Revision = w.store.Revision()
+	if !w.Date.IsZero() {
+		if err := w.store.PinClock(ctx, w.Date.Unix()); err != nil {
+			return err
+		}
+	}
 	return w.installViews(ctx)
 }
 
@@ -144,6 +165,14 @@ func (w *writer) installViews(ctx context.Context) error {
 		}
 		return ctx.Err()
 	})
+}
+
+// now returns the time of the copy's writes.
+func (c *Copy) now() time.Time {
+	if c.Date.IsZero() {
+		return time.Now()
+	}
+	return c.Date
 }
 
 func (c *Copy) origin() string {

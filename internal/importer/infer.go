@@ -5,7 +5,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -24,18 +23,18 @@ const (
 )
 
 // ownRequest describes a write that has no counterpart in the source.
-func ownRequest() sqlstore.Request {
-	return sqlstore.Request{At: time.Now().UnixNano(), User: "system:import", Agent: "import", Verb: "create"}
+func (c *Copy) ownRequest() sqlstore.Request {
+	return sqlstore.Request{At: c.now().UnixNano(), User: "system:import", Agent: "import", Verb: "create"}
 }
 
-func inferredRequest(verb, manager string, r *kinds.Resource, m metav1.Object) sqlstore.Request {
+func (c *Copy) inferredRequest(verb, manager string, r *kinds.Resource, m metav1.Object) sqlstore.Request {
 	user := "system:unknown"
 	if isCommandLine(manager) { // ripple starts at the writes of users outside system:
 		user = "unknown"
 	}
 	program, _, _ := strings.Cut(manager, "/") // readers cut an agent here, which would hide the suffix
 	return sqlstore.Request{
-		At: time.Now().UnixNano(), User: user, Agent: program + inferredSuffix, Verb: verb,
+		At: c.now().UnixNano(), User: user, Agent: program + inferredSuffix, Verb: verb,
 		Path: rest.WritePath(r, &kinds.Write{Namespace: m.GetNamespace(), Name: m.GetName()}),
 	}
 }
@@ -55,7 +54,7 @@ func (w *writer) inferWrite(e encoded, old sqlstore.KV) (request sqlstore.Reques
 		}
 		affectsDependents = verb == "delete" || before.Generation != e.meta.GetGeneration()
 	}
-	request = inferredRequest(verb, manager, e.resource, e.meta)
+	request = w.inferredRequest(verb, manager, e.resource, e.meta)
 	if affectsDependents && !isCommandLine(manager) {
 		request.Cause = w.causeOf(e.meta)
 	}

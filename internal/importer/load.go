@@ -23,7 +23,10 @@ const (
 func (w *writer) load(ctx context.Context, objects *spool) (int, error) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	w.loading = true
+	w.loading, w.exported = true, map[schema.GroupKind]string{}
+	for _, entry := range objects.entries {
+		w.exported[entry.gvk.GroupKind()] = entry.gvk.Version
+	}
 	var count atomic.Int64
 	write := func(entries []*spooled, workers int) {
 		workqueue.ParallelizeUntil(ctx, workers, len(entries), func(i int) {
@@ -62,13 +65,15 @@ func splitPrerequisites(entries []*spooled) (prerequisites, others []*spooled) {
 	return prerequisites, others
 }
 
-// withoutDuplicates keeps the last occurrence of each object.
+// withoutDuplicates keeps the last occurrence of each object, preferably one that was not converted.
 func (w *writer) withoutDuplicates(entries []*spooled) (unique []*spooled) {
 	type identity struct {
 		kind            schema.GroupKind
 		namespace, name string
 	}
 	seen := map[identity]bool{}
+	converted := func(entry *spooled) int { return min(1, len(entry.formerVersion)) }
+	slices.SortStableFunc(entries, func(a, b *spooled) int { return converted(b) - converted(a) })
 	for _, entry := range slices.Backward(entries) {
 		id := identity{entry.gvk.GroupKind(), entry.namespace, entry.name}
 		if r := w.registry.ForKind(id.kind); r != nil {

@@ -16,6 +16,7 @@ import (
 
 var (
 	namespaceKind = schema.GroupKind{Kind: "Namespace"}
+	podKind       = schema.GroupKind{Kind: "Pod"}
 	secretKind    = schema.GroupKind{Kind: "Secret"}
 	crdKind       = schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
 )
@@ -25,6 +26,7 @@ type object struct {
 	gvk             schema.GroupVersionKind
 	namespace, name string
 	uid, owner      types.UID
+	formerVersion   string // the apiVersion from which it was converted, if any
 	json            []byte
 }
 
@@ -36,6 +38,9 @@ func (c *Copy) accept(from string, raw dump.Object) *object {
 	o, err := parse(raw)
 	if err == nil && !c.options.Secrets {
 		err = c.removeSecretValues(o)
+	}
+	if err == nil {
+		err = c.upgrade(o)
 	}
 	if err != nil {
 		c.report.add(notUnderstood, fmt.Sprintf("%s: %v", from, err))

@@ -14,19 +14,17 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"kuberow/api/kinds"
+	"kuberow/internal/datadir"
 	"kuberow/sqlstore"
 )
 
-// placeholderLabel marks a namespace or CRD that an imported object needs and the input lacks.
-const placeholderLabel = "kuberow.dev/placeholder"
-
 func placeholderMeta(name string) metav1.ObjectMeta {
-	return metav1.ObjectMeta{Name: name, Labels: map[string]string{placeholderLabel: "true"}}
+	return metav1.ObjectMeta{Name: name, Labels: map[string]string{datadir.PlaceholderLabel: "true"}}
 }
 
 func isPlaceholder(value []byte) bool {
 	m, err := metadataOf(value)
-	return err == nil && m.Labels[placeholderLabel] != ""
+	return err == nil && m.Labels[datadir.PlaceholderLabel] != ""
 }
 
 func (w *writer) writePlaceholder(ctx context.Context, r *kinds.Resource, obj runtime.Object) error {
@@ -35,7 +33,7 @@ func (w *writer) writePlaceholder(ctx context.Context, r *kinds.Resource, obj ru
 		return err
 	}
 	w.report.add("Not in the input, so created as placeholders", r.Kind+" "+e.meta.GetName())
-	_, err = w.commit(ctx, r, ownRequest(), e.op, nil)
+	_, err = w.commit(ctx, r, w.ownRequest(), e.op, nil)
 	return err
 }
 
@@ -125,7 +123,6 @@ func (w *writer) placeholderDefinition(objects []*object) *apiextensionsv1.Custo
 		Group: gvk.Group, Scope: apiextensionsv1.ClusterScoped,
 		Names: apiextensionsv1.CustomResourceDefinitionNames{Plural: w.pluralOf(gvk), Kind: gvk.Kind},
 	}
-	anything := &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: new(true)}
 	served := map[string]bool{}
 	for _, o := range objects {
 		if o.namespace != "" {
@@ -134,13 +131,17 @@ func (w *writer) placeholderDefinition(objects []*object) *apiextensionsv1.Custo
 		if version := o.gvk.Version; !served[version] && len(validation.IsDNS1123Label(version)) == 0 {
 			served[version] = true
 			spec.Versions = append(spec.Versions, apiextensionsv1.CustomResourceDefinitionVersion{
-				Name: version, Served: true, Storage: len(served) == 1,
-				Schema: &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: anything},
+				Name: version, Served: true, Storage: len(served) == 1, Schema: anySchema(),
 			})
 		}
 	}
 	name := spec.Names.Plural + "." + spec.Group
 	return &apiextensionsv1.CustomResourceDefinition{ObjectMeta: placeholderMeta(name), Spec: spec}
+}
+
+func anySchema() *apiextensionsv1.CustomResourceValidation {
+	anything := &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: new(true)}
+	return &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: anything}
 }
 
 // pluralOf returns the source's name for a resource. Files do not contain it, so it may be a guess.

@@ -1,10 +1,14 @@
 package importer
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"math"
+	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -16,6 +20,15 @@ const (
 	forbidden     = "Forbidden to read"
 	unreadable    = "Could not read"
 	notUnderstood = "Skipped, not understood"
+	damaged       = "Skipped, damaged files or parts of files"
+	otherFiles    = "Skipped, other files"
+)
+
+const (
+	// reportFile, in the data directory, holds a report that is too long for a terminal.
+	reportFile = "import-report.txt"
+	// linesShown is how many lines of each heading such a report prints.
+	linesShown = 8
 )
 
 // maxRemembered bounds the memory that suppresses repeated lines.
@@ -40,7 +53,7 @@ func (r *report) progress(format string, args ...any) {
 	defer r.mu.Unlock()
 	if time.Since(r.printed) >= time.Second {
 		r.printed = time.Now()
-		r.println(fmt.Sprintf(format, args...))
+		_, _ = fmt.Fprintln(r.out, screen.Plain(fmt.Sprintf(format, args...)))
 	}
 }
 
@@ -56,16 +69,56 @@ func (r *report) add(heading, line string) {
 	}
 }
 
+// firstOf returns the first line under a heading, or "".
+func (r *report) firstOf(heading string) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.pending[heading]) == 0 {
+		return ""
+	}
+	return screen.Plain(r.pending[heading][0])
+}
+
 func (r *report) flush() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, heading := range slices.Sorted(maps.Keys(r.pending)) {
-		r.println(heading + ":")
-		for _, line := range slices.Sorted(slices.Values(r.pending[heading])) {
-			r.println("  " + line)
-		}
-	}
+	_, _ = io.WriteString(r.out, r.text(math.MaxInt))
 	clear(r.pending)
 }
 
-func (r *report) println(line string) { _, _ = fmt.Fprintln(r.out, screen.Plain(line)) }
+// abridge moves a long report to a new file, and prints its beginnings. If that fails, flush prints all of it.
+func (r *report) abridge(path string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	short, full := r.text(linesShown), r.text(math.MaxInt)
+	if short == full {
+		return
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return
+	}
+	if _, err := file.WriteString(full); errors.Join(err, file.Close()) == nil {
+		_, _ = fmt.Fprintf(r.out, "%sThe full report is in %s.\n", short, path)
+		clear(r.pending)
+	}
+}
+
+// text formats what is pending, with at most limit lines under each heading.
+func (r *report) text(limit int) string {
+	var out strings.Builder
+	for _, heading := range slices.Sorted(maps.Keys(r.pending)) {
+		lines := slices.Compact(slices.Sorted(slices.Values(r.pending[heading])))
+		if len(lines) > 1 {
+			heading += fmt.Sprintf(" (%d)", len(lines))
+		}
+		out.WriteString(heading + ":\n")
+		for _, line := range lines[:min(limit, len(lines))] {
+			out.WriteString("  " + screen.Plain(line) + "\n")
+		}
+		if len(lines) > limit {
+			fmt.Fprintf(&out, "  and %d more\n", len(lines)-limit)
+		}
+	}
+	return out.String()
+}

@@ -29,12 +29,15 @@ func (c *Copy) removeSecretValues(o *object) error {
 
 // emptySecret keeps the keys of a Secret's data and annotations.
 func (o *object) emptySecret() (err error) {
-	var secret corev1.Secret
-	if err := json.Unmarshal(o.json, &secret); err != nil {
+	var masked struct {
+		corev1.Secret
+		Data map[string]string `json:"data"` // a dump's own redaction may not be base64
+	}
+	if err := json.Unmarshal(o.json, &masked); err != nil {
 		return fmt.Errorf("%s: %w", o, err)
 	}
-	empty := map[string][]byte{}
-	for key := range secret.Data {
+	secret, empty := masked.Secret, map[string][]byte{}
+	for key := range masked.Data {
 		empty[key] = []byte{}
 	}
 	for key := range secret.StringData {

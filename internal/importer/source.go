@@ -21,8 +21,6 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"kuberow/api/kinds"
-	"kuberow/api/kinds/builtin"
 	"kuberow/internal/importer/dump"
 )
 
@@ -189,7 +187,7 @@ func (c *Copy) reportRestriction(f *feed) {
 func (c *Copy) readFeed(ctx context.Context, f *feed, into *spool) error {
 	before := len(into.entries)
 	for attempt := 1; ; attempt++ {
-		err := c.options.Source.list(ctx, f, c.collect(f.String(), into))
+		err := c.options.Source.list(ctx, f, func(o dump.Object) error { return c.collect(f.String(), o, into) })
 		if err == nil {
 			return nil
 		}
@@ -207,10 +205,6 @@ func (c *Copy) readFeed(ctx context.Context, f *feed, into *spool) error {
 
 // discover returns a feed for each stored resource, in the version that the source prefers.
 func (c *Copy) discover(ctx context.Context) (feeds []*feed, err error) {
-	known, err := kinds.NewRegistry(builtin.Resources()...)
-	if err != nil {
-		return nil, err
-	}
 	lists, err := c.options.Source.discovery.ServerPreferredResourcesWithContext(ctx)
 	failed, partial := discovery.GroupDiscoveryFailedErrorGroups(err)
 	if err != nil && !partial {
@@ -225,7 +219,7 @@ func (c *Copy) discover(ctx context.Context) (feeds []*feed, err error) {
 			return nil, err
 		}
 		for _, r := range list.APIResources {
-			if f := c.newFeed(known, version, r); f != nil {
+			if f := c.newFeed(version, r); f != nil {
 				feeds = append(feeds, f)
 			}
 		}
@@ -235,9 +229,9 @@ func (c *Copy) discover(ctx context.Context) (feeds []*feed, err error) {
 }
 
 // newFeed returns nil for a resource that has no stored objects of its own.
-func (c *Copy) newFeed(known *kinds.Registry, version schema.GroupVersion, r metav1.APIResource) *feed {
+func (c *Copy) newFeed(version schema.GroupVersion, r metav1.APIResource) *feed {
 	f := &feed{gvr: version.WithResource(r.Name), kind: r.Kind, namespaced: r.Namespaced}
-	switch own := known.Get(f.gvr.GroupResource()); {
+	switch own := builtInKinds().Get(f.gvr.GroupResource()); {
 	case !slices.Contains(r.Verbs, "list"):
 	case own != nil && (own.Prefix == "" || own.Hub.GVK.Group != own.Group): // computed, or the second Event API
 	case !slices.Contains(r.Verbs, "watch"):

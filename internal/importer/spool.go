@@ -11,11 +11,17 @@ type spool struct {
 	buffer  *bufio.Writer // must be flushed before read
 	size    int64
 	entries []*spooled
+	dir     string // private, and removed after the import
 }
 
 // spooled is an object whose JSON is in the file.
 type spooled struct {
 	object
+	extent
+}
+
+// extent is a part of the file.
+type extent struct {
 	offset int64
 	length int
 }
@@ -27,20 +33,31 @@ func newSpool(dir string) (*spool, error) {
 	}
 	// Unlinked, the file does not outlast a killed process. This fails on Windows, where it is removed with dir.
 	_ = os.Remove(file.Name())
-	return &spool{file: file, buffer: bufio.NewWriterSize(file, 256<<10)}, nil
+	return &spool{dir: dir, file: file, buffer: bufio.NewWriterSize(file, 256<<10)}, nil
 }
 
-func (s *spool) add(o *object) error {
-	entry := &spooled{object: *o, offset: s.size, length: len(o.json)}
-	entry.json = nil
-	s.entries, s.size = append(s.entries, entry), s.size+int64(entry.length)
-	_, err := s.buffer.Write(o.json)
+func (s *spool) put(text []byte) (extent, error) {
+	e := extent{s.size, len(text)}
+	s.size += int64(len(text))
+	_, err := s.buffer.Write(text)
+	return e, err
+}
+
+func (s *spool) get(e extent) ([]byte, error) {
+	text := make([]byte, e.length)
+	_, err := s.file.ReadAt(text, e.offset)
+	return text, err
+}
+
+func (s *spool) add(o *object) (err error) {
+	entry := &spooled{object: *o}
+	entry.json, s.entries = nil, append(s.entries, entry)
+	entry.extent, err = s.put(o.json)
 	return err
 }
 
-func (s *spool) read(entry *spooled) (*object, error) {
+func (s *spool) read(entry *spooled) (_ *object, err error) {
 	o := entry.object
-	o.json = make([]byte, entry.length)
-	_, err := s.file.ReadAt(o.json, entry.offset)
+	o.json, err = s.get(entry.extent)
 	return &o, err
 }

@@ -243,7 +243,7 @@ func (w *watcher) closeGap() {
 		}
 		key := gapPrefix + g.Resource + "/" + g.From.Format("20060102T150405.000Z")
 		txn := &sqlstore.Txn{Then: []sqlstore.Op{{Type: sqlstore.OpPut, Key: key, Value: value}}}
-		_, err = w.raft.Propose(ctx, &sqlstore.Command{Request: ownRequest(), Txn: txn})
+		_, err = w.raft.Propose(ctx, &sqlstore.Command{Request: w.ownRequest(), Txn: txn})
 		return err
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/crd"
@@ -24,8 +25,9 @@ type writer struct {
 	*Copy
 	store    *sqlstore.Store
 	raft     rest.Proposer
-	registry *kinds.Registry // includes the CRDs written so far
-	loading  bool            // every key is new, so there is nothing to compare an object with
+	registry *kinds.Registry             // includes the CRDs written so far
+	loading  bool                        // every key is new, so there is nothing to compare an object with
+	exported map[schema.GroupKind]string // the version in which the input has each kind
 
 	placeholders sync.Mutex // held from looking for a namespace until its placeholder exists
 }
@@ -43,7 +45,7 @@ func (c *Copy) newWriter(ctx context.Context, store *sqlstore.Store, raft rest.P
 func (w *writer) put(ctx context.Context, o *object) (bool, error) {
 	r := w.registry.ForKind(o.gvk.GroupKind())
 	if r == nil || r.Version(o.gvk.Version) == nil {
-		w.report.add(notUnderstood, fmt.Sprintf("every %s in %s: unsupported API", o.gvk.Kind, o.gvk.GroupVersion()))
+		w.report.add("Skipped, in an API that is not served", fmt.Sprintf("%s (%s)", o, o.gvk.GroupVersion()))
 		return false, nil
 	}
 	var e encoded
@@ -54,6 +56,9 @@ func (w *writer) put(ctx context.Context, o *object) (bool, error) {
 	if err != nil {
 		w.report.add(notUnderstood, fmt.Sprintf("%s: %v", o, err))
 		return false, nil
+	}
+	if o.formerVersion != "" {
+		w.report.add("Converted from a removed API version", fmt.Sprintf("%s (%s)", o, o.formerVersion))
 	}
 	if err := w.ensureNamespace(ctx, e.meta.GetNamespace()); err != nil {
 		return false, err
@@ -125,7 +130,7 @@ func (w *writer) delete(ctx context.Context, r *kinds.Resource, old sqlstore.Obj
 	if err != nil {
 		return err
 	}
-	request := inferredRequest("delete", unknownManager, r, m)
+	request := w.inferredRequest("delete", unknownManager, r, m)
 	request.Cause = w.causeOf(m)
 	cause, err := w.commit(ctx, r, request, sqlstore.Op{Type: sqlstore.OpDelete, Key: old.Key}, old.Value)
 	if err == nil {

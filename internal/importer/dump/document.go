@@ -16,7 +16,7 @@ const maxListDepth = 10
 
 // document is a top-level value that is being read. Its items are passed on as soon as their kind is known.
 type document struct {
-	visit    func(Object) error
+	*file
 	fields   map[string]json.RawMessage // without the contents of items
 	header   Object                     // of the fields so far
 	hasItems bool
@@ -28,8 +28,8 @@ type document struct {
 	compressor *gzip.Writer
 }
 
-func newDocument(depth int, visit func(Object) error) *document {
-	return &document{depth: depth, visit: visit, fields: map[string]json.RawMessage{}}
+func (f *file) newDocument(depth int) *document {
+	return &document{file: f, depth: depth, fields: map[string]json.RawMessage{}}
 }
 
 func (d *document) updateHeader() {
@@ -38,15 +38,15 @@ func (d *document) updateHeader() {
 }
 
 func (d *document) item(text []byte) error {
-	d.hasItems = true
+	d.hasItems, d.pending = true, 0
 	o := Parse(text)
 	switch {
 	case o.isList() && d.depth+1 == maxListDepth:
 		return fmt.Errorf("lists of objects are nested more than %d levels deep", maxListDepth)
 	case o.isList():
-		return readJSON(bytes.NewReader(o.JSON), d.depth+1, d.visit)
+		return d.readJSON(bytes.NewReader(o.JSON), d.depth+1)
 	case o.Kind != "" && o.APIVersion != "" && o.Metadata.Name != "":
-		return d.visit(o)
+		return d.Visit(o)
 	case d.header.isList() && d.header.APIVersion != "":
 		return d.typedItem(o)
 	}
@@ -61,17 +61,21 @@ func (d *document) item(text []byte) error {
 func (d *document) typedItem(o Object) error {
 	o.APIVersion = cmp.Or(o.APIVersion, d.header.APIVersion)
 	o.Kind = cmp.Or(o.Kind, strings.TrimSuffix(d.header.Kind, "List"))
-	return d.visit(o)
+	if o.Kind == "" {
+		o.APIVersion, o.Kind = d.ItemType.ToAPIVersionAndKind()
+	}
+	return d.Visit(o)
 }
 
 // finish passes on the remaining items of a list, or else the document itself.
 func (d *document) finish() error {
 	d.updateHeader()
+	d.pending = 0
 	switch {
-	case d.header.isList():
+	case d.header.isList(), d.hasItems && d.header.Kind == "" && !d.ItemType.Empty():
 		return d.eachWaiting(func(item []byte) error { return d.typedItem(Parse(item)) })
 	case d.hasItems && d.header.Kind == "":
-		return errors.New("a list has items but no kind; the file may be truncated")
+		return d.skip(errors.New("a list has items but no kind; the file may be truncated"))
 	case d.hasItems: // an ordinary field of a custom resource
 		var items [][]byte
 		if err := d.eachWaiting(func(item []byte) error { items = append(items, item); return nil }); err != nil {
@@ -80,7 +84,7 @@ func (d *document) finish() error {
 		d.fields["items"] = json.RawMessage("[" + string(bytes.Join(items, []byte(","))) + "]")
 		d.updateHeader()
 	}
-	return d.visit(d.header)
+	return d.Visit(d.header)
 }
 
 func (d *document) eachWaiting(visit func([]byte) error) error {

@@ -5,73 +5,79 @@ package dump
 import (
 	"bufio"
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"kuberow/internal/textfile"
+	"kuberow/internal/yamllimit"
 )
 
-// Read calls visit for each object in a JSON or YAML file. The name appears in errors.
-func Read(name string, file io.Reader, visit func(Object) error) error {
-	// Logs may be binary, so they are removed before decoding. In UTF-16 they can be found only afterwards.
-	in := bufio.NewReader(withoutLogs(textfile.NewReader(name, withoutLogs(file))))
-	head, err := in.Peek(512)
-	switch {
-	case err != nil && !errors.Is(err, io.EOF):
-	case bytes.IndexAny(bytes.TrimSpace(head), "{[") == 0:
-		err = readJSON(in, 0, visit)
-	default:
-		err = readYAML(in, visit)
+// maxSkipped is how many damaged parts of a file are skipped before the rest is given up.
+const maxSkipped = 100
+
+// Options say what to do with the contents of a file. Only Visit is required.
+type Options struct {
+	Visit func(Object) error
+	// Skip is told of a damaged part, after which reading continues. Without it, the damage is Read's error.
+	Skip func(error)
+	// Log receives each container log of a cluster-info dump. Old dumps do not name the container.
+	Log func(namespace, pod, container string, text io.Reader) error
+
+	ItemType       schema.GroupVersionKind // of list items, if neither they nor their list have a kind
+	MaxObjectBytes int64                   // 0 for no limit
+	Aliases        *yamllimit.Budget       // to share one limit among files
+}
+
+// file is the state that all documents of a file share.
+type file struct {
+	Options
+	name    string
+	in      io.Reader
+	pending int64 // bytes read since the last complete object
+	skipped int
+}
+
+// Read visits each object in a JSON or YAML file. The name appears in errors.
+func Read(name string, r io.Reader, o Options) error {
+	f := &file{Options: o, name: name}
+	if f.Aliases == nil {
+		f.Aliases = &yamllimit.Budget{}
 	}
-	if err != nil && !strings.HasPrefix(err.Error(), name+": ") {
-		return fmt.Errorf("%s: %w", name, err)
+	// Logs may be binary, so they are removed before decoding. In UTF-16 they can be found only afterwards.
+	f.in = f.filter(textfile.NewReader(name, f.filter(r)))
+	in := bufio.NewReader(f)
+	head, _ := in.Peek(512) // the filter repeats an error after the text that precedes it
+	if bytes.IndexAny(bytes.TrimSpace(head), "{[") == 0 {
+		return f.named(f.readJSON(in, 0))
+	}
+	return f.named(f.readYAML(in))
+}
+
+func (f *file) named(err error) error {
+	if err != nil && !strings.HasPrefix(err.Error(), f.name+": ") {
+		return fmt.Errorf("%s: %w", f.name, err)
 	}
 	return err
 }
 
-// logFilter replaces the container logs in a cluster-info dump with empty lines, which keeps line numbers right.
-type logFilter struct {
-	in      *bufio.Reader
-	end     []byte // the marker that closes the current log; nil outside a log
-	midLine bool
-	unread  []byte
-	err     error
+// Read enforces MaxObjectBytes.
+func (f *file) Read(p []byte) (int, error) {
+	if f.MaxObjectBytes > 0 && f.pending > f.MaxObjectBytes {
+		return 0, fmt.Errorf("found no complete object in %d MiB of text", f.MaxObjectBytes>>20)
+	}
+	n, err := f.in.Read(p[:min(len(p), 64<<10)])
+	f.pending += int64(n)
+	return n, err
 }
 
-func withoutLogs(r io.Reader) io.Reader { return &logFilter{in: bufio.NewReader(r)} }
-
-func (f *logFilter) Read(p []byte) (n int, err error) {
-	for n < len(p) {
-		if len(f.unread) == 0 {
-			if f.err != nil {
-				return n, f.err
-			}
-			f.unread, f.err = f.next()
-		}
-		copied := copy(p[n:], f.unread)
-		f.unread, n = f.unread[copied:], n+copied
+// skip returns nil if reading may continue after a problem.
+func (f *file) skip(problem error) error {
+	if f.skipped++; f.Skip == nil || f.skipped > maxSkipped {
+		return problem
 	}
-	return n, nil
-}
-
-func (f *logFilter) next() ([]byte, error) {
-	if f.end != nil {
-		line, err := f.in.ReadBytes('\n')
-		if bytes.Contains(line, f.end) { // a log may lack its last newline
-			f.end = nil
-		} else if errors.Is(err, io.EOF) {
-			err = errors.New("the file is truncated inside a container log")
-		}
-		return []byte("\n"), err
-	}
-	line, err := f.in.ReadSlice('\n')
-	if container, ok := bytes.CutPrefix(line, []byte("==== START logs for ")); ok && !f.midLine {
-		f.end, line = append([]byte("==== END logs for "), bytes.TrimSpace(container)...), []byte("\n")
-	}
-	if f.midLine = errors.Is(err, bufio.ErrBufferFull); f.midLine {
-		err = nil
-	}
-	return line, err
+	f.Skip(f.named(problem))
+	return nil
 }

@@ -1,17 +1,19 @@
 package dump
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 )
 
 func summary(text string) (string, error) {
 	var found []string
-	err := Read("in", strings.NewReader(text), func(o Object) error {
+	err := Read("in", strings.NewReader(text), Options{Visit: func(o Object) error {
 		found = append(found, o.Kind+"/"+o.Metadata.Name)
 		return nil
-	})
+	}})
 	return strings.Join(found, " "), err
 }
 
@@ -51,7 +53,8 @@ func TestAppendedObjectsKeepTheirFirstKeys(t *testing.T) {
 	const want = `{"action":"a","apiVersion":"v1","kind":"A"}{"apiVersion":"v1","kind":"B"}` +
 		`{"action":"c","allowed":["x"],"apiVersion":"v1","kind":"C"}`
 	var got string
-	err := Read("in", strings.NewReader(text), func(o Object) error { got += string(o.JSON); return nil })
+	visit := func(o Object) error { got += string(o.JSON); return nil }
+	err := Read("in", strings.NewReader(text), Options{Visit: visit})
 	if err != nil || got != want {
 		t.Errorf("got %s, %v; want %s", got, err, want)
 	}
@@ -60,7 +63,8 @@ func TestAppendedObjectsKeepTheirFirstKeys(t *testing.T) {
 func TestObjectThatResemblesAList(t *testing.T) {
 	const text = "apiVersion: a.io/v1\nitems:\n- milk\n- 2\nkind: ShoppingList\nmetadata:\n  name: a\n"
 	var got string
-	err := Read("in", strings.NewReader(text), func(o Object) error { got += string(o.JSON); return nil })
+	visit := func(o Object) error { got += string(o.JSON); return nil }
+	err := Read("in", strings.NewReader(text), Options{Visit: visit})
 	if err != nil || !strings.Contains(got, `"items":["milk",2],"kind":"ShoppingList"`) {
 		t.Errorf("got %s, %v", got, err)
 	}
@@ -97,5 +101,69 @@ func TestLongYAMLListKeepsItsOrder(t *testing.T) {
 	}
 	if got, err := summary(text); got != strings.Join(want, " ") || err != nil {
 		t.Errorf("got %q, %v", got, err)
+	}
+}
+
+func TestSkippedParts(t *testing.T) {
+	const (
+		a    = "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\n"
+		list = "apiVersion: v1\nitems:\n- metadata: {name: a}\nkind: PodList\n"
+		json = `{"apiVersion":"v1","kind":"Pod","metadata":{"name":"a"}}` + "\n"
+	)
+	for text, want := range map[string]string{
+		json + "Cluster info dumped to standard output":                                "line 2 is a message",
+		"Warning: v1 Endpoints is deprecated\n" + json:                                 "line 1 is a message",
+		list + "Cluster info dumped to standard output\n":                              "line 5 is a message",
+		list + "me@host:~$ \n\n":                                                       "line 5 is not YAML",
+		"a: b: c\n---\n" + a:                                                           "invalid YAML",
+		strings.Replace(list, "items:\n", "items:\n- a: b: c\n", 1):                    "line 3",
+		"==== START logs for d/a ====\nx\ny\n==== END logs for d/a ====\n" + a + "bye": "line 8 is not YAML",
+	} {
+		var got, skipped string
+		err := Read("in", strings.NewReader(text), Options{
+			Visit: func(o Object) error { got += o.Kind + "/" + o.Metadata.Name; return nil },
+			Skip:  func(problem error) { skipped += problem.Error() },
+		})
+		if err != nil || got != "Pod/a" || !strings.Contains(skipped, want) {
+			t.Errorf("%q: got %q, %v, and skipped %q; want %q", text, got, err, skipped, want)
+		}
+	}
+}
+
+func TestObjectsBeforeATruncatedLogAreKept(t *testing.T) {
+	for _, list := range []string{
+		"apiVersion: v1\nitems:\n- metadata: {name: a}\nkind: PodList\n",
+		`{"apiVersion":"v1","items":[{"metadata":{"name":"a"}}],"kind":"PodList"}` + "\n",
+	} {
+		got, err := summary(list + "==== START logs for d/a ====\nx")
+		if got != "Pod/a" || !errors.Is(err, errTruncatedLog) {
+			t.Errorf("%q: got %q, %v", list, got, err)
+		}
+	}
+}
+
+func TestLogMarkerAcrossABufferBoundary(t *testing.T) {
+	for size := 4060; size < 4100; size++ {
+		want, got := strings.Repeat("x", size), []byte{}
+		text := "==== START logs for d/a ====\n" + want + "==== END logs for d/a ====\n"
+		err := Read("in", strings.NewReader(text), Options{Log: func(_, _, _ string, log io.Reader) (err error) {
+			got, err = io.ReadAll(log)
+			return err
+		}})
+		if err != nil || string(got) != want {
+			t.Errorf("a line of %d bytes became %d: %v", size, len(got), err)
+		}
+	}
+}
+
+func TestObjectSizeLimit(t *testing.T) {
+	o := Options{Visit: func(Object) error { return nil }, MaxObjectBytes: 1 << 20}
+	item := `{"a":"` + strings.Repeat("x", 600<<10) + `"}`
+	if err := Read("in", strings.NewReader("["+item+","+item+","+item+"]"), o); err != nil {
+		t.Errorf("a long list: %v", err)
+	}
+	err := Read("in", strings.NewReader(`{"a":[`+item+","+item+"]}"), o)
+	if !strings.Contains(fmt.Sprint(err), "no complete object in 1 MiB") {
+		t.Errorf("a large object: %v", err)
 	}
 }

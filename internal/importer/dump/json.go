@@ -8,13 +8,13 @@ import (
 )
 
 // readJSON reads any number of concatenated documents.
-func readJSON(r io.Reader, depth int, visit func(Object) error) error {
+func (f *file) readJSON(r io.Reader, depth int) error {
 	for in := json.NewDecoder(r); ; {
 		first, err := in.Token()
 		if errors.Is(err, io.EOF) {
 			return nil
 		} else if err == nil {
-			err = newDocument(depth, visit).decode(in, first)
+			err = f.newDocument(depth).decode(in, first)
 		}
 		switch {
 		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
@@ -30,11 +30,11 @@ func readJSON(r io.Reader, depth int, visit func(Object) error) error {
 // decode reads the rest of a document after its first token.
 func (d *document) decode(in *json.Decoder, first json.Token) error {
 	if first == json.Delim('[') { // as jq .items prints it
-		d.header = Object{APIVersion: "v1", Kind: "List"}
+		d.header = bareList
 		return eachValue(in, d.item)
 	}
 	if first != json.Delim('{') {
-		return d.visit(Object{})
+		return d.Visit(Object{})
 	}
 	if err := eachField(in, func(name string) error { return d.decodeField(in, name) }); err != nil {
 		return err

@@ -18,6 +18,9 @@ type Object struct {
 	JSON       []byte   `json:"-"`
 }
 
+// bareList is the header of a top-level array.
+var bareList = Object{APIVersion: "v1", Kind: "List"}
+
 // Metadata is the part of an object's metadata that identifies and orders it.
 type Metadata struct {
 	Name            string                  `json:"name"`

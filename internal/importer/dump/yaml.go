@@ -13,8 +13,6 @@ import (
 	"sync"
 
 	"sigs.k8s.io/yaml"
-
-	"kuberow/internal/yamllimit"
 )
 
 var (
@@ -25,6 +23,9 @@ var (
 
 const versionKey = "apiVersion"
 
+// Troubleshoot redacts YAML as text. Its mask is not valid where a value starts, so the parser gets a stand-in.
+var mask, maskStandIn = []byte("***HIDDEN***"), []byte("kuberow_masked_value")
+
 // batchBytes is how much YAML is converted concurrently. The parser needs many times that in memory.
 const batchBytes = 256 << 10
 
@@ -34,13 +35,12 @@ type yamlSplitter struct {
 	*document
 	rest, entry fragment
 	inItems     bool
+	hasContent  bool // rest is more than comments
 	keys        []topKey
 	dashColumn  int // of the current entry
 
 	batch     []fragment // complete entries
 	batchSize int
-
-	aliases yamllimit.Budget
 }
 
 // topKey is a top-level key, and where its line starts in rest and in the file.
@@ -62,28 +62,48 @@ func (f *fragment) add(line []byte, offset int) {
 	f.text = append(f.text, line...)
 }
 
-// take converts the fragment to JSON and empties it.
-func (f *fragment) take() ([]byte, error) {
-	text, err := yaml.YAMLToJSONStrict(f.text)
-	if err != nil {
-		return nil, f.syntaxError()
+func toJSON(text []byte) ([]byte, error) {
+	if !bytes.Contains(text, maskStandIn) {
+		return yaml.YAMLToJSONStrict(text)
 	}
-	f.text = f.text[:0]
-	return text, nil
+	text, err := yaml.YAMLToJSON(text) // masking can make keys equal
+	return bytes.ReplaceAll(text, maskStandIn, mask), err
+}
+
+// takeRest converts the document without its entries, and empties it. It returns nil if the document was skipped.
+func (s *yamlSplitter) takeRest() ([]byte, error) {
+	rest := s.rest
+	s.rest.text = s.rest.text[:0]
+	if text, err := toJSON(rest.text); err == nil {
+		return text, nil
+	}
+	// A last line that belongs to no key, such as a shell's prompt, does not spoil the document.
+	body := rest.text[:bytes.LastIndexByte(bytes.TrimRight(rest.text, " \t\n"), '\n')+1]
+	if last := rest.text[len(body):]; !plainKey.Match(last) && bytes.IndexAny(last, " \t-") != 0 {
+		if text, err := toJSON(body); err == nil {
+			return text, s.skip(fmt.Errorf("line %d is not YAML", rest.offset+bytes.Count(body, newline)+1))
+		}
+	}
+	return nil, s.skip(rest.syntaxError())
 }
 
 // syntaxError parses an invalid fragment again, for an error with the file's line numbers.
 func (f *fragment) syntaxError() error {
-	_, err := yaml.YAMLToJSONStrict(append(bytes.Repeat([]byte("\n"), f.offset), f.text...))
+	_, err := toJSON(append(bytes.Repeat(newline, f.offset), f.text...))
 	return fmt.Errorf("invalid YAML: %w", err)
 }
 
-func readYAML(in *bufio.Reader, visit func(Object) error) error {
-	s := &yamlSplitter{document: newDocument(0, visit)}
+func (f *file) readYAML(in *bufio.Reader) error {
+	s := &yamlSplitter{document: f.newDocument(0)}
 	for offset := 0; ; {
 		text, readErr := in.ReadBytes('\n')
-		if readErr != nil && !errors.Is(readErr, io.EOF) {
-			return readErr
+		if errors.Is(readErr, errTruncatedLog) { // the document before it is complete
+			return errors.Join(readErr, s.endDocument())
+		} else if readErr != nil && !errors.Is(readErr, io.EOF) {
+			return errors.Join(readErr, s.endBatch())
+		}
+		if bytes.Contains(text, mask) {
+			text = bytes.ReplaceAll(text, mask, maskStandIn)
 		}
 		if bytes.IndexByte(text, '\r') >= 0 { // a lone CR ends a line too, and the parser reads only one document
 			text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
@@ -108,19 +128,24 @@ func (s *yamlSplitter) line(line []byte, offset int) (err error) {
 	switch inEntry := len(s.entry.text) > 0; {
 	case column == 0 && separator.Match(line):
 		err, line = s.endDocument(), bytes.TrimLeft(line[len("---"):], " \t") // a document can start on this line
+		s.hasContent = len(bytes.TrimSpace(line)) > 0
 	case column == 0 && plainKey.Match(line):
 		err = s.topLevelKey(line, offset)
+		s.hasContent = true
 	case inEntry && (blank || column > s.dashColumn):
 		s.entry.add(line, offset)
 		line = []byte("\n")
-	case s.inItems && dash:
+	case dash && (s.inItems || !s.hasContent):
+		if !s.hasContent {
+			s.header = bareList
+		}
 		err, s.dashColumn = s.endEntry(), column
 		s.entry.add(line, offset)
 		line = []byte("\n")
 	case bytes.HasPrefix(line, []byte("%YAML")):
 		line = []byte("\n")
 	case !blank:
-		err, s.inItems = s.endEntry(), false
+		err, s.inItems, s.hasContent = s.endEntry(), false, true
 	}
 	s.rest.add(line, offset)
 	return err
@@ -164,7 +189,7 @@ func (s *yamlSplitter) splitAppended() error {
 
 // checkAliases must precede the conversion of a fragment.
 func (s *yamlSplitter) checkAliases(f fragment) error {
-	if err := s.aliases.Check(f.text); err != nil {
+	if err := s.Aliases.Check(f.text); err != nil {
 		return fmt.Errorf("the object at line %d: %w", f.offset+1, err)
 	}
 	return nil
@@ -192,14 +217,17 @@ func (s *yamlSplitter) endBatch() error {
 	lists := make([][]byte, len(batch))
 	var converting sync.WaitGroup
 	for i, entry := range batch {
-		converting.Go(func() { lists[i], _ = yaml.YAMLToJSONStrict(entry.text) })
+		converting.Go(func() { lists[i], _ = toJSON(entry.text) })
 	}
 	converting.Wait()
 	for i, list := range lists {
-		if list == nil {
-			return batch[i].syntaxError()
+		var err error
+		if len(list) == 0 {
+			err = s.skip(batch[i].syntaxError())
+		} else {
+			err = s.item(list[1 : len(list)-1]) // a list of one
 		}
-		if err := s.item(list[1 : len(list)-1]); err != nil { // a list of one
+		if err != nil {
 			return err
 		}
 	}
@@ -211,9 +239,9 @@ func (s *yamlSplitter) endDocument() error {
 		return err
 	}
 	d := s.document
-	s.document, s.inItems, s.keys = newDocument(0, d.visit), false, nil
-	text, err := s.rest.take()
-	if err != nil || string(text) == "null" {
+	s.document, s.inItems, s.keys = d.newDocument(0), false, nil
+	text, err := s.takeRest()
+	if err != nil || text == nil || string(text) == "null" {
 		return err
 	}
 	in := json.NewDecoder(bytes.NewReader(text))
