@@ -6,7 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"sync/atomic"
+	"time"
 
+	"github.com/jmoiron/sqlx"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -23,6 +26,9 @@ import (
 
 const baselineSetting = "import-baseline"
 
+// heldRetry is how often a controller whose deletions are held plans them again.
+const heldRetry = 5 * time.Second
+
 // baseline describes an imported cluster at the first start of its fork. The fork should change only in response to
 // its user, although the simulator cannot reproduce the source's containers, and the import may be incomplete.
 type baseline struct {
@@ -32,6 +38,8 @@ type baseline struct {
 
 	saved     bool
 	addresses map[string][]corev1.NodeAddress
+	db        *sqlx.DB
+	touched   atomic.Bool // see isTouched
 }
 
 // virtualNodes knows which nodes this server runs.
@@ -56,7 +64,7 @@ func (n *virtualNodes) loadBaseline(ctx context.Context) error {
 		return nil
 	}
 	db, b := n.store.Reader(), &baseline{Revision: n.store.Revision(), addresses: map[string][]corev1.NodeAddress{}}
-	n.baseline = b
+	n.baseline, b.db = b, db
 	var text []byte
 	err := db.GetContext(ctx, &text, `SELECT value FROM setting WHERE name = ?`, baselineSetting)
 	if b.saved = err == nil; b.saved {
@@ -85,6 +93,9 @@ func (a *apiServer) adoptNodes(ctx context.Context) error {
 		}
 	}
 	if err != nil || b.saved {
+		return err
+	}
+	if err := a.fillGaps(ctx); err != nil {
 		return err
 	}
 	text, err := json.Marshal(b)
@@ -138,20 +149,63 @@ func (b *baseline) restrain(all []controllers.Controller) {
 		kubelet.Name: b.isUntouchedPod, "garbage-collector-controller": b.lacksOwner,
 	}
 	for i, c := range all {
-		if hide := filters[c.Name]; hide != nil {
-			all[i].Step = func(v controllers.View, keys []controllers.Key) controllers.Outcome {
-				hidden := func(k controllers.Key) bool { return hide(v, k) }
-				return c.Step(v, slices.DeleteFunc(slices.Clone(keys), hidden))
+		all[i].Step = func(v controllers.View, keys []controllers.Key) controllers.Outcome {
+			if hide := filters[c.Name]; hide != nil {
+				keys = slices.DeleteFunc(slices.Clone(keys), func(k controllers.Key) bool { return hide(v, k) })
 			}
+			return b.holdDeletions(v, c.Step(v, keys))
 		}
 	}
 }
 
+// holdDeletions postpones each key whose plan would delete an object or finish a deletion, until the user changes
+// something. A dump can be years old or taken in mid-rollout, so evictions and cleanups are often due at once.
+func (b *baseline) holdDeletions(v controllers.View, out controllers.Outcome) controllers.Outcome {
+	if b.touched.Load() {
+		return out
+	}
+	held := map[controllers.Key]bool{}
+	for _, w := range out.Writes {
+		if w.Verb == controllers.Delete || w.Name != "" && isTerminating(v.Get(w.Resource, w.Namespace, w.Name)) {
+			held[w.Key] = true
+		}
+	}
+	if len(held) == 0 || b.isTouched(v.Context()) {
+		return out
+	}
+	for key := range held {
+		out.RequeueAt(key, v.Now().Add(heldRetry))
+	}
+	out.Writes = slices.DeleteFunc(out.Writes, func(w controllers.Write) bool { return held[w.Key] })
+	return out
+}
+
+func isTerminating(obj runtime.Object) bool {
+	m, ok := obj.(metav1.Object)
+	return ok && m.GetDeletionTimestamp() != nil
+}
+
+// isTouched reports whether anything but the control plane has written to the fork, or has moved its clock.
+func (b *baseline) isTouched(ctx context.Context) (touched bool) {
+	// The controllers' views may hold every connection. The caller tries again later.
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	err := b.db.GetContext(ctx, &touched, `SELECT EXISTS (SELECT * FROM clock_step) OR EXISTS (
+		SELECT * FROM request WHERE revision > ? AND step = 0 AND (user NOT LIKE 'system:%' OR impersonator <> ''
+			OR user LIKE 'system:serviceaccount:%' AND user NOT LIKE 'system:serviceaccount:kube-system:%'))`,
+		b.Revision)
+	if err == nil && touched {
+		b.touched.Store(true)
+	}
+	return b.touched.Load()
+}
+
 func (b *baseline) isUntouchedPod(v controllers.View, k controllers.Key) bool {
 	pod, _ := v.Get(controllers.Pods, k.Namespace, k.Name).(*corev1.Pod)
-	if pod == nil || pod.DeletionTimestamp != nil {
-		return false
-	}
+	return pod != nil && pod.DeletionTimestamp == nil && b.isUnchanged(pod)
+}
+
+func (b *baseline) isUnchanged(pod *corev1.Pod) bool {
 	revision, err := wire.ParseRevision(pod.ResourceVersion)
 	return err == nil && revision <= b.Revision
 }
