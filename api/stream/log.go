@@ -16,6 +16,9 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 )
 
+// logArchive is implemented by Nodes that may have a pod's log although its node is unknown.
+type logArchive interface{ HasImportedLogs() bool }
+
 // log serves pods/log. Nothing is written before the node gave the first
 // bytes, so that its refusal can still become a Status.
 func (h *Handler) log(w http.ResponseWriter, r *http.Request, info *request.RequestInfo) error {
@@ -38,8 +41,10 @@ func (h *Handler) log(w http.ResponseWriter, r *http.Request, info *request.Requ
 		w.WriteHeader(http.StatusNoContent) // there is nothing, and nowhere to ask for more
 		return nil
 	}
-	if err := h.onNode(r, pod); err != nil {
-		return err
+	if archive, ok := h.Nodes.(logArchive); !ok || !archive.HasImportedLogs() {
+		if err := h.onNode(r, pod); err != nil {
+			return err
+		}
 	}
 	if websocket.IsWebSocketUpgrade(r) {
 		return h.logSocket(w, r, pod, options)

@@ -60,6 +60,7 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 		return err
 	}
 	a.router = nodeRouter{mode: a.mode, imported: a.stored.importedFrom != "", kubelet: a.leader.kubelet.Load}
+	a.router.nodes = a.nodes
 	a.router.remote = a.kubeletClient()
 	streams := &stream.Handler{Nodes: a.router, Fail: writeError}
 	if err := a.serveCustom(ctx, streams); err != nil {

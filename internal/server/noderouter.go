@@ -23,6 +23,7 @@ import (
 type nodeRouter struct {
 	mode     mode
 	imported bool
+	nodes    *virtualNodes
 	kubelet  func() *kubelet.Kubelet // returns nil until the leader's kubelet has started
 	remote   *kubelets.Client        // nil unless the nodes are real
 }
@@ -42,7 +43,7 @@ func (r nodeRouter) kubeletOf(string) (*kubelet.Kubelet, error) {
 			"no containers run in a historical view; query the running cluster")
 	}
 	if r.mode == inert {
-		return nil, apierrors.NewServiceUnavailable("an imported cluster has no containers or logs; query its source")
+		return nil, apierrors.NewServiceUnavailable("an imported cluster has no containers; query its source")
 	}
 	k := r.kubelet()
 	if k == nil {
@@ -52,6 +53,9 @@ func (r nodeRouter) kubeletOf(string) (*kubelet.Kubelet, error) {
 }
 
 func (r nodeRouter) Logs(ctx context.Context, pod *corev1.Pod, o *corev1.PodLogOptions, w io.Writer) error {
+	if handled, err := r.nodes.importedLog(ctx, pod, o, w); handled {
+		return err
+	}
 	if r.remote != nil {
 		return r.remote.Logs(ctx, pod, o, w)
 	}
