@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"kuberow/internal/datadir"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/ripple"
 )
@@ -51,6 +52,7 @@ type chunk struct {
 	Last     int64     `json:"last"`              // the newest revision
 	Whole    bool      `json:"whole"`             // what came before is void
 	Asks     bool      `json:"asks"`              // the page may ask in SQL
+	Imported bool      `json:"imported"`          // the cluster is a read-only import
 }
 
 type feed struct {
@@ -72,6 +74,10 @@ const turnsKept = 100
 
 // run follows the store until ctx ends.
 func (f *feed) run(ctx context.Context) error {
+	imported := datadir.IsImport(ctx, f.store.Reader())
+	f.mu.Lock()
+	f.all.Imported = imported
+	f.mu.Unlock()
 	for {
 		f.mu.Lock()
 		last := f.all.Last

@@ -69,7 +69,7 @@ func (p *Page) save(ctx context.Context) ([]byte, error) {
 		return file
 	}
 	var script []byte
-	for _, name := range []string{"format", "focus", "table", "object", "sql", "page"} {
+	for _, name := range []string{"format", "focus", "table", "object", "sql", "imported", "page"} {
 		script = append(script, part(name+".js")...)
 	}
 	var out bytes.Buffer
@@ -110,6 +110,7 @@ func (p *Page) answersToSave(ctx context.Context) (*answers, error) {
 		first = max(whole.First, whole.Commands[from].Revision-1)
 	}
 	a.Feed = &chunk{First: first, Marks: whole.Marks[first-whole.First:], Commands: whole.Commands[from:], Last: whole.Last, Whole: true}
+	a.Feed.Imported = whole.Imported
 	for _, r := range a.Ripples {
 		if err := p.saveRows(ctx, a, r); err != nil {
 			return nil, err

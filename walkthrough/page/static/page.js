@@ -183,7 +183,7 @@ function shelves() {
 
 // One tick an entry; a short one made no revision.
 function raft() {
-  const { index, term, lanes } = state.log, n = Math.min(lanes?.length || 0, sizes.raft / 7 - 4 | 0);
+  const { index, term, lanes } = state.log, n = Math.min(lanes?.length || 0, Math.max(0, sizes.raft / 7 - 4 | 0));
   $('#raft div').innerHTML = !n ? '' : `<p><svg height="16" width="${n * 7}">${lanes.slice(-n).map((l, i) => `<path d="M${i * 7 + 2} 14V${l ? 2 : 10}" stroke="${l ? hue(l) : 'var(--line)'}"/>`).join('')}</svg></p>`;
   $('#raft small').textContent = `Entry ${index}, term ${term}, committed.`;
 }
@@ -279,6 +279,7 @@ function show() {
   if (!sizes.window || document.documentElement.classList.contains('open') !== opens()) { document.documentElement.classList.toggle('open', opens()); measure(); }
   document.documentElement.classList.toggle('then', at < feed.last);
   document.documentElement.classList.toggle('empty', !command);
+  document.documentElement.classList.toggle('imported', !command && !!feed.imported);
   document.documentElement.classList.toggle('playing', !!playing);
   $('#where').textContent = !connected ? `Disconnected, retrying. Showing revision ${at}` : past ? `History: revision ${at} of ${feed.last}` : `Revision ${at}`;
   $('#live').setAttribute('aria-pressed', at === feed.last && connected);
@@ -294,7 +295,9 @@ function show() {
   const path = `state?${query({ at, kind: view.kind, namespace: view.namespace, filter: view.filter, page: view.page })}`;
   if (state?.path !== path) want('state', path, (s, error) => {
     if (!s) return view.kind !== 'pods' && /unknown resource/.test(error.message) ? go({ kind: 'pods' }) : write($('#rows pre'), esc(error.message));
+    const opening = !state && feed.imported && !location.hash;
     state = { ...s, path, got: performance.now() };
+    if (opening && s.failing.length && s.failing.every(f => f.kind !== 'pods')) return go({ kind: s.failing[0].kind });
     cluster();
   });
   if (!saved) redraw($('#logs'), lanes);
@@ -305,15 +308,17 @@ function cluster() {
   drawn.wide = sizes.window;
   redraw($('#nodes'), shelves);
   drawFailures(state.failing);
-  drawTable(state, view, state.at + (view.at || saved ? 0 : (performance.now() - state.got) / 1000 | 0));
+  if (feed.imported && !commandOf(state.revision)) drawImport(state);
+  drawTable(state, view, state.at + (view.at || saved || feed.imported ? 0 : (performance.now() - state.got) / 1000 | 0));
   raft();
 }
 function nothing() {
+  $('#lanes').innerHTML = ''; $('#lanes').style.height = 0;
+  drawn = { upto: 0, strip: drawn.strip, wide: drawn.wide };
+  if (feed.imported) return;
   write($('#title'), 'No commands yet.');
   $('#sentence').textContent = 'Run a kubectl command to see every write it causes.';
   write($('#query'), copy('$', 'kuberow kubectl create deployment hello --image=nginx'));
-  $('#lanes').innerHTML = ''; $('#lanes').style.height = 0;
-  drawn = { upto: 0, strip: drawn.strip, wide: drawn.wide };
   document.title = 'kuberow: no commands yet';
 }
 function tell(r, at) {
@@ -338,7 +343,8 @@ function go(change) {
 function read() {
   const q = new URLSearchParams(location.hash.slice(1)), n = k => +q.get(k) || null;
   Object.assign(view, { at: n('at') && Math.max(feed.first, Math.min(feed.last, n('at'))), row: n('row'), other: n('other'), entry: !saved && /^\d+-\d+$/.test(q.get('entry')) ? q.get('entry') : null,
-    kind: q.get('kind') || 'pods', namespace: q.get('namespace'), filter: q.get('filter'), page: n('page'),
+    kind: q.get('kind') || 'pods', filter: q.get('filter'), page: n('page'),
+    namespace: q.get('namespace') ?? (feed.imported && !saved ? '*' : null),
     tab: Object.hasOwn(TABS, q.get('tab')) ? q.get('tab') : null, sql: q.get('sql') });
 }
 
