@@ -191,7 +191,8 @@ func (b *baseline) isTouched(ctx context.Context) (touched bool) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	err := b.db.GetContext(ctx, &touched, `SELECT EXISTS (SELECT * FROM clock_step) OR EXISTS (
-		SELECT * FROM request WHERE revision > ? AND step = 0 AND (user NOT LIKE 'system:%' OR impersonator <> ''
+		SELECT * FROM request WHERE revision > ? AND step = 0 AND (
+			user NOT LIKE 'system:%' OR user = 'system:admin' OR impersonator <> ''
 			OR user LIKE 'system:serviceaccount:%' AND user NOT LIKE 'system:serviceaccount:kube-system:%'))`,
 		b.Revision)
 	if err == nil && touched {
