@@ -2,7 +2,7 @@
 // tests on Docker download nothing. It needs Linux and the Debian packages that its errors name.
 //
 // A stand-in never has the name of the image that it imitates: it is either loaded under [Repository] or pulled from
-// a [Registry] on loopback.
+// a [Registry] on loopback. The exception is the test bed, whose machines keep their images only until they stop.
 package images
 
 import (
