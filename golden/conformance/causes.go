@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 )
@@ -11,6 +13,28 @@ import (
 type cause struct {
 	tests *regexp.Regexp
 	text  string
+}
+
+var privilegedTests = regexp.MustCompile(`Job should allow to use (a|the) pod failure policy`)
+
+// testbedCauses lists the test bed's limitations, which depend on the version of its kubelet.
+func testbedCauses(ctx context.Context, nodeTools string) ([]cause, error) {
+	out, err := exec.CommandContext(ctx, filepath.Join(nodeTools, "kubelet"), "--version").Output()
+	var minor int
+	if err == nil {
+		_, err = fmt.Sscanf(string(out), "Kubernetes v1.%d", &minor)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the kubelet's version: %w", err)
+	}
+	causes := []cause{{privilegedTests, "the test needs a privileged container, which the test bed rejects"}}
+	for needed := minor + 1; needed <= suiteMinorVersion; needed++ {
+		causes = append(causes, cause{
+			regexp.MustCompile(fmt.Sprintf(`\[MinimumKubeletVersion:1\.%d\]`, needed)),
+			fmt.Sprintf("the test needs kubelet 1.%d, and the workers have 1.%d", needed, minor),
+		})
+	}
+	return causes, nil
 }
 
 // findCauses detects limitations without kuberow, so that a failure is excused only where its cause is present.
@@ -26,7 +50,7 @@ func findCauses(ctx context.Context) []cause {
 		return nil
 	}
 	return []cause{{
-		tests: regexp.MustCompile(`Job should allow to use (a|the) pod failure policy`),
+		tests: privilegedTests,
 		text:  "the test needs a privileged container, and docker run --privileged fails here: " + firstLine(string(out)),
 	}}
 }

@@ -13,34 +13,59 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// cluster is a kuberow server for one group of tests.
+// cluster is a control plane for one group of tests.
 type cluster struct {
 	options
 	dir        string
 	host, port string // of the API server
+	network    string // the path of the test bed's network namespace, if there is one
 }
 
-func (c *cluster) data() string       { return filepath.Join(c.dir, "data") }
-func (c *cluster) kubeconfig() string { return filepath.Join(c.data(), "kubeconfig") }
+func (c *cluster) data() string { return filepath.Join(c.dir, "data") }
+
+func (c *cluster) kubeconfig() string {
+	if c.upstream != "" {
+		return filepath.Join(c.dir, "admin.conf")
+	}
+	return filepath.Join(c.data(), "kubeconfig")
+}
+
+// command returns a command that can reach the API server.
+func (c *cluster) command(ctx context.Context, name string, args ...string) *exec.Cmd {
+	if c.network != "" {
+		name, args = "nsenter", append([]string{"--net=" + c.network, name}, args...)
+	}
+	return exec.CommandContext(ctx, name, args...)
+}
+
+func (c *cluster) start(ctx context.Context) (stop func(), err error) {
+	if c.kubelet() {
+		return c.startTestbed(ctx)
+	}
+	args := []string{"serve", "--data-dir", c.data(), "--secure-port=0", "--nodes=2", "--container-runtime", c.runtime}
+	server := exec.Command(c.kuberow, append(args, c.serveFlags...)...)
+	return startDaemon(ctx, server, filepath.Join(c.dir, "kuberow.log"), "kuberow: ready")
+}
 
 // test starts the cluster, runs the tests and checks the database. A failed test is not an error here.
 func (c *cluster) test(ctx context.Context, g group, results string) error {
 	if err := os.Mkdir(c.dir, 0o755); err != nil {
 		return err
 	}
-	args := []string{"serve", "--data-dir", c.data(), "--secure-port=0", "--nodes=2", "--container-runtime", c.runtime}
-	server := exec.Command(c.kuberow, append(args, c.serveFlags...)...)
-	stop, err := startDaemon(ctx, server, filepath.Join(c.dir, "kuberow.log"), "kuberow: ready")
+	stop, err := c.start(ctx)
 	if err != nil {
 		return err
 	}
 	defer stop()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	if !c.docker() {
+	if c.simulated() {
 		if err := c.runServers(ctx); err != nil {
 			return err
 		}
+	}
+	if c.upstream != "" {
+		return c.runGinkgo(ctx, g, results)
 	}
 	go c.compactPeriodically(ctx)
 	if err := c.runGinkgo(ctx, g, results); err != nil {
@@ -65,7 +90,7 @@ func (c *cluster) runGinkgo(ctx context.Context, g group, results string) error 
 		return err
 	}
 	defer log.Close()
-	cmd := exec.CommandContext(ctx, filepath.Join(c.tools, "ginkgo"),
+	cmd := c.command(ctx, filepath.Join(c.tools, "ginkgo"),
 		"--procs", strconv.Itoa(min(g.workers, len(g.tests))), "--focus", g.focus(),
 		"--seed=1", "--timeout=4h", "--no-color", "--silence-skips", c.tests, "--",
 		"--kubeconfig", c.kubeconfig(), "--kubectl-path", kubectl, "--provider=local", "--disable-log-dump",
@@ -93,7 +118,7 @@ func (c *cluster) compactPeriodically(ctx context.Context) {
 
 // compactAfter waits, and then compacts up to the revision from before the wait.
 func (c *cluster) compactAfter(ctx context.Context, delay time.Duration) error {
-	get := exec.CommandContext(ctx, c.kubectl, "--kubeconfig", c.kubeconfig(), "get", "--raw=/api/v1/nodes?limit=1")
+	get := c.command(ctx, c.kubectl, "--kubeconfig", c.kubeconfig(), "get", "--raw=/api/v1/nodes?limit=1")
 	out, err := get.Output()
 	if err != nil {
 		return err
@@ -107,7 +132,7 @@ func (c *cluster) compactAfter(ctx context.Context, delay time.Duration) error {
 		return ctx.Err()
 	case <-time.After(delay):
 	}
-	compact := exec.CommandContext(ctx, c.kuberow, "compact", list.ResourceVersion, "--data-dir", c.data())
+	compact := c.command(ctx, c.kuberow, "compact", list.ResourceVersion, "--data-dir", c.data())
 	if out, err := compact.CombinedOutput(); err != nil {
 		return fmt.Errorf("%w: %s", err, out)
 	}

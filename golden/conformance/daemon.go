@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-const daemonTimeout = 3 * time.Minute
+const daemonTimeout = 10 * time.Minute
 
 // startDaemon starts a server and waits until its log contains ready.
 func startDaemon(ctx context.Context, cmd *exec.Cmd, logPath, ready string) (stop func(), err error) {

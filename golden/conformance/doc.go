@@ -8,6 +8,9 @@
 // simulated pods it runs the tests in tests.txt, and servers.go runs upstream's webhook servers at their pods'
 // addresses. Arguments after -- are passed to kuberow serve.
 //
+// With -runtime kubelet each cluster has two stock workers, on the machines of golden/internal/testbed. -upstream then
+// replaces kuberow with upstream's control plane, to show which failures the machines cause.
+//
 // The exit status is 1 if a test did not pass and causes.go finds no cause in the machine, and 2 if the tests could
 // not run. Databases, logs and reports are kept unless every test passed.
 package main

@@ -15,17 +15,25 @@ const (
 	engineSocket = "unix:///run/conformance.sock"
 )
 
+// useRegistry makes the tests take their images from the top level of one registry, and use no proxy.
+func useRegistry(dir, host string) error {
+	const list = "promoterE2eRegistry: %[1]s\ngcRegistry: %[1]s\ngcEtcdRegistry: %[1]s\n"
+	path := filepath.Join(dir, "registries.yaml")
+	return errors.Join(
+		os.WriteFile(path, fmt.Appendf(nil, list, host), 0o644),
+		os.Setenv("KUBE_TEST_REPO_LIST", path),
+		os.Setenv("NO_PROXY", "*"),
+	)
+}
+
 // startEngine starts a registry and a Docker engine, and sets the environment so that later commands use them.
 func startEngine(ctx context.Context, o options, dir string) (stop func(), err error) {
-	config, registries := filepath.Join(dir, "daemon.json"), filepath.Join(dir, "registries.yaml")
-	const list = "promoterE2eRegistry: %[1]s\ngcRegistry: %[1]s\ngcEtcdRegistry: %[1]s\n"
+	config := filepath.Join(dir, "daemon.json")
 	if err := errors.Join(
 		os.WriteFile(config, []byte("{}"), 0o644),
-		os.WriteFile(registries, fmt.Appendf(nil, list, registry), 0o644),
-		os.Setenv("KUBE_TEST_REPO_LIST", registries),
+		useRegistry(dir, registry),
 		os.Setenv("DOCKER_HOST", engineSocket),
 		os.Setenv("DOCKER_CONFIG", dir),
-		os.Setenv("NO_PROXY", "*"),
 		os.Unsetenv("DOCKER_CONTEXT"),
 		os.Unsetenv("DOCKER_TLS_VERIFY"),
 		os.Unsetenv("DOCKER_CERT_PATH"),

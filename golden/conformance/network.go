@@ -31,6 +31,9 @@ func isolate(o options) error {
 		return nil
 	}
 	args := []string{"--net", "--map-root-user", "sh", "-ec", simulatedSetup, "sh"}
+	if o.kubelet() { // the test bed has its own namespaces, and must outlive this process to remove its cgroups
+		args = []string{"--net"}
+	}
 	if o.docker() {
 		args = []string{"--net", "--pid", "--mount-proc", "--kill-child", "sh", "-ec", dockerSetup, "sh"}
 	}
@@ -38,6 +41,9 @@ func isolate(o options) error {
 	if out, err := trial.CombinedOutput(); err != nil {
 		if o.docker() {
 			return fmt.Errorf("a private Docker engine needs Linux, root, unshare and ip: %w: %s", err, out)
+		}
+		if o.kubelet() {
+			return fmt.Errorf("the test bed needs Linux, root and unshare: %w: %s", err, out)
 		}
 		fmt.Printf("Leaving out the webhook tests, which need Linux, unshare and ip: %v: %s\n", err, out)
 		return nil

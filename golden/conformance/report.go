@@ -98,6 +98,18 @@ func (r *report) allPassed() bool {
 	return !slices.ContainsFunc(r.names, func(name string) bool { return r.results[name].outcome != passed })
 }
 
+// save writes one line per test, sorted by name: the name, the outcome and any reason, separated by tabs.
+func (r *report) save(path string) error {
+	if path == "" {
+		return nil
+	}
+	var text []byte
+	for _, name := range slices.Sorted(slices.Values(r.names)) {
+		text = fmt.Appendf(text, "%s\t%s\t%s\n", name, r.results[name].outcome, r.results[name].reason)
+	}
+	return os.WriteFile(path, text, 0o644)
+}
+
 // summarize prints the tests that did not pass and a table. It returns errFailed unless each of them is explained.
 func (r *report) summarize(w io.Writer) error {
 	var text strings.Builder

@@ -2,12 +2,26 @@ package main
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/onsi/ginkgo/v2/types"
 )
+
+func TestSavedResultsAreSortedAndComplete(t *testing.T) {
+	r := report{names: []string{"c", "b", "a"}, results: map[string]result{"a": {passed, ""}, "c": {failed, "why"}}}
+	path := filepath.Join(t.TempDir(), "results.tsv")
+	if err := r.save(path); err != nil {
+		t.Fatal(err)
+	}
+	const want = "a\tpassed\t\nb\tNOT RUN\t\nc\tFAILED\twhy\n"
+	if got, err := os.ReadFile(path); err != nil || string(got) != want {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+}
 
 func TestOnlyPassedAndExplainedTestsSucceed(t *testing.T) {
 	for _, c := range []struct {

@@ -12,6 +12,9 @@ import (
 // conformanceTests is the size of upstream's suite. Checking it detects a package that internal/e2e does not import.
 const conformanceTests = 462
 
+// suiteMinorVersion is that of k8s.io/kubernetes in go.mod.
+const suiteMinorVersion = 37
+
 var (
 	//go:embed tests.txt
 	simulatedTests string
@@ -56,12 +59,14 @@ func suiteTests(o options) ([]string, error) {
 		return nil, fmt.Errorf("%s has %d conformance tests, expected %d", o.tests, n, conformanceTests)
 	}
 	switch {
-	case o.suite == "conformance" && (o.docker() || o.focus != ""):
+	case o.suite == "conformance" && (!o.simulated() || o.focus != ""):
 		return matching(all, conformance), nil
 	case o.suite == "conformance":
 		return parseList(simulatedTests), nil
 	case o.suite != "networkpolicy" && o.suite != "sample":
 		return nil, fmt.Errorf("unknown suite %q: use conformance, networkpolicy or sample", o.suite)
+	case o.suite == "sample" && o.kubelet(): // its CNI plugin does not enforce NetworkPolicy
+		return matching(parseList(sampleTests), conformance), nil
 	case !o.docker():
 		return nil, fmt.Errorf("the %s suite needs RUNTIME=docker", o.suite)
 	case o.suite == "sample":
@@ -89,7 +94,7 @@ func groupTests(o options, names []string) []group {
 	parallel, serial := group{name: "parallel", workers: o.workers}, group{name: "serial", workers: 1}
 	for _, name := range names {
 		// The webhook servers of simulated pods all listen on the same port of this machine.
-		if strings.Contains(name, "[Serial]") || !o.docker() && webhookTest.MatchString(name) {
+		if strings.Contains(name, "[Serial]") || o.simulated() && webhookTest.MatchString(name) {
 			serial.tests = append(serial.tests, name)
 		} else {
 			parallel.tests = append(parallel.tests, name)
