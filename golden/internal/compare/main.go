@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -27,6 +28,8 @@ type options struct {
 	settings  settings
 	out, page string
 	render    string
+	nodes     int
+	steady    time.Duration
 }
 
 func main() {
@@ -57,6 +60,9 @@ func run(ctx context.Context, args []string, stdout, progress io.Writer) error {
 	if err := os.MkdirAll(o.out, 0o755); err != nil {
 		return err
 	}
+	if o.nodes > 0 {
+		return compareNodes(ctx, o, stdout, progress)
+	}
 	var r *results
 	if o.render != "" {
 		r, err = readResults(o.render)
@@ -77,7 +83,7 @@ func parseOptions(args []string) (o options, err error) {
 	kineFsync := flags.Bool("kine-fsync", false, "make kine fsync every commit, which it does not do by default")
 	bin := flags.String("bin", "bin", "directory of the binaries")
 	o.binaries = map[string]*string{}
-	for _, name := range []string{kuberow, apiserver, etcd, kine} {
+	for _, name := range []string{kuberow, apiserver, etcd, kine, controllerManager, scheduler} {
 		o.binaries[name] = flags.String(name, "", "path of the "+name+" binary (default: in -bin)")
 	}
 	flags.IntVar(&o.settings.Writes, "writes", 2000, "requests per write test, limited to the number of pods")
@@ -86,6 +92,8 @@ func parseOptions(args []string) (o options, err error) {
 	flags.IntVar(&o.settings.Changes, "changes", 1000, "changes sent to the watchers")
 	flags.IntVar(&o.settings.Starts, "starts", 3, "starts per start-up test; 0 skips those tests")
 	flags.DurationVar(&o.settings.Idle, "idle", 5*time.Second, "time to wait before measuring idle memory")
+	flags.IntVar(&o.nodes, "nodes", 0, "compare whole control planes with this many nodes, and only print the results")
+	flags.DurationVar(&o.steady, "steady", time.Minute, "with -nodes, time to keep running once all pods are ready")
 	flags.StringVar(&o.out, "out", "bin", "directory for comparison.{json,md,svg} and the servers' temporary data")
 	flags.StringVar(&o.page, "page", "", "Markdown page to update; the chart is written next to it")
 	flags.StringVar(&o.render, "render", "", "render this "+resultsFile+" instead of measuring")
@@ -97,6 +105,9 @@ func parseOptions(args []string) (o options, err error) {
 	}
 	if s := o.settings; min(s.Writes, s.Gets, s.Lists, s.Changes) < 1 || s.Starts < 0 || s.Idle < 0 {
 		return o, errors.New("-writes, -gets, -lists and -changes must be positive, and -starts and -idle at least 0")
+	}
+	if o.nodes < 0 || o.nodes > 0 && (o.page != "" || o.render != "" || runtime.GOOS != "linux") {
+		return o, errors.New("-nodes must be positive, needs Linux, and cannot be used with -page or -render")
 	}
 	for name, path := range o.binaries {
 		if *path == "" {

@@ -19,6 +19,7 @@ type unit string
 const (
 	perSecond    unit = "/s"
 	milliseconds unit = " ms"
+	seconds      unit = " s"
 	mebibytes    unit = " MiB"
 )
 

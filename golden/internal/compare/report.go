@@ -21,7 +21,7 @@ func report(r *results) string {
 			"Above 1, kuberow is faster or uses less memory.\n")
 	}
 	for _, size := range r.Sizes {
-		writeSize(&b, r, size)
+		writeSize(&b, r, size, r.metrics())
 	}
 	if len(r.Sizes) > 1 {
 		writeScaling(&b, r)
@@ -29,14 +29,14 @@ func report(r *results) string {
 	return b.String()
 }
 
-func writeSize(b *strings.Builder, r *results, size int) {
+func writeSize(b *strings.Builder, r *results, size int, metrics []metric) {
 	fmt.Fprintf(b, "\n### %s\n\n", pods(size))
 	columns := systemNames(r.Systems)
 	if r.hasRatios() {
 		columns = append(columns, "Ratio")
 	}
 	writeHeader(b, columns)
-	for _, m := range r.metrics() {
+	for _, m := range metrics {
 		cells := []string{m.label}
 		for _, s := range r.Systems {
 			cells = append(cells, m.format(s.Values[size][m.id]))

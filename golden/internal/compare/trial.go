@@ -24,7 +24,7 @@ func measureAll(ctx context.Context, o options, progress io.Writer) (*results, e
 		for i, s := range o.systems {
 			fmt.Fprintf(progress, "%s, %s\n", s.name, pods(size))
 			t := trial{&cluster{system: s, binaries: o.binaries}, size, o.settings, values{}, progress}
-			if err := t.run(ctx, o.out); err != nil {
+			if err := t.run(ctx, o.out, t.startEmpty, t.idle, t.withPeakMemory(t.load), t.restart); err != nil {
 				return nil, fmt.Errorf("%s, %s: %w", s.name, pods(size), err)
 			}
 			r.Systems[i].Values[size] = t.values
@@ -54,7 +54,7 @@ func runSteps(ctx context.Context, steps ...step) error {
 }
 
 // run keeps the cluster's files below dir. The system's temporary directory is often in memory, where fsync is free.
-func (t *trial) run(ctx context.Context, dir string) (err error) {
+func (t *trial) run(ctx context.Context, dir string, steps ...step) (err error) {
 	c := t.cluster
 	if c.dir, err = os.MkdirTemp(dir, "compare-"); err != nil {
 		return err
@@ -63,7 +63,7 @@ func (t *trial) run(ctx context.Context, dir string) (err error) {
 	if c.endpoint, err = writeCredentials(c.dir); err != nil {
 		return err
 	}
-	if err := runSteps(ctx, t.startEmpty, t.idle, t.loadWithPeakMemory, t.restart); err != nil {
+	if err := runSteps(ctx, steps...); err != nil {
 		return fmt.Errorf("%w%s", err, c.logTails())
 	}
 	return c.stop()
@@ -108,10 +108,8 @@ func (t *trial) timeStarts(ctx context.Context, m metric, shutDown func() error)
 }
 
 func (t *trial) idle(ctx context.Context) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(t.settings.Idle):
+	if err := sleep(ctx, t.settings.Idle); err != nil {
+		return err
 	}
 	resident, err := residentMiB(t.cluster.pids())
 	if err != nil {
@@ -121,12 +119,16 @@ func (t *trial) idle(ctx context.Context) error {
 	return nil
 }
 
+func (t *trial) withPeakMemory(load step) step {
+	return func(ctx context.Context) error { return t.loadWithPeakMemory(ctx, load) }
+}
+
 // loadWithPeakMemory samples the sum over all processes. Adding up their separate peaks would overstate it.
-func (t *trial) loadWithPeakMemory(ctx context.Context) error {
+func (t *trial) loadWithPeakMemory(ctx context.Context, load step) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	done := make(chan error)
-	go func() { done <- t.load(ctx) }()
+	go func() { done <- load(ctx) }()
 	for peak := 0.0; ; {
 		resident, err := residentMiB(t.cluster.pids())
 		if err != nil {

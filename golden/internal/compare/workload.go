@@ -17,12 +17,14 @@ const (
 	// podPrefix starts with a rare letter, which makes searching a response for it cheap.
 	podPrefix = "zpod-"
 
+	namespace   = `{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"bench"}}`
 	podTemplate = `{"apiVersion":"v1","kind":"Pod","metadata":{"name":%q,"labels":{"app":"bench","shard":"s%d"}},` +
 		`"spec":{"nodeName":"bench-node","automountServiceAccountToken":false,"tolerations":[{"operator":"Exists"}],` +
-		`"containers":[{"name":"c","image":"registry.example/app:1","args":["serve","--port=8080"],` +
+		containers + `}}`
+	containers = `"containers":[{"name":"c","image":"registry.example/app:1","args":["serve","--port=8080"],` +
 		`"env":[{"name":"A","value":"1"},{"name":"B","value":"two"}],"ports":[{"containerPort":8080,"name":"http"}],` +
 		`"resources":{"requests":{"cpu":"100m","memory":"64Mi"},"limits":{"memory":"128Mi"}},` +
-		`"readinessProbe":{"httpGet":{"path":"/ready","port":"http"}}}]}}`
+		`"readinessProbe":{"httpGet":{"path":"/ready","port":"http"}}}]`
 	runningStatus = `{"status":{"phase":"Running","podIP":"10.0.0.1",` +
 		`"conditions":[{"type":"Ready","status":"True"}],` +
 		`"containerStatuses":[{"name":"c","ready":true,"restartCount":0,"image":"x","imageID":"",` +
@@ -56,8 +58,7 @@ func (e endpoint) deletePod(i int) request {
 // createNamespace also creates the service account that pods need, because no controller is running.
 func (e endpoint) createNamespace(ctx context.Context) error {
 	_, err := e.sendAll(ctx, 1, []request{
-		e.write(http.MethodPost, "/api/v1/namespaces", jsonType,
-			`{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"bench"}}`),
+		e.write(http.MethodPost, "/api/v1/namespaces", jsonType, namespace),
 		e.write(http.MethodPost, namespacePath+"/serviceaccounts", jsonType,
 			`{"apiVersion":"v1","kind":"ServiceAccount","metadata":{"name":"default"}}`),
 	})
