@@ -1,7 +1,7 @@
 # make lint applies this to the files that were added after LINT_BASELINE in the Makefile.
 version: "2"
 run:
-  build-tags: [compat]
+  build-tags: [compat, nodes]
 linters:
   default: standard
   enable: [errorlint, misspell]

@@ -12,11 +12,14 @@ GOBUILD = go run ./internal/tools/build -agents "$(AGENT_ARCHS)" -version "$(BUI
 KUBECTL = bin/kubectl-1.37
 KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 
+# Upstream's prebuilt programs, for the tests with real nodes.
+NODE_TOOLS ?= bin/node-tools/bin
+
 # CI sets this to bin/noskip, which fails if a test is skipped.
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help agents test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance pods drills golden reference scenarios recordings release clean
+.PHONY: help agents test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance nodes compare-nodes pods drills golden reference scenarios recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -79,9 +82,14 @@ UPSTREAM_SOURCE = $$(go -C golden/conformance list -m -f '{{.Dir}}' k8s.io/kuber
 IMAGE_PROGRAMS = $(addprefix bin/e2e/,agnhost nonewprivs sample-apiserver etcd pause registry)
 conformance: export FOCUS := $(FOCUS)
 conformance: $(if $(filter docker,$(RUNTIME)),$(IMAGE_PROGRAMS))
-conformance: bin/kuberow bin/e2e.test bin/e2e/ginkgo $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker (as root), SUITE=networkpolicy or sample, FOCUS, WORKERS
+conformance: $(if $(filter kubelet,$(RUNTIME)),$(IMAGE_PROGRAMS) bin/e2e/testbed $(NODE_TOOLS)/kubelet)
+conformance: bin/kuberow bin/e2e.test bin/e2e/ginkgo $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=networkpolicy or sample, FOCUS, WORKERS, UPSTREAM, RESULTS
 	cd golden/conformance && go test -vet=off . && go build -o $(CURDIR)/bin/conformance .
-	bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$FOCUS"
+	bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$FOCUS" \
+		-node-tools $(NODE_TOOLS) -upstream "$(UPSTREAM)" -results "$(RESULTS)"
+
+nodes: bin/kuberow $(KUBECTL) $(NODE_TOOLS)/kubelet ## Join stock kubelets, and follow the pages on real nodes (Linux, as root); FOCUS selects tests
+	$(E2E) go test -tags nodes -vet=off -count=1 -timeout 60m -v -run '$(FOCUS)' ./golden/internal/nodes -node-tools $(abspath $(NODE_TOOLS))
 
 # The second run has no route to the containers, as with Docker Desktop.
 PODS = $(E2E) go test -vet=off -count=1 -timeout 30m -parallel 6 ./golden/internal/pods
@@ -136,6 +144,10 @@ COMPARE ?= -page docs/performance.md
 compare: bin/kuberow bin/kube-apiserver bin/etcd bin/kine ## Benchmark against kube-apiserver on etcd and on kine (needs a C compiler); COMPARE sets flags
 	go build -o bin/compare ./golden/internal/compare
 	bin/compare $(COMPARE)
+
+UPSTREAM_BIN = $(or $(UPSTREAM),$(NODE_TOOLS))
+compare-nodes: bin/kuberow $(UPSTREAM_BIN)/kube-apiserver ## Compare CPU and memory with upstream's control plane, with 500 nodes and 5,000 pods; UPSTREAM names its directory
+	go run ./golden/internal/compare -nodes 500 -sizes 5000 -systems kuberow,etcd -bin $(UPSTREAM_BIN) -kuberow bin/kuberow
 
 load: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's throughput with etcd's, with one member and with three
 	bin/reference load
@@ -253,6 +265,12 @@ bin/e2e/%: golden/conformance/go.mod
 
 bin/e2e/pause: bin/e2e/agnhost
 	$(CC) -static -Os -o $@ "$(UPSTREAM_SOURCE)/build/pause/linux/pause.c"
+
+bin/e2e/testbed: FORCE
+	go build -o $@ ./golden/internal/testbed/cmd
+
+bin/node-tools/bin/kubelet bin/node-tools/bin/kube-apiserver:
+	micromamba create -y -q -p $(CURDIR)/bin/node-tools -c conda-forge kubernetes-server=1.34.3 coredns=1.8.4 etcd=3.4.16
 
 bin/e2e/registry: FORCE
 	go build -o $@ ./golden/internal/images/registry

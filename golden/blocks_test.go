@@ -14,7 +14,7 @@ type fence struct {
 	language string
 	code     []string
 	indented bool // as in a list item, where codeBlock does not match it
-	marked   bool // directly below <!-- not run: REASON -->
+	marked   bool // directly below <!-- not run: REASON -->, or a comment that make nodes follows
 }
 
 // runs reports whether a reader executes the block.
@@ -24,7 +24,7 @@ func (f fence) runs() bool {
 
 var (
 	fenceStart = regexp.MustCompile("^( *)(```+|~~~+)(.*)$")
-	notRun     = regexp.MustCompile(`^ *<!-- not run: \S.* -->$`)
+	notRun     = regexp.MustCompile(`^ *<!-- (not run:|run on|start on) \S.* -->$`)
 	// client matches a command that uses the current kubeconfig. kuberow wire passes it on to its command.
 	client     = regexp.MustCompile(`(?:^|[;|&({]|\b(?:time|sudo|do|then) )\s*(?:\$ )?(?:kubectl|helm|kuberow wire) `)
 	makeTarget = regexp.MustCompile(`^\s*make ([a-z-]+)`)

@@ -24,6 +24,7 @@ import (
 // whether the command succeeds, whether it prints anything, and its column names. -update rewrites the output.
 // An sh block must succeed. Each line of a sql block, and an inline `SELECT ...`, must return a row.
 // A block directly below <!-- not run: REASON --> is left alone, and so is Markdown quoted in four backticks.
+// Package internal/nodes runs the blocks below <!-- run on MACHINE --> and <!-- start on MACHINE -->.
 
 // docs/README.md tells readers to start with this seed and this command.
 const (
@@ -32,7 +33,8 @@ const (
 )
 
 var (
-	codeBlock   = regexp.MustCompile("(?ms)^````.*?^````$|^(<!-- not run: [^\n]*\n)?```(\\w+)\n(.*?)^```$")
+	codeBlock = regexp.MustCompile("(?ms)^````.*?^````$|" +
+		"^(<!-- (?:not run:|run on|start on) [^\n]*\n)?```(\\w+)\n(.*?)^```$")
 	inlineQuery = regexp.MustCompile("`(SELECT [^`]+)`")
 )
 
