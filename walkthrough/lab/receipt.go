@@ -75,14 +75,16 @@ func gradeReceipt(ctx context.Context, db *sqlx.DB, rubric *receipt.Rubric, begi
 	total := Result{Criterion: "the exercise is solved", Points: 1, Passed: true, Hint: waiting + " once all checks pass."}
 	for _, check := range rubric.Checks {
 		recorded, reached := r.Results[check.Fact]
-		result := Result{Criterion: check.Fact, Passed: recorded.Passed, Seen: said(recorded.Seen)}
+		result := Result{Criterion: check.Fact, Passed: recorded.Passed}
 		if title := names.Replace(check.Fact); title != check.Fact {
 			result.Title = said(title)
 		}
 		switch {
 		case !reached:
 			result.Seen = "not checked"
-		case !result.Passed || check.SQL == "" || confirms(ctx, db, names.Replace(check.SQL)):
+		case !result.Passed:
+			result.Seen = said(recorded.Seen)
+		case check.SQL == "" || confirms(ctx, db, names.Replace(check.SQL)):
 		case rubric.Strict:
 			result.Passed, result.Seen = false, "reported as passed, but the history does not confirm it"
 		default:
