@@ -55,6 +55,8 @@ down removes nothing.`,
 				return misuse(c, "use either --cluster or --data-dir")
 			case given("cluster") && o.cluster == "" || o.dir == "":
 				return misuse(c, "--cluster and --data-dir must not be empty")
+			case !o.list && o.cluster == "" && hasRealNodes(c.Context(), o.dir):
+				return errors.New("this cluster has real nodes; to remove its pods, run kubeadm reset on each machine")
 			}
 			return o.run(c.Context(), c.OutOrStdout())
 		},

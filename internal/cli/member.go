@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/internal/datadir"
 	"kuberow/internal/screen"
 	"kuberow/internal/server"
 )
@@ -100,13 +99,8 @@ The leader promotes it to voter once it has caught up.`,
 
 // advertiseFlag lets real nodes reach a new member at the address of its peer URL.
 func advertiseFlag(ctx context.Context, dir, peerURL string) string {
-	db, err := datadir.OpenToRead(dir)
-	if err != nil {
-		return ""
-	}
-	defer func() { _ = db.Close() }()
 	u, err := url.Parse(peerURL)
-	if err != nil || !datadir.HasRealNodes(ctx, db) {
+	if err != nil || !hasRealNodes(ctx, dir) {
 		return ""
 	}
 	if ip := net.ParseIP(u.Hostname()); ip.To4() != nil {

@@ -68,6 +68,16 @@ To remove one, use kubectl drain and kubectl delete node, and run kubeadm reset 
 	return c
 }
 
+// hasRealNodes is false if dir has no readable cluster.
+func hasRealNodes(ctx context.Context, dir string) bool {
+	db, err := datadir.OpenToRead(dir)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = db.Close() }()
+	return datadir.HasRealNodes(ctx, db)
+}
+
 func addNode(c *cobra.Command, dir string, ttl time.Duration) error {
 	client, err := typedClientOf(dir, "kuberow node")
 	if err != nil {
@@ -149,7 +159,8 @@ func invite(ctx context.Context, client kubernetes.Interface, ttl time.Duration)
 		return "", "", fmt.Errorf("read the ConfigMap kube-public/cluster-info: %w", err)
 	}
 	random := strings.ToLower(rand.Text())
-	id, secret := random[:bootstrapapi.BootstrapTokenIDBytes], random[len(random)-bootstrapapi.BootstrapTokenSecretBytes:]
+	id = random[:bootstrapapi.BootstrapTokenIDBytes]
+	secret := random[len(id):][:bootstrapapi.BootstrapTokenSecretBytes]
 	_, err = client.CoreV1().Secrets(metav1.NamespaceSystem).Create(ctx, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: bootstrapapi.BootstrapTokenSecretPrefix + id},
 		Type:       bootstrapapi.SecretTypeBootstrapToken,

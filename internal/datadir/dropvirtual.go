@@ -83,7 +83,9 @@ func (v virtualObjects) drop(key string, value []byte) ([]byte, error) {
 			return pv.Spec.CSI == nil || pv.Spec.CSI.Driver != controllers.VolumeDriver
 		})
 	case resource == "ingressclasses":
-		return edit(value, func(c *networkingv1.IngressClass) bool { return c.Spec.Controller != build.IngressController })
+		return edit(value, func(c *networkingv1.IngressClass) bool {
+			return c.Spec.Controller != build.IngressController
+		})
 	case resource == "pods":
 		return edit(value, v.unschedule)
 	case resource == "persistentvolumeclaims":
@@ -123,6 +125,9 @@ func (v virtualObjects) unschedule(pod *corev1.Pod) bool {
 	return true
 }
 
+// bindingDomains are the prefixes of the annotations that the scheduler and the volume binder put on a claim.
+var bindingDomains = []string{"pv.kubernetes.io", "volume.kubernetes.io", "volume.beta.kubernetes.io"}
+
 // unbind leaves a claim without a class, so that it gets the next default one.
 func (v virtualObjects) unbind(claim *corev1.PersistentVolumeClaim) bool {
 	class := claim.Spec.StorageClassName
@@ -132,7 +137,7 @@ func (v virtualObjects) unbind(claim *corev1.PersistentVolumeClaim) bool {
 		claim.Status = corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimPending}
 		maps.DeleteFunc(claim.Annotations, func(key, _ string) bool {
 			domain, _, _ := strings.Cut(key, "/")
-			return domain == "pv.kubernetes.io" || domain == "volume.kubernetes.io" || domain == "volume.beta.kubernetes.io"
+			return slices.Contains(bindingDomains, domain)
 		})
 	}
 	return true

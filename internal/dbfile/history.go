@@ -6,4 +6,4 @@ const HistorySetting = "history-revision"
 
 // OldestRevision is an SQL expression over the store table: the oldest revision at which kv has all objects. The API
 // cannot read that far back, because a watch must not skip any change.
-const OldestRevision = `coalesce((SELECT value + 0 FROM setting WHERE name = '` + HistorySetting + `'), compact_revision)`
+const OldestRevision = `coalesce((SELECT value + 0 FROM setting WHERE name = 'history-revision'), compact_revision)`

@@ -20,7 +20,7 @@ import (
 	"k8s.io/streaming/pkg/httpstream/spdy"
 )
 
-// pingPeriod keeps an idle tunnel open, and detects a node that is gone.
+// pingPeriod keeps an idle tunnel open.
 const pingPeriod = 5 * time.Second
 
 // DialPod connects to a TCP port of a pod. Unlike kubeadm's control plane, this machine is usually not a node, so no

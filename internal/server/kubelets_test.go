@@ -119,7 +119,8 @@ func TestServerReachesKubeletsAndPods(t *testing.T) {
 	} {
 		api.await(path, want)
 	}
-	got, err := api.Get().AbsPath("/api/v1/nodes/w/proxy/whoami").SetHeader("Authorization", "Bearer x").DoRaw(t.Context())
+	whoami := api.Get().AbsPath("/api/v1/nodes/w/proxy/whoami")
+	got, err := whoami.SetHeader("Authorization", "Bearer x").DoRaw(t.Context())
 	if want := `CN=kube-apiserver-kubelet-client ""`; string(got) != want {
 		t.Errorf("the kubelet saw %s, %v; want %s", got, err, want)
 	}

@@ -19,8 +19,8 @@ import (
 	utilexec "k8s.io/utils/exec"
 )
 
-const mockSummary = `{"node": {"cpu": {"usageNanoCores": 900000000}, "memory": {"workingSetBytes": 1073741824}}, "pods": [
-	{"podRef": {"namespace": "default", "name": "web"}, "containers": [
+const mockSummary = `{"node": {"cpu": {"usageNanoCores": 900000000}, "memory": {"workingSetBytes": 1073741824}},
+	"pods": [{"podRef": {"namespace": "default", "name": "web"}, "containers": [
 		{"name": "c", "cpu": {"usageNanoCores": 250000000}, "memory": {"workingSetBytes": 2097152}}]}]}`
 
 // mockKubelet has the routes and protocols of a kubelet. Its pods listen on port 80.

@@ -101,7 +101,8 @@ func TestARestartFindsItsAddress(t *testing.T) {
 }
 
 func TestWorkersCanReadWhatKubeadmNeeds(t *testing.T) {
-	const clusterInfo, system = "/api/v1/namespaces/kube-public/configmaps/cluster-info", "/api/v1/namespaces/kube-system"
+	const clusterInfo = "/api/v1/namespaces/kube-public/configmaps/cluster-info"
+	const system = "/api/v1/namespaces/kube-system"
 	const proxy = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy"
 	dir := t.TempDir()
 	c := startWith(t, dir, "--container-runtime=none --controllers=*,-coredns-addon"+advertised)

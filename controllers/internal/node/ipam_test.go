@@ -25,7 +25,8 @@ func TestNodesGetRangesThatOverlapNoOther(t *testing.T) {
 		var all []runtime.Object
 		for _, cidr := range strings.Fields(used) {
 			all = append(all, &corev1.Node{
-				ObjectMeta: metav1.ObjectMeta{Name: cidr}, Spec: corev1.NodeSpec{PodCIDR: cidr, PodCIDRs: []string{cidr}},
+				ObjectMeta: metav1.ObjectMeta{Name: cidr},
+				Spec:       corev1.NodeSpec{PodCIDR: cidr, PodCIDRs: []string{cidr}},
 			})
 		}
 		keys := []reconcile.Key{{Name: "a"}, {Name: "b"}}
