@@ -22,7 +22,7 @@ import (
 //
 // A command continues on the next line while a double quote is open. The test compares what a reader relies on:
 // whether the command succeeds, whether it prints anything, and its column names. -update rewrites the output.
-// An sh block must succeed. Each line of a sql block, and an inline `SELECT ...`, must return a row.
+// An sh block must succeed. Each statement of a sql block, and an inline `SELECT ...`, must return a row.
 // A block directly below <!-- not run: REASON --> is left alone, and so is Markdown quoted in four backticks.
 // Package internal/nodes runs the blocks below <!-- run on MACHINE --> and <!-- start on MACHINE -->.
 
@@ -156,7 +156,7 @@ func (r *reader) mustRun(command string, args ...string) string {
 // query fails the test unless the query returns a row.
 func (r *reader) query(query string) {
 	r.t.Helper()
-	if out := r.mustRun(`kuberow sql -o json "$1"`, query); !strings.Contains(out, "{") {
+	if out := r.mustRun(`kuberow sql -o json -- "$1"`, query); !strings.Contains(out, "{") {
 		r.t.Errorf("%s\nreturned no rows: %s", query, out)
 	}
 }
@@ -166,8 +166,8 @@ func (r *reader) block(language, code string) {
 	r.t.Helper()
 	switch {
 	case language == "sql":
-		for line := range strings.SplitSeq(code, "\n") {
-			r.query(line)
+		for statement := range strings.SplitSeq(code, ";\n") {
+			r.query(statement)
 		}
 	case language != "sh":
 	case strings.HasPrefix(code, "kuberow serve ") && !strings.Contains(code, "\n"):

@@ -315,3 +315,9 @@
 - word: operator
   lesson: 26
   means: A controller that uses custom resources to run an application
+- word: wildcard
+  lesson: 27
+  means: The value `*` in an RBAC rule, which matches every verb, group or resource
+- word: blast radius
+  lesson: 27
+  means: Everything that a failure or an attacker can reach from one component
