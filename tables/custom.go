@@ -181,12 +181,8 @@ func freeName(heading string, taken map[string]bool) string {
 
 // reserved says whether a built-in view or a table of schema.sql has the name.
 func reserved(name string) bool {
-	for _, t := range all() {
-		for _, v := range t.Views {
-			if v.Name == name || v.Name == name+"_row" {
-				return true
-			}
-		}
+	if viewNames()[name] || viewNames()[name+"_row"] {
+		return true
 	}
 	switch name {
 	case "kv", "live", "label", "field", "owner", "resource", "lease", "request", "store", "raft_log",

@@ -81,7 +81,10 @@ func script(tables []Table, have schema) string {
 			if have.taken(name) || have.objects[name].SQL == v.SQL {
 				continue
 			}
-			fmt.Fprintf(&s, "DROP VIEW IF EXISTS %s;\n%s;\n", quote(v.Name), v.SQL)
+			if _, exists := have.objects[name]; exists {
+				s.WriteString("DROP VIEW IF EXISTS " + quote(v.Name) + ";\n")
+			}
+			s.WriteString(v.SQL + ";\n")
 			for _, trigger := range have.triggersOn[name] { // SQLite drops them with the view
 				s.WriteString(trigger + ";\n")
 			}

@@ -1,6 +1,10 @@
 package tables
 
-import "strings"
+import (
+	"bytes"
+	"slices"
+	"strings"
+)
 
 // The views are written with -> and ->>, which read well, and installed without them: SQLite has these operators since
 // 3.38, and one view that an older sqlite3 cannot parse closes the whole file to it, tables included. Both become
@@ -10,22 +14,24 @@ import "strings"
 
 // extract replaces the operators of an SQL text, from left to right.
 func extract(sql string) string {
+	out := make([]byte, 0, 2*len(sql))
 	for {
-		at := strings.Index(sql, "->")
-		if at < 0 {
-			return sql
+		before, after, found := strings.Cut(sql, "->")
+		if out = append(out, before...); !found {
+			return string(out)
 		}
-		after := strings.TrimPrefix(strings.TrimPrefix(sql[at+2:], ">"), " ")
-		left := strings.TrimRight(sql[:at], " ")
-		begin, end := operandBefore(left), operandAfter(after)
-		sql = left[:begin] + "json_extract(" + left[begin:] + ", " + after[:end] + ")" + after[end:]
+		after = strings.TrimPrefix(strings.TrimPrefix(after, ">"), " ")
+		out = bytes.TrimRight(out, " ")
+		end := operandAfter(after)
+		out = slices.Insert(out, operandBefore(out), []byte("json_extract(")...)
+		out, sql = append(out, ", "+extract(after[:end])+")"...), after[end:]
 	}
 }
 
 // operandBefore finds where the operand begins that ends a text: a column, or something in parentheses with the name of a function before it.
-func operandBefore(s string) int {
+func operandBefore(s []byte) int {
 	i := len(s)
-	if strings.HasSuffix(s, ")") {
+	if i > 0 && s[i-1] == ')' {
 		for depth, quoted := 0, false; i > 0; {
 			i--
 			switch c := s[i]; {

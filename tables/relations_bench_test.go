@@ -1,13 +1,25 @@
+//go:build unix
+
 package tables
 
 import (
 	"fmt"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/jmoiron/sqlx"
 	"github.com/rogpeppe/go-internal/txtar"
 )
+
+// cpuTime is what the process has used so far. Unlike elapsed time, it hardly depends on other programs.
+func cpuTime(b *testing.B) time.Duration {
+	var usage syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+		b.Fatal(err)
+	}
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
 
 // populate fills a store with Deployments of ten pods, each with a ReplicaSet, a Service's EndpointSlice, a
 // NetworkPolicy for both directions and a RoleBinding. A namespace has five Deployments, and a node 50 pods.
@@ -62,11 +74,11 @@ func BenchmarkRelations(b *testing.B) {
 			elapsed := map[*store]time.Duration{}
 			for b.Loop() {
 				for _, s := range []*store{small, large} {
-					start := time.Now()
+					start := cpuTime(b)
 					if _, rows := s.cells(b, "SELECT * FROM "+query); len(rows) == 0 {
 						b.Fatal("no rows")
 					}
-					elapsed[s] += time.Since(start)
+					elapsed[s] += cpuTime(b) - start
 				}
 			}
 			b.ReportMetric(elapsed[large].Seconds()*1000/float64(b.N), "ms/5000pods")
@@ -97,13 +109,13 @@ func BenchmarkConnect(b *testing.B) {
 	elapsed := map[*store]time.Duration{}
 	for b.Loop() {
 		for _, s := range []*store{with, without} {
-			start := time.Now()
+			start := cpuTime(b)
 			db := sqlx.MustOpen("sqlite", s.path)
 			db.MustExec("SELECT * FROM store")
 			if err := db.Close(); err != nil {
 				b.Fatal(err)
 			}
-			elapsed[s] += time.Since(start)
+			elapsed[s] += cpuTime(b) - start
 		}
 	}
 	b.ReportMetric(elapsed[with].Seconds()*1000/float64(b.N), "ms/connection")

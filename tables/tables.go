@@ -81,6 +81,16 @@ var all = sync.OnceValue(func() []Table {
 	return list
 })
 
+var viewNames = sync.OnceValue(func() map[string]bool {
+	names := map[string]bool{}
+	for _, t := range all() {
+		for _, v := range t.Views {
+			names[v.Name] = true
+		}
+	}
+	return names
+})
+
 var byResource = sync.OnceValue(func() map[Resource]Table {
 	m := map[Resource]Table{}
 	for _, t := range all() {
