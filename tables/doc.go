@@ -12,6 +12,8 @@
 // the parts of a ratio, such as ready_count. A count is an integer or NULL. Where
 // kubectl decorates one, as in "2 (1s ago)", that text is in COLUMN_display.
 //
+// The relation views, which all_objects.sql introduces, are for queries only: kubectl prints none of them.
+//
 // # Why this shape
 //
 // A view's file is all there is to know about a kind's table: its header

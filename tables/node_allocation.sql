@@ -26,7 +26,8 @@ SELECT namespace, -- the pod's namespace
           json_each(list.value) AS c
           LEFT JOIN json_each(o.json -> iif(list.key, '$.status.containerStatuses', '$.status.initContainerStatuses'))
             AS status ON status.value ->> '$.name' = c.value ->> '$.name'
-          CROSS JOIN json_each('["desired", "allocated", "actual"]') AS source))), 0)
+          CROSS JOIN json_each('["desired", "allocated", "actual"]') AS source
+        LIMIT -1 OFFSET 0))), 0) -- keeps SQLite from computing amount again at each use
     + coalesce({{quantity r.value; o.json ->> ('$.spec.overhead.' || r.key)}}, 0)
     AS amount, -- millicores or bytes, including init containers, sidecars and overhead
   o.key -- the pod's key

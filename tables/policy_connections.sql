@@ -56,10 +56,11 @@ SELECT a.namespace AS from_namespace, -- the client's namespace
   coalesce(value ->> '$[3]', b.ingress_policies)
     AS ingress_policy -- the server's policies that allow it, or if it is blocked, all that isolate the server
 FROM policy_pods AS a, policy_pods AS b, json_each(json_array((
+  -- Egress applies the client's policies to the server, and ingress (d.key is 1) the server's to the client.
   WITH side(direction, policies, home, peer_namespace, peer_key, peer_ip) AS NOT MATERIALIZED (
-    SELECT 'Egress', a.egress_policies, a.namespace, b.namespace, b.key, b.ip
-    UNION ALL
-    SELECT 'Ingress', b.ingress_policies, b.namespace, a.namespace, a.key, a.ip
+    SELECT d.value, iif(d.key, b.ingress_policies, a.egress_policies), iif(d.key, b.namespace, a.namespace),
+      iif(d.key, a.namespace, b.namespace), iif(d.key, a.key, b.key), iif(d.key, a.ip, b.ip)
+    FROM json_each('["Egress", "Ingress"]') AS d
   ),
   -- The port ranges that each side allows for the other pod. A NULL protocol stands for everything.
   open(direction, policy, protocol, low, high) AS NOT MATERIALIZED (

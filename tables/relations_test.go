@@ -15,12 +15,12 @@ import (
 
 // relationViews returns the views that build on all_objects. golden/internal/relations has their property tests.
 func relationViews() (names []string) {
+	files := []string{
+		"all_objects", "all_containers", "node_allocation", "service_backends", "rbac_permissions", "policy_connections",
+	}
 	for _, table := range all() {
 		for _, v := range table.Views {
-			if slices.Contains([]string{
-				"all_objects", "all_containers", "node_allocation", "service_backends", "rbac_permissions",
-				"policy_connections",
-			}, table.Name) {
+			if slices.Contains(files, table.Name) {
 				names = append(names, v.Name)
 			}
 		}
@@ -111,13 +111,14 @@ func (s *store) cells(t testing.TB, query string) (columns []string, table [][]s
 // A query for one key must not read the other objects.
 func TestRelationPlans(t *testing.T) {
 	s := openStore(t)
+	scan := regexp.MustCompile(`\b(SCAN (l|live|kv|label|node)|MATERIALIZE all_objects)\b`)
 	for _, view := range relationViews() {
 		query := "SELECT * FROM " + view + " WHERE key = '/registry/pods/a/b'"
 		if view == "policy_connections" || view == "policy_ports" {
 			query = "SELECT * FROM " + view // every table is searched by a range of keys
 		}
 		for driver, plan := range s.plans(t, query) {
-			if scan := regexp.MustCompile(`(?m)\b(SCAN (l|live|kv|label|node)|MATERIALIZE all_objects)\b`); scan.MatchString(plan) {
+			if scan.MatchString(plan) {
 				t.Errorf("%s: %s:\n%s", driver, query, plan)
 			}
 		}

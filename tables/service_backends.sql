@@ -24,6 +24,7 @@ LEFT JOIN json_each(o.json -> '$.ports') AS p
 WHERE label.name = 'kubernetes.io/service-name' AND resource = 'endpointslices';
 
 -- ingress_rules: one row per path of an Ingress, and one for its default backend.
+-- json_insert appends that backend as one more rule.
 CREATE VIEW ingress_rules AS
 SELECT namespace, -- the Ingress's namespace
   name AS ingress, -- the Ingress's name
@@ -35,7 +36,7 @@ SELECT namespace, -- the Ingress's namespace
   coalesce(p.value ->> '$.backend.service.port.number', p.value ->> '$.backend.service.port.name')
     AS port, -- the number or name of the Service's port
   o.key -- the Ingress's key
--- The default backend is appended as one more rule.
 FROM all_objects AS o, json_each(json_insert(coalesce(o.json -> '$.spec.rules', '[]'),
-  '$[#].http.paths[0].backend', o.json -> '$.spec.defaultBackend')) AS rule, json_each(rule.value -> '$.http.paths') AS p
+    '$[#].http.paths[0].backend', o.json -> '$.spec.defaultBackend')) AS rule,
+  json_each(rule.value -> '$.http.paths') AS p
 WHERE o.key GLOB '/registry/ingress/*' AND p.value -> '$.backend' IS NOT NULL;
