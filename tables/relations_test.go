@@ -16,7 +16,8 @@ import (
 // relationViews returns the views that build on all_objects. golden/internal/relations has their property tests.
 func relationViews() (names []string) {
 	files := []string{
-		"all_objects", "all_containers", "node_allocation", "service_backends", "rbac_permissions", "policy_connections",
+		"all_objects", "all_containers", "node_allocation", "service_backends", "rbac_permissions",
+		"policy_connections",
 	}
 	for _, table := range all() {
 		for _, v := range table.Views {
@@ -32,7 +33,8 @@ func relationViews() (names []string) {
 const derive = `
 	UPDATE live SET uid = coalesce((SELECT value ->> '$.metadata.uid' FROM kv WHERE id = live.id), '');
 	INSERT INTO label SELECT l.key, l.value, o.key FROM all_objects AS o, json_each(o.json, '$.metadata.labels') AS l;
-	INSERT INTO field SELECT 'spec.nodeName', json ->> '$.spec.nodeName' AS node, key FROM all_objects WHERE node <> '';`
+	INSERT INTO field SELECT 'spec.nodeName', json ->> '$.spec.nodeName' AS node, key FROM all_objects
+		WHERE node <> '';`
 
 // TestRelations runs the queries of an archive on its objects, in every SQLite. Values that are not JSON, and
 // custom resources that only resemble built-in objects, must not disturb them.

@@ -50,9 +50,8 @@ func schedules(t *testing.T, objects []runtime.Object, node string, millicores, 
 		}}}},
 	}
 	view := controllertest.NewView(t, append(slices.Clone(objects), pod)...)
-	return slices.ContainsFunc(scheduler.New().Step(view, []controllers.Key{{}}).Writes, func(w controllers.Write) bool {
-		return w.Subresource == "binding"
-	})
+	writes := scheduler.New().Step(view, []controllers.Key{{}}).Writes
+	return slices.ContainsFunc(writes, func(w controllers.Write) bool { return w.Subresource == "binding" })
 }
 
 // addLoad adds nodes, and pods in every phase with init containers, sidecars, overhead and resizes.

@@ -90,10 +90,9 @@ func (w *world) addNetwork(pods int) {
 		w.add("namespaces", &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: w.labels()}})
 	}
 	for i := range pods + 3 {
-		pod := &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: pick(w, namespaces...), Name: fmt.Sprint("p", i), Labels: w.labels()},
-			Status:     corev1.PodStatus{Phase: corev1.PodRunning, PodIP: fmt.Sprintf("10.112.%d.%d", w.IntN(2), 126+i)},
-		}
+		pod := &corev1.Pod{}
+		pod.Namespace, pod.Name, pod.Labels = pick(w, namespaces...), fmt.Sprint("p", i), w.labels()
+		pod.Status.Phase, pod.Status.PodIP = corev1.PodRunning, fmt.Sprintf("10.112.%d.%d", w.IntN(2), 126+i)
 		pod.Spec.Containers, pod.Spec.InitContainers = some(w, 1, 2, w.server), some(w, 0, 2, w.server)
 		switch i - pods { // three pods that have no connections
 		case 0:

@@ -95,7 +95,8 @@ func (w *world) query(query string) (rows []string) {
 	must(w.t, w.store.Reader().Select(&rows, query))
 	if old := os.Getenv("SQLITE_337"); old != "" {
 		out, err := exec.CommandContext(w.t.Context(), old, w.store.Path(), query).CombinedOutput()
-		if diff := cmp.Diff(rows, strings.Split(strings.TrimSuffix(string(out), "\n"), "\n")); err != nil || diff != "" {
+		lines := strings.Split(strings.TrimSuffix(string(out), "\n"), "\n")
+		if diff := cmp.Diff(rows, lines); err != nil || diff != "" {
 			w.t.Errorf("%.500s\nSQLite 3.37 differs (%v):\n%s", query, err, diff)
 		}
 	}
