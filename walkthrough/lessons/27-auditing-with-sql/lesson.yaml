@@ -71,8 +71,8 @@ solution: >
 solve:
   - |
     kubectl delete configmap banners heron
-    kubectl patch role viewer -p 'rules: [{apiGroups: [""], resources: [pods], verbs: [get, list]}]'
-    kubectl patch clusterrole inventory -p 'rules: [{apiGroups: [""], resources: [nodes], verbs: [list]}]'
+    kubectl patch role viewer --type=json -p '[{op: replace, path: /rules/0/resources, value: [pods]}]'
+    kubectl patch clusterrole inventory --type=json -p '[{op: replace, path: /rules/0/resources, value: [nodes]}]'
   - |
     kuberow sql "DELETE FROM configmaps WHERE namespace = 'default' AND name NOT IN (SELECT target_name FROM object_references WHERE target_kind = 'ConfigMap')"
     kubectl delete rolebinding/viewer clusterrolebinding/inventory-heron
@@ -83,12 +83,12 @@ wrong:
   # No pod uses taxes, but the CronJob's next one will.
   - type: |
       kubectl delete configmap banners heron taxes
-      kubectl patch role viewer -p 'rules: [{apiGroups: [""], resources: [pods], verbs: [get, list]}]'
-      kubectl patch clusterrole inventory -p 'rules: [{apiGroups: [""], resources: [nodes], verbs: [list]}]'
+      kubectl patch role viewer --type=json -p '[{op: replace, path: /rules/0/resources, value: [pods]}]'
+      kubectl patch clusterrole inventory --type=json -p '[{op: replace, path: /rules/0/resources, value: [nodes]}]'
     red: the ConfigMaps that workloads use still exist
   - type: |
       kubectl delete configmap banners heron
-      kubectl patch role viewer -p 'rules: [{apiGroups: [""], resources: [pods], verbs: [get, list]}]'
+      kubectl patch role viewer --type=json -p '[{op: replace, path: /rules/0/resources, value: [pods]}]'
     red: reports cannot read Secrets
   - type: |
       kubectl delete configmap banners heron
