@@ -255,6 +255,7 @@ func TestRequestSaysWhoAndWhy(t *testing.T) {
 		Key, User, Impersonator, Agent, Command, Session, Verb, Path string
 		CauseRevision                                                int64 `db:"cause_revision"`
 		CauseID                                                      int64 `db:"cause_id"`
+		CauseInferred                                                bool  `db:"cause_inferred"`
 	}
 	if err := d.Reader().Select(&got, `SELECT * FROM request ORDER BY id`); err != nil {
 		t.Fatal(err)

@@ -43,7 +43,7 @@ func TestCheckFindsWhatIsBroken(t *testing.T) {
 		{"snapshot_index <= applied_index", `UPDATE raft_state SET incarnation = 1, commit_index = 99`},
 		{"the sweep is not ahead", `UPDATE sweep SET revision = 9`},
 		{"compacted history keeps only requests",
-			`UPDATE store SET compact_revision = 2; UPDATE sweep SET revision = 2; INSERT INTO request SELECT 99, 1, key, at, user, impersonator, agent, command, session, verb, path, bytes, 0, 0, 1, 0 FROM request LIMIT 1`},
+			`UPDATE store SET compact_revision = 2; UPDATE sweep SET revision = 2; INSERT INTO request SELECT 99, 1, key, at, user, impersonator, agent, command, session, verb, path, bytes, 0, 0, 1, 0, 0 FROM request LIMIT 1`},
 	}
 	for _, b := range breaks {
 		t.Run(b.by, func(t *testing.T) {

@@ -1,8 +1,12 @@
 package sqlstore
 
-// migrations returns one script per schema version. The first turns version 1 into version 2.
+// migrations returns the scripts that a file of the given version needs, one per later version.
 // See upgrade.go for how they are run.
-func migrations() []string {
+func migrations(from int64) []string {
+	addInferred := `ALTER TABLE request ADD COLUMN cause_inferred INTEGER NOT NULL DEFAULT 0;`
+	if from == 1 { // the first script rebuilds the table with all of its columns
+		addInferred = ""
+	}
 	return []string{
 		rebuild("request", fillRequest) + rebuild("raft_state", fillRaftState) + rebuild("live", fillLive) +
 			rebuild("sweep", fillSweep) + rebuild("proposal", fillProposal) + rebuild("store", fillStore) +
@@ -11,8 +15,8 @@ func migrations() []string {
 			definition("client_compaction") + toVersion3,
 		definition("volume_file") + definition("container_log") + definition("setting") + toVersion4 +
 			rebuild("sweep", `INSERT INTO sweep (one, revision) SELECT one, revision FROM temp.old;`),
-		definition("api_request") + definition("fault_rule"),
-	}
+		definition("api_request") + definition("fault_rule") + addInferred,
+	}[from-1:]
 }
 
 // rebuild returns a script that replaces a table with its definition in schema.sql. fill finds the previous rows in

@@ -65,7 +65,7 @@ func tablesOf(t *testing.T, s *sqlstore.Store) map[string]string {
 		AND tbl_name IN (SELECT name FROM sqlite_schema WHERE type = 'table')`))
 	tables := map[string]string{}
 	for _, one := range all {
-		tables[one.Name] = strings.Join(strings.Fields(regexp.MustCompile(`--.*`).ReplaceAllString(one.SQL, "")), " ")
+		tables[one.Name] = strings.Join(strings.Fields(regexp.MustCompile(`--.*`).ReplaceAllString(one.SQL, "")), "")
 	}
 	return tables
 }

@@ -111,7 +111,7 @@ func migrate(ctx context.Context, tx *sqlx.Tx, from int64, disposable bool) erro
 	if _, exists := have["sweep"]; !exists { // the step to version 4 reads it
 		before = append(before, definition("sweep")+recreatable["sweep"])
 	}
-	script := slices.Concat(before, migrations()[from-1:])
+	script := slices.Concat(before, migrations(from))
 	script = append(script, `UPDATE store SET schema_version = `+itoa(SchemaVersion))
 	for _, guard := range guards() {
 		// repair recreates a table that another program dropped, and its guards.

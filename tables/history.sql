@@ -21,5 +21,6 @@ SELECT
   {{named {{causekey r}}}} AS cause_object, -- the object of that change
   r.path, -- the path of the HTTP request
   kv.key, -- the object's key, which is faster to filter by than object
-  kv.id -- kv.id of the change, to join with kv or a NAME_row view
+  kv.id, -- kv.id of the change, to join with kv or a NAME_row view
+  r.cause_inferred -- 1 if the server inferred the cause, as it does for outside controllers
 FROM kv LEFT JOIN request AS r ON r.id = kv.request_id;

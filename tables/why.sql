@@ -23,7 +23,8 @@ SELECT
   {{named step.value ->> '$.key'}} AS object, -- the object that this step wrote
   r.path, -- the path of the HTTP request
   r.revision, -- the revision of this step's write
-  l.key -- the key of the object that is explained
+  l.key, -- the key of the object that is explained
+  r.cause_inferred -- 1 if the link to the next step is inferred
 FROM resource AS p JOIN live AS l
   -- says nothing new, but lets SQLite make the key of resource, namespace and name
   ON l.api_group = p.api_group AND l.resource = p.resource

@@ -140,7 +140,7 @@ func (o *op) insert(obj runtime.Object) (row, error) {
 	res, err := o.propose(&sqlstore.Txn{
 		Compare: slices.Concat([]sqlstore.Compare{free(put.Key)}, compares, premises),
 		Then:    append([]sqlstore.Op{put}, ops...),
-	})
+	}, nil, obj)
 	switch {
 	case err != nil:
 		return row{}, err

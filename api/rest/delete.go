@@ -287,7 +287,7 @@ func (o *op) remove(current *row) (row, error) {
 	txn, err := o.propose(&sqlstore.Txn{
 		Compare: append([]sqlstore.Compare{is(&current.kv)}, compares...),
 		Then:    append([]sqlstore.Op{{Type: sqlstore.OpDelete, Key: current.kv.Key}}, ops...),
-	})
+	}, current.obj, nil)
 	if err != nil {
 		return row{}, err
 	}

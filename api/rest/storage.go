@@ -2,6 +2,7 @@ package rest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/api/kinds"
+	"kuberow/api/rest/internal/causes"
 	"kuberow/api/rest/internal/fields"
 	"kuberow/sqlstore"
 )
@@ -66,9 +68,13 @@ func (r *REST) observe(operation string, res *kinds.Resource, start time.Time) {
 	}
 }
 
-// propose sends a transaction through the log.
-func (o *op) propose(t *sqlstore.Txn) (*sqlstore.Result, error) {
+// propose sends a transaction through the log. It replaces old with obj, either of which may be nil.
+func (o *op) propose(t *sqlstore.Txn, old, obj runtime.Object) (*sqlstore.Result, error) {
 	cmd := &sqlstore.Command{Request: o.request(), Txn: t, Background: o.patient}
+	if client, ok := o.outsideClient(); ok {
+		cmd.Request.Cause = o.rest.causes.Infer(o.Ctx, client,
+			causes.Write{Kind: o.Resource.Kind, Verb: o.Verb, Subresource: o.Subresource, Old: old, New: obj})
+	}
 	start := time.Now()
 	res, err := o.rest.Proposer.Propose(o.Ctx, cmd)
 	o.rest.observe(storeOperation(t), o.Resource, start)
@@ -76,13 +82,21 @@ func (o *op) propose(t *sqlstore.Txn) (*sqlstore.Result, error) {
 		err = res.Err
 	}
 	if err == nil && len(res.Rows) > 0 && res.Rows[0].ModRevision != 0 {
-		o.wrote(res.Rows[0].ModRevision, cmd.Request.Origin)
+		o.wrote(res.Rows[0].ModRevision, cmp.Or(cmd.Request.Cause.Origin, cmd.Request.Origin))
 	}
 	if lease := t.Then[0].Lease; lease != 0 && sqlstore.CodeOf(err) == sqlstore.CodeNotFound {
 		o.rest.leases.forget(lease)
 		return nil, apierrors.NewServerTimeout(o.groupResource(), o.Verb, 1)
 	}
 	return res, err
+}
+
+// outsideClient identifies the sender of an HTTP request, unless it is a person's command.
+func (o *op) outsideClient() (causes.Client, bool) {
+	if o.line.user == "" || o.line.command != "" {
+		return causes.Client{}, false
+	}
+	return causes.Identify(o.line.user, o.Agent)
 }
 
 // storeOperation names what a transaction does to its first key.

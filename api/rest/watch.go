@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/util/flowcontrol"
 
+	"kuberow/api/rest/internal/causes"
 	"kuberow/api/rest/internal/render"
 	"kuberow/api/wire"
 	"kuberow/sqlstore"
@@ -37,6 +38,7 @@ type watcher struct {
 	deadline  time.Time
 	due       time.Time // when the next bookmark is
 	body      *wire.Stream
+	causes    *causes.Watch // nil for a person's command
 }
 
 // serveWatch answers GET with watch=true.
@@ -76,6 +78,10 @@ func (c *call) serveWatch() error {
 		selector: selector{labels: o.LabelSelector, fields: o.FieldSelector, version: c.Version},
 	}
 	w.from, w.to = w.selector.reach(c.Resource, c.listNamespace())
+	if client, ok := c.outsideClient(); ok {
+		w.causes = c.rest.causes.Watch(client, c.Resource.Kind)
+		defer w.causes.Close()
+	}
 	return w.run(revision, initial, early)
 }
 
@@ -234,6 +240,9 @@ func (w *watcher) send(changes []*sqlstore.Change) error {
 		}
 		if event == "" {
 			continue
+		}
+		if w.causes != nil {
+			w.causes.Delivered(ch) // before the client can react
 		}
 		cells, err := w.framer.Cells(w.Ctx, []sqlstore.KV{*shown})
 		if err != nil {

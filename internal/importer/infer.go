@@ -63,7 +63,8 @@ func (w *writer) inferWrite(e encoded, old sqlstore.KV) (request sqlstore.Reques
 
 func (w *writer) causeOf(m metav1.Object) sqlstore.Cause {
 	value, _ := w.causes.Get(ownerOf(m.GetOwnerReferences()))
-	cause, _ := value.(sqlstore.Cause)
+	cause, known := value.(sqlstore.Cause)
+	cause.Inferred = known
 	return cause
 }
 

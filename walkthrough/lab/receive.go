@@ -200,6 +200,9 @@ func insert(ctx context.Context, tx *sqlx.Tx, handin io.Reader, byPrefix map[str
 		if err == nil && table == "kv" {
 			err = checkObject(byPrefix, row)
 		}
+		if table == "request" && len(row) == inferredColumn { // submitted before schema 5
+			row = append(row, int64(0))
+		}
 		if err == nil {
 			_, err = inserts[table].ExecContext(ctx, row...)
 		}

@@ -41,6 +41,9 @@ const (
 	managedColumn = 8
 )
 
+// inferredColumn is the position of request.cause_inferred.
+const inferredColumn = 16
+
 // patience is for a cluster that never settles: a busy machine needs many seconds for what one line causes.
 const patience = time.Minute
 
