@@ -118,7 +118,8 @@ func (f *feed) add(rows []ripple.Row) {
 			marks, f.all.Last = append(marks, ' '), f.all.Last+1
 		}
 		marks, f.all.Last = append(marks, mark(r)), r.Revision
-		if r.Foreign() && r.Origin == r.Revision && r.Agent != "node-fleet" {
+		election := r.Command == "" && strings.HasPrefix(r.Key, "/registry/leases/")
+		if r.Foreign() && r.Origin == r.Revision && r.Agent != "node-fleet" && !election {
 			f.all.Commands = append(f.all.Commands, command{r.Revision, ripple.Title(r), r.User})
 		}
 		if !slices.Contains(t.origins, r.Origin) {

@@ -39,6 +39,8 @@ type line struct {
 	Failing bool     `json:"failing,omitempty"`
 	Rows    []int    `json:"rows"` // numbers of rows
 	More    []int    `json:"more"` // of steps and events
+
+	Inferred bool `json:"inferred,omitempty"` // of Up
 }
 
 // linesKept bounds the picture: later lines join the last one of their writer.
@@ -153,7 +155,7 @@ func (p *Page) line(ctx context.Context, l *ripple.Line) (line, error) {
 		}
 	}
 	return line{Lane: l.Lane, Up: -1, Kind: l.Kind, Texts: texts, News: l.News, New: l.Version == 1, Gone: l.Version == 0,
-		Failing: failing, Rows: []int{}, More: []int{}}, err
+		Failing: failing, Rows: []int{}, More: []int{}, Inferred: l.Inferred}, err
 }
 
 func number(req *http.Request, name string) (int64, error) {

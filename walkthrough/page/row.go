@@ -23,7 +23,8 @@ type detail struct {
 	Message  string  `json:"message,omitempty"` // of an event
 	Causes   []cause `json:"causes"`            // the nearest first
 	Fields   []field `json:"fields"`
-	Logs     bool    `json:"logs,omitempty"` // whether /podlogs serves this row
+	Logs     bool    `json:"logs,omitempty"`     // whether /podlogs serves this row
+	Inferred []int   `json:"inferred,omitempty"` // indexes of the causes that the server inferred
 }
 
 type cause struct {
@@ -77,6 +78,9 @@ func (p *Page) detail(ctx context.Context, id, beside int64) (*detail, error) {
 	for i := range chain[1:] {
 		c := &chain[i+1]
 		d.Causes = append(d.Causes, cause{c.ID, c.Revision, c.Object, did(c), c.By(), c.Lane()})
+		if chain[i].Inferred {
+			d.Inferred = append(d.Inferred, i)
+		}
 	}
 	for _, f := range fields {
 		if r.Event() && f[0] == "message" {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -14,22 +15,43 @@ import (
 type Field struct {
 	Path     string // spec.template.spec.containers[web].image
 	Was, Now string // as JSON, a string without its quotes; "" where there was none
-	whole    bool   // the element of a list that it is in came or went with it
+	whole    string // the path of the outermost map or list element that was added or removed with it, if any
 }
 
 // Compare gives the fields in which two objects differ, in the order of their paths. Elements of a list
 // are told by their name or type where they have one, as people do.
 func Compare(was, now []byte) []Field { return CompareBy(elementName, was, now) }
 
-// hasElement says whether an object has anything of the list's element that a path leads into.
-func hasElement(flat map[string]string, path string) bool {
-	element := path[:strings.LastIndexByte(path, ']')+1]
-	for other := range flat {
-		if element != "" && strings.HasPrefix(other, element) {
-			return true
-		}
+// segment is one step of a path.
+var segment = regexp.MustCompile(`\.?[^.\[]+|\[[^\]]*\]`)
+
+// prefixes returns the paths that lead to a path, and the path itself.
+func prefixes(path string) (all []string) {
+	for _, at := range segment.FindAllStringIndex(path, -1) {
+		all = append(all, path[:at[1]])
 	}
-	return false
+	return all
+}
+
+// missingFrom returns a function that finds the outermost part of a path that an object lacks. That is never a whole
+// list, nor a map such as data or metadata.labels, whose entries are unrelated.
+func missingFrom(flat map[string]string) func(path string) string {
+	paths := slices.Sorted(maps.Keys(flat))
+	has := func(prefix string) bool {
+		i, _ := slices.BinarySearch(paths, prefix)
+		return i < len(paths) && strings.HasPrefix(paths[i], prefix)
+	}
+	return func(path string) string {
+		for depth, prefix := range prefixes(path) {
+			_, leaf := flat[prefix]
+			collection := depth == 0 || depth == 1 && strings.HasPrefix(path, "metadata.") ||
+				strings.HasPrefix(path[len(prefix):], "[") || strings.HasSuffix(prefix, ".labels")
+			if !collection && !leaf && !has(prefix+".") && !has(prefix+"[") {
+				return prefix
+			}
+		}
+		return ""
+	}
 }
 
 // Namer names an element of a list, for its path.
@@ -38,15 +60,16 @@ type Namer func(list string, i int, v any) string
 // CompareBy is Compare with other names for the elements of lists.
 func CompareBy(element Namer, was, now []byte) []Field {
 	a, b := Flatten(element, was), Flatten(element, now)
+	added, removed := missingFrom(a), missingFrom(b)
 	var changed []Field
 	for path, v := range b {
 		if a[path] != v {
-			changed = append(changed, Field{path, a[path], v, a[path] == "" && !hasElement(a, path)})
+			changed = append(changed, Field{path, a[path], v, added(path)})
 		}
 	}
 	for path, v := range a {
 		if _, ok := b[path]; !ok && v != "{}" && v != "[]" {
-			changed = append(changed, Field{path, v, "", !hasElement(b, path)})
+			changed = append(changed, Field{path, v, "", removed(path)})
 		}
 	}
 	slices.SortFunc(changed, func(x, y Field) int { return strings.Compare(x.Path, y.Path) })
@@ -131,6 +154,7 @@ func otherWords(fields []Field) (others []string) {
 }
 
 // byMeaning leaves out bookkeeping, and puts first what says most: what should be before what is, short paths before long ones.
+// Of the fields that were added or removed together, it keeps the first.
 func byMeaning(fields []Field) []Field {
 	fields = slices.DeleteFunc(slices.Clone(fields), func(f Field) bool {
 		return slices.ContainsFunc(bookkeeping, func(b string) bool { return strings.HasPrefix(f.Path, b) })
@@ -143,11 +167,34 @@ func byMeaning(fields []Field) []Field {
 		if number.MatchString(f.Path) {
 			n += 10
 		}
+		if incidental.MatchString(f.Path) || strings.HasPrefix(f.Path, "status.") && f.Was == "" && f.Now == "0" {
+			n += 50
+		}
 		return n
 	}
 	slices.SortStableFunc(fields, func(a, b Field) int { return rank(a) - rank(b) })
-	return fields
+	together := map[string]int{}
+	for _, f := range fields {
+		together[f.whole]++
+	}
+	var kept []Field
+	for _, f := range fields {
+		n := together[f.whole]
+		if n == 1 && !strings.HasSuffix(f.whole, "]") { // a single value is better described by itself
+			f.whole = ""
+		}
+		if n > 0 {
+			kept = append(kept, f)
+		}
+		if f.whole != "" {
+			together[f.whole] = 0
+		}
+	}
+	return kept
 }
+
+// incidental matches the fields that accompany a change of status, but do not say what it was.
+var incidental = regexp.MustCompile(`^status\..*(Time|\]\.(message|reason|type|observedGeneration))$`)
 
 // number is the place of an element that has no name: it says little.
 var number = regexp.MustCompile(`\[\d+\]$`)
@@ -155,26 +202,23 @@ var number = regexp.MustCompile(`\[\d+\]$`)
 // element is a path into a list: what the list is called, and the element.
 var element = regexp.MustCompile(`(\w+)\[([^\[\]]+)\][^\[\]]*$`)
 
-// words names the field by its last part: replicas 2 → 5. Of an element that came or went the list says most: taints + dedicated.
+// words names the field by its last part: replicas 2 → 5. What was added or removed is named as a whole: taints + dedicated.
 func (f Field) words() (long, short string) {
 	name := f.Path[strings.LastIndexByte(f.Path, '.')+1:]
 	in := element.FindStringSubmatch(f.Path)
-	if strings.HasSuffix(f.Path, "]") && in != nil { // a label has dots in it
+	// An environment variable and a condition are known by their names, and true is text in them.
+	condition := in != nil && in[1] == "conditions" && strings.HasSuffix(f.Path, "].status")
+	named := condition || in != nil && strings.HasSuffix(f.Path, "].value")
+	if named || in != nil && strings.HasSuffix(f.Path, "]") { // a label has dots in it
 		name = in[2]
 	}
-	last := ""
-	if in != nil {
-		last = in[2][strings.LastIndexByte(in[2], '/')+1:]
+	if in != nil && number.MatchString(f.Path) {
+		name = in[1]
 	}
-	setting := in != nil && strings.HasSuffix(f.Path, "].value") // of an environment: its name says what it is, and true is a text there
-	if setting {
-		name = in[2]
-	}
-	switch spec := strings.HasPrefix(f.Path, "spec.") && !setting; {
-	case f.Was == "" && in != nil && f.whole:
-		return in[1] + " + " + in[2], in[1] + " + " + last
-	case f.Now == "" && in != nil && f.whole:
-		return in[1] + " − " + in[2], in[1] + " − " + last
+	f.Was, f.Now = brief(f.Was), brief(f.Now)
+	switch spec := strings.HasPrefix(f.Path, "spec.") && !named; {
+	case f.whole != "" && !condition:
+		return f.wholeWords(name)
 	case spec && f.Now == "true":
 		return name, name
 	case spec && f.Was == "true":
@@ -183,6 +227,38 @@ func (f Field) words() (long, short string) {
 		return name + " " + f.Now, name + " " + f.Now
 	case f.Now == "":
 		return name + " removed", name + " removed"
+	case f.Was == longText || f.Now == longText:
+		return name + " changed", name + " changed"
 	}
 	return name + " " + f.Was + " → " + f.Now, name + " " + f.Now
+}
+
+const longText = "(text)"
+
+// brief replaces a value that would drown a summary, such as a script or a configuration file.
+func brief(value string) string {
+	if strings.Contains(strings.TrimSpace(value), "\n") {
+		return longText
+	}
+	return value
+}
+
+// wholeWords describes the map or list element that was added or removed with the field, whose own name is given.
+func (f Field) wholeWords(name string) (long, short string) {
+	sign, verb, value := " + ", " added", f.Now
+	if f.Now == "" {
+		sign, verb, value = " − ", " removed", f.Was
+	}
+	in := element.FindStringSubmatch(f.whole)
+	switch {
+	case in == nil || !strings.HasSuffix(f.whole, "]"):
+		long = f.whole[strings.LastIndexByte(f.whole, '.')+1:] + verb
+	case !number.MatchString(f.whole):
+		return in[1] + sign + in[2], in[1] + sign + in[2][strings.LastIndexByte(in[2], '/')+1:]
+	case f.Path == f.whole || number.MatchString(f.Path): // an element without a name is known by its content
+		long = in[1] + sign + value
+	default:
+		long = in[1] + sign + name + " " + value
+	}
+	return long, long
 }

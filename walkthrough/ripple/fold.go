@@ -36,7 +36,14 @@ type Line struct {
 	News  bool    // status that flows back; everything else makes or changes things
 	Named bool    // other objects of its kind have lines, too
 	after time.Duration
+
+	span    time.Duration // from the first of its rows to the last
+	updates int           // how many writes of one object a row stands for, at most
 }
+
+// maxRepeats is how many lines an outside controller gets for doing the same thing. In a loop that creates and deletes
+// objects, every write has a cause of its own. The last line takes the rest, and the lines that answer it merge too.
+const maxRepeats = 5
 
 // lanes are the writers whose columns have a fixed place, from the wish to the nodes and on to the network.
 var lanes = []string{
@@ -70,6 +77,7 @@ func Fold(rows []Row) *Ripple {
 	r.lineOf = line
 	open := map[string]*Line{}   // lines that may take one more row
 	steps := map[string][]*Row{} // rows that a later one of the same writer and object stands for
+	repeats := map[string][]*Line{}
 	for i := range rows {
 		row := &rows[i]
 		r.count(row)
@@ -85,8 +93,11 @@ func Fold(rows []Row) *Ripple {
 			line[row.Revision] = up // until there is the line that stands for it
 			steps[row.object()] = append(steps[row.object()], row)
 		default:
-			like := row.alike(up)
+			like, action := row.alike(up), row.alike(nil)
 			l := open[like]
+			if l == nil && row.Inferred && !row.news() && len(repeats[action]) == maxRepeats {
+				l = repeats[action][maxRepeats-1]
+			}
 			if l == nil {
 				l = &Line{Row: *row, Up: up, Lane: laneOf(row), News: row.news(), after: row.time().Sub(rows[0].time())}
 				if n := len(r.Lines); n > 0 { // who asked earlier may have been served later
@@ -96,7 +107,11 @@ func Fold(rows []Row) *Ripple {
 				if !l.News {
 					open[like] = l
 				}
+				if !l.News && row.Inferred {
+					repeats[action] = append(repeats[action], l)
+				}
 			}
+			l.span, l.updates = row.time().Sub(l.time()), max(l.updates, len(steps[row.object()])+1)
 			was := row.PrevID
 			for i, step := range steps[row.object()] {
 				if line[step.Revision] = l; i == 0 {
@@ -161,12 +176,25 @@ func stands(rows []Row) map[int64]bool {
 		}
 	}
 	stand := make(map[int64]bool, len(rows))
+	started := map[string]*Row{} // the first row in which a pod was running but not ready
 	for i := range rows {
-		r := &rows[i]
-		stand[r.ID] = !slices.ContainsFunc(r.same(), func(same string) bool { return newest[same] != r.ID })
+		r, groups := &rows[i], rows[i].same()
+		stand[r.ID] = !slices.ContainsFunc(groups, func(same string) bool { return newest[same] != r.ID })
+		if r.Status == "" || len(groups) == 0 {
+			continue
+		}
+		first := started[groups[0]]
+		if first == nil && r.state() == notReady {
+			started[groups[0]] = r
+		} else if first != nil && stand[r.ID] && r.state() != notReady {
+			stand[first.ID] = r.time().Sub(first.time()) >= noticeableWait
+		}
 	}
 	return stand
 }
+
+// noticeableWait is how long a running pod must wait for readiness to get a line for each of the two states.
+const noticeableWait = time.Second
 
 // same names what a row has in common with those that a later one stands for.
 func (r *Row) same() []string {
@@ -189,5 +217,5 @@ func (r *Row) alike(up *Line) string {
 	if up != nil {
 		reason = up.Key + "\x00" + up.Path + up.time().String()
 	}
-	return strings.Join([]string{reason, r.Writer(), r.Kind, r.word(), r.Status}, "\x00")
+	return strings.Join([]string{reason, r.Writer(), r.Kind, r.word(), r.state()}, "\x00")
 }

@@ -33,7 +33,7 @@ One kubectl
 10000 rows.
 No controller reacted.
 
-    0 ms  ●  you  ConfigMap ×10000
+    0 ms  ●  you  ConfigMap ×10000 over 10s
 `)
 }
 

@@ -13,6 +13,7 @@ import (
 // Following. The file says which command lines wrote; that one has settled only the running server knows, so it is asked.
 // Each look at the file finds the writes since the last one. A command line that wrote since then may go on, and is
 // left until the next look; one that is quiet and settled is told of. Should it write again later, as kubectl drain does, it is told of again, whole.
+// The same goes for a command to which an outside controller reacts late, or never stops reacting.
 
 // Follower tells of command lines as they happen.
 type Follower struct {
@@ -26,6 +27,9 @@ type Follower struct {
 // writesAtOnce bounds a look: a program that writes without end is told of with delay, but all of it.
 const writesAtOnce = 100
 
+// maxBusyLooks is how many looks a ripple may keep growing before it is drawn anyway.
+const maxBusyLooks = 50
+
 // ownWrite is a write that a person or a foreign client asked for.
 type ownWrite struct{ Revision, Origin int64 }
 
@@ -33,7 +37,7 @@ type ownWrite struct{ Revision, Origin int64 }
 func (f *Follower) Follow(ctx context.Context, after int64) error {
 	tick := time.NewTicker(f.Pause)
 	defer tick.Stop()
-	open := map[int64]bool{}
+	open := map[int64]int{}   // how many looks found it growing
 	told := map[int64]int64{} // up to which revision, until the looks have come that far
 	for ctx.Err() == nil {
 		wrote, next, err := f.writes(ctx, after)
@@ -44,12 +48,15 @@ func (f *Follower) Follow(ctx context.Context, after int64) error {
 		busy := map[int64]bool{}
 		for _, w := range wrote {
 			if w.Revision > told[w.Origin] {
-				open[w.Origin], busy[w.Origin] = true, true
+				busy[w.Origin] = true
 			}
+		}
+		for origin := range busy {
+			open[origin]++
 		}
 		maps.DeleteFunc(told, func(_, last int64) bool { return last <= after })
 		for _, origin := range slices.Sorted(maps.Keys(open)) {
-			if busy[origin] {
+			if busy[origin] && open[origin] < maxBusyLooks {
 				continue
 			}
 			last, err := f.tellIfSettled(ctx, origin)
@@ -89,7 +96,15 @@ func (f *Follower) writes(ctx context.Context, after int64) (wrote []ownWrite, n
 	if len(wrote) == writesAtOnce {
 		next = wrote[len(wrote)-1].Revision
 	}
-	return wrote, next, nil
+	var reactions []ownWrite
+	err = f.DB.SelectContext(ctx, &reactions, `
+		SELECT max(revision) AS revision, origin FROM request AS effect
+		WHERE revision > ? AND revision <= ? AND cause_inferred GROUP BY +origin
+		HAVING EXISTS (SELECT 1 FROM request WHERE revision = effect.origin AND `+foreign+`)`, after, next)
+	if err != nil {
+		return nil, 0, fmt.Errorf("find new reactions: %w", err)
+	}
+	return append(wrote, reactions...), next, nil
 }
 
 // tellIfSettled gives the last revision that it told of; 0 when it is too early.

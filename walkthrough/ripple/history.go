@@ -27,12 +27,15 @@ type Filter struct {
 }
 
 const columns = `kv.id, kv.mod_revision AS revision, kv.sub, kv.version, kv.prev_id, kv.key,
-	q.at, q.user, q.agent, q.command, q.verb, q.path, q.cause_revision, q.step,
+	q.at, q.user, q.agent, q.command, q.verb, q.path, q.cause_revision, q.cause_inferred, q.step,
 	coalesce(r.resource || '/' || substr(kv.key, length(r.prefix) + 1), kv.key) AS object,
 	-- an object is written with its kind first; the rest of it need not be read
 	substr(CAST(coalesce(kv.value, p.value) AS TEXT), 1, 80) AS kind,
 	CASE WHEN r.resource = 'pods' AND kv.version > 1 AND q.user LIKE 'system:node:%' AND q.verb <> 'delete'
-		THEN (SELECT status FROM pods_row WHERE id = kv.id) ELSE '' END AS status`
+		THEN (SELECT status FROM pods_row WHERE id = kv.id) ELSE '' END AS status,
+	CASE WHEN r.resource = 'pods' AND q.user LIKE 'system:node:%' THEN EXISTS (
+		SELECT 1 FROM json_each(kv.value, '$.status.conditions') AS c
+		WHERE c.value ->> 'type' = 'Ready' AND c.value ->> 'status' = 'True') ELSE 0 END AS ready`
 
 const joined = `LEFT JOIN kv AS p ON p.id = kv.prev_id
 	LEFT JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource WHERE prefix <= kv.key AND prefix = substr(kv.key, 1, length(prefix)))`
@@ -52,7 +55,9 @@ func Changes(ctx context.Context, db sqlx.QueryerContext, f Filter) ([]Row, erro
 		WHERE kv.id > ?1 AND (?2 = '' OR kv.key = ?2) AND q.at >= ?3
 			AND CASE ?4 WHEN '' THEN ?2 <> '' OR coalesce(r.resource, '') NOT IN ('events', 'leases') ELSE r.resource = ?4 END
 			AND (?5 IN ('', q.user, q.agent, replace(q.agent, ' (inferred)', ''),
-				replace(q.agent, 'default-', ''), substr(q.agent, 1, instr(q.agent, '/') - 1)) OR ?5 = 'you' AND q.step = 0 AND q.user NOT LIKE 'system:%')
+				replace(q.agent, 'default-', ''), substr(q.agent, 1, instr(q.agent, '/') - 1)) OR ?5 = 'you' AND q.step = 0 AND q.user NOT LIKE 'system:%'
+				OR q.agent = 'kube-' || ?5 || substr(q.agent, instr(q.agent, '/'))
+				OR q.agent LIKE 'kube-controller-manager/%' AND (q.agent LIKE '%/' || ?5 OR q.user LIKE '%:' || ?5))
 		ORDER BY kv.id DESC LIMIT ?6`, f.After, f.Key, since, f.Resource, f.By, f.Limit)
 	if err != nil {
 		return nil, fmt.Errorf("read the history: %w", err)
@@ -89,8 +94,8 @@ func PrintChanges(ctx context.Context, db sqlx.QueryerContext, rows []Row, f For
 		revision, at, cause, object := fmt.Sprint(r.Revision), r.time().Local(), "", r.short()
 		if r.Cause != 0 {
 			cause = fmt.Sprintf("← %d", r.Cause)
-			if strings.HasSuffix(r.Agent, " (inferred)") { // imported
-				cause += " (inferred)"
+			if r.Inferred || strings.HasSuffix(r.Agent, inferredMark) { // the latter was imported before schema 5
+				cause += " " + inferredMark
 			}
 		}
 		if f.One {
@@ -179,7 +184,7 @@ func (r *Row) what(ctx context.Context, db sqlx.QueryerContext) (string, []Field
 	}
 	fields := Compare(was, now)
 	if r.Status != "" {
-		return r.Status, fields, nil
+		return r.state(), fields, nil
 	}
 	if word == "terminating" && slices.ContainsFunc(fields, func(f Field) bool { return f.Path == "metadata.deletionTimestamp" && f.Was == "" }) {
 		return word, fields, nil

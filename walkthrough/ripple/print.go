@@ -56,7 +56,11 @@ func Print(ctx context.Context, db sqlx.QueryerContext, r *Ripple, o Options, ou
 		if err != nil {
 			return err
 		}
-		text := fit(texts, l.passes(r.Lines[:i]), room)
+		cause := l.passes(r.Lines[:i])
+		if l.Inferred {
+			cause += "  " + inferredMark
+		}
+		text := fit(texts, cause, room)
 		fmt.Fprintln(out, strings.TrimRight(fmt.Sprintf("%s  %s  %s  %s", clockwork(l.after), o.paint(l.Lane, strokes[i]),
 			o.paint(l.Lane, fmt.Sprintf("%-*s", writers, screen.Cut(screen.Plain(o.writer(l)), writers))), text), " "))
 	}
@@ -168,19 +172,24 @@ func clockwork(d time.Duration) string {
 // columnsOf puts the writers in their order.
 func columnsOf(lines []*Line) map[string]int {
 	var there []string
+	outside := map[string]bool{}
 	for _, l := range lines {
+		outside[l.Lane] = outside[l.Lane] || l.Inferred
 		if !slices.Contains(there, l.Lane) {
 			there = append(there, l.Lane)
 		}
 	}
 	place := func(lane string) int {
 		if i := slices.Index(lanes, lane); i >= 0 {
-			return i
+			return 2 * i
 		}
 		if lane == lines[0].Lane { // a program of yours that began it
 			return -1
 		}
-		return len(lanes)
+		if outside[lane] { // an operator gives work to the built-in controllers
+			return 1
+		}
+		return 2 * len(lanes)
 	}
 	slices.SortStableFunc(there, func(a, b string) int {
 		if d := place(a) - place(b); d != 0 {
@@ -262,7 +271,7 @@ func (l *Line) passes(before []*Line) string {
 func (l *Line) gist() string {
 	switch word := l.word(); {
 	case l.Status != "":
-		return l.Status
+		return l.state()
 	case word != "" && word != "changed":
 		return word
 	}

@@ -91,7 +91,7 @@ test wrote 1. Four components wrote 16 more in N ms.
     N ms  ╰─●        deployment-controller  ReplicaSet web-5bb7767f96
     N ms    ╰─●      replicaset-controller  Pod ×2
     N ms      ╰─●    scheduler              scheduled ×2
-    N ms        ╰─●  instant-kubelet        Running ×2
+    N ms        ╰─●  instant-kubelet        Running, ready ×2
     N ms      ○───╯  replicaset-controller  2 of 2 ready
     N ms    ○─╯      deployment-controller  2 of 2 ready
                      and 5 events, 2 intermediate updates
@@ -106,7 +106,7 @@ test wrote 1. Four components wrote 166 more in N ms.
     N ms  ╰─●        deployment       replicas 2 → 40
     N ms    ╰─●      replicaset       Pod ×38
     N ms      ╰─●    scheduler        scheduled ×38
-    N ms        ╰─●  instant-kubelet  Running ×38
+    N ms        ╰─●  instant-kubelet  Running, ready ×38
     N ms      ○───╯  replicaset       40 of 40 ready
     N ms    ○─╯      deployment       40 of 40 ready
                      and 47 events, 2 intermediate updates

@@ -30,6 +30,9 @@ type Row struct {
 	Object   string `db:"object"` // pods/default/web-1
 	Kind     string `db:"kind"`   // Pod
 	Status   string `db:"status"` // of a pod that a kubelet wrote: what kubectl prints
+	Ready    bool   `db:"ready"`  // of such a pod: its Ready condition
+
+	Inferred bool `db:"cause_inferred"` // Cause was inferred by the server, not stated by the writer
 }
 
 // Read gives the rows of the ripple that began at a revision, in the order in which they were written.
@@ -72,8 +75,10 @@ func Newest(ctx context.Context, db sqlx.QueryerContext) (origin int64, err erro
 // ErrNobody: there is no ripple yet.
 var ErrNobody = errors.New("no client has changed the cluster yet; try kubectl create configmap hello")
 
-// foreign is what of request begins a ripple that is somebody's: not the server's own, and not a node's.
-const foreign = `user NOT LIKE 'system:%' AND agent <> 'node-fleet'`
+// foreign is what of request begins a ripple that is somebody's: not the server's own, not a node's,
+// and not a controller's leader election.
+const foreign = `user NOT LIKE 'system:%' AND agent <> 'node-fleet'
+	AND (command <> '' OR key NOT LIKE '/registry/leases/%')`
 
 // Foreign tells the same of a row.
 func (r *Row) Foreign() bool { return r.Step == 0 && !strings.HasPrefix(r.User, "system:") }
@@ -93,8 +98,35 @@ func (r *Row) Writer() string {
 		return "you"
 	}
 	agent, _, _ := strings.Cut(r.Agent, "/")
+	switch agent { // upstream's components get the names of their built-in counterparts
+	case "kube-scheduler":
+		return "scheduler"
+	case "kube-controller-manager":
+		if account, ok := strings.CutPrefix(r.User, "system:serviceaccount:kube-system:"); ok {
+			return account
+		}
+		if parts := strings.Split(r.Agent, "/"); len(parts) == 5 { // NAME/VERSION (OS/ARCH) kubernetes/COMMIT/CONTROLLER
+			return parts[4]
+		}
+	}
 	return strings.TrimPrefix(agent, "default-")
 }
+
+const notReady = "Running, not ready"
+
+// state is the status of a pod that a kubelet wrote. A pod can run for a long time before it is ready.
+func (r *Row) state() string {
+	switch {
+	case r.Status != "Running":
+		return r.Status
+	case r.Ready:
+		return "Running, ready"
+	}
+	return notReady
+}
+
+// inferredMark follows a cause that the server inferred.
+const inferredMark = "(inferred)"
 
 // Event tells of a note for people: half of all rows are such.
 func (r *Row) Event() bool { return r.Kind == "Event" }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jmoiron/sqlx"
 
@@ -32,6 +33,26 @@ func (r *Row) word() string {
 
 // say gives the text of a line, and shorter ones for where it does not fit.
 func (l *Line) say(ctx context.Context, db sqlx.QueryerContext) ([]string, error) {
+	texts, err := l.describe(ctx, db)
+	note := ""
+	switch {
+	case l.Inferred && l.updates >= manyUpdates:
+		note = fmt.Sprintf(" (%d updates)", l.updates)
+	case l.span >= longSpan:
+		note = " over " + l.span.Round(time.Second).String()
+	}
+	for i := range texts {
+		texts[i] += note
+	}
+	return texts, err
+}
+
+const (
+	manyUpdates = 10              // of one object suggest a hot loop, which a single line would hide
+	longSpan    = 5 * time.Second // makes the time of a line, which is that of its first row, misleading for the last
+)
+
+func (l *Line) describe(ctx context.Context, db sqlx.QueryerContext) ([]string, error) {
 	word, n := l.word(), len(l.Rows)
 	switch {
 	case l.Kind == "Secret" && word == "changed": // not to what: a ripple is shown to others, on the page or in a file that is passed on
@@ -40,7 +61,7 @@ func (l *Line) say(ctx context.Context, db sqlx.QueryerContext) ([]string, error
 		}
 		return []string{"Secret " + l.name() + " changed", l.name() + " changed"}, nil
 	case n > 1 && l.Status != "":
-		return []string{fmt.Sprintf("%s ×%d", l.Status, n)}, nil
+		return []string{fmt.Sprintf("%s ×%d", l.state(), n)}, nil
 	case n > 1 && word == "scheduled":
 		return []string{fmt.Sprintf("scheduled ×%d", n)}, nil
 	case n > 1 && word == "changed":
@@ -51,7 +72,7 @@ func (l *Line) say(ctx context.Context, db sqlx.QueryerContext) ([]string, error
 		text := fmt.Sprintf("%s ×%d", word, n)
 		return []string{l.Kind + " " + text, text}, nil
 	case l.Status != "":
-		return []string{l.Status}, nil
+		return []string{l.state()}, nil
 	case word != "changed" && word != "scheduled":
 		text := strings.TrimSpace(l.name() + " " + word)
 		return []string{l.Kind + " " + text, text, strings.TrimSpace(l.Kind + " " + word)}, nil

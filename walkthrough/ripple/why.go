@@ -26,6 +26,7 @@ func Why(ctx context.Context, db sqlx.QueryerContext, key string) ([]Row, error)
 		)
 		SELECT coalesce(kv.id, 0) AS id, q.revision, coalesce(kv.sub, 0) AS sub, coalesce(kv.version, CASE q.verb WHEN 'create' THEN 1 ELSE 2 END) AS version,
 			coalesce(kv.prev_id, 0) AS prev_id, coalesce(kv.key, q.key) AS key, q.at, q.user, q.agent, q.command, q.verb, q.path, q.cause_revision, q.step,
+			q.cause_inferred,
 			coalesce((SELECT resource || '/' || substr(coalesce(kv.key, q.key), length(prefix) + 1) FROM resource
 				WHERE prefix = substr(coalesce(kv.key, q.key), 1, length(prefix)) ORDER BY length(prefix) DESC LIMIT 1), coalesce(kv.key, q.key)) AS object,
 			'' AS kind, '' AS status
@@ -53,6 +54,11 @@ func PrintWhy(chain []Row, width int, out io.Writer) error {
 			{arrow + r.Object, word, fmt.Sprintf("at revision %d", r.Revision), "by " + r.By(), r.time().UTC().Format("2006-01-02T15:04:05.000Z")},
 			{arrow + r.short(), word, fmt.Sprintf("at revision %d", r.Revision), "by " + r.By()},
 			{arrow + r.short(), word, fmt.Sprintf("at %d", r.Revision), "by " + r.shortBy()},
+		}
+		if i > 0 && chain[i-1].Inferred {
+			for _, form := range table[i].Forms {
+				form[len(form)-1] += " " + inferredMark
+			}
 		}
 	}
 	return screen.Table(out, width, table)

@@ -81,7 +81,8 @@ func (t *Terminal) Served(r api.Served) {
 	} else if t.more++; t.more == 1 {
 		time.AfterFunc(time.Second, t.tellMore)
 	}
-	if r.Revision != 0 && foreign && t.cluster != nil && !t.waiting[r.Origin] && t.pace.Allow() {
+	election := r.Command == "" && strings.HasPrefix(r.Object, "leases/")
+	if r.Revision != 0 && foreign && !election && t.cluster != nil && !t.waiting[r.Origin] && t.pace.Allow() {
 		t.waiting[r.Origin] = true
 		go t.tell(r.Origin)
 	}
@@ -117,6 +118,9 @@ func line(r *api.Served, width int) string {
 // pause is how long a command line may take from one write to the next and still be told of once.
 const pause = 100 * time.Millisecond
 
+// maxPauses bounds the wait for a ripple that keeps growing, as that of a hot loop does.
+const maxPauses = 50
+
 // tell says what a ripple came to, once it has settled and its command line has written no more.
 func (t *Terminal) tell(origin int64) {
 	summary, err := t.settled(origin)
@@ -134,7 +138,7 @@ func (t *Terminal) tell(origin int64) {
 }
 
 func (t *Terminal) settled(origin int64) (summary string, err error) {
-	for before, now := -1, 0; before != now; {
+	for before, now, round := -1, 0, 0; before != now && round < maxPauses; round++ {
 		if err := t.cluster.Settled(t.ctx, origin); err != nil {
 			return "", err
 		}

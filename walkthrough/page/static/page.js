@@ -90,7 +90,8 @@ const commandOf = at => feed.commands.findLast(c => c.revision <= at);
 
 const ORDER = ['you', 'cronjob-controller', 'deployment-controller', 'statefulset-controller', 'daemonset-controller', 'job-controller', 'namespace-controller',
   'garbage-collector-controller', 'replicaset-controller', 'scheduler', 'kubelet', 'endpoints'];
-const place = lane => (i => i < 0 ? ORDER.length : i)(ORDER.indexOf(lane));
+// An operator gives work to the built-in controllers, so its lane comes before theirs.
+const place = (lane, lines) => (i => i >= 0 ? i : lines.some(l => l.lane === lane && l.inferred) ? .5 : ORDER.length)(ORDER.indexOf(lane));
 const several = () => new Set(feed.commands.map(c => c.user)).size > 1;
 const called = (lane, r) => lane === 'you' ? several() ? r.user : r.by : lane.replace(/-controller$/, '').replace('garbage-collector', 'garbage collector');
 const role = lane => lane === 'endpoints' || /(?<!collector)-controller$/.test(lane) ? '<small>controller</small>' : '';
@@ -102,7 +103,7 @@ const ruler = document.createElement('canvas').getContext('2d');
 let drawn = { upto: 0 };
 function draw(r) {
   const box = $('#lanes'), width = sizes.lanes, narrow = width < 640, lines = r.lines, same = drawn.ripple?.origin === r.origin;
-  const lanes = [...new Set(lines.map(l => l.lane))].sort((a, b) => place(a) - place(b) || (a < b ? -1 : 1)), step = narrow ? Math.min(17, 102 / lanes.length) : (width - 64) / lanes.length;
+  const lanes = [...new Set(lines.map(l => l.lane))].sort((a, b) => place(a, lines) - place(b, lines) || (a < b ? -1 : 1)), step = narrow ? Math.min(17, 102 / lanes.length) : (width - 64) / lanes.length;
   const left = narrow ? 10 : 78, top = narrow ? 22 : 56, high = narrow ? 34 : 44, tight = !narrow && step < 165;
   let busy = new Set();
   lines.forEach((l, i) => {
@@ -120,7 +121,7 @@ function draw(r) {
     const c = lines[l.up], n = l.rows.length, kind = `${l.news ? 'status' : ''} ${late(l)}`;
     if (!c) continue;
     const far = Math.abs(lanes.indexOf(l.lane) - lanes.indexOf(c.lane)), turn = c.y + high * .5 - far * 2 + 3, into = l.x - (narrow ? 8 : 20), round = narrow ? 6 : 9, way = into > c.x ? 1 : -1, tip = l.x - radius(n) - 2;
-    svg += `<path class="link ${kind}" pathLength="1" data-line="${l.i}" d="M${c.x} ${c.y}V${turn - round}q0 ${round} ${way * round} ${round}H${into - way * round}q${way * round} 0 ${way * round} ${round}V${l.y - round}q0 ${round} ${round} ${round}H${l.x}" stroke="${hue(l.lane)}" stroke-width="${(1.4 + Math.log2(n) * .3).toFixed(1)}"/>`
+    svg += `<path class="link ${kind}${l.inferred ? ' inferred"' : '" pathLength="1"'} data-line="${l.i}" d="M${c.x} ${c.y}V${turn - round}q0 ${round} ${way * round} ${round}H${into - way * round}q${way * round} 0 ${way * round} ${round}V${l.y - round}q0 ${round} ${round} ${round}H${l.x}" stroke="${hue(l.lane)}" stroke-width="${(1.4 + Math.log2(n) * .3).toFixed(1)}"/>`
       + (narrow || n > 8 ? '' : `<path class="tip ${kind}" data-line="${l.i}" d="M${tip} ${l.y}l-6 -4v8z" fill="${hue(l.lane)}"/>`);
   }
   for (const l of lines) svg += `<circle class="dot ${l.news ? 'status' : ''} ${late(l)}" data-line="${l.i}" cx="${l.x}" cy="${l.y}" r="${radius(l.rows.length)}" fill="${l.news && !l.failing ? 'var(--paper)' : ink(l)}" stroke="${ink(l)}" stroke-width="2"/>`
@@ -156,7 +157,7 @@ function paint(at) {
     const el = parts.get(l.i).find(e => e.tagName === 'BUTTON');
     parts.get(l.i).find(e => e.tagName === 'circle').setAttribute('r', radius(n));
     const [kind, name] = l.text.startsWith(l.kind + ' ') ? [l.kind, l.text.slice(l.kind.length)] : [l.text, ''];
-    el.title = `${l.texts[0]} by ${called(l.lane, r)}, revision ${r.revisions[l.rows[n - 1]]}`;
+    el.title = `${l.texts[0]} by ${called(l.lane, r)}, revision ${r.revisions[l.rows[n - 1]]}${l.inferred ? ', cause inferred' : ''}`;
     write(el, (l.gone ? `<s>${esc(kind)}${name && `<i>${esc(name)}</i>`}</s>` : esc(kind) + (name && `<i>${esc(name)}</i>`)) + (n > 1 && !l.news ? ` ×${num(n)}` : '')
       + (more ? ` <i class="more" title="Related events and intermediate writes: ${more}">${more > 6 ? '+' + num(more) : '·'.repeat(more)}</i>` : ''));
   }
@@ -257,7 +258,7 @@ function panel() {
       <h3>${esc(d.kind)} <span>${esc(name.at(-1))}</span></h3>${tabBar(tab, d.logs)}`
       + (content ? content : view.other ? `<h2>Compared with another row</h2>${folded(changes(d.fields), 24)}` : `
       <ol><li style="--c:${hue(d.lane)}">${d.did} by <b>${esc(d.by)}</b></li>`
-      + d.causes.map(c => `<li style="--c:${hue(c.lane)}"><button data-row="${c.id}">because ${esc(c.by)} ${c.did} <b>${esc(c.object)}</b></button></li>`).join('') + `</ol>
+      + d.causes.map((c, n) => `<li style="--c:${hue(c.lane)}"><button data-row="${c.id}">because ${esc(c.by)} ${c.did} <b>${esc(c.object)}</b>${d.inferred?.includes(n) ? ' (inferred)' : ''}</button></li>`).join('') + `</ol>
       ${d.message ? `<blockquote>${esc(d.message)}</blockquote>` : ''}
       <h2>${d.did === 'created' ? 'Fields' : d.did === 'deleted' ? 'Deleted fields' : 'Changed fields'}</h2>
       ${folded(changes(d.fields))}
@@ -326,7 +327,8 @@ function tell(r, at) {
   const n = upTo(r.revisions, at), yours = upTo(r.mine, n - 1), lanes = r.first.filter((first, w) => first < n && r.who[w] !== 'you').length;
   const you = several() ? r.user : r.by === 'you' ? 'You' : r.by, title = `One <span><code>${esc(r.title)}</code>,</span> <span>${num(n)} ${n === 1 ? 'row' : 'rows'}.</span>`;
   write($('#title'), title);
-  $('#sentence').textContent = `${you} wrote ${num(yours)}. ` + (lanes > 0 ? `${WORDS[lanes] || lanes} ${lanes === 1 ? 'component' : 'components'} wrote ${num(n - yours)} more in ${span(r.times[n - 1])}.` : 'No controller has reacted yet.');
+  $('#sentence').textContent = `${you} wrote ${num(yours)}. ` + (lanes > 0 ? `${WORDS[lanes] || lanes} ${lanes === 1 ? 'component' : 'components'} wrote ${num(n - yours)} more in ${span(r.times[n - 1])}.` : 'No controller has reacted yet.')
+    + (r.lines.some(l => l.inferred && l.rows[0] < n) ? ' Dotted lines are inferred.' : '');
   write($('#query'), copy('sqlite3', `SELECT * FROM request WHERE origin = ${r.origin} ORDER BY revision`));
   document.title = $('#title').textContent;
   paint(at);
