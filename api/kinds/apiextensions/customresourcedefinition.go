@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
+	"kuberow/internal/crdstatus"
 )
 
 type definition = v1.CustomResourceDefinition
@@ -70,17 +71,17 @@ func definitions() kinds.Behavior {
 }
 
 // terminate adds to a definition that is deleted what holds it until its objects are gone.
-func terminate(_ *kinds.Context, d *definition) error {
+func terminate(c *kinds.Context, d *definition) error {
 	if d.DeletionTimestamp != nil {
 		return nil
 	}
 	if !apihelpers.CRDHasFinalizer(d, v1.CustomResourceCleanupFinalizer) {
 		d.Finalizers = append(d.Finalizers, v1.CustomResourceCleanupFinalizer)
 	}
-	apihelpers.SetCRDCondition(d, v1.CustomResourceDefinitionCondition{
+	crdstatus.SetCondition(d, v1.CustomResourceDefinitionCondition{
 		Type: v1.Terminating, Status: v1.ConditionTrue, Reason: "InstanceDeletionPending",
 		Message: "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon",
-	})
+	}, c.Now)
 	return nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/crdstatus"
 )
 
 // A CustomResourceDefinition that is being deleted takes its objects with it.
@@ -45,7 +46,7 @@ func endDefinition(s *reconcile.Step, d *v1.CustomResourceDefinition) {
 		last.Reason, last.Message = "NeverEstablished", "resource was never established"
 	case res != nil:
 		if objs := s.List(gr, "", nil); len(objs) > 0 {
-			s.Add(sayTerminating(s.Key, d, v1.CustomResourceDefinitionCondition{
+			s.Add(sayTerminating(s, d, v1.CustomResourceDefinitionCondition{
 				Type: v1.Terminating, Status: v1.ConditionTrue, Reason: "InstanceDeletionInProgress", Message: "CustomResource deletion is in progress",
 			}))
 			s.Add(reconcile.DeleteAll(s.Key, res, objs)...)
@@ -55,7 +56,7 @@ func endDefinition(s *reconcile.Step, d *v1.CustomResourceDefinition) {
 	}
 	w := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status", d,
 		func(now *v1.CustomResourceDefinition) error {
-			apihelpers.SetCRDCondition(now, last)
+			crdstatus.SetCondition(now, last, s.Now())
 			apihelpers.CRDRemoveFinalizer(now, v1.CustomResourceCleanupFinalizer)
 			return nil
 		})
@@ -64,10 +65,10 @@ func endDefinition(s *reconcile.Step, d *v1.CustomResourceDefinition) {
 }
 
 // sayTerminating sets the condition that tells how far the deletion is.
-func sayTerminating(k reconcile.Key, d *v1.CustomResourceDefinition, c v1.CustomResourceDefinitionCondition) reconcile.Write {
-	w := reconcile.Mutation(k, reconcile.CustomResourceDefinitions, "status", d,
+func sayTerminating(s *reconcile.Step, d *v1.CustomResourceDefinition, c v1.CustomResourceDefinitionCondition) reconcile.Write {
+	w := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status", d,
 		func(now *v1.CustomResourceDefinition) error {
-			apihelpers.SetCRDCondition(now, c)
+			crdstatus.SetCondition(now, c, s.Now())
 			return nil
 		})
 	w.Agent, w.Ignore = serverManager, reconcile.Gone

@@ -3,6 +3,7 @@ package apiserver
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	v1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/crdstatus"
 )
 
 // The names of a CustomResourceDefinition are accepted when no other
@@ -59,18 +61,18 @@ func DefinitionNames() reconcile.Controller {
 
 // stepNames writes the status that a definition should have next.
 func stepNames(s *reconcile.Step, d *v1.CustomResourceDefinition, given map[string]*usedNames) {
-	next := d.DeepCopy()
+	next, at := d.DeepCopy(), s.Now()
 	switch {
 	case !equality.Semantic.DeepEqual(d.Spec.Names, d.Status.AcceptedNames):
 		if given[d.Spec.Group] == nil {
 			given[d.Spec.Group] = namesInUse(s, d.Spec.Group)
 		}
-		decideNames(next, given[d.Spec.Group])
+		decideNames(next, given[d.Spec.Group], at)
 	case apihelpers.IsCRDConditionTrue(d, v1.NamesAccepted) && !apihelpers.IsCRDConditionTrue(d, v1.Established):
-		establish(next)
+		establish(next, at)
 	}
 	if c := approval(d); c != nil && !apihelpers.IsCRDConditionEquivalent(c, apihelpers.FindCRDCondition(d, c.Type)) {
-		apihelpers.SetCRDCondition(next, *c)
+		crdstatus.SetCondition(next, *c, at)
 	}
 	if equality.Semantic.DeepEqual(next.Status, d.Status) {
 		return
@@ -82,7 +84,7 @@ func stepNames(s *reconcile.Step, d *v1.CustomResourceDefinition, given map[stri
 		then := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status",
 			d, func(now *v1.CustomResourceDefinition) error {
 				if apihelpers.IsCRDConditionTrue(now, v1.NamesAccepted) {
-					establish(now)
+					establish(now, at)
 				}
 				return nil
 			})
@@ -111,7 +113,7 @@ func (u *usedNames) take(n *v1.CustomResourceDefinitionNames) {
 }
 
 // decideNames sets accepted names and the two conditions. What is accepted counts as used for the next one of the same step.
-func decideNames(d *v1.CustomResourceDefinition, used *usedNames) {
+func decideNames(d *v1.CustomResourceDefinition, used *usedNames, at time.Time) {
 	wanted, names := d.Spec.Names, &d.Status.AcceptedNames
 	accepted := v1.CustomResourceDefinitionCondition{
 		Type: v1.NamesAccepted, Status: v1.ConditionTrue, Reason: "NoConflicts", Message: "no conflicts found",
@@ -145,15 +147,15 @@ func decideNames(d *v1.CustomResourceDefinition, used *usedNames) {
 		}
 	}
 	names.Categories = wanted.Categories
-	apihelpers.SetCRDCondition(d, accepted)
+	crdstatus.SetCondition(d, accepted, at)
 	switch old := apihelpers.FindCRDCondition(d, v1.Established); {
 	case old != nil && old.Status == v1.ConditionTrue:
 	case accepted.Status == v1.ConditionTrue:
-		apihelpers.SetCRDCondition(d, v1.CustomResourceDefinitionCondition{
-			Type: v1.Established, Status: v1.ConditionFalse, Reason: "Installing", Message: "the initial names have been accepted"})
+		crdstatus.SetCondition(d, v1.CustomResourceDefinitionCondition{
+			Type: v1.Established, Status: v1.ConditionFalse, Reason: "Installing", Message: "the initial names have been accepted"}, at)
 	case old == nil:
-		apihelpers.SetCRDCondition(d, v1.CustomResourceDefinitionCondition{
-			Type: v1.Established, Status: v1.ConditionFalse, Reason: "NotAccepted", Message: "not all names are accepted"})
+		crdstatus.SetCondition(d, v1.CustomResourceDefinitionCondition{
+			Type: v1.Established, Status: v1.ConditionFalse, Reason: "NotAccepted", Message: "not all names are accepted"}, at)
 	}
 	used.take(names)
 }
@@ -171,9 +173,9 @@ func freeShortNames(want, have []string, used sets.Set[string]) error {
 func inUse(name string) error { return fmt.Errorf("%q is already in use", name) }
 
 // establish says that the kind is served.
-func establish(d *v1.CustomResourceDefinition) {
-	apihelpers.SetCRDCondition(d, v1.CustomResourceDefinitionCondition{
-		Type: v1.Established, Status: v1.ConditionTrue, Reason: "InitialNamesAccepted", Message: "the initial names have been accepted"})
+func establish(d *v1.CustomResourceDefinition, at time.Time) {
+	crdstatus.SetCondition(d, v1.CustomResourceDefinitionCondition{
+		Type: v1.Established, Status: v1.ConditionTrue, Reason: "InitialNamesAccepted", Message: "the initial names have been accepted"}, at)
 }
 
 // approval is the condition of definitions in groups of the Kubernetes community, nil for all others.
