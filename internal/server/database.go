@@ -26,7 +26,12 @@ func (d *database) createEphemeralDir(context.Context) error {
 		return fmt.Errorf("create a temporary data directory: %w", err)
 	}
 	d.config.DataDir, d.config.UnsafeNoFsync = dir, true
-	d.onStop(func() error { return os.RemoveAll(dir) })
+	d.onStop(func() (err error) {
+		if d.started {
+			err = datadir.Keep(dir, os.Stderr)
+		}
+		return errors.Join(err, os.RemoveAll(dir))
+	})
 	return nil
 }
 
