@@ -90,7 +90,7 @@ Tokens and Secret values are masked. Passwords stored elsewhere are not, so revi
 }
 
 func replay() *cobra.Command {
-	var kubeconfig, server string
+	var kubeconfig, server, seed string
 	var update, strict bool
 	c := &cobra.Command{
 		Use:   "replay FILE...",
@@ -103,6 +103,9 @@ A write that is not in the recording, or that has an added field, is a differenc
 Of a poll or retry, only the last attempt is compared. A recording without a format line has format 1, which allows
 unrecorded writes and added fields unless you pass --strict.
 
+A command that ends in &, such as a controller, runs until the end of the file. After each command, replay waits until
+it stops writing, and compares its last write to each object. A hot loop fails the replay.
+
 To exclude something, add one of these lines directly below its "$" command, or above the first command for the whole
 file. * matches any text, and --update keeps the lines.
 
@@ -114,10 +117,17 @@ file. * matches any text, and --update keeps the lines.
   ignore order`,
 		Example: `  kuberow replay pods.txt
   kuberow replay --strict recordings/*.txt
+  kuberow replay --update --deterministic one operator.txt
   kuberow replay --kubeconfig test.kubeconfig pods.txt`,
 		Args: argCount(1, math.MaxInt, "expected at least one recording, as in: kuberow replay pods.txt"),
 		RunE: func(c *cobra.Command, args []string) error {
-			p := wire.Replay{Env: os.Environ(), Update: update, Strict: strict, Out: c.OutOrStdout()}
+			if seed != "" && (kubeconfig != "" || server != "") {
+				return Usage("--deterministic starts a new cluster, so it cannot be combined with --kubeconfig or --server")
+			}
+			if strings.Join(strings.Fields(seed), " ") != seed {
+				return Usage("--deterministic: a recording cannot store this seed; use one without tabs, line breaks or extra spaces")
+			}
+			p := wire.Replay{Env: os.Environ(), Update: update, Strict: strict, Out: c.OutOrStdout(), Seed: seed}
 			var failed []string
 			for _, path := range args {
 				if len(args) > 1 {
@@ -145,6 +155,8 @@ file. * matches any text, and --update keeps the lines.
 	}
 	c.Flags().StringVar(&kubeconfig, "kubeconfig", "", "Path to the kubeconfig of the cluster to replay against (default: a new simulated cluster)")
 	c.Flags().StringVar(&server, "server", "", "URL of the API server; credentials come from --kubeconfig or KUBECONFIG")
+	c.Flags().StringVar(&seed, "deterministic", "",
+		"Replay on a deterministic cluster with this seed, which --update stores (default: the recording's seed, if any)")
 	c.Flags().BoolVar(&strict, "strict", false, "Fail on unrecorded writes and added fields even in a format 1 recording")
 	c.Flags().BoolVar(&update, "update", false, "Rewrite the recordings with the current results, keeping comments and ignore rules")
 	return c
@@ -194,11 +206,15 @@ func replayFile(ctx context.Context, p wire.Replay, kubeconfig, address, path st
 	if c.PodSimulation, err = wire.PodSimulation(path); err != nil {
 		return false, err
 	}
+	if c.Deterministic, err = wire.Seed(path); err != nil {
+		return false, err
+	}
+	c.Deterministic = cmp.Or(p.Seed, c.Deterministic)
 	running, err := server.Start(ctx, c)
 	if err != nil {
 		return false, err
 	}
-	defer func() { _ = running.Stop() }()
+	defer func() { err = errors.Join(err, running.Stop()) }()
 	settled := int64(0)
 	p.Settled = func(ctx context.Context) error {
 		for ; settled < running.Store().Revision(); settled++ {

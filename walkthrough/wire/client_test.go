@@ -25,7 +25,7 @@ import (
 func TestMain(m *testing.M) {
 	does, ok := map[string]func(context.Context, kubernetes.Interface) error{
 		"prepare": prepare, "keep": keep, "poll": poll, "secrets": secrets,
-		"without-proxy": withoutProxy, "by-address": byAddress,
+		"without-proxy": withoutProxy, "by-address": byAddress, "operate": operate,
 	}[os.Args[len(os.Args)-1]]
 	if !ok {
 		os.Exit(m.Run())

@@ -25,6 +25,8 @@ type run struct {
 	requests []*spoken // in the order in which they began
 	output   []string
 	exit     int
+
+	controller bool // see matcher
 }
 
 func (s *Screen) run(n *Names, m matcher, output string, exit int) *run {
@@ -36,11 +38,15 @@ func (s *Screen) run(n *Names, m matcher, output string, exit int) *run {
 	}
 	for _, f := range s.facts {
 		sent := spokenOf(f, n, s.inFile, m.strict)
+		now.controller = now.controller || sent.isControllerWatch()
 		if canceled := f.Status == 0 && f.Err == nil && !sent.isWrite(); !canceled && !m.ignore.request(sent) {
 			now.requests = append(now.requests, sent)
 		}
 	}
 	markSuperseded(now.requests)
+	if now.controller {
+		markIntermediate(now.requests)
+	}
 	now.output = escapeOutput(n.lines(s.printed(output)))
 	return now
 }
@@ -69,6 +75,7 @@ func (c *comparison) hold(m matcher, recorded *Recording, command int, now *run)
 }
 
 func (c *comparison) compareRequests(m matcher, recorded *Recording, command int, now *run) {
+	first := len(c.differences)
 	var entries []*spoken
 	for _, e := range recorded.Requests {
 		if r := parseEntry(e, m.strict); !m.ignore.request(r) && (r.isWrite() || r.fields[statusKey] != noStatus) {
@@ -76,6 +83,9 @@ func (c *comparison) compareRequests(m matcher, recorded *Recording, command int
 		}
 	}
 	markSuperseded(entries)
+	if m.controller = now.controller; m.controller {
+		markIntermediate(entries)
+	}
 	p := pair(m, entries, now.requests)
 	stable := withoutDeletionWaits(now.requests) // format 1 recorded those reads, whose results depend on timing
 	for i, r := range entries {
@@ -97,7 +107,11 @@ func (c *comparison) compareRequests(m matcher, recorded *Recording, command int
 	if !m.strict {
 		return
 	}
-	for _, s := range p.unrecordedWrites() {
+	unrecorded := p.unrecordedWrites()
+	if write, count := hotLoop(unrecorded); write != nil && m.controller {
+		c.differences = slices.Insert(c.differences, first, Difference{command, write.about(), describeLoop(count) + "."})
+	}
+	for _, s := range unrecorded {
 		c.total++
 		what := fmt.Sprintf("was sent but not recorded.\nTo allow it, add below line %d: ignore request %s", command, s.about())
 		c.differences = append(c.differences, Difference{command, s.method + " " + strings.TrimSuffix(s.uri, "?="), what})

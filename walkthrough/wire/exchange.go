@@ -19,6 +19,8 @@ type Exchange struct {
 	Headed      time.Time // when the head came
 	Ended       time.Time // when all of it had
 	Err         error     // why no answer came
+
+	background bool // a background command of a recording sent it
 }
 
 // Message is one half of an exchange.

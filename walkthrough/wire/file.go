@@ -24,7 +24,8 @@ const fileWidth = 80
 //
 // An empty line between two requests says that the second began when the first had ended; without one they may come in
 // any order. An exchange can be folded into one line: > GET /api -> 200.
-// See format.go for the header line, and ignore.go for lines that start with "ignore".
+// See format.go for the header lines, background.go for commands that end in &, and
+// ignore.go for lines that start with "ignore".
 //
 // Where the versions of kubectl do not agree, each group of versions has its own recording, under a line [1.32 1.34]. The line
 // "# kubectl: 1.32 1.34 1.37" names the versions that an unmarked recording holds for. Input files
@@ -36,6 +37,7 @@ type File struct {
 
 	format     int         // 0 without a header, which means format 1
 	simulation string      // the value of --pod-simulation for a replay; empty in recordings of earlier releases
+	seed       string      // the value of --deterministic for a replay
 	ignore     ignoreRules // for all commands; their lines are kept with the prose
 }
 
@@ -102,6 +104,8 @@ func (p *parser) line(n int, line string) (err error) {
 	case strings.HasPrefix(squeeze(line), simulationHeader) && kind != "":
 		p.file.simulation, err = parseSimulation(squeeze(line)[len(simulationHeader):])
 		return err
+	case strings.HasPrefix(squeeze(line), seedHeader) && kind != "" && p.step == nil:
+		p.file.seed = squeeze(line)[len(seedHeader):]
 	case kind == "ignore":
 		return p.ignore(line)
 	case strings.HasPrefix(line, versionsLine):
@@ -180,6 +184,9 @@ func (f *File) String() string {
 	}
 	if f.simulation != "" {
 		fmt.Fprintln(&b, simulationHeader+f.simulation)
+	}
+	if f.seed != "" {
+		fmt.Fprintln(&b, seedHeader+f.seed)
 	}
 	if len(f.Versions) > 0 {
 		fmt.Fprintln(&b, versionsLine+strings.Join(f.Versions, " "))

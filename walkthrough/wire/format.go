@@ -61,6 +61,17 @@ func PodSimulation(path string) (string, error) {
 	return cmp.Or(d.file.simulation, "ready"), nil
 }
 
+const seedHeader = "# deterministic: "
+
+// Seed returns the seed of the deterministic cluster that a recording needs, or "" if it needs none.
+func Seed(path string) (string, error) {
+	d, err := readDocument(path)
+	if err != nil {
+		return "", err
+	}
+	return d.file.seed, nil
+}
+
 // style returns how exchanges are written in the file.
 func (f *File) style() style {
 	return style{width: fileWidth, file: true, strict: f.format >= strictFormat}

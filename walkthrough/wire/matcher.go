@@ -11,6 +11,8 @@ import (
 type matcher struct {
 	strict bool // a write must have exactly the recorded fields
 	ignore ignoreRules
+
+	controller bool // the command watches, so its reads race with its writes
 }
 
 // mismatches returns the keys of the fields that differ, most informative first.
@@ -28,6 +30,8 @@ func (m matcher) mismatches(recorded, sent *spoken, b *binding) []string {
 		switch {
 		case m.ignore.field(sent, key):
 			return true
+		case m.controller && recorded.isStatus() && !inRequest(key) && key != statusKey:
+			return true // the response is described relative to an intermediate status
 		case exact && inRequestBody(key):
 			return sameBodyField(recorded, sent, key, b)
 		}

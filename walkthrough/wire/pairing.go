@@ -81,6 +81,12 @@ func (p *pairing) predecessor(i int) (first, emptyLine int) {
 // ordered reports whether the order of two recorded requests can matter. Polls and watches run alongside other reads.
 func (p *pairing) ordered(first, second int) bool {
 	a, b := p.recorded[first], p.recorded[second]
+	if a.inBackground() || b.inBackground() {
+		return false
+	}
+	if p.controller {
+		return a.isWrite() && b.isWrite()
+	}
 	return a.isWrite() || b.isWrite() || !a.polled && !b.polled && !p.sent[p.pairs[first]].polled &&
 		!a.isWatch() && !b.isWatch()
 }

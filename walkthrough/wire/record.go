@@ -86,7 +86,8 @@ func (a *addition) end(s *Screen, exit int) error {
 // recording gives what passed in the lines of a file, with the values of this run. later: the file has a command before, and what a server has is
 // asked only by the first.
 func (s *Screen) recording(ignore ignoreRules, output string, exit int, later bool) *Recording {
-	requests := s.run(NewNames(""), matcher{ignore: ignore}, "", exit).requests
+	now := s.run(NewNames(""), matcher{ignore: ignore}, "", exit)
+	requests := now.requests
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := &Recording{Exit: exit}
@@ -94,7 +95,7 @@ func (s *Screen) recording(ignore ignoreRules, output string, exit int, later bo
 	var last time.Time // when those so far had ended
 	for _, sent := range withoutDeletionWaits(requests) {
 		f, entry := sent.fact, sent.fact.entry
-		if ignore.response(sent) {
+		if ignore.response(sent) || now.controller && sent.isStatus() {
 			entry.Text = entry.Text[:min(responseStart(entry.Text)+1, len(entry.Text))]
 		} else if sent.isVersion() {
 			entry.Text = maskBuildInfo(entry.Text)
@@ -104,7 +105,7 @@ func (s *Screen) recording(ignore ignoreRules, output string, exit int, later bo
 			continue
 		}
 		said[text] = true
-		entry.Then = len(r.Requests) > 0 && f.Began.After(last) && !f.general()
+		entry.Then = len(r.Requests) > 0 && (f.Began.After(last) && !f.general() || f.background)
 		r.Requests = append(r.Requests, entry)
 		if f.Ended.After(last) && !f.stays() {
 			last = f.Ended

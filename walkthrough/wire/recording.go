@@ -56,6 +56,30 @@ func (r *Recording) Agrees(other *Recording) bool {
 		slices.EqualFunc(r.Output, other.Output, func(a, b string) bool { return squeeze(a) == squeeze(b) })
 }
 
+// behavior returns a text that is the same for two recordings of the same behavior. It ignores the order of requests,
+// client-go's random watch timeout, and the distances between versions and times. Unless numbered is set, it also
+// ignores the numbers of placeholders.
+func (r *Recording) behavior(numbered bool) string {
+	if r == nil {
+		return ""
+	}
+	mask := func(text string) string {
+		return name.ReplaceAllStringFunc(text, func(placeholder string) string {
+			if m := name.FindStringSubmatch(placeholder); !numbered || m[2] == "" {
+				return "<" + m[1] + ">"
+			}
+			return placeholder
+		})
+	}
+	var requests []string
+	for _, e := range r.Requests {
+		s := parseEntry(e, true)
+		requests = append(requests, mask(fmt.Sprintln(s.method, s.uri, s.fields)))
+	}
+	slices.Sort(requests)
+	return fmt.Sprintln(slices.Compact(requests), squeeze(mask(strings.Join(r.Output, " | "))), r.Exit)
+}
+
 // Sorted writes a recording as Agrees compares it.
 func (r *Recording) Sorted(b *strings.Builder) {
 	fmt.Fprintf(b, "%s\n", strings.Join(asSet(r.Requests), "\n"))

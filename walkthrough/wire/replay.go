@@ -28,6 +28,7 @@ type Replay struct {
 	Update bool // write what the commands do now
 	Strict bool // reject unrecorded writes and added fields even in a recording of format 1
 	Out    io.Writer
+	Seed   string // of the server, if it is deterministic; Update stores it in the file
 	// Settled waits until a server has done all that the commands so far began; nil for a server that cannot say so.
 	Settled func(context.Context) error
 
@@ -38,6 +39,10 @@ type Replay struct {
 	compare *comparison
 	fresh   map[*Step]*Recording
 	changed map[*Step]bool
+
+	jobs     []*job            // background commands whose writes are compared
+	helpers  []*job            // those of "!" lines
+	statuses map[string]string // the last status that the jobs wrote, by statusOwner
 }
 
 // patienceOfStep bounds one command, and the wait for a "!" command to succeed.
@@ -49,7 +54,10 @@ var expectation = regexp.MustCompile(`(?m)^([>|?]|ignore) `)
 // File replays a file. same is false when something differs; then it has been printed.
 func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 	// Each file starts with fresh state.
-	p = &Replay{Config: p.Config, Env: slices.Clone(p.Env), Update: p.Update, Strict: p.Strict, Out: p.Out, Settled: p.Settled}
+	p = &Replay{
+		Config: p.Config, Env: slices.Clone(p.Env), Update: p.Update, Strict: p.Strict, Out: p.Out, Seed: p.Seed,
+		Settled: p.Settled, statuses: map[string]string{},
+	}
 	d, err := readDocument(path)
 	if err == nil && p.Update {
 		err = checkWritable(path)
@@ -84,19 +92,19 @@ func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	before := p.file.String()
+	p.file.seed = cmp.Or(p.Seed, p.file.seed)
 	// The recordings of other kubectl versions are not rewritten, so a file that has any keeps its format.
 	upgrade := p.Update && p.file.format < strictFormat && slices.Equal(p.file.versions(), []string{version})
 	if upgrade {
 		p.file.format = strictFormat
 	}
 	p.compare, p.fresh, p.changed = newComparison(), map[*Step]*Recording{}, map[*Step]bool{}
-	for _, step := range p.file.Steps {
-		if err := p.step(ctx, step, version); err != nil {
-			return false, err
-		}
+	if err := p.steps(ctx, version); err != nil {
+		return false, err
 	}
 	if p.Update {
-		if err = p.write(d, version); err == nil && upgrade {
+		if err = p.write(d, version, before); err == nil && upgrade {
 			fmt.Fprintf(p.Out, "It now has format %d: unrecorded writes and added fields fail the replay.\n", strictFormat)
 		}
 		return err == nil, err
@@ -166,21 +174,68 @@ func (p *Replay) version(ctx context.Context) (string, error) {
 
 var madeUp = regexp.MustCompile(`<secret:?(\d*)>`)
 
-func (p *Replay) step(ctx context.Context, step *Step, version string) error {
+// outcome is what the command of a "$" line did.
+type outcome struct {
+	step   *Step
+	screen *Screen
+	output string
+	exit   int
+}
+
+// steps runs and compares each step, then stops the background commands.
+func (p *Replay) steps(ctx context.Context, version string) error {
+	defer func() {
+		for _, j := range slices.Concat(p.jobs, p.helpers) {
+			j.stop()
+		}
+	}()
+	var last *outcome
+	for i, step := range p.file.Steps {
+		o, err := p.step(ctx, step, version)
+		if err != nil {
+			return err
+		}
+		// The "!" lines below a command may wait for a controller's reaction to it.
+		waiting := len(p.jobs) > 0 && i+1 < len(p.file.Steps) && p.file.Steps[i+1].Until
+		if last = cmp.Or(o, last); last == nil || waiting {
+			continue
+		}
+		if err := p.check(ctx, last, version); err != nil {
+			return err
+		}
+		last = nil
+	}
+	return nil
+}
+
+// step runs a command. A "!" line has no outcome.
+func (p *Replay) step(ctx context.Context, step *Step, version string) (*outcome, error) {
 	ctx, cancel := context.WithTimeout(ctx, patienceOfStep)
 	defer cancel()
 	command := madeUp.ReplaceAllString(step.Command, "made-up-secret-$1")
 	screen := NewScreen(io.Discard, strings.Fields(command))
 	screen.keep, screen.inFile, screen.teller.masks = true, p.file.style(), &p.masks
 	p.masks.LearnCommand(screen.Command)
+	if command, ok := backgroundCommand(command); ok {
+		j, err := p.startJob(step, command)
+		if err != nil {
+			return nil, err
+		}
+		if step.Until {
+			p.helpers = append(p.helpers, j)
+			return nil, nil
+		}
+		p.jobs = append(p.jobs, j)
+		return &outcome{step: step, screen: screen}, nil
+	}
 	proxy, err := Open(p.Config, screen)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer proxy.Close()
 	env, err := environment(p.temp, proxy.directKubeconfig)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	p.shell.Env = slices.Concat(p.Env, env, []string{"KUBECACHEDIR=" + filepath.Join(p.temp, "cache")})
 	command = expandLine(command, proxy.Address())
@@ -194,21 +249,38 @@ func (p *Replay) step(ctx context.Context, step *Step, version string) error {
 	}
 	if step.Until {
 		if err == nil && exit == 0 {
-			return nil
+			return nil, nil
 		}
-		return p.shell.Until(ctx, command)
+		return nil, p.shell.Until(ctx, command)
 	}
 	if err != nil {
-		return fmt.Errorf("run %q: %w; a recorded command must exit on its own within 5 minutes", step.Command, err)
+		return nil, fmt.Errorf("run %q: %w; a recorded command must exit on its own within 5 minutes", step.Command, err)
 	}
-	if p.Settled != nil {
-		if err := p.Settled(ctx); err != nil {
-			return fmt.Errorf("wait for the cluster to settle after %q: %w", step.Command, err)
-		}
+	if err := p.settle(ctx); err != nil {
+		return nil, fmt.Errorf("wait for the cluster to settle after %q: %w", step.Command, err)
 	}
-	proxy.Close() // so that all is told
+	return &outcome{step, screen, output, exit}, nil // closing the proxy completes the screen
+}
+
+func (p *Replay) settle(ctx context.Context) error {
+	if p.Settled == nil {
+		return nil
+	}
+	return p.Settled(ctx)
+}
+
+// check compares an outcome with its recording, and keeps it for Update.
+func (p *Replay) check(ctx context.Context, o *outcome, version string) error {
+	ctx, cancel := context.WithTimeout(ctx, patienceOfStep)
+	defer cancel()
+	step, screen, output, exit := o.step, o.screen, o.output, o.exit
 	m := matcher{strict: p.Strict || screen.inFile.strict, ignore: slices.Concat(p.file.ignore, step.ignore)}
 	recorded, before := step.Recordings[version], len(p.compare.differences)
+	if len(p.jobs) > 0 {
+		if err := p.awaitJobs(ctx, screen, m, cmp.Or(recorded, &Recording{})); err != nil {
+			return fmt.Errorf("line %d: wait for the background commands: %w", step.Line, err)
+		}
+	}
 	if recorded == nil && !m.strict && !p.Update {
 		return nil
 	}
@@ -240,27 +312,43 @@ func (r *run) setupError(recorded *Recording) error {
 	return nil
 }
 
-// write puts what the commands did now into the file.
-func (p *Replay) write(d *document, version string) error {
+// write puts what the commands did now into the file, whose text was before. A command that behaves as recorded keeps
+// its lines. If any does not, placeholders must have one numbering throughout, so those of other commands may change.
+func (p *Replay) write(d *document, version, before string) error {
 	var fresh []*Recording
-	for i, step := range p.file.Steps {
+	for _, step := range p.file.Steps {
 		if r := p.fresh[step]; r != nil {
 			fresh = append(fresh, r)
 		}
-		if i > 0 && !slices.Contains(step.Prose, "") && p.fresh[p.file.Steps[i-1]].open() {
-			step.Prose = slices.Concat([]string{""}, step.Prose)
-		}
 	}
 	NewNames("").name(p.file.style(), fresh...)
-	for step, r := range p.fresh {
+	differs := func(step *Step, numbered bool) bool {
+		r := p.fresh[step]
+		return r != nil && (p.changed[step] || r.behavior(numbered) != step.Recordings[version].behavior(numbered))
+	}
+	renumber := slices.ContainsFunc(p.file.Steps, func(step *Step) bool { return differs(step, false) })
+	updated := 0
+	for i, step := range p.file.Steps {
+		if !differs(step, renumber) {
+			continue
+		}
+		updated++
+		r := p.fresh[step]
 		p.file.Set(step, version, r)
 		if p.changed[step] { // Set overlooks a change in the order or number of requests
 			step.Recordings[version] = r
 		}
+		if next := p.file.Steps[i+1:]; len(next) > 0 && !slices.Contains(next[0].Prose, "") && r.open() {
+			next[0].Prose = slices.Concat([]string{""}, next[0].Prose)
+		}
+	}
+	if p.file.String() == before {
+		fmt.Fprintf(p.Out, "%s is up to date.\n", d.path)
+		return nil
 	}
 	if err := d.save(); err != nil {
 		return err
 	}
-	fmt.Fprintf(p.Out, "Updated %s in %s. Review the changes before you commit them.\n", ripple.Count(len(fresh), "command"), d.path)
+	fmt.Fprintf(p.Out, "Updated %s in %s. Review the changes before you commit them.\n", ripple.Count(updated, "command"), d.path)
 	return nil
 }

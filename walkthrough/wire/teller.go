@@ -47,6 +47,10 @@ func (t *teller) tell(r *reading, s style) *Block {
 		return b
 	}
 	b.Said = t.said(r, s)
+	if r.background { // the response body depends on what other controllers had done by then
+		b.Said = append([]string{backgroundLine}, b.Said...)
+		return b
+	}
 	if r.stays() {
 		if b.Took = tookOf(r.Headed.Sub(r.Began)); r.Status == http.StatusOK {
 			b.Answered += ", and stays open"

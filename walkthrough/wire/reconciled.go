@@ -1,0 +1,192 @@
+package wire
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A controller reads from a cache that lags behind the server. Which intermediate states it reports, and which of its
+// writes are rejected as stale, therefore depends on timing. A recording keeps what it converged to. A controller
+// that never converges is reported as a hot loop.
+
+// backgroundLine marks a request of a background command in a recording.
+const backgroundLine = "in the background"
+
+func (s *spoken) inBackground() bool { return slices.Contains(s.entry.Text, indent+backgroundLine) }
+func (s *spoken) isStatus() bool     { return s.isWrite() && strings.HasSuffix(s.path(), "/status") }
+func (s *spoken) succeeded() bool    { return strings.HasPrefix(s.fields[statusKey], "2") }
+func (s *spoken) stale() bool        { return s.fields[statusKey] == "409" || s.fields[statusKey] == "404" }
+
+// content identifies a request regardless of times, versions and other placeholders.
+func (s *spoken) content() string { return name.ReplaceAllString(s.requestText(), "<$1>") }
+
+// isControllerWatch reports whether a request that was sent is a watch by a client other than kubectl.
+func (s *spoken) isControllerWatch() bool {
+	header := s.fact.Sent.Header
+	return s.isWatch() && header.Get("Kubectl-Command") == "" && !strings.HasPrefix(header.Get("User-Agent"), "kubectl")
+}
+
+// loopWrites is how many successful writes with the same content suggest a hot loop.
+const loopWrites = 20
+
+// hotLoop returns the most repeated write and its count, or nil if none is repeated loopWrites times.
+func hotLoop(requests []*spoken) (write *spoken, count int) {
+	counts := map[string]int{}
+	for _, s := range requests {
+		if !s.isWrite() || !s.succeeded() {
+			continue
+		}
+		content := s.content()
+		if counts[content]++; counts[content] >= max(count+1, loopWrites) {
+			write, count = s, counts[content]
+		}
+	}
+	return write, count
+}
+
+func describeLoop(count int) string {
+	return fmt.Sprintf("was sent %d times with the same content, apart from times and versions: a hot loop", count)
+}
+
+// markIntermediate supersedes the timing-dependent writes of a controller that runs as a step's own command: a status
+// that it replaced later, and a stale attempt at a write that also succeeded. In a hot loop, every write counts.
+func markIntermediate(requests []*spoken) {
+	if write, _ := hotLoop(requests); write != nil {
+		return
+	}
+	last := map[string]*spoken{}
+	for _, s := range requests {
+		if s.isWrite() && s.succeeded() {
+			last[s.about()] = s
+		}
+	}
+	for _, s := range requests {
+		final := last[s.about()]
+		if final != nil && s != final && !s.inBackground() && (s.stale() || s.isStatus() && s.succeeded()) {
+			s.superseded = true
+		}
+	}
+}
+
+// finalWrites returns the background writes that a recording keeps: each creation, and the last write of each other
+// method and path. It omits a status that is the same as in an earlier step, whose changes in between may be missed.
+func (p *Replay) finalWrites(requests []*spoken) (kept []*spoken) {
+	replaced := map[string]bool{}
+	for _, s := range slices.Backward(requests) {
+		if !s.inBackground() || s.stale() {
+			continue
+		}
+		key, created := s.about(), s.method == http.MethodPost && s.succeeded()
+		if s.method == http.MethodPost {
+			key = s.content()
+		}
+		if (created || !replaced[key]) && (!s.isStatus() || p.statuses[statusOwner(s)] != s.content()) {
+			kept = append(kept, s)
+		}
+		replaced[key] = true
+	}
+	slices.Reverse(kept)
+	return kept
+}
+
+func statusOwner(s *spoken) string { return s.fact.path() + text(s.fact.answered, "metadata", "uid") }
+
+const (
+	pollInterval = 250 * time.Millisecond
+	quietReplay  = time.Second      // without a write, once the writes are as recorded
+	quietUpdate  = 3 * time.Second  // likewise for --update, which cannot know what to expect
+	quietGiveUp  = 10 * time.Second // without a write, while they are not as recorded
+	loopTime     = 10 * time.Second // of writing, before repeated writes count as a hot loop
+)
+
+// awaitJobs waits until the background commands have finished reacting to a step, and adds their writes to its screen.
+func (p *Replay) awaitJobs(ctx context.Context, screen *Screen, m matcher, recorded *Recording) error {
+	var want []*spoken
+	for _, e := range recorded.Requests {
+		if r := parseEntry(e, m.strict); r.inBackground() && !m.ignore.request(r) {
+			want = append(want, r)
+		}
+	}
+	quiet := quietReplay
+	if p.Update {
+		quiet = quietUpdate
+	}
+	sent := func() []*spoken { return screen.run(NewNames(""), m, "", 0).requests }
+	for began, idle := time.Now(), time.Duration(0); ; {
+		active, err := p.pollJobs(ctx, screen, m.ignore)
+		if err != nil {
+			return err
+		}
+		if idle += pollInterval; active {
+			idle = 0
+		}
+		if active && time.Since(began) > loopTime {
+			background := slices.DeleteFunc(sent(), func(s *spoken) bool { return !s.inBackground() })
+			if write, count := hotLoop(background); write != nil {
+				return fmt.Errorf("%s %s", write.about(), describeLoop(count))
+			}
+			began = time.Now()
+		}
+		if idle < quiet {
+			continue
+		}
+		final := p.finalWrites(sent())
+		if idle >= quietGiveUp || p.Update && len(want) == 0 || sameWrites(m, want, final) {
+			p.keepWrites(screen, final)
+			return nil
+		}
+	}
+}
+
+// pollJobs waits for one interval, and reports whether a background command was active in it.
+func (p *Replay) pollJobs(ctx context.Context, screen *Screen, ignore ignoreRules) (active bool, err error) {
+	select {
+	case <-ctx.Done():
+		return false, fmt.Errorf("they did not stop writing: %w", ctx.Err())
+	case <-time.After(pollInterval):
+	}
+	if err := p.settle(ctx); err != nil {
+		return false, err
+	}
+	for _, j := range p.jobs {
+		writes, busy := j.take(&p.masks)
+		starting, err := j.state(&p.masks)
+		if err != nil {
+			return false, err
+		}
+		active = active || busy || starting
+		for _, e := range writes {
+			if !ignore.match("request", e.Method+" "+readable(e.path()), "") {
+				active = true
+				screen.Began(e)
+				screen.Headed(e)
+				screen.Ended(e)
+			}
+		}
+	}
+	return active, nil
+}
+
+func sameWrites(m matcher, recorded, sent []*spoken) bool {
+	for i, j := range pair(m, recorded, sent).pairs {
+		if j < 0 || len(m.mismatches(recorded[i], sent[j], nil)) > 0 {
+			return false
+		}
+	}
+	return len(recorded) == len(sent)
+}
+
+// keepWrites removes the other background writes from a screen whose proxy is closed.
+func (p *Replay) keepWrites(screen *Screen, final []*spoken) {
+	kept := map[*fact]bool{}
+	for _, s := range final {
+		if kept[s.fact] = true; s.isStatus() {
+			p.statuses[statusOwner(s)] = s.content()
+		}
+	}
+	screen.facts = slices.DeleteFunc(screen.facts, func(f *fact) bool { return f.background && !kept[f] })
+}
