@@ -14,7 +14,7 @@ var tracks = []struct {
 	{"Running applications", []int{17, 18, 19, 20, 21, 22}},
 	{"Scheduling and scaling", []int{14, 23}},
 	{"Networking and security", []int{24, 25, 15, 27}},
-	{"Inside the control plane", []int{10, 11, 12, 13, 26, 16}},
+	{"Inside the control plane", []int{10, 11, 12, 13, 26, 28, 16}},
 }
 
 const otherTrack = "Other lessons"
