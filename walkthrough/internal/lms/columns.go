@@ -25,7 +25,7 @@ const (
 
 // headings are in the form that fold returns.
 var headings = map[role]string{
-	grade:      "grade score points mark bewertung punkte calificacion valutazione cijfer pointsawarded",
+	grade:      "grade score points mark bewertung punkte calificacion valutazione cijfer pointsawarded totalscore",
 	maximum:    "maximumgrade maxpoints maximumpoints bestwertung notemaximale calificacionmaxima pointsavailable",
 	repository: "studentrepositoryname",
 	firstName:  "firstname first givenname forename vorname prenom nombre nome voornaam имя",

@@ -108,6 +108,7 @@ func TestUploadsIdentifyStudents(t *testing.T) {
 		{d2l, "101-55 - bo Al Li - Dec 1, 2026 911 AM - a.handin", "Al,Li,2\n"},
 		{d2l, "101-55 - Bo Other - Dec 1, 2026 1011 AM/a", "no row matches"},
 		{gh, "hw-submissions/hw-b/hw-a/a.handin", "hw-b,2,20"},
+		{"Login,Total Score,Max Points\nli,,20\nbo_li,,20\n", "Blatt 1/Abgaben/Li_Bo_bo_li_4711/a.handin", "bo_li,2,20"},
 	} {
 		g, err := Parse([]byte(c.book), "", "repair")
 		if err != nil {

@@ -1,5 +1,5 @@
 // Package lms understands the file names and gradebooks of learning management systems: Moodle, Canvas,
-// Blackboard, Brightspace and GitHub Classroom.
+// Blackboard, Brightspace, ILIAS and GitHub Classroom.
 package lms
 
 import (
@@ -20,6 +20,7 @@ const (
 	canvas      = "Canvas"
 	blackboard  = "Blackboard"
 	brightspace = "Brightspace"
+	ilias       = "ILIAS"
 	github      = "GitHub Classroom"
 )
 
@@ -31,6 +32,8 @@ var (
 	blackboardName = regexp.MustCompile(`^(.+?_[^_]+)_attempt_\d{4}(?:-\d\d){5}_`)
 	// User ID, assignment ID, a name that may begin with the username, and a date in the teacher's language
 	brightspaceName = regexp.MustCompile(`^(\d+)-\d+ - (.+?) ?- [^-]*\d{4}`)
+	// A folder: last name, first name, login and user ID
+	iliasName = regexp.MustCompile(`(?:^|/)[^_/]+_[^_/]+_([^/]+)_(\d+)/`)
 )
 
 // UploaderOf parses a slash-separated path within a download. It returns the zero value for other paths.
@@ -50,6 +53,10 @@ func UploaderOf(path string) Uploader {
 		if m := blackboardName.FindStringSubmatch(part); m != nil {
 			return Uploader{System: blackboard, Name: m[1][strings.LastIndex(m[1], "_")+1:], ID: m[1]}
 		}
+	}
+	// This comes last, because a teacher's own folder can have the same shape.
+	if m := iliasName.FindStringSubmatch(path); m != nil {
+		return Uploader{System: ilias, Name: m[1], ID: m[2]}
 	}
 	return Uploader{}
 }
