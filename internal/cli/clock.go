@@ -19,8 +19,8 @@ func clock() *cobra.Command {
 Timers fire in order while the clock advances: nodes send heartbeats, events expire and CronJobs
 run. Press Ctrl-C to stop early. The clock cannot move backward.
 
-Real containers and clients keep this machine's time. kubectl describe computes ages itself and
-shows <invalid> for new objects; kubectl get uses the server's clock.`,
+Real containers and clients keep this machine's time. kubectl describe shows the age of a new
+event as <invalid>, unless you use kuberow kubectl. kubectl get uses the server's clock.`,
 		Example: "  kuberow clock +1h",
 		Args: func(_ *cobra.Command, args []string) (err error) {
 			if len(args) == 0 {

@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -13,12 +15,14 @@ import (
 
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/component-base/cli"
 	"k8s.io/klog/v2"
 	"k8s.io/kubectl/pkg/cmd"
 	cmdutil "k8s.io/kubectl/pkg/cmd/util"
 
+	"kuberow/internal/cli/internal/eventage"
 	"kuberow/internal/datadir"
 	"kuberow/internal/envtest"
 	"kuberow/internal/server"
@@ -56,7 +60,8 @@ func Kubectl(args []string, streams Streams) int {
 		own = args[:dash]
 	}
 	var noCluster error
-	if !slices.ContainsFunc(own, given) && !envtest.StandsIn(os.Args[0]) {
+	local := !slices.ContainsFunc(own, given) && !envtest.StandsIn(os.Args[0])
+	if local {
 		var config string
 		if config, noCluster = kubeconfigOf(server.DefaultConfig().DataDir); noCluster != nil {
 			config = os.DevNull
@@ -98,6 +103,9 @@ func Kubectl(args []string, streams Streams) int {
 		if noCluster != nil && needsCluster(c) {
 			return noCluster
 		}
+		if local && c.CommandPath() == "kubectl describe" {
+			useClusterClock(c.Context(), flags)
+		}
 		return prepare(c, args)
 	}
 	setStreams(command, streams)
@@ -109,6 +117,19 @@ func Kubectl(args []string, streams Streams) int {
 		exited <- statusOf(err, streams.ErrOut)
 	}()
 	return <-exited
+}
+
+// useClusterClock leaves ages to this machine's clock if the database cannot be read.
+func useClusterClock(ctx context.Context, flags *genericclioptions.ConfigFlags) {
+	ahead, err := datadir.ClockAhead(ctx, server.DefaultConfig().DataDir)
+	if err != nil || ahead == 0 {
+		return
+	}
+	wrap := flags.WrapConfigFn
+	flags.WrapConfigFn = func(config *rest.Config) *rest.Config {
+		config.Wrap(func(next http.RoundTripper) http.RoundTripper { return eventage.Transport{Next: next, Ahead: ahead} })
+		return wrap(config)
+	}
 }
 
 // needsCluster reports whether a kubectl command uses a kubeconfig. Without one, it would try localhost:8080.

@@ -44,6 +44,18 @@ func Clock(ctx context.Context, dir string, by time.Duration, out io.Writer) err
 	return nil
 }
 
+// ClockAhead returns how far the cluster's clock is ahead of this machine's.
+func ClockAhead(ctx context.Context, dir string) (time.Duration, error) {
+	db, err := OpenToRead(dir)
+	if err != nil {
+		return 0, err
+	}
+	defer db.Close()
+	var seconds int64
+	err = db.GetContext(ctx, &seconds, `SELECT now - unixepoch() FROM clock`)
+	return time.Duration(seconds) * time.Second, err
+}
+
 // moveForward asks the server for a move, and returns when it is made. Who gives up waiting stops the clock where it is.
 func moveForward(ctx context.Context, db *sqlx.DB, seconds int64) error {
 	if err := rejectImported(ctx, db); err != nil {
