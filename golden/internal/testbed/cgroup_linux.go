@@ -67,6 +67,12 @@ func createCgroups(name string) (remove func() error, err error) {
 	if err != nil {
 		return nil, err
 	}
+	// Runs take turns, because a new cgroup looks abandoned until it is locked.
+	turn, err := lockDir(cgroupRoot, syscall.LOCK_EX)
+	if err != nil {
+		return nil, err
+	}
+	defer turn.Close()
 	cleaner := exec.Command("sh", "-c", removeScript, "sh")
 	cleaner.Stderr, cleaner.SysProcAttr = os.Stderr, &syscall.SysProcAttr{Setsid: true}
 	var failed error
@@ -75,7 +81,7 @@ func createCgroups(name string) (remove func() error, err error) {
 		failed = errors.Join(failed, err)
 		dirs, _ := filepath.Glob(filepath.Join(h.parent, cgroupPrefix+"*"))
 		for _, dir := range dirs {
-			lock, err := lockDir(dir)
+			lock, err := lockDir(dir, syscall.LOCK_EX|syscall.LOCK_NB)
 			if err != nil { // another run uses it
 				continue
 			}
@@ -101,12 +107,12 @@ func createCgroups(name string) (remove func() error, err error) {
 	return remove, nil
 }
 
-func lockDir(path string) (*os.File, error) {
+func lockDir(path string, how int) (*os.File, error) {
 	dir, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
-	if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+	if err := syscall.Flock(int(dir.Fd()), how); err != nil {
 		return nil, errors.Join(err, dir.Close())
 	}
 	return dir, nil
