@@ -202,7 +202,8 @@ var number = regexp.MustCompile(`\[\d+\]$`)
 // element is a path into a list: what the list is called, and the element.
 var element = regexp.MustCompile(`(\w+)\[([^\[\]]+)\][^\[\]]*$`)
 
-// words names the field by its last part: replicas 2 → 5. What was added or removed is named as a whole: taints + dedicated.
+// words names the field by its last part: replicas 2 → 5.
+// What was added or removed is named as a whole: taints + dedicated.
 func (f Field) words() (long, short string) {
 	name := f.Path[strings.LastIndexByte(f.Path, '.')+1:]
 	in := element.FindStringSubmatch(f.Path)

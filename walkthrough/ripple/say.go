@@ -61,7 +61,7 @@ func (l *Line) describe(ctx context.Context, db sqlx.QueryerContext) ([]string, 
 		}
 		return []string{"Secret " + l.name() + " changed", l.name() + " changed"}, nil
 	case n > 1 && l.Status != "":
-		return []string{fmt.Sprintf("%s ×%d", l.state(), n)}, nil
+		return l.states(fmt.Sprintf(" ×%d", n)), nil
 	case n > 1 && word == "scheduled":
 		return []string{fmt.Sprintf("scheduled ×%d", n)}, nil
 	case n > 1 && word == "changed":
@@ -72,7 +72,7 @@ func (l *Line) describe(ctx context.Context, db sqlx.QueryerContext) ([]string, 
 		text := fmt.Sprintf("%s ×%d", word, n)
 		return []string{l.Kind + " " + text, text}, nil
 	case l.Status != "":
-		return []string{l.state()}, nil
+		return l.states(""), nil
 	case word != "changed" && word != "scheduled":
 		text := strings.TrimSpace(l.name() + " " + word)
 		return []string{l.Kind + " " + text, text, strings.TrimSpace(l.Kind + " " + word)}, nil
@@ -97,6 +97,11 @@ func (l *Line) describe(ctx context.Context, db sqlx.QueryerContext) ([]string, 
 		return l.several(long, short, more), nil
 	}
 	return []string{l.Kind + " " + l.name() + " " + long, l.name() + " " + long, l.name() + " " + short, long, short}, nil
+}
+
+// states returns a pod's state, and a shorter form that keeps only its readiness.
+func (l *Line) states(suffix string) []string {
+	return slices.Compact([]string{l.state() + suffix, strings.TrimPrefix(l.state(), "Running, ") + suffix})
 }
 
 // several words a change of more than one thing: all of them where they are few and there is room, else how many more there are.

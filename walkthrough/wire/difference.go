@@ -109,7 +109,8 @@ func (c *comparison) compareRequests(m matcher, recorded *Recording, command int
 	}
 	unrecorded := p.unrecordedWrites()
 	if write, count := hotLoop(unrecorded); write != nil && m.controller {
-		c.differences = slices.Insert(c.differences, first, Difference{command, write.about(), describeLoop(count) + "."})
+		loop := Difference{command, write.about(), describeLoop(count) + "."}
+		c.differences = slices.Insert(c.differences, first, loop)
 	}
 	for _, s := range unrecorded {
 		c.total++
