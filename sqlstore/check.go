@@ -8,6 +8,8 @@ import (
 
 	"github.com/jmoiron/sqlx"
 	sqlite3 "modernc.org/sqlite/lib"
+
+	"kuberow/internal/dbfile"
 )
 
 // Check: the invariants of schema.sql as queries. Each looks for rows that
@@ -114,8 +116,11 @@ func Invariants() []Invariant {
 			WHERE CASE
 			WHEN version = 0 THEN value IS NOT NULL OR prev_id = 0 OR (was_id IS NOT NULL AND (was_version = 0 OR prev_id <> was_id OR create_revision <> was_create))
 			WHEN version = 1 THEN create_revision <> mod_revision OR prev_id <> 0 OR value IS NULL OR was_version <> 0
-			WHEN was_id IS NULL THEN mod_revision > (SELECT compact_revision FROM store) OR create_revision >= mod_revision OR prev_id = 0 OR value IS NULL
-			WHEN was_id < prev_id AND mod_revision <= (SELECT compact_revision FROM store) THEN version <= was_version + 1 OR create_revision <> was_create OR value IS NULL
+			WHEN was_id IS NULL THEN mod_revision > (SELECT ` + dbfile.OldestRevision + ` FROM store)
+				OR create_revision >= mod_revision OR prev_id = 0 OR value IS NULL
+			WHEN was_id < prev_id AND mod_revision <= (SELECT compact_revision FROM store)
+				AND (key GLOB '/registry/leases/*' OR key GLOB '/registry/minions/*') -- heartbeats were deleted
+				THEN version <= was_version + 1 OR create_revision <> was_create OR value IS NULL
 			ELSE version <> was_version + 1 OR create_revision <> was_create OR prev_id <> was_id OR value IS NULL END`},
 		{"live has exactly the keys whose newest row is not a tombstone, and points to that row",
 			`SELECT 'key ' || key || ' newest row ' || id || ', live row ' || coalesce(live_id, 'none') FROM (

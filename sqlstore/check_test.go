@@ -24,6 +24,10 @@ func TestCheckFindsWhatIsBroken(t *testing.T) {
 		{"version counts a key's changes", `UPDATE kv SET create_revision = 3 WHERE mod_revision = 3`},
 		{"version counts a key's changes", `UPDATE kv SET value = NULL WHERE mod_revision = 3`},
 		{"version counts a key's changes", `UPDATE kv SET value = 'x' WHERE version = 0`},
+		{"version counts a key's changes", // only heartbeats may be missing
+			`UPDATE store SET compact_revision = 3; UPDATE kv SET version = 3, prev_id = 2 WHERE mod_revision = 3`},
+		{"version counts a key's changes", `UPDATE store SET compact_revision = 3; DELETE FROM kv WHERE mod_revision = 2;
+			INSERT INTO setting (name, value) VALUES ('history-revision', 2)`},
 		{"live has exactly the keys", `DELETE FROM live WHERE key = 'a'`},
 		{"live has exactly the keys", `UPDATE live SET id = 1 WHERE key = 'a'`},
 		{"live has exactly the keys", `INSERT INTO live VALUES ('b', 4, '', '', '', '', '', 1, 0)`},

@@ -11,14 +11,20 @@ import (
 
 // applyCompact gives up history below c.Revision.
 func (tx *Tx) applyCompact(c *Compact, res *Result) {
+	oldest, err := oldestRevision(tx.s.writer, tx.st.compact)
 	switch {
-	case c.Revision <= tx.st.compact:
-		res.Err = compactedError(c.Revision, tx.st.compact)
+	case tx.fail("read where history begins", err):
+	case c.Revision <= oldest:
+		res.Err = compactedError(c.Revision, oldest)
 	case c.Revision > tx.st.revision:
 		res.Err = futureError(c.Revision, tx.st.revision)
 	default:
-		tx.fail("write where history begins", tx.setHistory(c))
-		tx.st.compact = c.Revision
+		history := c.Revision
+		if c.History != nil { // another compaction may have come first, and history never goes back
+			history = max(oldest, min(*c.History, history))
+		}
+		tx.st.compact = max(tx.st.compact, c.Revision)
+		tx.fail("write where history begins", tx.setHistory(history))
 		res.Succeeded = true
 	}
 }

@@ -17,9 +17,10 @@ import (
 const heartbeat = `(command = '' AND verb IN ('update', 'patch') AND (key GLOB '/registry/leases/*'
 	OR key GLOB '/registry/minions/*' AND path GLOB '*/status' AND user GLOB 'system:node:*'))`
 
-// oldestRevision returns where history begins.
-func oldestRevision(c *conn) (revision int64, err error) {
-	err = c.get(`SELECT `+dbfile.OldestRevision+` FROM store`, nil, &revision)
+// oldestRevision is dbfile.OldestRevision for a compact_revision that may not be committed yet.
+func oldestRevision(c *conn, compact int64) (revision int64, err error) {
+	err = c.get(`SELECT coalesce((SELECT value + 0 FROM setting WHERE name = ?), ?)`,
+		[]any{dbfile.HistorySetting, compact}, &revision)
 	return revision, err
 }
 
@@ -29,7 +30,7 @@ func (s *Store) HistoryRevision(ctx context.Context, keep Retention) (int64, err
 		ORDER BY revision DESC LIMIT ?`
 	var oldest int64
 	err := s.query(ctx, "read retention", func(c *conn) (err error) {
-		oldest, err = oldestRevision(c)
+		oldest, err = oldestRevision(c, s.CompactRevision())
 		return err
 	})
 	for revision, before := int64(math.MaxInt64), int64(0); err == nil && revision != before; {
@@ -49,27 +50,30 @@ func (s *Store) HistoryRevision(ctx context.Context, keep Retention) (int64, err
 	return oldest, err
 }
 
-// setHistory records where history begins after a compaction.
-func (tx *Tx) setHistory(c *Compact) error {
-	if c.History == nil || *c.History >= c.Revision {
+// setHistory records where history begins, which is at most compact_revision.
+func (tx *Tx) setHistory(revision int64) error {
+	tx.s.swept.Store(-1) // the sweep has work even if compact_revision is unchanged
+	if revision == tx.st.compact {
 		return tx.s.writer.exec(`DELETE FROM setting WHERE name = ?`, dbfile.HistorySetting)
 	}
-	// Another compaction may have come first. History never goes back.
-	return tx.s.writer.exec(`REPLACE INTO setting (name, value)
-		VALUES (?1, max(?2, coalesce((SELECT value + 0 FROM setting WHERE name = ?1), ?3)))`,
-		dbfile.HistorySetting, *c.History, tx.st.compact)
+	return tx.s.writer.exec(`REPLACE INTO setting (name, value) VALUES (?, ?)`, dbfile.HistorySetting, revision)
 }
 
-// sweepHeartbeats walks over up to limit rows after a revision, and deletes each heartbeat that another one replaced.
-// So the row before any other change stays, to be compared with it. So does one that created its key or
-// caused a write.
+// sweepHeartbeats walks over up to limit rows after a revision, and deletes each heartbeat that is between two others
+// and caused no write. So the first of a series stays, which may be a node's recovery or its oldest remaining row.
+// So does the last, to be compared with the change that follows. Members that sweep at different times may keep
+// different heartbeats as the first.
 func (tx *Tx) sweepHeartbeats(after int64, limit int) (int, error) {
 	rows, upTo, err := tx.compacted(after, tx.st.compact, limit)
 	for i := 0; err == nil && i < len(rows); i++ {
+		if rows[i].version <= 2 { // a tombstone, or a row that replaces at most a creation
+			continue
+		}
 		var wrote int64
-		err = tx.s.writer.get(`DELETE FROM kv WHERE id = ?1 AND version > 1
-			AND (SELECT count(*) FROM request WHERE revision IN (?2, kv.mod_revision) AND key = kv.key
-				AND `+heartbeat+`) = 2
+		err = tx.s.writer.get(`DELETE FROM kv WHERE id = ?1
+			AND 3 = (SELECT count(*) FROM request WHERE key = kv.key AND `+heartbeat+` AND revision IN (
+				?2, kv.mod_revision,
+				(SELECT max(mod_revision) FROM kv AS old WHERE old.key = kv.key AND old.mod_revision < kv.mod_revision)))
 			AND NOT EXISTS (SELECT 1 FROM request WHERE cause_revision = kv.mod_revision AND cause_revision <> 0)
 			RETURNING mod_revision`, []any{rows[i].prev, rows[i].revision}, &wrote)
 		if err == nil || noRows(err) {

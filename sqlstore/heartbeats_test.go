@@ -1,6 +1,7 @@
 package sqlstore_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
@@ -44,7 +45,7 @@ func TestHeartbeatsLeaveOtherChangesInTheHistory(t *testing.T) {
 	beats("late")
 	d.compactHeartbeats(3)
 	const values = `SELECT CAST(value AS TEXT) FROM kv ORDER BY id`
-	want := []string{"first", "early0", "early0", "early19", "labelled", "second", "late19", "late19"}
+	want := []string{"first", "early0", "early0", "early19", "labelled", "second", "late0", "late19", "late19"}
 	if got := d.rows(values); !slices.Equal(got, want) {
 		t.Errorf("kept %q, want %q", got, want)
 	}
@@ -80,8 +81,63 @@ func TestHistoryStaysBoundedAmongHeartbeats(t *testing.T) {
 		d.compactHeartbeats(keep)
 		storetest.Check(t, d.Store)
 		kept := d.rows(`SELECT coalesce(CAST(value AS TEXT), '') FROM kv`)
-		if !slices.Contains(kept, changes[len(changes)-1]) || len(kept) > 3*keep+6 {
+		if !slices.Contains(kept, changes[len(changes)-1]) || len(kept) > 4*keep+6 {
 			t.Fatalf("after the changes %q, kept %q", changes, kept)
 		}
 	}
+}
+
+func TestEveryRevisionOfTheHistoryHasItsNodes(t *testing.T) {
+	d := open(t)
+	for i := range 10 {
+		d.writeAs("kubectl apply", "a", fmt.Sprint(i))
+		d.writeAs("", nodeKey, fmt.Sprint("beat", i))
+	}
+	d.compactHeartbeats(3)
+	const oldest = `SELECT CAST(value AS TEXT) FROM kv WHERE key = '` + nodeKey + `'
+		AND mod_revision <= (SELECT value + 0 FROM setting WHERE name = 'history-revision')`
+	if got := d.rows(oldest); !slices.Equal(got, []string{"beat5"}) {
+		t.Errorf("at the oldest revision, the Node is %q, want beat5", got)
+	}
+}
+
+func TestALeaseThatAnUpdateDeletedKeepsItsLastValue(t *testing.T) {
+	d := open(t)
+	for i := range 4 {
+		d.writeAs("", leaseKey, fmt.Sprint(i))
+	}
+	finalize := txn(del(leaseKey))
+	finalize.Request.Verb = "update"
+	d.do(finalize)
+	d.compactHeartbeats(3)
+	const values = `SELECT coalesce(CAST(value AS TEXT), 'deleted') FROM kv ORDER BY id`
+	if got, want := d.rows(values), []string{"0", "3", "deleted"}; !slices.Equal(got, want) {
+		t.Errorf("kept %q, want %q", got, want)
+	}
+}
+
+func TestSparedHistoryCanBeDiscarded(t *testing.T) {
+	d := open(t)
+	var revisions []int64
+	for i := range 4 {
+		revisions = append(revisions, d.writeAs("kubectl apply", "a", fmt.Sprint(i)))
+	}
+	d.compactHeartbeats(10)
+	wantValues := func(want ...string) {
+		t.Helper()
+		d.sweep(7)
+		if got := d.rows(`SELECT CAST(value AS TEXT) FROM kv ORDER BY id`); !slices.Equal(got, want) {
+			t.Errorf("kept %q, want %q", got, want)
+		}
+	}
+	if res := d.compact(revisions[1]); res.Err != nil || d.CompactRevision() != revisions[3] {
+		t.Errorf("a compaction below compact_revision: %v; compact_revision is %d", res.Err, d.CompactRevision())
+	}
+	wantValues("1", "2", "3")
+	wantCode(t, d.compact(revisions[1]).Err, sqlstore.CodeCompacted)
+
+	tx, err := d.Begin(t.Context())
+	must(t, err)
+	must(t, errors.Join(tx.BeginAnew(100), tx.Commit())) // as a restore with --mark-compacted does
+	wantValues("3")
 }

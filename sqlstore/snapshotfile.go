@@ -172,6 +172,9 @@ func (tx *Tx) BeginAnew(bump int64) error {
 	if bump > 0 {
 		tx.st.revision += bump
 		tx.st.compact = tx.st.revision
+		if err := tx.setHistory(tx.st.compact); err != nil {
+			return wrap("write where history begins", err)
+		}
 	}
 	return tx.Exec(`UPDATE store SET cluster_id = ? WHERE one = 1`, newClusterID())
 }

@@ -41,7 +41,7 @@ func (s *Store) StepCompaction(ctx context.Context, limit int) (int, error) {
 	if err := s.writer.get(`SELECT revision FROM sweep`, nil, &swept); err != nil {
 		return 0, wrap("read sweep", err)
 	}
-	oldest, err := oldestRevision(s.writer)
+	oldest, err := oldestRevision(s.writer, tx.st.compact)
 	if err != nil {
 		return 0, wrap("read sweep", err)
 	}
