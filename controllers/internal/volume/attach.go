@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"slices"
@@ -23,7 +24,7 @@ import (
 const (
 	attachComponent = "attachdetach-controller"
 	managedAttach   = "volumes.kubernetes.io/controller-managed-attach-detach" // a kubelet sets it on its Node
-	// maxUnmountWait is how long a node may be unhealthy before its volumes are detached without an unmount.
+	// maxUnmountWait is how long an unhealthy node gets to unmount a volume that no pod needs any more.
 	maxUnmountWait = 6 * time.Minute
 )
 
@@ -33,6 +34,7 @@ var volumeAttachments = reconcile.Resource{Group: storagev1.GroupName, Resource:
 // because a volume that leaves one node may be awaited on another.
 func AttachDetach() reconcile.Controller {
 	everyNode := func(reconcile.View, reconcile.Object) []reconcile.Key { return []reconcile.Key{{}} }
+	var unwanted map[string]time.Time // as upstream, a new leader starts the wait again
 	return reconcile.Controller{
 		Name: "persistentvolume-attach-detach-controller", Account: attachComponent,
 		Keys: reconcile.Watches{
@@ -43,7 +45,7 @@ func AttachDetach() reconcile.Controller {
 			},
 		},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			return reconcile.EachKey(syncAttachments)(v, keys[:1])
+			return reconcile.EachKey(func(s *reconcile.Step) { unwanted = syncAttachments(s, unwanted) })(v, keys[:1])
 		},
 	}
 }
@@ -103,17 +105,19 @@ func (a attachment) shared() bool {
 type attachPlan struct {
 	*reconcile.Step
 	volumes  map[string]*corev1.PersistentVolume // those with a CSI source, by name
-	wanted   map[string]attachment               // by the name of the VolumeAttachment, like waiting
+	wanted   map[string]attachment               // by the name of the VolumeAttachment, like the next two
 	waiting  map[string]*corev1.Pod              // a pod that needs it
+	unwanted map[string]time.Time                // since when no pod needs it
 	holders  map[corev1.UniqueVolumeName]string  // a node that has the volume
 	attached map[string][]corev1.AttachedVolume  // the desired volumesAttached of each node
 }
 
-func syncAttachments(s *reconcile.Step) {
+// syncAttachments takes attachPlan.unwanted of the last step, and returns that of this one.
+func syncAttachments(s *reconcile.Step, unwanted map[string]time.Time) map[string]time.Time {
 	p := attachPlan{
 		Step: s, volumes: map[string]*corev1.PersistentVolume{}, wanted: map[string]attachment{},
 		waiting: map[string]*corev1.Pod{}, holders: map[corev1.UniqueVolumeName]string{},
-		attached: map[string][]corev1.AttachedVolume{},
+		attached: map[string][]corev1.AttachedVolume{}, unwanted: map[string]time.Time{},
 	}
 	for _, pv := range reconcile.Typed[*corev1.PersistentVolume](s.List(reconcile.PersistentVolumes, "", nil)) {
 		if pv.Spec.CSI != nil {
@@ -121,21 +125,29 @@ func syncAttachments(s *reconcile.Step) {
 		}
 	}
 	if len(p.volumes) == 0 {
-		return
+		return nil
 	}
 	p.findWanted()
-	detach := p.review()
+	detach := p.review(unwanted)
 	for _, node := range reconcile.Typed[*corev1.Node](s.List(reconcile.Nodes, "", nil)) {
 		p.reportAttached(node)
 	}
 	s.Add(detach...) // after the status of the same node, so that its kubelet starts no new mount
 	for _, name := range reconcile.SortedKeys(p.wanted) {
-		if s.Get(volumeAttachments, "", name) == nil {
-			p.attach(p.wanted[name])
+		a := p.wanted[name]
+		if s.Get(volumeAttachments, "", name) == nil && managed(p.node(a)) {
+			p.attach(a)
 		}
 	}
+	return p.unwanted
 }
 
+// node returns nil if the Node was deleted.
+func (p *attachPlan) node(a attachment) *corev1.Node {
+	return reconcile.Get[*corev1.Node](p, reconcile.Nodes, "", a.node)
+}
+
+// findWanted includes the pods of deleted Nodes, which may still be running.
 func (p *attachPlan) findWanted() {
 	for _, pod := range reconcile.Typed[*corev1.Pod](p.List(reconcile.Pods, "", nil)) {
 		if pod.Spec.NodeName == "" || pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
@@ -148,8 +160,7 @@ func (p *attachPlan) findWanted() {
 			}
 			a := attachment{p.volumes[claim.Spec.VolumeName], pod.Spec.NodeName}
 			driver := reconcile.Get[*storagev1.CSIDriver](p, reconcile.CSIDrivers, "", a.volume.Spec.CSI.Driver)
-			node := reconcile.Get[*corev1.Node](p, reconcile.Nodes, "", a.node)
-			if managed(node) && (driver == nil || ptr.Deref(driver.Spec.AttachRequired, true)) {
+			if driver == nil || ptr.Deref(driver.Spec.AttachRequired, true) {
 				p.wanted[a.name()], p.waiting[a.name()] = a, pod
 			}
 		}
@@ -159,14 +170,18 @@ func (p *attachPlan) findWanted() {
 func managed(node *corev1.Node) bool { return node != nil && node.Annotations[managedAttach] != "" }
 
 // review notes the existing attachments, and returns the deletions of those that are no longer needed.
-func (p *attachPlan) review() (detach []reconcile.Write) {
+func (p *attachPlan) review(unwanted map[string]time.Time) (detach []reconcile.Write) {
 	for _, va := range reconcile.Typed[*storagev1.VolumeAttachment](p.List(volumeAttachments, "", nil)) {
 		a := attachment{p.volumes[ptr.Deref(va.Spec.Source.PersistentVolumeName, "")], va.Spec.NodeName}
 		if a.volume == nil || a.name() != va.Name { // created by someone else
 			continue
 		}
 		p.holders[a.uniqueName()] = a.node
-		switch _, wanted := p.wanted[va.Name]; {
+		_, wanted := p.wanted[va.Name]
+		if !wanted {
+			p.unwanted[va.Name] = cmp.Or(unwanted[va.Name], p.Now())
+		}
+		switch {
 		case va.DeletionTimestamp != nil:
 		case !wanted && p.mayDetach(a):
 			detach = append(detach, reconcile.Deletion(reconcile.Key{Name: a.node}, volumeAttachments, va))
@@ -181,22 +196,22 @@ func (p *attachPlan) review() (detach []reconcile.Write) {
 
 // mayDetach reports whether the volume is unmounted, or the node is not expected to unmount it.
 func (p *attachPlan) mayDetach(a attachment) bool {
-	node := reconcile.Get[*corev1.Node](p, reconcile.Nodes, "", a.node)
 	outOfService := func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService }
-	if node == nil || !slices.Contains(node.Status.VolumesInUse, a.uniqueName()) ||
-		slices.ContainsFunc(node.Spec.Taints, outOfService) {
+	ready := func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+	}
+	switch node := p.node(a); {
+	case node == nil: // the machine may still have it mounted
+	case !slices.Contains(node.Status.VolumesInUse, a.uniqueName()), slices.ContainsFunc(node.Spec.Taints, outOfService):
 		return true
+	case slices.ContainsFunc(node.Status.Conditions, ready):
+		return false
 	}
-	for _, c := range node.Status.Conditions {
-		if c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue {
-			deadline := c.LastTransitionTime.Add(maxUnmountWait)
-			if !deadline.After(p.Now()) {
-				return true
-			}
-			p.RequeueAt(deadline)
-		}
+	if deadline := p.unwanted[a.name()].Add(maxUnmountWait); deadline.After(p.Now()) {
+		p.RequeueAt(deadline)
+		return false
 	}
-	return false
+	return true
 }
 
 func (p *attachPlan) reportAttached(node *corev1.Node) {
