@@ -59,16 +59,7 @@ func (n *remoteNode) Error(w http.ResponseWriter, r *http.Request, err error) {
 // proxy returns a handler for one request. If upgrade is false, it also accepts plain requests and rewrites links.
 func (n *remoteNode) proxy(path, query string, upgrade bool) http.Handler {
 	n.location.Path, n.location.RawQuery = path, query
-	handler := proxy.NewUpgradeAwareHandler(n.location, n.transport, !upgrade, upgrade, n)
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r = r.Clone(r.Context())
-		for name := range r.Header { // a node must not learn the client's credentials
-			if name == "Authorization" || strings.HasPrefix(name, "Impersonate-") {
-				r.Header.Del(name)
-			}
-		}
-		handler.ServeHTTP(w, r)
-	})
+	return proxy.NewUpgradeAwareHandler(n.location, n.transport, !upgrade, upgrade, n)
 }
 
 // command serves exec or attach.
@@ -113,14 +104,15 @@ func (h *Handler) nodeProxy(
 	} else if n == nil {
 		return apierrors.NewServiceUnavailable("kuberow does not support nodes/proxy; use pods/proxy, logs or exec")
 	}
+	// A node chooses its address and its kubelet's port, so it must not be able to name this machine's own ports.
+	ips, err := net.DefaultResolver.LookupIP(r.Context(), "ip", n.location.Hostname())
+	if err != nil {
+		return kubelets.Unreachable(name, err)
+	}
+	if slices.ContainsFunc(ips, func(ip net.IP) bool { return !ip.IsGlobalUnicast() }) {
+		return apierrors.NewBadRequest(fmt.Sprintf("address not allowed: %s", n.location.Hostname()))
+	}
 	if cmp.Or(port, n.location.Port()) != n.location.Port() {
-		ips, err := net.DefaultResolver.LookupIP(r.Context(), "ip", n.location.Hostname())
-		if err != nil {
-			return kubelets.Unreachable(name, err)
-		}
-		if slices.ContainsFunc(ips, func(ip net.IP) bool { return !ip.IsGlobalUnicast() }) {
-			return apierrors.NewBadRequest(fmt.Sprintf("address not allowed: %s", n.location.Hostname()))
-		}
 		n.location = &url.URL{Scheme: scheme, Host: net.JoinHostPort(ips[0].String(), port)}
 		n.transport = &http.Transport{
 			DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, // as for pods

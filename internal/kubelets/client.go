@@ -34,8 +34,9 @@ const (
 type Client struct {
 	TLS          *tls.Config
 	AddressTypes []string      // of a Node's addresses, in order of preference
-	Timeout      time.Duration // for connecting, and again for the start of the TLS handshake
+	Timeout      time.Duration // for the start of the TLS handshake
 
+	Dial   func(ctx context.Context, network, address string) (net.Conn, error) // has its own timeout
 	Node   func(ctx context.Context, name string) (*corev1.Node, error)
 	Routes func() ([]netip.Prefix, error) // of this machine, without the default route
 }
@@ -53,7 +54,7 @@ func (c *Client) Locate(ctx context.Context, name string) (*url.URL, *http.Trans
 	}
 	port := cmp.Or(int(node.Status.DaemonEndpoints.KubeletEndpoint.Port), defaultPort)
 	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := (&net.Dialer{Timeout: c.Timeout}).DialContext(ctx, network, address)
+		conn, err := c.Dial(ctx, network, address)
 		if err != nil {
 			return nil, Unreachable(name, err)
 		}

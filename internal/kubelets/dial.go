@@ -1,6 +1,7 @@
 package kubelets
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,7 +35,7 @@ func (c *Client) DialPod(ctx context.Context, pod *corev1.Pod, port int32) (conn
 		err = fmt.Errorf("the address %s is not allowed", ip)
 	case pod.Spec.HostNetwork || c.hasRoute(ip): // a tunnel would reach the loopback ports of the node
 		address := net.JoinHostPort(ip.String(), strconv.Itoa(int(port)))
-		conn, err = (&net.Dialer{Timeout: c.Timeout}).DialContext(ctx, "tcp", address)
+		conn, err = c.Dial(ctx, "tcp", address)
 	default:
 		conn, err = c.tunnel(ctx, pod, port)
 	}
@@ -97,6 +98,17 @@ func (c *Client) forwardPorts(ctx context.Context, pod *corev1.Pod) (httpstream.
 	if err != nil {
 		return nil, err
 	}
+	// The upgrader ignores its context once it is connected, and would wait forever for a runtime that hangs.
+	ctx, cancel := context.WithTimeout(ctx, 2*c.Timeout)
+	defer cancel()
+	dial, keepOpen := transport.DialContext, func() bool { return true }
+	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := dial(ctx, network, address)
+		if err == nil {
+			keepOpen = context.AfterFunc(ctx, func() { _ = conn.Close() })
+		}
+		return conn, err
+	}
 	config := spdy.RoundTripperConfig{UpgradeTransport: transport, PingPeriod: pingPeriod}
 	upgrader, err := spdy.NewRoundTripperWithConfig(config)
 	if err != nil {
@@ -110,9 +122,13 @@ func (c *Client) forwardPorts(ctx context.Context, pod *corev1.Pod) (httpstream.
 	request.Header.Set(httpstream.HeaderProtocolVersion, portforward.ProtocolV1Name)
 	response, err := upgrader.RoundTrip(request)
 	if err != nil {
-		return nil, err
+		return nil, Unreachable(pod.Spec.NodeName, cmp.Or(ctx.Err(), err))
 	}
-	return upgrader.NewConnection(response)
+	session, err := upgrader.NewConnection(response)
+	if err == nil {
+		keepOpen()
+	}
+	return session, err
 }
 
 // tunnelConn reports why the kubelet could not connect, in place of the end of the data.

@@ -3,17 +3,24 @@ package server
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
+	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"io"
+	"log"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/netip"
 	"net/url"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	admissionv1 "k8s.io/api/admission/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/httpstream"
 	"k8s.io/client-go/rest"
@@ -21,6 +28,7 @@ import (
 	"k8s.io/client-go/tools/portforward"
 	"k8s.io/client-go/tools/remotecommand"
 	"k8s.io/client-go/transport/spdy"
+	"k8s.io/client-go/util/cert"
 )
 
 const webPod = "/api/v1/namespaces/default/pods/web"
@@ -50,6 +58,15 @@ func addWebPod(t *testing.T, c *Cluster, kubeletPort int) rawAPI {
 		`{metadata: {name: web}, spec: {nodeName: w, containers: [{name: c, image: web}]}}`)
 	api.patch(webPod+"/status", `{"status": {"phase": "Running", "podIP": "192.0.2.12"}}`)
 	return api
+}
+
+// leaveLoopback gives the node w an address that nodes/proxy accepts. All connections still go to loopback.
+func leaveLoopback(c *Cluster, api rawAPI) {
+	c.api.router.remote.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+		_, port, _ := net.SplitHostPort(address)
+		return (&net.Dialer{}).DialContext(ctx, network, net.JoinHostPort("127.0.0.1", port))
+	}
+	api.patch("/api/v1/nodes/w/status", `{"status": {"addresses": [{"type": "InternalIP", "address": "192.0.2.10"}]}}`)
 }
 
 func target(t *testing.T, c *Cluster, path string) (*rest.Config, *url.URL) {
@@ -112,6 +129,8 @@ func TestServerReachesKubeletsAndPods(t *testing.T) {
 		webPod + "/log?previous=true":           `"no previous container","reason":"BadRequest"`,
 		webPod + ":80/proxy/":                   "from the pod",
 		webPod + ":81/proxy/":                   "connect to pod default/web on node w: error forwarding port 81",
+		webPod + "/log?timestamps=true":         "returned status 302",
+		"/api/v1/nodes/w/proxy/whoami":          "address not allowed",
 		"/api/v1/nodes/w:1/proxy/":              "address not allowed",
 
 		"/apis/metrics.k8s.io/v1beta1/nodes/w":                     `"usage":{"cpu":"900m","memory":"1Gi"}`,
@@ -119,6 +138,7 @@ func TestServerReachesKubeletsAndPods(t *testing.T) {
 	} {
 		api.await(path, want)
 	}
+	leaveLoopback(c, api)
 	whoami := api.Get().AbsPath("/api/v1/nodes/w/proxy/whoami")
 	got, err := whoami.SetHeader("Authorization", "Bearer x").DoRaw(t.Context())
 	if want := `CN=kube-apiserver-kubelet-client ""`; string(got) != want {
@@ -128,8 +148,9 @@ func TestServerReachesKubeletsAndPods(t *testing.T) {
 	streamBoth(t, c, "/attach?", "input; <nil>")
 	forwardBoth(t, c)
 
-	canceled, cancel := context.WithCancel(t.Context()) // so that no packet is sent
-	cancel()
+	c.api.router.remote.Dial = func(_ context.Context, network, address string) (net.Conn, error) {
+		return nil, fmt.Errorf("dial %s %s", network, address)
+	}
 	c.api.router.remote.Routes = func() ([]netip.Prefix, error) {
 		return []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")}, nil
 	}
@@ -137,7 +158,7 @@ func TestServerReachesKubeletsAndPods(t *testing.T) {
 		"192.0.2.12": "dial tcp 192.0.2.12:80", "127.0.0.1": "is not allowed", "": "has no IP address",
 	} {
 		pod := &corev1.Pod{Status: corev1.PodStatus{PodIP: ip}}
-		if _, err := c.api.router.Dial(canceled, pod, "tcp", 80); !strings.Contains(fmt.Sprint(err), want) {
+		if _, err := c.api.router.Dial(t.Context(), pod, "tcp", 80); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("dial a pod at %q: got %v, want %s", ip, err, want)
 		}
 	}
@@ -149,6 +170,7 @@ func TestErrorsNameTheUnreachableNode(t *testing.T) {
 	t.Cleanup(func() { must(t, hung.Close()) })
 	c := startWith(t, t.TempDir(), "--container-runtime=none --controllers=resource-metrics --kubelet-timeout=100ms")
 	api := addWebPod(t, c, hung.Addr().(*net.TCPAddr).Port)
+	leaveLoopback(c, api)
 	const want = "node w is unreachable"
 	for _, path := range []string{
 		webPod + "/log", webPod + ":80/proxy/", "/api/v1/nodes/w/proxy/healthz", "/apis/metrics.k8s.io/v1beta1/nodes",
@@ -165,4 +187,69 @@ func TestKubeletsAreVerifiedOnRequest(t *testing.T) {
 	api := addWebPod(t, c, startKubelet(t, c))
 	api.await(webPod+"/log", "node w is unreachable: tls: failed to verify certificate")
 	api.await(webPod+"/log?insecureSkipTLSVerifyBackend=true", "log ")
+}
+
+func TestATunnelDoesNotWaitForAHungRuntime(t *testing.T) {
+	kubelet := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		<-r.Context().Done()
+	}))
+	kubelet.Config.ErrorLog = log.New(io.Discard, "", 0)
+	kubelet.StartTLS()
+	t.Cleanup(kubelet.Close)
+	c := startWith(t, t.TempDir(), "--container-runtime=none --kubelet-timeout=300ms")
+	addWebPod(t, c, kubelet.Listener.Addr().(*net.TCPAddr).Port).await(webPod+":80/proxy/", "node w is unreachable")
+}
+
+func TestAWebhookIsReachedThroughTheKubelet(t *testing.T) {
+	certificate, key, err := cert.GenerateSelfSignedCertKey("hook.default.svc", nil, nil)
+	must(t, err)
+	pair, err := tls.X509KeyPair(certificate, key)
+	must(t, err)
+	hook := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var review admissionv1.AdmissionReview
+		if json.NewDecoder(r.Body).Decode(&review) == nil {
+			denied := &metav1.Status{Message: "the pod denies " + review.Request.Name}
+			review.Request, review.Response = nil, &admissionv1.AdmissionResponse{UID: review.Request.UID, Result: denied}
+			w.Header().Set("Content-Type", "application/json")
+			_ = json.NewEncoder(w).Encode(review)
+		}
+	}))
+	hook.TLS = &tls.Config{Certificates: []tls.Certificate{pair}}
+	hook.StartTLS()
+	t.Cleanup(hook.Close)
+
+	c := startWith(t, t.TempDir(), "--container-runtime=none --kubelet-timeout=1m")
+	api := addWebPod(t, c, mockKubelet{https: hook.Listener.Addr().String()}.start(t, c))
+	api.create("/api/v1/namespaces/default/services", `{metadata: {name: hook}, spec: {ports: [{port: 443}]}}`)
+	api.create("/api/v1/namespaces/default/endpoints", `{metadata: {name: hook},
+  subsets: [{addresses: [{ip: 192.0.2.12, targetRef: {kind: Pod, name: web}}], ports: [{port: 443}]}]}`)
+	api.create("/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", fmt.Sprintf(
+		`{metadata: {name: hook}, webhooks: [{name: deny.hook.test, sideEffects: None, timeoutSeconds: 30,
+  admissionReviewVersions: [v1], clientConfig: {service: {namespace: default, name: hook}, caBundle: %s},
+  rules: [{apiGroups: [""], apiVersions: [v1], resources: [secrets], operations: [CREATE]}]}]}`,
+		base64.StdEncoding.EncodeToString(certificate)))
+	for _, name := range []string{"first", "second"} { // the second uses the same connection
+		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		_, err := clientOf(t, c).CoreV1().Secrets("default").Create(t.Context(), secret, metav1.CreateOptions{})
+		if want := "the pod denies " + name; !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+func TestTheAutoscalerReadsTheKubelets(t *testing.T) {
+	const sets = "/apis/apps/v1/namespaces/default/replicasets"
+	c := startWith(t, t.TempDir(),
+		"--container-runtime=none --kubelet-timeout=1m --controllers=resource-metrics,horizontalpodautoscaling")
+	api := addWebPod(t, c, startKubelet(t, c))
+	api.patch(webPod, `{"metadata": {"labels": {"app": "web"}}}`)
+	api.patch(webPod+"/status", `{"status": {"startTime": "2020-01-01T00:00:00Z",
+		"conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}}`)
+	api.create(sets, `{metadata: {name: web}, spec: {replicas: 1, selector: {matchLabels: {app: web}},
+  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: c, image: web}]}}}}`)
+	api.patch(sets+"/web/status", `{"status": {"replicas": 1}}`)
+	api.create("/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers", `{metadata: {name: web}, spec: {
+  scaleTargetRef: {apiVersion: apps/v1, kind: ReplicaSet, name: web}, maxReplicas: 9,
+  metrics: [{type: Resource, resource: {name: cpu, target: {type: AverageValue, averageValue: 100m}}}]}}`)
+	api.await(sets+"/web", `"spec":{"replicas":3,`) // the pod uses 250m
 }

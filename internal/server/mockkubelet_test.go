@@ -24,11 +24,14 @@ const mockSummary = `{"node": {"cpu": {"usageNanoCores": 900000000}, "memory": {
 		{"name": "c", "cpu": {"usageNanoCores": 250000000}, "memory": {"workingSetBytes": 2097152}}]}]}`
 
 // mockKubelet has the routes and protocols of a kubelet. Its pods listen on port 80.
-type mockKubelet struct{}
+type mockKubelet struct {
+	https string // the loopback address that serves their port 443
+}
 
-// startKubelet returns the port of a mock that accepts only the API server's client certificate.
-func startKubelet(t *testing.T, c *Cluster) int {
-	var k mockKubelet
+func startKubelet(t *testing.T, c *Cluster) int { return mockKubelet{}.start(t, c) }
+
+// start returns the port of a mock that accepts only the API server's client certificate.
+func (k mockKubelet) start(t *testing.T, c *Cluster) int {
 	protocols := []string{"v4.channel.k8s.io"}
 	mux := http.NewServeMux()
 	mux.HandleFunc("/{verb}/default/web/c", func(w http.ResponseWriter, r *http.Request) {
@@ -36,6 +39,8 @@ func startKubelet(t *testing.T, c *Cluster) int {
 		switch verb := r.PathValue("verb"); {
 		case verb == "containerLogs" && r.FormValue("previous") != "":
 			http.Error(w, "no previous container", http.StatusBadRequest)
+		case verb == "containerLogs" && r.FormValue("timestamps") != "":
+			http.Redirect(w, r, "/whoami", http.StatusFound)
 		case verb == "containerLogs":
 			_, _ = fmt.Fprint(w, "log ", r.URL.RawQuery)
 		case err != nil:
@@ -80,7 +85,19 @@ func (k mockKubelet) AttachContainer(
 	return err
 }
 
-func (mockKubelet) PortForward(_ context.Context, _, _ string, port int32, stream io.ReadWriteCloser) error {
+func (k mockKubelet) PortForward(_ context.Context, _, _ string, port int32, stream io.ReadWriteCloser) error {
+	if port == 443 {
+		conn, err := net.Dial("tcp", k.https)
+		if err != nil {
+			return err
+		}
+		go func() {
+			_, _ = io.Copy(conn, stream)
+			_ = conn.Close()
+		}()
+		_, err = io.Copy(stream, conn)
+		return err
+	}
 	if port != 80 {
 		return errors.New("connection refused")
 	}

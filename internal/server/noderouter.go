@@ -112,11 +112,10 @@ func (r nodeRouter) DialEndpoint(ctx context.Context, network, address string) (
 	if k := r.kubelet(); k != nil {
 		return k.DialEndpoint(ctx, network, address)
 	}
-	var dialer net.Dialer
 	if r.remote != nil {
-		dialer.Timeout = r.remote.Timeout
+		return r.remote.Dial(ctx, network, address)
 	}
-	return dialer.DialContext(ctx, network, address)
+	return (&net.Dialer{}).DialContext(ctx, network, address)
 }
 
 func (r nodeRouter) usage(ctx context.Context, pods []types.UID) ([]kubelet.ContainerUsage, error) {

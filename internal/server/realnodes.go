@@ -232,7 +232,7 @@ func (a *apiServer) kubeletClient() *kubelets.Client {
 	}
 	return &kubelets.Client{
 		TLS: a.keys.kubeletTLS, AddressTypes: a.config.real.kubeletAddressTypes, Timeout: a.config.real.kubeletTimeout,
-		Routes: dockerhost.HostRoutes,
+		Dial: (&net.Dialer{Timeout: a.config.real.kubeletTimeout}).DialContext, Routes: dockerhost.HostRoutes,
 		Node: func(ctx context.Context, name string) (*corev1.Node, error) {
 			obj, err := a.server.Reader().Get(ctx, controllers.Nodes, "", name)
 			node, _ := obj.(*corev1.Node)
