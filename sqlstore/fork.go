@@ -97,7 +97,7 @@ func (o *original) copy(ctx context.Context, tx *sqlx.Tx) error {
 		script += copyRows("original", table, `true`) // no history, so a fork of the past gets the current rows
 	}
 	// A fork starts no containers unasked, and has no history. It treats real nodes as imported ones: it simulates them.
-	script += `UPDATE main.setting SET name = 'imported-from', value = 'a cluster with real nodes'
+	script += `UPDATE main.setting SET name = 'imported-from', value = '` + dbfile.RealNodesSource + `'
 			WHERE name = 'container-runtime' AND json_extract(value, '$.name') = 'none';
 		DELETE FROM main.setting WHERE name IN ('container-runtime', '` + dbfile.HistorySetting + `');`
 	for _, table := range []string{"label", "field", "owner"} {

@@ -7,3 +7,6 @@ const HistorySetting = "history-revision"
 // OldestRevision is an SQL expression over the store table: the oldest revision at which kv has all objects. The API
 // cannot read that far back, because a watch must not skip any change.
 const OldestRevision = `coalesce((SELECT value + 0 FROM setting WHERE name = 'history-revision'), compact_revision)`
+
+// RealNodesSource is what a fork of a cluster with real nodes records as the source of its objects.
+const RealNodesSource = "a cluster with real nodes"

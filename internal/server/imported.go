@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"kuberow/api/rest"
+	"kuberow/internal/dbfile"
 	"kuberow/sqlstore"
 )
 
@@ -21,19 +22,30 @@ var errImportedEndpoint = apierrors.NewServiceUnavailable(
 // Raft returns the cluster's log. It is the only way to write to an imported cluster.
 func Raft(c *Cluster) rest.Proposer { return c.member.node }
 
+// describeSource completes "a fork of".
+func (s *shared) describeSource() string {
+	if s.stored.importedFrom == dbfile.RealNodesSource {
+		return dbfile.RealNodesSource
+	}
+	return "an imported cluster"
+}
+
 // restrictImported selects the mode and the settings of a cluster with imported objects.
 func (c *Cluster) restrictImported(context.Context) error {
 	if c.stored.importedFrom == "" {
 		return nil
 	}
-	config := &c.config
+	config, subject := &c.config, "an imported cluster and its forks"
+	if c.stored.importedFrom == dbfile.RealNodesSource {
+		subject = "forks of " + dbfile.RealNodesSource
+	}
 	switch {
 	case config.ContainerRuntime == "docker":
-		return wrongFlag("--container-runtime=docker: an imported cluster and its forks never start containers")
+		return wrongFlag("--container-runtime=docker: %s never start containers", subject)
 	case config.ContainerRuntime == runtimeNone:
-		return wrongFlag("--container-runtime=none: an imported cluster and its forks never contact real nodes")
+		return wrongFlag("--container-runtime=none: %s never contact real nodes", subject)
 	case c.mode == replicated || c.mode == deterministic:
-		return wrongFlag("an imported cluster and its forks support neither other members nor --deterministic")
+		return wrongFlag("%s support neither other members nor --deterministic", subject)
 	case c.stored.forked:
 	case len(config.ListenClientURLs) > 0 || !config.Clock.IsZero():
 		return wrongFlag("an imported cluster is read-only; for --listen-client-urls or --clock, use kuberow fork")

@@ -38,7 +38,7 @@ func (p *podRuntime) choose(ctx context.Context) error {
 	case p.mode == deterministic:
 		p.description = "simulated, and the same for the same seed"
 	case p.stored.importedFrom != "":
-		p.description = "simulated, as this is a fork of an imported cluster"
+		p.description = "simulated, as this is a fork of " + p.describeSource()
 	case flag == runtimeSimulated:
 		p.description = "simulated, as --container-runtime says"
 	case flag == runtimeAuto && p.stored.forked && last != runtimeDocker: // there may be many forks of a large cluster

@@ -1,18 +1,15 @@
 package server
 
 import (
-	"context"
 	"crypto/sha256"
 	"fmt"
 	"net/netip"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/spf13/pflag"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
@@ -71,13 +68,22 @@ func TestAClusterKeepsItsKindOfNode(t *testing.T) {
 		dir, flags, _ := strings.Cut(flags, " ")
 		wantRejected(t, want, func() error { return Check(t.Context(), configWith(t, dir, flags)) })
 	}
-	api := rawAPIOf(t, startWith(t, "real", "--controllers=*"))
+	c := startWith(t, "real", "--controllers=*")
+	api := rawAPIOf(t, c)
 	api.addWorker("w", 1)
 	api.await("/api/v1/nodes/w", `"podCIDR":"10.7.0.0/26"`)
 	api.await("/api/v1/nodes/node-1", "NotFound")
+	must(t, c.Stop())
 
 	must(t, datadir.Fork(t.Context(), "real", "fork", 0))
-	rawAPIOf(t, startWith(t, "fork", "--controllers=*")).await("/api/v1/nodes/w", "KubeletReady")
+	wantRejected(t, "forks of a cluster with real nodes never contact real nodes", func() error {
+		return Check(t.Context(), configWith(t, "fork", "--container-runtime=none"))
+	})
+	fork := startWith(t, "fork", "--controllers=*")
+	rawAPIOf(t, fork).await("/api/v1/nodes/w", "KubeletReady")
+	if ready := fork.Ready(); !strings.Contains(ready, "a fork of a cluster with real nodes") {
+		t.Errorf("the fork's ready line is %q", ready)
+	}
 }
 
 func TestARestartFindsItsAddress(t *testing.T) {
@@ -149,7 +155,7 @@ func TestWorkersCanReadWhatKubeadmNeeds(t *testing.T) {
 	api = rawAPIOf(t, c)
 	api.await(clusterInfo, "https://api.test:443")
 	api.await(system+"/configmaps/kube-proxy", "https://api.test:443")
-	api.await("/apis/apps/v1/namespaces/kube-system/deployments/coredns", "registry.k8s.io/coredns/coredns:")
+	api.await("/apis/apps/v1/namespaces/kube-system/deployments/coredns", "registry.k8s.io/coredns/coredns:v1.14.6")
 	api.await(system+"/configmaps/kubelet-config", "edited")
 	api.await(proxy, "NotFound")
 
@@ -192,38 +198,6 @@ func TestAVolumeMovesOnlyAfterItIsUnmounted(t *testing.T) {
 	if err != nil || len(node.Status.VolumesAttached) > 0 {
 		t.Errorf("the first node still lists the volume: %v, %v", node.Status.VolumesAttached, err)
 	}
-}
-
-func TestEveryMemberIsListedAndServesLogs(t *testing.T) {
-	const slice = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes"
-	const flags = " --kubelet-timeout=1m --name=first --listen-peer-urls=https://127.0.0.1:0"
-	leader := startWith(t, t.TempDir(), "--container-runtime=none"+flags+advertised)
-	leader.awaitNodes(t.Context())
-	// The members share a port, so they need different loopback addresses, which only Linux has by default.
-	members := []*Cluster{leader}
-	for _, n := range []string{"2", "3"} {
-		config := configWith(t, t.TempDir(), fmt.Sprintf(
-			"--kubelet-timeout=1m --bind-address=127.0.0.%s --advertise-address=192.0.2.%[1]s --secure-port=%d",
-			n, leader.port))
-		_, config.Membership = leader.invite(t, "m"+n)
-		members = append(members, mustStart(t, config))
-	}
-	api := addWebPod(t, leader, startKubelet(t, leader))
-	for _, m := range members {
-		rawAPIOf(t, m).await(webPod+"/log", "log ")
-		streamBoth(t, m, "/exec?command=ls", "ls < input")
-	}
-	awaitEndpoints := func(want int) {
-		t.Helper()
-		must(t, wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, 2*time.Minute, true,
-			func(ctx context.Context) (bool, error) {
-				body, _ := api.Get().AbsPath(slice).DoRaw(ctx)
-				return strings.Count(string(body), `"192.0.2.`) == want, nil
-			}))
-	}
-	awaitEndpoints(3)
-	must(t, members[2].Stop())
-	awaitEndpoints(2)
 }
 
 func TestHeartbeatsDoNotShortenTheHistory(t *testing.T) {

@@ -24,7 +24,7 @@ import (
 
 const (
 	upstreamImages = "registry.k8s.io"
-	coreDNSVersion = "v1.14.7"
+	coreDNSVersion = "v1.14.6" // CoreDNSVersion in the constants of kubeadm 1.37.2
 )
 
 var (
