@@ -22,6 +22,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/api/rest"
 	"kuberow/api/wire"
+	"kuberow/internal/traffic"
 )
 
 // The chain: what every request passes before a handler sees it. Each link
@@ -46,6 +47,9 @@ func (s *Server) ServeHTTP(rw http.ResponseWriter, req *http.Request) {
 	}
 	long := longRunning(info)
 	defer s.metrics.begin(info, req, long)(w)
+	if w.traffic, req = s.Traffic.Begin(req, info, long); w.traffic != nil {
+		defer func() { w.traffic.Responded(w.code) }()
+	}
 	defer func() {
 		p := recover()
 		w.trail.end(p)
@@ -80,7 +84,9 @@ func (s *Server) pass(w *writer, req *http.Request, info *request.RequestInfo, l
 	told.by(u)
 	a := attributes(u, req, info)
 	w.trail, req = s.Audit.begin(w, req, a, long)
-	if req, err = s.impersonate(w, req, &a); err != nil {
+	req, err = s.impersonate(w, req, &a)
+	w.traffic.By(a.User)
+	if err != nil {
 		s.refuse(w, req, refusal{err})
 		return
 	}
@@ -99,6 +105,7 @@ func (s *Server) inside(rw http.ResponseWriter, req *http.Request) {
 	reason, err := s.authorize(req.Context(), w.asked)
 	w.trail.decided(err == nil, reason)
 	if err != nil {
+		w.traffic.Deny()
 		s.refuse(w, req, err)
 		return
 	}
@@ -116,7 +123,7 @@ func (s *Server) inside(rw http.ResponseWriter, req *http.Request) {
 			}
 		}
 	}
-	s.router.ServeHTTP(w, req)
+	w.traffic.Serve(w, req, s.router)
 }
 
 // servedAside passes the request to the handler from Config.Aside, if there is one.
@@ -269,6 +276,8 @@ type writer struct {
 	inside bool                        // whether the gate let the request in
 
 	overheard *Message // the answer, when somebody wants to see it
+
+	traffic *traffic.Request // nil unless requests are recorded or faults injected
 }
 
 // WriteHeader implements http.ResponseWriter.

@@ -26,6 +26,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/api/rest"
 	"kuberow/api/wire"
+	"kuberow/internal/traffic"
 	"kuberow/sqlstore"
 )
 
@@ -59,6 +60,9 @@ type Config struct {
 	PriorityAndFairness              bool
 	// Audit is told about every request; nil for none.
 	Audit *Audit
+
+	// Traffic records requests and injects faults; optional.
+	Traffic *traffic.Monitor
 
 	// Served is told about every request at its end; nil: nobody asks.
 	Served func(Served)

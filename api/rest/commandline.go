@@ -7,6 +7,8 @@ import (
 	"sync"
 
 	"k8s.io/utils/lru"
+
+	"kuberow/internal/traffic"
 )
 
 // What a command line writes belongs together. kubectl names itself in two headers of every request
@@ -104,6 +106,7 @@ func (r *Receipt) Written() (revision, origin int64, name string) {
 // wrote notes a write where somebody wants to know: the next one of the same command line, and the receipt.
 func (o *op) wrote(revision, origin int64) {
 	o.rest.origins.wrote(&o.line, revision)
+	traffic.From(o.Ctx).Wrote(revision, o.Name)
 	if r, ok := o.Ctx.Value(receiptKey{}).(*Receipt); ok {
 		r.mu.Lock()
 		defer r.mu.Unlock()

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,6 +15,7 @@ import (
 	"kuberow/api/rest/internal/causes"
 	"kuberow/api/rest/internal/render"
 	"kuberow/api/wire"
+	"kuberow/internal/traffic"
 	"kuberow/sqlstore"
 )
 
@@ -38,7 +40,8 @@ type watcher struct {
 	deadline  time.Time
 	due       time.Time // when the next bookmark is
 	body      *wire.Stream
-	causes    *causes.Watch // nil for a person's command
+	causes    *causes.Watch    // nil for a person's command
+	traffic   *traffic.Request // nil unless requests are recorded or faults injected
 }
 
 // serveWatch answers GET with watch=true.
@@ -101,6 +104,8 @@ func (w *watcher) run(revision int64, initial bool, early error) error {
 		w.body.Compress(w.req)
 	}
 	w.body.Start()
+	w.traffic = traffic.From(w.Ctx)
+	w.traffic.Responded(http.StatusOK)
 	w.scheduleBookmark()
 	err := early
 	if err == nil {
@@ -240,6 +245,9 @@ func (w *watcher) send(changes []*sqlstore.Change) error {
 		}
 		if event == "" {
 			continue
+		}
+		if err := w.traffic.BeforeEvent(w.Ctx, w.body); err != nil {
+			return err
 		}
 		if w.causes != nil {
 			w.causes.Delivered(ch) // before the client can react

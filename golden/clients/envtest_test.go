@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
@@ -28,6 +29,7 @@ func TestEnvtest(t *testing.T) {
 	must(t, err)
 	kept := t.TempDir()
 	t.Setenv("KUBEROW_KEEP", kept)
+	t.Setenv("KUBEROW_FAULT_INJECTION", "1")
 	env := &envtest.Environment{BinaryAssetsDirectory: strings.TrimSpace(string(out)), ControlPlaneStartTimeout: patience, ControlPlaneStopTimeout: patience}
 	env.ControlPlane.GetAPIServer().Configure().Append("a-flag-of-the-future", "1")
 	env.ControlPlane.Etcd = &envtest.Etcd{DataDir: filepath.Join(t.TempDir(), "etcd")}
@@ -51,6 +53,11 @@ func TestEnvtest(t *testing.T) {
 	admin, err := client.New(config, client.Options{})
 	must(t, err)
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "suite"}}
+	rule := []byte(`{"verb": "create", "resource": "namespaces", "action": "fail"}`)
+	must(t, kubernetes.NewForConfigOrDie(config).RESTClient().Post().AbsPath("/faults").Body(rule).Do(t.Context()).Error())
+	if err := admin.Create(t.Context(), namespace); !apierrors.IsInternalError(err) {
+		t.Errorf("the fault rule did not apply: %v", err)
+	}
 	must(t, admin.Create(t.Context(), namespace))
 	must(t, admin.Delete(t.Context(), namespace))
 

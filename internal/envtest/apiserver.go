@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -32,6 +33,9 @@ func APIServer(args []string) *cobra.Command {
 	if wish := os.Getenv(Controllers); wish != "" {
 		config.Controllers = strings.Split(wish, ",")
 	}
+	// For suites that cannot pass flags.
+	config.RecordRequests, _ = strconv.ParseBool(os.Getenv("KUBEROW_RECORD_REQUESTS"))
+	config.FaultInjection, _ = strconv.ParseBool(os.Getenv("KUBEROW_FAULT_INJECTION"))
 	var etcds []string
 	var gates, apis map[string]string
 	var level int

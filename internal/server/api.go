@@ -30,6 +30,7 @@ import (
 	"kuberow/api/wire"
 	"kuberow/controllers"
 	"kuberow/internal/metrics"
+	"kuberow/internal/traffic"
 )
 
 // apiServer is the request pipeline.
@@ -50,6 +51,20 @@ type apiServer struct {
 	metrics    *metrics.Server
 	audit      *api.Audit // nil if auditing is off
 	kept       atomic.Pointer[[]controllers.Kept]
+	traffic    *traffic.Monitor
+}
+
+// monitorTraffic precedes build, so that the recorder stops after the last request.
+func (a *apiServer) monitorTraffic(context.Context) error {
+	c := &a.config
+	a.traffic = &traffic.Monitor{
+		Store: a.store, Clock: a.clock.Now, Log: a.log, WriteError: writeError,
+		Record: c.RecordRequests, Faults: c.FaultInjection, Intercept: c.Intercept,
+	}
+	if c.RecordRequests {
+		a.spawn(a.traffic.Run)
+	}
+	return nil
 }
 
 func (a *apiServer) build(ctx context.Context) (err error) {
@@ -84,7 +99,7 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 	a.server, err = api.New(api.Config{
 		RequestTimeout: a.config.RequestTimeout, PriorityAndFairness: a.config.PriorityAndFairness,
 		MaxInflight: a.config.MaxInflight, MaxMutatingInflight: a.config.MaxMutatingInflight,
-		Audit: a.audit, Served: a.config.Served, Overhear: a.config.Overhear, Logger: a.log,
+		Audit: a.audit, Traffic: a.traffic, Served: a.config.Served, Overhear: a.config.Overhear, Logger: a.log,
 		Store: a.store, Views: a.views, Proposer: a.member.proposer, Registry: a.registry, Cluster: a.settings,
 		Impersonate: auth.NewImpersonator().Impersonate, Clock: a.clock.Now, Random: a.random, UID: a.uid,
 		Discovery: a.discovery(leader), Elsewhere: a.unstoredAPIs(leader),
@@ -120,9 +135,10 @@ func (a *apiServer) routes(leader *forwarder) map[string]http.Handler {
 		auth.OpenIDConfigPath: a.keys.accounts.ServeOpenIDConfig(func() string { return address }),
 		auth.JWKSPath:         a.keys.accounts.ServeJWKS(),
 		"/openapi/v2":         schemas, "/openapi/v3": schemas, "/openapi/v3/": schemas, // upstream lists all three
-		URLsPath:    leader.atLeader(http.HandlerFunc(a.serveURLs)),
-		SettledPath: leader.atLeader(http.HandlerFunc(a.serveSettled)),
-		MembersPath: leader.whoeverKnows(members), MembersPath + "/": leader.atLeader(members),
+		traffic.RulesPath: http.HandlerFunc(a.traffic.ServeRules),
+		URLsPath:          leader.atLeader(http.HandlerFunc(a.serveURLs)),
+		SettledPath:       leader.atLeader(http.HandlerFunc(a.serveSettled)),
+		MembersPath:       leader.whoeverKnows(members), MembersPath + "/": leader.atLeader(members),
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
 	"kuberow/docker"
+	"kuberow/internal/traffic"
 )
 
 // Config is what the flags of serve set. The zero value is not usable: begin
@@ -60,6 +61,8 @@ type Config struct {
 	PriorityAndFairness     bool
 	AuditLogPath            string // "-" is standard output
 	AuditPolicyFile         string
+	RecordRequests          bool // in the table api_request
+	FaultInjection          bool // the table fault_rule applies
 	Controllers             []string
 	Nodes                   int
 	NodePods                int
@@ -77,6 +80,10 @@ type Config struct {
 	Usable   func(*Cluster)   // is called as soon as clients are answered and have a kubeconfig, while the start goes on; nil: nobody waits
 	Served   func(api.Served) // is told about every request; nil: nobody asks
 	Overhear int              // as api.Config's
+
+	// For kuberow test.
+	Intercept    traffic.Interceptor
+	NoProbeDelay bool
 
 	flagChanged func(name string) bool // set by AddFlags
 	explicit    explicitRanges

@@ -185,6 +185,10 @@ func (c *Config) AddServerFlags(f *pflag.FlagSet) {
 			"File to append audit events to; '-' for standard output")
 		f.StringVar(&c.AuditPolicyFile, "audit-policy-file", c.AuditPolicyFile,
 			"Audit policy; without one, no events are logged")
+		f.BoolVar(&c.RecordRequests, "record-requests", c.RecordRequests,
+			"Record every HTTP request, without its body, in the table api_request")
+		f.BoolVar(&c.FaultInjection, "fault-injection", c.FaultInjection,
+			"Apply the rules in the table fault_rule, which administrators can also change at /faults")
 	})
 }
 

@@ -74,6 +74,7 @@ func (c *Cluster) components() (checks, steps []component) {
 		{historical, c.member.checkTrust},
 		{replicated, c.mover.followClock},
 		{live, c.faults.start},
+		{always, c.api.monitorTraffic},
 		{always, c.api.build},
 		{single | deterministic, c.api.ensureObjects},
 		{single, c.api.adoptNodes},
