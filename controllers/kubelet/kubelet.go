@@ -36,6 +36,8 @@ type Config struct {
 	Logger       *slog.Logger
 	// KeySeed makes the keys of pod certificates reproducible, for deterministic mode. nil: they are random.
 	KeySeed io.Reader
+	// NoProbeDelay ignores initialDelaySeconds, so that a test need not wait for pods that cannot fail.
+	NoProbeDelay bool
 }
 
 // TokenSource makes a service account token, as a kubelet asks the API server

@@ -144,6 +144,9 @@ func (k *Kubelet) probeOne(w *worker, pod *corev1.Pod, c specContainer, r *Conta
 	p := w.probes[key]
 	if p == nil {
 		p = &probeState{spec: spec, verdict: k.initialVerdict(kind, r), due: r.Started.Add(time.Duration(spec.InitialDelaySeconds) * time.Second)}
+		if k.NoProbeDelay {
+			p.due = r.Started
+		}
 		w.probes[key] = p
 	}
 	startup, _ := w.verdict(r.ID, startupProbe)

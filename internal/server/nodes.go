@@ -41,6 +41,7 @@ func (c *controllerManager) startNodes(ctx context.Context) (err error) {
 	k := kubelet.New(kubelet.Config{
 		Runtime: c.runtime, Clock: c.clock, Reader: c.api.server.Reader(), Cluster: c.api.settings, Logger: c.log,
 		KeySeed:      c.fixed.keys,
+		NoProbeDelay: c.config.NoProbeDelay,
 		Wake:         func(k controllers.Key) { c.leader.wakeController(kubelet.Name, k) },
 		NodesChanged: func() { c.leader.wakeController("node-fleet", controllers.Key{}) },
 		NodeAddresses: func(node string) []corev1.NodeAddress {

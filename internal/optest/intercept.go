@@ -1,0 +1,255 @@
+package optest
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"kuberow/internal/traffic"
+)
+
+const (
+	// A hot loop is this many writes to one object while nobody else changes anything. A write that has no effect
+	// counts only if it follows another within hotGap, because an operator that polls makes those too.
+	hotWrites = 50
+	hotGap    = 400 * time.Millisecond
+	maxWrites = 5000 // in one run, to any objects
+
+	conflictAnnotation = "kuberow.dev/conflict"
+)
+
+// requests is what the server's goroutines learn about a run.
+type requests struct {
+	mu       sync.Mutex
+	operator *process
+	seen     map[write]bool // the kinds of request that this process of the operator has sent
+	active   bool           // since the last tick, one was new or part of a loop
+	serving  int            // the operator's requests under way, except for watches
+	watches  int
+	watched  bool              // it has ever had one
+	streaks  map[string]streak // by object
+	hot      string            // describes a hot loop
+	writes   []write
+	locks    map[objectRef]bool // that the operator uses for leader election
+	session  string             // of the script's last kubectl command
+
+	target          string // the object of the write at which the fault was injected
+	before          int64  // the revision before that write
+	holding         bool   // the operator's watches deliver nothing
+	released        time.Time
+	expectedWatches int // that were open at the release
+	dropWhenIdle    atomic.Bool
+}
+
+type streak struct {
+	writes int
+	last   time.Time
+}
+
+type objectRef struct {
+	resource        schema.GroupVersionResource
+	namespace, name string
+}
+
+func objectOf(c *traffic.Request) objectRef {
+	resource, _, _ := strings.Cut(c.Resource, "/")
+	version := schema.GroupVersion{Group: c.Group, Version: c.Version}
+	return objectRef{version.WithResource(resource), c.Namespace, c.Name}
+}
+
+func nameOf(c *traffic.Request) string {
+	resource, subresource, _ := strings.Cut(c.Resource, "/")
+	if resource == "namespaces" {
+		return path.Join(resource, c.Name, subresource)
+	}
+	return path.Join(resource, c.Namespace, c.Name, subresource)
+}
+
+// intercept is the run's traffic.Interceptor.
+func (r *run) intercept(c *traffic.Request, w http.ResponseWriter, req *http.Request, next http.Handler) {
+	if c.User != r.user { // the script, a simulated pod or this package
+		if c.User == adminUser && c.Writes() && req.UserAgent() != ownAgent {
+			r.awaitTurn(req)
+		}
+		next.ServeHTTP(w, req)
+		return
+	}
+	open := &r.serving
+	if c.Verb == "watch" {
+		open = &r.watches
+	}
+	r.mu.Lock()
+	kind := write{verb: c.Verb, resource: c.Resource}
+	r.active, r.seen[kind] = r.active || !r.seen[kind], true
+	*open++
+	r.watched = r.watched || r.watches > 0
+	r.mu.Unlock()
+	defer func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		*open--
+	}()
+	if c.Writes() && c.Resource != "events" && !strings.HasSuffix(c.Resource, "reviews") {
+		r.serveWrite(c, w, req, next)
+	} else {
+		next.ServeHTTP(w, req)
+	}
+}
+
+// awaitTurn holds each command of the script until the operator is idle. That makes runs alike without any waiting in
+// the script, and keeps the script from calling a webhook while the operator is down.
+func (r *run) awaitTurn(req *http.Request) {
+	session := req.Header.Get("Kubectl-Session")
+	r.mu.Lock()
+	sameCommand := session != "" && session == r.session
+	r.session = session
+	r.mu.Unlock()
+	if sameCommand && len(r.webhooks) == 0 {
+		return
+	}
+	select {
+	case <-r.turn:
+	case <-req.Context().Done():
+	}
+}
+
+// serveWrite counts a write, and injects the fault if this is the one. The response is held back meanwhile.
+func (r *run) serveWrite(c *traffic.Request, w http.ResponseWriter, req *http.Request, next http.Handler) {
+	ctx, kind := context.WithoutCancel(req.Context()), r.fault.kind
+	switch kind {
+	case traffic.Fail, traffic.Throttle:
+		if r.claim(c) {
+			c.Reject(w, req, traffic.Rule{Action: kind})
+			return
+		}
+	case traffic.Conflict:
+		if r.claim(c) {
+			c.Fault = kind
+			r.touch(ctx, objectOf(c))
+		}
+	case traffic.Drop, traffic.Delay: // before the write, so that its own event is held too
+		if !r.claim(c) {
+			break
+		}
+		// An operator that misses its own write keeps retrying, and that would repair what it misses of the script.
+		if kind == traffic.Drop && slices.Contains(r.reference.lastWrites, r.fault.write) {
+			r.dropWhenIdle.Store(true)
+		} else {
+			r.holdWatches(ctx, kind)
+		}
+	}
+	var response traffic.Buffer
+	next.ServeHTTP(&response, req)
+	var isLock bool
+	if c.Revision > 0 {
+		const query = `SELECT EXISTS (SELECT 1 FROM kv WHERE mod_revision = ? AND ` + heartbeat + `)`
+		r.fail(r.cluster.Database().GetContext(ctx, &isLock, query, c.Revision))
+	}
+	hit := c.Revision > 0 && !isLock && (kind == crash || kind == traffic.Lose || kind == traffic.Stale) && r.claim(c)
+	operator := r.count(c, isLock)
+	switch {
+	case hit && kind == crash:
+		c.Fault = crash
+		operator.kill()
+	case hit && kind == traffic.Lose:
+		c.Reject(w, req, traffic.Rule{Action: kind})
+		return
+	}
+	response.Send(w)
+}
+
+// claim reports whether the fault is due at this request. It does so once.
+func (r *run) claim(c *traffic.Request) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	electing := len(r.locks) == 0 && r.reference.locks > 0 && c.Revision == 0 // this may be the creation of the lock
+	if r.target != "" || r.next(c) != r.fault.write || r.locks[objectOf(c)] || electing && c.Resource == "configmaps" {
+		return false
+	}
+	r.target, r.before = nameOf(c), c.Revision-1
+	return true
+}
+
+// next returns the write that a request would be if it changed something. r.mu is held.
+func (r *run) next(c *traffic.Request) write {
+	w := write{c.Verb, c.Resource, 1}
+	for _, earlier := range slices.Backward(r.writes) {
+		if earlier.verb == w.verb && earlier.resource == w.resource {
+			w.nth += earlier.nth
+			break
+		}
+	}
+	return w
+}
+
+// count records a write that has been served, and returns the current process of the operator.
+func (r *run) count(c *traffic.Request, isLock bool) *process {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if isLock {
+		r.locks[objectOf(c)] = true
+		return r.operator
+	}
+	name := nameOf(c)
+	s := r.streaks[name]
+	if c.Revision > 0 {
+		r.writes = append(r.writes, r.next(c))
+	} else if r.fault.kind != clean || time.Since(s.last) > hotGap { // a fault can cause a burst of retries
+		s.writes = 0
+	}
+	s.writes, s.last = s.writes+1, time.Now()
+	r.streaks[name] = s
+	r.active = r.active || s.writes >= hotWrites/10 // the run must not end before the loop is certain
+	if s.writes == hotWrites {
+		r.hot = fmt.Sprintf("%s: %d %s requests in a row, while nothing else changed", name, s.writes, c.Verb)
+	} else if len(r.writes) == maxWrites {
+		r.hot = fmt.Sprintf("%d writes, most recently to %s", maxWrites, name)
+	}
+	return r.operator
+}
+
+// touch gives an object a new resource version, and leaves it as it was. A made-up 409 would be unfair: an operator
+// may ignore a conflict, because the change that caused it triggers another reconcile.
+func (r *run) touch(ctx context.Context, o objectRef) {
+	for _, value := range []string{`"true"`, "null"} {
+		patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%s}}}`, conflictAnnotation, value)
+		// The object may not exist yet, or a webhook may object. Then there is no conflict.
+		_, _ = r.client.Resource(o.resource).Namespace(o.namespace).
+			Patch(ctx, o.name, types.MergePatchType, patch, metav1.PatchOptions{})
+	}
+}
+
+// addRule applies a fault to all of the operator's requests with a verb, until release.
+func (r *run) addRule(ctx context.Context, action, verb string, revision int64) {
+	rule := traffic.NewRule(action)
+	rule.User, rule.Verb, rule.Revision, rule.Times, rule.Seconds = r.user, verb, revision, 0, 3600
+	_, err := traffic.AddRule(ctx, r.cluster.Store(), rule)
+	r.fail(err)
+}
+
+func (r *run) holdWatches(ctx context.Context, action string) {
+	r.addRule(ctx, action, "watch", 0)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.holding, r.active = true, true
+}
+
+// release lets the watches continue or expire.
+func (r *run) release(ctx context.Context) {
+	r.mu.Lock()
+	r.holding, r.released, r.expectedWatches = false, time.Now(), r.watches
+	r.mu.Unlock()
+	_, err := traffic.DeleteRules(ctx, r.cluster.Store(), "")
+	r.fail(err)
+	r.quiet = 0
+}

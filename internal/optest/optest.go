@@ -1,0 +1,208 @@
+// Package optest implements kuberow test, which finds the bugs in an operator that only a fault exposes.
+//
+// A test prepares one data directory (setup.go), and starts a cluster on a copy of it for each run (run.go). The
+// clusters run in this process, so that intercept.go sees every request as it happens. Clean runs yield the expected
+// end state (compare.go) and the list of the operator's writes. Each further run injects one fault at one write.
+//
+// Nothing tells an outsider that an operator has finished; idle.go can only observe that it is quiet. So the waits are
+// asymmetric. Clean runs, and runs whose state is wrong, wait for all of Options.Idle. A run that reaches the expected
+// state ends after a short pause. A pause that was too short can therefore hide a bug, but cannot raise an alarm.
+package optest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// Options are the flags of kuberow test.
+type Options struct {
+	Operator              string
+	Script                []string
+	Setup, RBAC           []string
+	Only, Ignore          []string
+	Idle, Timeout, Budget time.Duration
+	Parallel, WebhookPort int
+	Golden, JUnit, Keep   string
+	Update                bool
+
+	Out, Progress io.Writer
+	Command       func(only string) string // the command line that repeats the test with --only
+}
+
+const cleanRuns = 3
+
+// test is the state that all runs share.
+type test struct {
+	Options
+	*template
+	report
+	ignored   func(text string) bool
+	reference *reference // nil during the clean runs
+
+	// An operator that listens on a fixed port needs the lock exclusively.
+	overlap sync.RWMutex
+	serial  atomic.Bool
+}
+
+// Test runs the test and prints its findings. An error means that it could not run.
+func Test(ctx context.Context, o Options) (passed bool, err error) {
+	t := &test{Options: o, ignored: matcher(o.Ignore), report: report{began: time.Now()}}
+	t.Parallel = cmp.Or(t.Parallel, min(2*runtime.GOMAXPROCS(0), 16))
+	if err := t.validate(); err != nil {
+		return false, err
+	}
+	dir, err := os.MkdirTemp("", "kuberow-test-")
+	if err != nil {
+		return false, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	if t.template, err = prepare(ctx, dir, o); err == nil {
+		t.serial.Store(len(t.webhooks) > 0 && o.WebhookPort != 0)
+		err = t.sweep(ctx)
+	}
+	return t.finish(ctx, err)
+}
+
+func (o *Options) validate() error {
+	switch {
+	case o.Idle <= 0 || o.Timeout <= 2*o.Idle:
+		return fmt.Errorf("--idle=%s must be positive, and less than half of --timeout=%s", o.Idle, o.Timeout)
+	case o.Budget < 0 || o.Parallel < 0:
+		return errors.New("--budget and --parallel cannot be negative")
+	case o.WebhookPort < 0 || o.WebhookPort > 65535:
+		return fmt.Errorf("--webhook-port=%d: must be a port number, or 0", o.WebhookPort)
+	case o.Update && o.Golden == "":
+		return errors.New("--update needs --golden FILE")
+	}
+	for _, only := range o.Only {
+		if _, err := parseFault(only); err != nil {
+			return err
+		}
+	}
+	if o.Update {
+		if err := replaceable(o.Golden, goldenHeader); err != nil {
+			return err
+		}
+	} else if o.Golden != "" {
+		if _, err := readGolden(o.Golden); err != nil {
+			return err
+		}
+	}
+	if o.JUnit != "" {
+		return replaceable(o.JUnit, junitHeader)
+	}
+	return nil
+}
+
+func (t *test) sweep(ctx context.Context) error {
+	clean, err := t.runClean(ctx)
+	if err != nil || clean == nil {
+		return err
+	}
+	t.reference = newReference(clean)
+	if len(t.reference.writes) == 0 {
+		return errors.New("the operator changed nothing, so there is nothing to test; check that the script creates " +
+			"an object that it handles, and that --idle exceeds its polling interval")
+	}
+	if err := t.checkGolden(); err != nil {
+		return err
+	}
+	faults, err := t.reference.faults(t.Only)
+	if err != nil {
+		return err
+	}
+	t.planned = len(faults)
+	return t.each(ctx, len(faults), func(ctx context.Context, i int) error {
+		if t.Budget > 0 && time.Since(t.began) > t.Budget {
+			t.add(&result{fault: faults[i], skipped: overBudget})
+			return nil
+		}
+		res, err := t.attempt(ctx, faults[i], false)
+		if err == nil {
+			res, err = t.confirm(ctx, res)
+		}
+		if err == nil {
+			t.add(res)
+		}
+		return err
+	})
+}
+
+// runClean returns the results of the clean runs, or nil if they have a finding.
+func (t *test) runClean(ctx context.Context) ([]*result, error) {
+	t.status("Running without faults")
+	results := make([]*result, cleanRuns)
+	err := t.each(ctx, cleanRuns, func(ctx context.Context, i int) (err error) {
+		results[i], err = t.attempt(ctx, fault{kind: clean, write: write{nth: i}}, false)
+		return err
+	})
+	// Clean runs are repetitions of each other, so only one that fails needs confirming.
+	for i := 0; err == nil && i < cleanRuns; i++ {
+		if results[i], err = t.confirm(ctx, results[i]); err == nil && results[i].problem != "" {
+			t.add(results[i])
+			return nil, nil
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	t.add(results[0])
+	return results, nil
+}
+
+// each calls do for 0 to n-1, in parallel. The first error cancels the rest.
+func (t *test) each(ctx context.Context, n int, do func(context.Context, int) error) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	var next atomic.Int64
+	var workers sync.WaitGroup
+	for range min(n, t.Parallel) {
+		workers.Go(func() {
+			for i := int(next.Add(1)) - 1; i < n && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
+				if err := do(ctx, i); err != nil {
+					cancel(err)
+				}
+			}
+		})
+	}
+	workers.Wait()
+	return context.Cause(ctx)
+}
+
+// confirm repeats a run that had a problem, and returns the second result.
+func (t *test) confirm(ctx context.Context, first *result) (*result, error) {
+	if first.problem == "" {
+		return first, nil
+	}
+	second, err := t.attempt(ctx, first.fault, true)
+	if err == nil && second.problem == "" {
+		second.unconfirmed = first.problem
+	}
+	return second, err
+}
+
+// attempt runs once, unless it turns out that the operator cannot run twice at the same time.
+func (t *test) attempt(ctx context.Context, f fault, confirming bool) (*result, error) {
+	if t.Parallel > 1 && !t.serial.Load() {
+		t.overlap.RLock()
+		res, err := t.run(ctx, f, confirming)
+		t.overlap.RUnlock()
+		if !errors.Is(err, errPortInUse) {
+			return res, err
+		}
+		if !t.serial.Swap(true) {
+			t.note("The operator listens on a fixed port, so runs cannot overlap. Disable that port to save time.")
+		}
+	}
+	t.overlap.Lock()
+	defer t.overlap.Unlock()
+	return t.run(ctx, f, confirming)
+}

@@ -1,0 +1,91 @@
+package optest
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+// A process is a command with all of its descendants.
+type process struct {
+	pid     int
+	killAll func()
+	done    chan struct{}
+	err     error // set before done is closed
+}
+
+// start runs a shell command line, or several words as they are. The output is appended to the file log.
+func start(words, env []string, log string) (*process, error) {
+	out, err := os.OpenFile(log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	defer out.Close()
+	cmd := command(words)
+	cmd.Env, cmd.Stdout, cmd.Stderr = env, out, out
+	killAll, err := startGroup(cmd)
+	if err != nil {
+		return nil, fmt.Errorf("run %s: %w", words[0], err)
+	}
+	p := &process{pid: cmd.Process.Pid, killAll: killAll, done: make(chan struct{})}
+	go func() {
+		p.err = cmd.Wait()
+		close(p.done)
+	}()
+	return p, nil
+}
+
+// scriptWords lets a script be a file, as in "-- test.sh", even if it is not executable.
+func scriptWords(words []string) []string {
+	info, err := os.Stat(words[0])
+	if err != nil || !info.Mode().IsRegular() {
+		return words
+	}
+	path, _ := filepath.Abs(words[0])
+	if _, err := exec.LookPath(path); err != nil {
+		return append([]string{"sh", path}, words[1:]...)
+	}
+	if len(words) == 1 { // a command line
+		return []string{shellWord(path)}
+	}
+	return append([]string{path}, words[1:]...)
+}
+
+func (p *process) exited() bool {
+	select {
+	case <-p.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// kill ends the process and its descendants at once, as a crash would. p may be nil.
+func (p *process) kill() {
+	if p != nil {
+		p.killAll()
+		<-p.done
+	}
+}
+
+// tail returns the last lines of a log.
+func tail(log string) []string {
+	const lines, bytes = 8, 4096
+	f, err := os.Open(log)
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	text := make([]byte, bytes)
+	size, _ := f.Seek(0, io.SeekEnd)
+	n, _ := f.ReadAt(text, max(size-bytes, 0))
+	all := strings.FieldsFunc(string(text[:n]), func(r rune) bool { return r == '\n' || r == '\r' })
+	all = all[max(len(all)-lines, 0):]
+	for i, line := range all {
+		all[i] = filepath.Base(log) + ": " + line
+	}
+	return all
+}
