@@ -19,7 +19,7 @@ NODE_TOOLS ?= bin/node-tools/bin
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help agents test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients answers storage-tests conformance nodes compare-nodes pods drills golden reference scenarios recordings release clean
+.PHONY: help agents test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods drills golden reference scenarios recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -63,6 +63,12 @@ test-all: test-tools test test-long clients answers storage-tests ## Run every t
 clients: bin/kuberow golden/clients/node/node_modules ## Test with client-go, controller-runtime, Helm and client-node
 	cd golden/clients && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 .
 	cd golden/clients && KUBEBUILDER_ASSETS=$$($(CURDIR)/bin/kuberow envtest) KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=5m KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT=5m go test -vet=off -count=1 $(addprefix sigs.k8s.io/controller-runtime/pkg/,client builder envtest)
+	$(OPERATOR_TEST) -timeout 30m
+
+operator: bin/kuberow ## Find each bug planted in examples/operator, then test the correct operator REPEATS times
+	$(OPERATOR_TEST) -timeout 3h -all -repeats $(REPEATS)
+OPERATOR_TEST = cd examples/operator && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 .
+REPEATS ?= 20
 
 answers: bin/kuberow ## Compare responses with those recorded from upstream
 	cd golden/reference && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 -timeout 30m .
@@ -184,7 +190,7 @@ GOLANGCI_LINT ?= go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v
 lint: ## Run golangci-lint, ESLint and tsc on the files added after LINT_BASELINE (needs npm)
 	cd walkthrough/page && npm ci --no-audit --no-fund --silent && npm run --silent lint
 	@mkdir -p bin
-	@set -e; for module in . golden/clients golden/conformance golden/reference; do cd $(CURDIR)/$$module; \
+	@set -e; for module in . examples/operator golden/clients golden/conformance golden/reference; do cd $(CURDIR)/$$module; \
 		git diff --relative --find-renames=30% -l0 --diff-filter=A $(LINT_BASELINE) -- '*.go' >$(CURDIR)/bin/added.patch; \
 		[ -s $(CURDIR)/bin/added.patch ] || continue; \
 		echo "golangci-lint in $$module"; $(GOLANGCI_LINT) run --new-from-patch $(CURDIR)/bin/added.patch ./...; \

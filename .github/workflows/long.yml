@@ -20,6 +20,7 @@ jobs:
           - fault
           - linear
           - drills
+          - operator
           - soak
     runs-on: ubuntu-latest
     timeout-minutes: 300

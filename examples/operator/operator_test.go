@@ -1,0 +1,77 @@
+package main
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"testing"
+)
+
+var (
+	all     = flag.Bool("all", false, "Plant every bug, and inject every fault")
+	repeats = flag.Int("repeats", 1, "How often to test the correct operator")
+)
+
+// TestMain lets the test binary stand in for the operator, which saves a build.
+func TestMain(m *testing.M) {
+	if os.Getenv("BE_OPERATOR") != "" {
+		main()
+		return
+	}
+	os.Exit(m.Run())
+}
+
+// kuberowTest runs kuberow test with the operator's flags and its own, and checks the exit status and output.
+func kuberowTest(t *testing.T, operatorFlags string, status int, want string, flags ...string) {
+	t.Helper()
+	kuberow := os.Getenv("KUBEROW")
+	if kuberow == "" {
+		t.Skip("KUBEROW is not set: run make operator in the repository's root")
+	}
+	cmd := exec.CommandContext(t.Context(), kuberow, slices.Concat([]string{
+		"test", "--operator", fmt.Sprintf("BE_OPERATOR=1 '%s' %s", os.Args[0], operatorFlags),
+		"--setup", "crd.yaml", "--rbac", "rbac.yaml", "--keep", t.TempDir(), "--idle", "2s",
+	}, flags, []string{"--", "test.sh"})...)
+	out, err := cmd.CombinedOutput()
+	t.Logf("%s", out)
+	if cmd.ProcessState.ExitCode() != status || !regexp.MustCompile(want).Match(out) {
+		t.Errorf("got %v; want exit status %d and output that matches %s", err, status, want)
+	}
+}
+
+func TestFindsPlantedBugs(t *testing.T) {
+	for _, c := range []struct {
+		bug, fault, want string
+		sample           bool
+	}{
+		{"crash", "crash:update:sites/status:5", `shop data\[index.html\]: "Open" instead of "Closed"`, false},
+		{"conflict", "conflict:update:configmaps:1", `"Open" instead of "Closed"`, false},
+		{"lost-response", "lose:create:secrets:2", `secrets/default/shop-\*: should not exist`, false},
+		{"stale-read", "stale:delete:secrets:1", `secrets/default/shop: deleted and created again`, true},
+		{"missed-event", "drop:update:sites/status:4", `the script waits for something`, false},
+		{"hot-loop", "clean", `never converges\n +sites/default/shop/status: 50 update requests`, true},
+		{"permission", "clean", `denied: patch configmaps`, false},
+	} {
+		if !c.sample && !*all {
+			continue
+		}
+		t.Run(c.bug, func(t *testing.T) {
+			t.Parallel()
+			kuberowTest(t, "--bug "+c.bug, 1, "(?s)FAIL "+c.fault+": .*("+c.want+")", "--only", c.fault)
+		})
+	}
+}
+
+func TestCorrectOperatorPasses(t *testing.T) {
+	t.Parallel()
+	flags := []string{"--setup", "webhook.yaml", "--webhook-port", "0", "--golden", "state.yaml"}
+	if !*all {
+		flags = append(flags, "--only", "crash:create:secrets:1,drop:update:sites/status:4")
+	}
+	for range *repeats {
+		kuberowTest(t, "--leader-elect --webhook-port $KUBEROW_WEBHOOK_PORT", 0, "0 findings from [1-9]", flags...)
+	}
+}

@@ -1,0 +1,7 @@
+apiVersion: example.com/v1
+kind: Site
+metadata:
+  name: shop
+spec:
+  text: Open
+  private: true
