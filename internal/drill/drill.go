@@ -36,11 +36,8 @@ type incident struct {
 }
 
 // open starts a cluster with a working shop. The caller must close the desk.
-func open(ctx context.Context) (*drill, error) {
-	desk, err := play.Open(ctx, play.Options{
-		PodSimulation: server.SimulateFull,
-		Config:        func(c *server.Config) { c.UnsafeNoFsync = true }, // the cluster is deleted on exit
-	})
+func open(ctx context.Context, dir string) (*drill, error) {
+	desk, err := openDesk(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -49,6 +46,13 @@ func open(ctx context.Context) (*drill, error) {
 		return nil, errors.Join(fmt.Errorf("start the shop: %w", err), desk.Close())
 	}
 	return d, nil
+}
+
+func openDesk(ctx context.Context, dir string) (*play.Desk, error) {
+	return play.Open(ctx, play.Options{
+		Dir: dir, PodSimulation: server.SimulateFull,
+		Config: func(c *server.Config) { c.UnsafeNoFsync, c.KeepStopped = dir == "", true }, // "" is deleted on exit
+	})
 }
 
 func (d *drill) startShop(ctx context.Context) (err error) {

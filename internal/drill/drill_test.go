@@ -48,7 +48,7 @@ type student struct {
 func start(t *testing.T, faults ...fault) student {
 	t.Helper()
 	t.Parallel()
-	d, err := open(t.Context())
+	d, err := open(t.Context(), "")
 	must(t, err)
 	t.Cleanup(func() { must(t, d.desk.Close()) })
 	must(t, d.breakShop(t.Context(), faults))

@@ -15,6 +15,7 @@ import (
 type Options struct {
 	Seed   string // empty for a random one
 	Faults int    // at most MaxFaults; 0 lets the seed decide
+	Dir    string // where to keep the drill, or resume it from; empty for a temporary one
 }
 
 // command returns the command line that repeats the drill.
@@ -38,12 +39,19 @@ func Run(ctx context.Context, o Options) (err error) {
 	attended, stop := play.Attended(ctx) // once the shell runs, Ctrl-C is for the commands in it
 	defer stop()
 	ignoreInterrupts := context.AfterFunc(ctx, stop)
-	d, err := open(attended)
+	faults := choose(all, o.Seed, o.Faults)
+	if s, err := resume(attended, o, faults); err != nil {
+		return err
+	} else if s != nil {
+		ignoreInterrupts()
+		return errors.Join(s.run(attended), s.desk.Close())
+	}
+	d, err := open(attended, o.Dir)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, d.desk.Close()) }()
-	if err := d.breakShop(attended, choose(all, o.Seed, o.Faults)); err != nil {
+	if err := d.breakShop(attended, faults); err != nil {
 		return err
 	}
 	result := d.check(attended)
@@ -52,5 +60,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	ignoreInterrupts()
 	s := &session{drill: d, options: o, started: time.Now(), result: result}
+	if err := s.save(); err != nil {
+		return err
+	}
 	return s.run(attended)
 }

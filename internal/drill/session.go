@@ -159,6 +159,9 @@ func (s *session) handle(text func(play.Request, []change) string) func(context.
 			s.announced = true
 			return play.Reply{Text: s.success(r.Screen), Progress: progress}
 		}
+		if r.Action == play.Hint || r.Action == play.Solution {
+			defer func() { _ = s.save() }() // at worst, a hint is not counted
+		}
 		return play.Reply{Text: text(r, changes), Progress: progress}
 	}
 }

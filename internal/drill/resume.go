@@ -1,0 +1,92 @@
+package drill
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"time"
+
+	"kuberow/walkthrough/ripple"
+)
+
+// A drill with a directory can be resumed. Its cluster is there, and so is what the history may no longer have.
+
+// savedDrill is the content of drill.json. The seed determines the faults.
+type savedDrill struct {
+	Started   time.Time
+	GaveUp    bool
+	Revision  int64
+	Objects   map[string][]byte
+	Incidents []savedIncident
+}
+
+type savedIncident struct {
+	Hints   int
+	Changes []savedChange
+}
+
+type savedChange struct {
+	ripple.Field
+	Object ref
+	By     write
+}
+
+func (o Options) savedFile() string { return filepath.Join(o.Dir, ".kuberow", "drill.json") }
+
+// save needs s.mu.
+func (s *session) save() error {
+	if s.options.Dir == "" {
+		return nil
+	}
+	saved := savedDrill{Started: s.started, GaveUp: s.gaveUp, Revision: s.broken.revision, Objects: s.broken.objects}
+	for _, i := range s.incidents {
+		one := savedIncident{Hints: i.hintsShown}
+		for _, c := range i.changes {
+			one.Changes = append(one.Changes, savedChange{c.Field, c.object, c.by})
+		}
+		saved.Incidents = append(saved.Incidents, one)
+	}
+	text, _ := json.Marshal(saved) // every field can be encoded
+	path := s.options.savedFile()
+	if err := os.WriteFile(path+".new", text, 0o600); err != nil {
+		return err
+	}
+	return os.Rename(path+".new", path)
+}
+
+// resume returns nil if there is no drill to resume, and then removes the cluster of an interrupted setup.
+func resume(ctx context.Context, o Options, faults []fault) (*session, error) {
+	if o.Dir == "" {
+		return nil, nil
+	}
+	var saved savedDrill
+	text, err := os.ReadFile(o.savedFile())
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, os.RemoveAll(filepath.Dir(o.savedFile()))
+	}
+	if err := errors.Join(err, json.Unmarshal(text, &saved)); err != nil {
+		return nil, err
+	}
+	if len(saved.Incidents) != len(faults) {
+		return nil, errors.New("the saved drill has other faults than its seed")
+	}
+	d := &drill{broken: snapshot{saved.Revision, saved.Objects}}
+	for n, one := range saved.Incidents {
+		i := &incident{fault: faults[n], hintsShown: one.Hints}
+		for _, c := range one.Changes {
+			i.changes = append(i.changes, change{c.Field, c.Object, c.By})
+		}
+		d.incidents = append(d.incidents, i)
+	}
+	if d.desk, err = openDesk(ctx, o.Dir); err != nil {
+		return nil, err
+	}
+	if d.client, err = newClient(d.desk.Cluster().Kubeconfig()); err != nil {
+		return nil, errors.Join(err, d.desk.Close())
+	}
+	s := &session{drill: d, options: o, started: saved.Started, gaveUp: saved.GaveUp, result: errors.New("not checked yet")}
+	s.record(ctx, d.check(ctx))
+	return s, nil
+}
