@@ -49,6 +49,9 @@ func (s Screen) prose() int {
 
 // Markdown lays out a text; it begins without an empty line and ends with one.
 func (s Screen) Markdown(text string) string {
+	if s.Browser {
+		return MarkdownStart + text + MarkdownEnd
+	}
 	var b strings.Builder
 	l, document := s.parse(text)
 	for n := document.FirstChild(); n != nil; n = n.NextSibling() {

@@ -20,7 +20,11 @@ type Screen struct {
 	Width    int  // columns; 0 for a pipe or a file, whose lines may be of any length
 	Height   int  // lines
 	Color    bool // on a terminal, unless NO_COLOR is set (https://no-color.org)
+	Browser  bool // Markdown is left to a browser, between MarkdownStart and MarkdownEnd
 }
+
+// These characters enclose Markdown in the text for a browser.
+const MarkdownStart, MarkdownEnd = "\x02", "\x03"
 
 // Of looks at a stream. It prepares a Windows console for escape sequences.
 func Of(stream io.Writer) Screen {

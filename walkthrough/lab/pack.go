@@ -23,6 +23,15 @@ func (l *Lab) Pack() (name string, err error) {
 	return name, writeNew(name, packed)
 }
 
+// Packed returns the contents of the zip file that Pack writes.
+func (l *Lab) Packed() ([]byte, error) { return l.zip() }
+
+// Title returns the heading of the task.
+func (l *Lab) Title() string {
+	title, _ := l.title()
+	return title
+}
+
 // Contents lists the files that Pack hands out, and those that it omits.
 func (l *Lab) Contents() (included, omitted []string) {
 	files := l.studentFiles()

@@ -99,6 +99,7 @@ func (a *Attempt) handle(h handler) func(context.Context, play.Request) play.Rep
 			reply.Text += fmt.Sprintf("Your position could not be saved: %v\n", err)
 		}
 		names := a.names.On() // a copy without databases, so that looking does not fix the value of a name
+		reply.Progress.Step, reply.Progress.Steps = a.commandsBefore(a.step)+a.typed, a.commandsBefore(len(a.steps))
 		if reply.Progress.Solved = a.solved; !a.exercising() {
 			reply.Progress.Command = names.Replace(a.command().line)
 			return reply
@@ -109,6 +110,13 @@ func (a *Attempt) handle(h handler) func(context.Context, play.Request) play.Rep
 		}
 		return reply
 	}
+}
+
+func (a *Attempt) commandsBefore(step int) (n int) {
+	for _, s := range a.steps[:step] {
+		n += len(s.commands)
+	}
+	return n
 }
 
 // afterChecking runs the checks before a report, because pods can have become ready since the last command.

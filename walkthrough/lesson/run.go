@@ -92,10 +92,14 @@ func open(ctx context.Context, t transition) (a *Attempt, fresh bool, err error)
 		if saved.Lesson != l.id() {
 			continue
 		}
+		solved := saved.Solved
+		saved.Solved = solved && !play.Hosted(ctx) // a host stops idle lessons, and its students expect them back
 		// During the first experiment, the introduction is worth more than the few commands that were typed.
 		if restart := t.reset || t.byNumber && saved.Step == 0; !restart && l.canResume(saved) {
 			fmt.Println("Resuming where you left off. To start over, run: kuberow lesson reset")
-			a, err = l.resume(ctx, saved, on)
+			if a, err = l.resume(ctx, saved, on); err == nil {
+				a.solved = solved
+			}
 			return a, false, err
 		}
 		if l.changedSince(saved) {
@@ -129,7 +133,7 @@ func (a *Attempt) close(next transition) error {
 
 // greet prints the introduction of a fresh attempt and asks for a guess. Otherwise it repeats the task.
 func (a *Attempt) greet(ctx context.Context, actions play.Actions, fresh bool) error {
-	if !fresh {
+	if !fresh || play.Hosted(ctx) { // a host asks for the guess itself
 		play.Print(ctx, pager.Break(a.heading()+a.task(), a.on, 2)) // below the notice about resuming or files
 		return nil
 	}

@@ -28,6 +28,9 @@ func (s Session) shell(ctx context.Context, a *Attempt, fresh bool) (transition,
 		return transition{}, err
 	}
 	a.whenSolved = func() string { return a.keepSolved(ctx) + s.recordSolved(a.Lesson) }
+	if play.Hosted(ctx) { // the host submits the work, and offers what comes next
+		a.whenSolved = func() string { a.keepSolved(ctx); return "" }
+	}
 	err := a.Desk.Terminal(shell, play.Terminal{
 		Prompt: fmt.Sprintf("lesson %d", a.Number), Exercise: play.Lesson, Actions: actions,
 	})

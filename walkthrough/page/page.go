@@ -85,14 +85,19 @@ func (p *Page) printLink() {
 	p.newLink(p.link)
 }
 
-// Handler answers browsers.
-func (p *Page) Handler() http.Handler {
+// Files returns the HTML, scripts and styles of the page.
+func Files() fs.FS {
 	files, err := fs.Sub(static, "static")
 	if err != nil {
 		panic(err) // the directory is part of the program
 	}
+	return files
+}
+
+// Handler answers browsers.
+func (p *Page) Handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("GET /", http.FileServerFS(files))
+	mux.Handle("GET /", http.FileServerFS(Files()))
 	mux.HandleFunc("GET /feed", p.serveFeed)
 	mux.HandleFunc("GET /save", p.serveSave)
 	for path, f := range map[string]func(context.Context, *http.Request) (any, error){"ripple": p.ripple, "state": p.state, "row": p.row, "entry": p.entry} {

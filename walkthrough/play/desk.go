@@ -76,6 +76,9 @@ func Open(ctx context.Context, o Options) (_ *Desk, err error) {
 	if err := d.layOut(o.Binary); err != nil {
 		return nil, err
 	}
+	if h := hostOf(ctx); h != nil {
+		h.Opened(d)
+	}
 	return d, d.Settle(ctx)
 }
 

@@ -69,6 +69,8 @@ func (r Reply) WithWork(work *receipt.Work) Reply {
 // Progress is the student's position after a request.
 type Progress struct {
 	Command string      `json:"command,omitempty"` // what a guided step waits for
+	Step    int         `json:"step,omitempty"`    // the guided commands that are completed
+	Steps   int         `json:"steps,omitempty"`   // all guided commands
 	Checks  []Condition `json:"checks,omitempty"`
 	Solved  bool        `json:"solved"`
 }

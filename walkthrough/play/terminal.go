@@ -38,6 +38,9 @@ func Attended(ctx context.Context) (context.Context, context.CancelFunc) {
 // Shell gives a shell in the desk's directory that is not started yet. When ctx ends, it is told to end.
 func (d *Desk) Shell(ctx context.Context, t Terminal) (*exec.Cmd, error) {
 	env := d.Env()
+	if h := hostOf(ctx); h != nil {
+		t.Actions = h.Terminal(ctx, d, t)
+	}
 	if t.Heard != nil || t.Actions != nil {
 		url, err := t.listen(ctx)
 		if err != nil {

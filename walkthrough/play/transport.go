@@ -127,5 +127,8 @@ func Print(ctx context.Context, text string) { Fprint(ctx, os.Stdout, text) }
 
 // Fprint pauses after each screenful, except in a pipeline or a background job, where that would block or steal input.
 func Fprint(ctx context.Context, out io.Writer, text string) {
+	if Hosted(ctx) {
+		return
+	}
 	pager.Print(ctx, out, text, screen.Of(os.Stdout).Terminal && screen.Of(os.Stderr).Terminal && inForeground())
 }
