@@ -19,7 +19,7 @@ NODE_TOOLS ?= bin/node-tools/bin
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help agents test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods drills golden reference scenarios recordings release clean
+.PHONY: help agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods drills golden reference scenarios recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -143,6 +143,13 @@ fuzz: ## Run each fuzz target in FUZZED for FUZZTIME
 bench: ## Run the Go benchmarks
 	go test -run '^$$' -bench . -benchmem ./sqlstore/... ./raftlog/... ./tables/... ./api/...
 
+CLASS = $(E2E) KUBEROW_REQUIRE_DOCKER=1 KUBEROW_REQUIRE_CHROMIUM=1 KUBEROW_REQUIRE_NODE=1 go test -vet=off -count=1 -timeout 30m
+test-class: terminal bin/kuberow ## Run all tests of kuberow class serve (Linux, with Docker, busybox and Chromium)
+	$(CLASS) -tags class ./golden/internal/class
+
+bench-class: terminal bin/kuberow ## Measure a class of 100 students: joining, memory and latency
+	$(CLASS) -run '^$$' -bench . -benchtime 1x ./golden/internal/class
+
 bench-docker: bin/kuberow $(KUBECTL) ## Measure pod start-up, Service throughput and the agent's memory on Docker
 	$(E2E) KUBEROW_REQUIRE_DOCKER=1 go test -vet=off -run '^$$' -bench . -benchtime 15x ./golden/internal/datapath
 
@@ -189,6 +196,7 @@ bin/_$(RELEASED)/kuberow:
 GOLANGCI_LINT ?= go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.12.2
 lint: ## Run golangci-lint, ESLint and tsc on the files added after LINT_BASELINE (needs npm)
 	cd walkthrough/page && npm ci --no-audit --no-fund --silent && npm run --silent lint
+	cd $(WEB) && npm ci --no-audit --no-fund --silent && npm run --silent lint
 	@mkdir -p bin
 	@set -e; for module in . examples/operator golden/clients golden/conformance golden/reference; do cd $(CURDIR)/$$module; \
 		git diff --relative --find-renames=30% -l0 --diff-filter=A $(LINT_BASELINE) -- '*.go' >$(CURDIR)/bin/added.patch; \
@@ -220,8 +228,18 @@ quick race fault linear fuzz bench: agents
 agents:
 	$(GOBUILD) -only-agents
 
+# Only kuberow class serve needs the terminal, so a failure to get it does not stop the build.
 bin/kuberow: FORCE
+	@if command -v npm >/dev/null; then $(MAKE) -s terminal || echo "building without the terminal of kuberow class serve"; fi
 	$(GOBUILD) -o $@
+
+WEB = internal/class/web
+terminal: $(WEB)/xterm/xterm.js ## Fetch xterm.js with npm, for kuberow class serve; make build does so if it can
+$(WEB)/xterm/xterm.js: $(WEB)/package-lock.json
+	cd $(WEB) && npm ci --omit=dev --ignore-scripts --no-audit --no-fund --prefer-offline --fetch-retries=0 --loglevel=error
+	set -e; for package in @xterm/xterm @xterm/addon-fit; do printf '\n======== %s: LICENSE ========\n\n' $$package; \
+		cat $(WEB)/node_modules/$$package/LICENSE; done >$(@D)/LICENSES.txt
+	cd $(WEB)/node_modules/@xterm && cp xterm/css/xterm.css addon-fit/lib/addon-fit.js xterm/lib/xterm.js $(CURDIR)/$(@D)
 
 bin/kubectl-%: golden/kubectl/%/go.mod golden/kubectl/%/main.go
 	@[ -e $@ ] || echo "building $@ from k8s.io/kubectl; the first build takes a few minutes"
@@ -286,7 +304,7 @@ golden/clients/node/node_modules: golden/clients/node/package-lock.json
 	else echo "npm is not installed; skipping the client-node test"; fi
 
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
-release: bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in bin/release
+release: terminal bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in bin/release
 	@rm -rf bin/release; mkdir -p bin/release/extras/completions
 	@set -e; for platform in $(PLATFORMS); do os=$${platform%/*}; name=kuberow-$$os-$${platform#*/}; [ $$os != windows ] || name=$$name.exe; \
 		$(GOBUILD) -platform $$platform -o bin/release/$$name; done
@@ -294,10 +312,11 @@ release: bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in 
 	set -e; for shell in bash zsh fish; do bin/kuberow completion $$shell >bin/release/extras/completions/kuberow.$$shell; done
 	bin/kuberow completion powershell >bin/release/extras/completions/kuberow.ps1
 	go run ./internal/tools/licenses bin/release/kuberow-* $(AGENT_ARCHS:%=bin/agent-%) >bin/release/extras/THIRD_PARTY_LICENSES.txt
+	cat $(WEB)/xterm/LICENSES.txt >>bin/release/extras/THIRD_PARTY_LICENSES.txt
 	go run ./internal/tools/archive bin/release bin/release/extras
 	@rm -r bin/release/extras
 
-clean: ## Remove bin and the built agents
-	rm -rf bin docker/internal/agent/embedded/bin/*.gz
+clean: ## Remove bin, the built agents and the terminal
+	rm -rf bin docker/internal/agent/embedded/bin/*.gz $(WEB)/xterm/*
 
 FORCE:

@@ -116,7 +116,7 @@ var groups = []struct{ title, commands string }{
 	{"Simulation and maintenance:", "clock compact controllers fail"},
 	{"Backup and export:", "check export fork import snapshot"},
 	{"More machines and high availability:", "cluster member node raft"},
-	{"Teaching and testing:", "envtest etcd lab replay role test"},
+	{"Teaching and testing:", "class envtest etcd lab replay role test"},
 }
 
 func kuberow(own []*cobra.Command) *cobra.Command {

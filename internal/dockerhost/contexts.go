@@ -48,6 +48,24 @@ func clientOptions() ([]client.Opt, error) {
 	return options, nil
 }
 
+// optionsFor selects a host, such as unix:///run/docker.sock, or a context.
+func optionsFor(name string) ([]client.Opt, error) {
+	switch {
+	case name == "":
+		return clientOptions()
+	case name == "default":
+		return []client.Opt{client.FromEnv}, nil
+	case strings.Contains(name, "://"):
+		options, err := defaultTLS(name)
+		return append(options, client.WithTLSClientConfigFromEnv(), client.WithHost(name)), cmp.Or(err, checkScheme(name))
+	}
+	options, err := contextOptions(filepath.Join(configDir(), "contexts"), name)
+	if err != nil {
+		return nil, fmt.Errorf("use the Docker context %q: %w", name, err)
+	}
+	return options, nil
+}
+
 // defaultTLS uses the certificates in the docker command's directory. FromEnv reads only those in DOCKER_CERT_PATH.
 func defaultTLS(host string) ([]client.Opt, error) {
 	verify := os.Getenv(client.EnvTLSVerify) != ""

@@ -72,8 +72,11 @@ func (e *Engine) Identify(ctx context.Context) error {
 }
 
 // Connect connects to the engine that the docker command would use.
-func Connect(ctx context.Context) (*Engine, error) {
-	options, err := clientOptions()
+func Connect(ctx context.Context) (*Engine, error) { return ConnectTo(ctx, "") }
+
+// ConnectTo connects to a host or a Docker context. An empty target is like Connect.
+func ConnectTo(ctx context.Context, target string) (*Engine, error) {
+	options, err := optionsFor(target)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,60 @@
+package exercise
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kuberow/internal/screen"
+	"kuberow/walkthrough/play"
+)
+
+func TestRepliesBecomeHTML(t *testing.T) {
+	for text, want := range map[string]string{
+		browser.Markdown("1. a `<b>`\n\n<script>x</script>"):            "&lt;b&gt;</code></li></ol><!-- raw HTML",
+		browser.Markdown("Text\n\n| `a` | One |\n| `b` | Two |"):        "<td><code>a</code></td><td>One</td></tr>",
+		"Type this:\n\n" + browser.Paint(screen.Typed, "a <b") + "\n\n": `<pre class="command">a &lt;b</pre>`,
+		browser.Paint(screen.Good, "now true:") + " <web>\n":            `<span class="good">now true:</span> &lt;web&gt;</p>`,
+		"0 ms  \x1b[34m●\x1b[0m  you\n":                                 "<pre>0 ms  ●  you</pre>",
+	} {
+		if got := strings.ReplaceAll(toHTML(text), "\n", ""); !strings.Contains(got, want) {
+			t.Errorf("%q:\ngot  %s\nwant %s", text, got, want)
+		}
+	}
+}
+
+func TestPaneKeepsTheLatestReplies(t *testing.T) {
+	var s state
+	for i := range 200 {
+		reply := play.Reply{Text: fmt.Sprint(strings.Repeat("x", 1000), i)}
+		s.show(reply)
+		s.show(reply)
+	}
+	if n := len(s.Pane); n > 65 || !strings.Contains(s.Pane[n-1], "x199") || !strings.Contains(s.Pane[n-2], "x198") {
+		t.Errorf("the pane has %d replies, and ends with %s", n, s.Pane[n-1])
+	}
+}
+
+func TestEditorLosesNothing(t *testing.T) {
+	dir := t.TempDir()
+	for _, c := range []struct {
+		edit
+		want string
+	}{
+		{edit{"new/a.yaml", "one", nil}, "<nil>"},
+		{edit{"new/a.yaml", "", nil}, "already exists"},
+		{edit{"new/a.yaml", "two", new("one")}, "<nil>"},
+		{edit{"new/a.yaml", "three", new("one")}, "changed elsewhere"},
+		{edit{"new/a.yaml", strings.Repeat("x", maxFileBytes+1), new("two")}, "limit"},
+		{edit{"../a.yaml", "", nil}, "not a name in the working directory"},
+	} {
+		if got := fmt.Sprint(c.apply(dir)); !strings.Contains(got, c.want) {
+			t.Errorf("%s, %.10q: got %s, want %s", c.Name, c.Text, got, c.want)
+		}
+	}
+	if text, err := os.ReadFile(filepath.Join(dir, "new/a.yaml")); string(text) != "two" {
+		t.Errorf("the file has %q, %v", text, err)
+	}
+}

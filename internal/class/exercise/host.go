@@ -1,0 +1,272 @@
+package exercise
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"maps"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"kuberow/internal/class/workspace"
+	"kuberow/walkthrough/page"
+	"kuberow/walkthrough/play"
+)
+
+// maxPaneBytes bounds the text that the page shows. Older replies are dropped.
+const maxPaneBytes = 64 << 10
+
+// host stands between an exercise and its shell, and turns the exercise's replies into a workspace.Status.
+type host struct {
+	work workspace.Work
+	dir  string // for the status and the submission, which are thus saved with the home directory
+
+	settling sync.Mutex // a desk settles for one caller at a time
+
+	mu      sync.Mutex
+	state   state
+	changed chan struct{}
+	shell   *shell // nil before the first one
+}
+
+// state is kept in a file, so that the text survives a restart.
+type state struct {
+	workspace.Status
+	Attempt   string // the directory of the attempt that the text belongs to
+	Delivered bool   // that attempt was submitted after it was solved
+}
+
+// shell is what belongs to one shell of the student and its cluster. It does not change.
+type shell struct {
+	ctx     context.Context
+	desk    *play.Desk
+	actions play.Actions
+	page    func() http.Handler
+}
+
+func newHost(w workspace.Work, dir string) *host {
+	h := &host{work: w, dir: dir, changed: make(chan struct{})}
+	if text, err := os.ReadFile(filepath.Join(dir, "status.json")); err == nil {
+		_ = json.Unmarshal(text, &h.state) // without it, the task is shown again
+	}
+	return h
+}
+
+func (h *host) update(change func(*state)) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	before, _ := json.Marshal(h.state)
+	change(&h.state)
+	if after, _ := json.Marshal(h.state); !slices.Equal(before, after) {
+		h.state.Version = rand.Text()
+		close(h.changed)
+		h.changed = make(chan struct{})
+		_ = replaceFile(filepath.Join(h.dir, "status.json"), after) // a full disk must not stop the exercise
+	}
+}
+
+func (h *host) current() (state, *shell, <-chan struct{}) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.state, h.shell, h.changed
+}
+
+func (h *host) use(ctx context.Context, d *play.Desk, actions play.Actions) {
+	newPage := func() http.Handler {
+		cluster := d.Cluster()
+		return page.New(ctx, page.Config{Store: cluster.Store(), SQL: d.Database(), Kubeconfig: cluster.Kubeconfig()}).Handler()
+	}
+	h.update(func(s *state) {
+		h.shell, s.Cluster = &shell{ctx, d, actions, sync.OnceValue(newPage)}, rand.Text()
+	})
+}
+
+// opened notices that a lab was reset, which replaces the cluster and keeps the shell.
+func (h *host) opened(d *play.Desk) {
+	if _, s, _ := h.current(); s != nil && s.desk.Dir() == d.Dir() {
+		h.use(s.ctx, d, s.actions)
+	}
+}
+
+// attach returns handlers that show the exercise's replies on the page.
+func (h *host) attach(ctx context.Context, d *play.Desk, t play.Terminal) play.Actions {
+	actions := maps.Clone(t.Actions)
+	if h.work.Kind == workspace.Lab {
+		h.addLabActions(actions)
+	}
+	h.use(ctx, d, actions)
+	h.greet(ctx, d, actions)
+	if h.work.Kind == workspace.Drill {
+		go h.poll(ctx)
+	}
+	wrapped := play.Actions{}
+	for action := range actions {
+		wrapped[action] = func(ctx context.Context, r play.Request) play.Reply {
+			reply := h.do(ctx, r)
+			result := play.Reply{Output: reply.Output, Failed: reply.Failed}
+			if reply.Text != "" && action != play.Ran {
+				result.Text = "See the instructions pane.\n"
+			}
+			return result
+		}
+	}
+	return wrapped
+}
+
+// greet shows the opening text, unless the page already has this attempt's.
+func (h *host) greet(ctx context.Context, d *play.Desk, actions play.Actions) {
+	var offered []string
+	for _, action := range []play.Action{play.Check, play.Hint, play.Solution, play.Submit, play.Back} {
+		if actions[action] != nil && (action != play.Submit || h.work.Kind == workspace.Lab) {
+			offered = append(offered, string(action))
+		}
+	}
+	h.update(func(s *state) { s.Actions = offered })
+	if s, _, _ := h.current(); s.Attempt == d.Dir() && len(s.Pane) > 0 {
+		return
+	}
+	request := play.Request{Screen: browser}
+	reply, guessing := actions[play.Task](ctx, request), false
+	if actions[play.Intro] != nil && reply.Progress.Step == 0 {
+		reply, guessing = actions[play.Intro](ctx, request), true
+	}
+	h.update(func(s *state) {
+		s.Attempt, s.Guessing, s.Pane, s.Progress = d.Dir(), guessing, nil, workspace.Progress{Hints: s.Hints}
+		s.Delivered = false
+		s.show(reply)
+	})
+}
+
+// poll notices a drill that is solved between commands.
+func (h *host) poll(ctx context.Context) {
+	for tick := time.Tick(time.Second); ctx.Err() == nil; <-tick {
+		h.do(ctx, play.Request{Action: play.Ran, Words: []string{"kuberow"}})
+	}
+}
+
+// do performs an action that the exercise has, and shows its reply.
+func (h *host) do(ctx context.Context, r play.Request) play.Reply {
+	before, shell, _ := h.current()
+	if before.Guessing && r.Action != play.Guess { // the student skipped the guess
+		h.do(ctx, play.Request{Action: play.Guess})
+	}
+	r.Screen = browser
+	reply := shell.actions[r.Action](ctx, r)
+	if shell.ctx.Err() != nil { // the action closed the shell
+		return reply
+	}
+	if r.Action == play.Reset {
+		h.update(func(s *state) { s.Attempt = "" })
+		h.greet(ctx, shell.desk, shell.actions)
+	}
+	var due bool
+	h.update(func(s *state) {
+		if s.show(reply); r.Action == play.Hint && s.Checks > 0 && !s.Solved {
+			s.Hints++
+		}
+		s.Guessing, due = false, s.Solved && !s.Delivered && h.work.Kind != workspace.Lab
+	})
+	work := reply.Work
+	if due && work == nil { // a solved lesson or drill submits itself, even after Ctrl-C
+		work = shell.actions[play.Submit](shell.ctx, play.Request{Screen: browser}).Work
+	}
+	// A message about that would push the debrief out of view.
+	if work != nil {
+		if err := h.offer(work.File(h.work.Student)); err != nil || r.Action == play.Submit {
+			reply = submitted(err)
+			h.update(func(s *state) { s.show(reply) })
+		}
+	}
+	return reply
+}
+
+func (s *state) show(reply play.Reply) {
+	if text := toHTML(reply.Output + reply.Text); text != "" && (s.Pane == nil || text != s.Pane[len(s.Pane)-1]) {
+		s.Pane = append(s.Pane, text)
+		size := 0
+		for i, text := range slices.Backward(s.Pane[:len(s.Pane)-1]) {
+			if size += len(text); size > maxPaneBytes {
+				s.Pane = s.Pane[i+1:]
+				break
+			}
+		}
+	}
+	p := reply.Progress
+	if p.Steps == 0 && p.Checks == nil { // the reply does not report any
+		return
+	}
+	s.Progress = workspace.Progress{
+		Step: p.Step, Steps: p.Steps, Checks: len(p.Checks), Failing: p.Command, Hints: s.Hints, Solved: p.Solved,
+	}
+	for _, check := range p.Checks {
+		if check.Passed {
+			s.Passed++
+		} else {
+			s.Failing = cmp.Or(s.Failing, check.Fact)
+		}
+	}
+}
+
+func (h *host) routes() http.Handler {
+	mux := http.NewServeMux()
+	handle := func(pattern string, serve func(http.ResponseWriter, *http.Request, *shell) error) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			if _, shell := h.await(r.Context(), ""); shell == nil {
+				return
+			} else if err := serve(w, r, shell); err != nil {
+				http.Error(w, err.Error(), http.StatusConflict)
+			}
+		})
+	}
+	handle("GET /status", func(w http.ResponseWriter, r *http.Request, _ *shell) error {
+		status, _ := h.await(r.Context(), r.FormValue("after"))
+		return json.NewEncoder(w).Encode(status)
+	})
+	handle("POST /action", h.serveAction)
+	handle("GET /submission", func(w http.ResponseWriter, r *http.Request, _ *shell) error {
+		http.ServeFile(w, r, filepath.Join(h.dir, submissionFile))
+		return nil
+	})
+	handle("GET /history", h.serveHistory)
+	handle("GET /files", listFiles)
+	handle("GET /file", readFile)
+	handle("POST /file", writeFile)
+	handle("/page/", func(w http.ResponseWriter, r *http.Request, s *shell) error {
+		http.StripPrefix("/page", s.page()).ServeHTTP(w, r)
+		return nil
+	})
+	return mux
+}
+
+// await waits until a shell runs and the status has another version. The shell is nil if ctx ends first.
+func (h *host) await(ctx context.Context, version string) (workspace.Status, *shell) {
+	for {
+		s, shell, changed := h.current()
+		if shell != nil && s.Version != version {
+			return s.Status, shell
+		}
+		select {
+		case <-ctx.Done():
+			return s.Status, nil
+		case <-changed:
+		}
+	}
+}
+
+func (h *host) serveAction(w http.ResponseWriter, r *http.Request, s *shell) error {
+	var request play.Request
+	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
+		return err
+	}
+	if s.actions[request.Action] == nil || request.Action == play.Ran {
+		http.NotFound(w, r)
+		return nil
+	}
+	h.do(s.ctx, request)
+	return nil
+}

@@ -1,0 +1,102 @@
+package exercise
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"kuberow/internal/receipt"
+	"kuberow/internal/screen"
+	"kuberow/walkthrough/lab"
+	"kuberow/walkthrough/play"
+)
+
+const (
+	submissionFile = "submission"
+	settleTimeout  = time.Minute // for a cluster that never settles
+)
+
+// addLabActions adds what a lab otherwise leaves to separate commands, and repeats those when the student types them.
+func (h *host) addLabActions(actions play.Actions) {
+	actions[play.Submit], actions[play.Check] = h.submitLab, h.checkLab
+	actions[play.Ran] = func(ctx context.Context, r play.Request) play.Reply {
+		switch {
+		case slices.Equal(r.Words, []string{"kuberow", "lab", "submit"}):
+			return h.submitLab(ctx, r)
+		case slices.Equal(r.Words, []string{"kuberow", "lab", "check"}):
+			return play.Reply{Progress: h.checkLab(ctx, r).Progress}
+		}
+		return play.Reply{}
+	}
+}
+
+// settled returns the desk once the controllers have reacted to the student's last command.
+func (h *host) settled(ctx context.Context) *play.Desk {
+	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
+	defer cancel()
+	h.settling.Lock()
+	defer h.settling.Unlock()
+	_, shell, _ := h.current()
+	_ = shell.desk.Settle(ctx)
+	return shell.desk
+}
+
+func (h *host) submitLab(ctx context.Context, _ play.Request) play.Reply {
+	var submission bytes.Buffer
+	if err := lab.Submit(ctx, h.settled(ctx).Databases(), &submission); err != nil {
+		return submitted(err)
+	}
+	return submitted(h.offer(submission.Bytes()))
+}
+
+// offer announces a submission to the hub, which then fetches it.
+func (h *host) offer(submission []byte) error {
+	err := replaceFile(filepath.Join(h.dir, submissionFile), submission)
+	if err == nil {
+		h.update(func(s *state) { s.Submission, s.Delivered = fmt.Sprintf("%x", sha256.Sum256(submission)), s.Solved })
+	}
+	return err
+}
+
+func submitted(err error) play.Reply {
+	if err != nil {
+		return play.Reply{Text: fmt.Sprintf("Your work could not be submitted: %v\n", err), Failed: true}
+	}
+	return play.Reply{Text: browser.Markdown("Your work is on its way to your teacher, so you need not send a file. " +
+		"The top of this page says **Submitted** once it has arrived.")}
+}
+
+// serveHistory adds a receipt, without which only a lab's history is a submission.
+func (h *host) serveHistory(w http.ResponseWriter, r *http.Request, s *shell) error {
+	var history bytes.Buffer
+	if err := lab.Submit(r.Context(), s.desk.Databases(), &history); err != nil {
+		return err
+	}
+	_, err := w.Write((&receipt.Work{History: history.Bytes()}).File(h.work.Student))
+	return err
+}
+
+func (h *host) checkLab(ctx context.Context, r play.Request) (reply play.Reply) {
+	alreadySettled := func(context.Context, int64) (bool, error) { return true, nil }
+	result, err := lab.Check(ctx, filepath.Join(h.settled(ctx).Dir(), ".kuberow"), alreadySettled)
+	if err != nil {
+		return play.Reply{Text: err.Error()}
+	}
+	reply.Text, reply.Progress.Solved = result.Refused, result.Passed()
+	for _, c := range result.Results {
+		name := screen.Plain(cmp.Or(c.Title, c.Criterion))
+		reply.Progress.Checks = append(reply.Progress.Checks, play.Condition{Fact: name, Passed: c.Passed})
+		if c.Passed {
+			reply.Text += r.Screen.Paint(screen.Good, "done:") + " " + name + "\n\n"
+		} else {
+			reply.Text += fmt.Sprintf("%s %s\n%s\n%s\n\n", r.Screen.Paint(screen.Missing, "not yet:"), name, c.Seen, c.Hint)
+		}
+	}
+	return reply
+}

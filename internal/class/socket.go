@@ -1,0 +1,187 @@
+package class
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/gorilla/websocket"
+	"golang.org/x/time/rate"
+
+	"kuberow/internal/class/workspace"
+)
+
+// A WebSocket lasts as long as one connection to the student's container, and closes with an ending.
+//
+//	to the browser:    binary: terminal output, of which the first message is old; text: a view
+//	from the browser:  binary: keys; text: a workspace.Size
+//
+// The teacher's socket is the same, except that the hub ignores its messages.
+
+const (
+	maxMessageBytes = 16 << 10
+	maxTabs         = 8
+	pingInterval    = 20 * time.Second // below the idle timeout of common proxies
+	silenceTimeout  = 3 * pingInterval
+)
+
+// view is what a student's page shows.
+type view struct {
+	Assignments []*assignment    `json:"assignments"`
+	Assignment  int64            `json:"assignment"`
+	Submitted   map[int64]int64  `json:"submitted"` // when the latest submission arrived, by assignment
+	Status      workspace.Status `json:"status"`
+	Size        workspace.Size   `json:"size"`
+	Waiting     bool             `json:"waiting"` // for help
+	Watched     bool             `json:"watched"`
+	Warning     string           `json:"warning"`
+}
+
+func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
+	h.locked(func() {
+		v = view{h.assignments, s.Assignment, map[int64]int64{}, s.status, s.size, s.HelpAt > 0, s.watchers > 0, s.warning}
+		changed = s.changed
+	})
+	all, _ := h.submissions(`student = ?`, s.ID)
+	for _, one := range all {
+		v.Submitted[one.Assignment] = one.ReceivedAt
+	}
+	return v, changed
+}
+
+type socket struct {
+	*websocket.Conn
+	mu sync.Mutex // serializes writes
+}
+
+// upgrade checks the origin, because browsers let any site open a WebSocket.
+func (h *hub) upgrade(w http.ResponseWriter, r *http.Request) *socket {
+	upgrader := websocket.Upgrader{CheckOrigin: func(r *http.Request) bool {
+		origin, err := url.Parse(r.Header.Get("Origin"))
+		return err == nil && (strings.EqualFold(origin.Host, r.Host) || origin.String() == h.origin())
+	}}
+	conn, err := upgrader.Upgrade(w, r, nil)
+	if err != nil {
+		return nil // Upgrade has responded
+	}
+	conn.SetReadLimit(maxMessageBytes)
+	return &socket{Conn: conn}
+}
+
+func (c *socket) send(kind int, data []byte) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	_ = c.SetWriteDeadline(time.Now().Add(silenceTimeout))
+	return c.WriteMessage(kind, data)
+}
+
+func (c *socket) sendView(v view) error {
+	text, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	return c.send(websocket.TextMessage, text)
+}
+
+func (c *socket) Write(p []byte) (int, error) { return len(p), c.send(websocket.BinaryMessage, p) }
+
+func (c *socket) end(why ending) {
+	_ = c.send(websocket.CloseMessage, websocket.FormatCloseMessage(int(why), ""))
+	_ = c.Close()
+}
+
+func (h *hub) serveStudentSocket(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
+	c := h.upgrade(w, r)
+	if c == nil {
+		return nil, nil
+	}
+	v, _ := h.viewOf(s)
+	_ = c.sendView(v) // so that the student can choose other work, even if this does not start
+	running, err := h.ensure(s)
+	h.locked(func() {
+		if s.tabs >= maxTabs {
+			err = errors.New("this class is open in too many of your tabs")
+		}
+	})
+	if err != nil {
+		v.Warning = err.Error()
+		_ = c.sendView(v)
+		c.end(failedToStart)
+		return nil, nil
+	}
+	h.relay(c, s, running, &s.tabs, func(ctx context.Context, kind int, data []byte) {
+		var size workspace.Size
+		if kind == websocket.BinaryMessage {
+			h.touch(s)
+			_, _ = running.Call(ctx, http.MethodPost, "/input", data, 0)
+		} else if json.Unmarshal(data, &size) == nil && min(size.Cols, size.Rows) > 1 && max(size.Cols, size.Rows) <= 1000 {
+			h.update(s, func() { s.size = size })
+			_ = running.Post(ctx, "/size", size)
+		}
+	})
+	return nil, nil
+}
+
+func (h *hub) serveTeacherSocket(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
+	var running *run
+	if h.locked(func() { running = s.run }); running == nil {
+		return nil, problem{http.StatusConflict, "this student's container is not running"}
+	}
+	if c := h.upgrade(w, r); c != nil {
+		h.relay(c, s, running, &s.watchers, func(context.Context, int, []byte) {})
+	}
+	return nil, nil
+}
+
+// relay serves a socket until either side is gone. It counts itself in count meanwhile.
+func (h *hub) relay(c *socket, s *student, r *run, count *int, input func(context.Context, int, []byte)) {
+	h.update(s, func() { *count++ })
+	defer h.update(s, func() { *count-- })
+	ctx, cancel := context.WithCancel(h.ctx)
+	defer cancel()
+	go func() {
+		defer cancel()
+		c.SetPongHandler(func(string) error { return c.SetReadDeadline(time.Now().Add(silenceTimeout)) })
+		for s.requests.Wait(ctx) == nil {
+			_ = c.SetReadDeadline(time.Now().Add(silenceTimeout))
+			kind, data, err := c.ReadMessage()
+			if err != nil {
+				return
+			}
+			input(ctx, kind, data)
+		}
+	}()
+	v, changed := h.viewOf(s)
+	err := c.sendView(v) // before any output, which needs the terminal's size
+	go func() {
+		defer cancel()
+		recent, next, err := r.Terminal(ctx)
+		if err != nil {
+			return
+		}
+		defer func() { _ = next.Close() }()
+		_, _ = c.Write(recent)
+		_, _ = io.Copy(c, workspace.Throttle(next, 2*workspace.MaxTerminalRate))
+	}()
+	for ping, pace := time.Tick(pingInterval), rate.NewLimiter(4, 10); err == nil; {
+		select {
+		case <-ctx.Done():
+			err = ctx.Err()
+		case <-ping:
+			err = c.send(websocket.PingMessage, nil)
+		case <-changed:
+			_ = pace.Wait(ctx)
+			v, changed = h.viewOf(s)
+			err = c.sendView(v)
+		}
+	}
+	var why ending
+	h.locked(func() { why = r.ending })
+	c.end(why)
+}

@@ -1,0 +1,177 @@
+// What both pages need. Neither ever assigns HTML: all text from students and containers becomes text nodes.
+
+/**
+ * @typedef {{ id: number, kind: string, name: string, title: string, open: boolean }} Assignment
+ * @typedef {{ step: number, steps: number, passed: number, checks: number, failing: string, hints: number,
+ *   solved: boolean }} Progress
+ * @typedef {Progress & { cluster: string, pane: string[] | null, guessing: boolean, actions: string[] | null }} Status
+ * @typedef {{ assignments: Assignment[], assignment: number, submitted: Record<number, number>, status: Status,
+ *   size: { cols: number, rows: number }, waiting: boolean, watched: boolean, warning: string }} View
+ */
+
+/**
+ * Returns the element with an ID.
+ * @template {HTMLElement} [T=HTMLElement]
+ * @param {string} id
+ * @param {new () => T} [type]
+ * @returns {T}
+ */
+export function byID(id, type) {
+  const found = document.getElementById(id);
+  if (!(found instanceof (type ?? HTMLElement))) throw new Error(`#${id} is missing`);
+  return /** @type {T} */ (found);
+}
+
+/**
+ * Creates an element.
+ * @template {keyof HTMLElementTagNameMap} K
+ * @param {K} tag
+ * @param {Partial<HTMLElementTagNameMap[K]>} properties
+ * @param {...(Node | string)} children
+ */
+export function make(tag, properties, ...children) {
+  const element = Object.assign(document.createElement(tag), properties);
+  element.append(...children);
+  return element;
+}
+
+/**
+ * Replaces an element's children unless they look the same, which keeps the focus, selections and open menus.
+ * @param {Element} parent
+ * @param {...(Node | string)} children
+ */
+export function show(parent, ...children) {
+  const next = /** @type {Element} */ (parent.cloneNode());
+  next.append(...children.filter(child => child !== ''));
+  if (!next.isEqualNode(parent)) parent.replaceChildren(...next.childNodes);
+}
+
+/**
+ * Sends a GET request, or a POST request if there is a body. An error's cause is the status.
+ * @param {string} path
+ * @param {unknown} [body] A file, or a value to send as JSON.
+ */
+export async function send(path, body) {
+  const options = body === undefined ? {}
+    : { method: 'POST', body: body instanceof Blob ? body : JSON.stringify(body) };
+  const response = await fetch(`api/${path}`, options)
+    .catch(() => Promise.reject(new Error('the class is unreachable')));
+  if (!response.ok) throw new Error((await response.text()).trim(), { cause: response.status });
+  return response;
+}
+
+/**
+ * Like send, but returns the response's JSON.
+ * @param {string} path
+ * @param {unknown} [body]
+ */
+export const call = async (path, body) => JSON.parse(await (await send(path, body)).text() || 'null');
+
+/** @param {unknown} error */
+export function sentence(error) {
+  const text = error instanceof Error ? error.message : String(error);
+  return text && `${text[0].toUpperCase()}${text.slice(1)}.`;
+}
+
+/**
+ * Returns an event handler that shows its failure at the top of the page.
+ * @param {() => unknown} action
+ */
+export const guarded = action => async () => {
+  try {
+    show(byID('warning'));
+    await action();
+  } catch (error) {
+    show(byID('warning'), sentence(error));
+  }
+};
+
+/**
+ * Exchanges the key in a link for a cookie. Browsers do not send that part of the address to servers or proxies.
+ * @param {'student' | 'teacher'} role
+ */
+export async function logIn(role) {
+  addEventListener('hashchange', () => location.reload());
+  const key = location.hash.slice(1);
+  history.replaceState(null, '', location.pathname);
+  if (key) await call('login', { role, key });
+}
+
+/** @param {'student' | 'teacher'} role */
+export const logOut = role => call('login', { role, key: '' }).then(() => location.reload());
+
+/**
+ * Describes a position, and returns it as a fraction. A lesson's exercise is its last quarter.
+ * @param {Progress} p
+ * @returns {[string, number]}
+ */
+export function position(p) {
+  if (p.solved) return ['Solved', 1];
+  const guided = p.steps ? 0.75 : 0;
+  if (p.checks > 0) return [`${p.passed} of ${p.checks} checks`, guided + (1 - guided) * p.passed / p.checks];
+  return p.steps > 0 ? [`Step ${p.step + 1} of ${p.steps}`, guided * p.step / p.steps] : ['', 0];
+}
+
+/** @type {typeof import('@xterm/xterm').Terminal} */
+const XTerm = /** @type {any} */ (window).Terminal;
+
+/** A terminal, and the WebSocket that feeds it. socket.go describes the messages. */
+export class Screen {
+  /** @type {WebSocket | undefined} */
+  #socket;
+  #live = false;
+
+  /** @param {boolean} readOnly */
+  constructor(readOnly) {
+    this.terminal = new XTerm({
+      fontFamily: getComputedStyle(document.body).getPropertyValue('--mono'), fontSize: 13, scrollback: 3000,
+      theme: { background: '#14171c', foreground: '#e3e6ea' }, minimumContrastRatio: 4.5, disableStdin: readOnly,
+      linkHandler: { activate() {} }, // a program must not lead anyone to another site
+    });
+    this.terminal.open(byID('terminal'));
+    this.terminal.onData(keys => this.#type(keys));
+  }
+
+  /**
+   * @param {string} path
+   * @param {(view: View) => void} onView
+   * @param {() => void} onLive Called once the terminal shows the earlier output.
+   * @param {(code: number) => void} onClose
+   */
+  connect(path, onView, onLive, onClose) {
+    const socket = this.#socket = new WebSocket(new URL(`api/${path}`, location.href.replace('http', 'ws')));
+    let first = true;
+    socket.binaryType = 'arraybuffer';
+    socket.onmessage = ({ data }) => {
+      if (typeof data === 'string') return onView(JSON.parse(data));
+      if (!first) return this.terminal.write(new Uint8Array(data));
+      first = false;
+      this.terminal.reset();
+      // Until this is shown, the terminal's responses to old queries must not be typed into the shell.
+      this.terminal.write(new Uint8Array(data), () => {
+        this.#live = socket.readyState === WebSocket.OPEN;
+        if (this.#live) onLive();
+      });
+    };
+    socket.onclose = ({ code }) => {
+      this.#live = false;
+      onClose(code);
+    };
+  }
+
+  disconnect() {
+    if (!this.#socket) return;
+    this.#socket.onmessage = this.#socket.onclose = null;
+    this.#socket.close();
+  }
+
+  sendSize() {
+    if (this.#live) this.#socket?.send(JSON.stringify({ cols: this.terminal.cols, rows: this.terminal.rows }));
+  }
+
+  /** @param {string} keys */
+  #type(keys) {
+    const bytes = new TextEncoder().encode(keys), size = 4096;
+    for (let at = 0; this.#live && at < bytes.length; at += size) this.#socket?.send(bytes.subarray(at, at + size));
+  }
+}

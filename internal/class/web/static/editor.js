@@ -1,0 +1,127 @@
+// The file editor. It saves as the student types, and never overwrites what a command has written meanwhile.
+import { byID, call, guarded, make, sentence, show } from './common.js';
+
+const SAVE_DELAY = 300;
+
+export class Editor {
+  #menu = byID('files', HTMLSelectElement);
+  #area = byID('editor', HTMLTextAreaElement);
+  #name = '';
+  #onDisk = '';
+  #unchanged = ''; // the same text as the textarea has it, without carriage returns
+  #timer = 0;
+  #queue = Promise.resolve();
+
+  constructor() {
+    this.#menu.onchange = guarded(() => this.#open(this.#menu.value));
+    this.#menu.onfocus = this.#menu.onpointerenter = this.#area.onfocus = () => this.refresh();
+    byID('reload').onclick = guarded(() => this.#load(this.#name));
+    byID('create').onclick = guarded(async () => {
+      const name = prompt('Name of the new file', 'app.yaml')?.trim();
+      if (!name) return;
+      await call('file', { name, text: '' });
+      await this.#open(name);
+      this.#area.focus();
+    });
+    this.#area.oninput = () => {
+      clearTimeout(this.#timer);
+      this.#timer = setTimeout(() => this.save(), SAVE_DELAY);
+      this.#report('Saving…');
+    };
+    this.#area.onblur = () => this.save();
+    this.#area.onkeydown = event => this.#press(event);
+    addEventListener('beforeunload', event => this.dirty && event.preventDefault());
+  }
+
+  get dirty() {
+    return this.#area.value !== this.#unchanged;
+  }
+
+  /** Updates the list of files and the open one, or saves that if it has edits. */
+  refresh() {
+    if (this.dirty) return this.save();
+    return this.#enqueue(async () => {
+      /** @type {string[]} */
+      const names = await call('files');
+      if (!this.dirty) await this.#load(names.includes(this.#name) ? this.#name : '');
+      show(this.#menu, ...['', ...names].map(name => make('option', { value: name }, name || '(none open)')));
+      this.#menu.value = this.#name;
+    });
+  }
+
+  save() {
+    return this.#enqueue(async () => {
+      const text = this.#area.value;
+      if (!this.#name) return;
+      try {
+        if (this.dirty) {
+          await call('file', { name: this.#name, text, before: this.#onDisk });
+          this.#onDisk = this.#unchanged = text;
+        }
+        if (!this.dirty) this.#report('Saved');
+      } catch (error) {
+        this.#report(`Not saved. ${sentence(error)}`, true);
+      }
+    });
+  }
+
+  /** Saves and closes the file. It fails if that would lose edits. */
+  async close() {
+    await this.save();
+    if (this.dirty) throw new Error(`${this.#name} has unsaved edits; copy or discard them first`);
+    await this.#load('');
+  }
+
+  /** @param {string} name */
+  async #open(name) {
+    try {
+      await this.close();
+      await this.#load(name);
+    } finally {
+      await this.refresh();
+      this.#menu.value = this.#name;
+    }
+  }
+
+  /** @param {string} name */
+  async #load(name) {
+    const before = this.#area.value, text = name && await call(`file?name=${encodeURIComponent(name)}`);
+    if (this.#area.value !== before) return; // the student typed meanwhile
+    if (text !== before) this.#area.value = text;
+    this.#name = name;
+    this.#onDisk = text;
+    this.#unchanged = this.#area.value;
+    this.#area.hidden = !name;
+    this.#report(name && 'Saved');
+  }
+
+  /**
+   * Runs one request at a time. A refresh that fails is repeated by the next.
+   * @param {() => Promise<void>} task
+   */
+  #enqueue(task) {
+    return this.#queue = this.#queue.then(task).catch(() => {});
+  }
+
+  /** @param {string} text */
+  #report(text, failed = false) {
+    show(byID('saved'), text);
+    byID('saved').classList.toggle('bad', failed);
+    byID('reload').hidden = !failed;
+  }
+
+  /**
+   * Enter keeps the indentation. Tab is left for moving the focus, since YAML forbids tabs.
+   * @param {KeyboardEvent} event
+   */
+  #press(event) {
+    if (event.key === 's' && (event.ctrlKey || event.metaKey)) {
+      event.preventDefault();
+      this.save();
+    } else if (event.key === 'Enter' && !event.isComposing) {
+      event.preventDefault();
+      const line = this.#area.value.slice(0, this.#area.selectionStart).split('\n').at(-1) ?? '';
+      document.execCommand('insertText', false, `\n${/^ */.exec(line)}`); // the only way that keeps undo working
+    }
+  }
+}

@@ -1,0 +1,79 @@
+// Package workspace is the first process of a student's container, and the hub's connection to it.
+//
+// The container has no network. The hub sends HTTP requests over its standard input and output (link.go):
+//
+//	POST /check      fails unless the kernel enforces the given Limits
+//	PUT  /home       unpacks a saved home directory
+//	POST /start      runs the given Work in a terminal, and again whenever it exits
+//	GET  /home       returns the home directory as a compressed tar file
+//	GET  /terminal   streams the terminal's output
+//	POST /input      types into the terminal
+//	POST /size       resizes it
+//	     /exercise/  is served by the process that runs the Work (package exercise)
+//
+// The student controls every process in the container, so [Client] limits the size and rate of all responses.
+package workspace
+
+// Paths in the container.
+const (
+	Program = "/kuberow"
+	Home    = "/home/student"
+)
+
+// Kind is a type of assignment.
+type Kind string
+
+// The kinds of assignment.
+const Lesson, Lab, Drill, Playground Kind = "lesson", "lab", "drill", "playground"
+
+// Work is an assignment for one student.
+type Work struct {
+	Kind    Kind
+	Name    string // a lesson's number, a lab's name or a drill's seed
+	Zip     []byte // the teacher's own lesson or lab
+	Student string
+}
+
+// Limits bound one container. Disk and the temporary directory are kept in memory, and count toward Memory.
+type Limits struct {
+	Memory, Disk int64 // bytes
+	Processes    int64 // including threads
+	CPUs         float64
+}
+
+// Temporary returns the size of /tmp.
+func (l Limits) Temporary() int64 { return l.Disk / 2 }
+
+// Progress is a student's position in an assignment.
+type Progress struct {
+	Step    int    `json:"step"`  // completed commands of a lesson
+	Steps   int    `json:"steps"` // all commands before its exercise
+	Passed  int    `json:"passed"`
+	Checks  int    `json:"checks"`
+	Failing string `json:"failing"` // the first failing check, or the command that a lesson waits for
+	Hints   int    `json:"hints"`
+	Solved  bool   `json:"solved"`
+}
+
+// Status is what the exercise shows beside the terminal.
+type Status struct {
+	Progress
+	Version    string   `json:"version"`    // changes with any other field
+	Cluster    string   `json:"cluster"`    // changes when the cluster is restarted or replaced
+	Pane       []string `json:"pane"`       // the text so far, as HTML that the browser must sanitize
+	Guessing   bool     `json:"guessing"`   // the lesson waits for a guess
+	Actions    []string `json:"actions"`    // what the page offers buttons for
+	Submission string   `json:"submission"` // SHA-256 of the latest submission
+}
+
+// Size is a terminal's size in characters.
+type Size struct {
+	Cols uint16 `json:"cols"`
+	Rows uint16 `json:"rows"`
+}
+
+// ExerciseListener is the file descriptor on which the exercise's process accepts the hub's requests.
+const ExerciseListener = 3
+
+// replayHeader is the number of bytes at the start of a terminal stream that were printed before it was opened.
+const replayHeader = "Replay"

@@ -1,0 +1,165 @@
+package workspace
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+	"golang.org/x/term"
+)
+
+const exerciseSocket = "@kuberow-exercise"
+
+// terminal is the container's pseudo-terminal, and the process that runs in it.
+type terminal struct {
+	master, slave *os.File
+	output        *output
+	listener      *os.File // of the exercise; requests wait in its queue while that starts
+
+	started atomic.Bool
+	leader  atomic.Int64  // the process ID of the exercise, or 0
+	stopped chan struct{} // receives when that process has been stopped
+	pausing sync.Mutex
+}
+
+func openTerminal() (*terminal, error) {
+	fd, err := unix.Open("/dev/ptmx", unix.O_RDWR|unix.O_NOCTTY|unix.O_CLOEXEC|unix.O_NONBLOCK, 0)
+	var number int
+	if err == nil {
+		err = unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0)
+	}
+	if err == nil {
+		number, err = unix.IoctlGetInt(fd, unix.TIOCGPTN)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("open a terminal: %w", err)
+	}
+	t := &terminal{master: os.NewFile(uintptr(fd), "terminal"), output: newOutput(), stopped: make(chan struct{}, 1)}
+	if t.slave, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0); err != nil {
+		return nil, err
+	}
+	listener, err := net.ListenUnix("unix", &net.UnixAddr{Name: exerciseSocket})
+	if err != nil {
+		return nil, err
+	}
+	if t.listener, err = listener.File(); err != nil {
+		return nil, err
+	}
+	go func() { _, _ = io.Copy(t.output, Throttle(t.master, MaxTerminalRate)) }()
+	return t, t.resize(Size{80, 24})
+}
+
+func (t *terminal) resize(size Size) error {
+	return unix.IoctlSetWinsize(int(t.slave.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Col: size.Cols, Row: size.Rows})
+}
+
+// input drops what no program reads in time.
+func (t *terminal) input(keys io.Reader) error {
+	_ = t.master.SetWriteDeadline(time.Now().Add(2 * time.Second))
+	_, err := io.Copy(t.master, keys)
+	return err
+}
+
+func (t *terminal) printf(format string, args ...any) { _, _ = fmt.Fprintf(t.output, format, args...) }
+
+func (t *terminal) start(w Work) error {
+	if t.started.Swap(true) {
+		return errors.New("the assignment has already started")
+	}
+	go func() {
+		for {
+			began := time.Now()
+			if err := t.runExercise(w); err != nil {
+				t.printf("\r\nThe assignment stopped: %v.\r\n"+
+					"If the disk is full, delete files here. Then type exit to continue.\r\n", err)
+				if err := t.run("/bin/sh"); err != nil {
+					t.printf("%v\r\n", err)
+				}
+			}
+			time.Sleep(time.Second - time.Since(began)) // a startup file may exit at once
+			t.printf("\x1bc")                           // reset the screen
+		}
+	}()
+	time.AfterFunc(5*time.Second, debug.FreeOSMemory)
+	return nil
+}
+
+func (t *terminal) runExercise(w Work) error {
+	if w.Zip != nil {
+		w.Name = filepath.Join("/tmp", w.Name+".zip")
+		if err := os.WriteFile(w.Name, w.Zip, 0o600); err != nil {
+			return err
+		}
+	}
+	return t.run(Program, "class", "exercise", "--", string(w.Kind), w.Name, w.Student)
+}
+
+// run runs a program as the terminal's session leader, and then kills all other processes of the container.
+func (t *terminal) run(args ...string) error {
+	tty := t.slave.Fd()
+	settings, err := term.GetState(int(tty))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = term.Restore(int(tty), settings) }()
+	pid, err := syscall.ForkExec(args[0], args, &syscall.ProcAttr{
+		Dir: Home, Env: os.Environ(), Files: []uintptr{tty, tty, tty, ExerciseListener: t.listener.Fd()},
+		Sys: &syscall.SysProcAttr{Setsid: true, Setctty: true},
+	})
+	if err != nil {
+		return fmt.Errorf("start %s: %w", args[0], err)
+	}
+	t.leader.Store(int64(pid))
+	status := t.reap(pid)
+	t.leader.Store(0)
+	_ = unix.Kill(-1, unix.SIGKILL)
+	t.reap(0)
+	switch {
+	case status.Signaled():
+		return fmt.Errorf("%v, perhaps for lack of memory", status.Signal())
+	case status.ExitStatus() != 0 && args[0] == Program:
+		return fmt.Errorf("exit status %d", status.ExitStatus())
+	}
+	return nil
+}
+
+// reap collects exited processes, as process 1 must, until pid has exited or none is left.
+func (t *terminal) reap(pid int) unix.WaitStatus {
+	for {
+		var status unix.WaitStatus
+		switch child, err := unix.Wait4(-1, &status, unix.WUNTRACED, nil); {
+		case errors.Is(err, unix.EINTR), err == nil && child != pid:
+		case err != nil, !status.Stopped():
+			return status
+		default:
+			select {
+			case t.stopped <- struct{}{}:
+			default:
+			}
+		}
+	}
+}
+
+// paused stops the exercise while f runs. Its databases are then as after a crash, from which they recover.
+func (t *terminal) paused(f func() error) error {
+	t.pausing.Lock()
+	defer t.pausing.Unlock()
+	if pid := int(t.leader.Load()); pid != 0 && unix.Kill(pid, unix.SIGSTOP) == nil {
+		defer func() { _ = unix.Kill(pid, unix.SIGCONT) }()
+		select {
+		case <-t.stopped:
+		case <-time.After(5 * time.Second):
+			return errors.New("the assignment could not be paused")
+		}
+	}
+	return f()
+}

@@ -1,0 +1,165 @@
+package cli
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/internal/class"
+	"kuberow/internal/class/engine"
+	"kuberow/internal/class/exercise"
+	"kuberow/internal/class/workspace"
+	"kuberow/walkthrough/page"
+)
+
+func classCommand() *cobra.Command {
+	c := &cobra.Command{Use: "class", Short: "Host a class that works in the browser"}
+	c.AddCommand(classServe(), &cobra.Command{
+		Use: "workspace", Hidden: true, Args: NoArgs, // the first process of a student's container
+		RunE: func(c *cobra.Command, _ []string) error { return workspace.Serve(c.InOrStdin(), c.OutOrStdout()) },
+	}, &cobra.Command{
+		Use: "exercise KIND NAME STUDENT", Hidden: true, Args: cobra.ExactArgs(3),
+		RunE: func(c *cobra.Command, args []string) error {
+			go adjustHeapTarget(context.WithoutCancel(c.Context()))
+			return exercise.Run(c.Context(), workspace.Work{Kind: workspace.Kind(args[0]), Name: args[1], Student: args[2]})
+		},
+	})
+	return c
+}
+
+type classOptions struct {
+	class.Config
+	address, cert, key, url string
+	port                    int
+	insecure                bool
+	memoryMiB, diskMiB      int64
+}
+
+func classServe() *cobra.Command {
+	var o classOptions
+	c := &cobra.Command{
+		Use: "serve [WORK...]", Short: "Serve lessons, labs and drills to a class's browsers",
+		Long: `Give each student a terminal and a cluster in the browser, and show the teacher
+everyone's progress and grades. Each student gets a container on a Docker or
+Podman engine. Run the command again to resume the class.
+
+WORK is assigned to the class: a lesson's number, the name of a built-in lab,
+drill:SEED, or the folder or zip file of your own lesson or lab. The teacher's
+page can assign more.`,
+		Example: `  kuberow class serve 1 2 repair
+  kuberow class serve --url https://class.example.org/ ./week-3
+  kuberow class serve --bind-address 0.0.0.0 --tls-cert-file cert.pem --tls-private-key-file key.pem`,
+		RunE: func(c *cobra.Command, args []string) error {
+			o.Assign, o.Log = args, c.ErrOrStderr()
+			o.Limits.Memory, o.Limits.Disk = o.memoryMiB<<20, o.diskMiB<<20
+			if err := o.validate(); err != nil {
+				return misuse(c, "%w", err)
+			}
+			if err := o.listen(c.Context()); err != nil {
+				return err
+			}
+			defer func() { _ = o.Listener.Close() }()
+			return class.Serve(c.Context(), o.Config)
+		},
+	}
+	f := c.Flags()
+	f.StringVar(&o.File, "file", "class.db", "SQLite file that holds the class")
+	f.StringVar(&o.address, "bind-address", "127.0.0.1", "IP address to listen on")
+	f.IntVar(&o.port, "port", 8000, "Port to listen on; 0 picks a free one")
+	f.StringVar(&o.url, "url", "", "Address at which browsers reach the class, such as that of a reverse proxy")
+	f.StringVar(&o.cert, "tls-cert-file", "", "Certificate for HTTPS")
+	f.StringVar(&o.key, "tls-private-key-file", "", "Private key of that certificate")
+	f.BoolVar(&o.insecure, "insecure-http", false, "Allow plain HTTP beyond loopback, which exposes keys and terminals")
+	f.StringArrayVar(&o.Engines, "engine", nil, "Docker host or context; repeat it to spread students over several")
+	f.StringVar(&o.Image, "image", engine.DefaultImage, "Image of the students' containers")
+	f.StringVar(&o.Runtime, "runtime", "", "OCI runtime of the containers, such as runsc (default: the engine's)")
+	f.StringArrayVar(&o.Binaries, "linux-binary", nil, "kuberow for the engine's architecture (default: this program)")
+	f.IntVar(&o.MaxStudents, "max-students", 60, "Number of students who can join")
+	f.Int64Var(&o.memoryMiB, "memory", 512, "Memory limit per student in MiB, including their files")
+	f.Int64Var(&o.diskMiB, "disk", 128, "Size of a student's home directory in MiB")
+	f.Float64Var(&o.Limits.CPUs, "cpus", 1, "CPU limit per student")
+	f.Int64Var(&o.Limits.Processes, "processes", 256, "Limit on processes and threads per student")
+	f.DurationVar(&o.IdleTimeout, "idle-timeout", 20*time.Minute, "Time without input after which a container is stopped")
+	c.MarkFlagsRequiredTogether("tls-cert-file", "tls-private-key-file")
+	return c
+}
+
+func (o *classOptions) validate() (err error) {
+	const programMiB = 256
+	address := net.ParseIP(o.address)
+	switch needed := o.diskMiB*3/2 + programMiB; {
+	case address == nil || o.port < 0 || o.port > 65535:
+		return fmt.Errorf("--bind-address must be an IP address, and --port from 0 to 65535")
+	case !address.IsLoopback() && o.cert == "" && !o.insecure:
+		return fmt.Errorf("plain HTTP on %s would expose keys and terminals to the network; "+
+			"pass --tls-cert-file, use a reverse proxy on this machine, or pass --insecure-http", o.address)
+	case o.diskMiB < 32 || o.diskMiB > 512:
+		return fmt.Errorf("--disk must be from 32 to 512 MiB, got %d", o.diskMiB)
+	case o.memoryMiB < needed || o.memoryMiB > 1<<20:
+		return fmt.Errorf("--memory must be from %d MiB to 1 TiB, because it includes the files that --disk allows", needed)
+	case !(o.Limits.CPUs >= 0.1 && o.Limits.CPUs <= 1024) || o.Limits.Processes < 100:
+		return fmt.Errorf("--cpus must be at least 0.1, and --processes at least 100")
+	case o.MaxStudents < 1 || o.IdleTimeout < time.Second:
+		return fmt.Errorf("--max-students must be at least 1, and --idle-timeout at least 1s")
+	case o.url == "":
+		return nil
+	}
+	o.URL, err = url.Parse(strings.TrimSuffix(o.url, "/") + "/")
+	if err != nil || o.URL.Host == "" || o.URL.Scheme != "https" && o.URL.Scheme != "http" ||
+		o.URL.User != nil || o.URL.RawQuery+o.URL.Fragment != "" {
+		return fmt.Errorf("--url must look like https://class.example.org/, got %q", o.url)
+	}
+	if host := o.URL.Hostname(); o.URL.Scheme == "http" && !o.insecure && host != "localhost" &&
+		!net.ParseIP(host).IsLoopback() {
+		return fmt.Errorf("--url %s is plain HTTP beyond loopback; use https, or pass --insecure-http", o.url)
+	}
+	o.Proxied = o.cert == ""
+	return nil
+}
+
+func (o *classOptions) listen(ctx context.Context) (err error) {
+	scheme := "http"
+	if o.cert != "" {
+		pair, err := tls.LoadX509KeyPair(o.cert, o.key)
+		if err != nil {
+			return fmt.Errorf("read the TLS certificate: %w", err)
+		}
+		scheme, o.TLS = "https", &tls.Config{Certificates: []tls.Certificate{pair}}
+	}
+	if o.Listener, err = page.Listen(ctx, o.address, o.port, "--port"); err != nil || o.URL != nil {
+		return err
+	}
+	port := strconv.Itoa(o.Listener.Addr().(*net.TCPAddr).Port)
+	o.URL = &url.URL{Scheme: scheme, Host: net.JoinHostPort(o.publicHost(), port), Path: "/"}
+	return nil
+}
+
+// publicHost guesses the name by which students reach this machine.
+func (o *classOptions) publicHost() string {
+	if o.TLS != nil {
+		for _, name := range o.TLS.Certificates[0].Leaf.DNSNames {
+			if !strings.Contains(name, "*") {
+				return name
+			}
+		}
+	}
+	interfaces, _ := net.Interfaces()
+	for _, i := range interfaces {
+		addresses, _ := i.Addrs()
+		for _, a := range addresses {
+			n, ok := a.(*net.IPNet)
+			bridge := strings.HasPrefix(i.Name, "docker") || strings.HasPrefix(i.Name, "br-")
+			if ok && !bridge && net.ParseIP(o.address).IsUnspecified() && n.IP.To4() != nil && n.IP.IsGlobalUnicast() {
+				return n.IP.String()
+			}
+		}
+	}
+	return o.address
+}
