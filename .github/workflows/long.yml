@@ -17,6 +17,7 @@ jobs:
           - scenarios
           - pods
           - lifecycle
+          - test-class
           - fault
           - linear
           - drills

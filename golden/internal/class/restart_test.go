@@ -1,0 +1,63 @@
+//go:build linux
+
+package class
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"path/filepath"
+	"syscall"
+	"testing"
+)
+
+// label returns the value that marks the class's containers.
+func (h *hub) label() string {
+	return fmt.Sprintf("%.5x", sha256.Sum256([]byte(h.key+filepath.Join(h.dir, "class.db"))))
+}
+
+// containerOf returns the name of a student's container, or "".
+func (h *hub) containerOf(student int) string {
+	return docker(h.t, "ps", "--filter", fmt.Sprintf("name=kuberow-class-%s-%d-", h.label(), student), "--format",
+		"{{.Names}}")
+}
+
+func TestClassSurvivesTheHub(t *testing.T) {
+	h := newHub(t, "rollout").start()
+	ada, grace := h.join("Ada"), h.join("Grace")
+	for _, line := range rolloutSolution {
+		ada.run(line)
+	}
+	ada.run("kuberow lab submit")
+	ada.awaitView(`"submitted":{"2":`)
+	grace.run("echo unsaved >notes; kubectl create cm mine; variable=kept")
+	// This one is submitted while no hub runs.
+	grace.run("(until [ -e /tmp/go ]; do sleep .1; done; kuberow lab submit; touch /tmp/done) >/dev/null & true")
+	h.stop(syscall.SIGKILL)
+	name := h.containerOf(2)
+	docker(t, "exec", name, "sh", "-c", "touch /tmp/go; until [ -e /tmp/done ]; do sleep .1; done")
+
+	h.start()
+	h.awaitScore("Ada", 2, "20/20")
+	h.awaitScore("Grace", 2, "0/20")
+	ada.connect().expect("echo $d", "^deployment")
+	grace.connect().expect("cat notes; echo $variable", "^unsaved\nkept$")
+
+	// A clean stop removes the class's containers and image, and nothing else.
+	own := docker(t, "inspect", "-f", "{{.Config.Image}}", name)
+	label := "label=kuberow.dev/class=" + h.label()
+	docker(t, "tag", own, "kuberow.test/teachers-copy")
+	bystander := docker(t, "create", "kuberow.test/teachers-copy", "version") // inherits the label
+	defer docker(t, "rmi", "kuberow.test/teachers-copy")
+	defer docker(t, "rm", bystander)
+	h.stop(syscall.SIGTERM)
+	if left := docker(t, "ps", "-aq", "--no-trunc", "--filter", label); left != bystander {
+		t.Errorf("the containers with the class's label are %q, want only %s", left, bystander)
+	}
+	if left := docker(t, "images", "-q", own); left != "" {
+		t.Errorf("the image %s is left", own)
+	}
+
+	h.start()
+	grace.connect().expect("cat notes; kubectl get cm mine", "^unsaved\nNAME")
+	h.awaitScore("Ada", 2, "20/20")
+}
