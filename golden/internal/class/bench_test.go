@@ -3,6 +3,8 @@
 package class
 
 import (
+	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -15,6 +17,10 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/docker/docker/api/types/container"
+
+	"kuberow/internal/dockerhost"
 )
 
 var (
@@ -46,6 +52,7 @@ func BenchmarkClass(b *testing.B) {
 		all = append(all, h.join(fmt.Sprint("Student ", i)))
 		joins = append(joins, time.Since(began).Seconds()*1000)
 	}
+	joined, began := h.cpuSeconds(), time.Now()
 	var mu sync.Mutex
 	var typists sync.WaitGroup
 	for i, s := range all[:*typing] {
@@ -70,6 +77,7 @@ func BenchmarkClass(b *testing.B) {
 		})
 	}
 	typists.Wait()
+	b.ReportMetric((h.cpuSeconds()-joined)/time.Since(began).Seconds(), "container-cores")
 	b.ReportMetric(0, "ns/op")
 	for name, values := range map[string][]float64{"join": joins, "key": keys, "kubectl": commands} {
 		b.ReportMetric(percentile(values, 50), name+"-p50-ms")
@@ -78,6 +86,21 @@ func BenchmarkClass(b *testing.B) {
 	b.ReportMetric(h.memory(), "MiB")
 	load, _ := os.ReadFile("/proc/loadavg")
 	b.Logf("load average: %s", load)
+}
+
+// cpuSeconds adds up what the containers have used. Unlike a latency, it hardly depends on the machine's other load.
+func (h *hub) cpuSeconds() (total float64) {
+	engine, err := dockerhost.Connect(h.t.Context())
+	check(h.t, err)
+	defer func() { _ = engine.Close() }()
+	for id := range strings.FieldsSeq(docker(h.t, "ps", "-q", "--filter", "label=kuberow.dev/class="+h.label())) {
+		response, err := engine.ContainerStatsOneShot(h.t.Context(), id)
+		check(h.t, err)
+		var stats container.StatsResponse
+		check(h.t, errors.Join(json.NewDecoder(response.Body).Decode(&stats), response.Body.Close()))
+		total += float64(stats.CPUStats.CPUUsage.TotalUsage) / 1e9
+	}
+	return total
 }
 
 // memory adds up the proportional set sizes of the hub, the engine and the containers, and the files in the latter.
