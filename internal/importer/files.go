@@ -41,7 +41,7 @@ type fileReader struct {
 func (c *Copy) readFiles(ctx context.Context, into *spool) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	r := &fileReader{Copy: c, into: into, dates: dateFinder{now: time.Now()}}
+	r := &fileReader{Copy: c, into: into, dates: dateFinder{now: time.Now().Unix()}}
 	r.walker = unpack.Walker{
 		Limits: cmp.Or(c.options.limits, archiveLimits), TempDir: into.dir, Stop: stop,
 		Visit:   func(f unpack.File) error { return r.readFile(ctx, f) },
@@ -59,7 +59,10 @@ func (c *Copy) readFiles(ctx context.Context, into *spool) error {
 	if r.unasked > 0 {
 		c.report.add("Left out", fmt.Sprintf("container logs (%d); --include-logs keeps them", r.unasked))
 	}
-	c.Date = r.dates.date()
+	var outliers int
+	if c.Date, outliers = r.dates.date(); outliers > 0 {
+		c.report.add("Newer than the estimated date", fmt.Sprintf("objects whose ages may be invalid (%d)", outliers))
+	}
 	return context.Cause(ctx)
 }
 
