@@ -183,3 +183,16 @@ func TestLongReportNamesEverythingInAFile(t *testing.T) {
 		t.Errorf("an existing file became %q", text)
 	}
 }
+
+// The report is saved with the import, which is meant to hold no Secret values.
+func TestReportQuotesNoValues(t *testing.T) {
+	files := tree{"ok.json": emptyConfigMap("ok")}
+	for i, value := range []string{"p: *hunter2", "p: {{hunter2}}", "p: !!int hunter2", "null: hunter2"} {
+		files[fmt.Sprint(i, ".yaml")] = "---\n---\napiVersion: v1\nkind: Secret\nstringData:\n  " + value + "\n"
+	}
+	_, log := runImport(t, Options{Files: []string{files.dir(t)}})
+	contains(t, log, "parts of files (4)", "0.yaml: invalid YAML in the object at line 2: yaml: unknown anchor\n")
+	if strings.Contains(log, "hunter2") {
+		t.Errorf("the report has a Secret's value:\n%s", log)
+	}
+}

@@ -19,6 +19,9 @@ var (
 	separator = regexp.MustCompile(`^(---|\.\.\.)(\s|$)`)
 	plainKey  = regexp.MustCompile(`^\w+:(\s|$)`)
 	itemsKey  = regexp.MustCompile(`^items:\s*(#.*\s*)?$`)
+
+	// quotingError matches the parser's errors that go on to quote the input, which may be a Secret's value.
+	quotingError = regexp.MustCompile(`^(yaml: )?(unknown anchor|cannot decode|(invalid|unsupported) map key)`)
 )
 
 const versionKey = "apiVersion"
@@ -90,6 +93,9 @@ func (s *yamlSplitter) takeRest() ([]byte, error) {
 // syntaxError parses an invalid fragment again, for an error with the file's line numbers.
 func (f *fragment) syntaxError() error {
 	_, err := toJSON(append(bytes.Repeat(newline, f.offset), f.text...))
+	if cause := quotingError.FindString(fmt.Sprint(err)); cause != "" {
+		return fmt.Errorf("invalid YAML in the object at line %d: %s", f.offset+1, cause)
+	}
 	return fmt.Errorf("invalid YAML: %w", err)
 }
 
