@@ -108,7 +108,8 @@ FROM (
         AND o.json ->> (path || '.kind') = 'ServiceAccount' THEN 'ServiceAccount'
       WHEN fullkey GLOB '*.service.name' OR fullkey = '$.spec.serviceName' THEN 'Service'
     END AS target_kind,
-    coalesce(o.json ->> (path || '.namespace'), namespace) AS target_namespace,
+    coalesce(o.json ->> (path || '.namespace'), o.json ->> (path || '.secretNamespace'), namespace)
+      AS target_namespace,
     -- The claim of an ephemeral volume is named POD-VOLUME.
     iif(path GLOB '*.volumes[[]*]', name || '-' || atom, atom) AS target_name,
     o.json ->> (path || '.optional') IS 1 AS optional
@@ -116,5 +117,5 @@ FROM (
   WHERE api_group IN ('', 'apps', 'batch', 'networking.k8s.io', 'rbac.authorization.k8s.io',
       'admissionregistration.k8s.io', 'apiregistration.k8s.io')
     AND resource NOT IN ('events', 'configmaps', 'secrets', 'controllerrevisions', 'endpoints')
-    AND f.key GLOB '*[nN]ame' AND atom <> '')
+    AND f.key IN ('name', 'secretName', 'claimName', 'serviceAccountName', 'serviceName') AND atom <> '')
 WHERE target_kind IS NOT NULL;
