@@ -37,7 +37,6 @@ type Queryer interface {
 
 var (
 	unknownColumn = regexp.MustCompile(`no such column: (?:[^\s"]+\.)?"?(\w+)`)
-	missingHelp   = regexp.MustCompile(`no such table: (main\.)?(schema_descriptions|start_here)\b`)
 	word          = regexp.MustCompile(`\w+`)
 )
 
@@ -45,8 +44,9 @@ var (
 func Explain(ctx context.Context, db Queryer, script string, err error) error {
 	text := err.Error()
 	switch {
-	case missingHelp.MatchString(text):
-		return fmt.Errorf("%w; run kuberow serve once to update the views of an older file", err)
+	case strings.Contains(text, "no such table") && len(columns(ctx, db)) == 0:
+		return fmt.Errorf("%w; .tables lists the tables and views of this older file; "+
+			"run kuberow serve once to add the newer ones", err)
 	case strings.Contains(text, "no such table"):
 		return fmt.Errorf("%w; .tables lists the tables and views", err)
 	case strings.Contains(text, "because it is a view"):

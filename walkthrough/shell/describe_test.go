@@ -36,6 +36,7 @@ func TestErrorsSuggestANextStep(t *testing.T) {
 		{".entry 99", "no such entry"},
 		{".entry last", "usage"},
 		{"DROP VIEW start_here; SELECT * FROM start_here", "run kuberow serve"},
+		{"DROP VIEW pod_containers; SELECT * FROM pod_containers", "run kuberow serve"},
 		{"SELECT verdict FROM pods", "no such column: verdict"},
 	} {
 		if err := s.Run(t.Context(), c.statement); err == nil || !strings.Contains(err.Error(), c.want) {
