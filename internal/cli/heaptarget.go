@@ -5,6 +5,7 @@ import (
 	"os"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync"
 	"time"
 
 	"kuberow/sqlstore/cache"
@@ -22,7 +23,19 @@ const (
 
 	minGCPercent, defaultGCPercent = 20, 100
 	quietHeadroom, busyHeadroom    = 8 << 20, 64 << 20
+
+	startingGCPercent = 200
 )
+
+// raiseHeapTarget halves the number of collections until restore is called. While a server starts, its heap is small
+// and keeps growing, so they are frequent and free little.
+func raiseHeapTarget() (restore func()) {
+	if os.Getenv("GOGC") != "" {
+		return func() {}
+	}
+	previous := debug.SetGCPercent(startingGCPercent)
+	return sync.OnceFunc(func() { debug.SetGCPercent(previous) })
+}
 
 // gcPercent returns GOGC for a heap of live bytes. scanned counts the bytes that may hold pointers, including those
 // allocated since the last collection.

@@ -93,12 +93,15 @@ func (o *serveOptions) run(ctx context.Context) error {
 	}
 	return o.withPagePorts(ctx, func(own, class net.Listener) error {
 		var started *server.Cluster
+		restoreHeapTarget := raiseHeapTarget()
+		defer restoreHeapTarget()
 		err := server.Run(ctx, o.config, func(running *server.Cluster) error {
 			started = running
 			if err := printFirstJoin(ctx, running, os.Stderr); err != nil && ctx.Err() == nil {
 				fmt.Fprintf(os.Stderr, "kuberow: cannot print a join command (%v); try kuberow node add\n", err)
 			}
 			fmt.Fprintln(os.Stderr, running.Ready())
+			restoreHeapTarget()
 			requests.Follow(ctx, running)
 			go adjustHeapTarget(ctx)
 			return openPages(ctx, running, running.DataDir(), own, class, o.classFiles)

@@ -15,7 +15,11 @@ import (
 )
 
 // database manages the data directory and cluster.db.
-type database struct{ *shared }
+type database struct {
+	*shared
+	startingReaders int // limits the pool of readers until restoreReaders; 0 for no limit
+	readers         int // the pool's own size, while it is limited
+}
 
 func (d *database) createEphemeralDir(context.Context) error {
 	if !d.config.Ephemeral {
@@ -96,6 +100,23 @@ func (d *database) open(ctx context.Context) (err error) {
 		d.onStop(d.store.Close)
 	}
 	return err
+}
+
+// limitReaders makes the controllers, which all start at once, share a few connections. Each new one parses every
+// view, which takes longer than waiting for another.
+func (d *database) limitReaders(context.Context) error {
+	if pool := d.store.Reader(); d.startingReaders > 0 {
+		d.readers = pool.Stats().MaxOpenConnections
+		pool.SetMaxOpenConns(d.startingReaders)
+	}
+	return nil
+}
+
+func (d *database) restoreReaders() {
+	if pool := d.store.Reader(); d.readers > 0 {
+		pool.SetMaxOpenConns(d.readers)
+		pool.SetMaxIdleConns(d.readers) // which limitReaders lowered too
+	}
 }
 
 // installViews creates missing or outdated views. That is slow, so a live cluster starts serving first.

@@ -20,11 +20,13 @@ import (
 
 // Run is a whole server process: it starts a cluster, calls ready once its nodes are schedulable, and returns when ctx has ended or the cluster cannot go on.
 func Run(ctx context.Context, config Config, ready func(*Cluster) error) error {
-	running, err := Start(ctx, config)
-	if err != nil {
+	running := newCluster(config)
+	running.database.startingReaders = 2
+	if _, err := running.start(ctx); err != nil {
 		return err
 	}
 	running.awaitNodes(ctx)
+	running.database.restoreReaders()
 	if err := ready(running); err != nil {
 		return errors.Join(err, running.Stop())
 	}

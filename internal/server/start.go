@@ -61,6 +61,7 @@ func (c *Cluster) components() (checks, steps []component) {
 	return checks, []component{
 		{replicated, c.member.redeemToken},
 		{always, c.database.open},
+		{single, c.database.limitReaders},
 		{replicated, c.member.initialize},
 		{replicated, c.reselectNodes},
 		{live, c.manager.pods.connect},
@@ -126,7 +127,8 @@ func newCluster(config Config) *Cluster {
 	keys, leader, nodes := &credentials{shared: s}, &leadership{}, &virtualNodes{shared: s}
 	m, pods := &member{shared: s, keys: keys}, &podRuntime{shared: s, keys: keys}
 	switches := &switches{shared: s, member: m, leader: leader}
-	c := &Cluster{shared: s, member: m, leader: leader, nodes: nodes, database: &database{s}, faults: &raftFaults{s, m}}
+	c := &Cluster{shared: s, member: m, leader: leader, nodes: nodes, database: &database{shared: s}}
+	c.faults = &raftFaults{s, m}
 	c.mover = &clockMover{shared: s, member: m, leader: leader}
 	c.api = &apiServer{
 		shared: s, member: m, leader: leader, keys: keys, nodes: nodes,

@@ -263,3 +263,18 @@ func TestRaftFaultsIsAnAliasOfLab(t *testing.T) {
 	t.Chdir(t.TempDir())
 	wantRejected(t, "requires a multi-member cluster", serveWith(t, "data", "--raft-faults"))
 }
+
+func TestRunRestoresThePoolOfReaders(t *testing.T) {
+	want := mustStart(t, testConfig(t.TempDir())).Database().Stats().MaxOpenConnections
+	config, done := testConfig(t.TempDir()), errors.New("done")
+	config.Controllers = DefaultConfig().Controllers
+	err := Run(t.Context(), config, func(c *Cluster) error {
+		if got := c.Database().Stats().MaxOpenConnections; got != want || want <= c.database.startingReaders {
+			t.Errorf("a ready cluster has up to %d readers, want %d", got, want)
+		}
+		return done
+	})
+	if !errors.Is(err, done) {
+		t.Fatal(err)
+	}
+}
