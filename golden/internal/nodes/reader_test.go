@@ -4,6 +4,7 @@ package nodes
 
 import (
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -66,7 +67,7 @@ func (r *reader) take(m *testbed.Machine, verb, language, code string) {
 		r.t.Fatalf("no sh or console block follows <!-- %s on %s -->", verb, m.Name)
 	case verb == "start":
 		program = strings.Fields(code)[0]
-		p, err := m.Start(program, code)
+		p, err := m.Start(path.Base(program), code)
 		must(r.t, err)
 		r.running[m.Name+" "+program] = p
 	case language == "console":

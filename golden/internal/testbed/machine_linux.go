@@ -111,7 +111,7 @@ func environment(cgroups []string) []string {
 func (m *Machine) command(ctx context.Context, script string, args []string) *exec.Cmd {
 	const enter = joinCgroups + `exec nsenter --target $0 --mount --uts --ipc --net --pid --cgroup bash -ec "$@"`
 	cmd := exec.CommandContext(ctx, "sh", append([]string{"-ec", enter, m.pid(), "cd\n" + script, m.Name}, args...)...)
-	cmd.Env = environment(m.cgroups)
+	cmd.Dir, cmd.Env = "/", environment(m.cgroups)
 	if m.unified {
 		cmd.Env = environment([]string{m.cgroups[0] + "/init"})
 	}
