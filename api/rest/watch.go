@@ -34,6 +34,7 @@ type watcher struct {
 	*call
 	framer    *render.Framer
 	selector  selector
+	node      nodeFilter
 	from, to  string // keys
 	position  int64  // every change of them up to here was seen
 	bookmarks bool
@@ -80,6 +81,7 @@ func (c *call) serveWatch() error {
 		call: c, framer: f, bookmarks: o.AllowWatchBookmarks, deadline: time.Now().Add(timeout),
 		selector: selector{labels: o.LabelSelector, fields: o.FieldSelector, version: c.Version},
 	}
+	w.node = w.selector.nodeFilter(c.Resource)
 	w.from, w.to = w.selector.reach(c.Resource, c.listNamespace())
 	if client, ok := c.outsideClient(); ok {
 		w.causes = c.rest.causes.Watch(client, c.Resource.Kind)
@@ -289,7 +291,7 @@ func (w *watcher) see(ch *sqlstore.Change) (event string, shown *sqlstore.KV, er
 }
 
 func (w *watcher) selects(kv *sqlstore.KV) (bool, error) {
-	if kv == nil || kv.Version == 0 {
+	if kv == nil || kv.Version == 0 || w.node.excludes(kv.Value) {
 		return false, nil
 	}
 	if w.selector.empty() {

@@ -1,0 +1,36 @@
+package rest
+
+import (
+	"encoding/json"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/fields"
+
+	"kuberow/api/kinds"
+)
+
+func TestNodeFilterExcludesOnlyWhatTheSelectorRejects(t *testing.T) {
+	excluded := 0
+	for _, text := range []string{"spec.nodeName=w1", "spec.nodeName!=w1", "spec.nodeName=", "spec.nodeName=a/b"} {
+		s := selector{fields: fields.ParseSelectorOrDie(text)}
+		filter := s.nodeFilter(&kinds.Resource{Kind: "Pod"})
+		for _, name := range []string{`w1`, `w2`, `w10`, ``, `\u0077\u0031`, `a\/b`} {
+			stored := []byte(`{"spec": {"nodeName": "` + name + `"}}`)
+			var pod corev1.Pod
+			if err := json.Unmarshal(stored, &pod); err != nil {
+				t.Fatal(err)
+			}
+			if !filter.excludes(stored) {
+				continue
+			}
+			excluded++
+			if s.fields.Matches(fields.Set{"spec.nodeName": pod.Spec.NodeName}) {
+				t.Errorf("the filter for %s excludes %s", text, stored)
+			}
+		}
+	}
+	if excluded != 3 {
+		t.Errorf("%d pods were excluded, want the three whose text lacks w1", excluded)
+	}
+}
