@@ -23,6 +23,7 @@ const (
 	scheduler         = "kube-scheduler"
 
 	podRanges       = "--cluster-cidr=10.128.0.0/12"
+	loadTimeout     = 30 * time.Minute
 	replicas        = 100 // of each Deployment but the last
 	deploymentsPath = "/apis/apps/v1/namespaces/bench/deployments"
 
@@ -196,9 +197,9 @@ func (t *nodesTrial) awaitPods(ctx context.Context) error {
 	return t.awaitCount(ctx, deploymentsPath, t.size, func(d object) int { return d.Status.AvailableReplicas })
 }
 
-// awaitCount polls a list until its objects' counts add up to want. It fails if the sum stops changing.
+// awaitCount polls a list until its objects' counts add up to want.
 func (t *nodesTrial) awaitCount(ctx context.Context, path string, want int, count func(object) int) error {
-	for last, changed := 0, time.Now(); time.Since(changed) < timeout; {
+	for began := time.Now(); ; {
 		var body bytes.Buffer
 		if err := t.cluster.once(ctx, t.cluster.get(path, jsonType), &body); err != nil {
 			return err
@@ -214,12 +215,11 @@ func (t *nodesTrial) awaitCount(ctx context.Context, path string, want int, coun
 		if sum == want {
 			return nil
 		}
-		if sum != last {
-			last, changed = sum, time.Now()
+		if time.Since(began) > loadTimeout {
+			return fmt.Errorf("%s: %d of %d are ready after %s", path, sum, want, loadTimeout)
 		}
 		if err := sleep(ctx, 2*time.Second); err != nil {
 			return err
 		}
 	}
-	return fmt.Errorf("%s made no progress towards %d ready objects for %s", path, want, timeout)
 }
