@@ -47,11 +47,11 @@ func TestFindsPlantedBugs(t *testing.T) {
 		bug, fault, want string
 		sample           bool
 	}{
-		{"crash", "crash:update:sites/status:5", `shop data\[index.html\]: "Open" instead of "Closed"`, false},
+		{"crash", "crash", `shop data\[index.html\]: "Open" instead of "Closed"`, false},
 		{"conflict", "conflict:update:configmaps:1", `"Open" instead of "Closed"`, false},
 		{"lost-response", "lose:create:secrets:2", `secrets/default/shop-\*: should not exist`, false},
 		{"stale-read", "stale:delete:secrets:1", `secrets/default/shop: deleted and created again`, true},
-		{"missed-event", "drop:update:sites/status:4", `the script waits for something`, false},
+		{"missed-event", "drop", `script waits for .*configmaps/default/shop: missing`, false},
 		{"hot-loop", "clean", `never converges\n +sites/default/shop/status: 50 update requests`, true},
 		{"permission", "clean", `denied: patch configmaps`, false},
 	} {
@@ -60,7 +60,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		}
 		t.Run(c.bug, func(t *testing.T) {
 			t.Parallel()
-			kuberowTest(t, "--bug "+c.bug, 1, "(?s)FAIL "+c.fault+": .*("+c.want+")", "--only", c.fault)
+			kuberowTest(t, "--bug "+c.bug, 1, "(?s)FAIL "+c.fault+":.*"+c.want, "--only", c.fault)
 		})
 	}
 }

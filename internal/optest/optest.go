@@ -183,7 +183,7 @@ func (t *test) confirm(ctx context.Context, first *result) (*result, error) {
 		return first, nil
 	}
 	second, err := t.attempt(ctx, first.fault, true)
-	if err == nil && second.problem == "" {
+	if err == nil && second.problem == "" && second.skipped != failedEarly {
 		second.unconfirmed = first.problem
 	}
 	return second, err

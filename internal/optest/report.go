@@ -22,12 +22,13 @@ import (
 
 // Why a fault was not injected.
 const (
-	overBudget = "the budget ran out"
-	notReached = "the write did not occur in that run"
+	overBudget  = "the budget ran out"
+	notReached  = "the write did not occur in that run"
+	failedEarly = "the run failed before the fault; the script may be flaky, or the machine overloaded"
 )
 
 // maxDetails limits the lines of a finding. JUnit XML has them all.
-const maxDetails = 12
+const maxDetails = 20
 
 // result is the outcome of a run.
 type result struct {
@@ -201,19 +202,19 @@ func (t *test) printSummary(findings int, complete bool) {
 			fmt.Fprintf(t.Out, "A clean run is kept in %s.\n", server.QuotePath(res.kept))
 		}
 	}
-	for _, reason := range []string{notReached, overBudget} {
+	for _, reason := range []string{notReached, failedEarly, overBudget} {
 		if skipped[reason] > 0 {
 			fmt.Fprintf(t.Out, "Skipped %s, because %s.\n", plural(skipped[reason], "fault"), reason)
 		}
 	}
-	verdict := "PASS"
+	verdict, ran := "PASS", t.done-skipped[notReached]-skipped[failedEarly]-skipped[overBudget]
 	if findings > 0 {
 		verdict = "FAIL"
 	} else if !complete {
 		verdict = "STOPPED"
 	}
 	fmt.Fprintf(t.Out, "%s: %s from %s in %s\n", verdict, plural(findings, "finding"),
-		plural(t.done-skipped[notReached]-skipped[overBudget], "faulted run"), time.Since(t.began).Round(time.Second))
+		plural(ran, "faulted run"), time.Since(t.began).Round(time.Second))
 }
 
 func plural(n int, noun string) string {
@@ -256,7 +257,7 @@ func (t *test) writeJUnit(ended error) error {
 			c.Failure = &message{res.problem, t.explain(res, len(res.details))}
 			suite.Failures++
 		} else if res.skipped != "" {
-			c.Skipped = &message{Message: res.skipped}
+			c.Skipped = &message{res.skipped, strings.Join(res.details, "\n")}
 			suite.Skipped++
 		}
 		suite.Cases = append(suite.Cases, c)

@@ -41,6 +41,7 @@ type run struct {
 
 	// Only the run's own goroutine uses the rest.
 	script        *process
+	restarted     bool          // after the script
 	starts, exits int           // of the operator
 	up            bool          // the operator has sent a request, and serves its webhooks
 	interval      time.Duration // until the next tick
@@ -122,10 +123,18 @@ func (r *run) conclude(ctx context.Context, outcome error, confirming bool) (*re
 	if err != nil {
 		return nil, err
 	}
+	injected := res.target != ""
+	if r.fault.kind == restart || r.fault.kind == traffic.Stale {
+		injected = r.restarted
+	}
 	if len(denials) > 0 {
 		failed = &failure{problem: "the operator lacks a permission", details: denials}
+	} else if failed != nil && confirming && !injected && r.fault.kind != clean {
+		res.skipped, res.details = failedEarly, []string{failed.Error()}
+		return res, nil
 	}
-	unusable := failed != nil && failed.setup && r.fault.kind == clean
+	// An operator that has started gets a second chance: on an overloaded machine, it can lose its lease.
+	unusable := failed != nil && failed.setup && r.fault.kind == clean && (confirming || r.script == nil)
 	if failed != nil && (confirming || unusable) || r.fault == (fault{kind: clean}) && failed == nil && r.Keep != "" {
 		if res.kept, err = r.keep(); err != nil {
 			return nil, err
@@ -208,16 +217,21 @@ func (r *run) perform(ctx context.Context) (err error) {
 		return err
 	}
 	if r.fault.kind == clean {
-		r.result.state, err = r.settle(ctx, r.Idle, "", func(state) []difference { return nil })
+		r.result.state, _, err = r.settle(ctx, r.Idle, func(state) []difference { return nil })
 		return err
 	}
-	before, err := r.settle(ctx, pause, "the end state differs", r.reference.differences)
+	before, differences, err := r.settle(ctx, pause, r.reference.differences)
 	r.mu.Lock()
-	stale := r.fault.kind == traffic.Stale && r.target != ""
+	reached, stale := r.target != "", r.fault.kind == traffic.Stale
 	r.mu.Unlock()
-	if err != nil || r.fault.kind != restart && !stale {
+	// Until the fault has been injected, a difference is variation that the clean runs happened not to show.
+	switch {
+	case err != nil || !reached && r.fault.kind != restart:
 		return err
+	case reached && !stale:
+		return failIf("the end state differs", differences)
 	}
+	r.restarted = true
 	wait := r.Idle // an operator that polls needs all of it
 	if stale {
 		r.operator.kill()
@@ -228,10 +242,15 @@ func (r *run) perform(ctx context.Context) (err error) {
 	if err := r.startOperator(ctx); err != nil {
 		return err
 	}
-	_, err = r.settle(ctx, wait, "the restart changed objects", func(after state) []difference {
-		return r.reference.changes(before, after)
-	})
-	return err
+	_, differences, err = r.settle(ctx, wait, func(now state) []difference { return r.reference.changes(before, now) })
+	return cmp.Or(err, failIf("the restart changed objects", differences))
+}
+
+func failIf(problem string, details []string) error {
+	if len(details) == 0 {
+		return nil
+	}
+	return &failure{problem: problem, details: details}
 }
 
 // runScript returns when the script has exited, or is waiting for something that will not happen.
@@ -251,21 +270,26 @@ func (r *run) runScript(ctx context.Context) (err error) {
 		checked = r.quiet >= r.Idle
 		return due && len(r.denials(ctx, r.cluster.Database())) > 0
 	})
-	switch {
-	case err != nil:
+	if err != nil || r.script.exited() && r.script.err == nil {
 		return err
-	case !r.script.exited():
-		return &failure{"the script waits for something that does not happen", tail(r.log("script")), true}
-	case r.script.err != nil:
-		return &failure{fmt.Sprintf("the script failed (%v)", r.script.err), tail(r.log("script")), true}
 	}
-	return nil
+	failed := &failure{"the script waits for something that does not happen", tail(r.log("script")), true}
+	if r.script.exited() {
+		failed.problem = fmt.Sprintf("the script failed (%v)", r.script.err)
+	}
+	if r.reference != nil {
+		now, err := r.snapshot(ctx)
+		r.fail(err)
+		failed.details = append(failed.details, "Compared with the end of a clean run:")
+		failed.details = append(failed.details, r.relevant(r.reference.differences(now))...)
+	}
+	return failed
 }
 
 // settle waits until a state without differences has lasted for the given time, or any state for r.Idle. A write that
 // only refreshes a timestamp does not end a state.
-func (r *run) settle(ctx context.Context, enough time.Duration, problem string, check func(state) []difference,
-) (state, error) {
+func (r *run) settle(ctx context.Context, enough time.Duration, check func(state) []difference,
+) (state, []string, error) {
 	var now state
 	var differences []string
 	var checked int64 // revision
@@ -288,8 +312,5 @@ func (r *run) settle(ctx context.Context, enough time.Duration, problem string, 
 		lasted := r.elapsed - max(since, r.lastActive)
 		return lasted >= r.Idle || lasted >= enough && len(differences) == 0 && !pending
 	})
-	if err == nil && len(differences) > 0 {
-		err = &failure{problem: problem, details: differences}
-	}
-	return now, err
+	return now, differences, err
 }
