@@ -88,7 +88,7 @@ func (h *hub) ensure(s *student) (*run, error) {
 	}
 	if err := h.begin(ctx, s, c); err != nil {
 		c.Close()
-		return nil, errors.Join(err, h.pool.Remove(context.Background(), c.Name))
+		return nil, errors.Join(err, h.pool.Remove(ctx, c.Name))
 	}
 	h.locked(func() { s.ActiveAt, s.advancedAt = time.Now().Unix(), time.Now().Unix() })
 	return h.adopt(s, c), nil

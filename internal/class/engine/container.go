@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -14,7 +15,6 @@ import (
 	"github.com/docker/docker/pkg/stdcopy"
 
 	"kuberow/internal/class/workspace"
-	"kuberow/internal/dockerhost"
 	"kuberow/internal/screen"
 )
 
@@ -53,7 +53,11 @@ func (p *Pool) settings(image string, student int64) (*container.Config, *contai
 		Resources: container.Resources{
 			Memory: p.Limits.Memory, MemorySwap: p.Limits.Memory, PidsLimit: new(p.Limits.Processes),
 			CPUPeriod: workspace.CPUPeriod, CPUQuota: p.Limits.Quota(),
-			Ulimits: []*container.Ulimit{{Name: "core"}, {Name: "nofile", Soft: 1024, Hard: 1024}},
+			Ulimits: []*container.Ulimit{
+				{Name: "core"}, {Name: "nofile", Soft: 1024, Hard: 1024},
+				// For runtimes whose processes the cgroup does not see. Other classes share the user ID.
+				{Name: "nproc", Soft: 8 * p.Limits.Processes, Hard: 8 * p.Limits.Processes},
+			},
 		},
 	}
 }
@@ -76,7 +80,7 @@ func (p *Pool) startOn(ctx context.Context, e *engine, name string, student int6
 		}
 	}
 	if err != nil {
-		return nil, errors.Join(err, dockerhost.RemoveContainer(context.WithoutCancel(ctx), e.Client, name))
+		return nil, errors.Join(err, e.remove(ctx, name))
 	}
 	return c, nil
 }
@@ -87,6 +91,9 @@ func attach(ctx context.Context, e *engine, name string, start bool) (*Container
 	defer cancel()
 	options := container.AttachOptions{Stream: true, Stdin: true, Stdout: true, Stderr: start}
 	stream, err := e.ContainerAttach(ctx, name, options)
+	if err != nil && start { // Podman prepares the container here, but only starting it tells why that failed
+		err = cmp.Or(e.ContainerStart(ctx, name, container.StartOptions{}), err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("attach to a container: %w", err)
 	}

@@ -96,7 +96,7 @@ func (p *Pool) prepare(ctx context.Context, e *engine, log io.Writer) error {
 		return err
 	}
 	probe.Close()
-	return dockerhost.RemoveContainer(context.WithoutCancel(ctx), e.Client, probe.Name)
+	return e.remove(ctx, probe.Name)
 }
 
 const limitsAdvice = "a rootless engine needs cgroup v2 with the cpu, memory and pids controllers delegated"
@@ -175,7 +175,7 @@ func (p *Pool) Remove(ctx context.Context, name string) error {
 		return nil
 	}
 	p.forget(name)
-	return dockerhost.RemoveContainer(ctx, e.Client, name)
+	return e.remove(ctx, name)
 }
 
 // Close removes the class's containers, except those to keep, and the images that these do not use.
@@ -200,7 +200,7 @@ func (p *Pool) prune(ctx context.Context, keep []string, keepImage bool) (failed
 				p.placed[name] = e
 				p.mu.Unlock()
 			case strings.HasPrefix(name, p.prefix()+"-"):
-				failed = errors.Join(failed, dockerhost.RemoveContainer(ctx, e.Client, c.ID))
+				failed = errors.Join(failed, e.remove(ctx, c.ID))
 			}
 		}
 		images, err := e.ImageList(ctx, image.ListOptions{Filters: ours})
@@ -214,4 +214,14 @@ func (p *Pool) prune(ctx context.Context, keep []string, keepImage bool) (failed
 		}
 	}
 	return failed
+}
+
+// remove tries twice, because Podman fails if the container exits meanwhile, as it does there once it is detached.
+func (e *engine) remove(ctx context.Context, name string) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), attachTimeout)
+	defer cancel()
+	if dockerhost.RemoveContainer(ctx, e.Client, name) == nil {
+		return nil
+	}
+	return dockerhost.RemoveContainer(ctx, e.Client, name)
 }

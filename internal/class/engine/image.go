@@ -59,9 +59,10 @@ func (p *Pool) buildImage(ctx context.Context, e *engine, log io.Writer) (string
 	layer := tarOf(io.NewSectionReader(binary, 0, size))
 	defer func() { _ = layer.Close() }()
 	if err = e.CopyToContainer(ctx, created.ID, "/", layer, container.CopyToContainerOptions{}); err == nil {
-		_, err = e.ContainerCommit(ctx, created.ID, container.CommitOptions{Reference: name})
+		// Podman rejects a request without a configuration.
+		_, err = e.ContainerCommit(ctx, created.ID, container.CommitOptions{Reference: name, Config: config})
 	}
-	if err := errors.Join(err, dockerhost.RemoveContainer(context.WithoutCancel(ctx), e.Client, created.ID)); err != nil {
+	if err := errors.Join(err, e.remove(ctx, created.ID)); err != nil {
 		return "", fmt.Errorf("add kuberow to %s: %w", p.Image, err)
 	}
 	return name, nil
