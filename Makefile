@@ -148,7 +148,7 @@ test-class: terminal bin/kuberow ## Run all tests of kuberow class serve (Linux,
 	$(CLASS) -tags class ./golden/internal/class
 
 bench-class: terminal bin/kuberow ## Measure a class of 100 students: joining, memory and latency
-	$(CLASS) -run '^$$' -bench . -benchtime 1x ./golden/internal/class
+	$(CLASS) -run '^$$' -bench . -benchtime 1x ./golden/internal/class $(CLASS_SIZE)
 
 bench-docker: bin/kuberow $(KUBECTL) ## Measure pod start-up, Service throughput and the agent's memory on Docker
 	$(E2E) KUBEROW_REQUIRE_DOCKER=1 go test -vet=off -run '^$$' -bench . -benchtime 15x ./golden/internal/datapath

@@ -297,7 +297,7 @@ func (s *student) connect() *student {
 func (s *student) dial(route string) {
 	s.t.Helper()
 	dialer := websocket.Dialer{Jar: s.http.Jar, TLSClientConfig: s.transport.TLSClientConfig}
-	origin := http.Header{"Origin": {strings.TrimSuffix(s.url, "/")}}
+	origin := http.Header{"Origin": {strings.Join(strings.Split(s.url, "/")[:3], "/")}}
 	socket, _, err := dialer.Dial(strings.Replace(s.url, "http", "ws", 1)+"api/"+route, origin)
 	check(s.t, err)
 	s.t.Cleanup(func() { _ = socket.Close() })
