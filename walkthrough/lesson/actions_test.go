@@ -25,7 +25,7 @@ func TestActionsNeedNoTerminal(t *testing.T) {
 			t.Errorf("%s: %q, progress (-want +got):\n%s", r.Action, reply.Text, diff)
 		}
 	}
-	guided := play.Progress{Command: "kubectl get pods"}
+	guided := play.Progress{Steps: 1, Command: "kubectl get pods"}
 	request(play.Request{Action: play.Intro}, "Well?", guided)
 	request(play.Request{Action: play.Guess, Guess: "None."}, "Type this", guided)
 	request(play.Request{Action: play.Task}, "Type this", guided)
@@ -35,13 +35,13 @@ func TestActionsNeedNoTerminal(t *testing.T) {
 		t.Errorf("the shell was closed: %+v", left)
 	}
 
-	failing := play.Progress{Checks: []play.Condition{{Fact: "exists"}}}
+	failing := play.Progress{Step: 1, Steps: 1, Checks: []play.Condition{{Fact: "exists"}}}
 	request(play.Request{Action: play.Ran, Words: strings.Fields("kubectl get pods")}, "You guessed: None.", failing)
 	request(play.Request{Action: play.Guess, Guess: "Late."}, "Your turn", failing)
 	request(play.Request{Action: play.Hint}, "First.", failing)
 	_, _, err = a.Desk.Type(t.Context(), "kubectl create configmap otter")
 	must(t, err)
-	solved := play.Progress{Checks: []play.Condition{{Fact: "exists", Passed: true}}, Solved: true}
+	solved := play.Progress{Step: 1, Steps: 1, Checks: []play.Condition{{Fact: "exists", Passed: true}}, Solved: true}
 	request(play.Request{Action: play.Check}, "Solved.", solved)
 	request(play.Request{Action: play.Task}, "There is no next lesson", solved)
 	request(play.Request{Action: play.Next, Lesson: "1", Reset: true}, "", solved)
