@@ -53,9 +53,10 @@ func (e endpoint) write(method, path, contentType, body string) request {
 // A client is one HTTP/1.1 connection. http.Client would pass each request between three goroutines, on cores that
 // the server under test needs.
 type client struct {
-	conn   net.Conn
-	reader *bufio.Reader
-	buffer []byte
+	conn    net.Conn
+	reader  *bufio.Reader
+	buffer  []byte
+	retries bool // after status 429, as a kubelet does
 }
 
 // dial opens a connection, which is closed when ctx is canceled.
@@ -66,7 +67,7 @@ func (e endpoint) dial(ctx context.Context) (*client, error) {
 		return nil, err
 	}
 	context.AfterFunc(ctx, func() { conn.Close() })
-	return &client{conn, bufio.NewReaderSize(conn, bufferSize), make([]byte, bufferSize)}, nil
+	return &client{conn: conn, reader: bufio.NewReaderSize(conn, bufferSize), buffer: make([]byte, bufferSize)}, nil
 }
 
 // send checks the status of the response and returns its body, which must be read before the next request.
@@ -80,6 +81,13 @@ func (c *client) send(r request) (io.Reader, error) {
 	resp, err := http.ReadResponse(c.reader, nil)
 	if err != nil {
 		return nil, err
+	}
+	if resp.StatusCode == http.StatusTooManyRequests && c.retries {
+		if _, err := io.Copy(io.Discard, resp.Body); err != nil {
+			return nil, err
+		}
+		time.Sleep(time.Second)
+		return c.send(r)
 	}
 	if resp.StatusCode != r.status {
 		line, _, _ := bytes.Cut(r.wire, []byte(" HTTP/"))

@@ -48,6 +48,7 @@ func (k *kubelet) run(ctx context.Context, fail func(error)) (err error) {
 	if k.writer, err = k.dial(ctx); err != nil {
 		return err
 	}
+	k.writer.retries = true
 	node := fmt.Sprintf(nodeTemplate, k.name, time.Now().Format(time.RFC3339))
 	if err := k.do(k.write(http.MethodPost, "/api/v1/nodes", jsonType, node), io.Discard); err != nil {
 		return err
@@ -75,6 +76,7 @@ func (k *kubelet) startPods(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	c.retries = true
 	const watch = "/api/v1/pods?watch=true&resourceVersion=0&fieldSelector=spec.nodeName%3D"
 	stream, err := c.send(k.get(watch+k.name, jsonType))
 	if err != nil {
