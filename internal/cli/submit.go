@@ -27,6 +27,9 @@ In a %[1]s's shell, it has that %[1]s, solved or not. Elsewhere, it has the
 %[1]s that you name, or the one that you solved last.`, exercise),
 		RunE: func(c *cobra.Command, args []string) error {
 			work, dir, err := findWork(c, exercise, args)
+			if err == nil && work == nil {
+				return nil
+			}
 			if err == nil && student == "" {
 				student, err = askForName(c.InOrStdin(), c.ErrOrStderr())
 			}
@@ -44,7 +47,7 @@ In a %[1]s's shell, it has that %[1]s, solved or not. Elsewhere, it has the
 	return c
 }
 
-// findWork returns what to submit, and the directory for the file.
+// findWork returns what to submit, and the directory for the file. It returns no work if a class hub took it.
 func findWork(c *cobra.Command, exercise play.Exercise, args []string) (*receipt.Work, string, error) {
 	if play.Inside() {
 		if len(args) > 0 {
@@ -55,7 +58,7 @@ func findWork(c *cobra.Command, exercise play.Exercise, args []string) (*receipt
 			err = Usage("this is not a %s's shell; type exit first", exercise)
 		}
 		play.Fprint(c.Context(), c.ErrOrStderr(), reply.Text)
-		if err == nil && reply.Work == nil {
+		if err == nil && reply.Failed {
 			err = ExitStatus(1)
 		}
 		return reply.Work, reply.Dir, err

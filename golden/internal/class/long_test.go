@@ -198,7 +198,7 @@ func TestOwnLessonAndLabOverTLS(t *testing.T) {
 
 	eve.open(3)
 	eve.step()
-	eve.run("kuberow lesson submit")
+	eve.expect("kuberow lesson submit; echo status $?", "status 0")
 	h.awaitScore("Eve", 3, "0/1")
 	if status, page := h.teacher.send("api/teacher/students/2/history", nil); status != 200 ||
 		!strings.Contains(page, "<title>kuberow") {
