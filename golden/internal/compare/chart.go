@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"html"
 	"math"
+	"slices"
 	"strings"
 )
 
@@ -25,20 +26,23 @@ const chartStyle = `<style>
 text { font: 13px system-ui, sans-serif; fill: #1f2328 }
 .title { font-size: 17px } .title, .heading { font-weight: 600 }
 .tick { font-size: 12px; text-anchor: middle }
-.background { fill: #fff } .stripe { fill: #f3f5f7 } .grid { stroke: #d1d9e0 } .baseline { stroke: #1f2328 }
+.background { fill: #fff } .stripe { fill: #f3f5f7 } .grid { stroke: #d1d9e0 }
+.baseline, .range { stroke: #1f2328 }
 .better { fill: #0969da } .worse { fill: #bc4c00 }
 @media (prefers-color-scheme: dark) {
   text { fill: #e6edf3 }
-  .background { fill: #0d1117 } .stripe { fill: #171d26 } .grid { stroke: #30363d } .baseline { stroke: #e6edf3 }
+  .background { fill: #0d1117 } .stripe { fill: #171d26 } .grid { stroke: #30363d }
+  .baseline, .range { stroke: #e6edf3 }
   .better { fill: #58a6ff } .worse { fill: #f0883e }
 }
 </style>
 `
 
-// chart draws the ratios as bars that start at 1, in one panel per size. It requires r.hasRatios.
+// chart draws the median ratios as bars that start at 1, and their ranges as lines, in one panel per size. It requires
+// r.hasRatios.
 func chart(r *results) string {
 	panelWidth := max(minPanel, panelsWidth/len(r.Sizes))
-	width, height := margin+labelWidth+panelWidth*len(r.Sizes), rowTop(len(r.metrics()))+2*margin
+	width, height := margin+labelWidth+panelWidth*len(r.Sizes), rowTop(len(r.metrics(r.Sizes[0])))+2*margin
 	title := "kuberow compared with kube-apiserver on " + strings.Join(systemNames(r.Systems[1:]), " or ")
 
 	var s svg
@@ -48,9 +52,9 @@ func chart(r *results) string {
 		html.EscapeString(title), html.EscapeString(describe(r)), chartStyle)
 	s.rect("background", 0, 0, width, height)
 	s.text("title", margin, 32, title)
-	s.text("subtitle", margin, 54, "Ratio to the better peer in each row, on a log scale. "+
-		"To the right of 1×, kuberow is faster or uses less memory.")
-	for i, m := range r.metrics() {
+	s.text("subtitle", margin, 54, "Median and range of the ratio to the better peer, on a log scale. "+
+		"To the right of 1×, kuberow is better.")
+	for i, m := range r.metrics(r.Sizes[0]) {
 		if i%2 == 0 {
 			s.rect("stripe", margin/2, rowTop(i), width-margin, rowHeight)
 		}
@@ -69,8 +73,8 @@ func describe(r *results) string {
 	b.WriteString("Ratios to the better peer. Above 1, kuberow is better.")
 	for _, size := range r.Sizes {
 		fmt.Fprintf(&b, "\nWith %s:", pods(size))
-		for _, m := range r.metrics() {
-			fmt.Fprintf(&b, "\n%s: %s.", m.label, formatNumber(r.ratio(m, size)))
+		for _, m := range r.metrics(size) {
+			fmt.Fprintf(&b, "\n%s: %s.", m.label, r.ratios(m, size))
 		}
 	}
 	return b.String()
@@ -90,9 +94,11 @@ func (a axis) x(ratio float64) int {
 func ratioRange(r *results) (low, high int) {
 	high = 1
 	for _, size := range r.Sizes {
-		for _, m := range r.metrics() {
-			exponent := math.Log2(r.ratio(m, size))
-			low, high = min(low, int(math.Floor(exponent))), max(high, int(math.Ceil(exponent)))
+		for _, m := range r.metrics(size) {
+			for _, ratio := range r.ratios(m, size) {
+				exponent := math.Log2(ratio)
+				low, high = min(low, int(math.Floor(exponent))), max(high, int(math.Ceil(exponent)))
+			}
 		}
 	}
 	return low, high
@@ -101,7 +107,7 @@ func ratioRange(r *results) (low, high int) {
 type svg struct{ strings.Builder }
 
 func (s *svg) panel(r *results, size int, a axis) {
-	one, bottom := a.x(1), rowTop(len(r.metrics()))
+	one, bottom := a.x(1), rowTop(len(r.metrics(r.Sizes[0])))
 	s.text("heading", one, rowsTop-12, pods(size))
 	stride := 1 + tickSpacing*(a.high-a.low)/a.width
 	for exponent := a.low / stride * stride; exponent <= a.high; exponent += stride {
@@ -109,14 +115,20 @@ func (s *svg) panel(r *results, size int, a axis) {
 		s.verticalLine("grid", a.x(ratio), rowsTop, bottom)
 		s.text("tick", a.x(ratio), bottom+margin, fmt.Sprintf("%.4g×", ratio))
 	}
-	for i, m := range r.metrics() {
-		ratio, class := r.ratio(m, size), "better"
+	for i, m := range r.metrics(r.Sizes[0]) {
+		if !slices.Contains(r.metrics(size), m) {
+			continue
+		}
+		ratios := r.ratios(m, size)
+		ratio, class := ratios.median(), "better"
 		if ratio < 1 {
 			class = "worse"
 		}
 		left, right := min(one, a.x(ratio)), max(one, a.x(ratio))
 		s.rect(class, left, rowTop(i)+(rowHeight-barHeight)/2, right-left, barHeight)
-		s.text("value", right+6, rowBaseline(i), formatNumber(ratio)+"×")
+		worst, best := a.x(slices.Min(ratios)), a.x(slices.Max(ratios))
+		fmt.Fprintf(s, `<path class="range" d="M%d %dH%d"/>`+"\n", worst, rowTop(i)+rowHeight/2, best)
+		s.text("value", max(right, best)+6, rowBaseline(i), formatNumber(ratio)+"×")
 	}
 	s.verticalLine("baseline", one, rowsTop, bottom)
 }

@@ -86,6 +86,7 @@ func parseOptions(args []string) (o options, err error) {
 	for _, name := range []string{kuberow, apiserver, etcd, kine, controllerManager, scheduler} {
 		o.binaries[name] = flags.String(name, "", "path of the "+name+" binary (default: in -bin)")
 	}
+	flags.IntVar(&o.settings.Rounds, "rounds", 3, "times that each system is measured at each size; not with -nodes")
 	flags.IntVar(&o.settings.Writes, "writes", 2000, "requests per write test, limited to the number of pods")
 	flags.IntVar(&o.settings.Gets, "gets", 10000, "get requests")
 	flags.IntVar(&o.settings.Lists, "lists", 5, "requests per list test")
@@ -94,7 +95,7 @@ func parseOptions(args []string) (o options, err error) {
 	flags.DurationVar(&o.settings.Idle, "idle", 5*time.Second, "time to wait before measuring idle memory")
 	flags.IntVar(&o.nodes, "nodes", 0, "compare whole control planes with this many nodes, and only print the results")
 	flags.DurationVar(&o.steady, "steady", time.Minute, "with -nodes, time to keep running once all pods are ready")
-	flags.StringVar(&o.out, "out", "bin", "directory for comparison.{json,md,svg} and the servers' temporary data")
+	flags.StringVar(&o.out, "out", "bin", "directory for comparison.{json,md,svg,txt} and the servers' temporary data")
 	flags.StringVar(&o.page, "page", "", "Markdown page to update; the chart is written next to it")
 	flags.StringVar(&o.render, "render", "", "render this "+resultsFile+" instead of measuring")
 	if err := flags.Parse(args); err != nil {
@@ -103,8 +104,9 @@ func parseOptions(args []string) (o options, err error) {
 	if flags.NArg() > 0 {
 		return o, fmt.Errorf("unexpected argument %q", flags.Arg(0))
 	}
-	if s := o.settings; min(s.Writes, s.Gets, s.Lists, s.Changes) < 1 || s.Starts < 0 || s.Idle < 0 {
-		return o, errors.New("-writes, -gets, -lists and -changes must be positive, and -starts and -idle at least 0")
+	if s := o.settings; min(s.Rounds, s.Writes, s.Gets, s.Lists, s.Changes) < 1 || s.Starts < 0 || s.Idle < 0 {
+		return o, errors.New("-rounds, -writes, -gets, -lists and -changes must be positive, " +
+			"and -starts and -idle at least 0")
 	}
 	if o.nodes < 0 || o.nodes > 0 && (o.page != "" || o.render != "" || runtime.GOOS != "linux") {
 		return o, errors.New("-nodes must be positive, needs Linux, and cannot be used with -page or -render")

@@ -28,6 +28,7 @@ var (
 	restart      = metric{"restart", "Restart with the pods", milliseconds}
 	memoryIdle   = metric{"memory-idle", "Memory, empty and idle", mebibytes}
 	memoryPeak   = metric{"memory-peak", "Memory, peak under load", mebibytes}
+	memoryAfter  = metric{"memory-after", "Memory, after the load", mebibytes}
 	createOne    = metric{"create-one", "Create, 1 client", perSecond}
 	createMany   = metric{"create-many", fmt.Sprintf("Create, %d clients", concurrentClients), perSecond}
 	mergePatch   = metric{"merge-patch", "Merge patch", perSecond}
@@ -37,14 +38,16 @@ var (
 	listJSON     = metric{"list-json", "List as JSON", milliseconds}
 	listProtobuf = metric{"list-protobuf", "List as protobuf", milliseconds}
 	listTable    = metric{"list-table", "List as Table", milliseconds}
+	firstTable   = metric{"first-table", "First list as Table", milliseconds}
 	listMetadata = metric{"list-metadata", "List metadata", milliseconds}
 	listByLabel  = metric{"list-label", "List a tenth by label", milliseconds}
 	watchP50     = metric{"watch-p50", "Watch latency, p50", milliseconds}
 	watchP99     = metric{"watch-p99", "Watch latency, p99", milliseconds}
 
 	allMetrics = []metric{
-		startEmpty, restart, memoryIdle, memoryPeak, createOne, createMany, mergePatch, statusPatch, deletion, get,
-		listJSON, listProtobuf, listTable, listMetadata, listByLabel, watchP50, watchP99,
+		startEmpty, restart, memoryIdle, memoryPeak, memoryAfter,
+		createOne, createMany, mergePatch, statusPatch, deletion, get,
+		listJSON, listProtobuf, listTable, firstTable, listMetadata, listByLabel, watchP50, watchP99,
 	}
 )
 

@@ -86,7 +86,7 @@ func compareNodes(ctx context.Context, o options, stdout, progress io.Writer) er
 		if err := t.run(ctx, o.out, t.start, t.withPeakMemory(t.load)); err != nil {
 			return fmt.Errorf("%s: %w", s.name, err)
 		}
-		r.Systems = append(r.Systems, systemResults{Name: s.name, Values: map[int]values{size: t.values}})
+		r.Systems = append(r.Systems, systemResults{Name: s.name, Rounds: map[int][]values{size: {t.values}}})
 	}
 	writeSize(&b, r, size, []metric{cpuStarting, cpuSteady, cpuTotal, memoryPeak, memorySteady})
 	_, err := io.WriteString(stdout, b.String())

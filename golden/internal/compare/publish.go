@@ -11,6 +11,7 @@ const (
 	resultsFile = "comparison.json"
 	reportFile  = "comparison.md"
 	chartFile   = "comparison.svg"
+	ratiosFile  = "comparison.txt"
 
 	beginMarker = "<!-- begin make compare -->"
 	endMarker   = "<!-- end make compare -->"
@@ -18,6 +19,11 @@ const (
 
 // publish writes the report and the chart to dir, and also into page unless that is empty.
 func publish(r *results, dir, page string) error {
+	if r.hasRatios() {
+		if err := os.WriteFile(filepath.Join(dir, ratiosFile), benchmarkLines(r), 0o644); err != nil {
+			return err
+		}
+	}
 	if err := writePage(r, filepath.Join(dir, reportFile), "", ""); err != nil || page == "" {
 		return err
 	}

@@ -10,21 +10,18 @@ func report(r *results) string {
 	var b strings.Builder
 	s := r.Settings
 	fmt.Fprintf(&b, "Measured on %s: %s.\n", r.Date, r.Machine)
-	fmt.Fprintf(&b, "Settings: `-writes %d -gets %d -lists %d -changes %d -starts %d -idle %s`.\n\n",
-		s.Writes, s.Gets, s.Lists, s.Changes, s.Starts, s.Idle)
+	fmt.Fprintf(&b, "Settings: `-rounds %d -writes %d -gets %d -lists %d -changes %d -starts %d -idle %s`.\n\n",
+		s.Rounds, s.Writes, s.Gets, s.Lists, s.Changes, s.Starts, s.Idle)
 	b.WriteString("| System | Programs | Durability |\n|---|---|---|\n")
 	for _, s := range r.Systems {
 		writeRow(&b, s.Name, s.Versions, s.Durability)
 	}
 	if r.hasRatios() {
-		b.WriteString("\nEach ratio compares kuberow with the better peer in that row. " +
-			"Above 1, kuberow is faster or uses less memory.\n")
+		b.WriteString("\nValues are medians of the rounds. Each round's ratio compares kuberow with the better peer " +
+			"in that round;\nthe tables give their median and range. Above 1, kuberow is faster or uses less memory.\n")
 	}
 	for _, size := range r.Sizes {
-		writeSize(&b, r, size, r.metrics())
-	}
-	if len(r.Sizes) > 1 {
-		writeScaling(&b, r)
+		writeSize(&b, r, size, r.metrics(size))
 	}
 	return b.String()
 }
@@ -39,31 +36,26 @@ func writeSize(b *strings.Builder, r *results, size int, metrics []metric) {
 	for _, m := range metrics {
 		cells := []string{m.label}
 		for _, s := range r.Systems {
-			cells = append(cells, m.format(s.Values[size][m.id]))
+			cells = append(cells, m.format(s.samples(m, size).median()))
 		}
 		if r.hasRatios() {
-			cells = append(cells, formatNumber(r.ratio(m, size)))
+			cells = append(cells, r.ratios(m, size).String())
 		}
 		writeRow(b, cells...)
 	}
 }
 
-func writeScaling(b *strings.Builder, r *results) {
-	small, large := r.Sizes[0], r.Sizes[len(r.Sizes)-1]
-	fmt.Fprintf(b, "\n### Scaling\n\nTime or memory with %s, divided by that with %s. Linear growth is %s.\n",
-		pods(large), pods(small), formatNumber(float64(large)/float64(small)))
-	b.WriteString("For writes and gets, the time is that of one request per pod at the measured rate.\n\n")
-	writeHeader(b, systemNames(r.Systems))
-	for _, m := range r.metrics() {
-		if m == startEmpty || m == memoryIdle { // measured without pods
-			continue
+// benchmarkLines renders each round's ratios in the format of Go benchmarks, which make measure reads.
+func benchmarkLines(r *results) []byte {
+	var text []byte
+	for _, size := range r.Sizes {
+		for _, m := range r.metrics(size) {
+			for _, ratio := range r.ratios(m, size) {
+				text = fmt.Appendf(text, "BenchmarkCompare/%d/%s 1 %g ratio\n", size, m.id, ratio)
+			}
 		}
-		cells := []string{m.label}
-		for _, s := range r.Systems {
-			cells = append(cells, formatNumber(s.cost(m, large)/s.cost(m, small)))
-		}
-		writeRow(b, cells...)
 	}
+	return text
 }
 
 func systemNames(systems []systemResults) []string {

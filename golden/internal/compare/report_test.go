@@ -13,13 +13,13 @@ import (
 // example gives all metrics the same values, so kuberow leads in times and memory, and trails in rates.
 func example() *results {
 	system := func(name string, small, large float64) systemResults {
-		s := systemResults{name, name + " v1", "fsync", map[int]values{5000: {}, 50000: {}}}
+		s := systemResults{name, name + " v1", "fsync", map[int][]values{5000: {{}}, 50000: {{}}}}
 		for _, m := range allMetrics {
-			s.Values[5000][m.id], s.Values[50000][m.id] = small, large
+			s.Rounds[5000][0][m.id], s.Rounds[50000][0][m.id] = small, large
 		}
 		return s
 	}
-	return &results{Sizes: []int{5000, 50000}, Settings: settings{Starts: 1}, Systems: []systemResults{
+	return &results{Sizes: []int{5000, 50000}, Settings: settings{Rounds: 1, Starts: 1}, Systems: []systemResults{
 		system(kuberow, 100, 500), system(etcd, 200, 4000), system(kine, 400, 2000),
 	}}
 }
@@ -54,16 +54,30 @@ func TestReport(t *testing.T) {
 		"| List as JSON | 100 ms | 200 ms | 400 ms | 2.00 |",
 		"| List as JSON | 500 ms | 4,000 ms | 2,000 ms | 4.00 |",
 		"| Get | 100/s | 200/s | 400/s | 0.25 |",
-		"| List as JSON | 5.00 | 20.0 | 5.00 |",
-		"| Get | 2.00 | 0.50 | 2.00 |",
 	)
+	if n := strings.Count(report(example()), startEmpty.label); n != 1 {
+		t.Errorf("the start-up of an empty cluster is reported %d times", n)
+	}
+}
+
+func TestEachRoundHasItsOwnBetterPeer(t *testing.T) {
+	r := &results{Sizes: []int{5}}
+	for i, times := range [][]float64{{10, 40, 20}, {30, 60, 100}, {50, 40, 80}} {
+		s := systemResults{Name: []string{kuberow, etcd, kine}[i], Rounds: map[int][]values{}}
+		for _, ms := range times {
+			s.Rounds[5] = append(s.Rounds[5], values{listJSON.id: ms})
+		}
+		r.Systems = append(r.Systems, s)
+	}
+	wantText(t, report(r), "| List as JSON | 20.0 ms | 60.0 ms | 50.0 ms | 3.00 (1.00 to 4.00) |")
+	wantText(t, string(benchmarkLines(r)), "BenchmarkCompare/5/list-json 1 1 ratio\n")
 }
 
 func TestReportOmitsWhatWasNotMeasured(t *testing.T) {
 	r := example()
 	for _, systems := range [][]systemResults{r.Systems[:1], r.Systems[1:]} {
 		text := report(&results{Sizes: r.Sizes[:1], Systems: systems})
-		for _, word := range []string{"Ratio", "Scaling", "Start-up", "Restart"} {
+		for _, word := range []string{"Ratio", "Start-up", "Restart"} {
 			if strings.Contains(text, word) {
 				t.Errorf("unexpected %q in:\n%s", word, text)
 			}
@@ -96,7 +110,7 @@ func TestChart(t *testing.T) {
 			t.Errorf("%+v is outside the image", r)
 		}
 	}
-	if n := len(bars["better"]) + len(bars["worse"]); n != 2*len(allMetrics) {
+	if n := len(bars["better"]) + len(bars["worse"]); n != len(r.metrics(5000))+len(r.metrics(50000)) {
 		t.Fatalf("got %d bars, want one per metric and size", n)
 	}
 	double, quarter := bars["better"][0], bars["worse"][0]
@@ -128,7 +142,7 @@ func TestRenderReplacesOnlyTheMarkedText(t *testing.T) {
 	_, err = os.Stat(filepath.Join(docs, chartFile))
 	must(t, err)
 
-	delete(r.Systems[1].Values[5000], get.id)
+	delete(r.Systems[1].Rounds[5000][0], get.id)
 	must(t, r.write(saved))
 	wantError(t, render(), "no get result for etcd with 5,000 pods")
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"slices"
 	"time"
@@ -21,6 +20,7 @@ type results struct {
 
 // settings holds the flags that set the length of each test.
 type settings struct {
+	Rounds  int           `json:"rounds"`
 	Writes  int           `json:"writes"`
 	Gets    int           `json:"gets"`
 	Lists   int           `json:"lists"`
@@ -30,10 +30,10 @@ type settings struct {
 }
 
 type systemResults struct {
-	Name       string         `json:"name"`
-	Versions   string         `json:"versions"`
-	Durability string         `json:"durability"`
-	Values     map[int]values `json:"values"` // by size
+	Name       string           `json:"name"`
+	Versions   string           `json:"versions"`
+	Durability string           `json:"durability"`
+	Rounds     map[int][]values `json:"rounds"` // by size
 }
 
 // values maps a metric's ID to its value, in the metric's unit.
@@ -63,13 +63,13 @@ func readResults(path string) (*results, error) {
 }
 
 func (r *results) validate() error {
-	if len(r.Sizes) == 0 || len(r.Systems) == 0 {
+	if len(r.Sizes) == 0 || len(r.Systems) == 0 || r.Settings.Rounds < 1 {
 		return errors.New("no results")
 	}
 	for _, s := range r.Systems {
 		for _, size := range r.Sizes {
-			for _, m := range r.metrics() {
-				if s.Values[size][m.id] <= 0 {
+			for _, m := range r.metrics(size) {
+				if all := s.samples(m, size); len(all) != r.Settings.Rounds || slices.Min(all) <= 0 {
 					return fmt.Errorf("no %s result for %s with %s", m.id, s.Name, pods(size))
 				}
 			}
@@ -78,29 +78,55 @@ func (r *results) validate() error {
 	return nil
 }
 
-// metrics returns the metrics that were measured.
-func (r *results) metrics() []metric {
+// metrics returns the metrics that were measured at a size. Those of an empty cluster belong to the first size.
+func (r *results) metrics(size int) []metric {
 	return slices.DeleteFunc(slices.Clone(allMetrics), func(m metric) bool {
-		return r.Settings.Starts == 0 && (m == startEmpty || m == restart)
+		return r.Settings.Starts == 0 && (m == startEmpty || m == restart) ||
+			size != r.Sizes[0] && (m == startEmpty || m == memoryIdle)
 	})
 }
 
 // hasRatios reports whether both kuberow and a peer were measured.
 func (r *results) hasRatios() bool { return len(r.Systems) > 1 && r.Systems[0].Name == kuberow }
 
-// ratio compares kuberow with the better peer. Above 1, kuberow is better.
-func (r *results) ratio(m metric, size int) float64 {
-	best := math.Inf(1)
-	for _, peer := range r.Systems[1:] {
-		best = min(best, peer.cost(m, size))
+// ratios compares kuberow with the better peer of each round. Above 1, kuberow is better.
+func (r *results) ratios(m metric, size int) samples {
+	var ratios samples
+	for round, own := range r.Systems[0].samples(m, size) {
+		var peers samples
+		for _, peer := range r.Systems[1:] {
+			peers = append(peers, peer.Rounds[size][round][m.id])
+		}
+		if m.unit == perSecond {
+			ratios = append(ratios, own/slices.Max(peers))
+		} else {
+			ratios = append(ratios, slices.Min(peers)/own)
+		}
 	}
-	return best / r.Systems[0].cost(m, size)
+	return ratios
 }
 
-// cost returns a value for which less is better. A rate becomes the time for one request per pod.
-func (s systemResults) cost(m metric, size int) float64 {
-	if m.unit == perSecond {
-		return float64(size) / s.Values[size][m.id]
+// samples holds one value per round.
+type samples []float64
+
+func (s systemResults) samples(m metric, size int) samples {
+	var all samples
+	for _, round := range s.Rounds[size] {
+		all = append(all, round[m.id])
 	}
-	return s.Values[size][m.id]
+	return all
+}
+
+func (s samples) median() float64 {
+	sorted := slices.Sorted(slices.Values(s))
+	return (sorted[(len(s)-1)/2] + sorted[len(s)/2]) / 2
+}
+
+// String returns the median and, if there are several rounds, the range.
+func (s samples) String() string {
+	text := formatNumber(s.median())
+	if len(s) > 1 {
+		text += fmt.Sprintf(" (%s to %s)", formatNumber(slices.Min(s)), formatNumber(slices.Max(s)))
+	}
+	return text
 }

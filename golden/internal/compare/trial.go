@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// measureAll runs one system at a time. Trials of the same size are adjacent, because a machine's speed drifts.
+// measureAll runs one system at a time. A machine's speed drifts, so the trials that are compared are adjacent, and
+// each round starts with another system.
 func measureAll(ctx context.Context, o options, progress io.Writer) (*results, error) {
 	r := &results{Date: time.Now().Format(time.DateOnly), Machine: machine(), Sizes: o.sizes, Settings: o.settings}
 	for _, s := range o.systems {
@@ -18,16 +19,24 @@ func measureAll(ctx context.Context, o options, progress io.Writer) (*results, e
 		if err != nil {
 			return nil, err
 		}
-		r.Systems = append(r.Systems, systemResults{s.name, versions, s.durability, map[int]values{}})
+		r.Systems = append(r.Systems, systemResults{s.name, versions, s.durability, map[int][]values{}})
 	}
 	for _, size := range o.sizes {
-		for i, s := range o.systems {
-			fmt.Fprintf(progress, "%s, %s\n", s.name, pods(size))
-			t := trial{&cluster{system: s, binaries: o.binaries}, size, o.settings, values{}, progress}
-			if err := t.run(ctx, o.out, t.startEmpty, t.idle, t.withPeakMemory(t.load), t.restart); err != nil {
-				return nil, fmt.Errorf("%s, %s: %w", s.name, pods(size), err)
+		for round := range o.settings.Rounds {
+			for turn := range o.systems {
+				i := (round + turn) % len(o.systems)
+				s := o.systems[i]
+				fmt.Fprintf(progress, "%s, %s, round %d of %d\n", s.name, pods(size), round+1, o.settings.Rounds)
+				t := trial{&cluster{system: s, binaries: o.binaries}, size, o.settings, values{}, progress}
+				start := t.startOnce
+				if size == o.sizes[0] {
+					start = t.measureEmpty
+				}
+				if err := t.run(ctx, o.out, start, t.withPeakMemory(t.load), t.idle(memoryAfter), t.restart); err != nil {
+					return nil, fmt.Errorf("%s, %s: %w", s.name, pods(size), err)
+				}
+				r.Systems[i].Rounds[size] = append(r.Systems[i].Rounds[size], t.values)
 			}
-			r.Systems[i].Values[size] = t.values
 		}
 	}
 	return r, nil
@@ -74,12 +83,18 @@ func (t *trial) record(m metric, value float64, details ...string) {
 	fmt.Fprintf(t.progress, "  %-26s %10s  %s\n", m.label, m.format(value), strings.Join(details, "  "))
 }
 
-func (t *trial) startEmpty(ctx context.Context) error {
-	if t.settings.Starts == 0 {
-		_, err := t.cluster.start(ctx)
-		return err
+func (t *trial) startOnce(ctx context.Context) error {
+	_, err := t.cluster.start(ctx)
+	return err
+}
+
+// measureEmpty measures a cluster without pods, and leaves it running.
+func (t *trial) measureEmpty(ctx context.Context) error {
+	start := t.startOnce
+	if t.settings.Starts > 0 {
+		start = func(ctx context.Context) error { return t.timeStarts(ctx, startEmpty, t.cluster.reset) }
 	}
-	return t.timeStarts(ctx, startEmpty, t.cluster.reset)
+	return runSteps(ctx, start, t.idle(memoryIdle))
 }
 
 func (t *trial) restart(ctx context.Context) error {
@@ -107,16 +122,19 @@ func (t *trial) timeStarts(ctx context.Context, m metric, shutDown func() error)
 	return nil
 }
 
-func (t *trial) idle(ctx context.Context) error {
-	if err := sleep(ctx, t.settings.Idle); err != nil {
-		return err
+// idle records the resident memory after a time without requests.
+func (t *trial) idle(m metric) step {
+	return func(ctx context.Context) error {
+		if err := sleep(ctx, t.settings.Idle); err != nil {
+			return err
+		}
+		resident, err := residentMiB(t.cluster.pids())
+		if err != nil {
+			return err
+		}
+		t.record(m, resident, fmt.Sprintf("https://%s, PIDs %v", t.cluster.address, t.cluster.pids()))
+		return nil
 	}
-	resident, err := residentMiB(t.cluster.pids())
-	if err != nil {
-		return err
-	}
-	t.record(memoryIdle, resident, fmt.Sprintf("https://%s, PIDs %v", t.cluster.address, t.cluster.pids()))
-	return nil
 }
 
 func (t *trial) withPeakMemory(load step) step {

@@ -130,6 +130,9 @@ func (t *trial) list(m metric, query, accept string, names int) step {
 			}
 		}
 		t.record(m, percentile(times, 50), cpu.perOperation(len(times)), "first: "+m.format(millis(times[0])))
+		if m == listTable {
+			t.record(firstTable, millis(times[0]))
+		}
 		return nil
 	}
 }

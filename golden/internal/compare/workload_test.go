@@ -17,8 +17,8 @@ func TestSample(t *testing.T) {
 		t.Skip("KUBEROW is not set; run make test")
 	}
 	out := t.TempDir()
-	args := strings.Fields("-systems kuberow -sizes 25 -writes 10 -gets 30 -lists 1 -changes 5 -starts 1 -idle 0s")
-	args = append(args, "-kuberow", os.Getenv("KUBEROW"), "-out", out)
+	args := strings.Fields("-systems kuberow -rounds 2 -sizes 25 -writes 10 -gets 30 -lists 1 -changes 5 -starts 1")
+	args = append(args, "-idle=0s", "-kuberow", os.Getenv("KUBEROW"), "-out", out)
 	err := run(t.Context(), args, io.Discard, t.Output())
 	if err != nil && strings.Contains(err.Error(), "in use") { // another package's test took the free port first
 		err = run(t.Context(), args, io.Discard, t.Output())
