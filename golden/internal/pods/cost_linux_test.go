@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -13,72 +14,92 @@ import (
 )
 
 var (
-	baseline = flag.String("baseline", "", "kuberow binary that BenchmarkIdlePods compares $KUBEROW with")
-	idlePods = flag.Int("idle-pods", 10_000, "number of pods in BenchmarkIdlePods")
-	observe  = flag.Duration("observe", 3*time.Minute, "how long the benchmarks measure after a rollout")
+	idlePods = flag.Int("idle-pods", 10_000, "number of nginx pods in BenchmarkPods")
+	observe  = flag.Duration("observe", 3*time.Minute, "how long BenchmarkPods measures after a rollout")
 )
 
-// BenchmarkIdlePods compares the cost of simulated nginx pods with that in another release.
-func BenchmarkIdlePods(b *testing.B) {
-	if *baseline == "" {
-		b.Fatal("pass -baseline=PATH")
+// BenchmarkPods rolls out a Deployment on a new server, then averages the server's CPU use and memory.
+func BenchmarkPods(b *testing.B) {
+	measure := func(name string, replicas int, args ...string) {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				s := startTimedServer(b, replicas/100+1)
+				b.ReportMetric(s.rollOut(replicas, args...), "rollout-s")
+				const samples = 60
+				before, _ := processUsage(b, s.pid)
+				var cpu, megabytes, sum float64
+				for range samples {
+					time.Sleep(*observe / samples)
+					cpu, megabytes = processUsage(b, s.pid)
+					sum += megabytes
+				}
+				b.ReportMetric(100*(cpu-before)/observe.Seconds(), "%core")
+				b.ReportMetric(sum/samples, "MB")
+				s.stop()
+			}
+		})
 	}
+	measure("nginx", *idlePods, "--image=nginx:1")
+	measure("sleeping", 1000, "--image=busybox:1", "--", "sh", "-c", "exec sleep 9999")
+	measure("logging", 1000, "--image=busybox:1", "--", "sh", "-c", "while true; do date; sleep 1; done")
+}
+
+// BenchmarkKubectl reports the median times of three commands on new servers, including kubectl's own work.
+func BenchmarkKubectl(b *testing.B) {
+	const count = 1000
+	var configMaps []byte
+	for i := range count {
+		configMaps = fmt.Appendf(configMaps, `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c%d"}}`, i)
+	}
+	file := filepath.Join(b.TempDir(), "configmaps.json")
+	if err := os.WriteFile(file, configMaps, 0o600); err != nil {
+		b.Fatal(err)
+	}
+	times := map[string][]float64{}
 	for b.Loop() {
-		before := measure(b, *baseline, *idlePods, "--image=nginx:1")
-		after := measure(b, os.Getenv("KUBEROW"), *idlePods, "--image=nginx:1")
-		b.ReportMetric(after.rollout/before.rollout, "time-ratio")
-		b.ReportMetric(after.rolloutCPU/before.rolloutCPU, "cpu-ratio")
-		b.ReportMetric(after.megabytes/before.megabytes, "memory-ratio")
+		s := startTimedServer(b, 10)
+		times["create-s"] = append(times["create-s"], s.kubectl("create", "--validate=false", "-f", file))
+		times["rollout-s"] = append(times["rollout-s"], s.rollOut(count, "--image=nginx:1"))
+		times["list-s"] = append(times["list-s"], s.kubectl("get", "pods"))
+		s.stop()
+	}
+	for unit, seconds := range times {
+		b.ReportMetric(slices.Sorted(slices.Values(seconds))[len(seconds)/2], unit)
 	}
 }
 
-// BenchmarkLoggingPods reports what 1,000 pods that log once a second add to as many that sleep.
-func BenchmarkLoggingPods(b *testing.B) {
-	run := func(script string) cost {
-		return measure(b, os.Getenv("KUBEROW"), 1000, "--image=busybox:1", "--", "sh", "-c", script)
-	}
-	for b.Loop() {
-		quiet, logging := run("exec sleep 9999"), run("while true; do date; sleep 1; done")
-		b.ReportMetric(logging.megabytes-quiet.megabytes, "added-MB")
-		b.ReportMetric(100*(logging.cores-quiet.cores), "added-%core")
-	}
+// A timedServer is a simulated cluster whose methods return how many seconds they took.
+type timedServer struct {
+	b    *testing.B
+	env  map[string]string
+	pid  int
+	stop func()
 }
 
-type cost struct {
-	rollout, rolloutCPU float64 // seconds
-	megabytes, cores    float64 // averages after the rollout
-}
-
-// measure rolls out a Deployment on a new server.
-func measure(b *testing.B, binary string, replicas int, args ...string) (c cost) {
+func startTimedServer(b *testing.B, nodes int) timedServer {
 	dir := b.TempDir()
-	server := exec.Command(binary, "serve", "--data-dir", filepath.Join(dir, "data"), "--secure-port=0",
-		"--container-runtime=simulated", fmt.Sprint("--nodes=", replicas/100+1))
+	server := exec.Command(os.Getenv("KUBEROW"), "serve", "--data-dir", filepath.Join(dir, "data"), "--secure-port=0",
+		"--container-runtime=simulated", fmt.Sprint("--nodes=", nodes))
 	_, stop, err := startUntil(server, filepath.Join(dir, "log"), "kuberow: ready")
 	if err != nil {
 		b.Fatal(err)
 	}
-	defer stop()
+	b.Cleanup(stop)
 	env := map[string]string{"HOME": dir, "KUBECONFIG": filepath.Join(dir, "data", "kubeconfig")}
+	return timedServer{b, env, server.Process.Pid, stop}
+}
+
+func (s timedServer) kubectl(args ...string) float64 {
 	start := time.Now()
-	for _, command := range [][]string{
-		append([]string{"create", "deployment", "d", fmt.Sprint("--replicas=", replicas)}, args...),
-		{"rollout", "status", "deployment/d", "--timeout=30m"},
-	} {
-		if err := run(kubectl(func(name string) string { return env[name] }, command...)); err != nil {
-			b.Fatal(err)
-		}
+	if err := run(kubectl(func(name string) string { return s.env[name] }, args...)); err != nil {
+		s.b.Fatal(err)
 	}
-	c.rollout = time.Since(start).Seconds()
-	c.rolloutCPU, _ = processUsage(b, server.Process.Pid)
-	const samples = 60
-	for range samples {
-		time.Sleep(*observe / samples)
-		cpu, megabytes := processUsage(b, server.Process.Pid)
-		c.cores, c.megabytes = (cpu-c.rolloutCPU)/observe.Seconds(), c.megabytes+megabytes/samples
-	}
-	b.Logf("%s %q: %+.3v", filepath.Base(binary), args, c)
-	return c
+	return time.Since(start).Seconds()
+}
+
+func (s timedServer) rollOut(replicas int, args ...string) float64 {
+	return s.kubectl(append([]string{"create", "deployment", "d", fmt.Sprint("--replicas=", replicas)}, args...)...) +
+		s.kubectl("rollout", "status", "deployment/d", "--timeout=30m")
 }
 
 // processUsage returns a process's CPU seconds and anonymous resident memory. See proc(5).
