@@ -19,7 +19,7 @@ NODE_TOOLS ?= bin/node-tools/bin
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods drills golden reference scenarios recordings release clean
+.PHONY: help agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods drills golden reference scenarios recordings release clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -150,6 +150,10 @@ test-class: terminal bin/kuberow ## Run all tests of kuberow class serve (Linux,
 bench-class: terminal bin/kuberow ## Measure a class of 100 students: joining, memory and latency
 	$(CLASS) -run '^$$' -bench . -benchtime 1x ./golden/internal/class $(CLASS_SIZE)
 
+ROUNDS ?= 1
+bench-simulated: bin/kuberow $(KUBECTL) ## Measure start-up, kubectl and the cost of simulated pods (Linux); options: FOCUS, ROUNDS
+	$(E2E) go test -vet=off -run '^$$' -bench '$(or $(FOCUS),.)' -benchtime $(ROUNDS)x -timeout 1h ./golden/internal/pods
+
 bench-docker: bin/kuberow $(KUBECTL) ## Measure pod start-up, Service throughput and the agent's memory on Docker
 	$(E2E) KUBEROW_REQUIRE_DOCKER=1 go test -vet=off -run '^$$' -bench . -benchtime 15x ./golden/internal/datapath
 
@@ -167,6 +171,10 @@ load: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's throughput wi
 
 etcd: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's responses to random requests with etcd's; SEED repeats a run
 	bin/reference etcd $(if $(SEED),-seed $(SEED))
+
+measure: ## Run everything that the manual quotes, and write the figures into it (hours; as root); STEPS selects steps
+	go build -o bin/measure-manual ./golden/internal/measure
+	bin/measure-manual $(STEPS)
 
 soak: bin/kuberow ## Simulate two busy hours, and check that storage and latency stay bounded
 	$(E2E) KUBEROW_SOAK=2h go test -count=1 -timeout 60m -run TestWhatGrowsLevelsOff -v ./golden
