@@ -69,6 +69,9 @@ func (k *Kernel) NewContainer(config ContainerConfig) *Container {
 	if config.SharePIDs != nil {
 		c.pids, c.SharePIDs = config.SharePIDs.pids, nil
 	}
+	if config.FS != nil {
+		config.FS.Proc = c.procFile
+	}
 	c.memory = vfs.Quota{Limit: k.config.Limits.Memory, Parent: &k.memory}
 	hash := fnv.New64a()
 	hash.Write([]byte(config.ID))

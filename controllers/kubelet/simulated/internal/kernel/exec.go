@@ -28,8 +28,11 @@ const (
 
 // Binary returns an executable file that runs the entry of ContainerConfig.Programs with the file's base name.
 func Binary(file string) vfs.Entry {
-	return vfs.Entry{Path: file, Mode: 0o755, Data: []byte(binaryPrefix + path.Base(file) + "\n")}
+	return vfs.Entry{Path: file, Mode: 0o755, Data: Executable(path.Base(file))}
 }
+
+// Executable returns the content of a file that runs an entry of ContainerConfig.Programs.
+func Executable(program string) []byte { return []byte(binaryPrefix + program + "\n") }
 
 // LookPath finds an executable file in a list of directories like PATH.
 func (p *Process) LookPath(name, directories string) (string, error) {

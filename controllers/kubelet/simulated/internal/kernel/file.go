@@ -118,11 +118,8 @@ func (p *Process) Path(name string) string {
 	if name = p.absolute(name); p.Kernel().current != p {
 		return name
 	}
-	p.payForLookups(0)
-	if strings.HasPrefix(name, "/proc/") || strings.HasPrefix(name, "/sys/") {
-		if _, err := p.FS().Lstat(name); err != nil {
-			p.NotSimulated("the file %s", name)
-		}
+	if p.payForLookups(0); p.lacksSystemFile(name) {
+		p.NotSimulated("the file %s", name)
 	}
 	return name
 }
@@ -144,6 +141,9 @@ func (p *Process) Open(name string, flag vfs.Flag) (*File, error) {
 	if file.Stat().Mode()&fs.ModeDevice != 0 {
 		defer file.Close()
 		return p.openDevice(file.Path())
+	}
+	if statusPath.MatchString(file.Path()) { // grep would hide that fields are missing
+		p.session.report("a simulated process's status has only its name, IDs and capabilities")
 	}
 	return p.NewFile(file, file, func() { file.Close() }), nil
 }

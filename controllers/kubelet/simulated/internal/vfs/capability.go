@@ -17,6 +17,7 @@ const (
 	CapSetGID      Capabilities = 1 << 6
 	CapSetUID      Capabilities = 1 << 7
 	CapNetRaw      Capabilities = 1 << 13
+	CapSysPtrace   Capabilities = 1 << 19
 
 	// DefaultCapabilities is what containerd grants.
 	DefaultCapabilities Capabilities = 0xa80425fb
@@ -69,4 +70,10 @@ func (u User) Capabilities() (effective, bounding Capabilities) {
 func (u User) Can(want Capabilities) bool {
 	effective, _ := u.Capabilities()
 	return effective&want == want
+}
+
+// CanTrace reports whether the user may look into a process of another, as Linux decides for /proc/PID/root.
+func (u User) CanTrace(other User) bool {
+	theirs, _ := other.Capabilities()
+	return u.Can(CapSysPtrace) || u.UID == other.UID && u.GID == other.GID && u.Can(theirs)
 }

@@ -34,6 +34,8 @@ type Mount struct {
 // FS is a container's view of its volumes. Its methods take absolute paths.
 type FS struct {
 	User User
+	// Proc, if set, generates /proc. It receives a path relative to that, and returns nil if there is no such file.
+	Proc func(name string) *ProcFile
 
 	now    func() time.Time
 	mounts []Mount // sorted by path, so a mount follows those that contain it
@@ -82,7 +84,7 @@ func (f *FS) mountPoint(name string) string {
 }
 
 // As returns the same files as another user sees them.
-func (f *FS) As(user User) *FS { return &FS{User: user, now: f.now, mounts: f.mounts} }
+func (f *FS) As(user User) *FS { return &FS{User: user, Proc: f.Proc, now: f.now, mounts: f.mounts} }
 
 // Mounts returns the mount table, which the caller must not modify.
 func (f *FS) Mounts() []Mount { return f.mounts }
@@ -113,6 +115,7 @@ type location struct {
 	path  string
 	mount *Mount
 	node  *node
+	list  func() []string // the names in a directory below /proc
 }
 
 func (l location) inVolume() string {
@@ -132,6 +135,9 @@ func (f *FS) holdsMount(dir string) bool {
 
 // locate looks up a clean path without symbolic links.
 func (f *FS) locate(name string) location {
+	if f.Proc != nil && Within(name, "/proc") {
+		return f.locateInProc(name)
+	}
 	at := location{path: name}
 	for i := range f.mounts {
 		if Within(name, f.mounts[i].Path) {
@@ -223,6 +229,8 @@ func (f *FS) owns(n *node) bool    { return f.User.Can(CapFOwner) || f.User.UID 
 
 func (f *FS) permits(n *node, want fs.FileMode) bool {
 	switch {
+	case n.mode&ModeDenied != 0:
+		return false
 	case f.User.Can(CapDACOverride):
 		return want&MayExecute == 0 || n.mode&(fs.ModeDir|0o111) != 0
 	case f.User.UID == n.uid:
@@ -308,6 +316,18 @@ func (f *FS) ReadDir(name string) ([]Info, error) {
 	if err := f.check(at, MayRead); err != nil {
 		return nil, err
 	}
+	var list []Info
+	for _, child := range f.names(at) {
+		list = append(list, f.locate(path.Join(at.path, child)).node.info(child))
+	}
+	return list, nil
+}
+
+// names returns the sorted names in a directory, including its mount points.
+func (f *FS) names(at location) []string {
+	if at.list != nil {
+		return slices.Sorted(slices.Values(at.list()))
+	}
 	names := slices.Collect(maps.Keys(at.node.children))
 	for _, m := range f.mounts {
 		if m.Path != at.path && Within(m.Path, at.path) {
@@ -316,9 +336,5 @@ func (f *FS) ReadDir(name string) ([]Info, error) {
 		}
 	}
 	slices.Sort(names)
-	var list []Info
-	for _, child := range slices.Compact(names) {
-		list = append(list, f.locate(path.Join(at.path, child)).node.info(child))
-	}
-	return list, nil
+	return slices.Compact(names)
 }

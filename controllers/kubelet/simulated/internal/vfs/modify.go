@@ -92,7 +92,7 @@ func (f *FS) pair(oldName, newName string) (from, to location, err error) {
 	if to, err = f.resolve(newName, false); err != nil {
 		return from, to, err
 	}
-	if f.parent(from).mount != f.parent(to).mount {
+	if *f.parent(from).mount != *f.parent(to).mount {
 		return from, to, ErrCrossDevice
 	}
 	return from, to, f.check(f.parent(to), MayWrite)
@@ -106,7 +106,7 @@ func (f *FS) Link(oldName, newName string) error {
 		return err
 	case from.node.mode.IsDir():
 		return ErrNotPermitted
-	case from.mount != to.mount:
+	case *from.mount != *to.mount:
 		return ErrCrossDevice
 	}
 	return f.insert(to, from.own())
@@ -117,7 +117,7 @@ func (f *FS) checkRemove(at location) error {
 	switch err := f.check(parent, MayWrite); {
 	case err != nil:
 		return err
-	case f.holdsMount(at.path):
+	case f.holdsMount(at.path) || at.path == at.mount.Path:
 		return ErrBusy
 	case parent.node.mode&fs.ModeSticky != 0 && !f.owns(at.node) && !f.owns(parent.node):
 		return ErrNotPermitted
