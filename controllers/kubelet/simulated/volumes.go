@@ -2,9 +2,11 @@ package simulated
 
 import (
 	"context"
+	"fmt"
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -91,7 +93,7 @@ func (p *pod) localVolume(m kubelet.Mount) *vfs.Volume {
 	case p.volumes[m.Volume] != nil:
 	case m.Files != nil:
 		name, files := m.Volume, m.Files
-		p.volumes[name] = vfs.NewDeferred(0, func() []vfs.Entry { return p.projectedEntries(name, files, p.created) })
+		p.volumes[name] = vfs.NewDeferred(0, func() []vfs.Entry { return p.linkedEntries(name, files, p.created) })
 	default:
 		p.volumes[m.Volume] = p.newEmptyDir(m)
 	}
@@ -160,11 +162,29 @@ func (p *pod) projectedEntries(volume string, files []kubelet.File, now time.Tim
 	return append(entries, p.tokenEntries(p.volumeSource(volume).Projected)...)
 }
 
+// linkedEntries lays the files out as a kubelet does, so that it can replace all at once: they are in a directory that
+// is named after the time, the link ..data leads to that, and each visible name is a link through ..data.
+func (p *pod) linkedEntries(volume string, files []kubelet.File, now time.Time) []vfs.Entry {
+	plain := p.projectedEntries(volume, files, now)
+	root := plain[0]
+	dir := fmt.Sprintf("..%s.%09d", now.UTC().Format("2006_01_02_15_04_05"), now.Nanosecond())
+	link := func(name, target string) vfs.Entry {
+		return vfs.Entry{Path: name, Mode: fs.ModeSymlink | 0o777, GID: root.GID, ModTime: now, Data: []byte(target)}
+	}
+	entries := []vfs.Entry{root, {Path: dir, Mode: fs.ModeDir | 0o755, GID: root.GID, ModTime: now}, link("..data", dir)}
+	for _, e := range plain[1:] {
+		visible, _, _ := strings.Cut(path.Clean(e.Path), "/")
+		e.Path = path.Join(dir, e.Path)
+		entries = append(entries, e, link(visible, "..data/"+visible))
+	}
+	return entries
+}
+
 // UpdateFiles replaces the files of a volume.
 func (r *Runtime) UpdateFiles(_ context.Context, uid types.UID, volume string, files []kubelet.File) error {
 	r.withPod(uid, func(p *pod) {
 		if v := p.volumes[volume]; v != nil {
-			v.Replace(p.projectedEntries(volume, files, r.kernel.Now())...)
+			v.Replace(p.linkedEntries(volume, files, r.kernel.Now())...)
 		}
 	})
 	return nil
