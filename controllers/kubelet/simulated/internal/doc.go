@@ -3,7 +3,7 @@
 //   - vfs: files and volumes
 //   - kernel: processes, time and limits
 //   - options, coreutils, shell: command lines, programs and scripts
-//   - network, nettools, servers: connections between pods, clients and servers
+//   - network, nettools, servers, redis: connections between pods, clients and servers
 //   - images: which programs and files each image has
 //
 // None of them uses the host's files, processes, network, clock or randomness. This package's test enforces that.

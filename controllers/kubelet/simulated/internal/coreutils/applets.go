@@ -8,7 +8,7 @@ crc32 crond crontab cryptpw cttyhack dc deallocvt delgroup deluser depmod devmem
 dnsdomainname dos2unix dpkg dpkg-deb dumpkmap dumpleases ed eject envdir envuidgid ether-wake expand factor
 fakeidentd fallocate fatattr fbset fbsplash fdflush fdformat fdisk fgconsole findfs flock fold free freeramdisk fsck
 fsck.minix fsfreeze fstrim fsync ftpd ftpget ftpput fuser getconf getfattr getopt getty gunzip gzip halt hd hdparm
-hexdump hexedit hostid httpd hush hwclock i2cdetect i2cdump i2cget i2cset i2ctransfer ifconfig ifdown ifenslave
+hexedit hostid httpd hush hwclock i2cdetect i2cdump i2cget i2cset i2ctransfer ifconfig ifdown ifenslave
 ifplugd ifup inetd init insmod install ionice iostat ip ipaddr ipcalc ipcrm ipcs iplink ipneigh iproute iprule
 iptunnel kbd_mode klogd last less link linux32 linux64 linuxrc loadfont loadkmap logger login logname logread
 losetup lpd lpq lpr lsattr lsmod lsof lspci lsscsi lsusb lzcat lzma lzop makedevs makemime man mdev mesg microcom

@@ -48,6 +48,7 @@ var programs = map[string]program{
 	"grep":      {grep, grepFlags, 0},
 	"groups":    {groups, "", 0},
 	"head":      {head, options.Count + "n= c= q v", 0},
+	"hexdump":   {hexdump, "C v n=", 0},
 	"hostname":  {hostname, "i f|fqdn s d", 0},
 	"id":        {id, "u g G n r", 0},
 	"kill":      {kill, ownFlags, 1},

@@ -47,7 +47,7 @@ var catalog = []*definition{
 	nginx(alpine).forTags(alpineTag), nginx(debian),
 	unprivilegedNginx(alpine).forTags(alpineTag), unprivilegedNginx(debian),
 	apache(alpine).forTags(alpineTag), apache(debian),
-	redis(alpine).forTags(alpineTag), redis(debian),
+	redisImage(alpine).forTags(alpineTag), redisImage(debian),
 
 	entrypoint("pause", nil, "/pause", servers.Pause).withUser(65535).withMemory(mib / 4),
 	entrypoint("agnhost", alpine, "/agnhost", servers.Agnhost, "pause").with("/usr/bin/agnhost", servers.Agnhost).
@@ -70,6 +70,7 @@ var catalog = []*definition{
 
 	node("kubernetes-bootcamp jocatalin/kubernetes-bootcamp", servers.Bootcamp(2)).forTags(secondVersion),
 	node("kubernetes-bootcamp jocatalin/kubernetes-bootcamp", servers.Bootcamp(1)),
+	node("bmuschko/web-app", servers.DatabaseClient).forTags(regexp.MustCompile(`^1\.0\.1$`)),
 	node("node-hello", servers.Greeting(":8080", "Hello Kubernetes!")),
 	node("dgkanatsios/simpleapp", servers.Greeting(":8080", "Hello world from $HOSTNAME and version 2.0\n")),
 }
@@ -135,12 +136,14 @@ func apache(b *base) *definition {
 		withTools("ab apachectl htpasswd httpd").withMemory(6 * mib)
 }
 
-func redis(b *base) *definition {
+func redisImage(b *base) *definition {
 	script := servers.EntrypointOrOperands("redis-server")
 	d := entrypoint("redis", b, "/usr/local/bin/docker-entrypoint.sh", script, "redis-server")
 	d.Dir, d.user = "/data", "redis:x:999:999::/home/redis:/bin/sh"
 	d.versionVariable, d.latest = "REDIS_VERSION", "8.0.0"
-	return d.with("/usr/local/bin/redis-server", servers.Redis).withTools("redis-benchmark redis-cli redis-sentinel")
+	d.files = append(binaries("/usr/local/bin", []string{"redis-server", "redis-cli"}),
+		vfs.Entry{Path: d.Dir, Mode: fs.ModeDir | 0o755, UID: 999, GID: 999})
+	return d.withTools("redis-benchmark redis-sentinel").withMemory(4 * mib)
 }
 
 func (d *definition) forTags(tags *regexp.Regexp) *definition {

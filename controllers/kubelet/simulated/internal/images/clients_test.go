@@ -61,6 +61,14 @@ var clientCases = []struct {
 	{"nslookup -type=a web.default.svc.cluster.local", 0, "Server:\t\t10.96.0.10\n*Address: 10.96.1.1\n\n"},
 	{"nslookup web", 1, "*Address: 10.96.1.1\n*web.svc.cluster.local: NXDOMAIN\n\n"},
 	{"nslookup web 203.0.113.1", 1, ";; connection timed out*not simulated\n"},
+	{"ip a", 0, "1: lo: *inet 127.0.0.1/8 *2: eth0: *ether 0a:58:0a:f4:00:05 *inet 10.244.0.5/32 scope global eth0\n*"},
+	{"ip -4 addr show dev eth0", 0, "2: eth0: * UP\n    inet 10.244.0.5/32 *forever\n"},
+	{"ip link show lo", 0, "1: lo: *brd 00:00:00:00:00:00\n"},
+	{"ip link show eth1", 1, "ip: can't find device 'eth1'\n"},
+	{"ip route", 0, "default via 169.254.1.1 dev eth0\n*"},
+	{"ip link set eth0 down", 126, "kuberow: ip link set eth0 down is not simulated\n"},
+	{"ip addr add 10.0.0.1/8", 126, "*not simulated\n"},
+	{"ip neigh", 126, "*not simulated\n"},
 	{"ping -c2 10.244.0.1", 0, "*seq=1*2 packets received, 0% packet loss\n"},
 	{"ping -w2 web", 1, "*2 packets transmitted, 0 packets received*"},
 	{"ping -c1 10.244.0.4", 1, "*100% packet loss\n"},
@@ -107,6 +115,7 @@ func FuzzPrograms(f *testing.F) {
 	imageOf := map[string]string{
 		"wget": "busybox", "nc": "busybox", "nslookup": "busybox", "ping": "busybox", "httpd": "busybox",
 		"curl": "nginx:alpine", "nginx": "nginx:alpine", "stress": "polinux/stress", "redis-server": "redis:alpine",
+		"redis-cli": "redis:alpine", "ip": "busybox", "dig": "nicolaka/netshoot", "apk": "alpine",
 	}
 	names := slices.Sorted(maps.Keys(imageOf))
 	for _, test := range clientCases {

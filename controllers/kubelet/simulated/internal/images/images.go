@@ -18,6 +18,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/coreutils"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/nettools"
+	"kuberow/controllers/kubelet/simulated/internal/redis"
 	"kuberow/controllers/kubelet/simulated/internal/servers"
 	"kuberow/controllers/kubelet/simulated/internal/shell"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
@@ -118,7 +119,10 @@ func (d *definition) build() {
 	d.Programs = coreutils.Programs()
 	maps.Copy(d.Programs, shell.Programs())
 	maps.Copy(d.Programs, nettools.Programs())
-	d.Programs["httpd"] = servers.BusyBoxHTTPD
+	maps.Copy(d.Programs, programs{
+		"apk": apk, "apt": apt, "apt-get": apt, bindLookup: nettools.BINDLookup, "httpd": servers.BusyBoxHTTPD,
+		"redis-cli": redis.Client, "redis-server": redis.Server,
+	})
 
 	entries := slices.Concat(directories(0o755, "/ /etc "+d.Dir), kernel.SystemFiles(),
 		d.base.entries(d.user), binaries("/usr/bin", strings.Fields(d.tools)), d.files)

@@ -60,7 +60,7 @@ func TestNginx(t *testing.T) {
 	web.check("rm"+page, 0, "*403 Forbidden*")
 	web.checkLog("*Permission denied*directory index of*")
 	web.check("wget", 127, "*not found\n")
-	web.check("apt-get update", 126, "*not simulated\n")
+	web.check("dpkg -l", 126, "*not simulated\n")
 	web.check("nginx", 1, "*Address already in use)\n")
 	web.FS.User.UID = 1000
 	web.check("nginx", 1, "*client_temp\" failed (13: Permission denied)\n")
@@ -71,12 +71,6 @@ func TestNginx(t *testing.T) {
 	if exit, done := web.Main().Result(); !done || exit.Code != 0 || len(web.host.Listeners()) > 0 {
 		t.Errorf("after quit: %+v, done: %v, listeners: %v", exit, done, web.host.Listeners())
 	}
-}
-
-func TestRedisIsAnOpenPort(t *testing.T) {
-	db := newCluster(t).run("db", "redis:4-alpine")
-	db.check("nc -v -w 2 localhost 6379", 0, "localhost (127.0.0.1:6379) open\n")
-	db.check("echo PING | nc localhost 6379", 0, "-ERR *not simulated\r\n")
 }
 
 func TestProbes(t *testing.T) {

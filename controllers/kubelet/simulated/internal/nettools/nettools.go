@@ -1,5 +1,5 @@
-// Package nettools implements the network clients of simulated containers: curl, getent, and BusyBox's wget, nc,
-// nslookup, ping and netstat.
+// Package nettools implements the network clients of simulated containers: curl, dig, getent, and BusyBox's wget, nc,
+// ip, nslookup, ping and netstat.
 package nettools
 
 import (
@@ -18,6 +18,7 @@ import (
 func Programs() map[string]kernel.Program {
 	return map[string]kernel.Program{
 		"curl": curl, "getent": getent, "nc": nc, "netstat": netstat, "nslookup": nslookup, "ping": ping, "wget": wget,
+		"dig": dig, "ip": ip,
 	}
 }
 

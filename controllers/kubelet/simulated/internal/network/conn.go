@@ -51,6 +51,9 @@ func (c *Conn) StartTLS() Certificate {
 	return c.listener.Certificate
 }
 
+// Server returns the process that listens for the connection, or nil for a server of the cluster itself.
+func (c *Conn) Server() *kernel.Process { return c.listener.owner }
+
 func (c *Conn) deadline() time.Time {
 	return Earliest(c.Deadline, After(c.network.kernel.Now(), c.Timeout))
 }

@@ -1,0 +1,141 @@
+package images
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/options"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
+)
+
+// Every image holds the implementations of all programs. Installing a package only creates the files that name them.
+
+// bindLookup is the implementation of BIND's nslookup. Its directory is not part of the installed file's name.
+const bindLookup = "bind/nslookup"
+
+// The programs of each package, separated by spaces.
+var (
+	commonPackages = map[string]string{
+		"bash": "bash", "ca-certificates": "", "coreutils": "", "curl": "curl", "grep": "grep", "iproute2": "ip",
+		"iputils-ping": "ping", "net-tools": "netstat", "netcat-openbsd": "nc", "procps": procps, "psmisc": "killall",
+		"sed": "sed", "tar": "tar", "wget": "wget",
+	}
+	aptPackages = map[string]string{
+		"bind9-dnsutils": "dig " + bindLookup, "dnsutils": "dig " + bindLookup, "bsdextrautils": "hexdump",
+		"netcat": "nc", "netcat-traditional": "nc", "redis-tools": "redis-cli",
+	}
+	apkPackages = map[string]string{
+		"bind-tools": "dig " + bindLookup, "iputils": "ping", "procps-ng": procps, "redis": "redis-cli redis-server",
+	}
+)
+
+// aptIndex exists after apt-get update. The real images have no package lists either.
+const aptIndex = "/var/lib/apt/lists/simulated"
+
+func apt(p *kernel.Process) int {
+	const failure = 100
+	o := options.Parse(p, p.Args[1:], "y|yes|assume-yes q|quiet no-install-recommends fix-missing")
+	verb, names := packageCommand(p, o, "update", "install", "upgrade", "clean")
+	_, noIndex := p.FS().Stat(aptIndex)
+	err := checkWritableRoot(p)
+	switch {
+	case errors.Is(err, vfs.ErrAccess):
+		err = fmt.Errorf("%w, are you root?", err)
+	case err != nil:
+	case verb == "update":
+		err = cmp.Or(p.FS().MkdirAll(path.Dir(aptIndex), 0o755), p.FS().WriteFile(aptIndex, nil, 0o644))
+	case verb == "install":
+		files := packageFiles(p, aptPackages, names)
+		if i := slices.IndexFunc(files, func(f packageFile) bool { return !f.present }); i >= 0 && noIndex != nil {
+			fmt.Fprintf(p.Stderr(), "E: Unable to locate package %s\n", files[i].owner)
+			return failure
+		}
+		err = install(p, files)
+	}
+	if err != nil {
+		fmt.Fprintf(p.Stderr(), "E: Could not write to the package database in /var/lib - %v\n", err)
+		return failure
+	}
+	return reportNoDownload(p, names)
+}
+
+func apk(p *kernel.Process) int {
+	const failure = 99
+	o := options.Parse(p, p.Args[1:], "no-cache U|update-cache|update u|upgrade q|quiet no-progress")
+	_, names := packageCommand(p, o, "update", "add", "upgrade")
+	err := checkWritableRoot(p)
+	if err == nil {
+		err = install(p, packageFiles(p, apkPackages, names))
+	}
+	if err != nil {
+		fmt.Fprintf(p.Stderr(), "ERROR: Failed to open apk database: %v\n", err)
+		return failure
+	}
+	return reportNoDownload(p, names)
+}
+
+// packageCommand returns one of the verbs and its packages. Only install and add take any.
+func packageCommand(p *kernel.Process, o *options.Options, verbs ...string) (verb string, names []string) {
+	if len(o.Operands) > 0 {
+		verb, names = o.Operands[0], o.Operands[1:]
+	}
+	if !slices.Contains(verbs, verb) || len(names) > 0 && verb != "install" && verb != "add" {
+		p.NotSimulated("%s", strings.Join(p.Args, " "))
+	}
+	return verb, names
+}
+
+func checkWritableRoot(p *kernel.Process) error {
+	if p.FS().User.UID != 0 {
+		return vfs.ErrAccess
+	}
+	return p.FS().Access("/usr/bin", vfs.MayWrite)
+}
+
+type packageFile struct {
+	path, program, owner string
+	present              bool
+}
+
+// packageFiles returns the files of the named packages. If one is unknown, it abandons the command.
+func packageFiles(p *kernel.Process, own map[string]string, names []string) (files []packageFile) {
+	known := maps.Clone(commonPackages)
+	maps.Copy(known, own)
+	for _, name := range names {
+		programs, ok := known[name]
+		if p.Step(1); !ok {
+			fmt.Fprintf(p.Stderr(), "kuberow: nothing was installed; these packages are available: %s\n",
+				strings.Join(slices.Sorted(maps.Keys(known)), " "))
+			p.NotSimulated("the package %s", name)
+		}
+		for program := range strings.FieldsSeq(programs) {
+			file := "/usr/bin/" + path.Base(program)
+			files = append(files, packageFile{file, program, name, p.FS().CheckExecutable(file) == nil})
+		}
+	}
+	return files
+}
+
+func install(p *kernel.Process, files []packageFile) error {
+	for _, f := range files {
+		if err := p.FS().WriteFile(f.path, kernel.Executable(f.program), 0o755); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func reportNoDownload(p *kernel.Process, names []string) int {
+	if len(names) == 0 {
+		p.Printf("kuberow: nothing was downloaded; packages provide the simulator's own programs\n")
+	} else {
+		p.Printf("kuberow: installed simulated versions of %s; nothing was downloaded\n", strings.Join(names, ", "))
+	}
+	return 0
+}
