@@ -36,6 +36,9 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 	if c.pod.spec.Spec.HostPID {
 		c.notSimulated("the node's operating system", "hostPID shows no other processes, and hostPath no system files")
 	}
+	if c.failsAsDatabase(config) {
+		return nil
+	}
 	if !c.image.Known && len(config.Command)+len(config.Args) == 0 || r.config.Inert && !c.trivial {
 		c.log.note(c.Started, fmt.Sprintf("simulated: container %s of pod %s/%s, image %s: "+
 			"nothing runs, this line is all there is", c.Name, c.pod.spec.Namespace, c.pod.spec.Name, c.Image))
@@ -57,6 +60,21 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 		return c.startFailed(err)
 	}
 	return nil
+}
+
+// failsAsDatabase starts a command that fails if the container is a database without its required variables. One that
+// was running before the server restarted keeps running.
+func (c *container) failsAsDatabase(config kubelet.ContainerConfig) bool {
+	if r := c.pod.runtime; c.pinned || r.config.KeepReady || r.reports.resuming {
+		return false
+	}
+	command := c.loggedCommand([]string{"docker-entrypoint.sh"})
+	command.Program = images.StartDatabase(c.Image, config.Command, config.Args, c.processes)
+	if command.OnExit = c.commandExited; command.Program == nil {
+		return false
+	}
+	_, err := c.processes.Start(command)
+	return err == nil
 }
 
 func (c *container) startFailed(err error) error {

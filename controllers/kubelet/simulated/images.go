@@ -14,6 +14,7 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated/internal/images"
 )
 
 // Nobody is asked whether an image exists: all do, but for those of which somebody says that they do not. That is
@@ -21,7 +22,8 @@ import (
 //	the pod, by its annotation simulate-missing-image,
 //	the cluster, by the ConfigMap simulated-registry in kube-system (kuberow fail image/busybox:1.38 writes it),
 //	the name itself: busybox:1.37.typo, nginx:no-such-tag,
-//	or an exercise that half the world has typed.
+//	an exercise that half the world has typed,
+//	or, unless pods are kept Ready, its likeness to a modelled image: ngnix, nginx:latests.
 
 // Registry is the ConfigMap whose key Missing has the images that do not exist, one on a line.
 const (
@@ -57,7 +59,7 @@ func (r *Runtime) missing(ctx context.Context, pod *corev1.Pod, image string) bo
 	full := FullName(image)
 	base := path.Base(full)
 	name, tag, _ := strings.Cut(base, ":")
-	if slices.Contains(typos, base) || absentName.MatchString(name) || absentTag.MatchString(tag) {
+	if slices.Contains(typos, base) || absentName.MatchString(name) || absentTag.MatchString(tag) || r.misspelling(full) != "" {
 		return true
 	}
 	said := pod.Annotations[simulate.MissingImage]
@@ -68,6 +70,13 @@ func (r *Runtime) missing(ctx context.Context, pod *corev1.Pod, image string) bo
 		}
 	}
 	return slices.ContainsFunc(strings.FieldsFunc(said, separates), func(s string) bool { return s == "*" || FullName(s) == full })
+}
+
+func (r *Runtime) misspelling(full string) string {
+	if r.config.KeepReady || r.config.Imported {
+		return ""
+	}
+	return images.Misspelling(full)
 }
 
 func separates(c rune) bool { return c == ',' || c == ' ' || c == '\n' }
@@ -82,7 +91,10 @@ func (r *Runtime) PullImage(ctx context.Context, pod *corev1.Pod, image string, 
 	if !r.missing(ctx, pod, image) {
 		return kubelet.Image{}, nil
 	}
-	full := FullName(image)
+	full, note := FullName(image), "simulated, see kuberow fail --help"
+	if why := r.misspelling(full); why != "" && !slices.Contains(typos, path.Base(full)) {
+		note = "simulated: " + why
+	}
 	return kubelet.Image{}, fmt.Errorf("rpc error: code = NotFound desc = failed to pull and unpack image %q: "+
-		"failed to resolve reference %q: %s: not found (simulated, see kuberow fail --help)", full, full, full)
+		"failed to resolve reference %q: %s: not found (%s)", full, full, full, note)
 }
