@@ -11,6 +11,7 @@ import (
 	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/disruption"
 	"kuberow/controllers/internal/garbagecollector"
+	"kuberow/controllers/internal/gateway"
 	"kuberow/controllers/internal/ingress"
 	"kuberow/controllers/internal/job"
 	"kuberow/controllers/internal/join"
@@ -91,11 +92,14 @@ func All(o Options) []Controller {
 		apiserver.PolicyStatus(o.CheckTypes),
 		service.LoadBalancer(),
 		ingress.New(),
+		gateway.New(),
 	}
 	if !o.RealNodes {
 		return all
 	}
-	virtual := []string{"node-fleet", "volume-provisioner-controller", "service-lb-controller", "ingress-controller"}
+	virtual := []string{
+		"node-fleet", "volume-provisioner-controller", "service-lb-controller", "ingress-controller", "gateway-controller",
+	}
 	return append(slices.DeleteFunc(all, func(c Controller) bool { return slices.Contains(virtual, c.Name) }),
 		node.IPAM(o.PodRanges),
 		volume.AttachDetach(),

@@ -199,7 +199,7 @@ func (r *Runtime) acceptInbound(conn net.Conn) {
 			agent.Abort(conn)
 		}
 	case host != nil && host.ServeIngress != nil:
-		host.ServeIngress(conn, to.Port() == 443)
+		host.ServeIngress(conn, to)
 	default:
 		agent.Abort(conn)
 	}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"net/textproto"
 	"net/url"
 	"strconv"
 	"strings"
@@ -19,6 +20,7 @@ import (
 type traceOptions struct {
 	dir, at, protocol, domain string
 	workload                  string // the kind of the source, unless it is a pod
+	headers                   []string
 	request                   trace.Request
 }
 
@@ -31,7 +33,8 @@ port. Each line names the deciding object and its last change. The trace stops a
 likely mistake, and exits with status 1. It reads only the database and sends no traffic.
 
 The source can also be a workload, such as deploy/web, which stands for its newest running pod.
-DESTINATION is HOST:PORT, pod/NAME:PORT, service/NAME:PORT, ingress/NAME or a URL. The default port is 80.
+DESTINATION is HOST:PORT, pod/NAME:PORT, service/NAME:PORT, ingress/NAME, gateway/NAME, httproute/NAME or a URL.
+The default port is 80, or that of a Gateway's listener.
 --at takes ` + moments + `.`,
 		Example: "  kuberow trace pod/client web:80\n  kuberow trace pod/client db.prod:5432 --at -5m\n" +
 			"  kuberow trace pod/client pod/syslog:514/udp\n  kuberow trace pod/client ingress/shop/cart",
@@ -47,7 +50,9 @@ DESTINATION is HOST:PORT, pod/NAME:PORT, service/NAME:PORT, ingress/NAME or a UR
 	namespaced(c, &o.request.Namespace)
 	c.Flags().StringVar(&o.at, "at", "now", "Revision or time to trace at")
 	c.Flags().StringVar(&o.protocol, "protocol", "TCP", "Protocol: TCP or UDP")
-	c.Flags().StringVar(&o.request.HTTPHost, "host", "", "Host header for an Ingress (default: that of its first rule)")
+	c.Flags().StringVar(&o.request.HTTPHost, "host", "", "Host header for an Ingress or route (default: its first)")
+	c.Flags().StringVar(&o.request.Method, "method", "", "HTTP method for a Gateway (default GET)")
+	c.Flags().StringArrayVarP(&o.headers, "header", "H", nil, "Header for a Gateway, as NAME:VALUE; can be repeated")
 	c.Flags().StringVar(&o.domain, "cluster-domain", server.DefaultConfig().ClusterDomain,
 		"DNS domain that the server was started with")
 	return cleansUpOnBrokenPipe(c)
@@ -75,7 +80,17 @@ func (o *traceOptions) parse(args []string) error {
 		return fmt.Errorf("the source must be one pod/NAME, or a workload such as deploy/NAME, got %q",
 			args[:len(args)-1])
 	}
-	o.request.Pod = name
+	o.request.Pod, o.request.Method, o.request.Header = name, strings.ToUpper(o.request.Method), textproto.MIMEHeader{}
+	for _, header := range o.headers {
+		name, value, ok := strings.Cut(header, ":")
+		if value = strings.TrimSpace(value); !ok {
+			return fmt.Errorf("invalid header %q; expected NAME:VALUE", header)
+		} else if strings.EqualFold(name, "Host") {
+			o.request.HTTPHost = value
+		} else {
+			o.request.Header.Add(name, value)
+		}
+	}
 	if err := o.parseDestination(args[len(args)-1]); err != nil {
 		return err
 	}
@@ -99,6 +114,7 @@ func (o *traceOptions) parseDestination(destination string) error {
 		return fmt.Errorf("invalid destination %q; expected HOST:PORT with a numeric port", destination)
 	}
 	r.Host, r.Path, r.Port = u.Hostname(), u.Path, 80
+	r.Query, r.DefaultPort = u.RawQuery, u.Port() == ""
 	switch suffix := strings.ToLower(u.Path); {
 	case u.Scheme == "https":
 		r.Port = 443

@@ -17,6 +17,8 @@ import (
 	"kuberow/internal/server"
 )
 
+const urlKinds = "service/NAME, ingress/NAME, gateway/NAME or httproute/NAME"
+
 type urlOptions struct {
 	dir, namespace, port, host string
 	https, all                 bool
@@ -25,17 +27,17 @@ type urlOptions struct {
 func urlCommand() *cobra.Command {
 	var o urlOptions
 	c := &cobra.Command{
-		Use:   "url (service/NAME | ingress/NAME)",
-		Short: "Print a URL that reaches a Service or Ingress from this machine",
-		Long: `Print a loopback URL for the first port of a Service or the first rule of an Ingress.
+		Use:   "url (service/NAME | ingress/NAME | gateway/NAME | httproute/NAME)",
+		Short: "Print a URL that reaches a Service, Ingress or Gateway from this machine",
+		Long: `Print a loopback URL for the first port of a Service or the first rule of an Ingress, Gateway or HTTPRoute.
 
-The server opens a free port for a ClusterIP Service, for each Ingress host, and if the usual port is unavailable.
+The server opens a free port for a ClusterIP Service, for each host of a rule, and if the usual port is unavailable.
 Such a URL needs no entry in the hosts file, and works until the server stops or the leader changes.`,
 		Example: "  curl $(kuberow url service/web)\n  kuberow url service/web --port metrics\n" +
 			"  kuberow url ingress/shop --all",
 		Args: func(c *cobra.Command, args []string) error {
 			if oneObject(c, args) != nil {
-				return misuse(c, "expected service/NAME or ingress/NAME")
+				return misuse(c, "expected "+urlKinds)
 			}
 			return nil
 		},
@@ -43,20 +45,24 @@ Such a URL needs no entry in the hosts file, and works until the server stops or
 	}
 	serverDir(c.Flags(), &o.dir)
 	namespaced(c, &o.namespace)
-	c.Flags().StringVar(&o.port, "port", "", "Name or number of the Service port")
-	c.Flags().StringVar(&o.host, "host", "", "Host of the Ingress rule")
-	c.Flags().BoolVar(&o.https, "https", false, "Connect to the Ingress with TLS")
+	c.Flags().StringVar(&o.port, "port", "", "Name or number of the Service port or the Gateway's listener")
+	c.Flags().StringVar(&o.host, "host", "", "Host of the rule")
+	c.Flags().BoolVar(&o.https, "https", false, "Connect to the Ingress or Gateway with TLS")
 	c.Flags().BoolVar(&o.all, "all", false, "List every port or rule with its URL")
 	return c
 }
 
 // networkKind returns the singular name of a kind that url or trace accepts, or "".
 func networkKind(spelling string) string {
-	switch strings.TrimSuffix(strings.ToLower(spelling), ".networking.k8s.io") {
+	switch strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(spelling), ".networking.k8s.io"), ".gateway") {
 	case "service", "services", "svc":
 		return "service"
 	case "ingress", "ingresses", "ing":
 		return "ingress"
+	case "gateway", "gateways", "gtw":
+		return "gateway"
+	case "httproute", "httproutes":
+		return "httproute"
 	case "pod", "pods", "po":
 		return "pod"
 	}
@@ -66,12 +72,12 @@ func networkKind(spelling string) string {
 func (o *urlOptions) run(c *cobra.Command, args []string) error {
 	kind, name, _ := strings.Cut(objectOf(args), "/")
 	switch kind = networkKind(kind); {
-	case kind != "service" && kind != "ingress":
-		return Usage("expected service/NAME or ingress/NAME, got %q; kubectl expose creates a Service", objectOf(args))
+	case kind == "" || kind == "pod":
+		return Usage("expected "+urlKinds+", got %q; kubectl expose creates a Service", objectOf(args))
 	case kind == "service" && (o.host != "" || o.https):
-		return misuse(c, "--host and --https apply only to an Ingress")
+		return misuse(c, "--host and --https apply only to an Ingress or a Gateway")
 	case kind == "ingress" && o.port != "":
-		return misuse(c, "--port applies only to a Service")
+		return misuse(c, "--port applies only to a Service or a Gateway")
 	}
 	urls, err := o.fetch(c.Context(), kind, name)
 	if err != nil {

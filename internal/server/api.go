@@ -163,7 +163,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	a.settings.Access = auth.Access{Authorizer: authz, Authenticator: a.keys.authn}
 	streams.Reader, streams.Authorizer = reader, authz
 	a.server.Guard(a.keys.authn, authz)
-	a.server.SetAdmission(append(plugins, a.policyWarning()))
+	a.server.SetAdmission(append(plugins, a.policyWarning(), a.gatewayWarning()))
 	if a.mode == replicated {
 		a.member.peers.ServeOthers(http.HandlerFunc(a.forwarded))
 	}

@@ -15,6 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/user"
@@ -35,7 +36,7 @@ func (c *controllerManager) startGateway(ctx context.Context) {
 	services, _ := netip.ParsePrefix(c.config.ServiceClusterIPRange) // validated
 	node, _ := netip.ParseAddr(c.config.AdvertiseAddress)
 	source := &modelSource{
-		store: c.store, reader: reader, log: c.log,
+		store: c.store, reader: reader, registry: c.api.registry, log: c.log,
 		model: &netmodel.Model{Addresses: netmodel.NewAddresses(c.config.ClusterDomain, services, node)},
 	}
 	config := gateway.Config{
@@ -146,8 +147,38 @@ func (a *apiServer) policyWarning() admission.Plugin {
 	}}
 }
 
-// URLsPath returns the URLs of a Service or an Ingress as a JSON list of [gateway.URL]. The parameters are namespace,
-// and either service and port, or ingress, host and https. The method is POST, because a request may open a port.
+// gatewayWarning warns a client that writes a Gateway API object that nothing will serve. The built-in class exists
+// only where its controller runs, so envtest and real nodes get no warning.
+func (a *apiServer) gatewayWarning() admission.Plugin {
+	return admission.Plugin{Name: "GatewayClassServed", Validate: func(request *admission.Attributes) error {
+		u, ok := request.Object.(*unstructured.Unstructured)
+		if !ok || u.GroupVersionKind().Group != build.Gateways.Group || request.Subresource != "" {
+			return nil
+		}
+		classes, _ := request.Reader.List(request.Ctx, build.GatewayClasses, "", nil) // a warning is optional
+		var objects build.Objects
+		if objects.Add(classes...); objects.Abandoned(build.GatewayClass) != "" {
+			return nil
+		}
+		var warning string
+		switch objects.Add(u); u.GetKind() {
+		case "GatewayClass":
+			warning = objects.Abandoned(u.GetName())
+		case "Gateway":
+			class, _, _ := unstructured.NestedString(u.Object, "spec", "gatewayClassName")
+			warning = objects.Abandoned(class)
+		case "BackendTLSPolicy", "ListenerSet":
+			warning = "the built-in GatewayClass ignores the kind " + u.GetKind()
+		}
+		if warning != "" {
+			request.Warn("kuberow: " + warning)
+		}
+		return nil
+	}}
+}
+
+// URLsPath returns an object's URLs as a JSON list of [gateway.URL]. The parameters are namespace; one of service,
+// ingress, gateway and httproute; and port, host and https. The method is POST, because a request may open a port.
 const URLsPath = "/urls"
 
 func (a *apiServer) serveURLs(w http.ResponseWriter, r *http.Request) {
@@ -169,12 +200,18 @@ func (a *apiServer) findURLs(r *http.Request) (urls []gateway.URL, err error) {
 		return nil, err
 	}
 	query := r.URL.Query()
-	resource, name := build.Services, query.Get("service")
-	if name == "" {
-		resource, name = build.Ingresses, query.Get("ingress")
+	var resource schema.GroupResource
+	var name string
+	resources := []schema.GroupResource{build.Services, build.Ingresses, build.Gateways, build.HTTPRoutes}
+	for i, kind := range []string{"service", "ingress", "gateway", "httproute"} {
+		if name == "" {
+			resource, name = resources[i], query.Get(kind)
+		}
 	}
 	if name == "" {
-		return nil, apierrors.NewBadRequest("the parameter service or ingress is required")
+		return nil, apierrors.NewBadRequest("the parameter service, ingress, gateway or httproute is required")
+	} else if a.registry.Get(resource) == nil {
+		return nil, apierrors.NewBadRequest("the Gateway API CRDs are not installed; run kuberow install gateway-api")
 	}
 	obj, err := a.server.Reader().Get(r.Context(), resource, cmp.Or(query.Get("namespace"), "default"), name)
 	if err != nil {
@@ -185,6 +222,9 @@ func (a *apiServer) findURLs(r *http.Request) (urls []gateway.URL, err error) {
 		urls, err = g.ServiceURLs(obj, query.Get("port"))
 	case *networkingv1.Ingress:
 		urls, err = g.IngressURLs(obj, query.Get("host"), query.Get("https") == "true")
+	case *unstructured.Unstructured:
+		urls, err = g.RouteURLs(obj.GetKind(), build.Ref(obj), query.Get("host"), query.Get("port"),
+			query.Get("https") == "true")
 	}
 	if err != nil {
 		return nil, apierrors.NewBadRequest(err.Error())

@@ -16,9 +16,10 @@ import (
 
 // modelSource builds the network model on demand, so a cluster without traffic does not pay for it.
 type modelSource struct {
-	store  *sqlstore.Store
-	reader kinds.Reader
-	log    *slog.Logger
+	store    *sqlstore.Store
+	reader   kinds.Reader
+	registry *kinds.Registry
+	log      *slog.Logger
 
 	mu       sync.Mutex
 	model    *netmodel.Model // never nil
@@ -33,6 +34,9 @@ func (s *modelSource) current(ctx context.Context) *netmodel.Model {
 	if !s.validAt(ctx, revision) {
 		var objects build.Objects
 		for _, resource := range build.Resources {
+			if s.registry.Get(resource) == nil { // its CRD is not installed
+				continue
+			}
 			list, err := s.reader.List(ctx, resource, "", nil)
 			if err != nil {
 				if ctx.Err() == nil {

@@ -35,7 +35,7 @@ func (g *Gateway) serveTCP(socket *net.TCPListener, b binding) {
 		case b.frontend.IsValid():
 			go g.forwardTCP(conn, b)
 		default:
-			g.proxy.take(conn, b.secure, b.host)
+			g.proxy.take(conn, b.entry, b.host)
 		}
 	}
 }

@@ -1,5 +1,5 @@
 // Package gateway connects the host to the cluster's network. It listens on the loopback interface for node ports,
-// load balancers and Ingresses, and is the HTTP proxy of the built-in IngressClass.
+// load balancers, Ingresses and Gateways, and is the HTTP proxy of the built-in IngressClass and GatewayClass.
 //
 // A gateway lasts for one leadership term. Its ports depend on the host, so they are never stored in an object.
 package gateway
@@ -58,11 +58,11 @@ type binding struct {
 	port     uint16 // 0 for any free port; such a binding is opened only when its URL is requested
 	protocol netmodel.Protocol
 
-	service  netmodel.Ref // zero for the Ingress proxy
+	service  netmodel.Ref // zero for Ingresses
 	frontend netip.AddrPort
 
-	secure bool   // the Ingress proxy expects TLS
-	host   string // the Ingress host that requests for localhost stand for
+	entry netmodel.Entry // of the proxy, if there is no frontend
+	host  string         // the route's host that requests for localhost stand for
 }
 
 func (b binding) onFreePort() binding {

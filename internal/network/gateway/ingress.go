@@ -22,7 +22,7 @@ func (g *Gateway) SyncIngress(ing netmodel.Ref) []error {
 		for _, secure := range []bool{false, true} {
 			shared := g.ingressBinding("", secure)
 			wanted = append(wanted, shared, g.ingressBinding(route.Host, secure))
-			if route.Ingress != ing || slices.Contains(needed, shared) {
+			if route.Owner != ing || slices.Contains(needed, shared) {
 				continue
 			}
 			if !secure || len(m.TLS) > 0 {
@@ -37,7 +37,7 @@ func (g *Gateway) SyncIngress(ing netmodel.Ref) []error {
 // ingressBinding returns the shared port for the empty host. Any other host gets a port of its own, so that a browser
 // can reach it without resolving its name.
 func (g *Gateway) ingressBinding(host string, secure bool) binding {
-	b := binding{protocol: netmodel.TCP, secure: secure, host: strings.Replace(host, "*", "wildcard", 1)}
+	b := binding{protocol: netmodel.TCP, entry: netmodel.Entry{Secure: secure}, host: netmodel.SampleHost(host)}
 	switch {
 	case host == "" && secure:
 		b.port = g.config.HTTPSPort
@@ -53,7 +53,7 @@ func (g *Gateway) IngressURLs(ing *networkingv1.Ingress, only string, secure boo
 	served := false
 	for i := range m.Routes {
 		route := &m.Routes[i]
-		if route.Ingress != build.Ref(ing) {
+		if route.Owner != build.Ref(ing) {
 			continue
 		}
 		served = true
@@ -85,9 +85,9 @@ func (g *Gateway) routeURL(m *netmodel.Model, route *netmodel.Route, secure bool
 		u.URL += (&url.URL{Path: route.Path}).EscapedPath()
 	}
 	u.Target = cmp.Or(route.Host, "*") + cmp.Or(route.Path, " (default backend)")
-	u.Warning = cmp.Or(routeProblem(route), policyProblem(m, m.Addresses.Ingress, &route.Backend))
-	if winner := m.Route(b.host, route.Path); winner != nil && winner.Ingress != route.Ingress {
-		u.Warning = fmt.Sprintf("Ingress %s takes precedence for %s", winner.Ingress, u.Target)
+	u.Warning = routeProblem(m, route)
+	if winner := m.Route(b.host, route.Path); winner != nil && winner.Owner != route.Owner {
+		u.Warning = fmt.Sprintf("Ingress %s takes precedence for %s", winner.Owner, u.Target)
 	}
 	if secure && u.Warning == "" {
 		if _, err := g.certificate(g.ctx, b.host); err != nil {

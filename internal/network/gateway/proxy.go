@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/netip"
+	"net/textproto"
 	"net/url"
 	"strings"
 	"time"
@@ -19,7 +20,7 @@ import (
 	"kuberow/internal/network/netmodel"
 )
 
-// proxy routes HTTP requests by the Ingress rules. Connections from the host and from pods share one server.
+// proxy routes HTTP requests for Ingresses and Gateways. Connections from the host and from pods share one server.
 type proxy struct {
 	gateway   *Gateway
 	incoming  connQueue
@@ -47,15 +48,18 @@ func newProxy(g *Gateway) *proxy {
 func (p *proxy) serve() { _ = p.server.Serve(p.incoming) } // the queue fails only when the term is over
 
 // ServeIngress implements [netmodel.Host.ServeIngress].
-func (g *Gateway) ServeIngress(conn net.Conn, secure bool) { go g.proxy.take(conn, secure, "") }
+func (g *Gateway) ServeIngress(conn net.Conn, to netip.AddrPort) {
+	go func() { // the model may have to be built
+		entry, _ := g.config.Model().Entry(to)
+		g.proxy.take(conn, entry, "")
+	}()
+}
 
 // take serves a connection. If alias is not empty, it replaces localhost as the requested host.
-func (p *proxy) take(conn net.Conn, secure bool, alias string) {
-	if alias != "" {
-		conn = aliasConn{conn, alias}
-	}
-	if secure {
-		conn = tls.Server(conn, p.gateway.tlsConfig(alias))
+func (p *proxy) take(conn net.Conn, entry netmodel.Entry, alias string) {
+	conn = entryConn{conn, entryAddr{conn.LocalAddr(), entry, alias}}
+	if entry.Secure {
+		conn = tls.Server(conn, p.gateway.tlsConfig(entry, alias))
 	}
 	select {
 	case p.incoming.conns <- conn:
@@ -65,36 +69,40 @@ func (p *proxy) take(conn net.Conn, secure bool, alias string) {
 }
 
 func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	local, _ := r.Context().Value(http.LocalAddrContextKey).(aliasAddr)
-	m, host := p.gateway.config.Model(), effectiveHost(r.Host, local.alias)
-	route := m.Route(host, r.URL.Path)
-	if route == nil {
-		respond(w, http.StatusNotFound, fmt.Sprintf("no Ingress rule matches host %q and path %q", host, r.URL.Path))
-		return
-	}
+	local, _ := r.Context().Value(http.LocalAddrContextKey).(entryAddr)
 	client, _ := netip.ParseAddrPort(r.RemoteAddr)
-	endpoint, err := p.gateway.pick(m, &route.Backend, client.Addr())
-	if err != nil {
-		respond(w, http.StatusServiceUnavailable, routeProblem(route))
+	g, host := p.gateway, effectiveHost(r.Host, local.alias)
+	d := g.balancer.Decide(g.config.Model(), netmodel.Request{
+		Entry: local.entry, Client: client.Addr(),
+		Method: r.Method, Host: host, URL: r.URL, Header: textproto.MIMEHeader(r.Header),
+	}, g.config.Now())
+	if d.Status != 0 {
+		d.EditResponse(textproto.MIMEHeader(w.Header()))
+		if isLocal(r.Host) { // the listener's own port is not the one on the host
+			listener := fmt.Sprintf("%s:%d", netmodel.HostName(host), local.entry.Gateway.Port())
+			replaceHost(w.Header(), "Location", scheme(r.TLS != nil), listener, r.Host)
+		}
+		respond(w, d.Status, d.Reason)
 		return
 	}
 	forwarder := httputil.ReverseProxy{
 		Transport: p.transport, ErrorLog: p.server.ErrorLog,
-		Rewrite: func(pr *httputil.ProxyRequest) { rewrite(pr, host, endpoint) },
+		Rewrite: func(pr *httputil.ProxyRequest) { rewrite(pr, host, &d) },
 		ModifyResponse: func(response *http.Response) error {
+			d.EditResponse(textproto.MIMEHeader(response.Header))
 			replaceHost(response.Header, "Location", scheme(r.TLS != nil), host, r.Host)
 			return nil
 		},
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
-			backendFailed(w, fmt.Sprintf("endpoint %s of Service %s", endpoint, route.Backend.Service), err)
+			backendFailed(w, fmt.Sprintf("endpoint %s of Service %s", d.Endpoint, d.Service), err)
 		},
 	}
 	forwarder.ServeHTTP(w, r)
 }
 
-func rewrite(r *httputil.ProxyRequest, host string, endpoint netip.AddrPort) {
-	r.Out.URL.Scheme, r.Out.URL.Host, r.Out.URL.RawQuery = "http", endpoint.String(), r.In.URL.RawQuery
-	r.Out.Host = host
+func rewrite(r *httputil.ProxyRequest, host string, d *netmodel.Decision) {
+	*r.Out.URL = d.URL
+	r.Out.URL.Host = d.Endpoint.String()
 	// Backends trust these headers, so none may come from the client.
 	maps.DeleteFunc(r.Out.Header, func(name string, _ []string) bool { return strings.HasPrefix(name, "X-Forwarded-") })
 	r.SetXForwarded()
@@ -104,6 +112,7 @@ func rewrite(r *httputil.ProxyRequest, host string, endpoint netip.AddrPort) {
 	for _, name := range []string{"Origin", "Referer"} { // servers compare these with Host
 		replaceHost(r.Out.Header, name, scheme(r.In.TLS != nil), r.In.Host, host)
 	}
+	r.Out.Host = d.EditRequest(textproto.MIMEHeader(r.Out.Header))
 }
 
 // replaceHost translates a URL in a header between an Ingress host and the local address that stands for it.
@@ -134,20 +143,25 @@ func scheme(secure bool) string {
 	return "http"
 }
 
+func isLocal(host string) bool {
+	name := netmodel.HostName(host)
+	return name == "" || name == "localhost" || name == loopback.String()
+}
+
 func effectiveHost(requested, alias string) string {
-	name := netmodel.HostName(requested)
-	if alias != "" && (name == "" || name == "localhost" || name == loopback.String()) {
+	if alias != "" && isLocal(requested) {
 		return alias
 	}
 	return requested
 }
 
-// routeProblem returns why a route cannot serve requests, or "".
-func routeProblem(route *netmodel.Route) string {
-	if route.Problem == "" && len(route.Backend.Endpoints) == 0 {
-		return noEndpoints(route.Backend.Service)
+// routeProblem returns why a route cannot serve all of its requests, or "".
+func routeProblem(m *netmodel.Model, route *netmodel.Route) (problem string) {
+	for _, target := range route.Targets {
+		_, reason := target.Failure(netmodel.Entry{})
+		problem = cmp.Or(problem, reason, policyProblem(m, m.Addresses.Ingress, &target.Backend))
 	}
-	return route.Problem
+	return problem
 }
 
 func noEndpoints(service netmodel.Ref) string {
@@ -166,18 +180,19 @@ func respond(w http.ResponseWriter, status int, reason string) {
 	http.Error(w, fmt.Sprintf("%d %s: %s", status, http.StatusText(status), reason), status)
 }
 
-// aliasConn passes its alias to the handler in its local address, which TLS and HTTP/2 both preserve.
-type aliasConn struct {
+// entryConn tells the handler where it entered in its local address, which TLS and HTTP/2 both preserve.
+type entryConn struct {
 	net.Conn
-	alias string
+	local entryAddr
 }
 
-type aliasAddr struct {
+type entryAddr struct {
 	net.Addr
+	entry netmodel.Entry
 	alias string
 }
 
-func (c aliasConn) LocalAddr() net.Addr { return aliasAddr{c.Conn.LocalAddr(), c.alias} }
+func (c entryConn) LocalAddr() net.Addr { return c.local }
 
 // connQueue is a net.Listener for connections that were accepted elsewhere.
 type connQueue struct {

@@ -26,6 +26,9 @@ type URL struct {
 // SyncService opens and closes a Service's listeners, and returns an error for each port that is unavailable.
 // svc is nil if the Service has been deleted.
 func (g *Gateway) SyncService(ref netmodel.Ref, svc *corev1.Service) []error {
+	if svc != nil && svc.Labels[build.ProxyNameLabel] == build.GatewayProxy {
+		return nil // the ports that RouteURLs opened last as long as the Gateway's Service
+	}
 	var wanted []binding
 	if svc != nil && build.Proxied(svc) {
 		for _, port := range svc.Spec.Ports {
@@ -111,6 +114,8 @@ func checkProxied(svc *corev1.Service) error {
 		return fmt.Errorf("service/%s is only a DNS alias for %s", svc.Name, svc.Spec.ExternalName)
 	case svc.Spec.ClusterIP == corev1.ClusterIPNone:
 		return fmt.Errorf("service/%s is headless, so it has no address; use kubectl port-forward", svc.Name)
+	case svc.Labels[build.ProxyNameLabel] == build.GatewayProxy:
+		return fmt.Errorf("service/%s only reserves the address of a Gateway; use kuberow url gateway/NAME", svc.Name)
 	case !build.Proxied(svc):
 		return fmt.Errorf("service/%s is left to another proxy by the label %s", svc.Name, build.ProxyNameLabel)
 	}

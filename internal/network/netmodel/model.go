@@ -1,4 +1,4 @@
-// Package netmodel describes a cluster's network at one revision: DNS records, Service backends, Ingress routes and
+// Package netmodel describes a cluster's network at one revision: DNS records, Service backends, HTTP routes and
 // NetworkPolicy verdicts. The Docker agent, simulated pods, the host's listeners and kuberow trace all query it.
 //
 // A connection is decided in this order:
@@ -25,7 +25,11 @@ type Model struct {
 	Records   []Record          `json:",omitempty"`
 	Routes    []Route           `json:",omitempty"` // oldest Ingress first
 	TLS       []TLSHost         `json:",omitempty"` // oldest Ingress first
+	Listeners []Listener        `json:",omitempty"` // of Gateways
 	Zones     map[string]string `json:",omitempty"` // by node; set only if an endpoint has a zone hint
+
+	// Unserved says why a Gateway or an HTTPRoute carries no traffic, by keys such as Gateway/default/web.
+	Unserved map[string]string `json:"-"`
 
 	once    sync.Once
 	indexes indexes
@@ -41,7 +45,7 @@ type Addresses struct {
 	// External is the source of connections from the host's listeners. Only an ipBlock selects it.
 	External netip.Addr
 	// Ingress serves ports 80 and 443, and is the source of the requests that it forwards. Policies see a pod in
-	// kube-system with the label app.kubernetes.io/name=kuberow-ingress.
+	// kube-system with the label app.kubernetes.io/name=kuberow-ingress. The address of a Gateway is another such pod.
 	Ingress netip.Addr
 	// DNS serves port 53. Policies see a pod in kube-system with the label k8s-app=kube-dns.
 	DNS netip.Addr

@@ -23,9 +23,9 @@ type Host struct {
 	// object changes. It may be called from any goroutine, including a controller's step.
 	Model func() *Model
 
-	// ServeIngress takes over a pod's connection to Addresses.Ingress, and returns immediately. secure is true for
-	// port 443. RemoteAddr should be the pod's address.
-	ServeIngress func(conn net.Conn, secure bool)
+	// ServeIngress takes over a pod's connection to a [Model.Entry], and returns immediately. RemoteAddr should be
+	// the pod's address.
+	ServeIngress func(conn net.Conn, to netip.AddrPort)
 }
 
 // PolicyReporter is a Runtime that may be unable to enforce policies.

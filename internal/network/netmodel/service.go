@@ -51,7 +51,7 @@ var (
 	ErrNoLocalEndpoints = errors.New("no ready endpoints on the client's node") // packets are dropped
 )
 
-// Frontend returns the frontend at an address, or nil. Apart from DNS and Ingress, any other address in
+// Frontend returns the frontend at an address, or nil. Apart from DNS and [Model.Entry], any other address in
 // Addresses.Services has no listener.
 func (m *Model) Frontend(protocol Protocol, addr netip.AddrPort) *Frontend {
 	return m.index().frontends[socket{protocol, addr}]
@@ -104,6 +104,7 @@ type Balancer struct {
 	mu       sync.Mutex
 	sessions map[sessionKey]session
 	swept    time.Time
+	shares   map[ruleKey][]share
 }
 
 // sessionKey includes the client so that clients that alternate with each other still reach every backend.

@@ -2,7 +2,9 @@ package trace
 
 import (
 	"cmp"
+	"fmt"
 	"net/netip"
+	"net/url"
 	"slices"
 
 	"kuberow/internal/network/netmodel"
@@ -10,7 +12,7 @@ import (
 
 // connectToIngress takes the host and path from the Ingress's first rule, unless the request has its own.
 func (t *tracer) connectToIngress(ref netmodel.Ref) {
-	i := slices.IndexFunc(t.model.Routes, func(r netmodel.Route) bool { return r.Ingress == ref })
+	i := slices.IndexFunc(t.model.Routes, func(r netmodel.Route) bool { return r.Owner == ref })
 	if i < 0 {
 		t.add(stepRoute, Failed, t.cite(ingressKind, ref), "the built-in controller has no routes for this Ingress")
 		t.blame("the Ingress has no backends or belongs to another class; the built-in class is kuberow")
@@ -21,24 +23,85 @@ func (t *tracer) connectToIngress(ref netmodel.Ref) {
 	t.connect(addr)
 }
 
-// enterIngress follows two connections: from the client to the proxy, and from the proxy to an endpoint.
-func (t *tracer) enterIngress() {
-	proxy := t.model.Addresses.Ingress
-	if !t.checkEgress(t.flow(netip.AddrPortFrom(proxy, t.Port))) {
+// connectToGateway takes the request from the first match of a Gateway or an HTTPRoute that fits the host and port.
+func (t *tracer) connectToGateway(k *kind, name string) {
+	ref := t.local(t.Host)
+	var listener *netmodel.Listener
+	var route *netmodel.Route
+	best := -1
+	for l, r := range t.model.Matches(name, ref) {
+		fit := min(1, netmodel.MatchHost(r.Host, netmodel.HostName(t.HTTPHost), true))
+		if l.Addr.Port() == t.Port {
+			fit += 2
+		}
+		if fit > best {
+			listener, route, best = l, r, fit
+		}
+	}
+	if route == nil {
+		t.add(name, Failed, t.cite(k, ref), "the built-in controller has no routes for this %s", name)
+		t.blame("%s", cmp.Or(t.model.Unserved[name+"/"+ref.String()], "it is invalid; see its events"))
 		return
 	}
-	host, path := cmp.Or(t.HTTPHost, t.Host), cmp.Or(t.Path, "/")
-	switch route := t.model.Route(host, path); {
-	case route == nil:
-		t.add(stepRoute, Failed, t.cite(ingressKind, t.local(t.Host)), "no rule matches %s%s: 404", host, path)
-		t.blame("wrong host (see --host) or path; a path of type Exact does not match the paths below it")
-	case route.Problem != "":
-		t.add(stepRoute, Failed, t.cite(ingressKind, route.Ingress), "%s%s has an invalid backend: 503", host, path)
-		t.blame("%s", route.Problem)
-	default:
-		t.add(stepRoute, Passed, t.cite(ingressKind, route.Ingress), "%s%s goes to %s",
-			host, path, t.name(serviceKind, route.Backend.Service))
-		t.from = t.model.Peer(proxy)
-		t.enterService(&route.Backend, "")
+	if t.DefaultPort {
+		t.Port = listener.Addr.Port()
+	}
+	sample := route.Sample(netmodel.Entry{})
+	if t.Path == "" && t.Query == "" && t.Method == "" && len(t.Header) == 0 {
+		t.Path, t.Query, t.Method, t.Header = sample.URL.Path, sample.URL.RawQuery, sample.Method, sample.Header
+	}
+	t.HTTPHost = cmp.Or(t.HTTPHost, sample.Host, listener.Addr.Addr().String())
+	t.connect(listener.Addr.Addr())
+}
+
+// enterProxy follows two connections: from the client to the proxy, and from the proxy to an endpoint.
+func (t *tracer) enterProxy(entry netmodel.Entry, to netip.AddrPort) {
+	if !t.checkEgress(t.flow(to)) {
+		return
+	}
+	request := netmodel.Request{
+		Entry: entry, Method: cmp.Or(t.Method, "GET"), Host: cmp.Or(t.HTTPHost, t.Host), Header: t.Header,
+		URL: &url.URL{Path: cmp.Or(t.Path, "/"), RawQuery: t.Query},
+	}
+	step, k, mistake := stepRoute, ingressKind, "wrong host (see --host) or path"
+	if entry.Gateway.IsValid() {
+		step, k, mistake = stepHTTPRoute, httpRouteKind, "wrong host, path, --header or --method"
+		l := t.model.Listener(to, request.Host)
+		if l == nil {
+			t.add(stepGateway, Failed, nil, "no listener on port %d has the hostname %s: 404", t.Port, request.Host)
+			t.blame("wrong host (see --host)")
+			return
+		}
+		t.add(stepGateway, Passed, t.cite(gatewayKind, l.Gateway), "listener %s accepts the request", l.Name)
+	}
+	route, asked := t.model.Match(request), request.Host+request.URL.Path
+	if route == nil {
+		t.add(step, Failed, t.cite(k, t.local(t.Host)), "no rule matches %s: 404", asked)
+		t.blame("%s; a path of type Exact does not match the paths below it", mistake)
+		return
+	}
+	t.from = t.model.Peer(t.model.Addresses.Ingress)
+	total := 0
+	for _, target := range route.Targets {
+		total += target.Weight
+	}
+	for _, target := range route.Targets {
+		subject, objects := asked, t.cite(k, route.Owner)
+		if target.Weight < total {
+			subject = fmt.Sprintf("%.3g%% of %s", 100*float64(target.Weight)/float64(total), asked)
+		}
+		if d := route.Filter(&target, request); target.Problem != "" {
+			status, reason := target.Failure(entry)
+			t.add(step, Failed, objects, "%s has an invalid backend: %d", subject, status)
+			t.blame("%s", reason)
+		} else if d.Status != 0 {
+			t.add(step, Passed, objects, "%s is redirected to %s: %d", subject, &d.URL, d.Status)
+		} else {
+			t.add(step, Passed, objects, "%s goes to %s", subject, t.name(serviceKind, target.Backend.Service))
+			t.enterService(&target.Backend, "")
+		}
+		if !t.result.OK() {
+			return
+		}
 	}
 }

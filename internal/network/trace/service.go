@@ -22,6 +22,7 @@ func (t *tracer) connect(addr netip.Addr) {
 	owner := slices.IndexFunc(t.objects.Services, func(s *corev1.Service) bool {
 		return s.Spec.ClusterIP == addr.String()
 	})
+	entry, proxied := t.model.Entry(to)
 	switch f := t.model.Frontend(t.Protocol, to); {
 	case f != nil && f.Kind == netmodel.HostPort:
 		backends, _ := t.model.Backends(f, t.client.Spec.NodeName) // a host port always has its pod
@@ -29,8 +30,8 @@ func (t *tracer) connect(addr netip.Addr) {
 		t.deliver(addresses(backends)...)
 	case f != nil:
 		t.enterService(f, t.client.Spec.NodeName)
-	case addr == fixed.Ingress && t.Protocol == netmodel.TCP && (t.Port == 80 || t.Port == 443):
-		t.enterIngress()
+	case proxied && t.Protocol == netmodel.TCP:
+		t.enterProxy(entry, to)
 	case owner >= 0:
 		t.wrongServicePort(t.objects.Services[owner])
 	case fixed.Services.Contains(addr) && t.model.Peer(addr).Pod == nil:
@@ -43,6 +44,11 @@ func (t *tracer) connect(addr netip.Addr) {
 
 func (t *tracer) wrongServicePort(svc *corev1.Service) {
 	objects := t.cite(serviceKind, build.Ref(svc))
+	if svc.Labels[build.ProxyNameLabel] == build.GatewayProxy {
+		t.add(stepGateway, Failed, objects, "no listener is programmed on port %d/%s", t.Port, t.Protocol)
+		t.blame("wrong port, or an invalid listener; see kubectl describe gateway")
+		return
+	}
 	if !build.Proxied(svc) {
 		t.add(stepService, Failed, objects, "%s is not forwarded", svc.Spec.ClusterIP)
 		t.blame("the label %s leaves the Service to another proxy", build.ProxyNameLabel)

@@ -13,7 +13,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/internal/dbfile"
 	"kuberow/internal/network/netmodel"
@@ -35,13 +37,21 @@ var (
 	ingressKind = &kind{"ingress", "/registry/ingress/", &networkingv1.Ingress{}}
 	rangeKind   = &kind{"servicecidr", "/registry/servicecidrs/", &networkingv1.ServiceCIDR{}}
 
+	gatewayKind   = customKind("gateway", build.Gateways)
+	httpRouteKind = customKind("httproute", build.HTTPRoutes)
+
 	allKinds = []*kind{
-		podKind, serviceKind, sliceKind, policyKind, ingressKind, rangeKind,
+		podKind, serviceKind, sliceKind, policyKind, ingressKind, rangeKind, gatewayKind, httpRouteKind,
+		customKind("gatewayclass", build.GatewayClasses), customKind("referencegrant", build.ReferenceGrants),
 		{"ingressclass", "/registry/ingressclasses/", &networkingv1.IngressClass{}},
 		{"namespace", "/registry/namespaces/", &corev1.Namespace{}},
 		{"node", "/registry/minions/", &corev1.Node{}},
 	}
 )
+
+func customKind(name string, r schema.GroupResource) *kind {
+	return &kind{name, "/registry/" + r.Group + "/" + r.Resource + "/", &unstructured.Unstructured{}}
+}
 
 // Snapshot is the network at one revision, with the last change of each object.
 type Snapshot struct {
@@ -85,7 +95,7 @@ func Load(ctx context.Context, db *sqlx.DB, revision int64) (*Snapshot, error) {
 
 func (s *Snapshot) load(ctx context.Context, tx *sqlx.Tx, k *kind) error {
 	// The controller that publishes an address would hide the author of the spec.
-	skipStatus := k == serviceKind || k == ingressKind
+	skipStatus := k == serviceKind || k == ingressKind || k == gatewayKind || k == httpRouteKind
 	var rows []row
 	err := tx.SelectContext(ctx, &rows, `
 		SELECT kv.key, CAST(kv.value AS BLOB) AS value, cited.mod_revision AS revision, cited.version,

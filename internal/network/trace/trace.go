@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"net/textproto"
 	"slices"
 	"strings"
 
@@ -17,11 +18,15 @@ import (
 // Request describes a connection.
 type Request struct {
 	Namespace, Pod string // the client
-	Kind           string // pod, service or ingress if Host names an object; empty for a DNS name or an address
+	Kind           string // such as pod or httproute if Host names an object; empty for a DNS name or an address
 	Host           string
 	Port           uint16
 	Protocol       netmodel.Protocol // TCP if empty
-	HTTPHost, Path string            // used only by an Ingress
+	DefaultPort    bool              // the user named no port, so a Gateway may choose another
+
+	// Only Ingresses and Gateways use these.
+	HTTPHost, Path, Query, Method string
+	Header                        textproto.MIMEHeader
 }
 
 // Outcome is the result of a step.
@@ -35,14 +40,16 @@ const (
 )
 
 const (
-	stepSource  = "source"
-	stepDNS     = "DNS"
-	stepRoute   = "Ingress"
-	stepService = "Service"
-	stepSlice   = "EndpointSlice"
-	stepEgress  = "egress policy"
-	stepIngress = "ingress policy"
-	stepPort    = "target port"
+	stepSource    = "source"
+	stepDNS       = "DNS"
+	stepRoute     = "Ingress"
+	stepGateway   = "Gateway"
+	stepHTTPRoute = "HTTPRoute"
+	stepService   = "Service"
+	stepSlice     = "EndpointSlice"
+	stepEgress    = "egress policy"
+	stepIngress   = "ingress policy"
+	stepPort      = "target port"
 )
 
 // Step is one decision on the way to the destination.
@@ -111,6 +118,10 @@ func (s *Snapshot) Trace(r Request) (Result, error) {
 		}
 	case ingressKind.name:
 		t.connectToIngress(t.local(r.Host))
+	case gatewayKind.name:
+		t.connectToGateway(gatewayKind, stepGateway)
+	case httpRouteKind.name:
+		t.connectToGateway(httpRouteKind, stepHTTPRoute)
 	default:
 		t.resolve()
 	}
@@ -128,7 +139,7 @@ func (t *tracer) checkObjects() error {
 		return fmt.Errorf("%s/%s not found in namespace %s at revision %d", k.name, name, t.Namespace, t.revision)
 	}
 	err := require(podKind, t.Pod)
-	for _, k := range []*kind{podKind, ingressKind} {
+	for _, k := range []*kind{podKind, ingressKind, gatewayKind, httpRouteKind} {
 		if t.Kind == k.name {
 			err = cmp.Or(err, require(k, t.Host))
 		}

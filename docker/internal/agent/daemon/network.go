@@ -109,6 +109,9 @@ func (n *network) syncListeners() {
 		ingress := netip.AddrPortFrom(c.Model.Addresses.Ingress, port)
 		n.routeToServer(routes, ingress, ingress)
 	}
+	for _, l := range c.Model.Listeners {
+		n.routeToServer(routes, l.Addr, l.Addr)
+	}
 	n.routeToServer(routes, c.Redirect(netmodel.TCP, c.API), c.API)
 	err := n.clusterIPs.Set(routes)
 

@@ -8,8 +8,10 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
 	"kuberow/internal/network/netmodel"
 )
@@ -27,6 +29,7 @@ var (
 
 	Resources = []schema.GroupResource{
 		Namespaces, Nodes, Pods, Services, EndpointSlices, Policies, Ingresses, IngressClasses,
+		GatewayClasses, Gateways, HTTPRoutes, ReferenceGrants,
 	}
 )
 
@@ -40,6 +43,11 @@ type Objects struct {
 	Policies       []*networkingv1.NetworkPolicy
 	Ingresses      []*networkingv1.Ingress
 	IngressClasses []*networkingv1.IngressClass
+
+	GatewayClasses  []*gatewayv1.GatewayClass
+	Gateways        []*gatewayv1.Gateway
+	Routes          []*gatewayv1.HTTPRoute // those of other kinds have no rules
+	ReferenceGrants []*gatewayv1.ReferenceGrant
 }
 
 // Add appends each object to the list for its type. It ignores other types.
@@ -62,6 +70,8 @@ func (o *Objects) Add(objects ...runtime.Object) {
 			o.Ingresses = append(o.Ingresses, obj)
 		case *networkingv1.IngressClass:
 			o.IngressClasses = append(o.IngressClasses, obj)
+		case *unstructured.Unstructured:
+			_ = o.AddCustom(obj) // the Gateway controller reports the error
 		}
 	}
 }
@@ -79,6 +89,17 @@ type builder struct {
 
 // Model computes the model. It does not modify the objects.
 func Model(addresses netmodel.Addresses, objects Objects) *netmodel.Model {
+	b := newBuilder(addresses, objects)
+	b.addPods()
+	b.addGateways(storedCertificateError) // before policies, which can select the proxy
+	b.addPolicies()
+	b.addFrontends()
+	b.addRecords()
+	b.addIngresses()
+	return b.model
+}
+
+func newBuilder(addresses netmodel.Addresses, objects Objects) *builder {
 	b := &builder{
 		Objects: objects, model: &netmodel.Model{Addresses: addresses},
 		services: map[netmodel.Ref]*corev1.Service{}, slices: map[netmodel.Ref][]*discoveryv1.EndpointSlice{},
@@ -91,12 +112,7 @@ func Model(addresses netmodel.Addresses, objects Objects) *netmodel.Model {
 		service := netmodel.Ref{Namespace: slice.Namespace, Name: slice.Labels[discoveryv1.LabelServiceName]}
 		b.slices[service] = append(b.slices[service], slice)
 	}
-	b.addPods()
-	b.addPolicies()
-	b.addFrontends()
-	b.addRecords()
-	b.addIngresses()
-	return b.model
+	return b
 }
 
 // Ref returns the name of an object.

@@ -71,13 +71,12 @@ func hostsOrAny(ing *networkingv1.Ingress) (hosts []string) {
 }
 
 func (b *builder) addRoute(ing *networkingv1.Ingress, route netmodel.Route, backend networkingv1.IngressBackend) {
-	route.Ingress = Ref(ing)
-	if backend.Service == nil {
-		route.Problem = "resource backends are not supported"
-	} else {
+	target := netmodel.Target{Weight: 1, Problem: "resource backends are not supported"}
+	if backend.Service != nil {
 		service := netmodel.Ref{Namespace: ing.Namespace, Name: backend.Service.Name}
-		route.Backend, route.Problem = b.backendOf(service, backend.Service.Port)
+		target.Backend, target.Problem = b.backendOf(service, backend.Service.Port)
 	}
+	route.Owner, route.Targets = Ref(ing), []netmodel.Target{target}
 	b.model.Routes = append(b.model.Routes, route)
 }
 

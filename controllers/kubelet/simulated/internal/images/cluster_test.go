@@ -63,7 +63,9 @@ func newModel() *netmodel.Model {
 			f.Endpoints = append(f.Endpoints, netmodel.Backend{Addr: netip.MustParseAddrPort(backend)})
 		}
 		m.Frontends = append(m.Frontends, f)
-		m.Routes = append(m.Routes, netmodel.Route{Host: name + ".test", Path: "/", Backend: f})
+		m.Routes = append(m.Routes, netmodel.Route{
+			Host: name + ".test", Path: "/", Targets: []netmodel.Target{{Weight: 1, Backend: f}},
+		})
 		m.Records = append(m.Records, netmodel.AddressRecord(name+".default.svc.cluster.local.", addr.Addr()))
 	}
 	return m

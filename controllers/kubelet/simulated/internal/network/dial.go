@@ -76,14 +76,15 @@ func (h *Host) route(to netip.AddrPort) attempt {
 // connect applies policies and connects to an endpoint.
 func (n *Network) connect(m *netmodel.Model, from netmodel.Peer, to netip.AddrPort) (*Conn, error) {
 	addr, port := to.Addr(), to.Port()
+	entry, proxied := m.Entry(to)
 	var l *Listener
 	switch {
 	case !m.Allows(netmodel.Flow{From: from, To: n.peer(m, addr), Protocol: netmodel.TCP, Port: port}):
 		return nil, kernel.ErrTimeout
-	case addr == m.Addresses.Ingress && port == 80:
-		l = n.ingress
-	case addr == m.Addresses.Ingress && port == 443:
+	case proxied && entry.Secure:
 		l = n.secureIngress
+	case proxied:
+		l = n.ingress
 	case addr == m.Addresses.DNS && port == dnsPort:
 		l = n.dns
 	case n.exists(m, addr):

@@ -7,11 +7,13 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"net/textproto"
 	"net/url"
 	"strings"
 	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/internal/network/netmodel"
 )
 
 const (
@@ -19,36 +21,39 @@ const (
 	ingressReadTimeout = time.Minute
 )
 
-// serveIngress proxies a pod's request. The proxy behind the host's listeners uses goroutines and real timers, so it
-// would make runs differ.
+// serveIngress proxies a pod's request to an Ingress or a Gateway. The proxy behind the host's listeners uses
+// goroutines and real timers, so it would make runs differ.
 func (n *Network) serveIngress(r *Request) Response {
 	m := n.config.Model()
-	route := m.Route(r.Host, r.URL.Path)
-	if route == nil {
-		return ingressError(http.StatusNotFound)
+	entry, _ := m.Entry(r.Conn.Local)
+	d := n.balancer.Decide(m, netmodel.Request{
+		Entry: entry, Client: r.Conn.Remote.Addr(),
+		Method: r.Method, Host: r.Host, URL: r.URL, Header: textproto.MIMEHeader(r.Header),
+	}, n.kernel.Now())
+	if d.Status != 0 {
+		response, header := ingressError(d.Status), http.Header{}
+		d.EditResponse(textproto.MIMEHeader(header))
+		response.Header = append(response.Header, HeaderLines(header)...)
+		return response
 	}
-	backends, err := m.Backends(&route.Backend, "")
-	if err != nil {
-		return ingressError(http.StatusServiceUnavailable)
-	}
-	backend := n.balancer.Pick(&route.Backend, backends, r.Conn.Remote.Addr(), n.kernel.Now())
-	conn, err := n.connect(m, m.Peer(m.Addresses.Ingress), backend.Addr)
+	conn, err := n.connect(m, m.Peer(m.Addresses.Ingress), d.Endpoint)
 	if err != nil {
 		return backendError(err, ingressDialTimeout)
 	}
 	conn.Timeout, conn.relayTo = ingressReadTimeout, r.Conn.peer
-	reply, err := conn.RoundTrip(forwarded(r))
+	reply, err := conn.RoundTrip(forwarded(r, &d))
 	if err != nil {
 		conn.Close()
 		return backendError(err, 0)
 	}
+	d.EditResponse(textproto.MIMEHeader(reply.Header))
 	return Response{
 		Status: reply.StatusCode, Header: HeaderLines(reply.Header),
 		Stream: proxiedBody{reply.Body, conn}, Length: reply.ContentLength,
 	}
 }
 
-func forwarded(r *Request) Call {
+func forwarded(r *Request, d *netmodel.Decision) Call {
 	scheme, port := "http", "80"
 	if r.Conn.secure {
 		scheme, port = "https", "443"
@@ -62,8 +67,9 @@ func forwarded(r *Request) Call {
 	r.Header.Set("X-Forwarded-Host", r.Host)
 	r.Header.Set("X-Forwarded-Port", cmp.Or((&url.URL{Host: r.Host}).Port(), port))
 	r.Header.Set("X-Forwarded-Proto", scheme)
-	header := append([]string{"Host: " + r.Host}, HeaderLines(r.Header)...)
-	return Call{Method: r.Method, URL: r.URL, Header: header, Body: r.Data}
+	host := d.EditRequest(textproto.MIMEHeader(r.Header))
+	header := append([]string{"Host: " + host}, HeaderLines(r.Header)...)
+	return Call{Method: r.Method, URL: &d.URL, Header: header, Body: r.Data}
 }
 
 func backendError(err error, timeout time.Duration) Response {

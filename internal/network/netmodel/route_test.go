@@ -34,7 +34,7 @@ ingresses:
 		{"shop.test", "/a/b/c", "longer"}, {"shop.test", "/ab", "own-default"}, {"shop.test", "/a/../x", "own-default"},
 		{"x.test", "/any", "wildcard"}, {"x.y.test", "/any", "any"}, {"test", "/", "default"},
 	} {
-		if got := m.Route(c[0], c[1]); got == nil || got.Backend.Service.Name != c[2] {
+		if got := m.Route(c[0], c[1]); got == nil || got.Targets[0].Backend.Service.Name != c[2] {
 			t.Errorf("%s%s: got %+v, want %s", c[0], c[1], got, c[2])
 		}
 	}
