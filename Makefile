@@ -87,12 +87,18 @@ WORKERS ?= $(if $(filter conformance,$(SUITE)),12,4)
 UPSTREAM_SOURCE = $$(go -C golden/conformance list -m -f '{{.Dir}}' k8s.io/kubernetes)
 IMAGE_PROGRAMS = $(addprefix bin/e2e/,agnhost nonewprivs sample-apiserver etcd pause registry)
 conformance: export FOCUS := $(FOCUS)
-conformance: $(if $(filter docker,$(RUNTIME)),$(IMAGE_PROGRAMS))
+ifeq ($(SUITE),gateway)
+SUITE_TESTS = bin/gateway.test
+conformance: bin/e2e/echo-basic bin/e2e/registry
+else
+SUITE_TESTS = bin/e2e.test
+conformance: bin/e2e/ginkgo $(if $(filter docker,$(RUNTIME)),$(IMAGE_PROGRAMS))
 conformance: $(if $(filter kubelet,$(RUNTIME)),$(IMAGE_PROGRAMS) bin/e2e/testbed $(NODE_TOOLS)/kubelet)
-conformance: bin/kuberow bin/e2e.test bin/e2e/ginkgo $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=networkpolicy or sample, FOCUS, WORKERS, UPSTREAM, RESULTS
+endif
+conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=networkpolicy, gateway or sample, FOCUS, WORKERS, UPSTREAM, RESULTS
 	cd golden/conformance && go test -vet=off . && go build -o $(CURDIR)/bin/conformance .
 	bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$FOCUS" \
-		-node-tools $(NODE_TOOLS) -upstream "$(UPSTREAM)" -results "$(RESULTS)"
+		-tests $(SUITE_TESTS) -node-tools $(NODE_TOOLS) -upstream "$(UPSTREAM)" -results "$(RESULTS)"
 
 nodes: bin/kuberow $(KUBECTL) $(NODE_TOOLS)/kubelet ## Join stock kubelets, and follow the pages on real nodes (Linux, as root); FOCUS selects tests
 	$(E2E) go test -tags nodes -vet=off -count=1 -timeout 60m -v -run '$(FOCUS)' ./golden/internal/nodes -node-tools $(abspath $(NODE_TOOLS))
@@ -206,7 +212,7 @@ lint: ## Run golangci-lint, ESLint and tsc on the files added after LINT_BASELIN
 	cd walkthrough/page && npm ci --no-audit --no-fund --silent && npm run --silent lint
 	cd $(WEB) && npm ci --no-audit --no-fund --silent && npm run --silent lint
 	@mkdir -p bin
-	@set -e; for module in . examples/operator golden/clients golden/conformance golden/reference; do cd $(CURDIR)/$$module; \
+	@set -e; for module in . examples/operator golden/clients golden/conformance golden/conformance/gateway golden/reference; do cd $(CURDIR)/$$module; \
 		git diff --relative --find-renames=30% -l0 --diff-filter=A $(LINT_BASELINE) -- '*.go' >$(CURDIR)/bin/added.patch; \
 		[ -s $(CURDIR)/bin/added.patch ] || continue; \
 		echo "golangci-lint in $$module"; $(GOLANGCI_LINT) run --new-from-patch $(CURDIR)/bin/added.patch ./...; \
@@ -287,6 +293,12 @@ bin/e2e.test: golden/conformance/go.mod golden/conformance/internal/e2e/e2e_test
 	cd golden/conformance && go test -tags e2e -vet=off -c -o $(CURDIR)/$@ \
 		-ldflags "-s -w -X k8s.io/component-base/version.gitVersion=v1.37.2 -X k8s.io/component-base/version.gitMajor=1 \
 		-X k8s.io/component-base/version.gitMinor=37 -X k8s.io/client-go/pkg/version.gitVersion=v1.37.2" ./internal/e2e
+
+bin/gateway.test: golden/conformance/gateway/go.mod golden/conformance/gateway/gateway_test.go
+	cd golden/conformance/gateway && go test -vet=off -c -ldflags "-s -w" -o $(CURDIR)/$@ .
+
+bin/e2e/echo-basic: golden/conformance/gateway/go.mod
+	cd golden/conformance/gateway && CGO_ENABLED=0 go build -ldflags "-s -w" -o $(CURDIR)/$@ sigs.k8s.io/gateway-api/conformance/echo-basic
 
 bin/e2e/ginkgo: PACKAGE = github.com/onsi/ginkgo/v2/ginkgo
 bin/e2e/agnhost bin/e2e/nonewprivs: PACKAGE = k8s.io/kubernetes/test/images/$(@F)

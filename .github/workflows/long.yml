@@ -14,6 +14,7 @@ jobs:
           - conformance RUNTIME=simulated
           - conformance RUNTIME=docker
           - conformance RUNTIME=docker SUITE=networkpolicy
+          - conformance RUNTIME=docker SUITE=gateway
           - scenarios
           - pods
           - lifecycle

@@ -68,7 +68,11 @@ func (c *cluster) test(ctx context.Context, g group, results string) error {
 		return c.runGinkgo(ctx, g, results)
 	}
 	go c.compactPeriodically(ctx)
-	if err := c.runGinkgo(ctx, g, results); err != nil {
+	run := c.runGinkgo
+	if c.gateway() {
+		run = c.runGateway
+	}
+	if err := run(ctx, g, results); err != nil {
 		return err
 	}
 	if out, err := exec.Command(c.kuberow, "check", "--data-dir", c.data()).CombinedOutput(); err != nil {

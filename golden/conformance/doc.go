@@ -8,6 +8,8 @@
 // simulated pods it runs the tests in tests.txt, and servers.go runs upstream's webhook servers at their pods'
 // addresses. Arguments after -- are passed to kuberow serve.
 //
+// -suite gateway runs Gateway API's tests instead, which the nested module gateway links. It needs Docker.
+//
 // With -runtime kubelet each cluster has two stock workers, on the machines of golden/internal/testbed. -upstream then
 // replaces kuberow with upstream's control plane, to show which failures the machines cause.
 //

@@ -41,7 +41,7 @@ func startEngine(ctx context.Context, o options, dir string) (stop func(), err e
 		return nil, err
 	}
 	cmd := exec.Command(filepath.Join(o.tools, "registry"),
-		"-listen", registry, "-source", o.source, "-programs", o.tools)
+		"-listen", registry, "-source", o.source, "-programs", o.tools, "-suite", o.suite)
 	stopRegistry, err := startDaemon(ctx, cmd, filepath.Join(dir, "registry.log"), "listening on")
 	if err != nil {
 		return nil, err

@@ -47,6 +47,9 @@ func selectTests(o options) ([]string, error) {
 }
 
 func suiteTests(o options) ([]string, error) {
+	if o.gateway() {
+		return gatewayTests(o)
+	}
 	out, err := exec.Command(o.tests, "--list-tests").CombinedOutput()
 	if err != nil {
 		return nil, fmt.Errorf("list tests: %w\n%s", err, out)
@@ -64,7 +67,7 @@ func suiteTests(o options) ([]string, error) {
 	case o.suite == "conformance":
 		return parseList(simulatedTests), nil
 	case o.suite != "networkpolicy" && o.suite != "sample":
-		return nil, fmt.Errorf("unknown suite %q: use conformance, networkpolicy or sample", o.suite)
+		return nil, fmt.Errorf("unknown suite %q: use conformance, networkpolicy, gateway or sample", o.suite)
 	case o.suite == "sample" && o.kubelet(): // its CNI plugin does not enforce NetworkPolicy
 		return matching(parseList(sampleTests), conformance), nil
 	case !o.docker():

@@ -110,3 +110,13 @@ func Conformance(source, programs string) []Image {
 		},
 	}
 }
+
+// Gateway returns the images of Gateway API's conformance tests. The directory programs has their echo server.
+func Gateway(programs string) []Image {
+	echo := newLayer().copy("/echo-basic", 0o755, filepath.Join(programs, "echo-basic"))
+	return []Image{
+		{Name: "echo-basic", layers: []*layer{echo}, entrypoint: []string{"/echo-basic"}},
+		// Only the tests of UDPRoute query CoreDNS, but all wait until its pod is ready.
+		{Name: "coredns", layers: []*layer{echo}, entrypoint: []string{"/echo-basic"}},
+	}
+}

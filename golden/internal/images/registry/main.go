@@ -14,8 +14,15 @@ func main() {
 	source := flag.String("source", "", "directory of the k8s.io/kubernetes module")
 	programs := flag.String("programs", "bin/e2e", "directory of the executables for the images")
 	address := flag.String("listen", "127.0.0.1:0", "address to listen on")
+	suite := flag.String("suite", "", "gateway for the images of Gateway API's tests")
 	flag.Parse()
-	handler, err := images.Registry(images.Conformance(*source, *programs))
+	var all []images.Image
+	if *suite == "gateway" {
+		all = images.Gateway(*programs)
+	} else {
+		all = images.Conformance(*source, *programs)
+	}
+	handler, err := images.Registry(all)
 	if err != nil {
 		log.Fatal(err)
 	}
