@@ -9,12 +9,13 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
+	"kuberow/api/kinds/internal/nodeaddress"
 )
 
 // The rules of Endpoints, and of addresses that traffic is sent to.
 
-func validateEndpoints(_ *kinds.Context, e *corev1.Endpoints) field.ErrorList {
-	return endpointSubsets(e)
+func validateEndpoints(c *kinds.Context, e *corev1.Endpoints) field.ErrorList {
+	return nodeaddress.Allow(c, endpointSubsets(e))
 }
 
 func endpointSubsets(e *corev1.Endpoints) field.ErrorList {
@@ -39,11 +40,11 @@ func endpointSubsets(e *corev1.Endpoints) field.ErrorList {
 }
 
 // validateEndpointsUpdate leaves unchanged subsets alone: they may be of a time when less was asked.
-func validateEndpointsUpdate(_ *kinds.Context, e, old *corev1.Endpoints) field.ErrorList {
+func validateEndpointsUpdate(c *kinds.Context, e, old *corev1.Endpoints) field.ErrorList {
 	if common.Equal(e.Subsets, old.Subsets) {
 		return nil
 	}
-	return endpointSubsets(e)
+	return nodeaddress.Allow(c, endpointSubsets(e))
 }
 
 func (f *faults) endpointAddress(a *corev1.EndpointAddress, at *field.Path) {
@@ -69,7 +70,7 @@ func endpointIP(text string, at *field.Path) field.ErrorList {
 		f.invalid(at, text, fmt.Sprintf("may not be unspecified (%v)", text))
 	}
 	if ip.IsLoopback() {
-		f.invalid(at, text, "may not be in the loopback range (127.0.0.0/8, ::1/128)")
+		f.invalid(at, text, nodeaddress.Loopback)
 	}
 	if ip.IsLinkLocalUnicast() {
 		f.invalid(at, text, "may not be in the link-local range (169.254.0.0/16, fe80::/10)")

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
+	"kuberow/api/kinds/internal/nodeaddress"
 )
 
 func endpointSlices() kinds.Behavior {
@@ -25,11 +26,11 @@ func endpointSlices() kinds.Behavior {
 				dropTopology(obj, nil)
 			},
 			PrepareForUpdate: prepareSliceUpdate,
-			Validate: func(_ *kinds.Context, obj *discoveryv1.EndpointSlice) field.ErrorList {
-				return validateSlice(obj, nil)
+			Validate: func(c *kinds.Context, obj *discoveryv1.EndpointSlice) field.ErrorList {
+				return nodeaddress.Allow(c, validateSlice(obj, nil))
 			},
-			ValidateUpdate: func(_ *kinds.Context, obj, old *discoveryv1.EndpointSlice) field.ErrorList {
-				return validateSlice(obj, old)
+			ValidateUpdate: func(c *kinds.Context, obj, old *discoveryv1.EndpointSlice) field.ErrorList {
+				return nodeaddress.Allow(c, validateSlice(obj, old))
 			},
 			Warnings: sliceWarnings,
 		}.Untyped(),

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	netutils "k8s.io/utils/net"
 	"kuberow/api/kinds/common"
+	"kuberow/api/kinds/internal/nodeaddress"
 )
 
 const (
@@ -116,7 +117,7 @@ func validateReachable(a string, path *field.Path) field.ErrorList {
 		}
 	}
 	refuse(ip.IsUnspecified(), fmt.Sprintf("may not be unspecified (%v)", a))
-	refuse(ip.IsLoopback(), "may not be in the loopback range (127.0.0.0/8, ::1/128)")
+	refuse(ip.IsLoopback(), nodeaddress.Loopback)
 	refuse(ip.IsLinkLocalUnicast(), "may not be in the link-local range (169.254.0.0/16, fe80::/10)")
 	refuse(ip.IsLinkLocalMulticast(), "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)")
 	return all

@@ -43,7 +43,7 @@ func (g *Gateway) serveTCP(socket *net.TCPListener, b binding) {
 func (g *Gateway) dialService(b binding) (conn net.Conn, endpoint netip.AddrPort, err error) {
 	m := g.config.Model()
 	if endpoint, err = g.pick(m, m.Frontend(b.protocol, b.frontend), m.Addresses.External); err == nil {
-		conn, err = g.dial(m.Addresses.External, b.protocol, endpoint)
+		conn, err = g.dialContext(netmodel.WithMasquerade(g.ctx, b.seenAs), m.Addresses.External, b.protocol, endpoint)
 	}
 	if err != nil {
 		g.config.Logger.Debug("failed to forward a connection from the host", "service", b.service, "error", err)
@@ -52,6 +52,10 @@ func (g *Gateway) dialService(b binding) (conn net.Conn, endpoint netip.AddrPort
 }
 
 func (g *Gateway) forwardTCP(client *net.TCPConn, b binding) {
+	if f := g.config.Model().Frontend(b.protocol, b.frontend); f != nil && f.Kind == netmodel.HealthCheck {
+		serveHealth(client, f)
+		return
+	}
 	server, _, err := g.dialService(b)
 	if err != nil {
 		_ = client.SetLinger(0) // the connection is already accepted, so a reset is the only way to refuse it

@@ -40,6 +40,8 @@ type Config struct {
 	Logger *slog.Logger
 
 	HTTPPort, HTTPSPort uint16 // shared by all Ingresses; 0 for a free port
+
+	Nodes []netip.Addr // the nodes' own addresses, which also get the node ports
 }
 
 // Gateway owns the host's listeners and their connections.
@@ -60,6 +62,7 @@ type binding struct {
 
 	service  netmodel.Ref // zero for Ingresses
 	frontend netip.AddrPort
+	seenAs   netip.Addr // see netmodel.Peer.Masquerade
 
 	entry netmodel.Entry // of the proxy, if there is no frontend
 	host  string         // the route's host that requests for localhost stand for
@@ -151,6 +154,9 @@ func (g *Gateway) listen(b binding) *listener {
 
 func (g *Gateway) bind(b binding) (io.Closer, int, error) {
 	addr := netip.AddrPortFrom(loopback, b.port)
+	if netmodel.NodeRange.Contains(b.frontend.Addr()) {
+		addr = b.frontend
+	}
 	switch {
 	case g.ctx.Err() != nil:
 		return nil, 0, g.ctx.Err()
@@ -200,7 +206,13 @@ func (g *Gateway) pick(m *netmodel.Model, f *netmodel.Frontend, client netip.Add
 }
 
 func (g *Gateway) dial(source netip.Addr, protocol netmodel.Protocol, to netip.AddrPort) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(g.ctx, dialTimeout)
+	return g.dialContext(g.ctx, source, protocol, to)
+}
+
+func (g *Gateway) dialContext(
+	ctx context.Context, source netip.Addr, protocol netmodel.Protocol, to netip.AddrPort,
+) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	conn, err := g.config.Dial(ctx, source, protocol, to)
 	if err != nil && ctx.Err() != nil {

@@ -34,6 +34,7 @@ func (g *Gateway) SyncService(ref netmodel.Ref, svc *corev1.Service) []error {
 		for _, port := range svc.Spec.Ports {
 			wanted = append(wanted, g.serviceBindings(svc, port)...)
 		}
+		wanted = append(wanted, g.nodeBindings(svc)...)
 	}
 	g.keepOnly(ref, wanted)
 	return g.openFixed(wanted)
@@ -64,6 +65,7 @@ func (g *Gateway) serviceBindings(svc *corev1.Service, port corev1.ServicePort) 
 		bindings = append(bindings, binding{
 			port: uint16(hostPort), protocol: netmodel.Protocol(port.Protocol),
 			service: build.Ref(svc), frontend: netip.AddrPortFrom(clusterIP, uint16(port.Port)),
+			seenAs: masquerade(svc, g.config.Nodes...),
 		})
 	}
 	return bindings

@@ -69,7 +69,7 @@ func (m *Model) addEgress(f *Filter, rule Rule, port PortRange) {
 	for i := range m.Pods { // the name may stand for a different number in each pod
 		to := &m.Pods[i]
 		for _, numbers := range port.resolve(to) {
-			if m.matchesPeer(rule, Peer{to.Addr, to}) {
+			if m.matchesPeer(rule, Peer{Addr: to.Addr, Pod: to}) {
 				f.add(numbers, single(to.Addr))
 			}
 		}

@@ -29,7 +29,8 @@ type Model struct {
 	Zones     map[string]string `json:",omitempty"` // by node; set only if an endpoint has a zone hint
 
 	// Unserved says why a Gateway or an HTTPRoute carries no traffic, by keys such as Gateway/default/web.
-	Unserved map[string]string `json:"-"`
+	Unserved map[string]string     `json:"-"`
+	Nodes    map[netip.Addr]string `json:",omitempty"` // the names of the nodes that have their own address
 
 	once    sync.Once
 	indexes indexes
@@ -40,7 +41,7 @@ type Addresses struct {
 	Domain   string       // without a trailing dot
 	Services netip.Prefix // the range of cluster IPs
 
-	// Node is shared by all nodes and hostNetwork pods. Ingress policies never block it.
+	// Node is shared by all nodes and hostNetwork pods that have none in Model.Nodes. Ingress policies never block it.
 	Node netip.Addr
 	// External is the source of connections from the host's listeners. Only an ipBlock selects it.
 	External netip.Addr
@@ -141,6 +142,8 @@ func (m *Model) Pod(uid string) *Pod {
 type Peer struct {
 	Addr netip.Addr
 	Pod  *Pod // nil if the address does not belong to a pod
+	// Masquerade, if valid, is the address that the other end sees. Policies see Addr.
+	Masquerade netip.Addr
 }
 
 // Peer returns the peer at an address.

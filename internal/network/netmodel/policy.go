@@ -74,7 +74,7 @@ func (m *Model) Egress(f Flow) Verdict {
 	switch {
 	case f.From.Pod == nil || len(f.From.Pod.Egress) == 0:
 		return Verdict{Allowed: true}
-	case f.From.Addr == f.To.Addr || f.To.Addr.IsLoopback():
+	case f.From.Addr == f.To.Addr || IsLoopback(f.To.Addr):
 		return Verdict{Allowed: true, Exempt: true}
 	}
 	return m.decide(f, f.To, f.From.Pod.Egress, func(p Policy) []Rule { return p.Egress })
@@ -85,7 +85,8 @@ func (m *Model) Ingress(f Flow) Verdict {
 	switch {
 	case f.To.Pod == nil || len(f.To.Pod.Ingress) == 0:
 		return Verdict{Allowed: true}
-	case f.From.Addr == f.To.Addr || f.From.Addr == m.Addresses.Node:
+	case f.From.Addr == f.To.Addr || f.From.Addr == m.Addresses.Node,
+		f.To.Pod.Node != "" && f.To.Pod.Node == m.Nodes[f.From.Addr]:
 		return Verdict{Allowed: true, Exempt: true}
 	}
 	return m.decide(f, f.From, f.To.Pod.Ingress, func(p Policy) []Rule { return p.Ingress })

@@ -1,6 +1,7 @@
 package netmodel
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"net/netip"
@@ -19,6 +20,7 @@ const (
 	ExternalIP   FrontendKind = "external IP"
 	LoadBalancer FrontendKind = "load balancer" // only if its address differs from the cluster IP
 	HostPort     FrontendKind = "host port"     // of a pod; there is no Service
+	HealthCheck  FrontendKind = "health check"  // forwards nothing; see Frontend.Health
 )
 
 // Frontend is a virtual address whose connections go to one of several backends.
@@ -29,8 +31,9 @@ type Frontend struct {
 	Protocol Protocol
 	Addr     netip.AddrPort
 	Affinity time.Duration `json:",omitempty"` // how long an idle client keeps its backend
-	// Local restricts clients to their own node. externalTrafficPolicy never sets it: all nodes share one address,
-	// so every endpoint is local to a client that connects from outside.
+	Node     string        `json:",omitempty"` // set for a node port on a node's own address
+	// Local restricts clients to the endpoints on Node (externalTrafficPolicy), or else on their own node
+	// (internalTrafficPolicy).
 	Local     bool      `json:",omitempty"`
 	Endpoints []Backend `json:",omitempty"` // sorted by address; Model.Backends selects from them
 }
@@ -64,7 +67,8 @@ func (m *Model) Backends(f *Frontend, node string) ([]Backend, error) {
 	if len(all) == 0 {
 		return nil, ErrNoEndpoints
 	}
-	if f.Local && node != "" {
+	local := f.Local && node != f.Node // a node port treats the clients on its node as internal
+	if node = cmp.Or(f.Node, node); local {
 		if all = keep(all, func(b Backend) bool { return b.Node == node }); len(all) == 0 {
 			return nil, ErrNoLocalEndpoints
 		}

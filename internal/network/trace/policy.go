@@ -36,7 +36,7 @@ func (t *tracer) deliver(endpoints ...netip.AddrPort) {
 
 func (t *tracer) flow(to netip.AddrPort) netmodel.Flow {
 	f := netmodel.Flow{From: t.from, To: t.model.Peer(to.Addr()), Protocol: t.Protocol, Port: to.Port()}
-	if to.Addr().IsLoopback() {
+	if netmodel.IsLoopback(to.Addr()) {
 		f.To = t.from
 	}
 	return f

@@ -23,7 +23,7 @@ func (t *tracer) checkPort(f netmodel.Flow) {
 	switch {
 	case t.via == netmodel.Ref{Namespace: "default", Name: "kubernetes"}:
 		t.add(stepPort, Passed, nil, "the API server listens on %s", port)
-	case f.To.Addr == t.model.Addresses.Node:
+	case t.model.IsNode(f.To.Addr):
 		t.add(stepPort, Unknown, nil, "%s is not a node port; only a program on the node's network could listen", port)
 	case f.To.Pod == nil:
 		t.add(stepPort, Unknown, nil, "%s is not a pod, so its ports are unknown", name)

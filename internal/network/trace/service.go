@@ -18,7 +18,7 @@ import (
 
 // connect continues a trace once the destination's address is known.
 func (t *tracer) connect(addr netip.Addr) {
-	to, fixed := netip.AddrPortFrom(addr, t.Port), t.model.Addresses
+	to, fixed := t.model.Localhost(t.from.Addr, t.Protocol, netip.AddrPortFrom(addr, t.Port)), t.model.Addresses
 	owner := slices.IndexFunc(t.objects.Services, func(s *corev1.Service) bool {
 		return s.Spec.ClusterIP == addr.String()
 	})
@@ -28,6 +28,9 @@ func (t *tracer) connect(addr netip.Addr) {
 		backends, _ := t.model.Backends(f, t.client.Spec.NodeName) // a host port always has its pod
 		t.add(stepService, Passed, nil, "%s is a host port, not a Service", to)
 		t.deliver(addresses(backends)...)
+	case f != nil && f.Kind == netmodel.HealthCheck:
+		t.add(stepService, Passed, t.cite(serviceKind, f.Service),
+			"%s is the health check port, and reports %d endpoints on %s", to, len(f.Endpoints), f.Node)
 	case f != nil:
 		t.enterService(f, t.client.Spec.NodeName)
 	case proxied && t.Protocol == netmodel.TCP:
@@ -80,6 +83,9 @@ func (t *tracer) enterService(f *netmodel.Frontend, node string) {
 		port.Port, port.Protocol, port.TargetPort.String())
 	backends, err := t.model.Backends(f, node)
 	switch objects := t.citeSlices(svc); {
+	case errors.Is(err, netmodel.ErrNoLocalEndpoints) && f.Node != "":
+		t.add(stepSlice, Failed, objects, "no ready endpoint is on %s, so packets are dropped", f.Node)
+		t.blame("externalTrafficPolicy is Local, and the Service's pods run on other nodes")
 	case errors.Is(err, netmodel.ErrNoLocalEndpoints):
 		t.add(stepSlice, Failed, objects, "no ready endpoint is on %s, so packets are dropped", node)
 		t.blame("internalTrafficPolicy is Local, and the Service's pods run on other nodes")

@@ -93,6 +93,7 @@ func Model(addresses netmodel.Addresses, objects Objects) *netmodel.Model {
 	b.addPods()
 	b.addGateways(storedCertificateError) // before policies, which can select the proxy
 	b.addPolicies()
+	b.addNodes()
 	b.addFrontends()
 	b.addRecords()
 	b.addIngresses()

@@ -70,17 +70,21 @@ func at(f netmodel.Frontend, kind netmodel.FrontendKind, addr netip.Addr, port i
 // addFrontend ignores a frontend whose address is unusable or taken.
 func (b *builder) addFrontend(f netmodel.Frontend) {
 	key, addr := socket{f.Protocol, f.Addr}, f.Addr.Addr()
-	if _, taken := b.frontends[key]; !taken && addr.Is4() && addr.IsGlobalUnicast() && f.Addr.Port() != 0 {
+	usable := addr.Is4() && addr.IsGlobalUnicast() || b.model.Nodes[addr] != ""
+	if _, taken := b.frontends[key]; !taken && usable && f.Addr.Port() != 0 {
 		b.frontends[key] = len(b.model.Frontends)
 		b.model.Frontends = append(b.model.Frontends, f)
 	}
 }
 
-// addHostPorts merges equal host ports, because all nodes share an address. Clients prefer the pod on their own node.
+// addHostPorts merges equal host ports of nodes that share an address. Clients prefer the pod on their own node.
 func (b *builder) addHostPorts(pod *corev1.Pod) {
 	addr, node := parseAddr(pod.Status.PodIP), b.model.Addresses.Node
 	if !hasSandbox(pod) || !addr.Is4() {
 		return
+	}
+	if own := parseAddr(pod.Status.HostIP); b.model.Nodes[own] != "" {
+		node = own
 	}
 	for _, port := range ContainerPorts(pod) {
 		if port.HostPort == 0 || !slices.Contains([]string{"", "0.0.0.0", node.String()}, port.HostIP) {

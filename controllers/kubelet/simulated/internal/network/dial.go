@@ -1,6 +1,7 @@
 package network
 
 import (
+	"cmp"
 	"errors"
 	"net/netip"
 	"time"
@@ -51,14 +52,23 @@ func (h *Host) route(to netip.AddrPort) attempt {
 	if to.Addr().IsUnspecified() {
 		to = netip.AddrPortFrom(loopback, to.Port())
 	}
-	if to.Addr().IsLoopback() {
-		return func() (*Conn, error) { return n.open(to.Addr(), to, findListener(to, h)) }
+	namespace := []*Host{h}
+	if netmodel.NodeRange.Contains(h.Addr) {
+		namespace, to = n.hosts[h.Addr], n.config.Model().Localhost(h.Addr, netmodel.TCP, to)
 	}
+	if netmodel.IsLoopback(to.Addr()) {
+		return func() (*Conn, error) { return n.open(to.Addr(), to, findListener(to, namespace...)) }
+	}
+	var masquerade netip.Addr
 	m := n.config.Model()
 	if frontend := m.Frontend(netmodel.TCP, to); frontend != nil {
 		if frontend.Service == apiService {
 			return func() (*Conn, error) { return h.connectAPI(frontend) }
 		}
+		if frontend.Kind == netmodel.HealthCheck {
+			return func() (*Conn, error) { return n.open(h.Addr, to, healthListener(frontend)) }
+		}
+		masquerade = frontend.Masquerade()
 		backends, err := m.Backends(frontend, h.Node)
 		if errors.Is(err, netmodel.ErrNoLocalEndpoints) {
 			return failWith(kernel.ErrTimeout)
@@ -69,8 +79,16 @@ func (h *Host) route(to netip.AddrPort) attempt {
 	}
 	return func() (*Conn, error) {
 		m := n.config.Model()
-		return n.connect(m, h.peer(m), to)
+		from := h.peer(m)
+		from.Masquerade = masquerade
+		return n.connect(m, from, to)
 	}
+}
+
+func healthListener(f *netmodel.Frontend) *Listener {
+	status, body := f.Health()
+	response := Response{Status: status, Header: []string{"Content-Type: application/json"}, Body: body}
+	return &Listener{Accept: (&Server{Handler: func(*Request) Response { return response }}).Accept}
 }
 
 // connect applies policies and connects to an endpoint.
@@ -94,11 +112,11 @@ func (n *Network) connect(m *netmodel.Model, from netmodel.Peer, to netip.AddrPo
 	default:
 		return nil, ErrUnreachable
 	}
-	return n.open(from.Addr, to, l)
+	return n.open(cmp.Or(from.Masquerade, from.Addr), to, l)
 }
 
 func (n *Network) exists(m *netmodel.Model, addr netip.Addr) bool {
-	return len(n.hosts[addr]) > 0 || addr == m.Addresses.Node
+	return len(n.hosts[addr]) > 0 || m.IsNode(addr)
 }
 
 func (n *Network) peer(m *netmodel.Model, addr netip.Addr) netmodel.Peer {
@@ -116,7 +134,7 @@ func (h *Host) Ping(addr netip.Addr) error {
 	switch {
 	case !m.Allows(flow) || m.Addresses.Services.Contains(addr):
 		return kernel.ErrTimeout
-	case addr.IsLoopback() || n.exists(m, addr):
+	case netmodel.IsLoopback(addr) || n.exists(m, addr):
 		return nil
 	}
 	return ErrUnreachable

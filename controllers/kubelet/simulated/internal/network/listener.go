@@ -4,6 +4,7 @@ import (
 	"net/netip"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/internal/network/netmodel"
 )
 
 // Certificate is what a listener presents to a TLS client.
@@ -36,7 +37,7 @@ func AnyAddr(port uint16) netip.AddrPort { return netip.AddrPortFrom(netip.IPv4U
 // Listen opens the socket until it is closed or its owner exits.
 func (l *Listener) Listen(owner *kernel.Process) error {
 	h := HostOf(owner)
-	if addr := l.Addr.Addr(); !addr.IsUnspecified() && !addr.IsLoopback() && addr != h.Addr {
+	if addr := l.Addr.Addr(); !addr.IsUnspecified() && !netmodel.IsLoopback(addr) && addr != h.Addr {
 		return ErrNotAvailable
 	}
 	for _, other := range h.listeners {
@@ -49,6 +50,14 @@ func (l *Listener) Listen(owner *kernel.Process) error {
 	owner.OnExit(l.Close)
 	h.Changed()
 	return nil
+}
+
+// ListenAsIngress passes connections to ports 80 and 443 of p's pod to the Ingress proxy, until p exits.
+func ListenAsIngress(p *kernel.Process) {
+	accept := HostOf(p).network.ingress.Accept
+	// If another container has a port, it keeps it.
+	_ = (&Listener{Addr: AnyAddr(80), Accept: accept}).Listen(p)
+	_ = (&Listener{Addr: AnyAddr(443), Certificate: UntrustedCertificate, Accept: accept}).Listen(p)
 }
 
 // Close stops accepting connections. Those that were accepted stay open.

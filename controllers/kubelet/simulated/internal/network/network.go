@@ -69,6 +69,7 @@ func New(k *kernel.Kernel, config Config) *Network {
 type Pod struct {
 	UID, Name, Node string
 	Addr            netip.Addr
+	NodeAddr        netip.Addr // the source of probes; the default is the model's
 }
 
 // Host is a pod's network namespace. It is the value of kernel.ContainerConfig.Network.

@@ -32,7 +32,9 @@ func (n *Network) DialFrom(
 	}
 	conn, err := n.dialOutside(func() (*Conn, error) {
 		m := n.config.Model()
-		return n.connect(m, m.Peer(source), to)
+		from := m.Peer(source)
+		from.Masquerade = netmodel.MasqueradeFrom(ctx)
+		return n.connect(m, from, to)
 	})
 	if errors.Is(err, kernel.ErrTimeout) {
 		<-ctx.Done()

@@ -43,10 +43,10 @@ func (h *Host) openDirect(source netip.Addr, to netip.AddrPort) (*Conn, error) {
 
 func (h *Host) openAsNode(port uint16) (*Conn, error) {
 	n := h.network
-	if !n.node.IsValid() {
+	if !n.node.IsValid() && !h.NodeAddr.IsValid() {
 		n.node = n.config.Model().Addresses.Node
 	}
-	return h.openDirect(n.node, netip.AddrPortFrom(h.Addr, port))
+	return h.openDirect(cmp.Or(h.NodeAddr, n.node), netip.AddrPortFrom(h.Addr, port))
 }
 
 // ProbeTCP connects from the node to a port of the pod. It never blocks.
