@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -64,6 +65,7 @@ func (s *session) run(ctx context.Context, step *wire.Step) (*wire.Recording, er
 	if err != nil {
 		return nil, fmt.Errorf("run %q: %w\n%s", step.Command, err, out)
 	}
+	out = regexp.MustCompile(`(?m)^Warning: kuberow: .*\n`).ReplaceAllString(out, "") // upstream sends no hints
 	r := &wire.Recording{Exit: exit}
 	for _, line := range s.notes.take() {
 		r.Requests = append(r.Requests, wire.Entry{Text: []string{s.normalize(line)}})

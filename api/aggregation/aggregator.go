@@ -13,10 +13,12 @@ import (
 	"sync"
 
 	apidiscoveryv2 "k8s.io/api/apidiscovery/v2"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 	"k8s.io/kube-aggregator/pkg/apis/apiregistration/v1/helper"
 
 	"kuberow/api/discovery"
+	"kuberow/internal/addons"
 	"kuberow/sqlstore"
 )
 
@@ -58,6 +60,7 @@ type member struct {
 	available bool                                  // what its condition says
 	resources []apidiscoveryv2.APIResourceDiscovery // what the server said when it was last asked
 	asked     bool                                  // and answered
+	standIn   string                                // the condition's message, if the server is a simulated pod
 
 	documents documents
 }
@@ -78,12 +81,15 @@ func (a *Aggregator) changed(kv *sqlstore.KV) {
 			return
 		}
 	}
+	if addons.Substituted(&s) {
+		s.Spec.Service = nil
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	old := a.members[name]
 	a.epoch++
 	if old != nil && kv.Version != 0 && reflect.DeepEqual(old.spec, s.Spec) {
-		old.available = helper.IsAPIServiceConditionTrue(&s, apiregistrationv1.Available)
+		old.readCondition(&s)
 		return
 	}
 	if old != nil {
@@ -96,13 +102,33 @@ func (a *Aggregator) changed(kv *sqlstore.KV) {
 	if kv.Version == 0 {
 		return
 	}
-	m := &member{Aggregator: a, name: name, spec: s.Spec, available: helper.IsAPIServiceConditionTrue(&s, apiregistrationv1.Available)}
+	m := &member{Aggregator: a, name: name, spec: s.Spec}
+	m.readCondition(&s)
 	// The core group and that of the APIServices themselves stay here: nobody could take it back.
 	if s.Spec.Service != nil && s.Spec.Group != "" && s.Spec.Group != apiregistrationv1.GroupName {
 		m.server = a.newServer(&s)
 		a.others++
 	}
 	a.members[name] = m
+}
+
+// readCondition copies the condition Available. The caller holds mu.
+func (m *member) readCondition(s *apiregistrationv1.APIService) {
+	m.available, m.standIn = helper.IsAPIServiceConditionTrue(s, apiregistrationv1.Available), ""
+	c := helper.GetAPIServiceConditionByType(s, apiregistrationv1.Available)
+	if c != nil && strings.Contains(c.Message, addons.NoServer) {
+		m.standIn = c.Message
+	}
+}
+
+// standInError explains why a simulated pod does not serve the API. It is nil for any other server.
+func (m *member) standInError() *apierrors.StatusError {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	if m.standIn == "" {
+		return nil
+	}
+	return apierrors.NewServiceUnavailable("APIService " + m.name + " is not available: " + m.standIn)
 }
 
 // member finds the other server that an APIService names; nil when there is none.

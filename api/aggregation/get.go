@@ -20,6 +20,9 @@ func (a *Aggregator) GetAs(ctx context.Context, serviceAccount string, u *url.UR
 	if !ok {
 		return apierrors.NewServiceUnavailable("no APIService handles " + u.Path)
 	}
+	if err := m.standInError(); err != nil {
+		return err
+	}
 	if _, available := m.known(); !available {
 		return apierrors.NewServiceUnavailable("APIService " + m.name + " is not available")
 	}

@@ -21,10 +21,11 @@ import (
 var emptier = serviceaccount.UserInfo(metav1.NamespaceSystem, "namespace-controller", "")
 
 // Silent lists the group versions whose server does not answer: nobody knows what is there.
+// A simulated pod is left out, because it stores nothing.
 func (a *Aggregator) Silent() []schema.GroupVersion {
 	var out []schema.GroupVersion
 	for _, m := range a.otherMembers() {
-		if _, answers := m.known(); !answers {
+		if _, answers := m.known(); !answers && m.standInError() == nil {
 			out = append(out, schema.GroupVersion{Group: m.spec.Group, Version: m.spec.Version})
 		}
 	}

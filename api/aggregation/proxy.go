@@ -15,6 +15,7 @@ import (
 	"k8s.io/streaming/pkg/httpstream"
 
 	"kuberow/api/stream"
+	"kuberow/api/wire"
 )
 
 // Passing requests on. A request has gone through the whole chain before, so that this server's authorization and audit hold for it.
@@ -82,6 +83,10 @@ func (a *Aggregator) Handler(path string) http.Handler {
 
 // ServeHTTP passes a request on, and the answer back while it comes: watches, and connections that turn into streams.
 func (m *member) ServeHTTP(w http.ResponseWriter, req *http.Request) {
+	if err := m.standInError(); err != nil {
+		wire.WriteStatus(w, req, err.Status())
+		return
+	}
 	m.mu.RLock()
 	available := m.available
 	m.mu.RUnlock()

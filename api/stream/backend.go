@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/util/proxy"
+
+	"kuberow/internal/addons"
 )
 
 // The way of the API server itself to what runs behind a Service: webhooks. A real one dials the
@@ -113,5 +115,13 @@ func (h *Handler) Dial(ctx context.Context, network, address string) (net.Conn, 
 	if err != nil {
 		return nil, err
 	}
-	return h.Nodes.Dial(ctx, obj.(*corev1.Pod), network, int32(port))
+	conn, err := h.Nodes.Dial(ctx, obj.(*corev1.Pod), network, int32(port))
+	// The callers need TLS, which no simulated program offers. A TCP connection leads to a program on the host.
+	if _, onHost := conn.(*net.TCPConn); onHost || !addons.Simulated(obj.(*corev1.Pod)) {
+		return conn, err
+	}
+	if err == nil {
+		_ = conn.Close()
+	}
+	return nil, fmt.Errorf("pod %s/%s %s", pod[dot+1:], pod[:dot], addons.NoServer)
 }

@@ -29,7 +29,7 @@ var moot = []string{
 func APIServer(args []string) *cobra.Command {
 	config := server.DefaultConfig()
 	config.ContainerRuntime, config.Controllers = "simulated", []string{"-*"}
-	config.PodSimulation = server.SimulateReady
+	config.PodSimulation, config.NoHints = server.SimulateReady, true
 	if wish := os.Getenv(Controllers); wish != "" {
 		config.Controllers = strings.Split(wish, ",")
 	}

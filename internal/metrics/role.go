@@ -19,13 +19,26 @@ const Name = "resource-metrics"
 const readerRole = "system:kuberow-metrics-reader"
 
 // Controller creates the ClusterRole that lets the view, edit and admin roles read metrics. It keeps a user's edits.
-func Controller() controllers.Controller {
-	return controllers.Controller{Name: Name, User: user.APIServerUser, Every: time.Hour, Step: ensureRole}
+// It also substitutes this API for a simulated metrics server and, if listed is true, gives it an APIService.
+func Controller(listed bool) controllers.Controller {
+	return controllers.Controller{
+		Name: Name, User: user.APIServerUser, Every: time.Hour,
+		Keys: map[controllers.Resource]controllers.KeysFunc{
+			controllers.APIServices: apiServiceKeys, controllers.EndpointSlices: sliceKeys,
+		},
+		Step: func(v controllers.View, _ []controllers.Key) controllers.Outcome {
+			writes := append(ensureRole(v), substitute(v)...)
+			if listed {
+				writes = append(writes, ensureAPIService(v)...)
+			}
+			return controllers.Outcome{Writes: writes}
+		},
+	}
 }
 
-func ensureRole(v controllers.View, _ []controllers.Key) controllers.Outcome {
+func ensureRole(v controllers.View) []controllers.Write {
 	if v.Get(controllers.ClusterRoles, "", readerRole) != nil {
-		return controllers.Outcome{}
+		return nil
 	}
 	role := &rbacv1.ClusterRole{
 		TypeMeta: metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "ClusterRole"},
@@ -36,8 +49,8 @@ func ensureRole(v controllers.View, _ []controllers.Key) controllers.Outcome {
 			{APIGroups: []string{group}, Resources: []string{"pods", "nodes"}, Verbs: []string{"get", "list", "watch"}},
 		},
 	}
-	return controllers.Outcome{Writes: []controllers.Write{{
+	return []controllers.Write{{
 		Verb: controllers.Create, Ignore: apierrors.IsAlreadyExists,
 		Write: kinds.Write{Resource: controllers.ClusterRoles, Name: readerRole, Object: role},
-	}}}
+	}}
 }

@@ -30,6 +30,7 @@ import (
 	"kuberow/api/wire"
 	"kuberow/controllers"
 	"kuberow/internal/metrics"
+	"kuberow/internal/server/internal/hints"
 	"kuberow/internal/traffic"
 )
 
@@ -163,7 +164,11 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	a.settings.Access = auth.Access{Authorizer: authz, Authenticator: a.keys.authn}
 	streams.Reader, streams.Authorizer = reader, authz
 	a.server.Guard(a.keys.authn, authz)
-	a.server.SetAdmission(append(plugins, a.policyWarning(), a.gatewayWarning()))
+	plugins = append(plugins, a.policyWarning(), a.gatewayWarning())
+	if !a.config.NoHints && !a.realNodes && a.config.enables(hostPortsName) {
+		plugins = append(plugins, hints.Plugin())
+	}
+	a.server.SetAdmission(plugins)
 	if a.mode == replicated {
 		a.member.peers.ServeOthers(http.HandlerFunc(a.forwarded))
 	}

@@ -81,6 +81,8 @@ type Config struct {
 	Served   func(api.Served) // is told about every request; nil: nobody asks
 	Overhear int              // as api.Config's
 
+	NoHints bool // omit the warnings about what works differently from a real cluster
+
 	// For kuberow test.
 	Intercept    traffic.Interceptor
 	NoProbeDelay bool

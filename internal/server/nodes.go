@@ -122,7 +122,7 @@ func (c *Config) capacities() ([]corev1.ResourceList, error) {
 // controllersFor returns the controllers that every kind of node needs, with those of the kubelet in their place.
 func controllersFor(options controllers.Options, ofKubelet ...controllers.Controller) []controllers.Controller {
 	all := append(append(controllers.All(options), scheduler.New()), ofKubelet...)
-	return append(all, metrics.Controller())
+	return append(all, metrics.Controller(false))
 }
 
 // virtualControllers returns all controllers of a cluster with virtual nodes.

@@ -117,6 +117,9 @@ func (s *Screen) recording(ignore ignoreRules, output string, exit int, later bo
 
 // printed gives the lines of what the command printed, without secrets. Where an answer about Secrets could not be read, nobody knows
 // which lines hold one: then there are none.
+// hint matches kuberow's own warnings, which another server would not send.
+var hint = regexp.MustCompile(`(?m)^Warning: kuberow: .*\n`)
+
 func (s *Screen) printed(output string) []string {
 	for _, f := range s.facts {
 		if f.secret() && f.Status == 200 && f.answered == nil && !f.stays() {
@@ -124,7 +127,7 @@ func (s *Screen) printed(output string) []string {
 		}
 	}
 	s.teller.masks.LearnOutput(output)
-	if output = strings.TrimRight(s.teller.masks.Text(output), "\n"); output == "" {
+	if output = strings.TrimRight(s.teller.masks.Text(hint.ReplaceAllString(output, "")), "\n"); output == "" {
 		return nil
 	}
 	return strings.Split(output, "\n")

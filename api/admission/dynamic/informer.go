@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/informers/internalinterfaces"
 	"k8s.io/client-go/tools/cache"
 
+	"kuberow/internal/addons"
 	"kuberow/sqlstore"
 )
 
@@ -66,6 +67,10 @@ func (i *informer) put(name string, kv *sqlstore.KV) {
 	obj := i.empty()
 	m, err := meta.Accessor(obj)
 	if kv.Version == 0 || err != nil || json.Unmarshal(kv.Value, obj) != nil || m.GetName() != name {
+		i.replace(old, nil)
+		return
+	}
+	if _, ok := obj.(*registrationv1.ValidatingWebhookConfiguration); ok && addons.Substituted(m) {
 		i.replace(old, nil)
 		return
 	}

@@ -14,6 +14,7 @@ import (
 	"k8s.io/kube-aggregator/pkg/apis/apiregistration/v1/helper"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/addons"
 )
 
 // The condition Available of an APIService says whether its group and version
@@ -104,6 +105,10 @@ func availability(v reconcile.View, s *apiregistrationv1.APIService) apiregistra
 	ref := s.Spec.Service
 	if ref == nil {
 		c.Status, c.Reason, c.Message = apiregistrationv1.ConditionTrue, "Local", "Local APIServices are always available"
+		return c
+	}
+	if addons.Substituted(s) {
+		c.Status, c.Reason, c.Message = apiregistrationv1.ConditionTrue, addons.Reason, s.Annotations[addons.Annotation]
 		return c
 	}
 	service := reconcile.Get[*corev1.Service](v, reconcile.Services, ref.Namespace, ref.Name)

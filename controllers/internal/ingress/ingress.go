@@ -5,8 +5,6 @@ package ingress
 import (
 	"maps"
 	"net/netip"
-	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -21,18 +19,27 @@ import (
 const (
 	name      = "ingress-controller"
 	className = "kuberow"
+	// classDelay is how long an Ingress may wait for its class without a warning. A manifest can list it later.
+	classDelay = 10 * time.Second
 )
 
-// New returns the controller. Its keys are Ingresses, and the empty key for the class.
+// New returns the controller. Its keys are Ingresses, the pods of kube-webhook-certgen, and the empty key for classes.
 func New() reconcile.Controller {
 	return reconcile.Controller{
 		Name: name, User: reconcile.ServerUser, Manager: name, Every: time.Hour,
-		Keys: reconcile.Watches{build.Ingresses: ingressKeys, build.IngressClasses: allKeys},
+		Keys: reconcile.Watches{
+			build.Ingresses: ingressKeys, build.IngressClasses: allKeys, build.Pods: addonKeys,
+			webhooks: func(reconcile.View, reconcile.Object) []reconcile.Key { return []reconcile.Key{{}} },
+		},
 		Step: reconcile.EachKey(func(s *reconcile.Step) {
-			if s.Key == (reconcile.Key{}) {
+			switch {
+			case s.Key == reconcile.Key{}:
 				ensureClass(s)
-			} else {
-				reconcile.With(s, build.Ingresses, sync)
+				substituteNginx(s)
+			case s.Key.Resource == build.Pods:
+				reconcile.With(s, build.Pods, createSecret)
+			default:
+				reconcile.With(s, build.Ingresses, syncIngress)
 			}
 		}),
 	}
@@ -70,18 +77,25 @@ func ensureClass(s *reconcile.Step) {
 	})))
 }
 
-// sync fills in an empty status, and withdraws only its own address.
-func sync(s *reconcile.Step, ing *networkingv1.Ingress) {
+// syncIngress fills in an empty status, and withdraws only its own address.
+func syncIngress(s *reconcile.Step, ing *networkingv1.Ingress) {
 	services := netip.MustParsePrefix(s.Cluster().ServiceCIDRs[0]) // validated at start-up
 	address := netmodel.NewAddresses("", services, netip.Addr{}).Ingress.String()
 	published := ing.Status.LoadBalancer.Ingress
-	if !build.Serves(ing, reconcile.Typed[*networkingv1.IngressClass](s.List(build.IngressClasses, "", nil))) {
+	classes := reconcile.Typed[*networkingv1.IngressClass](s.List(build.IngressClasses, "", nil))
+	s.EventSource(name, networkingv1.SchemeGroupVersion.WithKind("Ingress"))
+	if !build.Serves(ing, classes) {
 		if len(published) == 1 && published[0].IP == address {
 			s.Add(s.ConditionalStatusWrite(networkingv1.IngressStatus{}))
+		} else if problem := build.MissingClass(ing, classes); problem != "" && len(published) == 0 {
+			if due := ing.CreationTimestamp.Add(classDelay); s.Now().Before(due) {
+				s.RequeueAt(due)
+			} else {
+				s.Record(corev1.EventTypeWarning, "NotServed", "Nothing serves this Ingress: "+problem)
+			}
 		}
 		return
 	}
-	s.EventSource(name, networkingv1.SchemeGroupVersion.WithKind("Ingress"))
 	if len(published) == 0 {
 		var status networkingv1.IngressStatus
 		status.LoadBalancer.Ingress = []networkingv1.IngressLoadBalancerIngress{{IP: address}}
@@ -89,11 +103,7 @@ func sync(s *reconcile.Step, ing *networkingv1.Ingress) {
 		s.Record(corev1.EventTypeNormal, "Sync",
 			"Serving the Ingress; for its URL, run kuberow url ingress/"+ing.Name+" -n "+ing.Namespace)
 	}
-	ignored := slices.DeleteFunc(reconcile.SortedKeys(ing.Annotations), func(key string) bool {
-		return !strings.Contains(key, "ingress.kubernetes.io/")
-	})
-	if len(ignored) > 0 {
-		s.Record(corev1.EventTypeWarning, "Unsupported",
-			"Ignoring annotations of other Ingress controllers: "+strings.Join(ignored, ", "))
+	if ignored := build.IgnoredAnnotations(ing, classes); ignored != "" {
+		s.Record(corev1.EventTypeWarning, "Unsupported", "Ignoring annotations of other Ingress controllers: "+ignored)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated/internal/images"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/internal/addons"
 )
 
 // commandLine combines the container's command and arguments with the image's, as Kubernetes does.
@@ -37,6 +38,10 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 		c.notSimulated("the node's operating system", "hostPID shows no other processes, and hostPath no system files")
 	}
 	if c.failsAsDatabase(config) {
+		return nil
+	}
+	if addon := addons.Of(c.Image); addon != "" && !c.trivial && !r.config.Inert {
+		c.substitute(addon)
 		return nil
 	}
 	if !c.image.Known && len(config.Command)+len(config.Args) == 0 || r.config.Inert && !c.trivial {
@@ -162,6 +167,16 @@ func (c *container) fallBack(what string) {
 	if c.pin(c.now()); c.planned != nil {
 		c.pod.markChanged()
 	}
+	c.standIn()
+}
+
+// substitute is fallBack for an add-on whose work a built-in feature does.
+func (c *container) substitute(addon addons.Addon) {
+	c.log.note(c.Started, "kuberow: "+string(addon))
+	if !c.pod.runtime.reports.resuming {
+		c.event(corev1.EventTypeNormal, addons.Reason, string(addon))
+	}
+	c.pin(c.now())
 	c.standIn()
 }
 

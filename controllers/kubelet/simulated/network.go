@@ -15,6 +15,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/controllers/kubelet/simulated/internal/servers"
+	"kuberow/internal/addons"
 	"kuberow/internal/network/netmodel"
 )
 
@@ -61,6 +62,9 @@ func (c *container) placeholder() kernel.Program {
 		}
 	}
 	return func(p *kernel.Process) int {
+		if addons.Of(c.Image) == addons.IngressNginx {
+			network.ListenAsIngress(p)
+		}
 		servers.Placeholder(p, ports)
 		return p.Linger(kernel.Forever)
 	}

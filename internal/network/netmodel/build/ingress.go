@@ -11,6 +11,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/utils/ptr"
 
+	"kuberow/internal/addons"
 	"kuberow/internal/network/netmodel"
 )
 
@@ -27,7 +28,7 @@ func ClassOf(ing *networkingv1.Ingress) string {
 func Serves(ing *networkingv1.Ingress, classes []*networkingv1.IngressClass) (served bool) {
 	name := ClassOf(ing)
 	for _, class := range classes {
-		if class.Spec.Controller == IngressController {
+		if class.Spec.Controller == IngressController || addons.Substituted(class) {
 			served = served || name == "" || name == class.Name
 		} else if name == "" && class.Annotations[networkingv1.AnnotationIsDefaultIngressClass] == "true" {
 			return false

@@ -1,0 +1,113 @@
+// Package hints warns the users of kubectl and Helm when an object will not work as it does in a real cluster.
+package hints
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"runtime"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+
+	"kuberow/api/admission"
+	"kuberow/internal/addons"
+	"kuberow/internal/network/netmodel/build"
+)
+
+// Prefix starts every hint. Recordings leave out such warnings.
+const Prefix = "kuberow: "
+
+// Wanted reports whether a User-Agent is that of a program that shows warnings to a person.
+func Wanted(agent string) bool {
+	return strings.HasPrefix(agent, "kubectl") || strings.HasPrefix(strings.ToLower(agent), "helm")
+}
+
+// Plugin must come last, so that a rejected request gets no hint.
+func Plugin() admission.Plugin {
+	return admission.Plugin{Name: "Hints", Validate: func(a *admission.Attributes) error {
+		if a.DryRun || a.Subresource != "" || !Wanted(a.Agent) {
+			return nil
+		}
+		var texts []string
+		switch obj := a.Object.(type) {
+		case *corev1.Service:
+			if old, ok := a.Old.(*corev1.Service); ok && old.Spec.Type != obj.Spec.Type || isNew(a) {
+				texts = forService(obj, firstNode(a))
+			}
+		case *networkingv1.Ingress:
+			if old, ok := a.Old.(*networkingv1.Ingress); ok && build.ClassOf(old) != build.ClassOf(obj) || isNew(a) {
+				texts = forIngress(a, obj)
+			}
+		}
+		for _, text := range texts {
+			a.Warn(Prefix + text)
+		}
+		return nil
+	}}
+}
+
+// isNew is false for a creation that will fail because the name is taken.
+func isNew(a *admission.Attributes) bool {
+	_, err := a.Reader.Get(a.Ctx, a.Resource.GroupResource(), a.Namespace, a.Name)
+	return a.Old == nil && err != nil
+}
+
+func firstNode(a *admission.Attributes) *corev1.Node {
+	if nodes, err := a.Reader.List(a.Ctx, build.Nodes, "", nil); err == nil && len(nodes) > 0 {
+		return nodes[0].(*corev1.Node)
+	}
+	return &corev1.Node{}
+}
+
+func forService(svc *corev1.Service, node *corev1.Node) []string {
+	printed := "the nodes' address"
+	if build.Balanced(svc) {
+		printed = "the EXTERNAL-IP"
+	} else if !build.Proxied(svc) || reachable(node) {
+		return nil
+	}
+	var addresses []string
+	for _, port := range svc.Spec.Ports {
+		if (port.NodePort != 0 || build.Balanced(svc)) && port.Protocol != corev1.ProtocolSCTP {
+			addresses = append(addresses, fmt.Sprintf("127.0.0.1:%d", cmp.Or(port.NodePort, port.Port)))
+		}
+	}
+	if len(addresses) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s works only in pods; from the host, use %s or run kuberow url service/%s -n %s",
+		printed, strings.Join(addresses, ", "), svc.Name, svc.Namespace)}
+}
+
+// reachable reports whether the host can connect to a node's address. macOS has only one loopback address.
+func reachable(node *corev1.Node) bool {
+	return slices.ContainsFunc(node.Status.Addresses, func(a corev1.NodeAddress) bool {
+		addr, _ := netip.ParseAddr(a.Address)
+		return a.Address == "127.0.0.1" || addr.IsLoopback() && runtime.GOOS != "darwin"
+	})
+}
+
+func forIngress(a *admission.Attributes, ing *networkingv1.Ingress) (texts []string) {
+	var objects build.Objects
+	classes, err := a.Reader.List(a.Ctx, build.IngressClasses, "", nil)
+	if objects.Add(classes...); err != nil {
+		return nil
+	}
+	if !build.Serves(ing, objects.IngressClasses) {
+		if problem := build.MissingClass(ing, objects.IngressClasses); problem != "" {
+			return []string{"nothing serves this Ingress: " + problem}
+		} else if strings.HasPrefix(firstNode(a).Status.NodeInfo.ContainerRuntimeVersion, addons.SimulatedPrefix) {
+			return []string{"the class of this Ingress belongs to another controller, which cannot run in a " +
+				"simulated pod; to use the built-in controller, set spec.ingressClassName to kuberow"}
+		}
+		return nil
+	}
+	if ignored := build.IgnoredAnnotations(ing, objects.IngressClasses); ignored != "" {
+		texts = append(texts, "the built-in Ingress controller ignores these annotations: "+ignored)
+	}
+	return append(texts, fmt.Sprintf("the Ingress's ADDRESS works only in pods; from the host, use 127.0.0.1 "+
+		"if kuberow can open port 80, or run kuberow url ingress/%s -n %s", ing.Name, ing.Namespace))
+}
