@@ -2,7 +2,7 @@
 // ingress-nginx would otherwise replace a built-in feature with a server that never responds.
 //
 // While such a pod exists, the controller of the built-in feature puts [Annotation] on the add-on's APIService,
-// IngressClass or webhook configuration. Everything else reads only that annotation.
+// IngressClass, Service or webhook configuration. Everything else reads only that annotation.
 package addons
 
 import (

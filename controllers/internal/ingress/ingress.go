@@ -28,8 +28,8 @@ func New() reconcile.Controller {
 	return reconcile.Controller{
 		Name: name, User: reconcile.ServerUser, Manager: name, Every: time.Hour,
 		Keys: reconcile.Watches{
-			build.Ingresses: ingressKeys, build.IngressClasses: allKeys, build.Pods: addonKeys,
-			webhooks: func(reconcile.View, reconcile.Object) []reconcile.Key { return []reconcile.Key{{}} },
+			build.Ingresses: ingressKeys, build.IngressClasses: allKeys,
+			build.Pods: addonKeys, build.Services: nginxKeys, webhooks: nginxKeys,
 		},
 		Step: reconcile.EachKey(func(s *reconcile.Step) {
 			switch {

@@ -29,14 +29,21 @@ func addonKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 	return nil
 }
 
-// substituteNginx marks the classes and the webhook of ingress-nginx while it has a simulated pod.
+func nginxKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+	if !belongsToNginx(c.Current()) {
+		return nil
+	}
+	return []reconcile.Key{{}}
+}
+
+// substituteNginx marks the classes, Services and webhook of ingress-nginx while it has a simulated pod.
 func substituteNginx(s *reconcile.Step) {
 	simulated := sync.OnceValue(func() bool {
 		return slices.ContainsFunc(s.List(build.Pods, "", nil), func(pod runtime.Object) bool {
 			return addons.IngressNginx.In(pod.(*corev1.Pod)) != nil
 		})
 	})
-	for _, resource := range []reconcile.Resource{build.IngressClasses, webhooks} {
+	for _, resource := range []reconcile.Resource{build.IngressClasses, build.Services, webhooks} {
 		for _, obj := range s.List(resource, "", nil) {
 			if !belongsToNginx(obj) || simulated() == addons.Substituted(reconcile.Meta(obj)) {
 				continue
@@ -52,11 +59,15 @@ func substituteNginx(s *reconcile.Step) {
 }
 
 func belongsToNginx(obj runtime.Object) bool {
-	if class, ok := obj.(*networkingv1.IngressClass); ok {
-		return strings.Contains(class.Spec.Controller, "ingress-nginx")
+	switch obj := obj.(type) {
+	case *networkingv1.IngressClass:
+		return strings.Contains(obj.Spec.Controller, "ingress-nginx")
+	case *corev1.Service:
+		return obj.Labels["app.kubernetes.io/name"] == "ingress-nginx" && obj.Spec.Type != corev1.ServiceTypeClusterIP
+	case *registrationv1.ValidatingWebhookConfiguration:
+		return len(obj.Webhooks) == 1 && obj.Webhooks[0].Name == "validate.nginx.ingress.kubernetes.io"
 	}
-	hooks := obj.(*registrationv1.ValidatingWebhookConfiguration).Webhooks
-	return len(hooks) == 1 && hooks[0].Name == "validate.nginx.ingress.kubernetes.io"
+	return false
 }
 
 // createSecret creates the Secret that the pods of a webhook wait for. It ignores --namespace, because it does not

@@ -32,7 +32,7 @@ func (g *Gateway) serveTCP(socket *net.TCPListener, b binding) {
 			return
 		case err != nil:
 			time.Sleep(errorPause)
-		case b.frontend.IsValid():
+		case b.frontend.IsValid() && !b.proxied:
 			go g.forwardTCP(conn, b)
 		default:
 			g.proxy.take(conn, b.entry, b.host)

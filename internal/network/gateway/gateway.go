@@ -18,7 +18,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"kuberow/internal/addons"
 	"kuberow/internal/network/netmodel"
+	"kuberow/internal/network/netmodel/build"
 )
 
 const (
@@ -64,8 +66,18 @@ type binding struct {
 	frontend netip.AddrPort
 	seenAs   netip.Addr // see netmodel.Peer.Masquerade
 
-	entry netmodel.Entry // of the proxy, if there is no frontend
-	host  string         // the route's host that requests for localhost stand for
+	proxied bool           // the proxy takes the frontend's connections
+	entry   netmodel.Entry // of the proxy, if there is no frontend or proxied is set
+	host    string         // the route's host that requests for localhost stand for
+}
+
+// of completes the binding of a Service port. The proxy replaces a simulated ingress-nginx, which has no TLS.
+func (b binding) of(svc *corev1.Service, port corev1.ServicePort) binding {
+	b.service, b.protocol = build.Ref(svc), netmodel.Protocol(port.Protocol)
+	if addons.Substituted(svc) && (port.Port == 80 || port.Port == 443) {
+		b.proxied, b.entry.Secure = true, port.Port == 443
+	}
+	return b
 }
 
 func (b binding) onFreePort() binding {

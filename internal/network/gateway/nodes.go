@@ -8,29 +8,25 @@ import (
 	"net/http"
 	"net/netip"
 	"runtime"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/internal/network/netmodel"
-	"kuberow/internal/network/netmodel/build"
 )
 
 // nodeBindings returns the bindings of a Service on the nodes' own addresses. macOS lacks those addresses.
 func (g *Gateway) nodeBindings(svc *corev1.Service) (bindings []binding) {
-	for _, node := range g.config.Nodes {
-		add := func(protocol corev1.Protocol, port int32) {
-			if port != 0 && runtime.GOOS != "darwin" {
-				bindings = append(bindings, binding{
-					port: uint16(port), protocol: netmodel.Protocol(protocol), service: build.Ref(svc),
-					frontend: netip.AddrPortFrom(node, uint16(port)), seenAs: masquerade(svc, node),
-				})
-			}
+	health := corev1.ServicePort{Protocol: corev1.ProtocolTCP, NodePort: svc.Spec.HealthCheckNodePort}
+	for _, port := range append(slices.Clip(svc.Spec.Ports), health) {
+		if port.NodePort == 0 || runtime.GOOS == "darwin" {
+			continue
 		}
-		for _, port := range svc.Spec.Ports {
-			add(port.Protocol, port.NodePort)
+		for _, node := range g.config.Nodes {
+			at := netip.AddrPortFrom(node, uint16(port.NodePort))
+			bindings = append(bindings, binding{port: at.Port(), frontend: at, seenAs: masquerade(svc, node)}.of(svc, port))
 		}
-		add(corev1.ProtocolTCP, svc.Spec.HealthCheckNodePort)
 	}
 	return bindings
 }

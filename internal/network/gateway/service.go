@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
+	"kuberow/internal/addons"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
 )
@@ -57,16 +58,16 @@ func (g *Gateway) openFixed(bindings []binding) (failures []error) {
 // serviceBindings returns the bindings of a Service port, best first.
 func (g *Gateway) serviceBindings(svc *corev1.Service, port corev1.ServicePort) (bindings []binding) {
 	hostPorts := []int32{port.NodePort, 0}
-	if build.Balanced(svc) && g.admitsHost(svc.Spec.LoadBalancerSourceRanges) {
+	// A substituted Service leaves ports 80 and 443 to the Ingresses.
+	if build.Balanced(svc) && !addons.Substituted(svc) && g.admitsHost(svc.Spec.LoadBalancerSourceRanges) {
 		hostPorts = slices.Insert(hostPorts, 0, port.Port)
 	}
 	clusterIP, _ := netip.ParseAddr(svc.Spec.ClusterIP)
 	for _, hostPort := range slices.Compact(hostPorts) {
 		bindings = append(bindings, binding{
-			port: uint16(hostPort), protocol: netmodel.Protocol(port.Protocol),
-			service: build.Ref(svc), frontend: netip.AddrPortFrom(clusterIP, uint16(port.Port)),
+			port: uint16(hostPort), frontend: netip.AddrPortFrom(clusterIP, uint16(port.Port)),
 			seenAs: masquerade(svc, g.config.Nodes...),
-		})
+		}.of(svc, port))
 	}
 	return bindings
 }

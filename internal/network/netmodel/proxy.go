@@ -108,6 +108,9 @@ func (b *Balancer) Decide(m *Model, r Request, now time.Time) Decision {
 func (r *Route) Filter(target *Target, request Request) Decision {
 	d := Decision{URL: *request.URL, filters: target.Filters}
 	d.URL.Scheme, d.URL.User, d.URL.Host = "http", nil, request.Host
+	if r.Rewrite != nil {
+		d.URL.Path, _ = r.Rewrite(CleanPath(d.URL.Path))
+	}
 	for _, f := range target.Filters {
 		if f.Path != "" {
 			d.URL.Path, d.URL.RawPath = f.Path, ""

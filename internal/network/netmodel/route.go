@@ -23,6 +23,10 @@ type Route struct {
 	Method  string `json:",omitempty"`
 	Headers []Pair `json:",omitempty"`
 	Query   []Pair `json:",omitempty"`
+	// Rewrite, if set, decides instead of Path whether a path matches, and returns the path for the backend. Only
+	// clusters with simulated pods have it, so the agent needs neither it nor package regexp.
+	Rewrite func(path string) (string, bool) `json:"-"`
+	Pattern string                           `json:",omitempty"` // the regular expression of Rewrite; Path is its literal prefix
 	// Targets share the requests by weight. There is at least one, and exactly one for an Ingress.
 	Targets []Target
 }
@@ -163,7 +167,8 @@ func (r *Route) rank(hostMatch int) []int {
 	if r.Exact {
 		kind = 2
 	}
-	return []int{hostMatch, len(strings.TrimRight(r.Path, "/")), kind, len(r.Method), len(r.Headers), len(r.Query)}
+	length := len(cmp.Or(r.Pattern, strings.TrimRight(r.Path, "/")))
+	return []int{hostMatch, length, kind, len(r.Method), len(r.Headers), len(r.Query)}
 }
 
 func (r *Route) matches(request Request) bool {
@@ -179,7 +184,10 @@ func (r *Route) matches(request Request) bool {
 }
 
 func (r *Route) matchesPath(requestPath string) bool {
-	if r.Exact {
+	if r.Rewrite != nil {
+		_, matches := r.Rewrite(requestPath)
+		return matches
+	} else if r.Exact {
 		return requestPath == r.Path
 	}
 	return strings.HasPrefix(requestPath+"/", strings.TrimRight(r.Path, "/")+"/")

@@ -48,10 +48,15 @@ func (b *builder) addIngresses() {
 }
 
 func (b *builder) addRoutes(ing *networkingv1.Ingress) {
+	patterns := nginxPatterns(ing, b.IngressClasses)
 	for _, rule := range ing.Spec.Rules {
 		for _, p := range ptr.Deref(rule.HTTP, networkingv1.HTTPIngressRuleValue{}).Paths {
 			exact := ptr.Deref(p.PathType, "") == networkingv1.PathTypeExact
-			b.addRoute(ing, netmodel.Route{Host: rule.Host, Path: cmp.Or(p.Path, "/"), Exact: exact}, p.Backend)
+			route := netmodel.Route{Host: rule.Host, Path: cmp.Or(p.Path, "/"), Exact: exact}
+			if pattern := patterns[p.Path]; pattern != nil {
+				rewriteAsNginx(&route, pattern, ing.Annotations[rewriteTarget])
+			}
+			b.addRoute(ing, route, p.Backend)
 		}
 	}
 	if backend := ing.Spec.DefaultBackend; backend != nil {

@@ -3,10 +3,15 @@ package build
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/utils/ptr"
+
+	"kuberow/internal/addons"
+	"kuberow/internal/network/netmodel"
 )
 
 // MissingClass returns advice if an Ingress names a class that does not exist, and otherwise "".
@@ -20,7 +25,59 @@ func MissingClass(ing *networkingv1.Ingress, classes []*networkingv1.IngressClas
 
 // IgnoredAnnotations lists the annotations for other controllers that have no effect on a served Ingress.
 func IgnoredAnnotations(ing *networkingv1.Ingress, classes []*networkingv1.IngressClass) string {
+	applied := nginxPatterns(ing, classes) != nil
 	return strings.Join(slices.DeleteFunc(slices.Sorted(maps.Keys(ing.Annotations)), func(key string) bool {
-		return !strings.Contains(key, "ingress.kubernetes.io/")
+		return !strings.Contains(key, "ingress.kubernetes.io/") || applied && (key == rewriteTarget || key == useRegex)
 	}), ", ")
+}
+
+// The annotations of ingress-nginx that the proxy implements.
+const (
+	rewriteTarget = "nginx.ingress.kubernetes.io/rewrite-target"
+	useRegex      = "nginx.ingress.kubernetes.io/use-regex"
+)
+
+var (
+	plainTarget    = regexp.MustCompile(`^(/([^$?]|\$\d)*)?$`) // not a redirect, and without a query or nginx's variables
+	groupReference = regexp.MustCompile(`\$(\d)`)
+)
+
+// nginxPatterns compiles the paths of an Ingress that a simulated ingress-nginx would treat as regular expressions.
+// It returns nil for any other Ingress, and if a path or the target is not supported.
+func nginxPatterns(ing *networkingv1.Ingress, classes []*networkingv1.IngressClass) map[string]*regexp.Regexp {
+	name, target := ClassOf(ing), ing.Annotations[rewriteTarget]
+	nginx := func(c *networkingv1.IngressClass) bool {
+		return addons.Substituted(c) && (name == "" || name == c.Name)
+	}
+	if target == "" && ing.Annotations[useRegex] != "true" ||
+		!plainTarget.MatchString(target) || !slices.ContainsFunc(classes, nginx) {
+		return nil
+	}
+	patterns := map[string]*regexp.Regexp{}
+	for _, rule := range ing.Spec.Rules {
+		for _, p := range ptr.Deref(rule.HTTP, networkingv1.HTTPIngressRuleValue{}).Paths {
+			pattern, err := regexp.Compile("(?i)^" + p.Path)
+			if err != nil {
+				return nil
+			}
+			patterns[p.Path] = pattern
+		}
+	}
+	return patterns
+}
+
+// rewriteAsNginx makes a route match a pattern. The target replaces the whole path, unless it equals the route's.
+func rewriteAsNginx(route *netmodel.Route, pattern *regexp.Regexp, target string) {
+	keep, template := target == "" || target == route.Path, groupReference.ReplaceAllString(target, "$${$1}")
+	route.Pattern, route.Exact = route.Path, false
+	if i := strings.IndexAny(route.Path, `(.[\$`); i > 0 {
+		route.Path = route.Path[:i]
+	}
+	route.Rewrite = func(path string) (string, bool) {
+		groups := pattern.FindStringSubmatchIndex(path)
+		if groups == nil || keep {
+			return path, groups != nil
+		}
+		return string(pattern.ExpandString(nil, template, path, groups)), true
+	}
 }

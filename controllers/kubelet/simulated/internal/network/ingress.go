@@ -25,7 +25,10 @@ const (
 // goroutines and real timers, so it would make runs differ.
 func (n *Network) serveIngress(r *Request) Response {
 	m := n.config.Model()
-	entry, _ := m.Entry(r.Conn.Local)
+	entry, ok := m.Entry(r.Conn.Local)
+	if !ok { // see ListenAsIngress
+		entry = netmodel.Entry{Secure: r.Conn.secure}
+	}
 	d := n.balancer.Decide(m, netmodel.Request{
 		Entry: entry, Client: r.Conn.Remote.Addr(),
 		Method: r.Method, Host: r.Host, URL: r.URL, Header: textproto.MIMEHeader(r.Header),

@@ -18,6 +18,7 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
+	"kuberow/internal/network/netmodel"
 )
 
 // settings are the directives that are understood, with their defaults and a pattern for their values. The data never
@@ -143,7 +144,7 @@ func (s *server) listen() error {
 
 func (s *server) serve(conn *network.Conn) {
 	p, authenticated := s.Kernel().Current(), s.config["requirepass"] == ""
-	if s.config["protected-mode"] == "yes" && authenticated && !conn.Remote.Addr().IsLoopback() {
+	if s.config["protected-mode"] == "yes" && authenticated && !netmodel.IsLoopback(conn.Remote.Addr()) {
 		fmt.Fprint(conn, encode(failure("DENIED Redis is running in protected mode, and no password is set")))
 		return
 	}
