@@ -59,7 +59,8 @@ func (r *Runtime) missing(ctx context.Context, pod *corev1.Pod, image string) bo
 	full := FullName(image)
 	base := path.Base(full)
 	name, tag, _ := strings.Cut(base, ":")
-	if slices.Contains(typos, base) || absentName.MatchString(name) || absentTag.MatchString(tag) || r.misspelling(full) != "" {
+	if slices.Contains(typos, base) || absentName.MatchString(name) || absentTag.MatchString(tag) ||
+		r.misspelling(full) != "" {
 		return true
 	}
 	said := pod.Annotations[simulate.MissingImage]

@@ -25,8 +25,9 @@ const (
 
 var databases = map[string]database{
 	"mysql": {"mysqld", mysqlVariables, "/var/lib/mysql/mysql", mysqlComplaint},
-	"mariadb": {"mysqld mariadbd", "MARIADB_ROOT_PASSWORD MARIADB_ROOT_PASSWORD_HASH MARIADB_ALLOW_EMPTY_ROOT_PASSWORD " +
-		"MARIADB_RANDOM_ROOT_PASSWORD " + mysqlVariables, "/var/lib/mysql/mysql", mysqlComplaint},
+	"mariadb": {"mysqld mariadbd", "MARIADB_ROOT_PASSWORD MARIADB_ROOT_PASSWORD_HASH " +
+		"MARIADB_ALLOW_EMPTY_ROOT_PASSWORD MARIADB_RANDOM_ROOT_PASSWORD " + mysqlVariables,
+		"/var/lib/mysql/mysql", mysqlComplaint},
 	"postgres": {"postgres", "POSTGRES_PASSWORD POSTGRES_HOST_AUTH_METHOD", "/var/lib/postgresql/data/PG_VERSION",
 		"Error: Database is uninitialized and superuser password is not specified."},
 }
@@ -60,7 +61,7 @@ func StartDatabase(reference string, command, args []string, c *kernel.Container
 	}
 	return func(p *kernel.Process) int {
 		names := strings.NewReplacer(" ", "\n    - ", "METHOD", "METHOD=trust").Replace(" " + d.variables)
-		fmt.Fprintf(p.Stderr(), "%s\n    You need to specify one of these environment variables:%s\n", d.complaint, names)
+		fmt.Fprintf(p.Stderr(), "%s\n    You need to specify one of these variables:%s\n", d.complaint, names)
 		return 1
 	}
 }

@@ -98,8 +98,8 @@ func TestCommandStartsWithALongPath(t *testing.T) {
 func TestDashIsNotLookedUp(t *testing.T) {
 	for _, command := range []string{
 		"grep a", "grep -r a -", "cat -", "head -", "tail -", "wc -", "cmp - /etc/group", "md5sum -", "cut -c1 -",
-		"sort -", "uniq -", "shuf -", "rev -", "tac -", "base64 -", "sed p -", "tee -", "dd if=-", "sh -", "hexdump -C -",
-		"tar cf - -C /etc group | tar tf -",
+		"sort -", "uniq -", "shuf -", "rev -", "tac -", "base64 -", "sed p -", "tee -", "dd if=-", "sh -",
+		"hexdump -C -", "tar cf - -C /etc group | tar tf -",
 	} {
 		if b := newBox(t).run(t, "cd /proc/1; echo a | "+command); b.exit.NotSimulated != nil {
 			t.Errorf("%s: %v", command, b.exit.NotSimulated)
