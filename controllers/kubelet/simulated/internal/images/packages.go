@@ -133,9 +133,9 @@ func install(p *kernel.Process, files []packageFile) error {
 
 func reportNoDownload(p *kernel.Process, names []string) int {
 	if len(names) == 0 {
-		p.Printf("kuberow: nothing was downloaded; packages provide the simulator's own programs\n")
+		p.Printf("Packages provide kuberow's simulated programs; nothing was downloaded\n")
 	} else {
-		p.Printf("kuberow: installed simulated versions of %s; nothing was downloaded\n", strings.Join(names, ", "))
+		p.Printf("Installed simulated versions of %s; nothing was downloaded\n", strings.Join(names, ", "))
 	}
 	return 0
 }

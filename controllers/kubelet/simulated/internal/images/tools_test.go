@@ -17,7 +17,7 @@ func TestPackages(t *testing.T) {
 	box := c.run("box", "ubuntu", "sleep", "1d")
 	box.check("apt-get install -y curl", 100, "E: Unable to locate package curl\n")
 	box.check("apt-get install procps", 0, "*nothing was downloaded\n")
-	box.check("apt update -qq", 0, "kuberow: nothing was downloaded*")
+	box.check("apt update -qq", 0, "*nothing was downloaded\n")
 	box.check("apt-get install curl tcpdump || true", 126, "*available: * curl *package tcpdump is not simulated\n")
 	box.check("curl web", 127, "*not found\n")
 	box.check("apt install -y curl dnsutils && curl -s web && nslookup web.default", 0, "*Welcome*#53*10.96.1.1\n\n")
