@@ -12,6 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 
 	"kuberow/api/kinds"
+	"kuberow/internal/nodeos"
 )
 
 // Requests end. Every request that is not long-running has a deadline: the
@@ -26,7 +27,7 @@ var longSubresources = []string{"attach", "exec", "proxy", "log", "portforward"}
 // longRunning tells whether a request may last as long as it likes.
 func longRunning(info *request.RequestInfo) bool {
 	if !info.IsResourceRequest {
-		return strings.HasPrefix(info.Path, "/debug/pprof/")
+		return strings.HasPrefix(info.Path, "/debug/pprof/") || info.Path == nodeos.ShellPath
 	}
 	return kinds.Verbs[info.Verb].LongRunning || slices.Contains(longSubresources, info.Subresource)
 }

@@ -29,7 +29,7 @@ var errNoSandbox = errors.New("pod has no network: it is not running")
 
 // Dial connects to a port at a pod's address.
 func (k *Kubelet) Dial(ctx context.Context, pod *corev1.Pod, network string, port int32) (net.Conn, error) {
-	if !k.hasNetwork(pod) {
+	if pod = k.running(pod); !k.hasNetwork(pod) {
 		return nil, errNoSandbox
 	}
 	rw, err := k.Runtime.Dial(ctx, pod.UID, network, port)
@@ -41,6 +41,7 @@ func (k *Kubelet) Dial(ctx context.Context, pod *corev1.Pod, network string, por
 
 // DialLoopback connects to a TCP port from inside a pod.
 func (k *Kubelet) DialLoopback(ctx context.Context, pod *corev1.Pod, port int32) (net.Conn, error) {
+	pod = k.running(pod)
 	if dialer, ok := k.Runtime.(LoopbackDialer); ok && k.hasNetwork(pod) {
 		return dialer.DialLoopback(ctx, pod.UID, port)
 	}

@@ -68,6 +68,12 @@ type Kubelet struct {
 	pods   map[types.UID]*worker
 	byName map[reconcile.Key]*worker  // the worker of the pod that has this name now
 	refs   map[ref]map[types.UID]bool // which pods read a config map or a secret
+
+	statics map[reconcile.Key]*corev1.Pod // see static.go
+
+	// Only Step uses these.
+	changedNodes  []string // whose manifests it has to read
+	manifestsRead map[string]bool
 }
 
 // parallelStarts is how many sandboxes and containers an engine is asked to
@@ -82,6 +88,8 @@ func New(c Config) *Kubelet {
 		pods:   map[types.UID]*worker{},
 		byName: map[reconcile.Key]*worker{},
 		refs:   map[ref]map[types.UID]bool{},
+
+		statics: map[reconcile.Key]*corev1.Pod{}, manifestsRead: map[string]bool{},
 	}
 	switch r := c.Runtime.(type) {
 	case programRunner:

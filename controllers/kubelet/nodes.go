@@ -19,6 +19,10 @@ var _ stream.Nodes = (*Kubelet)(nil)
 
 // Logs writes the log of a container. Refusals are BadRequest errors in upstream's words.
 func (k *Kubelet) Logs(ctx context.Context, pod *corev1.Pod, o *corev1.PodLogOptions, w io.Writer) error {
+	pod, err := k.reach(pod)
+	if err != nil {
+		return err
+	}
 	id, err := loggedContainer(pod.Name, k.currentStatus(pod), o.Container, o.Previous)
 	if err != nil {
 		return apierrors.NewBadRequest(err.Error())
@@ -131,6 +135,10 @@ func (k *Kubelet) Attach(ctx context.Context, pod *corev1.Pod, container string,
 // runningContainer finds the attempt that runs. It asks the runtime, which
 // knows also what this process has not adopted yet.
 func (k *Kubelet) runningContainer(ctx context.Context, pod *corev1.Pod, name string) (string, error) {
+	pod, err := k.reach(pod)
+	if err != nil {
+		return "", err
+	}
 	sandbox, _, err := k.Runtime.Sandbox(ctx, pod.UID)
 	if err != nil {
 		return "", err

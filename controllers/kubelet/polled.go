@@ -61,7 +61,7 @@ func (k *polled) start(ctx context.Context) error {
 		switch p, ok := o.(*corev1.Pod); {
 		case !ok || p.Spec.NodeName == "":
 		case k.NodeAddresses(p.Spec.NodeName) != nil:
-			pods = append(pods, p)
+			pods = append(pods, k.asStatic(p))
 		default:
 			others = append(others, p)
 		}
@@ -105,6 +105,11 @@ func (k *polled) endStep(_ []reconcile.Key, out *reconcile.Outcome) {
 	report := k.sim.Report(k.ctx)
 	for _, uid := range report.Changed {
 		k.changed(uid)
+	}
+	if len(report.Nodes) > 0 {
+		k.changedNodes = append(k.changedNodes, report.Nodes...)
+		k.Wake(simulatorKey)
+		k.nodesChanged()
 	}
 	for _, e := range report.Events {
 		if c, ok := findContainer(e.Pod, e.Container); ok {

@@ -31,7 +31,7 @@ func (k *Kubelet) Controller() reconcile.Controller {
 		Name: Name, Manager: Name,
 		Keys: reconcile.Watches{
 			reconcile.Pods:                   podKeys,
-			reconcile.Nodes:                  returnedKeys,
+			reconcile.Nodes:                  k.nodeKeys,
 			reconcile.ConfigMaps:             k.refKeys("configmap"),
 			reconcile.Secrets:                k.refKeys("secret"),
 			reconcile.PersistentVolumeClaims: k.claimKeys,
@@ -66,6 +66,10 @@ func idle(node runtime.Object) bool {
 	return how == simulate.Silent || how == simulate.NotReady
 }
 
+func (k *Kubelet) nodeKeys(v reconcile.View, o reconcile.Object) []reconcile.Key {
+	return append(returnedKeys(v, o), k.staticKeys(o)...)
+}
+
 // returnedKeys gives the pods of a node that takes care of them again.
 func returnedKeys(v reconcile.View, o reconcile.Object) (keys []reconcile.Key) {
 	if !idle(o.Prev) || idle(o.Now) {
@@ -82,6 +86,7 @@ func returnedKeys(v reconcile.View, o reconcile.Object) (keys []reconcile.Key) {
 // Step looks at pods; see Controller.
 func (k *Kubelet) Step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 	out := reconcile.Outcome{Again: map[reconcile.Key]time.Time{}}
+	k.readManifests(v)
 	for _, key := range keys {
 		if key == (reconcile.Key{}) {
 			k.housekeep(v)
@@ -97,25 +102,34 @@ func (k *Kubelet) Step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome
 // stepPod handles one key.
 func (k *Kubelet) stepPod(v reconcile.View, key reconcile.Key, out *reconcile.Outcome) {
 	pod, _ := v.Get(reconcile.Pods, key.Namespace, key.Name).(*corev1.Pod)
-	if pod != nil && idle(v.Get(reconcile.Nodes, "", pod.Spec.NodeName)) {
+	if k.isMirror(pod) || pod == nil && k.static(key) != nil {
+		k.stepStatic(v, key, pod, out)
 		return
 	}
-	w := k.match(key, pod)
-	if w == nil {
-		return
+	if pod != nil {
+		if state, _ := k.service(pod.Spec.NodeName); !state.Connected || idle(v.Get(reconcile.Nodes, "", pod.Spec.NodeName)) {
+			return
+		}
 	}
+	if w := k.match(key, pod); w != nil {
+		k.stepWorker(w, pod, out, func(now time.Time) { k.write(key, w, pod, now, out) })
+	}
+}
+
+// stepWorker shows a pod to its worker, and calls report for the resulting status.
+func (k *Kubelet) stepWorker(w *worker, pod *corev1.Pod, out *reconcile.Outcome, report func(now time.Time)) {
 	w.observe(pod)
 	now := k.Clock.Now()
 	if w.needsSync(now) {
 		k.kick(w)
 	}
 	probe := k.driver.stepProbes(w)
-	k.write(key, w, pod, now, out)
+	report(now)
 	w.mu.Lock()
 	next := w.next
 	w.mu.Unlock()
-	setAgain(out, key, next)
-	setAgain(out, key, probe)
+	setAgain(out, w.key, next)
+	setAgain(out, w.key, probe)
 }
 
 func setAgain(out *reconcile.Outcome, key reconcile.Key, t time.Time) {
@@ -156,11 +170,17 @@ func (k *Kubelet) match(key reconcile.Key, pod *corev1.Pod) *worker {
 // isGone asks the API whether a worker's pod is there no more. A View that
 // could not be read has no pods either, and must not stop what runs.
 func (k *Kubelet) isGone(w *worker) bool {
+	if static := k.static(w.key); static != nil && static.UID == w.uid {
+		return false
+	}
 	o, err := k.Reader.Get(k.ctx, reconcile.Pods, w.key.Namespace, w.key.Name)
 	if err != nil {
 		return apierrors.IsNotFound(err)
 	}
 	p, ok := o.(*corev1.Pod)
+	if ok && !k.manifestsRead[w.node] {
+		p = k.asStatic(p)
+	}
 	return ok && p.UID != w.uid
 }
 

@@ -37,7 +37,7 @@ func All() []*cobra.Command {
 		lessonCommand(), labCommand(), kubectlCommand(), sqlCommand(), rippleCommand(), why(), history(), watchCommand(), wireCommand(), replay(),
 		at(), diff(), fork(), export(), snapshotCommand(), clock(), compact(), controllersCommand(), clusterCommand(), memberCommand(), raftCommand(), fail(),
 		urlCommand(), testCommand(), roleCommand(), traceCommand(), importCommand(), drillCommand(), nodeCommand(), classCommand(),
-		etcdCommand(), envtestCommand(), check(), downCommand(), installCommand(), version(),
+		etcdCommand(), envtestCommand(), check(), downCommand(), installCommand(), sshCommand(), version(),
 	}
 }
 

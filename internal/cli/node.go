@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"strings"
 	"time"
 
@@ -21,6 +22,7 @@ import (
 	"k8s.io/client-go/util/cert"
 	bootstrapapi "k8s.io/cluster-bootstrap/token/api"
 
+	"kuberow/internal/cli/internal/sshcmd"
 	"kuberow/internal/datadir"
 	"kuberow/internal/errno"
 	"kuberow/internal/server"
@@ -192,4 +194,26 @@ func describeServer(kubeconfig string) (endpoint string, caHash [sha256.Size]byt
 		return strings.TrimPrefix(cluster.Server, "https://"), sha256.Sum256(ca.RawSubjectPublicKeyInfo), nil
 	}
 	return "", caHash, errors.New("its kubeconfig has no cluster")
+}
+
+func sshCommand() *cobra.Command {
+	var dir string
+	c := sshcmd.Command()
+	c.Args = argCount(1, math.MaxInt, "expected a node, as in kuberow ssh node-1")
+	c.RunE = func(c *cobra.Command, args []string) error {
+		config, err := configOf(dir, "kuberow ssh")
+		if err != nil {
+			return err
+		}
+		status, err := sshcmd.Run(c, config, strings.TrimPrefix(args[0], "node/"), args[1:])
+		if errno.ConnectionRefused(err) {
+			return fmt.Errorf("the server of %s is not running; start it with kuberow serve", dir)
+		}
+		if err == nil && status != 0 {
+			return ExitStatus(status)
+		}
+		return err
+	}
+	serverDir(c.Flags(), &dir)
+	return c
 }

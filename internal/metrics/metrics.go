@@ -5,6 +5,7 @@
 package metrics
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -126,9 +127,13 @@ func (s *Server) sample(
 		return s.sampleKubelets(ctx, pods, nodes)
 	}
 	var uids []types.UID
+	mirrors := map[types.UID]types.UID{} // by the UID of their static pods
 	for _, obj := range pods {
 		if pod := obj.(*corev1.Pod); nodes[pod.Spec.NodeName] {
 			uids = append(uids, pod.UID)
+			if static := types.UID(pod.Annotations[corev1.MirrorPodAnnotationKey]); len(static) == 32 { // no API UID
+				uids, mirrors[static] = append(uids, static), pod.UID
+			}
 		}
 	}
 	if len(uids) == 0 {
@@ -141,6 +146,7 @@ func (s *Server) sample(
 	slices.SortFunc(all, func(a, b kubelet.ContainerUsage) int { return strings.Compare(a.Container, b.Container) })
 	byPod := map[types.UID][]kubelet.ContainerUsage{}
 	for _, c := range all {
+		c.Pod = cmp.Or(mirrors[c.Pod], c.Pod)
 		byPod[c.Pod] = append(byPod[c.Pod], c)
 	}
 	return byPod, nil

@@ -30,6 +30,7 @@ import (
 	"kuberow/api/wire"
 	"kuberow/controllers"
 	"kuberow/internal/metrics"
+	"kuberow/internal/nodeos"
 	"kuberow/internal/server/internal/hints"
 	"kuberow/internal/traffic"
 )
@@ -104,7 +105,7 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 		Store: a.store, Views: a.views, Proposer: a.member.proposer, Registry: a.registry, Cluster: a.settings,
 		Impersonate: auth.NewImpersonator().Impersonate, Clock: a.clock.Now, Random: a.random, UID: a.uid,
 		Discovery: a.discovery(leader), Elsewhere: a.unstoredAPIs(leader),
-		Connect: connect, Fresh: leader.freshFor(), Aside: leader.aside,
+		Connect: connect, Fresh: a.mentionSystemPods(leader.freshFor()), Aside: leader.aside,
 		Types: openapi.TypeConverter, Prefixes: a.routes(leader),
 	})
 	if err != nil {
@@ -138,6 +139,7 @@ func (a *apiServer) routes(leader *forwarder) map[string]http.Handler {
 		"/openapi/v2":         schemas, "/openapi/v3": schemas, "/openapi/v3/": schemas, // upstream lists all three
 		traffic.RulesPath: http.HandlerFunc(a.traffic.ServeRules),
 		URLsPath:          leader.atLeader(http.HandlerFunc(a.serveURLs)),
+		nodeos.ShellPath:  http.HandlerFunc(a.serveShell),
 		SettledPath:       leader.atLeader(http.HandlerFunc(a.serveSettled)),
 		MembersPath:       leader.whoeverKnows(members), MembersPath + "/": leader.atLeader(members),
 	}

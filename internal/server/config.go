@@ -71,6 +71,7 @@ type Config struct {
 	ContainerRuntime        string   // auto, docker, simulated, none
 	KeepStopped             bool     // controllers that were stopped stay stopped after a restart
 	PodSimulation           string   // full or ready; empty for the stored or default mode
+	SystemPods              bool     // give the nodes an operating system, and add a control plane node
 	InertPods               bool     // in ready mode, run only trivial commands, as recordings of format 1 expect
 	RetainRevisions         int64
 	Deterministic           string    // a seed: the same commands give the same rows; "" for a real run

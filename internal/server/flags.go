@@ -91,6 +91,9 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 		f.StringVar(&c.PodSimulation, "pod-simulation", c.PodSimulation,
 			"Simulated pods: full (commands and probes can fail) or ready (pods stay Ready); a cluster remembers "+
 				"its mode (default full; ready for --ephemeral and for clusters from earlier releases)")
+		f.BoolVar(&c.SystemPods, "system-pods", false,
+			"Simulate a kubeadm cluster: add a control-plane node, and give nodes files, static pods and kuberow "+
+				"ssh. Implies simulated pods in full mode; once a cluster has this flag, it keeps it")
 	})
 	addGroup(f, realNodeFlags, c.real.addFlags)
 }

@@ -21,6 +21,7 @@ import (
 	"kuberow/api/wire"
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/nodeos"
 	"kuberow/sqlstore"
 )
 
@@ -52,6 +53,9 @@ type virtualNodes struct {
 func (n *virtualNodes) nodeNames() []string {
 	if n.hasImportedNodes() {
 		return n.baseline.Nodes
+	}
+	if n.systemPods.Load() { // last, so that the others keep their capacities and zones
+		return append(controllers.FleetNames(n.config.Nodes), nodeos.ControlPlane)
 	}
 	return controllers.FleetNames(n.config.Nodes)
 }

@@ -146,6 +146,9 @@ func (c *controllerManager) virtualControllers(
 			options.Fleet.Info = last.NodeInfo
 		}
 	}
+	if c.systemPods.Load() {
+		options.Fleet.Kubelet = c.leader.simulator.Load().NodeKubelet
+	}
 	if c.mode == deterministic {
 		options.Fleet.Info = *c.fixed.machine
 	}

@@ -39,6 +39,8 @@ func (p *podRuntime) choose(ctx context.Context) error {
 		p.description = "simulated, and the same for the same seed"
 	case p.stored.importedFrom != "":
 		p.description = "simulated, as this is a fork of " + p.describeSource()
+	case p.systemPods.Load():
+		p.description = "simulated, with system pods"
 	case flag == runtimeSimulated:
 		p.description = "simulated, as --container-runtime says"
 	case flag == runtimeAuto && p.stored.forked && last != runtimeDocker: // there may be many forks of a large cluster

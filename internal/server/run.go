@@ -101,6 +101,11 @@ func (c *Cluster) isStarting(node *corev1.Node, untaints bool) bool {
 	if node.Annotations[simulate.NodeFailure] != "" {
 		return false
 	}
+	if simulator := c.leader.simulator.Load(); simulator != nil {
+		if kubelet, modelled := simulator.NodeKubelet(node.Name); modelled && !kubelet.Connected {
+			return false
+		}
+	}
 	if !isReady(node.Status.Conditions) {
 		k := c.leader.kubelet.Load() // nil on a follower
 		return k == nil || k.Starting() || isReady(k.NodeConditions(node.CreationTimestamp))

@@ -90,6 +90,46 @@ func (c *controllerManager) saveRuntime(ctx context.Context, r runtimeRecord) {
 	}
 }
 
+const systemPodsSetting = "system-pods"
+
+// selectSystemPods applies --system-pods or the stored setting. It cannot be turned off, because pods and files would
+// be left on nodes that no longer understand them.
+func (s *shared) selectSystemPods(context.Context) error {
+	c, subject := &s.config, "--system-pods"
+	if s.stored.systemPods {
+		subject = "the cluster in " + c.DataDir + " has --system-pods, which"
+	}
+	switch last := s.stored.runtime.Name; {
+	case !c.SystemPods && !s.stored.systemPods:
+		return nil
+	case !c.SystemPods && c.given("system-pods"):
+		return wrongFlag("%s cannot be turned off; choose another --data-dir", subject)
+	case s.mode == replicated: // only the leader has the nodes' files, which configure the API server
+		return wrongFlag("%s does not work with several members", subject)
+	case s.stored.importedFrom != "":
+		return wrongFlag("%s does not work with imported objects, which have their own nodes", subject)
+	case c.ContainerRuntime == runtimeNone || last == runtimeNone:
+		return wrongFlag("%s simulates nodes, and does not work with real ones", subject)
+	case c.ContainerRuntime == runtimeDocker:
+		return wrongFlag("%s needs simulated pods; omit --container-runtime=docker", subject)
+	case last == runtimeDocker && c.ContainerRuntime == runtimeAuto:
+		return wrongFlag("%s needs simulated pods, and this cluster runs on Docker; choose another --data-dir", subject)
+	case c.PodSimulation == SimulateReady:
+		return wrongFlag("%s needs pods that can fail; omit --pod-simulation=ready", subject)
+	}
+	c.ContainerRuntime = runtimeSimulated
+	s.systemPods.Store(true)
+	return nil
+}
+
+func (c *controllerManager) recordSystemPods(ctx context.Context) error {
+	if c.stored.systemPods || !c.systemPods.Load() {
+		return nil
+	}
+	settings := []sqlstore.Pair{{Name: systemPodsSetting, Value: "true"}}
+	return c.member.podStore().Propose(ctx, &sqlstore.PodData{Settings: settings})
+}
+
 // machine names the host of this member, or is empty if all members are on this one.
 func (s *storedState) machine() string {
 	self, _ := s.self()

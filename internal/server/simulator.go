@@ -3,12 +3,26 @@ package server
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/warning"
+
+	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated"
+	"kuberow/internal/nodeos"
+	"kuberow/internal/nodeos/ssh"
 	"kuberow/internal/podstore"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
@@ -17,6 +31,9 @@ import (
 // openRuntime returns the runtime for a new kubelet. A simulator starts without pods, because another leader may have
 // changed them since; the kubelet restores them from the store.
 func (c *controllerManager) openRuntime(ctx context.Context) (_ kubelet.Runtime, err error) {
+	if err := c.recordSystemPods(ctx); err != nil {
+		return nil, err
+	}
 	if c.onDocker, err = c.selectRuntime(ctx); err != nil {
 		return nil, err
 	}
@@ -30,6 +47,7 @@ func (c *controllerManager) openRuntime(ctx context.Context) (_ kubelet.Runtime,
 		Reader: c.api.server.Reader(), Tokens: c.issueToken, API: c.api.server, Store: store, Logger: c.log,
 	}
 	config.Inert = config.KeepReady && c.config.InertPods
+	config.Nodes = c.nodeConfig()
 	config.Imported = c.stored.importedFrom != ""
 	if c.mode == deterministic {
 		config.Turn = c.listeners.turns.take
@@ -46,6 +64,9 @@ func (c *controllerManager) simulationMode(ctx context.Context, store *podstore.
 		return "", err
 	}
 	mode := cmp.Or(c.config.PodSimulation, stored)
+	if c.systemPods.Load() {
+		mode = SimulateFull
+	}
 	if mode == "" && c.config.Ephemeral {
 		mode = SimulateReady
 	}
@@ -55,6 +76,68 @@ func (c *controllerManager) simulationMode(ctx context.Context, store *podstore.
 		}
 	}
 	return cmp.Or(mode, SimulateFull), nil
+}
+
+// nodeConfig describes the nodes' operating system. It is nil without --system-pods.
+func (c *controllerManager) nodeConfig() *nodeos.Config {
+	if !c.systemPods.Load() {
+		return nil
+	}
+	names := c.nodes.nodeNames()
+	capacities, _ := c.config.capacities() // validated
+	config := &nodeos.Config{Names: names, CA: c.keys.pki.ServerCA()}
+	config.MaxPods = func(node string) int64 {
+		return capacities[min(slices.Index(names, node), len(capacities)-1)].Pods().Value()
+	}
+	return config
+}
+
+// serveShell is the endpoint of kuberow ssh. A node's root can do anything, so no role can grant it.
+func (a *apiServer) serveShell(w http.ResponseWriter, r *http.Request) {
+	var err error
+	switch who, _ := request.UserFrom(r.Context()); {
+	case who == nil || !slices.Contains(who.GetGroups(), user.SystemPrivilegedGroup):
+		err = apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("kuberow ssh needs the group system:masters"))
+	case !a.systemPods.Load():
+		err = apierrors.NewBadRequest("the nodes of this cluster have no shell; " +
+			"for simulated nodes that have one, use kuberow serve --system-pods")
+	case !slices.Contains(a.nodes.nodeNames(), r.FormValue("node")):
+		err = apierrors.NewBadRequest(fmt.Sprintf("node %q not found; see kubectl get nodes", r.FormValue("node")))
+	default:
+		if _, err = a.router.kubeletOf(""); err != nil {
+			break
+		}
+		if simulator := a.leader.simulator.Load(); simulator != nil {
+			err = ssh.Serve(w, r, func(ctx context.Context, s nodeos.Session) (int, error) {
+				return simulator.Shell(ctx, r.FormValue("node"), s)
+			})
+		}
+	}
+	if err != nil {
+		writeError(w, r, err)
+	}
+}
+
+// mentionSystemPods adds a warning to kubectl's empty list of the pods in kube-system, and then calls next, which may
+// be nil. Only kuberow serve does so: envtest, exercises and replays have no flags to offer.
+func (a *apiServer) mentionSystemPods(next func(*http.Request) error) func(*http.Request) error {
+	if a.config.flagChanged == nil || a.mode&live == 0 || a.stored.importedFrom != "" {
+		return next
+	}
+	return func(r *http.Request) error {
+		if r.URL.Path == "/api/v1/namespaces/kube-system/pods" && r.Method == http.MethodGet && !a.systemPods.Load() &&
+			a.leader.simulator.Load() != nil && strings.Contains(r.Header.Get("Accept"), "as=Table") {
+			pods, err := a.server.Reader().List(r.Context(), controllers.Pods, metav1.NamespaceSystem, nil)
+			if err == nil && len(pods) == 0 {
+				warning.AddWarning(r.Context(), "", "kuberow: the control plane and DNS are built in; "+
+					"to see them as pods, use kuberow serve --system-pods")
+			}
+		}
+		if next == nil {
+			return nil
+		}
+		return next(r)
+	}
 }
 
 func (c *controllerManager) closeSimulator() {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/rand"
@@ -46,6 +47,7 @@ func (c *Cluster) components() (checks, steps []component) {
 		{always, c.database.inspect},
 		{live, c.member.selectMode},
 		{always, c.restrictImported},
+		{always, c.selectSystemPods},
 		{writable, c.selectNodes},
 		{always, c.member.check},
 		{deterministic, c.turns.seed},
@@ -113,6 +115,8 @@ type shared struct {
 
 	untrusted bool // set only in historical mode; see checkTrust
 	realNodes bool // see realnodes.go
+
+	systemPods atomic.Bool // see selectSystemPods
 }
 
 // newCluster connects the components without starting them.

@@ -29,6 +29,7 @@ type storedState struct {
 	serviceRange string // of the default ServiceCIDR
 	importedFrom string // empty unless the cluster, or the original of this fork, was imported
 	runtime      runtimeRecord
+	systemPods   bool
 }
 
 // self returns this member's row. A new or removed member has none.
@@ -86,7 +87,8 @@ func readStored(ctx context.Context, db *sqlx.DB) (s storedState, err error) {
 	}
 	if version >= 4 {
 		err = errors.Join(err, db.GetContext(ctx, &s.importedFrom,
-			`SELECT coalesce(max(value), '') FROM setting WHERE name = ?`, datadir.ImportedSetting))
+			`SELECT coalesce(max(value), '') FROM setting WHERE name = ?`, datadir.ImportedSetting),
+			db.GetContext(ctx, &s.systemPods, `SELECT EXISTS (SELECT * FROM setting WHERE name = ?)`, systemPodsSetting))
 	}
 	if slices.Contains(names, "clock_pin") {
 		err = errors.Join(err, db.GetContext(ctx, &s.pinnedClock, `SELECT coalesce(max(now), 0) FROM clock_pin`))

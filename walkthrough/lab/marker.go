@@ -88,6 +88,9 @@ func (l *Lab) formerVersion() string {
 func (l *Lab) versionWith(starterFiles []string) string {
 	h := sha256.New()
 	fmt.Fprintf(h, "%d %q %q", l.Members, l.PodSimulation, l.wordLists())
+	if l.SystemPods { // other labs keep their versions
+		h.Write([]byte("systemPods"))
+	}
 	for _, name := range append(starterFiles, "setup.txt", "setup.yaml") {
 		fmt.Fprintf(h, "%q %x", name, sha256.Sum256(l.files[name]))
 	}

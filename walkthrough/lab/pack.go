@@ -75,6 +75,9 @@ func (l *Lab) studentSpec() ([]byte, error) {
 	if l.PodSimulation != "" {
 		spec["podSimulation"] = l.PodSimulation
 	}
+	if l.SystemPods {
+		spec["systemPods"] = true
+	}
 	return yaml.Marshal(spec)
 }
 

@@ -37,7 +37,8 @@ type spec struct {
 	Wrong   []wrong    `json:"wrong"`
 
 	PodSimulation string `json:"podSimulation"` // full or ready; empty means ready
-	Check         bool   `json:"check"`         // students may run grade.sql
+	SystemPods    bool   `json:"systemPods"`
+	Check         bool   `json:"check"` // students may run grade.sql
 }
 
 // wrong are lines that fail exactly the criteria of Red.

@@ -115,11 +115,14 @@ func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error
 // openDesk starts the lab's cluster. An existing one keeps the pod simulation mode that it has stored.
 func (l *Lab) openDesk(ctx context.Context, dir string, existing bool) (*play.Desk, error) {
 	mode := cmp.Or(l.PodSimulation, server.SimulateReady)
+	if l.SystemPods {
+		mode = l.PodSimulation
+	}
 	if existing {
 		mode = ""
 	}
 	configure := func(c *server.Config) { c.PodSimulation = mode }
-	return play.Open(ctx, play.Options{Dir: dir, Members: l.Members, Config: configure})
+	return play.Open(ctx, play.Options{Dir: dir, Members: l.Members, SystemPods: l.SystemPods, Config: configure})
 }
 
 // attemptAt returns the attempt of a desk whose setup has finished.

@@ -58,6 +58,7 @@ type command struct {
 type spec struct {
 	Version       int    `json:"version"` // of the format; 0 means 1
 	PodSimulation string `json:"podSimulation"`
+	SystemPods    bool   `json:"systemPods"`
 
 	Members  int        `json:"members"` // of the cluster; 0 for a server that is alone
 	Names    play.Names `json:"names"`

@@ -20,7 +20,7 @@ const clusterDir = ".kuberow"
 
 func (l *Lesson) options(dir string) play.Options {
 	return play.Options{
-		Dir: dir, Members: l.Members, PodSimulation: l.PodSimulation, Restricted: l.restricted,
+		Dir: dir, Members: l.Members, PodSimulation: l.PodSimulation, SystemPods: l.SystemPods, Restricted: l.restricted,
 		Config: func(c *server.Config) { c.KeepStopped = true }, // resuming restarts the server
 	}
 }

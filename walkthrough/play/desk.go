@@ -28,6 +28,7 @@ type Options struct {
 	Members int // of the cluster, each with a file of its own (members.go); 0 for a server that is alone
 
 	PodSimulation string // full or ready; empty means ready, which exercises of earlier releases rely on
+	SystemPods    bool   // as kuberow serve --system-pods; it implies full
 	Restricted    bool   // Type rejects commands that could run host programs or write outside Dir
 }
 
@@ -100,6 +101,9 @@ func startMember(ctx context.Context, o *Options, dir string, as server.Membersh
 	config.DataDir, config.SecurePort, config.ContainerRuntime, config.Membership, config.Lab = dir, 0, "simulated", as, o.Members > 1
 	config.Logger = slog.New(slog.DiscardHandler) // the terminal is the learner's
 	config.PodSimulation = cmp.Or(o.PodSimulation, server.SimulateReady)
+	if config.SystemPods = o.SystemPods; o.SystemPods {
+		config.PodSimulation = o.PodSimulation
+	}
 	if o.Config != nil {
 		o.Config(&config)
 	}

@@ -12,9 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apiserver/pkg/authentication/user"
 
 	"kuberow/api/simulate"
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/nodeos"
 )
 
 // The node fleet does for all nodes of this process what each kubelet does for
@@ -38,6 +40,8 @@ type Fleet struct {
 	Labels map[string]string
 	// Imported nodes keep their capacity, addresses and system information; only their conditions are reported.
 	Imported bool
+	// Kubelet returns the state of a node's kubelet service. It is nil unless the nodes have an operating system.
+	Kubelet func(name string) (nodeos.Kubelet, bool)
 }
 
 // FleetNames names n nodes.
@@ -59,7 +63,7 @@ const (
 
 // NodeFleet is the controller of a fleet.
 func NodeFleet(f Fleet) reconcile.Controller {
-	mine, seen := map[string]bool{}, map[string]bool{}
+	mine, seen, starts := map[string]bool{}, map[string]bool{}, map[string]int{}
 	for _, name := range f.Names {
 		mine[name] = true
 	}
@@ -83,6 +87,13 @@ func NodeFleet(f Fleet) reconcile.Controller {
 				due[k.Name] = true
 			}
 			for _, name := range f.Names {
+				if f.Kubelet != nil {
+					kubelet, _ := f.Kubelet(name)
+					if !kubelet.Connected {
+						continue
+					}
+					seen[name], starts[name] = seen[name] && starts[name] == kubelet.Starts, kubelet.Starts
+				}
 				node := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", name)
 				if node == nil && seen[name] {
 					continue // deleted: a kubelet registers when it starts, and then no more
@@ -109,7 +120,9 @@ func (f Fleet) keepNode(v reconcile.View, k reconcile.Key, out *reconcile.Outcom
 	have := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", k.Name)
 	if have == nil {
 		w := reconcile.UnlessThere(reconcile.Creation(k, reconcile.Nodes, f.node(k.Name, now)))
-		w.User = reconcile.NodeUser(k.Name)
+		if w.User = reconcile.NodeUser(k.Name); f.isControlPlane(k.Name) { // a kubelet may not give itself a role
+			w.User = &user.DefaultInfo{Name: "kubeadm", Groups: []string{user.SystemPrivilegedGroup}}
+		}
 		out.Writes = append(out.Writes, w)
 		out.Writes = append(out.Writes, nodeEvent(k.Name, "Starting", "Starting kubelet."))
 		return
@@ -223,6 +236,16 @@ func (f Fleet) node(name string, now metav1.Time) *corev1.Node {
 	if n := len(f.Capacity); n > 0 {
 		capacity = f.Capacity[min(i, n-1)]
 	}
+	if f.Kubelet != nil {
+		kubelet, _ := f.Kubelet(name)
+		capacity = capacity.DeepCopy()
+		capacity[corev1.ResourcePods] = *resource.NewQuantity(kubelet.MaxPods, resource.DecimalSI)
+	}
+	var spec corev1.NodeSpec
+	if f.isControlPlane(name) {
+		labels[controlPlaneRole] = ""
+		spec.Taints = []corev1.Taint{{Key: controlPlaneRole, Effect: corev1.TaintEffectNoSchedule}}
+	}
 	addresses := []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "127.0.0.1"}, {Type: corev1.NodeHostName, Address: name}}
 	if f.Addresses != nil {
 		addresses = f.Addresses(name)
@@ -230,12 +253,19 @@ func (f Fleet) node(name string, now metav1.Time) *corev1.Node {
 	return &corev1.Node{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Node"},
 		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels},
+		Spec:       spec,
 		Status: corev1.NodeStatus{
 			Capacity: capacity.DeepCopy(), Allocatable: capacity.DeepCopy(), Addresses: addresses,
 			Conditions: f.conditions(now), NodeInfo: f.Info,
 			DaemonEndpoints: corev1.NodeDaemonEndpoints{},
 		},
 	}
+}
+
+const controlPlaneRole = "node-role.kubernetes.io/control-plane"
+
+func (f Fleet) isControlPlane(name string) bool {
+	return f.Kubelet != nil && name == nodeos.ControlPlane
 }
 
 // arch is what the node runs on.

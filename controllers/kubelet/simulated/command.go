@@ -34,7 +34,7 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 		c.pin(c.Started)
 	}
 	c.create(config)
-	if c.pod.spec.Spec.HostPID {
+	if c.pod.spec.Spec.HostPID && c.pod.machine() == nil {
 		c.notSimulated("the node's operating system", "hostPID shows no other processes, and hostPath no system files")
 	}
 	if c.failsAsDatabase(config) {
@@ -100,13 +100,17 @@ func (c *container) create(config kubelet.ContainerConfig) {
 	dir := cmp.Or(config.Container.WorkingDir, c.image.Dir, "/")
 	c.processes = r.kernel.NewContainer(kernel.ContainerConfig{
 		ID: c.ID, Hostname: c.pod.hostname(), FS: c.mount(config, user, dir), Env: c.environment(config, home), Dir: dir,
-		Programs: c.image.Programs, UnknownImage: !c.image.Known, MemoryLimit: config.Container.Resources.Limits.Memory().Value(),
-		SharePIDs: c.pod.pidNamespace(config.Target), Network: c.pod.host, OnSkip: c.skipped,
+		Programs: c.programs(config.Mounts), UnknownImage: !c.image.Known,
+		MemoryLimit: config.Container.Resources.Limits.Memory().Value(),
+		SharePIDs:   c.pod.pidNamespace(config.Target), Network: c.pod.host, OnSkip: c.skipped,
 	})
 }
 
 // pidNamespace returns the container whose processes a new one can see, or nil.
 func (p *pod) pidNamespace(target string) *kernel.Container {
+	if p.sharesNodePIDs() {
+		return p.machine().Init
+	}
 	if !ptr.Deref(p.spec.Spec.ShareProcessNamespace, false) {
 		if c := p.runtime.containers[target]; c != nil {
 			return c.processes

@@ -41,6 +41,7 @@ type container struct {
 	signaled bool // its command is handling the stop signal
 
 	actions   []*action // in progress
+	hideLog   func()    // from its node's files
 	stopWatch func()    // of its files, for resting probes
 	reported  []string  // messages of its NotSimulated events
 	usage     usageHistory
@@ -109,6 +110,7 @@ func (p *pod) addContainer(status kubelet.Container) *container {
 	}
 	p.containers = append(p.containers, c)
 	p.runtime.containers[c.ID] = c
+	c.showLog()
 	return c
 }
 
@@ -223,4 +225,7 @@ func (r *Runtime) RemoveContainer(_ context.Context, id string) error {
 func (c *container) remove() {
 	c.pod.containers = slices.DeleteFunc(c.pod.containers, func(other *container) bool { return other == c })
 	delete(c.pod.runtime.containers, c.ID)
+	if c.hideLog != nil {
+		c.hideLog()
+	}
 }

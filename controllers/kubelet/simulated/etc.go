@@ -90,12 +90,22 @@ func (p *pod) resolvConf() (text string) {
 	return text
 }
 
+// nodeDNS is what the kubelet's configuration said when a pod started.
+type nodeDNS struct {
+	servers []string
+	domain  string
+}
+
 // resolver applies dnsPolicy and dnsConfig. A simulated node has no name server of its own.
 func (p *pod) resolver() (servers, search, options []string) {
 	spec, cluster := &p.spec.Spec, p.runtime.config.Cluster
 	policy, domain := cmp.Or(spec.DNSPolicy, corev1.DNSClusterFirst), cluster.ClusterDomain
+	clusterDNS := []string{cluster.ClusterDNS}
+	if p.dns != nil {
+		clusterDNS, domain = slices.Clone(p.dns.servers), p.dns.domain
+	}
 	if policy == corev1.DNSClusterFirstWithHostNet || policy == corev1.DNSClusterFirst && !spec.HostNetwork {
-		servers, options = []string{cluster.ClusterDNS}, []string{"ndots:5"}
+		servers, options = clusterDNS, []string{"ndots:5"}
 		search = []string{p.spec.Namespace + ".svc." + domain, "svc." + domain, domain}
 	}
 	extra := ptr.Deref(spec.DNSConfig, corev1.PodDNSConfig{})

@@ -17,6 +17,22 @@ func (r *Runtime) Exec(ctx context.Context, id string, args []string, streams ku
 	if r.config.Inert {
 		return &Refusal{What: "cannot exec"}
 	}
+	code, err := r.execute(ctx, args, streams, func() (*kernel.Container, error) {
+		if c := r.containers[id]; c != nil && c.processes != nil {
+			return c.processes, nil
+		}
+		return nil, kernel.ErrNotRunning
+	})
+	if err == nil && code != 0 {
+		return &kubelet.ExitError{Code: code}
+	}
+	return err
+}
+
+// execute runs a command, and returns its exit status. It calls container inside the kernel.
+func (r *Runtime) execute(
+	ctx context.Context, args []string, streams kubelet.Streams, container func() (*kernel.Container, error),
+) (int, error) {
 	ctx, cancel := r.untilClosed(ctx)
 	defer cancel()
 	var exit kernel.Exit
@@ -30,13 +46,17 @@ func (r *Runtime) Exec(ctx context.Context, id string, args []string, streams ku
 	if streams.Stdin != nil || streams.TTY {
 		s.input = newInput(r.kernel, &command, streams.TTY)
 	}
-	if err := s.open(id, func(c *container) (err error) {
-		if s.process, err = c.processes.Start(command); err != nil {
+	if err := s.open(func() error {
+		c, err := container()
+		if err != nil {
+			return err
+		}
+		if s.process, err = c.Start(command); err != nil {
 			return fmt.Errorf("unable to start container process: %w", err)
 		}
 		return nil
 	}); err != nil {
-		return err
+		return 0, err
 	}
 	err := s.serve(ctx, func() error { return copyOutput(ctx, streams, stdout, stderr) })
 	unsaved := s.close(func() {
@@ -44,10 +64,10 @@ func (r *Runtime) Exec(ctx context.Context, id string, args []string, streams ku
 			s.process.SignalSession(kernel.SIGKILL)
 		}
 	})
-	if err = cmp.Or(unsaved, err); err == nil && exit.Code != 0 {
-		return &kubelet.ExitError{Code: exit.Code}
+	if err = cmp.Or(unsaved, err); err != nil {
+		return 0, err
 	}
-	return err
+	return exit.Code, nil
 }
 
 // copyOutput copies both pipes to the client until they are closed or a copy fails.
@@ -76,7 +96,11 @@ func (r *Runtime) Attach(ctx context.Context, id string, streams kubelet.Streams
 	var log *containerLog
 	var offset int
 	s := &session{runtime: r, streams: streams}
-	if err := s.open(id, func(c *container) error {
+	if err := s.open(func() error {
+		c := r.containers[id]
+		if c == nil || c.processes == nil {
+			return kernel.ErrNotRunning
+		}
 		if c.replaced {
 			return errors.New("cannot attach: the container's command has exited or is not simulated; see its log")
 		}

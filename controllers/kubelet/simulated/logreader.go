@@ -52,6 +52,13 @@ func (r *Runtime) openLog(ctx context.Context, id string) (view logView, err err
 	if !r.withContainer(id, func(c *container) { view, uid, status = c.viewLog(), string(c.pod.spec.UID), c.Container }) {
 		return view, fmt.Errorf("no logs for container %s", id)
 	}
+	return r.withStoredLog(ctx, view, uid, status)
+}
+
+// withStoredLog completes the view of a container whose log has moved to the store.
+func (r *Runtime) withStoredLog(
+	ctx context.Context, view logView, uid string, status kubelet.Container,
+) (logView, error) {
 	if view.live != nil || view.annotated || r.config.Store == nil {
 		return view, nil
 	}

@@ -47,6 +47,13 @@ func (p *pod) address() netip.Addr {
 func (p *pod) connect() {
 	p.host = p.runtime.network.AddHost(
 		network.Pod{UID: string(p.spec.UID), Name: p.spec.Name, Node: p.spec.Spec.NodeName, Addr: p.address()})
+	if m := p.machine(); m != nil {
+		p.dns = &nodeDNS{}
+		p.dns.servers, p.dns.domain = m.DNS()
+	}
+	if p.isStatic() { // the network model has the UID of its mirror pod
+		p.host.UID = ""
+	}
 	p.host.OnChange = func() {
 		p.serverChanges++
 		p.disturb()

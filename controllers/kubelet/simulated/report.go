@@ -26,6 +26,7 @@ type reportState struct {
 	due     time.Time // as last announced
 	changed []*pod
 	events  []simapi.Event
+	nodes   []string
 
 	lastChange time.Time
 	jumpEnd    time.Time
@@ -46,6 +47,7 @@ func (r *Runtime) Report(ctx context.Context) (report simapi.Report) {
 			report.Changed = append(report.Changed, p.spec.UID)
 			p.changed, s.lastChange = false, r.kernel.Now()
 		}
+		report.Nodes, s.nodes = s.nodes, nil
 		report.Events, report.Next = s.events, r.nextReport()
 		s.changed, s.events, s.due, s.woken = nil, nil, report.Next, false
 	})

@@ -25,6 +25,7 @@ type pod struct {
 	containers []*container // in start order
 
 	host    *network.Host
+	dns     *nodeDNS               // nil for the cluster's
 	pause   *kernel.Container      // process 1 with shareProcessNamespace
 	etc     *vfs.Volume            // hosts, hostname and resolv.conf
 	volumes map[string]*vfs.Volume // those that end with the pod, by name

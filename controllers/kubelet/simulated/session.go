@@ -75,12 +75,9 @@ func (s *session) act(f func()) {
 	})
 }
 
-func (s *session) open(id string, start func(*container) error) (err error) {
+func (s *session) open(start func() error) (err error) {
 	s.act(func() {
-		c := s.runtime.containers[id]
-		if c == nil || c.processes == nil {
-			err = kernel.ErrNotRunning
-		} else if err = start(c); err == nil {
+		if err = start(); err == nil {
 			s.runtime.storage.sessions = append(s.runtime.storage.sessions, s)
 		}
 	})

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/netip"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -15,8 +16,10 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/machine"
 	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/internal/network/netmodel"
+	"kuberow/internal/nodeos"
 	"kuberow/internal/podstore"
 )
 
@@ -40,6 +43,7 @@ type Config struct {
 	API     http.Handler    // serves the Service "kubernetes"
 	Store   *podstore.Store // without one, volumes and logs last as long as the Runtime
 	Logger  *slog.Logger
+	Nodes   *nodeos.Config // nil unless the nodes have an operating system
 
 	// Turn is set if the clock stands still. It calls f while nothing else writes to the cluster. f may call pass to run
 	// the controllers and advance the clock.
@@ -53,6 +57,9 @@ type Runtime struct {
 	ips    netip.Prefix
 	ctx    context.Context // canceled by Close
 	cancel context.CancelFunc
+
+	machines map[string]*machine.Machine // by node; the map does not change after Open
+	kubelets sync.Map                    // the latest nodeos.Kubelet of each machine, for use outside the kernel
 
 	// Used only inside the kernel.
 	network    *network.Network
@@ -101,6 +108,11 @@ func Open(ctx context.Context, config Config) (*Runtime, error) {
 		return nil, fmt.Errorf("load the volumes of simulated pods: %w", err)
 	}
 	r.ctx, r.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	if config.Nodes != nil {
+		if err := r.bootMachines(ctx); err != nil {
+			return nil, fmt.Errorf("load the files of simulated nodes: %w", err)
+		}
+	}
 	return r, nil
 }
 

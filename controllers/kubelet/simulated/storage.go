@@ -189,7 +189,7 @@ func (r *Runtime) takeBatch() saveBatch {
 	batch := saveBatch{volumes: map[string][]podstore.File{}, deletedLogs: s.deletedLogs, failures: map[string]error{}}
 	for handle := range s.dirty {
 		if batch.volumes[handle] = nil; s.volumes[handle] != nil {
-			batch.volumes[handle] = toFiles(s.volumes[handle].Entries())
+			batch.volumes[handle] = toFiles(r.storedEntries(handle))
 		}
 	}
 	for _, c := range s.exited {

@@ -33,7 +33,11 @@ func (c *container) mount(config kubelet.ContainerConfig, user vfs.User, working
 		mounts = append(mounts, vfs.Mount{Path: at, Volume: c.overlay(messageFile), SubPath: "message"})
 	}
 	for _, m := range config.Mounts {
-		mounts = append(mounts, c.mountVolume(m))
+		if m.HostPath != "" && m.Persistent == "" {
+			mounts = append(mounts, c.nodeMounts(c.mountVolume(m))...)
+		} else {
+			mounts = append(mounts, c.mountVolume(m))
+		}
 	}
 	files := vfs.New(user, k.Now, mounts...)
 	if workingDir != "/" && files.As(vfs.User{}).MkdirAll(workingDir, 0o755) != nil && readOnly {
@@ -65,6 +69,7 @@ func (c *container) mountVolume(m kubelet.Mount) vfs.Mount {
 			p.applyFSGroup(mount.Volume)
 		}
 	case m.HostPath != "":
+		m.HostPath = p.resolveOnNode(m.HostPath)
 		mount.Volume, mount.SubPath = c.hostPath(m.HostPath, source.HostPath), path.Join(m.HostPath, m.SubPath)
 	case m.Files != nil && m.SubPath != "": // gets no updates, as upstream
 		mount.Volume = vfs.NewImage(p.projectedEntries(m.Volume, m.Files, c.now())...)
@@ -132,10 +137,14 @@ func (p *pod) applyFSGroup(v *vfs.Volume) {
 	}
 }
 
-// hostPath returns the files of the pod's node, which start empty, after creating name in them if necessary.
+// hostPath returns the files of the pod's node, after creating name in them if necessary.
 func (c *container) hostPath(name string, source *corev1.HostPathVolumeSource) *vfs.Volume {
 	v := c.pod.runtime.storedVolume(nodePrefix + c.pod.spec.Spec.NodeName)
-	if _, err := vfs.New(vfs.User{}, c.now, vfs.Mount{Path: "/", Volume: v}).Lstat(name); err == nil {
+	files := vfs.New(vfs.User{}, c.now, vfs.Mount{Path: "/", Volume: v})
+	if m := c.pod.machine(); m != nil {
+		files = m.FS
+	}
+	if _, err := files.Lstat(name); err == nil {
 		return v
 	}
 	kind, mode := corev1.HostPathUnset, fs.FileMode(0o644)

@@ -86,6 +86,10 @@ var (
 
 func parseKuberow(verb string, args []string) Command {
 	c := Command{Program: "kuberow", Verb: verb, Flags: map[string][]string{}}
+	if verb == "ssh" && len(args) > 1 && !strings.HasPrefix(args[0], "-") { // the words after the node are not flags
+		c.Args = slices.DeleteFunc(slices.Clone(args), func(word string) bool { return word == "--" })
+		return c
+	}
 	if dash := slices.Index(args, "--"); dash >= 0 {
 		args, c.Inner = args[:dash], args[dash+1:]
 	}

@@ -35,6 +35,7 @@ type Result struct {
 // Report is what happened in the simulator since the previous report.
 type Report struct {
 	Changed []types.UID // pods that need a sync
+	Nodes   []string    // whose kubelet service has changed
 	Events  []Event
 	Next    time.Time // when the next report is due; zero for never
 }

@@ -18,7 +18,8 @@ var allowed = strings.Fields(`
 	archive/tar bufio bytes cmp compress/gzip container/heap crypto/md5 crypto/sha1 crypto/sha256 crypto/sha512
 	embed encoding/base64 encoding/binary encoding/hex encoding/json errors fmt hash hash/fnv html io io/fs iter
 	maps math net/netip net/url path regexp regexp/syntax slices sort strconv strings sync sync/atomic unicode
-	unicode/utf8 mvdan.cc/sh/v3/expand mvdan.cc/sh/v3/pattern mvdan.cc/sh/v3/syntax kuberow/internal/network/netmodel`)
+	unicode/utf8 mvdan.cc/sh/v3/expand mvdan.cc/sh/v3/pattern mvdan.cc/sh/v3/syntax kuberow/internal/network/netmodel
+	kuberow/internal/nodeos kuberow/internal/yamllimit`)
 
 // Packages that can reach the host, with the names in them that cannot.
 var restricted = map[string]string{

@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"math"
@@ -24,6 +25,7 @@ type Process struct {
 	Env       []string // NAME=value; shared with other processes, so replace it instead of modifying it
 	Dir       string
 	Umask     fs.FileMode
+	Root      *vfs.FS   // replaces the container's files after chroot
 	Deadline  time.Time // for a Wait that has none of its own
 
 	session  *session
@@ -174,7 +176,7 @@ func (p *Process) Fork(program Program) *Process {
 		p.Abort(ReasonProcesses, "%v", err)
 	}
 	child := &Process{
-		Container: p.Container, PPID: p.PID, Args: p.Args, Env: p.Env, Dir: p.Dir, Umask: p.Umask,
+		Container: p.Container, PPID: p.PID, Args: p.Args, Env: p.Env, Dir: p.Dir, Umask: p.Umask, Root: p.Root,
 		session: p.session, group: p.group, rescuer: p.rescuer, ignored: p.ignored,
 	}
 	for fd, file := range p.files {
@@ -217,7 +219,7 @@ func (p *Process) Kernel() *Kernel { return p.Container.kernel }
 func (p *Process) Now() time.Time { return p.Container.kernel.now }
 
 // FS returns the container's files. Pass names through Path first.
-func (p *Process) FS() *vfs.FS { return p.Container.FS }
+func (p *Process) FS() *vfs.FS { return cmp.Or(p.Root, p.Container.FS) }
 
 // Name returns the name of the program.
 func (p *Process) Name() string { return path.Base(p.Args[0]) }

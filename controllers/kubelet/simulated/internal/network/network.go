@@ -108,8 +108,11 @@ func (h *Host) Changed() {
 	}
 }
 
-// peer finds the pod by UID, because a container can start before the model has its address.
+// peer finds the pod by UID, because a container can start before the model has its address. A static pod has none.
 func (h *Host) peer(m *netmodel.Model) netmodel.Peer {
+	if h.UID == "" {
+		return m.Peer(h.Addr)
+	}
 	return netmodel.Peer{Addr: h.Addr, Pod: m.Pod(h.UID)}
 }
 

@@ -1,0 +1,9 @@
+package images
+
+var nodeSystem = system("node", ubuntu, "/bin/bash").withTools("curl hexdump ip less openssl ping ss wget")
+
+// Node returns the operating system of a node.
+func Node() Image {
+	nodeSystem.once.Do(nodeSystem.build)
+	return nodeSystem.Image
+}

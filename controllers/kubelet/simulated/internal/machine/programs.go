@@ -1,0 +1,109 @@
+package machine
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/options"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
+)
+
+func (m *Machine) addPrograms() {
+	programs := Editors(nil)
+	maps.Copy(programs, map[string]kernel.Program{
+		"kubelet": m.kubelet, "systemctl": m.systemctl, "journalctl": journalctl, "sudo": sudo, "su": su,
+		"chroot": m.chroot,
+		"service": func(p *kernel.Process) int {
+			args := slices.Clone(p.Args[1:])
+			slices.Reverse(args)
+			return p.Exec(append([]string{"systemctl"}, args...))
+		},
+		"kubectl": func(p *kernel.Process) int { return p.NotSimulated("kubectl on a node (run it on your own machine)") },
+		"kubeadm": func(p *kernel.Process) int { return p.NotSimulated("the program kubeadm") },
+	})
+	maps.Copy(programs, m.Programs)
+	m.Programs = programs
+}
+
+// sudo changes nothing, because the only user is root.
+func sudo(p *kernel.Process) int {
+	o := options.Parse(p, p.Args[1:], options.Leading+"i s E H")
+	if len(o.Operands) == 0 {
+		return p.Exec([]string{"bash"})
+	}
+	return p.Exec(append([]string{"env"}, o.Operands...))
+}
+
+func su(p *kernel.Process) int {
+	if slices.ContainsFunc(p.Args[1:], func(arg string) bool { return arg != "-" && arg != "root" }) {
+		return p.NotSimulated("%s", strings.Join(p.Args, " "))
+	}
+	return p.Exec([]string{"bash"})
+}
+
+// chroot enters a mount of the node's root, such as /host in kubectl debug.
+func (m *Machine) chroot(p *kernel.Process) int {
+	args := options.Parse(p, p.Args[1:], options.Leading).Operands
+	if len(args) == 0 {
+		return p.Errorf("missing operand")
+	}
+	dir, _ := p.FS().RealPath(p.Path(args[0])) // MountOf fails too
+	switch mount, err := p.FS().MountOf(p.Path(args[0])); {
+	case err != nil:
+		return p.Errorf("cannot change root directory to '%s': %v", args[0], err)
+	case p.FS().User.UID != 0:
+		return p.Errorf("cannot change root directory to '%s': %v", args[0], vfs.ErrNotPermitted)
+	case mount.Volume != m.Root || mount.SubPath != "" || mount.Path != dir:
+		return p.NotSimulated("chroot to another directory than the node's root")
+	default:
+		p.Root = vfs.New(p.FS().User, p.Now, m.Mounts("/", vfs.Mount{Path: "/", ReadOnly: mount.ReadOnly})...)
+		p.Root.Proc = p.Container.FS.Proc
+	}
+	if p.Dir, args = "/", args[1:]; len(args) == 0 {
+		args = []string{"bash"}
+	}
+	return p.Exec(args)
+}
+
+// Editors returns vi and its relatives, which pass a file to edit. Without that function, they say what to use.
+func Editors(edit func(ctx context.Context, name string, data []byte) ([]byte, error)) map[string]kernel.Program {
+	editor := func(p *kernel.Process) int {
+		files := options.Parse(p, p.Args[1:], "").Operands
+		if edit == nil {
+			return p.Errorf("editing needs kuberow ssh in a terminal; here, use sed -i or cat > FILE")
+		}
+		if len(files) != 1 {
+			return p.Errorf("expected one file name")
+		}
+		name := p.Path(files[0])
+		old, err := p.ReadFile(name)
+		if errors.Is(err, fs.ErrNotExist) {
+			err = p.FS().Access(path.Dir(name), vfs.MayWrite)
+		} else if err == nil {
+			err = p.FS().Access(name, vfs.MayWrite)
+		}
+		if err != nil {
+			return p.Errorf("%s: %v", name, err)
+		}
+		var edited []byte
+		if err := p.Outside(time.Time{}, func(ctx context.Context) { edited, err = edit(ctx, name, old) }); err != nil {
+			return p.Errorf("%v", err)
+		}
+		if err == nil && !bytes.Equal(old, edited) {
+			err = p.FS().WriteFile(name, edited, 0o644)
+		}
+		if err != nil {
+			return p.Errorf("%s: %v", name, err)
+		}
+		return 0
+	}
+	return map[string]kernel.Program{"vi": editor, "vim": editor, "nano": editor}
+}

@@ -1,0 +1,162 @@
+package simulated
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+
+	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/machine"
+	"kuberow/controllers/kubelet/simulated/internal/network"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
+	"kuberow/internal/nodeos"
+	"kuberow/internal/podstore"
+)
+
+// bootMachines gives each node its operating system, with the stored changes to its files.
+func (r *Runtime) bootMachines(ctx context.Context) (err error) {
+	r.machines = map[string]*machine.Machine{}
+	for _, name := range r.config.Nodes.Names {
+		var changes []podstore.File
+		if store := r.config.Store; store != nil && r.storage.volumes[nodePrefix+name] != nil {
+			r.storage.volumes[nodePrefix+name].Release() // it has default modes for the directories that are not stored
+			if changes, err = store.Volume(ctx, nodePrefix+name); err != nil {
+				return err
+			}
+		}
+		r.kernel.Do(func() { r.addMachine(name, toEntries(changes)) })
+	}
+	clear(r.storage.dirty) // a start alone is not worth a write for each node
+	return nil
+}
+
+func (r *Runtime) addMachine(name string, changes []vfs.Entry) {
+	nodes, cluster, handle := r.config.Nodes, r.config.Cluster, nodePrefix+name
+	var m *machine.Machine
+	config := machine.Config{
+		Name: name, Address: r.nodeAddress().String(), ServerAddress: r.nodeAddress().String(), CA: nodes.CA,
+		ClusterDNS: cluster.ClusterDNS, ClusterDomain: cluster.ClusterDomain, MaxPods: nodes.MaxPods(name),
+		Programs: map[string]kernel.Program{"crictl": func(p *kernel.Process) int { return r.crictl(p, name) }},
+		Version:  kubelet.Version, Limit: podstore.MaxVolumeBytes, Quota: &r.storage.quota,
+		OnKubelet: func() { r.publishKubelet(m) },
+		OnLog:     func() { r.storage.dirty[handle] = true }, // saved with the next other change
+	}
+	m = machine.New(r.kernel, config, changes)
+	m.Root.OnChange = func() {
+		r.volumeChanged(handle, m.Root.Size())
+		m.Changed()
+	}
+	r.machines[name], r.storage.volumes[handle] = m, m.Root
+	m.Boot()
+}
+
+// storedEntries returns what is saved of a volume.
+func (r *Runtime) storedEntries(handle string) []vfs.Entry {
+	if name, ok := strings.CutPrefix(handle, nodePrefix); ok && r.machines[name] != nil {
+		return r.machines[name].Changes()
+	}
+	return r.storage.volumes[handle].Entries()
+}
+
+func (r *Runtime) publishKubelet(m *machine.Machine) {
+	state := m.Kubelet()
+	if old, _ := r.kubelets.Swap(m.Name, state); !reflect.DeepEqual(old, state) {
+		r.reports.nodes = append(r.reports.nodes, m.Name)
+		r.requestReport()
+	}
+}
+
+// NodeKubelet returns the state of a node's kubelet service, or false if the node has no operating system.
+func (r *Runtime) NodeKubelet(node string) (nodeos.Kubelet, bool) {
+	value, _ := r.kubelets.Load(node)
+	state, ok := value.(nodeos.Kubelet)
+	return state, ok
+}
+
+// NodeLog adds a line to the journal of a node's kubelet.
+func (r *Runtime) NodeLog(node, text string) {
+	if m := r.machines[node]; m != nil {
+		r.kernel.Do(func() { m.Log("kubelet", text) })
+	}
+}
+
+// machine returns the pod's node, or nil without --system-pods.
+func (p *pod) machine() *machine.Machine { return p.runtime.machines[p.spec.Spec.NodeName] }
+
+func (p *pod) isStatic() bool {
+	return p.machine() != nil && p.spec.Annotations[nodeos.HashAnnotation] == string(p.spec.UID)
+}
+
+// programs returns the implementations of a container's binaries. Only a container with access to the node's files
+// gets the node's programs, because anyone can create a binary.
+func (c *container) programs(mounts []kubelet.Mount) map[string]kernel.Program {
+	m := c.pod.machine()
+	if m == nil || !slices.ContainsFunc(mounts, func(m kubelet.Mount) bool { return m.HostPath != "" }) {
+		return c.image.Programs
+	}
+	programs := maps.Clone(c.image.Programs)
+	maps.Copy(programs, m.Programs)
+	return programs
+}
+
+// resolveOnNode follows the symbolic links in a hostPath.
+func (p *pod) resolveOnNode(name string) string {
+	if m := p.machine(); m != nil {
+		if resolved, err := m.FS.RealPath(path.Join("/", name)); err == nil {
+			return resolved
+		}
+	}
+	return name
+}
+
+// emptyNode explains the root of a node without an operating system.
+var emptyNode = vfs.NewImage(vfs.Entry{Path: "README", Mode: 0o444, Data: []byte(
+	"This simulated node has no operating system. For its files and logs, use kuberow serve --system-pods.\n")})
+
+// nodeMounts completes the mount of a hostPath volume.
+func (c *container) nodeMounts(mount vfs.Mount) []vfs.Mount {
+	m, hostPath := c.pod.machine(), path.Join("/", mount.SubPath)
+	switch {
+	case m != nil:
+		return m.Mounts(hostPath, mount)
+	case hostPath == "/" && len(mount.Volume.Entries()) == 1 && !c.pod.runtime.config.KeepReady:
+		readme := vfs.Mount{Path: path.Join(mount.Path, "README"), Volume: emptyNode, SubPath: "README", ReadOnly: true}
+		return []vfs.Mount{mount, readme}
+	}
+	return []vfs.Mount{mount}
+}
+
+// Shell runs a shell on a node, and returns its exit status.
+func (r *Runtime) Shell(ctx context.Context, node string, s nodeos.Session) (int, error) {
+	m := r.machines[node]
+	if m == nil {
+		return 0, fmt.Errorf("node %q not found", node)
+	}
+	args := []string{"bash", "-c", s.Command}
+	if s.Command == "" {
+		args = args[:1]
+	}
+	sizes := make(chan kubelet.TerminalSize, 1)
+	sizes <- kubelet.TerminalSize{Width: uint16(s.Width)}
+	streams := kubelet.Streams{Stdin: s.Stdin, Stdout: s.Stdout, Stderr: s.Stderr, TTY: s.Width > 0, Resize: sizes}
+	hangUp := func() {}
+	defer r.kernel.Do(func() { hangUp() })
+	return r.execute(ctx, args, streams, func() (*kernel.Container, error) {
+		host := r.network.AddHost(network.Pod{Name: node, Node: node, Addr: r.nodeAddress()})
+		c := m.NewContainer(host, machine.Editors(s.Edit))
+		hangUp = func() { c.Kill(kernel.Exit{}); host.Close() }
+		_, err := c.Start(kernel.Command{Args: []string{"sshd"}, Program: machine.Idle})
+		return c, err
+	})
+}
+
+// sharesNodePIDs reports whether the pod's processes appear on its node. Those of the control plane do, because
+// administrators look for them there.
+func (p *pod) sharesNodePIDs() bool {
+	return p.machine() != nil && (p.spec.Spec.HostPID || p.spec.Spec.HostNetwork && p.isStatic())
+}

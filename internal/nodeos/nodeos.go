@@ -1,0 +1,58 @@
+// Package nodeos describes the operating system of simulated nodes, which exists only with --system-pods. It holds the
+// values that the server, the kubelet and the simulator exchange.
+package nodeos
+
+import (
+	"context"
+	"io"
+	"io/fs"
+)
+
+// The names that kubeadm would use.
+const (
+	ControlPlane = "control-plane" // the node
+	Server       = "https://" + ControlPlane + ":6443"
+	ManifestDir  = "/etc/kubernetes/manifests"
+	CAFile       = "/etc/kubernetes/pki/ca.crt"
+)
+
+// HashAnnotation holds the UID of a static pod, on that pod and on its mirror pod.
+const HashAnnotation = "kubernetes.io/config.hash"
+
+// Config describes the nodes of a cluster.
+type Config struct {
+	Names   []string
+	CA      []byte // the API server's, in PEM
+	MaxPods func(node string) int64
+}
+
+// File is a file or, with fs.ModeDir, a directory. Its parents are created.
+type File struct {
+	Path string
+	Mode fs.FileMode
+	Data []byte
+}
+
+// Kubelet is the state of a node's kubelet service.
+type Kubelet struct {
+	Running   bool // it manages static pods, and serves logs and exec
+	Connected bool // it also reaches the API server
+	TrustsAPI bool // its client CA is the cluster's
+	Starts    int
+	MaxPods   int64
+	Manifests []File // in staticPodPath
+}
+
+// ShellPath is the endpoint of kuberow ssh.
+const ShellPath = "/kuberow/ssh"
+
+// Session is a shell on a node.
+type Session struct {
+	Command        string // a command line; empty for an interactive shell
+	Stdin          io.Reader
+	Stdout, Stderr io.Writer
+	Width          int // of the terminal; 0 without one
+
+	// Edit has the user edit a file's content. It may be nil.
+	Edit func(ctx context.Context, name string, data []byte) ([]byte, error)
+}
