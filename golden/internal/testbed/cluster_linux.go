@@ -89,7 +89,7 @@ func (c *Cluster) Join(ctx context.Context, workers ...string) error {
 	return nil
 }
 
-// JoinWith boots a worker and runs a join command on it.
+// JoinWith boots a worker, runs a join command on it, and waits for its Node.
 func (c *Cluster) JoinWith(ctx context.Context, worker, command string) error {
 	m, err := c.Machine(ctx, worker)
 	if err != nil {
@@ -101,8 +101,14 @@ func (c *Cluster) JoinWith(ctx context.Context, worker, command string) error {
 	if err := c.StartProxy(ctx, m); err != nil {
 		return err
 	}
-	_, err = m.Run(ctx, command)
-	return err
+	if _, err := m.Run(ctx, command); err != nil {
+		return err
+	}
+	// kubeadm returns once the kubelet has its certificate, which can be before the Node exists.
+	return Await(ctx, func() error {
+		_, err := c.Run(ctx, `kubectl get node "$1"`, worker)
+		return err
+	})
 }
 
 // StartProxy runs the kube-proxy add-on as a process, with the add-on's own configuration and service account. It
