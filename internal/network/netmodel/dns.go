@@ -66,6 +66,20 @@ func (a Answer) Addrs() (addrs []netip.Addr) {
 	return addrs
 }
 
+// NameServers returns the servers that can receive a query that a client on a node sends to Addresses.DNS.
+func (m *Model) NameServers(node string) []Backend {
+	addr := netip.AddrPortFrom(m.Addresses.DNS, 53)
+	if !m.DNSPods {
+		return []Backend{{Addr: addr}}
+	}
+	f := m.Frontend(UDP, addr)
+	if f == nil {
+		return nil
+	}
+	backends, _ := m.Backends(f, node) // none after an error
+	return backends
+}
+
 // Lookup answers a query for an absolute name, as specified by Kubernetes DNS-Based Service Discovery 1.1.0.
 func (m *Model) Lookup(name string, t RecordType) Answer {
 	answer := Answer{Name: Canonical(name)}

@@ -27,6 +27,8 @@ type Model struct {
 	TLS       []TLSHost         `json:",omitempty"` // oldest Ingress first
 	Listeners []Listener        `json:",omitempty"` // of Gateways
 	Zones     map[string]string `json:",omitempty"` // by node; set only if an endpoint has a zone hint
+	// DNSPods is set if the endpoints of the Service at Addresses.DNS answer queries, instead of a built-in server.
+	DNSPods bool `json:",omitempty"`
 
 	// Unserved says why a Gateway or an HTTPRoute carries no traffic, by keys such as Gateway/default/web.
 	Unserved map[string]string     `json:"-"`

@@ -75,11 +75,22 @@ func (t *tracer) resolverConfig() (search []string, ndots int, usesCluster bool)
 }
 
 func (t *tracer) reachesDNS() bool {
-	server := t.model.Addresses.DNS
-	verdict := t.model.Egress(netmodel.Flow{From: t.from, To: t.model.Peer(server), Protocol: netmodel.UDP, Port: 53})
+	server, backends := t.model.Addresses.DNS, t.model.NameServers(t.client.Spec.NodeName)
+	if len(backends) == 0 || backends[0].Addr.Port() != 53 {
+		service := netmodel.Ref{Namespace: "kube-system", Name: "kube-dns"}
+		t.add(stepDNS, Failed, t.cite(serviceKind, service), "nothing answers queries to %s on 53/UDP", server)
+		t.blame("the Service kube-dns has no ready endpoint on port 53; see kubectl get pods -n kube-system")
+		return false
+	}
+	flow := netmodel.Flow{From: t.from, To: t.model.Peer(backends[0].Addr.Addr()), Protocol: netmodel.UDP, Port: 53}
+	verdict, direction := t.model.Egress(flow), "egress"
+	if verdict.Allowed && t.model.DNSPods {
+		verdict, direction = t.model.Ingress(flow), "ingress"
+	}
 	if !verdict.Allowed {
 		t.add(stepDNS, Failed, t.cite(policyKind, verdict.Policies...), "queries to %s on 53/UDP are dropped", server)
-		t.blame("DNS is blocked by an egress policy; allow UDP and TCP port 53 to k8s-app=kube-dns in kube-system")
+		t.blame("DNS is blocked by an %s policy; allow UDP and TCP port 53 to k8s-app=kube-dns in kube-system",
+			direction)
 	}
 	return verdict.Allowed
 }

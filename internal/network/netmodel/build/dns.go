@@ -13,6 +13,9 @@ import (
 	"kuberow/internal/network/netmodel"
 )
 
+// DNSPods is the annotation of the Service kube-dns that sets netmodel.Model.DNSPods.
+const DNSPods = "kuberow.dev/dns-pods"
+
 // dashes turns an address into a DNS label.
 var dashes = strings.NewReplacer(".", "-", ":", "-")
 
@@ -21,8 +24,10 @@ func (b *builder) addRecords() {
 	b.addRecord(netmodel.Ref{}, netmodel.Record{Name: version, Type: netmodel.TXT, Target: "1.1.0"})
 	// Configuration files often name the DNS server by the Service that it has in other clusters.
 	dns := netmodel.Ref{Namespace: metav1.NamespaceSystem, Name: "kube-dns"}
-	if b.services[dns] == nil {
+	if svc := b.services[dns]; svc == nil {
 		b.addHost(netmodel.Ref{}, b.serviceName(dns), b.model.Addresses.DNS)
+	} else {
+		b.model.DNSPods = svc.Annotations[DNSPods] == "true"
 	}
 	for _, svc := range b.Services {
 		b.addServiceRecords(svc)

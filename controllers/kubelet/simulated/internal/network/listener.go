@@ -26,6 +26,8 @@ type Listener struct {
 	Fallback bool
 	// Accept takes over a connection. It must not block.
 	Accept func(*Conn)
+	// OnQuery, if set, is told about each DNS query to this port.
+	OnQuery func(from netip.Addr, answer netmodel.Answer)
 
 	owner    *kernel.Process
 	accepted uint16 // numbers the clients' ports

@@ -45,6 +45,7 @@ type Network struct {
 	kernel   *kernel.Kernel
 	hosts    map[netip.Addr][]*Host // hostNetwork pods share an address
 	balancer netmodel.Balancer
+	queries  int        // DNS pods take turns
 	node     netip.Addr // cached, so that probes do not build a model
 
 	api, dns, ingress, secureIngress *Listener

@@ -83,28 +83,51 @@ func readConfig(p *kernel.Process, name string) (lines [][]string) {
 	return lines
 }
 
-// reach returns the model if the cluster's DNS server can be queried. If a policy drops the query, it waits first.
-func (r *Resolver) reach() (*netmodel.Model, error) {
+// ask has the cluster's DNS server look a name up. If the query is dropped or no DNS pod is ready, it waits first.
+func (r *Resolver) ask(lookup func(*netmodel.Model) netmodel.Answer) (netmodel.Answer, error) {
 	p, h := r.process, HostOf(r.process)
 	p.Step(1)
-	m := h.network.config.Model()
-	if !slices.Contains(r.Servers, m.Addresses.DNS) {
-		return nil, ErrNameServer
+	for deadline := Earliest(r.Deadline, p.Now().Add(r.Timeout)); ; {
+		m := h.network.config.Model()
+		if !slices.Contains(r.Servers, m.Addresses.DNS) {
+			return netmodel.Answer{}, ErrNameServer
+		}
+		if l := h.nameServer(m); l != nil {
+			answer := lookup(m)
+			if l.OnQuery != nil {
+				l.OnQuery(h.Addr, answer)
+			}
+			return answer, nil
+		}
+		left := deadline.Sub(p.Now())
+		if !m.DNSPods || left <= time.Second {
+			p.Sleep(left)
+			return netmodel.Answer{}, kernel.ErrTimeout
+		}
+		p.Sleep(time.Second) // a DNS pod may be starting
 	}
-	if !m.Allows(netmodel.Flow{From: h.peer(m), To: m.Peer(m.Addresses.DNS), Protocol: netmodel.UDP, Port: dnsPort}) {
-		p.Sleep(Earliest(r.Deadline, p.Now().Add(r.Timeout)).Sub(p.Now()))
-		return nil, kernel.ErrTimeout
+}
+
+// nameServer returns the listener that receives the host's next query, or nil.
+func (h *Host) nameServer(m *netmodel.Model) *Listener {
+	n, servers := h.network, m.NameServers(h.Node)
+	if len(servers) == 0 {
+		return nil
 	}
-	return m, nil
+	n.queries++
+	to := servers[n.queries%len(servers)].Addr
+	switch {
+	case !m.Allows(netmodel.Flow{From: h.peer(m), To: n.peer(m, to.Addr()), Protocol: netmodel.UDP, Port: to.Port()}):
+		return nil
+	case m.DNSPods:
+		return findListener(to, n.hosts[to.Addr()]...)
+	}
+	return n.dns
 }
 
 // Query sends one query for an absolute name.
 func (r *Resolver) Query(name string, t netmodel.RecordType) (netmodel.Answer, error) {
-	m, err := r.reach()
-	if err != nil {
-		return netmodel.Answer{}, err
-	}
-	return m.Lookup(name, t), nil
+	return r.ask(func(m *netmodel.Model) netmodel.Answer { return m.Lookup(name, t) })
 }
 
 // Resolve returns at least one address for a literal address, a name in /etc/hosts or a DNS name.
@@ -124,11 +147,10 @@ func (r *Resolver) LookupHost(name string) (string, []netip.Addr, error) {
 			return fields[1], []netip.Addr{addr}, nil
 		}
 	}
-	m, err := r.reach()
+	answer, err := r.ask(func(m *netmodel.Model) netmodel.Answer { return m.Resolve(name, r.Search, r.Dots) })
 	if err != nil {
 		return "", nil, err
 	}
-	answer := m.Resolve(name, r.Search, r.Dots)
 	if addrs := answer.Addrs(); len(addrs) > 0 {
 		return strings.TrimSuffix(answer.Records[len(answer.Records)-1].Name, "."), addrs, nil
 	}
