@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apiserverv1 "k8s.io/apiserver/pkg/apis/apiserver/v1"
@@ -21,12 +22,19 @@ var errNoConfig = errors.New("the plugin is enabled, but has no configuration")
 
 // configure passes each plugin its entry of the file, or nil if it has none.
 func configure(plugins []Plugin, o Options) error {
-	entries, err := readConfigFile(o.ConfigFile)
+	read := o.ReadFile
+	if read == nil {
+		read = os.ReadFile
+	}
+	entries, err := readConfigFile(read, o.ConfigFile)
 	if err != nil {
 		return err
 	}
 	for _, p := range plugins {
-		data, err := configOf(p.Name, entries, filepath.Dir(o.ConfigFile))
+		data, err := configOf(read, p.Name, entries, filepath.Dir(o.ConfigFile))
+		if data != nil && o.ReadFile != nil && strings.HasSuffix(p.Name, "Webhook") { // client-go would read the host's
+			err = errors.New("a kubeconfig file can be used only with kuberow serve --admission-control-config-file")
+		}
 		if err == nil {
 			err = yamllimit.Check(data)
 		}
@@ -42,11 +50,13 @@ func configure(plugins []Plugin, o Options) error {
 	return nil
 }
 
-func readConfigFile(path string) ([]apiserverv1.AdmissionPluginConfiguration, error) {
+type readFunc = func(name string) ([]byte, error)
+
+func readConfigFile(read readFunc, path string) ([]apiserverv1.AdmissionPluginConfiguration, error) {
 	if path == "" {
 		return nil, nil
 	}
-	data, err := os.ReadFile(path)
+	data, err := read(path)
 	if err != nil {
 		return nil, err
 	}
@@ -73,16 +83,18 @@ func readConfigFile(path string) ([]apiserverv1.AdmissionPluginConfiguration, er
 }
 
 // configOf returns a plugin's embedded configuration, or else the file that its entry names, relative to dir.
-func configOf(name string, entries []apiserverv1.AdmissionPluginConfiguration, dir string) ([]byte, error) {
+func configOf(
+	read readFunc, name string, entries []apiserverv1.AdmissionPluginConfiguration, dir string,
+) ([]byte, error) {
 	for _, entry := range entries {
 		switch {
 		case entry.Name != name:
 		case entry.Configuration != nil:
 			return entry.Configuration.Raw, nil
-		case filepath.IsAbs(entry.Path):
-			return os.ReadFile(entry.Path)
+		case filepath.IsAbs(entry.Path) || strings.HasPrefix(entry.Path, "/"):
+			return read(entry.Path)
 		case entry.Path != "":
-			return os.ReadFile(filepath.Join(dir, entry.Path))
+			return read(filepath.ToSlash(filepath.Join(dir, entry.Path)))
 		}
 	}
 	return nil, nil

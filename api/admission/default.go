@@ -20,6 +20,8 @@ type Options struct {
 	Enable, Disable []string
 	// ConfigFile is --admission-control-config-file.
 	ConfigFile string
+	// ReadFile, if set, reads ConfigFile and the files that it names from somewhere other than this machine.
+	ReadFile func(name string) ([]byte, error)
 	// Now is the clock of rate limits and caches. The default is time.Now.
 	Now func() time.Time
 	// Logger reports settings that have no effect. It may be nil.

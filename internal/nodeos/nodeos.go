@@ -24,6 +24,8 @@ type Config struct {
 	Names   []string
 	CA      []byte // the API server's, in PEM
 	MaxPods func(node string) int64
+
+	Components Components // nil leaves the control plane node without its pods
 }
 
 // File is a file or, with fs.ModeDir, a directory. Its parents are created.

@@ -76,6 +76,7 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 	if a.registry, err = kinds.NewRegistry(builtin.Resources()...); err != nil {
 		return err
 	}
+	a.plane.ReportIn(a.registry)
 	a.router = nodeRouter{mode: a.mode, imported: a.stored.importedFrom != "", kubelet: a.leader.kubelet.Load}
 	a.router.nodes = a.nodes
 	a.router.remote = a.kubeletClient()
@@ -101,8 +102,9 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 	a.server, err = api.New(api.Config{
 		RequestTimeout: a.config.RequestTimeout, PriorityAndFairness: a.config.PriorityAndFairness,
 		MaxInflight: a.config.MaxInflight, MaxMutatingInflight: a.config.MaxMutatingInflight,
-		Audit: a.audit, Traffic: a.traffic, Served: a.config.Served, Overhear: a.config.Overhear, Logger: a.log,
-		Store: a.store, Views: a.views, Proposer: a.member.proposer, Registry: a.registry, Cluster: a.settings,
+		Audit: a.audit, Traffic: a.traffic, Served: a.plane.Served(a.config.Served), Overhear: a.config.Overhear,
+		Logger: a.plane.Logger(nodeos.APIServer, a.log),
+		Store:  a.store, Views: a.views, Proposer: a.member.proposer, Registry: a.registry, Cluster: a.settings,
 		Impersonate: auth.NewImpersonator().Impersonate, Clock: a.clock.Now, Random: a.random, UID: a.uid,
 		Discovery: a.discovery(leader), Elsewhere: a.unstoredAPIs(leader),
 		Connect: connect, Fresh: a.mentionSystemPods(leader.freshFor()), Aside: leader.aside,
@@ -152,13 +154,14 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	if err != nil {
 		return err
 	}
-	plugins, err := admission.Default(admission.Options{
+	options := admission.Options{
 		Source: a.store, Enable: a.config.EnableAdmissionPlugins, Disable: a.config.DisableAdmissionPlugins,
-		ConfigFile: a.config.AdmissionConfigFile, Now: a.clock.Now, Logger: a.log,
+		ConfigFile: a.config.AdmissionConfigFile, Now: a.clock.Now, Logger: a.plane.Logger(nodeos.APIServer, a.log),
 		Dynamic: dynamic.Config{
 			Registry: a.registry, Network: streams, Reader: reader, Authorizer: authz, Types: a.server.SchemaOf,
 		},
-	})
+	}
+	plugins, err := admission.Default(options)
 	if err != nil {
 		return err
 	}
@@ -166,7 +169,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	a.settings.Access = auth.Access{Authorizer: authz, Authenticator: a.keys.authn}
 	streams.Reader, streams.Authorizer = reader, authz
 	a.server.Guard(a.keys.authn, authz)
-	plugins = append(plugins, a.policyWarning(), a.gatewayWarning())
+	plugins = append(a.plane.Admission(options, plugins), a.policyWarning(), a.gatewayWarning())
 	if !a.config.NoHints && !a.realNodes && a.config.enables(hostPortsName) {
 		plugins = append(plugins, hints.Plugin())
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/nodeos"
 	"kuberow/sqlstore"
 	"kuberow/tables"
 )
@@ -88,7 +89,8 @@ func (s *shared) removeOnFailure(path string) {
 
 func (d *database) options() sqlstore.Options {
 	return sqlstore.Options{
-		Path: d.config.database(), Logger: d.log, ClusterID: d.config.clusterID(), NoSync: d.config.UnsafeNoFsync,
+		Path: d.config.database(), Logger: d.plane.Logger(nodeos.Etcd, d.log),
+		ClusterID: d.config.clusterID(), NoSync: d.config.UnsafeNoFsync,
 		Fields:    datadir.FieldsOf,
 		OnFailure: func(err error) { d.fail("the database is no longer writable", err) },
 	}

@@ -87,7 +87,7 @@ func (l *listeners) serveAPI(context.Context) error {
 
 func (l *listeners) newServer(handler http.Handler) *http.Server {
 	server := &http.Server{
-		Handler: l.turns.inTurn(handler), ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout,
+		Handler: l.api.gated(l.turns.inTurn(handler)), ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout,
 		MaxHeaderBytes: maxHeaderBytes,
 		HTTP2:          &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout},
 		ErrorLog:       slog.NewLogLogger(l.log.Handler(), slog.LevelDebug),

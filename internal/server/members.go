@@ -18,6 +18,7 @@ import (
 
 	"kuberow/api/rest"
 	"kuberow/internal/datadir"
+	"kuberow/internal/nodeos"
 	"kuberow/raftlog"
 	"kuberow/raftlog/peer"
 	"kuberow/sqlstore"
@@ -114,7 +115,7 @@ type member struct {
 
 func (m *member) startRaft(ctx context.Context) (err error) {
 	o := raftlog.Options{
-		Logger: m.log, Clock: m.clock, RetainRevisions: m.config.RetainRevisions, NoCheckQuorum: m.config.Lab,
+		Logger: m.plane.Logger(nodeos.Etcd, m.log), Clock: m.clock, RetainRevisions: m.config.RetainRevisions, NoCheckQuorum: m.config.Lab,
 		SpareChanges: m.realNodes,
 	}
 	switch m.mode {

@@ -22,6 +22,7 @@ import (
 	"kuberow/docker"
 	"kuberow/internal/metrics"
 	"kuberow/internal/metrics/metricsclient"
+	"kuberow/internal/server/internal/plane"
 )
 
 // startNodes starts the container runtime, the gateway and the one kubelet that serves all nodes. On Docker, it also
@@ -156,6 +157,9 @@ func (c *controllerManager) virtualControllers(
 	if c.onDocker {
 		ofKubelet = append(ofKubelet, c.proxy.Controller())
 	}
+	if c.plane != nil {
+		ofKubelet = append(ofKubelet, plane.DNS())
+	}
 	return append(controllersFor(options, ofKubelet...), c.hostPorts()), nil
 }
 
@@ -194,7 +198,7 @@ func (c *controllerManager) makeRunner(ctx context.Context) error {
 	runner, err := controllers.NewRunner(controllers.Config{
 		Store: c.store, Client: c.api.server.Client(), Registry: c.api.registry, Cluster: c.api.settings,
 		Controllers: chosen, Objects: c.api.server.Objects(), Clock: c.clock, Random: c.random,
-		Logger: c.log, Parallel: c.fixed.writes,
+		Logger: c.plane.Logger("", c.log), Parallel: c.fixed.writes,
 	})
 	if err == nil {
 		c.leader.runner.Store(runner)

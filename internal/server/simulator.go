@@ -24,6 +24,7 @@ import (
 	"kuberow/internal/nodeos"
 	"kuberow/internal/nodeos/ssh"
 	"kuberow/internal/podstore"
+	"kuberow/internal/server/internal/plane"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 )
@@ -44,7 +45,7 @@ func (c *controllerManager) openRuntime(ctx context.Context) (_ kubelet.Runtime,
 	}
 	config := simulated.Config{
 		Clock: c.clock, PodCIDR: c.config.ClusterCIDR, KeepReady: mode == SimulateReady, Cluster: c.api.settings,
-		Reader: c.api.server.Reader(), Tokens: c.issueToken, API: c.api.server, Store: store, Logger: c.log,
+		Reader: c.api.server.Reader(), Tokens: c.issueToken, API: c.api.gated(c.api.server), Store: store, Logger: c.log,
 	}
 	config.Inert = config.KeepReady && c.config.InertPods
 	config.Nodes = c.nodeConfig()
@@ -78,6 +79,36 @@ func (c *controllerManager) simulationMode(ctx context.Context, store *podstore.
 	return cmp.Or(mode, SimulateFull), nil
 }
 
+// openControlPlane comes first, so that the components' logs include their start.
+func (c *Cluster) openControlPlane(context.Context) error {
+	if !c.systemPods.Load() {
+		return nil
+	}
+	c.plane = plane.New(plane.Config{
+		Now:      func() time.Time { return c.clock.Now() },
+		Revision: func() int64 { return c.store.Revision() },
+		// Any step of the kubelet ends with the simulator's report.
+		Wake: func() { c.leader.wakeController(kubelet.Name, controllers.Key{Name: nodeos.ControlPlane}) },
+		Settings: func() []string {
+			return []string{
+				"$NODE", c.manager.addresses(nodeos.ControlPlane)[0].Address, "$ADVERTISE", c.config.AdvertiseAddress,
+				"$AUTHORIZATION", strings.Join(c.config.AuthorizationMode, ","), "$ISSUER", c.config.ServiceAccountIssuer,
+				"$SERVICES", c.config.ServiceClusterIPRange, "$PODS", c.config.ClusterCIDR,
+			}
+		},
+		Encryption: func(config []byte) error { return errors.ErrUnsupported },
+	})
+	if !c.stored.systemPods {
+		c.plane.Presume()
+	}
+	return nil
+}
+
+// gated makes a handler of the API follow the pods of the control plane.
+func (a *apiServer) gated(next http.Handler) http.Handler {
+	return a.plane.Gate(next, a.server.Brief, nodeos.ShellPath, SettledPath)
+}
+
 // nodeConfig describes the nodes' operating system. It is nil without --system-pods.
 func (c *controllerManager) nodeConfig() *nodeos.Config {
 	if !c.systemPods.Load() {
@@ -85,7 +116,7 @@ func (c *controllerManager) nodeConfig() *nodeos.Config {
 	}
 	names := c.nodes.nodeNames()
 	capacities, _ := c.config.capacities() // validated
-	config := &nodeos.Config{Names: names, CA: c.keys.pki.ServerCA()}
+	config := &nodeos.Config{Names: names, CA: c.keys.pki.ServerCA(), Components: c.plane}
 	config.MaxPods = func(node string) int64 {
 		return capacities[min(slices.Index(names, node), len(capacities)-1)].Pods().Value()
 	}

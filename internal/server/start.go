@@ -14,6 +14,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/internal/server/clock"
+	"kuberow/internal/server/internal/plane"
 	"kuberow/internal/server/logging"
 	"kuberow/sqlstore"
 )
@@ -61,6 +62,7 @@ func (c *Cluster) components() (checks, steps []component) {
 		{always, c.api.openAuditLog},
 	}
 	return checks, []component{
+		{writable, c.openControlPlane},
 		{replicated, c.member.redeemToken},
 		{always, c.database.open},
 		{single, c.database.limitReaders},
@@ -116,7 +118,8 @@ type shared struct {
 	untrusted bool // set only in historical mode; see checkTrust
 	realNodes bool // see realnodes.go
 
-	systemPods atomic.Bool // see selectSystemPods
+	systemPods atomic.Bool  // see selectSystemPods
+	plane      *plane.Plane // nil without system pods
 }
 
 // newCluster connects the components without starting them.

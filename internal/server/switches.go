@@ -66,7 +66,7 @@ func (s *switches) listSwitches(ctx context.Context) error {
 			return err
 		}
 	}
-	runner.Stop(stopped(all))
+	s.plane.Switch(runner, stopped(all))
 	return s.putSwitches(ctx, all)
 }
 
@@ -116,7 +116,7 @@ func (s *switches) readSwitches(ctx context.Context) error {
 		return err
 	}
 	if runner := s.leader.runner.Load(); runner != nil {
-		runner.Stop(stopped(all))
+		s.plane.Switch(runner, stopped(all))
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"path"
 	"runtime/debug"
 	"sync"
 
@@ -104,6 +105,9 @@ func (a *lane) one(ctx context.Context, w *Write) {
 		w.Agent, w.Manager = a.l.c.Name, cmp.Or(a.l.c.Manager, controllerManager)
 	}
 	if w.Verb == Record {
+		// Below the level of --verbose: this is for the logs of the control plane's pods.
+		a.l.r.cfg.Logger.Log(ctx, slog.LevelDebug-1, w.Event.Message, "controller", a.l.c.Name, "reason", w.Event.Reason,
+			"object", path.Join(w.Event.Regarding.Kind, w.Event.Regarding.Namespace, w.Event.Regarding.Name))
 		a.l.r.recorder.record(w)
 		return
 	}

@@ -103,7 +103,7 @@ func (p *pod) startContainer(config kubelet.ContainerConfig) (string, error) {
 }
 
 func (p *pod) addContainer(status kubelet.Container) *container {
-	c := &container{Container: status, pod: p, image: images.Lookup(status.Image)}
+	c := &container{Container: status, pod: p, image: p.runtime.lookupImage(p.spec, status.Image)}
 	if c.running() {
 		c.log = &containerLog{budget: &p.runtime.logs}
 		c.planExit()

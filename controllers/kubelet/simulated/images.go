@@ -63,6 +63,9 @@ func (r *Runtime) missing(ctx context.Context, pod *corev1.Pod, image string) bo
 		r.misspelling(full) != "" {
 		return true
 	}
+	if r.lacksComponent(pod, image) {
+		return true
+	}
 	said := pod.Annotations[simulate.MissingImage]
 	if r.config.Reader != nil {
 		o, _ := r.config.Reader.Get(ctx, schema.GroupResource{Resource: "configmaps"}, RegistryNamespace, Registry) // without it all are there
@@ -95,6 +98,8 @@ func (r *Runtime) PullImage(ctx context.Context, pod *corev1.Pod, image string, 
 	full, note := FullName(image), "simulated, see kuberow fail --help"
 	if why := r.misspelling(full); why != "" && !slices.Contains(typos, path.Base(full)) {
 		note = "simulated: " + why
+	} else if r.lacksComponent(pod, image) {
+		note = "simulated: the control plane has only its original images"
 	}
 	return kubelet.Image{}, fmt.Errorf("rpc error: code = NotFound desc = failed to pull and unpack image %q: "+
 		"failed to resolve reference %q: %s: not found (%s)", full, full, full, note)

@@ -46,6 +46,7 @@ func (r *Runtime) addMachine(name string, changes []vfs.Entry) {
 		OnKubelet: func() { r.publishKubelet(m) },
 		OnLog:     func() { r.storage.dirty[handle] = true }, // saved with the next other change
 	}
+	r.installControlPlane(&config)
 	m = machine.New(r.kernel, config, changes)
 	m.Root.OnChange = func() {
 		r.volumeChanged(handle, m.Root.Size())

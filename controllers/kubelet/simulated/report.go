@@ -43,6 +43,7 @@ func (r *Runtime) Report(ctx context.Context) (report simapi.Report) {
 	r.kernel.Do(func() {
 		s := &r.reports
 		r.sampleUsage()
+		r.syncControlPlane()
 		for _, p := range s.changed {
 			report.Changed = append(report.Changed, p.spec.UID)
 			p.changed, s.lastChange = false, r.kernel.Now()

@@ -15,6 +15,7 @@ import (
 
 	"kuberow/api/kinds"
 	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated/internal/controlplane"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/machine"
 	"kuberow/controllers/kubelet/simulated/internal/network"
@@ -63,6 +64,7 @@ type Runtime struct {
 
 	// Used only inside the kernel.
 	network    *network.Network
+	plane      *controlplane.Plane // nil without --system-pods
 	pods       map[types.UID]*pod
 	containers map[string]*container // by ID
 	used       map[netip.Addr]types.UID

@@ -78,6 +78,16 @@ func Lookup(reference string) Image {
 	return image
 }
 
+// Custom returns an image that is not in the table, with BusyBox or with no shell at all.
+func Custom(command string, files map[string]kernel.Program, withShell bool, memory int64) Image {
+	d := system(command, nil, command).withMemory(memory)
+	if d.programs = files; withShell {
+		d.base = busybox
+	}
+	d.build()
+	return d.Image
+}
+
 func splitReference(reference string) (repository, tag string) {
 	reference, _, _ = strings.Cut(reference, "@")
 	if host, rest, ok := strings.Cut(reference, "/"); ok && (strings.ContainsAny(host, ".:") || host == "localhost") {

@@ -1,0 +1,65 @@
+package simulated
+
+import (
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/controllers/kubelet/simulated/internal/controlplane"
+	"kuberow/controllers/kubelet/simulated/internal/images"
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/machine"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
+	"kuberow/internal/nodeos"
+)
+
+// installControlPlane adds the manifests and their files to the configuration of the control plane's node.
+func (r *Runtime) installControlPlane(config *machine.Config) {
+	nodes := r.config.Nodes
+	if config.Name != nodeos.ControlPlane || nodes.Components == nil {
+		return
+	}
+	memory := vfs.New(vfs.User{}, r.kernel.Now, vfs.Mount{Path: "/", Volume: r.storedVolume(nodeos.APIServer)})
+	var err error
+	if r.plane, err = controlplane.New(nodes.Components, nodes.CA, memory); err != nil {
+		r.config.Logger.Warn("failed to apply the last encryption configuration of kube-apiserver", "error", err)
+	}
+	config.Seeds, config.Programs["kubeadm"] = append(config.Seeds, r.plane.Files()...), r.plane.Kubeadm
+}
+
+// lookupImage finds a container's image. The control plane's work only in static pods on its node, so that a pod with
+// its own etcd or scheduler does not switch the cluster's.
+func (r *Runtime) lookupImage(spec *corev1.Pod, reference string) images.Image {
+	if r.plane != nil && spec.Namespace == metav1.NamespaceSystem && reference == nodeos.DNSImage {
+		return r.plane.DNS()
+	}
+	if r.onControlPlane(spec) {
+		if image, ok := r.plane.Image(reference); ok {
+			return image
+		}
+	}
+	return images.Lookup(reference)
+}
+
+func (r *Runtime) onControlPlane(spec *corev1.Pod) bool {
+	return r.plane != nil && spec.Spec.NodeName == nodeos.ControlPlane && (&pod{runtime: r, spec: spec}).isStatic()
+}
+
+// lacksComponent reports whether a pod of the control plane names an image that would only get a placeholder, and so
+// look healthy while its component is off.
+func (r *Runtime) lacksComponent(spec *corev1.Pod, reference string) (lacks bool) {
+	if r.onControlPlane(spec) && r.plane.IsComponent(strings.TrimSuffix(spec.Name, "-"+nodeos.ControlPlane)) {
+		r.kernel.Inspect(func() { lacks = !r.lookupImage(spec, reference).Known })
+	}
+	return lacks
+}
+
+// syncControlPlane writes to the logs directly, because a busy API server must not hit the limit on a program's output.
+func (r *Runtime) syncControlPlane() {
+	if r.plane != nil {
+		r.plane.Sync(func(p *kernel.Process, text []byte) {
+			r.containers[p.Container.ID].log.write(r.kernel.Now(), true, text)
+		})
+	}
+}

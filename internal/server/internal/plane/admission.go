@@ -1,0 +1,62 @@
+package plane
+
+import (
+	"errors"
+	"slices"
+
+	"kuberow/api/admission"
+	"kuberow/internal/nodeos"
+)
+
+// Admission returns plugins that follow the API server's manifest. standard are those that options give.
+func (p *Plane) Admission(options admission.Options, standard []admission.Plugin) []admission.Plugin {
+	if p == nil {
+		return standard
+	}
+	p.admission, p.standard = options, standard
+	p.plugins.Store(&standard)
+	each := func(stage func(*admission.Plugin) func(*admission.Attributes) error) func(*admission.Attributes) error {
+		return func(a *admission.Attributes) error {
+			plugins := *p.plugins.Load()
+			for i := range plugins {
+				if admit := stage(&plugins[i]); admit != nil {
+					if err := admit(a); err != nil {
+						return err
+					}
+				}
+			}
+			return nil
+		}
+	}
+	return []admission.Plugin{{
+		Name:     "Manifest",
+		Mutate:   each(func(p *admission.Plugin) func(*admission.Attributes) error { return p.Mutate }),
+		Validate: each(func(p *admission.Plugin) func(*admission.Attributes) error { return p.Validate }),
+	}}
+}
+
+// configureAdmission adds the manifest's flags to the server's own.
+func (p *Plane) configureAdmission(run nodeos.Run) error {
+	const nodeRestriction = "NodeRestriction" // on by default in kuberow, but upstream only through kubeadm's flag
+	enable, disable := list(run.Flags["enable-admission-plugins"]), list(run.Flags["disable-admission-plugins"])
+	file, o := run.Flags["admission-control-config-file"], p.admission
+	if file == "" && disable == nil && slices.Equal(enable, []string{nodeRestriction}) {
+		p.plugins.Store(&p.standard)
+		return nil
+	}
+	if i := slices.IndexFunc(enable, func(name string) bool { return slices.Contains(disable, name) }); i >= 0 {
+		return errors.New(enable[i] + " is in both --enable-admission-plugins and --disable-admission-plugins")
+	}
+	if !slices.Contains(enable, nodeRestriction) {
+		disable = append(disable, nodeRestriction)
+	}
+	o.Enable, o.Disable = slices.Concat(o.Enable, enable), slices.Concat(o.Disable, disable)
+	if file != "" {
+		o.ConfigFile, o.ReadFile = file, run.ReadFile
+	}
+	plugins, err := admission.Default(o)
+	if err == nil {
+		p.plugins.Store(&plugins)
+	}
+	return err
+}
