@@ -25,7 +25,7 @@
 CREATE VIEW secrets_row AS
 SELECT o.id, o.namespace, o.name,
   coalesce(o.value ->> '$.type', '') AS type, -- such as Opaque or kubernetes.io/tls
-  (SELECT count(*) FROM json_each(o.value -> '$.data')) AS data, -- the number of keys
+  coalesce(o.value ->> '$.keys', (SELECT count(*) FROM json_each(o.value -> '$.data'))) AS data, -- the number of keys
   o.age,
   o.age_seconds
 FROM object AS o;

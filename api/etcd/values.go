@@ -17,6 +17,7 @@ import (
 	"kuberow/api/kinds/builtin"
 	"kuberow/api/rest"
 	"kuberow/api/wire"
+	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 
@@ -181,6 +182,9 @@ func (v *values) answer(kv *sqlstore.KV, keysOnly bool) *mvccpb.KeyValue {
 func (v *values) value(kv *sqlstore.KV) []byte {
 	if len(kv.Value) == 0 || kv.Value[0] != '{' || !strings.HasPrefix(kv.Key, "/registry/") {
 		return kv.Value
+	}
+	if value, encrypted := encryption.EtcdValue(kv.Value); encrypted {
+		return value
 	}
 	managed := kv.ManagedFields
 	k := v.of(kv.Key)

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 
@@ -108,4 +109,6 @@ type Cluster struct {
 	AdvertiseAddress string
 	SecurePort       int
 	Access           Access // the door: authorizer, RBAC rules, tokens
+
+	Encryption *encryption.Keys // of Secrets at rest; may be nil
 }

@@ -31,6 +31,8 @@ type call struct {
 	req  *http.Request
 	out  wire.Output
 	info *request.RequestInfo
+
+	unsafeDelete bool // the request set ignoreStoreReadErrorWithClusterBreakingPotential
 }
 
 func (c *call) response() *render.Response {

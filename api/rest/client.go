@@ -42,6 +42,9 @@ func (r reader) Get(ctx context.Context, gr schema.GroupResource, namespace, nam
 	if !there {
 		return nil, apierrors.NewNotFound(gr, name)
 	}
+	if _, err := r.rest.decrypt(&kv); err != nil {
+		return nil, err
+	}
 	return r.rest.objects.Object(&kv, res)
 }
 

@@ -172,7 +172,11 @@ func (o *op) namedVersion(obj runtime.Object) (int64, error) {
 // alreadyExists is the 409 of a create, which says more when the object is on its way out.
 func (o *op) alreadyExists(kv *sqlstore.KV) error {
 	err := apierrors.NewAlreadyExists(o.groupResource(), o.Name)
-	if current, decodeErr := o.rest.objects.Transient(kv, o.Resource); decodeErr == nil {
+	plain := *kv
+	if _, unreadable := o.rest.decrypt(&plain); unreadable != nil {
+		return nameTakenError{err}
+	}
+	if current, decodeErr := o.rest.objects.Transient(&plain, o.Resource); decodeErr == nil {
 		if m, accessErr := meta.Accessor(current); accessErr == nil && m.GetDeletionTimestamp() != nil {
 			err.ErrStatus.Message = "object is being deleted: " + err.ErrStatus.Message
 		}

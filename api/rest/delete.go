@@ -16,6 +16,7 @@ import (
 
 	"kuberow/api/kinds"
 	"kuberow/api/rest/internal/fields"
+	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 
@@ -312,6 +313,9 @@ func (c *call) serveDelete() error {
 	}
 	c.warnDefaultPropagation(options)
 	res, err := c.delete(options)
+	if c.unsafeDelete && errors.As(err, new(*encryption.Error)) {
+		return c.serveUnsafeDelete()
+	}
 	if err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/api/rest/internal/render"
 	"kuberow/api/wire"
+	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 
@@ -121,6 +122,9 @@ func FieldsOf(res *kinds.Resource, value []byte) ([]sqlstore.Pair, error) {
 	if res.Strategy == nil || res.Strategy.Fields == nil {
 		return nil, nil
 	}
+	if row := encryption.ParseRow(value); row != nil && isSecret(res) {
+		return fieldPairs(res, row.Secret()), nil
+	}
 	obj := res.Hub.New()
 	if err := wire.DecodeStored(value, obj); err != nil {
 		return nil, err
@@ -133,6 +137,10 @@ func FieldsOf(res *kinds.Resource, value []byte) ([]sqlstore.Pair, error) {
 func CheckStored(res *kinds.Resource, key string, value []byte) error {
 	if len(value) > maxObject {
 		return fmt.Errorf("%s is too large: %d bytes, the limit is %d", key, len(value), maxObject)
+	}
+	if row := encryption.ParseRow(value); row != nil && isSecret(res) && bytes.Equal(row.JSON(), value) &&
+		res.Key(row.Metadata.Namespace, row.Metadata.Name) == key {
+		return nil
 	}
 	obj := res.Hub.New()
 	err := wire.CheckNumbers(value, wire.JSON, obj)

@@ -41,6 +41,9 @@ func (c *call) serveGet() error {
 	if !there {
 		return c.notFound()
 	}
+	if _, err := c.rest.decrypt(&kv); err != nil {
+		return err
+	}
 	return c.response().Row(http.StatusOK, kv, nil)
 }
 

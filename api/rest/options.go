@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/utils/ptr"
 	"unicode"
 	"unicode/utf8"
 
@@ -103,7 +104,8 @@ func (c *call) deleteOptions() (*metav1.DeleteOptions, error) {
 	} else if err := decodeQuery(c.req.URL.Query(), o); err != nil {
 		return nil, err
 	}
-	if unsafe := o.IgnoreStoreReadErrorWithClusterBreakingPotential; unsafe != nil && *unsafe && c.info.Verb == "deletecollection" {
+	c.unsafeDelete = ptr.Deref(o.IgnoreStoreReadErrorWithClusterBreakingPotential, false)
+	if c.unsafeDelete && c.info.Verb == "deletecollection" {
 		return nil, invalidOptions("DeleteOptions", field.ErrorList{field.Invalid(field.NewPath("ignoreStoreReadErrorWithClusterBreakingPotential"),
 			true, "is not allowed with DELETECOLLECTION, try again after removing the option")})
 	}

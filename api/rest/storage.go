@@ -24,6 +24,8 @@ import (
 type row struct {
 	kv  sqlstore.KV    // ID is 0 for a dry run
 	obj runtime.Object // shared, without managedFields; in the working version if read, the hub if just written
+
+	stale bool // not encrypted as the configuration now asks, so an update rewrites it even without a change
 }
 
 // complete gives a copy of the row's object with its managedFields. The copy
@@ -45,7 +47,7 @@ var errRetry = errors.New("a concurrent write was applied first")
 // maxRounds bounds the attempts of one write under contention.
 const maxRounds = 100
 
-// read returns the current row of a key.
+// read returns the current row of a key, as it is stored.
 func (r *REST) read(ctx context.Context, res *kinds.Resource, key string) (sqlstore.KV, bool, error) {
 	defer r.observe("get", res, time.Now())
 	return r.Store.Get(ctx, key, 0)
@@ -57,8 +59,12 @@ func (o *op) current() (*row, error) {
 	if err != nil || !there {
 		return nil, err
 	}
+	stale, err := o.rest.decrypt(&kv)
+	if err != nil {
+		return nil, err
+	}
 	obj, err := o.fromStorage(&kv)
-	return &row{kv: kv, obj: obj}, err
+	return &row{kv: kv, obj: obj, stale: stale}, err
 }
 
 // observe tells how long the store took, since start.

@@ -269,6 +269,9 @@ func (w *watcher) send(changes []*sqlstore.Change) error {
 // the selector is ADDED, one that ceases to is DELETED, shown as it was but
 // with the revision of the change.
 func (w *watcher) see(ch *sqlstore.Change) (event string, shown *sqlstore.KV, err error) {
+	if ch, err = w.call.rest.decryptChange(w.Resource, ch); err != nil {
+		return "", nil, err
+	}
 	now, err := w.selects(&ch.KV)
 	if err != nil {
 		return "", nil, err

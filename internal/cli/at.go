@@ -21,7 +21,7 @@ import (
 const moments = "a revision (37), a time (15:04:05, 2026-12-17T15:04:05Z), a duration ago (-5m) or now"
 
 func at() *cobra.Command {
-	var dir string
+	var dir, keys string
 	c := &cobra.Command{
 		Use:   "at REVISION_OR_TIME -- COMMAND...",
 		Short: "Run a command against an earlier state of the cluster",
@@ -34,15 +34,16 @@ REVISION_OR_TIME is ` + moments + `.`,
 			if c.ArgsLenAtDash() != 1 || len(args) < 2 {
 				return Usage("at requires a revision or time, then -- and a command: kuberow at -5m -- kubectl get pods")
 			}
-			return runAt(c, dir, args[0], args[1:])
+			return runAt(c, dir, keys, args[0], args[1:])
 		},
 	}
 	dataDir(c, &dir)
+	c.Flags().StringVar(&keys, "encryption-provider-config", "", "EncryptionConfiguration file, to read encrypted Secrets")
 	return takesMoments(c)
 }
 
 // runAt serves the moment while the command runs, out of a directory that nobody else sees.
-func runAt(c *cobra.Command, dir, text string, command []string) error {
+func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 	ctx := c.Context()
 	m, err := momentOf(ctx, dir, text)
 	if err != nil {
@@ -58,6 +59,7 @@ func runAt(c *cobra.Command, dir, text string, command []string) error {
 	}
 	config := server.DefaultConfig()
 	config.DataDir, config.SecurePort, config.Logger = temporary, 0, slog.New(slog.DiscardHandler)
+	config.EncryptionConfigFile = keys
 	served, err := server.StartPast(ctx, config, m)
 	if err != nil {
 		return err

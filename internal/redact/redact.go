@@ -17,6 +17,7 @@ import (
 	"regexp"
 	"strings"
 
+	"kuberow/internal/encryption"
 	"kuberow/internal/yamllimit"
 )
 
@@ -77,6 +78,9 @@ func (r *redactor) stored(key string, value []byte) []byte {
 	switch object, isObject := decoded.(map[string]any); {
 	case secret && isJSON && isObject:
 		r.secret(object, true)
+		if row := encryption.ParseRow(value); row != nil { // the key's name and the count are not confidential
+			object["data"], object["keys"] = fmt.Sprint(row.Prefix(), object["data"]), row.Keys
+		}
 		return encode(object)
 	case secret:
 		return []byte(r.replace(text))

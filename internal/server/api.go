@@ -126,6 +126,7 @@ func (a *apiServer) loadSettings() error {
 		EventTTL: a.config.EventTTL, Issuer: a.config.ServiceAccountIssuer, Delegation: delegation,
 		ClusterDNS: a.config.serviceIP(10), ClusterDomain: a.config.ClusterDomain, CertificateCA: a.keys.pki.ServerCA(),
 		AdvertiseAddress: a.config.AdvertiseAddress, SecurePort: cmp.Or(a.fixed.port, a.port),
+		Encryption: &a.encryption.Keys,
 	}
 	return err
 }

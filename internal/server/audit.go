@@ -32,7 +32,7 @@ func (c *Config) usesFile(path string) bool {
 	k := c.Keys
 	used := append([]string{
 		c.database(), c.database() + "-wal", c.database() + "-shm", filepath.Join(c.DataDir, "cluster.lock"),
-		c.kubeconfig(), c.AuditPolicyFile, c.TokenAuthFile, c.OIDC.CAFile, c.AdmissionConfigFile,
+		c.kubeconfig(), c.AuditPolicyFile, c.TokenAuthFile, c.OIDC.CAFile, c.AdmissionConfigFile, c.EncryptionConfigFile,
 		k.Cert, k.Key, k.ClientCA, k.AccountSigner, k.ProxyCA, k.ProxyCert, k.ProxyKey,
 	}, k.Accounts...)
 	dir, name := filepath.Dir(path), filepath.Base(path)

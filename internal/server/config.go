@@ -48,6 +48,8 @@ type Config struct {
 	EnableAdmissionPlugins  []string
 	DisableAdmissionPlugins []string
 	AdmissionConfigFile     string
+	EncryptionConfigFile    string
+	EncryptionConfigReload  bool
 	ServiceClusterIPRange   string
 	ServiceNodePortRange    string
 	ClusterCIDR             string // of the pods
@@ -152,6 +154,9 @@ func (c *Config) validate() error {
 		} else if !at.tls && !at.loopback() {
 			return wrongFlag("--listen-client-urls=%s: http is allowed only on loopback; use https", text)
 		}
+	}
+	if c.EncryptionConfigReload && c.EncryptionConfigFile == "" {
+		return wrongFlag("--encryption-provider-config-automatic-reload requires --encryption-provider-config")
 	}
 	if c.Nodes < 0 {
 		return wrongFlag("--nodes=%d: must be 0 or more", c.Nodes)

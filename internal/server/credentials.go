@@ -143,3 +143,30 @@ func writeKubeconfig(path, server string, pki *auth.PKI) error {
 	}
 	return auth.WriteSecretFile(path, text)
 }
+
+func (s *shared) loadEncryption(context.Context) error {
+	s.encryption.Deterministic, s.encryption.Path = s.mode == deterministic, s.config.EncryptionConfigFile
+	_, err := s.encryption.Load()
+	return err
+}
+
+// watchEncryption warns of Secrets that cannot be decrypted, at the start and after each reload.
+func (s *shared) watchEncryption(context.Context) error {
+	warn := func(ctx context.Context) {
+		if err := s.encryption.Check(ctx, s.store.Reader()); err != nil && ctx.Err() == nil {
+			s.log.Warn("some Secrets cannot be read", "error", err)
+		}
+	}
+	s.spawn(warn)
+	if s.config.EncryptionConfigReload {
+		s.poll(time.Second, func(ctx context.Context) {
+			if changed, err := s.encryption.Load(); changed && err != nil {
+				s.log.Warn("keeping the previous encryption configuration", "error", err)
+			} else if changed {
+				s.log.Info("reloaded the encryption configuration")
+				warn(ctx)
+			}
+		})
+	}
+	return nil
+}

@@ -18,7 +18,7 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 	addGroup(f, generalFlags, func(f *pflag.FlagSet) {
 		f.StringVar(&c.DataDir, "data-dir", c.DataDir,
 			"Directory for cluster.db, kubeconfig and pki/ (created with mode 0700; Secrets are stored "+
-				"unencrypted)")
+				"unencrypted by default)")
 		f.BoolVar(&c.Ephemeral, "ephemeral", false,
 			"Run a test cluster in a temporary directory, with simulated pods and a free port. Prints the "+
 				"kubeconfig path on standard output when ready. Exits with the parent process and deletes the "+
@@ -102,6 +102,10 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 func (c *Config) AddServerFlags(f *pflag.FlagSet) {
 	addGroup(f, storageFlags, func(f *pflag.FlagSet) {
 		f.DurationVar(&c.EventTTL, "event-ttl", c.EventTTL, "How long to keep events")
+		f.StringVar(&c.EncryptionConfigFile, "encryption-provider-config", "",
+			"EncryptionConfiguration file with the keys that encrypt Secrets at rest; pass it at every start")
+		f.BoolVar(&c.EncryptionConfigReload, "encryption-provider-config-automatic-reload", false,
+			"Apply changes to the --encryption-provider-config file without a restart")
 	})
 	addGroup(f, servingFlags, func(f *pflag.FlagSet) {
 		f.StringVar(&c.BindAddress, "bind-address", c.BindAddress, "IP address that the API server listens on")

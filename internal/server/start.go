@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/uuid"
 
 	"kuberow/controllers"
+	"kuberow/internal/encryption"
 	"kuberow/internal/server/clock"
 	"kuberow/internal/server/internal/plane"
 	"kuberow/internal/server/logging"
@@ -55,6 +56,7 @@ func (c *Cluster) components() (checks, steps []component) {
 		{deterministic, c.turns.loadClock},
 		{live | historical | inert, c.mover.load},
 		{always, c.member.keys.load},
+		{always, c.loadEncryption},
 		{always, c.listeners.bind},
 		{replicated, c.member.bindPeers},
 		{writable, c.manager.pods.choose},
@@ -96,6 +98,7 @@ func (c *Cluster) components() (checks, steps []component) {
 		{live, c.manager.switches.watch},
 		{live | inert, c.api.takeProposals},
 		{live, c.mover.watch},
+		{writable, c.watchEncryption},
 	}
 }
 
@@ -114,6 +117,8 @@ type shared struct {
 	random  func(n int) string
 	uid     func() types.UID
 	fixed   fixed
+
+	encryption encryption.Source
 
 	untrusted bool // set only in historical mode; see checkTrust
 	realNodes bool // see realnodes.go

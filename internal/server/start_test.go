@@ -54,6 +54,7 @@ func clientOf(t *testing.T, c *Cluster) *kubernetes.Clientset {
 	t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", c.Kubeconfig())
 	must(t, err)
+	config.QPS = -1
 	return kubernetes.NewForConfigOrDie(config)
 }
 
@@ -125,6 +126,8 @@ func TestRejectedStartChangesNothing(t *testing.T) {
 			"--enable-admission-plugins=none", "--container-runtime=docker", "--lab", "--oidc-issuer-url=none",
 			"--token-auth-file=none", "--client-ca-file=none", "--service-account-key-file=none",
 			"--proxy-client-cert-file=none", "--audit-policy-file=none", "--audit-log-path=none/audit",
+			"--encryption-provider-config=none", "--encryption-provider-config=policy",
+			"--encryption-provider-config-automatic-reload",
 			"--audit-log-path=policy", "--audit-log-path=" + dir + "/cluster.db",
 			"--service-cluster-ip-range=fd00::/108", "--service-cluster-ip-range=10.96.0.1/32",
 			"--clock=2001-01-01T00:00:00Z", "--clock=9000-01-01T00:00:00Z",

@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/encryption"
 	"kuberow/internal/redact"
 )
 
@@ -228,6 +229,9 @@ func hashed(key, value string, salt []byte) (string, error) {
 	text := redact.Hashed(key, []byte(value), salt)
 	if string(text) == value {
 		return value, nil
+	}
+	if row := encryption.ParseRow(text); row != nil {
+		return string(row.JSON()), nil
 	}
 	typed, _, err := scheme.Codecs.UniversalDeserializer().Decode(text, nil, nil)
 	if runtime.IsNotRegisteredError(err) {

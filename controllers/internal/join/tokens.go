@@ -11,6 +11,7 @@ import (
 	"k8s.io/cluster-bootstrap/token/jws"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/encryption"
 )
 
 var clusterInfo = reconcile.Key{Namespace: metav1.NamespacePublic, Name: bootstrapapi.ConfigMapClusterInfo}
@@ -40,6 +41,11 @@ func Signer() reconcile.Controller {
 func sign(s *reconcile.Step, info *corev1.ConfigMap) {
 	if _, ok := info.Data[bootstrapapi.KubeConfigKey]; !ok {
 		return
+	}
+	for _, t := range reconcile.Typed[*corev1.Secret](s.List(reconcile.Secrets, metav1.NamespaceSystem, nil)) {
+		if t.Type == bootstrapapi.SecretTypeBootstrapToken && encryption.Unreadable(t) != "" {
+			return // keep its signature
+		}
 	}
 	tokens := signingTokens(s)
 	resign := func(m *corev1.ConfigMap) error {

@@ -18,6 +18,7 @@ import (
 
 	"kuberow/api/kinds"
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/encryption"
 )
 
 // The namespace controller empties a namespace that is being deleted. Key: a
@@ -87,7 +88,8 @@ func emptyNamespace(s *reconcile.Step, ns *corev1.Namespace, others OtherServers
 		seen[res.Prefix] = true
 		if objs := s.List(res.GroupResource(), ns.Name, nil); len(objs) > 0 {
 			left[res] = objs
-			if deletes := reconcile.DeleteAll(s.Key, res, objs); len(deletes) > 0 {
+			readable := slices.DeleteFunc(slices.Clone(objs), func(o runtime.Object) bool { return unreadable(o) != "" })
+			if deletes := reconcile.DeleteAll(s.Key, res, readable); len(deletes) > 0 {
 				s.Add(deletes...)
 				s.RequeueAt(s.Now())
 			}
@@ -123,13 +125,15 @@ func stuckOnFinalizers(left map[*kinds.Resource][]runtime.Object) map[*kinds.Res
 	stuck := map[*kinds.Resource][]runtime.Object{}
 	for res, objs := range left {
 		for _, obj := range objs {
-			if len(reconcile.Meta(obj).GetFinalizers()) > 0 {
+			if len(reconcile.Meta(obj).GetFinalizers()) > 0 || unreadable(obj) != "" {
 				stuck[res] = append(stuck[res], obj)
 			}
 		}
 	}
 	return stuck
 }
+
+func unreadable(obj runtime.Object) string { return encryption.Unreadable(reconcile.Meta(obj)) }
 
 // finalize takes the finalizer away, once other servers have nothing left in the namespace. It is tried again until then.
 func finalize(ctx context.Context, k reconcile.Key, ns *corev1.Namespace, others OtherServers) reconcile.Write {
@@ -178,8 +182,16 @@ func namespaceConditions(s *reconcile.Step, ns *corev1.Namespace, left map[*kind
 		kinds, finalizers := tellRemaining(left)
 		want[3].Status, want[3].Reason = corev1.ConditionTrue, "SomeResourcesRemain"
 		want[3].Message = "Some resources are remaining: " + kinds
-		want[4].Status, want[4].Reason = corev1.ConditionTrue, "SomeFinalizersRemain"
-		want[4].Message = "Some content in the namespace has finalizers remaining: " + finalizers
+		if finalizers != "" {
+			want[4].Status, want[4].Reason = corev1.ConditionTrue, "SomeFinalizersRemain"
+			want[4].Message = "Some content in the namespace has finalizers remaining: " + finalizers
+		}
+	}
+	for _, secret := range left[s.Registry().Get(reconcile.Secrets)] {
+		if why := unreadable(secret); why != "" {
+			want[2].Status, want[2].Reason = corev1.ConditionTrue, "ContentDeletionFailed"
+			want[2].Message = "Failed to delete all resource types, 1 remaining: " + why
+		}
 	}
 	have := map[corev1.NamespaceConditionType]corev1.NamespaceCondition{}
 	for _, c := range ns.Status.Conditions {

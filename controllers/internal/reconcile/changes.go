@@ -21,6 +21,9 @@ const changesAtOnce = 1000
 
 // readChanges maps what happened since the last pass to keys.
 func (l *loop) readChanges(ctx context.Context) (bool, error) {
+	if keys := l.r.cfg.Cluster.Encryption.Config(); keys != l.encryption && l.c.Keys[Secrets] != nil {
+		l.encryption, l.listed = keys, false // placeholders may have become readable
+	}
 	if !l.listed {
 		return true, l.list(ctx)
 	}

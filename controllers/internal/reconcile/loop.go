@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/authentication/user"
 
+	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 
@@ -55,6 +56,7 @@ type loop struct {
 
 	postponed  map[Key]bool // keys that their last step postponed
 	heartbeats map[Key]heartbeat
+	encryption *encryption.Config // with which Secrets were listed
 
 	mu     sync.Mutex
 	woken  []Key // by Wake

@@ -12,6 +12,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"kuberow/api/auth"
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
 	"kuberow/internal/podstore"
@@ -112,9 +113,22 @@ func (c *container) storeResults() {
 		r.storage.exited = append(r.storage.exited, c)
 	}
 	if once, _ := runsOnce(c.pod.spec, c.Name); once && !isMain(c.pod.spec, c.Name) && c.ExitCode == 0 {
-		c.pod.storeEmptyDirs()
+		c.storeEmptyDirs()
 	}
 	r.saveAfter(0)
+}
+
+const usesSecrets = "the pod uses Secrets that are encrypted at rest"
+
+// confidential reports whether the pod's logs and emptyDirs must stay out of the database. Upstream keeps them on the
+// node, and they may hold a copy of a Secret.
+func (p *pod) confidential() bool {
+	if !p.runtime.config.Cluster.Encryption.Encrypts() {
+		return false
+	}
+	spec := *p.spec
+	spec.Spec.ImagePullSecrets = nil // its containers cannot read these
+	return len(auth.PodSecrets(&spec)) > 0
 }
 
 func (r *Runtime) deleteLogs(uid string) {
@@ -155,7 +169,9 @@ func (r *Runtime) save(ctx context.Context) error {
 			s.exited = append(batch.exited, s.exited...)
 		} else {
 			for _, c := range batch.exited {
-				c.log = nil
+				if !c.pod.confidential() {
+					c.log = nil
+				}
 			}
 		}
 		for handle := range batch.volumes {
@@ -206,7 +222,11 @@ func (r *Runtime) takeBatch() saveBatch {
 func (c *container) finalLog() podstore.Log {
 	var text bytes.Buffer
 	w := logWriter{options: kubelet.LogOptions{Timestamps: true}, stdout: &text, stderr: &text}
-	_ = w.write(c.viewLog().chunks) // a bytes.Buffer does not fail
+	chunks := c.viewLog().chunks
+	if c.pod.confidential() {
+		chunks = []chunk{{at: c.now(), text: []byte("kuberow: this log was not stored, because " + usesSecrets + "\n")}}
+	}
+	_ = w.write(chunks) // a bytes.Buffer does not fail
 	pod := c.pod.spec
 	return podstore.Log{
 		Namespace: pod.Namespace, Pod: pod.Name, PodUID: string(pod.UID), Container: c.Name, Attempt: c.Attempt,

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
@@ -56,8 +57,8 @@ func (p *pod) emptyDirHandle(name string) string {
 
 // storeEmptyDirs keeps what init containers have written, because they do not run again after a server restart.
 // It leaves half of the space to claims.
-func (p *pod) storeEmptyDirs() {
-	r := p.runtime
+func (c *container) storeEmptyDirs() {
+	p, r := c.pod, c.pod.runtime
 	for _, spec := range p.spec.Spec.Volumes {
 		v := p.volumes[spec.Name]
 		if spec.EmptyDir == nil || v == nil || v.Size() > podstore.MaxVolumeBytes ||
@@ -66,7 +67,12 @@ func (p *pod) storeEmptyDirs() {
 		}
 		handle := p.emptyDirHandle(spec.Name)
 		r.removeStored(handle)
-		if entries := v.Entries(); len(entries) > 1 {
+		switch entries := v.Entries(); {
+		case len(entries) <= 1:
+		case p.confidential():
+			c.event(corev1.EventTypeWarning, "VolumeNotSaved",
+				"The emptyDir "+spec.Name+" will be empty if kuberow restarts: it is not stored, because "+usesSecrets)
+		default:
 			r.storedVolume(handle).Put(entries...)
 			r.storage.dirty[handle] = true
 		}
