@@ -17,7 +17,7 @@ func snapshotCommand() *cobra.Command {
 		Long: `Save, inspect or restore a snapshot. Use snapshot save to copy a running cluster: a plain copy of
 cluster.db can be incomplete or damaged.
 
-A snapshot is a SQLite database with every object and its history, including unencrypted Secrets,
+A snapshot is a SQLite database with every object and its history, including Secrets as they are stored,
 so store it securely. It does not include the keys in pki/; back those up separately.`,
 		Example: "  kuberow snapshot save monday.db\n  kuberow snapshot status monday.db\n  kuberow snapshot restore monday.db --data-dir again --pki .kuberow/pki",
 		Args:    onlySubcommands("unknown subcommand %q; use save FILE, status FILE or restore FILE"),
