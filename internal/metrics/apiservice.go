@@ -1,7 +1,9 @@
 package metrics
 
 import (
+	"net/http"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
@@ -99,4 +101,17 @@ func ensureAPIService(v controllers.View) []controllers.Write {
 		Verb: controllers.Create, Ignore: apierrors.IsAlreadyExists,
 		Write: kinds.Write{Resource: controllers.APIServices, Name: name, Object: s},
 	}}
+}
+
+// Unlisted reports whether a request is kubectl's for a table of APIServices that will not show this API.
+func (s *Server) Unlisted(r *http.Request) bool {
+	rest, ok := strings.CutPrefix(r.URL.Path, "/apis/apiregistration.k8s.io/v1/apiservices")
+	if !ok || !strings.Contains(r.Header.Get("Accept"), "as=Table") || !s.Active() {
+		return false
+	}
+	missing := func(version string) bool {
+		_, err := s.Reader.Get(r.Context(), controllers.APIServices, "", version+"."+group)
+		return apierrors.IsNotFound(err)
+	}
+	return missing("v1beta1") && (rest == "/v1beta1."+group || rest == "" && missing("v1"))
 }

@@ -107,7 +107,7 @@ func (a *apiServer) build(ctx context.Context) (err error) {
 		Store:  a.store, Views: a.views, Proposer: a.member.proposer, Registry: a.registry, Cluster: a.settings,
 		Impersonate: auth.NewImpersonator().Impersonate, Clock: a.clock.Now, Random: a.random, UID: a.uid,
 		Discovery: a.discovery(leader), Elsewhere: a.unstoredAPIs(leader),
-		Connect: connect, Fresh: a.mentionSystemPods(leader.freshFor()), Aside: leader.aside,
+		Connect: connect, Fresh: a.mentionMetrics(a.mentionSystemPods(leader.freshFor())), Aside: leader.aside,
 		Types: openapi.TypeConverter, Prefixes: a.routes(leader),
 	})
 	if err != nil {

@@ -48,6 +48,11 @@ func (c *controllerManager) startGateway(ctx context.Context) {
 			return secret, err
 		},
 	}
+	if c.systemPods.Load() {
+		for _, name := range c.nodes.nodeNames() {
+			config.Nodes = append(config.Nodes, netmodel.NodeAddress(name))
+		}
+	}
 	network, connected := c.runtime.(netmodel.Runtime)
 	if connected {
 		config.Dial = network.DialFrom

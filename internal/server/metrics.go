@@ -6,12 +6,14 @@ import (
 	"net/http"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apiserver/pkg/warning"
 
 	"kuberow/api/discovery"
 	"kuberow/controllers/kubelet"
 	"kuberow/internal/datadir"
 	"kuberow/internal/kubelets"
 	"kuberow/internal/metrics"
+	"kuberow/internal/server/internal/hints"
 )
 
 // newMetrics returns the resource metrics API. The caller sets its Reader once the API server exists.
@@ -47,6 +49,20 @@ func (a *apiServer) usage(ctx context.Context, pods []types.UID) ([]kubelet.Cont
 		return nil, err
 	}
 	return a.router.usage(ctx, pods)
+}
+
+// mentionMetrics warns a user who looks for the built-in API among the APIServices, and then calls next, if not nil.
+func (a *apiServer) mentionMetrics(next func(*http.Request) error) func(*http.Request) error {
+	return func(r *http.Request) error {
+		if !a.config.NoHints && a.metrics.Unlisted(r) {
+			warning.AddWarning(r.Context(), "", hints.Prefix+
+				"metrics.k8s.io/v1beta1 is built in and needs no APIService; kubectl top and autoscaling work")
+		}
+		if next == nil {
+			return nil
+		}
+		return next(r)
+	}
 }
 
 // unstoredAPIs routes the APIs whose objects are not in the store. They need the leader, whose kubelet runs the pods.

@@ -22,6 +22,7 @@ import (
 	"kuberow/docker"
 	"kuberow/internal/metrics"
 	"kuberow/internal/metrics/metricsclient"
+	"kuberow/internal/network/netmodel"
 	"kuberow/internal/server/internal/plane"
 )
 
@@ -78,13 +79,17 @@ func (c *controllerManager) issueToken(
 	return made.(*authenticationv1.TokenRequest), nil
 }
 
-// addresses of a node: every node is this host, which pods see as their gateway.
+// addresses of a node: without --system-pods, every node is this host, which pods see as their gateway.
 func (c *controllerManager) addresses(node string) []corev1.NodeAddress {
 	if c.nodes.baseline != nil && len(c.nodes.baseline.addresses[node]) > 0 {
 		return c.nodes.baseline.addresses[node]
 	}
+	address := c.config.AdvertiseAddress
+	if c.systemPods.Load() {
+		address = netmodel.NodeAddress(node).String()
+	}
 	return []corev1.NodeAddress{
-		{Type: corev1.NodeInternalIP, Address: c.config.AdvertiseAddress},
+		{Type: corev1.NodeInternalIP, Address: address},
 		{Type: corev1.NodeHostName, Address: node},
 	}
 }
@@ -123,7 +128,7 @@ func (c *Config) capacities() ([]corev1.ResourceList, error) {
 // controllersFor returns the controllers that every kind of node needs, with those of the kubelet in their place.
 func controllersFor(options controllers.Options, ofKubelet ...controllers.Controller) []controllers.Controller {
 	all := append(append(controllers.All(options), scheduler.New()), ofKubelet...)
-	return append(all, metrics.Controller(false))
+	return append(all, metrics.Controller(options.Fleet.Kubelet != nil)) // with --system-pods
 }
 
 // virtualControllers returns all controllers of a cluster with virtual nodes.

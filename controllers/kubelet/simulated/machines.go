@@ -39,7 +39,8 @@ func (r *Runtime) addMachine(name string, changes []vfs.Entry) {
 	nodes, cluster, handle := r.config.Nodes, r.config.Cluster, nodePrefix+name
 	var m *machine.Machine
 	config := machine.Config{
-		Name: name, Address: r.nodeAddress().String(), ServerAddress: r.nodeAddress().String(), CA: nodes.CA,
+		Name: name, CA: nodes.CA,
+		Address: r.nodeAddress(name).String(), ServerAddress: r.nodeAddress(nodeos.ControlPlane).String(),
 		ClusterDNS: cluster.ClusterDNS, ClusterDomain: cluster.ClusterDomain, MaxPods: nodes.MaxPods(name),
 		Programs: map[string]kernel.Program{"crictl": func(p *kernel.Process) int { return r.crictl(p, name) }},
 		Version:  kubelet.Version, Limit: podstore.MaxVolumeBytes, Quota: &r.storage.quota,
@@ -148,7 +149,7 @@ func (r *Runtime) Shell(ctx context.Context, node string, s nodeos.Session) (int
 	hangUp := func() {}
 	defer r.kernel.Do(func() { hangUp() })
 	return r.execute(ctx, args, streams, func() (*kernel.Container, error) {
-		host := r.network.AddHost(network.Pod{Name: node, Node: node, Addr: r.nodeAddress()})
+		host := r.network.AddHost(network.Pod{Name: node, Node: node, Addr: r.nodeAddress(node)})
 		c := m.NewContainer(host, machine.Editors(s.Edit))
 		hangUp = func() { c.Kill(kernel.Exit{}); host.Close() }
 		_, err := c.Start(kernel.Command{Args: []string{"sshd"}, Program: machine.Idle})

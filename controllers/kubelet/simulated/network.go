@@ -30,7 +30,11 @@ func (r *Runtime) AttachNetwork(host netmodel.Host) {
 	r.network = network.New(r.kernel, config)
 }
 
-func (r *Runtime) nodeAddress() netip.Addr {
+// nodeAddress returns a node's own address, or the one that all nodes share.
+func (r *Runtime) nodeAddress(node string) netip.Addr {
+	if r.config.Nodes != nil {
+		return netmodel.NodeAddress(node)
+	}
 	if addr, err := netip.ParseAddr(r.config.Cluster.AdvertiseAddress); err == nil {
 		return addr
 	}
@@ -41,12 +45,14 @@ func (p *pod) address() netip.Addr {
 	if p.ip.IsValid() {
 		return p.ip
 	}
-	return p.runtime.nodeAddress()
+	return p.runtime.nodeAddress(p.spec.Spec.NodeName)
 }
 
 func (p *pod) connect() {
-	p.host = p.runtime.network.AddHost(
-		network.Pod{UID: string(p.spec.UID), Name: p.spec.Name, Node: p.spec.Spec.NodeName, Addr: p.address()})
+	node := p.spec.Spec.NodeName
+	p.host = p.runtime.network.AddHost(network.Pod{
+		UID: string(p.spec.UID), Name: p.spec.Name, Node: node, Addr: p.address(), NodeAddr: p.runtime.nodeAddress(node),
+	})
 	if m := p.machine(); m != nil {
 		p.dns = &nodeDNS{}
 		p.dns.servers, p.dns.domain = m.DNS()

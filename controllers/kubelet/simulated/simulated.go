@@ -104,7 +104,7 @@ func Open(ctx context.Context, config Config) (*Runtime, error) {
 		variables: map[kubelet.EnvVar]string{}, reserved: map[types.UID]bool{},
 	}
 	r.kernel = kernel.New(kernel.Config{Now: config.Clock.Now, OnNext: r.checkSchedule})
-	unmanaged := &netmodel.Model{Addresses: netmodel.Addresses{Node: r.nodeAddress()}}
+	unmanaged := &netmodel.Model{Addresses: netmodel.Addresses{Node: r.nodeAddress("")}}
 	r.AttachNetwork(netmodel.Host{Model: func() *netmodel.Model { return unmanaged }})
 	if err := r.load(ctx); err != nil {
 		return nil, fmt.Errorf("load the volumes of simulated pods: %w", err)
