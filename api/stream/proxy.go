@@ -21,6 +21,8 @@ import (
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/apimachinery/pkg/util/proxy"
 	"k8s.io/apiserver/pkg/endpoints/request"
+
+	"kuberow/internal/addons"
 )
 
 // proxy serves pods/proxy and services/proxy: the rest of the path is asked of
@@ -95,7 +97,7 @@ func (h *Handler) podPort(r *http.Request, namespace, name, port string) (*corev
 		return nil, 0, err
 	}
 	// Wherever the pod is: without an address of its own there is nothing to dial.
-	if ip := net.ParseIP(pod.Status.PodIP); ip == nil || !ip.IsGlobalUnicast() {
+	if ip := net.ParseIP(pod.Status.PodIP); ip == nil || !ip.IsGlobalUnicast() && !onSimulatedNode(pod) {
 		return nil, 0, apierrors.NewBadRequest("address not allowed")
 	}
 	number := int32(80)
@@ -114,6 +116,9 @@ func (h *Handler) podPort(r *http.Request, namespace, name, port string) (*corev
 	}
 	return pod, number, nil
 }
+
+// onSimulatedNode reports whether a pod has the address of a simulated node, which may be in the loopback range.
+func onSimulatedNode(pod *corev1.Pod) bool { return pod.Spec.HostNetwork && addons.Simulated(pod) }
 
 // servicePort is a ready pod behind the service, and its port: the one of that
 // name, which is empty for a service's only port, or of that number.

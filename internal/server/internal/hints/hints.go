@@ -108,6 +108,6 @@ func forIngress(a *admission.Attributes, ing *networkingv1.Ingress) (texts []str
 	if ignored := build.IgnoredAnnotations(ing, objects.IngressClasses); ignored != "" {
 		texts = append(texts, "the built-in Ingress controller ignores these annotations: "+ignored)
 	}
-	return append(texts, fmt.Sprintf("the Ingress's ADDRESS works only in pods; from the host, use 127.0.0.1 "+
-		"if kuberow can open port 80, or run kuberow url ingress/%s -n %s", ing.Name, ing.Namespace))
+	return append(texts, fmt.Sprintf("the Ingress's ADDRESS works only in pods; from the host, run kuberow url "+
+		"ingress/%s -n %s, or use 127.0.0.1 if port 80 is free and the server may open it", ing.Name, ing.Namespace))
 }
