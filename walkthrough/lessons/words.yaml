@@ -321,3 +321,15 @@
 - word: blast radius
   lesson: 27
   means: Everything that a failure or an attacker can reach from one component
+- word: systemd service
+  lesson: 29
+  means: A program that Linux starts and supervises, such as the kubelet
+- word: journal
+  lesson: 29
+  means: The log that systemd keeps of a node's services
+- word: drain
+  lesson: 29
+  means: To close a node to new pods and evict those that it has
+- word: PodDisruptionBudget
+  lesson: 29
+  means: An object that limits how many pods of an application may be evicted at once

@@ -1,0 +1,92 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+systemPods: true
+names:
+  heron: [heron, otter, raven, ibex]
+
+setup:
+  - kuberow ssh node-3 'sed -i s/ca.crt/ca.cert/ /var/lib/kubelet/config.yaml; systemctl restart kubelet'
+  - kuberow clock +1m
+  - kubectl label nodes node-2 node-3 disk=ssd
+  - kubectl apply -f heron.yaml
+  - kubectl cordon node-2
+  - kubectl create deployment web --image=nginx --replicas=2
+  - kubectl uncordon node-2
+
+checks:
+  - fact: heron has had a ready pod at all times
+    sql: |
+      WITH status AS (
+        SELECT id, coalesce(value ->> '$.status.readyReplicas', 0) AS ready
+        FROM kv WHERE key = '/registry/deployments/default/heron')
+      SELECT 1 WHERE NOT EXISTS (
+        SELECT * FROM status WHERE ready = 0 AND id > (SELECT min(id) FROM status WHERE ready > 0))
+    sees: SELECT 'at one point, none of its pods was ready'
+    hints:
+      - Which ways of removing a pod respect its PodDisruptionBudget?
+      - Run `kuberow lesson back`. Repair `node-3` first, so that the new pods have somewhere to run.
+
+  - fact: the kubelet of node-3 runs, and the node is Ready
+    sql: SELECT 1 FROM nodes WHERE name = 'node-3' AND status LIKE 'Ready%'
+    run: kuberow ssh node-3 systemctl is-active kubelet
+    sees: SELECT 'its kubelet sends no heartbeats'
+    hints:
+      - What does `kuberow ssh node-3 systemctl status kubelet` say?
+      - Compare the path in the error with `ls /etc/kubernetes/pki`. Which file configures the kubelet?
+      - Correct `clientCAFile` in `/var/lib/kubelet/config.yaml`, and run `systemctl restart kubelet`.
+
+  - fact: node-2 is drained and cordoned
+    sql: |
+      SELECT 1 FROM nodes WHERE name = 'node-2' AND status LIKE '%SchedulingDisabled'
+        AND NOT EXISTS (SELECT * FROM pods WHERE node = 'node-2')
+    sees: |
+      SELECT coalesce('it still runs ' || group_concat(name, ', '), 'it accepts new pods')
+      FROM pods WHERE node = 'node-2'
+    hints:
+      - Does `kubectl cordon` move the pods that a node already has?
+      - Run `kubectl drain node-2 --ignore-daemonsets`, and let it finish.
+
+  - fact: heron has two ready pods on node-3
+    sql: SELECT 1 FROM pods WHERE name LIKE 'heron-%' AND node = 'node-3' AND ready = '1/1' LIMIT 1 OFFSET 1
+    sees: SELECT 'its pods are on ' || group_concat(node, ', ') FROM pods WHERE name LIKE 'heron-%'
+    hints:
+      - Where can the replacements for the pods on `node-2` run?
+      - The command `kubectl describe pod` explains why a pod is Pending.
+
+solution: >
+  The journal names a CA file that does not exist. Correct it in the kubelet's configuration, restart the kubelet,
+  and only then drain `node-2`.
+
+solve:
+  - |
+    kuberow ssh node-3 sed -i s/ca.cert/ca.crt/ /var/lib/kubelet/config.yaml
+    kuberow ssh node-3 systemctl restart kubelet
+    kubectl drain node-2 --ignore-daemonsets
+  # A rolling restart also keeps pods ready, and systemd retries the kubelet by itself.
+  - |
+    kuberow ssh node-3 cp /etc/kubernetes/pki/ca.crt /etc/kubernetes/pki/ca.cert
+    kuberow clock +15s
+    kubectl cordon node-2
+    kubectl rollout restart deployment heron
+    kubectl drain node-2 --ignore-daemonsets
+
+wrong:
+  - type: |
+      kubectl drain node-2 --ignore-daemonsets --disable-eviction
+      kuberow ssh node-3 sed -i s/ca.cert/ca.crt/ /var/lib/kubelet/config.yaml
+      kuberow ssh node-3 systemctl restart kubelet
+      kubectl rollout status deployment heron
+    red: heron has had a ready pod at all times
+  - type: |
+      kuberow ssh node-3 sed -i s/ca.cert/ca.crt/ /var/lib/kubelet/config.yaml
+      kuberow ssh node-3 systemctl restart kubelet
+      kubectl cordon node-2
+      kubectl delete deployment web
+      kubectl scale deployment heron --replicas=4
+    red: node-2 is drained and cordoned
+
+debrief: >
+  The API showed only that a node was silent; the cause was in its journal. And a drain needs room elsewhere: without
+  it, the budget makes the drain wait instead of causing an outage.
+
+can: You can repair a node's kubelet, and drain a node without an outage.
