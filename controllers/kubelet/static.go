@@ -80,7 +80,7 @@ func (k *Kubelet) reach(pod *corev1.Pod) (*corev1.Pod, error) {
 	case !state.Running:
 		return nil, fmt.Errorf("dial tcp %s:10250: connect: connection refused", pod.Spec.NodeName)
 	case !state.TrustsAPI:
-		return nil, fmt.Errorf("the kubelet of %s responded Unauthorized: it does not trust the API server's certificate",
+		return nil, fmt.Errorf("the kubelet of %s responded Unauthorized: it does not trust the API server",
 			pod.Spec.NodeName)
 	}
 	return k.running(pod), nil
@@ -198,7 +198,8 @@ func parseManifest(v reconcile.View, node string, data []byte) (*corev1.Pod, err
 	pod.Status.Conditions = []corev1.PodCondition{
 		{Type: corev1.PodScheduled, Status: corev1.ConditionTrue, LastTransitionTime: pod.CreationTimestamp},
 	}
-	errs := validation.ValidateObjectMeta(&pod.ObjectMeta, true, validation.NameIsDNSSubdomain, field.NewPath("metadata"))
+	errs := validation.ValidateObjectMeta(
+		&pod.ObjectMeta, true, validation.NameIsDNSSubdomain, field.NewPath("metadata"))
 	if errs = append(errs, resource.Strategy.Validate(request, pod)...); len(errs) > 0 {
 		return nil, fmt.Errorf("invalid pod: %w", errs.ToAggregate())
 	}

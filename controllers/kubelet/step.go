@@ -107,7 +107,8 @@ func (k *Kubelet) stepPod(v reconcile.View, key reconcile.Key, out *reconcile.Ou
 		return
 	}
 	if pod != nil {
-		if state, _ := k.service(pod.Spec.NodeName); !state.Connected || idle(v.Get(reconcile.Nodes, "", pod.Spec.NodeName)) {
+		state, _ := k.service(pod.Spec.NodeName)
+		if !state.Connected || idle(v.Get(reconcile.Nodes, "", pod.Spec.NodeName)) {
 			return
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -75,6 +76,10 @@ func (b *breakage) pod(ctx context.Context, client kubernetes.Interface) error {
 	list := func(o metav1.ListOptions) (runtime.Object, error) { return pods.List(ctx, o) }
 	return b.each("pod", list, func(name string) error {
 		pod, err := pods.Get(ctx, name, metav1.GetOptions{})
+		if err == nil && !b.imported && !b.undo && pod.Annotations[corev1.MirrorPodAnnotationKey] != "" {
+			return fmt.Errorf("pod %s only mirrors a static pod; edit its manifest or use crictl stop in kuberow ssh %s",
+				name, pod.Spec.NodeName)
+		}
 		if err == nil && pod.Spec.NodeName != "" {
 			err = b.checkVirtual(ctx, client, pod.Spec.NodeName)
 		}

@@ -128,7 +128,8 @@ func (a *apiServer) serveShell(w http.ResponseWriter, r *http.Request) {
 	var err error
 	switch who, _ := request.UserFrom(r.Context()); {
 	case who == nil || !slices.Contains(who.GetGroups(), user.SystemPrivilegedGroup):
-		err = apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("kuberow ssh needs the group system:masters"))
+		err = apierrors.NewForbidden(schema.GroupResource{}, "",
+			errors.New("kuberow ssh needs the group system:masters"))
 	case !a.systemPods.Load():
 		err = apierrors.NewBadRequest("the nodes of this cluster have no shell; " +
 			"for simulated nodes that have one, use kuberow serve --system-pods")

@@ -1,5 +1,5 @@
-// Package ssh carries a node's shell between kuberow ssh and the server. It is not the SSH protocol: the client upgrades
-// an HTTPS request, and both sides then send JSON frames. Unlike exec, it can ask the client to edit a file.
+// Package ssh carries a node's shell between kuberow ssh and the server. It is not the SSH protocol: the client
+// upgrades an HTTPS request, and both sides then send JSON frames. Unlike exec, it can ask the client to edit a file.
 package ssh
 
 import (
@@ -106,8 +106,11 @@ func Serve(w http.ResponseWriter, r *http.Request, shell Shell) error {
 		}
 	}
 	status, err := shell(ctx, s)
+	if errors.Is(err, context.Canceled) { // a client that is still there did not cause this
+		err = errors.New("the server is stopping")
+	}
 	_ = input.Close()
-	// The client closes first. Otherwise input that is still arriving could reset the connection before it has read this.
+	// The client closes first. Otherwise its late input could reset the connection before it has read this.
 	if out.send(frame{Type: exit, Status: status}.with(err)) == nil {
 		select {
 		case <-ctx.Done():

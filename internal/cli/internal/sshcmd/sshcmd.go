@@ -42,7 +42,9 @@ One argument after the node is a shell command line. Several are a program and i
 
 // Run runs a command, or an interactive shell, and returns its exit status.
 func Run(c *cobra.Command, config *rest.Config, node string, words []string) (int, error) {
-	s := nodeos.Session{Command: commandLine(words), Stdin: c.InOrStdin(), Stdout: c.OutOrStdout(), Stderr: c.ErrOrStderr()}
+	s := nodeos.Session{
+		Command: commandLine(words), Stdin: c.InOrStdin(), Stdout: c.OutOrStdout(), Stderr: c.ErrOrStderr(),
+	}
 	in, _ := s.Stdin.(*os.File)
 	out, _ := s.Stdout.(*os.File)
 	if in != nil && out != nil && term.IsTerminal(int(in.Fd())) && term.IsTerminal(int(out.Fd())) {

@@ -1,6 +1,6 @@
 package images
 
-var nodeSystem = system("node", ubuntu, "/bin/bash").withTools("curl hexdump ip less openssl ping ss wget")
+var nodeSystem = system("node", ubuntu, "/bin/bash").withTools("curl hexdump ip openssl ping ss wget")
 
 // Node returns the operating system of a node.
 func Node() Image {

@@ -103,7 +103,8 @@ func (m *Machine) Kubelet() nodeos.Kubelet {
 		return nodeos.Kubelet{}
 	}
 	state := nodeos.Kubelet{
-		Running: true, Connected: s.connected, TrustsAPI: s.trustsAPI, Starts: m.service.starts, MaxPods: int64(s.MaxPods),
+		Running: true, Connected: s.connected, TrustsAPI: s.trustsAPI, Starts: m.service.starts,
+		MaxPods: int64(s.MaxPods),
 	}
 	if s.StaticPodPath == "" {
 		return state

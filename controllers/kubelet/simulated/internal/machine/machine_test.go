@@ -49,7 +49,7 @@ func TestKubeletFaults(t *testing.T) {
 		{"echo >/etc/kubernetes/pki/ca.crt", "down", "any valid certificates"},
 		{"sed -i s/containerd.sock/x.sock/" + config, "down", "container runtime"},
 		{"sed -i s/manifests/other/" + config, "connected", "Unable to read config path"},
-		{"echo 'cgroupDriver: x' >>" + config, "connected", "cgroupDriver in /var/lib/kubelet/config.yaml is not simulated"},
+		{"echo 'cgroupDriver: x' >>" + config, "connected", "config.yaml is not simulated"},
 		{"sed -i s/maxPods/maxpods/" + config, "connected", "maxpods in"},
 		{"sed -i s/:6443/:6553/" + kubeconfig, "running", "control-plane:6553: connect: connection refused"},
 		{"sed -i s/control-plane/localhost/" + kubeconfig, "running", "localhost:6443"},

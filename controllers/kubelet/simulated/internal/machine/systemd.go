@@ -143,7 +143,8 @@ func (m *Machine) start() {
 			}
 		}
 	}
-	if _, err := c.Start(kernel.Command{Args: args, Stdout: journal{m}, Stderr: journal{m}, OnExit: exited}); err != nil {
+	command := kernel.Command{Args: args, Stdout: journal{m}, Stderr: journal{m}, OnExit: exited}
+	if _, err := c.Start(command); err != nil {
 		m.fail("code=exited, status=203/EXEC", "Failed at step EXEC: "+err.Error())
 	}
 }
