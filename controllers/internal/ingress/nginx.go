@@ -78,7 +78,8 @@ func createSecret(s *reconcile.Step, pod *corev1.Pod) {
 		return
 	}
 	for _, arg := range c.Args {
-		if name, ok := strings.CutPrefix(arg, "--secret-name="); ok && s.Get(reconcile.Secrets, pod.Namespace, name) == nil {
+		name, ok := strings.CutPrefix(arg, "--secret-name=")
+		if ok && s.Get(reconcile.Secrets, pod.Namespace, name) == nil {
 			secret := &corev1.Secret{
 				TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
 				ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: name},

@@ -25,7 +25,8 @@ func (g *Gateway) nodeBindings(svc *corev1.Service) (bindings []binding) {
 		}
 		for _, node := range g.config.Nodes {
 			at := netip.AddrPortFrom(node, uint16(port.NodePort))
-			bindings = append(bindings, binding{port: at.Port(), frontend: at, seenAs: masquerade(svc, node)}.of(svc, port))
+			b := binding{port: at.Port(), frontend: at, seenAs: masquerade(svc, node)}
+			bindings = append(bindings, b.of(svc, port))
 		}
 	}
 	return bindings

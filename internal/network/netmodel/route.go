@@ -26,7 +26,8 @@ type Route struct {
 	// Rewrite, if set, decides instead of Path whether a path matches, and returns the path for the backend. Only
 	// clusters with simulated pods have it, so the agent needs neither it nor package regexp.
 	Rewrite func(path string) (string, bool) `json:"-"`
-	Pattern string                           `json:",omitempty"` // the regular expression of Rewrite; Path is its literal prefix
+	// Pattern is the regular expression of Rewrite. Path is then its literal prefix.
+	Pattern string `json:",omitempty"`
 	// Targets share the requests by weight. There is at least one, and exactly one for an Ingress.
 	Targets []Target
 }

@@ -20,7 +20,8 @@ func MissingClass(ing *networkingv1.Ingress, classes []*networkingv1.IngressClas
 	if name == "" || slices.ContainsFunc(classes, func(c *networkingv1.IngressClass) bool { return c.Name == name }) {
 		return ""
 	}
-	return fmt.Sprintf("there is no IngressClass %q; install its controller, or set spec.ingressClassName to kuberow", name)
+	return fmt.Sprintf("there is no IngressClass %q; install its controller, or set spec.ingressClassName to kuberow",
+		name)
 }
 
 // IgnoredAnnotations lists the annotations for other controllers that have no effect on a served Ingress.
@@ -38,7 +39,7 @@ const (
 )
 
 var (
-	plainTarget    = regexp.MustCompile(`^(/([^$?]|\$\d)*)?$`) // not a redirect, and without a query or nginx's variables
+	plainTarget    = regexp.MustCompile(`^(/([^$?]|\$\d)*)?$`) // no redirect, query or nginx variable
 	groupReference = regexp.MustCompile(`\$(\d)`)
 )
 
