@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"kuberow/controllers"
 	"kuberow/internal/network/netmodel"
@@ -86,6 +87,8 @@ func (v virtualObjects) drop(key string, value []byte) ([]byte, error) {
 		return edit(value, func(c *networkingv1.IngressClass) bool {
 			return c.Spec.Controller != build.IngressController
 		})
+	case resource == build.Gateways.Group:
+		return edit(value, withdrawGateway)
 	case resource == "pods":
 		return edit(value, v.unschedule)
 	case resource == "persistentvolumeclaims":
@@ -100,7 +103,7 @@ func (v virtualObjects) drop(key string, value []byte) ([]byte, error) {
 		return edit(value, func(svc *corev1.Service) bool {
 			svc.Status.LoadBalancer.Ingress = slices.DeleteFunc(svc.Status.LoadBalancer.Ingress,
 				func(a corev1.LoadBalancerIngress) bool { return a.IP == svc.Spec.ClusterIP })
-			return true
+			return svc.Labels[build.ProxyNameLabel] != build.GatewayProxy
 		})
 	}
 	return value, nil
@@ -113,6 +116,14 @@ func edit[T any](value []byte, change func(*T) bool) ([]byte, error) {
 		return nil, err
 	}
 	return json.Marshal(&obj)
+}
+
+// withdrawGateway omits the built-in GatewayClasses, and removes the status of other Gateway API objects. Any other
+// controller writes its own again.
+func withdrawGateway(obj *unstructured.Unstructured) bool {
+	delete(obj.Object, "status")
+	controller, _, _ := unstructured.NestedString(obj.Object, "spec", "controllerName")
+	return controller != build.GatewayController
 }
 
 // unschedule keeps a pod that would otherwise be deleted with its node, even if no controller would replace it.
