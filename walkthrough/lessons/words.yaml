@@ -333,3 +333,15 @@
 - word: PodDisruptionBudget
   lesson: 29
   means: An object that limits how many pods of an application may be evicted at once
+- word: GatewayClass
+  lesson: 34
+  means: An object that names the controller that serves Gateways of that class
+- word: Gateway object
+  lesson: 34
+  means: An entry point for traffic, with listeners to which routes attach
+- word: HTTPRoute
+  lesson: 34
+  means: An object that matches a Gateway's HTTP requests and sends them to Services
+- word: ReferenceGrant
+  lesson: 34
+  means: An object that lets objects in another namespace refer to those in its own

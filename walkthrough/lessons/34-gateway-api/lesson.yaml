@@ -1,0 +1,88 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven, ibex]
+
+setup:
+  - kuberow install gateway-api
+  - kubectl create namespace shop
+  - kubectl create namespace labs
+  - kubectl label namespace default edge=allowed
+  - kubectl apply -f apps.yaml -f heron.yaml
+  - kubectl run client --image=busybox -- sleep infinity
+
+checks:
+  - fact: requests for heron.example reach the Service heron
+    run: kubectl exec client -- wget -qO- -T 5 --header Host:heron.example edge-kuberow
+    output: (?m)^heron$
+    hints:
+      - Why is the route not `Accepted`? Which namespaces does the listener in `gateway.yaml` select?
+      - Compare its selector with `kubectl get namespaces --show-labels`, and use `kubectl label`.
+
+  - fact: requests with the beta header reach heron-beta in labs
+    sql: |
+      SELECT 1 FROM live JOIN kv USING (id), json_tree(kv.value, '$.spec.rules') AS field
+      WHERE resource = 'httproutes' AND namespace = 'shop' AND field.key = 'namespace' AND field.atom = 'labs'
+    run: kubectl exec client -- wget -qO- -T 5 --header Host:heron.example --header X-Beta:on edge-kuberow
+    output: heron-beta
+    hints:
+      - Why is `ResolvedRefs` false? Whose consent is missing, that of the route's team or of the Service's?
+      - A ReferenceGrant belongs in the namespace of the object that it exposes. Correct `grant.yaml`, and apply it.
+
+  # A selector excludes labs if it requires a label, or one of several values, that labs lacks.
+  - fact: the Gateway does not allow routes from labs
+    sql: |
+      WITH allowed AS (
+        SELECT json_extract(l.value, '$.allowedRoutes.namespaces') AS namespaces
+        FROM live JOIN kv USING (id), json_each(kv.value, '$.spec.listeners') AS l WHERE resource = 'gateways'),
+      labs AS (SELECT name, value FROM label WHERE key = '/registry/namespaces/labs')
+      SELECT 1 WHERE NOT EXISTS (
+        SELECT 1 FROM allowed WHERE json_extract(namespaces, '$.from') <> 'Same'
+          AND NOT (json_extract(namespaces, '$.from') = 'Selector' AND (
+            EXISTS (SELECT 1 FROM json_each(namespaces, '$.selector.matchLabels')
+                    WHERE (key, value) NOT IN labs)
+            OR EXISTS (SELECT 1 FROM json_each(namespaces, '$.selector.matchExpressions') AS e
+                       WHERE json_extract(e.value, '$.operator') = 'In' AND NOT EXISTS (
+                         SELECT 1 FROM json_each(e.value, '$.values') AS v
+                         WHERE (json_extract(e.value, '$.key'), v.value) IN labs)))))
+    hints:
+      - Which namespaces does `allowedRoutes` select now? The namespace `labs` needs a grant, not access to the Gateway.
+
+solution: >
+  The listener selects namespaces by label, so `shop` needs that label. The ReferenceGrant belongs in `labs`, beside
+  the Service that it exposes.
+
+solve:
+  - |
+    kubectl label namespace shop edge=allowed
+    edit grant.yaml 'name: beta, namespace: shop' 'name: beta, namespace: labs'
+    kubectl apply -f grant.yaml
+  - |
+    edit gateway.yaml 'matchLabels: {edge: allowed}' 'matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: [default, shop]}]'
+    edit grant.yaml 'name: beta, namespace: shop' 'name: all, namespace: labs'
+    edit grant.yaml ', name: heron-beta' ''
+    kubectl apply -f gateway.yaml -f grant.yaml
+
+wrong:
+  - type: |
+      kubectl label namespace shop edge=allowed
+      kubectl apply -f grant.yaml
+    red: requests with the beta header reach heron-beta in labs
+  - type: |
+      edit gateway.yaml 'from: Selector' 'from: All'
+      edit grant.yaml 'name: beta, namespace: shop' 'name: beta, namespace: labs'
+      kubectl apply -f gateway.yaml -f grant.yaml
+    red: the Gateway does not allow routes from labs
+  - type: |
+      kubectl label namespace shop labs edge=allowed
+      edit grant.yaml 'name: beta, namespace: shop' 'name: beta, namespace: labs'
+      kubectl apply -f grant.yaml
+    red: the Gateway does not allow routes from labs
+
+debrief: >
+  Each reference across namespaces needs the consent of the side that it points to. Otherwise anyone who can create a
+  route could take over a host name, or publish another team's internal Service. The rule with the header comes second
+  and still wins, because the most specific match does.
+
+can: You can publish Services through a Gateway, split traffic by weight, and diagnose a route from its status.
