@@ -98,7 +98,8 @@ func All(o Options) []Controller {
 		return all
 	}
 	virtual := []string{
-		"node-fleet", "volume-provisioner-controller", "service-lb-controller", "ingress-controller", "gateway-controller",
+		"node-fleet", "volume-provisioner-controller", "service-lb-controller",
+		"ingress-controller", "gateway-controller",
 	}
 	return append(slices.DeleteFunc(all, func(c Controller) bool { return slices.Contains(virtual, c.Name) }),
 		node.IPAM(o.PodRanges),

@@ -36,7 +36,8 @@ func gatewayTests(o options) (names []string, err error) {
 // runGateway runs Go tests, and writes their results as Ginkgo's reports. The tests connect to each Gateway's own
 // address, which the engine's host can reach.
 func (c *cluster) runGateway(ctx context.Context, g group, results string) error {
-	if out, err := c.command(ctx, c.kuberow, "install", "gateway-api", "--data-dir", c.data()).CombinedOutput(); err != nil {
+	install := c.command(ctx, c.kuberow, "install", "gateway-api", "--data-dir", c.data())
+	if out, err := install.CombinedOutput(); err != nil {
 		return fmt.Errorf("install the CRDs: %w\n%s", err, out)
 	}
 	var short []string

@@ -29,7 +29,7 @@ func urlCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "url (service/NAME | ingress/NAME | gateway/NAME | httproute/NAME)",
 		Short: "Print a URL that reaches a Service, Ingress or Gateway from this machine",
-		Long: `Print a loopback URL for the first port of a Service or the first rule of an Ingress, Gateway or HTTPRoute.
+		Long: `Print a loopback URL for the first port of a Service, or the first rule of an Ingress or route.
 
 The server opens a free port for a ClusterIP Service, for each host of a rule, and if the usual port is unavailable.
 Such a URL needs no entry in the hosts file, and works until the server stops or the leader changes.`,

@@ -170,7 +170,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	a.settings.Access = auth.Access{Authorizer: authz, Authenticator: a.keys.authn}
 	streams.Reader, streams.Authorizer = reader, authz
 	a.server.Guard(a.keys.authn, authz)
-	plugins = append(a.plane.Admission(options, plugins), a.policyWarning(), a.gatewayWarning())
+	plugins = append(a.plane.Admission(options, plugins), a.policyWarning())
 	if !a.config.NoHints && !a.realNodes && a.config.enables(hostPortsName) {
 		plugins = append(plugins, hints.Plugin())
 	}

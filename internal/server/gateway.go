@@ -152,36 +152,6 @@ func (a *apiServer) policyWarning() admission.Plugin {
 	}}
 }
 
-// gatewayWarning warns a client that writes a Gateway API object that nothing will serve. The built-in class exists
-// only where its controller runs, so envtest and real nodes get no warning.
-func (a *apiServer) gatewayWarning() admission.Plugin {
-	return admission.Plugin{Name: "GatewayClassServed", Validate: func(request *admission.Attributes) error {
-		u, ok := request.Object.(*unstructured.Unstructured)
-		if !ok || u.GroupVersionKind().Group != build.Gateways.Group || request.Subresource != "" {
-			return nil
-		}
-		classes, _ := request.Reader.List(request.Ctx, build.GatewayClasses, "", nil) // a warning is optional
-		var objects build.Objects
-		if objects.Add(classes...); objects.Abandoned(build.GatewayClass) != "" {
-			return nil
-		}
-		var warning string
-		switch objects.Add(u); u.GetKind() {
-		case "GatewayClass":
-			warning = objects.Abandoned(u.GetName())
-		case "Gateway":
-			class, _, _ := unstructured.NestedString(u.Object, "spec", "gatewayClassName")
-			warning = objects.Abandoned(class)
-		case "BackendTLSPolicy", "ListenerSet":
-			warning = "the built-in GatewayClass ignores the kind " + u.GetKind()
-		}
-		if warning != "" {
-			request.Warn("kuberow: " + warning)
-		}
-		return nil
-	}}
-}
-
 // URLsPath returns an object's URLs as a JSON list of [gateway.URL]. The parameters are namespace; one of service,
 // ingress, gateway and httproute; and port, host and https. The method is POST, because a request may open a port.
 const URLsPath = "/urls"

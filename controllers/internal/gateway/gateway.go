@@ -167,7 +167,7 @@ func (st *state) sync(s *reconcile.Step, u *unstructured.Unstructured) {
 	if gw, ok := find(st.Gateways, u); ok {
 		st.syncGateway(s, u, gw)
 	} else if route, ok := find(st.Routes, u); ok {
-		setStatus(s, u, route.Status.RouteStatus, routeStatus(s, route, st.statuses.Routes[route]))
+		setStatus(s, u, route.Status.RouteStatus, routeStatus(s, route.Status.Parents, st.statuses.Routes[route]))
 	} else if class, ok := find(st.GatewayClasses, u); ok && class.Spec.ControllerName == build.GatewayController {
 		status := class.Status
 		status.Conditions = dated(s, status.Conditions, build.ClassAccepted(class))

@@ -46,8 +46,8 @@ func dated(v reconcile.View, old []metav1.Condition, conditions ...metav1.Condit
 		}
 		all = append(all, c)
 	}
-	foreign := slices.DeleteFunc(slices.Clone(old), func(c metav1.Condition) bool { return !strings.Contains(c.Type, "/") })
-	return append(all, foreign...)
+	own := func(c metav1.Condition) bool { return !strings.Contains(c.Type, "/") }
+	return append(all, slices.DeleteFunc(slices.Clone(old), own)...)
 }
 
 func gatewayStatus(v reconcile.View, gw *gatewayv1.Gateway, status gatewayv1.GatewayStatus) gatewayv1.GatewayStatus {
@@ -75,9 +75,9 @@ func pendingStatus(v reconcile.View, gw *gatewayv1.Gateway) gatewayv1.GatewaySta
 }
 
 // routeStatus replaces this controller's entries in place, so that two controllers never fight over the order.
-func routeStatus(v reconcile.View, route *gatewayv1.HTTPRoute, own []gatewayv1.RouteParentStatus) gatewayv1.RouteStatus {
+func routeStatus(v reconcile.View, old, own []gatewayv1.RouteParentStatus) gatewayv1.RouteStatus {
 	parents := []gatewayv1.RouteParentStatus{}
-	for _, p := range route.Status.Parents {
+	for _, p := range old {
 		if p.ControllerName != build.GatewayController {
 			parents = append(parents, p)
 		} else if i := slices.IndexFunc(own, func(o gatewayv1.RouteParentStatus) bool {

@@ -146,7 +146,8 @@ func (o *Objects) Abandoned(name string) string {
 // GatewayService returns the Service that reserves a Gateway's address, or nil.
 func (o *Objects) GatewayService(gw *gatewayv1.Gateway) *corev1.Service {
 	for _, svc := range o.Services {
-		if svc.Labels[ProxyNameLabel] == GatewayProxy && svc.Namespace == gw.Namespace && metav1.IsControlledBy(svc, gw) {
+		if svc.Namespace == gw.Namespace && svc.Labels[ProxyNameLabel] == GatewayProxy &&
+			metav1.IsControlledBy(svc, gw) {
 			return svc
 		}
 	}
@@ -247,7 +248,8 @@ func (b *builder) newListener(gw *gatewayv1.Gateway, index int, check Certificat
 		if k.Kind == "HTTPRoute" && ptr.Deref(k.Group, gatewayv1.GroupName) == gatewayv1.GroupName {
 			l.kindless = false
 		} else {
-			l.unresolved = cmp.Or(l.unresolved, faultf("InvalidRouteKinds", "%s is not supported; use HTTPRoute", k.Kind))
+			f := faultf("InvalidRouteKinds", "%s is not supported; use HTTPRoute", k.Kind)
+			l.unresolved = cmp.Or(l.unresolved, f)
 		}
 	}
 	return l
@@ -287,9 +289,11 @@ func (b *builder) checkGrant(fromKind gatewayv1.Kind, namespace string, kind gat
 	covers := func(t gatewayv1.ReferenceGrantTo) bool {
 		return t.Group == "" && t.Kind == kind && (t.Name == nil || string(*t.Name) == to.Name)
 	}
-	if to.Namespace == namespace || slices.ContainsFunc(b.ReferenceGrants, func(g *gatewayv1.ReferenceGrant) bool {
-		return g.Namespace == to.Namespace && slices.Contains(g.Spec.From, from) && slices.ContainsFunc(g.Spec.To, covers)
-	}) {
+	grants := func(g *gatewayv1.ReferenceGrant) bool {
+		return g.Namespace == to.Namespace &&
+			slices.Contains(g.Spec.From, from) && slices.ContainsFunc(g.Spec.To, covers)
+	}
+	if to.Namespace == namespace || slices.ContainsFunc(b.ReferenceGrants, grants) {
 		return fault{}
 	}
 	return faultf("RefNotPermitted", "no ReferenceGrant in namespace %s lets %ss in namespace %s refer to %s %s",

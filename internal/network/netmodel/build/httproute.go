@@ -36,7 +36,9 @@ func (b *builder) attachRoute(
 		}
 		rejected := r.attach(parent, candidates)
 		r.unserved = cmp.Or(rejected.message, r.unserved)
-		conditions := []metav1.Condition{rejected.condition("Accepted", route), r.unresolved.condition("ResolvedRefs", route)}
+		conditions := []metav1.Condition{
+			rejected.condition("Accepted", route), r.unresolved.condition("ResolvedRefs", route),
+		}
 		if rejected.reason == "" && r.unsupported.reason != "" {
 			c := r.unsupported.condition("PartiallyInvalid", route)
 			c.Status, c.Message = metav1.ConditionTrue, "Dropped "+c.Message // the API requires "Dropped Rule"
@@ -68,7 +70,8 @@ func (r *httpRoute) attach(parent gatewayv1.ParentReference, listeners []*listen
 	var notAllowed, wrongHost fault
 	accepted := false
 	for _, l := range listeners {
-		if ptr.Deref(parent.SectionName, l.spec.Name) != l.spec.Name || ptr.Deref(parent.Port, l.spec.Port) != l.spec.Port {
+		if ptr.Deref(parent.SectionName, l.spec.Name) != l.spec.Name ||
+			ptr.Deref(parent.Port, l.spec.Port) != l.spec.Port {
 			continue
 		}
 		switch hosts := commonHosts(l.Host, r.route.Spec.Hostnames); {
@@ -76,7 +79,7 @@ func (r *httpRoute) attach(parent gatewayv1.ParentReference, listeners []*listen
 			return faultf("NotAllowedByListeners", "%s is not supported; use HTTPRoute", r.route.Kind)
 		case l.kindless || !r.allowsNamespace(l, r.route.Namespace):
 			notAllowed = faultf("NotAllowedByListeners",
-				"listener %s does not allow HTTPRoutes from namespace %s; see its allowedRoutes", l.Name, r.route.Namespace)
+				"the allowedRoutes of listener %s exclude HTTPRoutes in namespace %s", l.Name, r.route.Namespace)
 		case len(hosts) == 0:
 			wrongHost = faultf("NoMatchingListenerHostname", "no hostname matches %s of listener %s", l.Host, l.Name)
 		case !r.supported:
@@ -114,7 +117,8 @@ func (r *httpRoute) addTo(l *listener, hosts []string) {
 }
 
 func (b *builder) allowsNamespace(l *listener, name string) bool {
-	allowed := ptr.Deref(ptr.Deref(l.spec.AllowedRoutes, gatewayv1.AllowedRoutes{}).Namespaces, gatewayv1.RouteNamespaces{})
+	routes := ptr.Deref(l.spec.AllowedRoutes, gatewayv1.AllowedRoutes{})
+	allowed := ptr.Deref(routes.Namespaces, gatewayv1.RouteNamespaces{})
 	from := ptr.Deref(allowed.From, gatewayv1.NamespacesFromSame)
 	if from == gatewayv1.NamespacesFromSelector {
 		selector, err := metav1.LabelSelectorAsSelector(allowed.Selector)
@@ -236,7 +240,7 @@ func (r *httpRoute) backend(ref gatewayv1.BackendObjectReference) (none netmodel
 	for _, p := range svc.Spec.Ports {
 		name := ptr.Deref(p.AppProtocol, "")
 		if p.Port == port && slices.Contains([]string{"kubernetes.io/h2c", "kubernetes.io/wss", "https"}, name) {
-			return none, faultf("UnsupportedProtocol", "the appProtocol %s of Service %s is not supported", name, service)
+			return none, faultf("UnsupportedProtocol", "appProtocol %s of Service %s is not supported", name, service)
 		}
 	}
 	backend, problem := r.backendOf(service, networkingv1.ServiceBackendPort{Number: port})

@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"kuberow/api/admission"
 	"kuberow/internal/addons"
@@ -40,6 +41,10 @@ func Plugin() admission.Plugin {
 		case *networkingv1.Ingress:
 			if old, ok := a.Old.(*networkingv1.Ingress); ok && build.ClassOf(old) != build.ClassOf(obj) || isNew(a) {
 				texts = forIngress(a, obj)
+			}
+		case *unstructured.Unstructured:
+			if a.Resource.Group == build.Gateways.Group && (a.Old != nil || isNew(a)) {
+				texts = forGatewayAPI(a, obj)
 			}
 		}
 		for _, text := range texts {
@@ -110,4 +115,24 @@ func forIngress(a *admission.Attributes, ing *networkingv1.Ingress) (texts []str
 	}
 	return append(texts, fmt.Sprintf("the Ingress's ADDRESS works only in pods; from the host, run kuberow url "+
 		"ingress/%s -n %s, or use 127.0.0.1 if port 80 is free and the server may open it", ing.Name, ing.Namespace))
+}
+
+func forGatewayAPI(a *admission.Attributes, u *unstructured.Unstructured) []string {
+	var objects build.Objects
+	classes, _ := a.Reader.List(a.Ctx, build.GatewayClasses, "", nil)
+	if objects.Add(classes...); objects.Abandoned(build.GatewayClass) != "" {
+		return nil // the built-in controller is disabled
+	}
+	class, _, _ := unstructured.NestedString(u.Object, "spec", "gatewayClassName")
+	switch kind := u.GetKind(); kind {
+	case "BackendTLSPolicy", "ListenerSet":
+		return []string{"the built-in GatewayClass ignores every " + kind}
+	case "GatewayClass":
+		objects.Add(u)
+		class = u.GetName()
+	}
+	if problem := objects.Abandoned(class); class != "" && problem != "" {
+		return []string{problem}
+	}
+	return nil
 }
