@@ -198,8 +198,10 @@ func (a *apiServer) findURLs(r *http.Request) (urls []gateway.URL, err error) {
 	case *networkingv1.Ingress:
 		urls, err = g.IngressURLs(obj, query.Get("host"), query.Get("https") == "true")
 	case *unstructured.Unstructured:
-		urls, err = g.RouteURLs(obj.GetKind(), build.Ref(obj), query.Get("host"), query.Get("port"),
-			query.Get("https") == "true")
+		if err = new(build.Objects).AddCustom(obj); err == nil {
+			urls, err = g.RouteURLs(obj.GetKind(), build.Ref(obj), query.Get("host"), query.Get("port"),
+				query.Get("https") == "true")
+		}
 	}
 	if err != nil {
 		return nil, apierrors.NewBadRequest(err.Error())

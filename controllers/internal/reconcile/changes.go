@@ -113,11 +113,11 @@ func (l *loop) object(c *sqlstore.Change) (Object, bool) {
 	return o, true
 }
 
-// decodeChange decodes one side of a change. If its CRD has been deleted since, Any still gets the metadata, because
-// the garbage collector must see an owner's deletion.
+// decodeChange decodes one side of a change. If its CRD has been deleted since, controllers still get the metadata,
+// because the garbage collector must see an owner's deletion, and the Gateway controller a parent's.
 func (l *loop) decodeChange(gr schema.GroupResource, row *sqlstore.KV) (runtime.Object, error) {
 	obj, err := l.r.decode(gr, row)
-	if err != nil && l.c.Keys[gr] == nil && l.r.cfg.Registry.Get(gr) == nil {
+	if err != nil && l.r.cfg.Registry.Get(gr) == nil {
 		obj = &metav1.PartialObjectMetadata{}
 		err = json.Unmarshal(row.Value, obj)
 	}

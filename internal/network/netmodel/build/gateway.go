@@ -329,8 +329,8 @@ func (b *builder) addGateway(gw *gatewayv1.Gateway, listeners []*listener) (stat
 	}
 	status.Conditions = []metav1.Condition{accepted, pending.condition("Programmed", gw)}
 	if !routed {
-		b.model.Unserved["Gateway/"+Ref(gw).String()] = cmp.Or(pending.message, invalid.message,
-			"no HTTPRoute is attached to it; see the parentRefs and the status of its routes")
+		b.model.Unserved["Gateway/"+Ref(gw).String()] = cmp.Or(pending.message,
+			"no HTTPRoute is attached to a programmed listener; see kubectl describe gateways,httproutes")
 	}
 	return status
 }
