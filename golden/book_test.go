@@ -52,10 +52,11 @@ func TestDocsExamples(t *testing.T) {
 			if err := os.CopyFS(filepath.Join(r.dir, "examples"), os.DirFS("../examples")); err != nil {
 				t.Fatal(err)
 			}
-			if !strings.Contains(text, "\nkuberow serve --deterministic "+docsSeed+"\n") {
+			ownCluster := strings.Contains(text, "\nkuberow serve --deterministic "+docsSeed+" --system-pods\n")
+			if !ownCluster && !strings.Contains(text, "\nkuberow serve --deterministic "+docsSeed+"\n") {
 				r.serve("--deterministic", docsSeed)
 			}
-			if !strings.Contains(text, "\n$ "+firstApply) {
+			if !ownCluster && !strings.Contains(text, "\n$ "+firstApply) {
 				r.mustRun(firstApply)
 			}
 			updatePage(t, page, r.follow(text, r.block))
