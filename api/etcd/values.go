@@ -68,6 +68,15 @@ func newValues(json bool) (*values, error) {
 	return v, nil
 }
 
+// ValueEncoder returns a function that converts a row to the value that etcd clients receive.
+func ValueEncoder() (func(*sqlstore.KV) []byte, error) {
+	v, err := newValues(false)
+	if err != nil {
+		return nil, err
+	}
+	return v.value, nil
+}
+
 // of finds the kind that a key belongs to, nil for none.
 func (v *values) of(key string) *kind {
 	above, _, ok := cutLast(key)

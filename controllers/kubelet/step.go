@@ -182,7 +182,7 @@ func (k *Kubelet) isGone(w *worker) bool {
 	if ok && !k.manifestsRead[w.node] {
 		p = k.asStatic(p)
 	}
-	return ok && p.UID != w.uid
+	return ok && (p.UID != w.uid || p.Spec.NodeName == "") // restoring a snapshot can undo a binding
 }
 
 // forget drops a worker whose pod is gone and removed.

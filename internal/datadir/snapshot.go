@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"kuberow/internal/dbfile"
+	"kuberow/internal/etcddata"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 )
@@ -63,6 +65,9 @@ func checkSnapshot(ctx context.Context, path string) error {
 
 // PrintSnapshot says what a snapshot holds.
 func PrintSnapshot(ctx context.Context, path string, out io.Writer) error {
+	if packed := readCompressed(path); packed != nil {
+		return etcddata.WithFile(path, packed, func(plain string) error { return PrintSnapshot(ctx, plain, out) })
+	}
 	s, err := sqlstore.ReadSnapshot(ctx, path)
 	if err != nil {
 		return err
@@ -71,6 +76,24 @@ func PrintSnapshot(ctx context.Context, path string, out io.Writer) error {
 	fmt.Fprintln(w, "SHA256\tREVISION\tWRITTEN\tTOTAL KEYS\tTOTAL SIZE")
 	fmt.Fprintf(w, "%x\t%d\t%s\t%d\t%d\n", s.Digest, s.Revision, s.Newest.UTC().Format(time.RFC3339), s.Keys, s.Size)
 	return w.Flush()
+}
+
+// readCompressed returns the content of a compressed snapshot, such as one from a simulated node, or else nil.
+func readCompressed(path string) []byte {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = f.Close() }()
+	r := bufio.NewReader(f)
+	if start, _ := r.Peek(2); !etcddata.IsCompressed(start) {
+		return nil
+	}
+	packed, _ := io.ReadAll(r) // a short read fails gzip's checksum
+	return packed
 }
 
 // RestoreOptions say what becomes of a snapshot.
@@ -83,6 +106,9 @@ type RestoreOptions struct {
 
 // RestoreSnapshot makes a new cluster of one member out of a snapshot.
 func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
+	if packed := readCompressed(path); packed != nil {
+		return etcddata.WithFile(path, packed, func(plain string) error { return RestoreSnapshot(ctx, plain, o) })
+	}
 	s, err := sqlstore.ReadSnapshot(ctx, path)
 	if err != nil {
 		return err
