@@ -96,7 +96,9 @@ func WithFile(name string, snapshot []byte, use func(path string) error) error {
 	if err := os.WriteFile(path, snapshot, 0o600); err != nil {
 		return err
 	}
-	if err := use(path); err != nil {
+	if err := use(path); sqlstore.CodeOf(err) == sqlstore.CodeForeign {
+		return fmt.Errorf("%s is not a kuberow snapshot", name)
+	} else if err != nil {
 		return errors.New(strings.ReplaceAll(err.Error(), path, name))
 	}
 	return nil

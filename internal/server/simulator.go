@@ -21,6 +21,7 @@ import (
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated"
+	"kuberow/internal/etcddata"
 	"kuberow/internal/nodeos"
 	"kuberow/internal/nodeos/ssh"
 	"kuberow/internal/podstore"
@@ -49,6 +50,7 @@ func (c *controllerManager) openRuntime(ctx context.Context) (_ kubelet.Runtime,
 	}
 	config.Inert = config.KeepReady && c.config.InertPods
 	config.Nodes = c.nodeConfig()
+	config.Etcd = &etcddata.Data{Store: c.store, Log: c.member.node, Now: c.clock.Now}
 	config.Imported = c.stored.importedFrom != ""
 	if c.mode == deterministic {
 		config.Turn = c.listeners.turns.take

@@ -26,6 +26,7 @@ func (r *Runtime) installControlPlane(config *machine.Config) {
 		r.config.Logger.Warn("failed to apply the last encryption configuration of kube-apiserver", "error", err)
 	}
 	config.Seeds, config.Programs["kubeadm"] = append(config.Seeds, r.plane.Files()...), r.plane.Kubeadm
+	r.installEtcd(config)
 }
 
 // lookupImage finds a container's image. The control plane's work only in static pods on its node, so that a pod with

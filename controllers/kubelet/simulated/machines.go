@@ -54,6 +54,9 @@ func (r *Runtime) addMachine(name string, changes []vfs.Entry) {
 		m.Changed()
 	}
 	r.machines[name], r.storage.volumes[handle] = m, m.Root
+	if name == nodeos.ControlPlane && r.etcd != nil {
+		r.etcd.markLive()
+	}
 	m.Boot()
 }
 

@@ -19,6 +19,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/machine"
 	"kuberow/controllers/kubelet/simulated/internal/network"
+	"kuberow/internal/etcddata"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/nodeos"
 	"kuberow/internal/podstore"
@@ -45,6 +46,7 @@ type Config struct {
 	Store   *podstore.Store // without one, volumes and logs last as long as the Runtime
 	Logger  *slog.Logger
 	Nodes   *nodeos.Config // nil unless the nodes have an operating system
+	Etcd    *etcddata.Data // required if they include a control plane
 
 	// Turn is set if the clock stands still. It calls f while nothing else writes to the cluster. f may call pass to run
 	// the controllers and advance the clock.
@@ -65,6 +67,7 @@ type Runtime struct {
 	// Used only inside the kernel.
 	network    *network.Network
 	plane      *controlplane.Plane // nil without --system-pods
+	etcd       *nodeEtcd           // likewise
 	pods       map[types.UID]*pod
 	containers map[string]*container // by ID
 	used       map[netip.Addr]types.UID
