@@ -23,8 +23,6 @@ const maxBatch = 4 << 20
 
 // Restore makes the cluster's objects those of a snapshot. Errors call the snapshot by the given name.
 func (d *Data) Restore(ctx context.Context, name string, snapshot []byte) error {
-	d.restoring.Lock()
-	defer d.restoring.Unlock()
 	var wanted []object
 	err := WithFile(name, snapshot, func(path string) error {
 		options := sqlstore.Options{NoSync: true, Logger: slog.New(slog.DiscardHandler)}

@@ -15,7 +15,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/jmoiron/sqlx"
@@ -25,13 +24,11 @@ import (
 	"kuberow/sqlstore"
 )
 
-// Data is a running cluster's store. All exported fields are required.
+// Data is a running cluster's store. All fields are required.
 type Data struct {
 	Store *sqlstore.Store
 	Log   etcd.Log
 	Now   func() time.Time
-
-	restoring sync.Mutex
 }
 
 // maxUnpacked bounds the temporary file for a compressed snapshot.

@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/jmoiron/sqlx"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -55,6 +56,14 @@ func (c *Cluster) Settled(ctx context.Context, revision int64) error {
 		return r.Settled(ctx, revision)
 	}
 	return nil
+}
+
+// NodesSettled waits for the effects of changes to the nodes' files, which have no revision to pass to Settled.
+func (c *Cluster) NodesSettled(ctx context.Context) (err error) {
+	if r := c.leader.runner.Load(); r != nil && c.mode == single && c.systemPods.Load() {
+		_, err = r.Quiet(ctx, 10*time.Second)
+	}
+	return err
 }
 
 // Store is for reading what the running cluster writes.

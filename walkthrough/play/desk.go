@@ -180,6 +180,9 @@ func (d *Desk) Settle(ctx context.Context) error {
 				return err
 			}
 		}
+		if err := c.NodesSettled(ctx); err != nil {
+			return err
+		}
 		newest := c.Store().Revision()
 		if newest <= d.settled {
 			return nil

@@ -108,16 +108,13 @@ func (e *nodeEtcd) detach(live []vfs.Entry) error {
 	return nil
 }
 
-// restore stores the node's files first, so that a crash cannot lose the detached objects.
+// restore runs in the kubelet's next step, so the kubelet never sees half of it. It may take longer than a pod's
+// request. The node's files are stored first, so that a crash cannot lose the detached objects.
 func (e *nodeEtcd) restore(p *kernel.Process, name string, snapshot []byte) error {
-	outside := (*kernel.Process).Outside
-	if e.config.Turn != nil {
-		outside = e.queueCall
-	}
 	var result error
-	if err := outside(p, time.Time{}, func(ctx context.Context) {
-		if result = e.save(ctx); result == nil {
-			result = e.config.Etcd.Restore(ctx, name, snapshot)
+	if err := e.queueCall(p, time.Time{}, func(context.Context) {
+		if result = e.save(e.ctx); result == nil {
+			result = e.config.Etcd.Restore(e.ctx, name, snapshot)
 		}
 	}); err != nil {
 		return err
