@@ -333,6 +333,9 @@
 - word: PodDisruptionBudget
   lesson: 29
   means: An object that limits how many pods of an application may be evicted at once
+- word: etcd snapshot
+  lesson: 32
+  means: A file with all keys of etcd at one revision, from which a cluster can be restored
 - word: GatewayClass
   lesson: 34
   means: An object that names the controller that serves Gateways of that class
