@@ -333,6 +333,15 @@
 - word: PodDisruptionBudget
   lesson: 29
   means: An object that limits how many pods of an application may be evicted at once
+- word: static pod
+  lesson: 30
+  means: A pod that a kubelet runs from a file on its node, without the API server
+- word: mirror pod
+  lesson: 30
+  means: The copy of a static pod that its kubelet keeps in the API
+- word: crictl
+  lesson: 30
+  means: A command that lists a node's containers and prints their logs
 - word: etcd snapshot
   lesson: 32
   means: A file with all keys of etcd at one revision, from which a cluster can be restored
