@@ -46,7 +46,8 @@ func (c *controllerManager) openRuntime(ctx context.Context) (_ kubelet.Runtime,
 	}
 	config := simulated.Config{
 		Clock: c.clock, PodCIDR: c.config.ClusterCIDR, KeepReady: mode == SimulateReady, Cluster: c.api.settings,
-		Reader: c.api.server.Reader(), Tokens: c.issueToken, API: c.api.gated(c.api.server), Store: store, Logger: c.log,
+		Reader: c.api.server.Reader(), Tokens: c.issueToken, API: c.api.gated(c.api.server),
+		Store: store, Logger: c.log,
 	}
 	config.Inert = config.KeepReady && c.config.InertPods
 	config.Nodes = c.nodeConfig()
@@ -94,11 +95,11 @@ func (c *Cluster) openControlPlane(context.Context) error {
 		Settings: func() []string {
 			return []string{
 				"$NODE", c.manager.addresses(nodeos.ControlPlane)[0].Address, "$ADVERTISE", c.config.AdvertiseAddress,
-				"$AUTHORIZATION", strings.Join(c.config.AuthorizationMode, ","), "$ISSUER", c.config.ServiceAccountIssuer,
-				"$SERVICES", c.config.ServiceClusterIPRange, "$PODS", c.config.ClusterCIDR,
+				"$AUTHORIZATION", strings.Join(c.config.AuthorizationMode, ","), "$PODS", c.config.ClusterCIDR,
+				"$SERVICES", c.config.ServiceClusterIPRange, "$ISSUER", c.config.ServiceAccountIssuer,
 			}
 		},
-		Encryption: func(config []byte) error { return errors.ErrUnsupported },
+		Encryption: c.encryption.Override,
 	})
 	if !c.stored.systemPods {
 		c.plane.Presume()

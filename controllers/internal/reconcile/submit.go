@@ -106,8 +106,9 @@ func (a *lane) one(ctx context.Context, w *Write) {
 	}
 	if w.Verb == Record {
 		// Below the level of --verbose: this is for the logs of the control plane's pods.
-		a.l.r.cfg.Logger.Log(ctx, slog.LevelDebug-1, w.Event.Message, "controller", a.l.c.Name, "reason", w.Event.Reason,
-			"object", path.Join(w.Event.Regarding.Kind, w.Event.Regarding.Namespace, w.Event.Regarding.Name))
+		e := w.Event
+		a.l.r.cfg.Logger.Log(ctx, slog.LevelDebug-1, e.Message, "controller", a.l.c.Name, "reason", e.Reason,
+			"object", path.Join(e.Regarding.Kind, e.Regarding.Namespace, e.Regarding.Name))
 		a.l.r.recorder.record(w)
 		return
 	}

@@ -273,7 +273,7 @@ func (p *Plane) Gate(next http.Handler, brief func(*http.Request) bool, exempt .
 		}
 		serving, warnings, err := p.state()
 		if err != nil { // kubectl hides the message of a failed discovery request, but prints its warnings
-			warnings = []string{"the control plane is down; start with: kuberow ssh control-plane crictl ps -a"}
+			warnings = []string{err.Error() + "; see kuberow ssh control-plane crictl ps -a"}
 		}
 		for _, text := range warnings {
 			w.Header().Add("Warning", fmt.Sprintf("299 - %q", hints.Prefix+text))

@@ -34,6 +34,7 @@ type Plane struct {
 
 	real       nodeos.Components
 	memory     *vfs.FS
+	node       string // the address of the control plane's node
 	components map[string]*component
 	files      map[string][]byte       // the original manifests, certificates and kubeconfigs
 	images     map[string]images.Image // those in use
@@ -63,6 +64,7 @@ func New(real nodeos.Components, ca []byte, memory *vfs.FS) (*Plane, error) {
 		pl.files[pkiDir+name] = Credential(name)
 	}
 	values := strings.NewReplacer(real.Values()...)
+	pl.node = values.Replace("$NODE")
 	for _, c := range []*component{
 		{name: nodeos.Etcd, port: 2381, memory: 40 << 20},
 		{name: nodeos.APIServer, port: 6443, memory: 240 << 20},
@@ -101,7 +103,8 @@ func (pl *Plane) Image(reference string) (images.Image, bool) {
 		if c.image != reference || pl.images[reference].Known {
 			continue
 		}
-		programs := map[string]kernel.Program{"/usr/local/bin/" + c.name: func(p *kernel.Process) int { return pl.run(c, p) }}
+		run := func(p *kernel.Process) int { return pl.run(c, p) }
+		programs := map[string]kernel.Program{"/usr/local/bin/" + c.name: run}
 		if c.name == nodeos.Etcd {
 			maps.Copy(programs, pl.EtcdTools)
 		}
@@ -141,6 +144,9 @@ func (pl *Plane) start(c *component, p *kernel.Process, flags map[string]string)
 	ignored, err := pl.checkFlags(c, p, flags)
 	if err != nil {
 		return err
+	}
+	if network.HostOf(p).Addr.String() != pl.node {
+		return errors.New("this pod is not in the node's network, where the other components are; set hostNetwork")
 	}
 	if c.process != nil {
 		return fmt.Errorf("listen tcp :%d: bind: address already in use", c.port)
@@ -194,10 +200,9 @@ func (pl *Plane) EtcdListens(url string) bool {
 	if !strings.Contains(url, "://") {
 		url = "https://" + url
 	}
-	node, _, _ := strings.Cut(strings.TrimPrefix(pl.components[nodeos.Etcd].defaults["listen-peer-urls"], "https://"), ":")
-	names := strings.NewReplacer("localhost", "127.0.0.1", nodeos.ControlPlane, node)
+	names := strings.NewReplacer("localhost", "127.0.0.1", nodeos.ControlPlane, pl.node)
 	url, own := names.Replace(strings.TrimSuffix(url, "/")), names.Replace(pl.EtcdFlag("listen-client-urls"))
-	wildcard := strings.NewReplacer("127.0.0.1", "0.0.0.0", node, "0.0.0.0").Replace(url)
+	wildcard := strings.NewReplacer("127.0.0.1", "0.0.0.0", pl.node, "0.0.0.0").Replace(url)
 	return slices.ContainsFunc(strings.Split(own, ","), func(u string) bool { return u == url || u == wildcard })
 }
 

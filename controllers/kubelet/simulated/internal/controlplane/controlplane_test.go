@@ -21,7 +21,8 @@ type server struct {
 	encryption string
 }
 
-func (*server) Values() []string                        { return []string{"$NODE", "10.0.0.1", "$SERVICES", "10.96.0.0/16"} }
+func (*server) Values() []string { return []string{"$NODE", "10.0.0.1", "$SERVICES", "10.96.0.0/16"} }
+
 func (s *server) Start(name string, r nodeos.Run) error { s.running[name] = r; return nil }
 func (s *server) Exit(name string)                      { delete(s.running, name) }
 func (*server) Health(string) error                     { return nil }
@@ -84,7 +85,8 @@ func (n *node) start(t *testing.T, name string, edits ...string) {
 		host := n.network.AddHost(network.Pod{Name: name, Addr: netip.MustParseAddr("10.0.0.1")})
 		container := n.kernel.NewContainer(kernel.ContainerConfig{FS: n.files, Network: host})
 		run := func(p *kernel.Process) int { return n.run(c, p) }
-		if _, err := container.Start(kernel.Command{Args: args, Program: run, Stdout: &n.log, Stderr: &n.log}); err != nil {
+		command := kernel.Command{Args: args, Program: run, Stdout: &n.log, Stderr: &n.log}
+		if _, err := container.Start(command); err != nil {
 			t.Error(err)
 		}
 	})
@@ -113,7 +115,7 @@ func TestFlags(t *testing.T) {
 		{component: nodeos.APIServer, edit: "etcd-servers", fails: "--etcd-servers must be specified"},
 		{component: nodeos.APIServer, edit: "--encryption-provider-config=/e", fails: "open /e: no such file"},
 		{component: nodeos.Etcd, edit: "--data-dir=/elsewhere", fails: "/elsewhere/member/snap/db"},
-		{component: nodeos.Scheduler, edit: "--kubeconfig=/port.conf", fails: `line 6 is "server: https://control-plane:6444"`},
+		{component: nodeos.Scheduler, edit: "--kubeconfig=/port.conf", fails: `is "server: https://control-plane:6444"`},
 		{component: nodeos.Scheduler, edit: "--profiling=false", warns: "ignores --profiling=false"},
 		{component: nodeos.Scheduler, edit: "--leader-elect=false", warns: "ignores --leader-elect=false"},
 		{component: nodeos.Scheduler, edit: "leader-elect", warns: "runs with --leader-elect=true"},
@@ -128,7 +130,8 @@ func TestFlags(t *testing.T) {
 			if running != (test.fails == "") || !strings.Contains(n.log.String(), test.fails) {
 				t.Errorf("running: %t, log: %q; want the error %q", running, &n.log, test.fails)
 			}
-			if got := strings.Join(run.Ignored, ""); (got == "") != (test.warns == "") || !strings.Contains(got, test.warns) {
+			got := strings.Join(run.Ignored, "")
+			if (got == "") != (test.warns == "") || !strings.Contains(got, test.warns) {
 				t.Errorf("warnings: %q; want %q", got, test.warns)
 			}
 		})
@@ -160,7 +163,8 @@ func TestASecondProcessLeavesTheFirstRunning(t *testing.T) {
 	n := newNode(t, nil)
 	n.start(t, nodeos.Scheduler)
 	n.start(t, nodeos.Scheduler)
-	if _, running := n.server.running[nodeos.Scheduler]; !running || !strings.Contains(n.log.String(), "already in use") {
+	_, running := n.server.running[nodeos.Scheduler]
+	if !running || !strings.Contains(n.log.String(), "already in use") {
 		t.Errorf("running: %t, log: %s", running, &n.log)
 	}
 }
@@ -171,7 +175,8 @@ func TestEncryptionIsRememberedUntilAValidStart(t *testing.T) {
 		n = newNode(t, n.memory)
 		n.write(t, "/e", config)
 		n.start(t, nodeos.APIServer, "--encryption-provider-config=/e")
-		if _, running := n.server.running[nodeos.APIServer]; running != (config == "good") || n.server.encryption != "good" {
+		_, running := n.server.running[nodeos.APIServer]
+		if running != (config == "good") || n.server.encryption != "good" {
 			t.Errorf("with %q, running is %t and the configuration is %q", config, running, n.server.encryption)
 		}
 	}

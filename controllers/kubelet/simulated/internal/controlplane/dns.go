@@ -22,7 +22,8 @@ var responseCodes = map[netmodel.Status]string{
 // DNS returns the image of the DNS pods. The network model computes the answers; the program only has to be listening.
 func (pl *Plane) DNS() images.Image {
 	if !pl.images[nodeos.DNSImage].Known {
-		pl.images[nodeos.DNSImage] = images.Custom("/coredns", map[string]kernel.Program{"/coredns": coreDNS}, false, 12<<20)
+		programs := map[string]kernel.Program{"/coredns": coreDNS}
+		pl.images[nodeos.DNSImage] = images.Custom("/coredns", programs, false, 12<<20)
 	}
 	return pl.images[nodeos.DNSImage]
 }

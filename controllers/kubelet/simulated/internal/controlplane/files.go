@@ -1,6 +1,7 @@
 package controlplane
 
 import (
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -128,8 +129,8 @@ func (pl *Plane) Kubeadm(p *kernel.Process) int {
 		if !strings.Contains(file.Path, phases[phase]) {
 			continue
 		}
-		err := errors.Join(p.FS().MkdirAll(path.Dir(file.Path), 0o755), p.FS().WriteFile(file.Path, file.Data, file.Mode))
-		if err != nil {
+		err := p.FS().MkdirAll(path.Dir(file.Path), 0o755)
+		if err = cmp.Or(err, p.FS().WriteFile(file.Path, file.Data, file.Mode)); err != nil {
 			return p.Errorf("%s: %v", file.Path, err)
 		}
 		p.Printf("[%s] Wrote %s\n", strings.Fields(phase)[0], file.Path)

@@ -71,7 +71,7 @@ func (pl *Plane) checkFlags(c *component, p *kernel.Process, flags map[string]st
 		case pl.files[original] != nil || slices.Contains(applied[c.name], name):
 			return nil, fmt.Errorf("--%s must be specified", name)
 		default:
-			ignored = append(ignored, fmt.Sprintf("%s runs with --%s=%s, although its manifest does not", c.name, name, original))
+			ignored = append(ignored, fmt.Sprintf("%s still runs with --%s=%s", c.name, name, original))
 		}
 	}
 	return ignored, nil
