@@ -19,8 +19,8 @@ import (
 //
 //	HostNetwork bool `json:"hostNetwork,omitempty" protobuf:"varint,11,opt,name=hostNetwork"`
 type message struct {
-	members map[string]member // by their JSON names, those of embedded structs too
-	parts   []part            // in the order of their numbers
+	members map[string]*member // by their JSON names, those of embedded structs too
+	parts   []part             // in the order of their numbers
 	slots   int
 }
 
@@ -69,7 +69,7 @@ func describe(t reflect.Type, made map[reflect.Type]*message) (*message, error) 
 	if m := made[t]; m != nil {
 		return m, nil
 	}
-	m := &message{members: map[string]member{}}
+	m := &message{members: map[string]*member{}}
 	made[t] = m
 	for i := range t.NumField() {
 		f := t.Field(i)
@@ -102,7 +102,7 @@ func (m *message) add(f reflect.StructField, number uint64, made map[reflect.Typ
 			return err
 		}
 		for n, inner := range p.embedded.members {
-			m.members[n] = member{m.slots + inner.slot, inner.write}
+			m.members[n] = &member{m.slots + inner.slot, inner.write}
 		}
 		m.slots += p.embedded.slots
 	} else {
@@ -110,7 +110,7 @@ func (m *message) add(f reflect.StructField, number uint64, made map[reflect.Typ
 		if write, p.absent, err = fieldWriter(p.tag, f.Type, made); err != nil {
 			return err
 		}
-		m.members[name] = member{m.slots, write}
+		m.members[name] = &member{m.slots, write}
 		m.slots++
 	}
 	m.parts = append(m.parts, p)

@@ -61,6 +61,8 @@ type page struct {
 	text   []byte // room for the JSON of one item
 	items  []byte
 	err    error
+
+	transcoder wire.Transcoder
 }
 
 func (p *page) encode() {
@@ -69,6 +71,7 @@ func (p *page) encode() {
 			p.err = fmt.Errorf("encode %s: %v", p.res.Name, fault)
 		}
 	}()
+	p.transcoder = wire.Transcoder{}
 	var item []byte
 	for i := range p.rows {
 		if item, p.err = p.appendMessage(item[:0], &p.rows[i]); p.err != nil {
@@ -94,7 +97,7 @@ func (p *page) appendMessage(dst []byte, kv *sqlstore.KV) (_ []byte, err error) 
 		if p.text, err = p.splice(kv, true).Append(p.text[:0], kv.Value); err != nil {
 			return dst, err
 		}
-		if message, err := wire.Transcode(dst, p.text, p.goType); err == nil {
+		if message, err := p.transcoder.Append(dst, p.text, p.goType); err == nil {
 			return message, nil
 		}
 	}
