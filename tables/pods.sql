@@ -42,22 +42,23 @@
 --     containers are ready AND all conditions specified in the readiness gates have status equal to "True"
 --     More info: https://git.k8s.io/enhancements/keps/sig-network/580-pod-readiness-gates
 
--- p.value is one JSON object, made once a row: json_each over an array of one element is
--- how SQLite spells "let". i are its init containers up to the first that is not done, c its
--- containers; started says whether those count.
+-- p.json is one JSON object, made once a row: json_each over a single member is how SQLite
+-- spells "let". i are its init containers up to the first that is not done, c its
+-- containers; started says whether those count. OFFSET keeps SQLite from merging a subquery
+-- into the outer one, which would compute its columns again at each use.
 CREATE VIEW pods_row AS
 SELECT o.id,
   o.namespace,
   o.name,
-  (p.value ->> '$.ready') || '/' || (p.value ->> '$.containers') AS ready,
+  (p.json ->> '$.ready') || '/' || (p.json ->> '$.containers') AS ready,
     -- ready containers and all containers, as text: 1/2
   CASE
-    WHEN o.value -> '$.metadata.deletionTimestamp' IS NULL THEN p.value ->> '$.reason'
+    WHEN o.value -> '$.metadata.deletionTimestamp' IS NULL THEN p.json ->> '$.reason'
     WHEN o.value ->> '$.status.reason' = 'NodeLost' THEN 'Unknown'
-    WHEN o.value ->> '$.status.phase' IN ('Succeeded', 'Failed') THEN p.value ->> '$.reason'
+    WHEN o.value ->> '$.status.phase' IN ('Succeeded', 'Failed') THEN p.json ->> '$.reason'
     ELSE 'Terminating'
   END AS status, -- a summary of its state, such as Running, Pending or CrashLoopBackOff
-  CAST(p.value ->> '$.restarts' AS INTEGER) AS restarts, -- how many times its containers have restarted
+  CAST(p.json ->> '$.restarts' AS INTEGER) AS restarts, -- how many times its containers have restarted
   o.age,
   coalesce(nullif(o.value ->> '$.status.podIPs[0].ip', ''), '<none>') AS ip, -- its IP address; <none> until it has one
   coalesce(nullif(o.value ->> '$.spec.nodeName', ''), '<none>') AS node,
@@ -73,13 +74,13 @@ SELECT o.id,
     FROM json_each(o.value -> '$.spec.readinessGates') AS gate), '<none>') AS readiness_gates,
     -- extra readiness conditions that are met and required, as text: 1/2
   o.age_seconds,
-  p.value ->> '$.ready' AS ready_count, -- the number of ready containers
-  p.value ->> '$.containers' AS container_count, -- the number of containers, including sidecars
+  p.json ->> '$.ready' AS ready_count, -- the number of ready containers
+  p.json ->> '$.containers' AS container_count, -- the number of containers, including sidecars
   CASE
-    WHEN p.value ->> '$.restarts' = 0 OR p.value ->> '$.last' IS NULL THEN CAST(p.value ->> '$.restarts' AS TEXT)
-    ELSE (p.value ->> '$.restarts') || ' (' || {{since p.value ->> '$.last'}} || ' ago)'
+    WHEN p.json ->> '$.restarts' = 0 OR p.json ->> '$.last' IS NULL THEN CAST(p.json ->> '$.restarts' AS TEXT)
+    ELSE (p.json ->> '$.restarts') || ' (' || {{since p.json ->> '$.last'}} || ' ago)'
   END AS restarts_display -- restarts as kubectl prints it
-FROM object AS o, json_each(json_array((
+FROM object AS o, json_each((
   SELECT json_object(
     'ready', sidecars_ready + iif(started, containers_ready, 0),
     'containers', (
@@ -98,7 +99,8 @@ FROM object AS o, json_each(json_array((
   FROM (
     SELECT *, coalesce(iif(started, container_reason, NULL), init_reason,
       -- most pods never had a gate: the text says so faster than its conditions
-      CASE WHEN instr(o.value, 'SchedulingGated') > 0 AND EXISTS (SELECT * FROM json_each(o.value -> '$.status.conditions')
+      CASE WHEN o.value -> '$.status.conditions' GLOB '*SchedulingGated*' AND EXISTS (
+        SELECT * FROM json_each(o.value -> '$.status.conditions')
         WHERE value ->> '$.type' = 'PodScheduled' AND value ->> '$.reason' = 'SchedulingGated') THEN 'SchedulingGated' END,
       nullif(o.value ->> '$.status.reason', ''), o.value ->> '$.status.phase', '') AS reason
     FROM (
@@ -147,12 +149,12 @@ FROM object AS o, json_each(json_array((
             ELSE 'ExitCode:' || (s ->> '$.state.terminated.exitCode')
           END AS why
           FROM (SELECT key AS n, value AS s, coalesce(value ->> '$.state.waiting.reason', '') AS waits
-            FROM json_each(o.value -> '$.status.containerStatuses'))
+            FROM json_each(o.value -> '$.status.containerStatuses') LIMIT -1 OFFSET 0)
         )
       ) AS c
-    )
+    ) LIMIT -1 OFFSET 0
   )
-))) AS p;
+), '$.ready') AS p;
 
 CREATE VIEW pods AS
 SELECT l.namespace, l.name, r.ready, r.status, r.restarts, r.age, r.ip, r.node, r.nominated_node, r.readiness_gates,
