@@ -44,7 +44,11 @@ type Mirror struct {
 	owner        Owner
 	prefixes     []string
 	revision     atomic.Int64 // what the owner has seen; -1 before the first load
+	loaded       int64        // the number of rows that the last load read; guarded by the write lock
 }
+
+// mirrorBatch is the number of changes that a Mirror reads at once.
+const mirrorBatch = 1000
 
 // NewMirror reads nothing yet; the first Sync does.
 func NewMirror(source Source, owner Owner, prefixes ...string) *Mirror {
@@ -61,11 +65,12 @@ func (m *Mirror) Sync(ctx context.Context) error {
 	}
 	m.Lock()
 	defer m.Unlock()
-	if m.revision.Load() < 0 {
+	// Nobody may have asked for a long time. Then loading is cheaper than reading every other key's history.
+	if at := m.revision.Load(); at < 0 || want-at > mirrorBatch+m.loaded {
 		return m.load(ctx)
 	}
 	for at := m.revision.Load(); at < want; {
-		changes, err := m.source.Changes(ctx, at, 1000)
+		changes, err := m.source.Changes(ctx, at, mirrorBatch)
 		if sqlstore.CodeOf(err) == sqlstore.CodeCompacted {
 			return m.load(ctx)
 		}
@@ -90,6 +95,7 @@ func (m *Mirror) Sync(ctx context.Context) error {
 // load reads the ranges anew, all at one revision.
 func (m *Mirror) load(ctx context.Context) error {
 	m.owner.Reset()
+	m.loaded = 0
 	var revision int64
 	for _, prefix := range m.prefixes {
 		page, err := m.source.Range(ctx, sqlstore.Query{From: prefix, To: sqlstore.PrefixEnd(prefix), Revision: revision})
@@ -100,6 +106,7 @@ func (m *Mirror) load(ctx context.Context) error {
 		if revision == 0 {
 			revision = page.Revision
 		}
+		m.loaded += int64(len(page.Rows))
 		for i := range page.Rows {
 			m.owner.Put(&page.Rows[i])
 		}
