@@ -15,7 +15,7 @@ var tracks = []struct {
 	{"Scheduling and scaling", []int{14, 23}},
 	{"Networking and security", []int{24, 25, 15, 27}},
 	{"Inside the control plane", []int{10, 11, 12, 13, 26, 28, 16}},
-	{"Administration", []int{29, 30, 32, 34}},
+	{"Administration", []int{29, 30, 31, 32, 33, 34}},
 }
 
 const otherTrack = "Other lessons"

@@ -357,3 +357,18 @@
 - word: ReferenceGrant
   lesson: 34
   means: An object that lets objects in another namespace refer to those in its own
+- word: client certificate
+  lesson: 31
+  means: A signed statement of a user's name, groups and public key, which a client presents to the API server
+- word: certificate authority
+  lesson: 31
+  means: The key whose signature makes the cluster trust a certificate
+- word: CertificateSigningRequest
+  lesson: 31
+  means: An object that asks the cluster to sign a certificate, once someone approves it
+- word: encryption at rest
+  lesson: 33
+  means: Encrypting objects before they are stored, so that the database and its backups do not reveal them
+- word: key rotation
+  lesson: 33
+  means: Replacing an encryption key, and rewriting the data that the old one protects

@@ -1,0 +1,10 @@
+# request is the base64 of: openssl req -new -key ana.key -subj /CN=ana/O=developers
+apiVersion: certificates.k8s.io/v1
+kind: CertificateSigningRequest
+metadata:
+  name: ana
+spec:
+  signerName: kubernetes.io/kube-apiserver-client
+  usages: [client auth]
+  expirationSeconds: 2592000 # 30 days
+  request: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0KTUlIZU1JR0ZBZ0VBTUNNeEREQUtCZ05WQkFNTUEyRnVZVEVUTUJFR0ExVUVDZ3dLWkdWMlpXeHZjR1Z5Y3pCWgpNQk1HQnlxR1NNNDlBZ0VHQ0NxR1NNNDlBd0VIQTBJQUJCZjhXVzNFaVJ2U1pKS2FiT2RHUGxjUFI3bTRhRi9nCnhmMkYvTEgzT3J5MXV4aExCK08yaTV3blBNTmZYY0diNCtQMXV1aEM2VkNUUHBIbmV0RElud2VnQURBS0JnZ3EKaGtqT1BRUURBZ05JQURCRkFpRUErSXpaQUNrUitTc0Y1Y1kwTExqZVQ4R21aMFdzcVl3RmlnSWZxVXhrV2lvQwpJQzFuakFyZGs3NjZLakhrUjJnNkowS3ZRV0YzYm10UnpWYmhJSzJFRzczRwotLS0tLUVORCBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0K
