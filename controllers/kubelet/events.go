@@ -52,8 +52,8 @@ func (t *told) take() []reconcile.Write {
 	return out
 }
 
-// withoutSecrets hides the values of the pod's Secrets in a message, which may quote a command line or a probe's output.
-// Events are not encrypted at rest.
+// withoutSecrets hides the values of the pod's Secrets in a message, which may quote a command line or a probe's
+// output. Events are not encrypted at rest.
 func (k *Kubelet) withoutSecrets(pod *corev1.Pod, message string) string {
 	const shortest = 4 // a shorter value would match ordinary words
 	var values []string

@@ -38,7 +38,8 @@ REVISION_OR_TIME is ` + moments + `.`,
 		},
 	}
 	dataDir(c, &dir)
-	c.Flags().StringVar(&keys, "encryption-provider-config", "", "EncryptionConfiguration file, to read encrypted Secrets")
+	c.Flags().StringVar(&keys, "encryption-provider-config", "",
+		"EncryptionConfiguration file, to read encrypted Secrets")
 	return takesMoments(c)
 }
 

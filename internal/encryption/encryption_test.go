@@ -65,7 +65,8 @@ func TestEveryProviderRoundTrips(t *testing.T) {
 				t.Errorf("%s: deterministic is %v, but equal rows is %v", kind, deterministic, same)
 			}
 			row, prefix := ParseRow(stored), "k8s:enc:"+kind+`:v1:a:"b:`
-			if row.Prefix() != prefix || row.Keys != 1 || row.Metadata.Labels["a"] != "b" || row.Metadata.Annotations != nil {
+			if row.Prefix() != prefix || row.Keys != 1 || row.Metadata.Labels["a"] != "b" ||
+				row.Metadata.Annotations != nil {
 				t.Errorf("%s: stored %s", kind, stored)
 			}
 			if value, _ := EtcdValue(stored); !bytes.HasPrefix(value, []byte(prefix)) {
@@ -95,7 +96,7 @@ func TestDecryptReportsStaleAndUnreadableRows(t *testing.T) {
 		{keysOf(t, wrong, key1), encrypted, true, ""},
 		{keysOf(t, key1), []byte(plain), false, "default/db is unencrypted, which requires the identity provider"},
 		{nil, encrypted, false, `aescbc key "key1", but the server was started without --encryption-provider-config`},
-		{keysOf(t, key2, identity), encrypted, false, `aescbc key "key1", but the encryption configuration does not list`},
+		{keysOf(t, key2, identity), encrypted, false, `aescbc key "key1", but the encryption configuration does not`},
 		{keysOf(t, wrong), encrypted, false, `aescbc key "key1", but the configured key of that name does not decrypt`},
 	} {
 		got, stale, err := c.keys.Decrypt(storageKey, c.stored)
@@ -127,7 +128,7 @@ func TestParseNamesTheProblemButNoKey(t *testing.T) {
 		`unknown field "rot13"`:                  file("{rot13: {}}"),
 		"more than one provider":                 file("{identity: {}, " + key[1:]),
 		"keys[0].secret":                         file("{secretbox: {keys: [{name: a, secret: c2hvcnQ=}]}}"),
-		"base64":                                 file("{aescbc: {keys: [{name: a, secret: <BASE 64 ENCODED SECRET>}]}}"),
+		"base64":                                 file("{aescbc: {keys: [{name: a, secret: <YOUR KEY>}]}}"),
 		"providers: Required":                    file(),
 		"kind EncryptionConfiguration":           "",
 	} {

@@ -127,7 +127,7 @@ func writeSecrets(t *testing.T, c *Cluster, between func(*rand.Rand)) (values []
 		name := fmt.Sprint("s", i)
 		s, err := secrets.Create(ctx, &corev1.Secret{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Finalizers: []string{"example.com/keep"},
-				Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: `{"stringData":{"a":"` + value() + `"}}`}},
+				Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: `{"a":"` + value() + `"}`}},
 			StringData: map[string]string{"a": value()},
 		}, metav1.CreateOptions{})
 		must(t, err)
@@ -142,8 +142,8 @@ func writeSecrets(t *testing.T, c *Cluster, between func(*rand.Rand)) (values []
 	awaitRow(t, c, `SELECT 1 FROM live WHERE key = '/registry/serviceaccounts/default/default'`)
 	applyYAML(t, client, "secrets/token", "kind: Secret\ntype: kubernetes.io/service-account-token\n"+
 		"metadata: {annotations: {kubernetes.io/service-account.name: default}}")
-	applyYAML(t, client, "secrets/pod", fmt.Sprintf("kind: Secret\nstringData: {file: %s, log: %s, probe: %s, argument: %s}",
-		value(), value(), value(), value()))
+	applyYAML(t, client, "secrets/pod", fmt.Sprintf(
+		"kind: Secret\nstringData: {file: %s, log: %s, probe: %s, argument: %s}", value(), value(), value(), value()))
 	log := values[len(values)-3]
 	applyYAML(t, client, "pods/leaky", leakyPod)
 	for _, query := range []string{
@@ -188,8 +188,8 @@ func TestNoSecretValueReachesAnyMembersFiles(t *testing.T) {
 	})
 	for _, c := range members {
 		awaitRow(t, c, `SELECT 1 FROM kv WHERE value LIKE '%"VolumeNotSaved"%'`)
-		if s, err := clientOf(t, c).CoreV1().Secrets("default").Get(t.Context(), "s0", metav1.GetOptions{}); err != nil ||
-			string(s.Data["a"]) != values[1] {
+		s, err := clientOf(t, c).CoreV1().Secrets("default").Get(t.Context(), "s0", metav1.GetOptions{})
+		if err != nil || string(s.Data["a"]) != values[1] {
 			t.Errorf("got %v, error %v", s, err)
 		}
 		if found := leaked(t, c.DataDir(), values); found != nil { // with the WAL
