@@ -23,12 +23,13 @@ var allowed = strings.Fields(`
 
 // Packages that can reach the host, with the names in them that cannot.
 var restricted = map[string]string{
-	"context":      `Background|Context|WithCancel|WithValue|CancelFunc|Canceled`,
-	"crypto/tls":   `ConnectionState`,
-	"math/rand/v2": `New|NewPCG|PCG|Rand`,
-	"net":          `Addr|Conn|Err.*|(Split|Join)HostPort|TCPAddr.*`,
-	"net/http":     `Err.*|Handler|Header|Method.*|NoBody|(Read)?(Request|Response)|ResponseWriter|Status.*|TimeFormat`,
-	"time":         `ANSIC|RFC.*|Date.*|Duration|Hour|Minute|.*[sS]econd|January|Parse.*|Time(Only)?|UTC|Unix`,
+	"context":       `Background|Context|WithCancel|WithValue|CancelFunc|Canceled`,
+	"crypto/tls":    `ConnectionState`,
+	"math/rand/v2":  `New|NewPCG|PCG|Rand`,
+	"net":           `Addr|Conn|Err.*|(Split|Join)HostPort|TCPAddr.*`,
+	"net/http":      `Err.*|Handler|Header|Method.*|NoBody|(Read)?(Request|Response)|ResponseWriter|Status.*|TimeFormat`,
+	"net/textproto": `MIMEHeader`,
+	"time":          `ANSIC|RFC.*|Date.*|Duration|Hour|Minute|.*[sS]econd|January|Parse.*|Time(Only)?|UTC|Unix`,
 }
 
 // hostAccess returns the imports and names in a file that are not known to be harmless.
