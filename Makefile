@@ -121,7 +121,7 @@ lifecycle: bin/kuberow $(KUBECTL) ## Test kuberow down, address ranges and engin
 golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## Record the kubectl transcripts again; review the diff before you commit it
 	$(E2E_ALL) go test -count=1 -run 'TestTranscripts$$' ./golden -update
 
-drills: ## Solve 100 seeded drills, and one with every fault
+drills: ## Solve seeded drills of both levels, and other combinations of faults
 	go test -tags drills -vet=off -count=1 -timeout 30m ./internal/drill -seeds 100
 
 quick: ## Run only the tests that need no other program

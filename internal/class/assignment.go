@@ -44,13 +44,13 @@ type assignment struct {
 // safeName can be a file name, a command's argument and part of a shell prompt.
 var safeName = regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,63}$`)
 
-// builtIn returns the assignment that a lesson's number, a lab's name or drill:SEED stands for, or nil.
+// builtIn returns the assignment that a lesson's number, a lab's name or [admin-]drill:SEED stands for, or nil.
 func builtIn(text string) *assignment {
 	if number, err := strconv.Atoi(text); err == nil {
 		return &assignment{Kind: workspace.Lesson, Name: strconv.Itoa(number)}
 	}
-	if seed, ok := strings.CutPrefix(text, "drill:"); ok {
-		return &assignment{Kind: workspace.Drill, Name: seed}
+	if kind, seed, ok := strings.Cut(text, ":"); ok && workspace.Kind(kind).IsDrill() {
+		return &assignment{Kind: workspace.Kind(kind), Name: seed}
 	}
 	if slices.Contains(lab.Names(), text) {
 		return &assignment{Kind: workspace.Lab, Name: text}
@@ -65,7 +65,7 @@ func parseAssignment(ctx context.Context, text string) (*assignment, error) {
 	}
 	source, err := readSource(text)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("expected a lesson's number, a lab (%s), drill:SEED, a folder or a zip file",
+		err = fmt.Errorf("expected a lesson's number, a lab (%s), drill:SEED, admin-drill:SEED, a folder or a zip file",
 			strings.Join(lab.Names(), ", "))
 	}
 	var a *assignment
@@ -154,6 +154,9 @@ func (a *assignment) read(ctx context.Context, from string) (err error) {
 		a.Title = "Playground"
 	case workspace.Drill:
 		a.Title, a.grader = "Drill "+a.Name, lab.FromRubric(drill.Rubric(drill.Options{Seed: a.Name}.Name()))
+	case workspace.AdminDrill:
+		a.Title = "Administration drill " + a.Name
+		a.grader = lab.FromRubric(drill.Rubric(drill.Options{Seed: a.Name, Admin: true}.Name()))
 	case workspace.Lesson:
 		l, err := exercise.OpenLesson(ctx, from)
 		if err != nil {

@@ -189,12 +189,13 @@ func TestOwnWorkIsAssigned(t *testing.T) {
 	ownLab, ownLesson := filepath.Join(dir, "my lab"), filepath.Join(dir, "week-3")
 	check(t, lab.New(ownLab))
 	check(t, lesson.Create(ownLesson))
-	h := newHub(t, ownLab, ownLesson, "02", "2", "drill:7")
+	h := newHub(t, ownLab, ownLesson, "02", "2", "drill:7", "admin-drill:7")
 	var got []string
 	for _, a := range h.assignments {
 		got = append(got, string(a.Kind)+" "+a.Name)
 	}
-	if want := "[playground playground lab my-lab lesson week-3 lesson 2 drill 7]"; fmt.Sprint(got) != want {
+	want := "[playground playground lab my-lab lesson week-3 lesson 2 drill 7 admin-drill 7]"
+	if fmt.Sprint(got) != want {
 		t.Fatalf("got %v, want %s", got, want)
 	}
 	handout := h.assignments[1].handout

@@ -14,7 +14,7 @@ CREATE TABLE class (
 -- Work that the teacher has assigned. The playground is the first.
 CREATE TABLE assignment (
   id     INTEGER PRIMARY KEY,
-  kind   TEXT NOT NULL,              -- lesson, lab, drill or playground
+  kind   TEXT NOT NULL,              -- lesson, lab, drill, admin-drill or playground
   name   TEXT NOT NULL,              -- a lesson's number, a drill's seed, or the name of a lab or folder
   open   INTEGER NOT NULL DEFAULT 1, -- whether students can work on it and submit it
   source BLOB,                       -- the teacher's own lesson or lab, as a zip file

@@ -24,10 +24,14 @@ func drillCommand() *cobra.Command {
 open a shell in which you repair it. When requests succeed again, the drill
 shows each write that broke the shop beside your fix.
 
+With --level admin, the cluster itself is broken: a kubelet, the control plane
+or DNS. You repair it with kubectl and kuberow ssh.
+
 The same seed gives everyone the same drill. NUMBER is short for --seed NUMBER.
 Drills need no Docker, kubectl or network, and do not touch your other clusters.`,
-		Example: "  kuberow drill\n  kuberow drill --faults 1\n  kuberow drill --seed week-3",
-		Args:    func(c *cobra.Command, args []string) error { return parseDrillArgs(c, args, &o) },
+		Example: "  kuberow drill\n  kuberow drill --faults 1\n  kuberow drill --seed week-3\n" +
+			"  kuberow drill --level admin",
+		Args: func(c *cobra.Command, args []string) error { return parseDrillArgs(c, args, &o) },
 		RunE: func(c *cobra.Command, _ []string) error {
 			if play.Inside() {
 				nested := Usage("type exit to leave this shell before starting a drill")
@@ -45,11 +49,35 @@ Drills need no Docker, kubectl or network, and do not touch your other clusters.
 	}
 	c.Flags().StringVar(&o.Seed, "seed", "", "Number or word that selects the faults (default: random)")
 	c.Flags().IntVar(&o.Faults, "faults", 0, "Number of faults, from 1 to 3 (default: set by the seed)")
+	levelFlag(c, &o)
 	c.AddCommand(control(play.Drill, play.Check, "Send requests, and exit with 1 if one fails"),
 		submitCommand(play.Drill, "SEED"),
 		control(play.Drill, play.Hint, "Show the next hint"),
 		control(play.Drill, play.Solution, "Give up, and show the faults and their fixes", "give-up"))
 	return c
+}
+
+// drillLevel is the value of --level.
+type drillLevel struct{ *drill.Options }
+
+func levelFlag(c *cobra.Command, o *drill.Options) {
+	c.Flags().Var(drillLevel{o}, "level", "What is broken: app (the shop's objects) or admin (the cluster)")
+}
+
+func (l drillLevel) Type() string { return "string" }
+
+func (l drillLevel) String() string {
+	if l.Admin {
+		return "admin"
+	}
+	return "app"
+}
+
+func (l drillLevel) Set(value string) error {
+	if l.Admin = value == "admin"; !l.Admin && value != "app" {
+		return errors.New("use app or admin")
+	}
+	return nil
 }
 
 func parseDrillArgs(c *cobra.Command, args []string, o *drill.Options) error {

@@ -28,7 +28,8 @@ func labGrade() *cobra.Command {
 by the contents of their files, and every skipped file is listed. The exit status is 1 if the lab's
 grading query fails or times out.
 ` + whichLab + `
-It can also be lesson-N for a built-in lesson, your own lesson, or drill-SEED.`,
+It can also be lesson-N for a built-in lesson, your own lesson, drill-SEED or
+admin-drill-SEED.`,
 		Example: `  kuberow lab grade repair submissions.zip --roster gradebook.csv
   kuberow lab grade repair monday/ --csv > monday.csv
   kuberow lab grade repair monday/ada.handin

@@ -20,13 +20,14 @@ import (
 // submitCommand returns the submit command of lessons or drills.
 func submitCommand(exercise play.Exercise, argument string) *cobra.Command {
 	var student string
+	var level drill.Options
 	c := &cobra.Command{
 		Use: "submit [" + argument + "]", Short: "Write a submission file for your teacher", Args: cobra.MaximumNArgs(1),
 		Long: fmt.Sprintf(`Write a file with the cluster's history and your result, for kuberow lab grade.
 In a %[1]s's shell, it has that %[1]s, solved or not. Elsewhere, it has the
 %[1]s that you name, or the one that you solved last.`, exercise),
 		RunE: func(c *cobra.Command, args []string) error {
-			work, dir, err := findWork(c, exercise, args)
+			work, dir, err := findWork(c, exercise, args, level.Admin)
 			if err == nil && work == nil {
 				return nil
 			}
@@ -44,11 +45,14 @@ In a %[1]s's shell, it has that %[1]s, solved or not. Elsewhere, it has the
 		},
 	}
 	c.Flags().StringVar(&student, "student", "", "Your full name or email address, as your teacher knows it")
+	if exercise == play.Drill {
+		levelFlag(c, &level)
+	}
 	return c
 }
 
 // findWork returns what to submit, and the directory for the file. It returns no work if a class hub took it.
-func findWork(c *cobra.Command, exercise play.Exercise, args []string) (*receipt.Work, string, error) {
+func findWork(c *cobra.Command, exercise play.Exercise, args []string, admin bool) (*receipt.Work, string, error) {
 	if play.Inside() {
 		if len(args) > 0 {
 			return nil, "", Usage("type exit to leave this shell before submitting %s", args[0])
@@ -67,7 +71,7 @@ func findWork(c *cobra.Command, exercise play.Exercise, args []string) (*receipt
 	switch {
 	case name == "":
 	case exercise == play.Drill:
-		name = drill.Options{Seed: name}.Name()
+		name = drill.Options{Seed: name, Admin: admin}.Name()
 	default:
 		all, err := lesson.All()
 		if err != nil {
@@ -83,7 +87,8 @@ func findWork(c *cobra.Command, exercise play.Exercise, args []string) (*receipt
 	return work, "", err
 }
 
-// openToGrade opens a lab, a teacher's lesson, lesson-N or drill-SEED. A folder of submissions may have such a name.
+// openToGrade opens a lab, a teacher's lesson, lesson-N or [admin-]drill-SEED. A folder of submissions may have such a
+// name.
 func openToGrade(ctx context.Context, from string) (*lab.Lab, error) {
 	l, labErr := lab.Open(ctx, from)
 	if labErr == nil {
@@ -103,7 +108,8 @@ func openToGrade(ctx context.Context, from string) (*lab.Lab, error) {
 		if err != nil {
 			return nil, err
 		}
-	case strings.HasPrefix(from, "drill-") && !strings.ContainsAny(from, `/\`) && !strings.HasSuffix(from, ".zip"):
+	case strings.HasPrefix(strings.TrimPrefix(from, "admin-"), "drill-") &&
+		!strings.ContainsAny(from, `/\`) && !strings.HasSuffix(from, ".zip"):
 		return lab.FromRubric(drill.Rubric(from)), nil
 	default:
 		return nil, labErr

@@ -19,6 +19,7 @@ import (
 type snapshot struct {
 	revision int64
 	objects  map[string][]byte // by key
+	nodes    map[string]nodeFiles
 }
 
 // A write is a row of kv that a client, not a controller, wrote.
@@ -53,10 +54,12 @@ func (d *drill) snapshot(ctx context.Context) (snapshot, error) {
 	for _, row := range rows {
 		s.objects[row.Key] = row.Value
 	}
-	return s, nil
+	s.nodes, err = d.readNodes(ctx)
+	return s, err
 }
 
-// changesSince returns what clients have changed, oldest first. An experiment that was undone leaves no change.
+// changesSince returns what clients have changed: nodes' files, and then objects, oldest first. An experiment that was
+// undone leaves no change.
 func (d *drill) changesSince(ctx context.Context, s snapshot) (changes []change, err error) {
 	var writes []write
 	err = d.desk.Database().SelectContext(ctx, &writes, `
@@ -68,6 +71,11 @@ func (d *drill) changesSince(ctx context.Context, s snapshot) (changes []change,
 	if err != nil {
 		return nil, fmt.Errorf("read the cluster's history: %w", err)
 	}
+	nodes, err := d.readNodes(ctx)
+	if err != nil {
+		return nil, err
+	}
+	changes = fileChanges(s.nodes, nodes)
 	byKey := map[string][]write{}
 	for _, w := range writes {
 		byKey[w.Key] = append(byKey[w.Key], w)
@@ -149,6 +157,9 @@ func (c change) closeness(i *incident) (score int) {
 	if slices.ContainsFunc(i.Related, func(r ref) bool { return r.includes(c.object) }) {
 		score = len("spec.template.spec.containers") // beats a field that shares little more than the pod template
 	}
+	if c.isOnNode() && strings.HasPrefix(c.by.Key, i.Node+":") {
+		score = 1
+	}
 	for _, broke := range i.changes {
 		if c.by.Key == broke.by.Key {
 			score = max(score, 1+commonPrefix(c.Path, broke.Path))
@@ -192,6 +203,9 @@ func (i *incident) overwrittenBy(changes []change) bool {
 func (i *incident) undoneBy(changes []change) bool {
 	for _, broke := range i.changes {
 		undoes := func(c change) bool {
+			if broke.isOnNode() && broke.Path == "" { // the file was created or deleted
+				return c.by.Key == broke.by.Key && c.Path == ""
+			}
 			if i.Create != nil {
 				return c.by.Key == broke.by.Key && c.by.Value == nil
 			}

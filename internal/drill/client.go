@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"encoding/json"
@@ -37,7 +38,7 @@ func (r ref) includes(object ref) bool {
 }
 
 // collection returns the API path of one of the kinds that drills write.
-func collection(kind string) string {
+func collection(namespace, kind string) string {
 	resource, _ := meta.UnsafeGuessKindToResource(schema.GroupVersionKind{Kind: kind})
 	prefix := "/api/v1"
 	switch kind {
@@ -50,11 +51,14 @@ func collection(kind string) string {
 	case "Role", "RoleBinding":
 		prefix = "/apis/rbac.authorization.k8s.io/v1"
 	}
-	return path.Join(prefix, "namespaces/default", resource.Resource)
+	return path.Join(prefix, "namespaces", cmp.Or(namespace, metav1.NamespaceDefault), resource.Resource)
 }
 
 // client makes the drill's own API requests. It does not run kubectl, whose writes the history attributes to "you".
-type client struct{ api *rest.RESTClient }
+type client struct {
+	api    *rest.RESTClient
+	config *rest.Config
+}
 
 func newClient(kubeconfig string) (client, error) {
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
@@ -65,7 +69,7 @@ func newClient(kubeconfig string) (client, error) {
 	config.WarningHandler = rest.NoWarnings{} // a warning would reveal the fault
 	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
 	api, err := rest.UnversionedRESTClientFor(config)
-	return client{api}, err
+	return client{api, config}, err
 }
 
 func (c client) installShop(ctx context.Context) error {
@@ -74,7 +78,7 @@ func (c client) installShop(ctx context.Context) error {
 		if err := yaml.Unmarshal([]byte(manifest), &header); err != nil {
 			return err
 		}
-		request := c.api.Post().AbsPath(collection(header.Kind)).SetHeader("Content-Type", "application/yaml")
+		request := c.api.Post().AbsPath(collection("", header.Kind)).SetHeader("Content-Type", "application/yaml")
 		if err := request.Body([]byte(manifest)).Do(ctx).Error(); err != nil {
 			return err
 		}
@@ -85,16 +89,17 @@ func (c client) installShop(ctx context.Context) error {
 // inject writes a fault to one of its objects.
 func (c client) inject(ctx context.Context, f fault, object ref) error {
 	kind, name := object.split()
+	url := collection(f.Namespace, kind)
 	if f.Create != nil {
 		body := maps.Clone(f.Create)
 		body["metadata"] = metav1.ObjectMeta{Name: name}
-		return send(ctx, c.api.Post().AbsPath(collection(kind)).SetHeader("Content-Type", "application/json"), body)
+		return send(ctx, c.api.Post().AbsPath(url).SetHeader("Content-Type", "application/json"), body)
 	}
 	var patch []map[string]any
 	for _, pointer := range slices.Sorted(maps.Keys(f.Set)) {
 		patch = append(patch, map[string]any{"op": "add", "path": pointer, "value": f.Set[pointer]})
 	}
-	return send(ctx, c.api.Patch(types.JSONPatchType).AbsPath(collection(kind), name), patch)
+	return send(ctx, c.api.Patch(types.JSONPatchType).AbsPath(url, name), patch)
 }
 
 func send(ctx context.Context, request *rest.Request, body any) error {
@@ -106,5 +111,5 @@ func send(ctx context.Context, request *rest.Request, body any) error {
 }
 
 func (c client) deletePods(ctx context.Context, app string) error {
-	return c.api.Delete().AbsPath(collection("Pod")).Param("labelSelector", "app="+app).Do(ctx).Error()
+	return c.api.Delete().AbsPath(collection("", "Pod")).Param("labelSelector", "app="+app).Do(ctx).Error()
 }

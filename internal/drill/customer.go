@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"time"
 
-	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"kuberow/internal/network/gateway"
@@ -36,8 +35,8 @@ func (s symptom) Error() string { return string(s) }
 
 // check requests the home page as a customer would. It returns nil if the shop works, a [symptom] if it does not, and
 // any other error if it could not find out.
-func (c client) check(ctx context.Context) error {
-	proxy, err := c.proxyURL(ctx)
+func (d *drill) check(ctx context.Context) error {
+	proxy, err := d.proxyURL(ctx)
 	for i := 0; err == nil && i < requestsPerCheck; i++ {
 		err = getHomePage(ctx, proxy)
 	}
@@ -48,13 +47,15 @@ func (c client) check(ctx context.Context) error {
 }
 
 // proxyURL returns a loopback URL of the Ingress proxy. Any Ingress will do, because the Host header selects the rule.
-func (c client) proxyURL(ctx context.Context) (string, error) {
-	var list networkingv1.IngressList
-	if err := c.api.Get().AbsPath("/apis/networking.k8s.io/v1/ingresses").Do(ctx).Into(&list); err != nil {
+// It does not use the Kubernetes API, which may be down.
+func (d *drill) proxyURL(ctx context.Context) (string, error) {
+	var ingresses []struct{ Namespace, Name string }
+	err := d.desk.Database().SelectContext(ctx, &ingresses, `SELECT namespace, name FROM ingresses ORDER BY 1, 2`)
+	if err != nil {
 		return "", fmt.Errorf("list Ingresses: %w", err)
 	}
-	for _, ingress := range list.Items {
-		body, err := c.api.Post().AbsPath(server.URLsPath).
+	for _, ingress := range ingresses {
+		body, err := d.api.Post().AbsPath(server.URLsPath).
 			Param("namespace", ingress.Namespace).Param("ingress", ingress.Name).DoRaw(ctx)
 		if apierrors.IsBadRequest(err) || apierrors.IsNotFound(err) { // the proxy does not serve this one
 			continue

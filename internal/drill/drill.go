@@ -3,12 +3,14 @@
 // A drill installs a shop (shop.yaml), waits until it works, and injects the faults that a seed selects (faults.yaml).
 // Only requests decide whether it is solved (customer.go), so any repair counts. The cluster's history (changes.go)
 // serves to select hints and to show each fault beside its fix (review.go). session.go runs the student's shell.
+// The admin level has its own faults (admin.yaml), most of which change a node (nodes.go).
 package drill
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"kuberow/internal/server"
@@ -23,6 +25,7 @@ const (
 // A drill is a cluster that runs the shop.
 type drill struct {
 	client
+	admin     bool
 	desk      *play.Desk
 	incidents []*incident
 	broken    snapshot // the cluster as the student received it
@@ -36,22 +39,27 @@ type incident struct {
 }
 
 // open starts a cluster with a working shop. The caller must close the desk.
-func open(ctx context.Context, dir string) (*drill, error) {
-	desk, err := openDesk(ctx, dir)
+func open(ctx context.Context, o Options) (*drill, error) {
+	desk, err := openDesk(ctx, o)
 	if err != nil {
 		return nil, err
 	}
-	d := &drill{desk: desk}
+	d := &drill{admin: o.Admin, desk: desk}
 	if err := d.startShop(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the shop: %w", err), desk.Close())
 	}
 	return d, nil
 }
 
-func openDesk(ctx context.Context, dir string) (*play.Desk, error) {
+func openDesk(ctx context.Context, o Options) (*play.Desk, error) {
 	return play.Open(ctx, play.Options{
-		Dir: dir, PodSimulation: server.SimulateFull,
-		Config: func(c *server.Config) { c.UnsafeNoFsync, c.KeepStopped = dir == "", true }, // "" is deleted on exit
+		Dir: o.Dir, PodSimulation: server.SimulateFull, SystemPods: o.Admin,
+		Config: func(c *server.Config) {
+			c.UnsafeNoFsync, c.KeepStopped = o.Dir == "", true // "" is deleted on exit
+			if o.Admin {
+				c.Nodes = 1
+			}
+		},
 	})
 }
 
@@ -70,6 +78,21 @@ func (d *drill) startShop(ctx context.Context) (err error) {
 
 // breakShop injects faults, and returns once no pod from before them can serve a request.
 func (d *drill) breakShop(ctx context.Context, faults []fault) (err error) {
+	if d.admin { // each fault needs the components that those before it break
+		for _, f := range slices.Backward(faults) {
+			if err := d.injectAll(ctx, f); err != nil {
+				return err
+			}
+		}
+		slices.Reverse(d.incidents)
+	} else if err := d.injectAll(ctx, faults...); err != nil {
+		return err
+	}
+	d.broken, err = d.snapshot(ctx)
+	return err
+}
+
+func (d *drill) injectAll(ctx context.Context, faults ...fault) error {
 	for _, f := range faults {
 		if err := d.addIncident(ctx, f); err != nil {
 			return fmt.Errorf("inject fault %s: %w", f.Name, err)
@@ -83,11 +106,7 @@ func (d *drill) breakShop(ctx context.Context, faults []fault) (err error) {
 			return fmt.Errorf("replace the %s pods: %w", f.Restart, err)
 		}
 	}
-	if err := retry(ctx, setupTimeout, d.oldPodsGone); err != nil {
-		return err
-	}
-	d.broken, err = d.snapshot(ctx)
-	return err
+	return retry(ctx, setupTimeout, d.oldPodsGone)
 }
 
 func (d *drill) addIncident(ctx context.Context, f fault) error {
@@ -97,6 +116,11 @@ func (d *drill) addIncident(ctx context.Context, f fault) error {
 	}
 	for _, object := range f.Objects {
 		if err := d.inject(ctx, f, object); err != nil {
+			return err
+		}
+	}
+	if f.Node != "" {
+		if err := d.injectOnNode(ctx, f); err != nil {
 			return err
 		}
 	}
@@ -113,7 +137,8 @@ func (d *drill) oldPodsGone(ctx context.Context) error {
 		return err
 	}
 	var terminating int
-	err := d.desk.Database().GetContext(ctx, &terminating, `SELECT count(*) FROM pods WHERE status = 'Terminating'`)
+	err := d.desk.Database().GetContext(ctx, &terminating, `SELECT count(*) FROM pods
+		WHERE status = 'Terminating' AND node NOT IN (SELECT name FROM nodes WHERE status = 'NotReady')`)
 	if err == nil && terminating > 0 {
 		return errors.New("the old pods are still terminating")
 	}

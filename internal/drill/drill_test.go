@@ -27,7 +27,7 @@ func must(t *testing.T, err error) {
 // faultsNamed returns all faults if there are no names.
 func faultsNamed(t *testing.T, names ...string) []fault {
 	t.Helper()
-	all, err := loadFaults()
+	all, err := loadFaults(false)
 	must(t, err)
 	return slices.DeleteFunc(all, func(f fault) bool { return names != nil && !slices.Contains(names, f.Name) })
 }
@@ -47,8 +47,13 @@ type student struct {
 
 func start(t *testing.T, faults ...fault) student {
 	t.Helper()
+	return startWith(t, Options{}, faults...)
+}
+
+func startWith(t *testing.T, o Options, faults ...fault) student {
+	t.Helper()
 	t.Parallel()
-	d, err := open(t.Context(), "")
+	d, err := open(t.Context(), o)
 	must(t, err)
 	t.Cleanup(func() { must(t, d.desk.Close()) })
 	must(t, d.breakShop(t.Context(), faults))

@@ -17,7 +17,10 @@ const MaxFaults = 3
 //go:embed faults.yaml
 var faultsYAML []byte
 
-// A fault is one way to break the shop. It has either Set or Create.
+//go:embed admin.yaml
+var adminYAML []byte
+
+// A fault is one way to break the shop. It has Set, Create or Run.
 type fault struct {
 	Name    string
 	Topic   string         // a drill has at most one fault per topic
@@ -28,11 +31,20 @@ type fault struct {
 	Related []ref          // other objects, or whole kinds, in which a student could fix it
 	Hints   []string
 	Cause   string
-	Fix     string // a kubectl command
+	Fix     string // a command
+
+	Namespace string // of the objects, if it is not default
+	Node, Run string // a script, and where to run it
+	Until     string // a query that returns a row once the script has had its effect
 }
 
-func loadFaults() (all []fault, err error) {
-	if err := yaml.UnmarshalStrict(faultsYAML, &all); err != nil {
+// loadFaults returns the faults of one level. The levels share none, so adding to one leaves the other's seeds alone.
+func loadFaults(admin bool) (all []fault, err error) {
+	text := faultsYAML
+	if admin {
+		text = adminYAML
+	}
+	if err := yaml.UnmarshalStrict(text, &all); err != nil {
 		return nil, fmt.Errorf("read the drill's faults: %w", err)
 	}
 	return all, nil
@@ -60,7 +72,7 @@ func choose(all []fault, seed string, count int) []fault {
 // solution returns the commands that repair the fault.
 func (f fault) solution() []string {
 	switch {
-	case f.Restart == "":
+	case f.Restart == "" || f.Node != "": // the latter leave no pods to replace
 		return []string{f.Fix}
 	case f.Topic == "Admission": // any ReplicaSet may have been rejected since, and be backing off
 		return []string{f.Fix, "kubectl rollout restart deployment"}

@@ -1,6 +1,8 @@
 package drill
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"strconv"
 	"strings"
 	"testing"
@@ -19,8 +21,28 @@ func TestSeedsAreStable(t *testing.T) {
 	}
 }
 
+// The digest was computed with the code and the faults of commit d44d064, which had only one level.
+func TestReleasedSeedsKeepTheirFaults(t *testing.T) {
+	all, selected := faultsNamed(t), ""
+	for seed := range 1000 {
+		for count := range MaxFaults + 1 {
+			selected += namesOf(choose(all, strconv.Itoa(seed), count)) + "\n"
+		}
+	}
+	const want = "470d634cc3e25ede103034c193221dae3d86b3fbc1aa5287269c38677dbb6428"
+	if got := fmt.Sprintf("%x", sha256.Sum256([]byte(selected))); got != want {
+		t.Errorf("the seeds select other faults: the digest is %s", got)
+	}
+}
+
 func TestSeedsReachEveryFault(t *testing.T) {
-	all, seen := faultsNamed(t), map[string]bool{}
+	wantAllReached(t, faultsNamed(t), 20)
+	wantAllReached(t, adminFaults(t), 8)
+}
+
+func wantAllReached(t *testing.T, all []fault, atLeast int) {
+	t.Helper()
+	seen := map[string]bool{}
 	for seed := range 500 {
 		faults, topics := choose(all, strconv.Itoa(seed), 0), map[string]bool{}
 		for _, f := range faults {
@@ -30,7 +52,7 @@ func TestSeedsReachEveryFault(t *testing.T) {
 			t.Errorf("seed %d selects %q", seed, namesOf(faults))
 		}
 	}
-	if len(seen) != len(all) || len(all) < 20 {
+	if len(seen) != len(all) || len(all) < atLeast {
 		t.Errorf("the seeds reach %d of %d faults", len(seen), len(all))
 	}
 }

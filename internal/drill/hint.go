@@ -2,6 +2,9 @@ package drill
 
 import "slices"
 
+const nodeHint = "A kubelet reads its files only at `systemctl restart kubelet`, and a changed unit needs " +
+	"`systemctl daemon-reload` first. "
+
 const lastHint = "Pods read their environment only at startup, and failed pods are retried with a growing delay. " +
 	"`kubectl rollout restart deployment` replaces them now. Check your own changes too, with `kuberow history`.\n\n" +
 	"There are no more hints. To give up, run `kuberow drill solution`."
@@ -20,7 +23,9 @@ func (d *drill) nextHint(changes []change) string {
 		}
 	}
 	remaining := slices.Concat(untouched, attempted)
-	if len(remaining) == 0 {
+	if len(remaining) == 0 && d.admin {
+		return nodeHint + lastHint
+	} else if len(remaining) == 0 {
 		return lastHint
 	}
 	i, label := remaining[0], "**Hint:** "

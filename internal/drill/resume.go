@@ -19,6 +19,7 @@ type savedDrill struct {
 	GaveUp    bool
 	Revision  int64
 	Objects   map[string][]byte
+	Nodes     map[string]nodeFiles
 	Incidents []savedIncident
 }
 
@@ -41,6 +42,7 @@ func (s *session) save() error {
 		return nil
 	}
 	saved := savedDrill{Started: s.started, GaveUp: s.gaveUp, Revision: s.broken.revision, Objects: s.broken.objects}
+	saved.Nodes = s.broken.nodes
 	for _, i := range s.incidents {
 		one := savedIncident{Hints: i.hintsShown}
 		for _, c := range i.changes {
@@ -72,7 +74,7 @@ func resume(ctx context.Context, o Options, faults []fault) (*session, error) {
 	if len(saved.Incidents) != len(faults) {
 		return nil, errors.New("the saved drill has other faults than its seed")
 	}
-	d := &drill{broken: snapshot{saved.Revision, saved.Objects}}
+	d := &drill{admin: o.Admin, broken: snapshot{saved.Revision, saved.Objects, saved.Nodes}}
 	for n, one := range saved.Incidents {
 		i := &incident{fault: faults[n], hintsShown: one.Hints}
 		for _, c := range one.Changes {
@@ -80,7 +82,7 @@ func resume(ctx context.Context, o Options, faults []fault) (*session, error) {
 		}
 		d.incidents = append(d.incidents, i)
 	}
-	if d.desk, err = openDesk(ctx, o.Dir); err != nil {
+	if d.desk, err = openDesk(ctx, o); err != nil {
 		return nil, err
 	}
 	if d.client, err = newClient(d.desk.Cluster().Kubeconfig()); err != nil {

@@ -29,7 +29,9 @@ func (d *drill) review(on screen.Screen, changes []change) string {
 	columns := (widthOf(on) - len([]rune(divider))) / 2
 	for n, i := range d.incidents {
 		left, right := listChanges(i.changes, columns), listChanges(fixes[i], columns)
-		if len(right) == 0 {
+		if len(right) == 0 && i.Node != "" {
+			right = wrap("No change to this file", columns)
+		} else if len(right) == 0 {
 			right = wrap("No change to this object", columns)
 		}
 		b.WriteString(heading(on, n, i))
@@ -44,7 +46,11 @@ func (d *drill) review(on screen.Screen, changes []change) string {
 		b.WriteString("\n")
 	}
 	if others := listChanges(fixes[nil], widthOf(on)); len(others) > 0 {
-		fmt.Fprintf(&b, "%s\n%s\n\n", on.Paint(screen.Strong, "You also ran"), strings.Join(others, "\n"))
+		title := "You also ran"
+		if fixes[nil][0].isOnNode() {
+			title = "You also changed"
+		}
+		fmt.Fprintf(&b, "%s\n%s\n\n", on.Paint(screen.Strong, title), strings.Join(others, "\n"))
 	}
 	if slices.ContainsFunc(changes, func(c change) bool { return c.object == catalogPolicy && c.Now == deleted }) {
 		b.WriteString(screen.Wrap("You deleted the NetworkPolicy that admitted only web to the catalog. Unless "+
@@ -77,6 +83,10 @@ func listChanges(changes []change, columns int) (lines []string) {
 	var revision int64
 	var parent string
 	for _, c := range changes {
+		if c.isOnNode() {
+			lines = append(lines, listFileChange(c, columns)...)
+			continue
+		}
 		if c.by.Revision != revision {
 			revision, parent = c.by.Revision, ""
 			title := fmt.Sprintf("rev %d: %s %s", revision, c.by.Command, strings.ToLower(string(c.object)))
@@ -127,7 +137,7 @@ func describeField(name string, c change) string {
 	return fmt.Sprintf("%s: %s → %s", name, was, now)
 }
 
-// wrap escapes a line, and breaks it after a space or a dot if possible. Unlike [screen.Wrap], it cuts nothing off.
+// wrap escapes a line, and breaks it after a space, dot or slash if possible. Unlike [screen.Wrap], it cuts nothing.
 func wrap(line string, columns int) (lines []string) {
 	const indent = "      "
 	for line = screen.Plain(line); cells(line) > columns; {
@@ -139,7 +149,7 @@ func wrap(line string, columns int) (lines []string) {
 		}
 		if space := strings.LastIndexByte(line[:end+1], ' '); space > len(indent) {
 			end = space
-		} else if dot := strings.LastIndexByte(line[:end], '.'); dot > len(indent) {
+		} else if dot := strings.LastIndexAny(line[:end], "./"); dot > len(indent) {
 			end = dot + 1
 		}
 		lines, line = append(lines, line[:end]), indent+strings.TrimLeft(line[end:], " ")

@@ -15,20 +15,29 @@ import (
 type Options struct {
 	Seed   string // empty for a random one
 	Faults int    // at most MaxFaults; 0 lets the seed decide
+	Admin  bool   // break the cluster, and not the shop's objects
 	Dir    string // where to keep the drill, or resume it from; empty for a temporary one
 }
 
 // command returns the command line that repeats the drill.
 func (o Options) command() string {
 	if o.Faults == 0 {
-		return "kuberow drill --seed " + o.Seed
+		return o.levelCommand() + " --seed " + o.Seed
 	}
-	return fmt.Sprintf("kuberow drill --seed %s --faults %d", o.Seed, o.Faults)
+	return fmt.Sprintf("%s --seed %s --faults %d", o.levelCommand(), o.Seed, o.Faults)
+}
+
+// levelCommand returns the command line that starts another drill of the same level.
+func (o Options) levelCommand() string {
+	if o.Admin {
+		return "kuberow drill --level admin"
+	}
+	return "kuberow drill"
 }
 
 // Run starts a drill on the standard streams, and returns when the student leaves its shell.
 func Run(ctx context.Context, o Options) (err error) {
-	all, err := loadFaults()
+	all, err := loadFaults(o.Admin)
 	if err != nil {
 		return err
 	}
@@ -46,7 +55,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		ignoreInterrupts()
 		return errors.Join(s.run(attended), s.desk.Close())
 	}
-	d, err := open(attended, o.Dir)
+	d, err := open(attended, o)
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"reflect"
 	"runtime"
 	"slices"
 	"strings"
@@ -23,7 +24,7 @@ const (
 
 const taskText = "# The shop is down\n\nIt worked a moment ago. Now customers get this:\n\n```\n%s\n```\n\n" +
 	"The shop runs in the namespace `default`. The Ingress `shop` sends requests to `web`, which gets the products " +
-	"from `catalog` and today's offer from the Kubernetes API. Repair it with `kubectl`; there may be more than one " +
+	"from `catalog` and today's offer from the Kubernetes API. %s; there may be more than one " +
 	"fault. The drill notices when requests succeed again.\n\n" +
 	"| `kuberow drill` | Show this again |\n" +
 	"| `kuberow drill check` | Send a request now |\n" +
@@ -39,7 +40,7 @@ type session struct {
 
 	mu        sync.Mutex // guards the fields below, the incidents' hint counters and desk.Settle
 	result    error      // of the last complete check; it stays nil once the drill is solved
-	checked   int64      // the revision of the newest change that triggered a check
+	checked   []change   // the changes that last triggered a check
 	fixes     []change   // the student's changes when the drill was solved
 	took      time.Duration
 	gaveUp    bool
@@ -182,10 +183,10 @@ func (s *session) checkNow(ctx context.Context, r play.Request) play.Reply {
 
 // checkAfterWrite shows a fix that works at once before the next prompt. Commands that only read are not delayed.
 func (s *session) checkAfterWrite(ctx context.Context, changes []change) {
-	if s.solved() || len(changes) == 0 || changes[len(changes)-1].by.Revision == s.checked {
+	if s.solved() || len(changes) == 0 || reflect.DeepEqual(changes, s.checked) {
 		return
 	}
-	s.checked = changes[len(changes)-1].by.Revision
+	s.checked = changes
 	limited, cancel := context.WithTimeout(ctx, promptDelay)
 	defer cancel()
 	if s.desk.Settle(limited) == nil {
@@ -213,11 +214,16 @@ func (s *session) finish(ctx context.Context, piped bool) (text string) {
 }
 
 func (s *session) task(on screen.Screen) string {
-	return on.Markdown(fmt.Sprintf(taskText, describe(s.result)))
+	repair := "Repair it with `kubectl`"
+	if s.admin {
+		repair = "Its own objects are intact. Repair the cluster with `kubectl`, and with `kuberow ssh NODE` on the " +
+			"nodes `control-plane` and `node-1`"
+	}
+	return on.Markdown(fmt.Sprintf(taskText, describe(s.result), repair))
 }
 
 func (s *session) success(on screen.Screen) string {
-	return s.verdict(on) + on.Markdown("Type `exit`, then `kuberow drill` for a new drill.")
+	return s.verdict(on) + on.Markdown("Type `exit`, then `"+s.options.levelCommand()+"` for a new drill.")
 }
 
 func (s *session) verdict(on screen.Screen) string {

@@ -34,8 +34,13 @@ func TestRecoveryIsNoticedWithoutACommand(t *testing.T) {
 	terminal.Type("exit")
 	wantText(t, terminal.End(), "kuberow drill --seed 32 --faults 1")
 	wantText(t, runAfter(t, cmd, "drill", "submit", "--student=Ada"), "Wrote ada-drill-32-faults-1.handin")
-	wantText(t, runAfter(t, cmd, "lab", "grade", "drill-32-faults-1", "ada-drill-32-faults-1.handin"), "Ada: 1 of 1")
-	wantText(t, runAfter(t, cmd, "lab", "grade", "drill-32", "ada-drill-32-faults-1.handin"), `not "drill-32"`)
+	wantText(t, grade(t, cmd, "drill-32-faults-1", "ada-drill-32-faults-1.handin"), "Ada: 1 of 1")
+	wantText(t, grade(t, cmd, "drill-32", "ada-drill-32-faults-1.handin"), `not "drill-32"`)
+}
+
+func grade(t *testing.T, drill *exec.Cmd, name, file string) string {
+	t.Helper()
+	return runAfter(t, drill, "lab", "grade", "--timeout=5m", name, file) // the machine may be busy
 }
 
 // runAfter runs kuberow in the directory and environment of a drill that has ended.
@@ -66,16 +71,38 @@ until kuberow drill check || [ "$(date +%s)" -gt $deadline ]; do :; done
 	must(t, err)
 	wantText(t, strings.ReplaceAll(string(output), "drill 32 $ ", ""), "status 1", "type exit to leave",
 		"Hint: Where does each Service", "One way to fix it", "200 OK", "with the help of the solution", "YOUR FIX")
-	wantText(t, runAfter(t, cmd, "lab", "grade", "drill-32-faults-1", "ben-drill-32-faults-1.handin"), "503", "Ben: 0 of 1")
+	wantText(t, grade(t, cmd, "drill-32-faults-1", "ben-drill-32-faults-1.handin"), "503", "Ben: 0 of 1")
+}
+
+func TestAdminDrillIsGraded(t *testing.T) {
+	t.Parallel()
+	cmd := drillCommand(t, "--level=admin", "--seed=6", "--faults=1")
+	cmd.Stdin = strings.NewReader(`kuberow drill hint
+kuberow drill submit --student Ben >/dev/null
+` + adminFaults(t, "etcd-certificate")[0].Fix + `
+deadline=$(($(date +%s) + 300))
+until kuberow drill check || [ "$(date +%s)" -gt $deadline ]; do :; done
+`)
+	output, err := cmd.CombinedOutput()
+	must(t, err)
+	wantText(t, strings.ReplaceAll(string(output), "drill 6 $ ", ""), "500 Internal Server Error", "crictl ps -a",
+		"YOUR FIX", "server.cert", "kuberow drill --level admin --seed 6 --faults 1")
+	runAfter(t, cmd, "drill", "submit", "--level=admin", "--student=Ada", "6-faults-1")
+	const name = "admin-drill-6-faults-1"
+	wantText(t, grade(t, cmd, name, "ben-"+name+".handin"), "Ben: 0 of 1")
+	wantText(t, grade(t, cmd, name, "ada-"+name+".handin"), "Ada: 1 of 1",
+		"changed control-plane:/etc/kubernetes/manifests/etcd.yaml")
+	wantText(t, grade(t, cmd, "drill-6-faults-1", "ada-"+name+".handin"), `not "drill-6-faults-1"`)
 }
 
 func TestUsageErrors(t *testing.T) {
 	for args, want := range map[string]string{
-		"hnit":       `unknown command "hnit"`,
-		"hint":       "only in a drill's shell",
-		"--faults=4": "from 1 to 3",
-		"--seed=a/b": "invalid seed",
-		"1 --seed=2": "only one seed",
+		"hnit":        `unknown command "hnit"`,
+		"hint":        "only in a drill's shell",
+		"--faults=4":  "from 1 to 3",
+		"--level=ops": "use app or admin",
+		"--seed=a/b":  "invalid seed",
+		"1 --seed=2":  "only one seed",
 	} {
 		cmd := drillCommand(t, strings.Fields(args)...)
 		output, err := cmd.CombinedOutput()

@@ -17,10 +17,14 @@ const (
 
 // Name identifies the drill in submissions.
 func (o Options) Name() string {
-	if o.Faults == 0 {
-		return "drill-" + o.Seed
+	name := "drill-" + o.Seed
+	if o.Admin { // a prefix, because any suffix could be part of a seed
+		name = "admin-" + name
 	}
-	return fmt.Sprintf("drill-%s-faults-%d", o.Seed, o.Faults)
+	if o.Faults == 0 {
+		return name
+	}
+	return fmt.Sprintf("%s-faults-%d", name, o.Faults)
 }
 
 // Rubric returns what [lab.FromRubric] needs to grade the drill with a name from [Options.Name].
@@ -40,6 +44,15 @@ func (s *session) work(ctx context.Context) (*receipt.Work, error) {
 	}}
 	for _, i := range s.incidents {
 		r.Hints += i.hintsShown
+	}
+	changes, err := s.changesSince(ctx, s.broken)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range changes {
+		if c.isOnNode() {
+			r.NodeFiles = append(r.NodeFiles, c.by.Key)
+		}
 	}
 	return &receipt.Work{History: history.Bytes(), Receipt: r}, nil
 }

@@ -32,6 +32,10 @@ type Receipt struct {
 	Results  map[string]Result `json:"results"`         // by Check.Fact; empty if the exercise was not reached
 	Hints    int               `json:"hints"`
 	Solution bool              `json:"solution"` // the student viewed it before solving the exercise
+
+	// NodeFiles names what the student changed on nodes, as NODE:PATH. The history lacks that, and the content may be
+	// secret.
+	NodeFiles []string `json:"nodeFiles,omitempty"`
 }
 
 // Result is the outcome of one check.

@@ -109,7 +109,7 @@ func (c *Cluster) openControlPlane(context.Context) error {
 
 // gated makes a handler of the API follow the pods of the control plane.
 func (a *apiServer) gated(next http.Handler) http.Handler {
-	return a.plane.Gate(next, a.server.Brief, nodeos.ShellPath, SettledPath)
+	return a.plane.Gate(next, a.server.Brief, nodeos.ShellPath, SettledPath, URLsPath)
 }
 
 // nodeConfig describes the nodes' operating system. It is nil without --system-pods.

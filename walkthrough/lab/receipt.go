@@ -12,6 +12,7 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/jmoiron/sqlx"
 
@@ -67,6 +68,9 @@ func gradeReceipt(ctx context.Context, db *sqlx.DB, rubric *receipt.Rubric, begi
 	}
 	if r.Solution {
 		h.Notes = append(h.Notes, "viewed the solution")
+	}
+	if len(r.NodeFiles) > 0 {
+		h.Notes = append(h.Notes, "changed "+said(strings.Join(r.NodeFiles, ", ")))
 	}
 	if _, err := db.ExecContext(ctx, `INSERT INTO clock_pin VALUES (?)`, r.Now); err != nil {
 		return fmt.Errorf(unanswered+"%w", err)

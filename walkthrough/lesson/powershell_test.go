@@ -114,11 +114,13 @@ func TestShownCommandsWorkInPowerShell(t *testing.T) {
 	}
 	text, err := os.ReadFile("../../internal/drill/faults.yaml")
 	must(t, err)
+	admin, err := os.ReadFile("../../internal/drill/admin.yaml")
+	must(t, err)
 	var faults []struct {
 		Name, Cause, Fix string
 		Hints            []string
 	}
-	must(t, yaml.Unmarshal(text, &faults))
+	must(t, yaml.Unmarshal(append(text, admin...), &faults))
 	for _, f := range faults {
 		shown["drill "+f.Name] = append(commandsIn(strings.Join(append(f.Hints, f.Cause), "\n")), f.Fix)
 	}

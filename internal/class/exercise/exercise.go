@@ -50,8 +50,8 @@ func Run(ctx context.Context, w workspace.Work) error {
 			return err
 		}
 		return l.Work(ctx, w.Student, screen.Screen{}, io.Discard)
-	case workspace.Drill:
-		return drill.Run(ctx, drill.Options{Seed: w.Name, Dir: "drill"})
+	case workspace.Drill, workspace.AdminDrill:
+		return drill.Run(ctx, drill.Options{Seed: w.Name, Admin: w.Kind == workspace.AdminDrill, Dir: "drill"})
 	case workspace.Playground:
 		return runPlayground(ctx)
 	}

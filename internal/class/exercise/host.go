@@ -101,7 +101,7 @@ func (h *host) attach(ctx context.Context, d *play.Desk, t play.Terminal) play.A
 	}
 	h.use(ctx, d, actions)
 	h.greet(ctx, d, actions)
-	if h.work.Kind == workspace.Drill {
+	if h.work.Kind.IsDrill() {
 		go h.poll(ctx)
 	}
 	wrapped := play.Actions{}

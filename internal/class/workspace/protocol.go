@@ -24,7 +24,10 @@ const (
 type Kind string
 
 // The kinds of assignment.
-const Lesson, Lab, Drill, Playground Kind = "lesson", "lab", "drill", "playground"
+const Lesson, Lab, Drill, AdminDrill, Playground Kind = "lesson", "lab", "drill", "admin-drill", "playground"
+
+// IsDrill reports whether k is a drill of any level.
+func (k Kind) IsDrill() bool { return k == Drill || k == AdminDrill }
 
 // Work is an assignment for one student.
 type Work struct {

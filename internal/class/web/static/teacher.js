@@ -173,7 +173,7 @@ byID('upload').onclick = () => zip.click();
 zip.onchange = guarded(() =>
   zip.files?.length && assign(zip.files[0].name, zip.files[0]).finally(() => zip.value = ''));
 byID('assign').onclick = guarded(() => {
-  const seed = catalog.value === 'drill:' ? prompt('A number or word that selects the faults:', '1') : '';
+  const seed = catalog.value.endsWith('drill:') ? prompt('A number or word that selects the faults:', '1') : '';
   return seed !== null && assign(catalog.value + seed, new Blob());
 });
 byID('enrolling').onchange = guarded(() => call('teacher/enrollment', byID('enrolling', HTMLInputElement).checked));
@@ -184,7 +184,8 @@ byID('leave').onclick = guarded(() => logOut('teacher'));
 guarded(async () => {
   await logIn('teacher');
   /** @type {[string, string][]} */
-  const entries = [...await call('teacher/catalog'), ['drill:', 'A troubleshooting drill']];
+  const entries = [...await call('teacher/catalog'), ['drill:', 'A troubleshooting drill'],
+    ['admin-drill:', 'An administration drill']];
   show(catalog, ...entries.map(([value, title]) => make('option', { value }, title)));
   for (let failure = ''; ; await new Promise(resolve => setTimeout(resolve, 1000))) {
     const now = await refresh().then(() => '', sentence);
