@@ -90,7 +90,7 @@ func (c *call) serveUnsafeDelete() error {
 	if !there {
 		return c.notFound()
 	}
-	if _, _, err = c.rest.Cluster.Encryption.Decrypt(kv.Key, kv.Value); err == nil { // it was replaced, or the key is back
+	if _, _, err = c.rest.Cluster.Encryption.Decrypt(kv.Key, kv.Value); err == nil { // it has become readable
 		return c.modified()
 	}
 	placeholder, err := encryption.Placeholder(kv.Value, err)
