@@ -92,7 +92,9 @@ until kuberow drill check || [ "$(date +%s)" -gt $deadline ]; do :; done
 	wantText(t, grade(t, cmd, name, "ben-"+name+".handin"), "Ben: 0 of 1")
 	wantText(t, grade(t, cmd, name, "ada-"+name+".handin"), "Ada: 1 of 1",
 		"changed control-plane:/etc/kubernetes/manifests/etcd.yaml")
-	wantText(t, grade(t, cmd, "drill-6-faults-1", "ada-"+name+".handin"), `not "drill-6-faults-1"`)
+	if got := grade(t, cmd, "drill-6-faults-1", "ada-"+name+".handin"); !strings.Contains(got, "is not graded") {
+		t.Errorf("it was accepted for the other level: %s", got)
+	}
 }
 
 func TestUsageErrors(t *testing.T) {
