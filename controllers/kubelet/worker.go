@@ -105,6 +105,11 @@ func (w *worker) observe(pod *corev1.Pod) {
 	old := w.pod
 	w.pod = pod
 	w.volumesStale = w.volumesStale || w.dirty || changesVolumes(old, pod)
+	if old != nil && old.DeletionTimestamp != nil && pod.DeletionTimestamp == nil { // a snapshot was restored
+		w.ending, w.stopped = false, false
+		clear(w.killed)
+		clear(w.stops)
+	}
 	if w.cancel == nil {
 		return
 	}

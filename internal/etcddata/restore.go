@@ -15,11 +15,9 @@ import (
 	"kuberow/sqlstore"
 )
 
-// Restoring does not replace the database. It writes the difference from the snapshot as new revisions, so watches,
-// caches and history need no special case, and revisions never go back. An interrupted restore can be repeated.
-
-// maxBatch keeps a transaction well below the limit of a Raft entry.
-const maxBatch = 4 << 20
+// Restoring does not replace the database. It writes the difference from the snapshot with one revision per object,
+// so watches, caches and history need no special case. Controllers must be stopped meanwhile, and an interrupted
+// restore must be repeated.
 
 // Restore makes the cluster's objects those of a snapshot. Errors call the snapshot by the given name.
 func (d *Data) Restore(ctx context.Context, name string, snapshot []byte) error {
@@ -53,8 +51,9 @@ func (d *Data) Restore(ctx context.Context, name string, snapshot []byte) error 
 	request := sqlstore.Request{
 		At: d.Now().UnixNano(), User: "system:etcd", Agent: "etcd", Command: "etcdutl snapshot restore", Verb: "restore",
 	}
-	for _, ops := range plan(current, wanted) {
-		result, err := d.Log.Propose(ctx, &sqlstore.Command{Request: request, Txn: &sqlstore.Txn{Then: ops}})
+	for _, op := range plan(current, wanted) {
+		txn := &sqlstore.Txn{Then: []sqlstore.Op{op}}
+		result, err := d.Log.Propose(ctx, &sqlstore.Command{Request: request, Txn: txn})
 		if err != nil {
 			return fmt.Errorf("restore %s: %w", name, err)
 		}
@@ -71,9 +70,9 @@ type object struct {
 	ofNode bool // a mirror pod or a heartbeat, which describes a node as it is now and is not restored
 }
 
-// plan returns the transactions that turn current into wanted: the deletions, then the puts. An object with another UID
+// plan returns the writes that turn current into wanted: the deletions, then the puts. An object with another UID
 // is in both, except for a namespace, whose key must stay older than the mirror pods in it.
-func plan(current, wanted []object) [][]sqlstore.Op {
+func plan(current, wanted []object) []sqlstore.Op {
 	const namespaces = "/registry/namespaces/"
 	existing, kept := map[string]object{}, map[string]bool{}
 	for _, o := range current {
@@ -95,19 +94,7 @@ func plan(current, wanted []object) [][]sqlstore.Op {
 			deletes = append(deletes, sqlstore.Op{Type: sqlstore.OpDelete, Key: o.Key})
 		}
 	}
-	return append(batches(deletes), batches(puts)...)
-}
-
-func batches(ops []sqlstore.Op) (all [][]sqlstore.Op) {
-	size := 0
-	for _, op := range ops {
-		n := 512 + len(op.Key) + len(op.Value) + len(op.ManagedFields)
-		if size += n; len(all) == 0 || size > maxBatch {
-			all, size = append(all, nil), n
-		}
-		all[len(all)-1] = append(all[len(all)-1], op)
-	}
-	return all
+	return append(deletes, puts...)
 }
 
 // objectsQuery lists namespaces, CRDs and owners before what depends on them.

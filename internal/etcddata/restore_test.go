@@ -133,20 +133,6 @@ func TestRestoreLeavesMirrorPodsAndExpiredEvents(t *testing.T) {
 	expect(t, c.restore(snapshot), "homeless v0, later v0")
 }
 
-func TestRestoreLargerThanARaftEntry(t *testing.T) {
-	c := start(t)
-	empty := c.snapshot()
-	for i := range 9 {
-		c.write(put("configmaps", "default", fmt.Sprint(i), fmt.Sprint(i), strings.Repeat("x", 1<<20)))
-	}
-	for i, snapshot := range [][]byte{empty, c.snapshot()} {
-		c.restore(snapshot)
-		if n, err := c.Store.Count(t.Context(), "/registry/configmaps/", "/registry/configmaps0"); n != int64(9*i) {
-			t.Errorf("got %d objects (%v), want %d", n, err, 9*i)
-		}
-	}
-}
-
 func TestSnapshotIsRepeatableAndOmitsFiles(t *testing.T) {
 	c := start(t)
 	c.propose(sqlstore.Command{PodData: &sqlstore.PodData{
