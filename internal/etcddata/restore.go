@@ -49,7 +49,8 @@ func (d *Data) Restore(ctx context.Context, name string, snapshot []byte) error 
 	}
 	wanted = slices.DeleteFunc(wanted, func(o object) bool { return !alive[o.Lease] }) // events that have expired since
 	request := sqlstore.Request{
-		At: d.Now().UnixNano(), User: "system:etcd", Agent: "etcd", Command: "etcdutl snapshot restore", Verb: "restore",
+		At: d.Now().UnixNano(), User: "system:etcd", Agent: "etcd",
+		Command: "etcdutl snapshot restore", Verb: "restore",
 	}
 	for _, op := range plan(current, wanted) {
 		txn := &sqlstore.Txn{Then: []sqlstore.Op{op}}

@@ -102,7 +102,8 @@ func TestRestoreWritesTheDifference(t *testing.T) {
 	deleted.Labels, deleted.Owners = []sqlstore.Pair{{Name: "app", Value: "web"}}, []string{"1"}
 	deleted.Fields, deleted.ManagedFields = []sqlstore.Pair{{Name: "spec.nodeName", Value: "a"}}, []byte(`[{}]`)
 	opaque := sqlstore.Op{Type: sqlstore.OpPut, Key: "/registry/opaque", Value: []byte("k8s:enc:\x00\xff")}
-	c.write(space, deleted, opaque, put("pods", "default", "changed", "4", ""), put("pods", "default", "replaced", "5", ""))
+	c.write(space, deleted, opaque,
+		put("pods", "default", "changed", "4", ""), put("pods", "default", "replaced", "5", ""))
 	old, oldObjects := c.snapshot(), c.dump()
 
 	c.write(remove(deleted), remove(space), remove(opaque), put("pods", "default", "changed", "4", "x"),
@@ -124,7 +125,8 @@ func TestRestoreLeavesMirrorPodsAndExpiredEvents(t *testing.T) {
 	const mirror = "kubernetes.io/config.mirror"
 	c := start(t)
 	event, gone := put("events", "default", "expired", "2", ""), put("pods", "default", "gone", "3", mirror)
-	event.Lease = c.propose(sqlstore.Command{LeaseGrant: &sqlstore.LeaseGrant{TTL: 3600, At: time.Now().UnixNano()}}).LeaseID
+	grant := &sqlstore.LeaseGrant{TTL: 3600, At: time.Now().UnixNano()}
+	event.Lease = c.propose(sqlstore.Command{LeaseGrant: grant}).LeaseID
 	c.write(event, gone, put("pods", "default", "etcd", "4", mirror))
 	snapshot := c.snapshot()
 	c.propose(sqlstore.Command{LeaseRevoke: &sqlstore.LeaseRevoke{ID: event.Lease}})
@@ -136,7 +138,8 @@ func TestRestoreLeavesMirrorPodsAndExpiredEvents(t *testing.T) {
 func TestSnapshotIsRepeatableAndOmitsFiles(t *testing.T) {
 	c := start(t)
 	c.propose(sqlstore.Command{PodData: &sqlstore.PodData{
-		Volume: "node/control-plane", Files: []sqlstore.VolumeFile{{Path: "key", Type: "file", Content: []byte("hunter2")}},
+		Volume: "node/control-plane",
+		Files:  []sqlstore.VolumeFile{{Path: "key", Type: "file", Content: []byte("hunter2")}},
 	}})
 	snapshot := c.snapshot()
 	if !bytes.Equal(snapshot, c.snapshot()) {

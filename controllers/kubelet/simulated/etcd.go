@@ -60,13 +60,13 @@ func (e *nodeEtcd) open(p *kernel.Process, dataDir string) error {
 	name, err := p.FS().RealPath(p.Path(path.Join(dataDir, etcdtools.DatabaseFile)))
 	mount, _ := p.FS().MountOf(p.Path(dataDir))
 	if mount.Volume != e.root() {
-		return fmt.Errorf("--data-dir=%s is missing, or not in a hostPath volume; see the mountPath of etcd-data", dataDir)
+		return fmt.Errorf("--data-dir=%s is missing or not in a hostPath volume; see the volume etcd-data", dataDir)
 	}
 	onNode := func(name string) string { return path.Join("/", mount.SubPath, strings.TrimPrefix(name, mount.Path)) }
 	if err != nil {
-		return fmt.Errorf("the node's directory %s has no %s. A real etcd would start an empty cluster. Point etcd back, "+
-			"or at a directory from etcdutl snapshot restore. To keep the current objects, create that file empty",
-			onNode(p.Path(dataDir)), etcdtools.DatabaseFile)
+		return fmt.Errorf("the node's directory %s has no %s. A real etcd would start an empty cluster. "+
+			"Point etcd back, or at a directory from etcdutl snapshot restore. "+
+			"To keep the current objects, create that file empty", onNode(p.Path(dataDir)), etcdtools.DatabaseFile)
 	}
 	file, live := onNode(name), e.markLive()
 	if slices.ContainsFunc(live, func(l vfs.Entry) bool { return "/"+l.Path == file }) {
@@ -169,5 +169,7 @@ func (e *nodeEtcd) Save() ([]byte, error) {
 
 func (e *nodeEtcd) Inspect(name string, snapshot []byte) (etcdtools.Snapshot, error) {
 	s, err := etcddata.Inspect(e.ctx, name, snapshot)
-	return etcdtools.Snapshot{Hash: s.Digest[:], Revision: s.Revision, Keys: s.Keys, Size: s.Size, Sealed: s.Sealed}, err
+	return etcdtools.Snapshot{
+		Hash: s.Digest[:], Revision: s.Revision, Keys: s.Keys, Size: s.Size, Sealed: s.Sealed,
+	}, err
 }

@@ -62,7 +62,7 @@ func (c *command) dial(endpoint string) bool {
 		c.check(err)
 	} else if err != nil {
 		c.Sleep(timeout)
-		c.warn(`{"level":"warn","logger":"etcd-client","msg":"retrying of unary invoker failed","target":%q,"error":%q}`,
+		c.warn(`{"level":"warn","msg":"retrying of unary invoker failed","target":%q,"error":%q}`,
 			endpoint, "rpc error: code = DeadlineExceeded desc = latest balancer error: connection error: "+err.Error())
 	}
 	return err == nil
@@ -142,7 +142,8 @@ func (c *command) endpointHealth() {
 func (c *command) endpointStatus() {
 	ok := c.eachEndpoint("Failed to get the status of endpoint %s (%s)", func(endpoint string) {
 		m := c.member()
-		c.print("ENDPOINT,ID,VERSION,DB SIZE,IN USE,IS LEADER,IS LEARNER,RAFT TERM,RAFT INDEX,RAFT APPLIED INDEX,ERRORS",
+		c.print("ENDPOINT,ID,VERSION,DB SIZE,IN USE,IS LEADER,IS LEARNER,"+
+			"RAFT TERM,RAFT INDEX,RAFT APPLIED INDEX,ERRORS",
 			endpoint, fmt.Sprintf("%x", m.ID), c.version, formatSize(m.Size), formatSize(m.InUse), true, false,
 			m.Term, m.Index, m.Applied, "")
 	})

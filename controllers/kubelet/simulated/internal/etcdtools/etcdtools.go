@@ -78,7 +78,8 @@ var subcommands = []subcommand{
 // Program returns the code of both programs, which report the given version.
 func Program(server Server, version string) kernel.Program {
 	return func(p *kernel.Process) int {
-		c := &command{Process: p, flags: options.Parse(p, p.Args[1:], globalFlags+otherFlags), server: server, version: version}
+		flags := options.Parse(p, p.Args[1:], globalFlags+otherFlags)
+		c := &command{Process: p, flags: flags, server: server, version: version}
 		if p.Name() == "etcdctl" {
 			c.readEnvironment()
 		}
