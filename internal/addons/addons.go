@@ -2,14 +2,16 @@
 // ingress-nginx would otherwise replace a built-in feature with a server that never responds.
 //
 // While such a pod exists, the controller of the built-in feature puts [Annotation] on the add-on's APIService,
-// IngressClass, Service or webhook configuration. Everything else reads only that annotation.
+// IngressClass, Service or webhook configuration. Everything else asks [Substituted].
 package addons
 
 import (
 	"slices"
 	"strings"
 
+	registrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -65,8 +67,36 @@ const Annotation = "kuberow.dev/substituted"
 // Reason is the reason of the events and conditions that report a substitution.
 const Reason = "Substituted"
 
-// Substituted reports whether an object has the annotation.
-func Substituted(obj metav1.Object) bool { return obj.GetAnnotations()[Annotation] != "" }
+// Substituted reports whether an add-on's object has the annotation. On any other object it means nothing, because no
+// controller would remove it there.
+func Substituted(obj metav1.Object) bool {
+	if obj.GetAnnotations()[Annotation] == "" {
+		return false
+	}
+	switch obj.(type) {
+	case *networkingv1.IngressClass, *corev1.Service, *registrationv1.ValidatingWebhookConfiguration:
+		_, ok := NginxNamespace(obj)
+		return ok
+	}
+	return obj.GetName() == "v1beta1.metrics.k8s.io" || obj.GetName() == "v1.metrics.k8s.io" // an APIService
+}
+
+// NginxNamespace reports whether an object is part of ingress-nginx, and returns the namespace of its pods. That is ""
+// for an IngressClass, which does not say.
+func NginxNamespace(obj metav1.Object) (namespace string, ok bool) {
+	switch obj := obj.(type) {
+	case *networkingv1.IngressClass:
+		return "", strings.Contains(obj.Spec.Controller, "ingress-nginx")
+	case *corev1.Service:
+		return obj.Namespace,
+			obj.Labels["app.kubernetes.io/name"] == "ingress-nginx" && obj.Spec.Type != corev1.ServiceTypeClusterIP
+	case *registrationv1.ValidatingWebhookConfiguration:
+		if hooks := obj.Webhooks; len(hooks) == 1 && hooks[0].ClientConfig.Service != nil {
+			return hooks[0].ClientConfig.Service.Namespace, hooks[0].Name == "validate.nginx.ingress.kubernetes.io"
+		}
+	}
+	return "", false
+}
 
 // Mark adds or removes the annotation.
 func (a Addon) Mark(obj metav1.Object, substituted bool) {

@@ -3,11 +3,9 @@ package ingress
 import (
 	"slices"
 	"strings"
-	"sync"
 
 	registrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
-	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -30,44 +28,32 @@ func addonKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 }
 
 func nginxKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
-	if !belongsToNginx(c.Current()) {
+	if _, ok := addons.NginxNamespace(reconcile.Meta(c.Current())); !ok {
 		return nil
 	}
 	return []reconcile.Key{{}}
 }
 
-// substituteNginx marks the classes, Services and webhook of ingress-nginx while it has a simulated pod.
+// substituteNginx marks the classes, Services and webhook of ingress-nginx while it has a simulated pod. A pod in
+// another namespace does not count: whoever may create pods anywhere could otherwise turn the webhook off.
 func substituteNginx(s *reconcile.Step) {
-	simulated := sync.OnceValue(func() bool {
-		return slices.ContainsFunc(s.List(build.Pods, "", nil), func(pod runtime.Object) bool {
-			return addons.IngressNginx.In(pod.(*corev1.Pod)) != nil
-		})
-	})
 	for _, resource := range []reconcile.Resource{build.IngressClasses, build.Services, webhooks} {
 		for _, obj := range s.List(resource, "", nil) {
-			if !belongsToNginx(obj) || simulated() == addons.Substituted(reconcile.Meta(obj)) {
+			namespace, ok := addons.NginxNamespace(reconcile.Meta(obj))
+			simulated := ok && slices.ContainsFunc(s.List(build.Pods, namespace, nil), func(pod runtime.Object) bool {
+				return addons.IngressNginx.In(pod.(*corev1.Pod)) != nil
+			})
+			if simulated == addons.Substituted(reconcile.Meta(obj)) {
 				continue
 			}
 			w := reconcile.Mutation(s.Key, resource, "", obj, func(now runtime.Object) error {
-				addons.IngressNginx.Mark(reconcile.Meta(now), simulated())
+				addons.IngressNginx.Mark(reconcile.Meta(now), simulated)
 				return nil
 			})
 			w.Ignore = reconcile.Gone
 			s.Add(w)
 		}
 	}
-}
-
-func belongsToNginx(obj runtime.Object) bool {
-	switch obj := obj.(type) {
-	case *networkingv1.IngressClass:
-		return strings.Contains(obj.Spec.Controller, "ingress-nginx")
-	case *corev1.Service:
-		return obj.Labels["app.kubernetes.io/name"] == "ingress-nginx" && obj.Spec.Type != corev1.ServiceTypeClusterIP
-	case *registrationv1.ValidatingWebhookConfiguration:
-		return len(obj.Webhooks) == 1 && obj.Webhooks[0].Name == "validate.nginx.ingress.kubernetes.io"
-	}
-	return false
 }
 
 // createSecret creates the Secret that the pods of a webhook wait for. It ignores --namespace, because it does not
