@@ -4,12 +4,14 @@ package gateway
 
 import (
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -17,6 +19,7 @@ import (
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/encryption"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
 )
@@ -109,6 +112,8 @@ func checkSecret(v reconcile.View, ref netmodel.Ref) error {
 	secret := reconcile.Get[*corev1.Secret](v, reconcile.Secrets, ref.Namespace, ref.Name)
 	if secret == nil {
 		return fmt.Errorf("the Secret %s does not exist", ref)
+	} else if why := encryption.Unreadable(secret); why != "" {
+		return errors.New(why)
 	}
 	if _, err := tls.X509KeyPair(secret.Data[corev1.TLSCertKey], secret.Data[corev1.TLSPrivateKeyKey]); err != nil {
 		return fmt.Errorf("the Secret %s has no valid tls.crt and tls.key: %w", ref, err)
@@ -156,7 +161,8 @@ func (st *state) warn(s *reconcile.Step, u *unstructured.Unstructured) {
 }
 
 func find[T metav1.Object](list []T, u *unstructured.Unstructured) (found T, ok bool) {
-	if i := slices.IndexFunc(list, func(obj T) bool { return obj.GetUID() == u.GetUID() }); i >= 0 {
+	uid := u.GetUID()
+	if i := slices.IndexFunc(list, func(obj T) bool { return obj.GetUID() == uid }); i >= 0 {
 		return list[i], true
 	}
 	return found, false
@@ -194,7 +200,8 @@ func (st *state) syncGateway(s *reconcile.Step, u *unstructured.Unstructured, gw
 		s.Add(create)
 	default:
 		setStatus(s, u, gw.Status, gatewayStatus(s, gw, status))
-		if svc != nil && len(gw.Status.Addresses) == 0 {
+		if meta.IsStatusConditionTrue(status.Conditions, "Programmed") &&
+			!meta.IsStatusConditionTrue(gw.Status.Conditions, "Programmed") {
 			s.Record(corev1.EventTypeNormal, "Sync",
 				"Serving the Gateway; for its URL, run kuberow url gateway/"+gw.Name+" -n "+gw.Namespace)
 		}

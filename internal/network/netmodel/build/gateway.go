@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -214,6 +216,23 @@ func (b *builder) gatewayFault(gw *gatewayv1.Gateway) fault {
 	return classFault(b.gatewayClass(string(gw.Spec.GatewayClassName)))
 }
 
+// ignoredFields names the settings that have no effect. It has no reason, so its condition stays true.
+func ignoredFields(gw *gatewayv1.Gateway) fault {
+	infrastructure := ptr.Deref(gw.Spec.Infrastructure, gatewayv1.GatewayInfrastructure{})
+	hasOptions := func(l gatewayv1.Listener) bool { return l.TLS != nil && len(l.TLS.Options) > 0 }
+	ignored := map[string]bool{
+		"allowedListeners":           gw.Spec.AllowedListeners != nil,
+		"defaultScope":               gw.Spec.DefaultScope != "",
+		"infrastructure.annotations": len(infrastructure.Annotations) > 0,
+		"infrastructure.labels":      len(infrastructure.Labels) > 0,
+		"tls.options":                slices.ContainsFunc(gw.Spec.Listeners, hasOptions),
+	}
+	if maps.DeleteFunc(ignored, func(_ string, set bool) bool { return !set }); len(ignored) == 0 {
+		return fault{}
+	}
+	return faultf("", "ignoring unsupported fields: %s", strings.Join(slices.Sorted(maps.Keys(ignored)), ", "))
+}
+
 func isHTTP(l gatewayv1.Listener) bool {
 	return l.Protocol == gatewayv1.HTTPProtocolType || l.Protocol == gatewayv1.HTTPSProtocolType
 }
@@ -327,7 +346,7 @@ func (b *builder) addGateway(gw *gatewayv1.Gateway, listeners []*listener) (stat
 	} else {
 		pending = fault{"Invalid", cmp.Or(accepted.Message, "the Gateway has no listeners")}
 	}
-	status.Conditions = []metav1.Condition{accepted, pending.condition("Programmed", gw)}
+	status.Conditions = []metav1.Condition{accepted, cmp.Or(pending, ignoredFields(gw)).condition("Programmed", gw)}
 	if !routed {
 		b.model.Unserved["Gateway/"+Ref(gw).String()] = cmp.Or(pending.message,
 			"no HTTPRoute is attached to a programmed listener; see kubectl describe gateways,httproutes")

@@ -69,7 +69,10 @@ func firstNode(a *admission.Attributes) *corev1.Node {
 
 func forService(svc *corev1.Service, node *corev1.Node) []string {
 	printed := "the nodes' address"
-	if build.Balanced(svc) {
+	if svc.Labels[build.ProxyNameLabel] == build.GatewayProxy {
+		return []string{"this Service only reserves a Gateway's address, so its type has no effect; " +
+			"from the host, run kuberow url gateway/NAME -n " + svc.Namespace}
+	} else if build.Balanced(svc) {
 		printed = "the EXTERNAL-IP"
 	} else if !build.Proxied(svc) || reachable(node) {
 		return nil
