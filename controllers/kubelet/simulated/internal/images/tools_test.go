@@ -105,6 +105,8 @@ func TestRedis(t *testing.T) {
 		"PONG\n*refused\n")
 	c.run("unknown", "agnhost", "webhook")
 	db.check("redis-cli -h 10.244.0.3 ping", 1, "*not a simulated Redis\n")
+	// A Secret that was made with echo ends in a newline.
+	c.run("echo", "redis", "--requirepass", "a\n").check("redis-cli -a 'a\n' ping", 0, "PONG\n")
 }
 
 func TestRedisAnswersOutsideClients(t *testing.T) {

@@ -108,7 +108,7 @@ func (s *server) configure(name, value string) bool {
 	if name != "requirepass" && name != "dir" && name != "dbfilename" {
 		value = strings.ToLower(value)
 	}
-	if !regexp.MustCompile("^(?:" + settings[name].valid + ")$").MatchString(value) {
+	if !regexp.MustCompile("(?s)^(?:" + settings[name].valid + ")$").MatchString(value) {
 		return false
 	}
 	if unit := strings.TrimLeft(value, "0123456789"); name == "maxmemory" {
