@@ -54,7 +54,7 @@ func (a *apiServer) usage(ctx context.Context, pods []types.UID) ([]kubelet.Cont
 // mentionMetrics warns a user who looks for the built-in API among the APIServices, and then calls next, if not nil.
 func (a *apiServer) mentionMetrics(next func(*http.Request) error) func(*http.Request) error {
 	return func(r *http.Request) error {
-		if !a.config.NoHints && a.metrics.Unlisted(r) {
+		if !a.config.NoHints && !a.realNodes && a.metrics.Unlisted(r) {
 			warning.AddWarning(r.Context(), "", hints.Prefix+
 				"metrics.k8s.io/v1beta1 is built in and needs no APIService; kubectl top and autoscaling work")
 		}
