@@ -109,16 +109,6 @@ func (c *container) programs(mounts []kubelet.Mount) map[string]kernel.Program {
 	return programs
 }
 
-// resolveOnNode follows the symbolic links in a hostPath.
-func (p *pod) resolveOnNode(name string) string {
-	if m := p.machine(); m != nil {
-		if resolved, err := m.FS.RealPath(path.Join("/", name)); err == nil {
-			return resolved
-		}
-	}
-	return name
-}
-
 // emptyNode explains the root of a node without an operating system.
 var emptyNode = vfs.NewImage(vfs.Entry{Path: "README", Mode: 0o444, Data: []byte(
 	"This simulated node has no operating system. For its files and logs, use kuberow serve --system-pods.\n")})

@@ -69,7 +69,9 @@ func (c *container) mountVolume(m kubelet.Mount) vfs.Mount {
 			p.applyFSGroup(mount.Volume)
 		}
 	case m.HostPath != "":
-		m.HostPath = p.resolveOnNode(m.HostPath)
+		if node := p.machine(); node != nil {
+			m.HostPath = node.Resolve(m.HostPath)
+		}
 		mount.Volume, mount.SubPath = c.hostPath(m.HostPath, source.HostPath), path.Join(m.HostPath, m.SubPath)
 	case m.Files != nil && m.SubPath != "": // gets no updates, as upstream
 		mount.Volume = vfs.NewImage(p.projectedEntries(m.Volume, m.Files, c.now())...)

@@ -3,7 +3,6 @@ package machine
 import (
 	"bytes"
 	"cmp"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,11 +20,13 @@ import (
 )
 
 const (
+	kubeletBinary  = "/usr/bin/kubelet"
 	credentialFile = "/var/lib/kubelet/pki/kubelet-client-current.pem"
 	runtimeSocket  = "unix:///var/run/containerd/containerd.sock"
 )
 
-// kubeletFiles returns what kubeadm would write, without the settings that have no effect here.
+// kubeletFiles returns what kubeadm would write, without the settings that have no effect here. The CA is only in its
+// own file: a fork has a new one, so a copy in a file that the user has edited would become invalid.
 func (m *Machine) kubeletFiles() []nodeos.File {
 	file := func(name, format string, args ...any) nodeos.File {
 		return nodeos.File{Path: name, Mode: 0o644, Data: fmt.Appendf(nil, format, args...)}
@@ -33,8 +34,8 @@ func (m *Machine) kubeletFiles() []nodeos.File {
 	return []nodeos.File{
 		{Path: nodeos.ManifestDir, Mode: fs.ModeDir | 0o755},
 		{Path: credentialFile, Mode: 0o600, Data: m.credential()},
+		{Path: kubeletBinary, Mode: 0o755, Data: kernel.Executable("kubelet")},
 		file(nodeos.CAFile, "%s", m.CA),
-		file("/etc/hosts", "127.0.0.1 localhost\n%s %s\n", m.Address, m.Name),
 		file("/etc/default/kubelet", "KUBELET_EXTRA_ARGS=\n"),
 		file("/var/lib/kubelet/kubeadm-flags.env", "KUBELET_KUBEADM_ARGS=\"\"\n"),
 		file("/usr/lib/systemd/system/"+unitName, "[Service]\nExecStart=/usr/bin/kubelet\n"),
@@ -65,7 +66,7 @@ clusters:
 - name: kubernetes
   cluster:
     server: %s
-    certificate-authority-data: %s
+    certificate-authority: %s
 users:
 - name: kubelet
   user:
@@ -75,7 +76,7 @@ contexts:
 - name: default
   context: {cluster: kubernetes, user: kubelet}
 current-context: default
-`, nodeos.Server, base64.StdEncoding.EncodeToString(m.CA), credentialFile),
+`, nodeos.Server, nodeos.CAFile, credentialFile),
 	}
 }
 

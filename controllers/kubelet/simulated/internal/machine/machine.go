@@ -61,7 +61,9 @@ var installTime = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 func New(k *kernel.Kernel, config Config, changes []vfs.Entry) *Machine {
 	m := &Machine{Config: config, kernel: k, seeded: images.Node().Files.Overlay(0, nil)}
 	m.addPrograms()
-	for _, f := range slices.Concat(m.kubeletFiles(), config.Seeds) {
+	hosts := nodeos.File{Path: "/etc/hosts", Mode: 0o644}
+	hosts.Data = []byte("127.0.0.1 localhost\n" + m.Address + " " + m.Name + "\n")
+	for _, f := range slices.Concat(m.kubeletFiles(), config.Seeds, []nodeos.File{hosts}) {
 		m.seeded.Put(vfs.Entry{Path: f.Path, Mode: f.Mode, Data: f.Data, ModTime: installTime})
 	}
 	for name := range m.Programs {
@@ -78,8 +80,39 @@ func New(k *kernel.Kernel, config Config, changes []vfs.Entry) *Machine {
 		}
 		changes = slices.Delete(changes, i, i+1)
 	}
-	m.Root.Put(changes...)
+	// Only a node without an operating system stores its root, and no journal.
+	hasJournal := slices.ContainsFunc(changes, func(e vfs.Entry) bool { return "/"+e.Path == journalFile })
+	if len(changes) > 0 && changes[0].Path == "." && !hasJournal {
+		m.adopt(changes)
+	} else {
+		m.Root.Put(changes...)
+	}
 	return m
+}
+
+// adopt adds the files of hostPath volumes from before --system-pods. Every path that a pod mounted then was created
+// empty, and must not hide what the operating system has there.
+func (m *Machine) adopt(files []vfs.Entry) {
+	parents := map[string]bool{}
+	for _, e := range files {
+		parents[path.Dir(e.Path)] = true
+	}
+	for _, e := range files {
+		hasChildren := parents[e.Path]
+		e.Path = m.Resolve(e.Path)
+		if own, err := m.FS.Stat(e.Path); err != nil || len(e.Data) > 0 || hasChildren && !own.IsDir() {
+			m.Root.Put(e)
+		}
+	}
+}
+
+// Resolve follows the symbolic links in as much of a path as exists.
+func (m *Machine) Resolve(name string) string {
+	name = path.Join("/", name)
+	if resolved, err := m.FS.RealPath(name); err == nil {
+		return resolved
+	}
+	return path.Join(m.Resolve(path.Dir(name)), path.Base(name))
 }
 
 // Boot starts the kubelet, unless it was stopped.
@@ -123,7 +156,7 @@ func (m *Machine) Changed() {
 }
 
 // Changes returns what differs from the seeds. A deleted file of the operating system is not among them, so a restart
-// repairs a node whose programs were removed.
+// returns the programs that repair a node. The kubelet is not one of those.
 func (m *Machine) Changes() (changes []vfs.Entry) {
 	seeds := map[string]vfs.Entry{}
 	for _, e := range m.seeded.Entries() {
@@ -138,6 +171,11 @@ func (m *Machine) Changes() (changes []vfs.Entry) {
 	}
 	for _, e := range images.Node().Files.Entries() {
 		delete(seeds, e.Path)
+	}
+	for name := range m.Programs {
+		if name != "kubelet" {
+			delete(seeds, "usr/bin/"+name)
+		}
 	}
 	if deleted := slices.Sorted(maps.Keys(seeds)); len(deleted) > 0 {
 		slices.Reverse(deleted) // files before their directories

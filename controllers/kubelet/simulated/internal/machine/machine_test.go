@@ -1,6 +1,8 @@
 package machine
 
 import (
+	"errors"
+	"io/fs"
 	"strings"
 	"testing"
 	"time"
@@ -9,12 +11,14 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
 
-func boot(t *testing.T, changes []vfs.Entry) (m *Machine) {
+func boot(t *testing.T, changes []vfs.Entry) *Machine { return bootWithCA(t, "one", changes) }
+
+func bootWithCA(t *testing.T, ca string, changes []vfs.Entry) (m *Machine) {
 	k := kernel.New(kernel.Config{Now: func() time.Time { return installTime }})
 	t.Cleanup(k.Close)
 	k.Do(func() {
 		m = New(k, Config{
-			Name: "node-1", CA: []byte("-----BEGIN CERTIFICATE-----\n"), MaxPods: 110, Limit: 1 << 20,
+			Name: "node-1", CA: []byte("-----BEGIN CERTIFICATE-----\n" + ca), MaxPods: 110, Limit: 1 << 20,
 			ClusterDNS: "10.96.0.10", OnKubelet: func() {}, OnLog: func() {},
 		}, changes)
 		m.Root.OnChange = m.Changed
@@ -53,7 +57,7 @@ func TestKubeletFaults(t *testing.T) {
 		{"sed -i s/maxPods/maxpods/" + config, "connected", "maxpods in"},
 		{"sed -i s/:6443/:6553/" + kubeconfig, "running", "control-plane:6553: connect: connection refused"},
 		{"sed -i s/control-plane/localhost/" + kubeconfig, "running", "localhost:6443"},
-		{"sed -i 's/data: ..../data: AAAA/'" + kubeconfig, "running", "unknown authority"},
+		{"sed -i 's/authority: .*/authority-data: AAAA/'" + kubeconfig, "running", "unknown authority"},
 		{"echo x >" + credentialFile, "running", "Unauthorized"},
 		{"sed -i s/current.pem/old.pem/" + kubeconfig, "down", "old.pem: no such file"},
 		{"sed -i 's/^current-context.*//'" + kubeconfig, "down", "no valid server"},
@@ -93,6 +97,50 @@ func TestRestartRepairsTheOperatingSystem(t *testing.T) {
 	m.run(t, "rm /usr/bin/cat /usr/bin/bash")
 	if out := boot(t, m.Changes()).run(t, "cat /etc/default/kubelet"); out != "KUBELET_EXTRA_ARGS=\n" {
 		t.Errorf("got %q", out)
+	}
+}
+
+func TestKubeadmRepairsAnErasedNode(t *testing.T) {
+	m := boot(t, nil)
+	m.run(t, "rm -rf /usr /etc /var/lib")
+	if m = boot(t, m.Changes()); m.Kubelet().Running {
+		t.Fatal("the kubelet runs without its files")
+	}
+	if out := m.run(t, "kubeadm join phase kubelet-start"); !m.Kubelet().Connected {
+		t.Errorf("the kubelet is not connected after:\n%s", out)
+	}
+}
+
+func TestEditedKubeconfigWorksWithTheCAOfAFork(t *testing.T) {
+	m := boot(t, nil)
+	m.run(t, "echo '# edited' >>/etc/kubernetes/kubelet.conf")
+	if fork := bootWithCA(t, "two", m.Changes()); !fork.Kubelet().Connected {
+		t.Error(fork.run(t, "journalctl"))
+	}
+}
+
+func TestEarlierHostPathsHideNoSystemFiles(t *testing.T) {
+	files := []vfs.Entry{{Path: ".", Mode: fs.ModeDir | 0o777}}
+	for dir := range strings.FieldsSeq("tmp var var/lib var/lib/kubelet var/lib/kubelet/config.yaml var/run var/run/a") {
+		files = append(files, vfs.Entry{Path: dir, Mode: fs.ModeDir | 0o755})
+	}
+	m := boot(t, append(files, vfs.Entry{Path: "var/run/a/note", Mode: 0o644, Data: []byte("kept\n")}))
+	for _, m := range []*Machine{m, boot(t, m.Changes())} {
+		out := m.run(t, "stat -c %a / /tmp; readlink /var/run; cat /var/run/a/note")
+		if out != "755\n1777\n/run\nkept\n" || !m.Kubelet().Connected {
+			t.Errorf("got %q and %+v", out, m.Kubelet())
+		}
+	}
+	if got := m.Resolve("/var/run/not/there"); got != "/run/not/there" {
+		t.Errorf("a new hostPath resolves to %s", got)
+	}
+}
+
+func TestEditingOnAFullNodeKeepsTheFile(t *testing.T) {
+	m := boot(t, nil)
+	err := overwrite(m.FS, "/etc/default/kubelet", make([]byte, m.Limit))
+	if data, _ := m.FS.ReadFile("/etc/default/kubelet"); !errors.Is(err, vfs.ErrNoSpace) || len(data) == 0 {
+		t.Errorf("got %v, and the file has %.30q", err, data)
 	}
 }
 

@@ -2,6 +2,7 @@ package machine
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -29,11 +30,39 @@ func (m *Machine) addPrograms() {
 		"kubectl": func(p *kernel.Process) int {
 			return p.NotSimulated("kubectl on a node (run it on your own machine)")
 		},
-		"less":    func(p *kernel.Process) int { return p.Exec(append([]string{"cat"}, p.Args[1:]...)) },
-		"kubeadm": func(p *kernel.Process) int { return p.NotSimulated("the program kubeadm") },
+		"less": func(p *kernel.Process) int { return p.Exec(append([]string{"cat"}, p.Args[1:]...)) },
 	})
 	maps.Copy(programs, m.Programs)
+	programs["kubeadm"] = m.kubeadm(programs["kubeadm"])
 	m.Programs = programs
+}
+
+// kubeadm adds the phase kubelet-start to the node's other phases, which may be nil. It writes all of the kubelet's
+// original files, so that no edit can disable a node for good.
+func (m *Machine) kubeadm(others kernel.Program) kernel.Program {
+	return func(p *kernel.Process) int {
+		switch args := strings.Join(p.Args[1:], " "); {
+		case args == "init phase kubelet-start" || args == "join phase kubelet-start":
+		case others != nil:
+			return others(p)
+		default:
+			return p.NotSimulated("kubeadm %s (this node has only join phase kubelet-start)", args)
+		}
+		for _, f := range m.kubeletFiles() {
+			err := p.FS().MkdirAll(path.Dir(f.Path), 0o755)
+			if f.Mode.IsDir() {
+				err = cmp.Or(err, p.FS().MkdirAll(f.Path, f.Mode.Perm()))
+			} else {
+				_ = p.FS().Remove(f.Path) // to reset its mode; the write reports any problem
+				err = cmp.Or(err, p.FS().WriteFile(f.Path, f.Data, f.Mode))
+			}
+			if err != nil {
+				return p.Errorf("%s: %v", f.Path, err)
+			}
+			p.Printf("[kubelet-start] Wrote %s\n", f.Path)
+		}
+		return p.Exec([]string{"sh", "-c", "systemctl daemon-reload && systemctl restart kubelet"})
+	}
 }
 
 // sudo changes nothing, because the only user is root.
@@ -101,7 +130,7 @@ func Editors(edit func(ctx context.Context, name string, data []byte) ([]byte, e
 			return p.Errorf("%v", err)
 		}
 		if err == nil && !bytes.Equal(old, edited) {
-			err = p.FS().WriteFile(name, edited, 0o644)
+			err = overwrite(p.FS(), name, edited)
 		}
 		if err != nil {
 			return p.Errorf("%s: %v", name, err)
@@ -109,4 +138,12 @@ func Editors(edit func(ctx context.Context, name string, data []byte) ([]byte, e
 		return 0
 	}
 	return map[string]kernel.Program{"vi": editor, "vim": editor, "nano": editor}
+}
+
+// overwrite leaves a file intact if its volume is full.
+func overwrite(files *vfs.FS, name string, data []byte) error {
+	if mount, err := files.MountOf(name); err == nil && mount.Volume.Size()+int64(len(data)) > mount.Volume.Limit() {
+		return vfs.ErrNoSpace
+	}
+	return files.WriteFile(name, data, 0o644)
 }
