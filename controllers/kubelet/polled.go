@@ -59,7 +59,7 @@ func (k *polled) start(ctx context.Context) error {
 	var pods, others []*corev1.Pod
 	for _, o := range objs {
 		switch p, ok := o.(*corev1.Pod); {
-		case !ok || p.Spec.NodeName == "":
+		case !ok || p.Spec.NodeName == "" || k.isOutdated(p):
 		case k.NodeAddresses(p.Spec.NodeName) != nil:
 			pods = append(pods, k.asStatic(p))
 		default:

@@ -96,11 +96,16 @@ func (k *Kubelet) running(pod *corev1.Pod) *corev1.Pod {
 
 // readManifests updates the static pods of the nodes whose kubelet has changed, and wakes all their pods.
 func (k *Kubelet) readManifests(v reconcile.View) {
-	for _, node := range slices.Compact(k.changedNodes) {
+	if len(k.changedNodes) == 0 {
+		return
+	}
+	read := map[string]bool{}
+	for _, node := range k.changedNodes {
 		state, _ := k.service(node)
-		if !state.Running {
+		if !state.Running || read[node] {
 			continue
 		}
+		read[node] = true
 		pods := map[reconcile.Key]*corev1.Pod{}
 		for _, file := range state.Manifests {
 			pod, err := parseManifest(v, node, file.Data)
@@ -112,14 +117,18 @@ func (k *Kubelet) readManifests(v reconcile.View) {
 				continue
 			}
 			pods[reconcile.NameKey(pod)] = pod
+			if other := reconcile.Get[*corev1.Pod](v, reconcile.Pods, pod.Namespace, pod.Name); other != nil &&
+				!k.isMirror(other) {
+				k.journal(node, "The pod of %s waits until the ordinary pod %s is deleted", file.Path, pod.Name)
+			}
 		}
 		for _, key := range k.replaceStatics(v, node, pods) {
 			k.Wake(key)
 		}
-		for _, pod := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, "", nil)) {
-			if pod.Spec.NodeName == node {
-				k.Wake(reconcile.NameKey(pod))
-			}
+	}
+	for _, pod := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, "", nil)) {
+		if read[pod.Spec.NodeName] {
+			k.Wake(reconcile.NameKey(pod))
 		}
 	}
 	k.changedNodes = nil
@@ -171,6 +180,20 @@ func (k *Kubelet) staticKeys(o reconcile.Object) (keys []reconcile.Key) {
 	return keys
 }
 
+func manifestHash(node string, data []byte) string {
+	sum := sha256.Sum256(append([]byte(node+"\n"), data...))
+	return fmt.Sprintf("%x", sum[:16])
+}
+
+// isOutdated reports whether a pod mirrors a manifest that is known to be gone, as in a fork of the past. It must not
+// resume even briefly: an etcd on an earlier data directory would replace the cluster's objects.
+func (k *Kubelet) isOutdated(pod *corev1.Pod) bool {
+	state, _ := k.service(pod.Spec.NodeName)
+	return k.isMirror(pod) && state.Running && !slices.ContainsFunc(state.Manifests, func(f nodeos.File) bool {
+		return manifestHash(pod.Spec.NodeName, f.Data) == pod.Annotations[corev1.MirrorPodAnnotationKey]
+	})
+}
+
 func parseManifest(v reconcile.View, node string, data []byte) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
 	if err := yamllimit.Unmarshal(data, pod); err != nil {
@@ -179,8 +202,7 @@ func parseManifest(v reconcile.View, node string, data []byte) (*corev1.Pod, err
 	if pod.APIVersion != "v1" || pod.Kind != "Pod" || pod.Name == "" {
 		return nil, errors.New("couldn't parse as pod: it needs apiVersion v1, kind Pod and a name")
 	}
-	sum := sha256.Sum256(append([]byte(node+"\n"), data...))
-	hash := fmt.Sprintf("%x", sum[:16])
+	hash := manifestHash(node, data)
 	pod.ObjectMeta = metav1.ObjectMeta{
 		Name: pod.Name + "-" + node, Namespace: cmp.Or(pod.Namespace, metav1.NamespaceDefault), UID: types.UID(hash),
 		Labels: pod.Labels, Annotations: pod.Annotations, ResourceVersion: "1", CreationTimestamp: stamp(v.Now()),

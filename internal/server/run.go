@@ -16,6 +16,7 @@ import (
 	"kuberow/api/simulate"
 	"kuberow/controllers"
 	"kuberow/internal/datadir"
+	"kuberow/internal/nodeos"
 )
 
 // Run is a whole server process: it starts a cluster, calls ready once its nodes are schedulable, and returns when ctx has ended or the cluster cannot go on.
@@ -75,6 +76,9 @@ func (c *Cluster) awaitNodes(ctx context.Context) {
 			return datadir.HasRealNodes(ctx, c.store.Reader()), c.failure() // which the caller reports
 		})
 		return
+	}
+	if c.plane != nil && c.plane.Health(nodeos.APIServer) != nil { // pods without a current mirror start anew
+		_ = c.NodesSettled(ctx) // if it stays down, every request says why
 	}
 	pods := c.manager.pods
 	if c.mode&live == 0 || c.stored.importedFrom != "" || pods.absent != nil || !c.runs(ctx, "node-fleet") {
