@@ -70,8 +70,8 @@ func moveForward(ctx context.Context, db *sqlx.DB, seconds int64) error {
 	}
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
+	var gone int64 // an interrupted query leaves the last value
 	for asked := time.Now(); ; {
-		var gone int64
 		var began bool
 		if err := db.QueryRowxContext(ctx, `SELECT gone, began IS NOT NULL FROM clock_step WHERE id = ?`, id).Scan(&gone, &began); err != nil && ctx.Err() == nil {
 			return fmt.Errorf("read the clock's progress: %w", err)
