@@ -31,7 +31,10 @@ func configOf(dir, agent string) (*rest.Config, error) {
 		return nil, fmt.Errorf("read %s: %w", file, err)
 	}
 	config.UserAgent, config.QPS = agent, -1 // no throttle
-	config.Proxy = http.ProxyURL(nil)        // the server is on this machine, even if it does not listen on loopback
+	// The server is on this machine, even if it does not listen on loopback. Only kuberow wire sets a proxy.
+	if config.Proxy == nil {
+		config.Proxy = http.ProxyURL(nil)
+	}
 	config.WarningHandler = rest.NewWarningWriter(os.Stderr, rest.WarningWriterOptions{})
 	return config, nil
 }

@@ -20,6 +20,7 @@ import (
 
 	"kuberow/internal/datadir"
 	"kuberow/internal/metrics"
+	"kuberow/internal/nodeos"
 	"kuberow/internal/podstore"
 	"kuberow/internal/screen"
 	"kuberow/internal/server"
@@ -178,6 +179,10 @@ func podSimulationOf(ctx context.Context, config *clientcmdapi.Config) string {
 	if err != nil { // the schema of an earlier release
 		return server.SimulateReady
 	}
+	var name string
+	if db.GetContext(ctx, &name, `SELECT name FROM setting WHERE name = ?`, nodeos.Setting) == nil {
+		return nodeos.Setting
+	}
 	return cmp.Or(mode, server.SimulateFull)
 }
 
@@ -206,6 +211,9 @@ func replayFile(ctx context.Context, p wire.Replay, kubeconfig, address, path st
 	if c.PodSimulation, err = wire.PodSimulation(path); err != nil {
 		return false, err
 	}
+	if c.PodSimulation == nodeos.Setting {
+		c.SystemPods, c.PodSimulation = true, server.SimulateFull
+	}
 	if c.Deterministic, err = wire.Seed(path); err != nil {
 		return false, err
 	}
@@ -217,6 +225,9 @@ func replayFile(ctx context.Context, p wire.Replay, kubeconfig, address, path st
 	defer func() { err = errors.Join(err, running.Stop()) }()
 	settled := int64(0)
 	p.Settled = func(ctx context.Context) error {
+		if err := running.NodesSettled(ctx); err != nil {
+			return err
+		}
 		for ; settled < running.Store().Revision(); settled++ {
 			if err := running.Settled(ctx, settled+1); err != nil {
 				return err

@@ -16,6 +16,9 @@ const (
 	CAFile       = "/etc/kubernetes/pki/ca.crt"
 )
 
+// Setting is the row of the table setting that remembers --system-pods.
+const Setting = "system-pods"
+
 // HashAnnotation holds the UID of a static pod, on that pod and on its mirror pod.
 const HashAnnotation = "kubernetes.io/config.hash"
 

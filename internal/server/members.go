@@ -115,8 +115,8 @@ type member struct {
 
 func (m *member) startRaft(ctx context.Context) (err error) {
 	o := raftlog.Options{
-		Logger: m.plane.Logger(nodeos.Etcd, m.log), Clock: m.clock, RetainRevisions: m.config.RetainRevisions, NoCheckQuorum: m.config.Lab,
-		SpareChanges: m.realNodes,
+		Logger: m.plane.Logger(nodeos.Etcd, m.log), Clock: m.clock, RetainRevisions: m.config.RetainRevisions,
+		NoCheckQuorum: m.config.Lab, SpareChanges: m.realNodes,
 	}
 	switch m.mode {
 	case deterministic: // housekeeping is part of each turn

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/internal/dockerhost"
+	"kuberow/internal/nodeos"
 	"kuberow/sqlstore"
 )
 
@@ -90,8 +91,6 @@ func (c *controllerManager) saveRuntime(ctx context.Context, r runtimeRecord) {
 	}
 }
 
-const systemPodsSetting = "system-pods"
-
 // selectSystemPods applies --system-pods or the stored setting. It cannot be turned off, because pods and files would
 // be left on nodes that no longer understand them.
 func (s *shared) selectSystemPods(context.Context) error {
@@ -116,17 +115,23 @@ func (s *shared) selectSystemPods(context.Context) error {
 		return wrongFlag("%s needs simulated pods, and this cluster runs on Docker; choose another --data-dir", subject)
 	case c.PodSimulation == SimulateReady:
 		return wrongFlag("%s needs pods that can fail; omit --pod-simulation=ready", subject)
+	case s.mode&writable != 0 && !selectsKubelet(c.Controllers):
+		return wrongFlag("%s runs the API server in a pod, and needs the kubelet in --controllers", subject)
 	}
 	c.ContainerRuntime = runtimeSimulated
 	s.systemPods.Store(true)
 	return nil
 }
 
+func selectsKubelet(items []string) bool {
+	return !slices.Contains(items, "-kubelet") && (slices.Contains(items, "*") || slices.Contains(items, "kubelet"))
+}
+
 func (c *controllerManager) recordSystemPods(ctx context.Context) error {
 	if c.stored.systemPods || !c.systemPods.Load() {
 		return nil
 	}
-	settings := []sqlstore.Pair{{Name: systemPodsSetting, Value: "true"}}
+	settings := []sqlstore.Pair{{Name: nodeos.Setting, Value: "true"}}
 	return c.member.podStore().Propose(ctx, &sqlstore.PodData{Settings: settings})
 }
 

@@ -137,7 +137,8 @@ func (a *apiServer) serveShell(w http.ResponseWriter, r *http.Request) {
 		err = apierrors.NewBadRequest("the nodes of this cluster have no shell; " +
 			"for simulated nodes that have one, use kuberow serve --system-pods")
 	case !slices.Contains(a.nodes.nodeNames(), r.FormValue("node")):
-		err = apierrors.NewBadRequest(fmt.Sprintf("node %q not found; see kubectl get nodes", r.FormValue("node")))
+		err = apierrors.NewBadRequest(fmt.Sprintf("node %q not found; this server runs %s and the nodes of --nodes=%d",
+			r.FormValue("node"), nodeos.ControlPlane, a.config.Nodes))
 	default:
 		if _, err = a.router.kubeletOf(""); err != nil {
 			break

@@ -13,6 +13,7 @@ import (
 
 	"kuberow/internal/datadir"
 	"kuberow/internal/dbfile"
+	"kuberow/internal/nodeos"
 	"kuberow/sqlstore"
 )
 
@@ -88,7 +89,7 @@ func readStored(ctx context.Context, db *sqlx.DB) (s storedState, err error) {
 	if version >= 4 {
 		err = errors.Join(err, db.GetContext(ctx, &s.importedFrom,
 			`SELECT coalesce(max(value), '') FROM setting WHERE name = ?`, datadir.ImportedSetting),
-			db.GetContext(ctx, &s.systemPods, `SELECT EXISTS (SELECT * FROM setting WHERE name = ?)`, systemPodsSetting))
+			db.GetContext(ctx, &s.systemPods, `SELECT EXISTS (SELECT * FROM setting WHERE name = ?)`, nodeos.Setting))
 	}
 	if slices.Contains(names, "clock_pin") {
 		err = errors.Join(err, db.GetContext(ctx, &s.pinnedClock, `SELECT coalesce(max(now), 0) FROM clock_pin`))

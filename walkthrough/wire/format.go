@@ -46,13 +46,13 @@ func HasFirstFormat(path string) bool {
 const simulationHeader = "# pod-simulation: "
 
 func parseSimulation(mode string) (string, error) {
-	if mode != "full" && mode != "ready" {
-		return "", fmt.Errorf("invalid pod-simulation %q; must be full or ready", mode)
+	if mode != "full" && mode != "ready" && mode != "system-pods" {
+		return "", fmt.Errorf("invalid pod-simulation %q; must be full or ready, or else system-pods", mode)
 	}
 	return mode, nil
 }
 
-// PodSimulation returns the value of --pod-simulation that a recording needs.
+// PodSimulation returns the value of --pod-simulation that a recording needs, or "system-pods" if it needs that flag.
 func PodSimulation(path string) (string, error) {
 	d, err := readDocument(path)
 	if err != nil {

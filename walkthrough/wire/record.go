@@ -115,11 +115,11 @@ func (s *Screen) recording(ignore ignoreRules, output string, exit int, later bo
 	return r
 }
 
-// printed gives the lines of what the command printed, without secrets. Where an answer about Secrets could not be read, nobody knows
-// which lines hold one: then there are none.
 // hint matches kuberow's own warnings, which another server would not send.
 var hint = regexp.MustCompile(`(?m)^Warning: kuberow: .*\n`)
 
+// printed gives the lines of what the command printed, without secrets. Where an answer about Secrets could not be read, nobody knows
+// which lines hold one: then there are none.
 func (s *Screen) printed(output string) []string {
 	for _, f := range s.facts {
 		if f.secret() && f.Status == 200 && f.answered == nil && !f.stays() {
