@@ -119,10 +119,7 @@ func (c *command) findProcesses(match func(*kernel.Process) bool) []*kernel.Proc
 }
 
 func (c *command) processesNamed(names ...string) []*kernel.Process {
-	return c.findProcesses(func(p *kernel.Process) bool {
-		name, _, _ := strings.Cut(p.Name(), ":") // nginx calls itself "nginx: master process"
-		return slices.Contains(names, name)
-	})
+	return c.findProcesses(func(p *kernel.Process) bool { return slices.Contains(names, p.Name()) })
 }
 
 func (c *command) processesMatching() []*kernel.Process {

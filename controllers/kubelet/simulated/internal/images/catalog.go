@@ -64,6 +64,8 @@ var catalog = []*definition{
 	application("liveness", nil, "/server", servers.Liveness),
 	application("hello-app", alpine, "/hello-app", servers.HelloApp(2)).withEnv("PORT=8080").forTags(secondVersion),
 	application("hello-app", alpine, "/hello-app", servers.HelloApp(1)).withEnv("PORT=8080"),
+	application("hello-go-gke", alpine, "/usr/bin/hello", servers.Greeting(":80", `{"message":"Hello"}`+"\n")),
+	application("hello-frontend", debian, "/usr/sbin/nginx", servers.HelloFrontend),
 	application("echoserver", ubuntu, "/usr/local/bin/run.sh", servers.EchoServer).withTools("curl"),
 	application("hpa-example", debian, "/usr/local/bin/apache2-foreground", servers.HPAExample).
 		withTools("curl php " + procps).withMemory(10 * mib),
@@ -71,6 +73,8 @@ var catalog = []*definition{
 	node("kubernetes-bootcamp jocatalin/kubernetes-bootcamp", servers.Bootcamp(2)).forTags(secondVersion),
 	node("kubernetes-bootcamp jocatalin/kubernetes-bootcamp", servers.Bootcamp(1)),
 	node("bmuschko/web-app", servers.DatabaseClient).forTags(regexp.MustCompile(`^1\.0\.1$`)),
+	node("bmuschko/nodejs-hello-world", servers.Greeting(":3000", "Hello World\n")).
+		forTags(regexp.MustCompile(`^1\.0\.0$`)),
 	node("node-hello", servers.Greeting(":8080", "Hello Kubernetes!")),
 	node("dgkanatsios/simpleapp", servers.Greeting(":8080", "Hello world from $HOSTNAME and version 2.0\n")),
 }

@@ -1,11 +1,13 @@
 package images_test
 
 import (
+	"net/netip"
 	"strings"
 	"testing"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
+	"kuberow/internal/network/netmodel"
 )
 
 func (p *pod) grant(add, drop string) *pod {
@@ -92,4 +94,34 @@ func TestRepeatPrompt(t *testing.T) {
 			t.Errorf("after %q: got %q, want %q", step[0], &screen, step[1])
 		}
 	}
+}
+
+func TestNginxReplacesItsWorker(t *testing.T) {
+	web := newCluster(t).run("web", "nginx:alpine")
+	const list = "ps -o pid,user,args | grep nginx:"
+	web.check(list, 0, "*1 root *nginx: master process nginx -g daemon off;\n*2 nginx *nginx: worker process\n*")
+	for _, signal := range []string{"kill -HUP 1", "kill $old"} {
+		web.check("old=$(pgrep -f '^nginx: w'); "+signal+"; sleep 1; test $(pgrep -f '^nginx: w') -gt $old", 0, "")
+	}
+
+	daemon := newCluster(t).run("daemon", "nginx:alpine", "sleep", "1d")
+	for _, stop := range []string{"nginx -s stop", "killall nginx"} {
+		daemon.check("nginx 2>/dev/null; "+stop+"; sleep 1; pidof nginx", 1, "*")
+	}
+}
+
+func TestFrontendCallsBackend(t *testing.T) {
+	c := newCluster(t)
+	const frontend = "gcr.io/google-samples/hello-frontend:1.0"
+	backend := c.run("backend", "gcr.io/google-samples/hello-go-gke:1.0")
+	c.run("early", frontend).checkLog(`*host not found in upstream "hello"*`)
+
+	web := netip.MustParseAddr("10.96.1.1")
+	c.model = newModel()
+	c.model.Records = append(c.model.Records, netmodel.AddressRecord("hello.default.svc.cluster.local.", web))
+	c.run("frontend", frontend)
+	client := c.run("client", "nginx")
+	client.check("curl -s 10.244.0.3", 0, `{"message":"Hello"}`+"\n")
+	c.kernel.Do(func() { backend.Kill(kernel.Exit{}) })
+	client.check("curl -s 10.244.0.3", 0, "*502 Bad Gateway*")
 }

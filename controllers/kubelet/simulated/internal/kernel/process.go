@@ -221,8 +221,11 @@ func (p *Process) Now() time.Time { return p.Container.kernel.now }
 // FS returns the container's files. Pass names through Path first.
 func (p *Process) FS() *vfs.FS { return cmp.Or(p.Root, p.Container.FS) }
 
-// Name returns the name of the program.
-func (p *Process) Name() string { return path.Base(p.Args[0]) }
+// Name returns the name of the program, without a title such as that of "nginx: worker process".
+func (p *Process) Name() string {
+	name, _, _ := strings.Cut(p.Args[0], ": ")
+	return path.Base(name)
+}
 
 // Getenv returns the value of an environment variable, or "".
 func (p *Process) Getenv(name string) string {

@@ -130,6 +130,20 @@ func (n *Nginx) signal(p *kernel.Process, name string) int {
 type nginxServer struct {
 	*kernel.Process
 	errorLog *kernel.File
+	worker   *kernel.Process
+}
+
+// replaceWorker starts a new worker. It only appears in process listings: the master serves the requests.
+func (s *nginxServer) replaceWorker() {
+	if s.worker != nil {
+		s.worker.Exit(0)
+	}
+	s.worker = s.Fork(func(p *kernel.Process) int { return p.Linger(kernel.Forever) })
+	s.worker.Args, s.worker.Root = []string{"nginx: worker process"}, asWorker(s.FS(), nginxUser)
+	s.worker.Handle(kernel.SIGTERM, s.replaceWorker)
+	for fd := range kernel.MaxFiles {
+		s.worker.SetFile(fd, nil)
+	}
 }
 
 func (n *Nginx) serve(p *kernel.Process) int {
@@ -146,10 +160,15 @@ func (n *Nginx) serve(p *kernel.Process) int {
 	}
 	s.log("notice", nginxVersion(p))
 	s.log("notice", "start worker processes")
+	p.Args = append([]string{"nginx: master process"}, p.Args...)
+	s.replaceWorker()
+	p.OnExit(func() { s.worker.Exit(0) })
 	p.Handle(kernel.SIGQUIT, func() { p.Exit(0) })
 	p.Handle(kernel.SIGHUP, func() {
 		if s.log("notice", "reconfiguring"); !n.hasDefaultConfig(p.FS()) {
 			s.log("emerg", "kuberow: nginx with a custom configuration is not simulated")
+		} else {
+			s.replaceWorker()
 		}
 	})
 	return runUntilSignal(p, 0)
