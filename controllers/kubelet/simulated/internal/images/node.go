@@ -1,6 +1,7 @@
 package images
 
-var nodeSystem = system("node", ubuntu, "/bin/bash").withTools("curl hexdump ip openssl ping ss wget")
+var nodeSystem = system("node", ubuntu, "/bin/bash").withTools("curl hexdump ip openssl ping ss wget").
+	withTools("conntrack iptables iptables-save ipvsadm nft")
 
 // Node returns the operating system of a node.
 func Node() Image {
