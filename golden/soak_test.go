@@ -27,11 +27,11 @@ func TestWhatGrowsLevelsOff(t *testing.T) {
 	if err != nil {
 		t.Skip("KUBEROW_SOAK is not set: make soak and make test-all run this")
 	}
-	s := &soak{killed: newKilled(t), span: span, pods: 20}
+	s := &soak{killed: newKilled(t), span: span, pods: 20, perSample: 100}
 	flags := []string{"--nodes=50", "--event-ttl=2m", "--retain-revisions=2000"}
 	whole := span >= time.Hour
 	if whole {
-		s.pods = 50
+		s.pods, s.perSample = 50, 1500
 		flags = []string{"--nodes=200", "--event-ttl=30m", "--retain-revisions=20000"}
 	}
 	s.start(flags...)
@@ -52,10 +52,12 @@ func TestWhatGrowsLevelsOff(t *testing.T) {
 
 type soak struct {
 	*killed
-	span    time.Duration // of the cluster's time
-	pods    int           // made, and deleted, in a second of this machine's
-	samples []sample
-	slowest atomic.Int64 // write since the last sample
+	span time.Duration // of the cluster's time
+	pods int           // made, and deleted, in a second of this machine's
+	// perSample fixes the work in each part of the span. Otherwise a machine that slows down would look like growth.
+	perSample int
+	samples   []sample
+	slowest   atomic.Int64 // write since the last sample
 }
 
 // sample is what is measured at a moment, in the order of figures.
@@ -106,7 +108,6 @@ func (s *soak) live() {
 	s.makePods()
 	s.schedule()
 	var load sync.WaitGroup
-	load.Go(func() { s.churn(ctx) })
 	load.Go(func() { s.probe(ctx) })
 	defer load.Wait()
 	defer cancel()
@@ -117,12 +118,15 @@ func (s *soak) live() {
 	defer db.Close()
 	const samples = 20
 	fmt.Fprintln(s.t.Output(), headings())
-	for range samples {
+	for i := range samples {
 		began := time.Now()
+		churned := make(chan struct{})
+		load.Go(func() { s.churn(ctx, i*s.perSample); close(churned) })
 		out, err := exec.CommandContext(ctx, s.binary, "clock", "--data-dir", s.dir, "+"+(s.span/samples).String()).CombinedOutput()
 		if err != nil {
 			s.t.Fatalf("kuberow clock: %v\n%s", err, out)
 		}
+		<-churned
 		m := s.measure(db)
 		s.samples = append(s.samples, m)
 		fmt.Fprintf(s.t.Output(), "%s  in %.0f s\n", m, time.Since(began).Seconds())
@@ -140,14 +144,14 @@ func (s *soak) schedule() {
 	}
 }
 
-// churn makes pods, each of which lives for ten seconds of this machine's.
-func (s *soak) churn(ctx context.Context) {
+// churn makes the pods of one sample, and deletes as many older ones.
+func (s *soak) churn(ctx context.Context, first int) {
 	tick := time.NewTicker(time.Second / time.Duration(s.pods))
 	defer tick.Stop()
 	second := int64(1)
 	var writes sync.WaitGroup
 	defer writes.Wait()
-	for i := 0; ; i++ {
+	for i := first; i < first+s.perSample; i++ {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
