@@ -17,9 +17,7 @@ setup:
 
 checks:
   - fact: /opt/before.db on the control plane node is a snapshot
-    sql: |
-      SELECT 1 FROM volume_file
-      WHERE volume = 'node/control-plane' AND path = 'opt/before.db' AND hex(substr(content, 1, 2)) = '1F8B'
+    run: kuberow ssh control-plane etcdutl snapshot status /opt/before.db
     sees: SELECT 'the node has no snapshot at /opt/before.db'
     hints:
       - Which of the two programs talks to the running etcd, and what does it need to connect?
