@@ -126,6 +126,8 @@ var compatibleEdits = map[string]string{
 	"9b917705f048bdadec843246e7d17f52": "2c34726715fb90418c8fc887d0d6bae1",
 	"bc9b885a38f864a051f5d6e093f8a488": "cef1c07fe9267e5d5935b80c893ec26e",
 	"aae69cdc500740bc00ce27f7732f37de": "8497ee87c0ef36b25a34a1beb2510454",
+	// Lesson 7: a wrong answer uses an image that exists.
+	"b624adf12e58725e164fbbe61db5e3d9": "1e769e9f3a44813cf6f9b59808c4fd3d",
 	// Lessons 1 and 4: the sample ripple says that the pods are ready.
 	"cc36580480fbd0b85ae1a156b8d19663": "63f8593fc45c3bf3995e5766d9a4a74d",
 	"61ed8ea47bf74ddae2b7bc13e4759aa7": "977e756872cb077e7d2f837fd4969c36",

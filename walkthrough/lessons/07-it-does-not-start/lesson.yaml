@@ -80,9 +80,8 @@ solve:
     kubectl rollout status deployment
 
 wrong:
-  # The simulator starts an unknown image, but a real pull would fail.
   - type: |
-      kubectl set image deployment heron nginx=ngnix:1.29
+      kubectl set image deployment heron nginx=nginx:1.28
       kubectl set resources deployment otter --requests=cpu=2
       kubectl set env deployment raven QUEUE=orders
       kubectl rollout status deployment
