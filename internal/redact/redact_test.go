@@ -84,7 +84,7 @@ func TestCommand(t *testing.T) {
 	}
 }
 
-// Whoever knows the key, such as a lesson's, could decrypt the ciphertext.
+// Anyone with the key, such as a lesson's, could decrypt the ciphertext.
 func TestEncryptedSecretKeepsOnlyItsPrefix(t *testing.T) {
 	got := redact.Value(secretKey, []byte(`{"kind":"Secret","apiVersion":"v1","keys":2,"data":"k8s:enc:aescbc:v1:key1:AAAA"}`))
 	want := `{"kind":"Secret","apiVersion":"v1","data":"k8s:enc:aescbc:v1:key1:(hidden)","keys":2}`

@@ -77,7 +77,7 @@ func (c *Cluster) awaitNodes(ctx context.Context) {
 		})
 		return
 	}
-	if c.plane != nil && c.plane.Health(nodeos.APIServer) != nil { // pods without a current mirror start anew
+	if c.plane != nil && c.plane.Health(nodeos.APIServer) != nil { // pods without a current mirror start again
 		_ = c.NodesSettled(ctx) // if it stays down, every request says why
 	}
 	pods := c.manager.pods

@@ -35,7 +35,7 @@ func nginxKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 }
 
 // substituteNginx marks the classes, Services and webhook of ingress-nginx while it has a simulated pod. A pod in
-// another namespace does not count: whoever may create pods anywhere could otherwise turn the webhook off.
+// another namespace does not count: anyone who can create pods anywhere could otherwise turn the webhook off.
 func substituteNginx(s *reconcile.Step) {
 	for _, resource := range []reconcile.Resource{build.IngressClasses, build.Services, webhooks} {
 		for _, obj := range s.List(resource, "", nil) {

@@ -86,7 +86,7 @@ wrong:
     red: auditors cannot list the pods in kube-system
 
 debrief: >-
-  The request that you denied also asked for the group `operators`, which is bound to `cluster-admin`. Whoever can
+  The request that you denied also asked for the group `operators`, which is bound to `cluster-admin`. Anyone who can
   approve requests can hand out almost any identity, so that permission is as powerful as the strongest binding.
 
 can: You can issue a certificate for a user, add it to a kubeconfig, and grant the user's group access.
