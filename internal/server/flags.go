@@ -90,7 +90,7 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 				"new cluster, Docker if reachable)")
 		f.StringVar(&c.PodSimulation, "pod-simulation", c.PodSimulation,
 			"Simulated pods: full (commands and probes can fail) or ready (pods stay Ready); a cluster remembers "+
-				"its mode (default full; ready for --ephemeral and for clusters from earlier releases)")
+				"its mode (default full; ready for --ephemeral and for clusters older than this flag)")
 		f.BoolVar(&c.SystemPods, "system-pods", false,
 			"Simulate a kubeadm cluster: add a control-plane node, and give nodes files, static pods and kuberow "+
 				"ssh. Implies simulated pods in full mode; once a cluster has this flag, it keeps it")
