@@ -1,3 +1,5 @@
+//go:build unix
+
 // Measure runs the benchmarks and suites that the manual quotes, and writes their figures into it. Run it from the
 // repository's root, with make measure.
 //

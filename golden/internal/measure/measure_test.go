@@ -1,6 +1,9 @@
+//go:build unix
+
 package main
 
 import (
+	"context"
 	"io"
 	"os"
 	"os/exec"
@@ -92,6 +95,20 @@ func TestRunResumes(t *testing.T) {
 	commit = shell(t, commitAll+"; git rev-parse --short=7 HEAD")
 	must(t, measure())
 	wantText(t, read(t, "README.md"), "ms at "+commit)
+}
+
+func TestInterruptionStopsTheStepsChildren(t *testing.T) {
+	newRepository(t)
+	shell(t, "mkdir bin; mkfifo bin/started bin/stopped")
+	const child = `trap 'echo stopped >bin/stopped; exit' TERM; sleep 60 & echo >bin/started; wait; : >bin/stopped`
+	steps := []step{{"first", "(" + child + "); true"}, {"second", "false"}}
+	ctx, interrupt := context.WithCancel(t.Context())
+	done := make(chan error, 1)
+	go func() { done <- run(ctx, steps, twoTemplates, nil, io.Discard) }()
+	read(t, "bin/started")
+	interrupt()
+	wantError(t, <-done, "interrupted")
+	wantText(t, read(t, "bin/stopped"), "stopped")
 }
 
 func TestFailedTestsArePublishedAndNotRepeated(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build unix
+
 package main
 
 import (
@@ -102,7 +104,9 @@ func (l logs) execute(ctx context.Context, s step) error {
 	}
 	cmd := exec.CommandContext(ctx, "sh", "-c", s.command)
 	cmd.Stdout, cmd.Stderr = log, log
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // lets make stop its servers
+	// The shell does not forward signals, so the whole process group is told to stop.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
 	// The binary names the measured commit even after the manual has changed.
 	cmd.Env = append(os.Environ(), "BUILD="+version.Source{Commit: l.commit}.Version())
 	failure := cmd.Run()
