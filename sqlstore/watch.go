@@ -187,5 +187,6 @@ func (ws *watches) tellAll(revision int64) {
 	for _, t := range ws.topics {
 		t.marked = 0
 		t.tell(revision, revision)
+		t.marked = 0 // if the snapshot added no revision, the next commit has this one and must mark again
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -145,5 +146,27 @@ func TestASleepingWatchIsNotOvertaken(t *testing.T) {
 	changes, err := w.Next(t.Context())
 	if err != nil || len(changes) != 1 || w.Revision() != d.Revision() {
 		t.Errorf("%d changes, at revision %d of %d: %v", len(changes), w.Revision(), d.Revision(), err)
+	}
+}
+
+// A snapshot can hold only entries that leave the revision unchanged, such as elections and compactions.
+func TestAWatchGivesTheFirstCommitAfterASnapshot(t *testing.T) {
+	d := open(t)
+	d.do(txn(put("key", "before")))
+	w := d.Watch("key", "", d.Revision())
+	defer w.Stop()
+	path := filepath.Join(t.TempDir(), "snapshot.db")
+	if err := d.Backup(t.Context(), path); err != nil {
+		t.Fatal(err)
+	}
+	if err := d.Install(t.Context(), path, func(*sqlstore.Tx) error { return nil }); err != nil {
+		t.Fatal(err)
+	}
+	if changes, err := w.Poll(t.Context()); len(changes) != 0 || err != nil {
+		t.Fatalf("got %d changes from the snapshot: %v", len(changes), err)
+	}
+	d.do(txn(put("key", "after")))
+	if changes, err := w.Poll(t.Context()); len(changes) != 1 || err != nil {
+		t.Errorf("got %d changes up to revision %d, want 1: %v", len(changes), w.Revision(), err)
 	}
 }
