@@ -132,7 +132,7 @@ race: ## Run the short tests of RACED with the race detector (needs a C compiler
 	CGO_ENABLED=1 go test -race -short -timeout 30m $(RACED)
 
 fault: ## Kill the server 200 times under load, then check the database
-	KUBEROW_E2E=1 KUBEROW_KILL_ROUNDS=200 go test -timeout 60m -count=1 -run 'Kill' -v ./raftlog/... ./golden/...
+	KUBEROW_E2E=1 KUBEROW_KILL_ROUNDS=200 go test -timeout 60m -count=1 -run 'Kill' -v ./raftlog ./golden
 
 linear: ## Check linearizability under faults for 30 minutes; KUBEROW_SEED repeats a run
 	KUBEROW_CHAOS=40 KUBEROW_LINEAR=$${KUBEROW_LINEAR:-30m} go test -timeout 24h -count=1 -run 'TestLinearizability$$' -v ./raftlog
