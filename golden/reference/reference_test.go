@@ -129,6 +129,29 @@ func TestOnlyServersNameTimesOfARun(t *testing.T) {
 	}
 }
 
+// A server allocates node ports and cluster IPs at random from the dynamic band of their range. A request for a fixed
+// value in that band occasionally finds it taken, and gets another response.
+func TestFixedNodePortsAndClusterIPsAreInTheStaticBand(t *testing.T) {
+	nodePort := regexp.MustCompile(`[nN]odePort"?: ?(3\d{4})\b`)
+	clusterIP := regexp.MustCompile(`\b10\.96\.[1-9]\d*\.\d+\b`)
+	exchanges, _ := filepath.Glob("exchanges/*.jsonl")
+	objects, _ := filepath.Glob("objects/*")
+	for _, name := range append(exchanges, objects...) {
+		raw, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, found := range nodePort.FindAllStringSubmatch(string(raw), -1) {
+			if port := found[1]; port > "30085" && port <= "32767" {
+				t.Errorf("%s requests node port %s: use one from 30000 to 30085", name, port)
+			}
+		}
+		for _, address := range clusterIP.FindAllString(string(raw), -1) {
+			t.Errorf("%s requests cluster IP %s: use one in 10.96.0.0/24", name, address)
+		}
+	}
+}
+
 // Two servers that are not there do not agree: a run against nothing must not look like a good one.
 func TestAbsentServersDoNotAgree(t *testing.T) {
 	gone := httptest.NewTLSServer(http.NotFoundHandler())

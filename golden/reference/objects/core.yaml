@@ -305,8 +305,8 @@ apiVersion: v1
 kind: Service
 metadata: {name: web-fixed, namespace: default}
 spec:
-  clusterIP: 10.96.77.7
-  clusterIPs: [10.96.77.7]
+  clusterIP: 10.96.0.77
+  clusterIPs: [10.96.0.77]
   ports: [{port: 80}]
 ---
 apiVersion: v1
@@ -317,8 +317,8 @@ spec:
   selector: {app: web}
   externalTrafficPolicy: Local
   ports:
-  - {name: http, port: 80, nodePort: 31080}
-  - {name: http-udp, port: 80, nodePort: 31080, protocol: UDP}
+  - {name: http, port: 80, nodePort: 30080}
+  - {name: http-udp, port: 80, nodePort: 30080, protocol: UDP}
 ---
 apiVersion: v1
 kind: Service
@@ -327,7 +327,7 @@ spec:
   type: LoadBalancer
   selector: {app: web}
   externalTrafficPolicy: Local
-  healthCheckNodePort: 31999
+  healthCheckNodePort: 30082
   loadBalancerClass: example.com/lb
   loadBalancerIP: 203.0.113.9
   loadBalancerSourceRanges: [203.0.113.0/24]
@@ -341,7 +341,7 @@ kind: Service
 metadata: {name: web-lb-open, namespace: default}
 spec:
   type: LoadBalancer
-  ports: [{name: http, port: 80, nodePort: 31090}]
+  ports: [{name: http, port: 80, nodePort: 30081}]
 ---
 apiVersion: v1
 kind: Service
