@@ -24,9 +24,10 @@ var block = regexp.MustCompile(`(?s)(<!-- begin make measure: ([a-z-]+) -->).*?(
 
 func parseFigures(l logs, figures string) (*template.Template, error) {
 	return template.New("").Funcs(template.FuncMap{
-		"step":   l.read,
-		"commit": func() string { return l.commit },
-		"words":  strings.Fields,
+		"step":      l.read,
+		"commit":    func() string { return l.commit },
+		"words":     strings.Fields,
+		"thousands": separateThousands,
 	}).Parse(figures)
 }
 

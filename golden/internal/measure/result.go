@@ -92,11 +92,14 @@ func format(value float64) string {
 	case value < 9.95:
 		return fmt.Sprintf("%.1f", value)
 	}
-	text := fmt.Sprintf("%.0f", value)
-	for i := len(text) - 3; i > 0; i -= 3 {
-		text = text[:i] + "," + text[i:]
+	return separateThousands(fmt.Sprintf("%.0f", value))
+}
+
+func separateThousands(digits string) string {
+	for i := len(digits) - 3; i > 0; i -= 3 {
+		digits = digits[:i] + "," + digits[i:]
 	}
-	return text
+	return digits
 }
 
 // conformance is the summary that golden/conformance prints.
