@@ -39,6 +39,7 @@ type exchange struct {
 	Headers map[string]string `json:"headers,omitempty"`
 	Body    json.RawMessage   `json:"body,omitempty"`
 	Watch   float64           `json:"watch,omitempty"` // seconds without an event after which a stream is over
+	Until   string            `json:"until,omitempty"` // the request is repeated until its response contains this
 	Setup   bool              `json:"setup,omitempty"`
 }
 
@@ -84,6 +85,9 @@ func (s *server) fill(text string) string {
 }
 
 func (s *server) send(x exchange) (answer, error) {
+	if x.Until != "" {
+		return s.poll(x)
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	over := time.AfterFunc(patience, cancel)
@@ -266,6 +270,18 @@ func batches(exchanges []exchange) (out [][]exchange) {
 		open = reads
 	}
 	return out
+}
+
+// poll repeats a request until its response contains x.Until, so that later requests do not race with a controller.
+func (s *server) poll(x exchange) (answer, error) {
+	want := x.Until
+	x.Until = ""
+	for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+		if a, err := s.send(x); err != nil || bytes.Contains(encode(a.body), []byte(want)) {
+			return a, err
+		}
+	}
+	return answer{}, fmt.Errorf("the response to %s does not contain %q after %v", x.ID, want, patience)
 }
 
 // ask sends one exchange to both servers and returns where they differ. That a

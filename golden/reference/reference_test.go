@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -159,5 +160,19 @@ func TestAbsentServersDoNotAgree(t *testing.T) {
 	s := &server{name: "gone", url: gone.URL}
 	if found := ask(s, s, exchange{ID: "a", Method: "GET", Path: "/"}); len(found) == 0 {
 		t.Error("they agree")
+	}
+}
+
+func TestUntilRepeatsARequest(t *testing.T) {
+	var requests atomic.Int32
+	slow := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if requests.Add(1) >= 3 {
+			_, _ = w.Write([]byte(`{"reason":"Ready"}`))
+		}
+	}))
+	defer slow.Close()
+	got, err := (&server{url: slow.URL}).send(exchange{ID: "a", Method: "GET", Path: "/", Until: "Ready"})
+	if err != nil || short(got.body) != `{"reason":"Ready"}` || requests.Load() != 3 {
+		t.Errorf("got %s, %v after %d requests; want the third response", short(got.body), err, requests.Load())
 	}
 }
