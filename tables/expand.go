@@ -143,6 +143,15 @@ var macros = map[string]macro{
     ELSE '<unset>'
   END`},
 
+	// {{known KIND; NAMESPACE}}: 1 if the database has all objects of a kind in a namespace, otherwise 0. Only an import
+	// can lack any. KIND is like Pod or Deployment.apps. NAMESPACE is '*' for all, and is ignored for a cluster-scoped
+	// kind. The subqueries are not correlated, so a statement runs each at most once.
+	"known": {2, "(('*' IN known_scopes OR (%1) || '/*' IN known_scopes OR (%1) || '/' || (%2) IN known_scopes) IS 1)"},
+
+	// {{knownowner REFERENCE; NAMESPACE}}: like known, for a JSON object that has a kind and an apiVersion.
+	"knownowner": {2, `{{known rtrim((%1 ->> '$.kind') || '.'
+    || substr(%1 ->> '$.apiVersion', 1, max(instr(%1 ->> '$.apiVersion', '/') - 1, 0)), '.'); %2}}`},
+
 	// The rest serve the views that build on all_objects. In them, o is a row of that view.
 
 	// {{quantity EXPONENT; TEXT}}: a quantity such as 1Gi or 250m, times 10^EXPONENT and rounded up as Kubernetes does.

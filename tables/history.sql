@@ -16,7 +16,14 @@ SELECT
   nullif(r.command, '') AS command, -- such as kubectl apply; NULL for other clients
   r.verb, -- such as create, update, patch or delete
   {{named kv.key}} AS object, -- such as pods/default/web-1
-  CASE kv.version WHEN 0 THEN 'deleted' WHEN 1 THEN 'created' ELSE 'updated' END AS change, -- created, updated or deleted
+  CASE
+    WHEN kv.version = 0 THEN 'deleted'
+    WHEN kv.version > 1 THEN 'updated'
+    -- Older imports used the verb create.
+    WHEN r.verb = 'import'
+      OR kv.mod_revision < (SELECT min(create_revision) FROM kv WHERE key = '/kuberow/import/completed') THEN 'imported'
+    ELSE 'created'
+  END AS change, -- created, updated, deleted, or imported for an object that existed before it was copied
   nullif(r.cause_revision, 0) AS cause_revision, -- the change that a controller reacted to; NULL for none
   {{named {{causekey r}}}} AS cause_object, -- the object of that change
   r.path, -- the path of the HTTP request
