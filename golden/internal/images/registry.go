@@ -4,10 +4,16 @@ import (
 	"bytes"
 	"encoding/json"
 	"net/http"
+	"runtime"
+	"strings"
 	"time"
 )
 
-const mediaTypePrefix = "application/vnd.oci.image."
+const (
+	mediaTypePrefix = "application/vnd.oci.image."
+	manifestType    = mediaTypePrefix + "manifest.v1+json"
+	indexType       = mediaTypePrefix + "index.v1+json"
+)
 
 // Registry returns a read-only OCI registry that serves each image under every tag.
 func Registry(images []Image) (http.Handler, error) {
@@ -27,7 +33,6 @@ func Registry(images []Image) (http.Handler, error) {
 		for _, l := range image.layers {
 			layers = append(layers, addBlob("layer.v1.tar", l.digest, l.data.Bytes()))
 		}
-		const manifestType = mediaTypePrefix + "manifest.v1+json"
 		manifest, err := json.Marshal(map[string]any{
 			"schemaVersion": 2,
 			"mediaType":     manifestType,
@@ -37,9 +42,39 @@ func Registry(images []Image) (http.Handler, error) {
 		if err != nil {
 			return nil, err
 		}
-		mux.Handle(prefix+"/manifests/{reference}", content(manifestType, digest(manifest), manifest))
+		index, err := indexOf(manifest)
+		if err != nil {
+			return nil, err
+		}
+		mux.Handle(prefix+"/manifests/"+digest(manifest), content(manifestType, digest(manifest), manifest))
+		mux.Handle(prefix+"/manifests/"+digest(index), content(indexType, digest(index), index))
+		mux.HandleFunc(prefix+"/manifests/{tag}", func(w http.ResponseWriter, r *http.Request) {
+			if strings.Contains(r.PathValue("tag"), ":") { // an unknown digest
+				http.NotFound(w, r)
+				return
+			}
+			content(indexType, digest(index), index)(w, r)
+		})
 	}
 	return mux, nil
+}
+
+// indexOf returns a multi-platform index, as public images have. After a pull, an engine then holds only a part of the
+// image. The other platform's manifest is not served, because no engine should request it.
+func indexOf(manifest []byte) ([]byte, error) {
+	entry := func(architecture string, data []byte) map[string]any {
+		return map[string]any{
+			"mediaType": manifestType,
+			"digest":    digest(data),
+			"size":      len(data),
+			"platform":  map[string]string{"os": "linux", "architecture": architecture},
+		}
+	}
+	return json.Marshal(map[string]any{
+		"schemaVersion": 2,
+		"mediaType":     indexType,
+		"manifests":     []any{entry("mips64le", []byte("another platform")), entry(runtime.GOARCH, manifest)},
+	})
 }
 
 func content(mediaType, digest string, data []byte) http.HandlerFunc {

@@ -2,10 +2,10 @@
 //
 // Each runtime has one cluster, and each script in testdata has its own namespace, $NS. Scripts name their images as
 // $BUSYBOX, $NGINX and $AGNHOST, and use the commands in commands_test.go in addition to testscript's own.
+// The conditions [docker] and [ability:NAME] select lines.
 package pods
 
 import (
-	"errors"
 	"flag"
 	"os"
 	"path/filepath"
@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"kuberow/docker/dockertest"
-	"kuberow/golden/internal/images"
 )
 
 var all = flag.Bool("all", false, "run every script on Docker too, instead of a sample")
@@ -41,12 +40,7 @@ func TestDocker(t *testing.T) {
 	if !dockertest.Answers(t) || runtime.GOOS != "linux" {
 		t.Skip("needs a Docker engine, and Linux programs for the images")
 	}
-	env := map[string]string{
-		"BUSYBOX":       load(t, images.BusyBox()),
-		"NGINX":         load(t, images.Nginx()),
-		"NGINX_VERSION": `1\.\d+\.\d+`,
-		"AGNHOST":       load(t, images.ServeHostname()),
-	}
+	env := standIns(t)
 	startCluster(t, onDocker).run(t, files, env)
 }
 
@@ -62,15 +56,4 @@ func scripts(t *testing.T, every bool) []string {
 		t.Fatal(err)
 	}
 	return files
-}
-
-func load(t *testing.T, image images.Image) string {
-	err := image.Load(t.Context())
-	if errors.Is(err, images.ErrNotInstalled) && os.Getenv("KUBEROW_REQUIRE_DOCKER") == "" {
-		t.Skip(err)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return image.Reference()
 }
