@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -23,11 +24,15 @@ var timeout = flag.Duration("wait", 5*time.Minute, "timeout for each condition t
 
 type cluster struct {
 	bin, data string
+	docker    bool
+	missing   func() (map[string]string, error) // the abilities that the engine lacks
 }
 
 // startCluster starts a server that is stopped, checked and removed after the test and its subtests.
 func startCluster(t *testing.T, flags ...string) *cluster {
 	c := &cluster{bin: t.TempDir(), data: filepath.Join(t.TempDir(), "data")}
+	c.docker = slices.Contains(flags, onDocker)
+	c.missing = sync.OnceValues(c.readMissing)
 	for _, name := range []string{"kuberow", "kubectl"} {
 		if err := os.Symlink(os.Getenv(strings.ToUpper(name)), filepath.Join(c.bin, name)); err != nil {
 			t.Fatal(err)
@@ -42,7 +47,7 @@ func startCluster(t *testing.T, flags ...string) *cluster {
 	t.Cleanup(func() {
 		stop()
 		err := run(c.kuberow("check"))
-		if slices.Contains(flags, onDocker) {
+		if c.docker {
 			err = errors.Join(err, run(c.kuberow("down", "--volumes")))
 		}
 		if err != nil {
@@ -62,7 +67,7 @@ func (c *cluster) kuberow(args ...string) *exec.Cmd {
 func (c *cluster) run(t *testing.T, files []string, env map[string]string) {
 	cache := t.TempDir()
 	deadline, _ := t.Deadline()
-	testscript.Run(t, testscript.Params{Files: files, Cmds: commands, Deadline: deadline,
+	testscript.Run(t, testscript.Params{Files: files, Cmds: commands, Condition: c.condition, Deadline: deadline,
 		Setup: func(e *testscript.Env) error {
 			for name, value := range env {
 				e.Setenv(name, value)
@@ -71,6 +76,8 @@ func (c *cluster) run(t *testing.T, files []string, env map[string]string) {
 			e.Setenv("HOME", e.WorkDir)
 			e.Setenv("KUBECACHEDIR", cache)
 			e.Setenv("DATA", c.data)
+			e.Values["cluster"] = c
+			e.Values["test"] = e.T()
 			return c.createNamespace(t, e)
 		},
 	})

@@ -11,6 +11,7 @@ import (
 type command = func(ts *testscript.TestScript, negated bool, args []string)
 
 var commands = map[string]command{
+	"needs":      withUsage("needs ABILITY...", 1, 99, cmdNeeds),
 	"pod":        withUsage("pod NAME IMAGE [CONTAINER-FIELDS [POD-FIELDS]]", 2, 4, cmdPod),
 	"idle":       withUsage("idle NAME [CONTAINER-FIELDS [POD-FIELDS]]", 1, 3, cmdIdle),
 	"policy":     withUsage("policy NAME SPEC-FIELDS", 2, 2, cmdPolicy),
