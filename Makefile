@@ -326,7 +326,7 @@ bin/kubectl-%: golden/kubectl/%/go.mod golden/kubectl/%/main.go
 bin/noskip: internal/tools/noskip/main.go
 	go build -o $@ ./internal/tools/noskip
 
-bin/sqlite337: golden/sqlite337/go.mod golden/sqlite337/main.go
+bin/sqlite337: golden/sqlite337/go.mod $(wildcard golden/sqlite337/*.go)
 	cd golden/sqlite337 && go build -o $(CURDIR)/$@ .
 
 bin/etcdctl: golden/etcdctl/go.mod

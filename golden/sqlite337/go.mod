@@ -2,7 +2,10 @@ module kuberow/golden/sqlite337
 
 go 1.26.0
 
-require modernc.org/sqlite v1.14.6
+require (
+	modernc.org/libc v1.14.5
+	modernc.org/sqlite v1.14.6
+)
 
 require (
 	github.com/google/uuid v1.3.0 // indirect
@@ -16,7 +19,6 @@ require (
 	lukechampine.com/uint128 v1.1.1 // indirect
 	modernc.org/cc/v3 v3.35.22 // indirect
 	modernc.org/ccgo/v3 v3.15.13 // indirect
-	modernc.org/libc v1.14.5 // indirect
 	modernc.org/mathutil v1.4.1 // indirect
 	modernc.org/memory v1.0.5 // indirect
 	modernc.org/opt v0.1.1 // indirect

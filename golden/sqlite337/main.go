@@ -2,6 +2,9 @@
 // that opens cluster.db, as the tables are STRICT, and the one in Ubuntu 22.04.
 //
 //	sqlite337 -readonly -bail -list -separator SEPARATOR -newline NEWLINE FILE QUERY
+//	sqlite337 -readonly -cmd '.stats vmstep' FILE QUERY
+//
+// The second form prints only the number of steps of SQLite's virtual machine.
 //
 // It is a module of its own, since a program has one version of a package.
 package main
@@ -21,8 +24,18 @@ func main() {
 		flag.Bool(ignored, false, "always so")
 	}
 	separator, newline := flag.String("separator", "|", "between columns"), flag.String("newline", "\n", "after a row")
+	command := flag.String("cmd", "", "only .stats vmstep")
 	flag.Parse()
-	if err := run(flag.Arg(0), flag.Arg(1), *separator, *newline); err != nil {
+	var err error
+	switch *command {
+	case "":
+		err = run(flag.Arg(0), flag.Arg(1), *separator, *newline)
+	case ".stats vmstep":
+		err = printSteps(flag.Arg(0), flag.Arg(1))
+	default:
+		err = fmt.Errorf("unsupported command %q", *command)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "Error:", err)
 		os.Exit(1)
 	}
