@@ -25,11 +25,7 @@ SELECT kind, -- Pod, or the kind of the workload
   namespace, -- the namespace of the pod or workload
   name, -- the name of the pod or workload
   c.value ->> '$.name' AS container, -- the container's name
-  CASE list.key
-    WHEN 'containers' THEN 'app'
-    WHEN 'ephemeralContainers' THEN 'ephemeral'
-    ELSE iif(c.value ->> '$.restartPolicy' = 'Always', 'sidecar', 'init')
-  END AS type, -- app, init, sidecar or ephemeral
+  {{containertype}} AS type, -- app, init, sidecar or ephemeral
   c.value ->> '$.image' AS image, -- the image, as the spec names it
   (SELECT group_concat(atom, ' ') FROM json_tree(json_extract(c.value, '$.command', '$.args')))
     AS command, -- command and args, separated by spaces; NULL for the image's default

@@ -31,13 +31,13 @@ SELECT
   namespace, -- the object's namespace
   name, -- the object's name
   {{field fullkey}} AS field, -- the path, such as spec.containers[0].image
-  atom AS value, -- the field's value; 1 and 0 for true and false
+  f.value, -- the field's value; 1 and 0 for true and false, {} and [] for an empty object and list
   iif(atom GLOB '[0-9]*' AND atom NOT GLOB '*.*.*'
       AND instr(' n u m k M G T P E Ki Mi Gi Ti Pi Ei  ', ' ' || ltrim(atom, '0123456789.') || ' '),
     {{amount f.key; atom}}, NULL) AS amount, -- a quantity such as 1Gi as a whole number, in millicores for cpu
   o.key -- the object's key
 FROM all_objects AS o, json_tree(o.json) AS f
-WHERE atom IS NOT NULL;
+WHERE atom IS NOT NULL OR f.value IN ('{}', '[]');
 
 -- object_conditions: one row per condition in an object's status.
 CREATE VIEW object_conditions AS
@@ -65,8 +65,11 @@ SELECT
   ref.value ->> '$.name' AS owner_name, -- the owner's name
   ref.value ->> '$.uid' AS owner_uid, -- the owner's UID
   ref.value ->> '$.controller' IS 1 AS controller, -- 1 if this owner manages the object
-  EXISTS (SELECT * FROM live WHERE uid = ref.value ->> '$.uid' AND uid <> '') AS owner_exists, -- 0 if the owner is gone
-  top.value ->> '$.kind' AS top_kind, -- the kind of the last owner in the chain, such as Deployment for a pod
+  CASE
+    WHEN EXISTS (SELECT * FROM live WHERE uid = ref.value ->> '$.uid' AND uid <> '') THEN 1
+    WHEN {{knownowner ref.value; namespace}} THEN 0
+  END AS owner_exists, -- 0 if the owner is gone; NULL if an import did not read the owner's kind
+  top.value ->> '$.kind' AS top_kind, -- the kind of the last known owner in the chain, such as Deployment for a pod
   top.value ->> '$.name' AS top_name, -- that owner's name
   o.key -- the key of the object that is owned
 FROM all_objects AS o, json_each(o.json -> '$.metadata.ownerReferences') AS ref, json_each(json_array((
@@ -81,24 +84,34 @@ FROM all_objects AS o, json_each(o.json -> '$.metadata.ownerReferences') AS ref,
   SELECT link FROM chain WHERE link IS NOT NULL ORDER BY depth DESC))) AS top
 WHERE ref.type = 'object';
 
--- object_references: one row per use of a ConfigMap, Secret, claim, service account or Service.
--- It covers pods, pod templates, Ingresses, service accounts, role bindings, volumes, webhooks and API services.
+-- object_references: one row per use of a ConfigMap, Secret, claim, service account, Service or Gateway.
+-- It covers pods, pod templates, Ingresses, service accounts, role bindings, volumes, webhooks, API services and
+-- Gateway API. Other custom resources are left out, because nothing declares which of their fields are references.
 CREATE VIEW object_references AS
 SELECT kind, -- the kind of the object that refers to the target
   namespace, -- its namespace
   name, -- its name
   field, -- where it names the target, such as spec.volumes[0].configMap.name
-  target_kind, -- ConfigMap, Secret, PersistentVolumeClaim, ServiceAccount or Service
-  target_namespace, -- the target's namespace
+  target_kind, -- ConfigMap, Secret, PersistentVolumeClaim, ServiceAccount, Service, or a kind of Gateway API
+  target_namespace, -- the target's namespace; '' for a GatewayClass
   target_name, -- the target's name
-  EXISTS (SELECT * FROM live WHERE key = printf('/registry/%s/%s/%s',
-    iif(target_kind = 'Service', 'services/specs', lower(target_kind) || 's'), target_namespace, target_name))
-    AS target_exists, -- 0 if the target is missing
+  CASE
+    WHEN EXISTS (SELECT * FROM live WHERE key = '/registry/' || ltrim(target_group || '/', '/') || lower(target_kind)
+      || CASE target_kind WHEN 'Service' THEN 's/specs' WHEN 'GatewayClass' THEN 'es' ELSE 's' END
+      || rtrim('/' || target_namespace, '/') || '/' || target_name) THEN 1
+    WHEN {{known rtrim(target_kind || '.' || target_group, '.'); target_namespace}} THEN 0
+  END AS target_exists, -- 0 if the target is missing; NULL if an import did not read the target's kind
   optional, -- 1 if the reference has optional: true
   key -- the key of the object that refers to the target
 FROM (
   SELECT kind, namespace, name, o.key, {{field fullkey}} AS field,
     CASE
+      -- A reference of Gateway API names its kind, or has a default that depends on the field.
+      WHEN api_group GLOB 'gateway.*' THEN CASE
+        WHEN f.key = 'gatewayClassName' THEN 'GatewayClass'
+        WHEN rtrim(path, 's[0123456789]') GLOB '*Ref' THEN coalesce(o.json ->> (path || '.kind'),
+          iif(path GLOB '*parentRef*', 'Gateway', iif(path GLOB '*backendRef*', 'Service', 'Secret')))
+        END
       WHEN fullkey GLOB '*].configMap*.name' OR fullkey GLOB '*.configMapKeyRef.name' THEN 'ConfigMap'
       WHEN fullkey GLOB '*.secret.*ame' OR fullkey GLOB '*[sS]ecret*Ref.name' OR fullkey GLOB '*[sS]ecrets[[]*].name'
         OR fullkey GLOB '*.tls[[]*].secretName' OR fullkey GLOB '*.azureFile.secretName' THEN 'Secret'
@@ -108,14 +121,18 @@ FROM (
         AND o.json ->> (path || '.kind') = 'ServiceAccount' THEN 'ServiceAccount'
       WHEN fullkey GLOB '*.service.name' OR fullkey = '$.spec.serviceName' THEN 'Service'
     END AS target_kind,
-    coalesce(o.json ->> (path || '.namespace'), o.json ->> (path || '.secretNamespace'), namespace)
+    iif(api_group GLOB 'gateway.*', coalesce(o.json ->> (path || '.group'),
+      iif(f.key = 'gatewayClassName' OR path GLOB '*parentRef*', api_group, '')), '') AS target_group,
+    iif(f.key = 'gatewayClassName', '',
+      coalesce(o.json ->> (path || '.namespace'), o.json ->> (path || '.secretNamespace'), namespace))
       AS target_namespace,
     -- The claim of an ephemeral volume is named POD-VOLUME.
     iif(path GLOB '*.volumes[[]*]', name || '-' || atom, atom) AS target_name,
     o.json ->> (path || '.optional') IS 1 AS optional
   FROM all_objects AS o, json_tree(json_remove(o.json, '$.metadata', '$.status')) AS f
   WHERE api_group IN ('', 'apps', 'batch', 'networking.k8s.io', 'rbac.authorization.k8s.io',
-      'admissionregistration.k8s.io', 'apiregistration.k8s.io')
+      'admissionregistration.k8s.io', 'apiregistration.k8s.io', 'gateway.networking.k8s.io')
     AND resource NOT IN ('events', 'configmaps', 'secrets', 'controllerrevisions', 'endpoints')
-    AND f.key IN ('name', 'secretName', 'claimName', 'serviceAccountName', 'serviceName') AND atom <> '')
-WHERE target_kind IS NOT NULL;
+    AND f.key IN ('name', 'secretName', 'claimName', 'serviceAccountName', 'serviceName', 'gatewayClassName')
+    AND atom <> '')
+WHERE target_kind IS NOT NULL AND target_group IN ('', 'gateway.networking.k8s.io');

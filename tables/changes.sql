@@ -14,15 +14,17 @@ SELECT
   kv.mod_revision AS revision, -- the revision of the update
   {{named kv.key}} AS object, -- such as deployments/default/web
   json_extract(f.value, '$[0]') AS field, -- its path, such as spec.replicas
-  json_extract(f.value, '$[1]') AS was, -- the old value; NULL for a new field
+  json_extract(f.value, '$[1]') AS was, -- the old value, which is {} or [] for an empty object or list; NULL for a new field
   json_extract(f.value, '$[2]') AS now, -- the new value; NULL for a removed field
   kv.key, -- the object's key, which is faster to filter by than object
   kv.id -- kv.id of the new version
 FROM kv JOIN kv AS prev ON prev.id = kv.prev_id JOIN json_each((
   SELECT json_group_array(json_array({{field fullkey}}, was, now)) FROM (
     SELECT fullkey, max(was) AS was, max(now) AS now FROM (
-      SELECT fullkey, NULL AS was, atom AS now, id AS place FROM json_tree({{tree kv.value}})
+      SELECT fullkey, type, atom, NULL AS was, {{leaf}} AS now, id AS place FROM json_tree({{tree kv.value}})
       UNION ALL
-      SELECT fullkey, atom, NULL, NULL FROM json_tree({{tree prev.value}}))
-    GROUP BY fullkey HAVING max(was) IS NOT max(now) ORDER BY max(place) IS NULL, max(place)))) AS f
+      SELECT fullkey, type, atom, {{leaf}}, NULL, NULL FROM json_tree({{tree prev.value}}))
+    -- An object or list that gets its first item or loses its last is neither new nor gone: the item has the row.
+    GROUP BY fullkey HAVING max(was) IS NOT max(now) AND (count(*) = 1 OR count(atom) OR min(type) <> max(type))
+    ORDER BY max(place) IS NULL, max(place)))) AS f
 WHERE kv.version > 1;

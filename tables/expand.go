@@ -119,6 +119,10 @@ var macros = map[string]macro{
 	// {{field FULLKEY}}: a path of json_tree as people write it: spec.containers[0].image. Some versions of SQLite quote names with dots.
 	"field": {1, "replace(substr(%1, 3), '\"', '')"},
 
+	// {{leaf}}: the value of a row of json_tree that has no rows below it, including an empty object or list; otherwise
+	// NULL. The concatenation makes text of the JSON, so that json_array quotes it.
+	"leaf": {0, "coalesce(atom, iif(value IN ('{}', '[]'), value || '', NULL))"},
+
 	// {{tree VALUE}}: a value as json_tree takes it: text that is no JSON as a string, and nothing for bytes.
 	"tree": {1, "iif(json_valid(%1), %1, iif(typeof(%1) = 'text', json_quote(%1), NULL))"},
 
@@ -165,6 +169,20 @@ var macros = map[string]macro{
 
 	// {{unfinished}}: whether the pod o still holds its address and its share of a node.
 	"unfinished": {0, "coalesce(o.json ->> '$.status.phase', '') NOT IN ('Succeeded', 'Failed')"},
+
+	// {{containertype}}: the role of the container c, which is an item of the pod spec's field list.
+	"containertype": {0, `CASE list.key
+    WHEN 'containers' THEN 'app'
+    WHEN 'ephemeralContainers' THEN 'ephemeral'
+    ELSE iif(c.value ->> '$.restartPolicy' = 'Always', 'sidecar', 'init')
+  END`},
+
+	// {{within KEY; PREFIX; NAMESPACE}}: whether a key is below /registry/PREFIX/NAMESPACE/, as a range that an index
+	// can search. The character after / is 0.
+	"within": {3, "%1 BETWEEN '/registry/%2/' || %3 || '/' AND '/registry/%2/' || %3 || '0'"},
+
+	// {{labelled}}: the rows of the pods in the namespace of s that have the label m.
+	"labelled": {0, "label WHERE name = m.key AND value = m.value AND {{within key; pods; s.namespace}}"},
 
 	// {{probe KIND}}: the handler of a probe of the container c, which is its only field that is an object.
 	"probe": {1, "(SELECT key FROM json_each(c.value -> '$.%1Probe') WHERE type = 'object')"},

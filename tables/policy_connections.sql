@@ -28,17 +28,15 @@ CREATE VIEW policy_pods AS
 SELECT namespace, -- the pod's namespace
   name AS pod, -- the pod's name
   o.json ->> '$.status.podIP' AS ip, -- the pod's IP address
-  value ->> '$[0]' AS egress_policies, -- the policies that limit its outgoing connections; NULL if none do
-  value ->> '$[1]' AS ingress_policies, -- the policies that limit its incoming connections; NULL if none do
+  value ->> '$[0]' AS egress_policies, -- the policies that limit its outgoing connections; NULL if none is known
+  value ->> '$[1]' AS ingress_policies, -- the policies that limit its incoming connections; NULL if none is known
   o.key, -- the pod's key
   o.json -- the whole pod
 FROM all_objects AS o, json_each(json_array((
   SELECT json_array(group_concat(p.name) FILTER (WHERE p.json -> '$.spec.policyTypes' LIKE '%Egress%'),
     group_concat(p.name) FILTER (WHERE p.json -> '$.spec.policyTypes' LIKE '%Ingress%'))
   FROM all_objects AS p
-  WHERE p.key > '/registry/networkpolicies/' || o.namespace || '/'
-    AND p.key < '/registry/networkpolicies/' || o.namespace || '0'
-    AND {{matches o.key; p.json -> '$.spec.podSelector'}})))
+  WHERE {{within p.key; networkpolicies; o.namespace}} AND {{matches o.key; p.json -> '$.spec.podSelector'}})))
 WHERE o.key GLOB '/registry/pods/*' AND {{unfinished}} AND ip <> '' AND o.json ->> '$.spec.hostNetwork' IS NOT 1;
 
 -- policy_connections: one row per pair of pods, with the ports on which NetworkPolicies let one connect to the other.
@@ -48,25 +46,37 @@ SELECT a.namespace AS from_namespace, -- the client's namespace
   a.pod AS from_pod, -- the pod that opens the connection
   b.namespace AS to_namespace, -- the server's namespace
   b.pod AS to_pod, -- the pod that accepts the connection
-  value ->> '$[0]' IS NOT NULL AS allowed, -- 1 if the policies allow at least one port
-  value ->> '$[0]' AS ports, -- all, or a list such as 80/TCP,8000-8100/TCP; NULL for none
-  value ->> '$[1]' AS blocked_by, -- egress or ingress: the first check that leaves no port; NULL if allowed
+  iif(value IS NULL, NULL, value ->> '$[0]' IS NOT NULL)
+    AS allowed, -- 1 if the policies allow at least one port; NULL if an import lacks what decides it
+  value ->> '$[0]' AS ports, -- all, or a list such as 80/TCP,8000-8100/TCP; NULL for none, or if unknown
+  value ->> '$[1]' AS blocked_by, -- egress or ingress: the first check that leaves no port; NULL unless blocked
   coalesce(value ->> '$[2]', a.egress_policies)
     AS egress_policy, -- the client's policies that allow it, or if it is blocked, all that isolate the client
   coalesce(value ->> '$[3]', b.ingress_policies)
-    AS ingress_policy -- the server's policies that allow it, or if it is blocked, all that isolate the server
-FROM policy_pods AS a, policy_pods AS b, json_each(json_array((
+    AS ingress_policy, -- the server's policies that allow it, or if it is blocked, all that isolate the server
+  a.key AS from_key, -- the client's key, which is faster to filter by than its name
+  b.key AS to_key -- the server's key
+FROM (SELECT json_group_array(scope) AS scopes FROM known_scopes WHERE scope = '*' OR scope GLOB 'NetworkPolicy.net*')
+CROSS JOIN policy_pods AS a, policy_pods AS b, json_each(json_array((
   -- Egress applies the client's policies to the server, and ingress (d.key is 1) the server's to the client.
-  WITH side(direction, policies, home, peer_namespace, peer_key, peer_ip) AS NOT MATERIALIZED (
+  WITH side(direction, policies, home, peer_namespace, peer_key, peer_ip, unread) AS NOT MATERIALIZED (
     SELECT d.value, iif(d.key, b.ingress_policies, a.egress_policies), iif(d.key, b.namespace, a.namespace),
-      iif(d.key, a.namespace, b.namespace), iif(d.key, a.key, b.key), iif(d.key, a.ip, b.ip)
+      iif(d.key, a.namespace, b.namespace), iif(d.key, a.key, b.key), iif(d.key, a.ip, b.ip),
+      NOT instr(scopes, '*') AND NOT instr(scopes, '/' || iif(d.key, b.namespace, a.namespace) || '"')
     FROM json_each('["Egress", "Ingress"]') AS d
   ),
   -- The port ranges that each side allows for the other pod. A NULL protocol stands for everything.
-  open(direction, policy, protocol, low, high) AS NOT MATERIALIZED (
-    SELECT direction, NULL, NULL, 1, 65535 FROM side WHERE policies IS NULL
+  -- Where an import lacks the policies or a namespace's labels, a range that may be open is included as a guess.
+  open(direction, policy, protocol, low, high, guessed) AS NOT MATERIALIZED (
+    SELECT direction, NULL, NULL, 1, 65535, unread FROM side WHERE policies IS NULL OR unread
     UNION ALL
-    SELECT r.direction, policy, protocol, coalesce(named.value, port, 1), coalesce(named.value, end_port, port, 65535)
+    SELECT r.direction, policy, protocol, coalesce(named.value, port, 1), coalesce(named.value, end_port, port, 65535),
+      CASE WHEN EXISTS (SELECT * FROM label
+          WHERE key = '/registry/namespaces/' || peer_namespace AND name = 'kuberow.dev/placeholder')
+        THEN EXISTS (SELECT * FROM json_tree(peer -> '$.namespaceSelector')
+          WHERE iif(path = '$.matchLabels', key, iif(key = 'key', atom, NULL)) <> 'kubernetes.io/metadata.name')
+        ELSE 0
+      END AS guessed
     FROM side, json_each({{split policies}}) AS p
     CROSS JOIN policy_rules AS r ON r.key = '/registry/networkpolicies/' || home || '/' || p.value
     LEFT JOIN json_each(iif(typeof(port) = 'text', (
@@ -83,19 +93,21 @@ FROM policy_pods AS a, policy_pods AS b, json_each(json_array((
         WHERE atom IS NOT NULL AND (key = 'cidr') <> (NOT instr(atom || peer_ip, ':')
           AND ({{ipv4 net.atom}} >> 32 - {{after atom; /}}) = ({{ipv4 peer_ip}} >> 32 - {{after atom; /}})))
       ELSE iif(peer -> '$.namespaceSelector' IS NULL, peer_namespace = home,
-          {{matches '/registry/namespaces/' || peer_namespace; peer -> '$.namespaceSelector'}})
+          guessed OR {{matches '/registry/namespaces/' || peer_namespace; peer -> '$.namespaceSelector'}})
         AND {{matches peer_key; peer -> '$.podSelector'}}
     END
   )
-  SELECT json_array(iif(max(ports = 'all'), 'all', group_concat(DISTINCT ports)),
-    CASE WHEN count(*) = 0 THEN 'egress' WHEN count(ports) = 0 THEN 'ingress' END,
-    group_concat(DISTINCT egress) FILTER (WHERE ports IS NOT NULL), group_concat(DISTINCT ingress))
+  -- A connection that is blocked despite the guesses is certainly blocked. One that a guess allows is unknown.
+  SELECT iif(max(guessed) FILTER (WHERE ports IS NOT NULL), NULL,
+    json_array(iif(max(ports = 'all'), 'all', group_concat(DISTINCT ports)),
+      CASE WHEN count(*) = 0 THEN 'egress' WHEN count(ports) = 0 THEN 'ingress' END,
+      group_concat(DISTINCT egress) FILTER (WHERE ports IS NOT NULL), group_concat(DISTINCT ingress)))
   FROM (
-    SELECT egress, ingress, low,
+    SELECT egress, ingress, low, guessed,
       coalesce(low || iif(low < high, '-' || high, '') || '/' || protocol, iif(low, 'all', NULL)) AS ports
     FROM (
       SELECT e.policy AS egress, i.policy AS ingress, coalesce(e.protocol, i.protocol) AS protocol,
-        max(e.low, i.low) AS low, min(e.high, i.high) AS high
+        max(e.low, i.low) AS low, min(e.high, i.high) AS high, e.guessed OR i.guessed AS guessed
       FROM open AS e LEFT JOIN open AS i
         ON i.direction = 'Ingress' AND (e.protocol <> i.protocol) IS NOT 1 AND e.low <= i.high AND i.low <= e.high
       WHERE e.direction = 'Egress')
@@ -108,6 +120,7 @@ CREATE VIEW policy_ports AS
 SELECT from_namespace, from_pod, to_namespace, to_pod,
   {{after value; /}} AS protocol, -- TCP, UDP or SCTP
   CAST(value AS INTEGER) AS first_port, -- the first port of the range
-  CAST({{after value; -}} AS INTEGER) AS last_port -- the last port of the range
+  CAST({{after value; -}} AS INTEGER) AS last_port, -- the last port of the range
+  from_key, to_key
 FROM policy_connections, json_each({{split replace(ports, 'all', '1-65535/TCP,1-65535/UDP,1-65535/SCTP')}})
 WHERE value IS NOT NULL;

@@ -17,7 +17,7 @@ import (
 func relationViews() (names []string) {
 	files := []string{
 		"all_objects", "all_containers", "node_allocation", "service_backends", "rbac_permissions",
-		"policy_connections",
+		"policy_connections", "container_specs", "selector_matches",
 	}
 	for _, table := range all() {
 		for _, v := range table.Views {
@@ -36,11 +36,12 @@ const derive = `
 	INSERT INTO field SELECT 'spec.nodeName', json ->> '$.spec.nodeName' AS node, key FROM all_objects
 		WHERE node <> '';`
 
-// TestRelations runs the queries of an archive on its objects, in every SQLite. Values that are not JSON, and
-// custom resources that only resemble built-in objects, must not disturb them.
-func TestRelations(t *testing.T) {
-	const path = "testdata/relations.txt"
-	archive, err := txtar.ParseFile(path)
+const relationsPath = "testdata/relations.txt"
+
+// openRelations returns a store with the objects of relations.txt, and that archive.
+func openRelations(t *testing.T) (*store, *txtar.Archive) {
+	t.Helper()
+	archive, err := txtar.ParseFile(relationsPath)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,10 +51,17 @@ func TestRelations(t *testing.T) {
 			s.put(t, write{key: f.Name, value: object(t, f.Name, string(f.Data))})
 		}
 	}
+	s.MustExec(derive)
+	return s, archive
+}
+
+// TestRelations runs the queries of an archive on its objects, in every SQLite. Values that are not JSON, and
+// custom resources that only resemble built-in objects, must not disturb them.
+func TestRelations(t *testing.T) {
+	s, archive := openRelations(t)
 	jobs := Definition{Group: "example.com", Resource: "jobs", Prefix: "/registry/example.com/jobs/", Namespaced: true}
 	putCustom(t, s, jobs, "odd", `{"kind":"Job","metadata":{},"spec":{"template":{"spec":{"containers":["x"]}},
 		"serviceName":"x"},"status":{"conditions":["text",{"type":"Odd"}]}}`)
-	s.MustExec(derive)
 	for _, table := range All() {
 		s.put(t, write{key: table.Prefix + "shop/binary", value: "k8s\x00"})
 	}
@@ -75,11 +83,11 @@ func TestRelations(t *testing.T) {
 	for _, view := range relationViews() {
 		s.cells(t, "SELECT * FROM "+view)
 		if !strings.Contains(queries, "FROM "+view+" ") {
-			t.Errorf("%s has no query of %s", path, view)
+			t.Errorf("%s has no query of %s", relationsPath, view)
 		}
 	}
 	if *update {
-		if err := os.WriteFile(path, txtar.Format(archive), 0o644); err != nil {
+		if err := os.WriteFile(relationsPath, txtar.Format(archive), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -114,6 +122,8 @@ func (s *store) cells(t testing.TB, query string) (columns []string, table [][]s
 // A query for one key must not read the other objects.
 func TestRelationPlans(t *testing.T) {
 	s := openStore(t)
+	// known_scopes scans the objects once, and only in an import that did not record its kinds.
+	s.MustExec("DROP VIEW known_scopes; CREATE TABLE known_scopes AS SELECT '*' AS scope")
 	scan := regexp.MustCompile(`\b(SCAN (l|live|kv|label|node)|MATERIALIZE all_objects)\b`)
 	for _, view := range relationViews() {
 		query := "SELECT * FROM " + view + " WHERE key = '/registry/pods/a/b'"

@@ -2,6 +2,22 @@
 --
 -- view: service_backends
 
+-- service_ports: one row per port of a Service.
+CREATE VIEW service_ports AS
+SELECT namespace, -- the Service's namespace
+  name AS service, -- the Service's name
+  o.json ->> '$.spec.type' AS type, -- ClusterIP, NodePort, LoadBalancer or ExternalName
+  value ->> '$.name' AS port_name, -- the port's name; NULL if it has none
+  value ->> '$.port' AS port, -- the port that clients connect to
+  coalesce(value ->> '$.protocol', 'TCP') AS protocol, -- TCP, UDP or SCTP
+  coalesce(nullif(value ->> '$.targetPort', 0), value ->> '$.port')
+    AS target_port, -- the number or name of the pods' port
+  value ->> '$.nodePort' AS node_port, -- the port on every node; NULL for none
+  substr(fullkey, 3) AS field, -- the port's path, such as spec.ports[0]
+  o.key -- the Service's key
+FROM all_objects AS o, json_each(o.json, '$.spec.ports')
+WHERE o.key GLOB '/registry/services/specs/*';
+
 -- service_backends: one row per endpoint and port of a Service, from its EndpointSlices.
 -- A Service without endpoints has no row.
 CREATE VIEW service_backends AS
@@ -15,7 +31,10 @@ SELECT namespace, -- the Service's namespace
   e.value ->> '$.addresses[0]' AS address, -- the endpoint's IP address
   iif(e.value ->> '$.targetRef.kind' = 'Pod', e.value ->> '$.targetRef.name', NULL) AS pod, -- the pod at that address
   e.value ->> '$.nodeName' AS node, -- the endpoint's node
-  e.value ->> '$.conditions.ready' IS NOT 0 AS ready, -- 1 if it receives new connections
+  -- A slice has no port if its pods lack the named targetPort, or if it belongs to a headless Service without ports.
+  e.value ->> '$.conditions.ready' IS NOT 0 AND (p.key IS NOT NULL OR (SELECT s.json -> '$.spec.ports[0]' IS NULL
+    FROM all_objects AS s WHERE s.key = printf('/registry/services/specs/%s/%s', o.namespace, label.value)))
+    AS ready, -- 1 if it receives new connections; 0 if it is not ready, or has none of the Service's target ports
   e.value ->> '$.conditions.terminating' IS 1 AS terminating, -- 1 if its pod is being deleted
   o.name AS slice, -- the EndpointSlice's name
   o.key -- the EndpointSlice's key

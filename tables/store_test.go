@@ -99,6 +99,13 @@ func owner(t testing.TB, key string) (table Table, namespace, name string) {
 			return table, namespace, name
 		}
 	}
+	// The key of a custom resource is /registry/GROUP/RESOURCE/[NAMESPACE/]NAME.
+	if parts := strings.Split(key, "/"); len(parts) >= 5 && strings.Contains(parts[2], ".") {
+		if len(parts) == 6 {
+			namespace = parts[4]
+		}
+		return Table{Group: parts[2], Resource: parts[3]}, namespace, parts[len(parts)-1]
+	}
 	t.Fatalf("no table for key %s", key)
 	return Table{}, "", ""
 }
