@@ -126,10 +126,27 @@ func TestStartHere(t *testing.T) {
 			t.Errorf("%s: %s: %v", step.Name, step.Query, err)
 		}
 	}
-	if len(names) < 10 || names[0] != "pods" {
+	if len(names) < 10 || names[0] != "kv" {
 		t.Errorf("start_here lists %q", names)
 	}
 	s.expect(t, "SELECT name FROM start_here", names...)
+}
+
+func TestStartHereFollowsADeploymentToItsPods(t *testing.T) {
+	s, _ := openRelations(t)
+	var steps []struct{ Name, Query string }
+	if err := s.Select(&steps, "SELECT name, query FROM start_here LIMIT 7"); err != nil {
+		t.Fatal(err)
+	}
+	for i, step := range steps {
+		want := "web"
+		if i >= 3 {
+			want = "web-1-a"
+		}
+		if _, rows := s.cells(t, step.Query); !strings.Contains(fmt.Sprint(rows), want) {
+			t.Errorf("%s: %s returns %q, without %s", step.Name, step.Query, rows, want)
+		}
+	}
 }
 
 func TestRowViewsKeepToTheirKind(t *testing.T) {

@@ -88,7 +88,7 @@ func (c *Cluster) Ready() string {
 	if len(c.listeners.etcd.urls) > 0 {
 		endpoints = ", etcdctl --endpoints " + strings.Join(c.listeners.etcd.urls, ",")
 	}
-	return fmt.Sprintf("kuberow: ready; %s, sqlite3 %s%s; pods are %s",
+	return fmt.Sprintf("kuberow: ready; %s, sqlite3 %s%s; pods are %s; in SQL, begin with SELECT * FROM start_here",
 		variable, screen.QuotePath(c.config.Database()), endpoints, c.nodes.Describe())
 }
 

@@ -228,6 +228,9 @@ func TestReadyLineQuotesPaths(t *testing.T) {
 	if want := `sqlite3 "` + c.config.Database() + `";`; !strings.Contains(c.Ready(), want) {
 		t.Errorf("%s does not contain %s", c.Ready(), want)
 	}
+	if !strings.HasSuffix(c.Ready(), "SELECT * FROM start_here") {
+		t.Errorf("%s does not point to start_here", c.Ready())
+	}
 }
 
 func TestFlagUsagesListsEveryFlagOnce(t *testing.T) {
