@@ -11,7 +11,8 @@ import (
 
 // reference is what the clean runs have in common.
 type reference struct {
-	states *endstate.Reference
+	states      *endstate.Reference
+	checkpoints endstate.Checkpoints
 
 	writes       []write
 	lastWrites   []write // before each command of the script
@@ -24,6 +25,7 @@ func newReference(runs []*result) *reference {
 	first := runs[0]
 	ref := &reference{writes: first.writes, locks: first.locks}
 	var states []state
+	var checkpoints [][]endstate.Checkpoint
 	for _, run := range runs {
 		ref.watches = ref.watches || run.watches
 		ref.longestQuiet = max(ref.longestQuiet, run.longestQuiet)
@@ -31,8 +33,10 @@ func newReference(runs []*result) *reference {
 		absent := func(w write) bool { return !slices.Contains(run.writes, w) }
 		ref.writes = slices.DeleteFunc(slices.Clone(ref.writes), absent)
 		states = append(states, run.state)
+		checkpoints = append(checkpoints, run.checkpoints)
 	}
 	ref.states = endstate.NewReference(states)
+	ref.checkpoints = endstate.NewCheckpoints(states, checkpoints)
 	return ref
 }
 

@@ -27,7 +27,8 @@ func failIf(problem string, details []string) error {
 // conclude turns the outcome of a run into its result, once the cluster has stopped and recorded every request.
 func (r *run) conclude(ctx context.Context, outcome error) (*result, error) {
 	failed, ok := errors.AsType[*failure](outcome)
-	if outcome != nil && !ok {
+	gaveUp := errors.Is(outcome, errGaveUp)
+	if outcome != nil && !ok && !gaveUp {
 		return nil, outcome
 	}
 	denials, err := r.storedDenials(ctx)
@@ -46,6 +47,8 @@ func (r *run) conclude(ctx context.Context, outcome error) (*result, error) {
 		res.details = failed.details
 		res.setup = failed.setup
 		res.skipped = ""
+	} else if gaveUp {
+		res.skipped = impatient
 	} else if r.pending() {
 		res.skipped = notReached
 	}

@@ -60,6 +60,11 @@ func (t *test) runClean(ctx context.Context) ([]*result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if t.learnCues(results) {
+		results[0].discard()
+		t.note("The script cleans up after itself, so the state is also compared before each cleanup.")
+		return t.runClean(ctx)
+	}
 	t.add(results[0])
 	if t.Keep != "" {
 		err = t.keep(results[0], "")
@@ -194,6 +199,10 @@ func (t *test) reviseBaseline(ctx context.Context, nth int) error {
 	old := t.baseline.Load()
 	revised := newBaseline(append(slices.Clone(old.clean), res))
 	differences := t.relevant(old.reference.differences(res.state))
+	for _, checkpoint := range res.checkpoints {
+		_, found := t.closest(old.reference, checkpoint)
+		differences = append(differences, found...)
+	}
 	if len(differences) > 0 || !maps.Equal(old.lastingWatches, revised.lastingWatches) {
 		t.baseline.Store(revised)
 		t.unstable = append(t.unstable, differences...)

@@ -35,7 +35,9 @@ func (t *test) checkGolden() error {
 	if t.Golden == "" {
 		return nil
 	}
-	got := t.reference.states.Golden(func(name string) bool { return t.ignored(name) || t.isWebhook(name) })
+	ignored := func(name string) bool { return t.ignored(name) || t.isWebhook(name) }
+	got := t.reference.states.Golden(ignored)
+	got.Add(t.reference.checkpoints, ignored)
 	if t.Update {
 		return t.updateGolden(got)
 	}

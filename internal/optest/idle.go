@@ -39,7 +39,7 @@ func (r *run) observe(ctx context.Context) (o observation, err error) {
 	o.active = r.active || r.watches.relisting(time.Now())
 	o.holding = r.holding != ""
 	o.missing = r.holding == traffic.Drop
-	o.dropDue = r.dropDue
+	o.dropDue = r.dropDue && len(r.cleanups) == 0 // the watches are to miss the cleanup
 	o.hot = r.hot != ""
 	serving := r.serving > 0
 	started := len(r.seen) > 0

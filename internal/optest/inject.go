@@ -16,12 +16,13 @@ import (
 
 // An injection is the progress of a run's fault. requests.mu guards it.
 type injection struct {
-	target  string // the object of the write at which the fault was injected
-	before  int64  // the revision before that write
-	dropDue bool   // the watches are to be dropped when the operator is idle
-	holding string // the action because of which the operator's watches deliver nothing, if any
-	missed  string // why the fault had no effect, although its write occurred
-	killed  *child // the process that the fault has killed
+	target          string // the object of the write at which the fault was injected
+	targetNamespace string
+	before          int64  // the revision before that write
+	dropDue         bool   // the watches are to be dropped when the operator is idle
+	holding         string // the action because of which the operator's watches deliver nothing, if any
+	missed          string // why the fault had no effect, although its write occurred
+	killed          *child // the process that the fault has killed
 }
 
 // reached reports whether the operator has sent the fault's write.
@@ -66,6 +67,7 @@ func (r *run) claim(c *traffic.Request) bool {
 		return false
 	}
 	r.target = nameOf(c)
+	r.targetNamespace = c.Namespace
 	r.before = c.Revision - 1
 	return true
 }

@@ -19,18 +19,20 @@ const maxWrites = 5000 // in one run, to any objects
 
 // requests is what the server's goroutines learn about a run.
 type requests struct {
-	mu       sync.Mutex
-	operator *child
-	seen     map[write]bool // the kinds of request that this process of the operator has sent
-	active   bool           // since the last tick, one was new or part of a loop
-	serving  int            // the operator's requests under way, except for watches
-	watches  watchSet
-	loops    loopDetector
-	now      time.Time // by the run's clock, as of the last tick
-	hot      string    // describes a hot loop
-	writes   []write
-	locks    map[objectRef]bool // that the operator uses for leader election
-	session  string             // of the script's last kubectl command
+	mu        sync.Mutex
+	operator  *child
+	seen      map[write]bool // the kinds of request that this process of the operator has sent
+	active    bool           // since the last tick, one was new or part of a loop
+	serving   int            // the operator's requests under way, except for watches
+	watches   watchSet
+	loops     loopDetector
+	now       time.Time // by the run's clock, as of the last tick
+	hot       string    // describes a hot loop
+	writes    []write
+	locks     map[objectRef]bool // that the operator uses for leader election
+	session   string             // of the script's last kubectl command
+	deletions []deletion         // that the script has sent since the last tick
+	gaveUp    bool               // the script canceled a request while it was held
 	injection
 }
 
@@ -57,6 +59,7 @@ func nameOf(c *traffic.Request) string {
 func (r *run) intercept(c *traffic.Request, w http.ResponseWriter, req *http.Request, next http.Handler) {
 	if c.User != r.user { // the script, a simulated pod or this package
 		if c.User == adminUser && c.Writes() && req.UserAgent() != ownAgent {
+			r.awaitCheckpoint(c, req)
 			r.awaitTurn(req)
 		}
 		next.ServeHTTP(w, req)
@@ -106,10 +109,24 @@ func (r *run) awaitTurn(req *http.Request) {
 	if sameCommand && len(r.webhooks) == 0 {
 		return
 	}
+	r.await(req, r.turn)
+}
+
+// await holds a request of the script until it is released or canceled.
+func (r *run) await(req *http.Request, release <-chan struct{}) {
 	select {
-	case <-r.turn:
+	case <-release:
 	case <-req.Context().Done():
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.gaveUp = true
 	}
+}
+
+func (r *run) scriptGaveUp() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.gaveUp
 }
 
 // serveWrite counts a write, and injects the fault if this is the one. The response is held back meanwhile.

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"kuberow/internal/optest/endstate"
 )
 
 // Options are the flags of kuberow test.
@@ -39,13 +41,16 @@ type test struct {
 	*template
 	report
 	rechecks
-	runOnce   func(context.Context, fault, *baseline) (*result, error)
-	ignored   func(text string) bool
-	reference *reference // from the first clean runs; nil until they end
+	runOnce        func(context.Context, fault, *baseline) (*result, error)
+	ignored        func(text string) bool
+	reference      *reference     // from the first clean runs; nil until they end
+	cues           []endstate.Cue // of the script's cleanups; nil if it has none
+	kubeconfigTime time.Time      // when ./kubeconfig was last written before the test
 
 	// An operator that listens on a fixed port needs the lock exclusively.
 	overlap sync.RWMutex
 	serial  atomic.Bool
+	alone   bool // a run has the lock exclusively
 }
 
 // Test runs the test and prints its findings. An error means that it could not run, or injected none of the
@@ -56,6 +61,9 @@ func Test(ctx context.Context, o Options) (passed bool, err error) {
 	t.Parallel = cmp.Or(t.Parallel, min(2*runtime.GOMAXPROCS(0), 16))
 	if err := t.validate(); err != nil {
 		return false, err
+	}
+	if info, err := os.Stat("kubeconfig"); err == nil {
+		t.kubeconfigTime = info.ModTime()
 	}
 	dir, err := os.MkdirTemp("", "kuberow-test-")
 	if err != nil {
@@ -157,14 +165,19 @@ func (t *test) attempt(ctx context.Context, f fault, b *baseline) (*result, erro
 		t.overlap.RLock()
 		res, err := t.run(ctx, f, b)
 		t.overlap.RUnlock()
-		if !errors.Is(err, errPortInUse) {
+		why := "The operator listens on a fixed port, so runs cannot overlap. Disable that port to save time."
+		if errors.Is(err, errSharedKubeconfig) {
+			why = "The script writes ./kubeconfig, so runs cannot overlap. Start it in $TMPDIR to save time."
+		} else if !errors.Is(err, errPortInUse) {
 			return res, err
 		}
 		if !t.serial.Swap(true) {
-			t.note("The operator listens on a fixed port, so runs cannot overlap. Disable that port to save time.")
+			t.note(why)
 		}
 	}
 	t.overlap.Lock()
 	defer t.overlap.Unlock()
+	t.alone = true
+	defer func() { t.alone = false }()
 	return t.run(ctx, f, b)
 }

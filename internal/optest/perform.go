@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"time"
 )
 
 // perform runs the operator and the script, and checks the end state.
@@ -49,7 +48,15 @@ func (r *run) runScript(ctx context.Context) (err error) {
 	}
 	r.scriptReleased()
 	checked := false
+	var stopped error
 	err = r.until(ctx, func() bool {
+		stopped = r.serveCleanups(ctx)
+		if r.sharesKubeconfig() {
+			stopped = errSharedKubeconfig
+		}
+		if stopped != nil || len(r.cleanups) > 0 {
+			return stopped != nil || r.script.exited()
+		}
 		r.result.longestQuiet = max(r.result.longestQuiet, r.quiet)
 		if r.script.exited() || r.reference != nil {
 			return r.script.exited() || r.quiet >= r.reference.longestQuiet+r.Idle
@@ -59,12 +66,19 @@ func (r *run) runScript(ctx context.Context) (err error) {
 		checked = r.quiet >= r.Idle
 		return due && len(r.denials(ctx, r.cluster.Database())) > 0
 	})
-	if err != nil || r.script.exited() && r.script.err == nil {
+	r.cleanups = nil
+	if err := cmp.Or(err, stopped); err != nil || r.script.exited() && r.script.err == nil {
 		return err
 	}
 	failed := &failure{"the script waits for something that does not happen", tail(r.log("script")), true}
 	if r.script.exited() {
 		failed.problem = fmt.Sprintf("the script failed (%v)", r.script.err)
+	}
+	if r.script.exited() && r.scriptGaveUp() {
+		if !r.isClean() {
+			return errGaveUp
+		}
+		failed.details = append(failed.details, "Raise the script's timeouts: "+errGaveUp.Error()+".")
 	}
 	if r.reference != nil {
 		now, err := r.snapshot(ctx)
@@ -73,34 +87,4 @@ func (r *run) runScript(ctx context.Context) (err error) {
 		failed.details = append(failed.details, r.relevant(r.reference.differences(now))...)
 	}
 	return failed
-}
-
-// settle waits until a state without differences has lasted for the given time, or any state for r.Idle. A write that
-// only refreshes a timestamp does not end a state.
-func (r *run) settle(ctx context.Context, enough time.Duration, check func(state) []difference,
-) (state, []string, error) {
-	var now state
-	var differences []string
-	var checked int64 // revision
-	var since time.Duration
-	err := r.until(ctx, func() bool {
-		pending := r.pending() || len(r.abandonedWatches()) > 0
-		if r.quiet < pause {
-			return false
-		}
-		if now == nil || checked != r.lastChange {
-			next, err := r.snapshot(ctx)
-			r.fail(err)
-			if now == nil || len(r.relevant(compare(now, next))) > 0 {
-				since = r.elapsed - r.quiet
-			}
-			now = next
-			checked = r.lastChange
-			differences = r.relevant(check(next))
-		}
-		lasted := r.elapsed - max(since, r.lastActive)
-		converged := len(differences) == 0 && !pending
-		return lasted >= r.Idle || converged && lasted >= enough
-	})
-	return now, differences, err
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"kuberow/internal/base/screen"
+	"kuberow/internal/optest/endstate"
 )
 
 // Why a fault was not injected.
@@ -22,9 +23,10 @@ const (
 	noEvent     = "no watch had an event to miss"
 	noStaleList = "no list of the operator accepted old data"
 	untouchable = "another client could not change the object"
+	impatient   = "the script gave up on a request that was held; raise its timeouts"
 )
 
-var skipReasons = []string{notReached, noEvent, noStaleList, untouchable, failedEarly, overBudget}
+var skipReasons = []string{notReached, noEvent, noStaleList, untouchable, impatient, failedEarly, overBudget}
 
 // Why a run that went wrong is not a finding.
 const (
@@ -61,6 +63,7 @@ type result struct {
 
 	// What a clean run contributes to the reference.
 	state        state
+	checkpoints  []endstate.Checkpoint
 	writes       []write
 	lastWrites   []write
 	watches      bool

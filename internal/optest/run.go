@@ -35,6 +35,7 @@ type run struct {
 	supervisor
 	changeLog
 	script    *child
+	cleanups  []*heldCleanup
 	restarted bool  // after the script
 	starts    int   // of the operator
 	logOffset int64 // where the output of its current process starts

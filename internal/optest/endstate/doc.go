@@ -8,5 +8,5 @@
 //
 // A Reference is what the clean runs have in common. A faulted run is compared with it (reference.go), and so is a
 // golden file (golden.go, and legacy.go for the first format). A restart is compared with the same run before the
-// restart (restart.go).
+// restart (restart.go). If the script cleans up after itself, the same is done before each cleanup (cleanup.go).
 package endstate

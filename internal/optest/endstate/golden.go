@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -46,12 +47,47 @@ func (ref *Reference) Golden(ignored func(string) bool) *Golden {
 	return g
 }
 
+// Add adds the objects of each checkpoint. Their names end in its stage, in parentheses.
+func (g *Golden) Add(checkpoints Checkpoints, ignored func(string) bool) {
+	staged := map[string][]object{}
+	for cue, references := range checkpoints {
+		for _, ref := range references {
+			for name, o := range ref.Golden(ignored).objects {
+				name = unnumbered(name) + " (" + cue.Stage() + ")"
+				staged[name] = append(staged[name], o)
+			}
+		}
+	}
+	byContents := func(a, b object) int { return strings.Compare(fmt.Sprint(a.fields()), fmt.Sprint(b.fields())) }
+	for name, all := range staged {
+		slices.SortFunc(all, byContents)
+		for i, o := range all {
+			g.objects[numbered(name, i+1)] = o
+		}
+	}
+}
+
+var stageSuffix = regexp.MustCompile(` \((` + beforeCleanup + `|` + beforeNamespace + `)\)`)
+
+// unstage moves the stage from the name of an object to the text, so that one pattern ignores it at every stage.
+func unstage(differences []Difference) []Difference {
+	for i, d := range differences {
+		if suffix := stageSuffix.FindString(d.Object); suffix != "" {
+			differences[i].Object = strings.Replace(d.Object, suffix, "", 1)
+			differences[i].Text += suffix
+		}
+	}
+	return differences
+}
+
 // Compare returns how got differs from g, and what a legacy file has no information about.
 func (g *Golden) Compare(got *Golden) (differences, unknown []Difference) {
 	if g.Legacy {
-		return compareLegacy(g.objects, got.objects)
+		differences, unknown = compareLegacy(g.objects, got.objects)
+	} else {
+		differences = compare(g.objects, align(g.objects, got.objects))
 	}
-	return compare(g.objects, align(g.objects, got.objects)), nil
+	return unstage(differences), unstage(unknown)
 }
 
 // Marshal returns the text of the file.

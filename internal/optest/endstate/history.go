@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -123,11 +124,13 @@ type Snapshot struct {
 	lives     []*life // in order of creation
 	byUID     map[string]*life
 	generated *generated
+	script    []scriptWrite
+	length    int // of the history
 }
 
 // New returns the snapshot after the given writes, which are in order.
 func New(history []*Version) *Snapshot {
-	s := &Snapshot{byUID: map[string]*life{}, generated: newGenerated()}
+	s := &Snapshot{byUID: map[string]*life{}, generated: newGenerated(), length: len(history)}
 	existing := map[string]*life{}
 	for i, v := range history {
 		l := existing[v.Key]
@@ -141,6 +144,9 @@ func New(history []*Version) *Snapshot {
 			s.byUID[v.metadata.UID] = l
 		}
 		l.add(v, i+1)
+		if v.Author == Script && !v.Setup {
+			s.script = append(s.script, scriptWrite{l, i + 1})
+		}
 		if l.removed {
 			delete(existing, v.Key)
 		} else {
@@ -163,20 +169,23 @@ func (s *Snapshot) ownersDeleted(v *Version) bool {
 type disruptions struct{ recreations, rolls int }
 
 // countDisruptions takes the lives that share a name. With a generated name, several may overlap. Removing a duplicate
-// is a correct repair, so a creation only counts if no other object of that name was left.
+// is a correct repair, so a creation only counts if no other object of that name was left. Random namespaces share a
+// name too, but an object in one does not replace an object in another.
 func countDisruptions(lives []*life) (d disruptions) {
-	var latest *life // the earlier life that lasted longest
+	longest := map[string]*life{} // the earlier life that lasted longest, by resource and namespace
 	for _, l := range lives {
 		if l.orphan {
 			continue
 		}
 		d.rolls += l.rolls
+		collection := path.Dir(l.first().Object)
+		latest := longest[collection]
 		vacant := latest != nil && latest.deleted != 0 && latest.deleted < l.created
 		if vacant && latest.own && latest.deleter != Script {
 			d.recreations++
 		}
 		if latest == nil || l.deleted == 0 || latest.deleted != 0 && l.deleted > latest.deleted {
-			latest = l
+			longest[collection] = l
 		}
 	}
 	return d

@@ -35,7 +35,7 @@ func compareLegacy(want, got objects) (differences, unknown []Difference) {
 		switch {
 		case d.Field == "":
 			deleted := d.Text == unexpected && got[d.Object].fields()[deletedField] != nil
-			if deleted || randomPart.MatchString(d.Object) {
+			if deleted || randomPart.MatchString(d.Object) || stageSuffix.MatchString(d.Object) {
 				unknown = append(unknown, d)
 				continue
 			}
