@@ -11,6 +11,18 @@ import (
 
 const pollGap = 400 * time.Millisecond // a write without effect that follows such a pause is a poll
 
+// Nothing tells a counter from progress that will end, so the limit follows the time that the user allows for a run.
+// Unlike that time, a number of changes does not stretch on a busy machine.
+const (
+	changesPerSecond = 5
+	minChangeLimit   = 200
+)
+
+// changeLimit returns how often the operator may change one object while nobody else changes anything.
+func changeLimit(timeout time.Duration) int {
+	return max(minChangeLimit, int(timeout.Seconds()*changesPerSecond))
+}
+
 // versionOrTime matches what differs between two stored objects even though the operator has got no further.
 var versionOrTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?|` +
 	`"(generation|observedGeneration|resourceVersion|uid)":"?[\da-f-]+`)
@@ -21,6 +33,7 @@ type loopDetector struct {
 	faulted  bool // a fault may make the operator retry
 	contents map[content]bool
 	streaks  map[string]*streak // by object
+	changes  map[string]int     // by object, since anyone else last changed one
 }
 
 type content struct {
@@ -43,19 +56,25 @@ type servedWrite struct {
 }
 
 func newLoopDetector(faulted bool) loopDetector {
-	return loopDetector{faulted: faulted, contents: map[content]bool{}, streaks: map[string]*streak{}}
+	return loopDetector{
+		faulted: faulted, contents: map[content]bool{}, streaks: map[string]*streak{}, changes: map[string]int{},
+	}
 }
 
 // restart forgets all repetitions, because the operator has a reason to write again.
-func (d *loopDetector) restart() { clear(d.streaks) }
+func (d *loopDetector) restart() {
+	clear(d.streaks)
+	clear(d.changes)
+}
 
 // add records a write, and returns its repetitions.
 func (d *loopDetector) add(w servedWrite) *traffic.Repeats {
 	if w.changed {
+		d.changes[w.object]++
 		now := content{w.object, sha256.Sum256(versionOrTime.ReplaceAll(w.stored, nil))}
 		if !d.contents[now] {
 			d.contents[now] = true
-			d.restart()
+			clear(d.streaks)
 		}
 	}
 	s := d.streaks[w.object]

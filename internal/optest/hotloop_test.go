@@ -2,8 +2,11 @@ package optest
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
+
+	"kuberow/internal/traffic"
 )
 
 func TestWhichWritesAreAHotLoop(t *testing.T) {
@@ -46,5 +49,28 @@ func TestWhichWritesAreAHotLoop(t *testing.T) {
 		if hot != c.hot {
 			t.Errorf("%s: hot is %t", name, hot)
 		}
+	}
+}
+
+func TestEndlessProgressIsLimited(t *testing.T) {
+	r := &run{test: &test{Options: Options{Timeout: time.Minute}}}
+	r.loops = newLoopDetector(false)
+	counter := 0
+	change := func(times int) {
+		for range times {
+			counter++
+			c := &traffic.Request{Verb: "patch", Resource: "nodes", Name: "a", Revision: int64(counter)}
+			r.count(c, false, fmt.Append(nil, counter))
+		}
+	}
+	change(299)
+	r.loops.restart()
+	change(299)
+	if r.hot != "" {
+		t.Fatalf("too early: %s", r.hot)
+	}
+	change(1)
+	if !strings.HasPrefix(r.hot, "nodes/a: 300 changes") {
+		t.Errorf("got %q", r.hot)
 	}
 }

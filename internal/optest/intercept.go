@@ -184,6 +184,8 @@ func (r *run) count(c *traffic.Request, isLock bool, stored []byte) {
 	r.active = r.active || repeats.Count() >= traffic.HotRepeats/10 // the run must not end before the loop is certain
 	if repeats.Hot() {
 		r.hot = served.describeLoop()
+	} else if limit := changeLimit(r.Timeout); r.loops.changes[name] == limit {
+		r.hot = fmt.Sprintf("%s: %d changes that nobody asked for; if they would end, raise --timeout", name, limit)
 	} else if len(r.writes) == maxWrites {
 		r.hot = fmt.Sprintf("%d writes, most recently to %s", maxWrites, name)
 	}
