@@ -36,7 +36,7 @@ func (r *run) observe(ctx context.Context) (o observation, err error) {
 		cancel()
 	}
 	r.mu.Lock()
-	o.active = r.active || r.watches.relisting(time.Now())
+	o.active = r.active || r.watches.relisting(time.Now()) || r.fillingCaches()
 	o.holding = r.holding != ""
 	o.missing = r.holding == traffic.Drop
 	o.dropDue = r.dropDue && len(r.cleanups) == 0 // the watches are to miss the cleanup

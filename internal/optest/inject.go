@@ -118,6 +118,20 @@ func (r *run) staleRestart(ctx context.Context) time.Duration {
 	return pause
 }
 
+// fillingCaches reports whether an operator that is to get stale caches has yet to open its first watch. It may sleep
+// before that, as client-go does when it throttles discovery, and the fault must not end meanwhile. r.mu is held.
+func (r *run) fillingCaches() bool {
+	if !r.kind.staleCaches || r.holding == "" {
+		return false
+	}
+	for kind := range r.seen {
+		if kind.verb == "watch" {
+			return false
+		}
+	}
+	return true
+}
+
 // touch gives an object a new resource version, and leaves it as it was. A made-up 409 would be unfair: an operator
 // may ignore a conflict, because the change that caused it triggers another reconcile.
 func (r *run) touch(ctx context.Context, c *traffic.Request) {
