@@ -232,6 +232,7 @@ generate: ## Update generated files
 	$(NATIVE) go generate ./...
 	$(NATIVE) go test ./tables -run TestSchemaReference -update
 	$(NATIVE) go test ./internal/cli -run 'Test(Reference|ModesPage)IsCurrent' -update
+	$(NATIVE) go test ./internal/podsupport -run TestPageIsCurrent -update
 
 verify: compat vet ## Run compat and vet
 
