@@ -44,11 +44,17 @@ func (k *Kubelet) admit(ctx context.Context, w *worker) (bool, error) {
 	if why == "" {
 		return true, nil
 	}
+	k.reject(w, pod, why, message)
+	return false, nil
+}
+
+// reject marks a pod as failed before it has started.
+func (k *Kubelet) reject(w *worker, pod *corev1.Pod, why, message string) {
 	k.event(pod, "", corev1.EventTypeWarning, why, message)
 	w.mu.Lock()
-	w.evict, w.rejected = &reason{why, "Pod was rejected: " + message}, true
-	w.mu.Unlock()
-	return false, nil
+	defer w.mu.Unlock()
+	w.evict = &reason{why, "Pod was rejected: " + message}
+	w.rejected = true
 }
 
 // postponeAdmission leaves a pod pending while it is unknown whether it fits.

@@ -20,6 +20,9 @@ import (
 type blocking struct{ *Kubelet }
 
 func (k blocking) start(context.Context) error {
+	if reporter, ok := k.Runtime.(abilityReporter); ok {
+		reporter.OnAbilityChange(k.nodesChanged)
+	}
 	k.spawn(k.follow)
 	if _, ok := k.Runtime.(NetworkEnsurer); ok {
 		k.spawn(k.watchNetwork)

@@ -33,7 +33,7 @@ func containerStatus(in statusInput, c specContainer, old *corev1.ContainerStatu
 	if len(tries) == 0 {
 		st = missingStatus(in, c, old)
 	} else {
-		st = attemptStatus(c, tries, old)
+		st = attemptStatus(in, c, tries, old)
 	}
 	if applied, ok := in.resize.outdated[st.ContainerID]; ok {
 		st.Resources = applied.DeepCopy()
@@ -63,7 +63,9 @@ func endedWell(c specContainer, st corev1.ContainerStatus) bool {
 }
 
 // attemptStatus tells of the attempts that the runtime has.
-func attemptStatus(c specContainer, tries []*Container, old *corev1.ContainerStatus) corev1.ContainerStatus {
+func attemptStatus(
+	in statusInput, c specContainer, tries []*Container, old *corev1.ContainerStatus,
+) corev1.ContainerStatus {
 	now := tries[0]
 	st := corev1.ContainerStatus{
 		Name:               c.Name,
@@ -74,7 +76,7 @@ func attemptStatus(c specContainer, tries []*Container, old *corev1.ContainerSta
 		State:              state(now),
 		AllocatedResources: c.Resources.Requests,
 		Resources:          c.Resources.DeepCopy(),
-		VolumeMounts:       volumeMounts(c),
+		VolumeMounts:       volumeMounts(in, c),
 	}
 	if now.User != nil {
 		st.User = &corev1.ContainerUser{Linux: now.User}
@@ -123,7 +125,7 @@ func unlocated(message string) *corev1.ContainerStateTerminated {
 // missingStatus tells of a container that the runtime does not have: it waits,
 // or has ended before, or was lost while it ran.
 func missingStatus(in statusInput, c specContainer, old *corev1.ContainerStatus) corev1.ContainerStatus {
-	st := corev1.ContainerStatus{Name: c.Name, Image: c.Image, VolumeMounts: volumeMounts(c)}
+	st := corev1.ContainerStatus{Name: c.Name, Image: c.Image, VolumeMounts: volumeMounts(in, c)}
 	wait := reasonCreating
 	if len(in.pod.Spec.InitContainers) > 0 {
 		wait = reasonInitializing
@@ -154,13 +156,15 @@ func missingStatus(in statusInput, c specContainer, old *corev1.ContainerStatus)
 }
 
 // volumeMounts repeats the spec's, with what became of read-only.
-func volumeMounts(c specContainer) []corev1.VolumeMountStatus {
+func volumeMounts(in statusInput, c specContainer) []corev1.VolumeMountStatus {
 	var out []corev1.VolumeMountStatus
 	for _, m := range c.VolumeMounts {
 		s := corev1.VolumeMountStatus{Name: m.Name, MountPath: m.MountPath, ReadOnly: m.ReadOnly}
 		if m.ReadOnly {
-			off := corev1.RecursiveReadOnlyDisabled
-			s.RecursiveReadOnly = &off
+			s.RecursiveReadOnly = new(corev1.RecursiveReadOnlyDisabled)
+		}
+		if isRecursive(&m, in.gaps) {
+			s.RecursiveReadOnly = new(corev1.RecursiveReadOnlyEnabled)
 		}
 		out = append(out, s)
 	}

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/podsupport"
 )
 
 // driver is everything that differs between the two kinds of runtime. New chooses one, and no other code tests which.
@@ -39,6 +40,10 @@ type driver interface {
 	postStart(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string) (failed bool)
 	finishPostStart(ctx context.Context, w *worker) (done bool)
 	beforeStop(ctx context.Context, w *worker, s stopRequest) (time.Duration, error)
+
+	// Which fields of a pod the runtime applies.
+	support() podsupport.Runtime
+	runtimeHandler(ctx context.Context, pod *corev1.Pod) (string, error) // of the pod's RuntimeClass, or ""
 
 	// What a container gets from its node.
 	externalVolume(ctx context.Context, pod *corev1.Pod, v *corev1.Volume) (Mount, error)

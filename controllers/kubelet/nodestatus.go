@@ -83,8 +83,9 @@ func (k *Kubelet) NodeConditions(now metav1.Time) []corev1.NodeCondition {
 		{Type: corev1.NodeMemoryPressure, Status: corev1.ConditionFalse, Reason: "KubeletHasSufficientMemory", Message: "kubelet has sufficient memory available"},
 		{Type: corev1.NodeDiskPressure, Status: corev1.ConditionFalse, Reason: "KubeletHasNoDiskPressure", Message: "kubelet has no disk pressure"},
 		{Type: corev1.NodePIDPressure, Status: corev1.ConditionFalse, Reason: "KubeletHasSufficientPID", Message: "kubelet has sufficient PID available"},
-		ready,
 	}
+	out = append(out, k.driver.support().Gaps().Conditions()...)
+	out = append(out, ready)
 	for i := range out {
 		out[i].LastHeartbeatTime, out[i].LastTransitionTime = now, now
 	}

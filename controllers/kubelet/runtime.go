@@ -176,6 +176,8 @@ type Mount struct {
 	Propagation string
 	Persistent  string // the handle of a volume that the runtime keeps beyond its pods, made at its first use
 	Image       string // an image that is present and whose files are the volume
+
+	RecursiveReadOnly bool // mounts below it are read-only too
 }
 
 // File is one file of a volume.

@@ -7,6 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	resourcehelper "k8s.io/component-helpers/resource"
+
+	"kuberow/internal/podsupport"
 )
 
 // The status of a pod: a pure function of the pod, what its worker reports, and
@@ -24,6 +26,7 @@ type statusInput struct {
 	stopped  bool
 	hostIPs  []string
 	now      time.Time
+	gaps     podsupport.Gaps
 
 	resize      resizeState
 	unallocated bool // pod has the allocated resources, and the stored spec asks for others
@@ -35,7 +38,7 @@ func (k *Kubelet) statusInput(w *worker, pod *corev1.Pod, now time.Time) statusI
 	return statusInput{
 		pod: allocated, sandbox: w.sandbox, reasons: w.reasons, probes: w.verdict,
 		evict: w.evict, rejected: w.rejected, stopped: w.stopped, hostIPs: k.hostIPs(pod), now: now,
-		resize: w.resize, unallocated: allocated != pod,
+		resize: w.resize, unallocated: allocated != pod, gaps: k.driver.support().Gaps(),
 	}
 }
 

@@ -72,6 +72,9 @@ func (k *Kubelet) bringUp(ctx context.Context, w *worker) {
 		k.terminate(ctx, w)
 		return
 	}
+	if !k.admitFields(ctx, w) {
+		return
+	}
 	k.allocate(ctx, w)
 	mountErr := k.mountVolumes(ctx, w)
 	k.driver.resumeSuspended(ctx, w, mountErr)
@@ -143,6 +146,7 @@ func (k *Kubelet) makeSandbox(ctx context.Context, w *worker, changed bool) bool
 	now := k.Clock.Now()
 	w.mu.Lock()
 	pod, running := w.pod, w.sandbox.running()
+	first := w.sandbox == nil || len(w.sandbox.Containers) == 0
 	b := w.backoffOf("sandbox")
 	wait := b.until(b.last, now)
 	if !wait.IsZero() {
@@ -161,9 +165,7 @@ func (k *Kubelet) makeSandbox(ctx context.Context, w *worker, changed bool) bool
 			}
 		}
 	}
-	release := k.startSlot(ctx)
-	s, err := k.Runtime.RunSandbox(ctx, pod)
-	release()
+	s, err := k.runSandbox(ctx, pod, first)
 	var notYet *NotYet
 	if errors.As(err, &notYet) {
 		w.schedule(notYet.Until)

@@ -203,6 +203,7 @@ func (k *Kubelet) mounts(pod *corev1.Pod, c *corev1.Container, set *volumeSet, e
 		}
 		m.Path, m.SubPath = vm.MountPath, sub
 		m.ReadOnly = vm.ReadOnly || m.ReadOnly
+		m.RecursiveReadOnly = isRecursive(&vm, k.driver.support().Gaps())
 		if vm.MountPropagation != nil {
 			m.Propagation = string(*vm.MountPropagation)
 		}

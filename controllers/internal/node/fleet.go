@@ -16,6 +16,7 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/podsupport"
 	"kuberow/internal/simulation/nodeos"
 )
 
@@ -157,8 +158,16 @@ func (f Fleet) keepNode(v reconcile.View, k reconcile.Key, out *reconcile.Outcom
 func (f Fleet) report(n *corev1.Node, now metav1.Time) {
 	s, want := &n.Status, f.node(n.Name, now).Status
 	complain(n.Annotations[simulate.NodeFailure], want.Conditions, now)
+	s.Conditions = slices.DeleteFunc(s.Conditions, func(old corev1.NodeCondition) bool {
+		sameType := func(c corev1.NodeCondition) bool { return c.Type == old.Type }
+		return podsupport.IsCondition(old.Type) && !slices.ContainsFunc(want.Conditions, sameType)
+	})
 	for _, c := range want.Conditions {
 		old := nodeCondition(n, c.Type)
+		if old == nil && podsupport.IsCondition(c.Type) { // scripts expect Ready to be the last
+			s.Conditions = slices.Insert(s.Conditions, 0, c)
+			continue
+		}
 		if old == nil {
 			s.Conditions = append(s.Conditions, c)
 			continue

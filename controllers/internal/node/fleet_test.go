@@ -10,6 +10,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/internal/podsupport"
 )
 
 // What others put into a node's status stays there through heartbeats: extended resources, conditions, attached volumes.
@@ -104,5 +105,22 @@ func TestFleetRegistersNodesWithExtraLabels(t *testing.T) {
 	}
 	if !v.Alive(n.UID) || v.Alive("unknown") { //nolint:staticcheck // the deprecated method must keep working
 		t.Error("Alive does not find exactly the registered node")
+	}
+}
+
+func TestAbilityConditionsFollowTheEngine(t *testing.T) {
+	var gaps podsupport.Gaps
+	conditions := func(metav1.Time) []corev1.NodeCondition {
+		return append(gaps.Conditions(), corev1.NodeCondition{Type: corev1.NodeReady})
+	}
+	c := controllers.NodeFleet(controllers.Fleet{Names: []string{"node-1"}, Conditions: conditions})
+	v := controllertest.NewView(t)
+	for _, gaps = range []podsupport.Gaps{nil, {{Ability: podsupport.AppArmor}}, nil} {
+		out := c.Step(v, []controllers.Key{{Name: "node-1"}})
+		v.Apply(out, len(out.Writes))
+		got := v.Get(controllers.Nodes, "", "node-1").(*corev1.Node).Status.Conditions
+		if len(got) != len(gaps)+1 || got[len(gaps)].Type != corev1.NodeReady {
+			t.Errorf("with the gaps %v, the conditions are %+v", gaps, got)
+		}
 	}
 }
