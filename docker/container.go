@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/podsupport"
 )
 
 // StartContainer writes the files that the container will see, creates it in
@@ -20,10 +21,6 @@ import (
 func (r *Runtime) StartContainer(ctx context.Context, c kubelet.ContainerConfig) (string, error) {
 	if err := r.verifyNonRoot(ctx, c); err != nil {
 		return "", err
-	}
-	if p := seccompProfile(c); p != nil && p.Type == corev1.SeccompProfileTypeLocalhost {
-		r.Logger.Warn("Localhost seccomp profiles are not supported; using the engine's default profile",
-			"pod", c.Pod.Namespace+"/"+c.Pod.Name)
 	}
 	f, err := r.openPodFiles(ctx, c.Pod.UID)
 	if err != nil {
@@ -34,7 +31,8 @@ func (r *Runtime) StartContainer(ctx context.Context, c kubelet.ContainerConfig)
 }
 
 func (r *Runtime) startContainer(ctx context.Context, f *podFiles, c kubelet.ContainerConfig) (id string, err error) {
-	config, host := r.containerConfig(c), containerHost(c, f.sandbox.ID)
+	config := r.containerConfig(c)
+	host := f.engine.containerHost(c, f.sandbox.ID)
 	host.UTSMode = r.utsMode(f.sandbox.ID)
 	if config.User, err = r.user(ctx, c); err != nil {
 		return "", err
@@ -85,18 +83,8 @@ func (r *Runtime) containerConfig(c kubelet.ContainerConfig) *container.Config {
 
 // runAs returns runAsUser and runAsGroup. The container's override the pod's.
 func runAs(c kubelet.ContainerConfig) (uid, gid *int64) {
-	if sc := c.Pod.Spec.SecurityContext; sc != nil {
-		uid, gid = sc.RunAsUser, sc.RunAsGroup
-	}
-	if sc := c.Container.SecurityContext; sc != nil {
-		if sc.RunAsUser != nil {
-			uid = sc.RunAsUser
-		}
-		if sc.RunAsGroup != nil {
-			gid = sc.RunAsGroup
-		}
-	}
-	return uid, gid
+	sc := podsupport.SecurityContext(&c.Pod.Spec, c.Container)
+	return sc.RunAsUser, sc.RunAsGroup
 }
 
 // user returns Docker's user setting; "" leaves the image's. Docker cannot set only the group.
@@ -113,8 +101,8 @@ func (r *Runtime) user(ctx context.Context, c kubelet.ContainerConfig) (string, 
 	return "", nil
 }
 
-// containerHost joins the sandbox's namespaces and sets limits and rights.
-func containerHost(c kubelet.ContainerConfig, sandboxID string) *container.HostConfig {
+// containerHost joins the sandbox's namespaces and sets limits and security options.
+func (f *features) containerHost(c kubelet.ContainerConfig, sandboxID string) *container.HostConfig {
 	sandbox := "container:" + sandboxID
 	host := &container.HostConfig{
 		NetworkMode:   container.NetworkMode(sandbox),
@@ -122,6 +110,7 @@ func containerHost(c kubelet.ContainerConfig, sandboxID string) *container.HostC
 		RestartPolicy: container.RestartPolicy{Name: container.RestartPolicyDisabled}, // restarts are the kubelet's
 		LogConfig:     container.LogConfig{Type: "json-file", Config: map[string]string{"max-size": "10m", "max-file": "3"}},
 		OomScoreAdj:   oomScore(c),
+		Init:          new(false), // the command is process 1, whatever the engine's default
 	}
 	switch {
 	case c.Target != "":
@@ -134,8 +123,8 @@ func containerHost(c kubelet.ContainerConfig, sandboxID string) *container.HostC
 	if c.Pod.Spec.HostNetwork {
 		host.NetworkMode = "host"
 	}
-	host.Resources = resources(c.Pod, c.Container)
-	rights(host, c)
+	host.Resources = f.enforceable(resources(c.Pod, c.Container))
+	f.applySecurity(host, c)
 	return host
 }
 

@@ -32,6 +32,7 @@ type fileSystem interface {
 type podFiles struct {
 	fileSystem
 	sandbox container.Summary
+	engine  *features
 	noAgent bool // this build has none, so there is no cluster DNS either
 }
 
@@ -41,11 +42,15 @@ func (r *Runtime) openPodFiles(ctx context.Context, uid types.UID) (*podFiles, e
 	if err != nil {
 		return nil, err
 	}
+	engine, err := r.features(ctx)
+	if err != nil {
+		return nil, err
+	}
 	files, err := r.link.SandboxFiles(ctx, sandbox.ID)
 	if err != nil {
-		return &podFiles{copier{r.engine, sandbox.ID}, sandbox, errors.Is(err, agentlink.ErrNoAgent)}, nil
+		return &podFiles{copier{r.engine, sandbox.ID}, sandbox, engine, errors.Is(err, agentlink.ErrNoAgent)}, nil
 	}
-	return &podFiles{fileSystem: files, sandbox: sandbox}, nil
+	return &podFiles{fileSystem: files, sandbox: sandbox, engine: engine}, nil
 }
 
 // once runs a step unless it has succeeded for this pod before. A marker file makes that hold across server restarts.

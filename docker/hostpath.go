@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path"
 
 	cerrdefs "github.com/containerd/errdefs"
@@ -30,7 +31,7 @@ func (r *Runtime) CheckHostPath(ctx context.Context, name string, kind corev1.Ho
 		host = &container.HostConfig{Binds: []string{name + ":" + hostMount}} // this form creates a missing source
 	}
 	var found container.PathStat
-	err := r.withMounts(ctx, host, func(id string) (err error) {
+	err := r.withHostPath(ctx, host, func(id string) (err error) {
 		found, err = r.engine.ContainerStatPath(ctx, id, hostMount)
 		return err
 	})
@@ -47,7 +48,7 @@ func (r *Runtime) CheckHostPath(ctx context.Context, name string, kind corev1.Ho
 }
 
 func (r *Runtime) createHostFile(ctx context.Context, name string) error {
-	return r.withMounts(ctx, bindExisting(path.Dir(name)), func(id string) error {
+	return r.withHostPath(ctx, bindExisting(path.Dir(name)), func(id string) error {
 		// Copying overwrites, so be sure that the earlier failure meant a missing file.
 		if _, err := r.engine.ContainerStatPath(ctx, id, path.Join(hostMount, path.Base(name))); err == nil {
 			return errors.New("it exists but cannot be mounted")
@@ -77,6 +78,26 @@ func (r *Runtime) hostSubPath(ctx context.Context, dir, sub string) (string, err
 
 func bindExisting(name string) *container.HostConfig {
 	return &container.HostConfig{Mounts: []mount.Mount{{Type: mount.TypeBind, Source: name, Target: hostMount}}}
+}
+
+// withHostPath is withMounts for a source that may be missing. Podman would create it as a directory, even in the form
+// for which Docker fails, so there the path is first looked up from the root.
+func (r *Runtime) withHostPath(ctx context.Context, host *container.HostConfig, use func(id string) error) error {
+	if r.podman.Load() && len(host.Mounts) > 0 {
+		root := bindExisting("/")
+		root.Mounts[0].ReadOnly = true
+		err := r.withMounts(ctx, root, func(id string) error {
+			_, err := r.engine.ContainerStatPath(ctx, id, path.Join(hostMount, path.Clean("/"+host.Mounts[0].Source)))
+			return err
+		})
+		if cerrdefs.IsNotFound(err) { // its message names the container, and so differs at each retry
+			return fs.ErrNotExist
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return r.withMounts(ctx, host, use)
 }
 
 func (r *Runtime) withMounts(ctx context.Context, host *container.HostConfig, use func(id string) error) error {

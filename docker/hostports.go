@@ -1,6 +1,7 @@
 package docker
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -42,10 +43,7 @@ func hostPortsOf(pod *corev1.Pod) (ports []container.Port) {
 	}
 	for _, c := range pod.Spec.Containers {
 		for _, p := range c.Ports {
-			protocol := "tcp"
-			if p.Protocol == corev1.ProtocolUDP {
-				protocol = "udp"
-			}
+			protocol := strings.ToLower(string(cmp.Or(p.Protocol, corev1.ProtocolTCP)))
 			if p.HostPort != 0 {
 				ports = append(ports, container.Port{
 					IP: p.HostIP, PublicPort: uint16(p.HostPort), PrivatePort: uint16(p.ContainerPort), Type: protocol,

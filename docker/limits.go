@@ -3,15 +3,13 @@ package docker
 import (
 	"context"
 	"fmt"
-	"strconv"
-	"strings"
 
 	"github.com/docker/docker/api/types/container"
-	"github.com/docker/docker/api/types/strslice"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/podsupport"
 )
 
 // The kernel's CPU accounting, in the kubelet's figures.
@@ -45,6 +43,20 @@ func resources(pod *corev1.Pod, c *corev1.Container) container.Resources {
 	return out
 }
 
+// enforceable omits the settings of missing cgroup controllers, with which Podman would not start the container.
+func (f *features) enforceable(r container.Resources) container.Resources {
+	if !f.memoryLimits {
+		r.Memory = 0
+		r.MemorySwap = 0
+	}
+	if !f.cpuLimits {
+		r.CPUShares = 0
+		r.CPUPeriod = 0
+		r.CPUQuota = 0
+	}
+	return r
+}
+
 // limitOf returns the container's limit, or else the pod's.
 func limitOf(pod *corev1.Pod, c *corev1.Container, name corev1.ResourceName) resource.Quantity {
 	limit := c.Resources.Limits[name]
@@ -70,56 +82,17 @@ func oomScore(c kubelet.ContainerConfig) int {
 	}
 }
 
-// rights maps the security contexts.
-func rights(host *container.HostConfig, c kubelet.ContainerConfig) {
-	if sc := c.Pod.Spec.SecurityContext; sc != nil {
-		for _, g := range sc.SupplementalGroups {
-			host.GroupAdd = append(host.GroupAdd, strconv.FormatInt(g, 10))
-		}
-		if sc.FSGroup != nil {
-			host.GroupAdd = append(host.GroupAdd, strconv.FormatInt(*sc.FSGroup, 10))
-		}
-	}
-	if p := seccompProfile(c); p != nil && p.Type == corev1.SeccompProfileTypeUnconfined {
-		host.SecurityOpt = append(host.SecurityOpt, "seccomp=unconfined")
-	}
-	sc := c.Container.SecurityContext
-	if sc == nil {
-		return
-	}
-	host.Privileged = sc.Privileged != nil && *sc.Privileged
-	host.ReadonlyRootfs = sc.ReadOnlyRootFilesystem != nil && *sc.ReadOnlyRootFilesystem
-	if sc.AllowPrivilegeEscalation != nil && !*sc.AllowPrivilegeEscalation {
-		host.SecurityOpt = append(host.SecurityOpt, "no-new-privileges")
-	}
-	if sc.Capabilities != nil {
-		host.CapAdd, host.CapDrop = capabilities(sc.Capabilities.Add), capabilities(sc.Capabilities.Drop)
-	}
-}
-
-// seccompProfile returns the container's profile, or else the pod's. Without one, the engine's default applies.
-func seccompProfile(c kubelet.ContainerConfig) *corev1.SeccompProfile {
-	if sc := c.Container.SecurityContext; sc != nil && sc.SeccompProfile != nil {
-		return sc.SeccompProfile
-	}
-	if sc := c.Pod.Spec.SecurityContext; sc != nil {
-		return sc.SeccompProfile
-	}
-	return nil
-}
-
-func capabilities(in []corev1.Capability) strslice.StrSlice {
-	var out strslice.StrSlice
-	for _, c := range in {
-		out = append(out, strings.TrimPrefix(string(c), "CAP_"))
-	}
-	return out
-}
-
 // ResizeContainer changes the cgroup of a running container.
 func (r *Runtime) ResizeContainer(ctx context.Context, id string, pod *corev1.Pod, c *corev1.Container) error {
-	update := container.UpdateConfig{Resources: resources(pod, c)}
-	err := r.checkMemoryLimit(ctx, engineID(id), uint64(update.Memory))
+	f, err := r.features(ctx)
+	if err != nil {
+		return err
+	}
+	if gap, lacking := f.gaps().Find(podsupport.MemoryLimits); lacking && !f.cpuLimits {
+		return fmt.Errorf("resize container %q: %s", c.Name, gap.Advice())
+	}
+	update := container.UpdateConfig{Resources: f.enforceable(resources(pod, c))}
+	err = r.checkMemoryLimit(ctx, engineID(id), uint64(update.Memory))
 	if err == nil {
 		_, err = r.engine.ContainerUpdate(ctx, engineID(id), update)
 	}

@@ -58,6 +58,9 @@ func (r *Runtime) list(ctx context.Context, uid types.UID) ([]kubelet.Sandbox, e
 			r.describeSandbox(pod, c)
 			continue
 		}
+		if c.State.Running && c.State.OOMKilled { // the event was missed, or the kill failed
+			r.killAfterOOM(ctx, c.ID)
+		}
 		pod.Containers = append(pod.Containers, r.describe(ctx, c))
 	}
 	out := make([]kubelet.Sandbox, 0, len(pods))
@@ -139,6 +142,7 @@ func (r *Runtime) describe(ctx context.Context, c container.InspectResponse) kub
 		}
 		out.ExitCode = int32(c.State.ExitCode)
 		out.Reason = exitReason(c.State)
+		r.correctOOMExit(&out, c.State)
 		out.Message = r.message(ctx, c)
 		if out.Message == "" && c.State.Error != "" {
 			out.Message = c.State.Error
@@ -189,7 +193,7 @@ func (r *Runtime) clusterTime(text string) time.Time {
 // Events names the pod of each container event. The channel closes when the
 // engine goes away or ctx ends; the kubelet then asks Version until it is back.
 func (r *Runtime) Events(ctx context.Context) (<-chan types.UID, error) {
-	if _, err := r.Version(ctx); err != nil {
+	if err := r.Probe(ctx); err != nil { // the engine may have restarted with other settings
 		return nil, err
 	}
 	f := r.mine("")
@@ -204,6 +208,9 @@ func (r *Runtime) Events(ctx context.Context) (<-chan types.UID, error) {
 		for {
 			select {
 			case m := <-messages:
+				if m.Action == events.ActionOOM && isPodContainer(m.Actor) {
+					go r.killAfterOOM(ctx, m.Actor.ID)
+				}
 				select {
 				case out <- types.UID(m.Actor.Attributes[labelPodUID]):
 				case <-ctx.Done():

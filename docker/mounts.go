@@ -8,7 +8,6 @@ import (
 
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/mount"
-	"github.com/docker/docker/api/types/versions"
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/kubelet"
@@ -33,7 +32,7 @@ func (r *Runtime) addMounts(
 			return fmt.Errorf("mount %q at %s: %w", path.Join(m.Volume, m.SubPath), m.Path, err)
 		}
 	}
-	return r.mountOwnFiles(ctx, host, c)
+	return r.mountOwnFiles(ctx, host, f.engine, c)
 }
 
 func (r *Runtime) addMount(
@@ -42,7 +41,7 @@ func (r *Runtime) addMount(
 	if m.HostPath != "" {
 		from, err := r.hostSubPath(ctx, m.HostPath, m.SubPath)
 		if err == nil {
-			host.Binds = append(host.Binds, bind(from, m))
+			f.engine.addBind(host, from, m)
 		}
 		return err
 	}
@@ -54,11 +53,13 @@ func (r *Runtime) addMount(
 	if err != nil {
 		return err
 	}
-	return r.mountVolume(ctx, host, s, m)
+	return r.mountVolume(ctx, host, f.engine, s, m)
 }
 
 // mountOwnFiles adds the files that the kubelet manages, except where the container mounts something else.
-func (r *Runtime) mountOwnFiles(ctx context.Context, host *container.HostConfig, c kubelet.ContainerConfig) error {
+func (r *Runtime) mountOwnFiles(
+	ctx context.Context, host *container.HostConfig, engine *features, c kubelet.ContainerConfig,
+) error {
 	for target, name := range map[string]string{
 		"/etc/hosts": hostsName, "/etc/resolv.conf": resolverName, c.Container.TerminationMessagePath: messageFile(c),
 	} {
@@ -67,20 +68,22 @@ func (r *Runtime) mountOwnFiles(ctx context.Context, host *container.HostConfig,
 			continue
 		}
 		m := kubelet.Mount{Path: target, ReadOnly: host.ReadonlyRootfs && name == resolverName}
-		if err := r.mountVolume(ctx, host, source{r.ownVolume(c.Pod.UID), name}, m); err != nil {
+		if err := r.mountVolume(ctx, host, engine, source{r.ownVolume(c.Pod.UID), name}, m); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// mountVolume mounts by name where the engine can. Before API 1.45, part of a volume has to be bound by its path on
-// the engine's host.
-func (r *Runtime) mountVolume(ctx context.Context, host *container.HostConfig, s source, m kubelet.Mount) error {
+// mountVolume mounts by name where the engine can. Otherwise part of a volume has to be bound by its path on the
+// engine's host.
+func (r *Runtime) mountVolume(
+	ctx context.Context, host *container.HostConfig, engine *features, s source, m kubelet.Mount,
+) error {
 	if s.subPath == "." {
 		s.subPath = ""
 	}
-	if s.subPath == "" || !versions.LessThan(r.engine.ClientVersion(), "1.45") {
+	if s.subPath == "" || engine.subPaths {
 		host.Mounts = append(host.Mounts, mount.Mount{
 			Type: mount.TypeVolume, Source: s.volume, Target: path.Join("/", m.Path), ReadOnly: m.ReadOnly,
 			VolumeOptions: &mount.VolumeOptions{NoCopy: true, Subpath: s.subPath},
@@ -91,21 +94,35 @@ func (r *Runtime) mountVolume(ctx context.Context, host *container.HostConfig, s
 	if err != nil {
 		return fmt.Errorf("inspect the volume %s: %w", s.volume, err)
 	}
-	host.Binds = append(host.Binds, bind(path.Join(v.Mountpoint, s.subPath), m))
+	engine.addBind(host, path.Join(v.Mountpoint, s.subPath), m)
 	return nil
 }
 
-// bind formats a bind mount. In this form, the engine creates a missing source as a directory.
-func bind(from string, m kubelet.Mount) string {
+var propagations = map[corev1.MountPropagationMode]mount.Propagation{
+	corev1.MountPropagationHostToContainer: mount.PropagationRSlave,
+	corev1.MountPropagationBidirectional:   mount.PropagationRShared,
+}
+
+// addBind adds a bind mount. The engine creates a missing source as a directory.
+func (f *features) addBind(host *container.HostConfig, from string, m kubelet.Mount) {
+	target := path.Join("/", m.Path)
+	propagation := propagations[corev1.MountPropagationMode(m.Propagation)]
+	if m.ReadOnly && f.bindOptions {
+		host.Mounts = append(host.Mounts, mount.Mount{
+			Type: mount.TypeBind, Source: from, Target: target, ReadOnly: true,
+			BindOptions: &mount.BindOptions{
+				Propagation: propagation, CreateMountpoint: true,
+				ReadOnlyNonRecursive: !m.RecursiveReadOnly, ReadOnlyForceRecursive: m.RecursiveReadOnly,
+			},
+		})
+		return
+	}
 	options := "rw"
 	if m.ReadOnly {
 		options = "ro"
 	}
-	switch corev1.MountPropagationMode(m.Propagation) {
-	case corev1.MountPropagationHostToContainer:
-		options += ",rslave"
-	case corev1.MountPropagationBidirectional:
-		options += ",rshared"
+	if propagation != "" {
+		options += "," + string(propagation)
 	}
-	return from + ":" + path.Join("/", m.Path) + ":" + options
+	host.Binds = append(host.Binds, from+":"+target+":"+options)
 }

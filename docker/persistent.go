@@ -57,10 +57,15 @@ func (r *Runtime) ensurePersistent(ctx context.Context, handle string) (string, 
 func (r *Runtime) createPersistent(
 	ctx context.Context, config *container.Config, opener string, m mount.Mount,
 ) (made container.CreateResponse, err error) {
+	engine, err := r.features(ctx)
+	if err != nil {
+		return made, err
+	}
 	// Podman ignores the labels of a mount, so there the volume has to be created first. A crash before the next step
 	// would leave it writable only by root, so Docker creates both at once.
-	if _, missing := r.engine.VolumeInspect(ctx, m.Source); missing != nil && r.podman.Load() {
-		if _, err := r.engine.VolumeCreate(ctx, volume.CreateOptions{Name: m.Source, Labels: config.Labels}); err != nil {
+	if _, missing := r.engine.VolumeInspect(ctx, m.Source); missing != nil && engine.podman {
+		spec := volume.CreateOptions{Name: m.Source, Labels: config.Labels, DriverOpts: engine.driverOptions(nil)}
+		if _, err := r.engine.VolumeCreate(ctx, spec); err != nil {
 			return made, err
 		}
 	}

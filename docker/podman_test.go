@@ -2,6 +2,7 @@ package docker
 
 import (
 	"encoding/json"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"path"
@@ -57,7 +58,7 @@ func onPodman(t *testing.T) (*Runtime, *fakePodman) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := New(engine, Config{Cluster: "a"})
+	r := New(engine, Config{Cluster: "a", Logger: slog.New(slog.DiscardHandler)})
 	if _, err := r.Version(t.Context()); err != nil {
 		t.Fatal(err)
 	}

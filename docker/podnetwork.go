@@ -16,6 +16,7 @@ import (
 	"kuberow/internal/dockerhost"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
+	"kuberow/internal/podsupport"
 )
 
 var (
@@ -30,8 +31,8 @@ func (r *Runtime) AttachNetwork(host netmodel.Host) { r.host.Store(&host) }
 
 // PolicyError returns the reason why NetworkPolicies are not enforced, or nil.
 func (r *Runtime) PolicyError() error {
-	if err := r.link.PolicyErr.Load(); err != nil {
-		return *err
+	if gap, lacking := r.MissingAbilities().Find(podsupport.NetworkPolicy); lacking {
+		return errors.New(gap.Advice())
 	}
 	return nil
 }

@@ -76,6 +76,8 @@ type Runtime struct {
 	ports  hostPorts
 	podman atomic.Bool // set by Version, because the engine may be down at first
 
+	abilities abilities
+
 	host  atomic.Pointer[netmodel.Host]
 	model atomic.Pointer[netmodel.Model] // used if there is no host
 	api   atomic.Pointer[apiListener]
@@ -115,9 +117,11 @@ func Connect(ctx context.Context, c Config) (*Runtime, error) {
 func New(engine *client.Client, c Config) *Runtime {
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	r := &Runtime{Config: c, engine: engine}
+	r.abilities.logger = c.Logger
 	r.link = agentlink.Link{
 		Engine: engine, Owner: r.owner(), Executable: c.Program, Logger: c.Logger, EnsureNetwork: r.EnsureNetwork,
 		PauseImage: r.ensurePause, State: r.agentState, Inbound: r.acceptInbound, Adopt: r.adoptSandboxes,
+		Report: r.abilities.setAgent,
 	}
 	return r
 }

@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/docker/docker/api/types/container"
@@ -60,7 +63,11 @@ func (r *Runtime) startSandbox(ctx context.Context, pod *corev1.Pod) (string, er
 }
 
 func (r *Runtime) createSandbox(ctx context.Context, pod *corev1.Pod) (id string, err error) {
-	host, join := r.sandboxHost(pod)
+	engine, err := r.features(ctx)
+	if err != nil {
+		return "", err
+	}
+	host, join := r.sandboxHost(engine, pod)
 	config := &container.Config{Labels: r.podLabels(pod, roleSandbox), ExposedPorts: nat.PortSet{}}
 	if !sharesProcesses(pod) { // pause ignores SIGTERM, which would delay the engine's shutdown by 10 seconds
 		config.StopSignal = "SIGKILL"
@@ -104,11 +111,12 @@ func (r *Runtime) findSandbox(ctx context.Context, uid types.UID) (container.Sum
 }
 
 // sandboxHost holds the pod's namespaces and kernel parameters.
-func (r *Runtime) sandboxHost(pod *corev1.Pod) (*container.HostConfig, *network.NetworkingConfig) {
+func (r *Runtime) sandboxHost(engine *features, pod *corev1.Pod) (*container.HostConfig, *network.NetworkingConfig) {
 	host := &container.HostConfig{
 		RestartPolicy: container.RestartPolicy{Name: container.RestartPolicyDisabled},
 		Sysctls:       map[string]string{},
 		PortBindings:  nat.PortMap{},
+		Init:          new(false),
 	}
 	if pod.Spec.HostPID {
 		host.PidMode = "host"
@@ -121,13 +129,35 @@ func (r *Runtime) sandboxHost(pod *corev1.Pod) (*container.HostConfig, *network.
 		for _, s := range sc.Sysctls {
 			host.Sysctls[s.Name] = s.Value
 		}
+		host.SecurityOpt = engine.labelOptions(sc.SELinuxOptions)
 	}
 	if pod.Spec.HostNetwork {
 		host.NetworkMode = "host"
 		return host, nil
 	}
 	host.NetworkMode = container.NetworkMode(r.NetworkName())
-	return host, &network.NetworkingConfig{EndpointsConfig: map[string]*network.EndpointSettings{r.NetworkName(): {}}}
+	endpoint := &network.EndpointSettings{}
+	if engine.endpointSysctls {
+		moveInterfaceSysctls(host.Sysctls, endpoint)
+	}
+	endpoints := map[string]*network.EndpointSettings{r.NetworkName(): endpoint}
+	return host, &network.NetworkingConfig{EndpointsConfig: endpoints}
+}
+
+// moveInterfaceSysctls makes the sysctls of eth0 options of its endpoint. Docker 28 rejects them in a HostConfig.
+func moveInterfaceSysctls(sysctls map[string]string, endpoint *network.EndpointSettings) {
+	var moved []string
+	for _, name := range slices.Sorted(maps.Keys(sysctls)) {
+		parts := strings.FieldsFunc(name, func(c rune) bool { return c == '.' || c == '/' })
+		if len(parts) == 5 && parts[0] == "net" && parts[3] == "eth0" {
+			parts[3] = "IFNAME"
+			moved = append(moved, strings.Join(parts, ".")+"="+sysctls[name])
+			delete(sysctls, name)
+		}
+	}
+	if moved != nil {
+		endpoint.DriverOpts = map[string]string{"com.docker.network.endpoint.sysctls": strings.Join(moved, ",")}
+	}
 }
 
 // StopSandbox kills what runs in it, then it. Volumes and exited containers stay.

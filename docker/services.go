@@ -85,7 +85,7 @@ func (p *ServiceProxy) Run(ctx context.Context) {
 		}
 		lastPorts = ports
 		p.report(last, err)
-		last, pending = err, err != nil || r.PolicyError() != nil
+		last, pending = err, err != nil || r.abilities.policyFailed()
 		select {
 		case <-ctx.Done():
 		case <-check.C:
@@ -98,7 +98,8 @@ func (p *ServiceProxy) Run(ctx context.Context) {
 func (p *ServiceProxy) report(last, err error) {
 	r := p.runtime
 	if errors.Is(err, agentlink.ErrNoAgent) {
-		r.link.PolicyErr.Store(&err)
+		r.abilities.setAgent(agentlink.Support{Policy: err, Node: err})
+		return
 	}
 	if errors.Is(err, dockerhost.ErrNotAttached) {
 		return // the server reports why

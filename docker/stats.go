@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/podsupport"
 )
 
 // The engine reports cumulative CPU time, so a rate needs two readings. Nothing is read in the background: the first
@@ -43,6 +44,9 @@ type readings struct {
 
 // Usage implements kubelet.UsageReporter.
 func (r *Runtime) Usage(ctx context.Context, pods []types.UID) ([]kubelet.ContainerUsage, error) {
+	if gap, lacking := r.MissingAbilities().Find(podsupport.Metrics); lacking {
+		return nil, errors.New(gap.Advice())
+	}
 	running, err := r.containers(ctx, container.ListOptions{Filters: r.mine("", labelRole+"="+roleContainer)})
 	if err != nil {
 		return nil, fmt.Errorf("list containers: %w", err)

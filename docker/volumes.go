@@ -3,7 +3,9 @@ package docker
 import (
 	"context"
 	"fmt"
+	"maps"
 	"path"
+	"strings"
 
 	"github.com/docker/docker/api/types/mount"
 	"github.com/docker/docker/api/types/volume"
@@ -47,10 +49,31 @@ func volumeOptions(v *corev1.Volume) (map[string]string, bool) {
 	return nil, v.EmptyDir != nil || v.ConfigMap != nil || v.Image != nil
 }
 
+// driverOptions adapts the options of a new volume to the engine.
+func (f *features) driverOptions(options map[string]string) map[string]string {
+	tmpfs := options["type"] == "tmpfs"
+	switch {
+	case f.remapped && tmpfs: // by default it belongs to the host's root, and no container could write to it
+		options["o"] += fmt.Sprintf(",uid=%d,gid=%d", f.rootUID, f.rootGID)
+	case f.podman:
+		// Podman ignores NoCopy in a mount. It also gives an empty volume to the user of each container that mounts it,
+		// which would undo fsGroup, unless the volume was created with an owner.
+		adapted := map[string]string{"nocopy": ""}
+		maps.Copy(adapted, options)
+		adapted["o"] = strings.TrimPrefix(options["o"]+",uid=0,gid=0", ",")
+		return adapted
+	}
+	return options
+}
+
 // ensureVolumes creates the pod's Docker volumes and returns them as mounts of the sandbox.
 func (r *Runtime) ensureVolumes(ctx context.Context, pod *corev1.Pod) (mounts []mount.Mount, err error) {
+	engine, err := r.features(ctx)
+	if err != nil {
+		return nil, err
+	}
 	create := func(name, target string, options map[string]string) error {
-		spec := volume.CreateOptions{Driver: "local", DriverOpts: options, Name: name}
+		spec := volume.CreateOptions{Driver: "local", DriverOpts: engine.driverOptions(options), Name: name}
 		spec.Labels = r.podLabels(pod, roleVolume)
 		spec.Labels[labelVolume] = name
 		if _, err := r.engine.VolumeCreate(ctx, spec); err != nil {

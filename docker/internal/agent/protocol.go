@@ -42,6 +42,7 @@ type Response struct {
 	// For Network.
 	PolicyError string `json:",omitempty"` // why some or all sandboxes lack their rules
 	Retry       bool   `json:",omitempty"` // the cause may be temporary
+	NodeError   string `json:",omitempty"` // why the agent does not listen on the gateway
 
 	// For File.
 	Path string `json:",omitempty"`
@@ -55,6 +56,7 @@ type Network struct {
 	Gateway netip.Addr     // the engine's address on the pod network
 	API     netip.AddrPort // the endpoint of the kubernetes Service, if the server accepts its connections
 	Node    *Process       // in the engine's network namespace
+	Self    Process        // the agent, as the engine sees it
 }
 
 // Process is the first process of a container.

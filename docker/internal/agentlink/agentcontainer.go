@@ -74,7 +74,7 @@ func (l *Link) ensureAgent(ctx context.Context) (agent.Process, error) {
 	host.Sysctls = map[string]string{"net.ipv4.icmp_ratelimit": "0", "net.ipv4.ip_forward": "0"}
 	process, err := l.ensureRunning(ctx, agentSuffix, config, host, join)
 	if forbidden(err) {
-		l.Logger.Warn("the engine restricts the agent; falling back to a userspace proxy", "error", err)
+		l.Logger.Info("the engine restricts the agent; falling back to a userspace proxy", "error", err)
 		return l.ensureRunning(ctx, agentSuffix, config, Confined(l.Owner.Name(), networkCapabilities...), join)
 	}
 	return process, err

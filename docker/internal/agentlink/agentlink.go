@@ -22,7 +22,7 @@ import (
 // agentTimeout bounds starting the agent, and each update of its state.
 const agentTimeout = 2 * time.Minute
 
-// Link is the server's side of the agent. It connects on demand. Set the fields up to Adopt before the first call.
+// Link is the server's side of the agent. It connects on demand. Set the fields up to Report before the first call.
 type Link struct {
 	Engine     *client.Client
 	Owner      dockerhost.Owner
@@ -34,22 +34,29 @@ type Link struct {
 	State         func() agent.Network                        // what the agent should serve now
 	Inbound       func(net.Conn)                              // takes a connection from a pod to the server
 	Adopt         func(context.Context, *agent.Session) error // reports the running pods to a new agent
+	Report        func(Support)                               // is called after each update of the agent
 
-	Sandboxes sync.Map              // pod UID -> agent.Sandbox; saves each probe a call to the engine
-	PolicyErr atomic.Pointer[error] // why NetworkPolicies are not enforced
+	Sandboxes sync.Map // pod UID -> agent.Sandbox; saves each probe a call to the engine
 
 	mu      sync.Mutex
 	current *Connection
 	image   atomic.Pointer[string]
 }
 
+// Support is what the engine lets the agent do.
+type Support struct {
+	Policy error // why NetworkPolicies are not enforced
+	Node   error // why the agent cannot listen in the engine's network namespace
+}
+
 // Connection is one attempt to attach, and the resulting session.
 type Connection struct {
 	cancel  context.CancelFunc
-	ready   chan struct{} // closed once the next three fields are final
+	ready   chan struct{} // closed once the next four fields are final
 	err     error
 	Session *agent.Session
 	Node    *agent.Process
+	self    agent.Process
 
 	pushing sync.Mutex // keeps an older model from overtaking a newer one
 	sent    agent.Network
@@ -121,6 +128,7 @@ func (l *Link) establish(ctx context.Context, c *Connection) error {
 	if err != nil {
 		return err
 	}
+	c.self = process
 	if c.Node, err = l.ensureNode(ctx); err != nil {
 		return err
 	}
@@ -144,6 +152,7 @@ func (l *Link) Push(ctx context.Context, c *Connection) error {
 	defer c.pushing.Unlock()
 	state := l.State()
 	state.Node = c.Node
+	state.Self = c.self
 	if state == c.sent {
 		return nil
 	}
@@ -161,7 +170,7 @@ func (l *Link) Push(ctx context.Context, c *Connection) error {
 	if err != nil {
 		return fmt.Errorf("update the agent: %w", err)
 	}
-	l.reportPolicyError(response.PolicyError)
+	l.Report(Support{Policy: asError(response.PolicyError), Node: asError(response.NodeError)})
 	if !response.Retry {
 		c.sent = state
 		c.encoded = encoded
@@ -169,11 +178,9 @@ func (l *Link) Push(ctx context.Context, c *Connection) error {
 	return nil
 }
 
-func (l *Link) reportPolicyError(reason string) {
+func asError(reason string) error {
 	if reason == "" {
-		l.PolicyErr.Store(nil)
-	} else if l.PolicyErr.Swap(new(errors.New(reason))) == nil {
-		l.Logger.Warn("cannot install nftables rules in pods; NetworkPolicies are not enforced, "+
-			"and Services do not preserve client addresses", "error", reason)
+		return nil
 	}
+	return errors.New(reason)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -63,7 +64,21 @@ func (d *dockerNodes) Describe() string {
 	if d.absent != nil {
 		return fmt.Sprintf("waiting for Docker, and the nodes are NotReady (%v)", d.absent)
 	}
-	return "containers of " + d.engine.Load().Product
+	return "containers of " + d.engine.Load().Product + d.describeGaps()
+}
+
+// describeGaps names the missing abilities that the runtime does not warn about.
+func (d *dockerNodes) describeGaps() string {
+	var names []string
+	for _, gap := range d.runtime.MissingAbilities() {
+		if gap.Optional() {
+			names = append(names, string(gap.Ability))
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return " (without " + strings.Join(names, ", ") + "; see kubectl describe nodes)"
 }
 
 // Connect is separate from probe because containers are labeled with the cluster ID, which needs the store.
@@ -93,6 +108,7 @@ func (d *dockerNodes) connectNow(ctx context.Context, engine *dockerhost.Engine,
 		return err
 	}
 	d.runtime = docker.New(engine.Client, d.dockerConfig(clock))
+	_ = d.runtime.Probe(ctx) // for the ready line; the kubelet tries again, and reports a failure
 	return nil
 }
 

@@ -25,7 +25,8 @@ type network struct {
 	server    *agent.Session      // nil while none is attached
 	sandboxes map[string]*sandbox // by pod UID
 	fallback  error               // why sandboxes get no rules
-	node      *namespace          // the engine's; nil if the agent cannot enter containers
+	canEnter  bool                // sandboxes, which need a route even if they get no rules
+	node      *namespace          // the engine's; nil if the agent cannot enter it
 
 	dns                   *nameserver.Server
 	clusterIPs, nodePorts forward.Proxy
@@ -52,16 +53,21 @@ func (n *network) set(state agent.Network, server *agent.Session) (agent.Respons
 		_ = previous.Close() // if that member is the leader after all, it attaches again
 	}
 	n.server = server
-	if n.node == nil {
-		n.fallback = n.checkSupport(state.Node)
+	if !n.canEnter {
+		n.fallback = n.checkSandboxes(state)
+	}
+	var response agent.Response
+	if err := n.openNode(state.Node); err != nil {
+		response.NodeError = err.Error()
 	}
 	failed := n.syncSandboxes() // before DNS, so that a Service works as soon as its name resolves
 	n.syncListeners()
 	n.dns.SetModel(state.Model)
 	if err := errors.Join(n.fallback, failed); err != nil {
-		return agent.Response{PolicyError: err.Error(), Retry: failed != nil}, nil
+		response.PolicyError = err.Error()
+		response.Retry = failed != nil
 	}
-	return agent.Response{}, nil
+	return response, nil
 }
 
 func (n *network) start(state agent.Network) error {
@@ -79,10 +85,36 @@ func (n *network) start(state agent.Network) error {
 	return err
 }
 
-// checkSupport tries once what every sandbox needs, so that users are warned before any pod depends on a policy.
-func (n *network) checkSupport(node *agent.Process) error {
+// checkSandboxes tries once what every sandbox needs, so that users are warned before any pod depends on a policy. The
+// agent's own network namespace stands in for a sandbox's.
+func (n *network) checkSandboxes(state agent.Network) error {
+	own, err := openNamespace(state.Self)
+	if err != nil {
+		return err
+	}
+	defer own.Close()
+	if err := own.enter(func() error { return nil }); err != nil {
+		return err
+	}
+	if state.Node != nil { // a security module may hide other containers from the agent
+		other, err := openNamespace(*state.Node)
+		if err != nil {
+			return err
+		}
+		_ = other.Close()
+	}
+	n.canEnter = true
+	return inNewNamespace(firewall.Check)
+}
+
+// openNode keeps the engine's network namespace, which only the gateway's listeners need. A rootless engine may give
+// containers the real host's namespace instead, which the agent cannot enter.
+func (n *network) openNode(node *agent.Process) error {
+	if n.node != nil {
+		return nil
+	}
 	if node == nil {
-		return errors.New("the engine does not share its namespaces with containers")
+		return errors.New("the engine does not share its network namespace with containers")
 	}
 	ns, err := openNamespace(*node)
 	if err != nil {
@@ -92,7 +124,7 @@ func (n *network) checkSupport(node *agent.Process) error {
 		return errors.Join(err, ns.Close())
 	}
 	n.node = ns
-	return inNewNamespace(firewall.Check)
+	return nil
 }
 
 // detach closes the listeners that need a server, so that clients are refused and the next server can bind the port.

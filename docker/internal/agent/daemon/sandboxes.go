@@ -28,7 +28,7 @@ func (n *network) setUp(s agent.Sandbox) error {
 	if n.cluster.Model == nil {
 		return errors.New("the agent has no network model yet")
 	}
-	if n.node == nil {
+	if !n.canEnter {
 		return nil
 	}
 	if known := n.sandboxes[s.PodUID]; known == nil || known.Sandbox != s {
