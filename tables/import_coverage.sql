@@ -36,6 +36,12 @@ SELECT
   strftime('%Y-%m-%dT%H:%M:%fZ', value ->> '$.from') AS started, -- when the source last responded, like history.at
   strftime('%Y-%m-%dT%H:%M:%fZ', value ->> '$.to') AS ended, -- when the recording resumed; NULL if it has not
   value ->> '$.lost' AS lost, -- 1 if changes may be missing; 0 if all were recorded, but late
-  value ->> '$.reason' AS reason -- the error that caused it
-FROM live AS l CROSS JOIN kv USING (id)
-WHERE l.key GLOB '/kuberow/import/gaps/*';
+  value ->> '$.reason' AS reason, -- the error that caused it
+  value ->> '$.namespace' AS namespace -- the one of --namespace that it concerns; NULL for all
+FROM (
+  SELECT value FROM live AS l CROSS JOIN kv USING (id) WHERE l.key GLOB '/kuberow/import/gaps/*'
+  UNION ALL
+  -- A recording that is not running has stored no gap yet. One that was killed has stopped renewing its setting.
+  SELECT json_object('resource', '*', 'from', value ->> '$.until', 'lost', 1, 'reason', 'the recording was stopped')
+  FROM setting WHERE name = 'import-recording'
+    AND (value ->> '$.stopped' OR {{elapsed value ->> '$.until'}} > 60));

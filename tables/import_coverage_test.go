@@ -61,4 +61,12 @@ func TestImportGaps(t *testing.T) {
 	s.putKey("/kuberow/import/gaps/pods/1", `{"resource":"pods","from":"2026-01-02T03:04:05.123456789Z","lost":true}`)
 	s.expect(t, `SELECT resource || started || lost FROM import_gaps WHERE ended IS NULL`,
 		"pods2026-01-02T03:04:05.123Z1")
+	for recording, want := range map[string]string{
+		`{"until":"2026-01-09T23:59:50Z","stopped":false}`: "0",
+		`{"until":"2026-01-09T23:59:50Z","stopped":true}`:  "1",
+		`{"until":"2026-01-09T23:58:00Z","stopped":false}`: "1",
+	} {
+		s.MustExec(`REPLACE INTO setting VALUES ('import-recording', ?)`, recording)
+		s.expect(t, `SELECT count(*) FROM import_gaps WHERE resource = '*' AND lost AND ended IS NULL`, want)
+	}
 }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/jmoiron/sqlx"
 	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/internal/coverage"
 )
 
 // ImportedSetting names the row of the setting table that marks an imported cluster. Its value describes the
@@ -14,7 +16,7 @@ import (
 const ImportedSetting = "imported-from"
 
 // PlaceholderLabel marks an object that imported objects need and the input lacked.
-const PlaceholderLabel = "kuberow.dev/placeholder"
+const PlaceholderLabel = coverage.PlaceholderLabel
 
 // ImportedLogAttempt returns the value of container_log.attempt for an imported log.
 func ImportedLogAttempt(pod *corev1.Pod, container string, previous bool) (attempt int) {

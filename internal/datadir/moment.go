@@ -19,6 +19,7 @@ import (
 type Moment struct {
 	Revision int64
 	At       time.Time
+	Wanted   time.Time // the time that was asked for, which is At if it was a revision
 }
 
 // MomentOf finds the moment that a person means: a revision (37), a time (15:04, 15:04:05, 2026-12-17T15:04:05Z), or how long ago
@@ -42,6 +43,7 @@ func MomentOf(ctx context.Context, db *sqlx.DB, text string) (m Moment, err erro
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n >= 0 {
 		revision = n
 	} else if at, err := timeOf(text, now); err == nil {
+		m.Wanted = at
 		if at.Before(now) { // otherwise the newest revision, even if its writer's clock was ahead
 			until = int64(at.Sub(time.Unix(0, 0))) // unlike UnixNano, Sub does not overflow
 		}
@@ -55,7 +57,7 @@ func MomentOf(ctx context.Context, db *sqlx.DB, text string) (m Moment, err erro
 	err = db.QueryRowxContext(ctx, `SELECT revision, at FROM request WHERE revision BETWEEN ? AND ? AND at <= ? ORDER BY revision DESC LIMIT 1`, first, revision, until).Scan(&m.Revision, &at)
 	if errors.Is(err, sql.ErrNoRows) {
 		if revision == newest && until == math.MaxInt64 { // no request wrote it: the store is empty, or was bumped
-			return Moment{newest, now}, nil
+			return Moment{newest, now, now}, nil
 		}
 		if _, err := time.ParseDuration(text); err == nil {
 			text = "-" + strings.TrimPrefix(text, "-")
@@ -66,6 +68,9 @@ func MomentOf(ctx context.Context, db *sqlx.DB, text string) (m Moment, err erro
 		return m, fmt.Errorf("look up %s: %w", text, err)
 	}
 	m.At = time.Unix(0, at)
+	if m.Wanted.IsZero() {
+		m.Wanted = m.At
+	}
 	return m, nil
 }
 
