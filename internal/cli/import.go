@@ -6,6 +6,10 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -19,6 +23,7 @@ type importOptions struct {
 	importer.Options
 	kubeconfig, context string
 	follow              bool
+	retainFor           string
 	serve               serveOptions
 }
 
@@ -32,10 +37,14 @@ The source is only read, and an existing cluster in DIR is never replaced. No co
 webhooks run in the copy; kuberow fork turns it into a simulated cluster.
 
 FILE is the output of kubectl get -o yaml, kubectl get -o json or kubectl cluster-info dump, a Troubleshoot
-support bundle, a must-gather, a Velero backup, an etcd snapshot, or - for standard input. It may be a
-directory, or a zip, tar, tar.gz or tar.xz archive. What cannot be read is skipped and reported.`,
+support bundle, a must-gather, a Velero backup, an etcd snapshot, the state.db of k3s or kine, or - for
+standard input. It may be a directory, or a zip, tar, tar.gz or tar.xz archive. What cannot be read is
+skipped and reported, and the view import_coverage lists what is unknown.
+
+With --follow, a DIR that holds an import of the same cluster is continued, and the pause is stored as a gap.`,
 		Example: "  kuberow import --data-dir prod --context prod\n" +
 			"  kuberow import --data-dir prod --context prod --follow --page-port 8001\n" +
+			"  kuberow import --data-dir shop --context prod --follow -n shop --exclude events --retain-for 14d\n" +
 			"  kuberow import --data-dir case --include-logs support-bundle.tar.gz\n" +
 			"  kubectl get all,nodes -A -o yaml | kuberow import --data-dir prod -",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -56,6 +65,11 @@ directory, or a zip, tar, tar.gz or tar.xz archive. What cannot be read is skipp
 	f.StringArrayVarP(&o.Files, "filename", "f", nil, "Same as a FILE argument (repeatable)")
 	f.BoolVar(&o.Secrets, "include-secret-values", false, "Store the values of Secrets, unencrypted")
 	f.BoolVar(&o.Logs, "include-logs", false, "Store the container logs in the files, for kubectl logs")
+	f.StringSliceVarP(&o.Filter.Namespaces, "namespace", "n", nil,
+		"Copy only these namespaces, and the cluster-scoped objects (default: all)")
+	f.StringSliceVar(&o.Filter.Exclude, "exclude", nil, "Resource types to leave out, such as secrets,events")
+	f.StringVar(&o.retainFor, "retain-for", "",
+		"With --follow, keep history for this long, such as 12h or 14d, instead of a number of revisions")
 	f.BoolVar(&o.follow, "follow", false, "Serve the copy and record the source's changes until interrupted")
 	f.IntVar(&config.SecurePort, "secure-port", 0, "With --follow, the copy's HTTPS port (default: a free port)")
 	f.IntVar(&o.serve.pagePort, "page-port", -1,
@@ -66,9 +80,20 @@ directory, or a zip, tar, tar.gz or tar.xz archive. What cannot be read is skipp
 }
 
 func (o *importOptions) complete(c *cobra.Command) (err error) {
-	for _, name := range []string{"secure-port", "page-port", "retain-revisions"} {
+	for _, name := range []string{"secure-port", "page-port", "retain-revisions", "retain-for"} {
 		if c.Flags().Changed(name) && !o.follow {
 			return misuse(c, "--%s requires --follow", name)
+		}
+	}
+	if err := o.Filter.Normalize(); err != nil {
+		return misuse(c, "%w", err)
+	}
+	if c.Flags().Changed("retain-for") {
+		if o.RetainFor = parseAge(o.retainFor); o.RetainFor <= 0 {
+			return misuse(c, "--retain-for=%s: must be a positive duration, such as 90m, 12h or 14d", o.retainFor)
+		}
+		if !c.Flags().Changed("retain-revisions") {
+			o.serve.config.RetainRevisions = -1
 		}
 	}
 	switch live := o.kubeconfig != "" || o.context != ""; {
@@ -88,8 +113,25 @@ func (o *importOptions) complete(c *cobra.Command) (err error) {
 	return err
 }
 
+// parseAge reads a duration or a number of days, and returns 0 for anything else.
+func parseAge(text string) time.Duration {
+	days, inDays := strings.CutSuffix(text, "d")
+	if !inDays {
+		age, _ := time.ParseDuration(text)
+		return age
+	}
+	n, err := strconv.ParseUint(days, 10, 16)
+	if err != nil {
+		return 0
+	}
+	return time.Duration(n) * 24 * time.Hour
+}
+
 func (o *importOptions) run(c *cobra.Command, page net.Listener) error {
-	if o.follow { // a recording cannot be started later, so reject a busy port before the directory is used up
+	if _, err := os.Stat(filepath.Join(o.DataDir, "cluster.db")); err == nil && o.follow {
+		return o.resume(c, page)
+	}
+	if o.follow { // reject a busy port before a long import
 		if err := server.Check(c.Context(), o.serverConfig()); err != nil {
 			return err
 		}
@@ -115,6 +157,19 @@ func (o *importOptions) run(c *cobra.Command, page net.Listener) error {
 	fmt.Fprintf(out, "Query it with: kuberow sql --data-dir %s\n", dir)
 	fmt.Fprintf(out, "Serve it with: kuberow serve --data-dir %s --secure-port 0 --page-port 0\n", dir)
 	return nil
+}
+
+func (o *importOptions) resume(c *cobra.Command, page net.Listener) error {
+	imported, err := importer.Reopen(c.Context(), o.Options)
+	if err == nil {
+		err = server.Check(c.Context(), o.serverConfig()) // the recording may still be running
+	}
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(c.OutOrStdout(), "Continuing the recording in %s, which stopped at %s.\n",
+		screen.QuotePath(o.DataDir), imported.Stopped.Format(time.RFC3339))
+	return o.serveAndFollow(c.Context(), imported, page)
 }
 
 func (o *importOptions) serverConfig() server.Config {

@@ -28,7 +28,20 @@ type encoded struct {
 	resource *kinds.Resource
 	meta     metav1.Object
 	managers []metav1.ManagedFieldsEntry
+	listed   bool // as in object
 	op       sqlstore.Op
+}
+
+// decodeOrRepair repairs only after a failure, because that decodes an object twice more.
+func (w *writer) decodeOrRepair(r *kinds.Resource, o *object) (runtime.Object, error) {
+	obj, err := w.decode(r, o)
+	if err == nil {
+		return obj, nil
+	}
+	if o.json = w.repaired(o.gvk, o.json); o.json == nil {
+		return nil, err
+	}
+	return w.decode(r, o)
 }
 
 // decode returns the object in the storage version of its resource, which must serve the object's version.
@@ -38,6 +51,9 @@ func (w *writer) decode(r *kinds.Resource, o *object) (runtime.Object, error) {
 	var target any = obj
 	if custom, ok := obj.(*unstructured.Unstructured); ok {
 		target = &custom.Object
+		if _, err := metadataOf(o.json); err != nil {
+			return nil, err
+		}
 	} else if err := wire.CheckNumbers(o.json, wire.JSON, obj); err != nil {
 		return nil, err
 	}

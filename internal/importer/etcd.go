@@ -2,6 +2,7 @@ package importer
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -27,6 +28,7 @@ import (
 	apiregistrationv1beta1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1beta1"
 
 	"kuberow/internal/base/archive"
+	"kuberow/internal/base/screen"
 	"kuberow/internal/importer/dump"
 )
 
@@ -56,13 +58,33 @@ func (r *fileReader) readSnapshot(ctx context.Context, f archive.File) error {
 		if err := verifySnapshot(file, size); err != nil {
 			return err
 		}
-		return eachLiveKey(file, size, func(key string, value []byte) error {
-			if o, ok := r.decodeValue(key, value); ok {
-				return r.add(f, o)
-			}
-			return ctx.Err()
+		err := eachLiveKey(file, size, func(key string, value []byte) error {
+			return cmp.Or(r.addStored(f, key, value), ctx.Err())
 		})
+		if err == nil {
+			r.ledger.snapshot = true
+		}
+		return err
 	})
+}
+
+// addStored adds a key of etcd or kine. It stops the walk if it fails.
+func (r *fileReader) addStored(f archive.File, key string, value []byte) error {
+	o, ok := r.decodeValue(key, value)
+	if !ok {
+		r.ledger.lostKeys = append(r.ledger.lostKeys, key)
+		return nil
+	}
+	// Snapshots without a common key may be parts of one cluster, which can keep its Events in another etcd.
+	if other, seen := r.stores[key]; seen && other != f.Path {
+		err := fmt.Errorf("%s and %s are both snapshots with the key %s; import only one, "+
+			"because merging them would bring deleted objects back", other, f.Path, screen.Plain(key))
+		r.walker.Stop(err)
+		return err
+	}
+	r.stores[key] = f.Path
+	r.ledger.single[r.scopeOf(o)] = true
+	return r.add(f, o)
 }
 
 // verifySnapshot accepts a database without a checksum, such as a copy of a member's file.
@@ -132,6 +154,10 @@ func (r *fileReader) decodeValue(key string, value []byte) (o dump.Object, ok bo
 	if rest, encrypted := bytes.CutPrefix(value, []byte(encryptedPrefix)); encrypted {
 		provider, _, _ := bytes.Cut(rest, []byte(":"))
 		r.report.add("Skipped, encrypted at rest", fmt.Sprintf("%s (%.20s)", key, provider))
+		return o, false
+	}
+	if len(value) > dump.MaxObjectSize {
+		r.report.add(notUnderstood, fmt.Sprintf("%s is %v", key, dump.ErrTooLarge))
 		return o, false
 	}
 	if bytes.HasPrefix(value, []byte(protobufPrefix)) {

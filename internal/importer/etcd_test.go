@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-func inProtobuf(t *testing.T, apiVersion, kind string, obj interface{ Marshal() ([]byte, error) }) string {
+func inProtobuf(t testing.TB, apiVersion, kind string, obj interface{ Marshal() ([]byte, error) }) string {
 	raw, err := obj.Marshal()
 	must(t, err)
 	envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: apiVersion, Kind: kind}, Raw: raw}

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,10 +22,12 @@ import (
 var archiveLimits = archive.Limits{Bytes: 8 << 30, Entries: 500_000}
 
 const (
-	maxArchiveDepth      = 6
-	maxPackedObjects     = 1_000_000
-	maxPackedObjectBytes = 32 << 20
+	maxArchiveDepth  = 6
+	maxPackedObjects = 1_000_000
 )
+
+// maxObjectText is how much of any file is held in memory to find the end of an object.
+const maxObjectText = 32 << 20
 
 // dumpStart recognizes saved output of kubectl.
 var dumpStart = regexp.MustCompile(`^(\x{feff}?\s*(\{\s*"(kind|apiVersion)"|apiVersion: )|==== START logs for )`)
@@ -38,10 +42,15 @@ type fileReader struct {
 	dates   dateFinder
 	packed  int // objects from archives
 	unasked int // logs
+
+	databases map[string]*sqliteCopy // by the name of the original
+	stores    map[string]string      // for each key of an object, the path of the snapshot that has it
 }
 
 func (c *Copy) readFiles(ctx context.Context, into *spool) error {
 	r := &fileReader{Copy: c, into: into, dates: dateFinder{now: time.Now().Unix()}}
+	r.databases = map[string]*sqliteCopy{}
+	r.stores = map[string]string{}
 	r.walker = archive.Walker{
 		Total: cmp.Or(c.options.limits, archiveLimits), MaxDepth: maxArchiveDepth, TempDir: into.dir,
 		FollowLinks: true, OutsideNames: true,
@@ -50,6 +59,11 @@ func (c *Copy) readFiles(ctx context.Context, into *spool) error {
 	}
 	for _, argument := range c.options.Files {
 		if err := r.readArgument(ctx, argument); err != nil {
+			return err
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.databases)) {
+		if err := r.readDatabase(ctx, r.databases[name]); err != nil {
 			return err
 		}
 	}
@@ -79,12 +93,17 @@ func (r *fileReader) skip(problem error) { r.report.add(damaged, problem.Error()
 
 // skipFile reports a file that was left out, or could not be read to its end.
 func (r *fileReader) skipFile(file archive.Entry, reason error) {
+	// readText has accounted for the errors of its parser.
+	fromParser := strings.HasPrefix(reason.Error(), file.Path+": ")
+	if !fromParser && !errors.Is(reason, archive.ErrHidden) && !errors.Is(reason, archive.ErrNotRegular) {
+		r.ledger.damaged = true
+	}
 	switch {
 	case errors.Is(reason, archive.ErrHidden), errors.Is(reason, archive.ErrNotRegular):
 		r.report.add(otherFiles, file.Path)
 	case errors.Is(reason, archive.ErrUnsupported), errors.Is(reason, archive.ErrPassword):
 		r.skip(fmt.Errorf("%s: %w; unpack it first", file.Path, reason))
-	case strings.HasPrefix(reason.Error(), file.Path+": "): // as the parser's errors do
+	case fromParser:
 		r.skip(reason)
 	default:
 		r.skip(fmt.Errorf("%s: %w", file.Path, reason))
@@ -98,6 +117,10 @@ func (r *fileReader) readFile(ctx context.Context, f archive.File) error {
 	switch {
 	case isSnapshot(f):
 		return r.readSnapshot(ctx, f)
+	case isSQLite(f):
+		return r.copyDatabase(f, name)
+	case isSQLiteSidecar(name):
+		return r.copySidecar(f, name)
 	case f.Named():
 		return r.readText(f, name)
 	case isLog:
@@ -115,9 +138,15 @@ func (r *fileReader) readFile(ctx context.Context, f archive.File) error {
 
 func (r *fileReader) readText(f archive.File, name string) error {
 	var objects, others int
+	evidence := r.newEvidence(name)
 	options := dump.Options{
-		Skip: r.skip, ItemType: itemTypeAt(name), Aliases: &r.aliases,
+		ItemType: itemTypeAt(name), Aliases: &r.aliases, MaxObjectBytes: maxObjectText, EndList: evidence.list,
+		Skip: func(problem error) {
+			evidence.damage(problem)
+			r.skip(problem)
+		},
 		Visit: func(o dump.Object) error {
+			evidence.object(o)
 			if o.Kind == "" && !f.Named() {
 				others++
 				return nil
@@ -129,10 +158,9 @@ func (r *fileReader) readText(f archive.File, name string) error {
 			return r.readLog(spooledLog{namespace: namespace, pod: pod, container: container}, text)
 		},
 	}
-	if f.Packed() {
-		options.MaxObjectBytes = maxPackedObjectBytes
-	}
 	err := dump.Read(f.Path, f, options)
+	evidence.damage(err)
+	evidence.finish()
 	if others > 0 && objects == 0 {
 		r.report.add(otherFiles, f.Path)
 	} else if others > 0 {
@@ -143,7 +171,9 @@ func (r *fileReader) readText(f archive.File, name string) error {
 
 // add stops the walk if it fails.
 func (r *fileReader) add(f archive.File, o dump.Object) error {
-	r.dates.see(o.JSON, f.Modified)
+	if !o.TooLarge {
+		r.dates.see(o.JSON, f.Modified)
+	}
 	if f.Packed() {
 		r.packed++
 	}

@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"kuberow/api/rest"
@@ -29,11 +28,12 @@ type follower struct {
 	stop     context.CancelFunc
 	watchers sync.WaitGroup
 	latest   atomic.Pointer[connection]
+	caughtUp atomic.Bool // the first watchers have been started
 
 	mu      sync.Mutex // held for every write, so a slow disk slows the watchers down
 	pending []change
-	err     error // of the first failed write, after which nothing is written
-	watched map[schema.GroupResource]bool
+	err     error           // of the first failed write, after which nothing is written
+	watched map[string]bool // by feed.id
 }
 
 // connection is the period since a watcher last found the source reachable again.
@@ -49,7 +49,7 @@ type change struct {
 	write    func(context.Context) error
 }
 
-// Follow records the source's changes since Import in the reopened copy, until ctx is done or a write fails.
+// Follow records the source's changes since Import or Reopen in the served copy, until ctx is done or a write fails.
 func (c *Copy) Follow(ctx context.Context, store *sqlstore.Store, raft rest.Proposer) error {
 	w, err := c.newWriter(ctx, store, raft)
 	if err != nil {
@@ -57,54 +57,79 @@ func (c *Copy) Follow(ctx context.Context, store *sqlstore.Store, raft rest.Prop
 	}
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	f := &follower{writer: w, stop: stop, watched: map[schema.GroupResource]bool{}}
+	f := &follower{writer: w, stop: stop, watched: map[string]bool{}}
 	f.latest.Store(&connection{replaced: make(chan struct{})})
-	for _, feed := range c.feeds {
-		f.start(running, *feed)
-	}
-	interval := cmp.Or(c.options.discoveryInterval, 30*time.Second)
-	f.watchers.Go(func() { wait.UntilWithContext(running, f.startDiscovered, interval) })
+	f.watchers.Go(func() { f.watchAll(running) })
 	wait.UntilWithContext(running, func(ctx context.Context) {
+		if c.ledger.takeChange() && f.caughtUp.Load() {
+			f.enqueue(0, f.saveCoverage)
+		}
 		f.flush(ctx, reorderWindow)
-		f.startCustom(ctx)
+		if f.caughtUp.Load() {
+			f.startAll(ctx, f.customFeeds())
+		}
 		c.report.flush()
 	}, reorderWindow/2)
+	stopped := time.Now()
 	f.watchers.Wait()
-	f.flush(running, 0)
+	f.writeNow(running, f.saveCoverage)
+	f.writeNow(running, func(ctx context.Context) error { return f.saveRecording(ctx, stopped, true) })
 	c.report.flush()
 	return f.err
 }
 
-// start watches a feed, unless its resource is already watched.
-func (f *follower) start(ctx context.Context, feed feed) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	name := feed.gvr.GroupResource()
-	if !f.watched[name] && !feed.denied {
-		f.plurals[feed.groupKind()] = name.Resource
-		w := &watcher{follower: f, feed: &feed, resource: f.registry.Get(name), heard: time.Now()}
-		f.watchers.Go(func() { w.run(ctx) })
+// watchAll starts the first watchers, and then looks for resources that customFeeds cannot see: those of aggregated
+// API servers, and of CRDs that the user may not read.
+func (f *follower) watchAll(ctx context.Context) {
+	if f.Stopped.IsZero() {
+		f.startAll(ctx, f.feeds)
+	} else {
+		f.catchUp(ctx)
 	}
-	f.watched[name] = true
+	f.caughtUp.Store(true)
+	f.enqueue(0, f.saveCoverage)
+	f.watchers.Go(func() { wait.UntilWithContext(ctx, f.upkeep, upkeepInterval) })
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		feeds, _, _ := f.discover(ctx) // the watchers report an unreachable source
+		f.startAll(ctx, f.filtered(feeds))
+	}, cmp.Or(f.options.discoveryInterval, 30*time.Second))
 }
 
-// startCustom watches the resources of new CRDs.
-func (f *follower) startCustom(ctx context.Context) {
+func (f *follower) startAll(ctx context.Context, feeds []*feed) {
+	for _, feed := range feeds {
+		f.start(ctx, *feed, false)
+	}
+}
+
+// start watches a feed. It returns nil if the feed is denied or already watched.
+func (f *follower) start(ctx context.Context, feed feed, resumed bool) *watcher {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	skip := f.watched[feed.id()] || feed.denied
+	f.watched[feed.id()] = true
+	if skip {
+		return nil
+	}
+	f.plurals[feed.groupKind()] = feed.gvr.Resource
+	w := &watcher{
+		follower: f, feed: &feed, resource: f.registry.Get(feed.gvr.GroupResource()), heard: time.Now(),
+		resumed: resumed, tried: make(chan struct{}),
+	}
+	w.markTried = sync.OnceFunc(func() { close(w.tried) })
+	f.watchers.Go(func() { w.run(ctx) })
+	return w
+}
+
+// customFeeds returns the feeds of the CRDs in the copy.
+func (f *follower) customFeeds() []*feed {
+	var feeds []*feed
 	for _, r := range f.registry.All() {
 		if r.Custom {
 			gvr := r.GroupResource().WithVersion(r.Versions[0].GVK.Version)
-			f.start(ctx, feed{gvr: gvr, kind: r.Kind, namespaced: r.Namespaced})
+			feeds = append(feeds, &feed{gvr: gvr, kind: r.Kind, names: namesOf(r), namespaced: r.Namespaced})
 		}
 	}
-}
-
-// startDiscovered watches the new resources that startCustom cannot see: those of aggregated API servers, and of CRDs
-// that the user may not read.
-func (f *follower) startDiscovered(ctx context.Context) {
-	feeds, _ := f.discover(ctx) // the watchers report an unreachable source
-	for _, feed := range feeds {
-		f.start(ctx, *feed)
-	}
+	return f.filtered(feeds)
 }
 
 // reconnected ends every backoff. Missed events can be put in order only if the watches resume together.

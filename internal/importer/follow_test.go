@@ -82,6 +82,9 @@ func follow(t *testing.T, l *link) *cluster {
 	must(t, source.connect(&rest.Config{Host: l.URL, QPS: -1, WarningHandler: rest.NoWarnings{}}))
 	imported, log := runImport(t, Options{Source: source})
 	contains(t, log, "Forbidden to read (2):\n  leases.coordination.k8s.io\n  secrets outside the namespace default\n")
+	expectRows(t, imported, `SELECT resource || ' ' || namespace || ' ' || state FROM import_coverage
+		WHERE state <> 'read' OR namespace <> '*' ORDER BY 1`,
+		"leases * forbidden,secrets * forbidden,secrets default read")
 	c := serve(t, imported.options.DataDir)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error)
@@ -127,8 +130,7 @@ func recordsGaps(source, c *cluster, l *link) {
 	const (
 		path    = "/api/v1/namespaces/default/configmaps/"
 		objects = `SELECT name || uid FROM live WHERE resource = 'configmaps' AND length(name) = 1 ORDER BY name`
-		lost    = `SELECT DISTINCT json_extract(value, '$.lost') FROM live JOIN kv USING (id)
-			WHERE live.key LIKE '/kuberow/import/gaps/configmaps/%' ORDER BY live.key`
+		lost    = `SELECT DISTINCT lost FROM import_gaps WHERE resource = 'configmaps' AND ended NOTNULL ORDER BY started`
 	)
 	create := func(name string) {
 		source.do("PATCH", path+name, `{apiVersion: v1, kind: ConfigMap, metadata: {name: `+name+`}}`)

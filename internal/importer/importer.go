@@ -1,8 +1,9 @@
 // Package importer copies another cluster, or files exported from one, into a new data directory.
 //
-// Objects are first collected in a spool (files.go, etcd.go, source.go), then written with their dependencies first
-// (load.go). They go through Raft but bypass validation and admission, which would reset UIDs, timestamps and
-// status (writer.go). Follow then applies the source's watch events. Package server keeps the copy inert.
+// Objects are first collected in a spool (files.go, etcd.go, kine.go, source.go), then written with their
+// dependencies first (load.go). They go through Raft but bypass validation and admission, which would reset UIDs,
+// timestamps and status (writer.go). A ledger records which kinds and namespaces are complete (ledger.go, evidence.go).
+// Follow then applies the source's watch events, also after a stop (resume.go). Package server keeps the copy inert.
 package importer
 
 import (
@@ -21,6 +22,7 @@ import (
 	"k8s.io/utils/lru"
 
 	"kuberow/internal/base/archive"
+	"kuberow/internal/coverage"
 	"kuberow/internal/datadir"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
@@ -36,6 +38,10 @@ type Options struct {
 	Secrets bool      // keep the values of Secrets
 	Logs    bool      // keep the container logs in Files
 	Log     io.Writer // for progress, and what was skipped
+	Filter  Filter
+
+	// RetainFor is the age at which Follow discards history. 0 keeps that of a reopened copy, and otherwise is no limit.
+	RetainFor time.Duration
 
 	discoveryInterval time.Duration  // of Follow; only tests set it
 	limits            archive.Limits // likewise
@@ -47,9 +53,14 @@ type Copy struct {
 	Revision int64     // at which the copy was complete
 	Logs     int       // container logs that were stored
 	Date     time.Time // to which the clock is pinned; zero for a live source
+	Stopped  time.Time // when the recording that Reopen continues had stopped; zero after Import
 
 	options Options
 	report  *report
+	ledger  *ledger
+	known   coverage.Record // as last stored
+	source  identity
+	since   time.Time // an object that is older was not created during this recording
 	plurals map[schema.GroupKind]string
 	feeds   []*feed // what Follow watches
 	logs    []*spooledLog
@@ -60,10 +71,16 @@ const maxCauses = 200_000
 
 var quiet = slog.New(slog.DiscardHandler)
 
+func newCopy(o Options) *Copy {
+	return &Copy{
+		options: o, report: newReport(o.Log), ledger: newLedger(), since: time.Now(),
+		plurals: map[schema.GroupKind]string{}, causes: lru.New(maxCauses),
+	}
+}
+
 // Import creates the cluster. If it fails or is interrupted, it leaves nothing behind.
 func Import(ctx context.Context, o Options) (*Copy, error) {
-	c := &Copy{options: o, report: newReport(o.Log), causes: lru.New(maxCauses)}
-	c.plurals = map[schema.GroupKind]string{}
+	c := newCopy(o)
 	defer c.report.flush()
 	err := datadir.Create(o.DataDir, func(path string) error {
 		objects, err := newSpool(filepath.Dir(path))
@@ -85,6 +102,8 @@ func Import(ctx context.Context, o Options) (*Copy, error) {
 	})
 	if err == nil {
 		c.report.abridge(filepath.Join(o.DataDir, reportFile))
+		c.report.flush()
+		_, _ = io.WriteString(o.Log, unknownText(&c.known))
 	}
 	return c, err
 }
@@ -113,6 +132,9 @@ func (c *Copy) createDatabase(ctx context.Context, path string, objects *spool) 
 	if c.Objects, err = w.load(ctx, objects); err != nil {
 		return err
 	}
+	if c.Objects == 0 && !c.options.Filter.isEmpty() && len(objects.entries) > 0 {
+		return fmt.Errorf("found no Kubernetes objects to import in %s with %s", c.origin(), c.options.Filter)
+	}
 	if c.Objects == 0 {
 		if cause := cmp.Or(c.report.firstOf(damaged), c.report.firstOf(notUnderstood)); cause != "" {
 			return fmt.Errorf("found no Kubernetes objects to import: %s", cause)
@@ -128,17 +150,21 @@ func (c *Copy) createDatabase(ctx context.Context, path string, objects *spool) 
 // finish marks the cluster as imported. History starts here, because the source never was in the earlier states.
 func (w *writer) finish(ctx context.Context) error {
 	settings := []sqlstore.Pair{{Name: datadir.ImportedSetting, Value: w.origin()}}
-	// The web UI needs at least one revision after the compaction.
-	summary := fmt.Appendf(nil, `{"objects":%d}`, w.Objects)
-	completed := sqlstore.Op{Type: sqlstore.OpPut, Key: "/kuberow/import/completed", Value: summary}
+	if err := w.saveCoverage(ctx); err != nil {
+		return err
+	}
 	for _, command := range []*sqlstore.Command{
 		{PodData: &sqlstore.PodData{Settings: settings}},
 		{Compact: &sqlstore.Compact{Revision: w.store.Revision()}},
-		{Request: w.ownRequest(), Txn: &sqlstore.Txn{Then: []sqlstore.Op{completed}}},
 	} {
 		if _, err := w.raft.Propose(ctx, command); err != nil {
 			return err
 		}
+	}
+	// The web UI needs at least one revision after the compaction.
+	completed := summary{Objects: w.Objects, Source: w.source, Filter: w.options.Filter, Secrets: &w.options.Secrets}
+	if err := w.putOwn(ctx, summaryKey, completed); err != nil {
+		return err
 	}
 	w.Revision = w.store.Revision()
 	if !w.Date.IsZero() {

@@ -1,10 +1,13 @@
 package importer
 
 import (
+	"bytes"
 	"encoding/json"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -20,7 +23,12 @@ import (
 const (
 	inferredSuffix = " (inferred)" // of request.agent; it also applies to the request's cause
 	unknownManager = "unknown"
+
+	// clockSkew is how far the source's clock may be behind this machine's.
+	clockSkew = time.Minute
 )
+
+var heartbeatTime = regexp.MustCompile(`"lastHeartbeatTime":"[^"]*"`)
 
 // ownRequest describes a write that has no counterpart in the source.
 func (c *Copy) ownRequest() sqlstore.Request {
@@ -47,6 +55,9 @@ func isCommandLine(manager string) bool {
 // changes of the desired state pass from an owner to its dependents.
 func (w *writer) inferWrite(e encoded, old sqlstore.KV) (request sqlstore.Request, affectsDependents bool) {
 	verb := "create"
+	if w.loading || e.listed && e.meta.GetCreationTimestamp().Add(clockSkew).Before(w.since) {
+		verb = "import"
+	}
 	manager := creator(e.managers)
 	affectsDependents = true
 	if before, err := metadataOf(old.Value); err == nil {
@@ -58,10 +69,19 @@ func (w *writer) inferWrite(e encoded, old sqlstore.KV) (request sqlstore.Reques
 		affectsDependents = verb == "delete" || before.Generation != e.meta.GetGeneration()
 	}
 	request = w.inferredRequest(verb, manager, e.resource, e.meta)
+	if verb == "update" && isNodeHeartbeat(e, old.Value) { // in the form by which the store recognizes one
+		request.User = "system:node:" + e.meta.GetName()
+		request.Path += "/status"
+	}
 	if affectsDependents && !isCommandLine(manager) {
 		request.Cause = w.causeOf(e.meta)
 	}
 	return request, affectsDependents
+}
+
+func isNodeHeartbeat(e encoded, old []byte) bool {
+	isNode := e.resource.Group == "" && e.resource.Name == "nodes"
+	return isNode && bytes.Equal(heartbeatTime.ReplaceAll(old, nil), heartbeatTime.ReplaceAll(e.op.Value, nil))
 }
 
 func (w *writer) causeOf(m metav1.Object) sqlstore.Cause {
@@ -92,20 +112,41 @@ func creator(entries []metav1.ManagedFieldsEntry) string {
 func updater(entries []metav1.ManagedFieldsEntry, old sqlstore.KV, current []byte) string {
 	before := decodeMap(old.Value)
 	after := decodeMap(current)
+	var former []metav1.ManagedFieldsEntry
+	_ = json.Unmarshal(old.ManagedFields, &former) // empty if the object had no managers
+	all := map[string]any{}
+	for _, entry := range slices.Concat(former, entries) {
+		merge(all, fieldsOf(entry))
+	}
 	for _, entry := range slices.Backward(oldestFirst(entries)) {
-		text, _ := json.Marshal(entry.FieldsV1) // it was decoded from JSON
-		if fields := decodeMap(text); len(fields) > 0 && differs(fields, before, after) {
+		if fields := fieldsOf(entry); len(fields) > 0 && differs(fields, all, before, after) {
 			return entry.Manager
 		}
 	}
-	return renewedManager(entries, old.ManagedFields)
+	return renewedManager(entries, former)
+}
+
+func fieldsOf(entry metav1.ManagedFieldsEntry) map[string]any {
+	text, _ := json.Marshal(entry.FieldsV1) // it was decoded from JSON
+	return decodeMap(text)
+}
+
+// merge adds one set of fields to another.
+func merge(into, fields map[string]any) {
+	for step, below := range fields {
+		merged, ok := into[step].(map[string]any)
+		if !ok {
+			merged = map[string]any{}
+			into[step] = merged
+		}
+		children, _ := below.(map[string]any)
+		merge(merged, children)
+	}
 }
 
 // renewedManager returns the manager whose entry has a new time. It explains changes that the copy cannot see, such as
 // a Secret's new value.
-func renewedManager(entries []metav1.ManagedFieldsEntry, old []byte) string {
-	var before []metav1.ManagedFieldsEntry
-	_ = json.Unmarshal(old, &before) // empty if the object had no managers
+func renewedManager(entries, before []metav1.ManagedFieldsEntry) string {
 	for _, entry := range slices.Backward(oldestFirst(entries)) {
 		same := func(e metav1.ManagedFieldsEntry) bool { return e.Manager == entry.Manager && e.Time.Equal(entry.Time) }
 		if !slices.ContainsFunc(before, same) {
@@ -121,14 +162,19 @@ func decodeMap(text []byte) (m map[string]any) {
 	return m
 }
 
-// differs reports whether two values differ in a set of fields, which is in the FieldsV1 format.
-func differs(fields map[string]any, before, after any) bool {
+// differs reports whether two values differ in a set of fields, which is in the FieldsV1 format. all is the set
+// of all managers. Where that goes deeper, a manager owns only the existence of a map or list, and not its contents.
+func differs(fields, all map[string]any, before, after any) bool {
+	if len(fields) == 0 && len(all) > 0 {
+		return before == nil && after != nil
+	}
 	if len(fields) == 0 {
 		return !reflect.DeepEqual(before, after)
 	}
 	for step, below := range fields {
 		children, _ := below.(map[string]any)
-		if differs(children, child(before, step), child(after, step)) {
+		allChildren, _ := all[step].(map[string]any)
+		if differs(children, allChildren, child(before, step), child(after, step)) {
 			return true
 		}
 	}

@@ -18,6 +18,14 @@ var (
 	mustGatherLog = regexp.MustCompile(
 		`(?:^|/)namespaces/([^/]+)/pods/([^/]+)/[^/]+/([^/]+)/logs/(?:current|(previous))(?:\.insecure)?\.log$`)
 
+	// These files hold the list of one namespace, in a support bundle, a must-gather and a cluster-info dump.
+	namespaceLists = []*regexp.Regexp{
+		regexp.MustCompile(`(?:^|/)cluster-resources/(?:custom-resources/[^/]+|[a-z-]+)/([a-z0-9-]+)\.(?:json|yaml)$`),
+		regexp.MustCompile(`(?:^|/)namespaces/([a-z0-9-]+)/[^/]+/[a-z]+\.yaml$`),
+		regexp.MustCompile(`(?:^|/)([a-z0-9-]+)/` +
+			`(?:events|replication-controllers|services|daemonsets|deployments|replicasets|pods)\.(?:json|yaml)$`),
+	}
+
 	// Velero marks the directory of the preferred version with a suffix.
 	veleroOtherVersion = regexp.MustCompile(
 		`(?:^|/)resources/[^/]+/v\d+(?:(?:alpha|beta)\d+)?/(?:cluster|namespaces/[^/]+)/[^/]+\.json$`)
@@ -40,6 +48,21 @@ func itemTypeAt(path string) schema.GroupVersionKind {
 		}
 	}
 	return schema.GroupVersionKind{}
+}
+
+// namespaceAt returns the namespace whose list a file holds, or "" if its path does not tell.
+func namespaceAt(path string) string {
+	for _, pattern := range namespaceLists {
+		if match := pattern.FindStringSubmatch(path); match != nil {
+			return match[1]
+		}
+	}
+	return ""
+}
+
+// hasAllOfItsKind recognizes the directory in which a must-gather has one file for each cluster-scoped object.
+func hasAllOfItsKind(path string) bool {
+	return strings.Contains("/"+path, "/cluster-scoped-resources/")
 }
 
 // logAt reports whether a file is a container's log, and whose.

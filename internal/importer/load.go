@@ -3,6 +3,7 @@ package importer
 import (
 	"context"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -15,6 +16,8 @@ const (
 	parallelWrites = 128
 	// parallelDefinitions is lower, because a decoded CRD can take tens of megabytes.
 	parallelDefinitions = 4
+	// Objects over largeObjectBytes are written one at a time, because decoding can multiply their size by 100.
+	largeObjectBytes = 64 << 10
 	// maxOwnerDepth ends the walk along owner references, which may form a cycle.
 	maxOwnerDepth = 8
 )
@@ -29,8 +32,13 @@ func (w *writer) load(ctx context.Context, objects *spool) (int, error) {
 		w.exported[entry.gvk.GroupKind()] = entry.gvk.Version
 	}
 	var count atomic.Int64
+	var large sync.Mutex
 	write := func(entries []*spooled, workers int) {
 		workqueue.ParallelizeUntil(ctx, workers, len(entries), func(i int) {
+			if entries[i].length > largeObjectBytes && entries[i].gvk.GroupKind() != crdKind {
+				large.Lock()
+				defer large.Unlock()
+			}
 			o, err := objects.read(entries[i])
 			stored := false
 			if err == nil {
@@ -44,7 +52,15 @@ func (w *writer) load(ctx context.Context, objects *spool) (int, error) {
 		})
 	}
 	prerequisites, others := splitPrerequisites(objects.entries)
+	prerequisites, _ = w.selected(prerequisites)
 	write(w.withoutDuplicates(prerequisites), parallelDefinitions)
+	others, names := w.selected(others) // which needs the CRDs
+	for _, r := range w.registry.All() {
+		names = append(names, namesOf(r)...)
+	}
+	if err := w.options.Filter.check(names); err != nil && w.options.Source == nil {
+		fail(err)
+	}
 	if err := w.ensureDefinitions(ctx, others); err != nil {
 		fail(err)
 	}

@@ -21,12 +21,16 @@ var (
 	crdKind       = schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
 )
 
+// skippedObject is the detail of a scope that lost an object.
+const skippedObject = "an object was skipped"
+
 // object is an object of the source, with the metadata that decides when and where it is written.
 type object struct {
 	gvk             schema.GroupVersionKind
 	namespace, name string
 	uid, owner      types.UID
 	formerVersion   string // the apiVersion from which it was converted, if any
+	listed          bool   // it comes from a list, so it may be much older than the event that reports it
 	json            []byte
 }
 
@@ -35,6 +39,26 @@ func (o *object) String() string { return o.gvk.Kind + " " + path.Join(o.namespa
 // accept is the entry for all objects, so that Secret values never reach the disk. If the object is unusable,
 // it reports that and returns nil.
 func (c *Copy) accept(from string, raw dump.Object) *object {
+	o, err := c.prepare(raw)
+	if err != nil && o != nil {
+		if raw.JSON = c.repaired(schema.FromAPIVersionAndKind(raw.APIVersion, raw.Kind), raw.JSON); raw.JSON != nil {
+			o, err = c.prepare(raw)
+		}
+	}
+	if err != nil {
+		c.report.add(notUnderstood, fmt.Sprintf("%s: %v", from, err))
+		c.ledger.skip(c.scopeOf(raw), skippedObject)
+		return nil
+	}
+	return o
+}
+
+func (c *Copy) scopeOf(raw dump.Object) scope {
+	return scope{c.presentKind(schema.FromAPIVersionAndKind(raw.APIVersion, raw.Kind)), raw.Metadata.Namespace}
+}
+
+// prepare also returns the object with an error that a repair may cure.
+func (c *Copy) prepare(raw dump.Object) (*object, error) {
 	o, err := parse(raw)
 	if err == nil && !c.options.Secrets {
 		err = c.removeSecretValues(o)
@@ -42,11 +66,7 @@ func (c *Copy) accept(from string, raw dump.Object) *object {
 	if err == nil {
 		err = c.upgrade(o)
 	}
-	if err != nil {
-		c.report.add(notUnderstood, fmt.Sprintf("%s: %v", from, err))
-		return nil
-	}
-	return o
+	return o, err
 }
 
 func parse(raw dump.Object) (*object, error) {
@@ -54,6 +74,9 @@ func parse(raw dump.Object) (*object, error) {
 		return nil, errors.New("a document has no kind or apiVersion; use kubectl get -o yaml or -o json")
 	}
 	m := raw.Metadata
+	if raw.TooLarge {
+		return nil, fmt.Errorf("%s %s is %w", raw.Kind, path.Join(m.Namespace, m.Name), dump.ErrTooLarge)
+	}
 	if m.Name == "" {
 		return nil, fmt.Errorf("%s: metadata.name is missing or is not a string", raw.Kind)
 	}

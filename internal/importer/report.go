@@ -31,6 +31,9 @@ const (
 	linesShown = 8
 )
 
+// maxLineLength cuts a line that quotes a huge name or value.
+const maxLineLength = 1000
+
 // maxRemembered bounds the memory that suppresses repeated lines.
 const maxRemembered = 10_000
 
@@ -60,6 +63,9 @@ func (r *report) progress(format string, args ...any) {
 func (r *report) add(heading, line string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if len(line) > maxLineLength {
+		line = strings.ToValidUTF8(line[:maxLineLength], "") + "..."
+	}
 	if len(r.seen) >= maxRemembered {
 		clear(r.seen)
 	}

@@ -21,12 +21,15 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"kuberow/internal/coverage"
 	"kuberow/internal/importer/dump"
 )
 
 const (
 	pageTimeout  = 2 * time.Minute // of one list request
 	listAttempts = 4               // per resource, in the initial import
+
+	contextPrefix = "context " // of the name of a Source
 )
 
 // Source is a live cluster. It receives only GET requests.
@@ -63,7 +66,7 @@ func NewSource(kubeconfig, contextName string) (*Source, error) {
 	config.WarningHandler = rest.NoWarnings{}
 	config.QPS = 50
 	config.Burst = 300
-	s := &Source{name: "context " + contextName, namespace: cmp.Or(file.Contexts[contextName].Namespace, "default")}
+	s := &Source{name: contextPrefix + contextName, namespace: cmp.Or(file.Contexts[contextName].Namespace, "default")}
 	return s, s.connect(config)
 }
 
@@ -95,14 +98,32 @@ func (s *Source) connect(config *rest.Config) (err error) {
 type feed struct {
 	gvr        schema.GroupVersionResource
 	kind       string
+	names      []string // for Filter.Exclude
 	namespaced bool
 	namespace  string // empty for all
 	position   string // the resourceVersion to watch from; empty if a list is needed
 	listed     bool   // at least once, which fixes the namespace
+	selected   bool   // the namespace is one of the filter's
 	denied     bool
 }
 
 func (f *feed) String() string { return f.gvr.GroupResource().String() }
+
+// id is the same for feeds that must not both be watched.
+func (f *feed) id() string {
+	if f.selected {
+		return f.String() + " in the namespace " + f.namespace
+	}
+	return f.String()
+}
+
+// scope returns the objects that the feed should have, although it may have been restricted to fewer.
+func (f *feed) scope() scope {
+	if f.selected {
+		return scope{f.groupKind(), f.namespace}
+	}
+	return scope{f.groupKind(), coverage.All}
+}
 
 func (f *feed) groupKind() schema.GroupKind {
 	return schema.GroupKind{Group: f.gvr.Group, Kind: f.kind}
@@ -127,7 +148,7 @@ func (s *Source) get(f *feed) *rest.Request {
 // list visits all objects of a feed, and then sets its position. If the first list of all namespaces is forbidden,
 // it restricts the feed to the context's namespace.
 func (s *Source) list(ctx context.Context, f *feed, visit func(dump.Object) error) error {
-	if !f.listed {
+	if !f.listed && !f.selected {
 		f.namespace = "" // access may have been granted since the last attempt
 	}
 	for next := ""; ; {
@@ -162,20 +183,32 @@ func expired(err error) bool { return apierrors.IsResourceExpired(err) || apierr
 
 func (c *Copy) readSource(ctx context.Context, into *spool) (err error) {
 	c.report.progress("Reading %s", c.origin())
-	if c.feeds, err = c.discover(ctx); err != nil {
+	var failedGroups []string
+	if c.feeds, failedGroups, err = c.discover(ctx); err != nil {
 		return fmt.Errorf("read %s: %w", c.origin(), err)
 	}
+	c.noteUnserved(failedGroups)
+	var names []string
 	for _, f := range c.feeds {
 		c.plurals[f.groupKind()] = f.gvr.Resource
+		names = append(names, f.names...)
+	}
+	if err := c.options.Filter.check(names); err != nil {
+		return err
+	}
+	c.feeds = c.filtered(c.feeds)
+	c.source = c.identify(ctx)
+	for _, f := range c.feeds {
 		switch err := c.readFeed(ctx, f, into); {
 		case err == nil:
-			c.reportRestriction(f)
+			c.noteListed(f)
 		case apierrors.IsForbidden(err):
 			f.denied = true
-			c.report.add(forbidden, f.String())
+			c.noteForbidden(f)
 		case errors.As(err, new(*apierrors.StatusError)) && !apierrors.IsUnauthorized(err),
 			errors.Is(err, dump.ErrNotAList):
-			c.report.add(unreadable, fmt.Sprintf("%s: %v", f, err))
+			c.report.add(unreadable, fmt.Sprintf("%s: %v", f.id(), err))
+			c.ledger.set(f.scope(), finding{coverage.Unreadable, err.Error()})
 		default:
 			return fmt.Errorf("list %s in %s: %w", f, c.origin(), err)
 		}
@@ -183,10 +216,31 @@ func (c *Copy) readSource(ctx context.Context, into *spool) (err error) {
 	return nil
 }
 
-func (c *Copy) reportRestriction(f *feed) {
-	if f.namespace != "" {
-		c.report.add(forbidden, fmt.Sprintf("%s outside the namespace %s", f, f.namespace))
+// noteUnserved records the built-in kinds that have no feed.
+func (c *Copy) noteUnserved(failedGroups []string) {
+	for _, r := range builtInKinds().All() {
+		s := normalized(builtInKinds(), scope{kindOf(r), coverage.All})
+		switch {
+		case r.Prefix == "", slices.ContainsFunc(c.feeds, func(f *feed) bool { return f.groupKind() == s.kind }):
+		case slices.Contains(failedGroups, s.kind.Group):
+			c.ledger.set(s, finding{coverage.Unreadable, "the discovery of its API group failed"})
+		case r.Name != "endpointslices": // an older cluster has backends without them
+			c.ledger.set(s, finding{coverage.Read, "the source does not serve it"})
+		}
 	}
+}
+
+func (c *Copy) noteListed(f *feed) {
+	if f.namespace != "" && !f.selected {
+		c.report.add(forbidden, fmt.Sprintf("%s outside the namespace %s", f, f.namespace))
+		c.ledger.set(f.scope(), finding{state: coverage.Forbidden})
+	}
+	c.ledger.set(scope{f.groupKind(), cmp.Or(f.namespace, coverage.All)}, wasRead)
+}
+
+func (c *Copy) noteForbidden(f *feed) {
+	c.report.add(forbidden, f.id())
+	c.ledger.set(f.scope(), finding{state: coverage.Forbidden})
 }
 
 // readFeed adds all objects of a feed to the spool, or none.
@@ -210,19 +264,20 @@ func (c *Copy) readFeed(ctx context.Context, f *feed, into *spool) error {
 }
 
 // discover returns a feed for each stored resource, in the version that the source prefers.
-func (c *Copy) discover(ctx context.Context) (feeds []*feed, err error) {
+func (c *Copy) discover(ctx context.Context) (feeds []*feed, failedGroups []string, err error) {
 	lists, err := c.options.Source.discovery.ServerPreferredResourcesWithContext(ctx)
 	failed, partial := discovery.GroupDiscoveryFailedErrorGroups(err)
 	if err != nil && !partial {
-		return nil, err
+		return nil, nil, err
 	}
 	for version, err := range failed {
 		c.report.add(unreadable, fmt.Sprintf("%s: %v", version, err))
+		failedGroups = append(failedGroups, version.Group)
 	}
 	for _, list := range lists {
 		version, err := schema.ParseGroupVersion(list.GroupVersion)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		for _, r := range list.APIResources {
 			if f := c.newFeed(version, r); f != nil {
@@ -231,12 +286,13 @@ func (c *Copy) discover(ctx context.Context) (feeds []*feed, err error) {
 		}
 	}
 	slices.SortFunc(feeds, func(a, b *feed) int { return strings.Compare(a.String(), b.String()) })
-	return feeds, nil
+	return feeds, failedGroups, nil
 }
 
 // newFeed returns nil for a resource that has no stored objects of its own.
 func (c *Copy) newFeed(version schema.GroupVersion, r metav1.APIResource) *feed {
 	f := &feed{gvr: version.WithResource(r.Name), kind: r.Kind, namespaced: r.Namespaced}
+	f.names = typeNames(version.Group, r.Name, r.Kind, r.ShortNames)
 	switch own := builtInKinds().Get(f.gvr.GroupResource()); {
 	case !slices.Contains(r.Verbs, "list"):
 	case own != nil && (own.Prefix == "" || own.Hub.GVK.Group != own.Group): // computed, or the second Event API

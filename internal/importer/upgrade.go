@@ -49,14 +49,20 @@ var conversions = map[string]func(obj fields, from schema.GroupVersion){
 	"PriorityLevelConfiguration": convertPriorityLevel,
 }
 
+// presentKind returns the API group that a kind has today.
+func (c *Copy) presentKind(gvk schema.GroupVersionKind) schema.GroupKind {
+	kind := gvk.GroupKind()
+	// A live source also serves these in their present group, and a key must not have two watches.
+	if group, moved := movedFromExtensions[kind.Kind]; moved && kind.Group == "extensions" && c.options.Source == nil {
+		kind.Group = group
+	}
+	return kind
+}
+
 // upgrade converts an object of a built-in kind from a version that is no longer served.
 func (c *Copy) upgrade(o *object) error {
 	from := o.gvk.GroupVersion()
-	kind := o.gvk.GroupKind()
-	// A live source also serves these in their present group, and a key must not have two watches.
-	if group, moved := movedFromExtensions[kind.Kind]; moved && from.Group == "extensions" && c.options.Source == nil {
-		kind.Group = group
-	}
+	kind := c.presentKind(o.gvk)
 	r := builtInKinds().ForKind(kind)
 	removed := betaVersion.MatchString(from.Version) || from.String() == "batch/v2alpha1"
 	convertible := removed || from.Version == unstatedVersion

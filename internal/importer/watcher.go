@@ -15,24 +15,14 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 
 	"kuberow/api/kinds"
+	"kuberow/internal/coverage"
 	"kuberow/internal/importer/dump"
-	"kuberow/sqlstore"
 )
 
 const (
-	gapPrefix          = "/kuberow/import/gaps/"
 	watchTimeout       = 5 * time.Minute
 	minRetry, maxRetry = 250 * time.Millisecond, 15 * time.Second
 )
-
-// gap is a period in which a resource was not watched.
-type gap struct {
-	Resource string    `json:"resource"`
-	From     time.Time `json:"from"`
-	To       time.Time `json:"to"`
-	Reason   string    `json:"reason"`
-	Lost     bool      `json:"lost"` // changes may be missing; otherwise all changes arrived, but late
-}
 
 // watcher follows one feed. client-go's Reflector would hide the gaps, and hold each list in memory.
 type watcher struct {
@@ -40,21 +30,33 @@ type watcher struct {
 	feed     *feed
 	resource *kinds.Resource // as last served by the copy; guarded by mu
 	heard    time.Time       // when the source last responded
-	gap      *gap            // nil while connected
+	gap      *coverage.Gap   // nil while connected
 	delay    time.Duration   // before the next attempt
 	rejected bool            // the last watch request failed
+
+	resumed   bool          // it continues a stopped recording
+	tried     chan struct{} // closed after the first attempt to list
+	markTried func()
 }
 
 func (w *watcher) run(ctx context.Context) {
+	defer w.markTried()
 	for ctx.Err() == nil {
 		switch err := w.listAndWatch(ctx); {
 		case ctx.Err() != nil:
+		case apierrors.IsForbidden(err) && !w.feed.listed && !w.hasObjects():
+			w.noteForbidden(w.feed)
+			if w.resumed { // as in the initial import; a new resource may be granted a moment after its CRD
+				w.abandonGap()
+				return
+			}
 		case apierrors.IsNotFound(err) && w.definitionDeleted(ctx, err):
 			w.abandonGap()
 			return
 		case err != nil:
 			w.openGap(err)
 		}
+		w.markTried()
 		w.delay = min(max(2*w.delay, minRetry), maxRetry)
 		select {
 		case <-ctx.Done():
@@ -64,6 +66,9 @@ func (w *watcher) run(ctx context.Context) {
 	}
 	w.abandonGap()
 }
+
+// hasObjects reports whether the copy has objects that become stale while the feed is not watched.
+func (w *watcher) hasObjects() bool { return w.ledger.hasRead(w.feed.scope()) }
 
 func (w *watcher) listAndWatch(ctx context.Context) error {
 	if r := w.registry.Get(w.feed.gvr.GroupResource()); r != nil && r.Custom {
@@ -78,6 +83,7 @@ func (w *watcher) listAndWatch(ctx context.Context) error {
 			return err
 		}
 	}
+	w.markTried()
 	ctx, cancel := context.WithTimeout(ctx, watchTimeout+time.Minute)
 	defer cancel()
 	body, err := w.options.Source.get(w.feed).Param("watch", "true").Param("allowWatchBookmarks", "true").
@@ -156,31 +162,34 @@ func (w *watcher) update(ctx context.Context, o *object) error {
 // relist writes the difference between the copy and the source's current objects.
 func (w *watcher) relist(ctx context.Context) error {
 	listed := map[string]bool{}
+	w.ledger.retry(w.feed.scope())
 	err := w.options.Source.list(ctx, w.feed, func(raw dump.Object) error {
-		if o := w.accept(w.feed.String(), raw); o != nil {
-			w.writeNow(ctx, func(ctx context.Context) error {
-				err := w.update(ctx, o)
-				if w.resource != nil {
-					listed[w.resource.Key(o.namespace, o.name)] = true
-				}
-				return err
-			})
-		}
+		o := w.accept(w.feed.String(), raw)
+		w.writeNow(ctx, func(ctx context.Context) (err error) {
+			if o != nil {
+				o.listed = true
+				err = w.update(ctx, o)
+			}
+			if w.resource != nil { // an object that was skipped has not been deleted
+				listed[w.resource.Key(raw.Metadata.Namespace, raw.Metadata.Name)] = true
+			}
+			return err
+		})
 		return ctx.Err()
 	})
 	if err == nil {
-		w.reportRestriction(w.feed)
-		w.keepOnly(ctx, listed)
+		w.keepOnly(ctx, w.feed.namespace, listed)
+		w.noteListed(w.feed)
 	}
 	return err
 }
 
-func (w *watcher) keepOnly(ctx context.Context, keys map[string]bool) {
+func (w *watcher) keepOnly(ctx context.Context, namespace string, keys map[string]bool) {
 	w.writeNow(ctx, func(ctx context.Context) error {
 		if w.resource == nil {
 			return nil
 		}
-		return w.removeExcept(ctx, w.resource, keys)
+		return w.removeExcept(ctx, w.resource, namespace, keys)
 	})
 }
 
@@ -199,16 +208,23 @@ func (w *watcher) definitionDeleted(ctx context.Context, notFound error) bool {
 	if inferred { // no deletion of a CRD was seen, so the objects may still exist in another version
 		w.openGap(notFound)
 	}
-	w.keepOnly(ctx, nil)
+	w.keepOnly(ctx, "", nil)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	delete(w.watched, name)
+	delete(w.watched, w.feed.id())
 	return true
 }
 
 func (w *watcher) openGap(err error) {
 	if w.gap == nil {
-		w.gap = &gap{Resource: w.feed.String(), From: w.heard.UTC(), Reason: err.Error()}
+		w.gap = &coverage.Gap{Resource: w.feed.String(), From: w.heard.UTC(), Reason: err.Error()}
+		w.gap.Lost = w.feed.position == "" // a list shows only the net changes
+		if w.feed.selected {
+			w.gap.Namespace = w.feed.namespace
+		}
+		open := *w.gap
+		open.Lost = true // unless the watch resumes
+		w.saveGap(open)
 		w.report.progress("Lost the watch of %s: %v; retrying", w.feed, err)
 	}
 	if apierrors.IsForbidden(err) {
@@ -238,17 +254,19 @@ func (w *watcher) closeGap() {
 	w.gap = nil
 	if g.Lost {
 		w.heard = g.To
-		w.report.add("Changes may be missing", fmt.Sprintf("%s from %s to %s",
-			g.Resource, g.From.Format(time.RFC3339), g.To.Format(time.RFC3339)))
+		w.report.add("Changes may be missing", describe(g))
 	}
-	w.enqueue(0, func(ctx context.Context) error {
-		value, err := json.Marshal(g)
-		if err != nil {
-			return err
-		}
-		key := gapPrefix + g.Resource + "/" + g.From.Format("20060102T150405.000Z")
-		txn := &sqlstore.Txn{Then: []sqlstore.Op{{Type: sqlstore.OpPut, Key: key, Value: value}}}
-		_, err = w.raft.Propose(ctx, &sqlstore.Command{Request: w.ownRequest(), Txn: txn})
-		return err
-	})
+	w.saveGap(g)
+}
+
+func (w *watcher) saveGap(g coverage.Gap) {
+	w.enqueue(0, func(ctx context.Context) error { return w.putOwn(ctx, g.Key(), g) })
+}
+
+func describe(g coverage.Gap) string {
+	what := g.Resource
+	if what == coverage.All {
+		what = "all resources"
+	}
+	return fmt.Sprintf("%s from %s to %s", what, g.From.Format(time.RFC3339), g.To.Format(time.RFC3339))
 }

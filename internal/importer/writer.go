@@ -46,17 +46,20 @@ func (w *writer) put(ctx context.Context, o *object) (bool, error) {
 	r := w.registry.ForKind(o.gvk.GroupKind())
 	if r == nil || r.Version(o.gvk.Version) == nil {
 		w.report.add("Skipped, in an API that is not served", fmt.Sprintf("%s (%s)", o, o.gvk.GroupVersion()))
+		w.ledger.skip(scope{o.gvk.GroupKind(), o.namespace}, "its API version is not served")
 		return false, nil
 	}
 	var e encoded
-	obj, err := w.decode(r, o)
+	obj, err := w.decodeOrRepair(r, o)
 	if err == nil {
 		e, err = w.encode(r, obj)
 	}
 	if err != nil {
 		w.report.add(notUnderstood, fmt.Sprintf("%s: %v", o, err))
+		w.ledger.skip(scope{o.gvk.GroupKind(), o.namespace}, skippedObject)
 		return false, nil
 	}
+	e.listed = o.listed
 	if o.formerVersion != "" {
 		w.report.add("Converted from a removed API version", fmt.Sprintf("%s (%s)", o, o.formerVersion))
 	}
@@ -113,9 +116,9 @@ func (w *writer) remove(ctx context.Context, r *kinds.Resource, key string) erro
 	return w.removeNamespace(ctx, namespace)
 }
 
-// removeExcept removes the objects of a resource whose keys are not in keep.
-func (w *writer) removeExcept(ctx context.Context, r *kinds.Resource, keep map[string]bool) error {
-	prefix := r.Range("")
+// removeExcept removes the objects of a resource, in one namespace or ("") in all, whose keys are not in keep.
+func (w *writer) removeExcept(ctx context.Context, r *kinds.Resource, namespace string, keep map[string]bool) error {
+	prefix := r.Range(namespace)
 	page, err := w.store.Range(ctx, sqlstore.Query{From: prefix, To: sqlstore.PrefixEnd(prefix), KeysOnly: true})
 	for _, row := range page.Rows {
 		if err == nil && !keep[row.Key] {

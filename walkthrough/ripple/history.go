@@ -166,6 +166,14 @@ func What(ctx context.Context, db sqlx.QueryerContext, key string, revision int6
 	return what, err
 }
 
+// Creation is the word for the first row of an object. An imported one was created earlier, and elsewhere.
+func (r *Row) Creation() string {
+	if r.Verb == "import" {
+		return "imported"
+	}
+	return "created"
+}
+
 // mostWords is how many fields a line of history names.
 const mostWords = 2
 
@@ -176,9 +184,9 @@ func (r *Row) what(ctx context.Context, db sqlx.QueryerContext) (string, []Field
 	}
 	word := r.word()
 	if word == "" {
-		word = "created"
+		return r.Creation(), nil, nil
 	}
-	if word == "created" || word == "deleted" {
+	if word == "deleted" {
 		return word, nil, nil
 	}
 	now, was, err := values(ctx, db, r.PrevID, r.ID)

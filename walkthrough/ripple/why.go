@@ -24,7 +24,7 @@ func Why(ctx context.Context, db sqlx.QueryerContext, key string) ([]Row, error)
 			-- a cause is older than its effect, so this ends; but nobody should wait for a damaged file
 			WHERE effect.cause_revision <> 0 AND effect.cause_revision < effect.revision
 		)
-		SELECT coalesce(kv.id, 0) AS id, q.revision, coalesce(kv.sub, 0) AS sub, coalesce(kv.version, CASE q.verb WHEN 'create' THEN 1 ELSE 2 END) AS version,
+		SELECT coalesce(kv.id, 0) AS id, q.revision, coalesce(kv.sub, 0) AS sub, coalesce(kv.version, iif(q.verb IN ('create', 'import'), 1, 2)) AS version,
 			coalesce(kv.prev_id, 0) AS prev_id, coalesce(kv.key, q.key) AS key, q.at, q.user, q.agent, q.command, q.verb, q.path, q.cause_revision, q.step,
 			q.cause_inferred,
 			coalesce((SELECT resource || '/' || substr(coalesce(kv.key, q.key), length(prefix) + 1) FROM resource
@@ -48,7 +48,7 @@ func PrintWhy(chain []Row, width int, out io.Writer) error {
 		}
 		word := r.word()
 		if word == "" {
-			word = "created"
+			word = r.Creation()
 		}
 		table[i].Forms = [][]string{
 			{arrow + r.Object, word, fmt.Sprintf("at revision %d", r.Revision), "by " + r.By(), r.time().UTC().Format("2006-01-02T15:04:05.000Z")},

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 // maxListDepth bounds lists within lists, because each level holds a copy of all that it contains.
@@ -20,7 +22,9 @@ type document struct {
 	fields   map[string]json.RawMessage // without the contents of items
 	header   Object                     // of the fields so far
 	hasItems bool
-	depth    int // the number of lists around it
+	bare     bool // an array
+	decoded  int  // fields, including repeated ones
+	depth    int  // the number of lists around it
 
 	// With sorted keys, the kind of a typed list follows its items. Those wait here, compressed. They cannot go
 	// to a temporary file, because they may be Secrets.
@@ -41,6 +45,7 @@ func (d *document) item(text []byte) error {
 	d.hasItems = true
 	d.pending = 0
 	o := Parse(text)
+	o.InList = true
 	switch {
 	case o.isList() && d.depth+1 == maxListDepth:
 		return fmt.Errorf("lists of objects are nested more than %d levels deep", maxListDepth)
@@ -60,6 +65,7 @@ func (d *document) item(text []byte) error {
 
 // typedItem passes on an item, which by default has the type of its list.
 func (d *document) typedItem(o Object) error {
+	o.InList = true
 	o.APIVersion = cmp.Or(o.APIVersion, d.header.APIVersion)
 	o.Kind = cmp.Or(o.Kind, strings.TrimSuffix(d.header.Kind, "List"))
 	if o.Kind == "" {
@@ -74,18 +80,52 @@ func (d *document) finish() error {
 	d.pending = 0
 	switch {
 	case d.header.isList(), d.hasItems && d.header.Kind == "" && !d.ItemType.Empty():
-		return d.eachWaiting(func(item []byte) error { return d.typedItem(Parse(item)) })
+		err := d.eachWaiting(func(item []byte) error { return d.typedItem(Parse(item)) })
+		if err == nil {
+			d.endList()
+		}
+		return err
 	case d.hasItems && d.header.Kind == "":
 		return d.skip(errors.New("a list has items but no kind; the file may be truncated"))
 	case d.hasItems: // an ordinary field of a custom resource
-		var items [][]byte
-		if err := d.eachWaiting(func(item []byte) error { items = append(items, item); return nil }); err != nil {
+		if err := d.restoreItems(); err != nil {
 			return err
 		}
-		d.fields["items"] = json.RawMessage("[" + string(bytes.Join(items, []byte(","))) + "]")
-		d.updateHeader()
 	}
 	return d.Visit(d.header)
+}
+
+func (d *document) restoreItems() error {
+	items := []byte("[")
+	err := d.eachWaiting(func(item []byte) error {
+		items = append(append(items, item...), ',')
+		if len(items) > 2*MaxObjectSize {
+			return ErrTooLarge
+		}
+		return nil
+	})
+	if errors.Is(err, ErrTooLarge) {
+		d.header.TooLarge = true
+		return nil
+	}
+	d.fields["items"] = append(bytes.TrimSuffix(items, []byte(",")), ']')
+	d.updateHeader()
+	return err
+}
+
+func (d *document) startBareList() {
+	d.header = bareList
+	d.bare = true
+}
+
+func (d *document) endList() {
+	l := List{ItemType: d.ItemType, Bare: d.bare, Continued: d.header.Metadata.Continue != ""}
+	if kind := strings.TrimSuffix(d.header.Kind, "List"); kind != "" {
+		l.ItemType = schema.FromAPIVersionAndKind(d.header.APIVersion, kind)
+	}
+	if d.EndList != nil {
+		d.EndList(l)
+	}
 }
 
 func (d *document) eachWaiting(visit func([]byte) error) error {

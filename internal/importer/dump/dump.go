@@ -21,6 +21,8 @@ const maxSkipped = 100
 // Options say what to do with the contents of a file. Only Visit is required.
 type Options struct {
 	Visit func(Object) error
+	// EndList follows the items of each complete list, even an empty one.
+	EndList func(List)
 	// Skip is told of a damaged part, after which reading continues. Without it, the damage is Read's error.
 	Skip func(error)
 	// Log receives each container log of a cluster-info dump. Old dumps do not name the container.
@@ -30,6 +32,9 @@ type Options struct {
 	MaxObjectBytes int64                   // 0 for no limit
 	Aliases        *yamllimit.Budget       // to share one limit among files
 }
+
+// StrayLine is damage that cannot have cost an object, such as a warning between two documents.
+type StrayLine struct{ error }
 
 // file is the state that all documents of a file share.
 type file struct {

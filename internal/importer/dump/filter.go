@@ -80,7 +80,7 @@ func (f *lineFilter) next() ([]byte, error) {
 		return newline, f.readLog("==== END logs for "+start[1], start[3], start[4], start[2])
 	}
 	if f.Skip != nil && kubectlMessage.Match(text) {
-		f.Skip(f.named(fmt.Errorf("line %d is a message from kubectl", f.line)))
+		f.Skip(f.named(StrayLine{fmt.Errorf("line %d is a message from kubectl", f.line)}))
 		return newline, err
 	}
 	return text, err

@@ -30,8 +30,12 @@ func (f *file) readJSON(r io.Reader, depth int) error {
 // decode reads the rest of a document after its first token.
 func (d *document) decode(in *json.Decoder, first json.Token) error {
 	if first == json.Delim('[') { // as jq .items prints it
-		d.header = bareList
-		return eachValue(in, d.item)
+		d.startBareList()
+		err := eachValue(in, d.item)
+		if err == nil {
+			d.endList()
+		}
+		return err
 	}
 	if first != json.Delim('{') {
 		return d.Visit(Object{})
@@ -69,6 +73,10 @@ func openItems(in *json.Decoder) (bool, error) {
 }
 
 func (d *document) decodeField(in *json.Decoder, name string) error {
+	d.decoded++
+	if d.decoded > maxTopLevelFields {
+		return errTooManyFields
+	}
 	if name != "items" {
 		var value json.RawMessage
 		err := in.Decode(&value)

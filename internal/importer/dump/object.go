@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	kjson "sigs.k8s.io/json"
 )
@@ -16,6 +17,15 @@ type Object struct {
 	Kind       string   `json:"kind"`
 	Metadata   Metadata `json:"metadata"`
 	JSON       []byte   `json:"-"`
+	InList     bool     `json:"-"`
+	TooLarge   bool     `json:"-"` // JSON must not be decoded; only the type and name are set
+}
+
+// List describes a list whose items have been visited.
+type List struct {
+	ItemType  schema.GroupVersionKind // empty if the items may be of any kind
+	Bare      bool                    // an array, as jq prints it
+	Continued bool                    // further pages exist
 }
 
 // bareList is the header of a top-level array.
@@ -28,13 +38,30 @@ type Metadata struct {
 	UID             types.UID               `json:"uid"`
 	ResourceVersion string                  `json:"resourceVersion"`
 	OwnerReferences []metav1.OwnerReference `json:"ownerReferences"`
+	Continue        string                  `json:"continue"` // of a list
 }
 
 // Parse identifies a valid JSON value, and takes ownership of text. Fields of the wrong type stay empty.
 func Parse(text []byte) Object {
 	o := Object{JSON: unindent(text)}
-	_ = kjson.UnmarshalCaseSensitivePreserveInts(o.JSON, &o)
-	return o
+	if !jsonTooLarge(o.JSON) {
+		_ = kjson.UnmarshalCaseSensitivePreserveInts(o.JSON, &o)
+		return o
+	}
+	var head struct {
+		metav1.TypeMeta
+		Metadata struct {
+			Name      string `json:"name"`
+			Namespace string `json:"namespace"`
+			Version   string `json:"resourceVersion"`
+		} `json:"metadata"`
+	}
+	_ = kjson.UnmarshalCaseSensitivePreserveInts(o.JSON, &head)
+	m := head.Metadata
+	return Object{
+		APIVersion: head.APIVersion, Kind: head.Kind, JSON: o.JSON, TooLarge: true,
+		Metadata: Metadata{Name: m.Name, Namespace: m.Namespace, ResourceVersion: m.Version},
+	}
 }
 
 // unindent removes, in place, the indentation that makes up half of kubectl's output. Unlike json.Compact, it need

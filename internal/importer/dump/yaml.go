@@ -66,6 +66,9 @@ func (f *fragment) add(line []byte, offset int) {
 }
 
 func toJSON(text []byte) ([]byte, error) {
+	if yamlTooLarge(text) {
+		return nil, ErrTooLarge
+	}
 	if !bytes.Contains(text, maskStandIn) {
 		return yaml.YAMLToJSONStrict(text)
 	}
@@ -80,11 +83,14 @@ func (s *yamlSplitter) takeRest() ([]byte, error) {
 	if text, err := toJSON(rest.text); err == nil {
 		return text, nil
 	}
+	if yamlTooLarge(rest.text) {
+		return nil, s.skip(rest.syntaxError())
+	}
 	// A last line that belongs to no key, such as a shell's prompt, does not spoil the document.
 	body := rest.text[:bytes.LastIndexByte(bytes.TrimRight(rest.text, " \t\n"), '\n')+1]
 	if last := rest.text[len(body):]; !plainKey.Match(last) && bytes.IndexAny(last, " \t-") != 0 {
 		if text, err := toJSON(body); err == nil {
-			return text, s.skip(fmt.Errorf("line %d is not YAML", rest.offset+bytes.Count(body, newline)+1))
+			return text, s.skip(StrayLine{fmt.Errorf("line %d is not YAML", rest.offset+bytes.Count(body, newline)+1)})
 		}
 	}
 	return nil, s.skip(rest.syntaxError())
@@ -93,6 +99,9 @@ func (s *yamlSplitter) takeRest() ([]byte, error) {
 // syntaxError parses an invalid fragment again, for an error with the file's line numbers.
 func (f *fragment) syntaxError() error {
 	_, err := toJSON(append(bytes.Repeat(newline, f.offset), f.text...))
+	if errors.Is(err, ErrTooLarge) {
+		return fmt.Errorf("the object at line %d is %w", f.offset+1, err)
+	}
 	if cause := quotingError.FindString(fmt.Sprint(err)); cause != "" {
 		return fmt.Errorf("invalid YAML in the object at line %d: %s", f.offset+1, cause)
 	}
@@ -144,7 +153,7 @@ func (s *yamlSplitter) line(line []byte, offset int) (err error) {
 		line = []byte("\n")
 	case dash && (s.inItems || !s.hasContent):
 		if !s.hasContent {
-			s.header = bareList
+			s.startBareList()
 		}
 		err = s.endEntry()
 		s.dashColumn = column
@@ -166,6 +175,9 @@ func (s *yamlSplitter) topLevelKey(line []byte, offset int) error {
 	err := s.endEntry()
 	if err == nil && string(name) == versionKey {
 		err = s.splitAppended()
+	}
+	if err == nil && len(s.keys) == maxTopLevelFields {
+		err = errTooManyFields
 	}
 	s.keys = append(s.keys, topKey{string(name), len(s.rest.text), offset})
 	s.inItems = itemsKey.Match(line)
@@ -200,6 +212,9 @@ func (s *yamlSplitter) splitAppended() error {
 
 // checkAliases must precede the conversion of a fragment.
 func (s *yamlSplitter) checkAliases(f fragment) error {
+	if yamlTooLarge(f.text) { // the check parses it too
+		return nil
+	}
 	if err := s.Aliases.Check(f.text); err != nil {
 		return fmt.Errorf("the object at line %d: %w", f.offset+1, err)
 	}
@@ -255,6 +270,9 @@ func (s *yamlSplitter) endDocument() error {
 	s.document = d.newDocument(0)
 	s.inItems = false
 	s.keys = nil
+	if d.bare {
+		d.endList()
+	}
 	text, err := s.takeRest()
 	if err != nil || text == nil || string(text) == "null" {
 		return err

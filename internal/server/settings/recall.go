@@ -78,6 +78,9 @@ func (s *Settings) remembers(flag Flag) bool {
 			net.ParseIP(s.AdvertiseAddress).IsLoopback()
 		return s.CommandLine && s.Runtime == None && !onLoopback
 	}
+	if flag.Name == "retain-revisions" && s.Mode == Imported { // or serving a long recording would cut it short
+		return true
+	}
 	return s.CommandLine || flag.Feature == feature.Encryption || flag.Feature == feature.RealNodes
 }
 

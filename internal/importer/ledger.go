@@ -1,0 +1,235 @@
+package importer
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"kuberow/api/kinds"
+	"kuberow/internal/coverage"
+)
+
+// scope is the objects of one kind in a namespace, or in coverage.All.
+type scope struct {
+	kind      schema.GroupKind
+	namespace string
+}
+
+func (s scope) contains(other scope) bool {
+	return s == other || s.kind == other.kind && s.namespace == coverage.All
+}
+
+// finding is what became of a scope.
+type finding struct {
+	state  coverage.State
+	detail string
+}
+
+var (
+	wasRead     = finding{state: coverage.Read}
+	wasExcluded = finding{state: coverage.Excluded}
+)
+
+// ledger collects evidence of which objects the copy has completely. The scope of a custom resource is known only
+// once its CRD is, so conclusions are drawn last, by entries.
+type ledger struct {
+	mu       sync.Mutex
+	listed   map[scope]finding // the results of lists
+	single   map[scope]bool    // has objects that were not in a list
+	skipped  map[scope]string  // has lost objects, and why
+	damaged  bool              // a file was lost, which may have held a single object of any kind
+	snapshot bool              // the input has all keys of a store
+	lostKeys []string          // of that store
+	changed  bool              // since the last call of takeChange
+}
+
+func newLedger() *ledger {
+	return &ledger{listed: map[scope]finding{}, single: map[scope]bool{}, skipped: map[scope]string{}}
+}
+
+// set records the result of a list. That of all namespaces replaces the earlier results for the kind.
+func (l *ledger) set(s scope, f finding) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if s.namespace == coverage.All && f.state == coverage.Excluded && l.listed[s] == f {
+		return // discovery repeats this
+	}
+	if s.namespace == coverage.All {
+		maps.DeleteFunc(l.listed, func(other scope, _ finding) bool { return other.kind == s.kind })
+	}
+	l.listed[s] = f
+	l.changed = true
+}
+
+// skip records that an object did not reach the copy.
+func (l *ledger) skip(s scope, why string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if s.kind.Kind != "" {
+		l.skipped[s] = why
+		l.changed = true
+	}
+}
+
+// retry forgets the skipped objects of a scope that is about to be listed again.
+func (l *ledger) retry(s scope) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	maps.DeleteFunc(l.skipped, func(other scope, _ string) bool { return s.contains(other) })
+}
+
+// hasRead reports whether any part of a scope was listed.
+func (l *ledger) hasRead(whole scope) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for s, f := range l.listed {
+		if whole.contains(s) && (f.state == coverage.Read || f.state == coverage.Incomplete) {
+			return true
+		}
+	}
+	return false
+}
+
+func (l *ledger) takeChange() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	changed := l.changed
+	l.changed = false
+	return changed
+}
+
+// findings has the finding of one kind for each namespace.
+type findings map[string]finding
+
+// entries draws the conclusions. namespaces are all that the copy has.
+func (w *writer) entries(namespaces []string) (entries []coverage.Entry) {
+	byKind := w.ledger.findings(w.registry)
+	byName := func(a, b schema.GroupKind) int { return strings.Compare(a.String(), b.String()) }
+	for _, kind := range slices.SortedFunc(maps.Keys(byKind), byName) {
+		rows := byKind[kind]
+		plural := w.pluralOf(kind.WithVersion(""))
+		if r := w.registry.ForKind(kind); r != nil {
+			plural = r.Name
+			rows = w.options.Filter.restrict(r, rows)
+		}
+		rows.resolveExceptions(namespaces)
+		entries = append(entries, rows.grouped(kind, plural)...)
+	}
+	return entries
+}
+
+// findings combines the evidence. Every kind gets a finding for coverage.All.
+func (l *ledger) findings(registry *kinds.Registry) map[schema.GroupKind]findings {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	byKind := map[schema.GroupKind]findings{}
+	locate := func(s scope) (findings, string) {
+		s = normalized(registry, s)
+		if byKind[s.kind] == nil {
+			byKind[s.kind] = findings{coverage.All: {state: coverage.Missing}}
+		}
+		return byKind[s.kind], s.namespace
+	}
+	for _, r := range registry.All() {
+		if r.Prefix != "" {
+			locate(scope{kind: kindOf(r)})
+		}
+	}
+	for s := range l.single {
+		rows, namespace := locate(s)
+		rows[namespace] = l.ofSingleObjects(namespace)
+	}
+	for s, f := range l.listed {
+		rows, namespace := locate(s)
+		rows[namespace] = f
+	}
+	for kind, rows := range byKind {
+		if r := registry.ForKind(kind); l.snapshot && r != nil {
+			byKind[kind] = findings{coverage.All: l.ofSnapshot(r, len(rows) > 1)}
+		}
+	}
+	for s, why := range l.skipped {
+		rows, namespace := locate(s)
+		rows[namespace] = finding{coverage.Incomplete, why}
+	}
+	return byKind
+}
+
+func kindOf(r *kinds.Resource) schema.GroupKind {
+	return schema.GroupKind{Group: r.Group, Kind: r.Kind}
+}
+
+// normalized returns the scope in which the copy stores the objects of s.
+func normalized(registry *kinds.Registry, s scope) scope {
+	r := registry.ForKind(s.kind)
+	if r != nil {
+		s.namespace = namespaceIn(r, s.namespace)
+	}
+	if r != nil && !r.Custom && r.Prefix != "" {
+		s.kind = r.Hub.GVK.GroupKind() // Events have two API groups
+	}
+	s.namespace = cmp.Or(s.namespace, coverage.All)
+	return s
+}
+
+// ofSingleObjects judges a scope that is in no list. Backups and manifests usually have all of a namespace's objects
+// of a kind, but only those cluster-scoped objects that belong to the application.
+func (l *ledger) ofSingleObjects(namespace string) finding {
+	switch {
+	case namespace == coverage.All:
+		return finding{coverage.Incomplete, "the files have single objects, but no list"}
+	case l.damaged:
+		return finding{coverage.Incomplete, "a damaged file may have held more objects"}
+	}
+	return finding{coverage.Read, "assumed, because it has objects"}
+}
+
+// ofSnapshot judges a resource in a complete store.
+func (l *ledger) ofSnapshot(r *kinds.Resource, hasObjects bool) finding {
+	directory := strings.TrimPrefix(r.Prefix, "/registry") + "/" // the store may use another prefix
+	if slices.ContainsFunc(l.lostKeys, func(key string) bool { return strings.Contains(key, directory) }) {
+		return finding{coverage.Unreadable, "the snapshot has values that are encrypted or cannot be decoded"}
+	}
+	// Events may have an etcd of their own, and a cluster without any EndpointSlice predates them.
+	if !hasObjects && (r.Name == "events" || r.Name == "endpointslices") {
+		return finding{state: coverage.Missing}
+	}
+	return wasRead
+}
+
+// resolveExceptions makes "read in all namespaces" hold without exception, so that SQL can stop at that row.
+func (rows findings) resolveExceptions(namespaces []string) {
+	if rows[coverage.All].state != coverage.Read {
+		return
+	}
+	maps.DeleteFunc(rows, func(namespace string, f finding) bool {
+		return namespace != coverage.All && f.state == coverage.Read
+	})
+	if len(rows) == 1 {
+		return
+	}
+	for _, namespace := range namespaces {
+		rows[namespace] = cmp.Or(rows[namespace], rows[coverage.All])
+	}
+	rows[coverage.All] = finding{coverage.Incomplete, "some namespaces are incomplete"}
+}
+
+// grouped returns an entry for each distinct finding.
+func (rows findings) grouped(kind schema.GroupKind, plural string) (entries []coverage.Entry) {
+	for _, namespace := range slices.Sorted(maps.Keys(rows)) {
+		f := rows[namespace]
+		i := slices.IndexFunc(entries, func(e coverage.Entry) bool { return f == finding{e.State, e.Detail} })
+		if i < 0 {
+			i = len(entries)
+			entries = append(entries, coverage.Entry{
+				Kind: kind.Kind, Group: kind.Group, Resource: plural, State: f.state, Detail: f.detail,
+			})
+		}
+		entries[i].Namespaces = append(entries[i].Namespaces, namespace)
+	}
+	return entries
+}
