@@ -50,6 +50,9 @@ func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 	if err != nil {
 		return err
 	}
+	if err := warnAboutImport(c, dir, m, command); err != nil {
+		return err
+	}
 	temporary, err := os.MkdirTemp("", "kuberow-at-")
 	if err != nil {
 		return fmt.Errorf("create a temporary directory: %w", err)
@@ -75,6 +78,17 @@ func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 	if err == nil && exit != 0 {
 		return ExitStatus(exit)
 	}
+	return err
+}
+
+func warnAboutImport(c *cobra.Command, dir string, m datadir.Moment, command []string) error {
+	db, err := datadir.OpenToRead(dir)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	notices, err := noticesAt(c.Context(), db, m, command)
+	printNotices(c, notices)
 	return err
 }
 

@@ -2,12 +2,14 @@ package cli
 
 import (
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/base/screen"
+	"kuberow/internal/coverage"
 	"kuberow/internal/datadir"
 	"kuberow/walkthrough/ripple"
 )
@@ -42,6 +44,16 @@ func history() *cobra.Command {
 				}
 				f.Since = now.Add(-since)
 			}
+			scope := coverage.All
+			if len(args) > 0 {
+				kind, _, _ = strings.Cut(objectOf(args), "/")
+				scope = namespace
+			}
+			notices, err := historyNotices(c.Context(), db, kind, scope, f.Since)
+			if err != nil {
+				return err
+			}
+			printNotices(c, notices)
 			return printHistory(c, db, f, diff, follow)
 		}),
 	}

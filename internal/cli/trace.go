@@ -156,6 +156,7 @@ func (o *traceOptions) run(c *cobra.Command, db *sqlx.DB, _ []string) error {
 		return err
 	}
 	snapshot.SetDomain(o.domain)
+	printNotices(c, snapshot.GapNotices(moment.Wanted))
 	r := &o.request
 	if o.workload != "" {
 		if r.Pod, err = snapshot.PodOf(r.Namespace, o.workload, r.Pod); err != nil {

@@ -46,7 +46,10 @@ private line
 	b := open(t, server.URL)
 	b.until(`document.querySelector('#title').textContent === '1 object is failing.'`)
 	text := b.ask(`document.body.innerText`)
-	for _, want := range []string{"as of 2021-03-04 05:20 UTC", "kube-system", "CrashLoopBackOff", " 20m"} {
+	for _, want := range []string{
+		"as of 2021-03-04 05:20 UTC", "kube-system", "CrashLoopBackOff", " 20m",
+		"It may lack nodes, pods, deployments", "The import may lack pods outside namespace kube-system",
+	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("missing %q in:\n%s", want, text)
 		}

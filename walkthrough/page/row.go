@@ -95,7 +95,7 @@ func did(r *ripple.Row) string {
 	case 0:
 		return "deleted"
 	case 1:
-		return "created"
+		return r.Creation()
 	}
 	return "changed"
 }

@@ -33,6 +33,10 @@ type state struct {
 	Kinds      []string      `json:"kinds,omitempty"`
 	Namespaces []string      `json:"namespaces"` // that have objects of the kind; nil if it is cluster-scoped
 	Failing    []failingKind `json:"failing"`
+
+	// Only an import has these.
+	Notices   []string `json:"notices,omitempty"`
+	Unchecked []string `json:"unchecked,omitempty"` // the bannerKinds that it may not have completely
 }
 
 type node struct {
@@ -107,6 +111,9 @@ func (p *Page) stateAt(ctx context.Context, at int64, kind string, want selectio
 		}
 	}
 	if err := p.table(ctx, s, t, rows, want); err != nil {
+		return nil, err
+	}
+	if err := p.addNotices(ctx, s, t, want.namespace); err != nil {
 		return nil, err
 	}
 	return s, p.log(ctx, s)

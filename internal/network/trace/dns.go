@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
+	"kuberow/internal/coverage"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
 )
@@ -85,7 +86,7 @@ func (t *tracer) reachesDNS() bool {
 		service := netmodel.Ref{Namespace: "kube-system", Name: "kube-dns"}
 		t.add(stepDNS, Failed, t.cite(serviceKind, service), "nothing answers queries to %s on 53/UDP", server)
 		t.blame("the Service kube-dns has no ready endpoint on port 53; see kubectl get pods -n kube-system")
-		return false
+		return t.doubt(t.lacksEndpoints(service), t.known.Lacks(serviceResource, service.Namespace))
 	}
 	flow := netmodel.Flow{From: t.from, To: t.model.Peer(backends[0].Addr.Addr()), Protocol: netmodel.UDP, Port: 53}
 	verdict := t.model.Egress(flow)
@@ -94,12 +95,15 @@ func (t *tracer) reachesDNS() bool {
 		verdict = t.model.Ingress(flow)
 		direction = "ingress"
 	}
-	if !verdict.Allowed {
-		t.add(stepDNS, Failed, t.cite(policyKind, verdict.Policies...), "queries to %s on 53/UDP are dropped", server)
-		t.blame("DNS is blocked by an %s policy; allow UDP and TCP port 53 to k8s-app=kube-dns in kube-system",
-			direction)
+	if verdict.Allowed {
+		return true
 	}
-	return verdict.Allowed
+	t.add(stepDNS, Failed, t.cite(policyKind, verdict.Policies...), "queries to %s on 53/UDP are dropped", server)
+	t.blame("DNS is blocked by an %s policy; allow UDP and TCP port 53 to k8s-app=kube-dns in kube-system", direction)
+	if direction == "ingress" {
+		return t.doubtPolicies(verdict, flow.To, flow.From)
+	}
+	return t.doubtPolicies(verdict, flow.From, flow.To)
 }
 
 func (t *tracer) follow(answer netmodel.Answer, search []string) {
@@ -127,6 +131,7 @@ func (t *tracer) follow(answer netmodel.Answer, search []string) {
 	case len(services) > 0:
 		t.add(stepDNS, Failed, objects, "%s is an alias for %s, which has no address", t.Host, name)
 		t.blame("externalName must be an existing full name, such as NAME.NAMESPACE.svc.%s", t.model.Addresses.Domain)
+		t.doubt(t.known.Lacks(serviceResource, coverage.All))
 	default:
 		t.unknownName(search)
 	}
@@ -159,6 +164,11 @@ func (t *tracer) servicesNamed(name string) (refs []netmodel.Ref) {
 
 func (t *tracer) leaveCluster(name string, objects []string) {
 	t.add(stepDNS, Unknown, objects, "%s is not a name in the cluster; only an upstream server can resolve it", name)
+	_, domain, _ := strings.Cut(name, ".")
+	mayBeNamespace := !strings.Contains(domain, ".") && !slices.Contains(commonDomains, domain)
+	if mayBeNamespace && t.doubt(t.known.Lacks(serviceResource, domain)) {
+		return
+	}
 	t.deliver(netip.AddrPortFrom(unknownAddress, t.Port))
 }
 
@@ -185,6 +195,16 @@ func (t *tracer) unknownName(search []string) {
 		t.blame("no Service is named %s; check the spelling with kubectl get services -A", first)
 	}
 	t.add(stepDNS, Failed, t.cite(serviceKind, ref), "%s does not resolve", t.Host)
+	switch _, rest, qualified := strings.Cut(t.Host, "."); {
+	case svc != nil:
+		t.doubt(t.lacksEndpoints(ref))
+		t.doubtCause(ref.Namespace)
+	case qualified:
+		namespace, _, _ := strings.Cut(rest, ".")
+		t.doubt(t.known.Lacks(serviceResource, namespace))
+	default:
+		t.doubt(t.known.Lacks(serviceResource, t.Namespace))
+	}
 }
 
 // intendedService finds the Service, possibly deleted, that would own the name.

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 
+	"kuberow/internal/coverage"
 	"kuberow/internal/network/netmodel"
 )
 
@@ -16,6 +17,7 @@ func (t *tracer) connectToIngress(ref netmodel.Ref) {
 	if i < 0 {
 		t.add(stepRoute, Failed, t.cite(ingressKind, ref), "the built-in controller has no routes for this Ingress")
 		t.blame("the Ingress has no backends or belongs to another class; the built-in class is kuberow")
+		t.doubt(t.known.Lacks("ingressclasses.networking.k8s.io", coverage.All))
 		return
 	}
 	first := t.model.Routes[i]
@@ -45,6 +47,8 @@ func (t *tracer) connectToGateway(k *kind, name string) {
 	if route == nil {
 		t.add(name, Failed, t.cite(k, ref), "the built-in controller has no routes for this %s", name)
 		t.blame("%s", cmp.Or(t.model.Unserved[name+"/"+ref.String()], "it is invalid; see its events"))
+		t.doubt(t.known.Lacks(classResource, coverage.All), t.known.Lacks(gatewayResource, coverage.All),
+			t.known.Lacks(routeResource, coverage.All))
 		return
 	}
 	if t.DefaultPort {
@@ -90,6 +94,7 @@ func (t *tracer) enterProxy(entry netmodel.Entry, to netip.AddrPort) {
 	if route == nil {
 		t.add(step, Failed, t.cite(k, t.local(t.Host)), "no rule matches %s: 404", asked)
 		t.blame("%s; a path of type Exact does not match the paths below it", mistake)
+		t.doubt(t.known.Lacks(resources[k], coverage.All))
 		return
 	}
 	t.from = t.model.Peer(t.model.Addresses.Ingress)
@@ -108,6 +113,7 @@ func (t *tracer) enterProxy(entry netmodel.Entry, to netip.AddrPort) {
 			status, reason := target.Failure(entry)
 			t.add(step, Failed, objects, "%s has an invalid backend: %d", subject, status)
 			t.blame("%s", reason)
+			t.doubtBackend(route.Owner.Namespace, target.Backend.Service.Namespace)
 		} else if d.Status != 0 {
 			t.add(step, Passed, objects, "%s is redirected to %s: %d", subject, &d.URL, d.Status)
 		} else {

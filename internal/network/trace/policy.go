@@ -97,7 +97,7 @@ func (t *tracer) report(step, direction string, v netmodel.Verdict, f netmodel.F
 				policy, t.peerName(subject), direction, t.identity(peer))
 		}
 	}
-	return v.Allowed
+	return t.doubtPolicies(v, subject, peer) || v.Allowed
 }
 
 // identity describes what a rule would have to match.

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"kuberow/internal/coverage"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
 )
@@ -41,6 +42,7 @@ func (t *tracer) connect(addr netip.Addr) {
 	case fixed.Services.Contains(addr) && t.model.Peer(addr).Pod == nil:
 		t.add(stepService, Failed, nil, "no Service has the address %s", addr)
 		t.blame("a Service gets a new cluster IP when it is recreated; connect by name")
+		t.doubt(t.known.Lacks(serviceResource, coverage.All))
 	default:
 		t.deliver(to)
 	}
@@ -100,6 +102,10 @@ func (t *tracer) enterService(f *netmodel.Frontend, node string) {
 	default:
 		t.add(stepSlice, Passed, objects, "ready: %s", list(addresses(backends)))
 		t.deliver(addresses(backends)...)
+	}
+	if err != nil {
+		t.doubt(t.lacksEndpoints(f.Service))
+		t.doubtCause(f.Service.Namespace)
 	}
 }
 

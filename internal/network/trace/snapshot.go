@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/internal/base/dbfile"
+	"kuberow/internal/coverage"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
 )
@@ -59,13 +60,14 @@ type Snapshot struct {
 	rows     map[string]row // by key, including deleted objects
 	objects  build.Objects
 	model    *netmodel.Model
+	known    *coverage.Record
 }
 
 type row struct {
-	Key, User, Agent, Command string
-	Revision, Version         int64
-	Value                     []byte
-	object                    runtime.Object // nil if deleted
+	Key, User, Agent, Command, Verb string
+	Revision, Version               int64
+	Value                           []byte
+	object                          runtime.Object // nil if deleted
 }
 
 // Load reads a snapshot. Revision 0 is the newest.
@@ -89,6 +91,9 @@ func Load(ctx context.Context, db *sqlx.DB, revision int64) (*Snapshot, error) {
 			return nil, fmt.Errorf("read revision %d: %w", s.revision, err)
 		}
 	}
+	if s.known, err = coverage.Load(ctx, tx, s.revision); err != nil {
+		return nil, err
+	}
 	s.SetDomain("cluster.local")
 	return s, nil
 }
@@ -99,7 +104,8 @@ func (s *Snapshot) load(ctx context.Context, tx *sqlx.Tx, k *kind) error {
 	var rows []row
 	err := tx.SelectContext(ctx, &rows, `
 		SELECT kv.key, CAST(kv.value AS BLOB) AS value, cited.mod_revision AS revision, cited.version,
-		       coalesce(q.user, '') AS user, coalesce(q.agent, '') AS agent, coalesce(q.command, '') AS command
+		       coalesce(q.user, '') AS user, coalesce(q.agent, '') AS agent, coalesce(q.command, '') AS command,
+		       coalesce(q.verb, '') AS verb
 		FROM (SELECT key, max(mod_revision) AS mod_revision FROM kv
 		      WHERE key >= ?1 AND key < ?1 || '~' AND mod_revision <= ?2 GROUP BY key)
 		JOIN kv USING (key, mod_revision)
@@ -162,6 +168,9 @@ func (s *Snapshot) service(ref netmodel.Ref) *corev1.Service {
 
 // change describes who wrote the row, and when.
 func (r row) change() string {
+	if r.Verb == "import" {
+		return "imported"
+	}
 	verb := "changed"
 	switch r.Version {
 	case 0:

@@ -137,6 +137,9 @@ func (t *tracer) checkObjects() error {
 		} else if r.Revision > 0 {
 			return fmt.Errorf("%s/%s not found: it was %s; use --at %d", k.name, name, r.change(), r.Revision-1)
 		}
+		if reason := t.known.Lacks(resources[k], t.Namespace); reason != "" {
+			return fmt.Errorf("%s/%s not found; %s", k.name, name, reason)
+		}
 		return fmt.Errorf("%s/%s not found in namespace %s at revision %d", k.name, name, t.Namespace, t.revision)
 	}
 	err := require(podKind, t.Pod)

@@ -20,6 +20,9 @@ func (s *Snapshot) PodOf(namespace, kind, name string) (string, error) {
 			pods = append(pods, pod)
 		}
 	}
+	if reason := s.known.Lacks(podResource, namespace); len(pods) == 0 && reason != "" {
+		return "", fmt.Errorf("found no pod of %s/%s; %s", kind, name, reason)
+	}
 	if len(pods) == 0 {
 		return "", fmt.Errorf("found no pod of %s/%s in namespace %s", kind, name, namespace)
 	}

@@ -1,17 +1,31 @@
 // An imported cluster has no commands to show, so its page opens on what is failing.
-/* exported drawImport */
+/* exported drawImport, drawNotices */
 'use strict';
 
 /**
  * Writes the headline.
- * @param {{ at: number, failing: FailingKind[] }} state
+ * @param {{ at: number, failing: FailingKind[], unchecked?: string[] }} state
  */
-function drawImport({ at, failing }) {
+function drawImport({ at, failing, unchecked }) {
   const total = failing.reduce((sum, { count }) => sum + count, 0);
   const title = total ? `${num(total)} ${total === 1 ? 'object is' : 'objects are'} failing.` : 'No failures found.';
   const date = new Date(at * 1000).toISOString().slice(0, 16).replace('T', ' ');
   write(element('#title', HTMLElement), title);
-  element('#sentence', HTMLElement).textContent = `A read-only import, as of ${date} UTC. `
-    + (total ? 'Select a row for its details.' : 'Nodes, pods, Deployments, Jobs and claims were checked.');
+  const checked = unchecked
+    ? `It may lack ${unchecked.join(', ')}, so failures there may not show.`
+    : 'Nodes, pods, Deployments, Jobs and claims were checked.';
+  element('#sentence', HTMLElement).textContent = `A read-only import, as of ${date} UTC. ${checked}`
+    + (total ? ' Select a row for its details.' : '');
   document.title = `kuberow: ${title}`;
+}
+
+/**
+ * Says above the table what the import does not know about it.
+ * @param {string[]} [notices]
+ */
+function drawNotices(notices = []) {
+  const line = element('#notices', HTMLElement);
+  const text = notices.map(notice => `${notice.charAt(0).toUpperCase()}${notice.slice(1)}.`).join(' ');
+  line.hidden = !text;
+  if (line.textContent !== text) line.textContent = text;
 }

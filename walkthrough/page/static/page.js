@@ -260,7 +260,7 @@ function panel() {
       <ol><li style="--c:${hue(d.lane)}">${d.did} by <b>${esc(d.by)}</b></li>`
       + d.causes.map((c, n) => `<li style="--c:${hue(c.lane)}"><button data-row="${c.id}">because ${esc(c.by)} ${c.did} <b>${esc(c.object)}</b>${d.inferred?.includes(n) ? ' (inferred)' : ''}</button></li>`).join('') + `</ol>
       ${d.message ? `<blockquote>${esc(d.message)}</blockquote>` : ''}
-      <h2>${d.did === 'created' ? 'Fields' : d.did === 'deleted' ? 'Deleted fields' : 'Changed fields'}</h2>
+      <h2>${['created', 'imported'].includes(d.did) ? 'Fields' : d.did === 'deleted' ? 'Deleted fields' : 'Changed fields'}</h2>
       ${folded(changes(d.fields))}
       <h2>View in a terminal</h2>
       ${copy('sqlite3', `SELECT json(value) FROM kv WHERE id = ${d.id}`)}
@@ -309,6 +309,7 @@ function cluster() {
   drawn.wide = sizes.window;
   redraw($('#nodes'), shelves);
   drawFailures(state.failing);
+  drawNotices(state.notices);
   if (feed.imported && !commandOf(state.revision)) drawImport(state);
   drawTable(state, view, state.at + (view.at || saved || feed.imported ? 0 : (performance.now() - state.got) / 1000 | 0));
   raft();

@@ -1,0 +1,36 @@
+package page
+
+import (
+	"cmp"
+	"context"
+	"strings"
+	"time"
+
+	"kuberow/internal/coverage"
+	"kuberow/tables"
+)
+
+// addNotices says what an import does not know about a state and its table.
+func (p *Page) addNotices(ctx context.Context, s *state, t tables.Table, namespace string) error {
+	known, err := coverage.Load(ctx, p.store.Reader(), s.Revision)
+	if err != nil || !known.Imported {
+		return err
+	}
+	if lack := known.Lacks(coverage.Name(t.Group, t.Resource), cmp.Or(namespace, coverage.All)); lack != "" {
+		s.Notices = append(s.Notices, lack)
+	}
+	for _, name := range bannerKinds {
+		group, resource, _ := strings.Cut(name, "/")
+		if known.State(coverage.Name(group, resource), coverage.All) != coverage.Read {
+			s.Unchecked = append(s.Unchecked, resource)
+		}
+	}
+	const query = `SELECT at FROM request WHERE revision <= ? ORDER BY revision DESC LIMIT 1`
+	var written int64 // State.At has only whole seconds
+	if err := p.store.Reader().GetContext(ctx, &written, query, s.Revision); err != nil {
+		return err
+	}
+	at := time.Unix(0, written)
+	s.Notices = append(s.Notices, known.GapNotices(coverage.Period{From: at, To: at})...)
+	return nil
+}
