@@ -48,7 +48,7 @@ No controllers run unless the environment variable ` + Controllers + ` lists the
 		RunE: func(c *cobra.Command, _ []string) error {
 			ctx, stop := server.WhileParentLives(c.Context())
 			defer stop()
-			lent, err := borrow(ctx, etcds)
+			lent, err := borrow(ctx, onLoopback(etcds))
 			if err != nil {
 				return err
 			}
@@ -72,6 +72,8 @@ No controllers run unless the environment variable ` + Controllers + ` lists the
 	}
 	f := c.Flags()
 	config.AddServerFlags(f)
+	issuer := f.Lookup("service-account-issuer")
+	issuer.Value = &firstValue{Value: issuer.Value}
 	f.StringSliceVar(&etcds, "etcd-servers", nil, "URL of kuberow's etcd")
 	f.StringVar(&config.Keys.CertDir, "cert-dir", "",
 		"Directory for apiserver.crt and apiserver.key, which are generated if missing")

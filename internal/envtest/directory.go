@@ -16,8 +16,14 @@ func Directory() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("find this program: %w", err)
 	}
-	return program.Cached("envtest", self, self, "kube-apiserver", "etcd", "kubectl")
+	dir, err := program.Cached("envtest", self, self, programs...)
+	if err == nil {
+		addJavaLayout(dir)
+	}
+	return dir, err
 }
+
+var programs = []string{"kube-apiserver", "etcd", "kubectl"}
 
 // StandsIn says whether a program that was called so, with its path or without, is one of a suite's: beside it this program is kube-apiserver, too.
 // It must be to the suite what the genuine one is: its kubectl asks the cluster of KUBECONFIG. Suites may leave it no other variable, not even HOME.

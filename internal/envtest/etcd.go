@@ -31,6 +31,8 @@ that runs. Set ` + Keep + `=DIRECTORY to save a copy of cluster.db there on exit
 				return fmt.Errorf("find the data directory: %w", err)
 			}
 			config.DataDir = dir
+			config.ListenClientURLs = onLoopback(config.ListenClientURLs)
+			config.AdvertiseURLs = onLoopback(config.AdvertiseURLs)
 			config.Logger = slog.New(slog.NewTextHandler(c.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 			if err := serveAndLend(ctx, config); err != nil {
 				return err
@@ -39,6 +41,7 @@ that runs. Set ` + Keep + `=DIRECTORY to save a copy of cluster.db there on exit
 		},
 	}
 	config.AddFlags(c.Flags())
+	c.Flags().String("wal-dir", "", "Accepted for compatibility and ignored")
 	setArgs(c, args, os.Stderr)
 	return c
 }

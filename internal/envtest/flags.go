@@ -19,6 +19,22 @@ func setArgs(c *cobra.Command, args []string, stderr io.Writer) {
 	c.SetArgs(kept)
 }
 
+// A firstValue keeps the first value of a repeated flag. kube-apiserver issues tokens as its first
+// --service-account-issuer.
+type firstValue struct {
+	pflag.Value
+	isSet bool
+}
+
+// Set implements pflag.Value.
+func (v *firstValue) Set(text string) error {
+	if v.isSet {
+		return nil
+	}
+	v.isSet = true
+	return v.Value.Set(text)
+}
+
 // split tells the arguments that are flags of f, and their values, from the others.
 func split(f *pflag.FlagSet, args []string) (kept, unknown []string) {
 	for i := 0; i < len(args); i++ {
