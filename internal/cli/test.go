@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"kuberow/internal/envtest"
+	"kuberow/internal/oldest"
 	"kuberow/internal/optest"
 )
 
@@ -69,6 +70,7 @@ The exit status is 1 if there is a finding, and 2 if the test cannot run or inje
 	f.IntVar(&o.Parallel, "parallel", 0, "Number of concurrent runs (default: two per CPU, at most 16)")
 	f.IntVar(&o.WebhookPort, "webhook-port", 9443,
 		"Port of the operator's webhooks; 0 gives each run its own, in $KUBEROW_WEBHOOK_PORT, so that runs can overlap")
+	f.StringVar(&o.OldestVersion, "oldest-version", "", oldest.FlagHelp)
 	f.StringVar(&o.Golden, "golden", "", "Compare the end state of the clean runs with this file")
 	f.BoolVar(&o.Update, "update", false, "Rewrite the --golden file")
 	f.StringVar(&o.JUnit, "junit", "", "Write the results to this file as JUnit XML")

@@ -36,6 +36,7 @@ func APIServer(args []string) *cobra.Command {
 	// For suites that cannot pass flags.
 	config.RecordRequests, _ = strconv.ParseBool(os.Getenv("KUBEROW_RECORD_REQUESTS"))
 	config.FaultInjection, _ = strconv.ParseBool(os.Getenv("KUBEROW_FAULT_INJECTION"))
+	config.OldestVersion = os.Getenv(oldestVariable)
 	var etcds []string
 	var gates, apis map[string]string
 	var level int
@@ -64,6 +65,9 @@ No controllers run unless the environment variable ` + Controllers + ` lists the
 				fmt.Fprintln(stderr, "kuberow: "+text)
 			}
 			config.Logger = slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: logLevel(level)}))
+			if config.TooNew, err = openReport(stderr); err != nil {
+				return err
+			}
 			config.Usable = func(*server.Cluster) {
 				fmt.Fprintf(stderr, "kuberow: ready; read what happens with kuberow ripple --data-dir %s (%s=DIRECTORY keeps it after the test)\n", lent.DataDir, Keep)
 			}

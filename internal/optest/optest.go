@@ -28,6 +28,7 @@ type Options struct {
 	Parallel, WebhookPort int
 	Golden, JUnit, Keep   string
 	Update                bool
+	OldestVersion         string
 
 	Out, Progress io.Writer
 	Command       func(only string) string // the command line that repeats the test with --only
@@ -74,6 +75,7 @@ func Test(ctx context.Context, o Options) (passed bool, err error) {
 		t.serial.Store(len(t.webhooks) > 0 && o.WebhookPort != 0)
 		err = t.sweep(ctx)
 	}
+	t.addVersionResult(err)
 	return t.finish(ctx, err)
 }
 

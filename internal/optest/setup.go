@@ -45,6 +45,8 @@ type template struct {
 	bin      string // has kuberow as kubectl and as kuberow
 	revision int64  // the last one of the setup
 
+	tooNew versionFindings // of --oldest-version
+
 	setupVersions atomic.Pointer[[]*endstate.Version] // read once, because a large CRD is slow to decode
 
 	user, token, namespace string // the operator's
@@ -62,6 +64,7 @@ type manifest struct {
 
 func prepare(ctx context.Context, dir string, o Options) (*template, error) {
 	t := &template{dir: dir, user: "operator", token: rand.Text(), namespace: metav1.NamespaceDefault}
+	t.tooNew.oldest = o.OldestVersion
 	setup, err := readManifests("--setup", o.Setup)
 	if err != nil {
 		return nil, err
@@ -109,6 +112,7 @@ func (t *template) config(dataDir string) server.Config {
 	c.PodSimulation = server.SimulateReady
 	c.Controllers = append(c.Controllers, "-host-ports") // runs would compete for the ports
 	c.NoProbeDelay = true
+	t.tooNew.collectFrom(&c)
 	c.RequestTimeout = time.Hour // the script's writes wait for their turn
 	c.TokenAuthFile = filepath.Join(t.dir, "tokens.csv")
 	return c

@@ -31,6 +31,7 @@ import (
 	"kuberow/api/wire"
 	"kuberow/controllers"
 	"kuberow/internal/metrics"
+	"kuberow/internal/oldest"
 	"kuberow/internal/server/internal/hints"
 	"kuberow/internal/server/internal/plane"
 	"kuberow/internal/server/nodes"
@@ -62,6 +63,7 @@ type apiServer struct {
 	aggregator *aggregation.Aggregator
 	metrics    *metrics.Server
 	traffic    *traffic.Monitor
+	versions   *oldest.Checker // nil without --oldest-version
 	kept       atomic.Pointer[[]controllers.Kept]
 
 	settled func(ctx context.Context, revision int64) error
@@ -81,6 +83,9 @@ func buildAPI(
 		Reader: func() kinds.Reader { return a.server.Reader() },
 	})
 	a.monitorTraffic(hooks.intercept)
+	if err := a.checkVersions(hooks.tooNew); err != nil {
+		return nil, err
+	}
 	return a, a.build(ctx, p.audit, hooks)
 }
 
@@ -200,6 +205,9 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	plugins = append(a.plane.Admission(options, plugins), a.policyWarning())
 	if a.config.Hints && a.config.Enables(settings.HostPortsController) {
 		plugins = append(plugins, hints.Plugin())
+	}
+	if a.versions != nil {
+		plugins = append(plugins, a.versions.Plugin())
 	}
 	a.server.SetAdmission(plugins)
 	if a.config.Mode == settings.Replicated {

@@ -9,6 +9,7 @@ import (
 	"kuberow/api"
 	"kuberow/api/auth"
 	"kuberow/internal/datadir"
+	"kuberow/internal/oldest"
 	"kuberow/internal/server/settings"
 	"kuberow/internal/traffic"
 )
@@ -56,8 +57,9 @@ type Config struct {
 	PriorityAndFairness     bool
 	AuditLogPath            string // "-" is standard output
 	AuditPolicyFile         string
-	RecordRequests          bool // in the table api_request
-	FaultInjection          bool // the table fault_rule applies
+	RecordRequests          bool   // in the table api_request
+	FaultInjection          bool   // the table fault_rule applies
+	OldestVersion           string // report what this version of Kubernetes lacks, such as "1.32"
 	Controllers             []string
 	Nodes                   int
 	NodePods                int
@@ -82,6 +84,7 @@ type Config struct {
 	// For kuberow test.
 	Intercept    traffic.Interceptor
 	NoProbeDelay bool
+	TooNew       func(oldest.Finding) // receives the findings of OldestVersion, in addition to the log
 
 	commandLine *pflag.FlagSet // set by AddFlags
 	real        settings.RealFlags
@@ -138,7 +141,7 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 		EnableAdmissionPlugins: c.EnableAdmissionPlugins, DisableAdmissionPlugins: c.DisableAdmissionPlugins,
 
 		AuditLogPath: c.AuditLogPath, AuditPolicyFile: c.AuditPolicyFile,
-		RecordRequests: c.RecordRequests, FaultInjection: c.FaultInjection,
+		RecordRequests: c.RecordRequests, FaultInjection: c.FaultInjection, OldestVersion: c.OldestVersion,
 
 		ServiceClusterIPRange: c.ServiceClusterIPRange, ServiceNodePortRange: c.ServiceNodePortRange,
 		ClusterCIDR: c.ClusterCIDR, ClusterSubnet: c.ClusterSubnet, ClusterGateway: c.ClusterGateway,
@@ -157,8 +160,9 @@ type hooks struct {
 	served    func(api.Served)
 	overhear  int
 	intercept traffic.Interceptor
+	tooNew    func(oldest.Finding)
 }
 
 func (c *Config) hooks() hooks {
-	return hooks{usable: c.Usable, served: c.Served, overhear: c.Overhear, intercept: c.Intercept}
+	return hooks{usable: c.Usable, served: c.Served, overhear: c.Overhear, intercept: c.Intercept, tooNew: c.TooNew}
 }

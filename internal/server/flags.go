@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"kuberow/internal/oldest"
 	"kuberow/internal/server/settings"
 
 	"github.com/spf13/pflag"
@@ -217,6 +218,7 @@ func (c *Config) AddServerFlags(f *pflag.FlagSet) {
 			"Record every HTTP request, without its body, in the table api_request")
 		f.BoolVar(&c.FaultInjection, "fault-injection", c.FaultInjection,
 			"Apply the rules in the table fault_rule, which administrators can also change at /faults")
+		f.StringVar(&c.OldestVersion, "oldest-version", c.OldestVersion, oldest.FlagHelp)
 	})
 }
 

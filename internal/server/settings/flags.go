@@ -55,6 +55,7 @@ type Flags struct {
 
 	AuditLogPath    string
 	AuditPolicyFile string
+	OldestVersion   string
 	RecordRequests  bool
 	FaultInjection  bool
 

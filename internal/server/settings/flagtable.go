@@ -221,6 +221,7 @@ var flagTable = []Flag{
 	oneStart("audit-policy-file", feature.Audit),
 	oneStart("record-requests", feature.RecordRequests),
 	oneStart("fault-injection", feature.FaultInjection),
+	oneStart("oldest-version", Core),
 }
 
 // What happens while a remembered file cannot be read.

@@ -15,6 +15,7 @@ import (
 
 	"kuberow/api/auth"
 	"kuberow/api/wire"
+	"kuberow/internal/oldest"
 )
 
 // Validate rejects the values that are wrong for any cluster. Resolve does so too; this needs no data directory.
@@ -25,6 +26,11 @@ func (f *Flags) Validate() error {
 func (f *Flags) validateValues() error {
 	if _, err := auth.NewAuthorizer(f.AuthorizationMode, nil, nil); err != nil {
 		return WrongFlag("%v", err)
+	}
+	if f.OldestVersion != "" {
+		if _, err := oldest.Parse(f.OldestVersion); err != nil {
+			return WrongFlag("%v", err)
+		}
 	}
 	if f.Clock.Year() > 2261 { // timestamps are stored as 64-bit nanoseconds
 		return WrongFlag("--clock=%s: must be before the year 2262", f.Clock.Format(time.RFC3339))
