@@ -61,7 +61,10 @@ func findShell() (path string, found bool) {
 func (t *tree) start(cmd *exec.Cmd) error {
 	cmd.Env = append(cmd.Environ(), t.mark+"=1")
 	if t.options.Detached {
-		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+		if cmd.SysProcAttr == nil {
+			cmd.SysProcAttr = &syscall.SysProcAttr{}
+		}
+		cmd.SysProcAttr.Setpgid = true
 		if t.watchdog != nil { // as the leader, it keeps the group's ID from being reused after the command exits
 			cmd.SysProcAttr.Pgid = t.watchdog.Process.Pid
 		}
