@@ -108,7 +108,7 @@ func (a *apiServer) build(ctx context.Context, audit *api.Audit, hooks hooks) (e
 		return err
 	}
 	a.plane.ReportIn(a.registry)
-	streams := &stream.Handler{Nodes: a.pods.Router, Fail: writeError}
+	streams := &stream.Handler{Nodes: withStandIns(a.pods.Router, hooks.dialPod), Fail: writeError}
 	if err := a.serveCustom(ctx, streams); err != nil {
 		return err
 	}

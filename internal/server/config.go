@@ -83,6 +83,7 @@ type Config struct {
 
 	// For kuberow test.
 	Intercept    traffic.Interceptor
+	DialPod      PodDialer
 	NoProbeDelay bool
 	TooNew       func(oldest.Finding) // receives the findings of OldestVersion, in addition to the log
 
@@ -160,9 +161,13 @@ type hooks struct {
 	served    func(api.Served)
 	overhear  int
 	intercept traffic.Interceptor
+	dialPod   PodDialer
 	tooNew    func(oldest.Finding)
 }
 
 func (c *Config) hooks() hooks {
-	return hooks{usable: c.Usable, served: c.Served, overhear: c.Overhear, intercept: c.Intercept, tooNew: c.TooNew}
+	return hooks{
+		usable: c.Usable, served: c.Served, overhear: c.Overhear, intercept: c.Intercept,
+		dialPod: c.DialPod, tooNew: c.TooNew,
+	}
 }
