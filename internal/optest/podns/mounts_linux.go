@@ -1,0 +1,213 @@
+package podns
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// A mount needs a mount point, which must not be created on the host. So the nearest directory that exists is first
+// replaced by a shadow: a tmpfs in which each of its entries is mounted again. Mount points are created only there.
+
+// A mounter arranges the mounts of the helper's namespace.
+type mounter struct {
+	scratch string
+	shadows map[uint64]bool // by device number
+}
+
+func mountAll(mounts []Mount, scratch string) error {
+	// The kernel already keeps these mounts from reaching the host. This also keeps them from reaching each other.
+	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, ""); err != nil {
+		return fmt.Errorf("use a mount namespace: %w", err)
+	}
+	scratch, err := filepath.Abs(scratch)
+	if err == nil {
+		scratch, err = filepath.EvalSymlinks(scratch)
+	}
+	if err != nil {
+		return err
+	}
+	m := &mounter{scratch: scratch, shadows: map[uint64]bool{}}
+	for i := range mounts {
+		mounts[i].Target = filepath.Join("/", mounts[i].Target)
+	}
+	// A directory sorts before what it contains.
+	slices.SortStableFunc(mounts, func(a, b Mount) int { return strings.Compare(a.Target, b.Target) })
+	for _, mount := range mounts {
+		if err := m.mount(mount.Source, mount.Target); err != nil {
+			return fmt.Errorf("mount %s: %w", mount.Target, err)
+		}
+	}
+	return nil
+}
+
+func (m *mounter) mount(source, target string) error {
+	info, err := os.Stat(source)
+	if err != nil {
+		return err
+	}
+	point, err := m.mountPoint(target, info.IsDir())
+	if err != nil {
+		return err
+	}
+	// The command's own executable is often below /tmp, where many pods have an emptyDir.
+	needed := target == "/tmp" || point == "/" || strings.HasPrefix(m.scratch+"/", point+"/")
+	if !needed {
+		return bind(source, point)
+	}
+	if err := m.shadow(point, ""); err != nil {
+		return err
+	}
+	entries, err := os.ReadDir(source)
+	for _, entry := range entries {
+		err = cmp.Or(err, m.mount(filepath.Join(source, entry.Name()), filepath.Join(point, entry.Name())))
+	}
+	return err
+}
+
+// mountPoint makes sure that a path is a directory or a file, and returns it without symbolic links.
+func (m *mounter) mountPoint(path string, isDir bool) (string, error) {
+	info, err := os.Stat(path)
+	if err == nil && info.IsDir() == isDir {
+		return filepath.EvalSymlinks(path)
+	}
+	if path == "/" {
+		return "", syscall.EISDIR
+	}
+	parent, err := m.mountPoint(filepath.Dir(path), true)
+	if err != nil {
+		return "", err
+	}
+	name := filepath.Base(path)
+	point := filepath.Join(parent, name)
+	_, err = os.Lstat(point)
+	vacant := errors.Is(err, fs.ErrNotExist)
+	if !vacant || !m.isShadow(parent) {
+		if err := m.shadow(parent, name); err != nil {
+			return "", err
+		}
+	}
+	if !m.isShadow(parent) {
+		return "", fmt.Errorf("%s cannot be replaced", parent)
+	}
+	return point, create(point, isDir)
+}
+
+func (m *mounter) isShadow(dir string) bool {
+	var info unix.Stat_t
+	return unix.Stat(dir, &info) == nil && m.shadows[info.Dev]
+}
+
+// shadow replaces a directory with one that has all of its entries but the omitted one.
+func (m *mounter) shadow(dir, omitted string) error {
+	// The descriptor still leads to the host's entries when the directory is covered.
+	descriptor, err := unix.Open(dir, unix.O_PATH|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return &fs.PathError{Op: "open", Path: dir, Err: err}
+	}
+	defer func() { _ = unix.Close(descriptor) }()
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrPermission) { // such as /root, of which the command could see nothing
+		return err
+	}
+	place := dir
+	if dir == "/" { // no path would lead to a mount on the root, so it is built elsewhere
+		place = m.scratch
+	}
+	if err := m.mountShadow(place); err != nil {
+		return err
+	}
+	for _, entry := range entries {
+		if entry.Name() == omitted {
+			continue
+		}
+		original := fmt.Sprintf("/proc/self/fd/%d/%s", descriptor, entry.Name())
+		if err := mirror(original, filepath.Join(place, entry.Name())); err != nil {
+			return fmt.Errorf("keep %s visible: %w", filepath.Join(dir, entry.Name()), err)
+		}
+	}
+	if err := unix.Mount("", place, "", unix.MS_PRIVATE, ""); err != nil || dir != "/" {
+		return err
+	}
+	return changeRoot(place)
+}
+
+// mountShadow mounts an empty tmpfs. It is unbindable at first, so that mirroring a directory above it leaves it out.
+func (m *mounter) mountShadow(place string) error {
+	if err := unix.Mount("tmpfs", place, "tmpfs", 0, ""); err != nil {
+		return fmt.Errorf("mount a tmpfs on %s: %w", place, err)
+	}
+	var info unix.Stat_t
+	if err := unix.Stat(place, &info); err != nil {
+		return err
+	}
+	m.shadows[info.Dev] = true
+	return unix.Mount("", place, "", unix.MS_UNBINDABLE, "")
+}
+
+// mirror shows an entry of the host in a shadow. It leaves out one that has disappeared, or is inaccessible anyway.
+func mirror(original, point string) error {
+	info, unusable := os.Lstat(original)
+	var err error
+	switch {
+	case unusable != nil:
+	case info.Mode()&fs.ModeSymlink != 0:
+		var destination string
+		if destination, err = os.Readlink(original); err == nil {
+			err = os.Symlink(destination, point)
+		}
+	default:
+		if err = create(point, info.IsDir()); err == nil {
+			err = bind(original, point)
+		}
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		_ = os.Remove(point)
+		return nil
+	}
+	return err
+}
+
+// changeRoot keeps the working directory, by its path unless a mount has hidden it.
+func changeRoot(root string) error {
+	working, err := os.Open(".")
+	if err != nil {
+		return err
+	}
+	defer working.Close()
+	path, _ := unix.Getwd() // empty if it was deleted
+	if err := os.Chdir(root); err != nil {
+		return err
+	}
+	if err := unix.Mount(".", "/", "", unix.MS_MOVE, ""); err != nil {
+		return fmt.Errorf("replace the root directory: %w", err)
+	}
+	if err := unix.Chroot("."); err != nil {
+		return os.NewSyscallError("chroot", err)
+	}
+	before, _ := working.Stat()
+	after, _ := os.Stat(path)
+	if os.SameFile(before, after) { // false if either is unknown
+		return os.Chdir(path)
+	}
+	return working.Chdir()
+}
+
+func create(path string, isDir bool) error {
+	if isDir {
+		return os.Mkdir(path, 0o755)
+	}
+	return os.WriteFile(path, nil, 0o644)
+}
+
+func bind(source, point string) error {
+	return os.NewSyscallError("mount", unix.Mount(source, point, "", unix.MS_BIND|unix.MS_REC, ""))
+}
