@@ -27,7 +27,7 @@ NODE_TOOLS ?= bin/node-tools/bin
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all check vet test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-release bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods drills crossings last-release golden reference scenarios recordings release clean
+.PHONY: help help-all check vet test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods drills crossings last-release golden reference scenarios recordings release clean
 
 # The suites that make test-all does not run. A test in internal/tools/affected checks that this list covers every build
 # tag and nested module that has tests.
@@ -249,6 +249,9 @@ compat: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the Go API, commands, fl
 bench-release: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the time of starts and writes with the last release; ROUNDS repeats
 	$(NATIVE) go test -tags compat -vet=off -run '^$$' -bench . -benchtime $(ROUNDS)x -timeout 1h ./golden/internal/compat \
 		-binary $(CURDIR)/bin/kuberow -release-binary $(CURDIR)/bin/_$(RELEASED)/kuberow
+
+bench-operator: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the time of kuberow test with the last release, and in a pod
+	$(OPERATOR_TEST) -run '^$$' -bench . -benchtime 1x -timeout 2h -release $(CURDIR)/bin/_$(RELEASED)/kuberow
 
 bench-build: ## Compare the CPU time of a first make build and make test with the last release's; BENCH_BUILD sets flags
 	$(NATIVE) go build -o bin/benchbuild ./internal/tools/benchbuild

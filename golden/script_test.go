@@ -88,6 +88,8 @@ func TestScripts(t *testing.T) {
 				return docker, nil
 			case "etcdctl":
 				return etcdctl != "", nil
+			case "userns":
+				return exec.Command("unshare", "--map-root-user", "--mount", "--net", "true").Run() == nil, nil
 			case "sqlite3":
 				_, err := exec.LookPath("sqlite3")
 				return err == nil, nil

@@ -28,28 +28,29 @@ func main() {
 	bug := flag.String("bug", "", "Mistake to plant: "+strings.Join(bugs, ", "))
 	elect := flag.Bool("leader-elect", false, "Act only while holding a Lease")
 	port := flag.Int("webhook-port", 0, "Port on which to serve the webhook in webhook.yaml")
+	host := flag.String("webhook-host", "127.0.0.1", "Address on which to serve it")
 	flag.Parse()
 	if *bug != "" && !slices.Contains(bugs, *bug) {
 		log.Fatalf("--bug must be one of %s", strings.Join(bugs, ", "))
 	}
-	if err := run(*bug, *elect, *port); err != nil {
+	if err := run(*bug, *elect, webhook.Options{Host: *host, Port: *port}); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func run(bug string, elect bool, webhookPort int) error {
+func run(bug string, elect bool, hooks webhook.Options) error {
 	ctrl.SetLogger(logr.FromSlogHandler(slog.Default().Handler()))
 	scheme.Scheme.AddKnownTypes(groupVersion, &Site{}, &SiteList{})
 	metav1.AddToGroupVersion(scheme.Scheme, groupVersion)
 	manager, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
-		Metrics:        metrics.Options{BindAddress: "0"}, // with a fixed port, test runs could not overlap
-		WebhookServer:  webhook.NewServer(webhook.Options{Host: "127.0.0.1", Port: webhookPort}),
+		Metrics:        metrics.Options{BindAddress: "0"},
+		WebhookServer:  webhook.NewServer(hooks),
 		LeaderElection: elect, LeaderElectionID: "site-operator", LeaderElectionNamespace: "default",
 	})
 	if err != nil {
 		return err
 	}
-	if webhookPort != 0 {
+	if hooks.Port != 0 {
 		manager.GetWebhookServer().Register("/default", admission.WithDefaulter(scheme.Scheme, defaulter{}))
 	}
 	r := &reconciler{Client: manager.GetClient(), live: manager.GetAPIReader(), bug: bug}

@@ -24,17 +24,36 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
+// The two ways to give kuberow test the manifests.
+var (
+	separate = []string{"--setup", "crd.yaml", "--rbac", "rbac.yaml"}
+	deployed = []string{"--deploy", "."}
+)
+
+func kuberow(t testing.TB) string {
+	t.Helper()
+	path := os.Getenv("KUBEROW")
+	if path == "" {
+		t.Skip("KUBEROW is not set: run make operator in the repository's root")
+	}
+	return path
+}
+
+func operator(flags string) string { return fmt.Sprintf("BE_OPERATOR=1 '%s' %s", os.Args[0], flags) }
+
+func testCommand(t testing.TB, kuberow, operatorFlags string, flags []string) *exec.Cmd {
+	return exec.CommandContext(t.Context(), kuberow, slices.Concat(
+		[]string{"test", "--operator", operator(operatorFlags), "--keep", t.TempDir(), "--idle", "2s"},
+		flags, []string{"--", "test.sh"})...)
+}
+
 // kuberowTest runs kuberow test with the operator's flags and its own, and checks the exit status and output.
 func kuberowTest(t *testing.T, operatorFlags string, status int, want string, flags ...string) {
 	t.Helper()
-	kuberow := os.Getenv("KUBEROW")
-	if kuberow == "" {
-		t.Skip("KUBEROW is not set: run make operator in the repository's root")
+	if !slices.Contains(flags, "--deploy") {
+		flags = slices.Concat(separate, flags)
 	}
-	cmd := exec.CommandContext(t.Context(), kuberow, slices.Concat([]string{
-		"test", "--operator", fmt.Sprintf("BE_OPERATOR=1 '%s' %s", os.Args[0], operatorFlags),
-		"--setup", "crd.yaml", "--rbac", "rbac.yaml", "--keep", t.TempDir(), "--idle", "2s",
-	}, flags, []string{"--", "test.sh"})...)
+	cmd := testCommand(t, kuberow(t), operatorFlags, flags)
 	out, err := cmd.CombinedOutput()
 	t.Logf("%s", out)
 	if cmd.ProcessState.ExitCode() != status || !regexp.MustCompile(want).Match(out) {
@@ -74,4 +93,14 @@ func TestCorrectOperatorPasses(t *testing.T) {
 	for range *repeats {
 		kuberowTest(t, "--leader-elect --webhook-port $KUBEROW_WEBHOOK_PORT", 0, "0 findings from [1-9]", flags...)
 	}
+}
+
+// The golden file shows that the webhook was called.
+func TestDeployedOperatorPasses(t *testing.T) {
+	t.Parallel()
+	flags := slices.Concat(deployed, []string{"--golden", "state.yaml", "--upgrade-from", operator("")})
+	if !*all {
+		flags = append(flags, "--only", "upgrade,crash:create:secrets:1")
+	}
+	kuberowTest(t, "", 0, "0 findings from [1-9]", flags...)
 }

@@ -30,7 +30,9 @@ quoted command line, and runs as an administrator. Each gets its own KUBECONFIG.
 
 ` + optest.FaultHelp() + `
 The exit status is 1 if there is a finding, and 2 if the test cannot run or injects none of the selected faults.`,
-		Example: `  kuberow test --operator bin/manager --setup config/crd --rbac config/rbac -- test.sh
+		Example: `  kuberow test --operator bin/manager --deploy config/default -- test.sh
+  kuberow test --operator bin/manager --deploy new.yaml --upgrade-from old/manager --old-manifests old.yaml -- test.sh
+  kuberow test --operator bin/manager --setup config/crd --rbac config/rbac -- test.sh
   kuberow test --operator 'python3 op.py' --only crash,stale --budget 5m -- kubectl apply -f sample.yaml
   kuberow test --operator bin/manager --only clean --golden state.yaml --update -- test.sh`,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -55,10 +57,23 @@ The exit status is 1 if there is a finding, and 2 if the test cannot run or inje
 	}
 	f := c.Flags()
 	f.StringVar(&o.Operator, "operator", "", "Shell command that runs the operator")
+	f.StringArrayVar(&o.Deploy, "deploy", nil,
+		"File, directory or kustomization that deploys the operator, whose arguments, environment, service account, "+
+			"volumes and webhooks it then gets (repeatable)")
+	f.StringVar(&o.Container, "container", "",
+		"What the operator stands for in --deploy, if there is a choice: DEPLOYMENT, CONTAINER or DEPLOYMENT/CONTAINER")
+	f.StringVar(&o.InPod, "in-pod", "auto",
+		"Give the operator a pod's mounts and its own loopback, on Linux: yes, host-network (only the mounts), no, "+
+			"or auto (with --deploy, or if it turns out to need them)")
+	f.StringVar(&o.UpgradeFrom, "upgrade-from", "",
+		"Shell command that runs an older operator; report what upgrading from it deletes, recreates or rolls")
+	f.StringArrayVar(&o.OldManifests, "old-manifests", nil,
+		"The older operator's version of --deploy or, without that, of --setup (repeatable; default: the same)")
 	f.StringArrayVar(&o.Setup, "setup", nil,
 		"File, directory or kustomization to apply first, such as CRDs and webhook configurations (repeatable)")
 	f.StringArrayVar(&o.RBAC, "rbac", nil,
-		"File, directory or kustomization with the operator's roles (repeatable; default: cluster-admin)")
+		"File, directory or kustomization with the operator's roles (repeatable; default: those of --deploy, "+
+			"or cluster-admin)")
 	f.StringSliceVar(&o.Only, "only", nil,
 		"Faults to inject, such as crash or crash:create:secrets:1; clean for none (default: all)")
 	f.StringArrayVar(&o.Ignore, "ignore", nil,

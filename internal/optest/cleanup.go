@@ -66,7 +66,11 @@ func (r *run) serveCleanups(ctx context.Context) error {
 		if !r.settled(ctx, &h.settling, false) {
 			continue
 		}
-		if r.restartsAt(h) {
+		if r.fault.kind == upgrade {
+			if err := r.upgrade(ctx, h.scope); err != nil {
+				return err
+			}
+		} else if r.restartsAt(h) {
 			if err := r.restartAt(ctx, h); err != nil {
 				return err
 			}

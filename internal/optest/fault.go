@@ -16,6 +16,7 @@ const (
 	clean   = "clean"
 	restart = "restart"
 	crash   = "crash"
+	upgrade = "upgrade"
 )
 
 // A timing is the point in a write at which a fault is injected.
@@ -49,6 +50,9 @@ type faultKind struct {
 // kinds are ordered by how often they find a bug, because a budget cuts off the end. Watches are held from before the
 // commit, so that the write's own event is held too.
 var kinds = []faultKind{{
+	name: upgrade, effect: "the operator of --upgrade-from runs the script, and is then replaced",
+	afterScript: (*run).plainRestart,
+}, {
 	name: restart, effect: "the operator restarts after the script",
 	afterScript: (*run).plainRestart,
 }, {

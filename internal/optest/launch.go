@@ -22,7 +22,8 @@ import (
 
 // connect writes the operator's kubeconfig, and builds the environment that it shares with the script.
 func (r *run) connect(ctx context.Context, admin *rest.Config) error {
-	tmp := filepath.Join(r.home, "tmp")
+	r.admin = admin
+	tmp := r.tmp()
 	// Clients prefer some of these to KUBECONFIG, and would reach the cluster in which the test itself runs.
 	r.env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "KUBERNETES_") })
 	r.env = append(r.env, "PATH="+os.Getenv("PATH")+string(filepath.ListSeparator)+r.bin,
@@ -41,14 +42,15 @@ func (r *run) connect(ctx context.Context, admin *rest.Config) error {
 		lease.SetGroupVersionKind(leases.GroupVersion().WithKind("Lease"))
 		_, err = r.client.Resource(leases).Namespace(metav1.NamespaceSystem).Create(ctx, lease, metav1.CreateOptions{})
 	}
-	return cmp.Or(err, r.redirectWebhooks(ctx, tmp))
+	return cmp.Or(err, r.redirectWebhooks(ctx))
 }
 
-// launch starts a command with the kubeconfig in dir. The built-in kubectl finds it through KUBEROW_DATA_DIR.
-func (r *run) launch(name string, words []string, dir string) (*child, error) {
-	env := slices.Concat(r.env, []string{"KUBECONFIG=" + filepath.Join(dir, "kubeconfig"), "KUBEROW_DATA_DIR=" + dir})
-	return start(words, env, r.log(name))
+// environment adds the kubeconfig in dir. The built-in kubectl finds it through KUBEROW_DATA_DIR.
+func (r *run) environment(dir string) []string {
+	return slices.Concat(r.env, []string{"KUBECONFIG=" + filepath.Join(dir, "kubeconfig"), "KUBEROW_DATA_DIR=" + dir})
 }
+
+func (r *run) tmp() string { return filepath.Join(r.home, "tmp") }
 
 func (r *run) log(name string) string { return filepath.Join(r.home, name+".log") }
 
@@ -65,6 +67,10 @@ func (r *run) startOperator(ctx context.Context) (err error) {
 			return fmt.Errorf("release the operator's lock %s: %w", l.name, err)
 		}
 	}
+	c, err := r.furnish(ctx)
+	if err != nil {
+		return err
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	clear(r.seen)
@@ -74,6 +80,6 @@ func (r *run) startOperator(ctx context.Context) (err error) {
 	if info, err := os.Stat(r.log("operator")); err == nil {
 		r.logOffset = info.Size()
 	}
-	r.operator, err = r.launch("operator", []string{r.Operator}, r.home)
+	r.operator, err = start(withArguments(r.current.command, c.args), c.env, r.log("operator"), c.namespaces)
 	return err
 }

@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,6 +31,9 @@ type Options struct {
 	Update                bool
 	OldestVersion         string
 
+	Deploy, OldManifests          []string
+	Container, InPod, UpgradeFrom string
+
 	Out, Progress io.Writer
 	Command       func(only string) string // the command line that repeats the test with --only
 }
@@ -42,6 +46,8 @@ type test struct {
 	*template
 	report
 	rechecks
+	placing
+	old            *template // of the operator that --upgrade-from names
 	runOnce        func(context.Context, fault, *baseline) (*result, error)
 	ignored        func(text string) bool
 	reference      *reference     // from the first clean runs; nil until they end
@@ -71,8 +77,12 @@ func Test(ctx context.Context, o Options) (passed bool, err error) {
 		return false, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	if t.template, err = prepare(ctx, dir, o); err == nil {
-		t.serial.Store(len(t.webhooks) > 0 && o.WebhookPort != 0)
+	t.template, err = prepare(ctx, dir, o)
+	if err == nil {
+		t.noteDeployment()
+		err = t.prepareUpgrade(ctx)
+	}
+	if err == nil {
 		err = t.sweep(ctx)
 	}
 	t.addVersionResult(err)
@@ -89,6 +99,14 @@ func (o *Options) validate() error {
 		return fmt.Errorf("--webhook-port=%d: must be a port number, or 0", o.WebhookPort)
 	case o.Update && o.Golden == "":
 		return errors.New("--update needs --golden FILE")
+	case !slices.Contains(placements, placement(o.InPod)) && o.InPod != "":
+		return fmt.Errorf("--in-pod=%s: expected auto, yes, host-network or no", o.InPod)
+	case o.Container != "" && len(o.Deploy) == 0:
+		return errors.New("--container needs --deploy PATH")
+	case o.UpgradeFrom == "" && len(o.OldManifests) > 0:
+		return errors.New("--old-manifests needs --upgrade-from COMMAND")
+	case o.UpgradeFrom == "" && slices.Contains(o.Only, upgrade):
+		return errors.New("--only=upgrade needs --upgrade-from COMMAND")
 	}
 	for _, only := range o.Only {
 		if _, err := parseFault(only); err != nil {
@@ -111,7 +129,7 @@ func (o *Options) validate() error {
 }
 
 func (t *test) sweep(ctx context.Context) error {
-	clean, err := t.runClean(ctx)
+	clean, err := t.placeAndRunClean(ctx)
 	if err != nil || clean == nil {
 		return err
 	}
@@ -128,6 +146,9 @@ func (t *test) sweep(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if t.old == nil {
+		faults = slices.DeleteFunc(faults, func(f fault) bool { return f.kind == upgrade })
+	}
 	t.planned = len(faults)
 	return t.each(ctx, len(faults), func(ctx context.Context, i int) error {
 		if t.Budget > 0 && time.Since(t.began) > t.Budget {
@@ -135,10 +156,11 @@ func (t *test) sweep(ctx context.Context) error {
 			return nil
 		}
 		res, err := t.judge(ctx, faults[i])
-		if err == nil {
-			t.add(res)
+		if err != nil {
+			return err
 		}
-		return err
+		t.add(res)
+		return oldOperatorError(res)
 	})
 }
 
@@ -165,7 +187,7 @@ func (t *test) each(ctx context.Context, n int, do func(context.Context, int) er
 func (t *test) attempt(ctx context.Context, f fault, b *baseline) (*result, error) {
 	if t.Parallel > 1 && !t.serial.Load() {
 		t.overlap.RLock()
-		res, err := t.run(ctx, f, b)
+		res, err := t.runPlaced(ctx, f, b)
 		t.overlap.RUnlock()
 		why := "The operator listens on a fixed port, so runs cannot overlap. Disable that port to save time."
 		if errors.Is(err, errSharedKubeconfig) {
@@ -181,5 +203,5 @@ func (t *test) attempt(ctx context.Context, f fault, b *baseline) (*result, erro
 	defer t.overlap.Unlock()
 	t.alone = true
 	defer func() { t.alone = false }()
-	return t.run(ctx, f, b)
+	return t.runPlaced(ctx, f, b)
 }

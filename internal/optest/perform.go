@@ -22,6 +22,9 @@ func (r *run) perform(ctx context.Context) (err error) {
 		r.result.state, _, err = r.settle(ctx, r.Idle, func(state) []difference { return nil })
 		return err
 	}
+	if r.fault.kind == upgrade {
+		return r.upgrade(ctx, "")
+	}
 	before, differences, err := r.settle(ctx, pause, r.reference.differences)
 	// Until the fault has been injected, a difference is variation that the clean runs happened not to show.
 	if err != nil || r.pending() {
@@ -43,7 +46,8 @@ func (r *run) perform(ctx context.Context) (err error) {
 
 // runScript returns when the script has exited, or is waiting for something that will not happen.
 func (r *run) runScript(ctx context.Context) (err error) {
-	if r.script, err = r.launch("script", scriptWords(r.Script), r.cluster.DataDir()); err != nil {
+	r.script, err = start(scriptWords(r.Script), r.environment(r.cluster.DataDir()), r.log("script"), nil)
+	if err != nil {
 		return err
 	}
 	r.scriptReleased()

@@ -10,18 +10,21 @@ import (
 	"strings"
 
 	"kuberow/internal/base/process"
+	"kuberow/internal/optest/podns"
 )
 
 // A child is the operator or the script, with all of its descendants.
 type child struct {
 	pid   int
 	group *process.Group
+	pod   *podns.Pod // nil unless it has its own namespaces
 	done  chan struct{}
 	err   error // set before done is closed
 }
 
-// start runs a shell command line, or several words as they are. The output is appended to the file log.
-func start(words, env []string, log string) (*child, error) {
+// start runs a shell command line, or several words as they are. The output is appended to the file log. With a spec,
+// the command gets its own namespaces.
+func start(words, env []string, log string, spec *podns.Spec) (*child, error) {
 	out, err := os.OpenFile(log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
@@ -31,17 +34,44 @@ func start(words, env []string, log string) (*child, error) {
 	cmd.Env = env
 	cmd.Stdout = out
 	cmd.Stderr = out
-	// Runs overlap, so a daemon that one of them started, such as a build server, may be serving another.
-	group, err := process.Start(context.Background(), cmd, process.Options{Detached: true, SpareDaemons: true})
-	if err != nil {
-		return nil, fmt.Errorf("run %s: %w", words[0], err)
+	p := &child{done: make(chan struct{})}
+	if spec == nil {
+		err = p.start(cmd)
+	} else {
+		p.pod, err = podns.Start(cmd, *spec, func() error { return p.start(cmd) })
 	}
-	p := &child{pid: cmd.Process.Pid, group: group, done: make(chan struct{})}
+	if err == nil {
+		return p, nil
+	}
+	if p.group != nil {
+		p.kill()
+	}
+	return nil, fmt.Errorf("run %s: %w", words[0], err)
+}
+
+func (p *child) start(cmd *exec.Cmd) (err error) {
+	// Runs overlap, so a daemon that one of them started, such as a build server, may be serving another.
+	p.group, err = process.Start(context.Background(), cmd, process.Options{Detached: true, SpareDaemons: true})
+	if err != nil {
+		return err
+	}
+	p.pid = cmd.Process.Pid
 	go func() {
-		p.err = group.Wait()
+		p.err = p.group.Wait()
 		close(p.done)
 	}()
-	return p, nil
+	return nil
+}
+
+// withArguments appends arguments to a shell command line, unless that refers to them itself.
+func withArguments(line string, args []string) []string {
+	if len(args) == 0 {
+		return []string{line}
+	}
+	if !strings.Contains(line, "$@") {
+		line = strings.TrimSpace(line) + ` "$@"`
+	}
+	return append([]string{"sh", "-c", line, "sh"}, args...)
 }
 
 // shellCommand leaves the search for the program to sh, which uses the command's PATH instead of kuberow's.
@@ -79,9 +109,13 @@ func (p *child) exited() bool {
 
 // kill ends the process and its descendants at once, as a crash would. p may be nil.
 func (p *child) kill() {
-	if p != nil {
-		p.group.Kill()
-		<-p.done
+	if p == nil {
+		return
+	}
+	p.group.Kill()
+	<-p.done
+	if p.pod != nil {
+		p.pod.Close()
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 
@@ -17,6 +18,7 @@ import (
 // A run is one cluster, with the operator, the script and at most one fault.
 type run struct {
 	*test
+	*template // that the cluster is a copy of
 	requests
 	reference      *reference     // what the run is compared with; nil for a clean run
 	lastingWatches map[string]int // likewise
@@ -25,22 +27,26 @@ type run struct {
 	fail           func(error)   // ends the run unless the error is nil
 	turn           chan struct{} // releases a write of the script
 
-	home           string // this run's directory
-	cluster        *server.Cluster
-	client         dynamic.Interface
-	env            []string
-	webhookAddress string
+	home    string // this run's directory
+	cluster *server.Cluster
+	admin   *rest.Config
+	client  dynamic.Interface
+	env     []string
 
 	// Only the run's own goroutine uses the rest.
 	supervisor
 	changeLog
-	script    *child
-	cleanups  []*heldCleanup
-	restarted bool  // after the script
-	starts    int   // of the operator
-	logOffset int64 // where the output of its current process starts
-	up        bool  // the operator has sent a request, and serves its webhooks
-	result    result
+	volumes
+	current      *release    // of the operator; an upgrade replaces it
+	pod          *corev1.Pod // that its process stands for, if it is deployed
+	webhookPorts []int       // on which it must listen
+	script       *child
+	cleanups     []*heldCleanup
+	restarted    bool  // after the script
+	starts       int   // of the operator
+	logOffset    int64 // where the output of its current process starts
+	up           bool  // the operator has sent a request, and serves its webhooks
+	result       result
 }
 
 // run performs one run. b is nil for a clean one.
@@ -59,7 +65,12 @@ func (t *test) run(ctx context.Context, f fault, b *baseline) (res *result, err 
 			_ = os.RemoveAll(home)
 		}
 	}()
-	r := &run{test: t, fault: f, kind: kindOf(f), home: home, turn: make(chan struct{})}
+	r := &run{test: t, template: t.template, fault: f, kind: kindOf(f), home: home, turn: make(chan struct{})}
+	if f.kind == upgrade {
+		r.template = t.old
+	}
+	r.current = &r.template.release
+	r.pod = r.firstPod
 	r.result = result{fault: f, baseline: b}
 	r.watches = newWatchSet()
 	r.supervisor = newSupervisor(t.Timeout, 0)
@@ -76,11 +87,12 @@ func (t *test) run(ctx context.Context, f fault, b *baseline) (res *result, err 
 			cancel(err)
 		}
 	}
-	config := t.config(filepath.Join(home, "cluster"))
+	config := r.config(filepath.Join(home, "cluster"))
 	config.RecordRequests = true
 	config.FaultInjection = true
 	config.Intercept = r.intercept
-	if err := os.CopyFS(config.DataDir, os.DirFS(filepath.Join(t.dir, "template"))); err != nil {
+	config.DialPod = r.dialPod
+	if err := os.CopyFS(config.DataDir, os.DirFS(filepath.Join(r.dir, "template"))); err != nil {
 		return nil, err
 	}
 	began := time.Now()
@@ -92,6 +104,7 @@ func (t *test) run(ctx context.Context, f fault, b *baseline) (res *result, err 
 			return err
 		}
 		outcome = r.perform(ctx)
+		r.fail(r.checkReach())
 		r.mu.Lock()
 		r.result.openWatches = maps.Clone(r.watches.open)
 		r.mu.Unlock()

@@ -9,9 +9,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -51,28 +53,72 @@ type template struct {
 
 	user, token, namespace string // the operator's
 
-	webhooks  []manifest // the objects that call the operator, whose address differs between runs
-	cert, key []byte     // of the operator's webhook server
+	release
+	firstPod *corev1.Pod // of the deployed operator
+	tokens   sync.Map    // for its projected volumes, by audience
+}
+
+// A release is one version of the operator, with its manifests.
+type release struct {
+	command    string
+	objects    []manifest  // that the cluster has a resource for, in the order in which they are applied
+	webhooks   []manifest  // those of them that call the operator
+	cert, key  []byte      // for the webhooks that are redirected
+	deployment *deployment // nil without --deploy
+	notes      []string    // about what differs from a real deployment
 }
 
 // A manifest is an object from the user's files.
 type manifest struct {
 	*unstructured.Unstructured
 	source   string
+	deployed bool                        // it comes from --deploy
 	resource schema.GroupVersionResource // set once it has been resolved
 }
 
+func (m manifest) String() string { return m.GetKind() + " " + m.GetName() }
+
+func (m manifest) isCRD() bool { return m.GetKind() == "CustomResourceDefinition" }
+
 func prepare(ctx context.Context, dir string, o Options) (*template, error) {
-	t := &template{dir: dir, user: "operator", token: rand.Text(), namespace: metav1.NamespaceDefault}
-	t.tooNew.oldest = o.OldestVersion
-	setup, err := readManifests("--setup", o.Setup)
+	return prepareFrom(ctx, dir, o, sources{command: o.Operator, setup: o.Setup, deploy: o.Deploy})
+}
+
+// sources name a release. Its overrides are applied after the roles.
+type sources struct {
+	command                  string
+	setup, deploy, overrides []string
+}
+
+// read returns the objects of a release, and determines the operator's identity.
+func (t *template) read(o Options, from sources) ([]manifest, error) {
+	setup, err := readManifests("--setup", from.setup)
+	if err != nil {
+		return nil, err
+	}
+	overrides, err := readManifests("--old-manifests", from.overrides)
 	if err != nil {
 		return nil, err
 	}
 	rbac, err := readManifests("--rbac", o.RBAC)
-	if err == nil {
-		rbac, err = t.authorize(rbac)
+	if err != nil {
+		return nil, err
 	}
+	var deployed []manifest
+	if len(from.deploy) > 0 {
+		if deployed, err = t.readDeployment(from.deploy, o.Container, setup); err != nil {
+			return nil, err
+		}
+	}
+	rbac, err = t.authorize(rbac)
+	return slices.Concat(setup, deployed, rbac, overrides), err
+}
+
+func prepareFrom(ctx context.Context, dir string, o Options, from sources) (*template, error) {
+	t := &template{dir: dir, user: "operator", token: rand.Text(), namespace: metav1.NamespaceDefault}
+	t.command = from.command
+	t.tooNew.oldest = o.OldestVersion
+	objects, err := t.read(o, from)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +139,7 @@ func prepare(ctx context.Context, dir string, o Options) (*template, error) {
 	}
 	config := t.config(filepath.Join(dir, "template"))
 	return t, withCluster(ctx, config, func(c *server.Cluster, admin *rest.Config) error {
-		if err := t.apply(ctx, admin, slices.Concat(setup, rbac)); err != nil {
+		if err := t.install(ctx, c, admin, objects); err != nil {
 			return err
 		}
 		err := c.Settled(ctx, c.Store().Revision())
@@ -140,9 +186,13 @@ func readManifests(flag string, paths []string) (all []manifest, err error) {
 		if _, err := os.Stat(path); err != nil { // the builder would download a URL
 			return nil, fmt.Errorf("%s: %w", flag, err)
 		}
-		files := resource.FilenameOptions{Filenames: []string{path}}
-		if _, err := os.Stat(filepath.Join(path, "kustomization.yaml")); err == nil {
+		// helm template --output-dir writes a tree.
+		files := resource.FilenameOptions{Filenames: []string{path}, Recursive: flag == deployFlag}
+		switch {
+		case hasFile(path, "kustomization.yaml", "kustomization.yml", "Kustomization"):
 			files = resource.FilenameOptions{Kustomize: path}
+		case hasFile(path, "Chart.yaml"):
+			return nil, fmt.Errorf("%s: %s is a Helm chart; pass the output of helm template --include-crds", flag, path)
 		}
 		infos, err := resource.NewLocalBuilder().Unstructured().FilenameParam(false, &files).Flatten().Do().Infos()
 		if err != nil {
@@ -158,8 +208,15 @@ func readManifests(flag string, paths []string) (all []manifest, err error) {
 	return all, nil
 }
 
+func hasFile(dir string, names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil
+	})
+}
+
 // authorize makes the operator the first service account or user that the objects bind. If they bind none, it adds a
-// binding for each role, or for cluster-admin if there are no objects.
+// binding for each role, or for cluster-admin if there are no objects. A deployed operator keeps its own account.
 func (t *template) authorize(objects []manifest) ([]manifest, error) {
 	var bindings []manifest
 	bound := false
@@ -173,8 +230,11 @@ func (t *template) authorize(objects []manifest) ([]manifest, error) {
 			if bound || s.Kind == rbacv1.GroupKind {
 				continue
 			}
-			t.user = s.Name
 			bound = true
+			if t.deployment != nil {
+				continue
+			}
+			t.user = s.Name
 			if s.Kind == rbacv1.ServiceAccountKind {
 				t.namespace = cmp.Or(s.Namespace, b.Namespace, t.namespace)
 				t.user = serviceaccount.MakeUsername(t.namespace, s.Name)
@@ -182,6 +242,8 @@ func (t *template) authorize(objects []manifest) ([]manifest, error) {
 		}
 	}
 	switch {
+	case len(objects) == 0 && t.deployment != nil:
+		return nil, nil
 	case len(objects) == 0:
 		return []manifest{t.binding("ClusterRole", "", "cluster-admin")}, nil
 	case t.user == adminUser:
@@ -206,27 +268,60 @@ func (t *template) binding(kind, namespace, role string) manifest {
 	}}}
 }
 
-// apply creates the objects, CRDs first, and any namespace that they need. It sets the webhooks aside.
-func (t *template) apply(ctx context.Context, admin *rest.Config, objects []manifest) error {
+// install creates the objects, CRDs first, and any namespace that they need. The webhooks come last, because nothing
+// serves them yet. Those that are redirected are left to each run.
+func (t *template) install(ctx context.Context, c *server.Cluster, admin *rest.Config, objects []manifest) (err error) {
 	client := dynamic.NewForConfigOrDie(admin)
 	mapper := restmapper.NewDeferredDiscoveryRESTMapper(
 		memory.NewMemCacheClient(discovery.NewDiscoveryClientForConfigOrDie(admin)))
-	isCRD := func(m manifest) bool { return m.GetKind() == "CustomResourceDefinition" }
-	first := slices.DeleteFunc(slices.Clone(objects), func(m manifest) bool { return !isCRD(m) })
-	for _, m := range append(first, slices.DeleteFunc(objects, isCRD)...) {
-		err := m.resolve(ctx, mapper)
-		hooked := len(webhookClients(m.Object)) > 0
-		if err == nil && hooked {
+	crds := slices.DeleteFunc(slices.Clone(objects), func(m manifest) bool { return !m.isCRD() })
+	for _, m := range slices.Concat(crds, slices.DeleteFunc(objects, manifest.isCRD)) {
+		if m.deployed && !definedBy(crds, m) && unknownTo(mapper, m) {
+			t.notef("%s is left out, because the cluster has no such kind in %s.", m, m.GetAPIVersion())
+			continue
+		}
+		if err := m.resolve(ctx, mapper); err != nil {
+			return m.failed(err)
+		}
+		t.objects = append(t.objects, m)
+		if m.callsService() {
 			t.webhooks = append(t.webhooks, m)
 		}
-		if err == nil && (!hooked || isCRD(m)) {
-			err = m.apply(ctx, client)
+		if m.callsService() && !m.isCRD() || t.deployment.is(m) {
+			continue
 		}
-		if err != nil {
-			return fmt.Errorf("apply %s %s from %s: %w", m.GetKind(), m.GetName(), m.source, err)
+		if err := m.apply(ctx, client); err != nil {
+			return m.failed(err)
+		}
+	}
+	if t.deployment != nil {
+		if err := t.installDeployment(ctx, c, admin); err != nil {
+			return err
 		}
 	}
 	return t.issueCertificate()
+}
+
+func (m manifest) failed(err error) error {
+	if meta.IsNoMatchError(err) && !m.deployed {
+		err = fmt.Errorf("%w\nAdd its CRD. If these manifests deploy the operator, pass them to --deploy", err)
+	}
+	return fmt.Errorf("apply %s from %s: %w", m, m.source, err)
+}
+
+// definedBy reports whether one of the objects is the CRD of m.
+func definedBy(objects []manifest, m manifest) bool {
+	return slices.ContainsFunc(objects, func(crd manifest) bool {
+		group, _, _ := unstructured.NestedString(crd.Object, "spec", "group")
+		kind, _, _ := unstructured.NestedString(crd.Object, "spec", "names", "kind")
+		return crd.isCRD() && m.GroupVersionKind().GroupKind() == schema.GroupKind{Group: group, Kind: kind}
+	})
+}
+
+func unknownTo(mapper meta.RESTMapper, m manifest) bool {
+	kind := m.GroupVersionKind()
+	_, err := mapper.RESTMapping(kind.GroupKind(), kind.Version)
+	return meta.IsNoMatchError(err)
 }
 
 // resolve finds the object's resource. A new CRD takes a moment to be served.
@@ -250,17 +345,34 @@ func (m *manifest) resolve(ctx context.Context, mapper meta.ResettableRESTMapper
 	return nil
 }
 
-func (m manifest) apply(ctx context.Context, client dynamic.Interface) error {
-	if m.GetNamespace() != "" {
-		namespace := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "Namespace"}}
-		namespace.SetName(m.GetNamespace())
-		_, err := client.Resource(schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}).
-			Create(ctx, namespace, metav1.CreateOptions{})
-		if err != nil && !apierrors.IsAlreadyExists(err) {
-			return err
+func applyAll(ctx context.Context, client dynamic.Interface, objects []manifest) error {
+	for _, m := range objects {
+		if err := m.apply(ctx, client); err != nil {
+			return m.failed(err)
 		}
+	}
+	return nil
+}
+
+func (m manifest) apply(ctx context.Context, client dynamic.Interface) error {
+	if err := m.createNamespace(ctx, client); err != nil {
+		return err
 	}
 	_, err := client.Resource(m.resource).Namespace(m.GetNamespace()).
 		Apply(ctx, m.GetName(), m.Unstructured, metav1.ApplyOptions{FieldManager: ownAgent, Force: true})
+	return err
+}
+
+func (m manifest) createNamespace(ctx context.Context, client dynamic.Interface) error {
+	if m.GetNamespace() == "" {
+		return nil
+	}
+	namespace := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "Namespace"}}
+	namespace.SetName(m.GetNamespace())
+	_, err := client.Resource(schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}).
+		Create(ctx, namespace, metav1.CreateOptions{})
+	if apierrors.IsAlreadyExists(err) {
+		return nil
+	}
 	return err
 }

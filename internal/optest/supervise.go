@@ -33,6 +33,13 @@ func (r *run) supervise(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	err = r.refreshVolumes(ctx)
+	if r.isClean() { // early, because an operator that waits for a connection would take all of --timeout
+		err = cmp.Or(err, r.checkReach())
+	}
+	if err != nil {
+		return err
+	}
 	switch next := r.supervisor.next(o); next {
 	case reportHotLoop:
 		r.mu.Lock()
@@ -104,7 +111,7 @@ func (r *run) timedOut(ctx context.Context) error {
 	case !r.up && r.servesWebhooks():
 		return &failure{"the operator sent no request" + limit + "; does it read KUBECONFIG?", log, true}
 	case !r.up:
-		return &failure{"the operator did not listen on " + r.webhookAddress + limit, log, true}
+		return &failure{fmt.Sprint("the operator did not listen on port ", r.silentPort(), limit), log, true}
 	case r.scriptRunning() && (r.quiet >= r.Idle || len(latest) == 0):
 		return &failure{"the script did not finish" + limit, tail(r.log("script")), true}
 	}

@@ -1,6 +1,7 @@
 package optest
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -9,14 +10,18 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	certutil "k8s.io/client-go/util/cert"
 
+	"kuberow/internal/optest/podns"
 	"kuberow/internal/server"
 )
 
-// The operator runs on the host, so webhooks that name a Service are redirected to a loopback port, as envtest does.
+// The webhooks of --setup name a Service that leads nowhere, so they are redirected to a loopback port, as in envtest.
+// Those of --deploy stay as they are: their Service leads to the operator's pod, and dialPod from there to its process.
 
 // webhookClients returns the clientConfigs that name a Service, in a webhook configuration or a CRD.
 func webhookClients(object map[string]any) (configs []map[string]any) {
@@ -31,61 +36,123 @@ func webhookClients(object map[string]any) (configs []map[string]any) {
 	return configs
 }
 
+// serviceClients adds the spec of a deployed APIService, which has the same fields.
+func (m manifest) serviceClients() []map[string]any {
+	spec, _ := m.Object["spec"].(map[string]any)
+	if m.deployed && m.GetKind() == "APIService" && spec["service"] != nil {
+		return []map[string]any{spec}
+	}
+	return webhookClients(m.Object)
+}
+
+func (m manifest) callsService() bool { return len(m.serviceClients()) > 0 }
+
+func (rel *release) redirected() []manifest {
+	return slices.DeleteFunc(slices.Clone(rel.webhooks), func(m manifest) bool { return m.deployed })
+}
+
+// deployedWebhooks omits the CRDs, which are applied first.
+func (rel *release) deployedWebhooks() []manifest {
+	return slices.DeleteFunc(slices.Clone(rel.webhooks), func(m manifest) bool { return !m.deployed || m.isCRD() })
+}
+
 func (t *template) issueCertificate() (err error) {
-	if len(t.webhooks) > 0 {
+	if len(t.redirected()) > 0 {
 		t.cert, t.key, err = certutil.GenerateSelfSignedCertKey("127.0.0.1", nil, []string{"localhost"})
 	}
 	return err
 }
 
-// redirectWebhooks registers the webhooks, and tells the operator where to serve them.
-func (r *run) redirectWebhooks(ctx context.Context, tmp string) error {
-	if len(r.webhooks) == 0 {
+// redirectWebhooks registers the webhooks of the current release, and tells the operator where to serve them.
+func (r *run) redirectWebhooks(ctx context.Context) error {
+	r.webhookPorts = nil
+	if r.current.deployment != nil {
+		r.webhookPorts = slices.Clone(r.current.deployment.webhookPorts)
+	}
+	if len(r.current.redirected()) == 0 {
 		return nil
 	}
-	port := r.WebhookPort
-	if port == 0 {
-		listener, err := server.Listen(ctx, "127.0.0.1:0")
-		if err != nil {
-			return err
-		}
-		port = listener.Addr().(*net.TCPAddr).Port
-		_ = listener.Close()
-	}
-	r.webhookAddress = fmt.Sprint("127.0.0.1:", port)
-	dir := filepath.Join(tmp, "k8s-webhook-server", "serving-certs") // controller-runtime's default
-	r.env = append(r.env, fmt.Sprint("KUBEROW_WEBHOOK_PORT=", port), "KUBEROW_WEBHOOK_CERT_DIR="+dir)
-	err := errors.Join(os.MkdirAll(dir, 0o700),
-		os.WriteFile(filepath.Join(dir, "tls.crt"), r.cert, 0o600),
-		os.WriteFile(filepath.Join(dir, "tls.key"), r.key, 0o600))
+	port, address, err := r.webhookEndpoint(ctx)
 	if err != nil {
 		return err
 	}
-	for _, m := range r.webhooks {
+	r.webhookPorts = append(r.webhookPorts, port)
+	dir := filepath.Join(r.tmp(), "k8s-webhook-server", "serving-certs") // controller-runtime's default
+	r.env = append(r.env, fmt.Sprint("KUBEROW_WEBHOOK_PORT=", port), "KUBEROW_WEBHOOK_CERT_DIR="+dir)
+	err = errors.Join(os.MkdirAll(dir, 0o700),
+		os.WriteFile(filepath.Join(dir, "tls.crt"), r.current.cert, 0o600),
+		os.WriteFile(filepath.Join(dir, "tls.key"), r.current.key, 0o600))
+	if err != nil {
+		return err
+	}
+	for _, m := range r.current.redirected() {
 		m.Unstructured = m.DeepCopy()
 		for _, config := range webhookClients(m.Object) {
 			path, _, _ := unstructured.NestedString(config, "service", "path")
 			delete(config, "service")
-			config["url"] = "https://" + r.webhookAddress + path
-			config["caBundle"] = base64.StdEncoding.EncodeToString(r.cert)
+			config["url"] = "https://" + address + path
+			config["caBundle"] = base64.StdEncoding.EncodeToString(r.current.cert)
 		}
 		if err := m.apply(ctx, r.client); err != nil {
-			return fmt.Errorf("apply %s %s from %s: %w", m.GetKind(), m.GetName(), m.source, err)
+			return m.failed(err)
 		}
 	}
 	return nil
 }
 
-// servesWebhooks reports whether the operator listens, or has no need to.
-func (r *run) servesWebhooks() bool {
-	if r.webhookAddress == "" {
-		return true
+// webhookEndpoint returns the operator's port, and an address of the host that leads there until ctx is done.
+func (r *run) webhookEndpoint(ctx context.Context) (port int, address string, err error) {
+	listener, err := server.Listen(ctx, "127.0.0.1:0")
+	if err != nil {
+		return 0, "", err
 	}
-	conn, err := net.DialTimeout("tcp", r.webhookAddress, pause)
-	return err == nil && conn.Close() == nil
+	port = cmp.Or(r.WebhookPort, listener.Addr().(*net.TCPAddr).Port)
+	if r.placement != inPod {
+		return port, fmt.Sprint("127.0.0.1:", port), listener.Close()
+	}
+	context.AfterFunc(ctx, func() { _ = listener.Close() })
+	go podns.Forward(listener, func() (net.Conn, error) { return r.dialOperator(port) })
+	return port, listener.Addr().String(), nil
 }
 
-// isWebhook reports whether an object of a state is one that redirectWebhooks wrote.
+// dialPod is the run's server.PodDialer. One process stands for all pods of the operator's workload.
+func (r *run) dialPod(pod *corev1.Pod, port int32) (conn net.Conn, standsIn bool, err error) {
+	standsIn = r.deployment.selects(pod) || r.test.deployment.selects(pod) // they differ in an upgrade
+	if standsIn {
+		conn, err = r.dialOperator(int(port))
+	}
+	return conn, standsIn, err
+}
+
+func (r *run) dialOperator(port int) (net.Conn, error) {
+	r.mu.Lock()
+	operator := r.operator
+	r.mu.Unlock()
+	switch {
+	case operator == nil:
+		return nil, errors.New("the operator has not started")
+	case operator.pod != nil:
+		return operator.pod.Dial(port)
+	}
+	return net.DialTimeout("tcp", fmt.Sprint("127.0.0.1:", port), 10*time.Second)
+}
+
+// servesWebhooks reports whether the operator listens, or has no need to.
+func (r *run) servesWebhooks() bool { return r.silentPort() == 0 }
+
+// silentPort returns a port of the webhooks on which the operator does not listen, or 0.
+func (r *run) silentPort() int {
+	for _, port := range r.webhookPorts {
+		conn, err := r.dialOperator(port)
+		if err != nil {
+			return port
+		}
+		_ = conn.Close()
+	}
+	return 0
+}
+
+// isWebhook reports whether an object of a state calls the operator. Its CA differs between tests.
 func (t *template) isWebhook(name string) bool {
 	return slices.ContainsFunc(t.webhooks, func(m manifest) bool { return name == m.resource.Resource+"/"+m.GetName() })
 }

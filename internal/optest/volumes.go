@@ -1,0 +1,89 @@
+package optest
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"kuberow/controllers/kubelet"
+	"kuberow/internal/optest/podns"
+)
+
+// volumes are directories of a run. As in a pod, they outlast a restart of the operator.
+type volumes struct {
+	written   map[string][]kubelet.File // by directory
+	refreshed int64                     // the revision that they reflect
+}
+
+// writeVolumes brings the volumes up to date, and returns where they are to be mounted.
+func (r *run) writeVolumes(mounts []kubelet.Mount) (result []podns.Mount, err error) {
+	if r.written == nil {
+		r.written = map[string][]kubelet.File{}
+	}
+	root := filepath.Join(r.home, "volumes")
+	if r.pod != nil {
+		root = filepath.Join(root, string(r.pod.UID))
+	}
+	for _, m := range mounts {
+		dir := filepath.Join(root, m.Volume)
+		if err := updateFiles(dir, r.written[dir], m.Files); err != nil {
+			return nil, err
+		}
+		r.written[dir] = m.Files
+		source := filepath.Join(dir, filepath.FromSlash(m.SubPath))
+		_, err := os.Stat(source)
+		if errors.Is(err, fs.ErrNotExist) {
+			err = os.MkdirAll(source, 0o755)
+		}
+		if err != nil {
+			return nil, err
+		}
+		result = append(result, podns.Mount{Source: source, Target: m.Path})
+	}
+	return result, nil
+}
+
+// updateFiles replaces each file at once. A mount with a subPath therefore keeps the old one, as it does in a pod.
+func updateFiles(dir string, old, files []kubelet.File) error {
+	for _, f := range old {
+		if slices.ContainsFunc(files, func(other kubelet.File) bool { return other.Path == f.Path }) {
+			continue
+		}
+		_ = os.Remove(filepath.Join(dir, filepath.FromSlash(f.Path))) // unless the operator has
+	}
+	for _, f := range files {
+		same := func(other kubelet.File) bool { return other.Path == f.Path && bytes.Equal(other.Data, f.Data) }
+		if slices.ContainsFunc(old, same) {
+			continue
+		}
+		name := filepath.Join(dir, filepath.FromSlash(f.Path))
+		part := dir + ".part"
+		err := cmp.Or(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(part, f.Data, fs.FileMode(f.Mode)|0o600))
+		if err != nil {
+			return err
+		}
+		if err := os.Rename(part, name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// refreshVolumes follows the ConfigMaps and Secrets. An operator may store its certificate, and wait for the file.
+func (r *run) refreshVolumes(ctx context.Context) error {
+	if r.pod == nil || r.refreshed == r.lastChange {
+		return nil
+	}
+	r.refreshed = r.lastChange
+	config, missing := r.settings(ctx)
+	var err error
+	if missing == nil { // otherwise, a running container keeps its files
+		_, err = r.writeVolumes(config.Mounts)
+	}
+	return err
+}
