@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -216,4 +217,21 @@ func TestPauseImageIsImportedWheneverItIsMissing(t *testing.T) {
 			t.Errorf("error = %v, want %s", err, want)
 		}
 	}
+}
+
+func TestLosingAnImportRaceIsNoError(t *testing.T) {
+	var imported atomic.Bool
+	r := stubEngine(t, func(w http.ResponseWriter, req *http.Request) {
+		switch {
+		case req.Method == http.MethodPost:
+			imported.Store(true)
+			fmt.Fprint(w, `{"errorDetail":{"message":"it already exists"}}`)
+		case strings.HasSuffix(req.URL.Path, "/info") || imported.Load():
+			fmt.Fprint(w, `{"Architecture":"aarch64"}`)
+		default:
+			http.NotFound(w, req)
+		}
+	})
+	_, err := r.ensurePause(t.Context())
+	noError(t, err)
 }

@@ -110,12 +110,18 @@ func ImportProgram(
 	defer layer.Close() // the writer ends when the engine refused
 	answer, err := engine.ImageImport(ctx, image.ImportSource{Source: layer, SourceName: "-"}, name,
 		image.ImportOptions{Changes: changes, Message: "created by kuberow"})
-	if err != nil {
-		return fmt.Errorf("import image %s: %w", name, err)
+	if err == nil {
+		defer answer.Close()
+		err = dockerhost.ReadProgress(answer, func() {})
 	}
-	defer answer.Close()
-	if err := dockerhost.ReadProgress(answer, func() {}); err != nil {
+	if err != nil && !importedMeanwhile(ctx, engine, name) {
 		return fmt.Errorf("import image %s: %w", name, err)
 	}
 	return nil
+}
+
+// importedMeanwhile is for the containerd image store, where one of two simultaneous imports of a name may fail.
+func importedMeanwhile(ctx context.Context, engine *client.Client, name string) bool {
+	found, err := dockerhost.HasImage(ctx, engine, name)
+	return err == nil && found
 }
