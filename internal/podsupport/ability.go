@@ -37,7 +37,7 @@ var Abilities = []Ability{
 var effects = map[Ability]string{
 	Services:          "Services and DNS are unavailable",
 	NetworkPolicy:     "NetworkPolicies are not enforced, and Services do not preserve client addresses",
-	NodeNetwork:       "hostNetwork pods and the engine's host cannot reach node ports",
+	NodeNetwork:       "hostNetwork pods cannot reach node ports, and their probes may fail",
 	MemoryLimits:      "memory limits are not enforced",
 	CPULimits:         "CPU requests and limits are not enforced",
 	Metrics:           "kubectl top and autoscalers get no measurements",

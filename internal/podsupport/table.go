@@ -44,7 +44,10 @@ var table = []row{
 		fields{"PodSpec": "hostNetwork"},
 		except(
 			rule{outcome: Refused, without: HostAccess, pod: usesHostNetwork, message: "cannot apply hostNetwork"},
-			rule{without: NodeNetwork, pod: usesHostNetwork, message: "The pod may not reach Services or other pods"},
+			rule{
+				without: NodeNetwork, pod: usesHostNetwork,
+				message: "The pod may be cut off from Services, other pods and its probes",
+			},
 		),
 		support{},
 	},
