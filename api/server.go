@@ -213,7 +213,7 @@ func (s *Server) SchemaOf(gvk schema.GroupVersionKind) managedfields.TypeConvert
 	return s.rest.SchemaOf(gvk)
 }
 
-// Warm loads what the first write would otherwise wait for. Call it after the server is ready.
+// Warm loads what the first write would otherwise wait for. It can run concurrently with requests.
 func (s *Server) Warm() { s.rest.Warm() }
 
 // SetReady makes /readyz say ok.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync"
 )
 
 // Name identifies an exercise, in the form that class.db stores.
@@ -56,11 +57,12 @@ func NotFound(text string) error {
 		text, strings.Join(usages, ", "))
 }
 
-var safeID = regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,63}$`)
+// safeID is compiled on first use, because that takes milliseconds, which every command would otherwise pay.
+var safeID = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,63}$`) })
 
 // CheckID accepts text that can be a file name, a command's argument and part of a shell prompt.
 func CheckID(id string) error {
-	if !safeID.MatchString(id) {
+	if !safeID().MatchString(id) {
 		return fmt.Errorf("invalid name %q: use up to 64 letters, digits, dots, hyphens and underscores", id)
 	}
 	return nil

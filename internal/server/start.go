@@ -9,6 +9,7 @@ import (
 	"kuberow/internal/datadir"
 	"kuberow/internal/server/imported"
 	"kuberow/internal/server/settings"
+	"kuberow/tables"
 )
 
 // Start starts a cluster and returns when it is ready. ctx bounds only the start; call Stop to shut it down.
@@ -41,6 +42,7 @@ func start(ctx context.Context, config Config, o startOptions) (*Cluster, error)
 
 // assemble is the order of a start. Each step needs the result of the one before, and registers its own cleanup.
 func assemble(ctx context.Context, life *lifecycle, config Config, o startOptions) (*Cluster, error) {
+	life.spawn(func(context.Context) { tables.All() }) // expands the views' files while the database opens
 	p, err := prepare(ctx, life, config, o.moment != nil)
 	if err != nil {
 		return nil, err
@@ -88,6 +90,10 @@ func (c *Cluster) followClockAndFaults(ctx context.Context, mover *clockMover) e
 
 // serveLive serves requests as early as possible, and starts the SQL views and the controllers afterwards.
 func (c *Cluster) serveLive(ctx context.Context, mover *clockMover, hooks hooks) error {
+	if c.config.Stored.Applied == 0 && c.config.Enables("node-fleet") {
+		// A new cluster is ready once its nodes are written. Load what that needs while the views are installed.
+		c.spawn(func(context.Context) { c.api.server.Warm() })
+	}
 	if err := c.bootstrap(ctx); err != nil {
 		return err
 	}

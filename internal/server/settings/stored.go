@@ -105,6 +105,9 @@ func ReadFile(ctx context.Context, path string) (Stored, error) {
 		return Stored{}, err
 	}
 	defer db.Close()
+	if err := loadTablesOnly(ctx, db); err != nil {
+		return Stored{}, err
+	}
 	return Read(ctx, db)
 }
 

@@ -25,7 +25,7 @@ import (
 // and the fields that a path ignores. track.go calls them.
 //
 // The schema of the built-in kinds is one text that takes 115 ms and 15 MB to
-// parse. It is parsed at the first write, or by Warm after the server is ready.
+// parse. It is parsed at the first write, or earlier by Warm.
 
 // Config is what Managers need of the server.
 type Config struct {

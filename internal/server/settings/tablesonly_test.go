@@ -1,0 +1,39 @@
+package settings
+
+import (
+	"context"
+	"testing"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/dbfile"
+	"kuberow/sqlstore/storetest"
+	"kuberow/tables"
+)
+
+func TestLoadTablesOnly(t *testing.T) {
+	ctx := t.Context()
+	store := storetest.Open(t)
+	err := store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error { return tables.Install(ctx, db) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	db := sqlx.MustOpen("sqlite", dbfile.URI(store.Path(), "mode=ro"))
+	defer func() { _ = db.Close() }()
+	if err := loadTablesOnly(ctx, db); err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	err = db.SelectContext(ctx, &names, `SELECT name FROM sqlite_schema WHERE type = 'table' AND name <> 'fault_rule'`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range names {
+		if _, err := db.ExecContext(ctx, "SELECT coalesce(NULL, count(*)) FROM "+name); err != nil {
+			t.Errorf("the table %s was not loaded: %v", name, err)
+		}
+	}
+	if _, err := db.ExecContext(ctx, "SELECT * FROM all_objects"); err == nil {
+		t.Error("the views were loaded")
+	}
+}
