@@ -108,8 +108,15 @@ type findings map[string]finding
 // entries draws the conclusions. namespaces are all that the copy has.
 func (w *writer) entries(namespaces []string) (entries []coverage.Entry) {
 	byKind := w.ledger.findings(w.registry)
-	byName := func(a, b schema.GroupKind) int { return strings.Compare(a.String(), b.String()) }
-	for _, kind := range slices.SortedFunc(maps.Keys(byKind), byName) {
+	// New kinds go last, because history compares arrays by position.
+	place := map[schema.GroupKind]int{}
+	for i, e := range w.known.Entries {
+		place[schema.GroupKind{Group: e.Group, Kind: e.Kind}] = i - len(w.known.Entries)
+	}
+	order := func(a, b schema.GroupKind) int {
+		return cmp.Or(place[a]-place[b], strings.Compare(a.String(), b.String()))
+	}
+	for _, kind := range slices.SortedFunc(maps.Keys(byKind), order) {
 		rows := byKind[kind]
 		plural := w.pluralOf(kind.WithVersion(""))
 		if r := w.registry.ForKind(kind); r != nil {

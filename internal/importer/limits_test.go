@@ -46,6 +46,7 @@ func TestWideObjectsAreNotDecoded(t *testing.T) {
 		"field.json":  head + `"spec":{"containers":` + values + "}}" + emptyConfigMap("a"),
 		"owners.json": listOf("", owned, emptyConfigMap("b")),
 		"flow.yaml":   "--- " + head + `"rows":` + values + "}\n--- " + emptyConfigMap("c"),
+		"keys.yaml":   "rows:\n" + strings.Repeat("- a: b\n", 600_000),
 	}
 	dir := files.dir(t)
 	var before, after runtime.MemStats
@@ -53,7 +54,7 @@ func TestWideObjectsAreNotDecoded(t *testing.T) {
 	imported, log := runImport(t, Options{Files: []string{dir}})
 	runtime.ReadMemStats(&after)
 	contains(t, log, "field.json: Pod wide is too large", "owners.json: Pod wide is too large",
-		"flow.yaml: the object at line 1 is too large")
+		"flow.yaml: the object at line 1 is too large", "keys.yaml: the object at line 1 is too large")
 	expectRows(t, imported, `SELECT name FROM configmaps ORDER BY 1`, "a,b,c")
 	if allocated := (after.TotalAlloc - before.TotalAlloc) >> 20; allocated > 300 {
 		t.Errorf("allocated %d MiB; decoding the containers alone takes over 1,000", allocated)

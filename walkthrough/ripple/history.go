@@ -26,8 +26,13 @@ type Filter struct {
 	Limit    int       // the newest so many; 100 when 0, all when negative
 }
 
+// verbColumn is the verb of the request q. Older releases recorded the objects of an import as created.
+const verbColumn = `CASE WHEN q.agent GLOB '* (inferred)'
+	AND q.revision < (SELECT min(create_revision) FROM kv WHERE key = '/kuberow/import/completed')
+	THEN 'import' ELSE q.verb END AS verb`
+
 const columns = `kv.id, kv.mod_revision AS revision, kv.sub, kv.version, kv.prev_id, kv.key,
-	q.at, q.user, q.agent, q.command, q.verb, q.path, q.cause_revision, q.cause_inferred, q.step,
+	q.at, q.user, q.agent, q.command, ` + verbColumn + `, q.path, q.cause_revision, q.cause_inferred, q.step,
 	coalesce(r.resource || '/' || substr(kv.key, length(r.prefix) + 1), kv.key) AS object,
 	-- an object is written with its kind first; the rest of it need not be read
 	substr(CAST(coalesce(kv.value, p.value) AS TEXT), 1, 80) AS kind,

@@ -30,7 +30,7 @@ func jsonTooLarge(text []byte) bool {
 	return len(text)-bytes.Count(text, []byte(" ")) > MaxObjectSize || bytes.Count(text, []byte("{")) > maxNestedObjects
 }
 
-// yamlTooLarge estimates the number of values from the characters that can begin or separate them.
+// yamlTooLarge estimates the number of keys and values from the characters that can begin or separate them.
 func yamlTooLarge(text []byte) bool {
 	if len(text) <= maxYAMLValues {
 		return false
@@ -42,7 +42,8 @@ func yamlTooLarge(text []byte) bool {
 		for _, separator := range []string{",", "[", "{", "- "} {
 			separators += bytes.Count(line, []byte(separator))
 		}
-		values += max(separators, min(len(line), 1))
+		keys := bytes.Count(line, []byte(":"))
+		values += keys + max(separators, min(len(line), 1))
 	}
 	return values > maxYAMLValues
 }
