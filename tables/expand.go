@@ -262,9 +262,12 @@ func expandCall(call string) (string, error) {
 	name, rest, _ := strings.Cut(call, " ")
 	var args []string
 	if rest = strings.TrimSpace(rest); rest != "" {
-		args = strings.Split(rest, "; ")
+		args = splitArguments(rest)
 	}
 	m, ok := macros[name]
+	if !ok {
+		m, ok = ruleMacros[name]
+	}
 	if !ok || len(args) != m.args {
 		return "", fmt.Errorf("no macro %s with %d arguments", name, len(args))
 	}
@@ -273,4 +276,17 @@ func expandCall(call string) (string, error) {
 		text = strings.ReplaceAll(text, fmt.Sprintf("%%%d", i+1), arg)
 	}
 	return expandMacros(text)
+}
+
+// splitArguments splits at each "; " that is not inside another call.
+func splitArguments(text string) (args []string) {
+	for part := range strings.SplitSeq(text, "; ") {
+		last := len(args) - 1
+		if last >= 0 && strings.Count(args[last], "{{") > strings.Count(args[last], "}}") {
+			args[last] += "; " + part
+		} else {
+			args = append(args, part)
+		}
+	}
+	return args
 }

@@ -1,0 +1,119 @@
+-- Rules for PersistentVolumeClaims.
+--
+-- view: claim_problems
+
+-- volume_obstacles: one row per claim and volume that an administrator has prepared, with why the two do not bind.
+-- It has the claims that are pending, and those that got a provisioned volume.
+CREATE VIEW volume_obstacles AS
+SELECT c.namespace, -- the claim's namespace
+  c.name AS claim, -- the claim's name
+  v.name AS volume, -- the PersistentVolume's name
+  CASE
+    WHEN v.json ->> '$.status.phase' IN ('Released', 'Failed')
+      THEN 'still belongs to a deleted claim (spec.claimRef)'
+    WHEN v.json ->> '$.spec.claimRef.name' <> c.name OR v.json ->> '$.spec.claimRef.namespace' <> c.namespace
+      THEN 'belongs to the claim ' || (v.json ->> '$.spec.claimRef.name')
+    WHEN coalesce(v.json ->> '$.spec.storageClassName', '') <> coalesce(c.json ->> '$.spec.storageClassName', '')
+      THEN printf('has the storage class "%s", and the claim has "%s"',
+        v.json ->> '$.spec.storageClassName', c.json ->> '$.spec.storageClassName')
+    WHEN {{quantity 0; v.json ->> '$.spec.capacity.storage'}}
+        < {{quantity 0; c.json ->> '$.spec.resources.requests.storage'}}
+      THEN printf('has %s, and the claim requests %s',
+        v.json ->> '$.spec.capacity.storage', c.json ->> '$.spec.resources.requests.storage')
+    WHEN EXISTS (SELECT * FROM json_each(c.json, '$.spec.accessModes')
+        WHERE NOT instr(v.json -> '$.spec.accessModes', json_quote(value)))
+      THEN printf('has the access modes %s, and the claim requests %s',
+        v.json -> '$.spec.accessModes', c.json -> '$.spec.accessModes')
+    WHEN v.json ->> '$.spec.volumeMode' <> c.json ->> '$.spec.volumeMode' THEN 'has another volumeMode'
+    WHEN NOT ({{matches v.key; c.json -> '$.spec.selector'}}) THEN 'does not match the claim''s selector'
+  END AS obstacle, -- such as has 1Gi, and the claim requests 5Gi; NULL if they fit
+  v.json ->> '$.status.phase' AS phase, -- the volume's phase, such as Available
+  v.created, -- when the volume was created
+  v.key AS volume_key, -- the volume's key
+  c.key -- the claim's key
+FROM all_objects AS c CROSS JOIN json_each((
+    SELECT json_group_array(key) FROM all_objects
+    WHERE key GLOB '/registry/persistentvolumes/*' AND json NOT GLOB '*pv.kubernetes.io/provisioned-by*')) AS prepared
+  CROSS JOIN all_objects AS v ON v.key = prepared.value
+WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND iif(c.json ->> '$.status.phase' = 'Pending',
+  coalesce(c.json ->> '$.spec.volumeName', v.name) = v.name, c.json GLOB '*/storage-provisioner*');
+
+-- claim_problems: one row per claim that gets no volume or the wrong one, and per pod whose claim is missing.
+CREATE VIEW claim_problems AS
+SELECT * FROM problem_columns
+
+UNION ALL
+SELECT 'missing-claim' AS rule, p.key, 'Pending' AS symptom,
+  printf('The volume %s needs persistentvolumeclaim/%s, which does not exist.', volume, source) AS cause,
+  json_object(workload_key, template || '.' || v.field,
+    printf('/registry/persistentvolumeclaims/%s/%s', p.namespace, source), '$.kind') AS suspects,
+  'kubectl get persistentvolumeclaims' AS command
+FROM unhealthy_pods AS p CROSS JOIN pod_volumes AS v ON v.key = p.key
+WHERE phase = 'Pending' AND v.type = 'persistentVolumeClaim'
+  AND NOT EXISTS (SELECT * FROM live WHERE key = printf('/registry/persistentvolumeclaims/%s/%s', p.namespace, source))
+  AND ({{complete 'PersistentVolumeClaim'; p.namespace}} OR instr(p.json, printf('\"%s\" not found', source)))
+
+UNION ALL
+-- No provisioner will create a volume for the claim, and none of the prepared ones fits.
+SELECT 'no-volume' AS rule, c.key, 'Pending' AS symptom,
+  CASE
+    WHEN c.json ->> '$.spec.volumeName' IS NOT NULL THEN printf(
+      'The claim names persistentvolume/%s, which does not exist or does not fit.', c.json ->> '$.spec.volumeName')
+    WHEN class.value = '' THEN 'No volume fits the claim, and it has no storage class that could create one.'
+    WHEN s.value IS NULL
+      THEN printf('No volume fits the claim, and there is no storageclass/%s to create one.', class.value)
+    ELSE printf('No volume fits the claim, and storageclass/%s does not create volumes.', class.value)
+  END AS cause,
+  json_object(c.key, '$.spec', '/registry/storageclasses/' || class.value || iif(class.value = '', '-', ''), '$.kind')
+    AS suspects,
+  'kubectl get persistentvolumes,storageclasses' AS command
+FROM all_objects AS c CROSS JOIN json_each(json_array(coalesce(c.json ->> '$.spec.storageClassName', ''))) AS class,
+  {{lookup '/registry/storageclasses/' || class.value}} AS s
+WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND c.json ->> '$.status.phase' = 'Pending'
+  AND c.json ->> '$.metadata.deletionTimestamp' IS NULL
+  AND (c.json ->> '$.spec.volumeName' IS NOT NULL OR class.value = ''
+    OR iif(s.value IS NULL, {{complete 'StorageClass.storage.k8s.io'; ''}}, s.value GLOB '*/no-provisioner*'))
+  AND NOT EXISTS (SELECT * FROM volume_obstacles AS o WHERE o.key = c.key AND obstacle IS NULL)
+  AND NOT EXISTS (SELECT * FROM all_objects
+    WHERE key = '/registry/persistentvolumes/' || (c.json ->> '$.spec.volumeName')
+    AND json GLOB '*pv.kubernetes.io/provisioned-by*' AND json ->> '$.spec.claimRef.uid' = c.uid)
+  AND {{complete 'PersistentVolume'; ''}}
+
+UNION ALL
+-- The claim has lost its volume, or has been handed to a provisioner that does not deliver.
+SELECT 'provisioning' AS rule, c.key, c.json ->> '$.status.phase' AS symptom,
+  CASE
+    WHEN c.json ->> '$.status.phase' = 'Lost'
+      THEN printf('persistentvolume/%s no longer exists, or belongs to another claim.', c.json ->> '$.spec.volumeName')
+    WHEN event.value GLOB 'ProvisioningFailed: *'
+      THEN 'The provisioner cannot create a volume: ' || {{rest event.value; ': '}}
+    ELSE printf('No volume has been created. The provisioner %s is likely not installed.',
+      {{upto {{rest event.value; ' '''}}; ''''}})
+  END AS cause,
+  '{}' AS suspects,
+  'kubectl describe persistentvolumeclaim ' || name AS command
+FROM all_objects AS c, json_each(json_array((
+  SELECT reason || ': ' || message FROM object_events
+  WHERE uid = c.uid AND reason IN ('ProvisioningFailed', 'ExternalProvisioning', 'Provisioning')
+  ORDER BY reason = 'ExternalProvisioning', revision DESC))) AS event
+WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND CASE c.json ->> '$.status.phase'
+  WHEN 'Lost' THEN 1
+  WHEN 'Pending' THEN event.value NOT GLOB 'Provisioning: *' AND event.value NOT GLOB '*: storageclass* not found'
+    AND event.value NOT GLOB '*no-provisioner*' AND event.value NOT GLOB '*no volume plugin*'
+    AND {{waited c.created}} > iif(event.value GLOB 'ProvisioningFailed: *', 10, 60)
+END
+
+UNION ALL
+-- A volume was prepared within minutes of a claim, but the claim got a new, empty one. A claim without a
+-- storageClassName gets the default class, which the managed fields show: no client has set that field.
+SELECT 'skipped-volume' AS rule, c.key, 'bound to a new volume' AS symptom,
+  printf('The claim was likely meant for persistentvolume/%s, which %s.', volume, obstacle)
+    || iif(obstacle GLOB '*storage class*', ' A claim without storageClassName gets the default class.', '') AS cause,
+  json_object(c.key, '$.kind') AS suspects,
+  'kubectl get persistentvolumes' AS command
+FROM all_objects AS c CROSS JOIN volume_obstacles AS o ON o.key = c.key
+WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND c.json ->> '$.status.phase' = 'Bound'
+  AND o.phase = 'Available' AND obstacle NOT GLOB '*belongs*'
+  AND {{seconds c.created}} - {{seconds o.created}} BETWEEN -5 AND 600
+  AND (obstacle NOT GLOB '*storage class*'
+    OR (SELECT managed_fields NOT GLOB '*f:storageClassName*' FROM kv WHERE id = c.id));

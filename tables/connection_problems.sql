@@ -1,0 +1,100 @@
+-- Rules for the connections that a workload is configured to open. The database holds no traffic, so it is only likely
+-- that the workload uses them.
+--
+-- view: connection_problems
+
+-- workload_strings: one row per environment variable and argument of a workload that has pods.
+-- It has the values in the spec and in ConfigMaps, and none from Secrets.
+CREATE VIEW workload_strings AS
+SELECT w.namespace, workload,
+  coalesce(iif(list.key = 'env', item.value ->> '$.name', data.key), 'its command')
+    AS variable, -- the variable's name
+  CASE list.key
+    WHEN 'env' THEN coalesce(item.value ->> '$.value', data.value)
+    WHEN 'envFrom' THEN data.value
+    ELSE item.value
+  END AS text, -- the value; NULL if it is unknown
+  iif(data.key IS NULL, w.key, map.value) AS source_key, -- the key of the object that holds the value
+  iif(data.key IS NULL, printf('%s.spec.containers[%d].%s[%d]', template, c.key, list.key, item.key),
+    printf('$.data."%s"', data.key)) AS source_path, -- the value's path in that object
+  template, w.key, w.json
+FROM top_workloads AS w CROSS JOIN json_each(w.json, template || '.spec.containers') AS c
+  CROSS JOIN json_each(c.value) AS list ON list.key IN ('env', 'envFrom', 'command', 'args')
+  CROSS JOIN json_each(list.value) AS item
+  CROSS JOIN json_each(json_array(iif(item.type = 'object', '/registry/configmaps/' || namespace || '/' ||
+    coalesce(item.value ->> '$.configMapRef.name', item.value ->> '$.valueFrom.configMapKeyRef.name'), NULL))) AS map
+  LEFT JOIN json_each((SELECT o.json -> '$.data' FROM all_objects AS o WHERE o.key = map.value)) AS data
+    ON list.key = 'envFrom' OR data.key = item.value ->> '$.valueFrom.configMapKeyRef.key'
+WHERE w.json ->> '$.spec.replicas' IS NOT 0 AND w.json ->> '$.status.completionTime' IS NULL
+  AND printf('%s', w.json ->> '$.status.phase') NOT IN ('Succeeded', 'Failed');
+
+-- workload_connections: one row per address in a workload's settings that has the form of a Service's DNS name.
+-- An address is a URL, or the value of a variable with a name such as DB_HOST.
+CREATE VIEW workload_connections AS
+SELECT namespace, workload, variable,
+  address.value AS address, -- the host, and the port if one is given
+  service.value AS service, -- the Service's name
+  printf('/registry/services/specs/%s/%s', coalesce(nullif({{upto domain.value; '.'}}, ''), namespace), service.value)
+    AS service_key, -- the Service's key, which need not exist
+  CASE
+    WHEN instr(address.value, ':') THEN {{rest address.value; ':'}} + 0
+    WHEN instr(text, 'http://' || address.value) THEN 80
+    WHEN instr(text, 'https://' || address.value) THEN 443
+  END AS port, -- the port; NULL if the address does not say
+  source_key, source_path, template, s.key, s.json
+FROM workload_strings AS s,
+  -- Drop the scheme and the credentials, then keep the characters that a host and a port can have.
+  json_each(json_array({{rest {{rest text; '://'}}; '@'}})) AS tail,
+  json_each(json_array(substr(tail.value, 1,
+    length(tail.value) - length(ltrim(tail.value, 'abcdefghijklmnopqrstuvwxyz0123456789.-:'))))) AS address,
+  json_each(json_array({{upto replace(address.value, ':', '.'); '.'}})) AS service,
+  json_each(json_array(substr({{upto address.value; ':'}}, length(service.value) + 2))) AS domain
+WHERE (instr(text, '://') AND text NOT LIKE '%unix://%' AND text NOT LIKE '%s3://%'
+    OR variable GLOB '*HOST' OR variable GLOB '*Host' OR variable GLOB '*ADDR*' OR variable GLOB '*HOSTNAME')
+  AND service.value GLOB '[a-z]*' AND service.value <> 'localhost' AND address.value NOT GLOB '*:'
+  AND substr(tail.value, length(address.value) + 1) NOT GLOB '[A-Z_$%{]*'
+  AND (domain.value = '' OR {{rest domain.value; '.'}} || '.' GLOB 'svc.*'
+    OR EXISTS (SELECT * FROM live WHERE key = '/registry/namespaces/' || domain.value));
+
+-- connection_problems: one row per workload and Service that it names, but cannot reach.
+CREATE VIEW connection_problems AS
+SELECT * FROM problem_columns
+
+UNION ALL
+-- Settings often name optional Services. A missing one counts if it once existed, or another has nearly its name.
+SELECT 'service-name' AS rule, c.key, 'cannot reach ' || address AS symptom,
+  printf('%s names %s, but there is no such Service.', {{variable}}, address) || coalesce(
+    ' It likely means ' || similar.value || '.', ' The pods likely still need it.') AS cause,
+  json_object(source_key, source_path, service_key, '$.kind') AS suspects,
+  'kubectl get services --all-namespaces' AS command
+FROM workload_connections AS c, json_each(json_array(iif(EXISTS (SELECT * FROM live WHERE key = service_key), 0, (
+  SELECT coalesce(min(iif(l.namespace = c.namespace, l.name, NULL)), min(l.name || '.' || l.namespace))
+  FROM live AS l
+  WHERE l.key GLOB '/registry/services/specs/*' AND (l.name = service
+    OR l.namespace = c.namespace AND (service GLOB l.name || '-*' OR l.name GLOB service || '-*')))))) AS similar
+WHERE similar.value IS NOT 0 AND (similar.value IS NOT NULL OR EXISTS (SELECT * FROM kv WHERE key = service_key))
+  AND c.json -> (template || '.spec.hostAliases') IS NULL
+  AND {{complete 'Service'; {{upto substr(service_key, 26); '/'}}}}
+
+UNION ALL
+-- The Service exists, but the pods cannot resolve its name or use the wrong port.
+SELECT iif(resolver.value, 'dns-policy', 'service-port') AS rule, c.key, 'cannot reach ' || address AS symptom,
+  iif(resolver.value,
+    printf('The pods likely need service/%s, but with %s they use the node''s DNS server, which knows no Services.',
+      service, iif(c.json ->> (template || '.spec.dnsPolicy') = 'Default', 'dnsPolicy Default',
+        'hostNetwork and without dnsPolicy ClusterFirstWithHostNet')),
+    printf('%s likely has the wrong port: it names port %d of service/%s, which has only port %s.', {{variable}},
+      c.port, service, (SELECT group_concat(port, ' and ') FROM service_ports WHERE key = s.key))) AS cause,
+  iif(resolver.value,
+    json_object(source_key, source_path, c.key, template || '.spec.dnsPolicy', c.key, template || '.spec.hostNetwork'),
+    json_object(source_key, source_path, s.key, '$.spec.ports')) AS suspects,
+  printf('kuberow trace %s %s:%d', workload, {{upto address; ':'}}, coalesce(c.port, s.json ->> '$.spec.ports[0].port'))
+    AS command
+FROM workload_connections AS c CROSS JOIN all_objects AS s ON s.key = service_key,
+  json_each(json_array(CASE c.json ->> (template || '.spec.dnsPolicy')
+    WHEN 'Default' THEN 1
+    WHEN 'ClusterFirst' THEN c.json ->> (template || '.spec.hostNetwork')
+  END)) AS resolver
+-- The API server's name also appears as the issuer of tokens.
+WHERE s.key <> '/registry/services/specs/default/kubernetes' AND (resolver.value
+  OR s.json ->> '$.spec.clusterIP' <> 'None' AND c.port NOT IN (SELECT port FROM service_ports WHERE key = s.key));

@@ -1,0 +1,75 @@
+-- Rules for containers that exit, and pods that have been stopped.
+--
+-- view: crash_problems
+
+-- container_crashes: one row per container that has failed and not recovered, with how its last run ended.
+-- A container that has restarted twice has recovered when it has outlived its previous run.
+CREATE VIEW container_crashes AS
+SELECT namespace, pod, container, title,
+  coalesce(reason, status ->> '$.state.terminated.reason', 'restarting') AS state, -- such as CrashLoopBackOff
+  run.value ->> '$.exitCode' AS exit_code, -- the exit code of its last run
+  run.value ->> '$.reason' AS exit_reason, -- such as Error, OOMKilled or StartError
+  run.value ->> '$.message' AS exit_message, -- what the runtime or the program left as its termination message
+  spec, workload_key, c.path, uid, c.key, c.json
+FROM unhealthy_containers AS c,
+  json_each(json_array(coalesce(status -> '$.state.terminated', status -> '$.lastState.terminated'))) AS run
+WHERE run.value IS NOT NULL AND CASE
+  WHEN reason IS NOT NULL THEN reason IN ('CrashLoopBackOff', 'RunContainerError', 'PostStartHookError')
+  WHEN status -> '$.state.terminated' IS NOT NULL THEN exit_code <> 0
+    OR title GLOB 'Container *' AND c.json ->> '$.spec.restartPolicy' = 'Always'
+  ELSE status ->> '$.restartCount' >= 2 AND {{waited status ->> '$.state.running.startedAt'}}
+    <= min(600, 2 + {{seconds run.value ->> '$.finishedAt'}} - {{seconds run.value ->> '$.startedAt'}})
+END;
+
+-- crash_problems: one row per container that keeps exiting, and per pod that its node has stopped.
+CREATE VIEW crash_problems AS
+SELECT * FROM problem_columns
+
+UNION ALL
+-- The rows say how a container ended. Only its log says why, so these causes are never certain.
+SELECT iif(exit_reason = 'OOMKilled', 'out-of-memory', 'crash') AS rule, c.key, state AS symptom,
+  title || CASE
+    WHEN exit_reason = 'OOMKilled' THEN ' ran out of memory and was killed. ' || coalesce(
+      'Its limit of ' || (spec ->> '$.resources.limits.memory') || ' is likely too low.',
+      'It has no limit, so its node is likely short of memory.')
+    WHEN exit_reason IN ('StartError', 'ContainerCannotRun') THEN ' cannot start its command. ' || CASE
+        WHEN exit_message LIKE '%permission denied%' THEN 'The file is likely not executable.'
+        WHEN exit_message LIKE '%exec: %' THEN 'The command is likely misspelled, or not in the image.'
+        ELSE 'Its spec is likely wrong.'
+      END
+      -- The message can quote a variable, or a command in which one was expanded.
+      || iif(spec GLOB '*"secret*' AND (spec GLOB '*$(*' OR exit_message NOT LIKE '%exec: %'), '',
+        coalesce(' The runtime reports: ' || exit_message, ''))
+    WHEN kill.value LIKE '%liveness%' THEN printf(' is restarted because its liveness probe (%s) fails. ',
+        {{handler spec -> '$.livenessProbe'}})
+      || 'The probe is likely wrong, or begins before the program is ready.'
+    WHEN kill.value LIKE '%startup%' THEN printf(' is restarted because its startup probe (%s) fails. ',
+        {{handler spec -> '$.startupProbe'}})
+      || 'The probe is likely wrong, or allows too little time.'
+    WHEN kill.value LIKE '%PostStart%' THEN ' is stopped because its postStart hook fails. The hook is likely wrong.'
+    WHEN exit_code = 0 THEN ' exits with code 0, and the pod restarts it. It likely lacks a command that keeps '
+      || 'running. A task that ends belongs in a Job.'
+    WHEN exit_code = 126 THEN ' exits with code 126, which likely means that a file is not executable.'
+    WHEN exit_code = 127 THEN ' exits with code 127, which likely means that its shell did not find a command.'
+    WHEN exit_code IN (137, 143) THEN printf(' exits with code %d, which likely means that it was killed.', exit_code)
+    ELSE printf(' exits with code %d. Its log likely says why.', exit_code)
+  END AS cause,
+  NULL AS suspects,
+  iif(kill.value IS NOT NULL OR exit_reason IN ('OOMKilled', 'StartError', 'ContainerCannotRun'),
+    'kubectl describe pod ' || pod,
+    printf('kubectl logs %s -c %s', pod, container) || iif(state = 'restarting', ' --previous', '')) AS command
+FROM container_crashes AS c, json_each(json_array((
+  SELECT message FROM object_events
+  WHERE uid = c.uid AND subobject LIKE '%{' || container || '}'
+    AND (reason = 'Killing' AND message LIKE '% failed % probe%' OR reason = 'FailedPostStartHook')
+  ORDER BY revision DESC))) AS kill
+
+UNION ALL
+-- The kubelet has evicted or rejected a pod, or the pod has passed its deadline.
+SELECT 'stopped' AS rule, key, json ->> '$.status.reason' AS symptom,
+  'The pod was stopped, and does not restart. The kubelet reports: '
+    || coalesce(json ->> '$.status.message', json ->> '$.status.reason') AS cause,
+  '{}' AS suspects,
+  'kubectl describe pod ' || pod AS command
+FROM unhealthy_pods
+WHERE phase = 'Failed' AND json ->> '$.status.reason' <> '';

@@ -1,0 +1,34 @@
+-- image_problems: one row per container whose image is not available.
+--
+-- view: image_problems
+
+CREATE VIEW image_problems AS
+SELECT * FROM problem_columns
+
+UNION ALL
+-- The container's status often says only that the kubelet backs off. An Event has the registry's response.
+SELECT 'image-pull' AS rule, c.key, reason AS symptom,
+  printf('%s cannot get the image %s', title, spec ->> '$.image') || CASE
+    WHEN reason = 'InvalidImageName' THEN ', which is not a valid image name.'
+    WHEN reason = 'ErrImageNeverPull' THEN ': it is not on the node, and imagePullPolicy is Never.'
+    WHEN error.value LIKE '%denied%' OR error.value LIKE '%unauthorized%' OR error.value LIKE '%forbidden%'
+      THEN '. The registry denies access, so likely the name is wrong or the pod lacks valid imagePullSecrets.'
+    WHEN error.value LIKE '%not found%' OR error.value LIKE '%manifest unknown%'
+      THEN ': the registry has no image with that name and tag.'
+    WHEN error.value LIKE '%no such host%' THEN ': the name of its registry does not resolve.'
+    ELSE coalesce('. The kubelet reports: ' || error.value, '.')
+  END AS cause,
+  CASE
+    WHEN reason = 'ErrImageNeverPull'
+      THEN json_object(workload_key, c.path || '.image', workload_key, c.path || '.imagePullPolicy')
+    WHEN error.value LIKE '%denied%' OR error.value LIKE '%unauthorized%' OR error.value LIKE '%forbidden%'
+      THEN json_object(workload_key, c.path || '.image', workload_key, template || '.spec.imagePullSecrets')
+    ELSE json_object(workload_key, c.path || '.image')
+  END AS suspects,
+  'kubectl describe pod ' || pod AS command
+FROM unhealthy_containers AS c, json_each(json_array(coalesce((
+  SELECT e.message FROM object_events AS e
+  WHERE e.uid = c.uid AND instr(e.message, printf('Failed to pull image "%s"', spec ->> '$.image'))
+  ORDER BY e.revision DESC), c.message))) AS error
+WHERE reason IN ('ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName', 'ImageInspectError',
+  'RegistryUnavailable', 'SignatureValidationFailed');

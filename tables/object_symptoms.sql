@@ -1,0 +1,99 @@
+-- Views that kuberow diagnose prints around the rows of object_problems.
+--
+-- view: object_symptoms
+
+-- object_symptoms: one row per object that is not working, and other object whose problem would explain that.
+CREATE VIEW object_symptoms AS
+SELECT kind, namespace, name,
+  symptom, -- what is wrong with the object, in a few words
+  source_key, -- the key of the other object; NULL for none
+  seconds, -- how long it has lasted; NULL if the object is affected only if the other one has a problem
+  s.key -- the object's key
+FROM (
+  -- A workload depends on its pods.
+  SELECT w.key, CASE
+      WHEN desired IS NULL THEN 'pods are not working'
+      WHEN ready < desired THEN printf('%d of %d pods are ready', ready, desired)
+      WHEN updated < desired OR w.json ->> '$.status.replicas' > desired THEN 'the rollout cannot finish'
+      ELSE 'pods are not working'
+    END AS symptom, p.key AS source_key, NULL AS seconds
+  FROM workload_readiness AS w CROSS JOIN workload_pods AS own ON own.key = w.key
+    CROSS JOIN unhealthy_pods AS p ON p.key = pod_key
+
+  UNION ALL
+  -- A pod depends on its node and its claims.
+  SELECT p.key, iif(phase = 'Running', 'not ready', phase), source.value,
+    {{waited coalesce(ready.value ->> '$.lastTransitionTime', p.json ->> '$.metadata.creationTimestamp')}}
+  FROM unhealthy_pods AS p
+    LEFT JOIN json_each(p.json, '$.status.conditions') AS ready ON ready.value ->> '$.type' = 'Ready'
+    LEFT JOIN json_each((SELECT json_group_array(key) FROM (
+      SELECT key FROM unready_nodes WHERE key = '/registry/minions/' || p.node AND condition = 'Ready'
+      UNION ALL
+      SELECT printf('/registry/persistentvolumeclaims/%s/%s', p.namespace, source) FROM pod_volumes
+      WHERE key = p.key AND p.node IS NULL AND type IN ('persistentVolumeClaim', 'ephemeral')))) AS source
+  WHERE ready.value ->> '$.status' IS NOT 'True'
+
+  UNION ALL
+  -- A pod's deletion needs its node, and that of a namespace needs that of its objects.
+  SELECT d.key, 'Terminating', source.value, overdue_seconds
+  FROM deleting_objects AS d LEFT JOIN json_each(iif(kind = 'Namespace',
+    (SELECT json_group_array(key) FROM deleting_objects WHERE namespace = d.name),
+    json_array('/registry/minions/' || (d.json ->> '$.spec.nodeName')))) AS source
+
+  UNION ALL
+  SELECT key, 'no ready endpoints', workload_key, NULL FROM service_workloads WHERE workload_key IS NOT NULL
+
+  UNION ALL
+  SELECT key, 'requests fail', service_key, NULL FROM route_backends
+
+  UNION ALL
+  SELECT key, 'cannot reach ' || address, service_key, NULL FROM workload_connections
+
+  UNION ALL
+  SELECT key, 'API requests are denied', printf('/registry/serviceaccounts/%s/%s', namespace,
+    coalesce(json ->> (template || '.spec.serviceAccountName'), 'default')), NULL
+  FROM top_workloads
+
+  UNION ALL
+  SELECT cron.key, 'a Job failed', job.key, NULL
+  FROM live AS cron CROSS JOIN owner AS job ON job.uid = cron.uid
+  WHERE cron.key GLOB '/registry/cronjobs/*'
+) AS s CROSS JOIN all_objects AS o ON o.key = s.key;
+
+-- problem_details: one row per piece of evidence that is too long or too costly to be part of a cause.
+CREATE VIEW problem_details AS
+SELECT 'Nodes' AS topic, -- Nodes, Volumes, Labels or Note
+  'unschedulable' AS rule, -- the rule that it adds to
+  node || ' ' || coalesce(obstacle, 'is ruled out for another reason') AS detail, -- the evidence
+  key -- the key of the failing object
+FROM node_obstacles
+
+UNION ALL
+SELECT 'Volumes', 'no-volume', volume || ' ' || obstacle, key FROM volume_obstacles WHERE obstacle IS NOT NULL
+
+UNION ALL
+-- The workloads that a Service may be meant for: those with its name, or a label that resembles one of its own.
+SELECT 'Labels', 'selector',
+  printf('%s has %s', w.workload, {{pairs w.json -> (w.template || '.metadata.labels')}}), s.key
+FROM service_samples AS s
+  CROSS JOIN top_workloads AS w ON w.key IN {{workloads s.namespace}}
+WHERE instr(w.workload, service) OR instr(service, {{after w.workload; /}}) OR EXISTS (
+  SELECT * FROM json_each(selector) AS wanted, json_each(w.json, w.template || '.metadata.labels') AS has
+  WHERE instr(has.value, wanted.value) OR instr(wanted.value, has.value))
+
+UNION ALL
+SELECT 'Note', rule.value, e.message, pod.key
+FROM live AS pod CROSS JOIN object_events AS e ON e.uid = pod.uid, json_each('["crash", "probe"]') AS rule
+WHERE reason = 'NotSimulated';
+
+-- crash_logs: one row per row of container_crashes whose log is stored, with the end of that log.
+-- A program may print its Secrets, so the pods that use any are left out.
+CREATE VIEW crash_logs AS
+SELECT c.namespace, c.pod, c.container, title,
+  (SELECT CAST(substr(log, -1000) AS TEXT) FROM container_log AS l
+    WHERE pod_uid = coalesce(json ->> '$.metadata.annotations."kubernetes.io/config.hash"', uid) -- of a static pod
+      AND l.container = c.container ORDER BY attempt DESC)
+    AS log, -- its last 1,000 characters; NULL if none is stored
+  key
+FROM container_crashes AS c
+WHERE json -> '$.spec' NOT GLOB '*"secret*';

@@ -1,0 +1,55 @@
+package tables
+
+// ruleMacros serve the rules of object_problems. They are expanded like the other macros.
+var ruleMacros = map[string]macro{
+	// {{waited TIMESTAMP}}: the seconds from then until the cluster was last observed.
+	"waited": {1, "((SELECT now FROM observed_clock) - {{seconds %1}})"},
+
+	// {{complete KIND; NAMESPACE}}: like known, but it expands known_scopes once instead of three times.
+	"complete": {2, `EXISTS (SELECT * FROM json_each(json_array('*', %1 || '/*', %1 || '/' || %2)) AS s_
+    WHERE s_.value IN known_scopes)`},
+
+	// {{healthy POD}}: whether the pod's text shows that it runs, with no false condition and no restart. This takes a
+	// fraction of the time that parsing the JSON would. It may be 0 for a healthy pod.
+	"healthy": {1, `(%1 NOT GLOB '*False*' AND %1 GLOB '*Running","conditions*' AND %1 NOT GLOB '*State":{"terminated*')`},
+
+	// {{ready POD}}: whether the pod's Ready condition is true.
+	"ready": {1, `EXISTS (SELECT * FROM json_each(%1, '$.status.conditions') AS c_
+    WHERE c_.value ->> '$.type' = 'Ready' AND c_.value ->> '$.status' = 'True')`},
+
+	// {{lookup KEY}}: a table of one row, whose value is the object as JSON: NULL if there is none, and {} if it is
+	// unreadable. For a LEFT JOIN of all_objects, SQLite would first copy all of them.
+	"lookup": {1, "json_each(json_array((SELECT coalesce(o_.json, '{}') FROM all_objects AS o_ WHERE o_.key = %1)))"},
+
+	// {{workloads NAMESPACE}}: the keys of the namespace's workloads and pods.
+	"workloads": {1, `(SELECT l_.key FROM json_each('["deployments", "statefulsets", "daemonsets", "replicasets",
+      "controllers", "jobs", "cronjobs", "pods"]') AS r_ CROSS JOIN live AS l_
+    WHERE l_.key BETWEEN printf('/registry/%s/%s/', r_.value, %1) AND printf('/registry/%s/%s0', r_.value, %1))`},
+
+	// {{rest TEXT; MARK}}: what follows the first mark, or the whole text if it has none.
+	"rest": {2, "substr(%1, coalesce(nullif(instr(%1, %2), 0) + length(%2), 1))"},
+
+	// {{upto TEXT; MARK}}: what precedes the first mark, or the whole text if it has none.
+	"upto": {2, "substr(%1, 1, instr(%1 || %2, %2) - 1)"},
+
+	// {{pairs OBJECT}}: labels as app=web, tier=front.
+	"pairs": {1, "(SELECT group_concat(key || '=' || value, ', ') FROM json_each(%1))"},
+
+	// {{selects LABELS; WORKLOAD; TEMPLATE}}: whether the pod template at that path has all of the labels.
+	"selects": {3, `NOT EXISTS (SELECT key, value FROM json_each(%1)
+      EXCEPT SELECT key, value FROM json_each(%2, %3 || '.metadata.labels'))`},
+
+	// {{probeport PROBE}}: the number or name of the port that a probe connects to; NULL for a command.
+	"probeport": {1, "coalesce(%1 ->> '$.httpGet.port', %1 ->> '$.tcpSocket.port', %1 ->> '$.grpc.port')"},
+
+	// {{handler PROBE}}: what a probe does, such as GET /healthz on port 80.
+	"handler": {1, `coalesce(printf('%s', 'GET ' || (%1 ->> '$.httpGet.path') || ' on ') || 'port ' || {{probeport %1}},
+          'a command')`},
+
+	// {{readable RESOURCE; AMOUNT}}: an amount of pod_requests as a quantity, such as 250m or 64Mi.
+	"readable": {2, `CASE WHEN %1 = 'cpu' THEN iif(%2 % 1000, %2 || 'm', %2 / 1000)
+        WHEN %2 >= 1 << 20 THEN (%2 >> 20) || 'Mi' ELSE %2 END`},
+
+	// {{variable}}: where a row of workload_connections was found, as the subject of a sentence.
+	"variable": {0, "iif(variable = 'its command', 'Its command', 'The variable ' || variable)"},
+}

@@ -1,0 +1,52 @@
+-- scaling_problems: one row per autoscaler that cannot scale, and per disruption budget that blocks or covers nothing.
+--
+-- view: scaling_problems
+
+CREATE VIEW scaling_problems AS
+SELECT * FROM problem_columns
+
+UNION ALL
+-- New pods have no metrics for a minute or two.
+SELECT 'autoscaler' AS rule, c.key, 'cannot scale' AS symptom,
+  CASE
+    WHEN reason = 'FailedGetScale' AND message LIKE '%not found%' THEN printf('Its target, %s/%s, does not exist.',
+      lower(target.value ->> '$.kind'), target.value ->> '$.name')
+    WHEN message LIKE '%missing request for%' THEN printf('It measures usage as a percentage of the request, but a '
+      || 'container of %s/%s has no %s request.', lower(target.value ->> '$.kind'), target.value ->> '$.name',
+      {{upto {{rest message; 'missing request for '}}; ' '}})
+    WHEN message LIKE '%could not find the requested resource%' OR message LIKE '%unable to handle the request%'
+      THEN 'It gets no metrics. The metrics server is likely not installed or not running.'
+    ELSE 'Its controller reports: ' || message
+  END AS cause,
+  iif(reason = 'FailedGetScale' OR message LIKE '%missing request for%', json_object(c.key, '$.spec',
+    printf('/registry/%ss/%s/%s', lower(target.value ->> '$.kind'), c.namespace, target.value ->> '$.name'),
+    '$.spec.template.spec.containers[0].resources'), '{}') AS suspects,
+  'kubectl describe hpa ' || c.name AS command
+FROM all_objects AS o CROSS JOIN object_conditions AS c ON c.key = o.key,
+  json_each(json_array(o.json -> '$.spec.scaleTargetRef')) AS target
+WHERE o.key GLOB '/registry/horizontalpodautoscalers/*' AND c.type IN ('AbleToScale', 'ScalingActive')
+  AND status = 'False' AND reason <> 'ScalingDisabled'
+  AND {{waited changed}} > iif(reason = 'FailedGetScale' OR message LIKE '%missing request for%', 0, 180)
+
+UNION ALL
+-- A budget that needs every pod is a problem only when a node is being drained.
+SELECT 'budget' AS rule, b.key, 'blocks the drain of a node' AS symptom,
+  printf('It requires %d of %d pods to stay ready, so none can be evicted from the cordoned node/%s.',
+    b.json ->> '$.status.desiredHealthy', b.json ->> '$.status.expectedPods', cordoned.value) AS cause,
+  '{}' AS suspects,
+  'kubectl describe pdb ' || name AS command
+FROM all_objects AS b, json_each(json_array((
+  SELECT min(n.name) FROM selector_matches AS m
+    CROSS JOIN field AS f ON f.key = pod_key AND f.name = 'spec.nodeName'
+    CROSS JOIN all_objects AS n ON n.key = '/registry/minions/' || f.value
+  WHERE m.key = b.key AND n.json ->> '$.spec.unschedulable'))) AS cordoned
+WHERE b.key GLOB '/registry/poddisruptionbudgets/*' AND cordoned.value IS NOT NULL
+  AND b.json ->> '$.status.desiredHealthy' >= b.json ->> '$.status.expectedPods'
+
+UNION ALL
+SELECT 'selects-nothing' AS rule, key, 'protects no pods' AS symptom,
+  printf('It selects pods with %s, and no pod or workload has such labels.', {{selector selector}}) AS cause,
+  json_object(key, '$.' || field) AS suspects,
+  'kubectl get pods --show-labels' AS command
+FROM unused_selectors
+WHERE kind = 'PodDisruptionBudget';

@@ -1,0 +1,114 @@
+-- Rules for workloads whose controllers cannot create or replace pods: quotas, admission and deadlines.
+--
+-- view: workload_problems
+
+-- workload_readiness: one row per Deployment, StatefulSet or other workload, with how many pods it has and needs.
+CREATE VIEW workload_readiness AS
+SELECT namespace, workload,
+  CASE
+    WHEN key GLOB '/registry/daemonsets/*' THEN coalesce(json ->> '$.status.desiredNumberScheduled', 0)
+    ELSE json ->> '$.spec.replicas'
+  END AS desired, -- the pods that it needs; NULL for a Job or CronJob
+  coalesce(json ->> '$.status.readyReplicas', json ->> '$.status.numberReady', 0) AS ready, -- the pods that are ready
+  coalesce(json ->> '$.status.updatedReplicas', json ->> '$.status.updatedNumberScheduled',
+    iif(key GLOB '/registry/[ds]*', 0, json ->> '$.status.replicas'), 0) AS updated, -- those of its current template
+  template, uid, key, json
+FROM top_workloads
+WHERE key NOT GLOB '/registry/pods/*';
+
+-- workload_problems: one row per workload whose pods are rejected or not created.
+CREATE VIEW workload_problems AS
+SELECT * FROM problem_columns
+
+UNION ALL
+-- A Deployment has a condition while its pods are rejected. The other workloads have only an Event.
+SELECT 'admission' AS rule, w.key, coalesce(ready || ' of ' || desired || ' pods are ready', 'no pods') AS symptom,
+  CASE
+    WHEN error.value GLOB '*serviceaccount * not found' THEN printf(
+      'The pods need serviceaccount/%s, which does not exist.', w.json ->> (template || '.spec.serviceAccountName'))
+    WHEN error.value GLOB 'exceeded quota: *' THEN printf(
+      'resourcequota/%s has no room for another pod. The pod needs %s, and the limit is %s.', quota.value,
+      {{upto {{rest error.value; 'requested: '}}; ', used'}}, {{rest error.value; 'limited: '}})
+    WHEN error.value GLOB 'failed quota: *' THEN printf('resourcequota/%s rejects the pods, which must specify %s.',
+      quota.value, {{rest error.value; 'must specify '}})
+    WHEN error.value GLOB 'violates PodSecurity *' THEN printf(
+      'The pods violate the Pod Security level that namespace/%s enforces, %s', namespace, {{rest error.value; 'y '}})
+    WHEN error.value GLOB '*equal to * limit*' THEN printf(
+      'A LimitRange gives the pods a default limit below their request: %s', {{rest error.value; 'value: '}})
+    WHEN error.value GLOB '*imum * usage per *' OR error.value GLOB '*limit to request ratio*'
+      THEN 'A LimitRange rejects the pods: ' || error.value
+    ELSE 'The API server rejects the pods: ' || error.value
+  END AS cause,
+  -- The controller retries after a delay, so a write that is newer than the error may be the repair.
+  json_set(CASE
+    WHEN error.value GLOB '*serviceaccount * not found' THEN json_object(w.key, template || '.spec.serviceAccountName',
+      printf('/registry/serviceaccounts/%s/%s', namespace, w.json ->> (template || '.spec.serviceAccountName')),
+      '$.kind')
+    WHEN error.value GLOB '* quota: *' THEN json_object(w.key, '$.spec.replicas', w.key, template || '.spec.containers',
+      printf('/registry/resourcequotas/%s/%s', namespace, quota.value), '$.spec')
+    WHEN error.value GLOB 'violates PodSecurity *' THEN json_object(w.key, template || '.spec',
+      '/registry/namespaces/' || namespace, '$.metadata.labels."pod-security.kubernetes.io/enforce"')
+    WHEN error.value GLOB '* limit*' OR error.value GLOB '*imum * usage per *'
+      THEN json_object(w.key, template || '.spec.containers', '/registry/limitranges/' || namespace || '/', '$.spec')
+    WHEN error.value GLOB 'no PriorityClass *' THEN json_object(w.key, template || '.spec.priorityClassName')
+    ELSE '{}'
+  END, '$.until', rejection.value ->> '$[1]') AS suspects,
+  CASE
+    WHEN error.value GLOB '* quota: *' THEN 'kubectl describe resourcequota ' || quota.value
+    ELSE 'kubectl events --types=Warning'
+  END AS command
+FROM workload_readiness AS w,
+  json_each(json_array(json(iif(workload GLOB 'deployment/*' OR workload GLOB 'replica*',
+    (SELECT json_array(value ->> '$.message', (SELECT max(mod_revision) FROM kv WHERE key = w.key))
+      FROM json_each(w.json, '$.status.conditions')
+      WHERE value ->> '$.type' = 'ReplicaFailure' AND value ->> '$.reason' = 'FailedCreate'),
+    (SELECT iif(reason = 'FailedCreate', json_array(message, revision), NULL) FROM object_events
+      WHERE uid = w.uid AND reason IN ('FailedCreate', 'SuccessfulCreate')
+        AND coalesce(updated < desired, w.json ->> '$.status.completionTime' IS NULL)
+      ORDER BY last_seen DESC, revision DESC))))) AS rejection,
+  json_each(json_array({{rest {{rest rejection.value ->> '$[0]'; 'is forbidden: '}}; 'is invalid: '}})) AS error,
+  json_each(json_array({{upto replace({{rest error.value; 'quota: '}}, ':', ','); ','}})) AS quota
+-- A new namespace has no service account for a moment, and a quota has not been counted yet.
+WHERE rejection.value IS NOT NULL AND error.value NOT GLOB '*serviceaccount "default" not found'
+  AND error.value NOT GLOB 'status unknown for quota*'
+
+UNION ALL
+-- A controller records the generation of each spec that it has acted on.
+SELECT 'not-reconciled' AS rule, w.key, printf('%d of %d pods are ready', ready, desired) AS symptom,
+  'No controller has acted on its last change. The controller manager is likely not running.' AS cause,
+  '{}' AS suspects,
+  'kubectl get pods -n kube-system' AS command
+FROM workload_readiness AS w
+WHERE desired IS NOT NULL AND json ->> '$.metadata.generation' > coalesce(json ->> '$.status.observedGeneration', 0)
+  AND (SELECT now FROM observed_clock) - (SELECT at / 1e9 FROM request
+    WHERE revision = (SELECT max(mod_revision) FROM kv WHERE key = w.key)) > 30
+
+UNION ALL
+-- A StatefulSet does not continue a rollout while a pod is not ready, even if the new template would repair it.
+SELECT 'stuck-rollout' AS rule, p.key, 'outdated' AS symptom,
+  printf('statefulset/%s has a new template, but likely waits for this pod to become ready. ', s.name)
+    || 'Delete the pod to have it replaced.' AS cause,
+  '{}' AS suspects,
+  'kubectl describe statefulset ' || s.name AS command
+FROM unhealthy_pods AS p CROSS JOIN all_objects AS s ON s.key = workload_key
+WHERE s.resource = 'statefulsets' AND s.json ->> '$.spec.updateStrategy.type' = 'RollingUpdate'
+  AND p.json ->> '$.metadata.labels.controller-revision-hash' <> s.json ->> '$.status.updateRevision'
+  AND p.json ->> '$.status.containerStatuses[0].ready' IS NOT 1
+  AND {{waited p.json ->> '$.metadata.creationTimestamp'}} > 60
+
+UNION ALL
+-- If a failed Job still has pods, crash_problems explains them.
+SELECT 'job-failed' AS rule, o.key, 'Failed' AS symptom,
+  CASE c.value ->> '$.reason'
+    WHEN 'DeadlineExceeded' THEN printf('The Job did not finish within its activeDeadlineSeconds of %d.',
+      o.json ->> '$.spec.activeDeadlineSeconds')
+    WHEN 'BackoffLimitExceeded' THEN printf('The Job failed more often than its backoffLimit of %d allows. '
+      || 'Its pods have been deleted; restartPolicy: Never would keep them.', o.json ->> '$.spec.backoffLimit')
+    ELSE 'The Job has failed: ' || (c.value ->> '$.message')
+  END AS cause,
+  '{}' AS suspects,
+  'kubectl describe job ' || name AS command
+FROM unfinished_jobs AS j CROSS JOIN all_objects AS o USING (key), json_each(o.json, '$.status.conditions') AS c
+WHERE c.value ->> '$.type' = 'Failed' AND c.value ->> '$.status' = 'True' AND (
+  c.value ->> '$.reason' <> 'BackoffLimitExceeded'
+  OR NOT EXISTS (SELECT * FROM owner WHERE uid = j.uid) AND {{complete 'Pod'; namespace}});
