@@ -2,7 +2,6 @@ package page
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,16 +11,8 @@ import (
 
 	"kuberow/internal/base/dbfile"
 	"kuberow/internal/datadir"
-	"kuberow/sqlstore"
 	"kuberow/tables"
 )
-
-// withoutHistory are the tables that are updated in place. A query for the past must not show their current rows.
-// The table setting stays, because views read from it whether the cluster was imported.
-var withoutHistory = []string{
-	"volume_file", "container_log", "proposal", "controller", "client_compaction",
-	"raft_state", "raft_member", "raft_progress", "raft_overwritten", "raft_lab", "api_request", "fault_rule",
-}
 
 // queryAt calls query with a read-only, temporary copy of the database as it was at a revision.
 func (p *Page) queryAt(ctx context.Context, revision int64, query func(*sqlx.DB) error) error {
@@ -48,8 +39,8 @@ func (p *Page) queryAt(ctx context.Context, revision int64, query func(*sqlx.DB)
 	return err
 }
 
-// copyAt writes a fork, and adds the history before the revision, which a fork leaves out.
-func (p *Page) copyAt(ctx context.Context, revision int64, path string) (err error) {
+// copyAt writes the copy, with the views of the custom resources that existed then.
+func (p *Page) copyAt(ctx context.Context, revision int64, path string) error {
 	crds, err := p.living(ctx, crdPrefix, revision)
 	if err != nil {
 		return err
@@ -60,35 +51,5 @@ func (p *Page) copyAt(ctx context.Context, revision int64, path string) (err err
 			custom = append(custom, d)
 		}
 	}
-	if err := sqlstore.Fork(ctx, p.store.Path(), path, revision, datadir.FieldsOf); err != nil {
-		return err
-	}
-	db, err := sqlx.Open("sqlite", dbfile.URI(path, "mode=rw&_pragma=synchronous(off)"))
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, db.Close()) }()
-	script := copyHistory + "DROP TABLE " + strings.Join(withoutHistory, "; DROP TABLE ")
-	if _, err := db.ExecContext(ctx, script, dbfile.URI(p.store.Path(), "mode=ro")); err != nil {
-		return fmt.Errorf("copy the history up to revision %d: %w", revision, err)
-	}
-	if err := tables.Install(ctx, db); err != nil {
-		return err
-	}
-	_, err = tables.InstallCustom(ctx, db, custom)
-	return err
+	return datadir.CopyAt(ctx, p.store.Path(), path, revision, custom)
 }
-
-const copyHistory = `
-	ATTACH ? AS source;
-	BEGIN;
-	INSERT OR IGNORE INTO main.kv
-		SELECT * FROM source.kv WHERE mod_revision <= (SELECT current_revision FROM main.store);
-	INSERT OR IGNORE INTO main.request
-		SELECT * FROM source.request WHERE revision <= (SELECT current_revision FROM main.store);
-	INSERT INTO main.raft_log SELECT * FROM source.raft_log WHERE idx <= (SELECT max(id) FROM main.request);
-	UPDATE main.store SET (cluster_id, forked_from, compact_revision) =
-		(SELECT cluster_id, forked_from, compact_revision FROM source.store);
-	INSERT INTO main.clock_pin SELECT at / 1000000000 FROM main.request ORDER BY revision DESC LIMIT 1;
-	COMMIT;
-	DETACH source;`
