@@ -227,7 +227,7 @@ func printed(out string) (lines []string) {
 var (
 	// failure matches the start of an error from kuberow or kubectl, of a failed exec, and of a failed trace's verdict.
 	failure = regexp.MustCompile(`(?m)^(kuberow: |error: |Error from server|The \w+ "[^"]*" is invalid: |` +
-		`command terminated with exit code |Likely cause: )`)
+		`command terminated with exit code |Likely cause: |  Cause   )`)
 	// proposalDone matches an accepted SQL write. A rejected one has the same columns and exit status.
 	proposalDone = regexp.MustCompile(`│ done +│`)
 )

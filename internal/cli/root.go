@@ -112,7 +112,7 @@ func statusOf(err error, stderr io.Writer) int {
 var groups = []struct{ title, commands string }{
 	{"Getting started:", "serve"},
 	{"Using and learning Kubernetes:", "down drill install kubectl lesson sql ssh url"},
-	{"Inspecting history and traffic:", "at diff history ripple trace watch why wire"},
+	{"Inspecting history and traffic:", "at diagnose diff history ripple trace watch why wire"},
 	{"Simulation and maintenance:", "clock compact controllers fail"},
 	{"Backup and export:", "check export fork import snapshot"},
 	{"More machines and high availability:", "cluster member node raft"},

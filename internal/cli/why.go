@@ -30,7 +30,11 @@ func why() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return ripple.PrintWhy(chain, screen.Of(c.OutOrStdout()).Width, c.OutOrStdout())
+			if err := ripple.PrintWhy(chain, screen.Of(c.OutOrStdout()).Width, c.OutOrStdout()); err != nil {
+				return err
+			}
+			suggestDiagnosis(c, db, key, objectOf(args), namespace)
+			return nil
 		}),
 	}
 	dataDir(c, &dir)

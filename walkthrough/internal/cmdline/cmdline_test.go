@@ -58,6 +58,7 @@ func TestConfine(t *testing.T) {
 		"kubectl cp web:/tmp/a a":                             true,
 		"kubectl get pods --kubeconfig .kuberow/2/kubeconfig": true,
 		"kuberow at -5m -- kubectl get pods":                  true,
+		"kuberow diagnose deploy/web -o json":                 true,
 		"kuberow trace pod/a web:80":                          true,
 		`sqlite3 -box .kuberow/cluster.db "DELETE FROM pods"`: true,
 

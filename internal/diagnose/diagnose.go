@@ -1,0 +1,133 @@
+// Package diagnose explains what is failing in a cluster. The rules are the SQL views behind object_problems, in
+// package tables. This package only reads their rows (rows.go), groups them by cause (group.go), describes the write
+// that introduced each one (since.go) and prints the result (print.go).
+package diagnose
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jmoiron/sqlx"
+)
+
+// Report is the result of a diagnosis.
+type Report struct {
+	Revision  int64     `json:"revision"`
+	Findings  []Finding `json:"findings"`
+	Waiting   []Symptom `json:"waiting"`   // objects that are starting or being deleted, with no known problem
+	Unchecked []string  `json:"unchecked"` // what the database cannot tell
+}
+
+// Finding is one cause with everything that it breaks.
+type Finding struct {
+	Symptom           // the failing object; for a pod, its workload
+	Rule    string    `json:"rule"`
+	Cause   string    `json:"cause"`
+	Certain bool      `json:"certain"`
+	Details []Detail  `json:"details,omitempty"`
+	Since   *Write    `json:"since,omitempty"` // nil if the history does not show it
+	Command string    `json:"command"`
+	Affects []Symptom `json:"affects,omitempty"`
+}
+
+// Symptom is an object and what is wrong with it.
+type Symptom struct {
+	Kind      string `json:"kind"`
+	Namespace string `json:"namespace,omitempty"`
+	Name      string `json:"name"`
+	Symptom   string `json:"symptom"`
+	Key       string `json:"-"`
+}
+
+// Object returns the name that kubectl takes, such as deployment/web.
+func (s Symptom) Object() string { return strings.ToLower(s.Kind) + "/" + s.Name }
+
+// Detail is evidence for a cause, such as why each node was ruled out.
+type Detail struct {
+	Topic string   `json:"topic"`
+	Lines []string `json:"lines"`
+}
+
+// Options select what to diagnose. The zero value is the whole cluster.
+type Options struct {
+	Key       string // one object, and what it depends on
+	Namespace string // only the findings that affect this namespace; ignored with Key
+	Logs      bool   // quote the logs of containers that crash
+
+	onlyDependencies bool // do not search the cluster for what the object breaks
+}
+
+// HasRules reports whether a database has the views. One that an earlier release served last does not.
+func HasRules(ctx context.Context, db sqlx.QueryerContext) (has bool, err error) {
+	err = sqlx.GetContext(ctx, db, &has,
+		`SELECT count(*) FROM sqlite_schema WHERE type = 'view' AND name = 'problem_origins'`)
+	return has, err
+}
+
+// Run diagnoses the state of a database at one instant.
+func Run(ctx context.Context, db *sqlx.DB, o Options) (*Report, error) {
+	tx, err := db.BeginTxx(ctx, &sql.TxOptions{ReadOnly: true})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = tx.Rollback() }()
+	r := &reader{tx: tx, logs: o.Logs, statements: map[string]*sqlx.Stmt{}}
+	report, err := r.report(ctx, o)
+	if err != nil {
+		return nil, fmt.Errorf("diagnose: %w", err)
+	}
+	return report, nil
+}
+
+// IsFailing reports whether an object has a problem, or depends on an object that has one.
+func IsFailing(ctx context.Context, db *sqlx.DB, key string) (bool, error) {
+	report, err := Run(ctx, db, Options{Key: key, onlyDependencies: true})
+	return err == nil && len(report.Findings) > 0, err
+}
+
+func (r *reader) report(ctx context.Context, o Options) (*Report, error) {
+	report := &Report{Findings: []Finding{}}
+	if err := r.tx.GetContext(ctx, &report.Revision, `SELECT current_revision FROM store`); err != nil {
+		return nil, err
+	}
+	rows, err := r.read(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	groups, waiting, err := r.group(ctx, rows)
+	if err != nil {
+		return nil, err
+	}
+	inScope := func(s Symptom) bool { return o.Namespace == "" || s.Namespace == o.Namespace }
+	if o.Key != "" {
+		inScope = func(s Symptom) bool { return rows.relevant[s.Key] }
+	}
+	for _, g := range groups {
+		isCulprit := o.Key != "" && g.suspects(o.Key)
+		if !isCulprit && !slices.ContainsFunc(g.symptoms, inScope) {
+			continue
+		}
+		finding, err := r.finding(ctx, g)
+		if err != nil {
+			return nil, err
+		}
+		report.Findings = append(report.Findings, finding)
+	}
+	report.Waiting = slices.DeleteFunc(waiting, func(s Symptom) bool { return !inScope(s) })
+	report.Unchecked, err = r.unchecked(ctx, o, rows.namespace)
+	return report, err
+}
+
+func (r *reader) finding(ctx context.Context, g *group) (f Finding, err error) {
+	p := g.first
+	f = Finding{Symptom: g.symptoms[0], Rule: p.Rule, Cause: p.Cause, Certain: p.Certain, Command: p.Command}
+	f.Affects = g.symptoms[1:]
+	if f.Since, err = r.since(ctx, p); err != nil {
+		return f, err
+	}
+	f.Details, err = r.details(ctx, p)
+	return f, err
+}

@@ -1,0 +1,110 @@
+package diagnose
+
+import (
+	"encoding/json"
+	"flag"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"kuberow/internal/base/screen"
+)
+
+var update = flag.Bool("update", false, "write the reports in testdata")
+
+// Each archive has objects, then optionally SQL to run on them, and last the report.
+func TestCases(t *testing.T) {
+	files, err := filepath.Glob("testdata/*.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var rules []string
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) { rules = append(rules, checkCase(t, file)...) })
+	}
+	if strings.Contains(flag.Lookup("test.run").Value.String(), "/") { // only some archives have run
+		return
+	}
+	for _, rule := range ruleNames(t) {
+		if !slices.Contains(rules, rule) {
+			t.Errorf("the rule %s finds nothing in testdata", rule)
+		}
+	}
+}
+
+func ruleNames(t *testing.T) (names []string) {
+	var views []string
+	if err := openStore(t).Select(&views, `SELECT sql FROM sqlite_schema WHERE name GLOB '*_problems'`); err != nil {
+		t.Fatal(err)
+	}
+	for _, match := range regexp.MustCompile(`'([a-z-]+)'\)? AS rule`).FindAllStringSubmatch(strings.Join(views, ""), -1) {
+		names = append(names, match[1])
+	}
+	return names
+}
+
+// checkCase returns the rules that found something.
+func checkCase(t *testing.T, file string) (rules []string) {
+	archive, err := txtar.ParseFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := openStore(t)
+	s.load(toJSON(t, string(archive.Files[0].Data)))
+	if len(archive.Files) > 2 {
+		s.MustExec(string(archive.Files[1].Data))
+	}
+	report := s.run(Options{Logs: true})
+	got := report.Text(screen.Screen{Width: 120})
+	want := &archive.Files[len(archive.Files)-1]
+	if *update {
+		want.Data = []byte(got)
+		if err := os.WriteFile(file, txtar.Format(archive), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if diff := cmp.Diff(string(want.Data), got); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+	if encoded, err := json.Marshal(report); err != nil || secretValue.Match(encoded) {
+		t.Errorf("the report has a Secret's value (%v): %s", err, encoded)
+	}
+	compareSQLites(s)
+	if err := s.Select(&rules, "SELECT rule FROM object_problems"); err != nil {
+		t.Fatal(err)
+	}
+	return rules
+}
+
+// secretValue matches the value that Secrets have in testdata, as text and in base64.
+var secretValue = regexp.MustCompile(`hunter2|aHVudGVy`)
+
+func compareSQLites(s *store) {
+	const query = `SELECT * FROM (
+		SELECT printf('%s %s %s %s %s %s', key, symptom, cause, command, revision, changed_field) FROM problem_origins
+		UNION ALL SELECT printf('%s %s %s %s', key, symptom, source_key, seconds) FROM (SELECT * FROM object_symptoms))
+		ORDER BY 1`
+	var rows []string
+	if err := s.Select(&rows, query); err != nil {
+		s.t.Fatal(err)
+	}
+	for _, program := range otherSQLites() {
+		if diff := cmp.Diff(strings.Join(rows, "\n"), strings.TrimSuffix(s.queryWith(program, query), "\n")); diff != "" {
+			s.t.Errorf("%s returns other rows:\n%s", program, diff)
+		}
+	}
+}
+
+func TestTextHasNoControlCharacters(t *testing.T) {
+	failing := Symptom{Kind: "Pod", Name: "a\x1b[2J", Symptom: "\x1b[1m"}
+	report := Report{Findings: []Finding{{Symptom: failing, Cause: "one\ntwo\x07", Command: "\x1b"}}}
+	if text := report.Text(screen.Screen{}); strings.ContainsAny(text, "\x1b\x07") || !strings.Contains(text, "one two") {
+		t.Errorf("got %q", text)
+	}
+}

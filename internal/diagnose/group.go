@@ -1,0 +1,159 @@
+package diagnose
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// overdueSeconds is how long an object may start or be deleted before that is a finding, even without a cause.
+const overdueSeconds = 600
+
+// A group is the problems that have one cause.
+type group struct {
+	first    problem
+	members  []Symptom
+	symptoms []Symptom // the headline, the members, and then what depends on them
+}
+
+// suspects reports whether the cause involves an object.
+func (g *group) suspects(key string) bool {
+	return strings.Contains(g.first.Suspects, strconv.Quote(key))
+}
+
+// dependents maps an object's key to the objects that its problems affect.
+type dependents map[string][]Symptom
+
+var workloadKinds = strings.Fields("Deployment StatefulSet DaemonSet ReplicaSet ReplicationController Job CronJob")
+
+// headline returns the workload of a pod, and any other object as it is.
+func (d dependents) headline(s Symptom) Symptom {
+	for _, dependent := range d[s.Key] {
+		if s.Kind == "Pod" && slices.Contains(workloadKinds, dependent.Kind) {
+			return dependent
+		}
+	}
+	return s
+}
+
+// spread lists the members of a group, and everything that depends on them. Each object appears once.
+func (d dependents) spread(members []Symptom) (all []Symptom) {
+	seen := map[string]bool{}
+	queue := append([]Symptom{d.headline(members[0])}, members...)
+	for ; len(queue) > 0; queue = queue[1:] {
+		if s := queue[0]; !seen[s.Key] {
+			seen[s.Key] = true
+			all = append(all, s)
+			queue = append(queue, d[s.Key]...)
+		}
+	}
+	return all
+}
+
+// group returns one group per cause, with the certain and the far-reaching ones first. It also returns the objects
+// that are not ready, have no known problem and are not overdue.
+func (r *reader) group(ctx context.Context, found *rows) (groups []*group, waiting []Symptom, err error) {
+	affected := dependents{}
+	for _, e := range found.effects {
+		affected[e.Source] = append(affected[e.Source], e.Symptom)
+	}
+	groups = groupAlike(found.problems, affected)
+	for _, g := range groups {
+		if g.first.origin, err = r.originOf(ctx, g.first); err != nil {
+			return nil, nil, err
+		}
+	}
+	groups = mergeByWrite(groups, affected)
+	explained := map[string]bool{}
+	for _, g := range groups {
+		g.symptoms = affected.spread(g.members)
+		for _, s := range g.symptoms {
+			explained[s.Key] = true
+		}
+	}
+	overdue, waiting := unexplained(found.effects, explained)
+	for _, g := range groupAlike(overdue, affected) {
+		g.symptoms = affected.spread(g.members)
+		groups = append(groups, g)
+	}
+	slices.SortStableFunc(groups, func(a, b *group) int {
+		return cmp.Or(cmp.Compare(doubt(a.first), doubt(b.first)), cmp.Compare(len(b.symptoms), len(a.symptoms)),
+			cmp.Compare(a.symptoms[0].Key, b.symptoms[0].Key))
+	})
+	return groups, waiting, nil
+}
+
+func doubt(p problem) int {
+	switch {
+	case p.Certain:
+		return 0
+	case p.Rule != unknownRule:
+		return 1
+	}
+	return 2
+}
+
+// groupAlike groups the pods of a workload that fail in the same way.
+func groupAlike(problems []problem, affected dependents) (groups []*group) {
+	byCause := map[[3]string]*group{}
+	for _, p := range problems {
+		cause := [3]string{affected.headline(p.Symptom).Key, p.Rule, p.Cause}
+		if byCause[cause] == nil {
+			byCause[cause] = &group{first: p}
+			groups = append(groups, byCause[cause])
+		}
+		byCause[cause].members = append(byCause[cause].members, p.Symptom)
+	}
+	return groups
+}
+
+// mergeByWrite merges the groups that one write to a shared object has caused, such as the removal of a key from a
+// ConfigMap. Without a write, it merges those that have the same cause and the same suspects.
+func mergeByWrite(groups []*group, affected dependents) (merged []*group) {
+	slices.SortStableFunc(groups, func(a, b *group) int { return cmp.Compare(doubt(a.first), doubt(b.first)) })
+	byRoot := map[string]*group{}
+	for _, g := range groups {
+		p := g.first
+		root := fmt.Sprintln(p.Rule, p.Cause, p.Suspects)
+		switch {
+		case p.ChangeID != 0 && p.ChangedKey != affected.headline(p.Symptom).Key:
+			root = fmt.Sprintln(p.ChangeID, p.ChangedField)
+		case p.Suspects == "" || p.Kind != "Pod":
+			root += affected.headline(p.Symptom).Key
+		}
+		if first := byRoot[root]; first != nil {
+			first.members = append(first.members, g.members...)
+			continue
+		}
+		byRoot[root] = g
+		merged = append(merged, g)
+	}
+	return merged
+}
+
+const unknownRule = "unknown"
+
+// unexplained divides the objects that do not work for no known reason into those that are overdue and the others.
+func unexplained(effects []effect, explained map[string]bool) (overdue []problem, waiting []Symptom) {
+	waiting = []Symptom{}
+	for _, e := range effects {
+		if !e.Seconds.Valid || explained[e.Key] {
+			continue
+		}
+		explained[e.Key] = true
+		if e.Seconds.Int64 < overdueSeconds {
+			waiting = append(waiting, e.Symptom)
+			continue
+		}
+		command := "kubectl describe " + e.Object()
+		if e.Namespace != "" && e.Namespace != "default" {
+			command += " -n " + e.Namespace
+		}
+		const cause = "Unknown. It has lasted for more than 10 minutes, and no rule explains it."
+		overdue = append(overdue, problem{Symptom: e.Symptom, Rule: unknownRule, Cause: cause, Command: command})
+	}
+	return overdue, waiting
+}
