@@ -69,7 +69,7 @@ type Config struct {
 func New(ctx context.Context, c Config) *Page {
 	p := &Page{ctx: ctx, store: c.Store, sql: c.SQL, newLink: c.Link, answers: map[string]answer{}, feed: feed{store: c.Store, grown: make(chan struct{})}, dots: dots{byID: map[int64]dot{}},
 		turns: map[string]*sync.Mutex{"/ripple": {}, "/state": {}, "/row": {}, "/entry": {}, "/save": {},
-			"/object": {}, "/podlogs": {}, "/sql": {}},
+			"/object": {}, "/podlogs": {}, "/sql": {}, "/diagnosis": {}},
 		summaries: cache.New[int64, summary](cacheBytes), rendered: cache.New[int64, []byte](cacheBytes),
 		logs: logs{ctx: ctx, store: c.Store, excerpt: c.Excerpt, heard: map[uint64]*heard{}, news: make(chan struct{})}}
 	if c.SQL != nil {
@@ -107,6 +107,7 @@ func (p *Page) Handler() http.Handler {
 		mux.HandleFunc("GET /"+path, p.serve(f))
 	}
 	mux.HandleFunc("GET /object", p.serve(p.object))
+	mux.HandleFunc("GET /diagnosis", p.serve(p.diagnosis))
 	if p.kubeconfig != "" {
 		mux.HandleFunc("GET /podlogs", p.serve(p.podLogs))
 	}
@@ -230,7 +231,7 @@ func (p *Page) answer(req *http.Request, f func(context.Context, *http.Request) 
 	switch req.URL.Path {
 	case "/entry", "/podlogs": // these change without a new revision
 		ok = false
-	case "/ripple", "/object": // these grow; all others belong to one revision
+	case "/ripple", "/object", "/diagnosis": // these grow; all others belong to one revision
 		ok = ok && a.at == now
 	}
 	if ok {

@@ -256,7 +256,7 @@ function panel() {
     fill(`<button class="close" data-close aria-label="close">×</button>
       <p class="soft">revision ${d.revision}${mates.length > 1 ? ` <span class="pager"><button data-row="${mates.at(i - 1)}" aria-label="previous">‹</button> ${i + 1} of ${mates.length} <button data-row="${mates[(i + 1) % mates.length]}" aria-label="next">›</button></span>` : ''}</p>
       <h3>${esc(d.kind)} <span>${esc(name.at(-1))}</span></h3>${tabBar(tab, d.logs)}`
-      + (content ? content : view.other ? `<h2>Compared with another row</h2>${folded(changes(d.fields), 24)}` : `
+      + (content ? content : view.other ? `<h2>Compared with another row</h2>${folded(changes(d.fields), 24)}` : `<div id="diagnosis"></div>
       <ol><li style="--c:${hue(d.lane)}">${d.did} by <b>${esc(d.by)}</b></li>`
       + d.causes.map((c, n) => `<li style="--c:${hue(c.lane)}"><button data-row="${c.id}">because ${esc(c.by)} ${c.did} <b>${esc(c.object)}</b>${d.inferred?.includes(n) ? ' (inferred)' : ''}</button></li>`).join('') + `</ol>
       ${d.message ? `<blockquote>${esc(d.message)}</blockquote>` : ''}
@@ -265,6 +265,19 @@ function panel() {
       <h2>View in a terminal</h2>
       ${copy('sqlite3', `SELECT json(value) FROM kv WHERE id = ${d.id}`)}
       ${copy('$', `kuberow at ${d.did === 'deleted' ? d.revision - 1 : d.revision} -- kubectl get ${what} -o yaml`)}`));
+    diagnose();
+  });
+}
+
+// The present is diagnosed when the panel opens. The past takes a copy of the database, so it waits for a click.
+function diagnose(requested = false) {
+  const el = $('#diagnosis'), path = `diagnosis?${query({ id: view.row, at: view.at })}`;
+  if (!el || saved || el.dataset.path === path && !requested) return;
+  el.dataset.path = path;
+  const waits = view.at && !requested;
+  el.innerHTML = waits && feed.asks ? `<button id="diagnose">Diagnose at revision ${view.at}</button>` : '';
+  if (!waits) want('diagnosis', path, (found, error) => {
+    if (el.dataset.path === path) el.innerHTML = error ? `<p>${esc(error.message)}</p>` : diagnosisSection(found, requested);
   });
 }
 
@@ -304,6 +317,7 @@ function show() {
   if (!saved) redraw($('#logs'), lanes);
   if (feed.asks && !playing) sqlBox.follow(view.sql || '', at, at === feed.last);
   panel();
+  if (opens()) diagnose();
 }
 function cluster() {
   drawn.wide = sizes.window;
@@ -384,7 +398,7 @@ function play(end) {
 }
 
 document.addEventListener('click', e => {
-  const el = e.target.closest('[data-copy], [data-row], [data-line], [data-entry], [data-close], [data-tab], #live, #play, #theme'), d = el?.dataset;
+  const el = e.target.closest('[data-copy], [data-row], [data-line], [data-entry], [data-close], [data-tab], #live, #play, #diagnose, #theme'), d = el?.dataset;
   if (!el) return;
   if (d.copy) { navigator.clipboard?.writeText(d.copy); el.classList.add('copied'); setTimeout(() => el.classList.remove('copied'), 900); }
   else if (d.close !== undefined) go({ row: null, other: null });
@@ -396,6 +410,7 @@ document.addEventListener('click', e => {
   }
   else if (el.id === 'live') go({ at: null });
   else if (el.id === 'play') play();
+  else if (el.id === 'diagnose') diagnose(true);
   else document.documentElement.style.colorScheme = (document.documentElement.style.colorScheme || (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light')) === 'dark' ? 'light' : 'dark';
 });
 for (const type of ['mouseover', 'focusin']) $('#lanes').addEventListener(type, e => light(drawn.ripple?.lines[e.target.closest('[data-line]')?.dataset.line] || lineOf(view.row)));
