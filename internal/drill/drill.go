@@ -29,6 +29,7 @@ type drill struct {
 	desk      *play.Desk
 	incidents []*incident
 	broken    snapshot // the cluster as the student received it
+	diagnoses int      // how often the student ran kuberow diagnose, which counts as a hint
 }
 
 // An incident is an injected fault.
@@ -57,6 +58,7 @@ func openDesk(ctx context.Context, o Options) (*play.Desk, error) {
 		Config: func(c *server.Config) {
 			c.UnsafeNoFsync = o.Dir == "" // "" is deleted on exit
 			c.KeepStopped = true
+			c.RecordRequests = !o.Admin // so that a denied request can be diagnosed
 			if o.Admin {
 				c.Nodes = 1
 			}

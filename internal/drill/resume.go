@@ -18,6 +18,7 @@ import (
 type savedDrill struct {
 	Started   time.Time
 	GaveUp    bool
+	Diagnoses int
 	Revision  int64
 	Objects   map[string][]byte
 	Nodes     map[string]nodeFiles
@@ -44,6 +45,7 @@ func (s *session) save() error {
 	}
 	saved := savedDrill{Started: s.started, GaveUp: s.gaveUp, Revision: s.broken.revision, Objects: s.broken.objects}
 	saved.Nodes = s.broken.nodes
+	saved.Diagnoses = s.diagnoses
 	for _, i := range s.incidents {
 		one := savedIncident{Hints: i.hintsShown}
 		for _, c := range i.changes {
@@ -72,6 +74,7 @@ func resume(ctx context.Context, o Options, faults []fault) (*session, error) {
 		return nil, errors.New("the saved drill has other faults than its seed")
 	}
 	d := &drill{admin: o.Admin, broken: snapshot{saved.Revision, saved.Objects, saved.Nodes}}
+	d.diagnoses = saved.Diagnoses
 	for n, one := range saved.Incidents {
 		i := &incident{fault: faults[n], hintsShown: one.Hints}
 		for _, c := range one.Changes {

@@ -29,6 +29,7 @@ const taskText = "# The shop is down\n\nIt worked a moment ago. Now customers ge
 	"| `kuberow drill` | Show this again |\n" +
 	"| `kuberow drill check` | Send a request now |\n" +
 	"| `kuberow drill hint` | Get a hint |\n" +
+	"| `kuberow diagnose` | Look for the cause; counts as a hint |\n" +
 	"| `kuberow drill solution` | Give up, and see what broke |\n" +
 	"| `exit` | Leave, and delete the cluster and this directory |"
 
@@ -135,7 +136,7 @@ func (s *session) actions() play.Actions {
 			if r.Exercise == play.Lesson && r.Status == 0 && !slices.Contains(r.Words, "--help") {
 				return "This is a drill's shell. Type exit before you start a lesson.\n"
 			}
-			return ""
+			return s.countDiagnosis(r.Words, r.Status)
 		}),
 		play.Task: s.handle(func(r play.Request, _ []change) string { return "\n" + s.task(r.Screen) }),
 		play.Hint: s.handle(func(r play.Request, c []change) string { return "\n" + r.Screen.Markdown(s.nextHint(c)) }),

@@ -42,6 +42,7 @@ func (s *session) work(ctx context.Context) (*receipt.Work, error) {
 		factSolved:  {Passed: s.solved(), Seen: describe(s.result)},
 		factUnaided: {Passed: !s.gaveUp},
 	}}
+	r.Hints = s.diagnoses
 	for _, i := range s.incidents {
 		r.Hints += i.hintsShown
 	}
