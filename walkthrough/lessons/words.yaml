@@ -372,3 +372,9 @@
 - word: key rotation
   lesson: 33
   means: Replacing an encryption key, and rewriting the data that the old one protects
+- word: latent failure
+  lesson: 35
+  means: A mistake that does no harm until another event, such as a restart, exposes it
+- word: false positive
+  lesson: 35
+  means: A report of a problem that does not exist
