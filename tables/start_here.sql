@@ -21,7 +21,7 @@ FROM json_each('[
   ["deployments", "SELECT name, ready, selector FROM deployments WHERE namespace = ''<NS>'' AND name = ''<NAME>''",
     "a view renders that row as kubectl get does"],
   ["object_owners",
-    "SELECT kind, name, owner_name FROM object_owners WHERE namespace = ''<NS>'' AND top_name = ''<NAME>''",
+    "SELECT kind, name, owner_name FROM object_owners WHERE namespace = ''<NS>'' AND top_kind = ''Deployment'' AND top_name = ''<NAME>''",
     "the Deployment owns a ReplicaSet, which owns the pods"],
   ["selector_matches", "SELECT pod FROM selector_matches WHERE key = ''/registry/deployments/<NS>/<NAME>''",
     "its label selector matches the same pods"],
