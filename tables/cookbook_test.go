@@ -3,10 +3,8 @@ package tables
 import (
 	"flag"
 	"os"
-	"os/exec"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 )
@@ -31,10 +29,10 @@ func cookbook(t *testing.T) (recipes []recipe) {
 	return recipes
 }
 
-// Older versions of SQLite choose worse plans, so this test asks them. It counts the steps of their virtual machine,
-// which do not depend on the load of the computer.
+// Each version of SQLite chooses its own plans. The test counts the steps of their virtual machines, which do not
+// depend on the load of the computer.
 func TestCookbookCostIsLinear(t *testing.T) {
-	programs := []string{"sqlite3"}
+	programs := []string{ownDriver, "sqlite3"}
 	if oldest := os.Getenv("SQLITE_337"); oldest != "" {
 		programs = append(programs, oldest)
 	}
@@ -53,20 +51,6 @@ func TestCookbookCostIsLinear(t *testing.T) {
 			}
 		})
 	}
-}
-
-func steps(t *testing.T, program string, s *store, query string) int {
-	t.Helper()
-	out, err := exec.Command(program, "-readonly", "-cmd", ".stats vmstep", s.path, query).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%s %s: %v\n%s", program, query, err, out)
-	}
-	_, count, _ := strings.Cut(string(out), "VM-steps:")
-	n, err := strconv.Atoi(strings.TrimSpace(count))
-	if err != nil {
-		t.Fatalf("%s does not report its steps: %v", program, err)
-	}
-	return n
 }
 
 // If an import lacks a kind, a query may lose rows and values, but must not find anything new.
