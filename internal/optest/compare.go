@@ -45,6 +45,17 @@ type difference = endstate.Difference
 // differences compares a run with the clean runs.
 func (ref *reference) differences(got state) []difference { return ref.states.Differences(got) }
 
+// endDifferences compares the state after the script with the clean runs.
+func (r *run) endDifferences(got state) []difference {
+	r.mu.Lock()
+	overtaken := r.overtaken
+	r.mu.Unlock()
+	if overtaken {
+		return r.reference.differences(got)
+	}
+	return append(r.reference.differences(got), r.reference.states.Unreplaced(got)...)
+}
+
 // changes compares a run before and after a restart, which may have had stale caches.
 func (ref *reference) changes(before, after state, stale bool) []difference {
 	return ref.states.Changes(before, after, stale)

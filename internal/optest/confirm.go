@@ -198,7 +198,7 @@ func (t *test) reviseBaseline(ctx context.Context, nth int) error {
 	}
 	old := t.baseline.Load()
 	revised := newBaseline(append(slices.Clone(old.clean), res))
-	differences := t.relevant(old.reference.differences(res.state))
+	differences := t.relevant(append(old.reference.differences(res.state), old.reference.states.Unreplaced(res.state)...))
 	for _, checkpoint := range res.checkpoints {
 		_, found := t.closest(old.reference, checkpoint)
 		differences = append(differences, found...)

@@ -19,6 +19,7 @@ type injection struct {
 	target          string // the object of the write at which the fault was injected
 	targetNamespace string
 	before          int64  // the revision before that write
+	overtaken       bool   // the script has written something since
 	dropDue         bool   // the watches are to be dropped when the operator is idle
 	holding         string // the action because of which the operator's watches deliver nothing, if any
 	missed          string // why the fault had no effect, although its write occurred
@@ -41,6 +42,12 @@ func (r *run) injected() bool {
 		return r.restarted
 	}
 	return r.reached()
+}
+
+func (r *run) scriptWrote() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.overtaken = r.target != ""
 }
 
 // due reports whether a request is the fault's write, provided that it changes something.

@@ -25,7 +25,7 @@ func (r *run) perform(ctx context.Context) (err error) {
 	if r.fault.kind == upgrade {
 		return r.upgrade(ctx, "")
 	}
-	before, differences, err := r.settle(ctx, pause, r.reference.differences)
+	before, differences, err := r.settle(ctx, pause, r.endDifferences)
 	// Until the fault has been injected, a difference is variation that the clean runs happened not to show.
 	if err != nil || r.pending() {
 		return err

@@ -98,8 +98,7 @@ func (s *Snapshot) Cleanups() (cues []Cue) {
 // isEmpty reports whether everything that the script had created in a scope was deleted before a position.
 func (s *Snapshot) isEmpty(scope string, position int) bool {
 	return !slices.ContainsFunc(s.lives, func(l *life) bool {
-		exists := l.created < position && (l.deleted == 0 || l.deleted >= position)
-		return exists && l.isTestObject() && !l.isNamespace() && l.scope() == scope
+		return l.existsAt(position) && l.isTestObject() && !l.isNamespace() && l.scope() == scope
 	})
 }
 

@@ -103,6 +103,11 @@ func (l *life) first() *Version { return l.versions[0] }
 func (l *life) last() *Version  { return l.versions[len(l.versions)-1] }
 func (l *life) uid() string     { return l.first().metadata.UID }
 
+// existsAt reports whether the object was created, and not deleted, before a position in the history.
+func (l *life) existsAt(position int) bool {
+	return l.created < position && (l.deleted == 0 || l.deleted >= position)
+}
+
 func (l *life) add(v *Version, position int) {
 	l.own = l.own || v.Author != Server
 	if l.deleted == 0 && (v.Value == nil || v.metadata.DeletionTimestamp != "") {

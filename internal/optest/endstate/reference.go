@@ -12,9 +12,10 @@ type Reference struct {
 	random  *randomness
 	objects objects // that every run ended with
 	// The other objects are only counted. This has the fewest and the most in a run, by resource and namespace.
-	others  map[string]span
-	most    map[string]disruptions // in a run, by name
-	deleted []string               // objects of the setup that every run deleted
+	others   map[string]span
+	most     map[string]disruptions // in a run, by name
+	deleted  []string               // objects of the setup that every run deleted
+	replaced []string               // objects that the operator replaced in every run, after the script's last write
 }
 
 type span struct{ least, most int }
@@ -52,6 +53,9 @@ func NewReference(runs []*Snapshot) *Reference {
 		remains := func(v *view) bool { return v.objects[name].life != nil }
 		if lives[0].own && lives[0].first().Setup && !slices.ContainsFunc(views, remains) {
 			ref.deleted = append(ref.deleted, name)
+		}
+		if !slices.ContainsFunc(views, func(v *view) bool { return !v.replacedAtLast(name) }) {
+			ref.replaced = append(ref.replaced, name)
 		}
 	}
 	return ref
@@ -127,6 +131,34 @@ func (ref *Reference) extraDisruptions(v *view) (all []Difference) {
 		if got.rolls > most.rolls {
 			text := rolled + howOften(got.rolls, most.rolls)
 			all = append(all, Difference{Object: name, Field: templateField, Text: text})
+		}
+	}
+	return all
+}
+
+// replacedAtLast reports whether the operator reacted to the script's last write by replacing all objects of a name.
+func (v *view) replacedAtLast(name string) bool {
+	old := v.predatingLastWrite(name)
+	kept := func(l *life) bool { return l.deleted == 0 || l.deleter != Operator }
+	return len(old) > 0 && !slices.ContainsFunc(old, kept) && v.objects[name].life != nil
+}
+
+// predatingLastWrite returns the objects of a name that existed at the script's last write.
+func (v *view) predatingLastWrite(name string) []*life {
+	return slices.DeleteFunc(slices.Clone(v.lives[name]), func(l *life) bool { return !l.existsAt(v.lastWrite) })
+}
+
+// Unreplaced lists the objects that a run kept although the clean runs replaced them, such as a pod that must restart
+// to read its new configuration. It is only meaningful if the run was like them up to the script's last write: an
+// operator that lags may skip a change that the script undoes.
+func (ref *Reference) Unreplaced(run *Snapshot) (all []Difference) {
+	if len(ref.replaced) == 0 {
+		return nil
+	}
+	v := run.view(ref.random)
+	for _, name := range slices.Sorted(slices.Values(ref.replaced)) {
+		if slices.ContainsFunc(v.predatingLastWrite(name), func(l *life) bool { return l.deleted == 0 }) {
+			all = append(all, Difference{Object: name, Text: "not replaced after the script's last write"})
 		}
 	}
 	return all

@@ -151,3 +151,21 @@ func TestARefreshIsNotProgress(t *testing.T) {
 	wantLines(t, Progress(playWith(t, "1", write), playWith(t, "2", write)))
 	wantLines(t, Progress(play(t, `operator a/x {"v": 1}`), play(t, `operator a/x {"v": 2}`)), "a/x v: 2 instead of 1")
 }
+
+func TestObjectThatOnlyTheCleanRunsReplace(t *testing.T) {
+	const (
+		create = `script sites/a {}`
+		edit   = `script sites/a {"size": 2}`
+		start  = `operator pods/a {}`
+		stop   = `operator pods/a`
+	)
+	replacing := referenceOf(t, create, start, edit, stop, start)
+	wantLines(t, replacing.Unreplaced(play(t, create, start, edit)), "pods/a: not replaced after the script's last write")
+	wantLines(t, replacing.Unreplaced(play(t, create, start, edit, stop, start)))
+	wantLines(t, replacing.Unreplaced(play(t, create, edit, start)))
+
+	earlier := referenceOf(t, create, start, stop, start, edit)
+	wantLines(t, earlier.Unreplaced(play(t, create, start, edit)))
+	sometimes := NewReference([]*Snapshot{play(t, create, start, edit, stop, start), play(t, create, start, edit)})
+	wantLines(t, sometimes.Unreplaced(play(t, create, start, edit)))
+}

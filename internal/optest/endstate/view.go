@@ -15,6 +15,7 @@ type view struct {
 	names        map[*life]string   // such as pods/default/web-*
 	lives        map[string][]*life // by that name
 	objects      objects
+	lastWrite    int // the position of the script's last write, or 0
 }
 
 // objects holds what exists by name. Further objects with the same name end in #2, #3 and so on.
@@ -37,6 +38,9 @@ func (s *Snapshot) view(random *randomness) *view {
 		generated: s.generated, random: random,
 		words: newReplacer(s.generated.words), nodes: newReplacer(s.generated.nodes),
 		names: map[*life]string{}, lives: map[string][]*life{}, objects: objects{},
+	}
+	if len(s.script) > 0 {
+		v.lastWrite = s.script[len(s.script)-1].position
 	}
 	used := set{}
 	for _, l := range s.lives { // in order, because a name may contain that of an earlier object
