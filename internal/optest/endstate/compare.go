@@ -3,6 +3,7 @@ package endstate
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 )
 
@@ -54,12 +55,47 @@ func compareObject(name string, a, b object) (all []Difference) {
 	want := a.fields()
 	got := b.fields()
 	for _, field := range sortedKeys(want, got) {
-		if !matches(want[field], got[field]) {
+		if !matches(want[field], got[field]) && !onlyReordered(field, want, got) {
 			text := show(got[field]) + " instead of " + show(want[field])
 			all = append(all, Difference{Object: name, Field: field, Text: text, want: want[field], got: got[field]})
 		}
 	}
 	return all
+}
+
+var plainItem = regexp.MustCompile(`^(status\..*)\[\d+\]$`)
+
+// onlyReordered reports whether a field is in a status's list of plain values that has the expected items in another
+// order. Operators list such things as their members in the order of a cache, which is random.
+func onlyReordered(field string, want, got fields) bool {
+	match := plainItem.FindStringSubmatch(field)
+	if match == nil || want[field] == nil || got[field] == nil {
+		return false
+	}
+	expected := want.items(match[1])
+	rest := got.items(match[1])
+	if len(rest) == 0 || len(rest) != len(expected) {
+		return false
+	}
+	for _, item := range expected {
+		if i := slices.Index(rest, item); i >= 0 {
+			rest = slices.Delete(rest, i, i+1)
+		} else if item != varies {
+			return false
+		}
+	}
+	return true
+}
+
+// items returns a list of plain values.
+func (f fields) items(list string) (all []any) {
+	for i := 0; ; i++ {
+		item := f[fmt.Sprintf("%s[%d]", list, i)]
+		if item == nil {
+			return all
+		}
+		all = append(all, item)
+	}
 }
 
 // matches is not symmetric: a value that varies does not meet the expectation of a fixed one.

@@ -169,3 +169,13 @@ func TestObjectThatOnlyTheCleanRunsReplace(t *testing.T) {
 	sometimes := NewReference([]*Snapshot{play(t, create, start, edit, stop, start), play(t, create, start, edit)})
 	wantLines(t, sometimes.Unreplaced(play(t, create, start, edit)))
 }
+
+func TestOrderOfPlainValuesCountsOnlyOutsideAStatus(t *testing.T) {
+	members := func(part, list string) string { return `operator a/x {"` + part + `": {"members": ` + list + `}}` }
+	status := referenceOf(t, members("status", `["a", "b", "$"]`))
+	wantLines(t, status.Differences(play(t, members("status", `["z", "a", "b"]`))))
+	wantLines(t, status.Differences(play(t, members("status", `["a", "a", "z"]`))),
+		`a/x status.members[1]: "a" instead of "b"`)
+	wantLines(t, referenceOf(t, members("spec", `[1, 2]`)).Differences(play(t, members("spec", `[2, 1]`))),
+		"a/x spec.members[0]: 2 instead of 1", "a/x spec.members[1]: 1 instead of 2")
+}
