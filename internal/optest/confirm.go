@@ -198,7 +198,8 @@ func (t *test) reviseBaseline(ctx context.Context, nth int) error {
 	}
 	old := t.baseline.Load()
 	revised := newBaseline(append(slices.Clone(old.clean), res))
-	differences := t.relevant(append(old.reference.differences(res.state), old.reference.states.Unreplaced(res.state)...))
+	unreplaced := old.reference.states.Unreplaced(res.state)
+	differences := t.relevant(append(old.reference.differences(res.state), unreplaced...))
 	for _, checkpoint := range res.checkpoints {
 		_, found := t.closest(old.reference, checkpoint)
 		differences = append(differences, found...)

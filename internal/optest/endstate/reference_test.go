@@ -160,7 +160,8 @@ func TestObjectThatOnlyTheCleanRunsReplace(t *testing.T) {
 		stop   = `operator pods/a`
 	)
 	replacing := referenceOf(t, create, start, edit, stop, start)
-	wantLines(t, replacing.Unreplaced(play(t, create, start, edit)), "pods/a: not replaced after the script's last write")
+	wantLines(t, replacing.Unreplaced(play(t, create, start, edit)),
+		"pods/a: not replaced after the script's last write")
 	wantLines(t, replacing.Unreplaced(play(t, create, start, edit, stop, start)))
 	wantLines(t, replacing.Unreplaced(play(t, create, edit, start)))
 
