@@ -64,7 +64,7 @@ type test struct {
 // selected faults.
 func Test(ctx context.Context, o Options) (passed bool, err error) {
 	t := &test{Options: o, ignored: matcher(o.Ignore), report: report{began: time.Now()}}
-	t.runOnce = t.attempt
+	t.runOnce = t.offTheMinute(t.attempt)
 	t.Parallel = cmp.Or(t.Parallel, min(2*runtime.GOMAXPROCS(0), 16))
 	if err := t.validate(); err != nil {
 		return false, err

@@ -53,10 +53,11 @@ type result struct {
 	details  []string
 	exited   []string // the status and log of an operator that exited after the fault, and was restarted
 
-	early         bool // the problem came before the fault
-	setup         bool // as in failure
-	scriptStarted bool
-	unconfirmed   string // why the problem is not a finding
+	early           bool // the problem came before the fault
+	setup           bool // as in failure
+	scriptStarted   bool
+	wokeOnTheMinute bool
+	unconfirmed     string // why the problem is not a finding
 
 	home string // the run's directory, until it is kept or discarded
 	kept string // directory

@@ -40,6 +40,9 @@ func (r *run) supervise(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if wakesOnTheMinute(r.quiet, o, time.Now()) {
+		r.result.wokeOnTheMinute = true
+	}
 	switch next := r.supervisor.next(o); next {
 	case reportHotLoop:
 		r.mu.Lock()

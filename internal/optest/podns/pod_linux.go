@@ -40,6 +40,9 @@ func Available(scratch string) error {
 	if cmd.Process != nil {
 		err = cmp.Or(err, cmd.Wait())
 	}
+	if errors.Is(err, unix.ENOSPC) && cmd.Process == nil { // which would blame the disk
+		return errors.New("a limit in /proc/sys/user has been reached")
+	}
 	return err
 }
 
