@@ -9,7 +9,10 @@ import (
 	"time"
 )
 
-var release = flag.String("release", "", "An earlier kuberow to compare with")
+var (
+	release = flag.String("release", "", "An earlier kuberow to compare with")
+	only    = flag.String("only", "", "Faults to inject, for a quicker estimate than the full sweep")
+)
 
 type cost struct{ wall, cpu time.Duration }
 
@@ -37,6 +40,9 @@ func BenchmarkSweep(b *testing.B) {
 }
 
 func (c *cost) add(b *testing.B, name, kuberow, operatorFlags string, flags []string) {
+	if *only != "" {
+		flags = slices.Concat(flags, []string{"--only", *only})
+	}
 	began := time.Now()
 	before := childrenCPU(b)
 	out, err := testCommand(b, kuberow, operatorFlags, flags).CombinedOutput()
