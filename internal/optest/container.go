@@ -161,9 +161,12 @@ func (r *run) enclose(c *container, mounts []podns.Mount) error {
 			names = append(names, service+".svc", service+".svc.cluster.local", service)
 		}
 	}
+	if len(names) == 0 {
+		return nil
+	}
 	hosts, err := os.ReadFile("/etc/hosts")
-	if len(names) == 0 || err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil // the host's file stays
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
 	}
 	file := filepath.Join(r.home, "hosts")
 	spec.Mounts = append(spec.Mounts, podns.Mount{Source: file, Target: "/etc/hosts"})
