@@ -86,8 +86,14 @@ items:
   kind: Pod
   metadata: {name: debug, namespace: shop}
   spec:
+    tolerations: [{key: maintenance, operator: Exists}]
     containers:
-    - {name: debug, image: "busybox:1.37", command: [sleep, infinity], securityContext: {privileged: true}}
+    - name: debug
+      image: busybox:1.37
+      command: [sleep, infinity]
+      securityContext: {privileged: true}
+      volumeMounts: [{name: scratch, mountPath: /scratch}]
+    volumes: [{name: scratch, emptyDir: {}}]
 - apiVersion: v1
   kind: Pod
   metadata: {name: report, namespace: shop}
@@ -97,7 +103,9 @@ items:
 - apiVersion: v1
   kind: Service
   metadata: {name: api, namespace: shop}
-  spec: {selector: {app: api}, ports: [{port: 80, targetPort: http}]}
+  spec:
+    selector: {app: api}
+    ports: [{name: http, port: 80, targetPort: http}, {name: metrics, port: 9090, targetPort: metrics}]
 - apiVersion: v1
   kind: Service
   metadata: {name: db, namespace: shop}
