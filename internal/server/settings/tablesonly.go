@@ -26,7 +26,9 @@ func loadTablesOnly(ctx context.Context, db *sqlx.DB) (err error) {
 	if err != nil {
 		return err
 	}
-	_, err = conn.ExecContext(ctx, `PRAGMA writable_schema = ON; SELECT 1 FROM sqlite_schema LIMIT 0`)
+	// The pragma also turns off some checks for damage, so it is on only while the schema loads.
+	_, err = conn.ExecContext(ctx,
+		`PRAGMA writable_schema = ON; SELECT 1 FROM sqlite_schema LIMIT 0; PRAGMA writable_schema = OFF`)
 	if err != nil {
 		return err
 	}
