@@ -7,11 +7,13 @@ import (
 	"archive/tar"
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -22,6 +24,7 @@ import (
 	"github.com/docker/docker/api/types/network"
 	"github.com/docker/docker/api/types/volume"
 	"github.com/docker/docker/client"
+	"github.com/rogpeppe/go-internal/lockedfile"
 )
 
 // Answers says whether an engine is there. Where KUBEROW_REQUIRE_DOCKER is
@@ -79,14 +82,27 @@ func Program(ctx context.Context, name, path string) error {
 	return load(ctx, name, layer, `ENTRYPOINT ["/program"]`)
 }
 
-// load imports one layer as an image.
-func load(ctx context.Context, name string, layer io.Reader, changes ...string) error {
+// load imports one layer as an image, unless the engine has that image already.
+//
+// The containerd image store replaces a name by deleting and creating it. Two imports of a name can then fail each
+// other, and a second one hides the image from other tests for a moment. So test processes take turns here.
+func load(ctx context.Context, name string, layer *bytes.Buffer, changes ...string) error {
 	engine, err := client.NewClientWithOpts(client.FromEnv, client.WithAPIVersionNegotiation())
 	if err != nil {
 		return fmt.Errorf("read the Docker settings: %w", err)
 	}
 	defer engine.Close()
-	answer, err := engine.ImageImport(ctx, image.ImportSource{Source: layer, SourceName: "-"}, name, image.ImportOptions{Changes: changes})
+	unlock, err := lockedfile.MutexAt(filepath.Join(os.TempDir(), fmt.Sprint("kuberow-dockertest-", os.Getuid()))).Lock()
+	if err != nil {
+		return fmt.Errorf("import image %s: %w", name, err)
+	}
+	defer unlock()
+	contents := fmt.Sprintf("%x %q", sha256.Sum256(layer.Bytes()), changes)
+	if present, err := engine.ImageInspect(ctx, name); err == nil && present.Comment == contents {
+		return nil
+	}
+	options := image.ImportOptions{Changes: changes, Message: contents}
+	answer, err := engine.ImageImport(ctx, image.ImportSource{Source: layer, SourceName: "-"}, name, options)
 	if err != nil {
 		return fmt.Errorf("import image %s: %w", name, err)
 	}
