@@ -4,16 +4,20 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/testscript"
 	corev1 "k8s.io/api/core/v1"
-)
 
-const conditionPrefix = "kuberow.dev/"
+	"kuberow/internal/podsupport"
+)
 
 // lacks returns the message with which the nodes report that their engine lacks an ability, or "" if it has it.
 func (c *cluster) lacks(ability string) (string, error) {
+	if !slices.Contains(podsupport.Abilities, podsupport.Ability(ability)) {
+		return "", fmt.Errorf("unknown ability %q; use one of %s", ability, podsupport.Abilities)
+	}
 	missing, err := c.missing()
 	return missing[ability], err
 }
@@ -40,7 +44,7 @@ func (c *cluster) readConditions() (map[string]string, error) {
 	missing := map[string]string{}
 	ready := false
 	for _, condition := range node.Status.Conditions {
-		ability, isAbility := strings.CutPrefix(string(condition.Type), conditionPrefix)
+		ability, isAbility := strings.CutPrefix(string(condition.Type), podsupport.ConditionPrefix)
 		switch {
 		case condition.Type == corev1.NodeReady:
 			ready = condition.Status == corev1.ConditionTrue
