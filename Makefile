@@ -23,16 +23,22 @@ KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
 # Upstream's prebuilt programs, for the tests with real nodes.
 NODE_TOOLS ?= bin/node-tools/bin
 
+# ENGINE is one of those that .ci/engine lists. The suites that need Docker then run on a private engine, as root.
+ISOLATE = $(CURDIR)/.ci/isolate --engine
+ON_ENGINE = $(if $(ENGINE),-exec '$(ISOLATE) $(ENGINE)') $(if $(RECORD),-v)
+# RECORD=1 adds a suite's result to the table in docs/docker.md.
+record = $(if $(RECORD),go run ./golden/internal/matrix '$(1)')
+
 # CI sets this to bin/noskip, which fails if a test is skipped.
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all check vet test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods drills crossings last-release golden reference scenarios recordings release clean
+.PHONY: help help-all check vet test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods pods-sample engine drills crossings last-release golden reference scenarios recordings release clean
 
 # The suites that make test-all does not run. A test in internal/tools/affected checks that this list covers every build
 # tag and nested module that has tests.
-OMITTED = compat conformance crossings drills etcd fault fuzz lifecycle linear nodes operator pods race scenarios soak \
-	test-class test-windows
+OMITTED = compat conformance crossings drills etcd fault fuzz lifecycle linear nodes operator pods race scenarios \
+	soak test-class test-windows
 
 # Prints the text after ## for each target named in its input. OMITTED in that text stands for the list above.
 DESCRIBE = awk -F ':.*\#\# ' -v omitted="$(OMITTED)" ' \
@@ -119,6 +125,11 @@ SUITE ?= conformance
 WORKERS ?= $(if $(filter conformance,$(SUITE)),12,4)
 UPSTREAM_SOURCE = $$(go -C golden/conformance list -m -f '{{.Dir}}' k8s.io/kubernetes)
 IMAGE_PROGRAMS = $(addprefix bin/e2e/,agnhost nonewprivs sample-apiserver etcd pause registry)
+CONFORMANCE_ENGINE = $(if $(FOCUS),,$(call record,$(SUITE_NAME.$(SUITE)))) $(ISOLATE) $(or $(ENGINE),docker-28)
+SUITE_NAME.conformance = Conformance
+SUITE_NAME.sample = A sample of conformance
+SUITE_NAME.networkpolicy = NetworkPolicy conformance
+SUITE_NAME.gateway = Gateway API conformance
 conformance: export FOCUS := $(FOCUS)
 ifeq ($(SUITE),gateway)
 SUITE_TESTS = bin/gateway.test
@@ -128,28 +139,43 @@ SUITE_TESTS = bin/e2e.test
 conformance: bin/e2e/ginkgo $(if $(filter docker,$(RUNTIME)),$(IMAGE_PROGRAMS))
 conformance: $(if $(filter kubelet,$(RUNTIME)),$(IMAGE_PROGRAMS) bin/e2e/testbed $(NODE_TOOLS)/kubelet)
 endif
-conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=networkpolicy, gateway or sample, FOCUS, WORKERS, UPSTREAM, RESULTS
+conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=networkpolicy, gateway or sample, ENGINE, FOCUS, WORKERS, UPSTREAM, RESULTS
 	cd golden/conformance && go test -vet=off . && go build -o $(CURDIR)/bin/conformance .
-	bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$FOCUS" \
+	$(if $(filter docker,$(RUNTIME)),$(CONFORMANCE_ENGINE)) \
+		bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$FOCUS" \
 		-tests $(SUITE_TESTS) -node-tools $(NODE_TOOLS) -upstream "$(UPSTREAM)" -results "$(RESULTS)"
 
 nodes: bin/kuberow $(KUBECTL) $(NODE_TOOLS)/kubelet ## Join stock kubelets, and follow the pages on real nodes (Linux, as root); FOCUS selects tests
 	$(E2E) go test -tags nodes -vet=off -count=1 -timeout 60m -v -run '$(FOCUS)' ./golden/internal/nodes -node-tools $(abspath $(NODE_TOOLS))
 
-# The second run has no route to the containers, as with Docker Desktop.
-PODS = $(E2E) go test -vet=off -count=1 -timeout 30m -parallel 6 ./golden/internal/pods
-pods: bin/kuberow $(KUBECTL) ## Run the pod suite on both runtimes, then on Docker from another network namespace (Linux)
-	KUBEROW_REQUIRE_DOCKER=1 $(PODS) -all
-	KUBEROW_REQUIRE_DOCKER=1 unshare --map-root-user --net sh -c 'ip link set lo up && exec env "$$@"' sh $(PODS) -run TestDocker -all
+engine: ## Download ENGINE for the suites that need Docker; .ci/engine lists the choices (Linux, as root)
+	$(if $(ENGINE),@.ci/engine $(ENGINE) >/dev/null)
+
+# The last run has no route to the containers, as with Docker Desktop, and none to a registry. A rootless engine's
+# containers have no route anyway.
+PODS_ENV = $(E2E) KUBEROW_REQUIRE_DOCKER=1
+PODS = -vet=off -count=1 -timeout 30m -parallel 6 ./golden/internal/pods
+ELSEWHERE = $(if $(ENGINE),$(ISOLATE) $(ENGINE)) unshare --map-root-user --net \
+	sh -c 'ip link set lo up && exec env -u KUBEROW_REGISTRY "$$@"' sh
+pods: bin/kuberow $(KUBECTL) engine ## Run the pod suite on both runtimes, then on Docker from another network namespace (Linux); options: ENGINE
+	$(PODS_ENV) go test $(PODS) -skip TestDocker
+	$(PODS_ENV) $(call record,Pod scripts) go test $(ON_ENGINE) $(PODS) -run TestDocker -all
+ifeq ($(filter rootless-%,$(ENGINE)),)
+	$(PODS_ENV) $(ELSEWHERE) go test $(PODS) -run TestDocker -all
+endif
+
+pods-sample: bin/kuberow $(KUBECTL) engine ## Run the pod scripts in which engines differ most: volumes, policies and streams; options: ENGINE
+	$(PODS_ENV) $(GOTEST) $(ON_ENGINE) $(PODS) -run 'TestDocker/^(files-|policy-|exec-streams|outside-node-port)' -all
 
 test-windows: ## Run the smoke test on the Windows binary under Wine 10 (Linux, as root)
 	$(CROSSBUILD) -platform windows/amd64 -o bin/windows/kuberow.exe
 	GOOS=windows GOARCH=amd64 go test -vet=off -c -o bin/windows/ ./golden/internal/smoke ./internal/base/errno ./internal/base/program
-	KUBEROW=kuberow.exe .ci/wine bin/windows cmd /c \
+	KUBEROW=kuberow.exe $(call record,Smoke test) .ci/wine bin/windows cmd /c \
 		'errno.test.exe -test.skip=POSIX && program.test.exe && smoke.test.exe -test.v -test.timeout=20m'
 
-lifecycle: bin/kuberow $(KUBECTL) ## Test kuberow down, address ranges and engine restarts (Linux, as root)
-	$(E2E) KUBEROW_REQUIRE_DOCKER=1 go test -tags engine -vet=off -count=1 ./golden/internal/lifecycle
+lifecycle: bin/kuberow $(KUBECTL) engine ## Test kuberow down, address ranges and engine restarts (Linux, as root); options: ENGINE
+	$(E2E) KUBEROW_REQUIRE_DOCKER=1 $(call record,Cleanup and engine restarts) \
+		go test -tags engine -vet=off -count=1 $(ON_ENGINE) ./golden/internal/lifecycle
 
 golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## Record the kubectl transcripts again; review the diff before you commit it
 	$(E2E_ALL) go test -count=1 -run 'TestTranscripts$$' ./golden -update
@@ -160,9 +186,9 @@ drills: ## Solve seeded drills of both levels, and other combinations of faults
 BINARY ?= bin/kuberow
 CROSSINGS = $(or $(if $(SEED),-run TestSeeds -seed $(SEED)),$(if $(SEEDS),-run TestSeeds -seeds $(SEEDS)), \
 	$(if $(PAIR),-run 'TestValidPairs/^$(PAIR)$$' -pairs),-pairs -seeds 50)
-crossings: $(BINARY) last-release ## Apply random events to every valid pair of features and to 50 seeds; options: SEEDS, SEED, PAIR, BINARY
+crossings: $(BINARY) last-release engine ## Apply random events to every valid pair of features and to 50 seeds; options: SEEDS, SEED, PAIR, BINARY
 	$(NATIVE) KUBEROW=$(abspath $(BINARY)) KUBEROW_RELEASE=$(CURDIR)/bin/_$(RELEASED)/kuberow \
-		go test -vet=off -count=1 -timeout 4h -v ./golden/internal/crossings $(CROSSINGS)
+		go test -vet=off -count=1 -timeout 4h -v $(ON_ENGINE) ./golden/internal/crossings $(CROSSINGS)
 
 last-release: bin/_$(RELEASED)/kuberow ## Build the last release from the Git history
 
@@ -191,19 +217,21 @@ fuzz: ## Run each fuzz target in FUZZED for FUZZTIME
 bench: ## Run the Go benchmarks of the store, Raft, the views and the API
 	$(NATIVE) go test -run '^$$' -bench . -benchmem ./sqlstore/... ./raftlog/... ./tables/... ./api/...
 
-CLASS = $(E2E) KUBEROW_REQUIRE_DOCKER=1 KUBEROW_REQUIRE_CHROMIUM=1 KUBEROW_REQUIRE_NODE=1 go test -vet=off -count=1 -timeout 30m
-test-class: terminal bin/kuberow ## Run all end-to-end tests of kuberow class serve (Linux, with Docker, busybox and Chromium)
-	$(CLASS) -tags class ./golden/internal/class
+CLASS = $(E2E) KUBEROW_REQUIRE_DOCKER=1 KUBEROW_REQUIRE_CHROMIUM=1 KUBEROW_REQUIRE_NODE=1
+CLASS_TEST = go test -vet=off -count=1 -timeout 30m $(ON_ENGINE)
+test-class: terminal bin/kuberow engine ## Run all end-to-end tests of kuberow class serve (Linux, with Docker, busybox and Chromium)
+	$(CLASS) $(call record,Hosted class) $(CLASS_TEST) -tags class ./golden/internal/class
 
-bench-class: terminal bin/kuberow ## Measure a class of 100 students: joining, memory and latency
-	$(CLASS) -run '^$$' -bench . -benchtime 1x ./golden/internal/class $(CLASS_SIZE)
+bench-class: terminal bin/kuberow engine ## Measure a class of 100 students: joining, memory and latency
+	$(CLASS) $(CLASS_TEST) -run '^$$' -bench . -benchtime 1x ./golden/internal/class $(CLASS_SIZE)
 
 ROUNDS ?= 1
 bench-simulated: bin/kuberow $(KUBECTL) ## Measure start-up, kubectl and the cost of simulated pods (Linux); options: FOCUS, ROUNDS
 	$(E2E) go test -vet=off -run '^$$' -bench '$(or $(FOCUS),.)' -benchtime $(ROUNDS)x -timeout 1h ./golden/internal/pods
 
-bench-docker: bin/kuberow $(KUBECTL) ## Measure pod start-up, Service throughput and the agent's memory on Docker
-	$(E2E) KUBEROW_REQUIRE_DOCKER=1 go test -vet=off -run '^$$' -bench . -benchtime 15x ./golden/internal/datapath
+bench-docker: bin/kuberow $(KUBECTL) last-release engine ## Measure pod start-up, also against the last release, Service throughput and the agent's memory; options: ENGINE, FOCUS
+	$(E2E) KUBEROW_REQUIRE_DOCKER=1 KUBEROW_RELEASE=$(CURDIR)/bin/_$(RELEASED)/kuberow \
+		go test -vet=off $(ON_ENGINE) -run '^$$' -bench '$(or $(FOCUS),.)' -benchtime 15x ./golden/internal/datapath
 
 COMPARE ?= -page docs/performance.md
 compare: bin/kuberow bin/kube-apiserver bin/etcd bin/kine ## Benchmark against kube-apiserver on etcd and on kine (needs a C compiler); COMPARE sets flags

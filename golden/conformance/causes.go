@@ -40,7 +40,7 @@ func testbedCauses(ctx context.Context, nodeTools string) ([]cause, error) {
 // findCauses detects limitations without kuberow, so that a failure is excused only where its cause is present.
 func findCauses(ctx context.Context) []cause {
 	runWith := func(flag string) ([]byte, error) {
-		return exec.CommandContext(ctx, "docker", "run", "--rm", flag, registry+"/busybox", "true").CombinedOutput()
+		return exec.CommandContext(ctx, "docker", "run", "--rm", flag, registry()+"/busybox", "true").CombinedOutput()
 	}
 	if _, err := runWith("--privileged=false"); err != nil {
 		return nil // an engine that runs nothing excuses nothing

@@ -4,7 +4,7 @@
 // The run has its own network namespace with no route out. Tests run in parallel on one cluster, while those that
 // upstream marks [Serial] run one at a time on a second cluster.
 //
-// With -runtime docker it starts a private Docker engine and a registry of stand-in images, which needs root. With
+// With -runtime docker it must run under .ci/isolate, for whose engine it starts a registry of stand-in images. With
 // simulated pods it runs the tests in tests.txt, and servers.go runs upstream's webhook servers at their pods'
 // addresses. Arguments after -- are passed to kuberow serve.
 //

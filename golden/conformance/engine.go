@@ -7,13 +7,17 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 )
 
-// These are private to the run's namespaces.
-const (
-	registry     = "127.0.0.1:5000"
-	engineSocket = "unix:///run/conformance.sock"
-)
+// registryVariable is set by .ci/isolate, to an address from which its engine may pull.
+const registryVariable = "KUBEROW_REGISTRY"
+
+// registry returns the address of the stand-in images. The port is free, because the run has its own network.
+func registry() string {
+	host, _, _ := strings.Cut(os.Getenv(registryVariable), ":")
+	return host + ":5000"
+}
 
 // useRegistry makes the tests take their images from the top level of one registry, and use no proxy.
 func useRegistry(dir, host string) error {
@@ -26,33 +30,23 @@ func useRegistry(dir, host string) error {
 	)
 }
 
-// startEngine starts a registry and a Docker engine, and sets the environment so that later commands use them.
-func startEngine(ctx context.Context, o options, dir string) (stop func(), err error) {
-	config := filepath.Join(dir, "daemon.json")
-	if err := errors.Join(
-		os.WriteFile(config, []byte("{}"), 0o644),
-		useRegistry(dir, registry),
-		os.Setenv("DOCKER_HOST", engineSocket),
-		os.Setenv("DOCKER_CONFIG", dir),
-		os.Unsetenv("DOCKER_CONTEXT"),
-		os.Unsetenv("DOCKER_TLS_VERIFY"),
-		os.Unsetenv("DOCKER_CERT_PATH"),
-	); err != nil {
+// startRegistry serves the stand-in images to the engine of .ci/isolate, and makes the tests use them.
+func startRegistry(ctx context.Context, o options, dir string) (stop func(), err error) {
+	if err := errors.Join(useRegistry(dir, registry()), os.Setenv("DOCKER_CONFIG", dir)); err != nil {
 		return nil, err
 	}
 	cmd := exec.Command(filepath.Join(o.tools, "registry"),
-		"-listen", registry, "-source", o.source, "-programs", o.tools, "-suite", o.suite)
-	stopRegistry, err := startDaemon(ctx, cmd, filepath.Join(dir, "registry.log"), "listening on")
-	if err != nil {
-		return nil, err
+		"-listen", registry(), "-source", o.source, "-programs", o.tools, "-suite", o.suite)
+	return startDaemon(ctx, cmd, filepath.Join(dir, "registry.log"), "listening on")
+}
+
+// saveEngineLog copies the log of .ci/isolate's engine, which would disappear with its namespaces.
+func saveEngineLog(dir string) {
+	text, err := os.ReadFile("/run/engine.log")
+	if err == nil {
+		err = os.WriteFile(filepath.Join(dir, "engine.log"), text, 0o644)
 	}
-	// The default cgroup driver may be systemd, which is not reachable from here.
-	cmd = exec.Command("dockerd", "--config-file", config, "--host", engineSocket,
-		"--data-root=/run/docker-data", "--exec-opt=native.cgroupdriver=cgroupfs")
-	stopDocker, err := startDaemon(ctx, cmd, filepath.Join(dir, "dockerd.log"), "API listen on")
 	if err != nil {
-		stopRegistry()
-		return nil, err
+		fmt.Fprintln(os.Stderr, "conformance: save the engine's log:", err)
 	}
-	return func() { stopDocker(); stopRegistry() }, nil
 }

@@ -52,7 +52,7 @@ func (c *cluster) runGateway(ctx context.Context, g group, results string) error
 		return err
 	}
 	cmd := c.command(ctx, c.tests, "-test.v", "-test.timeout=1h", "-test.parallel", fmt.Sprint(g.workers),
-		"-test.run", "TestConformance/^("+strings.Join(short, "|")+")$", "-registry", registry)
+		"-test.run", "TestConformance/^("+strings.Join(short, "|")+")$", "-registry", registry())
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+c.kubeconfig())
 	cmd.Stdout = log
 	cmd.Stderr = log

@@ -3,6 +3,7 @@ package datapath
 import (
 	"flag"
 	"fmt"
+	"os"
 	"os/exec"
 	"slices"
 	"strconv"
@@ -39,6 +40,31 @@ func BenchmarkPodStart(b *testing.B) {
 	b.ReportMetric(1000*median(bare), "docker-ms")
 	b.ReportMetric(1000*median(pod), "pod-ms")
 	b.ReportMetric(median(pod)/median(bare), "pod/docker")
+}
+
+// BenchmarkAgainstRelease compares the time from "kubectl run" to Ready with KUBEROW_RELEASE's on the same engine.
+// The clusters take turns at going first, because each pod makes the engine a little slower.
+func BenchmarkAgainstRelease(b *testing.B) {
+	if os.Getenv("KUBEROW_RELEASE") == "" {
+		b.Skip("KUBEROW_RELEASE is not set: run make bench-docker")
+	}
+	current := newCluster(b)
+	release := newClusterOf(b, os.Getenv("KUBEROW_RELEASE"))
+	order := []*cluster{current, release}
+	for _, c := range order {
+		c.runUntilReady("first") // waits for the agent and the pause image
+	}
+	times := map[*cluster][]float64{}
+	for b.Loop() {
+		for _, c := range order {
+			name := fmt.Sprint("pod-", len(times[c]))
+			times[c] = append(times[c], timed(func() { c.runUntilReady(name) }))
+		}
+		slices.Reverse(order)
+	}
+	b.ReportMetric(1000*median(times[current]), "current-ms")
+	b.ReportMetric(1000*median(times[release]), "release-ms")
+	b.ReportMetric(median(times[current])/median(times[release]), "current/release")
 }
 
 func (c *cluster) runUntilReady(name string) {

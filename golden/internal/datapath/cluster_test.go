@@ -52,6 +52,7 @@ var importPeer = sync.OnceValue(func() error {
 // cluster is a kuberow process. Its methods fail the test on errors.
 type cluster struct {
 	testing.TB
+	binary string
 	dir    string
 	server *exec.Cmd
 	log    bytes.Buffer
@@ -60,11 +61,15 @@ type cluster struct {
 }
 
 func newCluster(t testing.TB, env ...string) *cluster {
+	return newClusterOf(t, os.Getenv("KUBEROW"), env...)
+}
+
+func newClusterOf(t testing.TB, binary string, env ...string) *cluster {
 	if os.Getenv("KUBEROW_E2E") == "" || !dockertest.Answers(t) {
 		t.Skip("needs Docker and the binaries that make test builds")
 	}
 	engine, err := client.NewClientWithOpts(client.FromEnv, client.WithAPIVersionNegotiation())
-	c := &cluster{TB: t, dir: t.TempDir(), engine: engine}
+	c := &cluster{TB: t, binary: binary, dir: t.TempDir(), engine: engine}
 	c.check(errors.Join(err, importPeer()))
 	t.Cleanup(func() {
 		c.kill()
@@ -79,7 +84,7 @@ func newCluster(t testing.TB, env ...string) *cluster {
 }
 
 func (c *cluster) start(env ...string) {
-	c.server = exec.Command(os.Getenv("KUBEROW"), "serve", "--data-dir", c.dir, "--container-runtime=docker",
+	c.server = exec.Command(c.binary, "serve", "--data-dir", c.dir, "--container-runtime=docker",
 		"--secure-port=0", "--unsafe-no-fsync")
 	c.server.Env = append(os.Environ(), env...)
 	c.server.Stderr = &c.log
