@@ -85,8 +85,16 @@ func (k *Kubelet) runSandbox(ctx context.Context, pod *corev1.Pod, first bool) (
 	return s, err
 }
 
-// checkContainer refuses what admission would have rejected as well, because an ephemeral container is added later.
-func (k *Kubelet) checkContainer(pod *corev1.Pod, c specContainer) error {
+// checkContainer repeats the checks of admission and of the sandbox. An ephemeral container is added after those, and
+// the sandbox may have been created by an earlier release, or before the engine lost an ability.
+func (k *Kubelet) checkContainer(ctx context.Context, pod *corev1.Pod, c specContainer) error {
+	handler, err := k.driver.runtimeHandler(ctx, pod)
+	if err != nil && !errors.As(err, new(missingRuntimeClass)) { // a pod outlives its RuntimeClass
+		return err
+	}
+	if found, refused := k.driver.support().CheckSandbox(&pod.Spec, handler).First(podsupport.Refused); refused {
+		return errors.New(found.Message)
+	}
 	findings := k.driver.support().CheckContainer(&pod.Spec, c.Container)
 	if found, refused := findings.First(podsupport.Refused); refused {
 		return errors.New(found.Message)
@@ -105,6 +113,10 @@ func (k *Kubelet) warn(pod *corev1.Pod, field string, findings podsupport.Findin
 	}
 }
 
+type missingRuntimeClass struct{ name string }
+
+func (e missingRuntimeClass) Error() string { return fmt.Sprintf("RuntimeClass %q not found", e.name) }
+
 func (k blocking) runtimeHandler(ctx context.Context, pod *corev1.Pod) (string, error) {
 	name := ptr.Deref(pod.Spec.RuntimeClassName, "")
 	if name == "" {
@@ -112,7 +124,7 @@ func (k blocking) runtimeHandler(ctx context.Context, pod *corev1.Pod) (string, 
 	}
 	obj, err := k.get(ctx, nodev1.Resource("runtimeclasses"), "", name)
 	if apierrors.IsNotFound(err) {
-		return "", fmt.Errorf("RuntimeClass %q not found", name)
+		return "", missingRuntimeClass{name}
 	}
 	if err != nil {
 		return "", err

@@ -91,6 +91,33 @@ func TestAnEphemeralContainerCannotBypassAdmission(t *testing.T) {
 	}
 }
 
+// The sandbox stands for one that an earlier release created without the setting.
+func TestAnExistingSandboxDoesNotBypassItsCheck(t *testing.T) {
+	w, _ := onEngineWithout(t, "", podsupport.UserNamespaces)
+	w.awaitEvent("Container started")
+	w.edit("p", func(p *corev1.Pod) {
+		p.Spec.HostUsers = new(false)
+		p.Spec.Containers[0].Image = "nginx" // restarts the container
+	})
+	w.awaitEvent("Error: can't set")
+}
+
+func TestOnlyAMountedVolumeBlocksAPod(t *testing.T) {
+	const volume = `volumes: [{name: v, secret: {secretName: missing}}]`
+	w, _ := onEngineWithout(t, volume)
+	w.awaitEvent("Container started")
+	w.edit("p", func(p *corev1.Pod) {
+		text := "ephemeralContainers: [{name: debug, image: busybox, volumeMounts: [{name: v, mountPath: /v}]}]"
+		if err := yaml.UnmarshalStrict([]byte(text), &p.Spec); err != nil {
+			t.Fatal(err)
+		}
+	})
+	w.awaitEvent(`cannot find volume "v"`)
+
+	w, _ = onEngineWithout(t, volume+`, containers: [{name: c, image: busybox, volumeMounts: [{name: v, mountPath: /v}]}]`)
+	w.awaitEvent("FailedMount")
+}
+
 func TestRejectionOfAControlledPodIsDelayed(t *testing.T) {
 	w, _ := onEngineWithout(t, localAppArmor, podsupport.AppArmor)
 	w.edit("p", func(p *corev1.Pod) {

@@ -47,7 +47,7 @@ func (k *Kubelet) startContainer(ctx context.Context, w *worker, c specContainer
 		}
 		return false, true
 	}
-	if err := k.checkContainer(pod, c); err != nil {
+	if err := k.checkContainer(ctx, pod, c); err != nil {
 		return false, k.startFailed(ctx, w, pod, c, reasonConfig, err)
 	}
 	config, err := k.containerConfig(ctx, w, pod, c)

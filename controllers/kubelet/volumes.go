@@ -148,8 +148,9 @@ func (k *Kubelet) resolveVolumes(
 	}
 	for i := range pod.Spec.Volumes {
 		v := &pod.Spec.Volumes[i]
-		if old != nil && !isFiles(v) {
-			set.byName[v.Name] = old.byName[v.Name] // mounted once: a directory that was made is not made again
+		previous, resolved := old.find(v.Name)
+		if resolved && !isFiles(v) {
+			set.byName[v.Name] = previous // mounted once: a directory that was made is not made again
 			continue
 		}
 		m, err := k.resolveVolume(ctx, pod, v, set)
@@ -158,16 +159,39 @@ func (k *Kubelet) resolveVolumes(
 			set.byName[v.Name] = m
 			continue
 		}
+		if !resolved && !isMounted(pod, v.Name) { // upstream's kubelet skips such a volume
+			continue
+		}
 		if failure == nil || isUnreadable(err) && !isUnreadable(failure) { // only that kind needs a retry
 			failure = fmt.Errorf("MountVolume.SetUp failed for volume %q : %w", v.Name, err)
 		}
-		if old != nil {
-			set.byName[v.Name] = old.byName[v.Name]
-		} else if !running {
+		if resolved {
+			set.byName[v.Name] = previous
+		} else if old == nil && !running {
 			break
 		}
 	}
 	return set, failure
+}
+
+// find returns a resolved volume. s may be nil.
+func (s *volumeSet) find(name string) (Mount, bool) {
+	if s == nil {
+		return Mount{}, false
+	}
+	m, found := s.byName[name]
+	return m, found
+}
+
+// isMounted reports whether a container of any kind uses the volume.
+func isMounted(pod *corev1.Pod, volume string) bool {
+	uses := func(c corev1.Container) bool {
+		return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == volume }) ||
+			slices.ContainsFunc(c.VolumeDevices, func(d corev1.VolumeDevice) bool { return d.Name == volume })
+	}
+	ephemeralUses := func(c corev1.EphemeralContainer) bool { return uses(corev1.Container(c.EphemeralContainerCommon)) }
+	return slices.ContainsFunc(pod.Spec.InitContainers, uses) || slices.ContainsFunc(pod.Spec.Containers, uses) ||
+		slices.ContainsFunc(pod.Spec.EphemeralContainers, ephemeralUses)
 }
 
 // mounts gives a container's mounts.
