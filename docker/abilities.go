@@ -168,7 +168,7 @@ func (f *features) securityGaps() (gaps podsupport.Gaps) {
 		add(podsupport.HostAccess, remapCause, remapFix)
 	} else {
 		add(podsupport.UserNamespaces, "containers run with the user IDs of the engine",
-			"use rootful Docker with userns-remap, or a real node")
+			"use a real node, or rootful Docker with userns-remap, which loses NetworkPolicy")
 	}
 	if !f.seccomp {
 		add(podsupport.Seccomp, "the engine has no default seccomp profile",
@@ -184,7 +184,7 @@ func (f *features) securityGaps() (gaps podsupport.Gaps) {
 	}
 	if !f.seLinux {
 		add(podsupport.SELinux, "SELinux is not enabled in the engine",
-			"use a host with SELinux, and set selinux-enabled")
+			"use a host with SELinux; Docker also needs selinux-enabled")
 	}
 	if !f.recursiveReadOnly {
 		add(podsupport.RecursiveReadOnly, "the engine cannot make mounts recursively read-only",

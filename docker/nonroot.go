@@ -37,6 +37,15 @@ func (r *Runtime) verifyNonRoot(ctx context.Context, c kubelet.ContainerConfig) 
 	return nil
 }
 
+// runsAsRoot looks at runAsUser, or else at the image.
+func (r *Runtime) runsAsRoot(ctx context.Context, c kubelet.ContainerConfig) (bool, error) {
+	if uid, _ := runAs(c); uid != nil {
+		return *uid == 0, nil
+	}
+	name, err := r.imageUser(ctx, c.Container.Image)
+	return name == "0" || name == "root", err
+}
+
 // imageUser returns the name or ID of the user that an image runs as.
 func (r *Runtime) imageUser(ctx context.Context, name string) (user string, err error) {
 	image, err := r.engine.ImageInspect(ctx, name)

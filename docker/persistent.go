@@ -47,10 +47,20 @@ func (r *Runtime) ensurePersistent(ctx context.Context, handle string) (string, 
 	if err != nil {
 		return "", fmt.Errorf("create the volume %s: %w", name, err)
 	}
-	if err := (copier{r.engine, made.ID}).MakeDir(ctx, path.Join(sandboxVolumes, handle), 0o777, 0, 0); err != nil {
+	if err := r.makeWritable(ctx, made.ID, name, path.Join(sandboxVolumes, handle)); err != nil {
 		return "", err
 	}
 	return name, r.remove(ctx, made.ID)
+}
+
+// makeWritable lets every user write to a volume that a stopped container mounts at dir.
+func (r *Runtime) makeWritable(ctx context.Context, containerID, name, dir string) error {
+	if !r.podman.Load() {
+		return copier{r.engine, containerID}.MakeDir(ctx, dir, 0o777, 0, 0)
+	}
+	// A copy into a stopped container of Podman would change only the directory that the volume hides.
+	claim := mount.Mount{Type: mount.TypeVolume, Source: name, Target: claimDir}
+	return r.withFiles(ctx, claim, func(files fileSystem) error { return files.MakeDir(ctx, claimDir, 0o777, 0, 0) })
 }
 
 // createPersistent creates a volume and the container that opens it.

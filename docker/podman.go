@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"path"
+	"slices"
 
 	"github.com/docker/docker/api/types/container"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/podsupport"
 )
 
 // utsMode gives a container its pod's hostname. Docker passes that on with the network, and rejects this mode.
@@ -28,6 +30,38 @@ func (r *Runtime) protectTempDirs(host *container.HostConfig, c kubelet.Containe
 	for _, m := range c.Mounts {
 		delete(host.Tmpfs, path.Join("/", m.Path))
 	}
+}
+
+// adaptCapabilities makes Podman grant no more than containerd would.
+func (r *Runtime) adaptCapabilities(ctx context.Context, host *container.HostConfig, c kubelet.ContainerConfig) error {
+	if !r.podman.Load() || host.Privileged {
+		return nil
+	}
+	root, err := r.runsAsRoot(ctx, c)
+	if err != nil {
+		return err
+	}
+	host.CapAdd, host.CapDrop = podmanCapabilities(host.CapAdd, host.CapDrop, root)
+	return nil
+}
+
+// podmanCapabilities adds for root the defaults that Podman lacks. For any other user, Podman makes an added capability
+// effective, where containerd only puts it in the bounding set. Such a user therefore gets none added, and keeps those
+// that it asked for only if they are among Podman's defaults.
+func podmanCapabilities(add, drop []string, root bool) (added, dropped []string) {
+	without := func(names, excluded []string) []string {
+		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(excluded, name) })
+	}
+	dropsAll := slices.Contains(drop, "ALL")
+	switch {
+	case root && dropsAll:
+		return add, drop
+	case root:
+		return slices.Concat(add, without([]string{"AUDIT_WRITE", "MKNOD", "NET_RAW"}, drop)), drop
+	case dropsAll:
+		return nil, without(podsupport.Capabilities, add)
+	}
+	return nil, drop
 }
 
 // removeDeadSandbox keeps the pod's exited containers and their logs, except on Podman, which cannot remove a

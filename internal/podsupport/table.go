@@ -91,7 +91,8 @@ var table = []row{
 	},
 	{
 		fields{"SecurityContext": "capabilities", "Capabilities": "add drop"},
-		support{},
+		noted("A name may start with `CAP_`, and an unknown name is an error. On Podman, a user other than root " +
+			"gets no capability beyond Podman's defaults, even from a file."),
 		noted("Programs check `CHOWN`, `DAC_OVERRIDE`, `FOWNER`, `KILL`, `SETGID`, `SETUID`, " +
 			"`SYS_PTRACE` and `NET_RAW`."),
 	},
@@ -275,7 +276,7 @@ var table = []row{
 	{
 		fields{"VolumeSource": "image", "ImageVolumeSource": "reference pullPolicy"},
 		support{},
-		noted("The volume is empty.", rule{}),
+		noted("The volume is empty and writable.", rule{}),
 	},
 	{
 		otherStorage,

@@ -3,6 +3,8 @@ package vfs
 import (
 	"slices"
 	"strings"
+
+	"kuberow/internal/podsupport"
 )
 
 // Capabilities is a set of Linux capabilities, with the bits that /proc/PID/status shows.
@@ -24,12 +26,6 @@ const (
 	AllCapabilities     Capabilities = 1<<41 - 1
 )
 
-var capabilityNames = strings.Fields(`CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP
-	LINUX_IMMUTABLE NET_BIND_SERVICE NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT
-	SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE AUDIT_WRITE
-	AUDIT_CONTROL SETFCAP MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM BLOCK_SUSPEND AUDIT_READ PERFMON BPF
-	CHECKPOINT_RESTORE`)
-
 // GrantedCapabilities applies the lists of a security context. As with containerd, a name takes precedence over ALL,
 // drop over add, and unknown names are ignored.
 func GrantedCapabilities[Name ~string](add, drop []Name) Capabilities {
@@ -47,7 +43,7 @@ func GrantedCapabilities[Name ~string](add, drop []Name) Capabilities {
 func parseCapabilities[Name ~string](names []Name) (set Capabilities, all bool) {
 	for _, name := range names {
 		upper := strings.ToUpper(string(name))
-		if bit := slices.Index(capabilityNames, upper); bit >= 0 {
+		if bit := slices.Index(podsupport.Capabilities, upper); bit >= 0 {
 			set |= 1 << bit
 		}
 		all = all || upper == "ALL"
