@@ -42,7 +42,37 @@ func Install(ctx context.Context, db DB) error {
 			}
 		}
 	}
-	return run(ctx, db, script(all(), have))
+	missing := addMissing(all(), have)
+	return run(ctx, db, missing+script(all(), have))
+}
+
+// addMissing returns a script that adds the views whose names are free, and records them in have.
+//
+// CREATE VIEW parses a view twice and scans the schema, which takes three times as long as inserting all texts and
+// parsing them once. Only the first view is created that way, to tell other connections that the schema has changed.
+// If a text does not parse, the last statement fails and the transaction is rolled back.
+func addMissing(tables []Table, have schema) string {
+	var first string
+	var inserts strings.Builder
+	for _, t := range tables {
+		for _, v := range t.Views {
+			if _, exists := have.objects[v.Name]; exists {
+				continue
+			}
+			have.objects[v.Name] = schemaObject{Type: "view", Name: v.Name, Table: v.Name, SQL: v.SQL}
+			if first == "" {
+				first = v.SQL + ";\n"
+				continue
+			}
+			fmt.Fprintf(&inserts, "INSERT INTO sqlite_schema VALUES ('view', '%s', '%[1]s', 0, '%s');\n",
+				v.Name, strings.ReplaceAll(v.SQL, "'", "''"))
+		}
+	}
+	if inserts.Len() == 0 {
+		return first
+	}
+	return first + "PRAGMA writable_schema = ON;\n" + inserts.String() +
+		"PRAGMA writable_schema = RESET;\nSELECT 1 FROM sqlite_schema LIMIT 0;\n"
 }
 
 // run runs a script of statements in one transaction.

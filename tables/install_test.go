@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/jmoiron/sqlx"
 )
 
 // TestInstallAgain says what a start on an existing file does: nothing, except
@@ -41,6 +42,23 @@ func TestInstallAgain(t *testing.T) {
 				t.Errorf("view %s is not the one of the program (-want +got):\n%s", v.Name, diff)
 			}
 		}
+	}
+}
+
+func TestOpenConnectionsSeeNewViews(t *testing.T) {
+	s := openStore(t)
+	s.MustExec("DROP VIEW pods; DROP VIEW nodes; DROP VIEW services")
+	other := &store{DB: sqlx.MustConnect("sqlite", s.path), path: s.path}
+	t.Cleanup(func() { _ = other.Close() })
+	other.SetMaxOpenConns(1)
+	other.MustExec("SELECT * FROM kv") // which loads the schema
+	if err := Install(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
+	other.expect(t, "SELECT count(*) FROM services", "0")
+	s.expect(t, "PRAGMA integrity_check", "ok")
+	if _, err := s.Exec("DELETE FROM sqlite_schema WHERE name = 'pods'"); err == nil {
+		t.Error("the schema is still writable")
 	}
 }
 
