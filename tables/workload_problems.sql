@@ -24,6 +24,16 @@ UNION ALL
 -- A Deployment has a condition while its pods are rejected. The other workloads have only an Event.
 SELECT 'admission' AS rule, w.key, coalesce(ready || ' of ' || desired || ' pods are ready', 'no pods') AS symptom,
   CASE
+    -- The controller retries after a delay, so the error can outlast its repair.
+    WHEN EXISTS (SELECT * FROM json_each('["resourcequotas", "limitranges", "serviceaccounts", "namespaces"]') AS r
+        CROSS JOIN kv ON kv.key BETWEEN printf('/registry/%s/%s', r.value, namespace)
+          AND printf('/registry/%s/%s0', r.value, namespace)
+          AND kv.key NOT GLOB printf('/registry/%s/%s-*', r.value, namespace)
+        CROSS JOIN request ON request.id = request_id
+        WHERE mod_revision > rejection.value ->> '$[1]' AND request.path NOT GLOB '*/status' AND step = 0
+          AND request.agent NOT GLOB '* (inferred)')
+      THEN 'The namespace''s quotas, limits, accounts or labels have changed since the last attempt to create a '
+        || 'pod. The controller retries after a delay, so likely this error is out of date: ' || error.value
     WHEN error.value GLOB '*serviceaccount * not found' THEN printf(
       'The pods need serviceaccount/%s, which does not exist.', w.json ->> (template || '.spec.serviceAccountName'))
     WHEN error.value GLOB 'exceeded quota: *' THEN printf(
@@ -39,7 +49,7 @@ SELECT 'admission' AS rule, w.key, coalesce(ready || ' of ' || desired || ' pods
       THEN 'A LimitRange rejects the pods: ' || error.value
     ELSE 'The API server rejects the pods: ' || error.value
   END AS cause,
-  -- The controller retries after a delay, so a write that is newer than the error may be the repair.
+  -- A write that is newer than the error cannot be its cause.
   json_set(CASE
     WHEN error.value GLOB '*serviceaccount * not found' THEN json_object(w.key, template || '.spec.serviceAccountName',
       printf('/registry/serviceaccounts/%s/%s', namespace, w.json ->> (template || '.spec.serviceAccountName')),
@@ -79,7 +89,9 @@ SELECT 'not-reconciled' AS rule, w.key, printf('%d of %d pods are ready', ready,
   '{}' AS suspects,
   'kubectl get pods -n kube-system' AS command
 FROM workload_readiness AS w
-WHERE desired IS NOT NULL AND json ->> '$.metadata.generation' > coalesce(json ->> '$.status.observedGeneration', 0)
+WHERE ready < desired AND EXISTS (SELECT * FROM all_objects AS o
+    WHERE o.key IN (SELECT w.key UNION ALL SELECT key FROM owner WHERE uid = w.uid AND key GLOB '*/replicasets/*')
+      AND o.json ->> '$.metadata.generation' > coalesce(o.json ->> '$.status.observedGeneration', 0))
   AND (SELECT now FROM observed_clock) - (SELECT at / 1e9 FROM request
     WHERE revision = (SELECT max(mod_revision) FROM kv WHERE key = w.key)) > 30
 

@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/base/screen"
+	"kuberow/internal/coverage"
 	"kuberow/internal/datadir"
 	"kuberow/internal/diagnose"
 )
@@ -79,6 +81,9 @@ func (o *diagnoseOptions) run(c *cobra.Command, db *sqlx.DB, args []string) erro
 	if err != nil {
 		return err
 	}
+	if err := warnOfGaps(c, db, report); err != nil {
+		return err
+	}
 	if err := o.print(c.OutOrStdout(), report); err != nil {
 		return err
 	}
@@ -101,6 +106,21 @@ func (o *diagnoseOptions) scope(ctx context.Context, db *sqlx.DB, args []string)
 		err = fmt.Errorf("namespace %q not found", o.namespace)
 	}
 	return diagnose.Options{Namespace: o.namespace}, err
+}
+
+// warnOfGaps says if a recording missed changes just before a write that a finding names.
+func warnOfGaps(c *cobra.Command, db *sqlx.DB, report *diagnose.Report) error {
+	var periods []coverage.Period
+	for _, f := range report.Findings {
+		if f.Since != nil { // what changed during a gap is written when it ends
+			periods = append(periods, coverage.Period{From: f.Since.Time.Add(-time.Minute), To: f.Since.Time})
+		}
+	}
+	known, err := coverage.Load(c.Context(), db, 0)
+	if err == nil {
+		printNotices(c, known.GapNotices(periods...))
+	}
+	return err
 }
 
 func (o *diagnoseOptions) print(out io.Writer, report *diagnose.Report) error {

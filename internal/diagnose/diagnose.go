@@ -117,7 +117,7 @@ func (r *reader) report(ctx context.Context, o Options) (*Report, error) {
 		report.Findings = append(report.Findings, finding)
 	}
 	report.Waiting = slices.DeleteFunc(waiting, func(s Symptom) bool { return !inScope(s) })
-	report.Unchecked, err = r.unchecked(ctx, o, rows.namespace)
+	report.Unchecked, err = r.unchecked(ctx, o, rows.asked)
 	return report, err
 }
 

@@ -101,6 +101,21 @@ func compareSQLites(s *store) {
 	}
 }
 
+func TestOneObject(t *testing.T) {
+	s := populate(t, 30)
+	s.MustExec(`INSERT INTO live VALUES ('/registry/example.com/backups/team0/b', 1, 'example.com', 'backups', 'team0',
+		'b', '', 1, 0)`)
+	for key, want := range map[string]string{
+		"/registry/replicasets/team0/app0":      "exits with code 1",
+		"/registry/pods/team0/pod1":             "No problems found.",
+		"/registry/example.com/backups/team0/b": "No problems found in what could be checked.",
+	} {
+		if got := s.run(Options{Key: key}).Text(screen.Screen{}); !strings.Contains(got, want) {
+			t.Errorf("%s: want %q in:\n%s", key, want, got)
+		}
+	}
+}
+
 func TestTextHasNoControlCharacters(t *testing.T) {
 	failing := Symptom{Kind: "Pod", Name: "a\x1b[2J", Symptom: "\x1b[1m"}
 	report := Report{Findings: []Finding{{Symptom: failing, Cause: "one\ntwo\x07", Command: "\x1b"}}}

@@ -56,8 +56,8 @@ func TestGrowth(t *testing.T) {
 		t.Errorf("got %d findings, want 20", len(found))
 	}
 	for query, limit := range map[string]float64{
-		"SELECT * FROM problem_origins": 12,
-		"SELECT * FROM object_symptoms": 12,
+		"SELECT * FROM problem_origins":                                         12,
+		"SELECT * FROM object_symptoms":                                         12,
 		"SELECT * FROM problem_origins WHERE key = '/registry/pods/team0/pod0'": 1.5,
 		"SELECT * FROM problem_origins WHERE key = '" + failingDeployment + "'": 1.5,
 		"SELECT * FROM object_symptoms WHERE key = '" + failingDeployment + "'": 1.5,

@@ -55,10 +55,16 @@ type reader struct {
 
 // rows are the rows that a diagnosis needs.
 type rows struct {
-	problems  []problem
-	effects   []effect
-	relevant  map[string]bool // the object that was asked for, and what it depends on
-	namespace string          // of that object
+	problems []problem
+	effects  []effect
+	asked    object
+	relevant map[string]bool // that object, and what it depends on
+}
+
+// An object is the one that was asked for. Workload is the key of the one that defines it, which may be its own.
+type object struct {
+	Group                         string `db:"api_group"`
+	Resource, Namespace, Workload string
 }
 
 func (r *reader) query(ctx context.Context, into any, query string, args ...any) (err error) {
@@ -82,22 +88,32 @@ func (r *reader) read(ctx context.Context, o Options) (*rows, error) {
 	if key == "" {
 		return r.readAll(ctx)
 	}
-	var object struct{ Resource, Namespace, Workload string }
-	err := r.tx.GetContext(ctx, &object, `SELECT resource, namespace,
-		coalesce((SELECT workload_key FROM pod_workloads WHERE key = ?1), ?1) AS workload FROM live WHERE key = ?1`, key)
+	var asked object
+	err := r.tx.GetContext(ctx, &asked, `SELECT api_group, resource, namespace,
+		coalesce((SELECT workload_key FROM pod_workloads WHERE key = ?1),
+			(SELECT parent.key FROM owner JOIN live AS parent USING (uid)
+				WHERE owner.key = ?1 AND parent.uid <> '' AND parent.resource = 'deployments'), ?1) AS workload
+		FROM live WHERE key = ?1`, key)
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil, fmt.Errorf("%s %w", key, ErrNotFound)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if slices.Contains(culprits, object.Resource) && !o.onlyDependencies {
-		return r.readAllFor(ctx, key, object.Namespace)
+	var start []string
+	if err := r.tx.SelectContext(ctx, &start, standIns, key); err != nil {
+		return nil, err
 	}
-	found := &rows{relevant: map[string]bool{key: true}, namespace: object.Namespace}
-	for queue := []string{key}; len(queue) > 0; queue = queue[1:] {
+	if slices.Contains(culprits, asked.Resource) && !o.onlyDependencies {
+		return r.readAllFor(ctx, asked, start)
+	}
+	found := &rows{relevant: map[string]bool{}, asked: asked}
+	for _, key := range start {
+		found.relevant[key] = true
+	}
+	for queue := slices.Clone(start); len(queue) > 0; queue = queue[1:] {
 		if len(found.relevant) > maxFollowed {
-			return r.readAllFor(ctx, key, object.Namespace)
+			return r.readAllFor(ctx, asked, start)
 		}
 		sources, err := r.readOne(ctx, found, queue[0])
 		if err != nil {
@@ -105,11 +121,20 @@ func (r *reader) read(ctx context.Context, o Options) (*rows, error) {
 		}
 		queue = append(queue, sources...)
 	}
-	if !found.relevant[object.Workload] {
-		return found, r.addWorkload(ctx, found, object.Workload)
+	if !found.relevant[asked.Workload] {
+		return found, r.addWorkload(ctx, found, asked.Workload)
 	}
 	return found, nil
 }
+
+// standIns returns a key, and the objects that stand in for one that object_symptoms skips: the pods of a ReplicaSet
+// or Job, and the Service of a list of endpoints.
+const standIns = `SELECT ?1
+	UNION ALL SELECT pod.key FROM live CROSS JOIN owner USING (uid) CROSS JOIN unhealthy_pods AS pod ON pod.key = owner.key
+		WHERE live.key = ?1 AND resource IN ('replicasets', 'jobs')
+	UNION ALL SELECT printf('/registry/services/specs/%s/%s', namespace,
+			coalesce((SELECT value FROM label WHERE key = ?1 AND name = 'kubernetes.io/service-name'), name))
+		FROM live WHERE key = ?1 AND resource IN ('endpoints', 'endpointslices')`
 
 // readOne adds the rows of one object, and returns the objects that it depends on and that are new.
 func (r *reader) readOne(ctx context.Context, found *rows, key string) (sources []string, err error) {
@@ -150,26 +175,27 @@ func (r *reader) readAll(ctx context.Context) (*rows, error) {
 }
 
 // readAllFor reads the whole cluster, and marks what is relevant to one object. A namespace depends on its contents.
-func (r *reader) readAllFor(ctx context.Context, key, namespace string) (*rows, error) {
+func (r *reader) readAllFor(ctx context.Context, asked object, start []string) (*rows, error) {
 	all, err := r.readAll(ctx)
 	if err != nil {
 		return nil, err
 	}
-	all.namespace = namespace
+	all.asked = asked
+	key := start[0]
 	all.relevant = map[string]bool{}
 	sources := map[string][]string{}
 	for _, e := range all.effects {
 		sources[e.Key] = append(sources[e.Key], e.Source)
 	}
 	if name, isNamespace := strings.CutPrefix(key, "/registry/namespaces/"); isNamespace {
-		all.namespace = name
+		all.asked.Namespace = name
 		for _, p := range all.problems {
 			if p.Namespace == name {
 				sources[key] = append(sources[key], p.Key)
 			}
 		}
 	}
-	for queue := []string{key}; len(queue) > 0; queue = queue[1:] {
+	for queue := start; len(queue) > 0; queue = queue[1:] {
 		if !all.relevant[queue[0]] {
 			all.relevant[queue[0]] = true
 			queue = append(queue, sources[queue[0]]...)

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"kuberow/tables"
 )
 
 // neededKinds are the kinds without which some rules say nothing.
@@ -14,17 +16,18 @@ var neededKinds = strings.Fields(`Pod Deployment.apps ReplicaSet.apps StatefulSe
 	PersistentVolume StorageClass.storage.k8s.io Node ServiceAccount RoleBinding.rbac.authorization.k8s.io
 	HorizontalPodAutoscaler.autoscaling PodDisruptionBudget.policy`)
 
-// unchecked lists what the database cannot tell. The namespace is that of the object that was asked for.
-func (r *reader) unchecked(ctx context.Context, o Options, namespace string) ([]string, error) {
+// unchecked lists what the database cannot tell.
+func (r *reader) unchecked(ctx context.Context, o Options, asked object) ([]string, error) {
 	notes := []string{}
+	_, isBuiltIn := tables.For(asked.Group, asked.Resource)
+	if o.Key != "" && !isBuiltIn && asked.Group != "gateway.networking.k8s.io" {
+		notes = append(notes, "the spec and status of a custom resource")
+	}
 	var scopes []string
 	if err := r.query(ctx, &scopes, `SELECT scope FROM known_scopes`); err != nil {
 		return nil, err
 	}
-	if o.Key == "" {
-		namespace = o.Namespace
-	}
-	if missing := missingKinds(scopes, cmp.Or(namespace, "*")); len(missing) > 0 {
+	if missing := missingKinds(scopes, cmp.Or(asked.Namespace, o.Namespace, "*")); len(missing) > 0 {
 		notes = append(notes, "kinds that the import may lack, in whole or in part: "+strings.Join(missing, ", "))
 	}
 	var state struct {
