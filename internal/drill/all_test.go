@@ -7,6 +7,8 @@ import (
 	"testing"
 )
 
+func init() { thorough = true }
+
 // If all faults can be injected together and then fixed in either order, no fault or fix gets in the way of another.
 func TestAllFaultsAtOnce(t *testing.T) {
 	forward := faultsNamed(t)
