@@ -155,6 +155,9 @@ func (t *test) tryFault(ctx context.Context, f fault) (*result, error) {
 	if err != nil || !first.early {
 		return first, err
 	}
+	if f.kind == upgrade && first.setup && !first.scriptStarted { // as in tryClean
+		return nil, t.oldOperatorError(first)
+	}
 	second, err := t.runOnce(ctx, f, t.baseline.Load())
 	if err != nil {
 		return nil, err
@@ -163,6 +166,9 @@ func (t *test) tryFault(ctx context.Context, f fault) (*result, error) {
 		return second, t.doubt(first, beforeFault)
 	}
 	first.discard()
+	if f.kind == upgrade { // a clean run would say nothing about the old operator
+		return nil, t.oldOperatorError(second)
+	}
 	if err := t.recheck(ctx); err != nil {
 		return nil, err
 	}

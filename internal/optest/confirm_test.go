@@ -22,6 +22,11 @@ func cannedRun(t *testing.T, word string, f fault, b *baseline) *result {
 		res.problem = "the operator does not keep running"
 		res.setup = true
 		res.early = b != nil
+	case "typo":
+		res.problem = "the operator does not keep running"
+		res.setup = true
+		res.early = true
+		res.scriptStarted = false
 	case "loop":
 		res.problem = "the operator never converges"
 	case "unreached":
@@ -74,6 +79,10 @@ func TestVerdicts(t *testing.T) {
 			"fail-create-configmaps-1-unconfirmed"},
 		"later clean run has a finding": {"fail", "loop loop (loop) (loop)", 1, `^FAIL clean: .*Also with: fail:`,
 			"clean.2 fail-create-configmaps-1"},
+		"old operator does not start": {"upgrade", "typo", 2, `^the old operator .* does not keep running`, "upgrade"},
+		"old operator fails twice":    {"upgrade", "dead dead", 2, `^the old operator .* does not keep`, "upgrade"},
+		"old operator fails once":     {"upgrade", "dead 1", 0, `before the fault.*PASS`, "upgrade-unconfirmed"},
+
 		"none fired":    {"fail", "unreached", 2, `because the write did not occur.*STOPPED: 0 findings from 0`, ""},
 		"some fired":    {"lose,fail", "unreached 1", 0, `^Skipped 1 fault, .*PASS: 0 findings from 1 faulted`, ""},
 		"none applies":  {"drop,conflict", "", 2, `conflict, because .* update or patch.*drop, because .* watch`, ""},
@@ -87,6 +96,9 @@ func TestVerdicts(t *testing.T) {
 				Only: strings.Split(c.only, ","), Parallel: 1, Keep: t.TempDir(),
 				Out: &out, Progress: &strings.Builder{}, Command: strings.Clone,
 			}}
+			if c.only == upgrade {
+				test.old = &template{}
+			}
 			test.runOnce = func(_ context.Context, f fault, b *baseline) (*result, error) {
 				if len(runs) == 0 || strings.HasPrefix(runs[0], "(") != (f.kind == clean) {
 					t.Errorf("got a run with %s, want %q", f, runs)

@@ -40,6 +40,9 @@ type Options struct {
 
 const cleanRuns = 3
 
+const nothingChangedAdvice = "check that the script creates an object that it handles, " +
+	"and that --idle exceeds its polling interval"
+
 // test is the state that all runs share.
 type test struct {
 	Options
@@ -136,8 +139,7 @@ func (t *test) sweep(ctx context.Context) error {
 	t.baseline.Store(newBaseline(clean))
 	t.reference = t.baseline.Load().reference
 	if len(t.reference.writes) == 0 {
-		return errors.New("the operator changed nothing, so there is nothing to test; check that the script creates " +
-			"an object that it handles, and that --idle exceeds its polling interval")
+		return errors.New("the operator changed nothing, so there is nothing to test; " + nothingChangedAdvice)
 	}
 	if err := t.checkGolden(); err != nil {
 		return err
@@ -160,7 +162,7 @@ func (t *test) sweep(ctx context.Context) error {
 			return err
 		}
 		t.add(res)
-		return oldOperatorError(res)
+		return nil
 	})
 }
 

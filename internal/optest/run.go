@@ -77,6 +77,8 @@ func (t *test) run(ctx context.Context, f fault, b *baseline) (res *result, err 
 	if !r.isClean() {
 		r.reference = b.reference
 		r.lastingWatches = b.lastingWatches
+	}
+	if !r.isClean() && f.kind != upgrade { // the old operator meets no fault, so it must keep running
 		r.allowedExits = maxExits
 	}
 	r.seen = map[write]bool{}

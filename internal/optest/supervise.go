@@ -112,7 +112,7 @@ func (r *run) timedOut(ctx context.Context) error {
 		r.revision, r.user))
 	switch {
 	case !r.up && r.servesWebhooks():
-		return &failure{"the operator sent no request" + limit + "; does it read KUBECONFIG?", log, true}
+		return &failure{"the operator sent no request" + limit + " (does it read KUBECONFIG?)", log, true}
 	case !r.up:
 		return &failure{fmt.Sprint("the operator did not listen on port ", r.silentPort(), limit), log, true}
 	case r.scriptRunning() && (r.quiet >= r.Idle || len(latest) == 0):

@@ -54,12 +54,14 @@ func (t *test) prepareUpgrade(ctx context.Context) error {
 	return nil
 }
 
-// oldOperatorError keeps a test from passing without the upgrade that it was asked to test.
-func oldOperatorError(res *result) error {
-	if res.fault.kind != upgrade || res.skipped != failedEarly {
-		return nil
+// oldOperatorError ends the test, which must not pass without the upgrade that it was asked to test.
+func (t *test) oldOperatorError(res *result) error {
+	if err := t.keep(res, ""); err != nil {
+		return err
 	}
-	return fmt.Errorf("with the operator of --upgrade-from, %s", strings.Join(res.details, "\n  "))
+	failed := &failure{problem: res.problem, details: res.details}
+	return fmt.Errorf("the old operator (--upgrade-from) failed before the upgrade: %w\nThe database and logs are in %s",
+		failed, res.kept)
 }
 
 // upgrade replaces the old release once it has finished its work: before the script's first cleanup, which has a scope,
@@ -77,6 +79,10 @@ func (r *run) upgrade(ctx context.Context, scope string) error {
 	if err != nil {
 		return err
 	}
+	if !r.operatorWrote() {
+		problem := "it changed nothing, so there is nothing to upgrade; " + nothingChangedAdvice
+		return &failure{problem: problem, details: tail(r.log("operator")), setup: true}
+	}
 	if err := r.replaceRelease(ctx); err != nil {
 		return err
 	}
@@ -86,8 +92,15 @@ func (r *run) upgrade(ctx context.Context, scope string) error {
 	return cmp.Or(err, failIf("the upgrade disrupted objects", after.differences))
 }
 
+func (r *run) operatorWrote() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.writes) > 0
+}
+
 func (r *run) replaceRelease(ctx context.Context) error {
 	r.restarted = true
+	r.allowedExits = maxExits
 	r.operator.kill()
 	r.current = &r.test.release
 	changed := slices.DeleteFunc(slices.Clone(r.current.objects), func(m manifest) bool {
