@@ -77,6 +77,9 @@ func (rel *release) noteReplaced(config kubelet.ContainerConfig) {
 		if m.Files == nil && m.EmptyDir == nil {
 			rel.notef("An empty directory stands for the volume %s.", m.Volume)
 		}
+		if path.Clean("/"+m.Path) == "/" {
+			rel.notef("The volume %s is not mounted, because its path is the root directory.", m.Volume)
+		}
 	}
 }
 
@@ -111,7 +114,11 @@ func (r *run) furnish(ctx context.Context) (*container, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.linkTemporary(mounts)
+	if r.placement == onHost {
+		r.linkTemporary(mounts)
+	} else {
+		r.linkTemporaryInPod(mounts)
+	}
 	adapt := func(text string) string { return text }
 	if r.placement == onHost {
 		adapt = func(text string) string { return relocate(text, mounts) }
@@ -143,7 +150,7 @@ func (r *run) enclose(c *container, mounts []podns.Mount) error {
 	}
 	c.env = append(c.env, fmt.Sprint("KUBERNETES_SERVICE_HOST=", api.Addr()),
 		fmt.Sprint("KUBERNETES_SERVICE_PORT=", api.Port()))
-	spec := &podns.Spec{Scratch: r.home, Mounts: mounts}
+	spec := &podns.Spec{Scratch: r.home, Mounts: mounts, Needed: r.needed()}
 	c.namespaces = spec
 	var names []string
 	if r.pod != nil {
@@ -193,6 +200,23 @@ func (r *run) linkTemporary(mounts []podns.Mount) {
 			_ = os.MkdirAll(filepath.Dir(link), 0o700)
 			_ = os.Remove(link)
 			_ = os.Symlink(m.Source, link)
+		}
+	}
+}
+
+// linkTemporaryInPod links to the targets, because a volume may hide the sources. On the host, those links lead to
+// other people's files, so they must not be followed here.
+func (r *run) linkTemporaryInPod(mounts []podns.Mount) {
+	tmp, err := os.OpenRoot(r.tmp())
+	if err != nil {
+		return
+	}
+	defer tmp.Close()
+	for _, m := range mounts {
+		if below, found := strings.CutPrefix(path.Clean(m.Target), "/tmp/"); found {
+			_ = tmp.MkdirAll(path.Dir(below), 0o700)
+			_ = tmp.Remove(below)
+			_ = tmp.Symlink(m.Target, below)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 
+	"kuberow/internal/base/screen"
 	"kuberow/internal/optest/podns"
 )
 
@@ -128,6 +129,9 @@ func (t *test) notePlacement() {
 	if t.placement == onHost && t.deployment != nil {
 		text.WriteString("It finds its volumes only through its arguments, its environment and TMPDIR. " +
 			"To override an argument, use --operator 'COMMAND \"$@\" --leader-elect=false'.\n")
+	}
+	for _, note := range t.mountNotes() {
+		text.WriteString(screen.Plain(note) + "\n")
 	}
 	switch {
 	case !t.learning:

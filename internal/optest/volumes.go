@@ -7,7 +7,9 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
+	"runtime"
 	"slices"
 
 	"kuberow/controllers/kubelet"
@@ -30,6 +32,9 @@ func (r *run) writeVolumes(mounts []kubelet.Mount) (result []podns.Mount, err er
 		root = filepath.Join(root, string(r.pod.UID))
 	}
 	for _, m := range mounts {
+		if path.Clean("/"+m.Path) == "/" { // see noteReplaced
+			continue
+		}
 		dir := filepath.Join(root, m.Volume)
 		if err := updateFiles(dir, r.written[dir], m.Files); err != nil {
 			return nil, err
@@ -43,7 +48,7 @@ func (r *run) writeVolumes(mounts []kubelet.Mount) (result []podns.Mount, err er
 		if err != nil {
 			return nil, err
 		}
-		result = append(result, podns.Mount{Source: source, Target: m.Path})
+		result = append(result, podns.Mount{Source: source, Target: m.Path, ReadOnly: m.ReadOnly || m.Files != nil})
 	}
 	return result, nil
 }
@@ -63,7 +68,8 @@ func updateFiles(dir string, old, files []kubelet.File) error {
 		}
 		name := filepath.Join(dir, filepath.FromSlash(f.Path))
 		part := dir + ".part"
-		err := cmp.Or(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(part, f.Data, fs.FileMode(f.Mode)|0o600))
+		err := cmp.Or(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(part, f.Data, 0o600),
+			os.Chmod(part, fileMode(f)))
 		if err != nil {
 			return err
 		}
@@ -72,6 +78,14 @@ func updateFiles(dir string, old, files []kubelet.File) error {
 		}
 	}
 	return nil
+}
+
+// fileMode always lets the owner read, because the operator owns a file that it would read through its group in a pod.
+func fileMode(f kubelet.File) fs.FileMode {
+	if runtime.GOOS == "windows" { // where a read-only file cannot be replaced
+		return 0o600
+	}
+	return fs.FileMode(f.Mode) | 0o400
 }
 
 // refreshVolumes follows the ConfigMaps and Secrets. An operator may store its certificate, and wait for the file.

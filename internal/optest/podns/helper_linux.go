@@ -57,7 +57,7 @@ func furnish(encoded string) ([]*os.File, error) {
 	if err := json.Unmarshal([]byte(encoded), &spec); err != nil {
 		return nil, err
 	}
-	if err := mountAll(spec.Mounts, spec.Scratch); err != nil {
+	if err := mountAll(spec); err != nil {
 		return nil, err
 	}
 	if spec.Hostname != "" {

@@ -1,7 +1,6 @@
 package podns
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -15,62 +14,92 @@ import (
 )
 
 // A mount needs a mount point, which must not be created on the host. So the nearest directory that exists is first
-// replaced by a shadow: a tmpfs in which each of its entries is mounted again. Mount points are created only there.
+// replaced by a shadow: a tmpfs in which each of its entries is mounted again. Mount points are created only there,
+// and in the source of another mount.
 
 // A mounter arranges the mounts of the helper's namespace.
 type mounter struct {
 	scratch string
 	shadows map[uint64]bool // by device number
+	mounted []layer         // in order, with targets that have no symbolic links
 }
 
-func mountAll(mounts []Mount, scratch string) error {
+func mountAll(spec Spec) error {
 	// The kernel already keeps these mounts from reaching the host. This also keeps them from reaching each other.
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, ""); err != nil {
 		return fmt.Errorf("use a mount namespace: %w", err)
 	}
-	scratch, err := filepath.Abs(scratch)
+	scratch, err := filepath.Abs(spec.Scratch)
 	if err == nil {
 		scratch, err = filepath.EvalSymlinks(scratch)
 	}
 	if err != nil {
 		return err
 	}
-	m := &mounter{scratch: scratch, shadows: map[uint64]bool{}}
-	for i := range mounts {
-		mounts[i].Target = filepath.Join("/", mounts[i].Target)
+	working, _ := unix.Getwd() // empty if it was deleted
+	layers, err := openLayers(spec)
+	defer closeLayers(layers)
+	if err != nil {
+		return err
 	}
-	// A directory sorts before what it contains.
-	slices.SortStableFunc(mounts, func(a, b Mount) int { return strings.Compare(a.Target, b.Target) })
-	for _, mount := range mounts {
-		if err := m.mount(mount.Source, mount.Target); err != nil {
-			return fmt.Errorf("mount %s: %w", mount.Target, err)
+	m := &mounter{scratch: scratch, shadows: map[uint64]bool{}}
+	// The root's shadow is built in the scratch directory, so it comes before any mount that may hide that.
+	for _, l := range layers {
+		top, _, deeper := strings.Cut(l.target[1:], "/")
+		if _, err := m.mountPoint("/"+top, deeper || l.isDir); err != nil {
+			return fmt.Errorf("mount %s: %w", l.target, err)
 		}
+	}
+	for _, l := range layers {
+		if l.needed && !m.mustRestore(l) {
+			continue
+		}
+		if err := m.mount(l); err != nil {
+			return fmt.Errorf("mount %s: %w", l.target, err)
+		}
+	}
+	if _, covered := m.layerAt(working); covered { // otherwise, relative paths would bypass the mounts
+		return os.Chdir(working)
 	}
 	return nil
 }
 
-func (m *mounter) mount(source, target string) error {
-	info, err := os.Stat(source)
-	if err != nil {
+func (m *mounter) mount(l layer) (err error) {
+	if l.target, err = m.mountPoint(l.target, l.isDir); err != nil {
 		return err
 	}
-	point, err := m.mountPoint(target, info.IsDir())
-	if err != nil {
-		return err
+	if l.target == "/" {
+		return errors.New("the root directory cannot be covered")
 	}
-	// The command's own executable is often below /tmp, where many pods have an emptyDir.
-	needed := target == "/tmp" || point == "/" || strings.HasPrefix(m.scratch+"/", point+"/")
-	if !needed {
-		return bind(source, point)
+	m.mounted = append(m.mounted, l)
+	if l.readOnly {
+		return bindReadOnly(l.source(), l.target)
 	}
-	if err := m.shadow(point, ""); err != nil {
-		return err
+	return bind(l.source(), l.target)
+}
+
+// layerAt returns the layer in which a path lies, if any.
+func (m *mounter) layerAt(path string) (layer, bool) {
+	for _, l := range slices.Backward(m.mounted) {
+		if strings.HasPrefix(path+"/", l.target+"/") {
+			return l, true
+		}
 	}
-	entries, err := os.ReadDir(source)
-	for _, entry := range entries {
-		err = cmp.Or(err, m.mount(filepath.Join(source, entry.Name()), filepath.Join(point, entry.Name())))
+	return layer{}, false
+}
+
+// mustRestore reports whether a mount has hidden a needed path, and has nothing of its own to show there.
+func (m *mounter) mustRestore(needed layer) bool {
+	above, covered := m.layerAt(needed.target)
+	if !covered || above.target == needed.target {
+		return false
 	}
-	return err
+	if above.needed {
+		return above.readOnly != needed.readOnly
+	}
+	info, err := os.Stat(needed.target)
+	ownFile := err == nil && !info.IsDir() && info.Size() > 0 // an empty one is a mount point from an earlier start
+	return !ownFile
 }
 
 // mountPoint makes sure that a path is a directory or a file, and returns it without symbolic links.
@@ -90,6 +119,11 @@ func (m *mounter) mountPoint(path string, isDir bool) (string, error) {
 	point := filepath.Join(parent, name)
 	_, err = os.Lstat(point)
 	vacant := errors.Is(err, fs.ErrNotExist)
+	above, covered := m.layerAt(parent)
+	inVolume := covered && !above.needed && !m.isShadow(parent)
+	if vacant && inVolume { // a shadow would lose the files that the command creates next to the mount point
+		return point, create(above.source()+strings.TrimPrefix(point, above.target), isDir)
+	}
 	if !vacant || !m.isShadow(parent) {
 		if err := m.shadow(parent, name); err != nil {
 			return "", err
@@ -210,4 +244,26 @@ func create(path string, isDir bool) error {
 
 func bind(source, point string) error {
 	return os.NewSyscallError("mount", unix.Mount(source, point, "", unix.MS_BIND|unix.MS_REC, ""))
+}
+
+// bindReadOnly leaves nothing writable below the mount point.
+func bindReadOnly(source, point string) error {
+	err := unix.Mount(source, point, "", unix.MS_BIND, "")
+	if errors.Is(err, unix.EINVAL) { // the host has mounts below the source, which takes Linux 5.12
+		if err := bind(source, point); err != nil {
+			return err
+		}
+		attributes := &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY}
+		return os.NewSyscallError("mount_setattr", unix.MountSetattr(unix.AT_FDCWD, point, unix.AT_RECURSIVE, attributes))
+	}
+	if err != nil {
+		return os.NewSyscallError("mount", err)
+	}
+	var info unix.Statfs_t
+	if err := unix.Statfs(point, &info); err != nil {
+		return os.NewSyscallError("statfs", err)
+	}
+	// A user namespace may not clear these flags. They have the same values in statfs and mount.
+	locked := uintptr(info.Flags) & (unix.MS_NOSUID | unix.MS_NODEV | unix.MS_NOEXEC)
+	return os.NewSyscallError("mount", unix.Mount("", point, "", unix.MS_REMOUNT|unix.MS_BIND|unix.MS_RDONLY|locked, ""))
 }

@@ -32,7 +32,7 @@ type Pod struct {
 // a user namespace, but not using it.
 func Available(scratch string) error {
 	cmd := exec.Command("sh", "-c", ":")
-	mounts := []Mount{{Source: scratch, Target: "/var/run/secrets/" + helperName}}
+	mounts := []Mount{{Source: scratch, Target: "/var/run/secrets/" + helperName, ReadOnly: true}}
 	p, err := Start(cmd, Spec{Scratch: scratch, Mounts: mounts, Hostname: helperName, Network: &Network{}}, cmd.Start)
 	if err == nil {
 		p.Close()

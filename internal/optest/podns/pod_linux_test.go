@@ -73,10 +73,8 @@ func TestMountsLeaveTheHostAlone(t *testing.T) {
 	write(t, host, "was-file", "hidden")
 	must(t, os.Symlink("sibling", filepath.Join(host, "link")))
 	must(t, os.Symlink("nowhere", filepath.Join(host, "dangling")))
-	empty := filepath.Join(scratch, "empty")
-	must(t, os.Mkdir(empty, 0o755))
 	listing := func() string {
-		out, err := exec.Command("ls", "-R", host, volume).CombinedOutput()
+		out, err := exec.Command("ls", "-R", host).CombinedOutput()
 		must(t, err)
 		return string(out)
 	}
@@ -87,15 +85,14 @@ func TestMountsLeaveTheHostAlone(t *testing.T) {
 		inRoot + "/a/b", inTmp, "/var/run/secrets/kuberow-podns-test",
 		host + "/new/a", host + "/covered", host + "/was-file", host + "/dangling", host + "/covered/nested",
 	}
-	spec := Spec{Scratch: scratch, Hostname: "shop-0", Mounts: []Mount{{file, host + "/one-file"}}}
+	spec := Spec{Scratch: scratch, Hostname: "shop-0", Mounts: []Mount{{Source: file, Target: host + "/one-file"}}}
 	script := "set -e; hostname=$(uname -n); echo $hostname; cat one-file sibling link; test ! -e covered/old"
 	want := "shop-0\nmountedkeptkept"
 	for _, dir := range directories {
-		spec.Mounts = append(spec.Mounts, Mount{volume, dir})
+		spec.Mounts = append(spec.Mounts, Mount{Source: volume, Target: dir})
 		script += "; cat " + dir + "/file"
 		want += "mounted"
 	}
-	spec.Mounts = append(spec.Mounts, Mount{empty, "/tmp"}, Mount{empty, filepath.Dir(scratch)}) // hide nothing
 	cmd := exec.Command("sh", "-c", "cat sibling >/dev/null && cd "+host+" && "+script+"; exit 7")
 	cmd.Dir = host
 	var out strings.Builder
@@ -118,11 +115,77 @@ func TestMountsLeaveTheHostAlone(t *testing.T) {
 	}
 }
 
+// output runs a script in new namespaces, with arguments.
+func output(t *testing.T, spec Spec, dir, script string, args ...string) string {
+	t.Helper()
+	cmd := exec.Command("sh", append([]string{"-c", script, "sh"}, args...)...)
+	cmd.Dir = dir
+	var out strings.Builder
+	cmd.Stdout = &out
+	pod, err := Start(cmd, spec, cmd.Start)
+	must(t, err)
+	defer pod.Close()
+	must(t, cmd.Wait())
+	return out.String()
+}
+
+// The covered directory stands for /tmp. It holds the volume's own source, and everything that the command needs.
+func TestEmptyingAVolumeSparesTheHost(t *testing.T) {
+	needNamespaces(t)
+	covered := t.TempDir()
+	var hostFiles []string
+	for _, name := range []string{"other", "work/op.sh", "bin/real", "run/config/key"} {
+		hostFiles = append(hostFiles, write(t, covered, name, name+"\n"))
+	}
+	write(t, covered, "run/volume/old", "")
+	write(t, covered, "work/tmp/old", "")
+	must(t, os.Symlink("bin/real", covered+"/link"))
+	spec := Spec{
+		Scratch: covered + "/run",
+		Mounts: []Mount{
+			{Source: covered + "/run/volume", Target: covered},
+			{Source: covered + "/run/config", Target: covered + "/certs/tls", ReadOnly: true},
+			{Source: covered + "/run/config", Target: "/zz-kuberow-podns-test", ReadOnly: true},
+		},
+		Needed: []Needed{
+			{Path: covered}, {Path: covered + "/work"}, {Path: covered + "/link"}, {Path: covered + "/missing"},
+			{Path: covered + "/work/tmp", Writable: true},
+		},
+	}
+	const script = `cat "$1/id"; test -e "$1/other" && echo sees the host
+		rm -rf "${1:?}"/* ./*
+		cat op.sh "$1/link" "$1/certs/tls/key"; echo new >tmp/new; echo restarted >"$1/id"`
+	want := "work/op.sh\nbin/real\nrun/config/key\n"
+	for _, want := range []string{want, "restarted\n" + want} {
+		if got := output(t, spec, covered+"/work", script, covered); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	output(t, spec, covered, "rm -rf ./*; :") // the working directory is the volume
+	for _, file := range hostFiles {
+		_, err := os.Stat(file)
+		must(t, err)
+	}
+	if _, err := os.Stat(covered + "/run/volume/id"); err == nil {
+		t.Error("the volume was not emptied")
+	}
+}
+
+func TestVolumeAtTmp(t *testing.T) {
+	needNamespaces(t)
+	volume := filepath.Dir(write(t, t.TempDir(), "only", ""))
+	spec := Spec{Scratch: t.TempDir(), Mounts: []Mount{{Source: volume, Target: "/tmp"}}}
+	if got := output(t, spec, "/", "ls -A /tmp"); got != "only\n" {
+		t.Errorf("/tmp has %q", got)
+	}
+}
+
 func TestFailedMountIsReported(t *testing.T) {
 	needNamespaces(t)
 	cmd := exec.Command("true")
 	dir := t.TempDir()
-	_, err := Start(cmd, Spec{Scratch: dir, Mounts: []Mount{{dir + "/missing", "/config"}}}, cmd.Start)
+	mounts := []Mount{{Source: dir + "/missing", Target: "/config"}}
+	_, err := Start(cmd, Spec{Scratch: dir, Mounts: mounts}, cmd.Start)
 	if err == nil || !strings.HasPrefix(err.Error(), "mount /config: ") || cmd.Wait() == nil {
 		t.Errorf("got %v", err)
 	}

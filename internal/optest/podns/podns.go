@@ -17,14 +17,26 @@ import (
 
 // Spec describes what the command sees.
 type Spec struct {
-	Scratch  string // a directory of the host that no mount may hide
+	Scratch  string // a directory of the host, in which nothing is created
 	Mounts   []Mount
+	Needed   []Needed
 	Hostname string   // "" for the host's
 	Network  *Network // nil for the host's
 }
 
-// A Mount shows a file or directory of the host at another path, which need not exist.
-type Mount struct{ Source, Target string }
+// A Mount shows a file or directory of the host at another path, which need not exist. The source must be the caller's
+// own: as in a pod's volume, the mount points of whatever lies below the target are created in it.
+type Mount struct {
+	Source, Target string
+	ReadOnly       bool
+}
+
+// Needed is a file or directory of the host that stays at its path even if a mount covers a directory above it. It is
+// then read-only unless Writable is set, so that a command that empties the mount cannot delete it.
+type Needed struct {
+	Path     string // absolute
+	Writable bool
+}
 
 // A Network is a private loopback interface.
 type Network struct {
