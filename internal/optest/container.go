@@ -31,12 +31,10 @@ import (
 
 const accountDir = "/var/run/secrets/kubernetes.io/serviceaccount"
 
-// hostVariables keep their values from the run, because they find the operator's executable and its cluster.
-var hostVariables = []string{"PATH", "KUBECONFIG", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"}
-
 // A container is how to start the operator.
 type container struct {
 	args, env  []string
+	shell      []string    // nil for the usual one
 	namespaces *podns.Spec // nil on the host
 }
 
@@ -68,11 +66,7 @@ func (t *template) resolve(ctx context.Context, c *server.Cluster, admin *rest.C
 
 // noteReplaced names the variables and volumes that the operator does not get.
 func (rel *release) noteReplaced(config kubelet.ContainerConfig) {
-	for _, v := range config.Container.Env {
-		if slices.Contains(hostVariables, v.Name) {
-			rel.notef("The value of %s has no effect.", v.Name)
-		}
-	}
+	rel.noteVariables(config)
 	for _, m := range config.Mounts {
 		if m.Files == nil && m.EmptyDir == nil {
 			rel.notef("An empty directory stands for the volume %s.", m.Volume)
@@ -86,11 +80,15 @@ func (rel *release) noteReplaced(config kubelet.ContainerConfig) {
 // settings returns those of the operator's container. Without --deploy, it only has a service account.
 func (r *run) settings(ctx context.Context) (kubelet.ContainerConfig, error) {
 	if d := r.current.deployment; d != nil {
-		pod := *r.pod
+		api, err := r.apiAddress()
+		if err != nil {
+			return kubelet.ContainerConfig{}, err
+		}
+		pod := withVariables(r.pod, apiVariables(api))
 		if r.placement != inPod { // the operator may listen on its address, which the host does not have
 			pod.Status.PodIP = "127.0.0.1"
 		}
-		return r.resolve(ctx, r.cluster, r.admin, &pod, d.container.Name)
+		return r.resolve(ctx, r.cluster, r.admin, pod, d.container.Name)
 	}
 	account := kubelet.Mount{Volume: "account", Path: accountDir, Files: []kubelet.File{
 		{Path: "token", Data: []byte(r.token)},
@@ -130,11 +128,12 @@ func (r *run) furnish(ctx context.Context) (*container, error) {
 		c.env = append(c.env, "HOSTNAME="+hostname(r.pod))
 	}
 	for _, v := range config.Env {
-		// The Service of the API server has an address that leads nowhere.
-		service := strings.HasPrefix(v.Name, "KUBERNETES_PORT") || v.Name == "KUBERNETES_SERVICE_PORT_HTTPS"
-		if !service && !slices.Contains(hostVariables, v.Name) {
+		if !isFixed(v.Name) {
 			c.env = append(c.env, v.Name+"="+adapt(v.Value))
 		}
+	}
+	if len(unusualNames(config.Env)) > 0 {
+		c.shell, _ = tolerantShell() // see noteVariables
 	}
 	if r.placement == onHost {
 		return c, nil
@@ -142,14 +141,19 @@ func (r *run) furnish(ctx context.Context) (*container, error) {
 	return c, r.enclose(c, mounts)
 }
 
+func (r *run) apiAddress() (netip.AddrPort, error) {
+	return netip.ParseAddrPort(strings.TrimPrefix(r.admin.Host, "https://"))
+}
+
 // enclose adds the namespaces. In a private network, the API server keeps its port, so the kubeconfig works unchanged.
 func (r *run) enclose(c *container, mounts []podns.Mount) error {
-	api, err := netip.ParseAddrPort(strings.TrimPrefix(r.admin.Host, "https://"))
+	api, err := r.apiAddress()
 	if err != nil {
 		return err
 	}
-	c.env = append(c.env, fmt.Sprint("KUBERNETES_SERVICE_HOST=", api.Addr()),
-		fmt.Sprint("KUBERNETES_SERVICE_PORT=", api.Port()))
+	for _, v := range apiVariables(api) {
+		c.env = append(c.env, v.Name+"="+v.Value)
+	}
 	spec := &podns.Spec{Scratch: r.home, Mounts: mounts, Needed: r.needed()}
 	c.namespaces = spec
 	var names []string

@@ -80,6 +80,6 @@ func (r *run) startOperator(ctx context.Context) (err error) {
 	if info, err := os.Stat(r.log("operator")); err == nil {
 		r.logOffset = info.Size()
 	}
-	r.operator, err = start(withArguments(r.current.command, c.args), c.env, r.log("operator"), c.namespaces)
+	r.operator, err = start(c.command(r.current.command), c.env, r.log("operator"), c.namespaces)
 	return err
 }

@@ -46,7 +46,8 @@ func (r *run) perform(ctx context.Context) (err error) {
 
 // runScript returns when the script has exited, or is waiting for something that will not happen.
 func (r *run) runScript(ctx context.Context) (err error) {
-	r.script, err = start(scriptWords(r.Script), r.environment(r.cluster.DataDir()), r.log("script"), nil)
+	script := command(scriptWords(r.Script))
+	r.script, err = start(script, r.environment(r.cluster.DataDir()), r.log("script"), nil)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"kuberow/internal/base/process"
@@ -22,15 +23,14 @@ type child struct {
 	err   error // set before done is closed
 }
 
-// start runs a shell command line, or several words as they are. The output is appended to the file log. With a spec,
-// the command gets its own namespaces.
-func start(words, env []string, log string, spec *podns.Spec) (*child, error) {
+// start runs a command, and appends its output to the file log. With a spec, the command gets its own namespaces.
+func start(cmd *exec.Cmd, env []string, log string, spec *podns.Spec) (*child, error) {
 	out, err := os.OpenFile(log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
 	}
 	defer out.Close()
-	cmd := command(words)
+	name := strings.TrimSuffix(filepath.Base(log), ".log")
 	cmd.Env = env
 	cmd.Stdout = out
 	cmd.Stderr = out
@@ -46,7 +46,7 @@ func start(words, env []string, log string, spec *podns.Spec) (*child, error) {
 	if p.group != nil {
 		p.kill()
 	}
-	return nil, fmt.Errorf("run %s: %w", words[0], err)
+	return nil, fmt.Errorf("run the %s: %w", name, err)
 }
 
 func (p *child) start(cmd *exec.Cmd) (err error) {
@@ -63,15 +63,19 @@ func (p *child) start(cmd *exec.Cmd) (err error) {
 	return nil
 }
 
-// withArguments appends arguments to a shell command line, unless that refers to them itself.
-func withArguments(line string, args []string) []string {
-	if len(args) == 0 {
-		return []string{line}
-	}
-	if !strings.Contains(line, "$@") {
+// command appends the container's arguments to a shell command line, unless that refers to them itself.
+func (c *container) command(line string) *exec.Cmd {
+	if len(c.args) > 0 && !strings.Contains(line, "$@") {
 		line = strings.TrimSpace(line) + ` "$@"`
 	}
-	return append([]string{"sh", "-c", line, "sh"}, args...)
+	words := append([]string{"-c", line, "sh"}, c.args...)
+	switch {
+	case c.shell != nil:
+		return exec.Command(c.shell[0], slices.Concat(c.shell[1:], words)...)
+	case len(c.args) == 0:
+		return command([]string{line})
+	}
+	return command(append([]string{"sh"}, words...))
 }
 
 // shellCommand leaves the search for the program to sh, which uses the command's PATH instead of kuberow's.
