@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -288,6 +289,19 @@ func arguments(command, args []string) []string {
 	return slices.Concat(command[min(len(command), 1):], args)
 }
 
+// showArguments quotes the arguments whose start or end would otherwise be unclear.
+func showArguments(args []string) string {
+	var words []string
+	for _, arg := range args {
+		quoted := strconv.Quote(arg)
+		if arg == "" || strings.ContainsAny(arg, " '") || quoted != `"`+arg+`"` {
+			arg = quoted
+		}
+		words = append(words, arg)
+	}
+	return strings.Join(words, " ")
+}
+
 // noteDeployment shows the arguments before expansion, which may insert a Secret.
 func (t *test) noteDeployment() {
 	d := t.deployment
@@ -297,7 +311,7 @@ func (t *test) noteDeployment() {
 	text := fmt.Sprintf("The operator stands for the container %s of %s.\n", d.container.Name, d.workload)
 	var lines []string
 	if args := arguments(d.container.Command, d.container.Args); len(args) > 0 {
-		lines = append(lines, "Its arguments are: "+strings.Join(args, " "))
+		lines = append(lines, "Its arguments are: "+showArguments(args))
 	}
 	lines = append(lines, "Its image, resource limits, probes and security context have no effect.")
 	lines = append(lines, t.notes...)

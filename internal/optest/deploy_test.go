@@ -140,3 +140,10 @@ func TestRelocate(t *testing.T) {
 		}
 	}
 }
+
+func TestShowArguments(t *testing.T) {
+	got := showArguments([]string{"--a=$(A)", "", "a b", "it's", "1\n2", `"`})
+	if want := `--a=$(A) "" "a b" "it's" "1\n2" "\""`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
