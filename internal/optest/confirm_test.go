@@ -92,7 +92,7 @@ func TestVerdicts(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var out strings.Builder
 			runs := strings.Fields("(1) (1) (1) " + c.runs)
-			test := &test{ignored: matcher(nil), Options: Options{
+			test := &test{template: &template{}, ignored: matcher(nil), Options: Options{
 				Only: strings.Split(c.only, ","), Parallel: 1, Keep: t.TempDir(),
 				Out: &out, Progress: &strings.Builder{}, Command: strings.Clone,
 			}}
