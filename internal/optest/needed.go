@@ -76,7 +76,8 @@ func (t *test) mountNote(target, command string) string {
 		return ""
 	}
 	if t.placement == onHost {
-		return fmt.Sprintf("Nothing is mounted at %s. If the operator uses that path, it changes the host's files.", target)
+		return fmt.Sprintf("Nothing is mounted at %s. If the operator uses that path, it changes the host's files.",
+			target)
 	}
 	inVolume := func(path string) bool { return isBelow(path, target) || isBelow(path, resolved) }
 	var shown []string

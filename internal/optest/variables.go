@@ -97,6 +97,7 @@ func (rel *release) noteVariables(config kubelet.ContainerConfig) {
 	case !found:
 		rel.notef("Unless you install bash, the shell may drop these variables: %s.", names)
 	case shell[0] != "sh":
-		rel.notef("bash starts the operator, because sh drops these variables, as would a script that sh runs: %s.", names)
+		rel.notef("bash starts the operator, because sh drops these variables, as would a script that sh runs: %s.",
+			names)
 	}
 }

@@ -254,7 +254,8 @@ func bindReadOnly(source, point string) error {
 			return err
 		}
 		attributes := &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY}
-		return os.NewSyscallError("mount_setattr", unix.MountSetattr(unix.AT_FDCWD, point, unix.AT_RECURSIVE, attributes))
+		err := unix.MountSetattr(unix.AT_FDCWD, point, unix.AT_RECURSIVE, attributes)
+		return os.NewSyscallError("mount_setattr", err)
 	}
 	if err != nil {
 		return os.NewSyscallError("mount", err)
