@@ -33,11 +33,11 @@ record = $(if $(RECORD),go run ./golden/internal/matrix '$(1)')
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all check vet test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods pods-sample engine drills crossings last-release golden reference scenarios recordings release clean
+.PHONY: help help-all check vet test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods pods-sample engine guest drills crossings last-release golden reference scenarios recordings release clean
 
 # The suites that make test-all does not run. A test in internal/tools/affected checks that this list covers every build
 # tag and nested module that has tests.
-OMITTED = compat conformance crossings drills etcd fault fuzz lifecycle linear nodes operator pods race scenarios \
+OMITTED = compat conformance crossings drills etcd fault fuzz guest lifecycle linear nodes operator pods race scenarios \
 	soak test-class test-windows
 
 # Prints the text after ## for each target named in its input. OMITTED in that text stands for the list above.
@@ -166,6 +166,15 @@ endif
 
 pods-sample: bin/kuberow $(KUBECTL) engine ## Run the pod scripts in which engines differ most: volumes, policies and streams; options: ENGINE
 	$(PODS_ENV) $(GOTEST) $(ON_ENGINE) $(PODS) -run 'TestDocker/^(files-|policy-|exec-streams|outside-node-port)' -all
+
+guest: terminal bin/kuberow $(KUBECTL) ## Test cgroup v2, AppArmor, systemd and privileged pods in an emulated Debian 13 (Linux, as root; needs QEMU)
+	rm -rf bin/guest
+	$(NATIVE) go test -tags guest -vet=off -c -o bin/guest/ ./golden/internal/pods ./golden/internal/class
+	cp -R bin/kuberow .ci/describe golden/internal/pods/testdata bin/guest
+	cp $(KUBECTL) bin/guest/kubectl
+	cp .ci/guest-job.sh bin/guest/job.sh
+	chmod -R a+rX bin/guest
+	$(call record,Guest) .ci/guest bin/guest
 
 test-windows: ## Run the smoke test on the Windows binary under Wine 10 (Linux, as root)
 	$(CROSSBUILD) -platform windows/amd64 -o bin/windows/kuberow.exe
