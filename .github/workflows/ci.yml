@@ -7,7 +7,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [verify, test, clients, conformance, race, platforms]
+        stage: [verify, test, clients, engines, conformance, race, platforms]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -17,6 +17,7 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
+      - uses: mamba-org/setup-micromamba@v2
       - run: sudo env "PATH=$PATH" CI=true bash .ci/run ${{ matrix.stage }}
 
   # Builds as docs/install.md says, without make.

@@ -16,8 +16,12 @@ jobs:
           - conformance RUNTIME=docker SUITE=networkpolicy
           - conformance RUNTIME=docker SUITE=gateway
           - scenarios
-          - pods
-          - lifecycle
+          - pods ENGINE=docker-29
+          - pods ENGINE=docker-20.10
+          - pods ENGINE=rootless-docker-29
+          - pods ENGINE=rootless-podman
+          - lifecycle ENGINE=docker-29
+          - guest
           - test-class
           - fault
           - linear
@@ -34,4 +38,5 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
+      - uses: mamba-org/setup-micromamba@v2
       - run: sudo env "PATH=$PATH" CI=true bash .ci/run make ${{ matrix.make }}
