@@ -31,6 +31,28 @@ WHERE b.key GLOB '/registry/rolebindings/*' AND s.value ->> '$.kind' = 'ServiceA
     {{complete 'ServiceAccount'; account.value}})
 
 UNION ALL
+-- A binding for a missing account is often a leftover. It counts if a workload runs kubectl without any binding.
+SELECT 'binding-account' AS rule, b.key, 'grants nothing to the pods' AS symptom,
+  printf('It names serviceaccount/%s, which does not exist. It likely means serviceaccount/%s, with which %s runs '
+    || 'kubectl, and which has no binding.', s.value ->> '$.name', account.value, workload) AS cause,
+  json_object(b.key, s.fullkey, missing.value, '$.kind') AS suspects,
+  'kubectl describe rolebinding ' || b.name AS command
+FROM all_objects AS b CROSS JOIN json_each(b.json, '$.subjects') AS s
+  CROSS JOIN json_each(json_array(printf('/registry/serviceaccounts/%s/%s', b.namespace, s.value ->> '$.name')))
+    AS missing ON NOT EXISTS (SELECT * FROM live WHERE key = missing.value)
+  CROSS JOIN top_workloads AS w ON w.key IN {{workloads b.namespace}}
+  CROSS JOIN json_each(json_array(coalesce(w.json ->> (template || '.spec.serviceAccountName'), 'default'))) AS account
+WHERE b.key GLOB '/registry/rolebindings/*' AND s.value ->> '$.kind' = 'ServiceAccount'
+  AND coalesce(s.value ->> '$.namespace', b.namespace) = b.namespace
+  AND w.json -> (template || '.spec.containers') GLOB '*[ "]kubectl [a-z]*'
+  AND w.json -> (template || '.spec') NOT LIKE '%kubeconfig%' AND w.json ->> '$.spec.replicas' IS NOT 0
+  AND w.json ->> '$.status.completionTime' IS NULL AND w.json ->> '$.status.phase' IS NOT 'Succeeded'
+  AND NOT EXISTS (SELECT * FROM role_subjects WHERE subject
+    IN (printf('system:serviceaccount:%s:%s', b.namespace, account.value), 'system:serviceaccounts:' || b.namespace))
+  AND {{waited b.created}} > 30 AND {{complete 'ServiceAccount'; b.namespace}}
+  AND {{complete 'ClusterRoleBinding.rbac.authorization.k8s.io'; ''}}
+
+UNION ALL
 -- A role for an account is of no use to pods that have no token. This counts only if the token was turned off later.
 SELECT 'no-token' AS rule, w.key, 'no credentials for the API' AS symptom,
   printf('serviceaccount/%s has a RoleBinding, so the pods likely use the API, but automountServiceAccountToken '

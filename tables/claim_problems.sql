@@ -106,6 +106,7 @@ END
 UNION ALL
 -- A volume was prepared within minutes of a claim, but the claim got a new, empty one. A claim without a
 -- storageClassName gets the default class, which the managed fields show: no client has set that field.
+-- Spare volumes are normal, so one counts only if that default is its obstacle, or its name begins like the claim's.
 SELECT 'skipped-volume' AS rule, c.key, 'bound to a new volume' AS symptom,
   printf('The claim was likely meant for persistentvolume/%s, which %s.', volume, obstacle)
     || iif(obstacle GLOB '*storage class*', ' A claim without storageClassName gets the default class.', '') AS cause,
@@ -115,5 +116,9 @@ FROM all_objects AS c CROSS JOIN volume_obstacles AS o ON o.key = c.key
 WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND c.json ->> '$.status.phase' = 'Bound'
   AND o.phase = 'Available' AND obstacle NOT GLOB '*belongs*'
   AND {{seconds c.created}} - {{seconds o.created}} BETWEEN -5 AND 600
-  AND (obstacle NOT GLOB '*storage class*'
-    OR (SELECT managed_fields NOT GLOB '*f:storageClassName*' FROM kv WHERE id = c.id));
+  AND iif(obstacle GLOB '*storage class*',
+    (SELECT managed_fields NOT GLOB '*f:storageClassName*' FROM kv WHERE id = c.id)
+      AND NOT EXISTS (SELECT * FROM all_objects AS v WHERE v.key = volume_key
+        AND {{quantity 0; v.json ->> '$.spec.capacity.storage'}}
+          < {{quantity 0; c.json ->> '$.spec.resources.requests.storage'}}),
+    {{upto volume; '-'}} = {{upto claim; '-'}});

@@ -61,40 +61,45 @@ CREATE VIEW connection_problems AS
 SELECT * FROM problem_columns
 
 UNION ALL
--- Settings often name optional Services. A missing one counts if it once existed, or another has nearly its name.
+-- Settings often name optional Services. A missing one counts if it once existed, another has nearly its name,
+-- or the name is that of a workload whose Service has another one.
 SELECT 'service-name' AS rule, c.key, 'cannot reach ' || address AS symptom,
   printf('%s names %s, but there is no such Service.', {{variable}}, address) || coalesce(
-    ' It likely means ' || similar.value || '.', ' The pods likely still need it.') AS cause,
+    ' It likely means ' || similar.value || '.', ' The pods likely still need it.')
+    || coalesce(' Also, with ' || {{outsidedns c.json -> (template || '.spec')}} || ', which knows no Services.', '')
+    AS cause,
   json_object(source_key, source_path, service_key, '$.kind') AS suspects,
   'kubectl get services --all-namespaces' AS command
 FROM workload_connections AS c, json_each(json_array(iif(EXISTS (SELECT * FROM live WHERE key = service_key), 0, (
   SELECT coalesce(min(iif(l.namespace = c.namespace, l.name, NULL)), min(l.name || '.' || l.namespace))
   FROM live AS l
   WHERE l.key GLOB '/registry/services/specs/*' AND (l.name = service
-    OR l.namespace = c.namespace AND (service GLOB l.name || '-*' OR l.name GLOB service || '-*')))))) AS similar
+    OR l.namespace = c.namespace AND (service GLOB l.name || '-*' OR l.name GLOB service || '-*'
+      OR EXISTS (SELECT * FROM json_each('["deployments", "statefulsets", "daemonsets"]') AS r
+        CROSS JOIN all_objects AS w ON w.key = printf('/registry/%s/%s/%s', r.value, c.namespace, service)
+        CROSS JOIN all_objects AS s ON s.key = l.key
+        WHERE w.key <> c.key AND s.json -> '$.spec.selector' <> '{}'
+          AND {{selects s.json -> '$.spec.selector'; w.json; '$.spec.template'}}))))))) AS similar
 WHERE similar.value IS NOT 0 AND (similar.value IS NOT NULL OR EXISTS (SELECT * FROM kv WHERE key = service_key))
   AND c.json -> (template || '.spec.hostAliases') IS NULL
   AND {{complete 'Service'; {{upto substr(service_key, 26); '/'}}}}
 
 UNION ALL
 -- The Service exists, but the pods cannot resolve its name or use the wrong port.
-SELECT iif(resolver.value, 'dns-policy', 'service-port') AS rule, c.key, 'cannot reach ' || address AS symptom,
-  iif(resolver.value,
-    printf('The pods likely need service/%s, but with %s they use the node''s DNS server, which knows no Services.',
-      service, iif(c.json ->> (template || '.spec.dnsPolicy') = 'Default', 'dnsPolicy Default',
-        'hostNetwork and without dnsPolicy ClusterFirstWithHostNet')),
+SELECT iif(resolver.value <> '', 'dns-policy', 'service-port') AS rule, c.key, 'cannot reach ' || address AS symptom,
+  iif(resolver.value <> '',
+    printf('The pods likely need service/%s, but with %s, which knows no Services.', service, resolver.value),
     printf('%s likely has the wrong port: it names port %d of service/%s, which has only port %s.', {{variable}},
       c.port, service, (SELECT group_concat(port, ' and ') FROM service_ports WHERE key = s.key))) AS cause,
-  iif(resolver.value,
-    json_object(source_key, source_path, c.key, template || '.spec.dnsPolicy', c.key, template || '.spec.hostNetwork'),
+  iif(resolver.value <> '',
+    json_object(source_key, source_path, c.key, template || '.spec.dnsPolicy', c.key, template || '.spec.hostNetwork',
+      c.key, template || '.spec.dnsConfig.nameservers[0]'),
     json_object(source_key, source_path, s.key, '$.spec.ports')) AS suspects,
   printf('kuberow trace %s %s:%d', workload, {{upto address; ':'}}, coalesce(c.port, s.json ->> '$.spec.ports[0].port'))
     AS command
 FROM workload_connections AS c CROSS JOIN all_objects AS s ON s.key = service_key,
-  json_each(json_array(CASE c.json ->> (template || '.spec.dnsPolicy')
-    WHEN 'Default' THEN 1
-    WHEN 'ClusterFirst' THEN c.json ->> (template || '.spec.hostNetwork')
-  END)) AS resolver
+  json_each(json_array({{outsidedns c.json -> (template || '.spec')}})) AS resolver
 -- The API server's name also appears as the issuer of tokens.
-WHERE s.key <> '/registry/services/specs/default/kubernetes' AND (resolver.value
-  OR s.json ->> '$.spec.clusterIP' <> 'None' AND c.port NOT IN (SELECT port FROM service_ports WHERE key = s.key));
+WHERE s.key <> '/registry/services/specs/default/kubernetes'
+  AND (resolver.value <> '' AND c.json -> (template || '.spec.hostAliases') IS NULL
+    OR s.json ->> '$.spec.clusterIP' <> 'None' AND c.port NOT IN (SELECT port FROM service_ports WHERE key = s.key));

@@ -21,11 +21,13 @@ FROM (
     CROSS JOIN unhealthy_pods AS p ON p.key = pod_key
 
   UNION ALL
-  -- One without any pod has nothing to depend on.
+  -- One that lacks pods, and has no unhealthy one, has nothing to depend on.
   SELECT key, printf('%d of %d pods are ready', ready, desired), NULL, (SELECT now FROM observed_clock) - (
     SELECT at / 1000000000 FROM request WHERE revision = (SELECT max(mod_revision) FROM kv WHERE key = w.key))
   FROM workload_readiness AS w
-  WHERE ready < desired AND NOT EXISTS (SELECT * FROM workload_pods WHERE key = w.key)
+  WHERE ready < desired AND (SELECT count(*) FROM workload_pods WHERE key = w.key) < desired
+    AND NOT EXISTS (SELECT * FROM workload_pods AS own CROSS JOIN unhealthy_pods AS p ON p.key = pod_key
+      WHERE own.key = w.key)
 
   UNION ALL
   -- A pod depends on its node and its claims.

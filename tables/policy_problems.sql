@@ -3,13 +3,20 @@
 -- view: policy_problems
 
 -- policy_suspects: one row per pod and direction, with the policies that select the pod or once did.
+-- Policies only add permissions, so the creation of one blocks nothing if the pod was already isolated.
 CREATE VIEW policy_suspects AS
 SELECT pod.key, -- the pod's key
   direction.value AS direction, -- Ingress or Egress
   (SELECT json_group_object(old.key, '$.spec') FROM kv AS old
     WHERE {{within old.key; networkpolicies; pod.namespace}} AND json_valid(old.value)
       AND instr(old.value -> '$.spec.policyTypes', direction.value)
-      AND {{matches pod.key; old.value -> '$.spec.podSelector'}}) AS suspects -- JSON that maps their keys to $.spec
+      AND {{matches pod.key; old.value -> '$.spec.podSelector'}}
+      AND (old.id NOT IN (SELECT id FROM live WHERE key = old.key) OR old.version > 1 OR NOT EXISTS (
+        SELECT * FROM live AS l CROSS JOIN kv AS earlier USING (id)
+        WHERE {{within l.key; networkpolicies; pod.namespace}} AND earlier.mod_revision < old.mod_revision
+          AND json_valid(earlier.value) AND instr(earlier.value -> '$.spec.policyTypes', direction.value)
+          AND {{matches pod.key; earlier.value -> '$.spec.podSelector'}})))
+    AS suspects -- JSON that maps their keys to $.spec
 FROM live AS pod, json_each('["Ingress", "Egress"]') AS direction;
 
 -- policy_problems: one row per NetworkPolicy that selects nothing, and per kind of traffic that policies block.
@@ -31,7 +38,8 @@ WHERE ingress_policies IS NOT NULL AND NOT EXISTS (
   WHERE direction = 'Ingress' AND r.rule AND (peer IS NULL OR peer GLOB '*namespaceSelector*' OR peer GLOB '*ipBlock*'))
 
 UNION ALL
--- DNS runs in kube-system on UDP port 53. A policy that allows no egress at all to chosen pods is taken as intended.
+-- DNS runs in kube-system on UDP port 53. Allowing no egress at all is taken as intended, unless the policy is for
+-- the whole namespace and the pods are given a URL.
 SELECT 'blocked-dns' AS rule, w.key, 'cannot resolve names' AS symptom,
   printf('networkpolicy/%s limits the egress of the pods, and no rule allows DNS (UDP port 53 in kube-system).',
     egress_policies) AS cause,
@@ -41,7 +49,8 @@ SELECT 'blocked-dns' AS rule, w.key, 'cannot resolve names' AS symptom,
 FROM top_workloads AS w CROSS JOIN policy_pods AS p ON p.key = (SELECT pod_key FROM workload_pods WHERE key = w.key)
 WHERE EXISTS (SELECT * FROM live WHERE {{within key; networkpolicies; w.namespace}})
   AND egress_policies IS NOT NULL AND w.namespace <> 'kube-system' AND (
-    SELECT max(r.rule IS NOT NULL OR pod_selector = '') AND NOT max(r.rule IS NOT NULL
+    SELECT max(r.rule IS NOT NULL OR pod_selector = '' AND w.json -> (template || '.spec.containers') GLOB '*://[a-z]*'
+      AND w.json -> (template || '.spec.containers') NOT GLOB '*://localhost*') AND NOT max(r.rule IS NOT NULL
       AND coalesce(protocol = 'UDP' AND (typeof(port) <> 'integer' OR 53 BETWEEN port AND coalesce(end_port, port)), 1)
       AND (peer IS NULL OR peer GLOB '*ipBlock*' OR peer GLOB '*namespaceSelector*'
         AND (NOT {{complete 'Namespace'; ''}}

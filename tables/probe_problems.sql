@@ -1,4 +1,4 @@
--- probe_problems: one row per container that runs, but keeps its pod from becoming ready.
+-- probe_problems: one row per container that runs, but fails a probe or keeps its pod from starting.
 --
 -- view: probe_problems
 
@@ -40,14 +40,46 @@ WHERE status -> '$.state.running' IS NOT NULL AND NOT status ->> '$.ready' AND s
   END
 
 UNION ALL
+-- A liveness probe with a high threshold fails without a restart. It counts if nearly all probes of a minute or more
+-- have failed, up to now. After 25 Events, upstream's kubelet reports only one in five minutes.
+SELECT 'liveness' AS rule, pod.key, 'fails its liveness probe' AS symptom,
+  printf('Container %s keeps failing its liveness probe (%s), and will be restarted after %d failures. ',
+    c.value ->> '$.name', {{handler probe.value}}, probe.value ->> '$.failureThreshold')
+    || 'The probe is likely wrong, or the program is not working.' AS cause,
+  NULL AS suspects,
+  'kubectl describe pod ' || pod.name AS command
+FROM live AS pod CROSS JOIN object_events AS e ON e.uid = pod.uid AND message GLOB 'Liveness probe failed*'
+  CROSS JOIN all_objects AS o ON o.key = pod.key
+  CROSS JOIN json_each(o.json, '$.spec.containers') AS c ON subobject LIKE '%{' || (c.value ->> '$.name') || '}'
+  CROSS JOIN json_each(o.json, '$.status.containerStatuses') AS s ON s.value ->> '$.name' = c.value ->> '$.name'
+  CROSS JOIN json_each(json_array(c.value -> '$.livenessProbe')) AS probe
+  CROSS JOIN json_each(json_array({{seconds last_seen}} - {{seconds first_seen}})) AS span
+WHERE pod.key GLOB '/registry/pods/*' AND o.json ->> '$.metadata.deletionTimestamp' IS NULL
+  AND s.value ->> '$.state.running.startedAt' <= first_seen AND times < probe.value ->> '$.failureThreshold'
+  AND span.value >= 60 AND times * (probe.value ->> '$.periodSeconds') >= 0.9 * span.value
+  AND {{waited last_seen}} <= 20 + (probe.value ->> '$.periodSeconds') + iif(times < 25, 0, 300)
+
+UNION ALL
 -- An init container can have long work to do. One that loops is waiting for something else.
-SELECT 'init-container' AS rule, key, 'still initializing' AS symptom,
-  title || ' does not finish, so the other containers cannot start. It likely waits for something that is missing.'
-    AS cause,
+SELECT 'init-container' AS rule, c.key, 'still initializing' AS symptom,
+  title || ' does not finish, so the other containers cannot start. It likely waits for '
+    || coalesce((SELECT printf('service/%s, which does not exist.', service.value)
+      FROM json_each('["nslookup ", "getent hosts ", "nc -z ", "://"]') AS mark,
+        json_each(json_array({{rest script.value; mark.value}})) AS tail,
+        json_each(json_array(substr(tail.value, 1,
+          length(tail.value) - length(ltrim(tail.value, 'abcdefghijklmnopqrstuvwxyz0123456789.-'))))) AS host,
+        json_each(json_array({{upto host.value; '.'}})) AS service
+      WHERE instr(script.value, mark.value) AND service.value GLOB '[a-z]*' AND service.value <> 'localhost'
+        AND (host.value IN (service.value, service.value || '.' || c.namespace)
+          OR host.value GLOB printf('%s.%s.svc*', service.value, c.namespace))
+        AND substr(tail.value, length(host.value) + 1) NOT GLOB '[A-Z_$%{]*'
+        AND NOT EXISTS (SELECT * FROM live
+          WHERE key = printf('/registry/services/specs/%s/%s', c.namespace, service.value))
+        AND {{complete 'Service'; c.namespace}}), 'something that is missing.') AS cause,
   NULL AS suspects,
   printf('kubectl logs %s -c %s', pod, container) AS command
-FROM unhealthy_containers
+FROM unhealthy_containers AS c,
+  json_each(json_array(printf('%s', json_extract(spec, '$.command', '$.args')))) AS script
 WHERE title GLOB 'Init *' AND spec ->> '$.restartPolicy' IS NOT 'Always'
   AND {{waited status ->> '$.state.running.startedAt'}} > iif(
-    json_extract(spec, '$.command', '$.args') GLOB '*until *do *'
-      OR json_extract(spec, '$.command', '$.args') GLOB '*while *do *', 60, 600);
+    script.value GLOB '*until *do *' OR script.value GLOB '*while *do *', 60, 600);

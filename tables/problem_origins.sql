@@ -45,7 +45,8 @@ FROM object_problems AS p,
       LEFT JOIN request AS r ON r.id = kv.request_id
       LEFT JOIN kv AS prev ON prev.id = kv.prev_id
     WHERE s.key GLOB '/*'
-      AND kv.mod_revision <= coalesce(p.suspects ->> '$.until', CASE
+      AND kv.mod_revision <= coalesce(p.suspects ->> '$.until', 1e18)
+      AND kv.mod_revision <= coalesce(CASE
         WHEN p.suspects IS NULL THEN pod.value ->> '$.last'
         WHEN s.value GLOB '*.template.*' THEN pod.value ->> '$.created' -- a later template is not the pod's
       END, 1e18)

@@ -21,6 +21,23 @@ var ruleMacros = map[string]macro{
 	// unreadable. For a LEFT JOIN of all_objects, SQLite would first copy all of them.
 	"lookup": {1, "json_each(json_array((SELECT coalesce(o_.json, '{}') FROM all_objects AS o_ WHERE o_.key = %1)))"},
 
+	// {{onset KEY; CONDITION}}: the revision since which every version of an object, v_.value, has met the condition.
+	"onset": {2, `(SELECT min(k_.mod_revision) FROM kv AS k_ WHERE k_.key = %1 AND k_.mod_revision > (
+      SELECT coalesce(max(v_.mod_revision), 0) FROM kv AS v_ WHERE v_.key = %1 AND NOT coalesce(%2, 0)))`},
+
+	// {{outsidedns SPEC}}: the setting that keeps a pod from the cluster's DNS server; NULL for none. A name server with
+	// a private address may forward to the cluster's.
+	"outsidedns": {1, `CASE %1 ->> '$.dnsPolicy'
+      WHEN 'Default' THEN 'dnsPolicy Default they use the node''s DNS server'
+      WHEN 'ClusterFirst' THEN iif(%1 ->> '$.hostNetwork',
+        'hostNetwork and without dnsPolicy ClusterFirstWithHostNet they use the node''s DNS server', NULL)
+      WHEN 'None' THEN (SELECT 'dnsPolicy None they use the DNS server ' || n_.value
+        FROM json_each(%1, '$.dnsConfig.nameservers') AS n_
+        WHERE n_.key = 0 AND NOT EXISTS (SELECT * FROM live WHERE key = '/registry/ipaddresses/' || n_.value)
+          AND NOT EXISTS (SELECT * FROM json_each('["10.*", "127.*", "169.254.*", "172.1[6-9].*", "172.2[0-9].*",
+            "172.3[01].*", "192.168.*", "100.*", "f*", "::1"]') AS g_ WHERE n_.value GLOB g_.value))
+    END`},
+
 	// {{workloads NAMESPACE}}: the keys of the namespace's workloads and pods.
 	"workloads": {1, `(SELECT l_.key FROM json_each('["deployments", "statefulsets", "daemonsets", "replicasets",
       "controllers", "jobs", "cronjobs", "pods"]') AS r_ CROSS JOIN live AS l_

@@ -59,8 +59,9 @@ SELECT 'unschedulable' AS rule, p.key, 'Pending' AS symptom,
   -- Whether there is room also depends on all other pods, so no write is to blame unless no node is large enough.
   iif(reasons.value GLOB '*Insufficient*' AND c.value ->> '$.message' GLOB '*No preemption victims*'
       OR reasons.value GLOB '*Too many*', '{}', (
-    SELECT json_group_object(iif(s.value GLOB '$*', '/registry/minions/', workload_key),
-      iif(s.value GLOB '$*', s.value, template || s.value))
+    SELECT json_set(json_group_object(iif(s.value GLOB '$*', '/registry/minions/', workload_key),
+      iif(s.value GLOB '$*', s.value, template || s.value)),
+      '$.until', {{onset p.key; v_.value GLOB '*"Unschedulable"*'}})
     FROM json_each(json_object(
       'were unschedulable', '$.spec.unschedulable',
       'taint', '$.spec.taints',
@@ -71,7 +72,12 @@ SELECT 'unschedulable' AS rule, p.key, 'Pending' AS symptom,
       'affinity', '.spec.affinity',
       'topology spread', '.spec.topologySpreadConstraints',
       'Insufficient', '.spec.containers')) AS s
-    WHERE instr(reasons.value, s.key))) AS suspects,
+    -- A taint or cordon is not to blame if no node has the labels and the size that the pod needs.
+    WHERE instr(reasons.value, s.key) AND (s.value NOT GLOB '$.spec.*' OR EXISTS (SELECT * FROM all_objects AS n
+      WHERE n.key GLOB '/registry/minions/*' AND {{selects p.json -> '$.spec.nodeSelector'; n.json; '$'}}
+        AND NOT EXISTS (SELECT * FROM pod_requests AS r WHERE r.key = p.key AND r.amount
+          > coalesce({{amount r.resource; n.json ->> ('$.status.allocatable."' || r.resource || '"')}}, 0))))))
+    AS suspects,
   'kubectl describe pod ' || pod AS command
 FROM unhealthy_pods AS p, json_each(p.json, '$.status.conditions') AS c,
   json_each(json_array(rtrim({{upto {{rest c.value ->> '$.message'; 'available: '}}; '. '}}, '.'))) AS reasons

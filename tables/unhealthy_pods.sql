@@ -16,7 +16,10 @@ SELECT f.value AS uid, -- the object's UID
   replace(kv.value ->> '$.message', '(combined from similar events): ', '') AS message, -- what happened
   kv.value ->> '$.involvedObject.fieldPath' AS subobject, -- such as spec.containers{web}
   kv.value ->> '$.lastTimestamp' AS last_seen, -- when it last happened; NULL for the events.k8s.io API
-  kv.mod_revision AS revision -- the revision of its last write
+  kv.mod_revision AS revision, -- the revision of its last write
+  kv.create_revision AS first_revision, -- the revision of its first write
+  kv.value ->> '$.firstTimestamp' AS first_seen, -- when it first happened; NULL for the events.k8s.io API
+  kv.value ->> '$.count' AS times -- how often it has happened; NULL for the events.k8s.io API
 FROM field AS f CROSS JOIN live USING (key) CROSS JOIN kv USING (id)
 WHERE f.name = 'involvedObject.uid';
 

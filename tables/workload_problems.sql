@@ -49,7 +49,7 @@ SELECT 'admission' AS rule, w.key, coalesce(ready || ' of ' || desired || ' pods
       THEN 'A LimitRange rejects the pods: ' || error.value
     ELSE 'The API server rejects the pods: ' || error.value
   END AS cause,
-  -- A write that is newer than the error cannot be its cause.
+  -- A write that is newer than the first such error cannot be its cause.
   json_set(CASE
     WHEN error.value GLOB '*serviceaccount * not found' THEN json_object(w.key, template || '.spec.serviceAccountName',
       printf('/registry/serviceaccounts/%s/%s', namespace, w.json ->> (template || '.spec.serviceAccountName')),
@@ -62,17 +62,18 @@ SELECT 'admission' AS rule, w.key, coalesce(ready || ' of ' || desired || ' pods
       THEN json_object(w.key, template || '.spec.containers', '/registry/limitranges/' || namespace || '/', '$.spec')
     WHEN error.value GLOB 'no PriorityClass *' THEN json_object(w.key, template || '.spec.priorityClassName')
     ELSE '{}'
-  END, '$.until', rejection.value ->> '$[1]') AS suspects,
+  END, '$.until', coalesce(rejection.value ->> '$[2]', rejection.value ->> '$[1]')) AS suspects,
   CASE
     WHEN error.value GLOB '* quota: *' THEN 'kubectl describe resourcequota ' || quota.value
     ELSE 'kubectl events --types=Warning'
   END AS command
 FROM workload_readiness AS w,
   json_each(json_array(json(iif(workload GLOB 'deployment/*' OR workload GLOB 'replica*',
-    (SELECT json_array(value ->> '$.message', (SELECT max(mod_revision) FROM kv WHERE key = w.key))
-      FROM json_each(w.json, '$.status.conditions')
+    (SELECT json_array(value ->> '$.message', (SELECT max(mod_revision) FROM kv WHERE key = w.key),
+        {{onset w.key; instr(v_.value, failure.value -> '$.message')}})
+      FROM json_each(w.json, '$.status.conditions') AS failure
       WHERE value ->> '$.type' = 'ReplicaFailure' AND value ->> '$.reason' = 'FailedCreate'),
-    (SELECT iif(reason = 'FailedCreate', json_array(message, revision), NULL) FROM object_events
+    (SELECT iif(reason = 'FailedCreate', json_array(message, revision, first_revision), NULL) FROM object_events
       WHERE uid = w.uid AND reason IN ('FailedCreate', 'SuccessfulCreate')
         AND coalesce(updated < desired, w.json ->> '$.status.completionTime' IS NULL)
       ORDER BY last_seen DESC, revision DESC))))) AS rejection,
@@ -81,6 +82,15 @@ FROM workload_readiness AS w,
 -- A new namespace has no service account for a moment, and a quota has not been counted yet.
 WHERE rejection.value IS NOT NULL AND error.value NOT GLOB '*serviceaccount "default" not found'
   AND error.value NOT GLOB 'status unknown for quota*'
+  -- A rollout at its quota makes room by removing old pods. It counts when it has stopped, and no pod is on its way.
+  AND NOT (error.value GLOB 'exceeded quota: *' AND EXISTS (
+    SELECT * FROM json_each(w.json, '$.status.conditions') AS progress
+    WHERE progress.value ->> '$.reason' IN ('NewReplicaSetCreated', 'FoundNewReplicaSet', 'ReplicaSetUpdated')
+      AND w.json ->> '$.metadata.annotations."deployment.kubernetes.io/revision"' <> '1'
+      AND ({{waited progress.value ->> '$.lastUpdateTime'}} < 60 OR EXISTS (
+        SELECT * FROM workload_pods AS own CROSS JOIN all_objects AS pod ON pod.key = pod_key
+        WHERE own.key = w.key AND pod.json ->> '$.status.phase' IN ('Pending', 'Running')
+          AND (pod.json GLOB '*"deletionTimestamp"*' OR NOT {{ready pod.json}})))))
 
 UNION ALL
 -- A controller records the generation of each spec that it has acted on.
@@ -94,6 +104,23 @@ WHERE ready < desired AND EXISTS (SELECT * FROM all_objects AS o
       AND o.json ->> '$.metadata.generation' > coalesce(o.json ->> '$.status.observedGeneration', 0))
   AND (SELECT now FROM observed_clock) - (SELECT at / 1e9 FROM request
     WHERE revision = (SELECT max(mod_revision) FROM kv WHERE key = w.key)) > 30
+
+UNION ALL
+-- The status still counts pods that were deleted. The names of a workload's pods begin with its own.
+SELECT 'not-replaced' AS rule, w.key, printf('%d of %d pods exist', pods.value, desired) AS symptom,
+  'No controller has noticed that pods were deleted. The controller manager, or one of its controllers, is likely '
+    || 'not running.' AS cause,
+  '{}' AS suspects,
+  'kubectl get pods -n kube-system' AS command
+FROM workload_readiness AS w,
+  json_each(json_array((SELECT count(*) FROM workload_pods WHERE key = w.key))) AS pods,
+  json_each(json_array(printf('/registry/pods/%s/%s', namespace, {{after workload; /}}))) AS prefix
+WHERE ready >= desired AND CASE WHEN pods.value < desired THEN
+  (SELECT now FROM observed_clock) - (SELECT at / 1e9 FROM request WHERE revision = (
+    SELECT max(mod_revision) FROM kv WHERE kv.key BETWEEN prefix.value || '-' AND prefix.value || '.' AND version = 0))
+    > 30 AND {{complete 'Pod'; namespace}}
+    AND (workload NOT GLOB 'deployment/*' OR {{complete 'ReplicaSet.apps'; namespace}})
+END
 
 UNION ALL
 -- A StatefulSet does not continue a rollout while a pod is not ready, even if the new template would repair it.

@@ -12,6 +12,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/base/errno"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/coverage"
 	"kuberow/internal/datadir"
@@ -27,8 +28,8 @@ func diagnoseCommand() *cobra.Command {
 		Long: `Print each cause of a failure once, with the write that introduced it, a command to check it, and the
 objects that it affects. Without KIND/NAME, it covers all namespaces, or the one that -n names.
 
-It exits with status 1 if it finds a problem. It reads only the database, where its rules are SQL views:
-SELECT * FROM object_problems.
+It exits with status 1 if it finds a problem, and with 2 if an error prevents the diagnosis. It reads only the
+database, where its rules are SQL views: SELECT * FROM object_problems.
 
 --at takes ` + moments + `.`,
 		Example: "  kuberow diagnose\n  kuberow diagnose deployment/web -n shop\n  kuberow diagnose --at -5m -o json",
@@ -41,7 +42,13 @@ SELECT * FROM object_problems.
 			}
 			return oneObject(c, args)
 		},
-		RunE: withDatabase(&o.dir, o.run),
+		RunE: func(c *cobra.Command, args []string) error {
+			err := withDatabase(&o.dir, o.run)(c, args)
+			if err == nil || errors.As(err, new(ExitStatus)) || errno.BrokenPipe(err) {
+				return err
+			}
+			return UsageError{err} // status 1 means a finding
+		},
 	}
 	dataDir(c, &o.dir)
 	c.Flags().StringVarP(&o.namespace, "namespace", "n", "",

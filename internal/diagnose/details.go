@@ -33,7 +33,7 @@ func (r *reader) details(ctx context.Context, p problem) (details []Detail, err 
 			details = append(details, Detail{Topic: row.Topic})
 		}
 		last := &details[len(details)-1]
-		last.Lines = append(last.Lines, row.Detail)
+		last.Lines = append(last.Lines, hideCredentials(row.Detail))
 	}
 	if p.Rule != "crash" || !r.logs {
 		return details, nil
@@ -53,7 +53,7 @@ func (r *reader) endOfLog(ctx context.Context, p problem) (lines []string, err e
 	for line := range strings.Lines(strings.Join(logs, "")) {
 		line = strings.TrimSpace(logTime.ReplaceAllString(line, ""))
 		if line != "" {
-			lines = append(lines, screen.Cut(line, maxLogWidth))
+			lines = append(lines, screen.Cut(hideCredentials(line), maxLogWidth))
 		}
 	}
 	return lines[max(0, len(lines)-maxLogLines):], err

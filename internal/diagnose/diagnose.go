@@ -123,7 +123,8 @@ func (r *reader) report(ctx context.Context, o Options) (*Report, error) {
 
 func (r *reader) finding(ctx context.Context, g *group) (f Finding, err error) {
 	p := g.first
-	f = Finding{Symptom: g.symptoms[0], Rule: p.Rule, Cause: p.Cause, Certain: p.Certain, Command: p.Command}
+	f = Finding{Symptom: g.symptoms[0], Rule: p.Rule, Certain: p.Certain, Command: p.Command}
+	f.Cause = hideCredentials(p.Cause)
 	f.Affects = g.symptoms[1:]
 	if f.Since, err = r.since(ctx, p); err != nil {
 		return f, err

@@ -119,6 +119,8 @@ func mergeByWrite(groups []*group, affected dependents) (merged []*group) {
 		p := g.first
 		root := fmt.Sprintln(p.Rule, p.Cause, p.Suspects)
 		switch {
+		case strings.HasPrefix(p.ChangedKey, "/registry/minions/"): // one node is only a part of each pod's cause
+			root = fmt.Sprintln(p.ChangeID, p.Rule, p.Cause)
 		case p.ChangeID != 0 && p.ChangedKey != affected.headline(p.Symptom).Key:
 			root = fmt.Sprintln(p.ChangeID, p.ChangedField)
 		case p.Suspects == "" || p.Kind != "Pod":

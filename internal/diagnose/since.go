@@ -30,7 +30,8 @@ type Write struct {
 	ID         int64     `json:"-"`                 // of its row in kv
 }
 
-// Change is a field that a write changed. The values are empty if they are long, or belong to a Secret.
+// Change is a field that a write changed. The values are empty if they are long, belong to a Secret, or
+// have the name of a credential.
 type Change struct {
 	Field  string `json:"field"`
 	Action string `json:"action"` // added, changed or removed
@@ -118,13 +119,17 @@ func changesIn(key, field string, before, after []byte) []Change {
 	changes := slices.DeleteFunc(compare("", decode(before), decode(after)), func(c Change) bool {
 		return !contains(field, c.Field) && !contains(c.Field, field)
 	})
-	for i := range changes {
-		if isSecret {
-			changes[i].Was = ""
-			changes[i].Now = ""
-		}
+	if isSecret {
+		dropValues(changes)
 	}
 	return changes
+}
+
+func dropValues(changes []Change) {
+	for i := range changes {
+		changes[i].Was = ""
+		changes[i].Now = ""
+	}
 }
 
 func contains(outer, inner string) bool {
@@ -148,7 +153,11 @@ func compare(path string, was, now any) (changes []Change) {
 		slices.Sort(names)
 		for _, name := range slices.Compact(names) {
 			field := strings.TrimPrefix(path+"."+name, ".")
-			changes = append(changes, compare(field, wasMap[name], nowMap[name])...)
+			inner := compare(field, wasMap[name], nowMap[name])
+			if isCredential(wasMap, name) || isCredential(nowMap, name) {
+				dropValues(inner)
+			}
+			changes = append(changes, inner...)
 		}
 	case holdsObjects(wasList) && holdsObjects(nowList):
 		for i := range max(len(wasList), len(nowList)) {
@@ -172,13 +181,13 @@ func item(list []any, i int) any {
 	return nil
 }
 
-// quote returns a value as JSON, or "" if that is too long.
+// quote returns a value as JSON, or "" if that is too long or has a field that is a credential.
 func quote(value any) string {
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
-	if encoder.Encode(value) != nil || text.Len() > maxValueLength {
+	if encoder.Encode(value) != nil || text.Len() > maxValueLength || hasCredential(value) {
 		return ""
 	}
-	return strings.TrimSpace(text.String())
+	return hideCredentials(strings.TrimSpace(text.String()))
 }

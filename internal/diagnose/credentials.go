@@ -1,0 +1,47 @@
+package diagnose
+
+import (
+	"regexp"
+	"slices"
+
+	"kuberow/internal/redact"
+)
+
+// Credentials also occur outside Secrets. These patterns find the usual forms, and cannot find all.
+const credentialWords = `(?i:password|passwd|secret|token|(?:api|access|secret)[_-]?key)`
+
+var (
+	credentialName = regexp.MustCompile(credentialWords + `$`)
+	urlPassword    = regexp.MustCompile(`(://[^\s:/@"]*:)[^\s/"]+@`)
+	assignment     = regexp.MustCompile(`(` + credentialWords + `=)[^\s&;"]+`)
+	// The stored end of a log can begin inside a token, which leaves only its length to recognize it by.
+	token = regexp.MustCompile(`eyJ[\w.-]{16,}|[\w.-]{128,}`)
+)
+
+// hideCredentials replaces the passwords and tokens in a text.
+func hideCredentials(text string) string {
+	text = urlPassword.ReplaceAllString(text, "${1}"+redact.Hidden+"@")
+	text = assignment.ReplaceAllString(text, "${1}"+redact.Hidden)
+	return token.ReplaceAllLiteralString(text, redact.Hidden)
+}
+
+// isCredential reports whether a field is a string with a name such as password, or the value of such a variable.
+func isCredential(object map[string]any, field string) bool {
+	_, isString := object[field].(string)
+	name := field
+	if field == "value" {
+		name, _ = object["name"].(string)
+	}
+	return isString && credentialName.MatchString(name)
+}
+
+func hasCredential(value any) bool {
+	object, _ := value.(map[string]any)
+	for field, inner := range object {
+		if isCredential(object, field) || hasCredential(inner) {
+			return true
+		}
+	}
+	list, _ := value.([]any)
+	return slices.ContainsFunc(list, hasCredential)
+}
