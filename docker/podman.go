@@ -9,7 +9,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/podsupport"
+	"kuberow/internal/base/capability"
 )
 
 // utsMode gives a container its pod's hostname. Docker passes that on with the network, and rejects this mode.
@@ -59,7 +59,7 @@ func podmanCapabilities(add, drop []string, root bool) (added, dropped []string)
 	case root:
 		return slices.Concat(add, without([]string{"AUDIT_WRITE", "MKNOD", "NET_RAW"}, drop)), drop
 	case dropsAll:
-		return nil, without(podsupport.Capabilities, add)
+		return nil, without(capability.Names, add)
 	}
 	return nil, drop
 }

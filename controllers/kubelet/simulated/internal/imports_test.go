@@ -19,7 +19,7 @@ var allowed = strings.Fields(`
 	embed encoding/base64 encoding/binary encoding/hex encoding/json errors fmt hash hash/fnv html io io/fs iter
 	maps math net/netip net/url path regexp regexp/syntax slices sort strconv strings sync sync/atomic unicode
 	unicode/utf8 mvdan.cc/sh/v3/expand mvdan.cc/sh/v3/pattern mvdan.cc/sh/v3/syntax kuberow/internal/network/netmodel
-	kuberow/internal/simulation/nodeos kuberow/internal/base/yamllimit`)
+	kuberow/internal/simulation/nodeos kuberow/internal/base/yamllimit kuberow/internal/base/capability`)
 
 // Packages that can reach the host, with the names in them that cannot.
 var restricted = map[string]string{

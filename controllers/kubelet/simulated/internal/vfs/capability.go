@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"kuberow/internal/podsupport"
+	"kuberow/internal/base/capability"
 )
 
 // Capabilities is a set of Linux capabilities, with the bits that /proc/PID/status shows.
@@ -43,7 +43,7 @@ func GrantedCapabilities[Name ~string](add, drop []Name) Capabilities {
 func parseCapabilities[Name ~string](names []Name) (set Capabilities, all bool) {
 	for _, name := range names {
 		upper := strings.ToUpper(string(name))
-		if bit := slices.Index(podsupport.Capabilities, upper); bit >= 0 {
+		if bit := slices.Index(capability.Names, upper); bit >= 0 {
 			set |= 1 << bit
 		}
 		all = all || upper == "ALL"
