@@ -82,6 +82,18 @@ func (l *ledger) retry(s scope) {
 	maps.DeleteFunc(l.skipped, func(other scope, _ string) bool { return s.contains(other) })
 }
 
+// outdate records that the objects which were read in a scope could not be listed again.
+func (l *ledger) outdate(whole scope, why string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for s, f := range l.listed {
+		if whole.contains(s) && f.state == coverage.Read {
+			l.listed[s] = finding{coverage.Incomplete, why}
+			l.changed = true
+		}
+	}
+}
+
 // hasRead reports whether any part of a scope was listed.
 func (l *ledger) hasRead(whole scope) bool {
 	l.mu.Lock()

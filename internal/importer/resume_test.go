@@ -4,8 +4,12 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/http"
+	"strings"
 	"testing"
 	"time"
+
+	"k8s.io/client-go/tools/clientcmd"
 
 	"kuberow/internal/coverage"
 	"kuberow/internal/importer/dump"
@@ -84,6 +88,50 @@ func TestResumeWithFilter(t *testing.T) {
 	contains(t, fmt.Sprint(err), "began with --namespace default,kube-public --exclude secret")
 	_, err = reopen(Options{Source: source.source(), Secrets: true})
 	contains(t, fmt.Sprint(err), "without --include-secret-values")
+}
+
+// denying responds with 403 to the requests for one resource.
+type denying struct {
+	http.RoundTripper
+	resource string
+}
+
+func (d denying) RoundTrip(r *http.Request) (*http.Response, error) {
+	if strings.Contains(r.URL.Path+"/", "/"+d.resource+"/") {
+		return &http.Response{StatusCode: http.StatusForbidden, Body: http.NoBody, Request: r}, nil
+	}
+	return d.RoundTripper.RoundTrip(r)
+}
+
+func (c *cluster) sourceWithout(resource string) *Source {
+	config, err := clientcmd.BuildConfigFromFlags("", c.Kubeconfig())
+	must(c.t, err)
+	config.QPS = -1
+	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return denying{next, resource} })
+	source := &Source{name: contextPrefix + "limited", namespace: "default"}
+	must(c.t, source.connect(config))
+	return source
+}
+
+func TestResumeAfterAccessWasRevoked(t *testing.T) {
+	const state = `SELECT state FROM import_coverage WHERE kind = 'Secret'`
+	source := serve(t, t.TempDir())
+	imported, _ := runImport(t, Options{Source: source.source()})
+	c := serve(t, imported.options.DataDir)
+	c.await(state, "read")
+	resume := func(from *Source) (stop func()) {
+		resumed, err := Reopen(t.Context(), Options{Source: from, DataDir: c.DataDir(), Log: io.Discard})
+		must(t, err)
+		return record(t, resumed, c)
+	}
+	stop := resume(source.sourceWithout("secrets"))
+	c.await(state, "incomplete")
+	stop()
+	defer resume(source.source())()
+	c.await(state, "read")
+
+	_, log := runImport(t, Options{Source: source.sourceWithout("namespaces")})
+	contains(t, log, "cannot be continued")
 }
 
 func TestRetentionByAgeAndHeartbeats(t *testing.T) {

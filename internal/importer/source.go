@@ -198,6 +198,9 @@ func (c *Copy) readSource(ctx context.Context, into *spool) (err error) {
 	}
 	c.feeds = c.filtered(c.feeds)
 	c.source = c.identify(ctx)
+	if c.source.UID == "" {
+		c.report.add("A stopped recording cannot be continued", "no namespace can be read to recognize the source by")
+	}
 	for _, f := range c.feeds {
 		switch err := c.readFeed(ctx, f, into); {
 		case err == nil:

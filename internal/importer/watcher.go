@@ -181,6 +181,9 @@ func (w *watcher) relist(ctx context.Context) error {
 		w.keepOnly(ctx, w.feed.namespace, listed)
 		w.noteListed(w.feed)
 	}
+	if apierrors.IsForbidden(err) {
+		w.ledger.outdate(w.feed.scope(), "the source denied a later list, so the objects are out of date")
+	}
 	return err
 }
 
