@@ -15,12 +15,13 @@ SELECT
 FROM live AS l CROSS JOIN kv USING (id), json_each(kv.value) AS c, json_each(c.value, '$.namespaces') AS n
 WHERE l.key = '/kuberow/import/coverage'
 UNION ALL
-SELECT (SELECT value ->> '$.kind' FROM kv WHERE id = l.id), api_group, resource, iif(namespace = '', '*', namespace),
-  'read', 'assumed, because it has objects'
+SELECT (SELECT value ->> '$.kind' FROM kv WHERE id = l.id) AS kind, api_group, resource,
+  iif(namespace = '', '*', namespace), 'read', 'assumed, because it has objects'
 FROM setting AS s CROSS JOIN live AS l CROSS JOIN request AS r ON r.id = l.create_request_id
 WHERE s.name = 'imported-from' AND NOT EXISTS (SELECT * FROM live WHERE key = '/kuberow/import/coverage')
   AND r.agent GLOB '* (inferred)'
-GROUP BY api_group, resource, namespace;
+GROUP BY api_group, resource, namespace
+HAVING kind IS NOT NULL;
 
 -- known_scopes: one row per set of objects that is complete, so that an object's absence from it is a fact.
 CREATE VIEW known_scopes AS
