@@ -66,12 +66,13 @@ CROSS JOIN policy_pods AS a, policy_pods AS b, json_each(json_array((
     FROM json_each('["Egress", "Ingress"]') AS d
   ),
   -- The port ranges that each side allows for the other pod. A NULL protocol stands for everything.
-  -- Where an import lacks the policies or a namespace's labels, a range that may be open is included as a guess.
+  -- Where an import lacks the policies, a namespace's labels or an address, a range that may be open is a guess.
   open(direction, policy, protocol, low, high, guessed) AS NOT MATERIALIZED (
     SELECT direction, NULL, NULL, 1, 65535, unread FROM side WHERE policies IS NULL OR unread
     UNION ALL
     SELECT r.direction, policy, protocol, coalesce(named.value, port, 1), coalesce(named.value, end_port, port, 65535),
-      CASE WHEN EXISTS (SELECT * FROM label
+      CASE WHEN peer -> '$.ipBlock' IS NOT NULL THEN peer_ip GLOB '*[^0-9a-f.:]*'
+        WHEN EXISTS (SELECT * FROM label
           WHERE key = '/registry/namespaces/' || peer_namespace AND name = 'kuberow.dev/placeholder')
         THEN EXISTS (SELECT * FROM json_tree(peer -> '$.namespaceSelector')
           WHERE iif(path = '$.matchLabels', key, iif(key = 'key', atom, NULL)) <> 'kubernetes.io/metadata.name')
@@ -88,6 +89,7 @@ CROSS JOIN policy_pods AS a, policy_pods AS b, json_each(json_array((
         AND declared.value ->> '$.name' = port AND declared.value ->> '$.protocol' = protocol), NULL)) AS named
     WHERE r.direction = side.direction AND rule AND typeof(coalesce(named.value, port)) <> 'text' AND CASE
       WHEN peer IS NULL THEN 1
+      WHEN peer -> '$.ipBlock' IS NOT NULL AND guessed THEN 1
       -- The address must be in the block's cidr, and in none of its exceptions.
       WHEN peer -> '$.ipBlock' IS NOT NULL THEN NOT EXISTS (SELECT * FROM json_tree(peer -> '$.ipBlock') AS net
         WHERE atom IS NOT NULL AND (key = 'cidr') <> (NOT instr(atom || peer_ip, ':')

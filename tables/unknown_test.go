@@ -1,6 +1,9 @@
 package tables
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+)
 
 // importWithout turns a store into an import that read every kind except one. An empty kind leaves nothing out.
 func (s *store) importWithout(t *testing.T, kind string) {
@@ -90,6 +93,27 @@ func TestConnectionsFromAPlaceholderNamespace(t *testing.T) {
 			"policyTypes":["Ingress"],"ingress":[{"from":[{"namespaceSelector":` + selector + `}]}]}}`})
 		s.expect(t, "SELECT quote(allowed) FROM policy_connections WHERE from_pod = 'client' AND to_pod = 'db-0'", want)
 	}
+}
+
+// Support bundles replace addresses with a text.
+func TestConnectionsFromARedactedAddress(t *testing.T) {
+	s, _ := openRelations(t)
+	s.put(t, write{key: "/registry/networkpolicies/shop/open", value: `{"spec":{"podSelector":{},
+		"policyTypes":["Ingress"],"ingress":[{"from":[{"ipBlock":{"cidr":"10.0.0.0/8"}}]}]}}`})
+	for i, c := range []struct{ address, want string }{{"10.1.2.3", "1"}, {"192.0.2.1", "0"}, {"***HIDDEN***", "NULL"}} {
+		name := fmt.Sprint("from-", i)
+		s.put(t, write{key: "/registry/pods/default/" + name,
+			value: `{"kind":"Pod","status":{"phase":"Running","podIP":"` + c.address + `"}}`})
+		s.expect(t, "SELECT quote(allowed) FROM policy_connections WHERE to_pod = 'db-0' AND from_pod = '"+name+"'", c.want)
+	}
+}
+
+// An older import has no record, and has keys that are not objects, such as those of allocated node ports.
+func TestOlderImportHasNoScopeWithoutAKind(t *testing.T) {
+	s, _ := openRelations(t)
+	s.put(t, write{key: "/registry/pods/other/30080", value: `{}`})
+	s.MustExec("INSERT INTO setting VALUES ('imported-from', 'dump.yaml'); UPDATE request SET agent = 'a (inferred)'")
+	s.expect(t, "SELECT printf('%d %d', count(*) > 0, count(*) - count(scope)) FROM known_scopes", "1 0")
 }
 
 // SQLite limits the tables of a statement, and labs use policy_connections several times in one query.

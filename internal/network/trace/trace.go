@@ -154,7 +154,12 @@ func (t *tracer) checkObjects() error {
 func (t *tracer) podAddress(step string, ref netmodel.Ref) (netip.Addr, bool) {
 	pod := t.pod(ref)
 	addr, err := netip.ParseAddr(pod.Status.PodIP)
-	if err != nil || pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
+	finished := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
+	if err != nil && pod.Status.PodIP != "" && !finished {
+		t.add(step, Unknown, t.cite(podKind, ref), "the address of %s was redacted", t.name(podKind, ref))
+		return addr, false
+	}
+	if err != nil || finished {
 		t.add(step, Failed, t.cite(podKind, ref), "%s has no address", t.name(podKind, ref))
 		t.blame("the pod is not running: %s", podState(pod))
 		return addr, false
