@@ -65,12 +65,15 @@ func (o *diagnoseOptions) run(c *cobra.Command, db *sqlx.DB, args []string) erro
 	if err != nil {
 		return err
 	}
+	current := db // a copy from within a gap does not know of it
+	var periods []coverage.Period
 	needsCopy := o.at != "now" || !hasRules
 	if needsCopy {
 		moment, err := datadir.MomentOf(ctx, db, o.at)
 		if err != nil {
 			return err
 		}
+		periods = append(periods, coverage.Period{From: moment.Wanted, To: moment.Wanted})
 		if db, err = datadir.OpenAt(ctx, o.dir, moment.Revision); err != nil {
 			return err
 		}
@@ -88,7 +91,7 @@ func (o *diagnoseOptions) run(c *cobra.Command, db *sqlx.DB, args []string) erro
 	if err != nil {
 		return err
 	}
-	if err := warnOfGaps(c, db, report); err != nil {
+	if err := warnOfGaps(c, current, append(periods, beforeCauses(report)...)...); err != nil {
 		return err
 	}
 	if err := o.print(c.OutOrStdout(), report); err != nil {
@@ -115,19 +118,14 @@ func (o *diagnoseOptions) scope(ctx context.Context, db *sqlx.DB, args []string)
 	return diagnose.Options{Namespace: o.namespace}, err
 }
 
-// warnOfGaps says if a recording missed changes just before a write that a finding names.
-func warnOfGaps(c *cobra.Command, db *sqlx.DB, report *diagnose.Report) error {
-	var periods []coverage.Period
+// beforeCauses returns the time just before each write that a finding names.
+func beforeCauses(report *diagnose.Report) (periods []coverage.Period) {
 	for _, f := range report.Findings {
 		if f.Since != nil { // what changed during a gap is written when it ends
 			periods = append(periods, coverage.Period{From: f.Since.Time.Add(-time.Minute), To: f.Since.Time})
 		}
 	}
-	known, err := coverage.Load(c.Context(), db, 0)
-	if err == nil {
-		printNotices(c, known.GapNotices(periods...))
-	}
-	return err
+	return periods
 }
 
 func (o *diagnoseOptions) print(out io.Writer, report *diagnose.Report) error {

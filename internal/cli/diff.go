@@ -5,11 +5,13 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/coverage"
 	"kuberow/internal/datadir"
 	"kuberow/walkthrough/ripple"
 )
@@ -42,8 +44,11 @@ FROM and TO are each ` + moments + `.`,
 				return err
 			}
 			defer db.Close()
-			between, err := diffRevisions(ctx, db, points)
+			between, periods, err := diffRevisions(ctx, db, points)
 			if err != nil {
+				return err
+			}
+			if err := warnOfGaps(c, db, periods...); err != nil {
 				return err
 			}
 			if named {
@@ -76,20 +81,25 @@ func splitDiffArgs(args []string) (points []string, object string) {
 	return args, ""
 }
 
-// diffRevisions resolves one or two points in history. The second defaults to the newest revision, which is read
-// last so that it is never older than the first.
-func diffRevisions(ctx context.Context, db *sqlx.DB, points []string) (between [2]int64, err error) {
+// diffRevisions resolves one or two points in history, as revisions and as times. The second defaults to the newest
+// revision, which is read last so that it is never older than the first.
+func diffRevisions(
+	ctx context.Context, db *sqlx.DB, points []string,
+) (between [2]int64, times []coverage.Period, err error) {
 	for i, text := range points {
 		m, err := datadir.MomentOf(ctx, db, text)
 		if err != nil {
-			return between, err
+			return between, nil, err
 		}
 		between[i] = m.Revision
+		times = append(times, coverage.Period{From: m.Wanted, To: m.Wanted})
 	}
 	if len(points) == 1 {
 		if err := db.GetContext(ctx, &between[1], `SELECT current_revision FROM store`); err != nil {
-			return between, fmt.Errorf("read the newest revision: %w", err)
+			return between, nil, fmt.Errorf("read the newest revision: %w", err)
 		}
+		now := time.Now()
+		times = append(times, coverage.Period{From: now, To: now})
 	}
-	return between, nil
+	return between, times, nil
 }

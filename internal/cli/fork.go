@@ -29,6 +29,9 @@ REVISION_OR_TIME is ` + moments + `.`,
 				if err != nil {
 					return err
 				}
+				if err := warnAboutImport(c, dir, m, nil); err != nil {
+					return err
+				}
 				revision = m.Revision
 			}
 			if err := datadir.Fork(c.Context(), dir, args[0], revision); err != nil {

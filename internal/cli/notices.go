@@ -24,6 +24,15 @@ func printNotices(c *cobra.Command, notices []string) {
 	}
 }
 
+// warnOfGaps names the gaps of a recording that overlap the periods.
+func warnOfGaps(c *cobra.Command, db *sqlx.DB, periods ...coverage.Period) error {
+	known, err := coverage.Load(c.Context(), db, 0)
+	if err == nil {
+		printNotices(c, known.GapNotices(periods...))
+	}
+	return err
+}
+
 // noticesAt returns the warnings for a command line that reads a moment. They are limited to the resources that it
 // names, if it is kubectl's and names any.
 func noticesAt(ctx context.Context, db *sqlx.DB, m datadir.Moment, command []string) ([]string, error) {
