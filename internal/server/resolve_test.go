@@ -86,7 +86,7 @@ func recalledArgs(s *settings.Settings) string {
 }
 
 func TestEveryFieldOfConfigReachesTheResolver(t *testing.T) {
-	hooks := []string{"Logger", "Usable", "Served", "Overhear", "Intercept", "TooNew"}
+	hooks := []string{"Logger", "Usable", "Served", "Overhear", "Intercept", "TooNew", "DialPod"}
 	var config Config
 	var fill func(v reflect.Value)
 	fill = func(v reflect.Value) {
