@@ -34,6 +34,11 @@ func (r *run) observe(ctx context.Context) (o observation, err error) {
 		r.unsettled = r.cluster.Settled(short, r.observed) != nil
 		o.changed = true
 		cancel()
+		deleting, err := r.namespaceDeletionDue(ctx)
+		if err != nil {
+			return o, err
+		}
+		r.unsettled = r.unsettled || deleting
 	}
 	r.mu.Lock()
 	o.active = r.active || r.watches.relisting(time.Now()) || r.fillingCaches()
@@ -51,6 +56,18 @@ func (r *run) observe(ctx context.Context) (o observation, err error) {
 	o.busy = serving || runnable(r.operator.pid) || r.scriptRunning() && runnable(r.script.pid)
 	o.exited = r.operator.exited()
 	return o, nil
+}
+
+// namespaceDeletionDue reports whether a deleted namespace still waits for its controller, which starts after a delay
+// that can exceed --idle. The time limit covers a controller that was stopped.
+func (r *run) namespaceDeletionDue(ctx context.Context) (due bool, err error) {
+	const limit = 30 * time.Second
+	err = r.cluster.Database().QueryRowContext(ctx, `SELECT EXISTS (SELECT *
+		FROM live CROSS JOIN kv USING (id) CROSS JOIN request ON request.id = kv.request_id
+		WHERE live.key GLOB '/registry/namespaces/*' AND request.at > ?
+			AND kv.value ->> '$.metadata.deletionTimestamp' IS NOT NULL
+			AND kv.value -> '$.status.conditions' IS NULL)`, time.Now().Add(-limit).UnixNano()).Scan(&due)
+	return due, err
 }
 
 // changed reports whether an object has changed since the last call.
