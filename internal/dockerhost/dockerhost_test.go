@@ -66,7 +66,7 @@ func (f *fakeEngine) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return filter != "" && !strings.Contains(filter, "="+n.Labels[LabelCluster])
 		}))
 	case "create":
-		var n network.Summary
+		n := network.Summary{EnableIPv6: true} // a default that Docker 27 can be given
 		_ = json.NewDecoder(r.Body).Decode(&n)
 		if slices.ContainsFunc(subnets(f.networks...), subnets(n)[0].Overlaps) {
 			http.Error(w, "Pool overlaps with other one on this address space", http.StatusForbidden)
@@ -119,6 +119,20 @@ func TestConcurrentReservations(t *testing.T) {
 	message := fmt.Sprint(e.EnsureNetwork(t.Context(), Owner{ID: "e"}, got[3]))
 	if !strings.Contains(message, "kuberow down --cluster b") || strings.Contains(message, "kuberow-c") {
 		t.Errorf("the error should name only the overlapping network: %s", message)
+	}
+}
+
+func TestTheNetworkHasNoIPv6WhateverTheEnginesDefault(t *testing.T) {
+	t.Setenv("DOCKER_HOST", serveFake(t))
+	e, err := Connect(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := e.Reserve(t.Context(), Owner{ID: "a"}, netip.Prefix{}, nil); err != nil {
+		t.Fatal(err)
+	}
+	if networks, err := e.networks(t.Context(), "a"); len(networks) != 1 || networks[0].EnableIPv6 {
+		t.Errorf("got the networks %+v, %v", networks, err)
 	}
 }
 

@@ -96,8 +96,10 @@ func (e *Engine) explainOverlap(ctx context.Context, subnet netip.Prefix, cause 
 // createNetwork succeeds if the cluster has a network afterwards, even one that another member created.
 func (e *Engine) createNetwork(ctx context.Context, o Owner, r Ranges) error {
 	created, failure := e.NetworkCreate(ctx, o.Name(), network.CreateOptions{
-		Driver: "bridge",
-		IPAM:   &network.IPAM{Driver: "default", Config: []network.IPAMConfig{r.ipam()}},
+		// Since Docker 27, default-network-opts can enable IPv6. Services and policies know only IPv4 addresses.
+		EnableIPv6: new(false),
+		Driver:     "bridge",
+		IPAM:       &network.IPAM{Driver: "default", Config: []network.IPAMConfig{r.ipam()}},
 		Labels: map[string]string{
 			LabelCluster: o.ID, labelDataDir: o.DataDir, labelPods: r.Pods.String(), labelServices: r.Services.String(),
 		},
