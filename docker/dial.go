@@ -31,6 +31,21 @@ func (r *Runtime) Dial(ctx context.Context, uid types.UID, network string, port 
 	return r.DialFromNode(ctx, network, r.podAddress(sandbox, port))
 }
 
+// AwaitTunnel attaches to the agent and finds the pod's address, so that a probe's timeout covers neither. broken
+// reports whether that session has closed since.
+func (r *Runtime) AwaitTunnel(ctx context.Context, uid types.UID) (broken func() bool, err error) {
+	switch session, err := r.link.Session(ctx); {
+	case errors.Is(err, agentlink.ErrNoAgent): // pods are dialed directly
+		broken = func() bool { return false }
+	case err != nil:
+		return nil, err
+	default:
+		broken = session.Closed
+	}
+	_, err = r.runningSandbox(ctx, uid)
+	return broken, err
+}
+
 func (r *Runtime) podAddress(sandbox agent.Sandbox, port int32) string {
 	addr := sandbox.Addr
 	if !addr.IsValid() {

@@ -34,8 +34,14 @@ const maxProbeOutput = 10 << 10
 // tryProbe makes one probe, again when it could not be made (three times, as upstream).
 func (k blocking) tryProbe(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string, p *corev1.Probe) probeResult {
 	var r probeResult
+	once := func() probeResult { return k.probeOnce(ctx, w, pod, c, id, p) }
 	for range 3 {
-		if r = k.probeOnce(ctx, w, pod, c, id, p); r.err == nil || ctx.Err() != nil {
+		if p.Exec != nil {
+			r = once()
+		} else {
+			r = k.throughTunnel(ctx, w.uid, once)
+		}
+		if r.err == nil || ctx.Err() != nil {
 			return r
 		}
 	}

@@ -87,7 +87,7 @@ func (l *Link) Close() {
 }
 
 // Connect returns the current connection. Callers share one attempt, which continues if they give up: the first
-// may be a probe with a timeout of one second.
+// may be a webhook call with a short timeout.
 func (l *Link) Connect(ctx context.Context) (*Connection, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
