@@ -91,7 +91,7 @@ func (d *dockerNodes) Connect(
 	if err != nil {
 		return nil, err
 	}
-	d.owner = dockerhost.Owner{ID: datadir.DockerName(id), DataDir: dockerhost.CanonicalDir(d.clusterDir())}
+	d.owner = dockerhost.Owner{ID: datadir.DockerName(id), DataDir: dockerhost.CanonicalDir(clusterDir(d.config))}
 	if engine := d.engine.Load(); engine != nil {
 		err = d.connectNow(ctx, engine, clock)
 	} else {

@@ -83,7 +83,7 @@ func (d *dockerNodes) checkExplicitRanges(ctx context.Context, engine *dockerhos
 		return settings.WrongFlag(
 			"the cluster's network has --cluster-subnet=%s --cluster-cidr=%s --cluster-gateway=%s; "+
 				"omit these flags, or remove the network first with %s",
-			have.Subnet, have.Pods, have.Gateway, d.downCommand())
+			have.Subnet, have.Pods, have.Gateway, downCommand(d.config))
 	case !exists && slices.ContainsFunc(d.hostRoutes(), want.Subnet.Overlaps):
 		d.log.Warn("the pod network overlaps a route of this host", "subnet", want.Subnet)
 	}

@@ -52,10 +52,11 @@ func (d *dockerNodes) checkEngine(ctx context.Context, engine *dockerhost.Engine
 			return fmt.Errorf("the engine at %s is not the one that ran this cluster at %s; switch back, or pass "+
 				"--container-runtime=docker to restart the pods with empty volumes", engine.Host, last.Engine.Host)
 		}
-		d.log.Warn("moving the cluster to another Docker engine; its volumes stay behind", "from", last.Engine.Host)
+		d.log.Warn("moving the cluster to another Docker engine; its volumes stay behind, and so do its containers "+
+			"until you run kuberow down on the old engine", "from", last.Engine.Host)
 	}
-	dir := dockerhost.CanonicalDir(d.clusterDir())
-	name := screen.QuotePath(d.clusterDir())
+	dir := dockerhost.CanonicalDir(clusterDir(d.config))
+	name := screen.QuotePath(clusterDir(d.config))
 	if c.IsAt(dir) {
 		return nil
 	}

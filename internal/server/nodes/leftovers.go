@@ -16,9 +16,9 @@ import (
 // Containers outlive the server, so that a restart does not disturb pods. This file makes sure that the user knows.
 
 // clusterDir is the directory that stands for the whole cluster: for kuberow cluster up, the members' parent.
-func (d *dockerNodes) clusterDir() string {
-	dir := filepath.Clean(d.config.DataDir)
-	if d.config.Mode == settings.Replicated {
+func clusterDir(config *settings.Settings) string {
+	dir := filepath.Clean(config.DataDir)
+	if config.Mode == settings.Replicated {
 		if members, err := datadir.MemberDirs(filepath.Dir(dir)); err == nil && slices.Contains(members, dir) {
 			return filepath.Dir(dir)
 		}
@@ -26,8 +26,8 @@ func (d *dockerNodes) clusterDir() string {
 	return dir
 }
 
-func (d *dockerNodes) downCommand() string {
-	if dir := d.clusterDir(); dir != datadir.Default() {
+func downCommand(config *settings.Settings) string {
+	if dir := clusterDir(config); dir != datadir.Default() {
 		return "kuberow down --data-dir " + screen.QuotePath(dir)
 	}
 	return "kuberow down"
@@ -71,7 +71,7 @@ func (d *dockerNodes) leave() (leftovers string, err error) {
 		left = describeRunning(c)
 	}
 	return fmt.Sprintf("kuberow: stopped; %s on %s. To remove the cluster's containers and network, run %s",
-		left, engine.Product, d.downCommand()), nil
+		left, engine.Product, downCommand(d.config)), nil
 }
 
 func describeRunning(c *dockerhost.Cluster) string {

@@ -81,11 +81,11 @@ func (s *simulatedNodes) record(ctx context.Context, t *Term) error {
 	if s.config.Mode == settings.Deterministic || s.config.HasImportedObjects() { // never on Docker
 		return nil
 	}
-	if _, err := t.readRuntime(ctx); err != nil {
+	last, err := t.readRuntime(ctx)
+	if err != nil {
 		return err
 	}
-	t.saveRuntime(ctx, settings.RuntimeRecord{Name: settings.Simulated})
-	return nil
+	return t.recordSimulated(ctx, last)
 }
 
 func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime, error) {

@@ -32,7 +32,8 @@ type RuntimeRecord struct {
 	Real RealRecord `json:"real,omitzero"` // set for None
 
 	// The rest is set on Docker. Engine binds only this cluster, and not one that is restored from its snapshot. It
-	// also binds only this machine, because members on other machines have their own engines.
+	// also binds only this machine, because members on other machines have their own engines. After a move to the
+	// simulator, all but Ranges stay until the containers are known to be gone.
 	Cluster string              `json:"cluster,omitempty"`
 	Machine string              `json:"machine,omitempty"`
 	Engine  dockerhost.Identity `json:"engine,omitzero"`
