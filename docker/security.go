@@ -47,18 +47,19 @@ func (f *features) applySecurity(host *container.HostConfig, c kubelet.Container
 
 // capabilities lets drop win over add, as containerd does. Docker does the opposite, and Podman rejects the conflict.
 func capabilities(c *corev1.Capabilities) (add, drop []string) {
-	normalize := func(name corev1.Capability) string {
-		return strings.TrimPrefix(strings.ToUpper(string(name)), "CAP_")
-	}
 	for _, name := range c.Drop {
-		drop = append(drop, normalize(name))
+		drop = append(drop, capabilityName(name))
 	}
 	for _, name := range c.Add {
-		if !slices.Contains(drop, normalize(name)) {
-			add = append(add, normalize(name))
+		if !slices.Contains(drop, capabilityName(name)) {
+			add = append(add, capabilityName(name))
 		}
 	}
 	return add, drop
+}
+
+func capabilityName[Name ~string](name Name) string {
+	return strings.TrimPrefix(strings.ToUpper(string(name)), "CAP_")
 }
 
 func appArmorOptions(p *corev1.AppArmorProfile) []string {

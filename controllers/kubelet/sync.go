@@ -75,6 +75,7 @@ func (k *Kubelet) bringUp(ctx context.Context, w *worker) {
 	if !k.admitFields(ctx, w) {
 		return
 	}
+	k.reviewAdopted(ctx, w)
 	k.allocate(ctx, w)
 	mountErr := k.mountVolumes(ctx, w)
 	k.driver.resumeSuspended(ctx, w, mountErr)

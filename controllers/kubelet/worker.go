@@ -28,6 +28,7 @@ type worker struct {
 	driver driver
 
 	certificates map[string]*podCertificate // by volume/path; only sync uses it
+	reviewed     bool                       // by reviewAdopted; only sync uses it
 
 	mu sync.Mutex // guards all below
 
