@@ -40,28 +40,6 @@ type Limits struct {
 // Temporary returns the size of /tmp.
 func (l Limits) Temporary() int64 { return l.Disk / 2 }
 
-// Progress is a student's position in an assignment.
-type Progress struct {
-	Step    int    `json:"step"`  // completed commands of a lesson
-	Steps   int    `json:"steps"` // all commands before its exercise
-	Passed  int    `json:"passed"`
-	Checks  int    `json:"checks"`
-	Failing string `json:"failing"` // the first failing check, or the command that a lesson waits for
-	Hints   int    `json:"hints"`
-	Solved  bool   `json:"solved"`
-}
-
-// Status is what the exercise shows beside the terminal.
-type Status struct {
-	Progress
-	Version    string   `json:"version"`    // changes with any other field
-	Cluster    string   `json:"cluster"`    // changes when the cluster is restarted or replaced
-	Pane       []string `json:"pane"`       // the text so far, as HTML that the browser must sanitize
-	Guessing   bool     `json:"guessing"`   // the lesson waits for a guess
-	Actions    []string `json:"actions"`    // what the page offers buttons for
-	Submission string   `json:"submission"` // SHA-256 of the latest submission
-}
-
 // Size is a terminal's size in characters.
 type Size struct {
 	Cols uint16 `json:"cols"`

@@ -1,0 +1,38 @@
+package runner
+
+import (
+	"encoding/json"
+	"net/http"
+	"path/filepath"
+)
+
+func (h *host) routes() http.Handler {
+	mux := http.NewServeMux()
+	handle := func(pattern string, serve func(http.ResponseWriter, *http.Request, *shell) error) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			if _, shell := h.await(r.Context(), ""); shell == nil {
+				return
+			} else if err := serve(w, r, shell); err != nil {
+				http.Error(w, err.Error(), http.StatusConflict)
+			}
+		})
+	}
+	handle("GET /status", func(w http.ResponseWriter, r *http.Request, _ *shell) error {
+		status, _ := h.await(r.Context(), r.FormValue("after"))
+		return json.NewEncoder(w).Encode(status)
+	})
+	handle("POST /action", h.serveAction)
+	handle("GET /submission", func(w http.ResponseWriter, r *http.Request, _ *shell) error {
+		http.ServeFile(w, r, filepath.Join(h.dir, submissionFile))
+		return nil
+	})
+	handle("GET /history", h.serveHistory)
+	handle("GET /files", listFiles)
+	handle("GET /file", readFile)
+	handle("POST /file", writeFile)
+	handle("/page/", func(w http.ResponseWriter, r *http.Request, s *shell) error {
+		http.StripPrefix("/page", s.page()).ServeHTTP(w, r)
+		return nil
+	})
+	return mux
+}
