@@ -83,6 +83,20 @@ func Open(ctx context.Context, o Options) (_ *Desk, err error) {
 	return d, d.Settle(ctx)
 }
 
+// Remote returns a desk for a cluster that runs elsewhere, and whose kubeconfig is .kuberow/kubeconfig in dir.
+// It supports only Dir, Env, Shell and Terminal.
+func Remote(dir string) (*Desk, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	d := &Desk{dir: dir}
+	if err := os.MkdirAll(d.data(), 0o700); err != nil {
+		return nil, err
+	}
+	return d, d.layOut("")
+}
+
 // start starts the cluster. What has started is among the members also when there is an error.
 func (d *Desk) start(ctx context.Context, o *Options) error {
 	if d.several {
@@ -203,8 +217,12 @@ func (d *Desk) Settle(ctx context.Context) error {
 
 // set are the variables that make every program here mean this cluster.
 func (d *Desk) set() [][2]string {
+	kubeconfig := filepath.Join(d.data(), "kubeconfig")
+	if len(d.members) > 0 {
+		kubeconfig = d.Cluster().Kubeconfig()
+	}
 	return [][2]string{
-		{"KUBECONFIG", d.Cluster().Kubeconfig()},
+		{"KUBECONFIG", kubeconfig},
 		{"KUBEROW_DATA_DIR", d.data()},
 		{"KUBECACHEDIR", filepath.Join(d.data(), "cache")}, // the port will be another cluster's
 		{"KUBERC", "off"},                                  // a person's own defaults and aliases of kubectl

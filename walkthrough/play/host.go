@@ -1,6 +1,10 @@
 package play
 
-import "context"
+import (
+	"context"
+	"os"
+	"os/exec"
+)
 
 // Host shows an exercise's text outside its terminal, as the page of a class does.
 type Host struct {
@@ -8,7 +12,15 @@ type Host struct {
 	Opened func(*Desk)
 	// Terminal is called before each shell starts, and returns the handlers to use. ctx ends with that shell.
 	Terminal func(ctx context.Context, d *Desk, t Terminal) Actions
+	// Shell, if set, is called after Terminal. Until ctx ends, another returns a further shell of the same session.
+	Shell func(ctx context.Context, another func() *exec.Cmd)
 }
+
+// hostedVariable is set in the shells of an exercise that has a [Host].
+const hostedVariable = "KUBEROW_HOSTED"
+
+// InsideHosted reports whether this process was started from the shell of an exercise that has a [Host].
+func InsideHosted() bool { return os.Getenv(hostedVariable) != "" }
 
 type hostKey struct{}
 

@@ -38,7 +38,9 @@ func Attended(ctx context.Context) (context.Context, context.CancelFunc) {
 // Shell gives a shell in the desk's directory that is not started yet. When ctx ends, it is told to end.
 func (d *Desk) Shell(ctx context.Context, t Terminal) (*exec.Cmd, error) {
 	env := d.Env()
-	if h := hostOf(ctx); h != nil {
+	h := hostOf(ctx)
+	if h != nil {
+		env = append(env, hostedVariable+"=1")
 		t.Actions = h.Terminal(ctx, d, t)
 	}
 	if t.Heard != nil || t.Actions != nil {
@@ -52,11 +54,19 @@ func (d *Desk) Shell(ctx context.Context, t Terminal) (*exec.Cmd, error) {
 	if err != nil {
 		return nil, err
 	}
-	shell := exec.CommandContext(ctx, start.program, start.args...)
-	shell.Dir, shell.Env = d.dir, append(env, start.env...)
-	shell.Cancel = func() error { return hangUp(shell.Process) }
-	shell.WaitDelay = 2 * time.Second
-	return shell, nil
+	env = append(env, start.env...)
+	create := func() *exec.Cmd {
+		shell := exec.CommandContext(ctx, start.program, start.args...)
+		shell.Dir = d.dir
+		shell.Env = env
+		shell.Cancel = func() error { return hangUp(shell.Process) }
+		shell.WaitDelay = 2 * time.Second
+		return shell
+	}
+	if h != nil && h.Shell != nil {
+		h.Shell(ctx, create)
+	}
+	return create(), nil
 }
 
 // Terminal gives the terminal of this process to a shell, and returns when that has ended, however it did.

@@ -28,15 +28,52 @@ type edit struct {
 	Before     *string // the text that the editor loaded; nil for a new file
 }
 
-func listFiles(w http.ResponseWriter, _ *http.Request, s *shell) error {
-	names := []string{}
-	err := fs.WalkDir(os.DirFS(s.desk.Dir()), ".", func(name string, entry fs.DirEntry, err error) error {
+// addFileRoutes serves the files of the directory that dir returns. dir may wait until the request is canceled.
+func addFileRoutes(mux *http.ServeMux, dir func(*http.Request) string) {
+	handle := func(pattern string, serve func(http.ResponseWriter, *http.Request, string) error) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			root := dir(r)
+			if r.Context().Err() != nil {
+				return
+			}
+			if err := serve(w, r, root); err != nil {
+				http.Error(w, err.Error(), http.StatusConflict)
+			}
+		})
+	}
+	handle("GET /files", listFiles)
+	handle("GET /file", readFile)
+	handle("POST /file", writeFile)
+	handle("POST /upload", upload)
+	handle("GET /download", download)
+}
+
+func pathIn(dir, name string) (string, error) {
+	if !filepath.IsLocal(name) {
+		return "", fmt.Errorf("%q is not a name in the working directory", name)
+	}
+	return filepath.Join(dir, name), nil
+}
+
+func listFiles(w http.ResponseWriter, _ *http.Request, dir string) error {
+	names, _, err := findFiles(dir, maxFiles) // the editor could not open the files of an unreadable folder either
+	if err != nil {
+		return fmt.Errorf("list the exercise's files: %w", err)
+	}
+	return json.NewEncoder(w).Encode(names)
+}
+
+// findFiles skips hidden folders, which hold the cluster. It also skips those that it cannot read, and reports why.
+func findFiles(dir string, limit int) (names []string, unreadable, err error) {
+	names = []string{}
+	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case name == ".":
 			return err
 		case err != nil:
-			return fs.SkipDir // the editor could not open its files either
-		case len(names) == maxFiles:
+			unreadable = err
+			return fs.SkipDir
+		case len(names) == limit:
 			return fs.SkipAll
 		case entry.IsDir() && strings.HasPrefix(entry.Name(), "."):
 			return fs.SkipDir
@@ -45,14 +82,11 @@ func listFiles(w http.ResponseWriter, _ *http.Request, s *shell) error {
 		}
 		return nil
 	})
-	if err != nil {
-		return fmt.Errorf("list the exercise's files: %w", err)
-	}
-	return json.NewEncoder(w).Encode(names)
+	return names, unreadable, err
 }
 
-func readFile(w http.ResponseWriter, r *http.Request, s *shell) error {
-	text, err := readText(filepath.Join(s.desk.Dir(), r.FormValue("name")))
+func readFile(w http.ResponseWriter, r *http.Request, dir string) error {
+	text, err := readText(filepath.Join(dir, r.FormValue("name")))
 	if err != nil {
 		return err
 	}
@@ -72,20 +106,20 @@ func readText(path string) (string, error) {
 	return string(text), err
 }
 
-func writeFile(_ http.ResponseWriter, r *http.Request, s *shell) error {
+func writeFile(_ http.ResponseWriter, r *http.Request, dir string) error {
 	var e edit
 	if err := json.NewDecoder(r.Body).Decode(&e); err != nil {
 		return err
 	}
-	return e.apply(s.desk.Dir())
+	return e.apply(dir)
 }
 
 // apply does not overwrite what a command has written since the editor loaded the file.
 func (e edit) apply(dir string) error {
-	if !filepath.IsLocal(e.Name) {
-		return fmt.Errorf("%q is not a name in the working directory", e.Name)
+	path, err := pathIn(dir, e.Name)
+	if err != nil {
+		return err
 	}
-	path := filepath.Join(dir, e.Name)
 	switch text, err := readText(path); {
 	case len(e.Text) > maxFileBytes:
 		return fmt.Errorf("the editor's limit is %d KiB", maxFileBytes>>10)

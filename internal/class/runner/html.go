@@ -38,7 +38,7 @@ func toHTML(text string) string {
 		source = headless.ReplaceAllString(source, "$1| | |\n|-|-|\n$2")
 		_ = markdown.Convert([]byte(source), &b) // writing to a Builder cannot fail
 	}
-	return b.String()
+	return markCommands(b.String())
 }
 
 func paragraphHTML(text string) string {

@@ -27,9 +27,14 @@ func (h *host) routes() http.Handler {
 		return nil
 	})
 	handle("GET /history", h.serveHistory)
-	handle("GET /files", listFiles)
-	handle("GET /file", readFile)
-	handle("POST /file", writeFile)
+	addFileRoutes(mux, func(r *http.Request) string {
+		if _, shell := h.await(r.Context(), ""); shell != nil {
+			return shell.desk.Dir()
+		}
+		return ""
+	})
+	handle("GET /applications", listApplications)
+	handle("POST /application", serveApplication)
 	handle("/page/", func(w http.ResponseWriter, r *http.Request, s *shell) error {
 		http.StripPrefix("/page", s.page()).ServeHTTP(w, r)
 		return nil

@@ -29,7 +29,7 @@ const (
 // Client is the hub's connection to a container.
 type Client struct {
 	session   *yamux.Session
-	transport *http.Transport
+	transport http.RoundTripper
 }
 
 // Connect starts a session on a container's standard output and input. It calls detach, which must interrupt both
@@ -63,6 +63,19 @@ func (c *Client) Do(ctx context.Context, method, path string, body []byte) (*htt
 	return c.transport.RoundTrip(request)
 }
 
+// Refusal is a container's response with another status than 200.
+type Refusal struct {
+	Status int
+	Text   string
+}
+
+func (r Refusal) Error() string { return r.Text }
+
+func refusalOf(response *http.Response) Refusal {
+	text, _ := io.ReadAll(io.LimitReader(response.Body, maxErrorBytes))
+	return Refusal{response.StatusCode, screen.Plain(strings.TrimSpace(string(text)))}
+}
+
 // Call returns the body of a successful response, unless it exceeds limit bytes.
 func (c *Client) Call(ctx context.Context, method, path string, body []byte, limit int64) ([]byte, error) {
 	response, err := c.Do(ctx, method, path, body)
@@ -71,8 +84,7 @@ func (c *Client) Call(ctx context.Context, method, path string, body []byte, lim
 	}
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusOK {
-		text, _ := io.ReadAll(io.LimitReader(response.Body, maxErrorBytes))
-		return nil, errors.New(screen.Plain(strings.TrimSpace(string(text))))
+		return nil, refusalOf(response)
 	}
 	data, err := io.ReadAll(io.LimitReader(response.Body, limit+1))
 	if int64(len(data)) > limit {
@@ -102,9 +114,17 @@ func (c *Client) Status(ctx context.Context, version string) (s Status, err erro
 
 // Terminal returns what the terminal has printed recently, and a stream of what it prints next.
 func (c *Client) Terminal(ctx context.Context) (recent []byte, next io.ReadCloser, err error) {
-	response, err := c.Do(ctx, http.MethodGet, "/terminal", nil)
+	return c.TerminalAt(ctx, "")
+}
+
+// TerminalAt is like Terminal, for the terminal whose routes have a prefix such as [Second].
+func (c *Client) TerminalAt(ctx context.Context, prefix string) (recent []byte, next io.ReadCloser, err error) {
+	response, err := c.Do(ctx, http.MethodGet, prefix+"/terminal", nil)
 	if err != nil {
 		return nil, nil, err
+	}
+	if response.StatusCode != http.StatusOK {
+		return nil, nil, errors.Join(refusalOf(response), response.Body.Close())
 	}
 	size, _ := strconv.Atoi(response.Header.Get(replayHeader))
 	recent = make([]byte, min(max(size, 0), scrollback))

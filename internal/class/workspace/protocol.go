@@ -20,6 +20,18 @@ const (
 	Home    = "/home/student"
 )
 
+// The values of Work.Kind for the two containers of an exam.
+const (
+	ExamCluster = "exam-cluster"
+	ExamShell   = "exam-shell"
+)
+
+// Second is the prefix of the routes /terminal, /input and /size of the [SecondTerminal].
+const Second = "/exercise/second"
+
+// MaxTransferBytes bounds a file that a student uploads or downloads.
+const MaxTransferBytes = 16 << 20
+
 // Work is an assignment for one student.
 type Work struct {
 	Kind    string // an exercise.Kind

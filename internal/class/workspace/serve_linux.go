@@ -76,9 +76,7 @@ func routes(t *terminal) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("POST /check", withJSON(checkContainer))
 	mux.Handle("POST /start", withJSON(t.start))
-	mux.Handle("POST /size", withJSON(t.resize))
-	mux.Handle("POST /input", handle(func(_ http.ResponseWriter, r *http.Request) error { return t.input(r.Body) }))
-	mux.Handle("GET /terminal", t.output)
+	t.addRoutes(mux)
 	mux.Handle("PUT /home", handle(func(_ http.ResponseWriter, r *http.Request) error { return unpack(r.Body, Home) }))
 	mux.Handle("GET /home", handle(func(w http.ResponseWriter, _ *http.Request) error {
 		defer debug.FreeOSMemory()

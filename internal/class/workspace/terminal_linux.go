@@ -3,7 +3,6 @@ package workspace
 import (
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -21,9 +20,8 @@ const exerciseSocket = "@kuberow-exercise"
 
 // terminal is the container's pseudo-terminal, and the process that runs in it.
 type terminal struct {
-	master, slave *os.File
-	output        *output
-	listener      *os.File // of the exercise; requests wait in its queue while that starts
+	*pty
+	listener *os.File // of the exercise; requests wait in its queue while that starts
 
 	started atomic.Bool
 	leader  atomic.Int64  // the process ID of the exercise, or 0
@@ -32,21 +30,11 @@ type terminal struct {
 }
 
 func openTerminal() (*terminal, error) {
-	fd, err := unix.Open("/dev/ptmx", unix.O_RDWR|unix.O_NOCTTY|unix.O_CLOEXEC|unix.O_NONBLOCK, 0)
-	var number int
-	if err == nil {
-		err = unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0)
-	}
-	if err == nil {
-		number, err = unix.IoctlGetInt(fd, unix.TIOCGPTN)
-	}
+	p, err := openPTY()
 	if err != nil {
-		return nil, fmt.Errorf("open a terminal: %w", err)
-	}
-	t := &terminal{master: os.NewFile(uintptr(fd), "terminal"), output: newOutput(), stopped: make(chan struct{}, 1)}
-	if t.slave, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0); err != nil {
 		return nil, err
 	}
+	t := &terminal{pty: p, stopped: make(chan struct{}, 1)}
 	listener, err := net.ListenUnix("unix", &net.UnixAddr{Name: exerciseSocket})
 	if err != nil {
 		return nil, err
@@ -54,22 +42,8 @@ func openTerminal() (*terminal, error) {
 	if t.listener, err = listener.File(); err != nil {
 		return nil, err
 	}
-	go func() { _, _ = io.Copy(t.output, Throttle(t.master, MaxTerminalRate)) }()
-	return t, t.resize(Size{80, 24})
+	return t, nil
 }
-
-func (t *terminal) resize(size Size) error {
-	return unix.IoctlSetWinsize(int(t.slave.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Col: size.Cols, Row: size.Rows})
-}
-
-// input drops what no program reads in time.
-func (t *terminal) input(keys io.Reader) error {
-	_ = t.master.SetWriteDeadline(time.Now().Add(2 * time.Second))
-	_, err := io.Copy(t.master, keys)
-	return err
-}
-
-func (t *terminal) printf(format string, args ...any) { _, _ = fmt.Fprintf(t.output, format, args...) }
 
 func (t *terminal) start(w Work) error {
 	if t.started.Swap(true) {
@@ -78,7 +52,7 @@ func (t *terminal) start(w Work) error {
 	go func() {
 		for {
 			began := time.Now()
-			if err := t.runExercise(w); err != nil {
+			if err := t.runExercise(w); err != nil && w.Kind != ExamCluster { // nobody sees that terminal
 				t.printf("\r\nThe assignment stopped: %v.\r\n"+
 					"If the disk is full, delete files here. Then type exit to continue.\r\n", err)
 				if err := t.run("/bin/sh"); err != nil {
