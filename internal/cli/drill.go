@@ -34,7 +34,7 @@ Drills need no Docker, kubectl or network, and do not touch your other clusters.
 		Args: func(c *cobra.Command, args []string) error { return parseDrillArgs(c, args, &o) },
 		RunE: func(c *cobra.Command, _ []string) error {
 			if play.Inside() {
-				nested := Usage("type exit to leave this shell before starting a drill")
+				nested := unlessHosted(Usage("type exit to leave this shell before starting a drill"))
 				if o != (drill.Options{}) {
 					return nested
 				}

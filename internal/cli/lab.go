@@ -46,7 +46,7 @@ func labStart() *cobra.Command {
 		Args:    exactly(1, "a lab"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if play.Inside() {
-				return errors.New("a lesson or lab is already open in this shell; type exit first")
+				return unlessHosted(errors.New("a lesson or lab is already open in this shell; type exit first"))
 			}
 			l, err := lab.Open(c.Context(), args[0])
 			if err != nil {
@@ -139,6 +139,9 @@ func labSubmit() *cobra.Command {
 		Long: "Write the submission file STUDENT.handin. It contains the cluster's objects and their history.\nSecret values are replaced by hashes.",
 		Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
+			if taken, err := submitToHost(c); taken {
+				return err
+			}
 			name, size, err := lab.HandIn(c.Context(), dir, func(ctx context.Context, revision int64) (bool, error) { return hasSettled(ctx, dir, revision) })
 			if err != nil {
 				return err

@@ -78,7 +78,7 @@ func lessonArgs(_ *cobra.Command, args []string) error {
 			strings.Join(args, " "))
 	}
 	if play.Inside() {
-		return Usage("type exit to leave this shell before opening %s", args[0])
+		return unlessHosted(Usage("type exit to leave this shell before opening %s", args[0]))
 	}
 	return nil
 }

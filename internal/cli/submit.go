@@ -53,11 +53,11 @@ In a %[1]s's shell, it has that %[1]s, solved or not. Elsewhere, it has the
 func findWork(c *cobra.Command, exercise play.Exercise, args []string, admin bool) (*receipt.Work, string, error) {
 	if play.Inside() {
 		if len(args) > 0 {
-			return nil, "", Usage("type exit to leave this shell before submitting %s", args[0])
+			return nil, "", unlessHosted(Usage("type exit to leave this shell before submitting %s", args[0]))
 		}
 		reply, err := play.Send(play.Request{Exercise: exercise, Action: play.Submit})
 		if errors.Is(err, errors.ErrUnsupported) {
-			err = Usage("this is not a %s's shell; type exit first", exercise)
+			err = unlessHosted(Usage("this is not a %s's shell; type exit first", exercise))
 		}
 		play.Fprint(c.Context(), c.ErrOrStderr(), reply.Text)
 		if err == nil && reply.Failed {

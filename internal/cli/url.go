@@ -16,6 +16,7 @@ import (
 	"kuberow/internal/datadir"
 	"kuberow/internal/network/gateway"
 	"kuberow/internal/server"
+	"kuberow/walkthrough/play"
 )
 
 const urlKinds = "service/NAME, ingress/NAME, gateway/NAME or httproute/NAME"
@@ -83,6 +84,9 @@ func (o *urlOptions) run(c *cobra.Command, args []string) error {
 	urls, err := o.fetch(c.Context(), kind, name)
 	if err != nil {
 		return err
+	}
+	if play.InsideHosted() && screen.Of(c.OutOrStdout()).Terminal {
+		c.PrintErrln("This address works only in your terminals. The Application tab shows Services and Ingresses.")
 	}
 	for _, u := range urls {
 		if u.Warning != "" {

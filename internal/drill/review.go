@@ -20,7 +20,12 @@ const (
 	catalogPolicy ref = "NetworkPolicy/catalog"
 )
 
-func widthOf(on screen.Screen) int { return max(minWidth, min(maxWidth, cmp.Or(on.Width, maxWidth))) }
+func widthOf(on screen.Screen) int {
+	if on.Browser {
+		return unwrapped
+	}
+	return max(minWidth, min(maxWidth, cmp.Or(on.Width, maxWidth)))
+}
 
 // review shows the writes of each fault beside the student's.
 func (d *drill) review(on screen.Screen, changes []change) string {
@@ -34,6 +39,10 @@ func (d *drill) review(on screen.Screen, changes []change) string {
 			right = wrap("No change to this file", columns)
 		} else if len(right) == 0 {
 			right = wrap("No change to this object", columns)
+		}
+		if on.Browser {
+			b.WriteString(browserReview(on, n, i, right))
+			continue
 		}
 		b.WriteString(heading(on, n, i))
 		left = slices.Insert(left, 0, "WHAT BROKE IT")
@@ -53,7 +62,11 @@ func (d *drill) review(on screen.Screen, changes []change) string {
 		if fixes[nil][0].isOnNode() {
 			title = "You also changed"
 		}
-		fmt.Fprintf(&b, "%s\n%s\n\n", on.Paint(screen.Strong, title), strings.Join(others, "\n"))
+		if on.Browser {
+			b.WriteString(browserChanges(on, title, others))
+		} else {
+			fmt.Fprintf(&b, "%s\n%s\n\n", on.Paint(screen.Strong, title), strings.Join(others, "\n"))
+		}
 	}
 	if slices.ContainsFunc(changes, func(c change) bool { return c.object == catalogPolicy && c.Now == deleted }) {
 		b.WriteString(screen.Wrap("You deleted the NetworkPolicy that admitted only web to the catalog. Unless "+
@@ -66,11 +79,19 @@ func (d *drill) review(on screen.Screen, changes []change) string {
 func (d *drill) solution(on screen.Screen, changes []change) string {
 	var b strings.Builder
 	for n, i := range d.incidents {
-		b.WriteString(heading(on, n, i) + strings.Join(listChanges(i.changes, widthOf(on)), "\n"))
+		if on.Browser {
+			b.WriteString(browserFault(on, n, i))
+		} else {
+			b.WriteString(heading(on, n, i) + strings.Join(listChanges(i.changes, widthOf(on)), "\n"))
+		}
 		if i.undoneBy(changes) {
 			b.WriteString("\n\nYou have undone this write. The sample fix is:\n")
 		} else {
 			b.WriteString("\n\nOne way to fix it:\n")
+		}
+		if on.Browser {
+			b.WriteString(browserSolution(on, i))
+			continue
 		}
 		b.WriteString(on.Paint(screen.Typed, strings.Join(i.solution(), "\n")) + "\n\n")
 	}

@@ -22,11 +22,12 @@ const (
 	scriptGrace     = 5 * time.Second // for pods to start after the last line of piped input
 )
 
-const taskText = "# The shop is down\n\nIt worked a moment ago. Now customers get this:\n\n```\n%s\n```\n\n" +
+const taskText = "# The shop is down\n\nIt worked a moment ago. Now customers get this:\n\n```wrap\n%s\n```\n\n" +
 	"The shop runs in the namespace `default`. The Ingress `shop` sends requests to `web`, which gets the products " +
 	"from `catalog` and today's offer from the Kubernetes API. %s; there may be more than one " +
-	"fault. The drill notices when requests succeed again.\n\n" +
-	"| `kuberow drill` | Show this again |\n" +
+	"fault. The drill notices when requests succeed again.\n\n"
+
+const terminalCommands = "| `kuberow drill` | Show this again |\n" +
 	"| `kuberow drill check` | Send a request now |\n" +
 	"| `kuberow drill hint` | Get a hint |\n" +
 	"| `kuberow diagnose` | Look for the cause; counts as a hint |\n" +
@@ -81,7 +82,9 @@ func (s *session) sendTraffic(ctx context.Context) {
 		case <-time.After(trafficInterval):
 		}
 		if solved { // a command that was running has had one interval to show the review
-			s.interrupt()
+			if !play.Hosted(ctx) { // a host asks for the review, and shows it on its page
+				s.interrupt()
+			}
 			return
 		}
 		result := s.check(ctx)
@@ -134,6 +137,9 @@ func (s *session) actions() play.Actions {
 		play.Submit: s.submit,
 		play.Ran: s.handle(func(r play.Request, _ []change) string {
 			if r.Exercise == play.Lesson && r.Status == 0 && !slices.Contains(r.Words, "--help") {
+				if r.Screen.Browser {
+					return "This is a drill. To open a lesson, use the menu at the top of the page.\n"
+				}
 				return "This is a drill's shell. Type exit before you start a lesson.\n"
 			}
 			return s.countDiagnosis(r.Words, r.Status)
@@ -228,10 +234,17 @@ func (s *session) task(on screen.Screen) string {
 		repair = "Its own objects are intact. Repair the cluster with `kubectl`, and with `kuberow ssh NODE` on the " +
 			"nodes `control-plane` and `node-1`"
 	}
-	return on.Markdown(fmt.Sprintf(taskText, describe(s.result), repair))
+	commands := terminalCommands
+	if on.Browser {
+		commands = browserCommands
+	}
+	return on.Markdown(fmt.Sprintf(taskText, describe(s.result), repair) + commands)
 }
 
 func (s *session) success(on screen.Screen) string {
+	if on.Browser {
+		return s.verdict(on)
+	}
 	return s.verdict(on) + on.Markdown("Type `exit`, then `"+s.options.levelCommand()+"` for a new drill.")
 }
 

@@ -158,6 +158,9 @@ func (l *Lab) openingScreen(ctx context.Context, d *play.Desk) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("write the task: %w", err)
 	}
+	if play.Hosted(ctx) {
+		return aside.ReplaceAllString(task, "") + l.hostedCommands(), nil
+	}
 	text := aside.ReplaceAllString(task, "") + "\n\n## Commands\n\n"
 	if l.checkQuery() != nil {
 		text += "| `kuberow lab check` | See which criteria you meet so far. |\n"
@@ -166,6 +169,15 @@ func (l *Lab) openingScreen(ctx context.Context, d *play.Desk) (string, error) {
 		"| `kuberow lab reset` | Start over with a new cluster. |\n" +
 		"| `exit` | Leave. Start the lab again to resume your work. |\n\n" +
 		"The task is also in `" + filepath.ToSlash(file) + "`.", nil
+}
+
+// hostedCommands is for the page of a class, which has buttons and needs no file.
+func (l *Lab) hostedCommands() string {
+	text := "\n\n## Submitting\n\n"
+	if l.checkQuery() != nil {
+		text += "**Check** shows which criteria you meet so far. "
+	}
+	return text + "**Submit** gives your work to your teacher."
 }
 
 func (l *Lab) resetMessage() string {

@@ -18,6 +18,9 @@ func (s Session) actions(a *Attempt, leave func(transition)) play.Actions {
 		return func(context.Context, play.Request) string { leave(t); return "" }
 	}
 	next := func(ctx context.Context, r play.Request) string {
+		if r.Screen.Browser && !s.names(a.Lesson, r.Lesson) { // the teacher decides which lessons are open
+			return a.on.Markdown("To open another assignment, use the menu at the top of the page.")
+		}
 		if r.Lesson != "" {
 			l, err := Find(s.Lessons, r.Lesson)
 			if err != nil {
@@ -63,6 +66,12 @@ func (s Session) actions(a *Attempt, leave func(transition)) play.Actions {
 		play.Submit:   a.submit,
 		play.Reset:    a.handle(move(transition{lesson: a.Lesson, reset: true})),
 	}
+}
+
+// names reports whether number is that of l.
+func (s Session) names(l *Lesson, number string) bool {
+	found, err := Find(s.Lessons, number)
+	return err == nil && found == l
 }
 
 func (a *Attempt) heading() string {

@@ -103,7 +103,7 @@ const ruler = document.createElement('canvas').getContext('2d');
 let drawn = { upto: 0 };
 function draw(r) {
   const box = $('#lanes'), width = sizes.lanes, narrow = width < 640, lines = r.lines, same = drawn.ripple?.origin === r.origin;
-  const lanes = [...new Set(lines.map(l => l.lane))].sort((a, b) => place(a, lines) - place(b, lines) || (a < b ? -1 : 1)), step = narrow ? Math.min(17, 102 / lanes.length) : (width - 64) / lanes.length;
+  const lanes = [...new Set(lines.map(l => l.lane))].sort((a, b) => place(a, lines) - place(b, lines) || (a < b ? -1 : 1)), step = narrow ? Math.min(17, Math.min(102, width / 4) / lanes.length) : (width - 64) / lanes.length;
   const left = narrow ? 10 : 78, top = narrow ? 22 : 56, high = narrow ? 34 : 44, tight = !narrow && step < 165;
   let busy = new Set();
   lines.forEach((l, i) => {
@@ -133,13 +133,19 @@ function draw(r) {
   box.classList.toggle('tight', tight);
   // The longest text that has room up to the next dot of its slot, or the edge.
   const style = getComputedStyle(document.body), names = narrow ? Math.max(...[...box.querySelectorAll('.by')].map(e => e.offsetWidth)) : 0;
+  const ends = [];
   for (const l of lines) {
     const next = lines.filter(o => o.slot === l.slot && o.x > l.x).reduce((x, o) => Math.min(x, o.x - 24), width);
     ruler.font = `${l.news ? 400 : 560} ${l.news ? tight ? 12 : 13 : tight ? 13 : 15}px ${style.fontFamily}`;
     const room = (narrow ? width - names - left - lanes.length * step : next - l.x) - radius(l.rows.length) - 12 - (l.more.length ? Math.min(l.more.length, 7) * 5 + 8 : 0) - (l.rows.length > 1 ? 38 : 0);
     const texts = l.new || l.gone ? [l.texts[0], l.kind] : l.texts;
     l.text = texts.find(t => ruler.measureText(t).width <= room) ?? texts.at(-1);
+    if (narrow) { // even the shortest text must end before the writer's name
+      const name = box.querySelector(`.by[data-line="${l.i}"]`), chip = name.nextElementSibling;
+      ends.push([chip, width - name.offsetWidth - left - lanes.length * step]);
+    }
   }
+  for (const [chip, room] of ends) chip.style.maxWidth = `${room}px`;
   drawn = { ...drawn, ripple: r, width, height, parts: null, upto: same ? drawn.upto : 0 };
   box.offsetWidth; // what is new begins unseen, and so can move
 }
