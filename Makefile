@@ -228,7 +228,12 @@ bench: ## Run the Go benchmarks of the store, Raft, the views and the API
 
 CLASS = $(E2E) KUBEROW_REQUIRE_DOCKER=1 KUBEROW_REQUIRE_CHROMIUM=1 KUBEROW_REQUIRE_NODE=1
 CLASS_TEST = go test -vet=off -count=1 -timeout 30m $(ON_ENGINE)
-test-class: terminal bin/kuberow engine ## Run all end-to-end tests of kuberow class serve (Linux, with Docker, busybox and Chromium)
+# A private engine cannot pull the base of the example image.
+bin/class-base.tar: examples/class/Dockerfile golden/internal/class/testdata/debian-base.sh
+	golden/internal/class/testdata/debian-base.sh $< $@
+
+test-class: terminal bin/kuberow engine $(if $(ENGINE),bin/class-base.tar) ## Run all end-to-end tests of kuberow class serve (Linux, with Docker, busybox and Chromium)
+	cd $(WEB) && { [ -d node_modules/axe-core ] || $(NPM_CI); }
 	$(CLASS) $(call record,Hosted class) $(CLASS_TEST) -tags class ./golden/internal/class
 
 bench-class: terminal bin/kuberow engine ## Measure a class of 100 students: joining, memory and latency
@@ -350,11 +355,14 @@ bin/kuberow: FORCE
 	$(GOBUILD) -o $@
 
 WEB = internal/class/web
-terminal: $(WEB)/xterm/xterm.js ## Fetch xterm.js with npm, for kuberow class serve; make build does so if it can
-$(WEB)/xterm/xterm.js: $(WEB)/package-lock.json
-	cd $(WEB) && npm ci --omit=dev --ignore-scripts --no-audit --no-fund --prefer-offline --fetch-retries=0 --loglevel=error
-	set -e; for package in @xterm/xterm @xterm/addon-fit; do printf '\n======== %s: LICENSE ========\n\n' $$package; \
-		cat $(WEB)/node_modules/$$package/LICENSE; done >$(@D)/LICENSES.txt
+NPM_CI = npm ci --ignore-scripts --no-audit --no-fund --prefer-offline --fetch-retries=0 --loglevel=error
+terminal: $(WEB)/xterm/xterm.js ## Fetch xterm.js and CodeMirror with npm, for kuberow class serve; make build does so if it can
+# xterm.js is written last, so that it stands for the whole directory. esbuild only bundles, and is not embedded.
+$(WEB)/xterm/xterm.js: $(WEB)/package-lock.json $(WEB)/codemirror.js
+	cd $(WEB) && $(NPM_CI) --omit=dev
+	set -e; for package in $$(cd $(WEB) && npm ls --omit=dev --all --parseable | tr '\\' / | sed -n 's|.*/node_modules/||p' | grep -v esbuild | sort); do \
+		printf '\n======== %s: LICENSE ========\n\n' $$package; cat $(WEB)/node_modules/$$package/LICENSE*; done >$(@D)/LICENSES.txt
+	cd $(WEB) && node_modules/.bin/esbuild codemirror.js --bundle --minify --global-name=CodeMirror --log-level=warning --outdir=xterm
 	cd $(WEB)/node_modules/@xterm && cp xterm/css/xterm.css addon-fit/lib/addon-fit.js xterm/lib/xterm.js $(CURDIR)/$(@D)
 
 # The current kubectl consists of packages that kuberow also has.

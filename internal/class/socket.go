@@ -23,12 +23,16 @@ import (
 //	from the browser:  binary: keys; text: a workspace.Size
 //
 // The teacher's socket is the same, except that the hub ignores its messages.
+//
+// Scripts cannot see pings. With the parameter heartbeat, the hub also sends empty text messages, whose absence tells
+// the page that the connection is lost.
 
 const (
 	maxMessageBytes = 16 << 10
 	maxTabs         = 8
 	pingInterval    = 20 * time.Second // below the idle timeout of common proxies
 	silenceTimeout  = 3 * pingInterval
+	beatInterval    = 2 * time.Second
 )
 
 type socket struct {
@@ -47,7 +51,24 @@ func (h *hub) upgrade(w http.ResponseWriter, r *http.Request) *socket {
 		return nil // Upgrade has responded
 	}
 	conn.SetReadLimit(maxMessageBytes)
-	return &socket{Conn: conn}
+	c := &socket{Conn: conn}
+	go c.repeat(r.Context(), websocket.PingMessage, pingInterval)
+	if r.URL.Query().Has("heartbeat") {
+		go c.repeat(r.Context(), websocket.TextMessage, beatInterval)
+	}
+	return c
+}
+
+// repeat sends empty messages until ctx ends.
+func (c *socket) repeat(ctx context.Context, kind int, interval time.Duration) {
+	for tick := time.Tick(interval); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick:
+			_ = c.send(kind, nil) // the reader notices a broken connection
+		}
+	}
 }
 
 func (c *socket) send(kind int, data []byte) error {
@@ -72,6 +93,36 @@ func (c *socket) end(why ending) {
 	_ = c.Close()
 }
 
+// receive passes on the browser's messages until it is gone.
+func (c *socket) receive(ctx context.Context, s *student, input func(context.Context, int, []byte)) {
+	c.SetPongHandler(func(string) error { return c.SetReadDeadline(time.Now().Add(silenceTimeout)) })
+	for s.requests.Wait(ctx) == nil {
+		_ = c.SetReadDeadline(time.Now().Add(silenceTimeout))
+		kind, data, err := c.ReadMessage()
+		if err != nil {
+			return
+		}
+		input(ctx, kind, data)
+	}
+}
+
+// showTerminal sends a terminal's output until either side is gone. It fails only if it cannot open the terminal.
+func (c *socket) showTerminal(ctx context.Context, r *run, prefix string) error {
+	recent, next, err := r.TerminalAt(ctx, prefix)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = next.Close() }()
+	_, _ = c.Write(recent)
+	_, _ = io.Copy(c, workspace.Throttle(next, 2*workspace.MaxTerminalRate))
+	return nil
+}
+
+func parseSize(message []byte) (size workspace.Size, ok bool) {
+	err := json.Unmarshal(message, &size)
+	return size, err == nil && min(size.Cols, size.Rows) > 1 && max(size.Cols, size.Rows) <= 1000
+}
+
 func (h *hub) serveStudentSocket(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
 	c := h.upgrade(w, r)
 	if c == nil {
@@ -92,11 +143,10 @@ func (h *hub) serveStudentSocket(w http.ResponseWriter, r *http.Request, s *stud
 		return nil, nil //nolint:nilerr // the student got the error over the socket
 	}
 	h.relay(c, s, running, &s.tabs, func(ctx context.Context, kind int, data []byte) {
-		var size workspace.Size
 		if kind == websocket.BinaryMessage {
 			h.touch(s)
 			_, _ = running.Call(ctx, http.MethodPost, "/input", data, 0)
-		} else if json.Unmarshal(data, &size) == nil && min(size.Cols, size.Rows) > 1 && max(size.Cols, size.Rows) <= 1000 {
+		} else if size, ok := parseSize(data); ok {
 			h.update(s, func() { s.size = size })
 			_ = running.Post(ctx, "/size", size)
 		}
@@ -124,34 +174,18 @@ func (h *hub) relay(c *socket, s *student, r *run, count *int, input func(contex
 	defer cancel()
 	go func() {
 		defer cancel()
-		c.SetPongHandler(func(string) error { return c.SetReadDeadline(time.Now().Add(silenceTimeout)) })
-		for s.requests.Wait(ctx) == nil {
-			_ = c.SetReadDeadline(time.Now().Add(silenceTimeout))
-			kind, data, err := c.ReadMessage()
-			if err != nil {
-				return
-			}
-			input(ctx, kind, data)
-		}
+		c.receive(ctx, s, input)
 	}()
 	v, changed := h.viewOf(s)
 	err := c.sendView(v) // before any output, which needs the terminal's size
 	go func() {
 		defer cancel()
-		recent, next, err := r.Terminal(ctx)
-		if err != nil {
-			return
-		}
-		defer func() { _ = next.Close() }()
-		_, _ = c.Write(recent)
-		_, _ = io.Copy(c, workspace.Throttle(next, 2*workspace.MaxTerminalRate))
+		_ = c.showTerminal(ctx, r, "") // the browser reconnects
 	}()
-	for ping, pace := time.Tick(pingInterval), rate.NewLimiter(4, 10); err == nil; {
+	for pace := rate.NewLimiter(4, 10); err == nil; {
 		select {
 		case <-ctx.Done():
 			err = ctx.Err()
-		case <-ping:
-			err = c.send(websocket.PingMessage, nil)
 		case <-changed:
 			_ = pace.Wait(ctx)
 			v, changed = h.viewOf(s)

@@ -113,14 +113,14 @@ func TestClassInChromium(t *testing.T) {
 func editFile(b *tab) {
 	b.t.Helper()
 	b.choose("files", "client.yaml")
-	b.await(`document.querySelector('#editor').value`, "kind: Pod")
-	b.eval(`(e => (e.focus(), e.setSelectionRange(0, 0)))(document.querySelector('#editor'))`)
+	b.see("#editor", "kind: Pod")
+	b.eval(`document.querySelector('.cm-content').focus()`)
 	b.press("# edited" + kb.Enter + kb.F6)
 	b.await(`document.activeElement === room.screen.terminal.textarea`, "true")
 	b.await(`document.querySelector('#saved').innerText + '.'`, "Saved.")
 	b.run("head -1 client.yaml; echo '# appended' >>client.yaml")
 	b.await(screenOf("room.screen"), "# edited")
-	b.await(`document.querySelector('#editor').value`, "# appended")
+	b.see("#editor", "# appended")
 	b.shoot("lab")
 }
 

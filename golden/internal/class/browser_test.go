@@ -134,8 +134,6 @@ func usePlayground(t *testing.T, link string) {
 	b.typeKeys("nginx")
 	b.enter()
 	b.await(screenOf("room.screen"), "deployment.apps/web created")
-	b.click("#bench", "↔")
-	b.shoot("wide")
 	b.do(chromedp.Navigate(b.eval(`document.querySelector('#ripple').src`))) // scripts cannot reach into the frame
 	b.see("#title", "kubectl create deployment")
 	b.await(`origin`, "null")

@@ -1,5 +1,5 @@
 // Package web holds the pages of a class. They are plain HTML, CSS and JavaScript, with no build step.
-// make copies xterm.js from npm into the xterm directory.
+// make copies xterm.js and CodeMirror from npm into the xterm directory.
 package web
 
 import (

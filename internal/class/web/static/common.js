@@ -6,7 +6,8 @@
  *   solved: boolean }} Progress
  * @typedef {Progress & { cluster: string, pane: string[] | null, guessing: boolean, actions: string[] | null }} Status
  * @typedef {{ assignments: Assignment[], assignment: number, submitted: Record<number, number>, status: Status,
- *   size: { cols: number, rows: number }, waiting: boolean, watched: boolean, warning: string }} View
+ *   size: { cols: number, rows: number }, waiting: boolean, watched: boolean, warning: string,
+ *   exam?: boolean }} View
  */
 
 /**
@@ -112,6 +113,23 @@ export function position(p) {
   return p.steps > 0 ? [`Step ${p.step + 1} of ${p.steps}`, guided * p.step / p.steps] : ['', 0];
 }
 
+/**
+ * Returns a setting of this browser, after changing it if there is a value.
+ * @param {string} name
+ * @param {string} [value]
+ */
+export function preference(name, value) {
+  try {
+    if (value !== undefined) localStorage.setItem(`kuberow ${name}`, value);
+    return localStorage.getItem(`kuberow ${name}`) ?? '';
+  } catch { // the browser blocks storage
+    return '';
+  }
+}
+
+const SILENT_SECONDS = 7; // the hub sends a heartbeat every two
+const ABNORMAL_CLOSURE = 1006;
+
 /** @type {typeof import('@xterm/xterm').Terminal} */
 const XTerm = /** @type {any} */ (window).Terminal;
 
@@ -120,15 +138,17 @@ export class Screen {
   /** @type {WebSocket | undefined} */
   #socket;
   #live = false;
+  #watchdog = 0;
 
   /** @param {boolean} readOnly */
-  constructor(readOnly) {
+  constructor(readOnly, parent = byID('terminal')) {
     this.terminal = new XTerm({
       fontFamily: getComputedStyle(document.body).getPropertyValue('--mono'), fontSize: 13, scrollback: 3000,
       theme: { background: '#14171c', foreground: '#e3e6ea' }, minimumContrastRatio: 4.5, disableStdin: readOnly,
+      screenReaderMode: readOnly, // a student has a switch, because the mode changes how keys are read
       linkHandler: { activate() {} }, // a program must not lead anyone to another site
     });
-    this.terminal.open(byID('terminal'));
+    this.terminal.open(parent);
     this.terminal.onData(keys => this.#type(keys));
   }
 
@@ -139,10 +159,23 @@ export class Screen {
    * @param {(code: number) => void} onClose
    */
   connect(path, onView, onLive, onClose) {
-    const socket = this.#socket = new WebSocket(new URL(`api/${path}`, location.href.replace('http', 'ws')));
+    this.disconnect();
+    const address = new URL(`api/${path}`, location.href.replace('http', 'ws'));
+    address.searchParams.set('heartbeat', '');
+    const socket = this.#socket = new WebSocket(address);
+    /** @param {number} code */
+    const end = code => {
+      this.disconnect();
+      onClose(code);
+    };
+    // This counts ticks instead of reading the clock, because a dialog or a background tab stops the page's scripts.
+    let silence = 0;
+    this.#watchdog = setInterval(() => ++silence >= SILENT_SECONDS && end(ABNORMAL_CLOSURE), 1000);
     let first = true;
     socket.binaryType = 'arraybuffer';
     socket.onmessage = ({ data }) => {
+      silence = 0;
+      if (data === '') return;
       if (typeof data === 'string') return onView(JSON.parse(data));
       if (!first) return this.terminal.write(new Uint8Array(data));
       first = false;
@@ -153,13 +186,12 @@ export class Screen {
         if (this.#live) onLive();
       });
     };
-    socket.onclose = ({ code }) => {
-      this.#live = false;
-      onClose(code);
-    };
+    socket.onclose = ({ code }) => end(code);
   }
 
   disconnect() {
+    this.#live = false;
+    clearInterval(this.#watchdog);
     if (!this.#socket) return;
     this.#socket.onmessage = this.#socket.onclose = null;
     this.#socket.close();

@@ -1,20 +1,23 @@
 // The file editor. It saves as the student types, and never overwrites what a command has written meanwhile.
+import { CodeArea } from './code.js';
 import { byID, call, guarded, make, sentence, show } from './common.js';
 
 const SAVE_DELAY = 300;
 
 export class Editor {
   #menu = byID('files', HTMLSelectElement);
-  #area = byID('editor', HTMLTextAreaElement);
+  #area = new CodeArea(byID('editor'), {
+    edit: () => this.#edited(), save: () => this.save(), focus: () => this.refresh(),
+  });
   #name = '';
   #onDisk = '';
-  #unchanged = ''; // the same text as the textarea has it, without carriage returns
+  #unchanged = ''; // the same text as the area has it, without carriage returns
   #timer = 0;
   #queue = Promise.resolve();
 
   constructor() {
     this.#menu.onchange = guarded(() => this.#open(this.#menu.value));
-    this.#menu.onfocus = this.#menu.onpointerenter = this.#area.onfocus = () => this.refresh();
+    this.#menu.onfocus = this.#menu.onpointerenter = () => this.refresh();
     byID('reload').onclick = guarded(() => this.#load(this.#name));
     byID('create').onclick = guarded(async () => {
       const name = prompt('Name of the new file', 'app.yaml')?.trim();
@@ -23,13 +26,6 @@ export class Editor {
       await this.#open(name);
       this.#area.focus();
     });
-    this.#area.oninput = () => {
-      clearTimeout(this.#timer);
-      this.#timer = setTimeout(() => this.save(), SAVE_DELAY);
-      this.#report('Saving…');
-    };
-    this.#area.onblur = () => this.save();
-    this.#area.onkeydown = event => this.#press(event);
     addEventListener('beforeunload', event => this.dirty && event.preventDefault());
   }
 
@@ -87,11 +83,11 @@ export class Editor {
   async #load(name) {
     const before = this.#area.value, text = name && await call(`file?name=${encodeURIComponent(name)}`);
     if (this.#area.value !== before) return; // the student typed meanwhile
-    if (text !== before) this.#area.value = text;
+    if (name !== this.#name || text !== this.#onDisk || this.dirty) this.#area.open(name, text);
     this.#name = name;
     this.#onDisk = text;
     this.#unchanged = this.#area.value;
-    this.#area.hidden = !name;
+    byID('editor').hidden = !name;
     this.#report(name && 'Saved');
   }
 
@@ -110,18 +106,9 @@ export class Editor {
     byID('reload').hidden = !failed;
   }
 
-  /**
-   * Enter keeps the indentation. Tab is left for moving the focus, since YAML forbids tabs.
-   * @param {KeyboardEvent} event
-   */
-  #press(event) {
-    if (event.key === 's' && (event.ctrlKey || event.metaKey)) {
-      event.preventDefault();
-      this.save();
-    } else if (event.key === 'Enter' && !event.isComposing) {
-      event.preventDefault();
-      const line = this.#area.value.slice(0, this.#area.selectionStart).split('\n').at(-1) ?? '';
-      document.execCommand('insertText', false, `\n${/^ */.exec(line)}`); // the only way that keeps undo working
-    }
+  #edited() {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.save(), SAVE_DELAY);
+    this.#report('Saving…');
   }
 }

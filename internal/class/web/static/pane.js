@@ -1,9 +1,27 @@
 // The instructions. They come from the student's container, so only harmless elements of them are copied.
-import { byID, make } from './common.js';
+import { byID, call, make } from './common.js';
 
 const TAGS = new Set('p h1 h2 h3 h4 pre code em strong ul ol li blockquote table thead tbody tr th td br hr'
   .split(' '));
-const CLASSES = new Set(['lines', 'strong', 'good', 'missing']);
+const CLASSES = new Set(['lines', 'strong', 'good', 'missing', 'language-wrap']);
+const WEB_ADDRESS = /^https?:\/\//;
+
+/**
+ * Returns an image of the teacher's folder, which the hub supplies. One from another site becomes a link, because
+ * loading it would tell that site who is in the class.
+ * @param {string} address
+ * @param {string} alt
+ */
+function image(address, alt) {
+  if (WEB_ADDRESS.test(address)) {
+    return make('a', { href: address, target: '_blank', rel: 'noreferrer' }, alt || address);
+  }
+  const place = make('span', {}, alt);
+  call(`image?address=${encodeURIComponent(address)}`).then(
+    src => place.replaceChildren(make('img', { src, alt })),
+    error => place.append(make('span', { className: 'soft' }, ` (${error.message})`)));
+  return place;
+}
 
 export class Pane {
   #element = byID('text');
@@ -14,6 +32,7 @@ export class Pane {
   /** @param {(command: string) => void} paste */
   constructor(paste) {
     this.#paste = paste;
+    new ResizeObserver(() => this.#markScrollers()).observe(this.#element);
   }
 
   /** @param {string[]} replies */
@@ -22,10 +41,19 @@ export class Pane {
     if (kept < 0) kept = this.#shown.length;
     this.#shown = replies;
     while (this.#element.children.length > kept) this.#element.lastElementChild?.remove();
-    const added = replies.slice(kept).map(reply =>
-      make('article', {}, ...this.#copyChildren(new DOMParser().parseFromString(reply, 'text/html').body)));
+    const added = replies.slice(kept).map(reply => make('article', { tabIndex: -1 },
+      ...this.#copyChildren(new DOMParser().parseFromString(reply, 'text/html').body)));
     this.#element.append(...added);
     if (added.length) this.#element.scrollTop = (kept ? added[0] : added[added.length - 1]).offsetTop - 12;
+    if (added.length) this.#markScrollers();
+  }
+
+  /** Lets the keyboard reach the blocks that are wider than the pane. */
+  #markScrollers() {
+    for (const block of this.#element.querySelectorAll('pre, .scroll')) {
+      if (block.scrollWidth > block.clientWidth) block.setAttribute('tabindex', '0');
+      else block.removeAttribute('tabindex');
+    }
   }
 
   /**
@@ -39,17 +67,19 @@ export class Pane {
   /** @param {Element} from */
   #copy(from) {
     const href = from.getAttribute('href') ?? '', tag = from.localName;
-    if (tag === 'img') return from.getAttribute('alt') ?? '';
+    if (tag === 'img') return image(from.getAttribute('src') ?? '', from.getAttribute('alt') ?? '');
+    if (tag === 'thead' && !from.textContent?.trim()) return '';
     if (from.className === 'command') {
       const command = (from.textContent ?? '').replace(/[^\P{Cc}\n]/gu, '');
       const onclick = () => this.#paste(command);
       return make('button', { className: 'command', title: 'Paste into the terminal', onclick }, command);
     }
-    const to = tag === 'a' && /^https?:\/\//.test(href) ? make('a', { href, target: '_blank', rel: 'noreferrer' })
+    const to = tag === 'a' && WEB_ADDRESS.test(href) ? make('a', { href, target: '_blank', rel: 'noreferrer' })
       : document.createElement(TAGS.has(tag) ? tag : 'span');
     if (CLASSES.has(from.className)) to.className = from.className;
     if (to instanceof HTMLOListElement) to.start = Number(from.getAttribute('start') ?? 1);
     to.append(...this.#copyChildren(from));
-    return to;
+    if (tag === 'code' && /^\S{1,24}$/.test(to.textContent ?? '')) to.classList.add('word');
+    return tag === 'table' ? make('div', { className: 'scroll' }, to) : to;
   }
 }

@@ -1,70 +1,62 @@
 // The student's page: the form for joining, and then the instructions, the editor, the terminal and the ripple.
-import { byID, call, guarded, logIn, logOut, make, position, Screen, sentence, show } from './common.js';
+import { byID, call, guarded, logIn, logOut, make, position, sentence, show } from './common.js';
 import { Editor } from './editor.js';
+import { setUpLayout } from './layout.js';
+import { AssignmentMenu } from './menu.js';
 import { Pane } from './pane.js';
+import { Side } from './side.js';
+import { Terminals } from './terminals.js';
+import { setUpTransfer } from './transfer.js';
 
 /** @import { View } from './common.js' */
 
 // The endings in lifecycle.go.
-const INTERRUPTED = 4000, PAUSED = 4001, REMOVED = 4002, FAILED = 4003;
+const INTERRUPTED = 4000, PAUSED = 4001, REMOVED = 4002, FAILED = 4003, CLOSED = 4004;
 
 const LABELS = new Map([
   ['check', 'Check'], ['hint', 'Hint'], ['solution', 'Solution'], ['submit', 'Submit'], ['back', 'Undo all'],
 ]);
 
-/** @type {typeof import('@xterm/addon-fit').FitAddon} */
-const FitAddon = /** @type {any} */ (window).FitAddon.FitAddon;
+const STARTING = 'Starting your cluster…';
+const IDLE = 'Your cluster was paused while you were away. Your work is saved.';
+const LOST = 'The connection was lost, so what you type does not arrive. Reconnecting…';
 
 class Room {
-  screen = new Screen(false);
+  terminals = new Terminals(() => this.#refreshSoon());
+  screen = this.terminals.first;
   #editor = new Editor();
-  #pane = new Pane(command => {
-    this.screen.terminal.paste(command);
-    this.screen.terminal.focus();
-  });
+  #pane = new Pane(command => this.terminals.paste(command));
+  #menu = new AssignmentMenu(assignment => this.#open(assignment));
+  #side;
   /** @type {View | undefined} */
   #view;
-  #ripple;
+  #cluster = '';
   #attempts = 0;
   #refresh = 0;
 
   /** @param {{ name: string, link: string, ripple: string }} me */
   constructor(me) {
-    this.#ripple = me.ripple;
+    this.#side = new Side(me.ripple);
     show(byID('account'), me.name);
     show(byID('who'), me.name);
     byID('link', HTMLInputElement).value = me.link;
-    this.#setUpTerminal();
+    setUpLayout();
+    setUpTransfer(this.#editor);
     this.#setUpControls();
     this.#connect();
   }
 
-  #setUpTerminal() {
-    const fit = new FitAddon(), { terminal } = this.screen;
-    terminal.loadAddon(fit);
-    terminal.onResize(() => this.screen.sendSize());
-    terminal.textarea?.addEventListener('focus', () => this.screen.sendSize()); // another tab may have resized it
-    terminal.onLineFeed(() => { // a command may have changed the files
-      clearTimeout(this.#refresh);
-      this.#refresh = setTimeout(() => this.#editor.refresh(), 700);
-    });
-    new ResizeObserver(() => fit.fit()).observe(byID('screen'));
-    // The terminal needs Tab, and Ctrl-C unless there is a selection to copy.
-    terminal.attachCustomKeyEventHandler(({ key, ctrlKey }) =>
-      key !== 'F6' && !(ctrlKey && (key === 'v' || key === 'c' && terminal.hasSelection())));
-    addEventListener('keydown', event => {
-      if (event.key !== 'F6') return;
-      event.preventDefault();
-      const panes = [byID('assignment'), byID('text'), byID('files'), byID('editor'), terminal.textarea, byID('ripple')]
-        .filter(pane => pane && !pane.hidden);
-      const at = panes.findIndex(pane => pane === document.activeElement);
-      panes.at((at + (event.shiftKey ? -1 : 1)) % panes.length)?.focus();
-    });
+  /** A command may have changed the files or the Services. */
+  #refreshSoon() {
+    clearTimeout(this.#refresh);
+    this.#refresh = setTimeout(() => {
+      this.#editor.refresh();
+      this.#side.refresh();
+    }, 700);
   }
 
   #setUpControls() {
-    const menu = byID('assignment', HTMLSelectElement), settings = byID('settings', HTMLDialogElement);
-    menu.onchange = guarded(() => this.#open(Number(menu.value)));
+    const settings = byID('settings', HTMLDialogElement);
     byID('resume').onclick = () => this.#connect();
     byID('account').onclick = () => settings.showModal();
     byID('close').onclick = () => settings.close();
@@ -76,7 +68,6 @@ class Room {
         await this.#replace('restart', { erase });
       });
     }
-    byID('widen').onclick = () => byID('widen').ariaPressed = String(byID('room').classList.toggle('wide'));
     byID('help').onclick = guarded(async () => {
       const question = this.#view?.waiting ? '' : prompt('What do you need help with? You can leave this empty.');
       if (question !== null) await call('help', { waiting: !this.#view?.waiting, question });
@@ -92,13 +83,9 @@ class Room {
 
   /** @param {number} assignment */
   async #open(assignment) {
-    try {
-      await this.#editor.close();
-      byID('fresh').hidden = true;
-      await this.#replace('open', { assignment });
-    } finally {
-      byID('assignment', HTMLSelectElement).value = String(this.#view?.assignment);
-    }
+    await this.#editor.close();
+    byID('fresh').hidden = true;
+    await this.#replace('open', { assignment });
   }
 
   /**
@@ -111,34 +98,49 @@ class Room {
     if (!byID('resume').hidden) this.#connect();
   }
 
-  #connect() {
-    this.#state(this.#attempts > 1 ? 'The connection was lost. Reconnecting…' : 'Starting your cluster…');
+  #connect(text = STARTING) {
+    this.#state(text);
     const live = () => {
       this.#attempts = 0;
       this.#state('');
       this.screen.sendSize();
+      this.terminals.setRunning(true);
       if (document.activeElement === document.body) this.screen.terminal.focus();
     };
     this.screen.connect('socket', view => this.#show(view), live, code => this.#closed(code));
   }
 
   /** @param {number} code */
-  async #closed(code) {
-    byID('ripple').dataset.cluster = '';
-    byID('ripple', HTMLIFrameElement).src = 'about:blank';
-    if (code === PAUSED) return this.#state('Your cluster was paused while you were away. Your work is saved.', true);
-    if (code === FAILED) return this.#state('Your cluster did not start.', true);
-    if (code === REMOVED || await call('me').then(() => false, error => error.cause === 401)) return location.reload();
-    this.#state(code === INTERRUPTED ? 'Starting your cluster…' : 'The connection was lost. Reconnecting…');
-    setTimeout(() => this.#connect(), Math.min(5000, 500 * this.#attempts++) * (1 + Math.random()));
+  #closed(code) {
+    this.#cluster = '';
+    this.#side.showCluster('');
+    this.terminals.setRunning(false);
+    if (code === PAUSED) return this.#state(IDLE, 'Resume');
+    if (code === CLOSED) return this.#state('This assignment has closed. Your work is saved.', 'Continue');
+    if (code === FAILED) return this.#state('Your cluster did not start.', 'Try again');
+    if (code === REMOVED) return location.reload();
+    this.#checkAccess();
+    const text = code === INTERRUPTED ? STARTING : LOST;
+    this.#state(text);
+    setTimeout(() => this.#connect(text), Math.min(5000, 500 * this.#attempts++) * (1 + Math.random()));
   }
 
-  /** @param {string} text */
-  #state(text, resumable = false) {
+  /** A socket does not tell why it was refused. On a stalled network, this request must not hold a connection. */
+  async #checkAccess() {
+    const response = await fetch('api/me', { signal: AbortSignal.timeout(5000) }).catch(() => undefined);
+    if (response?.status === 401) location.reload();
+  }
+
+  /**
+   * @param {string} text
+   * @param {string} button The label of the button that reconnects, if the page waits for the student.
+   */
+  #state(text, button = '') {
     show(byID('connection'), text);
     byID('overlay').hidden = !text;
-    byID('resume').hidden = !resumable;
-    if (resumable) byID('resume').focus();
+    byID('resume').hidden = !button;
+    show(byID('resume'), button);
+    if (button) byID('resume').focus();
   }
 
   /** @param {View} view */
@@ -161,10 +163,10 @@ class Room {
     show(byID('actions'), ...[...LABELS].filter(([action]) => !guided && status.actions?.includes(action))
       .map(([action, text]) => make('button', { onclick: guarded(() => this.#perform(action)) }, text)));
 
-    const frame = byID('ripple', HTMLIFrameElement);
-    if (status.cluster && status.cluster !== frame.dataset.cluster) {
-      frame.dataset.cluster = status.cluster;
-      frame.src = `${this.#ripple}?${encodeURIComponent(status.cluster)}`;
+    byID('side').hidden = byID('erasing').hidden = Boolean(view.exam);
+    if (status.cluster && status.cluster !== this.#cluster) {
+      this.#cluster = status.cluster;
+      this.#side.showCluster(view.exam ? '' : status.cluster);
       this.#editor.refresh();
     }
   }
@@ -174,9 +176,8 @@ class Room {
    * @param {View | undefined} before
    */
   #showAssignments({ assignments, assignment, submitted }, before) {
-    const menu = byID('assignment', HTMLSelectElement), open = assignments.filter(a => a.open || a.id === assignment);
-    show(menu, ...open.map(a => make('option', { value: String(a.id) }, a.title + (submitted[a.id] ? ' ✓' : ''))));
-    menu.value = String(assignment);
+    const open = assignments.filter(a => a.open || a.id === assignment);
+    this.#menu.show(open.map(({ id, title }) => ({ id, title: title + (submitted[id] ? ' ✓' : '') })), assignment);
     document.title = `${open.find(a => a.id === assignment)?.title} - kuberow`;
     const time = new Date(submitted[assignment] * 1000);
     show(byID('submitted'), submitted[assignment] ? `Submitted ${time.toLocaleTimeString()}` : '');
@@ -198,14 +199,14 @@ class Room {
 
 async function enter() {
   const me = await call('me');
-  byID('join').hidden = true;
+  byID('entrance').hidden = true;
   byID('room').hidden = false;
   Object.assign(window, { room: new Room(me) }); // for tests
 }
 
 /** @param {Error} error */
 function refuse(error) {
-  byID('join').hidden = false;
+  byID('entrance').hidden = false;
   show(byID('refusal'), error.cause === 401 ? '' : sentence(error));
   if (document.activeElement === document.body) byID('code').focus();
 }

@@ -1,0 +1,93 @@
+// The pane with two tabs: the ripple, and the student's own application. Both are sandboxed frames.
+import { byID, call, make, sentence, show } from './common.js';
+
+/** @typedef {{ target: string, label: string, path: string }} Application */
+
+const NONE = 'Your cluster has no Service or Ingress yet. Create one, for example with kubectl expose.';
+
+export class Side {
+  #tabs = [byID('ripple-tab'), byID('application-tab')];
+  #menu = byID('applications', HTMLSelectElement);
+  #path = byID('path', HTMLInputElement);
+  #frame = byID('application', HTMLIFrameElement);
+  /** @type {Application[]} */
+  #applications = [];
+  #prefix = '';
+  #cluster = '';
+  #ripple;
+
+  /** @param {string} ripple Its address. */
+  constructor(ripple) {
+    this.#ripple = ripple;
+    for (const [i, tab] of this.#tabs.entries()) {
+      tab.onclick = () => this.#select(tab);
+      tab.onkeydown = ({ key }) => {
+        if (key === 'ArrowLeft' || key === 'ArrowRight') this.#select(this.#tabs[1 - i]);
+      };
+    }
+    this.#menu.onchange = () => this.#begin();
+    byID('address').onsubmit = event => {
+      event.preventDefault();
+      if (this.#menu.value) this.#load();
+      this.refresh();
+    };
+  }
+
+  /** @param {string} cluster Empty while there is none to show. */
+  showCluster(cluster) {
+    if (cluster === this.#cluster) return;
+    this.#cluster = cluster;
+    byID('ripple', HTMLIFrameElement).src = cluster ? `${this.#ripple}?${encodeURIComponent(cluster)}` : 'about:blank';
+    this.#offer([], '');
+    this.refresh();
+  }
+
+  /** Updates the menu. It does not reload the application, because each request shows in the pods' logs. */
+  async refresh() {
+    if (byID('application-panel').hidden || !this.#cluster) return;
+    try {
+      /** @type {{ prefix: string, applications: Application[] }} */
+      const { prefix, applications } = await call('applications');
+      this.#prefix = prefix;
+      this.#offer(applications, applications.length ? '' : NONE);
+    } catch (error) {
+      show(byID('application-note'), sentence(error));
+    }
+  }
+
+  /** @param {HTMLElement} selected */
+  #select(selected) {
+    for (const tab of this.#tabs) {
+      tab.ariaSelected = String(tab === selected);
+      tab.tabIndex = tab === selected ? 0 : -1;
+      byID(tab.getAttribute('aria-controls') ?? '').hidden = tab !== selected;
+    }
+    selected.focus();
+    this.refresh();
+  }
+
+  /**
+   * @param {Application[]} applications
+   * @param {string} note
+   */
+  #offer(applications, note) {
+    const chosen = this.#menu.value;
+    this.#applications = applications;
+    show(byID('application-note'), note);
+    show(this.#menu, ...applications.map(({ target, label }) => make('option', { value: target }, label)));
+    this.#menu.hidden = this.#frame.hidden = !applications.length;
+    if (applications.some(({ target }) => target === chosen)) this.#menu.value = chosen;
+    else this.#begin();
+  }
+
+  #begin() {
+    this.#path.value = this.#applications[this.#menu.selectedIndex]?.path ?? '/';
+    this.#load();
+  }
+
+  #load() {
+    const target = encodeURIComponent(this.#menu.value);
+    const { pathname, search } = new URL(`http://application/${this.#path.value.trim().replace(/^\/+/, '')}`);
+    this.#frame.src = target ? this.#prefix + target + pathname + search : 'about:blank';
+  }
+}
