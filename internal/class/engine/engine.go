@@ -120,10 +120,14 @@ func checkSupport(info system.Info) error {
 func (p *Pool) prefix() string { return "kuberow-class-" + p.class }
 
 // Start starts a container on the engine with the fewest for its memory. If that fails, it tries the others.
-func (p *Pool) Start(ctx context.Context, student int64) (c *Container, err error) {
+func (p *Pool) Start(ctx context.Context, student int64) (*Container, error) {
+	return p.start(ctx, fmt.Sprint(student), student)
+}
+
+func (p *Pool) start(ctx context.Context, role string, student int64) (c *Container, err error) {
 	var tried []*engine
 	for range p.engines {
-		name := p.newName(fmt.Sprint(student))
+		name := p.newName(role)
 		e := p.place(name, tried)
 		if c, err = p.startOn(ctx, e, name, student); err == nil {
 			break
@@ -166,7 +170,14 @@ func (p *Pool) Attach(ctx context.Context, name string) (*Container, error) {
 	if e == nil {
 		return nil, errors.New("the container no longer exists")
 	}
-	return attach(ctx, e, name, false)
+	c, err := attach(ctx, e, name, false)
+	if err != nil {
+		return nil, err
+	}
+	if student, isExam := examinee(name); isExam {
+		return p.asExam(c, student), nil
+	}
+	return c, nil
 }
 
 // Remove removes a container, if it exists.
@@ -176,7 +187,11 @@ func (p *Pool) Remove(ctx context.Context, name string) error {
 		return nil
 	}
 	p.forget(name)
-	return e.remove(ctx, name)
+	err := e.remove(ctx, name)
+	if _, isExam := examinee(name); isExam {
+		err = errors.Join(err, e.remove(ctx, name+shellSuffix))
+	}
+	return err
 }
 
 // Close removes the class's containers, except those to keep, and the images that these do not use.
@@ -200,6 +215,7 @@ func (p *Pool) prune(ctx context.Context, keep []string, keepImage bool) (failed
 				p.mu.Lock()
 				p.placed[name] = e
 				p.mu.Unlock()
+			case slices.Contains(keep, strings.TrimSuffix(name, shellSuffix)): // it stays with its exam's cluster
 			case strings.HasPrefix(name, p.prefix()+"-"):
 				failed = errors.Join(failed, e.remove(ctx, c.ID))
 			}

@@ -9,6 +9,11 @@
 //	GET  /history                the cluster as it is now, in the format of a submission
 //	     /files, /file           the editor's access to the working directory
 //	     /page/                  the web UI
+//	     /upload, /download      file transfer
+//	     /second/                the second terminal
+//	     /application(s)         the student's Services and Ingresses
+//
+// An exam divides these between two containers: see exam_cluster.go and exam_shell.go.
 package runner
 
 import (
@@ -32,14 +37,21 @@ func Run(ctx context.Context, w workspace.Work) error {
 		return errors.New("only kuberow class serve can run this command")
 	}
 	_ = file.Close() // the shell must not inherit it
+	switch w.Kind {
+	case workspace.ExamCluster:
+		return runExamCluster(ctx, w, listener)
+	case workspace.ExamShell:
+		return runExamShell(ctx, w, listener)
+	}
 	e, err := open(ctx, w)
 	if err != nil {
 		return err
 	}
 	h := newHost(w.Student, e, filepath.Join(workspace.Home, ".class"))
 	h.assumeEdition(w.EarlierText)
-	go func() { _ = http.Serve(listener, h.routes()) }()
-	ctx = play.WithHost(ctx, &play.Host{Opened: h.opened, Terminal: h.attach})
+	second := workspace.NewSecondTerminal()
+	go func() { _ = http.Serve(listener, second.Handler(h.routes())) }()
+	ctx = play.WithHost(ctx, &play.Host{Opened: h.opened, Terminal: h.attach, Shell: second.Use})
 	return exercise.WithEarlierText(e, w.EarlierText).Run(ctx, w.Student)
 }
 
