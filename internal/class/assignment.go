@@ -13,6 +13,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/archive"
+	"kuberow/internal/class/workspace"
 	"kuberow/internal/exercise"
 	"kuberow/walkthrough/lab"
 )
@@ -29,6 +30,7 @@ type assignment struct {
 	Name   string        `json:"name"`
 	Open   bool          `json:"open"`
 	Source []byte        `json:"-"`
+	settings
 
 	Title   string   `json:"title"`
 	handout []byte   // Source without what students must not see
@@ -151,6 +153,15 @@ func (a *assignment) open(ctx context.Context) (e exercise.Exercise, err error) 
 	return e, err
 }
 
+// workFor returns what a container runs.
+func (a *assignment) workFor(student string) (w workspace.Work, err error) {
+	w = workspace.Work{Kind: string(a.Kind), Name: a.Name, Zip: a.handout, Student: student, EarlierText: a.earlierText}
+	if a.Exam {
+		w.Zip, err = a.grader.PackedForExam()
+	}
+	return w, err
+}
+
 // withFile calls use with the path of a temporary file.
 func withFile(name string, data []byte, use func(path string) error) error {
 	dir, err := os.MkdirTemp("", "kuberow-class-")
@@ -184,11 +195,31 @@ func (h *hub) loadAssignments() error {
 	return nil
 }
 
+// assignRequest is a prepared assignment, with the changes to the settings that it has or inherits.
+type assignRequest struct {
+	assignment *assignment
+	form       settingsForm
+	reopen     bool
+}
+
 // assign adds a prepared assignment, or replaces the one with its name, whose submissions are then graded again.
 // A closed one stays closed unless reopen is set. If students will start over, it logs and returns a warning.
-func (h *hub) assign(a *assignment, reopen bool) (warning string, err error) {
+func (h *hub) assign(request assignRequest) (warning string, err error) {
 	h.roster.Lock()
 	defer h.roster.Unlock()
+	a := request.assignment
+	a.settings = settings{Counts: h.counts, Released: true}
+	if old := h.replacedBy(a); old != nil {
+		a.settings = old.settings
+	}
+	if err := a.apply(request.form); err != nil {
+		return "", err
+	}
+	if err := h.checkExam(a); err != nil {
+		return "", err
+	}
+	h.recording.Lock()
+	defer h.recording.Unlock()
 	err = transact(h.db, func(tx *sqlx.Tx) error {
 		if err := h.recordReplacedText(tx, a); err != nil {
 			return err
@@ -201,11 +232,11 @@ func (h *hub) assign(a *assignment, reopen bool) (warning string, err error) {
 		}
 		err = tx.QueryRow(`INSERT INTO assignment (kind, name, source) VALUES (?, ?, ?)
 			ON CONFLICT DO UPDATE SET source = excluded.source, open = open OR ? RETURNING id, open`,
-			a.Kind, a.Name, a.Source, reopen).Scan(&a.ID, &a.Open)
+			a.Kind, a.Name, a.Source, request.reopen).Scan(&a.ID, &a.Open)
 		if err != nil {
 			return err
 		}
-		return a.acceptReplacedText(tx)
+		return errors.Join(a.storeSettings(tx), a.acceptReplacedText(tx))
 	})
 	if err != nil {
 		return "", err
@@ -216,17 +247,6 @@ func (h *hub) assign(a *assignment, reopen bool) (warning string, err error) {
 	h.publish(a)
 	wake(h.ungraded)
 	return warning, nil
-}
-
-func (h *hub) setOpen(a assignment, open bool) error {
-	h.roster.Lock()
-	defer h.roster.Unlock()
-	_, err := h.db.Exec(`UPDATE assignment SET open = ? WHERE id = ?`, open, a.ID)
-	a.Open = open
-	if err == nil {
-		h.publish(&a)
-	}
-	return err
 }
 
 // publish shows a new or changed assignment to everyone.
@@ -254,16 +274,11 @@ func (h *hub) assignment(id int64) *assignment {
 	return nil
 }
 
-// firstAssignment is where a new student begins: the oldest open one, or else the playground.
-func (h *hub) firstAssignment() int64 {
+// graded returns all assignments but the playground, which is the first.
+func (h *hub) graded() []*assignment {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for _, a := range h.assignments {
-		if a.Open && a.ID != playgroundID {
-			return a.ID
-		}
-	}
-	return playgroundID
+	return h.assignments[1:]
 }
 
 func wake(c chan<- struct{}) {

@@ -1,230 +1,137 @@
 package class
 
 import (
-	"archive/zip"
-	"cmp"
-	"context"
-	"crypto/sha256"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
-	"net/http"
-	"os"
-	"regexp"
 	"slices"
-	"strings"
-	"time"
-
-	"github.com/jmoiron/sqlx"
 
 	"kuberow/walkthrough/lab"
 )
 
-const (
-	maxSubmissionBytes = 16 << 20
-	submissionsKept    = 10 // per student and assignment
-	gradingTimeout     = time.Minute
-)
+// grade is everything about one student and assignment. Both pages and all exports are made from it.
+type grade struct {
+	pair
+	aids
+	Phase      phase   `json:"phase"`
+	Deadline   int64   `json:"deadline"`
+	Extended   bool    `json:"extended"`
+	Started    bool    `json:"started"`
+	Collecting bool    `json:"collecting"`
+	Failure    string  `json:"failure"` // of the last try to collect
+	Grading    bool    `json:"grading"` // a submission that may change the score
+	ReceivedAt int64   `json:"receivedAt"`
+	Collected  bool    `json:"collected"` // this and ReceivedAt describe the submission that counts
+	Points     float64 `json:"points"`
+	Maximum    float64 `json:"maximum"` // 0 if there is no score
+	Note       string  `json:"note"`    // the first failing criterion, or why there is no score
+	Overridden bool    `json:"overridden"`
 
-// submission is a row of the view latest_submission.
-type submission struct {
-	ID, Student, Assignment int64
-	ReceivedAt              int64  `db:"received_at"`
-	Result                  []byte // a lab.Handin as JSON; nil until it is graded
+	person      lab.Person
+	record      record
+	submissions []submission
+	counted     submission // the zero value if there is none
 }
 
-func (h *hub) submissions(where string, args ...any) (all []submission, err error) {
-	err = h.db.Select(&all, `SELECT id, student, assignment, received_at, result FROM latest_submission
-		WHERE `+where+` ORDER BY id`, args...)
-	return all, err
-}
-
-// collect stores the submission that a container has announced. The student sees it as submitted only after the commit.
-func (h *hub) collect(ctx context.Context, s *student, r *run, checksum string) error {
-	var known bool
-	err := h.db.Get(&known, `SELECT count(*) FROM submission WHERE student = ? AND assignment = ? AND checksum = ?`,
-		s.ID, r.assignment, checksum)
-	if a := h.assignment(r.assignment); err != nil || known || checksum == "" || a.grader == nil || !a.Open {
-		return err
-	}
-	file, err := r.Call(ctx, http.MethodGet, "/exercise/submission", nil, maxSubmissionBytes)
-	if err == nil {
-		err = h.store(s.ID, r.assignment, file)
-	}
-	h.update(s, func() {
-		s.warning = ""
-		if err != nil {
-			s.warning = "the submission has not arrived: " + err.Error()
-		}
-	})
-	return err
-}
-
-func (h *hub) store(student, assignment int64, file []byte) error {
-	defer wake(h.ungraded)
-	return transact(h.db, func(tx *sqlx.Tx) error {
-		_, err := tx.Exec(`INSERT OR IGNORE INTO submission (student, assignment, checksum, received_at, file)
-			VALUES (?, ?, ?, unixepoch(), ?)`, student, assignment, fmt.Sprintf("%x", sha256.Sum256(file)), file)
-		if err == nil {
-			_, err = tx.Exec(`DELETE FROM submission WHERE id IN (SELECT id FROM submission
-				WHERE student = ? AND assignment = ? ORDER BY id DESC LIMIT -1 OFFSET ?)`, student, assignment, submissionsKept)
-		}
-		return err
-	})
-}
-
-// grade grades one submission at a time, so that it leaves the other cores to the class.
-func (h *hub) grade() {
-	for h.ctx.Err() == nil {
-		pending, err := h.submissions(`result IS NULL`)
-		for _, one := range pending {
-			if h.ctx.Err() == nil {
-				err = errors.Join(err, h.gradeOne(one))
+// grades returns one grade for each assignment and student, ordered by assignment.
+func (h *hub) grades(assignments []*assignment, students ...*student) ([]grade, error) {
+	now := h.now()
+	grades := []grade{}
+	// The records come first: if one says that the work was collected, the queries below find it.
+	h.locked(func() {
+		for _, a := range assignments {
+			for _, s := range students {
+				grades = append(grades, s.newGrade(a, now))
 			}
 		}
-		if err != nil && h.ctx.Err() == nil {
-			h.log.Printf("grade the submissions: %v", err)
-			time.AfterFunc(time.Minute, func() { wake(h.ungraded) })
-		}
-		select {
-		case <-h.ungraded:
-		case <-h.ctx.Done():
-		}
-	}
-}
-
-// file returns a submission's file, and the name under which its student joined.
-func (h *hub) file(one submission) (name string, file []byte, err error) {
-	err = h.db.QueryRow(`SELECT name, file FROM submission JOIN student ON student.id = student WHERE submission.id = ?`,
-		one.ID).Scan(&name, &file)
-	return name, file, err
-}
-
-func (h *hub) gradeOne(one submission) error {
-	name, file, err := h.file(one)
-	if err != nil {
-		return err
-	}
-	a := h.assignment(one.Assignment)
-	result := lab.Handin{Student: name}
-	err = withFile("submission.handin", file, func(path string) error {
-		graded, err := a.grader.Grade(h.ctx, path, gradingTimeout, func(int, int) {})
-		switch {
-		case err != nil:
-			return err
-		case len(graded.Handins) != 1:
-			result.Refused = "it is not a single submission"
-		case graded.Handins[0].Results != nil && graded.Handins[0].Student != name: // it would count for the other student
-			result.Refused = fmt.Sprintf("it is the work of %q", graded.Handins[0].Student)
-		default:
-			found := graded.Handins[0]
-			result.Results = found.Results
-			result.Refused = found.Refused
-			result.Notes = slices.DeleteFunc(found.Notes, func(note string) bool { return strings.Contains(note, "named after") })
-		}
-		return nil
 	})
-	if err != nil {
-		result.Refused = err.Error()
+	where := `true`
+	var args []any
+	if len(students) == 1 {
+		where = `student = ?`
+		args = []any{students[0].ID}
 	}
-	if h.ctx.Err() != nil || h.assignment(a.ID).grader != a.grader {
-		return nil //nolint:nilerr // it will be graded again
-	}
-	maximum := 0.0
-	note := result.Refused
-	for _, r := range result.Results {
-		maximum += float64(r.Points) + r.Fraction
-		if !r.Passed && note == "" {
-			note = r.Criterion
-		}
-	}
-	text, err := json.Marshal(result)
-	if err == nil {
-		_, err = h.db.Exec(`UPDATE submission SET result = ?, points = ?, maximum = round(?, 4), note = ? WHERE id = ?`,
-			string(text), result.Score(), maximum, note, one.ID)
-	}
-	return err
-}
-
-// grades returns the results for an assignment, once all its submissions are graded.
-func (h *hub) grades(a *assignment) (*lab.Class, error) {
-	all, err := h.submissions(`assignment = ?`, a.ID)
+	all, err := h.submissions(where, args...)
 	if err != nil {
 		return nil, err
 	}
-	if len(all) == 0 {
-		return nil, errors.New("nobody has submitted this assignment yet")
-	}
-	class := &lab.Class{Lab: a.grader.Name}
+	submitted := map[pair][]submission{}
 	for _, one := range all {
-		if one.Result == nil {
-			return nil, problem{http.StatusConflict, "a submission is still being graded; try again in a moment"}
-		}
-		var result lab.Handin
-		if err := json.Unmarshal(one.Result, &result); err != nil {
-			return nil, err
-		}
-		result.File = result.Student
-		class.Handins = append(class.Handins, result)
+		submitted[one.pair] = append(submitted[one.pair], one)
 	}
-	return class, nil
+	aided, err := h.countAids(where, args...)
+	for i := range grades {
+		g := &grades[i]
+		g.aids = aided[g.pair]
+		g.setScore(assignments[i/len(students)].Counts, submitted[g.pair])
+	}
+	return grades, err
 }
 
-// fillGradebook returns a copy of an exported gradebook with the scores, and a report on what was not entered.
-// The scores are scaled to maximum or, if that is 0, to the one that the gradebook states.
-func (h *hub) fillGradebook(
-	a *assignment, roster []byte, column string, maximum float64,
-) (filled []byte, report string, err error) {
-	class, err := h.grades(a)
+// newGrade needs the hub's mutex.
+func (s *student) newGrade(a *assignment, now int64) grade {
+	r := s.records[a.ID]
+	g := grade{
+		pair: pair{s.ID, a.ID}, Phase: a.phase(r, now), Deadline: a.deadline(r), Started: r.Started,
+		Extended: r.ExtendedTo != 0 || r.ExtraMinutes != 0, person: s.person(), record: r,
+	}
+	if r.Uncollected && g.Phase == closed {
+		g.Failure = s.failures[a.ID].reason
+		g.Collecting = g.Failure == ""
+	}
+	return g
+}
+
+func (g *grade) setScore(counts counting, all []submission) {
+	g.submissions = all
+	g.Grading = slices.ContainsFunc(all, func(one submission) bool { return !one.Graded })
+	if len(all) > 0 {
+		g.counted = counts.choose(all)
+	}
+	g.ReceivedAt = g.counted.ReceivedAt
+	g.Collected = g.counted.Collected
+	g.Points = g.counted.Points
+	g.Maximum = g.counted.Maximum
+	g.Note = g.counted.Note
+	if g.record.Maximum > 0 {
+		g.Overridden = true
+		g.Points = g.record.Points
+		g.Maximum = g.record.Maximum
+	}
+}
+
+// hasEntry reports whether there is a submission or a teacher's score.
+func (g *grade) hasEntry() bool { return g.counted.ID != 0 || g.Overridden }
+
+// withheld returns the grade without anything that depends on a score, such as which submission counts.
+func (g *grade) withheld() grade {
+	w := grade{
+		pair: g.pair, aids: g.aids, Phase: g.Phase, Deadline: g.Deadline, Extended: g.Extended, Started: g.Started,
+		Collecting: g.Collecting, Failure: g.Failure,
+	}
+	if n := len(g.submissions); n > 0 {
+		w.ReceivedAt = g.submissions[n-1].ReceivedAt
+		w.Collected = g.submissions[n-1].Collected
+	}
+	return w
+}
+
+// feedback is a grade with its details.
+type feedback struct {
+	grade
+	Record      record       `json:"record"`
+	Submissions []submission `json:"submissions"`
+	Counted     int64        `json:"counted"` // the ID of the one that Results and Notes belong to
+	Results     []lab.Result `json:"results"`
+	Notes       []string     `json:"notes"`
+}
+
+func (h *hub) feedback(s *student, a *assignment) (f feedback, err error) {
+	grades, err := h.grades([]*assignment{a}, s)
 	if err != nil {
-		return nil, "", err
+		return f, err
 	}
-	err = withFile("gradebook.csv", roster, func(path string) error {
-		var log strings.Builder
-		output := path + ".filled"
-		book, err := a.grader.OpenGradebook(path, column, output)
-		if err != nil {
-			return err
-		}
-		if maximum = cmp.Or(maximum, book.Maximum()); maximum > 0 {
-			err = class.Scale(maximum)
-			_, _ = fmt.Fprintf(&log, "The scores were scaled to %g points.\n", maximum)
-		}
-		if err == nil {
-			err = book.Fill(class, &log)
-		}
-		if err == nil {
-			filled, err = os.ReadFile(output)
-		}
-		report = strings.TrimSpace(strings.ReplaceAll(log.String(), output, "the gradebook"))
-		return err
-	})
-	return filled, report, err
+	g := grades[0]
+	var result lab.Handin
+	if g.counted.ID != 0 {
+		result, err = h.result(g.counted)
+	}
+	return feedback{g, g.record, g.submissions, g.counted.ID, result.Results, result.Notes}, err
 }
-
-// writeSubmissions writes a zip file for kuberow lab grade.
-func (h *hub) writeSubmissions(a *assignment, out io.Writer) error {
-	all, err := h.submissions(`assignment = ?`, a.ID)
-	if err != nil {
-		return err
-	}
-	archive := zip.NewWriter(out)
-	for _, one := range all {
-		name, file, err := h.file(one)
-		if err != nil {
-			return err
-		}
-		name = fmt.Sprintf("%.60s-%d.handin", unsafeInFileName.ReplaceAllString(name, "."), one.Student)
-		w, err := archive.CreateHeader(&zip.FileHeader{Name: name, Modified: time.Unix(one.ReceivedAt, 0)})
-		if err == nil {
-			_, err = w.Write(file)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return archive.Close()
-}
-
-var unsafeInFileName = regexp.MustCompile(`[^\pL\pN\pM@_+-]+`)

@@ -63,7 +63,7 @@ func (all *histories) serve(w http.ResponseWriter, r *http.Request) (any, error)
 
 // openHistory redirects to the web UI for a student's submission, or without an assignment, for their current cluster.
 func (h *hub) openHistory(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
-	file, err := h.historyOf(r.Context(), s, number(r.FormValue("assignment")))
+	file, err := h.historyOf(r.Context(), s, number(r.FormValue("assignment")), number(r.FormValue("submission")))
 	if err != nil {
 		return nil, err
 	}
@@ -93,20 +93,29 @@ func (h *hub) openHistory(w http.ResponseWriter, r *http.Request, s *student) (a
 	return nil, nil
 }
 
-func (h *hub) historyOf(ctx context.Context, s *student, assignment int64) ([]byte, error) {
+// historyOf changes nothing for the student. Without an ID, it returns the submission that counts.
+func (h *hub) historyOf(ctx context.Context, s *student, assignment, id int64) ([]byte, error) {
 	if assignment != 0 {
-		all, err := h.submissions(`student = ? AND assignment = ?`, s.ID, assignment)
+		all, err := h.submissions(`student = ? AND assignment = ? AND ? IN (0, id)`, s.ID, assignment, id)
 		if err != nil || len(all) == 0 {
 			return nil, errors.Join(err, errNotFound)
 		}
-		_, file, err := h.file(all[0])
+		_, file, err := h.file(h.assignment(assignment).Counts.choose(all))
 		return file, err
 	}
-	r, err := h.ensure(s)
-	if err != nil {
-		return nil, err
-	}
+	var r *run
+	h.locked(func() {
+		r = s.run
+		assignment = s.Assignment
+	})
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	return r.Call(ctx, http.MethodGet, "/exercise/history", nil, maxSubmissionBytes)
+	if r != nil {
+		return r.Call(ctx, http.MethodGet, "/exercise/history", nil, maxSubmissionBytes)
+	}
+	file, err := h.savedSubmission(ctx, s, h.assignment(assignment), "/exercise/history")
+	if err == nil && file == nil {
+		err = problem{http.StatusNotFound, "this student has no work in their current assignment yet"}
+	}
+	return file, err
 }

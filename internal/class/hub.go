@@ -5,7 +5,7 @@
 //	                             class.db
 //
 // Each student has at most one container, for their current assignment (lifecycle.go). The hub copies its home
-// directory and submissions into one SQLite file (schema.sql), and grades them there (grades.go).
+// directory and submissions into one SQLite file (schema.sql), and grades them there (grader.go).
 //
 // Students control their browsers and their containers, and the hub trusts neither. It never unpacks or executes what
 // a container sends, and never serves it as HTML.
@@ -13,7 +13,6 @@ package class
 
 import (
 	"context"
-	"crypto/sha256"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -21,6 +20,7 @@ import (
 	"log"
 	"net"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"path/filepath"
 	"slices"
@@ -41,6 +41,14 @@ type Config struct {
 	MaxStudents int
 	IdleTimeout time.Duration
 
+	Exams         []string // labs to assign as exams
+	ExamMinutes   *int64   // their time limit; nil keeps the stored one
+	NewTeacherKey bool
+	Clock         func() time.Time // for due dates and the record; nil for the real one
+
+	UserHeader     string // names the user in the requests of TrustedProxies; may be empty
+	TrustedProxies []netip.Prefix
+
 	Listener net.Listener
 	TLS      *tls.Config // nil for plain HTTP
 	URL      *url.URL    // at which browsers reach the hub
@@ -53,24 +61,35 @@ type hub struct {
 	ctx     context.Context // ends at shutdown
 	db      *sqlx.DB
 	pool    *engine.Pool
-	id      string // distinguishes this class's containers and cookies
-	code    string
-	key     string // the teacher's
+	id      string // distinguishes this class's containers
 	log     *log.Logger
 	guesses *guessLimiter
 
-	starting  chan struct{} // holds a value for each container that is starting
-	ungraded  chan struct{} // wakes the grader
-	histories histories
-	workers   sync.WaitGroup
+	cookieSuffix string
+	counts       counting        // for new assignments
+	exams        []assignRequest // from the command line; they wait for the pool, which tries them
 
-	roster sync.Mutex // serializes joining and assigning
+	starting   chan struct{} // holds a value for each container that is starting
+	collecting chan struct{} // and for each student whose work is being collected
+	ungraded   chan struct{} // wakes the grader
+	histories  histories
+	workers    sync.WaitGroup
+
+	// The order of locking is roster, a student's life, recording, mu.
+	roster    sync.Mutex // serializes changes to people, keys and assignments
+	recording sync.Mutex // held from writing a record or assignment until memory has it too
 
 	mu          sync.Mutex // guards the fields below, and most of each student's
+	code        string
+	key         string // the teacher's
 	enrolling   bool
 	assignments []*assignment // in the order of their IDs; an element is replaced, never changed
-	students    []*student
+	students    []*student    // without the removed ones
+	assistants  []staff
+	streams     map[net.Conn]string // see track
 }
+
+var errShuttingDown = problem{http.StatusServiceUnavailable, "the class is shutting down"}
 
 // Serve runs a class until ctx is canceled. It then saves everyone's work and removes the containers.
 func Serve(ctx context.Context, c Config) (err error) {
@@ -85,20 +104,26 @@ func Serve(ctx context.Context, c Config) (err error) {
 	if h.pool, err = engine.Open(ctx, c.Config, h.id, h.containers(), c.Log); err != nil {
 		return err
 	}
+	for _, request := range h.exams {
+		if _, err := h.assign(request); err != nil {
+			return errors.Join(err, h.pool.Close(context.WithoutCancel(ctx), h.containers()))
+		}
+	}
 	var cancel context.CancelFunc
 	h.ctx, cancel = context.WithCancel(ctx)
-	h.workers.Go(h.grade)
+	h.workers.Go(h.runGrader)
 	for _, s := range h.students {
 		h.workers.Go(func() { h.tend(s) })
 	}
 	server := &http.Server{
 		Handler: h.routes(), TLSConfig: c.TLS, ErrorLog: log.New(io.Discard, "", 0),
 		BaseContext:    func(net.Listener) context.Context { return h.ctx },
+		ConnContext:    withConnection,
 		MaxHeaderBytes: 32 << 10, ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: time.Minute,
 	}
 	context.AfterFunc(h.ctx, func() { _ = server.Close() })
 	h.log.Printf("students join at %s with the code %s", c.URL, h.code)
-	h.log.Printf("the teacher's page is %steacher#%s (keep this link private)", c.URL, h.key)
+	h.log.Printf("the teacher's page is %s (keep this link private)", h.staffLink(h.key))
 	if c.TLS != nil {
 		err = server.ServeTLS(c.Listener, "", "")
 	} else {
@@ -111,40 +136,52 @@ func Serve(ctx context.Context, c Config) (err error) {
 	return errors.Join(err, h.shutDown())
 }
 
-// open loads the class from its file, and adds the configured assignments.
+// open loads the class from its file, and adds the configured assignments, except for exams.
 func open(ctx context.Context, c Config) (*hub, error) {
 	path, err := filepath.Abs(c.File)
 	if err != nil {
 		return nil, err
 	}
-	var added []*assignment
-	for _, text := range c.Assign { // first, so that a mistake creates no file
-		a, err := parseAssignment(ctx, text)
-		if err != nil {
-			return nil, err
-		}
-		added = append(added, a)
+	requests, err := c.assignRequests(ctx) // first, so that a mistake creates no file
+	if err != nil {
+		return nil, err
 	}
 	h := &hub{
 		Config: c, ctx: ctx, log: log.New(c.Log, "kuberow: ", 0), guesses: newGuessLimiter(),
-		starting: make(chan struct{}, 4), ungraded: make(chan struct{}, 1),
+		starting: make(chan struct{}, 4), collecting: make(chan struct{}, 8), ungraded: make(chan struct{}, 1),
+		streams: map[net.Conn]string{},
 	}
 	if h.db, err = openStore(path); err != nil {
 		return nil, err
 	}
-	err = h.db.QueryRow(`SELECT code, teacher_key, enrolling FROM class`).Scan(&h.code, &h.key, &h.enrolling)
-	err = errors.Join(err, h.loadAssignments(), h.loadStudents())
-	for _, a := range added {
-		if err == nil {
-			_, err = h.assign(a, false)
+	if err = errors.Join(h.loadAssignments(), h.loadStudents(), h.loadAssistants()); err == nil {
+		err = h.loadClass(path)
+	}
+	for _, request := range requests {
+		if old := h.replacedBy(request.assignment); request.form.Exam != nil || old != nil && old.Exam {
+			h.exams = append(h.exams, request)
+		} else if err == nil {
+			_, err = h.assign(request)
 		}
 	}
 	if err != nil {
 		return nil, errors.Join(err, h.db.Close())
 	}
-	// With the path in it, a copy of the file does not take over the original's containers.
-	h.id = fmt.Sprintf("%.5x", sha256.Sum256([]byte(h.key+path)))
 	return h, nil
+}
+
+func (c Config) assignRequests(ctx context.Context) (requests []assignRequest, err error) {
+	for i, text := range slices.Concat(c.Assign, c.Exams) {
+		var request assignRequest
+		if request.assignment, err = parseAssignment(ctx, text); err != nil {
+			return nil, err
+		}
+		if i >= len(c.Assign) {
+			request.form = settingsForm{Exam: new(true), Minutes: c.ExamMinutes}
+		}
+		requests = append(requests, request)
+	}
+	return requests, nil
 }
 
 func (h *hub) shutDown() error {
@@ -182,6 +219,17 @@ func (h *hub) find(matches func(*student) bool) *student {
 		return h.students[i]
 	}
 	return nil
+}
+
+// student returns nil for an unknown or removed student.
+func (h *hub) student(id int64) *student {
+	return h.find(func(s *student) bool { return s.ID == id })
+}
+
+func (h *hub) everyone() []*student {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Clone(h.students)
 }
 
 // locked runs f while it holds the hub's mutex.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -28,32 +29,6 @@ const (
 	operationTimeout = 2 * time.Minute
 )
 
-// run is a connection to a student's container.
-type run struct {
-	*engine.Container
-	assignment int64
-	ending     ending // guarded by the hub's mutex
-}
-
-// ending tells a browser why its connection was closed. It is a WebSocket close code.
-type ending int
-
-const (
-	interrupted    ending = 4000 + iota // the browser reconnects
-	pausedIdle                          // it waits for the student
-	removedStudent                      // it shows the form for joining
-	failedToStart                       // it waits for the student
-)
-
-func (r *run) lost() bool {
-	select {
-	case <-r.Closed():
-		return true
-	default:
-		return false
-	}
-}
-
 // operation returns a context that outlives the request and the hub's shutdown, so that no step is left half done.
 func operation() (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.Background(), operationTimeout)
@@ -63,32 +38,28 @@ func operation() (context.Context, context.CancelFunc) {
 func (h *hub) ensure(s *student) (*run, error) {
 	s.life.Lock()
 	defer s.life.Unlock()
-	if r := h.reattach(s); r != nil {
-		return r, nil
-	}
-	if !h.assignment(s.Assignment).Open {
-		if err := h.setAssignment(s, h.firstAssignment()); err != nil {
+	if from := s.Assignment; h.phaseFor(s, from) != opened {
+		if err := h.switchTo(s, h.firstAssignment(s)); err != nil {
 			return nil, err
 		}
+		h.update(s, func() { s.movedFrom = from })
+	}
+	if r := h.reattach(s); r != nil {
+		return r, nil
 	}
 	if err := s.starts.Wait(h.ctx); err != nil {
 		return nil, err
 	}
-	h.starting <- struct{}{}
-	defer func() { <-h.starting }()
-	if h.find(func(other *student) bool { return other == s }) == nil || h.ctx.Err() != nil {
-		return nil, errors.New("you are no longer in this class")
+	if err := h.markStarted(s, s.Assignment); err != nil {
+		return nil, err
 	}
-	ctx, cancel := operation()
-	defer cancel()
-	c, err := h.pool.Start(ctx, s.ID)
+	c, err := h.launch(s, h.assignment(s.Assignment))
 	if err != nil {
-		h.log.Printf("start a container for %s: %v", s.Name, err)
-		return nil, errors.New("your container could not be started; the teacher's terminal shows why")
+		return nil, err
 	}
-	if err := h.begin(ctx, s, c); err != nil {
-		c.Close()
-		return nil, errors.Join(err, h.pool.Remove(ctx, c.Name))
+	if _, err = h.db.Exec(`UPDATE student SET container = ? WHERE id = ?`, c.Name, s.ID); err != nil {
+		h.dispose(c)
+		return nil, err
 	}
 	h.locked(func() {
 		s.ActiveAt = time.Now().Unix()
@@ -97,29 +68,64 @@ func (h *hub) ensure(s *student) (*run, error) {
 	return h.adopt(s, c), nil
 }
 
+// launch returns a new container that runs the student's saved work. Its name is not recorded.
+func (h *hub) launch(s *student, a *assignment) (*engine.Container, error) {
+	h.starting <- struct{}{}
+	defer func() { <-h.starting }()
+	if h.ctx.Err() != nil {
+		return nil, errShuttingDown
+	}
+	if h.student(s.ID) != s {
+		return nil, errors.New("you are no longer in this class")
+	}
+	ctx, cancel := operation()
+	defer cancel()
+	start := h.pool.Start
+	if a.Exam {
+		start = h.pool.StartExam
+	}
+	c, err := start(ctx, s.ID)
+	if err != nil {
+		h.log.Printf("start a container for %s: %v", h.nameOf(s), err)
+		return nil, errors.New("the container could not be started; the teacher's terminal shows why")
+	}
+	if err := h.begin(ctx, s, a, c); err != nil {
+		h.dispose(c)
+		return nil, err
+	}
+	return c, nil
+}
+
+// dispose removes a container whose name is not recorded.
+func (h *hub) dispose(c *engine.Container) {
+	ctx, cancel := operation()
+	defer cancel()
+	c.Close()
+	if err := h.pool.Remove(ctx, c.Name); err != nil {
+		h.log.Print(err)
+	}
+}
+
 // begin restores the student's work in a new container, and starts the assignment.
-func (h *hub) begin(ctx context.Context, s *student, c *engine.Container) error {
+func (h *hub) begin(ctx context.Context, s *student, a *assignment, c *engine.Container) error {
 	var home []byte
-	err := h.db.Get(&home, `SELECT home FROM work WHERE student = ? AND assignment = ?`, s.ID, s.Assignment)
+	err := h.db.Get(&home, `SELECT home FROM work WHERE student = ? AND assignment = ?`, s.ID, a.ID)
 	if err == nil {
 		_, err = c.Call(ctx, http.MethodPut, "/home", home, 0)
 	}
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
-		return fmt.Errorf("restore your work: %w", err)
+		return fmt.Errorf("restore the work: %w", err)
 	}
-	a := h.assignment(s.Assignment)
-	work := workspace.Work{
-		Kind: string(a.Kind), Name: a.Name, Zip: a.handout, Student: s.Name, EarlierText: a.earlierText,
-	}
-	if err := c.Post(ctx, "/start", work); err != nil {
+	work, err := a.workFor(s.WorkName)
+	if err != nil {
 		return err
 	}
-	_, err = h.db.Exec(`UPDATE student SET container = ? WHERE id = ?`, c.Name, s.ID)
-	return err
+	return c.Post(ctx, "/start", work)
 }
 
 func (h *hub) adopt(s *student, c *engine.Container) *run {
 	r := &run{Container: c, assignment: s.Assignment, ending: interrupted}
+	r.open = func() bool { return h.phaseFor(s, r.assignment) == opened }
 	h.update(s, func() {
 		s.Container = c.Name
 		s.run = r
@@ -144,7 +150,7 @@ func (h *hub) reattach(s *student) *run {
 	if err == nil {
 		return h.adopt(s, c)
 	}
-	h.log.Printf("%s continues from the last save: %v", s.Name, err)
+	h.log.Printf("%s continues from the last save: %v", h.nameOf(s), err)
 	if err := h.discard(s, interrupted); err != nil {
 		h.log.Print(err)
 	}
@@ -155,11 +161,17 @@ func (h *hub) reattach(s *student) *run {
 func (h *hub) follow(s *student, r *run) {
 	pace := rate.NewLimiter(5, 10)
 	submissions := rate.NewLimiter(rate.Every(3*time.Second), 3)
+	var recorded []workspace.Aid
 	for version, collected := "", ""; pace.Wait(h.ctx) == nil && !r.lost(); {
 		status, err := r.Status(h.ctx, version)
 		if err != nil {
 			continue
 		}
+		// The page gets a hint or solution only after it is on record.
+		if !slices.Equal(status.Aids, recorded) && h.recordAids(s.ID, r.assignment, status.Aids...) != nil {
+			continue
+		}
+		recorded = status.Aids
 		h.update(s, func() {
 			old := s.status
 			if s.run == r {
@@ -171,7 +183,7 @@ func (h *hub) follow(s *student, r *run) {
 			}
 		})
 		if status.Submission != collected {
-			if submissions.Wait(h.ctx) != nil || h.collect(h.ctx, s, r, status.Submission) != nil {
+			if submissions.Wait(h.ctx) != nil || h.receive(h.ctx, s, r, status.Submission) != nil {
 				continue // with the old version, so that it is tried again
 			}
 		}
@@ -194,6 +206,9 @@ func (h *hub) save(ctx context.Context, s *student, r *run) error {
 	// Compression and the archive's headers can add a little.
 	home, err := r.Call(ctx, http.MethodGet, "/home", nil, h.Limits.Disk+h.Limits.Disk/8)
 	if err == nil {
+		err = h.setSnapshot(s, r.assignment, nil)
+	}
+	if err == nil {
 		_, err = h.db.Exec(`REPLACE INTO work VALUES (?, ?, ?)`, s.ID, r.assignment, home)
 	}
 	if err == nil {
@@ -208,7 +223,7 @@ func (h *hub) save(ctx context.Context, s *student, r *run) error {
 		return err
 	}
 	h.update(s, func() { s.warning = "" })
-	_ = h.collect(ctx, s, r, submission) // if this fails, the saved work still has it
+	_ = h.receive(ctx, s, r, submission) // if this fails, the saved work still has it
 	return nil
 }
 
@@ -220,7 +235,9 @@ func (h *hub) stop(s *student, why ending) error {
 	}
 	ctx, cancel := operation()
 	defer cancel()
-	if err := h.save(ctx, s, r); err != nil {
+	snapshot := h.takeSnapshot(ctx, r)
+	// The snapshot is kept even if the save fails: oversized files must not cost the grade.
+	if err := errors.Join(h.save(ctx, s, r), h.setSnapshot(s, r.assignment, snapshot)); err != nil {
 		return err
 	}
 	return h.discard(s, why)
@@ -253,39 +270,35 @@ func (h *hub) setAssignment(s *student, id int64) error {
 	if err == nil {
 		h.update(s, func() {
 			s.Assignment = id
+			s.movedFrom = 0
 			s.status = workspace.Status{}
 		})
 	}
 	return err
 }
 
-// restart replaces a container that may no longer respond. With erase, it also deletes the work.
-func (h *hub) restart(s *student, erase bool) error {
-	h.locked(func() {
-		if r := s.run; r != nil { // a save that hangs, now or below, is interrupted
-			time.AfterFunc(15*time.Second, r.Close)
-		}
-	})
-	s.life.Lock()
-	defer s.life.Unlock()
-	if s.run != nil && !erase {
-		_ = h.save(h.ctx, s, s.run)
+// switchTo saves the current work first. It needs s.life.
+func (h *hub) switchTo(s *student, id int64) error {
+	if s.Assignment == id {
+		return nil
 	}
-	if err := h.discard(s, interrupted); err != nil || !erase {
+	if err := h.stop(s, interrupted); err != nil {
 		return err
 	}
-	_, err := h.db.Exec(`DELETE FROM work WHERE student = ? AND assignment = ?`, s.ID, s.Assignment)
-	return errors.Join(err, h.setAssignment(s, s.Assignment))
+	return h.setAssignment(s, id)
 }
 
-// tend saves and stops a student's container when that is due, and at shutdown.
+// tend collects a student's work, and saves and stops their container, when that is due.
 func (h *hub) tend(s *student) {
 	var tried time.Time
+	var phases []phase
 	for tick, removed := time.Tick(time.Second), false; !removed; {
+		phases = h.announcePhases(s, phases)
+		h.collectDue(s)
 		s.life.Lock()
 		if h.ctx.Err() != nil {
 			if err := h.stop(s, interrupted); err != nil {
-				h.log.Printf("%s: %v", s.Name, err)
+				h.log.Printf("%s: %v", h.nameOf(s), err)
 			}
 			s.life.Unlock()
 			return
@@ -300,7 +313,7 @@ func (h *hub) tend(s *student) {
 		case <-tick:
 		case <-h.ctx.Done():
 		}
-		h.locked(func() { removed = s.removed })
+		h.locked(func() { removed = s.RemovedAt != 0 })
 	}
 }
 
@@ -314,8 +327,8 @@ func (h *hub) maintain(s *student, r *run) bool {
 	switch {
 	case idle:
 		_ = h.stop(s, pausedIdle)
-	case !h.assignment(r.assignment).Open:
-		_ = h.stop(s, interrupted)
+	case !r.open():
+		_ = h.stop(s, closedAssignment)
 	case unsaved:
 		ctx, cancel := operation()
 		defer cancel()

@@ -1,11 +1,8 @@
 package class
 
 import (
-	"crypto/sha256"
-	"crypto/subtle"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net"
 	"net/http"
 	"net/netip"
@@ -85,72 +82,26 @@ func (h *hub) routes() http.Handler {
 
 func (h *hub) origin() string { return h.URL.Scheme + "://" + h.URL.Host }
 
-func equalSecrets(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
-
-// The two roles have separate cookies, so that a teacher can also join as a student.
-const studentRole, teacherRole = "student", "teacher"
-
-// cookieName has a hash that identifies the class, because cookies do not distinguish ports.
-func (h *hub) cookieName(role string) string {
-	return fmt.Sprintf("kuberow-%s-%.4x", role, sha256.Sum256([]byte(h.key)))
-}
-
-func (h *hub) keyOf(r *http.Request, role string) string {
-	cookie, err := r.Cookie(h.cookieName(role))
-	if err != nil {
-		return ""
-	}
-	return cookie.Value
-}
-
-// setKey logs out if key is empty.
-func (h *hub) setKey(w http.ResponseWriter, role, key string) {
-	cookie := &http.Cookie{
-		Name: h.cookieName(role), Value: key, Path: "/", MaxAge: 180 * 24 * 60 * 60,
-		HttpOnly: true, SameSite: http.SameSiteStrictMode, Secure: h.URL.Scheme == "https",
-	}
-	if key == "" {
-		cookie.MaxAge = -1
-	}
-	http.SetCookie(w, cookie)
-}
-
 func (h *hub) join(w http.ResponseWriter, r *http.Request) (any, error) {
 	form, err := decode[struct{ Code, Name string }](r)
 	if err != nil {
 		return nil, err
 	}
 	simplify := strings.NewReplacer("-", "", " ", "").Replace
-	correct := equalSecrets(simplify(strings.ToUpper(form.Code)), simplify(h.code))
+	var code string
+	h.locked(func() { code = h.code })
+	correct := equalSecrets(simplify(strings.ToUpper(form.Code)), simplify(code))
 	if !h.guesses.admit(h.clientOf(r), correct) {
 		return nil, problem{http.StatusTooManyRequests, "too many wrong codes from your network; try again in a minute"}
 	}
 	if !correct {
 		return nil, problem{http.StatusForbidden, "that is not the class code"}
 	}
-	s, err := h.enroll(form.Name)
+	s, err := h.enroll(form.Name, h.userOf(r))
 	if err == nil {
-		h.setKey(w, studentRole, s.Key)
+		h.setKey(w, r, studentRole, h.currentKey(s), false)
 	}
 	return nil, err
-}
-
-// login exchanges the key of a link for a cookie. Keys are too long to guess, so attempts need no limit.
-func (h *hub) login(w http.ResponseWriter, r *http.Request) (any, error) {
-	form, err := decode[struct{ Role, Key string }](r)
-	switch {
-	case err != nil:
-		return nil, err
-	case form.Role == teacherRole && (form.Key == "" || equalSecrets(form.Key, h.key)),
-		form.Role == studentRole && (form.Key == "" || h.studentWith(form.Key) != nil):
-		h.setKey(w, form.Role, form.Key)
-		return nil, nil
-	}
-	return nil, problem{http.StatusForbidden, "this link is not valid for this class"}
-}
-
-func (h *hub) studentWith(key string) *student {
-	return h.find(func(s *student) bool { return equalSecrets(s.Key, key) })
 }
 
 // clientOf returns the address that a request came from, or the network for IPv6, where one host has many.
@@ -158,7 +109,7 @@ func (h *hub) clientOf(r *http.Request) netip.Prefix {
 	host, _, _ := net.SplitHostPort(r.RemoteAddr)
 	address, _ := netip.ParseAddr(host)
 	hops := strings.Join(r.Header.Values("X-Forwarded-For"), ",")
-	if h.Proxied && address.IsLoopback() {
+	if h.Proxied && address.IsLoopback() || h.fromTrustedProxy(r) {
 		// The proxy adds the last entry. A client can write the others.
 		address, _ = netip.ParseAddr(strings.TrimSpace(hops[strings.LastIndex(hops, ",")+1:]))
 	}

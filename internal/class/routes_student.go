@@ -18,22 +18,36 @@ import (
 
 const maxResponseBytes = 16 << 20 // of the JSON that is passed on from a container
 
-// No route of a student names a student: the cookie alone decides whose container it reaches.
+// studentRoute adds a route that never names a student: who is signed in decides whose container it reaches.
+func (h *hub) studentRoute(mux *http.ServeMux, pattern string, maxBytes int64, serve handlerFor[*student]) {
+	mux.Handle(pattern, http.MaxBytesHandler(handler(func(w http.ResponseWriter, r *http.Request) (any, error) {
+		s := h.studentOf(r)
+		done, err := admit(r, s)
+		if err != nil {
+			return nil, err
+		}
+		defer done()
+		defer h.track(r, h.currentKey(s))()
+		return serve(w, r, s)
+	}), maxBytes))
+}
+
 func (h *hub) addStudentRoutes(mux *http.ServeMux) {
-	route := func(pattern string, serve func(http.ResponseWriter, *http.Request, *student) (any, error)) {
-		mux.Handle(pattern, http.MaxBytesHandler(handler(func(w http.ResponseWriter, r *http.Request) (any, error) {
-			s := h.studentWith(h.keyOf(r, studentRole))
-			done, err := admit(r, s)
-			if err != nil {
-				return nil, err
-			}
-			defer done()
-			return serve(w, r, s)
-		}), maxStudentBytes))
-	}
-	route("GET /api/me", func(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
-		return map[string]string{"name": s.Name, "link": h.linkOf(s), "ripple": "ripple/" + s.token + "/"}, nil
+	route := func(pattern string, serve handlerFor[*student]) { h.studentRoute(mux, pattern, maxStudentBytes, serve) }
+	route("GET /api/me", func(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
+		me := map[string]string{"name": h.nameOf(s), "link": h.linkOf(s), "user": h.userOf(r)}
+		h.locked(func() { me["ripple"] = "ripple/" + s.token + "/" })
+		return me, nil
 	})
+	route("POST /api/remember", func(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
+		remember, err := decode[bool](r)
+		if err == nil {
+			h.setKey(w, r, studentRole, h.currentKey(s), remember)
+		}
+		return nil, err
+	})
+	route("GET /api/grades", h.serveOwnGrades)
+	route("POST /api/start", h.startExam)
 	route("GET /api/socket", h.serveStudentSocket)
 	route("POST /api/open", h.openAssignment)
 	route("POST /api/restart", func(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
@@ -63,7 +77,7 @@ func (h *hub) addStudentRoutes(mux *http.ServeMux) {
 	}
 }
 
-func (h *hub) linkOf(s *student) string { return h.URL.String() + "#" + s.Key }
+func (h *hub) linkOf(s *student) string { return h.URL.String() + "#" + h.currentKey(s) }
 
 // admit limits the rate and number of one student's requests. s may be nil.
 func admit(r *http.Request, s *student) (done func(), err error) {
@@ -84,18 +98,12 @@ func (h *hub) openAssignment(_ http.ResponseWriter, r *http.Request, s *student)
 	if err != nil {
 		return nil, err
 	}
-	if a := h.assignment(form.Assignment); a == nil || !a.Open {
+	if a := h.assignment(form.Assignment); a == nil || h.phaseFor(s, a.ID) != opened {
 		return nil, errors.New("this assignment is not open")
 	}
 	s.life.Lock()
 	defer s.life.Unlock()
-	if s.Assignment == form.Assignment {
-		return nil, nil
-	}
-	if err := h.stop(s, interrupted); err != nil {
-		return nil, err
-	}
-	return nil, h.setAssignment(s, form.Assignment)
+	return nil, h.switchTo(s, form.Assignment)
 }
 
 // forward passes a request to the student's exercise. The response keeps none of the container's headers.
@@ -108,6 +116,9 @@ func (h *hub) forward(w http.ResponseWriter, r *http.Request, s *student, route 
 	h.locked(func() { running = s.run })
 	if running == nil {
 		return problem{http.StatusServiceUnavailable, "your container is not running"}
+	}
+	if strings.HasPrefix(route, "page/") && h.assignment(running.assignment).Exam { // it reads the whole database
+		return problem{http.StatusForbidden, "an exam has no ripple"}
 	}
 	target := "/exercise/" + route + "?" + r.URL.Query().Encode()
 	if route != "page/feed" {
@@ -149,6 +160,7 @@ func (h *hub) serveRipple(w http.ResponseWriter, r *http.Request) (any, error) {
 		return nil, err
 	}
 	defer done()
+	defer h.track(r, h.currentKey(s))()
 	w.Header().Set("Content-Security-Policy", policy+"; frame-ancestors 'self'; sandbox allow-scripts allow-downloads")
 	w.Header().Set("Access-Control-Allow-Origin", "*")
 	switch name := r.PathValue("name"); {

@@ -1,5 +1,5 @@
 -- The state of one class. The hub locks the file while it runs; afterwards any SQLite tool can read it.
--- Times are Unix seconds. Later tables are in additions.sql.
+-- Times are Unix seconds. This is version 1; additions.sql and version2.sql extend it.
 
 PRAGMA application_id = 0x6b726363; -- "krcc"
 PRAGMA user_version = 1;
@@ -23,7 +23,7 @@ CREATE TABLE assignment (
 
 INSERT INTO assignment (id, kind, name) VALUES (1, 'playground', 'playground');
 
--- Everyone who has joined and was not removed.
+-- Everyone who has joined or was imported.
 CREATE TABLE student (
   id         INTEGER PRIMARY KEY AUTOINCREMENT, -- never reused
   name       TEXT NOT NULL,                     -- as entered; gradebooks are matched against it
@@ -44,7 +44,7 @@ CREATE TABLE work (
   PRIMARY KEY (student, assignment)
 ) STRICT;
 
--- The latest submissions of each student for each assignment. The last one counts.
+-- The latest submissions of each student for each assignment.
 CREATE TABLE submission (
   id          INTEGER PRIMARY KEY AUTOINCREMENT, -- in the order of arrival
   student     INTEGER NOT NULL REFERENCES student ON DELETE CASCADE,
@@ -59,7 +59,7 @@ CREATE TABLE submission (
   UNIQUE (student, assignment, checksum)
 ) STRICT;
 
--- The submissions that count, without their files.
+-- The newest submissions, without their files. The hub's exports have the scores that count.
 CREATE VIEW latest_submission AS
 SELECT max(id) AS id, student, assignment, received_at, result, points, maximum, note
 FROM submission GROUP BY student, assignment;

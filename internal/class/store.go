@@ -21,7 +21,10 @@ var schema string
 //go:embed additions.sql
 var additions string
 
-const applicationID, schemaVersion = 0x6b726363, 1
+//go:embed version2.sql
+var version2 string
+
+const applicationID, schemaVersion = 0x6b726363, 2
 
 // openStore opens or creates a class's file, and keeps other processes out of it until it is closed.
 // Statements run without a context, because canceling one could close the connection that holds the lock.
@@ -59,16 +62,19 @@ func initialize(tx *sqlx.Tx) error {
 	case err != nil:
 		return err
 	case file.Objects == 0:
-		if _, err = tx.Exec(schema); err == nil {
-			_, err = tx.Exec(`INSERT INTO class (code, teacher_key) VALUES (?, ?)`, newCode(), rand.Text())
+		if _, err = tx.Exec(schema + version2); err == nil {
+			_, err = tx.Exec(`INSERT INTO class (code, teacher_key, counts) VALUES (?, ?, ?)`,
+				newCode(), rand.Text(), countBest)
 		}
 		return err
 	case file.Application != applicationID:
 		return errors.New("it is not a class; choose another --file")
 	case file.Version > schemaVersion:
 		return errors.New("a newer kuberow wrote it")
+	case file.Version < 2:
+		_, err = tx.Exec(version2)
 	}
-	return nil
+	return err
 }
 
 func transact(db *sqlx.DB, f func(*sqlx.Tx) error) error {

@@ -1,18 +1,13 @@
 package class
 
 import (
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
-	"golang.org/x/text/unicode/norm"
 	"golang.org/x/time/rate"
 
 	"kuberow/internal/class/workspace"
@@ -21,11 +16,9 @@ import (
 
 // student is a row of its table, and the state of the student's container.
 type student struct {
-	ID   int64
-	Name string
-	Key  string
+	ID       int64
+	WorkName string `db:"work_name"`
 
-	token    string        // in the address of the student's ripple, which cannot use cookies
 	requests *rate.Limiter // from the student's browsers
 	slots    chan struct{} // holds a value for each of those in progress
 	starts   *rate.Limiter // of containers
@@ -37,6 +30,15 @@ type student struct {
 	Container  string
 	run        *run // nil unless the hub is attached to Container
 
+	Name, Email, Login, Number string
+
+	Key       string
+	token     string            // in the address of the student's ripple, which cannot use cookies
+	RemovedAt int64             `db:"removed_at"`
+	records   map[int64]record  // by assignment
+	failures  map[int64]failure // likewise
+	movedFrom int64             // the assignment whose closing moved the student to the current one
+
 	Progress   []byte // as last saved
 	ActiveAt   int64  `db:"active_at"`
 	HelpAt     int64  `db:"help_at"`
@@ -44,16 +46,17 @@ type student struct {
 	status     workspace.Status
 	advancedAt int64 // when a step or check was last completed
 	size       workspace.Size
-	unsaved    bool   // there was input since the last save
-	warning    string // why saving or submitting failed
-	tabs       int    // open in the student's browsers
-	watchers   int    // open in the teacher's
-	removed    bool
+	unsaved    bool          // there was input since the last save
+	warning    string        // why saving or submitting failed
+	tabs       int           // open in the student's browsers
+	watchers   int           // open in the teacher's
 	changed    chan struct{} // closed and replaced when a browser should be updated
 }
 
 func (s *student) init() {
-	s.token = fmt.Sprintf("%.16x", sha256.Sum256([]byte("ripple "+s.Key)))
+	s.setKey(s.Key)
+	s.records = map[int64]record{}
+	s.failures = map[int64]failure{}
 	s.requests = rate.NewLimiter(100, 200)
 	s.slots = make(chan struct{}, 32)
 	s.starts = rate.NewLimiter(rate.Every(5*time.Second), 5)
@@ -61,6 +64,33 @@ func (s *student) init() {
 	s.advancedAt = time.Now().Unix()
 	s.size = workspace.Size{Cols: 80, Rows: 24}
 	_ = json.Unmarshal(s.Progress, &s.status.Progress) // the container reports it again
+}
+
+// setKey needs the hub's mutex, as do person and setPerson.
+func (s *student) setKey(key string) {
+	s.Key = key
+	s.token = fmt.Sprintf("%.16x", sha256.Sum256([]byte("ripple "+key)))
+}
+
+func (s *student) person() lab.Person {
+	return lab.Person{Name: s.Name, Email: s.Email, Login: s.Login, Number: s.Number}
+}
+
+func (s *student) setPerson(p lab.Person) {
+	s.Name = p.Name
+	s.Email = p.Email
+	s.Login = p.Login
+	s.Number = p.Number
+}
+
+func (h *hub) nameOf(s *student) (name string) {
+	h.locked(func() { name = s.Name })
+	return name
+}
+
+func (h *hub) currentKey(s *student) (key string) {
+	h.locked(func() { key = s.Key })
+	return key
 }
 
 // notify needs the hub's mutex.
@@ -86,60 +116,12 @@ func (h *hub) touch(s *student) {
 }
 
 func (h *hub) loadStudents() error {
-	err := h.db.Select(&h.students, `SELECT * FROM student ORDER BY id`)
+	err := h.db.Select(&h.students, `SELECT * FROM student WHERE removed_at = 0 ORDER BY id`)
 	for _, s := range h.students {
 		s.init()
+		err = errors.Join(err, h.loadRecords(s))
 	}
 	return err
-}
-
-func (h *hub) enroll(name string) (*student, error) {
-	name = norm.NFC.String(strings.Join(strings.Fields(name), " "))
-	if err := lab.CheckStudent(name); err != nil {
-		return nil, err
-	}
-	h.roster.Lock()
-	defer h.roster.Unlock()
-	var enrolling, full bool
-	h.locked(func() {
-		enrolling = h.enrolling
-		full = len(h.students) >= h.MaxStudents
-	})
-	switch {
-	case h.find(func(s *student) bool { return strings.EqualFold(s.Name, name) }) != nil:
-		return nil, errors.New("this name has already joined; if that was you, ask the teacher for your personal link")
-	case !enrolling || h.ctx.Err() != nil:
-		return nil, problem{http.StatusForbidden, "enrollment is closed"}
-	case full:
-		return nil, problem{http.StatusForbidden, "the class is full"}
-	}
-	s := new(student)
-	err := h.db.Get(s, `INSERT INTO student (name, key, assignment, active_at) VALUES (?, ?, ?, unixepoch()) RETURNING *`,
-		name, rand.Text(), h.firstAssignment())
-	if err != nil {
-		return nil, err
-	}
-	s.init()
-	h.locked(func() { h.students = append(h.students, s) })
-	h.workers.Go(func() { h.tend(s) })
-	return s, nil
-}
-
-// remove deletes a student with their work and submissions.
-func (h *hub) remove(s *student) error {
-	if _, err := h.db.Exec(`DELETE FROM student WHERE id = ?`, s.ID); err != nil {
-		return err
-	}
-	h.update(s, func() {
-		h.students = slices.DeleteFunc(h.students, func(other *student) bool { return other == s })
-		s.removed = true
-		if s.run != nil {
-			s.run.Close() // interrupts a save
-		}
-	})
-	s.life.Lock()
-	defer s.life.Unlock()
-	return h.discard(s, removedStudent)
 }
 
 func (h *hub) setHelp(s *student, waiting bool, question string) error {

@@ -1,10 +1,14 @@
 package class
 
-import "kuberow/internal/class/workspace"
+import (
+	"net/http"
+
+	"kuberow/internal/class/workspace"
+)
 
 // view is what a student's page shows.
 type view struct {
-	Assignments []*assignment    `json:"assignments"`
+	Assignments []*assignment    `json:"assignments"` // Open applies to this student
 	Assignment  int64            `json:"assignment"`
 	Submitted   map[int64]int64  `json:"submitted"` // when the latest submission arrived, by assignment
 	Status      workspace.Status `json:"status"`
@@ -12,16 +16,57 @@ type view struct {
 	Waiting     bool             `json:"waiting"` // for help
 	Watched     bool             `json:"watched"`
 	Warning     string           `json:"warning"`
+	Exam        bool             `json:"exam"`
+	Grades      []grade          `json:"grades"`
+	MovedFrom   int64            `json:"movedFrom"`
+	Now         int64            `json:"now"` // the browser's clock may be wrong
 }
 
 func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
+	now := h.now()
 	h.locked(func() {
-		v = view{h.assignments, s.Assignment, map[int64]int64{}, s.status, s.size, s.HelpAt > 0, s.watchers > 0, s.warning}
+		v = view{
+			Assignment: s.Assignment, Submitted: map[int64]int64{}, Status: s.status, Size: s.size,
+			Waiting: s.HelpAt > 0, Watched: s.watchers > 0, Warning: s.warning, MovedFrom: s.movedFrom, Now: now,
+		}
+		for _, a := range h.assignments {
+			own := *a
+			own.Open = a.phase(s.records[a.ID], now) == opened
+			v.Assignments = append(v.Assignments, &own)
+		}
 		changed = s.changed
 	})
-	all, _ := h.submissions(`student = ?`, s.ID)
-	for _, one := range all {
-		v.Submitted[one.Assignment] = one.ReceivedAt
+	v.Exam = h.assignment(v.Assignment).Exam
+	graded := v.Assignments[1:]
+	grades, err := h.grades(h.graded()[:len(graded)], s)
+	if err != nil {
+		v.Warning = "your scores could not be read: " + err.Error()
+	}
+	for i, g := range grades {
+		if n := len(g.submissions); n > 0 {
+			v.Submitted[g.Assignment] = g.submissions[n-1].ReceivedAt
+		}
+		if !graded[i].Released {
+			g = g.withheld()
+		}
+		v.Grades = append(v.Grades, g)
 	}
 	return v, changed
+}
+
+// serveOwnGrades returns the feedback that the teacher has released.
+func (h *hub) serveOwnGrades(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
+	all := []feedback{}
+	for _, a := range h.graded() {
+		f, err := h.feedback(s, a)
+		if err != nil {
+			return nil, err
+		}
+		if !a.Released {
+			f = feedback{grade: f.withheld()}
+		}
+		f.Notes = nil // they are for the teacher
+		all = append(all, f)
+	}
+	return all, nil
 }

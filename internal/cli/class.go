@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -51,6 +52,9 @@ type classOptions struct {
 	port                    int
 	insecure                bool
 	memoryMiB, diskMiB      int64
+	timeLimit               time.Duration
+	proxies                 []string
+	clockFile               string
 }
 
 func classServe() *cobra.Command {
@@ -71,7 +75,7 @@ WORK is an exercise to assign. The teacher's page can assign more.
 			o.Log = c.ErrOrStderr()
 			o.Limits.Memory = o.memoryMiB << 20
 			o.Limits.Disk = o.diskMiB << 20
-			if err := o.validate(); err != nil {
+			if err := cmp.Or(o.validate(), o.readCourseFlags(c)); err != nil {
 				return misuse(c, "%w", err)
 			}
 			if err := o.listen(c.Context()); err != nil {
@@ -99,6 +103,7 @@ WORK is an exercise to assign. The teacher's page can assign more.
 	f.Float64Var(&o.Limits.CPUs, "cpus", 1, "CPU limit per student")
 	f.Int64Var(&o.Limits.Processes, "processes", 256, "Limit on processes and threads per student")
 	f.DurationVar(&o.IdleTimeout, "idle-timeout", 20*time.Minute, "Time without input after which a container is stopped")
+	o.addCourseFlags(c)
 	c.MarkFlagsRequiredTogether("tls-cert-file", "tls-private-key-file")
 	return c
 }

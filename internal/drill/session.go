@@ -174,7 +174,9 @@ func (s *session) handle(text func(play.Request, []change) string) func(context.
 		if r.Action == play.Hint || r.Action == play.Solution {
 			defer func() { _ = s.save() }() // at worst, a hint is not counted
 		}
-		return play.Reply{Text: text(r, changes), Progress: progress}
+		reply := play.Reply{Text: text(r, changes), Progress: progress}
+		reply.Progress.SawSolution = s.gaveUp
+		return reply
 	}
 }
 

@@ -15,6 +15,9 @@ const (
 	factUnaided = "the student did not give up"
 )
 
+// Unaided is the criterion of the [Rubric] that viewing the solution fails.
+const Unaided = factUnaided
+
 // Name identifies the drill in submissions.
 func (o Options) Name() string {
 	name := "drill-" + o.Seed

@@ -95,4 +95,4 @@ func (e drillExercise) Handout([]byte) ([]byte, error) { return nil, nil }
 
 func (e drillExercise) Edition() Edition { return Edition{} }
 
-func (e drillExercise) Traits() Traits { return Traits{Polled: true} }
+func (e drillExercise) Traits() Traits { return Traits{Polled: true, Unaided: drill.Unaided} }

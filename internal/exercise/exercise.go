@@ -32,6 +32,10 @@ type Traits struct {
 	ManualSubmit bool
 	// Polled means that the exercise can become solved between two commands.
 	Polled bool
+	// Unaided names the criterion that fails, with all points, if the student views the solution. It may be empty.
+	Unaided string
+	// SecretAnswers means that the handout lacks the answers, which an exam needs.
+	SecretAnswers bool
 }
 
 // Open returns a built-in exercise.

@@ -110,4 +110,4 @@ func (e labExercise) Edition() Edition {
 	return Edition{Text: fmt.Sprintf("%x", sha256.Sum256(e.packed))}
 }
 
-func (e labExercise) Traits() Traits { return Traits{ManualSubmit: true} }
+func (e labExercise) Traits() Traits { return Traits{ManualSubmit: true, SecretAnswers: true} }

@@ -59,7 +59,12 @@ func (g *Gradebook) Fill(c *Class, log io.Writer) error {
 			Student: h.Student, File: h.File, Uploader: h.Uploader, Points: h.Score(), Ungraded: h.Results == nil,
 		})
 	}
-	report := g.book.Fill(scores, c.sample().maximum())
+	return g.Enter(scores, c.sample().maximum(), log)
+}
+
+// Enter is [Gradebook.Fill] for scores that need not come from the grader. They are out of maximum.
+func (g *Gradebook) Enter(scores []Score, maximum float64, log io.Writer) error {
+	report := g.book.Fill(scores, maximum)
 	filled, err := g.book.Bytes()
 	if err == nil {
 		err = writeNew(g.output, filled)
@@ -73,7 +78,7 @@ func (g *Gradebook) Fill(c *Class, log io.Writer) error {
 	_, err = fmt.Fprintf(log, "\nWrote %s: filled in %q for %d of %s.\n",
 		g.output, report.Column, report.Filled, plural(float64(report.Students), "student"))
 	if g.Maximum() == 0 {
-		_, _ = fmt.Fprintf(log, "The scores are out of %s.\n", plural(c.sample().maximum(), "point"))
+		_, _ = fmt.Fprintf(log, "The scores are out of %s.\n", plural(maximum, "point"))
 	}
 	return err
 }

@@ -111,6 +111,7 @@ func (a *Attempt) handle(h handler) func(context.Context, play.Request) play.Rep
 		reply.Progress.Step = a.commandsBefore(a.step) + a.typed
 		reply.Progress.Steps = a.commandsBefore(len(a.steps))
 		reply.Progress.Solved = a.solved
+		reply.Progress.SawSolution = a.sawSolution
 		if !a.exercising() {
 			reply.Progress.Command = names.Replace(a.command().line)
 			return reply

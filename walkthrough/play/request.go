@@ -74,6 +74,8 @@ type Progress struct {
 	Steps   int         `json:"steps,omitempty"`   // all guided commands
 	Checks  []Condition `json:"checks,omitempty"`
 	Solved  bool        `json:"solved"`
+
+	SawSolution bool `json:"sawSolution,omitempty"` // in this attempt, before solving it
 }
 
 // Condition is the result of one check.

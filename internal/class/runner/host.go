@@ -208,6 +208,9 @@ func (h *host) do(ctx context.Context, r play.Request) play.Reply {
 	}
 	r.Screen = browser
 	reply := shell.actions[r.Action](ctx, r)
+	if isRestart(r, before.Progress) {
+		h.update(func(s *state) { s.report(workspace.Restart) })
+	}
 	if shell.ctx.Err() != nil { // the action closed the shell
 		return reply
 	}
@@ -220,6 +223,10 @@ func (h *host) do(ctx context.Context, r play.Request) play.Reply {
 		s.show(reply)
 		if r.Action == play.Hint && s.Checks > 0 && !s.Solved {
 			s.Hints++
+			s.report(workspace.Hint)
+		}
+		if r.Action == play.Solution && reply.Progress.SawSolution && !s.Solved {
+			s.report(workspace.Solution)
 		}
 		s.Guessing = false
 		due = s.Solved && !s.Delivered && !h.traits.ManualSubmit

@@ -26,6 +26,7 @@ func (h *host) routes() http.Handler {
 		http.ServeFile(w, r, filepath.Join(h.dir, submissionFile))
 		return nil
 	})
+	handle("GET /snapshot", h.serveSnapshot)
 	handle("GET /history", h.serveHistory)
 	addFileRoutes(mux, func(r *http.Request) string {
 		if _, shell := h.await(r.Context(), ""); shell != nil {

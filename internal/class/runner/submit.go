@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -76,6 +77,34 @@ func submitted(err error) play.Reply {
 		"The top of this page says **Submitted** once it has arrived.")}
 }
 
+// serveSnapshot does not announce the work, because the hub decides whether it becomes a submission.
+func (h *host) serveSnapshot(w http.ResponseWriter, r *http.Request, s *shell) error {
+	ctx := r.Context()
+	desk := h.settled(ctx)
+	if h.traits.ManualSubmit {
+		var submission bytes.Buffer
+		if err := lab.Submit(ctx, desk.Databases(), &submission); err != nil {
+			return err
+		}
+		_, err := submission.WriteTo(w)
+		return err
+	}
+	if s.actions[play.Submit] == nil {
+		return errors.New("this assignment is not graded")
+	}
+	reply := s.actions[play.Submit](ctx, play.Request{Screen: browser})
+	if reply.Work == nil {
+		return fmt.Errorf("the exercise returned no work: %s", reply.Text)
+	}
+	file := reply.Work.File(h.student)
+	if before, _, _ := h.current(); reply.Progress.Solved && !before.Solved { // the debrief comes only once
+		h.update(func(s *state) { s.show(reply) })
+		_ = h.offer(file) // the hub gets the file anyway
+	}
+	_, err := w.Write(file)
+	return err
+}
+
 // serveHistory adds a receipt, without which only a lab's history is a submission.
 func (h *host) serveHistory(w http.ResponseWriter, r *http.Request, s *shell) error {
 	var history bytes.Buffer
@@ -102,6 +131,9 @@ func (h *host) checkLab(ctx context.Context, r play.Request) (reply play.Reply) 
 		} else {
 			reply.Text += fmt.Sprintf("%s %s\n%s\n%s\n\n", r.Screen.Paint(screen.Missing, "not yet:"), name, c.Seen, c.Hint)
 		}
+	}
+	if result.Passed() { // what the page calls solved must have a grade
+		reply.Text += h.submitLab(ctx, r).Text
 	}
 	return reply
 }

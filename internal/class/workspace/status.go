@@ -20,4 +20,20 @@ type Status struct {
 	Guessing   bool     `json:"guessing"`   // the lesson waits for a guess
 	Actions    []string `json:"actions"`    // what the page offers buttons for
 	Submission string   `json:"submission"` // SHA-256 of the latest submission
+	Aids       []Aid    `json:"aids"`       // the latest AidsReported
 }
+
+// Aid is a hint, a solution or a restart. The hub records it, because a student can erase the container's own count.
+type Aid struct {
+	ID   string  `json:"id"` // random
+	Kind AidKind `json:"kind"`
+}
+
+// AidKind is stored in class.db.
+type AidKind string
+
+// The kinds of Aid.
+const Hint, Solution, Restart AidKind = "hint", "solution", "restart"
+
+// AidsReported is far more than a student can use between two requests of the hub.
+const AidsReported = 50

@@ -28,6 +28,7 @@ type Score struct {
 	Uploader Uploader
 	Points   float64
 	Ungraded bool
+	Person   Person // from a roster, if there is one; its accounts outrank Student
 }
 
 // Report describes what Fill did.
@@ -136,7 +137,7 @@ func (g *Gradebook) enter(s *student, score Score, text string, report *Report) 
 	case points != score.Points:
 		report.warn("%s: replaced %s with %s", s.label, old, text)
 	}
-	if !slices.Contains(s.keys, key(score.Student)) {
+	if !slices.Contains(s.keys, key(score.Student)) && score.Person.SharedAccount(s.person) == "" {
 		report.warn("%s: matched by the upload; the submission names %q", s.label, score.Student)
 	}
 	g.set(s.row, g.column, text)

@@ -15,6 +15,7 @@ import (
 type student struct {
 	row     int
 	label   string
+	person  Person
 	hasName bool
 	keys    []string          // every way to refer to the student, as key returns it
 	ids     map[string]string // by Uploader.System
@@ -60,6 +61,7 @@ func (s *student) addAccount(text string) {
 func (g *Gradebook) studentAt(index int) *student {
 	s := &student{row: index, ids: map[string]string{}}
 	r := g.rows[index]
+	s.person = g.personIn(r)
 	first := slices.Index(g.roles, firstName)
 	last := slices.Index(g.roles, lastName)
 	if first >= 0 && last < 0 { // beside a first name, Name is the family name
@@ -160,9 +162,26 @@ func (g *Gradebook) repositoryOf(path string) Uploader {
 	return Uploader{}
 }
 
+// holdersOf returns the rows with a person's email address or login, or else with their number. Systems number
+// students differently, so a number counts only together with the name.
+func (g *Gradebook) holdersOf(p Person) []*student {
+	rows := g.where(func(s *student) bool { return s.person.SignsInAs(p.Email) || s.person.SignsInAs(p.Login) })
+	if len(rows) > 0 {
+		return rows
+	}
+	name := strings.TrimSuffix(p.Name, " ("+p.Account()+")") // which tells namesakes apart
+	return g.where(func(s *student) bool {
+		nameless := s.person.Name == s.person.Number
+		return p.SharedAccount(s.person) != "" && (nameless || s.person.IsCalled(name))
+	})
+}
+
 // match finds the one row that agrees with both the name in a submission and the account that uploaded it.
 // With an error, it returns the rows that the submission might belong to.
 func (g *Gradebook) match(score Score) ([]*student, error) {
+	if rows := g.holdersOf(score.Person); len(rows) == 1 {
+		return rows, nil
+	}
 	if u := g.repositoryOf(score.File); u.ID != "" {
 		score.Uploader = u
 	}

@@ -1,0 +1,57 @@
+package class
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"net/http"
+)
+
+// checkExam tries an unpublished exam in a container, unless the published one is the same.
+func (h *hub) checkExam(a *assignment) error {
+	old := h.replacedBy(a)
+	if !a.Exam || old != nil && old.Exam && bytes.Equal(old.Source, a.Source) {
+		return nil
+	}
+	if a.Source == nil || !a.exercise.Traits().SecretAnswers {
+		return errors.New("only a lab of your own can be an exam, because students can read the answers of " +
+			"lessons, drills and built-in labs")
+	}
+	work, err := a.workFor("Teacher")
+	if err == nil {
+		ctx, cancel := operation()
+		defer cancel()
+		err = h.pool.TryExam(ctx, work)
+	}
+	if err != nil {
+		return fmt.Errorf("%s cannot be an exam: %w", a.Name, err)
+	}
+	return nil
+}
+
+// startExam is the student's confirmation. The time runs only once their other work is saved.
+func (h *hub) startExam(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
+	form, err := decode[struct{ Assignment int64 }](r)
+	if err != nil {
+		return nil, err
+	}
+	a := h.assignment(form.Assignment)
+	if a == nil || !a.Exam {
+		return nil, errNotFound
+	}
+	s.life.Lock()
+	defer s.life.Unlock()
+	if p := h.phaseFor(s, a.ID); p != unstarted && p != opened {
+		return nil, errors.New("this exam is not open")
+	}
+	if err := h.switchTo(s, a.ID); err != nil {
+		return nil, err
+	}
+	return nil, h.markStarted(s, a.ID)
+}
+
+func (h *hub) inExam(s *student) bool {
+	var id int64
+	h.locked(func() { id = s.Assignment })
+	return h.assignment(id).Exam
+}

@@ -1,0 +1,50 @@
+package class
+
+import (
+	"cmp"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+)
+
+// loadClass reads the class's row, and decides which containers are its own. A file that was moved keeps those that
+// hold its unsaved work. A copy must leave the original's alone, so it gets another label.
+func (h *hub) loadClass(path string) error {
+	var lastPath string
+	err := h.db.QueryRow(`SELECT code, teacher_key, enrolling, path, label, cookie, counts FROM class`).
+		Scan(&h.code, &h.key, &h.enrolling, &lastPath, &h.id, &h.cookieSuffix, &h.counts)
+	if err != nil {
+		return err
+	}
+	// Version 1 derived both of these instead of storing them.
+	h.id = cmp.Or(h.id, fmt.Sprintf("%.5x", sha256.Sum256([]byte(h.key+path))))
+	h.cookieSuffix = cmp.Or(h.cookieSuffix, fmt.Sprintf("%.4x", sha256.Sum256([]byte(h.key))))
+	if lastPath != "" && lastPath != path {
+		copied := isAnotherFile(lastPath, path)
+		if copied || len(h.containers()) == 0 {
+			h.id = fmt.Sprintf("%.5x", sha256.Sum256([]byte(rand.Text())))
+		}
+		if copied && !h.NewTeacherKey {
+			h.log.Printf("this is a copy of %s, with the same links; --new-teacher-key replaces the teacher's", lastPath)
+		}
+	}
+	if h.NewTeacherKey {
+		h.key = rand.Text()
+	}
+	_, err = h.db.Exec(`UPDATE class SET path = ?, label = ?, cookie = ?, teacher_key = ?`,
+		path, h.id, h.cookieSuffix, h.key)
+	return err
+}
+
+// isAnotherFile reports whether there may be a file at other that is not the one at path.
+func isAnotherFile(other, path string) bool {
+	there, err := os.Stat(other)
+	if err != nil {
+		return !errors.Is(err, fs.ErrNotExist)
+	}
+	here, err := os.Stat(path)
+	return err != nil || !os.SameFile(here, there)
+}

@@ -1,0 +1,121 @@
+package class
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"time"
+
+	"kuberow/internal/class/workspace"
+)
+
+// stuckAfter is how long a student may go without progress before the teacher's page points them out.
+const stuckAfter = 5 * time.Minute
+
+// state is how a student is doing. The teacher's page sorts by it.
+type state int
+
+const (
+	asking state = iota
+	stuck
+	working
+	away
+	done
+)
+
+func (s state) MarshalText() ([]byte, error) {
+	return []byte([]string{"help", "stuck", "working", "away", "done"}[s]), nil
+}
+
+// row is a student on the teacher's page. Durations are in seconds.
+type row struct {
+	workspace.Progress
+	ID         int64  `json:"id"`
+	Name       string `json:"name"`
+	Assignment int64  `json:"assignment"`
+	State      state  `json:"state"`
+	Since      int64  `json:"since"` // the request for help, or else the last progress
+	Idle       int64  `json:"idle"`
+	Question   string `json:"question"`
+	Running    bool   `json:"running"`
+	Warning    string `json:"warning"`
+}
+
+// row needs the hub's mutex.
+func (s *student) row(now int64) row {
+	r := row{
+		Progress: s.status.Progress, ID: s.ID, Name: s.Name, Assignment: s.Assignment, State: working,
+		Since: now - s.advancedAt, Idle: now - s.ActiveAt, Question: s.Question, Running: s.run != nil, Warning: s.warning,
+	}
+	if r.Steps == 0 && r.Checks == 0 { // a lab reports nothing until the student runs its check
+		r.Since = r.Idle
+	}
+	switch {
+	case s.HelpAt > 0:
+		r.State = asking
+		r.Since = now - s.HelpAt
+	case r.Solved:
+		r.State = done
+	case s.tabs == 0:
+		r.State = away
+	case s.Assignment != playgroundID && r.Since >= int64(stuckAfter.Seconds()):
+		r.State = stuck
+	}
+	return r
+}
+
+// sortRows puts first who has waited longest. The others are sorted by name, so that they do not jump around.
+func sortRows(rows []row) {
+	slices.SortFunc(rows, func(a, b row) int {
+		if a.State == b.State && a.State <= stuck && a.Since != b.Since {
+			return cmp.Compare(b.Since, a.Since)
+		}
+		return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Name, b.Name))
+	})
+}
+
+// overview is what the teacher's page shows.
+type overview struct {
+	URL         string        `json:"url"`
+	Code        string        `json:"code"`
+	Enrolling   bool          `json:"enrolling"`
+	Now         int64         `json:"now"`
+	Counts      counting      `json:"counts"`
+	You         *staff        `json:"you"`
+	Assistants  []staff       `json:"assistants"`
+	Assignments []*assignment `json:"assignments"`
+	Roster      []member      `json:"roster"`
+	Students    []row         `json:"students"`
+	Scores      []grade       `json:"scores"`      // with a submission or a teacher's score
+	Unsubmitted []grade       `json:"unsubmitted"` // the others that were started or extended
+}
+
+func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error) {
+	o := overview{
+		URL: h.URL.String(), Now: h.now(), Counts: h.counts, You: h.staffOf(r),
+		Students: []row{}, Scores: []grade{}, Unsubmitted: []grade{},
+	}
+	h.locked(func() {
+		o.Code = h.code
+		o.Enrolling = h.enrolling
+		o.Assistants = h.assistants
+		o.Assignments = h.assignments
+		for _, s := range h.students {
+			o.Students = append(o.Students, s.row(time.Now().Unix()))
+		}
+	})
+	sortRows(o.Students)
+	grades, err := h.grades(o.Assignments[1:], h.everyone()...)
+	if err != nil {
+		return nil, err
+	}
+	for _, g := range grades {
+		if g.hasEntry() {
+			o.Scores = append(o.Scores, g)
+		} else if g.Started || g.Extended {
+			o.Unsubmitted = append(o.Unsubmitted, g)
+		}
+	}
+	o.Roster, err = h.members()
+	return o, err
+}
