@@ -12,6 +12,7 @@ type grade struct {
 	aids
 	Phase      phase   `json:"phase"`
 	Deadline   int64   `json:"deadline"`
+	Minutes    int64   `json:"minutes"` // the student's time limit
 	Extended   bool    `json:"extended"`
 	Started    bool    `json:"started"`
 	Collecting bool    `json:"collecting"`
@@ -72,6 +73,9 @@ func (s *student) newGrade(a *assignment, now int64) grade {
 		pair: pair{s.ID, a.ID}, Phase: a.phase(r, now), Deadline: a.deadline(r), Started: r.Started,
 		Extended: r.ExtendedTo != 0 || r.ExtraMinutes != 0, person: s.person(), record: r,
 	}
+	if a.Minutes > 0 {
+		g.Minutes = a.Minutes + r.ExtraMinutes
+	}
 	if r.Uncollected && g.Phase == closed {
 		g.Failure = s.failures[a.ID].reason
 		g.Collecting = g.Failure == ""
@@ -104,7 +108,7 @@ func (g *grade) hasEntry() bool { return g.counted.ID != 0 || g.Overridden }
 func (g *grade) withheld() grade {
 	w := grade{
 		pair: g.pair, aids: g.aids, Phase: g.Phase, Deadline: g.Deadline, Extended: g.Extended, Started: g.Started,
-		Collecting: g.Collecting, Failure: g.Failure,
+		Minutes: g.Minutes, Collecting: g.Collecting, Failure: g.Failure,
 	}
 	if n := len(g.submissions); n > 0 {
 		w.ReceivedAt = g.submissions[n-1].ReceivedAt

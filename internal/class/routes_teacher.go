@@ -121,8 +121,8 @@ func catalog(_ http.ResponseWriter, r *http.Request) (any, error) {
 
 func (h *hub) addAssignment(_ http.ResponseWriter, r *http.Request) (any, error) {
 	a, err := requestedAssignment(r)
-	if err != nil {
-		return nil, err
+	if err != nil || r.URL.Query().Has("preview") {
+		return a, err
 	}
 	// The settings come with the assignment, so that it is not open in between. The page always sends them, and so
 	// does not reopen what it corrects.

@@ -1,0 +1,28 @@
+// Tells a student to keep their link, and lets them choose whether this browser remembers them.
+import { byID, call, guarded, make, preference, show } from './common.js';
+
+export const accountNotice = make('p', { hidden: true });
+
+export async function setUpAccount() {
+  /** @type {{ name: string, link: string, user: string }} */
+  const me = await call('me');
+  if (me.user) return show(byID('record-account'), make('p', {}, `Your school signed you in as ${me.user}.`));
+
+  const box = make('input', { type: 'checkbox' });
+  /** @param {boolean} stay */
+  const remember = async stay => {
+    await call('remember', stay);
+    preference('remembered', stay ? me.name : '');
+    box.checked = stay;
+    accountNotice.hidden = true;
+  };
+  box.onchange = guarded(() => remember(box.checked));
+  show(byID('record-account'), make('label', { className: 'switch' }, box, ' Stay signed in after the browser closes'));
+
+  const link = make('input', { readOnly: true, value: me.link, ariaLabel: 'Your link', onfocus: () => link.select() });
+  show(accountNotice, 'Keep your personal link. You need it to come back:', link,
+    make('button', { onclick: guarded(() => remember(true)) }, 'My computer: stay signed in'),
+    make('button', { onclick: guarded(() => remember(false)) }, 'Shared computer: I will sign out'));
+  if (preference('remembered') === me.name) return remember(true);
+  accountNotice.hidden = false;
+}

@@ -1,0 +1,73 @@
+// How both pages describe a grade. The types are those of settings.go, grades.go and record.go.
+import { make } from './common.js';
+
+/**
+ * @import { Assignment } from './common.js'
+ * @typedef {{ opensAt: number, dueAt: number, timeZone: string, counts: string, released: boolean, exam: boolean,
+ *   minutes: number }} Settings
+ * @typedef {Assignment & Settings} Scheduled
+ * @typedef {{ student: number, assignment: number, hints: number, solutions: number, restarts: number,
+ *   phase: 'scheduled' | 'unstarted' | 'open' | 'closed', deadline: number, minutes: number, extended: boolean,
+ *   started: boolean, collecting: boolean, failure: string, grading: boolean, receivedAt: number, collected: boolean,
+ *   points: number, maximum: number, note: string, overridden: boolean }} Grade
+ * @typedef {{ id: number, receivedAt: number, collected: boolean, points: number, maximum: number,
+ *   note: string }} Submission
+ * @typedef {{ criterion: string, title?: string, points: number, passed: boolean, seen: string, hint?: string }} Result
+ * @typedef {{ startedAt: number, extendedTo: number, extraMinutes: number, comment: string, gradedBy: string }} Entry
+ * @typedef {Grade & { record: Entry, submissions: Submission[] | null, counted: number, results: Result[] | null,
+ *   notes: string[] | null }} Feedback
+ */
+
+/**
+ * @param {number} seconds
+ * @param {string} [zone] The browser's, if it is empty.
+ */
+export const formatTime = (seconds, zone) => new Date(seconds * 1000).toLocaleString(undefined, {
+  weekday: 'short', day: 'numeric', month: 'short', hour: 'numeric', minute: '2-digit',
+  timeZone: zone || undefined, timeZoneName: 'short',
+});
+
+/** @type {(count: number, noun: string) => string} */
+export const plural = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/** @param {{ points: number, maximum: number }} score */
+export const formatScore = ({ points, maximum }) => maximum ? `${points} of ${maximum}` : 'No score';
+
+/** @param {Grade} g */
+export function describeGrade(g) {
+  if (g.collecting) return 'Collecting…';
+  if (g.grading) return 'Grading…';
+  if (g.maximum || g.note) return formatScore(g);
+  if (g.receivedAt) return 'Score not released';
+  return g.started ? 'Not submitted' : 'Not started';
+}
+
+/** @param {Grade} g */
+export const describeAids = g => [
+  g.hints && plural(g.hints, 'hint'),
+  g.solutions && 'solution viewed',
+  g.restarts && plural(g.restarts, 'restart'),
+].filter(Boolean).join(', ');
+
+/** @type {(s: { collected: boolean, receivedAt: number }, zone?: string) => string} */
+export const describeArrival = (s, zone) =>
+  `${s.collected ? 'Collected' : 'Submitted'} ${formatTime(s.receivedAt, zone)}`;
+
+/** @param {Result} r */
+function criterionItem(r) {
+  const worth = Number(r.points.toFixed(4));
+  const advice = [r.seen, !r.passed && r.hint].filter(Boolean).join('\n');
+  return make('li', {},
+    make('span', { className: `badge ${r.passed ? 'done' : 'stuck'}` }, r.passed ? 'Passed' : 'Failed'),
+    make('div', {}, r.title || r.criterion, make('div', { className: 'soft small' }, advice)),
+    make('span', {}, worth ? formatScore({ points: r.passed ? worth : 0, maximum: worth }) : ''));
+}
+
+/**
+ * Lists the criteria of the submission that counts, or says why it has none.
+ * @param {Feedback} f
+ */
+export function criteria(f) {
+  if (f.results) return make('ul', { className: 'criteria' }, ...f.results.map(criterionItem));
+  return f.note && !f.grading ? make('p', { className: 'bad' }, `Not graded: ${f.note}`) : '';
+}

@@ -1,0 +1,49 @@
+// The student's list of assignments, with due dates, scores and feedback.
+import { call, make, show } from './common.js';
+import { criteria, describeAids, describeArrival, describeGrade, formatTime } from './record-common.js';
+
+/** @import { Feedback, Scheduled } from './record-common.js' */
+
+const list = make('div', {});
+export const scoresDialog = make('dialog', { id: 'record-scores', ariaLabel: 'Your scores' },
+  make('div', { className: 'bar' },
+    make('h2', { className: 'spacer' }, 'Your scores'),
+    make('button', { className: 'primary', onclick: () => scoresDialog.close() }, 'Close')),
+  list);
+document.body.append(scoresDialog);
+
+/** @type {(a: Scheduled, f: Feedback) => string} */
+function describeDates(a, f) {
+  if (f.phase === 'closed') return 'Closed';
+  if (f.phase === 'scheduled') return `Opens ${formatTime(a.opensAt)}`;
+  return f.deadline ? `Due ${formatTime(f.deadline)}${f.extended ? ' (extended)' : ''}` : 'No due date';
+}
+
+/** @type {(a: Scheduled, f: Feedback, open: boolean) => HTMLElement} */
+function entry(a, f, open) {
+  const facts = [
+    `The ${a.counts} submission counts`,
+    f.receivedAt && describeArrival(f),
+    describeAids(f) && `On record: ${describeAids(f)}`,
+    f.overridden && `The score was set by ${f.record.gradedBy}`,
+  ];
+  return make('details', { id: `record-${a.id}`, open },
+    make('summary', {}, make('b', {}, describeGrade(f)), a.title,
+      make('div', { className: 'soft small' }, describeDates(a, f))),
+    make('p', { className: 'soft small' }, `${facts.filter(Boolean).join('. ')}.`),
+    f.failure && make('p', { className: 'bad' }, 'Your work has not been collected yet. Your teacher sees why.'),
+    f.record.comment && make('blockquote', {}, `${f.record.gradedBy}: ${f.record.comment}`),
+    criteria(f));
+}
+
+/**
+ * @param {Scheduled[]} assignments
+ * @param {number} [expanded] An assignment to expand. Without it, the student's choices stay.
+ */
+export async function loadScores(assignments, expanded) {
+  /** @type {Feedback[]} */
+  const all = await call('grades');
+  /** @param {number} id */
+  const isOpen = id => expanded ? id === expanded : list.querySelector(`#record-${id}[open]`) !== null;
+  show(list, ...assignments.flatMap(a => all.filter(f => f.assignment === a.id).map(f => entry(a, f, isOpen(a.id)))));
+}

@@ -1,0 +1,128 @@
+// The grade record on the student's page: the due date, the score, and notices such as that of an exam.
+import { byID, call, guarded, make, show } from './common.js';
+import { accountNotice, setUpAccount } from './record-account.js';
+import { describeGrade, formatTime, plural } from './record-common.js';
+import { loadScores, scoresDialog } from './record-scores.js';
+
+/**
+ * @import { View } from './common.js'
+ * @import { Grade, Scheduled } from './record-common.js'
+ * @typedef {Omit<View, 'assignments'> & { assignments: Scheduled[], grades: Grade[] | null, movedFrom: number,
+ *   now: number }} RecordView
+ */
+
+const COUNTDOWN_SECONDS = 3 * 3600;
+const WARNING_SECONDS = 5 * 60;
+
+/** @type {RecordView} */
+let view;
+let clockOffset = 0;
+let dismissed = 0; // the assignment whose closing the student has acknowledged
+
+const due = make('span', { role: 'timer' });
+const score = make('button', { ariaHasPopup: 'dialog', onclick: guarded(() => openScores(view.assignment)) });
+const notices = make('div', { role: 'status', ariaAtomic: 'false' });
+
+/** @param {number} id */
+const gradeOf = id => view.grades?.find(g => g.assignment === id);
+
+/** @param {Grade} g */
+const secondsLeft = g => g.deadline ? Math.max(0, Math.floor(g.deadline - Date.now() / 1000 - clockOffset)) : Infinity;
+
+/** @param {View} latest */
+export function showRecord(latest) {
+  const first = !view;
+  view = /** @type {RecordView} */ (latest);
+  clockOffset = view.now + 1 - Date.now() / 1000; // the hub rounds down, and a countdown must not promise too much
+  if (first) {
+    byID('record').append(score, due);
+    byID('record-notice').append(make('section', { ariaLabel: 'Notices' }, notices, accountNotice));
+    setInterval(render, 1000);
+    setInterval(followCollection, 3000);
+    guarded(setUpAccount)();
+  }
+  update();
+}
+
+/** @param {number} assignment */
+async function openScores(assignment) {
+  await loadScores(view.assignments, assignment);
+  scoresDialog.showModal();
+}
+
+// The socket closes with the container, so no view reports the end of the collection.
+async function followCollection() {
+  const before = view;
+  const g = gradeOf(view.assignment);
+  if (!g || !(g.collecting || g.grading || g.phase === 'open' && secondsLeft(g) === 0)) return;
+  const grades = await call('grades').catch(() => before.grades);
+  if (view === before) view.grades = grades;
+  update();
+}
+
+function update() {
+  render();
+  if (scoresDialog.open) loadScores(view.assignments).catch(() => {}); // the page reports a lost connection
+}
+
+function render() {
+  const g = gradeOf(view.assignment);
+  score.hidden = !view.grades;
+  show(score, g?.maximum || g?.note ? `Score: ${describeGrade(g)}` : 'Scores');
+  show(due, g ? describeDeadline(g) : '');
+  due.className = `badge ${g?.phase === 'open' && secondsLeft(g) <= WARNING_SECONDS ? 'help' : 'away'}`;
+  show(notices, ...view.assignments.map(noticeFor));
+}
+
+/** @param {Grade} g */
+function describeDeadline(g) {
+  if (g.phase === 'closed') return 'Closed';
+  if (!g.deadline) return '';
+  const left = secondsLeft(g);
+  if (left > COUNTDOWN_SECONDS) return `Due ${formatTime(g.deadline)}`;
+  return `${new Date(left * 1000).toISOString().slice(12, 19)} left`;
+}
+
+/** @param {Scheduled} a */
+function noticeFor(a) {
+  const g = gradeOf(a.id);
+  const current = a.id === view.assignment;
+  if (g?.phase === 'unstarted') {
+    const start = make('button', { className: 'primary', onclick: guarded(() => startExam(a)) }, 'Start the exam…');
+    return make('p', {}, `An exam is open: “${a.title}”. ${describeLimits(g)}`, start);
+  }
+  if (g?.phase === 'open' && g.minutes && !current) {
+    return make('p', {}, `Your time for “${a.title}” is running, until ${formatTime(g.deadline)}.`);
+  }
+  if (g?.phase === 'open' && current && secondsLeft(g) <= WARNING_SECONDS) {
+    return make('p', {}, 'Less than five minutes are left. Your work is then collected as it is.');
+  }
+  const affected = g?.started && (current || a.id === view.movedFrom);
+  return affected && g.phase === 'closed' && dismissed !== a.id ? closedNotice(a, g) : '';
+}
+
+/** @type {(a: Scheduled, g: Grade) => HTMLElement} */
+function closedNotice(a, g) {
+  let outcome = g.receivedAt ? 'Your teacher has your work.' : 'Nothing was submitted.';
+  if (g.collecting || g.failure) outcome = 'Your work is being collected.';
+  const dismiss = () => {
+    dismissed = a.id;
+    render();
+  };
+  return make('p', {}, `“${a.title}” has closed. ${outcome}`,
+    make('button', { onclick: guarded(() => openScores(a.id)) }, 'Scores'),
+    make('button', { onclick: dismiss }, 'Dismiss'));
+}
+
+/** @param {Grade | undefined} g */
+const describeLimits = g => [
+  g?.minutes && `You have ${plural(g.minutes, 'minute')} once you start.`,
+  g?.deadline && `It closes ${formatTime(g.deadline)} at the latest.`,
+].filter(Boolean).join(' ');
+
+/** @param {Scheduled} a */
+async function startExam(a) {
+  if (!confirm(`Start “${a.title}” now? ${describeLimits(gradeOf(a.id))} You cannot pause it or start over.`)) return;
+  await call('start', { assignment: a.id });
+  location.reload(); // a paused page would not reconnect, while the time runs
+}

@@ -1,0 +1,158 @@
+// Assigning, closing and exporting work.
+import { byID, call, guarded, make, sentence, show } from './common.js';
+import { formatTime, plural } from './record-common.js';
+import {
+  button, course, download, graded, gradeOf, input, isTeacher, newest, note, openForm, refresh, save, showRows,
+} from './teacher-common.js';
+import { editSettings } from './teacher-settings.js';
+
+/**
+ * @import { Scheduled } from './record-common.js'
+ * @import { Cell } from './teacher-common.js'
+ */
+
+const catalog = byID('catalog', HTMLSelectElement);
+
+/** @param {Scheduled} a */
+const gradesFor = a => course.students.flatMap(s => gradeOf(s.id, a.id) ?? []);
+
+/** @param {Scheduled} a */
+const extensions = a => gradesFor(a).filter(g => g.extended && g.phase !== 'closed').length;
+
+/** @type {(a: Scheduled) => Cell} */
+function stateCell(a) {
+  /** @type {(tint: string, text: string) => HTMLElement} */
+  const badge = (tint, text) => make('span', { className: `badge ${tint}` }, text);
+  let state = badge('done', 'Open');
+  if (a.opensAt > course.now) state = badge('working', 'Scheduled');
+  if (a.dueAt && a.dueAt <= course.now) state = badge('away', 'Past due');
+  if (!a.open) state = badge('away', 'Closed');
+  return [
+    state,
+    note(a.opensAt > course.now ? `Opens ${formatTime(a.opensAt, a.timeZone)}` : ''),
+    note(a.dueAt ? `Due ${formatTime(a.dueAt, a.timeZone)}` : ''),
+    note(extensions(a) ? plural(extensions(a), 'extension') : ''),
+  ];
+}
+
+/** @type {(a: Scheduled) => Cell} */
+function submittedCell(a) {
+  const started = gradesFor(a).filter(g => g.started);
+  const pending = started.filter(g => g.collecting || g.grading);
+  const failed = started.filter(g => g.failure).length;
+  const activity = pending.some(g => g.collecting) ? 'Collecting' : 'Grading';
+  const progress = make('progress', { value: 1 - pending.length / started.length || 0, ariaLabel: activity });
+  return [
+    `${started.filter(g => g.receivedAt).length} of ${course.students.length}`,
+    pending.length ? make('div', { className: 'small' }, progress, ` ${activity}: ${pending.length} left`) : '',
+    note(failed ? `${failed} not collected; see Scores` : '', 'bad'),
+  ];
+}
+
+/** @type {(a: Scheduled) => Cell} */
+function controls(a) {
+  const path = `teacher/assignments/${a.id}`;
+  const edit = () => editSettings(a.title, newest(course.assignments, a), form => call(`${path}/settings`, form));
+  const release = () => {
+    const working = gradesFor(a).filter(g => g.phase !== 'closed').length;
+    const caution = working ? ` It is still open for ${plural(working, 'student')}.` : '';
+    return confirm(`Show students their scores and feedback for “${a.title}”?${caution}`) &&
+      call(`${path}/settings`, { released: true });
+  };
+  const close = () => {
+    const caution = extensions(a) ? ` This also ends ${plural(extensions(a), 'extension')}.` : '';
+    return confirm(`Close “${a.title}” and collect everyone's work?${caution} You can reopen it.`) &&
+      call(`${path}/open`, false);
+  };
+  return [
+    a.released ? '' : button('Release scores', release),
+    button('Settings…', edit),
+    a.open ? button('Close', close) : button('Reopen', () => call(`${path}/open`, true)),
+  ];
+}
+
+/** @type {(a: Scheduled) => Cell[]} */
+function assignmentCells(a) {
+  const empty = !course.scores.some(g => g.assignment === a.id);
+  /** @type {(text: string, file: string) => HTMLElement} */
+  const file = (text, name) =>
+    button(text, () => download(`teacher/assignments/${a.id}/${name}`, `${a.kind}-${a.name}-${name}`), empty);
+  const options = [
+    a.exam && 'exam', a.minutes && plural(a.minutes, 'minute'), `${a.counts} submission counts`,
+    a.released ? 'scores shown' : 'scores hidden',
+  ];
+  return [
+    [make('b', {}, a.title), note(sentence(options.filter(Boolean).join(', ')))],
+    stateCell(a),
+    [String(gradesFor(a).filter(g => g.started).length)],
+    submittedCell(a),
+    [button('Fill in a gradebook…', () => fillGradebook(a), empty),
+      file('CSV', 'grades.csv'), file('Submissions', 'submissions.zip')],
+    isTeacher() ? controls(a) : [],
+  ];
+}
+
+export function showAssignments() {
+  showRows(byID('assignments'), graded().map(a => [a.id, assignmentCells(a)]));
+}
+
+/** @param {string} text */
+function report(text) {
+  show(byID('report'), text);
+  byID('report').scrollIntoView({ block: 'nearest' });
+}
+
+/** @param {Scheduled} a */
+function fillGradebook(a) {
+  input('column').value = ''; // another assignment's column must not be overwritten
+  input('scale').value = '';
+  openForm('filling', a.title, async () => {
+    const [exported] = input('roster').files ?? [];
+    const options = new URLSearchParams(['column', 'scale'].map(id => [id, input(id).value]));
+    const filled = await call(`teacher/assignments/${a.id}/gradebook?${options}`, exported);
+    const bytes = Uint8Array.from(atob(filled.file), c => c.charCodeAt(0));
+    save(new Blob([bytes]), exported.name.replace(/(\.\w+)?$/, '-graded$1'));
+    report(filled.report);
+  });
+}
+
+/** @type {(name: string, source: Blob, settings: object) => Promise<void>} */
+async function assign(name, source, settings) {
+  const query = new URLSearchParams({ name, settings: JSON.stringify(settings) });
+  const response = await call(`teacher/assignments?${query}`, source);
+  report(sentence(response?.warning ?? ''));
+  await refresh();
+}
+
+/**
+ * Asks for the settings first. Those of an assignment that is being replaced are filled in.
+ * @type {(name: string, source: Blob) => Promise<void>}
+ */
+async function schedule(name, source) {
+  /** @type {Scheduled} */
+  const { kind, title, name: id } = await call(`teacher/assignments?preview&name=${encodeURIComponent(name)}`, source);
+  const old = course.assignments.find(a => a.kind === kind && a.name === id);
+  editSettings(`${old ? 'Replace' : 'Assign'} “${title}”`, old ?? { kind }, form => assign(name, source, form));
+}
+
+/** @param {(name: string, source: Blob, settings: object) => unknown} action */
+const withChoice = action => guarded(() => {
+  const seed = catalog.value.endsWith('drill:') ? prompt('A number or word that selects the faults:', '1') : '';
+  return seed !== null && action(catalog.value + seed, new Blob(), {});
+});
+
+byID('assign').onclick = withChoice(assign);
+byID('schedule').onclick = withChoice(schedule);
+byID('upload').onclick = () => input('zip').click();
+input('zip').onchange = guarded(() => {
+  const [file] = input('zip').files ?? [];
+  input('zip').value = '';
+  return file && schedule(file.name, file);
+});
+
+export async function loadCatalog() {
+  /** @type {[string, string][]} */
+  const entries = [...await call('teacher/catalog'), ['drill:', 'A troubleshooting drill'],
+    ['admin-drill:', 'An administration drill']];
+  show(catalog, ...entries.map(([value, title]) => make('option', { value }, title)));
+}

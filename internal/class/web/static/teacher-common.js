@@ -1,0 +1,144 @@
+// What the sections of the teacher's page share: the class as last loaded, tables, dialogs and downloads.
+import { byID, call, guarded, make, send, sentence, show } from './common.js';
+
+/**
+ * @import { Progress } from './common.js'
+ * @import { Grade, Scheduled } from './record-common.js'
+ * @typedef {Progress & { id: number, name: string, assignment: number, state: string, since: number, idle: number,
+ *   question: string, running: boolean, warning: string }} Student
+ * @typedef {{ id: number, name: string, email: string, login: string, number: string, removed: boolean }} Member
+ * @typedef {{ id: number, name: string, login: string }} Staff
+ * @typedef {{ url: string, code: string, enrolling: boolean, now: number, counts: string, you: Staff,
+ *   assistants: Staff[], assignments: Scheduled[], roster: Member[], students: Student[], scores: Grade[],
+ *   unsubmitted: Grade[] }} Class
+ * @typedef {(Node | string)[]} Cell
+ */
+
+/** @type {Class} */
+export let course;
+/** @type {Map<string, Grade>} */
+let grades = new Map();
+
+export async function refresh() {
+  course = await call('teacher/class');
+  grades = new Map([...course.scores, ...course.unsubmitted].map(g => [`${g.student} ${g.assignment}`, g]));
+  dispatchEvent(new Event('course'));
+}
+
+/** @type {(student: number, assignment: number) => Grade | undefined} */
+export const gradeOf = (student, assignment) => grades.get(`${student} ${assignment}`);
+
+export const graded = () => course.assignments.filter(a => a.kind !== 'playground');
+
+export const isTeacher = () => course.you.id === 0;
+
+/** @type {(a: { name: string }, b: { name: string }) => number} */
+export const byName = (a, b) => a.name.localeCompare(b.name);
+
+/**
+ * Returns the newest version of an item. A button that looks the same is kept, so its handler has an old one.
+ * @template {{ id: number }} T
+ * @param {T[]} list
+ * @param {T} item
+ */
+export const newest = (list, item) => list.find(other => other.id === item.id) ?? item;
+
+/** @param {string} id */
+export const input = id => byID(id, HTMLInputElement);
+
+/** @param {string} text */
+export const note = (text, className = 'soft') => text && make('div', { className: `small ${className}` }, text);
+
+/** @type {(text: string, action: () => unknown, disabled?: boolean) => HTMLElement} */
+export const button = (text, action, disabled = false) =>
+  make('button', { className: 'quiet', disabled, onclick: guarded(async () => {
+    await action();
+    await refresh();
+  }) }, text);
+
+/** @param {Scheduled} a */
+export const shortTitle = a =>
+  make('span', { title: a.title }, a.kind === 'playground' ? a.kind : `${a.kind} ${a.name}`);
+
+/** @type {(student: number, assignment: number, submission?: number) => HTMLElement} */
+export const historyLink = (student, assignment, submission = 0) => make('a', {
+  href: `api/teacher/students/${student}/history?assignment=${assignment}&submission=${submission}`, target: '_blank',
+}, 'History');
+
+/**
+ * Updates a table's rows in place, so that the focus stays where it is.
+ * @param {HTMLElement} body
+ * @param {[id: number, cells: Cell[]][]} rows
+ */
+export function showRows(body, rows) {
+  const focused = document.activeElement, old = new Map([...body.children].map(row => [row.id, row]));
+  rows.forEach(([id, cells], i) => {
+    const row = old.get(`${body.id}-${id}`) ?? make('tr', { id: `${body.id}-${id}` });
+    if (row.children.length !== cells.length) row.replaceChildren(...cells.map(() => make('td', {})));
+    cells.forEach((cell, j) => show(row.children[j], ...cell));
+    if (body.children[i] !== row) body.insertBefore(row, body.children[i] ?? null);
+  });
+  while (body.children.length > rows.length) body.lastElementChild?.remove();
+  if (focused instanceof HTMLElement && document.activeElement === document.body) focused.focus();
+}
+
+/**
+ * Runs an action of a dialog, which stays open and shows the error if that fails.
+ * @param {HTMLElement} dialog
+ * @param {() => unknown} action
+ */
+export async function attempt(dialog, action) {
+  const alert = dialog.querySelector('[role=alert]') ?? byID('warning');
+  show(alert);
+  dialog.ariaBusy = 'true';
+  try {
+    await action();
+  } catch (error) {
+    show(alert, sentence(error));
+    alert.scrollIntoView({ block: 'nearest' });
+  }
+  dialog.ariaBusy = null;
+}
+
+/**
+ * Opens a dialog with a form.
+ * @param {string} id
+ * @param {string} title
+ * @param {() => unknown} submit Keeps the dialog open if it returns false.
+ */
+export function openForm(id, title, submit) {
+  const dialog = byID(id, HTMLDialogElement);
+  dialog.ariaLabel = title;
+  dialog.querySelector('h2')?.replaceChildren(title);
+  dialog.querySelector('[role=alert]')?.replaceChildren();
+  dialog.onsubmit = event => {
+    event.preventDefault();
+    if (dialog.ariaBusy) return;
+    attempt(dialog, async () => {
+      if (await submit() === false) return;
+      await refresh();
+      dialog.close();
+    });
+  };
+  dialog.showModal();
+}
+
+/** @param {{ timeZone?: string }} [a] */
+export const zoneOf = a => a?.timeZone || Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+/**
+ * Returns the value for a datetime-local input. Swedish dates have its format.
+ * @type {(seconds: number | undefined, timeZone: string) => string}
+ */
+export const localTime = (seconds, timeZone) =>
+  seconds ? new Date(seconds * 1000).toLocaleString('sv', { timeZone }).slice(0, 16).replace(' ', 'T') : '';
+
+/** @type {(contents: Blob, name: string) => void} */
+export function save(contents, name) {
+  const link = make('a', { href: URL.createObjectURL(contents), download: name });
+  link.click();
+  URL.revokeObjectURL(link.href);
+}
+
+/** @type {(path: string, name: string) => Promise<void>} */
+export const download = async (path, name) => save(await (await send(path)).blob(), name);

@@ -1,0 +1,90 @@
+// The table of scores, and the form for one of them: feedback, an override and an extension.
+import { byID, call, guarded, make, sentence, show } from './common.js';
+import { criteria, describeAids, describeArrival, describeGrade, formatScore, formatTime } from './record-common.js';
+import {
+  attempt, button, byName, course, download, graded, gradeOf, historyLink, input, localTime, newest, note, openForm,
+  shortTitle, showRows, zoneOf,
+} from './teacher-common.js';
+
+/**
+ * @import { Feedback, Scheduled } from './record-common.js'
+ * @import { Cell, Student } from './teacher-common.js'
+ */
+
+const dialog = byID('grading', HTMLDialogElement);
+const comment = byID('comment', HTMLTextAreaElement);
+
+/** @type {(s: Student, a: Scheduled) => Cell} */
+function scoreCell(s, a) {
+  const g = gradeOf(s.id, a.id);
+  const open = button(g ? describeGrade(g) : 'Not started',
+    () => editGrade(newest(course.students, s), newest(course.assignments, a)));
+  open.title = `${s.name}, ${a.title}`;
+  const flags = [g?.overridden && 'overridden', g?.extended && 'extended', g?.solutions && 'solution viewed'];
+  return [open, note(flags.filter(Boolean).join(', ')), note(g?.failure ? 'not collected' : '', 'bad')];
+}
+
+export function showScores() {
+  show(byID('columns'), make('tr', {}, ...['Name', ...graded().map(shortTitle)].map(title => make('th', {}, title))));
+  const students = course.students.toSorted(byName);
+  showRows(byID('scores'), students.map(s => [s.id, [[s.name], ...graded().map(a => scoreCell(s, a))]]));
+}
+
+/** @type {(a: Scheduled, f: Feedback) => void} */
+function showFeedback(a, f) {
+  const facts = [
+    a.title,
+    f.record.startedAt && `Started ${formatTime(f.record.startedAt, a.timeZone)}`,
+    f.deadline && `Due ${formatTime(f.deadline, a.timeZone)}`,
+    describeAids(f),
+    ...f.notes ?? [],
+    f.record.gradedBy && `Graded by ${f.record.gradedBy}`,
+  ];
+  const submissions = (f.submissions ?? []).map(one => make('li', {},
+    `${describeArrival(one, a.timeZone)}: ${formatScore(one)}${one.id === f.counted ? ' (counts)' : ''} `,
+    historyLink(f.student, a.id, one.id)));
+  show(byID('feedback'),
+    make('p', { className: 'soft' }, facts.filter(Boolean).map(sentence).join(' ')),
+    f.failure && make('p', { className: 'bad' }, `Not collected: ${f.failure}`),
+    criteria(f),
+    make('ol', {}, ...submissions));
+}
+
+const readOverride = () => ({
+  points: Number(input('points').value),
+  maximum: input('points').value ? Number(input('maximum').value) : 0,
+  comment: comment.value,
+});
+
+/** @param {Scheduled} a */
+const readExtension = a =>
+  ({ until: input('until').value, timeZone: zoneOf(a), minutes: Number(input('extra').value) });
+
+/** @type {(s: Student, a: Scheduled) => Promise<void>} */
+async function editGrade(s, a) {
+  const path = `teacher/assignments/${a.id}/students/${s.id}`;
+  /** @type {Feedback} */
+  const f = await call(`${path}/grade`);
+  showFeedback(a, f);
+  const usual = course.scores.find(g => g.assignment === a.id && g.maximum)?.maximum;
+  input('points').value = f.overridden ? String(f.points) : '';
+  input('maximum').value = String(f.maximum || usual || '');
+  comment.value = f.record.comment;
+  input('until').value = localTime(f.record.extendedTo, zoneOf(a));
+  input('extra').value = String(a.minutes && f.record.extraMinutes || '');
+  show(byID('until-zone'), zoneOf(a));
+  byID('extra-time').hidden = !a.minutes;
+  byID('retry').hidden = !f.failure && !f.submissions?.some(one => !one.maximum);
+  byID('retry').onclick = () => attempt(dialog, () => call(`${path}/retry`, {}).then(() => dialog.close()));
+
+  // Only a part that was edited is sent, so that it keeps its author and a colleague's change.
+  const extension = JSON.stringify(readExtension(a));
+  const override = JSON.stringify(readOverride());
+  openForm('grading', `${s.name}: ${describeGrade(f)}`, async () => {
+    if (input('points').value && !readOverride().maximum) throw new Error('the score needs a maximum');
+    if (JSON.stringify(readExtension(a)) !== extension) await call(`${path}/extension`, readExtension(a));
+    if (JSON.stringify(readOverride()) !== override) await call(`${path}/override`, readOverride());
+  });
+}
+
+byID('export').onclick = guarded(() => download('teacher/grades.csv', 'grades.csv'));

@@ -1,0 +1,46 @@
+// The form for an assignment's dates and options.
+import { byID, make, show } from './common.js';
+import { course, input, localTime, openForm, zoneOf } from './teacher-common.js';
+
+/** @import { Scheduled } from './record-common.js' */
+
+const counts = byID('counts', HTMLSelectElement);
+const zones = byID('zone', HTMLSelectElement);
+
+input('exam').onchange = () => {
+  const exam = input('exam').checked;
+  input('released').checked = !exam;
+  counts.value = exam ? 'latest' : course.counts;
+  byID('limit').hidden = !exam;
+};
+
+/**
+ * @param {string} title
+ * @param {Partial<Scheduled>} a Only the kind may be known before it is assigned.
+ * @param {(settings: object) => unknown} submit
+ */
+export function editSettings(title, a, submit) {
+  const zone = zoneOf(a);
+  const names = new Set(['UTC', ...Intl.supportedValuesOf('timeZone'), zone]);
+  show(zones, ...[...names].map(name => make('option', {}, name)));
+  zones.value = zone;
+  input('opens').value = localTime(a.opensAt, zone);
+  input('due').value = localTime(a.dueAt, zone);
+  counts.value = a.counts ?? course.counts;
+  input('released').checked = a.released ?? true;
+  input('exam').checked = a.exam ?? false;
+  input('minutes').value = String(a.minutes || '');
+  byID('exam-options').hidden = a.kind !== 'lab';
+  byID('limit').hidden = !a.exam;
+  openForm('scheduling', title, () => {
+    const due = input('due').value;
+    const exam = input('exam').checked;
+    const wasDue = a.dueAt && a.dueAt <= course.now;
+    const closes = due && due <= localTime(course.now, zones.value) && !wasDue;
+    if (closes && !confirm('This due date has passed. Close the assignment and collect the work now?')) return false;
+    return submit({
+      opens: input('opens').value, due, timeZone: zones.value, counts: counts.value,
+      released: input('released').checked, exam, minutes: exam ? Number(input('minutes').value) : 0,
+    });
+  });
+}
