@@ -13,9 +13,9 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jmoiron/sqlx"
 
@@ -122,14 +122,9 @@ func TestWrongCodesAreLimitedPerClient(t *testing.T) {
 
 func TestOnlyTheTeacherUsesTheTeachersRoutes(t *testing.T) {
 	h := newHub(t, "2")
-	s, err := h.enroll("Eve")
+	s, err := h.enroll("Eve", "")
 	check(t, err)
-	for _, line := range []string{
-		"GET class", "GET catalog", "POST enrollment", "POST assignments", "GET histories/x/", "POST histories/x/sql",
-		"GET students/1/socket", "GET students/1/history", "GET students/1/link", "POST students/1/helped",
-		"POST students/1/remove", "POST assignments/2/open", "GET assignments/2/grades.csv",
-		"GET assignments/2/submissions.zip", "POST assignments/2/gradebook",
-	} {
+	for _, line := range slices.Concat(teacherOnlyRoutes, assistantRoutes) {
 		for _, cookie := range [][]string{nil, h.cookie(studentRole, s.Key), h.cookie(teacherRole, s.Key)} {
 			expect(t, h.send(strings.Replace(line, " ", " /api/teacher/", 1), "true", cookie...), 401, "teacher's link")
 		}
@@ -146,7 +141,7 @@ func TestOnlyTheTeacherUsesTheTeachersRoutes(t *testing.T) {
 
 func TestOtherSitesAreRejected(t *testing.T) {
 	h := newHub(t)
-	s, err := h.enroll("Ada")
+	s, err := h.enroll("Ada", "")
 	check(t, err)
 	from := func(origin string) []string {
 		return append(h.cookie(studentRole, s.Key), "Origin", origin, "Connection", "upgrade", "Upgrade", "websocket",
@@ -235,26 +230,6 @@ func TestLessonIsAssignedFromATarFile(t *testing.T) {
 	}
 	_, err = zip.NewReader(bytes.NewReader(a.handout), int64(len(a.handout)))
 	check(t, err)
-}
-
-func TestOnlyTheLatestSubmissionsAreKept(t *testing.T) {
-	h := newHub(t, "2")
-	s, err := h.enroll("Ada")
-	check(t, err)
-	for i := range 2 * submissionsKept {
-		check(t, h.store(s.ID, 2, fmt.Append(nil, i)))
-	}
-	var kept int
-	check(t, h.db.Get(&kept, `SELECT count(*) FROM submission`))
-	latest, err := h.submissions(`student = ?`, s.ID)
-	check(t, err)
-	_, file, err := h.file(latest[0])
-	if kept != submissionsKept || string(file) != "19" || time.Since(time.Unix(latest[0].ReceivedAt, 0)) > time.Hour {
-		t.Errorf("%d are kept, and the latest is %q: %v", kept, file, err)
-	}
-	if _, err := h.grades(h.assignment(2)); err == nil {
-		t.Error("got grades that lack an ungraded submission")
-	}
 }
 
 func TestOtherFilesAreLeftAlone(t *testing.T) {

@@ -1,0 +1,59 @@
+package class
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestRosterImport(t *testing.T) {
+	c := newCourse(t)
+	const file = "Name,Email\nAda Lovelace,ada@example.org\nBo Li,b1@example.org\nBo Li,b2@example.org\n"
+	before := c.must("GET links.csv", "")
+	c.must("POST roster?preview", file)
+	for text, reason := range map[string]string{
+		file + "Ada King,ada@example.com\n": "the student Ada could be",
+		file + "Cy,b1@example.org\n":        "rows 3 and 5 both have",
+		file + "C\x1by,c@example.org\n":     "control character",
+		"Name,Login\nAda,grace\n":           "could be the student Ada or Grace",
+		"Name\nA\nB\nC\nD\nE\n":             "--max-students is 6",
+	} {
+		c.rejects("POST roster", text, reason)
+	}
+	if after := c.must("GET links.csv", ""); after != before {
+		t.Fatalf("the roster changed:\n%s", after)
+	}
+	c.must("POST roster", file)
+	c.exports("grades.csv", "Ada", map[string]string{"email": "ada@example.org", "points": "20"})
+	c.exports("grades.csv", "Bo Li (b2@example.org)", map[string]string{"status": "not started", "points": ""})
+	expect(t, c.joinAs("b1@example.org", c.code), 400, "already joined")
+
+	c.must("POST students/3/remove", "")
+	before = c.must("GET links.csv", "")
+	c.must("POST roster", file)
+	c.must("POST roster", before)
+	if after := c.must("GET links.csv", ""); after != before {
+		t.Errorf("importing again changed the roster:\n%s", after)
+	}
+}
+
+func TestRenamingAndRemovingKeepTheScore(t *testing.T) {
+	c := newCourse(t)
+	c.rejects("POST students/1/edit", `{"name": "grace"}`, "another student is named")
+	c.must("POST students/1/edit", `{"name": "Ada King"}`)
+	c.db.MustExec(`UPDATE submission SET result = NULL`)
+	check(t, c.gradePending())
+
+	c.rejects("POST students/1/delete", "", "remove the student first")
+	c.must("POST students/1/remove", "")
+	expect(t, c.as(c.ada, "GET /api/me", ""), 401, "")
+	if export := c.must("GET grades.csv", ""); strings.Contains(export, "Ada") {
+		t.Errorf("a removed student is exported:\n%s", export)
+	}
+	c.must("POST students/1/restore", "")
+	expect(t, c.as(c.ada, "GET /api/me", ""), 200, "Ada King")
+	c.exports("grades.csv", "Ada King", map[string]string{"points": "20"})
+
+	c.must("POST students/1/remove", "")
+	c.must("POST students/1/delete", "")
+	expect(t, c.asStaff(c.key, "POST students/1/restore", ""), 404, "")
+}
