@@ -64,11 +64,13 @@ func (h *hub) routes() http.Handler {
 	mux.Handle("POST /api/join", http.MaxBytesHandler(handler(h.join), maxFormBytes))
 	mux.Handle("POST /api/login", http.MaxBytesHandler(handler(h.login), maxFormBytes))
 	h.addStudentRoutes(mux)
+	h.workbenchRoutes(mux)
 	h.addTeacherRoutes(mux)
 	origins := http.NewCrossOriginProtection()
 	_ = origins.AddTrustedOrigin(h.origin()) // the command line has checked the URL
 	outer := http.NewServeMux()
 	outer.Handle("/", origins.Handler(mux))
+	outer.Handle("/app/", h.applicationHandler())
 	outer.Handle("/ripple/{token}/{name...}", http.MaxBytesHandler(handler(h.serveRipple), maxStudentBytes))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		header := w.Header()

@@ -73,7 +73,7 @@ func submitted(err error) play.Reply {
 	if err != nil {
 		return play.Reply{Text: fmt.Sprintf("Your work could not be submitted: %v\n", err), Failed: true}
 	}
-	return play.Reply{Text: browser.Markdown("Your work is on its way to your teacher, so you need not send a file. " +
+	return play.Reply{Text: browser.Markdown("Your work is on its way to your teacher. " +
 		"The top of this page says **Submitted** once it has arrived.")}
 }
 

@@ -4,6 +4,7 @@ import { Editor } from './editor.js';
 import { setUpLayout } from './layout.js';
 import { AssignmentMenu } from './menu.js';
 import { Pane } from './pane.js';
+import { showRecord } from './record.js';
 import { Side } from './side.js';
 import { Terminals } from './terminals.js';
 import { setUpTransfer } from './transfer.js';
@@ -147,6 +148,7 @@ class Room {
   #show(view) {
     const before = this.#view, { status } = view;
     this.#view = view;
+    showRecord(view);
     this.#showAssignments(view, before);
     if (view.warning !== before?.warning) show(byID('warning'), sentence(view.warning));
     show(byID('watched'), view.watched ? 'Your teacher is watching your terminal' : '');
