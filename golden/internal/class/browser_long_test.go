@@ -76,6 +76,7 @@ func TestClassInChromium(t *testing.T) {
 	teacher.press(kb.Escape)
 	grace.await(`document.querySelector('#watched').checkVisibility()`, "false")
 
+	teacher.click("nav", "Assignments")
 	teacher.choose("catalog", "rollout")
 	teacher.click("#overview", "Assign")
 	for _, b := range []*tab{ada, grace} {
@@ -101,11 +102,15 @@ func TestClassInChromium(t *testing.T) {
 	}
 	ada.click("header", "Ada Lovelace")
 	ada.shoot("settings")
+	teacher.click("nav", "Scores")
 	teacher.see("#scores-1", "Ada Lovelace\t1 of 1\t20 of 20")
 	teacher.see("#scores-2", hostile+"\t1 of 1\t20 of 20")
 	downloadGradebook(teacher, hostile)
 
-	teacher.do(chromedp.Navigate(teacher.eval(`document.querySelector('#scores-1 td:last-child a').href`)))
+	teacher.click("nav", "Scores")
+	teacher.click("#scores-1", "20 of 20")
+	teacher.see("#feedback", "History")
+	teacher.do(chromedp.Navigate(teacher.eval(`document.querySelector('#feedback a').href`)))
 	teacher.see("#title", "kubectl set image")
 	teacher.shoot("history")
 }
@@ -130,6 +135,7 @@ func downloadGradebook(teacher *tab, secondName string) {
 	roster := "Full name,Email address,Grade\nAda Lovelace,ada@example.org,\n" + secondName + ",grace@example.org,\n"
 	check(t, os.WriteFile(filepath.Join(dir, "roster.csv"), []byte(roster), 0o600))
 	allowDownloads(teacher, dir)
+	teacher.click("nav", "Assignments")
 	teacher.click("#assignments-3", "Fill in a gradebook…")
 	teacher.do(chromedp.SetUploadFiles("#roster", []string{filepath.Join(dir, "roster.csv")}))
 	teacher.eval(`document.querySelector('#scale').value = 50`)

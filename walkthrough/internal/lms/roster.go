@@ -152,10 +152,11 @@ func (g *Gradebook) checkRosterRow(s *student) error {
 		seen[fold(heading)] = value
 	}
 	hasAccount := func(other *student) bool { return other.person.Account() != "" }
+	mayBeANote := fold(strings.Join(r.cells, "")) == fold(r.value(0))
 	switch {
 	case rounded.MatchString(s.person.Number):
 		return fmt.Errorf("has the ID %s, which a spreadsheet has rounded; export the file again", s.person.Number)
-	case !hasAccount(s) && slices.ContainsFunc(g.students, hasAccount):
+	case mayBeANote && !hasAccount(s) && slices.ContainsFunc(g.students, hasAccount):
 		return fmt.Errorf("(%q) has no email address, login or ID, unlike the others; add one, or delete the row",
 			s.person.Name)
 	}
