@@ -41,21 +41,35 @@ func TestWhatFilesProve(t *testing.T) {
 		{"one namespace", tree{"f.json": listOf("", podA, bare("Node", "", "n"))}, "Node/*,Pod/a"},
 		{"all namespaces", tree{"f.json": listOf("", podA, bare("Secret", "b", "s"))}, "Pod/*,Secret/*"},
 		{"an array", tree{"f.yaml": "- " + podA + "\n- " + podB}, "Pod/a,Pod/b"},
-		{"manifests", tree{"f.json": bare("Pod", "", "p") + bare("Namespace", "", "a")}, "Pod/default"},
+		{"manifests", tree{"f.json": bare("Pod", "", "p") + bare("Namespace", "", "a")}, ""},
+		{"one object", tree{"f.json": podA}, ""},
+		{"objects beside lists", tree{
+			"f.json": podA + bare("Secret", "a", "s") + bare("Secret", "b", "s"),
+			"g.json": listOf("", podA, podB) + listOf("", bare("Secret", "a", "s")),
+		}, "Pod/*,Secret/a"},
+		{"a backup", tree{
+			"resources/pods/namespaces/a/p.json":                     podA,
+			"resources/pods/v1-preferredversion/namespaces/b/p.json": podB,
+			"resources/persistentvolumes/cluster/v.json":             bare("PersistentVolume", "", "v"),
+		}, "Pod/a,Pod/b"},
 		{"empty lists", tree{
 			"f.json":               podA + listOf("Secret") + listOf("") + listOf("Node"),
 			"dump/b/services.json": listOf("Service"),
 			"cluster-resources/network-policy/c.json":  "[]",
 			"namespaces/d/core/configmaps.yaml":        "apiVersion: v1\nitems: []\nkind: ConfigMapList\n",
 			"cluster-scoped-resources/core/pvs/v.json": bare("PersistentVolume", "", "v"),
-		}, "ConfigMap/d,NetworkPolicy.networking.k8s.io/c,Node/*,PersistentVolume/*,Pod/a,Service/b"},
+		}, "ConfigMap/d,NetworkPolicy.networking.k8s.io/c,Node/*,PersistentVolume/*,Service/b"},
 		{"a skipped object", tree{"f.json": listOf("", podA, podB, malformed, bare("Secret", "c", "s"))},
 			"Pod/a,Pod/c,Secret/*"},
 		{"a truncated list", tree{"f.json": strings.TrimSuffix(listOf("", podA, podB), "]}\n")}, ""},
 		{"a first page", tree{"f.json": `{"metadata":{"continue":"x"},` + listOf("Pod", podA)[1:]}, ""},
 		{"a warning", tree{"f.json": "Warning: old\n" + listOf("Pod", podA)}, "Pod/a"},
-		{"a lost file", tree{"a.json": podA, "b.json": `{"kind`, "c.json": listOf("", bare("Secret", "a", "s"))},
-			"Secret/a"},
+		{"a lost file", tree{
+			"resources/pods/namespaces/a/p.json":         podA,
+			"cluster-scoped-resources/core/nodes/n.json": bare("Node", "", "n"),
+			"b.json": `{"kind`,
+			"c.json": listOf("", bare("Secret", "a", "s")),
+		}, "Secret/a"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			imported, _ := runImport(t, Options{Files: []string{c.files.dir(t)}})

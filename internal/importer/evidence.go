@@ -29,8 +29,6 @@ func (e *evidence) object(o dump.Object) {
 	case o.Kind == "":
 	case o.InList:
 		e.items[s] = true
-	case hasAllOfItsKind(e.path):
-		e.lists[s] = true
 	default:
 		e.singles[s] = true
 	}
@@ -77,6 +75,9 @@ func (e *evidence) damage(problem error) {
 // finish enters the file's evidence in the ledger. Files are read one at a time, so it takes no lock.
 func (e *evidence) finish() {
 	maps.Copy(e.ledger.single, e.singles)
+	if hasAllOfItsKind(e.path) {
+		maps.Copy(e.ledger.filed, e.singles)
+	}
 	for s := range e.lists {
 		e.ledger.listed[s] = wasRead
 	}

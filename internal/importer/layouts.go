@@ -26,6 +26,8 @@ var (
 			`(?:events|replication-controllers|services|daemonsets|deployments|replicasets|pods)\.(?:json|yaml)$`),
 	}
 
+	veleroNamespaced = regexp.MustCompile(`(?:^|/)resources/[^/]+/(?:[^/]+/)?namespaces/[^/]+/[^/]+\.json$`)
+
 	// Velero marks the directory of the preferred version with a suffix.
 	veleroOtherVersion = regexp.MustCompile(
 		`(?:^|/)resources/[^/]+/v\d+(?:(?:alpha|beta)\d+)?/(?:cluster|namespaces/[^/]+)/[^/]+\.json$`)
@@ -60,9 +62,10 @@ func namespaceAt(path string) string {
 	return ""
 }
 
-// hasAllOfItsKind recognizes the directory in which a must-gather has one file for each cluster-scoped object.
+// hasAllOfItsKind recognizes the directories that have one file for each object of a kind. Of cluster-scoped objects,
+// a Velero backup has only those that belong to the application.
 func hasAllOfItsKind(path string) bool {
-	return strings.Contains("/"+path, "/cluster-scoped-resources/")
+	return strings.Contains("/"+path, "/cluster-scoped-resources/") || veleroNamespaced.MatchString(path)
 }
 
 // logAt reports whether a file is a container's log, and whose.

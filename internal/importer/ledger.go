@@ -40,6 +40,7 @@ type ledger struct {
 	mu       sync.Mutex
 	listed   map[scope]finding // the results of lists
 	single   map[scope]bool    // has objects that were not in a list
+	filed    map[scope]bool    // has a directory with a file for each of its objects
 	skipped  map[scope]string  // has lost objects, and why
 	damaged  bool              // a file was lost, which may have held a single object of any kind
 	snapshot bool              // the input has all keys of a store
@@ -48,7 +49,9 @@ type ledger struct {
 }
 
 func newLedger() *ledger {
-	return &ledger{listed: map[scope]finding{}, single: map[scope]bool{}, skipped: map[scope]string{}}
+	return &ledger{
+		listed: map[scope]finding{}, single: map[scope]bool{}, filed: map[scope]bool{}, skipped: map[scope]string{},
+	}
 }
 
 // set records the result of a list. That of all namespaces replaces the earlier results for the kind.
@@ -158,13 +161,16 @@ func (l *ledger) findings(registry *kinds.Registry) map[schema.GroupKind]finding
 			locate(scope{kind: kindOf(r)})
 		}
 	}
-	for s := range l.single {
-		rows, namespace := locate(s)
-		rows[namespace] = l.ofSingleObjects(namespace)
-	}
 	for s, f := range l.listed {
 		rows, namespace := locate(s)
 		rows[namespace] = f
+	}
+	for s := range l.single {
+		rows, namespace := locate(s)
+		isRead := rows[namespace].state == coverage.Read || rows[coverage.All].state == coverage.Read
+		if !isRead || l.snapshot {
+			rows[namespace] = l.ofSingleObjects(s)
+		}
 	}
 	for kind, rows := range byKind {
 		if r := registry.ForKind(kind); l.snapshot && r != nil {
@@ -195,16 +201,16 @@ func normalized(registry *kinds.Registry, s scope) scope {
 	return s
 }
 
-// ofSingleObjects judges a scope that is in no list. Backups and manifests usually have all of a namespace's objects
-// of a kind, but only those cluster-scoped objects that belong to the application.
-func (l *ledger) ofSingleObjects(namespace string) finding {
+// ofSingleObjects judges a scope that is in no list. A manifest, or the output of kubectl get KIND NAME, says nothing
+// about the other objects of its kind.
+func (l *ledger) ofSingleObjects(s scope) finding {
 	switch {
-	case namespace == coverage.All:
+	case !l.filed[s]:
 		return finding{coverage.Incomplete, "the files have single objects, but no list"}
 	case l.damaged:
 		return finding{coverage.Incomplete, "a damaged file may have held more objects"}
 	}
-	return finding{coverage.Read, "assumed, because it has objects"}
+	return finding{coverage.Read, "assumed, because it has a directory of objects"}
 }
 
 // ofSnapshot judges a resource in a complete store.
