@@ -85,7 +85,7 @@ func isNodeHeartbeat(e encoded, old []byte) bool {
 }
 
 func (w *writer) causeOf(m metav1.Object) sqlstore.Cause {
-	value, _ := w.causes.Get(ownerOf(m.GetOwnerReferences()))
+	value, _ := w.causes.Get(uidOf(ownerOf(m.GetOwnerReferences())))
 	cause, known := value.(sqlstore.Cause)
 	cause.Inferred = known
 	return cause

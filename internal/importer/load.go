@@ -31,6 +31,9 @@ func (w *writer) load(ctx context.Context, objects *spool) (int, error) {
 	for _, entry := range objects.entries {
 		w.exported[entry.gvk.GroupKind()] = entry.gvk.Version
 	}
+	if w.options.Source == nil {
+		w.uidRepair = w.replaceUIDs(objects.entries)
+	}
 	var count atomic.Int64
 	var large sync.Mutex
 	write := func(entries []*spooled, workers int) {
@@ -84,15 +87,11 @@ func splitPrerequisites(entries []*spooled) (prerequisites, others []*spooled) {
 
 // withoutDuplicates keeps the last occurrence of each object, preferably one that was not converted.
 func (w *writer) withoutDuplicates(entries []*spooled) (unique []*spooled) {
-	type identity struct {
-		kind            schema.GroupKind
-		namespace, name string
-	}
-	seen := map[identity]bool{}
+	seen := map[objectName]bool{}
 	converted := func(entry *spooled) int { return min(1, len(entry.formerVersion)) }
 	slices.SortStableFunc(entries, func(a, b *spooled) int { return converted(b) - converted(a) })
 	for _, entry := range slices.Backward(entries) {
-		id := identity{entry.gvk.GroupKind(), entry.namespace, entry.name}
+		id := nameOf(&entry.object)
 		if r := w.registry.ForKind(id.kind); r != nil {
 			id.kind = r.Hub.GVK.GroupKind() // Events have two API groups
 			id.namespace = namespaceIn(r, id.namespace)
@@ -112,12 +111,12 @@ func (w *writer) withoutDuplicates(entries []*spooled) (unique []*spooled) {
 func ownersFirst(entries []*spooled) [][]*spooled {
 	owners := map[types.UID]types.UID{}
 	for _, entry := range entries {
-		owners[entry.uid] = entry.owner
+		owners[entry.uid] = uidOf(entry.owner)
 	}
 	all := make([][]*spooled, maxOwnerDepth+1)
 	for _, entry := range entries {
 		stage := 0
-		for uid := entry.owner; uid != "" && stage < maxOwnerDepth; uid = owners[uid] {
+		for uid := uidOf(entry.owner); uid != "" && stage < maxOwnerDepth; uid = owners[uid] {
 			stage++
 		}
 		all[stage] = append(all[stage], entry)

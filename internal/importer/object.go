@@ -28,7 +28,8 @@ const skippedObject = "an object was skipped"
 type object struct {
 	gvk             schema.GroupVersionKind
 	namespace, name string
-	uid, owner      types.UID
+	uid             types.UID
+	owner           *metav1.OwnerReference
 	formerVersion   string // the apiVersion from which it was converted, if any
 	listed          bool   // it comes from a list, so it may be much older than the event that reports it
 	json            []byte
@@ -96,15 +97,22 @@ func metadataOf(text []byte) (*metav1.ObjectMeta, error) {
 	return &partial.ObjectMeta, kjson.UnmarshalCaseSensitivePreserveInts(text, &partial)
 }
 
-// ownerOf returns the UID of the controller, or else of the first owner.
-func ownerOf(owners []metav1.OwnerReference) types.UID {
+// ownerOf returns the controller, or else the first owner, or nil.
+func ownerOf(owners []metav1.OwnerReference) *metav1.OwnerReference {
 	for _, owner := range owners {
 		if owner.Controller != nil && *owner.Controller {
-			return owner.UID
+			return &owner
 		}
 	}
 	if len(owners) > 0 {
-		return owners[0].UID
+		return &owners[0]
 	}
-	return ""
+	return nil
+}
+
+func uidOf(owner *metav1.OwnerReference) types.UID {
+	if owner == nil {
+		return ""
+	}
+	return owner.UID
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -29,6 +30,7 @@ type writer struct {
 	loading  bool                        // every key is new, so there is nothing to compare an object with
 	exported map[schema.GroupKind]string // the version in which the input has each kind
 
+	uidRepair    *uidRepair // nil for a live source
 	placeholders sync.Mutex // held from looking for a namespace until its placeholder exists
 }
 
@@ -51,6 +53,9 @@ func (w *writer) put(ctx context.Context, o *object) (bool, error) {
 	}
 	var e encoded
 	obj, err := w.decodeOrRepair(r, o)
+	if err == nil && w.uidRepair != nil {
+		w.uidRepair.apply(o, obj.(metav1.Object))
+	}
 	if err == nil {
 		e, err = w.encode(r, obj)
 	}
