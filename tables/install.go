@@ -46,6 +46,15 @@ func Install(ctx context.Context, db DB) error {
 	return run(ctx, db, missing+script(all(), have))
 }
 
+// Outdated reports whether a database has built-in views, but not exactly those that Install would give it.
+func Outdated(ctx context.Context, db sqlx.QueryerContext) (bool, error) {
+	have, err := installed(ctx, db)
+	if err != nil || !have.objects["pods_row"].builtin() {
+		return false, err
+	}
+	return script(all(), have) != "", nil
+}
+
 // addMissing returns a script that adds the views whose names are free, and records them in have.
 //
 // CREATE VIEW parses a view twice and scans the schema, which takes three times as long as inserting all texts and

@@ -9,7 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jmoiron/sqlx"
 	"golang.org/x/term"
+
+	"kuberow/tables"
 )
 
 func tempFile(t *testing.T, content string) string {
@@ -96,12 +99,25 @@ func TestInterruptRollsBack(t *testing.T) {
 }
 
 func TestOldViewsAreReported(t *testing.T) {
-	for columns, want := range map[string]bool{"'0' AS restarts": true, "0 AS restarts, 0 AS age_seconds": false} {
-		s, out := openCSV(t, tempFile(t, ""), "CREATE VIEW pods_row AS SELECT "+columns)
+	const replace = "DROP VIEW labels; CREATE VIEW labels AS\n"
+	for change, want := range map[string]int{
+		"CREATE VIEW mine AS SELECT 1":                                     0,
+		replace + "SELECT 'a view of the user'":                            0,
+		replace + "-- managed by kuberow: edits are overwritten\nSELECT 1": 1,
+		"DROP VIEW known_scopes":                                           1,
+	} {
+		path := tempFile(t, "")
+		db := sqlx.MustOpen("sqlite", path)
+		err := tables.Install(t.Context(), db)
+		db.MustExec(change)
+		if err := errors.Join(err, db.Close()); err != nil {
+			t.Fatal(err)
+		}
+		s, out := openCSV(t, path)
 		s.Stderr = out
-		err := s.Run(t.Context(), "SELECT 1 FROM pods_row WHERE restarts > 5")
-		if err != nil || strings.Contains(out.String(), "older release") != want {
-			t.Errorf("%s: got %q, %v", columns, out, err)
+		err = errors.Join(s.Run(t.Context(), "SELECT 1"), s.Run(t.Context(), "SELECT 2"))
+		if err != nil || strings.Count(out.String(), "older release") != want {
+			t.Errorf("%s: got %q, %v", change, out, err)
 		}
 	}
 }

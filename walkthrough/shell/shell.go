@@ -7,12 +7,15 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/jmoiron/sqlx"
+	"github.com/jmoiron/sqlx/reflectx"
+
 	"kuberow/internal/base/dbfile"
+	"kuberow/tables"
 	"kuberow/walkthrough/internal/sqlhelp"
 	"kuberow/walkthrough/internal/sqlquery"
 )
@@ -34,6 +37,8 @@ type database struct {
 	pool    *sql.DB
 	conn    *sql.Conn
 	release func()
+
+	viewsChecked bool
 }
 
 // Open opens the file. Statements wait up to 30 s for the server's own writes.
@@ -88,7 +93,7 @@ func (s *Shell) script(ctx context.Context, script string) error {
 	var lastProposal, changes int64
 	row := s.file.conn.QueryRowContext(ctx, `SELECT coalesce(max(id), 0), total_changes() FROM proposal`)
 	isCluster := row.Scan(&lastProposal, &changes) == nil
-	s.warnOfOldViews(ctx, script)
+	s.warnOfOldViews(ctx)
 	for _, statement := range sqlquery.Split(script) {
 		r, err := s.query(ctx, statement)
 		if err != nil {
@@ -104,19 +109,18 @@ func (s *Shell) script(ctx context.Context, script string) error {
 	return s.reportProposals(ctx, lastProposal, changes)
 }
 
-// numericColumn matches the columns that were text, or missing, before the views had age_seconds.
-var numericColumn = regexp.MustCompile(`(?i)(restarts|minpods|min_available|max_unavailable|` +
-	`nominalconcurrencyshares|queues|handsize|queuelengthlimit|_seconds|_count|_display)\b`)
-
-// warnOfOldViews is needed because views are stored in the file, and only a server updates them.
-func (s *Shell) warnOfOldViews(ctx context.Context, script string) {
-	const query = `SELECT name FROM sqlite_schema WHERE name = 'pods_row' AND NOT instr(sql, 'age_seconds')`
-	if !numericColumn.MatchString(script) {
+// warnOfOldViews is needed because views are stored in the file, and only a server updates them. It warns once.
+func (s *Shell) warnOfOldViews(ctx context.Context) {
+	if s.file.viewsChecked {
 		return
 	}
-	if old, _ := s.column(ctx, query); len(old) > 0 { // an unreadable file fails the script too
-		fmt.Fprintln(s.Stderr, "Warning: this file has the views of an older release, in which counts such as "+
-			"restarts compare as text. Run kuberow serve to update them.")
+	conn := &sqlx.Conn{Conn: s.file.conn, Mapper: reflectx.NewMapperFunc("db", strings.ToLower)}
+	outdated, err := tables.Outdated(ctx, conn)
+	s.file.viewsChecked = err == nil // an unreadable file fails the script too
+	if outdated {
+		fmt.Fprintln(s.Stderr, "Warning: this file's views are not this kuberow's. Those of an older release can give "+
+			"wrong answers, such as taking what an import lacks for absent. To update them, start kuberow serve on "+
+			"its data directory.")
 	}
 }
 
