@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
@@ -86,7 +85,8 @@ func (o *diagnoseOptions) run(c *cobra.Command, db *sqlx.DB, args []string) erro
 	options.Logs = !needsCopy // logs have no history
 	report, err := diagnose.Run(ctx, db, options)
 	if errors.Is(err, diagnose.ErrNotFound) {
-		return fmt.Errorf("%s not found; check its name and namespace (-n)", objectOf(args))
+		return errors.Join(warnOfAbsence(c, current, objectOf(args), cmp.Or(o.namespace, "default")),
+			fmt.Errorf("%s not found; check its name and namespace (-n)", objectOf(args)))
 	}
 	if err != nil {
 		return err
@@ -121,8 +121,8 @@ func (o *diagnoseOptions) scope(ctx context.Context, db *sqlx.DB, args []string)
 // beforeCauses returns the time just before each write that a finding names.
 func beforeCauses(report *diagnose.Report) (periods []coverage.Period) {
 	for _, f := range report.Findings {
-		if f.Since != nil { // what changed during a gap is written when it ends
-			periods = append(periods, coverage.Period{From: f.Since.Time.Add(-time.Minute), To: f.Since.Time})
+		if f.Since != nil {
+			periods = append(periods, beforeWrite(f.Since.Time))
 		}
 	}
 	return periods

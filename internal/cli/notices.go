@@ -12,6 +12,7 @@ import (
 	"kuberow/internal/base/screen"
 	"kuberow/internal/coverage"
 	"kuberow/internal/datadir"
+	"kuberow/walkthrough/ripple"
 )
 
 // The commands that read an imported cluster warn when what it lacks may affect their answer.
@@ -30,6 +31,40 @@ func warnOfGaps(c *cobra.Command, db *sqlx.DB, periods ...coverage.Period) error
 	if err == nil {
 		printNotices(c, known.GapNotices(periods...))
 	}
+	return err
+}
+
+// beforeWrite returns the period in which a gap makes a write's time, author and cause doubtful. What changed during
+// a gap is written when it ends.
+func beforeWrite(at time.Time) coverage.Period {
+	return coverage.Period{From: at.Add(-time.Minute), To: at}
+}
+
+// warnOfGapsInChain names the gaps that may have hidden a cause of KIND/NAME, or may hide its deletion or return.
+func warnOfGapsInChain(c *cobra.Command, db *sqlx.DB, chain []ripple.Row, object, namespace string) error {
+	if !datadir.IsImport(c.Context(), db) {
+		return nil
+	}
+	kind, _, _ := strings.Cut(object, "/")
+	r, err := datadir.Kind(c.Context(), db, kind)
+	if err != nil {
+		return err
+	}
+	now := time.Now()
+	periods := []coverage.Period{{From: now, To: now, Resource: coverage.Name(r.Group, r.Name), Namespace: namespace}}
+	for _, write := range chain {
+		if write.Verb != "import" { // which does not claim to know when the object was created
+			periods = append(periods, beforeWrite(time.Unix(0, write.At)))
+		}
+	}
+	return warnOfGaps(c, db, periods...)
+}
+
+// warnOfAbsence says why KIND/NAME may have existed, although an import does not have it.
+func warnOfAbsence(c *cobra.Command, db *sqlx.DB, object, namespace string) error {
+	kind, _, _ := strings.Cut(object, "/")
+	notices, err := historyNotices(c.Context(), db, kind, namespace, time.Time{})
+	printNotices(c, notices)
 	return err
 }
 

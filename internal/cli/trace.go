@@ -30,7 +30,8 @@ func traceCommand() *cobra.Command {
 		Use: "trace pod/NAME DESTINATION", Short: "Explain whether a pod can connect to a destination, step by step",
 		Long: `Follow a connection through DNS, the Service, EndpointSlices, egress and ingress policies, and the target
 port. Each line names the deciding object and its last change. The trace stops at the first step that fails, names the
-likely mistake, and exits with status 1. It reads only the database and sends no traffic.
+likely mistake, and exits with status 1. If an import lacks what a step needs, the status is 2. It reads only the
+database and sends no traffic.
 
 The source can also be a workload, such as deploy/web, which stands for its newest running pod.
 DESTINATION is HOST:PORT, pod/NAME:PORT, service/NAME:PORT, ingress/NAME, gateway/NAME, httproute/NAME or a URL.
@@ -180,6 +181,10 @@ func (o *traceOptions) run(c *cobra.Command, db *sqlx.DB, _ []string) error {
 	}
 	if !result.OK() {
 		return ExitStatus(1)
+	}
+	if result.LacksInput {
+		c.PrintErrln("kuberow: the import does not show whether this connection works; see the steps marked ?")
+		return ExitStatus(2)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/jmoiron/sqlx"
@@ -23,11 +24,14 @@ func why() *cobra.Command {
 				return err
 			}
 			chain, err := ripple.Why(c.Context(), db, key)
-			if err == nil && len(chain) == 0 {
-				err = fmt.Errorf("%s not found in the retained history; check its name and namespace (-n)",
-					objectOf(args))
-			}
 			if err != nil {
+				return err
+			}
+			if len(chain) == 0 {
+				return errors.Join(warnOfAbsence(c, db, objectOf(args), namespace), fmt.Errorf(
+					"%s not found in the retained history; check its name and namespace (-n)", objectOf(args)))
+			}
+			if err := warnOfGapsInChain(c, db, chain, objectOf(args), namespace); err != nil {
 				return err
 			}
 			if err := ripple.PrintWhy(chain, screen.Of(c.OutOrStdout()).Width, c.OutOrStdout()); err != nil {

@@ -10,7 +10,8 @@ import (
 	"kuberow/internal/network/netmodel"
 )
 
-// deliver checks every endpoint that the connection may reach. It reports the first that fails, or else the first.
+// deliver checks every endpoint that the connection may reach. It reports the first that fails, or else the first
+// that lacks input, or else the first.
 func (t *tracer) deliver(endpoints ...netip.AddrPort) {
 	var shown Result
 	failures := 0
@@ -21,7 +22,8 @@ func (t *tracer) deliver(endpoints ...netip.AddrPort) {
 			attempt.checkPort(flow)
 		}
 		failed := !attempt.result.OK()
-		if i == 0 || failed && failures == 0 {
+		isWorse := failed || attempt.result.LacksInput && !shown.LacksInput
+		if i == 0 || isWorse && failures == 0 {
 			shown = attempt.result
 		}
 		if failed {
@@ -31,7 +33,9 @@ func (t *tracer) deliver(endpoints ...netip.AddrPort) {
 	if 0 < failures && failures < len(endpoints) {
 		shown.Cause += fmt.Sprintf(". Connections fail for %d of %d endpoints", failures, len(endpoints))
 	}
-	t.result = Result{Steps: append(t.result.Steps, shown.Steps...), Cause: shown.Cause}
+	t.result.Steps = append(t.result.Steps, shown.Steps...)
+	t.result.Cause = shown.Cause
+	t.result.LacksInput = t.result.LacksInput || shown.LacksInput
 }
 
 func (t *tracer) flow(to netip.AddrPort) netmodel.Flow {

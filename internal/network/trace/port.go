@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"kuberow/internal/coverage"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
 )
@@ -28,6 +29,9 @@ func (t *tracer) checkPort(f netmodel.Flow) {
 		t.add(stepPort, Unknown, nil, "%s is not a node port; only a program on the node's network could listen", port)
 	case f.To.Pod == nil:
 		t.add(stepPort, Unknown, nil, "%s is not a pod, so its ports are unknown", name)
+		if f.To.Addr != unknownAddress {
+			t.doubt(t.known.Lacks(podResource, coverage.All))
+		}
 	case !f.To.Pod.Builtin:
 		t.checkPodPort(t.pod(f.To.Pod.Ref), port, f.Port)
 	case slices.ContainsFunc(f.To.Pod.Ports, isPort):

@@ -64,6 +64,8 @@ type Step struct {
 type Result struct {
 	Steps []Step
 	Cause string // the likely mistake, if a step failed
+
+	LacksInput bool // a step is Unknown because of what an import lacks
 }
 
 // OK reports whether no step failed, whichever endpoint is chosen.
@@ -157,6 +159,7 @@ func (t *tracer) podAddress(step string, ref netmodel.Ref) (netip.Addr, bool) {
 	finished := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 	if err != nil && pod.Status.PodIP != "" && !finished {
 		t.add(step, Unknown, t.cite(podKind, ref), "the address of %s was redacted", t.name(podKind, ref))
+		t.result.LacksInput = true
 		return addr, false
 	}
 	if err != nil || finished {

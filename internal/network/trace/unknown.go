@@ -59,6 +59,7 @@ func (t *tracer) doubt(reasons ...string) bool {
 	step.Outcome = Unknown
 	step.Detail = reason
 	t.result.Cause = ""
+	t.result.LacksInput = true
 	return true
 }
 
