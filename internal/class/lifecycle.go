@@ -38,7 +38,7 @@ func operation() (context.Context, context.CancelFunc) {
 func (h *hub) ensure(s *student) (*run, error) {
 	s.life.Lock()
 	defer s.life.Unlock()
-	if from := s.Assignment; h.phaseFor(s, from) != opened {
+	if from := s.Assignment; h.phaseFor(s, from) != opened || h.isNewcomer(s) {
 		if err := h.switchTo(s, h.firstAssignment(s)); err != nil {
 			return nil, err
 		}
@@ -57,7 +57,8 @@ func (h *hub) ensure(s *student) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err = h.db.Exec(`UPDATE student SET container = ? WHERE id = ?`, c.Name, s.ID); err != nil {
+	_, err = h.db.Exec(`UPDATE student SET container = ?, active_at = unixepoch() WHERE id = ?`, c.Name, s.ID)
+	if err != nil {
 		h.dispose(c)
 		return nil, err
 	}
@@ -66,6 +67,12 @@ func (h *hub) ensure(s *student) (*run, error) {
 		s.advancedAt = time.Now().Unix()
 	})
 	return h.adopt(s, c), nil
+}
+
+// isNewcomer reports whether the student has yet to do anything. A roster may be older than the first assignment.
+func (h *hub) isNewcomer(s *student) (newcomer bool) {
+	h.locked(func() { newcomer = s.ActiveAt == 0 })
+	return newcomer
 }
 
 // launch returns a new container that runs the student's saved work. Its name is not recorded.
@@ -279,6 +286,7 @@ func (h *hub) setAssignment(s *student, id int64) error {
 
 // switchTo saves the current work first. It needs s.life.
 func (h *hub) switchTo(s *student, id int64) error {
+	h.touch(s)
 	if s.Assignment == id {
 		return nil
 	}

@@ -37,6 +37,7 @@ type row struct {
 	Since      int64  `json:"since"` // the request for help, or else the last progress
 	Idle       int64  `json:"idle"`
 	Question   string `json:"question"`
+	Seen       bool   `json:"seen"` // otherwise Idle means nothing
 	Running    bool   `json:"running"`
 	Warning    string `json:"warning"`
 }
@@ -46,6 +47,7 @@ func (s *student) row(now int64) row {
 	r := row{
 		Progress: s.status.Progress, ID: s.ID, Name: s.Name, Assignment: s.Assignment, State: working,
 		Since: now - s.advancedAt, Idle: now - s.ActiveAt, Question: s.Question, Running: s.run != nil, Warning: s.warning,
+		Seen: s.ActiveAt != 0,
 	}
 	if r.Steps == 0 && r.Checks == 0 { // a lab reports nothing until the student runs its check
 		r.Since = r.Idle

@@ -117,7 +117,7 @@ func (h *hub) storeMembers(changed []member) error {
 	err := transact(h.db, func(tx *sqlx.Tx) error {
 		for i, m := range changed {
 			err := tx.Get(&rows[i], `INSERT INTO student (id, name, work_name, email, login, number, key, assignment,
-				active_at) VALUES (nullif(?1, 0), ?2, ?2, ?3, ?4, ?5, ?6, ?7, unixepoch())
+				active_at) VALUES (nullif(?1, 0), ?2, ?2, ?3, ?4, ?5, ?6, ?7, 0)
 				ON CONFLICT (id) DO UPDATE SET name = ?2, email = ?3, login = ?4, number = ?5, removed_at = 0
 				RETURNING *`, m.ID, m.Name, m.Email, m.Login, m.Number, rand.Text(), first)
 			if err != nil {

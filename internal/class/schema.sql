@@ -31,7 +31,7 @@ CREATE TABLE student (
   assignment INTEGER NOT NULL REFERENCES assignment, -- what the student works on
   container  TEXT NOT NULL DEFAULT '',          -- the name of the container that may hold newer work than table work
   progress   TEXT NOT NULL DEFAULT '{}',        -- the position in the assignment at the last save, as JSON
-  active_at  INTEGER NOT NULL,                  -- the last input before that save
+  active_at  INTEGER NOT NULL,                  -- the last input before that save; 0 if the student never came
   help_at    INTEGER NOT NULL DEFAULT 0,        -- when the student asked for help; 0 if not waiting
   question   TEXT NOT NULL DEFAULT ''           -- what about
 ) STRICT;

@@ -8,6 +8,7 @@ export async function setUpAccount() {
   const me = await call('me');
   if (me.user) return show(byID('record-account'), make('p', {}, `Your school signed you in as ${me.user}.`));
 
+  /** @type {HTMLInputElement} */
   const box = make('input', { type: 'checkbox' });
   /** @param {boolean} stay */
   const remember = async stay => {
@@ -16,7 +17,7 @@ export async function setUpAccount() {
     box.checked = stay;
     accountNotice.hidden = true;
   };
-  box.onchange = guarded(() => remember(box.checked));
+  box.addEventListener('change', guarded(() => remember(box.checked)));
   show(byID('record-account'), make('label', { className: 'switch' }, box, ' Stay signed in after the browser closes'));
 
   const link = make('input', { readOnly: true, value: me.link, ariaLabel: 'Your link', onfocus: () => link.select() });

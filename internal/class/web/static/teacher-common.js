@@ -5,7 +5,7 @@ import { byID, call, guarded, make, send, sentence, show } from './common.js';
  * @import { Progress } from './common.js'
  * @import { Grade, Scheduled } from './record-common.js'
  * @typedef {Progress & { id: number, name: string, assignment: number, state: string, since: number, idle: number,
- *   question: string, running: boolean, warning: string }} Student
+ *   question: string, seen: boolean, running: boolean, warning: string }} Student
  * @typedef {{ id: number, name: string, email: string, login: string, number: string, removed: boolean }} Member
  * @typedef {{ id: number, name: string, login: string }} Staff
  * @typedef {{ url: string, code: string, enrolling: boolean, now: number, counts: string, you: Staff,

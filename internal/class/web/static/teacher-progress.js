@@ -18,15 +18,15 @@ function studentCells(s) {
   return [
     [make('b', {}, s.name)],
     [make('span', { className: `badge ${s.state}` }, state)],
-    course.assignments.filter(a => a.id === s.assignment).map(shortTitle),
+    course.assignments.filter(a => s.seen && a.id === s.assignment).map(shortTitle),
     label ? [make('progress', { value: fraction || 0, ariaHidden: 'true' }), ` ${label}`] : [],
     [s.question && make('q', {}, s.question), s.warning && make('div', { className: 'bad' }, sentence(s.warning)),
       make('div', { className: s.checks || !s.steps ? '' : 'code' }, failing)],
     [String(Math.max(s.hints, g?.hints ?? 0) || ''), note(g?.solutions ? 'solution' : '')],
-    [duration(s.idle)],
+    [s.seen ? duration(s.idle) : 'Never came'],
     [s.state === 'help' ? button('Helped', () => call(`teacher/students/${s.id}/helped`, {})) : '',
       button('Watch', () => watch(newest(course.students, s)), !s.running),
-      historyLink(s.id, s.solved && g?.receivedAt ? s.assignment : 0)],
+      s.seen ? historyLink(s.id, s.solved && g?.receivedAt ? s.assignment : 0) : ''],
   ];
 }
 
