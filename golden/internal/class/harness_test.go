@@ -113,6 +113,7 @@ func docker(t testing.TB, args ...string) string {
 type hub struct {
 	t              testing.TB
 	dir            string
+	binary         string // empty for $KUBEROW
 	args, env      []string
 	process        *exec.Cmd
 	exited         chan struct{}
@@ -140,7 +141,7 @@ func newHub(t testing.TB, args ...string) *hub {
 // launch returns once the hub is ready or has exited.
 func (h *hub) launch() (ready bool) {
 	h.t.Helper()
-	process := exec.Command(os.Getenv("KUBEROW"), h.args...)
+	process := exec.Command(cmp.Or(h.binary, os.Getenv("KUBEROW")), h.args...)
 	exited := make(chan struct{})
 	h.process = process
 	h.exited = exited
@@ -206,6 +207,7 @@ type overview struct {
 		Student, Assignment int
 		Points, Maximum     float64
 		Note                string
+		Collecting, Grading bool
 	}
 }
 

@@ -151,11 +151,19 @@ func (s *student) view() (v view) {
 // solveDrill types the commands of the solution on the page.
 func (s *student) solveDrill() {
 	s.t.Helper()
+	for _, line := range s.drillSolution() {
+		s.run(line)
+	}
+}
+
+func (s *student) drillSolution() (lines []string) {
+	s.t.Helper()
 	s.awaitView("One way to fix it")
 	pane := strings.Join(s.view().Status.Pane, "")
 	for _, fix := range regexp.MustCompile(`fix it:\n([^<]*)`).FindAllStringSubmatch(pane, -1) {
-		s.run(html.UnescapeString(fix[1]))
+		lines = append(lines, html.UnescapeString(fix[1]))
 	}
+	return lines
 }
 
 func TestOwnLessonAndLabOverTLS(t *testing.T) {
