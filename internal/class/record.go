@@ -112,11 +112,36 @@ func (h *hub) extend(s *student, a *assignment, e extension) error {
 	case isNew && a.Open && until <= a.DueAt:
 		return errors.New("the extension must end after the assignment's due date")
 	}
-	return h.changeRecord(s, a.ID, func(r *record) {
+	grant := func(r *record) {
 		r.ExtendedTo = until
 		r.AfterClose = until != 0 && !a.Open
 		r.ExtraMinutes = e.Minutes
-	})
+	}
+	before := h.recordOf(s, a.ID)
+	after := before
+	grant(&after)
+	if isNew || e.Minutes > before.ExtraMinutes {
+		if err := a.checkExtension(before, after, h.now()); err != nil {
+			return err
+		}
+	}
+	return h.changeRecord(s, a.ID, grant)
+}
+
+// checkExtension rejects more time that the student could not use.
+func (a *assignment) checkExtension(before, after record, now int64) error {
+	limit := after.StartedAt + 60*(a.Minutes+after.ExtraMinutes)
+	limited := a.Minutes > 0 && after.Started
+	switch {
+	case limited && limit <= now:
+		return fmt.Errorf("the time limit counts from the student's start, so they need more than %d extra minutes",
+			(now-after.StartedAt)/60-a.Minutes)
+	case a.phase(after, now) == closed:
+		return errors.New("the exam would stay closed for this student; also enter a time to extend it until")
+	case limited && a.phase(before, now) != closed && a.deadline(before) == limit:
+		return fmt.Errorf("the student's time limit still ends at %s; enter extra minutes", a.formatTime(limit))
+	}
+	return nil
 }
 
 // setOverride allows more points than the maximum, for extra credit.

@@ -74,10 +74,13 @@ func (h *hub) enroll(name, login string) (*student, error) {
 	defer h.roster.Unlock()
 	var enrolling bool
 	h.locked(func() { enrolling = h.enrolling })
-	named := func(s *student) bool { return strings.EqualFold(s.Name, p.Name) || s.person().SignsInAs(p.Name) }
+	named := func(s *student) bool { // a roster may spell the name differently, as in "Lovelace, Ada"
+		return strings.EqualFold(s.Name, p.Name) || s.person().Account() != "" && s.person().IsCalled(p.Name)
+	}
 	switch {
 	case h.find(named) != nil:
-		return nil, errors.New("this name has already joined; if that was you, ask the teacher for your personal link")
+		return nil, errors.New("this name has already joined or is on the roster; " +
+			"if it is yours, ask the teacher for your personal link")
 	case !enrolling:
 		return nil, problem{http.StatusForbidden, "enrollment is closed"}
 	case h.checkRoom(1) != nil:

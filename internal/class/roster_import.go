@@ -68,7 +68,8 @@ func planImport(people []lab.Person, existing []member) (*rosterPlan, error) {
 				m.Name, describe(other), describe(p))
 		}
 		// A number alone may be a row number, or come from another system.
-		if p.Number != "" && !m.SignsInAs(p.Email) && !m.SignsInAs(p.Login) && differ(p.Email, m.Email) {
+		sameName := p.IsCalled(m.Name) || describe(p) == m.Name || p.Name == p.Number
+		if !m.SignsInAs(p.Email) && !m.SignsInAs(p.Login) && !sameName {
 			return nil, fmt.Errorf("the file's %s has the ID of the student %s; correct one of them",
 				describe(p), describe(m.Person))
 		}

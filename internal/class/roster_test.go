@@ -26,6 +26,9 @@ func TestRosterImport(t *testing.T) {
 	c.exports("grades.csv", "Ada", map[string]string{"email": "ada@example.org", "points": "20"})
 	c.exports("grades.csv", "Bo Li (b2@example.org)", map[string]string{"status": "not started", "points": ""})
 	expect(t, c.joinAs("b1@example.org", c.code), 400, "already joined")
+	expect(t, c.joinAs("B2", c.code), 400, "on the roster")
+	c.must("POST roster", "ID,Name\n1,Grace\n")
+	c.rejects("POST roster", "ID,Name\n1,Edsger\n", "has the ID of the student Grace")
 
 	c.must("POST students/3/remove", "")
 	before = c.must("GET links.csv", "")

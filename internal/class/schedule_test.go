@@ -2,6 +2,7 @@ package class
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 )
 
@@ -71,6 +72,28 @@ func TestExamEndsAtItsLimitOrDueDate(t *testing.T) {
 	} {
 		if a.phase(r, want-1) == closed || a.phase(r, want) != closed {
 			t.Errorf("%+v ends at %d, want %d", r, a.deadline(r), want)
+		}
+	}
+}
+
+func TestUselessExtensionIsRejected(t *testing.T) {
+	before := record{Started: true}
+	for _, c := range []struct {
+		open                bool
+		now, until, minutes int64
+		want                string
+	}{
+		{true, 900, 0, 6, "<nil>"},
+		{true, 900, 0, 5, "more than 5 extra minutes"},
+		{true, 900, 9000, 0, "more than 5 extra minutes"},
+		{true, 300, 9000, 0, "still ends at"},
+		{false, 300, 0, 5, "would stay closed"},
+		{false, 300, 9000, 0, "<nil>"},
+	} {
+		a := assignment{Open: c.open, settings: settings{Exam: true, Minutes: 10, DueAt: 2000}}
+		after := record{Started: true, ExtendedTo: c.until, ExtraMinutes: c.minutes, AfterClose: c.until != 0}
+		if err := a.checkExtension(before, after, c.now); !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%+v: got %v", c, err)
 		}
 	}
 }

@@ -14,6 +14,7 @@ export async function setUpAccount() {
   const remember = async stay => {
     await call('remember', stay);
     preference('remembered', stay ? me.name : '');
+    sessionStorage.setItem('kuberow asked', me.name);
     box.checked = stay;
     accountNotice.hidden = true;
   };
@@ -25,5 +26,5 @@ export async function setUpAccount() {
     make('button', { onclick: guarded(() => remember(true)) }, 'My computer: stay signed in'),
     make('button', { onclick: guarded(() => remember(false)) }, 'Shared computer: I will sign out'));
   if (preference('remembered') === me.name) return remember(true);
-  accountNotice.hidden = false;
+  accountNotice.hidden = sessionStorage.getItem('kuberow asked') === me.name;
 }

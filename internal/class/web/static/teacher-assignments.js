@@ -25,7 +25,7 @@ function stateCell(a) {
   const badge = (tint, text) => make('span', { className: `badge ${tint}` }, text);
   let state = badge('done', 'Open');
   if (a.opensAt > course.now) state = badge('working', 'Scheduled');
-  if (a.dueAt && a.dueAt <= course.now) state = badge('away', 'Past due');
+  if (a.dueAt && a.dueAt <= course.now) state = badge('away', 'Closed: past due');
   if (!a.open) state = badge('away', 'Closed');
   return [
     state,
@@ -64,10 +64,11 @@ function controls(a) {
     return confirm(`Close “${a.title}” and collect everyone's work?${caution} You can reopen it.`) &&
       call(`${path}/open`, false);
   };
+  const over = a.dueAt > 0 && a.dueAt <= course.now && !extensions(a);
   return [
     a.released ? '' : button('Release scores', release),
     button('Settings…', edit),
-    a.open ? button('Close', close) : button('Reopen', () => call(`${path}/open`, true)),
+    a.open ? button('Close', close, over) : button('Reopen', () => call(`${path}/open`, true)),
   ];
 }
 

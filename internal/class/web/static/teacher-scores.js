@@ -70,7 +70,8 @@ async function editGrade(s, a) {
   input('points').value = f.overridden ? String(f.points) : '';
   input('maximum').value = String(f.maximum || usual || '');
   comment.value = f.record.comment;
-  input('until').value = localTime(f.record.extendedTo, zoneOf(a));
+  const suspended = !a.open && f.phase === 'closed' && f.record.extendedTo > course.now; // by Close
+  input('until').value = suspended ? '' : localTime(f.record.extendedTo, zoneOf(a));
   input('extra').value = String(a.minutes && f.record.extraMinutes || '');
   show(byID('until-zone'), zoneOf(a));
   byID('extra-time').hidden = !a.minutes;
