@@ -187,6 +187,8 @@ func (c *course) assistantGrades(t *testing.T) {
 	tess.fill("points", "19", "comment", "Explain <maxUnavailable> next time.")
 	tess.inspect("teacher-grade")
 	tess.finish("Save")
+	tess.click("header", "Sign out")
+	tess.see("#warning", "assistant's link")
 
 	c.laptop.click("#record", "Scores")
 	c.laptop.see("#record-3", "Score not released")

@@ -89,12 +89,13 @@ func check(t testing.TB, err error) {
 // eventually waits until a condition holds. What the condition returns besides is shown on failure.
 func eventually(t testing.TB, what string, condition func() (bool, any)) {
 	t.Helper()
-	for end, tick := time.Now().Add(patience), time.Tick(20*time.Millisecond); ; <-tick {
+	// The pauses grow, because polling a browser takes CPU time from what the test waits for.
+	for began := time.Now(); ; <-time.After(min(20*time.Millisecond+time.Since(began)/10, time.Second/2)) {
 		ok, seen := condition()
 		if ok {
 			return
 		}
-		if time.Now().After(end) {
+		if time.Since(began) > patience {
 			t.Fatalf("timed out waiting for %s; last seen:\n%+v", what, seen)
 		}
 	}

@@ -159,9 +159,12 @@ func (s *student) solveDrill() {
 func (s *student) drillSolution() (lines []string) {
 	s.t.Helper()
 	s.awaitView("One way to fix it")
-	pane := strings.Join(s.view().Status.Pane, "")
-	for _, fix := range regexp.MustCompile(`fix it:\n([^<]*)`).FindAllStringSubmatch(pane, -1) {
-		lines = append(lines, html.UnescapeString(fix[1]))
+	_, pane, _ := strings.Cut(strings.Join(s.view().Status.Pane, ""), "One way to fix it")
+	for _, fix := range regexp.MustCompile(`class="(?:command|language-sh)">([^<]*)`).FindAllStringSubmatch(pane, -1) {
+		lines = append(lines, strings.TrimSpace(html.UnescapeString(fix[1])))
+	}
+	if lines == nil {
+		s.t.Fatalf("the solution has no command: %s", pane)
 	}
 	return lines
 }

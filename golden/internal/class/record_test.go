@@ -57,8 +57,7 @@ func TestTimeLimitOfAnExam(t *testing.T) {
 	h := newHub(t, "--clock-file", "clock")
 	h.setClock("2030-03-01T09:00:00Z")
 	h.kuberow("lab", "new", "final")
-	h.edit("final/setup.txt", "kubectl apply",
-		"kubectl create rolebinding student --clusterrole=edit --user=student\nkubectl apply")
+	h.edit("final/setup.txt", "kubectl apply", examBinding+"\nkubectl apply")
 	desk := openTab(t, h.start().url+"teacher#"+h.key)
 	desk.see("#invitation", h.code)
 	desk.uploadFolder(filepath.Join(h.dir, "final"))
@@ -93,6 +92,8 @@ func TestTimeLimitOfAnExam(t *testing.T) {
 		t.Errorf("the student sees the score: %s", own)
 	}
 
+	h.setClock("2030-03-01T10:40:00Z")
+	h.teacher.refused("teacher/assignments/2/students/1/extension", map[string]int{"minutes": 5}, "more than 10 extra")
 	desk.openGrade(1, 2, "1.5 of 4")
 	desk.fill("extra", "15")
 	desk.finish("Save")
