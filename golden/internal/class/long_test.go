@@ -160,7 +160,7 @@ func (s *student) drillSolution() (lines []string) {
 	s.t.Helper()
 	s.awaitView("One way to fix it")
 	_, pane, _ := strings.Cut(strings.Join(s.view().Status.Pane, ""), "One way to fix it")
-	for _, fix := range regexp.MustCompile(`class="(?:command|language-sh)">([^<]*)`).FindAllStringSubmatch(pane, -1) {
+	for _, fix := range regexp.MustCompile(`<pre class="command">([^<]*)`).FindAllStringSubmatch(pane, -1) {
 		lines = append(lines, strings.TrimSpace(html.UnescapeString(fix[1])))
 	}
 	if lines == nil {
