@@ -87,8 +87,8 @@ func (b *tab) see(selector, want string) {
 // click clicks the button or link with a text, inside what a selector matches.
 func (b *tab) click(selector, text string) {
 	b.t.Helper()
-	b.await(fmt.Sprintf(`[...document.querySelectorAll('%s :is(button:enabled, a)')].find(e => e.innerText === %q).click()`,
-		selector, text), "undefined")
+	b.await(fmt.Sprintf(`[...document.querySelectorAll('%s :is(button:enabled, a)')]`+
+		`.find(e => e.innerText === %q).click() ?? 'was clicked'`, selector, text), "was clicked")
 }
 
 func screenOf(screen string) string {
