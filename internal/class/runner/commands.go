@@ -4,13 +4,12 @@ import (
 	"html"
 	"regexp"
 	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
 )
 
-var (
-	// shellBlock matches goldmark's output, in which the text has no "<".
-	shellBlock = regexp.MustCompile(`<pre><code class="language-(console|sh|bash|shell)">([^<]*)</code></pre>`)
-	hereDoc    = regexp.MustCompile(`[^<]<<-? *['"]?(\w+)`)
-)
+// shellBlock matches goldmark's output, in which the text has no "<".
+var shellBlock = regexp.MustCompile(`<pre><code class="language-(console|sh|bash|shell)">([^<]*)</code></pre>`)
 
 // markCommands turns the commands in code blocks into elements that the page makes clickable.
 func markCommands(page string) string {
@@ -51,18 +50,23 @@ func transcriptHTML(lines []string) string {
 	return b.String()
 }
 
-// cutCommand returns the first command with its continuation lines and its here-document.
+// cutCommand returns the first command, with the lines that a backslash, a quote or a here-document adds to it.
 func cutCommand(lines []string) (command string, rest []string) {
 	command = strings.TrimPrefix(lines[0], "$ ")
-	for rest = lines[1:]; len(rest) > 0 && continues(command); rest = rest[1:] {
+	rest = lines[1:]
+	for len(rest) > 0 && !strings.HasPrefix(rest[0], "$ ") && continues(command) {
 		command += "\n" + strings.TrimPrefix(rest[0], "> ")
+		rest = rest[1:]
 	}
 	return command, rest
 }
 
+var hereDocument = regexp.MustCompile(`[^<]<<-? *['"]?(\w+)`)
+
 func continues(command string) bool {
-	if match := hereDoc.FindStringSubmatch(command); match != nil {
+	if match := hereDocument.FindStringSubmatch(command); match != nil { // the parser accepts one without an end
 		return !strings.HasSuffix(command, "\n"+match[1])
 	}
-	return strings.HasSuffix(command, `\`)
+	_, err := syntax.NewParser().Parse(strings.NewReader(command+"\n"), "")
+	return syntax.IsIncomplete(err) || strings.HasSuffix(command, `\`)
 }

@@ -19,6 +19,8 @@ func TestCommandsBecomeClickable(t *testing.T) {
 		"console\n$ a \\\n>   b\nout":            "[a \\\n  b](out)",
 		"console\n$ a <<EOF\nx: 1\nEOF\ncreated": "[a &lt;&lt;EOF\nx: 1\nEOF](created)",
 		"console\n$ a <<<b\nout":                 "[a &lt;&lt;&lt;b](out)",
+		"console\n$ a 'b\n  c'\nout":             "[a &#39;b\n  c&#39;](out)",
+		"console\n$ a <NAME>\nout":               "[a &lt;NAME&gt;](out)",
 		"sh\nkubectl get pods":                   "[kubectl get pods]",
 		"\n$ 5":                                  "($ 5\n)",
 	} {

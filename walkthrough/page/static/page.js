@@ -120,7 +120,7 @@ function draw(r) {
   for (const l of lines) {
     const c = lines[l.up], n = l.rows.length, kind = `${l.news ? 'status' : ''} ${late(l)}`;
     if (!c) continue;
-    const far = Math.abs(lanes.indexOf(l.lane) - lanes.indexOf(c.lane)), turn = c.y + high * .5 - far * 2 + 3, into = l.x - (narrow ? 8 : 20), round = narrow ? 6 : 9, way = into > c.x ? 1 : -1, tip = l.x - radius(n) - 2;
+    const far = Math.abs(lanes.indexOf(l.lane) - lanes.indexOf(c.lane)), turn = c.y + high * .5 - far * 2 + 3, into = l.x - (narrow ? 8 : 20), round = narrow ? Math.min(6, Math.abs(into - c.x) / 2) : 9, way = into > c.x ? 1 : -1, tip = l.x - radius(n) - 2;
     svg += `<path class="link ${kind}${l.inferred ? ' inferred"' : '" pathLength="1"'} data-line="${l.i}" d="M${c.x} ${c.y}V${turn - round}q0 ${round} ${way * round} ${round}H${into - way * round}q${way * round} 0 ${way * round} ${round}V${l.y - round}q0 ${round} ${round} ${round}H${l.x}" stroke="${hue(l.lane)}" stroke-width="${(1.4 + Math.log2(n) * .3).toFixed(1)}"/>`
       + (narrow || n > 8 ? '' : `<path class="tip ${kind}" data-line="${l.i}" d="M${tip} ${l.y}l-6 -4v8z" fill="${hue(l.lane)}"/>`);
   }

@@ -12,6 +12,7 @@ const YAML_FILE = /\.(ya?ml|json)$/i;
 const yamlIndentation = cm.indentService.of((context, position) => {
   if (context.simulatedBreak === null) return undefined;
   const { text } = context.lineAt(position, -1);
+  if (!text.trim()) return null; // a line that is pushed down keeps its indentation
   const opensBlock = /^[^#]*:(\s+[|>][+-]?)?\s*$/.test(text);
   const margin = /:(\s|$)/.test(text) ? /^ *(- +)*/ : /^ */;
   return (margin.exec(text)?.[0].length ?? 0) + (opensBlock ? context.unit : 0);

@@ -23,6 +23,19 @@ function image(address, alt) {
   return place;
 }
 
+/**
+ * Lets a long path break after its dots and slashes.
+ * @param {string} path
+ */
+const pathParts = path => path.split(/(?<=[./])/).flatMap((part, i) => i ? [make('wbr', {}), part] : [part]);
+
+/**
+ * Keeps short words of code in one piece. A line that ended after the -- of a flag would read as another command.
+ * @param {string} code
+ */
+const words = code => code.split(/(\s+)/)
+  .flatMap(word => /^\S{1,26}$/.test(word) ? [make('span', { className: 'word' }, word)] : pathParts(word));
+
 export class Pane {
   #element = byID('text');
   /** @type {string[]} */
@@ -72,14 +85,15 @@ export class Pane {
     if (from.className === 'command') {
       const command = (from.textContent ?? '').replace(/[^\P{Cc}\n]/gu, '');
       const onclick = () => this.#paste(command);
-      return make('button', { className: 'command', title: 'Paste into the terminal', onclick }, command);
+      return make('button', { className: 'command', title: 'Paste into the terminal', onclick }, ...words(command));
     }
     const to = tag === 'a' && WEB_ADDRESS.test(href) ? make('a', { href, target: '_blank', rel: 'noreferrer' })
       : document.createElement(TAGS.has(tag) ? tag : 'span');
     if (CLASSES.has(from.className)) to.className = from.className;
     if (to instanceof HTMLOListElement) to.start = Number(from.getAttribute('start') ?? 1);
     to.append(...this.#copyChildren(from));
-    if (tag === 'code' && /^\S{1,24}$/.test(to.textContent ?? '')) to.classList.add('word');
+    const wraps = !from.closest('pre') || from.className === 'language-wrap';
+    if (tag === 'code' && wraps) to.replaceChildren(...words(from.textContent ?? ''));
     return tag === 'table' ? make('div', { className: 'scroll' }, to) : to;
   }
 }

@@ -20,6 +20,7 @@ const LABELS = new Map([
 
 const STARTING = 'Starting your cluster…';
 const IDLE = 'Your cluster was paused while you were away. Your work is saved.';
+const SOLUTION = 'Show the solution? This is recorded, even if you start over, and can cost you the points.';
 const LOST = 'The connection was lost, so what you type does not arrive. Reconnecting…';
 
 class Room {
@@ -34,6 +35,7 @@ class Room {
   #cluster = '';
   #attempts = 0;
   #refresh = 0;
+  #fresh = 0; // the assignment that was last announced as new
 
   /** @param {{ name: string, link: string, ripple: string }} me */
   constructor(me) {
@@ -185,15 +187,17 @@ class Room {
     show(byID('submitted'), submitted[assignment] ? `Submitted ${time.toLocaleTimeString()}` : '');
     const fresh = before && open.findLast(a => !before.assignments.some(old => old.id === a.id && old.open));
     if (fresh?.open) {
+      this.#fresh = fresh.id;
       show(byID('fresh'), `New: ${fresh.title}`);
       Object.assign(byID('fresh'), { hidden: false, onclick: guarded(() => this.#open(fresh.id)) });
     }
+    if (this.#fresh === assignment || !open.some(a => a.id === this.#fresh)) byID('fresh').hidden = true;
   }
 
   /** @param {string} action */
   async #perform(action) {
     if (action === 'back' && !confirm('Undo all your changes since the exercise began?')) return;
-    if (action === 'solution' && !this.#view?.status.solved && !confirm('Show the solution?')) return;
+    if (action === 'solution' && !this.#view?.status.solved && !confirm(SOLUTION)) return;
     byID('actions').ariaBusy = 'true';
     await call('action', { action }).finally(() => byID('actions').ariaBusy = null);
   }
