@@ -19,7 +19,7 @@ func joinTab(t *testing.T, h *hub, name string) *tab {
 	b := openTab(t, h.url)
 	b.await(`document.activeElement.id`, "code")
 	b.press(strings.ToLower(h.code) + kb.Tab + name)
-	b.shoot("join")
+	b.inspect("join")
 	b.press(kb.Enter)
 	b.see("#text", "You delete one of two pods")
 	b.await(`document.activeElement.id`, "guess")
