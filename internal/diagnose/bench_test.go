@@ -25,6 +25,8 @@ func BenchmarkDiagnose(b *testing.B) {
 	large := populate(b, 5000)
 	for name, key := range map[string]string{
 		"cluster": "", "failing": failingDeployment, "healthy": "/registry/deployments/team0/app3",
+		"configmap": "/registry/configmaps/team0/app0", "policy": "/registry/networkpolicies/team0/app0",
+		"namespace": "/registry/namespaces/team0",
 	} {
 		b.Run(name, func(b *testing.B) {
 			elapsed := map[*store]time.Duration{}

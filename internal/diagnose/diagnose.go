@@ -58,6 +58,7 @@ type Options struct {
 	Logs      bool   // quote the logs of containers that crash
 
 	onlyDependencies bool // do not search the cluster for what the object breaks
+	wholeCluster     bool // search all of it, even for a local culprit; only tests set it
 }
 
 // HasRules reports whether a database has the views. One that an earlier release served last does not.

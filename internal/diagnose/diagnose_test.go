@@ -76,6 +76,7 @@ func checkCase(t *testing.T, file string) (rules []string) {
 		t.Errorf("the report has a Secret's value (%v): %s", err, encoded)
 	}
 	compareSQLites(s)
+	compareCulprits(s)
 	if err := s.Select(&rules, "SELECT rule FROM object_problems"); err != nil {
 		t.Fatal(err)
 	}

@@ -10,8 +10,8 @@ import (
 )
 
 // populate writes applications of ten pods, five to a namespace, with 50 pods on each node. Of 100 pods, one crashes
-// and one fits no node.
-func populate(t testing.TB, pods int) *store {
+// and one fits no node. The later documents are written last.
+func populate(t testing.TB, pods int, later ...string) *store {
 	archive, err := txtar.ParseFile("testdata/application.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +38,7 @@ func populate(t testing.TB, pods int) *store {
 		add("unschedulable", i%100 == 10)
 	}
 	s := openStore(t)
-	s.load(documents)
+	s.load(append(documents, later...))
 	// YAML sorts the fields, and a server writes the phase first.
 	s.MustExec(`UPDATE kv SET value = json_set(value, '$.status', json_patch(
 		json_object('phase', value ->> '$.status.phase', 'conditions', value -> '$.status.conditions'), value -> '$.status'))

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/jmoiron/sqlx"
 )
@@ -42,10 +41,6 @@ const (
 // maxFollowed is the number of objects beyond which it is faster to read the whole cluster than each of them.
 const maxFollowed = 200
 
-// culprits are the resources whose objects break others. Only a query of all problems finds those.
-var culprits = strings.Fields(`namespaces configmaps secrets resourcequotas limitranges networkpolicies roles
-	clusterroles rolebindings clusterrolebindings serviceaccounts storageclasses persistentvolumes ingressclasses`)
-
 // A reader runs queries in one transaction.
 type reader struct {
 	tx         *sqlx.Tx
@@ -55,10 +50,11 @@ type reader struct {
 
 // rows are the rows that a diagnosis needs.
 type rows struct {
-	problems []problem
-	effects  []effect
-	asked    object
-	relevant map[string]bool // that object, and what it depends on
+	problems  []problem
+	effects   []effect
+	isCluster bool // these are the rows of all objects
+	asked     object
+	relevant  map[string]bool // that object, and what it depends on
 }
 
 // An object is the one that was asked for. Workload is the key of the one that defines it, which may be its own.
@@ -105,23 +101,14 @@ func (r *reader) read(ctx context.Context, o Options) (*rows, error) {
 		return nil, err
 	}
 	if slices.Contains(culprits, asked.Resource) && !o.onlyDependencies {
-		return r.readAllFor(ctx, asked, start)
+		return r.readCulprit(ctx, asked, o)
 	}
-	found := &rows{relevant: map[string]bool{}, asked: asked}
-	for _, key := range start {
-		found.relevant[key] = true
+	found, err := r.follow(ctx, start)
+	if err != nil {
+		return nil, err
 	}
-	for queue := slices.Clone(start); len(queue) > 0; queue = queue[1:] {
-		if len(found.relevant) > maxFollowed {
-			return r.readAllFor(ctx, asked, start)
-		}
-		sources, err := r.readOne(ctx, found, queue[0])
-		if err != nil {
-			return nil, err
-		}
-		queue = append(queue, sources...)
-	}
-	if !found.relevant[asked.Workload] {
+	found.focus(asked, start)
+	if !found.isCluster && !found.relevant[asked.Workload] {
 		return found, r.addWorkload(ctx, found, asked.Workload)
 	}
 	return found, nil
@@ -135,6 +122,25 @@ const standIns = `SELECT ?1
 	UNION ALL SELECT printf('/registry/services/specs/%s/%s', namespace,
 			coalesce((SELECT value FROM label WHERE key = ?1 AND name = 'kubernetes.io/service-name'), name))
 		FROM live WHERE key = ?1 AND resource IN ('endpoints', 'endpointslices')`
+
+// follow reads the rows of some objects and of what they depend on, or those of the cluster if that is faster.
+func (r *reader) follow(ctx context.Context, start []string) (*rows, error) {
+	found := &rows{relevant: map[string]bool{}}
+	for _, key := range start {
+		found.relevant[key] = true
+	}
+	for queue := slices.Clone(start); len(queue) > 0; queue = queue[1:] {
+		if len(found.relevant) > maxFollowed {
+			return r.readAll(ctx)
+		}
+		sources, err := r.readOne(ctx, found, queue[0])
+		if err != nil {
+			return nil, err
+		}
+		queue = append(queue, sources...)
+	}
+	return found, nil
+}
 
 // readOne adds the rows of one object, and returns the objects that it depends on and that are new.
 func (r *reader) readOne(ctx context.Context, found *rows, key string) (sources []string, err error) {
@@ -167,39 +173,25 @@ func (r *reader) addWorkload(ctx context.Context, found *rows, key string) error
 }
 
 func (r *reader) readAll(ctx context.Context) (*rows, error) {
-	all := &rows{}
+	all := &rows{isCluster: true}
 	if err := r.query(ctx, &all.problems, allProblems); err != nil {
 		return nil, err
 	}
 	return all, r.query(ctx, &all.effects, allEffects)
 }
 
-// readAllFor reads the whole cluster, and marks what is relevant to one object. A namespace depends on its contents.
-func (r *reader) readAllFor(ctx context.Context, asked object, start []string) (*rows, error) {
-	all, err := r.readAll(ctx)
-	if err != nil {
-		return nil, err
-	}
-	all.asked = asked
-	key := start[0]
-	all.relevant = map[string]bool{}
+// focus marks as relevant only the objects in start, and what they depend on.
+func (found *rows) focus(asked object, start []string) {
+	found.asked = asked
+	found.relevant = map[string]bool{}
 	sources := map[string][]string{}
-	for _, e := range all.effects {
+	for _, e := range found.effects {
 		sources[e.Key] = append(sources[e.Key], e.Source)
 	}
-	if name, isNamespace := strings.CutPrefix(key, "/registry/namespaces/"); isNamespace {
-		all.asked.Namespace = name
-		for _, p := range all.problems {
-			if p.Namespace == name {
-				sources[key] = append(sources[key], p.Key)
-			}
-		}
-	}
 	for queue := start; len(queue) > 0; queue = queue[1:] {
-		if !all.relevant[queue[0]] {
-			all.relevant[queue[0]] = true
+		if !found.relevant[queue[0]] {
+			found.relevant[queue[0]] = true
 			queue = append(queue, sources[queue[0]]...)
 		}
 	}
-	return all, nil
 }

@@ -1,0 +1,60 @@
+package diagnose
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/screen"
+)
+
+// compareCulprits checks that a search of the whole cluster finds nothing more for a local culprit.
+func compareCulprits(s *store) {
+	var objects []struct{ Key, Resource string }
+	if err := s.Select(&objects, "SELECT key, resource FROM live"); err != nil {
+		s.t.Fatal(err)
+	}
+	r := &reader{tx: s.MustBegin(), statements: map[string]*sqlx.Stmt{}}
+	defer func() { _ = r.tx.Rollback() }()
+	causes := func(o Options) (lines []string) {
+		report, err := r.report(s.t.Context(), o)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		for _, f := range report.Findings {
+			lines = append(lines, f.Key+": "+f.Cause)
+		}
+		slices.Sort(lines)
+		return lines
+	}
+	for _, o := range objects {
+		if !slices.Contains(localCulprits, o.Resource) {
+			continue
+		}
+		if diff := cmp.Diff(causes(Options{Key: o.Key, wholeCluster: true}), causes(Options{Key: o.Key})); diff != "" {
+			s.t.Errorf("%s: -cluster +namespace:\n%s", o.Key, diff)
+		}
+	}
+}
+
+func TestCulprits(t *testing.T) {
+	s := populate(t, 60, toJSON(t, `
+{apiVersion: v1, kind: ConfigMap, metadata: {name: app5, namespace: team1}, data: {URL: "http://app3.team0"}}
+---
+{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: app3, namespace: team0},
+  spec: {ingress: [{from: [{podSelector: {}}, {ipBlock: {cidr: 192.0.2.0/24}}]}]}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: mystery, namespace: team1, creationTimestamp: "2026-01-10T11:00:00Z"},
+  spec: {nodeName: node1}, status: {phase: Pending}}`)...)
+	for key, want := range map[string]string{
+		"/registry/networkpolicies/team0/app3": "cannot reach app3.team0", // from another namespace
+		"/registry/namespaces/team1":           "no rule explains it",
+	} {
+		if got := s.run(Options{Key: key}).Text(screen.Screen{}); !strings.Contains(got, want) {
+			t.Errorf("%s: want %q in:\n%s", key, want, got)
+		}
+	}
+}
