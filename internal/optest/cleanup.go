@@ -30,8 +30,8 @@ type deletion struct {
 type heldCleanup struct {
 	deletion
 	settling
-	cue       endstate.Cue
-	restarted bool
+	cue      endstate.Cue
+	restarts int // so far
 }
 
 // learnCues reports whether the first clean runs had cleanups. They must then be repeated, because they did not wait.
@@ -134,7 +134,8 @@ func (t *test) closest(ref *reference, c endstate.Checkpoint) (best *endstate.Re
 // restartsAt reports whether the fault is to restart the operator at a checkpoint. A fault that belongs to a write
 // leaves the tests in other namespaces alone.
 func (r *run) restartsAt(h *heldCleanup) bool {
-	if r.kind.afterScript == nil || h.restarted || r.pending() || len(r.reference.checkpoints[h.cue]) == 0 {
+	failed := h.restarts > 0 && len(h.differences) > 0
+	if failed || h.restarts == len(r.restarts()) || r.pending() || len(r.reference.checkpoints[h.cue]) == 0 {
 		return false
 	}
 	r.mu.Lock()
@@ -147,10 +148,11 @@ func (r *run) restartAt(ctx context.Context, h *heldCleanup) error {
 	before := h.state
 	clean, _ := r.closest(r.reference, endstate.Checkpoint{Cue: h.cue, State: before})
 	changes := func(now state) []string { return r.relevant(clean.Changes(before, now, r.kind.staleCaches)) }
-	h.restarted = true
+	prepare := r.restarts()[h.restarts]
+	h.restarts++
 	r.restarted = true
 	r.timeout += r.Idle
-	h.settling = settling{enough: r.kind.afterScript(r, ctx), scope: h.scope, check: changes}
+	h.settling = settling{enough: prepare(r, ctx), scope: h.scope, check: changes}
 	return r.startOperator(ctx)
 }
 
@@ -159,7 +161,7 @@ func (r *run) judgeCheckpoint(h *heldCleanup) error {
 	switch {
 	case r.isClean():
 		r.result.checkpoints = append(r.result.checkpoints, endstate.Checkpoint{Cue: h.cue, State: h.state})
-	case h.restarted:
+	case h.restarts > 0:
 		return failIf("the restart changed objects "+h.cue.Stage(), h.differences)
 	case r.kind.afterScript == nil && !r.pending():
 		return failIf("the state differs "+h.cue.Stage(), h.differences)

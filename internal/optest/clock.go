@@ -24,18 +24,22 @@ type clock struct {
 	quiet      time.Duration
 	lastActive time.Duration // when the operator last did something new, or was kept from it
 	lastFree   time.Duration // when it was last down, or its watches were not held
+	// longestWait is the longest quiet time that a write of the operator has ended.
+	longestWait time.Duration
 }
 
 // An observation is what a run saw during one tick.
 type observation struct {
 	busy    bool // a process was runnable, or a request of the operator was under way
 	changed bool // an object changed, or the built-in controllers have work left
+	wrote   bool // the operator changed one
 	active  bool // the operator did something new, or is about to
 	up      bool // the operator has sent a request, and serves its webhooks
 	holding bool // its watches deliver nothing
 
-	exited bool // its process has exited
-	hot    bool // it is in a hot loop
+	lacksWatch bool // it has not opened every watch that it has at the end of the clean runs
+	exited     bool // its process has exited
+	hot        bool // it is in a hot loop
 	// dropDue means that its watches are to be dropped when it is next idle. missing means that they are dropped rather
 	// than delayed while they are held, so the script continues.
 	dropDue, missing bool
@@ -52,6 +56,9 @@ func (c *clock) advance(o observation) {
 	}
 	c.elapsed += passed
 	c.quiet += passed
+	if o.wrote {
+		c.longestWait = max(c.longestWait, c.quiet)
+	}
 	active := o.active || !o.up
 	if active || o.changed {
 		c.quiet = 0

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"kuberow/internal/traffic"
 )
@@ -28,7 +27,8 @@ const (
 	afterCommit // and before the response
 )
 
-// A faultKind is all that distinguishes one kind of run from another. The hooks are in inject.go, and may be nil.
+// A faultKind is all that distinguishes one kind of run from another. The hooks are in inject.go and stale.go,
+// and may be nil.
 type faultKind struct {
 	name       string
 	effect     string   // %s is the write
@@ -41,9 +41,8 @@ type faultKind struct {
 	// unmatched is the reason to report if the fault works through a rule, and no request has matched that.
 	unmatched string
 
-	// afterScript makes the run restart the operator once the script has finished. It prepares that restart, and
-	// returns how long the state must then stay unchanged.
-	afterScript func(*run, context.Context) time.Duration
+	// afterScript makes the run restart the operator once the script has finished.
+	afterScript preparation
 	staleCaches bool // the restarted operator may change objects for a while
 }
 

@@ -26,7 +26,7 @@ type changeLog struct {
 
 // observe reports what has happened since the last tick.
 func (r *run) observe(ctx context.Context) (o observation, err error) {
-	if o.changed, err = r.changed(ctx); err != nil {
+	if o.changed, o.wrote, err = r.changed(ctx); err != nil {
 		return o, err
 	}
 	if o.changed || r.unsettled {
@@ -43,6 +43,7 @@ func (r *run) observe(ctx context.Context) (o observation, err error) {
 	r.mu.Lock()
 	o.active = r.active || r.watches.relisting(time.Now()) || r.fillingCaches()
 	o.holding = r.holding != ""
+	o.lacksWatch = r.watches.lacks(r.lastingWatches)
 	o.missing = r.holding == traffic.Drop
 	o.dropDue = r.dropDue && len(r.cleanups) == 0 // the watches are to miss the cleanup
 	o.hot = r.hot != ""
@@ -70,14 +71,14 @@ func (r *run) namespaceDeletionDue(ctx context.Context) (due bool, err error) {
 	return due, err
 }
 
-// changed reports whether an object has changed since the last call.
-func (r *run) changed(ctx context.Context) (bool, error) {
+// changed reports whether an object has changed since the last call, and whether the operator changed one.
+func (r *run) changed(ctx context.Context) (changed, byOperator bool, err error) {
 	since := r.observed
 	if r.observed = r.cluster.Store().Revision(); r.observed == since {
-		return false, nil
+		return false, false, nil
 	}
 	var changes, byOthers int
-	err := r.cluster.Database().QueryRowContext(ctx, `SELECT count(*), count(nullif(user, ?))
+	err = r.cluster.Database().QueryRowContext(ctx, `SELECT count(*), count(nullif(user, ?))
 		FROM kv JOIN request ON request.id = request_id
 		WHERE mod_revision > ? AND mod_revision <= ? AND NOT `+heartbeat,
 		r.user, since, r.observed).Scan(&changes, &byOthers)
@@ -89,7 +90,7 @@ func (r *run) changed(ctx context.Context) (bool, error) {
 	if changes > 0 {
 		r.lastChange = r.observed
 	}
-	return changes > 0, err
+	return changes > 0, changes > byOthers, err
 }
 
 // runnable reports whether a thread of a process or its descendants is running, or waiting for a CPU or a disk.

@@ -24,6 +24,9 @@ type injection struct {
 	holding         string // the action because of which the operator's watches deliver nothing, if any
 	missed          string // why the fault had no effect, although its write occurred
 	killed          *child // the process that the fault has killed
+	matched         bool   // a request has matched one of the fault's rules
+
+	inputs []string // the resources that the script wrote before the fault's write
 }
 
 // reached reports whether the operator has sent the fault's write.
@@ -100,12 +103,12 @@ func (r *run) killOperator(_ context.Context, c *traffic.Request) {
 }
 
 func (r *run) delayWatches(ctx context.Context, _ *traffic.Request) {
-	r.holdWatches(ctx, traffic.Delay)
+	r.holdWatches(ctx, traffic.Delay, allResources)
 }
 
 func (r *run) dropEvents(ctx context.Context, _ *traffic.Request) {
 	if !slices.Contains(r.reference.lastWrites, r.fault.write) {
-		r.holdWatches(ctx, traffic.Drop)
+		r.holdWatches(ctx, traffic.Drop, allResources)
 		return
 	}
 	// An operator that misses its own write keeps retrying, and that would repair what it misses of the script.
@@ -116,28 +119,6 @@ func (r *run) dropEvents(ctx context.Context, _ *traffic.Request) {
 
 // plainRestart needs no preparation. An operator that polls needs all of --idle to show what it does.
 func (r *run) plainRestart(context.Context) time.Duration { return r.Idle }
-
-// staleRestart makes the next process list the state before the write, and catch up only when it is idle.
-func (r *run) staleRestart(ctx context.Context) time.Duration {
-	r.operator.kill()
-	r.addRule(ctx, traffic.Stale, "list", r.before)
-	r.holdWatches(ctx, traffic.Delay)
-	return pause
-}
-
-// fillingCaches reports whether an operator that is to get stale caches has yet to open its first watch. It may sleep
-// before that, as client-go does when it throttles discovery, and the fault must not end meanwhile. r.mu is held.
-func (r *run) fillingCaches() bool {
-	if !r.kind.staleCaches || r.holding == "" {
-		return false
-	}
-	for kind := range r.seen {
-		if kind.verb == "watch" {
-			return false
-		}
-	}
-	return true
-}
 
 // touch gives an object a new resource version, and leaves it as it was. A made-up 409 would be unfair: an operator
 // may ignore a conflict, because the change that caused it triggers another reconcile.
@@ -157,11 +138,14 @@ func (r *run) touch(ctx context.Context, c *traffic.Request) {
 	}
 }
 
-// addRule applies a fault to all of the operator's requests with a verb, until release.
-func (r *run) addRule(ctx context.Context, action, verb string, revision int64) {
+const allResources = "*"
+
+// addRule applies a fault to all of the operator's requests with a verb and resource, until release.
+func (r *run) addRule(ctx context.Context, action, verb, resource string, revision int64) {
 	rule := traffic.NewRule(action)
 	rule.User = r.user
 	rule.Verb = verb
+	rule.Resource = resource
 	rule.Revision = revision
 	rule.Times = 0
 	rule.Seconds = 3600
@@ -169,8 +153,8 @@ func (r *run) addRule(ctx context.Context, action, verb string, revision int64) 
 	r.fail(err)
 }
 
-func (r *run) holdWatches(ctx context.Context, action string) {
-	r.addRule(ctx, action, "watch", 0)
+func (r *run) holdWatches(ctx context.Context, action, resource string) {
+	r.addRule(ctx, action, "watch", resource, 0)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.holding = action
@@ -187,7 +171,9 @@ func (r *run) release(ctx context.Context) {
 	if r.holding == traffic.Drop {
 		r.watches.expire(time.Now())
 	}
-	if !matched {
+	r.matched = r.matched || matched
+	r.missed = ""
+	if !r.matched {
 		r.missed = r.kind.unmatched
 	}
 	r.holding = ""

@@ -61,6 +61,7 @@ func (r *run) intercept(c *traffic.Request, w http.ResponseWriter, req *http.Req
 		if c.User == adminUser && c.Writes() && req.UserAgent() != ownAgent {
 			r.awaitCheckpoint(c, req)
 			r.awaitTurn(req)
+			r.noteInput(c)
 			defer r.scriptWrote()
 		}
 		next.ServeHTTP(w, req)

@@ -34,14 +34,24 @@ func (r *run) perform(ctx context.Context) (err error) {
 		return cmp.Or(failIf("the end state differs", differences),
 			failIf("the operator does not reopen an expired watch", r.abandonedWatches()))
 	}
+	return r.restartAfterScript(ctx, before)
+}
+
+// restartAfterScript checks that each of the fault's restarts leaves the state as it was.
+func (r *run) restartAfterScript(ctx context.Context, before state) error {
 	r.restarted = true
-	wait := r.kind.afterScript(r, ctx)
-	if err := r.startOperator(ctx); err != nil {
-		return err
-	}
 	changes := func(now state) []difference { return r.reference.changes(before, now, r.kind.staleCaches) }
-	_, differences, err = r.settle(ctx, wait, changes)
-	return cmp.Or(err, failIf("the restart changed objects", differences))
+	for _, prepare := range r.restarts() {
+		wait := prepare(r, ctx)
+		if err := r.startOperator(ctx); err != nil {
+			return err
+		}
+		_, differences, err := r.settle(ctx, wait, changes)
+		if err := cmp.Or(err, failIf("the restart changed objects", differences)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // runScript returns when the script has exited, or is waiting for something that will not happen.

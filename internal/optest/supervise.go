@@ -55,7 +55,7 @@ func (r *run) supervise(ctx context.Context) error {
 	case releaseWatches:
 		r.release(ctx)
 	case dropWatches:
-		r.holdWatches(ctx, traffic.Drop)
+		r.holdWatches(ctx, traffic.Drop, allResources)
 		r.interrupt()
 	case releaseScript:
 		r.offerTurn()

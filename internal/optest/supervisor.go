@@ -29,6 +29,7 @@ type supervisor struct {
 	allowedExits int
 	exits        int           // of the operator
 	lastTurn     time.Duration // when the script was last released
+	maxPatience  time.Duration // by which a hold of the watches may be extended
 }
 
 func newSupervisor(timeout time.Duration, allowedExits int) supervisor {
@@ -52,7 +53,7 @@ func (s *supervisor) next(o observation) step {
 		return reportTimeout
 	// An operator may retry without end while its cache is held back, so the wait for quiet is limited. A dropped watch
 	// misses as many commands as the script can run without the operator.
-	case o.holding && (s.quiet >= 3*pause || s.elapsed-s.lastFree > longestTurn):
+	case o.holding && (s.quiet >= 3*pause+s.patience(o) || s.elapsed-s.lastFree > longestTurn+s.patience(o)):
 		return releaseWatches
 	case o.holding && !o.missing:
 		return keepWaiting
@@ -62,6 +63,22 @@ func (s *supervisor) next(o observation) step {
 		return releaseScript
 	}
 	return keepWaiting
+}
+
+// allowForWaits lets the next hold last up to limit longer, so that stale caches do not catch up before the operator
+// has acted on them.
+func (s *supervisor) allowForWaits(limit time.Duration) {
+	s.maxPatience = limit
+	s.timeout += limit
+}
+
+// patience is how much of that the operator needs. It may still be starting, or have been seen to wait before it
+// writes, as for a database. Other operators lose no time.
+func (s *supervisor) patience(o observation) time.Duration {
+	if o.lacksWatch {
+		return s.maxPatience
+	}
+	return min(2*s.longestWait, s.maxPatience)
 }
 
 // scriptReleased notes that the script has started, or that one of its commands was waiting and now continues.

@@ -71,3 +71,31 @@ func TestBusyTimeHardlyCounts(t *testing.T) {
 		t.Errorf("a busy operator was idle after %s, want %s", waited, want)
 	}
 }
+
+func TestStaleCachesOutlastTheOperatorsWaits(t *testing.T) {
+	const idle = 12 * time.Second
+	for name, c := range map[string]struct {
+		wait       time.Duration
+		byOperator bool
+		want       time.Duration
+	}{
+		"prompt operator": {tick, true, 2 * tick},
+		"slow operator":   {2 * time.Second, true, 4 * time.Second},
+		"at most --idle":  {10 * time.Second, true, idle},
+		"slow script":     {2 * time.Second, false, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSupervisor(15*time.Second, 0)
+			for s.quiet < c.wait-tick {
+				s.next(observation{up: true})
+			}
+			s.next(observation{up: true, changed: true, wrote: c.byOperator})
+			s.allowForWaits(idle)
+			wantStep(t, &s, observation{up: true, holding: true}, releaseWatches, 3*pause+c.want)
+
+			s.next(observation{}) // another restart
+			s.allowForWaits(idle)
+			wantStep(t, &s, observation{up: true, holding: true, lacksWatch: true}, releaseWatches, 3*pause+idle)
+		})
+	}
+}

@@ -33,6 +33,16 @@ func (s *watchSet) opened(c *traffic.Request) {
 
 func (s *watchSet) closed(c *traffic.Request) { s.open[c.Resource]-- }
 
+// lacks reports whether a resource has fewer open watches than it needs.
+func (s *watchSet) lacks(need map[string]int) bool {
+	for resource, n := range need {
+		if s.open[resource] < n {
+			return true
+		}
+	}
+	return false
+}
+
 // expire notes that the watches that have missed an event are about to expire.
 func (s *watchSet) expire(now time.Time) {
 	s.expiredAt = now
