@@ -236,8 +236,8 @@ test-class: terminal bin/kuberow engine $(if $(ENGINE),bin/class-base.tar) ## Ru
 	cd $(WEB) && { [ -d node_modules/axe-core ] || $(NPM_CI); }
 	$(CLASS) $(call record,Hosted class) $(CLASS_TEST) -tags class ./golden/internal/class
 
-bench-class: terminal bin/kuberow engine ## Measure a class of 100 students: joining, memory and latency
-	$(CLASS) $(CLASS_TEST) -run '^$$' -bench . -benchtime 1x ./golden/internal/class $(CLASS_SIZE)
+bench-class: terminal bin/kuberow engine ## Measure a class of 100 students: joining, memory and latency; FOCUS=Deadline measures collection
+	$(CLASS) $(CLASS_TEST) -run '^$$' -bench '$(or $(FOCUS),Class)' -benchtime 1x ./golden/internal/class $(CLASS_SIZE)
 
 ROUNDS ?= 1
 bench-simulated: bin/kuberow $(KUBECTL) ## Measure start-up, kubectl and the cost of simulated pods (Linux); options: FOCUS, ROUNDS
