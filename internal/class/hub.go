@@ -8,7 +8,7 @@
 // directory and submissions into one SQLite file (schema.sql), and grades them there (grader.go).
 //
 // Students control their browsers and their containers, and the hub trusts neither. It never unpacks or executes what
-// a container sends, and never serves it as HTML.
+// a container sends, and serves it as HTML only in the application tab's sandbox.
 package class
 
 import (
