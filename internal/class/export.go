@@ -137,7 +137,8 @@ func (h *hub) exportAssignment(w http.ResponseWriter, _ *http.Request, a *assign
 	rows[0] = append(rows[0], recordHeadings...)
 	for i, g := range grades {
 		row := append(rows[i+1], g.recordCells(a)...)
-		if score := formatScore(g.Points, g.Maximum); g.Overridden {
+		if g.Overridden {
+			score := formatScore(g.Points, g.Maximum)
 			row[pointsColumn] = score[0]
 			row[maximumColumn] = score[1]
 		}

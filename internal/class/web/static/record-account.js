@@ -8,7 +8,6 @@ export async function setUpAccount() {
   const me = await call('me');
   if (me.user) return show(byID('record-account'), make('p', {}, `Your school signed you in as ${me.user}.`));
 
-  /** @type {HTMLInputElement} */
   const box = make('input', { type: 'checkbox' });
   /** @param {boolean} stay */
   const remember = async stay => {
