@@ -33,7 +33,7 @@ record = $(if $(RECORD),go run ./golden/internal/matrix '$(1)')
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all check vet test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods pods-sample engine guest drills crossings last-release golden reference scenarios recordings release clean
+.PHONY: help help-all check vet crosscheck test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods pods-sample engine guest drills crossings last-release golden reference scenarios recordings release clean
 
 # The suites that make test-all does not run. A test in internal/tools/affected checks that this list covers every build
 # tag and nested module that has tests.
@@ -283,6 +283,9 @@ vet: ## Check formatting, go vet, go.mod and the embedded copy of schema.sql
 	go vet ./...
 	go mod tidy -diff
 	cmp schema.sql sqlstore/schema.sql
+
+crosscheck: ## Type-check kuberow for macOS and Windows, without compiling it
+	$(NATIVE) go run ./internal/tools/crosscheck darwin/arm64 windows/amd64
 
 compat: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the Go API, commands, flags and SQL columns with the last release
 	$(NATIVE) go test -tags compat -vet=off -count=1 -timeout 30m ./golden/internal/compat -binary $(CURDIR)/bin/kuberow \
