@@ -207,6 +207,10 @@ func (g *Gradebook) match(score Score) ([]*student, error) {
 	case 0:
 		return nil, fmt.Errorf("no row matches %q", score.Student)
 	case 1:
+		if own, other := score.Person.conflictWith(rows[0].person); own != "" {
+			return nil, fmt.Errorf("the row named %q has %s, but the roster has %s; if it is the same student, "+
+				"correct the roster", rows[0].person.Name, other, own)
+		}
 		return rows, nil
 	}
 	return rows, fmt.Errorf("%q could be %s", score.Student, labels(rows))

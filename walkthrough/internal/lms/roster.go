@@ -30,6 +30,16 @@ func (p Person) SharedAccount(other Person) string {
 	return ""
 }
 
+// conflictWith returns two accounts of one kind that differ, which may mean that the two are only namesakes.
+func (p Person) conflictWith(other Person) (own, others string) {
+	for _, pair := range [][2]string{{p.Email, other.Email}, {p.Login, other.Login}, {p.Number, other.Number}} {
+		if pair[0] != "" && pair[1] != "" && !strings.EqualFold(pair[0], pair[1]) {
+			return pair[0], pair[1]
+		}
+	}
+	return "", ""
+}
+
 // SignsInAs reports whether user is the person's email address or login.
 func (p Person) SignsInAs(user string) bool {
 	return user != "" && (strings.EqualFold(p.Email, user) || strings.EqualFold(p.Login, user))
@@ -56,6 +66,7 @@ const (
 
 var (
 	noValue = regexp.MustCompile(`(?i)^(-+|–|—|\?|#?n/a|null|none|nan|hidden)$`)
+	hashed  = regexp.MustCompile(`^[0-9a-f]{32,}$`)
 	rounded = regexp.MustCompile(`^\d[.,]\d+[eE]\+\d+$`)
 )
 
@@ -119,6 +130,9 @@ func ReadRoster(raw []byte, codePage string) ([]Person, error) {
 	}
 	var people []Person
 	for i, s := range g.students {
+		if isCanvasTestStudent(s.person) {
+			continue
+		}
 		if err := g.checkRosterRow(s); err != nil {
 			return nil, fmt.Errorf("row %d %w", s.row+1, err)
 		}
@@ -131,6 +145,12 @@ func ReadRoster(raw []byte, codePage string) ([]Person, error) {
 }
 
 const maxRosterRows = 5000
+
+// isCanvasTestStudent recognizes the account behind Canvas's Student View, whose login is a hash.
+func isCanvasTestStudent(p Person) bool {
+	named := p.Name == "Student, Test" || p.Name == "Test Student"
+	return named && hashed.MatchString(p.Login)
+}
 
 func (g *Gradebook) checkRosterRow(s *student) error {
 	r := g.rows[s.row]
@@ -152,7 +172,9 @@ func (g *Gradebook) checkRosterRow(s *student) error {
 		seen[fold(heading)] = value
 	}
 	hasAccount := func(other *student) bool { return other.person.Account() != "" }
-	mayBeANote := fold(strings.Join(r.cells, "")) == fold(r.value(0))
+	// In GitHub Classroom, a student who has not linked an account has only an identifier.
+	fromGitHub := slices.ContainsFunc(g.rows[g.header].cells, func(cell string) bool { return fold(cell) == "githubid" })
+	mayBeANote := !fromGitHub && fold(strings.Join(r.cells, "")) == fold(r.value(0))
 	switch {
 	case rounded.MatchString(s.person.Number):
 		return fmt.Errorf("has the ID %s, which a spreadsheet has rounded; export the file again", s.person.Number)

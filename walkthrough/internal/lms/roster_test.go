@@ -55,3 +55,32 @@ func TestNumberFromAnotherSystemMatchesNobody(t *testing.T) {
 		t.Errorf("got:\n%s", got)
 	}
 }
+
+func TestNamesakeDoesNotGetTheScore(t *testing.T) {
+	ada := Person{Name: "Ada Lovelace", Email: "ada@x.org", Login: "al", Number: "U1"}
+	for _, file := range []string{
+		"Name,ID,Grade\nAda King,U1,\nAda Lovelace,U2,\n",
+		"Name,Email,Grade\nAda Lovelace,other@x.org,\n",
+		"Name,Login,Grade\nAda Lovelace,al2,\n",
+	} {
+		g, err := Parse([]byte(file), "", "repair")
+		if err != nil {
+			t.Fatal(err)
+		}
+		report := g.Fill([]Score{{Student: ada.Name, Person: ada, Points: 5}}, 9)
+		if report.Filled != 0 || !strings.Contains(fmt.Sprint(report), "but the roster has") {
+			t.Errorf("%q: got %+v", file, report)
+		}
+	}
+}
+
+func TestRosterHasExactlyTheStudents(t *testing.T) {
+	for _, file := range []string{
+		"identifier,github_username,github_id,name\nAda,al,1,Ada\nBo,,,\n",
+		"Student,ID,SIS Login ID\nAda,1,al\nBo,2,bo\n\"Student, Test\",3," + strings.Repeat("a1", 20) + "\n",
+	} {
+		if got, err := ReadRoster([]byte(file), ""); len(got) != 2 || got[1].Name != "Bo" {
+			t.Errorf("%q: got %q, %v; want Ada and Bo", file, got, err)
+		}
+	}
+}
