@@ -40,6 +40,13 @@ type assignment struct {
 	earlierText string // see edition.go
 }
 
+func (a *assignment) setTitle(e exercise.Exercise) {
+	a.Title = e.Title()
+	if a.Exam {
+		a.Title = "Exam: " + strings.TrimPrefix(a.Title, "Lab: ")
+	}
+}
+
 // builtIn returns the prepared assignment of a built-in exercise.
 func builtIn(ctx context.Context, name exercise.Name) (*assignment, error) {
 	a := &assignment{Kind: name.Kind, Name: name.ID}
@@ -125,7 +132,7 @@ func (a *assignment) prepare(ctx context.Context) error {
 	}
 	a.exercise = e
 	a.Kind = e.Name().Kind
-	a.Title = e.Title()
+	a.setTitle(e)
 	if a.grader, err = e.Grader(); err != nil {
 		return err
 	}
@@ -200,6 +207,8 @@ type assignRequest struct {
 	assignment *assignment
 	form       settingsForm
 	reopen     bool
+
+	firstMinutes *int64 // see Config.ExamMinutes
 }
 
 // assign adds a prepared assignment, or replaces the one with its name, whose submissions are then graded again.
@@ -212,6 +221,7 @@ func (h *hub) assign(request assignRequest) (warning string, err error) {
 	if old := h.replacedBy(a); old != nil {
 		a.settings = old.settings
 	}
+	h.setFirstLimit(a, request.firstMinutes)
 	if err := a.apply(request.form); err != nil {
 		return "", err
 	}
@@ -251,6 +261,7 @@ func (h *hub) assign(request assignRequest) (warning string, err error) {
 
 // publish shows a new or changed assignment to everyone.
 func (h *hub) publish(a *assignment) {
+	a.setTitle(a.exercise) // it may have become an exam
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.assignments = slices.Clone(h.assignments)

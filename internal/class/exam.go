@@ -29,6 +29,19 @@ func (h *hub) checkExam(a *assignment) error {
 	return nil
 }
 
+// setFirstLimit applies --time-limit to an assignment that is becoming an exam. Repeating the command after a crash
+// must not undo a change on the teacher's page, which could end the exams that are under way.
+func (h *hub) setFirstLimit(a *assignment, minutes *int64) {
+	switch {
+	case minutes == nil:
+	case !a.Exam:
+		a.Minutes = *minutes
+	case a.Minutes != *minutes:
+		h.log.Printf("--time-limit is ignored for %s, which is already an exam; change its limit on the teacher's page",
+			a.Name)
+	}
+}
+
 // startExam is the student's confirmation. The time runs only once their other work is saved.
 func (h *hub) startExam(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
 	form, err := decode[struct{ Assignment int64 }](r)

@@ -42,7 +42,7 @@ type Config struct {
 	IdleTimeout time.Duration
 
 	Exams         []string // labs to assign as exams
-	ExamMinutes   *int64   // their time limit; nil keeps the stored one
+	ExamMinutes   *int64   // the time limit of those that are not exams yet; may be nil
 	NewTeacherKey bool
 	Clock         func() time.Time // for due dates and the record; nil for the real one
 
@@ -177,7 +177,8 @@ func (c Config) assignRequests(ctx context.Context) (requests []assignRequest, e
 			return nil, err
 		}
 		if i >= len(c.Assign) {
-			request.form = settingsForm{Exam: new(true), Minutes: c.ExamMinutes}
+			request.form = settingsForm{Exam: new(true)}
+			request.firstMinutes = c.ExamMinutes
 		}
 		requests = append(requests, request)
 	}

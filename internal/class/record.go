@@ -107,6 +107,8 @@ func (h *hub) extend(s *student, a *assignment, e extension) error {
 		return errors.New("extra minutes need an exam with a time limit")
 	case isNew && until <= h.now():
 		return errors.New("the extension must end in the future")
+	case isNew && a.Open && a.DueAt == 0 && a.Minutes > 0:
+		return errors.New("this exam has a time limit and no due date; enter extra minutes instead of a time")
 	case isNew && a.Open && a.DueAt == 0:
 		return errors.New("this assignment is open, and has no due date to extend")
 	case isNew && a.Open && until <= a.DueAt:

@@ -16,7 +16,7 @@ import (
 func (o *classOptions) addCourseFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.StringArrayVar(&o.Exams, "exam", nil, "Your own lab, to assign as an exam")
-	f.DurationVar(&o.timeLimit, "time-limit", 0, "Time that each student has for an --exam, such as 90m; 0 for no limit")
+	f.DurationVar(&o.timeLimit, "time-limit", 0, "Time that each student has for a new --exam, such as 90m; 0 for no limit")
 	f.BoolVar(&o.NewTeacherKey, "new-teacher-key", false, "Replace the key in the teacher's link")
 	f.StringVar(&o.UserHeader, "user-header", "", "Header in which a reverse proxy names the signed-in user")
 	f.StringArrayVar(&o.proxies, "trusted-proxy", nil, "IP address or network from which --user-header is accepted")

@@ -53,6 +53,7 @@ func TestExamShellHasOnlyTheGrantedRights(t *testing.T) {
 		"lab.yaml":    "# PRIVATE-ANSWERS",
 	}).start()
 	ada := h.sitExam("Ada")
+	ada.awaitView(`"title":"Exam: Fix a Service"`)
 	cluster, _ := h.examContainers()
 
 	const secrets = `(find /home /tmp -type f -exec cat {} +; find /home /tmp -name '*.zip' -exec unzip -p {} \;) |` +

@@ -83,8 +83,10 @@ func TestTimeLimitOfAnExam(t *testing.T) {
 
 	h.stop(syscall.SIGKILL)
 	h.setClock("2030-03-01T10:29:00Z")
+	h.args = append(h.args, "--exam", "./final", "--time-limit", "5m") // this must not replace the page's limit
 	h.start()
 	ada.connect().must("start", map[string]int{"assignment": 2}) // this must not restart the time
+	laptop.see("#record-notice", "Less than five minutes")
 	h.setClock("2030-03-01T10:30:00Z")
 	h.awaitScore("Ada", 2, "1.5/4")
 	ada.refused("start", map[string]int{"assignment": 2}, "not open")
@@ -94,9 +96,11 @@ func TestTimeLimitOfAnExam(t *testing.T) {
 
 	h.setClock("2030-03-01T10:40:00Z")
 	h.teacher.refused("teacher/assignments/2/students/1/extension", map[string]int{"minutes": 5}, "more than 10 extra")
+	laptop.see("#record-notice", "has closed")
 	desk.openGrade(1, 2, "1.5 of 4")
 	desk.fill("extra", "15")
 	desk.finish("Save")
+	laptop.see("#record", " left")
 	ada.must("open", map[string]int{"assignment": 2})
 	ada.connect().expect("kubectl get deploy", "/2")
 	got := h.columns(h.teacher.must("teacher/grades.csv", nil), "started at", "due at")

@@ -41,6 +41,7 @@ export function showRecord(latest) {
     setInterval(followCollection, 3000);
     guarded(setUpAccount)();
   }
+  accountNotice.style.display = view.exam ? 'none' : ''; // a neighbor could read the link
   update();
 }
 
@@ -50,13 +51,17 @@ async function openScores(assignment) {
   scoresDialog.showModal();
 }
 
-// The socket closes with the container, so no view reports the end of the collection.
+// The socket closes with the container, so no view reports the end of the collection, or extra time in an exam.
 async function followCollection() {
   const before = view;
   const g = gradeOf(view.assignment);
-  if (!g || !(g.collecting || g.grading || g.phase === 'open' && secondsLeft(g) === 0)) return;
+  if (!g) return;
+  const closing = g.collecting || g.grading || g.phase === 'open' && secondsLeft(g) === 0;
+  const expiredExam = g.phase === 'closed' && g.minutes > 0;
+  if (!closing && !expiredExam) return;
   const grades = await call('grades').catch(() => before.grades);
   if (view === before) view.grades = grades;
+  if (expiredExam && gradeOf(g.assignment)?.phase === 'open') location.reload(); // its time is running again
   update();
 }
 
