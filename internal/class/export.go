@@ -97,6 +97,9 @@ func (h *hub) exportAll(w http.ResponseWriter, _ *http.Request) (any, error) {
 		}
 		for i, g := range grades {
 			result := class.Handins[i]
+			if g.Overridden {
+				result.Refused = ""
+			}
 			rows = append(rows, slices.Concat(
 				[]string{g.person.Name, a.grader.Name},
 				formatScore(g.Points, g.Maximum),

@@ -156,4 +156,5 @@ export async function loadCatalog() {
   const entries = [...await call('teacher/catalog'), ['drill:', 'A troubleshooting drill'],
     ['admin-drill:', 'An administration drill']];
   show(catalog, ...entries.map(([value, title]) => make('option', { value }, title)));
+  catalog.selectedIndex = 0;
 }

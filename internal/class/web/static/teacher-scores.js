@@ -83,6 +83,11 @@ async function editGrade(s, a) {
   const override = JSON.stringify(readOverride());
   openForm('grading', `${s.name}: ${describeGrade(f)}`, async () => {
     if (input('points').value && !readOverride().maximum) throw new Error('the score needs a maximum');
+    const { points, maximum } = readOverride();
+    const extraCredit = points > maximum && JSON.stringify(readOverride()) !== override;
+    if (extraCredit && !confirm(`Give ${points} of ${maximum} points, as extra credit?`)) {
+      throw new Error('the score is above its maximum');
+    }
     if (JSON.stringify(readExtension(a)) !== extension) await call(`${path}/extension`, readExtension(a));
     if (JSON.stringify(readOverride()) !== override) await call(`${path}/override`, readOverride());
   });
