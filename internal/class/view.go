@@ -8,6 +8,7 @@ import (
 
 // view is what a student's page shows.
 type view struct {
+	Name        string           `json:"name"`
 	Assignments []*assignment    `json:"assignments"` // Open applies to this student
 	Assignment  int64            `json:"assignment"`
 	Submitted   map[int64]int64  `json:"submitted"` // when the latest submission arrived, by assignment
@@ -26,7 +27,7 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 	now := h.now()
 	h.locked(func() {
 		v = view{
-			Assignment: s.Assignment, Submitted: map[int64]int64{}, Status: s.status, Size: s.size,
+			Name: s.Name, Assignment: s.Assignment, Submitted: map[int64]int64{}, Status: s.status, Size: s.size,
 			Waiting: s.HelpAt > 0, Watched: s.watchers > 0, Warning: s.warning, MovedFrom: s.movedFrom, Now: now,
 		}
 		for _, a := range h.assignments {

@@ -5,6 +5,7 @@ package class
 import (
 	"fmt"
 	"net"
+	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -127,12 +128,23 @@ func TestWorkbenchText(t *testing.T) {
 
 	b.choose("assignment", "4")
 	b.awaitShell("drill 7")
+	b.await(`document.querySelector('#ripple').hidden`, "true")
+	b.run("kuberow diagnose")
+	eventually(t, "the hint to be recorded", func() (bool, any) {
+		status, export := h.teacher.send("api/teacher/grades.csv", nil)
+		if status != http.StatusOK { // the lab is being graded
+			return false, export
+		}
+		hints := h.columns(export, "assignment", "hints")
+		return hints[len(hints)-1] == "drill-7|1", hints
+	})
 	b.eval(`window.confirm = () => true`)
 	b.click("#actions", "Solution")
 	b.see("#text", "One way to fix it")
 	b.eval(`document.querySelector('.command').click()`)
 	b.enter()
 	b.see("#text", "Your fix")
+	b.await(`document.querySelector('#ripple').hidden`, "false")
 	b.await(`[...document.querySelectorAll('#text pre')].every(e => e.scrollWidth <= e.clientWidth)`, "true")
 	b.await(wrongAdvice, "false")
 	b.inspect("drill")

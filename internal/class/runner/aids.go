@@ -2,6 +2,7 @@ package runner
 
 import (
 	"crypto/rand"
+	"slices"
 
 	"kuberow/internal/class/workspace"
 	"kuberow/walkthrough/play"
@@ -16,4 +17,10 @@ func (s *state) report(kind workspace.AidKind) {
 // isRestart reports whether a request discards the student's cluster. Back does nothing before the exercise.
 func isRestart(r play.Request, before workspace.Progress) bool {
 	return r.Action == play.Reset || r.Reset || r.Action == play.Back && before.Checks > 0
+}
+
+// isHint includes kuberow diagnose, to which a drill replies if it counts it.
+func (h *host) isHint(r play.Request, reply play.Reply) bool {
+	diagnosed := r.Action == play.Ran && slices.Contains(r.Words, "diagnose") && reply.Text != ""
+	return r.Action == play.Hint || diagnosed && h.traits.Unaided != ""
 }

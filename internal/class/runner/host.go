@@ -221,7 +221,7 @@ func (h *host) do(ctx context.Context, r play.Request) play.Reply {
 	var due bool
 	h.update(func(s *state) {
 		s.show(reply)
-		if r.Action == play.Hint && s.Checks > 0 && !s.Solved {
+		if h.isHint(r, reply) && s.Checks > 0 && !s.Solved {
 			s.Hints++
 			s.report(workspace.Hint)
 		}

@@ -7,7 +7,7 @@
  * @typedef {Progress & { cluster: string, pane: string[] | null, guessing: boolean, actions: string[] | null }} Status
  * @typedef {{ assignments: Assignment[], assignment: number, submitted: Record<number, number>, status: Status,
  *   size: { cols: number, rows: number }, waiting: boolean, watched: boolean, warning: string,
- *   exam?: boolean }} View
+ *   name: string, exam?: boolean }} View
  */
 
 /**

@@ -150,6 +150,7 @@ class Room {
   #show(view) {
     const before = this.#view, { status } = view;
     this.#view = view;
+    for (const id of ['account', 'who']) show(byID(id), view.name); // the teacher can change it
     showRecord(view);
     this.#showAssignments(view, before);
     if (view.warning !== before?.warning) show(byID('warning'), sentence(view.warning));
@@ -168,6 +169,9 @@ class Room {
       .map(([action, text]) => make('button', { onclick: guarded(() => this.#perform(action)) }, text)));
 
     byID('side').hidden = byID('erasing').hidden = Boolean(view.exam);
+    const inDrill = view.assignments.some(a => a.id === view.assignment && a.kind.endsWith('drill'));
+    byID('ripple').hidden = inDrill && !status.solved;
+    byID('spoiler').hidden = !byID('ripple').hidden;
     if (status.cluster && status.cluster !== this.#cluster) {
       this.#cluster = status.cluster;
       this.#side.showCluster(view.exam ? '' : status.cluster);
