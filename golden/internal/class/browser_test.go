@@ -4,21 +4,16 @@ package class
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 	"unicode"
 
 	"github.com/chromedp/chromedp"
 )
-
-var screenshots = flag.String("screenshots", "", "directory in which to save a picture of each page")
 
 // tab is a page in Chromium, with cookies of its own.
 type tab struct {
@@ -113,16 +108,6 @@ func (b *tab) enter() {
 	before, _ := strconv.Atoi(b.eval(prompts))
 	b.typeKeys("\r")
 	b.await(fmt.Sprint(prompts, " > ", before), "true")
-}
-
-func (b *tab) shoot(name string) {
-	b.t.Helper()
-	if *screenshots != "" {
-		b.do(chromedp.Sleep(3 * time.Second)) // for the ripple's animation
-		picture, err := chromedp.Run(b.ctx, chromedp.CaptureScreenshot())
-		check(b.t, err)
-		check(b.t, os.WriteFile(filepath.Join(*screenshots, name+".png"), picture, 0o644))
-	}
 }
 
 // usePlayground opens a student's personal link, as on another device, and uses each pane.
