@@ -9,11 +9,13 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	sqlite3 "modernc.org/sqlite/lib"
 )
 
 // Reading. The store's own reads share a few connections: who reads takes one
 // out of the pool, and everybody else waits until one is back. A connection
-// holds a megabyte and more (the schema with all views, cached pages), so the
+// holds a megabyte and more (the schema, cached pages), so the
 // one that came back last goes out first, and those that a burst needed and
 // nobody took since are closed.
 
@@ -99,7 +101,7 @@ func (s *Store) borrow(ctx context.Context, doing string, do func(*conn) error) 
 	var err error
 	c := s.pool.take()
 	if c == nil {
-		c, err = newConn(s.rdb)
+		c, err = s.newPoolConn()
 	}
 	if err == nil {
 		c.corruption = &s.corruption
@@ -107,7 +109,7 @@ func (s *Store) borrow(ctx context.Context, doing string, do func(*conn) error) 
 	}
 	switch {
 	case c == nil:
-	case errors.Is(err, errSpoiled):
+	case errors.Is(err, errSpoiled), resultClass(err) == sqlite3.SQLITE_ERROR: // it may have loaded too few tables
 		_ = c.close()
 	default:
 		s.pool.give(c, time.Now())

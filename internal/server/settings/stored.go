@@ -105,7 +105,11 @@ func ReadFile(ctx context.Context, path string) (Stored, error) {
 		return Stored{}, err
 	}
 	defer db.Close()
-	if err := loadTablesOnly(ctx, db); err != nil {
+	conn, err := db.Conn(ctx) // Read reuses it, and needs no view
+	if err != nil {
+		return Stored{}, err
+	}
+	if err := errors.Join(dbfile.LoadTablesOnly(ctx, conn), conn.Close()); err != nil {
 		return Stored{}, err
 	}
 	return Read(ctx, db)
