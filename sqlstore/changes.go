@@ -54,7 +54,21 @@ func (b *batch) add(c *Change) bool {
 }
 
 // changesOf is Changes for a range of keys, given as in Query.
-func (s *Store) changesOf(ctx context.Context, from, to string, after int64, limit int) (b batch, err error) {
+//
+// A commit is readable a moment before Revision includes it. Its changes are held back until then, because admission
+// and authorization would judge a reaction to them by the state before them.
+func (s *Store) changesOf(ctx context.Context, from, to string, after int64, limit int) (batch, error) {
+	b, err := s.committedChanges(ctx, from, to, after, limit)
+	if n := len(b.changes); err == nil && n > 0 && b.changes[n-1].ModRevision > s.Revision() {
+		err = s.Wait(ctx, b.changes[n-1].ModRevision-1)
+	}
+	if err != nil {
+		return batch{}, err
+	}
+	return b, nil
+}
+
+func (s *Store) committedChanges(ctx context.Context, from, to string, after int64, limit int) (b batch, err error) {
 	for {
 		if after < s.CompactRevision() {
 			return batch{}, compactedError(after, s.CompactRevision())

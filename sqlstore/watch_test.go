@@ -170,3 +170,26 @@ func TestAWatchGivesTheFirstCommitAfterASnapshot(t *testing.T) {
 		t.Errorf("got %d changes up to revision %d, want 1: %v", len(changes), w.Revision(), err)
 	}
 }
+
+// A controller that saw a new namespace first would be told by admission that it does not exist.
+func TestNoChangeIsGivenBeforeItsRevisionIsKnown(t *testing.T) {
+	eachSource(t, func(t *testing.T, d *db) {
+		before := d.Revision()
+		w := d.Watch("/r/a", "", before)
+		defer w.Stop()
+		impatient, cancel := context.WithCancel(t.Context())
+		cancel()
+		err := d.Follow(t.Context(), "/r/", func(*sqlstore.KV) { // runs between COMMIT and the new revision
+			if changes, _ := w.Poll(impatient); len(changes) > 0 {
+				t.Errorf("got revision %d while the store is at %d", changes[0].ModRevision, d.Revision())
+			}
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		d.do(txn(put("/r/a", "1")))
+		if changes, err := w.Poll(t.Context()); len(changes) != 1 {
+			t.Errorf("after the commit, got %d changes and the error %v", len(changes), err)
+		}
+	})
+}

@@ -59,7 +59,11 @@ func (r *Runner) view(ctx context.Context, causes map[Key]sqlstore.Cause) (*stor
 	}
 	v := &storeView{tx: tx, now: r.cfg.Clock.Now(), runner: r, causes: causes, memo: map[string]reading{}, known: known}
 	v.ctx = context.WithValue(ctx, storeViewKey{}, v)
-	if err := tx.QueryRowx(`SELECT current_revision, compact_revision FROM store`).Scan(&v.rev, &v.compact); err != nil {
+	err = tx.QueryRowx(`SELECT current_revision, compact_revision FROM store`).Scan(&v.rev, &v.compact)
+	if err == nil { // SQL shows a commit a moment before admission knows it, which would reject what the step plans
+		err = r.cfg.Store.Wait(ctx, v.rev-1)
+	}
+	if err != nil {
 		v.close()
 		return nil, fmt.Errorf("open view: %w", err)
 	}
