@@ -47,13 +47,13 @@ func TestDocsNameWhatIsThere(t *testing.T) {
 	}
 }
 
-// TestDocsAreComplete checks that the README lists every page, and that the schema page covers every table.
+// TestDocsAreComplete checks that the index lists every page, and that the schema page covers every table.
 func TestDocsAreComplete(t *testing.T) {
-	readme := readPage(t, readmePage)
+	index := readPage(t, "../docs/README.md")
 	for _, page := range docsPages(t) {
 		name := filepath.Base(page)
-		if !strings.Contains(readme, "](docs/"+name+")") {
-			t.Errorf("README.md does not link to docs/%s", name)
+		if name != "README.md" && !strings.Contains(index, "]("+name+"): ") {
+			t.Errorf("docs/README.md does not list and describe %s", name)
 		}
 	}
 	schema := readPage(t, "../docs/schema.md")
