@@ -32,7 +32,9 @@ func configure(plugins []Plugin, o Options) error {
 	}
 	for _, p := range plugins {
 		data, err := configOf(read, p.Name, entries, filepath.Dir(o.ConfigFile))
-		if data != nil && o.ReadFile != nil && strings.HasSuffix(p.Name, "Webhook") { // client-go would read the host's
+		hasLoader := p.Name == "ImagePolicyWebhook" && o.ImagePolicyClient != nil
+		readsKubeconfig := strings.HasSuffix(p.Name, "Webhook") && !hasLoader
+		if data != nil && o.ReadFile != nil && readsKubeconfig { // client-go would read the host's
 			err = errors.New("a kubeconfig file can be used only with kuberow serve --admission-control-config-file")
 		}
 		if err == nil {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/client-go/rest"
+
 	"kuberow/api/admission/dynamic"
 	"kuberow/api/auth"
 )
@@ -22,6 +24,8 @@ type Options struct {
 	ConfigFile string
 	// ReadFile, if set, reads ConfigFile and the files that it names from somewhere other than this machine.
 	ReadFile func(name string) ([]byte, error)
+	// ImagePolicyClient, if set, loads the kubeconfig of ImagePolicyWebhook, which ReadFile alone does not allow.
+	ImagePolicyClient func(kubeconfig string) (*rest.Config, error)
 	// Now is the clock of rate limits and caches. The default is time.Now.
 	Now func() time.Time
 	// Logger reports settings that have no effect. It may be nil.
@@ -77,7 +81,7 @@ func plugins(o Options, l *lookup) []Plugin {
 		nodeRestriction(),
 		taintNodesByCondition(),
 		optional(alwaysPullImages()),
-		optional(imagePolicyWebhook(clock)),
+		optional(imagePolicyWebhook(clock, o.ImagePolicyClient)),
 		podSecurity(l),
 		optional(podNodeSelector(l)),
 		priority(l),

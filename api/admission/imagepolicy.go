@@ -31,14 +31,18 @@ const (
 )
 
 type imagePolicy struct {
+	load              func(kubeconfig string) (*rest.Config, error)
 	webhook           *webhook.GenericWebhook
 	decisions         *cache.LRUExpireCache // by the digest of the review's spec
 	allowTTL, denyTTL time.Duration
 	defaultAllow      bool
 }
 
-func imagePolicyWebhook(clock passiveClock) Plugin {
-	p := &imagePolicy{decisions: cache.NewLRUExpireCacheWithClock(cachedReviews, clock)}
+func imagePolicyWebhook(clock passiveClock, load func(string) (*rest.Config, error)) Plugin {
+	if load == nil {
+		load = func(name string) (*rest.Config, error) { return webhook.LoadKubeconfig(name, nil) }
+	}
+	p := &imagePolicy{load: load, decisions: cache.NewLRUExpireCacheWithClock(cachedReviews, clock)}
 	return Plugin{Name: "ImagePolicyWebhook", configure: p.configure, Validate: p.validate}
 }
 
@@ -81,7 +85,7 @@ func (p *imagePolicy) configure(data []byte) error {
 			*d.into = time.Duration(d.given) * d.unit
 		}
 	}
-	client, err := webhook.LoadKubeconfig(config.KubeConfigFile, nil)
+	client, err := p.load(config.KubeConfigFile)
 	if err != nil {
 		return err
 	}
