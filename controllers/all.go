@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"kuberow/controllers/internal/apiserver"
@@ -21,6 +22,7 @@ import (
 	"kuberow/controllers/internal/service"
 	"kuberow/controllers/internal/statefulset"
 	"kuberow/controllers/internal/volume"
+	"kuberow/internal/simulation/addons"
 )
 
 // Options are what controllers can be told.
@@ -52,6 +54,10 @@ type Options struct {
 // All gives the controllers of kube-controller-manager, in the order in which
 // RunUntilQuiet runs them. The scheduler and the kubelet are made by their own packages.
 func All(o Options) []Controller {
+	var standsFor []string
+	if strings.HasPrefix(o.Fleet.Info.ContainerRuntimeVersion, addons.SimulatedPrefix) && !o.Fleet.Imported {
+		standsFor = volume.LocalProvisioners
+	}
 	all := []Controller{
 		node.NodeFleet(o.Fleet),
 		namespace.New(o.Others, o.NamespaceDelay),
@@ -83,7 +89,7 @@ func All(o Options) []Controller {
 		disruption.New(),
 		autoscaler.New(o.Autoscaler),
 		volume.VolumeBinder(),
-		volume.VolumeProvisioner(o.RemoveVolume),
+		volume.VolumeProvisioner(o.RemoveVolume, standsFor...),
 		volume.EphemeralVolume(),
 		volume.ClaimProtection(),
 		volume.VolumeProtection(),

@@ -32,14 +32,25 @@ const (
 // RemoveVolume removes the storage of a volume, if there is any.
 type RemoveVolume func(handle string) error
 
-// VolumeProvisioner is the controller; remove is nil when pods are simulated.
-func VolumeProvisioner(remove RemoveVolume) reconcile.Controller {
+// LocalProvisioners are the defaults of kind and k3s, minikube, Docker Desktop and MicroK8s, which courses name in
+// their classes. They cannot run in simulated pods.
+var LocalProvisioners = []string{
+	"rancher.io/local-path", "k8s.io/minikube-hostpath", "docker.io/hostpath", "microk8s.io/hostpath",
+}
+
+// provisioner lists the names that the controller answers to.
+type provisioner []string
+
+// VolumeProvisioner is the controller; remove is nil when pods are simulated. It also serves the classes of the
+// provisioners in standsFor.
+func VolumeProvisioner(remove RemoveVolume, standsFor ...string) reconcile.Controller {
+	p := append(provisioner{VolumeDriver}, standsFor...)
 	return reconcile.Controller{
 		Name: "volume-provisioner-controller", Account: "persistent-volume-binder", Manager: "volume-provisioner",
 		Every: time.Hour,
 		Keys: reconcile.Watches{
 			reconcile.PersistentVolumeClaims: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
-				if claim, ok := c.Now.(*corev1.PersistentVolumeClaim); ok && (asksUs(claim) || enlarged(claim)) {
+				if claim, ok := c.Now.(*corev1.PersistentVolumeClaim); ok && (p.asksUs(claim) || enlarged(claim)) {
 					return []reconcile.Key{claimKey(claim.Namespace, claim.Name)}
 				}
 				return nil
@@ -54,7 +65,7 @@ func VolumeProvisioner(remove RemoveVolume) reconcile.Controller {
 		Step: reconcile.EachKey(func(s *reconcile.Step) {
 			switch s.Key.Resource {
 			case reconcile.PersistentVolumeClaims:
-				reconcile.With(s, s.Key.Resource, provision)
+				reconcile.With(s, s.Key.Resource, p.provision)
 				reconcile.With(s, s.Key.Resource, expand)
 			case reconcile.PersistentVolumes:
 				reconcile.With(s, s.Key.Resource, func(s *reconcile.Step, pv *corev1.PersistentVolume) {
@@ -71,8 +82,8 @@ func VolumeProvisioner(remove RemoveVolume) reconcile.Controller {
 }
 
 // asksUs says that a claim waits for a volume of this provisioner.
-func asksUs(c *corev1.PersistentVolumeClaim) bool {
-	return c.Annotations[claimProvisioner] == VolumeDriver && c.Spec.VolumeName == "" && c.DeletionTimestamp == nil
+func (p provisioner) asksUs(c *corev1.PersistentVolumeClaim) bool {
+	return slices.Contains(p, c.Annotations[claimProvisioner]) && c.Spec.VolumeName == "" && c.DeletionTimestamp == nil
 }
 
 func madeByUs(pv *corev1.PersistentVolume) bool {
@@ -80,14 +91,14 @@ func madeByUs(pv *corev1.PersistentVolume) bool {
 }
 
 // provision makes a claim's volume. All nodes of a cluster share one machine, so any of them reaches it.
-func provision(s *reconcile.Step, c *corev1.PersistentVolumeClaim) {
-	if !asksUs(c) {
+func (p provisioner) provision(s *reconcile.Step, c *corev1.PersistentVolumeClaim) {
+	if !p.asksUs(c) {
 		return
 	}
 	s.EventSource(VolumeDriver, claimKind)
 	name := volumehelper.GetPersistentVolumeClaimClass(c)
 	class := reconcile.Get[*storagev1.StorageClass](s, reconcile.StorageClasses, "", name)
-	if class == nil || class.Provisioner != VolumeDriver {
+	if class == nil || !slices.Contains(p, class.Provisioner) {
 		return // the binder tells
 	}
 	if what := unprovidable(&c.Spec); what != "" {
