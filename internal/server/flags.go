@@ -97,6 +97,9 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 		f.BoolVar(&c.SystemPods, "system-pods", false,
 			"Simulate a kubeadm cluster: add a control-plane node, and give nodes files, static pods and kuberow "+
 				"ssh. Implies simulated pods in full mode; once a cluster has this flag, it keeps it")
+		f.StringSliceVar(&c.NodeNames, "node-names", nil,
+			"Names of the nodes of a new cluster with --system-pods, starting with the control plane, such as "+
+				"controlplane,node01. It replaces --nodes; a later start can only add names")
 	})
 	addGroup(f, realNodeFlags, c.addRealNodeFlags)
 }

@@ -30,13 +30,14 @@ func newControlPlane(p *plan, src *sources, leader *nodes.Leader, revision func(
 	if !config.SystemPods || !config.Mode.Writable() {
 		return nil
 	}
+	node := config.ControlPlaneNode()
 	controlPlane := plane.New(plane.Config{
-		Now: src.clock.Now, Revision: revision, Encryption: p.encryption.Override,
+		Node: node, Now: src.clock.Now, Revision: revision, Encryption: p.encryption.Override,
 		// Any step of the kubelet ends with the simulator's report.
-		Wake: func() { leader.Wake(kubelet.Name, controllers.Key{Name: nodeos.ControlPlane}) },
+		Wake: func() { leader.Wake(kubelet.Name, controllers.Key{Name: node}) },
 		Settings: func() []string {
 			return []string{
-				"$NODE", nodes.Address(config, nodeos.ControlPlane), "$ADVERTISE", config.AdvertiseAddress,
+				"$NAME", node, "$NODE", nodes.Address(config, node), "$ADVERTISE", config.AdvertiseAddress,
 				"$AUTHORIZATION", strings.Join(config.AuthorizationMode, ","), "$PODS", config.ClusterCIDR,
 				"$SERVICES", config.ServiceClusterIPRange, "$ISSUER", config.ServiceAccountIssuer,
 			}
@@ -78,7 +79,7 @@ func (a *apiServer) shellOf(ctx context.Context, node string) (*simulated.Runtim
 			"for simulated nodes that have one, use kuberow serve --system-pods")
 	case !slices.Contains(a.pods.Names, node):
 		return nil, apierrors.NewBadRequest(fmt.Sprintf(
-			"node %q not found; this server runs %s and the nodes of --nodes=%d", node, nodeos.ControlPlane, a.config.Nodes))
+			"node %q not found; this server runs %.200s", node, strings.Join(a.pods.Names, ", ")))
 	}
 	return a.pods.Shell()
 }

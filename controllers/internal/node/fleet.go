@@ -281,7 +281,7 @@ func (f Fleet) node(name string, now metav1.Time) *corev1.Node {
 const controlPlaneRole = "node-role.kubernetes.io/control-plane"
 
 func (f Fleet) isControlPlane(name string) bool {
-	return f.Kubelet != nil && name == nodeos.ControlPlane
+	return f.Kubelet != nil && name == f.Names[len(f.Names)-1] // see nodeos.Config.Names
 }
 
 // arch is what the node runs on.

@@ -17,7 +17,7 @@ import (
 // installControlPlane adds the manifests and their files to the configuration of the control plane's node.
 func (r *Runtime) installControlPlane(config *machine.Config) {
 	nodes := r.config.Nodes
-	if config.Name != nodeos.ControlPlane || nodes.Components == nil {
+	if config.Name != nodes.ControlPlane() || nodes.Components == nil {
 		return
 	}
 	memory := vfs.New(vfs.User{}, r.kernel.Now, vfs.Mount{Path: "/", Volume: r.storedVolume(nodeos.APIServer)})
@@ -45,13 +45,14 @@ func (r *Runtime) lookupImage(spec *corev1.Pod, reference string) images.Image {
 }
 
 func (r *Runtime) onControlPlane(spec *corev1.Pod) bool {
-	return r.plane != nil && spec.Spec.NodeName == nodeos.ControlPlane && (&pod{runtime: r, spec: spec}).isStatic()
+	return r.plane != nil && spec.Spec.NodeName == r.config.Nodes.ControlPlane() &&
+		(&pod{runtime: r, spec: spec}).isStatic()
 }
 
 // lacksComponent reports whether a pod of the control plane names an image that would only get a placeholder, and so
 // look healthy while its component is off.
 func (r *Runtime) lacksComponent(spec *corev1.Pod, reference string) (lacks bool) {
-	if r.onControlPlane(spec) && r.plane.IsComponent(strings.TrimSuffix(spec.Name, "-"+nodeos.ControlPlane)) {
+	if r.onControlPlane(spec) && r.plane.IsComponent(strings.TrimSuffix(spec.Name, "-"+spec.Spec.NodeName)) {
 		r.kernel.Inspect(func() { lacks = !r.lookupImage(spec, reference).Known })
 	}
 	return lacks

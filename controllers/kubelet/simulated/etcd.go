@@ -15,7 +15,6 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/machine"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
 	"kuberow/internal/simulation/etcddata"
-	"kuberow/internal/simulation/nodeos"
 	"kuberow/sqlstore"
 )
 
@@ -45,7 +44,7 @@ func (r *Runtime) installEtcd(config *machine.Config) {
 	}
 }
 
-func (e *nodeEtcd) root() *vfs.Volume { return e.machines[nodeos.ControlPlane].Root }
+func (e *nodeEtcd) root() *vfs.Volume { return e.machines[e.config.Nodes.ControlPlane()].Root }
 
 // markLive makes the live databases readable, and returns them. A user can create a second one with touch.
 func (e *nodeEtcd) markLive() (live []vfs.Entry) {
@@ -151,7 +150,7 @@ func (e *nodeEtcd) saveNode() (err error) {
 	e.kernel.Do(func() { e.unsaved = false })
 	e.saveOrWarn(e.ctx)
 	e.kernel.Do(func() {
-		err = e.storage.failures[nodePrefix+nodeos.ControlPlane]
+		err = e.storage.failures[nodePrefix+e.config.Nodes.ControlPlane()]
 		e.unsaved = e.unsaved || err != nil
 	})
 	return err

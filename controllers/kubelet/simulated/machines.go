@@ -21,6 +21,10 @@ import (
 // bootMachines gives each node its operating system, with the stored changes to its files.
 func (r *Runtime) bootMachines(ctx context.Context) (err error) {
 	r.machines = map[string]*machine.Machine{}
+	hosts := []byte("127.0.0.1 localhost\n")
+	for _, name := range r.config.Nodes.Names {
+		hosts = fmt.Appendf(hosts, "%s %s\n", r.nodeAddress(name), name)
+	}
 	for _, name := range r.config.Nodes.Names {
 		var changes []podstore.File
 		if store := r.config.Store; store != nil && r.storage.volumes[nodePrefix+name] != nil {
@@ -29,20 +33,20 @@ func (r *Runtime) bootMachines(ctx context.Context) (err error) {
 				return err
 			}
 		}
-		r.kernel.Do(func() { r.addMachine(name, toEntries(changes)) })
+		r.kernel.Do(func() { r.addMachine(name, slices.Clip(hosts), toEntries(changes)) })
 	}
 	clear(r.storage.dirty) // a start alone is not worth a write for each node
 	return nil
 }
 
-func (r *Runtime) addMachine(name string, changes []vfs.Entry) {
+func (r *Runtime) addMachine(name string, hosts []byte, changes []vfs.Entry) {
 	nodes := r.config.Nodes
 	cluster := r.config.Cluster
 	handle := nodePrefix + name
 	var m *machine.Machine
 	config := machine.Config{
-		Name: name, CA: nodes.CA,
-		Address: r.nodeAddress(name).String(), ServerAddress: r.nodeAddress(nodeos.ControlPlane).String(),
+		Name: name, CA: nodes.CA, ControlPlane: nodes.ControlPlane(), Hosts: hosts, Seed: nodes.Seed,
+		Address: r.nodeAddress(name).String(), ServerAddress: r.nodeAddress(nodes.ControlPlane()).String(),
 		ClusterDNS: cluster.ClusterDNS, ClusterDomain: cluster.ClusterDomain, MaxPods: nodes.MaxPods(name),
 		Programs: map[string]kernel.Program{"crictl": func(p *kernel.Process) int { return r.crictl(p, name) }},
 		Version:  kubelet.Version, Limit: podstore.MaxVolumeBytes, Quota: &r.storage.quota,
@@ -54,13 +58,13 @@ func (r *Runtime) addMachine(name string, changes []vfs.Entry) {
 	m.Root.OnChange = func() {
 		r.volumeChanged(handle, m.Root.Size())
 		m.Changed()
-		if name == nodeos.ControlPlane && r.etcd != nil {
+		if name == nodes.ControlPlane() && r.etcd != nil {
 			r.etcd.unsaved = true
 		}
 	}
 	r.machines[name] = m
 	r.storage.volumes[handle] = m.Root
-	if name == nodeos.ControlPlane && r.etcd != nil {
+	if name == nodes.ControlPlane() && r.etcd != nil {
 		r.etcd.markLive()
 	}
 	m.Boot()

@@ -17,6 +17,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/servers"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/simulation/addons"
+	"kuberow/internal/simulation/nodeos"
 )
 
 var _ netmodel.Runtime = (*Runtime)(nil)
@@ -33,7 +34,7 @@ func (r *Runtime) AttachNetwork(host netmodel.Host) {
 // nodeAddress returns a node's own address, or the one that all nodes share.
 func (r *Runtime) nodeAddress(node string) netip.Addr {
 	if r.config.Nodes != nil {
-		return netmodel.NodeAddress(node)
+		return nodeos.Address(r.config.Nodes.Names, node)
 	}
 	if addr, err := netip.ParseAddr(r.config.Cluster.AdvertiseAddress); err == nil {
 		return addr

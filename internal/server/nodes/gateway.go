@@ -22,6 +22,7 @@ import (
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
 	"kuberow/internal/server/settings"
+	"kuberow/internal/simulation/nodeos"
 )
 
 // startGateway connects the term's runtime to the network model and to the host.
@@ -43,8 +44,9 @@ func (t *Term) startGateway(ctx context.Context, pods kubelet.Runtime) {
 		},
 	}
 	if t.Config.SystemPods {
-		for _, name := range Names(t.Config, t.Baseline) {
-			config.Nodes = append(config.Nodes, netmodel.NodeAddress(name))
+		names := Names(t.Config, t.Baseline)
+		for _, name := range names {
+			config.Nodes = append(config.Nodes, nodeos.Address(names, name))
 		}
 	}
 	network, connected := pods.(netmodel.Runtime)

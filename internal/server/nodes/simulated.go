@@ -2,7 +2,9 @@ package nodes
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -63,7 +65,7 @@ func (s *simulatedNodes) Lead(ctx context.Context, t *Term, o controllers.Option
 	ofKubelet := []controllers.Controller{k.Controller()}
 	if s.config.SystemPods {
 		o.Fleet.Kubelet = simulator.NodeKubelet
-		ofKubelet = append(ofKubelet, plane.DNS())
+		ofKubelet = append(ofKubelet, plane.DNS(s.config.ControlPlaneNode()))
 	}
 	if s.config.Mode == settings.Deterministic {
 		o.Fleet.Info = deterministicMachine
@@ -73,6 +75,12 @@ func (s *simulatedNodes) Lead(ctx context.Context, t *Term, o controllers.Option
 
 // record stores what a later start must keep.
 func (s *simulatedNodes) record(ctx context.Context, t *Term) error {
+	names := strings.Join(s.config.NodeNames, ",")
+	if names != "" && names != s.config.Stored.Rows[nodeos.NamesSetting] {
+		if err := t.saveSetting(ctx, nodeos.NamesSetting, names); err != nil {
+			return err
+		}
+	}
 	if s.config.SystemPods && !s.config.Stored.HasSystemPods() {
 		if err := t.saveSetting(ctx, nodeos.Setting, "true"); err != nil {
 			return err
@@ -115,6 +123,9 @@ func (s *simulatedNodes) operatingSystem(t *Term) *nodeos.Config {
 	capacities := s.config.Capacities
 	return &nodeos.Config{
 		Names: names, CA: t.Cluster.CertificateCA, Components: t.Plane,
+		Seed: func() string {
+			return fmt.Sprintf("%s %d %d", s.config.Deterministic, t.Store.Revision(), t.Clock.Now().UnixNano())
+		},
 		MaxPods: func(node string) int64 {
 			return capacities[min(slices.Index(names, node), len(capacities)-1)].Pods().Value()
 		},

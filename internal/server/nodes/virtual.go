@@ -27,8 +27,11 @@ func Names(config *settings.Settings, baseline *imported.Baseline) []string {
 		return baseline.Nodes
 	}
 	names := controllers.FleetNames(config.Nodes)
+	if len(config.NodeNames) > 0 {
+		copy(names, config.NodeNames[1:])
+	}
 	if config.SystemPods { // last, so that the others keep their capacities and zones
-		names = append(names, nodeos.ControlPlane)
+		names = append(names, config.ControlPlaneNode())
 	}
 	return names
 }
@@ -36,6 +39,9 @@ func Names(config *settings.Settings, baseline *imported.Baseline) []string {
 // Address returns the IP address of a virtual node. Without --system-pods, every node is this host, which pods see as
 // their gateway.
 func Address(config *settings.Settings, node string) string {
+	if len(config.NodeNames) > 0 {
+		return nodeos.Address(Names(config, nil), node).String()
+	}
 	if config.SystemPods {
 		return netmodel.NodeAddress(node).String()
 	}

@@ -70,6 +70,7 @@ type Flags struct {
 	KeepStopped      bool
 	ContainerRuntime Runtime
 	Nodes            int
+	NodeNames        []string
 	NodePods         int
 	NodeCapacity     []string
 	Zones            []string

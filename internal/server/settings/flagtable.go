@@ -113,6 +113,7 @@ var flagTable = []Flag{
 	storedApart("container-runtime", Core),
 	storedApart("pod-simulation", feature.ReadyPods).virtual(),
 	storedApart("system-pods", feature.SystemPods),
+	storedApart("node-names", feature.SystemPods),
 	remembered("nodes", Core, func(f *Flags) any { return &f.Nodes }),
 	remembered("max-pods", Core, func(f *Flags) any { return &f.NodePods }).virtual(),
 	remembered("node-capacity", Core, func(f *Flags) any { return &f.NodeCapacity }).virtual(),

@@ -99,6 +99,9 @@ func (s *Settings) complete(host Host) (err error) {
 	if s.EncryptionConfigReload && s.EncryptionConfigFile == "" {
 		return WrongFlag("--encryption-provider-config-automatic-reload requires --encryption-provider-config")
 	}
+	if err := s.completeNodeNames(); err != nil {
+		return err
+	}
 	if s.NodePorts, err = s.parseNodePorts(); err != nil {
 		return err
 	}

@@ -35,7 +35,7 @@ func (f *Flags) validateValues() error {
 	if f.Clock.Year() > 2261 { // timestamps are stored as 64-bit nanoseconds
 		return WrongFlag("--clock=%s: must be before the year 2262", f.Clock.Format(time.RFC3339))
 	}
-	return cmp.Or(f.validateNodes(), f.validate(), f.validateServing(), f.Real.validate())
+	return cmp.Or(f.validateNodes(), f.validateNodeNames(), f.validate(), f.validateServing(), f.Real.validate())
 }
 
 func (f *Flags) validateNodes() error {

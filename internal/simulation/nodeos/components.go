@@ -1,14 +1,18 @@
 package nodeos
 
-// The components of the control plane, and the image of the DNS pods.
+// The components of the control plane, and the images of the add-ons.
 const (
 	Etcd              = "etcd"
 	APIServer         = "kube-apiserver"
 	ControllerManager = "kube-controller-manager"
 	Scheduler         = "kube-scheduler"
 
-	DNSImage = "registry.k8s.io/coredns/coredns:v1.14.6"
+	DNSImage   = "registry.k8s.io/coredns/coredns:v1.14.6"
+	ProxyImage = "registry.k8s.io/kube-proxy:v1.37.2"
 )
+
+// AuditLog is the name under which Components.TakeLog returns the API server's audit events.
+const AuditLog = "audit"
 
 // Components are the parts of the server that the control plane's pods stand for. The methods are called inside the
 // simulator, so they must not block.

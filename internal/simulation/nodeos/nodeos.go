@@ -10,8 +10,7 @@ import (
 
 // The names that kubeadm would use.
 const (
-	ControlPlane = "control-plane" // the node
-	Server       = "https://" + ControlPlane + ":6443"
+	ControlPlane = "control-plane" // the node, unless --node-names gives another
 	ManifestDir  = "/etc/kubernetes/manifests"
 	CAFile       = "/etc/kubernetes/pki/ca.crt"
 )
@@ -24,9 +23,13 @@ const HashAnnotation = "kubernetes.io/config.hash"
 
 // Config describes the nodes of a cluster.
 type Config struct {
-	Names   []string
-	CA      []byte // the API server's, in PEM
+	Names   []string // the workers, and then the control plane
+	CA      []byte   // the API server's, in PEM
 	MaxPods func(node string) int64
+	// Seed differs between clusters, and after each write. It may be nil.
+	Seed func() string
+	// Warn replaces a node's warnings, which every response of the API carries. It may be nil, and must not block.
+	Warn func(node string, warnings []string)
 
 	Components Components // nil leaves the control plane node without its pods
 }

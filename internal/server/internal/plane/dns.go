@@ -27,17 +27,18 @@ var dnsKeys = []controllers.Key{
 
 // DNS returns the controller that creates the Service kube-dns and the Deployment coredns whenever they are missing.
 // It leaves edits alone.
-func DNS() controllers.Controller {
+func DNS(controlPlane string) controllers.Controller {
 	const name = "coredns-addon"
 	keys := func(_ controllers.View, o controllers.Object) []controllers.Key {
 		key := controllers.NameKey(o.Current())
-		if key.Namespace == metav1.NamespaceSystem || key.Name == nodeos.ControlPlane {
+		if key.Namespace == metav1.NamespaceSystem || key.Name == controlPlane {
 			return dnsKeys
 		}
 		return nil
 	}
 	return controllers.Controller{
-		Name: name, Manager: name, User: user.APIServerUser, Step: createDNS,
+		Name: name, Manager: name, User: user.APIServerUser,
+		Step: func(v controllers.View, _ []controllers.Key) controllers.Outcome { return createDNS(v, controlPlane) },
 		Keys: map[controllers.Resource]controllers.KeysFunc{
 			controllers.Services: keys, controllers.Deployments: keys,
 			controllers.Nodes: keys, controllers.ServiceAccounts: keys,
@@ -45,9 +46,9 @@ func DNS() controllers.Controller {
 	}
 }
 
-func createDNS(v controllers.View, _ []controllers.Key) (out controllers.Outcome) {
+func createDNS(v controllers.View, controlPlane string) (out controllers.Outcome) {
 	// Pods that were created any earlier would begin with FailedCreate or FailedScheduling events.
-	node, _ := v.Get(controllers.Nodes, "", nodeos.ControlPlane).(*corev1.Node)
+	node, _ := v.Get(controllers.Nodes, "", controlPlane).(*corev1.Node)
 	if node == nil || v.Get(controllers.ServiceAccounts, metav1.NamespaceSystem, "default") == nil ||
 		slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeNotReady }) {
 		return out

@@ -36,6 +36,7 @@ import (
 
 // Config connects the components to the server.
 type Config struct {
+	Node       string // the control plane's
 	Now        func() time.Time
 	Revision   func() int64
 	Wake       func()          // has the simulator call TakeLog and Health soon; it must not block
@@ -199,8 +200,8 @@ func (p *Components) absent(name string) error {
 
 // outage returns why clients cannot use the API.
 func (p *Components) outage() error {
-	if port := p.running[nodeos.APIServer].Flags["secure-port"]; port != "" && port != "6443" {
-		return errors.New("nothing listens at " + nodeos.Server)
+	if port := p.running[nodeos.APIServer].Flags["secure-port"]; port != "" && port != nodeos.APIPort {
+		return errors.New("nothing listens at " + nodeos.ServerURL(p.config.Node))
 	}
 	return cmp.Or(p.absent(nodeos.APIServer), p.absent(nodeos.Etcd))
 }
@@ -281,7 +282,7 @@ func (p *Components) Gate(next http.Handler, brief func(*http.Request) bool, exe
 		}
 		serving, warnings, err := p.state()
 		if err != nil { // kubectl hides the message of a failed discovery request, but prints its warnings
-			warnings = []string{err.Error() + "; see kuberow ssh control-plane crictl ps -a"}
+			warnings = []string{err.Error() + "; see kuberow ssh " + p.config.Node + " crictl ps -a"}
 		}
 		for _, text := range warnings {
 			w.Header().Add("Warning", fmt.Sprintf("299 - %q", hints.Prefix+text))

@@ -36,7 +36,7 @@ type Plane struct {
 
 	real       nodeos.Components
 	memory     *vfs.FS
-	node       string // the address of the control plane's node
+	name, node string // the name and address of the control plane's node
 	components map[string]*component
 	files      map[string][]byte       // the original manifests, certificates and kubeconfigs
 	images     map[string]images.Image // those in use
@@ -66,6 +66,7 @@ func New(real nodeos.Components, ca []byte, memory *vfs.FS) (*Plane, error) {
 		pl.files[pkiDir+name] = Credential(name)
 	}
 	values := strings.NewReplacer(real.Values()...)
+	pl.name = values.Replace("$NAME")
 	pl.node = values.Replace("$NODE")
 	for _, c := range []*component{
 		{name: nodeos.Etcd, port: 2381, memory: 40 << 20},
@@ -210,7 +211,7 @@ func (pl *Plane) EtcdListens(url string) bool {
 	if !strings.Contains(url, "://") {
 		url = "https://" + url
 	}
-	names := strings.NewReplacer("localhost", "127.0.0.1", nodeos.ControlPlane, pl.node)
+	names := strings.NewReplacer("localhost", "127.0.0.1", "//"+pl.name+":", "//"+pl.node+":")
 	url = names.Replace(strings.TrimSuffix(url, "/"))
 	own := names.Replace(pl.EtcdFlag("listen-client-urls"))
 	wildcard := strings.NewReplacer("127.0.0.1", "0.0.0.0", pl.node, "0.0.0.0").Replace(url)

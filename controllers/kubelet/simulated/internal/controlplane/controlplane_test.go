@@ -21,7 +21,9 @@ type server struct {
 	encryption string
 }
 
-func (*server) Values() []string { return []string{"$NODE", "10.0.0.1", "$SERVICES", "10.96.0.0/16"} }
+func (*server) Values() []string {
+	return []string{"$NAME", "control-plane", "$NODE", "10.0.0.1", "$SERVICES", "10.96.0.0/16"}
+}
 
 func (s *server) Start(name string, r nodeos.Run) error { s.running[name] = r; return nil }
 func (s *server) Exit(name string)                      { delete(s.running, name) }

@@ -87,7 +87,7 @@ func (pl *Plane) addFiles(c *component, manifest string) {
 		if name, ok := strings.CutPrefix(file, pkiDir); ok && pl.files[file] == nil {
 			pl.files[file] = Credential(name)
 		} else if strings.HasSuffix(file, ".conf") {
-			pl.files[file] = fmt.Appendf(nil, kubeconfig, "placeholder-", nodeos.Server, c.name)
+			pl.files[file] = fmt.Appendf(nil, kubeconfig, "placeholder-", nodeos.ServerURL(pl.name), c.name)
 		}
 	}
 }

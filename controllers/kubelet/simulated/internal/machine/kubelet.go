@@ -76,7 +76,7 @@ contexts:
 - name: default
   context: {cluster: kubernetes, user: kubelet}
 current-context: default
-`, nodeos.Server, nodeos.CAFile, credentialFile),
+`, nodeos.ServerURL(m.ControlPlane), nodeos.CAFile, credentialFile),
 	}
 }
 
@@ -321,12 +321,12 @@ func (m *Machine) connect(kubeconfig string) (problem string, err error) {
 			}
 		}
 	}
-	hosts := []string{nodeos.ControlPlane, m.ServerAddress}
-	if m.Name == nodeos.ControlPlane {
+	hosts := []string{m.ControlPlane, m.ServerAddress}
+	if m.Name == m.ControlPlane {
 		hosts = append(hosts, "localhost", "127.0.0.1")
 	}
 	switch {
-	case !slices.Contains(hosts, server.Hostname()) || !strings.HasSuffix(nodeos.Server, ":"+server.Port()):
+	case !slices.Contains(hosts, server.Hostname()) || server.Port() != nodeos.APIPort:
 		problem = "dial tcp " + server.Host + ": connect: connection refused"
 	case server.Scheme != "https":
 		problem = "Client sent an HTTP request to an HTTPS server"

@@ -11,6 +11,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -23,6 +24,8 @@ import (
 // Config describes a Machine. Its functions are called inside the kernel.
 type Config struct {
 	Name, Address             string
+	ControlPlane              string // the name of that node
+	Hosts                     []byte // the content of /etc/hosts
 	ServerAddress             string // of the control plane node
 	Version                   string // of the kubelet
 	CA                        []byte
@@ -33,8 +36,9 @@ type Config struct {
 	Limit                     int64                     // for the user's changes, in bytes
 	Quota                     *vfs.Quota
 
-	OnKubelet func() // after the result of Kubelet may have changed
-	OnLog     func() // after Log has changed a file, which Root.OnChange does not report
+	Seed      func() string // see nodeos.Config
+	OnKubelet func()        // after the result of Kubelet may have changed
+	OnLog     func()        // after Log has changed a file, which Root.OnChange does not report
 }
 
 // Machine is one node.
@@ -44,11 +48,12 @@ type Machine struct {
 	FS   *vfs.FS
 	Init *kernel.Container // owns the node's process IDs
 
-	kernel   *kernel.Kernel
-	seeded   *vfs.Volume // the layers below Root
-	podLogs  *vfs.Volume
-	scanning bool
-	service  service
+	kernel     *kernel.Kernel
+	seeded     *vfs.Volume // the layers below Root
+	podLogs    *vfs.Volume
+	containers int // created so far
+	scanning   bool
+	service    service
 }
 
 // deletedList is the stored file that names the seeds which the user has removed.
@@ -61,8 +66,7 @@ var installTime = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 func New(k *kernel.Kernel, config Config, changes []vfs.Entry) *Machine {
 	m := &Machine{Config: config, kernel: k, seeded: images.Node().Files.Overlay(0, nil)}
 	m.addPrograms()
-	hosts := nodeos.File{Path: "/etc/hosts", Mode: 0o644}
-	hosts.Data = []byte("127.0.0.1 localhost\n" + m.Address + " " + m.Name + "\n")
+	hosts := nodeos.File{Path: "/etc/hosts", Mode: 0o644, Data: m.Hosts}
 	for _, f := range slices.Concat(m.kubeletFiles(), config.Seeds, []nodeos.File{hosts}) {
 		m.seeded.Put(vfs.Entry{Path: f.Path, Mode: f.Mode, Data: f.Data, ModTime: installTime})
 	}
@@ -139,10 +143,20 @@ func (m *Machine) NewContainer(network any, extra map[string]kernel.Program) *ke
 	maps.Copy(programs, m.Programs)
 	maps.Copy(programs, extra)
 	return m.kernel.NewContainer(kernel.ContainerConfig{
-		ID: m.Name, Hostname: m.Name, FS: m.FS.As(vfs.User{}), Dir: "/root", Programs: programs,
+		ID: m.nextID(), Hostname: m.Name, FS: m.FS.As(vfs.User{}), Dir: "/root", Programs: programs,
 		SharePIDs: m.Init, Network: network,
 		Env: []string{"PATH=" + kernel.DefaultPath, "HOME=/root", "USER=root", "SHELL=/bin/bash"},
 	})
+}
+
+// nextID returns a container's ID, which seeds its /dev/urandom, so that no two sessions generate the same key.
+func (m *Machine) nextID() string {
+	m.containers++
+	id := m.Name + "/" + strconv.Itoa(m.containers)
+	if m.Seed != nil {
+		id += "/" + m.Seed()
+	}
+	return id
 }
 
 // Changed must be called after each change to Root. The machine reacts when the writer next waits.

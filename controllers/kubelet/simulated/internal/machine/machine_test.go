@@ -19,7 +19,7 @@ func bootWithCA(t *testing.T, ca string, changes []vfs.Entry) (m *Machine) {
 	k.Do(func() {
 		m = New(k, Config{
 			Name: "node-1", CA: []byte("-----BEGIN CERTIFICATE-----\n" + ca), MaxPods: 110, Limit: 1 << 20,
-			ClusterDNS: "10.96.0.10", OnKubelet: func() {}, OnLog: func() {},
+			ControlPlane: "control-plane", ClusterDNS: "10.96.0.10", OnKubelet: func() {}, OnLog: func() {},
 		}, changes)
 		m.Root.OnChange = m.Changed
 		m.Boot()

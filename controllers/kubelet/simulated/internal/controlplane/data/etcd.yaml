@@ -15,12 +15,12 @@ spec:
     - --client-cert-auth=true
     - --data-dir=/var/lib/etcd
     - --initial-advertise-peer-urls=https://$NODE:2380
-    - --initial-cluster=control-plane=https://$NODE:2380
+    - --initial-cluster=$NAME=https://$NODE:2380
     - --key-file=/etc/kubernetes/pki/etcd/server.key
     - --listen-client-urls=https://127.0.0.1:2379,https://$NODE:2379
     - --listen-metrics-urls=http://127.0.0.1:2381
     - --listen-peer-urls=https://$NODE:2380
-    - --name=control-plane
+    - --name=$NAME
     - --peer-cert-file=/etc/kubernetes/pki/etcd/peer.crt
     - --peer-client-cert-auth=true
     - --peer-key-file=/etc/kubernetes/pki/etcd/peer.key
