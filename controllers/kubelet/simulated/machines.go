@@ -12,7 +12,6 @@ import (
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/machine"
-	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
 	"kuberow/internal/simulation/nodeos"
 	"kuberow/internal/simulation/podstore"
@@ -54,6 +53,7 @@ func (r *Runtime) addMachine(name string, hosts []byte, changes []vfs.Entry) {
 		OnLog:     func() { r.storage.dirty[handle] = true }, // saved with the next other change
 	}
 	r.installControlPlane(&config)
+	config.Seeds = append(config.Seeds, r.loginFiles(name)...)
 	m = machine.New(r.kernel, config, changes)
 	m.Root.OnChange = func() {
 		r.volumeChanged(handle, m.Root.Size())
@@ -135,30 +135,6 @@ func (c *container) nodeMounts(mount vfs.Mount) []vfs.Mount {
 		return []vfs.Mount{mount, readme}
 	}
 	return []vfs.Mount{mount}
-}
-
-// Shell runs a shell on a node, and returns its exit status.
-func (r *Runtime) Shell(ctx context.Context, node string, s nodeos.Session) (int, error) {
-	m := r.machines[node]
-	if m == nil {
-		return 0, fmt.Errorf("node %q not found", node)
-	}
-	args := []string{"bash", "-c", s.Command}
-	if s.Command == "" {
-		args = args[:1]
-	}
-	sizes := make(chan kubelet.TerminalSize, 1)
-	sizes <- kubelet.TerminalSize{Width: uint16(s.Width)}
-	streams := kubelet.Streams{Stdin: s.Stdin, Stdout: s.Stdout, Stderr: s.Stderr, TTY: s.Width > 0, Resize: sizes}
-	hangUp := func() {}
-	defer r.kernel.Do(func() { hangUp() })
-	return r.execute(ctx, args, streams, func() (*kernel.Container, error) {
-		host := r.network.AddHost(network.Pod{Name: node, Node: node, Addr: r.nodeAddress(node)})
-		c := m.NewContainer(host, machine.Editors(s.Edit))
-		hangUp = func() { c.Kill(kernel.Exit{}); host.Close() }
-		_, err := c.Start(kernel.Command{Args: []string{"sshd"}, Program: machine.Idle})
-		return c, err
-	})
 }
 
 // sharesNodePIDs reports whether the pod's processes appear on its node. Those of the control plane do, because

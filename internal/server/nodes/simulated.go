@@ -3,7 +3,9 @@ package nodes
 import (
 	"context"
 	"fmt"
+	"net"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +17,7 @@ import (
 	"kuberow/internal/server/internal/plane"
 	"kuberow/internal/server/settings"
 	"kuberow/internal/simulation/etcddata"
+	"kuberow/internal/simulation/native"
 	"kuberow/internal/simulation/nodeos"
 	"kuberow/sqlstore"
 )
@@ -109,23 +112,32 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 		KeepReady: keepReady,
 		Inert:     keepReady && s.config.InertPods,
 		Imported:  s.config.HasImportedObjects(),
-		Nodes:     s.operatingSystem(t),
+		Nodes:     s.operatingSystem(ctx, t),
 		Etcd:      &etcddata.Data{Store: t.Store, Log: t.Raft, Now: t.Clock.Now},
 	})
 }
 
 // operatingSystem is nil without --system-pods.
-func (s *simulatedNodes) operatingSystem(t *Term) *nodeos.Config {
+func (s *simulatedNodes) operatingSystem(ctx context.Context, t *Term) *nodeos.Config {
 	if !s.config.SystemPods {
 		return nil
 	}
 	names := Names(s.config, t.Baseline)
 	capacities := s.config.Capacities
+	runner := &native.Runner{API: native.API{
+		Address:     net.JoinHostPort(s.config.ClientHost, strconv.Itoa(t.Port)),
+		Certificate: t.Admin.CertPEM, Key: t.Admin.KeyPEM,
+	}}
+	t.Go(func() {
+		<-ctx.Done()
+		runner.Close()
+	})
 	return &nodeos.Config{
 		Names: names, CA: t.Cluster.CertificateCA, Components: t.Plane,
 		Seed: func() string {
 			return fmt.Sprintf("%s %d %d", s.config.Deterministic, t.Store.Revision(), t.Clock.Now().UnixNano())
 		},
+		Native: runner.Run,
 		MaxPods: func(node string) int64 {
 			return capacities[min(slices.Index(names, node), len(capacities)-1)].Pods().Value()
 		},

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kuberow/api"
+	"kuberow/api/auth"
 	"kuberow/api/kinds"
 	"kuberow/controllers"
 	"kuberow/internal/server/imported"
@@ -38,6 +39,7 @@ type Term struct {
 	Registry *kinds.Registry
 	Cluster  *kinds.Cluster
 	Port     int                // of the HTTPS listener
+	Admin    auth.Pair          // for kubectl on simulated nodes
 	ServeAPI func(net.Listener) // serves the API with TLS, until the listener is closed
 
 	Baseline *imported.Baseline // set in a fork of an import

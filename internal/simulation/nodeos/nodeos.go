@@ -32,6 +32,7 @@ type Config struct {
 	Warn func(node string, warnings []string)
 
 	Components Components // nil leaves the control plane node without its pods
+	Native     RunNative  // nil leaves the nodes without kubectl, awk and jq
 }
 
 // File is a file or, with fs.ModeDir, a directory. Its parents are created.
@@ -63,4 +64,9 @@ type Session struct {
 
 	// Edit has the user edit a file's content. It may be nil.
 	Edit func(ctx context.Context, name string, data []byte) ([]byte, error)
+	// Missing receives each thing that the session needed and the simulator lacks, such as "the program helm".
+	// It is called before any later output, and no redirection hides it. It may be nil.
+	Missing func(what string)
+	// Kuberow runs the node's program kuberow at the client. args lacks the program's name. It may be nil.
+	Kuberow func(ctx context.Context, args []string) (output []byte, status int)
 }

@@ -29,7 +29,8 @@ func Command() *cobra.Command {
 		Short: "Open a shell on a simulated node",
 		Long: `Open a root shell on a node of a cluster with --system-pods, or run a command there.
 
-The shell has systemctl, journalctl and crictl. vi, vim and nano open the file in your own $VISUAL or $EDITOR.
+The shell has kubectl, ssh, systemctl, journalctl and crictl.
+vi, vim and nano open the file in your own $VISUAL or $EDITOR.
 It works even while the node's kubelet or the Kubernetes API is down.
 
 One argument after the node is a shell command line. Several are a program and its exact arguments.`,
@@ -42,9 +43,14 @@ One argument after the node is a shell command line. Several are a program and i
 
 // Run runs a command, or an interactive shell, and returns its exit status.
 func Run(c *cobra.Command, config *rest.Config, node string, words []string) (int, error) {
-	s := nodeos.Session{
-		Command: commandLine(words), Stdin: c.InOrStdin(), Stdout: c.OutOrStdout(), Stderr: c.ErrOrStderr(),
-	}
+	return RunSession(c, config, node, nodeos.Session{Command: commandLine(words)})
+}
+
+// RunSession connects a session to the streams and the terminal of c, and returns its exit status.
+func RunSession(c *cobra.Command, config *rest.Config, node string, s nodeos.Session) (int, error) {
+	s.Stdin = c.InOrStdin()
+	s.Stdout = c.OutOrStdout()
+	s.Stderr = c.ErrOrStderr()
 	in, _ := s.Stdin.(*os.File)
 	out, _ := s.Stdout.(*os.File)
 	if in != nil && out != nil && term.IsTerminal(int(in.Fd())) && term.IsTerminal(int(out.Fd())) {

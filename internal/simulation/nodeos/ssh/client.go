@@ -18,7 +18,10 @@ import (
 
 // Run runs a session on a node of a server, and returns its exit status.
 func Run(ctx context.Context, config *rest.Config, node string, s nodeos.Session) (int, error) {
-	conn, err := dial(ctx, config, url.Values{"node": {node}, "command": {s.Command}, "width": {strconv.Itoa(s.Width)}})
+	conn, err := dial(ctx, config, url.Values{
+		"node": {node}, "command": {s.Command}, "width": {strconv.Itoa(s.Width)},
+		kuberow: {strconv.FormatBool(s.Kuberow != nil)},
+	})
 	if err != nil {
 		return 0, err
 	}
@@ -44,6 +47,13 @@ func Run(ctx context.Context, config *rest.Config, node string, s nodeos.Session
 		case edit:
 			data, failure := s.Edit(ctx, f.Name, f.Data)
 			err = out.send(frame{Type: edit, Data: data}.with(failure))
+		case missing:
+			if s.Missing != nil {
+				s.Missing(f.Name)
+			}
+		case kuberow:
+			output, status := s.Kuberow(ctx, f.Args)
+			err = out.send(frame{Type: kuberow, ID: f.ID, Data: output, Status: status})
 		case exit:
 			return f.Status, f.err()
 		}

@@ -20,17 +20,21 @@ const protocol = "kuberow-ssh"
 // frame is one message in either direction.
 type frame struct {
 	Type   string
-	Data   []byte `json:",omitempty"`
-	Name   string `json:",omitempty"`
-	Status int    `json:",omitempty"`
-	Error  string `json:",omitempty"`
+	Data   []byte   `json:",omitempty"`
+	Name   string   `json:",omitempty"`
+	Args   []string `json:",omitempty"`
+	ID     int64    `json:",omitempty"` // pairs a kuberow response with its request
+	Status int      `json:",omitempty"`
+	Error  string   `json:",omitempty"`
 }
 
 // The types of frames.
 const (
 	stdin, endOfInput = "stdin", "eof"
 	stdout, stderr    = "stdout", "stderr"
-	edit              = "edit" // the server's request, and the client's response
+	edit              = "edit"    // the server's request, and the client's response
+	kuberow           = "kuberow" // likewise
+	missing           = "missing"
 	exit              = "exit"
 )
 
@@ -87,13 +91,20 @@ func Serve(w http.ResponseWriter, r *http.Request, shell Shell) error {
 	defer cancel()
 	out := &sender{conn: conn}
 	edits := make(chan frame)
+	commands := &clientCommands{out: out}
 	input, typed := io.Pipe()
 	go func() {
 		defer cancel()
-		receive(ctx, json.NewDecoder(buffered), typed, edits)
+		receive(ctx, json.NewDecoder(buffered), typed, edits, commands)
 	}()
 	s := nodeos.Session{
 		Command: r.FormValue("command"), Stdin: input, Stdout: stream{out, stdout}, Stderr: stream{out, stderr},
+	}
+	s.Missing = func(what string) {
+		_ = out.send(frame{Type: missing, Name: what}) // a lost connection cancels ctx
+	}
+	if r.FormValue(kuberow) == "true" {
+		s.Kuberow = commands.run
 	}
 	if s.Width, _ = strconv.Atoi(r.FormValue("width")); s.Width > 0 {
 		s.Edit = func(ctx context.Context, name string, data []byte) ([]byte, error) {
@@ -121,13 +132,17 @@ func Serve(w http.ResponseWriter, r *http.Request, shell Shell) error {
 	return nil
 }
 
-func receive(ctx context.Context, frames *json.Decoder, typed io.WriteCloser, edits chan<- frame) {
+func receive(
+	ctx context.Context, frames *json.Decoder, typed io.WriteCloser, edits chan<- frame, commands *clientCommands,
+) {
 	for f := (frame{}); frames.Decode(&f) == nil; f = (frame{}) {
 		switch f.Type {
 		case stdin:
 			_, _ = typed.Write(f.Data) // fails once the command has exited
 		case endOfInput:
 			_ = typed.Close()
+		case kuberow:
+			commands.finish(f)
 		case edit:
 			select {
 			case edits <- f:

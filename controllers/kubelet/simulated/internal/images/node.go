@@ -1,7 +1,8 @@
 package images
 
 var nodeSystem = system("node", ubuntu, "/bin/bash").withTools("curl hexdump ip openssl ping ss wget").
-	withTools("conntrack iptables iptables-save ipvsadm nft")
+	withTools("conntrack iptables iptables-save ipvsadm nft").
+	withTools("envsubst gawk jq k kubectl kuberow not-simulated scp ssh")
 
 // Node returns the operating system of a node.
 func Node() Image {

@@ -34,6 +34,8 @@ type ContainerConfig struct {
 
 	// OnSkip reports that a long clock jump skipped this much of the container's run.
 	OnSkip func(gap time.Duration)
+	// OnMissing receives what Process.Missing reports. It must not block.
+	OnMissing func(what string)
 }
 
 // Container is a set of processes that share files and limits.
@@ -199,6 +201,9 @@ func (c *Container) Kill(exit Exit) {
 		return
 	}
 	c.exit = &exit
+	if exit.Reason != "" && c.OnMissing != nil {
+		c.OnMissing("more than the simulator allows (" + exit.Message + ")")
+	}
 	for _, p := range c.Processes() {
 		if p.Container != c {
 			continue
@@ -234,9 +239,11 @@ func (c *Container) Next() time.Time {
 
 func (c *Container) next(match func(*Process) bool) (next time.Time) {
 	for _, p := range c.pids.processes {
-		scheduled := match(p) && p.timer.position > 0
-		if scheduled && (next.IsZero() || p.timer.at.Before(next)) {
-			next = p.timer.at
+		if !match(p) {
+			continue
+		}
+		if due := p.due(); !due.IsZero() && (next.IsZero() || due.Before(next)) {
+			next = due
 		}
 	}
 	return next

@@ -90,6 +90,7 @@ func (p *Process) script(file, line string) (Program, error) {
 		interpreter = strings.FieldsFunc(rest, func(r rune) bool { return r == ' ' || r == '\t' })
 	}
 	if err := p.executable(interpreter[0]); err != nil && !p.Container.UnknownImage {
+		p.Missing("the program " + interpreter[0])
 		return nil, err
 	}
 	return func(p *Process) int { return p.Exec(slices.Concat(interpreter, []string{file}, p.Args[1:])) }, nil
@@ -103,10 +104,33 @@ func unsupported(name string) Program {
 func (p *Process) Exec(args []string) int {
 	program, err := p.Lookup(args[0])
 	if err != nil {
+		p.MissingProgram(args[0])
 		p.Errorf("can't execute '%s': %v", args[0], err)
 		return LookupStatus(err)
 	}
 	return p.Become(program, args)
+}
+
+// MissingProgram calls Missing for a command that was not found. A path is left out: it may name a file that the user
+// was to create.
+func (p *Process) MissingProgram(name string) {
+	if !strings.Contains(name, "/") {
+		p.Missing("the program " + name)
+	}
+}
+
+// Simulates reports whether a command name leads to a script or to a program that is implemented.
+func (p *Process) Simulates(name string) bool {
+	file, err := p.LookPath(name, p.Getenv("PATH"))
+	if err != nil {
+		return false
+	}
+	head, err := p.FS().Peek(p.absolute(file), maxFirstLine)
+	if !bytes.HasPrefix(head, []byte(elfMagic)) {
+		return err == nil
+	}
+	program := strings.TrimSpace(strings.TrimPrefix(string(head), binaryPrefix))
+	return p.Container.Programs[program] != nil
 }
 
 // LookupStatus returns the exit status for an error of Lookup.

@@ -31,6 +31,7 @@ type Process struct {
 	session  *session
 	group    *Process // the leader of the process group
 	rescuer  *rescuer
+	remote   *Process // see RunIn
 	files    [MaxFiles]*File
 	handlers []handler
 	cleanups []func()

@@ -10,6 +10,7 @@ import (
 type Terminal struct {
 	Width  int  // in characters
 	NoEcho bool // hides what is typed
+	Raw    bool // passes keys and output unchanged, for a program that connects to another terminal
 
 	keys       *Pipe
 	screen     io.Writer
@@ -30,6 +31,9 @@ func (t *Terminal) Keyboard(ctx context.Context) io.Writer { return outsidePipe{
 
 // Type enters keys from inside the kernel. It fails with ErrWouldBlock when the input buffer is full.
 func (t *Terminal) Type(keys []byte) (int, error) {
+	if t.Raw {
+		return t.keys.Write(keys)
+	}
 	start := bytes.LastIndexByte(keys, ctrlC) + 1
 	if start > 0 {
 		t.keys.data = nil
@@ -61,6 +65,9 @@ func (t *Terminal) RepeatPrompt() {
 
 // Read returns input once a line is complete.
 func (t *Terminal) Read(b []byte) (int, error) {
+	if t.Raw {
+		return t.keys.Read(b)
+	}
 	if len(t.line) == 0 {
 		line, err := t.ReadLine(Prompt{})
 		if err != nil {
@@ -74,6 +81,9 @@ func (t *Terminal) Read(b []byte) (int, error) {
 }
 
 func (t *Terminal) Write(b []byte) (int, error) {
+	if t.Raw {
+		return t.screen.Write(b)
+	}
 	if _, err := t.screen.Write(withCR(b)); err != nil {
 		return 0, err
 	}

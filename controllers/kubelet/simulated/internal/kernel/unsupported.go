@@ -15,7 +15,19 @@ func (e *NotSimulatedError) Error() string { return e.What + " is not simulated"
 func (p *Process) NotSimulated(format string, args ...any) int {
 	p.unwindIfKilled()
 	err := &NotSimulatedError{What: fmt.Sprintf("%.200s", fmt.Sprintf(format, args...))}
+	p.Missing(err.What)
 	p.session.report(err.Error())
+	return p.abandon(err)
+}
+
+// Missing records that the process needed something that the simulator lacks, so its result proves nothing.
+func (p *Process) Missing(what string) {
+	if report := p.Container.OnMissing; report != nil {
+		report(fmt.Sprintf("%.200s", what))
+	}
+}
+
+func (p *Process) abandon(err *NotSimulatedError) int {
 	c := p.Container
 	r := p.rescuer
 	for _, other := range c.Processes() {

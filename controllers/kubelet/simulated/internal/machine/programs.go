@@ -27,9 +27,6 @@ func (m *Machine) addPrograms() {
 			slices.Reverse(args)
 			return p.Exec(append([]string{"systemctl"}, args...))
 		},
-		"kubectl": func(p *kernel.Process) int {
-			return p.NotSimulated("kubectl on a node (run it on your own machine)")
-		},
 		"less": func(p *kernel.Process) int { return p.Exec(append([]string{"cat"}, p.Args[1:]...)) },
 	})
 	maps.Copy(programs, m.Programs)

@@ -4,6 +4,7 @@ package nettools
 
 import (
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"net/netip"
 	"net/url"
@@ -26,6 +27,9 @@ const formContentType = "Content-Type: application/x-www-form-urlencoded"
 
 // explain adds the simulator's reason for a failure, if there is one, and returns 1.
 func explain(p *kernel.Process, target string, err error) int {
+	if errors.Is(err, network.ErrOutsideName) || errors.Is(err, network.ErrUnreachable) {
+		p.Missing("a download from " + target)
+	}
 	if line := network.Explain(target, err); line != "" {
 		fmt.Fprint(p.Stderr(), line)
 	}

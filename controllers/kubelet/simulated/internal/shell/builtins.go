@@ -276,6 +276,9 @@ func (s *shell) alias(args []string) (status int) {
 			s.alloc(entryCost + len(name) + len(value))
 			s.aliases[name] = value
 		} else if value, ok := s.aliases[name]; ok {
+			if s.bash {
+				s.p.Printf("alias ")
+			}
 			s.p.Printf("%s=%s\n", name, quote(value))
 		} else {
 			s.errorf("alias: %s not found", name)

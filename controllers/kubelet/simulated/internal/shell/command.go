@@ -185,6 +185,7 @@ func (s *shell) lookup(name string) (kernel.Program, error) {
 func (s *shell) external(args []string, replace bool) int {
 	program, err := s.lookup(args[0])
 	if err != nil {
+		s.p.MissingProgram(args[0])
 		s.reportLookup(args[0], err)
 		return kernel.LookupStatus(err)
 	}

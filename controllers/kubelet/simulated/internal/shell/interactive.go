@@ -21,20 +21,46 @@ func (s *shell) interact() {
 	s.interactive = true
 	s.p.Handle(kernel.SIGINT, s.defaultHandler(kernel.SIGINT))
 	s.p.Rescue(func() { s.abandonLine(kernel.StatusNotSimulated) })
+	if s.bash && s.runLine(s.readStartupFile) {
+		return
+	}
 	for input := (&source{readLine: s.readPromptedLine}); !input.ended; {
-		if s.catch(func() { s.runNext(input, false) }) {
+		if s.bash && s.runLine(s.runPromptCommand) {
 			return
 		}
-		if s.abandon == kernel.SIGINT.Status() {
-			fmt.Fprintln(s.p.Stderr())
+		if s.runLine(func() { s.runNext(input, false) }) {
+			return
 		}
-		s.abandon = 0
-		s.conditions = 0
-		s.loops = 0
-		s.jump = noJump
-		s.inTrap = false
 		s.reportJobs((*job).done)
 	}
+}
+
+// runLine runs one command line, and reports whether the shell should exit.
+func (s *shell) runLine(line func()) (exit bool) {
+	if s.catch(line) {
+		return true
+	}
+	if s.abandon == kernel.SIGINT.Status() {
+		fmt.Fprintln(s.p.Stderr())
+	}
+	s.abandon = 0
+	s.conditions = 0
+	s.loops = 0
+	s.jump = noJump
+	s.inTrap = false
+	return false
+}
+
+func (s *shell) readStartupFile() {
+	if name := s.get("HOME") + "/.bashrc"; s.p.FS().Access(s.p.Path(name), 0) == nil {
+		s.dot([]string{".", name})
+	}
+}
+
+func (s *shell) runPromptCommand() {
+	status := s.status
+	s.eval([]string{"eval", s.get("PROMPT_COMMAND")})
+	s.status = status
 }
 
 func (s *shell) abandonLine(status int) {
