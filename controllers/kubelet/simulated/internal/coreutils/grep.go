@@ -10,7 +10,8 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
 
-const grepFlags = "E F i v n c l L q s o w x h H r R a e= m= A= B= C= color?"
+const grepFlags = "E F P i|ignore-case v|invert-match n c|count l L q|quiet s o w x h H r R a e= m= A= B= C= " +
+	"color? line-buffered"
 
 type searcher struct {
 	*command
@@ -58,12 +59,34 @@ func (c *command) grepPattern() *matcher {
 	for text := range strings.SplitSeq(strings.Join(c.All("e"), "\n"), "\n") {
 		if c.Has("F") || c.name == "fgrep" {
 			choices = append(choices, regexp.QuoteMeta(text))
+		} else if c.Has("P") {
+			choices = append(choices, perlKeep.Replace(text))
 		} else {
 			choices = append(choices, c.translate(text, c.Has("E") || c.name == "egrep"))
 		}
 	}
 	expr := choose(c.Has("i"), "(?i:", "(?:") + strings.Join(choices, "|") + ")"
-	return c.compile(choose(c.Has("x"), "^"+expr+"$", expr))
+	expr = choose(c.Has("x"), "^"+expr+"$", expr)
+	if c.Has("P") {
+		return c.compilePerl(expr)
+	}
+	return c.compile(expr)
+}
+
+// perlKeep turns \K, where the printed part of a match starts, into an empty group.
+var perlKeep = strings.NewReplacer(`\\`, `\\`, `\K`, `(?P<keep>)`)
+
+func (c *command) compilePerl(expr string) *matcher {
+	if c.FS().Access("/usr/bin/dpkg", 0) != nil { // only images with GNU grep have the flag
+		c.unsupported("-P")
+	}
+	m, err := newMatcher(c.Process, expr)
+	if err != nil || strings.Count(expr, "<keep>") > 1 {
+		c.unsupported("-P with this regular expression")
+	}
+	c.Alloc(1024 + 2*lineCost*m.size)
+	m.perl = true
+	return m
 }
 
 func isWordAt(line string, i int) bool {
@@ -76,6 +99,9 @@ func isWordAt(line string, i int) bool {
 // parts returns the matching parts of a line.
 func (s *searcher) parts(line string) (parts []string) {
 	for _, at := range s.pattern.findAll(line) {
+		if keep := s.pattern.compiled.SubexpIndex("keep"); keep > 0 {
+			at[0] = max(at[0], at[2*keep])
+		}
 		wholeWord := !isWordAt(line, at[0]-1) && !isWordAt(line, at[1])
 		if at[0] < at[1] && (wholeWord || !s.Has("w")) {
 			parts = append(parts, line[at[0]:at[1]])

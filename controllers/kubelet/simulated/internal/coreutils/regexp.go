@@ -26,6 +26,7 @@ type matcher struct {
 	process  *kernel.Process
 	compiled *regexp.Regexp
 	size     int
+	perl     bool           // it prefers the first alternative to the longest
 	resumed  *regexp.Regexp // see findAllMetered
 }
 
@@ -117,7 +118,9 @@ func (m *matcher) findAllMetered(text string, limit int) (all [][]int) {
 		if m.resumed, err = regexp.Compile("(?s:.)(?:" + m.compiled.String() + ")"); err != nil {
 			m.process.NotSimulated("matching this pattern against %d bytes", len(text))
 		}
-		m.resumed.Longest()
+		if !m.perl {
+			m.resumed.Longest()
+		}
 	}
 	for at, previousEnd := 0, -1; at <= len(text) && len(all) < limit; {
 		_, before := utf8.DecodeLastRuneInString(text[:at])
@@ -170,13 +173,14 @@ func Match(p *kernel.Process, glob, text string) bool {
 	return glob == text
 }
 
-// MatchRegexp reports whether text contains a match of an extended regular expression.
-func MatchRegexp(p *kernel.Process, expr, text string) bool {
+// MatchRegexp returns the first match of an extended regular expression and its groups, or nil.
+func MatchRegexp(p *kernel.Process, expr, text string) []string {
 	m, err := newMatcher(p, "(?s)"+expr)
 	if err != nil {
 		p.NotSimulated("the regular expression %s", expr)
 	}
-	return m.matches(text)
+	m.compiled.Longest()
+	return m.on(text).FindStringSubmatch(text)
 }
 
 // compile accepts Go's syntax, as produced by translate.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"strconv"
 	"strings"
 
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
@@ -20,8 +21,11 @@ func SystemFiles() []vfs.Entry {
 		{Path: "/dev/shm", Mode: fs.ModeDir | fs.ModeSticky | 0o777},
 	}
 	for name := range strings.FieldsSeq(`/dev/null /dev/zero /dev/random /dev/urandom /dev/tty /dev/stdin /dev/stdout
-		/dev/stderr /dev/fd/0 /dev/fd/1 /dev/fd/2`) {
+		/dev/stderr`) {
 		entries = append(entries, vfs.Entry{Path: name, Mode: deviceMode})
+	}
+	for fd := range MaxFiles {
+		entries = append(entries, vfs.Entry{Path: fmt.Sprint("/dev/fd/", fd), Mode: deviceMode})
 	}
 	return entries
 }
@@ -32,13 +36,16 @@ func (p *Process) openDevice(name string) (*File, error) {
 	if m := descriptorPath.FindStringSubmatch(name); m != nil {
 		return p.Container.process(m[1]).reopen(int(m[2][0] - '0'))
 	}
+	if fd, err := strconv.ParseUint(strings.TrimPrefix(name, "/dev/fd/"), 10, 8); err == nil && fd < MaxFiles {
+		return p.reopen(int(fd))
+	}
 	var content io.Reader
 	switch name {
-	case "/dev/stdin", "/dev/fd/0":
+	case "/dev/stdin":
 		return p.reopen(0)
-	case "/dev/stdout", "/dev/fd/1":
+	case "/dev/stdout":
 		return p.reopen(1)
-	case "/dev/stderr", "/dev/fd/2":
+	case "/dev/stderr":
 		return p.reopen(2)
 	case "/dev/null":
 		content = null{}

@@ -47,7 +47,7 @@ var bashBuiltins = strings.Fields(`bind builtin caller compgen complete compopt 
 
 func (s *shell) builtin(name string) builtin {
 	if s.bash && slices.Contains(bashBuiltins, name) {
-		return (*shell).unsupportedBuiltin
+		return bashBuiltin(name)
 	}
 	if run := specialBuiltins[name]; run != nil {
 		return run
@@ -144,6 +144,8 @@ func (s *shell) dot(args []string) int {
 		defer s.setParams(s.params)
 		s.setParams(args[2:])
 	}
+	defer func(outer string) { s.sourced = outer }(s.sourced)
+	s.sourced = name
 	status := s.eval([]string{"eval", s.readScript(name)})
 	if s.jump == jumpReturn {
 		s.jump = noJump
@@ -158,42 +160,6 @@ func (s *shell) shift(args []string) int {
 	}
 	s.p.Work(len(s.params))
 	s.setParams(s.params[n:])
-	return 0
-}
-
-// declare is export, readonly and local.
-func (s *shell) declare(args []string) int {
-	kind := args[0]
-	_, args = s.flags(args, "p")
-	if kind == "local" && s.locals == nil {
-		s.fail("local: not in a function")
-	}
-	export := kind == "export"
-	readOnly := kind == "readonly"
-	if len(args) == 0 {
-		s.listVariables(kind+" ", func(v variable) bool {
-			if export {
-				return v.exported
-			}
-			return readOnly && v.readOnly
-		})
-	}
-	for _, arg := range args {
-		name, value, hasValue := strings.Cut(arg, "=")
-		if name = strings.Clone(name); !syntax.ValidName(name) {
-			s.fail("%s: %s: bad variable name", kind, name)
-		}
-		if kind == "local" && s.save(s.locals, name) {
-			s.store(name, variable{exported: s.writable(name).exported})
-		}
-		if hasValue {
-			s.assign(name, value)
-		}
-		v := s.vars[name]
-		v.exported = v.exported || export
-		v.readOnly = v.readOnly || readOnly
-		s.store(name, v)
-	}
 	return 0
 }
 
@@ -212,6 +178,8 @@ func (s *shell) unset(args []string) int {
 	for _, name := range names {
 		if strings.HasSuffix(flags, "f") {
 			s.define(name, nil)
+		} else if base, subscript, ok := s.cutSubscript(name); ok {
+			s.unsetElement(base, subscript)
 		} else {
 			s.writable(name)
 			s.store(name, variable{})

@@ -49,6 +49,13 @@ func (s *shell) simple(call *syntax.CallExpr, redirects []*syntax.Redirect, fina
 func (s *shell) assignAll(assigns []*syntax.Assign, outer map[string]variable) (traced []string) {
 	for _, a := range assigns {
 		name := a.Name.Value
+		if outer != nil && (a.Array != nil || !syntax.ValidName(name)) {
+			s.p.NotSimulated("assigning to an array for one command")
+		}
+		if a.Array != nil {
+			s.storeArray(name, s.assignedArray(a, s.arrayOf(name).associative))
+			continue
+		}
 		value := s.assignedValue(a)
 		if outer != nil {
 			s.save(outer, name)
@@ -65,7 +72,8 @@ func (s *shell) assignAll(assigns []*syntax.Assign, outer map[string]variable) (
 func (s *shell) assignedValue(a *syntax.Assign) string {
 	value := s.result(expand.AssignValue(s.expander(a.Value), a.Value))
 	if a.Append {
-		return s.result(s.get(a.Name.Value)+value, nil)
+		old, _ := s.parameter(a.Name.Value)
+		return s.result(old+value, nil)
 	}
 	return value
 }
@@ -82,10 +90,15 @@ func (s *shell) trace(stderr *kernel.File, words, args []string) {
 
 func (s *shell) declaration(c *syntax.DeclClause) int {
 	args := []string{c.Variant.Value}
+	arrays := map[string]*array{}
 	for _, a := range c.Args {
 		switch {
 		case a.Name == nil:
 			args = append(args, s.fields(a.Value)...)
+		case a.Array != nil:
+			flags, _ := s.flags(args, s.declareFlags())
+			arrays[a.Name.Value] = s.assignedArray(a, strings.Contains(flags, "A"))
+			args = append(args, a.Name.Value)
 		case a.Naked:
 			args = append(args, a.Name.Value)
 		default:
@@ -93,6 +106,9 @@ func (s *shell) declaration(c *syntax.DeclClause) int {
 		}
 	}
 	s.trace(s.p.Stderr(), nil, args)
+	if len(arrays) > 0 {
+		return s.declareWith(args, arrays)
+	}
 	return s.execute(args, false)
 }
 
@@ -133,7 +149,9 @@ func (s *shell) call(args []string) int {
 	s.params = args[1:]
 	s.locals = map[string]variable{}
 	s.loops = 0
+	s.calls++
 	defer func() {
+		s.calls--
 		s.restore(s.locals)
 		s.setParams(nil)
 		s.params = params
@@ -150,7 +168,7 @@ func (s *shell) execute(args []string, final bool) int {
 	if run := s.builtin(args[0]); run != nil {
 		return run(s, args)
 	}
-	return s.external(args, final && len(s.traps) == 0)
+	return s.external(args, final && len(s.traps) == 0 && s.errorTrap.action == "")
 }
 
 // maxFound is the number of programs whose location the shell remembers.

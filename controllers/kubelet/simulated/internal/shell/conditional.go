@@ -18,6 +18,10 @@ func (s *shell) extendedTest(expr syntax.TestExpr) int {
 		if e.Op == syntax.TsNot {
 			return statusOf(s.extendedTest(e.X) != 0)
 		}
+		if e.Op == syntax.TsVarSet && s.bash {
+			_, set := s.parameter(s.literal(s.testWord(e.X)))
+			return statusOf(set)
+		}
 		return s.utility([]string{"test", e.Op.String(), s.literal(s.testWord(e.X))})
 	case *syntax.BinaryTest:
 		return s.binaryTest(e)
@@ -38,9 +42,15 @@ func (s *shell) binaryTest(e *syntax.BinaryTest) int {
 	case syntax.TsMatch, syntax.TsMatchShort, syntax.TsNoMatch:
 		return statusOf(s.matches(right, left) != (e.Op == syntax.TsNoMatch))
 	case syntax.TsReMatch:
-		return statusOf(coreutils.MatchRegexp(s.p, s.regexpText(right), left))
+		groups := coreutils.MatchRegexp(s.p, s.regexpText(right), left)
+		if s.bash {
+			s.borrow(size(groups))
+			s.storeArray("BASH_REMATCH", newArray(groups...))
+		}
+		return statusOf(groups != nil)
 	}
-	return s.utility([]string{"test", left, e.Op.String(), s.literal(right)})
+	op := e.Op.String()
+	return s.utility([]string{"test", s.testOperand(op, left), op, s.testOperand(op, s.literal(right))})
 }
 
 func (s *shell) testWord(expr syntax.TestExpr) *syntax.Word {

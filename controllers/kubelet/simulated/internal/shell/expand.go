@@ -23,6 +23,9 @@ func (s *shell) expander(words ...*syntax.Word) *expand.Config {
 		}
 	}
 	config := &expand.Config{Env: environment{s}, CmdSubst: s.substitute, NoUnset: s.has(noUnset)}
+	if s.bash {
+		config.ProcSubst = s.substituteProcess
+	}
 	if !s.has(noGlob) {
 		config.ReadDir2 = s.globDir
 	}

@@ -55,13 +55,18 @@ func (s *shell) startPipeline(c *syntax.BinaryCmd) (stages []*kernel.Process) {
 	return append(stages, reader)
 }
 
-func (s *shell) awaitPipeline(stages []*kernel.Process) (status int) {
+func (s *shell) finishPipeline(stages []*kernel.Process) {
+	status := 0
+	var codes []string
 	for _, stage := range stages {
-		if code := s.join(stage); code != 0 || !s.has(pipeFail) {
+		code := s.join(stage)
+		codes = append(codes, strconv.Itoa(code))
+		if code != 0 || !s.has(pipeFail) {
 			status = code
 		}
 	}
-	return status
+	s.finish(status)
+	s.pipeStatus = codes
 }
 
 func (s *shell) background(stmt *syntax.Stmt) {

@@ -16,13 +16,16 @@ const (
 	noClobber
 	allExport
 	noUnset
+	errTrace
 	pipeFail
 )
 
 // The letters and names of the options, in the order of their bits.
-const optionLetters = "efnxCau"
+const optionLetters = "efnxCauE"
 
-var optionNames = []string{"errexit", "noglob", "noexec", "xtrace", "noclobber", "allexport", "nounset", "pipefail"}
+var optionNames = []string{
+	"errexit", "noglob", "noexec", "xtrace", "noclobber", "allexport", "nounset", "errtrace", "pipefail",
+}
 
 func (s *shell) has(o option) bool { return s.options&o != 0 }
 

@@ -48,6 +48,8 @@ func (s *shell) expandOperands(call *syntax.CmdSubst) {
 	subjects := s.params
 	if name := param.Param.Value; name == "RANDOM" { // reading it again would skip a number
 		subjects = []string{"32767"}
+	} else if base, ok := strings.CutSuffix(name, allElements); ok {
+		subjects = s.arrayOf(base).values()
 	} else if name != "@" && name != "*" {
 		value, _ := s.parameter(name)
 		subjects = []string{value}

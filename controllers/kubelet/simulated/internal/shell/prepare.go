@@ -9,7 +9,7 @@ import (
 )
 
 // prepare checks a parsed command before any of it runs, and adapts its words for package expand.
-func (s *shell) prepare(file *syntax.File) {
+func (s *shell) prepare(file *syntax.File, text string) {
 	var open []syntax.Node
 	syntax.Walk(file, func(node syntax.Node) bool {
 		if node == nil {
@@ -26,6 +26,7 @@ func (s *shell) prepare(file *syntax.File) {
 		if what := unsupported(node); what != "" {
 			s.p.NotSimulated("%s", what)
 		}
+		s.foldSubscript(node, text)
 		return true
 	})
 }
@@ -35,11 +36,16 @@ func (s *shell) rejectBashSyntax(node syntax.Node) {
 	switch n := node.(type) {
 	case *syntax.CStyleLoop:
 		s.fail("syntax error: bad for loop variable")
+	case *syntax.ProcSubst:
+		s.p.NotSimulated("process substitution")
 	case *syntax.ArithmCmd:
 		s.p.NotSimulated("(( )) outside bash")
 	case *syntax.Assign:
 		if n.Array != nil {
 			s.fail(`syntax error: unexpected "("`)
+		}
+		if n.Index != nil {
+			s.p.NotSimulated("a shell array outside bash")
 		}
 		if n.Append {
 			s.p.NotSimulated("+= outside bash")
@@ -66,7 +72,7 @@ func unsupported(node syntax.Node) string {
 	}
 	switch n := node.(type) {
 	case *syntax.ProcSubst:
-		return "process substitution"
+		return when(n.Op != syntax.CmdIn, "process substitution for output")
 	case *syntax.ExtGlob:
 		return "extended globbing"
 	case *syntax.CoprocClause:
@@ -81,14 +87,16 @@ func unsupported(node syntax.Node) string {
 		return when(n.Op != syntax.Break, n.Op.String()+" in case")
 	case *syntax.CmdSubst:
 		return when(n.TempFile || n.ReplyVar, "${ command; }")
-	case *syntax.Assign:
-		return when(n.Array != nil || n.Index != nil, "a shell array")
+	case *syntax.UnaryArithm:
+		assigns := n.Op == syntax.Inc || n.Op == syntax.Dec
+		return when(assigns && isElement(n.X), "changing an array in arithmetic")
+	case *syntax.BinaryArithm:
+		compares := n.Op == syntax.Eql || n.Op == syntax.Neq || n.Op == syntax.Leq || n.Op == syntax.Geq
+		assigns := !compares && strings.HasSuffix(n.Op.String(), "=")
+		return when(assigns && isElement(n.X), "changing an array in arithmetic")
 	case *syntax.ParamExp:
-		if n.Index != nil {
-			return "a shell array"
-		}
 		transforms := n.Exp != nil && n.Exp.Op == syntax.OtherParamOps // such as ${name@Q}
-		return when(n.Param == nil || n.Excl || transforms, "this form of ${ }")
+		return when(n.Param == nil || n.Names != 0 || transforms, "this form of ${ }")
 	}
 	return ""
 }

@@ -13,7 +13,11 @@ import (
 )
 
 func (s *shell) read(args []string) int {
-	flags, err := options.TryParse(s.p, "read", args[1:], options.Leading+"r s p= t= n= d=")
+	spec := options.Leading + "r s p= t= n= d="
+	if s.bash {
+		spec += " a="
+	}
+	flags, err := options.TryParse(s.p, "read", args[1:], spec)
 	limit, limitErr := strconv.Atoi(flags.String("n", "0"))
 	timeout, timeoutErr := time.ParseDuration(flags.String("t", "0") + "s")
 	if cmp.Or(err, limitErr, timeoutErr) != nil {
@@ -36,6 +40,10 @@ func (s *shell) read(args []string) int {
 	s.checkAbandoned()
 	names := flags.Operands
 	config := s.expander()
+	if flags.Has("a") {
+		s.storeArray(flags.String("a", ""), newArray(expand.ReadFields(config, line, -1, flags.Has("r"))...))
+		return statusOf(complete)
+	}
 	if len(names) == 0 {
 		names = []string{"REPLY"}
 		config.Env = expand.ListEnviron("IFS=")

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"mvdan.cc/sh/v3/syntax"
 
@@ -44,6 +45,8 @@ type shell struct {
 	unusedWords int // see wordStart
 	replacement *replacement
 
+	substituted []int // the descriptors of <( )
+
 	operands [2]string // see expandOperands
 	globs    globWeight
 
@@ -69,6 +72,12 @@ type inherited struct {
 	aliases   map[string]string
 	expanding []string // aliases in progress
 	optOffset int      // position of getopts within an argument
+
+	started    time.Time // for $SECONDS
+	sourced    string    // for $BASH_SOURCE
+	pipeStatus []string  // nil unless the last command was a pipeline
+	errorTrap  errorTrap
+	calls      int // functions in progress
 
 	line       uint // for messages; 0 unless the commands come from a file
 	firstLine  uint // of the command being run
@@ -101,6 +110,7 @@ type replacement struct {
 
 func run(p *kernel.Process) int {
 	s := &shell{p: p, inherited: inherited{name: p.Args[0], pid: p.PID, bash: p.Name() == "bash"}}
+	s.started = p.Now()
 	return s.main(func() {
 		s.importEnvironment()
 		s.start(p.Args[1:])

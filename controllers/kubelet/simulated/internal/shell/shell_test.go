@@ -61,7 +61,7 @@ chown: f: Operation not permitted
 func TestNoScriptContinuesAfterSomethingNotSimulated(t *testing.T) {
 	commands := []string{
 		"awk 1", "ls -Z", "grep --perl-regexp a", "sed h", "find -newer f", "date +%V", "set -m", "ulimit -n",
-		"cat <(ls)", "cat /proc/meminfo", "kill -STOP 1", `bash -c "a=(1)"`, "read -u 3", "tar cjf a b", "exec 20>f",
+		"cat <(ls)", "cat /proc/meminfo", "kill -STOP 1", `bash -c "coproc x"`, "read -u 3", "tar cjf a b", "exec 20>f",
 		`sh -c "$(printf "cd /\r\nls")"`,
 	}
 	contexts := []string{

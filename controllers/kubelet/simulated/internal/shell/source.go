@@ -139,7 +139,7 @@ func (s *shell) parse(input *source) []*syntax.Stmt {
 	if err != nil {
 		s.syntaxError(err)
 	}
-	s.prepare(file)
+	s.prepare(file, reader.text.String())
 	return s.share(reader.text.String(), file.Stmts)
 }
 
@@ -152,6 +152,9 @@ func (s *shell) syntaxError(err error) {
 	case strings.HasPrefix(message, "nesting is deeper"):
 		s.tooDeep()
 	case strings.Contains(message, "floating point arithmetic"):
+		if s.bash { // the parser also takes the key in map[a.b] for a number
+			s.p.NotSimulated("an unquoted dot in arithmetic or a subscript")
+		}
 		s.fail("arithmetic syntax error")
 	case strings.Contains(message, "arithmetic operator"), strings.Contains(message, "UTF-8"):
 		// A real shell may accept these, as in $((1 $op 2)).

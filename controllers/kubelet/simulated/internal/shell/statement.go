@@ -21,6 +21,7 @@ func (s *shell) stmt(stmt *syntax.Stmt, final bool) {
 		return
 	}
 	defer s.leave(s.scratch)
+	defer s.closeSubstitutions(len(s.substituted))
 	s.enter(stmt)
 	if stmt.Background {
 		s.background(stmt)
@@ -70,7 +71,12 @@ func statusOf(success bool) int {
 // finish records the status of a command to which set -e applies.
 func (s *shell) finish(status int) {
 	s.status = status
-	if status != 0 && s.has(errExit) && s.conditions == 0 && s.jump == noJump {
+	s.pipeStatus = nil
+	if status == 0 || s.conditions > 0 || s.jump != noJump {
+		return
+	}
+	s.runErrorTrap()
+	if s.has(errExit) {
 		s.checkSignals()
 		s.exit(status)
 	}
@@ -99,7 +105,7 @@ func (s *shell) command(stmt *syntax.Stmt, final bool) {
 		s.stmts(c.Stmts, final)
 	case *syntax.BinaryCmd:
 		if isPipe(c) {
-			s.finish(s.awaitPipeline(s.startPipeline(c)))
+			s.finishPipeline(s.startPipeline(c))
 		} else if s.condition(c.X) == (c.Op == syntax.AndStmt) {
 			s.stmt(c.Y, final)
 		}

@@ -23,6 +23,10 @@ func (s *shell) trap(args []string) (status int) {
 	}
 	for _, name := range args {
 		switch signal, ok := kernel.ParseSignal(name); {
+		case name == "ERR" && s.bash && action == "-":
+			s.errorTrap = errorTrap{}
+		case name == "ERR" && s.bash:
+			s.errorTrap = errorTrap{action: action, pid: s.p.PID, calls: s.calls}
 		case name == "ERR" || name == "DEBUG" || name == "RETURN" || signal == kernel.SIGCHLD:
 			s.p.NotSimulated("a trap for %s", name)
 		case ok:

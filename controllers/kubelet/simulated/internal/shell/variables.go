@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/syntax"
@@ -16,11 +17,15 @@ import (
 type variable struct {
 	value                   string
 	set, exported, readOnly bool
+	array                   *array // if not nil, value and set describe its element 0
 }
 
 func (v variable) cost(name string) int {
 	if v == (variable{}) {
 		return 0
+	}
+	if v.array != nil {
+		return entryCost + len(name) + v.array.cost
 	}
 	return entryCost + len(name) + len(v.value)
 }
@@ -77,6 +82,18 @@ func (s *shell) writable(name string) variable {
 }
 
 func (s *shell) assign(name, value string) {
+	if base, subscript, ok := s.cutSubscript(name); ok {
+		s.assignElement(base, subscript, value)
+		return
+	}
+	if s.vars[name].array != nil {
+		s.assignElement(name, "0", value)
+		return
+	}
+	if name == "SECONDS" {
+		seconds, _ := strconv.Atoi(value) // other text is 0
+		s.started = s.p.Now().Add(-time.Duration(seconds) * time.Second)
+	}
 	exported := s.writable(name).exported || s.has(allExport)
 	if name == "OPTIND" {
 		s.optOffset = 0
@@ -155,13 +172,19 @@ func (s *shell) parameter(name string) (value string, set bool) {
 		if s.bash {
 			return strconv.Itoa(s.p.FS().User.UID), true
 		}
-	case "SECONDS", "BASHPID", "BASH_VERSION", "BASH_SOURCE", "BASH_REMATCH", "PIPESTATUS", "FUNCNAME":
+	case "SECONDS", "BASHPID", "BASH_VERSION", "BASH_SOURCE", "PIPESTATUS", "FUNCNAME":
 		if s.bash {
-			s.p.NotSimulated("the bash variable %s", name)
+			return s.bashParameter(name), true
 		}
 	}
 	if v, ok := s.vars[name]; ok {
 		return v.value, v.set
+	}
+	if base, subscript, ok := s.cutSubscript(name); ok {
+		return s.element(base, subscript)
+	}
+	if reference, ok := strings.CutPrefix(name, "!"); ok {
+		return s.indirect(reference)
 	}
 	if user, ok := strings.CutPrefix(name, "HOME "); ok {
 		// This is ~user. Without an answer, package expand would read the host's user database.
@@ -199,6 +222,9 @@ func (e environment) Get(name string) expand.Variable {
 			s.globs.add(param, 1)
 		}
 		return expand.Variable{Set: true, Kind: expand.Indexed, List: s.params}
+	}
+	if base, ok := strings.CutSuffix(name, allElements); ok {
+		return s.expandArray(base)
 	}
 	value, set := s.parameter(name)
 	s.p.Work(fieldCost + len(value))

@@ -1,0 +1,99 @@
+package shell
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+)
+
+// bashBuiltin returns one of bashBuiltins.
+func bashBuiltin(name string) builtin {
+	switch name {
+	case "declare", "typeset":
+		return (*shell).declare
+	case "mapfile", "readarray":
+		return (*shell).mapfile
+	case "complete": // completion cannot be programmed, and no script's result depends on it
+		return func(*shell, []string) int { return 0 }
+	}
+	return (*shell).unsupportedBuiltin
+}
+
+// bashParameter returns a variable that Bash computes.
+func (s *shell) bashParameter(name string) string {
+	switch name {
+	case "SECONDS":
+		return strconv.Itoa(int(s.p.Now().Sub(s.started) / time.Second))
+	case "BASHPID":
+		return strconv.Itoa(s.p.PID)
+	case "BASH_SOURCE":
+		return cmp.Or(s.sourced, s.name)
+	case "PIPESTATUS":
+		if s.pipeStatus != nil {
+			return s.pipeStatus[0]
+		}
+		return strconv.Itoa(s.status)
+	}
+	s.p.NotSimulated("the bash variable %s", name)
+	return ""
+}
+
+// substituteProcess starts the commands of <( ), and returns the name of a pipe that is open until the statement ends.
+func (s *shell) substituteProcess(subst *syntax.ProcSubst) (string, error) {
+	fd := kernel.MaxFiles - 1
+	for ; s.p.File(fd) != nil; fd-- {
+		if fd == 3 {
+			s.p.NotSimulated("process substitution without a free file descriptor")
+		}
+	}
+	r, w := s.p.Pipe()
+	defer r.Close()
+	defer w.Close()
+	s.fork(func(child *shell) { child.stmts(subst.Stmts, true) }).SetFile(1, w)
+	s.p.SetFile(fd, r)
+	s.substituted = append(s.substituted, fd)
+	return "/dev/fd/" + strconv.Itoa(fd), nil
+}
+
+func (s *shell) closeSubstitutions(keep int) {
+	for _, fd := range s.substituted[keep:] {
+		if s.replacement == nil {
+			s.p.SetFile(fd, nil)
+		}
+	}
+	s.substituted = s.substituted[:keep]
+}
+
+// runErrorTrap runs the ERR trap, which functions and subshells inherit only with set -E.
+func (s *shell) runErrorTrap() {
+	own := s.p.PID == s.errorTrap.pid && s.calls <= s.errorTrap.calls
+	if s.errorTrap.action != "" && !s.inTrap && (own || s.has(errTrace)) {
+		s.runTrap(s.errorTrap.action)
+	}
+}
+
+// errorTrap is the ERR trap, and where it was set.
+type errorTrap struct {
+	action     string
+	pid, calls int
+}
+
+var numericTests = []string{"-eq", "-ne", "-lt", "-le", "-gt", "-ge"}
+
+// testOperand evaluates an operand of [[ ]]. Unlike test, Bash takes an empty operand or an unset name for 0.
+func (s *shell) testOperand(operator, text string) string {
+	if !s.bash || !slices.Contains(numericTests, operator) {
+		return text
+	}
+	text = cmp.Or(strings.TrimSpace(text), "0")
+	if !syntax.ValidName(text) && !strings.ContainsAny(text[1:], "+-*/") {
+		return text
+	}
+	return strconv.Itoa(s.arithmetic(&syntax.Word{Parts: []syntax.WordPart{&syntax.SglQuoted{Value: text}}}))
+}

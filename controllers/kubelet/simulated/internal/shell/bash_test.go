@@ -1,0 +1,48 @@
+package shell
+
+import (
+	"testing"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+)
+
+// The expected output is that of Bash 5.
+func TestBashExtensions(t *testing.T) {
+	for _, c := range []struct{ script, output string }{
+		{
+			`a=(x "y z"); a+=(w); printf '<%s>' "${a[@]}" "${a[*]}" ${#a[@]} $a ${a[-1]}`,
+			"<x><y z><w><x y z w><3><x><w>",
+		},
+		{`a=(p q r); unset 'a[1]'; a[10]=s; echo ${!a[@]} "${a[@]:1:2}" ${#a[0]}`, "0 2 10 r s 1\n"},
+		{`a=(1 2 3); i=0; echo "${a[i++]}" ${a[i++]} $i $((a[2] + ${a[0]})) ${a[$i]}`, "1 2 2 4 3\n"},
+		{`set -u; a=(); for x in "${a[@]}"; do echo no; done; echo ${#a[@]} ${a[3]:-d}`, "0 d\n"},
+		{`declare -A m=([a-b]=1 ["c d"]=2); k="c d"; m[$k]+=x; echo ${m[a-b]} ${m[$k]}`, "1 2x\n"},
+		{`declare -A m; m["a.b/c"]=v; for k in "${!m[@]}"; do echo $k ${m["$k"]}; done`, "a.b/c v\n"},
+		{`a=(1); f() { local -a a=("${a[@]}" 2); echo ${a[@]}; }; f; (a[0]=9); echo ${a[@]}`, "1 2\n1\n"},
+		{`a=(ab cb); echo "${a[@]%b}" ${a[1]/c/d} ${a[0]^^}; [[ -v a[2] ]] || echo unset`, "a c db AB\nunset\n"},
+		{`mapfile -t a < <(seq 3); IFS=, read -ra b <<< x,y; echo ${a[2]} ${b[1]} ${#b[@]}`, "3 y 2\n"},
+		{`read -ra b <<< ""; echo ${#b[@]}; cat <(echo a) <(echo b)`, "0\na\nb\n"},
+		{`for i in {1..12}; do . <(echo n=$i); done; v=n; echo ${!v}`, "12\n"},
+		{`[[ v1.37 =~ ([0-9]+)\.([0-9]+) ]] && echo ${BASH_REMATCH[2]}`, "37\n"},
+		{`false | true; echo ${PIPESTATUS[@]}; echo ${PIPESTATUS[0]}`, "1 0\n0\n"},
+		{`n=2; [[ "" -lt 1 && n -eq 1+1 ]] && echo yes`, "yes\n"},
+		{`trap 'echo err $?' ERR; f() { false; true; }; f; false || :; set -E; f; false`, "err 1\nerr 1\n"},
+		{`SECONDS=5; sleep 1; echo $SECONDS; alias k=kubectl; alias`, "6\nalias k='kubectl'\n"},
+	} {
+		b := newBox(t).run(t, "bash -c "+quote(c.script))
+		if got := b.stdout.String() + b.stderr.String(); got != c.output {
+			t.Errorf("%s: got %q, want %q", c.script, got, c.output)
+		}
+	}
+}
+
+func TestArraysCountAsMemory(t *testing.T) {
+	for _, script := range []string{
+		`a=(x); while :; do a+=("${a[@]}"); done`,
+		`declare -A a; v=$(seq 9999); while :; do a[$((i++))]=$v; done`,
+	} {
+		if b := newBox(t).run(t, "bash -c "+quote(script)); b.exit.Reason != kernel.ReasonMemory {
+			t.Errorf("%s: got %+v", script, b.exit)
+		}
+	}
+}
