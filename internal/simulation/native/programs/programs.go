@@ -3,7 +3,13 @@
 package programs
 
 import (
+	"errors"
+	"fmt"
+	"time"
+
 	"kuberow/internal/simulation/native"
+	"kuberow/internal/simulation/native/awk"
+	"kuberow/internal/simulation/native/jq"
 	"kuberow/internal/simulation/native/kubectl"
 )
 
@@ -11,5 +17,34 @@ import (
 // was started to run one of them, it does not return.
 func Register() {
 	kubectl.RegisterEditor()
-	native.Register(map[string]func(*native.Process) int{"kubectl": kubectl.Run})
+	native.Register(map[string]func(*native.Process) int{
+		"kubectl": kubectl.Run, "awk": limited(runAwk), "jq": limited(jq.Run),
+	})
+}
+
+// The limits of one run of awk or jq. The memory includes what this binary allocates at its start.
+const (
+	filterMemory = 64 << 20
+	filterTime   = 5 * time.Second
+)
+
+func limited(run func(*native.Process) int) func(*native.Process) int {
+	return func(p *native.Process) int {
+		p.LimitMemory(filterMemory)
+		p.LimitTime(filterTime)
+		return run(p)
+	}
+}
+
+func runAwk(p *native.Process) int {
+	system := awk.System{Env: p.Env, Stdin: p.Stdin, Stdout: p.Stdout, Stderr: p.Stderr, ReadFile: p.ReadFile}
+	status, err := awk.Run(p.Args[1:], system)
+	if unsupported, ok := errors.AsType[awk.UnsupportedError](err); ok {
+		p.NotSimulated("%v", unsupported)
+	}
+	if err != nil {
+		fmt.Fprintln(p.Stderr, "awk:", err)
+		return 2
+	}
+	return status
 }

@@ -35,6 +35,9 @@ var (
 	}
 )
 
+// nodePackages are already installed in a node's shell.
+var nodePackages = strings.Fields("bash-completion gawk gettext gettext-base jq less nano openssh-client sudo vim")
+
 // aptIndex exists after apt-get update. The real images have no package lists either.
 const aptIndex = "/var/lib/apt/lists/simulated"
 
@@ -112,6 +115,9 @@ func packageFiles(p *kernel.Process, own map[string]string, names []string) (fil
 	for _, name := range names {
 		programs, ok := known[name]
 		p.Step(1)
+		if !ok && slices.Contains(nodePackages, name) && p.Simulates("kubectl") {
+			continue
+		}
 		if !ok {
 			fmt.Fprintf(p.Stderr(), "kuberow: nothing was installed; these packages are available: %s\n",
 				strings.Join(slices.Sorted(maps.Keys(known)), " "))

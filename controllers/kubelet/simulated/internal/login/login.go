@@ -56,6 +56,7 @@ func (l *Login) programs() map[string]kernel.Program {
 	if l.Native != nil {
 		maps.Copy(programs, map[string]kernel.Program{
 			"kubectl": l.native("kubectl"), "k": l.native("kubectl"),
+			"awk": l.native("awk"), "gawk": l.native("awk"), "jq": l.native("jq"),
 		})
 	}
 	return programs

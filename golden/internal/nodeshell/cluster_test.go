@@ -1,0 +1,104 @@
+// Package nodeshell tests the programs in a simulated node's shell, with the built binary.
+package nodeshell
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/simulation/nodeos/ssh"
+)
+
+const timeout = 3 * time.Minute
+
+type cluster struct {
+	data   string
+	config *rest.Config
+}
+
+func startCluster(t testing.TB, env ...string) *cluster {
+	if os.Getenv("KUBEROW_E2E") == "" {
+		t.Skip("set KUBEROW_E2E and KUBEROW")
+	}
+	c := &cluster{data: filepath.Join(t.TempDir(), "data")}
+	tmp := t.TempDir()
+	server := exec.Command(os.Getenv("KUBEROW"), "serve", "--data-dir", c.data, "--secure-port=0", "--nodes=1",
+		"--container-runtime=simulated", "--system-pods")
+	server.Env = append(server.Environ(), append(env, "TMPDIR="+tmp)...)
+	log, err := server.StderrPipe()
+	must(t, err)
+	must(t, server.Start())
+	t.Cleanup(func() {
+		must(t, server.Process.Signal(os.Interrupt))
+		must(t, server.Wait())
+		if left, _ := filepath.Glob(tmp + "/kuberow-node-*"); left != nil {
+			t.Errorf("the server left %v", left)
+		}
+	})
+	readUntil(t, bufio.NewReader(log), "kuberow: ready")
+	go func() { _, _ = io.Copy(io.Discard, log) }()
+	c.config, err = clientcmd.BuildConfigFromFlags("", filepath.Join(c.data, "kubeconfig"))
+	must(t, err)
+	return c
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func readUntil(t testing.TB, r *bufio.Reader, want string) {
+	t.Helper()
+	for seen := ""; !strings.HasSuffix(seen, want); {
+		char, _, err := r.ReadRune()
+		if err != nil {
+			t.Fatalf("%v before %q in:\n%s", err, want, seen)
+		}
+		seen += string(char)
+	}
+}
+
+func (c *cluster) session(t testing.TB, s nodeos.Session) (int, error) {
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
+	defer cancel()
+	return ssh.Run(ctx, c.config, nodeos.ControlPlane, s)
+}
+
+// run returns a script's output, with a line for each thing that was missing.
+func (c *cluster) run(t testing.TB, script string) string {
+	t.Helper()
+	var out strings.Builder
+	_, err := c.session(t, nodeos.Session{
+		Command: script, Stdout: &out, Stderr: &out,
+		Missing: func(what string) { out.WriteString("missing: " + what + "\n") },
+		Kuberow: func(_ context.Context, args []string) ([]byte, int) { return []byte(strings.Join(args, "+")), 3 },
+	})
+	if err != nil {
+		t.Fatalf("%s: %v after:\n%s", script, err, &out)
+	}
+	return out.String()
+}
+
+// example is a script and a part of its output.
+type example struct{ script, want string }
+
+func (c *cluster) check(t testing.TB, examples []example) {
+	t.Helper()
+	for _, e := range examples {
+		if got := c.run(t, e.script); !strings.Contains(got, e.want) || strings.Contains(got, secret) {
+			t.Errorf("%s\ngot:\n%.900s\nwant: %s", e.script, got, e.want)
+		}
+	}
+}

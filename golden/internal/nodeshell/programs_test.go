@@ -1,0 +1,117 @@
+package nodeshell
+
+import (
+	"bufio"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"testing"
+	"time"
+
+	"kuberow/internal/simulation/nodeos"
+)
+
+var kubectlExamples = []example{
+	{
+		`k run site --image=nginx --dry-run=client -o yaml > /etc/kubernetes/manifests/site.yaml
+		until k exec site-control-plane -- echo running; do sleep 1; done`,
+		"running\n",
+	},
+	{`mkdir app; k create cm a --dry-run=client -o yaml > app/a.yaml; kubectl apply -f app`, "configmap/a created"},
+	{`k replace --force -f - < app/a.yaml`, "configmap/a replaced"},
+	{`echo '{resources: [a.yaml], namePrefix: x-}' > app/kustomization.yaml; k apply -k app`, "/x-a created"},
+	{`k create cm b --from-file=k=../etc/hosts -o jsonpath='{.data.k}'`, "localhost"},
+	{`EDITOR='sed -i s/localhost/edited/' k edit cm b -o yaml; k get cm b -o jsonpath='{.data.k}'`, ".1 edited"},
+	{`EDITOR='sed -i s/ClusterFirst/Default/' k edit po site-control-plane; cat /tmp/kubectl-*`, "Policy: Default"},
+	{`echo abc | k exec -i site-control-plane -- sh -c 'rev; exit 4' 2>/dev/null; echo $?`, "cba\n4\n"},
+	{`k cp app site-control-plane:/tmp; k cp site-control-plane:tmp/app back; cat back/a.yaml`, "name: a"},
+	{`k port-forward site-control-plane 81:80 & until curl -s localhost:81; do sleep 0.2; done`, "Welcome to nginx"},
+	{`echo kept | { k auth can-i get pods --as=nobody; echo $?; cat; }`, "no\n1\nkept\n"},
+	{
+		`cp .kube/config c; export KUBECONFIG=c; k config set-context --current --namespace=kube-system
+		k get po; grep -c ' /etc/kubernetes/pki/ca.crt' c`,
+		"\n1\n",
+	},
+	{`k --kubeconfig c get po`, "etcd-control-plane"},
+	{`sed -i s/6443/6444/ c; k --kubeconfig c get po`, "server control-plane:6444 was refused"},
+	{`k get --help | head -1`, "Display one or many"},
+}
+
+var otherExamples = []example{
+	{`echo in | ssh -o StrictHostKeyChecking=no root@node-1 'hostname; cat; exit 7'; echo $?`, "node-1\nin\n7\n"},
+	{`scp -r app node-1:; ssh node-1 k get -f app/a.yaml -o name`, "configmap/a\n"},
+	{`ssh node-1 kuberow a b; echo " $?"`, "a+b 3\n"},
+	{`ssh node-1 helm 2>/dev/null | cat; echo next`, "missing: the program helm\nnext\n"},
+	{`k exec site-control-plane -- perl 2>/dev/null`, "missing: the program perl in a pod"},
+	{`echo 'ssh localhost bash loop' > loop; bash loop`, "missing: opening more than 16"},
+	{`not-simulated jq helm perl cat`, "helm\nperl\n"},
+	{`echo '$HOME ${USER}' | envsubst '$USER'`, "$HOME root\n"},
+	{`echo 'port: 80' | grep -oP 'port: \K\d+' | awk '{print $1 + 1}'`, "81\n"},
+	{`echo '{"a":[1,"x"]}' | jq -re --arg v x '.a[], .a[1] != $v'; echo $?`, "1\nx\nfalse\n1\n"},
+	{`echo 1 2 | jq -s 'map(. * 2)'`, "[\n  2,\n  4\n]\n"},
+	{`awk 'BEGIN {for (;;) s = s s "x"}'`, "missing: awk with more than 64 MiB"},
+	{`jq -n '"x" | until(false; . + .)'`, "missing: jq with more than 64 MiB"},
+	{`timeout 0.2 awk 'BEGIN {for (;;);}' || echo killed`, "killed"},
+}
+
+func TestPrograms(t *testing.T) {
+	c := startCluster(t)
+	c.check(t, kubectlExamples)
+	c.check(t, otherExamples)
+	t.Run("terminal", c.testTerminal)
+}
+
+func (c *cluster) testTerminal(t *testing.T) {
+	c.run(t, `echo 'PROMPT_COMMAND="echo hook"' >> .bashrc`)
+	keys, keyboard := io.Pipe()
+	output, screen := io.Pipe()
+	defer keyboard.Close()
+	defer output.Close()
+	go func() {
+		_, err := c.session(t, nodeos.Session{Stdin: keys, Stdout: screen, Stderr: screen, Width: 80})
+		screen.CloseWithError(err)
+	}()
+	seen := bufio.NewReader(output)
+	for _, step := range []example{
+		{"ssh node-1\r", "root@node-1:~# "},
+		{"k exec -it site-control-plane -- bash\r", "root@site-control-plane:/# "},
+		{"\x03", "root@site-control-plane:/# "},
+		{"exit\r", "root@node-1:~# "},
+		{"k get pods -w\r", "Running"},
+		{"\x03", "root@node-1:~# "},
+		{"exit\r", "hook\r\nroot@control-plane:~# "},
+	} {
+		_, err := io.WriteString(keyboard, step.script)
+		must(t, err)
+		readUntil(t, seen, step.want)
+	}
+}
+
+// BenchmarkKubectlOnNode compares the medians of kubectl get pods on a node and on the host. The node's time includes
+// opening the session. The target is a ratio of at most 1.5.
+func BenchmarkKubectlOnNode(b *testing.B) {
+	c := startCluster(b)
+	c.check(b, kubectlExamples[:1])
+	env := append(os.Environ(), "KUBEROW_DATA_DIR="+c.data, "HOME="+b.TempDir())
+	var host, node []time.Duration
+	for b.Loop() {
+		start := time.Now()
+		kubectl := exec.Command(os.Getenv("KUBEROW"), "kubectl", "get", "pods")
+		kubectl.Env = env
+		must(b, kubectl.Run())
+		host = append(host, time.Since(start))
+
+		start = time.Now()
+		c.check(b, []example{{"kubectl get pods", "site-control-plane"}})
+		node = append(node, time.Since(start))
+	}
+	b.ReportMetric(medianMilliseconds(host), "host-ms")
+	b.ReportMetric(medianMilliseconds(node), "node-ms")
+	b.ReportMetric(medianMilliseconds(node)/medianMilliseconds(host), "ratio")
+}
+
+func medianMilliseconds(times []time.Duration) float64 {
+	slices.Sort(times)
+	return times[len(times)/2].Seconds() * 1000
+}
