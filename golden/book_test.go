@@ -52,7 +52,7 @@ func TestDocsExamples(t *testing.T) {
 			if err := os.CopyFS(filepath.Join(r.dir, "examples"), os.DirFS("../examples")); err != nil {
 				t.Fatal(err)
 			}
-			ownCluster := strings.Contains(text, "\nkuberow serve --deterministic "+docsSeed+" --system-pods\n")
+			ownCluster := strings.Contains(text, "\nkuberow serve --deterministic "+docsSeed+" --")
 			if !ownCluster && !strings.Contains(text, "\nkuberow serve --deterministic "+docsSeed+"\n") {
 				r.serve("--deterministic", docsSeed)
 			}

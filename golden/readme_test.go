@@ -2,6 +2,8 @@ package golden
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -11,13 +13,7 @@ import (
 
 const readmePage = "../README.md"
 
-// The ready line waits only 15 seconds for the nodes, which a busy test machine can exceed. If a pod has to wait
-// for one, the node's update is the cause of its start, which is then missing from the command's ripple.
-const schedulableNodes = `SELECT 'schedulable=' || count(*) AS nodes FROM live JOIN kv USING (id)
-	WHERE live.resource = 'nodes' AND json_extract(value, '$.spec.taints[0]') IS NULL
-	AND live.name IN (SELECT name FROM nodes WHERE status = 'Ready')`
-
-// TestReadme follows the README as a user who has only the binary.
+// TestReadme follows the README from the point where make run has built the binary.
 func TestReadme(t *testing.T) {
 	needBinary(t)
 	text := readPage(t, readmePage)
@@ -50,8 +46,13 @@ func TestReadme(t *testing.T) {
 	})
 }
 
-// followReadme runs every code block, adding flags to kuberow serve, and returns the page with the actual output.
+// followReadme starts the server of make run with flags, runs every code block, and returns the page with the
+// actual output.
 func followReadme(r *reader, text string, flags ...string) string {
+	r.serve(flags...)
+	if err := os.Symlink(r.bin, filepath.Join(r.dir, "bin")); err != nil {
+		r.t.Fatal(err)
+	}
 	actual := r.follow(text, func(language, code string) {
 		if language != "sh" {
 			r.block(language, code)
@@ -61,9 +62,8 @@ func followReadme(r *reader, text string, flags ...string) string {
 			words := strings.Fields(line)
 			switch {
 			case len(words) == 0:
-			case strings.HasPrefix(line, "kuberow serve"):
-				r.serve(append(words[2:], flags...)...)
-				r.mustRun(`until case $(kuberow sql "$1") in *=3*) ;; *) false; esac; do :; done`, schedulableNodes)
+			case strings.HasPrefix(line, "export PATH="):
+				r.mustRun("PATH=\n" + line + "\nkuberow version")
 			case strings.HasPrefix(line, "export KUBECONFIG="):
 				r.mustRun(line + "\n" + `kuberow kubectl --kubeconfig "$KUBECONFIG" get deployment web`)
 			case r.mustRun(line) == "":
@@ -72,7 +72,7 @@ func followReadme(r *reader, text string, flags ...string) string {
 		}
 	})
 	// The quick start must wait for the pods before it shows them.
-	if !strings.Contains(actual, "2 of 2 ready") || strings.Count(actual, "│ 1/1   │ Running │") != 2 {
+	if strings.Count(actual, "│ 1/1   │ Running │") != 2 {
 		r.t.Errorf("the quick start does not show two ready pods:\n%s", actual)
 	}
 	return actual

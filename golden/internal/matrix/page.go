@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	pagePath    = "docs/docker.md"
+	pagePath    = "docs/how-tested.md"
 	beginMarker = "<!-- begin golden/internal/matrix -->"
 	endMarker   = "<!-- end golden/internal/matrix -->"
 )
