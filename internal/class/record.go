@@ -136,7 +136,7 @@ func (a *assignment) checkExtension(before, after record, now int64) error {
 	limited := a.Minutes > 0 && after.Started
 	switch {
 	case limited && limit <= now:
-		return fmt.Errorf("the time limit counts from the student's start, so they need more than %d extra minutes",
+		return fmt.Errorf("the time limit counts from the student's start, so the extra minutes must exceed %d",
 			(now-after.StartedAt)/60-a.Minutes)
 	case a.phase(after, now) == closed:
 		return errors.New("the exam would stay closed for this student; also enter a time to extend it until")

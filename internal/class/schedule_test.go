@@ -84,8 +84,8 @@ func TestUselessExtensionIsRejected(t *testing.T) {
 		want                string
 	}{
 		{true, 900, 0, 6, "<nil>"},
-		{true, 900, 0, 5, "more than 5 extra minutes"},
-		{true, 900, 9000, 0, "more than 5 extra minutes"},
+		{true, 900, 0, 5, "extra minutes must exceed 5"},
+		{true, 900, 9000, 0, "extra minutes must exceed 5"},
 		{true, 300, 9000, 0, "still ends at"},
 		{false, 300, 0, 5, "would stay closed"},
 		{false, 300, 9000, 0, "<nil>"},

@@ -102,12 +102,3 @@ func forward(listener net.Listener, dial func() (net.Conn, error)) {
 		}()
 	}
 }
-
-// fallible is a handler whose error becomes the response.
-type fallible func(http.ResponseWriter, *http.Request) error
-
-func (serve fallible) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if err := serve(w, r); err != nil {
-		http.Error(w, err.Error(), http.StatusConflict)
-	}
-}

@@ -31,15 +31,13 @@ type edit struct {
 // addFileRoutes serves the files of the directory that dir returns. dir may wait until the request is canceled.
 func addFileRoutes(mux *http.ServeMux, dir func(*http.Request) string) {
 	handle := func(pattern string, serve func(http.ResponseWriter, *http.Request, string) error) {
-		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+		mux.Handle(pattern, fallible(func(w http.ResponseWriter, r *http.Request) error {
 			root := dir(r)
-			if r.Context().Err() != nil {
-				return
+			if err := r.Context().Err(); err != nil {
+				return err
 			}
-			if err := serve(w, r, root); err != nil {
-				http.Error(w, err.Error(), http.StatusConflict)
-			}
-		})
+			return serve(w, r, root)
+		}))
 	}
 	handle("GET /files", listFiles)
 	handle("GET /file", readFile)

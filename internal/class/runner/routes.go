@@ -6,16 +6,25 @@ import (
 	"path/filepath"
 )
 
+// fallible is a handler whose error becomes the response.
+type fallible func(http.ResponseWriter, *http.Request) error
+
+func (serve fallible) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if err := serve(w, r); err != nil {
+		http.Error(w, err.Error(), http.StatusConflict)
+	}
+}
+
 func (h *host) routes() http.Handler {
 	mux := http.NewServeMux()
 	handle := func(pattern string, serve func(http.ResponseWriter, *http.Request, *shell) error) {
-		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			if _, shell := h.await(r.Context(), ""); shell == nil {
-				return
-			} else if err := serve(w, r, shell); err != nil {
-				http.Error(w, err.Error(), http.StatusConflict)
+		mux.Handle(pattern, fallible(func(w http.ResponseWriter, r *http.Request) error {
+			_, shell := h.await(r.Context(), "")
+			if shell == nil {
+				return r.Context().Err()
 			}
-		})
+			return serve(w, r, shell)
+		}))
 	}
 	handle("GET /status", func(w http.ResponseWriter, r *http.Request, _ *shell) error {
 		status, _ := h.await(r.Context(), r.FormValue("after"))
