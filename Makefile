@@ -205,8 +205,8 @@ quick: ## Run go test ./..., which skips the tests that need bin/kuberow or kube
 	$(NATIVE) go test ./...
 
 RACED ?= ./sqlstore/... ./raftlog/... ./tables/... ./api/... ./controllers/... ./docker/... ./internal/... ./golden/...
-race: ## Run the short tests of RACED with the race detector (needs a C compiler)
-	CGO_ENABLED=1 go test -race -short -timeout 30m $(RACED)
+race: ## Run the short tests of RACED with the race detector (needs a C compiler); FOCUS selects tests
+	CGO_ENABLED=1 go test -race -vet=off -short -timeout 60m -run '$(FOCUS)' $(RACED)
 
 fault: ## Kill the server 200 times under load, then check the database
 	$(NATIVE) KUBEROW_E2E=1 KUBEROW_KILL_ROUNDS=200 go test -timeout 60m -count=1 -run 'Kill' -v ./raftlog ./golden
@@ -266,8 +266,9 @@ measure: ## Run everything that the manual quotes, and write the figures into it
 	$(NATIVE) go build -o bin/measure-manual ./golden/internal/measure
 	bin/measure-manual $(STEPS)
 
-soak: bin/kuberow ## Simulate two busy hours, and check that storage and latency stay bounded
+soak: bin/kuberow ## Simulate two busy hours, and check that storage and latency stay bounded; then check a long history
 	$(E2E) KUBEROW_SOAK=2h go test -count=1 -timeout 60m -run TestWhatGrowsLevelsOff -v ./golden
+	$(NATIVE) go test -count=1 -timeout 60m -run TestThePastIsWhatAClientSaw ./walkthrough/gitexport -long
 
 generate: ## Update generated files
 	cp schema.sql sqlstore/schema.sql

@@ -29,6 +29,7 @@ jobs:
           - crossings
           - operator
           - soak
+          - race
     runs-on: ubuntu-latest
     timeout-minutes: 300
     steps:

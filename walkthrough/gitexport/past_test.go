@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"log/slog"
@@ -33,14 +34,16 @@ import (
 	"kuberow/walkthrough/gitexport"
 )
 
+var long = flag.Bool("long", false, "compare 200 revisions of a longer history")
+
 // A client watches all kinds while a cluster is busy, and notes what there was at each revision. The same is what kuberow at
 // serves of it afterwards, and what the commit of that revision holds. The whole session is one of 20 minutes, by a clock that is moved.
 func TestThePastIsWhatAClientSaw(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-all runs this")
 	}
-	moments, rounds := 10, 1
-	if os.Getenv("KUBEROW_E2E") != "" {
+	moments, rounds := 10, 2
+	if *long {
 		moments, rounds = 200, 5
 	}
 	dir := t.TempDir()
