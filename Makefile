@@ -26,7 +26,7 @@ NODE_TOOLS ?= bin/node-tools/bin
 # ENGINE is one of those that .ci/engine lists. The suites that need Docker then run on a private engine, as root.
 ISOLATE = $(CURDIR)/.ci/isolate --engine
 ON_ENGINE = $(if $(ENGINE),-exec '$(ISOLATE) $(ENGINE)') $(if $(RECORD),-v)
-# RECORD=1 adds a suite's result to the table in docs/docker.md.
+# RECORD=1 adds a suite's result to the table in docs/how-tested.md.
 record = $(if $(RECORD),go run ./golden/internal/matrix '$(1)')
 
 # CI sets this to bin/noskip, which fails if a test is skipped.
