@@ -13,6 +13,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"kuberow/internal/class/web"
+	"kuberow/internal/manual"
 )
 
 // The size of a request's body. An edited file is sent twice, and JSON escapes some of its characters.
@@ -61,6 +62,7 @@ func decode[T any](r *http.Request) (value T, err error) {
 func (h *hub) routes() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /", web.Handler())
+	manual.AddRoutes(mux)
 	mux.Handle("POST /api/join", http.MaxBytesHandler(handler(h.join), maxFormBytes))
 	mux.Handle("POST /api/login", http.MaxBytesHandler(handler(h.login), maxFormBytes))
 	h.addStudentRoutes(mux)

@@ -29,6 +29,9 @@ var outsidePackages = []string{
 	"docs/", "examples/", ".ci/", ".github/", ".gitignore", ".golangci.yml", "LICENSE", "NOTICE", "schema.sql",
 }
 
+// The main package embeds the manual, but a page does not change how the binary behaves.
+const manualEmbedder = "."
+
 type selection struct {
 	packages map[string]bool // directories
 	pages    bool            // golden's tests of the manual are needed
@@ -82,7 +85,7 @@ func (m module) affectedBy(files []string) selection {
 
 		for dir, p := range m {
 			// An enclosing package can embed a file too.
-			if slices.Contains(p.embeds, file) {
+			if dir != manualEmbedder && slices.Contains(p.embeds, file) {
 				changedCode[dir] = true
 			}
 			if !hasAnyPrefix(file, p.reads) {
@@ -110,7 +113,7 @@ func (m module) affectedBy(files []string) selection {
 // mayEmbed tells a lesson from a package's guide. go list does not know whether a deleted file was embedded.
 func (m module) mayEmbed(dir, page string) bool {
 	isGuide := page == path.Join(dir, "README.md")
-	return !isGuide && m[dir] != nil && len(m[dir].embeds) > 0
+	return !isGuide && dir != manualEmbedder && m[dir] != nil && len(m[dir].embeds) > 0
 }
 
 // addImporters adds every package that imports one of dirs, directly or not.

@@ -1,0 +1,54 @@
+package manual
+
+import (
+	"slices"
+
+	"github.com/yuin/goldmark/ast"
+	tableast "github.com/yuin/goldmark/extension/ast"
+)
+
+// Group is a heading of the index page, with the pages that are listed below it.
+type Group struct {
+	Title   string
+	Entries []Entry
+}
+
+// Entry is a list item or table row of the index page whose first link leads to another page.
+type Entry struct {
+	Label string
+	Page  *Page
+}
+
+// Has reports whether the group lists a page.
+func (g Group) Has(p *Page) bool {
+	return slices.ContainsFunc(g.Entries, func(e Entry) bool { return e.Page == p })
+}
+
+// navigation reads the groups, and sets each page's summary. A last group has the pages that the index omits.
+func (m *Manual) navigation() []Group {
+	index := m.Page(indexPage)
+	groups := []Group{{Title: index.Title}}
+	for _, n := range descendants(index.document) {
+		switch n.Kind() {
+		case ast.KindHeading:
+			groups = append(groups, Group{Title: index.textOf(n)})
+		case ast.KindListItem, tableast.KindTableRow:
+			links := linksIn(n)
+			if len(links) == 0 {
+				continue
+			}
+			group := &groups[len(groups)-1]
+			if page, _ := m.target(links[0]); page != nil && !group.Has(page) {
+				group.Entries = append(group.Entries, Entry{index.textOf(links[0]), page})
+				page.summary += index.textOf(n) + " "
+			}
+		}
+	}
+	others := Group{Title: "Other pages"}
+	for _, page := range m.Pages {
+		if page != index && page.summary == "" {
+			others.Entries = append(others.Entries, Entry{page.Title, page})
+		}
+	}
+	return slices.DeleteFunc(append(groups, others), func(g Group) bool { return len(g.Entries) == 0 })
+}

@@ -1,0 +1,126 @@
+package manual
+
+import (
+	"fmt"
+	"strings"
+	"unicode"
+
+	"github.com/yuin/goldmark"
+	"github.com/yuin/goldmark/ast"
+	"github.com/yuin/goldmark/extension"
+	"github.com/yuin/goldmark/text"
+)
+
+// Page is one Markdown file.
+type Page struct {
+	Name     string // the file's name without .md
+	Title    string
+	Sections []Section
+
+	source   []byte
+	document ast.Node
+	summary  string // what the index page says about it
+}
+
+// Section is a heading and the text up to the next one.
+type Section struct {
+	Level           int
+	Heading, Anchor string
+
+	text string
+	lead string // the first paragraph
+}
+
+func markdown() goldmark.Markdown { return goldmark.New(goldmark.WithExtensions(extension.Table)) }
+
+func parsePage(name string, source []byte) *Page {
+	p := &Page{Name: name, Title: name, source: source, document: markdown().Parser().Parse(text.NewReader(source))}
+	used := map[string]bool{}
+	for n := p.document.FirstChild(); n != nil; n = n.NextSibling() {
+		content := p.textOf(n)
+		if heading, ok := n.(*ast.Heading); ok {
+			anchor := newAnchor(content, used)
+			heading.SetAttributeString("id", anchor)
+			p.Sections = append(p.Sections, Section{Level: heading.Level, Heading: content, Anchor: anchor})
+			p.Title = p.Sections[0].Heading
+		} else if len(p.Sections) > 0 {
+			last := &p.Sections[len(p.Sections)-1]
+			last.text += content + " "
+			if last.lead == "" && n.Kind() == ast.KindParagraph {
+				last.lead = content
+			}
+		}
+	}
+	return p
+}
+
+// File returns the page's name in the site.
+func (p *Page) File() string {
+	if p.Name == indexPage {
+		return "index.html"
+	}
+	return p.Name + ".html"
+}
+
+// newAnchor follows GitHub's rules, so that one link works there and in the site.
+func newAnchor(heading string, used map[string]bool) string {
+	base := strings.Map(func(r rune) rune {
+		switch {
+		case r == ' ':
+			return '-'
+		case r == '-', r == '_', unicode.IsLetter(r), unicode.IsNumber(r):
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, heading)
+	anchor := base
+	for n := 1; used[anchor]; n++ {
+		anchor = fmt.Sprintf("%s-%d", base, n)
+	}
+	used[anchor] = true
+	return anchor
+}
+
+// descendants returns a node and all nodes below it, in reading order.
+func descendants(root ast.Node) []ast.Node {
+	all := []ast.Node{root}
+	for n := root.FirstChild(); n != nil; n = n.NextSibling() {
+		all = append(all, descendants(n)...)
+	}
+	return all
+}
+
+// textOf returns a node's text on one line, without markup.
+func (p *Page) textOf(root ast.Node) string {
+	var b strings.Builder
+	for _, n := range descendants(root) {
+		if n.Type() == ast.TypeBlock {
+			b.WriteByte(' ')
+		}
+		switch n := n.(type) {
+		case *ast.Text:
+			b.Write(n.Value(p.source))
+			if n.SoftLineBreak() {
+				b.WriteByte(' ')
+			}
+		case *ast.FencedCodeBlock:
+			b.Write(n.Lines().Value(p.source))
+		}
+	}
+	return strings.Join(strings.Fields(b.String()), " ")
+}
+
+func linksIn(root ast.Node) (links []*ast.Link) {
+	for _, n := range descendants(root) {
+		if link, ok := n.(*ast.Link); ok {
+			links = append(links, link)
+		}
+	}
+	return links
+}
+
+// target returns the page that a link leads to, or nil, and the link's anchor with its #.
+func (m *Manual) target(link *ast.Link) (*Page, string) {
+	file, _, _ := strings.Cut(string(link.Destination), "#")
+	return m.Page(file), string(link.Destination[len(file):])
+}

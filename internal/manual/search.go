@@ -1,0 +1,122 @@
+package manual
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	"kuberow/internal/base/screen"
+)
+
+// index has every term's weights worked out, so that a search only adds integers. A static site has no server, so
+// static/search.js repeats that addition; a test compares the two.
+type index struct {
+	Results      []Result      `json:"results"` // one per section
+	PageTerms    postings      `json:"pageTerms"`
+	SectionTerms postings      `json:"sectionTerms"`
+	StopWords    []string      `json:"stopWords"`
+	SuffixRules  [][][2]string `json:"suffixRules"`
+	MinStem      int           `json:"minStem"`
+}
+
+// postings maps a term to pairs of a document's position and the term's weight in it.
+type postings map[string][][2]int
+
+// Result is the section of a page that matches a query best.
+type Result struct {
+	Page    int    `json:"page"` // position in Manual.Pages
+	Title   string `json:"title"`
+	Heading string `json:"heading"`
+	Link    string `json:"link"`
+	Excerpt string `json:"excerpt"`
+}
+
+func (m *Manual) buildIndex() *index {
+	x := &index{
+		PageTerms: postings{}, SectionTerms: postings{},
+		StopWords: stopWords, SuffixRules: suffixRules, MinStem: minStem,
+	}
+	labels := make([][]string, len(m.Pages))
+	bodies := make([][]string, len(m.Pages))
+	var sections [][]string
+	for i, p := range m.Pages {
+		if p.Name == indexPage { // its sentences count for the pages that they describe
+			continue
+		}
+		labels[i] = terms(p.Name + " " + p.Title + " " + p.summary)
+		for _, s := range p.Sections {
+			const headingBoost = 4
+			section := append(slices.Repeat(terms(s.Heading), headingBoost), terms(s.text)...)
+			sections = append(sections, section)
+			bodies[i] = append(bodies[i], section...)
+			excerpt := screen.Cut(cmp.Or(s.lead, s.text), 160)
+			x.Results = append(x.Results, Result{i, p.Title, s.Heading, p.File() + "#" + s.Anchor, excerpt})
+		}
+	}
+	// Labels are weighed on their own, because a word that most pages use can still be rare in titles.
+	x.PageTerms.add(labels)
+	x.PageTerms.add(bodies)
+	x.SectionTerms.add(sections)
+	return x
+}
+
+// add computes BM25 with its usual constants: a term weighs more if it is rare, repeated, or in a short document.
+func (p postings) add(documents [][]string) {
+	const saturation, lengthShare = 1.2, 0.75
+	total := float64(len(documents))
+	var meanLength float64
+	counts := make([]map[string]float64, len(documents))
+	containing := map[string]float64{}
+	for i, document := range documents {
+		meanLength += float64(len(document)) / total
+		counts[i] = map[string]float64{}
+		for _, term := range document {
+			counts[i][term]++
+		}
+		for term := range counts[i] {
+			containing[term]++
+		}
+	}
+	for i, document := range documents {
+		length := 1 - lengthShare + lengthShare*float64(len(document))/meanLength
+		for term, count := range counts[i] {
+			rarity := math.Log(1 + (total-containing[term]+0.5)/(containing[term]+0.5))
+			weight := math.Ceil(100 * rarity * count / (count + saturation*length))
+			p[term] = append(p[term], [2]int{i, int(weight)})
+		}
+	}
+}
+
+func (p postings) scores(query []string) map[int]int {
+	sums := map[int]int{}
+	for _, term := range query {
+		for _, pair := range p[term] {
+			sums[pair[0]] += pair[1]
+		}
+	}
+	return sums
+}
+
+// Search returns the pages that match any word of a query, best first. A page's score is its own plus that of its
+// best section.
+func (m *Manual) Search(query string) (found []Result) {
+	x := m.index()
+	pages := x.PageTerms.scores(terms(query))
+	sections := x.SectionTerms.scores(terms(query))
+	scores := map[int]int{}
+	for i, r := range x.Results {
+		if pages[r.Page] > 0 {
+			scores[i] = pages[r.Page] + sections[i]
+		}
+	}
+	bestFirst := func(a, b int) int { return cmp.Or(scores[b]-scores[a], a-b) }
+	listed := map[int]bool{}
+	for _, i := range slices.SortedFunc(maps.Keys(scores), bestFirst) {
+		if r := x.Results[i]; !listed[r.Page] {
+			listed[r.Page] = true
+			found = append(found, r)
+		}
+	}
+	return found
+}

@@ -1,0 +1,72 @@
+package manual
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// questions returns pairs of a question and the page that answers it. They are model-labelled, and were written
+// without seeing the search.
+func questions(t *testing.T) (all [][]string) {
+	t.Helper()
+	text, err := os.ReadFile("testdata/questions.tsv")
+	check(t, err)
+	for line := range strings.Lines(string(text)) {
+		all = append(all, strings.Split(strings.TrimSpace(line), "\t"))
+	}
+	return all
+}
+
+func TestSearchAnswersQuestions(t *testing.T) {
+	m := load(t)
+	answered := 0
+	for _, q := range questions(t) {
+		var pages []string
+		for _, r := range m.Search(q[0]) {
+			pages = append(pages, m.Pages[r.Page].Name+".md")
+		}
+		if best := pages[:min(3, len(pages))]; slices.Contains(best, q[1]) {
+			answered++
+		} else {
+			t.Logf("%q finds %s; %s has rank %d", q[0], best, q[1], slices.Index(pages, q[1])+1)
+		}
+	}
+	t.Logf("%d of %d questions have their page among the first three results", answered, len(questions(t)))
+	if answered < 18 {
+		t.Error("want at least 18")
+	}
+}
+
+func TestBrowserRanksAsGoDoes(t *testing.T) {
+	if _, err := exec.LookPath("node"); err != nil {
+		t.Skip("node is not installed")
+	}
+	m := load(t)
+	site, err := m.Site("")
+	check(t, err)
+	queries := []string{"", "the", "constructor __proto__", "Running POLICIES, denied", "größe --data-dir"}
+	for _, q := range questions(t) {
+		queries = append(queries, q[0])
+	}
+	encoded, err := json.Marshal(queries)
+	check(t, err)
+	node := exec.CommandContext(t.Context(), "node")
+	node.Stdin = strings.NewReader(fmt.Sprintf(`%s
+		function useIndex(index) { console.log(JSON.stringify(%s.map(query => searchManual(index, query)))); }
+		%s`, site["search.js"], encoded, site["search-index.js"]))
+	node.Stderr = t.Output()
+	out, err := node.Output()
+	check(t, err)
+	var got [][]Result
+	check(t, json.Unmarshal(out, &got))
+	for i, query := range queries {
+		if want := m.Search(query); !slices.Equal(got[i], want) {
+			t.Errorf("%q: the script finds %v, want %v", query, got[i], want)
+		}
+	}
+}

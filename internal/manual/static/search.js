@@ -1,0 +1,43 @@
+// Ranks pages as search.go does, with the weights and rules in its index.
+/* exported searchManual */
+'use strict';
+
+/**
+ * @typedef {{page: number, title: string, heading: string, link: string, excerpt: string}} SearchResult
+ * @typedef {Record<string, [number, number][]>} Postings
+ * @typedef {{results: SearchResult[], pageTerms: Postings, sectionTerms: Postings, stopWords: string[],
+ *   suffixRules: [string, string][][], minStem: number}} SearchIndex
+ */
+
+/** @param {SearchIndex} index @param {string} word */
+function stemOf(index, word) {
+  for (const step of index.suffixRules) {
+    const rule = step.find(([suffix]) => word.endsWith(suffix) && word.length - suffix.length >= index.minStem);
+    if (rule) word = word.slice(0, -rule[0].length) + rule[1];
+  }
+  const doubled = word.length > index.minStem && word.at(-1) === word.at(-2);
+  return doubled ? word.slice(0, -1) : word;
+}
+
+/** @param {Postings} postings @param {string[]} terms */
+function sumWeights(postings, terms) {
+  /** @type {number[]} */
+  const sums = [];
+  for (const term of terms.filter(term => Object.hasOwn(postings, term))) {
+    for (const [position, weight] of postings[term]) sums[position] = (sums[position] ?? 0) + weight;
+  }
+  return sums;
+}
+
+/** Returns the best section of each matching page, best first. @param {SearchIndex} index @param {string} text */
+function searchManual(index, text) {
+  const words = text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+  const terms = words.filter(word => !index.stopWords.includes(word)).map(word => stemOf(index, word));
+  const pages = sumWeights(index.pageTerms, terms);
+  const sections = sumWeights(index.sectionTerms, terms);
+  const ranked = index.results
+    .flatMap((result, i) => pages[result.page] ? [{ result, score: pages[result.page] + (sections[i] ?? 0) }] : [])
+    .sort((a, b) => b.score - a.score)
+    .map(({ result }) => result);
+  return ranked.filter(result => result === ranked.find(other => other.page === result.page));
+}

@@ -1,0 +1,56 @@
+// The search box. Results take the place of the page while it has text, and the index loads on first use.
+/* exported useIndex */
+'use strict';
+
+const RESULTS_SHOWN = 10;
+const searchBox = /** @type {HTMLInputElement} */ (document.querySelector('input#search'));
+const resultPane = /** @type {HTMLElement} */ (document.querySelector('#search-results'));
+const [searchStatus, resultList] = resultPane.children;
+/** @type {SearchIndex | undefined} */
+let searchIndex;
+
+/** search-index.js calls this. @param {SearchIndex} index */
+function useIndex(index) {
+  searchIndex = index;
+  showResults();
+}
+
+function loadIndex() {
+  searchStatus.textContent = 'Loading…';
+  const script = document.createElement('script');
+  script.src = 'search-index.js';
+  script.onerror = () => { searchStatus.textContent = 'The search index did not load. Reload the page to retry.'; };
+  document.head.append(script);
+}
+
+/** @param {SearchResult} result */
+function resultItem({ title, heading, link, excerpt }) {
+  const anchor = document.createElement('a');
+  anchor.href = link;
+  anchor.textContent = title === heading ? title : `${title} › ${heading}`;
+  anchor.onclick = closeResults; // a link to this page does not reload it
+  const item = document.createElement('li');
+  item.append(anchor, Object.assign(document.createElement('p'), { textContent: excerpt }));
+  return item;
+}
+
+function showResults() {
+  resultPane.hidden = !searchBox.value.trim();
+  if (resultPane.hidden || !searchIndex) return;
+  const found = searchManual(searchIndex, searchBox.value).slice(0, RESULTS_SHOWN);
+  searchStatus.textContent = found.length ? 'Best matches. Enter opens the first.' : 'No page has these words.';
+  resultList.replaceChildren(...found.map(resultItem));
+  scrollTo(0, 0);
+}
+
+function closeResults() {
+  searchBox.value = '';
+  showResults();
+}
+
+searchBox.addEventListener('input', loadIndex, { once: true });
+searchBox.addEventListener('input', showResults);
+searchBox.addEventListener('keydown', event => {
+  if (event.key === 'Enter' && !resultPane.hidden) resultList.querySelector('a')?.click();
+  if (event.key === 'Escape') closeResults();
+});

@@ -1,0 +1,124 @@
+package manual
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/yuin/goldmark/ast"
+	tableast "github.com/yuin/goldmark/extension/ast"
+
+	"kuberow/internal/base/screen"
+)
+
+const (
+	textWidth     = 80
+	lastColumn    = 30 // the room that a table's last column needs; it is the only one that wraps
+	resultsListed = 5
+)
+
+func widthOf(on screen.Screen) int { return min(cmp.Or(on.Width, textWidth), textWidth) }
+
+// Contents lists the pages by group.
+func (m *Manual) Contents(on screen.Screen) string {
+	var b strings.Builder
+	for _, g := range m.Groups {
+		fmt.Fprintf(&b, "\n%s\n", on.Paint(screen.Strong, g.Title))
+		for _, e := range g.Entries {
+			b.WriteString(listing(on, e.Page, e.Page.Title))
+		}
+	}
+	return b.String()
+}
+
+// Matches lists the best results of a search. It returns "" if there are none.
+func (m *Manual) Matches(query string, on screen.Screen) string {
+	var b strings.Builder
+	found := m.Search(query)
+	for _, r := range found[:min(len(found), resultsListed)] {
+		place := slices.Compact([]string{r.Title, r.Heading})
+		b.WriteString(listing(on, m.Pages[r.Page], strings.Join(place, ": ")))
+	}
+	return b.String()
+}
+
+func listing(on screen.Screen, p *Page, description string) string {
+	return fmt.Sprintf("  %s %s\n", on.Paint(screen.Typed, fmt.Sprintf("%-21s", p.Name)), description)
+}
+
+// Text lays out a page. A terminal cannot follow links, so the text ends with the names of the linked pages.
+func (m *Manual) Text(p *Page, on screen.Screen) string {
+	text := on.Markdown(p.withoutWideTables(widthOf(on)))
+	var related []string
+	for _, link := range linksIn(p.document) {
+		if page, _ := m.target(link); page != nil && page != p && !slices.Contains(related, page.Name) {
+			related = append(related, page.Name)
+		}
+	}
+	if len(related) > 0 {
+		text += screen.Wrap("Related pages: "+strings.Join(related, ", "), "", widthOf(on)) + "\n"
+	}
+	return text
+}
+
+// withoutWideTables returns the page's Markdown, with a list in place of each table that would not fit.
+func (p *Page) withoutWideTables(width int) string {
+	var b strings.Builder
+	copied := 0
+	for n := p.document.FirstChild(); n != nil; n = n.NextSibling() {
+		table, ok := n.(*tableast.Table)
+		if !ok || p.leadingWidth(table)+lastColumn <= width {
+			continue
+		}
+		firstRow := table.FirstChild().FirstChild().Lines().At(0).Start
+		lastRow := table.LastChild().FirstChild().Lines().At(0).Start
+		b.Write(p.source[copied : bytes.LastIndexByte(p.source[:firstRow], '\n')+1])
+		b.WriteString(p.asList(table))
+		restOfLine, _, _ := bytes.Cut(p.source[lastRow:], []byte("\n"))
+		copied = lastRow + len(restOfLine)
+	}
+	b.Write(p.source[copied:])
+	return b.String()
+}
+
+// leadingWidth estimates the width of all columns but the last.
+func (p *Page) leadingWidth(table *tableast.Table) (sum int) {
+	const gap = 2
+	widths := make([]int, len(table.Alignments)-1)
+	for row := table.FirstChild(); row != nil; row = row.NextSibling() {
+		cell := row.FirstChild()
+		for i := range widths {
+			widths[i] = max(widths[i], len(p.textOf(cell)))
+			cell = cell.NextSibling()
+		}
+	}
+	for _, width := range widths {
+		sum += width + gap
+	}
+	return sum
+}
+
+func (p *Page) asList(table *tableast.Table) string {
+	var b strings.Builder
+	headings := p.cells(table.FirstChild())
+	for row := table.FirstChild().NextSibling(); row != nil; row = row.NextSibling() {
+		for i, cell := range p.cells(row) {
+			if i == 0 {
+				fmt.Fprintf(&b, "- %s\n", cell)
+			} else if cell != "" {
+				fmt.Fprintf(&b, "  - %s: %s\n", headings[i], cell)
+			}
+		}
+	}
+	return b.String()
+}
+
+// cells returns the Markdown of a row's cells.
+func (p *Page) cells(row ast.Node) (all []string) {
+	for cell := row.FirstChild(); cell != nil; cell = cell.NextSibling() {
+		all = append(all, strings.ReplaceAll(string(cell.Lines().Value(p.source)), `\|`, "|"))
+	}
+	return all
+}

@@ -1,0 +1,48 @@
+package manual
+
+import (
+	"slices"
+	"strings"
+)
+
+// The browser gets these rules with the index, and applies them in static/search.js.
+
+var stopWords = strings.Fields(`a an and are as at be by can could do does for from has have how i if in into is it its
+	me my of on or our s should so t that the their them there they this to was we what when where which will with
+	would you your`)
+
+// suffixRules are applied in steps. In each, the first suffix that matches and leaves minStem letters is replaced.
+var suffixRules = [][][2]string{
+	{{"ss", "ss"}, {"us", "us"}, {"ies", "y"}, {"s", ""}},
+	{{"ied", "y"}, {"ing", ""}, {"ed", ""}, {"ion", ""}, {"ly", ""}},
+	{{"e", ""}},
+	{{"at", ""}},
+}
+
+const minStem = 3
+
+// terms returns the stems of a text's words, so that "grading" matches "grades".
+func terms(text string) (stems []string) {
+	separates := func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') }
+	for word := range strings.FieldsFuncSeq(strings.ToLower(text), separates) {
+		if !slices.Contains(stopWords, word) {
+			stems = append(stems, stem(word))
+		}
+	}
+	return stems
+}
+
+func stem(word string) string {
+	for _, step := range suffixRules {
+		for _, rule := range step {
+			if rest, found := strings.CutSuffix(word, rule[0]); found && len(rest) >= minStem {
+				word = rest + rule[1]
+				break
+			}
+		}
+	}
+	if n := len(word); n > minStem && word[n-1] == word[n-2] { // as in "running"
+		return word[:n-1]
+	}
+	return word
+}
