@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"kuberow/internal/datadir"
-	"kuberow/sqlstore"
 	"kuberow/walkthrough/ripple"
 )
 
@@ -56,7 +55,7 @@ type chunk struct {
 }
 
 type feed struct {
-	store *sqlstore.Store
+	store source
 
 	mu    sync.Mutex
 	all   chunk
@@ -90,6 +89,12 @@ func (f *feed) run(ctx context.Context) error {
 		rows, err := redacted(ripple.Since(ctx, f.store.Reader(), max(last, f.store.CompactRevision())))
 		if err != nil {
 			return fmt.Errorf("read what happened after revision %d: %w", last, err)
+		}
+		// The rows can be ahead of the source's revision, by which cached responses expire.
+		if len(rows) > 0 {
+			if err := f.store.Wait(ctx, rows[len(rows)-1].Revision-1); err != nil {
+				return err
+			}
 		}
 		f.add(rows)
 		f.forget(f.store.CompactRevision())

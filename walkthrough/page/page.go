@@ -18,6 +18,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/api"
+	"kuberow/internal/manual"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 	"kuberow/sqlstore/cache"
@@ -28,7 +29,7 @@ var static embed.FS
 
 // Page serves one cluster.
 type Page struct {
-	store *sqlstore.Store
+	store source
 	sql   *sqlx.DB // nil for a class, which may not ask
 	ctx   context.Context
 	feed  feed
@@ -67,7 +68,14 @@ type Config struct {
 
 // New makes a page. It follows the store until ctx ends.
 func New(ctx context.Context, c Config) *Page {
-	p := &Page{ctx: ctx, store: c.Store, sql: c.SQL, newLink: c.Link, answers: map[string]answer{}, feed: feed{store: c.Store, grown: make(chan struct{})}, dots: dots{byID: map[int64]dot{}},
+	p := newPage(ctx, storeSource{c.Store}, c)
+	go func() { _ = p.feed.run(ctx) }() // which only the end of the store ends
+	return p
+}
+
+// newPage returns a page whose feed the caller must run.
+func newPage(ctx context.Context, from source, c Config) *Page {
+	p := &Page{ctx: ctx, store: from, sql: c.SQL, newLink: c.Link, answers: map[string]answer{}, feed: feed{store: from, grown: make(chan struct{})}, dots: dots{byID: map[int64]dot{}},
 		turns: map[string]*sync.Mutex{"/ripple": {}, "/state": {}, "/row": {}, "/entry": {}, "/save": {},
 			"/object": {}, "/podlogs": {}, "/sql": {}, "/diagnosis": {}},
 		summaries: cache.New[int64, summary](cacheBytes), rendered: cache.New[int64, []byte](cacheBytes),
@@ -79,7 +87,6 @@ func New(ctx context.Context, c Config) *Page {
 		p.visitor = rand.Text()
 		p.printLink()
 	}
-	go func() { _ = p.feed.run(ctx) }() // which only the end of the store ends
 	return p
 }
 
@@ -101,6 +108,7 @@ func Files() fs.FS {
 func (p *Page) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /", http.FileServerFS(Files()))
+	manual.AddRoutes(mux)
 	mux.HandleFunc("GET /feed", p.serveFeed)
 	mux.HandleFunc("GET /save", p.serveSave)
 	for path, f := range map[string]func(context.Context, *http.Request) (any, error){"ripple": p.ripple, "state": p.state, "row": p.row, "entry": p.entry} {
@@ -148,7 +156,7 @@ func (p *Page) guard(next http.Handler) http.Handler {
 			return
 		}
 		if c, err := req.Cookie(name); err != nil || subtle.ConstantTimeCompare([]byte(c.Value), []byte(p.visitor)) != 1 {
-			http.Error(w, "kuberow: open the latest link printed by kuberow serve; each link works only once", http.StatusUnauthorized)
+			http.Error(w, "kuberow: open the latest link that kuberow printed; each link works only once", http.StatusUnauthorized)
 			return
 		}
 		next.ServeHTTP(w, req)

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"errors"
+	"io/fs"
 	"net/http"
 	"slices"
 	"strings"
@@ -13,6 +14,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"kuberow/internal/base/errno"
 )
 
 // Logs may contain secrets, so only the owner's port serves them, and a saved page has none.
@@ -22,6 +25,8 @@ const (
 	logBytes   int64 = 256 << 10
 	logTimeout       = 10 * time.Second
 )
+
+const serverStopped = "logs come from the cluster's server, which is not running"
 
 // containerLog is the end of one container's log, or the reason why there is none.
 type containerLog struct {
@@ -42,6 +47,9 @@ func (p *Page) podLogs(ctx context.Context, req *http.Request) (any, error) {
 		return nil, err
 	}
 	config, err := clientcmd.BuildConfigFromFlags("", p.kubeconfig)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, &problem{http.StatusServiceUnavailable, serverStopped}
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +64,9 @@ func (p *Page) podLogs(ctx context.Context, req *http.Request) (any, error) {
 			Container: container, Previous: previous, TailLines: new(logLines), LimitBytes: new(logBytes),
 		}).Do(ctx)
 		log := containerLog{Container: container, Previous: previous}
-		if text, err := result.Raw(); err != nil {
+		if text, err := result.Raw(); errno.ConnectionRefused(err) {
+			log.Error = serverStopped
+		} else if err != nil {
 			log.Error = result.Error().Error() // unlike err, this has the server's message
 		} else {
 			log.Text = string(text)

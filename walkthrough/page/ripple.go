@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"kuberow/sqlstore"
 	"kuberow/walkthrough/ripple"
 )
 
@@ -54,7 +53,7 @@ type grown struct {
 	rows            []ripple.Row
 }
 
-func (g *grown) read(ctx context.Context, store *sqlstore.Store, origin int64) ([]ripple.Row, error) {
+func (g *grown) read(ctx context.Context, store source, origin int64) ([]ripple.Row, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if compact := store.CompactRevision(); origin != g.origin || compact != g.compact {

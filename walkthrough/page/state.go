@@ -121,11 +121,7 @@ func (p *Page) stateAt(ctx context.Context, at int64, kind string, want selectio
 
 // living gives the rows of a resource that lived at a revision.
 func (p *Page) living(ctx context.Context, prefix string, at int64) ([]sqlstore.KV, error) {
-	page, err := p.store.Range(ctx, sqlstore.Query{From: prefix, To: sqlstore.PrefixEnd(prefix), Revision: at, KeysOnly: true})
-	if code := sqlstore.CodeOf(err); code == sqlstore.CodeCompacted || code == sqlstore.CodeFuture {
-		return nil, &problem{http.StatusGone, err.Error()}
-	}
-	return page.Rows, err
+	return p.store.keysAt(ctx, prefix, at)
 }
 
 const podsPrefix = "/registry/pods/"
