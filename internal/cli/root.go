@@ -110,8 +110,8 @@ func statusOf(err error, stderr io.Writer) int {
 
 // groups are how kuberow --help lists the commands.
 var groups = []struct{ title, commands string }{
-	{"Getting started:", "serve"},
-	{"Using and learning Kubernetes:", "down drill install kubectl lesson sql ssh url"},
+	{"Getting started:", "serve lesson ui docs"},
+	{"Using and learning Kubernetes:", "down drill install kubectl sql ssh url"},
 	{"Inspecting history and traffic:", "at diagnose diff history ripple trace watch why wire"},
 	{"Simulation and maintenance:", "clock compact controllers fail"},
 	{"Backup and export:", "check export fork import snapshot"},
@@ -125,11 +125,10 @@ func kuberow(own []*cobra.Command) *cobra.Command {
 		Short: "Kubernetes, row by row: a cluster in one process and one SQLite file",
 		Long: `Kubernetes, row by row: a cluster in one process and one SQLite file.
 
-  kuberow serve    # start a cluster; then, in a second terminal:
-  kuberow kubectl create deployment web --image=nginx
-  kuberow ripple   # show the writes that this command caused
-
-The manual starts at docs/README.md in the release archive and the source.`,
+  kuberow serve     # start a cluster; it prints what to try next
+  kuberow lesson    # learn Kubernetes step by step, on a private cluster
+  kuberow ui        # see in a browser what each command caused
+  kuberow docs      # read the manual`,
 		Version:       server.Version + " (" + describeBuild() + ")",
 		SilenceUsage:  true,
 		SilenceErrors: true,
@@ -160,5 +159,6 @@ The manual starts at docs/README.md in the release archive and the source.`,
 			}
 		}
 	}
+	addPagesToHelp(root)
 	return root
 }

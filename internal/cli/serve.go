@@ -106,7 +106,7 @@ func (o *serveOptions) run(ctx context.Context) error {
 			if err := printFirstJoin(ctx, running, os.Stderr); err != nil && ctx.Err() == nil {
 				fmt.Fprintf(os.Stderr, "kuberow: cannot print a join command (%v); try kuberow node add\n", err)
 			}
-			fmt.Fprintln(os.Stderr, running.Ready())
+			fmt.Fprintln(os.Stderr, o.readyMessage(running))
 			restoreHeapTarget()
 			requests.Follow(ctx, running)
 			go adjustHeapTarget(ctx)

@@ -1,0 +1,45 @@
+package newcomer
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestFollowingTheWelcome(t *testing.T) {
+	u := newUser(t)
+	welcome, stop := u.serve(serveLine)
+	defer stop()
+	if !strings.HasPrefix(welcome, "kuberow: ready") || !strings.Contains(welcome, "\nPods are simulated. ") {
+		t.Fatalf("unexpected welcome:\n%s", welcome)
+	}
+	for line := range strings.Lines(welcome) {
+		if len(line) > 80 {
+			t.Errorf("the line does not fit a terminal: %s", line)
+		}
+	}
+	commandTo := func(purpose string) string {
+		_, rest, _ := strings.Cut(welcome, purpose)
+		command, _, _ := strings.Cut(rest, "\n")
+		return command
+	}
+
+	u.run(commandTo("Run an app"), "deployment.apps/web created")
+	eventually(t, "Running", func() string { return u.run(commandTo("List its pods"), "") })
+	u.run(commandTo("Query with SQL"), "SELECT")
+	u.run(commandTo("Read the manual"), "  tutorial ")
+	u.run("./kuberow docs tutorial", "Related pages: ")
+	u.run("./kuberow docs restore a snapshot", "  snapshots ")
+	u.run("./kuberow docs qqqq", `kuberow: no page mentions "qqqq"`)
+
+	must(t, os.WriteFile(u.path("browser"), []byte("#!/bin/sh\necho \"$1\" >opened\n"), 0o700))
+	ui := u.openUI("BROWSER=./browser " + commandTo("Open the web UI"))
+	defer ui.stop()
+	eventually(t, ui.url+"/?key=", func() string { return u.run("cat opened", "") })
+	ui.awaitObject("pods", "web-")
+	ui.await("/", `href="docs/"`)
+	ui.await("/docs/", `href="tutorial.html"`)
+
+	lesson, _ := u.start(commandTo("Take a lesson"))
+	lesson.Until("Your guess:")
+}

@@ -1,0 +1,133 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"runtime"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/internal/base/screen"
+	"kuberow/internal/datadir"
+	"kuberow/sqlstore"
+	"kuberow/walkthrough/lab"
+	"kuberow/walkthrough/page"
+	"kuberow/walkthrough/play"
+)
+
+type uiOptions struct {
+	path      string
+	port      int
+	noBrowser bool
+}
+
+func uiCommand() *cobra.Command {
+	var o uiOptions
+	c := &cobra.Command{
+		Use: "ui [PATH]", Short: "Open the web UI on a cluster, a snapshot or a submission",
+		Long: `Serve the web UI on a loopback port until interrupted, and open it in a browser.
+It changes nothing, and follows a cluster as its server stops and starts.
+
+PATH is a data directory (also of an import or a kept test database), a
+cluster.db, a snapshot or a submission.`,
+		Example: "  kuberow ui\n  kuberow ui backup.db\n  kuberow ui ada.handin --no-browser --port 8001",
+		Args:    argCount(0, 1, "ui accepts one path; see kuberow ui --help"),
+		RunE: func(c *cobra.Command, args []string) error {
+			switch {
+			case o.port < 0 || o.port > 65535:
+				return misuse(c, "--port=%d: must be between 0 and 65535", o.port)
+			case len(args) == 1 && c.Flags().Changed("data-dir"):
+				return misuse(c, "specify either PATH or --data-dir")
+			case len(args) == 1:
+				o.path = args[0]
+			}
+			return o.run(c.Context(), c.ErrOrStderr())
+		},
+	}
+	dataDir(c, &o.path)
+	c.Flags().IntVar(&o.port, "port", 0, "Loopback port (default: a free one)")
+	c.Flags().BoolVar(&o.noBrowser, "no-browser", false, "Only print the link, even on a terminal")
+	return c
+}
+
+func (o *uiOptions) run(ctx context.Context, log io.Writer) error {
+	listener, err := page.Listen(ctx, "127.0.0.1", o.port, "--port")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = listener.Close() }()
+	path := o.path
+	info, err := os.Stat(path)
+	if err == nil && info.IsDir() {
+		path = datadir.DatabaseOf(ctx, path)
+		info, err = os.Stat(path)
+	}
+	if errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("%s does not exist; start a cluster with kuberow serve, or pass the path of one", path)
+	} else if err != nil {
+		return err
+	}
+	unsupported := fmt.Errorf("%s is not a kuberow database, snapshot or submission", path)
+	if info.Size() == 0 {
+		return unsupported
+	}
+	link := o.linkPrinter(path, listener.Addr(), log)
+	err = page.ServeFile(ctx, listener, path, link, log)
+	if sqlstore.CodeOf(err) != sqlstore.CodeForeign || path != o.path {
+		return err
+	}
+	// The user named a file, and it is not a database.
+	err = lab.Inspect(ctx, path, func(d *play.Desk, _ string) error {
+		page.Serve(ctx, listener, page.Config{Store: d.Cluster().Store(), SQL: d.Database(), Link: link})
+		return nil
+	})
+	if errors.Is(err, lab.ErrNoSubmissions) {
+		return unsupported
+	} else if err != nil {
+		return fmt.Errorf("%s is not a kuberow database or snapshot, and does not open as a submission: %w", path, err)
+	}
+	return nil
+}
+
+// linkPrinter returns a page.Config.Link that also opens the first link in a browser.
+func (o *uiOptions) linkPrinter(path string, address net.Addr, log io.Writer) func(key string) {
+	first := true
+	return func(key string) {
+		url := fmt.Sprintf("http://%s/?key=%s", address, key)
+		if !first {
+			_, _ = fmt.Fprintf(log, "kuberow: for another browser: %s\n", url)
+			return
+		}
+		first = false
+		_, _ = fmt.Fprintf(log, "kuberow: showing %s; press Ctrl-C to stop\nkuberow: the page is at %s\n", path, url)
+		if !o.noBrowser && screen.Of(log).Terminal {
+			go openBrowser(url, log)
+		}
+	}
+}
+
+// openBrowser does nothing on a machine without a desktop. It may not return until the browser exits.
+func openBrowser(url string, log io.Writer) {
+	var browser *exec.Cmd
+	switch {
+	case os.Getenv("BROWSER") != "":
+		browser = exec.Command(os.Getenv("BROWSER"), url)
+	case runtime.GOOS == "darwin":
+		browser = exec.Command("open", url)
+	case runtime.GOOS == "windows":
+		browser = exec.Command("rundll32", "url.dll,FileProtocolHandler", url)
+	case os.Getenv("DISPLAY") != "" || os.Getenv("WAYLAND_DISPLAY") != "":
+		browser = exec.Command("xdg-open", url)
+	default:
+		return
+	}
+	detach(browser)
+	if err := browser.Run(); err != nil {
+		_, _ = fmt.Fprintf(log, "kuberow: no browser opened (%v); open the link yourself\n", err)
+	}
+}
