@@ -38,7 +38,7 @@ GOTEST ?= go test
 # The suites that make test-all does not run. A test in internal/tools/affected checks that this list covers every build
 # tag and nested module that has tests.
 OMITTED = compat conformance crossings drills etcd fault fuzz guest lifecycle linear nodes operator pods race scenarios \
-	soak test-class test-windows
+	soak test-class test-image test-windows
 
 # Prints the text after ## for each target named in its input. OMITTED in that text stands for the list above.
 DESCRIBE = awk -F ':.*\#\# ' -v omitted="$(OMITTED)" ' \
@@ -451,6 +451,32 @@ release: terminal bin/kuberow ## Build binaries, archives and checksums for PLAT
 	cat $(WEB)/xterm/LICENSES.txt >>bin/release/extras/THIRD_PARTY_LICENSES.txt
 	go run ./internal/tools/archive bin/release bin/release/extras
 	@rm -r bin/release/extras
+
+.PHONY: site demo image image-context test-image
+site: ## Write the manual as a static site in bin/site; links to the code lead below SOURCE_URL
+	@rm -rf bin/site; mkdir -p bin
+	$(NATIVE) go run ./internal/tools/site -o bin/site -source "$(SOURCE_URL)"
+
+demo: bin/kuberow ## Record docs/demo.svg, the README's animation, from a real run (Linux; uses port 6443)
+	$(E2E) go test -vet=off -count=1 -run TestDemo ./golden/internal/newcomer -record $(CURDIR)/docs/demo.svg
+
+IMAGE ?= kuberow
+IMAGE_ARCH ?= $(shell go env GOARCH)
+image: image-context ## Build a container image named IMAGE, with simulated pods; options: IMAGE_ARCH, IMAGE_BINARY
+	docker build --platform linux/$(IMAGE_ARCH) --tag $(IMAGE) bin/image
+
+image-context: ## Put the image's files in bin/image; builds kuberow for Linux unless IMAGE_BINARY names it
+	@rm -rf bin/image; mkdir -p bin/image/licenses bin/image/writable/data bin/image/writable/tmp
+	$(if $(IMAGE_BINARY),cp $(IMAGE_BINARY),$(GOBUILD) -platform linux/$(IMAGE_ARCH) -o) bin/image/kuberow
+	cp internal/tools/image/Dockerfile bin/image
+	cp LICENSE NOTICE $(wildcard $(WEB)/xterm/LICENSES.txt) bin/image/licenses
+	$(NATIVE) go run ./internal/tools/licenses bin/image/kuberow $$(ls bin/agent-* 2>/dev/null) \
+		>bin/image/licenses/THIRD_PARTY_LICENSES.txt
+	chmod -R a+rX bin/image/kuberow bin/image/licenses
+
+test-image: image-context ## Build the image on a private engine and use it as a CI service (Linux, as root); options: ENGINE
+	$(NATIVE) KUBEROW=$(CURDIR)/bin/image/kuberow go test -tags image -vet=off -count=1 -v -run TestImage \
+		-exec '$(ISOLATE) $(or $(ENGINE),docker-20.10)' ./golden/internal/newcomer -context $(CURDIR)/bin/image
 
 clean: ## Remove bin, the built agents and the terminal
 	rm -rf bin docker/internal/agent/embedded/bin/*.gz $(WEB)/xterm/*

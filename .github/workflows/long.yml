@@ -23,6 +23,7 @@ jobs:
           - lifecycle ENGINE=docker-29
           - guest
           - test-class
+          - test-image
           - fault
           - linear
           - drills

@@ -4,6 +4,7 @@ on:
     tags: ["v[0-9]*"]
 permissions:
   contents: write
+  packages: write
 jobs:
   publish:
     runs-on: ubuntu-latest
@@ -27,5 +28,18 @@ jobs:
         run: |
           case $GITHUB_REF_NAME in *-*) prerelease=true ;; *) prerelease=false ;; esac
           gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes --prerelease="$prerelease" bin/release/*
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - name: Publish the container image
+        run: |
+          image=ghcr.io/${GITHUB_REPOSITORY,,}
+          docker login "${image%%/*}" --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          for arch in amd64 arm64; do
+            make image IMAGE="$image:$GITHUB_REF_NAME-$arch" IMAGE_ARCH=$arch IMAGE_BINARY=bin/release/kuberow-linux-$arch
+            docker push "$image:$GITHUB_REF_NAME-$arch"
+          done
+          tags=(--tag "$image:$GITHUB_REF_NAME")
+          case $GITHUB_REF_NAME in *-*) ;; *) tags+=(--tag "$image:latest") ;; esac
+          docker buildx imagetools create "${tags[@]}" "$image:$GITHUB_REF_NAME"-{amd64,arm64}
         env:
           GH_TOKEN: ${{ github.token }}
