@@ -24,6 +24,17 @@ const (
 	maxDepth = 5
 )
 
+// capacity is what a Folder can hold, and the error for more.
+type capacity struct {
+	files, bytes int
+	exceeded     error
+}
+
+var (
+	oneExercise = capacity{maxFiles, maxBytes, ErrTooLarge}
+	collection  = capacity{20_000, 128 << 20, ErrCollectionTooLarge}
+)
+
 // folderArchiveLimits leave room for what a Folder omits, such as .git, which a tar.gz must decompress to get past.
 var folderArchiveLimits = Limits{Bytes: 256 << 20, Entries: 500_000}
 
@@ -34,6 +45,8 @@ var (
 	ErrNotArchive = errors.New("not a valid zip or tar archive")
 	// ErrTooLarge is returned for more than a Folder can hold.
 	ErrTooLarge = fmt.Errorf("the limit is %d files and %d MB", maxFiles, maxBytes>>20)
+	// ErrCollectionTooLarge is ErrTooLarge for OpenCollection.
+	ErrCollectionTooLarge = errors.New("the limit is 20000 files and 128 MB")
 )
 
 var extension = regexp.MustCompile(`(?i)\.(zip|tar|tgz|txz)(\.gz|\.xz)?$`)
@@ -51,26 +64,38 @@ type Folder struct {
 	Files    map[string][]byte // by slash-separated path, which never leads outside the folder
 	Archived bool
 
-	root string // the directory of an archive that was read, with its slash
-	size int
+	root  string // the directory of an archive that was read, with its slash
+	size  int
+	limit capacity
 }
 
-func newFolder(name string) *Folder { return &Folder{Name: name, Files: map[string][]byte{}} }
+func (c capacity) newFolder(name string) *Folder {
+	return &Folder{Name: name, Files: map[string][]byte{}, limit: c}
+}
 
 // Open reads a directory, an archive as [Read] does, or the newest commit of a Git repository.
 func Open(ctx context.Context, from string, markers ...string) (*Folder, error) {
+	return oneExercise.open(ctx, from, markers)
+}
+
+// OpenCollection is Open with room for a repository of many exercises.
+func OpenCollection(ctx context.Context, from string, markers ...string) (*Folder, error) {
+	return collection.open(ctx, from, markers)
+}
+
+func (c capacity) open(ctx context.Context, from string, markers []string) (*Folder, error) {
 	info, err := os.Stat(from)
 	switch {
 	case err == nil && info.IsDir():
-		return ReadDir(from)
+		return c.readDir(from)
 	case isGitURL(from):
-		return clone(ctx, from)
+		return c.clone(ctx, from)
 	case err != nil && HasExtension(from):
 		return nil, err
 	case err != nil || !info.Mode().IsRegular():
 		return nil, ErrNotFound
 	}
-	folder, err := readArchive(filepath.Base(from), markers, func(w *Walker) error { return w.Path(ctx, from) })
+	folder, err := c.readArchive(filepath.Base(from), markers, func(w *Walker) error { return w.Path(ctx, from) })
 	if errors.Is(err, ErrNotArchive) && !HasExtension(from) {
 		return nil, ErrNotFound
 	}
@@ -78,31 +103,35 @@ func Open(ctx context.Context, from string, markers ...string) (*Folder, error) 
 }
 
 // ReadDir reads a directory.
-func ReadDir(dir string) (*Folder, error) {
+func ReadDir(dir string) (*Folder, error) { return oneExercise.readDir(dir) }
+
+func (c capacity) readDir(dir string) (*Folder, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
 	}
-	return ReadFS(filepath.Base(dir), diskFS(dir))
+	return c.readFS(filepath.Base(dir), diskFS(dir))
 }
 
 // ReadFS reads a file system.
-func ReadFS(name string, fsys fs.FS) (*Folder, error) {
-	folder := newFolder(name)
+func ReadFS(name string, fsys fs.FS) (*Folder, error) { return oneExercise.readFS(name, fsys) }
+
+func (c capacity) readFS(name string, fsys fs.FS) (*Folder, error) {
+	folder := c.newFolder(name)
 	return folder, folder.walker().directory(context.Background(), name, fsys)
 }
 
 // Read reads the content of an archive with the given file name. A marker is a file that identifies the folder: if
 // only one top-level directory contains one, and the top level does not, that directory is read.
 func Read(ctx context.Context, name string, content []byte, markers ...string) (*Folder, error) {
-	return readArchive(name, markers, func(w *Walker) error {
+	return oneExercise.readArchive(name, markers, func(w *Walker) error {
 		return w.Stream(ctx, name, io.NopCloser(bytes.NewReader(content)))
 	})
 }
 
 // readArchive walks twice, because only the files below the root count against the limits, and a marker can come last.
-func readArchive(name string, markers []string, walk func(*Walker) error) (*Folder, error) {
-	folder := newFolder(TrimExtension(name))
+func (c capacity) readArchive(name string, markers []string, walk func(*Walker) error) (*Folder, error) {
+	folder := c.newFolder(TrimExtension(name))
 	folder.Archived = true
 
 	roots := map[string]bool{}
@@ -127,7 +156,7 @@ func readArchive(name string, markers []string, walk func(*Walker) error) (*Fold
 	}
 	err := walk(reader)
 	if _, ok := errors.AsType[*LimitError](err); ok { // the first walk got past everything but the selected files
-		return nil, ErrTooLarge
+		return nil, c.exceeded
 	}
 	if err != nil {
 		return nil, err
@@ -163,7 +192,7 @@ func (f *Folder) walker() *Walker {
 // folderError names the file that caused an error, unless that concerns the whole folder.
 func folderError(name string, err error) error {
 	switch {
-	case name == "" || errors.Is(err, ErrTooLarge):
+	case name == "" || errors.Is(err, ErrTooLarge) || errors.Is(err, ErrCollectionTooLarge):
 		return err
 	case errors.Is(err, ErrOutside):
 		return fmt.Errorf("the file name %q leads outside the folder", name)
@@ -175,13 +204,13 @@ func (f *Folder) add(name string, content io.Reader) error {
 	if !filepath.IsLocal(name) {
 		return ErrOutside
 	}
-	data, err := io.ReadAll(io.LimitReader(content, maxBytes+1))
+	data, err := io.ReadAll(io.LimitReader(content, int64(f.limit.bytes)+1))
 	if err != nil {
 		return err
 	}
 	f.size += len(data)
-	if f.size > maxBytes || len(f.Files) == maxFiles {
-		return ErrTooLarge
+	if f.size > f.limit.bytes || len(f.Files) == f.limit.files {
+		return f.limit.exceeded
 	}
 	f.Files[name] = data
 	return nil

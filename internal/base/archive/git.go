@@ -18,7 +18,7 @@ func isGitURL(from string) bool {
 }
 
 // clone reads the newest commit of a repository.
-func clone(ctx context.Context, url string) (*Folder, error) {
+func (c capacity) clone(ctx context.Context, url string) (*Folder, error) {
 	options := &git.CloneOptions{URL: url, Depth: 1, SingleBranch: true, Tags: git.NoTags}
 	repository, err := git.CloneContext(ctx, memory.NewStorage(), nil, options)
 	if err != nil {
@@ -36,7 +36,7 @@ func clone(ctx context.Context, url string) (*Folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	folder := newFolder(strings.TrimSuffix(path.Base(filepath.ToSlash(url)), ".git"))
+	folder := c.newFolder(strings.TrimSuffix(path.Base(filepath.ToSlash(url)), ".git"))
 	return folder, files.ForEach(func(f *object.File) error {
 		regular := f.Mode.IsRegular() || f.Mode == filemode.Executable
 		if !regular || hidden(path.Dir(f.Name)) {
