@@ -16,7 +16,7 @@ const whichExercise = `
   drill:7, drill-7               the drill with this seed
   drill-7-faults-2               the same with --faults 2
   admin-drill:7, admin-drill-7   the same with --level admin
-  ./week-3, week-3.zip           your own, as a folder, archive or Git URL`
+  ./week-3, week-3.zip           a lesson, lab or scenario: folder, archive or Git URL`
 
 // control returns a command that sends an action to the lesson or drill whose shell it runs in.
 func control(exercise play.Exercise, action play.Action, short string, aliases ...string) *cobra.Command {

@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/base/screen"
+	"kuberow/internal/scenario"
+	"kuberow/internal/scenario/format"
 	"kuberow/walkthrough/lesson"
 	"kuberow/walkthrough/play"
 )
@@ -19,7 +21,7 @@ const lessonTrustUsage = "Let the lesson run programs and write files on this ma
 
 func lessonCommand() *cobra.Command {
 	var session lesson.Session
-	var trust bool
+	var trust, nodeShell bool
 	c := &cobra.Command{
 		Use:   "lesson [N | FOLDER | ARCHIVE | GIT_URL]",
 		Short: "Learn Kubernetes with interactive lessons",
@@ -28,10 +30,18 @@ the lesson that you left, or start the first one that you have not solved.
 
 Lessons need no Docker, kubectl or network, and do not touch your other
 clusters. In the shell, Tab completes commands, k is short for kubectl,
-kuberow lesson repeats the task, and exit saves your work.`,
-		Example: "  kuberow lesson\n  kuberow lesson 2 --page\n  kuberow lesson week-3.zip",
+kuberow lesson repeats the task, and exit saves your work.
+
+A folder, archive or Git URL can also hold a Killercoda scenario. Its scripts
+and your shell then run on simulated nodes, never on this machine. A source with
+several scenarios is listed; add #PATH to open one.`,
+		Example: "  kuberow lesson\n  kuberow lesson 2 --page\n  kuberow lesson week-3.zip\n" +
+			"  kuberow lesson 'course.zip#pods'",
 		Args:    lessonArgs,
 		RunE: func(c *cobra.Command, args []string) (err error) {
+			if nodeShell {
+				return runNodeShell(c)
+			}
 			if play.Inside() {
 				r := play.Request{Exercise: play.Lesson, Action: play.Task, Reset: session.Reset}
 				if len(args) > 0 {
@@ -47,8 +57,12 @@ kuberow lesson repeats the task, and exit saves your work.`,
 			}
 			var l *lesson.Lesson
 			if len(args) > 0 {
-				if l, err = findLesson(c.Context(), session.Lessons, args[0], trust); err != nil {
+				var source *format.Source
+				if l, source, err = findLessonOrScenarios(c.Context(), session.Lessons, args[0], trust); err != nil {
 					return err
+				}
+				if source != nil {
+					return openScenarios(c, source, scenario.Options{Page: session.Page, Reset: session.Reset})
 				}
 			}
 			return suggestLessonTrust(session.Run(c.Context(), l))
@@ -57,6 +71,8 @@ kuberow lesson repeats the task, and exit saves your work.`,
 	c.Flags().BoolVar(&session.Page, "page", false, "Print a link to the web UI for the lesson's cluster")
 	c.Flags().BoolVar(&session.Reset, "reset", false, "Start the lesson over instead of resuming it")
 	c.Flags().BoolVar(&trust, "trust", false, lessonTrustUsage)
+	c.Flags().BoolVar(&nodeShell, scenario.ShellFlag, false, "")
+	c.Flags().Lookup(scenario.ShellFlag).Hidden = true
 	c.AddCommand(lessonList(), lessonNew(), lessonNext(), lessonTest(),
 		submitCommand(play.Lesson, "N | FOLDER | ARCHIVE | GIT_URL"),
 		control(play.Lesson, play.Back, "Undo all changes since the exercise started"),
@@ -73,7 +89,7 @@ func lessonArgs(_ *cobra.Command, args []string) error {
 	if len(args) == 0 || len(args) == 1 && number.MatchString(args[0]) {
 		return nil
 	}
-	if _, err := os.Stat(args[0]); len(args) > 1 || err != nil && !strings.ContainsAny(args[0], `./\:`) {
+	if _, err := os.Stat(args[0]); len(args) > 1 || err != nil && !strings.ContainsAny(args[0], `./\:#`) {
 		return Usage("expected a lesson number, folder, archive or Git URL, got %q; see kuberow lesson --help",
 			strings.Join(args, " "))
 	}
@@ -171,7 +187,10 @@ func lessonTest() *cobra.Command {
 		Long: `Test lessons with their sample answers.
 
 A folder is taken to be your own, and is trusted. Pass --trust=false for
-someone else's, or to test under the limits that apply to students.`,
+someone else's, or to test under the limits that apply to students.
+
+For a Killercoda scenario, or a course of them, run the setup, the commands in
+each step's text, and the checks, all on simulated nodes.`,
 		Example: "  kuberow lesson test 2 -v\n  kuberow lesson test ./my-lesson",
 		RunE: func(c *cobra.Command, args []string) error {
 			all, err := lesson.All()
@@ -181,16 +200,28 @@ someone else's, or to test under the limits that apply to students.`,
 			if len(args) == 0 {
 				return lesson.Test(c.Context(), all, verbose, c.OutOrStdout())
 			}
-			some := make([]*lesson.Lesson, len(args))
-			for i, arg := range args {
+			var some []*lesson.Lesson
+			var sources []*format.Source
+			for _, arg := range args {
 				info, err := os.Stat(arg)
 				ownFolder := err == nil && info.IsDir()
 				trusted := trust || ownFolder && !c.Flags().Changed("trust")
-				if some[i], err = findLesson(c.Context(), all, arg, trusted); err != nil {
+				switch l, source, err := findLessonOrScenarios(c.Context(), all, arg, trusted); {
+				case err != nil:
 					return err
+				case source != nil:
+					sources = append(sources, source)
+				default:
+					some = append(some, l)
 				}
 			}
-			return lesson.Test(c.Context(), some, verbose, c.OutOrStdout())
+			if some != nil {
+				err = lesson.Test(c.Context(), some, verbose, c.OutOrStdout())
+			}
+			for _, source := range sources {
+				err = errors.Join(err, testScenarios(c, source, verbose))
+			}
+			return err
 		},
 	}
 	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "Print what a student would see")

@@ -11,7 +11,6 @@ import (
 	"kuberow/internal/drill"
 	"kuberow/internal/receipt"
 	"kuberow/walkthrough/lab"
-	"kuberow/walkthrough/lesson"
 	"kuberow/walkthrough/play"
 )
 
@@ -71,15 +70,10 @@ func findWork(c *cobra.Command, exercise play.Exercise, args []string, admin boo
 	case exercise == play.Drill:
 		name = drill.Options{Seed: name, Admin: admin}.Name()
 	default:
-		all, err := lesson.All()
-		if err != nil {
+		var err error
+		if name, err = submissionName(c.Context(), name); err != nil {
 			return nil, "", err
 		}
-		l, err := findLesson(c.Context(), all, name, true) // nothing in it runs
-		if err != nil {
-			return nil, "", err
-		}
-		name = l.Rubric().Name
 	}
 	work, err := receipt.Kept(string(exercise), name)
 	return work, "", err

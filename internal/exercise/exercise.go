@@ -1,5 +1,5 @@
-// Package exercise gives lessons, labs and drills one interface, and one parser for their names. The class hub and
-// kuberow lab grade know an exercise only through this package. See README.md for the design, and for adding a kind.
+// Package exercise gives lessons, labs, drills and scenarios one interface, and one parser for their names. The class
+// hub and kuberow lab grade know an exercise only through this package. See README.md for the design.
 package exercise
 
 import (

@@ -9,6 +9,7 @@ type Kind string
 var kinds = []kind{
 	lessons,
 	labs,
+	scenarios,
 	drills,
 	adminDrills,
 	playgrounds,

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"kuberow/internal/base/archive"
+	"kuberow/internal/scenario/format"
 )
 
 // An argument can be both a name and a path. The hub and the grader were released with different rules for that, and
@@ -35,6 +36,9 @@ func DetectToHost(ctx context.Context, from string) (Exercise, error) {
 
 // OpenToGrade returns the exercise that an argument of kuberow lab grade names.
 func OpenToGrade(ctx context.Context, text string) (Exercise, error) {
+	if _, dir := format.Split(text); dir != "." { // SOURCE#PATH
+		return loadScenario(ctx, text)
+	}
 	name, form := parse(text)
 	plainFile := isFile(text) && !archive.HasExtension(text)
 	if form == reserved || form != notAName && plainFile {
@@ -145,7 +149,8 @@ func kindInFolder(dir string) Kind {
 func markedKind(files []string) Kind {
 	for _, k := range kinds {
 		isMarker := func(file string) bool { return strings.EqualFold(path.Base(file), k.marker) }
-		if slices.ContainsFunc(files, isMarker) {
+		// A download of submissions can have an index.json, and has never hidden a name.
+		if k.name != scenarioKind && slices.ContainsFunc(files, isMarker) {
 			return k.name
 		}
 	}

@@ -1,4 +1,4 @@
-// Package receipt lets kuberow lab grade accept lessons and drills.
+// Package receipt lets kuberow lab grade accept lessons, drills and scenarios.
 //
 // Their checks send requests, which a grader that only reads a submission cannot repeat. The submission is therefore
 // the cluster's history, as for a lab, followed by a [Receipt] with the results that the student's machine saw. The
@@ -48,6 +48,7 @@ type Receipt struct {
 type Result struct {
 	Passed bool   `json:"passed"`
 	Seen   string `json:"seen,omitempty"`
+	Broken bool   `json:"broken,omitempty"` // the check could not run, and Seen says why
 }
 
 // Rubric is the teacher's copy of an exercise's checks.

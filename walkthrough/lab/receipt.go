@@ -82,6 +82,7 @@ func gradeReceipt(ctx context.Context, db *sqlx.DB, rubric *receipt.Rubric, begi
 	names := recordedNames(rubric, r)
 	total := Result{Criterion: "the exercise is solved", Points: 1, Passed: true, Hint: waiting + " once all checks pass."}
 	failed := false // a check that has a result
+	var broken error
 	for i, check := range rubric.Checks {
 		recorded, reached := r.ResultOf(rubric, i)
 		result := Result{Criterion: check.Fact, Passed: recorded.Passed}
@@ -91,6 +92,10 @@ func gradeReceipt(ctx context.Context, db *sqlx.DB, rubric *receipt.Rubric, begi
 		switch {
 		case !reached:
 			result.Seen = "not checked"
+		case recorded.Broken:
+			broken = fmt.Errorf("its grade is unknown, because the check %q is broken: %s", check.Fact, said(recorded.Seen))
+			result.Passed = false
+			result.Seen = "broken: " + said(recorded.Seen)
 		case !result.Passed:
 			result.Seen = said(recorded.Seen)
 		case check.SQL == "" || confirms(ctx, db, names.Replace(check.SQL)):
@@ -102,7 +107,11 @@ func gradeReceipt(ctx context.Context, db *sqlx.DB, rubric *receipt.Rubric, begi
 		}
 		h.Results = append(h.Results, result)
 		total.Passed = total.Passed && result.Passed
-		failed = failed || reached && !result.Passed
+		failed = failed || reached && !result.Passed && !recorded.Broken
+	}
+	if broken != nil && !failed {
+		h.Results = nil
+		return broken
 	}
 	onlyUnmatched := !total.Passed && !failed
 	if onlyUnmatched && !sameVersion && r.AllPassed() { // the grade is unknown, which is not 0

@@ -23,6 +23,9 @@ type Terminal struct {
 	Exercise Exercise // the kind of session
 	Actions  Actions  // its handlers
 
+	// Command, if set, are the arguments of a kuberow command that runs in place of the host's shell.
+	Command []string
+
 	held *heldText
 }
 
@@ -50,7 +53,7 @@ func (d *Desk) Shell(ctx context.Context, t Terminal) (*exec.Cmd, error) {
 		}
 		env = append(env, urlVariable+"="+url)
 	}
-	start, err := d.startOf(cmp.Or(t.Shell, usualShell()), t.Prompt)
+	start, err := d.startFor(t)
 	if err != nil {
 		return nil, err
 	}
@@ -67,6 +70,13 @@ func (d *Desk) Shell(ctx context.Context, t Terminal) (*exec.Cmd, error) {
 		h.Shell(ctx, create)
 	}
 	return create(), nil
+}
+
+func (d *Desk) startFor(t Terminal) (start, error) {
+	if t.Command != nil {
+		return start{program: d.program("kuberow"), args: t.Command}, nil
+	}
+	return d.startOf(cmp.Or(t.Shell, usualShell()), t.Prompt)
 }
 
 // Terminal gives the terminal of this process to a shell, and returns when that has ended, however it did.

@@ -52,6 +52,9 @@ func (d *Desk) Type(ctx context.Context, line string) (output string, status int
 	return text.String(), status, d.Settle(ctx)
 }
 
+// Confine returns an error for a command that [Options.Restricted] forbids. It does not check the contents of files.
+func Confine(words []string) error { return cmdline.Confine(words, nil) }
+
 // Words splits a command line as every shell does. What shells do in different ways (pipes, variables, patterns) is refused: an
 // exercise has to work in PowerShell, too.
 func Words(line string) ([]string, error) {

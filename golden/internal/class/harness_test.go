@@ -299,11 +299,14 @@ func (h *hub) join(name string) *student {
 	return s.connect()
 }
 
+// shellPrompt matches the prompt of an exercise's shell, or of a scenario's node.
+const shellPrompt = `( \$ |root@controlplane:~# )`
+
 // connect waits for a prompt.
 func (s *student) connect() *student {
 	s.t.Helper()
 	s.dial("socket")
-	s.await(` \$ `)
+	s.await(shellPrompt)
 	return s
 }
 
@@ -365,7 +368,7 @@ func (s *student) run(line string) string {
 	s.screen.reset()
 	s.press(fmt.Sprintf("echo B''EGIN; %s; echo E''ND%d\r", line, s.marks))
 	end := fmt.Sprint("END", s.marks)
-	s.await(`(?s)` + end + `\r\n.* \$ `)
+	s.await(`(?s)` + end + `\r\n.*` + shellPrompt)
 	_, out, _ := strings.Cut(s.screen.String(), "BEGIN\r\n")
 	out, _, _ = strings.Cut(out, end)
 	return strings.TrimSpace(strings.ReplaceAll(out, "\r", ""))

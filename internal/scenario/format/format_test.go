@@ -80,7 +80,8 @@ func TestAssets(t *testing.T) {
 		`"file": "../index.json"`:               nil,
 	} {
 		index := withDetails(`"assets": {"host01": [{` + entry + `}]}`)
-		s, err := load(t, folder(t, files{IndexFile: index, "assets/a.sh": "", "assets/b.json": "", "assets/app/c.json": ""}))
+		content := files{IndexFile: index, "assets/a.sh": "", "assets/b.json": "", "assets/app/c.json": ""}
+		s, err := load(t, folder(t, content))
 		check(t, err)
 		var got []string
 		for _, a := range s.Assets {

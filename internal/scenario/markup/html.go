@@ -18,7 +18,8 @@ var (
 )
 
 // droppedTags only style or embed. An unknown tag stays as text, because it is usually a placeholder such as <name>.
-var droppedTags = strings.Fields("b center em font i iframe img kbd mark small span strong sub sup tbody thead u video")
+var droppedTags = strings.Fields(`b center em font i iframe img kbd mark small span strong sub sup tbody thead u
+	video`)
 
 // blockTags start or end a paragraph.
 var blockTags = strings.Fields("blockquote div h1 h2 h3 h4 h5 h6 hr ol p table tr ul")

@@ -57,7 +57,8 @@ func TestRender(t *testing.T) {
 }
 
 func TestSectionInSolutionIsNoHint(t *testing.T) {
-	text := parse("<details>\n<summary><b>Solution</b></summary>\na<details><summary>Why</summary>b</details>c</details>d")
+	text := parse("<details>\n<summary><b>Solution</b></summary>\n" +
+		"a<details><summary>Why</summary>b</details>c</details>d")
 	if len(text.Hints()) != 0 || len(text.Solutions()) != 2 {
 		t.Fatalf("got the hints %v and the solutions %v", text.Hints(), text.Solutions())
 	}

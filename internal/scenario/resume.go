@@ -1,0 +1,100 @@
+package scenario
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"kuberow/internal/base/atomicfile"
+	"kuberow/internal/scenario/format"
+	"kuberow/sqlstore"
+)
+
+// An attempt is kept in the user's configuration directory until it is reset. The student's files are in its cluster,
+// so an attempt at an earlier version of the scenario is kept too.
+
+const (
+	clusterDir   = ".kuberow"
+	positionFile = "scenario.json"
+)
+
+// attemptsDir creates the parent directory of a scenario's attempts.
+func attemptsDir(s *format.Scenario) (string, error) {
+	config, err := os.UserConfigDir()
+	if err != nil {
+		return "", err
+	}
+	dir := filepath.Join(config, "kuberow", "scenarios", s.Location[:16])
+	return dir, os.MkdirAll(dir, 0o700)
+}
+
+func (a *attempt) save() error {
+	text, _ := json.Marshal(a.position) // every field can be encoded
+	return atomicfile.Write(filepath.Join(a.desk.Dir(), clusterDir, positionFile), text, atomicfile.Options{})
+}
+
+// resume returns nil if there is no attempt at this version of the scenario, or if reset has discarded it.
+func resume(ctx context.Context, s *format.Scenario, home string, reset bool) (*attempt, error) {
+	entries, err := os.ReadDir(home)
+	if err != nil {
+		return nil, err
+	}
+	var outdated string
+	for _, entry := range entries {
+		if !entry.IsDir() {
+			continue
+		}
+		dir := filepath.Join(home, entry.Name())
+		lock := sqlstore.CheckUnlocked(filepath.Join(dir, clusterDir, "cluster.db"))
+		if locked, ok := errors.AsType[*sqlstore.Error](lock); ok && locked.Code == sqlstore.CodeLocked {
+			return nil, fmt.Errorf("the scenario %s is open in another terminal; type exit there first", s.Name)
+		}
+		switch saved, err := readPosition(s, dir); {
+		case reset || errors.Is(err, fs.ErrNotExist): // without the file, the first setup was interrupted
+			if err := discard(dir); err != nil {
+				return nil, err
+			}
+		case err != nil:
+			return nil, fmt.Errorf("resume %s: %w; pass --reset to start it over", s.Name, err)
+		case saved.Identity == s.Identity():
+			return openAttempt(ctx, s, dir, saved)
+		default:
+			outdated = dir
+		}
+	}
+	if outdated != "" {
+		fmt.Printf("This scenario has changed since you left it, so it starts over. The old cluster is in\n%s\n\n", outdated)
+	}
+	return nil, nil
+}
+
+func readPosition(s *format.Scenario, dir string) (p position, err error) {
+	file := filepath.Join(dir, clusterDir, positionFile)
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return p, err
+	}
+	if err := json.Unmarshal(text, &p); err != nil {
+		return p, fmt.Errorf("read %s: %w", file, err)
+	}
+	pastTheEnd := p.Identity == s.Identity() && p.Page >= len(s.Pages)
+	if p.Page < 0 || pastTheEnd || p.Results == nil || p.Hints == nil {
+		return p, fmt.Errorf("%s is damaged", file)
+	}
+	for _, script := range p.Running {
+		p.Doubts = append(p.Doubts, script+" was interrupted when you left; to start over, run kuberow lesson reset")
+	}
+	p.Running = nil
+	return p, nil
+}
+
+// discard removes a stopped cluster.
+func discard(dir string) error {
+	err := os.RemoveAll(filepath.Join(dir, clusterDir))
+	_ = os.Remove(dir) // fails if the student has put a file there, which then stays
+	return err
+}
