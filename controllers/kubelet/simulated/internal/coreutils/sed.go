@@ -10,12 +10,13 @@ import (
 
 // sedAddress selects lines by pattern, by number, or the last one.
 type sedAddress struct {
-	pattern *matcher
-	line    int
-	last    bool
+	pattern  *matcher
+	line     int
+	last     bool
+	relative bool // line counts from the start of the range
 }
 
-// sedCommand is one of s, d, p, q, =, a, i and c.
+// sedCommand is one of s, d, p, q, =, a, i and c, or the start of a block.
 type sedCommand struct {
 	from, to         *sedAddress
 	negated, inRange bool
@@ -25,6 +26,9 @@ type sedCommand struct {
 	pattern       *matcher
 	occurrence    int
 	global, print bool
+
+	blockEnd int // the index of the command after the closing brace
+	endLine  int // of the current range, if that has a fixed length
 }
 
 type streamEditor struct {
@@ -42,9 +46,23 @@ func sed(c *command) {
 		c.Set("e", c.shift())
 	}
 	e := streamEditor{command: c, script: strings.Join(c.All("e"), "\n")}
+	var blocks []*sedCommand
 	for e.take("; \t\n"); e.script != ""; e.take("; \t\n") {
 		c.Alloc(4 * lineCost)
-		e.commands = append(e.commands, e.parseCommand())
+		if last := len(blocks) - 1; last >= 0 && e.script[0] == '}' {
+			e.next()
+			blocks[last].blockEnd = len(e.commands)
+			blocks = blocks[:last]
+			continue
+		}
+		cmd := e.parseCommand()
+		e.commands = append(e.commands, cmd)
+		if cmd.verb == '{' {
+			blocks = append(blocks, cmd)
+		}
+	}
+	if len(blocks) > 0 {
+		c.fatal("unterminated {")
 	}
 	if !c.Has("i") {
 		e.edit(c.operandsOr("-"))
@@ -76,18 +94,21 @@ func (e *streamEditor) parseCommand() *sedCommand {
 	source := e.script
 	cmd := &sedCommand{from: e.parseAddress(), occurrence: 1}
 	if e.take(",") != "" {
-		cmd.to = e.parseAddress()
+		if e.take("+") != "" {
+			cmd.to = &sedAddress{line: e.number(e.take("0123456789")), relative: true}
+		} else {
+			cmd.to = e.parseAddress()
+		}
 	}
 	cmd.negated = strings.Contains(e.take(" !"), "!")
 	switch cmd.verb = e.next(); cmd.verb {
 	case 'd', 'p', 'q', '=':
+	case '{':
+		return cmd
 	case 'a', 'i', 'c':
 		e.take(" ")
 		e.take("\\\n")
-		if cmd.text, e.script, _ = strings.Cut(e.script, "\n"); strings.HasSuffix(cmd.text, `\`) {
-			e.unsupported("with text of several lines")
-		}
-		cmd.text, _ = unescape(cmd.text, false)
+		cmd.text, _ = unescape(e.textLines(), false)
 		return cmd
 	case 's':
 		delimiter := e.next()
@@ -105,10 +126,23 @@ func (e *streamEditor) parseCommand() *sedCommand {
 		e.unsupported("'" + source + "'")
 	}
 	e.take(" \t")
-	if e.script != "" && e.take(";\n") == "" {
+	if e.script != "" && e.script[0] != '}' && e.take(";\n") == "" {
 		e.unsupported("'" + source + "'")
 	}
 	return cmd
+}
+
+// textLines consumes the text of a, i or c, which continues after a line that ends in a backslash.
+func (e *streamEditor) textLines() string {
+	var lines []string
+	for continued := true; continued; {
+		var line string
+		line, e.script, _ = strings.Cut(e.script, "\n")
+		backslashes := len(line) - len(strings.TrimRight(line, `\`))
+		continued = backslashes%2 == 1
+		lines = append(lines, line[:len(line)-backslashes%2])
+	}
+	return strings.Join(lines, "\n")
 }
 
 func (e *streamEditor) parseAddress() *sedAddress {
@@ -222,8 +256,10 @@ func (e *streamEditor) editLine(line string, last bool) {
 	line, newline := strings.CutSuffix(line, "\n")
 	var appended []string
 	deleted := false
-	for _, cmd := range e.commands {
-		if deleted || e.quit || e.selects(cmd, line, last) == cmd.negated {
+	resume := 0
+	for i, cmd := range e.commands {
+		if i < resume || deleted || e.quit || e.selects(cmd, line, last) == cmd.negated {
+			resume = max(resume, cmd.blockEnd)
 			continue
 		}
 		switch cmd.verb {
@@ -267,6 +303,13 @@ func (e *streamEditor) selects(cmd *sedCommand, line string, last bool) bool {
 	}
 	if !cmd.inRange && !at(cmd.from) {
 		return false
+	}
+	if cmd.to.relative {
+		if !cmd.inRange {
+			cmd.endLine = e.lineNumber + cmd.to.line
+		}
+		cmd.inRange = e.lineNumber < cmd.endLine
+		return e.lineNumber <= cmd.endLine
 	}
 	reachedEndLine := cmd.to.line > 0 && e.lineNumber >= cmd.to.line
 	ends := reachedEndLine || cmd.inRange && at(cmd.to)
