@@ -108,7 +108,7 @@ func (a *apiServer) build(ctx context.Context, audit *api.Audit, hooks hooks) (e
 		return err
 	}
 	a.plane.ReportIn(a.registry)
-	streams := &stream.Handler{Nodes: withStandIns(a.pods.Router, hooks.dialPod), Fail: writeError}
+	streams := &stream.Handler{Nodes: withStandIns(a.router(), hooks.dialPod), Fail: writeError}
 	if err := a.serveCustom(ctx, streams); err != nil {
 		return err
 	}
@@ -188,7 +188,8 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 		Source: a.store, Enable: a.config.EnableAdmissionPlugins, Disable: a.config.DisableAdmissionPlugins,
 		ConfigFile: a.config.AdmissionConfigFile, Now: a.sources.clock.Now, Logger: a.plane.Logger(nodeos.APIServer, a.log),
 		Dynamic: dynamic.Config{
-			Registry: a.registry, Network: streams, Reader: reader, Authorizer: authz, Types: a.server.SchemaOf,
+			Registry: a.registry, Network: a.webhookNetwork(streams),
+			Reader: reader, Authorizer: authz, Types: a.server.SchemaOf,
 		},
 	}
 	plugins, err := admission.Default(options)

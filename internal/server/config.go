@@ -70,6 +70,7 @@ type Config struct {
 	PodSimulation           string   // full or ready; empty for the stored or default mode
 	SystemPods              bool     // give the nodes an operating system, and add a control plane node
 	NodeNames               []string // with SystemPods: the control plane, and then the workers; it replaces Nodes
+	Isolated                bool     // webhooks and APIServices cannot make the server connect outside the cluster
 	InertPods               bool     // in ready mode, run only trivial commands, as recordings of format 1 expect
 	RetainRevisions         int64
 	Deterministic           string    // a seed: the same commands give the same rows; "" for a real run
@@ -152,6 +153,7 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 		Controllers: c.Controllers, KeepStopped: c.KeepStopped,
 		ContainerRuntime: settings.Runtime(c.ContainerRuntime), PodSimulation: c.PodSimulation,
 		Nodes: c.Nodes, NodeNames: c.NodeNames, NodePods: c.NodePods, NodeCapacity: c.NodeCapacity, Zones: c.Zones,
+		Isolated:   c.Isolated,
 		SystemPods: c.SystemPods, InertPods: c.InertPods, NoProbeDelay: c.NoProbeDelay, Real: c.real,
 	}
 }

@@ -21,7 +21,7 @@ func (a *apiServer) serveCustom(ctx context.Context, network *stream.Handler) er
 	changed := make(chan struct{}, 1)
 	var converter crd.Converter
 	if a.config.Webhooks {
-		converter = crd.Webhooks(network, dynamic.Clients(network))
+		converter = crd.Webhooks(network, dynamic.Clients(a.webhookNetwork(network)))
 	}
 	err := crd.Follow(ctx, crd.Options{Store: a.store, Registry: a.registry, Logger: a.log, Converter: converter, Changed: func() {
 		select {

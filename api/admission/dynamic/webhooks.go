@@ -90,7 +90,14 @@ func (h *Hooks) prepare(w *generic.Webhook) error {
 func Clients(network Network) webhookutil.AuthenticationInfoResolverWrapper {
 	return func(next webhookutil.AuthenticationInfoResolver) webhookutil.AuthenticationInfoResolver {
 		return &webhookutil.AuthenticationInfoResolverDelegator{
-			ClientConfigForFunc: next.ClientConfigFor,
+			ClientConfigForFunc: func(address string) (*rest.Config, error) {
+				if limited, ok := network.(interface{ CheckWebhookHost(string) error }); ok {
+					if err := limited.CheckWebhookHost(address); err != nil {
+						return nil, err
+					}
+				}
+				return next.ClientConfigFor(address)
+			},
 			ClientConfigForServiceFunc: func(name, namespace string, port int) (*rest.Config, error) {
 				c, err := next.ClientConfigForService(name, namespace, port)
 				if err != nil {

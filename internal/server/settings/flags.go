@@ -76,6 +76,7 @@ type Flags struct {
 	Zones            []string
 	PodSimulation    string
 	SystemPods       bool
+	Isolated         bool
 	InertPods        bool
 	NoProbeDelay     bool
 	Real             RealFlags
