@@ -183,7 +183,7 @@ func (s *shell) parameter(name string) (value string, set bool) {
 	if base, subscript, ok := s.cutSubscript(name); ok {
 		return s.element(base, subscript)
 	}
-	if reference, ok := strings.CutPrefix(name, "!"); ok {
+	if reference, ok := strings.CutPrefix(name, "!"); ok && !strings.HasPrefix(reference, "!") {
 		return s.indirect(reference)
 	}
 	if user, ok := strings.CutPrefix(name, "HOME "); ok {
