@@ -26,6 +26,7 @@ import (
 	"kuberow/internal/datadir"
 	"kuberow/internal/envtest"
 	"kuberow/internal/server"
+	"kuberow/internal/simulation/native/kubectl"
 	"kuberow/walkthrough/lesson"
 )
 
@@ -97,7 +98,7 @@ func Kubectl(args []string, streams Streams) int {
 		options.PluginHandler = cmd.NewDefaultPluginHandler([]string{"kubectl"})
 	}
 	command := cmd.NewDefaultKubectlCommandWithArgs(options)
-	supplyKubectlVersion(command, flags)
+	kubectl.SupplyVersion(command, flags, server.Version)
 	prepare := command.PersistentPreRunE // Cobra handles --help before it
 	command.PersistentPreRunE = func(c *cobra.Command, args []string) error {
 		if noCluster != nil && needsCluster(c) {

@@ -35,6 +35,7 @@ var kubectlExamples = []example{
 	},
 	{`k --kubeconfig c get po`, "etcd-control-plane"},
 	{`sed -i s/6443/6444/ c; k --kubeconfig c get po`, "server control-plane:6444 was refused"},
+	{`k version 2>/dev/null && echo ok`, "+kuberow\nok"},
 	{`k get --help | head -1`, "Display one or many"},
 }
 

@@ -126,7 +126,7 @@ func (s *simulatedNodes) operatingSystem(ctx context.Context, t *Term) *nodeos.C
 	capacities := s.config.Capacities
 	runner := &native.Runner{API: native.API{
 		Address:     net.JoinHostPort(s.config.ClientHost, strconv.Itoa(t.Port)),
-		Certificate: t.Admin.CertPEM, Key: t.Admin.KeyPEM,
+		Certificate: t.Admin.CertPEM, Key: t.Admin.KeyPEM, Version: t.Version,
 	}}
 	t.Go(func() {
 		<-ctx.Done()

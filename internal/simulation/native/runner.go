@@ -25,7 +25,7 @@ const maxChildren = 32
 
 // API is the only address that a child may connect to, with the administrator's credentials in PEM.
 type API struct {
-	Address          string
+	Address, Version string
 	Certificate, Key []byte
 }
 

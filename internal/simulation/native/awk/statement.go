@@ -161,7 +161,8 @@ func (p *parser) conditional() statement {
 	condition := p.condition()
 	yes := p.statement()
 	no := simple(func() {})
-	if p.skip("\n", ";"); p.accept("else") {
+	p.skip("\n", ";")
+	if p.accept("else") {
 		no = p.statement()
 	}
 	return func() flow {
@@ -194,7 +195,8 @@ func loop(first, again expression, body statement) statement {
 func (p *parser) forLoop() statement {
 	p.expect("(")
 	ahead := p.lexer
-	if ahead.advance(); ahead.at("in") {
+	ahead.advance()
+	if ahead.at("in") {
 		return p.forEach()
 	}
 	start := p.optional(value{})
@@ -256,7 +258,8 @@ func (p *parser) print() statement {
 		file = p.binary(concatenation)
 	}
 	return simple(func() {
-		if values := evalAll(list); formatted {
+		values := evalAll(list)
+		if formatted {
 			p.write(file.eval().String(), sprintf(values))
 		} else {
 			p.write(file.eval().String(), join(values, p.get("OFS"))+p.get("ORS").String())

@@ -54,6 +54,7 @@ func Run(p *native.Process) int {
 	k.config.CacheDir = &p.Cache
 	os.Args = p.Args // for the user agent and --record
 	root := newCommand(k.config, k.streams)
+	SupplyVersion(root, k.config, p.API.Version)
 	k.intercept(root)
 	root.SetArgs(p.Args[1:])
 	err = root.Execute()
@@ -113,6 +114,8 @@ func (k *invocation) prepare(c *cobra.Command, args []string) error {
 	}
 	k.remoteTTY = k.Terminal && value(c, "tty") == "true" && value(c, "stdin") == "true"
 	switch {
+	case k.command == "version":
+		c.SetOut(k.streams.Out)
 	case k.command == "cp":
 		return k.stageCopy(args)
 	case k.command == "port-forward":

@@ -1,4 +1,4 @@
-package cli
+package kubectl
 
 import (
 	"encoding/json"
@@ -14,26 +14,25 @@ import (
 	cmdutil "k8s.io/kubectl/pkg/cmd/util"
 	cmdversion "k8s.io/kubectl/pkg/cmd/version"
 	"sigs.k8s.io/yaml"
-
-	"kuberow/internal/server"
 )
 
-// supplyKubectlVersion gives kubectl its version in a binary that was built without the Makefile's linker flags.
+// SupplyVersion gives kubectl its version in a binary that was built without the Makefile's linker flags.
 // Upstream has no way to set the version at run time, and kubectl version fails on the placeholder.
-func supplyKubectlVersion(kubectl *cobra.Command, flags *genericclioptions.ConfigFlags) {
+func SupplyVersion(kubectl *cobra.Command, flags *genericclioptions.ConfigFlags, version string) {
 	client := baseversion.Get()
 	if !strings.HasPrefix(client.GitVersion, "v0.0.0") {
 		return
 	}
-	client.GitVersion, _, _ = strings.Cut(server.Version, "+")
+	client.GitVersion, _, _ = strings.Cut(version, "+")
 	client.Major, client.Minor, _ = strings.Cut(baseversion.DefaultKubeBinaryVersion, ".")
 	client.GitCommit = ""
 
 	agent := fmt.Sprintf("kubectl/%s (%s/%s) kubernetes/unknown", client.GitVersion, runtime.GOOS, runtime.GOARCH)
 	addHeaders := flags.WrapConfigFn
 	flags.WrapConfigFn = func(config *rest.Config) *rest.Config {
+		config = addHeaders(config)
 		config.UserAgent = agent
-		return addHeaders(config)
+		return config
 	}
 
 	command, _, err := kubectl.Find([]string{"version"})
