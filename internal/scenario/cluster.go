@@ -43,6 +43,7 @@ func openCluster(ctx context.Context, s *format.Scenario, dir string) (*cluster,
 		Dir: dir, PodSimulation: server.SimulateFull, SystemPods: true,
 		Config: func(c *server.Config) {
 			c.UnsafeNoFsync = dir == ""
+			c.Isolated = true
 			c.KeepStopped = true // resuming restarts the server
 			c.NodeNames = []string{format.ControlPlane}
 			if s.HasWorker() {
