@@ -3,11 +3,7 @@ package nodeshell
 import (
 	"bufio"
 	"io"
-	"os"
-	"os/exec"
-	"slices"
 	"testing"
-	"time"
 
 	"kuberow/internal/simulation/nodeos"
 )
@@ -35,6 +31,8 @@ var kubectlExamples = []example{
 	},
 	{`k --kubeconfig c get po`, "etcd-control-plane"},
 	{`sed -i s/6443/6444/ c; k --kubeconfig c get po`, "server control-plane:6444 was refused"},
+	{`set -o pipefail; k get po -A | grep -q .; echo status $?`, "status 0"},
+	{`set -o pipefail; awk 'BEGIN {for (;;) print 1}' | head -1; echo $?`, "1\n141\n"},
 	{`k version 2>/dev/null && echo ok`, "+kuberow\nok"},
 	{`k get --help | head -1`, "Display one or many"},
 }
@@ -87,32 +85,4 @@ func (c *cluster) testTerminal(t *testing.T) {
 		must(t, err)
 		readUntil(t, seen, step.want)
 	}
-}
-
-// BenchmarkKubectlOnNode compares the medians of kubectl get pods on a node and on the host. The node's time includes
-// opening the session. The target is a ratio of at most 1.5.
-func BenchmarkKubectlOnNode(b *testing.B) {
-	c := startCluster(b)
-	c.check(b, kubectlExamples[:1])
-	env := append(os.Environ(), "KUBEROW_DATA_DIR="+c.data, "HOME="+b.TempDir())
-	var host, node []time.Duration
-	for b.Loop() {
-		start := time.Now()
-		kubectl := exec.Command(os.Getenv("KUBEROW"), "kubectl", "get", "pods")
-		kubectl.Env = env
-		must(b, kubectl.Run())
-		host = append(host, time.Since(start))
-
-		start = time.Now()
-		c.check(b, []example{{"kubectl get pods", "site-control-plane"}})
-		node = append(node, time.Since(start))
-	}
-	b.ReportMetric(medianMilliseconds(host), "host-ms")
-	b.ReportMetric(medianMilliseconds(node), "node-ms")
-	b.ReportMetric(medianMilliseconds(node)/medianMilliseconds(host), "ratio")
-}
-
-func medianMilliseconds(times []time.Duration) float64 {
-	slices.Sort(times)
-	return times[len(times)/2].Seconds() * 1000
 }

@@ -39,6 +39,9 @@ type nativeRun struct {
 	pending []pendingCall
 	reader  *kernel.Process // for the latest ReadInput
 
+	discarded int // bytes written to a broken pipe
+	brokenAt  time.Time
+
 	exited bool
 	status int
 	err    error
@@ -73,6 +76,7 @@ func (r *nativeRun) finish(status int, err error) {
 }
 
 func (r *nativeRun) serve(p *kernel.Process) int {
+	p.Handle(kernel.SIGPIPE, func() {}) // see forgiveBrokenPipe
 	defer func() {
 		if r.reader != nil {
 			r.reader.Exit(0)
@@ -91,7 +95,7 @@ func (r *nativeRun) serve(p *kernel.Process) int {
 		call := r.pending[0]
 		r.pending = r.pending[1:]
 		if call.Operation != nodeos.ReadInput {
-			call.reply <- perform(p, call.Call)
+			call.reply <- r.forgiveBrokenPipe(p, call.Call, perform(p, call.Call))
 			continue
 		}
 		// kubectl exec keeps writing while it waits for input.
@@ -100,4 +104,21 @@ func (r *nativeRun) serve(p *kernel.Process) int {
 			return 0
 		})
 	}
+}
+
+// forgiveBrokenPipe delays SIGPIPE. On Linux, a short burst of output is in the pipe's buffer before a reader such as
+// grep -q exits. Here the reader runs after each write, which would fail every such pipeline under pipefail.
+func (r *nativeRun) forgiveBrokenPipe(p *kernel.Process, call nodeos.Call, reply nodeos.Reply) nodeos.Reply {
+	const pipeBuffer, burst = 64 << 10, 2 * time.Second
+	if reply.Error != kernel.ErrBrokenPipe.Error() {
+		return reply
+	}
+	if r.discarded == 0 {
+		r.brokenAt = p.Now()
+	}
+	r.discarded += len(call.Data)
+	if r.discarded > pipeBuffer || p.Now().Sub(r.brokenAt) > burst {
+		p.Exit(kernel.SIGPIPE.Status())
+	}
+	return nodeos.Reply{}
 }
