@@ -44,6 +44,7 @@ var otherExamples = []example{
 	{`ssh node-1 helm 2>/dev/null | cat; echo next`, "missing: the program helm\nnext\n"},
 	{`k exec site-control-plane -- perl 2>/dev/null`, "missing: the program perl in a pod"},
 	{`echo 'ssh localhost bash loop' > loop; bash loop`, "missing: opening more than 16"},
+	{`curl -s get.invalid a.b.svc 2>/dev/null; echo next`, "missing: a download from get.invalid\nnext"},
 	{`not-simulated jq helm perl cat`, "helm\nperl\n"},
 	{`echo '$HOME ${USER}' | envsubst '$USER'`, "$HOME root\n"},
 	{`echo 'port: 80' | grep -oP 'port: \K\d+' | awk '{print $1 + 1}'`, "81\n"},

@@ -2,6 +2,7 @@ package kubectl
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net/url"
 	"os"
@@ -71,7 +72,8 @@ func (k *invocation) stageManifest(name string, recursive bool) (string, error) 
 		return name, k.stageInput()
 	}
 	if remote, err := url.Parse(name); err == nil && remote.Scheme != "" && remote.Host != "" {
-		k.NotSimulated("a download from %s", remote.Host)
+		k.Missing("a download from " + remote.Host) // as after curl, the script continues
+		return "", fmt.Errorf("cannot read %s: the outside network is not simulated", name)
 	}
 	if strings.ContainsAny(name, "*?[") { // kubectl expands patterns itself
 		start := name[:strings.IndexAny(name, "*?[")]

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/netip"
 	"net/url"
+	"path"
 	"slices"
 	"strings"
 
@@ -27,13 +28,22 @@ const formContentType = "Content-Type: application/x-www-form-urlencoded"
 
 // explain adds the simulator's reason for a failure, if there is one, and returns 1.
 func explain(p *kernel.Process, target string, err error) int {
-	if errors.Is(err, network.ErrOutsideName) || errors.Is(err, network.ErrUnreachable) {
+	if needsInternet(target, err) {
 		p.Missing("a download from " + target)
 	}
 	if line := network.Explain(target, err); line != "" {
 		fmt.Fprint(p.Stderr(), line)
 	}
 	return 1
+}
+
+// needsInternet leaves out the names of Services, which a real node cannot resolve either.
+func needsInternet(target string, err error) bool {
+	if errors.Is(err, network.ErrNameServer) {
+		suffix := path.Ext(strings.TrimSuffix(target, "."))
+		return !slices.Contains([]string{"", ".svc", ".local"}, suffix)
+	}
+	return errors.Is(err, network.ErrOutsideName) || errors.Is(err, network.ErrUnreachable)
 }
 
 // mustResolve returns a host's first address, or exits as BusyBox does.
