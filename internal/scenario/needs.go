@@ -13,6 +13,7 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"kuberow/internal/scenario/format"
+	"kuberow/internal/scenario/markup"
 )
 
 // What a scenario needs is found by reading its commands, before any of them runs. That is only a forecast: a branch
@@ -22,20 +23,29 @@ var (
 	programName = regexp.MustCompile(`^[a-z][a-z0-9_.+-]*$`)
 	download    = regexp.MustCompile(`^(?:--filename=)?https://([a-z0-9.-]+\.(?:com|dev|io|net|org|sh))(?:/|$)`)
 	ownProgram  = regexp.MustCompile(`(?:> *\S*bin/|alias +)([\w.-]+)`)
+
+	// A task without a solution names its tools only in prose.
+	toolInProse     = regexp.MustCompile("`(helm|docker|podman|istioctl|trivy|falco|openssl|dpkg)[ `]")
+	manifestInProse = regexp.MustCompile("`(https://[^`\\s]+\\.ya?ml)`")
+	addOnInProse    = regexp.MustCompile(`\bInstall (?:the )?(Calico|Cilium|Flannel|Istio|Linkerd|Falco|cert-manager)\b`)
+
 	downloaders = strings.Fields("curl git helm k kubectl wget")
 	builtins    = strings.Fields(`alias bg bind break builtin cd command compgen complete continue dirs disown eval exit
 		fg getopts hash help history jobs k logout mapfile popd pushd read readarray return set shift shopt source trap
 		type ulimit umask unalias unset wait`)
 )
 
+const inText = "the instructions"
+
 // survey maps each program and host to the first place that uses it.
 type survey struct {
 	programs, hosts map[string]string
 	defined         map[string]bool // by the scenario itself
+	addOns          map[string]bool
 }
 
 func surveyOf(s *format.Scenario) survey {
-	found := survey{map[string]string{}, map[string]string{}, map[string]bool{}}
+	found := survey{map[string]string{}, map[string]string{}, map[string]bool{}, map[string]bool{}}
 	for _, page := range s.Pages {
 		for _, script := range []*format.Script{page.Background, page.Foreground, page.Verify} {
 			if script != nil {
@@ -43,7 +53,12 @@ func surveyOf(s *format.Scenario) survey {
 			}
 		}
 		for _, command := range page.Commands() {
-			found.read("the instructions", command)
+			found.read(inText, command)
+		}
+		for _, block := range page.Text.Blocks {
+			if block.Kind == markup.Prose {
+				found.readProse(block.Content)
+			}
 		}
 	}
 	for _, a := range s.Assets {
@@ -80,6 +95,18 @@ func (s survey) read(place, source string) {
 		}
 		return true
 	})
+}
+
+func (s survey) readProse(text string) {
+	for _, match := range toolInProse.FindAllStringSubmatch(text, -1) {
+		s.readCommand(inText, match[1:])
+	}
+	for _, match := range manifestInProse.FindAllStringSubmatch(text, -1) {
+		s.readCommand(inText, []string{"kubectl", match[1]})
+	}
+	for _, match := range addOnInProse.FindAllStringSubmatch(text, -1) {
+		s.addOns[match[1]] = true
+	}
 }
 
 func (s survey) readCommand(place string, words []string) {
@@ -119,6 +146,9 @@ func (c *cluster) unmetNeeds(ctx context.Context, s *format.Scenario) (needs []s
 	}
 	for _, host := range slices.Sorted(maps.Keys(found.hosts)) {
 		needs = append(needs, fmt.Sprintf("a download from %s (%s)", host, found.hosts[host]))
+	}
+	for _, name := range slices.Sorted(maps.Keys(found.addOns)) {
+		needs = append(needs, fmt.Sprintf("the add-on %s (%s)", name, inText))
 	}
 	return needs, nil
 }

@@ -93,6 +93,7 @@ func (s *session) check(ctx context.Context, r play.Request) play.Reply {
 func (s *session) advance(on screen.Screen, text string) play.Reply {
 	s.Page++
 	s.maySkip = false
+	s.FailedAtFirst = false
 	s.announceSetup()
 	for _, script := range []*format.Script{s.page().Background, s.page().Foreground} {
 		if script != nil {

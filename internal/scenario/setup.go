@@ -64,6 +64,10 @@ func (a *attempt) setUp(ctx context.Context) (output string) {
 		a.recordSetup(page.Foreground.File, shown)
 	}
 	a.settle(ctx)
+	if len(a.Gaps) > 0 && page.Verify != nil {
+		first, _ := a.runCheck(ctx)
+		a.FailedAtFirst = !first.Passed && !first.Broken
+	}
 	return shown.output
 }
 
@@ -99,9 +103,12 @@ func (a *attempt) collectJobs() {
 // recordSetup only warns about an exit status. Killercoda ignores it, so working scenarios have scripts that fail.
 func (a *attempt) recordSetup(file string, o outcome) {
 	a.log("# " + file + "\n" + o.output)
-	if problem := o.problem(); problem != "" {
+	switch problem := o.problem(); {
+	case problem != "" && o.status == 0 && o.err == nil:
+		a.Gaps = append(a.Gaps, file+" "+problem)
+	case problem != "":
 		a.Incomplete = append(a.Incomplete, file+" "+problem)
-	} else if o.status != 0 {
+	case o.status != 0:
 		a.Doubts = append(a.Doubts, fmt.Sprintf("%s exited with status %d: %s", file, o.status, lastLines(o.output, 1)))
 	}
 }

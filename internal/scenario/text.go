@@ -3,6 +3,7 @@ package scenario
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"kuberow/internal/base/screen"
@@ -31,7 +32,7 @@ func (s *session) pageText(on screen.Screen) string {
 	}
 	text += page.Text.Render(on, nil) +
 		list(on, "**The setup is incomplete**, so no check can judge your work:", s.Incomplete) +
-		list(on, "The setup may be incomplete:", s.Doubts) +
+		list(on, "The setup may be incomplete:", slices.Concat(s.Gaps, s.Doubts)) +
 		list(on, "The setup continues in the background:", s.Running)
 	if s.Page == 0 && !on.Browser {
 		text += on.Markdown(commandsText)
@@ -54,7 +55,7 @@ func (s *session) resultText(ctx context.Context, on screen.Screen, result recei
 	case result.Passed:
 		return text + on.Markdown("**The check passed.**")
 	case result.Broken:
-		return on.Markdown("**The check is broken**, and says nothing about your answer: " + seen + ".")
+		return text + on.Markdown("**The check is broken**, and cannot judge your answer: "+seen+".")
 	}
 	return text + on.Markdown("**Not yet:** "+seen+".") +
 		list(on, "If your answer is right, the cause may be one of these:", s.otherCauses(ctx)) +

@@ -69,9 +69,11 @@ func (t *trial) printOutput(output string) {
 
 func (t *trial) tryPage(ctx context.Context) {
 	page := t.page()
-	reported := len(t.Doubts)
+	doubts := len(t.Doubts)
+	gaps := len(t.Gaps)
 	t.setUp(ctx)
-	t.report("note", t.Doubts[reported:]...)
+	t.report("note", t.Doubts[doubts:]...)
+	t.report("note", t.Gaps[gaps:]...)
 	t.fail("BROKEN", t.Incomplete...)
 	// The commands on other pages are examples, unless there are no steps.
 	if t.failed || t.finished() || page.Step == 0 && t.scenario.Steps > 0 {
@@ -85,7 +87,7 @@ func (t *trial) tryPage(ctx context.Context) {
 		}
 		return
 	}
-	before, output := t.verify(ctx)
+	before, output := t.runCheck(ctx)
 	t.log("# " + page.Verify.File + "\n" + output)
 	switch {
 	case before.Broken:
@@ -121,8 +123,8 @@ func (t *trial) trySolution(ctx context.Context, name string, before receipt.Res
 
 func (t *trial) awaitCheck(ctx context.Context) (result receipt.Result, output string) {
 	for _, delay := range retryDelays {
-		if result, output = t.verify(ctx); result.Passed || result.Broken {
-			return result, output
+		if result, output = t.runCheck(ctx); result.Passed || result.Broken {
+			return t.judge(ctx, result), output
 		}
 		select {
 		case <-time.After(delay):

@@ -79,9 +79,11 @@ func TestHostIsOutOfReachAndBrokenCheckGivesNoGrade(t *testing.T) {
 func TestAuthorTestsACourse(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	u.writeScenario("download", step{background: "kubectl apply -f https://charts.invalid/a.yaml || true"})
+	u.writeScenario("download", step{background: "kubectl apply -f https://charts.invalid/a.yaml"})
+	u.writeScenario("gap", step{background: "no-such-tool; true", verify: "test ! -e junk"})
 	u.writeScenario("syntax", step{verify: "if true; then"})
 	u.writeScenario("storage", step{
+		background: "no-such-tool; true",
 		foreground: "export NAME=web",
 		solution:   "kubectl run $NAME --image=nginx\nkubectl wait --for=condition=Ready pod/web",
 		verify:     "kubectl get pod/web -o wide | grep controlplane && kubectl get storageclass local-path",
@@ -91,9 +93,25 @@ func TestAuthorTestsACourse(t *testing.T) {
 	u.want(u.run("lesson", "test", "."),
 		"BROKEN back.sh needs a download from charts.invalid",
 		"Open the kiosk ok step 1"+solved+" ok step 2"+solved,
-		"storage ok step 1"+solved,
+		"BROKEN step 1: its result may be due to the setup: back.sh needs the program no-such-tool",
+		"note back.sh needs the program no-such-tool ok step 1"+solved,
 		"BROKEN step 1: verify.sh has a syntax error",
 		"exit status 1")
+}
+
+func TestUnsimulatedLogIsNoWrongAnswer(t *testing.T) {
+	t.Parallel()
+	u := newUser(t)
+	u.writeScenario("demo", step{
+		foreground: `kubectl run app --image=python -- python -c 'print(6*7)'
+			until kubectl get events | grep NotSimulated; do sleep 0.2; done`,
+		verify: "kubectl logs app | grep -x 42",
+	})
+	u.write("demo/text.md", "Install Calico with `helm install`, or from `https://calico.invalid.io/a.yaml`.")
+	shell := u.open("./demo")
+	shell.prompt("the program helm", "a download from calico.invalid.io", "the add-on Calico")
+	shell.enter("kuberow lesson check", "The check is broken", "it reads logs", "pod/app")
+	shell.leave()
 }
 
 // BenchmarkPrompt compares the time to the first prompt of a scenario without setup and of an administration lesson.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"kuberow/internal/base/screen"
@@ -63,7 +64,8 @@ func (src *Source) Scenario(dir string) (*Scenario, error) {
 	}
 	r := &reader{Source: src, dir: dir}
 	for _, field := range unknown {
-		if strings.HasPrefix(field, "details.") || field == "steps" || field == "assets" {
+		onlyDescribes := slices.Contains([]string{".credits", ".description", ".difficulty", ".time"}, path.Ext(field))
+		if strings.HasPrefix(field, "details.") && !onlyDescribes || field == "steps" || field == "assets" {
 			r.warn(field, "unknown field, which has no effect")
 		}
 	}

@@ -46,11 +46,14 @@ func (b Block) Command() string {
 	isShell := slices.Contains([]string{"sh", "bash", "shell", "console"}, b.Language)
 	firstWord, _, _ := strings.Cut(strings.TrimSpace(b.Content), " ")
 	isKubectl := firstWord == "kubectl" || firstWord == "k"
+	isManifest := strings.Contains("\n"+b.Content, "\napiVersion:") && !strings.Contains(b.Content, "<<")
 	switch {
 	case b.Kind != Code && b.Kind != InlineCode:
 		return ""
 	case b.Action == "exec":
 		return b.Content
+	case isManifest: // authors label YAML as bash
+		return ""
 	case isShell && firstWord == "$":
 		return promptedLines(b.Content)
 	case isShell || isKubectl:

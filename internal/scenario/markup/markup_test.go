@@ -22,6 +22,7 @@ var commandCases = map[string][]string{
 	"´´´\nkubectl get po\n´´´{{copy}}":                         {"kubectl get po"},
 	"´´´console\n$ a \\\n b\noutput\n$ c\n´´´":                 {"a \\\n b\nc"},
 	"<pre><code>a &amp;&amp; b</code></pre>{{exec}}":           {"a && b"},
+	"´´´bash\n# a.yaml\napiVersion: v1\n´´´":                   nil,
 	"<!--\n´a´{{exec}}\n-->":                                   nil,
 	"´curl {{TRAFFIC_HOST2_30080}}´{{exec}}":                   {"curl http://node01:30080"},
 	"<details>´a´{{exec}}</details>":                           {"a"},
