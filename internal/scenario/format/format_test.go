@@ -71,6 +71,14 @@ func TestMisspelledCheckIsReported(t *testing.T) {
 	}
 }
 
+func TestEmptyCheckIsReported(t *testing.T) {
+	s, err := load(t, folder(t, files{IndexFile: withDetails(`"steps": [{"text": "a", "verify": "a"}]`), "a": "\n"}))
+	check(t, err)
+	if !strings.Contains(fmt.Sprint(s.Warnings), "details.steps[0].verify: a is empty") {
+		t.Errorf("got the warnings %q", s.Warnings)
+	}
+}
+
 func TestAssets(t *testing.T) {
 	for entry, want := range map[string][]string{
 		`"file": "a.sh", "target": "~/"`:        {"/root/a.sh"},

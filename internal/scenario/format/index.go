@@ -129,5 +129,8 @@ func (r *reader) file(field, name string) string {
 	if err != nil {
 		r.fail(field, err)
 	}
+	if strings.HasSuffix(field, ".verify") && strings.TrimSpace(string(text)) == "" {
+		r.warn(field, name+" is empty, so the check always passes")
+	}
 	return string(text)
 }
