@@ -141,10 +141,19 @@ func (a *Attempt) toType() string {
 	return "Type this:\n\n" + a.on.Paint(screen.Typed, a.awaited()) + "\n\n"
 }
 
+// answersGuess reports whether the text of this step has the answer. Unless the author marked one, that is the step
+// that ends the experiment.
+func (a *Attempt) answersGuess() bool {
+	if a.answerStep > 0 {
+		return a.step == a.answerStep
+	}
+	return a.step > 0 && strings.Contains(a.steps[a.step].text, "\n## ")
+}
+
 // tell gives the text of a step, and what to type after it.
 func (a *Attempt) tell(ctx context.Context) (string, error) {
 	text := a.steps[a.step].text
-	if a.guess != "" && a.step > 0 && strings.Contains(text, "\n## ") { // the experiment is over
+	if a.guess != "" && a.answersGuess() {
 		text, a.guess = "You guessed: "+a.guess+"\n\n"+text, ""
 	}
 	text = a.on.Markdown(a.names.ReplaceMarkdown(ctx, text))

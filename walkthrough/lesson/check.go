@@ -113,7 +113,9 @@ func (a *Attempt) judge(ctx context.Context) (string, error) {
 		now[i].origin = was.origin
 		switch name := a.names.Replace(a.Checks[i].Fact); {
 		case now[i].true && !was.true:
-			now[i].origin = origin
+			if origin > a.exerciseStart { // an edit on a node has no write of its own
+				now[i].origin = origin
+			}
 			b.WriteString(a.labeled(screen.Good, "now true:", name))
 		case was.true && !now[i].true:
 			b.WriteString(a.labeled(screen.Missing, "no longer true:", name))
@@ -160,13 +162,17 @@ func (a *Attempt) missing() int {
 // end shows what the student did: the ripples of the lines that made a fact true.
 func (a *Attempt) end(ctx context.Context) (string, error) {
 	var b strings.Builder
-	b.WriteString("\n" + a.on.Paint(screen.Strong, "Solved.") + " Your commands caused these writes:\n\n")
+	b.WriteString("\n" + a.on.Paint(screen.Strong, "Solved."))
 	var origins []int64
 	for _, f := range a.facts {
 		if f.origin > 0 {
 			origins = append(origins, f.origin)
 		}
 	}
+	if len(origins) > 0 {
+		b.WriteString(" Your commands caused these writes:")
+	}
+	b.WriteString("\n\n")
 	slices.Sort(origins)
 	for _, origin := range slices.Compact(origins) {
 		rows, err := ripple.Read(ctx, a.Desk.Database(), origin)

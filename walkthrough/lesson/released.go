@@ -55,3 +55,11 @@ var releasedIdentities = map[string]string{
 	"bc9b885a38f864a051f5d6e093f8a488ea76978b572395cc08f2ec22d51c7f2b": "74a5e7d6034b14dcb0c9d84f3c7d8b36", // 21
 	"aae69cdc500740bc00ce27f7732f37de95a56e88586ac17c4a55f3ca358574e8": "0ff0773791a5aab5ad280eec19e22f50", // 22
 }
+
+// corrections maps the computed identity of a corrected built-in lesson to the one that it keeps. Each correction
+// leaves every saved position valid, and every right answer right.
+var corrections = map[string]string{
+	"9bd3557b47a028832a7497d4e9e2d8cc": "ccfcec5425e243432f864cf2959f689b", // 1 rejects a CronJob
+	"bcfb710f041f94436a790943a8175d53": "8586c3b07c78996c8b165d64fadc2ba4", // 30 ends a step with crictl
+	"fe112042d65c3a74b52962dbb2c3d575": "38fdd73e3cf0b28241631ea377d5ed46", // 32 rejects a copied snapshot
+}

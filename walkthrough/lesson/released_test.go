@@ -90,7 +90,8 @@ func TestReleasedAttemptsResume(t *testing.T) {
 		saved := savedAttempt{Checksum: sum, Step: len(l.steps) - 1}
 		if !l.canResume(saved) {
 			t.Errorf("the setup, steps or checks of %s changed, so its saved attempts start over; "+
-				"if that is intended, say so in docs/upgrading.md and remove the lesson from testdata/checksums", name)
+				"if that is intended, say so in docs/upgrading.md and remove the lesson from testdata/checksums; "+
+				"if they stay valid, add %s to corrections", name, l.identity)
 		}
 		for what, edit := range exerciseEdits {
 			d := builtInDraft(t, name, 0)

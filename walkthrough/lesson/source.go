@@ -1,6 +1,7 @@
 package lesson
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -33,6 +34,9 @@ type Lesson struct {
 	steps    []step
 	files    map[string]string // for the student's directory
 	spec
+
+	answerStep int // the step that has answerMark, or 0
+	builtIn    bool
 
 	identity       string // of its setup, steps and checks; see computeIdentity
 	checksum       string // of its files, prose included
@@ -105,6 +109,7 @@ func All() ([]*Lesson, error) {
 		if err != nil {
 			return nil, err
 		}
+		l.builtIn = true
 		all = append(all, l)
 	}
 	return all, nil
@@ -154,6 +159,7 @@ func fromFolder(folder *archive.Folder) (*Lesson, error) {
 		l.tidyChecksums = append(l.tidyChecksums, checksum(fmt.Append(nil, readme, spec, files)))
 	}
 	l.identity = l.computeIdentity(counted)
+	l.identity = cmp.Or(corrections[l.identity], l.identity)
 	return l, l.valid()
 }
 
@@ -222,6 +228,9 @@ var (
 	markup   = regexp.MustCompile(`(?m)^#.*|^\$.|.#.fails$`) // where a no-break space must count as a space
 )
 
+// answerMark precedes the paragraph that answers the guess.
+const answerMark = "\n<!-- answer -->\n"
+
 func (l *Lesson) parse(readme string) (err error) {
 	readme = markup.ReplaceAllStringFunc(readme, strings.NewReplacer("\u00a0", " ").Replace)
 	head := title.FindStringSubmatch(readme)
@@ -238,6 +247,10 @@ func (l *Lesson) parse(readme string) (err error) {
 	experiment := strings.Index(text, "\n## Try it\n")
 	if guess < 0 || experiment < guess {
 		return errors.New("expected a ## Guess section followed by a ## Try it section")
+	}
+	if before, _, marked := strings.Cut(readme, answerMark); marked {
+		_, guided, _ := strings.Cut(aside.ReplaceAllString(before+"\n", ""), "\n## Try it\n")
+		l.answerStep = len(consoles.FindAllString(guided, -1))
 	}
 	l.opening, text = text[:experiment], text[experiment:]
 	at := 0

@@ -16,9 +16,11 @@ checks:
       SELECT object FROM history AS mine
       WHERE object LIKE '%/heron' AND change = 'created' AND cause_revision IS NULL
         AND NOT EXISTS (SELECT * FROM history WHERE cause_revision = mine.revision)
+        AND object NOT LIKE 'cronjobs/%'
     sees: |
-      SELECT agent || ' reacted to ' || cause_object FROM history
-      WHERE cause_object LIKE '%/heron' ORDER BY revision DESC LIMIT 1
+      SELECT iif(cause_revision IS NULL, 'a controller reacts to a CronJob when its time comes',
+        agent || ' reacted to ' || cause_object) FROM history
+      WHERE cause_object LIKE '%/heron' OR object LIKE 'cronjobs/%/heron' ORDER BY revision DESC LIMIT 1
     hints:
       - Run `kuberow ripple`. What work did your object give the controllers?
       - >-
@@ -30,6 +32,8 @@ solve:
   - kubectl create serviceaccount heron
 
 wrong:
+  - type: kubectl create cronjob heron --image=busybox --schedule=@yearly
+    red: you created it, and no controller reacted
   - type: kubectl create deployment heron --image=nginx --replicas=0
     red: you created it, and no controller reacted
   - type: kubectl create service clusterip heron --tcp=80

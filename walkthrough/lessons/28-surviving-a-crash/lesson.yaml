@@ -35,6 +35,9 @@ checks:
     hints:
       - Apply `heron.yaml`, and watch `kubectl get pods,secrets,configmaps`. Is the pod waiting to restart?
       - Swapping the two writes only moves the bug. The function must work whichever of the objects exists.
+      - >-
+        If both objects were created without a crash, put the crash back. Then run `kubectl delete -f heron.yaml`,
+        delete its Secret and ConfigMap if they remain, and apply it again.
 
 solution: >
   Check each object separately. The function then continues from any state, including one that an older version left.

@@ -1,0 +1,37 @@
+package lesson
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"kuberow/internal/base/screen"
+)
+
+func TestFeedbackOfTheFirstLesson(t *testing.T) {
+	all, err := All()
+	must(t, err)
+	l := all[0]
+	l.Checks = []check{{Fact: "the test says so", SQL: "SELECT 1 WHERE 0"}}
+	a, err := l.Start(t.Context(), "", screen.Screen{})
+	must(t, err)
+	t.Cleanup(func() { must(t, a.leave(io.Discard)) })
+
+	a.guess = "two"
+	typeLine(t, a, a.awaited())
+	answer := typeLine(t, a, a.awaited())
+	expect(t, answer, "You guessed: two")
+	expect(t, answer, "More than twenty")
+
+	typeLine(t, a, "kubectl run typo --image=ngnix")
+	expect(t, typeLine(t, a, "kubectl get pod typo"), "ImagePull")
+
+	typeLine(t, a, a.awaited())
+	typeLine(t, a, a.awaited())
+	l.Checks[0].SQL = "SELECT 1" // as after an edit on a node, which writes no object
+	summary := typeLine(t, a, "kubectl get nodes")
+	expect(t, summary, "Solved.")
+	if strings.Contains(summary, "kubectl run") {
+		t.Errorf("the summary shows a command from before the exercise:\n%s", summary)
+	}
+}
