@@ -1,7 +1,7 @@
 package simulated
 
 import (
-	"strings"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -33,8 +33,10 @@ func (r *Runtime) installControlPlane(config *machine.Config) {
 // lookupImage finds a container's image. The control plane's work only in static pods on its node, so that a pod with
 // its own etcd or scheduler does not switch the cluster's.
 func (r *Runtime) lookupImage(spec *corev1.Pod, reference string) images.Image {
-	if r.plane != nil && spec.Namespace == metav1.NamespaceSystem && reference == nodeos.DNSImage {
-		return r.plane.DNS()
+	if r.plane != nil && spec.Namespace == metav1.NamespaceSystem {
+		if image, ok := r.plane.AddOn(reference); ok {
+			return image
+		}
 	}
 	if r.onControlPlane(spec) {
 		if image, ok := r.plane.Image(reference); ok {
@@ -52,7 +54,8 @@ func (r *Runtime) onControlPlane(spec *corev1.Pod) bool {
 // lacksComponent reports whether a pod of the control plane names an image that would only get a placeholder, and so
 // look healthy while its component is off.
 func (r *Runtime) lacksComponent(spec *corev1.Pod, reference string) (lacks bool) {
-	if r.onControlPlane(spec) && r.plane.IsComponent(strings.TrimSuffix(spec.Name, "-"+spec.Spec.NodeName)) {
+	isComponent := func(c corev1.Container) bool { return c.Image == reference && r.plane.IsComponent(c.Command, c.Image) }
+	if r.onControlPlane(spec) && spec.Spec.HostNetwork && slices.ContainsFunc(spec.Spec.Containers, isComponent) {
 		r.kernel.Inspect(func() { lacks = !r.lookupImage(spec, reference).Known })
 	}
 	return lacks

@@ -58,7 +58,7 @@ func (c *controlPlane) Propose(ctx context.Context, command *sqlstore.Command) (
 
 func (*controlPlane) Values() []string {
 	address := netmodel.NodeAddress(nodeos.ControlPlane).String()
-	return []string{"$NAME", nodeos.ControlPlane, "$NODE", address, "$SERVICES", "10.96.0.0/16"}
+	return []string{"$NAME", nodeos.ControlPlane, "$NODE", address, "$ADVERTISE", address, "$SERVICES", "10.96.0.0/16"}
 }
 
 func (c *controlPlane) Start(name string, _ nodeos.Run) error { c.running[name] = true; return nil }

@@ -81,6 +81,9 @@ func (r *Runtime) storedEntries(handle string) []vfs.Entry {
 func (r *Runtime) publishKubelet(m *machine.Machine) {
 	state := m.Kubelet()
 	if old, _ := r.kubelets.Swap(m.Name, state); !reflect.DeepEqual(old, state) {
+		if warn := r.config.Nodes.Warn; warn != nil {
+			warn(m.Name, m.Duplicates(state.Manifests))
+		}
 		r.reports.nodes = append(r.reports.nodes, m.Name)
 		r.requestReport()
 	}

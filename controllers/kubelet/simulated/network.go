@@ -24,11 +24,20 @@ var _ netmodel.Runtime = (*Runtime)(nil)
 
 // AttachNetwork gives pods their Services, DNS and policies. It must be called before any pod starts.
 func (r *Runtime) AttachNetwork(host netmodel.Host) {
-	config := network.Config{Model: host.Model, API: r.config.API}
+	config := network.Config{Model: host.Model, API: r.config.API, Kubelet: r.kubeletListener}
 	if r.config.Turn != nil {
 		config.Outside = r.queueCall
 	}
 	r.network = network.New(r.kernel, config)
+}
+
+func (r *Runtime) kubeletListener(node netip.Addr, port uint16, loopback bool) *network.Listener {
+	for _, m := range r.machines {
+		if m.Address == node.String() {
+			return m.Listener(port, loopback)
+		}
+	}
+	return nil
 }
 
 // nodeAddress returns a node's own address, or the one that all nodes share.

@@ -14,8 +14,10 @@ import (
 	"net/http"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
+	"kuberow/controllers/kubelet/simulated/internal/componentconfig"
 	"kuberow/controllers/kubelet/simulated/internal/images"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
@@ -98,8 +100,11 @@ func findData(p *kernel.Process, dataDir string) error {
 	return err
 }
 
-// IsComponent reports whether a manifest's name is one of the original four.
-func (pl *Plane) IsComponent(name string) bool { return pl.components[name] != nil }
+// IsComponent reports whether a container's command or image names a component, whatever its registry and tag.
+func (pl *Plane) IsComponent(command []string, image string) bool {
+	repository, _, _ := strings.Cut(path.Base(image), ":")
+	return pl.components[repository] != nil || len(command) > 0 && pl.components[path.Base(command[0])] != nil
+}
 
 // Image returns the image of a component.
 func (pl *Plane) Image(reference string) (images.Image, bool) {
@@ -119,7 +124,7 @@ func (pl *Plane) Image(reference string) (images.Image, bool) {
 }
 
 func (pl *Plane) run(c *component, p *kernel.Process) int {
-	flags, err := parseFlags(p.Args[1:])
+	flags, err := componentconfig.ParseFlags(c.name, p.Args[1:])
 	_, tag, _ := strings.Cut(c.image, ":")
 	switch {
 	case flags["h"]+flags["help"] != "":
@@ -152,6 +157,10 @@ func (pl *Plane) start(c *component, p *kernel.Process, flags map[string]string)
 	if network.HostOf(p).Addr.String() != pl.node {
 		return errors.New("this pod is not in the node's network, where the other components are; set hostNetwork")
 	}
+	ownPort := strconv.Itoa(int(c.port))
+	if c.process != nil && cmp.Or(flags["secure-port"], ownPort) != ownPort {
+		return fmt.Errorf("kuberow: a second %s is not simulated", c.name)
+	}
 	if c.process != nil {
 		return fmt.Errorf("listen tcp :%d: bind: address already in use", c.port)
 	}
@@ -171,7 +180,7 @@ func (pl *Plane) start(c *component, p *kernel.Process, flags map[string]string)
 	case nodeos.Etcd:
 		err = pl.OpenData(p, flags["data-dir"])
 	case nodeos.APIServer:
-		if err = pl.dialEtcd(flags); err == nil {
+		if err = cmp.Or(pl.dialEtcd(flags), appendAudit(p, flags, nil)); err == nil {
 			err = pl.encrypt(p, flags["encryption-provider-config"])
 		}
 	}
@@ -270,6 +279,9 @@ func (pl *Plane) Sync(log func(p *kernel.Process, text []byte)) {
 			continue
 		}
 		text := pl.real.TakeLog(name)
+		if name == nodeos.APIServer {
+			text = append(text, pl.syncAudit(c)...)
+		}
 		if err := pl.real.Health(name); err != nil {
 			problem = "Not ready: " + err.Error()
 		}

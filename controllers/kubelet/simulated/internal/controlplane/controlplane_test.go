@@ -22,7 +22,7 @@ type server struct {
 }
 
 func (*server) Values() []string {
-	return []string{"$NAME", "control-plane", "$NODE", "10.0.0.1", "$SERVICES", "10.96.0.0/16"}
+	return []string{"$NAME", "control-plane", "$NODE", "10.0.0.1", "$ADVERTISE", "", "$SERVICES", "10.96.0.0/16"}
 }
 
 func (s *server) Start(name string, r nodeos.Run) error { s.running[name] = r; return nil }
@@ -115,11 +115,15 @@ func TestFlags(t *testing.T) {
 		{component: nodeos.APIServer, edit: "--allow-privileged=ture", fails: `invalid argument "ture"`},
 		{component: nodeos.APIServer, edit: "--service-cluster-ip-range=10.96", fails: "invalid argument"},
 		{component: nodeos.APIServer, edit: "--etcd-cafile=" + nodeos.CAFile, fails: "is not valid for this purpose"},
-		{component: nodeos.APIServer, edit: "--audit-policy-file=/p", fails: "open /p: no such file or directory"},
+		{component: nodeos.APIServer, edit: "--token-auth-file=/p", fails: "open /p: no such file or directory"},
 		{component: nodeos.APIServer, edit: "etcd-servers", fails: "--etcd-servers must be specified"},
 		{component: nodeos.APIServer, edit: "--encryption-provider-config=/e", fails: "open /e: no such file"},
 		{component: nodeos.Etcd, edit: "--data-dir=/elsewhere", fails: "/elsewhere/member/snap/db"},
-		{component: nodeos.Scheduler, edit: "--kubeconfig=/port.conf", fails: `is "server: https://control-plane:6444"`},
+		{component: nodeos.Scheduler, edit: "--kubeconfig=/port.conf", fails: "control-plane:6444: connect"},
+		{component: nodeos.Scheduler, edit: "--kubeconfig=" + configDir + "controller-manager.conf", fails: "its user"},
+		{component: nodeos.Scheduler, edit: "authentication-kubeconfig", warns: "still runs with"},
+		{component: nodeos.APIServer, edit: "--client-ca-file=/bundle.crt"},
+		{component: nodeos.APIServer, edit: "--audit-log-path=/etc", fails: "--audit-log-path: write /etc"},
 		{component: nodeos.Scheduler, edit: "--profiling=false", warns: "ignores --profiling=false"},
 		{component: nodeos.Scheduler, edit: "--leader-elect=false", warns: "ignores --leader-elect=false"},
 		{component: nodeos.Scheduler, edit: "leader-elect", warns: "runs with --leader-elect=true"},
@@ -127,7 +131,8 @@ func TestFlags(t *testing.T) {
 		t.Run(test.component+" "+path.Base(test.edit), func(t *testing.T) {
 			n := newNode(t, nil)
 			original := string(n.Plane.files[configDir+"scheduler.conf"])
-			n.write(t, "/copy.conf", original)
+			n.write(t, "/copy.conf", "# checked\n"+strings.Replace(original, "control-plane", "127.0.0.1", 1))
+			n.write(t, "/bundle.crt", "another CA\nthe CA\n")
 			n.write(t, "/port.conf", strings.Replace(original, "6443", "6444", 1))
 			n.start(t, test.component, test.edit)
 			run, running := n.server.running[test.component]
@@ -207,5 +212,19 @@ func TestEtcdClients(t *testing.T) {
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", files, err, want)
 		}
+	}
+}
+
+func TestAuditLogKeepsItsNewestLines(t *testing.T) {
+	files := newNode(t, nil).files
+	line := "{" + strings.Repeat("x", 9000) + "}\n"
+	for range 200 {
+		if err := appendBounded(files, "/var/log/audit.log", []byte(line)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	log, err := files.ReadFile("/var/log/audit.log")
+	if err != nil || len(log) > maxAuditBytes || !strings.HasPrefix(string(log), line) {
+		t.Errorf("%d bytes, starting with %.9q; error: %v", len(log), log, err)
 	}
 }

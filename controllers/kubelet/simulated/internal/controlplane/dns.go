@@ -5,11 +5,9 @@ import (
 	"net/http"
 	"net/netip"
 
-	"kuberow/controllers/kubelet/simulated/internal/images"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/internal/network/netmodel"
-	"kuberow/internal/simulation/nodeos"
 )
 
 // maxQueryLines limits the log of a DNS pod per minute, so that a load test does not exceed the container's limit.
@@ -19,17 +17,13 @@ var responseCodes = map[netmodel.Status]string{
 	netmodel.Found: "NOERROR", netmodel.NotFound: "NXDOMAIN", netmodel.Outside: "NXDOMAIN", netmodel.Loop: "SERVFAIL",
 }
 
-// DNS returns the image of the DNS pods. The network model computes the answers; the program only has to be listening.
-func (pl *Plane) DNS() images.Image {
-	if !pl.images[nodeos.DNSImage].Known {
-		programs := map[string]kernel.Program{"/coredns": coreDNS}
-		pl.images[nodeos.DNSImage] = images.Custom("/coredns", programs, false, 12<<20)
-	}
-	return pl.images[nodeos.DNSImage]
-}
-
+// coreDNS only has to be listening, because the network model computes the answers.
 func coreDNS(p *kernel.Process) int {
-	if len(p.Args) > 1 {
+	if len(p.Args) == 3 && p.Args[1] == "-conf" {
+		if _, err := readFile(p, p.Args[2]); err != nil {
+			return fail(p, err)
+		}
+	} else if len(p.Args) > 1 {
 		return p.NotSimulated("coredns %s", p.Args[1])
 	}
 	var minute, lines int64
@@ -47,6 +41,6 @@ func coreDNS(p *kernel.Process) int {
 	if err := errors.Join(dns.Listen(p), listen(p, 8181, network.NoCertificate, ready)); err != nil {
 		return fail(p, err)
 	}
-	p.Printf(".:53\nkuberow: CoreDNS is simulated. It has no Corefile, and logs every query.\n")
+	p.Printf(".:53\nkuberow: CoreDNS is simulated. It ignores the Corefile, and logs every query.\n")
 	return p.Linger(kernel.Forever)
 }

@@ -14,7 +14,7 @@ import (
 	"kuberow/internal/simulation/nodeos"
 )
 
-// data has each component's manifest, and the names of the flags that its upstream program accepts.
+// data has each component's manifest.
 //
 //go:embed data
 var data embed.FS
@@ -29,7 +29,8 @@ const (
 	pkiDir    = configDir + "pki/"
 	dataFile  = "/member/snap/db" // in etcd's data directory
 
-	placeholder = "kuberow: a placeholder for "
+	placeholder       = "kuberow: a placeholder for "
+	inlinePlaceholder = "placeholder-" // in a kubeconfig
 )
 
 // Credential returns the content of a certificate or key below /etc/kubernetes/pki. A node's files can be copied
@@ -87,7 +88,7 @@ func (pl *Plane) addFiles(c *component, manifest string) {
 		if name, ok := strings.CutPrefix(file, pkiDir); ok && pl.files[file] == nil {
 			pl.files[file] = Credential(name)
 		} else if strings.HasSuffix(file, ".conf") {
-			pl.files[file] = fmt.Appendf(nil, kubeconfig, "placeholder-", nodeos.ServerURL(pl.name), c.name)
+			pl.files[file] = fmt.Appendf(nil, kubeconfig, inlinePlaceholder, nodeos.ServerURL(pl.name), c.name)
 		}
 	}
 }

@@ -1,47 +1,41 @@
 package controlplane
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 
+	"kuberow/controllers/kubelet/simulated/internal/componentconfig"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/internal/simulation/nodeos"
 )
 
-// applied lists the flags whose values take effect. Any other flag must be as in the original manifest.
+// applied lists the flags whose values take effect. Changing any other flag leads to a warning.
 var applied = map[string][]string{
 	nodeos.Etcd: {"data-dir", "listen-client-urls"},
 	nodeos.APIServer: {
 		"admission-control-config-file", "disable-admission-plugins", "enable-admission-plugins",
 		"encryption-provider-config", "etcd-servers", "secure-port",
+		"anonymous-auth", "audit-log-path", "audit-policy-file",
 	},
 	nodeos.ControllerManager: {"controllers"},
 }
 
-func parseFlags(args []string) (map[string]string, error) {
-	flags := map[string]string{}
-	for i := 0; i < len(args); i++ {
-		if !strings.HasPrefix(args[i], "-") {
-			return nil, fmt.Errorf("this command does not take any arguments, got %q", args[i])
-		}
-		name, value, hasValue := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
-		if !hasValue {
-			value = "true"
-			if i+1 < len(args) && !strings.HasPrefix(args[i+1], "-") {
-				i++
-				value = args[i]
-			}
-		}
-		if earlier := flags[name]; earlier != "" && strings.HasSuffix(name, "-admission-plugins") {
-			value = earlier + "," + value // a repeated list flag appends
-		}
-		flags[name] = value
-	}
-	return flags, nil
+// required lists the flags of the original manifests without which a component cannot serve this cluster.
+var required = map[string][]string{
+	nodeos.Etcd: {
+		"cert-file", "data-dir", "key-file", "listen-client-urls", "peer-cert-file", "peer-key-file", "trusted-ca-file",
+	},
+	nodeos.APIServer: {
+		"client-ca-file", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "etcd-servers", "service-account-key-file",
+		"service-account-signing-key-file", "tls-cert-file", "tls-private-key-file",
+	},
+	nodeos.ControllerManager: {"kubeconfig"},
+	nodeos.Scheduler:         {"kubeconfig"},
 }
 
 // checkFlags returns why the component cannot start, or else a warning for each flag that has no effect.
@@ -50,12 +44,12 @@ func (pl *Plane) checkFlags(c *component, p *kernel.Process, flags map[string]st
 		value := flags[name]
 		original := c.defaults[name]
 		switch {
-		case original == "" && !slices.Contains(strings.Fields(embedded(c.name+".flags")), name):
-			err = fmt.Errorf("unknown flag: --%s", name)
-		case !sameType(value, original):
+		case isRanges(original) && !isRanges(value):
 			err = fmt.Errorf("invalid argument %q for the flag --%s", value, name)
 		case pl.files[original] != nil:
-			err = pl.checkFile(p, name, value, original)
+			if err := pl.checkFile(c, p, value, original); err != nil {
+				return nil, fmt.Errorf("--%s: %w", name, err)
+			}
 		case value != original && !slices.Contains(applied[c.name], name):
 			ignored = append(ignored, fmt.Sprintf("%s ignores --%s=%s, which is not simulated", c.name, name, value))
 			if strings.HasPrefix(value, "/") && (strings.HasSuffix(name, "file") || strings.HasSuffix(name, "config")) {
@@ -69,9 +63,10 @@ func (pl *Plane) checkFlags(c *component, p *kernel.Process, flags map[string]st
 	for _, name := range slices.Sorted(maps.Keys(c.defaults)) {
 		original := c.defaults[name]
 		switch _, given := flags[name]; {
-		case given, name == "enable-admission-plugins", name == "controllers", name == "secure-port":
-		case pl.files[original] != nil || slices.Contains(applied[c.name], name):
+		case given:
+		case slices.Contains(required[c.name], name) && flags["config"] == "": // that file can name the kubeconfig
 			return nil, fmt.Errorf("--%s must be specified", name)
+		case slices.Contains(applied[c.name], name):
 		default:
 			ignored = append(ignored, fmt.Sprintf("%s still runs with --%s=%s", c.name, name, original))
 		}
@@ -79,34 +74,57 @@ func (pl *Plane) checkFlags(c *component, p *kernel.Process, flags map[string]st
 	return ignored, nil
 }
 
-// sameType reports whether a value parses as the original one does.
-func sameType(value, original string) bool {
-	return parsesLike(strconv.ParseBool, value, original) && parsesLike(strconv.Atoi, value, original) &&
-		parsesLike(netip.ParseAddr, value, original) && parsesLike(netip.ParsePrefix, value, original)
+// isRanges reports whether a value is a list of CIDRs, which upstream declares as a plain string.
+func isRanges(value string) bool {
+	return !slices.ContainsFunc(strings.Split(value, ","), func(item string) bool {
+		_, err := netip.ParsePrefix(item)
+		return err != nil
+	})
 }
 
-func parsesLike[T any](parse func(string) (T, error), value, original string) bool {
-	_, other := parse(original)
-	_, err := parse(value)
-	return other != nil || err == nil
-}
-
-// checkFile accepts a certificate, key or kubeconfig at any path, if it has the content of the original file.
-func (pl *Plane) checkFile(p *kernel.Process, flag, name, original string) error {
+// checkFile accepts a certificate, key or kubeconfig at any path, if it means the same as the original file.
+func (pl *Plane) checkFile(c *component, p *kernel.Process, name, original string) error {
 	content, err := readFile(p, name)
-	if err != nil {
-		return fmt.Errorf("--%s: %w", flag, err)
+	switch {
+	case err != nil:
+		return err
+	case strings.HasSuffix(original, ".conf"):
+		if err := pl.checkKubeconfig(c, p, content); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	case !pl.holds(content, original):
+		return fmt.Errorf("%s is not valid for this purpose: it lacks the original content of %s", name, original)
 	}
-	got := strings.Split(string(content), "\n")
-	want := strings.Split(string(pl.files[original]), "\n")
-	for i, line := range want {
-		found := ""
-		if i < len(got) {
-			found = strings.TrimSpace(got[i])
+	return nil
+}
+
+// holds reports whether content includes an original file. PEM allows comments and further certificates around it.
+func (pl *Plane) holds(content []byte, original string) bool {
+	return bytes.Contains(content, bytes.TrimSpace(pl.files[original]))
+}
+
+func (pl *Plane) checkKubeconfig(c *component, p *kernel.Process, content []byte) error {
+	config, err := componentconfig.ParseKubeconfig(content)
+	if err != nil {
+		return err
+	}
+	if err := config.Reach(pl.name, pl.node, "localhost", "127.0.0.1"); err != nil {
+		return err
+	}
+	trusted := config.CAData == inlinePlaceholder+"ca.crt"
+	if config.CAFile != "" {
+		ca, err := readFile(p, config.CAFile)
+		if err != nil {
+			return err
 		}
-		if found != strings.TrimSpace(line) {
-			return fmt.Errorf("--%s: %s is not valid for this purpose: line %d is %.80q", flag, name, i+1, found)
-		}
+		trusted = pl.holds(ca, nodeos.CAFile)
+	}
+	own := inlinePlaceholder + c.name
+	switch {
+	case !trusted && !config.Insecure:
+		return errors.New("tls: failed to verify certificate: x509: certificate signed by unknown authority")
+	case config.CertData != own+".crt" || config.KeyData != own+".key":
+		return errors.New("its user does not have the certificate and key of system:" + c.name)
 	}
 	return nil
 }

@@ -39,6 +39,7 @@ var catalog = []*definition{
 	system("debian", debian, "bash"),
 	system("ubuntu", ubuntu, "/bin/bash"),
 	system("dnsutils jessie-dnsutils tutum/dnsutils", debian, "bash").withBIND().withTools("ip ping " + procps),
+	system("infoblox/dnstools", alpine, "/bin/sh").withBIND().withTools("curl jq tcpdump"),
 	system("nicolaka/netshoot", alpine, "bash").withBIND().withTools(
 		"ab bash curl drill git iperf iperf3 iptables jq mtr nft nmap openssl socat ss strace tcpdump vim zsh"),
 	curl("curlimages/curl curl/curl", 100, 101),

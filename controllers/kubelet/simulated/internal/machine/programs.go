@@ -2,7 +2,6 @@ package machine
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -32,34 +31,6 @@ func (m *Machine) addPrograms() {
 	maps.Copy(programs, m.Programs)
 	programs["kubeadm"] = m.kubeadm(programs["kubeadm"])
 	m.Programs = programs
-}
-
-// kubeadm adds the phase kubelet-start to the node's other phases, which may be nil. It writes all of the kubelet's
-// original files, so that no edit can disable a node for good.
-func (m *Machine) kubeadm(others kernel.Program) kernel.Program {
-	return func(p *kernel.Process) int {
-		switch args := strings.Join(p.Args[1:], " "); {
-		case args == "init phase kubelet-start" || args == "join phase kubelet-start":
-		case others != nil:
-			return others(p)
-		default:
-			return p.NotSimulated("kubeadm %s (this node has only join phase kubelet-start)", args)
-		}
-		for _, f := range m.kubeletFiles() {
-			err := p.FS().MkdirAll(path.Dir(f.Path), 0o755)
-			if f.Mode.IsDir() {
-				err = cmp.Or(err, p.FS().MkdirAll(f.Path, f.Mode.Perm()))
-			} else {
-				_ = p.FS().Remove(f.Path) // to reset its mode; the write reports any problem
-				err = cmp.Or(err, p.FS().WriteFile(f.Path, f.Data, f.Mode))
-			}
-			if err != nil {
-				return p.Errorf("%s: %v", f.Path, err)
-			}
-			p.Printf("[kubelet-start] Wrote %s\n", f.Path)
-		}
-		return p.Exec([]string{"sh", "-c", "systemctl daemon-reload && systemctl restart kubelet"})
-	}
 }
 
 // sudo changes nothing, because the only user is root.

@@ -109,8 +109,10 @@ func (m *Machine) commandLine() (args []string, err error) {
 }
 
 // ignore reports a setting that has no effect here.
-func (m *Machine) ignore(what string) {
-	message := what + " is not simulated, and has no effect"
+func (m *Machine) ignore(what string) { m.note(what + " is not simulated, and has no effect") }
+
+// note adds a line to the journal and to the output of systemctl.
+func (m *Machine) note(message string) {
 	m.service.ignored = append(m.service.ignored, message)
 	m.Log("kuberow", message)
 }

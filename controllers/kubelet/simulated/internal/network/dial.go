@@ -58,7 +58,7 @@ func (h *Host) route(to netip.AddrPort) attempt {
 		to = n.config.Model().Localhost(h.Addr, netmodel.TCP, to)
 	}
 	if netmodel.IsLoopback(to.Addr()) {
-		return func() (*Conn, error) { return n.open(to.Addr(), to, findListener(to, namespace...)) }
+		return func() (*Conn, error) { return n.open(to.Addr(), to, n.listenerAt(h.Addr, to, namespace)) }
 	}
 	var masquerade netip.Addr
 	m := n.config.Model()
@@ -108,13 +108,22 @@ func (n *Network) connect(m *netmodel.Model, from netmodel.Peer, to netip.AddrPo
 	case addr == m.Addresses.DNS && port == dnsPort:
 		l = n.dns
 	case n.exists(m, addr):
-		l = findListener(to, n.hosts[addr]...)
+		l = n.listenerAt(addr, to, n.hosts[addr])
 	case m.Addresses.Services.Contains(addr):
 		return nil, kernel.ErrTimeout // kube-proxy has no rule for the port, and no interface has the address
 	default:
 		return nil, ErrUnreachable
 	}
 	return n.open(cmp.Or(from.Masquerade, from.Addr), to, l)
+}
+
+// listenerAt is findListener for the hosts at an address, which may be that of a node with a kubelet.
+func (n *Network) listenerAt(addr netip.Addr, to netip.AddrPort, hosts []*Host) *Listener {
+	l := findListener(to, hosts...)
+	if l == nil && n.config.Kubelet != nil && netmodel.NodeRange.Contains(addr) {
+		return n.config.Kubelet(addr, to.Port(), netmodel.IsLoopback(to.Addr()))
+	}
+	return l
 }
 
 func (n *Network) exists(m *netmodel.Model, addr netip.Addr) bool {

@@ -35,6 +35,8 @@ type Config struct {
 	Model func() *netmodel.Model
 	// API serves the Service default/kubernetes. It is called outside the kernel, and must authenticate requests.
 	API http.Handler
+	// Kubelet returns the socket of a node's kubelet, or nil. It may be nil itself.
+	Kubelet func(node netip.Addr, port uint16, loopback bool) *Listener
 	// Outside runs each call of API while p waits. The default, Process.Outside, completes calls in no fixed order.
 	Outside func(p *kernel.Process, deadline time.Time, call func(context.Context)) error
 }
