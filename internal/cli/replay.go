@@ -123,7 +123,11 @@ func replayFile(ctx context.Context, p wire.Replay, kubeconfig, address, path st
 	if c.PodSimulation, err = wire.PodSimulation(path); err != nil {
 		return false, err
 	}
-	if c.PodSimulation == nodeos.Setting {
+	if words := strings.Fields(c.PodSimulation); words[0] == nodeos.Setting {
+		c.AddOns = len(words) > 1
+		if len(words) > 2 {
+			c.NodeNames = strings.Split(words[2], ",")
+		}
 		c.SystemPods = true
 		c.PodSimulation = server.SimulateFull
 	}

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/tools/clientcmd"
@@ -18,6 +19,7 @@ import (
 	"kuberow/internal/base/screen"
 	"kuberow/internal/datadir"
 	"kuberow/internal/server"
+	"kuberow/internal/server/settings"
 	"kuberow/internal/simulation/nodeos"
 	"kuberow/internal/simulation/podstore"
 	"kuberow/walkthrough/wire"
@@ -100,9 +102,11 @@ func podSimulationOf(ctx context.Context, config *clientcmdapi.Config) string {
 	if err != nil { // the schema of an earlier release
 		return server.SimulateReady
 	}
-	var name string
-	if db.GetContext(ctx, &name, `SELECT name FROM setting WHERE name = ?`, nodeos.Setting) == nil {
-		return nodeos.Setting
+	if stored, err := settings.Read(ctx, db); err == nil && stored.HasSystemPods() {
+		if stored.Rows[settings.AddOnsSetting] == "" {
+			return nodeos.Setting
+		}
+		return strings.TrimSpace(nodeos.Setting + " " + settings.AddOnsSetting + " " + stored.Rows[nodeos.NamesSetting])
 	}
 	return cmp.Or(mode, server.SimulateFull)
 }

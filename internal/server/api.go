@@ -86,7 +86,12 @@ func buildAPI(
 	if err := a.checkVersions(hooks.tooNew); err != nil {
 		return nil, err
 	}
-	return a, a.build(ctx, p.audit, hooks)
+	audit := p.audit
+	if audit == nil && a.plane != nil {
+		audit = a.plane.Audit(a.log)
+		a.onStop(func() error { audit.Close(); return nil })
+	}
+	return a, a.build(ctx, audit, hooks)
 }
 
 // monitorTraffic precedes build, so that the recorder stops after the last request.
@@ -202,7 +207,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	a.cluster.Access = auth.Access{Authorizer: authz, Authenticator: a.keys.authn}
 	streams.Reader = reader
 	streams.Authorizer = authz
-	a.server.Guard(a.keys.authn, authz)
+	a.server.Guard(a.plane.Authenticator(a.keys.authn), authz)
 	plugins = append(a.plane.Admission(options, plugins), a.policyWarning())
 	if a.config.Hints && a.config.Enables(settings.HostPortsController) {
 		plugins = append(plugins, hints.Plugin())

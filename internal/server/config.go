@@ -71,6 +71,8 @@ type Config struct {
 	SystemPods              bool     // give the nodes an operating system, and add a control plane node
 	NodeNames               []string // with SystemPods: the control plane, and then the workers; it replaces Nodes
 	Isolated                bool     // webhooks and APIServices cannot make the server connect outside the cluster
+	AddOns                  bool     // with SystemPods: add kube-proxy and a Corefile, as NodeNames does too
+	HideCauses              bool     // with SystemPods: do not tell clients which component or file is broken
 	InertPods               bool     // in ready mode, run only trivial commands, as recordings of format 1 expect
 	RetainRevisions         int64
 	Deterministic           string    // a seed: the same commands give the same rows; "" for a real run
@@ -155,6 +157,7 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 		Nodes: c.Nodes, NodeNames: c.NodeNames, NodePods: c.NodePods, NodeCapacity: c.NodeCapacity, Zones: c.Zones,
 		Isolated:   c.Isolated,
 		SystemPods: c.SystemPods, InertPods: c.InertPods, NoProbeDelay: c.NoProbeDelay, Real: c.real,
+		AddOns: c.AddOns, HideCauses: c.HideCauses,
 	}
 }
 

@@ -45,14 +45,17 @@ func HasFirstFormat(path string) bool {
 
 const simulationHeader = "# pod-simulation: "
 
+var systemPods = regexp.MustCompile(`^system-pods( add-ons( \S+)?)?$`)
+
 func parseSimulation(mode string) (string, error) {
-	if mode != "full" && mode != "ready" && mode != "system-pods" {
+	if mode != "full" && mode != "ready" && !systemPods.MatchString(mode) {
 		return "", fmt.Errorf("invalid pod-simulation %q; must be full or ready, or else system-pods", mode)
 	}
 	return mode, nil
 }
 
 // PodSimulation returns the value of --pod-simulation that a recording needs, or "system-pods" if it needs that flag.
+// The latter may be followed by the word add-ons, and then by the value of --node-names.
 func PodSimulation(path string) (string, error) {
 	d, err := readDocument(path)
 	if err != nil {

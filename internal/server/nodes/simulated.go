@@ -68,7 +68,11 @@ func (s *simulatedNodes) Lead(ctx context.Context, t *Term, o controllers.Option
 	ofKubelet := []controllers.Controller{k.Controller()}
 	if s.config.SystemPods {
 		o.Fleet.Kubelet = simulator.NodeKubelet
-		ofKubelet = append(ofKubelet, plane.DNS(s.config.ControlPlaneNode()))
+		addOns := plane.AddOns{
+			ControlPlane: s.config.ControlPlaneNode(), PodRange: s.config.ClusterCIDR,
+			Cluster: t.Cluster, All: s.config.AddOns,
+		}
+		ofKubelet = append(ofKubelet, addOns.Controller())
 	}
 	if s.config.Mode == settings.Deterministic {
 		o.Fleet.Info = deterministicMachine
@@ -81,6 +85,11 @@ func (s *simulatedNodes) record(ctx context.Context, t *Term) error {
 	names := strings.Join(s.config.NodeNames, ",")
 	if names != "" && names != s.config.Stored.Rows[nodeos.NamesSetting] {
 		if err := t.saveSetting(ctx, nodeos.NamesSetting, names); err != nil {
+			return err
+		}
+	}
+	if s.config.AddOns && !s.config.Stored.HasSystemPods() {
+		if err := t.saveSetting(ctx, settings.AddOnsSetting, "true"); err != nil {
 			return err
 		}
 	}
@@ -133,7 +142,7 @@ func (s *simulatedNodes) operatingSystem(ctx context.Context, t *Term) *nodeos.C
 		runner.Close()
 	})
 	return &nodeos.Config{
-		Names: names, CA: t.Cluster.CertificateCA, Components: t.Plane,
+		Names: names, CA: t.Cluster.CertificateCA, Components: t.Plane, Warn: t.Plane.Warn,
 		Seed: func() string {
 			return fmt.Sprintf("%s %d %d", s.config.Deterministic, t.Store.Revision(), t.Clock.Now().UnixNano())
 		},

@@ -77,6 +77,8 @@ type Flags struct {
 	PodSimulation    string
 	SystemPods       bool
 	Isolated         bool
+	AddOns           bool
+	HideCauses       bool
 	InertPods        bool
 	NoProbeDelay     bool
 	Real             RealFlags

@@ -111,6 +111,7 @@ func (s *Settings) complete(host Host) (err error) {
 	if isCleared(s.Keys.Accounts) {
 		s.Keys.Accounts = nil
 	}
+	s.AddOns = s.SystemPods && s.hasAddOns()
 	s.completeEphemeral()
 	s.completeRanges()
 	s.keepServiceRange()
@@ -127,6 +128,15 @@ func (s *Settings) complete(host Host) (err error) {
 	s.ClockMoves = !realNodes // real nodes would get certificates and tokens from the future
 	s.SpareChanges = realNodes || s.Mode == Imported
 	return nil
+}
+
+// hasAddOns is decided at the first start with system pods. Seeds, recordings and exercises depend on the exact pods
+// and revisions of a cluster, so they get the add-ons only with an option that is as new as those.
+func (s *Settings) hasAddOns() bool {
+	if s.Stored.HasSystemPods() {
+		return s.Stored.has(AddOnsSetting)
+	}
+	return s.AddOns || len(s.NodeNames) > 0 || s.CommandLine && s.Mode != Deterministic
 }
 
 // completeEphemeral gives a test cluster a free port, and no fsync.

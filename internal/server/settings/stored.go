@@ -25,6 +25,8 @@ const (
 	UntrustedSetting = "untrusted"
 	// EncryptsSetting is "true" while the cluster encrypts Secrets, and "false" once the identity provider is first.
 	EncryptsSetting = "encrypts-secrets"
+	// AddOnsSetting marks a cluster with system pods that has all objects of kube-proxy and CoreDNS.
+	AddOnsSetting = "add-ons"
 	// flagsSetting holds the remembered flags of the latest start that changed them; see Record.
 	flagsSetting = "flags"
 )

@@ -11,9 +11,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"kuberow/api/admission"
+	"kuberow/controllers"
 	"kuberow/internal/network/netmodel/build"
 	"kuberow/internal/simulation/addons"
 )
@@ -41,6 +43,12 @@ func Plugin() admission.Plugin {
 		case *networkingv1.Ingress:
 			if old, ok := a.Old.(*networkingv1.Ingress); ok && build.ClassOf(old) != build.ClassOf(obj) || isNew(a) {
 				texts = forIngress(a, obj)
+			}
+		case *storagev1.StorageClass:
+			known := obj.Provisioner == controllers.VolumeDriver || obj.Provisioner == "kubernetes.io/no-provisioner"
+			if !known && isNew(a) {
+				texts = []string{"if the claims of this class stay Pending, use the built-in provisioner " +
+					controllers.VolumeDriver}
 			}
 		case *unstructured.Unstructured:
 			if a.Resource.Group == build.Gateways.Group && (a.Old != nil || isNew(a)) {

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"slices"
 
+	"k8s.io/client-go/rest"
+
 	"kuberow/api/admission"
 	"kuberow/internal/simulation/nodeos"
 )
@@ -33,11 +35,11 @@ func (p *Components) Admission(options admission.Options, standard []admission.P
 		Name:     "Manifest",
 		Mutate:   each(func(p *admission.Plugin) func(*admission.Attributes) error { return p.Mutate }),
 		Validate: each(func(p *admission.Plugin) func(*admission.Attributes) error { return p.Validate }),
-	}}
+	}, {Name: "AddOnHints", Validate: warnAboutAddOns}}
 }
 
 // configureAdmission adds the manifest's flags to the server's own.
-func (p *Components) configureAdmission(run nodeos.Run) error {
+func (p *Components) configureAdmission(run *nodeos.Run) error {
 	const nodeRestriction = "NodeRestriction" // on by default in kuberow, but upstream only through kubeadm's flag
 	enable := list(run.Flags["enable-admission-plugins"])
 	disable := list(run.Flags["disable-admission-plugins"])
@@ -58,6 +60,7 @@ func (p *Components) configureAdmission(run nodeos.Run) error {
 	if file != "" {
 		o.ConfigFile = file
 		o.ReadFile = run.ReadFile
+		o.ImagePolicyClient = func(name string) (*rest.Config, error) { return imagePolicyClient(run, name) }
 	}
 	plugins, err := admission.Default(o)
 	if err == nil {

@@ -12,7 +12,8 @@ import (
 )
 
 // maxLogBytes bounds the lines of one component that the simulator has not yet moved to its container's log.
-const maxLogBytes = 32 << 10
+// Audit events are larger, and go to a file that keeps less than maxAuditBytes.
+const maxLogBytes, maxAuditBytes = 32 << 10, 1 << 20
 
 // Logger returns a logger that also writes to a component's log. With no component, each line goes to that of the
 // controller that it names.
@@ -39,7 +40,7 @@ func (p *Components) handler(component string, level slog.Level) slog.Handler {
 	return slog.NewTextHandler(logWriter{p, component}, &slog.HandlerOptions{Level: level, ReplaceAttr: replace})
 }
 
-// logWriter receives one line per call.
+// logWriter receives one line per call, unless it has a component.
 type logWriter struct {
 	plane     *Components
 	component string
@@ -61,8 +62,12 @@ func (w logWriter) Write(line []byte) (int, error) {
 	p.logMu.Lock()
 	text := append(p.logs[name], line...)
 	first := len(text) == len(line)
-	if len(text) > maxLogBytes {
-		_, text, _ = bytes.Cut(text[len(text)-maxLogBytes/2:], []byte("\n"))
+	limit := maxLogBytes
+	if name == nodeos.AuditLog {
+		limit = maxAuditBytes
+	}
+	if len(text) > limit {
+		_, text, _ = bytes.Cut(text[len(text)-limit/2:], []byte("\n"))
 	}
 	p.logs[name] = text
 	p.logMu.Unlock()
@@ -71,6 +76,8 @@ func (w logWriter) Write(line []byte) (int, error) {
 	}
 	return len(line), nil
 }
+
+func (logWriter) Close() error { return nil }
 
 // TakeLog implements nodeos.Components.
 func (p *Components) TakeLog(name string) []byte {

@@ -23,6 +23,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/audit"
 
 	"kuberow/api/admission"
 	"kuberow/api/auth"
@@ -42,6 +43,8 @@ type Config struct {
 	Wake       func()          // has the simulator call TakeLog and Health soon; it must not block
 	Settings   func() []string // see nodeos.Components.Values
 	Encryption func(config []byte) error
+	Anonymous  bool // kuberow serve --anonymous-auth
+	HideCauses bool // clients do not learn what is broken
 }
 
 // Components is the server's side of the control plane's pods. It implements nodeos.Components.
@@ -53,11 +56,16 @@ type Components struct {
 	standard  []admission.Plugin
 	plugins   atomic.Pointer[[]admission.Plugin]
 
+	audits           bool // Audit was called
+	auditPolicy      atomic.Pointer[audit.PolicyRuleEvaluator]
+	rejectsAnonymous atomic.Bool
+
 	known chan struct{} // closed once it is known which components run
 	open  func()
 
 	mu       sync.Mutex
 	running  map[string]nodeos.Run
+	warnings map[string][]string // by node
 	runner   *controllers.Runner // nil before Switch
 	switched []string            // stopped by kuberow controllers
 	disabled []string            // by the controller manager's --controllers
@@ -71,10 +79,11 @@ type Components struct {
 // New returns a control plane in which nothing runs yet.
 func New(config Config) *Components {
 	p := &Components{
-		config:  config,
-		running: map[string]nodeos.Run{},
-		logs:    map[string][]byte{},
-		known:   make(chan struct{}),
+		config:   config,
+		running:  map[string]nodeos.Run{},
+		warnings: map[string][]string{},
+		logs:     map[string][]byte{},
+		known:    make(chan struct{}),
 	}
 	p.open = sync.OnceFunc(func() { close(p.known) })
 	p.serving, p.cut = context.WithCancel(context.Background())
@@ -111,7 +120,8 @@ func (p *Components) Start(name string, run nodeos.Run) (err error) {
 			_, err = auth.NewAuthorizer(modes, nil, nil)
 		}
 		if err == nil {
-			err = p.configureAdmission(run)
+			p.configureAnonymous(&run)
+			err = cmp.Or(p.configureAdmission(&run), p.configureAudit(&run))
 		}
 	case nodeos.ControllerManager:
 		err = p.selectControllers(list(cmp.Or(run.Flags["controllers"], "*")))
@@ -130,6 +140,16 @@ func (p *Components) Start(name string, run nodeos.Run) (err error) {
 
 // Exit implements nodeos.Components.
 func (p *Components) Exit(name string) { p.update(func() { delete(p.running, name) }) }
+
+// Warn implements nodeos.Config.Warn.
+func (p *Components) Warn(node string, warnings []string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.warnings, node)
+	if len(warnings) > 0 && !p.config.HideCauses {
+		p.warnings[node] = warnings
+	}
+}
 
 func list(value string) []string {
 	if value == "" {
@@ -281,7 +301,10 @@ func (p *Components) Gate(next http.Handler, brief func(*http.Request) bool, exe
 			return
 		}
 		serving, warnings, err := p.state()
-		if err != nil { // kubectl hides the message of a failed discovery request, but prints its warnings
+		if err != nil && p.config.HideCauses {
+			err = errors.New("the API server does not respond")
+			warnings = []string{err.Error()}
+		} else if err != nil { // kubectl hides the message of a failed discovery request, but prints its warnings
 			warnings = []string{err.Error() + "; see kuberow ssh " + p.config.Node + " crictl ps -a"}
 		}
 		for _, text := range warnings {
@@ -306,6 +329,9 @@ func (p *Components) state() (serving context.Context, ignored []string, outage 
 	defer p.mu.Unlock()
 	for _, run := range p.running {
 		ignored = append(ignored, run.Ignored...)
+	}
+	for _, warnings := range p.warnings {
+		ignored = append(ignored, warnings...)
 	}
 	slices.Sort(ignored)
 	return p.serving, ignored, p.outage()
