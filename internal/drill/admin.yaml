@@ -174,8 +174,7 @@
   restart: web
   hints:
     - *unscheduled
-    - The control plane's pods come from `/etc/kubernetes/manifests`. Search the node for the missing file, or have
-      `kubeadm init phase control-plane` write it again.
+    - The control plane's pods come from `/etc/kubernetes/manifests`. Search the node for the missing file.
   cause: The scheduler's manifest had been moved to /root, so new pods got no node.
   fix: |-
     kuberow ssh control-plane '

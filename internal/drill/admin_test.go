@@ -74,7 +74,7 @@ func TestOtherAdminRepairsCount(t *testing.T) {
 	s.wantBroken()
 	s.run("kubectl taint node control-plane node-role.kubernetes.io/control-plane-")
 	s.wantSolved()
-	s.wantReview("server.cert", "created", "deleted", "node/control-plane")
+	s.wantReview("server.cert", "created", "deleted", "node/control-plane", "You reset files with kubeadm")
 }
 
 // awaitAPI skips the back-off of a repaired component.
@@ -99,6 +99,10 @@ func TestResumeWhileTheAPIIsDown(t *testing.T) {
 	s := student{resumed.drill, t}
 	if !isSymptom(resumed.result) || len(s.changes()) > 0 {
 		t.Fatalf("resumed with %s, and the changes %v", describe(resumed.result), s.changes())
+	}
+	outage := s.api.Get().AbsPath("/api").Do(t.Context()).Error()
+	if outage == nil || strings.Contains(outage.Error(), "kube-apiserver") {
+		t.Errorf("the outage must not name its cause, but a request returned %v", outage)
 	}
 	s.run(faults[0].Fix)
 	if hint := s.nextHint(s.changes()); !strings.HasSuffix(hint, faults[1].Hints[0]) {

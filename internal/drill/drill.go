@@ -61,6 +61,7 @@ func openDesk(ctx context.Context, o Options) (*play.Desk, error) {
 			c.RecordRequests = !o.Admin // so that a denied request can be diagnosed
 			if o.Admin {
 				c.Nodes = 1
+				c.HideCauses = true
 			}
 		},
 	})

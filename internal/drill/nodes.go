@@ -21,9 +21,10 @@ import (
 const (
 	worker = "node-1" // the only one, so that a broken kubelet affects every request
 
-	listFiles = "grep -rs '' /etc/kubernetes /etc/systemd /usr/lib/systemd /etc/default /var/lib/kubelet; " +
-		"echo " + kubeletService + ":$(systemctl is-active kubelet)"
-	kubeletService = "kubelet.service" // listed like a file, whose one line is "started" or "stopped"
+	listFiles = "grep -rs '' /etc/kubernetes /etc/systemd /usr/lib/systemd /etc/default /var/lib/kubelet " +
+		kubeadmLog + "; echo " + kubeletService + ":$(systemctl is-active kubelet)"
+	kubeletService = "kubelet.service"      // listed like a file, whose one line is "started" or "stopped"
+	kubeadmLog     = "/var/log/kubeadm.log" // exists once kubeadm has reset files
 
 	clockStep = 10 * time.Second
 )
@@ -109,6 +110,8 @@ func onlyIn(a, b []string) string {
 }
 
 func (c change) isOnNode() bool { return c.by.Revision == 0 }
+
+func (c change) isReset() bool { return c.isOnNode() && strings.HasSuffix(c.by.Key, ":"+kubeadmLog) }
 
 // listFileChange returns lines that name a file, followed by what was removed from it and added to it.
 func listFileChange(c change, columns int) []string {

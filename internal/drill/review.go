@@ -30,7 +30,7 @@ func widthOf(on screen.Screen) int {
 // review shows the writes of each fault beside the student's.
 func (d *drill) review(on screen.Screen, changes []change) string {
 	var b strings.Builder
-	fixes := attribute(d.incidents, changes)
+	fixes := attribute(d.incidents, slices.DeleteFunc(slices.Clone(changes), change.isReset))
 	columns := (widthOf(on) - len([]rune(divider))) / 2
 	for n, i := range d.incidents {
 		left := listChanges(i.changes, columns)
@@ -67,6 +67,11 @@ func (d *drill) review(on screen.Screen, changes []change) string {
 		} else {
 			fmt.Fprintf(&b, "%s\n%s\n\n", on.Paint(screen.Strong, title), strings.Join(others, "\n"))
 		}
+	}
+	if slices.ContainsFunc(changes, change.isReset) {
+		b.WriteString(screen.Wrap("You reset files with kubeadm. On a real cluster, that also discards every "+
+			"deliberate edit, and cannot repair the kubelet's unit. Practice finding the cause instead.",
+			"", widthOf(on)) + "\n\n")
 	}
 	if slices.ContainsFunc(changes, func(c change) bool { return c.object == catalogPolicy && c.Now == deleted }) {
 		b.WriteString(screen.Wrap("You deleted the NetworkPolicy that admitted only web to the catalog. Unless "+
