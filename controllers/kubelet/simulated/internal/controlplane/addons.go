@@ -25,7 +25,10 @@ func (pl *Plane) AddOn(reference string) (images.Image, bool) {
 		}
 		if !pl.images[a.image].Known {
 			programs := map[string]kernel.Program{a.command: a.program}
-			pl.images[a.image] = images.Custom(a.command, programs, false, 12<<20)
+			image := images.Custom(a.command, programs, false, 12<<20)
+			image.Entrypoint = image.Cmd // a pod's args are flags
+			image.Cmd = nil
+			pl.images[a.image] = image
 		}
 		return pl.images[a.image], true
 	}
