@@ -54,7 +54,9 @@ func (r *Runtime) onControlPlane(spec *corev1.Pod) bool {
 // lacksComponent reports whether a pod of the control plane names an image that would only get a placeholder, and so
 // look healthy while its component is off.
 func (r *Runtime) lacksComponent(spec *corev1.Pod, reference string) (lacks bool) {
-	isComponent := func(c corev1.Container) bool { return c.Image == reference && r.plane.IsComponent(c.Command, c.Image) }
+	isComponent := func(c corev1.Container) bool {
+		return c.Image == reference && r.plane.IsComponent(c.Command, c.Image)
+	}
 	if r.onControlPlane(spec) && spec.Spec.HostNetwork && slices.ContainsFunc(spec.Spec.Containers, isComponent) {
 		r.kernel.Inspect(func() { lacks = !r.lookupImage(spec, reference).Known })
 	}
