@@ -65,6 +65,8 @@ func (m *member) startRaft(ctx context.Context, log *slog.Logger) (err error) {
 	case settings.Deterministic: // housekeeping is part of each turn
 		o.HouseInterval = -1
 		o.Asleep = func() time.Duration { return 0 }
+	case settings.Single: // it has no heartbeats or elections, and each tick wakes an idle process
+		o.Tick = time.Second
 	case settings.Replicated:
 		o.Transport = m.peers
 	}
