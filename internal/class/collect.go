@@ -12,9 +12,11 @@ import (
 // The record says "uncollected" until then, so the next hub finishes what a killed one began.
 
 const (
-	snapshotTimeout = 10 * time.Second // a student may be waiting, and the saved work can still provide one
-	firstRetry      = 10 * time.Second
-	lastRetry       = 30 * time.Minute
+	snapshotTimeout         = 10 * time.Second // a student may be waiting, and the saved work can still provide one
+	deadlineSnapshotTimeout = 30 * time.Second // the machine is busy, and that would take another container
+
+	firstRetry = 10 * time.Second
+	lastRetry  = 30 * time.Minute
 )
 
 // failure is why a student's work has not been collected yet.
@@ -43,7 +45,7 @@ func (h *hub) collectDue(s *student) {
 
 func (h *hub) collect(s *student, a *assignment) error {
 	h.collecting <- struct{}{}
-	defer func() { <-h.collecting }()
+	defer h.endCollecting()
 	s.life.Lock()
 	defer s.life.Unlock()
 	if h.ctx.Err() != nil || h.phaseFor(s, a.ID) != closed { // it was reopened during the wait
@@ -66,12 +68,25 @@ func (h *hub) collect(s *student, a *assignment) error {
 	})
 }
 
+// endCollecting starts the grader unless more students wait to be collected. Their containers use CPU time until they
+// stop, so grading in between would delay every score.
+func (h *hub) endCollecting() {
+	<-h.collecting
+	if len(h.collecting) < cap(h.collecting) {
+		wake(h.ungraded)
+	}
+}
+
 // takeSnapshot returns nil if there is nothing to grade, or the container does not deliver in time.
-func (h *hub) takeSnapshot(ctx context.Context, r *run) []byte {
+func (h *hub) takeSnapshot(ctx context.Context, r *run, why ending) []byte {
 	if r.assignment == playgroundID {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, snapshotTimeout)
+	timeout := snapshotTimeout
+	if why == closedAssignment {
+		timeout = deadlineSnapshotTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	file, err := r.Call(ctx, http.MethodGet, "/exercise/snapshot", nil, maxSubmissionBytes)
 	if err != nil {

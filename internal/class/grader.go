@@ -13,7 +13,7 @@ import (
 
 const (
 	gradingTimeout = time.Minute
-	gradingBatch   = 8 // submissions that share the grader's setup and one commit
+	gradingBatch   = 16 // submissions that share the grader's setup and one commit
 )
 
 // runGrader grades submissions as they arrive, until the hub shuts down.

@@ -242,7 +242,7 @@ func (h *hub) stop(s *student, why ending) error {
 	}
 	ctx, cancel := operation()
 	defer cancel()
-	snapshot := h.takeSnapshot(ctx, r)
+	snapshot := h.takeSnapshot(ctx, r, why)
 	// The snapshot is kept even if the save fails: oversized files must not cost the grade.
 	if err := errors.Join(h.save(ctx, s, r), h.setSnapshot(s, r.assignment, snapshot)); err != nil {
 		return err

@@ -96,7 +96,9 @@ func (h *hub) store(student, assignment int64, file []byte, collected bool) erro
 	if len(earlier)-len(obsolete) >= 2*submissionsKept && !collected {
 		return errors.New("your earlier submissions are still being graded")
 	}
-	defer wake(h.ungraded)
+	if !collected { // see endCollecting
+		defer wake(h.ungraded)
+	}
 	checksum := fmt.Sprintf("%x", sha256.Sum256(file))
 	return transact(h.db, func(tx *sqlx.Tx) error {
 		for _, one := range obsolete {
