@@ -41,6 +41,7 @@ WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND iif(c.json ->> '$.stat
 -- claim_problems: one row per claim that gets no volume or the wrong one, and per pod whose claim is missing.
 CREATE VIEW claim_problems AS
 SELECT * FROM problem_columns
+-- applies to: unhealthy_pods, persistentvolumeclaims
 
 UNION ALL
 SELECT 'missing-claim' AS rule, p.key, 'Pending' AS symptom,

@@ -4,6 +4,7 @@
 
 CREATE VIEW config_problems AS
 SELECT * FROM problem_columns
+-- applies to: unhealthy_pods
 
 UNION ALL
 -- The kubelet's message proves the cause, even if the Secret is encrypted or an import lacks it.

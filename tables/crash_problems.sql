@@ -24,6 +24,7 @@ END;
 -- crash_problems: one row per container that keeps exiting, and per pod that its node has stopped.
 CREATE VIEW crash_problems AS
 SELECT * FROM problem_columns
+-- applies to: unhealthy_pods
 
 UNION ALL
 -- The rows say how a container ended. Only its log says why, so these causes are never certain.

@@ -20,6 +20,7 @@ WHERE (o.key GLOB '/registry/ingress/*' OR o.key GLOB '/registry/gateway.network
 -- ingress_problems: one row per Ingress, Gateway or route that is not served, or has a broken backend.
 CREATE VIEW ingress_problems AS
 SELECT * FROM problem_columns
+-- applies to: ingresses, gateway.networking.k8s.io
 
 UNION ALL
 -- A controller can serve a class that has no object, and then publishes an address.

@@ -18,6 +18,7 @@ WHERE o.key GLOB '/registry/minions/*' AND iif(condition = 'Ready', status <> 'T
 -- node_problems: one row per node that cannot run pods.
 CREATE VIEW node_problems AS
 SELECT * FROM problem_columns
+-- applies to: nodes
 
 UNION ALL
 SELECT 'node' AS rule, key, iif(condition = 'Ready', 'NotReady', condition) AS symptom,

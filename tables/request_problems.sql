@@ -5,6 +5,7 @@
 
 CREATE VIEW request_problems AS
 SELECT * FROM problem_columns
+-- applies to: serviceaccounts
 
 UNION ALL
 SELECT 'denied' AS rule, account.key, 'API requests are denied' AS symptom,

@@ -4,6 +4,7 @@
 
 CREATE VIEW scaling_problems AS
 SELECT * FROM problem_columns
+-- applies to: horizontalpodautoscalers, poddisruptionbudgets
 
 UNION ALL
 -- New pods have no metrics for a minute or two.

@@ -31,6 +31,7 @@ WHERE pod_key IS NULL AND {{complete 'Pod'; s.namespace}};
 -- service_problems: one row per Service that has no pods, or sends connections to the wrong port.
 CREATE VIEW service_problems AS
 SELECT * FROM problem_columns
+-- applies to: services
 
 UNION ALL
 -- Operators create Services ahead of need, so those with an owner are left out.

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/screen"
 )
@@ -17,7 +16,7 @@ func compareCulprits(s *store) {
 	if err := s.Select(&objects, "SELECT key, resource FROM live"); err != nil {
 		s.t.Fatal(err)
 	}
-	r := &reader{tx: s.MustBegin(), statements: map[string]*sqlx.Stmt{}}
+	r := s.reader()
 	defer func() { _ = r.tx.Rollback() }()
 	causes := func(o Options) (lines []string) {
 		report, err := r.report(s.t.Context(), o)

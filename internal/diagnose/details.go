@@ -3,6 +3,7 @@ package diagnose
 import (
 	"context"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"kuberow/internal/base/screen"
@@ -20,8 +21,9 @@ var logTime = regexp.MustCompile(`^\d{4}-\d\d-\d\dT\S+ `)
 // details returns the evidence for a problem.
 func (r *reader) details(ctx context.Context, p problem) (details []Detail, err error) {
 	var found []struct{ Topic, Detail string }
-	err = r.query(ctx, &found, `SELECT topic, printf('%s', detail) AS detail FROM problem_details
-		WHERE key = ? AND rule = ? LIMIT ?`, p.Key, p.Rule, maxDetailLines+1)
+	// SQLite compiles a statement a second time if its LIMIT is a parameter.
+	err = r.query(ctx, &found, `SELECT topic, printf('%s', detail) AS detail FROM `+r.views.subquery("problem_details")+`
+		WHERE key = ? AND rule = ? LIMIT `+strconv.Itoa(maxDetailLines+1), p.Key, p.Rule)
 	if err != nil {
 		return nil, err
 	}

@@ -75,7 +75,10 @@ func Run(ctx context.Context, db *sqlx.DB, o Options) (*Report, error) {
 		return nil, err
 	}
 	defer func() { _ = tx.Rollback() }()
-	r := &reader{tx: tx, logs: o.Logs, statements: map[string]*sqlx.Stmt{}}
+	r, err := newReader(ctx, tx, o.Logs)
+	if err != nil {
+		return nil, fmt.Errorf("diagnose: %w", err)
+	}
 	report, err := r.report(ctx, o)
 	if err != nil {
 		return nil, fmt.Errorf("diagnose: %w", err)

@@ -77,10 +77,7 @@ func checkCase(t *testing.T, file string) (rules []string) {
 	}
 	compareSQLites(s)
 	compareCulprits(s)
-	if err := s.Select(&rules, "SELECT rule FROM object_problems"); err != nil {
-		t.Fatal(err)
-	}
-	return rules
+	return compareAreas(s)
 }
 
 // secretValue matches the value that Secrets have in testdata, as text and in base64.

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-
-	"github.com/jmoiron/sqlx"
 )
 
 // A problem is a row of object_problems.
@@ -28,25 +26,13 @@ type effect struct {
 // Damaged or unvalidated objects can make any text NULL.
 const (
 	symptomColumns = `printf('%s', kind) AS kind, namespace, name, printf('%s', symptom) AS symptom, key`
-	problemColumns = symptomColumns + `, rule, printf('%s', cause) AS cause, certain IS 1 AS certain,
-		printf('%s', command) AS command, printf('%s', suspects) AS suspects`
-
-	allProblems = `SELECT ` + problemColumns + ` FROM object_problems`
-	ownProblems = allProblems + ` WHERE key = ?`
-
-	allEffects = `SELECT ` + symptomColumns + `, printf('%s', source_key) AS source_key, seconds FROM object_symptoms`
-	ownEffects = allEffects + ` WHERE key = ?`
+	selectProblems = `SELECT ` + symptomColumns + `, rule, printf('%s', cause) AS cause, certain IS 1 AS certain,
+		printf('%s', command) AS command, printf('%s', suspects) AS suspects FROM `
+	selectEffects = `SELECT ` + symptomColumns + `, printf('%s', source_key) AS source_key, seconds FROM `
 )
 
 // maxFollowed is the number of objects beyond which it is faster to read the whole cluster than each of them.
 const maxFollowed = 200
-
-// A reader runs queries in one transaction.
-type reader struct {
-	tx         *sqlx.Tx
-	logs       bool
-	statements map[string]*sqlx.Stmt // preparing one costs more than running it; the transaction closes them
-}
 
 // rows are the rows that a diagnosis needs.
 type rows struct {
@@ -61,18 +47,6 @@ type rows struct {
 type object struct {
 	Group                         string `db:"api_group"`
 	Resource, Namespace, Workload string
-}
-
-func (r *reader) query(ctx context.Context, into any, query string, args ...any) (err error) {
-	statement := r.statements[query]
-	if statement == nil {
-		statement, err = r.tx.PreparexContext(ctx, query) //nolint:sqlclosecheck // the transaction closes it
-		if err != nil {
-			return err
-		}
-		r.statements[query] = statement
-	}
-	return statement.SelectContext(ctx, into, args...)
 }
 
 // ErrNotFound is wrapped by the error for an object that does not exist.
@@ -129,30 +103,34 @@ func (r *reader) follow(ctx context.Context, start []string) (*rows, error) {
 	for _, key := range start {
 		found.relevant[key] = true
 	}
-	for queue := slices.Clone(start); len(queue) > 0; queue = queue[1:] {
+	var keys []string
+	for next := start; len(next) > 0; {
 		if len(found.relevant) > maxFollowed {
 			return r.readAll(ctx)
 		}
-		sources, err := r.readOne(ctx, found, queue[0])
+		keys = append(keys, next...)
+		sources, err := r.addEffects(ctx, found, next)
 		if err != nil {
 			return nil, err
 		}
-		queue = append(queue, sources...)
+		next = sources
 	}
-	return found, nil
+	problems, err := r.problemsOf(ctx, selection{keys: keys})
+	slices.SortStableFunc(problems, func(a, b problem) int { return compareIn(keys, a.Key, b.Key) })
+	found.problems = problems
+	return found, err
 }
 
-// readOne adds the rows of one object, and returns the objects that it depends on and that are new.
-func (r *reader) readOne(ctx context.Context, found *rows, key string) (sources []string, err error) {
-	var problems []problem
-	if err := r.query(ctx, &problems, ownProblems, key); err != nil {
+// compareIn orders two keys as a list does, so that the objects closest to the one that was asked for come first.
+func compareIn(keys []string, a, b string) int { return slices.Index(keys, a) - slices.Index(keys, b) }
+
+// addEffects adds the effects of some objects, and returns the objects that they depend on and that are new.
+func (r *reader) addEffects(ctx context.Context, found *rows, keys []string) (sources []string, err error) {
+	effects, err := r.effectsOf(ctx, selection{keys: keys})
+	if err != nil {
 		return nil, err
 	}
-	var effects []effect
-	if err := r.query(ctx, &effects, ownEffects, key); err != nil {
-		return nil, err
-	}
-	found.problems = append(found.problems, problems...)
+	slices.SortStableFunc(effects, func(a, b effect) int { return compareIn(keys, a.Key, b.Key) })
 	found.effects = append(found.effects, effects...)
 	for _, e := range effects {
 		if e.Source != "" && !found.relevant[e.Source] {
@@ -165,19 +143,24 @@ func (r *reader) readOne(ctx context.Context, found *rows, key string) (sources 
 
 // addWorkload adds the problems that a pod shares with its workload, such as a blocked connection.
 func (r *reader) addWorkload(ctx context.Context, found *rows, key string) error {
-	var problems []problem
-	err := r.query(ctx, &problems, ownProblems, key)
+	problems, err := r.problemsOf(ctx, selection{keys: []string{key}})
 	found.problems = append(found.problems, problems...)
 	found.relevant[key] = true
 	return err
 }
 
 func (r *reader) readAll(ctx context.Context) (*rows, error) {
-	all := &rows{isCluster: true}
-	if err := r.query(ctx, &all.problems, allProblems); err != nil {
+	problems, err := r.problemsOf(ctx, selection{all: true})
+	if err != nil {
 		return nil, err
 	}
-	return all, r.query(ctx, &all.effects, allEffects)
+	effects, err := r.effectsOf(ctx, selection{all: true})
+	return &rows{problems: problems, effects: effects, isCluster: true}, err
+}
+
+func (r *reader) effectsOf(ctx context.Context, objects selection) (effects []effect, err error) {
+	err = r.queryFor(ctx, &effects, selectEffects+r.views.subquery("object_symptoms"), objects)
+	return effects, err
 }
 
 // focus marks as relevant only the objects in start, and what they depend on.

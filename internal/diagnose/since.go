@@ -49,15 +49,13 @@ type origin struct {
 // originOf runs the query of problem_origins on one problem, which takes the place of object_problems. Selecting from
 // the view would compile and run all rules again.
 func (r *reader) originOf(ctx context.Context, p problem) (origin, error) {
-	var views []string
-	err := r.query(ctx, &views, `SELECT substr(sql, instr(sql, char(10))) FROM sqlite_schema WHERE name = ?`,
-		"problem_origins")
-	if err != nil || len(views) == 0 {
-		return origin{}, err
+	_, query, exists := strings.Cut(r.views["problem_origins"], "\n")
+	if !exists {
+		return origin{}, nil
 	}
 	var found []origin
-	err = r.query(ctx, &found, `WITH object_problems AS (SELECT ? AS key, nullif(?, '') AS suspects)
-		SELECT change_id, changed_key, changed_field FROM (`+views[0]+`) WHERE change_id IS NOT NULL`, p.Key, p.Suspects)
+	err := r.query(ctx, &found, `WITH object_problems AS (SELECT ? AS key, nullif(?, '') AS suspects)
+		SELECT change_id, changed_key, changed_field FROM (`+query+`) WHERE change_id IS NOT NULL`, p.Key, p.Suspects)
 	if len(found) == 0 {
 		return origin{}, err
 	}

@@ -122,6 +122,16 @@ func (s *store) run(o Options) *Report {
 	return report
 }
 
+// reader begins a transaction, which the caller must roll back.
+func (s *store) reader() *reader {
+	s.t.Helper()
+	r, err := newReader(s.t.Context(), s.MustBegin(), false)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return r
+}
+
 // otherSQLites returns the machine's sqlite3, and the program of SQLITE_337, if they exist.
 func otherSQLites() (programs []string) {
 	for _, name := range []string{"sqlite3", os.Getenv("SQLITE_337")} {

@@ -1,0 +1,77 @@
+package diagnose
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// compareAreas checks that reading area by area finds the rows of object_problems, and returns their rules.
+func compareAreas(s *store) (rules []string) {
+	var want []problem
+	if err := s.Select(&want, selectProblems+"object_problems"); err != nil {
+		s.t.Fatal(err)
+	}
+	var keys []string
+	if err := s.Select(&keys, "SELECT key FROM live"); err != nil {
+		s.t.Fatal(err)
+	}
+	byKey := func(a, b problem) int { return strings.Compare(a.Key, b.Key) }
+	slices.SortStableFunc(want, byKey)
+	r := s.reader()
+	defer func() { _ = r.tx.Rollback() }()
+	for _, objects := range []selection{{all: true}, {keys: keys}} {
+		got, err := r.problemsOf(s.t.Context(), objects)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		slices.SortStableFunc(got, byKey)
+		if diff := cmp.Diff(want, got, cmp.AllowUnexported(problem{})); diff != "" {
+			s.t.Errorf("check the comment \"applies to\" in the rule's file; -view +areas:\n%s", diff)
+		}
+	}
+	for _, p := range want {
+		rules = append(rules, p.Rule)
+	}
+	return rules
+}
+
+func TestCompilesOnlyAreasThatApply(t *testing.T) {
+	r := populate(t, 2).reader()
+	defer func() { _ = r.tx.Rollback() }()
+	if _, err := r.report(t.Context(), Options{Key: "/registry/pods/team0/pod0"}); err != nil {
+		t.Fatal(err)
+	}
+	for area, want := range map[string]bool{"crash_problems": true, "deletion_problems": true, "node_problems": false} {
+		got := false
+		for query := range r.statements {
+			got = got || strings.Contains(query, r.views.subquery(area))
+		}
+		if got != want {
+			t.Errorf("%s: compiled is %t, want %t", area, got, want)
+		}
+	}
+}
+
+// A student can add a rule to the views in the database.
+func TestEditedUnion(t *testing.T) {
+	s := populate(t, 2)
+	const rule = `SELECT 'mine' AS rule, key, '' AS symptom, '' AS cause, NULL AS suspects, '' AS command
+		FROM live WHERE resource = 'services'`
+	s.MustExec("CREATE VIEW mine AS " + rule)
+	s.MustExec("CREATE VIEW unnamed AS SELECT 'mine', key, '', '', NULL, '' FROM mine")
+	var original string
+	if err := s.Get(&original, "SELECT sql FROM sqlite_schema WHERE name = 'object_problems'"); err != nil {
+		t.Fatal(err)
+	}
+	for _, added := range []string{"SELECT * FROM mine", "SELECT * FROM unnamed", rule} {
+		s.MustExec("DROP VIEW object_problems")
+		s.MustExec(strings.Replace(original, "\n) AS p", " UNION ALL "+added+") AS p", 1))
+		found := s.run(Options{Key: failingDeployment}).Findings
+		if !slices.ContainsFunc(found, func(f Finding) bool { return f.Rule == "mine" }) {
+			t.Errorf("%s: got %v", added, found)
+		}
+	}
+}
