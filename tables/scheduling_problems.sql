@@ -25,11 +25,11 @@ SELECT p.namespace, pod,
       FROM json_each(p.json,
         '$.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms') AS term),
     (SELECT printf('has %s of %s free, and the pod requests %s', {{readable r.resource; max(free.value, 0)}},
-        r.resource, {{readable r.resource; r.amount}})
-      FROM pod_requests AS r, json_each(json_array(
+        r.resource, {{readable r.resource; needed.value}})
+      FROM pod_requests AS r, json_each(json_array(r.amount)) AS needed, json_each(json_array(
         coalesce({{amount r.resource; n.json ->> ('$.status.allocatable."' || r.resource || '"')}}, 0)
           - (SELECT coalesce(sum(amount), 0) FROM pod_requests WHERE node = n.name AND resource = r.resource))) AS free
-      WHERE r.key = p.key AND r.amount > max(free.value, 0)),
+      WHERE r.key = p.key AND needed.value > max(free.value, 0)),
     (SELECT iif(count(*) >= n.json ->> '$.status.allocatable.pods' + 0,
         printf('has reached its limit of %s pods', n.json ->> '$.status.allocatable.pods'), NULL)
       FROM field AS f WHERE f.name = 'spec.nodeName' AND f.value = n.name AND NOT EXISTS (SELECT * FROM field
@@ -42,6 +42,8 @@ WHERE p.node IS NULL AND n.key GLOB '/registry/minions/*';
 -- scheduling_problems: one row per pod that the scheduler has rejected or not seen.
 CREATE VIEW scheduling_problems AS
 SELECT * FROM problem_columns
+-- applies to: unhealthy_pods
+-- culprits: none
 
 UNION ALL
 -- The scheduler's message counts the nodes for each reason. node_obstacles names them.
@@ -85,8 +87,14 @@ WHERE node IS NULL AND c.value ->> '$.reason' = 'Unschedulable'
   -- claim_problems explains claims. The pod is about to get room if pods make way for it, or a node has just joined.
   AND reasons.value NOT LIKE '%persistentvolumeclaim%' AND reasons.value NOT LIKE '%volumes to bind%'
   AND p.json ->> '$.status.nominatedNodeName' IS NULL
-  AND workload_key NOT IN (SELECT workload_key FROM deleting_objects CROSS JOIN pod_workloads USING (key)
-    WHERE overdue_seconds < 30)
+  AND CASE
+    -- A small workload with no terminating pod needs no search of the cluster.
+    WHEN (SELECT count(*) < 20 AND NOT max(instr(sibling.json, 'deletionTimestamp'))
+      FROM (SELECT pod_key FROM workload_pods WHERE key = workload_key LIMIT 20)
+        CROSS JOIN all_objects AS sibling ON sibling.key = pod_key) THEN 1
+    ELSE workload_key NOT IN (SELECT workload_key FROM deleting_objects CROSS JOIN pod_workloads USING (key)
+      WHERE overdue_seconds < 30)
+  END
   AND NOT EXISTS (SELECT * FROM unready_nodes WHERE joining)
 
 UNION ALL

@@ -26,7 +26,7 @@ func BenchmarkDiagnose(b *testing.B) {
 	for name, key := range map[string]string{
 		"cluster": "", "failing": failingDeployment, "healthy": "/registry/deployments/team0/app3",
 		"configmap": "/registry/configmaps/team0/app0", "policy": "/registry/networkpolicies/team0/app0",
-		"namespace": "/registry/namespaces/team0",
+		"namespace": "/registry/namespaces/team0", "pending": "/registry/deployments/team0/app1",
 	} {
 		b.Run(name, func(b *testing.B) {
 			elapsed := map[*store]time.Duration{}

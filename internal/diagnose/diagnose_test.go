@@ -3,6 +3,7 @@ package diagnose
 import (
 	"encoding/json"
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -110,6 +111,25 @@ func TestOneObject(t *testing.T) {
 	} {
 		if got := s.run(Options{Key: key}).Text(screen.Screen{}); !strings.Contains(got, want) {
 			t.Errorf("%s: want %q in:\n%s", key, want, got)
+		}
+	}
+}
+
+// The rule takes a shortcut for small workloads, so the terminating pod comes last, in both sizes.
+func TestPendingPodWaitsForTerminatingOne(t *testing.T) {
+	const pod = `{"apiVersion": "v1", "kind": "Pod",
+		"metadata": {"name": "z%02d", "namespace": "team0", "ownerReferences": [{"uid": "ReplicaSet/app1"}]%s}}`
+	for _, siblings := range []int{1, 30} {
+		for deletion, want := range map[string]int{"": 1, `, "deletionTimestamp": "2026-01-10T12:00:20Z"`: 0} {
+			pods := []string{fmt.Sprintf(pod, siblings, deletion)}
+			for i := range siblings {
+				pods = append(pods, fmt.Sprintf(pod, i, ""))
+			}
+			var got int
+			err := populate(t, 11, pods...).Get(&got, "SELECT count(*) FROM scheduling_problems")
+			if err != nil || got != want {
+				t.Errorf("%d siblings%s: got %d problems (%v), want %d", siblings, deletion, got, err, want)
+			}
 		}
 	}
 }
