@@ -5,6 +5,7 @@
 
 CREATE VIEW access_problems AS
 SELECT * FROM problem_columns
+-- culprits: serviceaccounts, roles, clusterroles, rolebindings
 
 UNION ALL
 -- Clusters have many bindings that nothing uses, so one counts only if there is a pod with that service account.

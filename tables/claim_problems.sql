@@ -42,6 +42,7 @@ WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND iif(c.json ->> '$.stat
 CREATE VIEW claim_problems AS
 SELECT * FROM problem_columns
 -- applies to: unhealthy_pods, persistentvolumeclaims
+-- culprits: storageclasses
 
 UNION ALL
 SELECT 'missing-claim' AS rule, p.key, 'Pending' AS symptom,

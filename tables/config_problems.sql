@@ -5,6 +5,7 @@
 CREATE VIEW config_problems AS
 SELECT * FROM problem_columns
 -- applies to: unhealthy_pods
+-- culprits: configmaps, secrets
 
 UNION ALL
 -- The kubelet's message proves the cause, even if the Secret is encrypted or an import lacks it.

@@ -59,6 +59,7 @@ WHERE (instr(text, '://') AND text NOT LIKE '%unix://%' AND text NOT LIKE '%s3:/
 -- connection_problems: one row per workload and Service that it names, but cannot reach.
 CREATE VIEW connection_problems AS
 SELECT * FROM problem_columns
+-- culprits: configmaps
 
 UNION ALL
 -- Settings often name optional Services. A missing one counts if it once existed, another has nearly its name,

@@ -5,6 +5,7 @@
 CREATE VIEW image_problems AS
 SELECT * FROM problem_columns
 -- applies to: unhealthy_pods
+-- culprits: none
 
 UNION ALL
 -- The container's status often says only that the kubelet backs off. An Event has the registry's response.

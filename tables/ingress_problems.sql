@@ -21,6 +21,7 @@ WHERE (o.key GLOB '/registry/ingress/*' OR o.key GLOB '/registry/gateway.network
 CREATE VIEW ingress_problems AS
 SELECT * FROM problem_columns
 -- applies to: ingresses, gateway.networking.k8s.io
+-- culprits: ingressclasses, secrets
 
 UNION ALL
 -- A controller can serve a class that has no object, and then publishes an address.

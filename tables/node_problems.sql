@@ -19,6 +19,7 @@ WHERE o.key GLOB '/registry/minions/*' AND iif(condition = 'Ready', status <> 'T
 CREATE VIEW node_problems AS
 SELECT * FROM problem_columns
 -- applies to: nodes
+-- culprits: none
 
 UNION ALL
 SELECT 'node' AS rule, key, iif(condition = 'Ready', 'NotReady', condition) AS symptom,

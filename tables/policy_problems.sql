@@ -22,6 +22,7 @@ FROM live AS pod, json_each('["Ingress", "Egress"]') AS direction;
 -- policy_problems: one row per NetworkPolicy that selects nothing, and per kind of traffic that policies block.
 CREATE VIEW policy_problems AS
 SELECT * FROM problem_columns
+-- culprits: networkpolicies
 
 UNION ALL
 -- The proxy of an Ingress or Gateway runs in another namespace, which a podSelector alone cannot allow.

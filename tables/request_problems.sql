@@ -6,6 +6,7 @@
 CREATE VIEW request_problems AS
 SELECT * FROM problem_columns
 -- applies to: serviceaccounts
+-- culprits: serviceaccounts, roles, clusterroles, rolebindings, clusterrolebindings
 
 UNION ALL
 SELECT 'denied' AS rule, account.key, 'API requests are denied' AS symptom,

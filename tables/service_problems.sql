@@ -32,6 +32,7 @@ WHERE pod_key IS NULL AND {{complete 'Pod'; s.namespace}};
 CREATE VIEW service_problems AS
 SELECT * FROM problem_columns
 -- applies to: services
+-- culprits: none
 
 UNION ALL
 -- Operators create Services ahead of need, so those with an owner are left out.

@@ -19,6 +19,7 @@ WHERE key NOT GLOB '/registry/pods/*';
 -- workload_problems: one row per workload whose pods are rejected or not created.
 CREATE VIEW workload_problems AS
 SELECT * FROM problem_columns
+-- culprits: serviceaccounts, resourcequotas, limitranges, namespaces
 
 UNION ALL
 -- A Deployment has a condition while its pods are rejected. The other workloads have only an Event.

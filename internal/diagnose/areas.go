@@ -15,8 +15,9 @@ var (
 	unionOfAreas = regexp.MustCompile(`\(\s*SELECT \* FROM problem_columns(\s+UNION ALL SELECT \* FROM \w+)+\s*\)`)
 	areaName     = regexp.MustCompile(`UNION ALL SELECT \* FROM (\w+)`)
 
-	// appliesTo matches the comment with which an area lists the only objects that can fail its rules.
-	appliesTo = regexp.MustCompile(`(?m)^-- applies to: (.+)`)
+	// An area can limit itself with two comments. Without them, it is always read.
+	appliesTo = regexp.MustCompile(`(?m)^-- applies to: ([\w., ]+)$`) // the objects that can fail its rules
+	canName   = regexp.MustCompile(`(?m)^-- culprits: ([\w., ]+)$`)   // the culprits among its keys and suspects
 )
 
 // A ruleRow is a row of an area. Its values are only passed back to SQLite, as oneRuleRow.
@@ -24,23 +25,14 @@ type ruleRow struct{ Rule, Key, Symptom, Cause, Suspects, Command any }
 
 const oneRuleRow = `(SELECT ? AS rule, ? AS key, ? AS symptom, ? AS cause, ? AS suspects, ? AS command)`
 
-// A candidate is an object to run the rules on.
-type candidate struct {
-	Key, Resource  string
-	Group          string `db:"api_group"`
-	IsUnhealthyPod bool   `db:"is_unhealthy_pod"`
-}
-
-const allCandidates = `SELECT key, resource, api_group,
-	resource = 'pods' AND EXISTS (SELECT * FROM unhealthy_pods WHERE key = live.key) AS is_unhealthy_pod FROM live`
-
-// is reports whether an item of an area's list covers the object.
-func (c candidate) is(item string) bool {
-	return item == c.Resource || item == c.Group || item == "unhealthy_pods" && c.IsUnhealthyPod
-}
-
 // problemsOf returns the rows of object_problems for some objects.
-func (r *reader) problemsOf(ctx context.Context, objects selection) (problems []problem, err error) {
+func (r *reader) problemsOf(ctx context.Context, objects selection) ([]problem, error) {
+	return r.problemsNaming(ctx, objects, "")
+}
+
+// problemsNaming is like problemsOf, but given a culprit's resource, it skips the areas that cannot name one.
+func (r *reader) problemsNaming(ctx context.Context, objects selection, culprit string) ([]problem, error) {
+	var problems []problem
 	whole := r.views.subquery("object_problems")
 	union := unionOfAreas.FindString(whole)
 	outer := strings.Replace(whole, union, oneRuleRow, 1)
@@ -48,7 +40,7 @@ func (r *reader) problemsOf(ctx context.Context, objects selection) (problems []
 		err := r.queryFor(ctx, &problems, selectProblems+whole, objects)
 		return problems, err
 	}
-	ruleRows, err := r.readAreas(ctx, union, objects)
+	ruleRows, err := r.readAreas(ctx, r.views.areas(union, culprit), objects)
 	if err != nil {
 		return nil, err
 	}
@@ -65,20 +57,39 @@ func (r *reader) problemsOf(ctx context.Context, objects selection) (problems []
 	return problems, nil
 }
 
-// readAreas returns the rows of the union.
-func (r *reader) readAreas(ctx context.Context, union string, objects selection) (all []ruleRow, err error) {
-	var candidates []candidate
-	if err := r.queryFor(ctx, &candidates, allCandidates, objects); err != nil {
-		return nil, err
-	}
+// areas returns a subquery for each area that can name a culprit, or for all if that is empty.
+func (v views) areas(union, culprit string) (areas []string) {
 	for _, name := range areaName.FindAllStringSubmatch(union, -1) {
-		area := r.views.subquery(name[1])
+		area := v.subquery(name[1])
 		if !strings.Contains(area, "FROM problem_columns") { // its columns may have other names
 			area = "(SELECT * FROM problem_columns UNION ALL SELECT * FROM " + area + ")"
 		}
+		named := listIn(area, canName)
+		if culprit == "" || named == nil || slices.Contains(named, culprit) {
+			areas = append(areas, area)
+		}
+	}
+	return areas
+}
+
+// listIn returns the items in a comment of an area, or nil if it has no such comment.
+func listIn(area string, comment *regexp.Regexp) []string {
+	match := comment.FindStringSubmatch(area)
+	if match == nil {
+		return nil
+	}
+	return strings.Fields(strings.ReplaceAll(match[1], ",", " "))
+}
+
+// readAreas runs each area on those of the objects that it applies to.
+func (r *reader) readAreas(ctx context.Context, areas []string, objects selection) (all []ruleRow, err error) {
+	keysByItem := map[string][]string{} // many areas list unhealthy_pods, which reads every pod
+	for _, area := range areas {
 		applicable := objects
-		if line := appliesTo.FindStringSubmatch(area); line != nil {
-			applicable = covered(candidates, strings.Split(line[1], ", "))
+		if items := listIn(area, appliesTo); items != nil {
+			if applicable, err = r.narrow(ctx, objects, items, keysByItem); err != nil {
+				return nil, err
+			}
 		}
 		var found []ruleRow
 		if err := r.queryFor(ctx, &found, "SELECT * FROM "+area, applicable); err != nil {
@@ -89,12 +100,23 @@ func (r *reader) readAreas(ctx context.Context, union string, objects selection)
 	return all, nil
 }
 
-// covered selects the candidates that an area's list covers.
-func covered(candidates []candidate, list []string) (s selection) {
-	for _, c := range candidates {
-		if slices.ContainsFunc(list, c.is) {
-			s.keys = append(s.keys, c.Key)
+// narrow selects the objects that match an item: a resource, an API group or unhealthy_pods.
+func (r *reader) narrow(
+	ctx context.Context, objects selection, items []string, keysByItem map[string][]string,
+) (matching selection, err error) {
+	for _, item := range items {
+		keys, isKnown := keysByItem[item]
+		if !isKnown {
+			source := item
+			if item != "unhealthy_pods" {
+				source = "(SELECT key FROM live WHERE '" + item + "' IN (resource, api_group))"
+			}
+			if err := r.queryFor(ctx, &keys, "SELECT key FROM "+source, objects); err != nil {
+				return selection{}, err
+			}
+			keysByItem[item] = keys
 		}
+		matching.keys = append(matching.keys, keys...)
 	}
-	return s
+	return matching, nil
 }

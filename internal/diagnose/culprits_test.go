@@ -10,7 +10,7 @@ import (
 	"kuberow/internal/base/screen"
 )
 
-// compareCulprits checks that a search of the whole cluster finds nothing more for a local culprit.
+// compareCulprits checks that a search of the whole cluster finds nothing more for a culprit.
 func compareCulprits(s *store) {
 	var objects []struct{ Key, Resource string }
 	if err := s.Select(&objects, "SELECT key, resource FROM live"); err != nil {
@@ -30,11 +30,11 @@ func compareCulprits(s *store) {
 		return lines
 	}
 	for _, o := range objects {
-		if !slices.Contains(localCulprits, o.Resource) {
+		if !slices.Contains(culprits, o.Resource) {
 			continue
 		}
 		if diff := cmp.Diff(causes(Options{Key: o.Key, wholeCluster: true}), causes(Options{Key: o.Key})); diff != "" {
-			s.t.Errorf("%s: -cluster +namespace:\n%s", o.Key, diff)
+			s.t.Errorf("%s: check the comment \"culprits\" in the rule's file; -cluster +narrowed:\n%s", o.Key, diff)
 		}
 	}
 }
@@ -55,5 +55,14 @@ func TestCulprits(t *testing.T) {
 		if got := s.run(Options{Key: key}).Text(screen.Screen{}); !strings.Contains(got, want) {
 			t.Errorf("%s: want %q in:\n%s", key, want, got)
 		}
+	}
+}
+
+// Without a problem or a suspicion, only its symptom shows that a culprit needs a report.
+func TestTerminatingCulprit(t *testing.T) {
+	s := populate(t, 0, toJSON(t,
+		`{apiVersion: v1, kind: ConfigMap, metadata: {name: old, deletionTimestamp: "2026-01-10T11:59:55Z"}}`)...)
+	if waiting := s.run(Options{Key: "/registry/configmaps/default/old"}).Waiting; len(waiting) != 1 {
+		t.Errorf("got %v, want the ConfigMap", waiting)
 	}
 }

@@ -58,7 +58,7 @@ type Options struct {
 	Logs      bool   // quote the logs of containers that crash
 
 	onlyDependencies bool // do not search the cluster for what the object breaks
-	wholeCluster     bool // search all of it, even for a local culprit; only tests set it
+	wholeCluster     bool // search all of it, for any culprit; only tests set it
 }
 
 // HasRules reports whether a database has the views. One that an earlier release served last does not.
@@ -110,7 +110,7 @@ func (r *reader) report(ctx context.Context, o Options) (*Report, error) {
 		inScope = func(s Symptom) bool { return rows.relevant[s.Key] }
 	}
 	for _, g := range groups {
-		isCulprit := o.Key != "" && g.suspects(o.Key)
+		isCulprit := o.Key != "" && g.first.suspects(o.Key)
 		if !isCulprit && !slices.ContainsFunc(g.symptoms, inScope) {
 			continue
 		}

@@ -20,8 +20,8 @@ type group struct {
 }
 
 // suspects reports whether the cause involves an object.
-func (g *group) suspects(key string) bool {
-	return strings.Contains(g.first.Suspects, strconv.Quote(key))
+func (p problem) suspects(key string) bool {
+	return strings.Contains(p.Suspects, strconv.Quote(key))
 }
 
 // dependents maps an object's key to the objects that its problems affect.
