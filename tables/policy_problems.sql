@@ -71,7 +71,6 @@ WHERE kind = 'NetworkPolicy'
 
 UNION ALL
 -- A workload's settings name a Service, and policy_connections does not allow that connection.
--- This rule must stay the last one: see object_problems.
 SELECT 'blocked-connection' AS rule, c.key, 'cannot reach ' || address AS symptom,
   printf('The pods likely need service/%s, but no %s rule of networkpolicy/%s lets them connect to port %d of its '
     || 'pods.', c.service, verdict.value ->> '$.side', verdict.value ->> ('$.' || (verdict.value ->> '$.side')),

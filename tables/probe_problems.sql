@@ -4,7 +4,7 @@
 
 CREATE VIEW probe_problems AS
 SELECT * FROM problem_columns
--- culprits: none
+-- culprits: configmaps, secrets
 
 UNION ALL
 -- Probes also fail while a program starts, so the more ordinary the failure, the longer it must have lasted.

@@ -80,8 +80,13 @@ func (r *reader) isInvolved(ctx context.Context, key, resource string, reach sel
 	if err != nil {
 		return false, err
 	}
-	if slices.ContainsFunc(problems, func(p problem) bool { return p.Key == key || p.suspects(key) }) {
-		return true, nil
+	for _, p := range problems {
+		if p.origin, err = r.originOf(ctx, p); err != nil {
+			return false, err
+		}
+		if p.Key == key || p.suspects(key) {
+			return true, nil
+		}
 	}
 	effects, err := r.effectsOf(ctx, selection{keys: []string{key}})
 	return len(effects) > 0, err

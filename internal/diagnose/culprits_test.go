@@ -66,3 +66,25 @@ func TestTerminatingCulprit(t *testing.T) {
 		t.Errorf("got %v, want the ConfigMap", waiting)
 	}
 }
+
+// A crash names no suspects, so only the history leads to the ConfigMap.
+func TestCulpritOfACrash(t *testing.T) {
+	s := populate(t, 0, toJSON(t, `
+{apiVersion: v1, kind: ConfigMap, metadata: {name: unused}, data: {MODE: fast}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {MODE: fast}}
+---
+{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: web, uid: web}, spec: {replicas: 1, template: {spec: {}}}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {MODE: wrong}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: web-0, ownerReferences: [{kind: StatefulSet, name: web, uid: web}]},
+  spec: {nodeName: node0, containers: [{name: web, envFrom: [{configMapRef: {name: settings}}]}]},
+  status: {phase: Running, conditions: [{type: Ready, status: "False"}], containerStatuses: [{name: web,
+    restartCount: 3, state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 1}}}]}}`)...)
+	for name, want := range map[string]int{"settings": 1, "unused": 0} {
+		if found := s.run(Options{Key: "/registry/configmaps/default/" + name}).Findings; len(found) != want {
+			t.Errorf("%s: got %v, want %d findings", name, found, want)
+		}
+	}
+}

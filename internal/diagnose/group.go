@@ -19,9 +19,10 @@ type group struct {
 	symptoms []Symptom // the headline, the members, and then what depends on them
 }
 
-// suspects reports whether the cause involves an object.
+// suspects reports whether the cause involves an object. One of a pod's inputs, or one below a prefix in Suspects,
+// counts only if a write to it introduced the problem.
 func (p problem) suspects(key string) bool {
-	return strings.Contains(p.Suspects, strconv.Quote(key))
+	return p.ChangedKey == key || strings.Contains(p.Suspects, strconv.Quote(key))
 }
 
 // dependents maps an object's key to the objects that its problems affect.
