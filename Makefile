@@ -33,12 +33,12 @@ record = $(if $(RECORD),go run ./golden/internal/matrix '$(1)')
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all check vet crosscheck test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods pods-sample engine guest drills crossings last-release golden reference scenarios recordings release clean
+.PHONY: help help-all check vet crosscheck test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods pods-sample engine guest lessons drills crossings last-release golden reference scenarios recordings release clean
 
 # The suites that make test-all does not run. A test in internal/tools/affected checks that this list covers every build
 # tag and nested module that has tests.
-OMITTED = compat conformance crossings drills etcd fault fuzz guest lifecycle linear nodes operator pods race scenarios \
-	soak test-class test-image test-windows
+OMITTED = compat conformance crossings drills etcd fault fuzz guest lessons lifecycle linear nodes operator pods race \
+	scenarios soak test-class test-image test-windows
 
 # Prints the text after ## for each target named in its input. OMITTED in that text stands for the list above.
 DESCRIBE = awk -F ':.*\#\# ' -v omitted="$(OMITTED)" ' \
@@ -188,6 +188,9 @@ lifecycle: bin/kuberow $(KUBECTL) engine ## Test kuberow down, address ranges an
 
 golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## Record the kubectl transcripts again; review the diff before you commit it
 	$(E2E_ALL) go test -count=1 -run 'TestTranscripts$$' ./golden -update
+
+lessons: ## Play every right and wrong answer of every lesson
+	$(NATIVE) go test -vet=off -count=1 -timeout 30m -run TestEveryWay ./walkthrough/lesson -all
 
 drills: ## Solve seeded drills of both levels, and other combinations of faults
 	$(NATIVE) go test -tags drills -vet=off -count=1 -timeout 30m ./internal/drill -seeds 100

@@ -26,6 +26,7 @@ jobs:
           - test-image
           - fault
           - linear
+          - lessons
           - drills
           - crossings
           - operator

@@ -1,6 +1,7 @@
 package lesson_test
 
 import (
+	"flag"
 	"os"
 	"slices"
 	"strings"
@@ -11,6 +12,8 @@ import (
 	"kuberow/walkthrough/lesson"
 	"kuberow/walkthrough/play/typist"
 )
+
+var allWays = flag.Bool("all", false, "play the other right and wrong answers of every lesson, not of every fourth")
 
 // TestMain lets this binary be what is typed in a lesson.
 func TestMain(m *testing.M) {
@@ -31,7 +34,7 @@ func all(t *testing.T) []*lesson.Lesson {
 	return lessons
 }
 
-// Some 70 clusters, in two minutes on two cores: lessons are promises to people who cannot tell what is broken.
+// Lessons are promises to people who cannot tell what is broken.
 func TestEveryWayThroughALessonEndsAsItsAuthorSays(t *testing.T) {
 	for i, l := range all(t) {
 		t.Run(l.Name, func(t *testing.T) {
@@ -47,6 +50,9 @@ func TestEveryWayThroughALessonEndsAsItsAuthorSays(t *testing.T) {
 			entries := l.Entries()
 			typeFirst(t, a, entries[0])
 			lesson.WantFullMarks(t, a)
+			if !*allWays && i%4 != 3 {
+				return
+			}
 			for _, e := range entries[1:] {
 				var shown strings.Builder
 				if err := a.Again(t.Context(), e, &shown); err != nil {
