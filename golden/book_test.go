@@ -20,8 +20,8 @@ import (
 //	(output)
 //	```
 //
-// A command continues on the next line while a double quote is open. The test compares what a reader relies on:
-// whether the command succeeds, whether it prints anything, and its column names. -update rewrites the output.
+// A command continues on the next line while a double quote is open. The cluster is deterministic, so the output
+// must match exactly, apart from progress, the port and a snapshot's checksum and size. -update rewrites the output.
 // An sh block must succeed. Each statement of a sql block, and an inline `SELECT ...`, must return a row.
 // A block directly below <!-- not run: REASON --> is left alone, and so is Markdown quoted in four backticks.
 // Package internal/nodes runs the blocks below <!-- run on MACHINE --> and <!-- start on MACHINE -->.
@@ -105,6 +105,8 @@ type reader struct {
 	t        *testing.T
 	dir, bin string
 	env      []string
+	// varies is set if the cluster is not deterministic. Only the presence of output and its columns are then compared.
+	varies bool
 }
 
 func newReader(t *testing.T) *reader {
@@ -174,7 +176,11 @@ func (r *reader) block(language, code string) {
 	case strings.HasPrefix(code, "kuberow serve ") && !strings.Contains(code, "\n"):
 		r.serve(strings.Fields(code)[2:]...)
 	default:
-		r.mustRun(code)
+		out := r.mustRun(code)
+		// kuberow sql succeeds even if the server rejects a write.
+		if strings.Count(out, "│ error") > len(proposalDone.FindAllString(out, -1)) {
+			r.t.Errorf("%s\na proposal was not accepted:\n%s", code, out)
+		}
 	}
 }
 
@@ -216,8 +222,12 @@ func (r *reader) console(block []string) (actual []string) {
 
 var port = regexp.MustCompile(`127\.0\.0\.1:\d+`)
 
-// printed splits output into lines without trailing spaces, and substitutes the default port.
+// progress matches the lines of an import whose number depends on the machine's speed.
+var progress = regexp.MustCompile(`(?m)^(Reading .* so far\)|Writing object \d+ of \d+)\n`)
+
+// printed splits output into lines without trailing spaces or progress, and substitutes the default port.
 func printed(out string) (lines []string) {
+	out = progress.ReplaceAllString(out, "")
 	for line := range strings.Lines(port.ReplaceAllString(out, "127.0.0.1:6443")) {
 		lines = append(lines, strings.TrimRightFunc(line, unicode.IsSpace))
 	}
@@ -242,10 +252,36 @@ func (r *reader) compare(command string, shown, got []string, ok bool) {
 	case proposalDone.MatchString(want) && !proposalDone.MatchString(out):
 		r.t.Errorf("%s\nthe proposal was not accepted:\n%s", command, out)
 	case *update:
+	case !r.varies && !sameOutput(want, out):
+		r.t.Errorf("%s\nthe page shows:\n%s\nbut got (-update rewrites the page):\n%s", command, want, out)
 	case (len(shown) == 0) != (len(got) == 0):
 		r.t.Errorf("%s\nthe page shows %d lines, but got:\n%s", command, len(shown), out)
 	case !slices.Equal(columns(shown), columns(got)):
 		r.t.Errorf("%s\nthe page has the columns %q, but got %q", command, columns(shown), columns(got))
+	}
+}
+
+// snapshotRow matches a snapshot's status. A seed fixes the rows of the file, but not its checksum and size.
+var snapshotRow = regexp.MustCompile(`(?m)^[0-9a-f]{64}( .* )\d+$`)
+
+func sameOutput(shown, got string) bool {
+	return snapshotRow.ReplaceAllString(shown, "SUM${1}SIZE") == snapshotRow.ReplaceAllString(got, "SUM${1}SIZE")
+}
+
+func TestDocsStaleOutputIsFound(t *testing.T) {
+	sum := strings.Repeat("a", 64)
+	otherSum := strings.Repeat("b", 64)
+	for _, c := range []struct {
+		shown, got string
+		same       bool
+	}{
+		{"NAME   AGE\nweb    60s", "NAME   AGE\nweb    62s", false},
+		{sum + "   70   240   4096", otherSum + "   70   240   12288", true},
+		{sum + "   70   240   4096", sum + "   70   241   4096", false},
+	} {
+		if sameOutput(c.shown, c.got) != c.same {
+			t.Errorf("%q and %q: want same = %v", c.shown, c.got, c.same)
+		}
 	}
 }
 

@@ -49,6 +49,7 @@ func TestReadme(t *testing.T) {
 // followReadme starts the server of make run with flags, runs every code block, and returns the page with the
 // actual output.
 func followReadme(r *reader, text string, flags ...string) string {
+	r.varies = true
 	r.serve(flags...)
 	if err := os.Symlink(r.bin, filepath.Join(r.dir, "bin")); err != nil {
 		r.t.Fatal(err)
