@@ -89,6 +89,9 @@ func (t *trial) tryPage(ctx context.Context) {
 	}
 	before, output := t.runCheck(ctx)
 	t.log("# " + page.Verify.File + "\n" + output)
+	if len(page.Commands()) == 0 { // so this result is final
+		before = t.judge(ctx, before)
+	}
 	switch {
 	case before.Broken:
 		t.fail("BROKEN", name+": "+before.Seen)
