@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 
 	"github.com/spf13/cobra"
@@ -19,6 +20,8 @@ import (
 	"kuberow/walkthrough/page"
 	"kuberow/walkthrough/play"
 )
+
+const smallestPage = 512 // of a SQLite database, in bytes
 
 type uiOptions struct {
 	path      string
@@ -64,7 +67,7 @@ func (o *uiOptions) run(ctx context.Context, log io.Writer) error {
 	path := o.path
 	info, err := os.Stat(path)
 	if err == nil && info.IsDir() {
-		path = datadir.DatabaseOf(ctx, path)
+		path = databaseIn(ctx, path)
 		info, err = os.Stat(path)
 	}
 	if errors.Is(err, os.ErrNotExist) {
@@ -75,6 +78,11 @@ func (o *uiOptions) run(ctx context.Context, log io.Writer) error {
 	unsupported := fmt.Errorf("%s is not a kuberow database, snapshot or submission", path)
 	if info.Size() == 0 {
 		return unsupported
+	}
+	if info.Size()%smallestPage != 0 { // a snapshot's checksum follows the last page, or the file is truncated
+		if _, err := sqlstore.ReadSnapshot(ctx, path); sqlstore.CodeOf(err) == sqlstore.CodeCorrupt {
+			return err
+		}
 	}
 	link := o.linkPrinter(path, listener.Addr(), log)
 	err = page.ServeFile(ctx, listener, path, link, log)
@@ -92,6 +100,19 @@ func (o *uiOptions) run(ctx context.Context, log io.Writer) error {
 		return fmt.Errorf("%s is not a kuberow database or snapshot, and does not open as a submission: %w", path, err)
 	}
 	return nil
+}
+
+// databaseIn accepts a data directory, or the directory that has the default one.
+func databaseIn(ctx context.Context, dir string) string {
+	own := datadir.DatabaseOf(ctx, dir)
+	if _, err := os.Stat(own); err == nil {
+		return own
+	}
+	nested := datadir.DatabaseOf(ctx, filepath.Join(dir, ".kuberow"))
+	if _, err := os.Stat(nested); err == nil {
+		return nested
+	}
+	return own
 }
 
 // linkPrinter returns a page.Config.Link that also opens the first link in a browser.

@@ -52,6 +52,9 @@ type chunk struct {
 	Whole    bool      `json:"whole"`             // what came before is void
 	Asks     bool      `json:"asks"`              // the page may ask in SQL
 	Imported bool      `json:"imported"`          // the cluster is a read-only import
+
+	File    *shownFile `json:"file,omitempty"`    // only with Whole; nil if the cluster's own server shows the page
+	Written int64      `json:"written,omitempty"` // with a File, the time of Last in Unix milliseconds
 }
 
 type feed struct {
@@ -132,6 +135,9 @@ func (f *feed) add(rows []ripple.Row) {
 		}
 	}
 	f.all.Marks = string(marks)
+	if f.all.File != nil {
+		f.all.Written = time.Unix(0, rows[len(rows)-1].At).UnixMilli()
+	}
 	f.turns = append(f.turns, t)
 	f.turns = f.turns[max(0, len(f.turns)-turnsKept):]
 	close(f.grown)
@@ -177,7 +183,7 @@ func (f *feed) since(revision int64) (*chunk, <-chan struct{}) {
 		whole.Whole = true
 		return &whole, f.grown
 	}
-	c := &chunk{First: revision + 1, Marks: f.all.Marks[revision+1-f.all.First:], Last: f.all.Last}
+	c := &chunk{First: revision + 1, Marks: f.all.Marks[revision+1-f.all.First:], Last: f.all.Last, Written: f.all.Written}
 	i, _ := slices.BinarySearchFunc(f.all.Commands, revision+1, func(c command, r int64) int { return int(c.Revision - r) })
 	c.Commands = slices.Clone(f.all.Commands[i:])
 	for _, t := range f.turns {

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"kuberow/internal/base/screen"
 	"kuberow/internal/datadir"
 )
 
@@ -39,9 +40,18 @@ func ServeFile(ctx context.Context, l net.Listener, path string, link func(key s
 	return nil
 }
 
-// Serve serves a page until ctx is canceled. Unlike Own, it leaves the links to c.Link.
+// shownFile tells the browser that a page shows a file, on which no server need be running.
+type shownFile struct {
+	Opening string `json:"opening"` // differs once another database has taken its place
+	DataDir string `json:"dataDir"` // quoted for a shell; "" if the file is in none
+}
+
+// Serve serves the page of a temporary copy until ctx is canceled.
 func Serve(ctx context.Context, l net.Listener, c Config) {
-	serve(ctx, l, New(ctx, c).Handler())
+	p := newPage(ctx, storeSource{c.Store}, c)
+	p.feed.all.File = &shownFile{}
+	serve(ctx, l, p.Handler())
+	_ = p.feed.run(ctx) // the page keeps what was read
 	<-ctx.Done()
 }
 
@@ -77,10 +87,13 @@ func (f *follower) show(ctx context.Context, file *fileSource, started func()) e
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	config := Config{SQL: file.viewer.Untrusted}
+	shown := &shownFile{Opening: rand.Text()}
 	if filepath.Base(f.path) == "cluster.db" {
+		shown.DataDir = screen.QuotePath(filepath.Dir(f.path))
 		config.Kubeconfig = filepath.Join(filepath.Dir(f.path), "kubeconfig")
 	}
 	p := newPage(ctx, file, config)
+	p.feed.all.File = shown
 	f.setPage(p.Handler())
 	defer f.setPage(nil)
 	started()

@@ -103,7 +103,7 @@ func (u user) inspect(path, kind, name string) {
 func TestUIFollowsAClusterAndChangesNothing(t *testing.T) {
 	u := newUser(t)
 	_, stop := u.serve(serveLine)
-	ui := u.openUI("./kuberow ui")
+	ui := u.openUI("./kuberow ui .")
 	create := func(name string) {
 		u.run("./kuberow kubectl create configmap "+name, "created")
 		ui.awaitObject("configmaps", name)
@@ -137,6 +137,11 @@ func TestUIOpensFilesOfAnEarlierRelease(t *testing.T) {
 	must(t, u.command("gunzip import.db.gz").Run())
 	u.inspect("import.db", "namespaces", "default")
 	u.inspect("ada.handin", "namespaces", "kube-system")
+
+	content, err := os.ReadFile(u.path("import.db"))
+	must(t, err)
+	must(t, os.WriteFile(u.path("damaged.db"), append(content, make([]byte, sha256.Size)...), 0o600))
+	u.run("./kuberow ui damaged.db", "kuberow: damaged.db is damaged or truncated")
 }
 
 func TestUIRejectsOtherFiles(t *testing.T) {

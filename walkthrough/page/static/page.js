@@ -60,6 +60,12 @@ function follow() {
   source.onerror = () => { connected = false; show(); };
 }
 function grow(c) {
+  if (c.whole && feed.file && c.file?.opening !== feed.file.opening) { // the selection belongs to another database
+    history.replaceState(null, '', location.pathname);
+    return location.reload();
+  }
+  feed.written = c.written;
+  if (c.file) $('#live').textContent = 'Latest';
   if (c.whole) { Object.assign(feed, c, { commands: c.commands || [] }); ripples.clear(); $('#sql').hidden = $('[data-jump=sql]').hidden = !c.asks; }
   else { feed.marks += c.marks; feed.last = c.last; feed.commands.push(...c.commands || []); }
   for (const o of c.origins || []) if (ripples.has(o)) ripples.get(o).old = true;
@@ -270,7 +276,7 @@ function panel() {
       ${folded(changes(d.fields))}
       <h2>View in a terminal</h2>
       ${copy('sqlite3', `SELECT json(value) FROM kv WHERE id = ${d.id}`)}
-      ${copy('$', `kuberow at ${d.did === 'deleted' ? d.revision - 1 : d.revision} -- kubectl get ${what} -o yaml`)}`));
+      ${commandAt(d.did === 'deleted' ? d.revision - 1 : d.revision, `kubectl get ${what} -o yaml`)}`));
     diagnose();
   });
 }
@@ -287,6 +293,13 @@ function diagnose(requested = false) {
   });
 }
 
+// kuberow at needs a data directory, which a snapshot or submission lacks.
+function commandAt(revision, command) {
+  const dir = feed.file?.dataDir ?? '.kuberow';
+  const flag = dir === '.kuberow' ? '' : ` --data-dir ${dir}`;
+  return dir ? copy('$', `kuberow at ${revision}${flag} -- ${command}`) : '';
+}
+
 // ---- 6. the page: one function shows the state, everything else changes the state
 
 const WORDS = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine'];
@@ -301,7 +314,8 @@ function show() {
   document.documentElement.classList.toggle('empty', !command);
   document.documentElement.classList.toggle('imported', !command && !!feed.imported);
   document.documentElement.classList.toggle('playing', !!playing);
-  $('#where').textContent = !connected ? `Disconnected, retrying. Showing revision ${at}` : past ? `History: revision ${at} of ${feed.last}` : `Revision ${at}`;
+  $('#where').textContent = !connected ? `Disconnected, retrying. Showing revision ${state?.revision ?? at}` : past ? `History: revision ${at} of ${feed.last}` : `Revision ${at}`;
+  if (connected && feed.file && at === feed.last) $('#where').append(`, written ${new Date(feed.written).toLocaleString()}`);
   $('#live').setAttribute('aria-pressed', at === feed.last && connected);
   strip(at);
   $('#head')?.setAttribute('transform', `translate(${xOf(at)})`);
