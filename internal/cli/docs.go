@@ -18,7 +18,8 @@ func docsCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "docs [TOPIC]", Short: "Read or search the manual",
 		Long: `Show a page of the manual. TOPIC is the name of a page or a command; any other
-words are searched for. Without a topic, list the pages.
+words are searched for. Without a topic, list the pages. A name such as
+examples/web.yaml prints that manifest.
 
 To read the manual in a browser, follow the Manual link in kuberow ui.`,
 		Example:           "  kuberow docs\n  kuberow docs tutorial\n  kuberow docs restore a snapshot",
@@ -42,6 +43,9 @@ func lookUpTopic(m *manual.Manual, topic string, on screen.Screen) (string, erro
 	if topic == "" {
 		usage := fmt.Sprintf("Read a page with %[1]s PAGE, or search with %[1]s WORDS.\n", command)
 		return usage + m.Contents(on), nil
+	}
+	if strings.HasPrefix(topic, "examples/") {
+		return m.Example(topic)
 	}
 	if page := cmp.Or(m.Page(topic), m.Page(commandPages[topic])); page != nil {
 		return m.Text(page, on), nil

@@ -19,7 +19,8 @@ type Manual struct {
 	Pages  []*Page
 	Groups []Group
 
-	files fs.FS
+	root  fs.FS
+	files fs.FS // its docs directory
 	index func() *index
 }
 
@@ -43,7 +44,7 @@ func Load(root fs.FS) (*Manual, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Manual{files: files}
+	m := &Manual{root: root, files: files}
 	for _, name := range names {
 		source, err := fs.ReadFile(files, name)
 		if err != nil {
@@ -57,6 +58,16 @@ func Load(root fs.FS) (*Manual, error) {
 	m.Groups = m.navigation()
 	m.index = sync.OnceValue(m.buildIndex)
 	return m, nil
+}
+
+// Example returns a manifest that the pages use, by a name such as examples/web.yaml.
+func (m *Manual) Example(name string) (string, error) {
+	text, err := fs.ReadFile(m.root, name)
+	if err != nil {
+		names, _ := fs.Glob(m.root, "examples/*.yaml") // the pattern is valid
+		return "", fmt.Errorf("%s is not in the binary, which has %s", name, strings.Join(names, ", "))
+	}
+	return string(text), nil
 }
 
 // Page returns the page with a name such as sql or docs/sql.md, or nil.

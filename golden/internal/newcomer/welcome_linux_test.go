@@ -43,3 +43,9 @@ func TestFollowingTheWelcome(t *testing.T) {
 	lesson, _ := u.start(commandTo("Take a lesson"))
 	lesson.Until("Your guess:")
 }
+
+func TestExamplesAreInTheBinary(t *testing.T) {
+	u := newUser(t)
+	u.run("./kuberow docs examples/encryption.yaml", "kind: EncryptionConfiguration")
+	u.run("./kuberow docs examples/operator", "which has examples/bakery.yaml")
+}
