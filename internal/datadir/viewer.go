@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 
 	"github.com/jmoiron/sqlx"
 
@@ -57,7 +58,8 @@ func (v *Viewer) Check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !os.SameFile(file, v.file) {
+	hasServer := filepath.Base(path) == "cluster.db" // whose checkpoints change the file
+	if !os.SameFile(file, v.file) || !hasServer && !file.ModTime().Equal(v.file.ModTime()) {
 		return fmt.Errorf("%s was replaced", path)
 	}
 	var version int64

@@ -41,6 +41,7 @@ func (s storeSource) keysAt(ctx context.Context, prefix string, revision int64) 
 type fileSource struct {
 	viewer            *datadir.Viewer
 	revision, compact atomic.Int64
+	clusterID         atomic.Int64
 }
 
 // SQLite does not notify other processes of a commit.
@@ -74,9 +75,13 @@ func (f *fileSource) refresh(ctx context.Context) error {
 	if err := f.viewer.Check(ctx); err != nil {
 		return err
 	}
-	var current, compact int64
-	if err := f.Reader().QueryRowContext(ctx, selectRevisions).Scan(&current, &compact); err != nil {
+	var id, current, compact int64
+	row := f.Reader().QueryRowContext(ctx, `SELECT cluster_id, current_revision, compact_revision FROM store`)
+	if err := row.Scan(&id, &current, &compact); err != nil {
 		return fmt.Errorf("read %s: %w", f.Path(), err)
+	}
+	if before := f.clusterID.Swap(id); before != 0 && before != id {
+		return fmt.Errorf("%s now holds another cluster", f.Path())
 	}
 	if current < f.Revision() {
 		return fmt.Errorf("%s went back to revision %d", f.Path(), current)

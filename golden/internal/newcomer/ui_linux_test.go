@@ -144,6 +144,22 @@ func TestUIOpensFilesOfAnEarlierRelease(t *testing.T) {
 	u.run("./kuberow ui damaged.db", "kuberow: damaged.db is damaged or truncated")
 }
 
+func TestUIFollowsAnOverwrittenSnapshot(t *testing.T) {
+	u := newUser(t)
+	for _, name := range []string{"monday", "tuesday"} {
+		_, stop := u.serve(serveLine)
+		u.run("./kuberow kubectl create configmap "+name, "created")
+		must(t, u.command("./kuberow snapshot save "+name+".db").Run())
+		stop()
+		must(t, os.RemoveAll(u.path(".kuberow")))
+	}
+	ui := u.openUI("./kuberow ui monday.db")
+	defer ui.stop()
+	ui.awaitObject("configmaps", "monday")
+	must(t, u.command("cp tuesday.db monday.db").Run())
+	ui.awaitObject("configmaps", "tuesday")
+}
+
 func TestUIRejectsOtherFiles(t *testing.T) {
 	u := newUser(t)
 	must(t, os.WriteFile(u.path("notes.txt"), []byte("not a cluster\n"), 0o600))
