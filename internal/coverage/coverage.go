@@ -44,7 +44,7 @@ const (
 func (s State) Reason() string {
 	switch s {
 	case Missing:
-		return "not in the input"
+		return "no list in the input"
 	case Incomplete:
 		return "read only in part"
 	}

@@ -19,7 +19,7 @@ func TestLacks(t *testing.T) {
 		{"secrets", "cut", "secrets in namespace cut (read only in part)"},
 		{"secrets", "other", "secrets in namespace other (forbidden)"},
 		{"secrets", All, "secrets outside namespace shop (forbidden)"},
-		{"jobs.batch", "shop", "jobs (not in the input)"},
+		{"jobs.batch", "shop", "jobs (no list in the input)"},
 	} {
 		if got := strings.TrimPrefix(r.Lacks(c.resource, c.namespace), "the import may lack "); got != c.want {
 			t.Errorf("%s in %s: got %q, want %q", c.resource, c.namespace, got, c.want)

@@ -80,7 +80,7 @@ func TestWhatFilesProve(t *testing.T) {
 
 func TestReportAndForkKeepWhatIsUnknown(t *testing.T) {
 	imported, log := runImport(t, Options{Files: saved(t, listOf("", bare("Service", "a", "web")))})
-	contains(t, log, "endpointslices", "services outside namespace a (not in the input)", "service_backends")
+	contains(t, log, "endpointslices", "services outside namespace a (no list in the input)", "service_backends")
 	expectRows(t, imported, `SELECT change FROM history WHERE object = 'services/a/web'`, "imported")
 	_, views := new(coverage.Record{Imported: true}).Summary()
 	for _, view := range views {
