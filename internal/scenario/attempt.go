@@ -41,7 +41,7 @@ type position struct {
 	Doubts     []string `json:"doubts"`     // those that may be harmless
 	Gaps       []string `json:"gaps"`       // what a setup lacked that still ran to its end
 
-	FailedAtFirst bool `json:"failedAtFirst"` // this page's check, before the student's work; known only with Gaps
+	FailedAtFirst bool `json:"failedAtFirst"` // this page's check, before any work; unknown after a clean setup
 }
 
 // newAttempt starts a new cluster, and runs none of the scenario's scripts yet.

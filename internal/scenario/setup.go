@@ -64,7 +64,7 @@ func (a *attempt) setUp(ctx context.Context) (output string) {
 		a.recordSetup(page.Foreground.File, shown)
 	}
 	a.settle(ctx)
-	if len(a.Gaps) > 0 && page.Verify != nil {
+	if len(a.Gaps)+len(a.Running)+len(a.Doubts) > 0 && page.Verify != nil {
 		first, _ := a.runCheck(ctx)
 		a.FailedAtFirst = !first.Passed && !first.Broken
 	}

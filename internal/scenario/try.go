@@ -108,7 +108,7 @@ func (t *trial) trySolution(ctx context.Context, name string, before receipt.Res
 	t.report("note", problems...)
 	switch {
 	case after.Passed && before.Passed:
-		t.report("ok", name+": its check passes, even before the solution")
+		t.report("ran", name+": its check passes without a solution")
 	case after.Passed:
 		t.report("ok", name+": its check fails before the solution, and passes after it")
 	case after.Broken:
@@ -121,6 +121,8 @@ func (t *trial) trySolution(ctx context.Context, name string, before receipt.Res
 	if t.failed {
 		t.printOutput(lastLines(output, outputLines))
 		t.report("note", t.otherCauses(ctx)...)
+	} else {
+		t.report("note", t.unsimulatedPods(ctx)...)
 	}
 }
 

@@ -82,6 +82,7 @@ func TestAuthorTestsACourse(t *testing.T) {
 	u.writeScenario("download", step{background: "kubectl apply -f https://charts.invalid/a.yaml"})
 	u.writeScenario("gap", step{background: "no-such-tool; true", verify: "test ! -e junk"})
 	u.writeScenario("gap2", step{background: "other-tool; true", verify: "false"})
+	u.writeScenario("pod", step{verify: "! kubectl run p --rm -i --image=python --restart=Never -- python -V"})
 	u.writeScenario("syntax", step{verify: "if true; then"})
 	u.writeScenario("storage", step{
 		background: "no-such-tool; true",
@@ -97,6 +98,7 @@ func TestAuthorTestsACourse(t *testing.T) {
 		"BROKEN step 1: its result may be due to the setup: back.sh needs the program no-such-tool",
 		"BROKEN step 1: its result may be due to the setup: back.sh needs the program other-tool",
 		"note back.sh needs the program no-such-tool ok step 1"+solved,
+		"BROKEN step 1: verify.sh runs a pod that is not simulated",
 		"BROKEN step 1: verify.sh has a syntax error",
 		"exit status 1")
 }
