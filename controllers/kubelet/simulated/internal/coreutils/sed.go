@@ -2,11 +2,14 @@ package coreutils
 
 import (
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 )
+
+var changesCase = regexp.MustCompile(`^(\\.|[^\\])*\\[ULul]`)
 
 // sedAddress selects lines by pattern, by number, or the last one.
 type sedAddress struct {
@@ -116,6 +119,9 @@ func (e *streamEditor) parseCommand() *sedCommand {
 		text := e.until(delimiter, false)
 		flags := e.take("gpiI0123456789")
 		cmd.pattern = e.pattern(expr, strings.ContainsAny(flags, "iI"))
+		if changesCase.MatchString(text) { // GNU sed and BusyBox disagree
+			e.unsupported(`with \U or \L`)
+		}
 		cmd.text = text
 		cmd.global = strings.Contains(flags, "g")
 		cmd.print = strings.Contains(flags, "p")

@@ -30,6 +30,8 @@ func (s *shell) bashParameter(name string) string {
 	switch name {
 	case "SECONDS":
 		return strconv.Itoa(int(s.p.Now().Sub(s.started) / time.Second))
+	case "_":
+		return s.lastArg
 	case "BASHPID":
 		return strconv.Itoa(s.p.PID)
 	case "BASH_SOURCE":
@@ -42,6 +44,13 @@ func (s *shell) bashParameter(name string) string {
 	}
 	s.p.NotSimulated("the bash variable %s", name)
 	return ""
+}
+
+func (s *shell) setLastArg(args []string) {
+	s.lastArg = ""
+	if s.bash && len(args) > 0 {
+		s.lastArg = args[len(args)-1]
+	}
 }
 
 // substituteProcess starts the commands of <( ), and returns the name of a pipe that is open until the statement ends.
@@ -92,7 +101,8 @@ func (s *shell) testOperand(operator, text string) string {
 		return text
 	}
 	text = cmp.Or(strings.TrimSpace(text), "0")
-	if !syntax.ValidName(text) && !strings.ContainsAny(text[1:], "+-*/") {
+	hasBase := len(text) > 1 && text[0] == '0'
+	if !hasBase && !syntax.ValidName(text) && !strings.ContainsAny(text[1:], "+-*/") {
 		return text
 	}
 	return strconv.Itoa(s.arithmetic(&syntax.Word{Parts: []syntax.WordPart{&syntax.SglQuoted{Value: text}}}))

@@ -140,6 +140,10 @@ func (s *shell) dot(args []string) int {
 			name = file
 		}
 	}
+	if err := s.p.FS().Access(s.p.Path(name), 0); err != nil && s.bash && !strings.HasPrefix(name, "/dev/") {
+		s.errorf("%s: %v", name, err) // a POSIX shell exits instead
+		return 1
+	}
 	if len(args) > 2 {
 		defer s.setParams(s.params)
 		s.setParams(args[2:])

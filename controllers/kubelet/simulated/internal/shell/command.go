@@ -19,6 +19,7 @@ import (
 func (s *shell) simple(call *syntax.CallExpr, redirects []*syntax.Redirect, final bool) int {
 	s.substStatus = 0
 	args := s.fields(call.Args...)
+	defer s.setLastArg(args)
 	stderr := s.p.Stderr()
 	saved := savedFiles{permanent: len(args) == 1 && args[0] == "exec"}
 	defer s.restoreFiles(&saved)

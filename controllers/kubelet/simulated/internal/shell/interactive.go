@@ -58,6 +58,7 @@ func (s *shell) readStartupFile() {
 }
 
 func (s *shell) runPromptCommand() {
+	defer s.setLastArg([]string{s.lastArg})
 	status := s.status
 	s.eval([]string{"eval", s.get("PROMPT_COMMAND")})
 	s.status = status

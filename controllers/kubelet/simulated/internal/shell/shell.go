@@ -75,6 +75,7 @@ type inherited struct {
 
 	started    time.Time // for $SECONDS
 	sourced    string    // for $BASH_SOURCE
+	lastArg    string    // for $_
 	pipeStatus []string  // nil unless the last command was a pipeline
 	errorTrap  errorTrap
 	calls      int // functions in progress
