@@ -13,10 +13,7 @@ import (
 
 const checkLimit = 3 * time.Minute
 
-var (
-	readsLogs = regexp.MustCompile(`(?m)^[^#\n]*\bkubectl\b[^|\n]* logs `)
-	runsPod   = regexp.MustCompile(`(?m)^[^#\n]*\b(k|kubectl)\b[^|\n]* run `)
-)
+var readsLogs = regexp.MustCompile(`(?m)^[^#\n]*\bkubectl\b[^|\n]* logs `)
 
 // verify judges the current page, which must have a check, and also returns that check's output.
 func (a *attempt) verify(ctx context.Context) (receipt.Result, string) {
@@ -58,14 +55,7 @@ func (a *attempt) runCheck(ctx context.Context) (receipt.Result, string) {
 	defer cancel()
 	con := a.openConsole(format.ControlPlane, "bash")
 	defer con.close()
-	before := a.desk.Cluster().Store().Revision()
 	o := a.runScript(ctx, con, "bash", script)
-	if o.problem() == "" && runsPod.MatchString(script.Source) {
-		a.settle(ctx)
-		if warnings := a.unsimulatedSince(ctx, before); len(warnings) > 0 {
-			return broken(script.File + " runs a pod that is not simulated: " + warnings[0]), o.output
-		}
-	}
 	switch {
 	case o.problem() != "":
 		return broken(script.File + " " + o.problem()), o.output
@@ -82,16 +72,6 @@ func (a *attempt) unsimulatedPods(ctx context.Context) (warnings []string) {
 	err := a.desk.Database().SelectContext(ctx, &warnings, `SELECT min(object) || ': ' || message FROM events
 		WHERE reason = 'NotSimulated' AND (namespace, object) IN (SELECT namespace, 'pod/' || name FROM pods)
 		GROUP BY message ORDER BY min(last_seen_seconds) LIMIT 3`)
-	if err != nil {
-		return []string{"the cluster's events are unreadable: " + err.Error()}
-	}
-	return warnings
-}
-
-// unsimulatedSince returns the warnings that began after a revision, also about pods that are gone.
-func (a *attempt) unsimulatedSince(ctx context.Context, revision int64) (warnings []string) {
-	err := a.desk.Database().SelectContext(ctx, &warnings,
-		`SELECT message FROM object_events WHERE reason = 'NotSimulated' AND first_revision > ?`, revision)
 	if err != nil {
 		return []string{"the cluster's events are unreadable: " + err.Error()}
 	}

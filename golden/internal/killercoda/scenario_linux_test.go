@@ -98,7 +98,7 @@ func TestAuthorTestsACourse(t *testing.T) {
 		"BROKEN step 1: its result may be due to the setup: back.sh needs the program no-such-tool",
 		"BROKEN step 1: its result may be due to the setup: back.sh needs the program other-tool",
 		"note back.sh needs the program no-such-tool ok step 1"+solved,
-		"BROKEN step 1: verify.sh runs a pod that is not simulated",
+		"BROKEN step 1: verify.sh needs the program python in a pod",
 		"BROKEN step 1: verify.sh has a syntax error",
 		"exit status 1")
 }

@@ -30,6 +30,9 @@ func (k *invocation) connectStreams() {
 }
 
 func (k *invocation) writeOutput(b []byte) (int, error) {
+	if k.command == "run" { // it prints the log of a container that has already exited
+		k.reportAbandoned(b)
+	}
 	if k.command == "config view" || k.command == "cluster-info" {
 		_, err := k.output.Write(k.names.translate(b))
 		return len(b), err
@@ -40,13 +43,17 @@ func (k *invocation) writeOutput(b []byte) (int, error) {
 // abandoned matches the simulator's message about a command in a container.
 var abandoned = regexp.MustCompile(`(?m)^kuberow: (.*) is not simulated\r?$`)
 
+func (k *invocation) reportAbandoned(b []byte) {
+	if match := abandoned.FindSubmatch(b); match != nil {
+		k.Missing(string(match[1]) + " in a pod")
+	}
+}
+
 func (k *invocation) writeError(b []byte) (int, error) {
 	if k.remoteTTY && bytes.HasPrefix(b, []byte("Unable to use a TTY - input is not")) { // see requestTTY
 		return len(b), nil
 	}
-	if match := abandoned.FindSubmatch(b); match != nil {
-		k.Missing(string(match[1]) + " in a pod")
-	}
+	k.reportAbandoned(b)
 	_ = k.output.flush() // finish reports the error
 	_, err := k.Stderr.Write(k.names.translate(b))
 	return len(b), err
