@@ -2,6 +2,7 @@ package settings
 
 import (
 	"context"
+	"errors"
 	"testing"
 
 	"github.com/jmoiron/sqlx"
@@ -20,7 +21,11 @@ func TestLoadTablesOnly(t *testing.T) {
 	}
 	db := sqlx.MustOpen("sqlite", dbfile.URI(store.Path(), "mode=ro"))
 	defer func() { _ = db.Close() }()
-	if err := loadTablesOnly(ctx, db); err != nil {
+	conn, err := db.Conn(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(dbfile.LoadTablesOnly(ctx, conn), conn.Close()); err != nil {
 		t.Fatal(err)
 	}
 	var names []string
