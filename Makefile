@@ -33,7 +33,7 @@ record = $(if $(RECORD),go run ./golden/internal/matrix '$(1)')
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all check vet crosscheck test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods pods-sample engine guest lessons drills crossings last-release golden reference scenarios recordings release clean
+.PHONY: help help-all check vet crosscheck test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-nodes bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods pods-sample engine guest lessons drills crossings last-release golden reference scenarios recordings release clean
 
 # The suites that make test-all does not run. A test in internal/tools/affected checks that this list covers every build
 # tag and nested module that has tests.
@@ -245,6 +245,9 @@ bench-class: terminal bin/kuberow engine ## Measure a class of 100 students: joi
 ROUNDS ?= 1
 bench-simulated: bin/kuberow $(KUBECTL) ## Measure start-up, kubectl and the cost of simulated pods (Linux); options: FOCUS, ROUNDS
 	$(E2E) go test -vet=off -run '^$$' -bench '$(or $(FOCUS),.)' -benchtime $(ROUNDS)x -timeout 1h ./golden/internal/pods
+
+bench-nodes: bin/kuberow $(KUBECTL) ## Compare kubectl on a simulated node with the host's, and a scenario's start with a lesson's (Linux)
+	$(E2E) go test -vet=off -run '^$$' -bench . -benchtime 10x ./golden/internal/nodeshell ./golden/internal/killercoda
 
 bench-docker: bin/kuberow $(KUBECTL) last-release engine ## Measure pod start-up, also against the last release, Service throughput and the agent's memory; options: ENGINE, FOCUS
 	$(E2E) KUBEROW_REQUIRE_DOCKER=1 KUBEROW_RELEASE=$(CURDIR)/bin/_$(RELEASED)/kuberow \
