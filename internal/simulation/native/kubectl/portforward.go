@@ -26,7 +26,7 @@ func (k *invocation) runPortForward(c *cobra.Command, args []string) error {
 	if err := options.Validate(); err != nil {
 		return err
 	}
-	return options.RunPortForward()
+	return options.RunPortForwardContext(c.Context())
 }
 
 // ForwardPorts forwards until the process is killed.
