@@ -37,7 +37,7 @@ and your shell then run on simulated nodes, never on this machine. A source with
 several scenarios is listed; add #PATH to open one.`,
 		Example: "  kuberow lesson\n  kuberow lesson 2 --page\n  kuberow lesson week-3.zip\n" +
 			"  kuberow lesson 'course.zip#pods'",
-		Args:    lessonArgs,
+		Args: lessonArgs,
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			if nodeShell {
 				return runNodeShell(c)
