@@ -62,6 +62,10 @@ func (s *Server) allRoutes() http.HandlerFunc {
 		if s.serveCheck(w, req) {
 			return
 		}
+		if isUnder(path, profilingPath) && s.Profiling != nil && s.Profiling() {
+			serveProfile(w, req)
+			return
+		}
 		if isUnder(path, flowDebugPath) {
 			s.gate.debug.ServeHTTP(w, req)
 			return

@@ -61,6 +61,9 @@ type Config struct {
 	// Audit is told about every request; nil for none.
 	Audit *Audit
 
+	// Profiling reports whether to serve /debug/pprof; nil means never.
+	Profiling func() bool
+
 	// Traffic records requests and injects faults; optional.
 	Traffic *traffic.Monitor
 

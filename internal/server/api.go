@@ -143,6 +143,7 @@ func (a *apiServer) build(ctx context.Context, audit *api.Audit, hooks hooks) (e
 		Discovery: a.discovery(leader), Elsewhere: a.unstoredAPIs(leader),
 		Connect: connect, Fresh: a.mentionMetrics(a.mentionSystemPods(leader.freshFor())), Aside: leader.aside,
 		Types: openapi.TypeConverter, Prefixes: a.routes(leader),
+		Profiling: func() bool { return a.config.Profiling && !a.config.Isolated },
 	})
 	if err != nil {
 		return err

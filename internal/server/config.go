@@ -55,6 +55,7 @@ type Config struct {
 	MaxInflight             int
 	MaxMutatingInflight     int
 	PriorityAndFairness     bool
+	Profiling               bool   // serve /debug/pprof
 	AuditLogPath            string // "-" is standard output
 	AuditPolicyFile         string
 	RecordRequests          bool   // in the table api_request
@@ -108,7 +109,7 @@ func DefaultConfig() Config {
 		DataDir: datadir.Default(), RetainRevisions: d.RetainRevisions, EventTTL: d.EventTTL,
 
 		BindAddress: d.BindAddress, SecurePort: d.SecurePort, InsecurePort: d.InsecurePort,
-		RequestTimeout: d.RequestTimeout, PriorityAndFairness: d.PriorityAndFairness,
+		RequestTimeout: d.RequestTimeout, PriorityAndFairness: d.PriorityAndFairness, Profiling: d.Profiling,
 		MaxInflight: d.MaxInflight, MaxMutatingInflight: d.MaxMutatingInflight,
 
 		RequestHeaders: d.RequestHeaders, ServiceAccountIssuer: d.ServiceAccountIssuer, OIDC: d.OIDC,
@@ -137,7 +138,7 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 
 		BindAddress: c.BindAddress, SecurePort: c.SecurePort, InsecurePort: c.InsecurePort,
 		AdvertiseAddress: c.AdvertiseAddress, ListenClientURLs: c.ListenClientURLs,
-		RequestTimeout: c.RequestTimeout, PriorityAndFairness: c.PriorityAndFairness,
+		RequestTimeout: c.RequestTimeout, PriorityAndFairness: c.PriorityAndFairness, Profiling: c.Profiling,
 		MaxInflight: c.MaxInflight, MaxMutatingInflight: c.MaxMutatingInflight, NoHints: c.NoHints,
 
 		Keys: c.Keys, RequestHeaders: c.RequestHeaders, OIDC: c.OIDC, TokenAuthFile: c.TokenAuthFile,

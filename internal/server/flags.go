@@ -149,6 +149,8 @@ func (c *Config) AddServerFlags(f *pflag.FlagSet) {
 		f.IntVar(&c.MaxInflight, "max-requests-inflight", c.MaxInflight, "Maximum number of concurrent read requests")
 		f.IntVar(&c.MaxMutatingInflight, "max-mutating-requests-inflight", c.MaxMutatingInflight,
 			"Maximum number of concurrent write requests")
+		f.BoolVar(&c.Profiling, "profiling", c.Profiling,
+			"Serve Go's profiles at /debug/pprof/, to users who may get that path")
 	})
 	addGroup(f, networkFlags, func(f *pflag.FlagSet) {
 		f.StringVar(&c.ServiceClusterIPRange, "service-cluster-ip-range", c.ServiceClusterIPRange,

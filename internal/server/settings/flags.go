@@ -39,6 +39,7 @@ type Flags struct {
 	MaxInflight         int
 	MaxMutatingInflight int
 	PriorityAndFairness bool
+	Profiling           bool
 	NoHints             bool
 
 	Keys                    auth.KeyFiles
@@ -103,6 +104,7 @@ func Defaults() Flags {
 		MaxInflight:         400,
 		MaxMutatingInflight: 200,
 		PriorityAndFairness: true,
+		Profiling:           true,
 
 		RequestHeaders:       auth.DefaultRequestHeaders(),
 		ServiceAccountIssuer: "https://kubernetes.default.svc",

@@ -141,6 +141,7 @@ var flagTable = []Flag{
 	oneStart("listen-client-urls", feature.EtcdAPI),
 	oneStart("request-timeout", Core),
 	oneStart("enable-priority-and-fairness", Core),
+	oneStart("profiling", Core),
 	oneStart("max-requests-inflight", Core),
 	oneStart("max-mutating-requests-inflight", Core),
 	remembered("tls-cert-file", Core, func(f *Flags) any { return &f.Keys.Cert }).file(ownCertificate),
