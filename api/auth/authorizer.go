@@ -11,11 +11,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/utils/ptr"
 	"kuberow/api/kinds"
 )
 
@@ -30,8 +32,9 @@ const (
 // Authorizer is the chain.
 type Authorizer struct {
 	unconditional
-	RBAC  *RBAC // also there when the mode is not on: escalation checks read its rules
-	chain []link
+	RBAC   *RBAC // also there when the mode is not on: escalation checks read its rules
+	chain  atomic.Pointer[[]link]
+	reader kinds.Reader
 }
 
 type link struct {
@@ -42,33 +45,45 @@ type link struct {
 
 // NewAuthorizer builds the chain of the given modes over the store.
 func NewAuthorizer(modes []string, source Source, reader kinds.Reader) (*Authorizer, error) {
-	z := &Authorizer{RBAC: NewRBAC(source)}
+	z := &Authorizer{RBAC: NewRBAC(source), reader: reader}
 	z.unconditional.authorize = z.Authorize
+	if err := z.SetModes(modes); err != nil {
+		return nil, err
+	}
+	return z, nil
+}
+
+// SetModes replaces the chain, even while requests are served. After an error, the chain is unchanged.
+func (z *Authorizer) SetModes(modes []string) error {
+	var chain []link
 	for i, mode := range modes {
 		if slices.Contains(modes[:i], mode) {
-			return nil, fmt.Errorf("--authorization-mode=%s: %s is listed twice", strings.Join(modes, ","), mode)
+			return fmt.Errorf("--authorization-mode=%s: %s is listed twice", strings.Join(modes, ","), mode)
 		}
 		l := link{name: strings.ToLower(mode)}
 		switch mode {
 		case ModeRBAC:
 			l.Authorizer, l.rules = z.RBAC, z.RBAC
 		case ModeNode:
-			n := NewNode(reader)
+			n := NewNode(z.reader)
 			l.Authorizer, l.rules = n, n
 		case ModeAlwaysAllow:
 			l.Authorizer, l.rules = constant(authorizer.DecisionAllow, ""), everything{}
 		case ModeAlwaysDeny:
 			l.Authorizer, l.rules = constant(authorizer.DecisionNoOpinion, "Everything is forbidden."), nothing{}
 		default:
-			return nil, fmt.Errorf("--authorization-mode=%s: %q is not one of %s, %s, %s, %s", strings.Join(modes, ","), mode, ModeNode, ModeRBAC, ModeAlwaysAllow, ModeAlwaysDeny)
+			return fmt.Errorf("--authorization-mode=%s: %q is not one of %s, %s, %s, %s", strings.Join(modes, ","), mode, ModeNode, ModeRBAC, ModeAlwaysAllow, ModeAlwaysDeny)
 		}
-		z.chain = append(z.chain, l)
+		chain = append(chain, l)
 	}
-	if len(z.chain) == 0 {
-		return nil, errors.New("--authorization-mode must not be empty; the default is Node,RBAC")
+	if len(chain) == 0 {
+		return errors.New("--authorization-mode must not be empty; the default is Node,RBAC")
 	}
-	return z, nil
+	z.chain.Store(&chain)
+	return nil
 }
+
+func (z *Authorizer) links() []link { return ptr.Deref(z.chain.Load(), nil) }
 
 // Authorize asks the links in turn.
 func (z *Authorizer) Authorize(ctx context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
@@ -79,7 +94,7 @@ func (z *Authorizer) Authorize(ctx context.Context, a authorizer.Attributes) (au
 	}
 	var reasons []string
 	var errs []error
-	for _, l := range z.chain {
+	for _, l := range z.links() {
 		decision, reason, err := l.Authorize(ctx, a)
 		if decision != authorizer.DecisionNoOpinion {
 			return decision, reason, err
@@ -97,7 +112,7 @@ func (z *Authorizer) Authorize(ctx context.Context, a authorizer.Attributes) (au
 // RulesFor joins what the links know of u.
 func (z *Authorizer) RulesFor(ctx context.Context, u user.Info, namespace string) (resource []authorizer.ResourceRuleInfo, other []authorizer.NonResourceRuleInfo, incomplete bool, err error) {
 	var errs []error
-	for _, l := range z.chain {
+	for _, l := range z.links() {
 		r, o, partial, err := l.rules.RulesFor(ctx, u, namespace)
 		resource, other, incomplete = append(resource, r...), append(other, o...), incomplete || partial
 		if err != nil {

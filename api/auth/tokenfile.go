@@ -23,6 +23,11 @@ func ReadTokenFile(path string) (authenticator.Token, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read --token-auth-file: %w", err)
 	}
+	return ParseTokenFile(path, text)
+}
+
+// ParseTokenFile is ReadTokenFile for the text of a file. The path appears in errors.
+func ParseTokenFile(path string, text []byte) (authenticator.Token, error) {
 	records := csv.NewReader(bytes.NewReader(textfile.TrimLines(text)))
 	records.FieldsPerRecord = -1
 	users := map[string]*user.DefaultInfo{}

@@ -111,4 +111,17 @@ type Cluster struct {
 	Access           Access // the door: authorizer, RBAC rules, tokens
 
 	Encryption *encryption.Keys // of Secrets at rest; may be nil
+
+	// Override changes the node port range and the event TTL of a running server; may be nil. See Current.
+	Override func(*Cluster)
+}
+
+// Current returns the settings with Override applied.
+func (c *Cluster) Current() *Cluster {
+	if c.Override == nil {
+		return c
+	}
+	current := *c
+	c.Override(&current)
+	return &current
 }

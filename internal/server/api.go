@@ -143,7 +143,7 @@ func (a *apiServer) build(ctx context.Context, audit *api.Audit, hooks hooks) (e
 		Discovery: a.discovery(leader), Elsewhere: a.unstoredAPIs(leader),
 		Connect: connect, Fresh: a.mentionMetrics(a.mentionSystemPods(leader.freshFor())), Aside: leader.aside,
 		Types: openapi.TypeConverter, Prefixes: a.routes(leader),
-		Profiling: func() bool { return a.config.Profiling && !a.config.Isolated },
+		Profiling: func() bool { return a.config.Profiling && !a.config.Isolated && a.plane.AllowsProfiling() },
 	})
 	if err != nil {
 		return err
@@ -162,6 +162,9 @@ func (a *apiServer) describeCluster() error {
 		ClusterDNS: a.config.ServiceIP(10), ClusterDomain: a.config.ClusterDomain, CertificateCA: a.keys.pki.ServerCA(),
 		AdvertiseAddress: a.config.AdvertiseAddress, SecurePort: cmp.Or(a.sources.fixed.port, a.port),
 		Encryption: &a.encryption.Keys,
+	}
+	if a.plane != nil {
+		a.cluster.Override = a.plane.Override
 	}
 	return err
 }
@@ -208,7 +211,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	a.cluster.Access = auth.Access{Authorizer: authz, Authenticator: a.keys.authn}
 	streams.Reader = reader
 	streams.Authorizer = authz
-	a.server.Guard(a.plane.Authenticator(a.keys.authn), authz)
+	a.server.Guard(a.plane.Guard(a.keys.authn, authz), authz)
 	plugins = append(a.plane.Admission(options, plugins), a.policyWarning())
 	if a.config.Hints && a.config.Enables(settings.HostPortsController) {
 		plugins = append(plugins, hints.Plugin())

@@ -33,7 +33,7 @@ func newControlPlane(p *plan, src *sources, leader *nodes.Leader, revision func(
 	node := config.ControlPlaneNode()
 	controlPlane := plane.New(plane.Config{
 		Node: node, Now: src.clock.Now, Revision: revision, Encryption: p.encryption.Override,
-		Anonymous: config.AnonymousAuth, HideCauses: config.HideCauses,
+		Anonymous: config.AnonymousAuth, Authorization: config.AuthorizationMode, HideCauses: config.HideCauses,
 		// Any step of the kubelet ends with the simulator's report.
 		Wake: func() { leader.Wake(kubelet.Name, controllers.Key{Name: node}) },
 		Settings: func() []string {

@@ -19,7 +19,7 @@ func events() kinds.Behavior {
 	return kinds.Behavior{
 		Hub:         common.Version[corev1.Event, corev1.EventList](corev1.SchemeGroupVersion),
 		Propagation: kinds.NoGarbageCollection,
-		TTL:         func(c *kinds.Cluster) time.Duration { return c.EventTTL },
+		TTL:         func(c *kinds.Cluster) time.Duration { return c.Current().EventTTL },
 		Strategy:    eventStrategy(),
 	}
 }

@@ -83,9 +83,10 @@ func (a *serviceAllocator) takePort(s *corev1.Service, i int, port int32) error 
 
 // portRefused reserves a port that the client asked for, or says why it cannot have it.
 func (a *serviceAllocator) portRefused(port int32) (string, error) {
+	cluster := a.Cluster.Current()
 	// Real Kubernetes does not hold a dry run to the range.
-	if !a.DryRun && (int(port) < a.Cluster.NodePortFirst || int(port) > a.Cluster.NodePortLast) {
-		return fmt.Sprintf(portOutside, a.Cluster.NodePortFirst, a.Cluster.NodePortLast), nil
+	if !a.DryRun && (int(port) < cluster.NodePortFirst || int(port) > cluster.NodePortLast) {
+		return fmt.Sprintf(portOutside, cluster.NodePortFirst, cluster.NodePortLast), nil
 	}
 	used, err := a.usedPorts()
 	if err != nil {
@@ -138,7 +139,8 @@ func (a *serviceAllocator) freePort() (int32, error) {
 	if err != nil {
 		return 0, err
 	}
-	first, size := int32(a.Cluster.NodePortFirst), int32(a.Cluster.NodePortLast-a.Cluster.NodePortFirst+1)
+	cluster := a.Cluster.Current()
+	first, size := int32(cluster.NodePortFirst), int32(cluster.NodePortLast-cluster.NodePortFirst+1)
 	static := staticPorts(size)
 	for _, part := range [][2]int32{{static, size}, {0, static}} {
 		n := part[1] - part[0]

@@ -18,7 +18,7 @@ func eventResource() kinds.Behavior {
 	return kinds.Behavior{
 		Hub: common.Version[corev1.Event, corev1.EventList](corev1.SchemeGroupVersion), Versions: []*kinds.Version{v1},
 		Propagation: kinds.NoGarbageCollection,
-		TTL:         func(c *kinds.Cluster) time.Duration { return c.EventTTL },
+		TTL:         func(c *kinds.Cluster) time.Duration { return c.Current().EventTTL },
 		Strategy: kinds.Strategy[*corev1.Event]{
 			Validate:       validateCreate,
 			FreeUpdate:     true,

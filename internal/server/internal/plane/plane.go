@@ -24,6 +24,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/audit"
+	"k8s.io/apiserver/pkg/authentication/authenticator"
 
 	"kuberow/api/admission"
 	"kuberow/api/auth"
@@ -43,8 +44,11 @@ type Config struct {
 	Wake       func()          // has the simulator call TakeLog and Health soon; it must not block
 	Settings   func() []string // see nodeos.Components.Values
 	Encryption func(config []byte) error
-	Anonymous  bool // kuberow serve --anonymous-auth
 	HideCauses bool // clients do not learn what is broken
+
+	// From the flags of kuberow serve.
+	Anonymous     bool
+	Authorization []string
 }
 
 // Components is the server's side of the control plane's pods. It implements nodeos.Components.
@@ -59,6 +63,9 @@ type Components struct {
 	audits           bool // Audit was called
 	auditPolicy      atomic.Pointer[audit.PolicyRuleEvaluator]
 	rejectsAnonymous atomic.Bool
+	tokens           atomic.Pointer[authenticator.Token]
+	authorizer       *auth.Authorizer
+	overrides        atomic.Pointer[overrides]
 
 	known chan struct{} // closed once it is known which components run
 	open  func()
@@ -85,6 +92,7 @@ func New(config Config) *Components {
 		logs:     map[string][]byte{},
 		known:    make(chan struct{}),
 	}
+	p.overrides.Store(&overrides{})
 	p.open = sync.OnceFunc(func() { close(p.known) })
 	p.serving, p.cut = context.WithCancel(context.Background())
 	for _, c := range controllers.All(controllers.Options{}) {
@@ -116,13 +124,8 @@ func (p *Components) Encrypt(config []byte) error { return p.config.Encryption(c
 func (p *Components) Start(name string, run nodeos.Run) (err error) {
 	switch name {
 	case nodeos.APIServer:
-		if modes := list(run.Flags["authorization-mode"]); modes != nil {
-			_, err = auth.NewAuthorizer(modes, nil, nil)
-		}
-		if err == nil {
-			p.configureAnonymous(&run)
-			err = cmp.Or(p.configureAdmission(&run), p.configureAudit(&run))
-		}
+		err = cmp.Or(p.configureAccess(&run), p.configureTokens(&run), p.configureAdmission(&run),
+			p.configureAudit(&run), p.configureOverrides(&run))
 	case nodeos.ControllerManager:
 		err = p.selectControllers(list(cmp.Or(run.Flags["controllers"], "*")))
 	}

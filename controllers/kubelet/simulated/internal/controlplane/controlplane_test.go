@@ -115,7 +115,7 @@ func TestFlags(t *testing.T) {
 		{component: nodeos.APIServer, edit: "--allow-privileged=ture", fails: `invalid argument "ture"`},
 		{component: nodeos.APIServer, edit: "--service-cluster-ip-range=10.96", fails: "invalid argument"},
 		{component: nodeos.APIServer, edit: "--etcd-cafile=" + nodeos.CAFile, fails: "is not valid for this purpose"},
-		{component: nodeos.APIServer, edit: "--token-auth-file=/p", fails: "open /p: no such file or directory"},
+		{component: nodeos.APIServer, edit: "--oidc-ca-file=/p", fails: "open /p: no such file or directory"},
 		{component: nodeos.APIServer, edit: "etcd-servers", fails: "--etcd-servers must be specified"},
 		{component: nodeos.APIServer, edit: "--encryption-provider-config=/e", fails: "open /e: no such file"},
 		{component: nodeos.Etcd, edit: "--data-dir=/elsewhere", fails: "/elsewhere/member/snap/db"},

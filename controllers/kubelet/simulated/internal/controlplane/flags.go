@@ -20,7 +20,8 @@ var applied = map[string][]string{
 	nodeos.APIServer: {
 		"admission-control-config-file", "disable-admission-plugins", "enable-admission-plugins",
 		"encryption-provider-config", "etcd-servers", "secure-port",
-		"anonymous-auth", "audit-log-path", "audit-policy-file",
+		"anonymous-auth", "audit-log-path", "audit-policy-file", "authorization-mode", "token-auth-file",
+		"event-ttl", "profiling", "service-node-port-range",
 	},
 	nodeos.ControllerManager: {"controllers"},
 }
