@@ -128,7 +128,7 @@ func (r *Runtime) dial(
 	}
 	// A user can give the pod's address to this machine and run the real program there, such as a webhook server.
 	// Binding to that address first keeps the connection from leaving the machine.
-	if ip.IsValid() && !r.config.Imported {
+	if ip.IsValid() && !r.config.Imported && !r.config.Isolated {
 		dialer := net.Dialer{LocalAddr: net.TCPAddrFromAddrPort(netip.AddrPortFrom(ip, 0))}
 		if conn, err := dialer.DialContext(ctx, "tcp", netip.AddrPortFrom(ip, port).String()); err == nil {
 			return conn, nil

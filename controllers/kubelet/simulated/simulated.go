@@ -38,6 +38,7 @@ type Config struct {
 	KeepReady bool // probes and hooks succeed, and only trivial commands exit
 	Inert     bool // with KeepReady: other commands do not run, and exec fails
 	Imported  bool // pod addresses may be another cluster's, so none is tried on this machine
+	Isolated  bool // likewise, because a script may have written the status that an address was restored from
 
 	Cluster *kinds.Cluster
 	Reader  kinds.Reader

@@ -121,6 +121,7 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 		KeepReady: keepReady,
 		Inert:     keepReady && s.config.InertPods,
 		Imported:  s.config.HasImportedObjects(),
+		Isolated:  s.config.Isolated,
 		Nodes:     s.operatingSystem(ctx, t),
 		Etcd:      &etcddata.Data{Store: t.Store, Log: t.Raft, Now: t.Clock.Now},
 	})
