@@ -83,6 +83,8 @@ func TestAuthorTestsACourse(t *testing.T) {
 	u.writeScenario("gap", step{background: "no-such-tool; true", verify: "test ! -e junk"})
 	u.writeScenario("gap2", step{background: "other-tool; true", verify: "false"})
 	u.writeScenario("pod", step{verify: "! kubectl run p --rm -i --image=python --restart=Never -- python -V"})
+	u.writeScenario("jsonpath", step{verify: "kubectl get nodes -o jsonpath='{.items[?(@.a && @.b)]}' 2>/dev/null"})
+	u.writeScenario("typo", step{verify: "etcdctl save a.db 2>&1 | grep 'unknown command'"})
 	u.writeScenario("syntax", step{verify: "if true; then"})
 	u.writeScenario("storage", step{
 		background: "no-such-tool; true",
@@ -100,6 +102,8 @@ func TestAuthorTestsACourse(t *testing.T) {
 		"note back.sh needs the program no-such-tool ok step 1"+solved,
 		"BROKEN step 1: verify.sh needs the program python in a pod",
 		"BROKEN step 1: verify.sh has a syntax error",
+		"BROKEN step 1: verify.sh needs a correction: kubectl cannot parse its jsonpath",
+		"step 1: its check passes",
 		"exit status 1")
 }
 

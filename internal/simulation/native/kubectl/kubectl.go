@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -134,7 +135,13 @@ func (k *invocation) runCompletion(*cobra.Command, []string) error {
 	return err
 }
 
+// invalidTemplate matches the errors that no state of the cluster can avoid, so a check that has one is broken.
+var invalidTemplate = regexp.MustCompile(`^error: error parsing (jsonpath|template) `)
+
 func (k *invocation) finish(message string, status int) int {
+	if match := invalidTemplate.FindStringSubmatch(message); match != nil {
+		k.Missing("a correction: kubectl cannot parse its " + match[1])
+	}
 	if message != "" {
 		fmt.Fprintln(k.streams.ErrOut, strings.TrimSuffix(message, "\n"))
 	}

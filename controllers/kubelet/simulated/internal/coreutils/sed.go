@@ -9,6 +9,9 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 )
 
+// otherSedSyntax has the characters with which GNU sed's remaining commands and forms of addresses begin.
+const otherSedSyntax = "\t#,:\\}~DFGHIMNPQRTWbeghlnrtvwxyz"
+
 var changesCase = regexp.MustCompile(`^(\\.|[^\\])*\\[ULul]`)
 
 // sedAddress selects lines by pattern, by number, or the last one.
@@ -128,7 +131,13 @@ func (e *streamEditor) parseCommand() *sedCommand {
 		if digits := strings.Trim(flags, "gpiI"); digits != "" {
 			cmd.occurrence = e.number(digits)
 		}
+		if e.script != "" && !strings.ContainsAny(e.script[:1], " \t\n;}#emMw") {
+			e.fatal("bad option in substitution expression")
+		}
 	default:
+		if !strings.ContainsRune(otherSedSyntax, rune(cmd.verb)) {
+			e.fatal("unknown command: '%c'", cmd.verb)
+		}
 		e.unsupported("'" + source + "'")
 	}
 	e.take(" \t")

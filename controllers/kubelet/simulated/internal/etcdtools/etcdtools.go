@@ -75,6 +75,11 @@ var subcommands = []subcommand{
 	{"version", "", true, (*command).printVersion},
 }
 
+// realCommands are those of both real programs. Any other is a mistake, and not something that the simulator lacks.
+const realCommands = `alarm auth backup check compaction completion defrag del diagnosis downgrade elect endpoint get
+	hash hashkv iterate-bucket lease list-bucket lock make-mirror member migrate move-leader options put role snapshot
+	txn user version watch`
+
 // Program returns the code of both programs, which report the given version.
 func Program(server Server, version string) kernel.Program {
 	return func(p *kernel.Process) int {
@@ -121,6 +126,9 @@ func (c *command) dispatch(words []string) {
 		}
 		s.run(c)
 		return
+	}
+	if !slices.Contains(strings.Fields(realCommands), words[0]) {
+		c.fail(statusError, "unknown command %q for %q", words[0], c.Name())
 	}
 	c.NotSimulated("%s %s", c.Name(), strings.Join(words, " "))
 }
