@@ -21,7 +21,11 @@ checks:
       kuberow ssh control-plane 'cd /opt;
       etcdutl snapshot status before.db >/dev/null 2>&1 || { echo the node has no snapshot at /opt/before.db; exit 1; };
       for old in monday.db tuesday.db wednesday.db backup.db; do
-      if cmp -s before.db $old; then echo it is a copy of $old, so it lacks the later changes; exit 1; fi; done'
+      if cmp -s before.db $old; then echo it is a copy of $old, so it lacks the later changes; exit 1; fi; done;
+      saved=$(etcdutl snapshot status before.db | cut -d, -f2);
+      back=$(kubectl get configmap heron -n default --ignore-not-found -o jsonpath={.metadata.resourceVersion}) || exit;
+      if [ -n "$back" ] && [ $back -le $saved ];
+      then echo it was saved after heron came back. Delete heron, then save and restore again; exit 1; fi'
     hints:
       - Which of the two programs talks to the running etcd, and what does it need to connect?
       - Run `etcdctl snapshot save` on the node, with the three certificate flags from above.
@@ -56,6 +60,11 @@ solve:
     kuberow ssh control-plane mv /root/etcd.yaml /etc/kubernetes/manifests
 
 wrong:
+  - type: |
+      kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
+      kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
+      kuberow ssh control-plane 'cd /etc/kubernetes/pki/etcd; etcdctl --cacert=ca.crt --cert=server.crt --key=server.key snapshot save /opt/before.db'
+    red: /opt/before.db on the control plane node is a snapshot
   - type: |
       kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
       kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
