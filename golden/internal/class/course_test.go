@@ -118,6 +118,12 @@ func (c *course) correctedLesson() {
 	c.ada.awaitClose()
 	c.grace.awaitClose()
 	c.laptop.see("#record-notice", "has closed. Your teacher has your work.")
+
+	c.desk.openGrade(1, weekLesson, "")
+	c.desk.fill("until", "2030-03-11T18:00")
+	c.desk.finish("Save")
+	c.laptop.see("#overlay", "is open again")
+	c.setClock("2030-03-11T18:00:00+01:00")
 }
 
 func (s *student) restart(erase bool) {

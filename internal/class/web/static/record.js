@@ -51,17 +51,20 @@ async function openScores(assignment) {
   scoresDialog.showModal();
 }
 
-// The socket closes with the container, so no view reports the end of the collection, or extra time in an exam.
+// The socket closes with the container, so no view reports the end of the collection, or an extension.
 async function followCollection() {
   const before = view;
   const g = gradeOf(view.assignment);
   if (!g) return;
   const closing = g.collecting || g.grading || g.phase === 'open' && secondsLeft(g) === 0;
-  const expiredExam = g.phase === 'closed' && g.minutes > 0;
-  if (!closing && !expiredExam) return;
+  const closed = g.phase === 'closed';
+  const expiredExam = closed && g.minutes > 0;
+  if (!closing && !expiredExam && (!closed || document.hidden)) return;
   const grades = await call('grades').catch(() => before.grades);
   if (view === before) view.grades = grades;
-  if (expiredExam && gradeOf(g.assignment)?.phase === 'open') location.reload(); // its time is running again
+  const reopened = closed && gradeOf(g.assignment)?.phase === 'open';
+  if (reopened && expiredExam) location.reload(); // its time is running again
+  if (reopened && !byID('resume').hidden) show(byID('connection'), 'This assignment is open again.');
   update();
 }
 
