@@ -21,7 +21,7 @@ const Controllers = "KUBEROW_CONTROLLERS"
 // moot are flags of kube-apiserver that have nothing to change here, whatever they say: the store is in this process, there is no cache of watches, no proxy.
 var moot = []string{
 	"allow-privileged", "default-watch-cache-size", "enable-aggregator-routing", "enable-garbage-collector",
-	"endpoint-reconciler-type", "etcd-compaction-interval", "etcd-count-metric-poll-period", "etcd-prefix", "logging-format", "profiling",
+	"endpoint-reconciler-type", "etcd-compaction-interval", "etcd-count-metric-poll-period", "etcd-prefix", "logging-format",
 	"storage-backend", "storage-media-type", "vmodule", "watch-cache", "watch-cache-sizes",
 }
 
