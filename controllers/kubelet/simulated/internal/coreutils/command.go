@@ -27,6 +27,7 @@ type command struct {
 	out     io.Writer
 	status  int
 	failure int // the status after an error
+	inBash  bool
 }
 
 // quit is the panic that ends a command early. A builtin cannot use Process.Exit, which would end the shell.
@@ -35,8 +36,18 @@ type quit struct{}
 // Run runs the program args[0], which must be one of Programs, in the calling process.
 func Run(p *kernel.Process, args []string) int { return runNamed(p, args[0], args[1:]) }
 
-func runNamed(p *kernel.Process, name string, args []string) (status int) {
-	c := &command{Process: p, name: name, args: args, out: p.Stdout(), failure: 1}
+// RunInBash is Run for a builtin of Bash, which knows more escapes than BusyBox.
+func RunInBash(p *kernel.Process, args []string) int {
+	return execute(&command{Process: p, name: args[0], args: args[1:], inBash: true})
+}
+
+func runNamed(p *kernel.Process, name string, args []string) int {
+	return execute(&command{Process: p, name: name, args: args})
+}
+
+func execute(c *command) (status int) {
+	c.out = c.Stdout()
+	c.failure = 1
 	defer func() {
 		if r := recover(); r != nil && r != (quit{}) {
 			panic(r)

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 )
 
 // maxWidth limits the width and precision of a formatted value.
@@ -20,13 +22,15 @@ func echo(c *command) {
 	text := strings.Join(c.args, " ")
 	stopped := false
 	if strings.Contains(flags, "e") {
-		text, stopped = unescape(text, true)
+		text, stopped = c.unescape(text, true)
 	}
 	c.print(text + choose(stopped || strings.Contains(flags, "n"), "", "\n"))
 }
 
+var unicodeEscape = regexp.MustCompile(`^(u[[:xdigit:]]{1,4}|U[[:xdigit:]]{1,8})`)
+
 // unescape replaces backslash escapes up to \c. With leadingZero, an octal escape may have four digits.
-func unescape(text string, leadingZero bool) (result string, stopped bool) {
+func (c *command) unescape(text string, leadingZero bool) (result string, stopped bool) {
 	var out []byte
 	for {
 		before, after, found := strings.Cut(text, `\`)
@@ -36,6 +40,12 @@ func unescape(text string, leadingZero bool) (result string, stopped bool) {
 		}
 		if leadingZero && len(after) > 1 && after[0] == '0' && isDigit(after[1]) {
 			after = after[1:]
+		}
+		if match := unicodeEscape.FindString(after); match != "" && c.inBash {
+			code, _ := strconv.ParseInt(match[1:], 16, 32) // too large a number becomes U+FFFD
+			out = utf8.AppendRune(out, rune(code))
+			text = after[len(match):]
+			continue
 		}
 		b, rest := escape(after)
 		out = append(out, b)
@@ -84,7 +94,7 @@ func printf(c *command) {
 }
 
 func (c *command) printEscaped(text string, leadingZero bool) {
-	text, stopped := unescape(text, leadingZero)
+	text, stopped := c.unescape(text, leadingZero)
 	c.print(text)
 	if stopped {
 		panic(quit{})

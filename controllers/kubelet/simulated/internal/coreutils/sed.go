@@ -114,7 +114,7 @@ func (e *streamEditor) parseCommand() *sedCommand {
 	case 'a', 'i', 'c':
 		e.take(" ")
 		e.take("\\\n")
-		cmd.text, _ = unescape(e.textLines(), false)
+		cmd.text, _ = e.unescape(e.textLines(), false)
 		return cmd
 	case 's':
 		delimiter := e.next()

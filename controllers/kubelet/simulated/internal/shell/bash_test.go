@@ -28,6 +28,8 @@ func TestBashExtensions(t *testing.T) {
 		{`n=2; [[ "" -lt 1 && n -eq 1+1 ]] && echo yes`, "yes\n"},
 		{`trap 'echo err $?' ERR; f() { false; true; }; f; false || :; set -E; f; false`, "err 1\nerr 1\n"},
 		{`source ./nope 2>/dev/null; echo $? b; echo $_; [[ 010 -eq 8 ]] && echo yes`, "1 b\nb\nyes\n"},
+		{`echo -e '\u2713 \\u41'; printf '\U41\n'`, "✓ \\u41\nA\n"},
+		{`[[ 100m -gt 5 ]] 2>/dev/null; echo $?`, "1\n"},
 		{`SECONDS=5; sleep 1; echo $SECONDS; alias k=kubectl; alias`, "6\nalias k='kubectl'\n"},
 		{`seq 6 | sed -n '2,5{/3/!{s/$/x/;p}};6p'`, "2x\n4x\n5x\n6\n"},
 		{`seq 5 | sed -e '/2/,+2d' -e $'1a\\\n  a\\\n  b'`, "1\n  a\n  b\n5\n"},

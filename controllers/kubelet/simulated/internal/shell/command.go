@@ -232,4 +232,9 @@ func (s *shell) reportLookup(name string, err error) {
 }
 
 // utility runs a program of package coreutils in the shell's own process.
-func (s *shell) utility(args []string) int { return coreutils.Run(s.p, args) }
+func (s *shell) utility(args []string) int {
+	if s.bash {
+		return coreutils.RunInBash(s.p, args)
+	}
+	return coreutils.Run(s.p, args)
+}

@@ -50,7 +50,11 @@ func (s *shell) binaryTest(e *syntax.BinaryTest) int {
 		return statusOf(groups != nil)
 	}
 	op := e.Op.String()
-	return s.utility([]string{"test", s.testOperand(op, left), op, s.testOperand(op, s.literal(right))})
+	status := s.utility([]string{"test", s.testOperand(op, left), op, s.testOperand(op, s.literal(right))})
+	if s.bash { // an invalid number is false, and not a usage error
+		return statusOf(status == 0)
+	}
+	return status
 }
 
 func (s *shell) testWord(expr syntax.TestExpr) *syntax.Word {
