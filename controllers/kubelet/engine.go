@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"kuberow/controllers/internal/reconcile"
 )
@@ -16,7 +17,8 @@ import (
 
 // connect subscribes to the engine's events, then lists what runs: in this
 // order nothing is missed in between.
-func (k *Kubelet) connect() (<-chan types.UID, error) {
+// The pods in existing are known not to be orphans.
+func (k *Kubelet) connect(existing sets.Set[types.UID]) (<-chan types.UID, error) {
 	if _, err := k.Runtime.Version(k.ctx); err != nil {
 		return nil, err
 	}
@@ -32,17 +34,17 @@ func (k *Kubelet) connect() (<-chan types.UID, error) {
 	}
 	context.AfterFunc(k.ctx, cancel)
 	k.up.Store(true)
-	k.orphans(nil)
+	k.orphans(existing)
 	return events, nil
 }
 
 // orphans removes what runs for pods that the API has no more. It does not ask about the pods in existing.
-func (k *Kubelet) orphans(existing map[types.UID]bool) {
+func (k *Kubelet) orphans(existing sets.Set[types.UID]) {
 	k.mu.Lock()
 	all := slices.Collect(maps.Values(k.pods))
 	k.mu.Unlock()
 	for _, w := range all {
-		if !existing[w.uid] && k.isGone(w) {
+		if !existing.Has(w.uid) && k.isGone(w) {
 			w.lost()
 			k.kick(w)
 		}
@@ -91,7 +93,7 @@ const retryEngine = 2 * time.Second
 func (k blocking) follow() {
 	told := false
 	for k.ctx.Err() == nil {
-		events, err := k.connect()
+		events, err := k.connect(nil)
 		k.asked.Store(true)
 		switch {
 		case err == nil:

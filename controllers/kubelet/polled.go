@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/kubelet/internal/simapi"
@@ -70,18 +72,20 @@ func (k *polled) start(ctx context.Context) error {
 		return fmt.Errorf("restore simulated pods: %w", err)
 	}
 	var pods, others []*corev1.Pod
+	existing := sets.New[types.UID]()
 	for _, o := range objs {
 		switch p, ok := o.(*corev1.Pod); {
 		case !ok || p.Spec.NodeName == "" || k.isOutdated(p):
 		case k.NodeAddresses(p.Spec.NodeName) != nil:
 			pods = append(pods, k.asStatic(p))
+			existing.Insert(p.UID)
 		default:
 			others = append(others, p)
 		}
 	}
 	k.sim.Restore(pods)
 	k.sim.Reserve(others)
-	if _, err := k.connect(); err != nil {
+	if _, err := k.connect(existing); err != nil {
 		return fmt.Errorf("restore simulated pods: %w", err)
 	}
 	k.sim.OnChange(func() { k.Wake(simulatorKey) })

@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
 	"kuberow/api/simulate"
@@ -76,10 +75,8 @@ func returnedKeys(v reconcile.View, o reconcile.Object) (keys []reconcile.Key) {
 	if !idle(o.Prev) || idle(o.Now) {
 		return nil
 	}
-	for _, p := range v.List(reconcile.Pods, "", nil) {
-		if p, ok := p.(*corev1.Pod); ok && p.Spec.NodeName == o.Prev.(*corev1.Node).Name {
-			keys = append(keys, reconcile.Key{Namespace: p.Namespace, Name: p.Name})
-		}
+	for _, p := range reconcile.PodsOnNode(v, o.Prev.(*corev1.Node).Name) {
+		keys = append(keys, reconcile.NameKey(p))
 	}
 	return keys
 }
@@ -280,9 +277,5 @@ func (k *Kubelet) statusWrite(key reconcile.Key, pod *corev1.Pod, status corev1.
 
 // housekeep finds what no change told of: sandboxes whose pod is gone.
 func (k *Kubelet) housekeep(v reconcile.View) {
-	existing := map[types.UID]bool{}
-	for _, pod := range reconcile.Readable[*corev1.Pod](v, reconcile.Pods, "") { // orphans checks the others
-		existing[pod.UID] = true
-	}
-	k.orphans(existing)
+	k.orphans(reconcile.PodUIDs(v))
 }

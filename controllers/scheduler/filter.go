@@ -84,8 +84,8 @@ func (c *cluster) place(p *corev1.Pod) decision {
 	if n := c.byName[nominated]; n != nil && c.filter(q, n, alike) == nil {
 		return decision{node: n, question: q} // others made room for it there
 	}
-	var fit []*nodeState
-	verdicts := make([]*verdict, len(c.nodes))
+	fit := c.fit[:0]
+	verdicts := c.verdicts
 	for i, n := range c.nodes {
 		if verdicts[i] = c.filter(q, n, alike); verdicts[i] == nil {
 			fit = append(fit, n)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/internal/reconcile"
@@ -21,11 +20,9 @@ type nodeState struct {
 	version     int // counts changes of its pods
 	allocatable amounts
 	places      int64 // how many pods it takes
-	requested   amounts
-	counted     amounts // of its pods' needs.Counted
-	pods        []*resident
-	ports       map[hostPort]int  // how many pods have it
-	siblings    map[types.UID]int // pods by their controlling owner
+
+	load
+	cloned bool // otherwise, the load belongs to the index
 }
 
 // resident is a pod on a node.
@@ -56,62 +53,68 @@ type cluster struct {
 	alike   map[string]*alike  // by what pods ask; see opinion.go
 	scratch []opinion
 	version int // counts changes of any node's pods
+
+	// These have room for every node, and are reused for each pod.
+	verdicts   []*verdict
+	fit        []*nodeState
+	total, raw []float64
 }
 
-func newCluster(v reconcile.View, nodes []*corev1.Node, pods []*corev1.Pod) *cluster {
+func newCluster(v reconcile.View, nodes []*corev1.Node, byNode map[string]load) *cluster {
 	c := &cluster{
 		limited: map[types.UID][]csiVolume{},
 		v:       v, version: 1, byName: map[string]*nodeState{}, crowds: map[string]*crowd{}, refusals: map[string]*refusal{},
 		users: map[types.NamespacedName]int{}, given: map[types.UID]lateChoice{}, evicted: map[types.UID]bool{}, alike: map[string]*alike{}, scratch: make([]opinion, len(nodes)),
+		verdicts: make([]*verdict, len(nodes)), fit: make([]*nodeState, len(nodes)),
+		total: make([]float64, len(nodes)), raw: make([]float64, len(nodes)),
 	}
 	for i, n := range nodes {
-		s := &nodeState{node: n, index: i, version: 1, allocatable: amountsOf(n.Status.Allocatable),
-			ports: map[hostPort]int{}, siblings: map[types.UID]int{}}
+		s := &nodeState{node: n, index: i, version: 1, allocatable: amountsOf(n.Status.Allocatable), load: byNode[n.Name]}
 		s.places = s.allocatable.More[corev1.ResourcePods]
 		c.nodes = append(c.nodes, s)
 		c.byName[n.Name] = s
-	}
-	for _, p := range pods {
-		if n := c.byName[p.Spec.NodeName]; n != nil && !ended(p) {
-			c.add(n, &resident{pod: p, needs: needsOf(p)})
+		for _, r := range s.constraining {
+			c.countConstraints(s, r, 1)
 		}
 	}
-	c.nominate(pods)
+	c.nominate(byNode[""].pods)
 	return c
 }
 
 // add puts a pod on a node.
 func (c *cluster) add(n *nodeState, r *resident) {
-	n.pods = append(n.pods, r)
 	c.count(n, r, 1)
+	n.pods = append(n.pods, r)
 }
 
 // remove takes it off again.
 func (c *cluster) remove(n *nodeState, r *resident) {
+	c.count(n, r, -1)
 	at := slices.Index(n.pods, r)
 	n.pods = slices.Delete(n.pods, at, at+1)
-	c.count(n, r, -1)
 }
 
 // count brings every count up to date when a pod comes (by is 1) or goes (-1).
 func (c *cluster) count(n *nodeState, r *resident, by int) {
+	if !n.cloned {
+		n.load = n.clone()
+		n.cloned = true
+	}
 	n.version++
 	c.version++
-	n.requested.add(&r.Requests, int64(by))
-	n.counted.add(&r.Counted, int64(by))
-	for _, port := range r.Ports {
-		bump(n.ports, port, by)
+	n.count(r, by)
+	for _, k := range c.crowds {
+		k.count(n, r, by)
 	}
-	if owner := metav1.GetControllerOfNoCopy(r.pod); owner != nil {
-		bump(n.siblings, owner.UID, by)
-	}
+	c.countConstraints(n, r, by)
+}
+
+// countConstraints counts a pod's claims and anti-affinity.
+func (c *cluster) countConstraints(n *nodeState, r *resident, by int) {
 	for i := range r.pod.Spec.Volumes {
 		if claim := r.pod.Spec.Volumes[i].PersistentVolumeClaim; claim != nil {
 			bump(c.users, types.NamespacedName{Namespace: r.pod.Namespace, Name: claim.ClaimName}, by)
 		}
-	}
-	for _, k := range c.crowds {
-		k.count(n, r, by)
 	}
 	c.countRefusals(n, r.pod, by)
 }

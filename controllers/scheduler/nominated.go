@@ -27,9 +27,10 @@ type nominations struct {
 }
 
 // nominate takes up what earlier Steps promised.
-func (c *cluster) nominate(pods []*corev1.Pod) {
+func (c *cluster) nominate(unscheduled []*resident) {
 	c.nominations = nominations{nominee: map[types.UID]string{}, at: map[types.UID]*resident{}}
-	for _, p := range pods {
+	for _, r := range unscheduled {
+		p := r.pod
 		if p.Status.NominatedNodeName == "" || !waits(p) || c.byName[p.Status.NominatedNodeName] == nil {
 			continue
 		}

@@ -131,11 +131,11 @@ func step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 	for _, k := range keys {
 		asked[k] = true
 	}
-	pods := reconcile.Readable[*corev1.Pod](v, reconcile.Pods, "")
+	byNode := loads.Read(v)
 	var queue []*corev1.Pod
-	for _, p := range pods {
-		if _, woken := waker(asked, p); woken && waits(p) {
-			queue = append(queue, p)
+	for _, r := range byNode[""].pods {
+		if _, woken := waker(asked, r.pod); woken && waits(r.pod) {
+			queue = append(queue, r.pod)
 		}
 	}
 	if len(queue) == 0 {
@@ -143,7 +143,7 @@ func step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 	}
 	sort.SliceStable(queue, func(i, j int) bool { return goesFirst(queue[i], queue[j]) })
 	nodes, unreadableNodes := reconcile.ListReadable(v, reconcile.Nodes, "")
-	c := newCluster(v, reconcile.Typed[*corev1.Node](nodes), pods)
+	c := newCluster(v, reconcile.Typed[*corev1.Node](nodes), byNode)
 	for _, p := range queue {
 		c.turnOf(p)
 		var d decision

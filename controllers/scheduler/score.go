@@ -19,7 +19,7 @@ func (c *cluster) best(q *question, fit []*nodeState, a *alike) (*nodeState, []f
 	if len(fit) == 1 {
 		return fit[0], nil
 	}
-	total, raw := make([]float64, len(fit)), make([]float64, len(fit))
+	total, raw := c.total[:len(fit)], c.raw[:len(fit)]
 	for i, n := range fit {
 		total[i] = a.opinions[n.index].room
 	}
@@ -28,7 +28,7 @@ func (c *cluster) best(q *question, fit []*nodeState, a *alike) (*nodeState, []f
 		top := 0.0
 		for i, n := range fit {
 			raw[i] = score(n)
-			top = math.Max(top, raw[i])
+			top = max(top, raw[i])
 		}
 		for i := range raw {
 			share := 0.0

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/internal/reconcile"
@@ -50,7 +51,8 @@ func NodeLifecycle() reconcile.Controller {
 		},
 		Heartbeats: heartbeats,
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			if began.IsZero() || slices.Contains(keys, reconcile.Key{}) {
+			due := sets.New(keys...)
+			if began.IsZero() || due.Has(reconcile.Key{}) {
 				if v.Now().Sub(looked) > pause {
 					began = v.Now()
 				}
@@ -62,13 +64,13 @@ func NodeLifecycle() reconcile.Controller {
 			for _, node := range nodes {
 				k := reconcile.NameKey(node)
 				switch {
-				case slices.Contains(keys, reconcile.Key{}):
+				case due.Has(reconcile.Key{}):
 					reconcile.Isolate(v, &out, reconcile.ObjectKey(reconcile.Nodes, node), func() {
 						if !watchNode(v, k, node, began, &out) {
 							taintNode(v, k, node, zones, &out)
 						}
 					})
-				case slices.Contains(keys, k):
+				case due.Has(k):
 					labelNode(k, node, &out)
 					taintNode(v, k, node, zones, &out)
 				}
@@ -296,8 +298,8 @@ func mergeTaints(n *corev1.Node, want map[corev1.Taint]bool, now metav1.Time) []
 
 // podsNotReady takes the Ready condition from the pods of a node that does not answer, so that no Service sends to them.
 func podsNotReady(v reconcile.View, k reconcile.Key, n *corev1.Node, out *reconcile.Outcome) {
-	for _, p := range reconcile.Readable[*corev1.Pod](v, reconcile.Pods, "") {
-		if p.Spec.NodeName != n.Name || !workload.PodReady(p) {
+	for _, p := range reconcile.PodsOnNode(v, n.Name) {
+		if !workload.PodReady(p) {
 			continue
 		}
 		w := reconcile.Mutation(k, reconcile.Pods, "status", p, func(now *corev1.Pod) error {

@@ -1,12 +1,15 @@
 package node
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"sort"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -46,14 +49,35 @@ func PodGC() reconcile.Controller {
 		},
 		Step: func(v reconcile.View, _ []reconcile.Key) reconcile.Outcome {
 			var out reconcile.Outcome
-			pods := reconcile.Readable[*corev1.Pod](v, reconcile.Pods, "")
+			byNode := finishingPods.Read(v)
+			pods := slices.Concat(slices.Collect(maps.Values(byNode))...)
+			slices.SortFunc(pods, byStorageKey)
 			collectUnscheduled(pods, &out)
 			collectOutOfService(v, pods, &out)
-			collectOrphans(v, pods, missing, &out)
+			collectOrphans(v, sets.KeySet(byNode).Delete(""), missing, &out)
 			collectEnded(pods, &out)
 			return out
 		},
 	}
+}
+
+// finishingPods has the terminating and finished pods of every node that has any pod.
+var finishingPods = &reconcile.Index[*corev1.Pod, []*corev1.Pod]{
+	Resource: reconcile.Pods,
+	Extract: func(obj runtime.Object) (string, *corev1.Pod) {
+		p := obj.(*corev1.Pod)
+		if p.DeletionTimestamp == nil && !workload.PodEnded(p) {
+			return p.Spec.NodeName, nil
+		}
+		return p.Spec.NodeName, p
+	},
+	Summarize: func(pods []*corev1.Pod) []*corev1.Pod {
+		return slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return p == nil })
+	},
+}
+
+func byStorageKey(a, b *corev1.Pod) int {
+	return cmp.Or(cmp.Compare(a.Namespace+"/", b.Namespace+"/"), cmp.Compare(a.Name, b.Name))
 }
 
 // forced deletes a pod that no kubelet will confirm.
@@ -108,27 +132,22 @@ func collectOutOfService(v reconcile.View, pods []*corev1.Pod, out *reconcile.Ou
 }
 
 // collectOrphans removes the pods of nodes that have been gone for a while.
-func collectOrphans(v reconcile.View, pods []*corev1.Pod, missing map[string]time.Time, out *reconcile.Outcome) {
-	there, lost := map[string]bool{}, map[string][]*corev1.Pod{}
+func collectOrphans(v reconcile.View, used sets.Set[string], missing map[string]time.Time, out *reconcile.Outcome) {
+	lost := used.Clone()
 	nodes, unreadable := reconcile.ListReadable(v, reconcile.Nodes, "")
 	for _, n := range nodes {
-		there[reconcile.Meta(n).GetName()] = true
+		lost.Delete(reconcile.Meta(n).GetName())
 	}
 	for _, row := range unreadable {
-		there[row.Name] = true
+		lost.Delete(row.Name)
 		reconcile.Warn(v, reconcile.Key{Resource: reconcile.Nodes, Name: row.Name}, row)
 	}
-	for _, p := range pods {
-		if p.Spec.NodeName != "" && !there[p.Spec.NodeName] {
-			lost[p.Spec.NodeName] = append(lost[p.Spec.NodeName], p)
-		}
-	}
 	for node := range missing {
-		if lost[node] == nil {
+		if !lost.Has(node) {
 			delete(missing, node)
 		}
 	}
-	for _, node := range reconcile.SortedKeys(lost) {
+	for _, node := range sets.List(lost) {
 		since, known := missing[node]
 		if !known {
 			missing[node] = v.Now()
@@ -138,7 +157,7 @@ func collectOrphans(v reconcile.View, pods []*corev1.Pod, missing map[string]tim
 		if v.Now().Sub(since) < quarantine {
 			continue
 		}
-		for _, p := range lost[node] {
+		for _, p := range reconcile.PodsOnNode(v, node) {
 			k := reconcile.NameKey(p)
 			if !workload.PodEnded(p) {
 				w := disrupt(v, k, p, "DeletionByPodGC", "PodGC: node no longer exists")

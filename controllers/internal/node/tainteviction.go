@@ -104,10 +104,8 @@ func taintedNodeKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 		return nil
 	}
 	var keys []reconcile.Key
-	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, "", nil)) {
-		if p.Spec.NodeName == now.Name {
-			keys = append(keys, reconcile.NameKey(p))
-		}
+	for _, p := range reconcile.PodsOnNode(v, now.Name) {
+		keys = append(keys, reconcile.NameKey(p))
 	}
 	return keys
 }

@@ -57,6 +57,7 @@ type loop struct {
 	postponed  map[Key]bool // keys that their last step postponed
 	heartbeats map[Key]heartbeat
 	blocked    blockage
+	indexes    map[any]any // the indexState of each Index
 
 	mu     sync.Mutex
 	woken  []Key // by Wake
@@ -78,7 +79,7 @@ type timer struct {
 
 func newLoop(r *Runner, c *Controller) *loop {
 	return &loop{
-		r: r, c: c, user: UserOf(c), postponed: map[Key]bool{}, blocked: newBlockage(),
+		r: r, c: c, user: UserOf(c), postponed: map[Key]bool{}, blocked: newBlockage(), indexes: map[any]any{},
 		isDue: map[Key]bool{}, byTime: map[Key]bool{}, causes: map[Key]sqlstore.Cause{}, specs: map[Key]sqlstore.Cause{}, timers: map[Key]timer{},
 		failures: map[Key]int{}, own: map[int64]bool{}, bell: make(chan struct{}, 1), slots: make(chan struct{}, r.cfg.Parallel),
 	}
@@ -238,6 +239,7 @@ func (l *loop) step(ctx context.Context, keys []Key) (out Outcome, causes map[Ke
 	}
 	defer v.close()
 	v.heartbeats = l.heartbeats
+	v.indexes = l.indexes
 	for _, k := range keys {
 		if l.byTime[k] && l.c.For.Resource != "" {
 			l.causes[k] = l.beginning(v, k)

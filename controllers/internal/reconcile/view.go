@@ -39,6 +39,7 @@ type storeView struct {
 	err     error
 
 	heartbeats map[Key]heartbeat
+	indexes    map[any]any // the loop's; nil outside a Step
 
 	known    *unindexedRows // at rev or before
 	met      []*Unreadable  // all that were read
@@ -59,7 +60,7 @@ func (r *Runner) view(ctx context.Context, causes map[Key]sqlstore.Cause) (*stor
 	}
 	v := &storeView{tx: tx, now: r.cfg.Clock.Now(), runner: r, causes: causes, memo: map[string]reading{}, known: known}
 	v.ctx = context.WithValue(ctx, storeViewKey{}, v)
-	err = tx.QueryRowx(`SELECT current_revision, compact_revision FROM store`).Scan(&v.rev, &v.compact)
+	err = v.hot(getRevisions).QueryRow().Scan(&v.rev, &v.compact)
 	if err == nil { // SQL shows a commit a moment before admission knows it, which would reject what the step plans
 		err = r.cfg.Store.Wait(ctx, v.rev-1)
 	}

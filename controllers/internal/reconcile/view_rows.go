@@ -17,6 +17,7 @@ import (
 
 // What steps ask by the thousand.
 const (
+	getRevisions  = `SELECT current_revision, compact_revision FROM store`
 	getPosition   = `SELECT key, id FROM live WHERE key = ?`
 	listPositions = `SELECT key, id FROM live WHERE key >= ? AND key < ? ORDER BY key`
 	listLabelled  = `SELECT l.key, l.id FROM label s JOIN live l ON l.key = s.key
@@ -45,6 +46,7 @@ func (s *statements) parse(db *sqlx.DB) error {
 	parsed := map[string]*sqlx.Stmt{}
 	for _, query := range []string{
 		getPosition, listPositions, listLabelled, countLabelled, listOwned, listDependents, readRows, changedUnindexed,
+		changedInRange, listOnNode, getRevisions,
 	} {
 		var err error
 		if parsed[query], err = db.Preparex(query); err != nil {
