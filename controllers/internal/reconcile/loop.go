@@ -45,14 +45,18 @@ type loop struct {
 	listed   bool
 	after    int64                  // changes up to this revision became keys
 	due      []Key                  // in the order in which they fell due
-	isDue    map[Key]bool           // the members of due
+	isDue    map[Key]bool           // the members of due and backlog
 	byTime   map[Key]bool           // those of them that nothing but their time made due
 	causes   map[Key]sqlstore.Cause // of keys that are due, or were
 	specs    map[Key]sqlstore.Cause // the last change of its object's spec, where there was one since the first pass
 	timers   map[Key]timer
+	earliest time.Time      // of the timers; zero if there are none
 	failures map[Key]int    // in a row
 	own      map[int64]bool // revisions of own writes, until they are read back
 	tick     time.Time      // when Every is up
+
+	backlog     []Key // due keys that earlier plans had no room for
+	limitsPlans bool
 
 	postponed  map[Key]bool // keys that their last step postponed
 	heartbeats map[Key]heartbeat
@@ -103,6 +107,7 @@ func (l *loop) poke(k Key) {
 
 // run passes until ctx ends.
 func (l *loop) run(ctx context.Context) {
+	l.limitsPlans = true
 	for ctx.Err() == nil {
 		if l.stopped.Load() {
 			l.sleep(ctx, 0, false)
@@ -149,11 +154,7 @@ func (l *loop) untilNext() (time.Duration, bool) {
 
 // next is when something is due by itself; the zero Time for never.
 func (l *loop) next() (next time.Time) {
-	for _, t := range l.timers {
-		if next.IsZero() || t.at.Before(next) {
-			next = t.at
-		}
-	}
+	next = l.earliest
 	if l.c.Every > 0 && (next.IsZero() || l.tick.Before(next)) {
 		next = l.tick
 	}
@@ -172,20 +173,10 @@ func (l *loop) pass(ctx context.Context) (bool, error) {
 	defer l.publish()
 	l.takeWoken()
 	l.takeTimers()
-	if len(l.due) == 0 {
+	if len(l.isDue) == 0 {
 		return read, nil
 	}
-	keys := l.due
-	l.due, l.isDue = nil, map[Key]bool{}
-	for _, k := range keys {
-		delete(l.postponed, k)
-	}
-	for _, batch := range l.batches(keys) {
-		err = errors.Join(err, l.act(ctx, batch))
-	}
-	clear(l.byTime)
-	l.forget(keys)
-	return true, err
+	return true, l.workOnDue(ctx)
 }
 
 // errPanicked is a Step that did.
@@ -213,8 +204,11 @@ func (l *loop) act(ctx context.Context, keys []Key) error {
 	for _, k := range out.panicked {
 		failed[k] = true
 	}
+	for _, k := range out.unplanned {
+		l.isDue[k] = true
+	}
 	for _, k := range keys {
-		if !failed[k] {
+		if !failed[k] && !l.isDue[k] {
 			delete(l.failures, k)
 		}
 	}
@@ -240,6 +234,7 @@ func (l *loop) step(ctx context.Context, keys []Key) (out Outcome, causes map[Ke
 	defer v.close()
 	v.heartbeats = l.heartbeats
 	v.indexes = l.indexes
+	v.limitsPlan = l.limitsPlans
 	for _, k := range keys {
 		if l.byTime[k] && l.c.For.Resource != "" {
 			l.causes[k] = l.beginning(v, k)
@@ -312,6 +307,13 @@ func (l *loop) fail(k Key) {
 func (l *loop) remind(k Key, t timer) {
 	if old, ok := l.timers[k]; !ok || t.at.Before(old.at) {
 		l.timers[k] = t
+		l.noteTimer(t)
+	}
+}
+
+func (l *loop) noteTimer(t timer) {
+	if l.earliest.IsZero() || t.at.Before(l.earliest) {
+		l.earliest = t.at
 	}
 }
 
@@ -346,9 +348,15 @@ func (l *loop) takeTimers() {
 		l.tick = now.Add(l.c.Every)
 		l.again(Key{})
 	}
+	if l.earliest.After(now) {
+		return
+	}
+	l.earliest = time.Time{}
 	var ready []Key
 	for k, t := range l.timers {
-		if !t.at.After(now) {
+		if t.at.After(now) {
+			l.noteTimer(t)
+		} else {
 			ready = append(ready, k)
 		}
 	}

@@ -54,6 +54,9 @@ func (l *loop) publish() {
 			add(k)
 		}
 	}
+	for _, k := range l.backlog {
+		add(k)
+	}
 	if l.c.Busy != nil {
 		for _, k := range l.c.Busy() {
 			add(k)

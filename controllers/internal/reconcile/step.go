@@ -29,9 +29,13 @@ func Each[T runtime.Object](gr Resource, sync func(*Step, T)) func(View, []Key) 
 }
 
 // EachKey is like Each, for a controller that also acts on missing objects or has keys of several resources.
+// A Step that wraps the result must pass it only keys that it was given, and return its Outcome.
 func EachKey(sync func(*Step)) func(View, []Key) Outcome {
 	return func(v View, keys []Key) (out Outcome) {
-		for _, k := range keys {
+		for i, k := range keys {
+			if leaveForLater(v, &out, keys[i:]) {
+				break
+			}
 			(&Step{View: v, Key: k, out: &out}).run(sync)
 		}
 		return out

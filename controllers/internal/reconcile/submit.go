@@ -8,6 +8,7 @@ import (
 	"path"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -44,16 +45,11 @@ func (l *loop) submit(ctx context.Context, writes []Write, causes map[Key]sqlsto
 		byKey[w.Key] = append(byKey[w.Key], w)
 	}
 	lanes := make([]*lane, len(order))
-	var all sync.WaitGroup
-	for i, k := range order {
+	inParallel(l.r.cfg.Parallel, len(order), func(i int) {
+		k := order[i]
 		lanes[i] = &lane{l: l, key: k, cause: causes[k]}
-		if l.r.cfg.Parallel == 1 {
-			lanes[i].run(ctx, byKey[k])
-			continue
-		}
-		all.Go(func() { lanes[i].run(ctx, byKey[k]) })
-	}
-	all.Wait()
+		lanes[i].run(ctx, byKey[k])
+	})
 	failed := map[Key]bool{}
 	for _, a := range lanes {
 		if a.failed {
@@ -80,16 +76,23 @@ func (a *lane) run(ctx context.Context, writes []Write) {
 
 // batch runs writes side by side.
 func (a *lane) batch(ctx context.Context, writes []Write) {
-	if len(writes) == 1 || a.l.r.cfg.Parallel == 1 {
-		for i := range writes {
-			a.one(ctx, &writes[i])
+	inParallel(a.l.r.cfg.Parallel, len(writes), func(i int) { a.one(ctx, &writes[i]) })
+}
+
+// inParallel calls do for each index below n, in at most so many goroutines, including the caller's. A write needs a
+// deep stack, so a goroutine for each would cost memory and the time to grow it.
+func inParallel(workers, n int, do func(i int)) {
+	var taken atomic.Int64
+	work := func() {
+		for i := int(taken.Add(1)); i <= n; i = int(taken.Add(1)) {
+			do(i - 1)
 		}
-		return
 	}
 	var all sync.WaitGroup
-	for i := range writes {
-		all.Go(func() { a.one(ctx, &writes[i]) })
+	for range min(workers, n) - 1 {
+		all.Go(work)
 	}
+	work()
 	all.Wait()
 }
 

@@ -40,6 +40,7 @@ type storeView struct {
 
 	heartbeats map[Key]heartbeat
 	indexes    map[any]any // the loop's; nil outside a Step
+	limitsPlan bool        // see backlog.go
 
 	known    *unindexedRows // at rev or before
 	met      []*Unreadable  // all that were read

@@ -1,0 +1,68 @@
+package reconcile
+
+import (
+	"context"
+	"errors"
+	"slices"
+)
+
+// A loop reads no changes while it submits a plan. If 1,500 ReplicaSets created their pods in one plan, it would hold
+// them all in memory, and report no status for minutes. So EachKey stops at a number of writes, and the remaining keys
+// wait in a backlog. RunUntilQuiet has no limit, which keeps the order of a deterministic cluster's rows.
+
+// mostWrites is the size of a plan at which EachKey starts no further key.
+const mostWrites = 128
+
+// workOnDue gives one step to the backlog and one to the keys that have just become due, so that neither starves.
+func (l *loop) workOnDue(ctx context.Context) error {
+	fresh := l.due
+	l.due = nil
+	n := min(len(l.backlog), mostWrites)
+	oldLeft, oldErr := l.workOn(ctx, slices.Clone(l.backlog[:n]))
+	freshLeft, freshErr := l.workOn(ctx, fresh)
+
+	l.backlog = l.backlog[n-len(oldLeft):]
+	copy(l.backlog, oldLeft) // they stay first
+	l.backlog = append(l.backlog, freshLeft...)
+	if len(l.backlog) == 0 { // frees their memory
+		l.backlog = nil
+		l.isDue = map[Key]bool{}
+	}
+	return errors.Join(oldErr, freshErr)
+}
+
+// workOn acts on keys, and returns those for which the plan had no room. They stay due.
+func (l *loop) workOn(ctx context.Context, keys []Key) (left []Key, err error) {
+	if len(keys) == 0 {
+		return nil, nil
+	}
+	for _, k := range keys {
+		delete(l.isDue, k)
+		delete(l.postponed, k)
+	}
+	for _, batch := range l.batches(keys) {
+		err = errors.Join(err, l.act(ctx, batch))
+	}
+	for _, k := range keys {
+		if l.isDue[k] {
+			left = append(left, k)
+		} else {
+			delete(l.byTime, k)
+		}
+	}
+	l.forget(keys)
+	return left, err
+}
+
+// leaveForLater reports whether a plan is full, and if so passes the unplanned keys to the loop.
+func leaveForLater(v View, out *Outcome, unplanned []Key) bool {
+	if len(out.Writes) < mostWrites {
+		return false
+	}
+	view := storeViewOf(v)
+	if view == nil || !view.limitsPlan {
+		return false
+	}
+	out.unplanned = unplanned
+	return true
+}
