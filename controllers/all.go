@@ -76,7 +76,7 @@ func All(o Options) []Controller {
 		auth.CertificateSigning(o.Sign),
 		auth.CertificateApproving(),
 		auth.CertificateCleaner(),
-		node.NodeLifecycle(),
+		node.NodeLifecycle(o.Fleet),
 		node.NodeTTL(),
 		node.TaintEviction(),
 		node.PodGC(),

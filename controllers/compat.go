@@ -165,7 +165,7 @@ func ServiceCIDR() Controller { return service.ServiceCIDR() }
 type Fleet = node.Fleet
 
 // NodeLifecycle calls [node.NodeLifecycle].
-func NodeLifecycle() Controller { return node.NodeLifecycle() }
+func NodeLifecycle() Controller { return node.NodeLifecycle(node.Fleet{}) }
 
 // FleetNames calls [node.FleetNames].
 func FleetNames(n int) []string { return node.FleetNames(n) }

@@ -62,9 +62,19 @@ const (
 	fleetRegion     = "local" // all zones are in it
 )
 
+// mostRenewals is how many Leases a fleet renews in one period. The nodes of a larger fleet take turns, because
+// heartbeats are most of the work of an idle cluster.
+const mostRenewals = 1000
+
+// heartbeatFactor multiplies the time between a node's renewals, and so the time after which it counts as silent.
+func (f Fleet) heartbeatFactor() int { return 1 + max(0, len(f.Names)-1)/mostRenewals }
+
+func (f Fleet) leaseSeconds() int32 { return int32(leaseSeconds * f.heartbeatFactor()) }
+
 // NodeFleet is the controller of a fleet.
 func NodeFleet(f Fleet) reconcile.Controller {
 	mine, seen, starts := map[string]bool{}, map[string]bool{}, map[string]int{}
+	ticks := 0
 	for _, name := range f.Names {
 		mine[name] = true
 	}
@@ -81,19 +91,26 @@ func NodeFleet(f Fleet) reconcile.Controller {
 		},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 			var out reconcile.Outcome
-			renew := false
+			tick := false
 			due := map[string]bool{}
 			for _, k := range keys {
-				renew = renew || k == reconcile.Key{}
+				tick = tick || k == reconcile.Key{}
 				due[k.Name] = true
 			}
-			for _, name := range f.Names {
+			if tick {
+				ticks++
+			}
+			for i, name := range f.Names {
 				if f.Kubelet != nil {
 					kubelet, _ := f.Kubelet(name)
 					if !kubelet.Connected {
 						continue
 					}
 					seen[name], starts[name] = seen[name] && starts[name] == kubelet.Starts, kubelet.Starts
+				}
+				renew := tick && (!seen[name] || (i+ticks)%f.heartbeatFactor() == 0)
+				if seen[name] && !renew && !due[name] {
+					continue
 				}
 				obj, err := reconcile.Lookup(v, reconcile.Nodes, "", name)
 				if err != nil { // it is registered, and its recovery brings the key back
@@ -208,7 +225,7 @@ func (f Fleet) keepLease(v reconcile.View, k reconcile.Key, renew bool, out *rec
 		if node == nil {
 			return // the lease names the node as its owner; the node's creation brings us back
 		}
-		seconds := int32(leaseSeconds)
+		seconds := f.leaseSeconds()
 		w := reconcile.UnlessThere(reconcile.Creation(k, reconcile.Leases, &coordinationv1.Lease{
 			TypeMeta: metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"},
 			ObjectMeta: metav1.ObjectMeta{
@@ -227,6 +244,7 @@ func (f Fleet) keepLease(v reconcile.View, k reconcile.Key, renew bool, out *rec
 	}
 	w := reconcile.Mutation(k, reconcile.Leases, "", have, func(l *coordinationv1.Lease) error {
 		l.Spec.RenewTime = &now
+		l.Spec.LeaseDurationSeconds = new(f.leaseSeconds())
 		return nil
 	})
 	w.User = reconcile.NodeUser(k.Name)

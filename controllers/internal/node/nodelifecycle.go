@@ -37,14 +37,15 @@ var watchedConditions = []corev1.NodeConditionType{
 var nodeKind = corev1.SchemeGroupVersion.WithKind("Node")
 
 // NodeLifecycle is node-lifecycle-controller.
-func NodeLifecycle() reconcile.Controller {
+func NodeLifecycle(f Fleet) reconcile.Controller {
+	factor := time.Duration(f.heartbeatFactor())
 	// Signs of life from before this process began to listen count as from then. It begins anew when the machine slept, or
 	// when its clock was moved: real Kubernetes measures the silence by a clock that such things do not touch.
 	var began, looked time.Time
 	return reconcile.Controller{
 		Name:    "node-lifecycle-controller",
 		Account: "node-controller",
-		Every:   monitorPeriod,
+		Every:   factor * monitorPeriod,
 		Keys: reconcile.Watches{
 			reconcile.Nodes:  nodeLifecycleKeys,
 			reconcile.Leases: func(reconcile.View, reconcile.Object) []reconcile.Key { return nil },
@@ -53,7 +54,7 @@ func NodeLifecycle() reconcile.Controller {
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 			due := sets.New(keys...)
 			if began.IsZero() || due.Has(reconcile.Key{}) {
-				if v.Now().Sub(looked) > pause {
+				if v.Now().Sub(looked) > factor*pause {
 					began = v.Now()
 				}
 				looked = v.Now()
@@ -66,7 +67,8 @@ func NodeLifecycle() reconcile.Controller {
 				switch {
 				case due.Has(reconcile.Key{}):
 					reconcile.Isolate(v, &out, reconcile.ObjectKey(reconcile.Nodes, node), func() {
-						if !watchNode(v, k, node, began, &out) {
+						silent := v.Now().Sub(lastSign(v, node, began)) > factor*gracePeriod
+						if !silent || !watchNode(v, k, node, &out) {
 							taintNode(v, k, node, zones, &out)
 						}
 					})
@@ -134,10 +136,7 @@ func lastSign(v reconcile.View, n *corev1.Node, began time.Time) time.Time {
 }
 
 // watchNode says that a silent node's state is unknown; true when it had to.
-func watchNode(v reconcile.View, k reconcile.Key, n *corev1.Node, began time.Time, out *reconcile.Outcome) bool {
-	if v.Now().Sub(lastSign(v, n, began)) <= gracePeriod {
-		return false
-	}
+func watchNode(v reconcile.View, k reconcile.Key, n *corev1.Node, out *reconcile.Outcome) bool {
 	ready := nodeCondition(n, corev1.NodeReady)
 	if ready != nil && ready.Status == corev1.ConditionUnknown {
 		return false
