@@ -12,7 +12,8 @@ import (
 // are left out.
 func (r *Runtime) address(uid types.UID) (netip.Addr, error) {
 	a := r.last
-	for range 1 << min(24, r.ips.Addr().BitLen()-r.ips.Bits()) {
+	size := 1 << min(24, r.ips.Addr().BitLen()-r.ips.Bits())
+	for i := 0; i < size && !r.exhausted; i++ {
 		if a = a.Next(); !r.ips.Contains(a.Next()) {
 			a = r.ips.Addr().Next().Next()
 		}
@@ -22,7 +23,8 @@ func (r *Runtime) address(uid types.UID) (netip.Addr, error) {
 			return a, nil
 		}
 	}
-	return netip.Addr{}, fmt.Errorf("no free pod address in %s", r.ips)
+	r.exhausted = true
+	return netip.Addr{}, fmt.Errorf("no free pod address in %s; restart with a larger --cluster-cidr", r.ips)
 }
 
 // take makes the address of a pod's status its own; the zero Addr when it has none.
@@ -50,5 +52,6 @@ func (r *Runtime) takeOrReplace(spec *corev1.Pod) (netip.Addr, error) {
 func (r *Runtime) free(p *pod) {
 	if p.ip.IsValid() && r.used[p.ip] == p.spec.UID {
 		delete(r.used, p.ip)
+		r.exhausted = false
 	}
 }

@@ -73,6 +73,7 @@ type Runtime struct {
 	containers map[string]*container // by ID
 	used       map[netip.Addr]types.UID
 	last       netip.Addr         // the last address assigned, so that addresses are not reused soon
+	exhausted  bool               // no address is free, so waiting pods need not search
 	reserved   map[types.UID]bool // pods of nodes that are not running
 	variables  map[kubelet.EnvVar]string
 	logs       logBudget

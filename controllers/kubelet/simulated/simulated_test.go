@@ -71,7 +71,8 @@ func TestAddresses(t *testing.T) {
 	for i := range 4 {
 		run(fmt.Sprint("q", i))
 	}
-	want := []string{"10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5", "10.0.0.6", "10.0.0.2", "no free pod address in 10.0.0.0/29"}
+	want := []string{"10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5", "10.0.0.6", "10.0.0.2",
+		"no free pod address in 10.0.0.0/29; restart with a larger --cluster-cidr"}
 	if d := cmp.Diff(want, got); d != "" {
 		t.Errorf("addresses (-want +got):\n%s", d)
 	}

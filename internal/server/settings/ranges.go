@@ -111,6 +111,16 @@ func (s *Settings) keepServiceRange() {
 	s.ServiceClusterIPRange = stored.String()
 }
 
+// widenPodRange extends the default range if the nodes have room for more pods than it has addresses. The wider range
+// starts at the same address, so pods get the same addresses as without it.
+func (s *Settings) widenPodRange() {
+	r := s.Ranges()
+	wide := netip.PrefixFrom(r.Pods.Addr(), 12)
+	if !s.Explicit.Network() && s.Nodes*s.NodePods > 1<<16-3 && !wide.Overlaps(r.Services) {
+		s.ClusterCIDR = wide.String()
+	}
+}
+
 // advertiseBindAddress replaces the default address, which only pods on Docker can reach.
 func (s *Settings) advertiseBindAddress() {
 	bind, _ := netip.ParseAddr(s.BindAddress)

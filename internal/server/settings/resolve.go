@@ -38,6 +38,9 @@ func (s *Settings) On(runtime Runtime, reason string) (*Settings, error) {
 	if runtime == Simulated && s.Mode.Live() { // deterministic rows must not depend on the host
 		next.advertiseBindAddress()
 	}
+	if runtime == Simulated {
+		next.widenPodRange()
+	}
 	return &next, next.validateControllers(runtime)
 }
 

@@ -38,6 +38,9 @@ func (f *Flags) validateValues() error {
 	return cmp.Or(f.validateNodes(), f.validateNodeNames(), f.validate(), f.validateServing(), f.Real.validate())
 }
 
+// maxNodes is about the number of addresses in netmodel.NodeRange.
+const maxNodes = 65_000
+
 func (f *Flags) validateNodes() error {
 	switch {
 	case !slices.Contains([]Runtime{Auto, Docker, Simulated, None}, f.ContainerRuntime):
@@ -46,6 +49,8 @@ func (f *Flags) validateNodes() error {
 		return WrongFlag("--pod-simulation=%s: must be full or ready", f.PodSimulation)
 	case f.Nodes < 0:
 		return WrongFlag("--nodes=%d: must be 0 or more", f.Nodes)
+	case f.Nodes > maxNodes:
+		return WrongFlag("--nodes=%d: must be at most %d; Kubernetes supports 5000", f.Nodes, maxNodes)
 	case f.NodePods < 0:
 		return WrongFlag("--max-pods=%d: must be 0 or more", f.NodePods)
 	}
