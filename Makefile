@@ -33,7 +33,7 @@ record = $(if $(RECORD),go run ./golden/internal/matrix '$(1)')
 GOTEST ?= go test
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all check vet crosscheck test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-nodes bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes pods pods-sample engine guest lessons drills crossings last-release golden reference scenarios recordings release clean
+.PHONY: help help-all check vet crosscheck test-affected agents terminal test-class bench-class test-long test-tools vulncheck test-windows lifecycle build run test test-all quick race fuzz bench bench-simulated bench-nodes bench-release bench-operator bench-build measure bench-docker compare load etcd fault linear soak generate verify compat lint install fmt kubectl clients operator answers storage-tests conformance nodes compare-nodes compare-scale pods pods-sample engine guest lessons drills crossings last-release golden reference scenarios recordings release clean
 
 # The suites that make test-all does not run. A test in internal/tools/affected checks that this list covers every build
 # tag and nested module that has tests.
@@ -262,6 +262,13 @@ UPSTREAM_BIN = $(or $(UPSTREAM),$(NODE_TOOLS))
 compare-nodes: bin/kuberow $(UPSTREAM_BIN)/kube-apiserver ## Compare CPU and memory with upstream's control plane, with 500 nodes and 5,000 pods; UPSTREAM names its directory
 	$(NATIVE) go run ./golden/internal/compare -nodes 500 -sizes 5000 -systems kuberow,etcd -bin $(UPSTREAM_BIN) -kuberow bin/kuberow
 
+SCALE ?= 1000
+SYSTEMS ?= kuberow,etcd
+KWOK_PROGRAMS = $(if $(findstring etcd,$(SYSTEMS)),bin/kwok $(UPSTREAM_BIN)/kube-apiserver)
+compare-scale: bin/kuberow $(KUBECTL) $(KWOK_PROGRAMS) ## Compare a cluster of SCALE simulated nodes with kwok; SYSTEMS=kuberow omits kwok
+	$(NATIVE) go run ./golden/internal/compare -scale $(SCALE) -systems $(SYSTEMS) -bin $(UPSTREAM_BIN) \
+		-kuberow bin/kuberow -kwok bin/kwok -kubectl $(KUBECTL)
+
 load: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's throughput with etcd's, with one member and with three
 	bin/reference load
 
@@ -408,6 +415,14 @@ bin/kine: golden/kine/go.mod
 	@[ -e $@ ] || echo "building $@ from github.com/k3s-io/kine; the first build takes a few minutes"
 	cd golden/kine && version=$$(go list -m -f "{{.Version}}" github.com/k3s-io/kine) && CGO_ENABLED=1 CGO_CFLAGS="-O2 -DSQLITE_USE_ALLOCA=1" \
 		go build -ldflags "-s -w -X github.com/k3s-io/kine/pkg/version.Version=$$version" -o $(CURDIR)/$@ github.com/k3s-io/kine
+
+# kwok does nothing without stages. These are the ones that kwokctl uses by default.
+KWOK_STAGES = node/fast/node-initialize node/heartbeat-with-lease/node-heartbeat-with-lease \
+	pod/fast/pod-ready pod/fast/pod-complete pod/fast/pod-delete
+bin/kwok: golden/kwok/go.mod
+	cd golden/kwok && go build -ldflags "-s -w" -o $(CURDIR)/$@ sigs.k8s.io/kwok/cmd/kwok
+	set -e; source=$$(go -C golden/kwok list -m -f '{{.Dir}}' sigs.k8s.io/kwok); \
+		for stage in $(KWOK_STAGES); do echo ---; cat "$$source/kustomize/stage/$$stage.yaml"; done >$@-stages.yaml
 
 # Some tests compare their own version with the kubelet's.
 bin/e2e.test: golden/conformance/go.mod golden/conformance/internal/e2e/e2e_test.go

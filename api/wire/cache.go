@@ -40,7 +40,7 @@ func keyOf(res *kinds.Resource, id int64) cacheKey {
 
 // The limits count the JSON behind the objects.
 const (
-	requestedBytes = 128 << 20
+	requestedBytes = 768 << 20 // Kubernetes supports 150,000 pods
 	recentBytes    = 2 << 20
 )
 

@@ -29,6 +29,7 @@ type options struct {
 	out, page string
 	render    string
 	nodes     int
+	scale     []int // numbers of nodes, ascending
 	steady    time.Duration
 }
 
@@ -60,6 +61,9 @@ func run(ctx context.Context, args []string, stdout, progress io.Writer) error {
 	if err := os.MkdirAll(o.out, 0o755); err != nil {
 		return err
 	}
+	if o.scale != nil {
+		return compareScale(ctx, o, stdout, progress)
+	}
 	if o.nodes > 0 {
 		return compareNodes(ctx, o, stdout, progress)
 	}
@@ -83,7 +87,7 @@ func parseOptions(args []string) (o options, err error) {
 	kineFsync := flags.Bool("kine-fsync", false, "make kine fsync every commit, which it does not do by default")
 	bin := flags.String("bin", "bin", "directory of the binaries")
 	o.binaries = map[string]*string{}
-	for _, name := range []string{kuberow, apiserver, etcd, kine, controllerManager, scheduler} {
+	for _, name := range []string{kuberow, apiserver, etcd, kine, controllerManager, scheduler, kwok, kubectl} {
 		o.binaries[name] = flags.String(name, "", "path of the "+name+" binary (default: in -bin)")
 	}
 	flags.IntVar(&o.settings.Rounds, "rounds", 3, "times that each system is measured at each size; not with -nodes")
@@ -94,7 +98,12 @@ func parseOptions(args []string) (o options, err error) {
 	flags.IntVar(&o.settings.Starts, "starts", 3, "starts per start-up test; 0 skips those tests")
 	flags.DurationVar(&o.settings.Idle, "idle", 5*time.Second, "time to wait before measuring idle memory")
 	flags.IntVar(&o.nodes, "nodes", 0, "compare whole control planes with this many nodes, and only print the results")
-	flags.DurationVar(&o.steady, "steady", time.Minute, "with -nodes, time to keep running once all pods are ready")
+	flags.Func("scale", "compare simulated clusters with these numbers of nodes, and only print the results",
+		func(list string) (err error) {
+			o.scale, err = parseSizes(list)
+			return err
+		})
+	flags.DurationVar(&o.steady, "steady", time.Minute, "with -nodes or -scale, time to measure once all pods are ready")
 	flags.StringVar(&o.out, "out", "bin", "directory for comparison.{json,md,svg,txt} and the servers' temporary data")
 	flags.StringVar(&o.page, "page", "", "Markdown page to update; the chart is written next to it")
 	flags.StringVar(&o.render, "render", "", "render this "+resultsFile+" instead of measuring")
@@ -109,8 +118,8 @@ func parseOptions(args []string) (o options, err error) {
 			"and -starts and -idle at least 0")
 	}
 	nodesAllowed := o.page == "" && o.render == "" && runtime.GOOS == "linux"
-	if o.nodes < 0 || o.nodes > 0 && !nodesAllowed {
-		return o, errors.New("-nodes must be positive, needs Linux, and cannot be used with -page or -render")
+	if o.nodes < 0 || (o.nodes > 0 || o.scale != nil) && !nodesAllowed {
+		return o, errors.New("-nodes and -scale must be positive, need Linux, and cannot be used with -page or -render")
 	}
 	for name, path := range o.binaries {
 		if *path == "" {
@@ -121,7 +130,7 @@ func parseOptions(args []string) (o options, err error) {
 		}
 	}
 	if o.sizes, err = parseSizes(*sizes); err != nil {
-		return o, err
+		return o, fmt.Errorf("-sizes: %w", err)
 	}
 	o.systems, err = selectSystems(strings.Split(*systems, ","), *kineFsync)
 	return o, err
@@ -132,7 +141,7 @@ func parseSizes(list string) ([]int, error) {
 	for field := range strings.SplitSeq(list, ",") {
 		size, err := strconv.Atoi(field)
 		if err != nil || size < 1 {
-			return nil, fmt.Errorf("-sizes: %q is not a positive integer", field)
+			return nil, fmt.Errorf("%q is not a positive integer", field)
 		}
 		sizes = append(sizes, size)
 	}

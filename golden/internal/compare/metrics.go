@@ -17,10 +17,11 @@ type metric struct {
 type unit string
 
 const (
-	perSecond    unit = "/s"
-	milliseconds unit = " ms"
-	seconds      unit = " s"
-	mebibytes    unit = " MiB"
+	perSecond     unit = "/s"
+	milliseconds  unit = " ms"
+	seconds       unit = " s"
+	mebibytes     unit = " MiB"
+	percentOfCore unit = "% of a core"
 )
 
 var (

@@ -29,7 +29,7 @@ const (
 
 	deploymentTemplate = `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":%[1]q},` +
 		`"spec":{"replicas":%[2]d,"selector":{"matchLabels":{"app":%[1]q}},` +
-		`"template":{"metadata":{"labels":{"app":%[1]q}},"spec":{` + containers + `}}}}`
+		`"template":{"metadata":{"labels":{"app":%[1]q}},"spec":{%[3]s}}}}`
 	kubeconfigTemplate = `{"apiVersion":"v1","kind":"Config","current-context":"c",` +
 		`"clusters":[{"name":"c","cluster":{"server":"https://%s","certificate-authority":%q}}],` +
 		`"users":[{"name":"u","user":{"token":%q}}],"contexts":[{"name":"c","context":{"cluster":"c","user":"u"}}]}`
@@ -114,18 +114,26 @@ func (t *nodesTrial) start(ctx context.Context) error {
 	if _, err := c.start(ctx); err != nil {
 		return err
 	}
+	if err := c.startClients(ctx, controllers(c.system)); err != nil {
+		return err
+	}
+	return t.awaitCount(ctx, "/api/v1/namespaces/default/serviceaccounts", 1, func(object) int { return 1 })
+}
+
+// startClients writes a kubeconfig, and starts the programs that use it.
+func (c *cluster) startClients(ctx context.Context, clients []program) error {
 	kubeconfig := fmt.Appendf(nil, kubeconfigTemplate, c.address, certFile, c.token)
 	if err := os.WriteFile(filepath.Join(c.dir, "kubeconfig"), kubeconfig, 0o600); err != nil {
 		return err
 	}
-	for _, program := range controllers(c.system) {
+	for _, program := range clients {
 		p, err := c.launch(ctx, program.name, program.args(ports{}))
 		if err != nil {
 			return err
 		}
 		c.processes = append(c.processes, p)
 	}
-	return t.awaitCount(ctx, "/api/v1/namespaces/default/serviceaccounts", 1, func(object) int { return 1 })
+	return nil
 }
 
 func (t *nodesTrial) load(ctx context.Context) error {
@@ -133,7 +141,7 @@ func (t *nodesTrial) load(ctx context.Context) error {
 	defer fail(nil)
 	c := t.cluster
 	began := cpuTime(c.pids()...)
-	if err := runSteps(ctx, t.startKubelets(fail), t.awaitNodes, t.deploy, t.awaitPods); err != nil {
+	if err := runSteps(ctx, t.startKubelets(fail), t.awaitNodes, t.deploy(containers), t.awaitPods); err != nil {
 		return errors.Join(err, context.Cause(ctx))
 	}
 	started := cpuTime(c.pids()...)
@@ -164,15 +172,17 @@ func (t *nodesTrial) startKubelets(fail func(error)) step {
 	}
 }
 
-func (t *nodesTrial) deploy(ctx context.Context) error {
-	c := t.cluster
-	requests := []request{c.write(http.MethodPost, "/api/v1/namespaces", jsonType, namespace)}
-	for i := 0; i < t.size; i += replicas {
-		deployment := fmt.Sprintf(deploymentTemplate, podName(i), min(replicas, t.size-i))
-		requests = append(requests, c.write(http.MethodPost, deploymentsPath, jsonType, deployment))
+func (t *nodesTrial) deploy(containers string) step {
+	return func(ctx context.Context) error {
+		c := t.cluster
+		requests := []request{c.write(http.MethodPost, "/api/v1/namespaces", jsonType, namespace)}
+		for i := 0; i < t.size; i += replicas {
+			deployment := fmt.Sprintf(deploymentTemplate, podName(i), min(replicas, t.size-i), containers)
+			requests = append(requests, c.write(http.MethodPost, deploymentsPath, jsonType, deployment))
+		}
+		_, err := c.sendAll(ctx, 1, requests)
+		return err
 	}
-	_, err := c.sendAll(ctx, 1, requests)
-	return err
 }
 
 // object has the fields of Nodes and Deployments that show progress.

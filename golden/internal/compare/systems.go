@@ -11,6 +11,7 @@ const (
 	apiserver = "kube-apiserver"
 	etcd      = "etcd"
 	kine      = "kine"
+	kubectl   = "kubectl"
 )
 
 // A system is a set of programs that together serve the Kubernetes API.

@@ -47,6 +47,21 @@ func TestSampleWithNodes(t *testing.T) {
 	wantText(t, out.String(), "| CPU, total |")
 }
 
+func TestSampleAtScale(t *testing.T) {
+	if os.Getenv("KUBEROW") == "" || os.Getenv("KUBECTL") == "" || runtime.GOOS != "linux" {
+		t.Skip("needs Linux, KUBEROW and KUBECTL; run make test")
+	}
+	args := strings.Fields("-systems kuberow -scale 14 -steady 1ms")
+	args = append(args, "-kuberow", os.Getenv("KUBEROW"), "-kubectl", os.Getenv("KUBECTL"), "-out", t.TempDir())
+	var out strings.Builder
+	err := run(t.Context(), args, &out, t.Output()) // fails unless every pod is ready, before and after a restart
+	if err != nil && strings.Contains(err.Error(), "in use") {
+		err = run(t.Context(), args, &out, t.Output())
+	}
+	must(t, err)
+	wantText(t, out.String(), "### 420 pods")
+}
+
 func TestInvalidArguments(t *testing.T) {
 	for args, want := range map[string]string{
 		"-sizes 5,0":     `"0" is not a positive integer`,
