@@ -28,6 +28,7 @@ type options struct {
 	settings  settings
 	out, page string
 	render    string
+	calibrate bool
 	nodes     int
 	scale     []int // numbers of nodes, ascending
 	steady    time.Duration
@@ -91,6 +92,7 @@ func parseOptions(args []string) (o options, err error) {
 		o.binaries[name] = flags.String(name, "", "path of the "+name+" binary (default: in -bin)")
 	}
 	flags.IntVar(&o.settings.Rounds, "rounds", 3, "times that each system is measured at each size; not with -nodes")
+	flags.BoolVar(&o.calibrate, "calibrate", true, "repeat the rounds in which the machine's speed drifted")
 	flags.IntVar(&o.settings.Writes, "writes", 2000, "requests per write test, limited to the number of pods")
 	flags.IntVar(&o.settings.Gets, "gets", 10000, "get requests")
 	flags.IntVar(&o.settings.Lists, "lists", 5, "requests per list test")

@@ -12,6 +12,9 @@ func report(r *results) string {
 	fmt.Fprintf(&b, "Measured on %s: %s.\n", r.Date, r.Machine)
 	fmt.Fprintf(&b, "Settings: `-rounds %d -writes %d -gets %d -lists %d -changes %d -starts %d -idle %s`.\n\n",
 		s.Rounds, s.Writes, s.Gets, s.Lists, s.Changes, s.Starts, s.Idle)
+	if r.Drifted > 0 {
+		fmt.Fprintf(&b, "**The machine's speed drifted in %d of the rounds, so compare only the ratios.**\n\n", r.Drifted)
+	}
 	b.WriteString("| System | Programs | Durability |\n|---|---|---|\n")
 	for _, s := range r.Systems {
 		writeRow(&b, s.Name, s.Versions, s.Durability)

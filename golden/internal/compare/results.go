@@ -16,6 +16,7 @@ type results struct {
 	Sizes    []int           `json:"sizes"` // ascending
 	Settings settings        `json:"settings"`
 	Systems  []systemResults `json:"systems"` // kuberow is first, if it was measured
+	Drifted  int             `json:"drifted"` // rounds in which no attempt had a steady speed
 }
 
 // settings holds the flags that set the length of each test.

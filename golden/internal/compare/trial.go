@@ -21,25 +21,50 @@ func measureAll(ctx context.Context, o options, progress io.Writer) (*results, e
 		}
 		r.Systems = append(r.Systems, systemResults{s.name, versions, s.durability, map[int][]values{}})
 	}
+	speed := &calibrator{progress: progress}
+	if o.calibrate {
+		speed.measure = calibrate
+	}
 	for _, size := range o.sizes {
 		for round := range o.settings.Rounds {
-			for turn := range o.systems {
-				i := (round + turn) % len(o.systems)
-				s := o.systems[i]
-				fmt.Fprintf(progress, "%s, %s, round %d of %d\n", s.name, pods(size), round+1, o.settings.Rounds)
-				t := trial{&cluster{system: s, binaries: o.binaries}, size, o.settings, values{}, progress}
-				start := t.startOnce
-				if size == o.sizes[0] {
-					start = t.measureEmpty
-				}
-				if err := t.run(ctx, o.out, start, t.withPeakMemory(t.load), t.idle(memoryAfter), t.restart); err != nil {
-					return nil, fmt.Errorf("%s, %s: %w", s.name, pods(size), err)
-				}
-				r.Systems[i].Rounds[size] = append(r.Systems[i].Rounds[size], t.values)
+			var measured []values
+			steady, err := speed.repeat(func() (err error) {
+				measured, err = measureRound(ctx, o, size, round, speed)
+				return err
+			})
+			if err != nil {
+				return nil, err
+			}
+			if !steady {
+				r.Drifted++
+			}
+			for i, s := range r.Systems {
+				s.Rounds[size] = append(s.Rounds[size], measured[i])
 			}
 		}
 	}
 	return r, nil
+}
+
+// measureRound returns the values of each system.
+func measureRound(ctx context.Context, o options, size, round int, speed *calibrator) ([]values, error) {
+	measured := make([]values, len(o.systems))
+	for turn := range o.systems {
+		i := (round + turn) % len(o.systems)
+		s := o.systems[i]
+		fmt.Fprintf(speed.progress, "%s, %s, round %d of %d\n", s.name, pods(size), round+1, o.settings.Rounds)
+		t := trial{&cluster{system: s, binaries: o.binaries}, size, o.settings, values{}, speed.progress}
+		start := t.startOnce
+		if size == o.sizes[0] {
+			start = t.measureEmpty
+		}
+		if err := t.run(ctx, o.out, start, t.withPeakMemory(t.load), t.idle(memoryAfter), t.restart); err != nil {
+			return nil, fmt.Errorf("%s, %s: %w", s.name, pods(size), err)
+		}
+		measured[i] = t.values
+		speed.check()
+	}
+	return measured, nil
 }
 
 // A trial measures one system at one size.
