@@ -50,6 +50,10 @@ func TestTranscripts(t *testing.T) {
 			continue
 		}
 		version, day := kubectlVersion(t, kubectl), days()[i]
+		files := files
+		if i > 0 && os.Getenv("KUBEROW_SAMPLE_OLD_KUBECTLS") != "" {
+			files = everyFourth(files[i:])
+		}
 		// A group has one version at a time: two would write one file.
 		t.Run(version, func(t *testing.T) {
 			for i, file := range files {
@@ -72,6 +76,13 @@ func TestTranscripts(t *testing.T) {
 			}
 		})
 	}
+}
+
+func everyFourth(files []string) (sample []string) {
+	for four := range slices.Chunk(files, 4) {
+		sample = append(sample, four[0])
+	}
+	return sample
 }
 
 // timingDependent names the commands that have more than one correct result. No other command is retried.
