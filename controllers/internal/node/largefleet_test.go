@@ -1,0 +1,42 @@
+package node_test
+
+import (
+	"testing"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"kuberow/controllers"
+	"kuberow/controllers/controllertest"
+)
+
+func TestNodesOfALargeFleetTakeTurnsToRenew(t *testing.T) {
+	names := controllers.FleetNames(1002)
+	var objects []runtime.Object
+	for _, name := range names {
+		objects = append(objects, node(name), &coordinationv1.Lease{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "kube-node-lease", Name: name},
+		})
+	}
+	v := controllertest.NewView(t, objects...)
+	fleet := controllers.NodeFleet(controllers.Fleet{Names: names})
+	renewals := map[string]int{}
+	for tick, want := range []int{1002, 501, 501} {
+		got := 0
+		for _, w := range fleet.Step(v, []controllers.Key{{}}).Writes {
+			if w.Resource == controllers.Leases {
+				got++
+				renewals[w.Name]++
+			}
+		}
+		if got != want {
+			t.Errorf("tick %d renewed %d Leases, want %d", tick, got, want)
+		}
+	}
+	for _, name := range names {
+		if renewals[name] != 2 {
+			t.Fatalf("%s renewed %d times, want 2", name, renewals[name])
+		}
+	}
+}
