@@ -86,7 +86,7 @@ func returnedKeys(v reconcile.View, o reconcile.Object) (keys []reconcile.Key) {
 func (k *Kubelet) Step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 	out := reconcile.Outcome{Again: map[reconcile.Key]time.Time{}}
 	k.readManifests(v)
-	for _, key := range keys {
+	for key := range out.Admit(v, keys) {
 		if key == (reconcile.Key{}) {
 			k.housekeep(v)
 		} else if key.Namespace != "" { // a driver's own keys have none

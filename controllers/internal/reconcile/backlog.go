@@ -3,21 +3,25 @@ package reconcile
 import (
 	"context"
 	"errors"
+	"iter"
 	"slices"
 )
 
 // A loop reads no changes while it submits a plan. If 1,500 ReplicaSets created their pods in one plan, it would hold
-// them all in memory, and report no status for minutes. So EachKey stops at a number of writes, and the remaining keys
+// them all in memory, and report no status for minutes. So Admit limits the size of a step, and the remaining keys
 // wait in a backlog. RunUntilQuiet has no limit, which keeps the order of a deterministic cluster's rows.
 
-// mostWrites is the size of a plan at which EachKey starts no further key.
-const mostWrites = 128
+// A step starts no further key once it has reached one of these.
+const (
+	mostWrites = 128
+	mostKeys   = 1000
+)
 
 // workOnDue gives one step to the backlog and one to the keys that have just become due, so that neither starves.
 func (l *loop) workOnDue(ctx context.Context) error {
 	fresh := l.due
 	l.due = nil
-	n := min(len(l.backlog), mostWrites)
+	n := min(len(l.backlog), mostKeys)
 	oldLeft, oldErr := l.workOn(ctx, slices.Clone(l.backlog[:n]))
 	freshLeft, freshErr := l.workOn(ctx, fresh)
 
@@ -54,15 +58,19 @@ func (l *loop) workOn(ctx context.Context, keys []Key) (left []Key, err error) {
 	return left, err
 }
 
-// leaveForLater reports whether a plan is full, and if so passes the unplanned keys to the loop.
-func leaveForLater(v View, out *Outcome, unplanned []Key) bool {
-	if len(out.Writes) < mostWrites {
-		return false
+// Admit iterates over the keys of a step while its plan has room, and leaves the others to later steps.
+func (o *Outcome) Admit(v View, keys []Key) iter.Seq[Key] {
+	return func(yield func(Key) bool) {
+		view := storeViewOf(v)
+		limited := view != nil && view.limitsPlan
+		for i, k := range keys {
+			if limited && (i >= mostKeys || len(o.Writes) >= mostWrites) {
+				o.unplanned = keys[i:]
+				return
+			}
+			if !yield(k) {
+				return
+			}
+		}
 	}
-	view := storeViewOf(v)
-	if view == nil || !view.limitsPlan {
-		return false
-	}
-	out.unplanned = unplanned
-	return true
 }

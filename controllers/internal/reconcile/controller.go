@@ -119,7 +119,7 @@ type Outcome struct {
 	Again map[Key]time.Time
 
 	postponed []Key // keys in Again that Settled waits for
-	unplanned []Key // keys that Each had no room for
+	unplanned []Key // keys that Admit had no room for
 	panicked  []Key // keys that Each could not plan
 	err       error // their panics
 }

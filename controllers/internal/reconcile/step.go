@@ -32,10 +32,7 @@ func Each[T runtime.Object](gr Resource, sync func(*Step, T)) func(View, []Key) 
 // A Step that wraps the result must pass it only keys that it was given, and return its Outcome.
 func EachKey(sync func(*Step)) func(View, []Key) Outcome {
 	return func(v View, keys []Key) (out Outcome) {
-		for i, k := range keys {
-			if leaveForLater(v, &out, keys[i:]) {
-				break
-			}
+		for k := range out.Admit(v, keys) {
 			(&Step{View: v, Key: k, out: &out}).run(sync)
 		}
 		return out
