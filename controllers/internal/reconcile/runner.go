@@ -58,6 +58,7 @@ type Runner struct {
 	recorder *recorder
 	moved    waker // for Settled and Quiet
 	hot      statements
+	turn     chan struct{} // see connections.go
 
 	unindexed atomic.Pointer[unindexedRows] // as a view last found them
 	logged    *lru.Cache                    // ids of unreadable rows
@@ -66,7 +67,7 @@ type Runner struct {
 // NewRunner prepares a runner; nothing runs yet.
 func NewRunner(cfg Config) (*Runner, error) {
 	fillConfig(&cfg)
-	r := &Runner{cfg: cfg, byName: map[string]*loop{}, logged: lru.New(4096)}
+	r := &Runner{cfg: cfg, byName: map[string]*loop{}, logged: lru.New(4096), turn: make(chan struct{}, 1)}
 	r.recorder = newRecorder(cfg.Client, cfg.Clock, cfg.Logger, &r.moved)
 	for i := range cfg.Controllers {
 		c := &cfg.Controllers[i]

@@ -30,6 +30,7 @@ import (
 type storeView struct {
 	ctx     context.Context
 	tx      *sqlx.Tx
+	endTurn func()
 	rev     int64
 	compact int64
 	now     time.Time
@@ -54,12 +55,15 @@ func (r *Runner) view(ctx context.Context, causes map[Key]sqlstore.Cause) (*stor
 	if err := r.hot.parse(r.cfg.Store.Reader()); err != nil {
 		return nil, fmt.Errorf("prepare statements of views: %w", err)
 	}
+	endTurn := r.awaitTurn()
 	known := r.unindexed.Load() // before the transaction begins, so that it is not newer
 	tx, err := r.cfg.Store.Reader().BeginTxx(context.Background(), &sql.TxOptions{ReadOnly: true})
 	if err != nil {
+		endTurn()
 		return nil, fmt.Errorf("open view: %w", err)
 	}
 	v := &storeView{tx: tx, now: r.cfg.Clock.Now(), runner: r, causes: causes, memo: map[string]reading{}, known: known}
+	v.endTurn = endTurn
 	v.ctx = context.WithValue(ctx, storeViewKey{}, v)
 	err = v.hot(getRevisions).QueryRow().Scan(&v.rev, &v.compact)
 	if err == nil { // SQL shows a commit a moment before admission knows it, which would reject what the step plans
@@ -73,7 +77,10 @@ func (r *Runner) view(ctx context.Context, causes map[Key]sqlstore.Cause) (*stor
 }
 
 // close ends the read transaction; nothing was written in it.
-func (v *storeView) close() { _ = v.tx.Rollback() }
+func (v *storeView) close() {
+	_ = v.tx.Rollback()
+	v.endTurn()
+}
 
 func (v *storeView) Context() context.Context   { return v.ctx }
 func (v *storeView) Revision() int64            { return v.rev }
