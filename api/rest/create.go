@@ -137,6 +137,7 @@ func (o *op) insert(obj runtime.Object) (row, error) {
 	if err != nil {
 		return row{}, err
 	}
+	defer o.rest.objects.Expect(put.Value)()
 	res, err := o.propose(&sqlstore.Txn{
 		Compare: slices.Concat([]sqlstore.Compare{free(put.Key)}, compares, premises),
 		Then:    append([]sqlstore.Op{put}, ops...),

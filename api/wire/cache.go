@@ -3,6 +3,7 @@ package wire
 import (
 	"fmt"
 	"runtime/debug"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -20,6 +21,8 @@ import (
 type Cache struct {
 	requested *cache.Cache[cacheKey, cached] // objects that a reader asked for, until they expire or Put replaces them
 	recent    *cache.Cache[cacheKey, cached] // all others
+
+	expected sync.Map // from the first byte of a value that is being written to a channel; see Expect
 }
 
 type cached struct {
@@ -103,6 +106,7 @@ func (c *Cache) Outline(kv *sqlstore.KV, res *kinds.Resource) (runtime.Object, e
 	if obj, ok := c.FindOutline(res, kv.ID); ok {
 		return obj, nil
 	}
+	c.awaitPut(kv.Value)
 	obj, err := c.Object(kv, res)
 	if err == nil && res.Outline != nil {
 		obj = res.Outline(obj)
@@ -121,6 +125,27 @@ func (c *Cache) FindOutline(res *kinds.Resource, id int64) (runtime.Object, bool
 		}
 	}
 	return e.obj, ok
+}
+
+// Expect announces a Put for a value that is about to be proposed. Controllers often see a commit before its writer
+// resumes, and would each decode their own copy. The writer calls done after Put, or when the write has failed.
+func (c *Cache) Expect(value []byte) (done func()) {
+	put := make(chan struct{})
+	c.expected.Store(&value[0], put)
+	return func() {
+		c.expected.Delete(&value[0])
+		close(put)
+	}
+}
+
+// awaitPut waits only briefly: a row that has the very memory of a proposal shows that it has been applied.
+func (c *Cache) awaitPut(value []byte) {
+	if len(value) == 0 {
+		return
+	}
+	if put, ok := c.expected.Load(&value[0]); ok {
+		<-put.(chan struct{})
+	}
 }
 
 // Put remembers the object that was just written as kv; it is shared from now on.
