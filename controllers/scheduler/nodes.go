@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/internal/reconcile"
@@ -13,13 +14,29 @@ import (
 // The state of the cluster during one Step: what nodes have, what is asked of them, and which pods are on them. What the
 // Step decides for one pod is put in at once, and so is seen by all that come after it.
 
-// nodeState is a node with its pods.
-type nodeState struct {
+// capacity is a node, and what it offers to pods.
+type capacity struct {
 	node        *corev1.Node
-	index       int // in cluster.nodes
-	version     int // counts changes of its pods
 	allocatable amounts
 	places      int64 // how many pods it takes
+}
+
+// capacities has all nodes in one group.
+var capacities = &reconcile.Index[capacity, []capacity]{
+	Resource: reconcile.Nodes,
+	Extract: func(obj runtime.Object) (string, capacity) {
+		node := obj.(*corev1.Node)
+		allocatable := amountsOf(node.Status.Allocatable)
+		return "", capacity{node, allocatable, allocatable.More[corev1.ResourcePods]}
+	},
+	Summarize: func(nodes []capacity) []capacity { return nodes },
+}
+
+// nodeState is a node with its pods.
+type nodeState struct {
+	*capacity
+	index   int // in cluster.nodes
+	version int // counts changes of its pods
 
 	load
 	cloned bool // otherwise, the load belongs to the index
@@ -60,19 +77,18 @@ type cluster struct {
 	total, raw []float64
 }
 
-func newCluster(v reconcile.View, nodes []*corev1.Node, byNode map[string]load) *cluster {
+func newCluster(v reconcile.View, nodes []capacity, byNode map[string]load) *cluster {
 	c := &cluster{
 		limited: map[types.UID][]csiVolume{},
-		v:       v, version: 1, byName: map[string]*nodeState{}, crowds: map[string]*crowd{}, refusals: map[string]*refusal{},
+		v:       v, version: 1, byName: make(map[string]*nodeState, len(nodes)), crowds: map[string]*crowd{}, refusals: map[string]*refusal{},
 		users: map[types.NamespacedName]int{}, given: map[types.UID]lateChoice{}, evicted: map[types.UID]bool{}, alike: map[string]*alike{}, scratch: make([]opinion, len(nodes)),
 		verdicts: make([]*verdict, len(nodes)), fit: make([]*nodeState, len(nodes)),
 		total: make([]float64, len(nodes)), raw: make([]float64, len(nodes)),
 	}
 	for i, n := range nodes {
-		s := &nodeState{node: n, index: i, version: 1, allocatable: amountsOf(n.Status.Allocatable), load: byNode[n.Name]}
-		s.places = s.allocatable.More[corev1.ResourcePods]
+		s := &nodeState{capacity: &nodes[i], index: i, version: 1, load: byNode[n.node.Name]}
 		c.nodes = append(c.nodes, s)
-		c.byName[n.Name] = s
+		c.byName[n.node.Name] = s
 		for _, r := range s.constraining {
 			c.countConstraints(s, r, 1)
 		}

@@ -142,13 +142,13 @@ func step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 		return out
 	}
 	sort.SliceStable(queue, func(i, j int) bool { return goesFirst(queue[i], queue[j]) })
-	nodes, unreadableNodes := reconcile.ListReadable(v, reconcile.Nodes, "")
-	c := newCluster(v, reconcile.Typed[*corev1.Node](nodes), byNode)
+	c := newCluster(v, capacities.Read(v)[""], byNode)
 	for _, p := range queue {
 		c.turnOf(p)
 		var d decision
 		decided := reconcile.Isolate(v, &out, reconcile.ObjectKey(reconcile.Pods, p), func() {
 			if d = c.place(p); d.evictions != nil {
+				_, unreadableNodes := reconcile.ListReadable(v, reconcile.Nodes, "")
 				reconcile.Block(v, unreadableNodes...) // one of them may have room without a victim
 			}
 		})
