@@ -64,6 +64,7 @@ type recorder struct {
 	moved  *waker // rings when an event is done
 
 	mu         sync.Mutex
+	background bool // set by run; with flush, a dropped event still affects the names of later ones
 	correlator *record.EventCorrelator
 	seen       *lru.Cache // event name or series key -> *entry
 	groups     *lru.Cache // reason -> *group
@@ -91,6 +92,9 @@ func newRecorder(client kinds.Client, c clock.PassiveClock, logger *slog.Logger,
 func (r *recorder) record(w *Write) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.background && len(r.queue) >= mostWaiting { // as in client-go, a dropped event is not correlated
+		return
+	}
 	e := w.Event
 	now := r.clock.Now()
 	var en *entry
@@ -236,6 +240,9 @@ func (r *recorder) series(e *Event, now time.Time) *entry {
 
 // run writes events until ctx ends.
 func (r *recorder) run(ctx context.Context) {
+	r.mu.Lock()
+	r.background = true
+	r.mu.Unlock()
 	var all sync.WaitGroup
 	for range recordWorkers {
 		all.Go(func() {
