@@ -23,6 +23,7 @@ const (
 
 	minGCPercent, defaultGCPercent = 20, 100
 	quietHeadroom, busyHeadroom    = 8 << 20, 64 << 20
+	maxHeadroom                    = 1536 << 20 // keeps 150,000 pods within 5 GiB
 
 	startingGCPercent = 200
 )
@@ -40,7 +41,7 @@ func raiseHeapTarget() (restore func()) {
 // gcPercent returns GOGC for a heap of live bytes. scanned counts the bytes that may hold pointers, including those
 // allocated since the last collection.
 func gcPercent(live, scanned uint64, quiet bool) int {
-	headroom := max(busyHeadroom, scanned)
+	headroom := min(max(busyHeadroom, scanned), maxHeadroom)
 	if quiet {
 		headroom = quietHeadroom
 	}
