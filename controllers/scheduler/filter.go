@@ -84,13 +84,8 @@ func (c *cluster) place(p *corev1.Pod) decision {
 	if n := c.byName[nominated]; n != nil && c.filter(q, n, alike) == nil {
 		return decision{node: n, question: q} // others made room for it there
 	}
-	fit := c.fit[:0]
+	fit := c.feasibleNodes(q, alike)
 	verdicts := c.verdicts
-	for i, n := range c.nodes {
-		if verdicts[i] = c.filter(q, n, alike); verdicts[i] == nil {
-			fit = append(fit, n)
-		}
-	}
 	if len(fit) > 0 {
 		best, scores := c.best(q, fit, alike)
 		return decision{node: best, question: q, heard: c.hear(verdicts, fit, scores)}

@@ -70,6 +70,7 @@ type cluster struct {
 	alike   map[string]*alike  // by what pods ask; see opinion.go
 	scratch []opinion
 	version int // counts changes of any node's pods
+	queued  int // the number of pods in this Step
 
 	// These have room for every node, and are reused for each pod.
 	verdicts   []*verdict

@@ -143,6 +143,7 @@ func step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 	}
 	sort.SliceStable(queue, func(i, j int) bool { return goesFirst(queue[i], queue[j]) })
 	c := newCluster(v, capacities.Read(v)[""], byNode)
+	c.queued = len(queue)
 	for _, p := range queue {
 		c.turnOf(p)
 		var d decision
