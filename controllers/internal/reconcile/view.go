@@ -326,12 +326,8 @@ func (v *storeView) all(gr schema.GroupResource) []Object {
 	if res == nil || res.Prefix == "" || v.err != nil {
 		return nil
 	}
-	var found []madeRow
-	from := res.Range("")
-	if err := v.tx.Select(&found, `
-		SELECT l.key, l.id, l.api_group, l.resource, q.revision, q.origin
-		FROM live l JOIN kv ON kv.id = l.id JOIN request q ON q.id = kv.request_id
-		WHERE l.key >= ? AND l.key < ? ORDER BY l.key`, from, sqlstore.PrefixEnd(from)); err != nil {
+	found, err := v.madeRows(res.Range(""))
+	if err != nil {
 		v.fail(fmt.Errorf("list %s: %w", gr, err))
 	}
 	return v.asChanges(found)

@@ -46,7 +46,7 @@ func (s *statements) parse(db *sqlx.DB) error {
 	parsed := map[string]*sqlx.Stmt{}
 	for _, query := range []string{
 		getPosition, listPositions, listLabelled, countLabelled, listOwned, listDependents, readRows, changedUnindexed,
-		changedInRange, listOnNode, getRevisions,
+		changedInRange, listOnNode, getRevisions, readMadeRows,
 	} {
 		var err error
 		if parsed[query], err = db.Preparex(query); err != nil {
