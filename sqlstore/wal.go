@@ -183,9 +183,11 @@ func (s *Store) WatchWAL() error {
 		return nil
 	}
 	pages, copied, _, err := s.checkpoint("PASSIVE")
-	if err == nil && copied < pages && copied == s.wal.copied {
+	reader := lockHolder(s.path, walReadLocks)
+	mayBeOwn := reader == "" && s.views.Stats().InUse > 0 // the controllers' first lists take long in a large cluster
+	if err == nil && copied < pages && copied == s.wal.copied && !mayBeOwn {
 		s.log.Warn("another program's long transaction keeps the WAL from shrinking; finish it or close the program",
-			"program", cmp.Or(lockHolder(s.path, walReadLocks), "unknown"), "wal_bytes", size, "path", s.path+"-wal")
+			"program", cmp.Or(reader, "unknown"), "wal_bytes", size, "path", s.path+"-wal")
 	}
 	s.wal.copied = copied
 	return err
