@@ -3,7 +3,7 @@
 //
 // Why this shape: kube-scheduler keeps a cache of nodes and assumed pods, since what it
 // reads lags behind what it wrote. Here each Step reads the cluster as it
-// is, builds the nodes' state from it once (nodes.go), and places all pods that wait,
+// is, gets each node's state from an index (load.go), and places all pods that wait,
 // each decision counting for the next. A thousand pods are one Step.
 //
 // Hardest part: that last sentence. Whatever a decision depends on is counted in cluster.count, or a

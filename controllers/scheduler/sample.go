@@ -1,7 +1,7 @@
 package scheduler
 
 // In a large cluster, kube-scheduler scores only some of the feasible nodes (percentageOfNodesToScore). By default
-// that is never more than 800 of 5,000. This scheduler scores at least as many, and all if a pod has preferences.
+// that is never more than 800 of 5,000. This scheduler scores at least as many, and all for a pod with affinity.
 
 const (
 	largeCluster = 1000 // nodes
