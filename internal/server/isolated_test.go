@@ -25,6 +25,7 @@ func TestIsolatedClusterDoesNotConnectToTheHost(t *testing.T) {
 	defer canary.Close()
 	config := testConfig(t.TempDir())
 	config.Isolated = true
+	config.Controllers = []string{"*"}
 	config.ClusterCIDR = "127.0.0.0/30" // the only pod gets the canary's address
 	c := mustStart(t, config)
 	api := rawAPIOf(t, c)
@@ -60,6 +61,7 @@ func TestIsolatedClusterDoesNotConnectToTheHost(t *testing.T) {
 	}
 
 	const pods = "/api/v1/namespaces/default/pods"
+	api.await("/api/v1/namespaces/default/serviceaccounts", `"name":"default"`)
 	api.create(pods, `{metadata: {name: web}, spec: {containers: [{name: web, image: nginx}]}}`)
 	api.await(pods+"/web", "127.0.0.2")
 	_, err = api.Get().AbsPath(fmt.Sprintf("%s/web:%d/proxy/", pods, address.Port)).DoRaw(t.Context())
