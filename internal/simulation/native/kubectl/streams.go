@@ -30,7 +30,7 @@ func (k *invocation) connectStreams() {
 }
 
 func (k *invocation) writeOutput(b []byte) (int, error) {
-	if k.command == "run" { // it prints the log of a container that has already exited
+	if k.command == "run" || k.command == "debug" { // they print the log of a container that has already exited
 		k.reportAbandoned(b)
 	}
 	if k.command == "config view" || k.command == "cluster-info" {
