@@ -30,6 +30,9 @@ var unknown = &definition{base: busybox, tools: "curl", Image: Image{Memory: 16 
 	directories(0o755, "/mnt /opt /run /srv /var/lib /var/log"), kernel.Binary("/bin/bash"), link("/var/run", "/run"),
 )}
 
+// distroless images are unknown, except that they have no shell unless their tag says debug.
+var distroless = &definition{Image: Image{Memory: 16 * mib}}
+
 // catalog lists the known images. The first match applies.
 var catalog = []*definition{
 	busyboxImage().with("/bin/nslookup", nettools.LibcLookup).forTags(oldBusyBox),

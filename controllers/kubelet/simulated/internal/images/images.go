@@ -109,6 +109,9 @@ func find(repository, tag string) *definition {
 			}
 		}
 	}
+	if strings.HasPrefix(repository, "distroless/") && !strings.HasPrefix(tag, "debug") {
+		return distroless
+	}
 	return unknown
 }
 

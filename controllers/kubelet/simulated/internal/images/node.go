@@ -2,6 +2,7 @@ package images
 
 var nodeSystem = system("node", ubuntu, "/bin/bash").withTools("curl hexdump ip openssl ping ss wget").
 	withTools("conntrack iptables iptables-save ipvsadm nft").
+	withTools("aa-status apparmor_parser poweroff reboot shutdown").
 	withTools("envsubst gawk jq k kubectl kuberow not-simulated scp ssh")
 
 // Node returns the operating system of a node.

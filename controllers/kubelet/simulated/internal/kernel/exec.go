@@ -62,7 +62,7 @@ func (p *Process) Lookup(name string) (Program, error) {
 		directories = p.Getenv("PATH")
 	}
 	file, err := p.LookPath(name, directories)
-	if errors.Is(err, vfs.ErrNotExist) && p.Container.UnknownImage {
+	if errors.Is(err, vfs.ErrNotExist) && p.Container.UnknownImage && !p.lacksShell(name) {
 		return unsupported(name), nil
 	}
 	if err != nil {
@@ -80,6 +80,11 @@ func (p *Process) Lookup(name string) (Program, error) {
 		return unsupported(path.Base(name)), nil
 	}
 	return p.script(file, string(line))
+}
+
+// lacksShell reports whether a command names a shell, in an image that is known to have none.
+func (p *Process) lacksShell(name string) bool {
+	return slices.Contains([]string{"sh", "ash", "bash"}, path.Base(name)) && p.executable("/bin/sh") != nil
 }
 
 // script returns a program that runs a file with the interpreter that its first line names.
