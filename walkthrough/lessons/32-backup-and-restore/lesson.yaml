@@ -4,6 +4,7 @@ podSimulation: full
 systemPods: true
 names:
   heron: [heron, otter, raven, ibex]
+  firstrevision: SELECT current_revision FROM store
 
 setup:
   - kubectl create deployment shop --image=nginx --replicas=2
@@ -21,11 +22,7 @@ checks:
       kuberow ssh control-plane 'cd /opt;
       etcdutl snapshot status before.db >/dev/null 2>&1 || { echo the node has no snapshot at /opt/before.db; exit 1; };
       for old in monday.db tuesday.db wednesday.db backup.db; do
-      if cmp -s before.db $old; then echo it is a copy of $old, so it lacks the later changes; exit 1; fi; done;
-      saved=$(etcdutl snapshot status before.db | cut -d, -f2);
-      back=$(kubectl get configmap heron -n default --ignore-not-found -o jsonpath={.metadata.resourceVersion}) || exit;
-      if [ -n "$back" ] && [ $back -le $saved ];
-      then echo it was saved after heron came back. Delete heron, then save and restore again; exit 1; fi'
+      if cmp -s before.db $old; then echo it is a copy of $old, so it lacks the later changes; exit 1; fi; done'
     hints:
       - Which of the two programs talks to the running etcd, and what does it need to connect?
       - Run `etcdctl snapshot save` on the node, with the three certificate flags from above.
@@ -43,6 +40,15 @@ checks:
     hints:
       - At which revisions did heron change? Compare `kuberow history configmap/heron` with `etcdutl snapshot status FILE`.
       - Restore `tuesday.db` to a new directory, and put that in the volume `etcd-data` of `/etc/kubernetes/manifests/etcd.yaml`.
+
+  - fact: no restore came before your backup
+    sql: |
+      SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM volume_file, request
+        WHERE volume_file.path = 'opt/before.db' AND verb = 'restore' AND revision > firstrevision AND at < modified)
+    sees: SELECT '/opt/before.db was saved after a restore; to try again, run kuberow lesson back'
+    hints:
+      - What does a snapshot hold if you save it after a restore?
+      - Run `kuberow lesson back`, and save the snapshot first.
 
 solution: >
   Wednesday's snapshot was saved after the deletion, and Monday's before the last change, so restore Tuesday's.
@@ -64,7 +70,7 @@ wrong:
       kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
       kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
       kuberow ssh control-plane 'cd /etc/kubernetes/pki/etcd; etcdctl --cacert=ca.crt --cert=server.crt --key=server.key snapshot save /opt/before.db'
-    red: /opt/before.db on the control plane node is a snapshot
+    red: no restore came before your backup
   - type: |
       kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
       kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
