@@ -59,7 +59,9 @@ func (a *Attempt) stay(same, failed, wrote bool) string {
 
 // sameCommand ignores aliases, the order of flags and other differences in spelling.
 func (a *Attempt) sameCommand(ctx context.Context, words, expected []string) bool {
-	sameWord := func(a, b string) bool { return slices.Equal(strings.Fields(a), strings.Fields(b)) }
+	// A quoted script may be typed on one line.
+	fields := func(word string) []string { return strings.Fields(strings.ReplaceAll(word, "\\\n", "")) }
+	sameWord := func(a, b string) bool { return slices.Equal(fields(a), fields(b)) }
 	if slices.EqualFunc(words, expected, sameWord) {
 		return true
 	}
