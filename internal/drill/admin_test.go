@@ -92,7 +92,11 @@ func TestResumeWhileTheAPIIsDown(t *testing.T) {
 	faults := adminFaults(t, "apiserver-etcd-port", "kubelet-server")
 	d, err := open(t.Context(), o)
 	must(t, err)
-	must(t, errors.Join(d.breakShop(t.Context(), faults), (&session{drill: d, options: o}).save(), d.desk.Close()))
+	must(t, d.breakShop(t.Context(), faults))
+	// An earlier release had other default files.
+	d.broken.nodes[worker]["/var/lib/kubelet/config.yaml"] = []string{"kind: KubeletConfiguration"}
+	delete(d.broken.nodes["control-plane"], "/etc/kubernetes/admin.conf")
+	must(t, errors.Join((&session{drill: d, options: o}).save(), d.desk.Close()))
 	resumed, err := resume(t.Context(), o, faults)
 	must(t, err)
 	t.Cleanup(func() { must(t, resumed.desk.Close()) })

@@ -80,6 +80,34 @@ func (d *drill) readNodes(ctx context.Context) (map[string]nodeFiles, error) {
 	return nodes, nil
 }
 
+// adoptDefaultFiles updates the copies of the files that nobody has edited. A node stores only edits, so an upgrade of
+// kuberow changes the others, and that is not the student's work.
+func (d *drill) adoptDefaultFiles(ctx context.Context) error {
+	nodes, err := d.readNodes(ctx)
+	if err != nil {
+		return err
+	}
+	var edited []string // NODE:PATH
+	err = d.desk.Database().SelectContext(ctx, &edited,
+		`SELECT substr(volume, length('node/') + 1) || ':/' || path FROM volume_file WHERE volume GLOB 'node/*'`)
+	if err != nil {
+		return err
+	}
+	for _, i := range d.incidents { // a repair may have made one of these a default file again
+		for _, c := range i.changes {
+			edited = append(edited, c.by.Key)
+		}
+	}
+	for node, copies := range d.broken.nodes {
+		for path, lines := range nodes[node] {
+			if path != kubeletService && !slices.Contains(edited, node+":"+path) {
+				copies[path] = lines
+			}
+		}
+	}
+	return nil
+}
+
 // fileChanges returns one change for each file that differs. Its key is NODE:PATH, and it has no revision.
 func fileChanges(before, after map[string]nodeFiles) (changes []change) {
 	for _, node := range slices.Sorted(maps.Keys(after)) {

@@ -88,6 +88,9 @@ func resume(ctx context.Context, o Options, faults []fault) (*session, error) {
 	if d.client, err = newClient(d.desk.Cluster().Kubeconfig()); err != nil {
 		return nil, errors.Join(err, d.desk.Close())
 	}
+	if err := d.adoptDefaultFiles(ctx); err != nil {
+		return nil, errors.Join(err, d.desk.Close())
+	}
 	s := &session{drill: d, options: o, started: saved.Started, gaveUp: saved.GaveUp, result: errors.New("not checked yet")}
 	s.record(ctx, d.check(ctx))
 	return s, nil
