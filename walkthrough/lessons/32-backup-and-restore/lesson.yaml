@@ -72,9 +72,9 @@ wrong:
       kuberow ssh control-plane 'cd /etc/kubernetes/pki/etcd; etcdctl --cacert=ca.crt --cert=server.crt --key=server.key snapshot save /opt/before.db'
     red: no restore came before your backup
   - type: |
+      kuberow ssh control-plane cp /opt/monday.db /opt/before.db
       kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
       kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
-      kuberow ssh control-plane cp /opt/monday.db /opt/before.db
     red: /opt/before.db on the control plane node is a snapshot
   - type: |
       kuberow ssh control-plane 'cd /etc/kubernetes/pki/etcd; etcdctl --cacert=ca.crt --cert=server.crt --key=server.key snapshot save /opt/before.db'
