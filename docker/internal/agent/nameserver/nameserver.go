@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"net/netip"
+	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/miekg/dns"
@@ -106,11 +109,29 @@ func (s *Server) answer(query *dns.Msg, network string) *dns.Msg {
 
 func (s *Server) forward(query *dns.Msg, network string) *dns.Msg {
 	for _, server := range s.upstream {
-		if reply, _, err := (&dns.Client{Net: network}).Exchange(query, server); err == nil {
+		switch reply, _, err := (&dns.Client{Net: network}).Exchange(query, server); {
+		case err != nil:
+		case slices.ContainsFunc(reply.Answer, s.isPodHostname):
+			return new(dns.Msg).SetRcode(query, dns.RcodeNameError)
+		default:
 			return reply
 		}
 	}
 	return new(dns.Msg).SetRcode(query, dns.RcodeServerFailure)
+}
+
+// isPodHostname recognizes the record that the engine has for each container's host name.
+// With it, the name of a missing Service would lead to a pod of that name, in any namespace.
+func (s *Server) isPodHostname(record dns.RR) bool {
+	a, ok := record.(*dns.A)
+	if !ok || dns.CountLabel(a.Hdr.Name) != 1 {
+		return false
+	}
+	addr, _ := netip.AddrFromSlice(a.A.To4()) // an A record has four bytes
+	return slices.ContainsFunc(s.model.Load().Pods, func(pod netmodel.Pod) bool {
+		starting := !pod.Addr.IsValid() && strings.EqualFold(pod.Name+".", a.Hdr.Name)
+		return starting || pod.Addr == addr
+	})
 }
 
 func encode(records []netmodel.Record) (encoded []dns.RR) {

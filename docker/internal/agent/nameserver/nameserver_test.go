@@ -63,3 +63,24 @@ func TestAnswers(t *testing.T) {
 		}
 	}
 }
+
+func TestHostnamesOfPodsDoNotResolve(t *testing.T) {
+	address := netip.MustParseAddr("10.0.0.2")
+	for _, test := range []struct {
+		name string
+		pod  netmodel.Pod
+		code int
+	}{
+		{"web", netmodel.Pod{Addr: address}, dns.RcodeNameError},
+		{"web", netmodel.Pod{Ref: netmodel.Ref{Name: "web"}}, dns.RcodeNameError},
+		{"other-container", netmodel.Pod{Addr: address.Next()}, dns.RcodeSuccess},
+		{"web.example", netmodel.Pod{Addr: address}, dns.RcodeSuccess},
+	} {
+		engine := start(t, test.name, []netmodel.Record{netmodel.AddressRecord(test.name+".", address)})
+		s := start(t, "cluster.local", nil, engine.udp.LocalAddr().String())
+		s.SetModel(&netmodel.Model{Addresses: s.model.Load().Addresses, Pods: []netmodel.Pod{test.pod}})
+		if reply := s.answer(new(dns.Msg).SetQuestion(test.name+".", dns.TypeA), "udp"); reply.Rcode != test.code {
+			t.Errorf("%+v: got\n%v", test, reply)
+		}
+	}
+}
