@@ -119,7 +119,7 @@ func (c *course) correctedLesson() {
 	c.grace.awaitClose()
 	c.laptop.see("#record-notice", "has closed. Your teacher has your work.")
 
-	c.desk.openGrade(1, weekLesson, "")
+	c.desk.openGrade(1, weekLesson, "1 of 1")
 	c.desk.fill("until", "2030-03-11T18:00")
 	c.desk.finish("Save")
 	c.laptop.see("#overlay", "is open again")
@@ -182,6 +182,7 @@ func (c *course) labAcrossACrash() {
 func (c *course) assistantGrades(t *testing.T) {
 	c.desk.click("#overview", "Add an assistant…")
 	c.desk.fill("person-name", "Tess")
+	c.desk.inspect("teacher-add")
 	c.desk.finish("Save")
 	c.desk.click("#assistants", "Link")
 	c.desk.see("#linking", "Tess")
