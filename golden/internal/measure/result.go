@@ -73,15 +73,6 @@ func (r result) median(benchmarks, unit string, divisor float64) (string, error)
 	return format((v[(len(v)-1)/2] + v[len(v)/2]) / 2 / divisor), nil
 }
 
-// Range formats the lowest and the highest value of a metric.
-func (r result) Range(benchmarks, unit string) (string, error) {
-	v, err := r.values(benchmarks, unit)
-	if err != nil {
-		return "", err
-	}
-	return format(v[0]) + " to " + format(v[len(v)-1]), nil
-}
-
 // format drops digits that no measurement supports, and separates thousands.
 func format(value float64) string {
 	switch {
