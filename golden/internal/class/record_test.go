@@ -95,7 +95,7 @@ func TestTimeLimitOfAnExam(t *testing.T) {
 	}
 
 	h.setClock("2030-03-01T10:40:00Z")
-	h.teacher.refused("teacher/assignments/2/students/1/extension", map[string]int{"minutes": 5}, "more than 10 extra")
+	h.teacher.refused("teacher/assignments/2/students/1/extension", map[string]int{"minutes": 5}, "must exceed 10")
 	laptop.see("#record-notice", "has closed")
 	desk.openGrade(1, 2, "1.5 of 4")
 	desk.fill("extra", "15")
