@@ -265,7 +265,7 @@ compare-nodes: bin/kuberow $(UPSTREAM_BIN)/kube-apiserver ## Compare CPU and mem
 SCALE ?= 1000
 SYSTEMS ?= kuberow,etcd
 KWOK_PROGRAMS = $(if $(findstring etcd,$(SYSTEMS)),bin/kwok $(UPSTREAM_BIN)/kube-apiserver)
-compare-scale: bin/kuberow $(KUBECTL) $(KWOK_PROGRAMS) ## Compare a cluster of SCALE simulated nodes with kwok; SYSTEMS=kuberow omits kwok
+compare-scale: bin/kuberow $(KUBECTL) $(KWOK_PROGRAMS) ## Compare a cluster of SCALE simulated nodes with kwok; SYSTEMS=kuberow measures a restart instead
 	$(NATIVE) go run ./golden/internal/compare -scale $(SCALE) -systems $(SYSTEMS) -bin $(UPSTREAM_BIN) \
 		-kuberow bin/kuberow -kwok bin/kwok -kubectl $(KUBECTL)
 

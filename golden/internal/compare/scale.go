@@ -32,11 +32,17 @@ var (
 	restartAPI    = metric{"restart-api", "Restart, until the API responds", seconds}
 	restartNewPod = metric{"restart-pod", "Restart, until a new pod is Ready", seconds}
 
-	scaleMetrics = []metric{untilReady, cpuPerPod, memoryPeak, cpuIdle, kubectlGet, restartAPI, restartNewPod}
+	scaleMetrics = []metric{untilReady, cpuPerPod, memoryPeak, cpuIdle, kubectlGet}
 )
 
 // compareScale measures each system once at each number of nodes, and prints Markdown tables.
 func compareScale(ctx context.Context, o options, stdout, progress io.Writer) error {
+	// A restarted kwok waits for its predecessor's Leases, and its pods stop being Ready meanwhile.
+	restarts := len(o.systems) == 1 && o.systems[0].name == kuberow
+	metrics := scaleMetrics
+	if restarts {
+		metrics = slices.Concat(metrics, []metric{restartAPI, restartNewPod})
+	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "%d pods for each node, on %s.\n\n", podsPerNode, machine())
 	for _, s := range o.systems {
@@ -55,12 +61,16 @@ func compareScale(ctx context.Context, o options, stdout, progress io.Writer) er
 			fmt.Fprintf(progress, "%s, %d nodes\n", s.name, nodes)
 			c := &cluster{system: s, binaries: o.binaries}
 			t := scaleTrial{nodesTrial: nodesTrial{trial{c, size, o.settings, values{}, progress}, o}, clients: clients}
-			if err := t.run(ctx, o.out, t.start, t.withPeakMemory(t.load), t.restart); err != nil {
+			steps := []step{t.start, t.withPeakMemory(t.load)}
+			if restarts {
+				steps = append(steps, t.restart)
+			}
+			if err := t.run(ctx, o.out, steps...); err != nil {
 				return fmt.Errorf("%s, %d nodes: %w", s.name, nodes, err)
 			}
 			r.Systems = append(r.Systems, systemResults{Name: s.name, Rounds: map[int][]values{size: {t.values}}})
 		}
-		writeSize(&b, r, size, scaleMetrics)
+		writeSize(&b, r, size, metrics)
 	}
 	_, err := io.WriteString(stdout, b.String())
 	return err
