@@ -312,8 +312,9 @@ func (l *loop) remind(k Key, t timer) {
 }
 
 func (l *loop) noteTimer(t timer) {
-	if l.earliest.IsZero() || t.at.Before(l.earliest) {
-		l.earliest = t.at
+	at := cmp.Or(t.at, time.Unix(0, 0)) // a timer at the zero time is due
+	if l.earliest.IsZero() || at.Before(l.earliest) {
+		l.earliest = at
 	}
 }
 
