@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -24,10 +25,17 @@ func classCommand() *cobra.Command {
 	c := &cobra.Command{Use: "class", Short: "Host a class that works in the browser"}
 	c.AddCommand(classServe(), &cobra.Command{
 		Use: "workspace", Hidden: true, Args: NoArgs, // the first process of a student's container
-		RunE: func(c *cobra.Command, _ []string) error { return workspace.Serve(c.InOrStdin(), c.OutOrStdout()) },
+		RunE: func(c *cobra.Command, _ []string) error {
+			runtime.GOMAXPROCS(1) // see parallelStart
+			return workspace.Serve(c.InOrStdin(), c.OutOrStdout())
+		},
 	}, classExercise())
 	return c
 }
+
+// parallelStart is how long an exercise may use several cores. A class has more students than cores, and with one,
+// the runtime does not wake a second thread for every timer.
+const parallelStart = 3 * time.Second
 
 // classExercise is the process that runs an assignment in a student's container.
 func classExercise() *cobra.Command {
@@ -36,6 +44,7 @@ func classExercise() *cobra.Command {
 		Use: "exercise KIND NAME STUDENT", Hidden: true, Args: cobra.ExactArgs(3),
 		RunE: func(c *cobra.Command, args []string) error {
 			go adjustHeapTarget(context.WithoutCancel(c.Context()))
+			time.AfterFunc(parallelStart, func() { runtime.GOMAXPROCS(1) })
 			w.Kind = args[0]
 			w.Name = args[1]
 			w.Student = args[2]

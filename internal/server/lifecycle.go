@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"kuberow/internal/server/logging"
-
-	"k8s.io/apimachinery/pkg/util/wait"
 )
 
 // lifecycle collects the components' cleanups and reports the first fatal error.
@@ -45,7 +43,17 @@ func (l *lifecycle) spawn(work func(context.Context)) {
 
 // poll calls work now and after every interval, until the cluster stops.
 func (l *lifecycle) poll(interval time.Duration, work func(context.Context)) {
-	l.spawn(func(ctx context.Context) { wait.NonSlidingUntilWithContext(ctx, work, interval) })
+	// A ticker does not drift, so polls that start together keep sharing one wake-up of an idle process.
+	tick := time.Tick(interval)
+	l.spawn(func(ctx context.Context) {
+		for ctx.Err() == nil {
+			work(ctx)
+			select {
+			case <-tick:
+			case <-ctx.Done():
+			}
+		}
+	})
 }
 
 // stop runs the cleanups once, newest first.

@@ -1,17 +1,27 @@
 package reconcile
 
-import "time"
+import (
+	"runtime"
+	"time"
+)
 
 // All loops wake together, and each concurrent view needs a connection, which holds megabytes of parsed schema. Most
-// views last microseconds, so they take turns. After turnPatience, a view no longer waits for a slow one.
-const turnPatience = 10 * time.Millisecond
+// views last microseconds, so they take turns.
+
+// turnPatience is how long a view waits for a slow one.
+func turnPatience() time.Duration {
+	if runtime.GOMAXPROCS(0) == 1 { // a second view helps only if the first is blocked
+		return 250 * time.Millisecond
+	}
+	return 10 * time.Millisecond
+}
 
 // awaitTurn returns the function that ends the turn.
 func (r *Runner) awaitTurn() (end func()) {
 	select {
 	case r.turn <- struct{}{}:
 		return func() { <-r.turn }
-	case <-time.After(turnPatience):
+	case <-time.After(turnPatience()):
 		return func() {}
 	}
 }
