@@ -22,7 +22,7 @@ type Cache struct {
 	requested *cache.Cache[cacheKey, cached] // objects that a reader asked for, until they expire or Put replaces them
 	recent    *cache.Cache[cacheKey, cached] // all others
 
-	expected sync.Map // from the first byte of a value that is being written to a channel; see Expect
+	expected *sync.Map // from the first byte of a value that is being written to a channel; see Expect
 }
 
 type cached struct {
@@ -52,6 +52,7 @@ func NewCache() *Cache {
 	return &Cache{
 		requested: cache.New[cacheKey, cached](int(min(requestedBytes, debug.SetMemoryLimit(-1)/8))),
 		recent:    cache.New[cacheKey, cached](recentBytes),
+		expected:  new(sync.Map),
 	}
 }
 
