@@ -71,6 +71,7 @@ type cluster struct {
 	scratch []opinion
 	version int // counts changes of any node's pods
 	queued  int // the number of pods in this Step
+	samples bool
 
 	// These have room for every node, and are reused for each pod.
 	verdicts   []*verdict

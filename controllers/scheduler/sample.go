@@ -12,7 +12,7 @@ const (
 func (c *cluster) feasibleNodes(q *question, a *alike) []*nodeState {
 	first := 0
 	enough := len(c.nodes)
-	if len(c.nodes) > largeCluster && q.local && q.pod.Spec.Affinity == nil {
+	if c.samples && len(c.nodes) > largeCluster && q.local && q.pod.Spec.Affinity == nil {
 		// The pods of one step share a sample, and so the nodes' opinions. The next step starts elsewhere.
 		const prime = 7919
 		first = int(c.v.Revision() * prime % int64(len(c.nodes)))

@@ -37,7 +37,12 @@ var (
 var podKind = corev1.SchemeGroupVersion.WithKind("Pod")
 
 // New is the controller.
-func New() reconcile.Controller {
+func New() reconcile.Controller { return newController(false) }
+
+// NewSampling is like New, but scores only a sample of a large cluster's nodes.
+func NewSampling() reconcile.Controller { return newController(true) }
+
+func newController(samples bool) reconcile.Controller {
 	retryAlways := func(reconcile.View, reconcile.Object) []reconcile.Key { return []reconcile.Key{retry} }
 	return reconcile.Controller{
 		Name: Name, Manager: "kube-scheduler",
@@ -53,7 +58,7 @@ func New() reconcile.Controller {
 			reconcile.CSIDrivers:             driverKeys,
 			storageCapacities:                retryAlways,
 		},
-		Step: step,
+		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome { return step(v, keys, samples) },
 	}
 }
 
@@ -125,7 +130,7 @@ func keyOf(p *corev1.Pod) reconcile.Key {
 }
 
 // step places what waits.
-func step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+func step(v reconcile.View, keys []reconcile.Key, samples bool) reconcile.Outcome {
 	out := reconcile.Outcome{Again: map[reconcile.Key]time.Time{}}
 	asked := map[reconcile.Key]bool{}
 	for _, k := range keys {
@@ -144,6 +149,7 @@ func step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 	sort.SliceStable(queue, func(i, j int) bool { return goesFirst(queue[i], queue[j]) })
 	c := newCluster(v, capacities.Read(v)[""], byNode)
 	c.queued = len(queue)
+	c.samples = samples
 	for _, p := range queue {
 		c.turnOf(p)
 		var d decision

@@ -51,7 +51,7 @@ func on(node string) func(*corev1.Pod) { return func(p *corev1.Pod) { p.Spec.Nod
 func schedule(t *testing.T, objs ...runtime.Object) (*controllertest.View, controllers.Outcome, []string) {
 	t.Helper()
 	v := controllertest.NewView(t, objs...)
-	out := scheduler.New().Step(v, []controllers.Key{{}})
+	out := scheduler.NewSampling().Step(v, []controllers.Key{{}})
 	return v, out, v.Told(out)
 }
 

@@ -43,6 +43,8 @@ type Fleet struct {
 	Imported bool
 	// Kubelet returns the state of a node's kubelet service. It is nil unless the nodes have an operating system.
 	Kubelet func(name string) (nodeos.Kubelet, bool)
+	// Deterministic fleets keep their heartbeat rate at any size, because recordings depend on it.
+	Deterministic bool
 }
 
 // FleetNames names n nodes.
@@ -67,7 +69,12 @@ const (
 const mostRenewals = 1000
 
 // heartbeatFactor multiplies the time between a node's renewals, and so the time after which it counts as silent.
-func (f Fleet) heartbeatFactor() int { return 1 + max(0, len(f.Names)-1)/mostRenewals }
+func (f Fleet) heartbeatFactor() int {
+	if f.Deterministic {
+		return 1
+	}
+	return 1 + max(0, len(f.Names)-1)/mostRenewals
+}
 
 func (f Fleet) leaseSeconds() int32 { return int32(leaseSeconds * f.heartbeatFactor()) }
 

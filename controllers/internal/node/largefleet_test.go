@@ -12,6 +12,15 @@ import (
 )
 
 func TestNodesOfALargeFleetTakeTurnsToRenew(t *testing.T) {
+	checkRenewals(t, false, []int{1002, 501, 501})
+}
+
+func TestDeterministicFleetRenewsAllLeases(t *testing.T) {
+	checkRenewals(t, true, []int{1002, 1002})
+}
+
+func checkRenewals(t *testing.T, deterministic bool, perTick []int) {
+	t.Helper()
 	names := controllers.FleetNames(1002)
 	var objects []runtime.Object
 	for _, name := range names {
@@ -20,9 +29,9 @@ func TestNodesOfALargeFleetTakeTurnsToRenew(t *testing.T) {
 		})
 	}
 	v := controllertest.NewView(t, objects...)
-	fleet := controllers.NodeFleet(controllers.Fleet{Names: names})
+	fleet := controllers.NodeFleet(controllers.Fleet{Names: names, Deterministic: deterministic})
 	renewals := map[string]int{}
-	for tick, want := range []int{1002, 501, 501} {
+	for tick, want := range perTick {
 		got := 0
 		for _, w := range fleet.Step(v, []controllers.Key{{}}).Writes {
 			if w.Resource == controllers.Leases {

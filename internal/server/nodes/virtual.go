@@ -117,7 +117,7 @@ func (t *Term) withFleet(ctx context.Context, o controllers.Options, k *kubelet.
 	}
 	o.Fleet = controllers.Fleet{
 		Names: Names(t.Config, t.Baseline), Addresses: t.addresses, Imported: t.Baseline.HasNodes(),
-		Capacity: t.Config.Capacities, Zones: t.Config.Zones,
+		Capacity: t.Config.Capacities, Zones: t.Config.Zones, Deterministic: t.Config.Deterministic != "",
 		Info: k.NodeInfo(ctx), Conditions: k.NodeConditions, Starting: k.Starting,
 	}
 	return o

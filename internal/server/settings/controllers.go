@@ -17,7 +17,11 @@ const HostPortsController = "host-ports-controller"
 // ControllersFor returns the controllers that every kind of node needs, with those of the kubelet in their place.
 func ControllersFor(options controllers.Options, ofKubelet ...controllers.Controller) []controllers.Controller {
 	withSystemPods := options.Fleet.Kubelet != nil
-	all := append(controllers.All(options), scheduler.New())
+	newScheduler := scheduler.NewSampling
+	if options.Fleet.Deterministic { // recordings depend on the placement
+		newScheduler = scheduler.New
+	}
+	all := append(controllers.All(options), newScheduler())
 	all = append(all, ofKubelet...)
 	return append(all, metrics.Controller(withSystemPods))
 }

@@ -114,6 +114,9 @@ func (s *Settings) keepServiceRange() {
 // widenPodRange extends the default range if the nodes have room for more pods than it has addresses. The wider range
 // starts at the same address, so pods get the same addresses as without it.
 func (s *Settings) widenPodRange() {
+	if s.Deterministic != "" { // the range appears in the rows of system pods
+		return
+	}
 	r := s.Ranges()
 	wide := netip.PrefixFrom(r.Pods.Addr(), 12)
 	if !s.Explicit.Network() && s.Nodes*s.NodePods > 1<<16-3 && !wide.Overlaps(r.Services) {
