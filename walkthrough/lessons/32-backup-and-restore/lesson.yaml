@@ -4,7 +4,6 @@ podSimulation: full
 systemPods: true
 names:
   heron: [heron, otter, raven, ibex]
-  firstrevision: SELECT current_revision FROM store
 
 setup:
   - kubectl create deployment shop --image=nginx --replicas=2
@@ -41,15 +40,6 @@ checks:
       - At which revisions did heron change? Compare `kuberow history configmap/heron` with `etcdutl snapshot status FILE`.
       - Restore `tuesday.db` to a new directory, and put that in the volume `etcd-data` of `/etc/kubernetes/manifests/etcd.yaml`.
 
-  - fact: no restore came before your backup
-    sql: |
-      SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM volume_file, request
-        WHERE volume_file.path = 'opt/before.db' AND verb = 'restore' AND revision > firstrevision AND at < modified)
-    sees: SELECT '/opt/before.db was saved after a restore; to try again, run kuberow lesson back'
-    hints:
-      - What does a snapshot hold if you save it after a restore?
-      - Run `kuberow lesson back`, and save the snapshot first.
-
 solution: >
   Wednesday's snapshot was saved after the deletion, and Monday's before the last change, so restore Tuesday's.
 
@@ -69,12 +59,7 @@ wrong:
   - type: |
       kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
       kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
-      kuberow ssh control-plane 'cd /etc/kubernetes/pki/etcd; etcdctl --cacert=ca.crt --cert=server.crt --key=server.key snapshot save /opt/before.db'
-    red: no restore came before your backup
-  - type: |
       kuberow ssh control-plane cp /opt/monday.db /opt/before.db
-      kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
-      kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
     red: /opt/before.db on the control plane node is a snapshot
   - type: |
       kuberow ssh control-plane 'cd /etc/kubernetes/pki/etcd; etcdctl --cacert=ca.crt --cert=server.crt --key=server.key snapshot save /opt/before.db'
