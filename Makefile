@@ -1,7 +1,11 @@
 # `make` alone lists the common targets, and `make help-all` the rest.
 export CGO_ENABLED ?= 0
-# Builds do not depend on the checkout's path, so clones and release builds share Go's build cache.
-export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
+# The linker discards debug information, so the compiler need not write any. An empty GCFLAGS uses Go's defaults.
+GCFLAGS ?= all=-dwarf=false
+# Go's build cache is keyed by these flags. Every target uses the same ones, so that a package is compiled once for the
+# build, the tests, the linters and the nested modules. With -trimpath, other checkouts share the cache too.
+BUILD_FLAGS = -trimpath $(if $(GCFLAGS),'-gcflags=$(GCFLAGS)')
+export GOFLAGS := $(filter-out $(BUILD_FLAGS),$(shell go env GOFLAGS)) $(BUILD_FLAGS)
 # The last release. make compat compares with it.
 RELEASED = d4a9d98
 # make lint checks the files that were added after this commit.
@@ -10,12 +14,7 @@ LINT_BASELINE = f4636c9
 # A binary that is installed or released may meet any engine, so it gets both agents.
 AGENT_ARCHS ?= $(if $(filter install,$(MAKECMDGOALS)),amd64 arm64,host)
 RELEASE_AGENTS = $(patsubst host,amd64 arm64,$(AGENT_ARCHS))
-# Compiler flags for this module's native build and tests. Go's cache is keyed by them, so every command that should
-# reuse the build's packages must run with NATIVE.
-# The linker discards debug information, so the compiler need not write any. An empty GCFLAGS uses Go's defaults.
-GCFLAGS ?= all=-dwarf=false
-NATIVE = $(if $(GCFLAGS),GOFLAGS="$(GOFLAGS) '-gcflags=$(GCFLAGS)'")
-GOBUILD = $(NATIVE) go run ./internal/tools/build -agents "$(AGENT_ARCHS)" -version "$(BUILD)"
+GOBUILD = go run ./internal/tools/build -agents "$(AGENT_ARCHS)" -version "$(BUILD)"
 CROSSBUILD = go run ./internal/tools/build -agents "$(RELEASE_AGENTS)" -version "$(BUILD)"
 KUBECTL = bin/kubectl-1.37
 KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
@@ -63,7 +62,7 @@ run: bin/kuberow ## Start a cluster in .kuberow, with Docker pods if Docker is a
 	bin/kuberow serve
 
 # The environment of end-to-end tests, which names the binaries that they run.
-E2E = $(NATIVE) KUBEROW_E2E=1 KUBEROW=$(CURDIR)/bin/kuberow KUBECTL=$(CURDIR)/$(KUBECTL)
+E2E = KUBEROW_E2E=1 KUBEROW=$(CURDIR)/bin/kuberow KUBECTL=$(CURDIR)/$(KUBECTL)
 E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/bin/kubectl-1.34 SQLITE_337=$(CURDIR)/bin/sqlite337 ETCDCTL=$(CURDIR)/bin/etcdctl
 
 # make test and make test-long share no test, and together they run this module's tests that need no build tag. Linking
@@ -84,7 +83,7 @@ test: bin/kuberow $(KUBECTL) ## Run the short test suite: most of the API and co
 test-long: bin/kuberow test-tools ## Run the long test suite: Raft, the server, Docker, lessons, labs and end-to-end tests
 	$(E2E_ALL) KUBEROW_SOAK=10m KUBEROW_RELEASE=$(abspath $(wildcard bin/_$(RELEASED)/kuberow)) \
 		$(GOTEST) -vet=off -timeout 60m -skip $(GOLDEN_SHORT) ./golden $(LONG)
-	$(NATIVE) $(GOTEST) -vet=off -run $(API_LONG) ./api
+	$(GOTEST) -vet=off -run $(API_LONG) ./api
 
 test-tools: $(KUBECTL) $(KUBECTLS_OLD) bin/sqlite337 bin/etcdctl ## Build the programs that make test-long needs: three kubectl versions, SQLite 3.37 and etcdctl
 
@@ -169,7 +168,7 @@ pods-sample: bin/kuberow $(KUBECTL) engine ## Run the pod scripts in which engin
 
 guest: terminal bin/kuberow $(KUBECTL) ## Test cgroup v2, AppArmor, systemd and privileged pods in an emulated Debian 13 (Linux, as root; needs QEMU)
 	rm -rf bin/guest
-	$(NATIVE) go test -tags guest -vet=off -c -o bin/guest/ ./golden/internal/pods ./golden/internal/class
+	go test -tags guest -vet=off -c -o bin/guest/ ./golden/internal/pods ./golden/internal/class
 	cp -R bin/kuberow .ci/describe golden/internal/pods/testdata bin/guest
 	cp $(KUBECTL) bin/guest/kubectl
 	cp .ci/guest-job.sh bin/guest/job.sh
@@ -190,32 +189,32 @@ golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## Record the kubectl transcripts
 	$(E2E_ALL) go test -count=1 -run 'TestTranscripts$$' ./golden -update
 
 lessons: ## Play every right and wrong answer of every lesson
-	$(NATIVE) go test -vet=off -count=1 -timeout 30m -run TestEveryWay ./walkthrough/lesson -all
+	go test -vet=off -count=1 -timeout 30m -run TestEveryWay ./walkthrough/lesson -all
 
 drills: ## Solve seeded drills of both levels, and other combinations of faults
-	$(NATIVE) go test -tags drills -vet=off -count=1 -timeout 30m ./internal/drill -seeds 100
+	go test -tags drills -vet=off -count=1 -timeout 30m ./internal/drill -seeds 100
 
 BINARY ?= bin/kuberow
 CROSSINGS = $(or $(if $(SEED),-run TestSeeds -seed $(SEED)),$(if $(SEEDS),-run TestSeeds -seeds $(SEEDS)), \
 	$(if $(PAIR),-run 'TestValidPairs/^$(PAIR)$$' -pairs),-pairs -seeds 50)
 crossings: $(BINARY) last-release engine ## Apply random events to every valid pair of features and to 50 seeds; options: SEEDS, SEED, PAIR, BINARY
-	$(NATIVE) KUBEROW=$(abspath $(BINARY)) KUBEROW_RELEASE=$(CURDIR)/bin/_$(RELEASED)/kuberow \
+	KUBEROW=$(abspath $(BINARY)) KUBEROW_RELEASE=$(CURDIR)/bin/_$(RELEASED)/kuberow \
 		go test -vet=off -count=1 -timeout 4h -v $(ON_ENGINE) ./golden/internal/crossings $(CROSSINGS)
 
 last-release: bin/_$(RELEASED)/kuberow ## Build the last release from the Git history
 
 quick: ## Run go test ./..., which skips the tests that need bin/kuberow or kubectl; slow, despite its name
-	$(NATIVE) go test ./...
+	go test ./...
 
 RACED ?= ./sqlstore/... ./raftlog/... ./tables/... ./api/... ./controllers/... ./docker/... ./internal/... ./golden/...
 race: ## Run the short tests of RACED with the race detector (needs a C compiler); FOCUS selects tests
 	CGO_ENABLED=1 go test -race -vet=off -short -timeout 60m -run '$(FOCUS)' $(RACED)
 
 fault: ## Kill the server 200 times under load, then check the database
-	$(NATIVE) KUBEROW_E2E=1 KUBEROW_KILL_ROUNDS=200 go test -timeout 60m -count=1 -run 'Kill' -v ./raftlog ./golden
+	KUBEROW_E2E=1 KUBEROW_KILL_ROUNDS=200 go test -timeout 60m -count=1 -run 'Kill' -v ./raftlog ./golden
 
 linear: ## Check linearizability under faults for 30 minutes; KUBEROW_SEED repeats a run
-	$(NATIVE) KUBEROW_CHAOS=40 KUBEROW_LINEAR=$${KUBEROW_LINEAR:-30m} go test -timeout 24h -count=1 -run 'TestLinearizability$$' -v ./raftlog
+	KUBEROW_CHAOS=40 KUBEROW_LINEAR=$${KUBEROW_LINEAR:-30m} go test -timeout 24h -count=1 -run 'TestLinearizability$$' -v ./raftlog
 
 FUZZTIME ?= 10s
 FUZZED ?= api api/auth api/wire controllers/kubelet/simulated/internal/images controllers/kubelet/simulated/internal/shell internal/importer internal/importer/dump internal/scenario/markup raftlog sqlstore walkthrough/lab walkthrough/wire
@@ -227,7 +226,7 @@ fuzz: ## Run each fuzz target in FUZZED for FUZZTIME
 		done; done
 
 bench: ## Run the Go benchmarks of the store, Raft, the views and the API
-	$(NATIVE) go test -run '^$$' -bench . -benchmem ./sqlstore/... ./raftlog/... ./tables/... ./api/...
+	go test -run '^$$' -bench . -benchmem ./sqlstore/... ./raftlog/... ./tables/... ./api/...
 
 CLASS = $(E2E) KUBEROW_REQUIRE_DOCKER=1 KUBEROW_REQUIRE_CHROMIUM=1 KUBEROW_REQUIRE_NODE=1
 CLASS_TEST = go test -vet=off -count=1 -timeout 30m $(ON_ENGINE)
@@ -255,18 +254,18 @@ bench-docker: bin/kuberow $(KUBECTL) last-release engine ## Measure pod start-up
 
 COMPARE ?= -page docs/performance.md
 compare: bin/kuberow bin/kube-apiserver bin/etcd bin/kine ## Benchmark against kube-apiserver on etcd and on kine (needs a C compiler); COMPARE sets flags
-	$(NATIVE) go build -o bin/compare ./golden/internal/compare
+	go build -o bin/compare ./golden/internal/compare
 	bin/compare $(COMPARE)
 
 UPSTREAM_BIN = $(or $(UPSTREAM),$(NODE_TOOLS))
 compare-nodes: bin/kuberow $(UPSTREAM_BIN)/kube-apiserver ## Compare CPU and memory with upstream's control plane, with 500 nodes and 5,000 pods; UPSTREAM names its directory
-	$(NATIVE) go run ./golden/internal/compare -nodes 500 -sizes 5000 -systems kuberow,etcd -bin $(UPSTREAM_BIN) -kuberow bin/kuberow
+	go run ./golden/internal/compare -nodes 500 -sizes 5000 -systems kuberow,etcd -bin $(UPSTREAM_BIN) -kuberow bin/kuberow
 
 SCALE ?= 1000
 SYSTEMS ?= kuberow,etcd
 KWOK_PROGRAMS = $(if $(findstring etcd,$(SYSTEMS)),bin/kwok $(UPSTREAM_BIN)/kube-apiserver)
 compare-scale: bin/kuberow $(KUBECTL) $(KWOK_PROGRAMS) ## Compare a cluster of SCALE simulated nodes with kwok; SYSTEMS=kuberow measures a restart instead
-	$(NATIVE) go run ./golden/internal/compare -scale $(SCALE) -systems $(SYSTEMS) -bin $(UPSTREAM_BIN) \
+	go run ./golden/internal/compare -scale $(SCALE) -systems $(SYSTEMS) -bin $(UPSTREAM_BIN) \
 		-kuberow bin/kuberow -kwok bin/kwok -kubectl $(KUBECTL)
 
 load: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's throughput with etcd's, with one member and with three
@@ -276,19 +275,19 @@ etcd: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's responses to 
 	bin/reference etcd $(if $(SEED),-seed $(SEED))
 
 measure: ## Run everything that the manual quotes, and write the figures into it (hours; as root); STEPS selects steps
-	$(NATIVE) go build -o bin/measure-manual ./golden/internal/measure
+	go build -o bin/measure-manual ./golden/internal/measure
 	bin/measure-manual $(STEPS)
 
 soak: bin/kuberow ## Simulate two busy hours, and check that storage and latency stay bounded; then check a long history
 	$(E2E) KUBEROW_SOAK=2h go test -count=1 -timeout 60m -run TestWhatGrowsLevelsOff -v ./golden
-	$(NATIVE) go test -count=1 -timeout 60m -run TestThePastIsWhatAClientSaw ./walkthrough/gitexport -long
+	go test -count=1 -timeout 60m -run TestThePastIsWhatAClientSaw ./walkthrough/gitexport -long
 
 generate: ## Update generated files
 	cp schema.sql sqlstore/schema.sql
-	$(NATIVE) go generate ./...
-	$(NATIVE) go test ./tables -run TestSchemaReference -update
-	$(NATIVE) go test ./internal/cli -run 'Test(Reference|ModesPage)IsCurrent' -update
-	$(NATIVE) go test ./internal/podsupport -run TestPageIsCurrent -update
+	go generate ./...
+	go test ./tables -run TestSchemaReference -update
+	go test ./internal/cli -run 'Test(Reference|ModesPage)IsCurrent' -update
+	go test ./internal/podsupport -run TestPageIsCurrent -update
 
 verify: compat vet ## Run compat and vet
 
@@ -299,21 +298,21 @@ vet: ## Check formatting, go vet, go.mod and the embedded copy of schema.sql
 	cmp schema.sql sqlstore/schema.sql
 
 crosscheck: ## Type-check kuberow for macOS and Windows, without compiling it
-	$(NATIVE) go run ./internal/tools/crosscheck darwin/arm64 windows/amd64
+	go run ./internal/tools/crosscheck darwin/arm64 windows/amd64
 
 compat: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the Go API, commands, flags and SQL columns with the last release
-	$(NATIVE) go test -tags compat -vet=off -count=1 -timeout 30m ./golden/internal/compat -binary $(CURDIR)/bin/kuberow \
+	go test -tags compat -vet=off -count=1 -timeout 30m ./golden/internal/compat -binary $(CURDIR)/bin/kuberow \
 		-release-dir $(CURDIR)/bin/_$(RELEASED) -release-binary $(CURDIR)/bin/_$(RELEASED)/kuberow
 
 bench-release: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the time of starts and writes with the last release; ROUNDS repeats
-	$(NATIVE) go test -tags compat -vet=off -run '^$$' -bench . -benchtime $(ROUNDS)x -timeout 1h ./golden/internal/compat \
+	go test -tags compat -vet=off -run '^$$' -bench . -benchtime $(ROUNDS)x -timeout 1h ./golden/internal/compat \
 		-binary $(CURDIR)/bin/kuberow -release-binary $(CURDIR)/bin/_$(RELEASED)/kuberow
 
 bench-operator: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the time of kuberow test with the last release, and in a pod
 	$(OPERATOR_TEST) -run '^$$' -bench . -benchtime 1x -timeout 2h -release $(CURDIR)/bin/_$(RELEASED)/kuberow
 
 bench-build: ## Compare the CPU time of a first make build and make test with the last release's; BENCH_BUILD sets flags
-	$(NATIVE) go build -o bin/benchbuild ./internal/tools/benchbuild
+	go build -o bin/benchbuild ./internal/tools/benchbuild
 	bin/benchbuild -released $(RELEASED) $(BENCH_BUILD)
 
 bin/_$(RELEASED)/kuberow:
@@ -382,12 +381,10 @@ $(WEB)/xterm/xterm.js: $(WEB)/package-lock.json $(WEB)/codemirror.js
 	cd $(WEB) && node_modules/.bin/esbuild codemirror.js --bundle --minify --global-name=CodeMirror --log-level=warning --outdir=xterm
 	cd $(WEB)/node_modules/@xterm && cp xterm/css/xterm.css addon-fit/lib/addon-fit.js xterm/lib/xterm.js $(CURDIR)/$(@D)
 
-# The current kubectl consists of packages that kuberow also has.
-$(KUBECTL): KUBECTL_ENV = $(NATIVE)
 bin/kubectl-%: golden/kubectl/%/go.mod golden/kubectl/%/main.go
 	@[ -e $@ ] || echo "building $@ from k8s.io/kubectl; the first build takes a few minutes"
 	cd golden/kubectl/$* && version=$$(awk '$$1 == "k8s.io/kubectl" { sub("v0", "v1", $$2); print $$2 }' go.mod) && \
-		$(KUBECTL_ENV) go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=$(subst 1.,,$*)" -o $(CURDIR)/$@ .
+		go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=$(subst 1.,,$*)" -o $(CURDIR)/$@ .
 
 bin/noskip: internal/tools/noskip/main.go
 	go build -o $@ ./internal/tools/noskip
@@ -448,13 +445,13 @@ bin/e2e/pause: bin/e2e/agnhost
 	$(CC) -static -Os -o $@ "$(UPSTREAM_SOURCE)/build/pause/linux/pause.c"
 
 bin/e2e/testbed: FORCE
-	$(NATIVE) go build -o $@ ./golden/internal/testbed/cmd
+	go build -o $@ ./golden/internal/testbed/cmd
 
 bin/node-tools/bin/kubelet bin/node-tools/bin/kube-apiserver:
 	micromamba create -y -q -p $(CURDIR)/bin/node-tools -c conda-forge kubernetes-server=1.34.3 coredns=1.8.4 etcd=3.4.16
 
 bin/e2e/registry: FORCE
-	$(NATIVE) go build -o $@ ./golden/internal/images/registry
+	go build -o $@ ./golden/internal/images/registry
 
 golden/clients/node/node_modules: golden/clients/node/package-lock.json
 	if command -v npm >/dev/null; then cd golden/clients/node && npm ci --no-audit --no-fund --silent && touch node_modules; \
@@ -476,7 +473,7 @@ release: terminal bin/kuberow ## Build binaries, archives and checksums for PLAT
 .PHONY: site demo image image-context test-image
 site: ## Write the manual as a static site in bin/site; links to the code lead below SOURCE_URL
 	@rm -rf bin/site; mkdir -p bin
-	$(NATIVE) go run ./internal/tools/site -o bin/site -source "$(SOURCE_URL)"
+	go run ./internal/tools/site -o bin/site -source "$(SOURCE_URL)"
 
 demo: bin/kuberow ## Record docs/demo.svg, the README's animation, from a real run (Linux; uses port 6443)
 	$(E2E) go test -vet=off -count=1 -run TestDemo ./golden/internal/newcomer -record $(CURDIR)/docs/demo.svg
@@ -491,12 +488,12 @@ image-context: ## Put the image's files in bin/image; builds kuberow for Linux u
 	$(if $(IMAGE_BINARY),cp $(IMAGE_BINARY),$(GOBUILD) -platform linux/$(IMAGE_ARCH) -o) bin/image/kuberow
 	cp internal/tools/image/Dockerfile bin/image
 	cp LICENSE NOTICE $(wildcard $(WEB)/xterm/LICENSES.txt) bin/image/licenses
-	$(NATIVE) go run ./internal/tools/licenses bin/image/kuberow $$(ls bin/agent-* 2>/dev/null) \
+	go run ./internal/tools/licenses bin/image/kuberow $$(ls bin/agent-* 2>/dev/null) \
 		>bin/image/licenses/THIRD_PARTY_LICENSES.txt
 	chmod -R a+rX bin/image/kuberow bin/image/licenses
 
 test-image: image-context ## Build the image on a private engine and use it as a CI service (Linux, as root); options: ENGINE
-	$(NATIVE) KUBEROW=$(CURDIR)/bin/image/kuberow go test -tags image -vet=off -count=1 -v -run TestImage \
+	KUBEROW=$(CURDIR)/bin/image/kuberow go test -tags image -vet=off -count=1 -v -run TestImage \
 		-exec '$(ISOLATE) $(or $(ENGINE),docker-20.10)' ./golden/internal/newcomer -context $(CURDIR)/bin/image
 
 clean: ## Remove bin, the built agents and the terminal
