@@ -1,0 +1,46 @@
+//go:build compat
+
+package compat
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"golang.org/x/mod/modfile"
+	"golang.org/x/mod/semver"
+)
+
+// A different version of one basic module, such as golang.org/x/net, makes Go compile all of Kubernetes again.
+func TestNestedModulesShareCompiledPackages(t *testing.T) {
+	own := requirements(t, ".")
+	for _, dir := range []string{
+		"examples/operator", "golden/clients", "golden/conformance", "golden/conformance/gateway", "golden/etcdctl",
+		"golden/kubectl/1.37", "golden/reference",
+	} {
+		for path, version := range requirements(t, dir) {
+			if semver.Compare(version, own[path]) < 0 {
+				t.Errorf("%s requires %s %s; run go get %[2]s@%[4]s there", dir, path, version, own[path])
+			}
+		}
+	}
+}
+
+// requirements returns the versions in a directory's go.mod, by module path.
+func requirements(t *testing.T, dir string) map[string]string {
+	t.Helper()
+	path := filepath.Join(currentDir, dir, "go.mod")
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, err := modfile.Parse(path, text, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	versions := map[string]string{}
+	for _, required := range file.Require {
+		versions[required.Mod.Path] = required.Mod.Version
+	}
+	return versions
+}
