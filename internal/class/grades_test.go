@@ -73,6 +73,18 @@ func TestDeadlineCollectsAndFindsCopies(t *testing.T) {
 	}
 }
 
+func TestCollectedWorkIsNotShownAsSubmitted(t *testing.T) {
+	c := newCourse(t)
+	check(t, c.store(c.grace.ID, 2, c.adasWork(), true))
+	if v, _ := c.viewOf(c.grace); v.Submitted[2] != 0 {
+		t.Errorf("collected work is shown as submitted at %d", v.Submitted[2])
+	}
+	check(t, c.store(c.grace.ID, 2, []byte("her own"), false))
+	if v, _ := c.viewOf(c.grace); v.Submitted[2] != c.now() {
+		t.Errorf("her submission is shown at %d, want %d", v.Submitted[2], c.now())
+	}
+}
+
 func TestStartingOverDoesNotHideASolution(t *testing.T) {
 	c := newCourse(t)
 	const id = 4

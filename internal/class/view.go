@@ -11,7 +11,7 @@ type view struct {
 	Name        string           `json:"name"`
 	Assignments []*assignment    `json:"assignments"` // Open applies to this student
 	Assignment  int64            `json:"assignment"`
-	Submitted   map[int64]int64  `json:"submitted"` // when the latest submission arrived, by assignment
+	Submitted   map[int64]int64  `json:"submitted"` // when the student last submitted, by assignment
 	Status      workspace.Status `json:"status"`
 	Size        workspace.Size   `json:"size"`
 	Waiting     bool             `json:"waiting"` // for help
@@ -44,8 +44,10 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 		v.Warning = "your scores could not be read: " + err.Error()
 	}
 	for i, g := range grades {
-		if n := len(g.submissions); n > 0 {
-			v.Submitted[g.Assignment] = g.submissions[n-1].ReceivedAt
+		for _, one := range g.submissions {
+			if !one.Collected { // after an extension, collected work must not look finished
+				v.Submitted[g.Assignment] = one.ReceivedAt
+			}
 		}
 		if !graded[i].Released {
 			g = g.withheld()
