@@ -33,6 +33,7 @@ const verbColumn = `CASE WHEN q.agent GLOB '* (inferred)'
 
 const columns = `kv.id, kv.mod_revision AS revision, kv.sub, kv.version, kv.prev_id, kv.key,
 	q.at, q.user, q.agent, q.command, ` + verbColumn + `, q.path, q.cause_revision, q.cause_inferred, q.step,
+	` + inLabSetup + ` AS lab_setup,
 	coalesce(r.resource || '/' || substr(kv.key, length(r.prefix) + 1), kv.key) AS object,
 	-- an object is written with its kind first; the rest of it need not be read
 	substr(CAST(coalesce(kv.value, p.value) AS TEXT), 1, 80) AS kind,
@@ -41,6 +42,10 @@ const columns = `kv.id, kv.mod_revision AS revision, kv.sub, kv.version, kv.prev
 	CASE WHEN r.resource = 'pods' AND q.user LIKE 'system:node:%' THEN EXISTS (
 		SELECT 1 FROM json_each(kv.value, '$.status.conditions') AS c
 		WHERE c.value ->> 'type' = 'Ready' AND c.value ->> 'status' = 'True') ELSE 0 END AS ready`
+
+// inLabSetup is true up to the first revision of a lab's marker, as in the view lab.
+const inLabSetup = `kv.mod_revision <= coalesce(
+	(SELECT min(marker.mod_revision) FROM kv AS marker WHERE marker.key = '/registry/configmaps/kube-public/lab'), 0)`
 
 const joined = `LEFT JOIN kv AS p ON p.id = kv.prev_id
 	LEFT JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource WHERE prefix <= kv.key AND prefix = substr(kv.key, 1, length(prefix)))`
@@ -60,7 +65,8 @@ func Changes(ctx context.Context, db sqlx.QueryerContext, f Filter) ([]Row, erro
 		WHERE kv.id > ?1 AND (?2 = '' OR kv.key = ?2) AND q.at >= ?3
 			AND CASE ?4 WHEN '' THEN ?2 <> '' OR coalesce(r.resource, '') NOT IN ('events', 'leases') ELSE r.resource = ?4 END
 			AND (?5 IN ('', q.user, q.agent, replace(q.agent, ' (inferred)', ''),
-				replace(q.agent, 'default-', ''), substr(q.agent, 1, instr(q.agent, '/') - 1)) OR ?5 = 'you' AND q.step = 0 AND q.user NOT LIKE 'system:%'
+				replace(q.agent, 'default-', ''), substr(q.agent, 1, instr(q.agent, '/') - 1))
+				OR ?5 = iif(`+inLabSetup+`, '`+labSetup+`', 'you') AND q.step = 0 AND q.user NOT LIKE 'system:%'
 				OR q.agent = 'kube-' || ?5 || substr(q.agent, instr(q.agent, '/'))
 				OR q.agent LIKE 'kube-controller-manager/%' AND (q.agent LIKE '%/' || ?5 OR q.user LIKE '%:' || ?5))
 		ORDER BY kv.id DESC LIMIT ?6`, f.After, f.Key, since, f.Resource, f.By, f.Limit)

@@ -33,6 +33,7 @@ type Row struct {
 	Ready    bool   `db:"ready"`  // of such a pod: its Ready condition
 
 	Inferred bool `db:"cause_inferred"` // Cause was inferred by the server, not stated by the writer
+	LabSetup bool `db:"lab_setup"`      // it was written before the student's work began
 }
 
 // Read gives the rows of the ripple that began at a revision, in the order in which they were written.
@@ -92,8 +93,14 @@ func OriginOf(ctx context.Context, db sqlx.QueryerContext, revision int64) (orig
 	return origin, err
 }
 
+// labSetup is the writer of the commands that prepared a lab. They use the student's credentials.
+const labSetup = "lab-setup"
+
 // Writer is who wrote the row, in a word: you, scheduler, deployment-controller, or the name of a program that does not say what was typed.
 func (r *Row) Writer() string {
+	if r.Foreign() && r.LabSetup {
+		return labSetup
+	}
 	if r.Foreign() && r.Command != "" {
 		return "you"
 	}
