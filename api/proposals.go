@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
+	"kuberow/internal/base/wakeup"
 	"kuberow/sqlstore"
 )
 
@@ -48,8 +49,6 @@ const proposalAgent = "proposal"
 
 // TakeProposals carries out proposals until ctx ends.
 func (s *Server) TakeProposals(ctx context.Context) {
-	tick := time.NewTicker(proposalInterval)
-	defer tick.Stop()
 	var seen int64 // data_version is never 0: the first look finds what was proposed while no server ran
 	for {
 		if version, err := s.Store.DataVersion(ctx); err == nil && version != seen {
@@ -63,7 +62,7 @@ func (s *Server) TakeProposals(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-wakeup.Next(proposalInterval):
 		}
 	}
 }

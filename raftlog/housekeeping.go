@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"kuberow/internal/base/wakeup"
 	"kuberow/sqlstore"
 )
 
@@ -25,15 +26,13 @@ const sweepRows = 50
 
 // keepHouse looks after the duties until Stop.
 func (n *Node) keepHouse() {
-	tick := time.NewTicker(n.opts.HouseInterval)
-	defer tick.Stop()
 	ctx, cancel := n.untilStop()
 	defer cancel()
 	for look := 0; ; look++ {
 		select {
 		case <-n.stop:
 			return
-		case <-tick.C:
+		case <-wakeup.Next(n.opts.HouseInterval):
 		}
 		err := errors.Join(n.store.CheckPlace(), n.ExpireLeases(ctx), n.PromoteLearners(ctx), n.store.TendWAL())
 		if look%compactEvery == 0 {

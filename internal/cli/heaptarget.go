@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"kuberow/internal/base/wakeup"
 	"kuberow/sqlstore/cache"
 )
 
@@ -56,8 +57,6 @@ func adjustHeapTarget(ctx context.Context) {
 	}
 	percent := defaultGCPercent
 	defer debug.SetGCPercent(debug.SetGCPercent(percent))
-	ticker := time.NewTicker(heapInterval)
-	defer ticker.Stop()
 	heap := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}}
 	var before uint64
 	var quietFor time.Duration
@@ -65,7 +64,7 @@ func adjustHeapTarget(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-wakeup.Next(heapInterval):
 		}
 		metrics.Read(heap)
 		allocated := heap[0].Value.Uint64()

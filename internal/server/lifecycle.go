@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"kuberow/internal/base/wakeup"
 	"kuberow/internal/server/logging"
 )
 
@@ -43,13 +44,11 @@ func (l *lifecycle) spawn(work func(context.Context)) {
 
 // poll calls work now and after every interval, until the cluster stops.
 func (l *lifecycle) poll(interval time.Duration, work func(context.Context)) {
-	// A ticker does not drift, so polls that start together keep sharing one wake-up of an idle process.
-	tick := time.Tick(interval)
 	l.spawn(func(ctx context.Context) {
 		for ctx.Err() == nil {
 			work(ctx)
 			select {
-			case <-tick:
+			case <-wakeup.Next(interval):
 			case <-ctx.Done():
 			}
 		}

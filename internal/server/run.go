@@ -14,6 +14,7 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/controllers"
+	"kuberow/internal/base/wakeup"
 	"kuberow/internal/datadir"
 	"kuberow/internal/server/settings"
 	"kuberow/internal/simulation/nodeos"
@@ -49,11 +50,9 @@ func WhileParentLives(ctx context.Context) (context.Context, context.CancelFunc)
 			}
 			return
 		}
-		tick := time.NewTicker(500 * time.Millisecond)
-		defer tick.Stop()
 		for os.Getppid() == parent {
 			select {
-			case <-tick.C:
+			case <-wakeup.Next(500 * time.Millisecond):
 			case <-ctx.Done():
 				return
 			}
@@ -66,7 +65,8 @@ const (
 	nodesTimeout  = 15 * time.Second // after which the cluster is announced without its nodes
 	nodesInterval = 5 * time.Millisecond
 
-	startingReaders = 2 // see limitReaders
+	startingReaders = 2               // see limitReaders
+	startingPeriod  = 2 * time.Second // for which Start limits them
 )
 
 // awaitNodes returns when the virtual nodes are schedulable, or when waiting would not make them so. A deterministic

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"kuberow/internal/base/wakeup"
 	"kuberow/internal/server/nodes"
 	"kuberow/sqlstore"
 
@@ -153,13 +154,11 @@ func (t *turns) steps(by time.Duration) {
 
 // listen does what other processes wish while no client asks for anything.
 func (t *turns) listen() {
-	tick := time.NewTicker(movesInterval)
-	defer tick.Stop()
 	for {
 		select {
 		case <-t.ctx.Done():
 			return
-		case <-tick.C:
+		case <-wakeup.Next(movesInterval):
 		}
 		t.lock("")
 		t.hear()

@@ -18,6 +18,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"kuberow/internal/base/wakeup"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
 	"kuberow/internal/simulation/addons"
@@ -103,11 +104,9 @@ func New(ctx context.Context, config Config) *Gateway {
 // Run serves Ingress requests and retries busy ports. All ports are released by the time it returns.
 func (g *Gateway) Run() {
 	go g.proxy.serve()
-	retry := time.NewTicker(retryInterval)
-	defer retry.Stop()
 	for {
 		select {
-		case <-retry.C:
+		case <-wakeup.Next(retryInterval):
 			g.retry()
 		case <-g.ctx.Done():
 			g.closeIf(func(binding) bool { return true })
