@@ -117,7 +117,7 @@ func openDatabase(ctx context.Context, life *lifecycle, flags settings.Flags, lo
 }
 
 // limitReaders makes the controllers, which all start at once, share a few connections. Each new one parses every
-// view, which takes longer than waiting for another.
+// view, which takes longer than waiting for another. SQLite's allocator also keeps that memory after it is closed.
 func (d *database) limitReaders(limit int) {
 	pool := d.store.Reader()
 	d.readers = pool.Stats().MaxOpenConnections

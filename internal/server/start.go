@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"time"
 
 	"kuberow/internal/base/dbfile"
 	"kuberow/internal/datadir"
@@ -14,7 +15,11 @@ import (
 
 // Start starts a cluster and returns when it is ready. ctx bounds only the start; call Stop to shut it down.
 func Start(ctx context.Context, config Config) (*Cluster, error) {
-	return start(ctx, config, startOptions{})
+	c, err := start(ctx, config, startOptions{readers: startingReaders})
+	if err == nil {
+		time.AfterFunc(startingPeriod, c.restoreReaders)
+	}
+	return c, err
 }
 
 // Check returns the error with which Start would reject config, and changes nothing.
