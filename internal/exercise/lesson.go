@@ -39,11 +39,7 @@ func parseLesson(text string) (string, spelling) {
 }
 
 func openLesson(_ context.Context, number string) (Exercise, error) {
-	all, err := lesson.All()
-	if err != nil {
-		return nil, err
-	}
-	l, err := lesson.Find(all, number)
+	l, err := lesson.BuiltIn(number)
 	if err != nil {
 		return nil, err
 	}

@@ -20,7 +20,6 @@ import (
 	"kuberow/internal/base/yamllimit"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/internal/escape"
-	"kuberow/walkthrough/lessons"
 	"kuberow/walkthrough/play"
 )
 
@@ -91,28 +90,6 @@ type check struct {
 type wrong struct {
 	Type string `json:"type"`
 	Red  string `json:"red"`
-}
-
-// All gives the lessons that kuberow brings along, in their order.
-func All() ([]*Lesson, error) {
-	folders, err := lessons.Files.ReadDir(".")
-	if err != nil {
-		return nil, err
-	}
-	var all []*Lesson
-	for _, folder := range folders {
-		files, err := fs.Sub(lessons.Files, folder.Name())
-		if err != nil {
-			return nil, err
-		}
-		l, err := read(folder.Name(), files)
-		if err != nil {
-			return nil, err
-		}
-		l.builtIn = true
-		all = append(all, l)
-	}
-	return all, nil
 }
 
 // Open reads the lesson of a folder.
@@ -348,14 +325,4 @@ func (l *Lesson) valid() error {
 		return fmt.Errorf("lesson.yaml of %s requires %s", l.Name, strings.Join(missing, " and "))
 	}
 	return nil
-}
-
-// Find gives the lesson of a number.
-func Find(all []*Lesson, number string) (*Lesson, error) {
-	for _, l := range all {
-		if strconv.Itoa(l.Number) == strings.TrimLeft(number, "0") {
-			return l, nil
-		}
-	}
-	return nil, fmt.Errorf("lesson %s not found; see kuberow lesson list", number)
 }
