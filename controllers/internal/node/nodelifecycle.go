@@ -68,7 +68,13 @@ func NodeLifecycle(f Fleet) reconcile.Controller {
 				case due.Has(reconcile.Key{}):
 					reconcile.Isolate(v, &out, reconcile.ObjectKey(reconcile.Nodes, node), func() {
 						silent := v.Now().Sub(lastSign(v, node, began)) > factor*gracePeriod
-						if !silent || !watchNode(v, k, node, &out) {
+						switch {
+						case silent && watchNode(v, k, node, &out):
+						case due.Has(k):
+							labelNode(k, node, &out)
+							taintNode(v, k, node, zones, &out)
+						case failing(node):
+							// Its taints also depend on its zone. Any other node waits for its own key, which has a cause.
 							taintNode(v, k, node, zones, &out)
 						}
 					})
@@ -249,9 +255,15 @@ func taintNode(v reconcile.View, k reconcile.Key, n *corev1.Node, zones zoneHeal
 			return nil
 		}))
 	}
-	if ready := nodeCondition(n, corev1.NodeReady); ready != nil && ready.Status != corev1.ConditionTrue {
+	if failing(n) {
 		podsNotReady(v, k, n, out)
 	}
+}
+
+// failing reports whether a node's Ready condition is False or Unknown.
+func failing(n *corev1.Node) bool {
+	ready := nodeCondition(n, corev1.NodeReady)
+	return ready != nil && ready.Status != corev1.ConditionTrue
 }
 
 // sameTaints says that exactly the wanted ones of the owned taints are there.

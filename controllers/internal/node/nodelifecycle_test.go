@@ -101,6 +101,32 @@ func TestOldNamesOfNodeLabelsFollowTheNewOnes(t *testing.T) {
 	}
 }
 
+func TestAPeriodicCheckStillLabelsAChangedNode(t *testing.T) {
+	v := controllertest.NewView(t, node("node-1", func(n *corev1.Node) {
+		n.Labels = map[string]string{corev1.LabelOSStable: "linux"}
+	}))
+	out := controllers.NodeLifecycle().Step(v, []controllers.Key{{Name: "node-1"}, {}})
+	got := v.Changed(out, controllers.Nodes, "", "node-1").(*corev1.Node).Labels
+	if got["beta.kubernetes.io/os"] != "linux" {
+		t.Errorf("labels: %v", got)
+	}
+}
+
+// A view can show a change before the node's key is due. A write at that time would have no cause.
+func TestAPeriodicCheckLeavesAReadyNodeToItsKey(t *testing.T) {
+	c := controllers.NodeLifecycle()
+	v := controllertest.NewView(t, node("node-1", func(n *corev1.Node) {
+		n.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeNotReady, Effect: corev1.TaintEffectNoSchedule}}
+	}))
+	if told := v.Told(c.Step(v, []controllers.Key{{}})); len(told) != 0 {
+		t.Errorf("the periodic check wrote %q", told)
+	}
+	out := c.Step(v, []controllers.Key{{Name: "node-1"}})
+	if taints := v.Changed(out, controllers.Nodes, "", "node-1").(*corev1.Node).Spec.Taints; len(taints) != 0 {
+		t.Errorf("taints: %v", taints)
+	}
+}
+
 func TestANodeThatNeverReportedKeepsWhatEvicts(t *testing.T) {
 	v := controllertest.NewView(t, node("node-1", func(n *corev1.Node) {
 		n.Status.Conditions = nil
