@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sort"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -28,12 +27,6 @@ import (
 //
 // Since 4 ends before the next 3 begins, and a write is acknowledged after it
 // was applied, a View always shows the controller its own writes.
-
-// Back-off of a key whose write failed: 5 ms, doubled at each failure in a row.
-const (
-	firstBackoff = 5 * time.Millisecond
-	maxBackoff   = 60 * time.Second
-)
 
 // loop is a controller and what the runner remembers about its keys. All
 // fields but mu, woken, waking and bell belong to the goroutine that calls pass.
@@ -73,12 +66,6 @@ type loop struct {
 	stopped atomic.Bool // by Runner.Stop
 
 	progress progress
-}
-
-// timer is when a key is due without a change.
-type timer struct {
-	at    time.Time
-	retry bool // the end of a back-off: what made it due before still does
 }
 
 func newLoop(r *Runner, c *Controller) *loop {
@@ -144,24 +131,6 @@ func (l *loop) sleep(ctx context.Context, d time.Duration, limited bool) {
 	case <-l.bell:
 	case <-t.C():
 	}
-}
-
-// untilNext is how long nothing is due by itself.
-func (l *loop) untilNext() (time.Duration, bool) {
-	next := l.next()
-	return next.Sub(l.r.cfg.Clock.Now()), !next.IsZero()
-}
-
-// next is when something is due by itself; the zero Time for never.
-func (l *loop) next() (next time.Time) {
-	next = l.earliest
-	if l.c.Every > 0 && (next.IsZero() || l.tick.Before(next)) {
-		next = l.tick
-	}
-	if len(l.blocked.rows) > 0 && (next.IsZero() || l.blocked.recheckAt.Before(next)) {
-		next = l.blocked.recheckAt
-	}
-	return next
 }
 
 // pass does one round, and says whether there was anything to do.
@@ -292,32 +261,6 @@ func specChanged(k Key, o Object) bool {
 	return now.GetName() == k.Name && now.GetNamespace() == k.Namespace && now.GetGeneration() != prev.GetGeneration()
 }
 
-// fail puts a key into back-off.
-func (l *loop) fail(k Key) {
-	n := l.failures[k]
-	l.failures[k] = n + 1
-	d := maxBackoff
-	if n < 20 {
-		d = min(maxBackoff, firstBackoff<<n)
-	}
-	l.remind(k, timer{at: l.r.cfg.Clock.Now().Add(d), retry: true})
-}
-
-// remind has a key come back at a time, unless it comes earlier.
-func (l *loop) remind(k Key, t timer) {
-	if old, ok := l.timers[k]; !ok || t.at.Before(old.at) {
-		l.timers[k] = t
-		l.noteTimer(t)
-	}
-}
-
-func (l *loop) noteTimer(t timer) {
-	at := cmp.Or(t.at, time.Unix(0, 0)) // a timer at the zero time is due
-	if l.earliest.IsZero() || at.Before(l.earliest) {
-		l.earliest = at
-	}
-}
-
 // forget drops the causes of keys that nobody waits for, when they have become many.
 func (l *loop) forget(keys []Key) {
 	if len(l.causes) < 10000 {
@@ -338,41 +281,6 @@ func (l *loop) takeWoken() {
 	l.woken, l.waking = nil, len(woken) > 0
 	l.mu.Unlock()
 	for _, k := range woken {
-		l.again(k)
-	}
-}
-
-// takeTimers makes keys due whose time has come, the earliest first.
-func (l *loop) takeTimers() {
-	now := l.r.cfg.Clock.Now()
-	if l.c.Every > 0 && !l.tick.After(now) {
-		l.tick = now.Add(l.c.Every)
-		l.again(Key{})
-	}
-	if l.earliest.After(now) {
-		return
-	}
-	l.earliest = time.Time{}
-	var ready []Key
-	for k, t := range l.timers {
-		if t.at.After(now) {
-			l.noteTimer(t)
-		} else {
-			ready = append(ready, k)
-		}
-	}
-	sort.Slice(ready, func(i, j int) bool {
-		a, b := l.timers[ready[i]].at, l.timers[ready[j]].at
-		if !a.Equal(b) {
-			return a.Before(b)
-		}
-		return ready[i].less(ready[j])
-	})
-	for _, k := range ready {
-		if !l.isDue[k] && !l.timers[k].retry {
-			l.byTime[k] = true
-		}
-		delete(l.timers, k)
 		l.again(k)
 	}
 }

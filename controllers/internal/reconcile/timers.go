@@ -1,0 +1,98 @@
+package reconcile
+
+import (
+	"cmp"
+	"sort"
+	"time"
+)
+
+// Back-off of a key whose write failed: 5 ms, doubled at each failure in a row.
+const (
+	firstBackoff = 5 * time.Millisecond
+	maxBackoff   = 60 * time.Second
+)
+
+// timer is when a key is due without a change.
+type timer struct {
+	at    time.Time
+	retry bool // the end of a back-off: what made it due before still does
+}
+
+// untilNext is how long nothing is due by itself.
+func (l *loop) untilNext() (time.Duration, bool) {
+	next := l.next()
+	return next.Sub(l.r.cfg.Clock.Now()), !next.IsZero()
+}
+
+// next is when something is due by itself; the zero Time for never.
+func (l *loop) next() (next time.Time) {
+	next = l.earliest
+	if l.c.Every > 0 && (next.IsZero() || l.tick.Before(next)) {
+		next = l.tick
+	}
+	if len(l.blocked.rows) > 0 && (next.IsZero() || l.blocked.recheckAt.Before(next)) {
+		next = l.blocked.recheckAt
+	}
+	return next
+}
+
+// fail puts a key into back-off.
+func (l *loop) fail(k Key) {
+	n := l.failures[k]
+	l.failures[k] = n + 1
+	d := maxBackoff
+	if n < 20 {
+		d = min(maxBackoff, firstBackoff<<n)
+	}
+	l.remind(k, timer{at: l.r.cfg.Clock.Now().Add(d), retry: true})
+}
+
+// remind has a key come back at a time, unless it comes earlier.
+func (l *loop) remind(k Key, t timer) {
+	if old, ok := l.timers[k]; !ok || t.at.Before(old.at) {
+		l.timers[k] = t
+		l.noteTimer(t)
+	}
+}
+
+func (l *loop) noteTimer(t timer) {
+	at := cmp.Or(t.at, time.Unix(0, 0)) // a timer at the zero time is due
+	if l.earliest.IsZero() || at.Before(l.earliest) {
+		l.earliest = at
+	}
+}
+
+// takeTimers makes keys due whose time has come, the earliest first.
+func (l *loop) takeTimers() {
+	now := l.r.cfg.Clock.Now()
+	if l.c.Every > 0 && !l.tick.After(now) {
+		l.tick = now.Add(l.c.Every)
+		l.again(Key{})
+	}
+	if l.earliest.After(now) {
+		return
+	}
+	l.earliest = time.Time{}
+	var ready []Key
+	for k, t := range l.timers {
+		if t.at.After(now) {
+			l.noteTimer(t)
+		} else {
+			ready = append(ready, k)
+		}
+	}
+	sort.Slice(ready, func(i, j int) bool {
+		a, b := l.timers[ready[i]].at, l.timers[ready[j]].at
+		if !a.Equal(b) {
+			return a.Before(b)
+		}
+		return ready[i].less(ready[j])
+	})
+	for _, k := range ready {
+		if !l.isDue[k] && !l.timers[k].retry {
+			l.byTime[k] = true
+		}
+		delete(l.timers, k)
+		l.again(k)
+	}
+}
