@@ -117,9 +117,11 @@ func state(c *Container) corev1.ContainerState {
 	return corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{}}
 }
 
+const reasonUnlocated = "ContainerStatusUnknown"
+
 // unlocated is how a container ended that the runtime has lost.
 func unlocated(message string) *corev1.ContainerStateTerminated {
-	return &corev1.ContainerStateTerminated{Reason: "ContainerStatusUnknown", Message: message, ExitCode: 137}
+	return &corev1.ContainerStateTerminated{Reason: reasonUnlocated, Message: message, ExitCode: lostExitCode}
 }
 
 // missingStatus tells of a container that the runtime does not have: it waits,
@@ -143,10 +145,11 @@ func missingStatus(in statusInput, c specContainer, old *corev1.ContainerStatus)
 		return *old
 	}
 	st.RestartCount, st.LastTerminationState = old.RestartCount, old.LastTerminationState
+	final := in.stopped || c.kind == ephemeralContainer || !restartsAfter(c.Container, in.pod, lostExitCode)
 	switch {
-	case in.stopped && old.State.Running != nil:
+	case final && old.State.Running != nil:
 		st.State = corev1.ContainerState{Terminated: unlocated("The container could not be located when the pod was terminated")}
-	case old.State.Running != nil && st.LastTerminationState.Terminated == nil:
+	case old.State.Running != nil:
 		st.LastTerminationState.Terminated = unlocated("The container could not be located when the pod was deleted.  The container used to be Running")
 		if in.pod.DeletionTimestamp == nil {
 			st.RestartCount++

@@ -40,14 +40,14 @@ func makePlan(in planInput) plan {
 	var p plan
 	s := in.sandbox
 	if s == nil || !s.Ready {
-		if s != nil && !worthNewSandbox(in.pod, s) {
+		if !worthNewSandbox(in.pod, s) {
 			return plan{end: true}
 		}
 		return plan{sandbox: true, changed: s != nil}
 	}
 	for i := range in.pod.Spec.EphemeralContainers {
 		c := corev1.Container(in.pod.Spec.EphemeralContainers[i].EphemeralContainerCommon)
-		if s.latest(c.Name) == nil {
+		if lastAttempt(in.pod, s, c.Name) == nil {
 			p.start = append(p.start, specContainer{&c, ephemeralContainer})
 		}
 	}
@@ -60,8 +60,8 @@ func makePlan(in planInput) plan {
 
 // worthNewSandbox says whether a pod whose sandbox died has anything left to run.
 func worthNewSandbox(pod *corev1.Pod, s *Sandbox) bool {
-	if len(s.Containers) == 0 {
-		return true
+	if s == nil || len(s.Containers) == 0 {
+		return !endedWhenLost(pod)
 	}
 	started := false
 	for i := range pod.Spec.Containers {
@@ -162,7 +162,7 @@ func planMain(in planInput, p *plan) {
 	var start []specContainer
 	for i := range in.pod.Spec.Containers {
 		c := specContainer{&in.pod.Spec.Containers[i], mainContainer}
-		last := in.sandbox.latest(c.Name)
+		last := lastAttempt(in.pod, in.sandbox, c.Name)
 		if last == nil || last.State != StateRunning {
 			if wantsStart(c.Container, in.pod, last) {
 				start = append(start, c)

@@ -155,14 +155,10 @@ func (k *Kubelet) prune(ctx context.Context, w *worker, name string) {
 func (k *Kubelet) containerConfig(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer) (ContainerConfig, error) {
 	w.mu.Lock()
 	s, volumes := w.sandbox, w.volumes
-	old := oldContainerStatus(pod, c.Name)
 	w.mu.Unlock()
 	config := ContainerConfig{Pod: pod, Container: c.Container, SpecHash: specHash(c.Container)}
-	if last := s.latest(c.Name); last != nil {
+	if last := lastAttempt(pod, s, c.Name); last != nil {
 		config.Attempt = last.Attempt + 1
-	} else if old != nil && (old.State.Terminated != nil || old.State.Running != nil) {
-		// The runtime has lost it (its engine was wiped): go on counting.
-		config.Attempt = int(old.RestartCount) + 1
 	}
 	if node, _ := k.nodeOf(ctx, pod); node != nil { // only the OOM score depends on it
 		config.NodeMemory = node.Status.Capacity.Memory().Value()
