@@ -37,6 +37,9 @@ func (r *Runtime) startContainer(ctx context.Context, f *podFiles, c kubelet.Con
 	if config.User, err = r.user(ctx, c); err != nil {
 		return "", err
 	}
+	if err := r.refuseSystemdMode(ctx, host, c); err != nil {
+		return "", err
+	}
 	if err := r.adaptCapabilities(ctx, host, c); err != nil {
 		return "", err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sort"
 	"strconv"
+	"strings"
 	"time"
 
 	cerrdefs "github.com/containerd/errdefs"
@@ -121,7 +122,9 @@ func (r *Runtime) describe(ctx context.Context, c container.InspectResponse) kub
 		ID: idPrefix + c.ID, Name: c.Config.Labels[labelContainer], Attempt: attempt,
 		Image: c.Config.Image, ImageID: r.imageID(ctx, c), SpecHash: c.Config.Labels[labelSpecHash],
 		Created: r.clusterTime(c.Created), Started: r.clusterTime(c.State.StartedAt), Finished: r.clusterTime(c.State.FinishedAt),
-		StopSignal: c.Config.StopSignal,
+	}
+	if strings.HasPrefix(c.Config.StopSignal, "SIG") { // the API has no numbers, which Podman reports
+		out.StopSignal = c.Config.StopSignal
 	}
 	// The exit code is also 0 until there is one, in states such as removing, dead and Podman's stopping.
 	noResult := c.State.Status != container.StateExited && c.State.ExitCode == 0 && out.Finished.IsZero()

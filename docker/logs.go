@@ -7,6 +7,7 @@ import (
 	"io"
 	"strconv"
 
+	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/pkg/stdcopy"
 
@@ -17,6 +18,9 @@ import (
 // prints them as Kubernetes does (RFC3339Nano).
 func (r *Runtime) Logs(ctx context.Context, id string, o kubelet.LogOptions, stdout, stderr io.Writer) error {
 	c, err := r.engine.ContainerInspect(ctx, engineID(id))
+	if cerrdefs.IsNotFound(err) {
+		return fmt.Errorf("the log was removed with its container, as by kuberow down: %w", err)
+	}
 	if err != nil {
 		return fmt.Errorf("inspect container %s: %w", id, err)
 	}

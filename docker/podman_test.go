@@ -2,6 +2,7 @@ package docker
 
 import (
 	"encoding/json"
+	"errors"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -92,5 +93,25 @@ func TestReadOnlyRootCoversTempDirsOnPodman(t *testing.T) {
 	r.protectTempDirs(host, kubelet.ContainerConfig{Mounts: []kubelet.Mount{{Path: "/var/tmp/"}}})
 	if diff := cmp.Diff(map[string]string{"/tmp": "ro", "/run": "ro"}, host.Tmpfs); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestSystemdModeIsRefusedOnPodman(t *testing.T) {
+	r, _ := onPodman(t)
+	for _, c := range []struct {
+		command []string
+		host    container.HostConfig
+		refused bool
+	}{
+		{[]string{"/sbin/init"}, container.HostConfig{}, true},
+		{[]string{"/bin/sh", "-c", "/lib/systemd/systemd"}, container.HostConfig{}, true},
+		{[]string{"/sbin/init"}, container.HostConfig{Privileged: true, ReadonlyRootfs: true}, true},
+		{[]string{"/sbin/init"}, container.HostConfig{Privileged: true}, false},
+		{[]string{"env", "/sbin/init"}, container.HostConfig{}, false},
+	} {
+		err := r.refuseSystemdMode(t.Context(), &c.host, kubelet.ContainerConfig{Command: c.command})
+		if errors.As(err, new(*kubelet.ConfigError)) != c.refused {
+			t.Errorf("%q, privileged %v: got %v", c.command, c.host.Privileged, err)
+		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/docker/go-connections/nat"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/component-helpers/node/util/sysctl"
 
 	"kuberow/controllers/kubelet"
 	"kuberow/internal/dockerhost"
@@ -110,6 +111,8 @@ func (r *Runtime) findSandbox(ctx context.Context, uid types.UID) (container.Sum
 	return found[0], nil
 }
 
+const firstUnprivilegedPort = "net.ipv4.ip_unprivileged_port_start"
+
 // sandboxHost holds the pod's namespaces and kernel parameters.
 func (r *Runtime) sandboxHost(engine *features, pod *corev1.Pod) (*container.HostConfig, *network.NetworkingConfig) {
 	host := &container.HostConfig{
@@ -127,7 +130,7 @@ func (r *Runtime) sandboxHost(engine *features, pod *corev1.Pod) (*container.Hos
 	}
 	if sc := pod.Spec.SecurityContext; sc != nil {
 		for _, s := range sc.Sysctls {
-			host.Sysctls[s.Name] = s.Value
+			host.Sysctls[sysctl.NormalizeName(s.Name)] = s.Value // Podman rejects slashes
 		}
 		host.SecurityOpt = engine.labelOptions(sc.SELinuxOptions)
 	}
@@ -136,6 +139,9 @@ func (r *Runtime) sandboxHost(engine *features, pod *corev1.Pod) (*container.Hos
 		return host, nil
 	}
 	host.NetworkMode = container.NetworkMode(r.NetworkName())
+	if _, set := host.Sysctls[firstUnprivilegedPort]; engine.podman && !set {
+		host.Sysctls[firstUnprivilegedPort] = "0" // the default of Docker and containerd
+	}
 	endpoint := &network.EndpointSettings{}
 	if engine.endpointSysctls {
 		moveInterfaceSysctls(host.Sysctls, endpoint)

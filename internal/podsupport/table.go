@@ -63,9 +63,9 @@ var table = []row{
 	},
 	{
 		fields{"PodSpec": "runtimeClassName"},
-		except(rule{
+		noted("Both of those names select the engine's default runtime.", rule{
 			outcome: Refused, when: "the handler is not `runc` or `crun`", pod: needsAnotherRuntime,
-			message: "no runtime is configured for the handler of the pod's RuntimeClass; only runc and crun are",
+			message: "no runtime is configured for the handler of the pod's RuntimeClass; use runc or crun",
 		}),
 		except(rule{
 			pod:     hasRuntimeClass,
