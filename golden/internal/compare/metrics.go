@@ -50,6 +50,8 @@ var (
 		createOne, createMany, mergePatch, statusPatch, deletion, get,
 		listJSON, listProtobuf, listTable, firstTable, listMetadata, listByLabel, watchP50, watchP99,
 	}
+	// The manual omits these. It states the start-up time and idle memory once, for a whole cluster.
+	detailedMetrics = []metric{startEmpty, memoryIdle, memoryAfter, statusPatch, listMetadata}
 )
 
 func (m metric) format(value float64) string { return formatNumber(value) + string(m.unit) }

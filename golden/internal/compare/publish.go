@@ -31,7 +31,9 @@ func publish(r *results, dir, page string) error {
 	if err != nil {
 		return err
 	}
-	return writePage(r, page, before+beginMarker+"\n\n", "\n"+endMarker+after)
+	brief := *r
+	brief.brief = true
+	return writePage(&brief, page, before+beginMarker+"\n\n", "\n"+endMarker+after)
 }
 
 func writePage(r *results, path, before, after string) error {

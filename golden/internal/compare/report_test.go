@@ -140,8 +140,15 @@ func TestRenderReplacesOnlyTheMarkedText(t *testing.T) {
 	text, err := os.ReadFile(page)
 	must(t, err)
 	wantText(t, string(text), "above\n"+beginMarker+"\n\n![", endMarker+"\nbelow")
-	if strings.Contains(string(text), "outdated") || strings.Count(string(text), report(r)) != 1 {
+	brief := *r
+	brief.brief = true
+	if strings.Contains(string(text), "outdated") || strings.Count(string(text), report(&brief)) != 1 {
 		t.Errorf("want only one report between the markers:\n%s", text)
+	}
+	full, err := os.ReadFile(filepath.Join(out, reportFile))
+	must(t, err)
+	if !strings.Contains(string(full), startEmpty.label) || strings.Contains(string(text), startEmpty.label) {
+		t.Errorf("only %s should have the row %q", reportFile, startEmpty.label)
 	}
 	_, err = os.Stat(filepath.Join(docs, chartFile))
 	must(t, err)

@@ -17,6 +17,8 @@ type results struct {
 	Settings settings        `json:"settings"`
 	Systems  []systemResults `json:"systems"` // kuberow is first, if it was measured
 	Drifted  int             `json:"drifted"` // rounds in which no attempt had a steady speed
+
+	brief bool // omits detailedMetrics
 }
 
 // settings holds the flags that set the length of each test.
@@ -82,6 +84,9 @@ func (r *results) validate() error {
 // metrics returns the metrics that were measured at a size. Those of an empty cluster belong to the first size.
 func (r *results) metrics(size int) []metric {
 	return slices.DeleteFunc(slices.Clone(allMetrics), func(m metric) bool {
+		if r.brief && slices.Contains(detailedMetrics, m) {
+			return true
+		}
 		needsStarts := m == startEmpty || m == restart
 		if needsStarts && r.Settings.Starts == 0 {
 			return true

@@ -159,7 +159,7 @@ func TestManual(t *testing.T) {
 	for _, path := range paths {
 		manual.WriteString(read(t, path))
 	}
-	placed := []string{"", "source", "suite"} // parts of other templates
+	placed := []string{"", "source", "suite", "systems", "tables"} // parts of other templates
 	for _, b := range block.FindAllStringSubmatch(manual.String(), -1) {
 		wantText(t, b[0], l.commit)
 		placed = append(placed, b[2])

@@ -60,17 +60,12 @@ func (r result) values(benchmarks, unit string) ([]float64, error) {
 }
 
 // Median formats the median of a benchmark's metric.
-func (r result) Median(benchmarks, unit string) (string, error) { return r.median(benchmarks, unit, 1) }
-
-// Seconds formats the median time of a benchmark's operation.
-func (r result) Seconds(benchmarks string) (string, error) { return r.median(benchmarks, "ns/op", 1e9) }
-
-func (r result) median(benchmarks, unit string, divisor float64) (string, error) {
+func (r result) Median(benchmarks, unit string) (string, error) {
 	v, err := r.values(benchmarks, unit)
 	if err != nil {
 		return "", err
 	}
-	return format((v[(len(v)-1)/2] + v[len(v)/2]) / 2 / divisor), nil
+	return format((v[(len(v)-1)/2] + v[len(v)/2]) / 2), nil
 }
 
 // format drops digits that no measurement supports, and separates thousands.

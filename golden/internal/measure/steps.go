@@ -23,14 +23,18 @@ type step struct {
 	name, command string
 }
 
-const importBenchmark = "go test ./internal/importer -run '^$' -benchtime 1x -bench Import/"
-
 // steps has the suites first. A fix for what they find is a new commit, which starts the run again.
 var steps = []step{
 	{"pods", ".ci/run make pods"},
 	{"windows", ".ci/run make test-windows"},
 	{"fault", "make fault"},
 	{"scenarios", "make scenarios"},
+	{"crossings", ".ci/run make crossings"},
+	{"operator", "make operator"},
+	{"lessons", "make lessons"},
+	{"drills", "make drills"},
+	{"test-class", ".ci/run make test-class"},
+	{"guest", ".ci/run make guest"},
 	{"gateway", "make conformance RUNTIME=docker SUITE=gateway"},
 	{"simulated", "make conformance"},
 	{"networkpolicy", "make conformance RUNTIME=docker SUITE=networkpolicy"},
@@ -40,15 +44,11 @@ var steps = []step{
 	{"linear", "make linear"},
 
 	{"compare", "make compare && cat bin/comparison.txt"},
-	{"nodes", "make compare-nodes"},
-	{"load", "make load"},
+	{"scale", "make compare-scale SCALE=500,5000 SYSTEMS=kuberow"},
+	{"kwok", "make compare-scale"},
 	{"startup", "make bench-simulated FOCUS=Startup ROUNDS=5"},
-	{"pod-cost", "make bench-simulated FOCUS=Pods"},
-	{"docker-cost", ".ci/run make bench-docker"},
 	{"class", ".ci/run make bench-class"},
-	{"grading", "go test ./walkthrough/lab -run '^$' -bench Gradebook -benchtime 1x"},
-	{"import-json", importBenchmark + "json/50000"},
-	{"import-yaml", importBenchmark + "yaml/50000"},
+	{"load", "make load"},
 }
 
 // logs is the directory that has one file for each step that has finished at a commit.
