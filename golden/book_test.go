@@ -128,6 +128,7 @@ func newReader(t *testing.T) *reader {
 		t.Fatal(err)
 	}
 	r.env = []string{"HOME=" + t.TempDir(), "TMPDIR=" + t.TempDir(), "TZ=UTC", "PATH=" + r.bin, "KUBECONFIG=" + own}
+	r.env = append(r.env, "GOGC="+os.Getenv("GOGC"))
 	return r
 }
 

@@ -67,6 +67,7 @@ func TestScripts(t *testing.T) {
 			e.Setenv("PATIENCE", patience.String())
 			e.Setenv("KUBECONFIG", filepath.Join(e.WorkDir, "data", "kubeconfig"))
 			e.Setenv("DOCKER_HOST", os.Getenv("DOCKER_HOST"))
+			e.Setenv("GOGC", os.Getenv("GOGC")) // not for serve, whose own tuning the scripts test
 			e.Values["server"] = &server{}
 			e.Defer(func() {
 				if s := e.Values["server"].(*server); s.cmd != nil { // the script ended before it had ended the server: most likely it failed

@@ -47,7 +47,7 @@ func openSession(dir, kubectl, namespace string, config *clientcmdapi.Config, fi
 	s.proxy, s.shell = proxy, wire.Shell{Dir: dir, Env: []string{
 		"PATH=" + bin + ":/usr/local/bin:/usr/bin:/bin", // never the caller's: kubectl lists the plugins it finds there
 		"HOME=" + dir, "TMPDIR=" + filepath.Join(dir, ".tmp"), "TZ=UTC", "LC_ALL=C",
-		"KUBECONFIG=" + filepath.Join(dir, ".kubeconfig"),
+		"KUBECONFIG=" + filepath.Join(dir, ".kubeconfig"), "GOGC=" + os.Getenv("GOGC"),
 	}}
 	return s, nil
 }

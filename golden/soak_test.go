@@ -27,6 +27,7 @@ func TestWhatGrowsLevelsOff(t *testing.T) {
 	if err != nil {
 		t.Skip("KUBEROW_SOAK is not set: make soak and make test-all run this")
 	}
+	t.Setenv("GOGC", "") // the memory is that of the server's own tuning
 	s := &soak{killed: newKilled(t), span: span, pods: 20, perSample: 100}
 	flags := []string{"--nodes=50", "--event-ttl=2m", "--retain-revisions=2000"}
 	whole := span >= time.Hour

@@ -76,6 +76,7 @@ func (c *cluster) run(t *testing.T, files []string, env map[string]string) {
 			e.Setenv("HOME", e.WorkDir)
 			e.Setenv("KUBECACHEDIR", cache)
 			e.Setenv("DATA", c.data)
+			e.Setenv("GOGC", os.Getenv("GOGC"))
 			e.Values["cluster"] = c
 			e.Values["test"] = e.T()
 			return c.createNamespace(t, e)
