@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"kuberow/walkthrough/lab"
@@ -137,6 +138,7 @@ func (h *hub) exportAssignment(w http.ResponseWriter, _ *http.Request, a *assign
 	}
 	const pointsColumn = 1
 	maximumColumn := len(rows[0]) - 3 // not by its heading, which a criterion could share
+	refusalColumn := maximumColumn - 3
 	rows[0] = append(rows[0], recordHeadings...)
 	for i, g := range grades {
 		row := append(rows[i+1], g.recordCells(a)...)
@@ -144,6 +146,7 @@ func (h *hub) exportAssignment(w http.ResponseWriter, _ *http.Request, a *assign
 			score := formatScore(g.Points, g.Maximum)
 			row[pointsColumn] = score[0]
 			row[maximumColumn] = score[1]
+			row[refusalColumn] = ""
 		}
 		rows[i+1] = row
 	}
@@ -185,7 +188,7 @@ func (h *hub) writeSubmissions(a *assignment, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		name := fmt.Sprintf("%.60s-%d.handin", unsafeInFileName.ReplaceAllString(g.person.Name, "."), g.Student)
+		name := fmt.Sprintf("%.60s-%d.handin", fileStem(g.person.Name), g.Student)
 		w, err := archive.CreateHeader(&zip.FileHeader{Name: name, Modified: time.Unix(g.ReceivedAt, 0)})
 		if err == nil {
 			_, err = w.Write(file)
@@ -197,4 +200,10 @@ func (h *hub) writeSubmissions(a *assignment, out io.Writer) error {
 	return archive.Close()
 }
 
-var unsafeInFileName = regexp.MustCompile(`[^\pL\pN\pM@_+-]+`)
+var unsafeInFileName = regexp.MustCompile(`[^\pL\pN\pM.@_+-]+`)
+
+// fileStem spells a name as kuberow lab grade expects it in the name of a submission's file.
+func fileStem(name string) string {
+	dotted := strings.Join(strings.Fields(name), ".")
+	return strings.TrimLeft(unsafeInFileName.ReplaceAllString(dotted, ""), ".")
+}

@@ -137,6 +137,7 @@ func TestOverridesReachEveryExport(t *testing.T) {
 	for _, path := range []string{"grades.csv", "assignments/2/grades.csv"} {
 		c.exports(path, "'=1+1", map[string]string{
 			"points": "3", "maximum": "4", "automatic points": "", "comment": "'=oral", "graded by": "Teacher",
+			"not graded because": "",
 		})
 	}
 	c.exports("links.csv", "'=1+1", map[string]string{"link": c.linkOf(c.grace)})
@@ -147,4 +148,23 @@ func TestOverridesReachEveryExport(t *testing.T) {
 	}
 	c.must(override, `{}`)
 	c.exports("grades.csv", "'=1+1", map[string]string{"points": "", "graded by": ""})
+}
+
+func TestAStaleEditKeepsAColleaguesOverride(t *testing.T) {
+	c := newCourse(t)
+	const override = "POST assignments/2/students/2/override"
+	c.must(override, `{"points": 3, "maximum": 4, "replaces": {}}`)
+	c.rejects(override, `{"comment": "Good", "replaces": {}}`, "Teacher has changed this score")
+	c.exports("grades.csv", "Grace", map[string]string{"points": "3", "comment": ""})
+
+	c.must(override, `{"comment": "Good", "replaces": {"points": 3, "maximum": 4, "gradedBy": "Teacher"}}`)
+	c.exports("grades.csv", "Grace", map[string]string{"points": "", "comment": "Good"})
+}
+
+func TestFileStem(t *testing.T) {
+	for name, want := range map[string]string{"O'Brien, Seán": "OBrien.Seán", "../Ada L.": "Ada.L.", "李 波": "李.波"} {
+		if got := fileStem(name); got != want {
+			t.Errorf("%s: got %s, want %s", name, got, want)
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package class
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -146,8 +147,15 @@ func (a *assignment) checkExtension(before, after record, now int64) error {
 	return nil
 }
 
+// overrideEdit is a new override. With Replaces, it applies only if that is still the stored one.
+type overrideEdit struct {
+	override
+	Replaces *override `json:"replaces"`
+}
+
 // setOverride allows more points than the maximum, for extra credit.
-func (h *hub) setOverride(s *student, a *assignment, o override) error {
+func (h *hub) setOverride(s *student, a *assignment, edit overrideEdit) error {
+	o := edit.override
 	o.Comment = strings.TrimSpace(o.Comment)
 	switch {
 	case min(o.Points, o.Maximum) < 0 || max(o.Points, o.Maximum) > maxPoints:
@@ -159,5 +167,14 @@ func (h *hub) setOverride(s *student, a *assignment, o override) error {
 	case o.Maximum == 0 && o.Comment == "":
 		o = override{}
 	}
-	return h.changeRecord(s, a.ID, func(r *record) { r.override = o })
+	var conflict error
+	err := h.changeRecord(s, a.ID, func(r *record) {
+		if edit.Replaces != nil && *edit.Replaces != r.override {
+			conflict = fmt.Errorf("%s has changed this score or comment meanwhile; open it again to see that",
+				cmp.Or(r.GradedBy, "someone"))
+			return
+		}
+		r.override = o
+	})
+	return cmp.Or(err, conflict)
 }

@@ -71,7 +71,7 @@ func (h *hub) addGradeRoutes(routes staffRoutes) {
 		return nil, h.extend(s, a, e)
 	})
 	routes.forGrade("POST", "override", func(r *http.Request, s *student, a *assignment) (any, error) {
-		o, err := decode[override](r)
+		o, err := decode[overrideEdit](r)
 		if err != nil {
 			return nil, err
 		}

@@ -25,7 +25,8 @@ import (
 // The teacher's socket is the same, except that the hub ignores its messages.
 //
 // Scripts cannot see pings. With the parameter heartbeat, the hub also sends empty text messages, whose absence tells
-// the page that the connection is lost.
+// the page that the connection is lost. It then reconnects with the parameter stay, which never opens another
+// assignment: the student may be away, and would get a score of 0 for it.
 
 const (
 	maxMessageBytes = 16 << 10
@@ -130,6 +131,10 @@ func (h *hub) serveStudentSocket(w http.ResponseWriter, r *http.Request, s *stud
 	}
 	v, _ := h.viewOf(s)
 	_ = c.sendView(v) // so that the student can choose other work, even if this does not start
+	if r.URL.Query().Has("stay") && h.phaseFor(s, v.Assignment) == closed {
+		c.end(closedAssignment)
+		return nil, nil
+	}
 	running, err := h.ensure(s)
 	h.locked(func() {
 		if s.tabs >= maxTabs {

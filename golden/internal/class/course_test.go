@@ -203,7 +203,8 @@ func (c *course) assistantGrades(t *testing.T) {
 	c.desk.click("#assignments-3", "Release scores")
 	c.laptop.see("#record-3", "19 of 20")
 	c.laptop.eval(`document.querySelector('#record-3').open = true`)
-	c.laptop.see("#record-3", "Tess: Explain <maxUnavailable>")
+	c.laptop.see("#record-3", "Explain <maxUnavailable>")
+	c.laptop.see("#record-3", "Last edited by Tess")
 	c.laptop.see("#record-3", "Passed")
 	c.laptop.inspect("student-scores")
 }

@@ -53,6 +53,24 @@ func TestClosingAMovedClass(t *testing.T) {
 	ada.refused("me", nil, "join the class")
 }
 
+func TestReconnectingOpensNoOtherAssignment(t *testing.T) {
+	h := newHub(t, "1", "2").start()
+	ada := h.join("Ada")
+	h.teacher.must("teacher/assignments/2/open", false)
+	ada.awaitClose()
+	ada.dial("socket?stay")
+	if code := ada.awaitClose(); code != 4004 {
+		t.Errorf("the socket closed with %d", code)
+	}
+	if r := h.row("Ada"); r.Running || r.Assignment != 2 {
+		t.Errorf("reconnecting changed the student: %+v", r)
+	}
+	ada.connect()
+	if r := h.row("Ada"); r.Assignment != 3 {
+		t.Errorf("continuing did not open the next assignment: %+v", r)
+	}
+}
+
 func TestTimeLimitOfAnExam(t *testing.T) {
 	h := newHub(t, "--clock-file", "clock")
 	h.setClock("2030-03-01T09:00:00Z")

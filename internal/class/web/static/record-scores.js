@@ -25,14 +25,15 @@ function entry(a, f, open) {
     `The ${a.counts} submission counts`,
     f.receivedAt && describeArrival(f),
     describeAids(f) && `On record: ${describeAids(f)}`,
-    f.overridden && `The score was set by ${f.record.gradedBy}`,
+    f.overridden && 'The score was set by hand',
+    f.record.gradedBy && `Last edited by ${f.record.gradedBy}`,
   ];
   return make('details', { id: `record-${a.id}`, open },
     make('summary', {}, make('b', {}, describeGrade(f)), a.title,
       make('div', { className: 'soft small' }, describeDates(a, f))),
     make('p', { className: 'soft small' }, `${facts.filter(Boolean).join('. ')}.`),
     f.failure && make('p', { className: 'bad' }, 'Your work has not been collected yet. Your teacher sees why.'),
-    f.record.comment && make('blockquote', {}, `${f.record.gradedBy}: ${f.record.comment}`),
+    f.record.comment && make('blockquote', {}, f.record.comment),
     criteria(f));
 }
 

@@ -110,7 +110,8 @@ class Room {
       this.terminals.setRunning(true);
       if (document.activeElement === document.body) this.screen.terminal.focus();
     };
-    this.screen.connect('socket', view => this.#show(view), live, code => this.#closed(code));
+    const path = text === LOST ? 'socket?stay' : 'socket';
+    this.screen.connect(path, view => this.#show(view), live, code => this.#closed(code));
   }
 
   /** @param {number} code */

@@ -38,7 +38,7 @@ function showFeedback(a, f) {
     f.deadline && `Due ${formatTime(f.deadline, a.timeZone)}`,
     describeAids(f),
     ...f.notes ?? [],
-    f.record.gradedBy && `Graded by ${f.record.gradedBy}`,
+    f.record.gradedBy && `Last edited by ${f.record.gradedBy}`,
   ];
   const submissions = (f.submissions ?? []).map(one => make('li', {},
     `${describeArrival(one, a.timeZone)}: ${formatScore(one)}${one.id === f.counted ? ' (counts)' : ''} `,
@@ -78,7 +78,7 @@ async function editGrade(s, a) {
   byID('retry').hidden = !f.failure && !f.submissions?.some(one => !one.maximum);
   byID('retry').onclick = () => attempt(dialog, () => call(`${path}/retry`, {}).then(() => dialog.close()));
 
-  // Only a part that was edited is sent, so that it keeps its author and a colleague's change.
+  // Only a part that was edited is sent, so that a colleague's change to the other part stays.
   const extension = JSON.stringify(readExtension(a));
   const override = JSON.stringify(readOverride());
   openForm('grading', `${s.name}: ${describeGrade(f)}`, async () => {
@@ -89,7 +89,9 @@ async function editGrade(s, a) {
       throw new Error('the score is above its maximum');
     }
     if (JSON.stringify(readExtension(a)) !== extension) await call(`${path}/extension`, readExtension(a));
-    if (JSON.stringify(readOverride()) !== override) await call(`${path}/override`, readOverride());
+    if (JSON.stringify(readOverride()) !== override) {
+      await call(`${path}/override`, { ...readOverride(), replaces: f.record });
+    }
   });
 }
 
