@@ -68,9 +68,9 @@ func planImport(people []lab.Person, existing []member) (*rosterPlan, error) {
 				m.Name, describe(other), describe(p))
 		}
 		// A number alone may be a row number, or come from another system.
-		sameName := p.IsCalled(m.Name) || describe(p) == m.Name || p.Name == p.Number
+		sameName := p.IsCalled(m.Name) || p.IsCalled(m.plainName()) || describe(p) == m.Name || p.Name == p.Number
 		if !m.SignsInAs(p.Email) && !m.SignsInAs(p.Login) && !sameName {
-			return nil, fmt.Errorf("the file's %s has the ID of the student %s; correct one of them",
+			return nil, fmt.Errorf("the file's %s has the ID of the student %s, but another name; correct one of them",
 				describe(p), describe(m.Person))
 		}
 		listed[m.ID] = p
@@ -133,6 +133,12 @@ func distinctName(p lab.Person, people []lab.Person, existing []member) string {
 		return describe(p)
 	}
 	return p.Name
+}
+
+// plainName undoes distinctName.
+func (m member) plainName() string {
+	name, _, _ := strings.Cut(m.Name, " (")
+	return name
 }
 
 func describe(p lab.Person) string {

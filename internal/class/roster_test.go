@@ -60,3 +60,11 @@ func TestRenamingAndRemovingKeepTheScore(t *testing.T) {
 	c.must("POST students/1/delete", "")
 	expect(t, c.asStaff(c.key, "POST students/1/restore", ""), 404, "")
 }
+
+func TestNamesakesAreMatchedByID(t *testing.T) {
+	c := newCourse(t)
+	c.must("POST roster", "Name,Login,ID\nWei Wang,ww1,00125\nWei Wang,ww2,00126\n")
+	c.must("POST roster", "Name,Email,ID\n\"Wang, Wei\",wei@example.org,00126\n")
+	c.exports("links.csv", "Wei Wang (ww1)", map[string]string{"email": ""})
+	c.exports("links.csv", "Wei Wang (ww2)", map[string]string{"email": "wei@example.org"})
+}
