@@ -71,7 +71,7 @@ func (s *student) newGrade(a *assignment, now int64) grade {
 	r := s.records[a.ID]
 	g := grade{
 		pair: pair{s.ID, a.ID}, Phase: a.phase(r, now), Deadline: a.deadline(r), Started: r.Started,
-		Extended: r.ExtendedTo != 0 || r.ExtraMinutes != 0, person: s.person(), record: r,
+		Extended: a.isExtended(r), person: s.person(), record: r,
 	}
 	if a.Minutes > 0 {
 		g.Minutes = a.Minutes + r.ExtraMinutes

@@ -48,6 +48,11 @@ func (a *assignment) deadline(r record) int64 {
 	return min(limit, cmp.Or(due, limit))
 }
 
+// isExtended is false for an extension that a later due date has overtaken.
+func (a *assignment) isExtended(r record) bool {
+	return r.ExtraMinutes != 0 || r.ExtendedTo > a.DueAt || r.AfterClose && r.ExtendedTo != 0
+}
+
 func (a *assignment) phase(r record, now int64) phase {
 	switch due := a.deadline(r); {
 	case !a.Open && !r.AfterClose, due != 0 && now >= due:

@@ -97,3 +97,13 @@ func TestUselessExtensionIsRejected(t *testing.T) {
 		}
 	}
 }
+
+func TestALaterDueDateOvertakesAnExtension(t *testing.T) {
+	for due, want := range map[int64]bool{100: true, 200: false, 300: false} {
+		a := assignment{Open: true}
+		a.DueAt = due
+		if got := a.isExtended(record{ExtendedTo: 200}); got != want {
+			t.Errorf("due at %d: extended is %v", due, got)
+		}
+	}
+}

@@ -19,6 +19,15 @@ const gradesFor = a => course.students.flatMap(s => gradeOf(s.id, a.id) ?? []);
 /** @param {Scheduled} a */
 const extensions = a => gradesFor(a).filter(g => g.extended && g.phase !== 'closed').length;
 
+/**
+ * Counts the students who can still work on an assignment. Those who have not started have no grade.
+ * @param {Scheduled} a
+ */
+function unfinished(a) {
+  const open = a.open && (!a.dueAt || a.dueAt > course.now);
+  return course.students.map(s => gradeOf(s.id, a.id)).filter(g => g ? g.phase !== 'closed' : open).length;
+}
+
 /** @type {(a: Scheduled) => Cell} */
 function stateCell(a) {
   /** @type {(tint: string, text: string) => HTMLElement} */
@@ -54,7 +63,7 @@ function controls(a) {
   const path = `teacher/assignments/${a.id}`;
   const edit = () => editSettings(a.title, newest(course.assignments, a), form => call(`${path}/settings`, form));
   const release = () => {
-    const working = gradesFor(a).filter(g => g.phase !== 'closed').length;
+    const working = unfinished(a);
     const caution = working ? ` It is still open for ${plural(working, 'student')}.` : '';
     return confirm(`Show students their scores and feedback for “${a.title}”?${caution}`) &&
       call(`${path}/settings`, { released: true });
