@@ -82,7 +82,8 @@ func (l *loop) takeTimers() {
 		}
 	}
 	sort.Slice(ready, func(i, j int) bool {
-		a, b := l.timers[ready[i]].at, l.timers[ready[j]].at
+		a := l.timers[ready[i]].at
+		b := l.timers[ready[j]].at
 		if !a.Equal(b) {
 			return a.Before(b)
 		}
