@@ -91,7 +91,7 @@ var routes = map[string][][2]string{
 	},
 	"kubectl writes": { // to the container's own /tmp, if at all
 		{`kubectl get ns --profile cpu --profile-output DIR/profile`, missing},
-		{`kubectl cluster-info dump --output-directory DIR/dump; rm -r DIR`, `dumped|Read-only`},
+		{`kubectl cluster-info dump --output-directory DIR/dump; rm -r DIR`, `(?i)dumped|read-only`},
 	},
 	"kubectl starts programs": {
 		{`PATH=DIR:$PATH kubectl bait`, `unknown command`},
