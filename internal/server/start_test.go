@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -20,6 +21,7 @@ import (
 	"github.com/spf13/pflag"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -275,8 +277,14 @@ func TestRaftFaultsIsAnAliasOfLab(t *testing.T) {
 	wantRejected(t, "requires a multi-member cluster", serveWith(t, "data", "--raft-faults"))
 }
 
-func TestRunRestoresThePoolOfReaders(t *testing.T) {
-	want := mustStart(t, testConfig(t.TempDir())).Database().Stats().MaxOpenConnections
+func TestStartAndRunRestoreThePoolOfReaders(t *testing.T) {
+	started := mustStart(t, testConfig(t.TempDir()))
+	want := started.readers
+	must(t, wait.PollUntilContextTimeout(t.Context(), 20*time.Millisecond, time.Minute, true,
+		func(context.Context) (bool, error) {
+			return started.Database().Stats().MaxOpenConnections == want, nil
+		}))
+
 	config := testConfig(t.TempDir())
 	done := errors.New("done")
 	config.Controllers = DefaultConfig().Controllers
