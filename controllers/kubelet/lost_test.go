@@ -2,11 +2,14 @@ package kubelet_test
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers/kubelet"
 )
 
 // wipe restarts the kubelet on an engine that has no containers.
@@ -68,5 +71,26 @@ func TestRestartCountGrowsWithEachLoss(t *testing.T) {
 		if id := fmt.Sprint("fake://a-c-", want); int(status.RestartCount) != want || status.ContainerID != id {
 			t.Fatalf("after loss %d: %+v", want, status)
 		}
+	}
+}
+
+func TestContainerIsNotTerminatedWhileItsEngineIsDown(t *testing.T) {
+	w, f := withFake(t)
+	w.put(pods, newPod("a"))
+	w.until("a", "ready", func() bool { return w.ready("a") })
+	w.k.Stop()
+
+	f.mu.Lock()
+	f.down = true
+	f.mu.Unlock()
+	w.k = kubelet.New(w.k.Config)
+	if err := w.k.Start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(w.k.Stop)
+	w.settle("a")
+	err := w.k.Logs(t.Context(), w.pod("a"), &corev1.PodLogOptions{Container: "c"}, io.Discard)
+	if err != nil && strings.Contains(err.Error(), "terminated") {
+		t.Error(err)
 	}
 }

@@ -53,7 +53,7 @@ func (k *Kubelet) Logs(ctx context.Context, pod *corev1.Pod, o *corev1.PodLogOpt
 // currentStatus is the status that the pod has or is about to get.
 func (k *Kubelet) currentStatus(pod *corev1.Pod) *corev1.PodStatus {
 	w := k.workerOf(pod.UID)
-	if w == nil {
+	if w == nil || !k.Up() { // without an engine, the containers are unknown, not lost
 		return &pod.Status
 	}
 	w.mu.Lock()
