@@ -103,12 +103,18 @@ func (r *Runtime) Resume(_ context.Context, configs []kubelet.ContainerConfig) {
 	r.kernel.Do(func() {
 		r.reports.resuming = true
 		now := r.kernel.Now()
-		for _, config := range configs {
+		starts := map[time.Duration][]resumed{} // by how long ago they are due
+		for i := range configs {
+			config := &configs[i]
 			for c := range r.pods[config.Pod.UID].running {
 				if c.Name == config.Container.Name && c.pod.ready {
-					c.resume(config, now)
+					ago := now.Sub(c.resume(*config, now))
+					starts[ago] = append(starts[ago], resumed{c, config})
 				}
 			}
+		}
+		for ago, containers := range starts {
+			r.kernel.After(now.Sub(r.kernel.Now())-ago, func() { r.startResumed(containers) })
 		}
 	})
 	r.kernel.Do(func() {
@@ -121,10 +127,32 @@ func (r *Runtime) Resume(_ context.Context, configs []kubelet.ContainerConfig) {
 	})
 }
 
-// resume schedules the start of the command: a trivial one at its original time, then servers, then the scripts that
-// may depend on them.
-func (c *container) resume(config kubelet.ContainerConfig, now time.Time) {
-	k, at := c.pod.runtime.kernel, now.Add(-time.Millisecond)
+// resumed is a container whose command has to start again.
+type resumed struct {
+	*container
+	config *kubelet.ContainerConfig
+}
+
+// startResumed starts commands in groups, and lets each group run before the next. Until a server has run, it counts
+// against the cluster's limit on processes.
+func (r *Runtime) startResumed(containers []resumed) {
+	n := min(len(containers), resumeGroup)
+	for _, c := range containers[:n] {
+		if c.running() && c.processes == nil {
+			_ = c.run(*c.config) // the container's status shows the error
+		}
+	}
+	if n < len(containers) {
+		r.kernel.After(0, func() { r.startResumed(containers[n:]) })
+	}
+}
+
+const resumeGroup = 500
+
+// resume returns when the command starts, and rewinds the kernel to then. A trivial one starts at its original time.
+// Servers follow, and then the scripts that may depend on them.
+func (c *container) resume(config kubelet.ContainerConfig, now time.Time) (at time.Time) {
+	at = now.Add(-time.Millisecond)
 	c.adoptSpec(config)
 	own := slices.Concat(config.Command, config.Args)
 	switch {
@@ -137,12 +165,8 @@ func (c *container) resume(config kubelet.ContainerConfig, now time.Time) {
 		at = now
 		c.restartEvent("so the script of container " + c.Name + " starts again from the beginning")
 	}
-	k.Rewind(at)
-	k.After(at.Sub(k.Now()), func() {
-		if c.running() && c.processes == nil {
-			_ = c.run(config) // the container's status shows the error
-		}
-	})
+	c.pod.runtime.kernel.Rewind(at)
+	return at
 }
 
 // adoptSpec records what a restored container was started from, unless its image has changed since.
