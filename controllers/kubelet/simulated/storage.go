@@ -181,15 +181,13 @@ func (r *Runtime) save(ctx context.Context) error {
 	}
 	err := batch.write(ctx, r.config.Store)
 	r.kernel.Do(func() {
-		if len(batch.logs) > 0 {
-			s.exited = append(batch.exited, s.exited...)
-		} else {
-			for _, c := range batch.exited {
-				if !c.pod.confidential() {
-					c.log = nil
-				}
+		stored := len(batch.exited) - len(batch.logs)
+		for _, c := range batch.exited[:stored] {
+			if !c.pod.confidential() {
+				c.log = nil
 			}
 		}
+		s.exited = slices.Concat(batch.exited[stored:], s.exited)
 		for handle := range batch.volumes {
 			s.dirty[handle] = true
 		}
@@ -269,10 +267,21 @@ func (b *saveBatch) write(ctx context.Context, store *podstore.Store) error {
 			delete(b.volumes, handle)
 		}
 	}
-	err := errors.Join(store.SaveLogs(ctx, b.logs), store.DeleteLogs(ctx, b.deletedLogs))
+	err := errors.Join(b.writeLogs(ctx, store), store.DeleteLogs(ctx, b.deletedLogs))
 	if err == nil {
-		b.logs = nil
 		b.deletedLogs = nil
 	}
 	return errors.Join(append(errs, err)...)
+}
+
+// writeLogs keeps its progress after an error. When all containers of a large cluster exit together, their logs take
+// longer than one saveTimeout.
+func (b *saveBatch) writeLogs(ctx context.Context, store *podstore.Store) error {
+	for logs := range slices.Chunk(b.logs, podstore.LogsPerWrite) {
+		if err := store.SaveLogs(ctx, logs); err != nil {
+			return err
+		}
+		b.logs = b.logs[len(logs):]
+	}
+	return nil
 }

@@ -105,6 +105,32 @@ func TestContainersUnsavedWriteIsReportedAndRetried(t *testing.T) {
 	c.wantStored("f", "done\n")
 }
 
+func TestManyLogsAreSavedOverSeveralAttempts(t *testing.T) {
+	const attempts = 3
+	c := startClaimPod(t, "sleep 9999")
+	for i := range attempts * podstore.LogsPerWrite {
+		pod := newPod(fmt.Sprint("job-", i), nil)
+		_, err := c.RunSandbox(t.Context(), pod)
+		must(t, err)
+		must(t, c.StopContainer(t.Context(), start(t, c.Runtime, pod, 0, 0), 0))
+	}
+	propose := c.config.Store.Propose
+	c.config.Store.Propose = func(ctx context.Context, d *sqlstore.PodData) error {
+		err := propose(ctx, d)
+		c.failure = context.DeadlineExceeded // each attempt has time for one write
+		return err
+	}
+	for range attempts {
+		c.Report(t.Context())
+		c.clock.Step(saveRetry)
+		c.failure = nil
+	}
+	pods, err := c.config.Store.PodsWithLogs(t.Context())
+	if want := attempts * podstore.LogsPerWrite; err != nil || len(pods) != want {
+		t.Errorf("%d pods have a stored log, want %d; error: %v", len(pods), want, err)
+	}
+}
+
 func TestFullVolumeWithLongPathsIsSaved(t *testing.T) {
 	c := startClaimPod(t, "sleep 9999")
 	c.kernel.Do(func() {

@@ -129,9 +129,12 @@ func (s *Store) PodsWithLogs(ctx context.Context) (uids []string, err error) {
 	return uids, err
 }
 
+// LogsPerWrite is how many logs fit in one Raft entry.
+const LogsPerWrite = MaxVolumeBytes / MaxLogBytes
+
 // SaveLogs stores logs, which must be in the order of their attempts. Each container keeps its last two.
 func (s *Store) SaveLogs(ctx context.Context, logs []Log) error {
-	for batch := range slices.Chunk(slices.Clone(logs), MaxVolumeBytes/MaxLogBytes) {
+	for batch := range slices.Chunk(slices.Clone(logs), LogsPerWrite) {
 		for i := range batch {
 			batch[i].Log = lastLines(batch[i].Log)
 		}
