@@ -113,7 +113,7 @@ func (r *Runner) Settled(ctx context.Context, revision int64) error {
 	if err != nil {
 		return fmt.Errorf("wait for revision %d to settle: %w", revision, err)
 	}
-	for {
+	for began := time.Now(); ; {
 		moved := r.moved.wait()
 		acted, open := r.progress(origin)
 		if !open {
@@ -131,7 +131,21 @@ func (r *Runner) Settled(ctx context.Context, revision int64) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
+		select {
+		case <-time.After(settlePause(time.Since(began))):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
 	}
+}
+
+// settlePause spaces out the checks of a long wait. During a large rollout, many callers wait for minutes, and the
+// loops make progress thousands of times per second.
+func settlePause(waited time.Duration) time.Duration {
+	if waited < time.Second {
+		return 0
+	}
+	return min(waited/50, time.Second)
 }
 
 // progress says up to which change all loops have acted, and whether something of an origin is open.
