@@ -81,7 +81,7 @@ func (c *cluster) place(p *corev1.Pod) decision {
 	if q.local && nominated == "" && alike.refusedAt == c.version {
 		return decision{why: alike.refusal, heard: alike.heard} // as the one before it
 	}
-	if n := c.byName[nominated]; n != nil && c.filter(q, n, alike) == nil {
+	if n := c.named(nominated); n != nil && c.filter(q, n, alike) == nil {
 		return decision{node: n, question: q} // others made room for it there
 	}
 	fit := c.feasibleNodes(q, alike)

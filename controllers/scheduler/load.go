@@ -26,7 +26,7 @@ type load struct {
 
 // loads has the load of each node, and the unscheduled pods under the name "". A step thus takes time for each node and
 // each changed pod, and not for every pod.
-var loads = &reconcile.Index[*resident, load]{
+var loads = &reconcile.Index[*resident, *load]{
 	Resource: reconcile.Pods,
 	Extract: func(obj runtime.Object) (string, *resident) {
 		p := obj.(*corev1.Pod)
@@ -35,8 +35,16 @@ var loads = &reconcile.Index[*resident, load]{
 	Summarize: loadOf,
 }
 
-func loadOf(pods []*resident) load {
-	l := load{
+// unscheduled returns the pods that have no node.
+func unscheduled(byNode map[string]*load) []*resident {
+	if l := byNode[""]; l != nil {
+		return l.pods
+	}
+	return nil
+}
+
+func loadOf(pods []*resident) *load {
+	l := &load{
 		pods:     slices.DeleteFunc(pods, func(r *resident) bool { return ended(r.pod) }),
 		ports:    map[hostPort]int{},
 		siblings: map[types.UID]int{},
@@ -69,7 +77,7 @@ func (l *load) count(r *resident, by int) {
 }
 
 // clone returns a load that a step may change.
-func (l *load) clone() load {
+func (l *load) clone() *load {
 	if len(l.pods) == 0 {
 		return loadOf(nil)
 	}
@@ -79,5 +87,5 @@ func (l *load) clone() load {
 	c.counted.More = maps.Clone(l.counted.More)
 	c.ports = maps.Clone(l.ports)
 	c.siblings = maps.Clone(l.siblings)
-	return c
+	return &c
 }

@@ -1,7 +1,9 @@
 package scheduler
 
 import (
+	"cmp"
 	"slices"
+	"sort"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -16,18 +18,19 @@ import (
 
 // capacity is a node, and what it offers to pods.
 type capacity struct {
+	name        string
 	node        *corev1.Node
 	allocatable amounts
 	places      int64 // how many pods it takes
 }
 
-// capacities has all nodes in one group.
+// capacities has all nodes in one group, sorted by name.
 var capacities = &reconcile.Index[capacity, []capacity]{
 	Resource: reconcile.Nodes,
 	Extract: func(obj runtime.Object) (string, capacity) {
 		node := obj.(*corev1.Node)
 		allocatable := amountsOf(node.Status.Allocatable)
-		return "", capacity{node, allocatable, allocatable.More[corev1.ResourcePods]}
+		return "", capacity{node.Name, node, allocatable, allocatable.More[corev1.ResourcePods]}
 	},
 	Summarize: func(nodes []capacity) []capacity { return nodes },
 }
@@ -38,7 +41,7 @@ type nodeState struct {
 	index   int // in cluster.nodes
 	version int // counts changes of its pods
 
-	load
+	*load
 	cloned bool // otherwise, the load belongs to the index
 }
 
@@ -52,9 +55,8 @@ type resident struct {
 
 // cluster is all nodes, and what was counted over them.
 type cluster struct {
-	v      reconcile.View
-	nodes  []*nodeState
-	byName map[string]*nodeState
+	v     reconcile.View
+	nodes []*nodeState
 
 	crowds   map[string]*crowd   // pods that somebody asked for, by the terms' keys
 	refusals map[string]*refusal // required anti-affinity of pods that have a place, by the term's key
@@ -68,9 +70,9 @@ type cluster struct {
 	nominations
 	evicted map[types.UID]bool // in this Step
 	alike   map[string]*alike  // by what pods ask; see opinion.go
-	scratch []opinion
-	version int // counts changes of any node's pods
-	queued  int // the number of pods in this Step
+	scratch []opinion          // see askAlike
+	version int                // counts changes of any node's pods
+	queued  int                // the number of pods in this Step
 	samples bool
 
 	// These have room for every node, and are reused for each pod.
@@ -79,24 +81,35 @@ type cluster struct {
 	total, raw []float64
 }
 
-func newCluster(v reconcile.View, nodes []capacity, byNode map[string]load) *cluster {
+func newCluster(v reconcile.View, nodes []capacity, byNode map[string]*load) *cluster {
 	c := &cluster{
 		limited: map[types.UID][]csiVolume{},
-		v:       v, version: 1, byName: make(map[string]*nodeState, len(nodes)), crowds: map[string]*crowd{}, refusals: map[string]*refusal{},
-		users: map[types.NamespacedName]int{}, given: map[types.UID]lateChoice{}, evicted: map[types.UID]bool{}, alike: map[string]*alike{}, scratch: make([]opinion, len(nodes)),
+		v:       v, version: 1, nodes: make([]*nodeState, len(nodes)), crowds: map[string]*crowd{}, refusals: map[string]*refusal{},
+		users: map[types.NamespacedName]int{}, given: map[types.UID]lateChoice{}, evicted: map[types.UID]bool{}, alike: map[string]*alike{},
 		verdicts: make([]*verdict, len(nodes)), fit: make([]*nodeState, len(nodes)),
 		total: make([]float64, len(nodes)), raw: make([]float64, len(nodes)),
 	}
+	states := make([]nodeState, len(nodes))
+	empty := loadOf(nil)
 	for i, n := range nodes {
-		s := &nodeState{capacity: &nodes[i], index: i, version: 1, load: byNode[n.node.Name]}
-		c.nodes = append(c.nodes, s)
-		c.byName[n.node.Name] = s
+		s := &states[i]
+		*s = nodeState{capacity: &nodes[i], index: i, version: 1, load: cmp.Or(byNode[n.name], empty)}
+		c.nodes[i] = s
 		for _, r := range s.constraining {
 			c.countConstraints(s, r, 1)
 		}
 	}
-	c.nominate(byNode[""].pods)
+	c.nominate(unscheduled(byNode))
 	return c
+}
+
+// named returns the node with a name, or nil.
+func (c *cluster) named(name string) *nodeState {
+	i, found := sort.Find(len(c.nodes), func(i int) int { return cmp.Compare(name, c.nodes[i].name) })
+	if !found {
+		return nil
+	}
+	return c.nodes[i]
 }
 
 // add puts a pod on a node.

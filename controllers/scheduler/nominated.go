@@ -31,7 +31,7 @@ func (c *cluster) nominate(unscheduled []*resident) {
 	c.nominations = nominations{nominee: map[types.UID]string{}, at: map[types.UID]*resident{}}
 	for _, r := range unscheduled {
 		p := r.pod
-		if p.Status.NominatedNodeName == "" || !waits(p) || c.byName[p.Status.NominatedNodeName] == nil {
+		if p.Status.NominatedNodeName == "" || !waits(p) || c.named(p.Status.NominatedNodeName) == nil {
 			continue
 		}
 		c.nominee[p.UID] = p.Status.NominatedNodeName
@@ -48,7 +48,7 @@ func (c *cluster) nominate(unscheduled []*resident) {
 func (c *cluster) promise(p *corev1.Pod, held bool) {
 	r := &resident{pod: p, needs: needsOf(p), held: held}
 	c.at[p.UID] = r
-	c.add(c.byName[c.nominee[p.UID]], r)
+	c.add(c.named(c.nominee[p.UID]), r)
 }
 
 // turnOf makes the cluster what it is for a pod that is to be placed: everybody has a place who is nominated and at least as
@@ -61,7 +61,7 @@ func (c *cluster) turnOf(p *corev1.Pod) {
 		c.later = c.later[1:]
 	}
 	if r := c.at[p.UID]; r != nil {
-		c.remove(c.byName[c.nominee[p.UID]], r)
+		c.remove(c.named(c.nominee[p.UID]), r)
 		delete(c.at, p.UID)
 	}
 }

@@ -38,6 +38,9 @@ const mostAlike = 100
 // askAlike gives what is known of the pods that ask what q asks.
 func (c *cluster) askAlike(q *question) *alike {
 	if q.names != nil { // a DaemonSet's: no two ask the same
+		if c.scratch == nil {
+			c.scratch = make([]opinion, len(c.nodes))
+		}
 		clear(c.scratch)
 		return &alike{opinions: c.scratch}
 	}

@@ -35,7 +35,7 @@ func (c *cluster) preempt(q *question, verdicts []*verdict, a *alike) decision {
 	if p.Spec.PreemptionPolicy != nil && *p.Spec.PreemptionPolicy == corev1.PreemptNever {
 		return decision{why: "not eligible due to preemptionPolicy=Never.", nominated: nominated}
 	}
-	if n := c.byName[nominated]; n != nil && !verdicts[n.index].lasting && slices.ContainsFunc(n.pods, func(r *resident) bool {
+	if n := c.named(nominated); n != nil && !verdicts[n.index].lasting && slices.ContainsFunc(n.pods, func(r *resident) bool {
 		return priority(r.pod) < priority(p) && makesRoom(r.pod)
 	}) {
 		return decision{why: "not eligible due to a terminating pod on the nominated node.", nominated: nominated}

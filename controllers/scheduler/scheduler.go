@@ -138,7 +138,7 @@ func step(v reconcile.View, keys []reconcile.Key, samples bool) reconcile.Outcom
 	}
 	byNode := loads.Read(v)
 	var queue []*corev1.Pod
-	for _, r := range byNode[""].pods {
+	for _, r := range unscheduled(byNode) {
 		if _, woken := waker(asked, r.pod); woken && waits(r.pod) {
 			queue = append(queue, r.pod)
 		}
