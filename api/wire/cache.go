@@ -5,6 +5,7 @@ import (
 	"runtime/debug"
 	"sync"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -21,6 +22,7 @@ import (
 type Cache struct {
 	requested *cache.Cache[cacheKey, cached] // objects that a reader asked for, until they expire or Put replaces them
 	recent    *cache.Cache[cacheKey, cached] // all others
+	siblings  *siblings
 
 	expected *sync.Map // from the first byte of a value that is being written to a channel; see Expect
 }
@@ -52,6 +54,7 @@ func NewCache() *Cache {
 	return &Cache{
 		requested: cache.New[cacheKey, cached](int(min(requestedBytes, debug.SetMemoryLimit(-1)/8))),
 		recent:    cache.New[cacheKey, cached](recentBytes),
+		siblings:  newSiblings(),
 		expected:  new(sync.Map),
 	}
 }
@@ -65,7 +68,7 @@ func (c *Cache) Object(kv *sqlstore.KV, res *kinds.Resource) (runtime.Object, er
 	if err != nil {
 		return nil, err
 	}
-	keep(c.requested, kv, res, obj)
+	c.keep(c.requested, kv, res, obj)
 	return obj, nil
 }
 
@@ -78,7 +81,7 @@ func (c *Cache) Transient(kv *sqlstore.KV, res *kinds.Resource) (runtime.Object,
 	if err != nil {
 		return nil, err
 	}
-	keep(c.briefly(len(kv.Value)), kv, res, obj)
+	c.keep(c.briefly(len(kv.Value)), kv, res, obj)
 	return obj, nil
 }
 
@@ -161,7 +164,7 @@ func (c *Cache) Put(kv *sqlstore.KV, res *kinds.Resource, obj runtime.Object) {
 		c.requested.Delete(previous)
 		c.briefly(e.size).Put(previous, e, e.size)
 	}
-	keep(c.briefly(len(kv.Value)), kv, res, obj)
+	c.keep(c.briefly(len(kv.Value)), kv, res, obj)
 }
 
 // briefly returns the cache for an object that is not needed for long. A large one would leave recent before every
@@ -173,12 +176,15 @@ func (c *Cache) briefly(size int) *cache.Cache[cacheKey, cached] {
 	return c.recent
 }
 
-func keep(in *cache.Cache[cacheKey, cached], kv *sqlstore.KV, res *kinds.Resource, obj runtime.Object) {
+func (c *Cache) keep(in *cache.Cache[cacheKey, cached], kv *sqlstore.KV, res *kinds.Resource, obj runtime.Object) {
 	if kv.ID == 0 { // a dry run has none
 		return
 	}
 	if res.Outline != nil {
 		obj = res.Outline(obj)
+	}
+	if pod, ok := obj.(*corev1.Pod); ok {
+		c.siblings.deduplicate(pod, len(kv.Value))
 	}
 	in.Put(keyOf(res, kv.ID), cached{obj: obj, size: len(kv.Value)}, len(kv.Value))
 }
