@@ -184,6 +184,11 @@ func (l *loop) markAll(ctx context.Context) (revision int64, err error) {
 		return 0, err
 	}
 	defer v.close()
+	l.markAllIn(v)
+	return v.rev, v.err
+}
+
+func (l *loop) markAllIn(v *storeView) {
 	l.forgetBlocked()
 	grs := make([]schema.GroupResource, 0, len(l.c.Keys))
 	for gr := range l.c.Keys {
@@ -200,7 +205,7 @@ func (l *loop) markAll(ctx context.Context) (revision int64, err error) {
 		}
 	}
 	if l.c.Any != nil {
-		for _, o := range v.ownedOrEnding() {
+		for _, o := range v.collectable() {
 			if l.c.Keys[o.Resource] != nil {
 				continue
 			}
@@ -211,5 +216,4 @@ func (l *loop) markAll(ctx context.Context) (revision int64, err error) {
 	}
 	l.watch(v.met...)
 	l.blocked.resync = v.err != nil
-	return v.rev, v.err
 }

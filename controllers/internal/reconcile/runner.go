@@ -16,7 +16,6 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/api/wire"
 	"kuberow/sqlstore"
-	"kuberow/sqlstore/cache"
 )
 
 // The Runner drives all controllers. Goroutines of Run:
@@ -63,14 +62,12 @@ type Runner struct {
 
 	unindexed atomic.Pointer[unindexedRows] // as a view last found them
 	logged    *lru.Cache                    // ids of unreadable rows
-	made      *cache.Cache[int64, madeRow]  // see initial.go
 }
 
 // NewRunner prepares a runner; nothing runs yet.
 func NewRunner(cfg Config) (*Runner, error) {
 	fillConfig(&cfg)
 	r := &Runner{cfg: cfg, byName: map[string]*loop{}, logged: lru.New(4096), turn: make(chan struct{}, 1)}
-	r.made = cache.New[int64, madeRow](madeRowsBytes)
 	r.recorder = newRecorder(cfg.Client, cfg.Clock, cfg.Logger, &r.moved)
 	for i := range cfg.Controllers {
 		c := &cfg.Controllers[i]
@@ -114,6 +111,7 @@ func (r *Runner) Stop(names []string) {
 
 // Run works until ctx ends, and returns when everything has stopped.
 func (r *Runner) Run(ctx context.Context) error {
+	r.listTogether(ctx)
 	var all sync.WaitGroup
 	for _, l := range r.loops {
 		all.Go(func() { l.run(ctx) })

@@ -97,6 +97,39 @@ func TestIndexMatchesAListAndReadsOnlyChanges(t *testing.T) {
 	}
 }
 
+func TestLoopsThatListTogetherKeepTheirCauses(t *testing.T) {
+	e := controllertest.New(t)
+	e.Create(reconcile.ConfigMaps, configMapWith("source", "old"))
+	e.Mutate(reconcile.ConfigMaps, "default", "source", "", func(obj runtime.Object) {
+		obj.(*corev1.ConfigMap).Data["group"] = "new"
+	})
+	update := e.Store.Revision()
+	copier := func(name string) reconcile.Controller {
+		return reconcile.Controller{
+			Name: name, User: reconcile.ServerUser,
+			Keys: reconcile.Watches{reconcile.ConfigMaps: reconcile.Itself},
+			Step: reconcile.EachKey(func(s *reconcile.Step) {
+				secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name + s.Key.Name}}
+				s.Add(reconcile.Creation(s.Key, reconcile.Secrets, secret))
+			}),
+		}
+	}
+	r := e.Runner(8, copier("first"), copier("second"))
+	ctx, stop := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { _ = r.Run(ctx) })
+	err := r.Settled(ctx, update)
+	stop()
+	running.Wait()
+	var agents []string
+	if err == nil {
+		err = e.Store.Reader().Select(&agents, `SELECT agent FROM request WHERE cause_revision = ? ORDER BY 1`, update)
+	}
+	if err != nil || !slices.Equal(agents, []string{"first", "second"}) {
+		t.Errorf("the update caused writes of %q, error: %v", agents, err)
+	}
+}
+
 func TestLargePlansAreSplitAndSettleTogether(t *testing.T) {
 	const secrets = 400
 	e := controllertest.New(t)

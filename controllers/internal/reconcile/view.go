@@ -37,11 +37,13 @@ type storeView struct {
 	runner  *Runner
 	causes  map[Key]sqlstore.Cause
 	memo    map[string]reading // lists of this view, by question
+	got     map[string]reading // its gets, by storage key
 	err     error
 
 	heartbeats map[Key]heartbeat
-	indexes    map[any]any // the loop's; nil outside a Step
-	limitsPlan bool        // see backlog.go
+	listings   map[Resource]listing // see initial.go
+	indexes    map[any]any          // the loop's; nil outside a Step
+	limitsPlan bool                 // see backlog.go
 
 	known    *unindexedRows // at rev or before
 	met      []*Unreadable  // all that were read
@@ -63,6 +65,7 @@ func (r *Runner) view(ctx context.Context, causes map[Key]sqlstore.Cause) (*stor
 		return nil, fmt.Errorf("open view: %w", err)
 	}
 	v := &storeView{tx: tx, now: r.cfg.Clock.Now(), runner: r, causes: causes, memo: map[string]reading{}, known: known}
+	v.got = map[string]reading{}
 	v.endTurn = endTurn
 	v.ctx = context.WithValue(ctx, storeViewKey{}, v)
 	err = v.hot(getRevisions).QueryRow().Scan(&v.rev, &v.compact)
@@ -117,8 +120,11 @@ func (v *storeView) get(gr schema.GroupResource, namespace, name string) reading
 	if res == nil || v.err != nil {
 		return reading{}
 	}
-	var p position
-	err := v.hot(getPosition).Get(&p, res.Key(namespace, name))
+	p := position{Key: res.Key(namespace, name)}
+	if found, ok := v.got[p.Key]; ok {
+		return found
+	}
+	err := v.hot(getID).QueryRow(p.Key).Scan(&p.ID)
 	if errors.Is(err, sql.ErrNoRows) {
 		return reading{}
 	}
@@ -126,7 +132,8 @@ func (v *storeView) get(gr schema.GroupResource, namespace, name string) reading
 		v.fail(fmt.Errorf("get %s %s/%s: %w", gr, namespace, name, err))
 		return reading{}
 	}
-	return v.read(gr, []position{p})
+	v.got[p.Key] = v.read(gr, []position{p})
+	return v.got[p.Key]
 }
 
 func (v *storeView) List(gr schema.GroupResource, namespace string, selector labels.Selector) []runtime.Object {
@@ -318,34 +325,6 @@ func (v *storeView) dependents(uid types.UID) (dependents []Dependent, unreadabl
 		unreadable = append(unreadable, owned.unreadable...)
 	}
 	return dependents, unreadable
-}
-
-// all gives every object of a resource.
-func (v *storeView) all(gr schema.GroupResource) []Object {
-	res := v.runner.cfg.Registry.Get(gr)
-	if res == nil || res.Prefix == "" || v.err != nil {
-		return nil
-	}
-	found, err := v.madeRows(res.Range(""))
-	if err != nil {
-		v.fail(fmt.Errorf("list %s: %w", gr, err))
-	}
-	return v.asChanges(found)
-}
-
-// ownedOrEnding gives every object that has an owner or is being deleted, and the unindexed ones, which may.
-func (v *storeView) ownedOrEnding() []Object {
-	var found []madeRow
-	if err := v.tx.Select(&found, `
-		SELECT l.key, l.id, l.api_group, l.resource, q.revision, q.origin
-		FROM live l JOIN kv ON kv.id = l.id JOIN request q ON q.id = kv.request_id
-		WHERE l.uid <> '' AND (l.key IN (SELECT key FROM owner) OR kv.value LIKE '%"deletionTimestamp"%')
-			OR l.resource = '' AND `+objectKeys+`
-		ORDER BY l.key`); err != nil {
-		v.fail(fmt.Errorf("find owned objects: %w", err))
-		return nil
-	}
-	return v.asChanges(found)
 }
 
 // creation is the request that created an object, as a cause. Compaction keeps it as long as the object lives.

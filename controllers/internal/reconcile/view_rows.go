@@ -18,7 +18,7 @@ import (
 // What steps ask by the thousand.
 const (
 	getRevisions  = `SELECT current_revision, compact_revision FROM store`
-	getPosition   = `SELECT key, id FROM live WHERE key = ?`
+	getID         = `SELECT id FROM live WHERE key = ?`
 	listPositions = `SELECT key, id FROM live WHERE key >= ? AND key < ? ORDER BY key`
 	listLabelled  = `SELECT l.key, l.id FROM label s JOIN live l ON l.key = s.key
 		WHERE s.name = ? AND s.value = ? AND s.key >= ? AND s.key < ? ORDER BY s.key`
@@ -45,8 +45,8 @@ func (s *statements) parse(db *sqlx.DB) error {
 	}
 	parsed := map[string]*sqlx.Stmt{}
 	for _, query := range []string{
-		getPosition, listPositions, listLabelled, countLabelled, listOwned, listDependents, readRows, changedUnindexed,
-		changedInRange, listOnNode, getRevisions, readMadeRows,
+		getID, listPositions, listLabelled, countLabelled, listOwned, listDependents, readRows, changedUnindexed,
+		changedInRange, listOnNode, getRevisions, listMadeRows,
 	} {
 		var err error
 		if parsed[query], err = db.Preparex(query); err != nil {
@@ -192,7 +192,7 @@ func (v *storeView) asChanges(found []madeRow) []Object {
 	for i := range found {
 		positions[i] = found[i].resourcePosition
 	}
-	var out []Object
+	out := make([]Object, 0, len(found))
 	objs, _ := v.mixed(positions)
 	for i, obj := range objs {
 		if f := &found[i]; obj != nil {
