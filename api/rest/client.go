@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
+	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -15,6 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 
 	"kuberow/api/kinds"
+	"kuberow/sqlstore"
 )
 
 // Controllers, admission plugins and kinds read and write without HTTP. A
@@ -66,23 +69,30 @@ func (r reader) list(ctx context.Context, res *kinds.Resource, namespace string,
 	s labels.Selector) ([]runtime.Object, error) {
 	l := &lister{rest: r.rest, res: res, selector: selector{labels: s}}
 	l.from, l.to = l.selector.reach(res, namespace)
-	var out []runtime.Object
+	var pages [][]runtime.Object
+	var decoders errgroup.Group // decoding a page takes longer than reading the next
+	decoders.SetLimit(pageDecoders)
 	for {
 		rows, err := l.Next(ctx)
-		if err != nil {
-			return nil, err
-		}
-		for i := range rows {
-			obj, err := r.rest.objects.Object(&rows[i], res)
-			if err != nil {
+		page := make([]runtime.Object, len(rows))
+		pages = append(pages, page)
+		if err != nil || l.Done() {
+			if err = cmp.Or(err, r.decode(res, rows, page), decoders.Wait()); err != nil {
 				return nil, err
 			}
-			out = append(out, obj)
+			return slices.Concat(pages...), nil
 		}
-		if l.Done() {
-			return out, nil
-		}
+		decoders.Go(func() error { return r.decode(res, rows, page) })
 	}
+}
+
+const pageDecoders = 4
+
+func (r reader) decode(res *kinds.Resource, rows []sqlstore.KV, into []runtime.Object) (err error) {
+	for i := 0; i < len(rows) && err == nil; i++ {
+		into[i], err = r.rest.objects.Object(&rows[i], res)
+	}
+	return err
 }
 
 type client struct {

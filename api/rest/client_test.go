@@ -100,6 +100,24 @@ func TestClientErrors(t *testing.T) {
 	}
 }
 
+func TestReaderListsSeveralPagesInOrder(t *testing.T) {
+	const count = 1100
+	s := start(t)
+	name := func(i int) string { return fmt.Sprintf("map-%04d", i) }
+	for i := range count {
+		want(t, s, 201, "POST", configmaps, configMap(name(i), `"labels":{}`, `"k":"1"`))
+	}
+	list, err := s.Reader().List(t.Context(), configmapsGR, "", labels.Everything())
+	if err != nil || len(list) != count {
+		t.Fatalf("got %d objects, error: %v", len(list), err)
+	}
+	for i, obj := range list {
+		if got := obj.(*corev1.ConfigMap).Name; got != name(i) {
+			t.Fatalf("object %d is %s", i, got)
+		}
+	}
+}
+
 // TestSharedObjectsStayAsTheyAre: readers share decoded objects, so no write may reach into one.
 func TestSharedObjectsStayAsTheyAre(t *testing.T) {
 	s := start(t)
