@@ -177,6 +177,7 @@ func (k *Kubelet) work(w *worker) {
 
 		w.mu.Lock()
 		w.cancel = nil
+		maps.DeleteFunc(w.backoff, func(_ string, b *backoff) bool { return *b == backoff{} })
 		if len(w.backoff) == 0 {
 			w.backoff = map[string]*backoff{} // an emptied map keeps its memory
 		}
