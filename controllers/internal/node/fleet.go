@@ -68,7 +68,7 @@ const (
 // heartbeats are most of the work of an idle cluster.
 const mostRenewals = 1000
 
-// heartbeatFactor multiplies the time between a node's renewals, and so the time after which it counts as silent.
+// heartbeatFactor multiplies the time between a node's heartbeats, and so the time after which it counts as silent.
 func (f Fleet) heartbeatFactor() int {
 	if f.Deterministic {
 		return 1
@@ -165,7 +165,8 @@ func (f Fleet) keepNode(v reconcile.View, k reconcile.Key, out *reconcile.Outcom
 	next := have.DeepCopy()
 	f.report(next, now)
 	ready := nodeCondition(have, corev1.NodeReady)
-	if ready != nil && v.Now().Sub(ready.LastHeartbeatTime.Time) < statusHeartbeat && sameButForHeartbeats(have, next) {
+	period := time.Duration(f.heartbeatFactor()) * statusHeartbeat
+	if ready != nil && v.Now().Sub(ready.LastHeartbeatTime.Time) < period && sameButForHeartbeats(have, next) {
 		return
 	}
 	w := reconcile.Mutation(k, reconcile.Nodes, "status", have, func(n *corev1.Node) error {
