@@ -24,25 +24,32 @@ const (
 
 	minGCPercent, defaultGCPercent = 20, 100
 	quietHeadroom, busyHeadroom    = 8 << 20, 64 << 20
-	maxHeadroom                    = 1536 << 20 // keeps 150,000 pods within 5 GiB
+	largeHeap                      = 256 << 20 // beyond this, memory counts for more than the collector's time
 
 	startingGCPercent = 200
+	startingTime      = 5 * time.Second
 )
 
 // raiseHeapTarget halves the number of collections until restore is called. While a server starts, its heap is small
-// and keeps growing, so they are frequent and free little.
+// and keeps growing, so they are frequent and free little. A large cluster takes long to start and cannot afford that,
+// so the higher target lasts for startingTime at most.
 func raiseHeapTarget() (restore func()) {
 	if os.Getenv("GOGC") != "" {
 		return func() {}
 	}
 	previous := debug.SetGCPercent(startingGCPercent)
-	return sync.OnceFunc(func() { debug.SetGCPercent(previous) })
+	restore = sync.OnceFunc(func() { debug.SetGCPercent(previous) })
+	time.AfterFunc(startingTime, restore)
+	return restore
 }
 
 // gcPercent returns GOGC for a heap of live bytes. scanned counts the bytes that may hold pointers, including those
 // allocated since the last collection.
 func gcPercent(live, scanned uint64, quiet bool) int {
-	headroom := min(max(busyHeadroom, scanned), maxHeadroom)
+	headroom := max(busyHeadroom, scanned)
+	if live > largeHeap {
+		headroom = min(headroom, largeHeap+(live-largeHeap)/2)
+	}
 	if quiet {
 		headroom = quietHeadroom
 	}

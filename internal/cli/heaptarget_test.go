@@ -10,7 +10,8 @@ func TestGCPercent(t *testing.T) {
 	}{
 		"before the first collection": {0, 0, false, 100},
 		"small and busy":              {40, 10, false, 100},
-		"mostly decoded objects":      {400, 450, false, 100},
+		"mostly decoded objects":      {200, 250, false, 100},
+		"a large cluster":             {2048, 2500, false, 56},
 		"mostly JSON":                 {200, 100, false, 50},
 		"small and quiet":             {16, 10, true, 50},
 		"large and quiet":             {400, 300, true, 20},
