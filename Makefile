@@ -263,10 +263,12 @@ compare-nodes: bin/kuberow $(UPSTREAM_BIN)/kube-apiserver ## Compare CPU and mem
 
 SCALE ?= 1000
 SYSTEMS ?= kuberow,etcd
-KWOK_PROGRAMS = $(if $(findstring etcd,$(SYSTEMS)),bin/kwok $(UPSTREAM_BIN)/kube-apiserver)
+# The etcd in NODE_TOOLS is too old for consistent reads from kube-apiserver's cache, which would slow kwok down.
+# Go collects an idle process's garbage every two minutes, so the idle period lasts that long.
+KWOK_PROGRAMS = $(if $(findstring etcd,$(SYSTEMS)),bin/kwok bin/etcd $(UPSTREAM_BIN)/kube-apiserver)
 compare-scale: bin/kuberow $(KUBECTL) $(KWOK_PROGRAMS) ## Compare a cluster of SCALE simulated nodes with kwok; SYSTEMS=kuberow measures a restart instead
 	go run ./golden/internal/compare -scale $(SCALE) -systems $(SYSTEMS) -bin $(UPSTREAM_BIN) \
-		-kuberow bin/kuberow -kwok bin/kwok -kubectl $(KUBECTL)
+		-kuberow bin/kuberow -kwok bin/kwok -etcd bin/etcd -kubectl $(KUBECTL) -steady 2m
 
 load: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's throughput with etcd's, with one member and with three
 	bin/reference load

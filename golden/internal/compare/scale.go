@@ -31,6 +31,7 @@ var (
 	kubectlGet    = metric{"kubectl-get", "`kubectl get pod NAME`", milliseconds}
 	restartAPI    = metric{"restart-api", "Restart, until the API responds", seconds}
 	restartNewPod = metric{"restart-pod", "Restart, until a new pod is Ready", seconds}
+	restartMemory = metric{"restart-memory", "Restart, peak memory until then", mebibytes}
 
 	scaleMetrics = []metric{untilReady, cpuPerPod, memoryPeak, cpuIdle, kubectlGet}
 )
@@ -41,7 +42,7 @@ func compareScale(ctx context.Context, o options, stdout, progress io.Writer) er
 	restarts := len(o.systems) == 1 && o.systems[0].name == kuberow
 	metrics := scaleMetrics
 	if restarts {
-		metrics = slices.Concat(metrics, []metric{restartAPI, restartNewPod})
+		metrics = slices.Concat(metrics, []metric{restartAPI, restartNewPod, restartMemory})
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "%d pods for each node, on %s.\n\n", podsPerNode, machine())
@@ -63,7 +64,7 @@ func compareScale(ctx context.Context, o options, stdout, progress io.Writer) er
 			t := scaleTrial{nodesTrial: nodesTrial{trial{c, size, o.settings, values{}, progress}, o}, clients: clients}
 			steps := []step{t.start, t.withPeakMemory(t.load)}
 			if restarts {
-				steps = append(steps, t.restart)
+				steps = append(steps, t.restart, t.withPeakAs(restartMemory, t.addPod))
 			}
 			if err := t.run(ctx, o.out, steps...); err != nil {
 				return fmt.Errorf("%s, %d nodes: %w", s.name, nodes, err)
@@ -137,7 +138,7 @@ func (t *scaleTrial) addNodes(ctx context.Context) error {
 
 // measureIdle first allows time for the events that are still queued.
 func (t *scaleTrial) measureIdle(ctx context.Context) error {
-	if err := sleep(ctx, t.options.steady/2); err != nil {
+	if err := sleep(ctx, t.options.steady/4); err != nil {
 		return err
 	}
 	before := cpuTime(t.cluster.pids()...)
@@ -176,7 +177,6 @@ func (t *scaleTrial) measureGet(ctx context.Context) error {
 	return nil
 }
 
-// restart also waits for a new pod, because an API server responds long before its controllers have caught up.
 func (t *scaleTrial) restart(ctx context.Context) error {
 	c := t.cluster
 	if err := c.stop(); err != nil {
@@ -189,6 +189,12 @@ func (t *scaleTrial) restart(ctx context.Context) error {
 		return err
 	}
 	t.record(restartAPI, time.Since(t.began).Seconds())
+	return nil
+}
+
+// addPod completes a restart, because an API server responds long before its controllers have caught up.
+func (t *scaleTrial) addPod(ctx context.Context) error {
+	c := t.cluster
 	deployment := fmt.Sprintf(deploymentTemplate, "last", 1, smallContainer)
 	if err := c.once(ctx, c.write(http.MethodPost, deploymentsPath, jsonType, deployment), io.Discard); err != nil {
 		return err

@@ -162,12 +162,14 @@ func (t *trial) idle(m metric) step {
 	}
 }
 
-func (t *trial) withPeakMemory(load step) step {
-	return func(ctx context.Context) error { return t.loadWithPeakMemory(ctx, load) }
+func (t *trial) withPeakMemory(load step) step { return t.withPeakAs(memoryPeak, load) }
+
+func (t *trial) withPeakAs(m metric, load step) step {
+	return func(ctx context.Context) error { return t.loadWithPeakMemory(ctx, m, load) }
 }
 
 // loadWithPeakMemory samples the sum over all processes. Adding up their separate peaks would overstate it.
-func (t *trial) loadWithPeakMemory(ctx context.Context, load step) error {
+func (t *trial) loadWithPeakMemory(ctx context.Context, m metric, load step) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	done := make(chan error)
@@ -183,7 +185,7 @@ func (t *trial) loadWithPeakMemory(ctx context.Context, load step) error {
 		case <-time.After(100 * time.Millisecond):
 		case err := <-done:
 			if err == nil {
-				t.record(memoryPeak, peak)
+				t.record(m, peak)
 			}
 			return err
 		}
