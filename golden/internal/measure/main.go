@@ -68,8 +68,8 @@ func run(ctx context.Context, steps []step, figures string, names []string, out 
 	return errors.Join(failures, publish(logs, figures, out))
 }
 
-// source selects the files that are not documentation.
-var source = []string{"--", ".", ":!docs", ":!README.md"}
+// source selects the files that are not documentation or its templates.
+var source = []string{"--", ".", ":!docs", ":!README.md", ":!golden/internal/measure/figures.tmpl"}
 
 // measuredCommit returns the last commit that changed the source. Later edits of the manual keep its results valid.
 func measuredCommit(ctx context.Context) (string, error) {
