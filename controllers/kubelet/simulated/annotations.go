@@ -125,10 +125,18 @@ func (r *Runtime) Update(spec *corev1.Pod) {
 				continue
 			}
 			at, err := time.Parse(time.RFC3339Nano, text)
-			if err == nil && !at.Before(c.Started) && (c.planned == nil || !c.planned.at.Before(at)) {
+			if err == nil && c.ranAt(at) && (c.planned == nil || !c.planned.at.Before(at)) {
 				c.planned = &plannedExit{at: at, code: 1}
 			}
 		}
+	})
+}
+
+// ranAt reports whether this is the attempt that runs at a time. Its start alone does not show that: with a frozen
+// clock, or restored in whole seconds, it is the time at which its predecessor crashed.
+func (c *container) ranAt(t time.Time) bool {
+	return !t.Before(c.Started) && !slices.ContainsFunc(c.pod.containers, func(old *container) bool {
+		return old.Name == c.Name && !old.running() && old.Finished.Equal(t.Truncate(time.Second)) && old.ExitCode == 1
 	})
 }
 

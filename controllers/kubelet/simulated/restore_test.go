@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"kuberow/api/simulate"
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 )
@@ -25,6 +26,27 @@ func runningPod(name string, ip netip.Addr) *corev1.Pod {
 		}},
 	}
 	return pod
+}
+
+func TestRestartDoesNotRepeatAScriptedCrash(t *testing.T) {
+	for after, wantRunning := range map[time.Duration]bool{0: true, time.Second / 2: true, time.Second: false} {
+		r, _ := runtime(t, "")
+		pod := runningPod("web", netip.MustParseAddr("10.244.0.9"))
+		status := &pod.Status.ContainerStatuses[0]
+		replaced := status.State.Running.StartedAt
+		status.RestartCount = 1
+		status.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{
+			ContainerID: "simulated://old", ExitCode: 1, FinishedAt: replaced,
+		}
+		pod.Annotations = map[string]string{simulate.CrashAt: replaced.Add(after).Format(time.RFC3339Nano)}
+		r.Restore([]*corev1.Pod{pod})
+		r.Update(pod)
+		sandbox, _, err := r.Sandbox(t.Context(), pod.UID)
+		must(t, err)
+		if state := sandbox.Containers[1].State; (state == kubelet.StateRunning) != wantRunning {
+			t.Errorf("with a crash %s after its recorded start, the container is %s", after, state)
+		}
+	}
 }
 
 // Servers and sleep do not count against the limit, so a cluster can have any number of them.
