@@ -104,10 +104,15 @@ func TestWhere(t *testing.T) {
 		p.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{{
 			Weight: 100, Preference: corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{{Key: "disk", Operator: corev1.NodeSelectorOpIn, Values: []string{"ssd"}}}}}}}}
 	}
+	replica := func(p *corev1.Pod) { p.OwnerReferences = []metav1.OwnerReference{{UID: "set", Controller: new(true)}} }
 	for name, test := range map[string]struct {
 		objs []runtime.Object
 		want string
 	}{
+		"the preferred node, despite siblings": {[]runtime.Object{node("a"), node("b", disk),
+			pod("x", replica, on("b")), pod("y", replica, on("b")), pod("p", replica, prefers)}, "b"},
+		"the preferred node without a sibling": {[]runtime.Object{node("a", disk), node("b", disk),
+			pod("x", replica, on("a")), pod("y", asks("1"), on("b")), pod("p", replica, prefers)}, "b"},
 		"the emptier node":   {[]runtime.Object{node("a"), node("b"), pod("x", asks("2"), on("a")), pod("p", asks("1"))}, "b"},
 		"the selected node":  {[]runtime.Object{node("a"), node("b", disk), pod("p", func(p *corev1.Pod) { p.Spec.NodeSelector = map[string]string{"disk": "ssd"} })}, "b"},
 		"the preferred node": {[]runtime.Object{node("a"), node("b", disk), pod("x", asks("1"), on("b")), pod("p", prefers)}, "b"},

@@ -42,8 +42,14 @@ func (c *cluster) best(q *question, fit []*nodeState, a *alike) (*nodeState, []f
 		}
 	}
 	add(3, true, func(n *nodeState) float64 { return a.opinions[n.index].taints })
-	add(2, true, func(n *nodeState) float64 { return a.opinions[n.index].siblings })
-	if preferred := preferredAffinity(q.pod); preferred != nil {
+	preferred := preferredAffinity(q.pod)
+	siblings := func(n *nodeState) float64 { return a.opinions[n.index].siblings }
+	if preferred != nil || q.peers.prefers() {
+		add(2*spreadShare(fit, siblings), true, siblings)
+	} else {
+		add(2, true, siblings)
+	}
+	if preferred != nil {
 		add(2, false, func(n *nodeState) float64 { return float64(preferred.Score(n.node)) })
 	}
 	if soft := c.countSpread(q, corev1.ScheduleAnyway); len(soft) > 0 {
@@ -63,6 +69,21 @@ func (c *cluster) best(q *question, fit []*nodeState, a *alike) (*nodeState, []f
 		}
 	}
 	return fit[at], total
+}
+
+// spreadShare weakens the spreading of replicas, so that it does not cancel a pod's own preference. Upstream's default
+// constraints tolerate a skew, which keeps the fullest node from losing its whole score.
+func spreadShare(fit []*nodeState, siblings func(*nodeState) float64) float64 {
+	const tolerated = (3 - 1) + (5 - 1) // from the maxSkew for nodes and for zones
+	most := 0.0
+	for _, n := range fit {
+		most = max(most, siblings(n))
+	}
+	if most == 0 { // all nodes get the full score
+		return 1
+	}
+	weighted := most * math.Log(float64(len(fit)+2))
+	return weighted / (weighted + tolerated)
 }
 
 // leastAllocated prefers nodes with much left.
