@@ -52,6 +52,7 @@ func (l *loop) workOn(ctx context.Context, keys []Key) (left []Key, err error) {
 			left = append(left, k)
 		} else {
 			delete(l.byTime, k)
+			delete(l.created, k)
 		}
 	}
 	l.forget(keys)

@@ -78,6 +78,7 @@ func (l *loop) mapChanges(ctx context.Context) (bool, error) {
 				l.noteHeartbeat(obj)
 				for _, k := range l.ask(keysOf, v, obj) {
 					l.mark(k, obj, own)
+					l.noteCreation(k, obj)
 				}
 			}
 		}

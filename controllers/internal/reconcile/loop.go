@@ -51,6 +51,8 @@ type loop struct {
 	backlog     []Key // due keys that earlier plans had no room for
 	limitsPlans bool
 
+	created map[Key]bool // see noteCreation; nil in RunUntilQuiet, whose rows are fixed
+
 	postponed  map[Key]bool // keys that their last step postponed
 	heartbeats map[Key]heartbeat
 	blocked    blockage
@@ -95,6 +97,7 @@ func (l *loop) poke(k Key) {
 // run passes until ctx ends.
 func (l *loop) run(ctx context.Context) {
 	l.limitsPlans = true
+	l.created = map[Key]bool{}
 	for ctx.Err() == nil {
 		if l.stopped.Load() {
 			l.sleep(ctx, 0, false)
@@ -244,11 +247,22 @@ func (l *loop) beginning(v *storeView, k Key) sqlstore.Cause {
 func (l *loop) mark(k Key, o Object, own bool) {
 	l.again(k)
 	delete(l.byTime, k)
+	if l.created[k] && o.Resource != l.c.For {
+		return
+	}
 	if _, known := l.causes[k]; !known || !own || (k.Resource == o.Resource && specChanged(k, o)) {
 		l.causes[k] = o.Cause
 	}
 	if !own && o.Resource == l.c.For && specChanged(k, o) {
 		l.specs[k] = o.Cause
+	}
+}
+
+// noteCreation keeps an object's creation as the cause of its first step, even if related objects change before that.
+// Otherwise the endpoints of a Service that is created during a rollout would be attributed to a pod.
+func (l *loop) noteCreation(k Key, o Object) {
+	if l.created != nil && o.Prev == nil && o.Resource == l.c.For && k == NameKey(o.Now) {
+		l.created[k] = true
 	}
 }
 

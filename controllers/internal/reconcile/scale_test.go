@@ -130,6 +130,48 @@ func TestLoopsThatListTogetherKeepTheirCauses(t *testing.T) {
 	}
 }
 
+func TestCreationStaysTheCauseOfTheFirstStep(t *testing.T) {
+	e := controllertest.New(t)
+	key := reconcile.Key{Namespace: "default", Name: "new"}
+	busy := make(chan struct{})
+	causes := make(chan int64, 10)
+	r := e.Runner(8, reconcile.Controller{
+		Name: "slow", For: reconcile.ConfigMaps,
+		Keys: reconcile.Watches{
+			reconcile.ConfigMaps: reconcile.Itself,
+			reconcile.Secrets:    func(reconcile.View, reconcile.Object) []reconcile.Key { return []reconcile.Key{key} },
+		},
+		Step: reconcile.EachKey(func(s *reconcile.Step) {
+			switch s.Key {
+			case reconcile.Key{}:
+				busy <- struct{}{}
+				<-busy
+			case key:
+				causes <- s.Cause(key).Revision
+			}
+		}),
+	})
+	createSecret := func(name string) {
+		e.Create(reconcile.Secrets, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}})
+	}
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	running.Go(func() { _ = r.Run(t.Context()) })
+	r.Wake("slow", reconcile.Key{})
+	<-busy
+	e.Create(reconcile.ConfigMaps, configMapWith(key.Name, ""))
+	creation := e.Store.Revision()
+	createSecret("before-the-step")
+	close(busy)
+	if got := <-causes; got != creation {
+		t.Errorf("the first step has the cause %d, want %d", got, creation)
+	}
+	createSecret("after-the-step")
+	if got := <-causes; got != e.Store.Revision() {
+		t.Errorf("the second step has the cause %d, want %d", got, e.Store.Revision())
+	}
+}
+
 func TestLargePlansAreSplitAndSettleTogether(t *testing.T) {
 	const secrets = 400
 	e := controllertest.New(t)

@@ -32,6 +32,7 @@ func EndpointsController() reconcile.Controller {
 	return reconcile.Controller{
 		Name:    "endpoints-controller",
 		Account: "endpoint-controller",
+		For:     reconcile.Services,
 		Keys: reconcile.Watches{reconcile.Services: reconcile.Itself, reconcile.Pods: servicePodKeys,
 			reconcile.Endpoints: endpointsKeys},
 		Step: reconcile.EachKey(syncEndpoints),

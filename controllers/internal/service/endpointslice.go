@@ -33,6 +33,7 @@ var serviceKind = corev1.SchemeGroupVersion.WithKind("Service")
 func EndpointSlice() reconcile.Controller {
 	return reconcile.Controller{
 		Name: "endpointslice-controller",
+		For:  reconcile.Services,
 		Keys: reconcile.Watches{
 			reconcile.Services:       reconcile.Itself,
 			reconcile.Pods:           servicePodKeys,
