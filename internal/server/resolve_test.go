@@ -160,6 +160,23 @@ func TestEveryPairOfFeaturesFollowsTheTable(t *testing.T) {
 	}
 }
 
+func TestPodRangeOfALargeCluster(t *testing.T) {
+	for args, want := range map[string]struct {
+		pods     string
+		warnings int
+	}{
+		"--nodes=5000": {"10.112.0.0/12", 0},
+		"--nodes=2 --max-pods=9223372036854775807": {"10.112.0.0/12", 0},
+		"--nodes=253 --cluster-cidr=10.112.0.0/24": {"10.112.0.0/24", 0},
+		"--nodes=254 --cluster-cidr=10.112.0.0/24": {"10.112.0.0/24", 1},
+	} {
+		s := newPaperCluster(t).start("--container-runtime=simulated " + args)
+		if s.ClusterCIDR != want.pods || len(s.Warnings) != want.warnings {
+			t.Errorf("%s: got the range %s and the warnings %v", args, s.ClusterCIDR, s.Warnings)
+		}
+	}
+}
+
 func TestAFlagWithoutARowIsRejected(t *testing.T) {
 	config := DefaultConfig()
 	f := pflag.NewFlagSet("serve", pflag.ContinueOnError)

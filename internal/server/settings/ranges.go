@@ -119,8 +119,21 @@ func (s *Settings) widenPodRange() {
 	}
 	r := s.Ranges()
 	wide := netip.PrefixFrom(r.Pods.Addr(), 12)
-	if !s.Explicit.Network() && s.Nodes*s.NodePods > 1<<16-3 && !wide.Overlaps(r.Services) {
+	if !s.Explicit.Network() && s.Nodes*min(s.NodePods, 1<<16) > 1<<16-3 && !wide.Overlaps(r.Services) {
 		s.ClusterCIDR = wide.String()
+	}
+}
+
+// warnOfSmallPodRange does not fail, because virtual nodes need no addresses of their own.
+func (s *Settings) warnOfSmallPodRange() {
+	const reserved = 3 // for the network, the gateway and broadcasts
+	pods := s.Ranges().Pods
+	if !pods.Addr().Is4() {
+		return
+	}
+	if addresses := max(1<<(32-pods.Bits())-reserved, 0); addresses < s.Nodes {
+		s.warn("--cluster-cidr has fewer pod addresses than there are nodes; further pods will not start",
+			"range", pods, "addresses", addresses, "nodes", s.Nodes)
 	}
 }
 

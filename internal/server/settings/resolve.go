@@ -24,6 +24,9 @@ func Resolve(flags Flags, stored Stored, host Host) (*Settings, error) {
 	if err := s.complete(host); err != nil {
 		return nil, err
 	}
+	if s.Runtime != None {
+		s.warnOfSmallPodRange()
+	}
 	if s.Runtime == Auto {
 		return s, s.validateControllers(Auto)
 	}
