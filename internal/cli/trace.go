@@ -15,6 +15,7 @@ import (
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/trace"
 	"kuberow/internal/server"
+	"kuberow/internal/server/settings"
 )
 
 type traceOptions struct {
@@ -55,7 +56,7 @@ The default port is 80, or that of a Gateway's listener.
 	c.Flags().StringVar(&o.request.Method, "method", "", "HTTP method for a Gateway (default GET)")
 	c.Flags().StringArrayVarP(&o.headers, "header", "H", nil, "Header for a Gateway, as NAME:VALUE; can be repeated")
 	c.Flags().StringVar(&o.domain, "cluster-domain", server.DefaultConfig().ClusterDomain,
-		"DNS domain that the server was started with")
+		"DNS domain of the cluster; without this flag, a remembered one replaces the default")
 	return cleansUpOnBrokenPipe(c)
 }
 
@@ -147,6 +148,17 @@ func (o *traceOptions) parseDestination(destination string) error {
 	return nil
 }
 
+func (o *traceOptions) clusterDomain(c *cobra.Command, db *sqlx.DB) (string, error) {
+	if c.Flags().Changed("cluster-domain") {
+		return o.domain, nil
+	}
+	stored, err := settings.Read(c.Context(), db)
+	if err != nil {
+		return "", err
+	}
+	return stored.ClusterDomain()
+}
+
 func (o *traceOptions) run(c *cobra.Command, db *sqlx.DB, _ []string) error {
 	moment, err := datadir.MomentOf(c.Context(), db, o.at)
 	if err != nil {
@@ -156,7 +168,11 @@ func (o *traceOptions) run(c *cobra.Command, db *sqlx.DB, _ []string) error {
 	if err != nil {
 		return err
 	}
-	snapshot.SetDomain(o.domain)
+	domain, err := o.clusterDomain(c, db)
+	if err != nil {
+		return fmt.Errorf("%w; pass --cluster-domain", err)
+	}
+	snapshot.SetDomain(domain)
 	printNotices(c, snapshot.GapNotices(moment.Wanted))
 	r := &o.request
 	if o.workload != "" {

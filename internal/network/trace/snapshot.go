@@ -133,7 +133,7 @@ func (s *Snapshot) load(ctx context.Context, tx *sqlx.Tx, k *kind) error {
 	return nil
 }
 
-// SetDomain sets the cluster's DNS domain, which the database does not store. The default is cluster.local.
+// SetDomain sets the cluster's DNS domain. The default is cluster.local.
 func (s *Snapshot) SetDomain(domain string) {
 	if s.model != nil && s.model.Addresses.Domain == domain {
 		return

@@ -39,6 +39,18 @@ func (s *Settings) storedRecord() (r Record, row string, err error) {
 	return Record{Flags: cloneOrMake(r.Flags), FromDataDir: cloneOrMake(r.FromDataDir)}, row, err
 }
 
+// ClusterDomain returns the --cluster-domain that the cluster remembers, or the default.
+func (s *Stored) ClusterDomain() (string, error) {
+	r, row, err := (&Settings{Stored: *s}).storedRecord()
+	if err != nil {
+		return "", fmt.Errorf("read the setting %s: %w", row, err)
+	}
+	if values := r.Flags["cluster-domain"]; len(values) > 0 {
+		return values[0], nil
+	}
+	return Defaults().ClusterDomain, nil
+}
+
 func cloneOrMake[V any](m map[string]V) map[string]V {
 	clone := map[string]V{}
 	maps.Copy(clone, m)
