@@ -1,4 +1,4 @@
--- verdicts: one row per node that the scheduler considered for a pod, with its score or why it was ruled out.
+-- verdicts: one row per pod and node, with the node's score or why it was ruled out; empty above ten nodes.
 --   SELECT node, verdict, score FROM verdicts WHERE pod = 'web-1';
 -- Among those that can, the highest score wins. A pod that was refused and placed later has rows of both decisions; the higher
 -- revision is the later one. They go with the pod's event, after an hour. Of more than ten nodes nobody writes this down.

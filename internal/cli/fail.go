@@ -90,8 +90,9 @@ func failHelp() string {
 	return `Simulate a failure and watch how the cluster reacts.
 
 Nodes: kuberow fail node/node-1 --how TYPE        (default: silent)
-  silent            stops sending heartbeats; it becomes NotReady after 50 s,
-                    and its pods are evicted 5 minutes later
+  silent            stops sending heartbeats; it becomes NotReady after 50 s
+                    (later above 1,000 nodes), and its pods are evicted
+                    5 minutes after that
   not-ready         reports that its container runtime is down
   memory-pressure   accepts no new pods; also disk-pressure, pid-pressure
 

@@ -32,8 +32,8 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 		f.StringVar(&c.Deterministic, "deterministic", "",
 			"Seed that makes the same commands produce the same rows. IDs and keys derive from the seed, writes "+
 				"run one at a time and return once the controllers are idle, and pods are simulated. The clock "+
-				"starts at 2026-01-01T00:00:00Z or at any --clock, and advances only by one second per write and by "+
-				"kuberow clock")
+				"starts at 2026-01-01T00:00:00Z or at any --clock, and advances only by one second per write, by "+
+				"kuberow clock, and while an exec or attach session waits for a timer")
 	})
 	addGroup(f, storageFlags, func(f *pflag.FlagSet) {
 		f.BoolVar(&c.UnsafeNoFsync, "unsafe-no-fsync", false,
@@ -137,7 +137,8 @@ func (c *Config) AddServerFlags(f *pflag.FlagSet) {
 		f.IntVar(&c.SecurePort, "secure-port", c.SecurePort, "HTTPS port of the API server; 0 picks a free port")
 		f.StringVar(&c.AdvertiseAddress, "advertise-address", c.AdvertiseAddress,
 			"Address at which pods and real nodes reach the API server (default: the gateway of the Docker "+
-				"network, or --bind-address). With real nodes, it is also the default --bind-address")
+				"or simulated network, or a --bind-address other than loopback). "+
+				"With real nodes, it is also the default --bind-address")
 		f.StringVar(&c.Keys.Cert, "tls-cert-file", "",
 			"Serving certificate, followed by its CA certificates (default: issued by the cluster's CA)")
 		f.StringVar(&c.Keys.Key, "tls-private-key-file", "", "Private key for --tls-cert-file")

@@ -123,7 +123,8 @@ var phases = map[string]string{
 func (pl *Plane) Kubeadm(p *kernel.Process) int {
 	phase, ok := strings.CutPrefix(strings.Join(p.Args[1:], " "), "init phase ")
 	if !ok || phases[phase] == "" {
-		p.Errorf("kubeadm init phase accepts: %s", strings.Join(slices.Sorted(maps.Keys(phases)), ", "))
+		names := append(slices.Sorted(maps.Keys(phases)), "kubelet-start") // every node has the last
+		p.Errorf("kubeadm init phase accepts: %s", strings.Join(names, ", "))
 		return p.NotSimulated("%s", strings.Join(p.Args, " "))
 	}
 	for _, file := range pl.Files() {
