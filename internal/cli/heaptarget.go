@@ -56,8 +56,8 @@ func gcPercent(live, scanned uint64, quiet bool) int {
 	return int(min(max(100*headroom/max(live, 1), minGCPercent), defaultGCPercent))
 }
 
-// adjustHeapTarget sets GOGC until ctx is done, unless the user has set it. After a burst of work, it also returns
-// free memory to the operating system once.
+// adjustHeapTarget sets GOGC until ctx is done, unless the user has set it. After the start and each burst of work,
+// it also returns free memory to the operating system once.
 func adjustHeapTarget(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		return
@@ -67,7 +67,7 @@ func adjustHeapTarget(ctx context.Context) {
 	heap := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}}
 	var before uint64
 	var quietFor time.Duration
-	for {
+	for first := true; ; first = false {
 		select {
 		case <-ctx.Done():
 			return
@@ -86,7 +86,8 @@ func adjustHeapTarget(ctx context.Context) {
 			percent = next
 			debug.SetGCPercent(percent)
 		}
-		if quietFor == releaseAfter {
+		startLeftGarbage := first && live < largeHeap // see raiseHeapTarget
+		if startLeftGarbage || quietFor == releaseAfter {
 			debug.FreeOSMemory()
 		}
 	}
