@@ -91,7 +91,6 @@ var timingDependent = []string{
 	"kubectl events --for=pod/seen\n",
 	"kubectl describe pod",
 	// The object may be gone before kubectl first looks for it.
-	"kubectl delete statefulset store --cascade=orphan\n",
 	"kubectl drain $(cat node) --force",
 }
 
