@@ -48,9 +48,9 @@ func raiseHeapTarget() (restore func()) {
 func gcPercent(live, scanned uint64, quiet bool) int {
 	headroom := max(busyHeadroom, scanned)
 	if live > largeHeap {
-		headroom = min(headroom, largeHeap+(live-largeHeap)/2)
+		headroom = min(headroom, largeHeap+(live-largeHeap)*3/4)
 	}
-	if quiet {
+	if quiet && scanned <= largeHeap { // in a large cluster, heartbeats would keep the collector busy
 		headroom = quietHeadroom
 	}
 	return int(min(max(100*headroom/max(live, 1), minGCPercent), defaultGCPercent))

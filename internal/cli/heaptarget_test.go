@@ -11,10 +11,11 @@ func TestGCPercent(t *testing.T) {
 		"before the first collection": {0, 0, false, 100},
 		"small and busy":              {40, 10, false, 100},
 		"mostly decoded objects":      {200, 250, false, 100},
-		"a large cluster":             {2048, 2500, false, 56},
+		"a large cluster":             {2048, 2500, false, 78},
 		"mostly JSON":                 {200, 100, false, 50},
 		"small and quiet":             {16, 10, true, 50},
-		"large and quiet":             {400, 300, true, 20},
+		"mostly JSON, and quiet":      {400, 100, true, 20},
+		"a large and quiet cluster":   {2048, 2000, true, 78},
 	} {
 		if got := gcPercent(c.liveMiB<<20, c.scannedMiB<<20, c.quiet); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
