@@ -1,7 +1,9 @@
 package node_test
 
 import (
+	"slices"
 	"testing"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -17,6 +19,26 @@ func TestNodesOfALargeFleetTakeTurnsToRenew(t *testing.T) {
 
 func TestDeterministicFleetRenewsAllLeases(t *testing.T) {
 	checkRenewals(t, true, []int{1002, 1002})
+}
+
+func TestLargeFleetReportsUnchangedStatusLessOften(t *testing.T) {
+	fleet := controllers.NodeFleet(controllers.Fleet{Names: controllers.FleetNames(1002)})
+	v := controllertest.NewView(t)
+	writesNodeAfter := func(d time.Duration) bool {
+		v.Time = v.Time.Add(d)
+		out := fleet.Step(v, []controllers.Key{{Name: "node-1"}})
+		v.Apply(out, len(out.Writes))
+		return slices.ContainsFunc(out.Writes, func(w controllers.Write) bool { return w.Resource == controllers.Nodes })
+	}
+	if !writesNodeAfter(0) {
+		t.Fatal("the node did not register")
+	}
+	if writesNodeAfter(9 * time.Minute) {
+		t.Error("the node reported its status after 9 minutes")
+	}
+	if !writesNodeAfter(time.Minute) {
+		t.Error("the node did not report its status after 10 minutes")
+	}
 }
 
 func checkRenewals(t *testing.T, deterministic bool, perTick []int) {
