@@ -1,5 +1,11 @@
 name: ci
-on: [push, pull_request]
+on:
+  push:
+    branches: [main]
+  pull_request:
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 permissions:
   contents: read
 jobs:
@@ -7,18 +13,35 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [verify, test, clients, engines, conformance, race, platforms]
+        stage: [verify, test, clients, engines, conformance, nodes, race, platforms]
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # make compat and make lint compare with earlier commits
-      - uses: actions/setup-go@v5
+      # Debian unstable keeps no old packages, so this cache pins the engines. The long suites download the newest.
+      # They are in an archive because the runner's user cannot restore the files' owners.
+      - id: engines
+        if: contains(fromJSON('["test", "engines", "conformance"]'), matrix.stage)
+        uses: actions/cache/restore@v4
         with:
-          go-version-file: go.mod
-      - uses: mamba-org/setup-micromamba@v2
-      - run: sudo env "PATH=$PATH" CI=true bash .ci/run ${{ matrix.stage }}
+          path: ~/engines.tar
+          key: engines-${{ hashFiles('.ci/engine', '.ci/debian.sh') }}
+      - if: steps.engines.outputs.cache-hit == 'true'
+        run: sudo tar -x --numeric-owner --xattrs --xattrs-include='*' -f ~/engines.tar -C /var/cache && rm ~/engines.tar
+      - uses: ./.github/actions/run
+        with:
+          arguments: ${{ matrix.stage }}
+          cache: ${{ matrix.stage }}
+      - id: archive
+        if: matrix.stage == 'engines' && steps.engines.outputs.cache-hit != 'true'
+        run: sudo tar -c --numeric-owner --xattrs -f ~/engines.tar -C /var/cache kuberow-engines
+      - if: steps.archive.outcome == 'success'
+        uses: actions/cache/save@v4
+        with:
+          path: ~/engines.tar
+          key: ${{ steps.engines.outputs.cache-primary-key }}
 
   # Builds as docs/install.md says, without make.
   smoke:
@@ -34,7 +57,8 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
         with:
-          go-version-file: go.mod
+          go-version: 1.26.x
+          check-latest: true
       - run: go run ./internal/tools/build
       - run: go test -v -count=1 ./golden/internal/smoke ./internal/base/errno ./internal/base/program
         env:
@@ -47,5 +71,6 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
         with:
-          go-version-file: go.mod
+          go-version: 1.26.x
+          check-latest: true
       - run: make vulncheck

@@ -21,11 +21,13 @@ jobs:
           - pods ENGINE=rootless-docker-29
           - pods ENGINE=rootless-podman
           - lifecycle ENGINE=docker-29
+          - nodes
           - guest
           - test-class
           - test-image
           - fault
           - linear
+          - etcd
           - lessons
           - drills
           - crossings
@@ -38,8 +40,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # make crossings builds the last release
-      - uses: actions/setup-go@v5
+      - uses: ./.github/actions/run
         with:
-          go-version-file: go.mod
-      - uses: mamba-org/setup-micromamba@v2
-      - run: sudo env "PATH=$PATH" CI=true bash .ci/run make ${{ matrix.make }}
+          arguments: make ${{ matrix.make }}
+          cache: ${{ matrix.make == 'race' && 'race' || 'conformance' }}

@@ -1,0 +1,39 @@
+name: run
+description: Runs .ci/run as root, with Go's caches.
+inputs:
+  arguments:
+    description: The arguments of .ci/run
+    required: true
+  cache:
+    description: The stage whose cache to use. Only that stage saves it, because a repository's cache space is limited.
+    required: true
+runs:
+  using: composite
+  steps:
+    - id: go
+      uses: actions/setup-go@v5
+      with:
+        go-version: 1.26.x
+        check-latest: true
+        cache: false # it has one key for all jobs
+    - uses: mamba-org/setup-micromamba@v2
+    - id: cache
+      uses: actions/cache/restore@v4
+      with:
+        path: ~/ci-cache
+        key: go-${{ steps.go.outputs.go-version }}-${{ inputs.cache }}-${{ hashFiles('**/go.sum') }}
+        restore-keys: go-${{ steps.go.outputs.go-version }}-${{ inputs.cache }}-
+    - shell: bash
+      env:
+        ARGUMENTS: ${{ inputs.arguments }}
+      run: |
+        cache=$HOME/ci-cache
+        read -ra arguments <<<"$ARGUMENTS"
+        sudo env "PATH=$PATH" CI=true "GOCACHE=$cache/build" "GOMODCACHE=$cache/modules" \
+          "GOLANGCI_LINT_CACHE=$cache/lint" bash .ci/run "${arguments[@]}"
+        sudo chown -R "$USER" "$cache"
+    - if: inputs.arguments == inputs.cache && steps.cache.outputs.cache-hit != 'true'
+      uses: actions/cache/save@v4
+      with:
+        path: ~/ci-cache
+        key: ${{ steps.cache.outputs.cache-primary-key }}
