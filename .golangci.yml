@@ -1,7 +1,8 @@
 # make lint applies this to the files that were added after LINT_BASELINE in the Makefile.
 version: "2"
 run:
-  build-tags: [compat, nodes]
+  # make vet reads this line too. It omits e2e, whose one file only links upstream's tests in a nested module.
+  build-tags: [class, compat, drills, engine, guest, image, nodes]
 linters:
   default: standard
   enable:

@@ -75,6 +75,9 @@ func blockProblems(page, makefile string) (problems []string) {
 
 func TestDocsBlocks(t *testing.T) {
 	makefile := readPage(t, "../Makefile")
+	for _, included := range regexp.MustCompile(`(?m)^include (\S+)`).FindAllStringSubmatch(makefile, -1) {
+		makefile += readPage(t, "../"+included[1])
+	}
 	for _, page := range append(docsPages(t), readmePage) {
 		if strings.HasSuffix(page, "cli.md") { // generated from the help text
 			continue

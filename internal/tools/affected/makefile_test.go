@@ -20,7 +20,7 @@ func runMake(t *testing.T, args ...string) string {
 	t.Helper()
 	cmd := exec.Command("make", args...)
 	cmd.Dir = repository
-	cmd.Env = append(os.Environ(), "MAKEFLAGS=", "MAKELEVEL=") // of the make that runs this test
+	cmd.Env = append(os.Environ(), "MAKEFLAGS=", "MAKELEVEL=", "PKG=", "FOCUS=") // of the make that runs this test
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("make %s: %v\n%s", args, err, out)
@@ -57,7 +57,11 @@ func TestHelpDescribesEveryTarget(t *testing.T) {
 		t.Errorf("make help lists too many targets: %s", common)
 	}
 	described := matches(t, helpLine, runMake(t, "help-all"))
-	targets := matches(t, `(?m)^([a-z-]+):`, read(t, "Makefile"))
+	rules := read(t, "Makefile")
+	for _, included := range matches(t, `(?m)^include (\S+)`, rules) {
+		rules += read(t, included)
+	}
+	targets := matches(t, `(?m)^([a-z-]+):`, rules)
 	for _, page := range []string{"CONTRIBUTING.md", "docs/contributing.md"} {
 		targets = append(targets, matches(t, "`make ([a-z-]+)", read(t, page))...)
 	}
@@ -94,6 +98,17 @@ func TestEverySuiteIsRunOrNamedByTestAll(t *testing.T) {
 	for _, dir := range modules {
 		if !slices.Contains(matches(t, `cd (\S+) && .*go test `, commands), dir) {
 			t.Errorf("make test-all neither runs nor names a target for the module %s", dir)
+		}
+	}
+}
+
+// make vet takes its tags from the linter's configuration, so this covers both.
+func TestEveryTaggedTestIsVetted(t *testing.T) {
+	vetted := strings.Split(matches(t, `go vet -tags (\S+) `, runMake(t, "--dry-run", "vet"))[0], ",")
+	tags, _ := separateSuites(t)
+	for _, tag := range tags {
+		if tag != "e2e" && !slices.Contains(vetted, tag) {
+			t.Errorf("add %s to the build tags in .golangci.yml", tag)
 		}
 	}
 }

@@ -66,7 +66,7 @@ func (m module) affectedBy(files []string) selection {
 		owner := m.owner(file)
 		isPage := path.Ext(file) == ".md"
 		switch {
-		case hasAnyPrefix(file, affectEverything):
+		case hasAnyPrefix(file, affectEverything), path.Ext(file) == ".mk":
 			return m.everything(file + " has changed")
 		case inNestedModule(file):
 			// Other targets test it.

@@ -1,14 +1,16 @@
-//go:build compat
-
-package compat
+package layout
 
 import (
 	"os"
+	"os/exec"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 )
+
+const repository = "../../.."
 
 // folder is an entry in the drawing of the layers in docs/architecture.md.
 type folder struct {
@@ -21,7 +23,7 @@ type drawing map[string]folder
 
 func readDrawing(t *testing.T) drawing {
 	t.Helper()
-	page, err := os.ReadFile(currentDir + "/docs/architecture.md")
+	page, err := os.ReadFile(repository + "/docs/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,8 +65,14 @@ func (d drawing) find(pkg string) (prefix string, found bool) {
 func TestImportsFollowTheLayers(t *testing.T) {
 	folders := readDrawing(t)
 	used := map[string]bool{}
-	listing := output(t, currentDir, "go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "./...")
-	for line := range strings.Lines(listing) {
+	list := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "./...")
+	list.Dir = repository
+	list.Stderr = t.Output()
+	listing, err := list.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(listing)) {
 		paths := strings.Fields(line)
 		pkg := paths[0]
 		if pkg == "kuberow" { // main.go, which nothing can import
@@ -91,5 +99,18 @@ func TestImportsFollowTheLayers(t *testing.T) {
 	}
 	if last := folders["kuberow/internal/base"].position; last != len(folders)-1 {
 		t.Error("internal/base is not the last folder of the drawing")
+	}
+}
+
+func TestTheGuideListsEachInternalFolderInItsLayer(t *testing.T) {
+	guide, err := os.ReadFile(repository + "/internal/README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for pkg, drawn := range readDrawing(t) {
+		row := regexp.MustCompile(`(?m)^\| ` + drawn.layer + ` \|[^|]*` + "`" + path.Base(pkg) + "`")
+		if path.Dir(pkg) == "kuberow/internal" && !row.Match(guide) {
+			t.Errorf("internal/README.md does not list %s in the layer %s", path.Base(pkg), drawn.layer)
+		}
 	}
 }

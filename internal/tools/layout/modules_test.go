@@ -1,6 +1,4 @@
-//go:build compat
-
-package compat
+package layout
 
 import (
 	"os"
@@ -8,7 +6,6 @@ import (
 	"testing"
 
 	"golang.org/x/mod/modfile"
-	"golang.org/x/mod/semver"
 )
 
 // A different version of one basic module, such as golang.org/x/net, makes Go compile all of Kubernetes again.
@@ -19,8 +16,8 @@ func TestNestedModulesShareCompiledPackages(t *testing.T) {
 		"golden/kubectl/1.37", "golden/reference",
 	} {
 		for path, version := range requirements(t, dir) {
-			if semver.Compare(version, own[path]) < 0 {
-				t.Errorf("%s requires %s %s; run go get %[2]s@%[4]s there", dir, path, version, own[path])
+			if want, shared := own[path]; shared && version != want {
+				t.Errorf("%s requires %s %s, and the root %s; raise the lower one", dir, path, version, want)
 			}
 		}
 	}
@@ -29,7 +26,7 @@ func TestNestedModulesShareCompiledPackages(t *testing.T) {
 // requirements returns the versions in a directory's go.mod, by module path.
 func requirements(t *testing.T, dir string) map[string]string {
 	t.Helper()
-	path := filepath.Join(currentDir, dir, "go.mod")
+	path := filepath.Join(repository, dir, "go.mod")
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -41,6 +38,11 @@ func requirements(t *testing.T, dir string) map[string]string {
 	versions := map[string]string{}
 	for _, required := range file.Require {
 		versions[required.Mod.Path] = required.Mod.Version
+	}
+	for _, replaced := range file.Replace {
+		if versions[replaced.Old.Path] != "" {
+			versions[replaced.Old.Path] = replaced.New.Version
+		}
 	}
 	return versions
 }

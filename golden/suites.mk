@@ -1,0 +1,197 @@
+# The test suites. The Makefile includes this file, so paths start at the repository's root.
+.PHONY: compat clients operator answers storage-tests conformance nodes pods pods-sample guest test-windows \
+	lifecycle lessons drills crossings quick race fault linear fuzz test-class test-image etcd soak scenarios \
+	golden recordings demo
+
+# ENGINE is one of those that .ci/engine lists. The suites that need Docker then run on a private engine, as root.
+ISOLATE = $(CURDIR)/.ci/isolate --engine
+ON_ENGINE = $(if $(ENGINE),-exec '$(ISOLATE) $(ENGINE)') $(if $(RECORD),-v)
+# RECORD=1 adds a suite's result to the table in docs/how-tested.md.
+record = $(if $(RECORD),go run ./golden/internal/matrix '$(1)')
+
+# CI sets this to bin/noskip, which fails if a test is skipped.
+GOTEST ?= go test
+
+# The suites that make test-all does not run. A test in internal/tools/affected checks that this list covers every build
+# tag and nested module that has tests.
+OMITTED = compat conformance crossings drills etcd fault fuzz guest lessons lifecycle linear nodes operator pods race \
+	scenarios soak test-class test-image test-windows
+
+# The environment of end-to-end tests, which names the binaries that they run.
+E2E = KUBEROW_E2E=1 KUBEROW=$(CURDIR)/bin/kuberow KUBECTL=$(CURDIR)/$(KUBECTL)
+# SQLite 3.37 is tested too once test-tools has built it.
+E2E_SHORT = $(E2E) SQLITE_337=$$(ls $(CURDIR)/bin/sqlite337 2>/dev/null)
+E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/bin/kubectl-1.34 SQLITE_337=$(CURDIR)/bin/sqlite337 ETCDCTL=$(CURDIR)/bin/etcdctl
+
+# make test and make test-long share no test, and together they run this module's tests that need no build tag. Linking
+# a test costs about as much as running it, so they divide the packages; only golden, api and tables are divided by name.
+LONG = ./golden/cluster ./golden/internal/... ./api/etcd ./api/openapi ./controllers/internal/reconcile ./docker \
+	./internal/datadir ./internal/drill ./internal/importer/... ./internal/server/... ./internal/tools/affected \
+	./raftlog/... ./walkthrough/...
+SHORT = $(filter-out kuberow/golden $(shell go list $(LONG)),$(shell go list ./...))
+SLOW_TESTS = '^(TestTimeGrowsWithTheObject|TestCookbookCostIsLinear)$$'
+GOLDEN_SHORT = '^(TestReadme|TestRecordingsReplay|TestMarkdownLinks|TestDocs(NameWhatIsThere|AreComplete|Blocks))$$'
+
+compat: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the Go API, commands, flags and SQL columns with the last release
+	go test -tags compat -vet=off -count=1 -timeout 30m ./golden/internal/compat -binary $(CURDIR)/bin/kuberow \
+		-release-dir $(CURDIR)/bin/_$(RELEASED) -release-binary $(CURDIR)/bin/_$(RELEASED)/kuberow
+
+clients: bin/kuberow golden/clients/node/node_modules ## Test with client-go, controller-runtime, Helm and client-node
+	cd golden/clients && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 .
+	cd golden/clients && KUBEBUILDER_ASSETS=$$($(CURDIR)/bin/kuberow envtest) KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=5m KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT=5m go test -vet=off -count=1 $(addprefix sigs.k8s.io/controller-runtime/pkg/,client builder envtest)
+	$(OPERATOR_TEST) -timeout 30m
+
+operator: bin/kuberow ## Find each bug planted in examples/operator, then test the correct operator REPEATS times
+	$(OPERATOR_TEST) -timeout 3h -all -repeats $(REPEATS)
+OPERATOR_TEST = cd examples/operator && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 .
+REPEATS ?= 20
+
+# Most of the time goes into waiting for watches to time out, so this may exceed the number of cores.
+ANSWERS_PARALLEL ?= 6
+answers: bin/kuberow ## Compare responses with those recorded from upstream
+	cd golden/reference && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 -timeout 30m -parallel $(ANSWERS_PARALLEL) .
+
+storage-tests: bin/kuberow ## Run upstream's storage tests on kuberow etcd; STORAGE=cacher selects the cache tests
+	dir=$(CURDIR)/bin/storage; mkdir -p $$dir && rm -rf $$dir/src && cp golden/reference/go.mod golden/reference/go.sum $$dir && \
+		cp -r "$$(cd golden/reference && go list -m -f '{{.Dir}}' k8s.io/apiserver)" $$dir/src && chmod -R u+w $$dir/src && \
+		cp golden/reference/testserver/test_server.go $$dir/src/pkg/storage/etcd3/testserver/ && \
+		cd $$dir && go mod edit -replace k8s.io/apiserver=./src && go test -c -o $(STORAGE).test k8s.io/apiserver/pkg/storage/$(STORAGE) && \
+		ETCD_UNDER_TEST="$(CURDIR)/bin/kuberow etcd --unsafe-no-fsync" ETCD_LOG=etcd.log ./$(STORAGE).test
+STORAGE ?= etcd3
+
+RUNTIME ?= simulated
+SUITE ?= conformance
+WORKERS ?= $(if $(filter conformance,$(SUITE)),12,4)
+UPSTREAM_SOURCE = $$(go -C golden/conformance list -m -f '{{.Dir}}' k8s.io/kubernetes)
+IMAGE_PROGRAMS = $(addprefix bin/e2e/,agnhost nonewprivs sample-apiserver etcd pause registry)
+CONFORMANCE_ENGINE = $(if $(FOCUS),,$(call record,$(SUITE_NAME.$(SUITE)))) $(ISOLATE) $(or $(ENGINE),docker-28)
+SUITE_NAME.conformance = Conformance
+SUITE_NAME.sample = A sample of conformance
+SUITE_NAME.networkpolicy = NetworkPolicy conformance
+SUITE_NAME.gateway = Gateway API conformance
+conformance: export FOCUS := $(FOCUS)
+ifeq ($(SUITE),gateway)
+SUITE_TESTS = bin/gateway.test
+conformance: bin/e2e/echo-basic bin/e2e/registry
+else
+SUITE_TESTS = bin/e2e.test
+conformance: bin/e2e/ginkgo $(if $(filter docker,$(RUNTIME)),$(IMAGE_PROGRAMS))
+conformance: $(if $(filter kubelet,$(RUNTIME)),$(IMAGE_PROGRAMS) bin/e2e/testbed $(NODE_TOOLS)/kubelet)
+endif
+conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=networkpolicy, gateway or sample, ENGINE, FOCUS, WORKERS, UPSTREAM, RESULTS
+	cd golden/conformance && go test -vet=off . && go build -o $(CURDIR)/bin/conformance .
+	$(if $(filter docker,$(RUNTIME)),$(CONFORMANCE_ENGINE)) \
+		bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$FOCUS" \
+		-tests $(SUITE_TESTS) -node-tools $(NODE_TOOLS) -upstream "$(UPSTREAM)" -results "$(RESULTS)"
+
+nodes: bin/kuberow $(KUBECTL) $(NODE_TOOLS)/kubelet ## Join stock kubelets, and follow the pages on real nodes (Linux, as root); FOCUS selects tests
+	$(E2E) go test -tags nodes -vet=off -count=1 -timeout 60m -v -run '$(FOCUS)' ./golden/internal/nodes -node-tools $(abspath $(NODE_TOOLS))
+
+# The last run has no route to the containers, as with Docker Desktop, and none to a registry. A rootless engine's
+# containers have no route anyway.
+PODS_ENV = $(E2E) KUBEROW_REQUIRE_DOCKER=1
+PODS = -vet=off -count=1 -timeout 30m -parallel 6 ./golden/internal/pods
+ELSEWHERE = $(if $(ENGINE),$(ISOLATE) $(ENGINE)) unshare --map-root-user --net \
+	sh -c 'ip link set lo up && exec env -u KUBEROW_REGISTRY "$$@"' sh
+pods: bin/kuberow $(KUBECTL) engine ## Run the pod suite on both runtimes, then on Docker from another network namespace (Linux); options: ENGINE
+	$(PODS_ENV) go test $(PODS) -skip TestDocker
+	$(PODS_ENV) $(call record,Pod scripts) go test $(ON_ENGINE) $(PODS) -run TestDocker -all
+ifeq ($(filter rootless-%,$(ENGINE)),)
+	$(PODS_ENV) $(ELSEWHERE) go test $(PODS) -run TestDocker -all
+endif
+
+pods-sample: bin/kuberow $(KUBECTL) engine ## Run the pod scripts in which engines differ most: volumes, policies and streams; options: ENGINE
+	$(PODS_ENV) $(GOTEST) $(ON_ENGINE) $(PODS) -run 'TestDocker/^(files-|policy-|exec-streams|outside-node-port)' -all
+
+guest: terminal bin/kuberow $(KUBECTL) ## Test cgroup v2, AppArmor, systemd and privileged pods in an emulated Debian 13 (Linux, as root; needs QEMU)
+	rm -rf bin/guest
+	go test -tags guest -vet=off -c -o bin/guest/ ./golden/internal/pods ./golden/internal/class
+	cp -R bin/kuberow .ci/describe golden/internal/pods/testdata bin/guest
+	cp $(KUBECTL) bin/guest/kubectl
+	cp .ci/guest-job.sh bin/guest/job.sh
+	chmod -R a+rX bin/guest
+	$(call record,Guest) .ci/guest bin/guest
+
+test-windows: ## Run the smoke test on the Windows binary under Wine 10 (Linux, as root)
+	$(CROSSBUILD) -platform windows/amd64 -o bin/windows/kuberow.exe
+	GOOS=windows GOARCH=amd64 go test -vet=off -c -o bin/windows/ ./golden/internal/smoke ./internal/base/errno ./internal/base/program
+	KUBEROW=kuberow.exe $(call record,Smoke test) .ci/wine bin/windows cmd /c \
+		'errno.test.exe -test.skip=POSIX && program.test.exe && smoke.test.exe -test.v -test.timeout=20m'
+
+lifecycle: bin/kuberow $(KUBECTL) engine ## Test kuberow down, address ranges and engine restarts (Linux, as root); options: ENGINE
+	$(E2E) KUBEROW_REQUIRE_DOCKER=1 $(call record,Cleanup and engine restarts) \
+		go test -tags engine -vet=off -count=1 $(ON_ENGINE) ./golden/internal/lifecycle
+
+lessons: ## Play every right and wrong answer of every lesson
+	go test -vet=off -count=1 -timeout 30m -run TestEveryWay ./walkthrough/lesson -all
+
+drills: ## Solve seeded drills of both levels, and other combinations of faults
+	go test -tags drills -vet=off -count=1 -timeout 30m ./internal/drill -seeds 100
+
+BINARY ?= bin/kuberow
+CROSSINGS = $(or $(if $(SEED),-run TestSeeds -seed $(SEED)),$(if $(SEEDS),-run TestSeeds -seeds $(SEEDS)), \
+	$(if $(PAIR),-run 'TestValidPairs/^$(PAIR)$$' -pairs),-pairs -seeds 50)
+crossings: $(BINARY) last-release engine ## Apply random events to every valid pair of features and to 50 seeds; options: SEEDS, SEED, PAIR, BINARY
+	KUBEROW=$(abspath $(BINARY)) KUBEROW_RELEASE=$(CURDIR)/bin/_$(RELEASED)/kuberow \
+		go test -vet=off -count=1 -timeout 4h -v $(ON_ENGINE) ./golden/internal/crossings $(CROSSINGS)
+
+quick race fault linear fuzz: agents
+
+quick: ## Run go test ./..., which skips the tests that need bin/kuberow or kubectl; slow, despite its name
+	go test ./...
+
+RACED ?= ./sqlstore/... ./raftlog/... ./tables/... ./api/... ./controllers/... ./docker/... ./internal/... ./golden/...
+race: ## Run the short tests of RACED with the race detector (needs a C compiler); FOCUS selects tests
+	CGO_ENABLED=1 go test -race -vet=off -short -timeout 60m -run '$(FOCUS)' $(RACED)
+
+fault: ## Kill the server 200 times under load, then check the database
+	KUBEROW_E2E=1 KUBEROW_KILL_ROUNDS=200 go test -timeout 60m -count=1 -run 'Kill' -v ./raftlog ./golden
+
+linear: ## Check linearizability under faults for 30 minutes; KUBEROW_SEED repeats a run
+	KUBEROW_CHAOS=40 KUBEROW_LINEAR=$${KUBEROW_LINEAR:-30m} go test -timeout 24h -count=1 -run 'TestLinearizability$$' -v ./raftlog
+
+FUZZTIME ?= 10s
+FUZZED ?= api api/auth api/wire controllers/kubelet/simulated/internal/images controllers/kubelet/simulated/internal/shell internal/importer internal/importer/dump internal/scenario/markup raftlog sqlstore walkthrough/lab walkthrough/wire
+fuzz: ## Run each fuzz target in FUZZED for FUZZTIME
+	@set -e; mkdir -p bin/fuzz; for pkg in $(FUZZED); do \
+		binary=$(CURDIR)/bin/fuzz/$$(echo $$pkg | tr / -).test; go test -c -fuzz Fuzz -o $$binary ./$$pkg; \
+		for target in $$($$binary -test.list '^Fuzz'); do echo "$$pkg $$target"; \
+			(cd $$pkg && $$binary -test.run '^$$' -test.fuzz "^$$target\$$" -test.fuzztime $(FUZZTIME) -test.fuzzcachedir $(CURDIR)/bin/fuzz/cache); \
+		done; done
+
+CLASS = $(E2E) KUBEROW_REQUIRE_DOCKER=1 KUBEROW_REQUIRE_CHROMIUM=1 KUBEROW_REQUIRE_NODE=1
+CLASS_TEST = go test -vet=off -count=1 -timeout 30m $(ON_ENGINE)
+# A private engine cannot pull the base of the example image.
+bin/class-base.tar: examples/class/Dockerfile golden/internal/class/testdata/debian-base.sh
+	golden/internal/class/testdata/debian-base.sh $< $@
+
+test-class: terminal bin/kuberow engine $(if $(ENGINE),bin/class-base.tar) ## Run all end-to-end tests of kuberow class serve (Linux, with Docker, busybox and Chromium)
+	cd $(WEB) && { [ -d node_modules/axe-core ] || $(NPM_CI); }
+	$(CLASS) $(call record,Hosted class) $(CLASS_TEST) -tags class ./golden/internal/class
+
+test-image: image-context ## Build the image on a private engine and use it as a CI service (Linux, as root); options: ENGINE
+	KUBEROW=$(CURDIR)/bin/image/kuberow go test -tags image -vet=off -count=1 -v -run TestImage \
+		-exec '$(ISOLATE) $(or $(ENGINE),docker-20.10)' ./golden/internal/newcomer -context $(CURDIR)/bin/image
+
+etcd: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's responses to random requests with etcd's; SEED repeats a run
+	bin/reference etcd $(if $(SEED),-seed $(SEED))
+
+soak: bin/kuberow ## Simulate two busy hours, and check that storage and latency stay bounded; then check a long history
+	$(E2E) KUBEROW_SOAK=2h go test -count=1 -timeout 60m -run TestWhatGrowsLevelsOff -v ./golden
+	go test -count=1 -timeout 60m -run TestThePastIsWhatAClientSaw ./walkthrough/gitexport -long
+
+scenarios: reference ## Run the controller scenarios on upstream's control plane and on kuberow
+	$(E2E) bin/reference up -controllers sh -c 'go test -vet=off -count=1 -timeout 60m -parallel 50 \
+		./golden/internal/scenarios -all -wait 10m -upstream "$$KUBECONFIG"'
+
+golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## Record the kubectl transcripts again; review the diff before you commit it
+	$(E2E_ALL) go test -count=1 -run 'TestTranscripts$$' ./golden -update
+
+recordings: reference $(KUBECTL) ## Record golden/recordings from upstream, and replay kuberow's recording there
+	mkdir -p bin/path && ln -sf ../kubectl-1.37 bin/path/kubectl
+	[ -e golden/recordings/upstream.txt ] || cp golden/recordings/kuberow.txt golden/recordings/upstream.txt
+	PATH=$(CURDIR)/bin/path:$$PATH bin/reference up -controllers sh -c 'bin/kuberow replay --kubeconfig "$$KUBECONFIG" --update golden/recordings/upstream.txt'
+	PATH=$(CURDIR)/bin/path:$$PATH bin/reference up -controllers sh -c 'bin/kuberow replay --kubeconfig "$$KUBECONFIG" golden/recordings/kuberow.txt'
+
+demo: bin/kuberow ## Record docs/demo.svg, the README's animation, from a real run (Linux; uses port 6443)
+	$(E2E) go test -vet=off -count=1 -run TestDemo ./golden/internal/newcomer -record $(CURDIR)/docs/demo.svg

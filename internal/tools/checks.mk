@@ -1,0 +1,64 @@
+# The static checks. The Makefile includes this file, so paths start at the repository's root.
+.PHONY: test-affected verify vet crosscheck lint vulncheck
+
+test-affected: bin/kuberow $(KUBECTL) ## Test the packages that are affected by the changes since main, or since BASE
+	@$(E2E_SHORT) \
+		go run ./internal/tools/affected -base "$(BASE)" $(GOTEST) -vet=off -timeout 60m
+	@echo "Not run: the tests of test-long that need test-tools or the last release, its soak test, and these targets:"
+	@echo "  clients answers storage-tests $(OMITTED)"
+
+verify: compat vet ## Run compat and vet
+
+# Every build tag of this module's tests. go vet also compiles the suites that CI does not run.
+TAGS = $(shell sed -n 's/^ *build-tags: \[\(.*\)\]/\1/p' .golangci.yml | tr -d ' ')
+vet: ## Check formatting, the layers, the modules' versions, go vet, go.mod and the embedded copy of schema.sql
+	@unformatted=$$(gofmt -l .) && [ -z "$$unformatted" ] || { echo "$$unformatted"; echo "Run make fmt."; exit 1; }
+	go test -vet=off -count=1 ./internal/tools/layout
+	go vet -tags $(TAGS) ./...
+	go mod tidy -diff
+	cmp schema.sql sqlstore/schema.sql
+
+crosscheck: ## Type-check kuberow for macOS and Windows, without compiling it
+	go run ./internal/tools/crosscheck darwin/arm64 windows/amd64
+
+# A file that was only moved is not new. Git finds such files by their similarity.
+ADDED = git diff --relative --find-renames=30% -l0 --diff-filter=A $(LINT_BASELINE)
+GOLANGCI_LINT ?= $(CURDIR)/bin/golangci-lint-2.12.2
+ACTIONLINT ?= $(CURDIR)/bin/actionlint-1.7.12
+LINTERS = $(patsubst $(CURDIR)/%,%,$(filter $(CURDIR)/bin/%,$(GOLANGCI_LINT) $(ACTIONLINT)))
+lint: $(LINTERS) ## Run actionlint, and plainlint, golangci-lint, ESLint and tsc on the files added after LINT_BASELINE (needs npm)
+	$(ACTIONLINT) .github/workflows/*.yml
+	@echo plainlint; go run ./internal/tools/plainlint $$($(ADDED) --name-only -- '*.go')
+	cd walkthrough/page && npm ci --no-audit --no-fund --silent && npm run --silent lint
+	cd $(WEB) && npm ci --no-audit --no-fund --silent && npm run --silent lint
+	@mkdir -p bin
+	@set -e; for module in . examples/operator golden/clients golden/conformance golden/conformance/gateway golden/reference; do cd $(CURDIR)/$$module; \
+		$(ADDED) -- '*.go' >$(CURDIR)/bin/added.patch; \
+		[ -s $(CURDIR)/bin/added.patch ] || continue; \
+		echo "golangci-lint in $$module"; $(GOLANGCI_LINT) run --new-from-patch $(CURDIR)/bin/added.patch ./...; \
+	done
+
+# golangci-lint caches a finding by the package's contents, but with its file's absolute path. In another checkout, that
+# path is not among the added files, and the finding would be dropped. So each checkout has a cache of its own.
+LINT_CACHES := $(or $(GOLANGCI_LINT_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/golangci-lint)
+lint: export GOLANGCI_LINT_CACHE = $(LINT_CACHES)/checkouts$(CURDIR)
+
+# git diff ignores untracked files, so lint uses a copy of Git's index that lists them.
+lint: export GIT_INDEX_FILE = $(CURDIR)/bin/lint.index
+lint: bin/lint.index
+bin/lint.index: FORCE
+	@mkdir -p bin && cp "$$(unset GIT_INDEX_FILE; git rev-parse --git-path index)" $@
+	@GIT_INDEX_FILE=$(CURDIR)/$@ git add --intent-to-add .
+
+# $(call go_install,PACKAGE) builds the version that ends the target's name. Go may run Git, which must not get lint's index.
+go_install = (unset GIT_INDEX_FILE; GOBIN=$(CURDIR)/bin go install $(1)@v$* && mv bin/$(notdir $(1)) $@)
+
+bin/golangci-lint-%:
+	$(call prebuilt,golangci-lint=$*,golangci-lint,version) || \
+		$(call go_install,github.com/golangci/golangci-lint/v2/cmd/golangci-lint)
+
+bin/actionlint-%:
+	$(call prebuilt,actionlint=$*,actionlint,-version) || $(call go_install,github.com/rhysd/actionlint/cmd/actionlint)
+
+vulncheck: ## Look up known vulnerabilities in the code that the binary calls (needs the Go vulnerability database)
+	go run ./internal/tools/vulncheck go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 -json . ./docker/internal/agent/cmd
