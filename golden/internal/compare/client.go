@@ -53,10 +53,9 @@ func (e endpoint) write(method, path, contentType, body string) request {
 // A client is one HTTP/1.1 connection. http.Client would pass each request between three goroutines, on cores that
 // the server under test needs.
 type client struct {
-	conn    net.Conn
-	reader  *bufio.Reader
-	buffer  []byte
-	retries bool // after status 429, as a kubelet does
+	conn   net.Conn
+	reader *bufio.Reader
+	buffer []byte
 }
 
 // dial opens a connection, which is closed when ctx is canceled.
@@ -81,13 +80,6 @@ func (c *client) send(r request) (io.Reader, error) {
 	resp, err := http.ReadResponse(c.reader, nil) //nolint:bodyclose // the connection outlives the response
 	if err != nil {
 		return nil, err
-	}
-	if resp.StatusCode == http.StatusTooManyRequests && c.retries {
-		if _, err := io.Copy(io.Discard, resp.Body); err != nil {
-			return nil, err
-		}
-		time.Sleep(time.Second)
-		return c.send(r)
 	}
 	if resp.StatusCode != r.status {
 		line, _, _ := bytes.Cut(r.wire, []byte(" HTTP/"))

@@ -24,17 +24,6 @@ func procField(file, name string) string {
 	return ""
 }
 
-func machine() string {
-	text := fmt.Sprintf("%s/%s, %d cores", runtime.GOOS, runtime.GOARCH, runtime.NumCPU())
-	if model := procField("cpuinfo", "model name"); model != "" {
-		text += " (" + model + ")"
-	}
-	if kib, err := strconv.Atoi(procField("meminfo", "MemTotal")); err == nil {
-		text += fmt.Sprintf(", %d GiB of memory", kib>>20)
-	}
-	return text
-}
-
 var versionPattern = regexp.MustCompile(`v?\d+\.\d+\.\d+.*`)
 
 func programVersions(ctx context.Context, s system, binaries map[string]*string) (string, error) {

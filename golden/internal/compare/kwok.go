@@ -11,8 +11,10 @@ import (
 )
 
 const (
-	kwok       = "kwok"
-	stagesFile = "kwok-stages.yaml" // beside the binary
+	controllerManager = "kube-controller-manager"
+	scheduler         = "kube-scheduler"
+	kwok              = "kwok"
+	stagesFile        = "kwok-stages.yaml" // beside the binary
 
 	kwokNodeTemplate = `{"apiVersion":"v1","kind":"Node",` +
 		`"metadata":{"name":%[1]q,"labels":{"kubernetes.io/hostname":%[1]q}},` +
@@ -51,7 +53,8 @@ func (t *scaleTrial) createKwokNodes(ctx context.Context, nodes int) error {
 	c := t.cluster
 	requests := make([]request, nodes)
 	for i := range requests {
-		requests[i] = c.write(http.MethodPost, "/api/v1/nodes", jsonType, fmt.Sprintf(kwokNodeTemplate, nodeName(i)))
+		node := fmt.Sprintf(kwokNodeTemplate, fmt.Sprintf("node-%04d", i))
+		requests[i] = c.write(http.MethodPost, "/api/v1/nodes", jsonType, node)
 	}
 	_, err := c.sendAll(ctx, concurrentClients, requests)
 	return err

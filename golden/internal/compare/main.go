@@ -29,8 +29,8 @@ type options struct {
 	out, page string
 	render    string
 	calibrate bool
-	nodes     int
-	scale     []int // numbers of nodes, ascending
+	command   string // repeats the run
+	scale     []int  // numbers of nodes, ascending
 	steady    time.Duration
 }
 
@@ -55,7 +55,7 @@ func run(ctx context.Context, args []string, stdout, progress io.Writer) error {
 		return err
 	}
 	if o.page != "" { // report a wrong path now, not after ten minutes
-		if _, _, err := splitPage(o.page); err != nil {
+		if err := checkPage(o.page); err != nil {
 			return err
 		}
 	}
@@ -64,9 +64,6 @@ func run(ctx context.Context, args []string, stdout, progress io.Writer) error {
 	}
 	if o.scale != nil {
 		return compareScale(ctx, o, stdout, progress)
-	}
-	if o.nodes > 0 {
-		return compareNodes(ctx, o, stdout, progress)
 	}
 	var r *results
 	if o.render != "" {
@@ -77,8 +74,10 @@ func run(ctx context.Context, args []string, stdout, progress io.Writer) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(stdout, report(r))
-	return publish(r, o.out, o.page)
+	if err := writeReport(r, o.out, stdout); err != nil || o.page == "" {
+		return err
+	}
+	return publish(r, o.page)
 }
 
 func parseOptions(args []string) (o options, err error) {
@@ -91,7 +90,7 @@ func parseOptions(args []string) (o options, err error) {
 	for _, name := range []string{kuberow, apiserver, etcd, kine, controllerManager, scheduler, kwok, kubectl} {
 		o.binaries[name] = flags.String(name, "", "path of the "+name+" binary (default: in -bin)")
 	}
-	flags.IntVar(&o.settings.Rounds, "rounds", 3, "times that each system is measured at each size; not with -nodes")
+	flags.IntVar(&o.settings.Rounds, "rounds", 3, "times that each system is measured at each size; not with -scale")
 	flags.BoolVar(&o.calibrate, "calibrate", true, "repeat the rounds in which the machine's speed drifted")
 	flags.IntVar(&o.settings.Writes, "writes", 2000, "requests per write test, limited to the number of pods")
 	flags.IntVar(&o.settings.Gets, "gets", 10000, "get requests")
@@ -99,15 +98,14 @@ func parseOptions(args []string) (o options, err error) {
 	flags.IntVar(&o.settings.Changes, "changes", 1000, "changes sent to the watchers")
 	flags.IntVar(&o.settings.Starts, "starts", 3, "starts per start-up test; 0 skips those tests")
 	flags.DurationVar(&o.settings.Idle, "idle", 5*time.Second, "time to wait before measuring idle memory")
-	flags.IntVar(&o.nodes, "nodes", 0, "compare whole control planes with this many nodes, and only print the results")
 	flags.Func("scale", "compare simulated clusters with these numbers of nodes, and only print the results",
 		func(list string) (err error) {
 			o.scale, err = parseSizes(list)
 			return err
 		})
-	flags.DurationVar(&o.steady, "steady", time.Minute, "with -nodes or -scale, time to measure once all pods are ready")
-	flags.StringVar(&o.out, "out", "bin", "directory for comparison.{json,md,svg,txt} and the servers' temporary data")
-	flags.StringVar(&o.page, "page", "", "Markdown page to update; the chart is written next to it")
+	flags.DurationVar(&o.steady, "steady", time.Minute, "with -scale, time to measure once all pods are ready")
+	flags.StringVar(&o.out, "out", "bin", "directory for comparison.{json,md,svg} and the servers' temporary data")
+	flags.StringVar(&o.page, "page", "", "path of "+manualPage+"; records the result, and updates the manual")
 	flags.StringVar(&o.render, "render", "", "render this "+resultsFile+" instead of measuring")
 	if err := flags.Parse(args); err != nil {
 		return o, err
@@ -119,10 +117,11 @@ func parseOptions(args []string) (o options, err error) {
 		return o, errors.New("-rounds, -writes, -gets, -lists and -changes must be positive, " +
 			"and -starts and -idle at least 0")
 	}
-	nodesAllowed := o.page == "" && o.render == "" && runtime.GOOS == "linux"
-	if o.nodes < 0 || (o.nodes > 0 || o.scale != nil) && !nodesAllowed {
-		return o, errors.New("-nodes and -scale must be positive, need Linux, and cannot be used with -page or -render")
+	scaleAllowed := o.page == "" && o.render == "" && runtime.GOOS == "linux"
+	if o.scale != nil && !scaleAllowed {
+		return o, errors.New("-scale needs Linux, and cannot be used with -page or -render")
 	}
+	o.command = makeCommand(args)
 	for name, path := range o.binaries {
 		if *path == "" {
 			*path = filepath.Join(*bin, name)

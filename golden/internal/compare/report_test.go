@@ -8,6 +8,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kuberow/internal/tools/figures"
+	"kuberow/internal/tools/figures/figurestest"
 )
 
 // example gives all metrics the same values, so kuberow leads in times and memory, and trails in rates.
@@ -48,15 +51,22 @@ func wantError(t *testing.T, err error, part string) {
 	}
 }
 
+func report(t *testing.T, r *results) string {
+	t.Helper()
+	text, err := figures.Report(r.summary())
+	must(t, err)
+	return text
+}
+
 func TestReport(t *testing.T) {
-	wantText(t, report(example()),
+	wantText(t, report(t, example()),
 		"| kine | kine v1 | fsync |",
 		"### 50,000 pods",
 		"| List as JSON | 100 ms | 200 ms | 400 ms | 2.00 |",
 		"| List as JSON | 500 ms | 4,000 ms | 2,000 ms | 4.00 |",
 		"| Get | 100/s | 200/s | 400/s | 0.25 |",
 	)
-	if n := strings.Count(report(example()), startEmpty.label); n != 1 {
+	if n := strings.Count(report(t, example()), startEmpty.label); n != 1 {
 		t.Errorf("the start-up of an empty cluster is reported %d times", n)
 	}
 }
@@ -70,14 +80,13 @@ func TestEachRoundHasItsOwnBetterPeer(t *testing.T) {
 		}
 		r.Systems = append(r.Systems, s)
 	}
-	wantText(t, report(r), "| List as JSON | 20.0 ms | 60.0 ms | 50.0 ms | 3.00 (1.00 to 4.00) |")
-	wantText(t, string(benchmarkLines(r)), "BenchmarkCompare/5/list-json 1 1 ratio\n")
+	wantText(t, report(t, r), "| List as JSON | 20.0 ms | 60.0 ms | 50.0 ms | 3.00 (1.00 to 4.00) |")
 }
 
 func TestReportOmitsWhatWasNotMeasured(t *testing.T) {
 	r := example()
 	for _, systems := range [][]systemResults{r.Systems[:1], r.Systems[1:]} {
-		text := report(&results{Sizes: r.Sizes[:1], Systems: systems})
+		text := report(t, &results{Sizes: r.Sizes[:1], Systems: systems})
 		for _, word := range []string{"Ratio", "Start-up", "Restart"} {
 			if strings.Contains(text, word) {
 				t.Errorf("unexpected %q in:\n%s", word, text)
@@ -100,7 +109,9 @@ func TestChart(t *testing.T) {
 	}
 	r := example()
 	r.Systems[2].Name = "<&>"
-	must(t, xml.Unmarshal([]byte(chart(r)), &image))
+	chart, err := figures.Chart(r.summary())
+	must(t, err)
+	must(t, xml.Unmarshal([]byte(chart), &image))
 	wantText(t, image.Title, "etcd or <&>")
 	wantText(t, image.Desc, "With 5,000 pods", "Get: 0.25.")
 
@@ -121,46 +132,35 @@ func TestChart(t *testing.T) {
 	}
 }
 
-func TestRenderReplacesOnlyTheMarkedText(t *testing.T) {
+func TestPageRecordsTheResult(t *testing.T) {
 	out := t.TempDir()
-	docs := t.TempDir()
+	root := figurestest.Copy(t, "../../..")
 	saved := filepath.Join(out, resultsFile)
-	page := filepath.Join(docs, "page.md")
-	render := func() error {
+	page := filepath.Join(root, manualPage)
+	render := func(r *results) error {
+		must(t, r.write(saved))
 		return run(t.Context(), []string{"-render", saved, "-out", out, "-page", page}, io.Discard, io.Discard)
 	}
-	r := example()
-	must(t, r.write(saved))
-	must(t, os.WriteFile(page, []byte(endMarker+beginMarker), 0o600))
-	wantError(t, render(), "must contain")
-
-	must(t, os.WriteFile(page, []byte("above\n"+beginMarker+"outdated"+endMarker+"\nbelow"), 0o600))
-	must(t, render())
-	must(t, render())
-	text, err := os.ReadFile(page)
-	must(t, err)
-	wantText(t, string(text), "above\n"+beginMarker+"\n\n![", endMarker+"\nbelow")
-	brief := *r
-	brief.brief = true
-	if strings.Contains(string(text), "outdated") || strings.Count(string(text), report(&brief)) != 1 {
-		t.Errorf("want only one report between the markers:\n%s", text)
+	read := func(path ...string) string {
+		text, err := os.ReadFile(filepath.Join(path...))
+		must(t, err)
+		return string(text)
 	}
-	full, err := os.ReadFile(filepath.Join(out, reportFile))
-	must(t, err)
-	if !strings.Contains(string(full), startEmpty.label) || strings.Contains(string(text), startEmpty.label) {
+	r := example()
+	r.Commit = "abc1234"
+	must(t, render(r))
+	wantText(t, read(root, figures.ResultsDir, "compare.json"), `"Commit": "abc1234"`)
+	wantText(t, read(page), "at commit abc1234\n", "| Get | 100/s | 200/s | 400/s | 0.25 |")
+	wantText(t, read(root, "docs", figures.ChartFile), "Get: 0.25.")
+	wantText(t, read(root, "README.md"), "creates them 0.25 times and lists them 2.0 times")
+	if !strings.Contains(read(out, reportFile), startEmpty.label) || strings.Contains(read(page), startEmpty.label) {
 		t.Errorf("only %s should have the row %q", reportFile, startEmpty.label)
 	}
-	_, err = os.Stat(filepath.Join(docs, chartFile))
-	must(t, err)
 
-	delete(r.Systems[1].Rounds[5000][0], get.id)
-	must(t, r.write(saved))
-	wantError(t, render(), "no get result for etcd with 5,000 pods")
-}
-
-func TestPerformancePageHasMarkers(t *testing.T) {
-	_, _, err := splitPage("../../../docs/performance.md")
-	must(t, err)
+	r.Sizes = r.Sizes[1:]
+	wantError(t, render(r), "with 5,000 pods") // which the README quotes
+	delete(r.Systems[1].Rounds[50000][0], get.id)
+	wantError(t, render(r), "no get result for etcd with 50,000 pods")
 }
 
 func TestPercentile(t *testing.T) {

@@ -7,12 +7,14 @@ import (
 	"os"
 	"slices"
 	"time"
+
+	"kuberow/internal/tools/figures"
 )
 
 // results holds everything that the report and the chart need, so that both can be rendered again without measuring.
 type results struct {
-	Date     string          `json:"date"`
-	Machine  string          `json:"machine"`
+	figures.Origin
+	Command  string          `json:"command"`
 	Sizes    []int           `json:"sizes"` // ascending
 	Settings settings        `json:"settings"`
 	Systems  []systemResults `json:"systems"` // kuberow is first, if it was measured

@@ -8,13 +8,17 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/internal/tools/figures"
 )
 
 // With -scale, the benchmark compares whole simulated clusters: kuberow, and kwok with upstream's control plane.
@@ -22,6 +26,10 @@ import (
 const (
 	podsPerNode    = 30
 	smallContainer = `"containers":[{"name":"web","image":"nginx","resources":{"requests":{"cpu":"100m"}}}]`
+
+	kubeconfigTemplate = `{"apiVersion":"v1","kind":"Config","current-context":"c",` +
+		`"clusters":[{"name":"c","cluster":{"server":"https://%s","certificate-authority":%q}}],` +
+		`"users":[{"name":"u","user":{"token":%q}}],"contexts":[{"name":"c","context":{"cluster":"c","user":"u"}}]}`
 )
 
 var (
@@ -45,7 +53,7 @@ func compareScale(ctx context.Context, o options, stdout, progress io.Writer) er
 		metrics = slices.Concat(metrics, []metric{restartAPI, restartNewPod, restartMemory})
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d pods for each node, on %s.\n\n", podsPerNode, machine())
+	fmt.Fprintf(&b, "%d pods for each node, on %s.\n\n", podsPerNode, figures.Machine())
 	for _, s := range o.systems {
 		s, clients := forScale(s, 0)
 		versions, err := programVersions(ctx, system{programs: slices.Concat(s.programs, clients)}, o.binaries)
@@ -61,7 +69,7 @@ func compareScale(ctx context.Context, o options, stdout, progress io.Writer) er
 			s, clients := forScale(s, nodes)
 			fmt.Fprintf(progress, "%s, %d nodes\n", s.name, nodes)
 			c := &cluster{system: s, binaries: o.binaries}
-			t := scaleTrial{nodesTrial: nodesTrial{trial{c, size, o.settings, values{}, progress}, o}, clients: clients}
+			t := scaleTrial{trial: trial{c, size, o.settings, values{}, progress}, steady: o.steady, clients: clients}
 			steps := []step{t.start, t.withPeakMemory(t.load)}
 			if restarts {
 				steps = append(steps, t.restart, t.withPeakAs(restartMemory, t.addPod))
@@ -71,7 +79,7 @@ func compareScale(ctx context.Context, o options, stdout, progress io.Writer) er
 			}
 			r.Systems = append(r.Systems, systemResults{Name: s.name, Rounds: map[int][]values{size: {t.values}}})
 		}
-		writeSize(&b, r, size, metrics)
+		fmt.Fprintf(&b, "\n### %s\n\n%s\n", pods(size), r.table(size, metrics).Markdown(1))
 	}
 	_, err := io.WriteString(stdout, b.String())
 	return err
@@ -92,7 +100,8 @@ func forScale(s system, nodes int) (_ system, clients []program) {
 }
 
 type scaleTrial struct {
-	nodesTrial
+	trial
+	steady  time.Duration // how long to measure the idle cluster
 	clients []program
 	began   time.Time // of the latest start
 	pod     string    // the name of any pod
@@ -111,9 +120,25 @@ func (t *scaleTrial) start(ctx context.Context) error {
 	return t.cluster.startClients(ctx, t.clients)
 }
 
+// startClients writes a kubeconfig, and starts the programs that use it.
+func (c *cluster) startClients(ctx context.Context, clients []program) error {
+	kubeconfig := fmt.Appendf(nil, kubeconfigTemplate, c.address, certFile, c.token)
+	if err := os.WriteFile(filepath.Join(c.dir, "kubeconfig"), kubeconfig, 0o600); err != nil {
+		return err
+	}
+	for _, program := range clients {
+		p, err := c.launch(ctx, program.name, program.args(ports{}))
+		if err != nil {
+			return err
+		}
+		c.processes = append(c.processes, p)
+	}
+	return nil
+}
+
 // load counts from the start of the processes, because kuberow registers its nodes as it starts.
 func (t *scaleTrial) load(ctx context.Context) error {
-	if err := runSteps(ctx, t.addNodes, t.deploy(smallContainer), t.awaitPods); err != nil {
+	if err := runSteps(ctx, t.addNodes, t.deploy, t.awaitPods); err != nil {
 		return err
 	}
 	t.record(untilReady, time.Since(t.began).Seconds())
@@ -138,15 +163,15 @@ func (t *scaleTrial) addNodes(ctx context.Context) error {
 
 // measureIdle first allows time for the events that are still queued.
 func (t *scaleTrial) measureIdle(ctx context.Context) error {
-	if err := sleep(ctx, t.options.steady/4); err != nil {
+	if err := sleep(ctx, t.steady/4); err != nil {
 		return err
 	}
 	before := cpuTime(t.cluster.pids()...)
-	if err := sleep(ctx, t.options.steady); err != nil {
+	if err := sleep(ctx, t.steady); err != nil {
 		return err
 	}
 	used := cpuTime(t.cluster.pids()...) - before
-	t.record(cpuIdle, 100*used.Seconds()/t.options.steady.Seconds())
+	t.record(cpuIdle, 100*used.Seconds()/t.steady.Seconds())
 	return nil
 }
 

@@ -8,12 +8,14 @@ import (
 	"os"
 	"strings"
 	"time"
+
+	"kuberow/internal/tools/figures"
 )
 
 // measureAll runs one system at a time. A machine's speed drifts, so the trials that are compared are adjacent, and
 // each round starts with another system.
 func measureAll(ctx context.Context, o options, progress io.Writer) (*results, error) {
-	r := &results{Date: time.Now().Format(time.DateOnly), Machine: machine(), Sizes: o.sizes, Settings: o.settings}
+	r := &results{Origin: figures.Begin(ctx, "."), Command: o.command, Sizes: o.sizes, Settings: o.settings}
 	for _, s := range o.systems {
 		versions, err := programVersions(ctx, s, o.binaries)
 		if err != nil {
@@ -85,6 +87,15 @@ func runSteps(ctx context.Context, steps ...step) error {
 		}
 	}
 	return nil
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(d):
+		return nil
+	}
 }
 
 // run keeps the cluster's files below dir. The system's temporary directory is often in memory, where fsync is free.

@@ -32,21 +32,6 @@ func TestSample(t *testing.T) {
 	}
 }
 
-func TestSampleWithNodes(t *testing.T) {
-	if os.Getenv("KUBEROW") == "" || runtime.GOOS != "linux" {
-		t.Skip("needs Linux and KUBEROW; run make test")
-	}
-	args := strings.Fields("-systems kuberow -nodes 3 -sizes 7 -steady 0s")
-	args = append(args, "-kuberow", os.Getenv("KUBEROW"), "-out", t.TempDir())
-	var out strings.Builder
-	err := run(t.Context(), args, &out, t.Output()) // fails unless every node and pod becomes ready
-	if err != nil && strings.Contains(err.Error(), "in use") {
-		err = run(t.Context(), args, &out, t.Output())
-	}
-	must(t, err)
-	wantText(t, out.String(), "| CPU, total |")
-}
-
 func TestSampleAtScale(t *testing.T) {
 	if os.Getenv("KUBEROW") == "" || os.Getenv("KUBECTL") == "" || runtime.GOOS != "linux" {
 		t.Skip("needs Linux, KUBEROW and KUBECTL; run make test")
@@ -64,12 +49,13 @@ func TestSampleAtScale(t *testing.T) {
 
 func TestInvalidArguments(t *testing.T) {
 	for args, want := range map[string]string{
-		"-sizes 5,0":     `"0" is not a positive integer`,
-		"-systems mysql": `unknown system "mysql"`,
-		"-lists 0":       "must be positive",
-		"-bin missing":   "set -kuberow",
-		"-nodes -1":      "must be positive",
-		"5000":           "unexpected argument",
+		"-sizes 5,0":         `"0" is not a positive integer`,
+		"-systems mysql":     `unknown system "mysql"`,
+		"-lists 0":           "must be positive",
+		"-bin missing":       "set -kuberow",
+		"-scale 1 -render x": "cannot be used with",
+		"-page other.md":     "must be the path of",
+		"5000":               "unexpected argument",
 	} {
 		args := append([]string{"-out", t.TempDir()}, strings.Fields(args)...)
 		wantError(t, run(t.Context(), args, io.Discard, io.Discard), want)

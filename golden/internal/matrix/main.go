@@ -4,18 +4,20 @@
 //	matrix SUITE COMMAND...
 //
 // A result replaces the earlier one of the same suite on the same engine and system, even if it is worse. To drop an
-// outdated result, delete its file and run go test -update here.
+// outdated result, delete its file and run make generate.
 package main
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"log"
 	"os"
 	"os/exec"
-	"time"
+
+	"kuberow/internal/tools/figures"
 )
 
 func main() {
@@ -30,6 +32,7 @@ func main() {
 }
 
 func record(root, suite string, cmd *exec.Cmd) error {
+	origin := figures.Begin(context.Background(), root)
 	var output bytes.Buffer
 	cmd.Stdout = io.MultiWriter(os.Stdout, &output)
 	cmd.Stderr = cmd.Stdout
@@ -39,14 +42,10 @@ func record(root, suite string, cmd *exec.Cmd) error {
 		return errors.Join(failure, fmt.Errorf("nothing was recorded: %w", err))
 	}
 	for _, r := range results {
-		r.Date = time.Now().UTC().Format(time.DateOnly)
-		if err := r.save(root); err != nil {
-			return err
+		r.Origin = origin
+		if err := figures.RecordEngine(root, r.EngineResult); err != nil {
+			return errors.Join(failure, err)
 		}
 	}
-	page, err := updatedPage(root)
-	if err != nil {
-		return err
-	}
-	return errors.Join(failure, writePage(root, page))
+	return failure
 }

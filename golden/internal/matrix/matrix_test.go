@@ -1,32 +1,9 @@
 package main
 
 import (
-	"flag"
-	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 )
-
-var update = flag.Bool("update", false, "write the table from the stored results")
-
-func TestPageIsCurrent(t *testing.T) {
-	const root = "../../.."
-	want, err := updatedPage(root)
-	if err == nil && *update {
-		err = writePage(root, want)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	got, err := os.ReadFile(filepath.Join(root, pagePath))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(got) != want {
-		t.Errorf("the table in %s differs from the results: run go test ./golden/internal/matrix -update", pagePath)
-	}
-}
 
 func TestParse(t *testing.T) {
 	const engine = "engine: Docker 28 | Debian 13 | v2\n"
@@ -59,7 +36,7 @@ FAIL
 		results, err := parse("suite", c.output, c.succeeded)
 		var got []string
 		for _, r := range results {
-			got = append(got, r.Suite+": "+r.summary())
+			got = append(got, r.Suite+": "+r.Summary())
 		}
 		if !slices.Equal(got, c.want) || (err != nil) != (c.want == nil) {
 			t.Errorf("%s: got %q and error %v, want %q", c.name, got, err, c.want)

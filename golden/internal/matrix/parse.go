@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"kuberow/internal/tools/figures"
 )
 
 var (
@@ -14,6 +16,8 @@ var (
 	testLine   = regexp.MustCompile(`^ *--- (PASS|SKIP|FAIL): (\S+) `)       // from go test -v
 	totalLine  = regexp.MustCompile(`^total +(\d+) +(\d+) +(\d+) +(\d+) *$`) // from golden/conformance
 )
+
+type result struct{ figures.EngineResult }
 
 // parse returns one result for each engine line in a command's output, which counts the tests after that line.
 func parse(suite, output string, succeeded bool) ([]*result, error) {
@@ -26,7 +30,7 @@ func parse(suite, output string, succeeded bool) ([]*result, error) {
 			suite = match[1]
 		}
 		if match := engineLine.FindStringSubmatch(line); match != nil {
-			current = &result{Engine: match[1], System: match[2], Cgroup: match[3], Suite: suite}
+			current = &result{figures.EngineResult{Engine: match[1], System: match[2], Cgroup: match[3], Suite: suite}}
 			results = append(results, current)
 			lastTest = ""
 		}

@@ -3,7 +3,8 @@
 // Measure runs the benchmarks and suites that the manual quotes, and writes their figures into it. Run it from the
 // repository's root, with make measure.
 //
-// Each step's output is kept under the measured commit, so an interrupted run resumes at its first unfinished step.
+// Each step replaces its file in the folder results, which is committed with the manual. Its whole output is in
+// bin/measure. Package figures describes how results become text.
 package main
 
 import (
@@ -13,12 +14,11 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"os/signal"
-	"path/filepath"
 	"slices"
-	"strings"
 	"syscall"
+
+	"kuberow/internal/tools/figures"
 )
 
 func main() {
@@ -31,7 +31,7 @@ func main() {
 		return
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
-	err := run(ctx, steps, figures, flag.Args(), os.Stdout)
+	err := run(ctx, steps, flag.Args(), os.Stdout)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "measure:", err)
@@ -39,9 +39,9 @@ func main() {
 	}
 }
 
-// run runs the named steps, or all, unless they have finished before. It then updates the manual. A failed step does
-// not stop the others, because a whole run takes hours and is usually unattended.
-func run(ctx context.Context, steps []step, figures string, names []string, out io.Writer) error {
+// run runs the named steps. Without names, it runs those that have no result at this commit, so an interrupted run
+// resumes. A failed step does not stop the others, because a whole run takes hours and is usually unattended.
+func run(ctx context.Context, steps []step, names []string, out io.Writer) error {
 	for _, name := range names {
 		if !slices.ContainsFunc(steps, func(s step) bool { return s.name == name }) {
 			return fmt.Errorf("unknown step %q; make measure STEPS=-list prints them", name)
@@ -51,41 +51,39 @@ func run(ctx context.Context, steps []step, figures string, names []string, out 
 	if err != nil {
 		return err
 	}
-	logs := logs{filepath.Join("bin", "measure", commit), commit, steps}
-	if err := os.MkdirAll(logs.dir, 0o755); err != nil {
+	store, err := figures.Load(".")
+	if err != nil {
+		return err
+	}
+	if _, err := store.Outdated(); err != nil { // report a damaged page now, not after hours
 		return err
 	}
 	var failures error
 	for _, s := range steps {
-		if len(names) > 0 && !slices.Contains(names, s.name) {
+		last := store.Results[s.name]
+		switch {
+		case len(names) > 0 && !slices.Contains(names, s.name):
 			continue
+		case len(names) == 0 && last.Commit == commit && !last.Transcribed:
+			// Repeating failed tests unasked would publish the best of several runs.
+			err = s.verdict(last)
+		default:
+			err = s.run(ctx, commit, out)
 		}
-		failures = errors.Join(failures, logs.run(ctx, s, out))
 		if ctx.Err() != nil {
 			return errors.New("interrupted; run make measure again to resume")
 		}
+		if err != nil {
+			failures = errors.Join(failures, fmt.Errorf("%s: %w; see %s", s.name, err, s.logPath()))
+		}
 	}
-	return errors.Join(failures, publish(logs, figures, out))
+	return failures
 }
 
-// source selects the files that are not documentation or its templates.
-var source = []string{"--", ".", ":!docs", ":!README.md", ":!golden/internal/measure/figures.tmpl"}
-
-// measuredCommit returns the last commit that changed the source. Later edits of the manual keep its results valid.
 func measuredCommit(ctx context.Context) (string, error) {
-	git := func(args ...string) (string, error) {
-		out, err := exec.CommandContext(ctx, "git", append(args, source...)...).CombinedOutput()
-		if err != nil {
-			return "", fmt.Errorf("git %s: %w: %s", args[0], err, out)
-		}
-		return strings.TrimRight(string(out), "\n"), nil
-	}
-	changes, err := git("status", "--porcelain")
-	if err != nil {
-		return "", err
-	}
+	commit, changes, err := figures.Source(ctx, ".")
 	if changes != "" {
 		return "", fmt.Errorf("figures must belong to a commit, but these changes are not committed:\n%s", changes)
 	}
-	return git("log", "-1", "--abbrev=7", "--format=%h")
+	return commit, err
 }

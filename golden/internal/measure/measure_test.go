@@ -7,12 +7,14 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"kuberow/internal/tools/figures"
+	"kuberow/internal/tools/figures/figurestest"
 )
 
 func must(t *testing.T, err error) {
@@ -55,56 +57,70 @@ func wantText(t *testing.T, text string, parts ...string) {
 }
 
 const (
-	commitAll = "git add -A; git -c user.name=test -c user.email=test@example.com commit -qm change"
-	twoBlocks = `above
-<!-- begin make measure: first -->old first<!-- end make measure -->
-<!-- begin make measure: second -->old second<!-- end make measure -->
-below`
-	twoTemplates = `{{define "first"}}{{(step "first").Median "A" "ms"}} ms at {{commit}}{{end}}
-{{define "second"}}{{(step "second").Conformance}}{{end}}`
+	commitAll    = "git add -A; git -c user.name=test -c user.email=test@example.com commit -qm change"
+	printCommit  = "git rev-parse --short=7 HEAD"
+	printStartup = `printf 'BenchmarkStartup-2 \t1\t%s ready-ms\t7 idle-MiB\n' 3 1200 1100`
 )
 
-// newRepository changes to a new Git repository, and returns its commit.
+// newRepository changes to a new Git repository with a copy of the manual, and returns its commit.
 func newRepository(t *testing.T) string {
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
-	t.Chdir(t.TempDir())
-	must(t, os.WriteFile("README.md", []byte(twoBlocks), 0o600))
-	return shell(t, "git init -q; echo bin >.gitignore; "+commitAll+"; git rev-parse --short=7 HEAD")
+	t.Chdir(figurestest.Copy(t, "../../.."))
+	return shell(t, "git init -q; mkdir bin; echo bin >.gitignore; "+commitAll+"; "+printCommit)
 }
 
-func TestRunResumes(t *testing.T) {
-	commit := newRepository(t)
-	steps := []step{
-		{"second", "echo second >>bin/ran; cat bin/summary"},
-		{"first", `echo first >>bin/ran; printf 'BenchmarkA-2 \t1\t%s ms\n' 3 1200 1100`},
-	}
-	measure := func() error { return run(t.Context(), steps, twoTemplates, nil, io.Discard) }
-	wantError(t, measure(), "second.unfinished.log")
-	wantText(t, read(t, "README.md"), "above\n", "\n\n1,100 ms at "+commit+"\n\n", "old second", "\nbelow")
+func results(t *testing.T) map[string]figures.Result {
+	t.Helper()
+	store, err := figures.Load(".")
+	must(t, err)
+	return store.Results
+}
 
-	// A commit that changes only the manual keeps the results.
-	shell(t, commitAll+"; echo 'total 7 0 1 0' >bin/summary")
-	must(t, measure())
-	wantText(t, read(t, "README.md"), "ms at "+commit, "7 of 8")
-	if got := read(t, "bin/ran"); got != "second\nfirst\nsecond\n" {
-		t.Errorf("these steps ran:\n%s", got)
+func wantRuns(t *testing.T, want string) {
+	t.Helper()
+	if got := shell(t, "xargs <bin/ran; : >bin/ran"); got != want {
+		t.Errorf("the steps %q ran, want %q", got, want)
 	}
+}
+
+func TestRunResumesAndRepeatsNamedSteps(t *testing.T) {
+	first := newRepository(t)
+	steps := []step{
+		{"docker", "echo docker >>bin/ran; cat bin/summary", readConformance},
+		{"startup", "echo startup >>bin/ran; " + printStartup, readBenchmark("Startup")},
+	}
+	measure := func(names ...string) error { return run(t.Context(), steps, names, io.Discard) }
+	wantError(t, measure("third"), `unknown step "third"`)
+	wantError(t, measure(), "see bin/measure/docker.log")
+	wantRuns(t, "docker startup")
+	wantText(t, read(t, "docs/performance.md"), "ready after 1,100 ms", "at commit "+first+"\n")
+
+	// Committing results does not outdate them, and they need no log.
+	shell(t, commitAll+"; rm -r bin/measure; echo 'total 7 0 0 0' >bin/summary")
+	must(t, measure())
+	wantRuns(t, "docker")
+	must(t, measure("startup"))
+	wantRuns(t, "startup")
 
 	shell(t, "touch main.go")
 	wantError(t, measure(), "?? main.go")
-	commit = shell(t, commitAll+"; git rev-parse --short=7 HEAD")
+	second := shell(t, commitAll+"; "+printCommit)
+	must(t, measure("startup"))
+	wantRuns(t, "startup")
+	wantText(t, read(t, "docs/performance.md"), "at commit "+second+"\n")
+	wantText(t, read(t, "README.md"), "Commit "+first+" passes 7 of 7")
 	must(t, measure())
-	wantText(t, read(t, "README.md"), "ms at "+commit)
+	wantRuns(t, "docker")
 }
 
 func TestInterruptionStopsTheStepsChildren(t *testing.T) {
 	newRepository(t)
-	shell(t, "mkdir bin; mkfifo bin/started bin/stopped")
+	shell(t, "mkfifo bin/started bin/stopped")
 	const child = `trap 'echo stopped >bin/stopped; exit' TERM; sleep 60 & echo >bin/started; wait; : >bin/stopped`
-	steps := []step{{"first", "(" + child + "); true"}, {"second", "false"}}
+	steps := []step{{"first", "(" + child + "); true", readSuite}, {"second", "false", readSuite}}
 	ctx, interrupt := context.WithCancel(t.Context())
 	done := make(chan error, 1)
-	go func() { done <- run(ctx, steps, twoTemplates, nil, io.Discard) }()
+	go func() { done <- run(ctx, steps, nil, io.Discard) }()
 	read(t, "bin/started")
 	interrupt()
 	wantError(t, <-done, "interrupted")
@@ -112,28 +128,42 @@ func TestInterruptionStopsTheStepsChildren(t *testing.T) {
 }
 
 func TestFailedTestsArePublishedAndNotRepeated(t *testing.T) {
-	newRepository(t)
-	steps := []step{{"first", "false"}, {"second", "echo ran >>bin/ran; echo 'total 6 1 1 0'; exit 1"}}
+	commit := newRepository(t)
+	steps := []step{
+		{"docker", `echo docker >>bin/ran; printf 'FAILED A\n  why\ntotal 6 1 0 0\n'; exit 1`, readConformance},
+		{"fault", "echo fault >>bin/ran; echo '--- FAIL: A (1s)'; exit 1", readSuite},
+		{"linear", `echo linear >>bin/ran; printf 'panic: test timed out\nFAIL\tA\t60.1s\n'; exit 1`, readSuite},
+	}
 	for range 2 {
-		wantError(t, run(t.Context(), steps, twoTemplates, []string{"second"}, io.Discard), "without a known cause")
+		err := run(t.Context(), steps, nil, io.Discard)
+		for _, s := range steps {
+			wantError(t, err, s.name+": tests failed without a known cause")
+			if got := results(t)[s.name].FailedTests; !slices.Equal(got, []string{"A"}) {
+				t.Errorf("%s has the failed tests %q, want A", s.name, got)
+			}
+		}
 	}
-	wantText(t, read(t, "README.md"), "old first", "6 of 8")
-	if got := read(t, "bin/ran"); got != "ran\n" {
-		t.Errorf("want one run, got %q", got)
-	}
+	wantRuns(t, "docker fault linear")
+	wantText(t, read(t, "README.md"), "6 of 7")
+	wantText(t, read(t, "docs/how-tested.md"), "| **Failed** | "+commit+" |")
 }
 
 func TestBadRunsPublishNothing(t *testing.T) {
-	for command, want := range map[string]string{
-		"echo 'BenchmarkA 1 2 MB'":                "does not match",
-		"echo 'BenchmarkA 1 2 ms'; touch main.go": "the source changed",
+	newRepository(t)
+	startup := readBenchmark("Startup")
+	for want, s := range map[string]step{
+		"does not match":         {"startup", "echo ok", startup},
+		`no figure "ready-ms"`:   {"startup", "echo 'BenchmarkStartup 1 2 MB'", startup},
+		"exit status 3":          {"startup", printStartup + "; exit 3", startup},
+		"the source changed":     {"startup", printStartup + "; touch main.go", startup},
+		"exit status 4":          {"fault", `printf 'FAIL\tA [build failed]\n'; exit 4`, readSuite},
+		"no test passed":         {"upstream", "echo 'total 0 0 0 9'", readConformance},
+		"names 0 of the 2 tests": {"kubelet", "echo 'total 7 0 2 0'", readConformance},
+		"recorded no result":     {"compare", "true", readComparison},
 	} {
-		newRepository(t)
-		steps := []step{{"first", command}, {"second", "false"}}
-		wantError(t, run(t.Context(), steps, twoTemplates, []string{"first"}, io.Discard), want)
-		wantError(t, run(t.Context(), steps, twoTemplates, []string{"third"}, io.Discard), `unknown step "third"`)
-		if got := read(t, "README.md"); got != twoBlocks {
-			t.Errorf("%s changed the page:\n%s", command, got)
+		wantError(t, run(t.Context(), []step{s}, nil, io.Discard), want)
+		if changes := shell(t, "rm -f main.go; git status --porcelain"); changes != "" {
+			t.Fatalf("%s changed files:\n%s", s.command, changes)
 		}
 	}
 }
@@ -142,39 +172,31 @@ func TestBadRunsPublishNothing(t *testing.T) {
 func TestManual(t *testing.T) {
 	archive, err := txtar.ParseFile("testdata/logs.txtar")
 	must(t, err)
-	l := logs{t.TempDir(), "abc1234", steps}
-	must(t, txtar.Write(archive, l.dir))
-	root := t.TempDir()
-	must(t, os.CopyFS(filepath.Join(root, "docs"), os.DirFS("../../../docs")))
-	must(t, os.WriteFile(filepath.Join(root, "README.md"), []byte(read(t, "../../../README.md")), 0o600))
-	t.Chdir(root)
+	commit := newRepository(t)
+	must(t, txtar.Write(archive, "bin"))
 
-	var stale, manual strings.Builder
-	must(t, publish(l, figures, &stale))
-	if stale.Len() > 0 {
-		t.Error(stale.String())
+	// make compare records its own result.
+	comparison := results(t)[figures.Comparison]
+	comparison.Origin = figures.Begin(t.Context(), ".")
+	comparison.Transcribed = false
+	must(t, figures.Record(".", figures.Comparison, comparison))
+	shell(t, "touch bin/compare.log")
+
+	for _, s := range steps {
+		s.command = "cat bin/" + s.name + ".log"
+		err := run(t.Context(), []step{s}, []string{s.name}, io.Discard)
+		if s.name == "kubelet" {
+			wantError(t, err, "without a known cause")
+		} else {
+			must(t, err)
+		}
 	}
-	paths, err := pages()
-	must(t, err)
-	for _, path := range paths {
-		manual.WriteString(read(t, path))
+	for name, r := range results(t) {
+		measured := r.Commit == commit && r.Date != "" && r.Machine != "" && !r.Transcribed
+		if measured == strings.HasPrefix(name, "survey-") {
+			t.Errorf("%s must be either a survey or a step's result: %+v", name, r)
+		}
 	}
-	placed := []string{"", "source", "suite", "systems", "tables"} // parts of other templates
-	for _, b := range block.FindAllStringSubmatch(manual.String(), -1) {
-		wantText(t, b[0], l.commit)
-		placed = append(placed, b[2])
-		t.Log(b[0])
-	}
-	templates, err := parseFigures(l, figures)
-	must(t, err)
-	var defined []string
-	for _, template := range templates.Templates() {
-		defined = append(defined, template.Name())
-	}
-	slices.Sort(placed)
-	slices.Sort(defined)
-	if !slices.Equal(placed, defined) {
-		t.Errorf("each template needs one block:\ntemplates %q\nblocks    %q", defined, placed)
-	}
-	wantText(t, manual.String(), strings.Split(strings.TrimSpace(string(archive.Comment)), "\n")...)
+	manual := shell(t, "cat README.md docs/performance.md docs/compatibility.md")
+	wantText(t, manual, strings.Split(strings.TrimSpace(string(archive.Comment)), "\n")...)
 }

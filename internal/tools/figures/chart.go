@@ -1,10 +1,10 @@
-package main
+package figures
 
 import (
+	"errors"
 	"fmt"
 	"html"
 	"math"
-	"slices"
 	"strings"
 )
 
@@ -38,44 +38,72 @@ text { font: 13px system-ui, sans-serif; fill: #1f2328 }
 </style>
 `
 
-// chart draws the median ratios as bars that start at 1, and their ranges as lines, in one panel per size. It requires
-// r.hasRatios.
-func chart(r *results) string {
-	panelWidth := max(minPanel, panelsWidth/len(r.Sizes))
-	width := margin + labelWidth + panelWidth*len(r.Sizes)
-	height := rowTop(len(r.metrics(r.Sizes[0]))) + 2*margin
-	title := "kuberow compared with kube-apiserver on " + strings.Join(systemNames(r.Systems[1:]), " or ")
+// A panel has the ratios of one table, by the labels of its rows.
+type panel struct {
+	Table
+	byLabel map[string]ratio
+}
+
+// Chart draws a comparison's median ratios as bars that start at 1, and their ranges as lines, in one panel per table.
+func Chart(r Result) (string, error) {
+	if !r.HasRatios() || len(r.Systems) < 2 {
+		return "", errors.New("the chart needs results of kuberow and a peer")
+	}
+	var panels []panel
+	for _, table := range r.Tables {
+		ratios, err := table.ratios()
+		if err != nil {
+			return "", err
+		}
+		panels = append(panels, panel{table, ratios})
+	}
+	var peers []string
+	for _, system := range r.Systems[1:] {
+		peers = append(peers, system.Name)
+	}
+	title := "kuberow compared with kube-apiserver on " + strings.Join(peers, " or ")
+	if r.Transcribed {
+		title += " (transcribed)"
+	}
+	return draw(title, panels), nil
+}
+
+func draw(title string, panels []panel) string {
+	rows := panels[0].Rows // later panels have a subset of them
+	panelWidth := max(minPanel, panelsWidth/len(panels))
+	width := margin + labelWidth + panelWidth*len(panels)
+	height := rowTop(len(rows)) + 2*margin
 
 	var s svg
 	fmt.Fprintf(&s, `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d" `+
 		`role="img" aria-labelledby="title" aria-describedby="desc">`+"\n", width, height)
 	fmt.Fprintf(&s, "<title id=\"title\">%s</title>\n<desc id=\"desc\">%s</desc>\n%s",
-		html.EscapeString(title), html.EscapeString(describe(r)), chartStyle)
+		html.EscapeString(title), html.EscapeString(describe(panels)), chartStyle)
 	s.rect("background", 0, 0, width, height)
 	s.text("title", margin, 32, title)
 	s.text("subtitle", margin, 54, "Median and range of the ratio to the better peer, on a log scale. "+
 		"To the right of 1×, kuberow is better.")
-	for i, m := range r.metrics(r.Sizes[0]) {
+	for i, row := range rows {
 		if i%2 == 0 {
 			s.rect("stripe", margin/2, rowTop(i), width-margin, rowHeight)
 		}
-		s.text("label", margin, rowBaseline(i), m.label)
+		s.text("label", margin, rowBaseline(i), row[0])
 	}
-	low, high := ratioRange(r)
-	for i, size := range r.Sizes {
-		s.panel(r, size, axis{margin + labelWidth + i*panelWidth, panelWidth - valueWidth, low, high})
+	low, high := ratioRange(panels)
+	for i, p := range panels {
+		s.panel(p, rows, axis{margin + labelWidth + i*panelWidth, panelWidth - valueWidth, low, high})
 	}
 	return s.String() + "</svg>\n"
 }
 
 // describe returns the chart's content for screen readers.
-func describe(r *results) string {
+func describe(panels []panel) string {
 	var b strings.Builder
 	b.WriteString("Ratios to the better peer. Above 1, kuberow is better.")
-	for _, size := range r.Sizes {
-		fmt.Fprintf(&b, "\nWith %s:", pods(size))
-		for _, m := range r.metrics(size) {
-			fmt.Fprintf(&b, "\n%s: %s.", m.label, r.ratios(m, size))
+	for _, p := range panels {
+		fmt.Fprintf(&b, "\nWith %s:", p.Title)
+		for _, row := range p.Rows {
+			fmt.Fprintf(&b, "\n%s: %s.", row[0], p.byLabel[row[0]].text)
 		}
 	}
 	return b.String()
@@ -92,15 +120,12 @@ func (a axis) x(ratio float64) int {
 }
 
 // ratioRange returns the exponents of two that enclose every ratio, so that all panels have the same scale.
-func ratioRange(r *results) (low, high int) {
+func ratioRange(panels []panel) (low, high int) {
 	high = 1
-	for _, size := range r.Sizes {
-		for _, m := range r.metrics(size) {
-			for _, ratio := range r.ratios(m, size) {
-				exponent := math.Log2(ratio)
-				low = min(low, int(math.Floor(exponent)))
-				high = max(high, int(math.Ceil(exponent)))
-			}
+	for _, p := range panels {
+		for _, ratio := range p.byLabel {
+			low = min(low, int(math.Floor(math.Log2(ratio.worst))))
+			high = max(high, int(math.Ceil(math.Log2(ratio.best))))
 		}
 	}
 	return low, high
@@ -108,33 +133,32 @@ func ratioRange(r *results) (low, high int) {
 
 type svg struct{ strings.Builder }
 
-func (s *svg) panel(r *results, size int, a axis) {
+func (s *svg) panel(p panel, rows []Row, a axis) {
 	one := a.x(1)
-	bottom := rowTop(len(r.metrics(r.Sizes[0])))
-	s.text("heading", one, rowsTop-12, pods(size))
+	bottom := rowTop(len(rows))
+	s.text("heading", one, rowsTop-12, p.Title)
 	stride := 1 + tickSpacing*(a.high-a.low)/a.width
 	for exponent := a.low / stride * stride; exponent <= a.high; exponent += stride {
 		ratio := math.Ldexp(1, exponent)
 		s.verticalLine("grid", a.x(ratio), rowsTop, bottom)
 		s.text("tick", a.x(ratio), bottom+margin, fmt.Sprintf("%.4g×", ratio))
 	}
-	for i, m := range r.metrics(r.Sizes[0]) {
-		if !slices.Contains(r.metrics(size), m) {
+	for i, row := range rows {
+		ratio, found := p.byLabel[row[0]]
+		if !found {
 			continue
 		}
-		ratios := r.ratios(m, size)
-		ratio := ratios.median()
 		class := "better"
-		if ratio < 1 {
+		if ratio.median < 1 {
 			class = "worse"
 		}
-		left := min(one, a.x(ratio))
-		right := max(one, a.x(ratio))
+		left := min(one, a.x(ratio.median))
+		right := max(one, a.x(ratio.median))
 		s.rect(class, left, rowTop(i)+(rowHeight-barHeight)/2, right-left, barHeight)
-		worst := a.x(slices.Min(ratios))
-		best := a.x(slices.Max(ratios))
+		worst := a.x(ratio.worst)
+		best := a.x(ratio.best)
 		fmt.Fprintf(s, `<path class="range" d="M%d %dH%d"/>`+"\n", worst, rowTop(i)+rowHeight/2, best)
-		s.text("value", max(right, best)+6, rowBaseline(i), formatNumber(ratio)+"×")
+		s.text("value", max(right, best)+6, rowBaseline(i), strings.Fields(ratio.text)[0]+"×")
 	}
 	s.verticalLine("baseline", one, rowsTop, bottom)
 }
