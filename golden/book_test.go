@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 	"unicode"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // The examples in docs/ are console blocks:
@@ -111,7 +113,7 @@ type reader struct {
 
 func newReader(t *testing.T) *reader {
 	r := &reader{t: t, dir: t.TempDir(), bin: t.TempDir()}
-	for name, program := range map[string]string{"kuberow": kuberow(), "sh": "sh", "cat": "cat", "rm": "rm"} {
+	for name, program := range map[string]string{"kuberow": e2e.Kuberow(t), "sh": "sh", "cat": "cat", "rm": "rm"} {
 		path, err := exec.LookPath(program)
 		if err == nil {
 			path, err = filepath.Abs(path)
@@ -135,7 +137,7 @@ func newReader(t *testing.T) *reader {
 func (r *reader) dataDir() string { return filepath.Join(r.dir, ".kuberow") }
 
 func (r *reader) serve(flags ...string) {
-	startServer(r.t, kuberow(), append(flags, "--data-dir", r.dataDir())...)
+	startServer(r.t, e2e.Kuberow(r.t), append(flags, "--data-dir", r.dataDir())...)
 }
 
 // run executes a shell command, with args as its positional parameters.

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/tables"
 )
 
@@ -31,7 +32,7 @@ func TestKubectlAndSQLPrintTheSameCells(t *testing.T) {
 	database := filepath.Join(k.dir, "cluster.db")
 	kubectl := func(args ...string) string {
 		t.Helper()
-		cmd := exec.Command(os.Getenv("KUBECTL"), args...)
+		cmd := exec.Command(e2e.Kubectl(t), args...)
 		cmd.Env = append(os.Environ(), "KUBECONFIG="+filepath.Join(k.dir, "kubeconfig"), "HOME="+t.TempDir())
 		cmd.Stderr = os.Stderr
 		out, err := cmd.Output()

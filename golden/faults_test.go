@@ -14,6 +14,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	_ "modernc.org/sqlite" // the second process's SQLite
+
+	"kuberow/golden/internal/e2e"
 )
 
 // Faults that come from outside of the process and pass: another process that
@@ -83,14 +85,8 @@ func TestAForeignTransactionHoldsUpWritesOnly(t *testing.T) {
 // eventually waits until do succeeds.
 func (k *killed) eventually(what string, do func() error) {
 	k.t.Helper()
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
-	deadline := time.Now().Add(patience)
-	for err := do(); err != nil; err = do() {
-		if time.Now().After(deadline) {
-			k.t.Fatalf("%s: still not after %s: %v", what, patience, err)
-		}
-		<-tick.C
+	if err := e2e.Retry(patience, do); err != nil {
+		k.t.Fatalf("%s: still not after %s: %v", what, patience, err)
 	}
 }
 

@@ -1,7 +1,6 @@
 package golden
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -19,6 +18,8 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // TestKillNine kills the server with SIGKILL under a write load, again and
@@ -52,7 +53,7 @@ type killed struct {
 	t      *testing.T
 	binary string
 	dir    string
-	cmd    *exec.Cmd
+	server *e2e.Process
 	client *rest.RESTClient
 
 	mu    sync.Mutex
@@ -65,36 +66,15 @@ const killNamespace = "default"
 // newKilled is a server in a directory of its own; it does not start it.
 func newKilled(t *testing.T) *killed {
 	t.Helper()
-	if os.Getenv("KUBEROW_E2E") == "" {
-		t.Skip("KUBEROW_E2E is not set: make test runs this")
-	}
-	return &killed{t: t, binary: kuberow(), dir: filepath.Join(t.TempDir(), "data"), acked: map[string]string{}}
+	needBinary(t)
+	return &killed{t: t, binary: e2e.Kuberow(t), dir: filepath.Join(t.TempDir(), "data"), acked: map[string]string{}}
 }
 
 func (k *killed) start(flags ...string) {
 	k.t.Helper()
-	k.cmd = exec.Command(k.binary, append([]string{"serve", "--data-dir", k.dir, "--secure-port", "0", "--container-runtime", "simulated", "--nodes", "1"}, flags...)...)
-	stderr, err := k.cmd.StderrPipe()
-	if err != nil {
-		k.t.Fatal(err)
-	}
-	if err := k.cmd.Start(); err != nil {
-		k.t.Fatal(err)
-	}
-	lines := bufio.NewScanner(stderr)
-	said := &strings.Builder{}
-	for lines.Scan() {
-		fmt.Fprintln(said, lines.Text())
-		if strings.HasPrefix(lines.Text(), "kuberow: ready") {
-			go func() {
-				for lines.Scan() { // whatever it logs until it dies
-				}
-			}()
-			k.connect()
-			return
-		}
-	}
-	k.t.Fatalf("the server did not start:\n%s", said)
+	cmd := exec.Command(k.binary, append([]string{"serve", "--data-dir", k.dir, "--secure-port", "0", "--container-runtime", "simulated", "--nodes", "1"}, flags...)...)
+	k.server = e2e.Serve(k.t, cmd)
+	k.connect()
 }
 
 func (k *killed) connect() {
@@ -112,8 +92,7 @@ func (k *killed) connect() {
 
 // kill is kill -9 of the process that start made.
 func (k *killed) kill() {
-	k.cmd.Process.Kill()
-	k.cmd.Wait()
+	k.server.Kill()
 }
 
 // load writes from eight clients until the end of the round's time; the

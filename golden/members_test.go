@@ -1,7 +1,6 @@
 package golden
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"os/exec"
@@ -15,6 +14,8 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // TestMembersAreOneStore has clients with kubectl's verbs, and watchers, at three servers of which the leader is killed with SIGKILL again and
@@ -64,9 +65,7 @@ func startMembers(t *testing.T) *members {
 
 func startMembersIn(t *testing.T, dir string) *members {
 	t.Helper()
-	if os.Getenv("KUBEROW_E2E") == "" {
-		t.Skip("KUBEROW_E2E is not set: make test runs this")
-	}
+	needBinary(t)
 	m := &members{t: t, dir: dir}
 	m.run("up", "3", "--data-dir", m.dir)
 	for member := 1; member <= 3; member++ {
@@ -78,17 +77,13 @@ func startMembersIn(t *testing.T, dir string) *members {
 // run runs kuberow cluster until the end of the test.
 func (m *members) run(args ...string) {
 	m.t.Helper()
-	cmd := exec.Command(kuberow(), append([]string{"cluster"}, args...)...)
-	said := &bytes.Buffer{}
-	cmd.Stdout, cmd.Stderr = said, said
-	if err := cmd.Start(); err != nil {
-		m.t.Fatal(err)
-	}
+	cmd := exec.Command(e2e.Kuberow(m.t), append([]string{"cluster"}, args...)...)
+	p, err := e2e.Start(cmd)
+	e2e.Must(m.t, err)
 	m.t.Cleanup(func() {
-		_ = cmd.Process.Signal(os.Interrupt)
-		_ = cmd.Wait()
+		_ = p.Stop(os.Interrupt)
 		if m.t.Failed() {
-			m.t.Logf("kuberow cluster %v said\n%s", args, said)
+			m.t.Logf("kuberow cluster %v said\n%s", args, p.Output())
 		}
 	})
 }
@@ -135,7 +130,7 @@ func (m *members) killLeader() (leader int) {
 	m.t.Helper()
 	m.await("a leader", func() bool {
 		for member := 1; member <= 3; member++ {
-			out, _ := exec.Command(kuberow(), "member", "list", "--data-dir", filepath.Join(m.dir, strconv.Itoa(member))).Output()
+			out, _ := exec.Command(e2e.Kuberow(m.t), "member", "list", "--data-dir", filepath.Join(m.dir, strconv.Itoa(member))).Output()
 			for line := range strings.Lines(string(out)) {
 				if words := strings.Fields(line); len(words) > 2 && words[2] == "leader" {
 					leader, _ = strconv.Atoi(words[1])

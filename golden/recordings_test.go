@@ -5,24 +5,24 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // TestRecordingsReplay runs the commands of recordings/*.txt again, each file on a new kuberow, as kuberow replay does for everybody.
 func TestRecordingsReplay(t *testing.T) {
-	if os.Getenv("KUBEROW_E2E") == "" {
-		t.Skip("KUBEROW_E2E is not set: make test builds what this needs and runs it")
-	}
+	needBinary(t)
 	files, err := filepath.Glob("recordings/*.txt")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no recordings: %v", err)
 	}
 	bin := t.TempDir()
-	if err := os.Symlink(os.Getenv("KUBECTL"), filepath.Join(bin, "kubectl")); err != nil {
+	if err := os.Symlink(e2e.Kubectl(t), filepath.Join(bin, "kubectl")); err != nil {
 		t.Fatal(err)
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			cmd := exec.Command(kuberow(), "replay", file)
+			cmd := exec.Command(e2e.Kuberow(t), "replay", file)
 			cmd.Env = append(os.Environ(), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 			if out, err := cmd.CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s", err, out)

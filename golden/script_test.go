@@ -1,9 +1,10 @@
 package golden
 
 import (
-	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -18,6 +19,7 @@ import (
 
 	"kuberow/docker/dockertest"
 	"kuberow/golden/cluster"
+	"kuberow/golden/internal/e2e"
 )
 
 // TestScripts runs testdata/script/*.txtar: sessions of a person at a shell.
@@ -28,14 +30,13 @@ import (
 // and sets KUBECONFIG; down ends it (stop is testscript's own: it ends the script); eventually repeats a command until it
 // succeeds; images imports what containers run; settle waits until the controllers are idle.
 func TestScripts(t *testing.T) {
-	if os.Getenv("KUBEROW_E2E") == "" {
-		t.Skip("KUBEROW_E2E is not set: make test-all builds what these scripts need and runs them")
-	}
-	kubectl := os.Getenv("KUBECTL")
+	needBinary(t)
+	kuberow := e2e.Kuberow(t)
+	kubectl := e2e.Optional(t, "KUBECTL")
 	if kubectl == "" {
 		t.Fatal("KUBECTL is not set: it names the kubectl to run, make test builds one")
 	}
-	etcdctl := os.Getenv("ETCDCTL")
+	etcdctl := e2e.Optional(t, "ETCDCTL")
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +53,7 @@ func TestScripts(t *testing.T) {
 			if err := os.MkdirAll(bin, 0o755); err != nil {
 				return err
 			}
-			programs := map[string]string{"kubectl": kubectl, "kuberow": kuberow()}
+			programs := map[string]string{"kubectl": kubectl, "kuberow": kuberow}
 			if etcdctl != "" {
 				programs["etcdctl"] = etcdctl
 			}
@@ -70,10 +71,9 @@ func TestScripts(t *testing.T) {
 			e.Setenv("GOGC", os.Getenv("GOGC")) // not for serve, whose own tuning the scripts test
 			e.Values["server"] = &server{}
 			e.Defer(func() {
-				if s := e.Values["server"].(*server); s.cmd != nil { // the script ended before it had ended the server: most likely it failed
+				if s := e.Values["server"].(*server); s.running != nil { // the script ended before it had ended the server: most likely it failed
 					t.Logf("%s: what the cluster says\n%s", filepath.Base(e.WorkDir), state(e))
-					s.end(os.Kill)
-					t.Logf("%s: what the server said\n%s", filepath.Base(e.WorkDir), s.stderr)
+					t.Logf("%s: what the server said\n%s", filepath.Base(e.WorkDir), s.end(os.Kill))
 				}
 				if label, err := cluster.DockerLabel(filepath.Join(e.WorkDir, "data")); err == nil && docker {
 					if err := dockertest.RemoveAll(context.Background(), label); err != nil {
@@ -150,69 +150,39 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// kuberow is the command that the tests run.
-func kuberow() string { return os.Getenv("KUBEROW") }
-
 // server is the kuberow that a script started.
 type server struct {
-	cmd    *exec.Cmd
-	stderr *bytes.Buffer // to be read when ended is closed
-	ended  chan struct{}
+	running *e2e.Process // or nil
 }
 
 // patience bounds every wait for what must come, scripts' own too ($PATIENCE). It is long: containers start slowly where all tests run at once.
-const patience = 5 * time.Minute
+const patience = e2e.Timeout
 
 // cmdServe starts kuberow serve --data-dir data with the flags given, and waits
 // for the line that says it is ready.
 func cmdServe(ts *testscript.TestScript, neg bool, args []string) {
 	s := ts.Value("server").(*server)
-	if s.cmd != nil {
+	if s.running != nil {
 		ts.Fatalf("serve: a server runs already")
 	}
 	path := strings.SplitN(ts.Getenv("PATH"), string(os.PathListSeparator), 2)[0]
 	cmd := exec.Command(filepath.Join(path, "kuberow"), append([]string{"serve", "--data-dir", ts.MkAbs("data"), "--secure-port", "0"}, args...)...)
 	cmd.Dir = ts.MkAbs(".")
 	cmd.Env = append(os.Environ(), "HOME="+ts.Getenv("HOME"))
-	read, write, err := os.Pipe()
+	cmd.Stdout = io.Discard // scripts expect the ready line on standard error
+	var err error
+	s.running, err = e2e.Start(cmd)
 	ts.Check(err)
-	cmd.Stderr = write
-	ts.Check(cmd.Start())
-	write.Close()
-	s.cmd, s.ended, s.stderr = cmd, make(chan struct{}), &bytes.Buffer{}
-	ready := make(chan string, 1)
-	go func() {
-		defer close(s.ended)
-		buf := make([]byte, 4096)
-		for told := false; ; {
-			n, err := read.Read(buf)
-			s.stderr.Write(buf[:n])
-			if !told && bytes.Contains(s.stderr.Bytes(), []byte("kuberow: ready")) {
-				told = true
-				ready <- s.stderr.String()
-			}
-			if err != nil {
-				cmd.Wait()
-				return
-			}
-		}
-	}()
-	select {
-	case said := <-ready:
-		if neg {
-			ts.Fatalf("serve: it started, and should not")
-		}
-		ts.Logf("%s", said)
-	case <-s.ended:
-		ts.Logf("%s", s.stderr)
-		s.cmd = nil
-		if !neg {
-			ts.Fatalf("serve: it ended")
-		}
-	case <-time.After(patience):
-		s.end(os.Kill)
-		ts.Fatalf("serve: not ready after %s\n%s", patience, s.stderr)
+	_, err = s.running.Await(e2e.Ready)
+	if neg && errors.Is(err, e2e.ErrExited) {
+		ts.Logf("%s", s.end(os.Kill))
+		return
 	}
+	ts.Check(err)
+	if neg {
+		ts.Fatalf("serve: it started, and should not")
+	}
+	ts.Logf("%s", s.running.Output())
 }
 
 // cmdSettle waits until the controllers have reacted to every write. The ready line waits only for the nodes, not
@@ -231,14 +201,15 @@ func cmdSettle(ts *testscript.TestScript, _ bool, _ []string) {
 	}
 }
 
-// end sends a signal and waits for the end.
-func (s *server) end(signal os.Signal) {
-	if s.cmd == nil {
-		return
+// end sends a signal, waits for the exit, and returns what the server printed.
+func (s *server) end(signal os.Signal) string {
+	p := s.running
+	if p == nil {
+		return ""
 	}
-	s.cmd.Process.Signal(signal)
-	<-s.ended
-	s.cmd = nil
+	s.running = nil
+	_ = p.Stop(signal)
+	return p.Output()
 }
 
 // cmdDown stops the server with SIGINT, or with the signal that -kill or -hup names.
@@ -248,8 +219,7 @@ func cmdDown(ts *testscript.TestScript, neg bool, args []string) {
 	if signal == nil {
 		ts.Fatalf("usage: down [-kill | -hup]")
 	}
-	s.end(signal)
-	ts.Logf("%s", s.stderr)
+	ts.Logf("%s", s.end(signal))
 }
 
 // cmdEventually repeats a command until it succeeds: eventually [-out REGEXP] COMMAND ARGS.

@@ -208,7 +208,7 @@ func (s *soak) measure(db *sql.DB) sample {
 	if wal, err := os.Stat(filepath.Join(s.dir, "cluster.db-wal")); err == nil {
 		m[3] = float64(wal.Size()) / 1e6
 	}
-	m[4] = privateMemory(s.cmd.Process.Pid)
+	m[4] = privateMemory(s.server.PID())
 	m[slowestWrite] = float64(s.slowest.Swap(0)) / 1e6
 	return m
 }

@@ -5,12 +5,14 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // These two packages make the start cheaper only if they run before the packages that they configure.
 func TestInitializationOrder(t *testing.T) {
 	needBinary(t)
-	cmd := exec.CommandContext(t.Context(), kuberow(), "version")
+	cmd := exec.CommandContext(t.Context(), e2e.Kuberow(t), "version")
 	cmd.Env = append(os.Environ(), "GODEBUG=inittrace=1")
 	out, err := cmd.CombinedOutput()
 	if err != nil {

@@ -1,11 +1,8 @@
 package golden
 
 import (
-	"bufio"
-	"context"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,6 +16,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/walkthrough/wire"
 )
 
@@ -33,19 +31,17 @@ var (
 // its own, and compares requests, output and exit status with the recording. Each kubectl has another day (days_test.go).
 // -update records instead.
 func TestTranscripts(t *testing.T) {
-	if os.Getenv("KUBEROW_E2E") == "" {
-		t.Skip("KUBEROW_E2E is not set: make test-all builds what this needs and runs it")
-	}
+	needBinary(t)
 	files, err := filepath.Glob(filepath.Join(*transcripts, "*.txt"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no transcripts in %s: %v", *transcripts, err)
 	}
 	kuberow := ""
 	if *against == "" {
-		kuberow = os.Getenv("KUBEROW") // built by TestMain
+		kuberow = e2e.Kuberow(t)
 	}
 	for i, variable := range []string{"KUBECTL", "KUBECTL_1_34", "KUBECTL_1_32"} {
-		kubectl := os.Getenv(variable)
+		kubectl := e2e.Optional(t, variable)
 		if kubectl == "" {
 			continue
 		}
@@ -223,48 +219,5 @@ func prepare(namespace string) []string {
 func startServer(t *testing.T, kuberow string, flags ...string) {
 	t.Helper()
 	cmd := exec.Command(kuberow, append([]string{"serve", "--secure-port", "0"}, flags...)...)
-	stderr, err := cmd.StderrPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	said := readLines(stderr)
-	t.Cleanup(func() {
-		cmd.Process.Kill()
-		cmd.Wait()
-	})
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	var all []string
-	for {
-		select {
-		case line, open := <-said:
-			all = append(all, line)
-			if strings.HasPrefix(line, "kuberow: ready") {
-				go func() {
-					for range said { // whatever it logs until it ends
-					}
-				}()
-				return
-			}
-			if !open {
-				t.Fatalf("the server ended:\n%s", strings.Join(all, "\n"))
-			}
-		case <-ctx.Done():
-			t.Fatalf("the server is not ready:\n%s", strings.Join(all, "\n"))
-		}
-	}
-}
-
-func readLines(r io.Reader) <-chan string {
-	lines := make(chan string)
-	go func() {
-		defer close(lines)
-		for scanner := bufio.NewScanner(r); scanner.Scan(); {
-			lines <- scanner.Text()
-		}
-	}()
-	return lines
+	e2e.Serve(t, cmd)
 }

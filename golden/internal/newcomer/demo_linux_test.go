@@ -8,6 +8,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 var record = flag.String("record", "", "write the README's animation to this SVG file")
@@ -17,8 +19,8 @@ type exchange struct{ command, output string }
 
 func TestDemo(t *testing.T) {
 	u := newUser(t)
-	must(t, os.Mkdir(u.path("bin"), 0o700))
-	must(t, os.Rename(u.path("kuberow"), u.path("bin/kuberow")))
+	e2e.Must(t, os.Mkdir(u.path("bin"), 0o700))
+	e2e.Must(t, os.Rename(u.path("kuberow"), u.path("bin/kuberow")))
 	serve := "kuberow serve"
 	if *record == "" {
 		serve += " --secure-port=0"
@@ -34,9 +36,9 @@ func TestDemo(t *testing.T) {
 		{create, run(`kuberow sql "SELECT name, status, node FROM pods"`, "Running")},
 		{run("kuberow ripple", "scheduler")},
 	})
-	must(t, xml.Unmarshal([]byte(svg), new(struct{})))
+	e2e.Must(t, xml.Unmarshal([]byte(svg), new(struct{})))
 	if *record != "" {
-		must(t, os.WriteFile(*record, []byte(svg), 0o644))
+		e2e.Must(t, os.WriteFile(*record, []byte(svg), 0o644))
 	}
 }
 

@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // webUI is a running kuberow ui, and a client that has followed its link.
@@ -28,7 +30,7 @@ func (u user) openUI(line string) *webUI {
 	terminal.Until("the page is at http://127.0.0.1:")
 	port, key, _ := strings.Cut(strings.TrimSpace(terminal.Until("\n")), "/")
 	jar, err := cookiejar.New(nil)
-	must(u.t, err)
+	e2e.Must(u.t, err)
 	ui := &webUI{t: u.t, url: "http://127.0.0.1:" + port, client: http.Client{Jar: jar, Timeout: patience}, stop: stop}
 	ui.await("/", "each link works only once")
 	ui.await("/"+key, "<title>kuberow</title>")
@@ -38,12 +40,12 @@ func (u user) openUI(line string) *webUI {
 func (ui *webUI) send(method, path, body string) string {
 	ui.t.Helper()
 	request, err := http.NewRequest(method, ui.url+path, strings.NewReader(body))
-	must(ui.t, err)
+	e2e.Must(ui.t, err)
 	response, err := ui.client.Do(request)
-	must(ui.t, err)
+	e2e.Must(ui.t, err)
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
-	must(ui.t, err)
+	e2e.Must(ui.t, err)
 	return string(text)
 }
 
@@ -75,7 +77,7 @@ func (ui *webUI) awaitObject(kind, name string) {
 func (u user) checksums() map[string][sha256.Size]byte {
 	u.t.Helper()
 	sums := map[string][sha256.Size]byte{}
-	must(u.t, filepath.WalkDir(u.home, func(path string, entry fs.DirEntry, err error) error {
+	e2e.Must(u.t, filepath.WalkDir(u.home, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() {
 			return err
 		}
@@ -120,7 +122,7 @@ func TestUIFollowsAClusterAndChangesNothing(t *testing.T) {
 	ui.await("/state?kind=pods&at=999999", "outside the history")
 	stop()
 
-	must(t, os.RemoveAll(u.path(".kuberow")))
+	e2e.Must(t, os.RemoveAll(u.path(".kuberow")))
 	_, stop = u.serve(serveLine)
 	create("in-a-new-cluster")
 	ui.stop()
@@ -133,14 +135,14 @@ func TestUIFollowsAClusterAndChangesNothing(t *testing.T) {
 
 func TestUIOpensFilesOfAnEarlierRelease(t *testing.T) {
 	u := newUser(t)
-	must(t, os.CopyFS(u.home, os.DirFS("../../testdata/d44d064")))
-	must(t, u.command("gunzip import.db.gz").Run())
+	e2e.Must(t, os.CopyFS(u.home, os.DirFS("../../testdata/d44d064")))
+	e2e.Must(t, u.command("gunzip import.db.gz").Run())
 	u.inspect("import.db", "namespaces", "default")
 	u.inspect("ada.handin", "namespaces", "kube-system")
 
 	content, err := os.ReadFile(u.path("import.db"))
-	must(t, err)
-	must(t, os.WriteFile(u.path("damaged.db"), append(content, make([]byte, sha256.Size)...), 0o600))
+	e2e.Must(t, err)
+	e2e.Must(t, os.WriteFile(u.path("damaged.db"), append(content, make([]byte, sha256.Size)...), 0o600))
 	u.run("./kuberow ui damaged.db", "kuberow: damaged.db is damaged or truncated")
 }
 
@@ -149,21 +151,21 @@ func TestUIFollowsAnOverwrittenSnapshot(t *testing.T) {
 	for _, name := range []string{"monday", "tuesday"} {
 		_, stop := u.serve(serveLine)
 		u.run("./kuberow kubectl create configmap "+name, "created")
-		must(t, u.command("./kuberow snapshot save "+name+".db").Run())
+		e2e.Must(t, u.command("./kuberow snapshot save "+name+".db").Run())
 		stop()
-		must(t, os.RemoveAll(u.path(".kuberow")))
+		e2e.Must(t, os.RemoveAll(u.path(".kuberow")))
 	}
 	ui := u.openUI("./kuberow ui monday.db")
 	defer ui.stop()
 	ui.awaitObject("configmaps", "monday")
-	must(t, u.command("cp tuesday.db monday.db").Run())
+	e2e.Must(t, u.command("cp tuesday.db monday.db").Run())
 	ui.awaitObject("configmaps", "tuesday")
 }
 
 func TestUIRejectsOtherFiles(t *testing.T) {
 	u := newUser(t)
-	must(t, os.WriteFile(u.path("notes.txt"), []byte("not a cluster\n"), 0o600))
-	must(t, os.WriteFile(u.path("empty.db"), nil, 0o600))
+	e2e.Must(t, os.WriteFile(u.path("notes.txt"), []byte("not a cluster\n"), 0o600))
+	e2e.Must(t, os.WriteFile(u.path("empty.db"), nil, 0o600))
 	before := u.checksums()
 	u.run("./kuberow ui notes.txt", "kuberow: notes.txt is not a kuberow database")
 	u.run("./kuberow ui empty.db", "kuberow: empty.db is not a kuberow database")

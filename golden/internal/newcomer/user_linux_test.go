@@ -1,6 +1,7 @@
 package newcomer
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/walkthrough/play/typist"
 )
 
@@ -21,30 +23,19 @@ type user struct {
 
 func newUser(t *testing.T) user {
 	t.Helper()
-	if os.Getenv("KUBEROW") == "" {
-		t.Skip("KUBEROW does not name a binary")
-	}
 	u := user{t, t.TempDir()}
-	must(t, os.Symlink(os.Getenv("KUBEROW"), u.path("kuberow")))
+	e2e.Must(t, os.Symlink(e2e.Kuberow(t), u.path("kuberow")))
 	return u
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 func eventually(t *testing.T, want string, get func() string) {
 	t.Helper()
-	deadline := time.Now().Add(patience)
-	for got := get(); !strings.Contains(got, want); got = get() {
-		if time.Now().After(deadline) {
-			t.Fatalf("want %q in:\n%s", want, got)
+	e2e.Must(t, e2e.Retry(patience, func() error {
+		if got := get(); !strings.Contains(got, want) {
+			return fmt.Errorf("want %q in:\n%s", want, got)
 		}
-		time.Sleep(200 * time.Millisecond)
-	}
+		return nil
+	}))
 }
 
 func (u user) path(name string) string { return filepath.Join(u.home, name) }
@@ -56,7 +47,7 @@ func (u user) start(line string) (terminal *typist.Typist, stop func()) {
 	terminal = typist.Sit(u.t, cmd)
 	return terminal, func() {
 		u.t.Helper()
-		must(u.t, cmd.Process.Signal(os.Interrupt))
+		e2e.Must(u.t, cmd.Process.Signal(os.Interrupt))
 		rest := terminal.End()
 		if err := cmd.Wait(); err != nil {
 			u.t.Fatalf("%s: %v\n%s", line, err, rest)

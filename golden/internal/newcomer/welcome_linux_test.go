@@ -4,6 +4,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 func TestFollowingTheWelcome(t *testing.T) {
@@ -32,7 +34,7 @@ func TestFollowingTheWelcome(t *testing.T) {
 	u.run("./kuberow docs restore a snapshot", "  snapshots ")
 	u.run("./kuberow docs qqqq", `kuberow: no page mentions "qqqq"`)
 
-	must(t, os.WriteFile(u.path("browser"), []byte("#!/bin/sh\necho \"$1\" >opened\n"), 0o700))
+	e2e.Must(t, os.WriteFile(u.path("browser"), []byte("#!/bin/sh\necho \"$1\" >opened\n"), 0o700))
 	ui := u.openUI("BROWSER=./browser " + commandTo("Open the web UI"))
 	defer ui.stop()
 	eventually(t, ui.url+"/?key=", func() string { return u.run("cat opened", "") })

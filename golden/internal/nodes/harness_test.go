@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"testing"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/golden/internal/images"
 	"kuberow/golden/internal/testbed"
 )
@@ -36,21 +37,21 @@ type cluster struct {
 
 // newCluster returns a network without machines. They boot on first use.
 func newCluster(t *testing.T, more ...images.Image) cluster {
-	must(t, os.MkdirAll(*logs, 0o755))
+	e2e.Must(t, os.MkdirAll(*logs, 0o755))
 	dir, err := os.MkdirTemp(*logs, t.Name()+"-")
-	must(t, err)
+	e2e.Must(t, err)
 	bed, err := testbed.New(testbed.Config{
-		Dir: dir, Kuberow: os.Getenv("KUBEROW"), Kubectl: os.Getenv("KUBECTL"), Etcd: *tools + "/etcd",
+		Dir: dir, Kuberow: e2e.Kuberow(t), Kubectl: e2e.Kubectl(t), Etcd: *tools + "/etcd",
 		Tools: *tools, Examples: repository + "/examples", Images: append(images.Nodes(*tools), more...),
 	})
-	must(t, err)
+	e2e.Must(t, err)
 	c := cluster{&testbed.Cluster{Bed: bed, Kubeconfig: "/root/.kuberow/kubeconfig"}, t}
 	t.Cleanup(func() {
-		must(t, bed.Close())
+		e2e.Must(t, bed.Close())
 		if t.Failed() {
 			t.Log("The logs are in", bed.Dir)
 		} else {
-			must(t, os.RemoveAll(dir))
+			e2e.Must(t, os.RemoveAll(dir))
 		}
 	})
 	return c
@@ -59,22 +60,15 @@ func newCluster(t *testing.T, more ...images.Image) cluster {
 // startCluster starts kuberow and joins two workers with the command that it prints.
 func startCluster(t *testing.T, more ...images.Image) cluster {
 	c := newCluster(t, more...)
-	must(t, c.Serve(t.Context(), "/root/.kuberow"))
-	must(t, c.Join(t.Context(), "w1", "w2"))
+	e2e.Must(t, c.Serve(t.Context(), "/root/.kuberow"))
+	e2e.Must(t, c.Join(t.Context(), "w1", "w2"))
 	return c
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 func (c cluster) machine(name string) *testbed.Machine {
 	c.t.Helper()
 	m, err := c.Machine(c.t.Context(), name)
-	must(c.t, err)
+	e2e.Must(c.t, err)
 	return m
 }
 
@@ -82,14 +76,14 @@ func (c cluster) machine(name string) *testbed.Machine {
 func (c cluster) run(script string, args ...string) string {
 	c.t.Helper()
 	out, err := c.Run(c.t.Context(), script, args...)
-	must(c.t, err)
+	e2e.Must(c.t, err)
 	return out
 }
 
 // await repeats a script on cp until it succeeds and its output matches a regular expression.
 func (c cluster) await(script, pattern string) {
 	c.t.Helper()
-	must(c.t, testbed.Await(c.t.Context(), func() error {
+	e2e.Must(c.t, testbed.Await(c.t.Context(), func() error {
 		out, err := c.Run(c.t.Context(), script)
 		if err == nil && !regexp.MustCompile(pattern).MatchString(out) {
 			err = mismatch(script, out, pattern)
@@ -111,7 +105,7 @@ func (c cluster) apply(file string) {
 func readFile(t *testing.T, path string) string {
 	t.Helper()
 	text, err := os.ReadFile(path)
-	must(t, err)
+	e2e.Must(t, err)
 	return string(text)
 }
 

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/golden/internal/testbed"
 )
 
@@ -18,7 +19,7 @@ import (
 func TestLeaderLoss(t *testing.T) {
 	c := newCluster(t)
 	ctx := t.Context()
-	must(t, c.Serve(ctx, "/root/.kuberow",
+	e2e.Must(t, c.Serve(ctx, "/root/.kuberow",
 		"--name=cp", "--listen-peer-urls=https://192.0.2.1:2380", "--control-plane-endpoint=api"))
 	members := map[string]*testbed.Process{"cp": c.Server}
 	for _, name := range []string{"cp2", "cp3"} {
@@ -26,13 +27,13 @@ func TestLeaderLoss(t *testing.T) {
 		printed := c.run("kuberow member add $1 https://$2:2380", name, address)
 		command := regexp.MustCompile(`kuberow serve .*`).FindString(printed)
 		p, err := c.machine(name).Start("kuberow", command+" --advertise-address "+address)
-		must(t, err)
+		e2e.Must(t, err)
 		_, err = p.Await(ctx, "kuberow: ready")
-		must(t, err)
+		e2e.Must(t, err)
 		members[name] = p
 	}
-	must(t, c.Join(ctx, "w1", "w2"))
-	must(t, c.ConnectPods(ctx))
+	e2e.Must(t, c.Join(ctx, "w1", "w2"))
+	e2e.Must(t, c.ConnectPods(ctx))
 	c.apply("checks.yaml")
 	c.run(allReady)
 
@@ -50,7 +51,7 @@ func TestLeaderLoss(t *testing.T) {
 	c.Kubeconfig = "/root/any-member"
 	before := c.containers()
 	checkWrites := c.startWriter("api")
-	must(t, members[leader].Stop(ctx, syscall.SIGKILL))
+	e2e.Must(t, members[leader].Stop(ctx, syscall.SIGKILL))
 	killed := time.Now()
 	checkWrites()
 
@@ -75,15 +76,15 @@ done`
 func (c cluster) startWriter(server string) (check func()) {
 	ctx := c.t.Context()
 	p, err := c.machine("cp").Start("writer", writer, server)
-	must(c.t, err)
+	e2e.Must(c.t, err)
 	acknowledged := func() []string {
 		out, err := p.Output()
-		must(c.t, err)
+		e2e.Must(c.t, err)
 		return strings.Fields(out)
 	}
 	awaitMore := func() {
 		want := len(acknowledged()) + 10
-		must(c.t, testbed.Await(ctx, func() error {
+		e2e.Must(c.t, testbed.Await(ctx, func() error {
 			if n := len(acknowledged()); n < want {
 				return fmt.Errorf("%d writes were acknowledged, want %d", n, want)
 			}
@@ -93,7 +94,7 @@ func (c cluster) startWriter(server string) (check func()) {
 	awaitMore()
 	return func() {
 		awaitMore()
-		must(c.t, p.Stop(ctx, syscall.SIGKILL))
+		e2e.Must(c.t, p.Stop(ctx, syscall.SIGKILL))
 		stored := strings.Fields(c.run("kubectl get configmaps -o name"))
 		for _, name := range acknowledged() {
 			if !slices.Contains(stored, name) {

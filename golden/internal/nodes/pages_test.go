@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/golden/internal/images"
 )
 
@@ -15,7 +16,7 @@ func TestFromScratch(t *testing.T) {
 
 // migrate moves the running cluster's objects to upstream's control plane.
 func (c cluster) migrate() *reader {
-	must(c.t, c.machine("cp").PrepareNode(c.t.Context()))
+	e2e.Must(c.t, c.machine("cp").PrepareNode(c.t.Context()))
 	r := c.read("migration.md")
 	// The etcd of both Debian and conda-forge is older than kubeadm accepts.
 	r.page = strings.Replace(r.page, "--skip-phases", "--ignore-preflight-errors ExternalEtcdVersion --skip-phases", 1)
@@ -26,7 +27,7 @@ func (c cluster) migrate() *reader {
 
 func TestMigrationFromRealNodes(t *testing.T) {
 	c := startCluster(t, images.ControlPlane(*tools)...)
-	must(t, c.ConnectPods(t.Context()))
+	e2e.Must(t, c.ConnectPods(t.Context()))
 	c.run("kubectl apply -f examples/web.yaml; kubectl rollout status deployment web --timeout 5m")
 	before := c.containers()
 	token := c.run("kubectl create token default")
@@ -34,9 +35,9 @@ func TestMigrationFromRealNodes(t *testing.T) {
 	r := c.migrate()
 	r.follow("Keeping real nodes")
 	for _, name := range []string{"cp", "w1", "w2"} { // the page restarts the DaemonSet
-		must(t, c.StartProxy(t.Context(), c.machine(name)))
+		e2e.Must(t, c.StartProxy(t.Context(), c.machine(name)))
 	}
-	must(t, c.ConnectPods(t.Context()))
+	e2e.Must(t, c.ConnectPods(t.Context()))
 	r.follow("Checking the result")
 	c.wantContainers(before)
 	c.await(`curl -s --cacert .kuberow/pki/ca.crt -H "Authorization: Bearer `+token+`" https://192.0.2.1:6443/api`,
@@ -47,7 +48,7 @@ func TestMigrationFromVirtualNodes(t *testing.T) {
 	c := newCluster(t, images.ControlPlane(*tools)...)
 	var err error
 	c.Server, err = c.machine("cp").Start("kuberow", "kuberow serve --container-runtime simulated")
-	must(t, err)
+	e2e.Must(t, err)
 	c.apply("virtual.yaml")
 	c.run("kubectl apply -f examples/web.yaml; kubectl rollout status statefulset db --timeout 5m")
 	const addresses = `kubectl get service/outside ingress/outside -o jsonpath='{.items[*].status.loadBalancer}'`
@@ -57,8 +58,8 @@ func TestMigrationFromVirtualNodes(t *testing.T) {
 
 	r := c.migrate()
 	r.follow("Adding real nodes")
-	must(t, c.StartProxy(t.Context(), c.machine("cp")))
-	must(t, c.ConnectPods(t.Context()))
+	e2e.Must(t, c.StartProxy(t.Context(), c.machine("cp")))
+	e2e.Must(t, c.ConnectPods(t.Context()))
 	c.read("node-addons.md").follow("Storage")
 	r.follow("Checking the result")
 	c.await(identities, "^"+before+"$")

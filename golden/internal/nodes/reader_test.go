@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/golden/internal/testbed"
 )
 
@@ -62,23 +63,23 @@ func (r *reader) take(m *testbed.Machine, verb, language, code string) {
 	ctx := r.t.Context()
 	switch program, stop := strings.CutPrefix(verb, "stop "); {
 	case stop:
-		must(r.t, r.running[m.Name+" "+program].Stop(ctx, syscall.SIGTERM))
+		e2e.Must(r.t, r.running[m.Name+" "+program].Stop(ctx, syscall.SIGTERM))
 	case code == "":
 		r.t.Fatalf("no sh or console block follows <!-- %s on %s -->", verb, m.Name)
 	case verb == "start":
 		program = strings.Fields(code)[0]
 		p, err := m.Start(path.Base(program), code)
-		must(r.t, err)
+		e2e.Must(r.t, err)
 		r.running[m.Name+" "+program] = p
 	case language == "console":
 		for _, exchange := range strings.Split("\n"+code, "\n$ ")[1:] {
 			r.look(m, exchange)
 		}
 	case strings.HasPrefix(code, "kubeadm join"):
-		must(r.t, r.JoinWith(ctx, m.Name, r.join))
+		e2e.Must(r.t, r.JoinWith(ctx, m.Name, r.join))
 	default:
 		out, err := m.Run(ctx, code)
-		must(r.t, err)
+		e2e.Must(r.t, err)
 		if join := regexp.MustCompile(testbed.JoinCommand).FindString(out); join != "" {
 			r.join = join
 		}
@@ -95,7 +96,7 @@ func (r *reader) look(m *testbed.Machine, exchange string) {
 		command += "\n" + line
 	}
 	pattern := regexp.MustCompile("^" + ellipsis.ReplaceAllString(regexp.QuoteMeta(unpadded(shown)), ".*") + "$")
-	must(r.t, testbed.Await(r.t.Context(), func() error {
+	e2e.Must(r.t, testbed.Await(r.t.Context(), func() error {
 		out, _ := m.Run(r.t.Context(), command) // the page may show an error
 		if !pattern.MatchString(unpadded(out)) {
 			return mismatch(command, out, shown)

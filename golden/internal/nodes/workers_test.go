@@ -6,6 +6,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // TestWorkers checks what a user expects from real nodes, after the printed join command and the documented add-ons.
@@ -57,11 +59,11 @@ func TestWorkers(t *testing.T) {
 func staticPod(c cluster) {
 	const path = "/etc/kubernetes/manifests/static.json"
 	w1 := c.machine("w1")
-	must(c.t, w1.WriteFile(c.t.Context(), path, `{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "static"},
+	e2e.Must(c.t, w1.WriteFile(c.t.Context(), path, `{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "static"},
 		"spec": {"terminationGracePeriodSeconds": 1, "containers": [{"name": "web", "image": "nginx:1"}]}}`))
 	c.await("kubectl get pod static-w1", "Running")
 	_, err := w1.Run(c.t.Context(), "rm "+path)
-	must(c.t, err)
+	e2e.Must(c.t, err)
 	c.run("kubectl wait --for delete pod/static-w1 --timeout 5m")
 }
 
@@ -75,8 +77,8 @@ func privileged(c cluster) {
 func restartServer(c cluster) {
 	before := c.containers()
 	checkWrites := c.startWriter("192.0.2.1")
-	must(c.t, c.Server.Stop(c.t.Context(), syscall.SIGKILL))
-	must(c.t, c.Serve(c.t.Context(), "/root/.kuberow"))
+	e2e.Must(c.t, c.Server.Stop(c.t.Context(), syscall.SIGKILL))
+	e2e.Must(c.t, c.Serve(c.t.Context(), "/root/.kuberow"))
 	checkWrites()
 	c.wantContainers(before)
 }

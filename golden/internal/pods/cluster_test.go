@@ -1,14 +1,12 @@
 package pods
 
 import (
-	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -16,6 +14,8 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"kuberow/golden/internal/e2e"
 )
 
 const onDocker = "--container-runtime=docker"
@@ -23,6 +23,7 @@ const onDocker = "--container-runtime=docker"
 var timeout = flag.Duration("wait", 5*time.Minute, "timeout for each condition that a script waits for")
 
 type cluster struct {
+	binary    string
 	bin, data string
 	docker    bool
 	missing   func() (map[string]string, error) // the abilities that the engine lacks
@@ -33,19 +34,12 @@ func startCluster(t *testing.T, flags ...string) *cluster {
 	c := &cluster{bin: t.TempDir(), data: filepath.Join(t.TempDir(), "data")}
 	c.docker = slices.Contains(flags, onDocker)
 	c.missing = sync.OnceValues(c.readMissing)
-	for _, name := range []string{"kuberow", "kubectl"} {
-		if err := os.Symlink(os.Getenv(strings.ToUpper(name)), filepath.Join(c.bin, name)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	log := filepath.Join(t.TempDir(), "log")
-	server := c.kuberow(append([]string{"serve", "--secure-port=0", "--nodes=2"}, flags...)...)
-	_, stop, err := startUntil(server, log, "kuberow: ready")
-	if err != nil {
-		t.Fatal(err)
-	}
+	c.binary = e2e.Kuberow(t)
+	e2e.Must(t, os.Symlink(c.binary, filepath.Join(c.bin, "kuberow")))
+	e2e.Must(t, os.Symlink(e2e.Kubectl(t), filepath.Join(c.bin, "kubectl")))
+	server := e2e.Serve(t, c.kuberow(append([]string{"serve", "--secure-port=0", "--nodes=2"}, flags...)...))
 	t.Cleanup(func() {
-		stop()
+		_ = server.Stop(os.Interrupt) // the check below finds any damage
 		err := run(c.kuberow("check"))
 		if c.docker {
 			err = errors.Join(err, run(c.kuberow("down", "--volumes")))
@@ -53,15 +47,15 @@ func startCluster(t *testing.T, flags ...string) *cluster {
 		if err != nil {
 			t.Error(err)
 		}
-		if text, err := os.ReadFile(log); err == nil && t.Failed() {
-			t.Logf("server log:\n%s", text)
+		if t.Failed() {
+			t.Logf("server log:\n%s", server.Output())
 		}
 	})
 	return c
 }
 
 func (c *cluster) kuberow(args ...string) *exec.Cmd {
-	return exec.Command(os.Getenv("KUBEROW"), append(args, "--data-dir", c.data)...)
+	return exec.Command(c.binary, append(args, "--data-dir", c.data)...)
 }
 
 func (c *cluster) run(t *testing.T, files []string, env map[string]string) {
@@ -122,38 +116,6 @@ func run(cmd *exec.Cmd) error {
 		return fmt.Errorf("%s: %w\n%s", cmd, err, out)
 	}
 	return nil
-}
-
-// startUntil starts a command, waits until its output matches pattern, and returns the submatches.
-func startUntil(cmd *exec.Cmd, logPath, pattern string) (match []string, stop func(), err error) {
-	log, err := os.Create(logPath)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer log.Close()
-	cmd.Stdout = log
-	cmd.Stderr = log
-	if err := cmd.Start(); err != nil {
-		return nil, nil, err
-	}
-	running, exited := context.WithCancelCause(context.Background())
-	go func() { exited(cmd.Wait()) }()
-	stop = func() {
-		_ = cmd.Process.Signal(os.Interrupt) // it may have exited
-		<-running.Done()
-	}
-	var text []byte
-	poll(func() bool {
-		done := running.Err() != nil
-		text, err = os.ReadFile(logPath)
-		match = regexp.MustCompile(pattern).FindStringSubmatch(string(text))
-		return done || err != nil || match != nil
-	})
-	if match == nil {
-		stop()
-		return nil, nil, fmt.Errorf("%s did not print %q:\n%s", cmd, pattern, text)
-	}
-	return match, stop, nil
 }
 
 // poll reports whether the condition became true in time. It backs off, because most conditions start a process.

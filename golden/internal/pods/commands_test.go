@@ -2,10 +2,13 @@ package pods
 
 import (
 	"fmt"
+	"os"
 	"regexp"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"kuberow/golden/internal/e2e"
 )
 
 type command = func(ts *testscript.TestScript, negated bool, args []string)
@@ -96,9 +99,11 @@ func cmdCapture(ts *testscript.TestScript, args []string) {
 // cmdForward runs kubectl port-forward until the script finishes, and sets $URL to its local address.
 func cmdForward(ts *testscript.TestScript, args []string) {
 	cmd := kubectl(ts.Getenv, "port-forward", "--address=127.0.0.1", args[0], ":"+args[1])
-	match, stop, err := startUntil(cmd, ts.MkAbs("forward.log"), `Forwarding from (\S+) `)
+	forwarder, err := e2e.Start(cmd)
 	ts.Check(err)
-	ts.Defer(stop)
+	ts.Defer(func() { _ = forwarder.Stop(os.Interrupt) })
+	match, err := forwarder.Await(`Forwarding from (\S+) `)
+	ts.Check(err)
 	ts.Setenv("URL", "http://"+match[1])
 }
 

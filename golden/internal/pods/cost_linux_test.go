@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kuberow/golden/internal/e2e"
 )
 
 var (
@@ -78,15 +80,11 @@ type timedServer struct {
 
 func startTimedServer(b *testing.B, nodes int) timedServer {
 	dir := b.TempDir()
-	server := exec.Command(os.Getenv("KUBEROW"), "serve", "--data-dir", filepath.Join(dir, "data"), "--secure-port=0",
+	cmd := exec.Command(e2e.Kuberow(b), "serve", "--data-dir", filepath.Join(dir, "data"), "--secure-port=0",
 		"--container-runtime=simulated", fmt.Sprint("--nodes=", nodes))
-	_, stop, err := startUntil(server, filepath.Join(dir, "log"), "kuberow: ready")
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(stop)
+	server := e2e.Serve(b, cmd)
 	env := map[string]string{"HOME": dir, "KUBECONFIG": filepath.Join(dir, "data", "kubeconfig")}
-	return timedServer{b, env, server.Process.Pid, stop}
+	return timedServer{b, env, server.PID(), server.Kill}
 }
 
 func (s timedServer) kubectl(args ...string) float64 {

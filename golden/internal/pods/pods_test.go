@@ -7,12 +7,12 @@ package pods
 
 import (
 	"flag"
-	"os"
 	"path/filepath"
 	"runtime"
 	"testing"
 
 	"kuberow/docker/dockertest"
+	"kuberow/golden/internal/e2e"
 )
 
 var all = flag.Bool("all", false, "run every script on Docker too, instead of a sample")
@@ -45,9 +45,7 @@ func TestDocker(t *testing.T) {
 }
 
 func scripts(t *testing.T, every bool) []string {
-	if os.Getenv("KUBEROW") == "" || os.Getenv("KUBECTL") == "" {
-		t.Skip("KUBEROW or KUBECTL is not set: run make test or make pods")
-	}
+	e2e.Kuberow(t) // skips the test before it builds images
 	if !every {
 		return sample
 	}

@@ -1,18 +1,17 @@
 package pods
 
 import (
-	"bufio"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
+
+	"kuberow/golden/internal/e2e"
 )
 
 var idle = flag.Duration("idle", time.Minute, "how long the servers of BenchmarkStartup idle")
@@ -51,33 +50,11 @@ func BenchmarkStartup(b *testing.B) {
 }
 
 func startAndTime(b *testing.B, systemPods bool) (pid int, took time.Duration, stop func()) {
-	server := exec.Command(os.Getenv("KUBEROW"), "serve", "--data-dir", filepath.Join(b.TempDir(), "data"),
+	cmd := exec.Command(e2e.Kuberow(b), "serve", "--data-dir", filepath.Join(b.TempDir(), "data"),
 		"--secure-port=0", "--container-runtime=simulated", fmt.Sprint("--system-pods=", systemPods))
-	stderr, err := server.StderrPipe()
 	start := time.Now()
-	if err == nil {
-		err = server.Start()
-	}
-	if err != nil {
-		b.Fatal(err)
-	}
-	stop = sync.OnceFunc(func() {
-		_ = server.Process.Signal(os.Interrupt) // it may have exited
-		_, _ = io.Copy(io.Discard, stderr)
-		if err := server.Wait(); err != nil {
-			b.Error(err)
-		}
-	})
-	b.Cleanup(stop)
-	var output strings.Builder
-	for lines := bufio.NewScanner(stderr); lines.Scan(); {
-		if strings.HasPrefix(lines.Text(), "kuberow: ready") {
-			return server.Process.Pid, time.Since(start), stop
-		}
-		output.WriteString(lines.Text() + "\n")
-	}
-	b.Fatalf("the server exited:\n%s", &output)
-	return 0, 0, nil
+	server := e2e.Serve(b, cmd)
+	return server.PID(), time.Since(start), func() { e2e.Must(b, server.Stop(os.Interrupt)) }
 }
 
 func residentMiB(b *testing.B, pid int) float64 {

@@ -16,6 +16,8 @@ import (
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"kuberow/golden/internal/e2e"
 )
 
 var (
@@ -25,9 +27,6 @@ var (
 )
 
 func TestScenarios(t *testing.T) {
-	if os.Getenv("KUBEROW") == "" {
-		t.Skip("KUBEROW is not set; run make test or make scenarios")
-	}
 	t.Run("kuberow", func(t *testing.T) {
 		t.Parallel()
 		runAll(t, serve(t))
@@ -43,13 +42,10 @@ func TestScenarios(t *testing.T) {
 // serve starts a cluster without nodes and returns the path of its kubeconfig.
 func serve(t *testing.T) string {
 	dir := t.TempDir()
-	cmd := exec.CommandContext(t.Context(), os.Getenv("KUBEROW"), "serve", "--data-dir", dir, "--secure-port=0",
+	cmd := exec.Command(e2e.Kuberow(t), "serve", "--data-dir", dir, "--secure-port=0",
 		"--page-port=-1", "--nodes=0", "--container-runtime=simulated", "--controllers=*,-host-ports")
-	cmd.Stderr = t.Output()
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = cmd.Wait() }) // reports only that the test's context killed it
+	server := e2e.Serve(t, cmd)
+	t.Cleanup(func() { t.Logf("server log:\n%s", server.Output()) })
 	return filepath.Join(dir, "kubeconfig")
 }
 
@@ -110,12 +106,4 @@ func run(t *testing.T, client dynamic.Interface, files ...string) {
 }
 
 // eventually repeats try until it succeeds, and returns its last error after the timeout.
-func eventually(try func() error) error {
-	deadline := time.Now().Add(*timeout)
-	for pause := 20 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-		if err := try(); err == nil || time.Now().After(deadline) {
-			return err
-		}
-		time.Sleep(pause)
-	}
-}
+func eventually(try func() error) error { return e2e.Retry(*timeout, try) }

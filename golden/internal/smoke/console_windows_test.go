@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/windows"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // A console's input handle has no size, so it takes another test than the output handle to recognize it.
@@ -16,7 +18,7 @@ func TestLabAsksForANameInAConsole(t *testing.T) {
 	const inConsole = "KUBEROW_TEST_CONSOLE"
 	if os.Getenv(inConsole) == "" { // a test runner may have no console, so the test restarts itself in a hidden one
 		self, err := os.Executable()
-		must(t, err)
+		e2e.Must(t, err)
 		cmd := exec.CommandContext(t.Context(), self, "-test.run=^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), inConsole+"=1")
 		cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_NO_WINDOW}
@@ -26,14 +28,14 @@ func TestLabAsksForANameInAConsole(t *testing.T) {
 		return
 	}
 	console, err := os.OpenFile("CONIN$", os.O_RDWR, 0)
-	must(t, err)
+	e2e.Must(t, err)
 	defer console.Close()
 	cmd := newUser(t).command("lab", "start", "repair")
 	output, err := cmd.StdoutPipe()
-	must(t, err)
+	e2e.Must(t, err)
 	cmd.Stdin = console
 	cmd.Stderr = cmd.Stdout
-	must(t, cmd.Start())
+	e2e.Must(t, cmd.Start())
 	defer func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 func TestQuickStartAndRestart(t *testing.T) {
@@ -21,7 +23,7 @@ func TestQuickStartAndRestart(t *testing.T) {
 	u.run("web-", "sql", "--data-dir=restored", "SELECT name FROM pods")
 	u.run("", "export", "--git", "history")
 	_, err := os.Stat(filepath.Join(u.home, "history", ".git", "HEAD"))
-	must(t, err)
+	e2e.Must(t, err)
 	if out, err := u.command(serveArgs...).CombinedOutput(); err == nil || !strings.Contains(string(out), "another server") {
 		t.Errorf("a second server: %v: %s", err, out)
 	}

@@ -1,9 +1,7 @@
 package smoke
 
 import (
-	"bufio"
 	"context"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kuberow/golden/internal/e2e"
 )
 
 const commandTimeout = 5 * time.Minute
@@ -23,27 +23,17 @@ type user struct {
 
 func newUser(t *testing.T) user {
 	t.Helper()
-	if os.Getenv("KUBEROW") == "" {
-		t.Skip("KUBEROW does not name a binary")
-	}
 	home := filepath.Join(t.TempDir(), "My Lábs")
 	u := user{t: t, home: home, binary: filepath.Join(home, "kuberow")}
 	if runtime.GOOS == "windows" {
 		u.binary += ".exe"
 	}
 	// Copied, because Windows links a program into a lab only if both are on one volume.
-	program, err := os.ReadFile(os.Getenv("KUBEROW"))
-	must(t, err)
-	must(t, os.Mkdir(home, 0o700))
-	must(t, os.WriteFile(u.binary, program, 0o755))
+	program, err := os.ReadFile(e2e.Kuberow(t))
+	e2e.Must(t, err)
+	e2e.Must(t, os.Mkdir(home, 0o700))
+	e2e.Must(t, os.WriteFile(u.binary, program, 0o755))
 	return u
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 func (u user) command(args ...string) *exec.Cmd {
@@ -72,22 +62,5 @@ var serveArgs = []string{"serve", "--secure-port=0", "--container-runtime=simula
 // serve waits for the ready line, and returns a function that kills the server.
 func (u user) serve() (kill func()) {
 	u.t.Helper()
-	cmd := u.command(serveArgs...)
-	stderr, err := cmd.StderrPipe()
-	must(u.t, err)
-	must(u.t, cmd.Start())
-	kill = func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
-	} // both fail if it has exited already
-	u.t.Cleanup(kill)
-	for lines := bufio.NewScanner(stderr); lines.Scan(); {
-		if strings.HasPrefix(lines.Text(), "kuberow: ready") {
-			go func() { _, _ = io.Copy(io.Discard, stderr) }()
-			return kill
-		}
-		u.t.Log(lines.Text())
-	}
-	u.t.Fatal("the server exited before it was ready")
-	return nil
+	return e2e.Serve(u.t, u.command(serveArgs...)).Kill
 }
