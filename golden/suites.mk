@@ -178,7 +178,7 @@ etcd: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's responses to 
 
 soak: bin/kuberow ## Simulate two busy hours, and check that storage and latency stay bounded; then check a long history
 	$(E2E) KUBEROW_SOAK=2h go test -count=1 -timeout 60m -run TestWhatGrowsLevelsOff -v ./golden
-	go test -count=1 -timeout 60m -run TestThePastIsWhatAClientSaw ./walkthrough/gitexport -long
+	go test -count=1 -timeout 60m -run TestThePastIsWhatAClientSaw ./walkthrough/internal/integration -long
 
 scenarios: reference ## Run the controller scenarios on upstream's control plane and on kuberow
 	$(E2E) bin/reference up -controllers sh -c 'go test -vet=off -count=1 -timeout 60m -parallel 50 \

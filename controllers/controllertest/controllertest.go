@@ -3,7 +3,7 @@
 //
 // Why this shape: whether a chain of controllers comes to rest is a question about
 // what they write and read back, so it is asked of the real pipeline. What a
-// single Step decides is tested with fake views instead, beside each controller.
+// single Step decides is tested with fake views instead.
 //
 // Hardest part: none. What can be lost: nothing; the file is the test's.
 package controllertest

@@ -2,6 +2,7 @@ package cmdline
 
 import (
 	"cmp"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -96,5 +97,21 @@ func TestConfineReadsKustomizations(t *testing.T) {
 		if err := Confine(split(t, "kubectl apply -k prod"), dir); (err == nil) != allowed {
 			t.Errorf("%s: want allowed %t, got %v", source, allowed, err)
 		}
+	}
+}
+
+func TestOutputFormatsReadOnlyLocalFiles(t *testing.T) {
+	for _, format := range []string{"go-template-file", "templatefile", "jsonpath-file", "custom-columns-file"} {
+		for _, form := range []string{"-o FORMAT=FILE", "-oFORMAT=FILE", "--template FILE --output=FORMAT"} {
+			for file, allowed := range map[string]bool{"app/a.txt": true, "../a": false, "/a": false} {
+				line := "kubectl get pods " + strings.NewReplacer("FORMAT", format, "FILE", file).Replace(form)
+				if err := Confine(strings.Fields(line), nil); (err == nil) != allowed {
+					t.Errorf("%s: want allowed %t, got %v", line, allowed, err)
+				}
+			}
+		}
+	}
+	if err := Confine(strings.Fields("kubectl get pods -o go-template --template=/{{.kind}}"), nil); err != nil {
+		t.Errorf("an inline template was rejected: %v", err)
 	}
 }
