@@ -29,18 +29,18 @@ prebuilt = (command -v micromamba && trap 'rm -rf $@.conda' EXIT && \
 	micromamba create -y -q -p $(CURDIR)/$@.conda -c conda-forge $(1) && \
 	install $@.conda/bin/$(2) $@ && $@ $(3) || { rm -f $@; false; }) >/dev/null
 
+# The transcripts record the exact version, so a prebuilt kubectl must have the same one as the module.
+KUBECTL_VERSION = $(shell awk '$$1 == "k8s.io/kubectl" { sub("v0", "1", $$2); print $$2 }' golden/kubectl/$*/go.mod)
 BUILD_KUBECTL = echo "building $@ from k8s.io/kubectl; the first build takes a few minutes" && \
-	cd golden/kubectl/$* && version=$$(awk '$$1 == "k8s.io/kubectl" { sub("v0", "v1", $$2); print $$2 }' go.mod) && \
+	cd golden/kubectl/$* && version=v$(KUBECTL_VERSION) && \
 		go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=$(subst 1.,,$*)" -o $(CURDIR)/$@ .
 
 bin/kubectl-%: golden/kubectl/%/go.mod golden/kubectl/%/main.go
 	$(BUILD_KUBECTL)
 
 # The current kubectl shares its compiled packages with kuberow. An old one would compile a Kubernetes of its own.
-bin/kubectl-1.32: PACKAGE = kubernetes-client=1.32.3
-bin/kubectl-1.34: PACKAGE = kubernetes-client=1.34.3
 $(KUBECTLS_OLD): bin/kubectl-%: golden/kubectl/%/go.mod golden/kubectl/%/main.go
-	$(call prebuilt,$(PACKAGE),kubectl,version --client) || { $(BUILD_KUBECTL); }
+	$(call prebuilt,kubernetes-client=$(KUBECTL_VERSION),kubectl,version --client) || { $(BUILD_KUBECTL); }
 
 bin/noskip: internal/tools/noskip/main.go
 	go build -o $@ ./internal/tools/noskip
