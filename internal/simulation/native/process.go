@@ -23,6 +23,7 @@ var registered bool
 // Register declares that this binary has the programs. In a child, it runs one of them and exits.
 func Register(programs map[string]func(*Process) int) {
 	registered = true
+	_, _ = originalBinary() // Executable reports the error
 	if len(os.Args) != 2 || os.Args[1] != childArgument {
 		return
 	}

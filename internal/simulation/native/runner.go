@@ -2,8 +2,8 @@
 //
 // That code has global state, exits its process and allocates freely, so each run gets a child process of this binary.
 // The child starts in an empty directory, without the host's environment or PATH. It reaches its node's files and
-// streams by sending calls over its own standard streams. This is not a sandbox of the operating system: each program
-// must keep its library from opening anything else.
+// streams by sending calls over its own standard streams. Each program must keep its library from opening anything else,
+// because package confine enforces that only on some systems.
 package native
 
 import (
@@ -14,7 +14,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"sync"
 
 	"kuberow/internal/simulation/nodeos"
@@ -52,7 +51,7 @@ type Runner struct {
 	API API
 
 	mu       sync.Mutex
-	dir      string                        // created for the first child
+	dir      directory                     // created for the first child
 	children map[string]context.CancelFunc // by scratch directory
 	closed   bool
 	running  sync.WaitGroup
@@ -65,49 +64,34 @@ func (r *Runner) Run(ctx context.Context, command nodeos.Command, system func(no
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	scratch, err := r.admit(cancel)
+	scratch, cache, err := r.admit(cancel)
 	if err != nil {
 		return 0, err
 	}
 	release := sync.OnceFunc(func() { r.release(scratch) })
 	defer release()
-	start := Start{Command: command, API: r.API, Scratch: scratch, Cache: filepath.Join(r.dir, "cache")}
+	start := Start{Command: command, API: r.API, Scratch: scratch, Cache: cache}
 	return runChild(ctx, start, system, release)
 }
 
-func (r *Runner) admit(cancel context.CancelFunc) (scratch string, err error) {
+func (r *Runner) admit(cancel context.CancelFunc) (scratch, cache string, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.closed {
-		return "", errors.New("while the server is stopping")
+		return "", "", errors.New("while the server is stopping")
 	}
 	if len(r.children) == maxChildren {
-		return "", fmt.Errorf("while %d others are running", maxChildren)
+		return "", "", fmt.Errorf("while %d others are running", maxChildren)
 	}
-	if r.dir == "" {
-		if r.dir, err = newDirectory(); err != nil {
-			return "", err
-		}
+	if scratch, cache, err = r.dir.prepare(); err != nil {
+		return "", "", fmt.Errorf("without a temporary directory (%w)", err)
+	}
+	if r.children == nil {
 		r.children = map[string]context.CancelFunc{}
-	}
-	if scratch, err = os.MkdirTemp(r.dir, ""); err != nil {
-		return "", err
 	}
 	r.children[scratch] = cancel
 	r.running.Add(1)
-	return scratch, nil
-}
-
-// newDirectory returns a path without links, so that a child recognizes it in the paths that it gets from the system.
-func newDirectory() (string, error) {
-	dir, err := os.MkdirTemp("", "kuberow-node-")
-	if err != nil {
-		return "", err
-	}
-	if dir, err = filepath.Abs(dir); err != nil {
-		return "", err
-	}
-	return filepath.EvalSymlinks(dir)
+	return scratch, cache, nil
 }
 
 func (r *Runner) release(scratch string) {
@@ -127,7 +111,9 @@ func (r *Runner) Close() {
 	}
 	r.mu.Unlock()
 	r.running.Wait()
-	_ = os.RemoveAll(r.dir) // it is in the temporary directory
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.dir.remove()
 }
 
 // runChild calls exited before it passes on the child's last words, which can wait for a reader on the node.
@@ -162,11 +148,12 @@ func runChild(ctx context.Context, start Start, system func(nodeos.Call) nodeos.
 }
 
 func childCommand(ctx context.Context, scratch string) (*exec.Cmd, error) {
-	self, err := os.Executable()
+	self, err := Executable()
 	if err != nil {
 		return nil, err
 	}
 	child := exec.CommandContext(ctx, self, childArgument)
+	child.Args[0] = "kuberow" // for ps
 	child.Dir = scratch
 	child.SysProcAttr = detached()
 	for _, name := range []string{"HOME", "USERPROFILE", "PATH", "TMPDIR", "TMP"} {

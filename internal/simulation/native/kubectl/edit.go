@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/base/program"
+	"kuberow/internal/simulation/native"
 	"kuberow/internal/simulation/nodeos"
 )
 
@@ -36,7 +37,7 @@ func (k *invocation) connectEditor(c *cobra.Command) error {
 	if os.Stdin != nil {
 		k.NotSimulated("editing standard input with kubectl")
 	}
-	self, err := os.Executable()
+	self, err := native.Executable()
 	if err != nil {
 		return err
 	}
