@@ -5,10 +5,12 @@ package programs
 import (
 	"errors"
 	"fmt"
+	"net/netip"
 	"time"
 
 	"kuberow/internal/simulation/native"
 	"kuberow/internal/simulation/native/awk"
+	"kuberow/internal/simulation/native/confine"
 	"kuberow/internal/simulation/native/jq"
 	"kuberow/internal/simulation/native/kubectl"
 )
@@ -18,8 +20,24 @@ import (
 func Register() {
 	kubectl.RegisterEditor()
 	native.Register(map[string]func(*native.Process) int{
-		"kubectl": kubectl.Run, "awk": limited(runAwk), "jq": limited(jq.Run),
+		"kubectl": runKubectl, "awk": limited(runAwk), "jq": limited(jq.Run),
 	})
+}
+
+func confineTo(p *native.Process, access confine.Access) {
+	if err := confine.To(access); err != nil {
+		p.NotSimulated("%s without confinement (%v)", p.Args[0], err)
+	}
+}
+
+func runKubectl(p *native.Process) int {
+	api, err := netip.ParseAddrPort(p.API.Address)
+	if err != nil {
+		p.NotSimulated("kubectl with the server %s", p.API.Address)
+	}
+	// This binary is also kubectl's editor.
+	confineTo(p, confine.Access{Directories: []string{p.Scratch, p.Cache}, Port: api.Port(), Self: true})
+	return kubectl.Run(p)
 }
 
 // The limits of one run of awk or jq. The memory includes what this binary allocates at its start.
@@ -30,6 +48,7 @@ const (
 
 func limited(run func(*native.Process) int) func(*native.Process) int {
 	return func(p *native.Process) int {
+		confineTo(p, confine.Access{})
 		p.LimitMemory(filterMemory)
 		p.LimitTime(filterTime)
 		return run(p)
