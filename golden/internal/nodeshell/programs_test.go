@@ -49,6 +49,7 @@ var otherExamples = []example{
 	{`echo '$HOME ${USER}' | envsubst '$USER'`, "$HOME root\n"},
 	{`echo 'port: 80' | grep -oP 'port: \K\d+' | awk '{print $1 + 1}'`, "81\n"},
 	{`echo '{"a":[1,"x"]}' | jq -re --arg v x '.a[], .a[1] != $v'; echo $?`, "1\nx\nfalse\n1\n"},
+	{`echo a | sed 's/a/\x27/'`, "'\n"}, // a node has GNU's escapes
 	{`echo 1 2 | jq -s 'map(. * 2)'`, "[\n  2,\n  4\n]\n"},
 	{`awk 'BEGIN {for (;;) s = s s "x"}'`, "missing: awk with more than 64 MiB"},
 	{`jq -n '"x" | until(false; . + .)'`, "missing: jq with more than 64 MiB"},

@@ -53,6 +53,7 @@ func TestPrograms(t *testing.T) {
 		{`match($0, /[0-9]\/./) {print RSTART, RLENGTH}`, "7 3\n7 3\n", 0},
 		{`BEGIN {print ("10"<"9"), (10<9), (x==0), (x==""), 1 " " 2+3, "3Mi"+1}`, "1 0 1 1 1 5 4\n", 0},
 		{`{print $9==0, $3=="10", length}`, "0 0 14\n0 1 12\n0 0 11\n", 0},
+		{`BEGIN {print "\x9\101\501\q", ("\\d" ~ /\\d/), ("a.b" ~ /a\.\x62/)}`, "\tAA\\q 1 1\n", 0},
 		{`END {exit !(NR==4)}`, "", 1},
 	} {
 		if output, status, err := run(c.program); output != c.output || status != c.status || err != nil {
@@ -72,6 +73,7 @@ func TestUnsupported(t *testing.T) {
 	for _, program := range []string{
 		`{system("true")}`, `{system ("true")}`, `{print | "sort"}`, `{"date" | getline}`, `{getline < "f"}`,
 		`{print > "f"}`, `{print >> "f"}`, `{IGNORECASE=1}`, `{gensub(1, 2, 3)}`, `{RS=""}`, `{`, `{)}`, `"`,
+		`/\d/`, `/\bweb/`, `/\Aa/`, `$1 ~ "\\D"`, `/\303/`,
 	} {
 		_, _, err := run(program)
 		if _, ok := errors.AsType[UnsupportedError](err); !ok {

@@ -108,10 +108,13 @@ func (in *interpreter) invoke(name string, args []expression) value {
 	return value{}
 }
 
+// foreignEscape finds the escapes that Go accepts with another meaning than awk's. \s and \w are as in GNU awk.
+var foreignEscape = regexp.MustCompile(`(?s)^(\\.|[^\\])*\\([<>'\x60AbBdDpPQz]|x[89a-fA-F{]|[2-7][0-7]{2})`)
+
 func (in *interpreter) compile(pattern string) *regexp.Regexp {
 	if in.patterns[pattern] == nil {
 		compiled, err := regexp.Compile("(?s)" + pattern)
-		if err != nil || strings.Contains(pattern, `\<`) || strings.Contains(pattern, `\>`) {
+		if err != nil || foreignEscape.MatchString(pattern) {
 			lack("the regular expression %s", pattern)
 		}
 		compiled.Longest()

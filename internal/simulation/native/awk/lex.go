@@ -15,7 +15,7 @@ var (
 		`^(?s:` + numberSyntax + `|\w+|"(\\.|[^"\\\n])*"|[-+*/%^<>=!]=|\+\+|--|&&|\|\||!~|>>|.)`)
 	regexpSyntax = regexp.MustCompile(`^/(\\.|\[\^?\]?[^\]\n]*\]|[^/\\\n])*/`)
 	nameSyntax   = regexp.MustCompile(`^[A-Za-z_]\w*$`)
-	escape       = regexp.MustCompile(`\\([0-7]{1,3}|x[0-9a-fA-F]{2}|.)`)
+	escape       = regexp.MustCompile(`\\([0-7]{1,3}|x[0-9a-fA-F]{1,2}|.)`)
 
 	keywords = strings.Fields(`BEGIN END BEGINFILE ENDFILE break continue delete do else exit for function getline if in
 next nextfile print printf return switch while`)
@@ -85,7 +85,10 @@ func (l *lexer) regexpLiteral() string {
 
 func unescape(literal string) string {
 	return escape.ReplaceAllStringFunc(literal, func(sequence string) string {
-		if code, err := strconv.ParseUint(sequence[1:], 8, 8); err == nil {
+		if code, err := strconv.ParseUint(sequence[1:], 8, 16); err == nil {
+			return string([]byte{byte(code)})
+		}
+		if code, err := strconv.ParseUint(sequence[2:], 16, 8); err == nil {
 			return string([]byte{byte(code)})
 		}
 		if plain, err := strconv.Unquote(`"` + sequence + `"`); err == nil {

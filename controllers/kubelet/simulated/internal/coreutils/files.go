@@ -68,7 +68,10 @@ func touch(c *command) {
 		case errors.Is(err, vfs.ErrNotExist) && c.Has("c"):
 			err = nil
 		case errors.Is(err, vfs.ErrNotExist):
-			err = cmp.Or(c.FS().WriteFile(c.Path(name), nil, 0o666&^c.Umask), c.FS().SetModTime(c.Path(name), when))
+			err = c.FS().WriteFile(c.Path(name), nil, 0o666&^c.Umask)
+			if err == nil {
+				err = c.FS().SetModTime(c.Path(name), when)
+			}
 		}
 		c.ok(err, bareName, name)
 	}
@@ -150,7 +153,8 @@ func basename(c *command) {
 	if name != "" {
 		name = path.Base(name)
 	}
-	c.println(cmp.Or(strings.TrimSuffix(name, c.nextOrEmpty()), name))
+	suffix := c.nextOrEmpty()
+	c.println(cmp.Or(strings.TrimSuffix(name, suffix), name))
 }
 
 func dirname(c *command) {

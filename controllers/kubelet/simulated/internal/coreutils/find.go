@@ -175,7 +175,7 @@ func xargs(c *command) {
 
 func (c *command) splitItems(text string) (items []string) {
 	separators := choose(c.Has("0"), "\x00", choose(c.Has("I"), "\n", " \t\n"))
-	quoting := len(separators) > 1
+	quoting := !c.Has("0") && (!c.Has("I") || c.isGNU())
 	for {
 		if text = strings.TrimLeft(text, choose(c.Has("0"), "\x00", " \t\n")); text == "" {
 			return items

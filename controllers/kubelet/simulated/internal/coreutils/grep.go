@@ -76,12 +76,15 @@ func (c *command) grepPattern() *matcher {
 // perlKeep turns \K, where the printed part of a match starts, into an empty group.
 var perlKeep = strings.NewReplacer(`\\`, `\\`, `\K`, `(?P<keep>)`)
 
+// verticalSpace finds \v, which is a class in Perl but one character in Go.
+var verticalSpace = regexp.MustCompile(`^(\\.|[^\\])*\\v`)
+
 func (c *command) compilePerl(expr string) *matcher {
 	if c.FS().Access("/usr/bin/dpkg", 0) != nil { // only images with GNU grep have the flag
 		c.unsupported("-P")
 	}
 	m, err := newMatcher(c.Process, expr)
-	if err != nil || strings.Count(expr, "<keep>") > 1 {
+	if err != nil || strings.Count(expr, "<keep>") > 1 || verticalSpace.MatchString(expr) {
 		c.unsupported("-P with this regular expression")
 	}
 	c.Alloc(1024 + 2*lineCost*m.size)

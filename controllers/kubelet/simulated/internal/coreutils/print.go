@@ -1,13 +1,10 @@
 package coreutils
 
 import (
-	"cmp"
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 )
 
 // maxWidth limits the width and precision of a formatted value.
@@ -21,53 +18,14 @@ func echo(c *command) {
 	}
 	text := strings.Join(c.args, " ")
 	stopped := false
-	if strings.Contains(flags, "e") {
-		text, stopped = c.unescape(text, true)
+	escapes := flags
+	if c.inBash { // -E cancels an earlier -e
+		escapes = flags[strings.LastIndex(flags, "E")+1:]
+	}
+	if strings.Contains(escapes, "e") {
+		text, stopped = c.unescape(text, inEcho)
 	}
 	c.print(text + choose(stopped || strings.Contains(flags, "n"), "", "\n"))
-}
-
-var unicodeEscape = regexp.MustCompile(`^(u[[:xdigit:]]{1,4}|U[[:xdigit:]]{1,8})`)
-
-// unescape replaces backslash escapes up to \c. With leadingZero, an octal escape may have four digits.
-func (c *command) unescape(text string, leadingZero bool) (result string, stopped bool) {
-	var out []byte
-	for {
-		before, after, found := strings.Cut(text, `\`)
-		out = append(out, before...)
-		if !found || strings.HasPrefix(after, "c") {
-			return string(out), found
-		}
-		if leadingZero && len(after) > 1 && after[0] == '0' && isDigit(after[1]) {
-			after = after[1:]
-		}
-		if match := unicodeEscape.FindString(after); match != "" && c.inBash {
-			code, _ := strconv.ParseInt(match[1:], 16, 32) // too large a number becomes U+FFFD
-			out = utf8.AppendRune(out, rune(code))
-			text = after[len(match):]
-			continue
-		}
-		b, rest := escape(after)
-		out = append(out, b)
-		text = rest
-	}
-}
-
-// escape decodes what follows a backslash. An unknown escape is the backslash itself.
-func escape(text string) (b byte, rest string) {
-	if text == "" {
-		return '\\', ""
-	}
-	if i := strings.IndexByte(`abefnrtv\`, text[0]); i >= 0 {
-		return "\a\b\x1b\f\n\r\t\v\\"[i], text[1:]
-	}
-	digits, hex := strings.CutPrefix(text, "x")
-	for n := min(len(digits), choose(hex, 2, 3)); n > 0; n-- {
-		if value, err := strconv.ParseUint(digits[:n], choose(hex, 16, 8), 8); err == nil {
-			return byte(value), digits[n:]
-		}
-	}
-	return '\\', text
 }
 
 func printf(c *command) {
@@ -81,7 +39,7 @@ func printf(c *command) {
 		c.Work(len(format) / 16)
 		for rest := format; rest != ""; {
 			text, directive, found := strings.Cut(rest, "%")
-			c.printEscaped(text, false)
+			c.printEscaped("%s", text, inFormat)
 			rest = ""
 			if found {
 				rest = c.printDirective(directive)
@@ -93,9 +51,9 @@ func printf(c *command) {
 	}
 }
 
-func (c *command) printEscaped(text string, leadingZero bool) {
-	text, stopped := c.unescape(text, leadingZero)
-	c.print(text)
+func (c *command) printEscaped(format, text string, context escapeContext) {
+	text, stopped := c.unescape(text, context)
+	c.printf(format, text)
 	if stopped {
 		panic(quit{})
 	}
@@ -106,6 +64,13 @@ func (c *command) nextOrEmpty() string {
 		return ""
 	}
 	return c.shift()
+}
+
+func (c *command) nextOrZero() string {
+	if arg := c.nextOrEmpty(); arg != "" {
+		return arg
+	}
+	return "0"
 }
 
 // printDirective formats one argument and returns the rest of the format.
@@ -119,7 +84,7 @@ func (c *command) printDirective(format string) string {
 	case "%":
 		c.print("%")
 	case "b":
-		c.printEscaped(c.nextOrEmpty(), true)
+		c.printEscaped(choose(c.inBash, spec, "%")+"s", c.nextOrEmpty(), inArgument)
 	case "s":
 		c.printf(spec+"s", c.nextOrEmpty())
 	case "c":
@@ -129,7 +94,7 @@ func (c *command) printDirective(format string) string {
 	case "u", "o", "x", "X":
 		c.printf(spec+choose(verb == "u", "d", verb), uint64(c.nextInteger()))
 	case "f", "e", "E", "g", "G":
-		arg := cmp.Or(c.nextOrEmpty(), "0")
+		arg := c.nextOrZero()
 		value, err := strconv.ParseFloat(arg, 64)
 		if err != nil {
 			c.warn("invalid number '%s'", arg)
@@ -158,7 +123,7 @@ func (c *command) formatSpec(spec string) string {
 }
 
 func (c *command) nextInteger() int64 {
-	arg := cmp.Or(c.nextOrEmpty(), "0")
+	arg := c.nextOrZero()
 	if len(arg) > 1 && (arg[0] == '\'' || arg[0] == '"') {
 		return int64(arg[1])
 	}

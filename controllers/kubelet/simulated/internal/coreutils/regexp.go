@@ -163,19 +163,23 @@ func (r *meteredReader) ReadRune() (rune, int, error) {
 // Match reports whether all of text matches a shell pattern.
 func Match(p *kernel.Process, glob, text string) bool {
 	p.Work(len(glob) / 16)
-	if strings.ContainsAny(glob, `*?[\`) {
+	if pattern.HasMeta(glob, 0) {
 		limitPattern(p, len(glob))
-		if expr, err := pattern.Regexp(glob, pattern.EntireString); err == nil {
+		if expr, err := pattern.Regexp(NormalizeGlob(p, glob), pattern.EntireString); err == nil {
 			m, err := newMatcher(p, expr)
 			return err == nil && m.matches(text)
 		}
 	}
-	return glob == text
+	return unquoteGlob(glob) == text
 }
 
 // MatchRegexp returns the first match of an extended regular expression and its groups, or nil.
 func MatchRegexp(p *kernel.Process, expr, text string) []string {
-	m, err := newMatcher(p, "(?s)"+expr)
+	translated, err := translateRegexp(p, expr, true)
+	if err != nil {
+		p.NotSimulated("the regular expression %s", expr)
+	}
+	m, err := newMatcher(p, "(?s)"+translated)
 	if err != nil {
 		p.NotSimulated("the regular expression %s", expr)
 	}
@@ -197,62 +201,4 @@ func (c *command) compile(expr string) *matcher {
 	c.Alloc(1024 + 2*lineCost*m.size)
 	m.compiled.Longest()
 	return m
-}
-
-// translate converts a basic or extended POSIX regular expression to Go's syntax.
-func (c *command) translate(expr string, extended bool) string {
-	var out strings.Builder
-	for rest, previous := expr, "("; rest != ""; out.WriteString(previous) {
-		token := rest[:1]
-		rest = rest[1:]
-		atStart := previous == "(" || previous == "|"
-		switch {
-		case token == "[":
-			end := bracketEnd(rest)
-			if end < 0 {
-				c.fatal("bad regex '%s': Unmatched [, [^, [:, [., or [=", expr)
-			}
-			token = "[" + strings.ReplaceAll(rest[:end], `\`, `\\`)
-			rest = rest[end:]
-		case token == `\` && rest == "":
-			c.fatal("bad regex '%s': Trailing backslash", expr)
-		case token == `\`:
-			token = c.translateEscape(rest[:1], extended)
-			rest = rest[1:]
-		case extended:
-		case strings.Contains("(){}|+?", token), token == "*" && (atStart || previous == "^"), token == "^" && !atStart,
-			token == "$" && rest != "" && !strings.HasPrefix(rest, `\)`) && !strings.HasPrefix(rest, `\|`):
-			token = `\` + token
-		}
-		previous = choose(token == "{" && strings.HasPrefix(rest, ","), "{0", token)
-	}
-	return out.String()
-}
-
-func (c *command) translateEscape(char string, extended bool) string {
-	switch {
-	case isDigit(char[0]):
-		c.unsupported("with a back-reference in a pattern")
-	case char == "<" || char == ">":
-		return `\b`
-	case strings.Contains("wWsSbB", char):
-		return `\` + char
-	case !extended && strings.Contains("(){}|+?", char):
-		return char
-	}
-	return regexp.QuoteMeta(char)
-}
-
-// bracketEnd returns the length of a bracket expression after its "[", or -1.
-func bracketEnd(text string) int {
-	rest := strings.TrimPrefix(strings.TrimPrefix(text, "^"), "]")
-	for ; rest != ""; rest = rest[1:] {
-		if rest[0] == ']' {
-			return len(text) - len(rest) + 1
-		}
-		if strings.HasPrefix(rest, "[:") {
-			rest = rest[strings.Index(rest[:min(len(rest), 12)], ":]")+1:]
-		}
-	}
-	return -1
 }

@@ -2,7 +2,6 @@ package coreutils
 
 import (
 	"io"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -11,8 +10,6 @@ import (
 
 // otherSedSyntax has the characters with which GNU sed's remaining commands and forms of addresses begin.
 const otherSedSyntax = "\t#,:\\}~DFGHIMNPQRTWbeghlnrtvwxyz"
-
-var changesCase = regexp.MustCompile(`^(\\.|[^\\])*\\[ULul]`)
 
 // sedAddress selects lines by pattern, by number, or the last one.
 type sedAddress struct {
@@ -39,6 +36,7 @@ type sedCommand struct {
 
 type streamEditor struct {
 	*command
+	gnu       bool
 	script    string // what remains to be parsed
 	commands  []*sedCommand
 	lookAhead bool // an address is $, so a line can only be edited once the next has arrived
@@ -51,7 +49,7 @@ func sed(c *command) {
 	if !c.Has("e") {
 		c.Set("e", c.shift())
 	}
-	e := streamEditor{command: c, script: strings.Join(c.All("e"), "\n")}
+	e := streamEditor{command: c, gnu: c.isGNU(), script: strings.Join(c.All("e"), "\n")}
 	var blocks []*sedCommand
 	for e.take("; \t\n"); e.script != ""; e.take("; \t\n") {
 		c.Alloc(4 * lineCost)
@@ -112,9 +110,7 @@ func (e *streamEditor) parseCommand() *sedCommand {
 	case '{':
 		return cmd
 	case 'a', 'i', 'c':
-		e.take(" ")
-		e.take("\\\n")
-		cmd.text, _ = e.unescape(e.textLines(), false)
+		cmd.text = e.decodeText(e.textLines())
 		return cmd
 	case 's':
 		delimiter := e.next()
@@ -122,10 +118,7 @@ func (e *streamEditor) parseCommand() *sedCommand {
 		text := e.until(delimiter, false)
 		flags := e.take("gpiI0123456789")
 		cmd.pattern = e.pattern(expr, strings.ContainsAny(flags, "iI"))
-		if changesCase.MatchString(text) { // GNU sed and BusyBox disagree
-			e.unsupported(`with \U or \L`)
-		}
-		cmd.text = text
+		cmd.text = e.decodeReplacement(text, cmd.pattern.compiled.NumSubexp())
 		cmd.global = strings.Contains(flags, "g")
 		cmd.print = strings.Contains(flags, "p")
 		if digits := strings.Trim(flags, "gpiI"); digits != "" {
@@ -149,12 +142,19 @@ func (e *streamEditor) parseCommand() *sedCommand {
 
 // textLines consumes the text of a, i or c, which continues after a line that ends in a backslash.
 func (e *streamEditor) textLines() string {
+	e.take(" \t")
+	if e.gnu && (e.script == "" || e.script == `\`) {
+		e.unsupported("with a, i or c and no text")
+	}
+	if rest, ok := strings.CutPrefix(e.script, `\`); ok { // it only marks the start of the text
+		e.script = strings.TrimPrefix(rest, "\n")
+	}
 	var lines []string
 	for continued := true; continued; {
 		var line string
 		line, e.script, _ = strings.Cut(e.script, "\n")
 		backslashes := len(line) - len(strings.TrimRight(line, `\`))
-		continued = backslashes%2 == 1
+		continued = backslashes%2 == 1 && (e.script != "" || !e.gnu)
 		lines = append(lines, line[:len(line)-backslashes%2])
 	}
 	return strings.Join(lines, "\n")
@@ -177,18 +177,17 @@ func (e *streamEditor) parseAddress() *sedAddress {
 	return nil
 }
 
-var sedEscapes = strings.NewReplacer(`\\`, `\\`, `\n`, "\n", `\t`, "\t", `\r`, "\r")
-
 // until consumes a pattern or replacement and its closing delimiter.
 func (e *streamEditor) until(delimiter byte, brackets bool) string {
+	unquotesDelimiter := choose(brackets, e.gnu, delimiter != '&')
 	var text strings.Builder
 	for e.script != "" {
 		n := 1
 		switch b := e.script[0]; {
 		case b == delimiter:
 			e.next()
-			return sedEscapes.Replace(text.String())
-		case b == '\\' && len(e.script) > 1 && e.script[1] == delimiter:
+			return text.String()
+		case b == '\\' && len(e.script) > 1 && e.script[1] == delimiter && unquotesDelimiter:
 			e.next()
 		case b == '\\':
 			n = min(2, len(e.script))
@@ -208,7 +207,7 @@ func (e *streamEditor) pattern(expr string, ignoreCase bool) *matcher {
 	if expr == "" {
 		e.unsupported("with an empty pattern")
 	}
-	return e.compile(choose(ignoreCase, "(?i)", "") + e.translate(expr, e.Has("r", "E")))
+	return e.compile(choose(ignoreCase, "(?i)", "") + e.translate(e.decodePattern(expr), e.Has("r", "E")))
 }
 
 // editInPlace replaces the file by renaming, so it needs a writable directory, as the real sed does.

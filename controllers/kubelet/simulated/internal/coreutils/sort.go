@@ -14,6 +14,7 @@ type sortKey struct {
 }
 
 func sortProgram(c *command) {
+	c.checkDelimiter("t")
 	c.failure = 2
 	var keys []sortKey
 	for _, text := range choose(c.Has("k"), c.All("k"), []string{"1"}) {
@@ -33,7 +34,12 @@ func sortProgram(c *command) {
 		return
 	}
 	tieBreak := choose(c.Has("s"), 0, choose(c.Has("r"), -1, 1))
-	slices.SortStableFunc(lines, func(a, b string) int { return cmp.Or(byKeys(a, b), tieBreak*cmp.Compare(a, b)) })
+	slices.SortStableFunc(lines, func(a, b string) int {
+		if order := byKeys(a, b); order != 0 {
+			return order
+		}
+		return tieBreak * cmp.Compare(a, b)
+	})
 	if c.Has("u") {
 		lines = slices.CompactFunc(lines, func(a, b string) bool { return byKeys(a, b) == 0 })
 	}

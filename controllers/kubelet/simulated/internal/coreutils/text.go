@@ -13,6 +13,7 @@ func cut(c *command) {
 	if !c.Has("f", "c", "b") {
 		c.fatal("expected a list of bytes, characters, or fields")
 	}
+	c.checkDelimiter("d")
 	selected := c.positions(c.String("f", c.String("c", c.String("b", ""))))
 	delimiter := choose(c.Has("f"), (c.String("d", "\t") + "\x00")[:1], "")
 	c.eachLine(func(line string) {
@@ -101,15 +102,17 @@ func bytesWhere(selected func(byte) bool) (set []byte) {
 	return set
 }
 
+var repeatedCharacter = regexp.MustCompile(`\[(.|\\.|\\[0-7]+)\*\d*]`)
+
 func (c *command) characterSet(text string) (set []byte) {
-	if len(text) > maxPattern || strings.Contains(text, "[=") {
+	if len(text) > maxPattern || strings.Contains(text, "[=") || repeatedCharacter.MatchString(text) && c.isGNU() {
 		c.unsupported(text)
 	}
 	next := func() (b byte) {
 		b = text[0]
 		text = text[1:]
 		if b == '\\' {
-			b, text = escape(text)
+			b, text = c.trEscape(text)
 		}
 		return b
 	}
@@ -129,6 +132,9 @@ func (c *command) characterSet(text string) (set []byte) {
 		if len(text) > 1 && text[0] == '-' {
 			next()
 			last = next()
+		}
+		if last < first && c.isGNU() {
+			c.fatal("range-endpoints of '%c-%c' are in reverse collating sequence order", first, last)
 		}
 		set = append(set, bytesWhere(func(b byte) bool { return first <= b && b <= last })...)
 	}

@@ -1,6 +1,9 @@
 package shell
 
 import (
+	"cmp"
+	"fmt"
+	"regexp"
 	"strings"
 
 	"mvdan.cc/sh/v3/expand"
@@ -31,54 +34,109 @@ func interceptedWord(expr syntax.ArithmExpr) syntax.ArithmExpr {
 	return word
 }
 
-func (s *shell) arithmetic(expr syntax.ArithmExpr) int {
+func quotedWord(text string) *syntax.Word {
+	return &syntax.Word{Parts: []syntax.WordPart{&syntax.SglQuoted{Value: text}}}
+}
+
+// evaluate expands an expression to text before it parses that, as real shells do. So with an empty n, $n < 1 is an
+// error, while n < 1 is true.
+func (s *shell) evaluate(expr syntax.ArithmExpr) (int, error) {
 	if expr == nil {
-		return 0
+		return 0, nil
 	}
 	env := &operands{environment: environment{s}}
-	n, err := expand.Arithm(&expand.Config{Env: env}, env.expand(expr))
-	s.check(err)
-	return n
+	env.expand(expr)
+	return expand.Arithm(&expand.Config{Env: env}, quotedWord(env.source.String()))
 }
 
 // operands is the environment of one arithmetic expression.
 type operands struct {
 	environment
-	text int
+	source strings.Builder // the expression after expansion
+	text   int             // bytes admitted
 }
 
 func (o *operands) Get(name string) expand.Variable {
 	v := o.environment.Get(name)
-	if name != "IFS" {
-		o.admit(v.Str)
+	if name == "IFS" {
+		return v
 	}
+	if s := o.shell; !v.Set && s.bash && s.has(noUnset) && !o.onlyAssigns(name) {
+		s.errorf("%s: unbound variable", name)
+		panic(stop{status: 1})
+	}
+	o.admit(v.Str)
 	return v
 }
 
-func (o *operands) admit(text string) {
-	o.shell.p.Work(16 * len(text))
-	if o.text += len(text); o.text > maxOperandText {
-		o.shell.tooDeep()
+var (
+	nameAndEquals = regexp.MustCompile(`(\w+)\s*(=*)`)
+	subscripted   = regexp.MustCompile(`(?s)\w.*\[`)
+)
+
+// onlyAssigns reports whether a name first occurs before "=". Package expand looks up such a variable too.
+func (o *operands) onlyAssigns(name string) bool {
+	o.shell.p.Work(16 * o.source.Len())
+	for _, match := range nameAndEquals.FindAllStringSubmatch(o.source.String(), -1) {
+		if match[1] == name {
+			return match[2] == "="
+		}
 	}
-	if strings.ContainsAny(text, "$`[") {
-		o.shell.fail("arithmetic syntax error")
+	return false
+}
+
+func (o *operands) Set(name string, v expand.Variable) error {
+	if o.shell.vars[name].readOnly {
+		return fmt.Errorf("%s: is read only", name)
+	}
+	return o.environment.Set(name, v)
+}
+
+func (o *operands) admit(text string) {
+	s := o.shell
+	s.p.Work(16 * len(text))
+	if o.text += len(text); o.text > maxOperandText {
+		s.tooDeep()
+	}
+	if !strings.ContainsAny(text, "$`[") {
+		return
+	}
+	if !s.bash {
+		s.fail("arithmetic syntax error")
+	}
+	// Package expand rejects expansions in a value, but would perform those in a subscript, without the limits.
+	if subscripted.MatchString(text) {
+		s.p.NotSimulated("the value %q in arithmetic", text)
 	}
 }
 
-// expand returns a copy of expr in which all words are literal.
-func (o *operands) expand(expr syntax.ArithmExpr) syntax.ArithmExpr {
+// expand appends expr to the source, with its words expanded.
+func (o *operands) expand(expr syntax.ArithmExpr) {
 	switch e := expr.(type) {
 	case *syntax.BinaryArithm:
-		return &syntax.BinaryArithm{Op: e.Op, X: o.expand(e.X), Y: o.expand(e.Y)}
+		o.expand(e.X)
+		o.source.WriteString(" " + e.Op.String() + " ")
+		o.expand(e.Y)
 	case *syntax.UnaryArithm:
-		return &syntax.UnaryArithm{Op: e.Op, Post: e.Post, X: o.expand(e.X)}
+		if e.Post {
+			o.expand(e.X)
+			o.source.WriteString(e.Op.String())
+		} else {
+			o.source.WriteString(e.Op.String() + " ")
+			o.expand(e.X)
+		}
 	case *syntax.ParenArithm:
-		return o.expand(e.X)
+		o.source.WriteString("(")
+		o.expand(e.X)
+		o.source.WriteString(")")
 	case *syntax.Word:
 		text := o.shell.literal(e)
 		o.admit(text)
-		return &syntax.Word{Parts: []syntax.WordPart{&syntax.Lit{Value: text}}}
+		if param, ok := e.Parts[0].(*syntax.ParamExp); ok && !param.Dollar.IsValid() {
+			text = "(" + cmp.Or(strings.TrimSpace(text), "0") + ")" // a[i] is a variable, not an expansion
+		}
+		o.source.WriteString(text)
+	default:
+		o.shell.fail("arithmetic syntax error")
 	}
-	o.shell.fail("arithmetic syntax error")
-	return nil
 }

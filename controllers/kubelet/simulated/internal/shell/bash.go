@@ -2,9 +2,7 @@ package shell
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"mvdan.cc/sh/v3/syntax"
@@ -95,15 +93,15 @@ type errorTrap struct {
 
 var numericTests = []string{"-eq", "-ne", "-lt", "-le", "-gt", "-ge"}
 
-// testOperand evaluates an operand of [[ ]]. Unlike test, Bash takes an empty operand or an unset name for 0.
-func (s *shell) testOperand(operator, text string) string {
-	if !s.bash || !slices.Contains(numericTests, operator) {
-		return text
+// compareNumbers is one of numericTests in [[ ]]. Unlike test, it takes its operands for arithmetic expressions.
+func (s *shell) compareNumbers(left, operator, right string) int {
+	x, ok := s.tryArithmetic(quotedWord(left))
+	if !ok {
+		return 1
 	}
-	text = cmp.Or(strings.TrimSpace(text), "0")
-	hasBase := len(text) > 1 && text[0] == '0'
-	if !hasBase && !syntax.ValidName(text) && !strings.ContainsAny(text[1:], "+-*/") {
-		return text
+	y, ok := s.tryArithmetic(quotedWord(right))
+	if !ok {
+		return 1
 	}
-	return strconv.Itoa(s.arithmetic(&syntax.Word{Parts: []syntax.WordPart{&syntax.SglQuoted{Value: text}}}))
+	return s.utility([]string{"test", strconv.Itoa(x), operator, strconv.Itoa(y)})
 }

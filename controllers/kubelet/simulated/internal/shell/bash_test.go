@@ -51,3 +51,41 @@ func TestArraysCountAsMemory(t *testing.T) {
 		}
 	}
 }
+
+// asDebian gives a box the files by which programs know that they stand for GNU's.
+const asDebian = "mkdir -p /usr/bin; touch /usr/bin/apt-get /usr/bin/dpkg; "
+
+// The expected output is that of Bash 5 with GNU's programs.
+func TestArithmeticErrorsAndEscapes(t *testing.T) {
+	for _, c := range []struct{ script, output string }{
+		{`n=$(echo ok | grep -c Error || echo 0); if [[ $n -gt 0 ]]; then exit; fi; echo pass`, "pass\n"},
+		{`size=128Mi; (( size > 64 )); echo $?`, "1\n"},
+		{`n=; (( $n < 1 )); echo $?; (( n < 1 )); echo $?; n=1+2; echo $(($n * 2)) $((n * 2))`, "1\n0\n5 6\n"},
+		{`[[ ! a || b ]]; echo $?; [[ "" && a || b ]]; echo $?; [[ ! a && "" ]]; echo $?`, "0\n0\n1\n"},
+		{`readonly r; ((r = 1)); echo $?`, "1\n"},
+		{"set -e; while [ $((1/0)) ]; do :; done; echo no\necho $?; false; echo no", "1\n"},
+		{`eval 'echo $((1/0)); echo no'; echo $?`, "1\n"},
+		{`set -u; ((a = 1)); echo $a; ((b)); echo no`, "1\n"},
+		{`verbs='["get"]'; echo ${verbs//[\[\]\"]/}; v=a-b.c; echo ${v//[-.]/_}`, "get\na_b_c\n"},
+		{`[[ 1 =~ \d ]]; echo $?`, "1\n"},
+		{`echo spec: | sed '/spec:/a \ \ replicas: 2'`, "spec:\n  replicas: 2\n"},
+		{`echo '"a"' | sed 's/\x22/\x27/g'; echo 'a\"' | tr -d '\"'`, "'a'\na\\\n"},
+		{`echo a | cut -d '\t' -f1; echo $?; echo a | sort -t '\t' || echo failed`, "1\nfailed\n"},
+	} {
+		b := newBox(t).run(t, asDebian+"bash -c "+quote(c.script))
+		if got := b.stdout.String(); got != c.output || b.exit.NotSimulated != nil {
+			t.Errorf("%s: got %q, %q, want %q", c.script, got, &b.stderr, c.output)
+		}
+	}
+}
+
+func TestUnsupportedArithmeticAndEscapes(t *testing.T) {
+	for _, script := range []string{
+		`(( 1 + ))`, `v='a[1]'; ((v))`, `a=(1); echo ${a[1/0]}`, `cat <<< $((1/0))`, `v=a; echo ${v/a/&}`,
+		`[[ a == [[=a=]] ]]`, `sed 's/a/\U&/'`, `sed 's/\xff//'`, `tr a '[b*]'`, `grep -P '\v'`, `env printf '\u0041'`,
+	} {
+		if b := newBox(t).run(t, asDebian+"bash -c "+quote(script)); b.exit.NotSimulated == nil {
+			t.Errorf("%s: got %q, %q", script, &b.stdout, &b.stderr)
+		}
+	}
+}

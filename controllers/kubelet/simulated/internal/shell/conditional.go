@@ -1,23 +1,56 @@
 package shell
 
 import (
-	"regexp"
-	"strings"
+	"slices"
 
 	"mvdan.cc/sh/v3/syntax"
 
 	"kuberow/controllers/kubelet/simulated/internal/coreutils"
 )
 
-// extendedTest evaluates [[ ]].
+// extendedTest evaluates [[ ]]. The parser nests !, && and || to the right without regard to their precedence, so this
+// reads the tree as a sequence of terms.
 func (s *shell) extendedTest(expr syntax.TestExpr) int {
+	status := 0 // of the terms since the last ||
+	for {
+		term, negated := cutNegations(expr)
+		list, ok := term.(*syntax.BinaryTest)
+		more := ok && (list.Op == syntax.AndTest || list.Op == syntax.OrTest)
+		if more {
+			term = list.X
+		}
+		if status == 0 {
+			status = s.testTerm(term)
+			if negated {
+				status = statusOf(status != 0)
+			}
+		}
+		if !more || list.Op == syntax.OrTest && status == 0 {
+			return status
+		}
+		if list.Op == syntax.OrTest {
+			status = 0
+		}
+		expr = list.Y
+	}
+}
+
+func cutNegations(expr syntax.TestExpr) (rest syntax.TestExpr, negated bool) {
+	for {
+		not, ok := expr.(*syntax.UnaryTest)
+		if !ok || not.Op != syntax.TsNot {
+			return expr, negated
+		}
+		expr = not.X
+		negated = !negated
+	}
+}
+
+func (s *shell) testTerm(expr syntax.TestExpr) int {
 	switch e := expr.(type) {
 	case *syntax.ParenTest:
 		return s.extendedTest(e.X)
 	case *syntax.UnaryTest:
-		if e.Op == syntax.TsNot {
-			return statusOf(s.extendedTest(e.X) != 0)
-		}
 		if e.Op == syntax.TsVarSet && s.bash {
 			_, set := s.parameter(s.literal(s.testWord(e.X)))
 			return statusOf(set)
@@ -30,12 +63,6 @@ func (s *shell) extendedTest(expr syntax.TestExpr) int {
 }
 
 func (s *shell) binaryTest(e *syntax.BinaryTest) int {
-	if e.Op == syntax.AndTest || e.Op == syntax.OrTest {
-		if status := s.extendedTest(e.X); (status == 0) == (e.Op == syntax.OrTest) {
-			return status
-		}
-		return s.extendedTest(e.Y)
-	}
 	left := s.literal(s.testWord(e.X))
 	right := s.testWord(e.Y)
 	switch e.Op {
@@ -50,11 +77,10 @@ func (s *shell) binaryTest(e *syntax.BinaryTest) int {
 		return statusOf(groups != nil)
 	}
 	op := e.Op.String()
-	status := s.utility([]string{"test", s.testOperand(op, left), op, s.testOperand(op, s.literal(right))})
-	if s.bash { // an invalid number is false, and not a usage error
-		return statusOf(status == 0)
+	if s.bash && slices.Contains(numericTests, op) {
+		return s.compareNumbers(left, op, s.literal(right))
 	}
-	return status
+	return s.utility([]string{"test", left, op, s.literal(right)})
 }
 
 func (s *shell) testWord(expr syntax.TestExpr) *syntax.Word {
@@ -63,24 +89,4 @@ func (s *shell) testWord(expr syntax.TestExpr) *syntax.Word {
 		s.p.NotSimulated("this form of [[ ]]")
 	}
 	return word
-}
-
-// regexpText expands the right side of =~. In bash, quoted parts match literally.
-func (s *shell) regexpText(word *syntax.Word) string {
-	if !s.bash {
-		return s.literal(word)
-	}
-	var text strings.Builder
-	for i, part := range word.Parts {
-		single := &syntax.Word{Parts: word.Parts[i : i+1]}
-		switch part := part.(type) {
-		case *syntax.Lit:
-			text.WriteString(part.Value)
-		case *syntax.SglQuoted, *syntax.DblQuoted:
-			text.WriteString(regexp.QuoteMeta(s.literal(single)))
-		default:
-			text.WriteString(s.literal(single))
-		}
-	}
-	return text.String()
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/expand"
@@ -51,7 +52,7 @@ func (s *shell) check(err error) {
 		s.p.Abort(kernel.ReasonMemory, "out of memory: %.200s", message)
 	case strings.Contains(message, "is deeper than"):
 		s.tooDeep()
-	case strings.HasSuffix(message, "value too great for base") && !s.bash:
+	case strings.HasSuffix(message, "value too great for base"), strings.Contains(message, "arithmetic syntax error"):
 		s.fail("arithmetic syntax error")
 	case message == "division by zero":
 		s.fail("divide by zero")
@@ -72,8 +73,20 @@ func (s *shell) fields(words ...*syntax.Word) []string {
 		s.chargeBraces(*word)
 		s.globs.addWords(word.Parts)
 	}
-	for field, err := range expand.FieldsSeq(s.expander(words...), words...) {
-		fields = append(fields, s.result(field, err))
+	for len(words) > 0 {
+		n := slices.IndexFunc(words, hasBracketGlob)
+		if n == 0 {
+			fields = append(fields, s.bracketGlob(words[0])...)
+			words = words[1:]
+			continue
+		}
+		if n < 0 {
+			n = len(words)
+		}
+		for field, err := range expand.FieldsSeq(s.expander(words[:n]...), words[:n]...) {
+			fields = append(fields, s.result(field, err))
+		}
+		words = words[n:]
 	}
 	if !s.has(noGlob) {
 		s.p.Work(fieldCost * s.globs.wildcards) // for compiling them, even if there was no file to match
@@ -131,7 +144,7 @@ func (s *shell) substitute(out io.Writer, subst *syntax.CmdSubst) error {
 		return nil
 	}
 	if subst.ReplyVar {
-		_, err := fmt.Fprint(out, s.arithmetic(subst.Stmts[0].Cmd.(*syntax.ArithmCmd).X))
+		_, err := fmt.Fprint(out, s.arithmeticExpansion(subst.Stmts[0].Cmd.(*syntax.ArithmCmd).X))
 		return err
 	}
 	r, w := s.p.Pipe()

@@ -76,7 +76,7 @@ func (s *shell) expandReplacement(r *syntax.Replace, subjects []string) {
 		if looksAnchored && startsQuoted(r.Orig) {
 			glob = `\` + glob // it is not an anchor
 		}
-		with = s.literal(r.With)
+		with = s.replacementText(r.With)
 	}
 	matches := len(subjects)
 	if r.All && with != "" {
@@ -112,10 +112,6 @@ func countMatches(glob string, texts []string) (count int) {
 		re.ReplaceAllStringFunc(text, func(string) string { count++; return "" })
 	}
 	return count
-}
-
-func (s *shell) pattern(word *syntax.Word) string {
-	return s.result(expand.Pattern(s.expander(word), word))
 }
 
 // sourceLength returns the length of a node as it was written.

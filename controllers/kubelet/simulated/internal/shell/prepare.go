@@ -105,8 +105,13 @@ func (s *shell) adapt(node syntax.Node) {
 	switch n := node.(type) {
 	case *syntax.Word:
 		interceptArithmetic(n.Parts)
+	case *syntax.SglQuoted:
+		if n.Dollar {
+			n.Value = s.adaptDollarQuotes(n.Value)
+		}
 	case *syntax.DblQuoted:
 		interceptArithmetic(n.Parts)
+		adaptQuotedDefaults(n.Parts)
 	case *syntax.ParamExp:
 		markConditionalWord(n)
 		interceptPattern(n)

@@ -41,6 +41,8 @@ func (s *shell) restoreFiles(saved *savedFiles) {
 
 // redirect applies redirections to the shell's own descriptors, which its children inherit.
 func (s *shell) redirect(redirects []*syntax.Redirect, saved *savedFiles) bool {
+	s.redirecting = true
+	defer func() { s.redirecting = false }()
 	for _, r := range redirects {
 		fd := 1
 		if r.N != nil {

@@ -41,8 +41,9 @@ type shell struct {
 
 	jump        jump
 	jumpLevels  int
-	substStatus int // of the current command's last substitution
-	unusedWords int // see wordStart
+	substStatus int  // of the current command's last substitution
+	unusedWords int  // see wordStart
+	redirecting bool // the words being expanded belong to redirections
 	replacement *replacement
 
 	substituted []int // the descriptors of <( )
@@ -99,8 +100,9 @@ const (
 
 // stop is the panic that leaves all statements. An interactive shell survives it unless exit is set.
 type stop struct {
-	status int
-	exit   bool
+	status  int
+	exit    bool
+	discard bool // it leaves only the top-level command, or a subshell
 }
 
 // replacement is the program that takes over the process after exec.

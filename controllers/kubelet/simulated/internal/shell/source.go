@@ -3,6 +3,7 @@ package shell
 import (
 	"errors"
 	"io"
+	"regexp"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
@@ -36,6 +37,9 @@ func (s *shell) runText(text string, final bool) {
 
 func (s *shell) runNext(input *source, final bool) {
 	defer s.release(s.scratch)
+	if s.bash {
+		defer s.resumeAfterDiscard(s.conditions, s.loops)
+	}
 	s.firstLine = input.lines
 	stmts := s.parse(input)
 	if !s.has(noExec) {
@@ -143,6 +147,8 @@ func (s *shell) parse(input *source) []*syntax.Stmt {
 	return s.share(reader.text.String(), file.Stmts)
 }
 
+var malformedExpression = regexp.MustCompile(`an expression|must follow a name|ternary`)
+
 func (s *shell) syntaxError(err error) {
 	message := err.Error()
 	if parseErr, ok := errors.AsType[syntax.ParseError](err); ok {
@@ -159,6 +165,8 @@ func (s *shell) syntaxError(err error) {
 	case strings.Contains(message, "arithmetic operator"), strings.Contains(message, "UTF-8"):
 		// A real shell may accept these, as in $((1 $op 2)).
 		s.p.NotSimulated("this shell syntax (%s)", message)
+	case s.bash && malformedExpression.MatchString(message): // Bash notices only when it evaluates, and continues
+		s.p.NotSimulated("a malformed expression (%s)", message)
 	}
 	s.fail("syntax error: %s", message)
 }

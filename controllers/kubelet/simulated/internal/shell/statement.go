@@ -136,13 +136,9 @@ func (s *shell) otherCommand(command syntax.Command) int {
 	case *syntax.TestClause:
 		return s.extendedTest(c.X)
 	case *syntax.ArithmCmd:
-		return statusOf(s.arithmetic(c.X) != 0)
+		return s.arithmeticCommand(c.X)
 	case *syntax.LetClause:
-		last := 0
-		for _, expr := range c.Exprs {
-			last = s.arithmetic(expr)
-		}
-		return statusOf(last != 0)
+		return s.arithmeticCommand(c.Exprs...)
 	}
 	return s.p.NotSimulated("this shell syntax")
 }
@@ -185,13 +181,7 @@ func (s *shell) forClause(c *syntax.ForClause) {
 			return true
 		})
 	case *syntax.CStyleLoop:
-		step := loop.Init
-		s.loop(c.Do, func() bool {
-			defer s.release(s.scratch)
-			s.arithmetic(step)
-			step = loop.Post
-			return loop.Cond == nil || s.arithmetic(loop.Cond) != 0
-		})
+		s.arithmeticLoop(loop, c.Do)
 	}
 }
 

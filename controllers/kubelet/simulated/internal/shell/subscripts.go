@@ -82,11 +82,11 @@ func (s *shell) key(a *array, subscript string) string {
 	s.line = line
 	switch command := stmts[0].Cmd.(type) {
 	case *syntax.ArithmCmd:
-		index := s.arithmetic(command.X)
+		index, ok := s.tryArithmetic(command.X)
 		if index < 0 {
 			index += a.next
 		}
-		if index >= 0 {
+		if ok && index >= 0 {
 			return strconv.Itoa(index)
 		}
 	case *syntax.CallExpr:
