@@ -2,8 +2,8 @@
 //
 // That code has global state, exits its process and allocates freely, so each run gets a child process of this binary.
 // The child starts in an empty directory, without the host's environment or PATH. It reaches its node's files and
-// streams by sending calls over its own standard streams. Each program must keep its library from opening anything else,
-// because package confine enforces that only on some systems.
+// streams by sending calls over its own standard streams. Each program must keep its library from opening anything
+// else, because package confine enforces that only on some systems.
 package native
 
 import (

@@ -19,7 +19,8 @@ var samples = flag.Int("samples", 10, "the number of scripts to generate from ea
 var fragments = map[string][]string{
 	"value": {
 		"0", "1", "7", "-3", "", " ", " 2 ", "0\n0", "1 2", "128Mi", "100m", "0.5", "08", "010", "0x1f", "1/1", "1/0",
-		"1+2", "2-", "Running", "web-1", "<none>", `"3"`, `["a"]`, "$1", "50%", "1,2", "a: 1", "v1.37", "(1", "1)", "{}",
+		"1+2", "2-", "Running", "web-1", "<none>", `"3"`, `["a"]`, "$1", "50%", "1,2", "a: 1", "v1.37",
+		"(1", "1)", "{}",
 	},
 	"operand":  strings.Fields(`a b $a $b "$a" ${b:-0} 0 2`),
 	"operator": strings.Fields(`+ - * / % < > <= == != && ||`),
