@@ -45,15 +45,19 @@ func (s *shell) evaluate(expr syntax.ArithmExpr) (int, error) {
 		return 0, nil
 	}
 	env := &operands{environment: environment{s}}
-	env.expand(expr)
-	return expand.Arithm(&expand.Config{Env: env}, quotedWord(env.source.String()))
+	expanded := env.expand(expr)
+	if env.reshaped { // parsing again grows the stack of each process by kilobytes, so most expressions avoid it
+		expanded = quotedWord(env.source.String())
+	}
+	return expand.Arithm(&expand.Config{Env: env}, expanded)
 }
 
 // operands is the environment of one arithmetic expression.
 type operands struct {
 	environment
-	source strings.Builder // the expression after expansion
-	text   int             // bytes admitted
+	source   strings.Builder // the expression after expansion
+	reshaped bool            // a word has expanded to something other than one name or number
+	text     int             // bytes admitted
 }
 
 func (o *operands) Get(name string) expand.Variable {
@@ -110,33 +114,47 @@ func (o *operands) admit(text string) {
 	}
 }
 
-// expand appends expr to the source, with its words expanded.
-func (o *operands) expand(expr syntax.ArithmExpr) {
+// expand returns a copy of expr in which all words are literal, and appends its text to the source.
+func (o *operands) expand(expr syntax.ArithmExpr) syntax.ArithmExpr {
 	switch e := expr.(type) {
 	case *syntax.BinaryArithm:
-		o.expand(e.X)
-		o.source.WriteString(" " + e.Op.String() + " ")
-		o.expand(e.Y)
+		x := o.expand(e.X)
+		o.write(e.Op.String())
+		return &syntax.BinaryArithm{Op: e.Op, X: x, Y: o.expand(e.Y)}
 	case *syntax.UnaryArithm:
+		if !e.Post {
+			o.write(e.Op.String())
+		}
+		x := o.expand(e.X)
 		if e.Post {
-			o.expand(e.X)
-			o.source.WriteString(e.Op.String())
-		} else {
-			o.source.WriteString(e.Op.String() + " ")
-			o.expand(e.X)
+			o.write(e.Op.String())
 		}
+		return &syntax.UnaryArithm{Op: e.Op, Post: e.Post, X: x}
 	case *syntax.ParenArithm:
-		o.source.WriteString("(")
-		o.expand(e.X)
-		o.source.WriteString(")")
+		o.write("(")
+		x := o.expand(e.X)
+		o.write(")")
+		return x
 	case *syntax.Word:
-		text := o.shell.literal(e)
-		o.admit(text)
-		if param, ok := e.Parts[0].(*syntax.ParamExp); ok && !param.Dollar.IsValid() {
-			text = "(" + cmp.Or(strings.TrimSpace(text), "0") + ")" // a[i] is a variable, not an expansion
-		}
-		o.source.WriteString(text)
-	default:
-		o.shell.fail("arithmetic syntax error")
+		return o.operand(e, o.shell.literal(e))
 	}
+	o.shell.fail("arithmetic syntax error")
+	return nil
+}
+
+// operand records the text to which a word has expanded.
+func (o *operands) operand(word *syntax.Word, text string) *syntax.Word {
+	o.admit(text)
+	if param, ok := word.Parts[0].(*syntax.ParamExp); ok && !param.Dollar.IsValid() {
+		text = "(" + cmp.Or(strings.TrimSpace(text), "0") + ")" // a[i] is a variable, not an expansion
+	}
+	if text == "" || !syntax.ValidName("_"+text) {
+		o.reshaped = true
+	}
+	o.write(text)
+	return &syntax.Word{Parts: []syntax.WordPart{&syntax.Lit{Value: text}}}
+}
+
+func (o *operands) write(token string) {
+	o.source.WriteString(token + " ")
 }

@@ -23,7 +23,8 @@ func (s *shell) tryArithmetic(expr syntax.ArithmExpr) (n int, ok bool) {
 }
 
 var (
-	assignment   = regexp.MustCompile(`\w\s*([-+*/%&|^]|<<|>>)?=\s*[^=\s]|\w(\+\+|--)|(\+\+|--)\s*[A-Za-z_]`)
+	assignment = regexp.MustCompile(
+		`\w\s*([-+*/%&|^]|<<|>>)?=\s*[^=\s]|[A-Za-z_]\w*\s*(\+\+|--)|(\+\+|--)\s*[A-Za-z_]`)
 	variableName = regexp.MustCompile(`\b[A-Za-z_]\w*`)
 )
 

@@ -62,6 +62,7 @@ func TestArithmeticErrorsAndEscapes(t *testing.T) {
 		{`size=128Mi; (( size > 64 )); echo $?`, "1\n"},
 		{`n=; (( $n < 1 )); echo $?; (( n < 1 )); echo $?; n=1+2; echo $(($n * 2)) $((n * 2))`, "1\n0\n5 6\n"},
 		{`[[ ! a || b ]]; echo $?; [[ "" && a || b ]]; echo $?; [[ ! a && "" ]]; echo $?`, "0\n0\n1\n"},
+		{`i=1 n=-1; echo $((i++ + $n)) $((--i - $n)) $(($n < 0 ? -(i) : 2))`, "0 2 -1\n"},
 		{`readonly r; ((r = 1)); echo $?`, "1\n"},
 		{"set -e; while [ $((1/0)) ]; do :; done; echo no\necho $?; false; echo no", "1\n"},
 		{`eval 'echo $((1/0)); echo no'; echo $?`, "1\n"},
