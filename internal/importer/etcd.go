@@ -2,7 +2,6 @@ package importer
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -59,7 +58,10 @@ func (r *fileReader) readSnapshot(ctx context.Context, f archive.File) error {
 			return err
 		}
 		err := eachLiveKey(file, size, func(key string, value []byte) error {
-			return cmp.Or(r.addStored(f, key, value), ctx.Err())
+			if err := r.addStored(f, key, value); err != nil {
+				return err
+			}
+			return ctx.Err()
 		})
 		if err == nil {
 			r.ledger.snapshot = true

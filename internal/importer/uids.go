@@ -50,7 +50,10 @@ func (c *Copy) replaceUIDs(entries []*spooled) *uidRepair {
 			if entry.uid != "" { // a manifest has none
 				c.report.add("Kinds with masked or shared UIDs, which were replaced", name.kind.String())
 			}
-			entry.uid = cmp.Or(u.uids[name], uuid.NewUUID())
+			entry.uid = u.uids[name]
+			if entry.uid == "" {
+				entry.uid = uuid.NewUUID()
+			}
 			u.replaced[name] = true
 		}
 		u.uids[name] = entry.uid

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -35,7 +34,12 @@ func Run(ctx context.Context, config Config, ready func(*Cluster) error) error {
 	case <-ctx.Done():
 	case <-running.Failed():
 	}
-	return cmp.Or(running.failure(), running.Stop()) // Stop repeats a failure of the store
+	failure := running.failure()
+	err = running.Stop()
+	if failure != nil {
+		return failure // not joined, because Stop repeats a failure of the store
+	}
+	return err
 }
 
 // WhileParentLives ends with ctx, or when the process has ended that started this one, however it did: a test that was killed leaves no server behind.

@@ -187,8 +187,8 @@ func (c *container) exit(at time.Time, code int, reason string) {
 	if code == 0 && reason == "" {
 		c.Reason = "Completed"
 	}
-	if c.processes != nil {
-		c.Message = cmp.Or(c.Message, c.terminationMessage())
+	if c.processes != nil && c.Message == "" {
+		c.Message = c.terminationMessage()
 	}
 	c.releaseProcesses(code)
 	if c.pinned {

@@ -81,10 +81,14 @@ func (r *Runtime) crictl(p *kernel.Process, node string) int {
 		return 0
 	}
 	chunks, err := containers[0].chunks()
+	if err != nil {
+		return p.Errorf("%v", err)
+	}
 	if o.Has("tail") {
 		chunks = tail(chunks, int64(o.Int("tail", 0)))
 	}
-	if err = cmp.Or(err, (&logWriter{stdout: p.Stdout(), stderr: p.Stderr()}).write(chunks)); err != nil {
+	w := &logWriter{stdout: p.Stdout(), stderr: p.Stderr()}
+	if err := w.write(chunks); err != nil {
 		return p.Errorf("%v", err)
 	}
 	return 0

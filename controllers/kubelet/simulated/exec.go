@@ -133,5 +133,8 @@ func (r *Runtime) Attach(ctx context.Context, id string, streams kubelet.Streams
 	}
 	w := &logWriter{stdout: streams.Stdout, stderr: streams.Stderr}
 	err := s.serve(ctx, func() error { return r.follow(ctx, log, offset, w) })
-	return cmp.Or(s.close(func() {}), err)
+	if closeErr := s.close(func() {}); closeErr != nil {
+		return closeErr
+	}
+	return err
 }

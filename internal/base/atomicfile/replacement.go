@@ -60,7 +60,11 @@ func (r *replacement) prepare(o Options) error {
 		err = flush(f)
 	}
 	// Windows cannot rename or remove an open file.
-	return cmp.Or(err, f.Close())
+	closeErr := f.Close()
+	if err != nil {
+		return err
+	}
+	return closeErr
 }
 
 func (r *replacement) commit() error {

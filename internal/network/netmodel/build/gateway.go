@@ -62,10 +62,14 @@ func (o *Objects) AddCustom(u *unstructured.Unstructured) error {
 func addDecoded[T any](list *[]*T, u *unstructured.Unstructured) error {
 	obj := new(T)
 	data, err := u.MarshalJSON()
-	if err = cmp.Or(err, json.Unmarshal(data, obj)); err == nil {
-		*list = append(*list, obj)
+	if err != nil {
+		return err
 	}
-	return err
+	if err := json.Unmarshal(data, obj); err != nil {
+		return err
+	}
+	*list = append(*list, obj)
+	return nil
 }
 
 // A fault is why a condition is false. The zero value is no fault.

@@ -120,12 +120,23 @@ func (p *Components) Values() []string { return p.config.Settings() }
 // Encrypt implements nodeos.Components.
 func (p *Components) Encrypt(config []byte) error { return p.config.Encryption(config) }
 
+// configureAPIServer stops at the first error. The API server then does not start, and its next start sets everything.
+func (p *Components) configureAPIServer(run *nodeos.Run) error {
+	for _, configure := range []func(*nodeos.Run) error{
+		p.configureAccess, p.configureTokens, p.configureAdmission, p.configureAudit, p.configureOverrides,
+	} {
+		if err := configure(run); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Start implements nodeos.Components.
 func (p *Components) Start(name string, run nodeos.Run) (err error) {
 	switch name {
 	case nodeos.APIServer:
-		err = cmp.Or(p.configureAccess(&run), p.configureTokens(&run), p.configureAdmission(&run),
-			p.configureAudit(&run), p.configureOverrides(&run))
+		err = p.configureAPIServer(&run)
 	case nodeos.ControllerManager:
 		err = p.selectControllers(list(cmp.Or(run.Flags["controllers"], "*")))
 	}

@@ -180,9 +180,13 @@ func (pl *Plane) start(c *component, p *kernel.Process, flags map[string]string)
 	case nodeos.Etcd:
 		err = pl.OpenData(p, flags["data-dir"])
 	case nodeos.APIServer:
-		if err = cmp.Or(pl.dialEtcd(flags), appendAudit(p, flags, nil)); err == nil {
-			err = pl.encrypt(p, flags["encryption-provider-config"])
+		if err := pl.dialEtcd(flags); err != nil {
+			return err
 		}
+		if err := appendAudit(p, flags, nil); err != nil {
+			return err
+		}
+		err = pl.encrypt(p, flags["encryption-provider-config"])
 	}
 	if err == nil {
 		err = pl.serveHealth(c, flags)

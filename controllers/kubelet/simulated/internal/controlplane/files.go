@@ -1,7 +1,6 @@
 package controlplane
 
 import (
-	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -131,8 +130,10 @@ func (pl *Plane) Kubeadm(p *kernel.Process) int {
 		if !strings.Contains(file.Path, phases[phase]) {
 			continue
 		}
-		err := p.FS().MkdirAll(path.Dir(file.Path), 0o755)
-		if err = cmp.Or(err, p.FS().WriteFile(file.Path, file.Data, file.Mode)); err != nil {
+		if err := p.FS().MkdirAll(path.Dir(file.Path), 0o755); err != nil {
+			return p.Errorf("%s: %v", file.Path, err)
+		}
+		if err := p.FS().WriteFile(file.Path, file.Data, file.Mode); err != nil {
 			return p.Errorf("%s: %v", file.Path, err)
 		}
 		p.Printf("[%s] Wrote %s\n", strings.Fields(phase)[0], file.Path)

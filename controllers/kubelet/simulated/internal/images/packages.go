@@ -1,7 +1,6 @@
 package images
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -41,6 +40,13 @@ var nodePackages = strings.Fields("bash-completion gawk gettext gettext-base jq 
 // aptIndex exists after apt-get update. The real images have no package lists either.
 const aptIndex = "/var/lib/apt/lists/simulated"
 
+func writeAptIndex(p *kernel.Process) error {
+	if err := p.FS().MkdirAll(path.Dir(aptIndex), 0o755); err != nil {
+		return err
+	}
+	return p.FS().WriteFile(aptIndex, nil, 0o644)
+}
+
 func apt(p *kernel.Process) int {
 	const failure = 100
 	o := options.Parse(p, p.Args[1:], "y|yes|assume-yes q|quiet no-install-recommends fix-missing")
@@ -52,7 +58,7 @@ func apt(p *kernel.Process) int {
 		err = fmt.Errorf("%w, are you root?", err)
 	case err != nil:
 	case verb == "update":
-		err = cmp.Or(p.FS().MkdirAll(path.Dir(aptIndex), 0o755), p.FS().WriteFile(aptIndex, nil, 0o644))
+		err = writeAptIndex(p)
 	case verb == "install":
 		files := packageFiles(p, aptPackages, names)
 		if i := slices.IndexFunc(files, func(f packageFile) bool { return !f.present }); i >= 0 && noIndex != nil {

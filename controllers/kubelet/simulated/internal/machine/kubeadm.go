@@ -1,7 +1,6 @@
 package machine
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -39,11 +38,14 @@ func (m *Machine) resetKubelet(p *kernel.Process) int {
 		"and restores neither the kubelet's binary nor its unit.")
 	for _, f := range m.kubeletFiles() {
 		err := p.FS().MkdirAll(path.Dir(f.Path), 0o755)
+		if err != nil {
+			return p.Errorf("%s: %v", f.Path, err)
+		}
 		if f.Mode.IsDir() {
-			err = cmp.Or(err, p.FS().MkdirAll(f.Path, f.Mode.Perm()))
+			err = p.FS().MkdirAll(f.Path, f.Mode.Perm())
 		} else {
 			_ = p.FS().Remove(f.Path) // to reset its mode; the write reports any problem
-			err = cmp.Or(err, p.FS().WriteFile(f.Path, f.Data, f.Mode))
+			err = p.FS().WriteFile(f.Path, f.Data, f.Mode)
 		}
 		if err != nil {
 			return p.Errorf("%s: %v", f.Path, err)
