@@ -2,7 +2,6 @@ package dockerhost
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -25,8 +24,11 @@ import (
 // context, then the default socket.
 func clientOptions() ([]client.Opt, error) {
 	if host := os.Getenv(client.EnvOverrideHost); host != "" {
+		if err := checkScheme(host); err != nil {
+			return nil, err
+		}
 		options, err := defaultTLS(host)
-		return append(options, client.FromEnv), cmp.Or(err, checkScheme(host))
+		return append(options, client.FromEnv), err
 	}
 	dir := configDir()
 	name := os.Getenv("DOCKER_CONTEXT")
@@ -57,8 +59,11 @@ func optionsFor(name string) ([]client.Opt, error) {
 	case name == "default":
 		return []client.Opt{client.FromEnv}, nil
 	case strings.Contains(name, "://"):
+		if err := checkScheme(name); err != nil {
+			return nil, err
+		}
 		options, err := defaultTLS(name)
-		return append(options, client.WithTLSClientConfigFromEnv(), client.WithHost(name)), cmp.Or(err, checkScheme(name))
+		return append(options, client.WithTLSClientConfigFromEnv(), client.WithHost(name)), err
 	}
 	options, err := contextOptions(filepath.Join(configDir(), "contexts"), name)
 	if err != nil {
