@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/dockerhost"
 	"kuberow/internal/podsupport"
 )
 
@@ -50,8 +51,8 @@ func (r *Runtime) startContainer(ctx context.Context, f *podFiles, c kubelet.Con
 	name := fmt.Sprintf("%s_%s_%d", r.sandboxName(c.Pod), c.Container.Name, c.Attempt)
 	made, err := r.engine.ContainerCreate(ctx, config, host, nil, nil, name)
 	if errdefs.IsConflict(err) {
-		// An earlier process died between create and start: that attempt never ran.
-		if err := r.remove(ctx, name); err != nil {
+		// An earlier process died between create and start.
+		if err := r.freeName(ctx, name); err != nil {
 			return "", err
 		}
 		made, err = r.engine.ContainerCreate(ctx, config, host, nil, nil, name)
@@ -75,6 +76,7 @@ func (r *Runtime) containerConfig(c kubelet.ContainerConfig) *container.Config {
 	if c.Container.TerminationMessagePolicy == corev1.TerminationMessageFallbackToLogsOnError {
 		labels[labelMessageLog] = "true"
 	}
+	addStopLabels(labels, c)
 	config := &container.Config{
 		Image: c.Container.Image, Labels: labels, WorkingDir: c.Container.WorkingDir,
 		Tty: c.Container.TTY, OpenStdin: c.Container.Stdin, StdinOnce: c.Container.StdinOnce,
@@ -136,6 +138,11 @@ func (f *features) containerHost(c kubelet.ContainerConfig, sandboxID string) *c
 
 // StopContainer sends the stop signal, waits grace, kills.
 func (r *Runtime) StopContainer(ctx context.Context, id string, grace time.Duration) error {
+	if r.podman.Load() { // Docker resumes a paused container by itself
+		if err := dockerhost.Unpause(ctx, r.engine, engineID(id)); err != nil {
+			return err
+		}
+	}
 	seconds := int(grace.Round(time.Second) / time.Second)
 	err := r.engine.ContainerStop(ctx, engineID(id), container.StopOptions{Timeout: &seconds})
 	if err != nil && !errdefs.IsNotFound(err) {

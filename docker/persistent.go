@@ -86,14 +86,30 @@ func (r *Runtime) createPersistent(
 	return r.engine.ContainerCreate(ctx, config, &container.HostConfig{Mounts: []mount.Mount{m}}, nil, nil, opener)
 }
 
+// HasVolume reports whether the engine has a persistent volume.
+func (r *Runtime) HasVolume(ctx context.Context, handle string) (bool, error) {
+	name := r.persistentName(handle)
+	_, err := r.engine.VolumeInspect(ctx, name)
+	if err != nil && !errdefs.IsNotFound(err) {
+		return false, fmt.Errorf("inspect the volume %s: %w", name, err)
+	}
+	return err == nil, nil
+}
+
+// volumeUsersTimeout keeps a long grace period from blocking the provisioner, which retries.
+// The kubelet stops the pod.
+const volumeUsersTimeout = 15 * time.Second
+
 // RemoveVolume removes a persistent volume, and before it containers of pods that are gone: the engine may not have got to them yet.
 func (r *Runtime) RemoveVolume(ctx context.Context, handle string) error {
 	name := r.persistentName(handle)
 	users := r.mine("")
 	users.Add("volume", name)
-	left, err := r.containers(ctx, container.ListOptions{All: true, Filters: users})
+	stopping, cancel := context.WithTimeout(ctx, volumeUsersTimeout)
+	defer cancel()
+	left, err := r.stopApplications(stopping, users, name)
 	if err != nil {
-		return fmt.Errorf("list the containers that use the volume %s: %w", name, err)
+		return fmt.Errorf("stop the containers that use the volume %s: %w", name, err)
 	}
 	for _, c := range left {
 		if err := r.remove(ctx, c.ID); err != nil {

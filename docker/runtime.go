@@ -29,11 +29,11 @@ const LabelCluster = dockerhost.LabelCluster
 // The other labels say what it is.
 const (
 	labelRole       = dockerhost.LabelRole // sandbox, container, volume, proxy, persistent-volume
-	labelPodUID     = "kuberow.dev/pod-uid"
-	labelNamespace  = "kuberow.dev/namespace"
-	labelPod        = "kuberow.dev/pod"
+	labelPodUID     = dockerhost.LabelPodUID
+	labelNamespace  = dockerhost.LabelNamespace
+	labelPod        = dockerhost.LabelPod
 	labelNode       = "kuberow.dev/node"
-	labelContainer  = "kuberow.dev/container"
+	labelContainer  = dockerhost.LabelContainer
 	labelAttempt    = "kuberow.dev/attempt"
 	labelSpecHash   = "kuberow.dev/spec-hash"
 	labelMessage    = "kuberow.dev/termination-message"     // where the message is, inside the sandbox
@@ -41,7 +41,7 @@ const (
 	labelVolume     = "kuberow.dev/volume"
 
 	roleSandbox   = dockerhost.RoleSandbox
-	roleContainer = "container"
+	roleContainer = dockerhost.RoleContainer
 	roleVolume    = "volume"
 	roleHelper    = dockerhost.RoleHelper
 	rolePersist   = dockerhost.RolePersistent

@@ -166,19 +166,15 @@ func moveInterfaceSysctls(sysctls map[string]string, endpoint *network.EndpointS
 	}
 }
 
-// StopSandbox kills what runs in it, then it. Volumes and exited containers stay.
+// StopSandbox stops what runs in it, within the grace period, then kills it. Volumes and exited containers stay.
 func (r *Runtime) StopSandbox(ctx context.Context, uid types.UID) error {
 	defer r.ports.synced.Store(false)
+	if _, err := r.stopApplications(ctx, r.mine(uid), ""); err != nil {
+		return err
+	}
 	found, there, err := r.Sandbox(ctx, uid)
 	if err != nil || !there {
 		return err
-	}
-	for _, c := range found.Containers {
-		if c.State == kubelet.StateRunning {
-			if err := r.kill(ctx, engineID(c.ID)); err != nil {
-				return err
-			}
-		}
 	}
 	r.forgetNetwork(ctx, uid)
 	if found.Ready {
@@ -190,9 +186,9 @@ func (r *Runtime) StopSandbox(ctx context.Context, uid types.UID) error {
 // RemoveSandbox removes all containers of the pod and its volumes.
 func (r *Runtime) RemoveSandbox(ctx context.Context, uid types.UID) error {
 	defer r.ports.synced.Store(false)
-	all, err := r.containers(ctx, container.ListOptions{All: true, Filters: r.mine(uid)})
+	all, err := r.stopApplications(ctx, r.mine(uid), r.volumeName(uid, ""))
 	if err != nil {
-		return fmt.Errorf("list the containers of pod %s: %w", uid, err)
+		return fmt.Errorf("stop the containers of pod %s: %w", uid, err)
 	}
 	// The sandbox goes last: until then a failure in the middle finds the rest again.
 	for _, role := range []string{roleContainer, roleSandbox} {

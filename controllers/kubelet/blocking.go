@@ -54,13 +54,14 @@ func (blocking) beginSync(w *worker) {
 	w.volumesStale = true
 }
 
-// endStep lists the containers during housekeeping, in case an event of the engine was missed.
+// endStep lists the containers during housekeeping, in case an event of the engine was missed, and checks volumes.
 func (k blocking) endStep(keys []reconcile.Key, _ *reconcile.Outcome) {
 	if slices.Contains(keys, reconcile.Key{}) && k.up.Load() {
 		k.spawn(func() {
 			if err := k.relist(k.ctx); err != nil && k.ctx.Err() == nil {
 				k.Logger.Warn("kubelet: list containers", "err", err)
 			}
+			k.reviewVolumes()
 		})
 	}
 }

@@ -103,6 +103,7 @@ func (k blocking) follow() {
 			}
 			k.nodesChanged()
 			k.wakeAll()
+			k.spawn(k.reviewVolumes)
 			for uid := range events {
 				k.changed(uid)
 			}

@@ -30,12 +30,17 @@ func (k *Kubelet) event(pod *corev1.Pod, field, kind, why, message string) {
 	w.User, w.Agent, w.Event.Host = reconcile.NodeUser(pod.Spec.NodeName), Name, pod.Spec.NodeName
 	k.journal(pod.Spec.NodeName, "%q pod=\"%s/%s\" %s: %s", why, pod.Namespace, pod.Name,
 		map[string]string{corev1.EventTypeNormal: "message", corev1.EventTypeWarning: "error"}[kind], message)
+	k.queue(w)
+}
+
+// queue keeps a write for the next Step.
+func (k *Kubelet) queue(w reconcile.Write) {
 	k.told.mu.Lock()
 	first := len(k.told.writes) == 0
 	k.told.writes = append(k.told.writes, w)
 	k.told.mu.Unlock()
 	if first {
-		k.driver.wake(key)
+		k.driver.wake(w.Key)
 	}
 }
 

@@ -65,6 +65,8 @@ type Kubelet struct {
 
 	networkErr atomic.Pointer[error] // why pods have no network; nil when they do
 
+	lostVolumes sync.Map // UIDs of the missing PersistentVolumes whose claims have been warned
+
 	mu     sync.Mutex
 	pods   map[types.UID]*worker
 	byName map[reconcile.Key]*worker  // the worker of the pod that has this name now

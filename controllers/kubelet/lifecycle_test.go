@@ -284,7 +284,7 @@ func TestSameNameAgain(t *testing.T) {
 // included; a pod that is never restarted ends instead.
 func TestSandboxDies(t *testing.T) {
 	for policy, want := range map[corev1.RestartPolicy][]string{
-		corev1.RestartPolicyAlways: {"stop c within 2s", "run sandbox s", "start i", "start c"},
+		corev1.RestartPolicyAlways: {"stop c within 30s", "run sandbox s", "start i", "start c"},
 		corev1.RestartPolicyNever:  {"stop c within 30s"},
 	} {
 		t.Run(string(policy), func(t *testing.T) {

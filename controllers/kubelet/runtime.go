@@ -31,7 +31,7 @@ type Runtime interface {
 	// that UID is returned as it is, one that died is replaced (its exited containers stay listed).
 	// Hostname(pod), the pod's hostAliases and DNS settings are the sandbox's; containers share its files.
 	RunSandbox(ctx context.Context, pod *corev1.Pod) (Sandbox, error)
-	// StopSandbox kills what still runs in it and frees the network; RemoveSandbox also forgets containers, logs and volumes.
+	// StopSandbox stops what still runs in it and frees the network; RemoveSandbox also forgets containers, logs and volumes.
 	StopSandbox(ctx context.Context, uid types.UID) error
 	RemoveSandbox(ctx context.Context, uid types.UID) error
 

@@ -54,6 +54,10 @@ func (k *Kubelet) startContainer(ctx context.Context, w *worker, c specContainer
 	if err != nil {
 		return false, k.startFailed(ctx, w, pod, c, reasonConfig, err)
 	}
+	volumes, err := k.checkClaims(ctx, w, config)
+	if err != nil {
+		return false, k.startFailed(ctx, w, pod, c, reasonCreate, err)
+	}
 	release := k.startSlot(ctx)
 	id, err := k.Runtime.StartContainer(ctx, config)
 	release()
@@ -75,6 +79,9 @@ func (k *Kubelet) startContainer(ctx context.Context, w *worker, c specContainer
 	}
 	k.event(pod, c.fieldPath(), corev1.EventTypeNormal, "Created", "Container created")
 	k.event(pod, c.fieldPath(), corev1.EventTypeNormal, "Started", "Container started")
+	for _, pv := range volumes {
+		k.markCreated(w.key, pv)
+	}
 	w.report(c.Name, reason{})
 	k.prune(ctx, w, c.Name)
 	if c.Lifecycle != nil && c.Lifecycle.PostStart != nil {

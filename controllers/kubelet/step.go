@@ -128,6 +128,7 @@ func (k *Kubelet) stepPod(v reconcile.View, key reconcile.Key, out *reconcile.Ou
 
 // stepWorker shows a pod to its worker, and calls report for the resulting status.
 func (k *Kubelet) stepWorker(w *worker, pod *corev1.Pod, out *reconcile.Outcome, report func(now time.Time)) {
+	k.noteEarlierMounts(w, pod)
 	w.observe(pod)
 	now := k.Clock.Now()
 	if w.needsSync(now) {

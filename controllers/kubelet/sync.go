@@ -146,7 +146,7 @@ func (k *Kubelet) carryOut(ctx context.Context, w *worker, p plan) (progress boo
 func (k *Kubelet) makeSandbox(ctx context.Context, w *worker, changed bool) bool {
 	now := k.Clock.Now()
 	w.mu.Lock()
-	pod, running := w.pod, w.sandbox.running()
+	pod, old := w.pod, w.sandbox
 	first := w.sandbox == nil || len(w.sandbox.Containers) == 0
 	b := w.backoffOf("sandbox")
 	wait := b.until(b.last, now)
@@ -159,11 +159,9 @@ func (k *Kubelet) makeSandbox(ctx context.Context, w *worker, changed bool) bool
 	}
 	if changed {
 		k.event(pod, "", corev1.EventTypeNormal, "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.")
-		for _, c := range running {
-			if err := k.Runtime.StopContainer(ctx, c.ID, minGrace); err != nil {
-				k.engineFailed(ctx, w, "stop container", err)
-				return false
-			}
+		if err := k.stopContainers(ctx, w, pod, old); err != nil {
+			k.engineFailed(ctx, w, "stop containers", err)
+			return false
 		}
 	}
 	s, err := k.runSandbox(ctx, pod, first)

@@ -30,6 +30,8 @@ type worker struct {
 	certificates map[string]*podCertificate // by volume/path; only sync uses it
 	reviewed     bool                       // by reviewAdopted; only sync uses it
 
+	earlierMounts []string // volumes that the pod mounted under an earlier server; constant once pod is set
+
 	mu sync.Mutex // guards all below
 
 	// Inputs.
@@ -135,10 +137,10 @@ func (w *worker) needsSync(now time.Time) bool {
 func (w *worker) lost() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.gone = true
-	if w.cancel != nil {
+	if w.cancel != nil && !w.gone { // housekeeping calls this again, which must not restart the grace period
 		w.cancel()
 	}
+	w.gone = true
 }
 
 // kick has the driver run sync until there is nothing more to do.

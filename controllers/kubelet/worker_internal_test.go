@@ -23,3 +23,13 @@ func TestWorkerQueuesItsPodBeforeItLooksIdle(t *testing.T) {
 		t.Errorf("got %d wake-ups and busy = %t; want 1 and false", wakes, w.busy)
 	}
 }
+
+func TestHousekeepingDoesNotRestartAnOrphansGracePeriod(t *testing.T) {
+	interruptions := 0
+	w := &worker{cancel: func() { interruptions++ }}
+	w.lost()
+	w.lost()
+	if interruptions != 1 {
+		t.Errorf("the worker was interrupted %d times, want 1", interruptions)
+	}
+}

@@ -37,6 +37,9 @@ func downCommand() *cobra.Command {
 		Long: `Remove a stopped cluster's containers and network from Docker. This also works after the data directory
 has been deleted, and covers earlier clusters in the same directory.
 
+Each container first gets its stop signal, and is killed if it outlasts its pod's grace period, at most 2 minutes.
+Ctrl-C stops waiting and kills nothing.
+
 The data directory is not changed, so kuberow serve starts the pods again. The contents of PersistentVolumes are
 kept unless you pass --volumes. A cluster that is no longer in its directory may only have been moved, so deleting
 its data also requires --cluster. Container logs and emptyDir volumes are removed. In a copy of a data directory,
@@ -169,7 +172,10 @@ func (o *downOptions) remove(ctx context.Context, e *dockerhost.Engine, c *docke
 	}
 	fmt.Fprintf(out, "Removing cluster %s (containers: %d, networks: %d, volumes: %d)\n",
 		c.ID, len(c.Containers), len(c.Networks), volumes)
-	if err := e.Remove(ctx, c.Owner, withData); err != nil {
+	if err := e.Remove(ctx, c.Owner, withData, dockerhost.PrintStops(out)); err != nil {
+		if ctx.Err() != nil {
+			return errors.New("interrupted; containers that have not stopped keep running. Run down again to finish")
+		}
 		return err
 	}
 	if !withData && len(c.DataVolumes) > 0 {

@@ -32,8 +32,19 @@ const (
 	labelServices = "kuberow.dev/service-range"
 )
 
+// Labels on a pod's containers. Those of earlier releases lack the last two.
+const (
+	LabelPodUID    = "kuberow.dev/pod-uid"
+	LabelNamespace = "kuberow.dev/namespace"
+	LabelPod       = "kuberow.dev/pod"
+	LabelContainer = "kuberow.dev/container"
+	LabelGrace     = "kuberow.dev/grace-period" // the pod's, in seconds
+	LabelStopOrder = "kuberow.dev/stop-order"   // within a pod, lower numbers stop first
+)
+
 // Values of LabelRole.
 const (
+	RoleContainer  = "container" // an application: a container in a pod's spec
 	RoleSandbox    = "sandbox"
 	RoleAgent      = "proxy"
 	RolePersistent = "persistent-volume"

@@ -23,7 +23,11 @@ const (
 )
 
 // Remove removes a cluster's containers, pod volumes and network, and its data volumes if withData is set.
-func (e *Engine) Remove(ctx context.Context, o Owner, withData bool) error {
+// Nothing is removed until all applications have stopped.
+func (e *Engine) Remove(ctx context.Context, o Owner, withData bool, stop StopOptions) error {
+	if withData {
+		stop.Discarded = o.Name()
+	}
 	var failure error
 	for range settleTime / retryInterval {
 		c, err := e.Cluster(ctx, o.ID)
@@ -38,6 +42,9 @@ func (e *Engine) Remove(ctx context.Context, o Owner, withData bool) error {
 			return e.RecordLocation(ctx, c, o.DataDir, nil)
 		default:
 			return nil
+		}
+		if err := StopPods(ctx, e.Client, c.Containers, stop); err != nil {
+			return fmt.Errorf("remove cluster %s: %w", o.ID, err)
 		}
 		if failure = e.removeOnce(ctx, c, withData); failure != nil && pause(ctx) != nil {
 			break
@@ -79,6 +86,7 @@ func (e *Engine) removeOnce(ctx context.Context, c *Cluster, withData bool) erro
 }
 
 // RemoveContainer removes a container and its anonymous volumes, unless it is gone or is being removed.
+// It kills one that is running, so stop an application first.
 func RemoveContainer(ctx context.Context, engine *client.Client, id string) error {
 	err := engine.ContainerRemove(ctx, id, container.RemoveOptions{Force: true, RemoveVolumes: true})
 	if ignoreMissing(err) == nil || cerrdefs.IsConflict(err) {

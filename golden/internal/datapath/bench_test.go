@@ -82,6 +82,32 @@ func (c *cluster) runUntilReady(name string) {
 	c.Fatalf("pod %s did not become ready", name)
 }
 
+// BenchmarkDown times kuberow down for 30 pods that exit on their stop signal. The target is 15 seconds.
+func BenchmarkDown(b *testing.B) {
+	c := newCluster(b)
+	var times []float64
+	for b.Loop() {
+		var pods []*corev1.Pod
+		for i := range 30 {
+			pod := peer("default", fmt.Sprintf("pod-%d-%d", len(times), i), "web")
+			pod.Spec.RestartPolicy = corev1.RestartPolicyNever // so that it does not return in the next round
+			pods = append(pods, pod)
+		}
+		c.run(pods...)
+		c.kill()
+		times = append(times, timed(func() {
+			out, err := exec.Command(c.binary, "down", "--data-dir", c.dir).CombinedOutput()
+			if err != nil || !strings.Contains(string(out), "and 27 more") || strings.Contains(string(out), "Killed") {
+				b.Fatalf("want 30 pods to stop by themselves, got error %v:\n%s", err, out)
+			}
+		}))
+		c.start()
+	}
+	b.ReportMetric(0, "ns/op") // it would include starting the pods
+	b.ReportMetric(median(times), "down-s")
+	b.ReportMetric(slices.Max(times), "slowest-s")
+}
+
 // BenchmarkThroughput alternates between sending to a pod's address and to its ClusterIP.
 func BenchmarkThroughput(b *testing.B) {
 	c := newCluster(b)

@@ -60,9 +60,9 @@ func (d *dockerNodes) leave() (leftovers string, err error) {
 		return "", nil
 	}
 	if d.config.Ephemeral {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+		ctx, cancel := context.WithTimeout(context.Background(), dockerhost.MaxGrace+time.Minute)
 		defer cancel()
-		return "", engine.Remove(ctx, d.owner, true)
+		return "", engine.Remove(ctx, d.owner, true, dockerhost.LogStops(d.log))
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), engineTimeout)
 	defer cancel()

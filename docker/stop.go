@@ -1,0 +1,56 @@
+package docker
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/api/types/filters"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"kuberow/controllers/kubelet"
+	"kuberow/internal/dockerhost"
+)
+
+// The kubelet stops the pods that it knows. A container may outlive its pod's spec, or the whole database, so it also
+// carries what is needed to stop it.
+
+// addStopLabels always sets both labels, because an image that was committed from a pod has them too.
+func addStopLabels(labels map[string]string, c kubelet.ContainerConfig) {
+	grace := ptr.Deref(c.Pod.Spec.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)
+	labels[dockerhost.LabelGrace] = strconv.FormatInt(grace, 10)
+
+	order := 0
+	inits := c.Pod.Spec.InitContainers
+	if i := slices.IndexFunc(inits, func(one corev1.Container) bool { return one.Name == c.Container.Name }); i >= 0 {
+		order = len(inits) - i // sidecars stop after the main containers, in reverse order
+	}
+	labels[dockerhost.LabelStopOrder] = strconv.Itoa(order)
+}
+
+// stopApplications stops the applications among the matching containers, and returns all that match. For discarded,
+// see dockerhost.StopOptions.
+func (r *Runtime) stopApplications(
+	ctx context.Context, matching filters.Args, discarded string,
+) ([]container.Summary, error) {
+	all, err := r.containers(ctx, container.ListOptions{All: true, Filters: matching})
+	if err != nil {
+		return nil, fmt.Errorf("list containers: %w", err)
+	}
+	options := dockerhost.LogStops(r.Logger)
+	options.Discarded = discarded
+	return all, dockerhost.StopPods(ctx, r.engine, all, options)
+}
+
+// freeName removes the container that has a name. It may be running, if the engine finished an interrupted start.
+func (r *Runtime) freeName(ctx context.Context, name string) error {
+	named := r.mine("")
+	named.Add("name", name+"$")
+	if _, err := r.stopApplications(ctx, named, ""); err != nil {
+		return err
+	}
+	return r.remove(ctx, name)
+}

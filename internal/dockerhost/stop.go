@@ -1,0 +1,218 @@
+package dockerhost
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/client"
+)
+
+// This file stops pods whose spec is not at hand, so labels stand in for it and no preStop hook runs.
+//
+// It signals and waits by itself. The engine's stop call does not report a kill, and still kills after its caller
+// was interrupted.
+
+const (
+	progressInterval = 5 * time.Second
+	killedExitCode   = 137
+)
+
+// StopOptions adjust StopPods. The functions may be nil, and are not called concurrently. They get containers' names
+// as NAMESPACE/POD/CONTAINER.
+type StopOptions struct {
+	// Discarded is the name prefix of volumes that are about to be deleted. If it is set, a pod that has nowhere else
+	// to save its data gets only the minimum grace period.
+	Discarded string
+	// Waiting is called at the start and then periodically, with what is left of the longest grace period.
+	Waiting func(names []string, left time.Duration)
+	// Killed is called for each container that outlasted its grace period.
+	Killed func(name string, grace time.Duration)
+}
+
+type stopper struct {
+	StopOptions
+	engine *client.Client
+	began  time.Time
+
+	mu      sync.Mutex
+	running map[string]stopping // by container ID
+	errs    []error
+}
+
+type stopping struct {
+	name  string
+	grace time.Duration
+}
+
+// StopPods stops the applications among containers, all pods in parallel. Sandboxes and the agent keep running, so
+// the network works until the last application has exited. Once ctx is canceled, nothing is killed.
+func StopPods(ctx context.Context, engine *client.Client, containers []container.Summary, o StopOptions) error {
+	pods := map[string][]container.Summary{}
+	for _, c := range containers {
+		// A paused application cannot handle its signal, and a paused agent does not serve DNS.
+		if c.State == container.StatePaused {
+			if err := Unpause(ctx, engine, c.ID); err != nil {
+				return err
+			}
+		}
+		if c.Labels[LabelRole] == RoleContainer && hasProcess(c.State) {
+			uid := c.Labels[LabelPodUID]
+			pods[uid] = append(pods[uid], c)
+		}
+	}
+	s := &stopper{StopOptions: o, engine: engine, began: time.Now(), running: map[string]stopping{}}
+	for _, pod := range pods {
+		for _, c := range pod {
+			s.running[c.ID] = stopping{displayName(c), o.grace(pod)}
+		}
+	}
+	s.reportWaiting()
+	done := make(chan struct{}, len(pods))
+	for _, pod := range pods {
+		go func() {
+			s.stopPod(ctx, pod)
+			done <- struct{}{}
+		}()
+	}
+	progress := time.Tick(progressInterval)
+	for left := len(pods); left > 0; {
+		select {
+		case <-done:
+			left--
+		case <-progress:
+			s.reportWaiting()
+		}
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return errors.Join(s.errs...)
+}
+
+// Unpause resumes a container if it is paused.
+func Unpause(ctx context.Context, engine *client.Client, id string) error {
+	found, err := engine.ContainerInspect(ctx, id)
+	if err == nil && found.State.Paused {
+		err = engine.ContainerUnpause(ctx, id)
+	}
+	if ignoreMissing(err) != nil {
+		return fmt.Errorf("unpause container %s: %w", id, err)
+	}
+	return nil
+}
+
+func hasProcess(state container.ContainerState) bool {
+	const podmanStopping = "stopping"
+	return state == container.StateRunning || state == container.StatePaused || state == podmanStopping
+}
+
+func displayName(c container.Summary) string {
+	return path.Join(c.Labels[LabelNamespace], c.Labels[LabelPod], c.Labels[LabelContainer])
+}
+
+// stopPod stops containers in the order of their LabelStopOrder, and those with the same value together.
+func (s *stopper) stopPod(ctx context.Context, pod []container.Summary) {
+	turns := map[int][]string{}
+	for _, c := range pod {
+		turn, _ := strconv.Atoi(c.Labels[LabelStopOrder]) // without the label, it counts as a main container
+		turns[turn] = append(turns[turn], c.ID)
+	}
+	deadline := s.began.Add(s.grace(pod))
+	for _, turn := range slices.Sorted(maps.Keys(turns)) {
+		var together sync.WaitGroup
+		for _, id := range turns[turn] {
+			together.Go(func() {
+				killed, err := s.stopContainer(ctx, id, deadline)
+				s.finish(id, killed, err)
+			})
+		}
+		together.Wait()
+	}
+}
+
+// stopContainer allows minGrace after the signal even if the deadline has passed.
+func (s *stopper) stopContainer(ctx context.Context, id string, deadline time.Time) (killed bool, err error) {
+	found, err := s.engine.ContainerInspect(ctx, id)
+	if err != nil {
+		return false, err
+	}
+	if err := s.signal(ctx, id, cmp.Or(found.Config.StopSignal, "SIGTERM")); err != nil {
+		return false, err
+	}
+	grace, cancel := context.WithTimeout(ctx, max(time.Until(deadline), minGrace))
+	defer cancel()
+	_, err = s.awaitExit(grace, id)
+	expired := grace.Err() != nil && ctx.Err() == nil
+	if err == nil || !expired {
+		return false, err
+	}
+	if err := s.signal(ctx, id, "SIGKILL"); err != nil {
+		return false, err
+	}
+	code, err := s.awaitExit(ctx, id)
+	return code == killedExitCode, err // a busy engine may only have been slow to report the exit
+}
+
+// signal succeeds if the container has exited, for which engines return different errors.
+func (s *stopper) signal(ctx context.Context, id, signal string) error {
+	failure := s.engine.ContainerKill(ctx, id, signal)
+	if failure == nil {
+		return nil
+	}
+	found, err := s.engine.ContainerInspect(ctx, id)
+	if err == nil && hasProcess(found.State.Status) {
+		return failure
+	}
+	return err
+}
+
+func (s *stopper) awaitExit(ctx context.Context, id string) (code int64, err error) {
+	exited, failed := s.engine.ContainerWait(ctx, id, container.WaitConditionNotRunning)
+	select {
+	case result := <-exited:
+		if result.Error != nil && result.Error.Message != "" {
+			return 0, errors.New(result.Error.Message)
+		}
+		return result.StatusCode, nil
+	case err := <-failed:
+		return 0, err
+	}
+}
+
+func (s *stopper) finish(id string, killed bool, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	c := s.running[id]
+	delete(s.running, id)
+	if ignoreMissing(err) != nil {
+		s.errs = append(s.errs, fmt.Errorf("stop container %s (%.12s): %w", c.name, id, err))
+	}
+	if killed && s.Killed != nil {
+		s.Killed(c.name, c.grace)
+	}
+}
+
+func (s *stopper) reportWaiting() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.Waiting == nil || len(s.running) == 0 {
+		return
+	}
+	var names []string
+	left := minGrace
+	for _, c := range s.running {
+		names = append(names, c.name)
+		left = max(left, c.grace-time.Since(s.began))
+	}
+	slices.Sort(names)
+	s.Waiting(names, left.Round(time.Second))
+}
