@@ -8,3 +8,62 @@ CREATE TABLE IF NOT EXISTS replaced_text (
   checksum   TEXT NOT NULL, -- of the text, prose included
   identity   TEXT NOT NULL  -- of its setup, steps and checks
 ) STRICT;
+
+-- What each argument of the command line held when it was last given, so that repeating it changes nothing. The upload
+-- that created an assignment has a row too.
+CREATE TABLE IF NOT EXISTS assignment_origin (
+  assignment INTEGER NOT NULL REFERENCES assignment,
+  place      TEXT NOT NULL,    -- SHA-256 of the absolute path or the URL, which may hold a password; '' for an upload
+  checksum   TEXT NOT NULL,    -- of the files
+  exam       INTEGER NOT NULL, -- whether it has been given with --exam
+  PRIMARY KEY (assignment, place)
+) STRICT;
+
+-- Assignments that no page or export lists. They are closed, and their work is kept.
+CREATE TABLE IF NOT EXISTS deleted_assignment (
+  assignment INTEGER PRIMARY KEY REFERENCES assignment
+) STRICT;
+
+-- Each replacement of an assignment's files.
+CREATE TABLE IF NOT EXISTS assignment_correction (
+  id         INTEGER PRIMARY KEY,
+  assignment INTEGER NOT NULL REFERENCES assignment,
+  at         INTEGER NOT NULL,
+  uploaded   INTEGER NOT NULL, -- otherwise it came from the command line
+  changed    INTEGER           -- the number of scores that it changed; NULL until all are graded again
+) STRICT;
+
+-- Each change of the score that counts. The transaction that makes the change writes the row.
+CREATE TABLE IF NOT EXISTS score_change (
+  id          INTEGER PRIMARY KEY,
+  student     INTEGER NOT NULL REFERENCES student ON DELETE CASCADE,
+  assignment  INTEGER NOT NULL REFERENCES assignment,
+  at          INTEGER NOT NULL,
+  old_points  REAL NOT NULL,
+  old_maximum REAL NOT NULL, -- 0 if there was no score
+  points      REAL NOT NULL,
+  maximum     REAL NOT NULL,
+  cause       TEXT NOT NULL, -- submission, collection, correction, retry, override or counting
+  author      TEXT NOT NULL, -- of an override
+  correction  INTEGER REFERENCES assignment_correction
+) STRICT;
+CREATE INDEX IF NOT EXISTS score_change_by_pair ON score_change (student, assignment); -- for a score's history
+
+-- When a row of the table work was written. Earlier hubs did not record that.
+CREATE TABLE IF NOT EXISTS work_time (
+  student    INTEGER NOT NULL,
+  assignment INTEGER NOT NULL,
+  saved_at   INTEGER NOT NULL,
+  PRIMARY KEY (student, assignment),
+  FOREIGN KEY (student, assignment) REFERENCES work ON DELETE CASCADE
+) STRICT;
+
+-- The last time that a container was lost, so that the work returned to its last save.
+CREATE TABLE IF NOT EXISTS work_recovery (
+  student    INTEGER NOT NULL REFERENCES student ON DELETE CASCADE,
+  assignment INTEGER NOT NULL REFERENCES assignment,
+  at         INTEGER NOT NULL, -- when the hub noticed
+  saved_at   INTEGER NOT NULL, -- 0 if nothing had been saved, and -1 if the time is unknown
+  times      INTEGER NOT NULL, -- how often it has happened
+  PRIMARY KEY (student, assignment)
+) STRICT;

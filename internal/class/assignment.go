@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jmoiron/sqlx"
-
 	"kuberow/internal/base/archive"
 	"kuberow/internal/class/workspace"
 	"kuberow/internal/exercise"
@@ -31,12 +29,14 @@ type assignment struct {
 	Open   bool          `json:"open"`
 	Source []byte        `json:"-"`
 	settings
+	Deleted bool `json:"-"`
 
 	Title   string   `json:"title"`
 	handout []byte   // Source without what students must not see
 	grader  *lab.Lab // nil for the playground
 
 	exercise    exercise.Exercise
+	checksum    string // of the files in Source
 	earlierText string // see edition.go
 }
 
@@ -136,9 +136,15 @@ func (a *assignment) prepare(ctx context.Context) error {
 	if a.grader, err = e.Grader(); err != nil {
 		return err
 	}
-	if a.Source != nil {
-		a.handout, err = e.Handout(a.Source)
+	if a.Source == nil {
+		return nil
 	}
+	folder, err := archive.Read(ctx, a.Name+".zip", a.Source, exercise.Markers()...)
+	if err != nil {
+		return err
+	}
+	a.checksum = checksumOf(folder.Files)
+	a.handout, err = e.Handout(a.Source)
 	return err
 }
 
@@ -187,7 +193,8 @@ func withFile(name string, data []byte, use func(path string) error) error {
 }
 
 func (h *hub) loadAssignments() error {
-	if err := h.db.Select(&h.assignments, `SELECT * FROM assignment ORDER BY id`); err != nil {
+	err := h.db.Select(&h.assignments, `SELECT *, id IN deleted_assignment AS deleted FROM assignment ORDER BY id`)
+	if err != nil {
 		return err
 	}
 	for _, a := range h.assignments {
@@ -200,63 +207,6 @@ func (h *hub) loadAssignments() error {
 		}
 	}
 	return nil
-}
-
-// assignRequest is a prepared assignment, with the changes to the settings that it has or inherits.
-type assignRequest struct {
-	assignment *assignment
-	form       settingsForm
-	reopen     bool
-
-	firstMinutes *int64 // see Config.ExamMinutes
-}
-
-// assign adds a prepared assignment, or replaces the one with its name, whose submissions are then graded again.
-// A closed one stays closed unless reopen is set. If students will start over, it logs and returns a warning.
-func (h *hub) assign(request assignRequest) (warning string, err error) {
-	h.roster.Lock()
-	defer h.roster.Unlock()
-	a := request.assignment
-	a.settings = settings{Counts: h.counts, Released: true}
-	if old := h.replacedBy(a); old != nil {
-		a.settings = old.settings
-	}
-	h.setFirstLimit(a, request.firstMinutes)
-	if err := a.apply(request.form); err != nil {
-		return "", err
-	}
-	if err := h.checkExam(a); err != nil {
-		return "", err
-	}
-	h.recording.Lock()
-	defer h.recording.Unlock()
-	err = transact(h.db, func(tx *sqlx.Tx) error {
-		if err := h.recordReplacedText(tx, a); err != nil {
-			return err
-		}
-		_, err := tx.Exec(`UPDATE submission SET result = NULL
-			WHERE assignment = (SELECT id FROM assignment WHERE kind = ? AND name = ? AND source IS NOT ?)`,
-			a.Kind, a.Name, a.Source)
-		if err != nil {
-			return err
-		}
-		err = tx.QueryRow(`INSERT INTO assignment (kind, name, source) VALUES (?, ?, ?)
-			ON CONFLICT DO UPDATE SET source = excluded.source, open = open OR ? RETURNING id, open`,
-			a.Kind, a.Name, a.Source, request.reopen).Scan(&a.ID, &a.Open)
-		if err != nil {
-			return err
-		}
-		return errors.Join(a.storeSettings(tx), a.acceptReplacedText(tx))
-	})
-	if err != nil {
-		return "", err
-	}
-	if warning = h.restartWarning(a); warning != "" {
-		h.log.Print(warning)
-	}
-	h.publish(a)
-	wake(h.ungraded)
-	return warning, nil
 }
 
 // publish shows a new or changed assignment to everyone.
@@ -285,11 +235,11 @@ func (h *hub) assignment(id int64) *assignment {
 	return nil
 }
 
-// graded returns all assignments but the playground, which is the first.
+// graded returns all assignments but the playground, which is the first, and the deleted ones.
 func (h *hub) graded() []*assignment {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.assignments[1:]
+	return slices.DeleteFunc(slices.Clone(h.assignments[1:]), func(a *assignment) bool { return a.Deleted })
 }
 
 func wake(c chan<- struct{}) {

@@ -105,15 +105,21 @@ func (h *hub) setSnapshot(s *student, assignment int64, file []byte) (err error)
 	return err
 }
 
-// savedSubmission returns the saved work as a submission, or nil if there is no work. Without a snapshot, it requests
-// route from a temporary container, which the student cannot reach and which is never saved.
+// savedSubmission returns the saved work as a submission, or nil if there is no work. It needs route only if
+// there is no snapshot.
 func (h *hub) savedSubmission(ctx context.Context, s *student, a *assignment, route string) (file []byte, err error) {
 	err = h.db.Get(&file, `SELECT file FROM snapshot WHERE student = ? AND assignment = ?`, s.ID, a.ID)
 	if !errors.Is(err, sql.ErrNoRows) {
 		return file, err
 	}
+	return h.fromSavedWork(ctx, s, a, route, maxSubmissionBytes)
+}
+
+// fromSavedWork requests route from a temporary container, which the student cannot reach and which is never saved.
+// It returns nil if there is no saved work.
+func (h *hub) fromSavedWork(ctx context.Context, s *student, a *assignment, route string, limit int64) ([]byte, error) {
 	var saved bool
-	err = h.db.Get(&saved, `SELECT count(*) FROM work WHERE student = ? AND assignment = ?`, s.ID, a.ID)
+	err := h.db.Get(&saved, `SELECT count(*) FROM work WHERE student = ? AND assignment = ?`, s.ID, a.ID)
 	if err != nil || !saved {
 		return nil, err
 	}
@@ -124,5 +130,5 @@ func (h *hub) savedSubmission(ctx context.Context, s *student, a *assignment, ro
 	defer h.dispose(c)
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	return c.Call(ctx, http.MethodGet, route, nil, maxSubmissionBytes)
+	return c.Call(ctx, http.MethodGet, route, nil, limit)
 }

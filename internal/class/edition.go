@@ -47,7 +47,7 @@ func (a *assignment) acceptReplacedText(db sqlx.Queryer) error {
 func (h *hub) replacedBy(a *assignment) *assignment {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	i := slices.IndexFunc(h.assignments, func(old *assignment) bool { return old.Kind == a.Kind && old.Name == a.Name })
+	i := slices.IndexFunc(h.assignments, a.hasNameOf)
 	if i < 0 {
 		return nil
 	}

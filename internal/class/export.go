@@ -80,12 +80,25 @@ func (g *grade) recordCells(a *assignment) []string {
 	}
 }
 
+// causeHeadings come last in both exports, so that the other columns keep their positions.
+var causeHeadings = []string{"score changed at", "score changed by", "work restored"}
+
+func (h *hub) causeCells(g grade, a *assignment) ([]string, error) {
+	changes, err := h.scoreChanges(g.pair)
+	var last scoreChange
+	if len(changes) > 0 {
+		last = changes[len(changes)-1]
+	}
+	return []string{a.formatTime(last.At), string(last.Cause), g.Recovery.describe(a)}, err
+}
+
 // exportAll sends one row per assignment and student.
 func (h *hub) exportAll(w http.ResponseWriter, _ *http.Request) (any, error) {
 	rows := [][]string{slices.Concat(
 		[]string{"student", "assignment", "points", "maximum"},
 		recordHeadings,
 		[]string{"copies", "not graded because", "notes"},
+		causeHeadings,
 	)}
 	for _, a := range h.graded() {
 		grades, err := h.settledGrades(a)
@@ -97,6 +110,10 @@ func (h *hub) exportAll(w http.ResponseWriter, _ *http.Request) (any, error) {
 			return nil, err
 		}
 		for i, g := range grades {
+			causes, err := h.causeCells(g, a)
+			if err != nil {
+				return nil, err
+			}
 			result := class.Handins[i]
 			if g.Overridden {
 				result.Refused = ""
@@ -106,6 +123,7 @@ func (h *hub) exportAll(w http.ResponseWriter, _ *http.Request) (any, error) {
 				formatScore(g.Points, g.Maximum),
 				g.recordCells(a),
 				[]string{lab.Cell(result.Copies...), result.Refused, lab.Cell(result.Notes...)},
+				causes,
 			))
 		}
 	}
@@ -139,9 +157,13 @@ func (h *hub) exportAssignment(w http.ResponseWriter, _ *http.Request, a *assign
 	const pointsColumn = 1
 	maximumColumn := len(rows[0]) - 3 // not by its heading, which a criterion could share
 	refusalColumn := maximumColumn - 3
-	rows[0] = append(rows[0], recordHeadings...)
+	rows[0] = slices.Concat(rows[0], recordHeadings, causeHeadings)
 	for i, g := range grades {
-		row := append(rows[i+1], g.recordCells(a)...)
+		causes, err := h.causeCells(g, a)
+		if err != nil {
+			return nil, err
+		}
+		row := slices.Concat(rows[i+1], g.recordCells(a), causes)
 		if g.Overridden {
 			score := formatScore(g.Points, g.Maximum)
 			row[pointsColumn] = score[0]

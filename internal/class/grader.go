@@ -33,17 +33,35 @@ func (h *hub) runGrader() {
 // gradePending starts with the newest, so that a waiting student does not queue behind a corrected assignment.
 func (h *hub) gradePending() error {
 	for {
+		if err := h.finishCorrections(); err != nil {
+			return err
+		}
 		pending, err := h.submissions(`result IS NULL OR typeof(marks) = 'null'`)
 		if err != nil || len(pending) == 0 {
 			return err
 		}
-		slices.Reverse(pending)
-		a := h.assignment(pending[0].Assignment)
-		pending = slices.DeleteFunc(pending, func(one submission) bool { return one.Assignment != a.ID })
-		if err := h.gradeBatch(a, pending[:min(len(pending), gradingBatch)]); err != nil {
+		batch := nextBatch(pending)
+		if err := h.gradeBatch(h.assignment(batch[0].Assignment), batch); err != nil {
 			return err
 		}
 	}
+}
+
+// nextBatch returns submissions of one assignment, ordered by student and then by age. It never divides a student's,
+// so that no score comes from two versions of the assignment.
+func nextBatch(pending []submission) (batch []submission) {
+	byPair := map[pair][]submission{}
+	for _, one := range pending {
+		byPair[one.pair] = append(byPair[one.pair], one)
+	}
+	newest := pending[len(pending)-1]
+	for _, one := range slices.Backward(pending) {
+		if one.Assignment == newest.Assignment && len(batch) < gradingBatch {
+			batch = append(batch, byPair[one.pair]...)
+			delete(byPair, one.pair)
+		}
+	}
+	return batch
 }
 
 func (h *hub) gradeBatch(a *assignment, batch []submission) (err error) {
@@ -63,21 +81,35 @@ func (h *hub) gradeBatch(a *assignment, batch []submission) (err error) {
 	if h.assignment(a.ID).grader != a.grader { // it was corrected meanwhile, and the batch stays pending
 		return nil
 	}
-	err = transact(h.db, func(tx *sqlx.Tx) error {
-		for i, one := range batch {
-			a.review(&results[i], names[i], one.AfterSolution)
-			if err := storeResult(tx, one.ID, results[i]); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	for i, one := range batch {
+		a.review(&results[i], names[i], one.AfterSolution)
+	}
+	err = transact(h.db, func(tx *sqlx.Tx) error { return h.storeResults(tx, batch, results) })
 	for _, one := range batch {
 		if s := h.student(one.Student); s != nil {
 			h.locked(s.notify)
 		}
 	}
 	return err
+}
+
+// storeResults records one change of the score for neighbors in the batch that have the same student and cause.
+func (h *hub) storeResults(tx *sqlx.Tx, batch []submission, results []lab.Handin) error {
+	for next := 0; next < len(batch); {
+		first := batch[next]
+		write := func() error {
+			for ; next < len(batch) && batch[next].pair == first.pair && batch[next].Cause == first.Cause; next++ {
+				if err := storeResult(tx, batch[next].ID, results[next]); err != nil {
+					return err
+				}
+			}
+			return nil
+		}
+		if err := h.changeScore(tx, first.Cause, "", write, first.pair); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // review corrects a result with what only the hub knows: who sent it, and what happened in earlier attempts.

@@ -25,6 +25,9 @@ type grade struct {
 	Note       string  `json:"note"`    // the first failing criterion, or why there is no score
 	Overridden bool    `json:"overridden"`
 
+	StartedAt int64     `json:"startedAt"`
+	Recovery  *recovery `json:"recovery"` // nil unless a container was lost
+
 	person      lab.Person
 	record      record
 	submissions []submission
@@ -57,10 +60,15 @@ func (h *hub) grades(assignments []*assignment, students ...*student) ([]grade, 
 	for _, one := range all {
 		submitted[one.pair] = append(submitted[one.pair], one)
 	}
+	recovered, err := h.recoveries(where, args...)
+	if err != nil {
+		return nil, err
+	}
 	aided, err := h.countAids(where, args...)
 	for i := range grades {
 		g := &grades[i]
 		g.aids = aided[g.pair]
+		g.Recovery = recovered[g.pair]
 		g.setScore(assignments[i/len(students)].Counts, submitted[g.pair])
 	}
 	return grades, err
@@ -71,7 +79,7 @@ func (s *student) newGrade(a *assignment, now int64) grade {
 	r := s.records[a.ID]
 	g := grade{
 		pair: pair{s.ID, a.ID}, Phase: a.phase(r, now), Deadline: a.deadline(r), Started: r.Started,
-		Extended: a.isExtended(r), person: s.person(), record: r,
+		Extended: a.isExtended(r), StartedAt: r.StartedAt, person: s.person(), record: r,
 	}
 	if a.Minutes > 0 {
 		g.Minutes = a.Minutes + r.ExtraMinutes
@@ -108,7 +116,7 @@ func (g *grade) hasEntry() bool { return g.counted.ID != 0 || g.Overridden }
 func (g *grade) withheld() grade {
 	w := grade{
 		pair: g.pair, aids: g.aids, Phase: g.Phase, Deadline: g.Deadline, Extended: g.Extended, Started: g.Started,
-		Minutes: g.Minutes, Collecting: g.Collecting, Failure: g.Failure,
+		Minutes: g.Minutes, Collecting: g.Collecting, Failure: g.Failure, StartedAt: g.StartedAt, Recovery: g.Recovery,
 	}
 	if n := len(g.submissions); n > 0 {
 		w.ReceivedAt = g.submissions[n-1].ReceivedAt
@@ -120,11 +128,12 @@ func (g *grade) withheld() grade {
 // feedback is a grade with its details.
 type feedback struct {
 	grade
-	Record      record       `json:"record"`
-	Submissions []submission `json:"submissions"`
-	Counted     int64        `json:"counted"` // the ID of the one that Results and Notes belong to
-	Results     []lab.Result `json:"results"`
-	Notes       []string     `json:"notes"`
+	Record      record        `json:"record"`
+	Submissions []submission  `json:"submissions"`
+	Counted     int64         `json:"counted"` // the ID of the one that Results and Notes belong to
+	Results     []lab.Result  `json:"results"`
+	Notes       []string      `json:"notes"`
+	Changes     []scoreChange `json:"changes"`
 }
 
 func (h *hub) feedback(s *student, a *assignment) (f feedback, err error) {
@@ -133,9 +142,13 @@ func (h *hub) feedback(s *student, a *assignment) (f feedback, err error) {
 		return f, err
 	}
 	g := grades[0]
+	changes, err := h.scoreChanges(g.pair)
+	if err != nil {
+		return f, err
+	}
 	var result lab.Handin
 	if g.counted.ID != 0 {
 		result, err = h.result(g.counted)
 	}
-	return feedback{g, g.record, g.submissions, g.counted.ID, result.Results, result.Notes}, err
+	return feedback{g, g.record, g.submissions, g.counted.ID, result.Results, result.Notes, changes}, err
 }

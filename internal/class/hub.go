@@ -83,6 +83,7 @@ type hub struct {
 	code        string
 	key         string // the teacher's
 	enrolling   bool
+	outage      string        // names the engines that do not respond
 	assignments []*assignment // in the order of their IDs; an element is replaced, never changed
 	students    []*student    // without the removed ones
 	assistants  []staff
@@ -112,6 +113,7 @@ func Serve(ctx context.Context, c Config) (err error) {
 	var cancel context.CancelFunc
 	h.ctx, cancel = context.WithCancel(ctx)
 	h.workers.Go(h.runGrader)
+	h.workers.Go(h.watchEngines)
 	for _, s := range h.students {
 		h.workers.Go(func() { h.tend(s) })
 	}
@@ -157,32 +159,13 @@ func open(ctx context.Context, c Config) (*hub, error) {
 	if err = errors.Join(h.loadAssignments(), h.loadStudents(), h.loadAssistants()); err == nil {
 		err = h.loadClass(path)
 	}
-	for _, request := range requests {
-		if old := h.replacedBy(request.assignment); request.form.Exam != nil || old != nil && old.Exam {
-			h.exams = append(h.exams, request)
-		} else if err == nil {
-			_, err = h.assign(request)
-		}
+	if err == nil {
+		err = h.assignArguments(requests)
 	}
 	if err != nil {
 		return nil, errors.Join(err, h.db.Close())
 	}
 	return h, nil
-}
-
-func (c Config) assignRequests(ctx context.Context) (requests []assignRequest, err error) {
-	for i, text := range slices.Concat(c.Assign, c.Exams) {
-		var request assignRequest
-		if request.assignment, err = parseAssignment(ctx, text); err != nil {
-			return nil, err
-		}
-		if i >= len(c.Assign) {
-			request.form = settingsForm{Exam: new(true)}
-			request.firstMinutes = c.ExamMinutes
-		}
-		requests = append(requests, request)
-	}
-	return requests, nil
 }
 
 func (h *hub) shutDown() error {

@@ -3,7 +3,6 @@ package class
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -19,7 +18,7 @@ import (
 // A student's newest work is in their container if they have one, and otherwise in the table work.
 //
 //	start:  create a container, unpack the work, and only then record the container's name
-//	save:   copy the work back; every saveInterval while the student types
+//	save:   copy the work back; every saveInterval while the student types, and for each submission (save.go)
 //	stop:   save, forget the name, and only then remove the container
 //
 // Wherever the hub is killed, the next one attaches to the recorded containers and removes the others.
@@ -44,8 +43,8 @@ func (h *hub) ensure(s *student) (*run, error) {
 		}
 		h.update(s, func() { s.movedFrom = from })
 	}
-	if r := h.reattach(s); r != nil {
-		return r, nil
+	if r, err := h.reattach(s); r != nil || err != nil {
+		return r, err
 	}
 	if err := s.starts.Wait(h.ctx); err != nil {
 		return nil, err
@@ -92,9 +91,12 @@ func (h *hub) launch(s *student, a *assignment) (*engine.Container, error) {
 		start = h.pool.StartExam
 	}
 	c, err := start(ctx, s.ID)
+	if err != nil && !h.checkEngines() {
+		return nil, errNoEngine
+	}
 	if err != nil {
 		h.log.Printf("start a container for %s: %v", h.nameOf(s), err)
-		return nil, errors.New("the container could not be started; the teacher's terminal shows why")
+		return nil, errNotStarted
 	}
 	if err := h.begin(ctx, s, a, c); err != nil {
 		h.dispose(c)
@@ -144,9 +146,15 @@ func (h *hub) adopt(s *student, c *engine.Container) *run {
 }
 
 // reattach returns the connection to the student's container, or nil if there is none any more. It needs s.life.
-func (h *hub) reattach(s *student) *run {
+// While no engine responds, it fails and keeps the container, which may still hold unsaved work.
+func (h *hub) reattach(s *student) (*run, error) {
 	if s.Container == "" || s.run != nil && !s.run.lost() {
-		return s.run
+		return s.run, nil
+	}
+	var outage bool
+	h.locked(func() { outage = h.outage != "" })
+	if outage && !h.checkEngines() {
+		return nil, errNoEngine
 	}
 	if s.run != nil { // so that a container cannot keep the engine busy by breaking each connection
 		time.Sleep(s.starts.Reserve().Delay())
@@ -155,13 +163,15 @@ func (h *hub) reattach(s *student) *run {
 	defer cancel()
 	c, err := h.pool.Attach(ctx, s.Container)
 	if err == nil {
-		return h.adopt(s, c)
+		return h.adopt(s, c), nil
 	}
-	h.log.Printf("%s continues from the last save: %v", h.nameOf(s), err)
-	if err := h.discard(s, interrupted); err != nil {
+	if !h.checkEngines() {
+		return nil, errNoEngine
+	}
+	if err := h.abandon(s, interrupted, err); err != nil {
 		h.log.Print(err)
 	}
-	return nil
+	return nil, nil
 }
 
 // follow copies the container's status and submissions until the connection is lost.
@@ -190,7 +200,7 @@ func (h *hub) follow(s *student, r *run) {
 			}
 		})
 		if status.Submission != collected {
-			if submissions.Wait(h.ctx) != nil || h.receive(h.ctx, s, r, status.Submission) != nil {
+			if submissions.Wait(h.ctx) != nil || !h.receive(s, r) {
 				continue // with the old version, so that it is tried again
 			}
 		}
@@ -199,46 +209,11 @@ func (h *hub) follow(s *student, r *run) {
 	}
 }
 
-// save needs s.life.
-func (h *hub) save(ctx context.Context, s *student, r *run) error {
-	var progress []byte
-	var active int64
-	var submission string
-	h.locked(func() {
-		progress, _ = json.Marshal(s.status.Progress)
-		active = s.ActiveAt
-		submission = s.status.Submission
-		s.unsaved = false
-	})
-	// Compression and the archive's headers can add a little.
-	home, err := r.Call(ctx, http.MethodGet, "/home", nil, h.Limits.Disk+h.Limits.Disk/8)
-	if err == nil {
-		err = h.setSnapshot(s, r.assignment, nil)
-	}
-	if err == nil {
-		_, err = h.db.Exec(`REPLACE INTO work VALUES (?, ?, ?)`, s.ID, r.assignment, home)
-	}
-	if err == nil {
-		_, err = h.db.Exec(`UPDATE student SET progress = ?, active_at = ? WHERE id = ?`, string(progress), active, s.ID)
-	}
-	if err != nil {
-		err = fmt.Errorf("the work could not be saved: %w", err)
-		h.update(s, func() {
-			s.unsaved = true
-			s.warning = err.Error()
-		})
-		return err
-	}
-	h.update(s, func() { s.warning = "" })
-	_ = h.receive(ctx, s, r, submission) // if this fails, the saved work still has it
-	return nil
-}
-
 // stop keeps the container if the work cannot be saved. It needs s.life.
 func (h *hub) stop(s *student, why ending) error {
-	r := h.reattach(s)
+	r, err := h.reattach(s)
 	if r == nil {
-		return nil
+		return err
 	}
 	ctx, cancel := operation()
 	defer cancel()
@@ -311,7 +286,7 @@ func (h *hub) tend(s *student) {
 			s.life.Unlock()
 			return
 		}
-		if r := h.reattach(s); r == nil {
+		if r, _ := h.reattach(s); r == nil { // watchEngines reports an outage
 			tried = time.Now()
 		} else if time.Since(tried) >= min(saveInterval, h.IdleTimeout) && h.maintain(s, r) {
 			tried = time.Now()

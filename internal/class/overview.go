@@ -90,6 +90,8 @@ type overview struct {
 	Students    []row         `json:"students"`
 	Scores      []grade       `json:"scores"`      // with a submission or a teacher's score
 	Unsubmitted []grade       `json:"unsubmitted"` // the others that were started or extended
+	Corrections []correction  `json:"corrections"`
+	Outage      string        `json:"outage"`
 }
 
 func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error) {
@@ -101,12 +103,13 @@ func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error)
 		o.Code = h.code
 		o.Enrolling = h.enrolling
 		o.Assistants = h.assistants
-		o.Assignments = h.assignments
+		o.Outage = h.outage
 		for _, s := range h.students {
 			o.Students = append(o.Students, s.row(time.Now().Unix()))
 		}
 	})
 	sortRows(o.Students)
+	o.Assignments = append([]*assignment{h.assignment(playgroundID)}, h.graded()...)
 	grades, err := h.grades(o.Assignments[1:], h.everyone()...)
 	if err != nil {
 		return nil, err
@@ -117,6 +120,9 @@ func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error)
 		} else if g.Started || g.Extended {
 			o.Unsubmitted = append(o.Unsubmitted, g)
 		}
+	}
+	if o.Corrections, err = h.lastCorrections(); err != nil {
+		return nil, err
 	}
 	o.Roster, err = h.members()
 	return o, err

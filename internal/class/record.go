@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/jmoiron/sqlx"
 )
 
 const (
@@ -57,6 +59,11 @@ func (h *hub) recordOf(s *student, assignment int64) record {
 
 // changeRecord commits a change before anyone sees it.
 func (h *hub) changeRecord(s *student, assignment int64, change func(*record)) error {
+	return h.changeRecordAs("", s, assignment, change)
+}
+
+// changeRecordAs names the author of a change to the override.
+func (h *hub) changeRecordAs(author string, s *student, assignment int64, change func(*record)) error {
 	h.recording.Lock()
 	defer h.recording.Unlock()
 	before := h.recordOf(s, assignment)
@@ -67,11 +74,18 @@ func (h *hub) changeRecord(s *student, assignment int64, change func(*record)) e
 	}
 	r.Student = s.ID
 	r.Assignment = assignment
-	_, err := h.db.NamedExec(`REPLACE INTO record VALUES (:student, :assignment, :started, :started_at, :uncollected,
-		:collected_at, :extended_to, :after_close, :extra_minutes, :points, :maximum, :comment, :graded_by)`, r)
+	err := transact(h.db, func(tx *sqlx.Tx) error {
+		return h.changeScore(tx, byOverride, author, func() error { return r.store(tx) }, pair{s.ID, assignment})
+	})
 	if err == nil {
 		h.update(s, func() { s.records[assignment] = r })
 	}
+	return err
+}
+
+func (r record) store(tx *sqlx.Tx) error {
+	_, err := tx.NamedExec(`REPLACE INTO record VALUES (:student, :assignment, :started, :started_at, :uncollected,
+		:collected_at, :extended_to, :after_close, :extra_minutes, :points, :maximum, :comment, :graded_by)`, r)
 	return err
 }
 
@@ -168,7 +182,7 @@ func (h *hub) setOverride(s *student, a *assignment, edit overrideEdit) error {
 		o = override{}
 	}
 	var conflict error
-	err := h.changeRecord(s, a.ID, func(r *record) {
+	err := h.changeRecordAs(edit.GradedBy, s, a.ID, func(r *record) {
 		if edit.Replaces != nil && *edit.Replaces != r.override {
 			conflict = fmt.Errorf("%s has changed this score or comment meanwhile; open it again to see that",
 				cmp.Or(r.GradedBy, "someone"))

@@ -35,13 +35,14 @@ func (h *hub) restart(s *student, erase bool) error {
 		return errors.New("an exam cannot be started over")
 	case erase:
 		return h.startOver(s)
-	case s.run != nil:
+	case open && h.inExam(s):
 		// Returning to the last save would undo part of an exam's history.
-		if err := h.save(h.ctx, s, s.run); err != nil && open && h.inExam(s) {
+		if err := h.saveAttached(s); err != nil {
 			return err
 		}
+		return h.discard(s, interrupted)
 	}
-	return h.discard(s, interrupted)
+	return h.saveOrAbandon(s, interrupted)
 }
 
 // startOver needs s.life.

@@ -160,12 +160,7 @@ func (h *hub) remove(s *student) error {
 		s.RemovedAt = h.now()
 	})
 	defer h.seize(s)()
-	if s.run != nil {
-		if err := h.save(h.ctx, s, s.run); err != nil {
-			h.log.Printf("%s keeps only the last save: %v", h.nameOf(s), err)
-		}
-	}
-	return h.discard(s, removedStudent)
+	return h.saveOrAbandon(s, removedStudent)
 }
 
 func (h *hub) restore(id int64) error {

@@ -14,6 +14,7 @@ func (h *hub) addRosterRoutes(teacher staffRoutes) {
 	teacher.add("POST", "enrollment", h.setEnrollment)
 	teacher.add("POST", "roster", h.serveImport)
 	teacher.add("GET", "links.csv", h.exportLinks)
+	teacher.add("GET", "backup", h.serveBackup)
 	teacher.add("POST", "key", h.replaceTeacherKey)
 	teacher.add("POST", "code", h.replaceCode)
 

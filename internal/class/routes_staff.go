@@ -41,7 +41,7 @@ func (routes staffRoutes) forStudent(method, name string, serve handlerFor[*stud
 
 func (routes staffRoutes) forAssignment(method, name string, serve handlerFor[*assignment]) {
 	routes.add(method, "assignments/{id}/"+name, func(w http.ResponseWriter, r *http.Request) (any, error) {
-		if a := routes.hub.assignment(number(r.PathValue("id"))); a != nil && a.ID != playgroundID {
+		if a := routes.hub.assignment(number(r.PathValue("id"))); a != nil && a.ID != playgroundID && !a.Deleted {
 			return serve(w, r, a)
 		}
 		return nil, errNotFound

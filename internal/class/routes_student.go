@@ -47,6 +47,8 @@ func (h *hub) addStudentRoutes(mux *http.ServeMux) {
 		return nil, err
 	})
 	route("GET /api/grades", h.serveOwnGrades)
+	route("GET /api/view", h.serveView)
+	route("GET /api/assignments/{id}/files.zip", h.serveOwnFiles)
 	route("POST /api/start", h.startExam)
 	route("GET /api/socket", h.serveStudentSocket)
 	route("POST /api/open", h.openAssignment)

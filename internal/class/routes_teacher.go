@@ -31,6 +31,9 @@ func (h *hub) addAssignmentRoutes(routes staffRoutes) {
 		}
 		return nil, h.setOpen(a.ID, open)
 	})
+	routes.forAssignment("POST", "delete", func(_ http.ResponseWriter, _ *http.Request, a *assignment) (any, error) {
+		return nil, h.deleteAssignment(a.ID)
+	})
 	routes.forAssignment("POST", "settings", func(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
 		form, err := decode[settingsForm](r)
 		if err != nil {
@@ -56,6 +59,8 @@ func (h *hub) addGradeRoutes(routes staffRoutes) {
 	routes.add("GET", "grades.csv", h.exportAll)
 	routes.forAssignment("GET", "grades.csv", h.exportAssignment)
 	routes.forAssignment("GET", "submissions.zip", h.serveSubmissions)
+	routes.forAssignment("GET", "files.zip", h.serveAllFiles)
+	routes.forAssignment("GET", "students/{student}/files.zip", h.serveStudentFiles)
 	routes.forAssignment("POST", "gradebook", h.serveGradebook)
 	routes.forGrade("GET", "grade", func(_ *http.Request, s *student, a *assignment) (any, error) {
 		return h.feedback(s, a)
@@ -119,15 +124,25 @@ func catalog(_ http.ResponseWriter, r *http.Request) (any, error) {
 	return entries, err
 }
 
+// preview is an assignment that the teacher has yet to confirm.
+type preview struct {
+	*assignment
+	Replaces *assignment `json:"replaces"` // has its name; may be nil
+	Twin     *assignment `json:"twin"`     // has its title; may be nil
+}
+
 func (h *hub) addAssignment(_ http.ResponseWriter, r *http.Request) (any, error) {
 	a, err := requestedAssignment(r)
-	if err != nil || r.URL.Query().Has("preview") {
-		return a, err
+	if err != nil {
+		return nil, err
+	}
+	if r.URL.Query().Has("preview") {
+		return preview{a, h.replacedBy(a), h.twinOf(a)}, nil
 	}
 	// The settings come with the assignment, so that it is not open in between. The page always sends them, and so
 	// does not reopen what it corrects.
 	given := r.URL.Query().Get("settings")
-	request := assignRequest{assignment: a, reopen: given == ""}
+	request := assignRequest{assignment: a, reopen: given == "", origin: origin{Checksum: a.checksum}}
 	if err := json.Unmarshal([]byte(cmp.Or(given, "{}")), &request.form); err != nil {
 		return nil, err
 	}

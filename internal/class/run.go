@@ -12,6 +12,7 @@ type run struct {
 	*engine.Container
 	assignment int64
 	ending     ending      // guarded by the hub's mutex
+	confirmed  string      // the announcement of the last confirmed submission; guarded by the student's life
 	open       func() bool // whether the student may still work on the assignment
 }
 

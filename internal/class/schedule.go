@@ -55,7 +55,7 @@ func (a *assignment) isExtended(r record) bool {
 
 func (a *assignment) phase(r record, now int64) phase {
 	switch due := a.deadline(r); {
-	case !a.Open && !r.AfterClose, due != 0 && now >= due:
+	case a.Deleted, !a.Open && !r.AfterClose, due != 0 && now >= due:
 		return closed
 	case now < a.OpensAt:
 		return scheduled

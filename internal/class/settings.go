@@ -76,7 +76,7 @@ func (s *settings) apply(form settingsForm) (err error) {
 }
 
 // storeSettings needs h.recording until a is published, so that nobody starts to work in between.
-func (a *assignment) storeSettings(tx *sqlx.Tx) error {
+func (h *hub) storeSettings(tx *sqlx.Tx, a *assignment) error {
 	var tooLate bool
 	err := tx.Get(&tooLate, `SELECT EXISTS (SELECT 1 FROM record JOIN assignment ON id = assignment
 		WHERE id = ? AND started AND exam <> ?)`, a.ID, a.Exam)
@@ -87,9 +87,18 @@ func (a *assignment) storeSettings(tx *sqlx.Tx) error {
 		return fmt.Errorf("a student has work in %s, so its exam option cannot change; assign it under another name",
 			a.Name)
 	}
-	_, err = tx.NamedExec(`UPDATE assignment SET opens_at = :opens_at, due_at = :due_at, time_zone = :time_zone,
-		counts = :counts, released = :released, exam = :exam, minutes = :minutes WHERE id = :id`, a)
-	return err
+	var recounted []pair
+	err = tx.Select(&recounted, `SELECT DISTINCT student, assignment FROM submission
+		WHERE assignment = (SELECT id FROM assignment WHERE id = ? AND counts <> ?)`, a.ID, a.Counts)
+	if err != nil {
+		return err
+	}
+	write := func() error {
+		_, err := tx.NamedExec(`UPDATE assignment SET opens_at = :opens_at, due_at = :due_at, time_zone = :time_zone,
+			counts = :counts, released = :released, exam = :exam, minutes = :minutes WHERE id = :id`, a)
+		return err
+	}
+	return h.changeScore(tx, byCounting, "", write, recounted...)
 }
 
 func (h *hub) configure(id int64, form settingsForm) error {
@@ -104,7 +113,7 @@ func (h *hub) configure(id int64, form settingsForm) error {
 	}
 	h.recording.Lock()
 	defer h.recording.Unlock()
-	if err := transact(h.db, a.storeSettings); err != nil {
+	if err := transact(h.db, func(tx *sqlx.Tx) error { return h.storeSettings(tx, &a) }); err != nil {
 		return err
 	}
 	h.publish(&a)

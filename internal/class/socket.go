@@ -143,6 +143,7 @@ func (h *hub) serveStudentSocket(w http.ResponseWriter, r *http.Request, s *stud
 	})
 	if err != nil {
 		v.Warning = err.Error()
+		v.Retry = errors.Is(err, errNoEngine) || errors.Is(err, errNotStarted)
 		_ = c.sendView(v)
 		c.end(failedToStart)
 		return nil, nil //nolint:nilerr // the student got the error over the socket

@@ -23,7 +23,8 @@ type student struct {
 	slots    chan struct{} // holds a value for each of those in progress
 	starts   *rate.Limiter // of containers
 
-	life sync.Mutex // held while the container is started, saved or removed
+	packing sync.Mutex // held while the student's files are fetched, which can take a container
+	life    sync.Mutex // held while the container is started, saved or removed
 
 	// Guarded by the hub's mutex. Changing the first three also needs life.
 	Assignment int64

@@ -36,13 +36,20 @@ type submission struct {
 	Points        float64 `json:"points"`
 	Maximum       float64 `json:"maximum"` // 0 if it has no score
 	Note          string  `json:"note"`
+	Cause         cause   `json:"-"` // why it waits for the grader, unless it is Graded
 }
 
 // submissions returns the oldest first.
-func (h *hub) submissions(where string, args ...any) (all []submission, err error) {
-	err = h.db.Select(&all, `SELECT id, student, assignment, received_at, collected, after_solution,
+func (h *hub) submissions(where string, args ...any) ([]submission, error) {
+	return selectSubmissions(h.db, where, args...)
+}
+
+func selectSubmissions(db sqlx.Queryer, where string, args ...any) (all []submission, err error) {
+	err = sqlx.Select(db, &all, `SELECT id, student, assignment, received_at, collected, after_solution,
 		result IS NOT NULL AS graded, coalesce(points, 0) AS points, coalesce(maximum, 0) AS maximum,
-		coalesce(note, 'being graded') AS note
+		coalesce(note, 'being graded') AS note,
+		CASE WHEN points IS NULL THEN iif(collected, 'collection', 'submission')
+			WHEN note IS NULL THEN 'retry' ELSE 'correction' END AS cause
 		FROM submission JOIN submission_detail USING (id) WHERE `+where+` ORDER BY id`, args...)
 	return all, err
 }
@@ -62,61 +69,47 @@ func (c counting) choose(all []submission) submission {
 	return chosen
 }
 
-// receive stores the submission that a container has announced. The student sees it as submitted only after the
-// commit. One that was on its way at the deadline is accepted, because no input reaches the container afterwards.
-func (h *hub) receive(ctx context.Context, s *student, r *run, checksum string) error {
-	if checksum == "" || r.assignment == playgroundID {
-		return nil
+// fetchSubmission bounds what one student can queue for the grader.
+func (h *hub) fetchSubmission(ctx context.Context, s *student, r *run) ([]byte, error) {
+	earlier, err := h.submissions(`student = ? AND assignment = ?`, s.ID, r.assignment)
+	if err != nil {
+		return nil, err
 	}
-	var known bool
-	err := h.db.Get(&known, `SELECT count(*) FROM submission JOIN submission_detail USING (id)
-		WHERE student = ? AND assignment = ? AND checksum = ? AND NOT collected`, s.ID, r.assignment, checksum)
-	if err != nil || known {
-		return err
+	if len(earlier)-len(obsoleteAmong(earlier)) >= 2*submissionsKept {
+		return nil, errors.New("your earlier submissions are still being graded")
 	}
-	file, err := r.Call(ctx, http.MethodGet, "/exercise/submission", nil, maxSubmissionBytes)
-	if err == nil {
-		err = h.store(s.ID, r.assignment, file, false)
-	}
-	h.update(s, func() {
-		s.warning = ""
-		if err != nil && s.run == r {
-			s.warning = "the submission has not arrived: " + err.Error()
-		}
-	})
-	return err
+	return r.Call(ctx, http.MethodGet, "/exercise/submission", nil, maxSubmissionBytes)
 }
 
+// store does not wake the grader. It changes the score only if the student submits a file that was already collected.
 func (h *hub) store(student, assignment int64, file []byte, collected bool) error {
-	earlier, err := h.submissions(`student = ? AND assignment = ?`, student, assignment)
+	p := pair{student, assignment}
+	return transact(h.db, func(tx *sqlx.Tx) error {
+		return h.changeScore(tx, bySubmission, "", func() error { return h.addSubmission(tx, p, file, collected) }, p)
+	})
+}
+
+func (h *hub) addSubmission(tx *sqlx.Tx, p pair, file []byte, collected bool) error {
+	earlier, err := selectSubmissions(tx, `student = ? AND assignment = ?`, p.Student, p.Assignment)
 	if err != nil {
 		return err
 	}
-	obsolete := obsoleteAmong(earlier)
-	if len(earlier)-len(obsolete) >= 2*submissionsKept && !collected {
-		return errors.New("your earlier submissions are still being graded")
-	}
-	if !collected { // see endCollecting
-		defer wake(h.ungraded)
-	}
-	checksum := fmt.Sprintf("%x", sha256.Sum256(file))
-	return transact(h.db, func(tx *sqlx.Tx) error {
-		for _, one := range obsolete {
-			if _, err := tx.Exec(`DELETE FROM submission WHERE id = ?`, one.ID); err != nil {
-				return err
-			}
-		}
-		_, err := tx.Exec(`INSERT OR IGNORE INTO submission (student, assignment, checksum, received_at, file)
-			VALUES (?, ?, ?, ?, ?)`, student, assignment, checksum, h.now(), file)
-		if err != nil {
+	for _, one := range obsoleteAmong(earlier) {
+		if _, err := tx.Exec(`DELETE FROM submission WHERE id = ?`, one.ID); err != nil {
 			return err
 		}
-		_, err = tx.Exec(`INSERT INTO submission_detail (id, collected, after_solution)
-			SELECT id, ?4, EXISTS (SELECT 1 FROM aid WHERE student = ?1 AND assignment = ?2 AND kind = 'solution')
-			FROM submission WHERE student = ?1 AND assignment = ?2 AND checksum = ?3
-			ON CONFLICT DO UPDATE SET collected = collected AND ?4`, student, assignment, checksum, collected)
+	}
+	checksum := fmt.Sprintf("%x", sha256.Sum256(file))
+	_, err = tx.Exec(`INSERT OR IGNORE INTO submission (student, assignment, checksum, received_at, file)
+		VALUES (?, ?, ?, ?, ?)`, p.Student, p.Assignment, checksum, h.now(), file)
+	if err != nil {
 		return err
-	})
+	}
+	_, err = tx.Exec(`INSERT INTO submission_detail (id, collected, after_solution)
+		SELECT id, ?4, EXISTS (SELECT 1 FROM aid WHERE student = ?1 AND assignment = ?2 AND kind = 'solution')
+		FROM submission WHERE student = ?1 AND assignment = ?2 AND checksum = ?3
+		ON CONFLICT DO UPDATE SET collected = collected AND ?4`, p.Student, p.Assignment, checksum, collected)
+	return err
 }
 
 // obsoleteAmong returns the submissions to delete before one is added. None of them could count under either rule.

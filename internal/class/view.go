@@ -1,6 +1,7 @@
 package class
 
 import (
+	"errors"
 	"net/http"
 
 	"kuberow/internal/class/workspace"
@@ -20,17 +21,24 @@ type view struct {
 	Exam        bool             `json:"exam"`
 	Grades      []grade          `json:"grades"`
 	MovedFrom   int64            `json:"movedFrom"`
-	Now         int64            `json:"now"` // the browser's clock may be wrong
+	Now         int64            `json:"now"`      // the browser's clock may be wrong
+	Recovery    *recovery        `json:"recovery"` // of the current assignment
+	Retry       bool             `json:"retry"`    // the engine failed to start the container
 }
 
 func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 	now := h.now()
+	var listed []*assignment
 	h.locked(func() {
 		v = view{
 			Name: s.Name, Assignment: s.Assignment, Submitted: map[int64]int64{}, Status: s.status, Size: s.size,
 			Waiting: s.HelpAt > 0, Watched: s.watchers > 0, Warning: s.warning, MovedFrom: s.movedFrom, Now: now,
 		}
 		for _, a := range h.assignments {
+			if a.Deleted && a.ID != s.Assignment {
+				continue
+			}
+			listed = append(listed, a)
 			own := *a
 			own.Open = a.phase(s.records[a.ID], now) == opened
 			v.Assignments = append(v.Assignments, &own)
@@ -38,9 +46,11 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 		changed = s.changed
 	})
 	v.Exam = h.assignment(v.Assignment).Exam
-	graded := v.Assignments[1:]
-	grades, err := h.grades(h.graded()[:len(graded)], s)
-	if err != nil {
+	graded := listed[1:]
+	grades, err := h.grades(graded, s)
+	recovered, unread := h.recoveries(`student = ?`, s.ID) // the playground has no grade
+	v.Recovery = recovered[pair{s.ID, v.Assignment}]
+	if err := errors.Join(err, unread); err != nil {
 		v.Warning = "your scores could not be read: " + err.Error()
 	}
 	for i, g := range grades {
@@ -57,6 +67,12 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 	return v, changed
 }
 
+// serveView is for a page without a socket, as after its assignment has closed. It starts no container.
+func (h *hub) serveView(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
+	v, _ := h.viewOf(s)
+	return v, nil
+}
+
 // serveOwnGrades returns the feedback that the teacher has released.
 func (h *hub) serveOwnGrades(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
 	all := []feedback{}
@@ -68,7 +84,11 @@ func (h *hub) serveOwnGrades(_ http.ResponseWriter, _ *http.Request, s *student)
 		if !a.Released {
 			f = feedback{grade: f.withheld()}
 		}
-		f.Notes = nil // they are for the teacher
+		f.Notes = nil                   // they are for the teacher
+		if n := len(f.Changes); n > 0 { // earlier scores may never have been released
+			f.Changes = f.Changes[n-1:]
+			f.Changes[0].Old = score{}
+		}
 		all = append(all, f)
 	}
 	return all, nil

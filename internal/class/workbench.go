@@ -80,8 +80,7 @@ func (h *hub) downloadFile(w http.ResponseWriter, r *http.Request, s *student) (
 	if err != nil {
 		return nil, err
 	}
-	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("Content-Disposition", "attachment")
+	markAsDownload(w)
 	_, _ = w.Write(data)
 	return nil, nil
 }

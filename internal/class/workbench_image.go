@@ -37,8 +37,8 @@ func (h *hub) serveImage(_ http.ResponseWriter, r *http.Request, s *student) (an
 	return h.assignment(running.assignment).image(r.Context(), r.FormValue("address"))
 }
 
-// image returns a file of the teacher's folder as a data URL. Students have all files of a lesson anyway. Of a lab,
-// they get only the images in its task, because another one may show the answers.
+// image returns a file of the teacher's folder as a data URL. If the answers are secret, students get only the images
+// in the task, because another one may show them. Otherwise they have all files anyway.
 func (a *assignment) image(ctx context.Context, address string) (string, error) {
 	name := imageName(address)
 	missing := problem{http.StatusNotFound, fmt.Sprintf("the assignment has no image %q", address)}
@@ -50,7 +50,7 @@ func (a *assignment) image(ctx context.Context, address string) (string, error) 
 	if err != nil {
 		return "", err
 	}
-	public := a.Kind == "lesson" || showsImage(folder.Files["task.md"], name)
+	public := !a.exercise.Traits().SecretAnswers || showsImage(folder.Files["task.md"], name)
 	if !public || folder.Files[name] == nil {
 		return "", missing
 	}

@@ -1,9 +1,7 @@
 package cli
 
 import (
-	"cmp"
 	"context"
-	"crypto/tls"
 	"fmt"
 	"net"
 	"net/url"
@@ -63,6 +61,7 @@ type classOptions struct {
 	memoryMiB, diskMiB      int64
 	timeLimit               time.Duration
 	proxies                 []string
+	certificate             *class.Certificate
 	clockFile               string
 }
 
@@ -84,7 +83,10 @@ WORK is an exercise to assign. The teacher's page can assign more.
 			o.Log = c.ErrOrStderr()
 			o.Limits.Memory = o.memoryMiB << 20
 			o.Limits.Disk = o.diskMiB << 20
-			if err := cmp.Or(o.validate(), o.readCourseFlags(c)); err != nil {
+			if err := o.validate(); err != nil {
+				return misuse(c, "%w", err)
+			}
+			if err := o.readCourseFlags(c); err != nil {
 				return misuse(c, "%w", err)
 			}
 			if err := o.listen(c.Context()); err != nil {
@@ -159,12 +161,12 @@ func isBaseURL(u *url.URL) bool {
 func (o *classOptions) listen(ctx context.Context) (err error) {
 	scheme := "http"
 	if o.cert != "" {
-		pair, err := tls.LoadX509KeyPair(o.cert, o.key)
+		o.certificate, err = class.LoadCertificate(o.cert, o.key, o.Log)
 		if err != nil {
 			return fmt.Errorf("read the TLS certificate: %w", err)
 		}
 		scheme = "https"
-		o.TLS = &tls.Config{Certificates: []tls.Certificate{pair}}
+		o.TLS = o.certificate.Config()
 	}
 	if o.Listener, err = page.Listen(ctx, o.address, o.port, "--port"); err != nil || o.URL != nil {
 		return err
@@ -177,7 +179,7 @@ func (o *classOptions) listen(ctx context.Context) (err error) {
 // publicHost guesses the name by which students reach this machine.
 func (o *classOptions) publicHost() string {
 	if o.TLS != nil {
-		for _, name := range o.TLS.Certificates[0].Leaf.DNSNames {
+		for _, name := range o.certificate.Current().Leaf.DNSNames {
 			if !strings.Contains(name, "*") {
 				return name
 			}

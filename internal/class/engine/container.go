@@ -2,7 +2,6 @@ package engine
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -42,7 +41,7 @@ func (p *Pool) settings(image string, student int64) (*container.Config, *contai
 		User: fmt.Sprintf("%d:%[1]d", user), Hostname: "kuberow", WorkingDir: "/",
 		Env:    []string{"HOME=" + workspace.Home, "USER=student", "TERM=xterm-256color", "LANG=C.UTF-8"},
 		Labels: map[string]string{labelClass: p.class}, Healthcheck: &container.HealthConfig{Test: []string{"NONE"}},
-		OpenStdin: true, StopSignal: "SIGKILL",
+		OpenStdin: true, StopSignal: "SIGTERM", StopTimeout: new(stopSeconds),
 	}
 	return config, &container.HostConfig{
 		NetworkMode: "none", IpcMode: "private", ReadonlyRootfs: true, Runtime: p.Runtime,
@@ -92,7 +91,9 @@ func attach(ctx context.Context, e *engine, name string, start bool) (*Container
 	options := container.AttachOptions{Stream: true, Stdin: true, Stdout: true, Stderr: start}
 	stream, err := e.ContainerAttach(ctx, name, options)
 	if err != nil && start { // Podman prepares the container here, but only starting it tells why that failed
-		err = cmp.Or(e.ContainerStart(ctx, name, container.StartOptions{}), err)
+		if cause := e.ContainerStart(ctx, name, container.StartOptions{}); cause != nil {
+			err = cause
+		}
 	}
 	if err != nil {
 		return nil, fmt.Errorf("attach to a container: %w", err)

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/filters"
@@ -27,6 +28,9 @@ import (
 const DefaultImage = "busybox:1.37"
 
 const labelClass = "kuberow.dev/class"
+
+// pingTimeout is long enough for a busy engine.
+const pingTimeout = 15 * time.Second
 
 // Config selects the engines, and describes the containers.
 type Config struct {
@@ -233,12 +237,16 @@ func (p *Pool) prune(ctx context.Context, keep []string, keepImage bool) (failed
 	return failed
 }
 
-// remove tries twice, because Podman fails if the container exits meanwhile, as it does there once it is detached.
-func (e *engine) remove(ctx context.Context, name string) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), attachTimeout)
-	defer cancel()
-	if dockerhost.RemoveContainer(ctx, e.Client, name) == nil {
-		return nil
+// Ping reports whether any engine responds. The error names those that do not.
+func (p *Pool) Ping(ctx context.Context) (usable bool, failed error) {
+	for _, e := range p.engines {
+		ctx, cancel := context.WithTimeout(ctx, pingTimeout)
+		_, err := e.Ping(ctx)
+		cancel()
+		if err != nil {
+			failed = errors.Join(failed, fmt.Errorf("the container engine at %s is unreachable", e.DaemonHost()))
+		}
+		usable = usable || err == nil
 	}
-	return dockerhost.RemoveContainer(ctx, e.Client, name)
+	return usable, failed
 }

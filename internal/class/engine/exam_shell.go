@@ -44,6 +44,9 @@ func (x *exam) ensureShell() (*Container, error) {
 	if x.attachShell(ctx) == nil {
 		return x.shell.Load(), nil
 	}
+	if x.shell.Load() != nil {
+		x.warn(ctx, "Your cluster is intact, but your files return to their last save", errors.New("the shell crashed"))
+	}
 	if err := x.startShell(ctx); err != nil {
 		x.warn(ctx, "Your shell could not be started", err)
 		return nil, err
@@ -86,7 +89,7 @@ func (x *exam) attachShell(ctx context.Context) error {
 }
 
 func (x *exam) startShell(ctx context.Context) error {
-	if err := x.removeShell(ctx); err != nil {
+	if err := x.engine.remove(ctx, x.shellName()); err != nil {
 		return err
 	}
 	shell, err := x.pool.startOn(ctx, x.engine, x.shellName(), x.student)
@@ -99,19 +102,6 @@ func (x *exam) startShell(ctx context.Context) error {
 	}
 	x.adopt(shell)
 	return nil
-}
-
-// removeShell waits until the name is free, because the engine may already be removing the container.
-func (x *exam) removeShell(ctx context.Context) error {
-	if err := x.engine.remove(ctx, x.shellName()); err != nil {
-		return err
-	}
-	for pace := rate.NewLimiter(10, 1); pace.Wait(ctx) == nil; {
-		if _, err := x.engine.ContainerInspect(ctx, x.shellName()); cerrdefs.IsNotFound(err) {
-			return nil
-		}
-	}
-	return errors.New("the engine did not remove the previous container in time")
 }
 
 // prepareShell restores the student's files, and starts the shell with the handout.

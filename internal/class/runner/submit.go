@@ -7,12 +7,14 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"path/filepath"
 	"slices"
 	"time"
 
 	"kuberow/internal/base/screen"
+	"kuberow/internal/datadir"
 	"kuberow/internal/receipt"
 	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play"
@@ -21,6 +23,10 @@ import (
 const (
 	submissionFile = "submission"
 	settleTimeout  = time.Minute // for a cluster that never settles
+
+	// timerAllowance is how far the cluster's clock advances before a snapshot, within timerTimeout of real time.
+	timerAllowance = 2 * time.Minute
+	timerTimeout   = 20 * time.Second
 )
 
 // addLabActions adds what a lab otherwise leaves to separate commands, and repeats those when the student types them.
@@ -77,9 +83,24 @@ func submitted(err error) play.Reply {
 		"The top of this page says **Submitted** once it has arrived.")}
 }
 
+// runTimers lets an answer take effect that waits for a probe, a back-off or a Job. A stopped container has no timers,
+// so a student who leaves would otherwise get fewer points than one who stays.
+func (h *host) runTimers(ctx context.Context) {
+	now, _, _ := h.current()
+	guided := now.Steps > 0 && now.Checks == 0
+	if guided || now.Solved && !h.traits.ManualSubmit { // waiting cannot earn anything
+		return
+	}
+	dir := h.settled(ctx).Cluster().DataDir()
+	ctx, cancel := context.WithTimeout(ctx, timerTimeout)
+	defer cancel()
+	_ = datadir.Clock(ctx, dir, timerAllowance, io.Discard) // a cluster without a quorum is graded as it is
+}
+
 // serveSnapshot does not announce the work, because the hub decides whether it becomes a submission.
 func (h *host) serveSnapshot(w http.ResponseWriter, r *http.Request, s *shell) error {
 	ctx := r.Context()
+	h.runTimers(ctx)
 	desk := h.settled(ctx)
 	if h.traits.ManualSubmit {
 		var submission bytes.Buffer

@@ -14,6 +14,11 @@
 // The student controls every process in the container, so [Client] limits the size and rate of all responses.
 package workspace
 
+import "time"
+
+// GracePeriod is how long the student's processes have to exit after the container's stop signal.
+const GracePeriod = 3 * time.Second
+
 // Paths in the container.
 const (
 	Program = "/kuberow"

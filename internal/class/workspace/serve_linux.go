@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"os"
+	"os/signal"
 	"runtime"
 	"runtime/debug"
 	"sync"
@@ -43,6 +44,12 @@ func Serve(in io.Reader, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	stop := make(chan os.Signal, 1)
+	signal.Notify(stop, unix.SIGTERM)
+	go func() {
+		<-stop
+		t.terminate()
+	}()
 	handler := routes(t)
 	var current sync.Mutex // held while a hub is attached
 	orphaned := time.AfterFunc(orphanTimeout, func() { os.Exit(1) })

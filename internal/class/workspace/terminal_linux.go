@@ -24,6 +24,7 @@ type terminal struct {
 	listener *os.File // of the exercise; requests wait in its queue while that starts
 
 	started atomic.Bool
+	exiting atomic.Bool   // the container has received its stop signal
 	leader  atomic.Int64  // the process ID of the exercise, or 0
 	stopped chan struct{} // receives when that process has been stopped
 	pausing sync.Mutex
@@ -94,6 +95,10 @@ func (t *terminal) run(args ...string) error {
 	}
 	t.leader.Store(int64(pid))
 	status := t.reap(pid)
+	if t.exiting.Load() {
+		t.reap(0)
+		os.Exit(0)
+	}
 	t.leader.Store(0)
 	_ = unix.Kill(-1, unix.SIGKILL)
 	t.reap(0)
@@ -104,6 +109,17 @@ func (t *terminal) run(args ...string) error {
 		return fmt.Errorf("exit status %d", status.ExitStatus())
 	}
 	return nil
+}
+
+// terminate passes the stop signal to all processes, and exits after the grace period. run exits sooner if they obey.
+func (t *terminal) terminate() {
+	t.pausing.Lock() // never released, so that no save sees an exercise that is cleaning up
+	t.exiting.Store(true)
+	if t.leader.Load() != 0 {
+		_ = unix.Kill(-1, unix.SIGTERM)
+		time.Sleep(GracePeriod)
+	}
+	os.Exit(0)
 }
 
 // reap collects exited processes, as process 1 must, until pid has exited or none is left.

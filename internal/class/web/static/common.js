@@ -7,7 +7,7 @@
  * @typedef {Progress & { cluster: string, pane: string[] | null, guessing: boolean, actions: string[] | null }} Status
  * @typedef {{ assignments: Assignment[], assignment: number, submitted: Record<number, number>, status: Status,
  *   size: { cols: number, rows: number }, waiting: boolean, watched: boolean, warning: string,
- *   name: string, exam?: boolean }} View
+ *   name: string, exam?: boolean, retry: boolean }} View
  */
 
 /**
@@ -68,6 +68,16 @@ export async function send(path, body) {
  * @param {unknown} [body]
  */
 export const call = async (path, body) => JSON.parse(await (await send(path, body)).text() || 'null');
+
+/** @type {(contents: Blob, name: string) => void} */
+export function save(contents, name) {
+  const link = make('a', { href: URL.createObjectURL(contents), download: name });
+  link.click();
+  URL.revokeObjectURL(link.href);
+}
+
+/** @type {(path: string, name: string) => Promise<void>} */
+export const download = async (path, name) => save(await (await send(path)).blob(), name);
 
 /** @param {unknown} error */
 export function sentence(error) {

@@ -9,13 +9,17 @@ import { make } from './common.js';
  * @typedef {{ student: number, assignment: number, hints: number, solutions: number, restarts: number,
  *   phase: 'scheduled' | 'unstarted' | 'open' | 'closed', deadline: number, minutes: number, extended: boolean,
  *   started: boolean, collecting: boolean, failure: string, grading: boolean, receivedAt: number, collected: boolean,
- *   points: number, maximum: number, note: string, overridden: boolean }} Grade
+ *   points: number, maximum: number, note: string, overridden: boolean, startedAt: number,
+ *   recovery: Recovery | null }} Grade
+ * @typedef {{ student: number, assignment: number, at: number, savedAt: number, times: number }} Recovery
+ * @typedef {{ points: number, maximum: number }} Score
+ * @typedef {Score & { old: Score, at: number, cause: keyof typeof CAUSES, author: string }} Change
  * @typedef {{ id: number, receivedAt: number, collected: boolean, points: number, maximum: number,
  *   note: string }} Submission
  * @typedef {{ criterion: string, title?: string, points: number, passed: boolean, seen: string, hint?: string }} Result
  * @typedef {{ startedAt: number, extendedTo: number, extraMinutes: number, comment: string, gradedBy: string }} Entry
  * @typedef {Grade & { record: Entry, submissions: Submission[] | null, counted: number, results: Result[] | null,
- *   notes: string[] | null }} Feedback
+ *   notes: string[] | null, changes: Change[] | null }} Feedback
  */
 
 /**
@@ -52,6 +56,27 @@ export const describeAids = g => [
 /** @type {(s: { collected: boolean, receivedAt: number }, zone?: string) => string} */
 export const describeArrival = (s, zone) =>
   `${s.collected ? 'Collected' : 'Submitted'} ${formatTime(s.receivedAt, zone)}`;
+
+const CAUSES = {
+  submission: 'a submission',
+  collection: 'the collected work',
+  correction: "the teacher's correction of the assignment",
+  retry: "the staff's request to grade again",
+  override: 'an edit of the override',
+  counting: "the teacher's choice of which submission counts",
+};
+
+/** @param {Change} c */
+export const describeCause = c => CAUSES[c.cause] + (c.author && ` (${c.author})`);
+
+/** @type {(r: Recovery, zone?: string) => string} */
+export function describeRecovery(r, zone) {
+  const crash = `The container was lost ${formatTime(r.at, zone)}${r.times > 1 ? ` (${r.times} times in all)` : ''}.`;
+  if (r.savedAt === 0) return `${crash} Nothing had been saved yet, so the work started over.`;
+  const time = new Date(r.savedAt * 1000).toLocaleString(undefined,
+    { dateStyle: 'medium', timeStyle: 'medium', timeZone: zone || undefined });
+  return `${crash} The work was restored from ${r.savedAt < 0 ? 'the last save' : `the save of ${time}`}.`;
+}
 
 /** @param {Result} r */
 function criterionItem(r) {

@@ -1,13 +1,17 @@
 // The student's list of assignments, with due dates, scores and feedback.
-import { call, make, show } from './common.js';
-import { criteria, describeAids, describeArrival, describeGrade, formatTime } from './record-common.js';
+import { call, download, make, sentence, show } from './common.js';
+import {
+  criteria, describeAids, describeArrival, describeCause, describeGrade, describeRecovery, formatTime,
+} from './record-common.js';
 
 /** @import { Feedback, Scheduled } from './record-common.js' */
 
 const list = make('div', {});
+const progress = make('span', { className: 'small', role: 'status' });
 export const scoresDialog = make('dialog', { id: 'record-scores', ariaLabel: 'Your scores' },
   make('div', { className: 'bar' },
     make('h2', { className: 'spacer' }, 'Your scores'),
+    progress,
     make('button', { className: 'primary', onclick: () => scoresDialog.close() }, 'Close')),
   list);
 document.body.append(scoresDialog);
@@ -19,12 +23,19 @@ function describeDates(a, f) {
   return f.deadline ? `Due ${formatTime(f.deadline)}${f.extended ? ' (extended)' : ''}` : 'No due date';
 }
 
+/** @param {Scheduled} a */
+async function saveFiles(a) {
+  show(progress, 'Packing your files…');
+  show(progress, await download(`assignments/${a.id}/files.zip`, `${a.name}-files.zip`).then(() => '', sentence));
+}
+
 /** @type {(a: Scheduled, f: Feedback, open: boolean) => HTMLElement} */
 function entry(a, f, open) {
   const facts = [
     `The ${a.counts} submission counts`,
     f.receivedAt && describeArrival(f),
     describeAids(f) && `On record: ${describeAids(f)}`,
+    ...(f.changes ?? []).map(c => `Last changed ${formatTime(c.at)}, by ${describeCause(c)}`),
     f.overridden && 'The score was set by hand',
     f.record.gradedBy && `Last edited by ${f.record.gradedBy}`,
   ];
@@ -34,7 +45,9 @@ function entry(a, f, open) {
     make('p', { className: 'soft small' }, `${facts.filter(Boolean).join('. ')}.`),
     f.failure && make('p', { className: 'bad' }, 'Your work has not been collected yet. Your teacher sees why.'),
     f.record.comment && make('blockquote', {}, f.record.comment),
-    criteria(f));
+    f.recovery ? make('p', { className: 'small' }, describeRecovery(f.recovery)) : '',
+    criteria(f),
+    f.started && !a.exam ? make('p', {}, make('button', { onclick: () => saveFiles(a) }, 'Download my files')) : '');
 }
 
 /**

@@ -1,14 +1,14 @@
 // The grade record on the student's page: the due date, the score, and notices such as that of an exam.
-import { byID, call, guarded, make, show } from './common.js';
+import { byID, call, guarded, make, preference, show } from './common.js';
 import { accountNotice, setUpAccount } from './record-account.js';
-import { describeGrade, formatTime, plural } from './record-common.js';
+import { describeGrade, describeRecovery, formatTime, plural } from './record-common.js';
 import { loadScores, scoresDialog } from './record-scores.js';
 
 /**
  * @import { View } from './common.js'
- * @import { Grade, Scheduled } from './record-common.js'
+ * @import { Grade, Recovery, Scheduled } from './record-common.js'
  * @typedef {Omit<View, 'assignments'> & { assignments: Scheduled[], grades: Grade[] | null, movedFrom: number,
- *   now: number }} RecordView
+ *   now: number, recovery: Recovery | null }} RecordView
  */
 
 const COUNTDOWN_SECONDS = 3 * 3600;
@@ -17,6 +17,7 @@ const WARNING_SECONDS = 5 * 60;
 /** @type {RecordView} */
 let view;
 let clockOffset = 0;
+let acknowledged = ''; // the last recovery that the student has dismissed, in case the browser blocks storage
 let dismissed = 0; // the assignment whose closing the student has acknowledged
 
 const due = make('span', { role: 'timer' });
@@ -31,17 +32,18 @@ const secondsLeft = g => g.deadline ? Math.max(0, Math.floor(g.deadline - Date.n
 
 /** @param {View} latest */
 export function showRecord(latest) {
-  const first = !view;
+  const before = view;
   view = /** @type {RecordView} */ (latest);
   clockOffset = view.now + 1 - Date.now() / 1000; // the hub rounds down, and a countdown must not promise too much
-  if (first) {
+  if (before) {
+    noticeReopening(before);
+  } else {
     byID('record').append(score, due);
     byID('record-notice').append(make('section', { ariaLabel: 'Notices' }, notices, accountNotice));
     setInterval(render, 1000);
-    setInterval(followCollection, 3000);
     guarded(setUpAccount)();
   }
-  accountNotice.style.display = view.exam ? 'none' : ''; // a neighbor could read the link
+  accountNotice.style.display = view.exam ? 'none' : '';
   update();
 }
 
@@ -51,21 +53,12 @@ async function openScores(assignment) {
   scoresDialog.showModal();
 }
 
-// The socket closes with the container, so no view reports the end of the collection, or an extension.
-async function followCollection() {
-  const before = view;
-  const g = gradeOf(view.assignment);
-  if (!g) return;
-  const closing = g.collecting || g.grading || g.phase === 'open' && secondsLeft(g) === 0;
-  const closed = g.phase === 'closed';
-  const expiredExam = closed && g.minutes > 0;
-  if (!closing && !expiredExam && (!closed || document.hidden)) return;
-  const grades = await call('grades').catch(() => before.grades);
-  if (view === before) view.grades = grades;
-  const reopened = closed && gradeOf(g.assignment)?.phase === 'open';
-  if (reopened && expiredExam) location.reload(); // its time is running again
-  if (reopened && !byID('resume').hidden) show(byID('connection'), 'This assignment is open again.');
-  update();
+/** @param {RecordView} before */
+function noticeReopening(before) {
+  const old = before.grades?.find(g => g.assignment === view.assignment);
+  if (byID('resume').hidden || old?.phase !== 'closed' || gradeOf(view.assignment)?.phase !== 'open') return;
+  if (old.minutes > 0) location.reload(); // its time is running again
+  show(byID('connection'), 'This assignment is open again.');
 }
 
 function update() {
@@ -79,7 +72,21 @@ function render() {
   show(score, g?.maximum || g?.note ? `Score: ${describeGrade(g)}` : 'Scores');
   show(due, g ? describeDeadline(g) : '');
   due.className = `badge ${g?.phase === 'open' && secondsLeft(g) <= WARNING_SECONDS ? 'help' : 'away'}`;
-  show(notices, ...view.assignments.map(noticeFor));
+  show(notices, view.recovery ? recoveryNotice(view.recovery) : '', ...view.assignments.map(noticeFor));
+}
+
+/** @param {Recovery} r */
+function recoveryNotice(r) {
+  const name = `recovery ${r.student} ${r.assignment}`;
+  const event = `${r.at} ${r.times}`;
+  if (acknowledged === event || preference(name) === event) return '';
+  const dismiss = () => {
+    acknowledged = event;
+    preference(name, event);
+    render();
+  };
+  return make('p', {}, `${describeRecovery(r)} Check your last changes.`,
+    make('button', { onclick: dismiss }, 'Dismiss'));
 }
 
 /** @param {Grade} g */

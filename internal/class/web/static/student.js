@@ -4,6 +4,7 @@ import { Editor } from './editor.js';
 import { setUpLayout } from './layout.js';
 import { AssignmentMenu } from './menu.js';
 import { Pane } from './pane.js';
+import { copyButton } from './record-account.js';
 import { showRecord } from './record.js';
 import { Side } from './side.js';
 import { Terminals } from './terminals.js';
@@ -21,6 +22,7 @@ const LABELS = new Map([
 const STARTING = 'Starting your cluster…';
 const IDLE = 'Your cluster was paused while you were away. Your work is saved.';
 const SOLUTION = 'Show the solution? This is recorded, even if you start over, and can cost you the points.';
+const RETRYING = 'Your cluster cannot start now. This page keeps trying…';
 const LOST = 'The connection was lost, so what you type does not arrive. Reconnecting…';
 
 class Room {
@@ -42,11 +44,24 @@ class Room {
     this.#side = new Side(me.ripple);
     show(byID('account'), me.name);
     show(byID('who'), me.name);
-    byID('link', HTMLInputElement).value = me.link;
+    byID('link').prepend(copyButton(me.link));
     setUpLayout();
     setUpTransfer(this.#editor);
     this.#setUpControls();
     this.#connect();
+    setInterval(() => this.#followClass(), 3000);
+  }
+
+  /** The socket closes with the container, so a waiting page must ask for new exams, scores and extensions. */
+  async #followClass() {
+    const before = this.#view;
+    if (byID('resume').hidden || document.hidden && !before?.exam) return;
+    /** @type {View | undefined} */
+    const view = await call('view').catch(() => undefined);
+    if (!view || this.#view !== before) return;
+    this.#view = { ...view, warning: before?.warning ?? '' }; // why the cluster did not start stays on the page
+    showRecord(view);
+    this.#showAssignments(view, before);
   }
 
   /** A command may have changed the files or the Services. */
@@ -110,7 +125,7 @@ class Room {
       this.terminals.setRunning(true);
       if (document.activeElement === document.body) this.screen.terminal.focus();
     };
-    const path = text === LOST ? 'socket?stay' : 'socket';
+    const path = text === STARTING ? 'socket' : 'socket?stay';
     this.screen.connect(path, view => this.#show(view), live, code => this.#closed(code));
   }
 
@@ -121,6 +136,10 @@ class Room {
     this.terminals.setRunning(false);
     if (code === PAUSED) return this.#state(IDLE, 'Resume');
     if (code === CLOSED) return this.#state('This assignment has closed. Your work is saved.', 'Continue');
+    if (code === FAILED && this.#view?.retry) {
+      this.#state(RETRYING);
+      return setTimeout(() => this.#connect(RETRYING), 3000 * (1 + Math.random()));
+    }
     if (code === FAILED) return this.#state('Your cluster did not start.', 'Try again');
     if (code === REMOVED) return location.reload();
     this.#checkAccess();

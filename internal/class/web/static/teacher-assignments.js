@@ -1,8 +1,8 @@
 // Assigning, closing and exporting work.
-import { byID, call, guarded, make, sentence, show } from './common.js';
+import { byID, call, download, guarded, make, save, sentence, show } from './common.js';
 import { formatTime, plural } from './record-common.js';
 import {
-  button, course, download, graded, gradeOf, input, isTeacher, newest, note, openForm, refresh, save, showRows,
+  button, course, graded, gradeOf, input, isTeacher, newest, note, openForm, refresh, showRows, titleOf,
 } from './teacher-common.js';
 import { editSettings } from './teacher-settings.js';
 
@@ -10,6 +10,8 @@ import { editSettings } from './teacher-settings.js';
  * @import { Scheduled } from './record-common.js'
  * @import { Cell } from './teacher-common.js'
  */
+
+const ARCHIVE_EXTENSION = /\.(zip|tar|tgz|txz)(\.gz|\.xz)?$/i;
 
 const catalog = byID('catalog', HTMLSelectElement);
 
@@ -73,12 +75,30 @@ function controls(a) {
     return confirm(`Close “${a.title}” and collect everyone's work?${caution} You can reopen it.`) &&
       call(`${path}/open`, false);
   };
+  const remove = () => confirm(`Delete “${titleOf(a)}” from all pages and exports? ` +
+    `Assigning “${a.name}” again restores it, with its work and scores.`) && call(`${path}/delete`, {});
   const over = a.dueAt > 0 && a.dueAt <= course.now && !extensions(a);
   return [
     a.released ? '' : button('Release scores', release),
     button('Settings…', edit),
     a.open ? button('Close', close, over) : button('Reopen', () => call(`${path}/open`, true)),
+    over || !a.open ? button('Delete', remove) : '',
   ];
+}
+
+/** @param {Scheduled} a */
+function describeCorrection(a) {
+  const c = course.corrections.find(one => one.assignment === a.id);
+  if (!c) return '';
+  const effect = c.changed === null ? 'grading again' : `${plural(c.changed, 'score')} changed`;
+  const how = c.uploaded ? 'by an upload' : 'from the command line';
+  return `Replaced ${how} ${formatTime(c.at, a.timeZone)}: ${effect}.`;
+}
+
+/** @param {Scheduled} a */
+async function saveFiles(a) {
+  report('Packing the files. This starts a container for each student in turn.');
+  await download(`teacher/assignments/${a.id}/files.zip`, `${a.kind}-${a.name}-files.zip`).finally(() => report(''));
 }
 
 /** @type {(a: Scheduled) => Cell[]} */
@@ -92,12 +112,13 @@ function assignmentCells(a) {
     a.released ? 'scores shown' : 'scores hidden',
   ];
   return [
-    [make('b', {}, a.title), note(sentence(options.filter(Boolean).join(', ')))],
+    [make('b', {}, titleOf(a)), note(sentence(options.filter(Boolean).join(', '))), note(describeCorrection(a))],
     stateCell(a),
     [String(gradesFor(a).filter(g => g.started).length)],
     submittedCell(a),
     [button('Fill in a gradebook…', () => fillGradebook(a), empty),
-      file('CSV', 'grades.csv'), file('Submissions', 'submissions.zip')],
+      file('CSV', 'grades.csv'), file('Submissions', 'submissions.zip'),
+      button('Files', () => saveFiles(a), !gradesFor(a).some(g => g.started))],
     isTeacher() ? controls(a) : [],
   ];
 }
@@ -139,10 +160,17 @@ async function assign(name, source, settings) {
  * @type {(name: string, source: Blob) => Promise<void>}
  */
 async function schedule(name, source) {
-  /** @type {Scheduled} */
-  const { kind, title, name: id } = await call(`teacher/assignments?preview&name=${encodeURIComponent(name)}`, source);
-  const old = course.assignments.find(a => a.kind === kind && a.name === id);
-  editSettings(`${old ? 'Replace' : 'Assign'} “${title}”`, old ?? { kind }, form => assign(name, source, form));
+  /** @type {Scheduled & { replaces: Scheduled | null, twin: Scheduled | null }} */
+  const { kind, title, replaces, twin } =
+    await call(`teacher/assignments?preview&name=${encodeURIComponent(name)}`, source);
+  const corrects = twin && !replaces && confirm(`“${twin.title}” is already assigned, as “${twin.name}”. ` +
+    'Is this a correction of it? Cancel makes it a separate assignment.');
+  if (corrects) return schedule(twin.name + (name.match(ARCHIVE_EXTENSION)?.[0] ?? ''), source);
+  const retitled = replaces && replaces.title.replace(/^Exam:/, 'Lab:') !== title;
+  if (retitled && !confirm(`“${title}” has the same name as “${replaces.title}”. Replace that, and grade its ` +
+    'submissions with this one? To keep both, cancel and rename the file.')) return;
+  const heading = replaces ? `Replace “${replaces.title}”` : `Assign “${title}”`;
+  editSettings(heading, replaces ?? { kind }, form => assign(name, source, form));
 }
 
 /** @param {(name: string, source: Blob, settings: object) => unknown} action */

@@ -1,5 +1,5 @@
 // What the sections of the teacher's page share: the class as last loaded, tables, dialogs and downloads.
-import { byID, call, guarded, make, send, sentence, show } from './common.js';
+import { byID, call, guarded, make, sentence, show } from './common.js';
 
 /**
  * @import { Progress } from './common.js'
@@ -10,7 +10,8 @@ import { byID, call, guarded, make, send, sentence, show } from './common.js';
  * @typedef {{ id: number, name: string, login: string }} Staff
  * @typedef {{ url: string, code: string, enrolling: boolean, now: number, counts: string, you: Staff,
  *   assistants: Staff[], assignments: Scheduled[], roster: Member[], students: Student[], scores: Grade[],
- *   unsubmitted: Grade[] }} Class
+ *   unsubmitted: Grade[], corrections: Correction[], outage: string }} Class
+ * @typedef {{ assignment: number, at: number, uploaded: boolean, changed: number | null }} Correction
  * @typedef {(Node | string)[]} Cell
  */
 
@@ -56,9 +57,12 @@ export const button = (text, action, disabled = false) =>
     await refresh();
   }) }, text);
 
-/** @param {Scheduled} a */
-export const shortTitle = a =>
-  make('span', { title: a.title }, a.kind === 'playground' ? a.kind : `${a.kind} ${a.name}`);
+/**
+ * Names an assignment in every section. Its name tells it from another with the same title.
+ * @param {Scheduled} a
+ */
+export const titleOf = a =>
+  course.assignments.some(other => other.id !== a.id && other.title === a.title) ? `${a.title} (${a.name})` : a.title;
 
 /** @type {(student: number, assignment: number, submission?: number) => HTMLElement} */
 export const historyLink = (student, assignment, submission = 0) => make('a', {
@@ -132,13 +136,3 @@ export const zoneOf = a => a?.timeZone || Intl.DateTimeFormat().resolvedOptions(
  */
 export const localTime = (seconds, timeZone) =>
   seconds ? new Date(seconds * 1000).toLocaleString('sv', { timeZone }).slice(0, 16).replace(' ', 'T') : '';
-
-/** @type {(contents: Blob, name: string) => void} */
-export function save(contents, name) {
-  const link = make('a', { href: URL.createObjectURL(contents), download: name });
-  link.click();
-  URL.revokeObjectURL(link.href);
-}
-
-/** @type {(path: string, name: string) => Promise<void>} */
-export const download = async (path, name) => save(await (await send(path)).blob(), name);

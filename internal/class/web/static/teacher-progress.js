@@ -1,6 +1,6 @@
 // What each student is doing now.
 import { byID, call, make, position, Screen, sentence, show } from './common.js';
-import { button, course, gradeOf, historyLink, newest, note, shortTitle, showRows } from './teacher-common.js';
+import { button, course, gradeOf, historyLink, newest, note, showRows, titleOf } from './teacher-common.js';
 
 /** @import { Cell, Student } from './teacher-common.js' */
 
@@ -18,7 +18,7 @@ function studentCells(s) {
   return [
     [make('b', {}, s.name)],
     [make('span', { className: `badge ${s.state}` }, state)],
-    course.assignments.filter(a => s.seen && a.id === s.assignment).map(shortTitle),
+    course.assignments.filter(a => s.seen && a.id === s.assignment).map(titleOf),
     label ? [make('progress', { value: fraction || 0, ariaHidden: 'true' }), ` ${label}`] : [],
     [s.question && make('q', {}, s.question), s.warning && make('div', { className: 'bad' }, sentence(s.warning)),
       make('div', { className: s.checks || !s.steps ? '' : 'code' }, failing)],

@@ -1,6 +1,6 @@
 // Who is in the class, and their links.
-import { byID, call, guarded, make, show } from './common.js';
-import { attempt, button, byName, course, download, input, newest, openForm, showRows } from './teacher-common.js';
+import { byID, call, download, guarded, make, show } from './common.js';
+import { attempt, button, byName, course, input, newest, openForm, showRows } from './teacher-common.js';
 
 /** @import { Cell, Member, Staff } from './teacher-common.js' */
 
@@ -95,6 +95,7 @@ byID('import').onclick = () => {
 byID('add-student').onclick = () => editPerson('Add a student', 'teacher/students');
 byID('add-assistant').onclick = () => editPerson('Add an assistant', 'teacher/assistants');
 byID('links').onclick = guarded(() => download('teacher/links.csv', 'links.csv'));
+byID('backup').onclick = guarded(() => download('teacher/backup', 'class-backup.db'));
 byID('new-code').onclick = guarded(() =>
   confirm('Replace the class code? Personal links keep working.') && call('teacher/code', {}));
 byID('new-key').onclick = guarded(async () =>

@@ -1,9 +1,11 @@
 // The table of scores, and the form for one of them: feedback, an override and an extension.
-import { byID, call, guarded, make, sentence, show } from './common.js';
-import { criteria, describeAids, describeArrival, describeGrade, formatScore, formatTime } from './record-common.js';
+import { byID, call, download, guarded, make, sentence, show } from './common.js';
 import {
-  attempt, button, byName, course, download, graded, gradeOf, historyLink, input, localTime, newest, note, openForm,
-  shortTitle, showRows, zoneOf,
+  criteria, describeAids, describeArrival, describeCause, describeGrade, describeRecovery, formatScore, formatTime,
+} from './record-common.js';
+import {
+  attempt, button, byName, course, graded, gradeOf, historyLink, input, localTime, newest, note, openForm,
+  showRows, titleOf, zoneOf,
 } from './teacher-common.js';
 
 /**
@@ -20,12 +22,15 @@ function scoreCell(s, a) {
   const open = button(g ? describeGrade(g) : 'Not started',
     () => editGrade(newest(course.students, s), newest(course.assignments, a)));
   open.title = `${s.name}, ${a.title}`;
-  const flags = [g?.overridden && 'overridden', g?.extended && 'extended', g?.solutions && 'solution viewed'];
+  const flags = [
+    g?.overridden && 'overridden', g?.extended && 'extended', g?.solutions && 'solution viewed',
+    g?.recovery && 'restored after a crash',
+  ];
   return [open, note(flags.filter(Boolean).join(', ')), note(g?.failure ? 'not collected' : '', 'bad')];
 }
 
 export function showScores() {
-  show(byID('columns'), make('tr', {}, ...['Name', ...graded().map(shortTitle)].map(title => make('th', {}, title))));
+  show(byID('columns'), make('tr', {}, ...['Name', ...graded().map(titleOf)].map(title => make('th', {}, title))));
   const students = course.students.toSorted(byName);
   showRows(byID('scores'), students.map(s => [s.id, [[s.name], ...graded().map(a => scoreCell(s, a))]]));
 }
@@ -43,11 +48,17 @@ function showFeedback(a, f) {
   const submissions = (f.submissions ?? []).map(one => make('li', {},
     `${describeArrival(one, a.timeZone)}: ${formatScore(one)}${one.id === f.counted ? ' (counts)' : ''} `,
     historyLink(f.student, a.id, one.id)));
+  const changes = (f.changes ?? []).map(c => make('li', {},
+    `${formatTime(c.at, a.timeZone)}: ${formatScore(c.old)} → ${formatScore(c)}, by ${describeCause(c)}`));
+  /** @type {(title: string, items: HTMLElement[]) => HTMLElement[]} */
+  const section = (title, items) => items.length ? [make('h3', {}, title), make('ol', {}, ...items)] : [];
   show(byID('feedback'),
     make('p', { className: 'soft' }, facts.filter(Boolean).map(sentence).join(' ')),
     f.failure && make('p', { className: 'bad' }, `Not collected: ${f.failure}`),
+    f.recovery ? make('p', { className: 'bad' }, describeRecovery(f.recovery, a.timeZone)) : '',
     criteria(f),
-    make('ol', {}, ...submissions));
+    ...section('Submissions', submissions),
+    ...section('Changes of the score', changes));
 }
 
 const readOverride = () => ({
@@ -75,6 +86,8 @@ async function editGrade(s, a) {
   input('extra').value = String(a.minutes && f.record.extraMinutes || '');
   show(byID('until-zone'), zoneOf(a));
   byID('extra-time').hidden = !a.minutes;
+  byID('files').hidden = !f.started;
+  byID('files').onclick = () => attempt(dialog, () => download(`${path}/files.zip`, `${a.name}-${s.name}.zip`));
   byID('retry').hidden = !f.failure && !f.submissions?.some(one => !one.maximum);
   byID('retry').onclick = () => attempt(dialog, () => call(`${path}/retry`, {}).then(() => dialog.close()));
 

@@ -1,6 +1,7 @@
 // The form for an assignment's dates and options.
 import { byID, make, show } from './common.js';
-import { course, input, localTime, openForm, zoneOf } from './teacher-common.js';
+import { plural } from './record-common.js';
+import { course, gradeOf, input, localTime, openForm, zoneOf } from './teacher-common.js';
 
 /** @import { Scheduled } from './record-common.js' */
 
@@ -13,6 +14,19 @@ input('exam').onchange = () => {
   counts.value = exam ? 'latest' : course.counts;
   byID('limit').hidden = !exam;
 };
+
+/**
+ * Asks before a time limit takes time from students who are working.
+ * @type {(a: Partial<Scheduled>, minutes: number) => boolean}
+ */
+function confirmLimit(a, minutes) {
+  const old = a.minutes ?? 0;
+  const working = course.students.flatMap(s => gradeOf(s.id, a.id ?? 0) ?? []).filter(g => g.phase === 'open');
+  if (!a.exam || !minutes || old && minutes >= old || !working.length) return true;
+  const ended = working.filter(g => g.startedAt + 60 * (g.minutes - old + minutes) <= course.now).length;
+  return confirm(`Shorten this running exam to ${plural(minutes, 'minute')} for ${plural(working.length, 'student')}?` +
+    (ended ? ` It ends at once for ${ended}.` : ''));
+}
 
 /**
  * @param {string} title
@@ -38,9 +52,11 @@ export function editSettings(title, a, submit) {
     const wasDue = a.dueAt && a.dueAt <= course.now;
     const closes = due && due <= localTime(course.now, zones.value) && !wasDue;
     if (closes && !confirm('This due date has passed. Close the assignment and collect the work now?')) return false;
+    const minutes = exam ? Number(input('minutes').value) : 0;
+    if (!confirmLimit(a, minutes)) return false;
     return submit({
       opens: input('opens').value, due, timeZone: zones.value, counts: counts.value,
-      released: input('released').checked, exam, minutes: exam ? Number(input('minutes').value) : 0,
+      released: input('released').checked, exam, minutes,
     });
   });
 }

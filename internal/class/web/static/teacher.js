@@ -11,8 +11,12 @@ const SECTIONS = { progress: showProgress, assignments: showAssignments, scores:
 let section = history.state?.section ?? 'progress'; // the address has no room for it, because its fragment is the key
 
 function render() {
-  for (const id of ['overview', 'invitation', 'sections', 'leave']) byID(id).hidden = false;
+  for (const id of ['overview', 'sections', 'leave']) byID(id).hidden = false;
   document.body.classList.toggle('teacher', isTeacher());
+  byID('invitation').hidden = !course.enrolling;
+  byID('enrolled').hidden = course.enrolling;
+  show(byID('outage'), course.outage && `${sentence(course.outage)} Students reconnect when it is back. ` +
+    'Due dates and time limits keep running.');
   show(byID('url'), course.url);
   show(byID('code'), course.code);
   show(byID('you'), isTeacher() ? '' : `Assistant: ${course.you.name}`);
