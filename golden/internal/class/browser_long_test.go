@@ -149,17 +149,6 @@ func downloadGradebook(teacher *tab, secondName string) {
 	})
 }
 
-func allowDownloads(b *tab, dir string) {
-	parameters := map[string]string{"behavior": "allow", "downloadPath": dir}
-	check(b.t, chromedp.FromContext(b.ctx).Browser.Call(b.ctx, "Browser.setDownloadBehavior", parameters, nil))
-}
-
-func (b *tab) choose(id, value string) {
-	b.t.Helper()
-	b.await(fmt.Sprintf(`(e => (e.value = %q, e.value && e.dispatchEvent(new Event('change'))))`+
-		`(document.getElementById(%q))`, value, id), "true")
-}
-
 func (b *tab) run(line string) {
 	b.t.Helper()
 	b.eval(fmt.Sprintf(`(room.screen.terminal.focus(), room.screen.terminal.paste(%q))`, line))

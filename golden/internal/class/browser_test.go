@@ -126,3 +126,14 @@ func usePlayground(t *testing.T, link string) {
 	b.click("#sql", "Run")
 	b.see("#answer", "WEB")
 }
+
+func allowDownloads(b *tab, dir string) {
+	parameters := map[string]string{"behavior": "allow", "downloadPath": dir}
+	check(b.t, chromedp.FromContext(b.ctx).Browser.Call(b.ctx, "Browser.setDownloadBehavior", parameters, nil))
+}
+
+func (b *tab) choose(id, value string) {
+	b.t.Helper()
+	b.await(fmt.Sprintf(`(e => (e.value = %q, e.value && e.dispatchEvent(new Event('change'))))`+
+		`(document.getElementById(%q))`, value, id), "true")
+}

@@ -10,8 +10,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-
-	"kuberow/internal/base/archive"
 )
 
 // The IDs of the course's assignments.
@@ -62,15 +60,6 @@ func (c *course) importRoster() (links []string) {
 	c.desk.finish("Import")
 	c.desk.see("#members-3", "<b>Edsger</b>")
 	return c.columns(c.desk.downloaded("#overview", "Export the links", "links.csv"), "link")
-}
-
-func (b *tab) uploadFolder(dir string) {
-	folder, err := archive.ReadDir(dir)
-	check(b.t, err)
-	packed, err := folder.Zip()
-	check(b.t, err)
-	b.click("nav", "Assignments")
-	b.attach("#zip", filepath.Base(dir)+".zip", string(packed))
 }
 
 func (c *course) schedule() {

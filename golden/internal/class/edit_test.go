@@ -10,18 +10,6 @@ import (
 	"testing"
 )
 
-// edit replaces text in a file of the teacher's.
-func (h *hub) edit(name, from, to string) {
-	h.t.Helper()
-	path := filepath.Join(h.dir, name)
-	text, err := os.ReadFile(path)
-	check(h.t, err)
-	if !strings.Contains(string(text), from) {
-		h.t.Fatalf("%s lacks %q", name, from)
-	}
-	check(h.t, os.WriteFile(path, []byte(strings.Replace(string(text), from, to, 1)), 0o600))
-}
-
 // awaitCorrection waits for the new text on the page, which must then lack the old one.
 func (s *student) awaitCorrection(from, to string) {
 	s.t.Helper()

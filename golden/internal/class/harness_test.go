@@ -387,3 +387,24 @@ var rolloutSolution = []string{
 	`kubectl patch $d -p '{"spec":{"strategy":{"type":"RollingUpdate","rollingUpdate":{"maxUnavailable":1}}}}'`,
 	`kubectl set image $d "*=$i" && kuberow clock +2m`,
 }
+
+func (c *client) refused(route string, body any, reason string) {
+	c.t.Helper()
+	if status, response := c.send("api/"+route, body); status == http.StatusOK || !strings.Contains(response, reason) {
+		c.t.Errorf("%s: got %d %.200s, want %s", route, status, response, reason)
+	}
+}
+
+func (s *student) awaitClose() (code int) {
+	s.t.Helper()
+	eventually(s.t, "the socket to close", func() (bool, any) { return len(s.closed) > 0, &s.views })
+	return <-s.closed
+}
+
+// open switches to another assignment. They are numbered from 2, after the playground.
+func (s *student) open(assignment int) {
+	s.t.Helper()
+	s.must("open", map[string]int{"assignment": assignment})
+	s.awaitClose()
+	s.connect()
+}

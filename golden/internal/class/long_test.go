@@ -242,15 +242,6 @@ func TestOwnLessonAndLabOverTLS(t *testing.T) {
 	}
 }
 
-func (h *hub) kuberow(args ...string) string {
-	h.t.Helper()
-	command := exec.Command(os.Getenv("KUBEROW"), args...)
-	command.Dir = h.dir
-	out, err := command.Output()
-	check(h.t, err)
-	return string(out)
-}
-
 func TestUnsafeStartsAreRejected(t *testing.T) {
 	newHub(t)
 	source := docker(t, "create", image)
@@ -272,18 +263,4 @@ func TestUnsafeStartsAreRejected(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", args, h.log, want)
 		}
 	}
-}
-
-func (s *student) awaitClose() (code int) {
-	s.t.Helper()
-	eventually(s.t, "the socket to close", func() (bool, any) { return len(s.closed) > 0, &s.views })
-	return <-s.closed
-}
-
-// open switches to another assignment. They are numbered from 2, after the playground.
-func (s *student) open(assignment int) {
-	s.t.Helper()
-	s.must("open", map[string]int{"assignment": assignment})
-	s.awaitClose()
-	s.connect()
 }

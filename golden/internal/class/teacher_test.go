@@ -1,4 +1,4 @@
-//go:build linux && class
+//go:build linux
 
 package class
 
@@ -6,12 +6,16 @@ import (
 	"encoding/csv"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"kuberow/internal/base/archive"
 )
 
 // setClock stops the clock of a hub with "--clock-file clock" at a time in RFC 3339 format.
@@ -93,4 +97,38 @@ func (b *tab) openGrade(student, assignment int, shown string) {
 	b.click("nav", "Scores")
 	b.click(fmt.Sprintf("#scores-%d td:nth-child(%d)", student, assignment), shown)
 	b.see("#grading", shown)
+}
+
+func (h *hub) kuberow(args ...string) string {
+	h.t.Helper()
+	command := exec.Command(os.Getenv("KUBEROW"), args...)
+	command.Dir = h.dir
+	out, err := command.Output()
+	check(h.t, err)
+	return string(out)
+}
+
+// edit replaces text in a file of the teacher's.
+func (h *hub) edit(name, from, to string) {
+	h.t.Helper()
+	path := filepath.Join(h.dir, name)
+	text, err := os.ReadFile(path)
+	check(h.t, err)
+	if !strings.Contains(string(text), from) {
+		h.t.Fatalf("%s lacks %q", name, from)
+	}
+	check(h.t, os.WriteFile(path, []byte(strings.Replace(string(text), from, to, 1)), 0o600))
+}
+
+func zipFolder(t testing.TB, dir string) []byte {
+	folder, err := archive.ReadDir(dir)
+	check(t, err)
+	packed, err := folder.Zip()
+	check(t, err)
+	return packed
+}
+
+func (b *tab) uploadFolder(dir string) {
+	b.click("nav", "Assignments")
+	b.attach("#zip", filepath.Base(dir)+".zip", string(zipFolder(b.t, dir)))
 }
