@@ -1,0 +1,37 @@
+package class
+
+import (
+	"os"
+	"testing"
+)
+
+// The c5f1393 binary hosted this class with "./store --exam ./midterm --time-limit 90m", from the folders beside it.
+// Ada got 4 of 10 for each, and the teacher uploaded corrections that made that 7. The teacher closed the homework.
+// Ada's exam began at 10:00, and was running when the hub was stopped. Its keys were never used for anything else.
+func TestReleasedClassKeepsItsCorrections(t *testing.T) {
+	packed, err := os.ReadFile("testdata/class-c5f1393.db.gz")
+	check(t, err)
+	dir := t.TempDir()
+	check(t, os.CopyFS(dir, os.DirFS("testdata/class-c5f1393")))
+	t.Chdir(dir)
+	check(t, os.WriteFile("class.db", gunzip(t, packed), 0o600))
+	command := Config{Assign: []string{"./store"}, Exams: []string{"./midterm"}, ExamMinutes: new(int64(90))}
+	for _, logged := range []string{"may be a correction", "has not changed"} {
+		session(t, command, func(c *course) {
+			c.logged(logged)
+			c.exports("assignments/2/grades.csv", "Ada", map[string]string{"points": "7", "score changed by": ""})
+			c.exports("assignments/3/grades.csv", "Ada", map[string]string{
+				"points": "7", "started at": "2030-03-01T10:00:00Z", "due at": "2030-03-01T11:30:00Z",
+			})
+			if exam := c.assignment(3); !exam.Exam || exam.Released || c.assignment(2).Open {
+				t.Errorf("the settings have changed: %s", c.must("GET class", ""))
+			}
+		})
+	}
+
+	replaceInFile(t, "store/grade.sql", "4), ('second', 6", "9), ('second', 1")
+	session(t, command, func(c *course) {
+		c.logged("replacing store changed 1 score\n")
+		c.exports("grades.csv", "Ada", map[string]string{"points": "9", "score changed by": "correction"})
+	})
+}
