@@ -19,10 +19,13 @@ func (t *test) keep(res *result, suffix string) (err error) {
 	defer res.discard()
 	t.reporting.Lock()
 	defer t.reporting.Unlock()
-	if t.keepDir = cmp.Or(t.keepDir, t.Keep); t.keepDir == "" {
+	t.keepDir = cmp.Or(t.keepDir, t.Keep)
+	if t.keepDir == "" {
 		t.keepDir, err = os.MkdirTemp("", "kuberow-findings-")
+	} else {
+		err = os.MkdirAll(t.keepDir, 0o700)
 	}
-	if err := cmp.Or(err, os.MkdirAll(t.keepDir, 0o700)); err != nil {
+	if err != nil {
 		return fmt.Errorf("keep the database: %w", err)
 	}
 	base := filepath.Join(t.keepDir, notInFileName.ReplaceAllString(res.fault.String(), "-")+suffix)
@@ -35,8 +38,7 @@ func (t *test) keep(res *result, suffix string) (err error) {
 	for _, name := range []string{"cluster/cluster.db", "cluster/cluster.db-wal", "operator.log", "script.log"} {
 		file := filepath.Join(res.home, name)
 		if _, missing := os.Stat(file); err == nil && missing == nil {
-			to := filepath.Join(dir, filepath.Base(file))
-			err = cmp.Or(program.Copy(file, to), os.Chmod(to, 0o600))
+			err = copyPrivate(file, filepath.Join(dir, filepath.Base(file)))
 		}
 	}
 	if err != nil {
@@ -44,6 +46,13 @@ func (t *test) keep(res *result, suffix string) (err error) {
 	}
 	res.kept = dir
 	return nil
+}
+
+func copyPrivate(from, to string) error {
+	if err := program.Copy(from, to); err != nil {
+		return err
+	}
+	return os.Chmod(to, 0o600)
 }
 
 // discard removes a run's directory. Otherwise, it lasts until the test ends.

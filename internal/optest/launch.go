@@ -1,7 +1,6 @@
 package optest
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,7 +41,10 @@ func (r *run) connect(ctx context.Context, admin *rest.Config) error {
 		lease.SetGroupVersionKind(leases.GroupVersion().WithKind("Lease"))
 		_, err = r.client.Resource(leases).Namespace(metav1.NamespaceSystem).Create(ctx, lease, metav1.CreateOptions{})
 	}
-	return cmp.Or(err, r.redirectWebhooks(ctx))
+	if err != nil {
+		return err
+	}
+	return r.redirectWebhooks(ctx)
 }
 
 // environment adds the kubeconfig in dir. The built-in kubectl finds it through KUBEROW_DATA_DIR.

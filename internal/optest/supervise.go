@@ -34,8 +34,8 @@ func (r *run) supervise(ctx context.Context) error {
 		return err
 	}
 	err = r.refreshVolumes(ctx)
-	if r.isClean() { // early, because an operator that waits for a connection would take all of --timeout
-		err = cmp.Or(err, r.checkReach())
+	if err == nil && r.isClean() { // early, or an operator that waits for a connection would take all of --timeout
+		err = r.checkReach()
 	}
 	if err != nil {
 		return err

@@ -117,7 +117,10 @@ func (r *run) replaceRelease(ctx context.Context) error {
 		return err
 	}
 	custom := slices.DeleteFunc(changed, func(m manifest) bool { return !r.isCustom(m) })
-	if err := cmp.Or(applyAll(ctx, r.client, custom), r.prune(ctx, r.isCustom)); err != nil {
+	if err := applyAll(ctx, r.client, custom); err != nil {
+		return rejected(ctx, err)
+	}
+	if err := r.prune(ctx, r.isCustom); err != nil {
 		return rejected(ctx, err)
 	}
 	return nil
@@ -141,21 +144,25 @@ func rejected(ctx context.Context, err error) error {
 func (r *run) replaceManifests(ctx context.Context, changed []manifest) (err error) {
 	isHook := func(m manifest) bool { return m.callsService() && !m.isCRD() }
 	for _, m := range r.webhooks {
-		if isHook(m) {
-			err = cmp.Or(err, r.remove(ctx, m))
+		if !isHook(m) {
+			continue
+		}
+		if err := r.remove(ctx, m); err != nil {
+			return err
 		}
 	}
 	d := r.current.deployment
-	err = cmp.Or(err, r.prune(ctx, func(m manifest) bool { return !r.isCustom(m) }))
+	if err := r.prune(ctx, func(m manifest) bool { return !r.isCustom(m) }); err != nil {
+		return err
+	}
 	plain := slices.DeleteFunc(changed, func(m manifest) bool { return isHook(m) || d.is(m) })
-	err = cmp.Or(err, applyAll(ctx, r.client, plain))
-	if err == nil && d != nil {
+	if err := applyAll(ctx, r.client, plain); err != nil {
+		return err
+	}
+	if d != nil {
 		if r.pod, err = d.rollOut(ctx, r.cluster, r.client); err != nil {
 			return fmt.Errorf("%s: %w", d.workload, err)
 		}
-	}
-	if err != nil {
-		return err
 	}
 	if err := applyAll(ctx, r.client, r.current.deployedWebhooks()); err != nil {
 		return err
@@ -164,13 +171,16 @@ func (r *run) replaceManifests(ctx context.Context, changed []manifest) (err err
 }
 
 // prune deletes the selected objects among those that only the old release has.
-func (r *run) prune(ctx context.Context, selected func(manifest) bool) (err error) {
+func (r *run) prune(ctx context.Context, selected func(manifest) bool) error {
 	for _, m := range obsolete(r.objects, r.current.objects) {
-		if selected(m) {
-			err = cmp.Or(err, r.remove(ctx, m))
+		if !selected(m) {
+			continue
+		}
+		if err := r.remove(ctx, m); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 func (r *run) remove(ctx context.Context, m manifest) error {

@@ -2,7 +2,6 @@ package optest
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -13,6 +12,7 @@ import (
 	"slices"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/base/atomicfile"
 	"kuberow/internal/optest/podns"
 )
 
@@ -67,13 +67,9 @@ func updateFiles(dir string, old, files []kubelet.File) error {
 			continue
 		}
 		name := filepath.Join(dir, filepath.FromSlash(f.Path))
-		part := dir + ".part"
-		err := cmp.Or(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(part, f.Data, 0o600),
-			os.Chmod(part, fileMode(f)))
-		if err != nil {
-			return err
-		}
-		if err := os.Rename(part, name); err != nil {
+		options := atomicfile.Options{Perm: fileMode(f), IgnoreUmask: true, DirPerm: 0o755, NoSync: true}
+		options.TempDir = filepath.Dir(dir) // the operator may load every file in the volume
+		if err := atomicfile.Write(name, f.Data, options); err != nil {
 			return err
 		}
 	}

@@ -23,6 +23,7 @@ type Options struct {
 	DirPerm     fs.FileMode // if set, missing directories are created with these permissions
 	FollowLinks bool        // replace the target of a symbolic link, instead of the link
 	NoSync      bool        // stay atomic if the process is killed, but not if the power fails
+	TempDir     string      // for the temporary file, instead of the target's directory; on the same file system
 }
 
 // File is a path with its new contents.

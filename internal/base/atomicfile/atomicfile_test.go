@@ -204,3 +204,18 @@ func TestCheckChangesNothing(t *testing.T) {
 	}
 	wantFiles(t, dir, nil)
 }
+
+func TestTempDirKeepsTheTargetsDirectoryClean(t *testing.T) {
+	root := t.TempDir()
+	path := filepath.Join(root, "volume", "file")
+	write := func(io.Writer) error {
+		entries, err := os.ReadDir(filepath.Dir(path))
+		if len(entries) > 0 {
+			t.Errorf("during the write, the directory has %v", entries)
+		}
+		return err
+	}
+	must(t, WriteFunc(path, write, Options{DirPerm: 0o700, TempDir: root}))
+	_, err := os.Stat(path)
+	must(t, err)
+}

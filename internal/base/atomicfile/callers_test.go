@@ -19,7 +19,6 @@ var otherRenames = map[string]string{
 	"internal/datadir/snapshot.go":                 "moves a directory of synced keys",
 	"internal/base/dbfile/copy.go":                 "publishes a database, and must never replace one",
 	"internal/base/program/program.go":             "replaces links to a running program",
-	"internal/optest/volumes.go":                   "scratch files, whose temporary names must not appear in the volume",
 	"internal/server/localmembers/localmembers.go": "moves a database that SQLite wrote",
 	"internal/tools/":                              "build tools",
 	"walkthrough/gitexport/checkout.go":            "stays inside an os.Root, and keeps its temporary file in .git",

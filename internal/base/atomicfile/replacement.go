@@ -45,7 +45,7 @@ func (r *replacement) prepare(o Options) error {
 	}
 
 	// O_EXCL ensures that no file of the user's is overwritten, or deleted by discard.
-	name := filepath.Join(filepath.Dir(r.target), temporaryPrefix+rand.Text())
+	name := filepath.Join(cmp.Or(o.TempDir, filepath.Dir(r.target)), temporaryPrefix+rand.Text())
 	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		return err

@@ -38,7 +38,8 @@ func Available(scratch string) error {
 		p.Close()
 	}
 	if cmd.Process != nil {
-		err = cmp.Or(err, cmd.Wait())
+		exit := cmd.Wait() // even after an error
+		err = cmp.Or(err, exit)
 	}
 	if errors.Is(err, unix.ENOSPC) && cmd.Process == nil { // which would blame the disk
 		return errors.New("a limit in /proc/sys/user has been reached")
