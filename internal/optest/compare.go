@@ -67,11 +67,22 @@ func compare(before, after state) []difference { return endstate.Progress(before
 // relevant formats the differences that --ignore does not match.
 func (t *test) relevant(differences []difference) (lines []string) {
 	for _, d := range differences {
-		if name := strings.TrimSpace(d.Object + " " + d.Field); !t.ignored(name) {
+		if name := strings.TrimSpace(d.Object + " " + d.Field); !t.ignored(name) && !t.ignoredByRealName(d) {
 			lines = append(lines, name+": "+d.Text)
 		}
 	}
 	return lines
+}
+
+// ignoredByRealName lets a pattern such as jobs/test-* match jobs/<namespace>/x. It must match everything that the
+// placeholder stands for, or it would hide the findings of other namespaces.
+func (t *test) ignoredByRealName(d difference) bool {
+	if t.reference == nil {
+		return false
+	}
+	names := t.reference.states.RealNames(d.Object)
+	compared := func(name string) bool { return !t.ignored(strings.TrimSpace(name + " " + d.Field)) }
+	return len(names) > 0 && !slices.ContainsFunc(names, compared)
 }
 
 // matcher reports whether a text is one of the patterns, or a field below one.

@@ -65,6 +65,12 @@ func (t *test) runClean(ctx context.Context) ([]*result, error) {
 		t.note("The script cleans up after itself, so the state is also compared before each cleanup.")
 		return t.runClean(ctx)
 	}
+	if t.overlapMaySpoilGolden(results) {
+		results[0].discard()
+		t.serial.Store(true)
+		t.note("Overlapping runs differ from " + t.Golden + ", so the test starts again with one run at a time.")
+		return t.runClean(ctx)
+	}
 	t.add(results[0])
 	if t.Keep != "" {
 		err = t.keep(results[0], "")
@@ -115,6 +121,10 @@ func (t *test) judge(ctx context.Context, f fault) (*result, error) {
 	suspect, err := t.tryFault(ctx, f)
 	if err != nil || suspect.problem == "" {
 		return suspect, err
+	}
+	if t.overlapsOnlyInPods() {
+		t.confirmingAlone.Add(1)
+		defer t.confirmingAlone.Add(-1)
 	}
 	for revisions := 0; ; revisions++ {
 		again, err := t.tryFault(ctx, f)

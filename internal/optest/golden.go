@@ -7,13 +7,15 @@ import (
 	"io/fs"
 
 	"kuberow/internal/base/atomicfile"
-	"kuberow/internal/base/screen"
 	"kuberow/internal/base/textfile"
 	"kuberow/internal/optest/endstate"
 )
 
 // goldenHeader marks a golden file.
 const goldenHeader = "# The end state that kuberow test expects. Rewrite it with --update."
+
+// maxUnchecked limits the lines of the note about an older file.
+const maxUnchecked = 5
 
 func readGolden(path string) (*endstate.Golden, error) {
 	text, err := textfile.Read(path)
@@ -30,14 +32,19 @@ func readGolden(path string) (*endstate.Golden, error) {
 	return golden, nil
 }
 
+func (t *test) goldenOf(ref *reference) *endstate.Golden {
+	ignored := func(name string) bool { return t.ignored(name) || t.isWebhook(name) }
+	golden := ref.states.Golden(ignored)
+	golden.Add(ref.checkpoints, ignored)
+	return golden
+}
+
 // checkGolden compares the clean end state with the golden file, or updates the file.
 func (t *test) checkGolden() error {
 	if t.Golden == "" {
 		return nil
 	}
-	ignored := func(name string) bool { return t.ignored(name) || t.isWebhook(name) }
-	got := t.reference.states.Golden(ignored)
-	got.Add(t.reference.checkpoints, ignored)
+	got := t.goldenOf(t.reference)
 	if t.Update {
 		return t.updateGolden(got)
 	}
@@ -52,9 +59,9 @@ func (t *test) checkGolden() error {
 	}
 	t.add(res)
 	if lines := t.relevant(unknown); len(lines) > 0 {
-		t.note(fmt.Sprintf("%s has an older format, so %s could not be checked, such as:\n  %s\n"+
+		t.note(fmt.Sprintf("%s has an older format, so %s could not be checked:\n%s"+
 			"Run the test once with --update, and review the changes to the file.",
-			t.Golden, plural(len(lines), "value"), screen.Plain(lines[0])))
+			t.Golden, plural(len(lines), "value"), indent(lines, maxUnchecked)))
 	}
 	return nil
 }

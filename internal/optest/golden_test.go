@@ -21,6 +21,41 @@ func TestIgnorePatterns(t *testing.T) {
 	}
 }
 
+func TestIgnorePatternsMatchRandomNames(t *testing.T) {
+	var runs []*result
+	for _, random := range []string{"bbb", "ccc", "ddd"} {
+		var rows []endstate.Row
+		for _, name := range strings.Fields("namespaces/t-a$ namespaces/t-b$ jobs/t-a$/x pods/t-a$/x pods/t-b$/x") {
+			name = strings.ReplaceAll(name, "$", random)
+			value := []byte(`{"metadata": {"name": "` + filepath.Base(name) + `"}}`)
+			rows = append(rows, endstate.Row{Key: name, Object: name, Value: value, Author: endstate.Script})
+		}
+		history, err := endstate.Decode(rows)
+		if err != nil {
+			t.Fatal(err)
+		}
+		runs = append(runs, &result{state: endstate.New(history)})
+	}
+	for _, c := range []struct {
+		pattern, object string
+		ignored         bool
+	}{
+		{"jobs/*/x", "jobs/<namespace>/x", true},
+		{"jobs/t-a*/x status", "jobs/<namespace>/x", true},
+		{"jobs/t-a*/x spec", "jobs/<namespace>/x", false},
+		{"jobs/t-b*", "jobs/<namespace>/x", false},
+		{"jobs/t-*", "jobs/<namespace>/new", true},
+		{"jobs/t-*", "jobs/default/x", false},
+		{"pods/t-*", "pods/<namespace>/x#2", true},
+		{"pods/t-a*", "pods/<namespace>/x", false},
+	} {
+		test := &test{ignored: matcher([]string{c.pattern}), reference: newReference(runs)}
+		if got := test.relevant([]difference{{Object: c.object, Field: "status.n"}}); (got == nil) != c.ignored {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
 // checkGoldenFile returns the differences and the notes for an end state of one object with the given spec.
 func checkGoldenFile(t *testing.T, path string, update bool, spec string) (details []string, notes string) {
 	t.Helper()

@@ -61,6 +61,8 @@ type test struct {
 	overlap sync.RWMutex
 	serial  atomic.Bool
 	alone   bool // a run has the lock exclusively
+
+	confirmingAlone atomic.Int64 // faults whose repetitions need it too; see overlap.go
 }
 
 // Test runs the test and prints its findings. An error means that it could not run, or injected none of the
@@ -187,7 +189,7 @@ func (t *test) each(ctx context.Context, n int, do func(context.Context, int) er
 
 // attempt runs once, unless it turns out that the operator cannot run twice at the same time.
 func (t *test) attempt(ctx context.Context, f fault, b *baseline) (*result, error) {
-	if t.Parallel > 1 && !t.serial.Load() {
+	if t.mayOverlap() {
 		t.overlap.RLock()
 		res, err := t.runPlaced(ctx, f, b)
 		t.overlap.RUnlock()

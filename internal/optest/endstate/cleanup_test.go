@@ -89,7 +89,7 @@ func suite(t *testing.T, smallPage string) Checkpoints {
 
 func TestGoldenFileHasTheStateBeforeEachCleanup(t *testing.T) {
 	goldenWith := func(smallPage string) *Golden {
-		g := &Golden{objects: objects{}}
+		g := goldenOf(referenceOf(t))
 		g.Add(suite(t, smallPage), func(string) bool { return false })
 		return g
 	}
@@ -102,7 +102,7 @@ func TestGoldenFileHasTheStateBeforeEachCleanup(t *testing.T) {
 	differences, _ = saved.Compare(goldenWith(`{"size": 0}`))
 	wantLines(t, differences, "pages/<namespace>/a size: 0 instead of 1 (before the cleanup)")
 
-	differences, unknown := (&Golden{Legacy: true}).Compare(saved)
+	differences, unknown := (&Golden{Legacy: true}).Compare(goldenWith(`{"size": 1}`))
 	if len(differences) > 0 || len(unknown) == 0 {
 		t.Errorf("a legacy file has the differences %v, and does not know %v", differences, unknown)
 	}

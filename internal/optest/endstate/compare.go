@@ -78,7 +78,9 @@ func onlyReordered(field string, want, got fields) bool {
 		return false
 	}
 	for _, item := range expected {
-		if i := slices.Index(rest, item); i >= 0 {
+		fixed := item != varies && item != optional
+		same := func(other any) bool { return item == other || fixed && matches(item, other) }
+		if i := slices.IndexFunc(rest, same); i >= 0 {
 			rest = slices.Delete(rest, i, i+1)
 		} else if item != varies {
 			return false
@@ -105,6 +107,9 @@ func matches(want, got any) bool {
 		return true
 	case varies:
 		return got != nil && got != optional
+	}
+	if v, ok := got.(*inexact); ok {
+		return v.matches(want)
 	}
 	return want == got
 }

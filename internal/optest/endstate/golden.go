@@ -24,6 +24,10 @@ const (
 type Golden struct {
 	objects objects
 	Legacy  bool // it has the first format; see legacy.go
+
+	// What it was made from, unless that is a file.
+	runs    []*Snapshot
+	ignored func(string) bool
 }
 
 // Golden returns what the clean runs changed. ignored is asked about each object, and each field after a space.
@@ -32,7 +36,7 @@ func (ref *Reference) Golden(ignored func(string) bool) *Golden {
 	for _, name := range ref.deleted {
 		all[name] = object{own: true}.withFields(fields{deletedField: true})
 	}
-	g := &Golden{objects: objects{}}
+	g := &Golden{objects: objects{}, runs: ref.runs, ignored: ignored}
 	counts := map[string]int{}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		o := all[name]
@@ -80,10 +84,11 @@ func unstage(differences []Difference) []Difference {
 	return differences
 }
 
-// Compare returns how got differs from g, and what a legacy file has no information about.
+// Compare returns how got differs from g, and what a legacy file has no information about. got must come from
+// [Reference.Golden].
 func (g *Golden) Compare(got *Golden) (differences, unknown []Difference) {
 	if g.Legacy {
-		differences, unknown = compareLegacy(g.objects, got.objects)
+		differences, unknown = compareLegacy(g.objects, got)
 	} else {
 		differences = compare(g.objects, align(g.objects, got.objects))
 	}

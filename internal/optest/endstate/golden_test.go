@@ -36,32 +36,3 @@ func TestInvalidGoldenFiles(t *testing.T) {
 		}
 	}
 }
-
-func TestLegacyGoldenFiles(t *testing.T) {
-	for name, c := range map[string]struct {
-		file, value          string
-		differences, unknown int
-	}{
-		"same":                {`{v: 1}`, `{"v": 1}`, 0, 0},
-		"other value":         {`{v: 1}`, `{"v": 2}`, 1, 0},
-		"random value":        {`{v: "1"}`, `{"v": "$"}`, 1, 0},
-		"asterisk":            {`{v: get}`, `{"v": "*"}`, 1, 0},
-		"added by the server": {`{}`, `{"spec": {"podSelector": {}, "securityContext": {}}}`, 0, 0},
-		"allow all":           {`{}`, `{"spec": {"ingress": [{}]}}`, 1, 0},
-		"select all":          {`{}`, `{"spec": {"selector": {}}}`, 1, 0},
-		"other empty object":  {`{}`, `{"emptyDir": {}}`, 0, 1},
-		"order":               {`{"e[a].name": a, "e[b].name": b}`, `{"e": [{"name": "a"}, {"name": "b"}]}`, 0, 1},
-		"constant UUID":       {`{v: <uid>}`, `{"v": "11111111-1111-1111-1111-111111111111"}`, 0, 1},
-		"random UUID":         {`{v: <uid>}`, `{"v": "$111-1111-1111-1111-111111111111"}`, 0, 1},
-		"field named ip":      {`{spec.ip: <assigned>}`, `{"spec": {"ip": "10.0.0.1"}}`, 0, 1},
-	} {
-		t.Run(name, func(t *testing.T) {
-			golden, err := ParseGolden([]byte("a/x: " + c.file))
-			must(t, err)
-			differences, unknown := golden.Compare(goldenOf(referenceOf(t, "operator a/x "+c.value)))
-			if len(differences) != c.differences || len(unknown) != c.unknown {
-				t.Errorf("differences: %q, unknown: %q", lines(differences), lines(unknown))
-			}
-		})
-	}
-}

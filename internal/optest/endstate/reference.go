@@ -16,6 +16,9 @@ type Reference struct {
 	most     map[string]disruptions // in a run, by name
 	deleted  []string               // objects of the setup that every run deleted
 	replaced []string               // objects that the operator replaced in every run, after the script's last write
+
+	runs      []*Snapshot
+	realNames map[string][]string // by a name with placeholders
 }
 
 type span struct{ least, most int }
@@ -27,6 +30,8 @@ func NewReference(runs []*Snapshot) *Reference {
 	for _, run := range runs {
 		views = append(views, run.view(ref.random))
 	}
+	ref.runs = runs
+	ref.realNames = realNames(views)
 	ref.objects = maps.Clone(views[0].objects)
 	for _, v := range views[1:] {
 		ref.merge(align(ref.objects, v.objects))

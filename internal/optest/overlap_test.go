@@ -1,0 +1,60 @@
+package optest
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// movedForItsPort returns a test whose runs end with the value 1 if they are alone, and otherwise with 2.
+func movedForItsPort(t *testing.T) *test {
+	moved := &test{template: &template{}, ignored: matcher(nil), Options: Options{
+		Parallel: 2, Keep: t.TempDir(), Out: &strings.Builder{}, Progress: &strings.Builder{}, Command: strings.Clone,
+	}}
+	moved.placement = inPod
+	moved.runOnce = func(_ context.Context, f fault, b *baseline) (*result, error) {
+		if moved.mayOverlap() {
+			return cannedRun(t, "2", f, b), nil
+		}
+		return cannedRun(t, "1", f, b), nil
+	}
+	return moved
+}
+
+func TestOverlapInPodsCausesNoFinding(t *testing.T) {
+	test := movedForItsPort(t)
+	test.baseline.Store(newBaseline([]*result{cannedRun(t, "1", fault{kind: clean}, nil)}))
+	res, err := test.judge(t.Context(), fault{kind: "fail"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if res.problem != "" || len(test.unstable) > 0 {
+		t.Errorf("got the problem %q, and the unstable values %q", res.problem, test.unstable)
+	}
+	if !test.mayOverlap() {
+		t.Error("later runs no longer overlap")
+	}
+}
+
+func TestOlderGoldenFileGetsRunsThatDoNotOverlap(t *testing.T) {
+	for file, overlaps := range map[string]bool{
+		"a/x: {minute: 1}": false, "a/x: {minute: 2}": true, "a/x: {minute: 3}": false,
+		"format: 2\na/x: {minute: 1}": true,
+	} {
+		test := movedForItsPort(t)
+		test.Golden = filepath.Join(t.TempDir(), "state.yaml")
+		if err := os.WriteFile(test.Golden, []byte(file), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		runs, err := test.runClean(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		alone := cannedRun(t, "1", fault{}, nil)
+		if got := len(compare(alone.state, runs[0].state)) > 0; got != overlaps {
+			t.Errorf("%q: the runs overlapped: %t, want %t", file, got, overlaps)
+		}
+	}
+}
