@@ -97,7 +97,7 @@ func publicPackages(t *testing.T, dir string) map[string]*types.Package {
 }
 
 // movedInternal has the released paths of internal packages whose types appear in public signatures. Other modules
-// cannot import either path, so they do not notice the move. netmodel is here for make compat RELEASED=d44d064.
+// cannot import either path, so they do not notice the move. They matter for RELEASED=d4a9d98 and earlier.
 var movedInternal = map[string]string{
 	"kuberow/internal/network/netmodel":    "kuberow/internal/netmodel",
 	"kuberow/internal/server/settings":     "kuberow/internal/server", // FlagError
@@ -106,7 +106,7 @@ var movedInternal = map[string]string{
 	"kuberow/internal/simulation/nodeos":   "kuberow/internal/nodeos",
 	"kuberow/internal/simulation/podstore": "kuberow/internal/podstore",
 
-	// Only the release has this package. Its type Skipped is now declared where it is used.
+	// Only those releases have this package. Its type Skipped is now declared where it is used.
 	"kuberow/walkthrough/internal/archive": "kuberow/walkthrough/lab",
 }
 

@@ -25,14 +25,16 @@ func TestSQLColumns(t *testing.T) {
 		output(t, "", *currentBinary, "check", "--data-dir", dir)
 	})
 	// The release kept what earlier ones promised, so comparing with it covers them. Only their upgrades are separate.
-	t.Run("cluster upgraded from d44d064", func(t *testing.T) {
-		dir := t.TempDir()
-		database := output(t, currentDir, "gzip", "-dc", "golden/testdata/d44d064/cluster.db.gz")
-		if err := os.WriteFile(filepath.Join(dir, "cluster.db"), []byte(database), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		checkKept(t, released, columns(t, *currentBinary, dir), "pods.restarts")
-	})
+	for _, earlier := range []string{"d44d064", "d4a9d98"} {
+		t.Run("cluster upgraded from "+earlier, func(t *testing.T) {
+			dir := t.TempDir()
+			database := output(t, currentDir, "gzip", "-dc", "golden/testdata/"+earlier+"/cluster.db.gz")
+			if err := os.WriteFile(filepath.Join(dir, "cluster.db"), []byte(database), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			checkKept(t, released, columns(t, *currentBinary, dir), "pods.restarts")
+		})
+	}
 }
 
 // columns starts a server in dir and lists the columns of its tables and views.
