@@ -65,7 +65,7 @@ func OpenToGrade(ctx context.Context, text string) (Exercise, error) {
 func openDrillNamedLikeArchive(ctx context.Context, text string) (Exercise, error) {
 	name, form := parse(strings.Replace(text, "drill-", "drill:", 1))
 	if form == notAName || strings.ContainsAny(text, `/\`) || strings.HasSuffix(text, ".zip") {
-		return nil, NotFound(text)
+		return nil, NotFound(archive.Redact(text))
 	}
 	return Open(ctx, name)
 }
@@ -86,6 +86,8 @@ func NamesNothing(source string, err error) bool {
 
 // detect reads a source as the first kind that can grade it, starting with preferred.
 func detect(ctx context.Context, from string, preferred Kind) (Exercise, error) {
+	ctx = archive.DownloadOnce(ctx)
+	shown := archive.Redact(from)
 	others := slices.DeleteFunc(slices.Clone(kinds), func(k kind) bool { return k.name == preferred || k.load == nil })
 	var mistake error
 	missing := map[string]error{} // by marker
@@ -98,7 +100,9 @@ func detect(ctx context.Context, from string, preferred Kind) (Exercise, error) 
 		case err == nil:
 			return e, nil
 		case errors.Is(err, archive.ErrNotFound): // no other kind can read it either
-			return nil, fmt.Errorf("%s is %w", from, archive.ErrNotFound)
+			return nil, fmt.Errorf("%s is %w", shown, archive.ErrNotFound)
+		case errors.Is(err, archive.ErrCollectionTooLarge): // no other kind has a larger limit
+			return nil, fmt.Errorf("%w; check that this is the right folder", err)
 		case errors.Is(err, fs.ErrNotExist):
 			missing[k.marker] = err
 		default:
@@ -109,9 +113,9 @@ func detect(ctx context.Context, from string, preferred Kind) (Exercise, error) 
 	folder, err := archive.Open(ctx, from, Markers()...)
 	switch {
 	case errors.Is(err, archive.ErrTooLarge):
-		return nil, fmt.Errorf("read %s: %w; check that this is the right folder", from, err)
+		return nil, fmt.Errorf("read %s: %w; check that this is the right folder", shown, err)
 	case err != nil:
-		return nil, fmt.Errorf("read %s: %w", from, err)
+		return nil, fmt.Errorf("read %s: %w", shown, err)
 	case mistake != nil:
 		return nil, mistake
 	}
@@ -120,7 +124,7 @@ func detect(ctx context.Context, from string, preferred Kind) (Exercise, error) 
 			return nil, incomplete
 		}
 	}
-	return nil, noExerciseError(from)
+	return nil, noExerciseError(shown)
 }
 
 // noExerciseError names a source that has the marker of no kind.

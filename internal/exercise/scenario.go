@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"kuberow/internal/base/archive"
 	"kuberow/internal/scenario"
 	"kuberow/internal/scenario/format"
 	"kuberow/walkthrough/lab"
@@ -20,7 +21,7 @@ func loadScenario(ctx context.Context, from string) (Exercise, error) {
 		return nil, err
 	}
 	if !source.IsScenario() {
-		return nil, fmt.Errorf("%s is a course; choose the folder of one scenario in it", from)
+		return nil, fmt.Errorf("%s is a course; choose the folder of one scenario in it", archive.Redact(from))
 	}
 	s, err := source.Scenario(source.Dir)
 	if err != nil {

@@ -201,12 +201,16 @@ func folderError(name string, err error) error {
 }
 
 func (f *Folder) add(name string, content io.Reader) error {
-	if !filepath.IsLocal(name) {
-		return ErrOutside
-	}
 	data, err := io.ReadAll(io.LimitReader(content, int64(f.limit.bytes)+1))
 	if err != nil {
 		return err
+	}
+	return f.put(name, data)
+}
+
+func (f *Folder) put(name string, data []byte) error {
+	if !filepath.IsLocal(name) {
+		return ErrOutside
 	}
 	f.size += len(data)
 	if f.size > f.limit.bytes || len(f.Files) == f.limit.files {
@@ -219,16 +223,20 @@ func (f *Folder) add(name string, content io.Reader) error {
 // Zip returns a zip file that reads as the same folder. Equal folders give equal bytes.
 func (f *Folder) Zip() ([]byte, error) {
 	var zipped bytes.Buffer
-	w := zip.NewWriter(&zipped)
+	err := f.writeZip(&zipped)
+	return zipped.Bytes(), err
+}
+
+func (f *Folder) writeZip(out io.Writer) error {
+	w := zip.NewWriter(out)
 	for _, name := range slices.Sorted(maps.Keys(f.Files)) {
 		entry, err := w.Create(f.root + name)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if _, err := entry.Write(f.Files[name]); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	err := w.Close()
-	return zipped.Bytes(), err
+	return w.Close()
 }

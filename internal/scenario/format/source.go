@@ -47,7 +47,7 @@ func Open(ctx context.Context, argument string) (*Source, error) {
 	from, dir := Split(argument)
 	folder, err := archive.OpenCollection(ctx, from, IndexFile)
 	if err != nil {
-		return nil, fmt.Errorf("open %s: %w", from, err)
+		return nil, fmt.Errorf("open %s: %w", archive.Redact(from), err)
 	}
 	location := from
 	if _, err := os.Stat(from); err == nil {
@@ -63,7 +63,7 @@ func Open(ctx context.Context, argument string) (*Source, error) {
 	isLesson := src.has(dir, "lesson.yaml") // whose starter files can have any name
 	isCourse := src.has(dir, structureFile) || len(src.subfolders(dir)) > 0
 	if isLesson || !src.IsScenario() && !isCourse {
-		return nil, noScenarioError(argument)
+		return nil, noScenarioError(archive.Redact(argument))
 	}
 	return src, nil
 }
