@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/kubectl/pkg/cmd/util/editor"
 
+	"kuberow/internal/base/screen"
 	"kuberow/internal/simulation/nodeos"
 	"kuberow/internal/simulation/nodeos/ssh"
 )
@@ -43,18 +44,23 @@ One argument after the node is a shell command line. Several are a program and i
 
 // Run runs a command, or an interactive shell, and returns its exit status.
 func Run(c *cobra.Command, config *rest.Config, node string, words []string) (int, error) {
-	return RunSession(c, config, node, nodeos.Session{Command: commandLine(words)})
+	return run(c, config, node, nodeos.Session{Command: commandLine(words)}, true)
 }
 
-// RunSession connects a session to the streams and the terminal of c, and returns its exit status.
+// RunSession runs a session on a node that someone else's scripts control. Those cannot open the editor unasked.
 func RunSession(c *cobra.Command, config *rest.Config, node string, s nodeos.Session) (int, error) {
+	return run(c, config, node, s, false)
+}
+
+// run connects a session to the streams and the terminal of c, and returns its exit status.
+func run(c *cobra.Command, config *rest.Config, node string, s nodeos.Session, trusted bool) (int, error) {
 	s.Stdin = c.InOrStdin()
-	s.Stdout = c.OutOrStdout()
-	s.Stderr = c.ErrOrStderr()
+	s.Stdout = filtered(c.OutOrStdout())
+	s.Stderr = filtered(c.ErrOrStderr())
 	in, _ := s.Stdin.(*os.File)
-	out, _ := s.Stdout.(*os.File)
+	out, _ := c.OutOrStdout().(*os.File)
 	if in != nil && out != nil && term.IsTerminal(int(in.Fd())) && term.IsTerminal(int(out.Fd())) {
-		t := &terminal{in: in}
+		t := &terminal{in: in, out: out, trusted: trusted}
 		s.Stdin, t.keys = io.Pipe()
 		if err := t.take(); err != nil {
 			return 0, err
@@ -65,6 +71,14 @@ func RunSession(c *cobra.Command, config *rest.Config, node string, s nodeos.Ses
 		s.Edit = t.edit
 	}
 	return ssh.Run(c.Context(), config, node, s)
+}
+
+// filtered protects a terminal from a node's output. A pipe or file gets every byte.
+func filtered(out io.Writer) io.Writer {
+	if screen.Of(out).Terminal {
+		return screen.DropControlStrings(out)
+	}
+	return out
 }
 
 var plainWord = regexp.MustCompile(`^[\w./=-]+$`)
@@ -83,9 +97,11 @@ func commandLine(words []string) string {
 
 // terminal passes keys to the node, except while an editor reads them.
 type terminal struct {
-	in      *os.File
+	in, out *os.File
 	keys    *io.PipeWriter
 	release func()
+	trusted bool // the editor needs no consent
+	consent editConsent
 }
 
 func (t *terminal) take() error {
@@ -100,7 +116,7 @@ func (t *terminal) take() error {
 		return err
 	}
 	go func() {
-		if _, err := io.Copy(t.keys, reader); !errors.Is(err, cancelreader.ErrCanceled) {
+		if _, err := io.Copy(io.MultiWriter(&t.consent, t.keys), reader); !errors.Is(err, cancelreader.ErrCanceled) {
 			_ = t.keys.Close()
 		}
 		_ = reader.Close()
@@ -109,9 +125,23 @@ func (t *terminal) take() error {
 	return nil
 }
 
+var errEditRefused = errors.New("the editor was not opened")
+
 var extension = regexp.MustCompile(`\.\w+$`)
 
-func (t *terminal) edit(_ context.Context, name string, data []byte) ([]byte, error) {
+func (t *terminal) edit(ctx context.Context, name string, data []byte) ([]byte, error) {
+	asked := false
+	confirm := func() bool {
+		asked = true
+		t.release()
+		return screen.Confirm(ctx, t.in, t.out, "kuberow: open "+screen.Cut(screen.Plain(name), 200)+" in your editor?")
+	}
+	if !t.trusted && !t.consent.allows(confirm) {
+		if asked {
+			return nil, errors.Join(errEditRefused, t.take())
+		}
+		return nil, errEditRefused
+	}
 	t.release()
 	edited, file, err := editor.NewDefaultEditor([]string{"VISUAL", "EDITOR"}).
 		LaunchTempFile("kuberow-", extension.FindString(name), bytes.NewReader(data))
