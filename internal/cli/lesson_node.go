@@ -70,6 +70,8 @@ func allowFromNode(args []string) error {
 	switch {
 	case len(args) > 0 && args[0] == "lesson":
 		return allowLessonFromNode(args[1:])
+	case len(args) > 0 && args[0] == "url": // which events recommend
+		return errors.New("a scenario opens no ports on your machine; use curl here, with the address from kubectl get")
 	case len(args) == 0 || !slices.Contains(nodeTools, args[0]):
 		return fmt.Errorf("in a scenario, the commands are lesson, %s", strings.Join(nodeTools, ", "))
 	case slices.Contains(args, "-f") || slices.Contains(args, "--follow"):

@@ -35,6 +35,9 @@ type position struct {
 	Hints       map[int]int            `json:"hints"`   // by page
 	SawSolution bool                   `json:"sawSolution"`
 
+	// NodeCapacity never changes, or pods might no longer fit. The attempts of c5f1393 lack it, and keep the default.
+	NodeCapacity []string `json:"nodeCapacity"`
+
 	Needs      []string `json:"needs"`      // see needs.go
 	Running    []string `json:"running"`    // setup scripts
 	Incomplete []string `json:"incomplete"` // failures of the setup that break all later checks
@@ -46,7 +49,9 @@ type position struct {
 
 // newAttempt starts a new cluster, and runs none of the scenario's scripts yet.
 func newAttempt(ctx context.Context, s *format.Scenario, dir string) (*attempt, error) {
-	fresh := position{Identity: s.Identity(), Results: map[int]receipt.Result{}, Hints: map[int]int{}}
+	fresh := position{
+		Identity: s.Identity(), NodeCapacity: nodeCapacity(s), Results: map[int]receipt.Result{}, Hints: map[int]int{},
+	}
 	a, err := openAttempt(ctx, s, dir, fresh)
 	if err != nil {
 		return nil, err
@@ -61,7 +66,7 @@ func newAttempt(ctx context.Context, s *format.Scenario, dir string) (*attempt, 
 }
 
 func openAttempt(ctx context.Context, s *format.Scenario, dir string, at position) (*attempt, error) {
-	c, err := openCluster(ctx, s, dir)
+	c, err := openCluster(ctx, s, dir, at.NodeCapacity)
 	if err != nil {
 		return nil, err
 	}

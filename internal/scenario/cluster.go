@@ -38,21 +38,22 @@ type cluster struct {
 }
 
 // openCluster starts or restarts the cluster in dir, or a temporary one if that is empty.
-func openCluster(ctx context.Context, s *format.Scenario, dir string) (*cluster, error) {
+func openCluster(ctx context.Context, s *format.Scenario, dir string, capacity []string) (*cluster, error) {
 	desk, err := play.Open(ctx, play.Options{
 		Dir: dir, PodSimulation: server.SimulateFull, SystemPods: true,
 		Config: func(c *server.Config) {
 			c.UnsafeNoFsync = dir == ""
 			c.Isolated = true
 			c.KeepStopped = true // resuming restarts the server
-			c.NodeNames = []string{format.ControlPlane}
-			if s.HasWorker() {
-				c.NodeNames = append(c.NodeNames, format.Worker)
-			}
+			c.NodeNames = nodeNames(s)
+			c.NodeCapacity = capacity
 		},
 	})
 	if err != nil {
 		return nil, err
+	}
+	if play.Hosted(ctx) { // for the class page's Application tab; the ports are those of the student's container
+		desk.Cluster().AllowURLs()
 	}
 	c := &cluster{desk: desk}
 	if c.config, err = clientcmd.BuildConfigFromFlags("", desk.Cluster().Kubeconfig()); err != nil {
@@ -87,6 +88,9 @@ func (c *cluster) prepare(ctx context.Context, s *format.Scenario) error {
 	}
 	if _, err := c.exec(ctx, format.ControlPlane, "cat >>/root/.bashrc", []byte(bashrc)); err != nil {
 		return fmt.Errorf("write .bashrc: %w", err)
+	}
+	if err := c.writeHostFiles(ctx, s); err != nil {
+		return err
 	}
 	for _, a := range s.Assets {
 		command := writeCommand(a.Path)

@@ -67,6 +67,8 @@ type apiServer struct {
 	kept       atomic.Pointer[[]controllers.Kept]
 
 	settled func(ctx context.Context, revision int64) error
+
+	urlsAllowed atomic.Bool // see AllowURLs
 }
 
 // buildAPI returns an API server that is not yet listening.
@@ -214,7 +216,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	a.server.Guard(a.plane.Guard(a.keys.authn, authz), authz)
 	plugins = append(a.plane.Admission(options, plugins), a.policyWarning())
 	if a.config.Hints && a.config.Enables(settings.HostPortsController) {
-		plugins = append(plugins, hints.Plugin())
+		plugins = append(plugins, hints.Plugin(a.config.Isolated))
 	}
 	if a.versions != nil {
 		plugins = append(plugins, a.versions.Plugin())

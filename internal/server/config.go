@@ -71,7 +71,7 @@ type Config struct {
 	PodSimulation           string   // full or ready; empty for the stored or default mode
 	SystemPods              bool     // give the nodes an operating system, and add a control plane node
 	NodeNames               []string // with SystemPods: the control plane, and then the workers; it replaces Nodes
-	Isolated                bool     // webhooks and APIServices cannot make the server connect outside the cluster
+	Isolated                bool     // objects cannot make the server connect outside the cluster, or open host ports
 	AddOns                  bool     // with SystemPods: add kube-proxy and a Corefile, as NodeNames does too
 	HideCauses              bool     // with SystemPods: do not tell clients which component or file is broken
 	InertPods               bool     // in ready mode, run only trivial commands, as recordings of format 1 expect

@@ -33,6 +33,10 @@ func (a *apiServer) policyWarning() admission.Plugin {
 // ingress, gateway and httproute; and port, host and https. The method is POST, because a request may open a port.
 const URLsPath = "/urls"
 
+// AllowURLs lets [URLsPath] open free ports although the cluster is isolated. Any of its administrators can then do
+// so, including a script, so this is only for a server in a container of its own.
+func (c *Cluster) AllowURLs() { c.api.urlsAllowed.Store(true) }
+
 func (a *apiServer) serveURLs(w http.ResponseWriter, r *http.Request) {
 	urls, err := a.findURLs(r)
 	if err != nil {
@@ -46,6 +50,9 @@ func (a *apiServer) serveURLs(w http.ResponseWriter, r *http.Request) {
 func (a *apiServer) findURLs(r *http.Request) (urls []gateway.URL, err error) {
 	if r.Method != http.MethodPost {
 		return nil, apierrors.NewMethodNotSupported(schema.GroupResource{Resource: "urls"}, r.Method)
+	}
+	if a.config.Isolated && !a.urlsAllowed.Load() {
+		return nil, apierrors.NewBadRequest("this cluster is isolated, and opens no ports on the host")
 	}
 	g, err := a.pods.Gateway()
 	if err != nil {

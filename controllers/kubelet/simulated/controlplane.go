@@ -25,6 +25,9 @@ func (r *Runtime) installControlPlane(config *machine.Config) {
 	if r.plane, err = controlplane.New(nodes.Components, nodes.CA, memory); err != nil {
 		r.config.Logger.Warn("failed to apply the last encryption configuration of kube-apiserver", "error", err)
 	}
+	if nodes.SmallRequests {
+		r.plane.ShrinkRequests()
+	}
 	config.Seeds = append(config.Seeds, r.plane.Files()...)
 	config.Programs["kubeadm"] = r.plane.Kubeadm
 	r.installEtcd(config)

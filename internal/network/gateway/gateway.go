@@ -45,6 +45,8 @@ type Config struct {
 	HTTPPort, HTTPSPort uint16 // shared by all Ingresses; 0 for a free port
 
 	Nodes []netip.Addr // the nodes' own addresses, which also get the node ports
+
+	NoFixedPorts bool // objects open no ports, and a request for a URL gets a free one
 }
 
 // Gateway owns the host's listeners and their connections.
@@ -147,6 +149,9 @@ func (g *Gateway) keepOnly(service netmodel.Ref, wanted []binding) {
 
 // open returns the port of a binding, and starts listening if necessary.
 func (g *Gateway) open(b binding) (uint16, error) {
+	if g.config.NoFixedPorts {
+		b = b.onFreePort()
+	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	l := g.listeners[b]

@@ -44,7 +44,7 @@ func (g *Gateway) SyncService(ref netmodel.Ref, svc *corev1.Service) []error {
 // openFixed does not report privileged ports, since it is normal to run without the right to bind them.
 func (g *Gateway) openFixed(bindings []binding) (failures []error) {
 	for _, b := range bindings {
-		if b.port == 0 {
+		if b.port == 0 || g.config.NoFixedPorts {
 			continue
 		}
 		_, err := g.open(b)

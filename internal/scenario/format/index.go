@@ -102,13 +102,20 @@ func (r *reader) page(field string, in indexPage, step int) Page {
 		r.warn(field+".verify", "only steps have checks")
 		in.Verify = ""
 	}
+	text := r.file(field+".text", in.Text)
+	answer := r.file(field+".answer", in.Answer)
+	// Katacoda's fields are read even if they are not used, so that their mistakes are reported.
+	background := r.script(field+".background", in.Background)
+	courseData := r.script(field+".courseData", in.CourseData)
+	foreground := r.script(field+".foreground", in.Foreground)
+	code := r.script(field+".code", in.Code)
 	return Page{
 		Step:       step,
 		Title:      screen.Plain(in.Title),
-		Text:       markup.Parse(r.file(field+".text", in.Text)),
-		Answer:     markup.Parse(r.file(field+".answer", in.Answer)),
-		Background: cmp.Or(r.script(field+".background", in.Background), r.script(field+".courseData", in.CourseData)),
-		Foreground: cmp.Or(r.script(field+".foreground", in.Foreground), r.script(field+".code", in.Code)),
+		Text:       markup.Parse(text),
+		Answer:     markup.Parse(answer),
+		Background: cmp.Or(background, courseData),
+		Foreground: cmp.Or(foreground, code),
 		Verify:     r.script(field+".verify", in.Verify),
 	}
 }

@@ -35,7 +35,7 @@ func (t *Term) startGateway(ctx context.Context, pods kubelet.Runtime) {
 		model: &netmodel.Model{Addresses: netmodel.NewAddresses(t.Config.ClusterDomain, services, node)},
 	}
 	config := gateway.Config{
-		Now: t.Clock.Now, Logger: t.Log, HTTPPort: 80, HTTPSPort: 443, Dial: noNetwork,
+		Now: t.Clock.Now, Logger: t.Log, HTTPPort: 80, HTTPSPort: 443, Dial: noNetwork, NoFixedPorts: t.Config.Isolated,
 		Model: func() *netmodel.Model { return source.current(ctx) },
 		Secret: func(ctx context.Context, ref netmodel.Ref) (*corev1.Secret, error) {
 			obj, err := reader.Get(ctx, controllers.Secrets, ref.Namespace, ref.Name)

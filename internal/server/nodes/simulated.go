@@ -70,7 +70,7 @@ func (s *simulatedNodes) Lead(ctx context.Context, t *Term, o controllers.Option
 		o.Fleet.Kubelet = simulator.NodeKubelet
 		addOns := plane.AddOns{
 			ControlPlane: s.config.ControlPlaneNode(), PodRange: s.config.ClusterCIDR,
-			Cluster: t.Cluster, All: s.config.AddOns,
+			Cluster: t.Cluster, All: s.config.AddOns, SmallRequests: s.smallRequests(),
 		}
 		ofKubelet = append(ofKubelet, addOns.Controller())
 	}
@@ -127,6 +127,11 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 	})
 }
 
+// smallRequests reports whether these are a scenario's nodes with one CPU, which kubeadm's requests would nearly fill.
+func (s *simulatedNodes) smallRequests() bool {
+	return s.config.Isolated && s.config.Capacities[0].Cpu().Value() == 1
+}
+
 // operatingSystem is nil without --system-pods.
 func (s *simulatedNodes) operatingSystem(ctx context.Context, t *Term) *nodeos.Config {
 	if !s.config.SystemPods {
@@ -147,7 +152,7 @@ func (s *simulatedNodes) operatingSystem(ctx context.Context, t *Term) *nodeos.C
 		Seed: func() string {
 			return fmt.Sprintf("%s %d %d", s.config.Deterministic, t.Store.Revision(), t.Clock.Now().UnixNano())
 		},
-		Native: runner.Run,
+		Native: runner.Run, SmallRequests: s.smallRequests(),
 		MaxPods: func(node string) int64 {
 			return capacities[min(slices.Index(names, node), len(capacities)-1)].Pods().Value()
 		},

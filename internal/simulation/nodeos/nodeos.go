@@ -31,6 +31,8 @@ type Config struct {
 	// Warn replaces a node's warnings, which every response of the API carries. It may be nil, and must not block.
 	Warn func(node string, warnings []string)
 
+	SmallRequests bool // the control plane's pods must leave room on a node with one CPU
+
 	Components Components // nil leaves the control plane node without its pods
 	Native     RunNative  // nil leaves the nodes without kubectl, awk and jq
 }

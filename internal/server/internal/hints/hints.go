@@ -29,7 +29,8 @@ func Wanted(agent string) bool {
 }
 
 // Plugin must come last, so that a rejected request gets no hint.
-func Plugin() admission.Plugin {
+// The host cannot reach an isolated cluster, so that gets no advice on addresses.
+func Plugin(isolated bool) admission.Plugin {
 	return admission.Plugin{Name: "Hints", Validate: func(a *admission.Attributes) error {
 		if a.DryRun || a.Subresource != "" || !Wanted(a.Agent) {
 			return nil
@@ -37,12 +38,15 @@ func Plugin() admission.Plugin {
 		var texts []string
 		switch obj := a.Object.(type) {
 		case *corev1.Service:
+			if isolated {
+				break
+			}
 			if old, ok := a.Old.(*corev1.Service); ok && old.Spec.Type != obj.Spec.Type || isNew(a) {
 				texts = forService(obj, firstNode(a))
 			}
 		case *networkingv1.Ingress:
 			if old, ok := a.Old.(*networkingv1.Ingress); ok && build.ClassOf(old) != build.ClassOf(obj) || isNew(a) {
-				texts = forIngress(a, obj)
+				texts = forIngress(a, obj, isolated)
 			}
 		case *storagev1.StorageClass:
 			known := obj.Provisioner == controllers.VolumeDriver || obj.Provisioner == "kubernetes.io/no-provisioner"
@@ -106,7 +110,7 @@ func reachable(node *corev1.Node) bool {
 	})
 }
 
-func forIngress(a *admission.Attributes, ing *networkingv1.Ingress) (texts []string) {
+func forIngress(a *admission.Attributes, ing *networkingv1.Ingress, isolated bool) (texts []string) {
 	var objects build.Objects
 	classes, err := a.Reader.List(a.Ctx, build.IngressClasses, "", nil)
 	objects.Add(classes...)
@@ -124,6 +128,9 @@ func forIngress(a *admission.Attributes, ing *networkingv1.Ingress) (texts []str
 	}
 	if ignored := build.IgnoredAnnotations(ing, objects.IngressClasses); ignored != "" {
 		texts = append(texts, "the built-in Ingress controller ignores these annotations: "+ignored)
+	}
+	if isolated {
+		return texts
 	}
 	return append(texts, fmt.Sprintf("the Ingress's ADDRESS works only in pods; from the host, run kuberow url "+
 		"ingress/%s -n %s, or use 127.0.0.1 if port 80 is free and the server may open it", ing.Name, ing.Namespace))

@@ -32,6 +32,7 @@ type AddOns struct {
 	ControlPlane, PodRange string
 	Cluster                *kinds.Cluster
 	All                    bool // otherwise, only the Service kube-dns and the Deployment coredns
+	SmallRequests          bool // as on Killercoda, whose nodes have one CPU
 }
 
 // Controller creates the objects whenever they are missing. It leaves edits alone.
@@ -87,6 +88,9 @@ func (a AddOns) creations() (writes []controllers.Write) {
 	manifest := dnsManifest
 	if a.All {
 		manifest = addOnsManifest + "---\n" + dnsManifest
+	}
+	if a.SmallRequests {
+		manifest = strings.Replace(manifest, "cpu: 100m, memory: 70Mi", "cpu: 50m, memory: 50Mi", 1)
 	}
 	values := strings.NewReplacer(
 		"$DNS", a.Cluster.ClusterDNS, "$DOMAIN", a.Cluster.ClusterDomain, "$PODS", a.PodRange, "$MARK", build.DNSPods,

@@ -92,6 +92,15 @@ func (pl *Plane) addFiles(c *component, manifest string) {
 	}
 }
 
+// ShrinkRequests replaces kubeadm's CPU requests in the manifests with Killercoda's.
+func (pl *Plane) ShrinkRequests() {
+	smaller := strings.NewReplacer("cpu: 250m", "cpu: 50m", "cpu: 200m", "cpu: 25m", "cpu: 100m", "cpu: 25m")
+	for name := range pl.components {
+		file := path.Join(nodeos.ManifestDir, name+".yaml")
+		pl.files[file] = []byte(smaller.Replace(string(pl.files[file])))
+	}
+}
+
 // Files returns what kubeadm init leaves on the control plane node.
 func (pl *Plane) Files() []nodeos.File {
 	files := []nodeos.File{{Path: pl.components[nodeos.Etcd].defaults["data-dir"] + dataFile, Mode: 0o600}}
