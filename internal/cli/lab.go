@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"mvdan.cc/sh/v3/syntax"
 
+	"kuberow/internal/base/archive"
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play"
@@ -39,6 +40,7 @@ func labList() *cobra.Command {
 
 func labStart() *cobra.Command {
 	var student string
+	var trust bool
 	c := &cobra.Command{
 		Use: "start LAB", Short: "Start or resume a lab in a new shell",
 		Long:    "Start or resume a lab in a new shell.\n" + whichLab + "\n\nThe task and the cluster are stored in the folder LAB-STUDENT.\nA lab's setup runs commands on your machine, so use only labs that you trust.",
@@ -48,7 +50,7 @@ func labStart() *cobra.Command {
 			if play.Inside() {
 				return unlessHosted(errors.New("a lesson or lab is already open in this shell; type exit first"))
 			}
-			l, err := lab.Open(c.Context(), args[0])
+			l, err := openLabToRun(archive.AllowOffline(c.Context()), args[0], trust)
 			if err != nil {
 				return err
 			}
@@ -61,6 +63,7 @@ func labStart() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&student, "student", "", "Your full name or email address, as your teacher knows it")
+	c.Flags().BoolVar(&trust, "trust", false, labTrustUsage)
 	return c
 }
 
@@ -193,13 +196,14 @@ func labPack() *cobra.Command {
 
 func labTest() *cobra.Command {
 	var only string
+	var trust bool
 	c := &cobra.Command{
 		Use: "test LAB", Short: "Test a lab with its sample answers",
 		Long:    "Run each answer in lab.yaml on a fresh cluster, and check that it gets the expected grade.\n" + whichLab,
 		Example: "  kuberow lab test ./my-lab\n  kuberow lab test ./my-lab --only wrong2",
 		Args:    exactly(1, "a lab"),
 		RunE: func(c *cobra.Command, args []string) error {
-			l, err := lab.Open(c.Context(), args[0])
+			l, err := openLabToRun(c.Context(), args[0], trust)
 			if err != nil {
 				return err
 			}
@@ -207,6 +211,7 @@ func labTest() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&only, "only", "", "Test only this answer, such as right1 or wrong2")
+	c.Flags().BoolVar(&trust, "trust", false, labTrustUsage)
 	return c
 }
 

@@ -10,14 +10,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/base/archive"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/scenario"
 	"kuberow/internal/scenario/format"
 	"kuberow/walkthrough/lesson"
 	"kuberow/walkthrough/play"
 )
-
-const lessonTrustUsage = "Let the lesson run programs and write files on this machine"
 
 func lessonCommand() *cobra.Command {
 	var session lesson.Session
@@ -58,7 +57,9 @@ several scenarios is listed; add #PATH to open one.`,
 			var l *lesson.Lesson
 			if len(args) > 0 {
 				var source *format.Source
-				if l, source, err = findLessonOrScenarios(c.Context(), session.Lessons, args[0], trust); err != nil {
+				ctx := archive.AllowOffline(c.Context())
+				l, source, err = findLessonOrScenarios(ctx, session.Lessons, args[0], loadWithTrust(trust))
+				if err != nil {
 					return err
 				}
 				if source != nil {
@@ -90,28 +91,25 @@ func lessonArgs(_ *cobra.Command, args []string) error {
 		return nil
 	}
 	if _, err := os.Stat(args[0]); len(args) > 1 || err != nil && !strings.ContainsAny(args[0], `./\:#`) {
+		var shown []string
+		for _, arg := range args {
+			shown = append(shown, archive.Redact(arg))
+		}
 		return Usage("expected a lesson number, folder, archive or Git URL, got %q; see kuberow lesson --help",
-			strings.Join(args, " "))
+			strings.Join(shown, " "))
 	}
 	if play.Inside() {
-		return unlessHosted(Usage("type exit to leave this shell before opening %s", args[0]))
+		return unlessHosted(Usage("type exit to leave this shell before opening %s", archive.Redact(args[0])))
 	}
 	return nil
 }
 
-func findLesson(ctx context.Context, all []*lesson.Lesson, arg string, trust bool) (*lesson.Lesson, error) {
+func findLesson(ctx context.Context, all []*lesson.Lesson, arg string, load lessonLoader) (*lesson.Lesson, error) {
 	if number.MatchString(arg) {
 		return lesson.Find(all, arg)
 	}
-	l, err := lesson.Load(ctx, arg, trust)
+	l, err := load(ctx, arg)
 	return l, suggestLessonTrust(err)
-}
-
-func suggestLessonTrust(err error) error {
-	if errors.Is(err, play.ErrRestricted) {
-		return fmt.Errorf("%w\nIf you trust the lesson's author, pass --trust", err)
-	}
-	return err
 }
 
 func lessonNext() *cobra.Command {
@@ -186,8 +184,10 @@ func lessonTest() *cobra.Command {
 		Use: "test [N | FOLDER | ARCHIVE | GIT_URL]...", Short: "Test lessons with their sample answers",
 		Long: `Test lessons with their sample answers.
 
-A folder is taken to be your own, and is trusted. Pass --trust=false for
-someone else's, or to test under the limits that apply to students.
+A folder is taken to be your own, and is trusted unless it holds a scenario. On
+a terminal, you are asked before it first runs a program on this machine. Pass
+--trust to skip the question, or --trust=false for someone else's folder and to
+test under the limits that apply to students.
 
 For a Killercoda scenario, or a course of them, run the setup, the commands in
 each step's text, and the checks, all on simulated nodes.`,
@@ -202,11 +202,9 @@ each step's text, and the checks, all on simulated nodes.`,
 			}
 			var some []*lesson.Lesson
 			var sources []*format.Source
+			load := loadToTest(c, trust)
 			for _, arg := range args {
-				info, err := os.Stat(arg)
-				ownFolder := err == nil && info.IsDir()
-				trusted := trust || ownFolder && !c.Flags().Changed("trust")
-				switch l, source, err := findLessonOrScenarios(c.Context(), all, arg, trusted); {
+				switch l, source, err := findLessonOrScenarios(c.Context(), all, arg, load); {
 				case err != nil:
 					return err
 				case source != nil:

@@ -18,18 +18,22 @@ import (
 
 // findLessonOrScenarios returns one of the two. A source that is neither gets the error for a lesson.
 func findLessonOrScenarios(
-	ctx context.Context, all []*lesson.Lesson, arg string, trust bool,
+	ctx context.Context, all []*lesson.Lesson, arg string, load lessonLoader,
 ) (*lesson.Lesson, *format.Source, error) {
 	if _, dir := format.Split(arg); dir != "." {
 		source, err := format.Open(ctx, arg)
 		return nil, source, err
 	}
-	l, err := findLesson(ctx, all, arg, trust)
+	ctx = archive.DownloadOnce(ctx)
+	l, err := findLesson(ctx, all, arg, load)
 	if !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, archive.ErrTooLarge) {
 		return l, nil, err
 	}
-	if source, notScenarios := format.Open(ctx, arg); notScenarios == nil {
+	switch source, notScenarios := format.Open(ctx, arg); {
+	case notScenarios == nil:
 		return nil, source, nil
+	case errors.Is(notScenarios, archive.ErrCollectionTooLarge): // it may be either, so name the larger limit
+		return nil, nil, fmt.Errorf("%w; check that this is the right folder", notScenarios)
 	}
 	return nil, nil, err
 }
@@ -58,7 +62,7 @@ func listScenarios(c *cobra.Command, source *format.Source) error {
 	}
 	if len(rows) > 1 {
 		mistakes = append(mistakes, screen.Table(c.OutOrStdout(), 0, rows)) // a shortened path could not be copied
-		example := screen.QuotePath(strings.TrimSuffix(source.From, "/") + "#" + rows[1].Forms[0][0])
+		example := screen.QuotePath(strings.TrimSuffix(archive.Redact(source.From), "/") + "#" + rows[1].Forms[0][0])
 		fmt.Fprintf(c.OutOrStdout(), "\nTo open one, add its path:\n  kuberow lesson %s\n", screen.Plain(example))
 	}
 	return errors.Join(mistakes...)
@@ -96,7 +100,7 @@ func submissionName(ctx context.Context, arg string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	l, source, err := findLessonOrScenarios(ctx, all, arg, true) // nothing in it runs
+	l, source, err := findLessonOrScenarios(archive.AllowOffline(ctx), all, arg, loadWithTrust(true)) // nothing runs
 	if err != nil {
 		return "", err
 	}

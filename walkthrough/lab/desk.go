@@ -38,7 +38,7 @@ func (a *attempt) typeAll(ctx context.Context, d *play.Desk, lines []string, by 
 		err := by(ctx, d, line)
 		if fails && err == nil {
 			err = fmt.Errorf("%s\nsucceeded, but was expected to fail", escape.Text(line))
-		} else if fails {
+		} else if fails && !errors.Is(err, play.ErrRestricted) {
 			err = ctx.Err()
 		}
 		if err != nil {

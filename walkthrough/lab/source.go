@@ -16,6 +16,7 @@ import (
 	"kuberow/internal/receipt"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/internal/escape"
+	"kuberow/walkthrough/internal/killercoda"
 	"kuberow/walkthrough/labs"
 	"kuberow/walkthrough/play"
 )
@@ -26,7 +27,8 @@ type Lab struct {
 	files map[string][]byte
 	spec
 
-	rubric *receipt.Rubric // replaces the files, for a lesson or drill
+	rubric     *receipt.Rubric // replaces the files, for a lesson or drill
+	restricted bool            // its commands and its cluster must not affect the host
 }
 
 // spec is lab.yaml.
@@ -56,16 +58,23 @@ func Open(ctx context.Context, from string) (*Lab, error) {
 	if errors.Is(err, archive.ErrNotFound) {
 		return nil, fmt.Errorf(
 			"lab %s not found; specify a built-in lab (%s), a folder, an archive, or the URL of a Git repository",
-			from, strings.Join(Names(), ", "))
+			archive.Redact(from), strings.Join(Names(), ", "))
 	}
 	if errors.Is(err, archive.ErrTooLarge) {
-		return nil, fmt.Errorf("read the lab %s: %w; check that this is the right folder", from, err)
+		return nil, fmt.Errorf("read the lab %s: %w; check that this is the right folder", archive.Redact(from), err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read the lab %s: %w", from, err)
+		return nil, fmt.Errorf("read the lab %s: %w", archive.Redact(from), err)
 	}
 	l := &Lab{Name: folder.Name, files: folder.Files}
 	return l, l.load(folder.Archived && l.files["grade.sql"] == nil)
+}
+
+// RestrictScenario confines a lab to its own cluster and directory if its files hold a Killercoda scenario.
+// It reports whether they do.
+func (l *Lab) RestrictScenario() bool {
+	l.restricted = killercoda.HasScenario(l.files)
+	return l.restricted
 }
 
 // Names are those that kuberow brings along.

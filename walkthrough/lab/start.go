@@ -121,8 +121,13 @@ func (l *Lab) openDesk(ctx context.Context, dir string, existing bool) (*play.De
 	if existing {
 		mode = ""
 	}
-	configure := func(c *server.Config) { c.PodSimulation = mode }
-	return play.Open(ctx, play.Options{Dir: dir, Members: l.Members, SystemPods: l.SystemPods, Config: configure})
+	configure := func(c *server.Config) {
+		c.PodSimulation = mode
+		c.Isolated = l.restricted
+	}
+	return play.Open(ctx, play.Options{
+		Dir: dir, Members: l.Members, SystemPods: l.SystemPods, Restricted: l.restricted, Config: configure,
+	})
 }
 
 // attemptAt returns the attempt of a desk whose setup has finished.

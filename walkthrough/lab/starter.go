@@ -12,7 +12,9 @@ import (
 	"unicode/utf8"
 
 	"kuberow/internal/base/archive"
+	"kuberow/walkthrough/internal/cmdline"
 	"kuberow/walkthrough/internal/leftover"
+	"kuberow/walkthrough/play"
 )
 
 // starterDir holds the files that are copied to the student's folder.
@@ -56,6 +58,9 @@ func (a *attempt) place(dir, file string) (target, contents string, err error) {
 	name := a.names.Replace(file[strings.Index(file, "/")+1:])
 	if !filepath.IsLocal(name) {
 		return "", "", fmt.Errorf("%q is outside the lab's folder", name)
+	}
+	if a.restricted && !cmdline.IsStudentFile(name) { // a name can turn any path into one below .kuberow
+		return "", "", fmt.Errorf("%q is hidden; %w", name, play.ErrRestricted)
 	}
 	target = filepath.Join(dir, name)
 	contents = string(a.files[file])

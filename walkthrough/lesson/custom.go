@@ -12,6 +12,7 @@ import (
 
 	"kuberow/internal/base/archive"
 	"kuberow/walkthrough/internal/cmdline"
+	"kuberow/walkthrough/internal/killercoda"
 	"kuberow/walkthrough/play"
 )
 
@@ -33,12 +34,27 @@ func Create(dir string) error {
 // Load reads a lesson from a folder, an archive or a Git URL.
 // Unless it is trusted, its commands can affect only its own cluster and directory.
 func Load(ctx context.Context, from string, trusted bool) (*Lesson, error) {
+	return loadSource(ctx, from, func(bool) bool { return trusted })
+}
+
+// LoadOwn reads a folder that is presumably the user's own, and trusts it unless it holds a scenario.
+// If confirm is not nil, it must allow each command that could affect the host.
+func LoadOwn(ctx context.Context, dir string, confirm func(command string) bool) (*Lesson, error) {
+	l, err := loadSource(ctx, dir, func(hasScenario bool) bool { return !hasScenario })
+	if err != nil {
+		return nil, err
+	}
+	l.confirm = confirm
+	return l, nil
+}
+
+func loadSource(ctx context.Context, from string, trusts func(hasScenario bool) bool) (*Lesson, error) {
 	folder, err := archive.Open(ctx, from, "lesson.yaml")
 	if errors.Is(err, archive.ErrTooLarge) {
-		return nil, fmt.Errorf("open lesson %s: %w; check that this is the right folder", from, err)
+		return nil, fmt.Errorf("open lesson %s: %w; check that this is the right folder", archive.Redact(from), err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open lesson %s: %w", from, err)
+		return nil, fmt.Errorf("open lesson %s: %w", archive.Redact(from), err)
 	}
 	l, err := fromFolder(folder)
 	if err != nil {
@@ -50,7 +66,9 @@ func Load(ctx context.Context, from string, trusted bool) (*Lesson, error) {
 		}
 	}
 	l.source = checksum([]byte(from)) // a URL can contain a password
-	l.restricted = !trusted
+	hasScenario := killercoda.HasScenario(folder.Files)
+	l.restricted = !trusts(hasScenario)
+	l.isolated = l.restricted && hasScenario
 	if l.restricted {
 		maps.DeleteFunc(l.files, func(name, _ string) bool { return !cmdline.IsStudentFile(name) })
 	}
@@ -71,4 +89,15 @@ func (l *Lesson) confineSteps() error {
 		}
 	}
 	return nil
+}
+
+// suggestTrust adds advice to the failure of a test.
+func (l *Lesson) suggestTrust(err error) error {
+	switch {
+	case !errors.Is(err, play.ErrRestricted):
+		return err
+	case l.isolated:
+		return fmt.Errorf("%w; a folder that holds a scenario is trusted only with --trust", err)
+	}
+	return fmt.Errorf("%w; if you trust its author, pass --trust", err)
 }

@@ -45,6 +45,9 @@ type Lesson struct {
 
 	source     string // identifies where Load found it; empty for a lesson of the course
 	restricted bool   // its commands must not affect the host
+	isolated   bool   // nor may its cluster, because it came with a scenario
+
+	confirm func(command string) bool // see LoadOwn
 }
 
 // step is a text, and the commands that the student types after it; the last has none, and ends with the exercise.

@@ -139,7 +139,7 @@ func Test(ctx context.Context, all []*Lesson, verbose bool, out io.Writer) error
 func (l *Lesson) try(ctx context.Context, verbose bool, out io.Writer) (failed int) {
 	a, err := l.Start(ctx, l.Name, screen.Screen{})
 	if err != nil {
-		fmt.Fprintf(out, "FAILED  %s\n        %v\n", l.Name, err)
+		fmt.Fprintf(out, "FAILED  %s\n        %v\n", l.Name, l.suggestTrust(err))
 		return 1
 	}
 	defer a.Desk.Close()
@@ -159,7 +159,7 @@ func (l *Lesson) try(ctx context.Context, verbose bool, out io.Writer) (failed i
 			fmt.Fprintf(out, "ok      %s %d  %s\n", l.Name, e.Number, way)
 		} else {
 			failed++
-			fmt.Fprintf(out, "FAILED  %s %d  %s\n        %v\n", l.Name, e.Number, way, err)
+			fmt.Fprintf(out, "FAILED  %s %d  %s\n        %v\n", l.Name, e.Number, way, l.suggestTrust(err))
 		}
 		if verbose || err != nil {
 			fmt.Fprintln(out, shown.String())

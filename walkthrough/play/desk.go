@@ -30,6 +30,9 @@ type Options struct {
 	PodSimulation string // full or ready; empty means ready, which exercises of earlier releases rely on
 	SystemPods    bool   // as kuberow serve --system-pods; it implies full
 	Restricted    bool   // Type rejects commands that could run host programs or write outside Dir
+
+	// Confirm, if set, decides on each such command at a desk that is not restricted.
+	Confirm func(command string) bool
 }
 
 // Desk is a running cluster, and what one needs to work with it.
@@ -39,6 +42,7 @@ type Desk struct {
 	temporary  bool
 	keepFiles  bool
 	restricted bool
+	confirm    func(command string) bool
 	several    bool
 	members    []*member // the first is the one that the desk's programs ask; a server that is alone is the only one
 	settled    int64     // the newest revision that Settle has seen settle
@@ -52,7 +56,7 @@ type member struct {
 
 // Open starts the cluster of a directory, or starts it again.
 func Open(ctx context.Context, o Options) (_ *Desk, err error) {
-	d := &Desk{dir: o.Dir, temporary: o.Dir == "", several: o.Members > 1, restricted: o.Restricted}
+	d := &Desk{dir: o.Dir, temporary: o.Dir == "", several: o.Members > 1, restricted: o.Restricted, confirm: o.Confirm}
 	if d.temporary {
 		d.dir, err = os.MkdirTemp("", "kuberow-")
 	} else {

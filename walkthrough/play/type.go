@@ -33,8 +33,9 @@ func (d *Desk) Type(ctx context.Context, line string) (output string, status int
 	if !slices.Contains(programs, words[0]) {
 		return "", 0, fmt.Errorf("%s: unsupported command; an exercise can run only %s", line, strings.Join(programs, ", "))
 	}
-	if d.restricted {
-		if err := cmdline.Confine(words, os.DirFS(d.dir)); err != nil {
+	if d.restricted || d.confirm != nil {
+		err := cmdline.Confine(words, os.DirFS(d.dir))
+		if err != nil && (d.restricted || !d.confirm(line)) {
 			return "", 0, fmt.Errorf("%w; %w", err, ErrRestricted)
 		}
 	}

@@ -48,7 +48,8 @@ func TestScenarioOpensNoHostPort(t *testing.T) {
 	shell.enter("k create --raw '/urls?service=web' -f - </dev/null", "opens no ports")
 	shell.enter("port=$(k get service tcp -o jsonpath='{..nodePort}')")
 	shell.enter("until curl -s $(sed s/PORT/$port/ /etc/killercoda/host); do sleep 0.2; done", "Welcome to nginx")
-	shell.enter("k port-forward pod/web 28080:80 >/dev/null & until curl -s localhost:28080; do sleep 0.2; done", "nginx")
+	shell.enter("k port-forward pod/web 28080:80 >/dev/null & until curl -s localhost:28080; do sleep 0.2; done",
+		"nginx")
 	if after := u.listeners(program.Process.Pid); len(before) == 0 || !slices.Equal(before, after) {
 		t.Errorf("the listeners changed from %q to %q", before, after)
 	}
@@ -87,7 +88,8 @@ func TestNodesAreAsSmallAsKillercodas(t *testing.T) {
 	for range 2 { // the second time resumes
 		shell := u.open("./kiosk")
 		shell.prompt()
-		shell.enter("k get nodes -o jsonpath='{..allocatable.cpu} {..allocatable.memory}'; echo", "1 1 2097536Ki 1846656Ki")
+		shell.enter("k get nodes -o jsonpath='{..allocatable.cpu} {..allocatable.memory}'; echo",
+			"1 1 2097536Ki 1846656Ki")
 		shell.enter("k get pods -n kube-system -o jsonpath='{..spec..requests.cpu}'; echo", "50m 25m 50m 25m 25m")
 		shell.enter("ssh node01 cat /etc/killercoda/host", "http://node01:PORT")
 		shell.leave()

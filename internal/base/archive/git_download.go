@@ -28,7 +28,7 @@ const (
 
 var (
 	errSilent     = fmt.Errorf("the server sent nothing for %v", maxSilence)
-	errSlow       = fmt.Errorf("the download took more than %v; clone the repository, and open its folder", maxDownloadTime)
+	errSlow       = fmt.Errorf("the download took more than %v; open a local clone instead", maxDownloadTime)
 	errReferences = fmt.Errorf("the limit for the list of branches and tags is %d MB", maxReferenceBytes>>20)
 )
 

@@ -66,7 +66,9 @@ func TestPackfileIsRefusedBeforeItExpands(t *testing.T) {
 		want  error
 		write func(*testRepository)
 	}{
-		"large file":   {ErrCollectionTooLarge, func(r *testRepository) { r.write(plumbing.BlobObject, 700<<20, nil, "") }},
+		"large file": {ErrCollectionTooLarge, func(r *testRepository) {
+			r.write(plumbing.BlobObject, 700<<20, nil, "")
+		}},
 		"large delta":  {ErrCollectionTooLarge, func(r *testRepository) { r.delta("1", "2", 1<<63) }},
 		"many objects": {ErrCollectionTooLarge, func(r *testRepository) { r.count = 1 << 31 }},
 		"many deltas": {ErrCollectionTooLarge, func(r *testRepository) {
@@ -157,7 +159,7 @@ func TestSlowServerShowsProgressAndTimesOut(t *testing.T) {
 			}
 			var progress strings.Builder
 			_, err := slow.await(t.Context(), nil, &progress)
-			if !errors.Is(err, want) || !strings.HasPrefix(progress.String(), "Downloading https://xxxxx@example.com/") {
+			if !errors.Is(err, want) || !strings.HasPrefix(progress.String(), "Downloading https://xxxxx@") {
 				t.Errorf("got %v after %.100q, want %v", err, &progress, want)
 			}
 		})
