@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 const examBinding = "kubectl create rolebinding student --clusterrole=edit --user=student"
@@ -17,7 +19,7 @@ const examBinding = "kubectl create rolebinding student --clusterrole=edit --use
 // newExam writes the example lab with more lines in some of its files, and returns a hub that assigns it as an exam.
 func newExam(t *testing.T, additions map[string]string) *hub {
 	h := newHub(t, "--exam", "./midterm")
-	create := exec.Command(os.Getenv("KUBEROW"), "lab", "new", "midterm")
+	create := exec.Command(e2e.Kuberow(t), "lab", "new", "midterm")
 	create.Dir = h.dir
 	check(t, create.Run())
 	for name, lines := range additions {

@@ -10,15 +10,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 func TestSample(t *testing.T) {
-	if os.Getenv("KUBEROW") == "" {
-		t.Skip("KUBEROW is not set; run make test")
-	}
 	out := t.TempDir()
 	args := strings.Fields("-systems kuberow -rounds 2 -sizes 25 -writes 10 -gets 30 -lists 1 -changes 5 -starts 1")
-	args = append(args, "-idle=0s", "-calibrate=false", "-kuberow", os.Getenv("KUBEROW"), "-out", out)
+	args = append(args, "-idle=0s", "-calibrate=false", "-kuberow", e2e.Kuberow(t), "-out", out)
 	err := run(t.Context(), args, io.Discard, t.Output())
 	if err != nil && strings.Contains(err.Error(), "in use") { // another package's test took the free port first
 		err = run(t.Context(), args, io.Discard, t.Output())
@@ -33,11 +32,11 @@ func TestSample(t *testing.T) {
 }
 
 func TestSampleAtScale(t *testing.T) {
-	if os.Getenv("KUBEROW") == "" || os.Getenv("KUBECTL") == "" || runtime.GOOS != "linux" {
-		t.Skip("needs Linux, KUBEROW and KUBECTL; run make test")
+	if runtime.GOOS != "linux" {
+		t.Skip("needs Linux")
 	}
 	args := strings.Fields("-systems kuberow -scale 14 -steady 1ms")
-	args = append(args, "-kuberow", os.Getenv("KUBEROW"), "-kubectl", os.Getenv("KUBECTL"), "-out", t.TempDir())
+	args = append(args, "-kuberow", e2e.Kuberow(t), "-kubectl", e2e.Kubectl(t), "-out", t.TempDir())
 	var out strings.Builder
 	err := run(t.Context(), args, &out, t.Output()) // fails unless every pod is ready, before and after a restart
 	if err != nil && strings.Contains(err.Error(), "in use") {

@@ -3,7 +3,6 @@
 package compat
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"net"
@@ -14,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // BenchmarkAgainstRelease reports the time of the current binary divided by that of the last release. The two take
@@ -58,32 +59,13 @@ func whileServing(b *testing.B, binary, dir string, use func(url string)) time.D
 	if err := free.Close(); err != nil {
 		b.Fatal(err)
 	}
-	server := exec.CommandContext(b.Context(), binary, "serve", "--data-dir", dir, "--secure-port=0",
+	cmd := exec.Command(binary, "serve", "--data-dir", dir, "--secure-port=0",
 		"--container-runtime=simulated", fmt.Sprint("--insecure-port=", address.Port))
-	stderr, err := server.StderrPipe()
 	began := time.Now()
-	if err == nil {
-		err = server.Start()
-	}
-	if err != nil {
-		b.Fatal(err)
-	}
-	var output strings.Builder
-	for lines := bufio.NewScanner(stderr); !strings.Contains(output.String(), "kuberow: ready"); {
-		if !lines.Scan() {
-			b.Fatalf("the server exited:\n%s", &output)
-		}
-		output.WriteString(lines.Text() + "\n")
-	}
+	server := e2e.Serve(b, cmd)
 	took := time.Since(began)
-	go func() { _, _ = io.Copy(io.Discard, stderr) }() // it logs every request
 	use("http://" + address.String())
-	if err := server.Process.Signal(os.Interrupt); err != nil {
-		b.Fatal(err)
-	}
-	if err := server.Wait(); err != nil {
-		b.Fatal(err)
-	}
+	e2e.Must(b, server.Stop(os.Interrupt))
 	return took
 }
 

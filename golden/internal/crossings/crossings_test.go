@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"hash/fnv"
-	"os"
 	"runtime"
 	"slices"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/internal/server/feature"
 )
 
@@ -112,9 +112,8 @@ func TestEveryFeatureHasARecipe(t *testing.T) {
 }
 
 func requireBinary(t *testing.T) {
-	if os.Getenv("KUBEROW") == "" {
-		t.Skip("KUBEROW is not set: run make crossings")
-	}
+	e2e.Kuberow(t)
+	e2e.Optional(t, "KUBEROW_RELEASE")
 	if runtime.GOOS == "windows" {
 		t.Skip("needs signals to stop a server")
 	}

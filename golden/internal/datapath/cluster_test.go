@@ -27,6 +27,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"kuberow/docker/dockertest"
+	"kuberow/golden/internal/e2e"
 	"kuberow/internal/datadir"
 )
 
@@ -54,14 +55,14 @@ type cluster struct {
 	testing.TB
 	binary string
 	dir    string
-	server *exec.Cmd
-	log    bytes.Buffer
+	server *e2e.Process // nil while it is stopped
+	log    bytes.Buffer // of the servers that have exited
 	api    *kubernetes.Clientset
 	engine *client.Client
 }
 
 func newCluster(t testing.TB, env ...string) *cluster {
-	return newClusterOf(t, os.Getenv("KUBEROW"), env...)
+	return newClusterOf(t, e2e.Kuberow(t), env...)
 }
 
 func newClusterOf(t testing.TB, binary string, env ...string) *cluster {
@@ -84,11 +85,14 @@ func newClusterOf(t testing.TB, binary string, env ...string) *cluster {
 }
 
 func (c *cluster) start(env ...string) {
-	c.server = exec.Command(c.binary, "serve", "--data-dir", c.dir, "--container-runtime=docker",
+	cmd := exec.Command(c.binary, "serve", "--data-dir", c.dir, "--container-runtime=docker",
 		"--secure-port=0", "--unsafe-no-fsync")
-	c.server.Env = append(os.Environ(), env...)
-	c.server.Stderr = &c.log
-	c.check(c.server.Start())
+	cmd.Env = append(os.Environ(), env...)
+	var err error
+	c.server, err = e2e.Start(cmd)
+	c.check(err)
+	_, err = c.server.Await(e2e.Ready)
+	c.check(err)
 	c.eventually(func() error {
 		config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(c.dir, "kubeconfig"))
 		if err != nil {
@@ -102,9 +106,10 @@ func (c *cluster) start(env ...string) {
 }
 
 func (c *cluster) kill() {
-	if c.server.Process != nil {
-		_ = c.server.Process.Kill()
-		_ = c.server.Wait()
+	if c.server != nil {
+		c.server.Kill()
+		c.log.WriteString(c.server.Output())
+		c.server = nil
 	}
 }
 
@@ -128,7 +133,7 @@ func (c *cluster) eventually(try func() error) {
 
 func (c *cluster) kubectlCommand(args ...string) *exec.Cmd {
 	flags := []string{"--kubeconfig", filepath.Join(c.dir, "kubeconfig"), "--cache-dir", filepath.Join(c.dir, "cache")}
-	return exec.CommandContext(c.Context(), os.Getenv("KUBECTL"), append(flags, args...)...)
+	return exec.CommandContext(c.Context(), e2e.Kubectl(c), append(flags, args...)...)
 }
 
 func (c *cluster) kubectl(args string) string {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/walkthrough/play/typist"
 )
 
@@ -51,7 +52,7 @@ func (u user) writeScenario(dir string, s step) {
 }
 
 func (u user) command(args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(u.Context(), os.Getenv("KUBEROW"), args...)
+	cmd := exec.CommandContext(u.Context(), e2e.Kuberow(u), args...)
 	cmd.Dir = u.home
 	cmd.Env = append(os.Environ(), "HOME="+u.home, "XDG_CONFIG_HOME=", "SHELL=/bin/sh")
 	return cmd

@@ -6,24 +6,26 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // privateEngine points DOCKER_HOST at a dockerd in its own namespaces, and returns a function that restarts it.
 func privateEngine(t *testing.T) (restart func()) {
 	dir, err := os.MkdirTemp("", "engine") // t.TempDir is too long for a socket's path
-	must(t, err)
+	e2e.Must(t, err)
 	host := "unix://" + dir + "/sock"
 	t.Setenv("DOCKER_HOST", host)
 	var daemon *process
 	start := func() {
-		daemon = spawn(t, dir+"/log", "unshare", "--net", "--mount", "dockerd", "--host", host, "--bridge=none",
+		daemon = spawn(t, "unshare", "--net", "--mount", "dockerd", "--host", host, "--bridge=none",
 			"--data-root", dir+"/data", "--exec-root", dir+"/run", "--pidfile", dir+"/pid",
 			"--containerd-namespace=kuberow-test")
 		eventually(t, "Server Version", func() string { return run("docker", "info") })
 	}
 	t.Cleanup(func() {
 		daemon.stop()
-		must(t, os.RemoveAll(dir))
+		e2e.Must(t, os.RemoveAll(dir))
 	})
 	start()
 	setUp(t)

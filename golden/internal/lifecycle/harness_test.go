@@ -13,22 +13,17 @@ import (
 	"time"
 
 	"kuberow/docker/dockertest"
+	"kuberow/golden/internal/e2e"
 )
 
 const image = "kuberow.test/lifecycle:1"
 
 func setUp(t *testing.T) {
-	if os.Getenv("KUBEROW") == "" || os.Getenv("KUBECTL") == "" || !dockertest.Answers(t) {
-		t.Skip("needs KUBEROW, KUBECTL and a Docker engine; run make test")
+	e2e.Kuberow(t)
+	if !dockertest.Answers(t) {
+		t.Skip("needs a Docker engine")
 	}
-	must(t, dockertest.Busybox(t.Context(), image))
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
+	e2e.Must(t, dockertest.Busybox(t.Context(), image))
 }
 
 // run returns a command's output, followed by its error if it fails.
@@ -59,32 +54,17 @@ func eventually(t *testing.T, part string, get func() string) {
 }
 
 // process runs in the background until stop is called.
-type process struct {
-	cmd *exec.Cmd
-	log string
-}
+type process struct{ *e2e.Process }
 
-func spawn(t *testing.T, logFile, program string, args ...string) *process {
-	p := &process{exec.Command(program, args...), logFile}
-	log, err := os.Create(p.log)
-	must(t, err)
-	defer log.Close()
-	p.cmd.Stdout = log
-	p.cmd.Stderr = log
-	must(t, p.cmd.Start())
-	return p
-}
-
-func (p *process) output() string {
-	text, _ := os.ReadFile(p.log)
-	return string(text)
+func spawn(t *testing.T, program string, args ...string) *process {
+	p, err := e2e.Start(exec.Command(program, args...))
+	e2e.Must(t, err)
+	return &process{p}
 }
 
 func (p *process) stop() (output string) {
-	if p.cmd.Process.Signal(syscall.SIGTERM) == nil {
-		_ = p.cmd.Wait()
-	}
-	return p.output()
+	_ = p.Stop(syscall.SIGTERM)
+	return p.Output()
 }
 
 type cluster struct {
@@ -99,7 +79,7 @@ func newCluster(t *testing.T) *cluster {
 		if c.process != nil {
 			t.Log(c.stop())
 		}
-		must(t, os.RemoveAll(c.dir)) // down has to work from the labels alone
+		e2e.Must(t, os.RemoveAll(c.dir)) // down has to work from the labels alone
 		if out := c.purge(); strings.Contains(out, "exit status") {
 			t.Error(out)
 		}
@@ -111,25 +91,26 @@ func newCluster(t *testing.T) *cluster {
 func (c *cluster) purge() string {
 	out := c.kuberow("down", "--volumes")
 	for _, command := range regexp.MustCompile(`down --cluster \w+ --volumes`).FindAllString(out, -1) {
-		out += run(os.Getenv("KUBEROW"), strings.Fields(command)...)
+		out += run(e2e.Kuberow(c.t), strings.Fields(command)...)
 	}
 	return out
 }
 
 func (c *cluster) serve(flags ...string) *cluster {
 	args := []string{"serve", "--data-dir", c.dir, "--secure-port=0", "--nodes=1", "--container-runtime=docker"}
-	c.process = spawn(c.t, c.dir+".log", os.Getenv("KUBEROW"), append(args, flags...)...)
+	c.process = spawn(c.t, e2e.Kuberow(c.t), append(args, flags...)...)
 	return c
 }
 
 func (c *cluster) kuberow(args ...string) string {
-	return run(os.Getenv("KUBEROW"), append(args, "--data-dir", c.dir)...)
+	return run(e2e.Kuberow(c.t), append(args, "--data-dir", c.dir)...)
 }
 
 func (c *cluster) kubectl(args string) string {
-	eventually(c.t, "kuberow: ready", c.output)
+	_, err := c.Await(e2e.Ready)
+	e2e.Must(c.t, err)
 	flags := []string{"--kubeconfig", filepath.Join(c.dir, "kubeconfig"), "--cache-dir", c.dir + "-cache"}
-	return run(os.Getenv("KUBECTL"), append(flags, strings.Fields(args)...)...)
+	return run(e2e.Kubectl(c.t), append(flags, strings.Fields(args)...)...)
 }
 
 func (c *cluster) await(part, args string) {

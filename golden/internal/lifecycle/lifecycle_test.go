@@ -5,6 +5,8 @@ package lifecycle
 import (
 	"os"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 func TestClustersShareAnEngine(t *testing.T) {
@@ -24,13 +26,13 @@ func TestClustersShareAnEngine(t *testing.T) {
 	t.Log("down needs a stopped server and keeps data")
 	want(t, second.kuberow("down"), "stop it first")
 	want(t, second.stop(), "1 pod is still running")
-	want(t, second.output(), "kuberow down --data-dir "+second.dir)
+	want(t, second.Output(), "kuberow down --data-dir "+second.dir)
 	want(t, second.kuberow("down"), "Kept persistent volumes: 1")
 
 	t.Log("down --volumes keeps the data of a cluster that was moved")
-	must(t, os.Rename(second.dir, second.dir+"-moved"))
+	e2e.Must(t, os.Rename(second.dir, second.dir+"-moved"))
 	want(t, second.kuberow("down", "--volumes"), "If it was moved")
-	must(t, os.Rename(second.dir+"-moved", second.dir))
+	e2e.Must(t, os.Rename(second.dir+"-moved", second.dir))
 	second.serve().awaitStarts("2")
 	want(t, second.serviceRange(), stored)
 
@@ -42,15 +44,15 @@ func TestClustersShareAnEngine(t *testing.T) {
 
 	t.Log("a deleted data directory can be reused")
 	first.stop()
-	must(t, os.RemoveAll(first.dir))
+	e2e.Must(t, os.RemoveAll(first.dir))
 	first.serve().deploy()
 	first.awaitStarts("1")
-	eventually(t, "an earlier cluster in this data directory", first.output)
+	eventually(t, "an earlier cluster in this data directory", first.Output)
 
 	t.Log("down removes both, but keeps the earlier one's data until it is selected by ID")
 	first.stop()
 	want(t, first.kuberow("down", "--volumes"), "Kept persistent volumes: 1")
-	must(t, os.RemoveAll(first.dir))
+	e2e.Must(t, os.RemoveAll(first.dir))
 	want(t, first.purge(), "(containers: 0, networks: 0, volumes: 1)")
 	want(t, first.kuberow("down"), "Nothing to remove")
 	second.awaitStarts("2")

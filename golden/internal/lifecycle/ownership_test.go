@@ -9,12 +9,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // copyOf copies a stopped cluster's directory.
 func copyOf(c *cluster) *cluster {
 	other := &cluster{t: c.t, dir: filepath.Join(c.t.TempDir(), "copy")}
-	must(c.t, os.CopyFS(other.dir, os.DirFS(c.dir)))
+	e2e.Must(c.t, os.CopyFS(other.dir, os.DirFS(c.dir)))
 	c.t.Cleanup(func() {
 		if other.process != nil {
 			other.stop()
@@ -25,7 +27,7 @@ func copyOf(c *cluster) *cluster {
 
 func (c *cluster) wantRejected(part string, flags ...string) {
 	c.t.Helper()
-	eventually(c.t, "kuberow: ", c.serve(flags...).output) // an error, or the ready line
+	eventually(c.t, "kuberow: ", c.serve(flags...).Output) // an error, or the ready line
 	want(c.t, c.stop(), part)
 }
 
@@ -46,7 +48,7 @@ func TestCopyLeavesTheOriginalAlone(t *testing.T) {
 	t.Log("the original was moved, and has not run since")
 	home := c.dir
 	c.dir += "-moved"
-	must(t, os.Rename(home, c.dir))
+	e2e.Must(t, os.Rename(home, c.dir))
 	copied.wantRejected("may be a copy", auto)
 	want(t, copied.kuberow("down", "--volumes"), "nothing was removed")
 	c.serve(auto).awaitStarts("1")
@@ -54,14 +56,14 @@ func TestCopyLeavesTheOriginalAlone(t *testing.T) {
 	c.stop()
 
 	t.Log("a copy replaces the original, as after a move to another file system")
-	must(t, os.RemoveAll(c.dir))
+	e2e.Must(t, os.RemoveAll(c.dir))
 	c.dir = copied.dir + "-kept"
-	must(t, os.Rename(copied.dir, c.dir))
+	e2e.Must(t, os.Rename(copied.dir, c.dir))
 	c.serve().awaitStarts("1")
 	c.stop()
 
 	t.Log("down works in a moved directory")
-	must(t, os.Rename(c.dir, home))
+	e2e.Must(t, os.Rename(c.dir, home))
 	c.dir = home
 	if out := c.kuberow("down", "--volumes"); !strings.Contains(out, "Removing") || strings.Contains(out, "Kept") {
 		t.Error(out)
@@ -75,8 +77,8 @@ func TestServerWaitsForItsEngine(t *testing.T) {
 		t.Skip("needs an engine with a Unix socket")
 	}
 	dir, err := os.MkdirTemp("", "engine") // t.TempDir is too long for a socket's path
-	must(t, err)
-	t.Cleanup(func() { must(t, os.RemoveAll(dir)) })
+	e2e.Must(t, err)
+	t.Cleanup(func() { e2e.Must(t, os.RemoveAll(dir)) })
 	c := newCluster(t).serve()
 	c.deploy()
 	c.awaitStarts("1")
@@ -84,11 +86,11 @@ func TestServerWaitsForItsEngine(t *testing.T) {
 
 	t.Setenv("DOCKER_HOST", "unix://"+dir+"/sock")
 	c.serve(auto).await("container runtime is down", "describe nodes")
-	want(t, c.output(), "waiting for Docker")
+	want(t, c.Output(), "waiting for Docker")
 	want(t, c.kubectl("create job fails --image="+image+" -- false"), "created")
 	c.await("Pending", "get pods -l job-name=fails")
 
-	must(t, os.Symlink(socket, dir+"/sock"))
+	e2e.Must(t, os.Symlink(socket, dir+"/sock"))
 	c.await("Error", "get pods -l job-name=fails")
 	c.awaitStarts("1")
 }
@@ -117,7 +119,7 @@ func TestPodsShareAHostPort(t *testing.T) {
 	c.await("serviceaccount/default", "get serviceaccounts -o name")
 	port := 20000 + os.Getpid()%10000
 	manifest := filepath.Join(t.TempDir(), "daemonset.yaml")
-	must(t, os.WriteFile(manifest, fmt.Appendf(nil, `apiVersion: apps/v1
+	e2e.Must(t, os.WriteFile(manifest, fmt.Appendf(nil, `apiVersion: apps/v1
 kind: DaemonSet
 metadata: {name: web}
 spec:

@@ -6,6 +6,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 func wantNo(t *testing.T, got, part string) {
@@ -52,14 +54,13 @@ func TestInterruptedDownKillsNothing(t *testing.T) {
 	id = strings.TrimPrefix(id, "docker://")
 	c.stop()
 
-	down := spawn(t, c.dir+"-down.log", os.Getenv("KUBEROW"), "down", "--data-dir", c.dir)
+	down := spawn(t, e2e.Kuberow(t), "down", "--data-dir", c.dir)
 	defer down.stop()
 	eventually(t, "signaled", func() string { return run("docker", "logs", id) })
-	must(t, down.cmd.Process.Signal(os.Interrupt))
-	if down.cmd.Wait() == nil {
+	if down.Stop(os.Interrupt) == nil {
 		t.Error("an interrupted down reported success")
 	}
-	want(t, down.output(), "kuberow: interrupted")
+	want(t, down.Output(), "kuberow: interrupted")
 	want(t, run("docker", "inspect", "--format={{.State.Status}}", id), "running")
 
 	t.Log("a pod whose data is deleted anyway gets the minimum grace period")

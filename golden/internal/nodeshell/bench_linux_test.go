@@ -7,6 +7,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // BenchmarkKubectlOnNode compares the medians of kubectl get pods on a node and on the host. The node's time includes
@@ -18,10 +20,10 @@ func BenchmarkKubectlOnNode(b *testing.B) {
 	var host, node []time.Duration
 	for b.Loop() {
 		start := time.Now()
-		kubectl := exec.Command(os.Getenv("KUBEROW"), "kubectl", "get", "pods")
+		kubectl := exec.Command(e2e.Kuberow(b), "kubectl", "get", "pods")
 		kubectl.Env = env
 		kubectl.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // as on a node: Linux shares the CPU by session
-		must(b, kubectl.Run())
+		e2e.Must(b, kubectl.Run())
 		host = append(host, time.Since(start))
 
 		start = time.Now()

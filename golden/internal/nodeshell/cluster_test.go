@@ -4,7 +4,6 @@ package nodeshell
 import (
 	"bufio"
 	"context"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/internal/simulation/nodeos"
 	"kuberow/internal/simulation/nodeos/ssh"
 )
@@ -27,36 +27,22 @@ type cluster struct {
 }
 
 func startCluster(t testing.TB, env ...string) *cluster {
-	if os.Getenv("KUBEROW_E2E") == "" {
-		t.Skip("set KUBEROW_E2E and KUBEROW")
-	}
 	c := &cluster{data: filepath.Join(t.TempDir(), "data")}
 	tmp := t.TempDir()
-	server := exec.Command(os.Getenv("KUBEROW"), "serve", "--data-dir", c.data, "--secure-port=0", "--nodes=1",
+	cmd := exec.Command(e2e.Kuberow(t), "serve", "--data-dir", c.data, "--secure-port=0", "--nodes=1",
 		"--container-runtime=simulated", "--system-pods")
-	server.Env = append(server.Environ(), append(env, "TMPDIR="+tmp)...)
-	log, err := server.StderrPipe()
-	must(t, err)
-	must(t, server.Start())
+	cmd.Env = append(cmd.Environ(), append(env, "TMPDIR="+tmp)...)
+	server := e2e.Serve(t, cmd)
 	t.Cleanup(func() {
-		must(t, server.Process.Signal(os.Interrupt))
-		must(t, server.Wait())
+		e2e.Must(t, server.Stop(os.Interrupt))
 		if left, _ := filepath.Glob(tmp + "/kuberow-node-*"); left != nil {
 			t.Errorf("the server left %v", left)
 		}
 	})
-	readUntil(t, bufio.NewReader(log), "kuberow: ready")
-	go func() { _, _ = io.Copy(io.Discard, log) }()
+	var err error
 	c.config, err = clientcmd.BuildConfigFromFlags("", filepath.Join(c.data, "kubeconfig"))
-	must(t, err)
+	e2e.Must(t, err)
 	return c
-}
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 func readUntil(t testing.TB, r *bufio.Reader, want string) {

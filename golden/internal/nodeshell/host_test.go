@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // secret is in the host's files and environment, and must appear in no output.
@@ -85,7 +87,7 @@ func TestProgramsCannotReachTheHost(t *testing.T) {
 		"kubectl-canary":     program,
 	}
 	for name, content := range files {
-		must(t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o700))
+		e2e.Must(t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o700))
 	}
 	address := listenForNothing(t)
 	c := startCluster(t, "CANARY="+secret, "PATH="+dir+":"+os.Getenv("PATH"), "KUBERC="+dir+"/canary.yaml")
@@ -101,7 +103,7 @@ func TestProgramsCannotReachTheHost(t *testing.T) {
 // listenForNothing returns an address at which any connection fails the test.
 func listenForNothing(t *testing.T) net.Addr {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	e2e.Must(t, err)
 	t.Cleanup(func() { listener.Close() })
 	go func() {
 		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {

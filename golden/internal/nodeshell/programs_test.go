@@ -5,6 +5,7 @@ import (
 	"io"
 	"testing"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/internal/simulation/nodeos"
 )
 
@@ -84,7 +85,7 @@ func (c *cluster) testTerminal(t *testing.T) {
 		{"exit\r", "hook\r\nroot@control-plane:~# "},
 	} {
 		_, err := io.WriteString(keyboard, step.script)
-		must(t, err)
+		e2e.Must(t, err)
 		readUntil(t, seen, step.want)
 	}
 }
