@@ -7,12 +7,14 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/version"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/component-helpers/nodedeclaredfeatures"
+
+	"kuberow/internal/version"
 )
 
 // featuresOf is the version of Kubernetes whose nodes are asked for features.
-var featuresOf = version.MustParse("1.37.2")
+var featuresOf = utilversion.MustParse(version.Kubernetes)
 
 func nodeDeclaredFeatures() Plugin {
 	return Plugin{Name: "NodeDeclaredFeatureValidator", Validate: func(a *Attributes) error {

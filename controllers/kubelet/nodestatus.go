@@ -9,13 +9,15 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/internal/version"
 )
 
 // What a node says of itself. The Node objects and their leases are the node
 // fleet's (controllers/internal/node/fleet.go); it asks here for the facts and the conditions.
 
 // Version is the Kubernetes version whose behaviour the kubelet has.
-const Version = "v1.37.2"
+const Version = version.Kubernetes
 
 // NodeInfo describes the machine and the runtime. The engine's version is
 // "unknown" while it does not answer.

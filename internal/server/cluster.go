@@ -21,16 +21,17 @@ import (
 	"kuberow/internal/base/screen"
 	"kuberow/internal/server/nodes"
 	"kuberow/internal/server/settings"
+	"kuberow/internal/version"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 )
 
 // Version is what /version and kuberow version say: the Kubernetes that is
 // spoken, and who speaks.
-const Version = "v1.37.2+kuberow"
+const Version = version.Kubernetes + "+kuberow"
 
 // minorVersion is the Kubernetes that the OpenAPI documents describe.
-const minorVersion = "1.37"
+const minorVersion = "1." + version.KubernetesMinor
 
 // Cluster is a running kuberow server.
 type Cluster struct {

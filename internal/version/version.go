@@ -1,10 +1,16 @@
-// Package version gives each build of kuberow a semantic version. It is unrelated to the Kubernetes version.
+// Package version gives each build of kuberow a semantic version, and names the Kubernetes version that it serves.
 package version
 
 import (
 	"fmt"
 	"regexp"
 	"runtime/debug"
+)
+
+// The version of Kubernetes that kuberow serves. A test compares it with go.mod.
+const (
+	KubernetesMinor = "37"
+	Kubernetes      = "v1." + KubernetesMinor + ".2"
 )
 
 // Next is the version of the next release. Raise it after tagging one.

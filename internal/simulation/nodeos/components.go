@@ -1,5 +1,10 @@
 package nodeos
 
+import "kuberow/internal/version"
+
+// ImageTag is the tag of the images of Kubernetes' own components.
+const ImageTag = version.Kubernetes
+
 // The components of the control plane, and the images of the add-ons.
 const (
 	Etcd              = "etcd"
@@ -8,7 +13,7 @@ const (
 	Scheduler         = "kube-scheduler"
 
 	DNSImage   = "registry.k8s.io/coredns/coredns:v1.14.6"
-	ProxyImage = "registry.k8s.io/kube-proxy:v1.37.2"
+	ProxyImage = "registry.k8s.io/kube-proxy:" + ImageTag
 )
 
 // AuditLog is the name under which Components.TakeLog returns the API server's audit events.

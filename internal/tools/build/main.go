@@ -18,9 +18,11 @@ import (
 )
 
 // The version that the built-in kubectl prints, and sends in its User-Agent header.
-const kubectlVersion = "-X k8s.io/component-base/version.gitVersion=v1.37.2" +
-	" -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=37" +
-	" -X k8s.io/client-go/pkg/version.gitVersion=v1.37.2 -X k8s.io/client-go/pkg/version.gitCommit="
+const kubectlVersion = "-X k8s.io/component-base/version.gitVersion=" + version.Kubernetes +
+	" -X k8s.io/component-base/version.gitMajor=1" +
+	" -X k8s.io/component-base/version.gitMinor=" + version.KubernetesMinor +
+	" -X k8s.io/client-go/pkg/version.gitVersion=" + version.Kubernetes +
+	" -X k8s.io/client-go/pkg/version.gitCommit="
 
 type options struct {
 	output, platform, agents, version string

@@ -3,9 +3,12 @@ package layout
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"golang.org/x/mod/modfile"
+
+	"kuberow/internal/version"
 )
 
 // A different version of one basic module, such as golang.org/x/net, makes Go compile all of Kubernetes again.
@@ -20,6 +23,13 @@ func TestNestedModulesShareCompiledPackages(t *testing.T) {
 				t.Errorf("%s requires %s %s, and the root %s; raise the lower one", dir, path, version, want)
 			}
 		}
+	}
+}
+
+func TestTheServedVersionIsThatOfTheModules(t *testing.T) {
+	want := strings.Replace(requirements(t, ".")["k8s.io/api"], "v0.", "v1.", 1)
+	if version.Kubernetes != want {
+		t.Errorf("version.Kubernetes is %s, but go.mod has the modules of %s", version.Kubernetes, want)
 	}
 }
 

@@ -67,7 +67,7 @@ func New(real nodeos.Components, ca []byte, memory *vfs.FS) (*Plane, error) {
 	for _, name := range []string{"etcd/ca.key", "etcd/healthcheck-client.crt", "etcd/healthcheck-client.key"} {
 		pl.files[pkiDir+name] = Credential(name)
 	}
-	values := strings.NewReplacer(real.Values()...)
+	values := strings.NewReplacer(append([]string{"$TAG", nodeos.ImageTag}, real.Values()...)...)
 	pl.name = values.Replace("$NAME")
 	pl.node = values.Replace("$NODE")
 	for _, c := range []*component{

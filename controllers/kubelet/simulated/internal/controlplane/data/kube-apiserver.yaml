@@ -31,7 +31,7 @@ spec:
     - --service-cluster-ip-range=$SERVICES
     - --tls-cert-file=/etc/kubernetes/pki/apiserver.crt
     - --tls-private-key-file=/etc/kubernetes/pki/apiserver.key
-    image: registry.k8s.io/kube-apiserver:v1.37.2
+    image: registry.k8s.io/kube-apiserver:$TAG
     imagePullPolicy: IfNotPresent
     livenessProbe:
       failureThreshold: 8

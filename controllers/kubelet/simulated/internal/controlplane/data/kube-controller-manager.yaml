@@ -24,7 +24,7 @@ spec:
     - --service-account-private-key-file=/etc/kubernetes/pki/sa.key
     - --service-cluster-ip-range=$SERVICES
     - --use-service-account-credentials=true
-    image: registry.k8s.io/kube-controller-manager:v1.37.2
+    image: registry.k8s.io/kube-controller-manager:$TAG
     imagePullPolicy: IfNotPresent
     livenessProbe:
       failureThreshold: 8
