@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"kuberow/golden/internal/e2e"
 )
 
 // The IDs of the course's assignments.
@@ -143,7 +145,7 @@ func (c *course) labAcrossACrash() {
 	c.stop(syscall.SIGKILL)
 
 	c.setClock("2030-03-17T18:05:00+01:00")
-	program, err := os.ReadFile(os.Getenv("KUBEROW"))
+	program, err := os.ReadFile(e2e.Kuberow(c.t))
 	check(c.t, err)
 	c.binary = filepath.Join(c.t.TempDir(), "kuberow")
 	check(c.t, os.WriteFile(c.binary, append(program, "another checksum, and so another image"...), 0o700))

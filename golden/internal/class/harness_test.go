@@ -25,6 +25,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"kuberow/docker/dockertest"
+	"kuberow/golden/internal/e2e"
 )
 
 const (
@@ -142,7 +143,8 @@ func newHub(t testing.TB, args ...string) *hub {
 // launch returns once the hub is ready or has exited.
 func (h *hub) launch() (ready bool) {
 	h.t.Helper()
-	process := exec.Command(cmp.Or(h.binary, os.Getenv("KUBEROW")), h.args...)
+	current := e2e.Kuberow(h.t)
+	process := exec.Command(cmp.Or(h.binary, current), h.args...)
 	exited := make(chan struct{})
 	h.process = process
 	h.exited = exited

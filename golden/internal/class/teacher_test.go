@@ -15,6 +15,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"kuberow/golden/internal/e2e"
 	"kuberow/internal/base/archive"
 )
 
@@ -101,7 +102,7 @@ func (b *tab) openGrade(student, assignment int, shown string) {
 
 func (h *hub) kuberow(args ...string) string {
 	h.t.Helper()
-	command := exec.Command(os.Getenv("KUBEROW"), args...)
+	command := exec.Command(e2e.Kuberow(h.t), args...)
 	command.Dir = h.dir
 	out, err := command.Output()
 	check(h.t, err)

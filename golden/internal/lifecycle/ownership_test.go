@@ -86,7 +86,7 @@ func TestServerWaitsForItsEngine(t *testing.T) {
 
 	t.Setenv("DOCKER_HOST", "unix://"+dir+"/sock")
 	c.serve(auto).await("container runtime is down", "describe nodes")
-	want(t, c.Output(), "waiting for Docker")
+	eventually(t, "waiting for Docker", c.Output)
 	want(t, c.kubectl("create job fails --image="+image+" -- false"), "created")
 	c.await("Pending", "get pods -l job-name=fails")
 
