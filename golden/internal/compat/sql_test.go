@@ -3,15 +3,15 @@
 package compat
 
 import (
-	"bufio"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/jmoiron/sqlx"
 	_ "modernc.org/sqlite"
+
+	"kuberow/golden/internal/e2e"
 )
 
 func TestSQLColumns(t *testing.T) {
@@ -40,25 +40,8 @@ func TestSQLColumns(t *testing.T) {
 // columns starts a server in dir and lists the columns of its tables and views.
 func columns(t *testing.T, binary, dir string) (names []string) {
 	t.Helper()
-	server := exec.CommandContext(t.Context(), binary,
-		"serve", "--data-dir", dir, "--secure-port", "0", "--container-runtime", "simulated")
-	stderr, err := server.StderrPipe()
-	if err == nil {
-		err = server.Start()
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	for lines := bufio.NewScanner(stderr); lines.Scan(); {
-		if !strings.HasPrefix(lines.Text(), "kuberow: ready") {
-			t.Log(lines.Text())
-		} else if err := server.Process.Signal(os.Interrupt); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if err := server.Wait(); err != nil {
-		t.Fatal(err)
-	}
+	cmd := exec.Command(binary, "serve", "--data-dir", dir, "--secure-port", "0", "--container-runtime", "simulated")
+	e2e.Must(t, e2e.Serve(t, cmd).Stop(os.Interrupt))
 	db, err := sqlx.Open("sqlite", filepath.Join(dir, "cluster.db"))
 	if err != nil {
 		t.Fatal(err)
