@@ -38,6 +38,12 @@ func TestLoadTablesOnly(t *testing.T) {
 			t.Errorf("the table %s was not loaded: %v", name, err)
 		}
 	}
+	var lost []string
+	err = db.SelectContext(ctx, &lost, `SELECT name FROM sqlite_schema s WHERE type = 'index'
+		AND tbl_name <> 'fault_rule' AND NOT EXISTS (SELECT * FROM pragma_index_xinfo(s.name))`)
+	if err != nil || len(lost) > 0 {
+		t.Errorf("the indexes %v were not loaded: %v", lost, err)
+	}
 	if _, err := db.ExecContext(ctx, "SELECT * FROM all_objects"); err == nil {
 		t.Error("the views were loaded")
 	}
