@@ -217,7 +217,7 @@ var flagTable = []Flag{
 	remembered("authorization-mode", Core, func(f *Flags) any { return &f.AuthorizationMode }),
 	remembered(enablePluginsFlag, Core, func(f *Flags) any { return &f.EnableAdmissionPlugins }),
 	remembered(disablePluginsFlag, Core, func(f *Flags) any { return &f.DisableAdmissionPlugins }),
-	remembered("admission-control-config-file", Core, func(f *Flags) any { return &f.AdmissionConfigFile }).
+	remembered(admissionFileFlag, Core, func(f *Flags) any { return &f.AdmissionConfigFile }).
 		file("admission plugins run with their defaults"),
 	oneStart("audit-log-path", feature.Audit), // a database, which may be someone else's, never names a file to write
 	oneStart("audit-policy-file", feature.Audit),

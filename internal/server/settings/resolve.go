@@ -117,6 +117,10 @@ func (s *Settings) complete(host Host) (err error) {
 	if isCleared(s.Keys.Accounts) {
 		s.Keys.Accounts = nil
 	}
+	if err := s.completeAdmission(); err != nil {
+		return err
+	}
+	s.restrictAnonymous()
 	s.AddOns = s.SystemPods && s.hasAddOns()
 	s.completeEphemeral()
 	s.completeRanges()
