@@ -28,7 +28,7 @@ func history() *cobra.Command {
 			}
 			return oneObject(c, args)
 		},
-		RunE: withDatabase(&dir, func(c *cobra.Command, db *sqlx.DB, args []string) (err error) {
+		RunE: followingDatabase(&dir, &follow, func(c *cobra.Command, db *sqlx.DB, args []string) (err error) {
 			if len(args) > 0 {
 				if f.Key, err = datadir.KeyOf(c.Context(), db, namespace, objectOf(args)); err != nil {
 					return err

@@ -38,7 +38,7 @@ reacting to it.`,
 			}
 			return nil
 		},
-		RunE: withDatabase(&dir, func(c *cobra.Command, db *sqlx.DB, args []string) error {
+		RunE: followingDatabase(&dir, &follow, func(c *cobra.Command, db *sqlx.DB, args []string) error {
 			origin, err := whichRipple(c.Context(), db, namespace, args)
 			tell := func(rows []ripple.Row) error { return printRipple(c, db, rows, all) }
 			if follow && (err == nil || errors.Is(err, ripple.ErrNobody)) {

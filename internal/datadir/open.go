@@ -27,12 +27,9 @@ func OpenToRead(dir string) (*sqlx.DB, error) {
 	return db.DB, err
 }
 
-// OpenReadOnly is OpenToRead for untrusted statements, which cannot make it writable with a pragma. That matters
-// in the server's process, whose connections pass the guard triggers.
-func OpenReadOnly(dir string) (*sqlx.DB, error) {
-	db, err := openCurrent(context.Background(), databasePath(dir), "&mode=ro"+queryOnly)
-	return db.DB, err
-}
+// OpenReadOnly is OpenToRead, for callers that run untrusted statements. No pragma can make the database writable.
+// That matters in the server's process, whose connections pass the guard triggers.
+func OpenReadOnly(dir string) (*sqlx.DB, error) { return OpenToRead(dir) }
 
 // openToWrite opens the database for writing the tables that carry requests to the server.
 func openToWrite(dir string) (*sqlx.DB, error) {

@@ -10,10 +10,13 @@ import (
 	"net/http"
 	"path/filepath"
 	"sync"
-	"time"
+
+	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/screen"
 	"kuberow/internal/datadir"
+	"kuberow/tables"
+	"kuberow/walkthrough/internal/sqlhelp"
 )
 
 // ServeFile serves the owner's page for a cluster.db or a snapshot until ctx is canceled, without changing the file.
@@ -31,13 +34,19 @@ func ServeFile(ctx context.Context, l net.Listener, path string, link func(key s
 		serve(ctx, l, headers(gate.guard(f)))
 	})
 	for file != nil {
-		reason := f.show(ctx, file, start)
-		if err := file.viewer.Close(); err != nil {
-			return err
+		if hasOldViews(ctx, file.viewer.DB) {
+			_, _ = fmt.Fprintln(log, "kuberow: warning:", sqlhelp.OldViews)
 		}
-		file = f.reopen(ctx, reason, log)
+		reason := f.show(ctx, file, start)
+		file = reopen(ctx, file.viewer, reason, log)
 	}
 	return nil
+}
+
+// hasOldViews is false for an unreadable file, whose queries fail anyway.
+func hasOldViews(ctx context.Context, db *sqlx.DB) bool {
+	outdated, err := tables.Outdated(ctx, db)
+	return err == nil && outdated
 }
 
 // shownFile tells the browser that a page shows a file, on which no server need be running.
@@ -100,25 +109,17 @@ func (f *follower) show(ctx context.Context, file *fileSource, started func()) e
 	return p.feed.run(ctx)
 }
 
-// reopen waits until the path has a readable database. It returns nil if ctx is canceled first.
-func (f *follower) reopen(ctx context.Context, reason error, log io.Writer) *fileSource {
-	for reported := ""; ctx.Err() == nil; {
-		if reason.Error() != reported {
-			reported = reason.Error()
-			_, _ = fmt.Fprintf(log, "kuberow: %s; waiting to open it again\n", reported)
+// reopen closes a viewer, and waits until its path has a readable database. It returns nil if ctx is canceled first.
+func reopen(ctx context.Context, viewer *datadir.Viewer, reason error, log io.Writer) *fileSource {
+	for {
+		if viewer = viewer.Reopen(ctx, reason, log); viewer == nil {
+			return nil
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Second):
-			file, err := openSource(ctx, f.path)
-			if err == nil {
-				_, _ = fmt.Fprintf(log, "kuberow: showing %s again\n", f.path)
-				return file
-			}
-			reason = err
+		file := &fileSource{viewer: viewer}
+		if reason = file.refresh(ctx); reason == nil {
+			return file
 		}
 	}
-	return nil
 }
 
 func (f *follower) ServeHTTP(w http.ResponseWriter, req *http.Request) {

@@ -35,6 +35,7 @@ type result struct {
 	Rows    [][]string `json:"rows"`
 	More    bool       `json:"more"` // rows were omitted
 	Error   string     `json:"error,omitempty"`
+	Warning string     `json:"warning,omitempty"`
 }
 
 func (p *Page) serveSQL(w http.ResponseWriter, req *http.Request) {
@@ -50,6 +51,11 @@ func (p *Page) serveSQL(w http.ResponseWriter, req *http.Request) {
 	r := result{Columns: []string{}, Rows: [][]string{}}
 	if err := p.runQuery(req, string(text), rowsAnswered+1, r.scan); err != nil {
 		r = result{Error: err.Error()}
+	}
+	// A server keeps its own views current, and a copy of the past gets new ones.
+	_, isFile := p.store.(*fileSource)
+	if isFile && !req.URL.Query().Has("at") && hasOldViews(req.Context(), p.sql) {
+		r.Warning = "Warning: " + sqlhelp.OldViews
 	}
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(r)

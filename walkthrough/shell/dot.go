@@ -70,7 +70,7 @@ func (s *Shell) dot(ctx context.Context, line string) error {
 		if err != nil {
 			return errors.New("usage: .timeout MILLISECONDS")
 		}
-		_, err = s.file.conn.ExecContext(ctx, fmt.Sprint("PRAGMA busy_timeout = ", ms))
+		_, err = s.file.Conn.ExecContext(ctx, fmt.Sprint("PRAGMA busy_timeout = ", ms))
 		return err
 	case ".backup":
 		if len(args) == 2 && args[0] == "main" {
@@ -79,7 +79,7 @@ func (s *Shell) dot(ctx context.Context, line string) error {
 		if len(args) != 1 || args[0] == "" {
 			return errors.New("usage: .backup FILE")
 		}
-		return dbfile.Copy(ctx, s.file.conn, args[0])
+		return dbfile.Copy(ctx, s.file.Conn, args[0])
 	}
 	return fmt.Errorf("unsupported command %s; .help lists the commands", words[0])
 }

@@ -34,51 +34,47 @@ type Shell struct {
 
 // database keeps one connection, so that transactions and temporary tables last from one statement to the next.
 type database struct {
-	pool    *sql.DB
-	conn    *sql.Conn
-	release func()
+	*dbfile.Session
+	path string
 
+	replaced     error // why the session is closed; nil while it is open
+	queryOnly    bool  // the one pragma that the next session inherits
 	viewsChecked bool
 }
 
 // Open opens the file. Statements wait up to 30 s for the server's own writes.
 func Open(path string, out io.Writer) (*Shell, error) {
-	uri, release, err := dbfile.Source(path, dbfile.Write)
+	session, err := dbfile.OpenSession(context.Background(), path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s does not exist; set --data-dir, or start a cluster with kuberow serve", path)
 	} else if err != nil {
 		return nil, err
 	}
-	file := &database{release: release}
-	if file.pool, err = sql.Open("sqlite", uri); err == nil {
-		if file.conn, err = file.pool.Conn(context.Background()); err != nil {
-			file.pool.Close()
-		}
-	}
-	if err != nil {
-		release()
-		return nil, fmt.Errorf("open %s: %w", path, err)
-	}
+	file := &database{Session: session, path: path}
 	return &Shell{file: file, out: out, Stderr: out}, nil
 }
 
 // Close closes the file and rolls back any open transaction.
 func (s *Shell) Close() error {
-	defer s.file.release()
-	s.file.conn.Close() // only returns it to the pool
-	return s.file.pool.Close()
+	return s.file.Close()
 }
 
 // Run runs SQL statements, or one dot command, and prints the results. It stops at the first error.
 // Canceling ctx interrupts the statement and rolls back any open transaction.
 func (s *Shell) Run(ctx context.Context, statement string) error {
+	if strings.TrimSpace(statement) == "" {
+		return nil
+	}
+	if err := s.reopenIfReplaced(ctx); err != nil {
+		return err
+	}
 	run := s.script
 	if statement = strings.TrimSpace(statement); strings.HasPrefix(statement, ".") {
 		run = s.dot
 	}
 	err := run(ctx, statement)
 	if err != nil && ctx.Err() != nil {
-		_, _ = s.file.conn.ExecContext(context.WithoutCancel(ctx), "ROLLBACK") // fails if there is no transaction
+		_, _ = s.file.Conn.ExecContext(context.WithoutCancel(ctx), "ROLLBACK") // fails if there is no transaction
 		return interruptedError{ctx.Err()}
 	}
 	return err
@@ -91,11 +87,11 @@ func (e interruptedError) Unwrap() error { return e.cause }
 
 func (s *Shell) script(ctx context.Context, script string) error {
 	var lastProposal, changes int64
-	row := s.file.conn.QueryRowContext(ctx, `SELECT coalesce(max(id), 0), total_changes() FROM proposal`)
+	row := s.file.Conn.QueryRowContext(ctx, `SELECT coalesce(max(id), 0), total_changes() FROM proposal`)
 	isCluster := row.Scan(&lastProposal, &changes) == nil
 	s.warnOfOldViews(ctx)
 	for _, statement := range sqlquery.Split(script) {
-		r, err := s.query(ctx, statement)
+		r, err := s.execute(ctx, statement)
 		if err != nil {
 			return s.explain(ctx, statement, err)
 		}
@@ -109,18 +105,28 @@ func (s *Shell) script(ctx context.Context, script string) error {
 	return s.reportProposals(ctx, lastProposal, changes)
 }
 
+// execute runs one of the user's statements.
+func (s *Shell) execute(ctx context.Context, statement string) (r result, err error) {
+	if sqlquery.IsSelect(statement) {
+		return s.query(ctx, statement)
+	}
+	err = s.file.Write(statement, func() error {
+		r, err = s.query(ctx, statement)
+		return err
+	})
+	return r, err
+}
+
 // warnOfOldViews is needed because views are stored in the file, and only a server updates them. It warns once.
 func (s *Shell) warnOfOldViews(ctx context.Context) {
 	if s.file.viewsChecked {
 		return
 	}
-	conn := &sqlx.Conn{Conn: s.file.conn, Mapper: reflectx.NewMapperFunc("db", strings.ToLower)}
+	conn := &sqlx.Conn{Conn: s.file.Conn, Mapper: reflectx.NewMapperFunc("db", strings.ToLower)}
 	outdated, err := tables.Outdated(ctx, conn)
 	s.file.viewsChecked = err == nil // an unreadable file fails the script too
 	if outdated {
-		fmt.Fprintln(s.Stderr, "Warning: this file's views are not this kuberow's. Those of an older release can give "+
-			"wrong answers, such as taking what an import lacks for absent. To update them, start kuberow serve on "+
-			"its data directory.")
+		fmt.Fprintln(s.Stderr, "Warning:", sqlhelp.OldViews)
 	}
 }
 
@@ -132,7 +138,7 @@ type result struct {
 
 func (s *Shell) query(ctx context.Context, statement string, args ...any) (result, error) {
 	var r result
-	err := sqlquery.Query(ctx, s.file.conn, statement, func(rows *sql.Rows) (err error) {
+	err := sqlquery.Query(ctx, s.file.Conn, statement, func(rows *sql.Rows) (err error) {
 		r.columns, err = rows.Columns()
 		for err == nil && rows.Next() {
 			row, into := make([]any, len(r.columns)), make([]any, len(r.columns))
@@ -151,7 +157,7 @@ func (s *Shell) explain(ctx context.Context, statement string, err error) error 
 	if strings.Contains(err.Error(), "only_the_server_writes_here__insert_into_proposal") {
 		return errors.New("only the server writes this table; insert into proposal, or write to a view as .help shows")
 	}
-	return sqlhelp.Explain(ctx, s.file.conn, statement, err)
+	return sqlhelp.Explain(ctx, s.file.Conn, statement, err)
 }
 
 // proposalTimeout is how long the shell waits for the server, which polls for proposals five times a second.

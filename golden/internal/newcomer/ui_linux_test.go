@@ -146,6 +146,19 @@ func TestUIOpensFilesOfAnEarlierRelease(t *testing.T) {
 	u.run("./kuberow ui damaged.db", "kuberow: damaged.db is damaged or truncated")
 }
 
+func TestUIWarnsOfOldViewsUntilAServerUpdatesThem(t *testing.T) {
+	u := newUser(t)
+	must(t, os.CopyFS(u.path(".kuberow"), os.DirFS("../../testdata/d4a9d98")))
+	must(t, u.command("gunzip .kuberow/cluster.db.gz").Run())
+	ui := u.openUI("./kuberow ui")
+	defer ui.stop()
+	query := func() string { return ui.send(http.MethodPost, "/sql", "SELECT 1") }
+	eventually(t, "older release", query)
+	_, stop := u.serve(serveLine)
+	defer stop()
+	eventually(t, `"more":false}`, query)
+}
+
 func TestUIFollowsAnOverwrittenSnapshot(t *testing.T) {
 	u := newUser(t)
 	for _, name := range []string{"monday", "tuesday"} {

@@ -28,9 +28,9 @@ func URI(path, query string) string {
 type Access int
 
 const (
-	// Read never checkpoints an existing WAL. It does not prevent writes; use PRAGMA query_only for that.
+	// Read cannot write or checkpoint, whatever happens to the files while they are open.
 	Read Access = iota
-	// Write allows writes if the file system does.
+	// Write allows writes if the file system does. A connection that stays open for long needs a [Session].
 	Write
 )
 
@@ -54,13 +54,17 @@ func Source(path string, access Access) (uri string, release func(), err error) 
 	if _, err := os.Stat(walOf(path)); err != nil && info.Mode().Perm()&0o200 == 0 {
 		return immutable, nothing, nil // SQLite would leave read-only -wal and -shm files behind
 	}
-	// Only a read-write connection removes the -wal and -shm files that it created.
-	uri = URI(path, "mode=rw"+pragmas)
-	if access == Read && HasWAL(path) {
-		uri = URI(path, "mode=ro"+pragmas)
+	if info.Size() == 0 && HasWAL(path) {
+		return immutable, nothing, nil // any other connection would delete the WAL
 	}
-	if !denied(uri) {
-		return uri, nothing, nil
+	uri = URI(path, "mode=ro"+pragmas)
+	// Only a writer can roll back the journal of a database that is not in WAL mode.
+	mayRollBack := access == Write && stat(path+"-journal") != nil
+	if mayRollBack || !denied(uri) {
+		if access == Write {
+			uri = URI(path, "mode=rw"+pragmas)
+		}
+		return uri, func() { removeEmptyWAL(path) }, nil
 	}
 	if denied(immutable) {
 		return "", nil, fmt.Errorf("cannot open %s: check that you have permission to read it", path)
@@ -70,6 +74,23 @@ func Source(path string, access Access) (uri string, release func(), err error) 
 	}
 	return copyWithWAL(path)
 }
+
+// removeEmptyWAL removes the -wal and -shm files that a read-only connection leaves behind. SQLite does that when the
+// last read-write connection closes, under a lock that proves that no other program uses them.
+func removeEmptyWAL(path string) {
+	if wal := stat(walOf(path)); wal == nil || wal.Size() > 0 {
+		return
+	}
+	db, err := sql.Open("sqlite", URI(path, "mode=rw&_pragma=fullfsync(1)"))
+	if err != nil {
+		return
+	}
+	_ = readHeader(db) // empty files do no harm if they stay
+	_ = db.Close()
+}
+
+// readHeader makes SQLite open the WAL. From then on, the connection holds a shared lock on the database.
+func readHeader(db *sql.DB) error { return db.QueryRow(`PRAGMA user_version`).Scan(new(int64)) }
 
 // HasWAL reports whether the database has a non-empty WAL, which may hold commits that the main file lacks.
 func HasWAL(path string) bool {
@@ -93,7 +114,7 @@ func denied(uri string) bool {
 	}
 	defer db.Close()
 	var failure *sqlite.Error
-	if !errors.As(db.QueryRow(`PRAGMA user_version`).Scan(new(int64)), &failure) {
+	if !errors.As(readHeader(db), &failure) {
 		return false
 	}
 	class := failure.Code() & 0xff

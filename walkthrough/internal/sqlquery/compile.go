@@ -7,7 +7,7 @@ import "strings"
 func WithoutRows(script string) string {
 	statements := Split(script)
 	for i, statement := range statements {
-		if isSelect(statement) {
+		if IsSelect(statement) {
 			statements[i] = "SELECT * FROM (" + statement + ") LIMIT 0"
 		}
 	}

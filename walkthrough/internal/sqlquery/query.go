@@ -37,7 +37,7 @@ func Read(ctx context.Context, db *sql.DB, script string, l Limits, scan func(*s
 	}
 	defer conn.Close()
 	statements := Split(script)
-	if slices.ContainsFunc(statements, func(s string) bool { return !isSelect(s) }) {
+	if slices.ContainsFunc(statements, func(s string) bool { return !IsSelect(s) }) {
 		// ErrBadConn makes the pool close the connection, which discards whatever state the script left in it.
 		defer func() { _ = conn.Raw(func(any) error { return driver.ErrBadConn }) }()
 	}
@@ -69,7 +69,7 @@ func run(ctx context.Context, conn *sql.Conn, text string, l Limits, scan func(*
 	if strings.ContainsRune(text, 0) {
 		return errors.New("the statement contains a NUL byte") // SQLite would ignore the rest
 	}
-	if isSelect(text) {
+	if IsSelect(text) {
 		columns, err := describe(ctx, conn, text)
 		if err != nil {
 			return err

@@ -53,8 +53,8 @@ func inTrigger(words []string) bool {
 		(words[n-2] != ";" || !strings.EqualFold(words[n-1], "END"))
 }
 
-// isSelect reports whether a statement is a SELECT or VALUES, possibly after a WITH clause.
-func isSelect(statement string) bool {
+// IsSelect reports whether a statement is a SELECT or VALUES, possibly after a WITH clause.
+func IsSelect(statement string) bool {
 	depth := 0
 	with := false
 	for _, token := range tokens(statement) {

@@ -2,7 +2,7 @@
 /* exported SQLBox */
 'use strict';
 
-/** @typedef {{ columns: string[], rows: string[][], more: boolean, error?: string }} QueryResult */
+/** @typedef {{ columns: string[], rows: string[][], more: boolean, error?: string, warning?: string }} QueryResult */
 
 /** Milliseconds between automatic runs, so that a busy cluster or a dragged timeline does not load the server. */
 const RERUN_DELAY = 500;
@@ -64,12 +64,13 @@ class SQLBox {
   async #run() {
     const { query, revision, live } = this.#wanted;
     /** @type {QueryResult} */
-    const { columns, rows, more, error } = await (await this.#post(query, 'json')).json();
-    if (error) throw new Error(error);
+    const { columns, rows, more, error, warning } = await (await this.#post(query, 'json')).json();
+    if (error) throw new Error(warning ? `${error}. ${warning}` : error);
     /** @type {(tag: string, cells: string[]) => string} */
     const line = (tag, cells) => `<tr>${cells.map(cell => `<${tag}>${esc(cell)}</${tag}>`).join('')}</tr>`;
     const count = `${more ? 'The first ' : ''}${num(rows.length)} row${rows.length === 1 ? '' : 's'}`;
     write(this.#output, `<small class="soft">${count}${live ? ', live' : ` at revision ${revision}`}</small>`
+      + (warning ? `<p class="bad">${esc(warning)}</p>` : '')
       + `<table class="code">${line('th', columns)}${rows.map(row => line('td', row)).join('')}</table>`);
   }
 
