@@ -1,7 +1,10 @@
 package crossings
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
+	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -95,6 +98,7 @@ var copyDirectory = event{
 	possible: func(r *run) bool { return r.canRestart() && r.canLeave() },
 	happen: func(r *run) {
 		r.stop(r.anySignal(), r.members...)
+		r.closeReaders()
 		original := r.home
 		r.home = r.newPath("copy")
 		r.must(os.CopyFS(r.home, os.DirFS(original)))
@@ -107,6 +111,46 @@ var copyDirectory = event{
 			kind = flaggedStart // a copy takes over the containers only if it is told to use Docker
 		}
 		r.startAll(kind)
+	},
+}
+
+// restoreInPlace follows docs/snapshots.md, while readers have the database open.
+var restoreInPlace = event{
+	name:     "a copy of cluster.db is put back in place",
+	possible: func(r *run) bool { return r.canRestart() && r.isWritable() && !r.has(feature.Members) },
+	happen: func(r *run) {
+		m := r.members[0]
+		database := filepath.Join(m.dir, "cluster.db")
+		r.checkReaders()
+		r.closeReaders()
+		r.stop(os.Interrupt, m)
+		backup := r.readFile(database)
+		rewind := r.keepState()
+
+		r.openReaders() // on a database without a WAL
+		r.start(r.anyStart(), m)
+		r.work()
+		r.checkReaders()
+		r.createValue(configMaps, "default") // which is still in the WAL after kill -9
+		r.stop(pick(r, os.Interrupt, os.Kill, os.Kill), m)
+
+		r.note("move -wal and -shm away, and copy the backup over %s", database)
+		for _, suffix := range []string{"-shm", "-wal"} {
+			// A reader that notices the first move removes an empty WAL.
+			if err := os.Rename(database+suffix, r.newPath("moved")); !errors.Is(err, fs.ErrNotExist) {
+				r.must(err)
+			}
+		}
+		r.must(os.WriteFile(database, backup, 0o600))
+		rewind()
+		if r.oneIn(2) {
+			r.closeReaders()
+		}
+		if !bytes.Equal(r.readFile(database), backup) {
+			r.violate(readersOnlyRead, "the restored %s has changed", database)
+			r.t.FailNow()
+		}
+		r.start(r.anyStart(), m)
 	},
 }
 

@@ -8,6 +8,7 @@
 //	founding_test.go    how a cluster with those features is created
 //	workload_test.go    the writes, which model_test.go records
 //	events_test.go      the table of events; they are in restarts, keys, copies and members
+//	readers_test.go     the commands that keep the database open meanwhile
 //	invariants_test.go  what must hold after each event
 //
 // A seed fixes the combination and the events. It does not fix timing, so a failure can take several runs to repeat.

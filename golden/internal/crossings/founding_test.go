@@ -9,9 +9,8 @@ import (
 
 // found creates a cluster with the run's features, and gives it a workload.
 func (r *run) found() {
-	// The last release starts one cluster in four. d4a9d98 cannot add a member if its clock is ahead.
-	releaseCanFound := !r.has(feature.Clock) || !r.has(feature.Members)
-	if r.oneIn(4) && r.canRestart() && releaseCanFound {
+	// The last release starts one cluster in four.
+	if r.oneIn(4) && r.canRestart() {
 		if release := os.Getenv("KUBEROW_RELEASE"); release != "" {
 			r.note("begin on the last release")
 			r.binary = release
@@ -85,9 +84,6 @@ func (r *run) foundByJoining() {
 	r.launchMember(first, firstStart, append(args, r.flags(firstStart)...))
 	r.awaitReady(first)
 	kind := pick(r, oneStart, flaggedStart)
-	if r.binary != os.Getenv("KUBEROW") {
-		kind = flaggedStart // the last release remembers less
-	}
 	r.addMember(kind)
 	r.addMember(kind)
 }

@@ -24,13 +24,14 @@ import (
 type invariant string
 
 const (
-	writesExist    invariant = "acknowledged writes exist"
-	dependentsStay invariant = "nothing with a live owner is deleted"
-	honestSuccess  invariant = "no container succeeds unless its command does"
-	noPlainSecret  invariant = "an encrypting cluster writes no plain Secret"
-	watchesResume  invariant = "a resumed watch gets every event or a 410"
-	checkPasses    invariant = "kuberow check passes"
-	sameCluster    invariant = "the cluster keeps its settings"
+	writesExist     invariant = "acknowledged writes exist"
+	dependentsStay  invariant = "nothing with a live owner is deleted"
+	honestSuccess   invariant = "no container succeeds unless its command does"
+	noPlainSecret   invariant = "an encrypting cluster writes no plain Secret"
+	watchesResume   invariant = "a resumed watch gets every event or a 410"
+	checkPasses     invariant = "kuberow check passes"
+	sameCluster     invariant = "the cluster keeps its settings"
+	readersOnlyRead invariant = "a reader changes neither the database nor its WAL"
 )
 
 // violate fails the test and lets the run continue, so that one fault does not hide another.

@@ -1,6 +1,7 @@
 package crossings
 
 import (
+	"io"
 	"os"
 	"os/exec"
 	"regexp"
@@ -26,10 +27,16 @@ func (r *run) launch(dir string, args ...string) *process {
 // launchQuietly is launch for commands that are not steps.
 func (r *run) launchQuietly(binary, dir string, args ...string) *process {
 	r.t.Helper()
+	return r.launchWithInput(binary, dir, nil, args...)
+}
+
+func (r *run) launchWithInput(binary, dir string, input io.Reader, args ...string) *process {
+	r.t.Helper()
 	log, err := os.CreateTemp(r.dir, args[0]+"-*.log")
 	r.must(err)
 	p := &process{cmd: exec.Command(binary, args...), log: log.Name(), done: make(chan struct{})}
 	p.cmd.Dir = dir
+	p.cmd.Stdin = input
 	p.cmd.Stdout = log
 	p.cmd.Stderr = log
 	// The server can reach no engine but the run's own, and leaves no files outside the run's directory.

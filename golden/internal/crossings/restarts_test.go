@@ -82,20 +82,9 @@ var upgrade = event{
 	name: "an upgrade from the last release",
 	happen: func(r *run) {
 		r.binary = os.Getenv("KUBEROW")
-		// The last release did not store the flag, so the new one has to infer that the cluster encrypts.
-		if r.oneIn(2) && r.encrypts() && r.isWritable() && !r.has(feature.Members) {
-			r.note("forget the encryption flag once")
-			r.keys.missing = true
-			r.keys.withheld = true
-			r.restartAll(r.anySignal(), flaggedStart)
-			r.work()
-			r.checkInvariants()
-			r.keys.missing = false
-			r.keys.withheld = false
-		}
 		for _, m := range r.members {
 			r.stop(r.anySignal(), m)
-			r.start(flaggedStart, m)
+			r.start(r.anyStart(), m)
 			r.work()
 		}
 	},

@@ -29,6 +29,7 @@ type run struct {
 	processes []*process
 	engine    *engine // nil without Docker
 	keys      keys
+	readers   *readers // nil while none are open
 
 	beganDeterministic bool // such a cluster stores paths as they were typed, and passes them on to its copies
 
@@ -80,8 +81,14 @@ func (r *run) play() {
 		r.apply(upgrade)
 	}
 	for range *eventCount {
+		r.openReaders()
 		r.apply(r.chooseEvent())
 	}
+	// Every run that can ends with this event, so that it meets the state that all the others leave.
+	if restoreInPlace.possible(r) {
+		r.apply(restoreInPlace)
+	}
+	r.checkReaders()
 	// What a fault has hidden must be intact once the fault is over.
 	if r.engineMissing() {
 		r.apply(engineReturns)

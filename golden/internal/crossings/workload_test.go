@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -55,10 +54,6 @@ func (r *run) work() {
 func (r *run) write(method, path string, body fields) (response, bool) {
 	r.t.Helper()
 	m := r.anyMember()
-	if m.binary != os.Getenv("KUBEROW") {
-		// A member of d4a9d98 rejects a write to a namespace that it has yet to learn of. A read makes it catch up.
-		r.get(m, namespaces.path(""), &struct{}{})
-	}
 	answer := r.request(m, method, path, r.encode(body))
 	// An attempt that seemed to fail may have been applied.
 	switch {
