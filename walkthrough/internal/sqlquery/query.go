@@ -88,7 +88,13 @@ func run(ctx context.Context, conn *sql.Conn, text string, l Limits, scan func(*
 	if err == nil && len(columns) > 0 {
 		err = scan(rows)
 	}
-	return cmp.Or(err, rows.Err(), rows.Close())
+	if err != nil {
+		return err
+	}
+	if err := rows.Err(); err != nil {
+		return err
+	}
+	return rows.Close()
 }
 
 // describe compiles a statement without running it, so syntax errors refer to the user's text, not to the wrapper.
