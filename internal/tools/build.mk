@@ -2,8 +2,8 @@
 .PHONY: agents terminal release site image image-context
 
 # BUILD replaces the version that is derived from Git. kuberow embeds a Docker agent for each of AGENT_ARCHS.
-# A binary that is installed or released may meet any engine, so it gets both agents.
-AGENT_ARCHS ?= $(if $(filter install,$(MAKECMDGOALS)),amd64 arm64,host)
+# The engine may have another architecture than this machine. "host" builds only this one's, except in a release.
+AGENT_ARCHS ?= amd64 arm64
 RELEASE_AGENTS = $(patsubst host,amd64 arm64,$(AGENT_ARCHS))
 GOBUILD = go run ./internal/tools/build -agents "$(AGENT_ARCHS)" -version "$(BUILD)"
 CROSSBUILD = go run ./internal/tools/build -agents "$(RELEASE_AGENTS)" -version "$(BUILD)"
