@@ -43,10 +43,10 @@ func (c Config) assignRequests(ctx context.Context) (requests []assignRequest, e
 		for _, other := range requests {
 			if a.hasNameOf(other.assignment) && a.checksum != other.assignment.checksum {
 				return nil, fmt.Errorf("%s and %s would both be the %s %s; rename one of them",
-					other.argument, text, a.Kind, a.Name)
+					other.argument, archive.Redact(text), a.Kind, a.Name)
 			}
 		}
-		request := assignRequest{assignment: a, argument: text}
+		request := assignRequest{assignment: a, argument: archive.Redact(text)}
 		request.origin = origin{Place: placeOf(text), Checksum: a.checksum, Exam: i >= len(c.Assign)}
 		if request.origin.Exam {
 			request.form = settingsForm{Exam: new(true)}

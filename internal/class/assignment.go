@@ -60,10 +60,10 @@ func parseAssignment(ctx context.Context, text string) (*assignment, error) {
 	}
 	a, err := fromSource(ctx, text)
 	if exercise.NamesNothing(text, err) {
-		return nil, exercise.NotFound(text)
+		return nil, exercise.NotFound(archive.Redact(text))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("assign %s: %w", text, err)
+		return nil, fmt.Errorf("assign %s: %w", archive.Redact(text), err)
 	}
 	return a, nil
 }

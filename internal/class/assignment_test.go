@@ -2,6 +2,8 @@ package class
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"os/exec"
@@ -97,5 +99,14 @@ func TestHubAndGraderReadAGitRepository(t *testing.T) {
 	check(t, err)
 	if hosted := (exercise.Name{Kind: a.Kind, ID: a.Name}); hosted != e.Name() || a.Name != "week-3" {
 		t.Errorf("the hub reads %v, and the grader %v", hosted, e.Name())
+	}
+}
+
+func TestErrorsHideThePasswordOfAGitURL(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	_, err := parseAssignment(t.Context(), strings.Replace(server.URL, "//", "//user:hunter2@", 1)+"/lab.git")
+	if err == nil || strings.Contains(err.Error(), "hunter2") {
+		t.Errorf("got %v, want an error without the password", err)
 	}
 }
