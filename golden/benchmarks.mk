@@ -19,7 +19,7 @@ bench-simulated: bin/kuberow $(KUBECTL) ## Measure start-up, kubectl and the cos
 bench-nodes: bin/kuberow $(KUBECTL) ## Compare kubectl on a simulated node with the host's, and a scenario's start with a lesson's (Linux)
 	$(E2E) go test -vet=off -run '^$$' -bench . -benchtime 10x ./golden/internal/nodeshell ./golden/internal/killercoda
 
-bench-docker: bin/kuberow $(KUBECTL) last-release engine ## Measure pod start-up, also against the last release, Service throughput and the agent's memory; options: ENGINE, FOCUS
+bench-docker: bin/kuberow $(KUBECTL) last-release engine ## Measure pod start-up, also against the last release, Service throughput, kuberow down and the agent's memory; options: ENGINE, FOCUS
 	$(E2E) KUBEROW_REQUIRE_DOCKER=1 KUBEROW_RELEASE=$(CURDIR)/bin/_$(RELEASED)/kuberow \
 		go test -vet=off $(ON_ENGINE) -run '^$$' -bench '$(or $(FOCUS),.)' -benchtime 15x ./golden/internal/datapath
 
