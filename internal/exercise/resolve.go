@@ -49,7 +49,7 @@ func OpenToGrade(ctx context.Context, text string) (Exercise, error) {
 	case err == nil:
 		return own, nil
 	case form == notAName && NamesNothing(text, err):
-		return openDrillNamedLikeArchive(ctx, text)
+		return nil, NotFound(archive.Redact(text))
 	case form == notAName:
 		return nil, err
 	}
@@ -58,16 +58,6 @@ func OpenToGrade(ctx context.Context, text string) (Exercise, error) {
 		return Open(ctx, name)
 	}
 	return nil, err
-}
-
-// openDrillNamedLikeArchive accepts drill-7.tar, the name in the submissions for the seed 7.tar. No such file exists.
-// A name that ends in .zip has always been a path.
-func openDrillNamedLikeArchive(ctx context.Context, text string) (Exercise, error) {
-	name, form := parse(strings.Replace(text, "drill-", "drill:", 1))
-	if form == notAName || strings.ContainsAny(text, `/\`) || strings.HasSuffix(text, ".zip") {
-		return nil, NotFound(archive.Redact(text))
-	}
-	return Open(ctx, name)
 }
 
 // wasSkipped reports whether d4a9d98 graded the built-in exercise although a folder of its name failed with err.
