@@ -148,8 +148,8 @@ func TestUIOpensFilesOfAnEarlierRelease(t *testing.T) {
 
 func TestUIWarnsOfOldViewsUntilAServerUpdatesThem(t *testing.T) {
 	u := newUser(t)
-	must(t, os.CopyFS(u.path(".kuberow"), os.DirFS("../../testdata/d4a9d98")))
-	must(t, u.command("gunzip .kuberow/cluster.db.gz").Run())
+	e2e.Must(t, os.CopyFS(u.path(".kuberow"), os.DirFS("../../testdata/d4a9d98")))
+	e2e.Must(t, u.command("gunzip .kuberow/cluster.db.gz").Run())
 	ui := u.openUI("./kuberow ui")
 	defer ui.stop()
 	query := func() string { return ui.send(http.MethodPost, "/sql", "SELECT 1") }
