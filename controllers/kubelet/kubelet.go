@@ -74,9 +74,9 @@ type Kubelet struct {
 
 	statics map[reconcile.Key]*corev1.Pod // see static.go
 
-	// Only Step uses these.
-	changedNodes  []string // whose manifests it has to read
-	manifestsRead map[string]bool
+	manifestsRead map[string]bool // only Step writes it, and may therefore read it without mu
+
+	changedNodes []string // whose manifests Step has to read; only Step uses it
 }
 
 // parallelStarts is how many sandboxes and containers an engine is asked to

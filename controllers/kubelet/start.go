@@ -35,6 +35,9 @@ func (k *Kubelet) startContainer(ctx context.Context, w *worker, c specContainer
 	w.mu.Lock()
 	pod := w.resize.allocatedPod(w.pod)
 	w.mu.Unlock()
+	if k.awaitsHandover(ctx, w, pod, c) { // first, because the back-off would count each check as an attempt
+		return false, true
+	}
 	if k.inRestartBackoff(w, pod, c) || k.showsPullError(w, c) {
 		return false, true
 	}

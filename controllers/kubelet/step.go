@@ -189,7 +189,10 @@ func (k *Kubelet) isGone(w *worker) bool {
 		return apierrors.IsNotFound(err)
 	}
 	p, ok := o.(*corev1.Pod)
-	if ok && !k.manifestsRead[w.node] {
+	k.mu.Lock()
+	manifestsRead := k.manifestsRead[w.node]
+	k.mu.Unlock()
+	if ok && !manifestsRead {
 		p = k.asStatic(p)
 	}
 	return ok && (p.UID != w.uid || p.Spec.NodeName == "") // restoring a snapshot can undo a binding

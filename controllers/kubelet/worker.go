@@ -71,6 +71,8 @@ type worker struct {
 	resize    resizeState
 	retryAt   time.Time // after a runtime error, stale alone causes no sync before this
 	measureAt time.Time // when emptyDirs are next compared with their limits
+
+	handoverBy time.Time // when other pods stop waiting for its volumes; zero until one waits
 }
 
 // reason is what a waiting container says.

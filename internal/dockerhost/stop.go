@@ -64,7 +64,7 @@ func StopPods(ctx context.Context, engine *client.Client, containers []container
 				return err
 			}
 		}
-		if c.Labels[LabelRole] == RoleContainer && hasProcess(c.State) {
+		if c.Labels[LabelRole] == RoleContainer && HasProcess(c.State) {
 			uid := c.Labels[LabelPodUID]
 			pods[uid] = append(pods[uid], c)
 		}
@@ -110,7 +110,8 @@ func Unpause(ctx context.Context, engine *client.Client, id string) error {
 	return nil
 }
 
-func hasProcess(state container.ContainerState) bool {
+// HasProcess reports whether a container in this state has started and not yet exited.
+func HasProcess(state container.ContainerState) bool {
 	const podmanStopping = "stopping"
 	return state == container.StateRunning || state == container.StatePaused || state == podmanStopping
 }
@@ -169,7 +170,7 @@ func (s *stopper) signal(ctx context.Context, id, signal string) error {
 		return nil
 	}
 	found, err := s.engine.ContainerInspect(ctx, id)
-	if err == nil && hasProcess(found.State.Status) {
+	if err == nil && HasProcess(found.State.Status) {
 		return failure
 	}
 	return err

@@ -1,0 +1,37 @@
+package docker
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/docker/docker/api/types/container"
+	"k8s.io/apimachinery/pkg/types"
+
+	"kuberow/controllers/kubelet"
+	"kuberow/internal/dockerhost"
+)
+
+// VolumeUsers returns the pod of each running container that mounts all or part of m.Persistent or m.HostPath.
+func (r *Runtime) VolumeUsers(ctx context.Context, m kubelet.Mount) ([]types.UID, error) {
+	all, err := r.containers(ctx, container.ListOptions{All: true, Filters: r.mine("", labelRole+"="+roleContainer)})
+	if err != nil {
+		return nil, fmt.Errorf("list the containers that use a volume: %w", err)
+	}
+	inVolume := func(point container.MountPoint) bool {
+		if m.Persistent == "" {
+			return strings.HasPrefix(point.Source+"/", path.Clean(m.HostPath)+"/")
+		}
+		name := r.persistentName(m.Persistent)
+		return point.Name == name || strings.Contains(point.Source, "/"+name+"/") // see mountVolume
+	}
+	var users []types.UID
+	for _, c := range all {
+		if dockerhost.HasProcess(c.State) && slices.ContainsFunc(c.Mounts, inVolume) {
+			users = append(users, types.UID(c.Labels[labelPodUID]))
+		}
+	}
+	return users, nil
+}
