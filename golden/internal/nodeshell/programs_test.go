@@ -54,7 +54,7 @@ var otherExamples = []example{
 	{`echo 1 2 | jq -s 'map(. * 2)'`, "[\n  2,\n  4\n]\n"},
 	{`awk 'BEGIN {for (;;) s = s s "x"}'`, "missing: awk with more than 64 MiB"},
 	{`jq -n '"x" | until(false; . + .)'`, "missing: jq with more than 64 MiB"},
-	{`timeout 0.2 awk 'BEGIN {for (;;);}' || echo killed`, "killed"},
+	{`timeout 0.2 awk 'BEGIN {for (;;);}' || echo status $?`, "status 124"},
 }
 
 func TestPrograms(t *testing.T) {

@@ -89,7 +89,7 @@ var programs = map[string]program{
 	"tar":       {tarProgram, ownFlags, 1},
 	"tee":       {tee, "a", 0},
 	"test":      {test, ownFlags, 0},
-	"timeout":   {timeout, options.Leading + "s=", 2},
+	"timeout":   {timeout, options.Leading + "s=", 0},
 	"touch":     {touch, "c d=", 1},
 	"tr":        {tr, options.Leading + "c d s", 1},
 	"true":      {func(*command) {}, ownFlags, 0},

@@ -20,10 +20,12 @@ type listed struct {
 func (c *command) longListing() bool { return c.Has("l", "n") }
 
 func ls(c *command) {
+	operandFailure := choose(c.isGNU(), 2, 1)
+	c.failure = operandFailure
 	var files, dirs []listed
 	for _, name := range c.operandsOr(".") {
 		info, err := c.lstat(name)
-		if !c.ok(err, bareName, name) {
+		if !c.ok(err, choose(c.isGNU(), "cannot access '%s'", bareName), name) {
 			continue
 		}
 		followLink := c.Has("L") || !c.longListing() && !c.Has("F")
@@ -38,6 +40,7 @@ func ls(c *command) {
 	}
 	c.listFiles(c.sortListing(files))
 	for i, dir := range c.sortListing(dirs) {
+		c.failure = operandFailure
 		c.listDir(dir.path, i == 0 && len(files) == 0)
 	}
 }
@@ -65,6 +68,7 @@ func (c *command) listDir(dir string, first bool) {
 			names = append(names, info.Name())
 		}
 	}
+	c.failure = max(c.status, 1) // an error below an operand is minor, and does not hide a serious one
 	var files []listed
 	var total int64
 	held := len(names) * (lineCost + len(dir)) // while the subdirectories are listed

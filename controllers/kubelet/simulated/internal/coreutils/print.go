@@ -94,12 +94,7 @@ func (c *command) printDirective(format string) string {
 	case "u", "o", "x", "X":
 		c.printf(spec+choose(verb == "u", "d", verb), uint64(c.nextInteger()))
 	case "f", "e", "E", "g", "G":
-		arg := c.nextOrZero()
-		value, err := strconv.ParseFloat(arg, 64)
-		if err != nil {
-			c.warn("invalid number '%s'", arg)
-		}
-		c.printf(spec+choose(strings.Contains(spec, "."), "", ".6")+verb, value)
+		c.printf(spec+choose(strings.Contains(spec, "."), "", ".6")+verb, c.nextFloat())
 	case "q", "(":
 		c.unsupported("%" + verb)
 	default:
@@ -120,18 +115,6 @@ func (c *command) formatSpec(spec string) string {
 		}
 	}
 	return "%" + spec
-}
-
-func (c *command) nextInteger() int64 {
-	arg := c.nextOrZero()
-	if len(arg) > 1 && (arg[0] == '\'' || arg[0] == '"') {
-		return int64(arg[1])
-	}
-	n, err := strconv.ParseInt(strings.TrimLeft(arg, " "), 0, 64)
-	if err != nil {
-		c.warn("invalid number '%s'", arg)
-	}
-	return n
 }
 
 func yes(c *command) {

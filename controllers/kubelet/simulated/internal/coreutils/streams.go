@@ -13,7 +13,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
@@ -43,48 +42,6 @@ func tee(c *command) {
 	}
 	c.out = io.MultiWriter(outputs...)
 	c.copy(c.Stdin())
-}
-
-// counts holds lines, words, characters and bytes, in the order of wc's output.
-type counts [4]int
-
-func wc(c *command) {
-	if len(c.Given) == 0 {
-		c.Set("l", "")
-		c.Set("w", "")
-		c.Set("c", "")
-	}
-	var total counts
-	report := func(name string, counted counts) {
-		var columns []string
-		for i, n := range counted {
-			total[i] += n
-			if c.Has("lwmc"[i : i+1]) {
-				columns = append(columns, fmt.Sprintf("%*d", choose(len(c.Given) == 1 && len(c.args) < 2, 0, 9), n))
-			}
-		}
-		c.println(strings.Join(columns, " ") + choose(len(c.args) > 0, " "+name, ""))
-	}
-	c.eachInput(bareName, func(name string, r io.Reader) { report(name, c.count(r)) })
-	if len(c.args) > 1 {
-		report("total", total)
-	}
-}
-
-func (c *command) count(r io.Reader) counts {
-	var lines, words, characters, bytes int
-	inWord := false
-	for data := range c.chunks(r) {
-		bytes += len(data)
-		for _, b := range data {
-			space := b == ' ' || b >= '\t' && b <= '\r'
-			lines += choose(b == '\n', 1, 0)
-			words += choose(!space && !inWord, 1, 0)
-			characters += choose(utf8.RuneStart(b), 1, 0)
-			inWord = !space
-		}
-	}
-	return counts{lines, words, characters, bytes}
 }
 
 func base64Program(c *command) {

@@ -41,19 +41,6 @@ func pause(c *command) {
 	p.Linger(kernel.Forever)
 }
 
-// timeout becomes the command and leaves a watcher behind, as in BusyBox. The status after a timeout is the signal's.
-func timeout(c *command) {
-	signal := c.signal(c.String("s", "TERM"))
-	limit := c.duration(c.shift())
-	watcher := c.Fork(func(watcher *kernel.Process) int {
-		watcher.Sleep(limit)
-		c.Signal(signal)
-		return 0
-	})
-	c.OnExit(func() { watcher.Exit(0) })
-	c.status = c.Exec(c.args)
-}
-
 func watch(c *command) {
 	interval := c.duration(c.String("n", "2"))
 	text := strings.Join(c.args, " ")

@@ -22,6 +22,7 @@ type File struct {
 	Reader   io.Reader // nil if not readable
 	Writer   io.Writer // nil if not writable
 	Terminal *Terminal // nil if not a terminal
+	Stored   *vfs.File // nil if not in a filesystem, such as a pipe or a device
 	OnClose  func()    // called when the last reference is closed
 
 	kernel     *Kernel
@@ -147,7 +148,9 @@ func (p *Process) Open(name string, flag vfs.Flag) (*File, error) {
 	if statusPath.MatchString(file.Path()) { // grep would hide that fields are missing
 		p.session.report("a simulated process's status has only its name, IDs and capabilities")
 	}
-	return p.NewFile(file, file, func() { file.Close() }), nil
+	opened := p.NewFile(file, file, func() { file.Close() })
+	opened.Stored = file
+	return opened, nil
 }
 
 // NewFile returns a file with one reference. Each argument may be nil.

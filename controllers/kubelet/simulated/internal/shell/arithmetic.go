@@ -67,7 +67,7 @@ func (o *operands) Get(name string) expand.Variable {
 	}
 	if s := o.shell; !v.Set && s.bash && s.has(noUnset) && !o.onlyAssigns(name) {
 		s.errorf("%s: unbound variable", name)
-		panic(stop{status: 1})
+		panic(stop{status: s.unsetStatus()})
 	}
 	o.admit(v.Str)
 	return v

@@ -84,9 +84,24 @@ func TestUnsupportedArithmeticAndEscapes(t *testing.T) {
 	for _, script := range []string{
 		`(( 1 + ))`, `v='a[1]'; ((v))`, `a=(1); echo ${a[1/0]}`, `cat <<< $((1/0))`, `v=a; echo ${v/a/&}`,
 		`[[ a == [[=a=]] ]]`, `sed 's/a/\U&/'`, `sed 's/\xff//'`, `tr a '[b*]'`, `grep -P '\v'`, `env printf '\u0041'`,
+		`echo ${BASH_VERSINFO[0]}`, `echo "${BASH_VERSINFO[@]}"`, `((BASH_VERSINFO >= 4))`, `echo "${u:-'$(id)'}"`,
+		`printf %d 99999999999999999999`, `printf %f inf`, `timeout 1 grep -P '\v' || true`,
 	} {
 		if b := newBox(t).run(t, asDebian+"bash -c "+quote(script)); b.exit.NotSimulated == nil {
 			t.Errorf("%s: got %q, %q", script, &b.stdout, &b.stderr)
+		}
+	}
+}
+
+func TestTimeoutSignals(t *testing.T) {
+	const traps = `sh -c 'trap "echo caught; exit 7" TERM; sleep 60 & wait'`
+	for _, c := range []struct{ script, output string }{
+		{"timeout 1 sleep 9", "143\n"},
+		{asDebian + "timeout 1 " + traps, "caught\n124\n"},
+		{asDebian + "timeout 9 " + traps + " & sleep 1; kill $!; wait $!", "caught\n7\n"},
+	} {
+		if b := newBox(t).run(t, c.script+"; echo $?"); b.stdout.String() != c.output {
+			t.Errorf("%s: got %q, %q, want %q", c.script, &b.stdout, &b.stderr, c.output)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -48,4 +49,56 @@ func (s *shell) passMarker(name string) bool {
 		s.unusedWords++
 	}
 	return true
+}
+
+// keepSingleQuotes makes the quotes of ${name:-'word'} ordinary characters between double quotes and in a
+// here-document. Package expand would remove them.
+func (s *shell) keepSingleQuotes(node syntax.Node) {
+	switch n := node.(type) {
+	case *syntax.DblQuoted:
+		n.Parts = s.spellSingleQuotes(n.Parts, s.bash)
+	case *syntax.Redirect:
+		if n.Hdoc != nil {
+			n.Hdoc.Parts = s.spellSingleQuotes(n.Hdoc.Parts, false)
+		}
+	}
+}
+
+// spellSingleQuotes rewrites parts and their defaults. If dollarQuotes is set, $' ' remains a form of quoting.
+func (s *shell) spellSingleQuotes(parts []syntax.WordPart, dollarQuotes bool) (spelled []syntax.WordPart) {
+	for _, part := range parts {
+		switch part := part.(type) {
+		case *syntax.ParamExp:
+			if e := part.Exp; e != nil && e.Word != nil && strings.ContainsAny(e.Op.String(), "-+=") {
+				e.Word.Parts = s.spellSingleQuotes(e.Word.Parts, dollarQuotes)
+			}
+		case *syntax.SglQuoted:
+			if !part.Dollar {
+				spelled = append(spelled, s.splitVariables("'"+part.Value+"'")...)
+				continue
+			}
+			if !dollarQuotes {
+				s.p.NotSimulated("$' ' in this ${ }")
+			}
+		}
+		spelled = append(spelled, part)
+	}
+	return spelled
+}
+
+var variableOrText = regexp.MustCompile(`\$[A-Za-z_]\w*|\$\d|\$\{\w+\}|\$|[^$]+`)
+
+// splitVariables parses text that the parser took for quoted. Only plain variables are supported in it.
+func (s *shell) splitVariables(text string) (parts []syntax.WordPart) {
+	for _, piece := range variableOrText.FindAllString(text, -1) {
+		switch {
+		case len(piece) > 1 && piece[0] == '$':
+			parts = append(parts, marker(strings.Trim(piece, "${}")))
+		case strings.ContainsAny(piece, "$`\"\\}"):
+			s.p.NotSimulated("%s in a quoted ${ }", text)
+		default:
+			parts = append(parts, &syntax.Lit{Value: piece})
+		}
+	}
+	return parts
 }

@@ -45,7 +45,8 @@ func (s *shell) check(err error) {
 				unset.Message += " or null"
 			}
 		}
-		s.fail("%v", unset)
+		s.errorf("%v", unset)
+		panic(stop{status: s.unsetStatus()})
 	}
 	switch message := err.Error(); {
 	case strings.Contains(message, "would exceed"):
@@ -58,6 +59,17 @@ func (s *shell) check(err error) {
 		s.fail("divide by zero")
 	}
 	s.fail("%v", err)
+}
+
+// unsetStatus is the status with which set -u or ${name?} ends a script.
+func (s *shell) unsetStatus() int {
+	switch {
+	case !s.bash:
+		return 2
+	case s.fromArgument && !s.has(errExit):
+		return 127
+	}
+	return 1
 }
 
 func (s *shell) fields(words ...*syntax.Word) []string {

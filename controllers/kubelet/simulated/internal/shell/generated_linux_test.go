@@ -34,9 +34,13 @@ var fragments = map[string][]string{
 	"glob":   strings.Fields(`a b - . * ? \* \? \[ \] \\ \" \- \. \a \/ \# \% \} "*" '\' "[" [<member+>] [<member+>]`),
 	"regexp": strings.Fields(`a b d 1 . a* \. \* \[ \] \\ \/ \- \" \$ \^ \d \D \s \S \w \W \t \n \x61 \A \z \Q \ba a\+
 		b\? a\|b \(a\) a\{1\} [\.] [\d] [\t] [^\\] [a\-] []a] [\w] \<a b\>`),
-	"trim":    strings.Fields(`# ## % %% / //`),
-	"insert":  {"a ", `a\`, "a\\\n", `i \`, "i", `c\`},
-	"subject": {`'["a-b"] d1.*\t'`, `'a\b]^!,_/#%}'`, "'ab\tc wdt+a|b(a)$'", "a", "-", "]", "b", `'\'`, "1", "."},
+	"default":  {"a", "'q'", "''", "'a  *'", "'$v'", "'${v}.$1'", `"'q'"`, "${u-'n'}", "${v#'1'}", "$v"},
+	"fallback": strings.Fields(`u:- u- u:= v:- v:+ v#`),
+	"input":    strings.Fields(`f g nope . /dev/null -`),
+	"counts":   {"", "-l", "-c", "-lw", "-l -l"},
+	"trim":     strings.Fields(`# ## % %% / //`),
+	"insert":   {"a ", `a\`, "a\\\n", `i \`, "i", `c\`},
+	"subject":  {`'["a-b"] d1.*\t'`, `'a\b]^!,_/#%}'`, "'ab\tc wdt+a|b(a)$'", "a", "-", "]", "b", `'\'`, "1", "."},
 }
 
 var placeholder = regexp.MustCompile(`<[a-z]+\+?>`)
@@ -69,6 +73,11 @@ var commonTemplates = []string{
 	`printf '%b.' '<escape+>'`,
 	`printf %s $'<escape+>'`,
 	`printf %s. <escape+> "<escape+>" "${u:-<escape+>}"`,
+	`v=12; printf %s. "${<fallback><default+>}" "$u"`,
+	"v=12; cat <<END\n${<fallback><default+>}\nEND",
+	`printf %d. '1<value>'`,
+	`ls nope; echo $?; mkdir d; ls -R nope d; echo $?; ls d; echo $?`,
+	`seq 3 >f; seq 400 >g; wc <counts> f g; wc <counts> f; wc <counts> <g; cat f | wc <counts>`,
 	"cat <<END\n<escape+>\nEND",
 	`printf '%s\n' '.<escape+>' | xargs printf %s.`,
 	`printf '%s\n' '.<escape+>' | xargs -I@ printf %s. @`,
@@ -99,6 +108,9 @@ var bashTemplates = []string{
 	withOperands(`echo "$(echo $((<operand> * 2)); echo rest)"`),
 	withOperands(`c=("$a"); (( c[0] <operator> 2 ))`),
 	`printf '%s\n' '<escape+>' | { read a b; printf %s. "$a" "$b"; }`,
+	`printf '%x %.1f' '<value>' '<value>'`,
+	`env printf %d. '<value>'`,
+	`seq 3 >f; seq 400 >g; cat f | wc <counts> <input> <input>`,
 	`[[ <chain+> <term> ]]; echo $? $n`,
 	`[[ <subject> == *<glob+>* ]]`,
 	`[[ <subject> =~ <regexp> ]] && echo "$BASH_REMATCH"`,
@@ -156,4 +168,25 @@ func TestGeneratedScriptsAgreeWithBusyBox(t *testing.T) {
 		t.Skip("busybox is not installed")
 	}
 	compareGenerated(t, []string{"busybox", "sh"}, "", commonTemplates)
+}
+
+func TestStatusesAgreeWithBashAndGNU(t *testing.T) {
+	for _, text := range []string{
+		`echo 'set -u; echo $nope' >s; bash s; echo $?; bash <s`,
+		`bash -uc 'echo $nope'; echo $?; bash -euc 'echo $nope'; echo $?; bash -c ': ${nope?}'`,
+		`set -u; (echo $nope); echo $?; a=$(echo ${nope:?}); echo $?; ( ((nope)) )`,
+		`timeout 0.01 sleep 600; echo $?; timeout -s KILL 0.01 sleep 600`,
+		`timeout 0.01 sh -c '(sleep 600; echo late); :' | cat`,
+		`timeout 600 sh -c 'exit 3'; echo $?; timeout 0 sleep 0.01; echo $?; timeout 600 ./nope`,
+		`timeout 600 sh -c 'kill $$'`,
+		`bash -uc '((nope))'`,
+		`ls nope 2>&1`,
+		`timeout soon true; echo $?; timeout 1`,
+	} {
+		text += "; echo $?"
+		b := newBox(t).run(t, asDebian+"bash -c "+quote(text))
+		if want, _ := runReference(t, []string{"bash"}, text); b.stdout.String() != want {
+			t.Errorf("%s: got %q, %q, want %q", text, &b.stdout, &b.stderr, want)
+		}
+	}
 }

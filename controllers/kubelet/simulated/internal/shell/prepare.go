@@ -27,6 +27,7 @@ func (s *shell) prepare(file *syntax.File, text string) {
 			s.p.NotSimulated("%s", what)
 		}
 		s.foldSubscript(node, text)
+		s.keepSingleQuotes(node)
 		return true
 	})
 }

@@ -28,6 +28,7 @@ type shell struct {
 	inherited
 
 	interactive      bool
+	fromArgument     bool // started with -c, and not a subshell
 	catchesInterrupt bool // see catchInterrupt
 	history          []string
 	jobs             []*job
@@ -133,6 +134,7 @@ func (s *shell) start(args []string) {
 			s.name = args[1]
 			s.params = args[2:]
 		}
+		s.fromArgument = true
 		s.catchInterrupt()
 		s.runText(args[0], true)
 	case len(args) > 0 && !strings.Contains(mode, "s"):

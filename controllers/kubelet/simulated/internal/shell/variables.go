@@ -172,7 +172,7 @@ func (s *shell) parameter(name string) (value string, set bool) {
 		if s.bash {
 			return strconv.Itoa(s.p.FS().User.UID), true
 		}
-	case "SECONDS", "BASHPID", "BASH_VERSION", "BASH_SOURCE", "PIPESTATUS", "FUNCNAME", "_":
+	case "SECONDS", "BASHPID", "BASH_VERSION", "BASH_VERSINFO", "BASH_SOURCE", "PIPESTATUS", "FUNCNAME", "_":
 		if s.bash {
 			return s.bashParameter(name), true
 		}
