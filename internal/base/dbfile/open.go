@@ -75,17 +75,21 @@ func Source(path string, access Access) (uri string, release func(), err error) 
 	return copyWithWAL(path)
 }
 
-// removeEmptyWAL removes the -wal and -shm files that a read-only connection leaves behind. SQLite does that when the
-// last read-write connection closes, under a lock that proves that no other program uses them.
+// removeEmptyWAL removes the -wal and -shm files that a read-only connection leaves behind.
 func removeEmptyWAL(path string) {
-	if wal := stat(walOf(path)); wal == nil || wal.Size() > 0 {
-		return
+	if wal := stat(walOf(path)); wal != nil && wal.Size() == 0 {
+		removeWALIfUnused(path)
 	}
+}
+
+// removeWALIfUnused checkpoints, and removes the -wal and -shm files. SQLite does that when the last read-write
+// connection closes, under a lock that proves that no other program uses them.
+func removeWALIfUnused(path string) {
 	db, err := sql.Open("sqlite", URI(path, "mode=rw&_pragma=fullfsync(1)"))
 	if err != nil {
 		return
 	}
-	_ = readHeader(db) // empty files do no harm if they stay
+	_ = readHeader(db) // the files do no harm if they stay
 	_ = db.Close()
 }
 

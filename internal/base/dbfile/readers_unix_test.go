@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 )
@@ -113,6 +114,29 @@ func TestReadersChangeNoFile(t *testing.T) {
 	}
 }
 
+func TestOnlyAWriteCheckpointsAnAttachedDatabase(t *testing.T) {
+	for script, keepsWAL := range map[string]bool{
+		"SELECT * FROM other.t": true, "SELECT * FROM other.t;DETACH other": true, insert: true,
+		"DELETE FROM other.t": false, "DELETE FROM other.t;DETACH other": false,
+	} {
+		crashed := newDatabase(t)
+		exit := readers["source"](t, crashed)
+		write(t, crashed, insert)
+		exit()
+
+		s, err := OpenSession(t.Context(), newDatabase(t))
+		must(t, err)
+		execute(t, s, "ATTACH '"+crashed+"' AS other")
+		for statement := range strings.SplitSeq(script, ";") {
+			execute(t, s, statement)
+		}
+		must(t, s.Close())
+		if HasWAL(crashed) != keepsWAL {
+			t.Errorf("after %s, the WAL exists: %t", script, HasWAL(crashed))
+		}
+	}
+}
+
 func TestASessionCheckpointsItsWritesUnlessTheFileWasRestored(t *testing.T) {
 	for _, restored := range []bool{false, true} {
 		path := newDatabase(t)
@@ -133,7 +157,9 @@ func TestASessionCheckpointsItsWritesUnlessTheFileWasRestored(t *testing.T) {
 func TestASessionCanChangeItsJournalAndLocks(t *testing.T) {
 	s, err := OpenSession(t.Context(), newDatabase(t))
 	must(t, err)
-	for _, pragma := range []string{"journal_mode = DELETE", "journal_mode(wal)", "main.locking_mode='exclusive'"} {
+	for _, pragma := range []string{
+		"journal_mode = DELETE", "journal_mode(wal)", "main.locking_mode='exclusive'", "locking_mode = normal",
+	} {
 		execute(t, s, "PRAGMA "+pragma)
 		execute(t, s, insert)
 		must(t, s.Check())

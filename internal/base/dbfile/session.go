@@ -5,22 +5,19 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"io/fs"
 	"regexp"
+	"slices"
+	"strings"
 )
 
 // A Session is one read-write connection for a user's statements, which changes no file unless they do.
-//
-// The last connection to close copies its WAL into the database, even if that WAL has been moved away and the database
-// restored. The driver has no option against that. So a second, read-only connection closes last: its lock keeps the
-// first from checkpointing, and it cannot checkpoint itself.
 type Session struct {
 	Conn *sql.Conn
 
-	path        string
-	pool, guard *sql.DB
-	monitor     *Monitor
-	release     func()
-	wrote       bool
+	pool    *sql.DB
+	guards  map[string]*guard // by path, for the database and those that are attached
+	release func()
 }
 
 // OpenSession opens an existing database.
@@ -29,76 +26,123 @@ func OpenSession(ctx context.Context, path string) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Session{path: path, release: release}
-	err = s.connect(ctx, uri)
-	s.monitor = NewMonitor(path)
-	if err != nil {
+	s := &Session{guards: map[string]*guard{}, release: release}
+	if err := s.connect(ctx, uri); err != nil {
 		return nil, errors.Join(fmt.Errorf("open %s: %w", path, err), s.Close())
 	}
 	return s, nil
 }
 
 func (s *Session) connect(ctx context.Context, uri string) (err error) {
-	if s.guard, err = sql.Open("sqlite", uri+"&mode=ro"); err != nil {
-		return err
-	}
-	_ = readHeader(s.guard) // the user's first statement reports an unreadable file
 	if s.pool, err = sql.Open("sqlite", uri); err != nil {
 		return err
 	}
-	s.Conn, err = s.pool.Conn(ctx)
-	return err
+	if s.Conn, err = s.pool.Conn(ctx); err != nil {
+		return err
+	}
+	return s.updateGuards(ctx)
 }
 
-// Check returns an error if the database was replaced. See [Monitor].
-func (s *Session) Check() error { return s.monitor.Check() }
+// Check returns an error if a database was replaced. See [Monitor].
+func (s *Session) Check() error {
+	for _, g := range s.guards {
+		if err := g.Check(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
-// needsSoleConnection matches the pragmas that leave WAL mode, or lock all other connections out.
-var needsSoleConnection = regexp.MustCompile(
-	`(?is)^PRAGMA\b.*(journal|locking)_mode\W+(delete|truncate|persist|memory|off|exclusive)`)
-
-var setsJournalMode = regexp.MustCompile(`(?is)^PRAGMA\b.*journal_mode\s*[=(]`)
+var (
+	changesFiles = regexp.MustCompile(`(?i)^(ATTACH|DETACH)\b`)
+	// These pragmas create or remove the WAL, or need to be the only connection.
+	changesMode = regexp.MustCompile(`(?is)^PRAGMA\b.*(journal|locking)_mode\s*[=(]`)
+)
 
 // Write calls run, which executes a statement that may write.
 func (s *Session) Write(statement string, run func() error) error {
-	if needsSoleConnection.MatchString(statement) {
-		s.guard.SetMaxIdleConns(0) // closes its connection
-		s.guard.SetMaxIdleConns(1)
+	if changesMode.MatchString(statement) {
+		s.closeGuards()
 	}
-	before := stat(walOf(s.path))
+	before := map[*guard]fs.FileInfo{}
+	for path, g := range s.guards {
+		before[g] = stat(walOf(path))
+	}
 	err := run()
-	s.wrote = s.wrote || !unmodified(before, stat(walOf(s.path)))
-	if setsJournalMode.MatchString(statement) {
-		s.guardAgain()
+	for g, wal := range before {
+		g.wrote = g.wrote || !unmodified(wal, stat(walOf(g.path)))
+	}
+	if changesMode.MatchString(statement) || changesFiles.MatchString(statement) {
+		// An exclusive lock lasts until the next read, even after a return to normal locking.
+		_, _ = s.Conn.ExecContext(context.Background(), `PRAGMA user_version`)
+		return errors.Join(err, s.updateGuards(context.Background()))
 	}
 	return err
 }
 
-// guardAgain follows a change of the journal mode, which creates or removes the -wal and -shm files.
-func (s *Session) guardAgain() {
-	var mode string
-	err := s.Conn.QueryRowContext(context.Background(), `PRAGMA main.locking_mode`).Scan(&mode)
-	if err == nil && mode == "normal" {
-		_ = readHeader(s.guard) // as in connect
+func (s *Session) updateGuards(ctx context.Context) error {
+	paths, err := s.sharedFiles(ctx)
+	if err != nil {
+		return err
 	}
-	s.monitor = NewMonitor(s.path)
+	for path, g := range s.guards {
+		if !slices.Contains(paths, path) {
+			g.close()
+			delete(s.guards, path)
+		}
+	}
+	for _, path := range paths {
+		if s.guards[path] != nil {
+			continue
+		}
+		g, err := newGuard(path)
+		if err != nil {
+			return err
+		}
+		s.guards[path] = g
+	}
+	return nil
 }
 
-// Close rolls back any open transaction. It checkpoints only if the session wrote, and its files are still in place.
-func (s *Session) Close() error {
-	defer s.release()
-	var err error
+// sharedFiles lists the connection's databases, except those that the user has locked for it alone.
+func (s *Session) sharedFiles(ctx context.Context) (paths []string, err error) {
+	rows, err := s.Conn.QueryContext(ctx, `PRAGMA database_list`)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var schema, path, mode string
+		if err := rows.Scan(new(int), &schema, &path); err != nil {
+			return nil, err
+		}
+		pragma := `PRAGMA "` + strings.ReplaceAll(schema, `"`, `""`) + `".locking_mode`
+		if err := s.Conn.QueryRowContext(ctx, pragma).Scan(&mode); err != nil {
+			return nil, err
+		}
+		if mode == "normal" && stat(path) != nil { // a temporary database has no file
+			paths = append(paths, path)
+		}
+	}
+	return paths, rows.Err()
+}
+
+func (s *Session) closeGuards() {
+	for _, g := range s.guards {
+		g.close()
+	}
+	clear(s.guards)
+}
+
+// Close rolls back any open transaction.
+func (s *Session) Close() (err error) {
 	if s.Conn != nil {
 		_ = s.Conn.Close() // only returns it to the pool
 	}
-	order := []*sql.DB{s.pool, s.guard}
-	if s.wrote && s.Check() == nil {
-		order = []*sql.DB{s.guard, s.pool}
+	if s.pool != nil {
+		err = s.pool.Close()
 	}
-	for _, db := range order {
-		if db != nil {
-			err = errors.Join(err, db.Close())
-		}
-	}
+	s.closeGuards()
+	s.release()
 	return err
 }
