@@ -61,6 +61,12 @@ func PrintSnapshot(ctx context.Context, path string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	if !s.Sealed {
+		fmt.Fprintf(os.Stderr, "kuberow: %s has no checksum, so it was not verified\n", path)
+	}
+	if dbfile.HasWAL(path) {
+		fmt.Fprintf(os.Stderr, "kuberow: these figures omit the writes in %s-wal\n", path)
+	}
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(w, "SHA256\tREVISION\tWRITTEN\tTOTAL KEYS\tTOTAL SIZE")
 	fmt.Fprintf(w, "%x\t%d\t%s\t%d\t%d\n", s.Digest, s.Revision, s.Newest.UTC().Format(time.RFC3339), s.Keys, s.Size)
