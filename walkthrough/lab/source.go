@@ -28,6 +28,7 @@ type Lab struct {
 	spec
 
 	rubric     *receipt.Rubric // replaces the files, for a lesson or drill
+	from       string          // the source; empty for a built-in lab
 	restricted bool            // its commands and its cluster must not affect the host
 }
 
@@ -66,14 +67,14 @@ func Open(ctx context.Context, from string) (*Lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the lab %s: %w", archive.Redact(from), err)
 	}
-	l := &Lab{Name: folder.Name, files: folder.Files}
+	l := &Lab{Name: folder.Name, files: folder.Files, from: from}
 	return l, l.load(folder.Archived && l.files["grade.sql"] == nil)
 }
 
 // RestrictScenario confines a lab to its own cluster and directory if its files hold a Killercoda scenario.
 // It reports whether they do.
 func (l *Lab) RestrictScenario() bool {
-	l.restricted = killercoda.HasScenario(l.files)
+	l.restricted = killercoda.HasScenario(l.files) || killercoda.HidesScenario(l.from)
 	return l.restricted
 }
 

@@ -66,7 +66,7 @@ func loadSource(ctx context.Context, from string, trusts func(hasScenario bool) 
 		}
 	}
 	l.source = checksum([]byte(from)) // a URL can contain a password
-	hasScenario := killercoda.HasScenario(folder.Files)
+	hasScenario := killercoda.HasScenario(folder.Files) || killercoda.HidesScenario(from)
 	l.restricted = !trusts(hasScenario)
 	l.isolated = l.restricted && hasScenario
 	if l.restricted {
