@@ -13,9 +13,10 @@ CREATE TABLE IF NOT EXISTS replaced_text (
 -- that created an assignment has a row too.
 CREATE TABLE IF NOT EXISTS assignment_origin (
   assignment INTEGER NOT NULL REFERENCES assignment,
-  place      TEXT NOT NULL,    -- SHA-256 of the absolute path or the URL, which may hold a password; '' for an upload
+  place      TEXT NOT NULL,    -- SHA-256 of the path or the URL, which may hold a password; '' for an upload
   checksum   TEXT NOT NULL,    -- of the files
   exam       INTEGER NOT NULL, -- whether it has been given with --exam
+  base       TEXT NOT NULL,    -- each file's checksum when it last equaled the assignment, as JSON; null if it never did
   PRIMARY KEY (assignment, place)
 ) STRICT;
 
@@ -66,4 +67,13 @@ CREATE TABLE IF NOT EXISTS work_recovery (
   saved_at   INTEGER NOT NULL, -- 0 if nothing had been saved, and -1 if the time is unknown
   times      INTEGER NOT NULL, -- how often it has happened
   PRIMARY KEY (student, assignment)
+) STRICT;
+
+-- The work of a row of the table snapshot, after its cluster's clock has advanced.
+CREATE TABLE IF NOT EXISTS later_snapshot (
+  student    INTEGER NOT NULL,
+  assignment INTEGER NOT NULL,
+  file       BLOB NOT NULL, -- empty if waiting cannot earn points
+  PRIMARY KEY (student, assignment),
+  FOREIGN KEY (student, assignment) REFERENCES snapshot ON DELETE CASCADE
 ) STRICT;

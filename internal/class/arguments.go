@@ -1,16 +1,13 @@
 package class
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"os"
-	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/jmoiron/sqlx"
 
@@ -19,22 +16,24 @@ import (
 
 // Teachers repeat their command to resume a class. So an argument is compared with what it held the last time, and not
 // with the stored assignment, which the teacher may have corrected or deleted on their page since.
+// An edited argument replaces the assignment only if it has every change made to that since the two were last equal.
 
 // origin is a row of the table assignment_origin.
 type origin struct {
 	Place    string
 	Checksum string
 	Exam     bool
+	Base     fileSums
 }
 
 func (o origin) store(tx *sqlx.Tx, assignment int64) error {
-	_, err := tx.Exec(`INSERT INTO assignment_origin VALUES (?, ?, ?, ?)
-		ON CONFLICT DO UPDATE SET checksum = excluded.checksum, exam = exam OR excluded.exam`,
-		assignment, o.Place, o.Checksum, o.Exam)
+	_, err := tx.Exec(`INSERT INTO assignment_origin VALUES (?, ?, ?, ?, ?)
+		ON CONFLICT DO UPDATE SET checksum = excluded.checksum, exam = exam OR excluded.exam, base = excluded.base`,
+		assignment, o.Place, o.Checksum, o.Exam, o.Base)
 	return err
 }
 
-func (c Config) assignRequests(ctx context.Context) (requests []assignRequest, err error) {
+func (c Config) assignRequests(ctx context.Context, classDir string) (requests []assignRequest, err error) {
 	for i, text := range slices.Concat(c.Assign, c.Exams) {
 		a, err := parseAssignment(ctx, text)
 		if err != nil {
@@ -47,7 +46,8 @@ func (c Config) assignRequests(ctx context.Context) (requests []assignRequest, e
 			}
 		}
 		request := assignRequest{assignment: a, argument: archive.Redact(text)}
-		request.origin = origin{Place: placeOf(text), Checksum: a.checksum, Exam: i >= len(c.Assign)}
+		request.origin = origin{Place: placeOf(text, classDir), Checksum: a.checksum, Base: a.files}
+		request.origin.Exam = i >= len(c.Assign)
 		if request.origin.Exam {
 			request.form = settingsForm{Exam: new(true)}
 			request.firstMinutes = c.ExamMinutes
@@ -57,10 +57,11 @@ func (c Config) assignRequests(ctx context.Context) (requests []assignRequest, e
 	return requests, nil
 }
 
-func placeOf(argument string) string {
+// placeOf stays the same for a path inside the class's directory when that is moved.
+func placeOf(argument, classDir string) string {
 	_, missing := os.Stat(argument)
 	if absolute, err := filepath.Abs(argument); err == nil && missing == nil {
-		argument = absolute
+		argument = strings.TrimPrefix(absolute, classDir+string(filepath.Separator))
 	}
 	return fmt.Sprintf("%x", sha256.Sum256([]byte(argument)))
 }
@@ -90,7 +91,8 @@ func (h *hub) omitRepeated(request *assignRequest) error {
 		return nil
 	}
 	var earlier []origin
-	err := h.db.Select(&earlier, `SELECT place, checksum, exam FROM assignment_origin WHERE assignment = ?`, old.ID)
+	err := h.db.Select(&earlier,
+		`SELECT place, checksum, exam, base FROM assignment_origin WHERE assignment = ?`, old.ID)
 	if err != nil {
 		return err
 	}
@@ -98,52 +100,46 @@ func (h *hub) omitRepeated(request *assignRequest) error {
 		request.form = settingsForm{}
 		request.firstMinutes = nil
 	}
-	samePlace := slices.IndexFunc(earlier, func(o origin) bool { return o.Place == request.origin.Place })
-	if samePlace >= 0 { // so that undoing an edit is an edit, whatever another place holds
-		earlier = earlier[samePlace : samePlace+1]
+	last, known := request.origin.among(earlier)
+	if a.checksum != old.checksum {
+		request.origin.Base = last.Base
 	}
-	repeated := slices.ContainsFunc(earlier, func(o origin) bool { return o.Checksum == a.checksum })
+	lacking := a.files.lacks(last.Base, old.files)
 	switch {
 	case old.Deleted:
 		h.log.Printf("%s is ignored, because %q was deleted; assign it on the teacher's page to restore it",
 			request.argument, old.Title)
 	case a.checksum == old.checksum:
-	case repeated:
-		h.log.Printf("%s has not changed, so the later correction of %q stays", request.argument, old.Title)
-	case len(earlier) == 0: // an earlier hub did not record which of the two is newer
-		h.log.Printf("%s differs from %q, which stays because it may be a correction; "+
-			"to replace it, upload the files or edit them again", request.argument, old.Title)
-	case samePlace < 0 && !a.hasTitleOf(old):
+	case !known && len(earlier) > 0 && !a.hasTitleOf(old):
 		return fmt.Errorf("%s would replace %q, which is also named %s; rename it, or upload it as a correction",
 			request.argument, old.Title, old.Name)
+	case last.Base == nil: // another lab, or an earlier hub did not record which of the two is newer
+		h.log.Printf("%s does not replace %q, from which it differs in %s; "+
+			"upload it on the teacher's page if it is a correction, or rename it if it is another assignment",
+			request.argument, old.Title, strings.Join(a.files.differences(old.files), ", "))
+	case len(lacking) > 0:
+		h.log.Printf("the later correction of %q stays, because %s lacks its changes to %s; "+
+			"copy them there, or upload it on the teacher's page to discard them",
+			old.Title, request.argument, strings.Join(lacking, ", "))
+	case a.checksum == last.Checksum:
+		h.log.Printf("the later correction of %q stays, because %s has not changed; "+
+			"to use it, upload it on the teacher's page", old.Title, request.argument)
 	default:
+		request.origin.Base = a.files
 		return nil
 	}
 	request.assignment = new(*old)
 	return nil
 }
 
-// editorFile matches the swap and backup files that appear when a teacher opens a file.
-var editorFile = regexp.MustCompile(`~$|^\..+\.(sw[a-p]|kate-swp)$|^\.?#|\.(bak|orig|rej|save)$`)
-
-// checksumOf does not depend on how the files were packed, or on what a file manager or an editor left among them.
-func checksumOf(files map[string][]byte) string {
-	sum := sha256.New()
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		base := path.Base(name)
-		if archive.IsSystemFile(name) || editorFile.MatchString(base) && !mentions(files, base) {
-			continue
-		}
-		_, _ = fmt.Fprintf(sum, "%q %x\n", name, sha256.Sum256(files[name]))
+// among returns the record of the same place, or else of the place that the files were moved from.
+func (o origin) among(earlier []origin) (last origin, found bool) {
+	i := slices.IndexFunc(earlier, func(other origin) bool { return other.Place == o.Place })
+	if i < 0 {
+		i = slices.IndexFunc(earlier, func(other origin) bool { return other.Checksum == o.Checksum })
 	}
-	return fmt.Sprintf("%x", sum.Sum(nil))
-}
-
-func mentions(files map[string][]byte, word string) bool {
-	for _, text := range files {
-		if bytes.Contains(text, []byte(word)) {
-			return true
-		}
+	if i < 0 {
+		return origin{}, false
 	}
-	return false
+	return earlier[i], true
 }

@@ -78,6 +78,8 @@ func TestOnlyAChangedArgumentReplaces(t *testing.T) {
 	expectTitles(t, "./old/week/", "Lab: Uploaded")
 	check(t, os.Rename("old", "moved"))
 	expectTitles(t, "moved/week", "Lab: Uploaded")
+	expectTitles(t, writeLab(t, "moved/week", "Conflicting"), "Lab: Uploaded")
+	expectTitles(t, writeLab(t, "moved/week", "Uploaded"), "Lab: Uploaded")
 	expectTitles(t, writeLab(t, "moved/week", "Edited"), "Lab: Edited")
 	expectTitles(t, writeLab(t, "moved/week", "First"), "Lab: First")
 
@@ -86,6 +88,83 @@ func TestOnlyAChangedArgumentReplaces(t *testing.T) {
 		c.must("POST assignments/2/delete", "")
 	})
 	expectTitles(t, "moved/week", "")
+}
+
+func appendLine(t *testing.T, path string) {
+	t.Helper()
+	f, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	check(t, err)
+	_, err = f.WriteString("\n-- edited\n")
+	check(t, err)
+	check(t, f.Close())
+}
+
+// expectFiles starts the class with an argument. The assignment must then have the files of the folder want.
+func expectFiles(t *testing.T, argument, want, log string) {
+	t.Helper()
+	folder, err := parseAssignment(t.Context(), want)
+	check(t, err)
+	session(t, Config{Assign: []string{argument}}, func(c *course) {
+		if c.assignment(2).checksum != folder.checksum {
+			t.Errorf("%s: the assignment differs from %s; the log:\n%s", argument, want, c.Log)
+		}
+		c.logged(log)
+	})
+}
+
+func TestUploadStaysUntilTheFolderHasIt(t *testing.T) {
+	for file, correct := range map[string]func(*testing.T, string){
+		"grade.sql":   appendLine,
+		"added.txt":   appendLine,
+		"removed.txt": func(t *testing.T, path string) { check(t, os.Remove(path)) },
+	} {
+		t.Run(file, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			for _, dir := range []string{"week", "laptop/week"} {
+				appendLine(t, writeLab(t, dir, "Pods")+"/removed.txt")
+			}
+			correct(t, "laptop/week/"+file)
+			session(t, Config{Assign: []string{"week"}}, func(c *course) {
+				expect(t, c.upload("laptop/week"), 200, "")
+			})
+			for _, unrelated := range []string{"week.zip", "grades.csv", "solution.md"} {
+				appendLine(t, "week/"+unrelated)
+				expectFiles(t, "week", "laptop/week", "lacks its changes to "+file+"; copy them")
+			}
+			correct(t, "week/"+file)
+			expectFiles(t, "week", "week", "replacing week")
+		})
+	}
+}
+
+func TestAssignmentOfAnEarlierHubStays(t *testing.T) {
+	t.Chdir(t.TempDir())
+	session(t, Config{Assign: []string{writeLab(t, "week", "First")}}, func(c *course) {
+		expect(t, c.upload(writeLab(t, "laptop/week", "Uploaded")), 200, "")
+		c.db.MustExec(`DROP TABLE assignment_origin; DELETE FROM assignment_correction`)
+	})
+	for range 2 {
+		expectFiles(t, "week", "laptop/week", "upload it")
+		appendLine(t, "week/grades.csv")
+	}
+}
+
+func TestNamesakeIsNoCorrectionButAMovedFolderIs(t *testing.T) {
+	root := t.TempDir()
+	for _, dir := range []string{"class/1/week", "class/2/week"} {
+		writeLab(t, filepath.Join(root, dir), "Pods")
+	}
+	t.Chdir(filepath.Join(root, "class"))
+	expectFiles(t, "1/week", "1/week", "")
+	for range 2 {
+		appendLine(t, "2/week/grade.sql")
+		expectFiles(t, "2/week", "1/week", "rename it")
+	}
+	t.Chdir(root)
+	check(t, os.Rename("class", "moved"))
+	t.Chdir(filepath.Join(root, "moved"))
+	appendLine(t, "1/week/grade.sql")
+	expectFiles(t, "1/week", "1/week", "replacing week")
 }
 
 func TestClashOfNamesIsRejected(t *testing.T) {

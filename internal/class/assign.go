@@ -65,7 +65,10 @@ func (h *hub) checkQueries(a, old *assignment) error {
 	if err := a.grader.CompileQueries(ctx); err != nil {
 		return fmt.Errorf("%s cannot be graded: %w", a.Name, err)
 	}
-	return nil
+	if old == nil {
+		return nil
+	}
+	return h.tryCorrection(a, old)
 }
 
 // storeAssignment replaces old, which may be nil.

@@ -36,8 +36,9 @@ type assignment struct {
 	grader  *lab.Lab // nil for the playground
 
 	exercise    exercise.Exercise
-	checksum    string // of the files in Source
-	earlierText string // see edition.go
+	files       fileSums // of Source
+	checksum    string   // of files
+	earlierText string   // see edition.go
 }
 
 func (a *assignment) setTitle(e exercise.Exercise) {
@@ -143,7 +144,8 @@ func (a *assignment) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	a.checksum = checksumOf(folder.Files)
+	a.files = sumsOf(folder.Files)
+	a.checksum = a.files.checksum()
 	a.handout, err = e.Handout(a.Source)
 	return err
 }

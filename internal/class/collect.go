@@ -1,20 +1,16 @@
 package class
 
 import (
-	"context"
-	"database/sql"
 	"errors"
-	"net/http"
 	"time"
+
+	"github.com/jmoiron/sqlx"
 )
 
-// Once an assignment has closed for a student, the hub stops their container and stores its snapshot as a submission.
+// Once an assignment has closed for a student, the hub stops their container and stores its snapshots as submissions.
 // The record says "uncollected" until then, so the next hub finishes what a killed one began.
 
 const (
-	snapshotTimeout         = 10 * time.Second // a student may be waiting, and the saved work can still provide one
-	deadlineSnapshotTimeout = 30 * time.Second // the machine is busy, and that would take another container
-
 	firstRetry = 10 * time.Second
 	lastRetry  = 30 * time.Minute
 )
@@ -55,11 +51,20 @@ func (h *hub) collect(s *student, a *assignment) error {
 	if s.Assignment == a.ID {
 		unsaved = h.stop(s, closedAssignment)
 	}
-	file, err := h.savedSubmission(h.ctx, s, a, "/exercise/snapshot")
-	if err == nil && file != nil {
-		err = h.store(s.ID, a.ID, file, true)
-	}
-	if err := errors.Join(unsaved, err); err != nil {
+	// A container that could not be saved keeps running, so the next try sees what its timers did.
+	files, missing := h.savedSnapshots(s, a, unsaved == nil)
+	err := transact(h.db, func(tx *sqlx.Tx) error { // together, so that the worse one is never the score
+		for _, file := range files {
+			if len(file) == 0 {
+				continue
+			}
+			if err := h.addSubmission(tx, pair{s.ID, a.ID}, file, true); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err := errors.Join(unsaved, missing, err); err != nil {
 		return err
 	}
 	return h.changeRecord(s, a.ID, func(r *record) {
@@ -75,60 +80,4 @@ func (h *hub) endCollecting() {
 	if len(h.collecting) < cap(h.collecting) {
 		wake(h.ungraded)
 	}
-}
-
-// takeSnapshot returns nil if there is nothing to grade, or the container does not deliver in time.
-func (h *hub) takeSnapshot(ctx context.Context, r *run, why ending) []byte {
-	if r.assignment == playgroundID {
-		return nil
-	}
-	timeout := snapshotTimeout
-	if why == closedAssignment {
-		timeout = deadlineSnapshotTimeout
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	file, err := r.Call(ctx, http.MethodGet, "/exercise/snapshot", nil, maxSubmissionBytes)
-	if err != nil {
-		return nil
-	}
-	return file
-}
-
-// setSnapshot deletes the snapshot if file is empty. That must precede any change to the saved work.
-func (h *hub) setSnapshot(s *student, assignment int64, file []byte) (err error) {
-	if len(file) == 0 {
-		_, err = h.db.Exec(`DELETE FROM snapshot WHERE student = ? AND assignment = ?`, s.ID, assignment)
-	} else {
-		_, err = h.db.Exec(`REPLACE INTO snapshot VALUES (?, ?, ?)`, s.ID, assignment, file)
-	}
-	return err
-}
-
-// savedSubmission returns the saved work as a submission, or nil if there is no work. It needs route only if
-// there is no snapshot.
-func (h *hub) savedSubmission(ctx context.Context, s *student, a *assignment, route string) (file []byte, err error) {
-	err = h.db.Get(&file, `SELECT file FROM snapshot WHERE student = ? AND assignment = ?`, s.ID, a.ID)
-	if !errors.Is(err, sql.ErrNoRows) {
-		return file, err
-	}
-	return h.fromSavedWork(ctx, s, a, route, maxSubmissionBytes)
-}
-
-// fromSavedWork requests route from a temporary container, which the student cannot reach and which is never saved.
-// It returns nil if there is no saved work.
-func (h *hub) fromSavedWork(ctx context.Context, s *student, a *assignment, route string, limit int64) ([]byte, error) {
-	var saved bool
-	err := h.db.Get(&saved, `SELECT count(*) FROM work WHERE student = ? AND assignment = ?`, s.ID, a.ID)
-	if err != nil || !saved {
-		return nil, err
-	}
-	c, err := h.launch(s, a)
-	if err != nil {
-		return nil, err
-	}
-	defer h.dispose(c)
-	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
-	defer cancel()
-	return c.Call(ctx, http.MethodGet, route, nil, limit)
 }

@@ -61,6 +61,7 @@ func TestDeadlineCollectsAndFindsCopies(t *testing.T) {
 	for _, s := range c.everyone() {
 		check(t, c.markStarted(s, 2))
 		check(t, c.setSnapshot(s, 2, c.adasWork()))
+		check(t, c.setLaterSnapshot(s, 2, nil))
 		c.collectDue(s)
 	}
 	check(t, c.gradePending())
@@ -70,6 +71,20 @@ func TestDeadlineCollectsAndFindsCopies(t *testing.T) {
 			"points": "", "status": "collected", "copies": "Ada", "submitted at": "2030-03-02T00:00:00+09:00",
 			"not graded because": `it is the work of "Ada"`,
 		})
+	}
+}
+
+func TestLaterSnapshotEndsWithItsSnapshot(t *testing.T) {
+	c := newCourse(t)
+	for _, next := range []string{"newer work", ""} {
+		check(t, c.setSnapshot(c.ada, 2, []byte("work")))
+		check(t, c.setLaterSnapshot(c.ada, 2, []byte("later")))
+		check(t, c.setSnapshot(c.ada, 2, []byte(next)))
+		var left bool
+		check(t, c.db.Get(&left, `SELECT count(*) FROM later_snapshot`))
+		if left {
+			t.Errorf("it is left beside the snapshot %q", next)
+		}
 	}
 }
 

@@ -144,7 +144,7 @@ func open(ctx context.Context, c Config) (*hub, error) {
 	if err != nil {
 		return nil, err
 	}
-	requests, err := c.assignRequests(ctx) // first, so that a mistake creates no file
+	requests, err := c.assignRequests(ctx, filepath.Dir(path)) // first, so that a mistake creates no file
 	if err != nil {
 		return nil, err
 	}

@@ -19,7 +19,7 @@ import (
 //
 //	start:  create a container, unpack the work, and only then record the container's name
 //	save:   copy the work back; every saveInterval while the student types, and for each submission (save.go)
-//	stop:   save, forget the name, and only then remove the container
+//	stop:   save, forget the name, and only then advance the clock (snapshot.go) and remove the container
 //
 // Wherever the hub is killed, the next one attaches to the recorded containers and removes the others.
 
@@ -191,7 +191,7 @@ func (h *hub) follow(s *student, r *run) {
 		recorded = status.Aids
 		h.update(s, func() {
 			old := s.status
-			if s.run == r {
+			if s.run == r && !r.retired.Load() {
 				if status.Step > old.Step || status.Passed > old.Passed {
 					s.advancedAt = time.Now().Unix()
 				}
@@ -217,12 +217,15 @@ func (h *hub) stop(s *student, why ending) error {
 	}
 	ctx, cancel := operation()
 	defer cancel()
-	snapshot := h.takeSnapshot(ctx, r, why)
+	snapshot := h.takeSnapshot(ctx, r, snapshotRoute, why)
 	// The snapshot is kept even if the save fails: oversized files must not cost the grade.
 	if err := errors.Join(h.save(ctx, s, r), h.setSnapshot(s, r.assignment, snapshot)); err != nil {
 		return err
 	}
-	return h.discard(s, why)
+	if len(snapshot) > 0 {
+		err = h.keepLaterSnapshot(ctx, s, r, why)
+	}
+	return errors.Join(err, h.discard(s, why))
 }
 
 // discard removes the container without saving. It needs s.life.

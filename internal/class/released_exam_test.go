@@ -16,9 +16,9 @@ func TestReleasedClassKeepsItsCorrections(t *testing.T) {
 	t.Chdir(dir)
 	check(t, os.WriteFile("class.db", gunzip(t, packed), 0o600))
 	command := Config{Assign: []string{"./store"}, Exams: []string{"./midterm"}, ExamMinutes: new(int64(90))}
-	for _, logged := range []string{"may be a correction", "has not changed"} {
+	for range 2 {
 		session(t, command, func(c *course) {
-			c.logged(logged)
+			c.logged("differs in grade.sql; upload it")
 			c.exports("assignments/2/grades.csv", "Ada", map[string]string{"points": "7", "score changed by": ""})
 			c.exports("assignments/3/grades.csv", "Ada", map[string]string{
 				"points": "7", "started at": "2030-03-01T10:00:00Z", "due at": "2030-03-01T11:30:00Z",
@@ -31,6 +31,9 @@ func TestReleasedClassKeepsItsCorrections(t *testing.T) {
 
 	replaceInFile(t, "store/grade.sql", "4), ('second', 6", "9), ('second', 1")
 	session(t, command, func(c *course) {
+		c.exports("grades.csv", "Ada", map[string]string{"points": "7"})
+		expect(t, c.upload("store"), 200, "")
+		check(t, c.gradePending())
 		c.logged("replacing store changed 1 score\n")
 		c.exports("grades.csv", "Ada", map[string]string{"points": "9", "score changed by": "correction"})
 	})

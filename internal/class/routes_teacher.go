@@ -142,7 +142,7 @@ func (h *hub) addAssignment(_ http.ResponseWriter, r *http.Request) (any, error)
 	// The settings come with the assignment, so that it is not open in between. The page always sends them, and so
 	// does not reopen what it corrects.
 	given := r.URL.Query().Get("settings")
-	request := assignRequest{assignment: a, reopen: given == "", origin: origin{Checksum: a.checksum}}
+	request := assignRequest{assignment: a, reopen: given == "", origin: origin{Checksum: a.checksum, Base: a.files}}
 	if err := json.Unmarshal([]byte(cmp.Or(given, "{}")), &request.form); err != nil {
 		return nil, err
 	}

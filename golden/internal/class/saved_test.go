@@ -47,6 +47,31 @@ func TestLeavingLetsTimersRun(t *testing.T) {
 	h.awaitScore("Ada", 2, "5/6")
 }
 
+func TestAdvancingTheClockSpoilsNothing(t *testing.T) {
+	h := newHub(t, "./homework", "--exam", "./exam")
+	for _, lab := range []string{"homework", "exam"} {
+		h.writeLab(lab, `SELECT 'job' AS criterion, 5 AS points, count(*) > 0 AS passed FROM jobs`)
+	}
+	finishJob := func(s *student) {
+		s.run("kubectl create job once --image busybox -- true; kubectl wait job/once --for condition=Complete")
+		s.expect(`kubectl patch job once -p '{"spec": {"ttlSecondsAfterFinished": 115}}'`, "patched")
+	}
+	ada := h.start().join("Ada")
+	finishJob(ada)
+	ada.open(1)
+	ada.open(2)
+	ada.expect("kubectl get jobs -o name", "job.batch/once")
+	ada.open(1)
+	h.teacher.must("teacher/assignments/2/open", false)
+	h.awaitScore("Ada", 2, "5/5")
+
+	ada.must("start", map[string]int{"assignment": 3})
+	ada.awaitClose()
+	finishJob(ada.connect())
+	h.teacher.must("teacher/assignments/3/open", false)
+	h.awaitScore("Ada", 3, "5/5")
+}
+
 func TestUnsavedWorkIsNotConfirmed(t *testing.T) {
 	h := newHub(t, "./quiz")
 	h.writeQuiz("quiz", "1")

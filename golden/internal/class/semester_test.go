@@ -84,6 +84,7 @@ type candidate struct {
 	answered, graded int // tasks in the cluster, and in the last submission
 	worth            int // of a task
 	crashes          int
+	uploaded         bool // a correction that the folder lacks
 	history          []change
 }
 
@@ -174,6 +175,9 @@ func (s *semester) crash(c *candidate) {
 	if view := c.must("view", nil); !strings.Contains(view, fmt.Sprintf(`"savedAt":%d`, s.now.Unix())) {
 		s.t.Fatalf("the student is not told which save was restored: %s", view)
 	}
+	eventually(s.t, "the reason in the log", func() (bool, any) {
+		return strings.Contains(s.log.String(), "from the last save: the container is gone"), s.log
+	})
 }
 
 func (s *semester) workAndRestart(c *candidate) {
@@ -208,15 +212,24 @@ func (s *semester) upload(c *candidate) {
 	c.worth++
 	s.teacher.must(uploadRoute(c.lab), zipFolder(s.t, s.writeQuiz("laptop/"+c.lab, strconv.Itoa(c.worth))))
 	c.expectChange("correction")
+	c.uploaded = true
 	s.halt()
+	check(s.t, os.WriteFile(filepath.Join(s.dir, c.lab, "grades.csv"), nil, 0o600))
 	s.start()
 }
 
 func (s *semester) uploadBroken(c *candidate) {
 	s.teacher.refused(uploadRoute(c.lab), zipFolder(s.t, s.writeQuiz("laptop/"+c.lab, "wroth")), "no such column: wroth")
+	s.teacher.refused(uploadRoute(c.lab), zipFolder(s.t, s.writeQuiz("laptop/"+c.lab, "'two'")), "must be a number")
 }
 
 func (s *semester) editFolder(c *candidate) {
+	if c.uploaded {
+		s.halt()
+		s.writeQuiz(c.lab, strconv.Itoa(c.worth))
+		s.start()
+		s.verify()
+	}
 	c.worth++
 	s.halt()
 	s.writeQuiz(c.lab, strconv.Itoa(c.worth))

@@ -168,13 +168,18 @@ func (p *Pool) engineOf(name string) *engine {
 	return p.placed[name]
 }
 
+var errGone = errors.New("the container is gone")
+
 // Attach connects to a container that is already running.
 func (p *Pool) Attach(ctx context.Context, name string) (*Container, error) {
 	e := p.engineOf(name)
 	if e == nil {
-		return nil, errors.New("the container no longer exists")
+		return nil, errGone
 	}
 	c, err := attach(ctx, e, name, false)
+	if err != nil && e.isGone(ctx, name) {
+		return nil, errGone
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -36,3 +36,12 @@ func (e *engine) remove(ctx context.Context, name string) error {
 	}
 	return fmt.Errorf("the engine did not remove the container %s in time", name)
 }
+
+// isGone reports whether the engine says that a container has exited or does not exist. A failed attach does not tell.
+func (e *engine) isGone(ctx context.Context, name string) bool {
+	found, err := e.ContainerInspect(ctx, name)
+	if err != nil {
+		return cerrdefs.IsNotFound(err)
+	}
+	return found.State != nil && !found.State.Running
+}

@@ -6,7 +6,8 @@
 //	GET  /status?after=VERSION   waits for another workspace.Status
 //	POST /action                 performs a play.Request, as if the student had typed its command
 //	GET  /submission             the latest submission
-//	GET  /snapshot               what Submit would submit once pending timers have run
+//	GET  /snapshot               what Submit would submit
+//	GET  /snapshot?later         the same after advancing the clock, or nothing if waiting cannot earn points
 //	GET  /history                the cluster as it is now, in the format of a submission
 //	     /files, /file           the editor's access to the working directory
 //	     /page/                  the web UI

@@ -24,7 +24,7 @@ const (
 	submissionFile = "submission"
 	settleTimeout  = time.Minute // for a cluster that never settles
 
-	// timerAllowance is how far the cluster's clock advances before a snapshot, within timerTimeout of real time.
+	// timerAllowance is how far the cluster's clock advances for a later snapshot, within timerTimeout of real time.
 	timerAllowance = 2 * time.Minute
 	timerTimeout   = 20 * time.Second
 )
@@ -79,18 +79,20 @@ func submitted(err error) play.Reply {
 	if err != nil {
 		return play.Reply{Text: fmt.Sprintf("Your work could not be submitted: %v\n", err), Failed: true}
 	}
-	return play.Reply{Text: browser.Markdown("Your work is on its way to your teacher. " +
-		"The top of this page says **Submitted** once it has arrived.")}
+	// The text stays on the page, so it must be true both before and after the work arrives.
+	return play.Reply{Text: browser.Markdown("You sent your work. " +
+		"**Submitted**, at the top of this page, shows when your teacher last received it.")}
+}
+
+func (h *host) waitingCanEarnPoints() bool {
+	now, _, _ := h.current()
+	guided := now.Steps > 0 && now.Checks == 0
+	return !guided && (!now.Solved || h.traits.ManualSubmit)
 }
 
 // runTimers lets an answer take effect that waits for a probe, a back-off or a Job. A stopped container has no timers,
 // so a student who leaves would otherwise get fewer points than one who stays.
 func (h *host) runTimers(ctx context.Context) {
-	now, _, _ := h.current()
-	guided := now.Steps > 0 && now.Checks == 0
-	if guided || now.Solved && !h.traits.ManualSubmit { // waiting cannot earn anything
-		return
-	}
 	dir := h.settled(ctx).Cluster().DataDir()
 	ctx, cancel := context.WithTimeout(ctx, timerTimeout)
 	defer cancel()
@@ -100,7 +102,12 @@ func (h *host) runTimers(ctx context.Context) {
 // serveSnapshot does not announce the work, because the hub decides whether it becomes a submission.
 func (h *host) serveSnapshot(w http.ResponseWriter, r *http.Request, s *shell) error {
 	ctx := r.Context()
-	h.runTimers(ctx)
+	if r.URL.Query().Has("later") {
+		if !h.waitingCanEarnPoints() {
+			return nil
+		}
+		h.runTimers(ctx)
+	}
 	desk := h.settled(ctx)
 	if h.traits.ManualSubmit {
 		var submission bytes.Buffer
