@@ -196,9 +196,9 @@ func TestQueriesMustCompile(t *testing.T) {
 		want        string
 	}{
 		{"grade.sql", result + " FROM confgmaps", 400, "grade.sql: SQL logic error: no such table: confgmaps"},
-		{"grade.sql", result + ", 1 AS pased", 400, "unknown result column pased"},
+		{"grade.sql", result + ", 1 AS verdict", 400, "unknown result column verdict"},
 		{"grade.sql", "-- to do", 400, "lacks the column points"},
-		{"check.sql", result + " FROM pods WHERE nmae", 400, "check.sql: SQL logic error: no such column: nmae"},
+		{"check.sql", result + " FROM pods WHERE nickname", 400, "check.sql: SQL logic error: no such column: nickname"},
 		{"grade.sql", "CREATE TEMP VIEW v AS " + result + "; SELECT * FROM v -- done", 200, ""},
 		// This one fails only for a cluster without objects.
 		{"grade.sql", result + ", json(coalesce(max(value), '{')) <> '' AS passed FROM kv", 200, ""},

@@ -121,9 +121,9 @@ func (h *hub) checkEngines() (usable bool) {
 		before = h.outage
 		h.outage = now
 	})
-	switch {
-	case now == before:
-	case now == "":
+	switch now {
+	case before:
+	case "":
 		h.log.Print("the container engine is reachable again")
 	default:
 		h.log.Print(now)
