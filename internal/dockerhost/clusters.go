@@ -19,7 +19,7 @@ type Cluster struct {
 	Containers  []container.Summary
 	Networks    []string   // IDs
 	PodVolumes  []string   // volumes that last only as long as their pod
-	DataVolumes []string   // the contents of PersistentVolumes
+	DataVolumes []string   // the contents of PersistentVolumes, and the disks of separate nodes
 	Locations   []Location // DataDir is the first
 }
 

@@ -47,6 +47,7 @@ const (
 	RoleContainer  = "container" // an application: a container in a pod's spec
 	RoleSandbox    = "sandbox"
 	RoleAgent      = "proxy"
+	RoleNode       = "node" // holds the network namespace and the disk of a separate node
 	RolePersistent = "persistent-volume"
 	RoleHelper     = "helper" // exists for one operation
 

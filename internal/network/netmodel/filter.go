@@ -32,6 +32,11 @@ func (m *Model) IngressFilter(pod *Pod) Filter {
 	}
 	f := Filter{Isolated: true}
 	f.add(PortRange{}, single(m.Addresses.Node))
+	for addr, node := range m.Nodes {
+		if node == pod.Node {
+			f.add(PortRange{}, single(addr))
+		}
+	}
 	for _, i := range pod.Ingress {
 		for _, rule := range m.Policies[i].Ingress {
 			peers := m.peerRanges(rule)

@@ -33,6 +33,8 @@ type Model struct {
 	// Unserved says why a Gateway or an HTTPRoute carries no traffic, by keys such as Gateway/default/web.
 	Unserved map[string]string     `json:"-"`
 	Nodes    map[netip.Addr]string `json:",omitempty"` // the names of the nodes that have their own address
+	// Loopback has the node ports and host ports at 127.0.0.1 of each node in Addresses.SeparateNodes.
+	Loopback []Frontend `json:",omitempty"`
 
 	once    sync.Once
 	indexes indexes
@@ -45,6 +47,8 @@ type Addresses struct {
 
 	// Node is shared by all nodes and hostNetwork pods that have none in Model.Nodes. Ingress policies never block it.
 	Node netip.Addr
+	// SeparateNodes holds the addresses of the nodes on Docker that have their own. It is invalid if they have none.
+	SeparateNodes netip.Prefix `json:",omitzero"`
 	// External is the source of connections from the host's listeners. Only an ipBlock selects it.
 	External netip.Addr
 	// Ingress serves ports 80 and 443, and is the source of the requests that it forwards. Policies see a pod in

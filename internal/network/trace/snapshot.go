@@ -62,6 +62,8 @@ type Snapshot struct {
 	objects  build.Objects
 	model    *netmodel.Model
 	known    *coverage.Record
+
+	separateNodes netip.Prefix
 }
 
 type row struct {
@@ -104,8 +106,27 @@ func Read(ctx context.Context, tx *sqlx.Tx, revision int64, namespaces []string)
 	if s.known, err = coverage.Load(ctx, tx, s.revision); err != nil {
 		return nil, err
 	}
+	if s.separateNodes, err = readNodeRange(ctx, tx); err != nil {
+		return nil, fmt.Errorf("read the range of the nodes: %w", err)
+	}
 	s.SetDomain("cluster.local")
 	return s, nil
+}
+
+// readNodeRange returns the range of --separate-nodes, which is invalid without that flag.
+func readNodeRange(ctx context.Context, tx *sqlx.Tx) (nodes netip.Prefix, err error) {
+	var hasSettings bool // early schemas have none
+	err = tx.GetContext(ctx, &hasSettings, `SELECT count(*) FROM sqlite_schema WHERE name = 'setting'`)
+	if err != nil || !hasSettings {
+		return nodes, err
+	}
+	var text string
+	err = tx.GetContext(ctx, &text, `SELECT coalesce(max(json_extract(value, '$.nodes.range')), '')
+		FROM setting WHERE name = 'container-runtime' AND json_valid(value)`)
+	if err != nil || text == "" {
+		return nodes, err
+	}
+	return netip.ParsePrefix(text)
 }
 
 // prefixes returns those of the keys to read. An ExternalName Service can lead to any namespace.
@@ -165,7 +186,9 @@ func (s *Snapshot) SetDomain(domain string) {
 	if c, ok := s.rows[rangeKind.prefix+"kubernetes"].object.(*networkingv1.ServiceCIDR); ok && len(c.Spec.CIDRs) > 0 {
 		services, _ = netip.ParsePrefix(c.Spec.CIDRs[0])
 	}
-	s.model = build.Model(netmodel.NewAddresses(domain, services, s.nodeAddress()), s.objects)
+	addresses := netmodel.NewAddresses(domain, services, s.nodeAddress())
+	addresses.SeparateNodes = s.separateNodes
+	s.model = build.Model(addresses, s.objects)
 }
 
 // nodeAddress returns the API server's advertised address, which the virtual nodes share. Users can add other Nodes.

@@ -9,10 +9,13 @@ import (
 	"kuberow/internal/network/netmodel"
 )
 
-// OwnAddress returns a node's address if it is in netmodel.NodeRange.
-func OwnAddress(node *corev1.Node) (netip.Addr, bool) {
+var localhost = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+
+// ownAddress returns a node's address if it is in one of the ranges that are reserved for nodes.
+func (b *builder) ownAddress(node *corev1.Node) (netip.Addr, bool) {
 	for _, a := range node.Status.Addresses {
-		if addr := parseAddr(a.Address); netmodel.NodeRange.Contains(addr) {
+		addr := parseAddr(a.Address)
+		if netmodel.NodeRange.Contains(addr) || b.model.Addresses.SeparateNodes.Contains(addr) {
 			return addr, true
 		}
 	}
@@ -22,7 +25,7 @@ func OwnAddress(node *corev1.Node) (netip.Addr, bool) {
 // addNodes adds the nodes that have their own address, with their node ports.
 func (b *builder) addNodes() {
 	for _, node := range b.Nodes {
-		addr, ok := OwnAddress(node)
+		addr, ok := b.ownAddress(node)
 		if !ok {
 			continue
 		} else if b.model.Nodes == nil {
@@ -43,10 +46,19 @@ func (b *builder) addNodePorts(svc *corev1.Service, node string, addr netip.Addr
 		f.Node = node
 		f.Local = svc.Spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal
 		b.addFrontend(at(f, netmodel.NodePort, addr, port.NodePort))
+		b.addLoopback(addr, at(f, netmodel.NodePort, localhost, port.NodePort))
 
 		f.Protocol = netmodel.TCP
 		f.Endpoints = slices.DeleteFunc(slices.Clone(f.Endpoints),
 			func(e netmodel.Backend) bool { return e.Node != node || e.Draining })
 		b.addFrontend(at(f, netmodel.HealthCheck, addr, svc.Spec.HealthCheckNodePort)) // the first port decides
+	}
+}
+
+// addLoopback adds a frontend at 127.0.0.1 of the node with an address, if that is a separate node on Docker.
+func (b *builder) addLoopback(node netip.Addr, f netmodel.Frontend) {
+	if b.model.Addresses.SeparateNodes.Contains(node) && f.Addr.Port() != 0 {
+		f.Node = b.model.Nodes[node]
+		b.model.Loopback = append(b.model.Loopback, f)
 	}
 }

@@ -90,18 +90,31 @@ func (b *builder) addHostPorts(pod *corev1.Pod) {
 		node = own
 	}
 	for _, port := range ContainerPorts(pod) {
-		if port.HostPort == 0 || !slices.Contains([]string{"", "0.0.0.0", node.String()}, port.HostIP) {
+		if port.HostPort == 0 {
 			continue
 		}
 		f := at(netmodel.Frontend{Protocol: protocol(&port.Protocol)}, netmodel.HostPort, node, port.HostPort)
+		backend := netmodel.Backend{
+			Addr: netip.AddrPortFrom(addr, uint16(port.ContainerPort)),
+			Node: pod.Spec.NodeName, ForNodes: []string{pod.Spec.NodeName},
+		}
+		if hasHostIP(port, localhost) {
+			local := at(f, netmodel.HostPort, localhost, port.HostPort)
+			local.Endpoints = []netmodel.Backend{backend}
+			b.addLoopback(node, local)
+		}
+		if !hasHostIP(port, node) {
+			continue
+		}
 		b.addFrontend(f)
 		if i, ok := b.frontends[socket{f.Protocol, f.Addr}]; ok && b.model.Frontends[i].Kind == netmodel.HostPort {
-			b.model.Frontends[i].Endpoints = distinct(append(b.model.Frontends[i].Endpoints, netmodel.Backend{
-				Addr: netip.AddrPortFrom(addr, uint16(port.ContainerPort)),
-				Node: pod.Spec.NodeName, ForNodes: []string{pod.Spec.NodeName},
-			}))
+			b.model.Frontends[i].Endpoints = distinct(append(b.model.Frontends[i].Endpoints, backend))
 		}
 	}
+}
+
+func hasHostIP(port corev1.ContainerPort, addr netip.Addr) bool {
+	return slices.Contains([]string{"", "0.0.0.0", addr.String()}, port.HostIP)
 }
 
 // frontend returns what all addresses of a Service port have in common.
