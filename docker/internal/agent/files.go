@@ -8,6 +8,7 @@ type File struct {
 	Data     []byte
 	Mode     uint32
 	UID, GID int
+	Link     string `json:",omitempty"` // the target, if it is a symbolic link
 }
 
 // FileOp names a method of Files.
@@ -22,6 +23,13 @@ const (
 	OpSubPath
 	OpReadFile
 	OpUsage
+
+	// These are for the disk of a separate node; see disk.go.
+	OpCreateMissing
+	OpResolve
+	OpLogPosition
+	OpAppendLog
+	OpPruneLogs
 )
 
 // FileRequest is an operation that is confined to Dir, even if a pod has planted symbolic links there.
@@ -32,6 +40,10 @@ type FileRequest struct {
 	File   File
 	Files  []File
 	Limit  int64
+
+	Create Create
+	Log    *LogBatch
+	Keep   []string
 }
 
 // Files operates on the file system of a container.

@@ -9,6 +9,7 @@
 package agent
 
 import (
+	"io/fs"
 	"net/netip"
 	"time"
 
@@ -30,6 +31,7 @@ type Request struct {
 	SetUp   *Sandbox     `json:",omitempty"` // the response follows once the sandbox's rules are installed
 	Forget  string       `json:",omitempty"` // a pod's UID
 	Enter   *Process     `json:",omitempty"` // only checks for ErrNoAccess
+	Check   bool         `json:",omitempty"` // only checks that the agent can enter namespaces and install rules
 	Dial    *Dial        `json:",omitempty"`
 	File    *FileRequest `json:",omitempty"`
 	Inbound *Inbound     `json:",omitempty"`
@@ -48,6 +50,9 @@ type Response struct {
 	Path string `json:",omitempty"`
 	Data []byte `json:",omitempty"`
 	Size int64  `json:",omitempty"`
+
+	Type     fs.FileMode `json:",omitempty"`
+	Position LogPosition `json:",omitzero"`
 }
 
 // Network replaces the agent's state, which outlives the session. Inbound connections go to the latest sender.
@@ -57,6 +62,20 @@ type Network struct {
 	API     netip.AddrPort // the endpoint of the kubernetes Service, if the server accepts its connections
 	Node    *Process       // in the engine's network namespace
 	Self    Process        // the agent, as the engine sees it
+	Fleet   *Fleet
+}
+
+// Fleet describes the virtual nodes. The server accepts the connections to their kubelets.
+type Fleet struct {
+	Kubelets []netip.AddrPort // of the nodes that share an address
+	Separate []SeparateNode   // those whose container is running
+}
+
+// SeparateNode is a node with a network namespace of its own.
+type SeparateNode struct {
+	Process
+	Name    string
+	Kubelet netip.AddrPort // at the node's address
 }
 
 // Process is the first process of a container.
@@ -69,6 +88,7 @@ type Process struct {
 type Sandbox struct {
 	Process
 	PodUID string
+	Node   string
 	Addr   netip.Addr // unset for a hostNetwork pod
 }
 
@@ -80,5 +100,5 @@ type Dial struct {
 	Timeout          time.Duration
 }
 
-// Inbound is a TCP connection to the API server or the Ingress proxy.
+// Inbound is a TCP connection to the API server, a kubelet or the Ingress proxy.
 type Inbound struct{ From, To netip.AddrPort }

@@ -48,6 +48,25 @@ func Confined(mode string, capabilities ...string) *container.HostConfig {
 	}
 }
 
+// unrestricted returns the settings of an agent that can enter other containers.
+func unrestricted(network string) *container.HostConfig {
+	host := Confined(network, slices.Concat(networkCapabilities, fileCapabilities, enterCapabilities)...)
+	host.PidMode = "host"
+	return host
+}
+
+// CheckUnrestricted returns an error unless the engine lets an agent enter other containers and install their rules.
+// It uses a helper, and so does not disturb a running agent.
+func (l *Link) CheckUnrestricted(ctx context.Context) error {
+	helper, err := l.StartHelper(ctx, unrestricted("none"))
+	if err != nil {
+		return err
+	}
+	defer helper.Close()
+	_, err = helper.Call(ctx, agent.Request{Check: true})
+	return err
+}
+
 // ensureAgent adopts the running agent, or replaces one that has exited or belongs to another build.
 func (l *Link) ensureAgent(ctx context.Context) (agent.Process, error) {
 	image, err := l.EnsureImage(ctx)
@@ -68,8 +87,7 @@ func (l *Link) ensureAgent(ctx context.Context) (agent.Process, error) {
 		endpoint.MacAddress = agentMAC
 	}
 	join := &network.NetworkingConfig{EndpointsConfig: map[string]*network.EndpointSettings{l.Owner.Name(): endpoint}}
-	host := Confined(l.Owner.Name(), slices.Concat(networkCapabilities, fileCapabilities, enterCapabilities)...)
-	host.PidMode = "host"
+	host := unrestricted(l.Owner.Name())
 	// Rate limits would turn some refused UDP datagrams into timeouts. The agent proxies, and never routes.
 	host.Sysctls = map[string]string{"net.ipv4.icmp_ratelimit": "0", "net.ipv4.ip_forward": "0"}
 	process, err := l.ensureRunning(ctx, agentSuffix, config, host, join)

@@ -20,6 +20,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"kuberow/docker/internal/agent"
+	"kuberow/docker/internal/agent/firewall"
 	"kuberow/docker/internal/agent/volume"
 )
 
@@ -113,6 +114,8 @@ func (n *network) serveSession(conn net.Conn) {
 			n.forget(r.Forget)
 		case r.Enter != nil:
 			err = withRoot(r.Enter, func(*os.Root) error { return nil })
+		case r.Check:
+			err = inNewNamespace(firewall.Check)
 		case r.Dial != nil:
 			conn, err = dial(*r.Dial)
 		case r.File != nil:

@@ -3,6 +3,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -23,17 +24,21 @@ type network struct {
 	cluster   firewall.Cluster // Model is nil until a server sends one
 	subnet    netip.Prefix
 	server    *agent.Session      // nil while none is attached
-	sandboxes map[string]*sandbox // by pod UID
+	sandboxes map[string]*sandbox // by pod UID; a separate node has one too
 	fallback  error               // why sandboxes get no rules
 	canEnter  bool                // sandboxes, which need a route even if they get no rules
 	node      *namespace          // the engine's; nil if the agent cannot enter it
+
+	separate map[agent.SeparateNode]*forward.Proxy // the listeners in each separate node
 
 	dns                   *nameserver.Server
 	clusterIPs, nodePorts forward.Proxy
 	listenError           string // the last one logged
 }
 
-func newNetwork() *network { return &network{sandboxes: map[string]*sandbox{}} }
+func newNetwork() *network {
+	return &network{sandboxes: map[string]*sandbox{}, separate: map[agent.SeparateNode]*forward.Proxy{}}
+}
 
 func (n *network) set(state agent.Network, server *agent.Session) (agent.Response, error) {
 	n.mu.Lock()
@@ -49,6 +54,8 @@ func (n *network) set(state agent.Network, server *agent.Session) (agent.Respons
 	n.cluster.Model = state.Model
 	n.cluster.Gateway = state.Gateway
 	n.cluster.API = state.API
+	fleet := cmp.Or(state.Fleet, &agent.Fleet{})
+	n.cluster.Kubelets = fleet.Kubelets
 	if previous := n.server; previous != nil && previous != server {
 		_ = previous.Close() // if that member is the leader after all, it attaches again
 	}
@@ -60,7 +67,8 @@ func (n *network) set(state agent.Network, server *agent.Session) (agent.Respons
 	if err := n.openNode(state.Node); err != nil {
 		response.NodeError = err.Error()
 	}
-	failed := n.syncSandboxes() // before DNS, so that a Service works as soon as its name resolves
+	failed := n.setSeparateNodes(fleet.Separate)
+	failed = errors.Join(failed, n.syncSandboxes()) // before DNS, so that a Service works as soon as its name resolves
 	n.syncListeners()
 	n.dns.SetModel(state.Model)
 	if err := errors.Join(n.fallback, failed); err != nil {
@@ -147,14 +155,20 @@ func (n *network) syncListeners() {
 	for _, l := range c.Model.Listeners {
 		n.routeToServer(routes, l.Addr, l.Addr)
 	}
-	n.routeToServer(routes, c.Redirect(netmodel.TCP, c.API), c.API)
+	for _, endpoint := range c.Served() {
+		n.routeToServer(routes, c.Redirect(netmodel.TCP, endpoint), endpoint)
+	}
 	err := n.clusterIPs.Set(routes)
 
 	if n.node != nil { // only on the gateway: the host's other addresses may be public
 		routes = n.nodePorts.Routes(c.Model, netip.PrefixFrom(c.Gateway, 32), backendDialer(c))
 		n.routeToServer(routes, netip.AddrPortFrom(c.Gateway, c.API.Port()), c.API)
+		for _, kubelet := range c.Kubelets {
+			n.routeToServer(routes, netip.AddrPortFrom(c.Gateway, kubelet.Port()), kubelet)
+		}
 		err = errors.Join(err, n.node.enter(func() error { return n.nodePorts.Set(routes) }))
 	}
+	err = errors.Join(err, n.listenInSeparateNodes())
 	if err != nil && err.Error() != n.listenError {
 		n.listenError = err.Error()
 		slog.Warn("cannot listen", "error", err)

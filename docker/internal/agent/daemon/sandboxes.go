@@ -113,5 +113,6 @@ func (n *network) withSandboxAddresses(m *netmodel.Model) *netmodel.Model {
 	}
 	return &netmodel.Model{
 		Addresses: m.Addresses, Pods: pods, Policies: m.Policies, Frontends: m.Frontends, Zones: m.Zones,
+		Nodes: m.Nodes,
 	}
 }

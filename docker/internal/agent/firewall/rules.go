@@ -14,6 +14,7 @@ package firewall
 import (
 	"errors"
 	"net/netip"
+	"slices"
 	"time"
 
 	"kuberow/internal/network/netmodel"
@@ -23,13 +24,22 @@ import (
 type Cluster struct {
 	Model   *netmodel.Model
 	Gateway netip.Addr
-	Agent   netip.Addr     // the source of probes
-	API     netip.AddrPort // redirected to the same port of Agent
+	Agent   netip.Addr // the source of probes
+
+	// The endpoints that the server accepts connections for. Each is redirected to the same port of Agent.
+	API      netip.AddrPort
+	Kubelets []netip.AddrPort
+}
+
+// Served returns the endpoints that are redirected to the agent.
+func (c Cluster) Served() []netip.AddrPort {
+	all := append([]netip.AddrPort{c.API}, c.Kubelets...)
+	return slices.DeleteFunc(all, func(endpoint netip.AddrPort) bool { return !endpoint.Addr().Is4() })
 }
 
 // Redirect returns the address at which an endpoint is really served.
 func (c Cluster) Redirect(protocol netmodel.Protocol, endpoint netip.AddrPort) netip.AddrPort {
-	if protocol == netmodel.TCP && endpoint == c.API {
+	if protocol == netmodel.TCP && (endpoint == c.API || slices.Contains(c.Kubelets, endpoint)) {
 		return netip.AddrPortFrom(c.Agent, endpoint.Port())
 	}
 	return endpoint
@@ -56,7 +66,7 @@ type filter struct {
 	overrides map[socket]bool // verdicts by destination, which take precedence
 }
 
-// Rules computes the rules of a pod.
+// Rules computes the rules of a pod, or of a separate node.
 func (c Cluster) Rules(pod netmodel.Peer) Rules {
 	r := Rules{
 		services: c.services(pod),
@@ -72,11 +82,14 @@ func (c Cluster) Rules(pod netmodel.Peer) Rules {
 
 func (c Cluster) services(pod netmodel.Peer) map[socket]service {
 	services := map[socket]service{}
-	var node string
+	node := c.Model.Nodes[pod.Addr]
 	if pod.Pod != nil {
 		node = pod.Pod.Node
 	}
 	for _, f := range c.Model.Frontends {
+		if f.Kind == netmodel.HealthCheck { // the agent responds in the node's namespace
+			continue
+		}
 		s := service{affinity: f.Affinity}
 		backends, err := c.Model.Backends(&f, node)
 		for _, b := range backends {
@@ -89,19 +102,21 @@ func (c Cluster) services(pod netmodel.Peer) map[socket]service {
 		}
 		services[socket{f.Protocol, f.Addr}] = s
 	}
-	if c.API.Addr().Is4() {
-		services[socket{netmodel.TCP, c.API}] = service{backends: []netip.AddrPort{c.Redirect(netmodel.TCP, c.API)}}
+	for _, to := range c.Served() {
+		services[socket{netmodel.TCP, to}] = service{backends: []netip.AddrPort{c.Redirect(netmodel.TCP, to)}}
 	}
 	return services
 }
 
-// overrides makes policies see the API server's advertised address, although its packets go to the agent.
+// overrides makes policies see the advertised address of the API server or a kubelet, although its packets go to the
+// agent.
 func (c Cluster) overrides(pod netmodel.Peer) map[socket]bool {
-	if !c.API.Addr().Is4() {
-		return nil
+	verdicts := map[socket]bool{}
+	for _, to := range c.Served() {
+		flow := netmodel.Flow{From: pod, To: c.Model.Peer(to.Addr()), Protocol: netmodel.TCP, Port: to.Port()}
+		verdicts[socket{netmodel.TCP, c.Redirect(netmodel.TCP, to)}] = c.Model.Allows(flow)
 	}
-	flow := netmodel.Flow{From: pod, To: c.Model.Peer(c.API.Addr()), Protocol: netmodel.TCP, Port: c.API.Port()}
-	return map[socket]bool{{netmodel.TCP, c.Redirect(netmodel.TCP, c.API)}: c.Model.Allows(flow)}
+	return verdicts
 }
 
 // WithPoliciesOf returns r with the policies of other.

@@ -25,6 +25,7 @@ type Socket struct {
 type Route struct {
 	Dial     func(client netip.AddrPort) (net.Conn, error)
 	Backends []netmodel.Backend // a UDP flow to any other address is stale
+	Response string             // if set, it is the response to each HTTP request, and nothing is dialed
 }
 
 // A Dialer connects to a backend on behalf of a client.
@@ -46,21 +47,26 @@ type listener struct {
 func (p *Proxy) Routes(m *netmodel.Model, within netip.Prefix, dial Dialer) map[Socket]Route {
 	routes := map[Socket]Route{}
 	for _, f := range m.Frontends {
-		backends, err := m.Backends(&f, "")
-		// The engine itself listens on host ports.
-		if err != nil || !within.Contains(f.Addr.Addr()) || f.Protocol == netmodel.SCTP || f.Kind == netmodel.HostPort {
-			continue
+		if within.Contains(f.Addr.Addr()) && f.Kind != netmodel.HostPort { // the engine itself listens on host ports
+			p.addRoute(routes, m, f, dial)
 		}
-		connect := func(client netip.AddrPort) (net.Conn, error) {
-			backend := p.balancer.Pick(&f, backends, client.Addr(), time.Now()).Addr
-			if next := m.Frontend(f.Protocol, backend); next != nil && next.Kind != netmodel.HostPort {
-				return nil, errors.New("the endpoint is a Service address") // which could loop forever
-			}
-			return dial(strings.ToLower(string(f.Protocol)), client.Addr(), backend)
-		}
-		routes[Socket{f.Protocol, f.Addr}] = Route{Dial: connect, Backends: backends}
 	}
 	return routes
+}
+
+func (p *Proxy) addRoute(routes map[Socket]Route, m *netmodel.Model, f netmodel.Frontend, dial Dialer) {
+	backends, err := m.Backends(&f, "")
+	if err != nil || f.Protocol == netmodel.SCTP {
+		return
+	}
+	connect := func(client netip.AddrPort) (net.Conn, error) {
+		backend := p.balancer.Pick(&f, backends, client.Addr(), time.Now()).Addr
+		if next := m.Frontend(f.Protocol, backend); next != nil && next.Kind != netmodel.HostPort {
+			return nil, errors.New("the endpoint is a Service address") // which could loop forever
+		}
+		return dial(strings.ToLower(string(f.Protocol)), client.Addr(), backend)
+	}
+	routes[Socket{f.Protocol, f.Addr}] = Route{Dial: connect, Backends: backends}
 }
 
 // Set replaces the routes, and keeps established TCP connections. It opens listeners in the network namespace of
@@ -120,7 +126,12 @@ func (l *listener) serveTCP(tcp net.Listener) {
 			continue
 		}
 		go func() {
-			backend, err := l.route.Load().Dial(client.RemoteAddr().(*net.TCPAddr).AddrPort())
+			route := l.route.Load()
+			if route.Response != "" {
+				respond(client, route.Response)
+				return
+			}
+			backend, err := route.Dial(client.RemoteAddr().(*net.TCPAddr).AddrPort())
 			if err != nil {
 				agent.Abort(client)
 				return

@@ -42,6 +42,16 @@ func Do(container *os.Root, r agent.FileRequest) (response agent.Response, err e
 		response.Data, err = readFile(dir, r.File.Path, r.Limit)
 	case agent.OpUsage:
 		response.Size, err = usage(dir)
+	case agent.OpCreateMissing:
+		err = createMissing(dir, r.Files)
+	case agent.OpResolve:
+		response.Path, response.Type, err = resolve(dir, r.File.Path, r.Create)
+	case agent.OpLogPosition:
+		response.Position, err = logPosition(dir, r.File.Path)
+	case agent.OpAppendLog:
+		err = appendLog(dir, r.Log)
+	case agent.OpPruneLogs:
+		response.Size, err = pruneLogs(dir, r.Keep)
 	default:
 		err = fmt.Errorf("unknown file operation %d", r.Op)
 	}
