@@ -97,7 +97,7 @@ func (k blocking) serviceVariables(ctx context.Context, pod *corev1.Pod) (map[st
 func (k blocking) externalVolume(ctx context.Context, pod *corev1.Pod, v *corev1.Volume) (Mount, error) {
 	switch {
 	case v.HostPath != nil:
-		return Mount{HostPath: v.HostPath.Path}, k.checkHostPath(ctx, v.HostPath)
+		return Mount{HostPath: v.HostPath.Path}, k.checkHostPath(ctx, pod.Spec.NodeName, v.HostPath)
 	case v.Image != nil:
 		return Mount{Image: v.Image.Reference, ReadOnly: true}, nil
 	case v.PersistentVolumeClaim == nil && v.Ephemeral == nil:
@@ -107,7 +107,7 @@ func (k blocking) externalVolume(ctx context.Context, pod *corev1.Pod, v *corev1
 	switch {
 	case err != nil:
 	case pv.Spec.HostPath != nil:
-		err = k.checkHostPath(ctx, pv.Spec.HostPath)
+		err = k.checkHostPath(ctx, pod.Spec.NodeName, pv.Spec.HostPath)
 	case m.HostPath == "" && m.Persistent == "":
 		err = fmt.Errorf("unsupported volume type of PersistentVolume %s: "+
 			"only hostPath and local volumes and those of %s can be mounted", pv.Name, volume.VolumeDriver)
@@ -116,9 +116,12 @@ func (k blocking) externalVolume(ctx context.Context, pod *corev1.Pod, v *corev1
 }
 
 // checkHostPath checks or creates a path on the machine that runs the containers.
-func (k blocking) checkHostPath(ctx context.Context, s *corev1.HostPathVolumeSource) error {
+func (k blocking) checkHostPath(ctx context.Context, node string, s *corev1.HostPathVolumeSource) error {
 	if s.Type == nil || *s.Type == corev1.HostPathUnset {
 		return nil
+	}
+	if nodes, ok := k.Runtime.(nodeSeparator); ok {
+		return nodes.CheckHostPathOnNode(ctx, node, s.Path, *s.Type)
 	}
 	if host, ok := k.Runtime.(Host); ok {
 		return host.CheckHostPath(ctx, s.Path, *s.Type)

@@ -137,6 +137,10 @@ func podReady(in statusInput, s *corev1.PodStatus, containers corev1.PodConditio
 	if c.Status != corev1.ConditionTrue {
 		return c
 	}
+	if in.nodeDown {
+		c.Status, c.Reason, c.Message = corev1.ConditionFalse, "NodeNotReady", "the container runtime is not ready"
+		return c
+	}
 	var missing []string
 	for _, gate := range in.pod.Spec.ReadinessGates {
 		switch g := findCondition(s.Conditions, gate.ConditionType); {

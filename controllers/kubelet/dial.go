@@ -59,7 +59,10 @@ func (k *Kubelet) DialEndpoint(ctx context.Context, network, address string) (ne
 }
 
 // dialFromNode is for probes and hooks that name a host, or are redirected.
-func (k *Kubelet) dialFromNode(ctx context.Context, network, address string) (net.Conn, error) {
+func (k *Kubelet) dialFromNode(ctx context.Context, node, network, address string) (net.Conn, error) {
+	if nodes, ok := k.Runtime.(nodeSeparator); ok {
+		return nodes.DialOnNode(ctx, node, network, address)
+	}
 	if dialer, ok := k.Runtime.(NodeDialer); ok {
 		return dialer.DialFromNode(ctx, network, address)
 	}

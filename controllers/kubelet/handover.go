@@ -83,6 +83,7 @@ func (k *Kubelet) claimUsers(ctx context.Context, pod *corev1.Pod, c specContain
 		if m.Persistent == "" && m.HostPath == "" { // the claim was deleted by force
 			continue
 		}
+		m.Node = pod.Spec.NodeName
 		users, err := lister.VolumeUsers(ctx, m)
 		if err != nil {
 			return nil, err

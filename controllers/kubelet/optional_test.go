@@ -155,6 +155,20 @@ func TestNodesAreNotReadyWithoutNetwork(t *testing.T) {
 	w.tick(func() bool { return ready().Status == corev1.ConditionTrue })
 }
 
+func TestPodsAreNotReadyWhileTheirNodeIsNot(t *testing.T) {
+	w, f := withFullRuntime(t)
+	w.put(pods, newPod("p"))
+	w.until("p", "readiness", func() bool { return w.ready("p") })
+	for _, down := range []bool{true, false} {
+		f.noNetwork.Store(down)
+		w.tick(func() bool { return (w.k.NodeConditions(metav1.Time{})[3].Status == corev1.ConditionFalse) == down })
+		w.rest("p")
+		if w.ready("p") == down {
+			t.Errorf("the network is down: %v; the pod is ready: %v", down, w.ready("p"))
+		}
+	}
+}
+
 func TestReconnectingClearsTheSandboxBackoff(t *testing.T) {
 	w := newWorld(t)
 	f := &fullRuntime{fakeRuntime: newFake(w.clock)}

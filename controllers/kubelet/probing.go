@@ -191,7 +191,7 @@ func (k blocking) httpGet(ctx context.Context, w *worker, pod *corev1.Pod, c spe
 			DisableCompression: true,
 			DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
 				if addr != req.URL.Host { // a redirect
-					return k.dialFromNode(ctx, network, addr)
+					return k.dialFromNode(ctx, pod.Spec.NodeName, network, addr)
 				}
 				return k.dialPod(ctx, w, pod, a.Host, port)
 			},
@@ -225,11 +225,15 @@ func (k *Kubelet) podAddress(w *worker, pod *corev1.Pod) string {
 // dialPod connects to a port of the pod, or of another host when one is named.
 func (k blocking) dialPod(ctx context.Context, w *worker, pod *corev1.Pod, host string, port int32) (net.Conn, error) {
 	if host != "" {
-		return k.dialFromNode(ctx, "tcp", net.JoinHostPort(host, strconv.Itoa(int(port))))
+		return k.dialFromNode(ctx, pod.Spec.NodeName, "tcp", net.JoinHostPort(host, strconv.Itoa(int(port))))
 	}
 	rw, err := k.Runtime.Dial(ctx, w.uid, "tcp", port)
 	if err != nil {
-		return nil, fmt.Errorf("dial tcp %s: %w", net.JoinHostPort(k.podAddress(w, pod), strconv.Itoa(int(port))), err)
+		prefix := "dial tcp " + net.JoinHostPort(k.podAddress(w, pod), strconv.Itoa(int(port))) + ": "
+		if !strings.HasPrefix(err.Error(), prefix) {
+			err = fmt.Errorf("%s%w", prefix, err)
+		}
+		return nil, err
 	}
 	return asConn(rw), nil
 }

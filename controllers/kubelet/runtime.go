@@ -177,7 +177,8 @@ type Mount struct {
 	Persistent  string // the handle of a volume that the runtime keeps beyond its pods, made at its first use
 	Image       string // an image that is present and whose files are the volume
 
-	RecursiveReadOnly bool // mounts below it are read-only too
+	RecursiveReadOnly bool   // mounts below it are read-only too
+	Node              string // whose HostPath is meant; set only where no pod is at hand
 }
 
 // File is one file of a volume.

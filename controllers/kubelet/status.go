@@ -24,6 +24,7 @@ type statusInput struct {
 	evict    *reason
 	rejected bool
 	stopped  bool
+	nodeDown bool // the engine or its network has failed, so the containers' state is out of date
 	hostIPs  []string
 	now      time.Time
 	gaps     podsupport.Gaps
@@ -39,6 +40,7 @@ func (k *Kubelet) statusInput(w *worker, pod *corev1.Pod, now time.Time) statusI
 		pod: allocated, sandbox: w.sandbox, reasons: w.reasons, probes: w.verdict,
 		evict: w.evict, rejected: w.rejected, stopped: w.stopped, hostIPs: k.hostIPs(pod), now: now,
 		resize: w.resize, unallocated: allocated != pod, gaps: k.driver.support().Gaps(),
+		nodeDown: k.networkErr.Load() != nil,
 	}
 }
 

@@ -178,6 +178,9 @@ func (k *Kubelet) makeSandbox(ctx context.Context, w *worker, changed bool) bool
 		k.engineFailed(ctx, w, "run sandbox", err)
 		return false
 	}
+	if first {
+		k.warnOfSharedNode(w, pod)
+	}
 	w.mu.Lock()
 	w.sandbox = &s
 	delete(w.backoff, "sandbox")

@@ -37,6 +37,8 @@ type Fleet struct {
 	// Starting says that the kubelet has not heard of its engine yet: the nodes that there are stay as they were meanwhile, since their containers
 	// most likely run. nil: never. Wake it likewise.
 	Starting func() bool
+	// KubeletPort returns the port that a node advertises. It is nil if the nodes serve none.
+	KubeletPort func(name string) int32
 	// Labels are added to each node when it registers.
 	Labels map[string]string
 	// Imported nodes keep their capacity, addresses and system information; only their conditions are reported.
@@ -292,6 +294,10 @@ func (f Fleet) node(name string, now metav1.Time) *corev1.Node {
 	if f.Addresses != nil {
 		addresses = f.Addresses(name)
 	}
+	var daemons corev1.NodeDaemonEndpoints
+	if f.KubeletPort != nil {
+		daemons.KubeletEndpoint.Port = f.KubeletPort(name)
+	}
 	return &corev1.Node{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Node"},
 		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels},
@@ -299,7 +305,7 @@ func (f Fleet) node(name string, now metav1.Time) *corev1.Node {
 		Status: corev1.NodeStatus{
 			Capacity: capacity.DeepCopy(), Allocatable: capacity.DeepCopy(), Addresses: addresses,
 			Conditions: f.conditions(now), NodeInfo: f.Info,
-			DaemonEndpoints: corev1.NodeDaemonEndpoints{},
+			DaemonEndpoints: daemons,
 		},
 	}
 }
