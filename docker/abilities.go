@@ -94,6 +94,7 @@ const (
 	remapCause = "the engine runs with userns-remap"
 	remapFix   = "remove userns-remap from daemon.json"
 	rootfulFix = "use a rootful engine"
+	policyFix  = "use Linux 5.2 or later with nftables, and an engine that allows --pid=host and SYS_ADMIN"
 )
 
 // networkGaps explains the agent's errors.
@@ -117,8 +118,7 @@ func (f *features) networkGaps(agent *agentlink.Support) (gaps podsupport.Gaps) 
 			gaps = append(gaps, lacking(strings.Join(strings.Fields(err.Error()), " "), fix, a)...)
 		}
 	}
-	explain(podsupport.NetworkPolicy, agent.Policy,
-		"use Linux 5.2 or later with nftables, and an engine that allows --pid=host and SYS_ADMIN")
+	explain(podsupport.NetworkPolicy, agent.Policy, policyFix)
 	if f.rootless && agent.Node != nil {
 		return append(gaps, lacking("on this rootless engine, the host's network has no route to containers",
 			rootfulFix, podsupport.NodeNetwork)...)

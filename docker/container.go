@@ -35,6 +35,9 @@ func (r *Runtime) startContainer(ctx context.Context, f *podFiles, c kubelet.Con
 	config := r.containerConfig(c)
 	host := f.engine.containerHost(c, f.sandbox.ID)
 	host.UTSMode = r.utsMode(f.sandbox.ID)
+	if c.Pod.Spec.HostNetwork && !r.Nodes.Separate() {
+		host.NetworkMode = "host"
+	}
 	if config.User, err = r.user(ctx, c); err != nil {
 		return "", err
 	}
@@ -60,6 +63,9 @@ func (r *Runtime) startContainer(ctx context.Context, f *podFiles, c kubelet.Con
 	if err != nil {
 		return "", fmt.Errorf("create container %s: %w", c.Container.Name, err)
 	}
+	if readsLogs(container.Summary{Labels: config.Labels}) {
+		r.catchUpLogs(ctx, c.Pod.Spec.NodeName)
+	}
 	if err := r.engine.ContainerStart(ctx, made.ID, container.StartOptions{}); err != nil {
 		return idPrefix + made.ID, &kubelet.StartError{ID: idPrefix + made.ID, Err: fmt.Errorf("failed to start container %q: %w", made.ID, err)}
 	}
@@ -72,6 +78,7 @@ func (r *Runtime) containerConfig(c kubelet.ContainerConfig) *container.Config {
 	labels[labelAttempt] = strconv.Itoa(c.Attempt)
 	labels[labelSpecHash] = c.SpecHash
 	labels[labelMessage] = messageFile(c)
+	labels[labelNodePaths] = r.nodePathsLabel(c.Mounts)
 	labels[labelMessageLog] = "" // overrides the label of an image that was committed from a pod
 	if c.Container.TerminationMessagePolicy == corev1.TerminationMessageFallbackToLogsOnError {
 		labels[labelMessageLog] = "true"
@@ -127,9 +134,6 @@ func (f *features) containerHost(c kubelet.ContainerConfig, sandboxID string) *c
 		host.PidMode = "host"
 	case sharesProcesses(c.Pod):
 		host.PidMode = container.PidMode(sandbox)
-	}
-	if c.Pod.Spec.HostNetwork {
-		host.NetworkMode = "host"
 	}
 	host.Resources = f.enforceable(resources(c.Pod, c.Container))
 	f.applySecurity(host, c)

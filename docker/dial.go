@@ -48,7 +48,9 @@ func (r *Runtime) AwaitTunnel(ctx context.Context, uid types.UID) (broken func()
 
 func (r *Runtime) podAddress(sandbox agent.Sandbox, port int32) string {
 	addr := sandbox.Addr
-	if !addr.IsValid() {
+	if !addr.IsValid() && r.Nodes.Separate() {
+		addr = r.Nodes.Addr(sandbox.Node)
+	} else if !addr.IsValid() {
 		addr = r.networkModel().Addresses.Node
 	}
 	return net.JoinHostPort(addr.String(), strconv.Itoa(int(port)))
@@ -68,6 +70,18 @@ func (r *Runtime) DialFromNode(ctx context.Context, network, address string) (ne
 		return r.dialAgent(ctx, d)
 	}
 	return conn, err
+}
+
+// DialOnNode connects to any address as a program on one node would.
+func (r *Runtime) DialOnNode(ctx context.Context, node, network, address string) (net.Conn, error) {
+	if !r.Nodes.Separate() {
+		return r.DialFromNode(ctx, network, address)
+	}
+	process, err := r.runningNode(node)
+	if err != nil {
+		return nil, err
+	}
+	return r.dialAgent(ctx, agent.Dial{Network: network, Address: address, Inside: &process})
 }
 
 // InCluster reports whether an address is on the pod network, to which this machine may have no route.
@@ -174,10 +188,21 @@ func DialStdio(ctx context.Context, address string, in io.Reader, out, errOut io
 // ListenAPI returns a listener for the connections that pods make to the endpoint of the kubernetes Service. They
 // arrive through the agent, so the address need not exist on this machine. TLS is left to the caller.
 func (r *Runtime) ListenAPI(endpoint netip.AddrPort) net.Listener {
-	ctx, cancel := context.WithCancel(context.Background())
-	l := &apiListener{addr: endpoint, conns: make(chan net.Conn), closed: ctx.Done(), close: cancel}
+	l := newListener(endpoint)
 	r.api.Store(l)
 	return l
+}
+
+// ListenKubelets is like ListenAPI, for the kubelets of all nodes. A connection's LocalAddr tells them apart.
+func (r *Runtime) ListenKubelets() net.Listener {
+	l := newListener(netip.AddrPort{})
+	r.kubelets.Store(l)
+	return l
+}
+
+func newListener(addr netip.AddrPort) *apiListener {
+	ctx, cancel := context.WithCancel(context.Background())
+	return &apiListener{addr: addr, conns: make(chan net.Conn), closed: ctx.Done(), close: cancel}
 }
 
 type apiListener struct {
@@ -203,16 +228,22 @@ func (l *apiListener) Close() error {
 	return nil
 }
 
+func (l *apiListener) deliver(conn net.Conn) {
+	select {
+	case l.conns <- conn:
+	case <-l.closed:
+		agent.Abort(conn)
+	}
+}
+
 func (r *Runtime) acceptInbound(conn net.Conn) {
 	to := conn.LocalAddr().(*net.TCPAddr).AddrPort()
 	api, host := r.api.Load(), r.host.Load()
-	switch {
+	switch kubelets := r.kubelets.Load(); {
 	case api != nil && to == api.addr:
-		select {
-		case api.conns <- conn:
-		case <-api.closed:
-			agent.Abort(conn)
-		}
+		api.deliver(conn)
+	case kubelets != nil && r.Nodes.WithKubeletAt(to) != "":
+		kubelets.deliver(conn)
 	case host != nil && host.ServeIngress != nil:
 		host.ServeIngress(conn, to)
 	default:

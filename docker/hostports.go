@@ -21,9 +21,9 @@ import (
 	"kuberow/docker/internal/agentlink"
 )
 
-// Real nodes each have their own host ports, but all virtual nodes share the engine's. So the first pod to ask for a
-// port publishes it, and later pods start without it. A running container cannot publish more ports, so when the port
-// becomes free, a forwarder container publishes it for one of the waiting pods.
+// Real nodes each have their own host ports, but virtual nodes share the engine's unless they are separate. So the
+// first pod to ask for a port publishes it, and later pods start without it. A running container cannot publish more
+// ports, so when the port becomes free, a forwarder container publishes it for one of the waiting pods.
 
 const (
 	roleForwarder     = "host-port"
@@ -35,6 +35,14 @@ const (
 type hostPorts struct {
 	mu     sync.Mutex  // held from listing the published ports until the container that takes one has started
 	synced atomic.Bool // no sandbox has started or stopped since the last syncForwarders
+}
+
+// enginePortsOf returns the host ports that the engine publishes. Those of a separate node are the agent's job.
+func (r *Runtime) enginePortsOf(pod *corev1.Pod) []container.Port {
+	if r.Nodes.Separate() {
+		return nil
+	}
+	return hostPortsOf(pod)
 }
 
 func hostPortsOf(pod *corev1.Pod) (ports []container.Port) {

@@ -110,7 +110,7 @@ func (r *Runtime) describeSandbox(pod *kubelet.Sandbox, c container.InspectRespo
 	pod.ID = c.ID
 	pod.Ready = c.State.Running
 	pod.Created = r.clusterTime(c.Created)
-	if e := c.NetworkSettings.Networks[r.NetworkName()]; e != nil && e.IPAddress != "" {
+	if e := r.ownEndpoint(c); e != nil && e.IPAddress != "" {
 		pod.IPs = []string{e.IPAddress}
 	}
 }
@@ -199,6 +199,7 @@ func (r *Runtime) Events(ctx context.Context) (<-chan types.UID, error) {
 	if err := r.Probe(ctx); err != nil { // the engine may have restarted with other settings
 		return nil, err
 	}
+	r.forgetNodeStarts()
 	f := r.mine("")
 	f.Add("type", string(events.ContainerEventType))
 	for _, what := range []events.Action{events.ActionStart, events.ActionDie, events.ActionDestroy, events.ActionOOM} {
@@ -211,6 +212,7 @@ func (r *Runtime) Events(ctx context.Context) (<-chan types.UID, error) {
 		for {
 			select {
 			case m := <-messages:
+				r.noteEvent(m)
 				if m.Action == events.ActionOOM && isPodContainer(m.Actor) {
 					go r.killAfterOOM(ctx, m.Actor.ID)
 				}

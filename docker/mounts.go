@@ -38,6 +38,9 @@ func (r *Runtime) addMounts(
 func (r *Runtime) addMount(
 	ctx context.Context, host *container.HostConfig, f *podFiles, pod *corev1.Pod, m kubelet.Mount,
 ) error {
+	if r.isOnDisk(m.HostPath) {
+		return r.mountFromDisk(ctx, host, f.engine, pod.Spec.NodeName, m)
+	}
 	if m.HostPath != "" {
 		from, err := r.hostSubPath(ctx, m.HostPath, m.SubPath)
 		if err == nil {
@@ -90,6 +93,12 @@ func (r *Runtime) mountVolume(
 		})
 		return nil
 	}
+	return r.bindVolume(ctx, host, engine, s, m)
+}
+
+func (r *Runtime) bindVolume(
+	ctx context.Context, host *container.HostConfig, engine *features, s source, m kubelet.Mount,
+) error {
 	v, err := r.engine.VolumeInspect(ctx, s.volume)
 	if err != nil {
 		return fmt.Errorf("inspect the volume %s: %w", s.volume, err)

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"time"
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/api/types/network"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -52,6 +54,7 @@ func (r *Runtime) buildModel(objects build.Objects) *netmodel.Model {
 	services, _ := netip.ParsePrefix(r.ServiceCIDR)
 	gateway, _ := netip.ParseAddr(r.Gateway)
 	addresses := netmodel.NewAddresses(r.ClusterDomain, services, gateway)
+	addresses.SeparateNodes = r.Nodes.Range
 	if dns, err := netip.ParseAddr(r.ClusterDNS); err == nil {
 		addresses.DNS = dns
 	}
@@ -114,8 +117,9 @@ func (r *Runtime) inspectSandbox(ctx context.Context, id string) (agent.Sandbox,
 	if err != nil {
 		return agent.Sandbox{}, fmt.Errorf("inspect the pod's sandbox: %w", err)
 	}
-	sandbox := agent.Sandbox{Process: agentlink.ProcessOf(c), PodUID: c.Config.Labels[labelPodUID]}
-	if endpoint := c.NetworkSettings.Networks[r.NetworkName()]; endpoint != nil {
+	labels := c.Config.Labels
+	sandbox := agent.Sandbox{Process: agentlink.ProcessOf(c), PodUID: labels[labelPodUID], Node: labels[labelNode]}
+	if endpoint := r.ownEndpoint(c); endpoint != nil {
 		if sandbox.Addr, err = netip.ParseAddr(endpoint.IPAddress); err != nil {
 			return agent.Sandbox{}, errSandboxStopped // the engine has released its address
 		}
@@ -123,8 +127,24 @@ func (r *Runtime) inspectSandbox(ctx context.Context, id string) (agent.Sandbox,
 	return sandbox, nil
 }
 
+// ownEndpoint returns nil for a hostNetwork pod. On a separate node, Podman reports the node's endpoint for it.
+func (r *Runtime) ownEndpoint(sandbox container.InspectResponse) *network.EndpointSettings {
+	if sandbox.Config.Labels[labelNodeStart] != "" {
+		return nil
+	}
+	return sandbox.NetworkSettings.Networks[r.NetworkName()]
+}
+
+// reportAgent records what the agent can do. The pods of separate nodes do not need the engine's network namespace.
+func (r *Runtime) reportAgent(s agentlink.Support) {
+	if r.Nodes.Separate() {
+		s.Node = nil
+	}
+	r.abilities.setAgent(s)
+}
+
 func (r *Runtime) agentState() agent.Network {
-	state := agent.Network{Model: r.networkModel()}
+	state := agent.Network{Model: r.networkModel(), Fleet: r.fleet.current.Load()}
 	state.Gateway, _ = netip.ParseAddr(r.Gateway) // the engine has accepted it
 	if api := r.api.Load(); api != nil {
 		state.API = api.addr
@@ -155,12 +175,33 @@ func (r *Runtime) adoptSandboxes(ctx context.Context, session *agent.Session) er
 	return nil
 }
 
-// EnsureNetwork creates the cluster's network unless it exists.
+// pingTimeout is how long upstream's kubelet waits for a runtime that hangs.
+const pingTimeout = 30 * time.Second
+
+// EnsureNetwork creates the cluster's network unless it exists, and starts the containers of separate nodes.
 func (r *Runtime) EnsureNetwork(ctx context.Context) error {
+	limited, cancel := context.WithTimeout(ctx, pingTimeout)
+	defer cancel()
+	if _, err := r.engine.Ping(limited); err != nil {
+		return fmt.Errorf("the engine does not respond: %w", err)
+	}
+	return r.ensureNetwork(ctx)
+}
+
+// ensureNetwork precedes each connection to the agent, which would otherwise be told that no node is running.
+func (r *Runtime) ensureNetwork(ctx context.Context) error {
 	r.mu.Lock()
-	defer r.mu.Unlock()
 	host := dockerhost.Engine{Client: r.engine}
-	return host.EnsureNetwork(ctx, r.owner(), dockerhost.ParseRanges(r.Subnet, r.PodCIDR, r.Gateway, r.ServiceCIDR))
+	err := host.EnsureNetwork(ctx, r.owner(), r.ranges())
+	r.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	return r.ensureNodes(ctx)
+}
+
+func (r *Runtime) ranges() dockerhost.Ranges {
+	return dockerhost.ParseRanges(r.Subnet, r.PodCIDR, r.Gateway, r.ServiceCIDR)
 }
 
 func (r *Runtime) owner() dockerhost.Owner {

@@ -28,7 +28,7 @@ const LabelCluster = dockerhost.LabelCluster
 
 // The other labels say what it is.
 const (
-	labelRole       = dockerhost.LabelRole // sandbox, container, volume, proxy, persistent-volume
+	labelRole       = dockerhost.LabelRole // sandbox, container, node, volume, proxy, persistent-volume
 	labelPodUID     = dockerhost.LabelPodUID
 	labelNamespace  = dockerhost.LabelNamespace
 	labelPod        = dockerhost.LabelPod
@@ -60,6 +60,9 @@ type Config struct {
 	Clock         Clock  // nil: the cluster's clock is the engine's
 	Logger        *slog.Logger
 	DataDir       string // recorded on the network, for kuberow down
+
+	Nodes      dockerhost.Nodes // without it, no node is separate or has a kubelet port
+	KnownDisks int              // the number of separate nodes that have had a disk before
 }
 
 // Clock tells the cluster's time from the machine's, which is the engine's: the cluster's may have been moved forward.
@@ -77,16 +80,22 @@ type Runtime struct {
 	podman atomic.Bool // set by Version, because the engine may be down at first
 
 	abilities abilities
+	addresses podAddresses
+	fleet     fleet
+	logs      nodeLogs
 
 	host  atomic.Pointer[netmodel.Host]
 	model atomic.Pointer[netmodel.Model] // used if there is no host
 	api   atomic.Pointer[apiListener]
+
+	kubelets atomic.Pointer[apiListener]
 
 	mu sync.Mutex // held while the network or the pause image is created
 
 	opening sync.Mutex // held while a persistent volume is made
 
 	readings readings // for Usage
+	nodeCPU  sync.Map // node name -> *cpuCounter
 
 	messages sync.Map // ID of an ended container -> its termination message: read once, as it cannot change any more
 	imageIDs sync.Map // container ID -> its imageID
@@ -118,10 +127,12 @@ func New(engine *client.Client, c Config) *Runtime {
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	r := &Runtime{Config: c, engine: engine}
 	r.abilities.logger = c.Logger
+	r.fleet.current.Store(r.sharedFleet())
+	r.logs.changed = make(chan struct{}, 1)
 	r.link = agentlink.Link{
-		Engine: engine, Owner: r.owner(), Executable: c.Program, Logger: c.Logger, EnsureNetwork: r.EnsureNetwork,
+		Engine: engine, Owner: r.owner(), Executable: c.Program, Logger: c.Logger, EnsureNetwork: r.ensureNetwork,
 		PauseImage: r.ensurePause, State: r.agentState, Inbound: r.acceptInbound, Adopt: r.adoptSandboxes,
-		Report: r.abilities.setAgent,
+		Report: r.reportAgent,
 	}
 	return r
 }

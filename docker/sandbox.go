@@ -32,7 +32,7 @@ func (r *Runtime) RunSandbox(ctx context.Context, pod *corev1.Pod) (kubelet.Sand
 			return kubelet.Sandbox{}, err
 		}
 	}
-	if err := r.EnsureNetwork(ctx); err != nil {
+	if err := r.ensureNetwork(ctx); err != nil {
 		return kubelet.Sandbox{}, err
 	}
 	id, err := r.startSandbox(ctx, pod)
@@ -48,19 +48,24 @@ func (r *Runtime) RunSandbox(ctx context.Context, pod *corev1.Pod) (kubelet.Sand
 }
 
 func (r *Runtime) startSandbox(ctx context.Context, pod *corev1.Pod) (string, error) {
-	if len(hostPortsOf(pod)) > 0 {
+	if len(r.enginePortsOf(pod)) > 0 {
 		r.ports.mu.Lock()
 		defer r.ports.mu.Unlock()
 		defer r.ports.synced.Store(false)
 	}
-	id, err := r.createSandbox(ctx, pod)
-	if err != nil {
-		return "", fmt.Errorf("create the sandbox of pod %s/%s: %w", pod.Namespace, pod.Name, err)
+	for attempts := 3; ; attempts-- { // the agent or a forwarder may take the pod's address first
+		id, err := r.createSandbox(ctx, pod)
+		if err != nil {
+			return "", fmt.Errorf("create the sandbox of pod %s/%s: %w", pod.Namespace, pod.Name, err)
+		}
+		err = r.engine.ContainerStart(ctx, id, container.StartOptions{})
+		if err == nil {
+			return id, nil
+		}
+		if !isAddressTaken(err) || attempts == 1 || r.remove(ctx, id) != nil {
+			return "", fmt.Errorf("start the sandbox of pod %s/%s: %w", pod.Namespace, pod.Name, err)
+		}
 	}
-	if err := r.engine.ContainerStart(ctx, id, container.StartOptions{}); err != nil {
-		return "", fmt.Errorf("start the sandbox of pod %s/%s: %w", pod.Namespace, pod.Name, err)
-	}
-	return id, nil
 }
 
 func (r *Runtime) createSandbox(ctx context.Context, pod *corev1.Pod) (id string, err error) {
@@ -77,8 +82,19 @@ func (r *Runtime) createSandbox(ctx context.Context, pod *corev1.Pod) (id string
 		if config.Hostname, err = r.kernelHostname(pod); err != nil {
 			return "", err
 		}
+		addr, err := r.nextPodAddress(ctx)
+		if err != nil {
+			return "", err
+		}
+		if addr.IsValid() {
+			join.EndpointsConfig[r.NetworkName()].IPAMConfig = &network.EndpointIPAMConfig{IPv4Address: addr.String()}
+		}
+	} else if r.Nodes.Separate() {
+		if err := r.joinNode(pod.Spec.NodeName, config, host); err != nil {
+			return "", err
+		}
 	}
-	if err := r.publishFree(ctx, hostPortsOf(pod), config, host); err != nil {
+	if err := r.publishFree(ctx, r.enginePortsOf(pod), config, host); err != nil {
 		return "", err
 	}
 	if config.Image, err = r.ensurePause(ctx); err != nil {

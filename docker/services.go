@@ -3,11 +3,13 @@ package docker
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/controllers"
+	"kuberow/docker/internal/agent"
 	"kuberow/docker/internal/agentlink"
 	"kuberow/internal/dockerhost"
 	"kuberow/internal/network/netmodel/build"
@@ -54,9 +56,15 @@ func (p *ServiceProxy) step(v controllers.View, _ []controllers.Key) controllers
 }
 
 // Run updates the agent until ctx is done, and restarts it if it exits. The agent keeps serving after Run returns.
+// It also has the agent write the logs of separate nodes.
 func (p *ServiceProxy) Run(ctx context.Context) {
 	r := p.runtime
 	defer r.link.Close()
+	if r.Nodes.Separate() {
+		var logs sync.WaitGroup
+		defer logs.Wait()
+		logs.Go(func() { r.copyNodeLogs(ctx) })
+	}
 	defer context.AfterFunc(ctx, r.link.Close)() // interrupts an update
 	check := time.NewTicker(agentInterval)
 	defer check.Stop()
@@ -68,9 +76,11 @@ func (p *ServiceProxy) Run(ctx context.Context) {
 	}
 	r.ports.synced.Store(false) // another leader may have stopped pods
 	var last, lastPorts error
+	var lastFleet *agent.Fleet
 	for pending := true; ; {
 		c, err := r.link.Connect(ctx)
-		if err == nil && pending {
+		if fleet := r.fleet.current.Load(); err == nil && (pending || fleet != lastFleet) {
+			lastFleet = fleet
 			err = r.link.Push(ctx, c)
 		}
 		var ports error

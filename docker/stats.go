@@ -100,19 +100,23 @@ func (r *Runtime) measure(ctx context.Context, id string) (kubelet.ContainerUsag
 
 // readStats returns zero counters for a container that has exited, or if the engine has no cgroups.
 func (r *Runtime) readStats(ctx context.Context, id string) (reading, error) {
+	stats, err := r.engineStats(ctx, id)
+	return reading{time.Now(), stats.Read, stats.CPUStats.CPUUsage.TotalUsage, workingSet(stats.MemoryStats)}, err
+}
+
+func (r *Runtime) engineStats(ctx context.Context, id string) (stats container.StatsResponse, err error) {
 	resp, err := r.engine.ContainerStatsOneShot(ctx, id)
 	if cerrdefs.IsNotFound(err) {
-		return reading{}, nil
+		return stats, nil
 	}
 	if err != nil {
-		return reading{}, fmt.Errorf("get statistics of container %.12s: %w", id, err)
+		return stats, fmt.Errorf("get statistics of container %.12s: %w", id, err)
 	}
 	defer func() { _ = resp.Body.Close() }()
-	var stats container.StatsResponse
 	if err := json.NewDecoder(resp.Body).Decode(&stats); err != nil {
-		return reading{}, fmt.Errorf("read statistics of container %.12s: %w", id, err)
+		return container.StatsResponse{}, fmt.Errorf("read statistics of container %.12s: %w", id, err)
 	}
-	return reading{time.Now(), stats.Read, stats.CPUStats.CPUUsage.TotalUsage, workingSet(stats.MemoryStats)}, nil
+	return stats, nil
 }
 
 // workingSet is the memory in use, less the page cache that the kernel would reclaim first.

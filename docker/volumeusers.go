@@ -27,9 +27,16 @@ func (r *Runtime) VolumeUsers(ctx context.Context, m kubelet.Mount) ([]types.UID
 		name := r.persistentName(m.Persistent)
 		return point.Name == name || strings.Contains(point.Source, "/"+name+"/") // see mountVolume
 	}
+	uses := func(c container.Summary) bool {
+		if r.isOnDisk(m.HostPath) {
+			inPath := func(name string) bool { return isWithin(name, m.HostPath) }
+			return c.Labels[labelNode] == m.Node && slices.ContainsFunc(nodePathsOf(c), inPath)
+		}
+		return slices.ContainsFunc(c.Mounts, inVolume)
+	}
 	var users []types.UID
 	for _, c := range all {
-		if dockerhost.HasProcess(c.State) && slices.ContainsFunc(c.Mounts, inVolume) {
+		if dockerhost.HasProcess(c.State) && uses(c) {
 			users = append(users, types.UID(c.Labels[labelPodUID]))
 		}
 	}

@@ -1,0 +1,104 @@
+package docker
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/docker/docker/pkg/stdcopy"
+
+	"kuberow/docker/internal/agent"
+)
+
+func TestEngineLogsBecomeCRILines(t *testing.T) {
+	const stamp = "2026-01-02T03:04:05.000000006Z "
+	long := strings.Repeat("x", maxLogRecord)
+	var framed bytes.Buffer
+	for _, text := range []string{"a b\n", "\n", long, "end\n"} {
+		_, _ = stdcopy.NewStdWriter(&framed, stdcopy.Stdout).Write([]byte(stamp + text))
+	}
+	_, _ = stdcopy.NewStdWriter(&framed, stdcopy.Stderr).Write([]byte(stamp + "last"))
+	terminal := stamp + strings.Join([]string{"a b\r\n", "\r\n", long, "end\r\n", "last"}, stamp)
+	for _, c := range []struct {
+		log, lastStream string
+		tty             bool
+	}{{framed.String(), "stderr", false}, {terminal, "stdout", true}} {
+		var got strings.Builder
+		err := readRecords(strings.NewReader(c.log), c.tty, func(r logRecord) error {
+			got.Write(r.line)
+			return nil
+		})
+		want := stamp + strings.Join([]string{
+			"stdout F a b\n", "stdout F \n", "stdout P " + long + "\n", "stdout F end\n", c.lastStream + " F last\n",
+		}, stamp)
+		if err != nil || got.String() != want {
+			t.Errorf("tty %v: got %v and:\n%s", c.tty, err, strings.ReplaceAll(got.String(), long, "LONG"))
+		}
+	}
+}
+
+// A copy is interrupted at random, and resumes on a log whose start the engine may have rotated away.
+func TestAResumedLogHasEachLineOnce(t *testing.T) {
+	for seed := range uint64(200) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		var log []logRecord
+		var want []byte
+		newest := int64(10)
+		var starts []int // of the records that are newer than all before
+		for i := range 60 {
+			at := newest + random.Int64N(5) - 3 // times repeat, and go back
+			if at > newest || i == 0 {
+				newest = at
+				starts = append(starts, i)
+			}
+			log = append(log, logRecord{at, fmt.Appendln(nil, i)})
+			want = append(want, log[i].line...)
+		}
+		var file []byte
+		var position agent.LogPosition
+		for end := 0; !bytes.Equal(file, want); {
+			if !bytes.HasPrefix(want, file) {
+				t.Fatalf("seed %d: got\n%s", seed, file)
+			}
+			first := 0
+			if start := starts[random.IntN(len(starts))]; start <= bytes.Count(file, []byte("\n")) {
+				first = start
+			}
+			end = min(max(end, first)+random.IntN(20), len(log))
+			records := make(chan logRecord, len(log))
+			for _, record := range log[first:end] {
+				records <- record
+			}
+			close(records)
+			fails := random.IntN(3) == 0
+			err := appendRecords(records, agent.LogBatch{From: position}, func(b agent.LogBatch) error {
+				if b.From != position {
+					t.Fatalf("seed %d: a batch starts at %v, and the log is at %v", seed, b.From, position)
+				}
+				if fails {
+					return errors.New("interrupted")
+				}
+				file = append(file, b.Data...)
+				position = b.To
+				return nil
+			})
+			if (err != nil) != fails || !fails && bytes.Count(file, []byte("\n")) != end {
+				t.Fatalf("seed %d: want %d lines, got %v and\n%s", seed, end, err, file)
+			}
+		}
+	}
+}
+
+func TestOnlyPathsWithLogsStartTheCopying(t *testing.T) {
+	for name, want := range map[string]bool{
+		"/": true, "/var": true, "/var/log": true, "/var/log/pods/a": true, "/var/log/containers": true,
+		"/var/lib": false, "/var/log/app": false, "/var/log/pods-old": false, "/va": false,
+	} {
+		if showsLogs(name) != want {
+			t.Errorf("%s: want %v", name, want)
+		}
+	}
+}

@@ -1,0 +1,45 @@
+package docker
+
+import (
+	"fmt"
+	"path"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/controllers/kubelet"
+)
+
+// SharedNodeWarnings returns a message for each way in which a pod uses the engine's machine in place of its node.
+// The rules in tables/crash_problems.sql and tables/config_problems.sql give the same advice.
+func (r *Runtime) SharedNodeWarnings(pod *corev1.Pod, volumes []kubelet.Mount) (warnings []string) {
+	if r.Nodes.Separate() {
+		return nil
+	}
+	warn := func(what, remedy string) {
+		warnings = append(warnings, what+". A new cluster with --separate-nodes gives each node its own "+remedy+".")
+	}
+	const machine = "the real machine that runs Docker, which all nodes share"
+	for _, m := range volumes {
+		switch {
+		case m.HostPath == "" || isEnginePath(m.HostPath):
+		case isLogDirectory(m.HostPath):
+			warn(fmt.Sprintf("The log directory %s is that of %s, and has no logs of pods", m.HostPath, machine),
+				"disk, with its pods' logs")
+		default:
+			warn(fmt.Sprintf("The path %s is on %s", m.HostPath, machine), "disk")
+		}
+	}
+	if pod.Spec.HostNetwork {
+		warn("hostNetwork is the network of "+machine+", so only one pod can listen on a port", "address and ports")
+	}
+	if len(hostPortsOf(pod)) > 0 {
+		warn("A hostPort is opened on "+machine+", so only one pod receives its traffic", "address and ports")
+	}
+	return slices.Compact(warnings)
+}
+
+// isLogDirectory recognizes the paths that log collectors mount.
+func isLogDirectory(name string) bool {
+	return path.Clean(name) == "/var/log" || isWithin(name, podLogs) || isWithin(name, containerLogs)
+}
