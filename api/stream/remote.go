@@ -105,7 +105,7 @@ func (h *Handler) nodeProxy(
 	if err != nil {
 		return err
 	} else if n == nil {
-		return apierrors.NewServiceUnavailable("kuberow does not support nodes/proxy; use pods/proxy, logs or exec")
+		return h.virtualNodeProxy(w, r, info, name, port)
 	}
 	// A node chooses its address and its kubelet's port, so it must not be able to name this machine's own ports.
 	ips, err := net.DefaultResolver.LookupIP(r.Context(), "ip", n.location.Hostname())
@@ -124,7 +124,10 @@ func (h *Handler) nodeProxy(
 			},
 		}
 	}
-	path := strings.TrimPrefix(r.URL.Path, "/api/v1/nodes/"+info.Name+"/proxy")
-	n.proxy(path, r.URL.RawQuery, false).ServeHTTP(w, r)
+	n.proxy(proxiedPath(r, info), r.URL.RawQuery, false).ServeHTTP(w, r)
 	return nil
+}
+
+func proxiedPath(r *http.Request, info *request.RequestInfo) string {
+	return strings.TrimPrefix(r.URL.Path, "/api/v1/nodes/"+info.Name+"/proxy")
 }

@@ -70,6 +70,7 @@ type Config struct {
 	KeepStopped             bool     // controllers that were stopped stay stopped after a restart
 	PodSimulation           string   // full or ready; empty for the stored or default mode
 	SystemPods              bool     // give the nodes an operating system, and add a control plane node
+	SeparateNodes           bool     // on Docker, give each node its own disk and network namespace
 	NodeNames               []string // with SystemPods: the control plane, and then the workers; it replaces Nodes
 	Isolated                bool     // objects cannot make the server connect outside the cluster, or open host ports
 	AddOns                  bool     // with SystemPods: add kube-proxy and a Corefile, as NodeNames does too
@@ -156,7 +157,7 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 		Controllers: c.Controllers, KeepStopped: c.KeepStopped,
 		ContainerRuntime: settings.Runtime(c.ContainerRuntime), PodSimulation: c.PodSimulation,
 		Nodes: c.Nodes, NodeNames: c.NodeNames, NodePods: c.NodePods, NodeCapacity: c.NodeCapacity, Zones: c.Zones,
-		Isolated:   c.Isolated,
+		Isolated: c.Isolated, SeparateNodes: c.SeparateNodes,
 		SystemPods: c.SystemPods, InertPods: c.InertPods, NoProbeDelay: c.NoProbeDelay, Real: c.real,
 		AddOns: c.AddOns, HideCauses: c.HideCauses,
 	}

@@ -94,6 +94,9 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 		f.StringVar(&c.PodSimulation, "pod-simulation", c.PodSimulation,
 			"Simulated pods: full (commands and probes can fail) or ready (pods stay Ready); a cluster remembers "+
 				"its mode (default full; ready for --ephemeral and for clusters older than this flag)")
+		f.BoolVar(&c.SeparateNodes, "separate-nodes", false,
+			"Give each node its own disk, address and log files, instead of those of the machine that runs Docker. "+
+				"Implies pods on Docker; only a new cluster can take this flag, and keeps it")
 		f.BoolVar(&c.SystemPods, "system-pods", false,
 			"Simulate a kubeadm cluster: add a control-plane node, and give nodes files, static pods and kuberow "+
 				"ssh. Implies simulated pods in full mode; once a cluster has this flag, it keeps it")

@@ -116,8 +116,8 @@ func (c *controllerManager) newTerm() *nodes.Term {
 		API: a.server, Handler: a.gated(a.server), Registry: a.registry, Cluster: a.cluster,
 		Port: a.port, ServeAPI: c.listeners.serveToPods,
 		Baseline: c.baseline, Plane: a.plane, KeySeed: a.sources.fixed.keys,
-		Admin: a.keys.pki.Admin,
-		Go:    c.work.Go, Fail: c.fail,
+		Admin: a.keys.pki.Admin, CA: a.keys.pki.CA, Authenticator: a.keys.authn,
+		Go: c.work.Go, Fail: c.fail,
 	}
 	if c.turns != nil {
 		t.Turn = c.turns.take

@@ -160,6 +160,40 @@ func TestEveryPairOfFeaturesFollowsTheTable(t *testing.T) {
 	}
 }
 
+func TestOnlyANewClusterChoosesSeparateNodes(t *testing.T) {
+	c := newPaperCluster(t)
+	first := c.start("--separate-nodes")
+	c.stored.Runtime.Nodes = first.DockerNodes()
+	if s := c.start(""); s.Runtime != settings.Docker || !s.DockerNodes().Separate() {
+		t.Errorf("a restart has the runtime %s and the nodes %+v", s.Runtime, s.DockerNodes())
+	}
+	if s := c.start("--container-runtime=simulated"); s.SeparateNodes {
+		t.Error("simulated nodes are separate")
+	}
+	c.stored.Runtime.Nodes.Range = netip.Prefix{}
+	if s, err := c.resolve("--container-runtime=docker"); err != nil || !s.SeparateNodes {
+		t.Errorf("the flag did not outlast the simulator: %v", err)
+	}
+	if s := newPaperCluster(t).start("--ephemeral --separate-nodes"); s.Runtime != settings.Docker {
+		t.Errorf("an ephemeral cluster has the runtime %s", s.Runtime)
+	}
+
+	shared := newPaperCluster(t)
+	shared.start("--container-runtime=docker")
+	for _, bad := range []struct {
+		cluster    *paperCluster
+		args, want string
+	}{
+		{c, "--separate-nodes=false", "cannot be turned off"},
+		{shared, "--separate-nodes", "is for a new cluster"},
+		{newPaperCluster(t), "--separate-nodes --nodes=255", "room for 254 nodes"},
+	} {
+		if _, err := bad.cluster.resolve(bad.args); err == nil || !strings.Contains(err.Error(), bad.want) {
+			t.Errorf("%s: got %v, want %q", bad.args, err, bad.want)
+		}
+	}
+}
+
 func TestPodRangeOfALargeCluster(t *testing.T) {
 	for args, want := range map[string]struct {
 		pods     string

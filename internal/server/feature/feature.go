@@ -17,6 +17,7 @@ const (
 	Simulated      Name = "simulated"
 	ReadyPods      Name = "ready-pods"
 	Docker         Name = "docker"
+	SeparateNodes  Name = "separate-nodes"
 	RealNodes      Name = "real-nodes"
 	SystemPods     Name = "system-pods"
 	NoKubelet      Name = "no-kubelet"

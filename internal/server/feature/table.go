@@ -14,6 +14,10 @@ var features = []Feature{
 		Summary: "Pods are Docker containers.",
 	},
 	{
+		Name: SeparateNodes, Flag: "--separate-nodes", Page: "docker.md#separate-nodes", Requires: []Name{Docker},
+		Summary: "Each node has its own disk, address and logs.",
+	},
+	{
 		Name: RealNodes, Flag: "--container-runtime=none", Page: "nodes.md",
 		Summary: "Machines join with kubeadm, and run the pods.",
 	},
@@ -86,6 +90,9 @@ var conflicts = []Exclusion{
 		"a cluster has real nodes or virtual ones, because kube-proxy cannot reach the pods of a virtual node"},
 	{RealNodes, []Name{Clock}, "real nodes keep their own time"},
 	{RealNodes, []Name{NoKubelet}, "real nodes run their own kubelets"},
+
+	{SeparateNodes, []Name{Simulated, RealNodes, SystemPods, Deterministic, Import, ImportFork},
+		"separate nodes are containers, and need pods on Docker"},
 
 	{SystemPods, []Name{Docker}, "the control plane needs simulated pods"},
 	{SystemPods, []Name{ReadyPods}, "the control plane needs pods that can fail"},

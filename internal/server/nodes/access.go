@@ -36,6 +36,8 @@ type Router interface {
 	stream.PodNetwork
 	// LocateKubelet returns where package stream proxies exec, attach and port forwarding to, or a nil URL.
 	LocateKubelet(ctx context.Context, node string) (*url.URL, *http.Transport, error)
+	// KubeletEndpoints returns what nodes/proxy leads to on a virtual node, or nil.
+	KubeletEndpoints(node string) http.Handler
 	// HasImportedLogs exempts logs from the check of their node, which a dump of one namespace lacks.
 	HasImportedLogs() bool
 }

@@ -48,10 +48,15 @@ func (d *dockerNodes) probe(ctx context.Context) (*settings.Settings, error) {
 		if err := d.checkExplicitRanges(ctx, engine); err != nil {
 			return nil, err
 		}
+		if err := d.checkSeparateNodes(ctx, engine); err != nil {
+			return nil, err
+		}
 	case isCopy(err):
 		return nil, err
 	case last.Name == settings.Docker:
 		d.absent = err
+	case d.config.SeparateNodes:
+		return nil, fmt.Errorf("%w; separate nodes need Docker", err)
 	case d.config.Runtime == settings.Docker:
 		return nil, fmt.Errorf("%w; start Docker, or use --container-runtime=simulated", err)
 	default:
@@ -60,11 +65,29 @@ func (d *dockerNodes) probe(ctx context.Context) (*settings.Settings, error) {
 	return d.config.On(settings.Docker, "")
 }
 
+// checkSeparateNodes rejects an engine that cannot run them, before the cluster has anything there.
+func (d *dockerNodes) checkSeparateNodes(ctx context.Context, engine *dockerhost.Engine) error {
+	last := d.config.Stored.Runtime
+	if !d.config.SeparateNodes || last.Name == settings.Docker && last.Engine == engine.Identity {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	defer cancel()
+	if err := docker.CheckSeparateNodes(ctx, engine.Client); err != nil {
+		return fmt.Errorf("%s cannot run separate nodes: %w", engine.Product, err)
+	}
+	return nil
+}
+
 func (d *dockerNodes) Describe() string {
 	if d.absent != nil {
 		return fmt.Sprintf("waiting for Docker, and the nodes are NotReady (%v)", d.absent)
 	}
-	return "containers of " + d.engine.Load().Product + d.describeGaps()
+	text := "containers of " + d.engine.Load().Product
+	if d.config.SeparateNodes {
+		text += " on separate nodes"
+	}
+	return text + d.describeGaps()
 }
 
 // describeGaps names the missing abilities that the runtime does not warn about.
@@ -104,6 +127,9 @@ func (d *dockerNodes) connectNow(ctx context.Context, engine *dockerhost.Engine,
 	if err := d.reserveRanges(ctx, engine); err != nil {
 		return err
 	}
+	if err := d.config.CheckNodeRange(); err != nil {
+		return err
+	}
 	if err := d.claim(ctx, engine); err != nil {
 		return err
 	}
@@ -131,6 +157,7 @@ func (d *dockerNodes) dockerConfig(clock *clock.Stepped) docker.Config {
 		Cluster: d.owner.ID, DataDir: d.owner.DataDir, Subnet: d.config.ClusterSubnet, Gateway: d.config.ClusterGateway,
 		PodCIDR: d.config.ClusterCIDR, ServiceCIDR: d.config.ServiceClusterIPRange, ClusterDNS: d.config.ServiceIP(10),
 		ClusterDomain: d.config.ClusterDomain, Clock: clock, Logger: d.log,
+		Nodes: d.config.DockerNodes(), KnownDisks: d.config.Stored.Runtime.Nodes.Count,
 	}
 }
 
@@ -143,8 +170,9 @@ func (d *dockerNodes) Access(r Routing) *Access {
 	return access
 }
 
-// Lead also starts the Service proxy, and the API listener for pods.
+// Lead also starts the Service proxy, and the listeners of the API and the kubelets for pods.
 func (d *dockerNodes) Lead(ctx context.Context, t *Term, o controllers.Options) (*Running, error) {
+	t.dockerNodes = d.runtime.Nodes
 	if err := d.record(ctx, t); err != nil {
 		return nil, err
 	}
@@ -154,6 +182,7 @@ func (d *dockerNodes) Lead(ctx context.Context, t *Term, o controllers.Options) 
 	t.startGateway(ctx, d.runtime)
 	proxy := docker.NewServiceProxy(d.runtime)
 	d.openAPIToPods(ctx, t)
+	d.serveKubelets(ctx, t)
 	t.Go(func() { proxy.Run(ctx) })
 	k, err := t.startKubelet(ctx, d.runtime)
 	if err != nil {
@@ -161,6 +190,7 @@ func (d *dockerNodes) Lead(ctx context.Context, t *Term, o controllers.Options) 
 	}
 	t.Go(func() { t.keepCrashLogs(ctx, d.runtime) })
 	o = t.withFleet(ctx, o, k)
+	o.Fleet.KubeletPort = func(node string) int32 { return int32(t.dockerNodes.Kubelet(node).Port()) }
 	if d.engine.Load() == nil { // the nodes keep describing the engine that they wait for
 		if last, err := lastNodeStatus(ctx, t.Store.Reader()); err == nil && last.NodeInfo.Architecture != "" {
 			o.Fleet.Info = last.NodeInfo
@@ -175,11 +205,20 @@ func (d *dockerNodes) record(ctx context.Context, t *Term) error {
 	if err != nil {
 		return err
 	}
+	if last.Name == settings.Docker && last.Nodes.Separate() != t.dockerNodes.Separate() {
+		err := errors.New("the members disagree about --separate-nodes; restart this one without that flag")
+		t.Fail("shutting down", err)
+		return err
+	}
 	save := func() {
-		t.saveRuntime(ctx, settings.RuntimeRecord{
+		record := settings.RuntimeRecord{
 			Name: settings.Docker, Cluster: d.owner.ID, Machine: d.config.Stored.Machine(),
 			Engine: d.engine.Load().Identity, Ranges: d.config.Ranges(),
-		})
+		}
+		if t.dockerNodes.Separate() {
+			record.Nodes = t.dockerNodes
+		}
+		t.saveRuntime(ctx, record)
 	}
 	if d.engine.Load() != nil {
 		save()

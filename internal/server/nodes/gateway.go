@@ -30,9 +30,10 @@ func (t *Term) startGateway(ctx context.Context, pods kubelet.Runtime) {
 	reader := t.API.Reader()
 	services, _ := netip.ParsePrefix(t.Config.ServiceClusterIPRange) // validated
 	node, _ := netip.ParseAddr(t.Config.AdvertiseAddress)
+	addresses := netmodel.NewAddresses(t.Config.ClusterDomain, services, node)
+	addresses.SeparateNodes = t.dockerNodes.Range
 	source := &modelSource{
-		store: t.Store, reader: reader, registry: t.Registry, log: t.Log,
-		model: &netmodel.Model{Addresses: netmodel.NewAddresses(t.Config.ClusterDomain, services, node)},
+		store: t.Store, reader: reader, registry: t.Registry, log: t.Log, model: &netmodel.Model{Addresses: addresses},
 	}
 	config := gateway.Config{
 		Now: t.Clock.Now, Logger: t.Log, HTTPPort: 80, HTTPSPort: 443, Dial: noNetwork, NoFixedPorts: t.Config.Isolated,

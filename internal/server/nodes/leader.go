@@ -21,6 +21,7 @@ type Leader struct {
 	Simulator atomic.Pointer[simulated.Runtime] // nil on Docker
 	Runner    atomic.Pointer[controllers.Runner]
 	gateway   atomic.Pointer[gateway.Gateway]
+	endpoints atomic.Pointer[kubeletEndpoints] // nil unless pods run on Docker
 }
 
 // Wake is Runner.Wake for a runner that may not exist yet.

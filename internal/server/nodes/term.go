@@ -14,6 +14,7 @@ import (
 	"kuberow/api/auth"
 	"kuberow/api/kinds"
 	"kuberow/controllers"
+	"kuberow/internal/dockerhost"
 	"kuberow/internal/server/imported"
 	"kuberow/internal/server/internal/plane"
 	"kuberow/internal/server/settings"
@@ -42,6 +43,10 @@ type Term struct {
 	Admin    auth.Pair          // for kubectl on simulated nodes
 	ServeAPI func(net.Listener) // serves the API with TLS, until the listener is closed
 
+	// For the endpoints of the kubelets on Docker.
+	CA            auth.Pair
+	Authenticator *auth.Authenticator
+
 	Baseline *imported.Baseline // set in a fork of an import
 	Plane    *plane.Components  // set with system pods
 
@@ -51,6 +56,8 @@ type Term struct {
 
 	Go   func(func())                 // runs a function that the end of the term waits for
 	Fail func(what string, err error) // stops the server
+
+	dockerNodes dockerhost.Nodes // set while pods run on Docker
 }
 
 // readRuntime returns the record of where pods ran. Another leader may have written it since this member started.

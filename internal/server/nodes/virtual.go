@@ -52,8 +52,12 @@ func (t *Term) addresses(node string) []corev1.NodeAddress {
 	if own := t.Baseline.Addresses(node); len(own) > 0 {
 		return own
 	}
+	address := Address(t.Config, node)
+	if t.dockerNodes.Separate() {
+		address = t.dockerNodes.Addr(node).String()
+	}
 	return []corev1.NodeAddress{
-		{Type: corev1.NodeInternalIP, Address: Address(t.Config, node)},
+		{Type: corev1.NodeInternalIP, Address: address},
 		{Type: corev1.NodeHostName, Address: node},
 	}
 }

@@ -93,6 +93,7 @@ func (s *Settings) uses() (all []use) {
 	byFlag(feature.Docker, s.ContainerRuntime == Docker, "--container-runtime=docker")
 	byFlag(feature.RealNodes, s.ContainerRuntime == None, "--container-runtime=none")
 	byFlag(feature.SystemPods, s.SystemPods, "--system-pods")
+	byFlag(feature.SeparateNodes, s.SeparateNodes, "--separate-nodes")
 	byFlag(feature.NoKubelet, s.Mode.Writable() && s.disablesKubelet(), "--controllers without the kubelet")
 	byFlag(feature.Members, s.ListenPeerURL != "", "--listen-peer-urls=%s", s.ListenPeerURL)
 	byFlag(feature.RaftFaults, s.Lab && s.Mode == Replicated, "--lab")

@@ -77,6 +77,7 @@ type Flags struct {
 	Zones            []string
 	PodSimulation    string
 	SystemPods       bool
+	SeparateNodes    bool
 	Isolated         bool
 	AddOns           bool
 	HideCauses       bool

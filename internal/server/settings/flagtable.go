@@ -114,6 +114,7 @@ var flagTable = []Flag{
 	storedApart("pod-simulation", feature.ReadyPods).virtual(),
 	storedApart("system-pods", feature.SystemPods),
 	storedApart("node-names", feature.SystemPods),
+	remembered(separateNodesFlag, feature.SeparateNodes, func(f *Flags) any { return &f.SeparateNodes }),
 	remembered("nodes", Core, func(f *Flags) any { return &f.Nodes }),
 	remembered("max-pods", Core, func(f *Flags) any { return &f.NodePods }).virtual(),
 	remembered("node-capacity", Core, func(f *Flags) any { return &f.NodeCapacity }).virtual(),

@@ -81,7 +81,8 @@ func (s *Settings) remembers(flag Flag) bool {
 	if flag.Name == "retain-revisions" && s.Mode == Imported { // or serving a long recording would cut it short
 		return true
 	}
-	return s.CommandLine || flag.Feature == feature.Encryption || flag.Feature == feature.RealNodes
+	return s.CommandLine ||
+		slices.Contains([]feature.Name{feature.Encryption, feature.RealNodes, feature.SeparateNodes}, flag.Feature)
 }
 
 // setFlags returns the recorded flags to which this start gives a value.
@@ -178,6 +179,8 @@ func (s *Settings) fitsCluster(flag Flag) bool {
 	switch flag.Feature {
 	case feature.RealNodes:
 		return s.Runtime == None
+	case feature.SeparateNodes:
+		return s.Runtime == Docker || s.Runtime == Auto
 	case feature.Encryption:
 		return s.Mode != Historical || s.Stored.EncryptedSecrets
 	}

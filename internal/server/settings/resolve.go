@@ -13,7 +13,7 @@ func Resolve(flags Flags, stored Stored, host Host) (*Settings, error) {
 	}
 	s := &Settings{Flags: flags, Stored: stored}
 	s.Mode = s.chooseMode()
-	if err := cmp.Or(s.checkKeptFeatures(), s.checkNodeFlags(), s.checkConflicts()); err != nil {
+	if err := cmp.Or(s.checkKeptFeatures(), s.checkNodeFlags(), s.checkConflicts(), s.checkSeparateNodes()); err != nil {
 		return nil, err
 	}
 	s.SystemPods = s.SystemPods || stored.HasSystemPods()
@@ -83,6 +83,8 @@ func (s *Settings) chooseRuntime() (_ Runtime, reason string) {
 		return Simulated, "as this is a fork of " + s.describeSource()
 	case s.SystemPods:
 		return Simulated, "with system pods"
+	case s.SeparateNodes:
+		return Docker, ""
 	case s.ContainerRuntime == Simulated || s.usesTestDefault("container-runtime") && s.ContainerRuntime == Auto:
 		return Simulated, "as --container-runtime says"
 	case s.ContainerRuntime == Docker || last == Docker:
@@ -125,6 +127,9 @@ func (s *Settings) complete(host Host) (err error) {
 	s.completeEphemeral()
 	s.completeRanges()
 	s.keepServiceRange()
+	if err := s.completeSeparateNodes(); err != nil {
+		return err
+	}
 	s.restrictForeignObjects()
 	realNodes := s.Runtime == None
 	if realNodes {
@@ -155,7 +160,7 @@ func (s *Settings) completeEphemeral() {
 	if s.usesTestDefault("secure-port") {
 		s.SecurePort = 0
 	}
-	if s.usesTestDefault("container-runtime") && s.ContainerRuntime == Auto {
+	if s.usesTestDefault("container-runtime") && s.ContainerRuntime == Auto && !s.SeparateNodes {
 		s.ContainerRuntime = Simulated
 	}
 }

@@ -38,6 +38,7 @@ type RuntimeRecord struct {
 	Machine string              `json:"machine,omitempty"`
 	Engine  dockerhost.Identity `json:"engine,omitzero"`
 	Ranges  dockerhost.Ranges   `json:"ranges,omitzero"` // for a start while the engine is down
+	Nodes   dockerhost.Nodes    `json:"nodes,omitzero"`  // set if they are separate; kuberow trace reads their range
 }
 
 // ReadRuntime reads the record of a running cluster, which another leader may have changed.
