@@ -11,6 +11,7 @@ import (
 	"path"
 	"time"
 
+	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/pkg/stdcopy"
 
@@ -128,6 +129,9 @@ func (r *Runtime) followLog(ctx context.Context, c container.Summary) error {
 	err := r.copyLog(ctx, c, true)
 	if errors.Is(err, errLogEnded) {
 		err = r.copyLog(ctx, c, true)
+	}
+	if cerrdefs.IsNotFound(err) { // its log went with it
+		return nil
 	}
 	return err
 }

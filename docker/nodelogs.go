@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/client"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"kuberow/internal/dockerhost"
 )
@@ -71,41 +73,28 @@ func isReadingLogs(c container.Summary) bool { return dockerhost.HasProcess(c.St
 // logCopier is the state of one run of copyNodeLogs.
 type logCopier struct {
 	*Runtime
-	copies  map[string]*logCopy             // by container ID
+	copies  map[string]context.CancelFunc   // by container ID; it includes those that are complete
 	known   map[string]map[string]time.Time // by node and container ID: when it was found missing, or zero
 	hasLogs map[string]bool                 // by node; a missing entry means that the disk has not been read
 	tasks   sync.WaitGroup
 }
 
-// logCopy follows the log of one container until that exits.
-type logCopy struct {
-	cancel context.CancelFunc
-	failed atomic.Pointer[error]
-}
-
 // copyNodeLogs runs until ctx is done.
 func (r *Runtime) copyNodeLogs(ctx context.Context) {
 	l := &logCopier{
-		Runtime: r, copies: map[string]*logCopy{}, known: map[string]map[string]time.Time{}, hasLogs: map[string]bool{},
+		Runtime: r, copies: map[string]context.CancelFunc{},
+		known: map[string]map[string]time.Time{}, hasLogs: map[string]bool{},
 	}
 	defer l.tasks.Wait()
-	failures := 0
 	for ctx.Err() == nil {
+		var lingering bool
+		l.retry(ctx, func() (err error) {
+			lingering, err = l.sync(ctx)
+			return err
+		})
 		var again <-chan time.Time
-		lingering, err := l.sync(ctx)
-		switch {
-		case err != nil:
-			const patience = 10 // a restart of the agent or the engine is reported elsewhere
-			failures++
-			if failures == patience && ctx.Err() == nil {
-				r.Logger.Warn("cannot write the logs of pods to their nodes; retrying", "error", err)
-			}
-			again = time.After(logRetry)
-		case lingering:
+		if lingering {
 			again = time.After(logLinger)
-			fallthrough
-		default:
-			failures = 0
 		}
 		select {
 		case <-ctx.Done():
@@ -113,6 +102,20 @@ func (r *Runtime) copyNodeLogs(ctx context.Context) {
 		case <-r.logs.changed:
 		}
 	}
+}
+
+// retry repeats a step until it succeeds or ctx is done. The kubelet reports an engine that is down.
+func (l *logCopier) retry(ctx context.Context, step func() error) {
+	const patience = 10
+	failures := 0
+	_ = wait.PollUntilContextCancel(ctx, logRetry, true, func(context.Context) (bool, error) {
+		err := step()
+		failures++
+		if err != nil && failures == patience && !client.IsErrConnectionFailed(err) {
+			l.Logger.Warn("cannot write the logs of pods to their node; retrying", "error", err)
+		}
+		return err == nil, nil
+	})
 }
 
 // sync starts and stops copies, and removes the logs of removed containers. It reports whether some still linger.
@@ -128,15 +131,19 @@ func (l *logCopier) sync(ctx context.Context) (lingering bool, err error) {
 	}
 	for _, node := range l.fleet.current.Load().Separate {
 		containers := byNode[node.Name]
-		wanted := slices.ContainsFunc(containers, isReadingLogs)
 		if hasLogs, known := l.hasLogs[node.Name]; known && !hasLogs && !slices.ContainsFunc(containers, readsLogs) {
 			continue
 		}
 		waiting, pruneErr := l.prune(ctx, node.Name, containers)
 		lingering = lingering || waiting
 		err = errors.Join(err, pruneErr)
+		wanted := slices.ContainsFunc(containers, isReadingLogs)
 		for _, c := range containers {
-			err = errors.Join(err, l.follow(ctx, c, wanted))
+			if wanted {
+				l.start(ctx, c)
+			} else {
+				l.stop(c.ID)
+			}
 		}
 		l.hasLogs[node.Name] = l.hasLogs[node.Name] || wanted || pruneErr != nil
 	}
@@ -144,38 +151,18 @@ func (l *logCopier) sync(ctx context.Context) (lingering bool, err error) {
 	return lingering, err
 }
 
-// follow starts or stops the copy of one log. It returns the error of a copy that it restarts.
-func (l *logCopier) follow(ctx context.Context, c container.Summary, wanted bool) (err error) {
-	if running := l.copies[c.ID]; running != nil {
-		failure := running.failed.Load()
-		if wanted && failure == nil {
-			return nil
-		}
-		if failure != nil {
-			err = *failure
-		}
-		l.stop(c.ID)
+// start follows the log of a container that has started, unless that is done already.
+func (l *logCopier) start(ctx context.Context, c container.Summary) {
+	if l.copies[c.ID] != nil || c.State == container.StateCreated {
+		return
 	}
-	if !wanted || c.State == container.StateCreated {
-		return nil
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	started := &logCopy{cancel: cancel}
-	l.copies[c.ID] = started
-	l.tasks.Go(func() {
-		if err := l.followLog(ctx, c); err != nil && ctx.Err() == nil {
-			time.AfterFunc(logRetry, func() {
-				started.failed.Store(&err)
-				l.logs.wake()
-			})
-		}
-	})
-	return err
+	ctx, l.copies[c.ID] = context.WithCancel(ctx)
+	l.tasks.Go(func() { l.retry(ctx, func() error { return l.followLog(ctx, c) }) })
 }
 
 func (l *logCopier) stop(id string) {
-	if running := l.copies[id]; running != nil {
-		running.cancel()
+	if cancel := l.copies[id]; cancel != nil {
+		cancel()
 		delete(l.copies, id)
 	}
 }
