@@ -1,10 +1,10 @@
--- config_problems: one row per pod that cannot start with its ConfigMaps, Secrets, volumes or security settings.
+-- config_problems: one row per pod that cannot work with its ConfigMaps, Secrets, volumes or security settings.
 --
 -- view: config_problems
 
 CREATE VIEW config_problems AS
 SELECT * FROM problem_columns
--- applies to: unhealthy_pods
+-- applies to: unhealthy_pods, log_readers
 -- culprits: configmaps, secrets
 
 UNION ALL
@@ -90,4 +90,23 @@ WHERE phase = 'Pending' AND json ->> '$.status.podIP' IS NULL
   -- The rule above explains the volumes of ConfigMaps and Secrets.
   AND NOT EXISTS (SELECT * FROM pod_volumes AS v
     WHERE v.key = p.key AND v.type IN ('configMap', 'secret') AND instr(e.message, printf('volume "%s"', volume))
-      AND {{complete iif(v.type = 'secret', 'Secret', 'ConfigMap'); p.namespace}});
+      AND {{complete iif(v.type = 'secret', 'Secret', 'ConfigMap'); p.namespace}})
+
+UNION ALL
+-- A log collector is Ready even if it finds nothing. Other pods use /var/log too, but seldom on every node.
+SELECT DISTINCT 'node-logs' AS rule, l.key, 'finds no logs' AS symptom,
+  'The pod ' || iif(path.value = '/var/log', 'likely ', '') || 'reads the logs of pods from its node, which has none. '
+    || 'Its hostPath is on the real machine that runs Docker, which all nodes share. '
+    || 'A new cluster with --separate-nodes gives each node its own disk, with its pods'' logs.' AS cause,
+  '{}' AS suspects,
+  'kubectl describe pod ' || l.name AS command
+FROM live AS l CROSS JOIN kv AS pod ON pod.id = l.id
+  CROSS JOIN json_each(iif(instr(pod.value, '"path":"/var/log') AND json_valid(pod.value), pod.value, '{}'),
+    '$.spec.volumes') AS v
+  CROSS JOIN json_each(json_array(rtrim(v.value ->> '$.hostPath.path', '/'))) AS path
+WHERE l.key GLOB '/registry/pods/*' AND CASE
+    WHEN path.value IN ('/var/log/pods', '/var/log/containers') THEN 1
+    WHEN path.value = '/var/log' THEN pod.value ->> '$.metadata.ownerReferences[0].kind' = 'DaemonSet'
+      AND pod.value NOT GLOB '*"path":"/var/log/pods*' AND pod.value NOT GLOB '*"path":"/var/log/containers*'
+  END
+  AND iif(path.value IS NULL, 0, pod.value ->> '$.status.phase' = 'Running' AND {{sharednode pod.value}});

@@ -39,6 +39,9 @@ SELECT iif(exit_reason = 'OOMKilled', 'out-of-memory', 'crash') AS rule, c.key, 
     WHEN exit_reason IN ('StartError', 'ContainerCannotRun') THEN ' cannot start its command. ' || CASE
         WHEN exit_message LIKE '%permission denied%' THEN 'The file is likely not executable.'
         WHEN exit_message LIKE '%exec: %' THEN 'The command is likely misspelled, or not in the image.'
+        WHEN exit_message LIKE '%is not a shared%mount%' AND {{sharednode c.json}}
+          THEN 'Its hostPath is on the real machine that runs Docker, which likely cannot propagate mounts. '
+            || 'A new cluster with --separate-nodes gives each node its own disk.'
         ELSE 'Its spec is likely wrong, or asks for something that its node lacks.'
       END
       -- The message can quote a variable, or a command in which one was expanded.
@@ -51,6 +54,12 @@ SELECT iif(exit_reason = 'OOMKilled', 'out-of-memory', 'crash') AS rule, c.key, 
         {{handler spec -> '$.startupProbe'}})
       || 'The probe is likely wrong, or allows too little time.'
     WHEN kill.value LIKE '%PostStart%' THEN ' is stopped because its postStart hook fails. The hook is likely wrong.'
+    WHEN c.json ->> '$.spec.hostNetwork' AND {{sharednode c.json}} AND (SELECT CAST(substr(log, -1000) AS TEXT)
+        FROM container_log AS l WHERE pod_uid = c.uid AND l.container = c.container ORDER BY attempt DESC)
+        LIKE '%address%in use%'
+      THEN printf(' exits with code %d. Its port is likely taken, because hostNetwork is the network of the real '
+        || 'machine that runs Docker, which all nodes share. A new cluster with --separate-nodes gives each node '
+        || 'its own address and ports.', exit_code)
     WHEN exit_code = 0 THEN ' exits with code 0, and the pod restarts it. '
       || iif(json_extract(spec, '$.command', '$.args') = '[null,null]', 'It likely lacks a command that keeps running.',
         'Its command has ended, and its log likely says why.') || ' A task that ends belongs in a Job.'

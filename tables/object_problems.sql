@@ -6,8 +6,8 @@
 -- the rest by key, so that a query with WHERE key = ? reads only what belongs to that object.
 --
 -- Three optional comments in an area's view let kuberow diagnose skip it. A new rule may need an item in them:
---   applies to   the objects that can fail its rules: resources, API groups, unhealthy_pods, or probed_pods,
---                which have a liveness probe
+--   applies to   the objects that can fail its rules: resources, API groups, unhealthy_pods, probed_pods,
+--                which have a liveness probe, or log_readers, which name a path in /var/log
 --   needs        a resource without which it finds nothing
 --   culprits     the resources of internal/diagnose/culprits.go that can be its keys or suspects, or none
 

@@ -38,6 +38,13 @@ var ruleMacros = map[string]macro{
             "172.3[01].*", "192.168.*", "100.*", "f*", "::1"]') AS g_ WHERE n_.value GLOB g_.value))
     END`},
 
+	// {{sharednode POD}}: whether the pod's node is the machine that runs Docker. A kubelet with an address of its own
+	// has upstream's port.
+	"sharednode": {1, `EXISTS (SELECT * FROM all_objects AS n_
+      WHERE n_.key = '/registry/minions/' || (%1 ->> '$.spec.nodeName')
+        AND n_.json ->> '$.status.nodeInfo.containerRuntimeVersion' GLOB 'docker:*'
+        AND n_.json ->> '$.status.daemonEndpoints.kubeletEndpoint.Port' <> 10250)`},
+
 	// {{workloads NAMESPACE}}: the keys of the namespace's workloads and pods.
 	"workloads": {1, `(SELECT l_.key FROM json_each('["deployments", "statefulsets", "daemonsets", "replicasets",
       "controllers", "jobs", "cronjobs", "pods"]') AS r_ CROSS JOIN live AS l_

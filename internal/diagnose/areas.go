@@ -150,6 +150,8 @@ var podSets = map[string]string{
 	"unhealthy_pods": "unhealthy_pods",
 	"probed_pods": `(SELECT live.key FROM live CROSS JOIN kv USING (id)
 		WHERE live.key GLOB '/registry/pods/*' AND value GLOB '*livenessProbe*')`,
+	"log_readers": `(SELECT live.key FROM live CROSS JOIN kv USING (id)
+		WHERE live.key GLOB '/registry/pods/*' AND instr(value, '"path":"/var/log'))`,
 }
 
 // narrow selects the objects that match an item: a resource, an API group or one of podSets.
