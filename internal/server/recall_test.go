@@ -49,7 +49,7 @@ func TestAPlainStartRecallsEveryRememberedFlag(t *testing.T) {
 	}
 	// These have rows or objects of their own, and tests that restart a server.
 	apart := strings.Fields(`clock container-runtime pod-simulation system-pods node-names control-plane-endpoint
-		node-cidr-mask-size service-cluster-ip-range name listen-peer-urls initial-advertise-peer-urls`)
+		separate-nodes node-cidr-mask-size service-cluster-ip-range name listen-peer-urls initial-advertise-peer-urls`)
 	for _, flag := range settings.AllFlags() {
 		tested := strings.Contains(strings.Join(recordedFlags, " "), "--"+flag.Name+"=") || slices.Contains(apart, flag.Name)
 		if tested != (flag.Lifetime == settings.Remembered) {

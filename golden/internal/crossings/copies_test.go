@@ -83,7 +83,8 @@ var fork = event{
 			r.work()
 			rewind()
 		}
-		features := r.features.without(feature.Docker, feature.RealNodes, feature.Import, feature.Deterministic)
+		features := r.features.without(
+			feature.Docker, feature.SeparateNodes, feature.RealNodes, feature.Import, feature.Deterministic)
 		if r.features.hasAny(feature.RealNodes, feature.Import) {
 			features = features.with(feature.ImportFork)
 		}

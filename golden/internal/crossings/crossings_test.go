@@ -44,7 +44,7 @@ func TestSeeds(t *testing.T) {
 			r.features = randomCombination(r.random)
 			if r.has(feature.Docker) && !engineAnswers(t) {
 				t.Log("left Docker out, because no engine is reachable; the pods are simulated")
-				r.features = r.features.without(feature.Docker).with(feature.Simulated)
+				r.features = r.features.without(feature.Docker, feature.SeparateNodes).with(feature.Simulated)
 			}
 			r.play()
 		})

@@ -39,6 +39,7 @@ var recipes = map[feature.Name]recipe{
 	feature.RealNodes: {
 		flags: []string{"--container-runtime=none", "--image-repository=registry.test"}, passed: flaggedStart,
 	},
+	feature.SeparateNodes: {flags: []string{"--separate-nodes"}, passed: flaggedStart},
 
 	feature.ReadyPods:  {flags: []string{"--pod-simulation=ready"}, passed: flaggedStart, chance: 0.15},
 	feature.SystemPods: {flags: []string{"--system-pods"}, passed: flaggedStart, chance: 0.4},
@@ -132,13 +133,17 @@ func (c combination) withRuntime() combination {
 func randomCombination(random *rand.Rand) combination {
 	var c combination
 	switch draw := random.Float64(); {
-	case draw < 0.1:
+	case draw < 0.06:
 		c = c.with(feature.Docker)
+	case draw < 0.1:
+		c = c.with(feature.SeparateNodes)
 	case draw < 0.2:
 		c = c.with(feature.RealNodes)
 	}
 	c = c.withRuntime()
-	rows := feature.All()
+	rows := slices.DeleteFunc(slices.Clone(feature.All()), func(row feature.Feature) bool {
+		return row.Name == feature.SeparateNodes // drawn with the runtime
+	})
 	for _, i := range random.Perm(len(rows)) {
 		larger := c.with(rows[i].Name)
 		if random.Float64() < recipes[rows[i].Name].chance && feature.Check(larger) == nil {

@@ -9,8 +9,8 @@ import (
 
 // found creates a cluster with the run's features, and gives it a workload.
 func (r *run) found() {
-	// The last release starts one cluster in four.
-	if r.oneIn(4) && r.canRestart() {
+	// The last release starts one cluster in four. It has no separate nodes.
+	if r.oneIn(4) && r.canRestart() && !r.has(feature.SeparateNodes) {
 		if release := os.Getenv("KUBEROW_RELEASE"); release != "" {
 			r.note("begin on the last release")
 			r.binary = release
