@@ -79,11 +79,11 @@ SUITE_TESTS = bin/e2e.test
 conformance: bin/e2e/ginkgo $(if $(filter docker,$(RUNTIME)),$(IMAGE_PROGRAMS))
 conformance: $(if $(filter kubelet,$(RUNTIME)),$(IMAGE_PROGRAMS) bin/e2e/testbed $(NODE_TOOLS)/kubelet)
 endif
-conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=networkpolicy, gateway or sample, ENGINE, FOCUS, WORKERS, UPSTREAM, RESULTS
+conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=networkpolicy, gateway or sample, ENGINE, FOCUS, WORKERS, UPSTREAM, RESULTS, SERVE_FLAGS
 	cd golden/conformance && go test -vet=off . && go build -o $(CURDIR)/bin/conformance .
 	$(if $(filter docker,$(RUNTIME)),$(CONFORMANCE_ENGINE)) \
 		bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$FOCUS" \
-		-tests $(SUITE_TESTS) -node-tools $(NODE_TOOLS) -upstream "$(UPSTREAM)" -results "$(RESULTS)"
+		-tests $(SUITE_TESTS) -node-tools $(NODE_TOOLS) -upstream "$(UPSTREAM)" -results "$(RESULTS)" -- $(SERVE_FLAGS)
 
 nodes: bin/kuberow $(KUBECTL) $(NODE_TOOLS)/kubelet ## Join stock kubelets, and follow the pages on real nodes (Linux, as root); FOCUS selects tests
 	$(E2E) go test -tags nodes -vet=off -count=1 -timeout 60m -v -run '$(FOCUS)' ./golden/internal/nodes -node-tools $(abspath $(NODE_TOOLS))
@@ -98,14 +98,16 @@ PODS = -vet=off -count=1 -timeout 30m -parallel 6 ./golden/internal/pods
 ELSEWHERE = $(if $(ENGINE),$(ISOLATE) $(ENGINE)) unshare --map-root-user --net \
 	sh -c 'ip link set lo up && exec env -u KUBEROW_REGISTRY "$$@"' sh
 pods: bin/kuberow $(KUBECTL) engine ## Run the pod suite on both runtimes, then on Docker from another network namespace (Linux); options: ENGINE
-	$(PODS_ENV) go test $(PODS) -skip TestDocker
+	$(PODS_ENV) go test $(PODS) -skip 'TestDocker|TestSeparateNodes'
 	$(PODS_ENV) $(call record,Pod scripts) go test $(ON_ENGINE) $(PODS) -run TestDocker -all
+	$(PODS_ENV) $(call record,Pod scripts on separate nodes) go test $(ON_ENGINE) $(PODS) -run TestSeparateNodes -all
 ifeq ($(filter rootless-%,$(ENGINE)),)
 	$(PODS_ENV) $(ELSEWHERE) go test $(PODS) -run TestDocker -all
 endif
 
 pods-sample: bin/kuberow $(KUBECTL) engine ## Run the pod scripts in which engines differ most: volumes, policies and streams; options: ENGINE
-	$(PODS_ENV) $(GOTEST) $(ON_ENGINE) $(PODS) -run 'TestDocker/^(files-|policy-|exec-streams|outside-node-port)' -all
+	$(PODS_ENV) $(GOTEST) $(ON_ENGINE) $(PODS) -all \
+		-run 'TestDocker/^(files-|policy-|exec-streams|outside-node-port)|TestSeparateNodes/^node-'
 
 guest: terminal bin/kuberow $(KUBECTL) ## Test cgroup v2, AppArmor, systemd and privileged pods in an emulated Debian 13 (Linux, as root; needs QEMU)
 	rm -rf bin/guest

@@ -60,10 +60,13 @@ func (c *cluster) readConditions() (map[string]string, error) {
 	return missing, nil
 }
 
-// condition evaluates [docker] and [ability:NAME] in scripts.
+// condition evaluates [docker], [separate] and [ability:NAME] in scripts.
 func (c *cluster) condition(name string) (bool, error) {
-	if name == "docker" {
+	switch name {
+	case "docker":
 		return c.docker, nil
+	case "separate":
+		return c.separate, nil
 	}
 	ability, isAbility := strings.CutPrefix(name, "ability:")
 	if !isAbility {

@@ -18,7 +18,10 @@ import (
 	"kuberow/golden/internal/e2e"
 )
 
-const onDocker = "--container-runtime=docker"
+const (
+	onDocker      = "--container-runtime=docker"
+	separateNodes = "--separate-nodes"
+)
 
 var timeout = flag.Duration("wait", 5*time.Minute, "timeout for each condition that a script waits for")
 
@@ -26,6 +29,7 @@ type cluster struct {
 	binary    string
 	bin, data string
 	docker    bool
+	separate  bool
 	missing   func() (map[string]string, error) // the abilities that the engine lacks
 }
 
@@ -33,6 +37,7 @@ type cluster struct {
 func startCluster(t *testing.T, flags ...string) *cluster {
 	c := &cluster{bin: t.TempDir(), data: filepath.Join(t.TempDir(), "data")}
 	c.docker = slices.Contains(flags, onDocker)
+	c.separate = slices.Contains(flags, separateNodes)
 	c.missing = sync.OnceValues(c.readMissing)
 	c.binary = e2e.Kuberow(t)
 	e2e.Must(t, os.Symlink(c.binary, filepath.Join(c.bin, "kuberow")))

@@ -2,13 +2,15 @@
 //
 // Each runtime has one cluster, and each script in testdata has its own namespace, $NS. Scripts name their images as
 // $BUSYBOX, $NGINX and $AGNHOST, and use the commands in commands_test.go in addition to testscript's own.
-// The conditions [docker] and [ability:NAME] select lines.
+// The conditions [docker], [separate] and [ability:NAME] select lines. The scripts in testdata/docker run only on
+// Docker, and those in testdata/separate only with --separate-nodes.
 package pods
 
 import (
 	"flag"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"testing"
 
 	"kuberow/docker/dockertest"
@@ -37,22 +39,37 @@ func TestSimulated(t *testing.T) {
 }
 
 func TestDocker(t *testing.T) {
-	files := scripts(t, *all)
+	runOnDocker(t, slices.Concat(scripts(t, *all), scriptsIn(t, "testdata/docker")))
+}
+
+func TestSeparateNodes(t *testing.T) {
+	files := slices.Concat(scriptsIn(t, "testdata/docker"), scriptsIn(t, "testdata/separate"))
+	if *all {
+		files = append(files, scripts(t, true)...)
+	}
+	runOnDocker(t, files, separateNodes, "--nodes=3")
+}
+
+func runOnDocker(t *testing.T, files []string, flags ...string) {
 	if !dockertest.Answers(t) || runtime.GOOS != "linux" {
 		t.Skip("needs a Docker engine, and Linux programs for the images")
 	}
 	env := standIns(t)
-	startCluster(t, onDocker).run(t, files, env)
+	startCluster(t, append(flags, onDocker)...).run(t, files, env)
 }
 
 func scripts(t *testing.T, every bool) []string {
-	e2e.Kuberow(t) // skips the test before it builds images
-	if !every {
-		return sample
+	if files := scriptsIn(t, "testdata"); every {
+		return files
 	}
-	files, err := filepath.Glob("testdata/*.txtar")
-	if err != nil {
-		t.Fatal(err)
+	return sample
+}
+
+func scriptsIn(t *testing.T, dir string) []string {
+	e2e.Kuberow(t) // skips the test before it builds images
+	files, err := filepath.Glob(dir + "/*.txtar")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found no scripts in %s: %v", dir, err)
 	}
 	return files
 }
