@@ -42,15 +42,16 @@ func BenchmarkPodStart(b *testing.B) {
 	b.ReportMetric(median(pod)/median(bare), "pod/docker")
 }
 
-// BenchmarkAgainstRelease compares the time from "kubectl run" to Ready with KUBEROW_RELEASE's on the same engine.
-// The clusters take turns at going first, because each pod makes the engine a little slower.
+// BenchmarkAgainstRelease compares the time from "kubectl run" to Ready with KUBEROW_RELEASE's on the same engine, with
+// and without separate nodes. The clusters take turns at going first, because each pod makes the engine a little slower.
 func BenchmarkAgainstRelease(b *testing.B) {
 	if os.Getenv("KUBEROW_RELEASE") == "" {
 		b.Skip("KUBEROW_RELEASE is not set: run make bench-docker")
 	}
 	current := newCluster(b)
-	release := newClusterOf(b, os.Getenv("KUBEROW_RELEASE"))
-	order := []*cluster{current, release}
+	release := newClusterOf(b, os.Getenv("KUBEROW_RELEASE"), nil)
+	separate := newClusterOf(b, current.binary, []string{"--separate-nodes"})
+	order := []*cluster{current, release, separate}
 	for _, c := range order {
 		c.runUntilReady("first") // waits for the agent and the pause image
 	}
@@ -65,6 +66,7 @@ func BenchmarkAgainstRelease(b *testing.B) {
 	b.ReportMetric(1000*median(times[current]), "current-ms")
 	b.ReportMetric(1000*median(times[release]), "release-ms")
 	b.ReportMetric(median(times[current])/median(times[release]), "current/release")
+	b.ReportMetric(median(times[separate])/median(times[release]), "separate/release")
 }
 
 func (c *cluster) runUntilReady(name string) {

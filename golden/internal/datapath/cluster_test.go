@@ -55,6 +55,7 @@ type cluster struct {
 	testing.TB
 	binary string
 	dir    string
+	flags  []string // more flags for each start
 	server *e2e.Process // nil while it is stopped
 	log    bytes.Buffer // of the servers that have exited
 	api    *kubernetes.Clientset
@@ -62,15 +63,15 @@ type cluster struct {
 }
 
 func newCluster(t testing.TB, env ...string) *cluster {
-	return newClusterOf(t, e2e.Kuberow(t), env...)
+	return newClusterOf(t, e2e.Kuberow(t), nil, env...)
 }
 
-func newClusterOf(t testing.TB, binary string, env ...string) *cluster {
+func newClusterOf(t testing.TB, binary string, flags []string, env ...string) *cluster {
 	if os.Getenv("KUBEROW_E2E") == "" || !dockertest.Answers(t) {
 		t.Skip("needs Docker and the binaries that make test builds")
 	}
 	engine, err := client.NewClientWithOpts(client.FromEnv, client.WithAPIVersionNegotiation())
-	c := &cluster{TB: t, binary: binary, dir: t.TempDir(), engine: engine}
+	c := &cluster{TB: t, binary: binary, flags: flags, dir: t.TempDir(), engine: engine}
 	c.check(errors.Join(err, importPeer()))
 	t.Cleanup(func() {
 		c.kill()
@@ -87,6 +88,7 @@ func newClusterOf(t testing.TB, binary string, env ...string) *cluster {
 func (c *cluster) start(env ...string) {
 	cmd := exec.Command(c.binary, "serve", "--data-dir", c.dir, "--container-runtime=docker",
 		"--secure-port=0", "--unsafe-no-fsync")
+	cmd.Args = append(cmd.Args, c.flags...)
 	cmd.Env = append(os.Environ(), env...)
 	var err error
 	c.server, err = e2e.Start(cmd)
