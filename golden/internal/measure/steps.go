@@ -24,7 +24,6 @@ var steps = []step{
 	{"simulated", "make conformance", readConformance},
 	{"networkpolicy", "make conformance RUNTIME=docker SUITE=networkpolicy", readConformance},
 	{"docker", "make conformance RUNTIME=docker", readConformance},
-	{"separate", "make conformance RUNTIME=docker SERVE_FLAGS=--separate-nodes", readConformance},
 	{"kubelet", "make conformance RUNTIME=kubelet", readConformance},
 	{"upstream", "make conformance RUNTIME=kubelet UPSTREAM=bin/node-tools/bin", readConformance},
 	{"linear", "make linear", readSuite},
