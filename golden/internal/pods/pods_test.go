@@ -59,7 +59,8 @@ func runOnDocker(t *testing.T, files []string, flags ...string) {
 }
 
 func scripts(t *testing.T, every bool) []string {
-	if files := scriptsIn(t, "testdata"); every {
+	files := scriptsIn(t, "testdata")
+	if every {
 		return files
 	}
 	return sample

@@ -147,7 +147,8 @@ func removeLog(disk *os.Root, container string) error {
 	if err := removeFiles(disk, state.Link, state.File, state.Rotated); err != nil {
 		return err
 	}
-	if dir := path.Dir(state.File); state.File != "" {
+	if state.File != "" {
+		dir := path.Dir(state.File)
 		// The directories of the container and of the pod stay while they hold other files.
 		_ = removeFiles(disk, dir, path.Dir(dir))
 	}
