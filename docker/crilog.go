@@ -18,8 +18,8 @@ import (
 	"kuberow/docker/internal/agent"
 )
 
-// A line of a log in the CRI's format is "TIME STREAM TAG TEXT". The tag is P for a part of a long line, and F for the
-// last or only part.
+// A line of a log in the CRI's format is "TIME STREAM TAG TEXT". The tag is F for a part that ends with a newline,
+// and P for any other part of a line.
 
 const (
 	maxLogRecord = 16 << 10 // the engine splits longer lines, as containerd does
@@ -44,7 +44,7 @@ func parseRecord(stream string, message []byte) (logRecord, error) {
 	}
 	text, complete := bytes.CutSuffix(text, []byte("\n"))
 	tag := "F"
-	if !complete && len(text) >= maxLogRecord { // a shorter one is the last output, without a newline
+	if !complete { // Podman splits short lines too, wherever a read ends
 		tag = "P"
 	}
 	return logRecord{at.UnixNano(), fmt.Appendf(nil, "%s %s %s %s\n", at.UTC().Format(criTime), stream, tag, text)}, nil

@@ -32,7 +32,7 @@ func TestEngineLogsBecomeCRILines(t *testing.T) {
 			return nil
 		})
 		want := stamp + strings.Join([]string{
-			"stdout F a b\n", "stdout F \n", "stdout P " + long + "\n", "stdout F end\n", c.lastStream + " F last\n",
+			"stdout F a b\n", "stdout F \n", "stdout P " + long + "\n", "stdout F end\n", c.lastStream + " P last\n",
 		}, stamp)
 		if err != nil || got.String() != want {
 			t.Errorf("tty %v: got %v and:\n%s", c.tty, err, strings.ReplaceAll(got.String(), long, "LONG"))
