@@ -93,7 +93,7 @@ func (r *Runtime) copyNodeLogs(ctx context.Context) {
 			return err
 		})
 		var again <-chan time.Time
-		if lingering {
+		if lingering || r.logs.inUse.Load() { // a removal may come without an event
 			again = time.After(logLinger)
 		}
 		select {
