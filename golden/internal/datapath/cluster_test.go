@@ -55,7 +55,7 @@ type cluster struct {
 	testing.TB
 	binary string
 	dir    string
-	flags  []string // more flags for each start
+	flags  []string     // more flags for each start
 	server *e2e.Process // nil while it is stopped
 	log    bytes.Buffer // of the servers that have exited
 	api    *kubernetes.Clientset
