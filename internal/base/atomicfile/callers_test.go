@@ -14,6 +14,7 @@ import (
 var otherRenames = map[string]string{
 	"controllers/kubelet/simulated/":               "the simulated file system is in memory",
 	"docker/internal/agent/volume/atomic.go":       "switches a volume's ..data link, as the kubelet does",
+	"docker/internal/agent/volume/logs.go":         "rotates logs, and stays inside an os.Root",
 	"golden/":                                      "test tools",
 	"internal/base/atomicfile/":                    "the implementation",
 	"internal/datadir/snapshot.go":                 "moves a directory of synced keys",
