@@ -4,14 +4,11 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"context"
-	"errors"
 	"fmt"
 	"io"
 	"path"
 	"time"
 
-	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/pkg/stdcopy"
 
@@ -23,11 +20,8 @@ import (
 
 const (
 	maxLogRecord = 16 << 10 // the engine splits longer lines, as containerd does
-	maxLogBatch  = 256 << 10
 	criTime      = "2006-01-02T15:04:05.000000000Z07:00"
 )
-
-var errLogEnded = errors.New("the engine has closed the log")
 
 // logRecord is one line in that format.
 type logRecord struct {
@@ -122,95 +116,4 @@ func logBatchOf(c container.Summary) agent.LogBatch {
 		File:      path.Join(podLogs, dir, name, c.Labels[labelAttempt]+".log"),
 		Link:      path.Join(containerLogs, fmt.Sprintf("%.*s.log", maxName, pod+"_"+namespace+"_"+name+"-"+c.ID)),
 	}
-}
-
-// followLog copies a container's log until that has exited.
-func (r *Runtime) followLog(ctx context.Context, c container.Summary) error {
-	err := r.copyLog(ctx, c, true)
-	if errors.Is(err, errLogEnded) {
-		err = r.copyLog(ctx, c, true)
-	}
-	if cerrdefs.IsNotFound(err) { // its log went with it
-		return nil
-	}
-	return err
-}
-
-// copyLog appends to a container's log on its node what is missing there.
-func (r *Runtime) copyLog(ctx context.Context, c container.Summary, follow bool) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	disk, err := r.openDisk(ctx, c.Labels[labelNode])
-	if err != nil {
-		return err
-	}
-	batch := logBatchOf(c)
-	if batch.From, err = disk.LogPosition(ctx, diskDir, c.ID); err != nil {
-		return err
-	}
-	records := make(chan logRecord, 256)
-	var readErr error // final once records is closed
-	go func() {
-		defer close(records)
-		readErr = r.readLog(ctx, c.ID, follow, records)
-	}()
-	err = appendRecords(records, batch, func(b agent.LogBatch) error { return disk.AppendLog(ctx, diskDir, b) })
-	if err != nil {
-		return err
-	}
-	return readErr
-}
-
-// appendRecords writes the records that follow batch.From, in as few batches as possible without waiting for more.
-func appendRecords(records <-chan logRecord, batch agent.LogBatch, write func(agent.LogBatch) error) error {
-	batch.To = batch.From
-	if err := write(batch); err != nil { // a silent container has a log too
-		return err
-	}
-	var position agent.LogPosition
-	for record := range records {
-		position = advance(position, record)
-		if !isAfter(position, batch.To) {
-			continue
-		}
-		batch.To = position
-		batch.Data = append(batch.Data, record.line...)
-		if len(records) > 0 && len(batch.Data) < maxLogBatch {
-			continue
-		}
-		if err := write(batch); err != nil {
-			return err
-		}
-		batch.From = batch.To
-		batch.Data = nil
-	}
-	return nil
-}
-
-// readLog sends all records that the engine has kept.
-func (r *Runtime) readLog(ctx context.Context, id string, follow bool, records chan<- logRecord) error {
-	c, err := r.engine.ContainerInspect(ctx, id)
-	if err != nil {
-		return err
-	}
-	options := container.LogsOptions{ShowStdout: true, ShowStderr: true, Timestamps: true, Follow: follow}
-	log, err := r.engine.ContainerLogs(ctx, id, options)
-	if err != nil {
-		return err
-	}
-	defer log.Close()
-	err = readRecords(log, c.Config.Tty, func(record logRecord) error {
-		select {
-		case records <- record:
-			return nil
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	})
-	if err != nil || !follow || !c.State.Running {
-		return err
-	}
-	// A broken connection looks like the end of the log, and an exit may overtake the last lines. So a log is
-	// complete only once it has been read after its container has exited.
-	return errLogEnded
 }

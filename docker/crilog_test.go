@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -68,13 +69,24 @@ func TestAResumedLogHasEachLineOnce(t *testing.T) {
 				first = start
 			}
 			end = min(max(end, first)+random.IntN(20), len(log))
-			records := make(chan logRecord, len(log))
-			for _, record := range log[first:end] {
-				records <- record
+			isNewest := func(r logRecord) bool { return r.time == position.Newest }
+			read := func(tail string, emit func(logRecord) error) (err error) {
+				from := first
+				if tail != "all" {
+					from += random.IntN(end - first + 1)
+				}
+				// Only a long line repeats a time, and a tail is unlikely to start at an older record between its parts.
+				newest := slices.IndexFunc(log, isNewest)
+				for from > max(first, newest) && from < end && log[from].time < position.Newest {
+					from--
+				}
+				for i := from; i < end && err == nil; i++ {
+					err = emit(log[i])
+				}
+				return err
 			}
-			close(records)
 			fails := random.IntN(3) == 0
-			err := appendRecords(records, agent.LogBatch{From: position}, func(b agent.LogBatch) error {
+			err := appendRecords(read, agent.LogBatch{From: position}, func(b agent.LogBatch) error {
 				if b.From != position {
 					t.Fatalf("seed %d: a batch starts at %v, and the log is at %v", seed, b.From, position)
 				}

@@ -18,7 +18,7 @@ import (
 )
 
 // The engine keeps containers' logs in its own format and place. While a pod mounts the log directories of a separate
-// node, the server copies the logs of that node's containers there. This file decides which; crilog.go copies one.
+// node, the server copies the logs of that node's containers there. This file decides which; logcopy.go copies one.
 
 const (
 	podLogs       = "/var/log/pods"
@@ -31,14 +31,21 @@ const (
 
 // nodeLogs connects the rest of the runtime to a running logCopier.
 type nodeLogs struct {
-	changed chan struct{}
+	changed signal
 	inUse   atomic.Bool // some node has logs, so any container's event may matter
+	copying sync.Map    // container ID -> chan struct{}, which is closed when the copy of its log ends
 }
 
-func (l *nodeLogs) wake() {
-	select {
-	case l.changed <- struct{}{}:
-	default:
+func (l *nodeLogs) wake() { l.changed.send() }
+
+// awaitCopy lets the last lines of a container reach its node, before the engine deletes them with the container.
+func (l *nodeLogs) awaitCopy(ctx context.Context, id string) {
+	if done, found := l.copying.Load(id); found {
+		select {
+		case <-done.(chan struct{}):
+		case <-time.After(catchUpTimeout):
+		case <-ctx.Done():
+		}
 	}
 }
 
@@ -62,7 +69,7 @@ func (r *Runtime) catchUpLogs(ctx context.Context, node string) {
 	var copies sync.WaitGroup
 	for _, c := range all {
 		if c.State != container.StateCreated {
-			copies.Go(func() { _ = r.copyLog(ctx, c, false) })
+			copies.Go(func() { _, _ = r.copyLog(ctx, c) })
 		}
 	}
 	copies.Wait()
@@ -157,7 +164,13 @@ func (l *logCopier) start(ctx context.Context, c container.Summary) {
 		return
 	}
 	ctx, l.copies[c.ID] = context.WithCancel(ctx)
-	l.tasks.Go(func() { l.retry(ctx, func() error { return l.followLog(ctx, c) }) })
+	done := make(chan struct{})
+	l.logs.copying.Store(c.ID, done)
+	l.tasks.Go(func() {
+		l.retry(ctx, func() error { return l.followLog(ctx, c) })
+		l.logs.copying.CompareAndDelete(c.ID, done)
+		close(done)
+	})
 }
 
 func (l *logCopier) stop(id string) {

@@ -128,7 +128,7 @@ func New(engine *client.Client, c Config) *Runtime {
 	r := &Runtime{Config: c, engine: engine}
 	r.abilities.logger = c.Logger
 	r.fleet.current.Store(r.sharedFleet())
-	r.logs.changed = make(chan struct{}, 1)
+	r.logs.changed = make(signal, 1)
 	r.link = agentlink.Link{
 		Engine: engine, Owner: r.owner(), Executable: c.Program, Logger: c.Logger, EnsureNetwork: r.ensureNetwork,
 		PauseImage: r.ensurePause, State: r.agentState, Inbound: r.acceptInbound, Adopt: r.adoptSandboxes,

@@ -229,6 +229,7 @@ func (r *Runtime) kill(ctx context.Context, id string) error {
 }
 
 func (r *Runtime) remove(ctx context.Context, id string) error {
+	r.logs.awaitCopy(ctx, id)
 	r.messages.Delete(id)
 	r.imageIDs.Delete(id)
 	r.failing.Delete(id)
