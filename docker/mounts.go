@@ -39,7 +39,7 @@ func (r *Runtime) addMount(
 	ctx context.Context, host *container.HostConfig, f *podFiles, pod *corev1.Pod, m kubelet.Mount,
 ) error {
 	if r.isOnDisk(m.HostPath) {
-		return r.mountFromDisk(ctx, host, f.engine, pod.Spec.NodeName, m)
+		return r.mountFromDisk(ctx, host, f, pod, m)
 	}
 	if m.HostPath != "" {
 		from, err := r.hostSubPath(ctx, m.HostPath, m.SubPath)

@@ -27,6 +27,8 @@ import (
 const (
 	diskDir        = "/node"                  // where the node's container mounts it
 	labelNodePaths = "kuberow.dev/node-paths" // on a container: the paths that it mounts from its node's disk, as JSON
+
+	nodeOSRelease = "ID=kuberow\nNAME=kuberow\nPRETTY_NAME=\"kuberow separate node\"\n"
 )
 
 // enginePaths, and all below them, describe the kernel or the engine, which the nodes share in any case.
@@ -74,7 +76,7 @@ func (r *Runtime) ensureDisk(ctx context.Context, node string) error {
 }
 
 // initialFiles are what manifests expect on any node.
-func (r *Runtime) initialFiles(node string) (files []agent.File) {
+func (r *Runtime) initialFiles(node string, resolver []byte) (files []agent.File) {
 	for dir := range strings.FieldsSeq("dev etc home mnt opt proc root run srv sys var var/lib var/lib/kubelet " +
 		"var/log var/log/containers var/log/pods") {
 		files = append(files, agent.File{Path: dir + "/", Mode: 0o755})
@@ -86,6 +88,10 @@ func (r *Runtime) initialFiles(node string) (files []agent.File) {
 		agent.File{Path: "var/run", Link: "../run"},
 		agent.File{Path: "etc/hostname", Mode: 0o644, Data: []byte(node + "\n")},
 		agent.File{Path: "etc/hosts", Mode: 0o644, Data: []byte("127.0.0.1\tlocalhost\n")},
+		agent.File{Path: "etc/resolv.conf", Mode: 0o644, Data: resolver},
+		agent.File{Path: "etc/passwd", Mode: 0o644, Data: []byte("root:x:0:0:root:/root:/bin/sh\n")},
+		agent.File{Path: "etc/group", Mode: 0o644, Data: []byte("root:x:0:\n")},
+		agent.File{Path: "etc/os-release", Mode: 0o644, Data: []byte(nodeOSRelease)},
 		agent.File{Path: "etc/machine-id", Mode: 0o444, Data: fmt.Appendf(nil, "%.16x\n", machineID[:])},
 	)
 }
@@ -102,7 +108,11 @@ func (r *Runtime) openDisk(ctx context.Context, node string) (*agent.Files, erro
 	}
 	disk := &agent.Files{Session: session, Inside: &process}
 	if _, seeded := r.fleet.seeded.Load(process); !seeded {
-		if err := disk.CreateMissing(ctx, diskDir, r.initialFiles(node)); err != nil {
+		resolver, err := copier{r.engine, process.Container}.ReadFile(ctx, "/etc", resolverName, maxEtcFile)
+		if err == nil {
+			err = disk.CreateMissing(ctx, diskDir, r.initialFiles(node, resolver))
+		}
+		if err != nil {
 			return nil, fmt.Errorf("prepare the disk of node %s: %w", node, err)
 		}
 		r.fleet.seeded.Store(process, true)
@@ -136,8 +146,9 @@ func (r *Runtime) CheckHostPathOnNode(ctx context.Context, node, name string, ki
 
 // mountFromDisk mounts a path of a node's disk. A missing one is created as a directory, as the engine would.
 func (r *Runtime) mountFromDisk(
-	ctx context.Context, host *container.HostConfig, engine *features, node string, m kubelet.Mount,
+	ctx context.Context, host *container.HostConfig, f *podFiles, pod *corev1.Pod, m kubelet.Mount,
 ) error {
+	node := pod.Spec.NodeName
 	disk, err := r.openDisk(ctx, node)
 	if err != nil {
 		return err
@@ -145,6 +156,11 @@ func (r *Runtime) mountFromDisk(
 	resolved, _, err := disk.Resolve(ctx, diskDir, m.HostPath, agent.CreateDirectory)
 	if err != nil {
 		return err
+	}
+	if m.Local {
+		if err := r.ensureFSGroup(ctx, f, pod, m, source{volume: r.diskName(node), subPath: resolved}); err != nil {
+			return err
+		}
 	}
 	if m.SubPath != "" {
 		sub, err := disk.SubPath(ctx, path.Join(diskDir, resolved), m.SubPath)
@@ -155,9 +171,9 @@ func (r *Runtime) mountFromDisk(
 	}
 	s := source{volume: r.diskName(node), subPath: resolved}
 	if m.RecursiveReadOnly || m.Propagation == string(corev1.MountPropagationBidirectional) {
-		return r.bindVolume(ctx, host, engine, s, m) // only a bind mount has these options
+		return r.bindVolume(ctx, host, f.engine, s, m) // only a bind mount has these options
 	}
-	return r.mountVolume(ctx, host, engine, s, m)
+	return r.mountVolume(ctx, host, f.engine, s, m)
 }
 
 // nodePathsLabel returns the value of labelNodePaths. The engine does not list which part of a volume is mounted.

@@ -122,15 +122,12 @@ func (r *Runtime) unpackImage(ctx context.Context, image, sandbox, dir string) (
 // claimDir is where a helper container mounts a persistent volume.
 const claimDir = sandboxVolumes + "/claim"
 
-// prepareClaim applies fsGroup only once per pod, so that permissions that an init container sets are kept.
 func (r *Runtime) prepareClaim(ctx context.Context, f *podFiles, pod *corev1.Pod, m kubelet.Mount) (source, error) {
 	name, err := r.ensurePersistent(ctx, m.Persistent)
 	s := source{volume: name}
 	claim := mount.Mount{Type: mount.TypeVolume, Source: name, Target: claimDir}
-	if err == nil && fsGroup(pod) != nil && !m.ReadOnly {
-		err = f.once(ctx, "fsgroup-"+m.Volume, func() error {
-			return r.applyFSGroup(ctx, claim, pod.Spec.SecurityContext)
-		})
+	if err == nil {
+		err = r.ensureFSGroup(ctx, f, pod, m, s)
 	}
 	if err == nil && m.SubPath != "" {
 		err = r.withFiles(ctx, claim, func(files fileSystem) (err error) {
@@ -141,12 +138,22 @@ func (r *Runtime) prepareClaim(ctx context.Context, f *podFiles, pod *corev1.Pod
 	return s, err
 }
 
-func (r *Runtime) applyFSGroup(ctx context.Context, claim mount.Mount, sc *corev1.PodSecurityContext) error {
+// ensureFSGroup applies fsGroup only once per pod, so that permissions that an init container sets are kept.
+func (r *Runtime) ensureFSGroup(ctx context.Context, f *podFiles, pod *corev1.Pod, m kubelet.Mount, s source) error {
+	if fsGroup(pod) == nil || m.ReadOnly {
+		return nil
+	}
+	return f.once(ctx, "fsgroup-"+m.Volume, func() error { return r.applyFSGroup(ctx, s, pod.Spec.SecurityContext) })
+}
+
+func (r *Runtime) applyFSGroup(ctx context.Context, s source, sc *corev1.PodSecurityContext) error {
+	claim := mount.Mount{Type: mount.TypeVolume, Source: s.volume, Target: claimDir}
+	dir := path.Join(claimDir, s.subPath)
 	group := int(*sc.FSGroup)
 	if policy := sc.FSGroupChangePolicy; policy != nil && *policy == corev1.FSGroupChangeOnRootMismatch {
 		matches := false
 		err := r.withCopier(ctx, claim, func(c copier) error {
-			root, err := c.stat(ctx, claimDir)
+			root, err := c.stat(ctx, dir)
 			matches = err == nil && root.Gid == group && root.Mode&groupWritable == groupWritable
 			return err
 		})
@@ -154,7 +161,7 @@ func (r *Runtime) applyFSGroup(ctx context.Context, claim mount.Mount, sc *corev
 			return err
 		}
 	}
-	return r.withFiles(ctx, claim, func(files fileSystem) error { return files.SetGroup(ctx, claimDir, group) })
+	return r.withFiles(ctx, claim, func(files fileSystem) error { return files.SetGroup(ctx, dir, group) })
 }
 
 // withFiles gives access to a volume that the sandbox does not mount.

@@ -178,6 +178,7 @@ type Mount struct {
 	Image       string // an image that is present and whose files are the volume
 
 	RecursiveReadOnly bool   // mounts below it are read-only too
+	Local             bool   // HostPath is that of a local PersistentVolume, to which fsGroup applies
 	Node              string // whose HostPath is meant; set only where no pod is at hand
 }
 

@@ -213,6 +213,7 @@ func (k *Kubelet) claimedVolume(
 		m.HostPath = pv.Spec.HostPath.Path
 	case pv.Spec.Local != nil:
 		m.HostPath = pv.Spec.Local.Path
+		m.Local = true
 	case pv.Spec.CSI != nil && pv.Spec.CSI.Driver == volume.VolumeDriver:
 		m.Persistent = pv.Spec.CSI.VolumeHandle
 	}
