@@ -33,7 +33,7 @@ type Model struct {
 	// Unserved says why a Gateway or an HTTPRoute carries no traffic, by keys such as Gateway/default/web.
 	Unserved map[string]string     `json:"-"`
 	Nodes    map[netip.Addr]string `json:",omitempty"` // the names of the nodes that have their own address
-	// Loopback has the node ports and host ports at 127.0.0.1 of each node in Addresses.SeparateNodes.
+	// Loopback has the node ports, health checks and host ports at 127.0.0.1 of each separate node.
 	Loopback []Frontend `json:",omitempty"`
 
 	once    sync.Once

@@ -59,13 +59,14 @@ func (n *network) listenInSeparateNodes() (err error) {
 	return err
 }
 
-// nodeDialer exempts a node's own programs from the policies of the pods on that node.
+// nodeDialer exempts a node's own programs from the policies of the pods on that node. All other clients are external,
+// even the engine's host.
 func nodeDialer(c firewall.Cluster, node string) forward.Dialer {
 	dial := backendDialer(c)
 	return func(network string, client netip.Addr, backend netip.AddrPort) (net.Conn, error) {
 		if pod := c.Model.Peer(backend.Addr()).Pod; client.IsLoopback() && pod != nil && pod.Node == node {
-			client = c.Gateway
+			return dial(network, c.Gateway, backend)
 		}
-		return dial(network, client, backend)
+		return dial(network, c.Model.Addresses.External, backend)
 	}
 }

@@ -16,18 +16,21 @@ import (
 // checks. They serve the clients that have no rules for those, which are the engine's host and the node's loopback.
 func (p *Proxy) NodeRoutes(m *netmodel.Model, node netip.Addr, dial Dialer) map[Socket]Route {
 	routes := map[Socket]Route{}
-	for _, f := range m.Frontends {
-		switch {
-		case f.Addr.Addr() != node:
-		case f.Kind == netmodel.HealthCheck:
+	add := func(f netmodel.Frontend) {
+		if f.Kind == netmodel.HealthCheck {
 			routes[Socket{f.Protocol, f.Addr}] = Route{Response: healthResponse(f)}
-		default:
+		} else {
 			p.addRoute(routes, m, f, dial)
+		}
+	}
+	for _, f := range m.Frontends {
+		if f.Addr.Addr() == node {
+			add(f)
 		}
 	}
 	for _, f := range m.Loopback {
 		if f.Node == m.Nodes[node] {
-			p.addRoute(routes, m, f, dial)
+			add(f)
 		}
 	}
 	return routes

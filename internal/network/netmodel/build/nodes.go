@@ -41,17 +41,21 @@ func (b *builder) addNodes() {
 }
 
 func (b *builder) addNodePorts(svc *corev1.Service, node string, addr netip.Addr) {
-	for _, port := range svc.Spec.Ports {
+	for i, port := range svc.Spec.Ports {
 		f := b.frontend(svc, port)
 		f.Node = node
+		f.Local = false // a node's own programs are not external clients
+		b.addLoopback(addr, at(f, netmodel.NodePort, localhost, port.NodePort))
 		f.Local = svc.Spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal
 		b.addFrontend(at(f, netmodel.NodePort, addr, port.NodePort))
-		b.addLoopback(addr, at(f, netmodel.NodePort, localhost, port.NodePort))
 
 		f.Protocol = netmodel.TCP
 		f.Endpoints = slices.DeleteFunc(slices.Clone(f.Endpoints),
 			func(e netmodel.Backend) bool { return e.Node != node || e.Draining })
-		b.addFrontend(at(f, netmodel.HealthCheck, addr, svc.Spec.HealthCheckNodePort)) // the first port decides
+		if i == 0 { // the first port decides
+			b.addFrontend(at(f, netmodel.HealthCheck, addr, svc.Spec.HealthCheckNodePort))
+			b.addLoopback(addr, at(f, netmodel.HealthCheck, localhost, svc.Spec.HealthCheckNodePort))
+		}
 	}
 }
 
