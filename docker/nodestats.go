@@ -79,6 +79,9 @@ func (r *Runtime) NodeStats(ctx context.Context, node string, rates bool) (stats
 			continue
 		}
 		stats.Time = slices.MaxFunc([]time.Time{stats.Time, c.Time}, time.Time.Compare)
+		if stats.Started.IsZero() || c.Created.Before(stats.Started) {
+			stats.Started = c.Created
+		}
 		stats.WorkingSet += c.Memory.WorkingSet / share
 		stats.NanoCores += c.CPU.NanoCores / share
 		if c.PodUID != "" {
@@ -94,7 +97,9 @@ func (r *Runtime) NodeStats(ctx context.Context, node string, rates bool) (stats
 	return stats, nil
 }
 
-func (r *Runtime) containerStats(ctx context.Context, c container.Summary, rates bool) (endpoints.ContainerStats, error) {
+func (r *Runtime) containerStats(
+	ctx context.Context, c container.Summary, rates bool,
+) (endpoints.ContainerStats, error) {
 	out := endpoints.ContainerStats{
 		ID: c.ID, Image: c.Image, Created: time.Unix(c.Created, 0), Node: c.Labels[labelNode],
 		Namespace: c.Labels[labelNamespace], Pod: c.Labels[labelPod], PodUID: types.UID(c.Labels[labelPodUID]),

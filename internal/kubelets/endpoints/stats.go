@@ -19,7 +19,8 @@ type Runtime interface {
 // NodeStats is one reading of a node. All its times are the engine's, which pods use too, and not the cluster's.
 type NodeStats struct {
 	Time       time.Time
-	CPU        uint64 // in nanoseconds; it includes the containers that have exited
+	Started    time.Time // when its oldest running container was created
+	CPU        uint64    // in nanoseconds; it includes the containers that have exited
 	NanoCores  uint64
 	WorkingSet uint64
 	Containers []ContainerStats

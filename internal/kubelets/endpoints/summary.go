@@ -18,9 +18,9 @@ func (s *Server) summary(w http.ResponseWriter, r *http.Request, node string) er
 	now := metav1.NewTime(stats.Time)
 	summary := statsapi.Summary{
 		Node: statsapi.NodeStats{
-			NodeName: node,
-			CPU:      &statsapi.CPUStats{Time: now, UsageNanoCores: &stats.NanoCores, UsageCoreNanoSeconds: &stats.CPU},
-			Memory:   &statsapi.MemoryStats{Time: now, WorkingSetBytes: &stats.WorkingSet},
+			NodeName: node, StartTime: metav1.NewTime(stats.Started),
+			CPU:    &statsapi.CPUStats{Time: now, UsageNanoCores: &stats.NanoCores, UsageCoreNanoSeconds: &stats.CPU},
+			Memory: &statsapi.MemoryStats{Time: now, WorkingSetBytes: &stats.WorkingSet},
 		},
 		Pods: []statsapi.PodStats{},
 	}

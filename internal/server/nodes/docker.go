@@ -56,7 +56,7 @@ func (d *dockerNodes) probe(ctx context.Context) (*settings.Settings, error) {
 	case last.Name == settings.Docker:
 		d.absent = err
 	case d.config.SeparateNodes:
-		return nil, fmt.Errorf("%w; separate nodes need Docker", err)
+		return nil, fmt.Errorf("separate nodes need Docker: %w", err)
 	case d.config.Runtime == settings.Docker:
 		return nil, fmt.Errorf("%w; start Docker, or use --container-runtime=simulated", err)
 	default:

@@ -46,8 +46,14 @@ func (t *Term) podsOn(ctx context.Context, node string) (pods []corev1.Pod, err 
 
 func (r kubeletRouter) KubeletEndpoints(node string) http.Handler {
 	e := r.leader.endpoints.Load()
-	if e == nil || !slices.Contains(e.nodes, node) {
+	if e == nil {
 		return nil
+	}
+	if !slices.Contains(e.nodes, node) {
+		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			http.Error(w, "node "+node+" has no kubelet; the server runs one only for the nodes that --nodes counts",
+				http.StatusServiceUnavailable)
+		})
 	}
 	return e.Handler(node)
 }
