@@ -87,11 +87,14 @@ func TestServerWaitsForItsEngine(t *testing.T) {
 	t.Setenv("DOCKER_HOST", "unix://"+dir+"/sock")
 	c.serve(auto).await("container runtime is down", "describe nodes")
 	eventually(t, "waiting for Docker", c.Output)
+	const ready = `get pod web -o jsonpath={.status.conditions[?(@.type=="Ready")].status}`
+	c.await("False", ready)
 	want(t, c.kubectl("create job fails --image="+image+" -- false"), "created")
 	c.await("Pending", "get pods -l job-name=fails")
 
 	e2e.Must(t, os.Symlink(socket, dir+"/sock"))
 	c.await("Error", "get pods -l job-name=fails")
+	c.await("True", ready)
 	c.awaitStarts("1")
 }
 
