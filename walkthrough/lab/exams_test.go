@@ -159,10 +159,21 @@ func mixedAnswers(t *testing.T, l *Lab, seed int) (mixed []taskAnswer) {
 			continue
 		}
 		usual := answersToTask(number, l.answers())
-		mixed = append(mixed, usual[(number+seed)%len(usual)])
+		mixed = append(mixed, settled(usual[(number+seed)%len(usual)]))
 	}
 	return mixed
 }
+
+// settled adds the minute in which a forged Ready condition expires. The test's clock stands still, so the scheduler
+// would otherwise put the pods of later tasks on a node without a kubelet.
+func settled(task taskAnswer) taskAnswer {
+	if slices.ContainsFunc(task.lines, forgesNodeStatus.MatchString) {
+		task.lines = append(slices.Clone(task.lines), "kuberow clock +1m")
+	}
+	return task
+}
+
+var forgesNodeStatus = regexp.MustCompile(`patch node .*--subresource=status`)
 
 func testExamEdgeCases(t *testing.T, l *Lab) {
 	for _, a := range edgeCases(t, l) {
