@@ -111,11 +111,11 @@ func (k blocking) follow() {
 			if k.ctx.Err() != nil {
 				return
 			}
-			k.Logger.Warn("container runtime is unreachable; pods are unchanged and nodes are not ready", "runtime", k.Runtime.Name())
+			k.Logger.Warn("container runtime is unreachable; nodes and their pods are not ready", "runtime", k.Runtime.Name())
 			k.nodesChanged()
 			told = true
 		case !told && k.ctx.Err() == nil:
-			k.Logger.Warn("container runtime is down; pods are unchanged until it recovers", "runtime", k.Runtime.Name(), "err", err)
+			k.Logger.Warn("container runtime is down; nodes and their pods are not ready", "runtime", k.Runtime.Name(), "err", err)
 			k.nodesChanged()
 			told = true
 		}

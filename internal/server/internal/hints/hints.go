@@ -80,14 +80,16 @@ func firstNode(a *admission.Attributes) *corev1.Node {
 }
 
 func forService(svc *corev1.Service, node *corev1.Node) []string {
-	printed := "the nodes' address"
+	limit := "the nodes' address works only in pods"
 	if svc.Labels[build.ProxyNameLabel] == build.GatewayProxy {
 		return []string{"this Service only reserves a Gateway's address, so its type has no effect; " +
 			"from the host, run kuberow url gateway/NAME -n " + svc.Namespace}
 	} else if build.Balanced(svc) {
-		printed = "the EXTERNAL-IP"
+		limit = "the EXTERNAL-IP works only in pods"
 	} else if !build.Proxied(svc) || reachable(node) {
 		return nil
+	} else if strings.HasPrefix(node.Status.NodeInfo.ContainerRuntimeVersion, "docker:") {
+		limit = "the nodes' address needs a route to containers, as with rootful Docker on Linux"
 	}
 	var addresses []string
 	for _, port := range svc.Spec.Ports {
@@ -98,8 +100,8 @@ func forService(svc *corev1.Service, node *corev1.Node) []string {
 	if len(addresses) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s works only in pods; from the host, use %s or run kuberow url service/%s -n %s",
-		printed, strings.Join(addresses, ", "), svc.Name, svc.Namespace)}
+	return []string{fmt.Sprintf("%s; from the host, use %s or run kuberow url service/%s -n %s",
+		limit, strings.Join(addresses, ", "), svc.Name, svc.Namespace)}
 }
 
 // reachable reports whether the host can connect to a node's address. macOS has only one loopback address.
