@@ -93,9 +93,21 @@ func specsOf(t *testing.T, text string) map[string]string {
 				delete(port.(map[string]any), "nodePort")
 			}
 		}
+		sortVariables(o.Object)
 		encoded, err := json.Marshal(o.Object)
 		must(t, err)
 		specs[name] = string(encoded)
 	}
 	return specs
+}
+
+// sortVariables sorts the environment of a workload's containers, because kubectl set env --from has no fixed order.
+func sortVariables(object map[string]any) {
+	found, _, _ := unstructured.NestedFieldNoCopy(object, "spec", "template", "spec", "containers")
+	containers, _ := found.([]any)
+	nameOf := func(variable any) string { return variable.(map[string]any)["name"].(string) }
+	for _, c := range containers {
+		variables, _ := c.(map[string]any)["env"].([]any)
+		slices.SortFunc(variables, func(a, b any) int { return strings.Compare(nameOf(a), nameOf(b)) })
+	}
 }
