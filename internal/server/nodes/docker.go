@@ -74,7 +74,8 @@ func (d *dockerNodes) checkSeparateNodes(ctx context.Context, engine *dockerhost
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	if err := docker.CheckSeparateNodes(ctx, engine.Client); err != nil {
-		return fmt.Errorf("%s cannot run separate nodes: %w", engine.Product, err)
+		return fmt.Errorf("%s cannot run separate nodes, so nothing was started on it: %w; or use a cluster without "+
+			"--separate-nodes", engine.Product, err)
 	}
 	return nil
 }

@@ -29,8 +29,8 @@ func (s *Settings) checkSeparateNodes() error {
 		return WrongFlag("--separate-nodes is for a new cluster, and the one in %s was created without it; choose "+
 			"another --data-dir, or copy the cluster with kuberow fork", s.DataDir)
 	}
-	return WrongFlag("the cluster in %s has --separate-nodes, which cannot be turned off; choose another --data-dir",
-		s.DataDir)
+	return WrongFlag("the cluster in %s has --separate-nodes, which cannot be turned off; choose another --data-dir, "+
+		"or copy the cluster with kuberow fork, and start the copy with --separate-nodes=false", s.DataDir)
 }
 
 // completeSeparateNodes follows recall.
