@@ -54,12 +54,6 @@ SELECT iif(exit_reason = 'OOMKilled', 'out-of-memory', 'crash') AS rule, c.key, 
         {{handler spec -> '$.startupProbe'}})
       || 'The probe is likely wrong, or allows too little time.'
     WHEN kill.value LIKE '%PostStart%' THEN ' is stopped because its postStart hook fails. The hook is likely wrong.'
-    WHEN c.json ->> '$.spec.hostNetwork' AND {{sharednode c.json}} AND (SELECT CAST(substr(log, -1000) AS TEXT)
-        FROM container_log AS l WHERE pod_uid = c.uid AND l.container = c.container ORDER BY attempt DESC)
-        LIKE '%address%in use%'
-      THEN printf(' exits with code %d. Its port is likely taken, because hostNetwork is the network of the real '
-        || 'machine that runs Docker, which all nodes share. A new cluster with --separate-nodes gives each node '
-        || 'its own address and ports.', exit_code)
     WHEN exit_code = 0 THEN ' exits with code 0, and the pod restarts it. '
       || iif(json_extract(spec, '$.command', '$.args') = '[null,null]', 'It likely lacks a command that keeps running.',
         'Its command has ended, and its log likely says why.') || ' A task that ends belongs in a Job.'

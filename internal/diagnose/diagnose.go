@@ -137,13 +137,15 @@ func (r *reader) report(ctx context.Context, o Options) (*Report, error) {
 func (r *reader) finding(ctx context.Context, g *group) (f Finding, err error) {
 	p := g.first
 	f = Finding{Symptom: g.symptoms[0], Rule: p.Rule, Certain: p.Certain, Command: p.Command}
-	f.Cause = p.Cause
 	f.NoSince = p.origin.whyNone
 	f.Affects = g.symptoms[1:]
 	if f.Since, err = r.since(ctx, p.origin); err != nil {
 		return f, err
 	}
 	if f.Details, err = r.details(ctx, p); err != nil {
+		return f, err
+	}
+	if f.Cause, err = r.causeWithLog(ctx, p, f.Details); err != nil {
 		return f, err
 	}
 	for _, c := range g.consequences[:min(len(g.consequences), maxConsequences)] {
