@@ -1,6 +1,7 @@
 package pods
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	corev1 "k8s.io/api/core/v1"
 
+	"kuberow/internal/dockerhost"
 	"kuberow/internal/podsupport"
 )
 
@@ -60,13 +62,18 @@ func (c *cluster) readConditions() (map[string]string, error) {
 	return missing, nil
 }
 
-// condition evaluates [docker], [separate] and [ability:NAME] in scripts.
+// condition evaluates [docker], [separate], [podman] and [ability:NAME] in scripts.
 func (c *cluster) condition(name string) (bool, error) {
 	switch name {
 	case "docker":
 		return c.docker, nil
 	case "separate":
 		return c.separate, nil
+	case "podman":
+		if !c.docker {
+			return false, nil
+		}
+		return engineIsPodman()
 	}
 	ability, isAbility := strings.CutPrefix(name, "ability:")
 	if !isAbility {
@@ -74,6 +81,14 @@ func (c *cluster) condition(name string) (bool, error) {
 	}
 	message, err := c.lacks(ability)
 	return message == "", err
+}
+
+func engineIsPodman() (bool, error) {
+	engine, err := dockerhost.Connect(context.Background())
+	if err != nil {
+		return false, err
+	}
+	return strings.HasPrefix(engine.Product, "Podman"), engine.Close()
 }
 
 // cmdNeeds skips the script if the engine lacks an ability. The reason is the message that users see on their nodes.
