@@ -197,6 +197,6 @@ func TestManual(t *testing.T) {
 			t.Errorf("%s must be either a survey or a step's result: %+v", name, r)
 		}
 	}
-	manual := shell(t, "cat README.md docs/performance.md docs/compatibility.md")
+	manual := shell(t, "cat README.md docs/performance.md docs/compatibility.md docs/practice-exams.md")
 	wantText(t, manual, strings.Split(strings.TrimSpace(string(archive.Comment)), "\n")...)
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"kuberow/internal/tools/figures"
 )
@@ -100,6 +101,25 @@ func readBenchmark(name string) reader {
 		for unit, values := range samples {
 			slices.Sort(values)
 			r.Figures[unit] = figures.Format((values[(len(values)-1)/2] + values[len(values)/2]) / 2)
+		}
+		return nil
+	}
+}
+
+// readSeconds reads the time of each Go benchmark whose name has a prefix, and names it by the rest of that name.
+func readSeconds(prefix string) reader {
+	return func(output string, r *figures.Result) error {
+		lines, err := require(output, `^Benchmark`+prefix+`(\S+?)(?:-\d+)?[ \t]+\d+[ \t]+(\d+) ns/op`)
+		if err != nil {
+			return err
+		}
+		r.Figures = map[string]string{}
+		for _, line := range lines {
+			took, err := time.ParseDuration(line[2] + "ns")
+			if err != nil {
+				return err
+			}
+			r.Figures[line[1]] = figures.Format(took.Seconds())
 		}
 		return nil
 	}

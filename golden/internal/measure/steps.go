@@ -33,5 +33,6 @@ var steps = []step{
 	{"kwok", "make compare-scale", readScale},
 	{"startup", "make bench-simulated FOCUS=Startup ROUNDS=5", readBenchmark("Startup")},
 	{"class", ".ci/run make bench-class", readBenchmark("Class")},
+	{"exams", "go test -run '^$' -bench Exam -timeout 1h ./walkthrough/lab", readSeconds("Exam")},
 	{"load", "make load", readLoad},
 }
