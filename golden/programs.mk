@@ -19,9 +19,9 @@ engine: ## Download ENGINE for the suites that need Docker; .ci/engine lists the
 
 last-release: bin/_$(RELEASED)/kuberow ## Build the last release from the Git history
 
-bin/_$(RELEASED)/kuberow:
-	@git cat-file -e $(RELEASED) || { echo "make compat needs the Git history: run git fetch --unshallow"; exit 1; }
-	mkdir -p $(@D) && git archive $(RELEASED) | tar -x -C $(@D)
+bin/_%/kuberow:
+	@git cat-file -e $* || { echo "building $* needs the Git history: run git fetch --unshallow"; exit 1; }
+	mkdir -p $(@D) && git archive $* | tar -x -C $(@D)
 	cd $(@D) && go build -ldflags "-s -w" -o kuberow .
 
 # $(call prebuilt,PACKAGE=VERSION,PROGRAM,ARGUMENTS) copies a program from conda-forge to the target, and tries it

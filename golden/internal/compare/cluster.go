@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -32,6 +33,20 @@ type process struct {
 	cmd    *exec.Cmd
 	exited chan struct{}
 }
+
+// create gives the cluster a directory below parent. The system's temporary directory is often in memory, where fsync
+// is free.
+func (c *cluster) create(parent string) (err error) {
+	if c.dir, err = os.MkdirTemp(parent, "compare-"); err != nil {
+		return err
+	}
+	if c.endpoint, err = writeCredentials(c.dir); err != nil {
+		return errors.Join(err, c.remove())
+	}
+	return nil
+}
+
+func (c *cluster) remove() error { return errors.Join(c.reset(), os.RemoveAll(c.dir)) }
 
 // start returns the time from launching the first program until /readyz succeeds.
 func (c *cluster) start(ctx context.Context) (time.Duration, error) {

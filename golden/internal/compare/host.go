@@ -91,15 +91,21 @@ type cpuMeter struct {
 	server, client time.Duration
 }
 
-func startCPUMeter(pids []int) cpuMeter {
-	return cpuMeter{pids, cpuTime(pids...), cpuTime(os.Getpid())}
+// measure returns a step that runs s, and adds its CPU time to the meter.
+func (m *cpuMeter) measure(s step) step {
+	return func(ctx context.Context) error {
+		server := cpuTime(m.pids...)
+		client := cpuTime(os.Getpid())
+		err := s(ctx)
+		m.server += cpuTime(m.pids...) - server
+		m.client += cpuTime(os.Getpid()) - client
+		return err
+	}
 }
 
-func (m cpuMeter) perOperation(n int) string {
+func (m *cpuMeter) perOperation(n int) string {
 	if runtime.GOOS != "linux" {
 		return ""
 	}
-	server := cpuTime(m.pids...) - m.server
-	client := cpuTime(os.Getpid()) - m.client
-	return fmt.Sprintf("CPU ms/op: server %.3f, client %.3f", millis(server)/float64(n), millis(client)/float64(n))
+	return fmt.Sprintf("CPU ms/op: server %.3f, client %.3f", millis(m.server)/float64(n), millis(m.client)/float64(n))
 }

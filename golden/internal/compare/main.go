@@ -28,7 +28,6 @@ type options struct {
 	settings  settings
 	out, page string
 	render    string
-	calibrate bool
 	command   string // repeats the run
 	scale     []int  // numbers of nodes, ascending
 	steady    time.Duration
@@ -83,7 +82,8 @@ func run(ctx context.Context, args []string, stdout, progress io.Writer) error {
 func parseOptions(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("compare", flag.ExitOnError)
 	sizes := flags.String("sizes", "5000,50000", "numbers of pods, separated by commas")
-	systems := flags.String("systems", "kuberow,etcd,kine", "systems to measure, separated by commas")
+	systems := flags.String("systems", "", "systems to measure, separated by commas "+
+		"(default: kuberow, etcd, kine and, without -scale, each COMMIT that has a binary _COMMIT/kuberow in -bin)")
 	kineFsync := flags.Bool("kine-fsync", false, "make kine fsync every commit, which it does not do by default")
 	bin := flags.String("bin", "bin", "directory of the binaries")
 	o.binaries = map[string]*string{}
@@ -91,7 +91,7 @@ func parseOptions(args []string) (o options, err error) {
 		o.binaries[name] = flags.String(name, "", "path of the "+name+" binary (default: in -bin)")
 	}
 	flags.IntVar(&o.settings.Rounds, "rounds", 3, "times that each system is measured at each size; not with -scale")
-	flags.BoolVar(&o.calibrate, "calibrate", true, "repeat the rounds in which the machine's speed drifted")
+	flags.Bool("calibrate", false, "deprecated: has no effect")
 	flags.IntVar(&o.settings.Writes, "writes", 2000, "requests per write test, limited to the number of pods")
 	flags.IntVar(&o.settings.Gets, "gets", 10000, "get requests")
 	flags.IntVar(&o.settings.Lists, "lists", 5, "requests per list test")
@@ -122,6 +122,10 @@ func parseOptions(args []string) (o options, err error) {
 		return o, errors.New("-scale needs Linux, and cannot be used with -page or -render")
 	}
 	o.command = makeCommand(args)
+	releases := builtReleases(*bin)
+	for _, commit := range releases {
+		o.binaries[commit] = new(releasePath(*bin, commit))
+	}
 	for name, path := range o.binaries {
 		if *path == "" {
 			*path = filepath.Join(*bin, name)
@@ -133,7 +137,13 @@ func parseOptions(args []string) (o options, err error) {
 	if o.sizes, err = parseSizes(*sizes); err != nil {
 		return o, fmt.Errorf("-sizes: %w", err)
 	}
-	o.systems, err = selectSystems(strings.Split(*systems, ","), *kineFsync)
+	names := []string{kuberow, etcd, kine}
+	if *systems != "" {
+		names = strings.Split(*systems, ",")
+	} else if o.scale == nil {
+		names = append(names, releases...)
+	}
+	o.systems, err = selectSystems(names, releases, *kineFsync)
 	return o, err
 }
 

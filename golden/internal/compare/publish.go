@@ -33,6 +33,7 @@ func writeReport(r *results, dir string, stdout io.Writer) error {
 	if err != nil {
 		return err
 	}
+	report += r.releaseTables()
 	if _, err := io.WriteString(stdout, report); err != nil {
 		return err
 	}

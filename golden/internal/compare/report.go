@@ -3,7 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"strconv"
+	"strings"
 
 	"kuberow/internal/tools/figures"
 )
@@ -14,8 +14,7 @@ func (r *results) summary() figures.Result {
 	s := r.Settings
 	summary := figures.Result{Command: cmp.Or(r.Command, defaultCommand), Origin: r.Origin}
 	summary.Figures = map[string]string{
-		"settings":       fmt.Sprintf(flags, s.Rounds, s.Writes, s.Gets, s.Lists, s.Changes, s.Starts, s.Idle),
-		"drifted-rounds": strconv.Itoa(r.Drifted),
+		"settings": fmt.Sprintf(flags, s.Rounds, s.Writes, s.Gets, s.Lists, s.Changes, s.Starts, s.Idle),
 	}
 	for _, s := range r.Systems {
 		system := figures.System{Name: s.Name, Versions: s.Versions, Durability: s.Durability}
@@ -46,4 +45,17 @@ func (r *results) table(size int, metrics []metric) figures.Table {
 		table.Rows = append(table.Rows, row)
 	}
 	return table
+}
+
+// releaseTables compares kuberow with each earlier release. The manual omits these tables.
+func (r *results) releaseTables() string {
+	var b strings.Builder
+	for _, release := range r.Releases {
+		pair := results{Systems: []systemResults{r.Systems[0], release}}
+		for _, size := range r.Sizes {
+			table := pair.table(size, r.metrics(size))
+			fmt.Fprintf(&b, "\n### %s, compared with %s\n\n%s\n", table.Title, release.Name, table.Markdown(1))
+		}
+	}
+	return b.String()
 }

@@ -18,7 +18,7 @@ type results struct {
 	Sizes    []int           `json:"sizes"` // ascending
 	Settings settings        `json:"settings"`
 	Systems  []systemResults `json:"systems"` // kuberow is first, if it was measured
-	Drifted  int             `json:"drifted"` // rounds in which no attempt had a steady speed
+	Releases []systemResults `json:"releases,omitempty"`
 
 	brief bool // omits detailedMetrics
 }
@@ -71,7 +71,7 @@ func (r *results) validate() error {
 	if len(r.Sizes) == 0 || len(r.Systems) == 0 || r.Settings.Rounds < 1 {
 		return errors.New("no results")
 	}
-	for _, s := range r.Systems {
+	for _, s := range slices.Concat(r.Systems, r.Releases) {
 		for _, size := range r.Sizes {
 			for _, m := range r.metrics(size) {
 				if all := s.samples(m, size); len(all) != r.Settings.Rounds || slices.Min(all) <= 0 {

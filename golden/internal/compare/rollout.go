@@ -62,7 +62,9 @@ func (t *scaleTrial) awaitCount(ctx context.Context, path string, want int, coun
 		if time.Since(began) > loadTimeout {
 			return fmt.Errorf("%s: %d of %d are ready after %s", path, sum, want, loadTimeout)
 		}
-		if err := sleep(ctx, 2*time.Second); err != nil {
+		// The interval bounds both the error of a short measurement and the load during a long one.
+		interval := min(max(time.Since(began)/20, 100*time.Millisecond), 2*time.Second)
+		if err := sleep(ctx, interval); err != nil {
 			return err
 		}
 	}

@@ -47,7 +47,7 @@ var (
 // compareScale measures each system once at each number of nodes, and prints Markdown tables.
 func compareScale(ctx context.Context, o options, stdout, progress io.Writer) error {
 	// A restarted kwok waits for its predecessor's Leases, and its pods stop being Ready meanwhile.
-	restarts := len(o.systems) == 1 && o.systems[0].name == kuberow
+	restarts := !slices.ContainsFunc(o.systems, func(s system) bool { return !s.own })
 	metrics := scaleMetrics
 	if restarts {
 		metrics = slices.Concat(metrics, []metric{restartAPI, restartNewPod, restartMemory})
@@ -87,10 +87,10 @@ func compareScale(ctx context.Context, o options, stdout, progress io.Writer) er
 
 // forScale returns a system with simulated nodes, and the programs that start once its API is ready.
 func forScale(s system, nodes int) (_ system, clients []program) {
-	if s.name != kuberow {
+	if !s.own {
 		return withKwok(s)
 	}
-	s.programs = []program{{kuberow, func(p ports) []string {
+	s.programs = []program{{s.name, func(p ports) []string {
 		return append([]string{
 			"serve", "--data-dir=" + dataDir, "--container-runtime=simulated", "--pod-simulation=ready",
 			"--nodes=" + strconv.Itoa(nodes),
@@ -112,7 +112,7 @@ func (t *scaleTrial) start(ctx context.Context) error {
 	if _, err := t.cluster.start(ctx); err != nil {
 		return err
 	}
-	if t.cluster.system.name != kuberow {
+	if !t.cluster.system.own {
 		if err := t.copyStages(); err != nil {
 			return err
 		}
@@ -148,7 +148,7 @@ func (t *scaleTrial) load(ctx context.Context) error {
 
 func (t *scaleTrial) addNodes(ctx context.Context) error {
 	nodes := t.size / podsPerNode
-	if t.cluster.system.name != kuberow {
+	if !t.cluster.system.own {
 		if err := t.createKwokNodes(ctx, nodes); err != nil {
 			return err
 		}

@@ -2,7 +2,10 @@ package main
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // The names of the programs. A system is named after the program that stores its data.
@@ -19,6 +22,24 @@ type system struct {
 	name       string
 	durability string
 	programs   []program // in the order that they start; the last one serves the API
+	own        bool      // a build of kuberow
+}
+
+// isRelease reports whether s is an earlier kuberow. Such a system and its program are named after their commit.
+func (s system) isRelease() bool { return s.own && s.name != kuberow }
+
+func releasePath(bin, commit string) string { return filepath.Join(bin, "_"+commit, kuberow) }
+
+// builtReleases returns the commits that make has built in bin.
+func builtReleases(bin string) (commits []string) {
+	entries, _ := os.ReadDir(bin) // the other binaries may be elsewhere
+	for _, entry := range entries {
+		commit, found := strings.CutPrefix(entry.Name(), "_")
+		if _, err := os.Stat(releasePath(bin, commit)); found && err == nil {
+			commits = append(commits, commit)
+		}
+	}
+	return commits
 }
 
 // A program runs in its cluster's directory, and keeps its data in dataDir below that.
@@ -33,11 +54,18 @@ type ports struct{ api, store, peer string }
 
 func loopback(port string) string { return "127.0.0.1:" + port }
 
-func selectSystems(names []string, kineFsync bool) ([]system, error) {
-	all := []system{kuberowSystem(), etcdSystem(), kineSystem(kineFsync)}
+func selectSystems(names, releases []string, kineFsync bool) ([]system, error) {
+	all := []system{kuberowSystem(kuberow), etcdSystem(), kineSystem(kineFsync)}
+	for _, commit := range releases {
+		all = append(all, kuberowSystem(commit))
+	}
 	for _, name := range names {
 		if !slices.ContainsFunc(all, func(s system) bool { return s.name == name }) {
-			return nil, fmt.Errorf("-systems: unknown system %q; use kuberow, etcd or kine", name)
+			return nil, fmt.Errorf("-systems: unknown system %q; use kuberow, etcd or kine, "+
+				"or build a commit with make bin/_COMMIT/kuberow", name)
+		}
+		if slices.Contains(releases, name) && !slices.Contains(names, kuberow) {
+			return nil, fmt.Errorf("-systems: add kuberow, with which %s is compared", name)
 		}
 	}
 	return slices.DeleteFunc(all, func(s system) bool { return !slices.Contains(names, s.name) }), nil
@@ -61,14 +89,14 @@ func apiserverArgs(p ports) []string {
 		"--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none")
 }
 
-func kuberowSystem() system {
+func kuberowSystem(name string) system {
 	args := func(p ports) []string {
 		return append([]string{
 			"serve", "--data-dir=" + dataDir, "--nodes=0", "--controllers=-*", "--container-runtime=simulated",
 		}, servingArgs(p)...)
 	}
 	durability := "Waits for fsync before it acknowledges a write: SQLite WAL, `synchronous=FULL` (default)"
-	return system{kuberow, durability, []program{{kuberow, args}}}
+	return system{name: name, durability: durability, programs: []program{{name, args}}, own: true}
 }
 
 func etcdSystem() system {
@@ -82,7 +110,7 @@ func etcdSystem() system {
 		}
 	}
 	durability := "Waits for fsync of its write-ahead log before it acknowledges a write (default)"
-	return system{etcd, durability, []program{{etcd, args}, {apiserver, apiserverArgs}}}
+	return system{name: etcd, durability: durability, programs: []program{{etcd, args}, {apiserver, apiserverArgs}}}
 }
 
 func kineSystem(fsync bool) system {
@@ -102,5 +130,5 @@ func kineSystem(fsync bool) system {
 			"--listen-address=" + loopback(p.store), "--metrics-bind-address=0",
 		}
 	}
-	return system{kine, durability, []program{{kine, args}, {apiserver, apiserverArgs}}}
+	return system{name: kine, durability: durability, programs: []program{{kine, args}, {apiserver, apiserverArgs}}}
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"sync/atomic"
 	"time"
 )
@@ -29,24 +30,34 @@ func newChange(e endpoint, number, pod int) *change {
 }
 
 // watch measures the time from sending a patch until each watcher has read its event.
-func (t *trial) watch(ctx context.Context) error {
-	changes := make([]*change, 1+t.settings.Changes)
+func (t *trial) watch() test {
+	n := t.settings.Changes
+	changes := make([]*change, n)
 	for i := range changes {
-		changes[i] = newChange(t.cluster.endpoint, i, spread(i, len(changes), t.size))
+		changes[i] = newChange(t.cluster.endpoint, i, spread(i, n, t.size))
 	}
-	cpu := startCPUMeter(t.cluster.pids())
-	if err := t.cluster.deliver(ctx, changes); err != nil {
-		return fmt.Errorf("watch: %w", err)
+	cpu := &cpuMeter{pids: t.cluster.pids()}
+	var batches []step
+	for batch := range slices.Chunk(changes, batchSize(n)) {
+		warmUp := newChange(t.cluster.endpoint, n+len(batches), 0) // may wait for the watches to start
+		batches = append(batches, cpu.measure(func(ctx context.Context) error {
+			if err := t.cluster.deliver(ctx, append([]*change{warmUp}, batch...)); err != nil {
+				return fmt.Errorf("watch: %w", err)
+			}
+			return nil
+		}))
 	}
-	var latencies []time.Duration
-	for _, c := range changes[1:] { // the first may have waited for the watches to start
-		for _, received := range c.received {
-			latencies = append(latencies, received.Sub(c.sent))
+	record := func() {
+		var latencies []time.Duration
+		for _, c := range changes {
+			for _, received := range c.received {
+				latencies = append(latencies, received.Sub(c.sent))
+			}
 		}
+		t.record(watchP50, percentile(latencies, 50), cpu.perOperation(n))
+		t.record(watchP99, percentile(latencies, 99))
 	}
-	t.record(watchP50, percentile(latencies, 50), cpu.perOperation(len(changes)))
-	t.record(watchP99, percentile(latencies, 99))
-	return nil
+	return test{batches, record}
 }
 
 // deliver sends each change after the previous one has reached every watcher. Otherwise, a server with faster writes

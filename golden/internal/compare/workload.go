@@ -5,11 +5,13 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 )
 
 const (
 	concurrentClients = 16
+	batchesPerTest    = 8
 	shards            = 10 // values of the label that a list selects by
 
 	namespacePath = "/api/v1/namespaces/bench"
@@ -70,12 +72,15 @@ func spread(i, n, size int) int {
 	return i * max(n, size) / n % size
 }
 
-// load runs the tests that send requests. It leaves the cluster with t.size pods.
-func (t *trial) load(ctx context.Context) error {
+// batchSize divides n requests into at most batchesPerTest batches.
+func batchSize(n int) int { return (n + batchesPerTest - 1) / batchesPerTest }
+
+// workload returns the tests that send requests. They leave the cluster with t.size pods.
+func (t *trial) workload() []test {
 	c := t.cluster
 	writes := min(t.settings.Writes, t.size)
-	return runSteps(ctx,
-		c.createNamespace,
+	return []test{
+		untimed(c.createNamespace),
 		t.throughput(createMany, concurrentClients, t.size, c.createPod),
 		t.throughput(get, concurrentClients, t.settings.Gets, c.getPod),
 		// Lists come before patches, so that the average pod is the same at every size.
@@ -86,56 +91,69 @@ func (t *trial) load(ctx context.Context) error {
 		t.list(listByLabel, "?labelSelector=shard%3Ds0", jsonType, (t.size+shards-1)/shards),
 		t.throughput(mergePatch, concurrentClients, writes, c.patchPod),
 		t.throughput(statusPatch, concurrentClients, writes, c.patchPodStatus),
-		t.watch,
+		t.watch(),
 		t.throughput(deletion, concurrentClients, writes, c.deletePod),
 		t.throughput(createOne, 1, writes, c.createPod), // the same names, which proves that they were deleted
-	)
-}
-
-// throughput measures the rate of n requests that are spread over the pods.
-func (t *trial) throughput(m metric, clients, n int, build func(pod int) request) step {
-	return func(ctx context.Context) error {
-		requests := make([]request, n)
-		for i := range requests {
-			requests[i] = build(spread(i, n, t.size))
-		}
-		cpu := startCPUMeter(t.cluster.pids())
-		elapsed, err := t.cluster.sendAll(ctx, clients, requests)
-		if err != nil {
-			return fmt.Errorf("%s: %w", m.id, err)
-		}
-		t.record(m, float64(n)/elapsed.Seconds(), cpu.perOperation(n))
-		return nil
 	}
 }
 
-// list measures the median time to read a list, which must contain the given number of pod names.
-func (t *trial) list(m metric, query, accept string, names int) step {
-	return func(ctx context.Context) error {
-		c, err := t.cluster.dial(ctx)
-		if err != nil {
-			return err
-		}
-		r := t.cluster.get(podsPath+query, accept)
-		times := make([]time.Duration, t.settings.Lists)
-		cpu := startCPUMeter(t.cluster.pids())
-		for i := range times {
-			var counter nameCounter
-			began := time.Now()
-			if err := c.do(r, &counter); err != nil {
+// throughput measures the rate of n requests that are spread over the pods.
+func (t *trial) throughput(m metric, clients, n int, build func(pod int) request) test {
+	targets := make([]int, n)
+	for i := range targets {
+		targets[i] = spread(i, n, t.size)
+	}
+	cpu := &cpuMeter{pids: t.cluster.pids()}
+	var total time.Duration
+	var batches []step
+	for batch := range slices.Chunk(targets, batchSize(n)) {
+		batches = append(batches, cpu.measure(func(ctx context.Context) error {
+			requests := make([]request, len(batch))
+			for i, pod := range batch {
+				requests[i] = build(pod)
+			}
+			elapsed, err := t.cluster.sendAll(ctx, clients, requests)
+			if err != nil {
 				return fmt.Errorf("%s: %w", m.id, err)
 			}
-			times[i] = time.Since(began)
-			if counter.count != names {
-				return fmt.Errorf("%s: the response has %d pod names, want %d", m.id, counter.count, names)
+			total += elapsed
+			return nil
+		}))
+	}
+	record := func() { t.record(m, float64(n)/total.Seconds(), cpu.perOperation(n)) }
+	return test{batches, record}
+}
+
+// list measures the median time to read a list, which must contain the given number of pod names.
+func (t *trial) list(m metric, query, accept string, names int) test {
+	r := t.cluster.get(podsPath+query, accept)
+	cpu := &cpuMeter{pids: t.cluster.pids()}
+	var c *client
+	var times []time.Duration
+	read := func(ctx context.Context) (err error) {
+		if c == nil {
+			if c, err = t.cluster.dial(ctx); err != nil {
+				return err
 			}
 		}
+		var counter nameCounter
+		began := time.Now()
+		if err := c.do(r, &counter); err != nil {
+			return fmt.Errorf("%s: %w", m.id, err)
+		}
+		times = append(times, time.Since(began))
+		if counter.count != names {
+			return fmt.Errorf("%s: the response has %d pod names, want %d", m.id, counter.count, names)
+		}
+		return nil
+	}
+	record := func() {
 		t.record(m, percentile(times, 50), cpu.perOperation(len(times)), "first: "+m.format(millis(times[0])))
 		if m == listTable {
 			t.record(firstTable, millis(times[0]))
 		}
-		return nil
 	}
+	return test{slices.Repeat([]step{cpu.measure(read)}, t.settings.Lists), record}
 }
 
 // A nameCounter is a writer that counts pod names in any encoding, without decoding or keeping the response.

@@ -68,13 +68,18 @@ func TestWrongResponsesFailTheRun(t *testing.T) {
 	defer server.Close()
 	config := server.Client().Transport.(*http.Transport).TLSClientConfig
 	e := endpoint{server.Listener.Addr().String(), "token", config}
-	trial := trial{&cluster{endpoint: e}, 2, settings{Lists: 1, Changes: 1}, values{}, io.Discard}
+	only := &trial{&cluster{endpoint: e}, 2, settings{Lists: 1, Changes: 1}, values{}, io.Discard}
+	r := &round{trials: []*trial{only}}
 
-	wantError(t, trial.throughput(createMany, 2, 2, e.createPod)(t.Context()), "status 200, want 201")
-	wantError(t, trial.list(listJSON, "", jsonType, 2)(t.Context()), "has 1 pod names, want 2")
-	wantError(t, trial.watch(t.Context()), "expected change 0")
-	if len(trial.values) > 0 {
-		t.Errorf("failed tests recorded %v", trial.values)
+	for want, failing := range map[string]test{
+		"status 200, want 201":    only.throughput(createMany, 2, 2, e.createPod),
+		"has 1 pod names, want 2": only.list(listJSON, "", jsonType, 2),
+		"expected change 0":       only.watch(),
+	} {
+		wantError(t, r.alternate(func(*trial) []test { return []test{failing} })(t.Context()), want)
+	}
+	if len(only.values) > 0 {
+		t.Errorf("failed tests recorded %v", only.values)
 	}
 }
 
