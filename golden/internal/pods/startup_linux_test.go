@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -33,7 +32,7 @@ func BenchmarkStartup(b *testing.B) {
 		}
 		time.Sleep(*idle)
 		for prefix, pid := range pids {
-			samples[prefix+"idle-MiB"] = append(samples[prefix+"idle-MiB"], residentMiB(b, pid))
+			samples[prefix+"idle-MiB"] = append(samples[prefix+"idle-MiB"], e2e.MemoryMiB(b, pid, "VmRSS"))
 		}
 		for _, stop := range stops {
 			stop()
@@ -55,17 +54,4 @@ func startAndTime(b *testing.B, systemPods bool) (pid int, took time.Duration, s
 	start := time.Now()
 	server := e2e.Serve(b, cmd)
 	return server.PID(), time.Since(start), func() { e2e.Must(b, server.Stop(os.Interrupt)) }
-}
-
-func residentMiB(b *testing.B, pid int) float64 {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	var kiB float64
-	if err == nil {
-		_, rest, _ := strings.Cut(string(status), "VmRSS:")
-		_, err = fmt.Sscan(rest, &kiB)
-	}
-	if err != nil {
-		b.Fatal(err)
-	}
-	return kiB / 1024
 }
