@@ -12,7 +12,7 @@ func TestNewestRefusesOldRows(t *testing.T) {
 	if cur, _ := n.get("a"); cur != nil {
 		t.Error("the old row came back before the commit ended")
 	}
-	n.after([]*Change{change})
+	n.after([]*Change{change}, map[string]*current{"a": change.current()})
 	n.keep("a", old, commits)
 	if cur, _ := n.get("a"); cur == nil || cur.Version != 2 {
 		t.Errorf("after the commit there is %+v", cur)
