@@ -7,6 +7,7 @@ import (
 )
 
 func TestLastVoterIsNotRemoved(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 2, Options{})
 	leader := ms.leader()
 	n := ms.nodes[leader]

@@ -115,6 +115,7 @@ func (c *sharedClock) Now() time.Time { return time.Unix(0, c.Load()) }
 
 // A lease lasts as long as the leader's clock says, also when it was asked for at a member whose clock is an hour behind, or ahead.
 func TestALeaseOfAMemberWithAnotherClock(t *testing.T) {
+	t.Parallel()
 	begun := time.Unix(10_000, 0)
 	c := &sharedClock{}
 	c.Store(begun.UnixNano())
@@ -147,6 +148,7 @@ func TestALeaseOfAMemberWithAnotherClock(t *testing.T) {
 
 // What a member remembers of leases is bounded, also while another one leads and ends them.
 func TestAFollowerForgetsLeasesThatAreOver(t *testing.T) {
+	t.Parallel()
 	c := &sharedClock{}
 	c.Store(1e13)
 	ms := startMembers(t, 3, Options{Clock: c})

@@ -10,6 +10,7 @@ import (
 )
 
 func TestMemberWithOlderFileStops(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 2, Options{NoCheckQuorum: true}) // with two, every commit needs the follower
 	follower := ms.follower()
 	older := filepath.Join(t.TempDir(), "cluster.db")

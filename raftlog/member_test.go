@@ -78,6 +78,7 @@ func TestAClusterGrowsAndShrinks(t *testing.T) {
 
 // A learner may have applied what the only voter has not. Who was told so by the learner, and then reads at the voter, sees it there, too.
 func TestTheOnlyVoterAsksBeforeItReads(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 1, Options{})
 	var armed atomic.Bool
 	var before uint64
@@ -110,6 +111,7 @@ func TestTheOnlyVoterAsksBeforeItReads(t *testing.T) {
 
 // Who was removed may come back under its name, with an empty directory: to the others it is somebody else.
 func TestAMemberComesBackUnderItsName(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{RetainLog: 20})
 	gone := ms.follower()
 	must(t, ms.nodes[ms.leader()].RemoveMember(t.Context(), gone))
@@ -125,6 +127,7 @@ func TestAMemberComesBackUnderItsName(t *testing.T) {
 
 // Several members are added at once, through all that there are: each is told that it was.
 func TestMembersAreAddedAtOnce(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{})
 	ms.leader()
 	var adding sync.WaitGroup

@@ -58,6 +58,7 @@ func (ms *members) cutOffLeader(key string) (old uint64, unanswered func() error
 // A leader that is cut off goes on believing that it leads, when nothing tells it to count who answers. What it appends meanwhile is
 // never committed, and stays visible when the next leader's entries replace it.
 func TestAnOverwrittenEntryStaysVisible(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("make test-all runs this")
 	}

@@ -26,6 +26,7 @@ func (s *slowReads) Send(messages []*pb.Message) {
 }
 
 func TestReadIndexAcceptsLateResponse(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{})
 	id := ms.follower()
 	ms.stop(id)
@@ -41,6 +42,7 @@ func TestReadIndexAcceptsLateResponse(t *testing.T) {
 }
 
 func TestALeaderAppliesWhatAFollowerAcknowledged(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{})
 	leader := ms.leader()
 	follower := ms.follower()

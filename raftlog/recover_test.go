@@ -13,6 +13,7 @@ import (
 // Two of three are gone, just after one of them was about to be joined by a fourth. What was acknowledged is on the third's disk, whether it
 // knows so or not.
 func TestTheLastMemberGoesOnAlone(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{})
 	_, err := ms.nodes[ms.leader()].Propose(t.Context(), put("kept", "1"))
 	must(t, err)

@@ -87,6 +87,7 @@ func (l *crowd) end(ms *members) {
 }
 
 func TestThreeMembersHaveTheSameRows(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{})
 	ms.leader()
 	var callers sync.WaitGroup
@@ -158,6 +159,7 @@ func TestALeaderThatIsCutOff(t *testing.T) {
 
 // What was acknowledged by one member is there for who asks another one.
 func TestAReadOnAFollowerSeesWhatWasAcknowledged(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{})
 	leader, follower := ms.leader(), ms.follower()
 	ms.net.bad(0, 2*time.Millisecond)
@@ -175,6 +177,7 @@ func TestAReadOnAFollowerSeesWhatWasAcknowledged(t *testing.T) {
 
 // A controller of a deposed leader goes on for a moment. What it writes is forwarded to the new leader, and refused by everybody.
 func TestADeposedLeaderWritesNothing(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{})
 	old := ms.leader()
 	term := ms.nodes[old].Status().Term
@@ -199,6 +202,7 @@ func TestADeposedLeaderWritesNothing(t *testing.T) {
 
 // A forgotten BEGIN IMMEDIATE on the leader's file costs the cluster no writes: another member leads.
 func TestAForeignTransactionOnTheLeadersFile(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{})
 	old := ms.leader()
 	term := ms.nodes[old].Status().Term
@@ -226,6 +230,7 @@ func TestAForeignTransactionOnTheLeadersFile(t *testing.T) {
 
 // The writer is ahead of Raft: what it has applied it may not delete yet, as Raft reads that when it is told to lead.
 func TestTheLogIsKeptUntilRaftHasHeardThatItIsApplied(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{RetainLog: 1, RetainLogBytes: 1})
 	late := ms.follower()
 	_, err := ms.nodes[late].Propose(t.Context(), put("a", ""))

@@ -35,6 +35,7 @@ func behind(t *testing.T, ms *members) uint64 {
 // A member that was away for too long gets the whole file. Who reads there meanwhile sees a commit like any other, and what is
 // the member's own stays.
 func TestAMemberThatIsFarBehindGetsTheFile(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{RetainLog: 20})
 	late := behind(t, ms)
 	s := ms.stores[late]
@@ -107,6 +108,7 @@ func TestASnapshotIsInstalledWholeOrNotAtAll(t *testing.T) {
 
 // What does not arrive as it was sent, or is of another cluster, changes nothing.
 func TestADamagedSnapshotIsRefused(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{})
 	leader, follower := ms.nodes[ms.leader()], ms.follower()
 	s, done, err := leader.TakeSnapshot(t.Context())
@@ -136,6 +138,7 @@ func TestADamagedSnapshotIsRefused(t *testing.T) {
 
 // A second snapshot must not replace the file of one that Raft has not looked at yet.
 func TestOneOfTwoSimultaneousSnapshotsIsRefused(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{})
 	leader, follower := ms.nodes[ms.leader()], ms.nodes[ms.follower()]
 	s, done, err := leader.TakeSnapshot(t.Context())

@@ -33,6 +33,7 @@ func older(t *testing.T, path string) {
 
 // The file of a member that was stopped is brought up to date, and so is the copy that it gets from one which was not yet.
 func TestAMemberWithANewSchemaGoesOnWithOlderOnes(t *testing.T) {
+	t.Parallel()
 	ms := startMembers(t, 3, Options{RetainLog: 20})
 	l := ms.crowd(1)
 	for id := uint64(1); id <= 3; id++ {

@@ -23,6 +23,7 @@ const bread = "/apis/bread.example.com/v1/namespaces/default/loaves"
 
 // Another API server is asked as if it were this one: by who asks here, for as long as he waits.
 func TestRequestsGoToOtherServers(t *testing.T) {
+	t.Parallel()
 	b, o := openBakery(t), heat(t)
 	o.join(b)
 	code, text := o.do("GET", bread+"?limit=5", "", "X-Remote-User", "eve", "X-Remote-Group", "thieves", "X-Remote-Extra-Scopes", "all",
@@ -65,6 +66,7 @@ func TestRequestsGoToOtherServers(t *testing.T) {
 }
 
 func TestStreamsGoToOtherServers(t *testing.T) {
+	t.Parallel()
 	b, o := openBakery(t), heat(t)
 	o.join(b)
 	config, err := rest.TLSConfigFor(o.config)
@@ -91,6 +93,7 @@ func TestStreamsGoToOtherServers(t *testing.T) {
 
 // Clients find what another server serves where they find everything, in the place that its priority gives it.
 func TestOtherServersAreDiscovered(t *testing.T) {
+	t.Parallel()
 	b, o := openBakery(t), heat(t)
 	discover := func() (names string, resources []*metav1.APIResourceList) {
 		groups, resources, err := o.client.Discovery().ServerGroupsAndResources()
@@ -134,6 +137,7 @@ func TestOtherServersAreDiscovered(t *testing.T) {
 
 // While a server does not answer, nobody knows what a namespace holds there.
 func TestNamespacesWaitForOtherServers(t *testing.T) {
+	t.Parallel()
 	b, o := openBakery(t), heat(t)
 	o.join(b)
 	for _, name := range []string{"shop", "other"} {
@@ -179,6 +183,7 @@ func TestNamespacesWaitForOtherServers(t *testing.T) {
 
 // Who has a certificate of the front-proxy CA asks in the name of others, and nobody else does.
 func TestFrontProxiesAreBelieved(t *testing.T) {
+	t.Parallel()
 	o := heat(t)
 	whoami := func(client *http.Client) string {
 		req, _ := http.NewRequestWithContext(t.Context(), "POST", o.config.Host+"/apis/authentication.k8s.io/v1/selfsubjectreviews", strings.NewReader(`{}`))

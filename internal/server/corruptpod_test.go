@@ -19,6 +19,7 @@ import (
 )
 
 func TestCorruptPodKeepsItsLogAndStopsNoOther(t *testing.T) {
+	t.Parallel()
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

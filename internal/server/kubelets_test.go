@@ -122,6 +122,7 @@ func forwardBoth(t *testing.T, c *Cluster) {
 }
 
 func TestServerReachesKubeletsAndPods(t *testing.T) {
+	t.Parallel()
 	c := startWith(t, t.TempDir(), "--container-runtime=none --controllers=resource-metrics --kubelet-timeout=1m")
 	api := addWebPod(t, c, startKubelet(t, c))
 	for path, want := range map[string]string{
@@ -165,6 +166,7 @@ func TestServerReachesKubeletsAndPods(t *testing.T) {
 }
 
 func TestErrorsNameTheUnreachableNode(t *testing.T) {
+	t.Parallel()
 	hung, err := net.Listen("tcp", "127.0.0.1:0") // never accepts
 	must(t, err)
 	t.Cleanup(func() { must(t, hung.Close()) })
@@ -181,6 +183,7 @@ func TestErrorsNameTheUnreachableNode(t *testing.T) {
 }
 
 func TestKubeletsAreVerifiedOnRequest(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	must(t, startWith(t, dir, "--container-runtime=none").Stop())
 	c := startWith(t, dir, "--kubelet-timeout=1m --kubelet-certificate-authority="+filepath.Join(dir, "pki", "ca.crt"))
@@ -190,6 +193,7 @@ func TestKubeletsAreVerifiedOnRequest(t *testing.T) {
 }
 
 func TestATunnelDoesNotWaitForAHungRuntime(t *testing.T) {
+	t.Parallel()
 	kubelet := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 	}))
@@ -201,6 +205,7 @@ func TestATunnelDoesNotWaitForAHungRuntime(t *testing.T) {
 }
 
 func TestAWebhookIsReachedThroughTheKubelet(t *testing.T) {
+	t.Parallel()
 	certificate, key, err := cert.GenerateSelfSignedCertKey("hook.default.svc", nil, nil)
 	must(t, err)
 	pair, err := tls.X509KeyPair(certificate, key)
@@ -238,6 +243,7 @@ func TestAWebhookIsReachedThroughTheKubelet(t *testing.T) {
 }
 
 func TestTheAutoscalerReadsTheKubelets(t *testing.T) {
+	t.Parallel()
 	const sets = "/apis/apps/v1/namespaces/default/replicasets"
 	c := startWith(t, t.TempDir(),
 		"--container-runtime=none --kubelet-timeout=1m --controllers=resource-metrics,horizontalpodautoscaling")

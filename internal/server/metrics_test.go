@@ -70,6 +70,7 @@ const apiServices = "/apis/apiregistration.k8s.io/v1/apiservices"
 
 // All requests go to a follower, which has neither a kubelet nor the results of availability checks.
 func TestInstalledMetricsServerTakesOver(t *testing.T) {
+	t.Parallel()
 	_, invited := first(t).invite(t, "second")
 	follower, err := startMember(t.Context(), t.TempDir(), invited)
 	must(t, err)
@@ -91,6 +92,7 @@ func TestInstalledMetricsServerTakesOver(t *testing.T) {
 }
 
 func TestMetricsAreAbsentWithoutTheirController(t *testing.T) {
+	t.Parallel()
 	config := testConfig(t.TempDir())
 	config.Controllers = []string{"-*"}
 	api := rawAPIOf(t, mustStart(t, config))
@@ -99,6 +101,7 @@ func TestMetricsAreAbsentWithoutTheirController(t *testing.T) {
 }
 
 func TestAutoscalerReadsAnAdapter(t *testing.T) {
+	t.Parallel()
 	config := testConfig(t.TempDir())
 	config.Controllers = []string{"horizontalpodautoscaling"}
 	api := rawAPIOf(t, mustStart(t, config))

@@ -7,6 +7,7 @@ import (
 )
 
 func TestTheNetworkWorksBesideAnUnreadableObject(t *testing.T) {
+	t.Parallel()
 	config := testConfig(t.TempDir())
 	config.Controllers = []string{"*"}
 	c := mustStart(t, config)

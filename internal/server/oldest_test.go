@@ -88,6 +88,7 @@ func (v *versionChecked) patch(path string, kind types.PatchType, body string) e
 var neededVersion = regexp.MustCompile(`(?:needs|even in) (1\.\d+)`)
 
 func TestOldestVersionAgreesWithRecordedServers(t *testing.T) {
+	t.Parallel()
 	const lastRecorded = "1.34"
 	v := startVersionChecked(t, "1.30", "-*")
 	text, err := os.ReadFile("testdata/oldest.txt")
@@ -126,6 +127,7 @@ func TestOldestVersionAgreesWithRecordedServers(t *testing.T) {
 }
 
 func TestOldestVersionCountsOnlyWhatClientsAdd(t *testing.T) {
+	t.Parallel()
 	v := startVersionChecked(t, "1.32", "*", "-host-ports")
 	ctx := t.Context()
 	labels := map[string]string{"app": "web"}
@@ -176,6 +178,7 @@ func TestOldestVersionCountsOnlyWhatClientsAdd(t *testing.T) {
 }
 
 func TestOldestVersionReadsPatchesAndSubresources(t *testing.T) {
+	t.Parallel()
 	v := startVersionChecked(t, "v1.30.3", "-*")
 	const path = "/apis/apps/v1/namespaces/default/deployments/web"
 	const spec = "deployments/default/web spec.template.spec."
@@ -237,6 +240,7 @@ spec:
 
 // Subresources such as these have a kind of their own.
 func TestOldestVersionDecodesOtherKinds(t *testing.T) {
+	t.Parallel()
 	v := startVersionChecked(t, "1.30", "-*")
 	ctx := t.Context()
 	named := metav1.ObjectMeta{Name: "a"}
@@ -272,6 +276,7 @@ func TestOldestVersionDecodesOtherKinds(t *testing.T) {
 
 // After an upgrade of Kubernetes, this fails until the facts are generated again.
 func TestOldestVersionCoversTheServedOne(t *testing.T) {
+	t.Parallel()
 	_, err := oldest.Parse(minorVersion)
 	must(t, err)
 }

@@ -86,6 +86,7 @@ func TestAClusterKeepsItsKindOfNode(t *testing.T) {
 }
 
 func TestWorkersCanReadWhatKubeadmNeeds(t *testing.T) {
+	t.Parallel()
 	const clusterInfo = "/api/v1/namespaces/kube-public/configmaps/cluster-info"
 	const system = "/api/v1/namespaces/kube-system"
 	const proxy = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy"
@@ -147,6 +148,7 @@ func TestWorkersCanReadWhatKubeadmNeeds(t *testing.T) {
 }
 
 func TestAVolumeMovesOnlyAfterItIsUnmounted(t *testing.T) {
+	t.Parallel()
 	const pods, unique = "/api/v1/namespaces/default/pods", "kubernetes.io/csi/disk.test^1"
 	c := startWith(t, t.TempDir(), "--container-runtime=none --controllers=attachdetach,persistentvolume-binder")
 	api := rawAPIOf(t, c)
@@ -181,6 +183,7 @@ func TestAVolumeMovesOnlyAfterItIsUnmounted(t *testing.T) {
 }
 
 func TestHeartbeatsDoNotShortenTheHistory(t *testing.T) {
+	t.Parallel()
 	const leases = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 	c := startWith(t, t.TempDir(), "--container-runtime=none --retain-revisions=20")
 	api := rawAPIOf(t, c)

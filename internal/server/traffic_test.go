@@ -85,6 +85,7 @@ func (m *monitored) want(query string, want ...string) {
 }
 
 func TestEveryRequestIsRecorded(t *testing.T) {
+	t.Parallel()
 	m := startMonitored(t)
 	ctx := t.Context()
 	created, err := m.maps.Create(ctx, &corev1.ConfigMap{
@@ -106,6 +107,7 @@ func TestEveryRequestIsRecorded(t *testing.T) {
 }
 
 func TestOldRequestsAreDeletedButPermissionsKept(t *testing.T) {
+	t.Parallel()
 	m := startMonitored(t)
 	m.exec(`WITH n (id) AS (VALUES (1), (2), (3), (4), (54999))
 		INSERT INTO api_request SELECT id, 0, 'op', '[]', '', iif(id < 3, 'watch', 'get'), '', 'pods', '', '', '',
@@ -116,6 +118,7 @@ func TestOldRequestsAreDeletedButPermissionsKept(t *testing.T) {
 }
 
 func TestPermissionViewsAndSmallestRole(t *testing.T) {
+	t.Parallel()
 	m := startMonitored(t)
 	ctx := t.Context()
 	op := m.as("op")
@@ -163,6 +166,7 @@ func TestPermissionViewsAndSmallestRole(t *testing.T) {
 }
 
 func TestHotLoopsAndFieldFights(t *testing.T) {
+	t.Parallel()
 	m := startMonitored(t)
 	m.exec(`WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 120)
 		INSERT INTO api_request SELECT NULL, i * iif(i % 2, 1e7, 1e9), 'op', '[]', '', 'update', '', 'pods', 'default',
@@ -185,6 +189,7 @@ func TestHotLoopsAndFieldFights(t *testing.T) {
 }
 
 func TestRulesInjectFaults(t *testing.T) {
+	t.Parallel()
 	m := startMonitored(t)
 	ctx := t.Context()
 	for action, is := range map[string]func(error) bool{
@@ -211,6 +216,7 @@ func TestRulesInjectFaults(t *testing.T) {
 }
 
 func TestRulesDelayAndDropWatches(t *testing.T) {
+	t.Parallel()
 	m := startMonitored(t)
 	for action, want := range map[string]watch.EventType{"delay": watch.Added, "drop": watch.Error} {
 		open, err := m.maps.Watch(t.Context(), metav1.ListOptions{ResourceVersion: fmt.Sprint(m.Store().Revision())})
@@ -240,6 +246,7 @@ func TestRulesDelayAndDropWatches(t *testing.T) {
 }
 
 func TestStaleRuleSparesConsistentReads(t *testing.T) {
+	t.Parallel()
 	m := startMonitored(t)
 	ctx := t.Context()
 	old, err := m.create("old")
@@ -263,6 +270,7 @@ func TestStaleRuleSparesConsistentReads(t *testing.T) {
 }
 
 func TestRulesNeedTheFlagAnAdministratorAndValidInput(t *testing.T) {
+	t.Parallel()
 	m := startMonitored(t)
 	for body, want := range map[string]string{
 		`{"action": "explode"}`:                 `action "explode" is unknown`,
