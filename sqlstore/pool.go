@@ -82,6 +82,10 @@ func (p *pool) close() {
 		<-p.turns
 	}
 	close(p.turns)
+	p.closeIdle()
+}
+
+func (p *pool) closeIdle() {
 	for c := p.take(); c != nil; c = p.take() {
 		_ = c.close()
 	}
@@ -101,7 +105,7 @@ func (s *Store) borrow(ctx context.Context, doing string, do func(*conn) error) 
 	var err error
 	c := s.pool.take()
 	if c == nil {
-		c, err = s.newPoolConn()
+		c, err = newConn(s.pooled)
 	}
 	if err == nil {
 		c.corruption = &s.corruption

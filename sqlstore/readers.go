@@ -1,13 +1,9 @@
 package sqlstore
 
-// The read-only connections. Each new one parses the schema, which is mostly views and the largest cost of a start.
+// The read-only connections. Each new one parses the schema, which is mostly views and then takes 4 MB. So the
+// connections that an idle server uses load only the tables.
 
 import (
-	"context"
-	"errors"
-	"os"
-	"sync"
-
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/dbfile"
@@ -16,49 +12,44 @@ import (
 // readerCache is a pragma. It loads the schema.
 const readerCache = "cache_size(-500)"
 
-// connectReaders opens no connection yet. Reader has a set of its own, because a controller's View lasts for a whole
-// step, and must not keep the store's own short reads waiting.
-func (s *Store) connectReaders() (err error) {
-	for _, db := range []**sqlx.DB{&s.rdb, &s.views} {
-		if *db, err = s.connect(dsn(s.path, s.busyTimeout, "ro", "query_only(1)", readerCache)); err != nil {
-			return err
-		}
-		(*db).SetMaxIdleConns(readers)     // kept through a burst
-		(*db).SetConnMaxIdleTime(idleTime) // and given back after it
-	}
-	s.views.SetMaxOpenConns(readers)
-	if s.pooled, err = s.connect(dsn(s.path, s.busyTimeout, "ro", "query_only(1)")); err != nil {
+// Reader is a pool of a few read-only connections, for the views. Who holds
+// one must not wait for another.
+func (s *Store) Reader() *sqlx.DB { return s.views }
+
+// TableReader is like Reader, for queries that use neither a view nor the table fault_rule. Its connections open
+// faster and take less memory.
+func (s *Store) TableReader() *sqlx.DB { return s.tables }
+
+// connectReaders opens no connection yet. TableReader has a set of its own, because a controller's View lasts for a
+// whole step, and must not keep the store's own short reads waiting.
+func (s *Store) connectReaders() error {
+	whole, err := s.connector(dsn(s.path, s.busyTimeout, "ro", "query_only(1)", readerCache))
+	if err != nil {
 		return err
 	}
+	unloaded, err := s.connector(dsn(s.path, s.busyTimeout, "ro", "query_only(1)"))
+	if err != nil {
+		return err
+	}
+	tablesOnly := dbfile.TablesOnly{Connector: unloaded, Then: "PRAGMA " + readerCache}
+
+	s.rdb = s.openDB(whole)
+	s.views = s.openDB(whole)
+	s.tables = s.openDB(tablesOnly)
+	s.pooled = s.openDB(tablesOnly)
+	for _, db := range []*sqlx.DB{s.rdb, s.views, s.tables} {
+		db.SetMaxIdleConns(readers)     // kept through a burst
+		db.SetConnMaxIdleTime(idleTime) // and given back after it
+	}
+	s.views.SetMaxOpenConns(readers)
+	s.tables.SetMaxOpenConns(readers)
 	s.pooled.SetMaxIdleConns(0) // s.pool keeps them
 	return nil
 }
 
-// newPoolConn opens a connection for the store's own queries, which use no view.
-func (s *Store) newPoolConn() (*conn, error) {
-	c, err := newConn(s.pooled)
-	if err != nil {
-		return nil, err
-	}
-	if s.faults.Connector == nil { // which hides the driver's connection
-		err = dbfile.LoadTablesOnly(context.Background(), c.c.Conn)
-	}
-	if err == nil {
-		err = c.exec("PRAGMA " + readerCache)
-	}
-	if err != nil {
-		return nil, errors.Join(err, c.close())
-	}
-	return c, nil
-}
-
-// loadSchema returns the file's version. The first connection of Reader parses the schema while the writer does.
-func (s *Store) loadSchema(ctx context.Context) (version int64, err error) {
-	var reader sync.WaitGroup
-	defer reader.Wait()
-	// The writer alone creates or recovers the WAL's index, in its first read.
-	if info, err := os.Stat(s.path); err == nil && info.Size() > 0 && s.writer.exec(`PRAGMA user_version`) == nil {
-		reader.Go(func() { _ = s.views.PingContext(ctx) }) // the writer reports what is wrong with the file
-	}
-	return FileVersion(ctx, s.writer.c, s.path)
+// closeIdleTableReaders follows a change of the schema, after which those connections would load the views too.
+func (s *Store) closeIdleTableReaders() {
+	s.tables.SetMaxIdleConns(0)
+	s.tables.SetMaxIdleConns(readers)
+	s.pool.closeIdle()
 }

@@ -13,7 +13,7 @@ func TestPoolConnectionsLoadTheTablesAndIndexes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = s.Close() }()
-	c, err := s.newPoolConn()
+	c, err := newConn(s.pooled)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,5 +17,6 @@ func (s *Store) WithWriter(ctx context.Context, f func(ctx context.Context, db *
 	if s.closed {
 		return newError(CodeClosed, "change views: the store is closed")
 	}
+	defer s.closeIdleTableReaders()
 	return f(ctx, s.writer.c)
 }

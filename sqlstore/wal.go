@@ -184,7 +184,8 @@ func (s *Store) WatchWAL() error {
 	}
 	pages, copied, _, err := s.checkpoint("PASSIVE")
 	reader := lockHolder(s.path, walReadLocks)
-	mayBeOwn := reader == "" && s.views.Stats().InUse > 0 // the controllers' first lists take long in a large cluster
+	ownReads := s.views.Stats().InUse + s.tables.Stats().InUse
+	mayBeOwn := reader == "" && ownReads > 0 // the controllers' first lists take long in a large cluster
 	if err == nil && copied < pages && copied == s.wal.copied && !mayBeOwn {
 		s.log.Warn("another program's long transaction keeps the WAL from shrinking; finish it or close the program",
 			"program", cmp.Or(reader, "unknown"), "wal_bytes", size, "path", s.path+"-wal")

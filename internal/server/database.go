@@ -19,9 +19,8 @@ import (
 
 // database is the open cluster.db.
 type database struct {
-	store   *sqlstore.Store
-	views   chan struct{} // closed once the SQL views exist
-	readers int           // the size of the pool of readers, while it is limited
+	store *sqlstore.Store
+	views chan struct{} // closed once the SQL views exist
 }
 
 // createEphemeralDir returns a data directory that is removed when the cluster stops.
@@ -116,21 +115,10 @@ func openDatabase(ctx context.Context, life *lifecycle, flags settings.Flags, lo
 	return &database{store: store, views: make(chan struct{})}, nil
 }
 
-// limitReaders makes the controllers, which all start at once, share a few connections. Each new one parses every
-// view, which takes longer than waiting for another. SQLite's allocator also keeps that memory after it is closed.
-func (d *database) limitReaders(limit int) {
-	pool := d.store.Reader()
-	d.readers = pool.Stats().MaxOpenConnections
-	pool.SetMaxOpenConns(limit)
-}
+// withoutViews is the store as the controllers see it. They query only tables.
+type withoutViews struct{ *sqlstore.Store }
 
-func (d *database) restoreReaders() {
-	pool := d.store.Reader()
-	if d.readers > 0 {
-		pool.SetMaxOpenConns(d.readers)
-		pool.SetMaxIdleConns(d.readers) // which limitReaders lowered too
-	}
-}
+func (s withoutViews) Reader() *sqlx.DB { return s.TableReader() }
 
 // installViews creates missing or outdated views. That is slow, so a live cluster starts serving first.
 func (d *database) installViews(ctx context.Context) error {

@@ -65,7 +65,7 @@ func (k *encryptionKeys) whyMissing() string {
 func (c *Cluster) watchEncryption() {
 	k := c.encryption
 	check := func(ctx context.Context) {
-		if err := k.Check(ctx, c.store.Reader()); err != nil && ctx.Err() == nil {
+		if err := k.Check(ctx, c.store.TableReader()); err != nil && ctx.Err() == nil {
 			c.log.Warn("some Secrets cannot be read", "error", err)
 		}
 	}
@@ -157,7 +157,7 @@ func (g *secretGuard) recordConfiguration(ctx context.Context) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.member.config.Mode == settings.Replicated { // another member may have changed it
-		value, err := settings.ReadSetting(ctx, g.member.store.Reader(), settings.EncryptsSetting)
+		value, err := settings.ReadSetting(ctx, g.member.store.TableReader(), settings.EncryptsSetting)
 		if err != nil {
 			return err
 		}

@@ -156,7 +156,7 @@ func (c *controllerManager) makeRunner(all []controllers.Controller) error {
 		c.baseline.Restrain(chosen)
 	}
 	runner, err := controllers.NewRunner(controllers.Config{
-		Store: a.store, Client: a.server.Client(), Registry: a.registry, Cluster: a.cluster,
+		Store: withoutViews{a.store}, Client: a.server.Client(), Registry: a.registry, Cluster: a.cluster,
 		Controllers: chosen, Objects: a.server.Objects(), Clock: a.sources.clock, Random: a.sources.random,
 		Logger: a.plane.Logger("", c.log), Parallel: a.sources.fixed.writes,
 	})

@@ -18,7 +18,7 @@ import (
 
 // StartPast serves the fork in config.DataDir as what it was at that moment.
 func StartPast(ctx context.Context, config Config, m datadir.Moment) (*Cluster, error) {
-	return start(ctx, config, startOptions{moment: &m})
+	return start(ctx, config, &m)
 }
 
 // UntrustedSetting names a row in the setting table that marks a database as someone else's, such as a student's.

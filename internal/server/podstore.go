@@ -16,7 +16,7 @@ import (
 func (m *member) podStore() *podstore.Store {
 	term, _ := m.node.Leads()
 	var upgraded atomic.Bool
-	return &podstore.Store{DB: m.store.Reader(), Propose: func(ctx context.Context, data *sqlstore.PodData) error {
+	return &podstore.Store{DB: m.store.TableReader(), Propose: func(ctx context.Context, data *sqlstore.PodData) error {
 		if !upgraded.Load() {
 			if err := m.checkPeersStorePodData(ctx); err != nil {
 				return err

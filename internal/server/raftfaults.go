@@ -60,7 +60,7 @@ func (f *raftFaults) start(ctx context.Context) error {
 }
 
 func (f *raftFaults) labRows(ctx context.Context) (rows []labRow, err error) {
-	err = f.store.Reader().SelectContext(ctx, &rows, `SELECT member, side, paused, loss, delay, obeyed FROM raft_lab`)
+	err = f.store.TableReader().SelectContext(ctx, &rows, `SELECT member, side, paused, loss, delay, obeyed FROM raft_lab`)
 	return rows, err
 }
 

@@ -75,7 +75,7 @@ func (c *Cluster) warnOfStrandedWorkers(ctx context.Context) {
 	var names []string
 	const query = `SELECT substr(key, length('/registry/minions/') + 1) FROM live
 		WHERE key GLOB '/registry/minions/*' ORDER BY key`
-	if err := c.store.Reader().SelectContext(ctx, &names, query); err != nil {
+	if err := c.store.TableReader().SelectContext(ctx, &names, query); err != nil {
 		names = []string{"unknown: " + err.Error()}
 	}
 	if len(names) == 0 {

@@ -21,12 +21,11 @@ import (
 
 // Run is a whole server process: it starts a cluster, calls ready once its nodes are schedulable, and returns when ctx has ended or the cluster cannot go on.
 func Run(ctx context.Context, config Config, ready func(*Cluster) error) error {
-	running, err := start(ctx, config, startOptions{readers: startingReaders})
+	running, err := start(ctx, config, nil)
 	if err != nil {
 		return err
 	}
 	running.awaitNodes(ctx)
-	running.restoreReaders()
 	if err := ready(running); err != nil {
 		return errors.Join(err, running.Stop())
 	}
@@ -68,9 +67,6 @@ func WhileParentLives(ctx context.Context) (context.Context, context.CancelFunc)
 const (
 	nodesTimeout  = 15 * time.Second // after which the cluster is announced without its nodes
 	nodesInterval = 5 * time.Millisecond
-
-	startingReaders = 2               // see limitReaders
-	startingPeriod  = 2 * time.Second // for which Start limits them
 )
 
 // awaitNodes returns when the virtual nodes are schedulable, or when waiting would not make them so. A deterministic
@@ -78,7 +74,7 @@ const (
 func (c *Cluster) awaitNodes(ctx context.Context) {
 	if c.config.Runtime == settings.None { // a member that joins next must find the kind of nodes in its snapshot
 		_ = wait.PollUntilContextTimeout(ctx, nodesInterval, nodesTimeout, true, func(ctx context.Context) (bool, error) {
-			return datadir.HasRealNodes(ctx, c.store.Reader()), c.failure() // which the caller reports
+			return datadir.HasRealNodes(ctx, c.store.TableReader()), c.failure() // which the caller reports
 		})
 		return
 	}
@@ -136,7 +132,7 @@ func isReady(conditions []corev1.NodeCondition) bool {
 
 // runs reports whether a controller is enabled and has not been stopped.
 func (c *Cluster) runs(ctx context.Context, name string) bool {
-	switches, _ := datadir.SwitchesIn(ctx, c.store.Reader()) // without them, the flag decides
+	switches, _ := datadir.SwitchesIn(ctx, c.store.TableReader()) // without them, the flag decides
 	running, listed := switches[name]
 	return c.config.Enables(name) && (running || !listed)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"time"
 
 	"kuberow/internal/base/dbfile"
 	"kuberow/internal/datadir"
@@ -15,11 +14,7 @@ import (
 
 // Start starts a cluster and returns when it is ready. ctx bounds only the start; call Stop to shut it down.
 func Start(ctx context.Context, config Config) (*Cluster, error) {
-	c, err := start(ctx, config, startOptions{readers: startingReaders})
-	if err == nil {
-		time.AfterFunc(startingPeriod, c.restoreReaders)
-	}
-	return c, err
+	return start(ctx, config, nil)
 }
 
 // Check returns the error with which Start would reject config, and changes nothing.
@@ -29,15 +24,10 @@ func Check(ctx context.Context, config Config) error {
 	return errors.Join(err, life.stop())
 }
 
-// startOptions are the differences between Start, Run and StartPast.
-type startOptions struct {
-	moment  *datadir.Moment // of a historical view
-	readers int             // limits the pool of readers until restoreReaders; 0 for no limit
-}
-
-func start(ctx context.Context, config Config, o startOptions) (*Cluster, error) {
+// start serves a historical view if moment is set.
+func start(ctx context.Context, config Config, moment *datadir.Moment) (*Cluster, error) {
 	life := newLifecycle(config.Logger)
-	c, err := assemble(ctx, life, config, o)
+	c, err := assemble(ctx, life, config, moment)
 	if err != nil {
 		return nil, errors.Join(err, life.stop())
 	}
@@ -46,13 +36,13 @@ func start(ctx context.Context, config Config, o startOptions) (*Cluster, error)
 }
 
 // assemble is the order of a start. Each step needs the result of the one before, and registers its own cleanup.
-func assemble(ctx context.Context, life *lifecycle, config Config, o startOptions) (*Cluster, error) {
+func assemble(ctx context.Context, life *lifecycle, config Config, moment *datadir.Moment) (*Cluster, error) {
 	life.spawn(func(context.Context) { tables.All() }) // expands the views' files while the database opens
-	p, err := prepare(ctx, life, config, o.moment != nil)
+	p, err := prepare(ctx, life, config, moment != nil)
 	if err != nil {
 		return nil, err
 	}
-	s, err := openStorage(ctx, p, o)
+	s, err := openStorage(ctx, p, moment)
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -21,7 +20,6 @@ import (
 	"github.com/spf13/pflag"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -275,26 +273,4 @@ func TestClustersStartWhileOthersStop(t *testing.T) {
 func TestRaftFaultsIsAnAliasOfLab(t *testing.T) {
 	t.Chdir(t.TempDir())
 	wantRejected(t, "requires a multi-member cluster", serveWith(t, "data", "--raft-faults"))
-}
-
-func TestStartAndRunRestoreThePoolOfReaders(t *testing.T) {
-	started := mustStart(t, testConfig(t.TempDir()))
-	want := started.readers
-	must(t, wait.PollUntilContextTimeout(t.Context(), 20*time.Millisecond, time.Minute, true,
-		func(context.Context) (bool, error) {
-			return started.Database().Stats().MaxOpenConnections == want, nil
-		}))
-
-	config := testConfig(t.TempDir())
-	done := errors.New("done")
-	config.Controllers = DefaultConfig().Controllers
-	err := Run(t.Context(), config, func(c *Cluster) error {
-		if got := c.Database().Stats().MaxOpenConnections; got != want || want <= startingReaders {
-			t.Errorf("a ready cluster has up to %d readers, want %d", got, want)
-		}
-		return done
-	})
-	if !errors.Is(err, done) {
-		t.Fatal(err)
-	}
 }

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 
+	"kuberow/internal/datadir"
 	"kuberow/internal/server/imported"
 	"kuberow/internal/server/internal/plane"
 	"kuberow/internal/server/nodes"
@@ -25,7 +26,7 @@ type storage struct {
 
 // openStorage makes the first changes of a start. It completes p with what only an open store can tell: the data of
 // the cluster that a new member joins, and the network that Docker gives the cluster.
-func openStorage(ctx context.Context, p *prepared, o startOptions) (*storage, error) {
+func openStorage(ctx context.Context, p *prepared, moment *datadir.Moment) (*storage, error) {
 	s := &storage{leader: &nodes.Leader{}}
 	s.plane = newControlPlane(p.plan, p.sources, s.leader, func() int64 { return s.store.Revision() })
 	etcdLog := s.plane.Logger(nodeos.Etcd, p.life.log)
@@ -35,9 +36,6 @@ func openStorage(ctx context.Context, p *prepared, o startOptions) (*storage, er
 	}
 	if s.database, err = openDatabase(ctx, p.life, p.config.Flags, etcdLog); err != nil {
 		return nil, err
-	}
-	if p.config.Mode == settings.Single && o.readers > 0 {
-		s.limitReaders(o.readers)
 	}
 	if p.config.Mode == settings.Replicated && p.config.Stored.Applied == 0 {
 		if err := p.becomeMember(ctx, s.store, welcome); err != nil {
@@ -55,7 +53,7 @@ func openStorage(ctx context.Context, p *prepared, o startOptions) (*storage, er
 	}
 	s.member = &member{lifecycle: p.life, config: p.config, store: s.store, clock: p.sources.clock}
 	if p.config.Mode == settings.Historical {
-		return s, s.member.rejectWrites(ctx, *o.moment)
+		return s, s.member.rejectWrites(ctx, *moment)
 	}
 	if p.config.Mode == settings.Replicated {
 		if err := s.member.openPeers(ctx, p.ports.peer, p.keys.pki); err != nil {

@@ -47,7 +47,7 @@ func (s *switches) listSwitches(ctx context.Context) error {
 	var revision int64
 	var wished bool
 	if s.config.Mode == settings.Replicated {
-		table, err := datadir.SwitchesIn(ctx, s.store.Reader())
+		table, err := datadir.SwitchesIn(ctx, s.store.TableReader())
 		if err == nil {
 			revision, err = s.member.readAgreed(ctx, switchesKey, &agreed)
 		}
@@ -57,7 +57,7 @@ func (s *switches) listSwitches(ctx context.Context) error {
 		wished = s.wish(table, agreed)
 	} else if s.config.KeepStopped {
 		var err error
-		if agreed, err = datadir.SwitchesIn(ctx, s.store.Reader()); err != nil {
+		if agreed, err = datadir.SwitchesIn(ctx, s.store.TableReader()); err != nil {
 			return err
 		}
 	}
@@ -110,7 +110,7 @@ func (s *switches) watch() { s.member.onChange(s.leader, s.readSwitches) }
 func (s *switches) readSwitches(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	all, err := datadir.SwitchesIn(ctx, s.store.Reader())
+	all, err := datadir.SwitchesIn(ctx, s.store.TableReader())
 	if err == nil && s.config.Mode == settings.Replicated {
 		all, err = s.agreeOnSwitches(ctx, all)
 	}

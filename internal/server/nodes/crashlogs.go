@@ -56,7 +56,7 @@ func (t *Term) saveCrashLogs(ctx context.Context, runtime kubelet.Runtime, after
 		podstore.Log
 		ID string
 	}
-	if err := t.Store.Reader().SelectContext(ctx, &crashes, selectUnsaved, after); err != nil {
+	if err := t.Store.TableReader().SelectContext(ctx, &crashes, selectUnsaved, after); err != nil {
 		return err
 	}
 	options := kubelet.LogOptions{
@@ -79,7 +79,7 @@ func (t *Term) saveCrashLogs(ctx context.Context, runtime kubelet.Runtime, after
 
 func (t *Term) deleteOrphanedLogs(ctx context.Context) error {
 	var uids []string
-	err := t.Store.Reader().SelectContext(ctx, &uids, `SELECT DISTINCT pod_uid FROM container_log
+	err := t.Store.TableReader().SelectContext(ctx, &uids, `SELECT DISTINCT pod_uid FROM container_log
 		WHERE NOT EXISTS (SELECT * FROM live WHERE uid = pod_uid AND uid <> '')`)
 	if err != nil {
 		return err

@@ -71,7 +71,7 @@ func (s *modelSource) list(ctx context.Context, resource schema.GroupResource) (
 	}
 	prefix := s.registry.Get(resource).Range("")
 	var keys []string
-	err = s.store.Reader().SelectContext(ctx, &keys, `SELECT key FROM live WHERE key >= ? AND key < ? ORDER BY key`,
+	err = s.store.TableReader().SelectContext(ctx, &keys, `SELECT key FROM live WHERE key >= ? AND key < ? ORDER BY key`,
 		prefix, sqlstore.PrefixEnd(prefix))
 	readable := sets.New[netmodel.Ref]()
 	for _, obj := range list {

@@ -65,7 +65,7 @@ func (t *Term) readRuntime(ctx context.Context) (settings.RuntimeRecord, error) 
 	if t.Config.Mode != settings.Replicated {
 		return t.Config.Stored.Runtime, nil
 	}
-	last, err := settings.ReadRuntime(ctx, t.Store.Reader(), t.Config.Stored.Forked)
+	last, err := settings.ReadRuntime(ctx, t.Store.TableReader(), t.Config.Stored.Forked)
 	if err != nil || last.Name == "" || (last.Name == settings.None) == (t.Config.Runtime == settings.None) {
 		return last, err
 	}
@@ -78,7 +78,7 @@ func (t *Term) readRuntime(ctx context.Context) (settings.RuntimeRecord, error) 
 // saveRuntime replaces the record if it differs. A failure is not fatal, because the runtime can be inferred.
 func (t *Term) saveRuntime(ctx context.Context, r settings.RuntimeRecord) {
 	text, _ := json.Marshal(r) // it has only strings, numbers and addresses
-	stored, err := settings.ReadSetting(ctx, t.Store.Reader(), settings.RuntimeSetting)
+	stored, err := settings.ReadSetting(ctx, t.Store.TableReader(), settings.RuntimeSetting)
 	if err == nil && stored != string(text) {
 		err = t.saveSetting(ctx, settings.RuntimeSetting, string(text))
 	}
