@@ -13,7 +13,8 @@ import (
 )
 
 // drillSeed allows only characters that need no quoting in a command line or a shell prompt.
-var drillSeed = regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,31}$`)
+// It takes 600 KB once compiled, so only this command compiles it.
+const drillSeed = `^[\pL\pN][\pL\pN._-]{0,31}$`
 
 func drillCommand() *cobra.Command {
 	var o drill.Options
@@ -92,7 +93,7 @@ func parseDrillArgs(c *cobra.Command, args []string, o *drill.Options) error {
 		o.Seed = args[0]
 		seeded = true
 	}
-	if seeded && !drillSeed.MatchString(o.Seed) {
+	if seeded && !regexp.MustCompile(drillSeed).MatchString(o.Seed) {
 		return Usage("invalid seed %q: use up to 32 letters, digits, dots, hyphens and underscores, "+
 			"starting with a letter or digit", o.Seed)
 	}
