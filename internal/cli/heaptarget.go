@@ -12,8 +12,9 @@ import (
 	"kuberow/sqlstore/cache"
 )
 
-// By default, Go lets the heap grow to twice its live size between collections. That buys nothing while the server
-// allocates little, or for cached JSON, which the collector does not scan. So the server lowers GOGC in those cases.
+// By default, Go lets the heap grow to twice its live size between collections. The server raises that target while it
+// starts. Afterwards it lowers it where the room saves little time: while it allocates little, for cached JSON, which
+// the collector does not scan, and in a large heap.
 
 const (
 	heapInterval   = time.Second
