@@ -89,12 +89,13 @@ func (r reader) list(ctx context.Context, res *kinds.Resource, namespace string,
 const pageDecoders = 4
 
 func (r reader) decode(res *kinds.Resource, rows []sqlstore.KV, into []runtime.Object) (err error) {
+	i := 0
 	defer func() {
 		if fault := recover(); fault != nil { // the caller's goroutine could not catch it
-			err = fmt.Errorf("decode %s: %v", res.Name, fault)
+			err = fmt.Errorf("decode %s at revision %d: %v", rows[i].Key, rows[i].ModRevision, fault)
 		}
 	}()
-	for i := 0; i < len(rows) && err == nil; i++ {
+	for ; i < len(rows) && err == nil; i++ {
 		into[i], err = r.rest.objects.Object(&rows[i], res)
 	}
 	return err
