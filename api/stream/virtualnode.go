@@ -24,7 +24,7 @@ func (h *Handler) virtualNodeProxy(
 		kubelet = nodes.KubeletEndpoints(name)
 	}
 	if kubelet == nil {
-		return apierrors.NewServiceUnavailable("kuberow does not support nodes/proxy; use pods/proxy, logs or exec")
+		return apierrors.NewServiceUnavailable("this node has no kubelet endpoints; use pods/proxy, logs or exec")
 	}
 	obj, err := h.Reader.Get(r.Context(), corev1.Resource("nodes"), "", name)
 	if err != nil {
