@@ -195,7 +195,7 @@ func Decoded(kv *sqlstore.KV, res *kinds.Resource) (runtime.Object, error) {
 		return nil, err
 	}
 	obj := res.Hub.New()
-	err := DecodeStored(kv.Value, obj)
+	err := decodeRow(kv.Value, obj)
 	if err == nil {
 		err = checkIdentity(kv, res, obj)
 	}

@@ -169,7 +169,7 @@ func valueWriter(t reflect.Type, made map[reflect.Type]*message) (w writer, zero
 	case reflect.Bool:
 		return writeBool, []byte{0}, nil
 	case reflect.Int32, reflect.Int64, reflect.Int:
-		return writeInt, []byte{0}, nil
+		return intWriter(t.Bits()), []byte{0}, nil
 	case reflect.Slice:
 		if t.Elem().Kind() == reflect.Uint8 {
 			return writeBytes, nil, nil
