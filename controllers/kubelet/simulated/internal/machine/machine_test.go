@@ -160,3 +160,16 @@ func TestJournalIsBounded(t *testing.T) {
 		t.Errorf("%d bytes, starting with %.20q", len(journal), journal)
 	}
 }
+
+func TestErrorsNameTheTypedProgram(t *testing.T) {
+	for script, want := range map[string]string{
+		"sudo nosuch; echo $?": "sudo: nosuch: command not found\n1\n",
+		"sudo A=1 ./nosuch":    "sudo: ./nosuch: command not found\n",
+		"sudo A=1 printenv A":  "1\n",
+		"less nosuch":          "less: can't open 'nosuch': No such file or directory\n",
+	} {
+		if got := boot(t, nil).run(t, script); got != want {
+			t.Errorf("%s: got %q, want %q", script, got, want)
+		}
+	}
+}

@@ -26,7 +26,7 @@ func (m *Machine) addPrograms() {
 			slices.Reverse(args)
 			return p.Exec(append([]string{"systemctl"}, args...))
 		},
-		"less": func(p *kernel.Process) int { return p.Exec(append([]string{"cat"}, p.Args[1:]...)) },
+		"less": less,
 	})
 	maps.Copy(programs, m.Programs)
 	programs["kubeadm"] = m.kubeadm(programs["kubeadm"])
@@ -39,8 +39,19 @@ func sudo(p *kernel.Process) int {
 	if len(o.Operands) == 0 {
 		return p.Exec([]string{"bash"})
 	}
+	isCommand := func(word string) bool { return !strings.Contains(word, "=") }
+	if i := slices.IndexFunc(o.Operands, isCommand); i >= 0 {
+		name := o.Operands[i]
+		if _, err := p.Lookup(name); err != nil {
+			p.MissingProgram(name)
+			return p.Errorf("%s: command not found", name)
+		}
+	}
 	return p.Exec(append([]string{"env"}, o.Operands...))
 }
+
+// less runs cat, but keeps its own name for error messages.
+func less(p *kernel.Process) int { return p.Become(p.Container.Programs["cat"], p.Args) }
 
 func su(p *kernel.Process) int {
 	if slices.ContainsFunc(p.Args[1:], func(arg string) bool { return arg != "-" && arg != "root" }) {
