@@ -173,3 +173,12 @@ func TestErrorsNameTheTypedProgram(t *testing.T) {
 		}
 	}
 }
+
+func TestProgramsOfARealNodeAreNotReportedAbsent(t *testing.T) {
+	for _, program := range []string{"apt-mark", "python3"} {
+		want := "kuberow: the program " + program + " is not simulated\n"
+		if got := boot(t, nil).run(t, "sudo "+program+" || echo invented"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
