@@ -105,7 +105,11 @@ func (e *streamEditor) parseCommand() *sedCommand {
 		}
 	}
 	cmd.negated = strings.Contains(e.take(" !"), "!")
-	switch cmd.verb = e.next(); cmd.verb {
+	cmd.verb = e.next()
+	if e.gnu {
+		e.checkVerb(cmd.verb)
+	}
+	switch cmd.verb {
 	case 'd', 'p', 'q', '=':
 	case '{':
 		return cmd
@@ -138,6 +142,22 @@ func (e *streamEditor) parseCommand() *sedCommand {
 		e.unsupported("'" + source + "'")
 	}
 	return cmd
+}
+
+// checkVerb rejects what GNU sed rejects, even if the command is not simulated. A file name in place of the script is
+// the usual cause.
+func (e *streamEditor) checkVerb(verb byte) {
+	if verb == '}' {
+		e.fatal("unexpected `}'")
+	}
+	rest := strings.TrimLeft(e.script, " \t")
+	if strings.IndexByte("Qlq", verb) >= 0 {
+		rest = strings.TrimLeft(rest, "0123456789 \t")
+	}
+	takesNoText := strings.IndexByte("=DFGHNPQdghlnpqxz", verb) >= 0
+	if takesNoText && rest != "" && !startsWithAny(rest, "\n#;}") {
+		e.fatal("extra characters after command")
+	}
 }
 
 // textLines consumes the text of a, i or c, which continues after a line that ends in a backslash.

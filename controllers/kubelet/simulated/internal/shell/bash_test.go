@@ -105,3 +105,15 @@ func TestTimeoutSignals(t *testing.T) {
 		}
 	}
 }
+
+func TestInvalidSedScriptIsAnOrdinaryError(t *testing.T) {
+	const extra = "extra characters after command"
+	for script, want := range map[string]string{
+		"pod.yaml": extra, "nginx.conf": extra, "2q5x": extra, "p;}": "unexpected `}'", "k": "unknown command: 'k'",
+	} {
+		b := newBox(t).run(t, asDebian+"sed "+quote(script)+" 2>&1; echo $?")
+		if got := b.stdout.String(); got != "sed: "+want+"\n1\n" {
+			t.Errorf("%s: got %q, %q, want %q", script, got, &b.stderr, want)
+		}
+	}
+}
