@@ -194,3 +194,17 @@ func TestLongLogKeepsItsEnd(t *testing.T) {
 	s.run(10 * time.Minute)
 	s.expect(s.log(), `^[89]\d{4}\n[\d\n]*\n100000\n$`)
 }
+
+func TestArgumentOfAnUnknownImageIsNotCalledAProgram(t *testing.T) {
+	for fields, want := range map[string]string{
+		"args: [--config=/etc/shop]": "image shop",
+		"args: [serve]":              "image shop",
+		"command: [serve]":           "program serve",
+		"args: [sh, -c, serve]":      "program serve",
+	} {
+		s := startPod(t, false, "image: shop, "+fields, "")
+		s.run(time.Minute)
+		s.expect(s.state(), "^Ready")
+		s.expectEvent("NotSimulated The " + want + " is not simulated")
+	}
+}

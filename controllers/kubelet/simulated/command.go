@@ -28,6 +28,15 @@ func (c *container) commandLine(config kubelet.ContainerConfig) []string {
 	return slices.Concat(c.image.Entrypoint, c.image.Cmd)
 }
 
+// entrypointArgument returns the first argument that the container passes to an unknown entrypoint, or "".
+func (c *container) entrypointArgument() string {
+	spec := c.spec()
+	if c.image.Known || len(spec.Command) > 0 || len(spec.Args) == 0 {
+		return ""
+	}
+	return spec.Args[0]
+}
+
 // run creates the container's files and starts its command. After an error, the container has exited.
 func (c *container) run(config kubelet.ContainerConfig) error {
 	r := c.pod.runtime
@@ -55,6 +64,9 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 	}
 	command := c.loggedCommand(c.commandLine(config))
 	command.OnExit = c.commandExited
+	if strings.HasPrefix(c.entrypointArgument(), "-") { // a flag cannot be a program
+		command.Program = func(p *kernel.Process) int { return p.NotSimulated("the image %s", c.Image) }
+	}
 	if spec := config.Container; spec.Stdin || spec.TTY {
 		c.input = newInput(r.kernel, &command, spec.TTY)
 	}
@@ -151,7 +163,11 @@ func (c *container) commandExited(e kernel.Exit) {
 		}
 		c.standIn()
 	case e.NotSimulated != nil && !interactive && !c.signaled:
-		c.fallBack(e.NotSimulated.What)
+		what := e.NotSimulated.What
+		if what == "the program "+c.entrypointArgument() { // it may be a subcommand instead
+			what = "the image " + c.Image
+		}
+		c.fallBack(what)
 	case e.Code != 0 && !interactive && !c.signaled && c.mayNeedImageFiles(c.log.lastLines(3)):
 		c.fallBack("the content of the image " + c.Image)
 	default:
