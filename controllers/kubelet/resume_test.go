@@ -239,3 +239,13 @@ func TestRepairedPodIsRestored(t *testing.T) {
 		s.expect(s.state(), "^Error")
 	}
 }
+
+func TestRestartReportsALostEmptyDir(t *testing.T) {
+	s := startPod(t, false, sleeper+scratch, "volumes: [{name: v, emptyDir: {}}]")
+	s.run(0)
+	s.expect(s.exec("touch /v/a"), "^$")
+	s.restart()
+	s.run(0)
+	s.expect(s.exec("ls /v"), "^$")
+	s.expectEvent("SimulationRestarted .*wrote to emptyDir v")
+}

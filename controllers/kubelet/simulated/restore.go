@@ -165,8 +165,24 @@ func (c *container) resume(config kubelet.ContainerConfig, now time.Time) (at ti
 		at = now
 		c.restartEvent("so the script of container " + c.Name + " starts again from the beginning")
 	}
+	c.reportLostState(config)
 	c.pod.runtime.kernel.Rewind(at)
 	return at
+}
+
+// reportLostState emits an event for what a real container would have kept.
+func (c *container) reportLostState(config kubelet.ContainerConfig) {
+	var emptyDirs []string
+	for _, m := range config.Mounts {
+		writableEmptyDir := !m.ReadOnly && c.pod.volumeSource(m.Volume).EmptyDir != nil
+		if writableEmptyDir && !slices.Contains(emptyDirs, m.Volume) {
+			emptyDirs = append(emptyDirs, m.Volume)
+		}
+	}
+	if len(emptyDirs) > 0 {
+		c.restartEvent("so container " + c.Name + " loses anything that it wrote to emptyDir " +
+			strings.Join(emptyDirs, ", "))
+	}
 }
 
 // adoptSpec records what a restored container was started from, unless its image has changed since.
