@@ -249,3 +249,15 @@ func TestRestartReportsALostEmptyDir(t *testing.T) {
 	s.expect(s.exec("ls /v"), "^$")
 	s.expectEvent("SimulationRestarted .*wrote to emptyDir v")
 }
+
+func TestRestartReportsRereadVariables(t *testing.T) {
+	s := startJob(t, false, sleeper+fromSecret, "")
+	s.putSecret("CODE", "old")
+	s.run(time.Minute)
+	s.putSecret("CODE", "new")
+	s.expect(s.exec("printenv CODE"), "^old\n$")
+	s.restart()
+	s.run(0)
+	s.expect(s.exec("printenv CODE"), "^new\n$")
+	s.expectEvent("SimulationRestarted .*current values of ConfigMaps and Secrets")
+}

@@ -172,6 +172,10 @@ func (c *container) resume(config kubelet.ContainerConfig, now time.Time) (at ti
 
 // reportLostState emits an event for what a real container would have kept.
 func (c *container) reportLostState(config kubelet.ContainerConfig) {
+	alreadyReported := mayHaveChanged(config.Container)
+	if hasVariablesFromObjects(config.Container) && !alreadyReported {
+		c.restartEvent("so the variables of container " + c.Name + " get the current values of ConfigMaps and Secrets")
+	}
 	var emptyDirs []string
 	for _, m := range config.Mounts {
 		writableEmptyDir := !m.ReadOnly && c.pod.volumeSource(m.Volume).EmptyDir != nil
@@ -195,12 +199,14 @@ func (c *container) adoptSpec(config kubelet.ContainerConfig) {
 // mayHaveChanged reports whether a command line may use a value from a ConfigMap or Secret. The simulator knows only
 // the current value, and a replay with that could invent an exit in the past.
 func mayHaveChanged(spec *corev1.Container) bool {
-	fromObject := func(v corev1.EnvVar) bool {
-		return v.ValueFrom != nil && (v.ValueFrom.ConfigMapKeyRef != nil || v.ValueFrom.SecretKeyRef != nil)
-	}
 	expands := func(word string) bool { return strings.Contains(word, "$") }
-	return (len(spec.EnvFrom) > 0 || slices.ContainsFunc(spec.Env, fromObject)) &&
-		slices.ContainsFunc(slices.Concat(spec.Command, spec.Args), expands)
+	return hasVariablesFromObjects(spec) && slices.ContainsFunc(slices.Concat(spec.Command, spec.Args), expands)
+}
+
+func hasVariablesFromObjects(spec *corev1.Container) bool {
+	return len(spec.EnvFrom) > 0 || slices.ContainsFunc(spec.Env, func(v corev1.EnvVar) bool {
+		return v.ValueFrom != nil && (v.ValueFrom.ConfigMapKeyRef != nil || v.ValueFrom.SecretKeyRef != nil)
+	})
 }
 
 // hasUnknownResult reports whether the container is expected to exit, and was started by a real runtime, as in a fork
