@@ -8,12 +8,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/lab"
 )
 
@@ -210,7 +209,7 @@ func (h *hub) writeSubmissions(a *assignment, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		name := fmt.Sprintf("%.60s-%d.handin", fileStem(g.person.Name), g.Student)
+		name := fmt.Sprintf("%.60s-%d.handin", receipt.FileStem(g.person.Name), g.Student)
 		w, err := archive.CreateHeader(&zip.FileHeader{Name: name, Modified: time.Unix(g.ReceivedAt, 0)})
 		if err == nil {
 			_, err = w.Write(file)
@@ -220,12 +219,4 @@ func (h *hub) writeSubmissions(a *assignment, out io.Writer) error {
 		}
 	}
 	return archive.Close()
-}
-
-var unsafeInFileName = regexp.MustCompile(`[^\pL\pN\pM.@_+-]+`)
-
-// fileStem spells a name as kuberow lab grade expects it in the name of a submission's file.
-func fileStem(name string) string {
-	dotted := strings.Join(strings.Fields(name), ".")
-	return strings.TrimLeft(unsafeInFileName.ReplaceAllString(dotted, ""), ".")
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kuberow/internal/class/workspace"
+	"kuberow/internal/receipt"
 )
 
 var errNoFiles = problem{http.StatusNotFound, "there are no saved files for this assignment"}
@@ -84,7 +85,7 @@ func (h *hub) serveAllFiles(w http.ResponseWriter, r *http.Request, a *assignmen
 		if !h.recordOf(s, a.ID).Started {
 			continue
 		}
-		name := fmt.Sprintf("%.60s-%d.zip", fileStem(h.nameOf(s)), s.ID)
+		name := fmt.Sprintf("%.60s-%d.zip", receipt.FileStem(h.nameOf(s)), s.ID)
 		file, err := h.filesOf(r.Context(), s, a)
 		if err != nil {
 			name += ".missing.txt"

@@ -175,11 +175,3 @@ func TestAStaleEditKeepsAColleaguesOverride(t *testing.T) {
 	c.must(override, `{"comment": "Good", "replaces": {"points": 3, "maximum": 4, "gradedBy": "Teacher"}}`)
 	c.exports("grades.csv", "Grace", map[string]string{"points": "", "comment": "Good"})
 }
-
-func TestFileStem(t *testing.T) {
-	for name, want := range map[string]string{"O'Brien, Seán": "OBrien.Seán", "../Ada L.": "Ada.L.", "李 波": "李.波"} {
-		if got := fileStem(name); got != want {
-			t.Errorf("%s: got %s, want %s", name, got, want)
-		}
-	}
-}

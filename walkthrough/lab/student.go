@@ -8,6 +8,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"kuberow/internal/receipt"
 )
 
 const (
@@ -33,12 +35,7 @@ func CheckStudent(name string) error {
 // The names that earlier releases accepted stay as they are, so their folders are found again.
 func slug(student string) string {
 	dotted := norm.NFC.String(strings.ToLower(strings.Join(strings.Fields(student), ".")))
-	name := strings.TrimLeft(strings.Map(func(r rune) rune {
-		if unicode.In(r, unicode.L, unicode.N, unicode.M) || strings.ContainsRune("._-@+", r) {
-			return r
-		}
-		return -1
-	}, dotted), "._-@+")
+	name := strings.TrimLeft(receipt.FileStem(dotted), "._-@+")
 	if name == "" || len(name) > maxSlugBytes {
 		return fmt.Sprintf("%s%x", strings.ToValidUTF8(name[:min(len(name), maxSlugBytes)], ""), hash(dotted)[:4])
 	}
