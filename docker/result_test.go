@@ -3,7 +3,9 @@ package docker
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -46,5 +48,26 @@ func TestOnlyAnExitIsASuccess(t *testing.T) {
 		if got := fmt.Sprintf("%s %d", described.State, described.ExitCode); got != c.want {
 			t.Errorf("%+v: got %s, want %s", c.state, got, c.want)
 		}
+	}
+}
+
+func TestOnlyANamedStopSignalIsReported(t *testing.T) {
+	r := stubEngine(t, http.NotFound)
+	for signal, want := range map[string]string{"SIGQUIT": "SIGQUIT", "15": "", "": ""} {
+		described := r.describe(t.Context(), container.InspectResponse{
+			ContainerJSONBase: &container.ContainerJSONBase{State: &container.State{}},
+			Config:            &container.Config{StopSignal: signal},
+		})
+		if described.StopSignal != want {
+			t.Errorf("%q: got %q, want %q", signal, described.StopSignal, want)
+		}
+	}
+}
+
+func TestLogOfARemovedContainer(t *testing.T) {
+	const want = "the log was removed with its container"
+	err := stubEngine(t, http.NotFound).Logs(t.Context(), "id", kubelet.LogOptions{}, io.Discard, io.Discard)
+	if err == nil || !strings.HasPrefix(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
 	}
 }
