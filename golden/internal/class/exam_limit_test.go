@@ -42,6 +42,8 @@ func TestTimeLimitOfAnExam(t *testing.T) {
 	desk.click("dialog[open]", "Save")
 	desk.await("window.asked", "Shorten this running exam to 9 minutes for 1 student?")
 	desk.finish("Cancel")
+	desk.click("#assignments-2", "Release scores")
+	desk.await("window.asked", "It is still open for 1 student.")
 	ada.connect().run("d=$(kubectl get deploy -o name); kubectl scale $d --replicas 2; kubectl rollout status $d")
 
 	h.stop(syscall.SIGKILL)
