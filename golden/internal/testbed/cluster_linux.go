@@ -50,10 +50,12 @@ func (c *Cluster) Serve(ctx context.Context, dataDir string, flags ...string) er
 }
 
 // kubeadmConfig uses an external etcd, because the flags of kubeadm's own fit only one release.
+// The kubelet must create the FlexVolume directory, whose default is in the read-only /usr.
 const kubeadmConfig = `apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 kubernetesVersion: $(kubeadm version -o short)
 etcd: {external: {endpoints: ["http://127.0.0.1:2379"]}}
+controllerManager: {extraArgs: [{name: flex-volume-plugin-dir, value: /var/lib/flexvolume}]}
 networking: {serviceSubnet: 10.96.0.0/16, podSubnet: 10.112.0.0/16}
 `
 
