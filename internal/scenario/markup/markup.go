@@ -5,6 +5,7 @@
 package markup
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -54,12 +55,51 @@ func (b Block) Command() string {
 		return b.Content
 	case isManifest: // authors label YAML as bash
 		return ""
-	case isShell && firstWord == "$":
+	case isShell && prompt.MatchString(strings.TrimSpace(b.Content)):
 		return promptedLines(b.Content)
 	case isShell || isKubectl:
-		return b.Content
+		return withoutOutput(b.Content)
 	}
 	return ""
+}
+
+var (
+	// prompt matches "$ ", "controlplane $ " and "root@node01:~# ".
+	prompt = regexp.MustCompile(`^(?:(?:controlplane|node01) ?\$|[\w@.-]+:[~/]\S*[$#]|\$) `)
+
+	// outputStart matches a line that kubectl prints, and that is not a plausible command.
+	outputStart = regexp.MustCompile(`^(?:` + strings.Join([]string{
+		`[A-Z][A-Z -]+  [A-Z]`, // a table's header
+		`[A-Za-z]+:(?: |$)`,    // a field, a warning or an error
+		`[a-z][a-z0-9.]*(?:/\S+| "\S+") (?:created|configured|unchanged|deleted|exposed|labeled|patched|scaled)\b`,
+		`Error from server|No resources found`,
+	}, "|") + `)`)
+)
+
+// withoutOutput removes sample output from code without prompts. Output ends at a blank line or a kubectl command.
+func withoutOutput(code string) string {
+	lines := strings.Split(code, "\n")
+	var commands []string
+	inOutput := false
+	for i, line := range lines {
+		endsOutput := line == "" || strings.HasPrefix(line, "kubectl ") || strings.HasPrefix(line, "k ")
+		inOutput = outputStart.MatchString(line) || inOutput && !endsOutput
+		if inOutput {
+			continue
+		}
+		if mayContinue(line) { // what follows may be data that only looks like output
+			commands = append(commands, lines[i:]...)
+			break
+		}
+		commands = append(commands, line)
+	}
+	return strings.Trim(strings.Join(commands, "\n"), "\n")
+}
+
+// mayContinue reports whether a command may extend beyond this line.
+func mayContinue(line string) bool {
+	openQuote := strings.Count(line, `"`)%2 == 1 || strings.Count(line, "'")%2 == 1
+	return openQuote || strings.Contains(line, "<<") || strings.HasSuffix(line, `\`)
 }
 
 // promptedLines returns the commands of a transcript, without their output.
@@ -67,8 +107,8 @@ func promptedLines(transcript string) string {
 	var commands []string
 	continued := false
 	for line := range strings.SplitSeq(transcript, "\n") {
-		if command, prompted := strings.CutPrefix(line, "$ "); prompted || continued {
-			commands = append(commands, command)
+		if prompt.MatchString(line) || continued {
+			commands = append(commands, prompt.ReplaceAllString(line, ""))
 			continued = strings.HasSuffix(line, `\`)
 		}
 	}

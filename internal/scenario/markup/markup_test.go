@@ -28,6 +28,16 @@ var commandCases = map[string][]string{
 	"<details>´a´{{exec}}</details>":                           {"a"},
 
 	"<details>´a´{{exec}}</details><details><summary>Answer</summary>´b´{{exec}}": {"b"},
+
+	"´´´bash\nNAME   READY\nweb    1/1\n´´´":              nil,
+	"´´´bash\nName: web\nStart Time: now\n´´´":            nil,
+	"´´´bash\nError from server (Forbidden): no\n´´´":     nil,
+	"´´´\nk run a\npod/a created\nk get po\n´´´":          {"k run a\nk get po"},
+	"´´´sh\na\nNAME  AGE\nweb   1s\n\nb\n´´´":             {"a\n\nb"},
+	"´´´sh\nroot@node01:~# a\nout\ncontrolplane $ b\n´´´": {"a\nb"},
+	"´´´sh\ncat <<E\nkind: Pod\nE\n´´´":                   {"cat <<E\nkind: Pod\nE"},
+	"´´´sh\nk patch -p '\nspec: {}'\n´´´":                 {"k patch -p '\nspec: {}'"},
+	"´´´\nNAME  AGE\n´´´{{exec}}":                         {"NAME  AGE"},
 }
 
 func TestCommands(t *testing.T) {
