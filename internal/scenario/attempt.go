@@ -35,6 +35,10 @@ type position struct {
 	Hints       map[int]int            `json:"hints"`   // by page
 	SawSolution bool                   `json:"sawSolution"`
 
+	// File and Checksum recognize the scenario after it has moved. Older attempts get them when they are next saved.
+	File     string `json:"file"`
+	Checksum string `json:"checksum"`
+
 	// NodeCapacity never changes, or pods might no longer fit. The attempts of c5f1393 lack it, and keep the default.
 	NodeCapacity []string `json:"nodeCapacity"`
 
@@ -70,6 +74,8 @@ func openAttempt(ctx context.Context, s *format.Scenario, dir string, at positio
 	if err != nil {
 		return nil, err
 	}
+	at.File = s.File
+	at.Checksum = s.Checksum()
 	return &attempt{cluster: c, position: at, scenario: s, patience: 20 * time.Second, log: func(string) {}}, nil
 }
 

@@ -49,8 +49,7 @@ func resume(ctx context.Context, s *format.Scenario, home string, reset bool) (*
 			continue
 		}
 		dir := filepath.Join(home, entry.Name())
-		lock := sqlstore.CheckUnlocked(filepath.Join(dir, clusterDir, "cluster.db"))
-		if locked, ok := errors.AsType[*sqlstore.Error](lock); ok && locked.Code == sqlstore.CodeLocked {
+		if isOpen(dir) {
 			return nil, fmt.Errorf("the scenario %s is open in another terminal; type exit there first", s.Name)
 		}
 		switch saved, err := readPosition(s, dir); {
@@ -70,6 +69,34 @@ func resume(ctx context.Context, s *format.Scenario, home string, reset bool) (*
 		fmt.Printf("This scenario has changed since you left it, so it starts over. The old cluster is in\n%s\n\n", outdated)
 	}
 	return nil, nil
+}
+
+func isOpen(dir string) bool {
+	err := sqlstore.CheckUnlocked(filepath.Join(dir, clusterDir, "cluster.db"))
+	locked, ok := errors.AsType[*sqlstore.Error](err)
+	return ok && locked.Code == sqlstore.CodeLocked
+}
+
+// adoptMoved gives a scenario without attempts the one that was saved for the same content at a path that is gone.
+// A copy of a scenario therefore gets an attempt of its own.
+func adoptMoved(s *format.Scenario, home string) error {
+	if own, err := os.ReadDir(home); err != nil || len(own) > 0 {
+		return err
+	}
+	root := filepath.Dir(home)
+	others, _ := fs.Glob(os.DirFS(root), "*/*") // the pattern is valid
+	checksum := s.Checksum()                    // scenarios without scripts share one identity
+	for _, other := range others {
+		dir := filepath.Join(root, other)
+		saved, err := readPosition(s, dir)
+		if err != nil || saved.File == "" || saved.Checksum != checksum || isOpen(dir) {
+			continue
+		}
+		if _, err := os.Stat(saved.File); errors.Is(err, fs.ErrNotExist) {
+			return os.Rename(dir, filepath.Join(home, filepath.Base(dir)))
+		}
+	}
+	return nil
 }
 
 func readPosition(s *format.Scenario, dir string) (p position, err error) {

@@ -51,6 +51,11 @@ func openSession(ctx context.Context, s *format.Scenario, reset bool) (*session,
 	if err != nil {
 		return nil, fmt.Errorf("create a directory for the scenario: %w", err)
 	}
+	if !reset {
+		if err := adoptMoved(s, home); err != nil {
+			return nil, fmt.Errorf("resume the moved scenario: %w; pass --reset to start it over", err)
+		}
+	}
 	a, err := resume(ctx, s, home, reset)
 	if err != nil {
 		return nil, err

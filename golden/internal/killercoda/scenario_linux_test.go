@@ -43,6 +43,28 @@ func TestStudentSolvesResumesAndSubmits(t *testing.T) {
 	u.want(u.grade("kiosk", "bob"), "Bob: 0 of 1")
 }
 
+func TestMovedScenarioResumesAndACopyStartsOver(t *testing.T) {
+	t.Parallel()
+	u := newUser(t)
+	shell := u.open("./kiosk")
+	shell.prompt()
+	shell.enter("echo kept-$? >notes")
+	shell.leave()
+
+	moved := filepath.Join(u.home, "moved")
+	u.check(os.Rename(filepath.Join(u.home, "kiosk"), moved))
+	shell = u.open("./moved")
+	shell.prompt("Resuming")
+	shell.enter("cat notes", "kept-0")
+	shell.leave()
+
+	u.check(os.CopyFS(filepath.Join(u.home, "copy"), os.DirFS(moved)))
+	shell = u.open("./copy")
+	shell.prompt()
+	shell.enter("cat notes", "No such file")
+	shell.leave()
+}
+
 func (u user) grade(scenario, student string) string {
 	return u.run("lab", "grade", "--timeout=5m", scenario, student+"-scenario-"+scenario+".handin")
 }

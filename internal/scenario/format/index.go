@@ -76,6 +76,7 @@ func (src *Source) Scenario(dir string) (*Scenario, error) {
 	s := &Scenario{
 		Name: name, Title: screen.Plain(cmp.Or(in.Title, name)), Image: in.Backend.ImageID, Steps: len(in.Details.Steps),
 		Location: fmt.Sprintf("%x", sha256.Sum256([]byte(path.Join(src.location, dir)))),
+		File:     src.localFile(dir),
 	}
 	if in.Details.Intro != nil {
 		s.Pages = append(s.Pages, r.page("details.intro", *in.Details.Intro, 0))

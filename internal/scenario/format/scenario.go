@@ -20,6 +20,7 @@ const (
 type Scenario struct {
 	Name     string // of its folder
 	Location string // tells scenarios with one name apart; a hash, because a URL can contain a password
+	File     string // the absolute path of its index.json or archive; empty for a URL
 	Title    string
 	Image    string // backend.imageid
 	Pages    []Page // the introduction, if there is one, then the steps, and always a closing page

@@ -82,6 +82,18 @@ func (src *Source) has(dir, file string) bool {
 	return found
 }
 
+// localFile returns the file on this machine from which a scenario was read, or "".
+func (src *Source) localFile(dir string) string {
+	location := filepath.FromSlash(src.location)
+	switch info, err := os.Stat(location); {
+	case err != nil:
+		return ""
+	case info.IsDir():
+		return filepath.Join(location, dir, IndexFile)
+	}
+	return location
+}
+
 // display returns a path for messages.
 func (src *Source) display(elements ...string) string {
 	return path.Join(src.name, path.Join(elements...))
