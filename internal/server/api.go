@@ -215,8 +215,13 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	streams.Authorizer = authz
 	a.server.Guard(a.plane.Guard(a.keys.authn, authz), authz)
 	plugins = append(a.plane.Admission(options, plugins), a.policyWarning())
-	if a.config.Hints && a.config.Enables(settings.HostPortsController) {
-		plugins = append(plugins, hints.Plugin(a.config.Isolated))
+	if a.config.Hints {
+		plugins = append(plugins, hints.Plugin(hints.Features{
+			HostPorts:   a.config.Enables(settings.HostPortsController) && !a.config.Isolated,
+			Ingress:     a.config.Enables("ingress-controller"),
+			Gateway:     a.config.Enables("gateway-controller"),
+			Provisioner: a.config.Enables("volume-provisioner-controller"),
+		}))
 	}
 	if a.versions != nil {
 		plugins = append(plugins, a.versions.Plugin())

@@ -28,9 +28,11 @@ func Wanted(agent string) bool {
 	return strings.HasPrefix(agent, "kubectl") || strings.HasPrefix(strings.ToLower(agent), "helm")
 }
 
+// Features lists the built-in features that a hint may recommend.
+type Features struct{ HostPorts, Ingress, Gateway, Provisioner bool }
+
 // Plugin must come last, so that a rejected request gets no hint.
-// The host cannot reach an isolated cluster, so that gets no advice on addresses.
-func Plugin(isolated bool) admission.Plugin {
+func Plugin(enabled Features) admission.Plugin {
 	return admission.Plugin{Name: "Hints", Validate: func(a *admission.Attributes) error {
 		if a.DryRun || a.Subresource != "" || !Wanted(a.Agent) {
 			return nil
@@ -38,24 +40,27 @@ func Plugin(isolated bool) admission.Plugin {
 		var texts []string
 		switch obj := a.Object.(type) {
 		case *corev1.Service:
-			if isolated {
+			if !enabled.HostPorts {
 				break
 			}
 			if old, ok := a.Old.(*corev1.Service); ok && old.Spec.Type != obj.Spec.Type || isNew(a) {
 				texts = forService(obj, firstNode(a))
 			}
 		case *networkingv1.Ingress:
+			if !enabled.Ingress {
+				break
+			}
 			if old, ok := a.Old.(*networkingv1.Ingress); ok && build.ClassOf(old) != build.ClassOf(obj) || isNew(a) {
-				texts = forIngress(a, obj, isolated)
+				texts = forIngress(a, obj, enabled.HostPorts)
 			}
 		case *storagev1.StorageClass:
 			known := obj.Provisioner == controllers.VolumeDriver || obj.Provisioner == "kubernetes.io/no-provisioner"
-			if !known && isNew(a) {
+			if enabled.Provisioner && !known && isNew(a) {
 				texts = []string{"if the claims of this class stay Pending, use the built-in provisioner " +
 					controllers.VolumeDriver}
 			}
 		case *unstructured.Unstructured:
-			if a.Resource.Group == build.Gateways.Group && (a.Old != nil || isNew(a)) {
+			if enabled.Gateway && a.Resource.Group == build.Gateways.Group && (a.Old != nil || isNew(a)) {
 				texts = forGatewayAPI(a, obj)
 			}
 		}
@@ -112,7 +117,7 @@ func reachable(node *corev1.Node) bool {
 	})
 }
 
-func forIngress(a *admission.Attributes, ing *networkingv1.Ingress, isolated bool) (texts []string) {
+func forIngress(a *admission.Attributes, ing *networkingv1.Ingress, hostPorts bool) (texts []string) {
 	var objects build.Objects
 	classes, err := a.Reader.List(a.Ctx, build.IngressClasses, "", nil)
 	objects.Add(classes...)
@@ -131,7 +136,7 @@ func forIngress(a *admission.Attributes, ing *networkingv1.Ingress, isolated boo
 	if ignored := build.IgnoredAnnotations(ing, objects.IngressClasses); ignored != "" {
 		texts = append(texts, "the built-in Ingress controller ignores these annotations: "+ignored)
 	}
-	if isolated {
+	if !hostPorts {
 		return texts
 	}
 	return append(texts, fmt.Sprintf("the Ingress's ADDRESS works only in pods; from the host, run kuberow url "+
