@@ -7,12 +7,8 @@ import (
 	"flag"
 	"fmt"
 	"net"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -20,21 +16,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/tools/clientcmd"
-	"k8s.io/client-go/util/keyutil"
 
+	"kuberow/internal/envtest/upstreamtest"
 	"kuberow/walkthrough/play"
 )
 
 var nodeTools = flag.String("node-tools", "", "the directory with etcd and upstream's control plane")
 
 const (
-	upstreamKubeconfig = `
-clusters: [{name: test, cluster: {server: 'https://127.0.0.1:%s', certificate-authority: apiserver.crt}}]
-users: [{name: test, user: {token: test}}]
-contexts: [{name: test, context: {cluster: test, user: test}}]
-current-context: test
-`
 	// No provisioner runs, so the default class has one prepared volume.
 	upstreamStorage = `
 apiVersion: storage.k8s.io/v1
@@ -58,41 +47,24 @@ status: {capacity: {cpu: 8, memory: 16Gi, pods: 110}}
 
 // upstream is upstream's control plane on loopback. It has no kubelets: the test marks scheduled pods as ready.
 type upstream struct {
-	t      *testing.T
-	desk   *play.Desk // provides kubectl and the student's folder
-	dir    string
-	client *kubernetes.Clientset
+	t          *testing.T
+	desk       *play.Desk // provides kubectl and the student's folder
+	kubeconfig string
+	client     *kubernetes.Clientset
 }
 
 func startUpstream(t *testing.T, d *play.Desk) *upstream {
-	u := &upstream{t: t, desk: d, dir: t.TempDir()}
 	ports := unusedPorts(t, 3)
-	key, err := keyutil.MakeEllipticPrivateKeyPEM()
-	must(t, err)
-	for name, text := range map[string]string{
-		"sa.key":     string(key),
-		"tokens.csv": "test,admin,1,system:masters\n",
-		"kubeconfig": fmt.Sprintf(upstreamKubeconfig, ports[0]),
-	} {
-		must(t, os.WriteFile(filepath.Join(u.dir, name), []byte(text), 0o600))
-	}
-	etcd := "http://127.0.0.1:" + ports[1]
-	u.start("etcd", "--listen-client-urls="+etcd, "--advertise-client-urls="+etcd,
-		"--listen-peer-urls=http://127.0.0.1:"+ports[2])
-	u.start("kube-apiserver", "--etcd-servers="+etcd, "--secure-port="+ports[0], "--bind-address=127.0.0.1",
-		"--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.96.0.0/16",
-		"--cert-dir=.", "--token-auth-file=tokens.csv", "--authorization-mode=RBAC", "--service-account-issuer=test",
-		"--service-account-key-file=sa.key", "--service-account-signing-key-file=sa.key",
-		"--disable-admission-plugins=TaintNodesByCondition")
-	u.eventually("kubectl get --raw /readyz")
-	common := []string{"--kubeconfig=kubeconfig", "--leader-elect=false", "--secure-port=0"}
-	u.start("kube-scheduler", common...)
-	u.start("kube-controller-manager", append(common, "--controllers=*,-nodelifecycle")...)
+	plane := upstreamtest.Start(t, upstreamtest.Config{
+		Tools:    *nodeTools,
+		Members:  []upstreamtest.Member{{ClientPort: ports[0], PeerPort: ports[1]}},
+		APIPort:  ports[2],
+		APIFlags: []string{"--authorization-mode=RBAC", "--disable-admission-plugins=TaintNodesByCondition"},
+	})
+	plane.StartComponent("kube-scheduler", "--leader-elect=false")
+	plane.StartComponent("kube-controller-manager", "--leader-elect=false", "--controllers=*,-nodelifecycle")
 
-	config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(u.dir, "kubeconfig"))
-	must(t, err)
-	config.QPS = -1
-	u.client = kubernetes.NewForConfigOrDie(config)
+	u := &upstream{t: t, desk: d, kubeconfig: plane.Kubeconfig, client: plane.Client}
 	objects := upstreamStorage
 	for _, name := range []string{"node-1", "node-2", "node-3"} {
 		objects += fmt.Sprintf(upstreamNode, name)
@@ -105,29 +77,14 @@ func startUpstream(t *testing.T, d *play.Desk) *upstream {
 	return u
 }
 
-func unusedPorts(t *testing.T, count int) (ports []string) {
+func unusedPorts(t *testing.T, count int) (ports []int) {
 	for range count {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		must(t, err)
 		defer func() { must(t, l.Close()) }()
-		ports = append(ports, fmt.Sprint(l.Addr().(*net.TCPAddr).Port))
+		ports = append(ports, l.Addr().(*net.TCPAddr).Port)
 	}
 	return ports
-}
-
-func (u *upstream) start(program string, args ...string) {
-	var log strings.Builder
-	cmd := exec.CommandContext(u.t.Context(), filepath.Join(*nodeTools, program), args...)
-	cmd.Dir = u.dir
-	cmd.Stderr = &log
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	must(u.t, cmd.Start())
-	u.t.Cleanup(func() {
-		_ = cmd.Wait() // the context has killed it
-		if u.t.Failed() {
-			u.t.Logf("the log of %s ends with:\n%s", program, log.String()[max(0, log.Len()-600):])
-		}
-	})
 }
 
 // syncPods ignores errors, because it runs again.
@@ -149,7 +106,7 @@ func (u *upstream) syncPods(ctx context.Context) {
 }
 
 func (u *upstream) try(line string) (string, error) {
-	line = strings.Replace(line, "kubectl", "kubectl --kubeconfig='"+filepath.Join(u.dir, "kubeconfig")+"'", 1)
+	line = strings.Replace(line, "kubectl", "kubectl --kubeconfig='"+u.kubeconfig+"'", 1)
 	output, status, err := u.desk.Type(u.t.Context(), line)
 	if err == nil && status != 0 {
 		err = fmt.Errorf("%s\n%s", line, output)
