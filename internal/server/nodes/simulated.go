@@ -19,6 +19,7 @@ import (
 	"kuberow/internal/simulation/etcddata"
 	"kuberow/internal/simulation/native"
 	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/simulation/podstore"
 	"kuberow/sqlstore"
 )
 
@@ -31,7 +32,14 @@ var deterministicMachine = corev1.NodeSystemInfo{
 	KubeletVersion: kubelet.Version, OperatingSystem: "linux", Architecture: "amd64",
 }
 
-func (s *simulatedNodes) Describe() string { return "simulated, " + s.config.Reason }
+func (s *simulatedNodes) Describe() string {
+	text := "simulated, " + s.config.Reason
+	stored := s.config.Stored.Rows[podstore.ModeSetting]
+	if s.config.SimulationMode(stored) == settings.SimulateReady {
+		text += "; probes always pass (--pod-simulation=ready)"
+	}
+	return text
+}
 
 func (s *simulatedNodes) Connect(context.Context, *sqlstore.Store, *clock.Stepped) (*settings.Settings, error) {
 	return s.config, nil

@@ -54,17 +54,18 @@ type Store struct {
 	Propose func(context.Context, *sqlstore.PodData) error
 }
 
-const modeSetting = "pod-simulation"
+// ModeSetting names the row of the setting table that holds --pod-simulation.
+const ModeSetting = "pod-simulation"
 
 // Mode returns the stored value of --pod-simulation, which is empty for a new cluster.
 func (s *Store) Mode(ctx context.Context) (mode string, err error) {
-	err = s.DB.GetContext(ctx, &mode, `SELECT coalesce(max(value), '') FROM setting WHERE name = ?`, modeSetting)
+	err = s.DB.GetContext(ctx, &mode, `SELECT coalesce(max(value), '') FROM setting WHERE name = ?`, ModeSetting)
 	return mode, err
 }
 
 // SetMode stores the value of --pod-simulation.
 func (s *Store) SetMode(ctx context.Context, mode string) error {
-	return s.Propose(ctx, &sqlstore.PodData{Settings: []sqlstore.Pair{{Name: modeSetting, Value: mode}}})
+	return s.Propose(ctx, &sqlstore.PodData{Settings: []sqlstore.Pair{{Name: ModeSetting, Value: mode}}})
 }
 
 // Volumes returns the handles of the stored volumes.
