@@ -31,7 +31,8 @@ func Start(ctx context.Context, config Config) (*Cluster, error) { return server
 // Config is [server.Config].
 type Config = server.Config
 
-// DefaultConfig returns the defaults of kuberow serve, except that simulated pods stay Ready, which suits most tests.
+// DefaultConfig returns the defaults of kuberow serve, except that simulated pods pass their probes and only trivial
+// commands exit, which suits most tests.
 // Set PodSimulation to "full" to let commands and probes fail.
 func DefaultConfig() Config {
 	config := server.DefaultConfig()

@@ -92,8 +92,9 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 			"Pod runtime: docker, simulated, none (real nodes join with kubeadm), or auto (the cluster's own; for a "+
 				"new cluster, Docker if reachable)")
 		f.StringVar(&c.PodSimulation, "pod-simulation", c.PodSimulation,
-			"Simulated pods: full (commands and probes can fail) or ready (pods stay Ready); a cluster remembers "+
-				"its mode (default full; ready for --ephemeral and for clusters older than this flag)")
+			"Simulated pods: full (commands and probes can fail) or ready (probes pass, and only trivial commands "+
+				"exit); a cluster remembers its mode (default full; ready for --ephemeral and for clusters older "+
+				"than this flag)")
 		f.BoolVar(&c.SeparateNodes, "separate-nodes", false,
 			"Give each node its own disk, address and log files, instead of those of the machine that runs Docker. "+
 				"Implies pods on Docker; only a new cluster can take this flag, and keeps it")

@@ -7,7 +7,7 @@ var features = []Feature{
 	},
 	{
 		Name: ReadyPods, Flag: "--pod-simulation=ready", Page: "simulation.md",
-		Summary: "Simulated pods stay Ready. It has no effect on Docker.",
+		Summary: "Simulated pods pass their probes, and only trivial commands exit. It has no effect on Docker.",
 	},
 	{
 		Name: Docker, Flag: "--container-runtime=docker", Page: "docker.md",

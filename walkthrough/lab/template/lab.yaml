@@ -9,7 +9,7 @@
 #   solution.md  notes for the teacher; not handed out
 #   answers/     optional: files that the answers below use; not handed out
 
-# full: commands and probes in pods can fail. ready: pods stay Ready.
+# full: commands and probes in pods can fail. ready: probes pass, and only trivial commands exit.
 podSimulation: full
 
 # Lets students run grade.sql with `kuberow lab check`. They can then also read it.
