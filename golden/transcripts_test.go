@@ -86,8 +86,6 @@ var timingDependent = []string{
 	// The scheduler dates events in microseconds and the kubelet in seconds, so a new second reorders them.
 	"kubectl events --for=pod/seen\n",
 	"kubectl describe pod",
-	// The object may be gone before kubectl first looks for it.
-	"kubectl drain $(cat node) --force",
 }
 
 func onlyTimingDiffers(differences []string) bool {
