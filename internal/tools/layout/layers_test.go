@@ -1,13 +1,16 @@
 package layout
 
 import (
+	"go/parser"
+	"go/token"
+	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 const repository = "../../.."
@@ -61,20 +64,72 @@ func (d drawing) find(pkg string) (prefix string, found bool) {
 	return "", false
 }
 
+// readImports returns what each package of the root module imports outside its tests. Unlike go list, it covers every
+// platform and build tag, and Go's test cache sees the files that it reads.
+func readImports(t *testing.T, files fs.FS) map[string][]string {
+	t.Helper()
+	imports := map[string][]string{}
+	err := fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == ".":
+			return err
+		case entry.IsDir() && isOutsideModule(files, name):
+			return fs.SkipDir
+		case path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") || isIgnored(name):
+			return nil
+		}
+		text, err := fs.ReadFile(files, name)
+		if err != nil {
+			return err
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), name, text, parser.ImportsOnly)
+		if err != nil {
+			return err
+		}
+		var paths []string
+		for _, imported := range file.Imports {
+			paths = append(paths, strings.Trim(imported.Path.Value, `"`))
+		}
+		pkg := path.Join("kuberow", path.Dir(name))
+		imports[pkg] = append(imports[pkg], paths...)
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return imports
+}
+
+// isIgnored reports whether Go ignores a file or folder because of its name.
+func isIgnored(name string) bool {
+	base := path.Base(name)
+	return base[0] == '.' || base[0] == '_' || base == "testdata"
+}
+
+func isOutsideModule(files fs.FS, dir string) bool {
+	_, err := fs.Stat(files, path.Join(dir, "go.mod"))
+	return err == nil || isIgnored(dir) || dir == "bin" || path.Base(dir) == "node_modules"
+}
+
+func TestImportsOfEveryPlatformCount(t *testing.T) {
+	got := readImports(t, fstest.MapFS{
+		"a/a_windows.go":  {Data: []byte(`package a; import "windows"`)},
+		"a/tagged.go":     {Data: []byte("//go:build nodes\n\npackage a; import \"tagged\"")},
+		"a/a_test.go":     {Data: []byte(`package a; import "testing"`)},
+		"a/testdata/b.go": {Data: []byte(`package b`)},
+		"nested/go.mod":   {},
+		"nested/c.go":     {Data: []byte(`package c`)},
+	})
+	if want := []string{"windows", "tagged"}; len(got) != 1 || !slices.Equal(got["kuberow/a"], want) {
+		t.Errorf("got %v, want only kuberow/a with %v", got, want)
+	}
+}
+
 // internal/base is last in the drawing, so this also shows that it imports nothing else of kuberow.
 func TestImportsFollowTheLayers(t *testing.T) {
 	folders := readDrawing(t)
 	used := map[string]bool{}
-	list := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "./...")
-	list.Dir = repository
-	list.Stderr = t.Output()
-	listing, err := list.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(listing)) {
-		paths := strings.Fields(line)
-		pkg := paths[0]
+	for pkg, imports := range readImports(t, os.DirFS(repository)) {
 		if pkg == "kuberow" { // main.go, which nothing can import
 			continue
 		}
@@ -84,7 +139,7 @@ func TestImportsFollowTheLayers(t *testing.T) {
 			continue
 		}
 		used[from] = true
-		for _, imported := range paths[1:] {
+		for _, imported := range imports {
 			to, found := folders.find(imported)
 			if found && folders[to].position < folders[from].position {
 				t.Errorf("%s (%s) imports %s (%s), which comes before it in docs/architecture.md",
