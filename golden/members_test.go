@@ -56,6 +56,7 @@ type members struct {
 	t       *testing.T
 	dir     string
 	clients [4]*rest.RESTClient // by member
+	latest  *e2e.Process        // of run
 }
 
 func startMembers(t *testing.T) *members {
@@ -80,6 +81,7 @@ func (m *members) run(args ...string) {
 	cmd := exec.Command(e2e.Kuberow(m.t), append([]string{"cluster"}, args...)...)
 	p, err := e2e.Start(cmd)
 	e2e.Must(m.t, err)
+	m.latest = p
 	m.t.Cleanup(func() {
 		_ = p.Stop(os.Interrupt)
 		if m.t.Failed() {
@@ -104,6 +106,7 @@ func (m *members) await(what string, holds func() bool) {
 func (m *members) awaitMember(member int) {
 	m.t.Helper()
 	m.await(fmt.Sprintf("an answer of member %d", member), func() bool {
+		e2e.Must(m.t, m.latest.Err())
 		config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(m.dir, strconv.Itoa(member), "kubeconfig"))
 		if err != nil {
 			return false

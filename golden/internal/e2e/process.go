@@ -84,6 +84,16 @@ func (p *Process) Stop(signal os.Signal) error {
 	return p.status
 }
 
+// Err returns what exec.Cmd.Wait returned, or nil while the process runs.
+func (p *Process) Err() error {
+	select {
+	case <-p.exited:
+		return p.status
+	default:
+		return nil
+	}
+}
+
 // Kill is kill -9, and waits for the exit.
 func (p *Process) Kill() { _ = p.Stop(os.Kill) }
 
