@@ -42,7 +42,7 @@ ifeq ($(PKG)$(FOCUS),)
 	@$(E2E_SHORT) $(GOTEST) -vet=off -timeout 30m -skip $(SLOW_TESTS) $(SHORT)
 	$(E2E) $(GOTEST) -vet=off -timeout 30m -run $(GOLDEN_SHORT) ./golden
 else
-	@$(E2E_SHORT) $(GOTEST) -vet=off -timeout 60m -run '$(value FOCUS)' $(or $(PKG),$(SHORT) ./golden)
+	@$(E2E_SHORT) $(FOCUSED) $(GOTEST) -vet=off -timeout 60m -run '$(FOCUS)' $(or $(PKG),$(SHORT) ./golden)
 endif
 
 # The crossings include an upgrade once the last release is built, which needs the Git history.

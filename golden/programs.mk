@@ -34,7 +34,7 @@ prebuilt = (command -v micromamba && trap 'rm -rf $@.conda' EXIT && \
 KUBECTL_VERSION = $(shell awk '$$1 == "k8s.io/kubectl" { sub("v0", "1", $$2); print $$2 }' golden/kubectl/$*/go.mod)
 BUILD_KUBECTL = echo "building $@ from k8s.io/kubectl; the first build takes a few minutes" && \
 	cd golden/kubectl/$* && version=v$(KUBECTL_VERSION) && \
-		go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=$(subst 1.,,$*)" -o $(CURDIR)/$@ .
+		go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=$(subst 1.,,$*)" -o "$(CURDIR)/$@" .
 
 bin/kubectl-%: golden/kubectl/%/go.mod golden/kubectl/%/main.go
 	$(BUILD_KUBECTL)

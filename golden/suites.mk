@@ -12,15 +12,19 @@ record = $(if $(RECORD),go run ./golden/internal/matrix '$(1)')
 # CI sets this to bin/noskip, which fails if a test is skipped.
 GOTEST ?= go test
 
+# FOCUS is a regular expression, so make must not expand its $. $$ means the same.
+override FOCUS := $(subst $$$$,$$,$(value FOCUS))
+FOCUSED = $(if $(FOCUS),golden/focus.sh)
+
 # The suites that make test-all does not run. A test in internal/tools/affected checks that this list covers every build
 # tag and nested module that has tests.
 OMITTED = compat conformance crossings drills etcd fault fuzz guest lessons lifecycle linear nodes operator pods race \
 	scenarios soak test-class test-image test-windows
 
 # The environment of end-to-end tests, which names the binaries that they run.
-E2E = KUBEROW_E2E=1 KUBEROW=$(CURDIR)/bin/kuberow KUBECTL=$(CURDIR)/$(KUBECTL)
+E2E = KUBEROW_E2E=1 KUBEROW="$(CURDIR)/bin/kuberow" KUBECTL="$(CURDIR)/$(KUBECTL)"
 # SQLite 3.37 is tested too once test-tools has built it.
-E2E_SHORT = $(E2E) SQLITE_337=$$(ls $(CURDIR)/bin/sqlite337 2>/dev/null)
+E2E_SHORT = $(E2E) SQLITE_337=$$(ls "$(CURDIR)/bin/sqlite337" 2>/dev/null)
 E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/bin/kubectl-1.34 SQLITE_337=$(CURDIR)/bin/sqlite337 ETCDCTL=$(CURDIR)/bin/etcdctl HELM=$(CURDIR)/$(HELM)
 
 # make test and make test-long share no test, and together they run this module's tests that need no build tag. Linking
@@ -70,7 +74,7 @@ SUITE_NAME.conformance = Conformance
 SUITE_NAME.sample = A sample of conformance
 SUITE_NAME.networkpolicy = NetworkPolicy conformance
 SUITE_NAME.gateway = Gateway API conformance
-conformance: export FOCUS := $(FOCUS)
+conformance: export PATTERN := $(FOCUS)
 ifeq ($(SUITE),gateway)
 SUITE_TESTS = bin/gateway.test
 conformance: bin/e2e/echo-basic bin/e2e/registry
@@ -82,7 +86,7 @@ endif
 conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=networkpolicy, gateway or sample, ENGINE, FOCUS, WORKERS, UPSTREAM, RESULTS, SERVE_FLAGS
 	cd golden/conformance && go test -vet=off . && go build -o $(CURDIR)/bin/conformance .
 	$(if $(filter docker,$(RUNTIME)),$(CONFORMANCE_ENGINE)) \
-		bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$FOCUS" \
+		bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$PATTERN" \
 		-tests $(SUITE_TESTS) -node-tools $(NODE_TOOLS) -upstream "$(UPSTREAM)" -results "$(RESULTS)" -- $(SERVE_FLAGS)
 
 nodes: bin/kuberow $(KUBECTL) $(NODE_TOOLS)/kubelet ## Join stock kubelets, and follow the pages on real nodes (Linux, as root); FOCUS selects tests
@@ -148,7 +152,7 @@ quick: ## Run go test ./..., which skips the tests that need bin/kuberow or kube
 
 RACED ?= ./sqlstore/... ./raftlog/... ./tables/... ./api/... ./controllers/... ./docker/... ./internal/... ./golden/...
 race: ## Run the short tests of RACED with the race detector (needs a C compiler); FOCUS selects tests
-	CGO_ENABLED=1 go test -race -vet=off -short -timeout 60m -run '$(FOCUS)' $(RACED)
+	CGO_ENABLED=1 $(FOCUSED) go test -race -vet=off -short -timeout 60m -run '$(FOCUS)' $(RACED)
 
 fault: ## Kill the server 200 times under load, then check the database
 	KUBEROW_E2E=1 KUBEROW_KILL_ROUNDS=200 go test -timeout 60m -count=1 -run 'Kill' -v ./raftlog ./golden

@@ -25,7 +25,7 @@ $(WEB)/xterm/xterm.js: $(WEB)/package-lock.json $(WEB)/codemirror.js
 	set -e; for package in $$(cd $(WEB) && npm ls --omit=dev --all --parseable | tr '\\' / | sed -n 's|.*/node_modules/||p' | grep -v esbuild | sort); do \
 		printf '\n======== %s: LICENSE ========\n\n' $$package; cat $(WEB)/node_modules/$$package/LICENSE*; done >$(@D)/LICENSES.txt
 	cd $(WEB) && node_modules/.bin/esbuild codemirror.js --bundle --minify --global-name=CodeMirror --log-level=warning --outdir=xterm
-	cd $(WEB)/node_modules/@xterm && cp xterm/css/xterm.css addon-fit/lib/addon-fit.js xterm/lib/xterm.js $(CURDIR)/$(@D)
+	cd $(WEB)/node_modules/@xterm && cp xterm/css/xterm.css addon-fit/lib/addon-fit.js xterm/lib/xterm.js "$(CURDIR)/$(@D)"
 
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 release: terminal bin/kuberow ## Build binaries, archives and checksums for PLATFORMS in bin/release

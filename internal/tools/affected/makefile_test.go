@@ -149,3 +149,32 @@ func separateSuites(t *testing.T) (tags, modules []string) {
 	slices.Sort(modules)
 	return slices.Compact(tags), slices.Compact(modules)
 }
+
+func TestFocusReachesGoUnchanged(t *testing.T) {
+	for _, target := range []string{"race", "nodes", "bench-simulated"} {
+		for _, focus := range []string{"FOCUS=A$|B$", "FOCUS=A$$|B$$"} {
+			if out := runMake(t, "-n", "--assume-old=bin/kuberow", target, focus); !strings.Contains(out, "'A$|B$'") {
+				t.Errorf("make %s %s runs:\n%s", target, focus, out)
+			}
+		}
+	}
+}
+
+func TestFocusMustMatchATest(t *testing.T) {
+	const (
+		passed    = `echo 'ok a 0.1s';`
+		unmatched = `echo 'ok b 0.1s [no tests to run]';`
+	)
+	for goTest, want := range map[string]bool{
+		passed:                       true,
+		unmatched + passed:           true,
+		unmatched:                    false,
+		passed + "exit 1":            false,
+		`echo '? c [no test files]'`: false,
+	} {
+		out, err := exec.Command("sh", "-c", read(t, "golden/focus.sh"), "focus", "sh", "-c", goTest).CombinedOutput()
+		if (err == nil) != want {
+			t.Errorf("%s: got %v, want success to be %t\n%s", goTest, err, want, out)
+		}
+	}
+}
