@@ -63,7 +63,7 @@ func TestHelpDescribesEveryTarget(t *testing.T) {
 	}
 	targets := matches(t, `(?m)^([a-z-]+):`, rules)
 	for _, page := range []string{"CONTRIBUTING.md", "docs/contributing.md"} {
-		targets = append(targets, matches(t, "`make ([a-z-]+)", read(t, page))...)
+		targets = append(targets, matches(t, "`make ([a-z-]+)[^a-z/-]", read(t, page))...)
 	}
 	for _, target := range targets {
 		if !slices.Contains(described, target) {
