@@ -39,8 +39,8 @@ check: vet lint test-affected ## Check formatting, run the linters, and test wha
 
 test: bin/kuberow $(KUBECTL) ## Run the short test suite, or the packages in PKG; FOCUS selects tests by name
 ifeq ($(PKG)$(FOCUS),)
-	@$(E2E_SHORT) $(GOTEST) -vet=off -timeout 30m -skip $(SLOW_TESTS) $(SHORT)
-	$(E2E) $(GOTEST) -vet=off -timeout 30m -run $(GOLDEN_SHORT) ./golden
+	@$(E2E_SHORT) $(LARGE_HEAP) $(GOTEST) -vet=off -timeout 30m -skip $(SLOW_TESTS) $(SHORT)
+	$(E2E) $(LARGE_HEAP) $(GOTEST) -vet=off -timeout 30m -run $(GOLDEN_SHORT) ./golden
 else
 	@$(E2E_SHORT) $(FOCUSED) $(GOTEST) -vet=off -timeout 60m -run '$(FOCUS)' $(or $(PKG),$(SHORT) ./golden)
 endif

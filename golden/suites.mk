@@ -23,6 +23,8 @@ OMITTED = compat conformance crossings drills etcd fault fuzz guest lessons life
 
 # The environment of end-to-end tests, which names the binaries that they run.
 E2E = KUBEROW_E2E=1 KUBEROW="$(CURDIR)/bin/kuberow" KUBECTL="$(CURDIR)/$(KUBECTL)"
+# The compiler and short tests need less CPU time with a larger heap.
+LARGE_HEAP = GOGC=$${GOGC:-400}
 # SQLite 3.37 is tested too once test-tools has built it.
 E2E_SHORT = $(E2E) SQLITE_337=$$(ls "$(CURDIR)/bin/sqlite337" 2>/dev/null)
 E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/bin/kubectl-1.34 SQLITE_337=$(CURDIR)/bin/sqlite337 ETCDCTL=$(CURDIR)/bin/etcdctl HELM=$(CURDIR)/$(HELM)
