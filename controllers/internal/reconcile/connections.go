@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// All loops wake together, and each concurrent view needs a connection, which holds megabytes of parsed schema. Most
+// All loops wake together, and each concurrent view needs a connection, which holds a megabyte or more. Most
 // views last microseconds, so they take turns.
 
 // turnPatience is how long a view waits for a slow one.
