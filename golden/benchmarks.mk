@@ -44,8 +44,10 @@ SYSTEMS ?= kuberow,etcd
 # The etcd in NODE_TOOLS is too old for consistent reads from kube-apiserver's cache, which would slow kwok down.
 # Go collects an idle process's garbage every two minutes, so the idle period lasts that long.
 KWOK_PROGRAMS = $(if $(findstring etcd,$(SYSTEMS)),bin/kwok bin/etcd $(UPSTREAM_BIN)/kube-apiserver)
+# Without a peer, the only other programs are earlier builds of kuberow.
+SCALE_BIN = $(if $(findstring etcd,$(SYSTEMS))$(findstring kine,$(SYSTEMS)),$(UPSTREAM_BIN),bin)
 compare-scale: bin/kuberow $(KUBECTL) $(KWOK_PROGRAMS) ## Compare a cluster of SCALE simulated nodes with kwok; SYSTEMS=kuberow measures a restart instead
-	go run ./golden/internal/compare -scale $(SCALE) -systems $(SYSTEMS) -bin $(UPSTREAM_BIN) \
+	go run ./golden/internal/compare -scale $(SCALE) -systems $(SYSTEMS) -bin $(SCALE_BIN) \
 		-kuberow bin/kuberow -kwok bin/kwok -etcd bin/etcd -kubectl $(KUBECTL) -steady 2m
 
 compare-nodes: compare-scale ## Another name for compare-scale
