@@ -36,7 +36,7 @@ const maxJSONDepth = 1000
 // kv.value would have: what a dry run made, or a bookmark's empty one. The
 // view's own text does it, with the one row put in kv's place.
 func CellsOf(ctx context.Context, q sqlx.QueryerContext, t Table, value string) ([]any, error) {
-	object, err := objectBody()
+	object, err := viewBody("object")
 	if err != nil {
 		return nil, err
 	}
@@ -69,16 +69,16 @@ func (t Table) rowBody() (string, error) {
 	return "", fmt.Errorf("render %s: it has no view of rows", t.Name)
 }
 
-// objectBody is the query of the view object.
-func objectBody() (string, error) {
+// viewBody is the query of a built-in view.
+func viewBody(name string) (string, error) {
 	for _, t := range all() {
 		for _, v := range t.Views {
-			if v.Name == "object" {
+			if v.Name == name {
 				return v.body()
 			}
 		}
 	}
-	return "", errors.New("there is no view object")
+	return "", errors.New("there is no view " + name)
 }
 
 // body is the query that the view is a name for.

@@ -50,3 +50,26 @@ func TestLastingCells(t *testing.T) {
 		t.Errorf("only %d", lasting)
 	}
 }
+
+// The server renders them on connections that load only the tables.
+func TestLastingCellsNeedNoView(t *testing.T) {
+	s := openStore(t)
+	for _, table := range all() {
+		for _, view := range table.Views {
+			s.MustExec("DROP VIEW IF EXISTS " + quote(view.Name))
+		}
+	}
+	for _, table := range All() {
+		if !table.Lasting() {
+			continue
+		}
+		id := s.put(t, write{key: table.Prefix + "default/a", value: `{"metadata":{"name":"a"}}`})
+		if cells, err := LastingCells(t.Context(), s, table, []int64{id}); err != nil || cells[id] == nil {
+			t.Errorf("%s: got %v, %v; want one row", table.Name, cells, err)
+		}
+	}
+	s.MustExec("DELETE FROM clock_pin; INSERT INTO clock_pin (now) VALUES (7)")
+	if now, err := Now(t.Context(), s); err != nil || now.Unix() != 7 {
+		t.Errorf("Now: got %d, %v; want 7", now.Unix(), err)
+	}
+}

@@ -46,7 +46,7 @@ func (t *tableWriter) lastingCells(ctx context.Context, rows []sqlstore.KV) (map
 	if err != nil {
 		return nil, time.Time{}, err
 	}
-	now, err := tables.Now(ctx, t.store.Reader())
+	now, err := tables.Now(ctx, t.store.TableReader())
 	return known, now, err
 }
 
@@ -58,7 +58,7 @@ func (t *tableWriter) renderLasting(ctx context.Context, rows []*sqlstore.KV) (m
 	for i, kv := range rows {
 		ids[i] = kv.ID
 	}
-	made, err := tables.LastingCells(ctx, t.store.Reader(), t.table, ids)
+	made, err := tables.LastingCells(ctx, t.store.TableReader(), t.table, ids)
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ func (t *tableWriter) storedAsCiphertext(ctx context.Context, ids []int64) (foun
 	if err != nil {
 		return nil, err
 	}
-	err = t.store.Reader().SelectContext(ctx, &found, `SELECT id FROM kv WHERE id IN (SELECT value FROM json_each(?))
+	err = t.store.TableReader().SelectContext(ctx, &found, `SELECT id FROM kv WHERE id IN (SELECT value FROM json_each(?))
 		AND substr(CAST(value AS BLOB), 1, 1) <> CAST('{' AS BLOB)`, string(list))
 	return found, err
 }
