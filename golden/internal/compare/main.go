@@ -94,9 +94,9 @@ func parseOptions(args []string) (o options, err error) {
 	flags.Bool("calibrate", false, "deprecated: has no effect")
 	flags.IntVar(&o.settings.Writes, "writes", 2000, "requests per write test, limited to the number of pods")
 	flags.IntVar(&o.settings.Gets, "gets", 10000, "get requests")
-	flags.IntVar(&o.settings.Lists, "lists", 5, "requests per list test")
-	flags.IntVar(&o.settings.Changes, "changes", 1000, "changes sent to the watchers")
-	flags.IntVar(&o.settings.Starts, "starts", 3, "starts per start-up test; 0 skips those tests")
+	flags.IntVar(&o.settings.Lists, "lists", 15, "requests per list test")
+	flags.IntVar(&o.settings.Changes, "changes", 3000, "changes sent to the watchers")
+	flags.IntVar(&o.settings.Starts, "starts", 5, "starts per start-up test; 0 skips those tests")
 	flags.DurationVar(&o.settings.Idle, "idle", 5*time.Second, "time to wait before measuring idle memory")
 	flags.Func("scale", "compare simulated clusters with these numbers of nodes, and only print the results",
 		func(list string) (err error) {
