@@ -16,7 +16,7 @@ import (
 var idle = flag.Duration("idle", time.Minute, "how long the servers of BenchmarkStartup idle")
 
 // BenchmarkStartup starts new clusters in pairs, one of each with --system-pods. It reports the medians of the time
-// until the ready line and of the resident memory after both have idled.
+// until the ready line and of the resident and private memory after both have idled.
 func BenchmarkStartup(b *testing.B) {
 	samples := map[string][]float64{}
 	prefixes := []string{"", "system-"}
@@ -33,6 +33,7 @@ func BenchmarkStartup(b *testing.B) {
 		time.Sleep(*idle)
 		for prefix, pid := range pids {
 			samples[prefix+"idle-MiB"] = append(samples[prefix+"idle-MiB"], e2e.MemoryMiB(b, pid, "VmRSS"))
+			samples[prefix+"private-MiB"] = append(samples[prefix+"private-MiB"], e2e.MemoryMiB(b, pid, "RssAnon"))
 		}
 		for _, stop := range stops {
 			stop()
