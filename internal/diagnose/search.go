@@ -149,7 +149,7 @@ func (s *search) holdsAfter(ctx context.Context, c *candidate) (bool, error) {
 	var settled int64
 	err = s.past.source.tx.GetContext(ctx, &settled, `SELECT coalesce(max(revision), ?2) FROM request
 		WHERE origin = ?1 AND revision >= ?2 AND revision < coalesce((SELECT min(revision) FROM request
-			WHERE revision > ?2 AND origin <> ?1 AND step = 0 AND user NOT GLOB 'system:*'
+			WHERE revision > ?2 AND origin <> ?1 AND step = 0 AND (user NOT GLOB 'system:*' OR user = 'system:admin')
 				AND key NOT GLOB '/registry/leases/*'), 1e18)`, c.Command, c.Revision)
 	if err != nil {
 		return false, err

@@ -66,7 +66,8 @@ func (d *drill) changesSince(ctx context.Context, s snapshot) (changes []change,
 		SELECT r.revision, r.key, iif(r.verb LIKE 'delete%', NULL, CAST(kv.value AS BLOB)) AS value,
 			iif(r.command = '', r.verb, r.command) AS command
 		FROM request AS r JOIN kv ON kv.mod_revision = r.revision AND kv.key = r.key
-		WHERE r.revision > ? AND r.step = 0 AND r.user NOT LIKE 'system:%' AND r.agent <> 'node-fleet'
+		WHERE r.revision > ? AND r.step = 0 AND r.agent <> 'node-fleet'
+			AND (r.user NOT LIKE 'system:%' OR r.user = 'system:admin')
 		ORDER BY r.revision`, s.revision)
 	if err != nil {
 		return nil, fmt.Errorf("read the cluster's history: %w", err)

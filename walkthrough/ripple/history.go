@@ -69,7 +69,7 @@ func Changes(ctx context.Context, db sqlx.QueryerContext, f Filter) ([]Row, erro
 			AND CASE ?4 WHEN '' THEN ?2 <> '' OR coalesce(r.resource, '') NOT IN ('events', 'leases') ELSE r.resource = ?4 END
 			AND (?5 IN ('', q.user, q.agent, replace(q.agent, ' (inferred)', ''),
 				replace(q.agent, 'default-', ''), substr(q.agent, 1, instr(q.agent, '/') - 1))
-				OR ?5 = iif(`+inLabSetup+`, '`+labSetup+`', 'you') AND q.step = 0 AND q.user NOT LIKE 'system:%'
+				OR ?5 = iif(`+inLabSetup+`, '`+labSetup+`', 'you') AND q.step = 0 AND `+byClient+`
 				OR q.agent = 'kube-' || ?5 || substr(q.agent, instr(q.agent, '/'))
 				OR q.agent LIKE 'kube-controller-manager/%' AND (q.agent LIKE '%/' || ?5 OR q.user LIKE '%:' || ?5))
 		ORDER BY kv.id DESC LIMIT ?6`, f.After, f.Key, since, f.Resource, f.By, f.Limit)
@@ -148,7 +148,7 @@ func (r *Row) By() string {
 	switch {
 	case r.Foreign() && r.Command != "":
 		return r.User + " with " + r.Command
-	case r.Foreign():
+	case r.Foreign() && r.User != localAdmin:
 		agent, _, _ := strings.Cut(r.Agent, "/")
 		return strings.TrimSuffix(r.User+" with "+agent, " with ") // a program may say nothing about itself
 	case strings.HasPrefix(r.User, "system:node:"):

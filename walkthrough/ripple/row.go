@@ -114,13 +114,20 @@ func Newest(ctx context.Context, db sqlx.QueryerContext) (origin int64, err erro
 // ErrNobody: there is no ripple yet.
 var ErrNobody = errors.New("no client has changed the cluster yet; try kubectl create configmap hello")
 
+// localAdmin is the user of SQL proposals and of --insecure-port. Despite its prefix, it is a client.
+const localAdmin = "system:admin"
+
+const byClient = `(user NOT LIKE 'system:%' OR user = '` + localAdmin + `')`
+
 // foreign is what of request begins a ripple that is somebody's: not the server's own, not a node's,
 // and not a controller's leader election.
-const foreign = `user NOT LIKE 'system:%' AND agent <> 'node-fleet'
+const foreign = byClient + ` AND agent <> 'node-fleet'
 	AND (command <> '' OR key NOT LIKE '/registry/leases/%')`
 
 // Foreign tells the same of a row.
-func (r *Row) Foreign() bool { return r.Step == 0 && !strings.HasPrefix(r.User, "system:") }
+func (r *Row) Foreign() bool {
+	return r.Step == 0 && (!strings.HasPrefix(r.User, "system:") || r.User == localAdmin)
+}
 
 // OriginOf finds the ripple that a revision belongs to.
 func OriginOf(ctx context.Context, db sqlx.QueryerContext, revision int64) (origin int64, err error) {

@@ -78,7 +78,7 @@ func PrintWhy(chain []Row, width int, out io.Writer) error {
 
 // shortestBy is shortBy, but names a user other than the default one, because that is what why is asked for.
 func (r *Row) shortestBy() string {
-	if r.Foreign() && r.User != "admin" {
+	if r.Foreign() && r.User != "admin" && r.User != localAdmin {
 		return r.User
 	}
 	return r.shortBy()

@@ -50,6 +50,10 @@ lost-update:
   before: kubectl rollout pause deployment/pricing
   red: {the release is applied: paused}
 move-database:
+- name: capacity-by-sql
+  before: |
+    kuberow sql "INSERT INTO proposal (key, patch) VALUES ('/registry/persistentvolumes/PVNAME', json_set('{}', '$.spec.capacity.storage', '1100Mi'))"
+  red: {the claim is expanded: edited the capacity}
 - name: read-only
   before: |
     edit templated.yaml 'mountPath: /data' 'mountPath: /data, readOnly: true'
@@ -73,6 +77,13 @@ rotate-secret:
   after: kubectl -n office delete configmap summary-env
   red: {summary has the new token: missing ConfigMap}
 stuck-deletion:
+- name: finalizer-by-sql
+  before: |
+    kuberow sql "INSERT INTO proposal (key, patch) VALUES ('/registry/configmaps/default/olive', json_object('metadata', json_object('finalizers', NULL)))"
+  red:
+    the deletion is finished: you removed
+    the protocol was followed: without the Lease
+    the Lease was released: ""
 - name: bucket-in-use
   after: |
     kubectl delete configmap olive --wait=false

@@ -60,8 +60,8 @@ moved AS (
 edited AS (
   SELECT new.since FROM original JOIN span AS new USING (uid)
   JOIN span AS old ON old.uid = new.uid AND old.until = new.since JOIN request ON revision = new.since
-  WHERE old.json -> '$.spec.capacity' <> new.json -> '$.spec.capacity' AND user NOT GLOB 'system:*'
-    AND cause_revision = 0
+  WHERE old.json -> '$.spec.capacity' <> new.json -> '$.spec.capacity' AND cause_revision = 0
+    AND (user NOT GLOB 'system:*' OR user = 'system:admin')
 ),
 -- The running versions of the database's pods.
 server AS MATERIALIZED (

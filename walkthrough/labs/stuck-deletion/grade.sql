@@ -4,7 +4,7 @@ WITH
 span AS MATERIALIZED (
   SELECT kv.key, value AS now, lag(value) OVER versions AS was, mod_revision AS since,
     lead(mod_revision, 1, 1e15) OVER versions AS until, mod_revision > lab.revision AS in_lab, user, at,
-    user GLOB 'system:*' AND impersonator = '' AS by_controller
+    user GLOB 'system:*' AND user <> 'system:admin' AND impersonator = '' AS by_controller
   FROM lab, kv JOIN request ON request.id = request_id
   WHERE kv.key GLOB '/registry/*/default/*' AND kv.key NOT GLOB '/registry/events/*'
   WINDOW versions AS (PARTITION BY kv.key ORDER BY mod_revision)
