@@ -151,8 +151,8 @@ func customCell(c CustomColumn) string {
 		"integer": "CASE type WHEN 'integer' THEN v WHEN 'real' THEN CAST(v AS INTEGER) END",
 		"number":  "CASE WHEN type IN ('integer', 'real') THEN v END",
 		"boolean": "CASE WHEN type IN ('true', 'false') THEN type END",
-		"date":    "CASE WHEN type IS NOT 'text' THEN NULL WHEN v IN ('', 'null') THEN '<unknown>' WHEN {{seconds v}} IS NULL THEN '<invalid>' ELSE {{since v}} END",
-		"elapsed": "CASE type WHEN 'text' THEN {{elapsed v}} END",
+		"date":    "CASE WHEN type IS NOT 'text' THEN NULL WHEN v IN ('', 'null') THEN '<unknown>' WHEN NOT {{rfc3339 v}} THEN '<invalid>' ELSE {{since v}} END",
+		"elapsed": "CASE WHEN type = 'text' AND {{rfc3339 v}} THEN {{elapsed v}} END",
 		"string":  "CASE type WHEN 'null' THEN '<no value>' WHEN 'true' THEN type WHEN 'false' THEN type ELSE CAST(v AS TEXT) END",
 	}[c.Type]
 	if cell == "" {

@@ -3,7 +3,9 @@ package tables
 import (
 	"regexp"
 	"slices"
+	"strconv"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -147,5 +149,31 @@ func TestCustomViewsAreShort(t *testing.T) {
 	}
 	if size > 1100 {
 		t.Errorf("a condition and an age take %d bytes, want 1100 at most: %v", size, table.Views)
+	}
+}
+
+func TestCustomDatesAreRFC3339(t *testing.T) {
+	s := openStore(t)
+	if _, err := InstallCustom(t.Context(), s, []Definition{cronTab}); err != nil {
+		t.Fatal(err)
+	}
+	texts := []string{"12", "now", "10:00"}
+	for _, day := range []string{"2024-02-29", "2025-02-29", "2025-04-31", "2025-13-01"} {
+		for _, clock := range []string{"", "T10:00", "T23:59:59", " 10:00:00", "T10:00:00.123456789", "T24:00:00"} {
+			for _, zone := range []string{"", "Z", "z", " Z", "+02:00", "-11:30", "+0200"} {
+				texts = append(texts, day+clock+zone)
+			}
+		}
+	}
+	for i, text := range texts {
+		name := strconv.Itoa(i)
+		putCustom(t, s, cronTab, name, `{"metadata":{},"status":{"seen":"`+text+`"}}`)
+		var hasAge, hasSeconds bool
+		err := s.QueryRow(`SELECT seen <> '<invalid>', seen_seconds IS NOT NULL FROM crontabs WHERE name = ?`, name).
+			Scan(&hasAge, &hasSeconds)
+		_, invalid := time.Parse(time.RFC3339, text)
+		if want := invalid == nil; err != nil || hasAge != want || hasSeconds != want {
+			t.Errorf("%q: age %t, seconds %t, %v; want %t", text, hasAge, hasSeconds, err, want)
+		}
 	}
 }

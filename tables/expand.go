@@ -47,6 +47,10 @@ var macros = map[string]macro{
 	// {{seconds TIMESTAMP}}: unix seconds; NULL for what is no timestamp.
 	"seconds": {1, "CAST(strftime('%s', %1) AS INTEGER)"},
 
+	// {{rfc3339 TEXT}}: whether the text is such a timestamp. SQLite also reads 12, now and February 30 as times.
+	"rfc3339": {1, "(date(substr(%1, 1, 10), '+0 days') IS substr(%1, 1, 10) AND {{seconds %1}} IS NOT NULL" +
+		" AND %1 GLOB '*T??:??:??*[Z:]*' AND %1 NOT GLOB '*T24*' AND NOT instr(%1, ' '))"},
+
 	// {{duration SECONDS}}: two or three figures of a duration. One second into
 	// the future is a clock that is a little off; more is invalid.
 	"duration": {1, `(SELECT CASE
