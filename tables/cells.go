@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"sync"
 
@@ -91,18 +92,21 @@ func (v View) body() (string, error) {
 }
 
 // ListCells is Cells for the answer to a list: where upstream marks a name in a
-// list and not elsewhere (the default StorageClass), so does this. The rows
-// must live.
+// list and not elsewhere (the default StorageClass), so does this. The mark
+// describes the current state, so a row that has been replaced or deleted has none.
 func ListCells(ctx context.Context, q sqlx.QueryerContext, t Table, ids []int64) (map[int64][]any, error) {
-	if !t.ListName {
-		return Cells(ctx, q, t, ids)
+	cells, err := Cells(ctx, q, t, ids)
+	if err != nil || !t.ListName {
+		return cells, err
 	}
 	list, err := idList(t, ids)
 	if err != nil {
 		return nil, err
 	}
 	rows, err := q.QueryContext(ctx, t.listQuery(), list)
-	return collect(t, rows, err)
+	marked, err := collect(t, rows, err)
+	maps.Copy(cells, marked)
+	return cells, err
 }
 
 // Renderer is Cells with prepared statements, for who renders single rows again
@@ -172,9 +176,9 @@ func (t Table) rowQuery() string {
 
 // listQuery takes the cells from NAME, which has no id: live finds it by the name.
 func (t Table) listQuery() string {
-	return "SELECT live.id, " + t.columnList("v.") + " FROM live JOIN " + quote(t.Name) + " AS v" +
-		" ON v.name IN (live.name, live.name || ' (default)')" +
-		" WHERE live.key = '" + t.Prefix + "' || live.name AND live.id IN (SELECT value FROM json_each(?))"
+	return "SELECT live.id, " + t.columnList("v.") + " FROM " + quote(t.Name) + " AS v" +
+		" CROSS JOIN live ON live.key = " + text(t.Prefix) + " || replace(v.name, ' (default)', '')" +
+		" WHERE live.id IN (SELECT value FROM json_each(?))"
 }
 
 func (t Table) columnList(prefix string) string {

@@ -32,7 +32,6 @@ type Lister interface {
 	Next(context.Context) ([]sqlstore.KV, error)
 	Done() bool
 	All(ctx context.Context, first []sqlstore.KV) ([]sqlstore.KV, error)
-	Revision() int64
 }
 
 // Row writes one stored object. obj is nil unless the request wrote or deleted it.

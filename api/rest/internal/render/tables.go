@@ -339,12 +339,11 @@ func (t *tableWriter) sort(rows []sqlstore.KV, cells map[int64][]any) {
 
 // listTable writes a list as a Table. All rows are collected: a kind may want them sorted, and widths are small.
 func (c *Response) listTable(l Lister, m metav1.ListMeta, rows []sqlstore.KV) error {
-	live := l.Revision() == c.store.Revision()
 	rows, err := l.All(c.Ctx, rows)
 	if err != nil {
 		return err
 	}
-	return c.answerTable(http.StatusOK, m, rows, live)
+	return c.answerTable(http.StatusOK, m, rows, true)
 }
 
 // waitForViews waits out the first moments of a server, in which it answers already and makes its views.
