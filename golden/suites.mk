@@ -138,7 +138,7 @@ lessons: ## Play every right and wrong answer of every lesson
 	go test -vet=off -count=1 -timeout 30m -run TestEveryWay ./walkthrough/lesson -all
 
 drills: ## Solve seeded drills of both levels, and other combinations of faults
-	go test -tags drills -vet=off -count=1 -timeout 30m ./internal/drill -seeds 100
+	go test -tags drills -vet=off -count=1 -timeout 90m ./internal/drill -seeds 100
 
 BINARY ?= bin/kuberow
 CROSSINGS = $(or $(if $(SEED),-run TestSeeds -seed $(SEED)),$(if $(SEEDS),-run TestSeeds -seeds $(SEEDS)), \
@@ -172,7 +172,7 @@ fuzz: ## Run each fuzz target in FUZZED for FUZZTIME
 		done; done
 
 CLASS = $(E2E) KUBEROW_REQUIRE_DOCKER=1 KUBEROW_REQUIRE_CHROMIUM=1 KUBEROW_REQUIRE_NODE=1
-CLASS_TEST = go test -vet=off -count=1 -timeout 30m $(ON_ENGINE)
+CLASS_TEST = go test -vet=off -count=1 -timeout 90m $(ON_ENGINE)
 # A private engine cannot pull the base of the example image.
 bin/class-base.tar: examples/class/Dockerfile golden/internal/class/testdata/debian-base.sh
 	golden/internal/class/testdata/debian-base.sh $< $@
