@@ -207,6 +207,14 @@ func TestOtherRepairsCount(t *testing.T) {
 	s.wantReview("node/node-2", "app: web → frontend", "app: frontend → web", "rolebinding/viewer", "ingress/other")
 }
 
+func TestARepairWithSQLIsReviewed(t *testing.T) {
+	s := start(t, faultsNamed(t, "zero-replicas")...)
+	s.run(`kuberow sql "INSERT INTO proposal (key, patch)
+		VALUES ('/registry/deployments/default/catalog', json_set('{}', '$.spec.replicas', 3))"`)
+	s.wantSolved()
+	s.wantReview("replicas: 0 → 3")
+}
+
 func TestBypassingTheApplicationDoesNotCount(t *testing.T) {
 	s := start(t, faultsNamed(t, "target-port")...)
 	s.run("kubectl run placeholder --image=nginx", "kubectl set selector service/web run=placeholder",
