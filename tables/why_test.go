@@ -133,23 +133,20 @@ func TestClock(t *testing.T) {
 	}
 }
 
+const selectChanges = "SELECT printf('%d|%s|%s|%s|%s', revision, object, field, was, now) FROM changes"
+
 func TestChanges(t *testing.T) {
 	s := openStore(t)
 	const key = "/registry/deployments/default/web"
 	s.put(t, write{key: key, value: `{"metadata":{"name":"web","labels":{"example.com/a":"1","b":"x"}},"spec":{"replicas":2,"args":["p","q"]}}`})
 	s.put(t, write{key: key, value: `{"metadata":{"name":"web","labels":{"example.com/a":"2"}},"spec":{"replicas":5,"args":["p","r"],"paused":true}}`})
 	s.put(t, write{key: key})
-	want := [][]string{
-		{"2", "deployments/default/web", "metadata.labels.b", "x", ""},
-		{"2", "deployments/default/web", "metadata.labels.example.com/a", "1", "2"},
-		{"2", "deployments/default/web", "spec.args[1]", "q", "r"},
-		{"2", "deployments/default/web", "spec.paused", "", "1"},
-		{"2", "deployments/default/web", "spec.replicas", "2", "5"},
-	}
-	query := "SELECT revision, object, field, was, now FROM changes WHERE key = '" + key + "' ORDER BY field"
-	if diff := cmp.Diff(want, s.stock(t, query)); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
+	s.expect(t, selectChanges+" WHERE key = '"+key+"' ORDER BY field",
+		"2|deployments/default/web|metadata.labels.b|x|",
+		"2|deployments/default/web|metadata.labels.example.com/a|1|2",
+		"2|deployments/default/web|spec.args[1]|q|r",
+		"2|deployments/default/web|spec.paused||1",
+		"2|deployments/default/web|spec.replicas|2|5")
 }
 
 func TestChangesOfEmptyObjectsAndLists(t *testing.T) {
@@ -168,8 +165,5 @@ func TestChangesOfWhatIsNoObject(t *testing.T) {
 		s.MustExec(`INSERT INTO kv (id, mod_revision, sub, key, create_revision, version, lease, value, prev_id, request_id)
 			VALUES (?1, ?1, 0, 'greeting', 1, ?1, 0, ?2, ?1 - 1, ?1)`, i+1, value)
 	}
-	want := [][]string{{"2", "greeting", "", "hello", "bye"}, {"3", "greeting", "", "bye", ""}, {"4", "greeting", "a", "", "1"}}
-	if diff := cmp.Diff(want, s.stock(t, "SELECT revision, object, field, was, now FROM changes ORDER BY revision")); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
+	s.expect(t, selectChanges+" ORDER BY revision", "2|greeting||hello|bye", "3|greeting||bye|", "4|greeting|a||1")
 }
