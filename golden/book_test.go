@@ -114,6 +114,10 @@ type reader struct {
 func newReader(t *testing.T) *reader {
 	r := &reader{t: t, dir: t.TempDir(), bin: t.TempDir()}
 	programs := map[string]string{"kuberow": e2e.Kuberow(t), "sqlite3": "sqlite3", "sh": "sh", "cat": "cat", "rm": "rm"}
+	// make test needs only Go and make. A link to kuberow with this name acts as sqlite3.
+	if _, err := exec.LookPath("sqlite3"); err != nil {
+		programs["sqlite3"] = programs["kuberow"]
+	}
 	for name, program := range programs {
 		path, err := exec.LookPath(program)
 		if err == nil {
