@@ -90,9 +90,9 @@ func TestClients(t *testing.T) {
 
 func TestEgressPolicyBlocksDNS(t *testing.T) {
 	c, _, locked := newSite(t)
-	start := c.now
+	start := c.now()
 	locked.check("wget web", 1, "wget: bad address 'web'\n")
-	if waited := c.now.Sub(start); waited != 10*time.Second {
+	if waited := c.now().Sub(start); waited != 10*time.Second {
 		t.Errorf("the lookup took %v, want two attempts of 5s", waited)
 	}
 	locked.check("curl -m1 web", 28, "*Resolving timed out*")

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -23,7 +24,7 @@ const accountDir = "/var/run/secrets/kubernetes.io/serviceaccount"
 // cluster runs images on a kernel and a network, with a clock that only the test advances.
 type cluster struct {
 	testing.TB
-	now     time.Time
+	elapsed atomic.Int64 // a time.Duration; outside clients read the clock from their own goroutines
 	kernel  *kernel.Kernel
 	network *network.Network
 	model   *netmodel.Model
@@ -31,8 +32,8 @@ type cluster struct {
 }
 
 func newCluster(t testing.TB) *cluster {
-	c := &cluster{TB: t, now: time.Unix(1800000000, 0), model: newModel(), last: netip.MustParseAddr("10.244.0.0")}
-	c.kernel = kernel.New(kernel.Config{Now: func() time.Time { return c.now }})
+	c := &cluster{TB: t, model: newModel(), last: netip.MustParseAddr("10.244.0.0")}
+	c.kernel = kernel.New(kernel.Config{Now: c.now})
 	c.network = network.New(c.kernel, network.Config{
 		Model: func() *netmodel.Model { return c.model },
 		API: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -80,8 +81,10 @@ func newSite(t testing.TB) (c *cluster, web, locked *pod) {
 	return c, web, c.run("locked", "nginx:alpine")
 }
 
+func (c *cluster) now() time.Time { return time.Unix(1800000000, c.elapsed.Load()) }
+
 func (c *cluster) advance(d time.Duration) {
-	c.now = c.now.Add(d)
+	c.elapsed.Add(int64(d))
 	c.kernel.Do(nil)
 }
 
@@ -159,7 +162,7 @@ func (p *pod) exec(args ...string) (string, kernel.Exit) {
 		if exit.Code >= 0 || process.Next().IsZero() {
 			break
 		}
-		c.advance(process.Next().Sub(c.now))
+		c.advance(process.Next().Sub(c.now()))
 	}
 	if err != nil {
 		c.Fatalf("%v; log: %s", err, &p.log)
