@@ -1,6 +1,7 @@
 package rest_test
 
 import (
+	"bufio"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -82,9 +83,35 @@ func (s *rawServer) expect(request, body string, code int, texts ...string) stri
 	return response
 }
 
-// watchFrom returns a watch request from a revision that ends by itself.
+// watchFrom returns a watch request from a revision. Only a failing test reaches its timeout.
 func watchFrom(resource string, revision int64) string {
-	return fmt.Sprintf("GET %s%s?watch=1&timeoutSeconds=1&resourceVersion=%d", inDefault, resource, revision)
+	return fmt.Sprintf("GET %s%s?watch=1&timeoutSeconds=60&resourceVersion=%d", inDefault, resource, revision)
+}
+
+// expectAddedRow reads a watch as Tables, until an event adds a row with the cells.
+func (s *rawServer) expectAddedRow(request, cells string) {
+	s.t.Helper()
+	method, path, _ := strings.Cut(request, " ")
+	req, err := http.NewRequestWithContext(s.t.Context(), method, s.URL+path, nil)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	req.Header.Set("Accept", tableType)
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	defer func() { _ = resp.Body.Close() }()
+	var others []string
+	events := bufio.NewScanner(resp.Body)
+	for events.Scan() {
+		event := events.Text()
+		if strings.Contains(event, "ADDED") && strings.Contains(event, cells) {
+			return
+		}
+		others = append(others, event)
+	}
+	s.t.Errorf("%s: no event adds %s: got %q, error %v", request, cells, others, events.Err())
 }
 
 func upstreamSecret(name string) *corev1.Secret {
@@ -125,8 +152,7 @@ func TestSecretsThatUpstreamEncrypted(t *testing.T) {
 			s.expect("GET "+inDefault+"secrets?labelSelector=app!=shop", "", 200, `"items":[]`)
 			s.expect("GET "+inDefault+"secrets "+runtime.ContentTypeProtobuf, "", 200, "hello", "helm")
 			s.expect("GET "+inDefault+"secrets "+tableType, "", 200, `["db","example.com/a",1,`)
-			s.expect(watchFrom("secrets", before)+"&labelSelector=app=shop "+tableType, "", 200,
-				"ADDED", `["db","example.com/a",1,`)
+			s.expectAddedRow(watchFrom("secrets", before)+"&labelSelector=app=shop", `["db","example.com/a",1,`)
 			s.expect("DELETE "+inDefault+"secrets/doomed", "", 200, "uid-1")
 
 			s.expect("PUT "+inDefault+"secrets/db", object, 200, data, `"manager":"helm"`)
