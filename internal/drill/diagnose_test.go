@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -120,6 +121,20 @@ func TestDiagnoseIsQuietDuringNormalChanges(t *testing.T) {
 	}
 }
 
+// export lists all objects of the kinds as JSON. Unlike run, it keeps kubectl's log messages out of the result.
+func (s student) export(kinds []string) []byte {
+	s.t.Helper()
+	self, err := os.Executable()
+	must(s.t, err)
+	cmd := exec.CommandContext(s.t.Context(), self, "get", strings.Join(kinds, ","), "--all-namespaces", "-o", "json")
+	cmd.Args[0] = "kubectl"
+	cmd.Env = s.desk.Env()
+	cmd.Stderr = s.t.Output()
+	output, err := cmd.Output()
+	must(s.t, err)
+	return output
+}
+
 func TestDiagnoseIsQuietIfAnExportLacksKinds(t *testing.T) {
 	s := start(t)
 	s.run("kubectl create poddisruptionbudget web --selector=app=web --min-available=1")
@@ -128,8 +143,7 @@ func TestDiagnoseIsQuietIfAnExportLacksKinds(t *testing.T) {
 	kinds := strings.Fields(`pods deployments replicasets services endpointslices ingresses ingressclasses configmaps
 		secrets serviceaccounts roles rolebindings networkpolicies pvc pv storageclasses nodes namespaces events pdb`)
 	var all struct{ Items []json.RawMessage }
-	output := s.run("kubectl get " + strings.Join(kinds, ",") + " --all-namespaces -o json")
-	must(t, json.Unmarshal([]byte(output), &all))
+	must(t, json.Unmarshal(s.export(kinds), &all))
 	for _, item := range all.Items {
 		kind, _ := refOf(item).split()
 		exports[kind] += "," + string(item)
