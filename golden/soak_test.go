@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -45,9 +46,38 @@ func TestWhatGrowsLevelsOff(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	slower := func(a, b sample) int { return cmp.Compare(a[slowestWrite], b[slowestWrite]) }
-	if slowest := slices.MaxFunc(s.samples, slower)[slowestWrite]; whole && slowest > 200 {
-		t.Errorf("the slowest write took %.0f ms, want at most 200", slowest)
+	slowest, limit := slices.Max(s.latencies), stallLimit(s.latencies)
+	t.Logf("the slowest of %d writes took %v; the limit is %v", len(s.latencies), slowest, limit)
+	if whole && slowest > limit {
+		t.Errorf("a write stalled for %v, want at most %v", slowest, limit)
+	}
+}
+
+// stallLimit is the latency above which a write counts as stalled, as by an unbounded compaction.
+// The load saturates a small machine, so the limit scales with the run's 95th percentile.
+func stallLimit(latencies []time.Duration) time.Duration {
+	sorted := slices.Sorted(slices.Values(latencies))
+	p95 := sorted[len(sorted)*95/100]
+	return max(200*time.Millisecond, 10*p95)
+}
+
+func TestStallLimitTellsAStallFromASlowMachine(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for mean := 5 * time.Millisecond; mean < time.Second; mean *= 2 {
+		latencies := make([]time.Duration, 10000)
+		for i := range latencies {
+			latencies[i] = time.Duration(random.ExpFloat64() * float64(mean))
+		}
+		if slowest, limit := slices.Max(latencies), stallLimit(latencies); slowest > limit {
+			t.Errorf("mean %v: an ordinary write of %v exceeds the limit of %v", mean, slowest, limit)
+		}
+		stall := 50 * mean
+		for range 100 {
+			latencies[random.IntN(len(latencies))] = stall
+		}
+		if limit := stallLimit(latencies); stall <= limit {
+			t.Errorf("mean %v: stalls of %v are within the limit of %v", mean, stall, limit)
+		}
 	}
 }
 
@@ -58,7 +88,8 @@ type soak struct {
 	// perSample fixes the work in each part of the span. Otherwise a machine that slows down would look like growth.
 	perSample int
 	samples   []sample
-	slowest   atomic.Int64 // write since the last sample
+	slowest   atomic.Int64    // write since the last sample
+	latencies []time.Duration // of all the probe's writes; read only after it has stopped
 }
 
 // sample is what is measured at a moment, in the order of figures.
@@ -189,8 +220,10 @@ func (s *soak) probe(ctx context.Context) {
 		if err != nil && ctx.Err() == nil {
 			s.t.Errorf("write: %v", err)
 		}
-		if took := int64(time.Since(began)); ctx.Err() == nil && took > s.slowest.Load() {
-			s.slowest.Store(took)
+		took := time.Since(began)
+		s.latencies = append(s.latencies, took)
+		if ctx.Err() == nil && int64(took) > s.slowest.Load() {
+			s.slowest.Store(int64(took))
 		}
 		<-tick.C
 	}
