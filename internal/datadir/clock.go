@@ -71,6 +71,7 @@ func moveForward(ctx context.Context, dir string, db *sqlx.DB, seconds int64) er
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	var gone int64 // an interrupted query leaves the last value
+	server := watchdog{dir: dir}
 	for asked := time.Now(); ; {
 		var began bool
 		if err := db.QueryRowxContext(ctx, `SELECT gone, began IS NOT NULL FROM clock_step WHERE id = ?`, id).Scan(&gone, &began); err != nil && ctx.Err() == nil {
@@ -87,6 +88,11 @@ func moveForward(ctx context.Context, dir string, db *sqlx.DB, seconds int64) er
 				return fmt.Errorf("cancel the clock step: %w", err)
 			}
 			return fmt.Errorf("no server responded; start one with %s (--clock sets its initial time)", StartCommand(dir))
+		case began:
+			if err := server.check(gone); err != nil {
+				left := time.Duration(seconds-gone) * time.Second
+				return fmt.Errorf("the clock will advance by the remaining %s after a restart: %w", left, err)
+			}
 		}
 		select {
 		case <-tick.C:

@@ -52,9 +52,13 @@ func Compact(ctx context.Context, dir string, revision int64, out io.Writer) err
 	if err := wish(ctx, dir, db, api.CompactKey, fmt.Sprint(revision)); err != nil {
 		return err
 	}
-	swept := func() (done bool, err error) {
-		err = db.GetContext(ctx, &done, `SELECT revision >= ? FROM sweep`, revision)
-		return done, err
+	server := watchdog{dir: dir}
+	swept := func() (bool, error) {
+		var through int64
+		if err := db.GetContext(ctx, &through, `SELECT revision FROM sweep`); err != nil {
+			return false, err
+		}
+		return through >= revision, server.check(through)
 	}
 	if err := poll(ctx, swept); err != nil {
 		return fmt.Errorf("wait until old rows are deleted: %w", err)
