@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	loadTimeout     = 30 * time.Minute
+	loadTimeout     = 2 * time.Hour
 	replicas        = 100 // of each Deployment but the last
 	deploymentsPath = "/apis/apps/v1/namespaces/bench/deployments"
 
