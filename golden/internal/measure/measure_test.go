@@ -59,7 +59,7 @@ func wantText(t *testing.T, text string, parts ...string) {
 const (
 	commitAll    = "git add -A; git -c user.name=test -c user.email=test@example.com commit -qm change"
 	printCommit  = "git rev-parse --short=7 HEAD"
-	printStartup = `printf 'BenchmarkStartup-2 \t1\t%s ready-ms\t7 idle-MiB\n' 3 1200 1100`
+	printStartup = `printf 'BenchmarkStartup-2 \t1\t%s ready-ms\t7 idle-MiB\t2 private-MiB\n' 3 1200 1100`
 )
 
 // newRepository changes to a new Git repository with a copy of the manual, and returns its commit.
