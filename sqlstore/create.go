@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/atomicfile"
 )
 
 // Creating the file. Nobody has written anything to it yet, so nothing is
@@ -40,7 +42,7 @@ func (s *Store) createFile(ctx context.Context, clusterID int64, original *origi
 	if busy != 0 {
 		return newError(CodeBusy, "another process is reading the new file; try again")
 	}
-	return syncDirectory(filepath.Dir(s.path))
+	return atomicfile.SyncDir(filepath.Dir(s.path))
 }
 
 // create makes the tables and what is in them from the start, in one transaction.

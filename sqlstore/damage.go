@@ -70,7 +70,7 @@ func (s *Store) checkIntact() error {
 	}
 	if err != nil || revision != s.state.revision {
 		return s.fail(s.path+" was overwritten while the server was running; "+
-			"move its -wal and -shm files away, copy it again and restart", err)
+			"move it and its -wal and -shm files away, copy it again and restart", err)
 	}
 	s.place[s.path] = is
 	return nil
@@ -85,28 +85,4 @@ func (s *Store) noteCheckpoint() {
 	if is, err := os.Stat(s.path); err == nil && os.SameFile(s.place[s.path], is) {
 		s.place[s.path] = is
 	}
-}
-
-// rescueCommits saves the acknowledged writes after one of the store's files was removed. They may exist only in
-// files that have no name any more, but are still open. It returns advice for the user. The write lock is held.
-func (s *Store) rescueCommits() string {
-	const putBack = "put the file back if you have it, and restart"
-	if s.place.lost(s.path) {
-		return putBack
-	}
-	// If another process has written to a new WAL, the shared index no longer describes ours.
-	if s.place.lost(s.path+"-wal") && dbfile.HasWAL(s.path) {
-		return "recent writes may be lost; run kuberow check"
-	}
-	pages, copied, busy, err := s.checkpoint("TRUNCATE")
-	copiedAll := pages >= 0 && copied == pages
-	if err == nil && (!busy || copiedAll) {
-		return "all writes are saved in cluster.db, so you can restart"
-	}
-	rescued := s.unusedName("rescued") // a reader blocks the checkpoint
-	if dbfile.Copy(context.Background(), s.writer.c.Conn, rescued) != nil {
-		return putBack
-	}
-	return "all writes are saved in " + rescued + "; close all programs that use cluster.db, " +
-		"move it and its -wal and -shm files away, and rename the saved file to cluster.db"
 }

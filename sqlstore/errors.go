@@ -92,7 +92,7 @@ func wrap(doing string, err error) error {
 }
 
 // Damaged says what to do about a file that contradicts itself.
-const Damaged = "cluster.db is damaged. If you replaced it with a copy, move cluster.db-wal and cluster.db-shm " +
+const Damaged = "cluster.db is damaged. If you replaced it with a copy, move it, cluster.db-wal and cluster.db-shm " +
 	"away and copy it again; otherwise restore a backup (use kuberow snapshot save to copy a running cluster)"
 
 // Explain adds what to do to an error of a damaged file that reached a reader as SQLite gave it.

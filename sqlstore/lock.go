@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 )
 
 // One server per file. The lock is the system's (flock, or LockFileEx on Windows) on a file of its own next to the
@@ -48,24 +49,35 @@ func takeLock(name string) (*serverLock, error) {
 	}
 	defer f.Close()
 	if err != nil {
-		return nil, &Error{CodeOpen, "lock " + name, err}
+		return nil, unsuitable(name, "file locks", err)
 	}
 	return nil, l.heldError()
 }
 
-// CheckUnlocked returns the CodeLocked error that Open would return if a server is running on the database at
-// path. It creates and writes nothing, and leaves all other errors to Open.
+// CheckUnlocked returns nil only if no server is running on the database at path. If one is, the error has CodeLocked.
+// Any other error means that the answer is unknown. It creates and writes nothing.
 func CheckUnlocked(path string) error {
 	path, err := resolve(path)
 	if err != nil {
+		return err
+	}
+	name := lockFile(path)
+	f, err := os.OpenFile(name, os.O_RDWR, 0)
+	if err != nil {
+		f, err = os.Open(name) // enough for a lock, except on NFS
+	}
+	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
 		return nil
 	}
-	f, err := os.OpenFile(lockFile(path), os.O_RDWR, 0)
 	if err != nil {
-		return nil
+		return &Error{CodeOpen, "cannot tell whether a server is running; " +
+			"check that the data directory belongs to this user", err}
 	}
 	defer f.Close()
-	if locked, err := tryLock(f); locked || err != nil {
+	switch free, err := tryLock(f); {
+	case err != nil:
+		return unsuitable(name, "file locks", err)
+	case free:
 		return nil
 	}
 	return (&serverLock{file: f}).heldError()

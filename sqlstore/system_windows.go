@@ -22,6 +22,3 @@ func tryLock(f *os.File) (bool, error) {
 	}
 	return err == nil, err
 }
-
-// syncDirectory has nothing to do: NTFS keeps the names in its journal, and a directory cannot be synced.
-func syncDirectory(string) error { return nil }

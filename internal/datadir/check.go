@@ -12,6 +12,9 @@ import (
 // Check verifies the schema and the invariants, prints the result of each, and fails if there is a problem.
 func Check(ctx context.Context, dir string, out io.Writer) error {
 	path := databasePath(dir)
+	if err := ReportRescued(ctx, dir, out); err != nil {
+		return err
+	}
 	db, err := openCurrent(ctx, path, queryOnly)
 	if err != nil {
 		return err
@@ -56,6 +59,24 @@ func Check(ctx context.Context, dir string, out io.Writer) error {
 	const summary = "ok: revision %d; %d invariants hold over %d rows of kv, %d living keys, " +
 		"%d requests and %d log entries\n"
 	fmt.Fprintf(out, summary, revision, 1+len(sqlstore.Invariants()), rows, live, requests, log)
+	return nil
+}
+
+// ReportRescued applies [sqlstore.CheckRescued] to every member, and prints the warnings.
+func ReportRescued(ctx context.Context, dir string, out io.Writer) error {
+	members, err := MemberDirs(dir)
+	if err != nil || len(members) == 0 { // the rescued file may be all that is left
+		members = []string{dir}
+	}
+	for _, member := range members {
+		warnings, err := sqlstore.CheckRescued(ctx, databasePath(member))
+		if err != nil {
+			return err
+		}
+		for _, warning := range warnings {
+			fmt.Fprintln(out, "kuberow: warning:", warning)
+		}
+	}
 	return nil
 }
 

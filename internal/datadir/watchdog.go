@@ -25,8 +25,18 @@ func (w *watchdog) check(progress int64) error {
 		return nil
 	}
 	w.since = time.Now()
-	if sqlstore.CheckUnlocked(databasePath(w.dir)) == nil {
-		return NotRunning(FirstDir(w.dir))
+	running, err := IsRunning(w.dir)
+	if err != nil || running {
+		return err
 	}
-	return nil
+	return NotRunning(FirstDir(w.dir))
+}
+
+// IsRunning reports whether a server holds the lock of a data directory, or of its first member.
+func IsRunning(dir string) (bool, error) {
+	err := sqlstore.CheckUnlocked(databasePath(dir))
+	if sqlstore.CodeOf(err) == sqlstore.CodeLocked {
+		return true, nil
+	}
+	return false, err
 }
