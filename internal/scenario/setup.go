@@ -28,7 +28,7 @@ const (
 
 	readProfile = "if [ -s " + profileFile + " ]; then . " + profileFile + "; fi"
 	readPending = "if [ -s " + pendingFile + " ]; then . " + pendingFile + "; : >" + pendingFile + "; fi"
-	bashrc      = "\n" + readProfile + "\nPROMPT_COMMAND='" + readPending + "'\n"
+	bashrc      = "\nHISTFILE=~/.bash_history\n" + readProfile + "\nPROMPT_COMMAND='" + readPending + "'\n"
 )
 
 // job is a background script.

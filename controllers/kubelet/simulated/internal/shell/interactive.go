@@ -14,8 +14,6 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
 
-const maxHistory = 100
-
 // interact reads commands at a prompt. An error, Ctrl-C or something that is not simulated ends only the command line.
 func (s *shell) interact() {
 	s.interactive = true
@@ -24,6 +22,7 @@ func (s *shell) interact() {
 	if s.bash && s.runLine(s.readStartupFile) {
 		return
 	}
+	s.loadHistory()
 	for input := (&source{readLine: s.readPromptedLine}); !input.ended; {
 		if s.bash && s.runLine(s.runPromptCommand) {
 			return
@@ -106,7 +105,8 @@ func (s *shell) readPromptedLine(continued bool) (string, bool) {
 			s.fail("syntax error: unexpected end of file")
 		}
 		if strings.TrimSpace(line) != "" {
-			s.history = append(s.history[max(0, len(s.history)+1-maxHistory):], strings.TrimSuffix(line, "\n"))
+			s.addHistory(line)
+			s.saveHistory()
 		}
 		return line, err != nil
 	}
@@ -142,13 +142,6 @@ func (s *shell) typedText(stmt *syntax.Stmt) string {
 		line = line[from:to]
 	}
 	return strings.TrimSpace(line)
-}
-
-func (s *shell) listHistory([]string) int {
-	for i, line := range s.history {
-		s.p.Printf("%4d %s\n", i, line)
-	}
-	return 0
 }
 
 // complete extends the first word to a program and other words to a file.

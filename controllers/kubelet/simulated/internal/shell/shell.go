@@ -217,7 +217,7 @@ func (s *shell) fail(format string, args ...any) {
 
 // fork starts a subshell. It does not block, so the caller can still change the descriptors of its new children.
 func (s *shell) fork(body func(child *shell)) *kernel.Process {
-	child := &shell{inherited: s.inherited, jobs: slices.Clone(s.jobs)}
+	child := &shell{inherited: s.inherited, jobs: slices.Clone(s.jobs), history: slices.Clip(s.history)}
 	*s.varUsers++
 	child.locals = maps.Clone(s.locals)
 	child.functions = maps.Clone(s.functions)
