@@ -38,6 +38,8 @@ type Config struct {
 	KeySeed io.Reader
 	// NoProbeDelay ignores initialDelaySeconds, so that a test need not wait for pods that cannot fail.
 	NoProbeDelay bool
+	// History, if set, lets a simulated container keep its inputs when the simulator restarts.
+	History History
 }
 
 // TokenSource makes a service account token, as a kubelet asks the API server

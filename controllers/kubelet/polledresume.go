@@ -78,6 +78,10 @@ func (k *polled) resumeAll(ctx context.Context, pods []*corev1.Pod) {
 			w.volumes = volumes
 		}
 		for _, running := range w.sandbox.running() {
+			if config, ok := k.originalConfig(ctx, w, pod, running); ok {
+				configs = append(configs, config)
+				continue
+			}
 			config, err := k.restoredConfig(ctx, w, pod, running, failure)
 			if err != nil {
 				w.resumption.suspend(running.ID, "")

@@ -22,7 +22,14 @@ func isUnreadable(err error) bool { return errors.As(err, new(unreadableError)) 
 
 // get returns an object, a NotFound error or an unreadableError.
 func (k *Kubelet) get(ctx context.Context, gr schema.GroupResource, namespace, name string) (runtime.Object, error) {
-	obj, err := k.Reader.Get(ctx, gr, namespace, name)
+	var obj runtime.Object
+	var err error
+	revision, past := ctx.Value(inputRevision{}).(int64)
+	if past && (gr == reconcile.ConfigMaps || gr == reconcile.Secrets) {
+		obj, err = k.History.GetAt(ctx, gr, namespace, name, revision)
+	} else {
+		obj, err = k.Reader.Get(ctx, gr, namespace, name)
+	}
 	if err != nil && !apierrors.IsNotFound(err) {
 		return nil, unreadableError{err}
 	}

@@ -117,6 +117,7 @@ type ContainerConfig struct {
 	SpecHash   string
 	Target     string // ID of the container whose process namespace an ephemeral container joins, or ""
 	NodeMemory int64  // the node's capacity in bytes, for the OOM score; 0 when not known
+	Original   bool   // for a restored container: its ConfigMaps and Secrets were read as of its start
 	// TerminationMessagePath of the container is read when it exits (with FallbackToLogsOnError the end of its log).
 }
 
