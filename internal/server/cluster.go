@@ -122,12 +122,16 @@ func (c *Cluster) Excerpt(ctx context.Context, member uint64) (*raftlog.Excerpt,
 // publish writes the kubeconfig. The listeners are serving by now, so the file works as soon as it appears.
 func (c *Cluster) publish(usable func(*Cluster)) error {
 	url := "https://" + net.JoinHostPort(c.config.ClientHost, strconv.Itoa(c.listeners.port))
-	err := writeKubeconfig(c.config.Kubeconfig(), url, c.api.keys.pki, atomicfile.Options{NoSync: c.config.UnsafeNoFsync})
+	options := atomicfile.Options{NoSync: c.config.UnsafeNoFsync}
+	err := writeKubeconfig(c.config.Kubeconfig(), url, c.api.keys.pki, c.config.Exercise, options)
 	if err == nil && usable != nil {
 		usable(c)
 	}
 	return err
 }
+
+// Failure returns the reason for [Cluster.Failed].
+func Failure(c *Cluster) error { return c.failure() }
 
 // Leftovers returns a line about what a stopped cluster has left on Docker, or "" if it has left nothing.
 func Leftovers(c *Cluster) string { return c.leftovers }

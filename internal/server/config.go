@@ -68,6 +68,7 @@ type Config struct {
 	Zones                   []string // which the nodes are in, in turn
 	ContainerRuntime        string   // auto, docker, simulated, none
 	KeepStopped             bool     // controllers that were stopped stay stopped after a restart
+	Exercise                bool     // a restart keeps kubectl's context and namespace, and is a pause for pods
 	PodSimulation           string   // full or ready; empty for the stored or default mode
 	SystemPods              bool     // give the nodes an operating system, and add a control plane node
 	SeparateNodes           bool     // on Docker, give each node its own disk and network namespace
@@ -154,7 +155,7 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 		ClusterCIDR: c.ClusterCIDR, ClusterSubnet: c.ClusterSubnet, ClusterGateway: c.ClusterGateway,
 		ClusterDomain: c.ClusterDomain,
 
-		Controllers: c.Controllers, KeepStopped: c.KeepStopped,
+		Controllers: c.Controllers, KeepStopped: c.KeepStopped, Exercise: c.Exercise,
 		ContainerRuntime: settings.Runtime(c.ContainerRuntime), PodSimulation: c.PodSimulation,
 		Nodes: c.Nodes, NodeNames: c.NodeNames, NodePods: c.NodePods, NodeCapacity: c.NodeCapacity, Zones: c.Zones,
 		Isolated: c.Isolated, SeparateNodes: c.SeparateNodes,

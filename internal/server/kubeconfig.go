@@ -50,8 +50,8 @@ func readKubeconfig(path string) (*clientcmdapi.Config, error) {
 }
 
 // writeKubeconfig resets kuberow's entries and the current context. It keeps other entries, which tools add to
-// whichever file KUBECONFIG names.
-func writeKubeconfig(path, server string, pki *auth.PKI, o atomicfile.Options) error {
+// whichever file KUBECONFIG names. With keepChoices, it also keeps the namespace, and a current context of this cluster.
+func writeKubeconfig(path, server string, pki *auth.PKI, keepChoices bool, o atomicfile.Options) error {
 	config, err := readKubeconfig(path)
 	if err != nil {
 		return err
@@ -61,11 +61,18 @@ func writeKubeconfig(path, server string, pki *auth.PKI, o atomicfile.Options) e
 	if err != nil {
 		return err
 	}
+	admin := own.Contexts[own.CurrentContext]
+	if old := config.Contexts[own.CurrentContext]; keepChoices && old != nil {
+		admin.Namespace = old.Namespace
+	}
+	if current := config.Contexts[config.CurrentContext]; !keepChoices || current == nil ||
+		current.Cluster != KubeconfigCluster {
+		config.CurrentContext = own.CurrentContext
+	}
 	maps.Copy(config.Clusters, own.Clusters)
 	maps.Copy(config.AuthInfos, own.AuthInfos)
 	maps.Copy(config.Contexts, own.Contexts)
-	config.CurrentContext = own.CurrentContext
-	if len(config.Clusters) > 1 || len(config.AuthInfos) > 1 || len(config.Contexts) > 1 {
+	if len(config.Clusters) > 1 || len(config.AuthInfos) > 1 || len(config.Contexts) > 1 || admin.Namespace != "" {
 		if text, err = clientcmd.Write(*config); err != nil {
 			return err
 		}

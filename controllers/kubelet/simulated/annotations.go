@@ -93,7 +93,7 @@ func (c *container) planExit() {
 		after = shortMoment
 	}
 	c.pinned = true
-	c.exitAt(c.Started.Add(after), code)
+	c.exitAt(c.effectiveStart().Add(after), code)
 }
 
 // pin stops the command from deciding when the container exits. An init container or a Job's container then succeeds
@@ -108,7 +108,7 @@ func (c *container) pin(from time.Time) {
 func (c *container) exitAt(t time.Time, code int) {
 	if times, ok := scriptNumber(c.pod.spec, c.Name, simulate.ExitTimes); !ok || c.Attempt < times {
 		reason, _ := script(c.pod.spec, c.Name, simulate.ExitReason)
-		c.planned = &plannedExit{t, code, reason}
+		c.planned = &plannedExit{at: t, code: code, reason: reason, relative: true}
 	}
 }
 

@@ -53,6 +53,8 @@ type plannedExit struct {
 	at     time.Time
 	code   int
 	reason string
+
+	relative bool // to the container's run, so that a pause postpones it
 }
 
 func (c *container) running() bool { return c.State == kubelet.StateRunning }

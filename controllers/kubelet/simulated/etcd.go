@@ -7,7 +7,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/controlplane"
 	"kuberow/controllers/kubelet/simulated/internal/etcdtools"
@@ -160,7 +159,7 @@ func (e *nodeEtcd) saveNode() (err error) {
 // request.
 func (e *nodeEtcd) await(p *kernel.Process, f func() error) error {
 	var result error
-	if err := e.queueCall(p, time.Time{}, func(context.Context) { result = f() }); err != nil {
+	if err := e.queueCall(p, kernel.Instant{}, func(context.Context) { result = f() }); err != nil {
 		return err
 	}
 	return result

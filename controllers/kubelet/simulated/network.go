@@ -141,7 +141,7 @@ func (r *Runtime) dial(
 const queuedCallTimeout = 10 * time.Second
 
 // queueCall has the next report serve a pod's API request, so that requests are served in order and within a turn.
-func (r *Runtime) queueCall(p *kernel.Process, deadline time.Time, call func(context.Context)) error {
+func (r *Runtime) queueCall(p *kernel.Process, deadline kernel.Instant, call func(context.Context)) error {
 	var served kernel.WaitQueue
 	var done bool
 	r.apiCalls = append(r.apiCalls, func() {

@@ -123,6 +123,7 @@ func (r *Runtime) Resume(_ context.Context, configs []kubelet.ContainerConfig) {
 				c.suspend()
 			}
 		}
+		r.storePauses()
 		r.reports.resuming = false
 	})
 }
@@ -156,11 +157,11 @@ func (c *container) resume(config kubelet.ContainerConfig, now time.Time) (at ti
 	c.adoptSpec(config)
 	own := slices.Concat(config.Command, config.Args)
 	switch {
-	case mayHaveChanged(config.Container):
+	case !config.Original && mayHaveChanged(config.Container):
 		at = now
 		c.restartEvent("so the command of container " + c.Name + " starts again, with its variables' current values")
 	case isTrivial(config):
-		at = earliest(c.Started, at)
+		at = earliest(c.effectiveStart(), at)
 	case len(own) > 0 && isShell(own[0]):
 		at = now
 		c.restartEvent("so the script of container " + c.Name + " starts again from the beginning")
@@ -173,7 +174,7 @@ func (c *container) resume(config kubelet.ContainerConfig, now time.Time) (at ti
 // reportLostState emits an event for what a real container would have kept.
 func (c *container) reportLostState(config kubelet.ContainerConfig) {
 	alreadyReported := mayHaveChanged(config.Container)
-	if hasVariablesFromObjects(config.Container) && !alreadyReported {
+	if hasVariablesFromObjects(config.Container) && !config.Original && !alreadyReported {
 		c.restartEvent("so the variables of container " + c.Name + " get the current values of ConfigMaps and Secrets")
 	}
 	var emptyDirs []string

@@ -49,6 +49,11 @@ type Config struct {
 	Nodes   *nodeos.Config // nil unless the nodes have an operating system
 	Etcd    *etcddata.Data // required if they include a control plane
 
+	// Slept, if set, returns how long the machine has slept since the last call. Programs pause for that time.
+	Slept func() time.Duration
+	// Stopped, if set, is a time without a server that counts as a pause too.
+	Stopped podstore.Pause
+
 	// Turn is set if the clock stands still. It calls f while nothing else writes to the cluster. f may call pass to run
 	// the controllers and advance the clock.
 	Turn func(f func(pass func(time.Duration)))
@@ -108,7 +113,9 @@ func Open(ctx context.Context, config Config) (*Runtime, error) {
 		pods: map[types.UID]*pod{}, containers: map[string]*container{}, used: map[netip.Addr]types.UID{},
 		variables: map[kubelet.EnvVar]string{}, reserved: map[types.UID]bool{},
 	}
-	r.kernel = kernel.New(kernel.Config{Now: config.Clock.Now, OnNext: r.checkSchedule})
+	r.kernel = kernel.New(kernel.Config{
+		Now: config.Clock.Now, OnNext: r.checkSchedule, Slept: config.Slept, OnPause: r.paused,
+	})
 	unmanaged := &netmodel.Model{Addresses: netmodel.Addresses{Node: r.nodeAddress("")}}
 	r.AttachNetwork(netmodel.Host{Model: func() *netmodel.Model { return unmanaged }})
 	if err := r.load(ctx); err != nil {

@@ -37,11 +37,13 @@ type storage struct {
 	quota    vfs.Quota
 	volumes  map[string]*vfs.Volume // by handle
 	withLogs map[string]bool        // UIDs of pods
+	pauses   podstore.Pauses
 
 	due         time.Time // zero if the following are empty
 	dirty       map[string]bool
 	exited      []*container
 	deletedLogs []string
+	pausesDirty bool
 
 	sessions []*session            // the open ones
 	writers  map[string]*container // by handle: the last container to write, until it is saved or has an event
@@ -54,6 +56,7 @@ type saveBatch struct {
 	exited      []*container
 	logs        []podstore.Log
 	deletedLogs []string
+	pauses      podstore.Pauses
 	failures    map[string]error // by handle
 }
 
@@ -67,6 +70,9 @@ func (r *Runtime) load(ctx context.Context) error {
 	s.writers = map[string]*container{}
 	if store == nil {
 		return nil
+	}
+	if err := r.loadPauses(ctx); err != nil {
+		return err
 	}
 	handles, err := store.Volumes(ctx)
 	if err != nil {
@@ -191,6 +197,7 @@ func (r *Runtime) save(ctx context.Context) error {
 		for handle := range batch.volumes {
 			s.dirty[handle] = true
 		}
+		s.pausesDirty = s.pausesDirty || batch.pauses != nil
 		r.reportFailures(batch.failures)
 		s.deletedLogs = append(s.deletedLogs, batch.deletedLogs...)
 		if err != nil {
@@ -231,6 +238,10 @@ func (r *Runtime) takeBatch() saveBatch {
 			s.withLogs[string(c.pod.spec.UID)] = true
 		}
 	}
+	if s.pausesDirty {
+		batch.pauses = s.pauses
+	}
+	s.pausesDirty = false
 	clear(s.dirty)
 	s.due = time.Time{}
 	s.exited = nil
@@ -268,8 +279,12 @@ func (b *saveBatch) write(ctx context.Context, store *podstore.Store) error {
 		}
 	}
 	err := errors.Join(b.writeLogs(ctx, store), store.DeleteLogs(ctx, b.deletedLogs))
+	if err == nil && b.pauses != nil {
+		err = store.SavePauses(ctx, b.pauses)
+	}
 	if err == nil {
 		b.deletedLogs = nil
+		b.pauses = nil
 	}
 	return errors.Join(append(errs, err)...)
 }

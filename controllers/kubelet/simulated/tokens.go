@@ -91,7 +91,7 @@ func (r *Runtime) issueToken(
 	}
 	if p := r.kernel.Current(); p == nil || r.config.Turn != nil || !r.reports.jumpEnd.IsZero() {
 		issue(r.ctx)
-	} else if err := p.Outside(time.Time{}, issue); errors.Is(err, kernel.ErrInterrupted) {
+	} else if err := p.Outside(kernel.Instant{}, issue); errors.Is(err, kernel.ErrInterrupted) {
 		return r.issueToken(pod, request) // a signal does not interrupt reading a file
 	} else if err != nil {
 		return nil, err

@@ -7,12 +7,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated"
+	"kuberow/internal/base/wakeup"
 	"kuberow/internal/server/clock"
 	"kuberow/internal/server/internal/plane"
 	"kuberow/internal/server/settings"
@@ -24,7 +26,10 @@ import (
 )
 
 // simulatedNodes run their pods in the simulator.
-type simulatedNodes struct{ config *settings.Settings }
+type simulatedNodes struct {
+	config  *settings.Settings
+	stopped podstore.Pause // for an exercise, the time since the student left it
+}
 
 // deterministicMachine stands for the host in the nodes of a deterministic cluster.
 var deterministicMachine = corev1.NodeSystemInfo{
@@ -41,7 +46,21 @@ func (s *simulatedNodes) Describe() string {
 	return text
 }
 
-func (s *simulatedNodes) Connect(context.Context, *sqlstore.Store, *clock.Stepped) (*settings.Settings, error) {
+func (s *simulatedNodes) Connect(
+	ctx context.Context, store *sqlstore.Store, clock *clock.Stepped,
+) (*settings.Settings, error) {
+	if !s.config.Exercise || clock == nil {
+		return s.config, nil
+	}
+	// The nodes' heartbeats show how long the last server ran, even if it was killed.
+	var last int64
+	const query = `SELECT coalesce((SELECT at FROM request ORDER BY id DESC LIMIT 1), 0)`
+	if err := store.TableReader().GetContext(ctx, &last, query); err != nil {
+		return nil, err
+	}
+	if last > 0 {
+		s.stopped = podstore.Pause{From: time.Unix(0, last), To: clock.Now()}
+	}
 	return s.config, nil
 }
 
@@ -122,7 +141,7 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 		return nil, err
 	}
 	keepReady := mode == settings.SimulateReady
-	return simulated.Open(ctx, simulated.Config{
+	config := simulated.Config{
 		Clock: t.Clock, Logger: t.Log, Store: t.Pods, Turn: t.Turn,
 		Cluster: t.Cluster, PodCIDR: s.config.ClusterCIDR,
 		Reader: t.API.Reader(), Tokens: t.issueToken, API: t.Handler,
@@ -132,7 +151,18 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 		Isolated:  s.config.Isolated,
 		Nodes:     s.operatingSystem(ctx, t),
 		Etcd:      &etcddata.Data{Store: t.Store, Log: t.Raft, Now: t.Clock.Now},
-	})
+		Stopped:   s.stopped,
+	}
+	if s.config.Mode == settings.Deterministic { // its clock does not move while the machine sleeps
+		return simulated.Open(ctx, config)
+	}
+	var sleep wakeup.SleepDetector
+	config.Slept = sleep.Take
+	simulator, err := simulated.Open(ctx, config)
+	if err == nil {
+		t.Go(func() { sleep.Watch(ctx, simulator.Advance) })
+	}
+	return simulator, err
 }
 
 // smallRequests reports whether these are a scenario's nodes with one CPU, which kubeadm's requests would nearly fill.

@@ -69,6 +69,7 @@ type Flags struct {
 
 	Controllers      []string
 	KeepStopped      bool
+	Exercise         bool
 	ContainerRuntime Runtime
 	Nodes            int
 	NodeNames        []string

@@ -3,7 +3,6 @@ package coreutils
 import (
 	"io"
 	"strings"
-	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
@@ -154,7 +153,7 @@ func (c *command) follow(files []*followed, heading func(string)) {
 		changed = true
 		queue.Wake()
 	}))
-	for c.Wait(&queue, time.Time{}, func() bool { return changed }) == nil {
+	for c.Wait(&queue, kernel.Instant{}, func() bool { return changed }) == nil {
 		changed = false
 		for _, f := range files {
 			c.Step(1)

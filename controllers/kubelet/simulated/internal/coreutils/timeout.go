@@ -1,8 +1,6 @@
 package coreutils
 
 import (
-	"time"
-
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 )
 
@@ -33,9 +31,9 @@ func gnuTimeout(c *command) {
 	c.failure = 125
 	c.need(2)
 	signal := c.signal(c.String("s", "TERM"))
-	var deadline time.Time
+	var deadline kernel.Instant
 	if limit := c.duration(c.shift()); limit > 0 && limit != kernel.Forever {
-		deadline = c.Now().Add(limit)
+		deadline = c.Monotonic().Add(limit)
 	}
 	child := c.Fork(func(child *kernel.Process) int { return child.Exec(c.args) })
 	for _, passed := range []kernel.Signal{kernel.SIGHUP, kernel.SIGINT, kernel.SIGQUIT, kernel.SIGTERM} {

@@ -45,7 +45,7 @@ func (p *Process) chargeJump(steps int64) {
 			p.Container.OnSkip(j.end.Sub(k.now))
 		}
 	}
-	if p.Wait(&j.over, j.end, func() bool { return k.jump != j }) != nil {
+	if p.Wait(&j.over, k.Monotonic().Add(j.end.Sub(k.now)), func() bool { return k.jump != j }) != nil {
 		j.steps[p.session] = 0 // the jump is over, or a signal handler has to run
 	}
 }

@@ -23,6 +23,11 @@ type Config struct {
 
 	// OnNext is called outside the kernel after a Do that changed Next. Calls may be concurrent.
 	OnNext func()
+
+	// Slept, if set, returns how long the machine has slept since the last call. That time is a pause.
+	Slept func() time.Duration
+	// OnPause is called inside the kernel after each pause.
+	OnPause func(from, to time.Time)
 }
 
 // Kernel schedules the processes of one cluster.
@@ -31,6 +36,7 @@ type Kernel struct {
 
 	mu         sync.Mutex
 	now        time.Time
+	paused     time.Duration // the sum of all pauses
 	timers     timerHeap
 	sequence   uint64
 	current    *Process              // nil unless a program is running
@@ -74,6 +80,7 @@ func (k *Kernel) do(f func()) (nextChanged bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	next := k.Next()
+	k.applyPause() // after reading the clock, so that now includes no sleep that this misses
 	k.advance(later(now, k.now))
 	if f != nil {
 		f()

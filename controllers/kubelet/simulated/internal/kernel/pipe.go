@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"time"
 )
 
 const pipeCapacity = 64 << 10
@@ -13,7 +12,7 @@ const pipeCapacity = 64 << 10
 // process that writes to it.
 type Pipe struct {
 	// Deadline, unless zero, is when Read and Write fail with ErrTimeout.
-	Deadline time.Time
+	Deadline Instant
 
 	kernel                  *Kernel
 	data                    []byte

@@ -25,8 +25,8 @@ type Process struct {
 	Env       []string // NAME=value; shared with other processes, so replace it instead of modifying it
 	Dir       string
 	Umask     fs.FileMode
-	Root      *vfs.FS   // replaces the container's files after chroot
-	Deadline  time.Time // for a Wait that has none of its own
+	Root      *vfs.FS // replaces the container's files after chroot
+	Deadline  Instant // for a Wait that has none of its own
 
 	session  *session
 	group    *Process // the leader of the process group
@@ -201,7 +201,7 @@ func (p *Process) Fork(program Program) *Process {
 // Join waits for another process to exit and returns its status.
 func (p *Process) Join(other *Process) int {
 	for !other.done {
-		other.exited.park(p, time.Time{})
+		other.exited.park(p, Instant{})
 	}
 	return other.exit.Code
 }

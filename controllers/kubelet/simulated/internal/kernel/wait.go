@@ -33,7 +33,7 @@ func (q *WaitQueue) Wake() {
 	}
 }
 
-func (q *WaitQueue) park(p *Process, deadline time.Time) {
+func (q *WaitQueue) park(p *Process, deadline Instant) {
 	q.processes = append(q.processes, p)
 	defer func() { q.processes = slices.DeleteFunc(q.processes, func(other *Process) bool { return other == p }) }()
 	p.park(deadline)
@@ -48,13 +48,13 @@ func (p *Process) wake() {
 	}
 }
 
-func (p *Process) park(deadline time.Time) {
+func (p *Process) park(deadline Instant) {
 	if p.Kernel().current != p {
 		panic("kernel: only the running process may block")
 	}
 	p.unwindIfKilled()
 	if !deadline.IsZero() {
-		p.timer.reset(deadline)
+		p.timer.reset(deadline.t.Add(p.Kernel().paused))
 	}
 	p.coroutine.yield(true)
 	p.unwindIfKilled()
@@ -62,7 +62,7 @@ func (p *Process) park(deadline time.Time) {
 
 // Wait blocks until ready returns true, checking each time q is woken. It fails with ErrTimeout at the deadline,
 // unless that is zero, and with ErrInterrupted after Interrupt.
-func (p *Process) Wait(q *WaitQueue, deadline time.Time, ready func() bool) error {
+func (p *Process) Wait(q *WaitQueue, deadline Instant, ready func() bool) error {
 	if deadline.IsZero() {
 		deadline = p.Deadline
 	}
@@ -70,7 +70,7 @@ func (p *Process) Wait(q *WaitQueue, deadline time.Time, ready func() bool) erro
 		if p.interrupted {
 			return ErrInterrupted
 		}
-		if !deadline.IsZero() && !p.Now().Before(deadline) {
+		if !deadline.IsZero() && !p.Monotonic().Before(deadline) {
 			return ErrTimeout
 		}
 	}
@@ -86,10 +86,10 @@ func (p *Process) Interrupt() {
 // Sleep blocks for d. Even if d is zero, other processes that are ready run first.
 func (p *Process) Sleep(d time.Duration) {
 	for d == Forever {
-		p.park(time.Time{})
+		p.park(Instant{})
 	}
-	end := p.Now().Add(max(d, 0))
-	for p.park(end); p.Now().Before(end); {
+	end := p.Monotonic().Add(max(d, 0))
+	for p.park(end); p.Monotonic().Before(end); {
 		p.park(end)
 	}
 }
@@ -128,7 +128,7 @@ func (p *Process) AwaitExit(ctx context.Context) (Exit, error) {
 
 // Outside runs call in a goroutine outside the kernel and waits for it as Wait does. It is for work that takes other
 // locks, such as an API request. After an error, call is canceled but may still be running.
-func (p *Process) Outside(deadline time.Time, call func(context.Context)) error {
+func (p *Process) Outside(deadline Instant, call func(context.Context)) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	k := p.Kernel()

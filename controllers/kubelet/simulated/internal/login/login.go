@@ -6,7 +6,6 @@ import (
 	"context"
 	"maps"
 	"net/netip"
-	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/machine"
@@ -70,7 +69,7 @@ func (l *Login) kuberow(p *kernel.Process) int {
 	args := p.Args[1:]
 	var output []byte
 	var status int
-	err := p.Outside(time.Time{}, func(ctx context.Context) {
+	err := p.Outside(kernel.Instant{}, func(ctx context.Context) {
 		output, status = l.Session.Kuberow(ctx, args)
 	})
 	if err != nil {

@@ -40,7 +40,7 @@ type nativeRun struct {
 	reader  *kernel.Process // for the latest ReadInput
 
 	discarded int // bytes written to a broken pipe
-	brokenAt  time.Time
+	brokenAt  kernel.Instant
 
 	exited bool
 	status int
@@ -83,7 +83,7 @@ func (r *nativeRun) serve(p *kernel.Process) int {
 		}
 	}()
 	for {
-		if err := p.Wait(&r.changed, time.Time{}, func() bool { return r.exited || len(r.pending) > 0 }); err != nil {
+		if err := p.Wait(&r.changed, kernel.Instant{}, func() bool { return r.exited || len(r.pending) > 0 }); err != nil {
 			return p.Errorf("%v", err)
 		}
 		if r.err != nil {
@@ -114,10 +114,10 @@ func (r *nativeRun) forgiveBrokenPipe(p *kernel.Process, call nodeos.Call, reply
 		return reply
 	}
 	if r.discarded == 0 {
-		r.brokenAt = p.Now()
+		r.brokenAt = p.Monotonic()
 	}
 	r.discarded += len(call.Data)
-	if r.discarded > pipeBuffer || p.Now().Sub(r.brokenAt) > burst {
+	if r.discarded > pipeBuffer || p.Monotonic().Sub(r.brokenAt) > burst {
 		p.Exit(kernel.SIGPIPE.Status())
 	}
 	return nodeos.Reply{}

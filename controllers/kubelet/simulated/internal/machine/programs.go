@@ -9,7 +9,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/options"
@@ -107,7 +106,7 @@ func Editors(edit func(ctx context.Context, name string, data []byte) ([]byte, e
 			return p.Errorf("%s: %v", name, err)
 		}
 		var edited []byte
-		if err := p.Outside(time.Time{}, func(ctx context.Context) { edited, err = edit(ctx, name, old) }); err != nil {
+		if err := p.Outside(kernel.Instant{}, func(ctx context.Context) { edited, err = edit(ctx, name, old) }); err != nil {
 			return p.Errorf("%v", err)
 		}
 		if err == nil && !bytes.Equal(old, edited) {

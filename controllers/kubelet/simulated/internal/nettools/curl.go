@@ -67,7 +67,7 @@ func curl(p *kernel.Process) (status int) {
 		if !o.Has("g") && curlGlob.MatchString(raw) {
 			return p.NotSimulated("curl with a URL pattern")
 		}
-		t := &transfer{Process: p, options: o, data: data, started: p.Now()}
+		t := &transfer{Process: p, options: o, data: data, started: p.Monotonic()}
 		if i < len(outputs) {
 			t.output = outputs[i]
 		}
@@ -141,7 +141,7 @@ func (t *transfer) variables(status int) map[string]string {
 		"%{remote_port}":   strconv.Itoa(int(t.remote.Port())),
 		"%{url_effective}": t.url.Redacted(),
 		"%{size_download}": strconv.FormatInt(t.size, 10),
-		"%{time_total}":    fmt.Sprintf("%.6f", t.Now().Sub(t.started).Seconds()),
+		"%{time_total}":    fmt.Sprintf("%.6f", t.Monotonic().Sub(t.started).Seconds()),
 		"%{exitcode}":      strconv.Itoa(status),
 	}
 }

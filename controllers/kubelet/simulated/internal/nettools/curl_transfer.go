@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
@@ -30,7 +29,7 @@ type transfer struct {
 	options *options.Options
 	output  options.Option // -o, -O or neither
 	data    []byte
-	started time.Time
+	started kernel.Instant
 
 	first, url *url.URL // before and after redirects
 	remote     netip.AddrPort
@@ -53,7 +52,7 @@ func (t *transfer) trace(prefix, text string) {
 	}
 }
 
-func (t *transfer) milliseconds() int64 { return t.Now().Sub(t.started).Milliseconds() }
+func (t *transfer) milliseconds() int64 { return t.Monotonic().Sub(t.started).Milliseconds() }
 
 func (t *transfer) disconnect() {
 	if t.conn != nil {
@@ -95,10 +94,10 @@ func (t *transfer) connect() int {
 	requireHTTP(t.Process, t.url)
 	host := t.url.Hostname()
 	end := network.After(t.started, t.options.Seconds("m", 0))
-	deadline := network.Earliest(end, network.After(t.Now(), t.options.Seconds("connect-timeout", 0)))
+	deadline := network.Earliest(end, network.After(t.Monotonic(), t.options.Seconds("connect-timeout", 0)))
 	addrs, err := t.resolve(host, port, deadline)
 	defer func() { explain(t.Process, host, err) }()
-	if errors.Is(err, kernel.ErrTimeout) && !deadline.IsZero() && !t.Now().Before(deadline) {
+	if errors.Is(err, kernel.ErrTimeout) && !deadline.IsZero() && !t.Monotonic().Before(deadline) {
 		return t.failf(curlTimeout, "Resolving timed out after %d milliseconds", t.milliseconds())
 	} else if err != nil {
 		return t.failf(curlResolve, "Could not resolve host: %s", host)
@@ -120,7 +119,7 @@ func (t *transfer) connect() int {
 		host, port, t.milliseconds())
 }
 
-func (t *transfer) resolve(host string, port uint16, deadline time.Time) ([]netip.Addr, error) {
+func (t *transfer) resolve(host string, port uint16, deadline kernel.Instant) ([]netip.Addr, error) {
 	for _, entry := range t.options.All("resolve") {
 		if addr, ok := strings.CutPrefix(entry, fmt.Sprintf("%s:%d:", host, port)); ok {
 			host = addr

@@ -63,7 +63,7 @@ func (n *ncCommand) address(host, service string) netip.AddrPort {
 
 func (n *ncCommand) connect(host, port string) int {
 	to := n.address(host, port)
-	conn, err := network.Dial(n.Process, to, network.After(n.Now(), n.timeout))
+	conn, err := network.Dial(n.Process, to, network.After(n.Monotonic(), n.timeout))
 	if err != nil {
 		n.notef("nc: %s (%s): %v", host, to, err)
 		return explain(n.Process, host, err)
@@ -88,7 +88,7 @@ func (n *ncCommand) listen() int {
 	persistent := len(n.program) > 0 && (n.options.Has("k") || len(n.options.All("l")) > 1)
 	for {
 		n.Step(1)
-		conn, err := pending.next(n.Process, network.After(n.Now(), n.timeout))
+		conn, err := pending.next(n.Process, network.After(n.Monotonic(), n.timeout))
 		if err != nil {
 			return n.Errorf("timeout")
 		}
@@ -143,7 +143,7 @@ func (b *backlog) add(conn *network.Conn) {
 	b.arrived.Wake()
 }
 
-func (b *backlog) next(p *kernel.Process, deadline time.Time) (conn *network.Conn, err error) {
+func (b *backlog) next(p *kernel.Process, deadline kernel.Instant) (conn *network.Conn, err error) {
 	if err = p.Wait(&b.arrived, deadline, func() bool { return len(b.conns) > 0 }); err == nil {
 		conn = b.conns[0]
 		b.conns = b.conns[1:]

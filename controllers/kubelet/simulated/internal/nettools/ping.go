@@ -27,7 +27,7 @@ func ping(p *kernel.Process) int {
 	}
 	host := o.Operands[0]
 	count := o.Int("c", 0)
-	end := network.After(p.Now(), o.Seconds("w", 0))
+	end := network.After(p.Monotonic(), o.Seconds("w", 0))
 	addr := mustResolve(p, host, host)
 	p.Printf("PING %s (%s): 56 data bytes\n", host, addr)
 	wait := interruptibleSleep(p, end)
@@ -57,7 +57,7 @@ func ping(p *kernel.Process) int {
 }
 
 // interruptibleSleep returns a function that sleeps, and returns false once SIGINT has arrived or end has passed.
-func interruptibleSleep(p *kernel.Process, end time.Time) func(time.Duration) bool {
+func interruptibleSleep(p *kernel.Process, end kernel.Instant) func(time.Duration) bool {
 	var signaled kernel.WaitQueue
 	interrupted := false
 	p.Handle(kernel.SIGINT, func() {
@@ -65,7 +65,7 @@ func interruptibleSleep(p *kernel.Process, end time.Time) func(time.Duration) bo
 		signaled.Wake()
 	})
 	return func(d time.Duration) bool {
-		err := p.Wait(&signaled, network.Earliest(end, p.Now().Add(d)), func() bool { return interrupted })
-		return err != nil && (end.IsZero() || p.Now().Before(end))
+		err := p.Wait(&signaled, network.Earliest(end, p.Monotonic().Add(d)), func() bool { return interrupted })
+		return err != nil && (end.IsZero() || p.Monotonic().Before(end))
 	}
 }

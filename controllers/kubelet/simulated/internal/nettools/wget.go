@@ -113,7 +113,7 @@ func (w *wgetCommand) connect(target *url.URL) error {
 	}
 	to := netip.AddrPortFrom(mustResolve(w.Process, target.Hostname(), target.Host), port)
 	w.notef("Connecting to %s (%s)", target.Host, to)
-	if w.conn, err = network.Dial(w.Process, to, network.After(w.Now(), w.timeout)); err != nil {
+	if w.conn, err = network.Dial(w.Process, to, network.After(w.Monotonic(), w.timeout)); err != nil {
 		return fmt.Errorf("can't connect to remote host (%s): %w", to.Addr(), err)
 	}
 	w.conn.Timeout = w.timeout

@@ -51,7 +51,7 @@ func (n *Network) serveAPI(r *Request) Response {
 	r.TLS = &tls.ConnectionState{HandshakeComplete: true}
 	p := n.kernel.Current()
 	w := &recorder{header: http.Header{}}
-	err := n.config.Outside(p, p.Now().Add(apiTimeout), func(ctx context.Context) {
+	err := n.config.Outside(p, p.Monotonic().Add(apiTimeout), func(ctx context.Context) {
 		defer func() {
 			if cause := recover(); cause != nil && w.err == nil { // handlers abort a response by panicking
 				w.err = fmt.Errorf("the API request failed: %v", cause)

@@ -12,7 +12,7 @@ import (
 type Conn struct {
 	Local, Remote netip.AddrPort
 	// A Read or Write fails with kernel.ErrTimeout at Deadline, or after waiting for Timeout. Zero means no limit.
-	Deadline time.Time
+	Deadline kernel.Instant
 	Timeout  time.Duration
 
 	network  *Network
@@ -25,7 +25,7 @@ type Conn struct {
 
 	// readableAt models a slow server. The client waits instead of the server, because a stopped clock advances only
 	// for the timers of the command that the user is running.
-	readableAt time.Time
+	readableAt kernel.Instant
 	relayTo    *Conn // the client that waits instead, if this end belongs to a proxy
 
 	onRequest func(*http.Request) // at the API's end: the client's Host.OnAPIRequest
@@ -60,16 +60,16 @@ func (c *Conn) StartTLS(serverName string) Certificate {
 // Server returns the process that listens for the connection, or nil for a server of the cluster itself.
 func (c *Conn) Server() *kernel.Process { return c.listener.owner }
 
-func (c *Conn) deadline() time.Time {
-	return Earliest(c.Deadline, After(c.network.kernel.Now(), c.Timeout))
+func (c *Conn) deadline() kernel.Instant {
+	return Earliest(c.Deadline, After(c.network.kernel.Monotonic(), c.Timeout))
 }
 
 func (c *Conn) Read(b []byte) (int, error) {
 	c.in.Deadline = c.deadline()
 	n, err := c.in.Read(b)
-	if k := c.network.kernel; k.Now().Before(c.readableAt) {
-		k.Current().Sleep(Earliest(c.readableAt, c.deadline()).Sub(k.Now()))
-		if k.Now().Before(c.readableAt) {
+	if k := c.network.kernel; k.Monotonic().Before(c.readableAt) {
+		k.Current().Sleep(Earliest(c.readableAt, c.deadline()).Sub(k.Monotonic()))
+		if k.Monotonic().Before(c.readableAt) {
 			return 0, kernel.ErrTimeout
 		}
 	}
@@ -87,7 +87,7 @@ func (c *Conn) delay(d time.Duration) {
 	for client.relayTo != nil {
 		client = client.relayTo
 	}
-	client.readableAt = c.network.kernel.Now().Add(d)
+	client.readableAt = c.network.kernel.Monotonic().Add(d)
 }
 
 // CloseWrite makes the peer read io.EOF after the remaining data.
@@ -100,15 +100,15 @@ func (c *Conn) Close() {
 }
 
 // After returns the deadline for a timeout. Zero means no limit in both.
-func After(now time.Time, timeout time.Duration) time.Time {
+func After(now kernel.Instant, timeout time.Duration) kernel.Instant {
 	if timeout <= 0 {
-		return time.Time{}
+		return kernel.Instant{}
 	}
 	return now.Add(timeout)
 }
 
 // Earliest returns the earlier of two deadlines.
-func Earliest(a, b time.Time) time.Time {
+func Earliest(a, b kernel.Instant) kernel.Instant {
 	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
 	}

@@ -22,9 +22,9 @@ var apiService = netmodel.Ref{Namespace: "default", Name: "kubernetes"}
 
 // Dial connects the running process to an address. It fails with ErrRefused, ErrUnreachable or, after waiting,
 // kernel.ErrTimeout. The caller must close the connection.
-func Dial(p *kernel.Process, to netip.AddrPort, deadline time.Time) (*Conn, error) {
+func Dial(p *kernel.Process, to netip.AddrPort, deadline kernel.Instant) (*Conn, error) {
 	p.Step(1)
-	deadline = Earliest(deadline, p.Now().Add(connectTimeout))
+	deadline = Earliest(deadline, p.Monotonic().Add(connectTimeout))
 	connect := HostOf(p).route(to)
 	for backoff, yields := time.Second, 0; ; {
 		conn, err := connect()
@@ -32,8 +32,8 @@ func Dial(p *kernel.Process, to netip.AddrPort, deadline time.Time) (*Conn, erro
 		case errors.Is(err, ErrRefused) && yields < refusalYields:
 			yields++
 			p.Sleep(0)
-		case errors.Is(err, kernel.ErrTimeout) && p.Now().Before(deadline):
-			p.Sleep(min(backoff, deadline.Sub(p.Now())))
+		case errors.Is(err, kernel.ErrTimeout) && p.Monotonic().Before(deadline):
+			p.Sleep(min(backoff, deadline.Sub(p.Monotonic())))
 			backoff *= 2
 		default:
 			return conn, err

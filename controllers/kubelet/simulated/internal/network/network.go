@@ -12,7 +12,6 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
-	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
@@ -38,7 +37,7 @@ type Config struct {
 	// Kubelet returns the socket of a node's kubelet, or nil. It may be nil itself.
 	Kubelet func(node netip.Addr, port uint16, loopback bool) *Listener
 	// Outside runs each call of API while p waits. The default, Process.Outside, completes calls in no fixed order.
-	Outside func(p *kernel.Process, deadline time.Time, call func(context.Context)) error
+	Outside func(p *kernel.Process, deadline kernel.Instant, call func(context.Context)) error
 }
 
 // Network is the network of one cluster.

@@ -65,7 +65,7 @@ func (h *Host) ProbeHTTP(request *http.Request, timeout time.Duration, done func
 	body := ""
 	err := io.ErrUnexpectedEOF
 	probe := func(p *kernel.Process) int {
-		status, body, err = h.get(p, request, After(p.Now(), timeout))
+		status, body, err = h.get(p, request, After(p.Monotonic(), timeout))
 		if errors.Is(err, kernel.ErrTimeout) {
 			err = errors.New("context deadline exceeded (Client.Timeout exceeded while awaiting headers)")
 		}
@@ -79,7 +79,7 @@ func (h *Host) ProbeHTTP(request *http.Request, timeout time.Duration, done func
 	}
 }
 
-func (h *Host) get(p *kernel.Process, request *http.Request, deadline time.Time) (int, string, error) {
+func (h *Host) get(p *kernel.Process, request *http.Request, deadline kernel.Instant) (int, string, error) {
 	host := cmp.Or(request.Header.Get("Host"), request.Host, request.URL.Host)
 	header := append([]string{"Host: " + host, "Connection: close"}, HeaderLines(request.Header)...)
 	target := request.URL

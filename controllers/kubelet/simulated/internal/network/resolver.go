@@ -33,7 +33,7 @@ type Resolver struct {
 	Search   []string
 	Dots     int
 	Timeout  time.Duration // of all attempts together
-	Deadline time.Time
+	Deadline kernel.Instant
 
 	process *kernel.Process
 }
@@ -89,7 +89,7 @@ func (r *Resolver) ask(lookup func(*netmodel.Model) netmodel.Answer) (netmodel.A
 	p := r.process
 	h := HostOf(r.process)
 	p.Step(1)
-	for deadline := Earliest(r.Deadline, p.Now().Add(r.Timeout)); ; {
+	for deadline := Earliest(r.Deadline, p.Monotonic().Add(r.Timeout)); ; {
 		m := h.network.config.Model()
 		if !slices.Contains(r.Servers, m.Addresses.DNS) {
 			return netmodel.Answer{}, ErrNameServer
@@ -101,7 +101,7 @@ func (r *Resolver) ask(lookup func(*netmodel.Model) netmodel.Answer) (netmodel.A
 			}
 			return answer, nil
 		}
-		left := deadline.Sub(p.Now())
+		left := deadline.Sub(p.Monotonic())
 		if !m.DNSPods || left <= time.Second {
 			p.Sleep(left)
 			return netmodel.Answer{}, kernel.ErrTimeout

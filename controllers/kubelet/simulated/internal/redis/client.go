@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/netip"
 	"strings"
-	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
@@ -21,7 +20,7 @@ func Client(p *kernel.Process) int {
 	var conn *network.Conn
 	addrs, err := network.NewResolver(p).Resolve(host)
 	if err == nil {
-		conn, err = network.Dial(p, netip.AddrPortFrom(addrs[0], uint16(port)), time.Time{})
+		conn, err = network.Dial(p, netip.AddrPortFrom(addrs[0], uint16(port)), kernel.Instant{})
 	}
 	if err != nil {
 		fmt.Fprintf(p.Stderr(), "Could not connect to Redis at %s: %v\n%s", address, err, network.Explain(host, err))

@@ -55,9 +55,9 @@ func serveHostname(p *kernel.Process, args []string) int {
 // Liveness reports on /healthz that it is healthy for ten seconds, and then that it is not.
 func Liveness(p *kernel.Process) int {
 	const healthy = 10 * time.Second
-	started := p.Now()
+	started := p.Monotonic()
 	mustListen(p, ":8080", func(r *network.Request) network.Response {
-		switch age := p.Now().Sub(started); {
+		switch age := p.Monotonic().Sub(started); {
 		case r.URL.Path == "/started":
 			return textf("%v", age)
 		case r.URL.Path == "/redirect":

@@ -40,12 +40,12 @@ func logInToMySQL(p *kernel.Process) error {
 	user := p.Getenv("DB_USER")
 	password := p.Getenv("DB_PASSWORD")
 	resolver := network.NewResolver(p)
-	resolver.Deadline = p.Now()
+	resolver.Deadline = p.Monotonic()
 	addrs, err := resolver.Resolve(host)
 	if err != nil {
 		return fmt.Errorf("getaddrinfo %s: %w", host, err)
 	}
-	conn, err := network.Dial(p, netip.AddrPortFrom(addrs[0], 3306), p.Now())
+	conn, err := network.Dial(p, netip.AddrPortFrom(addrs[0], 3306), p.Monotonic())
 	if err != nil {
 		return fmt.Errorf("connect %s:3306: %w", addrs[0], err)
 	}

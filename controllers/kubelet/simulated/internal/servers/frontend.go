@@ -37,7 +37,7 @@ func HelloFrontend(p *kernel.Process) int {
 }
 
 func proxy(p *kernel.Process, backend netip.AddrPort, r *network.Request) (network.Response, error) {
-	conn, err := network.Dial(p, backend, p.Now())
+	conn, err := network.Dial(p, backend, p.Monotonic())
 	if err != nil {
 		return network.Response{}, err
 	}

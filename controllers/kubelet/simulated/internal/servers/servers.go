@@ -87,7 +87,7 @@ func daemonize(p *kernel.Process, server kernel.Program) int {
 		report()
 		return status
 	}).OnExit(report)
-	if err := p.Wait(&queue, time.Time{}, func() bool { return started }); err != nil {
+	if err := p.Wait(&queue, kernel.Instant{}, func() bool { return started }); err != nil {
 		return 1
 	}
 	return status

@@ -67,7 +67,7 @@ func burn(p *kernel.Process, cores int, d time.Duration) {
 		p.Sleep(d)
 		return
 	}
-	for start := p.Now(); p.Now().Sub(start) < d; p.Step(1) {
+	for start := p.Monotonic(); p.Monotonic().Sub(start) < d; p.Step(1) {
 		p.Sleep(time.Second)
 		p.Container.AddCPU(time.Duration(cores) * time.Second)
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"mvdan.cc/sh/v3/syntax"
 
@@ -144,7 +143,7 @@ func (s *shell) await(j *job) bool {
 	for !j.done() && (len(s.pending) == 0 || s.inTrap) {
 		s.checkAbandoned()
 		s.interruptible = true
-		_ = s.p.Wait(j.process.Exited(), time.Time{}, j.done) // the loop handles interruptions
+		_ = s.p.Wait(j.process.Exited(), kernel.Instant{}, j.done) // the loop handles interruptions
 		s.interruptible = false
 	}
 	j.waited = j.done()

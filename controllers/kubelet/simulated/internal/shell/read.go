@@ -9,6 +9,7 @@ import (
 
 	"mvdan.cc/sh/v3/expand"
 
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/options"
 )
 
@@ -28,8 +29,8 @@ func (s *shell) read(args []string) int {
 		if timeout <= 0 {
 			return s.p.NotSimulated("read -t 0")
 		}
-		s.p.Deadline = s.p.Now().Add(timeout)
-		defer func() { s.p.Deadline = time.Time{} }()
+		s.p.Deadline = s.p.Monotonic().Add(timeout)
+		defer func() { s.p.Deadline = kernel.Instant{} }()
 	}
 	if terminal := s.p.Terminal(0); terminal != nil {
 		fmt.Fprint(s.p.Stderr(), flags.String("p", ""))
