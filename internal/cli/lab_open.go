@@ -61,7 +61,12 @@ func runOnSubmission(c *cobra.Command, d *play.Desk, command []string) error {
 	if err != nil {
 		return err
 	}
-	run.Env = d.Env()
+	env, done, err := d.ScriptEnv()
+	if err != nil {
+		return err
+	}
+	defer done()
+	run.Env = env
 	status, err := wire.Wait(c.Context(), run)
 	if err == nil && status != 0 {
 		return ExitStatus(status)

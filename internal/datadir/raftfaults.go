@@ -163,8 +163,59 @@ func Disturb(ctx context.Context, dir, name string, with Trouble, much int64) er
 // Heal ends all of it.
 func Heal(ctx context.Context, dir string) error {
 	return inLab(ctx, dir, func(db *sqlx.Tx) error {
-		_, err := db.ExecContext(ctx, `UPDATE raft_lab SET side = 0, paused = 0, loss = 0, delay = 0, obeyed = 0`)
+		_, err := db.ExecContext(ctx, healAll)
 		return err
+	})
+}
+
+// LiftFaults heals the stopped members below dir, because each needs a quorum to start. It returns a function that
+// applies the faults again, or nil if there were none.
+func LiftFaults(ctx context.Context, dir string) (restore func(context.Context) error, err error) {
+	members, err := MemberDirs(dir)
+	if err != nil {
+		return nil, err
+	}
+	var faults []raftFault
+	for _, member := range members {
+		if lab, _ := HasLab(ctx, member); !lab { // a new member has no file yet
+			continue
+		}
+		err := inLab(ctx, member, func(db *sqlx.Tx) error {
+			var own []raftFault
+			err := db.SelectContext(ctx, &own,
+				`SELECT member, side, paused, loss, delay FROM raft_lab WHERE side OR paused OR loss OR delay`)
+			if err != nil {
+				return err
+			}
+			faults = append(faults, own...)
+			_, err = db.ExecContext(ctx, healAll)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	if len(faults) == 0 {
+		return nil, nil
+	}
+	return func(ctx context.Context) error { return applyFaults(ctx, dir, faults) }, nil
+}
+
+// raftFault is a row of raft_lab.
+type raftFault struct{ Member, Side, Paused, Loss, Delay int64 }
+
+const healAll = `UPDATE raft_lab SET side = 0, paused = 0, loss = 0, delay = 0, obeyed = 0`
+
+func applyFaults(ctx context.Context, dir string, faults []raftFault) error {
+	return inLab(ctx, dir, func(db *sqlx.Tx) error {
+		for _, f := range faults {
+			_, err := db.NamedExecContext(ctx, `UPDATE raft_lab
+				SET side = :side, paused = :paused, loss = :loss, delay = :delay, obeyed = 0 WHERE member = :member`, f)
+			if err != nil {
+				return err
+			}
+		}
+		return nil
 	})
 }
 

@@ -19,6 +19,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/yaml"
+
+	"kuberow/internal/server"
 )
 
 //go:embed shop.yaml
@@ -61,7 +63,10 @@ type client struct {
 }
 
 func newClient(kubeconfig string) (client, error) {
-	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
+	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(
+		&clientcmd.ClientConfigLoadingRules{ExplicitPath: kubeconfig},
+		&clientcmd.ConfigOverrides{CurrentContext: server.KubeconfigCluster}, // the student may have chosen another
+	).ClientConfig()
 	if err != nil {
 		return client{}, fmt.Errorf("read %s: %w", kubeconfig, err)
 	}

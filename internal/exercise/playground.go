@@ -32,9 +32,7 @@ func (playground) Title() string { return "Playground" }
 func (playground) Run(ctx context.Context, _ string) error {
 	ctx, stop := play.Attended(ctx)
 	defer stop()
-	d, err := play.Open(ctx, play.Options{
-		Dir: "playground", PodSimulation: server.SimulateFull, Config: func(c *server.Config) { c.KeepStopped = true },
-	})
+	d, err := play.Open(ctx, play.Options{Dir: "playground", PodSimulation: server.SimulateFull})
 	if err != nil {
 		return err
 	}

@@ -44,7 +44,6 @@ func openCluster(ctx context.Context, s *format.Scenario, dir string, capacity [
 		Config: func(c *server.Config) {
 			c.UnsafeNoFsync = dir == ""
 			c.Isolated = true
-			c.KeepStopped = true // resuming restarts the server
 			c.NodeNames = nodeNames(s)
 			c.NodeCapacity = capacity
 		},

@@ -23,7 +23,7 @@ func claimFolder(ctx context.Context, dir string) (hasCluster bool, err error) {
 		return false, nil
 	}
 	data := filepath.Join(dir, ".kuberow")
-	marker := filepath.Join(data, "bin") // where the lab's terminal finds kubectl; kuberow serve does not create it
+	marker := filepath.Join(data, "bin") // every release creates it for a lab, and kuberow serve does not
 	hasCluster = exists(filepath.Join(datadir.FirstDir(data), "cluster.db"))
 	if hasCluster && !exists(marker) {
 		db, err := datadir.OpenReadOnly(data)

@@ -26,10 +26,7 @@ func (l *Lesson) options(dir string) play.Options {
 	return play.Options{
 		Dir: dir, Members: l.Members, PodSimulation: mode, SystemPods: l.SystemPods, Restricted: l.restricted,
 		Confirm: l.confirm,
-		Config: func(c *server.Config) {
-			c.KeepStopped = true // resuming restarts the server
-			c.Isolated = l.isolated
-		},
+		Config:  func(c *server.Config) { c.Isolated = l.isolated },
 	}
 }
 

@@ -40,12 +40,14 @@ type Desk struct {
 	dir        string
 	bin        string // holds kubectl, sqlite3 and kuberow
 	temporary  bool
+	portable   bool // the student may copy or zip dir
 	keepFiles  bool
 	restricted bool
 	confirm    func(command string) bool
 	several    bool
 	members    []*member // the first is the one that the desk's programs ask; a server that is alone is the only one
 	settled    int64     // the newest revision that Settle has seen settle
+	closing    func()    // ends reportFailures; may be nil
 }
 
 // member is a server, and a way to read its file.
@@ -54,7 +56,8 @@ type member struct {
 	reader *sqlx.DB
 }
 
-// Open starts the cluster of a directory, or starts it again.
+// Open starts the cluster of a directory, or resumes it. Every kind of exercise resumes here. That keeps stopped
+// controllers, Raft faults, kubectl's context and the shell's history, and pods do not run while the cluster is closed.
 func Open(ctx context.Context, o Options) (_ *Desk, err error) {
 	d := &Desk{dir: o.Dir, temporary: o.Dir == "", several: o.Members > 1, restricted: o.Restricted, confirm: o.Confirm}
 	if d.temporary {
@@ -75,9 +78,14 @@ func Open(ctx context.Context, o Options) (_ *Desk, err error) {
 			return nil, fmt.Errorf("restore the cluster from its copy: %w", err)
 		}
 	}
+	if err := datadir.ReportRescued(ctx, d.data(), os.Stderr); err != nil {
+		return nil, err
+	}
 	if err := d.start(ctx, &o); err != nil {
 		return nil, err
 	}
+	d.reportFailures()
+	d.portable = !d.temporary && !Hosted(ctx)
 	if err := d.layOut(o.Binary); err != nil {
 		return nil, err
 	}
@@ -118,6 +126,8 @@ func startMember(ctx context.Context, o *Options, dir string, as server.Membersh
 	config := server.DefaultConfig()
 	config.DataDir, config.SecurePort, config.ContainerRuntime, config.Membership, config.Lab = dir, 0, "simulated", as, o.Members > 1
 	config.Logger = slog.New(slog.DiscardHandler) // the terminal is the learner's
+	config.KeepStopped = true
+	config.Exercise = true
 	config.PodSimulation = cmp.Or(o.PodSimulation, server.SimulateReady)
 	if config.SystemPods = o.SystemPods; o.SystemPods {
 		config.PodSimulation = o.PodSimulation
@@ -131,6 +141,22 @@ func startMember(ctx context.Context, o *Options, dir string, as server.Membersh
 	}
 	reader, err := datadir.OpenReadOnly(dir)
 	return &member{running, reader}, err
+}
+
+// reportFailures tells the student at once when a server stops by itself. Its log is discarded.
+func (d *Desk) reportFailures() {
+	open, closing := context.WithCancel(context.Background())
+	d.closing = closing
+	for _, m := range d.members {
+		go func() {
+			select {
+			case <-open.Done():
+			case <-m.Failed(): // the terminal may be in raw mode
+				fmt.Fprintf(os.Stderr, "\r\nkuberow: %v\r\nThe cluster has stopped. Type exit first.\r\n",
+					server.Failure(m.Cluster))
+			}
+		}()
+	}
 }
 
 // Dir is where commands are typed: it holds .kuberow.
@@ -168,6 +194,9 @@ func (d *Desk) KeepFiles() { d.keepFiles = true }
 
 // Close ends the cluster, and removes a temporary directory.
 func (d *Desk) Close() error {
+	if d.closing != nil {
+		d.closing()
+	}
 	var ends sync.WaitGroup // all at once: who ends first would wait for the others to take over
 	failed := make([]error, len(d.members))
 	for i, m := range d.members {
@@ -217,28 +246,4 @@ func (d *Desk) Settle(ctx context.Context) error {
 		}
 		d.settled = newest
 	}
-}
-
-// set are the variables that make every program here mean this cluster.
-func (d *Desk) set() [][2]string {
-	kubeconfig := filepath.Join(d.data(), "kubeconfig")
-	if len(d.members) > 0 {
-		kubeconfig = d.Cluster().Kubeconfig()
-	}
-	return [][2]string{
-		{"KUBECONFIG", kubeconfig},
-		{"KUBEROW_DATA_DIR", d.data()},
-		{"KUBECACHEDIR", filepath.Join(d.data(), "cache")}, // the port will be another cluster's
-		{"KUBERC", "off"},                                  // a person's own defaults and aliases of kubectl
-	}
-}
-
-// Env is the environment of whatever runs at the desk.
-func (d *Desk) Env() []string {
-	path := d.bin + string(os.PathListSeparator) + os.Getenv("PATH")
-	env := append(os.Environ(), "PATH="+path, installedSQLiteVariable+"=")
-	for _, v := range d.set() {
-		env = append(env, strings.Join(v[:], "="))
-	}
-	return env
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"sync"
 	"time"
 
@@ -21,11 +22,10 @@ func (d *Desk) startMembers(ctx context.Context, o *Options) error {
 	if err == nil && len(there) != o.Members {
 		err = fmt.Errorf("%s has %d members, but %d are required; move it away and start again", d.data(), len(there), o.Members)
 	}
-	for _, member := range there {
-		if lab, _ := datadir.HasLab(ctx, member); lab && err == nil { // a new one was never cut off
-			err = datadir.Heal(ctx, member)
-		}
+	if err != nil {
+		return err
 	}
+	restoreFaults, err := datadir.LiftFaults(ctx, d.data())
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,15 @@ func (d *Desk) startMembers(ctx context.Context, o *Options) error {
 			as[i].PeerListener.Close()
 		}
 	}
-	return errors.Join(failed...)
+	if err := errors.Join(failed...); err != nil || restoreFaults == nil {
+		return err
+	}
+	if _, err := d.agreed(ctx); err != nil {
+		return err
+	}
+	fmt.Fprintln(os.Stderr, "The members have restarted, elected a leader and caught up. "+
+		"Their faults apply again; see kuberow raft status.")
+	return restoreFaults(ctx)
 }
 
 // agreed waits until the members that can decide something have all decided the same, and gives the one that leads them. It is nil when none can: then

@@ -22,7 +22,11 @@ func (d *Desk) layOut(binary string) (err error) {
 	if err != nil {
 		return fmt.Errorf("find the kuberow executable: %w", err)
 	}
-	if d.bin, err = program.Install(binary, filepath.Join(d.data(), "bin"), programs...); err != nil {
+	install := program.Install
+	if d.portable {
+		install = program.InstallOutside
+	}
+	if d.bin, err = install(binary, filepath.Join(d.data(), "bin"), programs...); err != nil {
 		return fmt.Errorf("provide kubectl: %w", err)
 	}
 	return nil

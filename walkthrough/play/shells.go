@@ -50,27 +50,30 @@ func (d *Desk) startOf(shell, prompt string) (start, error) {
 		}
 		return path, err
 	}
-	switch strings.TrimSuffix(filepath.Base(shell), ".exe") {
+	name := strings.TrimSuffix(filepath.Base(shell), ".exe")
+	history := filepath.Join(at, name+"_history")
+	useHistory := "unset HISTFILE\nHISTFILE=" + quote(history) + "\n" // unset keeps it from being exported
+	switch name {
 	case "bash": // exec is nothing meanwhile: some start another shell so
-		rc, err := write("bashrc", "alias exec=:\n[ -r ~/.bashrc ] && . ~/.bashrc\nunalias exec\nunset PROMPT_COMMAND HISTFILE\ntrap - DEBUG\n"+
-			d.posix(prompt)+bashCompletion)
+		rc, err := write("bashrc", "alias exec=:\n[ -r ~/.bashrc ] && . ~/.bashrc\nunalias exec\nunset PROMPT_COMMAND\ntrap - DEBUG\n"+
+			useHistory+bashHistory+d.posix(prompt)+bashCompletion)
 		return start{program: shell, args: []string{"--rcfile", rc, "-i"}}, err
 	case "zsh":
 		own := `${KUBEROW_ZDOTDIR:-$HOME}`
 		_, err := write(".zshenv", "alias exec=:\n[ -r "+own+"/.zshenv ] && . "+own+"/.zshenv\nZDOTDIR="+quote(at)+"\n")
 		if err == nil {
-			_, err = write(".zshrc", "ZDOTDIR="+own+"\n[ -r $ZDOTDIR/.zshrc ] && . $ZDOTDIR/.zshrc\nunalias exec\nunset HISTFILE\n"+
+			_, err = write(".zshrc", "ZDOTDIR="+own+"\n[ -r $ZDOTDIR/.zshrc ] && . $ZDOTDIR/.zshrc\nunalias exec\n"+
 				"precmd_functions=() preexec_functions=() chpwd_functions=()\nunset -f precmd preexec chpwd 2>/dev/null\nunset RPROMPT\n"+
-				d.posix(prompt)+zshHangUp+zshCompletion)
+				useHistory+zshHistory+d.posix(prompt)+zshHangUp+zshCompletion)
 		}
 		return start{program: shell, args: []string{"-i"}, env: []string{"ZDOTDIR=" + at, "KUBEROW_ZDOTDIR=" + os.Getenv("ZDOTDIR")}}, err
 	case "fish":
-		rc, err := write("config.fish", d.fish(prompt)+fishCompletion)
-		return start{program: shell, args: []string{"--private", "--init-command", "source " + quote(rc)}}, err
+		rc, err := write("config.fish", fishHistory+d.fish(prompt)+fishCompletion)
+		return start{program: shell, args: []string{"--init-command", "source " + quote(rc)}}, err
 	case "pwsh", "powershell": // a file would need the right to run scripts
-		return start{program: shell, args: []string{"-NoLogo", "-NoExit", "-Command", d.powershell(prompt)}}, nil
+		return start{program: shell, args: []string{"-NoLogo", "-NoExit", "-Command", d.powershell(prompt, history)}}, nil
 	case "sh", "dash", "ash", "ksh":
-		rc, err := write("shrc", "unset HISTFILE\n"+d.posix(prompt)) // instead of the person's: after an error in that one they would read no further
+		rc, err := write("shrc", useHistory+d.posix(prompt)) // instead of the person's: after an error in that one they would read no further
 		return start{program: shell, args: []string{"-i"}, env: []string{"ENV=" + rc}}, err
 	}
 	for _, known := range []string{"bash", "sh"} {
@@ -89,6 +92,14 @@ func shellAdvice(goos string) string {
 	return "choose another shell, such as SHELL=/bin/sh"
 }
 
+// These save each command at once, so that the history survives a closed terminal. fish cannot be given a file, so all
+// exercises share one history there.
+const (
+	bashHistory = "history -c\nshopt -s histappend\nPROMPT_COMMAND='history -a'\n"
+	zshHistory  = "HISTSIZE=2000 SAVEHIST=2000\nsetopt inc_append_history\n"
+	fishHistory = "set -g fish_history kuberow\n"
+)
+
 // zshHangUp exits without the warning "1 jobs SIGHUPed" about the command that asked to leave the shell.
 const zshHangUp = "TRAPHUP() { unsetopt check_jobs; exec 2>/dev/null; exit 129 }\n"
 
@@ -96,6 +107,7 @@ const zshHangUp = "TRAPHUP() { unsetopt check_jobs; exec 2>/dev/null; exit 129 }
 func (d *Desk) posix(prompt string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "PATH=%s:$PATH\nexport PATH\n", quote(d.bin))
+	fmt.Fprintf(&b, "unset %s\n", strings.Join(d.target().Unset(), " "))
 	for _, v := range d.set() {
 		fmt.Fprintf(&b, "%s=%s\nexport %s\n", v[0], quote(v[1]), v[0])
 	}
@@ -111,6 +123,9 @@ func (d *Desk) posix(prompt string) string {
 func (d *Desk) fish(prompt string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "set -gx PATH %s $PATH\n", quote(d.bin))
+	for _, name := range d.target().Unset() { // a global variable hides a universal one, which must not be erased
+		fmt.Fprintf(&b, "set -q %s; and set -gu %s\n", name, name)
+	}
 	for _, v := range d.set() {
 		fmt.Fprintf(&b, "set -gx %s %s\n", v[0], quote(v[1]))
 	}
@@ -122,10 +137,11 @@ func (d *Desk) fish(prompt string) string {
 	return b.String()
 }
 
-func (d *Desk) powershell(prompt string) string {
+func (d *Desk) powershell(prompt, history string) string {
 	literal := func(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 	var b strings.Builder
 	fmt.Fprintf(&b, "$env:PATH = %s + $env:PATH\n", literal(d.bin+string(os.PathListSeparator)))
+	fmt.Fprintf(&b, "Remove-Item -ErrorAction Ignore Env:%s\n", strings.Join(d.target().Unset(), ", Env:"))
 	for _, v := range d.set() {
 		fmt.Fprintf(&b, "$env:%s = %s\n", v[0], literal(v[1]))
 	}
@@ -134,7 +150,8 @@ func (d *Desk) powershell(prompt string) string {
 		fmt.Fprintf(&b, "Remove-Item -Force -ErrorAction Ignore Alias:%s, Function:%s\n", name, name)
 		fmt.Fprintf(&b, "if ((Get-Command %s).Source -ne %s) { exit %d }\nSet-Alias -Scope Global %s %s\n", name, path, otherKubectl, name, path)
 	}
-	fmt.Fprintf(&b, "if (Get-Command Set-PSReadLineOption -ErrorAction Ignore) { Set-PSReadLineOption -HistorySaveStyle SaveNothing }\n")
+	fmt.Fprintf(&b, "if (Get-Command Set-PSReadLineOption -ErrorAction Ignore) { Set-PSReadLineOption -HistorySavePath %s }\n",
+		literal(history))
 	fmt.Fprintf(&b, "function global:prompt { %s }\n", literal(prompt+" > "))
 	return b.String() + powershellCompletion
 }

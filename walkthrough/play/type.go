@@ -33,14 +33,18 @@ func (d *Desk) Type(ctx context.Context, line string) (output string, status int
 	if !slices.Contains(programs, words[0]) {
 		return "", 0, fmt.Errorf("%s: unsupported command; an exercise can run only %s", line, strings.Join(programs, ", "))
 	}
-	if d.restricted || d.confirm != nil {
-		err := cmdline.Confine(words, os.DirFS(d.dir))
-		if err != nil && (d.restricted || !d.confirm(line)) {
-			return "", 0, fmt.Errorf("%w; %w", err, ErrRestricted)
-		}
-	}
 	cmd := exec.Command(d.program(words[0]), words[1:]...)
 	cmd.Dir, cmd.Env = d.dir, d.Env()
+	if unconfined := cmdline.Confine(words, os.DirFS(d.dir)); unconfined != nil {
+		if d.restricted || d.confirm != nil && !d.confirm(line) {
+			return "", 0, fmt.Errorf("%w; %w", unconfined, ErrRestricted)
+		}
+		var done func()
+		if cmd.Env, done, err = d.ScriptEnv(); err != nil {
+			return "", 0, err
+		}
+		defer done()
+	}
 	var text strings.Builder
 	cmd.Stdout = &text
 	cmd.Stderr = &text

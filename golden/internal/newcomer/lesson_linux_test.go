@@ -45,7 +45,7 @@ func TestALessonUsesTheInstalledSQLite(t *testing.T) {
 	// A write is applied before the lesson reacts to it.
 	run(sqlite+`"DELETE FROM nodes WHERE name = 'node-3'"; `+sqlite+`'SELECT status FROM proposal'`, "done\n")
 	run(`sqlite3 cluster.db .tables`, "cluster.db does not exist")
-	run(`PATH=$PWD/.kuberow/bin:$HOME/bin `+sqlite+`'SELECT 42'`, "│ 42 │")
+	run(`PATH=${PATH%%:*}:$HOME/bin `+sqlite+`'SELECT 42'`, "│ 42 │")
 }
 
 func TestTheRaftLessonShowsBothSidesOfAPartition(t *testing.T) {

@@ -20,6 +20,26 @@ func Install(binary, dir string, names ...string) (string, error) {
 	return dir, linkAll(binary, dir, names)
 }
 
+// InstallOutside is Install for a dir that users copy or archive, which would copy the binary once for each link.
+// It prefers the cache on every system, and then removes the names that Install has left in dir.
+func InstallOutside(binary, dir string, names ...string) (string, error) {
+	cached, err := installPerBuild(binary, names)
+	if err != nil {
+		return Install(binary, dir, names...)
+	}
+	for _, name := range names {
+		removeOwn(binary, Path(dir, name))
+	}
+	return cached, nil
+}
+
+// removeOwn tries to delete a name of some build of binary, or a link to one that is gone.
+func removeOwn(binary, name string) {
+	if _, err := os.Stat(name); errors.Is(err, os.ErrNotExist) || !foreign(binary, name) {
+		_ = os.Remove(name)
+	}
+}
+
 func installPerBuild(binary string, names []string) (string, error) {
 	info, err := os.Stat(binary)
 	if err != nil {
@@ -47,9 +67,7 @@ func prune(binary, parent string) {
 		dir := filepath.Join(parent, build.Name())
 		files, _ := os.ReadDir(dir)
 		for _, file := range files {
-			if name := filepath.Join(dir, file.Name()); !foreign(binary, name) {
-				_ = os.Remove(name)
-			}
+			removeOwn(binary, filepath.Join(dir, file.Name()))
 		}
 		_ = os.Remove(dir)
 	}

@@ -1,0 +1,43 @@
+package play
+
+import (
+	"os"
+	"path/filepath"
+
+	"kuberow/internal/base/clusterenv"
+)
+
+// noKuberc turns off the user's own defaults and aliases for kubectl.
+var noKuberc = [2]string{"KUBERC", "off"}
+
+func (d *Desk) target() clusterenv.Cluster {
+	kubeconfig := filepath.Join(d.data(), "kubeconfig")
+	if len(d.members) > 0 {
+		kubeconfig = d.Cluster().Kubeconfig()
+	}
+	return clusterenv.Cluster{Kubeconfig: kubeconfig, DataDir: d.data(), CacheDir: filepath.Join(d.data(), "cache")}
+}
+
+// set returns the variables that a shell must export after the user's startup files.
+func (d *Desk) set() [][2]string { return append(d.target().Variables(), noKuberc) }
+
+// Env returns the environment of the student's shell. It keeps the user's home directory.
+func (d *Desk) Env() []string {
+	env, _ := clusterenv.Build(os.Environ(), d.target(), nil) // which cannot fail without a Home
+	path := d.bin + string(os.PathListSeparator) + os.Getenv("PATH")
+	return append(env, "PATH="+path, installedSQLiteVariable+"=", noKuberc[0]+"="+noKuberc[1])
+}
+
+// ScriptEnv is [Desk.Env] for a command that may run the host's programs: ~/.kube/config also leads to the cluster.
+// Call done after the command has exited.
+func (d *Desk) ScriptEnv() (env []string, done func(), err error) {
+	home, err := clusterenv.OpenHome(os.Environ(), os.Stderr)
+	if err != nil {
+		return nil, nil, err
+	}
+	if env, err = clusterenv.Build(d.Env(), d.target(), home); err != nil {
+		home.Close()
+		return nil, nil, err
+	}
+	return env, home.Close, nil
+}
