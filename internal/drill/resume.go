@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"time"
@@ -16,6 +17,10 @@ import (
 
 // savedDrill is the content of drill.json. The seed determines the faults.
 type savedDrill struct {
+	Seed   string // this and the next two are for offering the drill, and are missing in older files
+	Faults int
+	Admin  bool
+
 	Started   time.Time
 	GaveUp    bool
 	Diagnoses int
@@ -44,6 +49,9 @@ func (s *session) save() error {
 		return nil
 	}
 	saved := savedDrill{Started: s.started, GaveUp: s.gaveUp, Revision: s.broken.revision, Objects: s.broken.objects}
+	saved.Seed = s.options.Seed
+	saved.Faults = s.options.Faults
+	saved.Admin = s.options.Admin
 	saved.Nodes = s.broken.nodes
 	saved.Diagnoses = s.diagnoses
 	for _, i := range s.incidents {
@@ -57,17 +65,37 @@ func (s *session) save() error {
 	return atomicfile.Write(s.options.savedFile(), text, atomicfile.Options{})
 }
 
+func readSaved(dir string) (saved savedDrill, err error) {
+	file := Options{Dir: dir}.savedFile()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return saved, err
+	}
+	if err := json.Unmarshal(text, &saved); err != nil {
+		return saved, fmt.Errorf("read %s: %w", file, err)
+	}
+	return saved, nil
+}
+
+// lastRan returns about when the cluster in dir stopped, even if it was killed. It returns zero if there is none.
+func lastRan(dir string) time.Time {
+	info, err := os.Stat(filepath.Join(dir, ".kuberow", "cluster.db"))
+	if err != nil {
+		return time.Time{}
+	}
+	return info.ModTime()
+}
+
 // resume returns nil if there is no drill to resume, and then removes the cluster of an interrupted setup.
 func resume(ctx context.Context, o Options, faults []fault) (*session, error) {
 	if o.Dir == "" {
 		return nil, nil
 	}
-	var saved savedDrill
-	text, err := os.ReadFile(o.savedFile())
+	saved, err := readSaved(o.Dir)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, os.RemoveAll(filepath.Dir(o.savedFile()))
 	}
-	if err := errors.Join(err, json.Unmarshal(text, &saved)); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	if len(saved.Incidents) != len(faults) {
@@ -82,6 +110,9 @@ func resume(ctx context.Context, o Options, faults []fault) (*session, error) {
 		}
 		d.incidents = append(d.incidents, i)
 	}
+	if left := lastRan(o.Dir); left.After(saved.Started) { // the time away does not count
+		saved.Started = saved.Started.Add(time.Since(left))
+	}
 	if d.desk, err = openDesk(ctx, o); err != nil {
 		return nil, err
 	}
@@ -93,5 +124,8 @@ func resume(ctx context.Context, o Options, faults []fault) (*session, error) {
 	}
 	s := &session{drill: d, options: o, started: saved.Started, gaveUp: saved.GaveUp, result: errors.New("not checked yet")}
 	s.record(ctx, d.check(ctx))
+	if err := s.save(); err != nil {
+		return nil, errors.Join(err, d.desk.Close())
+	}
 	return s, nil
 }

@@ -32,7 +32,7 @@ const terminalCommands = "| `kuberow drill` | Show this again |\n" +
 	"| `kuberow drill hint` | Get a hint |\n" +
 	"| `kuberow diagnose` | Look for the cause; counts as a hint |\n" +
 	"| `kuberow drill solution` | Give up, and see what broke |\n" +
-	"| `exit` | Leave, and delete the cluster and this directory |"
+	"| `exit` | Leave; on a terminal, you can resume later |"
 
 // A session connects a drill to the student's shell.
 type session struct {
@@ -47,6 +47,7 @@ type session struct {
 	took      time.Duration
 	gaveUp    bool
 	announced bool // the review has been shown
+	finished  bool // nothing is left to resume or to save
 }
 
 func (s *session) solved() bool { return s.result == nil }
@@ -221,6 +222,7 @@ func (s *session) finish(ctx context.Context, piped bool) (text string) {
 	}
 	if !s.solved() {
 		text = "The shop was still down. "
+		s.finished = s.gaveUp
 	} else {
 		text = s.keepSolved(ctx)
 		if !s.announced {

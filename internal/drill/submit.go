@@ -70,6 +70,7 @@ func (s *session) keepSolved(ctx context.Context) string {
 	if err != nil {
 		return fmt.Sprintf("Your work could not be saved for kuberow drill submit: %v\n", err)
 	}
+	s.finished = true
 	return "If a teacher assigned this drill, run: kuberow drill submit\n"
 }
 

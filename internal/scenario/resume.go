@@ -9,9 +9,9 @@ import (
 	"os"
 	"path/filepath"
 
+	"kuberow/internal/attempts"
 	"kuberow/internal/base/atomicfile"
 	"kuberow/internal/scenario/format"
-	"kuberow/sqlstore"
 )
 
 // An attempt is kept in the user's configuration directory until it is reset. The student's files are in its cluster,
@@ -22,16 +22,6 @@ const (
 	positionFile = "scenario.json"
 )
 
-// attemptsDir creates the parent directory of a scenario's attempts.
-func attemptsDir(s *format.Scenario) (string, error) {
-	config, err := os.UserConfigDir()
-	if err != nil {
-		return "", err
-	}
-	dir := filepath.Join(config, "kuberow", "scenarios", s.Location[:16])
-	return dir, os.MkdirAll(dir, 0o700)
-}
-
 func (a *attempt) save() error {
 	text, _ := json.Marshal(a.position) // every field can be encoded
 	return atomicfile.Write(filepath.Join(a.desk.Dir(), clusterDir, positionFile), text, atomicfile.Options{})
@@ -39,22 +29,22 @@ func (a *attempt) save() error {
 
 // resume returns nil if there is no attempt at this version of the scenario, or if reset has discarded it.
 func resume(ctx context.Context, s *format.Scenario, home string, reset bool) (*attempt, error) {
-	entries, err := os.ReadDir(home)
+	entries, err := attempts.List(home)
 	if err != nil {
 		return nil, err
 	}
 	var outdated string
 	for _, entry := range entries {
-		if !entry.IsDir() {
-			continue
+		dir := entry.Dir
+		if entry.Err != nil {
+			return nil, entry.Err
 		}
-		dir := filepath.Join(home, entry.Name())
-		if isOpen(dir) {
+		if entry.Open {
 			return nil, fmt.Errorf("the scenario %s is open in another terminal; type exit there first", s.Name)
 		}
 		switch saved, err := readPosition(s, dir); {
 		case reset || errors.Is(err, fs.ErrNotExist): // without the file, the first setup was interrupted
-			if err := discard(dir); err != nil {
+			if err := attempts.Discard(dir); err != nil {
 				return nil, err
 			}
 		case err != nil:
@@ -71,12 +61,6 @@ func resume(ctx context.Context, s *format.Scenario, home string, reset bool) (*
 	return nil, nil
 }
 
-func isOpen(dir string) bool {
-	err := sqlstore.CheckUnlocked(filepath.Join(dir, clusterDir, "cluster.db"))
-	locked, ok := errors.AsType[*sqlstore.Error](err)
-	return ok && locked.Code == sqlstore.CodeLocked
-}
-
 // adoptMoved gives a scenario without attempts the one that was saved for the same content at a path that is gone.
 // A copy of a scenario therefore gets an attempt of its own.
 func adoptMoved(s *format.Scenario, home string) error {
@@ -89,7 +73,7 @@ func adoptMoved(s *format.Scenario, home string) error {
 	for _, other := range others {
 		dir := filepath.Join(root, other)
 		saved, err := readPosition(s, dir)
-		if err != nil || saved.File == "" || saved.Checksum != checksum || isOpen(dir) {
+		if err != nil || saved.File == "" || saved.Checksum != checksum || !attempts.At(dir).Closed() {
 			continue
 		}
 		if _, err := os.Stat(saved.File); errors.Is(err, fs.ErrNotExist) {
@@ -117,11 +101,4 @@ func readPosition(s *format.Scenario, dir string) (p position, err error) {
 	}
 	p.Running = nil
 	return p, nil
-}
-
-// discard removes a stopped cluster.
-func discard(dir string) error {
-	err := os.RemoveAll(filepath.Join(dir, clusterDir))
-	_ = os.Remove(dir) // fails if the student has put a file there, which then stays
-	return err
 }

@@ -8,6 +8,7 @@ import (
 	"os/signal"
 	"sync"
 
+	"kuberow/internal/attempts"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/scenario/format"
 	"kuberow/walkthrough/page"
@@ -47,7 +48,7 @@ func Run(ctx context.Context, s *format.Scenario, o Options) error {
 // openSession resumes or sets up an attempt, and prints its current page.
 func openSession(ctx context.Context, s *format.Scenario, reset bool) (*session, error) {
 	on := screen.Of(os.Stdout)
-	home, err := attemptsDir(s)
+	home, err := attempts.Home("scenarios", s.Location[:16])
 	if err != nil {
 		return nil, fmt.Errorf("create a directory for the scenario: %w", err)
 	}
@@ -71,11 +72,11 @@ func openSession(ctx context.Context, s *format.Scenario, reset bool) (*session,
 		return nil, err
 	}
 	if a, err = newAttempt(ctx, s, dir); err != nil {
-		return nil, errors.Join(err, discard(dir))
+		return nil, errors.Join(err, attempts.Discard(dir))
 	}
 	fresh := &session{attempt: a}
 	if err := fresh.begin(ctx, on); err != nil {
-		return nil, errors.Join(err, a.close(), discard(dir))
+		return nil, errors.Join(err, a.close(), attempts.Discard(dir))
 	}
 	return fresh, nil
 }

@@ -11,10 +11,9 @@ import (
 	"slices"
 	"time"
 
+	"kuberow/internal/attempts"
 	"kuberow/internal/base/atomicfile"
 	"kuberow/internal/base/screen"
-	"kuberow/internal/datadir"
-	"kuberow/sqlstore"
 	"kuberow/walkthrough/play"
 )
 
@@ -48,13 +47,11 @@ func attemptFile(dir string) string { return filepath.Join(dir, clusterDir, "att
 
 // attemptsDir returns the parent directory of all attempts, or "" if it cannot be created.
 func attemptsDir() string {
-	progress, err := progressFile()
-	dir := filepath.Join(filepath.Dir(progress), "attempts")
-	if err != nil || os.MkdirAll(dir, 0o700) != nil {
-		return ""
-	}
-	return dir
+	home, _ := attempts.Home(attemptsName) // open warns about it
+	return home
 }
+
+const attemptsName = "attempts"
 
 // id distinguishes a teacher's lesson from a built-in one with the same folder name.
 func (l *Lesson) id() string { return cmp.Or(l.source, l.Name) }
@@ -82,12 +79,10 @@ func (a *Attempt) save() error {
 
 // savedAttempts returns the readable attempts that no other terminal has open, the most recent first.
 func savedAttempts(home string) (all []savedAttempt) {
-	entries, _ := os.ReadDir(home) // without the directory there is nothing to resume
-	for _, e := range entries {
-		s := savedAttempt{dir: filepath.Join(home, e.Name())}
-		database := filepath.Join(datadir.FirstDir(filepath.Join(s.dir, clusterDir)), "cluster.db")
+	for _, dir := range attempts.Closed(home) {
+		s := savedAttempt{dir: dir}
 		text, err := os.ReadFile(attemptFile(s.dir))
-		if err == nil && json.Unmarshal(text, &s) == nil && sqlstore.CheckUnlocked(database) == nil {
+		if err == nil && json.Unmarshal(text, &s) == nil {
 			all = append(all, s)
 		}
 	}
@@ -101,19 +96,16 @@ func OpenDataDirs() (dirs []string) {
 	if err != nil {
 		return nil
 	}
-	home := filepath.Join(filepath.Dir(progress), "attempts")
-	entries, _ := os.ReadDir(home) // without the directory, none is open
-	for _, e := range entries {
-		data := filepath.Join(home, e.Name(), clusterDir)
-		err := sqlstore.CheckUnlocked(filepath.Join(datadir.FirstDir(data), "cluster.db"))
-		if locked, ok := errors.AsType[*sqlstore.Error](err); ok && locked.Code == sqlstore.CodeLocked {
-			dirs = append(dirs, data)
+	all, _ := attempts.List(filepath.Join(filepath.Dir(progress), attemptsName)) // an unreadable one is of no use
+	for _, a := range all {
+		if a.Open {
+			dirs = append(dirs, filepath.Join(a.Dir, clusterDir))
 		}
 	}
 	return dirs
 }
 
-// canResume excludes the guided steps of a multi-member lesson, because a restart heals its partitions.
+// canResume excludes the guided steps of a multi-member lesson, because its members catch up when they restart.
 func (l *Lesson) canResume(s savedAttempt) bool {
 	exercise := len(l.steps) - 1
 	if l.changedSince(s) || s.Solved || s.Step < 0 || s.Step > exercise || s.Typed < 0 {

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/term"
 
+	"kuberow/internal/attempts"
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/internal/pager"
 	"kuberow/walkthrough/play"
@@ -87,7 +88,13 @@ func (s Session) take(ctx context.Context, t transition) (transition, error) {
 
 // open resumes the saved attempt at a lesson, or starts a fresh one.
 func open(ctx context.Context, t transition) (a *Attempt, fresh bool, err error) {
-	l, home, on := t.lesson, attemptsDir(), screen.Of(os.Stdout)
+	ctx, stop := signal.NotifyContext(ctx, os.Interrupt) // no shell takes Ctrl-C yet
+	defer stop()
+	home, err := attempts.Home(attemptsName)
+	if err != nil {
+		attempts.WarnUnsaved(err)
+	}
+	l, on := t.lesson, screen.Of(os.Stdout)
 	for _, saved := range savedAttempts(home) {
 		if saved.Lesson != l.id() {
 			continue
