@@ -55,7 +55,7 @@ func labStart() *cobra.Command {
 				return err
 			}
 			if student == "" {
-				if student, err = askForName(c.InOrStdin(), c.ErrOrStderr()); err != nil {
+				if student, err = askForName(c.InOrStdin(), c.ErrOrStderr(), l.SavedAttempts(c.Context())...); err != nil {
 					return err
 				}
 			}
@@ -67,16 +67,27 @@ func labStart() *cobra.Command {
 	return c
 }
 
-// askForName offers no default, because cloned machines share a login name.
-func askForName(in io.Reader, out io.Writer) (string, error) {
+// askForName offers the names of saved attempts. It does not offer the login name, which cloned machines share.
+func askForName(in io.Reader, out io.Writer, saved ...lab.SavedAttempt) (string, error) {
 	if in == os.Stdin && !screen.Of(os.Stdin).Terminal {
 		return "", errors.New("a student name is required; pass --student")
+	}
+	for _, attempt := range saved {
+		fmt.Fprintf(out, "Found the attempt of %s.\n", screen.Plain(attempt.Student))
+	}
+	if len(saved) == 1 {
+		fmt.Fprintln(out, "Press Enter to resume it. Another name starts a new attempt.")
+	} else if len(saved) > 1 {
+		fmt.Fprintln(out, "To resume one, enter its name. Another name starts a new attempt.")
 	}
 	for {
 		fmt.Fprint(out, "Your full name or email address, as your teacher knows it: ")
 		var typed strings.Builder // Ask would escape the joiners and wide spaces of some scripts
 		_, ended := screen.Ask(io.TeeReader(in, &typed))
 		name := strings.Join(strings.Fields(typed.String()), " ")
+		if name == "" && len(saved) == 1 && ended == nil {
+			return saved[0].Student, nil
+		}
 		err := lab.CheckStudent(name)
 		if err == nil || ended != nil {
 			return name, err

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"regexp"
 	"sync"
@@ -32,12 +31,7 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 	}
 	ctx, done := play.Attended(ctx)
 	defer done()
-	dir := l.Name + "-" + slug(student)
-	if here, err := os.Getwd(); err == nil && filepath.Base(here) == dir { // who comes back may begin in it
-		dir = "."
-	}
-	fmt.Fprintf(out, "Setting up the lab in %s.\n", dir)
-	d, err := l.Begin(ctx, student, dir)
+	d, err := l.beginHere(ctx, student, out)
 	if err != nil {
 		return err
 	}

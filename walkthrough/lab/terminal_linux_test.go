@@ -65,8 +65,12 @@ func TestAStudentAtATerminal(t *testing.T) {
 		p := typist.Sit(t, start)
 		p.Until("as your teacher knows it")
 		p.Type(" ")
-		p.Until("as your teacher knows it")
-		p.Type("Ada Lovelace")
+		if dir == own {
+			p.Until("Resuming the lab")
+		} else {
+			p.Until("as your teacher knows it")
+			p.Type("Ada Lovelace")
+		}
 		p.Until("Lab 1 $ ")
 		return p
 	}
