@@ -2,6 +2,7 @@ package class
 
 import (
 	"os"
+	"strings"
 	"testing"
 )
 
@@ -36,5 +37,28 @@ func TestReleasedClassKeepsItsCorrections(t *testing.T) {
 		check(t, c.gradePending())
 		c.logged("replacing store changed 1 score\n")
 		c.exports("grades.csv", "Ada", map[string]string{"points": "9", "score changed by": "correction"})
+	})
+}
+
+// The 5bcec07 binary hosted the same folders. Ada got 4 of 10 for each, and an upload corrected the homework to 7.
+// The teacher also uploaded and deleted the assignment "spare". The exam was running when the hub was stopped.
+func TestReleasedClassKeepsItsScoreHistory(t *testing.T) {
+	packed, err := os.ReadFile("testdata/class-5bcec07.db.gz")
+	check(t, err)
+	dir := t.TempDir()
+	check(t, os.CopyFS(dir, os.DirFS("testdata/class-c5f1393")))
+	t.Chdir(dir)
+	check(t, os.WriteFile("class.db", gunzip(t, packed), 0o600))
+	command := Config{Assign: []string{"./store"}, Exams: []string{"./midterm"}, ExamMinutes: new(int64(90))}
+	session(t, command, func(c *course) {
+		c.exports("assignments/2/grades.csv", "Ada", map[string]string{
+			"points": "7", "score changed by": "correction", "score changed at": "2030-03-01T10:00:00Z",
+		})
+		c.exports("assignments/3/grades.csv", "Ada", map[string]string{
+			"points": "4", "score changed by": "submission", "due at": "2030-03-01T11:30:00Z",
+		})
+		if class := c.must("GET class", ""); strings.Contains(class, "spare") {
+			t.Errorf("the deleted assignment is back: %s", class)
+		}
 	})
 }

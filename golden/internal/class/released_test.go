@@ -30,10 +30,16 @@ func (h *hub) useReleasedClass(release string) {
 	check(h.t, os.WriteFile(filepath.Join(h.dir, "class.db"), file, 0o600))
 }
 
-// internal/class/released_exam_test.go describes the class.
+// internal/class/released_exam_test.go describes the classes.
 func TestReleasedExamResumes(t *testing.T) {
+	for _, release := range []string{"c5f1393", "5bcec07"} {
+		t.Run(release, func(t *testing.T) { resumeReleasedExam(t, release) })
+	}
+}
+
+func resumeReleasedExam(t *testing.T, release string) {
 	h := newHub(t, "--clock-file", "clock", "./store", "--exam", "./midterm", "--time-limit", "90m")
-	h.useReleasedClass("c5f1393")
+	h.useReleasedClass(release)
 	check(t, os.CopyFS(h.dir, os.DirFS(releasedFiles+"class-c5f1393")))
 	h.setClock("2030-03-01T10:30:00Z")
 	h.start()

@@ -25,7 +25,7 @@ func TestSQLColumns(t *testing.T) {
 		output(t, "", *currentBinary, "check", "--data-dir", dir)
 	})
 	// The release kept what earlier ones promised, so comparing with it covers them. Only their upgrades are separate.
-	for _, earlier := range []string{"d44d064", "d4a9d98"} {
+	for _, earlier := range []string{"d44d064", "d4a9d98", "c5f1393"} {
 		t.Run("cluster upgraded from "+earlier, func(t *testing.T) {
 			dir := t.TempDir()
 			database := output(t, currentDir, "gzip", "-dc", "golden/testdata/"+earlier+"/cluster.db.gz")

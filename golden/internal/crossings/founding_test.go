@@ -9,7 +9,7 @@ import (
 
 // found creates a cluster with the run's features, and gives it a workload.
 func (r *run) found() {
-	// The last release starts one cluster in four. It has no separate nodes.
+	// The last release starts one cluster in four. Separate nodes always begin on this build.
 	if r.oneIn(4) && r.canRestart() && !r.has(feature.SeparateNodes) {
 		if release := os.Getenv("KUBEROW_RELEASE"); release != "" {
 			r.note("begin on the last release")
