@@ -1,0 +1,1 @@
+kubectl -n work exec reader -- env | grep -q COLOR=red
