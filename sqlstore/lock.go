@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 )
 
 // One server per file. The lock is the system's (flock, or LockFileEx on Windows) on a file of its own next to the
@@ -61,12 +60,15 @@ func CheckUnlocked(path string) error {
 	if err != nil {
 		return err
 	}
+	if info, err := os.Stat(filepath.Dir(path)); err == nil && !info.IsDir() {
+		return nil
+	}
 	name := lockFile(path)
 	f, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {
 		f, err = os.Open(name) // enough for a lock, except on NFS
 	}
-	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
+	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
 	if err != nil {
