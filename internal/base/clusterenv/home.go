@@ -10,7 +10,6 @@ import (
 	"os/user"
 	"path/filepath"
 	"runtime"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -89,6 +88,9 @@ func (h *Home) create() (err error) {
 	return err
 }
 
+// numbered pads a name, so that RealPaths does not find one directory's path in another's.
+func numbered(n int) string { return fmt.Sprintf("%03d", n) }
+
 var errBusy = errors.New("the directory is in use")
 
 // claim restores the files of killed processes, and takes the first free directory.
@@ -98,7 +100,7 @@ func (h *Home) claim() error {
 		return err
 	}
 	for n := 0; ; n++ {
-		dir := filepath.Join(parent, strconv.Itoa(n))
+		dir := filepath.Join(parent, numbered(n))
 		if _, err := os.Stat(dir + lockSuffix); err != nil {
 			break
 		}
@@ -107,7 +109,7 @@ func (h *Home) claim() error {
 		}
 	}
 	for n := 0; ; n++ {
-		h.dir = filepath.Join(parent, strconv.Itoa(n))
+		h.dir = filepath.Join(parent, numbered(n))
 		lock, err := h.acquire(h.dir)
 		if errors.Is(err, errBusy) {
 			continue
