@@ -8,9 +8,12 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/base/clusterenv"
+	"kuberow/internal/base/screen"
 	"kuberow/internal/datadir"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/wire"
@@ -73,12 +76,33 @@ func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 	if err != nil {
 		return err
 	}
-	run.Env = append(run.Env, "KUBECONFIG="+filepath.Join(temporary, "kubeconfig"), "KUBEROW_DATA_DIR="+temporary)
+	var home *clusterenv.Home
+	if in, _ := c.InOrStdin().(*os.File); !screen.Of(in).Terminal || !isBareShell(command) {
+		if home, err = clusterenv.OpenHome(run.Env, c.ErrOrStderr()); err != nil {
+			return err
+		}
+		defer home.Close()
+	}
+	cluster := clusterenv.Cluster{
+		Kubeconfig: filepath.Join(temporary, "kubeconfig"), DataDir: temporary,
+		CacheDir: filepath.Join(temporary, "cache"),
+	}
+	if run.Env, err = clusterenv.Build(run.Env, cluster, home); err != nil {
+		return err
+	}
 	exit, err := wire.Wait(ctx, run)
 	if err == nil && exit != 0 {
 		return ExitStatus(exit)
 	}
 	return err
+}
+
+// isBareShell reports whether a command is a shell without a script, which on a terminal is interactive.
+func isBareShell(command []string) bool {
+	shells := strings.Fields("sh ash bash dash ksh zsh csh tcsh fish nu pwsh powershell cmd")
+	isOperand := func(word string) bool { return !strings.HasPrefix(word, "-") }
+	return slices.Contains(shells, strings.TrimSuffix(filepath.Base(command[0]), ".exe")) &&
+		!slices.ContainsFunc(command[1:], isOperand)
 }
 
 func warnAboutImport(c *cobra.Command, dir string, m datadir.Moment, command []string) error {

@@ -100,7 +100,11 @@ func (r *run) settings(ctx context.Context) (kubelet.ContainerConfig, error) {
 
 // furnish writes the operator's volumes, and returns how to start it.
 func (r *run) furnish(ctx context.Context) (*container, error) {
-	c := &container{env: r.environment(r.home)}
+	env, err := r.environment(r.home, r.operatorHome)
+	if err != nil {
+		return nil, err
+	}
+	c := &container{env: env}
 	if r.placement == onHost && r.pod == nil {
 		return c, nil
 	}

@@ -17,16 +17,18 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"kuberow/internal/base/clusterenv"
 )
 
 // connect writes the operator's kubeconfig, and builds the environment that it shares with the script.
 func (r *run) connect(ctx context.Context, admin *rest.Config) error {
 	r.admin = admin
 	tmp := r.tmp()
-	// Clients prefer some of these to KUBECONFIG, and would reach the cluster in which the test itself runs.
+	// These describe the pod in which the test itself runs, and the operator would take them for its own.
 	r.env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "KUBERNETES_") })
 	r.env = append(r.env, "PATH="+os.Getenv("PATH")+string(filepath.ListSeparator)+r.bin,
-		"TMPDIR="+tmp, "TMP="+tmp, "TEMP="+tmp, "KUBECACHEDIR="+filepath.Join(r.home, "cache"))
+		"TMPDIR="+tmp, "TMP="+tmp, "TEMP="+tmp)
 	kubeconfig := clientcmdapi.NewConfig()
 	kubeconfig.CurrentContext = "test"
 	kubeconfig.Clusters["test"] = &clientcmdapi.Cluster{Server: admin.Host, CertificateAuthorityData: admin.CAData}
@@ -47,9 +49,21 @@ func (r *run) connect(ctx context.Context, admin *rest.Config) error {
 	return r.redirectWebhooks(ctx)
 }
 
-// environment adds the kubeconfig in dir. The built-in kubectl finds it through KUBEROW_DATA_DIR.
-func (r *run) environment(dir string) []string {
-	return slices.Concat(r.env, []string{"KUBECONFIG=" + filepath.Join(dir, "kubeconfig"), "KUBEROW_DATA_DIR=" + dir})
+// environment leads a command to the kubeconfig in dir.
+func (r *run) environment(dir string, home *clusterenv.Home) ([]string, error) {
+	cluster := clusterenv.Cluster{
+		Kubeconfig: filepath.Join(dir, "kubeconfig"), DataDir: dir, CacheDir: filepath.Join(r.home, "cache"),
+	}
+	return clusterenv.Build(r.env, cluster, home)
+}
+
+// noteWriter turns each write into a note, which parallel runs can print safely.
+type noteWriter struct{ test *test }
+
+// Write implements io.Writer.
+func (w noteWriter) Write(line []byte) (int, error) {
+	w.test.note(strings.TrimSpace(string(line)))
+	return len(line), nil
 }
 
 func (r *run) tmp() string { return filepath.Join(r.home, "tmp") }

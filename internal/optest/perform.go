@@ -57,7 +57,11 @@ func (r *run) restartAfterScript(ctx context.Context, before state) error {
 // runScript returns when the script has exited, or is waiting for something that will not happen.
 func (r *run) runScript(ctx context.Context) (err error) {
 	script := command(scriptWords(r.Script))
-	r.script, err = start(script, r.environment(r.cluster.DataDir()), r.log("script"), nil)
+	env, err := r.environment(r.cluster.DataDir(), r.scriptHome)
+	if err != nil {
+		return err
+	}
+	r.script, err = start(script, env, r.log("script"), nil)
 	if err != nil {
 		return err
 	}

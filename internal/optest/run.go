@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 
+	"kuberow/internal/base/clusterenv"
 	"kuberow/internal/server"
 )
 
@@ -32,6 +33,8 @@ type run struct {
 	admin   *rest.Config
 	client  dynamic.Interface
 	env     []string
+
+	operatorHome, scriptHome *clusterenv.Home // separate, because their kubeconfigs have different users
 
 	// Only the run's own goroutine uses the rest.
 	supervisor
@@ -99,6 +102,14 @@ func (t *test) run(ctx context.Context, f fault, b *baseline) (res *result, err 
 	if err := os.CopyFS(config.DataDir, os.DirFS(filepath.Join(r.dir, "template"))); err != nil {
 		return nil, err
 	}
+	if r.operatorHome, err = clusterenv.OpenHome(os.Environ(), noteWriter{t}); err != nil {
+		return nil, err
+	}
+	defer r.operatorHome.Close()
+	if r.scriptHome, err = clusterenv.OpenHome(os.Environ(), noteWriter{t}); err != nil {
+		return nil, err
+	}
+	defer r.scriptHome.Close()
 	began := time.Now()
 	var outcome error
 	err = withCluster(ctx, config, func(c *server.Cluster, admin *rest.Config) error {

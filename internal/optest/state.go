@@ -65,6 +65,9 @@ func (r *run) readVersions(ctx context.Context, query string) ([]*endstate.Versi
 	authors := map[string]endstate.Author{adminUser: endstate.Script, r.user: endstate.Operator}
 	var rows []endstate.Row
 	for _, row := range stored {
+		if len(row.Value) > 0 {
+			row.Value = []byte(r.operatorHome.RealPaths(r.scriptHome.RealPaths(string(row.Value))))
+		}
 		rows = append(rows, endstate.Row{
 			Key: row.Key, Object: row.Object, Value: row.Value, ManagedFields: row.ManagedFields,
 			Author: authors[row.User], At: time.Unix(0, row.At), Setup: row.Setup != 0,
