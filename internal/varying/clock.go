@@ -47,7 +47,7 @@ func (c Clock) Readings(text string) (all []Reading) {
 	if !strings.ContainsAny(text, "012") { // every year, hour and Unix time has one
 		return nil
 	}
-	for _, at := range candidate().FindAllStringIndex(text, -1) {
+	for _, at := range FindInLines(candidate(), text, mayHaveTime) {
 		found := text[at[0]:at[1]]
 		if isDigitAt(text, at[0]-1) || isDigitAt(text, at[1]) {
 			continue
@@ -60,6 +60,21 @@ func (c Clock) Readings(text string) (all []Reading) {
 		}
 	}
 	return all
+}
+
+// mayHaveTime looks for the least that a candidate has: a time of day, or a year and four more digits.
+func mayHaveTime(line string) bool {
+	var digits, run, longestRun int
+	for i := range len(line) {
+		if !isDigitAt(line, i) {
+			run = 0
+			continue
+		}
+		digits++
+		run++
+		longestRun = max(longestRun, run)
+	}
+	return digits >= 6 && strings.Count(line, ":") >= 2 || digits >= 8 && longestRun >= 4
 }
 
 func isDigitAt(text string, i int) bool {
