@@ -63,6 +63,9 @@ file. * matches any text, and --update keeps the lines.
 			restoreHeapTarget := raiseHeapTarget()
 			defer restoreHeapTarget()
 			p := wire.Replay{Env: os.Environ(), Update: update, Strict: strict, Out: c.OutOrStdout(), Seed: seed}
+			if in, _ := c.InOrStdin().(*os.File); screen.Of(in).Terminal && screen.Of(p.Out).Terminal {
+				p.Confirm = func(question string) bool { return screen.Confirm(c.Context(), in, p.Out, question) }
+			}
 			var failed []string
 			for _, path := range args {
 				if len(args) > 1 {

@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -60,24 +59,20 @@ func (p *Replay) startJob(step *Step, command string, others ...Witness) (*job, 
 		step: step, log: filepath.Join(dir, "output"), began: time.Now(), exited: make(chan struct{}),
 		paths: map[string]bool{},
 	}
-	output, err := os.Create(j.log)
+	output, err := os.OpenFile(j.log, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600) // see limitLog
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = output.Close() }() // the process has its own descriptor
-	proxy, err := Open(p.Config, append(witnesses(others), j))
+	proxy, env, err := p.openProxy(dir, append(witnesses(others), j))
 	if err != nil {
 		return nil, err
-	}
-	env, err := environment(dir, proxy.directKubeconfig)
-	if err != nil {
-		return nil, errors.Join(err, proxy.Close())
 	}
 	cmd := exec.Command("sh", "-c", expandLine(command, proxy.Address()))
 	cmd.Dir = p.shell.Dir
 	cmd.Stdout = output
 	cmd.Stderr = output
-	cmd.Env = slices.Concat(p.Env, env, []string{"KUBECACHEDIR=" + filepath.Join(dir, "cache")})
+	cmd.Env = env
 	group, err := process.Start(context.Background(), cmd, process.Options{Detached: true})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("run %q: %w", step.Command, err), proxy.Close())
@@ -87,10 +82,14 @@ func (p *Replay) startJob(step *Step, command string, others ...Witness) (*job, 
 		j.exit = cmd.ProcessState.ExitCode()
 		close(j.exited)
 	}()
+	stopped := make(chan struct{})
+	go limitLog(j.log, stopped)
 	j.stop = func() {
+		close(stopped)
 		group.Kill()
 		<-j.exited
 		_ = proxy.Close()
+		p.contacted = p.contacted || proxy.used.Load()
 	}
 	return j, nil
 }
@@ -112,8 +111,7 @@ func (j *job) state(masks *redact.Masks) (starting bool, err error) {
 	if j.exit <= 0 || j.exit > firstSignal {
 		return false, nil
 	}
-	output, _ := os.ReadFile(j.log) // the error is useful without it
-	lines := strings.Split(strings.TrimSpace(masks.Text(string(output))), "\n")
+	lines := strings.Split(strings.TrimSpace(masks.Text(logEnd(j.log))), "\n")
 	return false, fmt.Errorf("the background command %q exited with status %d:\n%s",
 		j.step.Command, j.exit, escape.Text(strings.Join(lines[max(0, len(lines)-shownLines):], "\n")))
 }

@@ -227,7 +227,7 @@ const fewDifferences = 3
 // print tells what differs, in less than ten lines.
 func (c *comparison) print(file string, out io.Writer) {
 	for _, d := range c.differences[:min(fewDifferences, len(c.differences))] {
-		fmt.Fprintf(out, "%s:%d: %s\n    %s\n", screen.Plain(file), d.Line, screen.Plain(d.About), strings.ReplaceAll(escape.Text(d.What), "\n", "\n    "))
+		fmt.Fprintf(out, "%s:%d: %s\n    %s\n", screen.Plain(file), d.Line, screen.Plain(d.About), strings.ReplaceAll(escape.Text(abridge(d.What)), "\n", "\n    "))
 	}
 	more := ""
 	if n := len(c.differences) - fewDifferences; n > 0 {

@@ -55,7 +55,7 @@ func (d *document) parse(text string) (err error) {
 }
 
 func readDocument(path string) (*document, error) {
-	raw, err := os.ReadFile(path)
+	raw, err := readLimited(path)
 	if err != nil {
 		return nil, fmt.Errorf("read recording: %w", err)
 	}
@@ -68,6 +68,9 @@ var (
 )
 
 func parseDocument(path string, raw []byte) (*document, error) {
+	if err := checkSize(path, raw); err != nil {
+		return nil, err
+	}
 	// Unless an editor has converted the file to CRLF or UTF-16, its input files are meant byte for byte.
 	archive := &txtar.Archive{Comment: raw}
 	if firstLine, _, _ := bytes.Cut(raw, []byte("\n")); !bytes.ContainsAny(firstLine, "\r\x00") {
@@ -84,7 +87,10 @@ func parseDocument(path string, raw []byte) (*document, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &document{path: path, raw: raw, archive: txtar.Parse(paddedMarker.ReplaceAll(text, []byte("$1")))}
+	if bytes.HasPrefix(text, []byte("-- ")) || bytes.Contains(text, []byte("\n-- ")) { // far faster than the pattern
+		text = paddedMarker.ReplaceAll(text, []byte("$1"))
+	}
+	d := &document{path: path, raw: raw, archive: txtar.Parse(text)}
 	d.archive.Files = append(d.archive.Files, archive.Files...)
 	if err := d.parse(string(d.archive.Comment)); err != nil {
 		return nil, fmt.Errorf("%s is not a valid recording: %w", path, err)
@@ -102,7 +108,7 @@ func (d *document) save() error {
 	if _, err := parseDocument("the result", text); err != nil {
 		return fmt.Errorf("write %s: %w", d.path, err)
 	}
-	if now, err := os.ReadFile(d.path); err == nil && !bytes.Equal(now, d.raw) {
+	if now, err := readLimited(d.path); err == nil && !bytes.Equal(now, d.raw) {
 		return fmt.Errorf("%s was edited while the commands ran, so it was not overwritten", d.path)
 	}
 	if err := checkReplaceable(d.path); err != nil {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"kuberow/internal/base/clusterenv"
 )
 
 // Exchange is a request and its answer. Who is told of it reads it while it passes: what has not come yet is zero.
@@ -22,6 +24,8 @@ type Exchange struct {
 
 	background bool // a background command of a recording sent it
 	unread     bool // no witness needs the response's body, so it is only counted
+
+	home *clusterenv.Home // of the command that sent it
 }
 
 // Message is one half of an exchange.

@@ -71,8 +71,8 @@ func (o *observer) observe(e *Exchange) {
 		path = plain
 	}
 	observed := recording.Exchange{
-		Method: e.Method, Path: path, Header: e.Sent.Header, Sent: requestBody(e.Sent), Status: e.Status,
-		Answered: decode(mediaType(e.Answer.Header), e.Answer.Body),
+		Method: e.Method, Path: path, Header: e.Sent.Header, Sent: e.withRealPaths(requestBody(e.Sent)), Status: e.Status,
+		Answered: e.decode(mediaType(e.Answer.Header), e.Answer.Body),
 		Began:    e.Began, Ended: e.Headed, Background: o.background,
 	}
 	if e.Status == 0 {

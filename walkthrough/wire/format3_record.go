@@ -20,7 +20,7 @@ import (
 // appendCurrent adds a command that has run to a format 3 file. It reads the file again to keep concurrent edits.
 func (a *addition) appendCurrent(ctx context.Context, s *Screen, config *clientcmdapi.Config, exit int) error {
 	run := a.observer.run
-	run.End(a.output.String(), exit)
+	run.End(a.output.text.String(), exit)
 	if err := a.observer.err(); err != nil {
 		return fmt.Errorf("the command was not recorded: %w", err)
 	}
@@ -38,6 +38,9 @@ func (a *addition) appendCurrent(ctx context.Context, s *Screen, config *clientc
 	prefix, err := changeDirectory(a.path)
 	if err != nil {
 		return err
+	}
+	if run.ReadPacked() {
+		fmt.Fprintln(s.Out, recording.WithheldNotice)
 	}
 	for _, path := range f.SecretPaths(run) {
 		if err := learnSecret(context.WithoutCancel(ctx), run, config, path); err != nil {

@@ -136,6 +136,9 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 		return nil
 	}
 	merged, runs, err := p.learn(ctx, d, first)
+	if errors.Is(err, errNotRepeatable) && first.fallback != nil && ctx.Err() == nil {
+		return first.fallback.save(d, err)
+	}
 	if err != nil {
 		return err
 	}
@@ -146,6 +149,9 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 	}
 	for _, failure := range first.newFailures {
 		fmt.Fprintf(p.Out, "Recorded a failure: %s\n", failure.describe())
+	}
+	if !first.disposable && first.run.ReadPacked() {
+		fmt.Fprintln(p.Out, recording.WithheldNotice)
 	}
 	for _, line := range merged.ExposingLines(first.run) {
 		fmt.Fprintf(p.Out, "Warning: the command on line %d contains a Secret's value, which stays in the file.\n", line)
@@ -175,6 +181,9 @@ func (p *Replay) learn(ctx context.Context, d *document, first *session) (*recor
 	if len(first.newFailures) == d.commands() && !merged.HasRejection() {
 		return nil, nil, fmt.Errorf("no command succeeded: %w", first.newFailures[0])
 	}
+	if disposable && !first.contacted && !p.confirmRepetition() {
+		return nil, nil, errors.New("you chose not to repeat the commands")
+	}
 	for last, stable := first, !disposable; !stable; {
 		// What derives from the clock, such as an expiry date, must differ between the runs.
 		if err := sleep(ctx, time.Until(last.ended.Truncate(time.Second).Add(time.Second))); err != nil {
@@ -184,7 +193,10 @@ func (p *Replay) learn(ctx context.Context, d *document, first *session) (*recor
 			fmt.Fprintf(p.Out, "Run %d, to find what varies...\n", len(runs)+1)
 		}
 		if last, err = p.runOnce(ctx, d, f, len(runs)); err != nil {
-			return nil, nil, fmt.Errorf("run %d, on a new cluster: %w", len(runs)+1, err)
+			if failed := new(commandError); errors.As(err, &failed) { // expecting the failure would not help
+				err = fmt.Errorf("line %d: %s", failed.step.Line, failed.describe())
+			}
+			return nil, nil, fmt.Errorf("%w: run %d, on a new cluster: %w", errNotRepeatable, len(runs)+1, err)
 		}
 		runs = append(runs, last.run)
 		if len(runs) >= fewestRuns {
@@ -198,7 +210,7 @@ func (p *Replay) learn(ctx context.Context, d *document, first *session) (*recor
 			for _, failure := range slices.Concat(first.newFailures, last.newFailures) {
 				err = fmt.Errorf("%w\n%s", err, failure.describe())
 			}
-			return nil, nil, err
+			return nil, nil, fmt.Errorf("%w: %w", errNotRepeatable, err)
 		}
 	}
 	for _, run := range runs {
@@ -209,9 +221,18 @@ func (p *Replay) learn(ctx context.Context, d *document, first *session) (*recor
 	return merged, runs, nil
 }
 
+// confirmRepetition is for commands that sent no request, and so may have found a route to another cluster.
+func (p *Replay) confirmRepetition() bool {
+	fmt.Fprintln(p.Out, "Warning: no command contacted replay's cluster. If they use another cluster, "+
+		"repeating them changes it again; see kuberow docs environment.")
+	return p.Confirm == nil || p.Confirm("Repeat the commands?")
+}
+
+var errNotRepeatable = errors.New("the commands are not repeatable")
+
 func errUnstable(report string) error {
-	return fmt.Errorf("the runs keep differing; add a \"!\" line that waits, or an ignore rule:\n%s",
-		strings.TrimSpace(report))
+	return fmt.Errorf("%w: the runs keep differing; add a \"!\" line that waits, or an ignore rule:\n%s",
+		errNotRepeatable, abridge(strings.TrimSpace(report)))
 }
 
 func sleep(ctx context.Context, d time.Duration) error {
@@ -231,7 +252,8 @@ type commandError struct {
 }
 
 func (e *commandError) describe() string {
-	return strings.TrimSpace(fmt.Sprintf("%q exited with status %d:\n%s", e.step.Command, e.exit, escape.Text(e.output)))
+	output := escape.Text(abridge(e.output))
+	return strings.TrimSpace(fmt.Sprintf("%q exited with status %d:\n%s", e.step.Command, e.exit, output))
 }
 
 // Error implements error.

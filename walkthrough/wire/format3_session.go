@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +22,9 @@ type session struct {
 	run     *recording.Run
 	pacer   *pacer
 
+	fallback *fallback // nil except in the first run of a conversion
+	older    *outcome  // of the current line, for the fallback
+
 	ended       time.Time
 	newFailures []*commandError // of commands that have no recorded result yet
 }
@@ -36,6 +38,7 @@ func (p *Replay) runOnce(ctx context.Context, d *document, f *recording.File, ea
 	defer func() { err = errors.Join(err, s.cluster.stop()) }()
 	s.Config = s.cluster.Config
 	s.Settled = s.cluster.Settled
+	s.disposable = s.cluster.Disposable
 	s.pacer = &pacer{cluster: s.cluster, deterministic: f.Seed != "" || p.Seed != "", earlier: earlier}
 	if err := s.pacer.start(ctx); err != nil {
 		return nil, err
@@ -43,6 +46,9 @@ func (p *Replay) runOnce(ctx context.Context, d *document, f *recording.File, ea
 	defer s.closeShell()
 	if err := s.openShell(d); err != nil {
 		return nil, err
+	}
+	if earlier == 0 && s.disposable && d.needsFallback() {
+		s.fallback = s.newFallback(ctx, d)
 	}
 	surround(s.run, s.Env, s.temp, s.shell.Dir)
 	err = s.runSteps(ctx)
@@ -85,9 +91,9 @@ func surroundProxy(run *recording.Run, proxy *Proxy) {
 
 func (s *session) printable(report string) string {
 	if s.cluster.Disposable {
-		return report
+		return abridge(report)
 	}
-	return recording.WithoutHashes(report)
+	return abridge(recording.WithoutHashes(report))
 }
 
 func (s *session) runSteps(ctx context.Context) error {
@@ -105,6 +111,9 @@ func (s *session) runSteps(ctx context.Context) error {
 		}
 		if err := s.awaitControllers(ctx, last); err != nil {
 			return fmt.Errorf("line %d: %w", last.Line, err)
+		}
+		if s.fallback != nil {
+			s.fallback.end()
 		}
 	}
 	return nil
@@ -124,6 +133,9 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 	if !step.Setup {
 		s.run.Begin()
 	}
+	if s.fallback != nil {
+		s.older = s.fallback.begin(step)
+	}
 	if command, ok := backgroundCommand(step.Runnable()); ok {
 		return s.startBackground(step, command)
 	}
@@ -132,12 +144,17 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 	}
 	output, exit, err := s.execute(ctx, step)
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("it did not exit within %s:\n%s", patienceOfStep, escape.Text(s.run.Hide(output)))
+		err = fmt.Errorf("it did not exit within %s:\n%s", patienceOfStep, escape.Text(abridge(s.run.Hide(output))))
 	}
 	if err != nil {
 		return fmt.Errorf("%q %w: %w", step.Command, errCannotRun, err)
 	}
 	s.run.End(output, exit)
+	s.shell.kept.add([]byte(output))
+	if s.older != nil {
+		s.older.output = output
+		s.older.exit = exit
+	}
 	if exit == 0 || exit == step.Exit() {
 		return s.settle(ctx)
 	}
@@ -159,23 +176,24 @@ func (s *session) execute(ctx context.Context, step *recording.Step) (output str
 		compares: func(*Exchange) bool { return !step.Setup },
 		before:   func(e *Exchange) { s.pacer.before(ctx, e) },
 	}
-	proxy, err := Open(s.Config, o)
+	all := witnesses{o}
+	if s.older != nil {
+		all = append(all, s.older.screen) // last, because it discards bodies
+	}
+	proxy, env, err := s.openProxy(s.temp, all)
 	if err != nil {
 		return "", 0, err
 	}
 	defer func() {
 		_ = proxy.Close() // its listeners have nothing to flush
+		s.contacted = s.contacted || proxy.used.Load()
 		err = errors.Join(err, s.pacer.finish(ctx))
 		if !step.Setup { // which may be waiting for the server
 			err = errors.Join(err, o.err())
 		}
 	}()
-	env, err := environment(s.temp, proxy.directKubeconfig)
-	if err != nil {
-		return "", 0, err
-	}
 	surroundProxy(s.run, proxy)
-	s.shell.Env = slices.Concat(s.Env, env, []string{"KUBECACHEDIR=" + filepath.Join(s.temp, "cache")})
+	s.shell.Env = env
 	output, exit, err = s.shell.Run(ctx, expandLine(step.Runnable(), proxy.Address()))
 	if errors.Is(err, exec.ErrWaitDelay) {
 		err = errors.New(`it left a process running; to run the whole line in the background, write "(A; B) &"`)
@@ -285,6 +303,9 @@ func (s *session) pollControllers(ctx context.Context, step *recording.Step) (ac
 		for _, e := range writes {
 			if route := e.Method + " " + e.path(); !s.file.Ignores(step, route) {
 				activity = screen.Plain(route)
+			}
+			if s.fallback != nil {
+				s.fallback.current.screen.add(e)
 			}
 		}
 	}

@@ -49,6 +49,27 @@ func decode(mediaType string, body []byte) any {
 	return v
 }
 
+// decode reads a body as if the command had run in the user's own home directory.
+func (e *Exchange) decode(mediaType string, body []byte) any {
+	return e.withRealPaths(decode(mediaType, body))
+}
+
+func (e *Exchange) withRealPaths(v any) any {
+	switch v := v.(type) {
+	case string:
+		return e.home.RealPaths(v)
+	case object:
+		for key, field := range v {
+			v[key] = e.withRealPaths(field)
+		}
+	case []any:
+		for i, item := range v {
+			v[i] = e.withRealPaths(item)
+		}
+	}
+	return v
+}
+
 // at follows names into an object; nil where there is nothing.
 func at(v any, names ...string) any {
 	for _, name := range names {

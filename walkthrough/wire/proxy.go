@@ -20,6 +20,8 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"kuberow/internal/base/clusterenv"
 )
 
 // Proxy stands between clients and the API servers of a kubeconfig. There are two ways in, both on one port of loopback and both
@@ -47,10 +49,13 @@ type Proxy struct {
 	used     atomic.Bool     // a request has arrived
 	passing  sync.WaitGroup
 	cancel   context.CancelFunc // of all that pass
+	home     *clusterenv.Home   // of the clients
 }
 
 // Open listens for clients of a kubeconfig.
-func Open(config *clientcmdapi.Config, w Witness) (*Proxy, error) {
+func Open(config *clientcmdapi.Config, w Witness) (*Proxy, error) { return openProxy(config, w, nil) }
+
+func openProxy(config *clientcmdapi.Config, w Witness, home *clusterenv.Home) (*Proxy, error) {
 	current := config.Contexts[config.CurrentContext]
 	if current == nil || config.Clusters[current.Cluster] == nil {
 		return nil, errors.New("the kubeconfig has no current context, or its cluster is missing; run kubectl config use-context NAME")
@@ -67,6 +72,7 @@ func Open(config *clientcmdapi.Config, w Witness) (*Proxy, error) {
 	p := &Proxy{
 		cancel: cancel, witness: w, config: config, password: strings.ToLower(rand.Text()), listener: listener, key: key,
 		tunnels: &tunnels{conns: make(chan net.Conn), closed: ctx.Done(), address: listener.Addr()}, upstream: upstreams{config: config},
+		home: home,
 	}
 	base, quiet := func(net.Listener) context.Context { return ctx }, log.New(io.Discard, "", 0)
 	p.servers[0] = &http.Server{Handler: http.HandlerFunc(p.enter), ErrorLog: quiet, ReadHeaderTimeout: headerTimeout, MaxHeaderBytes: maxHeaderBytes, BaseContext: base}
@@ -195,6 +201,7 @@ func (p *Proxy) serveTunnel(w http.ResponseWriter, r *http.Request) {
 // pass sends a request on to a server as a user, and the answer back.
 func (p *Proxy) pass(w http.ResponseWriter, r *http.Request, address, user string) {
 	e := &Exchange{Method: r.Method, URI: r.URL.RequestURI(), Began: time.Now(), Sent: Message{Header: r.Header.Clone()}}
+	e.home = p.home
 	p.used.Store(true)
 	p.passing.Add(1)
 	defer p.passing.Done()

@@ -217,13 +217,18 @@ func (p *Replay) pollJobs(ctx context.Context, screen *Screen, ignore ignoreRule
 		for _, e := range writes {
 			if !ignore.match("request", e.Method+" "+readable(e.path()), "") {
 				active = true
-				screen.Began(e)
-				screen.Headed(e)
-				screen.Ended(e)
+				screen.add(e)
 			}
 		}
 	}
 	return active, nil
+}
+
+// add takes an exchange that has already ended.
+func (s *Screen) add(e *Exchange) {
+	s.Began(e)
+	s.Headed(e)
+	s.Ended(e)
 }
 
 func sameWrites(m matcher, recorded, sent []*spoken) bool {

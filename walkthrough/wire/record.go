@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -20,7 +19,7 @@ import (
 // addition is a command that is added to a file while it runs.
 type addition struct {
 	path     string
-	output   bytes.Buffer
+	output   outputBuffer
 	observer *observer // nil for formats 1 and 2
 }
 
@@ -75,7 +74,10 @@ func (a *addition) end(s *Screen, exit int) error {
 		return fmt.Errorf("the format of %s changed while the command ran, so it was not recorded", a.path)
 	}
 	f := d.file
-	r := s.recording(f.ignore, a.output.String(), exit, f.Commands() > 0)
+	r := s.recording(f.ignore, a.output.text.String(), exit, f.Commands() > 0)
+	if s.teller.readPacked {
+		r.withholdOutput(s.Out)
+	}
 	NewNames(f.String()).name(s.inFile, r)
 	step := &Step{Command: s.teller.masks.Text(commandLine(s.Command)), Recordings: map[string]*Recording{}, Prose: f.Trailer}
 	for _, v := range f.versions() {
@@ -121,6 +123,12 @@ func (s *Screen) recording(ignore ignoreRules, output string, exit int, later bo
 	}
 	r.Output = stableOutput(slices.DeleteFunc(s.printed(output), ignore.output), requests)
 	return r
+}
+
+// withholdOutput relies on formats 1 and 2 allowing output that is not recorded.
+func (r *Recording) withholdOutput(out io.Writer) {
+	r.Output = nil
+	fmt.Fprintln(out, recording.WithheldNotice)
 }
 
 // hint matches kuberow's own warnings, which another server would not send.
@@ -186,7 +194,7 @@ func commandLine(words []string) string {
 type tee struct {
 	io.Writer
 	screen *Screen
-	kept   *bytes.Buffer
+	kept   *outputBuffer
 }
 
 // Write implements io.Writer.
@@ -194,6 +202,6 @@ func (t *tee) Write(p []byte) (int, error) {
 	t.screen.mu.Lock()
 	defer t.screen.mu.Unlock()
 	t.screen.blank = false
-	t.kept.Write(p)
+	_, _ = t.kept.Write(p) // the command continues past the limit, because it works on a real cluster
 	return t.Writer.Write(p)
 }

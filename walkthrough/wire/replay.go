@@ -17,6 +17,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"kuberow/internal/base/clusterenv"
 	"kuberow/internal/base/process"
 	"kuberow/internal/base/program"
 	"kuberow/internal/redact"
@@ -36,6 +37,12 @@ type Replay struct {
 	// Connect, if set, replaces Config and Settled, and is called for each run of the commands with the format whose
 	// rules apply. Update then converts older files to format 3.
 	Connect func(ctx context.Context, format int) (*Cluster, error)
+	// Confirm, if set, is asked before Update repeats commands that never contacted their cluster.
+	Confirm func(question string) bool
+
+	disposable bool // see Cluster
+	contacted  bool // a command has sent a request
+	readPacked bool // a command has read a compressed Secret
 
 	file    *File
 	shell   Shell
@@ -75,6 +82,9 @@ func (p *Replay) openShell(d *document) (err error) {
 	if p.shell.group, err = process.NewGroup(shellOptions); err != nil {
 		return err
 	}
+	if p.shell.home, err = clusterenv.OpenHome(p.Env, p.Out); err != nil {
+		return err
+	}
 	p.shell.Dir = filepath.Dir(d.path)
 	if len(d.archive.Files) > 0 {
 		p.shell.Dir = filepath.Join(p.temp, "files")
@@ -98,7 +108,35 @@ func (p *Replay) closeShell() {
 	if p.shell.group != nil {
 		p.shell.group.Kill()
 	}
+	p.shell.home.Close()
 	_ = os.RemoveAll(p.temp) // the verdict does not depend on it
+}
+
+// openProxy returns a proxy for one command, and the environment that leads to it. dir is for its files.
+func (p *Replay) openProxy(dir string, w Witness) (proxy *Proxy, env []string, err error) {
+	if proxy, err = openProxy(p.Config, w, p.shell.home); err != nil {
+		return nil, nil, err
+	}
+	cluster := clusterenv.Cluster{DataDir: dir, CacheDir: filepath.Join(dir, "cache"), UserChosen: !p.disposable}
+	if cluster.Kubeconfig, err = writeKubeconfig(dir, proxy.directKubeconfig); err == nil {
+		env, err = clusterenv.Build(p.Env, cluster, p.shell.home)
+	}
+	if err != nil {
+		return nil, nil, errors.Join(err, proxy.Close())
+	}
+	return proxy, env, nil
+}
+
+// beginOlder prepares to compare a run with p.file, and reports whether an update gives the file format 2.
+func (p *Replay) beginOlder(version string) (upgrade bool) {
+	p.file.seed = cmp.Or(p.Seed, p.file.seed)
+	// The recordings of other kubectl versions are not rewritten, so a file that has any keeps its format.
+	upgrade = p.Update && p.file.format < strictFormat && slices.Equal(p.file.versions(), []string{version})
+	if upgrade {
+		p.file.format = strictFormat
+	}
+	p.compare, p.fresh, p.changed = newComparison(), map[*Step]*Recording{}, map[*Step]bool{}
+	return upgrade
 }
 
 // olderFile replays or updates a file of format 1 or 2.
@@ -111,6 +149,7 @@ func (p *Replay) olderFile(ctx context.Context, d *document) (same bool, err err
 	p = p.forFile()
 	p.Config = cluster.Config
 	p.Settled = cluster.Settled
+	p.disposable = cluster.Disposable
 	p.file = d.file
 	path := d.path
 	defer p.closeShell()
@@ -122,13 +161,7 @@ func (p *Replay) olderFile(ctx context.Context, d *document) (same bool, err err
 		return false, err
 	}
 	before := p.file.String()
-	p.file.seed = cmp.Or(p.Seed, p.file.seed)
-	// The recordings of other kubectl versions are not rewritten, so a file that has any keeps its format.
-	upgrade := p.Update && p.file.format < strictFormat && slices.Equal(p.file.versions(), []string{version})
-	if upgrade {
-		p.file.format = strictFormat
-	}
-	p.compare, p.fresh, p.changed = newComparison(), map[*Step]*Recording{}, map[*Step]bool{}
+	upgrade := p.beginOlder(version)
 	if err := p.steps(ctx, version); err != nil {
 		return false, err
 	}
@@ -235,14 +268,20 @@ func (p *Replay) steps(ctx context.Context, version string) error {
 	return nil
 }
 
+// newScreen returns the witness that describes a command in the format of p.file.
+func (p *Replay) newScreen(command string) *Screen {
+	screen := NewScreen(io.Discard, strings.Fields(command))
+	screen.keep, screen.inFile, screen.teller.masks = true, p.file.style(), &p.masks
+	p.masks.LearnCommand(screen.Command)
+	return screen
+}
+
 // step runs a command. A "!" line has no outcome.
 func (p *Replay) step(ctx context.Context, step *Step, version string) (*outcome, error) {
 	ctx, cancel := context.WithTimeout(ctx, patienceOfStep)
 	defer cancel()
 	command := madeUp.ReplaceAllString(step.Command, "made-up-secret-$1")
-	screen := NewScreen(io.Discard, strings.Fields(command))
-	screen.keep, screen.inFile, screen.teller.masks = true, p.file.style(), &p.masks
-	p.masks.LearnCommand(screen.Command)
+	screen := p.newScreen(command)
 	if command, ok := backgroundCommand(command); ok {
 		j, err := p.startJob(step, command)
 		if err != nil {
@@ -255,16 +294,12 @@ func (p *Replay) step(ctx context.Context, step *Step, version string) (*outcome
 		p.jobs = append(p.jobs, j)
 		return &outcome{step: step, screen: screen}, nil
 	}
-	proxy, err := Open(p.Config, screen)
+	proxy, env, err := p.openProxy(p.temp, screen)
 	if err != nil {
 		return nil, err
 	}
 	defer proxy.Close()
-	env, err := environment(p.temp, proxy.directKubeconfig)
-	if err != nil {
-		return nil, err
-	}
-	p.shell.Env = slices.Concat(p.Env, env, []string{"KUBECACHEDIR=" + filepath.Join(p.temp, "cache")})
+	p.shell.Env = env
 	command = expandLine(command, proxy.Address())
 	output, exit, err := p.shell.Run(ctx, command)
 	// Earlier releases replaced every {}. A command that relies on that cannot have reached the server.
@@ -274,13 +309,13 @@ func (p *Replay) step(ctx context.Context, step *Step, version string) (*outcome
 		command = old
 		output, exit, err = p.shell.Run(ctx, command)
 	}
-	if step.Until {
+	if step.Until && !errors.Is(err, errTooMuchOutput) {
 		if err == nil && exit == 0 {
 			return nil, nil
 		}
 		return nil, p.shell.Until(ctx, command)
 	}
-	if errors.Is(err, context.Canceled) {
+	if errors.Is(err, context.Canceled) || errors.Is(err, errTooMuchOutput) {
 		return nil, fmt.Errorf("run %q: %w", step.Command, err)
 	}
 	if err != nil {
@@ -289,6 +324,7 @@ func (p *Replay) step(ctx context.Context, step *Step, version string) (*outcome
 	if err := p.settle(ctx); err != nil {
 		return nil, fmt.Errorf("wait for the cluster to settle after %q: %w", step.Command, err)
 	}
+	p.shell.kept.add([]byte(output))
 	return &outcome{step, screen, output, exit}, nil // closing the proxy completes the screen
 }
 
@@ -303,14 +339,23 @@ func (p *Replay) settle(ctx context.Context) error {
 func (p *Replay) check(ctx context.Context, o *outcome, version string) error {
 	ctx, cancel := context.WithTimeout(ctx, patienceOfStep)
 	defer cancel()
-	step, screen, output, exit := o.step, o.screen, o.output, o.exit
-	m := matcher{strict: p.Strict || screen.inFile.strict, ignore: slices.Concat(p.file.ignore, step.ignore)}
-	recorded, before := step.Recordings[version], len(p.compare.differences)
 	if len(p.jobs) > 0 {
-		if err := p.awaitJobs(ctx, screen, m, cmp.Or(recorded, &Recording{})); err != nil {
-			return fmt.Errorf("line %d: wait for the background commands: %w", step.Line, err)
+		recorded := cmp.Or(o.step.Recordings[version], &Recording{})
+		if err := p.awaitJobs(ctx, o.screen, p.matcherOf(o), recorded); err != nil {
+			return fmt.Errorf("line %d: wait for the background commands: %w", o.step.Line, err)
 		}
 	}
+	return p.compareOutcome(o, version)
+}
+
+func (p *Replay) matcherOf(o *outcome) matcher {
+	return matcher{strict: p.Strict || o.screen.inFile.strict, ignore: slices.Concat(p.file.ignore, o.step.ignore)}
+}
+
+func (p *Replay) compareOutcome(o *outcome, version string) error {
+	step, screen, output, exit := o.step, o.screen, o.output, o.exit
+	m := p.matcherOf(o)
+	recorded, before := step.Recordings[version], len(p.compare.differences)
 	if recorded == nil && !m.strict && !p.Update {
 		return nil
 	}
@@ -324,6 +369,10 @@ func (p *Replay) check(ctx context.Context, o *outcome, version string) error {
 		return fmt.Errorf("the recording was not updated because %q could not run: %w", step.Command, err)
 	}
 	p.fresh[step] = screen.recording(m.ignore, output, exit, len(p.fresh) > 0)
+	p.readPacked = p.readPacked || screen.teller.readPacked
+	if p.readPacked && !p.disposable {
+		p.fresh[step].withholdOutput(p.Out)
+	}
 	p.changed[step] = len(p.compare.differences) > before
 	return nil
 }
@@ -332,7 +381,7 @@ func (p *Replay) check(ctx context.Context, o *outcome, version string) error {
 func (r *run) setupError(recorded *Recording) error {
 	const notExecutable, notFound = 126, 127 // exit statuses of sh
 	if r.exit != recorded.Exit && (r.exit == notExecutable || r.exit == notFound) {
-		return fmt.Errorf("exit status %d: %s", r.exit, strings.Join(r.output, "\n"))
+		return fmt.Errorf("exit status %d: %s", r.exit, abridge(strings.Join(r.output, "\n")))
 	}
 	for _, s := range r.requests {
 		if s.fact.Err != nil && !s.superseded {

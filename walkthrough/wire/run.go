@@ -12,6 +12,7 @@ import (
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"kuberow/internal/base/clusterenv"
 	"kuberow/internal/base/process"
 )
 
@@ -42,11 +43,11 @@ func (s *Screen) Run(ctx context.Context, config *clientcmdapi.Config, cmd *exec
 	if name := strings.TrimSuffix(filepath.Base(cmd.Path), ".exe"); name == "kubectl" || name == "kuberow" {
 		kubeconfig = proxy.Kubeconfig // with the server's own address, kubectl uses the discovery that it has cached
 	}
-	env, err := environment(dir, kubeconfig)
+	file, err := writeKubeconfig(dir, kubeconfig)
 	if err != nil {
 		return 0, err
 	}
-	cmd.Env = append(cmd.Env, env...)
+	cmd.Env = append(clusterenv.BypassProxy(cmd.Env), "KUBECONFIG="+file, "KUBEROW_DATA_DIR="+dir)
 	expandArgs(cmd.Args, proxy.Address())
 	if added != nil {
 		cmd.Env = append(cmd.Env, "KUBECACHEDIR="+filepath.Join(dir, "cache")) // empty, as it will be for replay
@@ -61,6 +62,8 @@ func (s *Screen) Run(ctx context.Context, config *clientcmdapi.Config, cmd *exec
 	switch {
 	case added == nil:
 		return exit, nil
+	case added.output.size.tooLarge():
+		err = fmt.Errorf("the command was not recorded: %w", errTooMuchOutput)
 	case added.observer == nil:
 		err = added.end(s, exit)
 	default:
@@ -74,17 +77,17 @@ func (s *Screen) Run(ctx context.Context, config *clientcmdapi.Config, cmd *exec
 	return exit, err
 }
 
-// environment writes the command's kubeconfig, and gives the variables that name it. kuberow's own kubectl looks into its data directory.
-func environment(dir string, kubeconfig func() ([]byte, error)) ([]string, error) {
+// writeKubeconfig returns the file's path. kuberow's own kubectl finds it if dir is its data directory.
+func writeKubeconfig(dir string, kubeconfig func() ([]byte, error)) (string, error) {
 	text, err := kubeconfig()
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 	file := filepath.Join(dir, "kubeconfig")
 	if err := os.WriteFile(file, text, 0o600); err != nil {
-		return nil, fmt.Errorf("write the command's kubeconfig: %w", err)
+		return "", fmt.Errorf("write the command's kubeconfig: %w", err)
 	}
-	return []string{"KUBECONFIG=" + file, "KUBEROW_DATA_DIR=" + dir}, nil
+	return file, nil
 }
 
 const (

@@ -95,7 +95,7 @@ func (s *Screen) Event(e *Exchange, event Event) {
 	defer s.mu.Unlock()
 	f := s.factOf(e)
 	f.events++
-	event.Object = s.teller.masks.Learn(event.Object, e.secret())
+	event.Object = s.teller.learnAnswer(e, event.Object)
 	s.leave(s.Shared)
 	s.print(s.teller.event(e, event, s.style()).Lines(s.style()))
 	if s.keep && !s.inFile.strict { // which events arrive before the client exits depends on timing

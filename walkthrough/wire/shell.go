@@ -1,13 +1,13 @@
 package wire
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os/exec"
 	"time"
 
+	"kuberow/internal/base/clusterenv"
 	"kuberow/internal/base/process"
 	"kuberow/walkthrough/internal/escape"
 )
@@ -18,6 +18,8 @@ type Shell struct {
 	Env []string
 
 	group *process.Group // of all commands; if nil, each is supervised only while it runs
+	home  *clusterenv.Home
+	kept  textSize // of the output that counts toward the limits
 }
 
 // shellOptions leave a command on the terminal, where it may ask for a password.
@@ -27,18 +29,24 @@ var shellOptions = process.Options{Grace: time.Second}
 func (s *Shell) Run(ctx context.Context, command string) (out string, exit int, err error) {
 	cmd := exec.Command("sh", "-c", command)
 	cmd.Dir, cmd.Env = s.Dir, s.Env
-	var b bytes.Buffer
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	b := outputBuffer{size: s.kept, stop: stop}
 	cmd.Stdout, cmd.Stderr = &b, &b
 	cmd.WaitDelay = time.Second
-	err = s.run(ctx, cmd)
+	err = s.run(running, cmd)
+	if b.size.tooLarge() {
+		return "", -1, errTooMuchOutput
+	}
+	out = s.home.RealPaths(b.text.String())
 	if ctx.Err() != nil {
-		return b.String(), -1, ctx.Err()
+		return out, -1, ctx.Err()
 	}
 	var exited *exec.ExitError
 	if errors.As(err, &exited) {
-		return b.String(), exited.ExitCode(), nil
+		return out, exited.ExitCode(), nil
 	}
-	return b.String(), 0, err
+	return out, 0, err
 }
 
 func (s *Shell) run(ctx context.Context, cmd *exec.Cmd) error {
@@ -61,8 +69,11 @@ func (s *Shell) Until(ctx context.Context, command string) error {
 		if err == nil && exit == 0 {
 			return nil
 		}
+		if errors.Is(err, errTooMuchOutput) {
+			return fmt.Errorf("run %q: %w", command, err)
+		}
 		if ctx.Err() == nil {
-			last = out
+			last = abridge(out)
 		}
 		select {
 		case <-tick.C:

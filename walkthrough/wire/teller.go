@@ -13,6 +13,7 @@ import (
 	"kuberow/internal/base/screen"
 	"kuberow/internal/redact"
 	"kuberow/walkthrough/ripple"
+	"kuberow/walkthrough/wire/internal/recording"
 )
 
 // teller puts exchanges into words. All that the client says is shown; of an answer what is new in it, which depends on what came before.
@@ -21,6 +22,8 @@ type teller struct {
 	masks    *redact.Masks
 	seen     seen
 	outlines map[uint32]object // by checksum
+
+	readPacked bool // a response had a compressed Secret
 }
 
 // reading is an exchange whose bodies are read.
@@ -39,16 +42,22 @@ func (t *teller) read(e *Exchange, whole bool) *reading {
 		r.answered = decode(mediaType(e.Answer.Header), e.Answer.Body)
 		return r
 	}
-	r.asked = t.masks.Learn(decode(mediaType(e.Sent.Header), e.Sent.Body), e.secret())
+	r.asked = t.masks.Learn(e.decode(mediaType(e.Sent.Header), e.Sent.Body), e.secret())
 	if !e.stays() {
 		media := mediaType(e.Answer.Header)
 		if media == "text/plain" && e.schemas() { // as every API server says of that JSON
 			media = "application/json"
 		}
-		r.answered = t.masks.Learn(decode(media, e.Answer.Body), e.secret())
+		r.answered = t.learnAnswer(e, e.decode(media, e.Answer.Body))
 	}
 	r.asked, r.answered = t.masks.All(r.asked), t.masks.All(r.answered)
 	return r
+}
+
+// learnAnswer returns a response or an event without what is secret.
+func (t *teller) learnAnswer(e *Exchange, body any) any {
+	t.readPacked = t.readPacked || e.secret() && recording.HasPacked(body)
+	return t.masks.Learn(body, e.secret())
 }
 
 // outline decodes only the names of an OpenAPI document's paths, because the rest is large and is not shown.

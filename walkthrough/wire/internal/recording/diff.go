@@ -139,7 +139,7 @@ func diffOutput(want, got *result, b varying.Bindings) []string {
 
 // diffPrinted lets an optional line occur any number of times between its neighbors.
 func diffPrinted(recorded, lines []line, anyOrder bool, b varying.Bindings) (diff []string) {
-	required := slices.DeleteFunc(slices.Clone(recorded), func(l line) bool { return l.optional })
+	required := withoutLines(recorded, func(l line) bool { return l.optional })
 	var allowed []line
 	if anyOrder {
 		lines = inOrderOf(required, lines)

@@ -48,6 +48,8 @@ type result struct {
 	exit     int
 	polled   bool     // in a run: the command repeated a read
 	printed  []string // in a run: all output, even if it is ignored, to explain a failure
+
+	afterPacked bool // in a run: the output may have parts of a compressed Secret
 }
 
 func (r *result) isEmpty() bool { return len(r.requests) == 0 && len(r.output) == 0 && r.exit == 0 }

@@ -77,8 +77,9 @@ func (f *File) Ignores(s *Step, route string) bool { return f.rulesOf(s).match("
 
 // apply returns a copy of a result without what is ignored. Statuses and assertions always count.
 func (all rules) apply(r result) *result {
-	r.output = slices.DeleteFunc(slices.Clone(r.output), func(l line) bool {
-		return all.match("output", "", squeeze(l.text)) || l.raw != "" && all.match("output", "", squeeze(l.raw))
+	r.output = withoutLines(r.output, func(l line) bool {
+		return len(all) > 0 &&
+			(all.match("output", "", squeeze(l.text)) || l.raw != "" && all.match("output", "", squeeze(l.raw)))
 	})
 	var kept []*request
 	barrier := false
@@ -101,4 +102,12 @@ func (all rules) apply(r result) *result {
 	}
 	r.requests = kept
 	return &r
+}
+
+// withoutLines copies the lines only if it drops any, because they may take hundreds of megabytes.
+func withoutLines(lines []line, drop func(line) bool) []line {
+	if !slices.ContainsFunc(lines, drop) {
+		return slices.Clip(lines)
+	}
+	return slices.DeleteFunc(slices.Clone(lines), drop)
 }

@@ -62,6 +62,10 @@ func (m *merger) result(runs []*result) result {
 		m.fill(r)
 		merged.requests = append(merged.requests, r)
 	}
+	if m.withheld != nil && runs[0].afterPacked && len(runs[0].output) > 0 {
+		merged.output = anyOutput()
+		return merged
+	}
 	merged.output, merged.anyOrder = m.output(each(runs, func(r *result) []line { return r.output }))
 	return merged
 }

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"kuberow/internal/varying"
 )
 
 var (
@@ -36,6 +38,7 @@ func (m *masker) output() (lines []line) {
 		}
 	}
 	var kept strings.Builder
+	kept.Grow(len(m.command.output))
 	for text := range strings.Lines(m.command.output) {
 		isWarning := strings.Contains(strings.ToLower(text), "warning") &&
 			slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(text, w) })
@@ -45,6 +48,7 @@ func (m *masker) output() (lines []line) {
 	}
 	raw := splitOutput(kept.String())
 	masked := splitOutput(m.maskOutput(kept.String()))
+	lines = slices.Grow(lines, len(masked))
 	for i, text := range masked {
 		lines = append(lines, line{text: text})
 		if len(raw) == len(masked) { // or else a secret had several lines
@@ -66,7 +70,7 @@ func withoutColumns(text string) string {
 	if strings.HasPrefix(text, "====") { // a centered heading
 		text = padding.ReplaceAllString(text, "====")
 	}
-	if !strings.Contains(text, "  ") {
+	if !strings.Contains(strings.TrimLeft(text, " "), "  ") {
 		return text
 	}
 	return gap.ReplaceAllString(text, "$1 ")
@@ -74,10 +78,27 @@ func withoutColumns(text string) string {
 
 func (m *masker) maskOutput(output string) string {
 	secrets := m.run.secrets.replacer(m.clock.To, true)
-	durations := func(rest string) string { return replaceMatches(rest, duration, m.elapsed, escape) }
+	durations := func(rest string) string {
+		return replaceAt(rest, varying.FindInLines(duration, rest, mayHaveDuration), m.elapsed, escape)
+	}
 	nodes := func(rest string) string { return m.nodes.replace(rest, durations) }
 	others := func(rest string) string { return m.mask(rest, secrets, nodes) }
+	if !strings.Contains(output, ".go:") {
+		return others(output)
+	}
 	return replaceMatches(output, logPrefix, func(string) string { return "<log>" }, others)
+}
+
+// mayHaveDuration looks for a digit before the first letter of a unit.
+func mayHaveDuration(line string) bool {
+	afterDigit := false
+	for _, c := range line {
+		if afterDigit && strings.ContainsRune("nuµmshdy", c) {
+			return true
+		}
+		afterDigit = '0' <= c && c <= '9' || afterDigit && c == ' '
+	}
+	return false
 }
 
 // elapsed returns "" unless the command can have measured a duration: as a part of its own running time, or as the

@@ -61,9 +61,13 @@ func isAlphanumeric(c byte) bool {
 
 // replaceMatches replaces the last group of each match, or else all of it, unless with returns "".
 func replaceMatches(text string, pattern *regexp.Regexp, with func(string) string, next stage) string {
+	return replaceAt(text, pattern.FindAllStringSubmatchIndex(text, -1), with, next)
+}
+
+func replaceAt(text string, matches [][]int, with func(string) string, next stage) string {
 	var out strings.Builder
 	done := 0
-	for _, m := range pattern.FindAllStringSubmatchIndex(text, -1) {
+	for _, m := range matches {
 		at := m[len(m)-2:]
 		if placeholder := with(text[at[0]:at[1]]); placeholder != "" {
 			out.WriteString(next(text[done:at[0]]) + placeholder)

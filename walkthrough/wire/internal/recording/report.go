@@ -36,11 +36,21 @@ func (r Report) Text(name string, color bool) string {
 			write("", "$ "+d.command)
 		}
 		write(bold, fmt.Sprintf("%s:%d: %s", name, d.line, d.title))
-		for _, text := range d.details {
+		for _, text := range abridged(d.details) {
 			write(colors[text[0]], "  "+text)
 		}
 	}
 	return b.String()
+}
+
+// abridged keeps one long difference from burying the others.
+func abridged(details []string) []string {
+	const half = 500
+	hidden := len(details) - 2*half
+	if hidden <= 1 {
+		return details
+	}
+	return slices.Concat(details[:half], []string{fmt.Sprintf("(%d lines not shown)", hidden)}, details[half+hidden:])
 }
 
 // Uncompared briefly names what varied between runs or was withheld. It returns "" if there is nothing.

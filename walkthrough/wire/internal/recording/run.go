@@ -23,6 +23,7 @@ type command struct {
 	exchanges    []*Exchange
 	output       string
 	exit         int
+	afterPacked  bool            // the run had read a compressed Secret when it ended
 	stamps       map[int64]bool  // the timestamps in its responses, as Unix times
 	ages         map[string]bool // in its tables
 }
@@ -60,6 +61,7 @@ func (r *Run) End(output string, exit int) {
 	c.ended = time.Now()
 	c.output = output
 	c.exit = exit
+	c.afterPacked = r.secrets.readPacked
 	r.secrets.learnOutput(output)
 }
 
@@ -79,6 +81,9 @@ func (r *Run) Observe(e Exchange, compared bool) {
 	c := r.current()
 	e.target = parsePath(e.Path)
 	e.Sent = r.secrets.markBody(e.Sent, e.isSecret())
+	if e.isSecret() && HasPacked(e.Answered) {
+		r.secrets.notePacked(e.Answered)
+	}
 	e.Answered = r.secrets.markBody(e.Answered, e.isSecret())
 	r.secrets.learnPublic(&e)
 	r.chosen.learn(&e, c)
@@ -119,7 +124,7 @@ func (r *Run) results(f *File) (all []*result) {
 // result takes and updates the last status that background commands wrote to each object.
 func (r *Run) result(c *command, ignore rules, statuses map[string]string) *result {
 	m := r.masker(c)
-	described := result{output: m.output(), exit: c.exit}
+	described := result{output: m.output(), exit: c.exit, afterPacked: c.afterPacked}
 	for _, l := range described.output {
 		described.printed = append(described.printed, l.marked("|"))
 	}

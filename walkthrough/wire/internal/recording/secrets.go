@@ -25,6 +25,8 @@ type secrets struct {
 	keys map[string]string // by value
 	// A word that is also in a name, image or key, such as the user "postgres", is hidden only in its Secret.
 	public map[string]time.Time
+
+	readPacked bool // see secrets_packed.go
 }
 
 func newSecrets() secrets { return secrets{keys: map[string]string{}, public: map[string]time.Time{}} }
