@@ -1,12 +1,10 @@
 package kubelet
 
 import (
-	"slices"
-
 	corev1 "k8s.io/api/core/v1"
 )
 
-// A runtime loses its containers when it is wiped, as by kuberow down. The pod's status is then the only record of
+// A runtime loses its containers when it is wiped, as by a prune. The pod's status is then the only record of
 // what has run, and the restart policy applies to that record.
 
 // lostExitCode is reported for a container that was running when it was lost.
@@ -40,17 +38,4 @@ func lastAttempt(pod *corev1.Pod, s *Sandbox, name string) *Container {
 		return last
 	}
 	return recordedAttempt(pod, name)
-}
-
-// endedWhenLost reports whether the restart policy leaves nothing to run of a pod that has lost all its containers.
-func endedWhenLost(pod *corev1.Pod) bool {
-	failsPod := func(c corev1.Container) bool {
-		last := recordedAttempt(pod, c.Name)
-		return last != nil && last.ExitCode != 0 && !restartsAfter(&c, pod, last.ExitCode)
-	}
-	runsAgain := func(c corev1.Container) bool {
-		last := recordedAttempt(pod, c.Name)
-		return last == nil || restartsAfter(&c, pod, last.ExitCode)
-	}
-	return slices.ContainsFunc(pod.Spec.InitContainers, failsPod) || !slices.ContainsFunc(pod.Spec.Containers, runsAgain)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -92,5 +93,47 @@ func TestContainerIsNotTerminatedWhileItsEngineIsDown(t *testing.T) {
 	err := w.k.Logs(t.Context(), w.pod("a"), &corev1.PodLogOptions{Container: "c"}, io.Discard)
 	if err != nil && strings.Contains(err.Error(), "terminated") {
 		t.Error(err)
+	}
+}
+
+// overnight stops the kubelet, lets the first container of pod a exit, stops its sandbox, and restarts hours later.
+func (w *world) overnight(f *fakeRuntime, code int32) {
+	w.k.Stop()
+	f.mu.Lock()
+	box := f.boxes["a-uid"]
+	box.Ready = false
+	box.Containers[0].State = kubelet.StateExited
+	box.Containers[0].ExitCode = code
+	box.Containers[0].Finished = w.clock.Now()
+	f.mu.Unlock()
+	f.did()
+	w.clock.Step(8 * time.Hour)
+	w.start(f)
+}
+
+func TestAPodThatFinishedUnseenKeepsItsResult(t *testing.T) {
+	withInit := func(p *corev1.Pod) { p.Spec.InitContainers = []corev1.Container{{Name: "i", Image: "busybox"}} }
+	withDeadline := func(p *corev1.Pod) { p.Spec.ActiveDeadlineSeconds = new(int64(3600)) }
+	never := func(p *corev1.Pod) { p.Spec.RestartPolicy = corev1.RestartPolicyNever }
+	for name, test := range map[string]struct {
+		edit func(*corev1.Pod)
+		code int32
+		want corev1.PodPhase
+	}{
+		"failed init container": {withInit, 3, corev1.PodFailed},
+		"deadline passed since": {withDeadline, 0, corev1.PodSucceeded},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, f := withFake(t)
+			w.put(pods, newPod("a", never, test.edit))
+			w.until("a", "a start", func() bool { return strings.Contains(w.pod("a").Status.String(), "fake://a-") })
+
+			w.overnight(f, test.code)
+			w.until("a", "the result", func() bool { return w.phase("a") == test.want })
+			w.rest("a")
+			if calls := f.did(); len(calls) > 0 || strings.Contains(fmt.Sprint(w.events), "DeadlineExceeded") {
+				t.Errorf("calls: %q, events: %q", calls, w.events)
+			}
+		})
 	}
 }

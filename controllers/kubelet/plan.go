@@ -2,6 +2,8 @@ package kubelet
 
 import (
 	"fmt"
+	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -58,24 +60,33 @@ func makePlan(in planInput) plan {
 	return p
 }
 
-// worthNewSandbox says whether a pod whose sandbox died has anything left to run.
+// worthNewSandbox reports whether a pod whose sandbox has died, or was lost, has anything left to run.
 func worthNewSandbox(pod *corev1.Pod, s *Sandbox) bool {
-	if s == nil || len(s.Containers) == 0 {
-		return !endedWhenLost(pod)
+	failsPod := func(c corev1.Container) bool {
+		last := lastAttempt(pod, s, c.Name)
+		return last != nil && last.State == StateExited && last.ExitCode != 0 && !restartsAfter(&c, pod, last.ExitCode)
 	}
-	started := false
-	for i := range pod.Spec.Containers {
-		c := &pod.Spec.Containers[i]
-		last := s.latest(c.Name)
-		if last != nil {
-			started = true
-		}
+	runsAgain := func(c corev1.Container) bool {
+		last := lastAttempt(pod, s, c.Name)
 		// One that still runs lost its network with the sandbox: it has to be killed.
-		if wantsStart(c, pod, last) || last.State == StateRunning && mayRestartRunning(c, pod) {
-			return true
+		return last == nil || wantsStart(&c, pod, last) || last.State == StateRunning && mayRestartRunning(&c, pod)
+	}
+	if slices.ContainsFunc(pod.Spec.InitContainers, failsPod) {
+		return false
+	}
+	return slices.ContainsFunc(pod.Spec.Containers, runsAgain)
+}
+
+// finishedBefore reports whether all main containers had exited for good before t.
+func finishedBefore(pod *corev1.Pod, s *Sandbox, t time.Time) bool {
+	for _, c := range pod.Spec.Containers {
+		last := s.latest(c.Name)
+		exited := last != nil && last.State == StateExited && last.Finished.Before(t)
+		if !exited || restartsAfter(&c, pod, last.ExitCode) {
+			return false
 		}
 	}
-	return !started
+	return true
 }
 
 // mainStarted says whether a main container has run in this sandbox: then the pod is initialized, whatever became

@@ -228,6 +228,9 @@ func (k *Kubelet) pastDeadline(w *worker) bool {
 		w.again(end)
 		return false
 	}
+	if finishedBefore(w.pod, w.sandbox, end) { // while no server was running
+		return false
+	}
 	w.evict = &reason{"DeadlineExceeded", "Pod was active on the node longer than the specified deadline"}
 	k.event(w.pod, "", corev1.EventTypeNormal, "DeadlineExceeded", w.evict.Message)
 	return true
