@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
@@ -104,6 +105,16 @@ func (r *Runtime) containerStats(
 		ID: c.ID, Image: c.Image, Created: time.Unix(c.Created, 0), Node: c.Labels[labelNode],
 		Namespace: c.Labels[labelNamespace], Pod: c.Labels[labelPod], PodUID: types.UID(c.Labels[labelPodUID]),
 		Name: c.Labels[labelContainer],
+	}
+	if c.Image == c.ImageID { // the list drops the name once its tag has moved, which would start a new time series
+		found, err := r.engine.ContainerInspect(ctx, c.ID)
+		if cerrdefs.IsNotFound(err) {
+			return out, nil
+		}
+		if err != nil {
+			return out, fmt.Errorf("inspect container %s: %w", c.ID, err)
+		}
+		out.Image = found.Config.Image
 	}
 	if rates {
 		usage, err := r.measure(ctx, c.ID)

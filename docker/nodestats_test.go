@@ -1,6 +1,11 @@
 package docker
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/api/types/image"
+)
 
 func TestNodeCPUTimeNeverFalls(t *testing.T) {
 	var c cpuCounter
@@ -18,4 +23,24 @@ func TestNodeCPUTimeNeverFalls(t *testing.T) {
 			t.Errorf("step %d: got %d, want %d", i, got, step.want)
 		}
 	}
+}
+
+func TestStatsKeepTheImageNameWhenItsTagMoves(t *testing.T) {
+	r := engine(t)
+	ctx := t.Context()
+	p := pod(trapping("TERM", "exit"))
+	tag := "kuberow.test/rebuilt:" + string(p.UID)
+	noError(t, r.engine.ImageTag(ctx, testImage, tag))
+	p.Spec.Containers[0].Image = tag
+	start(t, r, p)
+	noError(t, r.engine.ImageTag(ctx, pauseImage, tag))
+	listed, err := r.containers(ctx, container.ListOptions{Filters: r.mine(p.UID, labelRole+"="+roleContainer)})
+	noError(t, err)
+
+	stats, err := r.containerStats(ctx, listed[0], false) // an engine without cgroups has only the names
+	if stats.Image != tag {
+		t.Errorf("got %q (%v), want %q", stats.Image, err, tag)
+	}
+	_, err = r.engine.ImageRemove(ctx, tag, image.RemoveOptions{})
+	noError(t, err)
 }
