@@ -89,6 +89,7 @@ func (r *Runtime) containerConfig(c kubelet.ContainerConfig) *container.Config {
 		Tty: c.Container.TTY, OpenStdin: c.Container.Stdin, StdinOnce: c.Container.StdinOnce,
 		Entrypoint: strslice.StrSlice(c.Command), Cmd: strslice.StrSlice(c.Args),
 		Healthcheck: &container.HealthConfig{Test: []string{"NONE"}}, // probes are the kubelet's
+		StopTimeout: stopTimeout(c.Pod),
 	}
 	for _, e := range c.Env {
 		config.Env = append(config.Env, e.Name+"="+e.Value)
@@ -157,5 +158,8 @@ func (r *Runtime) StopContainer(ctx context.Context, id string, grace time.Durat
 
 // RemoveContainer forgets an exited attempt and its log.
 func (r *Runtime) RemoveContainer(ctx context.Context, id string) error {
+	if err := r.forgetExit(ctx, engineID(id)); err != nil {
+		return err
+	}
 	return r.remove(ctx, engineID(id))
 }

@@ -3,6 +3,8 @@ package docker
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -20,6 +22,9 @@ import (
 // List gives the pods of this cluster as the engine has them. The list call
 // tells little, so each container is inspected.
 func (r *Runtime) List(ctx context.Context) ([]kubelet.Sandbox, error) {
+	if err := r.loadExits(ctx); err != nil {
+		return nil, err
+	}
 	return r.list(ctx, "")
 }
 
@@ -32,12 +37,14 @@ func (r *Runtime) Sandbox(ctx context.Context, uid types.UID) (kubelet.Sandbox, 
 	return found[0], true, nil
 }
 
-func (r *Runtime) list(ctx context.Context, uid types.UID) ([]kubelet.Sandbox, error) {
+// inspectAll returns the containers of one pod, or of all, including those of which only a record is left.
+func (r *Runtime) inspectAll(ctx context.Context, uid types.UID) ([]container.InspectResponse, error) {
 	all, err := r.containers(ctx, container.ListOptions{All: true, Filters: r.mine(uid, labelPodUID)})
 	if err != nil {
 		return nil, fmt.Errorf("list containers: %w", err)
 	}
-	pods := map[types.UID]*kubelet.Sandbox{}
+	removed := r.recordedExits(uid)
+	var found []container.InspectResponse
 	for _, summary := range all {
 		if summary.Labels[labelRole] == roleHelper {
 			continue // its image was committed from a pod
@@ -49,6 +56,19 @@ func (r *Runtime) list(ctx context.Context, uid types.UID) ([]kubelet.Sandbox, e
 		if err != nil {
 			return nil, fmt.Errorf("inspect container %s: %w", summary.ID, err)
 		}
+		found = append(found, c)
+		delete(removed, c.ID)
+	}
+	return slices.AppendSeq(found, maps.Values(removed)), nil
+}
+
+func (r *Runtime) list(ctx context.Context, uid types.UID) ([]kubelet.Sandbox, error) {
+	all, err := r.inspectAll(ctx, uid)
+	if err != nil {
+		return nil, err
+	}
+	pods := map[types.UID]*kubelet.Sandbox{}
+	for _, c := range all {
 		owner := types.UID(c.Config.Labels[labelPodUID])
 		pod := pods[owner]
 		if pod == nil {
@@ -150,6 +170,7 @@ func (r *Runtime) describe(ctx context.Context, c container.InspectResponse) kub
 		if out.Message == "" && c.State.Error != "" {
 			out.Message = c.State.Error
 		}
+		correctInterruptedExit(&out, c)
 	}
 	return out
 }

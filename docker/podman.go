@@ -65,12 +65,15 @@ func podmanCapabilities(add, drop []string, root bool) (added, dropped []string)
 }
 
 // removeDeadSandbox keeps the pod's exited containers and their logs, except on Podman, which cannot remove a
-// container while others refer to its namespaces.
+// container while others refer to its namespaces. There, only their results are kept.
 func (r *Runtime) removeDeadSandbox(ctx context.Context, sandbox kubelet.Sandbox) error {
 	var err error
 	if r.podman.Load() {
+		if err := r.keepExits(ctx, sandbox.PodUID); err != nil {
+			return err
+		}
 		for _, c := range sandbox.Containers { // one may depend on another; the kubelet retries
-			err = errors.Join(err, r.RemoveContainer(ctx, c.ID))
+			err = errors.Join(err, r.remove(ctx, engineID(c.ID)))
 		}
 	}
 	return errors.Join(err, r.remove(ctx, sandbox.ID))

@@ -100,6 +100,7 @@ type Runtime struct {
 	messages sync.Map // ID of an ended container -> its termination message: read once, as it cannot change any more
 	imageIDs sync.Map // container ID -> its imageID
 	failing  sync.Map // container ID -> since when it cannot be inspected
+	exits    sync.Map // container ID -> its exitRecord
 }
 
 var _ kubelet.Runtime = (*Runtime)(nil)

@@ -75,7 +75,9 @@ func (r *Runtime) createSandbox(ctx context.Context, pod *corev1.Pod) (id string
 	}
 	host, join := r.sandboxHost(engine, pod)
 	config := &container.Config{Labels: r.podLabels(pod, roleSandbox), ExposedPorts: nat.PortSet{}}
-	if !sharesProcesses(pod) { // pause ignores SIGTERM, which would delay the engine's shutdown by 10 seconds
+	if sharesProcesses(pod) { // the pod's processes die with the sandbox
+		config.StopTimeout = stopTimeout(pod)
+	} else { // pause ignores SIGTERM, which would delay the engine's shutdown by 10 seconds
 		config.StopSignal = "SIGKILL"
 	}
 	if !pod.Spec.HostNetwork {
@@ -205,6 +207,11 @@ func (r *Runtime) RemoveSandbox(ctx context.Context, uid types.UID) error {
 	all, err := r.stopApplications(ctx, r.mine(uid), r.volumeName(uid, ""))
 	if err != nil {
 		return fmt.Errorf("stop the containers of pod %s: %w", uid, err)
+	}
+	for id := range r.recordedExits(uid) {
+		if err := r.RemoveContainer(ctx, id); err != nil {
+			return err
+		}
 	}
 	// The sandbox goes last: until then a failure in the middle finds the rest again.
 	for _, role := range []string{roleContainer, roleSandbox} {

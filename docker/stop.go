@@ -18,10 +18,12 @@ import (
 // The kubelet stops the pods that it knows. A container may outlive its pod's spec, or the whole database, so it also
 // carries what is needed to stop it.
 
-// addStopLabels always sets both labels, because an image that was committed from a pod has them too.
+// addStopLabels always sets every label, because an image that was committed from a pod has them too.
 func addStopLabels(labels map[string]string, c kubelet.ContainerConfig) {
-	grace := ptr.Deref(c.Pod.Spec.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)
-	labels[dockerhost.LabelGrace] = strconv.FormatInt(grace, 10)
+	labels[dockerhost.LabelGrace] = strconv.FormatInt(graceSeconds(c.Pod), 10)
+
+	policy := ptr.Deref(c.Container.RestartPolicy, corev1.ContainerRestartPolicy(c.Pod.Spec.RestartPolicy))
+	labels[dockerhost.LabelRestartPolicy] = string(policy)
 
 	order := 0
 	inits := c.Pod.Spec.InitContainers
@@ -29,6 +31,25 @@ func addStopLabels(labels map[string]string, c kubelet.ContainerConfig) {
 		order = len(inits) - i // sidecars stop after the main containers, in reverse order
 	}
 	labels[dockerhost.LabelStopOrder] = strconv.Itoa(order)
+}
+
+func graceSeconds(pod *corev1.Pod) int64 {
+	return ptr.Deref(pod.Spec.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)
+}
+
+// stopTimeout is how many seconds the engine waits for a pod's container when it shuts down.
+func stopTimeout(pod *corev1.Pod) *int {
+	return new(int(dockerhost.BoundGrace(graceSeconds(pod)).Seconds()))
+}
+
+// correctInterruptedExit keeps an exit code of 0 from completing a pod whose work may have been cut short.
+func correctInterruptedExit(out *kubelet.Container, c container.InspectResponse) {
+	const terminated = 128 + 15 // as if SIGTERM had not been handled
+	if out.ExitCode == 0 && dockerhost.WasInterrupted(c) {
+		out.ExitCode = terminated
+		out.Reason = "Interrupted"
+		out.Message = "The container exited with 0 after kuberow stop or down signaled it, and may not have finished"
+	}
 }
 
 // stopApplications stops the applications among the matching containers, and returns all that match. For discarded,

@@ -83,3 +83,26 @@ func TestAContainerOfAnEarlierReleaseGetsItsOwnStopSignal(t *testing.T) {
 	noError(t, r.RemoveSandbox(ctx, p.UID))
 	noError(t, dockerhost.StopPods(ctx, r.engine, stale, dockerhost.StopOptions{}))
 }
+
+func TestWorkThatEndsDuringTheGracePeriodCounts(t *testing.T) {
+	r := engine(t)
+	ctx := t.Context()
+	deaf := pod("until test -e /tmp/done; do sleep 0.1; done")
+	deaf.Spec.TerminationGracePeriodSeconds = new(int64(120))
+	id := start(t, r, deaf)
+	host := &dockerhost.Engine{Client: r.engine}
+	cluster, err := host.Cluster(ctx, r.Cluster)
+	noError(t, err)
+
+	reports := 0
+	finish := func([]string, time.Duration) {
+		reports++
+		if reports == 2 { // the first comes before the signal
+			_ = r.Exec(ctx, id, []string{"touch", "/tmp/done"}, kubelet.Streams{}) // it may die with the container
+		}
+	}
+	noError(t, host.Stop(ctx, cluster, dockerhost.StopOptions{Waiting: finish}))
+	if got := exited(t, r, deaf.UID); got.ExitCode != 0 {
+		t.Errorf("got %+v, want a success", got)
+	}
+}

@@ -132,7 +132,7 @@ test-windows: ## Run the smoke test on the Windows binary under Wine 10 (Linux, 
 
 lifecycle: bin/kuberow $(KUBECTL) engine ## Test kuberow down, address ranges and engine restarts (Linux, as root); options: ENGINE
 	$(E2E) KUBEROW_REQUIRE_DOCKER=1 $(call record,Cleanup and engine restarts) \
-		go test -tags engine -vet=off -count=1 $(ON_ENGINE) ./golden/internal/lifecycle
+		go test -tags engine -vet=off -count=1 -timeout 30m $(ON_ENGINE) ./golden/internal/lifecycle
 
 lessons: ## Play every right and wrong answer of every lesson
 	go test -vet=off -count=1 -timeout 30m -run TestEveryWay ./walkthrough/lesson -all

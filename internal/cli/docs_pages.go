@@ -46,6 +46,7 @@ var commandPages = map[string]string{
 	"snapshot":    "snapshots",
 	"sql":         "sql",
 	"ssh":         "administration",
+	"stop":        "docker",
 	"test":        "operators",
 	"trace":       "networking",
 	"ui":          "webui",

@@ -125,7 +125,7 @@ func statusOf(err error, stderr io.Writer) int {
 // groups are how kuberow --help lists the commands.
 var groups = []struct{ title, commands string }{
 	{"Getting started:", "serve lesson ui docs"},
-	{"Using and learning Kubernetes:", "down drill install kubectl sql ssh url"},
+	{"Using and learning Kubernetes:", "down drill install kubectl sql ssh stop url"},
 	{"Inspecting history and traffic:", "at diagnose diff history ripple trace watch why wire"},
 	{"Simulation and maintenance:", "clock compact controllers fail"},
 	{"Backup and export:", "check export fork import snapshot"},

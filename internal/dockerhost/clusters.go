@@ -20,6 +20,7 @@ type Cluster struct {
 	Networks    []string   // IDs
 	PodVolumes  []string   // volumes that last only as long as their pod
 	DataVolumes []string   // the contents of PersistentVolumes, and the disks of separate nodes
+	ExitVolumes []string   // see RoleExit
 	Locations   []Location // DataDir is the first
 }
 
@@ -40,7 +41,10 @@ func (c *Cluster) Running() (pods, containers int) {
 func (c *Cluster) Active() bool { return len(c.Containers)+len(c.Networks)+len(c.PodVolumes) > 0 }
 
 // Exists reports whether the engine has anything of the cluster.
-func (c *Cluster) Exists() bool { return c.Active() || len(c.DataVolumes)+len(c.Locations) > 0 }
+func (c *Cluster) Exists() bool { return c.Active() || len(c.Data())+len(c.Locations) > 0 }
+
+// Data returns the volumes that outlast the cluster's containers.
+func (c *Cluster) Data() []string { return slices.Concat(c.DataVolumes, c.ExitVolumes) }
 
 // Clusters lists the clusters that own anything on the engine.
 func (e *Engine) Clusters(ctx context.Context) ([]*Cluster, error) {
@@ -97,6 +101,8 @@ func (e *Engine) inventory(ctx context.Context, id string) (inventory, error) {
 		switch v.Labels[LabelRole] {
 		case RolePersistent:
 			c.DataVolumes = append(c.DataVolumes, v.Name)
+		case RoleExit:
+			c.ExitVolumes = append(c.ExitVolumes, v.Name)
 		case roleLocation:
 			c.Locations = append(c.Locations, Location{v.Labels[labelDataDir], v.Labels[labelFileID], v.Name})
 		default:

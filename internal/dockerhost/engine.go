@@ -32,7 +32,7 @@ const (
 	labelServices = "kuberow.dev/service-range"
 )
 
-// Labels on a pod's containers. Those of earlier releases lack the last two.
+// Labels on a pod's containers. Those of earlier releases may lack the last three.
 const (
 	LabelPodUID    = "kuberow.dev/pod-uid"
 	LabelNamespace = "kuberow.dev/namespace"
@@ -40,6 +40,8 @@ const (
 	LabelContainer = "kuberow.dev/container"
 	LabelGrace     = "kuberow.dev/grace-period" // the pod's, in seconds
 	LabelStopOrder = "kuberow.dev/stop-order"   // within a pod, lower numbers stop first
+
+	LabelRestartPolicy = "kuberow.dev/restart-policy" // the container's own, or else the pod's
 )
 
 // Values of LabelRole.
@@ -50,6 +52,7 @@ const (
 	RoleNode       = "node" // holds the network namespace and the disk of a separate node
 	RolePersistent = "persistent-volume"
 	RoleHelper     = "helper" // exists for one operation
+	RoleExit       = "exit"   // an empty volume whose labels hold the result of a removed container
 
 	roleLocation = "location"
 	roleDial     = "dial" // the helper of earlier releases

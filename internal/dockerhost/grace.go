@@ -17,6 +17,12 @@ const (
 	MaxGrace     = 2 * time.Minute
 )
 
+// BoundGrace applies these bounds to a pod's terminationGracePeriodSeconds.
+func BoundGrace(seconds int64) time.Duration {
+	seconds = min(seconds, int64(MaxGrace/time.Second))
+	return max(time.Duration(seconds)*time.Second, minGrace)
+}
+
 // grace returns the grace period that the running containers of one pod share.
 func (o StopOptions) grace(pod []container.Summary) time.Duration {
 	if o.Discarded != "" && !slices.ContainsFunc(pod, o.canSave) {
@@ -24,8 +30,7 @@ func (o StopOptions) grace(pod []container.Summary) time.Duration {
 	}
 	for _, c := range pod {
 		if seconds, err := strconv.ParseInt(c.Labels[LabelGrace], 10, 64); err == nil {
-			seconds = min(seconds, int64(MaxGrace/time.Second))
-			return max(time.Duration(seconds)*time.Second, minGrace)
+			return BoundGrace(seconds)
 		}
 	}
 	return defaultGrace

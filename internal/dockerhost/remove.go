@@ -18,8 +18,8 @@ import (
 const (
 	// settleTime is how long the engine gets to finish the requests of a server that has just exited.
 	settleTime = 5 * time.Second
-	// parallelRemovals bounds the load on the engine.
-	parallelRemovals = 8
+	// parallelRequests bounds the load on the engine.
+	parallelRequests = 8
 )
 
 // Remove removes a cluster's containers, pod volumes and network, and its data volumes if withData is set.
@@ -35,15 +35,15 @@ func (e *Engine) Remove(ctx context.Context, o Owner, withData bool, stop StopOp
 			return err
 		}
 		switch {
-		case c.Active() || withData && len(c.DataVolumes) > 0:
-		case len(c.DataVolumes) == 0:
+		case c.Active() || withData && len(c.Data()) > 0:
+		case len(c.Data()) == 0:
 			return e.removeLocations(ctx, c, func(Location) bool { return true })
 		case len(c.Locations) == 0 && o.DataDir != "": // only the network had recorded it
 			return e.RecordLocation(ctx, c, o.DataDir, nil)
 		default:
 			return nil
 		}
-		if err := StopPods(ctx, e.Client, c.Containers, stop); err != nil {
+		if err := e.Stop(ctx, c, stop); err != nil {
 			return fmt.Errorf("remove cluster %s: %w", o.ID, err)
 		}
 		if failure = e.removeOnce(ctx, c, withData); failure != nil && pause(ctx) != nil {
@@ -56,22 +56,30 @@ func (e *Engine) Remove(ctx context.Context, o Owner, withData bool, stop StopOp
 	return fmt.Errorf("remove cluster %s: %w", o.ID, failure)
 }
 
-func (e *Engine) removeOnce(ctx context.Context, c *Cluster, withData bool) error {
-	errs := make([]error, len(c.Containers))
-	slots := make(chan struct{}, parallelRemovals)
-	var removals sync.WaitGroup
-	for i, one := range c.Containers {
+// forEach handles containers in parallel.
+func forEach(containers []container.Summary, do func(container.Summary) error) error {
+	errs := make([]error, len(containers))
+	slots := make(chan struct{}, parallelRequests)
+	var requests sync.WaitGroup
+	for i, one := range containers {
 		slots <- struct{}{}
-		removals.Go(func() {
+		requests.Go(func() {
 			defer func() { <-slots }()
-			options := container.RemoveOptions{Force: true, RemoveVolumes: true} // anonymous volumes only
-			errs[i] = ignoreMissing(e.ContainerRemove(ctx, one.ID, options))
+			errs[i] = do(one)
 		})
 	}
-	removals.Wait()
+	requests.Wait()
+	return errors.Join(errs...)
+}
+
+func (e *Engine) removeOnce(ctx context.Context, c *Cluster, withData bool) error {
+	errs := []error{forEach(c.Containers, func(one container.Summary) error {
+		options := container.RemoveOptions{Force: true, RemoveVolumes: true} // anonymous volumes only
+		return ignoreMissing(e.ContainerRemove(ctx, one.ID, options))
+	})}
 	volumes := c.PodVolumes
 	if withData {
-		volumes = slices.Concat(volumes, c.DataVolumes)
+		volumes = slices.Concat(volumes, c.Data())
 	}
 	for _, name := range volumes {
 		errs = append(errs, ignoreMissing(e.VolumeRemove(ctx, name, false)))

@@ -36,6 +36,8 @@ type StopOptions struct {
 	Waiting func(names []string, left time.Duration)
 	// Killed is called for each container that outlasted its grace period.
 	Killed func(name string, grace time.Duration)
+
+	markInterrupted bool // the pods still exist, so their results matter; see interrupted.go
 }
 
 type stopper struct {
@@ -51,6 +53,24 @@ type stopper struct {
 type stopping struct {
 	name  string
 	grace time.Duration
+}
+
+// Stop stops a cluster's applications, and then kills kuberow's own containers. It removes nothing.
+func (e *Engine) Stop(ctx context.Context, c *Cluster, o StopOptions) error {
+	o.markInterrupted = true
+	if err := StopPods(ctx, e.Client, c.Containers, o); err != nil {
+		return err
+	}
+	s := &stopper{engine: e.Client}
+	return forEach(c.Containers, func(one container.Summary) error {
+		if one.Labels[LabelRole] == RoleContainer || !HasProcess(one.State) {
+			return nil
+		}
+		if _, err := s.kill(ctx, one.ID); ignoreMissing(err) != nil {
+			return fmt.Errorf("kill container %.12s: %w", one.ID, err)
+		}
+		return nil
+	})
 }
 
 // StopPods stops the applications among containers, all pods in parallel. Sandboxes and the agent keep running, so
@@ -146,7 +166,7 @@ func (s *stopper) stopContainer(ctx context.Context, id string, deadline time.Ti
 	if err != nil {
 		return false, err
 	}
-	if err := s.signal(ctx, id, cmp.Or(found.Config.StopSignal, "SIGTERM")); err != nil {
+	if err := s.interrupt(ctx, found, cmp.Or(found.Config.StopSignal, "SIGTERM")); err != nil {
 		return false, err
 	}
 	grace, cancel := context.WithTimeout(ctx, max(time.Until(deadline), minGrace))
@@ -156,24 +176,28 @@ func (s *stopper) stopContainer(ctx context.Context, id string, deadline time.Ti
 	if err == nil || !expired {
 		return false, err
 	}
-	if err := s.signal(ctx, id, "SIGKILL"); err != nil {
-		return false, err
-	}
-	code, err := s.awaitExit(ctx, id)
+	code, err := s.kill(ctx, id)
 	return code == killedExitCode, err // a busy engine may only have been slow to report the exit
 }
 
+func (s *stopper) kill(ctx context.Context, id string) (code int64, err error) {
+	if _, err := s.signal(ctx, id, "SIGKILL"); err != nil {
+		return 0, err
+	}
+	return s.awaitExit(ctx, id)
+}
+
 // signal succeeds if the container has exited, for which engines return different errors.
-func (s *stopper) signal(ctx context.Context, id, signal string) error {
+func (s *stopper) signal(ctx context.Context, id, signal string) (sent bool, err error) {
 	failure := s.engine.ContainerKill(ctx, id, signal)
 	if failure == nil {
-		return nil
+		return true, nil
 	}
 	found, err := s.engine.ContainerInspect(ctx, id)
 	if err == nil && HasProcess(found.State.Status) {
-		return failure
+		return false, failure
 	}
-	return err
+	return false, err
 }
 
 func (s *stopper) awaitExit(ctx context.Context, id string) (code int64, err error) {

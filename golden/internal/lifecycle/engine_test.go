@@ -63,3 +63,29 @@ func TestExplicitSubnetWaitsUntilItIsFree(t *testing.T) {
 	want(t, c.serve().kubectl("get pods -o wide"), "10.50.128.")
 	c.awaitStarts("1")
 }
+
+func TestAFinishedJobSurvivesEngineRestarts(t *testing.T) {
+	restart := privateEngine(t)
+	c := newCluster(t).serve()
+	c.finishJobsUnseen()
+	restart()
+	c.serve().awaitResults()
+	want(t, c.kubectl("delete jobs --all --cascade=foreground"), "deleted")
+
+	c.finishJobsUnseen()
+	restart()
+	want(t, c.kuberow("down"), "Kept exit codes")
+	restart()
+	c.serve().awaitResults()
+}
+
+func TestEngineShutdownAllowsTheGracePeriod(t *testing.T) {
+	restart := privateEngine(t)
+	c := newCluster(t).serve()
+	c.create("saving.yaml")
+	c.await("trapped", "logs saving")
+	id := c.containerID("saving", "main")
+	c.stop()
+	restart()
+	want(t, run("docker", "logs", id), "saved")
+}

@@ -33,9 +33,14 @@ func TestSeparateNodesKeepDataAndLogs(t *testing.T) {
 	c.await("eth0", "exec counter -- busybox ip -4 address")
 
 	c.stop()
-	want(t, c.kuberow("down"), "Kept persistent volumes: 3")
+	want(t, c.kuberow("stop"), "is stopped")
 	c.serve("--nodes=3")
 	c.awaitOwnData(2)
+
+	c.stop()
+	want(t, c.kuberow("down"), "Kept persistent volumes: 3")
+	c.serve("--nodes=3")
+	c.awaitOwnData(3)
 	if log := c.stop(); strings.Contains(log, "disk of a node is missing") {
 		t.Errorf("a false warning:\n%s", log)
 	}

@@ -87,3 +87,34 @@ func TestALostVolumeIsReported(t *testing.T) {
 	c.awaitStarts("1")
 	wantNo(t, c.kubectl(warned), "unused")
 }
+
+func TestStopKeepsLogsAndFiles(t *testing.T) {
+	setUp(t)
+	c := newCluster(t).serve()
+	c.create("scratch.yaml")
+	c.await("found: .", "logs scratch")
+	id := c.containerID("scratch", "main")
+	want(t, c.kuberow("stop"), "stop it first")
+	want(t, c.stop(), "kuberow stop --data-dir "+c.dir)
+	want(t, copyOf(c).kuberow("stop"), "nothing was stopped")
+
+	want(t, c.kuberow("stop"), "is stopped")
+	wantNo(t, run("docker", "ps", owned(id)), "kuberow-")
+	want(t, run("docker", "logs", id), "saved")
+	c.serve().await("found: saved.", "logs scratch")
+	c.await("code=0", "get pod scratch -o jsonpath=code={..lastState.terminated.exitCode}")
+
+	t.Log("down keeps nothing of a pod that always restarts")
+	c.stop()
+	wantNo(t, c.kuberow("down"), "Kept")
+	want(t, c.kuberow("stop"), "Nothing to stop")
+}
+
+func TestStopNeedsAnEngineUnlessPodsAreSimulated(t *testing.T) {
+	setUp(t)
+	c := newCluster(t)
+	t.Setenv("DOCKER_HOST", "unix:///no/such/engine.sock")
+	want(t, c.kuberow("stop"), "exit status 1")
+	c.serve("--container-runtime=simulated").await(" Ready", "get nodes")
+	eventually(t, "are simulated", func() string { return c.kuberow("stop") })
+}

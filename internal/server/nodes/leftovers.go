@@ -26,11 +26,13 @@ func clusterDir(config *settings.Settings) string {
 	return dir
 }
 
-func downCommand(config *settings.Settings) string {
+func downCommand(config *settings.Settings) string { return "kuberow down" + dataDirFlag(config) }
+
+func dataDirFlag(config *settings.Settings) string {
 	if dir := clusterDir(config); dir != datadir.Default() {
-		return "kuberow down --data-dir " + screen.QuotePath(dir)
+		return " --data-dir " + screen.QuotePath(dir)
 	}
-	return "kuberow down"
+	return ""
 }
 
 // claim records the data directory on the engine, and warns about earlier clusters that used it. They are not
@@ -70,8 +72,10 @@ func (d *dockerNodes) leave() (leftovers string, err error) {
 	if c, err := engine.Cluster(ctx, d.owner.ID); err == nil {
 		left = describeRunning(c)
 	}
-	return fmt.Sprintf("kuberow: stopped; %s on %s. To remove the cluster's containers and network, run %s",
-		left, engine.Product, downCommand(d.config)), nil
+	return fmt.Sprintf("kuberow: stopped; %s on %s.\n"+
+		"To stop the cluster's containers and keep their logs and files, run kuberow stop%s\n"+
+		"To remove its containers and network, run %s",
+		left, engine.Product, dataDirFlag(d.config), downCommand(d.config)), nil
 }
 
 func describeRunning(c *dockerhost.Cluster) string {
