@@ -87,9 +87,15 @@ func TestAContainerOfAnEarlierReleaseGetsItsOwnStopSignal(t *testing.T) {
 func TestWorkThatEndsDuringTheGracePeriodCounts(t *testing.T) {
 	r := engine(t)
 	ctx := t.Context()
-	deaf := pod("until test -e /tmp/done; do sleep 0.1; done")
+	deaf := pod(trapping("USR1", "exit 0"))
 	deaf.Spec.TerminationGracePeriodSeconds = new(int64(120))
 	id := start(t, r, deaf)
+	wantOutput(t, r, id, awaitTrap, "")
+	want := "Completed"
+	if _, err := r.engine.ContainerTop(ctx, engineID(id), []string{"-eo", "pid"}); err != nil {
+		t.Log("this engine cannot list processes, so a handler is assumed:", err)
+		want = "Interrupted"
+	}
 	host := &dockerhost.Engine{Client: r.engine}
 	cluster, err := host.Cluster(ctx, r.Cluster)
 	noError(t, err)
@@ -98,11 +104,11 @@ func TestWorkThatEndsDuringTheGracePeriodCounts(t *testing.T) {
 	finish := func([]string, time.Duration) {
 		reports++
 		if reports == 2 { // the first comes before the signal
-			_ = r.Exec(ctx, id, []string{"touch", "/tmp/done"}, kubelet.Streams{}) // it may die with the container
+			noError(t, r.engine.ContainerKill(ctx, engineID(id), "SIGUSR1"))
 		}
 	}
 	noError(t, host.Stop(ctx, cluster, dockerhost.StopOptions{Waiting: finish}))
-	if got := exited(t, r, deaf.UID); got.ExitCode != 0 {
-		t.Errorf("got %+v, want a success", got)
+	if got := exited(t, r, deaf.UID); got.Reason != want {
+		t.Errorf("got %+v, want %s", got, want)
 	}
 }

@@ -49,17 +49,21 @@ func (s *stopper) interrupt(ctx context.Context, c container.InspectResponse, si
 // either dies of the signal, or never notices it and may finish its work during the grace period.
 func (s *stopper) mayHandle(ctx context.Context, id, signal string) bool {
 	const sigtermBit = 1 << (15 - 1)
+	const format = "pid,caught,args"
 	if signal != "SIGTERM" && signal != "15" { // an image names another signal because it handles that one
 		return true
 	}
-	top, err := s.engine.ContainerTop(ctx, id, []string{"-eo", "pid,caught"})
+	top, err := s.engine.ContainerTop(ctx, id, []string{"-eo", format})
 	if err != nil || len(top.Processes) == 0 {
 		return true
 	}
 	return slices.ContainsFunc(top.Processes, func(row []string) bool {
 		columns := strings.Fields(strings.Join(row, " "))
-		if len(columns) != 2 {
+		if len(columns) < 3 {
 			return true
+		}
+		if slices.Contains(columns, format) { // Podman also lists its own ps
+			return false
 		}
 		caught, err := strconv.ParseUint(columns[1], 16, 64)
 		return err != nil || caught&sigtermBit != 0
