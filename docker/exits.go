@@ -55,7 +55,7 @@ func (r *Runtime) keepExits(ctx context.Context, uid types.UID) error {
 		pods.Insert(c.Config.Labels[labelPodUID])
 	}
 	for _, c := range all {
-		if !dockerhost.AlwaysRestarts(c.Labels) {
+		if c.Labels[dockerhost.LabelRestartPolicy] != "Always" {
 			pods.Insert(c.Labels[labelPodUID])
 		}
 	}

@@ -170,7 +170,6 @@ func (r *Runtime) describe(ctx context.Context, c container.InspectResponse) kub
 		if out.Message == "" && c.State.Error != "" {
 			out.Message = c.State.Error
 		}
-		correctInterruptedExit(&out, c)
 	}
 	return out
 }

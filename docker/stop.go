@@ -42,16 +42,6 @@ func stopTimeout(pod *corev1.Pod) *int {
 	return new(int(dockerhost.BoundGrace(graceSeconds(pod)).Seconds()))
 }
 
-// correctInterruptedExit keeps an exit code of 0 from completing a pod whose work may have been cut short.
-func correctInterruptedExit(out *kubelet.Container, c container.InspectResponse) {
-	const terminated = 128 + 15 // as if SIGTERM had not been handled
-	if out.ExitCode == 0 && dockerhost.WasInterrupted(c) {
-		out.ExitCode = terminated
-		out.Reason = "Interrupted"
-		out.Message = "The container exited with 0 after kuberow stop or down signaled it, and may not have finished"
-	}
-}
-
 // stopApplications stops the applications among the matching containers, and returns all that match. For discarded,
 // see dockerhost.StopOptions.
 func (r *Runtime) stopApplications(

@@ -83,32 +83,3 @@ func TestAContainerOfAnEarlierReleaseGetsItsOwnStopSignal(t *testing.T) {
 	noError(t, r.RemoveSandbox(ctx, p.UID))
 	noError(t, dockerhost.StopPods(ctx, r.engine, stale, dockerhost.StopOptions{}))
 }
-
-func TestWorkThatEndsDuringTheGracePeriodCounts(t *testing.T) {
-	r := engine(t)
-	ctx := t.Context()
-	deaf := pod(trapping("USR1", "exit 0"))
-	deaf.Spec.TerminationGracePeriodSeconds = new(int64(120))
-	id := start(t, r, deaf)
-	wantOutput(t, r, id, awaitTrap, "")
-	want := "Completed"
-	if _, err := r.engine.ContainerTop(ctx, engineID(id), []string{"-eo", "pid"}); err != nil {
-		t.Log("this engine cannot list processes, so a handler is assumed:", err)
-		want = "Interrupted"
-	}
-	host := &dockerhost.Engine{Client: r.engine}
-	cluster, err := host.Cluster(ctx, r.Cluster)
-	noError(t, err)
-
-	reports := 0
-	finish := func([]string, time.Duration) {
-		reports++
-		if reports == 2 { // the first comes before the signal
-			noError(t, r.engine.ContainerKill(ctx, engineID(id), "SIGUSR1"))
-		}
-	}
-	noError(t, host.Stop(ctx, cluster, dockerhost.StopOptions{Waiting: finish}))
-	if got := exited(t, r, deaf.UID); got.Reason != want {
-		t.Errorf("got %+v, want %s", got, want)
-	}
-}

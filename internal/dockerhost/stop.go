@@ -36,8 +36,6 @@ type StopOptions struct {
 	Waiting func(names []string, left time.Duration)
 	// Killed is called for each container that outlasted its grace period.
 	Killed func(name string, grace time.Duration)
-
-	markInterrupted bool // the pods still exist, so their results matter; see interrupted.go
 }
 
 type stopper struct {
@@ -57,7 +55,6 @@ type stopping struct {
 
 // Stop stops a cluster's applications, and then kills kuberow's own containers. It removes nothing.
 func (e *Engine) Stop(ctx context.Context, c *Cluster, o StopOptions) error {
-	o.markInterrupted = true
 	if err := StopPods(ctx, e.Client, c.Containers, o); err != nil {
 		return err
 	}
@@ -166,7 +163,7 @@ func (s *stopper) stopContainer(ctx context.Context, id string, deadline time.Ti
 	if err != nil {
 		return false, err
 	}
-	if err := s.interrupt(ctx, found, cmp.Or(found.Config.StopSignal, "SIGTERM")); err != nil {
+	if err := s.signal(ctx, id, cmp.Or(found.Config.StopSignal, "SIGTERM")); err != nil {
 		return false, err
 	}
 	grace, cancel := context.WithTimeout(ctx, max(time.Until(deadline), minGrace))
@@ -181,23 +178,23 @@ func (s *stopper) stopContainer(ctx context.Context, id string, deadline time.Ti
 }
 
 func (s *stopper) kill(ctx context.Context, id string) (code int64, err error) {
-	if _, err := s.signal(ctx, id, "SIGKILL"); err != nil {
+	if err := s.signal(ctx, id, "SIGKILL"); err != nil {
 		return 0, err
 	}
 	return s.awaitExit(ctx, id)
 }
 
 // signal succeeds if the container has exited, for which engines return different errors.
-func (s *stopper) signal(ctx context.Context, id, signal string) (sent bool, err error) {
+func (s *stopper) signal(ctx context.Context, id, signal string) error {
 	failure := s.engine.ContainerKill(ctx, id, signal)
 	if failure == nil {
-		return true, nil
+		return nil
 	}
 	found, err := s.engine.ContainerInspect(ctx, id)
 	if err == nil && HasProcess(found.State.Status) {
-		return false, failure
+		return failure
 	}
-	return false, err
+	return err
 }
 
 func (s *stopper) awaitExit(ctx context.Context, id string) (code int64, err error) {

@@ -27,7 +27,7 @@ func (c *cluster) containerID(pod, name string) string {
 // finishJobsUnseen starts the Jobs, kills the server, and then lets two of them finish. It returns owned's flag.
 func (c *cluster) finishJobsUnseen() (filter string) {
 	c.create("jobs.yaml")
-	c.await("started", "logs job/unfinished")
+	c.await("started", "logs job/late")
 	var ids []string
 	for _, job := range []string{"succeeds", "fails"} {
 		c.await("started", "logs -c work job/"+job)
@@ -63,8 +63,7 @@ func TestAFinishedJobNeverRunsAgain(t *testing.T) {
 			e2e.Must(t, os.Rename(c.dir, c.dir+"-moved"))
 			c.dir += "-moved"
 			c.serve().awaitResults()
-			c.await("Failed", "get job unfinished")
-			want(t, c.kubectl("get pods -l job-name=unfinished"), "Interrupted")
+			c.await("Complete", "get job late")
 
 			t.Log("the records go with their pods")
 			want(t, c.kubectl("delete jobs --all"), "deleted")

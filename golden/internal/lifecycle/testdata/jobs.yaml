@@ -37,10 +37,10 @@ spec:
         image: kuberow.test/lifecycle:1
         command: [sh, -c, 'true']
 ---
-# It exits with 0 on its stop signal.
+# It finishes during its grace period.
 apiVersion: batch/v1
 kind: Job
-metadata: {name: unfinished}
+metadata: {name: late}
 spec:
   backoffLimit: 0
   template:
