@@ -71,7 +71,8 @@ func (o *observer) observe(e *Exchange) {
 		path = plain
 	}
 	observed := recording.Exchange{
-		Method: e.Method, Path: path, Header: e.Sent.Header, Sent: e.withRealPaths(requestBody(e.Sent)), Status: e.Status,
+		Method: e.Method, Path: path, Header: e.Sent.Header, Status: e.Status,
+		Sent:     e.withRealPaths(requestBody(e.Sent)),
 		Answered: e.decode(mediaType(e.Answer.Header), e.Answer.Body),
 		Began:    e.Began, Ended: e.Headed, Background: o.background,
 	}

@@ -12,7 +12,7 @@ import (
 // No mask can recognize that. So once a run on the user's server has read one, its output is not recorded.
 
 // WithheldNotice explains that to the user.
-const WithheldNotice = "The output is not recorded, because a command read a compressed Secret, such as a Helm release."
+const WithheldNotice = "The output is not recorded: a command read a compressed Secret, such as a Helm release."
 
 // packedPrefixes start data in gzip, zlib, zip, bzip2, xz and zstd.
 var packedPrefixes = []string{
