@@ -19,7 +19,7 @@ import (
 // routes are commands that do not simply follow KUBECONFIG.
 var routes = []string{
 	`kubectl --kubeconfig ~/.kube/config get --raw /api`,
-	`kubectl --kubeconfig "$KUBE_CONFIG_PATH" get --raw /api`,
+	`kubectl --kubeconfig "${KUBE_CONFIG_PATH:-${KUBE_CONFIG_PATHS:?}}" get --raw /api`,
 	`env -u KUBECONFIG helm list`,
 	`/usr/bin/python3 client.py`,
 }

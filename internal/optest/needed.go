@@ -48,6 +48,9 @@ func (r *run) needed() []podns.Needed {
 			needed = append(needed, podns.Needed{Path: path})
 		}
 	}
+	if r.operatorHome != nil && strings.Contains(r.current.command, "HOME") { // such a path leads through its links
+		needed = append(needed, podns.Needed{Path: r.operatorHome.Dir()})
+	}
 	return needed
 }
 

@@ -173,6 +173,9 @@ func (h *Home) Close() {
 	_ = h.lock.Close()
 }
 
+// Dir returns the path of a Home that is not nil.
+func (h *Home) Dir() string { return h.dir }
+
 // RealPaths replaces the stand-in's path in a text with the user's, so that results do not depend on it.
 func (h *Home) RealPaths(text string) string {
 	if h == nil {
