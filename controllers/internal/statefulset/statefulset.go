@@ -256,26 +256,30 @@ func (s *setStep) birth(place int) {
 		return
 	}
 	if !s.claimsStale(p) && s.createClaims(p) {
+		s.ownClaims(p) // they may be older than the policy
 		s.create(p)
 	}
 }
 
 // replica sees to one that is there, and says whether its successors may be looked at.
 func (s *setStep) replica(p *corev1.Pod) bool {
-	switch {
-	case workload.PodEnded(p):
+	if workload.PodEnded(p) {
 		if p.DeletionTimestamp == nil {
 			s.delete(p)
 		}
 		return false
-	case p.Status.Phase == corev1.PodPending:
-		s.createClaims(p)
 	}
-	if p.DeletionTimestamp != nil || !s.available(p) {
+	pending := p.Status.Phase == corev1.PodPending
+	if pending {
+		s.createClaims(p)
+		s.ownClaims(p)
+	}
+	if s.away(p) && !s.parallel() {
 		return false
 	}
-	s.ownClaims(p)
+	updated := !pending && s.ownClaims(p)
 	if p.Labels[appsv1.StatefulSetPodNameLabel] != p.Name {
+		updated = true
 		s.Add(reconcile.Mutation(s.Key, reconcile.Pods, "", p, func(now *corev1.Pod) error {
 			if now.Labels == nil {
 				now.Labels = map[string]string{}
@@ -284,6 +288,9 @@ func (s *setStep) replica(p *corev1.Pod) bool {
 			now.Labels[appsv1.PodIndexLabel] = strconv.Itoa(ordinal(s.set, now.Name))
 			return nil
 		}))
+	}
+	if updated {
+		s.Record(corev1.EventTypeNormal, "SuccessfulUpdate", s.podMessage("Update", p, "successful"))
 	}
 	return true
 }

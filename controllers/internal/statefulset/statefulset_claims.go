@@ -105,19 +105,17 @@ func (s *setStep) retention() (deleted, scaled bool) {
 	return p.WhenDeleted == appsv1.DeletePersistentVolumeClaimRetentionPolicyType, p.WhenScaled == appsv1.DeletePersistentVolumeClaimRetentionPolicyType
 }
 
-// claimOwners gives the references that a claim should have. A claim that another controller has stays as it is.
+// claimOwners returns the references that a claim should have. The policy does not apply to a claim that has another
+// controller, or that an earlier set or pod of the same name has left to the garbage collector.
 func (s *setStep) claimOwners(claim *corev1.PersistentVolumeClaim, p *corev1.Pod) []metav1.OwnerReference {
 	deleted, scaled := s.retention()
-	var refs []metav1.OwnerReference
-	for _, ref := range claim.OwnerReferences {
-		if (ref.Kind == workload.StatefulSetKind.Kind && ref.Name == s.set.Name) ||
-			(ref.Kind == workload.PodKind.Kind && ref.Name == p.Name) {
-			continue
+	refs := reconcile.WithoutOwner(reconcile.WithoutOwner(claim.OwnerReferences, s.set.UID), p.UID)
+	for _, ref := range refs {
+		earlier := ref.Kind == workload.StatefulSetKind.Kind && ref.Name == s.set.Name ||
+			ref.Kind == workload.PodKind.Kind && ref.Name == p.Name
+		if earlier || ref.Controller != nil && *ref.Controller {
+			return refs
 		}
-		if ref.Controller != nil && *ref.Controller {
-			return claim.OwnerReferences
-		}
-		refs = append(refs, ref)
 	}
 	n := ordinal(s.set, p.Name) - first(s.set)
 	switch beyond := n < 0 || n >= int(*s.set.Spec.Replicas); {
@@ -129,8 +127,8 @@ func (s *setStep) claimOwners(claim *corev1.PersistentVolumeClaim, p *corev1.Pod
 	return refs
 }
 
-// ownClaims brings the owners of a pod's claims in line with the policy.
-func (s *setStep) ownClaims(p *corev1.Pod) {
+// ownClaims brings the owners of a pod's claims in line with the policy, and reports whether any changed.
+func (s *setStep) ownClaims(p *corev1.Pod) (changed bool) {
 	for _, t := range s.set.Spec.VolumeClaimTemplates {
 		claim := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims,
 			s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
@@ -146,7 +144,9 @@ func (s *setStep) ownClaims(p *corev1.Pod) {
 				now.OwnerReferences = refs
 				return nil
 			}))
+		changed = true
 	}
+	return changed
 }
 
 // claimsStale says that a claim still belongs to the pod of the same name before this one, and goes with it.

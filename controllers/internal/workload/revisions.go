@@ -12,6 +12,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -119,6 +120,9 @@ func (l *Lineage) Latest(s *reconcile.Step, t *corev1.PodTemplateSpec, counter *
 		l.sort()
 		return again, nil
 	}
+	if newest := l.Newest(); l.Kind == StatefulSetKind && newest != nil && holds(newest, t) {
+		return newest, nil // an older Kubernetes wrote it, and a new revision would restart every pod
+	}
 	r := l.revision(t, patch, next, *counter)
 	for s.Get(reconcile.ControllerRevisions, r.Namespace, r.Name) != nil {
 		if *counter == nil {
@@ -159,7 +163,7 @@ func PatchHash(_ *corev1.PodTemplateSpec, patch []byte, collisions *int32) strin
 	return rand.SafeEncodeString(fmt.Sprint(h.Sum32()))
 }
 
-// Prune deletes the oldest revisions that nothing lives by, beyond the limit.
+// Prune deletes the oldest revisions that are not live, until no more than limit of them are left.
 func (l *Lineage) Prune(s *reconcile.Step, limit *int32, live map[string]bool) {
 	if limit == nil || *limit < 0 {
 		return
@@ -173,6 +177,12 @@ func (l *Lineage) Prune(s *reconcile.Step, limit *int32, live map[string]bool) {
 	for i := 0; i < len(dead)-int(*limit); i++ {
 		s.Add(reconcile.Deletion(s.Key, reconcile.ControllerRevisions, dead[i]))
 	}
+}
+
+// holds reports whether a revision has a template, however it is encoded.
+func holds(r *appsv1.ControllerRevision, t *corev1.PodTemplateSpec) bool {
+	stored, err := TemplateOf(r)
+	return err == nil && equality.Semantic.DeepEqual(stored, t)
 }
 
 // templatePatch is the content of a revision: the strategic merge patch that replaces the template.

@@ -32,13 +32,18 @@ jobs:
   apiVersion: batch/v1
   kind: Job
   metadata: *namespaced
-  spec: {template: {metadata: {labels: *labels}, spec: {<<: *pod, restartPolicy: Never}}}
+  spec: &job {template: {metadata: {labels: *labels}, spec: {<<: *pod, restartPolicy: Never}}}
+cronjobs: # due once a script sets an old lastScheduleTime
+  {apiVersion: batch/v1, kind: CronJob, metadata: *namespaced, spec: {schedule: "@every 24h", jobTemplate: {spec: *job}}}
+controllerrevisions: {apiVersion: apps/v1, kind: ControllerRevision, metadata: {namespace: $NS, labels: *labels}}
 poddisruptionbudgets:
   {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: *namespaced, spec: {selector: {matchLabels: *labels}}}
 
 services: {apiVersion: v1, kind: Service, metadata: *namespaced, spec: {selector: *labels, ports: [{port: 80}]}}
 endpoints: {apiVersion: v1, kind: Endpoints, metadata: *namespaced}
 endpointslices: {apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, metadata: *namespaced}
+servicecidrs: {apiVersion: networking.k8s.io/v1, kind: ServiceCIDR, metadata: *cluster}
+ipaddresses: {apiVersion: networking.k8s.io/v1, kind: IPAddress, metadata: *cluster}
 
 storageclasses: {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: *cluster, provisioner: $NS}
 csidrivers: {apiVersion: storage.k8s.io/v1, kind: CSIDriver, metadata: *cluster}
@@ -70,3 +75,10 @@ customresourcedefinitions:
       storage: true
       schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
       subresources: {scale: {specReplicasPath: .spec.size, statusReplicasPath: .status.size}}
+validatingadmissionpolicies:
+  apiVersion: admissionregistration.k8s.io/v1
+  kind: ValidatingAdmissionPolicy
+  metadata: *cluster
+  spec:
+    matchConstraints:
+      resourceRules: [{apiGroups: [$NS.example.com], apiVersions: [v1], operations: [CREATE], resources: [rays]}]
