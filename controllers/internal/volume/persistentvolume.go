@@ -3,7 +3,9 @@ package volume
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -13,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	volumehelper "k8s.io/component-helpers/storage/volume"
+	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/internal/reconcile"
 )
@@ -182,7 +185,11 @@ func (b *binder) volume(s *reconcile.Step, pv *corev1.PersistentVolume) {
 		b.reclaim(pv)
 	case c.Spec.VolumeName == pv.Name:
 		b.phase(pv, corev1.VolumeBound, "")
-	case c.Spec.VolumeName != "":
+	case c.Spec.VolumeName == "": // the claim's step completes the binding
+	case metav1.HasAnnotation(pv.ObjectMeta, volumehelper.AnnDynamicallyProvisioned) &&
+		pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimDelete:
+		b.reclaim(pv) // the claim found another volume while this one was provisioned
+	default:
 		b.unbind(pv)
 	}
 }
@@ -197,6 +204,8 @@ func unfit(pv *corev1.PersistentVolume, c *corev1.PersistentVolumeClaim) string 
 		return "requested PV is too small"
 	case volumehelper.GetPersistentVolumeClass(pv) != volumehelper.GetPersistentVolumeClaimClass(c):
 		return "storageClassName does not match"
+	case ptr.Deref(pv.Spec.VolumeAttributesClassName, "") != ptr.Deref(c.Spec.VolumeAttributesClassName, ""):
+		return "volumeAttributesClassName does not match"
 	case volumehelper.CheckVolumeModeMismatches(&c.Spec, &pv.Spec):
 		return "incompatible volumeMode"
 	case !volumehelper.CheckAccessModes(c, pv):
@@ -205,17 +214,30 @@ func unfit(pv *corev1.PersistentVolume, c *corev1.PersistentVolumeClaim) string 
 	return ""
 }
 
-// search looks for a volume: one that is reserved for the claim, else the smallest that fits.
+// bestMatch tries the volumes with the fewest access modes first, so that those that can be shared stay available.
+// Among those, it returns the one that is reserved for the claim, or else the smallest that fits.
+func bestMatch(c *corev1.PersistentVolumeClaim, stock *VolumeStock) (*corev1.PersistentVolume, error) {
+	byModes := map[int][]*corev1.PersistentVolume{}
+	for _, pv := range stock.For(c) {
+		if volumehelper.CheckAccessModes(c, pv) {
+			n := len(pv.Spec.AccessModes)
+			byModes[n] = append(byModes[n], pv)
+		}
+	}
+	for _, n := range slices.Sorted(maps.Keys(byModes)) {
+		pv, err := volumehelper.FindMatchingVolume(c, byModes[n], nil, nil, stock.Late(c), true)
+		if pv != nil || err != nil {
+			return pv, err
+		}
+	}
+	return nil, nil
+}
+
+// search binds a claim to an existing volume, or requests a new one.
 func (b *binder) search(c *corev1.PersistentVolumeClaim) {
 	stock, name := b.stock(), volumehelper.GetPersistentVolumeClaimClass(c)
 	class, delay := stock.Class(c), stock.Late(c)
-	var fits []*corev1.PersistentVolume
-	for _, pv := range stock.For(c) {
-		if volumehelper.IsVolumeBoundToClaim(pv, c) || volumehelper.CheckAccessModes(c, pv) {
-			fits = append(fits, pv)
-		}
-	}
-	pv, err := volumehelper.FindMatchingVolume(c, fits, nil, nil, delay, true)
+	pv, err := bestMatch(c, stock)
 	if err == nil && pv != nil {
 		b.bind(pv, c)
 		return
@@ -299,6 +321,11 @@ func (b *binder) bind(pv *corev1.PersistentVolume, c *corev1.PersistentVolumeCla
 			metav1.SetMetaDataAnnotation(&now.ObjectMeta, bindCompleted, "yes")
 			return nil
 		}))
+		for _, other := range b.stock().reserved(c) {
+			if other.Name != pv.Name {
+				b.For(volumeKey(other.Name)).RequeueAt(b.Now()) // to release it
+			}
+		}
 	}
 	b.claimStatus(c, corev1.ClaimBound, pv)
 }

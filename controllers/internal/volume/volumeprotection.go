@@ -33,7 +33,7 @@ func ClaimProtection() reconcile.Controller {
 				var keys []reconcile.Key
 				for _, obj := range []runtime.Object{c.Now, c.Prev} {
 					if p, ok := obj.(*corev1.Pod); ok {
-						for _, name := range claimsOfPod(p) {
+						for _, name := range claimNames(p) {
 							keys = append(keys, reconcile.Key{Namespace: p.Namespace, Name: name})
 						}
 					}
@@ -42,13 +42,13 @@ func ClaimProtection() reconcile.Controller {
 			},
 		},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
-			uses := map[string]map[string]claimUse{} // by namespace and claim
+			users := map[string]map[string][]*corev1.Pod{} // by namespace and claim
 			return reconcile.Each(reconcile.PersistentVolumeClaims,
 				func(s *reconcile.Step, c *corev1.PersistentVolumeClaim) {
-					if uses[c.Namespace] == nil {
-						uses[c.Namespace] = claimUses(s, c.Namespace)
+					if users[c.Namespace] == nil {
+						users[c.Namespace] = claimUsers(s, c.Namespace)
 					}
-					protectClaim(s, c, uses[c.Namespace][c.Name])
+					protectClaim(s, c, useOf(c, users[c.Namespace][c.Name]))
 				})(v, keys)
 		},
 	}
@@ -62,36 +62,38 @@ func protectClaim(s *reconcile.Step, c *corev1.PersistentVolumeClaim, use claimU
 	protect(s, reconcile.PersistentVolumeClaims, c, claimFinalizer, use.mounted)
 }
 
-// claimsOfPod names the claims that a pod mounts, those of its ephemeral volumes included.
-func claimsOfPod(p *corev1.Pod) []string {
-	var names []string
-	for _, v := range p.Spec.Volumes {
-		if v.PersistentVolumeClaim != nil {
-			names = append(names, v.PersistentVolumeClaim.ClaimName)
-		} else if v.Ephemeral != nil {
-			names = append(names, p.Name+"-"+v.Name)
-		}
-	}
-	return names
-}
-
 // claimUse is what pods do with a claim.
 type claimUse struct {
-	mounted    bool // one that has a node names it
+	mounted    bool // one that has a node uses it
 	referenced bool // one that has not ended does
 }
 
-// claimUses looks at all pods of a namespace.
-func claimUses(v reconcile.View, namespace string) map[string]claimUse {
-	uses := map[string]claimUse{}
+// claimUsers returns the pods of a namespace by the claims that they name.
+func claimUsers(v reconcile.View, namespace string) map[string][]*corev1.Pod {
+	users := map[string][]*corev1.Pod{}
 	for _, p := range reconcile.Typed[*corev1.Pod](v.List(reconcile.Pods, namespace, nil)) {
-		for _, name := range claimsOfPod(p) {
-			u := uses[name]
-			uses[name] = claimUse{mounted: u.mounted || p.Spec.NodeName != "",
-				referenced: u.referenced || !workload.PodEnded(p)}
+		for _, name := range claimNames(p) {
+			users[name] = append(users[name], p)
 		}
 	}
-	return uses
+	return users
+}
+
+// useOf summarizes the pods that name a claim. A pod that has shut down releases its ephemeral claim, because a
+// foreground deletion of the pod waits for that claim.
+func useOf(c *corev1.PersistentVolumeClaim, pods []*corev1.Pod) (use claimUse) {
+	for _, p := range pods {
+		ephemeral := !slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool {
+			return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == c.Name
+		})
+		if ephemeral && !metav1.IsControlledBy(c, p) {
+			continue // the names only collide
+		}
+		released := ephemeral && p.DeletionTimestamp != nil && ptr.Deref(p.DeletionGracePeriodSeconds, -1) == 0
+		use.mounted = use.mounted || p.Spec.NodeName != "" && !released
+		use.referenced = use.referenced || !workload.PodEnded(p)
+	}
+	return use
 }
 
 // noteUse sets the condition.

@@ -70,21 +70,29 @@ func (s *VolumeStock) Late(c *corev1.PersistentVolumeClaim) bool {
 	return class != nil && class.VolumeBindingMode != nil && *class.VolumeBindingMode == storagev1.VolumeBindingWaitForFirstConsumer
 }
 
-// Kept is the volume that names the claim, nil for none.
-func (s *VolumeStock) Kept(c *corev1.PersistentVolumeClaim) *corev1.PersistentVolume {
+// reserved returns the volumes that name the claim.
+func (s *VolumeStock) reserved(c *corev1.PersistentVolumeClaim) (volumes []*corev1.PersistentVolume) {
 	for _, pv := range s.kept[types.NamespacedName{Namespace: c.Namespace, Name: c.Name}] {
 		if volumehelper.IsVolumeBoundToClaim(pv, c) {
-			return pv
+			volumes = append(volumes, pv)
 		}
+	}
+	return volumes
+}
+
+// Kept is the first volume that names the claim, nil for none.
+func (s *VolumeStock) Kept(c *corev1.PersistentVolumeClaim) *corev1.PersistentVolume {
+	if reserved := s.reserved(c); reserved != nil {
+		return reserved[0]
 	}
 	return nil
 }
 
-// For gives the volumes that a claim may choose from: the one that is kept for it, and the free ones of its class.
+// For gives the volumes that a claim may choose from: those that name it, and the free ones of its class.
 func (s *VolumeStock) For(c *corev1.PersistentVolumeClaim) []*corev1.PersistentVolume {
 	free := s.free[volumehelper.GetPersistentVolumeClaimClass(c)]
-	if pv := s.Kept(c); pv != nil {
-		return append([]*corev1.PersistentVolume{pv}, free...)
+	if reserved := s.reserved(c); reserved != nil {
+		return append(reserved, free...)
 	}
 	return free
 }
