@@ -56,7 +56,7 @@ func syncCronJob(step *reconcile.Step, cj *batchv1.CronJob) {
 	s.reconcileActive(jobs)
 	s.forgetOld(jobs)
 	if s.cj.DeletionTimestamp == nil && (s.cj.Spec.Suspend == nil || !*s.cj.Spec.Suspend) {
-		if due := s.schedule(); !due.IsZero() && s.start(due, jobs) {
+		if due := s.schedule(); !due.IsZero() && s.start(due) {
 			return // the status follows the new Job
 		}
 	}
@@ -96,10 +96,21 @@ func (s *cronStep) reconcileActive(jobs []*batchv1.Job) {
 	}
 	s.status.Active = slices.DeleteFunc(slices.Clone(s.status.Active), func(ref corev1.ObjectReference) bool {
 		if known[ref.UID] {
+			if s.activeJob(ref) != nil {
+				return false // it has only lost its owner reference
+			}
 			s.Record(corev1.EventTypeNormal, "MissingJob", "Active job went missing: "+ref.Name)
 		}
 		return !running[ref.UID]
 	})
+}
+
+// activeJob returns the Job that an entry of status.active refers to, or nil if it is gone.
+func (s *cronStep) activeJob(ref corev1.ObjectReference) *batchv1.Job {
+	if j := reconcile.Get[*batchv1.Job](s, reconcile.Jobs, s.cj.Namespace, ref.Name); j != nil && j.UID == ref.UID {
+		return j
+	}
+	return nil
 }
 
 // finalCondition is how a Job ended.
@@ -214,7 +225,7 @@ func cronTimes(plan cron.Schedule, from, now time.Time) (last, next time.Time) {
 }
 
 // start creates the Job for a time that is due, unless it is there or another one forbids it. It says whether it does.
-func (s *cronStep) start(due time.Time, jobs []*batchv1.Job) bool {
+func (s *cronStep) start(due time.Time) bool {
 	name, at := s.cj.Name+"-"+strconv.FormatInt(due.Unix()/60, 10), metav1.NewTime(due)
 	if j := reconcile.Get[*batchv1.Job](s, reconcile.Jobs, s.cj.Namespace, name); j != nil {
 		if metav1.IsControlledBy(j, s.cj) { // the server was killed before it could say so
@@ -231,8 +242,8 @@ func (s *cronStep) start(due time.Time, jobs []*batchv1.Job) bool {
 			s.Record(corev1.EventTypeNormal, "JobAlreadyActive", "Not starting job because prior execution is running and concurrency policy is Forbid")
 			return false
 		case batchv1.ReplaceConcurrent:
-			for _, j := range jobs {
-				if finalCondition(j) == "" && j.DeletionTimestamp == nil {
+			for _, ref := range s.status.Active { // which omits Jobs that were started by hand
+				if j := s.activeJob(ref); j != nil && j.DeletionTimestamp == nil {
 					s.delete(j)
 				}
 			}

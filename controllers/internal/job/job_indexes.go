@@ -8,6 +8,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apiserver/pkg/storage/names"
 
 	"kuberow/controllers/internal/workload"
 )
@@ -148,13 +149,16 @@ func giveIndex(p *corev1.Pod, job string, index int) {
 	}
 	p.Labels[batchv1.JobCompletionIndexAnnotation], p.Annotations[batchv1.JobCompletionIndexAnnotation] = text, text
 	p.Spec.Hostname = job + "-" + text
-	p.GenerateName = job + "-" + text + "-"
+	suffix := "-" + text + "-" // the API server would truncate a long prefix here
+	p.GenerateName = job[:min(len(job), names.MaxGeneratedNameLength-len(suffix))] + suffix
 	variable := corev1.EnvVar{Name: "JOB_COMPLETION_INDEX", ValueFrom: &corev1.EnvVarSource{
 		FieldRef: &corev1.ObjectFieldSelector{FieldPath: fmt.Sprintf("metadata.labels['%s']", batchv1.JobCompletionIndexAnnotation)},
 	}}
 	for _, list := range [][]corev1.Container{p.Spec.InitContainers, p.Spec.Containers} {
 		for i := range list {
-			list[i].Env = append(list[i].Env, variable)
+			if !slices.ContainsFunc(list[i].Env, func(own corev1.EnvVar) bool { return own.Name == variable.Name }) {
+				list[i].Env = append(list[i].Env, variable)
+			}
 		}
 	}
 }

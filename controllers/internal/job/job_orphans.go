@@ -62,7 +62,7 @@ func releaseOrphan(s *reconcile.Step, p *corev1.Pod) {
 	}
 	counted := false
 	if ref := reconcile.ControllerOf(p); ref == nil {
-		counted = len(jobsFor(s, p)) > 0 // one of them adopts it
+		counted = p.DeletionTimestamp == nil && len(jobsFor(s, p)) > 0 // one of them adopts it
 	} else if ref.Kind != jobKind.Kind {
 		counted = true // by whoever put the finalizer there
 	} else if j := reconcile.Get[*batchv1.Job](s, reconcile.Jobs, s.Key.Namespace, ref.Name); j != nil && j.UID == ref.UID {

@@ -170,7 +170,7 @@ func (s *jobStep) surplus() []*corev1.Pod {
 	}
 	clear(taken)
 	ranked := slices.Clone(s.active)
-	workload.RankForDeletion(ranked, nil, s.now.Time)
+	workload.RankByProgress(ranked)
 	var doomed []*corev1.Pod
 	kept := 0
 	for _, p := range slices.Backward(ranked) {

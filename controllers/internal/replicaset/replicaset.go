@@ -4,6 +4,7 @@ package replicaset
 import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"kuberow/controllers/internal/reconcile"
@@ -35,7 +36,7 @@ func syncReplicaSet(s *reconcile.Step, rs *appsv1.ReplicaSet) {
 	rc := &replicaCount{
 		set: rs, gvk: workload.ReplicaSetKind, countGone: true, selector: reconcile.SelectorOf(rs.Spec.Selector),
 		write:   func(status appsv1.ReplicaSetStatus) reconcile.Write { return s.StatusWrite(status) },
-		related: func() []*corev1.Pod { return siblingPods(s, rs) },
+		related: func() []*corev1.Pod { return siblingPods(s, reconcile.ReplicaSets, rs) },
 	}
 	rc.step(s)
 }
@@ -66,15 +67,15 @@ func replicaSetsFor(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
 	return keys
 }
 
-// siblingPods gives the pods of all ReplicaSets of rs's owner.
-func siblingPods(v reconcile.View, rs *appsv1.ReplicaSet) []*corev1.Pod {
-	ref := reconcile.ControllerOf(rs)
+// siblingPods returns the pods of all ReplicaSets or ReplicationControllers that have the same owner as set. As
+// upstream, there are none without an owner.
+func siblingPods(v reconcile.View, gr reconcile.Resource, set metav1.Object) (pods []*corev1.Pod) {
+	ref := reconcile.ControllerOf(set)
 	if ref == nil {
-		return reconcile.Typed[*corev1.Pod](v.Owned(reconcile.Pods, rs.UID))
+		return nil
 	}
-	var pods []*corev1.Pod
-	for _, sibling := range reconcile.Typed[*appsv1.ReplicaSet](v.Owned(reconcile.ReplicaSets, ref.UID)) {
-		pods = append(pods, reconcile.Typed[*corev1.Pod](v.Owned(reconcile.Pods, sibling.UID))...)
+	for _, sibling := range v.Owned(gr, ref.UID) {
+		pods = append(pods, reconcile.Typed[*corev1.Pod](v.Owned(reconcile.Pods, reconcile.Meta(sibling).GetUID()))...)
 	}
 	return pods
 }

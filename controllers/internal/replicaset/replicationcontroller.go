@@ -39,7 +39,7 @@ func syncReplicationController(s *reconcile.Step, c *corev1.ReplicationControlle
 	rc := &replicaCount{
 		set: asReplicaSet(c), gvk: replicationControllerKind, selector: labels.SelectorFromSet(c.Spec.Selector),
 		write:   func(status appsv1.ReplicaSetStatus) reconcile.Write { return s.StatusWrite(asControllerStatus(status)) },
-		related: func() []*corev1.Pod { return reconcile.Typed[*corev1.Pod](s.Owned(reconcile.Pods, c.UID)) },
+		related: func() []*corev1.Pod { return siblingPods(s, reconcile.ReplicationControllers, c) },
 	}
 	rc.step(s)
 }

@@ -53,6 +53,11 @@ func Claim[T runtime.Object](s *reconcile.Step, c Claims[T]) []T {
 	for _, obj := range reconcile.Typed[T](s.Strays(c.Resource, c.Owner.GetNamespace(), c.Selector)) {
 		if c.fits(obj) && c.free(obj) && reconcile.Meta(obj).GetDeletionTimestamp() == nil {
 			s.Add(adoption(s.Key, c.Resource, obj, reconcile.ControllerRef(c.Owner, c.Kind), c.Finalizer))
+			if c.Finalizer != "" { // a Job must count a finished pod now, or it would start another
+				obj = obj.DeepCopyObject().(T)
+				m := reconcile.Meta(obj)
+				m.SetFinalizers(append(m.GetFinalizers(), c.Finalizer))
+			}
 			mine = append(mine, obj)
 		}
 	}

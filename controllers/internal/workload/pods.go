@@ -145,11 +145,25 @@ func ageRank(a, b, now time.Time) int {
 // unassigned, pending, unready, cheap, crowded, young, often restarted ones. crowd
 // is how many related pods are on a node.
 func RankForDeletion(pods []*corev1.Pod, crowd map[string]int, now time.Time) {
-	sort.SliceStable(pods, func(i, j int) bool { return missedLess(pods[i], pods[j], crowd, now) })
+	r := ranking{replicas: true, crowd: crowd, now: now}
+	sort.SliceStable(pods, func(i, j int) bool { return r.less(pods[i], pods[j]) })
 }
 
-// missedLess says whether a goes before b.
-func missedLess(a, b *corev1.Pod, crowd map[string]int, now time.Time) bool {
+// RankByProgress is RankForDeletion for a Job. It ignores deletion costs and crowding, and compares ages exactly, so
+// that the least work is lost.
+func RankByProgress(pods []*corev1.Pod) {
+	sort.SliceStable(pods, func(i, j int) bool { return ranking{}.less(pods[i], pods[j]) })
+}
+
+// ranking orders pods for deletion. The zero value is a Job's.
+type ranking struct {
+	replicas bool
+	crowd    map[string]int
+	now      time.Time
+}
+
+// less reports whether a is deleted before b.
+func (r ranking) less(a, b *corev1.Pod) bool {
 	if (a.Spec.NodeName == "") != (b.Spec.NodeName == "") {
 		return a.Spec.NodeName == ""
 	}
@@ -159,16 +173,16 @@ func missedLess(a, b *corev1.Pod, crowd map[string]int, now time.Time) bool {
 	if PodReady(a) != PodReady(b) {
 		return !PodReady(a)
 	}
-	if deletionCost(a) != deletionCost(b) {
+	if r.replicas && deletionCost(a) != deletionCost(b) {
 		return deletionCost(a) < deletionCost(b)
 	}
-	if crowd[a.Spec.NodeName] != crowd[b.Spec.NodeName] {
-		return crowd[a.Spec.NodeName] > crowd[b.Spec.NodeName]
+	if r.crowd[a.Spec.NodeName] != r.crowd[b.Spec.NodeName] {
+		return r.crowd[a.Spec.NodeName] > r.crowd[b.Spec.NodeName]
 	}
 	if PodReady(a) {
 		at, bt := AvailableAt(a, 0), AvailableAt(b, 0)
 		if !at.Equal(bt) {
-			return youngerFirst(at, bt, a, b, now)
+			return r.youngerFirst(at, bt, a, b)
 		}
 	}
 	ac, as := restarts(a)
@@ -180,18 +194,21 @@ func missedLess(a, b *corev1.Pod, crowd map[string]int, now time.Time) bool {
 		return as > bs
 	}
 	if !a.CreationTimestamp.Equal(&b.CreationTimestamp) {
-		return youngerFirst(a.CreationTimestamp.Time, b.CreationTimestamp.Time, a, b, now)
+		return r.youngerFirst(a.CreationTimestamp.Time, b.CreationTimestamp.Time, a, b)
 	}
 	return false
 }
 
 // youngerFirst compares two times of two pods; an unknown time counts as youngest.
-func youngerFirst(at, bt time.Time, a, b *corev1.Pod, now time.Time) bool {
+func (r ranking) youngerFirst(at, bt time.Time, a, b *corev1.Pod) bool {
 	if at.IsZero() || bt.IsZero() {
 		return at.IsZero()
 	}
-	if r := ageRank(at, bt, now); r != 0 {
-		return r < 0
+	if !r.replicas {
+		return at.After(bt)
+	}
+	if rank := ageRank(at, bt, r.now); rank != 0 {
+		return rank < 0
 	}
 	return a.UID < b.UID
 }
