@@ -94,7 +94,10 @@ func syncDaemonSet(step *reconcile.Step, set *appsv1.DaemonSet) {
 			}
 		}
 	}
-	history.Prune(s.Step, s.set.Spec.RevisionHistoryLimit, live)
+	if limit := s.set.Spec.RevisionHistoryLimit; limit != nil {
+		oldInUse := int32(len(live) - 1) // unlike a StatefulSet's, they count against the limit
+		history.Prune(s.Step, new(max(0, *limit-oldInUse)), live)
+	}
 }
 
 func daemonSetKeys(v reconcile.View, namespace string, fits func(*appsv1.DaemonSet) bool) []reconcile.Key {

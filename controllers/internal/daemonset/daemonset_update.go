@@ -96,9 +96,12 @@ func standing(pods []*corev1.Pod) []*corev1.Pod {
 	return out
 }
 
-// updated says that a pod is of the set's template.
+// updated says that a pod is of the set's template. The generation suffices, because the hash of one template
+// differs between versions of Kubernetes.
 func (s *daemonStep) updated(p *corev1.Pod) bool {
-	return p.Labels[appsv1.DefaultDaemonSetUniqueLabelKey] == s.hash
+	generation := s.set.Annotations[appsv1.DeprecatedTemplateGeneration]
+	return p.Labels[appsv1.DefaultDaemonSetUniqueLabelKey] == s.hash ||
+		generation != "" && p.Labels[templateGenerationLabel] == generation
 }
 
 // available says that a pod has been ready for long enough; when it will be later, the step is repeated then.
