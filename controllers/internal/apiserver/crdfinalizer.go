@@ -56,7 +56,7 @@ func endDefinition(s *reconcile.Step, d *v1.CustomResourceDefinition) {
 			s.Add(sayTerminating(s, d, v1.CustomResourceDefinitionCondition{
 				Type: v1.Terminating, Status: v1.ConditionTrue, Reason: "InstanceDeletionInProgress", Message: "CustomResource deletion is in progress",
 			}))
-			s.Add(reconcile.DeleteAll(s.Key, res, objs)...)
+			s.Add(reconcile.DeleteAll(s.Key, res, objs, "")...)
 			s.RequeueAt(s.Now().Add(objectsPatience))
 			return
 		}

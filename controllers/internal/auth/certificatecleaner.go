@@ -57,7 +57,8 @@ func endOfRequest(r *certificatesv1.CertificateSigningRequest) (end time.Time) {
 		case decided.IsZero():
 		case c.Type == certificatesv1.CertificateApproved && !issued:
 			sooner(decided.Add(pendingLife))
-		default:
+		case c.Type == certificatesv1.CertificateApproved, c.Type == certificatesv1.CertificateDenied,
+			c.Type == certificatesv1.CertificateFailed:
 			sooner(decided.Add(decidedLife))
 		}
 	}

@@ -40,3 +40,14 @@ func TestSigningRequestsExpire(t *testing.T) {
 		}
 	}
 }
+
+func TestACustomConditionDoesNotExpireASigningRequest(t *testing.T) {
+	r := &certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: "r"}}
+	r.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{
+		{Type: "Reviewed", LastUpdateTime: metav1.NewTime(controllertest.Now.Add(-2 * time.Hour))},
+	}
+	v := controllertest.NewView(t, r)
+	if out := controllers.CertificateCleaner().Step(v, []controllers.Key{{Name: "r"}}); len(out.Writes) > 0 {
+		t.Errorf("unexpected writes: %q", v.Told(out))
+	}
+}

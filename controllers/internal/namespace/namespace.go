@@ -44,10 +44,10 @@ func New(others OtherServers, delay time.Duration) reconcile.Controller {
 		Keys: reconcile.Watches{
 			reconcile.Namespaces: reconcile.Itself,
 			reconcile.Pods: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
-				if c.Now != nil {
+				if c.Now != nil && !reconcile.AwaitsDependents(reconcile.Meta(c.Now)) {
 					return nil
 				}
-				ns := reconcile.Get[*corev1.Namespace](v, reconcile.Namespaces, "", reconcile.Meta(c.Prev).GetNamespace())
+				ns := reconcile.Get[*corev1.Namespace](v, reconcile.Namespaces, "", reconcile.Meta(c.Current()).GetNamespace())
 				if ns == nil || ns.DeletionTimestamp == nil || delayed(ns, delay, v.Now()) {
 					return nil // an unrelated pod must not become the cause of the postponed work
 				}
@@ -74,7 +74,7 @@ func emptyNamespace(s *reconcile.Step, ns *corev1.Namespace, others OtherServers
 	}
 	pods, unreadable := reconcile.ListReadable(s, reconcile.Pods, ns.Name)
 	if len(pods)+len(unreadable) > 0 {
-		s.Add(reconcile.DeleteAll(s.Key, s.Registry().Get(reconcile.Pods), pods)...)
+		s.Add(reconcile.DeleteAll(s.Key, s.Registry().Get(reconcile.Pods), pods, metav1.DeletePropagationBackground)...)
 		namespaceConditions(s, ns, nil, unreadable, silent)
 		return
 	}
@@ -90,7 +90,7 @@ func emptyNamespace(s *reconcile.Step, ns *corev1.Namespace, others OtherServers
 		unreadable = append(unreadable, rows...)
 		if len(objs) > 0 {
 			left[res] = objs
-			if deletes := reconcile.DeleteAll(s.Key, res, objs); len(deletes) > 0 {
+			if deletes := reconcile.DeleteAll(s.Key, res, objs, metav1.DeletePropagationBackground); len(deletes) > 0 {
 				s.Add(deletes...)
 				s.RequeueAt(s.Now())
 			}

@@ -195,17 +195,27 @@ func UnlessThere(w Write) Write {
 	return w
 }
 
-// DeleteAll makes the writes that delete what is not on its way out yet, side by side.
-func DeleteAll(k Key, res *kinds.Resource, objs []runtime.Object) []Write {
+// DeleteAll returns concurrent deletions, except those that would change nothing. With an empty policy, each object's
+// finalizers decide about its dependents. The policy Background also ends a foreground deletion that is waiting.
+func DeleteAll(k Key, res *kinds.Resource, objs []runtime.Object, policy metav1.DeletionPropagation) []Write {
 	var writes []Write
 	for _, obj := range objs {
-		if Meta(obj).GetDeletionTimestamp() != nil {
+		m := Meta(obj)
+		unblocks := policy == metav1.DeletePropagationBackground && AwaitsDependents(m)
+		if m.GetDeletionTimestamp() != nil && !unblocks {
 			continue
 		}
 		w := Deletion(k, res.GroupResource(), obj)
-		w.Propagation = string(metav1.DeletePropagationBackground)
+		w.Propagation = string(policy)
 		w.Beside = true
 		writes = append(writes, w)
 	}
 	return writes
+}
+
+// AwaitsDependents reports whether an object is being deleted in the foreground, and its grace period is over.
+func AwaitsDependents(m metav1.Object) bool {
+	grace := m.GetDeletionGracePeriodSeconds()
+	return m.GetDeletionTimestamp() != nil && (grace == nil || *grace == 0) &&
+		slices.Contains(m.GetFinalizers(), metav1.FinalizerDeleteDependents)
 }

@@ -113,6 +113,9 @@ func holdsAlone(v reconcile.View, c *networkingv1.ServiceCIDR) bool {
 		}
 	}
 	for _, a := range reconcile.Typed[*networkingv1.IPAddress](v.List(reconcile.IPAddresses, "", nil)) {
+		if a.Labels[networkingv1.LabelManagedBy] != "ipallocator.k8s.io" {
+			continue // not a Service's
+		}
 		ip, err := netip.ParseAddr(a.Name)
 		holds := func(p netip.Prefix) bool { return p.Contains(ip) }
 		if err == nil && slices.ContainsFunc(prefixesOf(c), holds) && !slices.ContainsFunc(others, holds) {
