@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/apiserver/pkg/cel/openapi/resolver"
+	"k8s.io/kube-openapi/pkg/util"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 	"kuberow/api/kinds"
 )
@@ -54,8 +55,11 @@ func (m *models) schemas() (map[string]*spec.Schema, error) {
 	return out, nil
 }
 
-// Schema gives the schema of a built-in kind, with all that it refers to in its place.
+// Schema gives the schema of a kind, with all that it refers to in its place.
 func Schema(r *kinds.Resource, v *kinds.Version) (*spec.Schema, error) {
+	if r.Custom {
+		return customSchema(v)
+	}
 	definitions, err := newPool(kindsOf([]*kinds.Resource{r}))
 	if err != nil {
 		return nil, err
@@ -66,6 +70,23 @@ func Schema(r *kinds.Resource, v *kinds.Version) (*spec.Schema, error) {
 	if err != nil {
 		return nil, err
 	}
+	return inlined(all, name)
+}
+
+// customSchema reads a custom kind's published document, which adds the metadata to the schema in the CRD.
+func customSchema(v *kinds.Version) (*spec.Schema, error) {
+	doc, err := v.OpenAPI()
+	if err != nil {
+		return nil, err
+	}
+	if doc.Components == nil { // the CRD has just been deleted
+		return nil, fmt.Errorf("cannot resolve %v: %w", v.GVK, resolver.ErrSchemaNotFound)
+	}
+	return inlined(doc.Components.Schemas, util.ToRESTFriendlyName(v.GVK.GroupVersion().String()+"."+v.GVK.Kind))
+}
+
+// inlined returns one of the schemas, with each reference replaced by its target.
+func inlined(all map[string]*spec.Schema, name string) (*spec.Schema, error) {
 	return resolver.PopulateRefs(func(ref string) (*spec.Schema, bool) {
 		s, ok := all[ref[strings.LastIndexByte(ref, '/')+1:]]
 		return s, ok

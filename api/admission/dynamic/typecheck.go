@@ -16,7 +16,7 @@ import (
 // A policy's expressions are compiled without the types of the objects that they will meet, so that a policy can be made before its kinds are.
 // What would go wrong with a type is told afterwards, in the policy's status.
 
-// TypeCheck finds what expressions of a policy do not fit the kinds that its rules name. schemas gives that of a built-in kind.
+// TypeCheck finds what expressions of a policy do not fit the kinds that its rules name. schemas gives that of a kind.
 func TypeCheck(registry *kinds.Registry, schemas func(*kinds.Resource, *kinds.Version) (*spec.Schema, error),
 ) func(*registrationv1.ValidatingAdmissionPolicy) []registrationv1.ExpressionWarning {
 	t := typeNames{registry: registry, schemas: schemas}
@@ -42,7 +42,7 @@ func (t typeNames) KindsFor(resource schema.GroupVersionResource) ([]schema.Grou
 
 // ResolveSchema implements resolver.SchemaResolver.
 func (t typeNames) ResolveSchema(gvk schema.GroupVersionKind) (*spec.Schema, error) {
-	if res := t.registry.ForKind(gvk.GroupKind()); res != nil && !res.Custom {
+	if res := t.registry.ForKind(gvk.GroupKind()); res != nil {
 		if v := res.Version(gvk.Version); v != nil {
 			return t.schemas(res, v)
 		}
