@@ -34,6 +34,15 @@ func BenchmarkStep(b *testing.B) {
 		p.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{
 			{MaxSkew: 1, TopologyKey: "zone", WhenUnsatisfiable: corev1.DoNotSchedule, LabelSelector: web}}
 	}
+	ratherApart := func(p *corev1.Pod) {
+		terms := []corev1.WeightedPodAffinityTerm{{Weight: 1, PodAffinityTerm: term("web")[0]}}
+		anti := &corev1.PodAntiAffinity{PreferredDuringSchedulingIgnoredDuringExecution: terms}
+		p.Spec.Affinity = &corev1.Affinity{PodAntiAffinity: anti}
+	}
+	ratherSpread := func(p *corev1.Pod) {
+		spread(p)
+		p.Spec.TopologySpreadConstraints[0].WhenUnsatisfiable = corev1.ScheduleAnyway
+	}
 	type changes = []func(*corev1.Pod)
 	for _, test := range []struct {
 		name    string
@@ -46,6 +55,8 @@ func BenchmarkStep(b *testing.B) {
 		{"a few more of ten thousand", 10000, changes{replica, requests}, 10, changes{replica, requests}},
 		{"anti-affinity", 0, nil, 1000, changes{replica, apart}},
 		{"spread", 0, nil, 1000, changes{replica, spread}},
+		{"preferred anti-affinity", 0, nil, 1000, changes{replica, ratherApart}},
+		{"soft spread", 0, nil, 1000, changes{replica, ratherSpread}},
 		{"no room", 4000, changes{asks("1")}, 10000, changes{asks("1")}},
 		{"preempting", 4000, changes{asks("1")}, 1000, changes{asks("2"), weighs(1)}},
 	} {

@@ -80,23 +80,60 @@ func (c *cluster) crowdOf(terms ...peerTerm) *crowd {
 	return c.crowd(strings.Join(keys, "\n"), func(p *corev1.Pod) bool { return meetsAll(terms, p) })
 }
 
-// refusal is a term of required anti-affinity, with the nodes whose pods have it: they refuse who meets it.
-type refusal struct {
+// residentTerm is a term of pods that have a node, which applies to each new pod that it selects. A term without a
+// weight is required anti-affinity.
+type residentTerm struct {
 	peerTerm
-	from map[*nodeState]int
+	from map[*nodeState]int // how many pods on each node have it
 }
 
-func (c *cluster) countRefusals(n *nodeState, p *corev1.Pod, by int) {
-	if p.Spec.Affinity == nil || p.Spec.Affinity.PodAntiAffinity == nil {
+// affinityKey is equal for pods with the same terms about other pods, and empty for pods without any.
+func affinityKey(p *corev1.Pod) string {
+	a := p.Spec.Affinity
+	if a == nil || a.PodAffinity == nil && a.PodAntiAffinity == nil {
+		return ""
+	}
+	encoded, _ := (&corev1.Affinity{PodAffinity: a.PodAffinity, PodAntiAffinity: a.PodAntiAffinity}).Marshal()
+	return p.Namespace + " " + string(encoded) // Marshal cannot fail on strings and integers
+}
+
+// countTerms counts a pod's terms. They are parsed once per step for all replicas.
+func (c *cluster) countTerms(n *nodeState, r *resident, by int) {
+	if r.affinityKey == "" {
 		return
 	}
-	for _, t := range c.terms(p, p.Spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution) {
-		key := t.topology + "\n" + t.key
-		if c.refusals[key] == nil {
-			c.refusals[key] = &refusal{peerTerm: t, from: map[*nodeState]int{}}
+	terms, known := c.residentTerms[r.affinityKey]
+	if !known {
+		affinity, anti, preferred := c.termsOf(r.pod)
+		for i := range affinity {
+			affinity[i].weight = 1 // upstream's hardPodAffinityWeight
 		}
-		bump(c.refusals[key].from, n, by)
+		for _, t := range slices.Concat(affinity, anti, preferred) {
+			terms = append(terms, residentTerm{t, map[*nodeState]int{}})
+		}
+		c.residentTerms[r.affinityKey] = terms
 	}
+	for _, t := range terms {
+		if t.weight == 0 || !r.held {
+			bump(t.from, n, by)
+		}
+	}
+}
+
+// termsOf parses a pod's required affinity, its required anti-affinity, and the preferred terms of both.
+func (c *cluster) termsOf(p *corev1.Pod) (affinity, anti, preferred []peerTerm) {
+	if p.Spec.Affinity == nil {
+		return nil, nil, nil
+	}
+	if a := p.Spec.Affinity.PodAffinity; a != nil {
+		affinity = c.terms(p, a.RequiredDuringSchedulingIgnoredDuringExecution)
+		preferred = c.weighted(p, a.PreferredDuringSchedulingIgnoredDuringExecution, 1)
+	}
+	if a := p.Spec.Affinity.PodAntiAffinity; a != nil {
+		anti = c.terms(p, a.RequiredDuringSchedulingIgnoredDuringExecution)
+		preferred = append(preferred, c.weighted(p, a.PreferredDuringSchedulingIgnoredDuringExecution, -1)...)
+	}
+	return affinity, anti, preferred
 }
 
 // terms makes terms of a pod ready.

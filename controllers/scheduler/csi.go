@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/sets"
 	volumehelper "k8s.io/component-helpers/storage/volume"
@@ -97,25 +98,25 @@ func checkVolumeLimits(c *cluster, q *question, n *nodeState) *verdict {
 	return nil
 }
 
-// hasCapacity reports whether a claim can be provisioned for a node. Once provisioning has begun, the published
-// capacity may already exclude the claim's own volume, so it is not checked again.
-func (c *cluster) hasCapacity(claim *corev1.PersistentVolumeClaim, n *corev1.Node) bool {
+// capacityFor reports whether a claim can be provisioned for a node, and from what capacity if that is known. Once
+// provisioning has begun, the published capacity may already exclude the claim's volume, so it is not checked again.
+func (c *cluster) capacityFor(claim *corev1.PersistentVolumeClaim, n *corev1.Node) (*resource.Quantity, bool) {
 	class := c.stocked().Class(claim)
 	tracks := func(d *storagev1.CSIDriver) bool {
 		return d.Name == class.Provisioner && ptr.Deref(d.Spec.StorageCapacity, false)
 	}
 	if class == nil || claim.Annotations[volumehelper.AnnSelectedNode] != "" ||
 		!slices.ContainsFunc(list[*storagev1.CSIDriver](c.v, reconcile.CSIDrivers), tracks) {
-		return true
+		return nil, true
 	}
 	for _, pool := range list[*storagev1.CSIStorageCapacity](c.v, storageCapacities) {
 		size := cmp.Or(pool.MaximumVolumeSize, pool.Capacity)
 		if pool.StorageClassName == class.Name && size != nil && claim.Spec.Resources.Requests.Storage().Cmp(*size) <= 0 &&
 			reconcile.SelectorOf(pool.NodeTopology).Matches(labels.Set(n.Labels)) {
-			return true
+			return pool.Capacity, true
 		}
 	}
-	return false
+	return nil, false
 }
 
 // driverKeys retries unschedulable pods when a driver may have stopped tracking capacity.

@@ -1,11 +1,13 @@
 package scheduler
 
 import (
+	"math"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	volumehelper "k8s.io/component-helpers/storage/volume"
@@ -24,6 +26,8 @@ type lateChoice struct {
 	claim  *corev1.PersistentVolumeClaim
 	volume *corev1.PersistentVolume
 	node   string
+
+	capacity *resource.Quantity // of the volume, or of the pool that it will come from; nil if unknown
 }
 
 // stocked counts the volumes when the first pod asks for one.
@@ -92,6 +96,29 @@ func (c *cluster) chooseLate(q *question, n *corev1.Node) ([]lateChoice, bool) {
 		out = append(out, choice)
 	}
 	return out, true
+}
+
+// storageScore is the percentage of storage that the claims leave free, averaged over their classes. Pools count only
+// if no claim gets an existing volume.
+func storageScore(choices []lateChoice) float64 {
+	static := slices.ContainsFunc(choices, func(c lateChoice) bool { return c.volume != nil })
+	requested := map[string]float64{}
+	offered := map[string]float64{}
+	for _, c := range choices {
+		if c.capacity == nil || static && c.volume == nil {
+			continue
+		}
+		class := volumehelper.GetPersistentVolumeClaimClass(c.claim)
+		requested[class] += float64(c.claim.Spec.Resources.Requests.Storage().Value())
+		if static || offered[class] == 0 { // the claims of one class share a pool
+			offered[class] += float64(c.capacity.Value())
+		}
+	}
+	sum := 0.0
+	for class, size := range requested {
+		sum += max(0, fewerIsBetter(size, 0, offered[class]))
+	}
+	return math.Round(sum / float64(max(len(requested), 1)))
 }
 
 // provisions says whether a class makes volumes that the node reaches.

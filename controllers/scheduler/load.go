@@ -10,15 +10,16 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/workload"
 )
 
 // load is the pods of one node, and what they take of it. Its upstream counterpart is NodeInfo.
 type load struct {
 	pods      []*resident
 	requested amounts
-	counted   amounts           // of the pods' needs.Counted
-	ports     map[hostPort]int  // how many pods have it
-	siblings  map[types.UID]int // pods by their controlling owner
+	counted   amounts                   // of the pods' needs.Counted
+	ports     map[workload.HostPort]int // how many pods have it
+	siblings  map[types.UID]int         // pods by their controlling owner
 
 	// constraining are the pods that matter on other nodes too, as of the start of the step.
 	constraining []*resident
@@ -30,7 +31,7 @@ var loads = &reconcile.Index[*resident, *load]{
 	Resource: reconcile.Pods,
 	Extract: func(obj runtime.Object) (string, *resident) {
 		p := obj.(*corev1.Pod)
-		return p.Spec.NodeName, &resident{pod: p, needs: needsOf(p)}
+		return p.Spec.NodeName, newResident(p, needsOf(p))
 	},
 	Summarize: loadOf,
 }
@@ -46,12 +47,12 @@ func unscheduled(byNode map[string]*load) []*resident {
 func loadOf(pods []*resident) *load {
 	l := &load{
 		pods:     slices.DeleteFunc(pods, func(r *resident) bool { return ended(r.pod) }),
-		ports:    map[hostPort]int{},
+		ports:    map[workload.HostPort]int{},
 		siblings: map[types.UID]int{},
 	}
 	for _, r := range l.pods {
 		l.count(r, 1)
-		if constrainsOthers(r.pod) {
+		if constrainsOthers(r) {
 			l.constraining = append(l.constraining, r)
 		}
 	}
@@ -59,9 +60,9 @@ func loadOf(pods []*resident) *load {
 }
 
 // constrainsOthers reports whether cluster.countConstraints has anything to count for a pod.
-func constrainsOthers(p *corev1.Pod) bool {
+func constrainsOthers(r *resident) bool {
 	isClaim := func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil }
-	return p.Spec.Affinity != nil && p.Spec.Affinity.PodAntiAffinity != nil || slices.ContainsFunc(p.Spec.Volumes, isClaim)
+	return r.affinityKey != "" || slices.ContainsFunc(r.pod.Spec.Volumes, isClaim)
 }
 
 // count adds a pod to the totals if by is 1, and subtracts it if by is -1.

@@ -11,6 +11,7 @@ import (
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/volume"
+	"kuberow/controllers/internal/workload"
 )
 
 // The state of the cluster during one Step: what nodes have, what is asked of them, and which pods are on them. What the
@@ -21,7 +22,8 @@ type capacity struct {
 	name        string
 	node        *corev1.Node
 	allocatable amounts
-	places      int64 // how many pods it takes
+	places      int64            // how many pods it takes
+	images      map[string]int64 // see imageSizes
 }
 
 // capacities has all nodes in one group, sorted by name.
@@ -30,7 +32,7 @@ var capacities = &reconcile.Index[capacity, []capacity]{
 	Extract: func(obj runtime.Object) (string, capacity) {
 		node := obj.(*corev1.Node)
 		allocatable := amountsOf(node.Status.Allocatable)
-		return "", capacity{node.Name, node, allocatable, allocatable.More[corev1.ResourcePods]}
+		return "", capacity{node.Name, node, allocatable, allocatable.More[corev1.ResourcePods], imageSizes(node)}
 	},
 	Summarize: func(nodes []capacity) []capacity { return nodes },
 }
@@ -43,14 +45,21 @@ type nodeState struct {
 
 	*load
 	cloned bool // otherwise, the load belongs to the index
+
+	storageScore float64 // for the pod that is being placed, if it has unbound claims; set by checkVolumes
 }
 
 // resident is a pod on a node.
 type resident struct {
 	pod *corev1.Pod
 	needs
+	affinityKey string
 	// held: it is not there yet, and may never come; the room of pods that make place for it is held for it.
 	held bool
+}
+
+func newResident(p *corev1.Pod, n needs) *resident {
+	return &resident{pod: p, needs: n, affinityKey: affinityKey(p)}
 }
 
 // cluster is all nodes, and what was counted over them.
@@ -58,11 +67,13 @@ type cluster struct {
 	v     reconcile.View
 	nodes []*nodeState
 
-	crowds   map[string]*crowd   // pods that somebody asked for, by the terms' keys
-	refusals map[string]*refusal // required anti-affinity of pods that have a place, by the term's key
-	users    map[types.NamespacedName]int
-	stock    *volume.VolumeStock      // nil until a pod asks
-	given    map[types.UID]lateChoice // what claims got in this Step
+	crowds map[string]*crowd // pods that somebody asked for, by the terms' keys
+	users  map[types.NamespacedName]int
+	stock  *volume.VolumeStock      // nil until a pod asks
+	given  map[types.UID]lateChoice // what claims got in this Step
+
+	residentTerms map[string][]residentTerm // by affinityKey
+	listsImages   bool                      // some node does
 
 	limits  map[string]map[string]int // see volumeLimits
 	limited map[types.UID][]csiVolume // see limitedVolumes
@@ -83,8 +94,8 @@ type cluster struct {
 
 func newCluster(v reconcile.View, nodes []capacity, byNode map[string]*load) *cluster {
 	c := &cluster{
-		limited: map[types.UID][]csiVolume{},
-		v:       v, version: 1, nodes: make([]*nodeState, len(nodes)), crowds: map[string]*crowd{}, refusals: map[string]*refusal{},
+		limited: map[types.UID][]csiVolume{}, residentTerms: map[string][]residentTerm{},
+		v: v, version: 1, nodes: make([]*nodeState, len(nodes)), crowds: map[string]*crowd{},
 		users: map[types.NamespacedName]int{}, given: map[types.UID]lateChoice{}, evicted: map[types.UID]bool{}, alike: map[string]*alike{},
 		verdicts: make([]*verdict, len(nodes)), fit: make([]*nodeState, len(nodes)),
 		total: make([]float64, len(nodes)), raw: make([]float64, len(nodes)),
@@ -95,6 +106,7 @@ func newCluster(v reconcile.View, nodes []capacity, byNode map[string]*load) *cl
 		s := &states[i]
 		*s = nodeState{capacity: &nodes[i], index: i, version: 1, load: cmp.Or(byNode[n.name], empty)}
 		c.nodes[i] = s
+		c.listsImages = c.listsImages || len(n.images) > 0
 		for _, r := range s.constraining {
 			c.countConstraints(s, r, 1)
 		}
@@ -140,14 +152,14 @@ func (c *cluster) count(n *nodeState, r *resident, by int) {
 	c.countConstraints(n, r, by)
 }
 
-// countConstraints counts a pod's claims and anti-affinity.
+// countConstraints counts a pod's claims and its terms about other pods.
 func (c *cluster) countConstraints(n *nodeState, r *resident, by int) {
 	for i := range r.pod.Spec.Volumes {
 		if claim := r.pod.Spec.Volumes[i].PersistentVolumeClaim; claim != nil {
 			bump(c.users, types.NamespacedName{Namespace: r.pod.Namespace, Name: claim.ClaimName}, by)
 		}
 	}
-	c.countRefusals(n, r.pod, by)
+	c.countTerms(n, r, by)
 }
 
 // bump counts in a map that holds no zeros.
@@ -158,10 +170,10 @@ func bump[K comparable](counts map[K]int, key K, by int) {
 }
 
 // portsClash says whether a wanted port is taken.
-func (n *nodeState) portsClash(wanted []hostPort) bool {
+func (n *nodeState) portsClash(wanted []workload.HostPort) bool {
 	for _, w := range wanted {
 		for have := range n.ports {
-			if have.clash(w) {
+			if have.Conflicts(w) {
 				return true
 			}
 		}

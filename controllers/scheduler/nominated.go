@@ -46,7 +46,8 @@ func (c *cluster) nominate(unscheduled []*resident) {
 
 // promise puts a nominated pod on its node.
 func (c *cluster) promise(p *corev1.Pod, held bool) {
-	r := &resident{pod: p, needs: needsOf(p), held: held}
+	r := newResident(p, needsOf(p))
+	r.held = held
 	c.at[p.UID] = r
 	c.add(c.named(c.nominee[p.UID]), r)
 }

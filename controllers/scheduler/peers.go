@@ -26,29 +26,26 @@ type peerRules struct {
 // peerRules works out a pod's rules, nil when neither it nor anybody about it has any. A pod for which a node is only held may
 // keep others away, but it is no company.
 func (c *cluster) peerRules(p *corev1.Pod) *peerRules {
-	if p.Spec.Affinity == nil && len(c.refusals) == 0 {
+	if p.Spec.Affinity == nil && len(c.residentTerms) == 0 {
 		return nil
 	}
 	r := &peerRules{near: map[domain]bool{}, clash: map[domain]bool{}, refused: map[domain]bool{}, refusing: map[string]bool{},
 		wishes: map[domain]float64{}, wished: map[string]bool{}}
 	var wishes []peerTerm
-	if a := p.Spec.Affinity; a != nil {
-		if a.PodAffinity != nil {
-			r.affinity = c.terms(p, a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution)
-			wishes = append(wishes, c.weighted(p, a.PodAffinity.PreferredDuringSchedulingIgnoredDuringExecution, 1)...)
-		}
-		if a.PodAntiAffinity != nil {
-			r.anti = c.terms(p, a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution)
-			wishes = append(wishes, c.weighted(p, a.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution, -1)...)
-		}
-	}
-	for _, f := range c.refusals {
-		if len(f.from) > 0 && f.meets(p) {
-			mark(r.refused, f.from, f.topology)
-			r.refusing[f.topology] = true
+	r.affinity, r.anti, wishes = c.termsOf(p)
+	for _, terms := range c.residentTerms {
+		for _, t := range terms {
+			switch {
+			case len(t.from) == 0 || !t.meets(p):
+			case t.weight != 0:
+				r.prefer(t.peerTerm, t.from)
+			default:
+				mark(r.refused, t.from, t.topology)
+				r.refusing[t.topology] = true
+			}
 		}
 	}
-	if len(r.affinity)+len(r.anti)+len(wishes)+len(r.refused) == 0 {
+	if len(r.affinity)+len(r.anti)+len(wishes)+len(r.wishes)+len(r.refused) == 0 {
 		return nil
 	}
 	if len(r.affinity) > 0 {
@@ -64,14 +61,19 @@ func (c *cluster) peerRules(p *corev1.Pod) *peerRules {
 		mark(r.clash, crowd.held, t.topology)
 	}
 	for _, t := range wishes {
-		r.wished[t.topology] = true
-		for n, count := range c.crowdOf(t).there {
-			if value, ok := n.node.Labels[t.topology]; ok {
-				r.wishes[domain{t.topology, value}] += t.weight * float64(count)
-			}
-		}
+		r.prefer(t, c.crowdOf(t).there)
 	}
 	return r
+}
+
+// prefer adds a term's weight to a domain once for each of the pods in it.
+func (r *peerRules) prefer(t peerTerm, pods map[*nodeState]int) {
+	r.wished[t.topology] = true
+	for n, count := range pods {
+		if value, ok := n.node.Labels[t.topology]; ok {
+			r.wishes[domain{t.topology, value}] += t.weight * float64(count)
+		}
+	}
 }
 
 // mark notes the domains of nodes.
@@ -112,7 +114,7 @@ func checkPeers(_ *cluster, q *question, n *nodeState) *verdict {
 	return nil
 }
 
-// prefers says whether the pod has wishes about a domain that there is.
+// prefers reports whether a preference of the pod, or about it, applies to any domain.
 func (r *peerRules) prefers() bool { return r != nil && len(r.wishes) > 0 }
 
 // preference sums the wishes about a node's domains.

@@ -4,6 +4,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	resourcehelper "k8s.io/component-helpers/resource"
+
+	"kuberow/controllers/internal/workload"
 )
 
 // What a pod takes of its node, as numbers.
@@ -55,14 +57,7 @@ func (a *amounts) add(b *amounts, by int64) {
 type needs struct {
 	Requests amounts
 	Counted  amounts // as Requests, but a container that asks for nothing counts a little: for scores
-	Ports    []hostPort
-}
-
-// hostPort is a port of the node that a container takes.
-type hostPort struct {
-	IP       string
-	Protocol corev1.Protocol
-	Port     int32
+	Ports    []workload.HostPort
 }
 
 // The requests that a container without any counts for in scores.
@@ -72,7 +67,7 @@ var (
 )
 
 func needsOf(p *corev1.Pod) needs {
-	n := needs{Ports: hostPorts(p)}
+	n := needs{Ports: workload.HostPorts(p)}
 	if !summed(p) {
 		usual := corev1.ResourceList{corev1.ResourceCPU: usualCPU, corev1.ResourceMemory: usualMemory}
 		options := resourcehelper.PodResourcesOptions{UseStatusResources: true}
@@ -127,41 +122,4 @@ func same(status, spec corev1.ResourceList) bool {
 		}
 	}
 	return len(status) == len(spec)
-}
-
-// hostPorts lists the node's ports that a pod takes.
-func hostPorts(p *corev1.Pod) []hostPort {
-	var ports []hostPort
-	take := func(c *corev1.Container) {
-		for _, port := range c.Ports {
-			if port.HostPort > 0 {
-				h := hostPort{IP: port.HostIP, Protocol: port.Protocol, Port: port.HostPort}
-				if h.IP == "" {
-					h.IP = anyAddress
-				}
-				if h.Protocol == "" {
-					h.Protocol = corev1.ProtocolTCP
-				}
-				ports = append(ports, h)
-			}
-		}
-	}
-	for i := range p.Spec.InitContainers {
-		c := &p.Spec.InitContainers[i]
-		if c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways {
-			take(c)
-		}
-	}
-	for i := range p.Spec.Containers {
-		take(&p.Spec.Containers[i])
-	}
-	return ports
-}
-
-// anyAddress takes a port on every address of the node.
-const anyAddress = "0.0.0.0"
-
-// clash says that two pods cannot have these ports of one node.
-func (h hostPort) clash(o hostPort) bool {
-	return h.Port == o.Port && h.Protocol == o.Protocol && (h.IP == o.IP || h.IP == anyAddress || o.IP == anyAddress)
 }

@@ -90,10 +90,19 @@ func podKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 	case placed(now) && !placed(prev):
 		return []reconcile.Key{company}
 	case placed(prev) != placed(now),
+		prev != nil && waits(prev) && prev.Status.NominatedNodeName != "", // its room was held
+		placed(now) && now.Generation > 1 && shrank(prev, now),
 		placed(now) && (prev.Generation != now.Generation || !equality.Semantic.DeepEqual(prev.Labels, now.Labels)):
 		return []reconcile.Key{retry}
 	}
 	return nil
+}
+
+// shrank reports whether a resize has freed resources, which happens only when the pod's status confirms it.
+func shrank(prev, now *corev1.Pod) bool {
+	before := needsOf(prev).Requests
+	after := needsOf(now).Requests
+	return after.CPU < before.CPU || after.Memory < before.Memory
 }
 
 // likesCompany says whether a pod that comes somewhere may make room for this one.
@@ -198,7 +207,7 @@ func (c *cluster) carryOut(p *corev1.Pod, d decision) []reconcile.Write {
 		}
 		return writes
 	}
-	c.add(d.node, &resident{pod: p, needs: d.question.needs})
+	c.add(d.node, newResident(p, d.question.needs))
 	if len(d.question.late) > 0 {
 		return c.reserve(d.question, d.node.node)
 	}

@@ -141,7 +141,7 @@ func TestNodesAreHeard(t *testing.T) {
 		want string
 	}{
 		"two are possible": {[]runtime.Object{node("a"), node("b", closed), node("c"), pod("x", asks("2"), on("a")), pod("p", asks("2"))},
-			`{"a":599,"b":"node(s) were unschedulable","c":649}`},
+			`{"a":609,"b":"node(s) were unschedulable","c":635}`},
 		"one is possible": {[]runtime.Object{node("a"), node("b", closed), pod("p")}, `{"a":null,"b":"node(s) were unschedulable"}`},
 		"none is":         {[]runtime.Object{node("a"), node("b", closed), pod("p", asks("9"))}, `{"a":"Insufficient cpu","b":"node(s) were unschedulable"}`},
 		"many":            {many, ""},

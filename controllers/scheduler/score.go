@@ -8,9 +8,9 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 )
 
-// Scoring: which of the nodes that fit is best. Each scorer gives a number per
-// node, which is brought to 0..100 and weighted as kube-scheduler does. Ties go to
-// the node with the fewest pods, then to the first by name, so that a run can be repeated.
+// Scoring chooses among the nodes that fit. Each score runs from 0 to 100, and has the weight and the rounding of a
+// plugin in kube-scheduler's default profile. Only the spreading of an owner's pods differs. Ties go to the node with
+// the fewest pods, then to the first by name, so that a run can be repeated.
 
 const highest = 100
 
@@ -19,71 +19,42 @@ func (c *cluster) best(q *question, fit []*nodeState, a *alike) (*nodeState, []f
 	if len(fit) == 1 {
 		return fit[0], nil
 	}
-	total, raw := c.total[:len(fit)], c.raw[:len(fit)]
+	s := scores{nodes: fit, total: c.total[:len(fit)], raw: c.raw[:len(fit)]}
 	for i, n := range fit {
-		total[i] = a.opinions[n.index].room
+		s.total[i] = a.opinions[n.index].room
 	}
-	// add brings the scores of raw to 0..100; lowIsGood turns them around.
-	add := func(weight float64, lowIsGood bool, score func(n *nodeState) float64) {
-		top := 0.0
-		for i, n := range fit {
-			raw[i] = score(n)
-			top = max(top, raw[i])
-		}
-		for i := range raw {
-			share := 0.0
-			if top > 0 {
-				share = raw[i] / top
-			}
-			if lowIsGood {
-				share = 1 - share
-			}
-			total[i] += weight * highest * share
-		}
-	}
-	add(3, true, func(n *nodeState) float64 { return a.opinions[n.index].taints })
+	s.add(3, fewerIsBetter, func(n *nodeState) float64 { return a.opinions[n.index].taints })
 	preferred := preferredAffinity(q.pod)
-	siblings := func(n *nodeState) float64 { return a.opinions[n.index].siblings }
-	if preferred != nil || q.peers.prefers() {
-		add(2*spreadShare(fit, siblings), true, siblings)
-	} else {
-		add(2, true, siblings)
-	}
 	if preferred != nil {
-		add(2, false, func(n *nodeState) float64 { return float64(preferred.Score(n.node)) })
-	}
-	if soft := c.countSpread(q, corev1.ScheduleAnyway); len(soft) > 0 {
-		add(2, true, func(n *nodeState) float64 { return crowding(soft, n) })
+		s.add(2, moreIsBetter, func(n *nodeState) float64 { return float64(preferred.Score(n.node)) })
 	}
 	if q.peers.prefers() {
-		low := math.Inf(1)
-		for _, n := range c.nodes {
-			low = math.Min(low, q.peers.preference(n.node))
+		s.add(2, withinRange, func(n *nodeState) float64 { return q.peers.preference(n.node) })
+	}
+	siblings := func(n *nodeState) float64 { return a.opinions[n.index].siblings }
+	switch {
+	case len(q.pod.Spec.TopologySpreadConstraints) > 0:
+		if soft := c.countSpread(q, corev1.ScheduleAnyway); len(soft) > 0 {
+			s.add(2, lessCrowded, crowding(q.pod, soft, fit))
 		}
-		add(2, false, func(n *nodeState) float64 { return q.peers.preference(n.node) - low })
+	case preferred != nil || q.peers.prefers(): // strict spreading would cancel the preference
+		s.add(2, lessCrowded, defaultCrowding(len(fit), siblings))
+	default:
+		s.add(2, strictlyFewer, siblings)
+	}
+	if len(q.late) > 0 {
+		s.add(1, unchanged, func(n *nodeState) float64 { return n.storageScore })
+	}
+	if c.listsImages {
+		s.add(1, unchanged, c.imageLocality(q.pod))
 	}
 	at := 0
-	for i := range fit {
-		if total[i] > total[at] || (total[i] == total[at] && len(fit[i].pods) < len(fit[at].pods)) {
+	for i, total := range s.total {
+		if total > s.total[at] || (total == s.total[at] && len(fit[i].pods) < len(fit[at].pods)) {
 			at = i
 		}
 	}
-	return fit[at], total
-}
-
-// spreadShare weakens the spreading of replicas, so that it does not cancel a pod's own preference. Upstream's default
-// constraints tolerate a skew, which keeps the fullest node from losing its whole score.
-func spreadShare(fit []*nodeState, siblings func(*nodeState) float64) float64 {
-	const tolerated = (3 - 1) + (5 - 1) // from the maxSkew for nodes and for zones
-	most := 0.0
-	for _, n := range fit {
-		most = max(most, siblings(n))
-	}
-	if most == 0 { // all nodes get the full score
-		return 1
-	}
-	weighted := most * math.Log(float64(len(fit)+2))
-	return weighted / (weighted + tolerated)
+	return fit[at], s.total
 }
 
 // leastAllocated prefers nodes with much left.
@@ -98,7 +69,7 @@ func leastAllocated(q *question, n *nodeState) float64 {
 		}
 		of++
 		if used <= capacity {
-			sum += highest * float64(capacity-used) / float64(capacity)
+			sum += math.Floor(highest * float64(capacity-used) / float64(capacity))
 		}
 	}
 	if of == 0 {
@@ -107,16 +78,22 @@ func leastAllocated(q *question, n *nodeState) float64 {
 	return math.Floor(sum / of)
 }
 
-// balanced prefers nodes where cpu and memory would be used to the same degree.
+// balanced prefers nodes whose use of CPU and memory the pod evens out. A node whose balance stays the same gets 75.
 func balanced(q *question, n *nodeState) float64 {
-	share := func(used, capacity int64) float64 {
-		if capacity == 0 {
-			return 1
-		}
-		return math.Min(1, float64(used)/float64(capacity))
+	const neutral = 75
+	switch {
+	case q.Requests.CPU == 0 && q.Requests.Memory == 0:
+		return 0
+	case n.allocatable.CPU == 0 || n.allocatable.Memory == 0:
+		return neutral
 	}
-	cpu, memory := share(n.counted.CPU+q.Counted.CPU, n.allocatable.CPU), share(n.counted.Memory+q.Counted.Memory, n.allocatable.Memory)
-	return math.Floor(highest * (1 - math.Abs(cpu-memory)/2))
+	balance := func(cpu, memory int64) float64 {
+		gap := min(1, float64(cpu)/float64(n.allocatable.CPU)) - min(1, float64(memory)/float64(n.allocatable.Memory))
+		return math.Floor(highest * (1 - math.Abs(gap)/2))
+	}
+	before := balance(n.requested.CPU, n.requested.Memory)
+	after := balance(n.requested.CPU+q.Requests.CPU, n.requested.Memory+q.Requests.Memory)
+	return neutral + math.Floor((after-before)/2)
 }
 
 // preferredTaints counts the taints of effect PreferNoSchedule that the pod does not bear.

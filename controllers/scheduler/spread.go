@@ -22,26 +22,29 @@ type spreadCount struct {
 // emptiest domain is as empty as it is now.
 func (c *cluster) countSpread(q *question, when corev1.UnsatisfiableConstraintAction) []spreadCount {
 	var out []spreadCount
+	only := len(q.pod.Spec.TopologySpreadConstraints) == 1
 	for _, k := range q.pod.Spec.TopologySpreadConstraints {
 		if k.WhenUnsatisfiable != when {
 			continue
 		}
 		selector := spreadSelector(q.pod, k)
 		kind := c.crowd("spread "+q.pod.Namespace+" "+selectorKey(selector), func(p *corev1.Pod) bool {
-			return p.Namespace == q.pod.Namespace && p.DeletionTimestamp == nil && selector.Matches(labels.Set(p.Labels))
+			return p.Namespace == q.pod.Namespace && p.DeletionTimestamp == nil &&
+				!selector.Empty() && selector.Matches(labels.Set(p.Labels)) // as upstream, {} counts no pods
 		})
 		s := spreadCount{constraint: k, domains: map[string]int{}}
 		if selector.Matches(labels.Set(q.pod.Labels)) {
 			s.self = 1
 		}
 		for _, n := range c.nodes {
-			if value, ok := n.node.Labels[k.TopologyKey]; ok && hasAllKeys(q.pod, n.node, when) && included(q, k, n) {
+			value, ok := n.node.Labels[k.TopologyKey]
+			if ok && (only || hasAllKeys(q.pod, n.node, when)) && included(q, k, n) {
 				s.domains[value] += kind.there[n]
 			}
 		}
 		s.least = leastOf(s.domains, k.MinDomains)
 		for n, count := range kind.held {
-			if value, ok := n.node.Labels[k.TopologyKey]; ok {
+			if value, ok := n.node.Labels[k.TopologyKey]; ok && when == corev1.DoNotSchedule {
 				s.domains[value] += count
 			}
 		}
@@ -117,16 +120,39 @@ func checkSpread(_ *cluster, q *question, n *nodeState) *verdict {
 	return nil
 }
 
-// crowding sums the counts of a node's domains, for the soft constraints.
-func crowding(soft []spreadCount, n *nodeState) float64 {
-	sum := 0.0
-	for _, s := range soft {
-		value, ok := n.node.Labels[s.constraint.TopologyKey]
-		if !ok {
-			sum += 1e6
-			continue
+// crowding sums the pods in a node's domains, for the soft constraints. A tolerated skew adds to every node's sum, and
+// so weakens the differences.
+func crowding(p *corev1.Pod, soft []spreadCount, fit []*nodeState) scorer {
+	weights := make([]float64, len(soft))
+	for i, s := range soft {
+		domains := map[string]bool{}
+		for _, n := range fit {
+			value, ok := n.node.Labels[s.constraint.TopologyKey]
+			if ok && !domains[value] && hasAllKeys(p, n.node, corev1.ScheduleAnyway) {
+				domains[value] = true
+			}
 		}
-		sum += float64(s.domains[value])
+		weights[i] = podWeight(len(domains))
 	}
-	return sum
+	return func(n *nodeState) float64 {
+		sum := 0.0
+		for i, s := range soft {
+			value, ok := n.node.Labels[s.constraint.TopologyKey]
+			if !ok {
+				return math.NaN()
+			}
+			sum += float64(s.domains[value])*weights[i] + float64(s.constraint.MaxSkew-1)
+		}
+		return math.Round(sum)
+	}
 }
+
+// defaultCrowding is crowding with the skews that upstream tolerates by default. It counts no pods by zone.
+func defaultCrowding(nodes int, siblings scorer) scorer {
+	const tolerated = (3 - 1) + (5 - 1) // from the maxSkew for nodes and for zones
+	weight := podWeight(nodes)
+	return func(n *nodeState) float64 { return math.Round(siblings(n)*weight + tolerated) }
+}
+
+// podWeight grows with the number of domains, so that a zone's many pods do not outweigh a node's few.
+func podWeight(domains int) float64 { return math.Log(float64(domains + 2)) }

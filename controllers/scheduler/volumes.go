@@ -116,11 +116,14 @@ func checkVolumes(c *cluster, q *question, n *nodeState) *verdict {
 		if !ok {
 			return noEver("node(s) didn't find available persistent volumes to bind")
 		}
-		for _, choice := range choices {
-			if choice.volume == nil && !c.hasCapacity(choice.claim, n.node) {
+		for i, choice := range choices {
+			if choice.volume != nil {
+				choices[i].capacity = choice.volume.Spec.Capacity.Storage()
+			} else if choices[i].capacity, ok = c.capacityFor(choice.claim, n.node); !ok {
 				return noEver("node(s) did not have enough free storage")
 			}
 		}
+		n.storageScore = storageScore(choices)
 	}
 	return nil
 }
