@@ -27,6 +27,8 @@ const (
 	// stepPatience is how long a step waits in a cluster that always has something to do, and busyStep how far it then goes.
 	stepPatience = 250 * time.Millisecond
 	busyStep     = 5 * time.Second
+	// requestPatience is how long a step waits for the API requests of simulated pods.
+	requestPatience = 5 * time.Second
 )
 
 // clockMover advances the cluster's clock.
@@ -60,6 +62,11 @@ func (c *clockMover) nextStep(ctx context.Context, runner *controllers.Runner, l
 	next, err := runner.Quiet(ctx, stepPatience)
 	if err != nil {
 		return 0, err
+	}
+	if simulator := c.leader.Simulator.Load(); simulator != nil {
+		limited, cancel := context.WithTimeout(ctx, requestPatience)
+		defer cancel()
+		_ = simulator.AwaitRequests(limited) // a request that hangs has to time out
 	}
 	step := busyStep
 	if !next.IsZero() {

@@ -114,6 +114,9 @@ func (c *container) event(kind, reason, message string) {
 // that it does not matter which client looks first.
 func (r *Runtime) Advance() { r.kernel.Do(nil) }
 
+// AwaitRequests waits for the responses to the pods' current API requests, which a move of the clock could time out.
+func (r *Runtime) AwaitRequests(ctx context.Context) error { return r.kernel.AwaitTimedCalls(ctx) }
+
 // Jump announces that the clock is about to be moved forward by d, in several increments. Scripts that would make that
 // slow skip a part of it. Jump(0) marks the end; other calls before then have no effect.
 func (r *Runtime) Jump(d time.Duration) {

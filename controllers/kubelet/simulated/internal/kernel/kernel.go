@@ -50,7 +50,8 @@ type Kernel struct {
 	roundSteps    int64
 	jump          *jump // nil unless SetJump announced one
 
-	calls     int // Process.Outside calls in progress
+	calls     int     // Process.Outside calls in progress
+	timed     []*bool // for those with a deadline, oldest first: whether each is done
 	callsDone WaitQueue
 }
 

@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -46,5 +47,26 @@ func TestPausesChangeNoResult(t *testing.T) {
 		if got, want := run(seed, true), run(seed, false); len(want) == 0 || !slices.Equal(got, want) {
 			t.Fatalf("seed %d:\n got %q\nwant %q", seed, got, want)
 		}
+	}
+}
+
+func TestAwaitTimedCalls(t *testing.T) {
+	c := newCluster(t, DefaultLimits)
+	respond := make(chan struct{})
+	var result error
+	c.start(func(p *Process) int {
+		result = p.Outside(p.Monotonic().Add(time.Second), func(context.Context) { <-respond })
+		return p.Linger(Forever)
+	})
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	if c.AwaitTimedCalls(canceled) == nil {
+		t.Error("it did not wait for the call")
+	}
+	close(respond)
+	err := c.AwaitTimedCalls(t.Context())
+	c.pass(time.Minute)
+	if err != nil || result != nil {
+		t.Errorf("the wait returned %v, and the call %v", err, result)
 	}
 }

@@ -134,11 +134,15 @@ func (p *Process) Outside(deadline Instant, call func(context.Context)) error {
 	k := p.Kernel()
 	done := false
 	k.calls++
+	if !deadline.IsZero() {
+		k.timed = append(k.timed, &done)
+	}
 	go func() {
 		call(ctx)
 		k.Do(func() {
 			done = true
 			k.calls--
+			k.timed = slices.DeleteFunc(k.timed, func(done *bool) bool { return *done })
 			k.callsDone.Wake()
 		})
 	}()
@@ -148,4 +152,13 @@ func (p *Process) Outside(deadline Instant, call func(context.Context)) error {
 // Settle waits until no Outside call is in progress.
 func (k *Kernel) Settle(ctx context.Context) error {
 	return k.Await(ctx, &k.callsDone, func() bool { return k.calls == 0 })
+}
+
+// AwaitTimedCalls waits for the Outside calls with a deadline that are in progress now.
+func (k *Kernel) AwaitTimedCalls(ctx context.Context) error {
+	var calls []*bool
+	k.Do(func() { calls = slices.Clone(k.timed) })
+	return k.Await(ctx, &k.callsDone, func() bool {
+		return !slices.ContainsFunc(calls, func(done *bool) bool { return !*done })
+	})
 }
