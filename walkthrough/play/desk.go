@@ -54,6 +54,7 @@ type Desk struct {
 type member struct {
 	*server.Cluster
 	reader *sqlx.DB
+	began  int64 // the revision before its pods were restored; 0 if unknown
 }
 
 // Open starts the cluster of a directory, or resumes it. Every kind of exercise resumes here. That keeps stopped
@@ -132,6 +133,8 @@ func startMember(ctx context.Context, o *Options, dir string, as server.Membersh
 	if config.SystemPods = o.SystemPods; o.SystemPods {
 		config.PodSimulation = o.PodSimulation
 	}
+	var began int64
+	config.Usable = func(c *server.Cluster) { began = c.Store().Revision() }
 	if o.Config != nil {
 		o.Config(&config)
 	}
@@ -140,23 +143,7 @@ func startMember(ctx context.Context, o *Options, dir string, as server.Membersh
 		return nil, err
 	}
 	reader, err := datadir.OpenReadOnly(dir)
-	return &member{running, reader}, err
-}
-
-// reportFailures tells the student at once when a server stops by itself. Its log is discarded.
-func (d *Desk) reportFailures() {
-	open, closing := context.WithCancel(context.Background())
-	d.closing = closing
-	for _, m := range d.members {
-		go func() {
-			select {
-			case <-open.Done():
-			case <-m.Failed(): // the terminal may be in raw mode
-				fmt.Fprintf(os.Stderr, "\r\nkuberow: %v\r\nThe cluster has stopped. Type exit first.\r\n",
-					server.Failure(m.Cluster))
-			}
-		}()
-	}
+	return &member{running, reader, began}, err
 }
 
 // Dir is where commands are typed: it holds .kuberow.

@@ -86,6 +86,7 @@ func (d *Desk) startFor(t Terminal) (start, error) {
 
 // Terminal gives the terminal of this process to a shell, and returns when that has ended, however it did.
 func (d *Desk) Terminal(ctx context.Context, t Terminal) error {
+	d.reportRestartedScripts(ctx)
 	t.held = new(heldText)
 	defer func() { _, _ = fmt.Print(strings.ReplaceAll(t.held.take(), "\f", "")) }() // without page breaks
 	ctx, done := context.WithCancel(ctx)

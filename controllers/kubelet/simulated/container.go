@@ -214,6 +214,7 @@ func (c *container) releaseProcesses(code int) {
 	}
 	c.processes = nil
 	c.private = nil
+	delete(c.pod.scratch, c.ID)
 	c.stopWatch = nil
 }
 

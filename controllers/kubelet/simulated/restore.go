@@ -124,6 +124,7 @@ func (r *Runtime) Resume(_ context.Context, configs []kubelet.ContainerConfig) {
 			}
 		}
 		r.storePauses()
+		r.restoreScratch()
 		r.reports.resuming = false
 	})
 }
@@ -180,7 +181,8 @@ func (c *container) reportLostState(config kubelet.ContainerConfig) {
 	var emptyDirs []string
 	for _, m := range config.Mounts {
 		writableEmptyDir := !m.ReadOnly && c.pod.volumeSource(m.Volume).EmptyDir != nil
-		if writableEmptyDir && !slices.Contains(emptyDirs, m.Volume) {
+		_, kept := c.pod.runtime.storage.scratch[c.pod.emptyDirHandle(m.Volume)]
+		if writableEmptyDir && !kept && !slices.Contains(emptyDirs, m.Volume) {
 			emptyDirs = append(emptyDirs, m.Volume)
 		}
 	}

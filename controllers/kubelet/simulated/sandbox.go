@@ -29,6 +29,7 @@ type pod struct {
 	pause   *kernel.Container      // process 1 with shareProcessNamespace
 	etc     *vfs.Volume            // hosts, hostname and resolv.conf
 	volumes map[string]*vfs.Volume // those that end with the pod, by name
+	scratch map[string]*scratchVolume
 
 	readSecrets   bool // a program has requested Secrets from the API
 	changed       bool // the next report names the pod
@@ -147,6 +148,7 @@ func (p *pod) stop() {
 		r.free(p)
 	}
 	p.releaseVolumes()
+	p.scratch = nil
 	p.ready = false
 	p.pause = nil
 }

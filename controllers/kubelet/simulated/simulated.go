@@ -53,6 +53,8 @@ type Config struct {
 	Slept func() time.Duration
 	// Stopped, if set, is a time without a server that counts as a pause too.
 	Stopped podstore.Pause
+	// ScratchFile, if set, keeps the emptyDirs and writable layers of running pods across a restart. It needs a Store.
+	ScratchFile string
 
 	// Turn is set if the clock stands still. It calls f while nothing else writes to the cluster. f may call pass to run
 	// the controllers and advance the clock.

@@ -35,15 +35,17 @@ type storage struct {
 	saving sync.Mutex // orders the saves; taken outside the kernel
 
 	quota    vfs.Quota
-	volumes  map[string]*vfs.Volume // by handle
-	withLogs map[string]bool        // UIDs of pods
+	volumes  map[string]*vfs.Volume    // by handle
+	withLogs map[string]bool           // UIDs of pods
+	scratch  map[string]scratchChanges // as stored, until Resume has restored them
 	pauses   podstore.Pauses
 
-	due         time.Time // zero if the following are empty
-	dirty       map[string]bool
-	exited      []*container
-	deletedLogs []string
-	pausesDirty bool
+	due          time.Time // zero if the following are empty
+	dirty        map[string]bool
+	exited       []*container
+	deletedLogs  []string
+	pausesDirty  bool
+	scratchDirty bool
 
 	sessions []*session            // the open ones
 	writers  map[string]*container // by handle: the last container to write, until it is saved or has an event
@@ -71,6 +73,7 @@ func (r *Runtime) load(ctx context.Context) error {
 	if store == nil {
 		return nil
 	}
+	s.scratch = r.loadScratch()
 	if err := r.loadPauses(ctx); err != nil {
 		return err
 	}
@@ -185,7 +188,7 @@ func (r *Runtime) save(ctx context.Context) error {
 		r.kernel.Do(func() { clear(s.writers) })
 		return nil
 	}
-	err := batch.write(ctx, r.config.Store)
+	err := errors.Join(batch.write(ctx, r.config.Store), r.saveScratch())
 	r.kernel.Do(func() {
 		stored := len(batch.exited) - len(batch.logs)
 		for _, c := range batch.exited[:stored] {

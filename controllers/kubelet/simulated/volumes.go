@@ -27,6 +27,7 @@ func (c *container) mount(config kubelet.ContainerConfig, user vfs.User, working
 	spec := config.Container
 	readOnly := spec.SecurityContext != nil && ptr.Deref(spec.SecurityContext.ReadOnlyRootFilesystem, false)
 	root := c.overlay(c.image.Files)
+	p.trackScratch(c.ID, root, c.image.Files)
 	mounts := []vfs.Mount{{Path: "/", Volume: root, Type: "overlay", ReadOnly: readOnly}}
 	for _, name := range []string{"/etc/hostname", "/etc/hosts", "/etc/resolv.conf"} {
 		mounts = append(mounts, vfs.Mount{Path: name, Volume: p.etcFiles(), SubPath: path.Base(name), ReadOnly: readOnly})
@@ -127,6 +128,7 @@ func (p *pod) newEmptyDir(m kubelet.Mount) *vfs.Volume {
 	if stored := p.runtime.storage.volumes[p.emptyDirHandle(m.Volume)]; stored != nil {
 		v.Put(stored.Entries()...)
 	}
+	p.trackScratch(p.emptyDirHandle(m.Volume), v, vfs.NewImage())
 	return v
 }
 

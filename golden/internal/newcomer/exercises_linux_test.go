@@ -27,11 +27,15 @@ var fragileWork = []string{
 	`kubectl run caller --image=curlimages/curl --restart=Never --command -- sh -ec ` +
 		`'while :; do curl -fsSk -m 10 -o /dev/null https://kubernetes.default/version; sleep 1; done'`,
 	`printf '%s\n' --- '{apiVersion: v1, kind: Pod, metadata: {name: reader}, spec: {restartPolicy: Never, ` +
-		`volumes: [{name: c, configMap: {name: color}}, {name: s, secret: {secretName: key}}], ` +
+		`volumes: [{name: c, configMap: {name: color}}, {name: s, secret: {secretName: key}}, {name: e}], ` +
 		`containers: [{name: reader, image: busybox, command: [sleep, "3600"], ` +
 		`envFrom: [{configMapRef: {name: color}}], volumeMounts: [{name: c, mountPath: /all}, ` +
-		`{name: c, mountPath: /one, subPath: COLOR}, {name: s, mountPath: /key}]}]}}' | ` +
+		`{name: c, mountPath: /one, subPath: COLOR}, {name: s, mountPath: /key}, ` +
+		`{name: e, mountPath: /e}]}]}}' | ` +
 		`kubectl create -f - && kubectl wait --for=condition=Ready pod/reader --timeout=3m`,
+	`kubectl run writer --image=busybox -- sh -c 'mkdir /w && touch /w/a /w/b && sleep 3600' && ` +
+		`kubectl wait --for=condition=Ready pod/writer --timeout=3m && kubectl exec writer -- rm /w/a /etc/group && ` +
+		`kubectl exec reader -- sh -c 'echo note | tee /e/note /tmp/note'`,
 	`kubectl patch configmap color -p 'data: {COLOR: blue}' && kubectl delete secret key`,
 	`kubectl create job once --image=busybox -- sh -c 'sleep 9; echo finished'`,
 }
@@ -47,7 +51,9 @@ const listPods = `kubectl get pods -A --no-headers -o 'custom-columns=A:.metadat
 func observeFragileWork(solution ...string) []string {
 	return append([]string{
 		listPods,
-		`kubectl exec reader -- sh -c 'echo $COLOR; cat /one /all/COLOR /key/k'`,
+		`kubectl exec reader -- sh -c 'echo $COLOR; cat /one /all/COLOR /key/k /e/note /tmp/note'`,
+		`kubectl exec writer -- ls /w /etc`,
+		`kubectl logs caller`,
 		`kubectl logs job/once`,
 		`kuberow sql 'SELECT name FROM controller WHERE NOT running'`,
 		`history | grep -c 'create namespace wor[k]'`,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -152,6 +153,9 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 		Nodes:     s.operatingSystem(ctx, t),
 		Etcd:      &etcddata.Data{Store: t.Store, Log: t.Raft, Now: t.Clock.Now},
 		Stopped:   s.stopped,
+	}
+	if s.config.Exercise && s.config.Mode == settings.Single { // another leader would have other files
+		config.ScratchFile = filepath.Join(s.config.DataDir, "container-files.json")
 	}
 	if s.config.Mode == settings.Deterministic { // its clock does not move while the machine sleeps
 		return simulated.Open(ctx, config)
