@@ -35,8 +35,9 @@ type Home struct {
 	lock      *os.File // held while in use, and contains real until the files are restored; nil if dir is temporary
 	readOnly  bool     // real cannot be written
 
-	mu     sync.Mutex
-	linked map[string]bool // so that a link that a command has removed does not come back
+	mu        sync.Mutex
+	linked    map[string]bool // so that a link that a command has removed does not come back
+	originals map[string]original
 }
 
 // OpenHome returns a stand-in for the home directory in env. It returns nil where links cannot be created, as on
@@ -47,7 +48,9 @@ func OpenHome(env []string, warnings io.Writer) (*Home, error) {
 		return nil, fmt.Errorf("create a home directory for the commands: %w", err)
 	}
 	failure := h.link()
+	h.warnOfStartupFiles(env)
 	if failure == nil {
+		h.rememberOriginals()
 		return h, nil
 	}
 	h.Close()
@@ -160,6 +163,7 @@ func (h *Home) Close() {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	h.completeRestores()
 	restored := h.readOnly || h.restore()
 	if h.lock == nil {
 		if restored {
@@ -210,6 +214,7 @@ func (h *Home) link() error {
 		if _, err := os.Lstat(filepath.Join(h.real, name)); errors.Is(err, fs.ErrNotExist) && h.isLink(name) {
 			_ = os.Remove(filepath.Join(h.dir, name)) // a command may just have done so
 			delete(h.linked, name)
+			delete(h.originals, name)
 		}
 	}
 	entries, err := os.ReadDir(h.real)
