@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/jmoiron/sqlx"
 	"modernc.org/sqlite"
@@ -62,6 +63,7 @@ func openFile(ctx context.Context, path string, access dbfile.Access, params str
 	if err != nil {
 		return database{}, err
 	}
+	warnIfBehind(ctx, path)
 	connector, err := sqlite.NewConnector(uri + params)
 	if err != nil {
 		release()
@@ -76,6 +78,19 @@ func openFile(ctx context.Context, path string, access dbfile.Access, params str
 		return database{}, err
 	}
 	return db, nil
+}
+
+// checkedForRescue has the paths that warnIfBehind need not check again.
+var checkedForRescue sync.Map
+
+// warnIfBehind tells the user once that a command's database lacks writes that were rescued to another file.
+func warnIfBehind(ctx context.Context, path string) {
+	if _, done := checkedForRescue.LoadOrStore(path, true); done {
+		return
+	}
+	if _, err := sqlstore.CheckRescued(ctx, path); err != nil {
+		fmt.Fprintln(os.Stderr, "kuberow: warning:", err)
+	}
 }
 
 // closingConnector removes temporary files. sql.DB closes its connector after its connections.

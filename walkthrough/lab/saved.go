@@ -21,17 +21,24 @@ type SavedAttempt struct{ Student, Dir string }
 
 // SavedAttempts returns the attempts that [Lab.Work] can resume from the working directory. That directory comes first,
 // if it is one.
-func (l *Lab) SavedAttempts(ctx context.Context) (all []SavedAttempt) {
+func (l *Lab) SavedAttempts(ctx context.Context) []SavedAttempt {
+	return slices.DeleteFunc(l.findAttempts(ctx), l.isRenamed)
+}
+
+// isRenamed reports whether an attempt resumes only from inside its folder, which may be a backup.
+func (l *Lab) isRenamed(a SavedAttempt) bool { return a.Dir != "." && a.Dir != l.folderOf(a.Student) }
+
+func (l *Lab) findAttempts(ctx context.Context) (all []SavedAttempt) {
 	if student := l.studentIn(ctx, "."); student != "" {
 		all = append(all, SavedAttempt{student, "."})
 	}
 	entries, _ := os.ReadDir(".") // a name still finds its folder
 	for _, entry := range entries {
 		dir := entry.Name()
-		if !strings.HasPrefix(dir, l.Name+"-") {
+		if !strings.Contains(dir, l.Name) {
 			continue
 		}
-		if student := l.studentIn(ctx, dir); student != "" && dir == l.folderOf(student) {
+		if student := l.studentIn(ctx, dir); student != "" {
 			all = append(all, SavedAttempt{student, dir})
 		}
 	}
@@ -62,14 +69,15 @@ func (l *Lab) beginHere(ctx context.Context, student string, out io.Writer) (*pl
 	if here, err := os.Getwd(); err == nil && filepath.Base(here) == dir {
 		dir = "."
 	}
-	saved := l.SavedAttempts(ctx)
-	if i := slices.IndexFunc(saved, func(a SavedAttempt) bool { return slug(a.Student) == slug(student) }); i >= 0 {
+	saved := l.findAttempts(ctx)
+	isOwn := func(a SavedAttempt) bool { return slug(a.Student) == slug(student) && !l.isRenamed(a) }
+	if i := slices.IndexFunc(saved, isOwn); i >= 0 {
 		dir = saved[i].Dir
-		fmt.Fprintf(out, "Resuming the lab in %s.\n", dir)
+		fmt.Fprintf(out, "Resuming the lab of %s.\n", screen.Plain(saved[i].Student))
 	} else {
 		for _, other := range saved {
-			fmt.Fprintf(out, "The attempt of %s stays in %s; use that name to resume it.\n",
-				screen.Plain(other.Student), other.Dir)
+			fmt.Fprintf(out, "The attempt of %s stays in %s; to resume it, start the lab in that folder.\n",
+				screen.Plain(other.Student), screen.Plain(other.Dir))
 		}
 		fmt.Fprintf(out, "Setting up the lab in %s.\n", dir)
 	}

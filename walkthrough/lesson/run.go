@@ -5,14 +5,17 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"slices"
 
 	"golang.org/x/term"
 
 	"kuberow/internal/attempts"
 	"kuberow/internal/base/screen"
+	"kuberow/internal/datadir"
 	"kuberow/walkthrough/internal/pager"
 	"kuberow/walkthrough/play"
 )
@@ -108,6 +111,9 @@ func open(ctx context.Context, t transition) (a *Attempt, fresh bool, err error)
 				a.solved = solved
 			}
 			return a, false, err
+		}
+		if err := datadir.ReportRescued(ctx, filepath.Join(saved.dir, clusterDir), io.Discard); err != nil && !t.reset {
+			return nil, false, fmt.Errorf("%w, or pass --reset", err)
 		}
 		if l.changedSince(saved) {
 			fmt.Println("This lesson has changed since you left it, so it starts over.")

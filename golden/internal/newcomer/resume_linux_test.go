@@ -93,3 +93,29 @@ func TestALessonWarnsIfItCannotBeSaved(t *testing.T) {
 	terminal.Until("your work will be lost")
 	terminal.Until("Your guess: ")
 }
+
+func TestResumingNamesAnInterruptedScript(t *testing.T) {
+	s := quiz(t, "podSimulation: full", "kubectl run once --image=busybox --restart=Never -- sh -c 'ls; sleep 3600'")
+	s.open("")
+	s.interrupt("exit", false)
+	if shown := s.terminal.Screen.String(); !strings.Contains(shown, "from the beginning: default/once") {
+		t.Errorf("got:\n%s", shown)
+	}
+}
+
+func TestARenamedAttemptIsMentioned(t *testing.T) {
+	s := quiz(t, "", "kubectl get nodes")
+	s.run("./kuberow "+s.arguments+" </dev/null", "Setting up")
+	e2e.Must(t, os.Rename(s.path("quiz-ada"), s.path("quiz-ada (1)")))
+	s.run("./kuberow "+s.arguments+" </dev/null", "stays in quiz-ada (1)")
+}
+
+func TestCommandsWarnBesideRescuedWrites(t *testing.T) {
+	s := quiz(t, "", "kubectl get nodes")
+	s.open("")
+	s.enter("kuberow snapshot save old.db && kubectl create configmap newer")
+	s.enter("mkdir copy && mv old.db copy/cluster.db && kuberow snapshot save copy/cluster.db.rescued")
+	for _, command := range []string{"check", "lab submit", "history", "sql 'SELECT 1'", "snapshot save new.db"} {
+		s.enter("KUBEROW_DATA_DIR=copy kuberow " + command + " 2>&1 | grep 'rescued that cluster.db lacks'")
+	}
+}
