@@ -138,7 +138,8 @@ func (u *admittedUsage) misfit(pod *corev1.Pod) (why, message string) {
 	for _, taint := range u.node.Spec.Taints {
 		tolerates := func(t corev1.Toleration) bool { return t.ToleratesTaint(klog.Background(), &taint, false) }
 		if taint.Effect == corev1.TaintEffectNoExecute && !slices.ContainsFunc(pod.Spec.Tolerations, tolerates) {
-			return "TaintToleration", "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate"
+			return "TaintToleration",
+				"Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate"
 		}
 	}
 	return "", ""

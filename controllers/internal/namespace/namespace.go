@@ -47,7 +47,8 @@ func New(others OtherServers, delay time.Duration) reconcile.Controller {
 				if c.Now != nil && !reconcile.AwaitsDependents(reconcile.Meta(c.Now)) {
 					return nil
 				}
-				ns := reconcile.Get[*corev1.Namespace](v, reconcile.Namespaces, "", reconcile.Meta(c.Current()).GetNamespace())
+				name := reconcile.Meta(c.Current()).GetNamespace()
+				ns := reconcile.Get[*corev1.Namespace](v, reconcile.Namespaces, "", name)
 				if ns == nil || ns.DeletionTimestamp == nil || delayed(ns, delay, v.Now()) {
 					return nil // an unrelated pod must not become the cause of the postponed work
 				}
