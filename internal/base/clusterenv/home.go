@@ -163,7 +163,7 @@ func (h *Home) Close() {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.completeRestores()
+	h.fillCopies()
 	restored := h.readOnly || h.restore()
 	if h.lock == nil {
 		if restored {

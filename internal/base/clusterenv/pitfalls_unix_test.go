@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// afterScript runs a script in a home directory with one file, and returns that file and the warnings.
-func afterScript(t *testing.T, name, content, script string) (after, warnings string) {
+// afterScript runs a script in a home directory with one file, and returns that directory and the warnings.
+func afterScript(t *testing.T, name, content, script string) (home, warnings string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
 	written := os.WriteFile(path, []byte(content), 0o600)
@@ -24,22 +24,24 @@ func afterScript(t *testing.T, name, content, script string) (after, warnings st
 	cmd := exec.Command("sh", "-ec", script)
 	cmd.Dir = t.TempDir()
 	cmd.Env = h.redirect(os.Environ())
-	ran := cmd.Run()
+	err = cmd.Run()
 	h.Close()
-	text, err := os.ReadFile(path)
-	if err := errors.Join(ran, err); err != nil {
+	if err != nil {
 		t.Fatal(err)
 	}
-	return string(text), out.String()
+	return filepath.Dir(path), out.String()
 }
 
 func TestABackupOfALinkIsNotSilentlyLost(t *testing.T) {
-	const script = "cp -a ~/$f saved; echo changed >~/$f; mv saved ~/$f"
-	if got, _ := afterScript(t, ".gitconfig", "mine", "f=.gitconfig;"+script); got != "mine" {
-		t.Errorf("the file has %q", got)
-	}
-	if _, warnings := afterScript(t, "notes", "mine", "f=notes;"+script); !strings.Contains(warnings, "cp -L") {
-		t.Errorf("the warnings are %q", warnings)
+	for backup, script := range map[string]string{
+		"notes":     "cp -a ~/notes saved; echo changed >~/notes; mv saved ~/notes",
+		"notes.bak": "cp -a ~/notes ~/notes.bak; echo changed >~/notes",
+	} {
+		home, warnings := afterScript(t, "notes", "mine", script)
+		got, err := os.ReadFile(filepath.Join(home, backup))
+		if string(got) != "mine" || !strings.Contains(warnings, "cp -L") {
+			t.Errorf("%s: got %q and %v, with the warnings %q", script, got, err, warnings)
+		}
 	}
 }
 
