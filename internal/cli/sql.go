@@ -50,7 +50,9 @@ the query, and .help lists example queries.
 				shell.Help(c.OutOrStdout())
 				return nil
 			}
-			s, err := shell.Open(filepath.Join(datadir.FirstDir(dir), "cluster.db"), c.OutOrStdout())
+			path := filepath.Join(datadir.FirstDir(dir), "cluster.db")
+			datadir.WarnIfBehind(c.Context(), path)
+			s, err := shell.Open(path, c.OutOrStdout())
 			if err != nil {
 				return err
 			}

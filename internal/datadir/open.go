@@ -63,7 +63,7 @@ func openFile(ctx context.Context, path string, access dbfile.Access, params str
 	if err != nil {
 		return database{}, err
 	}
-	warnIfBehind(ctx, path)
+	WarnIfBehind(ctx, path)
 	connector, err := sqlite.NewConnector(uri + params)
 	if err != nil {
 		release()
@@ -80,11 +80,11 @@ func openFile(ctx context.Context, path string, access dbfile.Access, params str
 	return db, nil
 }
 
-// checkedForRescue has the paths that warnIfBehind need not check again.
+// checkedForRescue has the paths that WarnIfBehind need not check again.
 var checkedForRescue sync.Map
 
-// warnIfBehind tells the user once that a command's database lacks writes that were rescued to another file.
-func warnIfBehind(ctx context.Context, path string) {
+// WarnIfBehind tells the user once that a command's database lacks writes that were rescued to another file.
+func WarnIfBehind(ctx context.Context, path string) {
 	if _, done := checkedForRescue.LoadOrStore(path, true); done {
 		return
 	}

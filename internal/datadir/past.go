@@ -52,7 +52,7 @@ func CopyAt(ctx context.Context, from, path string, revision int64, custom []tab
 	if err := sqlstore.Fork(ctx, from, path, revision, FieldsOf); err != nil {
 		return err
 	}
-	warnIfBehind(ctx, from)
+	WarnIfBehind(ctx, from)
 	source, release, err := dbfile.Source(from, dbfile.Read)
 	if err != nil {
 		return err
