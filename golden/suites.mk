@@ -73,6 +73,7 @@ UPSTREAM_SOURCE = $$(go -C golden/conformance list -m -f '{{.Dir}}' k8s.io/kuber
 IMAGE_PROGRAMS = $(addprefix bin/e2e/,agnhost nonewprivs sample-apiserver etcd pause registry)
 CONFORMANCE_ENGINE = $(if $(FOCUS),,$(call record,$(SUITE_NAME.$(SUITE)))) $(ISOLATE) $(or $(ENGINE),docker-28)
 SUITE_NAME.conformance = Conformance
+SUITE_NAME.extended = Tests outside conformance
 SUITE_NAME.sample = A sample of conformance
 SUITE_NAME.networkpolicy = NetworkPolicy conformance
 SUITE_NAME.gateway = Gateway API conformance
@@ -85,7 +86,7 @@ SUITE_TESTS = bin/e2e.test
 conformance: bin/e2e/ginkgo $(if $(filter docker,$(RUNTIME)),$(IMAGE_PROGRAMS))
 conformance: $(if $(filter kubelet,$(RUNTIME)),$(IMAGE_PROGRAMS) bin/e2e/testbed $(NODE_TOOLS)/kubelet)
 endif
-conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=networkpolicy, gateway or sample, ENGINE, FOCUS, WORKERS, UPSTREAM, RESULTS, SERVE_FLAGS
+conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=extended, networkpolicy, gateway or sample, ENGINE, FOCUS, WORKERS, UPSTREAM, RESULTS, SERVE_FLAGS
 	cd golden/conformance && go test -vet=off . && go build -o $(CURDIR)/bin/conformance .
 	$(if $(filter docker,$(RUNTIME)),$(CONFORMANCE_ENGINE)) \
 		bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$PATTERN" \

@@ -8,6 +8,9 @@
 // simulated pods it runs the tests in tests.txt, and servers.go runs upstream's webhook servers at their pods'
 // addresses. Arguments after -- are passed to kuberow serve.
 //
+// -suite extended runs five SIGs' tests that are not part of conformance; extended.go lists the exclusions. CI does not
+// run it, and some of its tests fail because they need more of agnhost or meet a documented difference.
+//
 // -suite gateway runs Gateway API's tests instead, which the nested module gateway links. It needs Docker.
 //
 // With -runtime kubelet each cluster has two stock workers, on the machines of golden/internal/testbed. -upstream then

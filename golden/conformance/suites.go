@@ -66,8 +66,10 @@ func suiteTests(o options) ([]string, error) {
 		return matching(all, conformance), nil
 	case o.suite == "conformance":
 		return parseList(simulatedTests), nil
+	case o.suite == "extended":
+		return extendedTests(all), nil
 	case o.suite != "networkpolicy" && o.suite != "sample":
-		return nil, fmt.Errorf("unknown suite %q: use conformance, networkpolicy, gateway or sample", o.suite)
+		return nil, fmt.Errorf("unknown suite %q: use conformance, extended, networkpolicy, gateway or sample", o.suite)
 	case o.suite == "sample" && o.kubelet(): // its CNI plugin does not enforce NetworkPolicy
 		return matching(parseList(sampleTests), conformance), nil
 	case !o.docker():
