@@ -28,8 +28,18 @@ func resourceQuota(l *lookup) Plugin {
 		if err != nil {
 			return err
 		}
-		for _, q := range quotas {
-			if err := checkQuota(a, gr, q); err != nil {
+		// Check every quota before charging any, so that a write that one rejects does not use up the others.
+		usages := make([]corev1.ResourceList, len(quotas))
+		for i, q := range quotas {
+			if usages[i], err = checkQuota(a, gr, q); err != nil {
+				return err
+			}
+		}
+		for i, q := range quotas {
+			if len(usages[i]) == 0 || a.DryRun {
+				continue
+			}
+			if err := charge(a, q.Name, usages[i]); err != nil {
 				return err
 			}
 		}
@@ -54,17 +64,18 @@ func quotaOperation(a *Attributes) bool {
 	return false
 }
 
-func checkQuota(a *Attributes, gr schema.GroupResource, q *corev1.ResourceQuota) error {
+// checkQuota returns what a write adds to a quota's usage, or an error if the quota rejects the write.
+func checkQuota(a *Attributes, gr schema.GroupResource, q *corev1.ResourceQuota) (corev1.ResourceList, error) {
 	names := quota.Names(gr, quota.Keys(q.Status.Hard))
 	if len(names) == 0 || !quota.Matches(q, gr, a.Object) {
-		return nil
+		return nil, nil
 	}
 	if err := quota.Constraints(names, a.Object); err != nil {
-		return forbidden(a, "failed quota: %s: %w", q.Name, err)
+		return nil, forbidden(a, "failed quota: %s: %w", q.Name, err)
 	}
 	for _, n := range names {
 		if _, known := q.Status.Used[n]; !known {
-			return forbidden(a, "status unknown for quota: %s, resources: %s", q.Name, joinNames(names))
+			return nil, forbidden(a, "status unknown for quota: %s, resources: %s", q.Name, joinNames(names))
 		}
 	}
 	usage := quota.Usage(gr, a.Object, a.Now)
@@ -73,12 +84,9 @@ func checkQuota(a *Attributes, gr schema.GroupResource, q *corev1.ResourceQuota)
 	}
 	usage = quota.Growth(quota.Mask(usage, names), nil)
 	if len(usage) == 0 {
-		return nil
+		return nil, nil
 	}
-	if err := fits(a, q, usage); err != nil || a.DryRun {
-		return err
-	}
-	return charge(a, q.Name, usage)
+	return usage, fits(a, q, usage)
 }
 
 func fits(a *Attributes, q *corev1.ResourceQuota, usage corev1.ResourceList) error {
