@@ -229,7 +229,12 @@ func (s *setStep) count(pods []*corev1.Pod) {
 // replicas sees to the pods that there should be, and says whether the step goes on.
 func (s *setStep) replicas() bool {
 	have, born := s.have, 0
+	blocked := false
 	for i := range int(*s.set.Spec.Replicas) {
+		// Upstream handles a Parallel set in batches of 1, 2, 4 and so on, and stops after one in which a pod fails.
+		if startsBatch := i&(i+1) == 0; startsBatch && blocked {
+			return false
+		}
 		fine := false
 		switch {
 		case len(have) > 0 && s.place(have[0]) == i:
@@ -238,6 +243,7 @@ func (s *setStep) replicas() bool {
 		case born == workload.Burst:
 			return false
 		default:
+			blocked = blocked || s.nameTaken(i)
 			s.birth(i)
 			born++
 		}
@@ -245,7 +251,13 @@ func (s *setStep) replicas() bool {
 			return false
 		}
 	}
-	return true
+	return !blocked
+}
+
+// nameTaken reports whether a pod outside the set has the name of a missing replica.
+func (s *setStep) nameTaken(place int) bool {
+	name := fmt.Sprintf("%s-%d", s.set.Name, first(s.set)+place)
+	return reconcile.Get[*corev1.Pod](s, reconcile.Pods, s.set.Namespace, name) != nil
 }
 
 // birth makes the pod of a place and its claims, unless those of its predecessor are still on their way out.
@@ -256,7 +268,9 @@ func (s *setStep) birth(place int) {
 		return
 	}
 	if !s.claimsStale(p) && s.createClaims(p) {
-		s.ownClaims(p) // they may be older than the policy
+		if !s.nameTaken(place) { // otherwise another pod uses the claims, and the creation fails
+			s.ownClaims(p) // they may be older than the policy
+		}
 		s.create(p)
 	}
 }
