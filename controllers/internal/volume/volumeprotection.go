@@ -65,7 +65,7 @@ func protectClaim(s *reconcile.Step, c *corev1.PersistentVolumeClaim, use claimU
 // claimUse is what pods do with a claim.
 type claimUse struct {
 	mounted    bool // one that has a node uses it
-	referenced bool // one that has not ended does
+	referenced bool // one that may run does
 }
 
 // claimUsers returns the pods of a namespace by the claims that they name.
@@ -91,9 +91,17 @@ func useOf(c *corev1.PersistentVolumeClaim, pods []*corev1.Pod) (use claimUse) {
 		}
 		released := ephemeral && p.DeletionTimestamp != nil && ptr.Deref(p.DeletionGracePeriodSeconds, -1) == 0
 		use.mounted = use.mounted || p.Spec.NodeName != "" && !released
-		use.referenced = use.referenced || !workload.PodEnded(p)
+		use.referenced = use.referenced || mayRun(p)
 	}
 	return use
+}
+
+// mayRun reports whether a pod has a running container or may still start one.
+func mayRun(p *corev1.Pod) bool {
+	running := func(c corev1.ContainerStatus) bool { return c.State.Waiting == nil && c.State.Terminated == nil }
+	s := &p.Status
+	all := slices.Concat(s.InitContainerStatuses, s.ContainerStatuses, s.EphemeralContainerStatuses)
+	return !workload.PodEnded(p) && (p.DeletionTimestamp == nil || slices.ContainsFunc(all, running))
 }
 
 // noteUse sets the condition.
