@@ -48,6 +48,7 @@ type more struct{ reference, own string }
 type plane struct {
 	dir, bin    string
 	controllers bool
+	manager     string // more flags for kube-controller-manager
 	more        more
 	processes   []*exec.Cmd
 }
@@ -63,6 +64,7 @@ func up(args []string) error {
 	nodes := flags.Int("nodes", 0, "simulated nodes of kuberow")
 	tokenFile := flags.String("token-auth-file", "", "token file for both; default: admintoken for a cluster administrator, and the users of the exchanges")
 	flags.StringVar(&p.more.reference, "reference-flags", "", "more flags for kube-apiserver, separated by spaces")
+	flags.StringVar(&p.manager, "manager-flags", "", "more flags for kube-controller-manager, separated by spaces")
 	flags.StringVar(&p.more.own, "flags", "", "more flags for kuberow, separated by spaces")
 	flags.Parse(args)
 
@@ -149,9 +151,12 @@ func (p *plane) upstream(port int, tokenFile string) error {
 	if !p.controllers {
 		return nil
 	}
-	if err := p.start("kube-controller-manager", filepath.Join(p.bin, "kube-controller-manager"), "--kubeconfig", config,
+	const program = "kube-controller-manager"
+	args := []string{"--kubeconfig", config,
 		"--use-service-account-credentials", "--service-account-private-key-file", key,
-		"--root-ca-file", filepath.Join(p.dir, "apiserver", "apiserver.crt"), "--leader-elect=false", "--secure-port", "0"); err != nil {
+		"--root-ca-file", filepath.Join(p.dir, "apiserver", "apiserver.crt"), "--leader-elect=false", "--secure-port", "0"}
+	args = append(args, strings.Fields(p.manager)...)
+	if err := p.start(program, filepath.Join(p.bin, program), args...); err != nil {
 		return err
 	}
 	return p.start("kube-scheduler", filepath.Join(p.bin, "kube-scheduler"), "--kubeconfig", config, "--leader-elect=false", "--secure-port", "0")

@@ -51,15 +51,8 @@ func (c call) targets() []unstructured.Unstructured {
 	return objs
 }
 
-// send sends a merge patch, to the status subresource if it starts with that field.
 func (c call) send(name, fields string) {
-	body, err := yaml.YAMLToJSON([]byte("{" + fields + "}"))
-	c.Check(err)
-	var subresource []string
-	if strings.HasPrefix(fields, "status:") {
-		subresource = []string{"status"}
-	}
-	_, err = c.api(c.resource).Patch(c.ctx, name, types.MergePatchType, body, metav1.PatchOptions{}, subresource...)
+	_, err := c.sendPatch(types.MergePatchType, c.resource, name, fields)
 	c.Check(err)
 }
 
@@ -68,8 +61,7 @@ func create(c call) {
 	c.Check(yaml.Unmarshal([]byte("{"+c.args[0]+"}"), &fields))
 	obj, err := c.create(c.resource, c.name, fields)
 	c.Check(err)
-	c.Setenv("REF", fmt.Sprintf("apiVersion: %s, kind: %s, name: %s, uid: %s",
-		obj.GetAPIVersion(), obj.GetKind(), obj.GetName(), obj.GetUID()))
+	c.Setenv("REF", reference(obj))
 	if c.resource == "nodes" {
 		go c.heartbeat(c.name)
 		c.args = []string{`{.spec.taints[?(@.key=="node.kubernetes.io/not-ready")].key}`, ""}

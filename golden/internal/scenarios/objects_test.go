@@ -9,6 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/dynamic"
 	"sigs.k8s.io/yaml"
@@ -57,6 +58,25 @@ func (s *scenario) create(resource, name string, fields map[string]any) (stored 
 		return err
 	})
 	return stored, err
+}
+
+// reference returns the fields of an owner reference to an object.
+func reference(obj *unstructured.Unstructured) string {
+	return fmt.Sprintf("apiVersion: %s, kind: %s, name: %s, uid: %s",
+		obj.GetAPIVersion(), obj.GetKind(), obj.GetName(), obj.GetUID())
+}
+
+// sendPatch sends YAML fields, to the status subresource if they start with that field.
+func (s *scenario) sendPatch(kind types.PatchType, resource, name, fields string) (*unstructured.Unstructured, error) {
+	body, err := yaml.YAMLToJSON([]byte("{" + fields + "}"))
+	if err != nil {
+		return nil, err
+	}
+	var subresource []string
+	if strings.HasPrefix(fields, "status:") {
+		subresource = []string{"status"}
+	}
+	return s.api(resource).Patch(s.ctx, name, kind, body, metav1.PatchOptions{}, subresource...)
 }
 
 func merge(into, fields map[string]any) {

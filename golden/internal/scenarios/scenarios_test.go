@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
-	"k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
@@ -40,17 +39,17 @@ func TestScenarios(t *testing.T) {
 }
 
 // serve starts a cluster without nodes and returns the path of its kubeconfig.
-func serve(t *testing.T) string {
+func serve(t *testing.T, controllers ...string) string {
 	dir := t.TempDir()
 	cmd := exec.Command(e2e.Kuberow(t), "serve", "--data-dir", dir, "--secure-port=0",
-		"--page-port=-1", "--nodes=0", "--container-runtime=simulated", "--controllers=*,-host-ports")
+		"--page-port=-1", "--nodes=0", "--container-runtime=simulated",
+		strings.Join(append([]string{"--controllers=*,-host-ports"}, controllers...), ","))
 	server := e2e.Serve(t, cmd)
 	t.Cleanup(func() { t.Logf("server log:\n%s", server.Output()) })
 	return filepath.Join(dir, "kubeconfig")
 }
 
-// runAll runs the scenarios on one cluster. The serial ones depend on the state of every node.
-func runAll(t *testing.T, kubeconfig string) {
+func connect(t *testing.T, kubeconfig string, requestTimeout time.Duration) dynamic.Interface {
 	var config *rest.Config
 	if err := eventually(func() error {
 		text, err := os.ReadFile(kubeconfig)
@@ -62,9 +61,14 @@ func runAll(t *testing.T, kubeconfig string) {
 		t.Fatal(err)
 	}
 	config.QPS = -1
-	config.Timeout = *timeout
+	config.Timeout = requestTimeout
 	config.WarningHandler = rest.NoWarnings{}
-	client := dynamic.NewForConfigOrDie(config)
+	return dynamic.NewForConfigOrDie(config)
+}
+
+// runAll runs the scenarios on one cluster. The serial ones depend on the state of every node.
+func runAll(t *testing.T, kubeconfig string) {
+	client := connect(t, kubeconfig, *timeout)
 	t.Run("parallel", func(t *testing.T) { run(t, client, scripts(t, "parallel")...) })
 	for _, file := range scripts(t, "serial") {
 		t.Run("serial", func(t *testing.T) { run(t, client, file) })
@@ -84,7 +88,7 @@ func run(t *testing.T, client dynamic.Interface, files ...string) {
 		Files: files,
 		Setup: func(e *testscript.Env) error {
 			ctx, cancel := context.WithCancel(t.Context())
-			s := &scenario{ctx: ctx, client: client, namespace: "s" + rand.String(8)}
+			s := &scenario{ctx: ctx, client: client, namespace: newNamespace()}
 			e.Setenv("NS", s.namespace)
 			e.Values["scenario"] = s
 			e.Defer(func() {

@@ -1,0 +1,93 @@
+package scenarios
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"kuberow/golden/internal/e2e"
+)
+
+// A tolerance accepts a documented difference.
+type tolerance struct {
+	entry string         // quoted from docs/differences.md
+	when  *regexp.Regexp // the last command or a line of the state must match
+	lines *regexp.Regexp // the lines that may then differ
+}
+
+// masks have no further effects, so their lines are left out of the state, and the sequence continues.
+var masks = []tolerance{
+	{
+		entry: "A StatefulSet that is being deleted does not recreate its ControllerRevision.",
+		when:  regexp.MustCompile(`^statefulsets/db metadata.deletionTimestamp`),
+		lines: regexp.MustCompile(`^controllerrevisions/db-|^statefulsets/db status.current`),
+	},
+}
+
+// tolerances end a sequence, because the two sides have diverged.
+var tolerances = []tolerance{
+	{
+		entry: "A terminating claim is neither bound nor marked Lost.",
+		when:  regexp.MustCompile(`^persistentvolumeclaims/[abc] metadata.deletionTimestamp`),
+		lines: regexp.MustCompile(`^persistentvolume\S+ (status|metadata.annotations|spec.claimRef|spec.volumeName)`),
+	},
+	{
+		entry: "A DaemonSet's status reflects a new NoSchedule taint at once.",
+		when:  regexp.MustCompile(`^patch nodes/.*NoSchedule`),
+		lines: regexp.MustCompile(`^daemonsets/\S+ status.\w*[nN]umber`),
+	},
+	{
+		entry: "but not pods that only share a Service",
+		when:  regexp.MustCompile(`^endpointslices/front\S* kind`),
+		lines: regexp.MustCompile(`^pods/rank-\d (metadata.labels.*tier=front|spec.nodeName)`),
+	},
+	{
+		entry: "A disruption budget stops counting a pod as soon as its labels no longer match.",
+		when:  regexp.MustCompile(`^patch pods/.*tier: other`),
+		lines: regexp.MustCompile(`^poddisruptionbudgets/\S+ status`),
+	},
+	{
+		entry: "Controllers retry a failed creation at other intervals",
+		when:  regexp.MustCompile(`^pods/db-.*app=other`),
+		lines: regexp.MustCompile(`^resourcequotas/all status.used`),
+	},
+	{
+		entry: "A CronJob restores `lastScheduleTime`",
+		when:  regexp.MustCompile(`^cronjobs/\S+ status.lastScheduleTime=19`),
+		lines: regexp.MustCompile(`^cronjobs/\S+ status.lastScheduleTime`),
+	},
+}
+
+// filter returns the lines that the tolerance does not cover, given the facts.
+func (t tolerance) filter(facts, lines []string) []string {
+	if !slices.ContainsFunc(facts, t.when.MatchString) {
+		return lines
+	}
+	return slices.DeleteFunc(slices.Clone(lines), t.lines.MatchString)
+}
+
+// documented returns the entry that explains an outcome's difference, or "" if none does.
+func (o outcome) documented() string {
+	want := o.upstream[len(o.upstream)-1].state
+	got := o.own[len(o.own)-1].state
+	facts := append([]string{o.own[len(o.own)-1].command}, want...)
+	for _, t := range tolerances {
+		if slices.Equal(t.filter(facts, want), t.filter(facts, got)) {
+			return t.entry
+		}
+	}
+	return ""
+}
+
+func TestTolerancesAreDocumented(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/differences.md")
+	e2e.Must(t, err)
+	text := strings.Join(strings.Fields(string(page)), " ")
+	for _, tolerated := range slices.Concat(masks, tolerances) {
+		if !strings.Contains(text, tolerated.entry) {
+			t.Errorf("docs/differences.md has no entry %q", tolerated.entry)
+		}
+	}
+}
