@@ -36,7 +36,8 @@ func TestPausesChangeNoResult(t *testing.T) {
 			})
 		}
 		for awake = range 100 {
-			if night := 1000 * seconds(); random.IntN(5) == 0 && sleeps {
+			night := 1000 * seconds()
+			if random.IntN(5) == 0 && sleeps {
 				slept = night
 			}
 			c.pass(time.Second + slept)
