@@ -73,7 +73,7 @@ func (l *Lab) beginHere(ctx context.Context, student string, out io.Writer) (*pl
 	isOwn := func(a SavedAttempt) bool { return slug(a.Student) == slug(student) && !l.isRenamed(a) }
 	if i := slices.IndexFunc(saved, isOwn); i >= 0 {
 		dir = saved[i].Dir
-		fmt.Fprintf(out, "Resuming the lab of %s.\n", screen.Plain(saved[i].Student))
+		fmt.Fprintf(out, "Resuming the lab of %s in %s%c\n", screen.Plain(saved[i].Student), dir, filepath.Separator)
 	} else {
 		for _, other := range saved {
 			fmt.Fprintf(out, "The attempt of %s stays in %s; to resume it, start the lab in that folder.\n",
