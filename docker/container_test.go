@@ -182,6 +182,8 @@ func TestOnlyLastingInspectErrorsCountAsExits(t *testing.T) {
 			fmt.Fprint(w, `[{"Id":"c","Names":["/kuberow-_c"],"State":"exited","Image":"web:1","ImageID":"sha256:1"}]`)
 		case strings.Contains(req.URL.Path, "/images/"):
 			fmt.Fprintf(w, `{"RepoDigests":["web@sha256:%064d","other@sha256:%064d"]}`, 1, 2)
+		case strings.HasSuffix(req.URL.Path, "/volumes"):
+			fmt.Fprint(w, `{"Volumes":[]}`)
 		default:
 			http.Error(w, "no layer", http.StatusInternalServerError)
 		}
