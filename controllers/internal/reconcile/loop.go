@@ -43,8 +43,8 @@ type loop struct {
 	causes   map[Key]sqlstore.Cause // of keys that are due, or were
 	specs    map[Key]sqlstore.Cause // the last change of its object's spec; zero if the history lacks it
 	timers   map[Key]timer
-	earliest time.Time      // of the timers; zero if there are none
-	failures map[Key]int    // in a row
+	earliest time.Time // of the timers; zero if there are none
+	failures map[Key]failure
 	own      map[int64]bool // revisions of own writes, until they are read back
 	tick     time.Time      // when Every is up
 
@@ -72,7 +72,8 @@ type loop struct {
 	bell  chan struct{} // rings when there may be work
 	slots chan struct{} // one token for each write under way: its own, or a webhook that does not answer one controller would hold all
 
-	stopped atomic.Bool // by Runner.Stop
+	stopped     atomic.Bool  // by Runner.Stop
+	retryBefore atomic.Int64 // see Runner.retried
 
 	progress progress
 }
@@ -81,7 +82,7 @@ func newLoop(r *Runner, c *Controller) *loop {
 	return &loop{
 		r: r, c: c, user: UserOf(c), postponed: map[Key]bool{}, blocked: newBlockage(), indexes: map[any]any{},
 		isDue: map[Key]bool{}, byTime: map[Key]bool{}, causes: map[Key]sqlstore.Cause{}, specs: map[Key]sqlstore.Cause{}, timers: map[Key]timer{},
-		failures: map[Key]int{}, own: map[int64]bool{}, bell: make(chan struct{}, 1), slots: make(chan struct{}, r.cfg.Parallel),
+		failures: map[Key]failure{}, own: map[int64]bool{}, bell: make(chan struct{}, 1), slots: make(chan struct{}, r.cfg.Parallel),
 		triggered: map[keyTrigger]sqlstore.Cause{}, significant: map[Key]sqlstore.Cause{},
 		displaced: map[Key]displacedCause{}, changed: map[Key]bool{}, resumed: map[Key]bool{},
 	}
@@ -154,6 +155,7 @@ func (l *loop) pass(ctx context.Context) (bool, error) {
 	defer l.publish()
 	l.takeWoken()
 	l.takeTimers()
+	l.takeEarlyRetries()
 	if len(l.isDue) == 0 {
 		return read, nil
 	}
@@ -171,6 +173,7 @@ var errBlocked = errors.New("the step read an unreadable row")
 // the key that cannot be served is found in a few steps, and its neighbours are served. A Step has no memory, so it may be asked again.
 // A key that is blocked by an unreadable row is found in the same way.
 func (l *loop) act(ctx context.Context, keys []Key) error {
+	began := l.r.cfg.Store.Revision()
 	out, causes, err := l.step(ctx, keys)
 	if half := len(keys) / 2; half > 0 && (errors.Is(err, errPanicked) || errors.Is(err, errBlocked)) {
 		return errors.Join(l.act(ctx, keys[:half]), l.act(ctx, keys[half:]))
@@ -180,25 +183,25 @@ func (l *loop) act(ctx context.Context, keys []Key) error {
 	}
 	if err != nil {
 		for _, k := range keys {
-			l.fail(k)
+			l.fail(k, transient, began)
 		}
 		return err
 	}
 	failed := l.submit(ctx, out.Writes, causes)
 	for _, k := range out.panicked {
-		failed[k] = true
+		failed[k] = transient
 	}
 	for _, k := range out.unplanned {
 		l.isDue[k] = true
 	}
 	for _, k := range keys {
-		if !failed[k] && !l.isDue[k] {
+		if _, fails := failed[k]; !fails && !l.isDue[k] {
 			delete(l.failures, k)
 			delete(l.significant, k)
 		}
 	}
-	for k := range failed {
-		l.fail(k)
+	for k, kind := range failed {
+		l.fail(k, kind, began)
 	}
 	for _, k := range out.postponed {
 		l.postponed[k] = true

@@ -56,6 +56,7 @@ func (r *Runner) Quiet(ctx context.Context, patience time.Duration) (next time.T
 func (r *Runner) resting(since time.Time) (next time.Time, quiet, turned bool) {
 	now, revision := r.cfg.Clock.Now(), r.cfg.Store.Revision()
 	quiet, turned = true, true
+	next = now.Add(time.Hour) // if no controller runs
 	for _, l := range r.loops {
 		if l.stopped.Load() {
 			continue
@@ -66,12 +67,14 @@ func (r *Runner) resting(since time.Time) (next time.Time, quiet, turned bool) {
 		asleep := !woken && l.progress.until.After(now)
 		quiet = quiet && asleep && len(l.progress.open) == 0 && l.progress.acted >= revision
 		turned = turned && (asleep || !l.progress.turn.Before(since))
-		if next.IsZero() || l.progress.until.Before(next) {
+		if l.progress.until.Before(next) {
 			next = l.progress.until
 		}
 		l.progress.mu.Unlock()
 		l.mu.Unlock()
 	}
+	// The last condition notices a write that came after the loop that reacts to it was asked.
+	quiet = quiet && r.retried(revision) && r.cfg.Store.Revision() == revision
 	if !quiet {
 		next = time.Time{}
 	}

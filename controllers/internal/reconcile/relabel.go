@@ -89,7 +89,7 @@ func (l *loop) causeOf(k Key) sqlstore.Cause {
 }
 
 // keepsFailing reports whether a key is retried for more than a passing conflict.
-func (l *loop) keepsFailing(k Key) bool { return l.failures[k] > 2 }
+func (l *loop) keepsFailing(k Key) bool { return l.failures[k].count > 2 }
 
 // keepsSelection reports whether the selector of a key's object treats a relabeled dependent as it did before.
 func (l *loop) keepsSelection(v View, k Key, c Object) bool {

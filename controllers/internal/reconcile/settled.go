@@ -21,7 +21,8 @@ import (
 //
 //	every loop has acted on the ripple's newest change,
 //	no key of it is postponed, is about to be tried again or is worked on outside of a Step (a container starts),
-//	and no event of it waits to be written.
+//	no event of it waits to be written,
+//	and every failing key has been tried since then (retry.go).
 //
 // The loops are asked first and the newest change is looked up after them: a write that came
 // in between is newer than what some loop has acted on.
@@ -33,12 +34,11 @@ type progress struct {
 	open  map[int64]bool // origins of keys that are not done; nil for none
 	later []int64        // origins of postponed keys; Quiet ignores them, because they wait for the clock
 
+	oldestFailure int64 // see loop.oldestFailure
+
 	turn  time.Time // when the last pass began that has ended
 	until time.Time // the loop sleeps, and has something to do by itself then; zero while it is awake
 }
-
-// soon is how often in a row a key may fail until its back-off, some seconds by then, counts as waiting for time.
-const soon = 10
 
 // publish says how far the loop is, and wakes those who wait in Settled.
 func (l *loop) publish() {
@@ -50,8 +50,8 @@ func (l *loop) publish() {
 		open[originOf(l.causes[k])] = true
 		open[originOf(l.causeOf(k))] = true
 	}
-	for k, n := range l.failures {
-		if n <= soon {
+	for k, f := range l.failures {
+		if f.awaitsBackoff() {
 			add(k)
 		}
 	}
@@ -72,6 +72,7 @@ func (l *loop) publish() {
 	}
 	l.progress.mu.Lock()
 	l.progress.acted, l.progress.open, l.progress.later = l.after, open, later
+	l.progress.oldestFailure = l.oldestFailure()
 	l.progress.mu.Unlock()
 	l.mu.Lock()
 	l.waking = false
@@ -117,8 +118,10 @@ func (r *Runner) Settled(ctx context.Context, revision int64) error {
 	if err != nil {
 		return fmt.Errorf("wait for revision %d to settle: %w", revision, err)
 	}
+	var doneAt int64 // the store's revision when only failing keys were left
 	for began := time.Now(); ; {
 		moved := r.moved.wait()
+		retried := r.retried(doneAt) // first, so that the checks below see what a retry wrote
 		acted, open := r.progress(origin)
 		if !open {
 			var newest int64
@@ -126,7 +129,11 @@ func (r *Runner) Settled(ctx context.Context, revision int64) error {
 			if err != nil {
 				return fmt.Errorf("wait for revision %d to settle: %w", revision, err)
 			}
-			if newest <= acted {
+			if newest <= acted && newest > doneAt {
+				doneAt = max(newest, r.cfg.Store.Revision())
+				continue
+			}
+			if newest <= acted && retried {
 				return nil
 			}
 		}

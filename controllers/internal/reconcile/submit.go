@@ -29,13 +29,15 @@ type lane struct {
 	l      *loop
 	key    Key
 	cause  sqlstore.Cause
+	early  bool // see failure.early
 	mu     sync.Mutex
 	failed bool
+	kind   failureKind
 	own    []int64 // revisions that were written
 }
 
 // submit runs writes, and says which keys failed.
-func (l *loop) submit(ctx context.Context, writes []Write, causes map[Key]sqlstore.Cause) map[Key]bool {
+func (l *loop) submit(ctx context.Context, writes []Write, causes map[Key]sqlstore.Cause) map[Key]failureKind {
 	var order []Key
 	byKey := map[Key][]Write{}
 	for _, w := range writes {
@@ -47,13 +49,13 @@ func (l *loop) submit(ctx context.Context, writes []Write, causes map[Key]sqlsto
 	lanes := make([]*lane, len(order))
 	inParallel(l.r.cfg.Parallel, len(order), func(i int) {
 		k := order[i]
-		lanes[i] = &lane{l: l, key: k, cause: causes[k]}
+		lanes[i] = &lane{l: l, key: k, cause: causes[k], early: l.failures[k].early}
 		lanes[i].run(ctx, byKey[k])
 	})
-	failed := map[Key]bool{}
+	failed := map[Key]failureKind{}
 	for _, a := range lanes {
 		if a.failed {
-			failed[a.key] = true
+			failed[a.key] = a.kind
 		}
 		for _, rev := range a.own {
 			l.own[rev] = true
@@ -124,11 +126,15 @@ func (a *lane) one(ctx context.Context, w *Write) {
 		}
 	case w.Ignore != nil && w.Ignore(err):
 	default:
-		a.l.r.cfg.Logger.Log(ctx, failureLevel(ctx, err), "write failed", "controller", a.l.c.Name, "verb", w.Verb,
-			"resource", w.Resource, "subresource", w.Subresource, "namespace", w.Namespace, "name", w.Name, "error", err)
 		a.mu.Lock()
 		a.failed = true
+		a.kind = kindOfFailure(err)
 		a.mu.Unlock()
+		if a.early {
+			return
+		}
+		a.l.r.cfg.Logger.Log(ctx, failureLevel(ctx, err), "write failed", "controller", a.l.c.Name, "verb", w.Verb,
+			"resource", w.Resource, "subresource", w.Subresource, "namespace", w.Namespace, "name", w.Name, "error", err)
 		if w.Failed != nil {
 			a.follow(ctx, w.Cause, w.Failed(err))
 		}

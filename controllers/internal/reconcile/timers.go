@@ -6,12 +6,6 @@ import (
 	"time"
 )
 
-// Back-off of a key whose write failed: 5 ms, doubled at each failure in a row.
-const (
-	firstBackoff = 5 * time.Millisecond
-	maxBackoff   = 60 * time.Second
-)
-
 // timer is when a key is due without a change.
 type timer struct {
 	at    time.Time
@@ -34,17 +28,6 @@ func (l *loop) next() (next time.Time) {
 		next = l.blocked.recheckAt
 	}
 	return next
-}
-
-// fail puts a key into back-off.
-func (l *loop) fail(k Key) {
-	n := l.failures[k]
-	l.failures[k] = n + 1
-	d := maxBackoff
-	if n < 20 {
-		d = min(maxBackoff, firstBackoff<<n)
-	}
-	l.remind(k, timer{at: l.r.cfg.Clock.Now().Add(d), retry: true})
 }
 
 // remind has a key come back at a time, unless it comes earlier.

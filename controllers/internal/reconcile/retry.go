@@ -1,0 +1,122 @@
+package reconcile
+
+import (
+	"errors"
+	"math"
+	"net/http"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+)
+
+// A key whose write failed is retried after a back-off. Settled and Quiet do not wait for that. Once everything else
+// is done, they ask for an early retry, and return if it fails too: the failure then holds for the cluster's current
+// state. An early retry that fails leaves no Event and does not lengthen the back-off, so waiting has no side effect.
+
+const (
+	firstBackoff = 5 * time.Millisecond // doubled after each consecutive failure
+	maxBackoff   = 60 * time.Second
+
+	// maxAwaitedFailures ends the wait for a key that keeps failing. Ten back-offs add up to five seconds.
+	maxAwaitedFailures = 10
+)
+
+// A failureKind says what can end a failure.
+type failureKind int
+
+const (
+	transient failureKind = iota // time alone, as after a conflict or an election; also a failed Step
+	refused                      // a change of the cluster, as when a quota is full
+	broken                       // either, as when a webhook is unreachable; each attempt can be slow
+)
+
+func kindOfFailure(err error) failureKind {
+	var status apierrors.APIStatus
+	switch {
+	case !errors.As(err, &status), apierrors.IsConflict(err), apierrors.IsTooManyRequests(err):
+		return transient
+	case status.Status().Code < http.StatusInternalServerError:
+		return refused
+	case apierrors.IsInternalError(err):
+		return broken
+	}
+	return transient
+}
+
+// A failure describes the consecutive failed attempts of a key.
+type failure struct {
+	kind     failureKind
+	count    int   // without early retries
+	revision int64 // of the store, when the last attempt began
+	early    bool  // the attempt that is due is an early retry
+
+	// overtaken counts the consecutive early retries during which the store changed. An attempt that writes something
+	// before it fails would otherwise justify the next one forever.
+	overtaken int
+}
+
+// awaitsBackoff reports whether Settled waits for the key's next regular attempt.
+func (f failure) awaitsBackoff() bool { return f.kind == transient && f.count <= maxAwaitedFailures }
+
+func (f failure) retriesEarly() bool {
+	if f.overtaken > maxAwaitedFailures {
+		return false
+	}
+	return f.kind == refused || f.kind == broken && f.count <= maxAwaitedFailures
+}
+
+// fail records a failed attempt that began at revision, and puts the key into back-off.
+func (l *loop) fail(k Key, kind failureKind, revision int64) {
+	last := l.failures[k]
+	next := failure{kind: kind, count: last.count, revision: revision}
+	if !last.early {
+		next.count++
+	} else if l.r.cfg.Store.Revision() > revision {
+		next.overtaken = last.overtaken + 1
+	}
+	l.failures[k] = next
+	backoff := min(maxBackoff, firstBackoff<<min(next.count-1, 20))
+	l.remind(k, timer{at: l.r.cfg.Clock.Now().Add(backoff), retry: true})
+}
+
+// takeEarlyRetries makes the keys due that retried asked for.
+func (l *loop) takeEarlyRetries() {
+	before := l.retryBefore.Swap(0)
+	if before == 0 {
+		return
+	}
+	for k, f := range l.failures {
+		if f.retriesEarly() && f.revision < before && !l.isDue[k] {
+			f.early = true
+			l.failures[k] = f
+			l.again(k)
+		}
+	}
+}
+
+// oldestFailure returns the lowest revision at which a key failed that can be retried early.
+func (l *loop) oldestFailure() int64 {
+	oldest := int64(math.MaxInt64)
+	for _, f := range l.failures {
+		if f.retriesEarly() {
+			oldest = min(oldest, f.revision)
+		}
+	}
+	return oldest
+}
+
+// retried reports whether every failing key was tried at revision or later. It asks for an early retry of the others.
+func (r *Runner) retried(revision int64) bool {
+	all := true
+	for _, l := range r.loops {
+		l.progress.mu.Lock()
+		outdated := l.progress.oldestFailure < revision
+		l.progress.mu.Unlock()
+		if outdated && !l.stopped.Load() {
+			all = false
+			l.retryBefore.Store(revision)
+			l.notify()
+		}
+	}
+	return all
+}
