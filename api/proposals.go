@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
+	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,7 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
-	"kuberow/internal/base/wakeup"
+	"kuberow/internal/base/dbwatch"
 	"kuberow/sqlstore"
 )
 
@@ -41,30 +41,25 @@ import (
 // A server that dies between the write and the outcome makes the same wish again when it
 // starts. Putting an object twice changes nothing; deleting it twice is refused as not found.
 
-// proposalInterval is how often data_version is compared; one comparison takes some 5 µs.
-const proposalInterval = 200 * time.Millisecond
-
 // proposalAgent names these requests in request.agent.
 const proposalAgent = "proposal"
 
 // TakeProposals carries out proposals until ctx ends.
 func (s *Server) TakeProposals(ctx context.Context) {
-	var seen int64 // data_version is never 0: the first look finds what was proposed while no server ran
-	for {
-		if version, err := s.Store.DataVersion(ctx); err == nil && version != seen {
-			switch err := s.takePending(ctx); {
-			case err == nil:
-				seen = version
-			case ctx.Err() == nil:
-				s.Logger.Warn("proposals wait", "error", err)
-			}
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-wakeup.Next(proposalInterval):
-		}
+	watcher := dbwatch.New(s.Store)
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() { watcher.Run(ctx) })
+	watcher.OnCommit(ctx, s.TakePendingProposals)
+}
+
+// TakePendingProposals carries out the proposals that are pending now. After an error, call it again.
+func (s *Server) TakePendingProposals(ctx context.Context) error {
+	err := s.takePending(ctx)
+	if err != nil && ctx.Err() == nil {
+		s.Logger.Warn("proposals wait", "error", err)
 	}
+	return err
 }
 
 // takePending deals with all pending rows in their order; an error leaves the rest for later.

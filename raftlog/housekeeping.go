@@ -3,6 +3,7 @@ package raftlog
 import (
 	"context"
 	"errors"
+	"math"
 	"time"
 
 	"kuberow/internal/base/wakeup"
@@ -56,7 +57,40 @@ func (n *Node) keepHouse() {
 		if err != nil && ctx.Err() == nil && sqlstore.CodeOf(err) != sqlstore.CodeClosed {
 			n.log.Warn("housekeeping failed; retrying", "error", err)
 		}
+		if err == nil && n.sleepWhileIdle(ctx) {
+			look = -1 // the next look makes up for those that were skipped
+		}
 	}
+}
+
+// sleepWhileIdle returns after the next commit, before the next lease expires, or when a look at the retention is
+// due. It reports whether it slept. An empty WAL shows that housekeeping has seen every commit.
+func (n *Node) sleepWhileIdle(ctx context.Context) (slept bool) {
+	revision := n.store.Revision()
+	if n.opts.Transport != nil || n.store.WALSize() > 0 { // other members cause work without a commit
+		return false
+	}
+	var expiry int64
+	err := n.store.TableReader().GetContext(ctx, &expiry,
+		`SELECT coalesce(min(expires_at), ?) FROM lease`, int64(math.MaxInt64))
+	if err != nil {
+		return false
+	}
+	// Nothing announces a step of the clock, a moved file or a commit without a revision.
+	interval := 2 * n.opts.HouseInterval
+	for range compactEvery / 2 {
+		if n.opts.Clock.Now().Add(interval).UnixNano() >= expiry {
+			break
+		}
+		slept = true
+		limited, cancel := context.WithTimeout(ctx, wakeup.Until(interval))
+		err := n.store.Wait(limited, revision)
+		cancel()
+		if !errors.Is(err, context.DeadlineExceeded) || n.store.WALSize() > 0 || n.store.CheckPlace() != nil {
+			break
+		}
+	}
+	return slept
 }
 
 // KeepHouse changes at once all rows that are due to be, for a node that was started without an interval.

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 
+	"kuberow/internal/base/dbwatch"
+	"kuberow/internal/base/wakeup"
 	"kuberow/internal/server/nodes"
 	"kuberow/internal/server/settings"
 	"kuberow/sqlstore"
@@ -60,22 +62,33 @@ func (m *member) agree(ctx context.Context, key string, value any, revision int6
 	return nil
 }
 
-// onChange calls apply after another process writes to the database, and again until it succeeds. In a replicated
-// cluster, new revisions and leadership changes also trigger it.
+// onCommit calls apply now and after another process writes to the database, and again until it succeeds.
+func (m *member) onCommit(apply func(context.Context) error) {
+	m.spawn(func(ctx context.Context) { m.commits.OnCommit(ctx, apply) })
+}
+
+// onChange is like onCommit. In a replicated cluster, new revisions and leadership changes also trigger it.
 func (m *member) onChange(leader *nodes.Leader, apply func(context.Context) error) {
-	type state struct {
-		version, revision int64
-		leads             bool
+	if m.config.Mode != settings.Replicated {
+		m.onCommit(apply)
+		return
 	}
-	var seen state
-	m.poll(movesInterval, func(ctx context.Context) {
-		version, err := m.store.DataVersion(ctx)
-		now := state{version: version}
-		if m.config.Mode == settings.Replicated {
-			now.revision, now.leads = m.store.Revision(), leader.Runner.Load() != nil
-		}
-		if err == nil && now != seen && apply(ctx) == nil {
-			seen = now
+	type state struct {
+		commit   <-chan struct{} // replaced after each commit
+		revision int64
+		leads    bool
+	}
+	m.spawn(func(ctx context.Context) {
+		for seen := (state{}); ctx.Err() == nil; {
+			now := state{m.commits.Next(), m.store.Revision(), leader.Runner.Load() != nil}
+			if now != seen && apply(ctx) == nil {
+				seen = now
+			}
+			select {
+			case <-now.commit:
+			case <-wakeup.Next(dbwatch.PollInterval):
+			case <-ctx.Done():
+			}
 		}
 	})
 }

@@ -14,6 +14,7 @@ import (
 
 	"kuberow/api/rest"
 	"kuberow/controllers"
+	"kuberow/internal/base/dbwatch"
 	"kuberow/internal/server/settings"
 	"kuberow/raftlog"
 	"kuberow/raftlog/peer"
@@ -46,8 +47,9 @@ type member struct {
 	config   *settings.Settings
 	store    *sqlstore.Store
 	clock    controllers.Clock
-	node     *raftlog.Node // unset in historical mode
-	proposer rest.Proposer // rejects every write in a read-only cluster
+	node     *raftlog.Node    // unset in historical mode
+	commits  *dbwatch.Watcher // of other processes; unset in historical mode
+	proposer rest.Proposer    // rejects every write in a read-only cluster
 
 	// Set in replicated mode.
 	peers     *peer.Transport
@@ -74,6 +76,8 @@ func (m *member) startRaft(ctx context.Context, log *slog.Logger) (err error) {
 		return err
 	}
 	m.onStop(m.node.Stop)
+	m.commits = dbwatch.New(m.store)
+	m.spawn(m.commits.Run)
 	switch m.config.Mode {
 	case settings.Imported:
 		m.proposer = readOnlyImport{}

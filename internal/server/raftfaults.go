@@ -47,14 +47,11 @@ func (f *raftFaults) start(ctx context.Context) error {
 	if !f.lab {
 		return nil
 	}
-	resume, seen := func() {}, int64(0)
+	resume := func() {}
 	f.onStop(func() error { resume(); return nil })
-	f.poll(movesInterval/4, func(ctx context.Context) { // often, because kuberow raft waits for it
-		if version, err := f.store.DataVersion(ctx); err == nil && version != seen {
-			if resume, err = f.obey(ctx, resume); err == nil {
-				seen = version
-			}
-		}
+	f.member.onCommit(func(ctx context.Context) (err error) {
+		resume, err = f.obey(ctx, resume)
+		return err
 	})
 	return nil
 }

@@ -108,7 +108,7 @@ func (c *Cluster) serveLive(ctx context.Context, mover *clockMover, hooks hooks)
 		return err
 	}
 	c.switches.watch()
-	c.spawn(c.api.server.TakeProposals)
+	c.member.onCommit(c.api.server.TakePendingProposals)
 	if c.config.ClockMoves {
 		mover.watch()
 	}
@@ -140,7 +140,7 @@ func (c *Cluster) serveDeterministic(ctx context.Context, hooks hooks) error {
 func (c *Cluster) serveReadOnly(ctx context.Context, hooks hooks) error {
 	if c.config.Mode == settings.Imported { // only its objects are read-only
 		c.remember(ctx)
-		c.spawn(c.api.server.TakeProposals) // to reject them
+		c.member.onCommit(c.api.server.TakePendingProposals) // to reject them
 	}
 	if err := c.installViews(ctx); err != nil {
 		return err

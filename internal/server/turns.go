@@ -152,13 +152,18 @@ func (t *turns) steps(by time.Duration) {
 	}
 }
 
+// housekeepingInterval equals Raft's, whose own housekeeping is off in a deterministic cluster.
+const housekeepingInterval = 500 * time.Millisecond
+
 // listen does what other processes wish while no client asks for anything.
 func (t *turns) listen() {
-	for {
+	for committed := t.member.commits.Next(); ; {
 		select {
 		case <-t.ctx.Done():
 			return
-		case <-wakeup.Next(movesInterval):
+		case <-committed:
+			committed = t.member.commits.Next()
+		case <-wakeup.Next(housekeepingInterval):
 		}
 		t.lock("")
 		t.hear()

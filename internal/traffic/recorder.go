@@ -42,6 +42,9 @@ func (m *Monitor) enqueue(r *Request) {
 		return
 	}
 	rows[len(rows)-1].checks = nil
+	if len(m.pending) == 0 && m.flushTimer != nil {
+		m.flushTimer.Reset(flushInterval)
+	}
 	m.pending = append(m.pending, rows...)
 }
 
@@ -52,11 +55,14 @@ func clip(text string) string {
 
 // Run inserts the queued requests until ctx is done, and once more then.
 func (m *Monitor) Run(ctx context.Context) {
-	tick := time.NewTicker(flushInterval)
-	defer tick.Stop()
+	timer := time.NewTimer(flushInterval)
+	defer timer.Stop()
+	m.mu.Lock()
+	m.flushTimer = timer
+	m.mu.Unlock()
 	for ctx.Err() == nil {
 		select {
-		case <-tick.C:
+		case <-timer.C:
 		case <-ctx.Done():
 		}
 		if err := m.flush(context.WithoutCancel(ctx)); err != nil {

@@ -33,11 +33,12 @@ type Monitor struct {
 	Intercept  Interceptor // optional
 	Catalog    Catalog     // set by the API server
 
-	mu       sync.Mutex
-	pending  []Request      // not yet in api_request
-	dropped  int            // requests for which pending had no room
-	passed   map[check]bool // see checkRows
-	reported []Rule         // see reportNewRules
+	mu         sync.Mutex
+	flushTimer *time.Timer    // set by Run; armed while pending has rows
+	pending    []Request      // not yet in api_request
+	dropped    int            // requests for which pending had no room
+	passed     map[check]bool // see checkRows
+	reported   []Rule         // see reportNewRules
 }
 
 // Request describes one HTTP request. Only the goroutine that serves it may use it.

@@ -10,7 +10,10 @@ var epoch = time.Now()
 // Next returns a channel that receives at the next multiple of interval. Polls whose intervals divide each other
 // therefore share a wake-up.
 func Next(interval time.Duration) <-chan time.Time {
-	return time.After(untilNext(time.Since(epoch), interval))
+	return time.After(Until(interval))
 }
+
+// Until returns how long it takes until a channel from Next receives.
+func Until(interval time.Duration) time.Duration { return untilNext(time.Since(epoch), interval) }
 
 func untilNext(elapsed, interval time.Duration) time.Duration { return interval - elapsed%interval }
