@@ -20,13 +20,14 @@ import (
 // Each step is in the file before the clock makes it: time never goes back, also not after kill -9.
 
 const (
-	// movesInterval is how often data_version is compared, as for the table proposal.
-	movesInterval = 200 * time.Millisecond
 	// longestStep bounds a step: not every timer is one of the runner's.
 	longestStep = 10 * time.Second
-	// stepPatience is how long a step waits in a cluster that always has something to do, and busyStep how far it then goes.
-	stepPatience = 250 * time.Millisecond
-	busyStep     = 5 * time.Second
+	// settleTimeout is how long a step waits for a simulated cluster to settle. Only endless work should exceed it.
+	settleTimeout = time.Minute
+	// busyPatience replaces it for the rest of that move, and for real containers, which do not follow the clock.
+	busyPatience = 250 * time.Millisecond
+	// busyStep is how far the clock goes if the cluster has not settled.
+	busyStep = 5 * time.Second
 	// requestPatience is how long a step waits for the API requests of simulated pods.
 	requestPatience = 5 * time.Second
 )
@@ -38,6 +39,8 @@ type clockMover struct {
 	moving *clock.Stepped
 	member *member
 	leader *nodes.Leader
+
+	restless bool // a step of the current move exceeded settleTimeout
 }
 
 // watch carries out the moves that other processes ask for.
@@ -47,6 +50,7 @@ func (c *clockMover) watch() {
 		move = c.agreeOnMoves
 	}
 	c.member.onChange(c.leader, func(ctx context.Context) error {
+		c.restless = false
 		err := move(ctx)
 		c.leader.AnnounceJump(0)
 		if err != nil && ctx.Err() == nil {
@@ -59,20 +63,45 @@ func (c *clockMover) watch() {
 // nextStep is how many seconds the clock can go on, of those that are left, when all that is due by now is done.
 func (c *clockMover) nextStep(ctx context.Context, runner *controllers.Runner, left int64) (seconds int64, err error) {
 	c.leader.AnnounceJump(left)
-	next, err := runner.Quiet(ctx, stepPatience)
+	next, err := c.settle(ctx, runner)
 	if err != nil {
 		return 0, err
-	}
-	if simulator := c.leader.Simulator.Load(); simulator != nil {
-		limited, cancel := context.WithTimeout(ctx, requestPatience)
-		defer cancel()
-		_ = simulator.AwaitRequests(limited) // a request that hangs has to time out
 	}
 	step := busyStep
 	if !next.IsZero() {
 		step = min(next.Sub(c.moving.Now()), longestStep)
 	}
 	return min(left, max(1, int64((step+time.Second-1)/time.Second))), nil
+}
+
+// settle waits until all work that is due is done, and returns the time of the next timer. It returns the zero time
+// if it gave up.
+func (c *clockMover) settle(ctx context.Context, runner *controllers.Runner) (next time.Time, err error) {
+	simulator := c.leader.Simulator.Load()
+	if simulator == nil {
+		return runner.Quiet(ctx, busyPatience)
+	}
+	patience := settleTimeout
+	if c.restless {
+		patience = busyPatience
+	}
+	for deadline := time.Now().Add(patience); time.Now().Before(deadline); {
+		if next, err = runner.Quiet(ctx, time.Until(deadline)); err != nil {
+			return next, err
+		}
+		revision := c.store.Revision()
+		limited, cancel := context.WithTimeout(ctx, requestPatience)
+		timedOut := simulator.AwaitRequests(limited) != nil // a request that hangs needs the clock to go on
+		cancel()
+		if !next.IsZero() && (timedOut || c.store.Revision() == revision) {
+			return next, nil
+		}
+	}
+	if !c.restless {
+		c.log.Warn("the cluster does not settle, so the clock advances while work is pending", "waited", patience)
+	}
+	c.restless = true
+	return time.Time{}, nil
 }
 
 // makeMoves moves the clock until no row asks for more.
