@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"sync"
 
 	openapi_v2 "github.com/google/gnostic-models/openapiv2"
 	openapi_v3 "github.com/google/gnostic-models/openapiv3"
@@ -40,8 +41,12 @@ func (h *handler) hashes(parts []part) (map[string]string, error) {
 	defer h.mu.Unlock()
 	out := map[string]string{}
 	var definitions *pool
+	known := sync.OnceValue(h.knownHashes)
 	for _, p := range parts {
 		d := h.entry(p)
+		if d.hash == "" {
+			d.hash = known()[p.name]
+		}
 		if d.hash == "" {
 			var err error
 			if definitions == nil {

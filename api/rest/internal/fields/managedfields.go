@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
-	"k8s.io/client-go/applyconfigurations"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
@@ -24,8 +23,7 @@ import (
 // them; here is what they need to know of a kind: its schema, its conversion
 // and the fields that a path ignores. track.go calls them.
 //
-// The schema of the built-in kinds is one text that takes 115 ms and 15 MB to
-// parse. It is parsed at the first write, or earlier by Warm.
+// The schema of the built-in kinds (builtin.go) is decoded at the first write, or earlier by Warm.
 
 // Config is what Managers need of the server.
 type Config struct {
@@ -70,7 +68,7 @@ func NewManagers(c Config) *Managers {
 	}
 	f.conv = sync.OnceValue(func() managedfields.TypeConverter {
 		return &typeConverter{
-			builtIn: applyconfigurations.NewTypeConverter(clientscheme.Scheme),
+			builtIn: managedfields.NewSchemeTypeConverter(clientscheme.Scheme, builtinParser()),
 			deduced: managedfields.NewDeducedTypeConverter(),
 			more:    sync.OnceValue(f.moreTypes),
 			which:   map[schema.GroupVersionKind]*kindSchema{},
