@@ -11,6 +11,7 @@ import (
 
 	"kuberow/internal/base/screen"
 	"kuberow/internal/receipt"
+	"kuberow/walkthrough/internal/cmdline"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/internal/pager"
 	"kuberow/walkthrough/play"
@@ -39,6 +40,9 @@ type Attempt struct {
 	begun   *play.Chosen // names as they were when the exercise began
 	newest  int64        // origin of the last command that wrote
 	solved  bool
+
+	parsedWords []string // of the expected command; parsing it builds all of kubectl's commands
+	parsed      cmdline.Command
 
 	exerciseStart int64 // the revision at which the exercise began
 	sawSolution   bool  // before solving it

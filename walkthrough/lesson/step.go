@@ -69,8 +69,15 @@ func (a *Attempt) sameCommand(ctx context.Context, words, expected []string) boo
 	if err != nil {
 		return false
 	}
-	want, err := cmdline.Parse(expected)
-	return err == nil && got.Satisfies(want, func(name string) string {
+	if !slices.Equal(expected, a.parsedWords) {
+		want, err := cmdline.Parse(expected)
+		if err != nil {
+			return false
+		}
+		a.parsedWords = expected
+		a.parsed = want
+	}
+	return got.Satisfies(a.parsed, func(name string) string {
 		if resource, err := datadir.Kind(ctx, a.Desk.Database(), name); err == nil {
 			return resource.Name
 		}
