@@ -2,6 +2,8 @@ package workspace
 
 import (
 	"archive/tar"
+	"bufio"
+	"bytes"
 	"compress/gzip"
 	"errors"
 	"fmt"
@@ -14,6 +16,19 @@ import (
 // The home directory is a tmpfs, the only kind of storage whose size every engine can limit. The hub keeps a copy as
 // an archive, which only a container ever unpacks.
 
+// maxUncompressed bounds the memory for files that were copied and are not compressed yet.
+const maxUncompressed = 32 << 20
+
+// compressAfter compresses what write produces. That is about size bytes, and they are compressed only after write
+// has returned, so that the exercise is paused only while its files are copied.
+func compressAfter(size int64, write func(io.Writer) error) (*bytes.Buffer, error) {
+	var archive bytes.Buffer
+	compressed, _ := gzip.NewWriterLevel(&archive, gzip.BestSpeed) // the level is valid
+	const headers = 1 << 20
+	copied := bufio.NewWriterSize(compressed, int(min(size+headers, maxUncompressed)))
+	return &archive, errors.Join(write(copied), copied.Flush(), compressed.Close())
+}
+
 // pack archives the files, directories and symbolic links in dir. The files may have limit bytes in all, which only
 // sparse files and hard links can exceed.
 func pack(out io.Writer, dir string, limit int64) error {
@@ -22,8 +37,7 @@ func pack(out io.Writer, dir string, limit int64) error {
 		return err
 	}
 	defer func() { _ = root.Close() }()
-	compressed, _ := gzip.NewWriterLevel(out, gzip.BestSpeed) // the level is valid
-	archive := tar.NewWriter(compressed)
+	archive := tar.NewWriter(out)
 	err = fs.WalkDir(root.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case strings.HasSuffix(name, ".kuberow/cache") && entry.IsDir():
@@ -36,7 +50,7 @@ func pack(out io.Writer, dir string, limit int64) error {
 		}
 		return err
 	})
-	return errors.Join(err, archive.Close(), compressed.Close())
+	return errors.Join(err, archive.Close())
 }
 
 func packEntry(archive *tar.Writer, root *os.Root, name string, room *int64) error {
@@ -74,7 +88,7 @@ func packEntry(archive *tar.Writer, root *os.Root, name string, room *int64) err
 	return err
 }
 
-// unpack restores what pack wrote.
+// unpack restores a compressed archive from pack.
 func unpack(in io.Reader, dir string) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {

@@ -1,7 +1,6 @@
 package workspace
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -87,11 +86,13 @@ func routes(t *terminal) http.Handler {
 	mux.Handle("PUT /home", handle(func(_ http.ResponseWriter, r *http.Request) error { return unpack(r.Body, Home) }))
 	mux.Handle("GET /home", handle(func(w http.ResponseWriter, _ *http.Request) error {
 		defer debug.FreeOSMemory()
-		var archive bytes.Buffer
-		if err := t.paused(func() error { return pack(&archive, Home, capacity(Home)) }); err != nil {
+		archive, err := compressAfter(used(Home), func(out io.Writer) error {
+			return t.paused(func() error { return pack(out, Home, capacity(Home)) })
+		})
+		if err != nil {
 			return err
 		}
-		_, err := archive.WriteTo(w)
+		_, err = archive.WriteTo(w)
 		return err
 	}))
 	mux.Handle("/exercise/", http.StripPrefix("/exercise", &httputil.ReverseProxy{
@@ -151,4 +152,11 @@ func capacity(dir string) int64 {
 	var stat unix.Statfs_t
 	_ = unix.Statfs(dir, &stat)
 	return int64(stat.Blocks) * int64(stat.Bsize)
+}
+
+// used returns how many bytes of a file system are in use, or 0 if that is unknown.
+func used(dir string) int64 {
+	var stat unix.Statfs_t
+	_ = unix.Statfs(dir, &stat)
+	return int64(stat.Blocks-stat.Bfree) * int64(stat.Bsize)
 }

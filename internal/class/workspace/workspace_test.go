@@ -137,13 +137,12 @@ func TestHomeIsRestored(t *testing.T) {
 		"lab/.kuberow/cluster.db-shm": {}, "lab/.kuberow/cache/discovery": {},
 	}))
 	check(t, os.Symlink("/kuberow", filepath.Join(home, "kubectl")))
-	var archive bytes.Buffer
-	if err := pack(&archive, home, 10); err == nil || !strings.Contains(err.Error(), "lab/run.sh") {
+	if err := pack(io.Discard, home, 10); err == nil || !strings.Contains(err.Error(), "lab/run.sh") {
 		t.Errorf("got %v, want an error that names the file beyond the limit", err)
 	}
-	archive.Reset()
-	check(t, pack(&archive, home, 100))
-	check(t, unpack(&archive, restored))
+	archive, err := compressAfter(100, func(out io.Writer) error { return pack(out, home, 100) })
+	check(t, err)
+	check(t, unpack(archive, restored))
 	kept, _ := filepath.Glob(filepath.Join(restored, "lab/.kuberow/*"))
 	wal, _ := os.ReadFile(filepath.Join(restored, "lab/.kuberow/cluster.db-wal"))
 	link, _ := os.Readlink(filepath.Join(restored, "kubectl"))
