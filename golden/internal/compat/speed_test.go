@@ -17,19 +17,22 @@ import (
 	"kuberow/golden/internal/e2e"
 )
 
-// BenchmarkAgainstRelease reports the time of the current binary divided by that of the last release. The two take
-// turns, and each ratio is the median of the rounds.
-func BenchmarkAgainstRelease(b *testing.B) {
+func BenchmarkAgainstRelease(b *testing.B) { reportRatios(b, timeOneCluster) }
+
+// reportRatios reports the times of the current binary divided by those of the last release. The two take turns, and
+// each ratio is the median of the rounds.
+func reportRatios(b *testing.B, measure func(b *testing.B, binary string) map[string]time.Duration) {
 	ratios := map[string][]float64{}
 	binaries := []string{*releaseBinary, *currentBinary}
 	for b.Loop() {
 		times := map[string]map[string]time.Duration{}
 		for _, binary := range binaries {
-			times[binary] = timeOneCluster(b, binary)
+			times[binary] = measure(b, binary)
 		}
 		for name, released := range times[*releaseBinary] {
 			ratios[name] = append(ratios[name], times[*currentBinary][name].Seconds()/released.Seconds())
 		}
+		b.Log("release:", times[*releaseBinary], "current:", times[*currentBinary])
 		slices.Reverse(binaries)
 	}
 	for name, values := range ratios {
