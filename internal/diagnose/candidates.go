@@ -3,10 +3,11 @@ package diagnose
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/fielddiff"
 )
 
 // A version is a row of kv that may have changed more than an object's status.
@@ -37,8 +38,8 @@ func (r *reader) versionsOf(ctx context.Context, key string) ([]*version, error)
 			AND (is_lost OR coalesce(q.path, '') NOT GLOB '*/' || ?2 || '/status')
 		ORDER BY kv.id`, key, cmp.Or(key[strings.LastIndex(key, "/")+1:], "*"))
 	for _, v := range versions {
-		v.object = decode(v.After)
-		v.differences = difference{was: decode(v.Before), now: v.object}.innermost()
+		v.object = fielddiff.Decode(v.After)
+		v.differences = differences(fielddiff.Decode(v.Before), v.object, innermost)
 		if v.Change == "updated" && !v.IsLost && slices.ContainsFunc(v.differences, isBinding) {
 			v.differences = nil
 		}
@@ -49,11 +50,6 @@ func (r *reader) versionsOf(ctx context.Context, key string) ([]*version, error)
 
 // isBinding recognizes the scheduler's write, which is a step of every pod's start and not an edit.
 func isBinding(d difference) bool { return d.field == "spec.nodeName" && d.was == nil }
-
-func decode(text []byte) (value any) {
-	_ = json.Unmarshal(text, &value) // what is not JSON has no fields
-	return value
-}
 
 // A candidate is a write that changed a suspect, or created the failing object.
 type candidate struct {

@@ -2,12 +2,12 @@ package diagnose
 
 import (
 	"fmt"
-	"maps"
-	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"kuberow/internal/base/fielddiff"
 )
 
 // A fieldPath names a field in every version of an object. It has the name of a list's item in place of its position,
@@ -38,7 +38,7 @@ func resolvePath(text string, value any) (path fieldPath) {
 			path = append(path, step[1]+step[2])
 			value = object[step[1]+step[2]]
 		case i < len(list):
-			path = append(path, itemNames(list)[i])
+			path = append(path, nameAt(list, i))
 			value = list[i]
 		default:
 			return path
@@ -47,19 +47,19 @@ func resolvePath(text string, value any) (path fieldPath) {
 	return path
 }
 
-// itemNames identifies each item by its name or key, and by how many items before it have the same one.
-func itemNames(list []any) (names []string) {
-	seen := map[string]int{}
-	for _, item := range list {
-		object, _ := item.(map[string]any)
-		first := itemName(object["name"], object["key"], 0)
-		names = append(names, itemName(object["name"], object["key"], seen[first]))
-		seen[first]++
+// nameAt identifies an item by its key, and by how many items before it have the same one.
+func nameAt(list []any, i int) string {
+	key := fielddiff.Key(list[i])
+	earlier := 0
+	for _, item := range list[:i] {
+		if fielddiff.Key(item) == key {
+			earlier++
+		}
 	}
-	return names
+	return itemName(key, earlier)
 }
 
-func itemName(name, key any, earlier int) string { return fmt.Sprintf("%v/%v#%d", name, key, earlier) }
+func itemName(key string, earlier int) string { return key + "#" + strconv.Itoa(earlier) }
 
 // A difference is a field with its values in two versions of an object. A value is nil if the field is absent.
 type difference struct {
@@ -67,6 +67,7 @@ type difference struct {
 	field        string // as it is printed, such as spec.containers[0].image
 	was, now     any
 	isCredential bool
+	isMove       bool
 }
 
 // name returns the last part of the path.
@@ -77,83 +78,48 @@ func (d difference) name() string {
 	return d.path[len(d.path)-1]
 }
 
-// outermost returns the outermost fields that were added or removed, and the values that were changed.
-func (d difference) outermost() []difference {
-	return d.descend(func(d difference) bool { return d.was != nil && d.now != nil })
-}
+// The outermost fields that a write added or removed are printed. Each value inside them is weighed.
+var (
+	outermost = fielddiff.Options{Renames: true, WholeLists: true}
+	innermost = fielddiff.Options{Renames: true, WholeLists: true, Leaves: true}
+)
 
-// innermost returns each value that was added, removed or changed.
-func (d difference) innermost() []difference {
-	return d.descend(func(difference) bool { return true })
-}
-
-func (d difference) descend(enters func(difference) bool) (found []difference) {
-	if reflect.DeepEqual(d.was, d.now) {
-		return nil
-	}
-	if enters(d) {
-		for _, part := range append(d.members(), d.items()...) {
-			found = append(found, part.descend(enters)...)
+func differences(was, now any, depth fielddiff.Options) (found []difference) {
+	for _, c := range fielddiff.Compare(was, now, depth) {
+		if !c.IsHeading {
+			found = append(found, locate(c, was, now))
 		}
-	}
-	if len(found) == 0 {
-		return []difference{d}
 	}
 	return found
 }
 
-func (d difference) part(name, field string, was, now any) difference {
-	return difference{path: append(slices.Clip(d.path), name), field: field, was: was, now: now}
+// locate follows a change's path through the two versions.
+func locate(c fielddiff.Change, was, now any) difference {
+	d := difference{was: c.Was, now: c.Now, isMove: c.Moved}
+	for _, step := range c.Path {
+		name := step.Name
+		if step.Item == nil {
+			wasObject, _ := was.(map[string]any)
+			nowObject, _ := now.(map[string]any)
+			d.field = strings.TrimPrefix(d.field+"."+name, ".")
+			d.isCredential = isCredential(wasObject, name) || isCredential(nowObject, name)
+			was = wasObject[name]
+			now = nowObject[name]
+		} else {
+			d.field += fmt.Sprintf("[%d]", step.Item.Position())
+			was, name = itemAt(was, step.Item.Was, "")
+			now, name = itemAt(now, step.Item.Now, name)
+		}
+		d.path = append(d.path, name)
+	}
+	return d
 }
 
-// members pairs the fields of two objects.
-func (d difference) members() (parts []difference) {
-	was, _ := d.was.(map[string]any)
-	now, _ := d.now.(map[string]any)
-	names := slices.AppendSeq(slices.Collect(maps.Keys(was)), maps.Keys(now))
-	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
-		part := d.part(name, strings.TrimPrefix(d.field+"."+name, "."), was[name], now[name])
-		part.isCredential = isCredential(was, name) || isCredential(now, name)
-		parts = append(parts, part)
+// itemAt returns an item and its name, or nil and the fallback if this version lacks it.
+func itemAt(value any, i int, fallback string) (item any, name string) {
+	if i < 0 {
+		return nil, fallback
 	}
-	return parts
-}
-
-// items pairs the objects of two lists by name. An item that has taken the place of another counts as renamed.
-func (d difference) items() (parts []difference) {
-	was := objectList(d.was)
-	now := objectList(d.now)
-	wasNames := itemNames(was)
-	nowNames := itemNames(now)
-	isPaired := map[int]bool{}
-	for i, name := range nowNames {
-		part := d.part(name, fmt.Sprintf("%s[%d]", d.field, i), nil, now[i])
-		old := slices.Index(wasNames, name)
-		if old < 0 && i < len(was) && !slices.Contains(nowNames, wasNames[i]) {
-			old = i
-		}
-		if old >= 0 {
-			part.was = was[old]
-			isPaired[old] = true
-		}
-		parts = append(parts, part)
-	}
-	for i, name := range wasNames {
-		if !isPaired[i] {
-			parts = append(parts, d.part(name, fmt.Sprintf("%s[%d]", d.field, i), was[i], nil))
-		}
-	}
-	return parts
-}
-
-// objectList returns nil for anything but a list of objects. Other lists, such as a command, are single values.
-func objectList(value any) []any {
 	list, _ := value.([]any)
-	for _, item := range list {
-		if _, isObject := item.(map[string]any); !isObject {
-			return nil
-		}
-	}
-	return list
+	return list[i], nameAt(list, i)
 }

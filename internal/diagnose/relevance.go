@@ -82,7 +82,7 @@ func (q *inquiry) isInCommand(d difference) bool {
 			return true
 		}
 		for _, variable := range c.Env {
-			isChanged := d.path.has(itemName(variable.Name, nil, 0)) ||
+			isChanged := d.path.has(itemName(variable.Name, 0)) ||
 				d.path.has("data") && d.name() == keyOf(variable.ValueFrom)
 			if isChanged && slices.Contains(words, variable.Name) {
 				return true

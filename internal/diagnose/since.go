@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"kuberow/internal/base/fielddiff"
 	"kuberow/internal/redact"
 )
 
@@ -34,7 +35,7 @@ type Write struct {
 // have the name of a credential.
 type Change struct {
 	Field  string `json:"field"`
-	Action string `json:"action"` // added, changed or removed
+	Action string `json:"action"` // added, changed, moved or removed
 	Was    string `json:"was,omitempty"`
 	Now    string `json:"now,omitempty"`
 }
@@ -89,21 +90,26 @@ func author(user, agent, command string) string {
 // changes describes what a write did to the suspects.
 func (c *candidate) changes() (changes []Change) {
 	isSecret := redact.IsSecret(c.Key)
-	whole := difference{was: decode(c.Before), now: c.object}
+	was := c.Before
+	now := c.After
 	if !isSecret { // another object can embed one
-		whole = difference{was: decode(redact.Value(c.Key, c.Before)), now: decode(redact.Value(c.Key, c.After))}
+		was = redact.Value(c.Key, was)
+		now = redact.Value(c.Key, now)
 	}
-	for _, d := range whole.outermost() {
+	for _, d := range differences(fielddiff.Decode(was), fielddiff.Decode(now), outermost) {
 		if !slices.ContainsFunc(c.paths, d.path.overlaps) {
 			continue
 		}
 		change := Change{Field: d.field, Action: "changed"}
-		if d.was == nil {
+		switch {
+		case d.isMove:
+			change.Action = "moved"
+		case d.was == nil:
 			change.Action = "added"
-		} else if d.now == nil {
+		case d.now == nil:
 			change.Action = "removed"
 		}
-		if !isSecret && !d.isCredential {
+		if !isSecret && !d.isCredential && !d.isMove {
 			change.Was = quote(d.was)
 			change.Now = quote(d.now)
 		}

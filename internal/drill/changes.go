@@ -116,8 +116,12 @@ func netChanges(original []byte, writes []write) (changes []change) {
 		previous = w.Value
 	}
 	for _, f := range ripple.Compare(original, last.Value) {
-		if isWorthShowing(f, original == nil) {
-			changes = append(changes, change{f, object, author[f.Path]})
+		if isWorthShowing(f) {
+			by, ok := author[f.Path]
+			if !ok { // a later write has shifted the item's position
+				by = last
+			}
+			changes = append(changes, change{f, object, by})
 		}
 	}
 	return changes
@@ -127,14 +131,16 @@ func netChanges(original []byte, writes []write) (changes []change) {
 var generated = regexp.MustCompile(`^(apiVersion|kind|status|spec\.clusterIPs?)\b` +
 	`|^spec\.taints\[node\.kubernetes\.io/|\.(terminationMessage\w+|successThreshold|serviceAccount)$`)
 
-func isWorthShowing(f ripple.Field, isNew bool) bool {
+func isWorthShowing(f ripple.Field) bool {
 	if strings.HasPrefix(f.Path, "metadata.") {
 		return strings.HasPrefix(f.Path, "metadata.labels")
 	}
 	if generated.MatchString(f.Path) {
 		return false
 	}
-	return isNew || f.Now != "{}" || strings.HasSuffix(f.Path, "Selector")
+	// The fields that follow show that a map or list was filled or emptied. An empty selector has a meaning of its own.
+	isHeading := func(value string) bool { return value == "{...}" || value == "[...]" }
+	return !isHeading(f.Was) && !isHeading(f.Now) || strings.HasSuffix(f.Path, "Selector")
 }
 
 func refOf(object []byte) ref {

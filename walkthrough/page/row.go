@@ -28,6 +28,8 @@ type detail struct {
 
 	What     string  `json:"what,omitempty"`     // what an update changed
 	Deletion []stage `json:"deletion,omitempty"` // of an object that is terminating, or was
+
+	Uncompared bool `json:"uncompared,omitempty"` // the other row is compacted, so Fields has all fields
 }
 
 type cause struct {
@@ -78,6 +80,12 @@ func (p *Page) detail(ctx context.Context, id, beside int64) (*detail, error) {
 		return nil, err
 	}
 	d := &detail{ID: id, Revision: r.Revision, Kind: r.Kind, Object: r.Object, Did: did(r), By: r.By(), Lane: r.Lane(), Fields: fields}
+	if beside > 0 || r.Version != 1 {
+		err := p.store.Reader().GetContext(ctx, &d.Uncompared, `SELECT count(*) = 0 FROM kv WHERE id = ?`, beside)
+		if err != nil {
+			return nil, err
+		}
+	}
 	links, err := p.links(ctx, chain)
 	if err != nil {
 		return nil, err

@@ -43,7 +43,7 @@ func printDiff(ctx context.Context, db sqlx.QueryerContext, a, b int64, resource
 		o.Object = screen.Plain(o.Object)
 		fields := Compare(o.Was, o.Now)
 		switch {
-		case o.Was == nil && o.Now == nil || len(fields) == 0:
+		case (o.Was == nil) == (o.Now == nil) && len(fields) == 0:
 			continue
 		case o.Was == nil:
 			fmt.Fprintf(out, "%s: new\n", o.Object)

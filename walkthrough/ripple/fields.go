@@ -1,169 +1,73 @@
 package ripple
 
+// Summaries of the fields that [Compare] returns.
+
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 )
-
-// Field is one field of an object that differs between two of its rows.
-type Field struct {
-	Path     string // spec.template.spec.containers[web].image
-	Was, Now string // as JSON, a string without its quotes; "" where there was none
-	whole    string // the path of the outermost map or list element that was added or removed with it, if any
-}
-
-// Compare gives the fields in which two objects differ, in the order of their paths. Elements of a list
-// are told by their name or type where they have one, as people do.
-func Compare(was, now []byte) []Field {
-	if fields := CompareReadability(was, now); fields != nil {
-		return fields
-	}
-	was, now = shortenCiphertexts(was, now)
-	return CompareBy(elementName, was, now)
-}
-
-// segment is one step of a path.
-var segment = regexp.MustCompile(`\.?[^.\[]+|\[[^\]]*\]`)
-
-// prefixes returns the paths that lead to a path, and the path itself.
-func prefixes(path string) (all []string) {
-	for _, at := range segment.FindAllStringIndex(path, -1) {
-		all = append(all, path[:at[1]])
-	}
-	return all
-}
-
-// missingFrom returns a function that finds the outermost part of a path that an object lacks. That is never a whole
-// list, nor a map such as data or metadata.labels, whose entries are unrelated.
-func missingFrom(flat map[string]string) func(path string) string {
-	paths := slices.Sorted(maps.Keys(flat))
-	has := func(prefix string) bool {
-		i, _ := slices.BinarySearch(paths, prefix)
-		return i < len(paths) && strings.HasPrefix(paths[i], prefix)
-	}
-	return func(path string) string {
-		for depth, prefix := range prefixes(path) {
-			_, leaf := flat[prefix]
-			collection := depth == 0 || depth == 1 && strings.HasPrefix(path, "metadata.") ||
-				strings.HasPrefix(path[len(prefix):], "[") || strings.HasSuffix(prefix, ".labels")
-			if !collection && !leaf && !has(prefix+".") && !has(prefix+"[") {
-				return prefix
-			}
-		}
-		return ""
-	}
-}
-
-// Namer names an element of a list, for its path.
-type Namer func(list string, i int, v any) string
-
-// CompareBy is Compare with other names for the elements of lists.
-func CompareBy(element Namer, was, now []byte) []Field {
-	a, b := Flatten(element, was), Flatten(element, now)
-	added, removed := missingFrom(a), missingFrom(b)
-	var changed []Field
-	for path, v := range b {
-		if a[path] != v {
-			changed = append(changed, Field{path, a[path], v, added(path)})
-		}
-	}
-	for path, v := range a {
-		if _, ok := b[path]; !ok && v != "{}" && v != "[]" {
-			changed = append(changed, Field{path, v, "", removed(path)})
-		}
-	}
-	slices.SortFunc(changed, func(x, y Field) int { return strings.Compare(x.Path, y.Path) })
-	return changed
-}
-
-// Flatten gives every value of an object that holds no others, by its path.
-func Flatten(element Namer, object []byte) map[string]string {
-	flat := map[string]string{}
-	d := json.NewDecoder(bytes.NewReader(object))
-	d.UseNumber()
-	var v any
-	if d.Decode(&v) == nil {
-		flattenInto(flat, element, "", v)
-	}
-	return flat
-}
-
-func flattenInto(flat map[string]string, element Namer, path string, v any) {
-	switch v := v.(type) {
-	case map[string]any:
-		for name, value := range v {
-			if strings.ContainsAny(name, "./") {
-				name = "[" + name + "]"
-			} else if path != "" {
-				name = "." + name
-			}
-			flattenInto(flat, element, path+name, value)
-		}
-		if len(v) == 0 {
-			flat[path] = "{}"
-		}
-	case []any:
-		for i, value := range v {
-			flattenInto(flat, element, path+"["+element(path, i, value)+"]", value)
-		}
-		if len(v) == 0 {
-			flat[path] = "[]"
-		}
-	case nil: // as good as absent
-	default:
-		flat[path] = fmt.Sprint(v)
-	}
-}
-
-// elementName tells an element of a list from the others.
-func elementName(list string, i int, v any) string {
-	if s, ok := v.(string); ok && strings.HasSuffix(list, "finalizers") { // a set, whose order says nothing
-		return s
-	}
-	if m, ok := v.(map[string]any); ok {
-		for _, key := range []string{"name", "type", "uid", "ip", "key"} {
-			if s, ok := m[key].(string); ok && s != "" {
-				return s
-			}
-		}
-	}
-	return strconv.Itoa(i)
-}
 
 // bookkeeping are fields that change with every other one, or say nothing to a person.
 var bookkeeping = []string{"metadata.generation", "metadata.resourceVersion", "status.observedGeneration", "metadata.annotations[kubectl.kubernetes.io/last-applied-configuration]",
 	"metadata.annotations[deployment.kubernetes.io/"}
 
-// telling words a change by the one field that says most.
-func telling(fields []Field) (long, short string) {
-	if best := byMeaning(fields); len(best) > 0 {
-		return best[0].words()
-	}
-	return "changed", "changed"
-}
+// A phrase describes one change, in a long and a short form.
+type phrase struct{ long, short string }
 
-// otherWords are those of the other fields, each once: a container that came has many fields, and is one thing.
-func otherWords(fields []Field) (others []string) {
-	first, _ := telling(fields)
+// A gist has a phrase for every change of a write, the most important first. Each summary is made from one.
+type gist []phrase
+
+func gistOf(fields []Field) (g gist) {
+	times := map[phrase]int{}
 	for _, f := range byMeaning(fields) {
-		if long, _ := f.words(); long != first && !slices.Contains(others, long) {
-			others = append(others, long)
+		long, short := f.words()
+		p := phrase{long, short}
+		if times[p]++; times[p] == 1 {
+			g = append(g, p)
 		}
 	}
-	return others
+	for i, p := range g {
+		if n := times[p]; n > 1 {
+			g[i] = phrase{fmt.Sprintf("%s ×%d", p.long, n), fmt.Sprintf("%s ×%d", p.short, n)}
+		}
+	}
+	return g
 }
+
+// long names the first n changes, and counts the others: replicas 1 → 2, image a → b, 3 more.
+func (g gist) long(n int) string {
+	var words []string
+	for _, p := range g[:min(n, len(g))] {
+		words = append(words, p.long)
+	}
+	return strings.Join(words, ", ") + g.rest(n)
+}
+
+func (g gist) short() string {
+	if len(g) == 0 {
+		return ""
+	}
+	return g[0].short + g.rest(1)
+}
+
+func (g gist) rest(named int) string {
+	if len(g) <= named {
+		return ""
+	}
+	return fmt.Sprintf(", %d more", len(g)-named)
+}
+
+// earlierGone replaces the changes of a write that has nothing to be compared with.
+const earlierGone = "earlier version compacted"
 
 // byMeaning leaves out bookkeeping, and puts first what says most: what should be before what is, short paths before long ones.
 // Of the fields that were added or removed together, it keeps the first.
 func byMeaning(fields []Field) []Field {
 	fields = slices.DeleteFunc(slices.Clone(fields), func(f Field) bool {
-		return slices.ContainsFunc(bookkeeping, func(b string) bool { return strings.HasPrefix(f.Path, b) })
+		return f.isDetail ||
+			slices.ContainsFunc(bookkeeping, func(b string) bool { return strings.HasPrefix(f.Path, b) })
 	})
 	rank := func(f Field) int {
 		n := strings.Count(f.Path, ".")
@@ -173,7 +77,7 @@ func byMeaning(fields []Field) []Field {
 		if number.MatchString(f.Path) {
 			n += 10
 		}
-		if incidental.MatchString(f.Path) || strings.HasPrefix(f.Path, "status.") && f.Was == "" && f.Now == "0" {
+		if f.isMove || incidental.MatchString(f.Path) || strings.HasPrefix(f.Path, "status.") && f.Was == "" && f.Now == "0" {
 			n += 50
 		}
 		return n
@@ -205,8 +109,8 @@ var incidental = regexp.MustCompile(`^status\..*(Time|\]\.(message|reason|type|o
 // number is the place of an element that has no name: it says little.
 var number = regexp.MustCompile(`\[\d+\]$`)
 
-// element is a path into a list: what the list is called, and the element.
-var element = regexp.MustCompile(`(\w+)\[([^\[\]]+)\][^\[\]]*$`)
+// element is a path into a list: what the list is called, and the element, without the position of a repeated key.
+var element = regexp.MustCompile(`(\w+)\[([^\[\]]+?)(?:#\d+)?\][^\[\]]*$`)
 
 // words names the field by its last part: replicas 2 → 5.
 // What was added or removed is named as a whole: taints + dedicated.
@@ -224,6 +128,8 @@ func (f Field) words() (long, short string) {
 	}
 	f.Was, f.Now = brief(f.Was), brief(f.Now)
 	switch spec := strings.HasPrefix(f.Path, "spec.") && !named; {
+	case f.isMove && in != nil:
+		return in[1] + " reordered", in[1] + " reordered"
 	case f.whole != "" && !condition:
 		return f.wholeWords(name)
 	case spec && f.Now == "true":

@@ -171,12 +171,15 @@ func (r *Ripple) name() {
 			several[set] = several[set] || first[set] != l.Key
 		}
 	}
+	mentioned := map[string]bool{}
 	for i, l := range r.Lines {
 		l.Named, l.siblings = several[l.Kind], several[family(l)]
 		if i > 0 && l.Up != nil {
 			above := r.Lines[i-1]
 			l.apart = (l.Named || len(l.Up.Rows) > 1) && (above.Key != l.Key || len(above.Rows) > 1)
 		}
+		l.apart = l.apart || !mentioned[l.Key]
+		mentioned[l.Key] = true
 	}
 }
 

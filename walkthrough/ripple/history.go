@@ -1,6 +1,7 @@
 package ripple
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -188,7 +189,7 @@ func (r *Row) Creation() string {
 	return "created"
 }
 
-// mostWords is how many fields a line of history names.
+// mostWords is how many fields a line of history or of why names.
 const mostWords = 2
 
 // what happened, and the fields that changed.
@@ -207,6 +208,9 @@ func (r *Row) what(ctx context.Context, db sqlx.QueryerContext) (string, []Field
 	if err != nil {
 		return "", nil, err
 	}
+	if was == nil {
+		return cmp.Or(r.state(), word) + " (" + earlierGone + ")", nil, nil
+	}
 	fields := Compare(was, now)
 	if r.Status != "" {
 		return r.state(), fields, nil
@@ -217,17 +221,5 @@ func (r *Row) what(ctx context.Context, db sqlx.QueryerContext) (string, []Field
 	if i := slices.IndexFunc(fields, func(f Field) bool { return f.Path == "spec.nodeName" }); word == "scheduled" && i >= 0 {
 		return "on " + fields[i].Now, fields, nil
 	}
-	best := byMeaning(fields)
-	var words []string
-	for _, f := range best[:min(len(best), mostWords)] {
-		long, _ := f.words()
-		words = append(words, long)
-	}
-	if more := len(best) - mostWords; more > 0 {
-		words = append(words, fmt.Sprintf("%d more", more))
-	}
-	if len(words) == 0 {
-		return word, fields, nil
-	}
-	return strings.Join(words, ", "), fields, nil
+	return cmp.Or(gistOf(fields).long(mostWords), word), fields, nil
 }

@@ -116,16 +116,17 @@ func (l *Line) describeWrite(ctx context.Context, db sqlx.QueryerContext) ([]str
 		err := json.Unmarshal(now, &pod)
 		return l.withObject("on " + pod.Spec.NodeName), err
 	}
-	if text := l.progress(now); text != "" && (l.Named || l.Kind == "Node") {
+	if text := l.newProgress(was, now); text != "" && (l.Named || l.Kind == "Node") {
 		return []string{l.name() + ": " + text, text}, nil
 	} else if text != "" {
 		return []string{text}, nil
 	}
-	fields := Compare(was, now)
-	long, short := l.gistOf(fields)
-	if more := otherWords(fields); len(more) > 0 && l.Foreign() { // who types changes things that have nothing to do with each other
-		return l.several(long, short, more), nil
+	g := l.summarize(was, now)
+	if len(g) > 1 {
+		return l.several(g), nil
 	}
+	long := cmp.Or(g.long(1), word)
+	short := cmp.Or(g.short(), word)
 	return []string{l.Kind + " " + l.name() + " " + long, l.name() + " " + long, l.name() + " " + short, long, short}, nil
 }
 
@@ -135,14 +136,16 @@ func (l *Line) states(suffix string) []string {
 }
 
 // several words a change of more than one thing: all of them where they are few and there is room, else how many more there are.
-func (l *Line) several(long, short string, more []string) (texts []string) {
-	if len(more) < toldChanges {
-		all := strings.Join(append([]string{long}, more...), ", ")
+func (l *Line) several(g gist) (texts []string) {
+	long := g[0].long
+	short := g[0].short
+	if len(g) <= toldChanges {
+		all := g.long(toldChanges)
 		texts = append(texts, l.Kind+" "+l.name()+" "+all, l.name()+" "+all)
 	}
-	rest := fmt.Sprintf(" and %d more", len(more))
+	rest := fmt.Sprintf(" and %d more", len(g)-1)
 	return append(texts, l.Kind+" "+l.name()+" "+long+rest, l.name()+" "+long+rest, l.name()+" "+short+rest, long+rest, short+rest,
-		fmt.Sprintf("%d fields changed", len(more)+1))
+		fmt.Sprintf("%d fields changed", len(g)))
 }
 
 // compared is how many objects of a line are looked at, and told how many changes of them.
@@ -160,7 +163,7 @@ func (l *Line) changes(ctx context.Context, db sqlx.QueryerContext) ([]string, e
 		if err != nil {
 			return nil, err
 		}
-		if long, _ := l.gistOf(Compare(was, now)); !slices.Contains(said, long) {
+		if long := cmp.Or(l.summarize(was, now).long(1), "changed"); !slices.Contains(said, long) {
 			said = append(said, long)
 		}
 	}
@@ -189,6 +192,16 @@ func values(ctx context.Context, db sqlx.QueryerContext, before, after int64) (n
 		err = fmt.Errorf("read row %d: %w", after, err)
 	}
 	return now, was, err
+}
+
+// newProgress is progress, except for a state such as Bound or Ready that the write did not set.
+func (l *Line) newProgress(was, now []byte) string {
+	text := l.progress(now)
+	isCount := strings.ContainsAny(text, "0123456789") // which reports on other objects, and claims no change
+	if !isCount && (len(was) == 0 || text == l.progress(was)) {
+		return ""
+	}
+	return text
 }
 
 // progress is what an object says that tells of others: "2 of 3 ready"; "" for one that does not.

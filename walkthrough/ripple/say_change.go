@@ -22,7 +22,7 @@ func (r *Row) did() string {
 }
 
 // Change says what an update changed, such as "replicas 2 → 3", in a long and a short form. Both are empty for a
-// creation, a deletion, a Secret, or a row whose previous version is compacted.
+// creation, a deletion, a Secret, or a row that is compacted.
 func Change(ctx context.Context, db sqlx.QueryerContext, r *Row) (long, short string, err error) {
 	switch {
 	case r.ID == 0 || r.Version <= 1 || strings.HasPrefix(r.Key, "/registry/secrets/"):
@@ -33,27 +33,30 @@ func Change(ctx context.Context, db sqlx.QueryerContext, r *Row) (long, short st
 		return r.word(), r.word(), nil
 	}
 	now, was, err := values(ctx, db, r.PrevID, r.ID)
-	if err != nil || was == nil {
+	if err != nil {
 		return "", "", err
 	}
 	now = redact.Value(r.Key, now)
 	was = redact.Value(r.Key, was)
-	if text := (&Line{Row: *r, News: r.news()}).progress(now); text != "" {
+	if text := (&Line{Row: *r, News: r.news()}).newProgress(was, now); text != "" {
 		return text, text, nil
 	}
-	fields := Compare(was, now)
-	if len(byMeaning(fields)) == 0 {
-		return "", "", nil
+	g := r.summarize(was, now)
+	for i, p := range g {
+		g[i] = phrase{screen.Cut(p.long, longestChange), screen.Cut(p.short, longestChange)}
 	}
-	long, short = r.gistOf(fields)
-	return screen.Cut(long, longestChange), screen.Cut(short, longestChange), nil
+	return g.long(mostWords), g.short(), nil
 }
 
 // longestChange keeps a large value out of a chain of causes.
 const longestChange = 100
 
-// gistOf is telling, with the usual terms for what the control plane does to a pod.
-func (r *Row) gistOf(fields []Field) (long, short string) {
+// summarize is gistOf, with the usual terms for what the control plane does to a pod.
+func (r *Row) summarize(was, now []byte) gist {
+	if len(was) == 0 {
+		return gist{{"changed (" + earlierGone + ")", "changed"}}
+	}
+	fields := Compare(was, now)
 	value := func(path string) string {
 		if i := slices.IndexFunc(fields, func(f Field) bool { return f.Path == path }); i >= 0 {
 			return fields[i].Now
@@ -63,15 +66,15 @@ func (r *Row) gistOf(fields []Field) (long, short string) {
 	switch {
 	case r.Kind != "Pod":
 	case value("spec.nodeName") != "":
-		return "on " + value("spec.nodeName"), "scheduled"
+		return gist{{"on " + value("spec.nodeName"), "scheduled"}}
 	case value("status.nominatedNodeName") != "":
-		return "nominated for " + value("status.nominatedNodeName"), "nominated"
+		return gist{{"nominated for " + value("status.nominatedNodeName"), "nominated"}}
 	case value("status.conditions[PodScheduled].reason") == "Unschedulable":
-		return "unschedulable", "unschedulable"
+		return gist{{"unschedulable", "unschedulable"}}
 	case value("status.conditions[Ready].status") == "False":
-		return "not ready", "not ready"
+		return gist{{"not ready", "not ready"}}
 	}
-	return telling(fields)
+	return gistOf(fields)
 }
 
 // describeDeletion adds what holds a terminating object, or who requested a deletion that this ripple only completed.

@@ -46,9 +46,9 @@ func damages(object, value []byte) bool {
 func CompareReadability(was, now []byte) []Field {
 	switch {
 	case damages(was, now):
-		return []Field{{Path: "(value)", Was: readable, Now: unreadable}}
+		return []Field{{Path: wholeValue, Was: readable, Now: unreadable}}
 	case damages(now, was):
-		return []Field{{Path: "(value)", Was: unreadable, Now: readable}}
+		return []Field{{Path: wholeValue, Was: unreadable, Now: readable}}
 	}
 	return nil
 }

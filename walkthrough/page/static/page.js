@@ -275,10 +275,10 @@ function panel() {
     fill(`<button class="close" data-close aria-label="close">×</button>
       <p class="soft">revision ${d.revision}${mates.length > 1 ? ` <span class="pager"><button data-row="${mates.at(i - 1)}" aria-label="previous">‹</button> ${i + 1} of ${mates.length} <button data-row="${mates[(i + 1) % mates.length]}" aria-label="next">›</button></span>` : ''}</p>
       <h3>${esc(d.kind)} <span>${esc(name.at(-1))}</span></h3>${tabBar(tab, d.logs)}`
-      + (content ? content : view.other ? `<h2>Compared with another row</h2>${folded(changes(d.fields), 24)}` : `<div id="diagnosis"></div>
+      + (content ? content : view.other ? `<h2>${d.uncompared ? 'Fields (other row compacted)' : 'Compared with another row'}</h2>${folded(changes(d.fields), 24)}` : `<div id="diagnosis"></div>
       ${causeLists(d)}
       ${d.message ? `<blockquote>${esc(d.message)}</blockquote>` : ''}
-      <h2>${['created', 'imported'].includes(d.did) ? 'Fields' : d.did === 'deleted' ? 'Deleted fields' : 'Changed fields'}</h2>
+      <h2>${d.uncompared ? 'Fields (earlier version compacted)' : ['created', 'imported'].includes(d.did) ? 'Fields' : d.did === 'deleted' ? 'Deleted fields' : 'Changed fields'}</h2>
       ${folded(changes(d.fields))}
       <h2>View in a terminal</h2>
       ${copy('sqlite3', `SELECT json(value) FROM kv WHERE id = ${d.id}`)}
