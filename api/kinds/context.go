@@ -93,6 +93,7 @@ type Write struct {
 	ResourceVersion    string    // precondition when not ""
 	GracePeriodSeconds *int64
 	Propagation        string // Background, Foreground, Orphan or "" for the kind's default
+	SkipAdmission      bool   // webhooks and policies do not see the deletion
 }
 
 // Cluster is what a kind needs to know of the cluster's settings.

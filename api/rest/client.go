@@ -305,6 +305,7 @@ func (c client) Delete(ctx context.Context, w kinds.Write) (runtime.Object, erro
 		options.PropagationPolicy = &policy
 	}
 	o.options = options
+	o.admitted = o.admitted || w.SkipAdmission
 	res, err := o.delete(options)
 	return res.obj, err
 }

@@ -56,7 +56,10 @@ func endDefinition(s *reconcile.Step, d *v1.CustomResourceDefinition) {
 			s.Add(sayTerminating(s, d, v1.CustomResourceDefinitionCondition{
 				Type: v1.Terminating, Status: v1.ConditionTrue, Reason: "InstanceDeletionInProgress", Message: "CustomResource deletion is in progress",
 			}))
-			s.Add(reconcile.DeleteAll(s.Key, res, objs, "")...)
+			for _, w := range reconcile.DeleteAll(s.Key, res, objs, "") {
+				w.SkipAdmission = true // as upstream; the operator's webhook is often gone by now
+				s.Add(w)
+			}
 			s.RequeueAt(s.Now().Add(objectsPatience))
 			return
 		}

@@ -82,3 +82,18 @@ validatingadmissionpolicies:
   spec:
     matchConstraints:
       resourceRules: [{apiGroups: [$NS.example.com], apiVersions: [v1], operations: [CREATE], resources: [rays]}]
+validatingwebhookconfigurations:
+  apiVersion: admissionregistration.k8s.io/v1
+  kind: ValidatingWebhookConfiguration
+  metadata: *cluster
+  webhooks:
+  - name: gone.example.com
+    clientConfig: {service: {namespace: $NS, name: gone}}
+    rules: [{apiGroups: [$NS.example.com], apiVersions: [v1], operations: [DELETE], resources: [rays]}]
+    admissionReviewVersions: [v1]
+    sideEffects: None
+clusterroles:
+  apiVersion: rbac.authorization.k8s.io/v1
+  kind: ClusterRole
+  metadata: *cluster
+  rules: [{apiGroups: [""], resources: [pods], verbs: [get]}]
