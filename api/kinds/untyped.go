@@ -17,6 +17,9 @@ func (s Strategy[T]) Untyped() *Strategy[runtime.Object] {
 		AllowCreateOnUpdate: s.AllowCreateOnUpdate, ForbidUnconditionalUpdate: s.ForbidUnconditionalUpdate,
 		FreeMeta: s.FreeMeta, FreeFinalizers: s.FreeFinalizers, FreeUpdate: s.FreeUpdate,
 	}
+	if f := s.Copy; f != nil {
+		out.Copy = func(obj runtime.Object) runtime.Object { return f(as[T](obj)) }
+	}
 	if f := s.PrepareForCreate; f != nil {
 		out.PrepareForCreate = func(r *Context, obj runtime.Object) { f(r, as[T](obj)) }
 	}

@@ -64,9 +64,13 @@ func (o *op) create(obj runtime.Object, m metav1.Object) (row, error) {
 	}
 	generated := m.GetName() == "" && m.GetGenerateName() != ""
 	o.systemMeta(m)
+	clone := runtime.Object.DeepCopyObject
+	if o.strategy.Copy != nil && !generated {
+		clone = o.strategy.Copy
+	}
 	names, admitted := 1, false
 	for range maxRounds {
-		res, err := o.tryCreate(obj.DeepCopyObject(), admitted)
+		res, err := o.tryCreate(clone(obj), admitted)
 		switch {
 		case errors.Is(err, errRetry): // an allocated address or port was taken, or the namespace changed
 			admitted = true

@@ -3,6 +3,7 @@ package batch
 import (
 	"fmt"
 	"math"
+	"reflect"
 	"strconv"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -32,6 +33,7 @@ func jobs() kinds.Behavior {
 		func(j *batchv1.Job) *batchv1.JobStatus { return &j.Status })
 	strategy := kinds.Strategy[*batchv1.Job]{
 		Default: defaultJob,
+		Copy:    copyJob,
 		Drop:    func(j *batchv1.Job) { core.DropTemplateFields(&j.Spec.Template) },
 		PrepareForCreate: func(r *kinds.Context, j *batchv1.Job) {
 			if !*j.Spec.ManualSelector {
@@ -127,6 +129,15 @@ func labelJob(j *batchv1.Job) {
 	if t := j.Spec.Template.Labels; t != nil && len(j.Labels) == 0 {
 		j.Labels = t
 	}
+}
+
+// copyJob is a deep copy that keeps the sharing that labelJob set up.
+func copyJob(j *batchv1.Job) *batchv1.Job {
+	out := j.DeepCopy()
+	if reflect.ValueOf(j.Labels).Pointer() == reflect.ValueOf(j.Spec.Template.Labels).Pointer() {
+		out.Labels = out.Spec.Template.Labels
+	}
+	return out
 }
 
 // generateSelector leaves labels that the user wrote alone: validation refuses wrong ones.

@@ -99,7 +99,15 @@ func (g *Golden) Compare(got *Golden) (differences, unknown []Difference) {
 		differences = compare(g.objects, align(g.objects, got.objects))
 		differences = append(slices.DeleteFunc(differences, got.isOlderHash), g.brokenRules(got)...)
 	}
-	return unstage(differences), unstage(unknown)
+	return unstage(slices.DeleteFunc(differences, isNewerJobLabel)), unstage(unknown)
+}
+
+var generatedJobLabel = regexp.MustCompile(
+	`^metadata\.labels(\.|\[batch\.kubernetes\.io/)(job-name|controller-uid)\]?$`)
+
+// isNewerJobLabel reports whether a file only lacks a label that earlier releases did not generate for every Job.
+func isNewerJobLabel(d Difference) bool {
+	return d.want == nil && resourceOf(d.Object) == "jobs" && generatedJobLabel.MatchString(d.Field)
 }
 
 // Marshal returns the text of the file.

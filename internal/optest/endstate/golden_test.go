@@ -64,3 +64,13 @@ func TestRulesApplyBeforeACleanup(t *testing.T) {
 		wantMention(t, second, differences, want)
 	}
 }
+
+func TestGoldenFileMayLackTheGeneratedLabelsOfAJob(t *testing.T) {
+	got := goldenOf(referenceOf(t, `operator jobs/default/j {"metadata": {"labels": {"app": "a", "tier": "b",
+		"job-name": "j", "batch.kubernetes.io/controller-uid": "uid-1"}}}`))
+	saved := savedGolden(t, referenceOf(t, `operator jobs/default/j {"metadata": {"labels": {"app": "a"}}}`))
+	for _, saved.Legacy = range []bool{false, true} {
+		differences, _ := saved.Compare(got)
+		wantLines(t, differences, `jobs/default/j metadata.labels.tier: "b" instead of unset`)
+	}
+}
