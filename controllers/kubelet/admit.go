@@ -23,32 +23,33 @@ import (
 // Real kubelets check every pod; those that the scheduler placed fit here, since
 // it sees the same pods as the nodes do, and looking at all pods for each new one would cost too much.
 
-// admit says whether the pod may start; when not, the worker's evict and rejected are set.
+// admit reports whether the pod may start. If not, it has been rejected, or waits for the pods that it preempted.
 func (k *Kubelet) admit(ctx context.Context, w *worker) (bool, error) {
 	w.mu.Lock()
 	pod, fresh := w.pod, w.sandbox == nil && w.volumes == nil
 	admissionPending := w.admissionPending
-	w.mu.Unlock()
-	if !fresh || !admissionPending && pod.Status.StartTime != nil || placedByScheduler(pod) {
-		return true, nil
-	}
-	w.mu.Lock()
 	w.admissionPending = false
 	w.mu.Unlock()
+	if !fresh || !admissionPending && (pod.Status.StartTime != nil || placedByScheduler(pod)) {
+		return true, nil
+	}
 	node, err := k.nodeOf(ctx, pod)
 	if node == nil {
+		k.awaitRoom(w, false)
 		return err == nil, err // without a Node, there is nothing to compare with
 	}
-	others, err := k.list(ctx, reconcile.Pods, "", nil)
+	usage, err := k.usageBefore(ctx, pod, node)
 	if err != nil {
 		return false, err
 	}
-	why, message := usageBefore(pod, node, reconcile.Typed[*corev1.Pod](others)).misfit(pod)
-	if why == "" {
-		return true, nil
+	if why, message := usage.admit(pod); why != "" {
+		k.reject(w, pod, why, message)
+		k.terminate(ctx, w)
+		return false, nil
 	}
-	k.reject(w, pod, why, message)
-	return false, nil
+	waits := isCritical(pod) && !k.preempt(pod, usage.victims)
+	k.awaitRoom(w, waits)
+	return !waits, nil
 }
 
 // reject marks a pod as failed before it has started.
@@ -81,31 +82,36 @@ func placedByScheduler(p *corev1.Pod) bool {
 // admittedUsage is what the admitted pods occupy on a node.
 type admittedUsage struct {
 	node      *corev1.Node
-	requested map[corev1.ResourceName]int64
-	ports     []workload.HostPort
+	pods      []*corev1.Pod
+	requested amounts       // by pods
+	victims   []*corev1.Pod // preempted, and so no longer counted
 }
 
 // usageBefore sums the pods that take precedence over pod. Workers run concurrently, so each repeats the decisions
 // about the undecided pods that arrived earlier. Otherwise, two pods that compete for room would both be rejected.
-func usageBefore(pod *corev1.Pod, node *corev1.Node, all []*corev1.Pod) *admittedUsage {
-	u := &admittedUsage{node: node, requested: map[corev1.ResourceName]int64{}}
+func (k *Kubelet) usageBefore(ctx context.Context, pod *corev1.Pod, node *corev1.Node) (*admittedUsage, error) {
+	all, err := k.list(ctx, reconcile.Pods, "", nil)
+	if err != nil {
+		return nil, err
+	}
+	u := &admittedUsage{node: node, requested: amounts{}}
 	var earlier []*corev1.Pod
-	for _, p := range all {
+	for _, p := range reconcile.Typed[*corev1.Pod](all) {
 		switch {
 		case p.UID == pod.UID || p.Spec.NodeName != node.Name || terminalPhase(p.Status.Phase):
+		case k.isPreempted(p):
+			u.victims = append(u.victims, p)
 		case p.Status.StartTime != nil || placedByScheduler(p):
 			u.add(p)
-		case byArrival(p, pod) < 0:
+		case byArrival(p, pod) < 0 && k.rejection(p) == nil:
 			earlier = append(earlier, p)
 		}
 	}
 	slices.SortFunc(earlier, byArrival)
 	for _, p := range earlier {
-		if why, _ := u.misfit(p); why == "" {
-			u.add(p)
-		}
+		u.admit(p)
 	}
-	return u
+	return u, nil
 }
 
 // byArrival orders undecided pods by their last write, which is normally the one that assigned the node.
@@ -114,24 +120,63 @@ func byArrival(a, b *corev1.Pod) int {
 		cmp.Compare(a.ResourceVersion, b.ResourceVersion), cmp.Compare(a.UID, b.UID))
 }
 
-func (u *admittedUsage) add(p *corev1.Pod) {
-	u.requested[corev1.ResourcePods]++
-	for name, q := range resourcehelper.PodRequests(p, resourcehelper.PodResourcesOptions{}) {
-		u.requested[name] += amount(name, q)
+// amounts has quantities in the units of amount.
+type amounts map[corev1.ResourceName]int64
+
+func podAmounts(requests corev1.ResourceList) amounts {
+	out := amounts{corev1.ResourcePods: 1}
+	for name, q := range requests {
+		out[name] = amount(name, q)
 	}
-	u.ports = append(u.ports, workload.HostPorts(p)...)
+	return out
 }
 
-// misfit gives the first reason why the pod cannot run on the node, "" when it can. The order is upstream's.
-func (u *admittedUsage) misfit(pod *corev1.Pod) (why, message string) {
-	if why, message := u.shortage(pod); why != "" {
+func wantedBy(p *corev1.Pod) amounts {
+	return podAmounts(resourcehelper.PodRequests(p, resourcehelper.PodResourcesOptions{}))
+}
+
+// heldBy does not count a pending resize, or two deferred pods would block each other.
+func heldBy(p *corev1.Pod) amounts {
+	if findCondition(p.Status.Conditions, corev1.PodResizePending) != nil {
+		return podAmounts(p.Status.AllocatedResources)
+	}
+	return wantedBy(p)
+}
+
+func (u *admittedUsage) add(p *corev1.Pod) {
+	u.pods = append(u.pods, p)
+	for name, held := range heldBy(p) {
+		u.requested[name] += held
+	}
+}
+
+// admit adds a pod, or returns the first reason why it cannot run on the node. The order is upstream's.
+func (u *admittedUsage) admit(pod *corev1.Pod) (why, message string) {
+	wanted := wantedBy(pod)
+	lack := u.shortage(wanted)
+	if len(lack) > 0 && !isCritical(pod) {
+		name := lack.names()[0]
+		return outOf(name, wanted[name], u.requested[name], amount(name, u.node.Status.Allocatable[name]))
+	}
+	if why, message := u.conflict(pod); why != "" {
 		return why, message
 	}
+	if err := u.makeRoom(pod, lack); err != nil {
+		return "UnexpectedAdmissionError",
+			"Unexpected error while attempting to recover from admission failure: " + err.Error()
+	}
+	u.add(pod)
+	return "", ""
+}
+
+// conflict returns a reason for rejection that preemption does not address.
+func (u *admittedUsage) conflict(pod *corev1.Pod) (why, message string) {
 	if fits, err := nodeaffinity.GetRequiredNodeAffinity(pod).Match(u.node); err != nil || !fits {
 		return "NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"
 	}
 	for _, port := range workload.HostPorts(pod) {
-		if slices.ContainsFunc(u.ports, port.Conflicts) {
+		usesPort := func(p *corev1.Pod) bool { return slices.ContainsFunc(workload.HostPorts(p), port.Conflicts) }
+		if slices.ContainsFunc(u.pods, usesPort) {
 			return "NodePorts", "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports"
 		}
 	}
@@ -145,24 +190,27 @@ func (u *admittedUsage) misfit(pod *corev1.Pod) (why, message string) {
 	return "", ""
 }
 
-// shortage is the part of misfit that compares resources.
-func (u *admittedUsage) shortage(pod *corev1.Pod) (why, message string) {
-	room := u.node.Status.Allocatable
-	if count, limit := u.requested[corev1.ResourcePods], room.Pods().Value(); count >= limit && limit > 0 {
-		return outOf(corev1.ResourcePods, 1, count, limit)
-	}
-	requests := resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{})
-	first := []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory}
-	for _, name := range append(first, slices.Sorted(maps.Keys(requests))...) {
-		if _, offered := room[name]; !offered && strings.Contains(string(name), "/") {
-			continue // an extended resource may belong to the whole cluster
-		}
-		want := amount(name, requests[name])
-		if capacity := amount(name, room[name]); want > 0 && want > capacity-u.requested[name] {
-			return outOf(name, want, u.requested[name], capacity)
+// shortage returns how much the node lacks of each resource that does not suffice.
+func (u *admittedUsage) shortage(wanted amounts) amounts {
+	lack := amounts{}
+	for name, want := range wanted {
+		capacity, offered := u.node.Status.Allocatable[name]
+		switch free := amount(name, capacity) - u.requested[name]; {
+		case name == corev1.ResourcePods && capacity.IsZero():
+		case !offered && strings.Contains(string(name), "/"): // an extended resource may belong to the whole cluster
+		case want > 0 && want > free:
+			lack[name] = want - free
 		}
 	}
-	return "", ""
+	return lack
+}
+
+// names returns the resources in the order in which upstream reports them.
+func (a amounts) names() []corev1.ResourceName {
+	rank := map[corev1.ResourceName]int{corev1.ResourcePods: -3, corev1.ResourceCPU: -2, corev1.ResourceMemory: -1}
+	return slices.SortedFunc(maps.Keys(a), func(x, y corev1.ResourceName) int {
+		return cmp.Or(rank[x]-rank[y], cmp.Compare(x, y))
+	})
 }
 
 // outOf is the reason and message of a resource that does not suffice.

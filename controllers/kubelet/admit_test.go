@@ -24,6 +24,12 @@ func TestAdmissionInOrderOfArrival(t *testing.T) {
 		p.Status.Conditions = nil
 		p.Spec.Tolerations = []corev1.Toleration{{Key: "reserved"}}
 	}
+	needs := func(os string) edit {
+		return func(p *corev1.Pod) {
+			p.Labels = map[string]string{corev1.LabelOSStable: os}
+			listens("")(p)
+		}
+	}
 	const gpu = "example.com/gpu"
 	for name, arrivals := range map[string][]struct {
 		edit     edit
@@ -33,6 +39,7 @@ func TestAdmissionInOrderOfArrival(t *testing.T) {
 		"after a rejection": {{requests("cpu", "5"), "OutOfcpu"}, {requests("cpu", "3"), ""}},
 		"extended resource": {{requests(gpu, "2"), "OutOf" + gpu}, {requests("example.com/license", "1"), ""}},
 		"wildcard address":  {{listens(""), ""}, {listens("127.0.0.1"), "NodePorts"}},
+		"OS label":          {{needs("windows"), "PodOSSelectorNodeLabelDoesNotMatch"}, {needs("linux"), ""}},
 		"taint":             {{func(p *corev1.Pod) { p.Spec.Tolerations = nil }, "TaintToleration"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 // The conditions of a pod. The kubelet owns those below, PodScheduled only of a
 // bound pod; all others (readiness gates, DisruptionTarget) belong to
-// somebody else and are kept as they are.
+// somebody else and are kept as they are, except that a preempted pod gets DisruptionTarget.
 
 var ownConditions = []corev1.PodConditionType{
 	corev1.PodReadyToStartContainers, corev1.PodInitialized, corev1.PodReady, corev1.ContainersReady, corev1.PodScheduled,
@@ -23,6 +23,9 @@ func conditions(in statusInput, s *corev1.PodStatus) {
 		if !slices.Contains(ownConditions, c.Type) {
 			s.Conditions = append(s.Conditions, c)
 		}
+	}
+	if s.Reason == reasonPreempting {
+		s.Conditions = withDisruption(s.Conditions, in.pod.Generation, in.now)
 	}
 	containers := containersReady(in, s)
 	own := []corev1.PodCondition{
@@ -171,6 +174,9 @@ func foreignConditions(s *corev1.PodStatus) (out []corev1.PodCondition) {
 func mergeStatus(stored, mine corev1.PodStatus) corev1.PodStatus {
 	out := mine
 	out.Conditions = slices.Grow(foreignConditions(&stored), len(mine.Conditions))
+	if c := findCondition(mine.Conditions, corev1.DisruptionTarget); c != nil && mine.Reason == reasonPreempting {
+		out.Conditions = withDisruption(out.Conditions, c.ObservedGeneration, c.LastTransitionTime.Time)
+	}
 	for _, c := range mine.Conditions {
 		if slices.Contains(ownConditions, c.Type) {
 			out.Conditions = append(out.Conditions, c)

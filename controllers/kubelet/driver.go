@@ -43,6 +43,7 @@ type driver interface {
 
 	// Which fields of a pod the runtime applies.
 	support() podsupport.Runtime
+	keepsReady() bool
 	runtimeHandler(ctx context.Context, pod *corev1.Pod) (string, error) // of the pod's RuntimeClass, or ""
 
 	// What a container gets from its node.

@@ -41,11 +41,14 @@ func (k *polled) support() podsupport.Runtime {
 	return podsupport.Simulated()
 }
 
+func (blocking) keepsReady() bool  { return false }
+func (k *polled) keepsReady() bool { return k.sim.KeepsReady() }
+
 // rejectionDelay slows the rejection of a pod that has a controller. The controller replaces a failed pod at once, and
 // unlike upstream's, it has no client rate limit that would keep this loop from filling the database.
 const rejectionDelay = 10 * time.Second
 
-// admitFields reports whether a pod may go on. It fails a new pod that the table rejects.
+// admitFields reports whether a pod may go on. It fails a new pod that has a rejection.
 func (k *Kubelet) admitFields(ctx context.Context, w *worker) bool {
 	w.mu.Lock()
 	pod := w.pod
@@ -54,8 +57,8 @@ func (k *Kubelet) admitFields(ctx context.Context, w *worker) bool {
 	if !fresh || pod.Status.Phase == corev1.PodRunning {
 		return true
 	}
-	found, rejected := k.driver.support().CheckPod(&pod.Spec, "").First(podsupport.Rejected)
-	if !rejected {
+	found := k.rejection(pod)
+	if found == nil {
 		return true
 	}
 	if due := w.born.Add(rejectionDelay); metav1.GetControllerOf(pod) != nil && k.Clock.Now().Before(due) {
@@ -65,6 +68,18 @@ func (k *Kubelet) admitFields(ctx context.Context, w *worker) bool {
 	k.reject(w, pod, found.Reason, found.Message)
 	k.terminate(ctx, w)
 	return false
+}
+
+// rejection returns why a pod cannot run however much room its node has, or nil.
+func (k *Kubelet) rejection(pod *corev1.Pod) *reason {
+	if os, set := pod.Labels[corev1.LabelOSStable]; set && os != string(corev1.Linux) && !k.driver.keepsReady() {
+		return &reason{"PodOSSelectorNodeLabelDoesNotMatch",
+			"Failed to admit pod as the `kubernetes.io/os` label doesn't match node label"}
+	}
+	if found, rejected := k.driver.support().CheckPod(&pod.Spec, "").First(podsupport.Rejected); rejected {
+		return &reason{found.Reason, found.Message}
+	}
+	return nil
 }
 
 // runSandbox runs a pod's sandbox unless the table refuses it. After the first, it warns about what is not applied.

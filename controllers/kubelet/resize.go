@@ -150,6 +150,7 @@ func (k *Kubelet) admitResize(ctx context.Context, current, desired *corev1.Pod)
 		return reason{}
 	}
 	var deferred reason
+	var usage *admittedUsage
 	for _, name := range resizable {
 		want := requested(desired, name)
 		capacity := amount(name, node.Status.Allocatable[name])
@@ -160,11 +161,16 @@ func (k *Kubelet) admitResize(ctx context.Context, current, desired *corev1.Pod)
 			return reason{corev1.PodReasonInfeasible,
 				fmt.Sprintf("Node didn't have enough capacity: %s, requested: %d, capacity: %d", name, want, capacity)}
 		}
-		if used, err := k.allocatedToOthers(ctx, desired, name); err != nil {
+		if usage, err = k.usageBefore(ctx, desired, node); err != nil {
 			deferred = reason{corev1.PodReasonDeferred, err.Error()}
-		} else if want > capacity-used {
+		} else if used := usage.requested[name]; want > capacity-used {
 			_, message := outOf(name, want, used, capacity)
 			deferred = reason{corev1.PodReasonDeferred, message}
+		}
+	}
+	if usage != nil && isCritical(desired) {
+		if why, _ := usage.admit(desired); why == "" && !k.preempt(desired, usage.victims) {
+			return reason{corev1.PodReasonDeferred, "Waiting for preempted pods to stop"}
 		}
 	}
 	return deferred
@@ -182,24 +188,6 @@ func (k *Kubelet) nodeOf(ctx context.Context, pod *corev1.Pod) (*corev1.Node, er
 
 func requested(pod *corev1.Pod, name corev1.ResourceName) int64 {
 	return amount(name, resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{})[name])
-}
-
-// allocatedToOthers sums a resource over the other pods of the node. Their pending resizes do not count, or two
-// deferred pods would block each other.
-func (k *Kubelet) allocatedToOthers(ctx context.Context, pod *corev1.Pod, name corev1.ResourceName) (int64, error) {
-	all, err := k.list(ctx, reconcile.Pods, "", nil)
-	var sum int64
-	for _, o := range all {
-		p, ok := o.(*corev1.Pod)
-		switch {
-		case !ok || p.UID == pod.UID || p.Spec.NodeName != pod.Spec.NodeName || terminalPhase(p.Status.Phase):
-		case findCondition(p.Status.Conditions, corev1.PodResizePending) != nil:
-			sum += amount(name, p.Status.AllocatedResources[name])
-		default:
-			sum += requested(p, name)
-		}
-	}
-	return sum, err
 }
 
 // applyResize updates the outdated containers in place. Those that need a restart are left to the plan.

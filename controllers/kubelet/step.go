@@ -219,7 +219,7 @@ const patience = 100 * time.Millisecond
 // write wants the status write, or the delete, that a pod needs.
 func (k *Kubelet) write(key reconcile.Key, w *worker, pod *corev1.Pod, now time.Time, out *reconcile.Outcome) {
 	w.mu.Lock()
-	if !k.up.Load() {
+	if !k.up.Load() || w.awaitsRoom && !w.ending {
 		w.mu.Unlock()
 		return
 	}

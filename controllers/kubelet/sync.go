@@ -64,15 +64,14 @@ func (k *Kubelet) bringUp(ctx context.Context, w *worker) {
 		k.terminate(ctx, w)
 		return
 	}
+	if !k.admitFields(ctx, w) {
+		return
+	}
 	switch admitted, err := k.admit(ctx, w); {
 	case err != nil:
 		k.postponeAdmission(ctx, w, err)
 		return
 	case !admitted:
-		k.terminate(ctx, w)
-		return
-	}
-	if !k.admitFields(ctx, w) {
 		return
 	}
 	k.reviewAdopted(ctx, w)

@@ -56,7 +56,11 @@ func (k *Kubelet) terminate(ctx context.Context, w *worker) {
 	w.mu.Lock()
 	w.stopped = true
 	w.probes = map[probeKey]*probeState{}
+	preemptor := w.preemptor
 	w.mu.Unlock()
+	if preemptor != "" {
+		k.changed(preemptor)
+	}
 }
 
 // stopContainers stops what runs, sidecars last.

@@ -61,7 +61,9 @@ type worker struct {
 	stopped  bool            // nothing of the pod runs and nothing will be started
 	removed  bool            // the runtime has forgotten it
 
-	admissionPending bool // a read failed during admission; the status has a start time nevertheless
+	admissionPending bool      // admission has to be repeated, even if the status has a start time
+	awaitsRoom       bool      // its victims still run; it gets no status yet, so that a restart repeats its admission
+	preemptor        types.UID // the critical pod that waits for this one to stop
 
 	// Set only by the polled driver. Its workers run inside Step, which may therefore read these without mu.
 	postStart  *pendingHook
