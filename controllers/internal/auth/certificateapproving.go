@@ -1,6 +1,8 @@
 package auth
 
 import (
+	"time"
+
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apiserver/pkg/authentication/user"
@@ -12,6 +14,8 @@ import (
 // Client certificates of kubelets are approved without a person when whoever
 // asks may create certificatesigningrequests/nodeclient (any node's) or
 // .../selfnodeclient (its own). Key: a CertificateSigningRequest nobody has decided on.
+
+const maxApprovalDelay = 5 * time.Minute
 
 // CertificateApproving is certificatesigningrequest-approving-controller.
 func CertificateApproving() reconcile.Controller {
@@ -37,7 +41,9 @@ func approveRequest(s *reconcile.Step, r *certificatesv1.CertificateSigningReque
 		message = "Auto approving self kubelet client certificate after SubjectAccessReview."
 	case askerMayCreate(s, r, "nodeclient"):
 		message = "Auto approving kubelet client certificate after SubjectAccessReview."
-	default:
+	default: // the permission may be granted later, and not only through RBAC
+		age := s.Now().Sub(r.CreationTimestamp.Time)
+		s.RequeueAt(s.Now().Add(min(max(age, time.Second), maxApprovalDelay)))
 		return
 	}
 	w := reconcile.Mutation(s.Key, reconcile.SigningRequests, "approval", r,

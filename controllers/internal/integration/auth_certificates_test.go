@@ -112,3 +112,13 @@ func approve(obj runtime.Object) error {
 	})
 	return nil
 }
+
+func TestApprovalIsRetriedWithoutPermission(t *testing.T) {
+	csr := requestFor(t, "node", certificatesv1.KubeAPIServerClientKubeletSignerName, "system:node:n1", "system:nodes",
+		certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth)
+	key := controllers.Key{Name: csr.Name}
+	out := controllers.CertificateApproving().Step(controllertest.NewView(t, csr), []controllers.Key{key})
+	if len(out.Writes) > 0 || !out.Again[key].After(controllertest.Now) {
+		t.Errorf("%d writes, and a retry at %v", len(out.Writes), out.Again[key])
+	}
+}
