@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"slices"
 	"sort"
 
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -49,12 +50,23 @@ func aggregate(s *reconcile.Step, r *rbacv1.ClusterRole) {
 	if equality.Semantic.DeepEqual(rules, r.Rules) {
 		return
 	}
+	// Upstream uses server-side apply, in which an empty list removes only the controller's own rules.
+	if len(rules) == 0 {
+		if slices.ContainsFunc(reconcile.FieldManagers(s.View, reconcile.ClusterRoles, s.Key, "rules"), isClient) {
+			return
+		}
+	}
 	w := reconcile.Mutation(s.Key, reconcile.ClusterRoles, "", r, func(now *rbacv1.ClusterRole) error {
 		now.Rules = rules
 		return nil
 	})
 	w.Ignore = reconcile.Gone
 	s.Add(w)
+}
+
+// isClient knows the controller by its field manager here and, for imported roles, upstream.
+func isClient(manager string) bool {
+	return manager != "kube-controller-manager" && manager != "clusterrole-aggregation-controller"
 }
 
 // partsOf gives the selected ClusterRoles by name, without the one they are for.

@@ -13,7 +13,7 @@ import (
 )
 
 // decode gives the object of a row, which must be no tombstone. It is shared,
-// and comes without managed fields: no controller reads them. Of a large one it is the outline.
+// and comes without managed fields: see FieldManagers. Of a large one it is the outline.
 // With an error, the object is nil or the placeholder of a Secret.
 func (r *Runner) decode(gr schema.GroupResource, row *sqlstore.KV) (runtime.Object, error) {
 	res := r.cfg.Registry.Get(gr)
