@@ -29,6 +29,8 @@ import (
 const (
 	name   = "horizontal-pod-autoscaler-controller"
 	period = 15 * time.Second
+
+	belowMinimum = "Current number of replicas below Spec.MinReplicas"
 )
 
 type hpa = autoscalingv2.HorizontalPodAutoscaler
@@ -122,8 +124,8 @@ func (a *autoscale) sync() {
 		a.keep(0)
 	case size > a.h.Spec.MaxReplicas:
 		a.rescale(a.h.Spec.MaxReplicas, "Current number of replicas above Spec.MaxReplicas")
-	case size < a.minReplicas():
-		a.rescale(a.minReplicas(), "Current number of replicas below Spec.MinReplicas")
+	case size > 0 && size < a.minReplicas(): // leaving zero takes a metric, as upstream
+		a.rescale(a.minReplicas(), belowMinimum)
 	default:
 		a.followMetrics()
 	}
@@ -152,11 +154,13 @@ func (a *autoscale) followMetrics() {
 		a.cannotCompute(err)
 		return
 	}
-	switch desired := a.limit(a.stabilize(best.replicas)); {
+	switch desired := max(a.limit(a.stabilize(best.replicas)), a.minReplicas()); {
 	case desired == a.target.size:
 		a.keep(desired)
 	case best.replicas > a.target.size:
 		a.rescale(desired, best.metric+" above target")
+	case a.target.size < a.minReplicas():
+		a.rescale(desired, belowMinimum)
 	default:
 		a.rescale(desired, "All metrics below target")
 	}
@@ -197,7 +201,9 @@ func (a *autoscale) rescale(size int32, why string) {
 	a.status(size)
 	a.h.Status.LastScaleTime = new(metav1.NewTime(a.Now()))
 	w.Done = func(runtime.Object) []reconcile.Write {
-		a.state.history.scaledBy(size - t.size) // needs no lock: the next step starts after this write
+		if a.h.Spec.Behavior != nil { // policies that are added later start with their full allowance
+			a.state.history.scaledBy(size - t.size) // needs no lock: the next step starts after this write
+		}
 		return append([]reconcile.Write{a.Event(corev1.EventTypeNormal, "SuccessfulRescale", message)}, a.store()...)
 	}
 	a.Add(w)

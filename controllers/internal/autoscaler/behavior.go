@@ -131,7 +131,9 @@ func (a *autoscale) allowance(rules autoscalingv2.HPAScalingRules, direction flo
 		}
 		budget := float64(policy.Value)
 		if policy.Type == autoscalingv2.PercentScalingPolicy {
-			budget = math.Ceil((float64(a.target.size) - change) * budget / 100)
+			// The factor has upstream's rounding error: 10 replicas less 80% are 1.
+			start := direction * (float64(a.target.size) - change)
+			budget = math.Ceil(start*(1+direction*budget/100)) - start
 		}
 		allowed = append(allowed, max(0, budget-direction*change))
 	}

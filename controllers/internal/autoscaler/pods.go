@@ -29,9 +29,6 @@ func (a *autoscale) groupPods(r result, byRequest bool) (g podGroups, err error)
 	}
 	cpu := r.query.API == metricsclient.Resource && r.query.Metric == string(corev1.ResourceCPU)
 	for _, pod := range a.pods {
-		if pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed {
-			continue
-		}
 		one := load{pods: 1, weight: 100}
 		if byRequest {
 			if one.weight, err = request(pod, r.query.Container, corev1.ResourceName(r.query.Metric)); err != nil {
@@ -39,6 +36,7 @@ func (a *autoscale) groupPods(r result, byRequest bool) (g podGroups, err error)
 			}
 		}
 		switch s, sampled := samples[pod.Name]; {
+		case pod.DeletionTimestamp != nil, pod.Status.Phase == corev1.PodFailed: // upstream needs their requests too
 		case pod.Status.Phase == corev1.PodPending, sampled && cpu && startingUp(pod, s.Since, a.Now()):
 			g.unready = g.unready.plus(one)
 		case !sampled:

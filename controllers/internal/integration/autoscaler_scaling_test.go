@@ -91,6 +91,9 @@ func (s *scenario) pod(i int) *corev1.Pod {
 	switch state {
 	case "unready":
 		p.Status.Conditions[0].Status = corev1.ConditionFalse
+	case "unsized":
+		p.Status.Phase = corev1.PodFailed
+		p.Spec.Containers[0].Resources.Requests = nil
 	case "Pending", "Failed":
 		p.Status.Phase = corev1.PodPhase(state)
 	}
@@ -139,6 +142,7 @@ func TestReplicaCounts(t *testing.T) {
 		"never ready":                    {cpu, "80 900:unready", 2},
 		"pending pods do not block down": {cpu, "10 10 -:Pending", 1},
 		"failed pods":                    {cpu, "200 900:Failed", 4},
+		"a failed pod without requests":  {cpu, "200 -:unsized", 2},
 		"no ready pod":                   {cpu, "900:new", 1},
 		"one container":                  {container, "50 50", 4},
 		"average value":                  {`{resource: {name: cpu, target: {averageValue: 10}}}`, "20 30", 5},
@@ -180,6 +184,8 @@ func TestBehavior(t *testing.T) {
 		{up("tolerance: 0.5, "), 2, "3 4", "2 4", "DesiredWithinRange"},
 		{down(""), 15, "1 1 1", "7 7 3", "ScaleDownLimit"},
 		{down("selectPolicy: Disabled, "), 5, "1", "5", "ScaleDownLimit"},
+		{`behavior: {scaleDown: {stabilizationWindowSeconds: 0,
+			policies: [{type: Percent, value: 80, periodSeconds: 30}]}}`, 10, "1", "1", "DesiredWithinRange"},
 		{zero, 2, "0 0 3", "0 0 3", "NotScaledToZero"},
 		{zero, 0, "3", "0", "ScalingDisabled"},
 	} {
@@ -220,5 +226,27 @@ func TestRecreatedAutoscalerForgetsRecommendations(t *testing.T) {
 	s.hpa.UID = "recreated"
 	if got := s.evaluate("4"); got != 4 {
 		t.Errorf("%d replicas, want 4", got)
+	}
+}
+
+func TestRaisingTheMinimumFromZero(t *testing.T) {
+	for needed, want := range map[string]int32{"-": 0, "0": 2, "5": 5} {
+		s := newScenario(t, 1, "minReplicas: 0, metrics: ["+queue+"], "+
+			"behavior: {scaleUp: {"+unlimited+"}, scaleDown: {"+unlimited+"}}")
+		s.evaluate("0")
+		s.hpa.Spec.MinReplicas = new(int32(2))
+		if got := s.evaluate(needed); got != want {
+			t.Errorf("metric %s: %d replicas, want %d", needed, got, want)
+		}
+	}
+}
+
+func TestNewPolicyIgnoresEarlierScaling(t *testing.T) {
+	s := newScenario(t, 1, "metrics: ["+queue+"]")
+	s.evaluate("4")
+	limited := newScenario(t, 1, "behavior: {scaleUp: {policies: [{type: Pods, value: 1, periodSeconds: 600}]}}")
+	s.hpa.Spec.Behavior = limited.hpa.Spec.Behavior
+	if got := s.evaluate("9"); got != 5 {
+		t.Errorf("%d replicas, want 5", got)
 	}
 }
