@@ -19,7 +19,7 @@ import (
 // Preemption: a pod that fits nowhere may have the place of pods of lower priority. They are deleted, and the pod waits for
 // them to go: status.nominatedNodeName says where, and nominated.go holds the room.
 
-// most is how many nodes with victims are compared.
+// most is how many nodes with victims are compared, unless all of them would violate a disruption budget.
 const most = 100
 
 // plan is a node that takes a pod when its victims are gone, the most important victim first.
@@ -47,7 +47,7 @@ func (c *cluster) preempt(q *question, verdicts []*verdict, a *alike) decision {
 			counts["Preemption is not helpful for scheduling"]++
 			continue
 		}
-		if found == most {
+		if found >= most && best.violations == 0 {
 			break
 		}
 		plan, reasons := c.victims(q, n, &a.opinions[i])

@@ -1,6 +1,7 @@
 package scheduler_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -24,6 +25,13 @@ func TestPreemption(t *testing.T) {
 	}
 	budget := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "b"},
 		Spec: policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "x"}}}}
+	crowd := []runtime.Object{budget, node("z"), pod("y", asks("2"), on("z"))}
+	for i := range 100 {
+		name := fmt.Sprint("n", i)
+		protected := pod(name, asks("2"), on(name))
+		protected.Labels = budget.Spec.Selector.MatchLabels
+		crowd = append(crowd, node(name), protected)
+	}
 	for name, test := range map[string]struct {
 		change []func(*corev1.Pod)
 		more   []runtime.Object
@@ -36,6 +44,9 @@ func TestPreemption(t *testing.T) {
 			"0/2 nodes are available: 2 Insufficient cpu. preemption: found a potential placement for pod on node b, preempting 1 victims"},
 		"not the one with a budget": {nil, []runtime.Object{node("a"), pod("x", asks("2"), on("a")), node("b"), pod("y", asks("2"), on("b")), budget}, []string{"y"},
 			"0/2 nodes are available: 2 Insufficient cpu. preemption: found a potential placement for pod on node b, preempting 1 victims"},
+		"beyond 100 nodes with a budget": {nil, crowd, []string{"y"},
+			"0/101 nodes are available: 101 Insufficient cpu. " +
+				"preemption: found a potential placement for pod on node z, preempting 1 victims"},
 		"nobody as important": {nil, []runtime.Object{node("a"), pod("x", asks("2"), on("a"), weighs(9))}, nil,
 			"0/1 nodes are available: 1 Insufficient cpu. preemption: 0/1 nodes are available: 1 No preemption victims found for incoming pod."},
 		"not enough room": {nil, []runtime.Object{node("a"), pod("x", asks("2"), on("a"), weighs(9)), pod("y", asks("1"), on("a"))}, nil,
