@@ -2,8 +2,8 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"os"
@@ -12,11 +12,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
+
+	"kuberow/internal/envtest/upstreamtest"
 )
 
-// timeout bounds a start, a shutdown and a request.
+// timeout bounds a request.
 const timeout = 5 * time.Minute
 
 // A cluster runs the programs of one system in a directory.
@@ -25,13 +26,7 @@ type cluster struct {
 	system    system
 	binaries  map[string]*string
 	dir       string
-	processes []process
-}
-
-type process struct {
-	name   string
-	cmd    *exec.Cmd
-	exited chan struct{}
+	processes []*upstreamtest.Process
 }
 
 // create gives the cluster a directory below parent. The system's temporary directory is often in memory, where fsync
@@ -40,7 +35,8 @@ func (c *cluster) create(parent string) (err error) {
 	if c.dir, err = os.MkdirTemp(parent, "compare-"); err != nil {
 		return err
 	}
-	if c.endpoint, err = writeCredentials(c.dir); err != nil {
+	c.tls = &tls.Config{}
+	if c.token, c.tls.RootCAs, err = upstreamtest.WriteCredentials(c.dir); err != nil {
 		return errors.Join(err, c.remove())
 	}
 	return nil
@@ -70,7 +66,7 @@ func (c *cluster) start(ctx context.Context) (time.Duration, error) {
 			// If kube-apiserver started before its store listens, it would lose time in gRPC's backoff.
 			ready = func() error { return listening(loopback(ports.store)) }
 		}
-		if err := p.await(ready); err != nil {
+		if err := p.Await(ready); err != nil {
 			return 0, err
 		}
 	}
@@ -78,54 +74,17 @@ func (c *cluster) start(ctx context.Context) (time.Duration, error) {
 }
 
 // launch starts a program, which is killed if ctx is canceled.
-func (c *cluster) launch(ctx context.Context, name string, args []string) (process, error) {
-	log, err := os.Create(filepath.Join(c.dir, name+".log"))
-	if err != nil {
-		return process{}, err
-	}
-	defer log.Close()
-	p := process{name, exec.CommandContext(ctx, *c.binaries[name], args...), make(chan struct{})}
-	p.cmd.Dir = c.dir
-	p.cmd.Stdout = log
-	p.cmd.Stderr = log
-	if err := p.cmd.Start(); err != nil {
-		return process{}, err
-	}
-	go func() {
-		_ = p.cmd.Wait() // the result is in ProcessState
-		close(p.exited)
-	}()
-	return p, nil
-}
-
-// await polls ready. The interval is 1% of the time so far, which bounds both the error and the load on the server.
-func (p process) await(ready func() error) error {
-	for began := time.Now(); ; {
-		err := ready()
-		if err == nil {
-			return nil
-		}
-		if time.Since(began) > timeout {
-			return fmt.Errorf("%s is not ready after %s: %w", p.name, timeout, err)
-		}
-		select {
-		case <-p.exited:
-			return fmt.Errorf("%s exited during start-up: %s", p.name, p.cmd.ProcessState)
-		case <-time.After(max(time.Millisecond, time.Since(began)/100)):
-		}
-	}
+func (c *cluster) launch(ctx context.Context, name string, args []string) (*upstreamtest.Process, error) {
+	cmd := exec.CommandContext(ctx, *c.binaries[name], args...)
+	cmd.Dir = c.dir
+	return upstreamtest.Launch(name, cmd)
 }
 
 // stop shuts the programs down cleanly, so that the next start does not include crash recovery.
 func (c *cluster) stop() error {
 	for _, p := range slices.Backward(c.processes) {
-		if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {
-			return fmt.Errorf("stop %s: %w", p.name, err)
-		}
-		select {
-		case <-p.exited:
-		case <-time.After(timeout):
-			return fmt.Errorf("%s is still running %s after SIGTERM", p.name, timeout)
+		if err := p.Stop(); err != nil {
+			return err
 		}
 	}
 	c.processes = nil
@@ -135,8 +94,7 @@ func (c *cluster) stop() error {
 // reset kills the programs and deletes their data.
 func (c *cluster) reset() error {
 	for _, p := range slices.Backward(c.processes) {
-		_ = p.cmd.Process.Kill() // fails if it has already exited
-		<-p.exited
+		p.Kill()
 	}
 	c.processes = nil
 	return os.RemoveAll(filepath.Join(c.dir, dataDir))
@@ -145,7 +103,7 @@ func (c *cluster) reset() error {
 func (c *cluster) pids() []int {
 	var pids []int
 	for _, p := range c.processes {
-		pids = append(pids, p.cmd.Process.Pid)
+		pids = append(pids, p.PID())
 	}
 	return pids
 }
@@ -154,10 +112,7 @@ func (c *cluster) pids() []int {
 func (c *cluster) logTails() string {
 	var b strings.Builder
 	for _, p := range c.system.programs {
-		if log, err := os.ReadFile(filepath.Join(c.dir, p.name+".log")); err == nil {
-			lines := slices.Collect(strings.Lines(string(log)))
-			fmt.Fprintf(&b, "\nlast lines from %s:\n%s", p.name, strings.Join(lines[max(0, len(lines)-10):], ""))
-		}
+		b.WriteString(upstreamtest.LogTail(c.dir, p.name))
 	}
 	return b.String()
 }

@@ -8,9 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +16,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"kuberow/internal/envtest/upstreamtest"
 	"kuberow/internal/tools/figures"
 )
 
@@ -26,10 +25,6 @@ import (
 const (
 	podsPerNode    = 30
 	smallContainer = `"containers":[{"name":"web","image":"nginx","resources":{"requests":{"cpu":"100m"}}}]`
-
-	kubeconfigTemplate = `{"apiVersion":"v1","kind":"Config","current-context":"c",` +
-		`"clusters":[{"name":"c","cluster":{"server":"https://%s","certificate-authority":%q}}],` +
-		`"users":[{"name":"u","user":{"token":%q}}],"contexts":[{"name":"c","context":{"cluster":"c","user":"u"}}]}`
 )
 
 var (
@@ -122,8 +117,7 @@ func (t *scaleTrial) start(ctx context.Context) error {
 
 // startClients writes a kubeconfig, and starts the programs that use it.
 func (c *cluster) startClients(ctx context.Context, clients []program) error {
-	kubeconfig := fmt.Appendf(nil, kubeconfigTemplate, c.address, certFile, c.token)
-	if err := os.WriteFile(filepath.Join(c.dir, "kubeconfig"), kubeconfig, 0o600); err != nil {
+	if err := upstreamtest.WriteKubeconfig(c.dir, c.address, c.token); err != nil {
 		return err
 	}
 	for _, program := range clients {

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"kuberow/internal/envtest/upstreamtest"
 )
 
 // The names of the programs. A system is named after the program that stores its data.
@@ -73,20 +75,11 @@ func selectSystems(names, releases []string, kineFsync bool) ([]system, error) {
 
 // servingArgs returns the flags that every API server gets.
 func servingArgs(p ports) []string {
-	return []string{
-		"--bind-address=127.0.0.1", "--secure-port=" + p.api,
-		"--tls-cert-file=" + certFile, "--tls-private-key-file=" + keyFile,
-		"--token-auth-file=" + tokenFile, "--authorization-mode=Node,RBAC",
-		"--service-account-issuer=https://kubernetes.default.svc",
-		"--service-account-key-file=" + keyFile, "--service-account-signing-key-file=" + keyFile,
-		"--service-cluster-ip-range=10.96.0.0/16",
-	}
+	return append(upstreamtest.ServingFlags(p.api), "--authorization-mode=Node,RBAC")
 }
 
 func apiserverArgs(p ports) []string {
-	// The endpoint reconciler rejects a loopback address.
-	return append(servingArgs(p), "--etcd-servers=http://"+loopback(p.store),
-		"--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none")
+	return append(servingArgs(p), upstreamtest.APIServerFlags("http://"+loopback(p.store))...)
 }
 
 func kuberowSystem(name string) system {
@@ -103,11 +96,8 @@ func etcdSystem() system {
 	args := func(p ports) []string {
 		client := "http://" + loopback(p.store)
 		peer := "http://" + loopback(p.peer)
-		return []string{
-			"--data-dir=" + dataDir, "--listen-client-urls=" + client, "--advertise-client-urls=" + client,
-			"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer, "--initial-cluster=default=" + peer,
-			"--unsafe-no-fsync=false", // explicit, so that an environment variable cannot change it
-		}
+		return append(upstreamtest.EtcdFlags("default", client, peer, "default="+peer), "--data-dir="+dataDir,
+			"--unsafe-no-fsync=false") // explicit, so that an environment variable cannot change it
 	}
 	durability := "Waits for fsync of its write-ahead log before it acknowledges a write (default)"
 	return system{name: etcd, durability: durability, programs: []program{{etcd, args}, {apiserver, apiserverArgs}}}

@@ -1,14 +1,14 @@
-package main
+package upstreamtest
 
 import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
-	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"errors"
+	"fmt"
 	"net"
 	"os"
 	"path/filepath"
@@ -21,20 +21,33 @@ const (
 	tokenFile = "tokens.csv"
 )
 
-// writeCredentials writes a serving certificate, its key and an administrator's token to dir. It returns an endpoint,
-// still without an address, that uses them.
-func writeCredentials(dir string) (endpoint, error) {
+// WriteCredentials writes a serving certificate, its key and an administrator's token to dir.
+func WriteCredentials(dir string) (token string, roots *x509.CertPool, err error) {
 	cert, key, err := selfSignedCertificate()
 	if err != nil {
-		return endpoint{}, err
+		return "", nil, err
 	}
-	e := endpoint{token: rand.Text(), tls: &tls.Config{RootCAs: x509.NewCertPool()}}
-	e.tls.RootCAs.AppendCertsFromPEM(cert)
-	return e, errors.Join(
+	token = rand.Text()
+	roots = x509.NewCertPool()
+	roots.AppendCertsFromPEM(cert)
+	return token, roots, errors.Join(
 		os.WriteFile(filepath.Join(dir, certFile), cert, 0o600),
 		os.WriteFile(filepath.Join(dir, keyFile), key, 0o600),
-		os.WriteFile(filepath.Join(dir, tokenFile), []byte(e.token+",admin,admin,system:masters\n"), 0o600),
+		os.WriteFile(filepath.Join(dir, tokenFile), []byte(token+",admin,admin,system:masters\n"), 0o600),
 	)
+}
+
+// WriteKubeconfig writes the file kubeconfig to the directory of the credentials.
+func WriteKubeconfig(dir, address, token string) error {
+	const template = `
+apiVersion: v1
+kind: Config
+clusters: [{name: test, cluster: {server: 'https://%s', certificate-authority: %s}}]
+users: [{name: test, user: {token: %q}}]
+contexts: [{name: test, context: {cluster: test, user: test}}]
+current-context: test
+`
+	return os.WriteFile(filepath.Join(dir, "kubeconfig"), fmt.Appendf(nil, template, address, certFile, token), 0o600)
 }
 
 func selfSignedCertificate() (certPEM, keyPEM []byte, err error) {
@@ -43,7 +56,7 @@ func selfSignedCertificate() (certPEM, keyPEM []byte, err error) {
 		return nil, nil, err
 	}
 	template := &x509.Certificate{
-		Subject:     pkix.Name{CommonName: "compare"},
+		Subject:     pkix.Name{CommonName: "upstreamtest"},
 		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		NotBefore:   time.Now().Add(-time.Hour),
 		NotAfter:    time.Now().AddDate(1, 0, 0),
