@@ -9,7 +9,7 @@
 // addresses. Arguments after -- are passed to kuberow serve.
 //
 // -suite extended runs five SIGs' tests that are not part of conformance; extended.go lists the exclusions. CI does not
-// run it, and some of its tests fail because they need more of agnhost or meet a documented difference.
+// run it.
 //
 // -suite gateway runs Gateway API's tests instead, which the nested module gateway links. It needs Docker.
 //

@@ -23,10 +23,32 @@ var (
 		`AdmissionWebhook`,        // they need a webhook server that restarts
 		`Aggregated APIServer`,    // it needs the image of the sample API server
 		`Kubectl Port forwarding`, // they need agnhost's port-forward-tester
+
+		// These skip themselves.
+		`SSR .* authentication/v1(alpha|beta)1`, // those versions are not served
+		`exec through an HTTP proxy`,            // kubectl uses no proxy for a loopback address
+
+		// These meet an entry of docs/differences.md.
+		`health handlers should contain`, // it expects upstream's post-start hooks
+		`life of a ResourceClaim`,        // quotas do not count devices by DeviceClass
+	}, "|"))
+
+	// needsAgnhost matches the tests that need a program of agnhost that is not simulated.
+	needsAgnhost = regexp.MustCompile(strings.Join([]string{
+		`should log default container`,         // logs-generator
+		`when RunAsUser or FsGroup is present`, // mounttest
+
+		// These make a probe of test-webserver fail, but an unknown program passes its probes.
+		`StatefulSet .* provide basic identity`,
+		`StatefulSet .* adopt matching orphans`,
+		`StatefulSet .* predecessor fails`,
+		`StatefulSet .* template modifications with PVCs`,
 	}, "|"))
 )
 
 // extendedTests selects the tests outside conformance that cover the control plane and kubectl.
-func extendedTests(all []string) []string {
-	return slices.DeleteFunc(matching(all, extendedGroups), extendedExclusions.MatchString)
+func extendedTests(o options, all []string) []string {
+	return slices.DeleteFunc(matching(all, extendedGroups), func(name string) bool {
+		return extendedExclusions.MatchString(name) || o.simulated() && needsAgnhost.MatchString(name)
+	})
 }

@@ -67,7 +67,7 @@ func suiteTests(o options) ([]string, error) {
 	case o.suite == "conformance":
 		return parseList(simulatedTests), nil
 	case o.suite == "extended":
-		return extendedTests(all), nil
+		return extendedTests(o, all), nil
 	case o.suite != "networkpolicy" && o.suite != "sample":
 		return nil, fmt.Errorf("unknown suite %q: use conformance, extended, networkpolicy, gateway or sample", o.suite)
 	case o.suite == "sample" && o.kubelet(): // its CNI plugin does not enforce NetworkPolicy
