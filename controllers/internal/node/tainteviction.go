@@ -20,6 +20,8 @@ import (
 // at once, or when the shortest tolerationSeconds has passed. Key: a
 // Pod. Woken by it and by its node.
 
+const taintReason = "DeletionByTaintManager"
+
 // TaintEviction is taint-eviction-controller.
 func TaintEviction() reconcile.Controller {
 	countdowns := map[reconcile.Key]countdown{}
@@ -33,7 +35,7 @@ func TaintEviction() reconcile.Controller {
 			delete(countdowns, s.Key)
 			reconcile.With(s, reconcile.Pods, func(s *reconcile.Step, p *corev1.Pod) {
 				n := reconcile.Get[*corev1.Node](s, reconcile.Nodes, "", p.Spec.NodeName)
-				if n == nil || p.DeletionTimestamp != nil {
+				if n == nil || evicted(p) {
 					return
 				}
 				until, bounded := toleratedUntil(p, noExecute(n), s.Now())
@@ -57,6 +59,13 @@ type countdown struct {
 	deadline time.Time
 }
 
+// evicted reports whether this controller has deleted a pod. Any other terminating pod still gets the condition,
+// because a Job's pod failure policy may depend on it.
+func evicted(p *corev1.Pod) bool {
+	c := workload.PodCondition(p, corev1.DisruptionTarget)
+	return p.DeletionTimestamp != nil && c != nil && c.Reason == taintReason
+}
+
 // evictAt deletes the pod if the time has come, and requeues it otherwise.
 func evictAt(s *reconcile.Step, p *corev1.Pod, until time.Time) {
 	if until.After(s.Now()) {
@@ -66,7 +75,7 @@ func evictAt(s *reconcile.Step, p *corev1.Pod, until time.Time) {
 	s.Add(reconcile.NewEvent(s.Key, "taint-eviction-controller",
 		corev1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: p.Namespace, Name: p.Name, UID: p.UID},
 		corev1.EventTypeNormal, "TaintManagerEviction", fmt.Sprintf("Marking for deletion Pod %s/%s", p.Namespace, p.Name)))
-	s.Add(disrupt(s, s.Key, p, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint"),
+	s.Add(disrupt(s, s.Key, p, taintReason, "Taint manager: deleting due to NoExecute taint"),
 		reconcile.Deletion(s.Key, reconcile.Pods, p))
 }
 
@@ -81,10 +90,10 @@ func noExecute(n *corev1.Node) []corev1.Taint {
 	return out
 }
 
-// taintedPodKeys wakes a pod that comes to a tainted node, or is on one and changes.
+// taintedPodKeys wakes a pod that comes to a tainted node, leaves it or gets other tolerations.
 func taintedPodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	p, _ := c.Current().(*corev1.Pod)
-	if p == nil || p.Spec.NodeName == "" {
+	if p == nil || p.Spec.NodeName == "" || !untolerated.Matches(c) {
 		return nil
 	}
 	n := reconcile.Get[*corev1.Node](v, reconcile.Nodes, "", p.Spec.NodeName)
