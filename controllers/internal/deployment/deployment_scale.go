@@ -2,6 +2,7 @@ package deployment
 
 import (
 	"math"
+	"slices"
 	"sort"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -191,10 +192,10 @@ func (r *rollout) scaled() bool {
 // rescale is the step of a Deployment that was scaled, or is paused: no rollout, only sizes.
 func (r *rollout) rescale() {
 	r.syncRevision(mayNotCreate)
-	r.spread()
 	if r.d.Spec.Paused && rollbackTarget(r.d) == nil {
-		r.cleanUp()
+		r.cleanUp() // first, so that a ReplicaSet beyond the history limit is not scaled up again
 	}
+	r.spread()
 	r.d.Status = r.count()
 	r.storeStatus()
 }
@@ -321,6 +322,7 @@ func (r *rollout) cleanUp() {
 		rs := old[i]
 		if rs.Status.Replicas == 0 && *rs.Spec.Replicas == 0 && rs.Generation <= rs.Status.ObservedGeneration {
 			r.Add(reconcile.Deletion(r.Key, reconcile.ReplicaSets, rs))
+			r.sets = slices.DeleteFunc(r.sets, func(other *appsv1.ReplicaSet) bool { return other == rs })
 		}
 	}
 }
