@@ -107,6 +107,7 @@ type setStep struct {
 	surplus         []*corev1.Pod                      // that should not, highest ordinal first
 	templates       map[string]*corev1.PodTemplateSpec // of revisions, once read
 	status          appsv1.StatefulSetStatus
+	blocked         bool              // a replica has failed, so no pod is scaled down or replaced
 	truth           []reconcile.Write // stores the status before anything was done: what follows a refused write
 }
 
@@ -229,10 +230,9 @@ func (s *setStep) count(pods []*corev1.Pod) {
 // replicas sees to the pods that there should be, and says whether the step goes on.
 func (s *setStep) replicas() bool {
 	have, born := s.have, 0
-	blocked := false
 	for i := range int(*s.set.Spec.Replicas) {
 		// Upstream handles a Parallel set in batches of 1, 2, 4 and so on, and stops after one in which a pod fails.
-		if startsBatch := i&(i+1) == 0; startsBatch && blocked {
+		if startsBatch := i&(i+1) == 0; startsBatch && s.blocked {
 			return false
 		}
 		fine := false
@@ -243,7 +243,6 @@ func (s *setStep) replicas() bool {
 		case born == workload.Burst:
 			return false
 		default:
-			blocked = blocked || s.nameTaken(i)
 			s.birth(i)
 			born++
 		}
@@ -251,7 +250,7 @@ func (s *setStep) replicas() bool {
 			return false
 		}
 	}
-	return !blocked
+	return !s.blocked
 }
 
 // nameTaken reports whether a pod outside the set has the name of a missing replica.
@@ -267,12 +266,19 @@ func (s *setStep) birth(place int) {
 		s.Record(corev1.EventTypeWarning, "FailedUpdate", err.Error())
 		return
 	}
-	if !s.claimsStale(p) && s.createClaims(p) {
-		if !s.nameTaken(place) { // otherwise another pod uses the claims, and the creation fails
-			s.ownClaims(p) // they may be older than the policy
-		}
-		s.create(p)
+	if s.claimsStale(p) {
+		return
 	}
+	if err := s.createClaims(p); err != nil {
+		s.Record(corev1.EventTypeWarning, "FailedCreate", s.podMessage("Create", p, "failed error: "+err.Error()))
+		return
+	}
+	if s.nameTaken(place) { // another pod uses the claims, and the creation fails
+		s.blocked = true
+	} else {
+		s.ownClaims(p) // they may be older than the policy
+	}
+	s.create(p)
 }
 
 // replica sees to one that is there, and says whether its successors may be looked at.
@@ -285,13 +291,23 @@ func (s *setStep) replica(p *corev1.Pod) bool {
 	}
 	pending := p.Status.Phase == corev1.PodPending
 	if pending {
-		s.createClaims(p)
+		if s.createClaims(p) != nil {
+			return false
+		}
 		s.ownClaims(p)
 	}
 	if s.away(p) && !s.parallel() {
 		return false
 	}
 	updated := !pending && s.ownClaims(p)
+	if claim := s.unmountedClaim(p); claim != "" { // an adopted pod, whose data a replacement would not find
+		if pending || s.createClaims(p) == nil {
+			result := "failed error: it does not mount pvc " + claim + ", and a pod's volumes cannot be changed"
+			s.Record(corev1.EventTypeWarning, "FailedUpdate", s.podMessage("Update", p, result))
+		}
+		s.blocked = true
+		return false
+	}
 	if p.Labels[appsv1.StatefulSetPodNameLabel] != p.Name {
 		updated = true
 		s.Add(reconcile.Mutation(s.Key, reconcile.Pods, "", p, func(now *corev1.Pod) error {

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -59,23 +58,34 @@ func mountClaims(s *appsv1.StatefulSet, p *corev1.Pod, n int) {
 	p.Spec.Volumes = volumes
 }
 
-// createClaims makes the claims that a pod lacks. It says whether the pod can start: not when one is being deleted.
-func (s *setStep) createClaims(p *corev1.Pod) bool {
+// unmountedClaim returns the name of a claim that the pod should mount and does not, or "" if there is none.
+func (s *setStep) unmountedClaim(p *corev1.Pod) string {
+	for _, t := range s.set.Spec.VolumeClaimTemplates {
+		name := claimName(s.set, t.Name, ordinal(s.set, p.Name))
+		if !slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool {
+			return v.Name == t.Name && v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == name
+		}) {
+			return name
+		}
+	}
+	return ""
+}
+
+// createClaims creates the claims that a pod lacks. A terminating claim is an error, and blocks the set.
+func (s *setStep) createClaims(p *corev1.Pod) (err error) {
 	for i := range s.set.Spec.VolumeClaimTemplates {
 		t := &s.set.Spec.VolumeClaimTemplates[i]
 		name := claimName(s.set, t.Name, ordinal(s.set, p.Name))
 		have := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims, s.set.Namespace, name)
 		if have != nil && have.DeletionTimestamp != nil {
-			s.Record(corev1.EventTypeWarning, "FailedCreate",
-				s.podMessage("Create", p, "failed error: pvc "+name+" is being deleted"))
-			s.RequeueAt(s.Now().Add(time.Second))
-			return false
+			err = fmt.Errorf("pvc %s is being deleted", name)
+			s.blocked = true
 		}
 		if have == nil {
 			s.createClaim(t, name, p)
 		}
 	}
-	return true
+	return err
 }
 
 // createClaim makes one.
@@ -87,7 +97,9 @@ func (s *setStep) createClaim(t *corev1.PersistentVolumeClaim, name string, p *c
 		claim.Labels = map[string]string{}
 	}
 	maps.Copy(claim.Labels, s.set.Spec.Selector.MatchLabels)
-	claim.OwnerReferences = s.claimOwners(claim, p)
+	if p.UID != "" || !s.nameTaken(s.place(p)) { // the policy does not cover a pod outside the set
+		claim.OwnerReferences = s.claimOwners(claim, p)
+	}
 	w := reconcile.Creation(s.Key, reconcile.PersistentVolumeClaims, claim)
 	w.OnSuccess(s.Event(corev1.EventTypeNormal, "SuccessfulCreate",
 		fmt.Sprintf("Create Claim %s Pod %s in StatefulSet %s success", name, p.Name, s.set.Name)))
@@ -132,7 +144,7 @@ func (s *setStep) ownClaims(p *corev1.Pod) (changed bool) {
 	for _, t := range s.set.Spec.VolumeClaimTemplates {
 		claim := reconcile.Get[*corev1.PersistentVolumeClaim](s, reconcile.PersistentVolumeClaims,
 			s.set.Namespace, claimName(s.set, t.Name, ordinal(s.set, p.Name)))
-		if claim == nil || claim.DeletionTimestamp != nil {
+		if claim == nil {
 			continue
 		}
 		refs := s.claimOwners(claim, p)

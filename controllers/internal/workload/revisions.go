@@ -124,7 +124,14 @@ func (l *Lineage) Latest(s *reconcile.Step, t *corev1.PodTemplateSpec, counter *
 		return newest, nil // an older Kubernetes wrote it, and a new revision would restart every pod
 	}
 	r := l.revision(t, patch, next, *counter)
-	for s.Get(reconcile.ControllerRevisions, r.Namespace, r.Name) != nil {
+	for {
+		other := reconcile.Get[*appsv1.ControllerRevision](s, reconcile.ControllerRevisions, r.Namespace, r.Name)
+		if other == nil {
+			break
+		}
+		if bytes.Equal(other.Data.Raw, patch) {
+			return other, nil // an earlier owner of this name has left it, and another hash would restart the pods
+		}
 		if *counter == nil {
 			*counter = new(int32)
 		}
