@@ -39,6 +39,12 @@ func New() reconcile.Controller {
 					return reconcile.SelectorOf(d.Spec.Selector).Matches(labels.Set(pod.Labels))
 				})
 			}),
+			reconcile.ControllerRevisions: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+				if c.Now != nil {
+					return nil
+				}
+				return reconcile.OwnerKeys(c, "DaemonSet")
+			},
 			reconcile.Nodes: func(v reconcile.View, c reconcile.Object) []reconcile.Key {
 				now, _ := c.Now.(*corev1.Node)
 				prev, _ := c.Prev.(*corev1.Node)
@@ -188,7 +194,7 @@ func (s *daemonStep) bears(taints []corev1.Taint) (starts, stays bool) {
 
 // manage finds nodes that lack their pod, and pods that are too many, ended, or on the wrong node.
 func (s *daemonStep) manage() {
-	surge, _ := s.fences()
+	surge, _ := s.fences(1) // a percentage allows a surge even if no node is eligible
 	for _, n := range s.nodes {
 		if !n.stay {
 			s.doom = append(s.doom, standing(n.pods)...)

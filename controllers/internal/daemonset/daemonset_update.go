@@ -115,23 +115,18 @@ func (s *daemonStep) available(p *corev1.Pod) bool {
 }
 
 // fences resolves maxSurge and maxUnavailable to numbers of nodes; when both are zero, one may be unavailable.
-func (s *daemonStep) fences() (surge, unavailable int) {
+func (s *daemonStep) fences(desired int) (surge, unavailable int) {
 	u := s.set.Spec.UpdateStrategy.RollingUpdate
 	if s.set.Spec.UpdateStrategy.Type != appsv1.RollingUpdateDaemonSetStrategyType || u == nil {
 		return 0, 1
 	}
-	desired, zero := 0, intstr.FromInt32(0)
-	for _, n := range s.nodes {
-		if n.starts {
-			desired++
-		}
-	}
+	zero := intstr.FromInt32(0)
 	surge, err := intstr.GetScaledValueFromIntOrPercent(intstr.ValueOrDefault(u.MaxSurge, zero), desired, true)
 	if err != nil {
 		return 0, 1
 	}
 	unavailable, err = intstr.GetScaledValueFromIntOrPercent(intstr.ValueOrDefault(u.MaxUnavailable, zero), desired, true)
-	if err != nil || surge == 0 && unavailable == 0 {
+	if err != nil || desired > 0 && surge == 0 && unavailable == 0 {
 		return surge, max(1, unavailable)
 	}
 	return surge, unavailable
@@ -154,7 +149,13 @@ func (s *daemonStep) pair(n daemonNode) (latest, old *corev1.Pod, ok bool) {
 
 // roll replaces what is outdated.
 func (s *daemonStep) roll() {
-	if surge, unavailable := s.fences(); surge > 0 {
+	desired := 0
+	for _, n := range s.nodes {
+		if n.starts {
+			desired++
+		}
+	}
+	if surge, unavailable := s.fences(desired); surge > 0 {
 		s.rollSurging(surge)
 	} else {
 		s.rollDeleting(unavailable)
