@@ -243,7 +243,7 @@ func (s *cronStep) start(due time.Time) bool {
 			return false
 		case batchv1.ReplaceConcurrent:
 			for _, ref := range s.status.Active { // which omits Jobs that were started by hand
-				if j := s.activeJob(ref); j != nil && j.DeletionTimestamp == nil {
+				if j := s.activeJob(ref); j != nil {
 					s.delete(j)
 				}
 			}

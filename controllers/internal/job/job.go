@@ -85,6 +85,8 @@ func syncJob(step *reconcile.Step, j *batchv1.Job) {
 		} else {
 			missing = s.missing()
 		}
+	}
+	if verdict == nil {
 		verdict = s.success()
 	}
 	var told []reconcile.Write

@@ -109,7 +109,9 @@ func (s *jobStep) uncounted(verdict *batchv1.JobCondition) (ended []*corev1.Pod,
 		ended = append(ended, p)
 		end := s.end(p)
 		if _, valid := s.index(p); !gone && failed && valid {
-			end = corev1.PodFailed // it was deleted in step 3
+			if action, _ := failurePolicy(s.job, p); action != batchv1.PodFailurePolicyActionIgnore {
+				end = corev1.PodFailed // it was deleted, in step 3 at the latest
+			}
 		}
 		switch {
 		case known[p.UID]:

@@ -14,7 +14,7 @@ import (
 
 // failurePolicy asks spec.podFailurePolicy what a failed pod means: Count when no rule says otherwise. For FailJob it gives the reason.
 func failurePolicy(j *batchv1.Job, p *corev1.Pod) (action batchv1.PodFailurePolicyAction, why string) {
-	if j.Spec.PodFailurePolicy == nil || p.Status.Phase != corev1.PodFailed {
+	if j.Spec.PodFailurePolicy == nil {
 		return batchv1.PodFailurePolicyActionCount, ""
 	}
 	for i, rule := range j.Spec.PodFailurePolicy.Rules {
