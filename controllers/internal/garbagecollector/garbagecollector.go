@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"kuberow/api/kinds"
 	"kuberow/controllers/internal/reconcile"
@@ -25,7 +24,7 @@ import (
 // the graph. Keys:
 //
 //	resource, namespace, name   an object with owners, or one that waits for its dependents
-//	uid                         an object that is gone: its dependents are looked at
+//	resource, uid               an object that is gone: its dependents are looked at
 
 // discoveryPeriod is how often an object is checked again while its owner's kind is not served.
 const discoveryPeriod = 30 * time.Second
@@ -39,7 +38,12 @@ func New() reconcile.Controller {
 		Triggers: []*reconcile.Trigger{beganWaiting, unblocked},
 		Step: func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 			g := &garbage{v: v, seen: map[reconcile.Key]bool{}, waiting: map[types.UID]bool{}}
-			g.keys = sets.New(keys...)
+			g.deleted = map[types.UID]reconcile.Key{}
+			for _, k := range keys {
+				if k.UID != "" {
+					g.deleted[k.UID] = k
+				}
+			}
 			for _, k := range keys {
 				if k.UID != "" {
 					g.ownerGone(k)
@@ -57,7 +61,7 @@ func garbageKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	var keys []reconcile.Key
 	if c.Now == nil {
 		m := reconcile.Meta(c.Prev)
-		return append(ownersToRecheck(v, m, nil), reconcile.Key{UID: m.GetUID()})
+		return append(ownersToRecheck(v, m, nil), reconcile.Key{Resource: c.Resource, UID: m.GetUID()})
 	}
 	now := reconcile.Meta(c.Now)
 	var before []metav1.OwnerReference
@@ -119,10 +123,10 @@ func blocks(ref metav1.OwnerReference) bool {
 
 // garbage is one step.
 type garbage struct {
-	v    reconcile.View
-	out  reconcile.Outcome
-	keys sets.Set[reconcile.Key]
-	seen map[reconcile.Key]bool // looked at in this step already
+	v       reconcile.View
+	out     reconcile.Outcome
+	deleted map[types.UID]reconcile.Key // the keys of objects that are gone
+	seen    map[reconcile.Key]bool      // looked at in this step already
 	// waiting are the objects whose dependents are being looked at because they wait for them.
 	waiting map[types.UID]bool
 }
@@ -176,7 +180,7 @@ func (g *garbage) orphan(k reconcile.Key, obj runtime.Object) {
 	g.out.Writes = append(g.out.Writes, reconcile.Because(beganWaiting, k, release))
 }
 
-// foreground deletes the dependents, or lets the owner go when none blocks it any more. A dependent that waits for the
+// foreground deletes the dependents, and lets the owner go when none blocks it any more. A dependent that waits for the
 // owner in turn does not block it: a circle ends where this walk closes it.
 func (g *garbage) foreground(k reconcile.Key, obj runtime.Object) {
 	uid := reconcile.Meta(obj).GetUID()
@@ -196,7 +200,6 @@ func (g *garbage) foreground(k reconcile.Key, obj runtime.Object) {
 	if !blocked {
 		release := reconcile.WithoutFinalizer(k, k.Resource, obj, metav1.FinalizerDeleteDependents)
 		g.out.Writes = append(g.out.Writes, reconcile.Because(unblocked, k, release))
-		return
 	}
 	for _, d := range blocking {
 		g.lookAt(keyOfDependent(d), d.Object, k)
@@ -213,7 +216,7 @@ func (g *garbage) foreground(k reconcile.Key, obj runtime.Object) {
 func (g *garbage) owners(k reconcile.Key, m metav1.Object) (solid, dangling, waiting []metav1.OwnerReference) {
 	for _, ref := range m.GetOwnerReferences() {
 		res, served := resourceOf(g.v, ref)
-		if deleted := (reconcile.Key{UID: ref.UID}); res == nil && g.keys.Has(deleted) {
+		if deleted, ok := g.deleted[ref.UID]; ok && res == nil && g.v.Registry().Get(deleted.Resource) == nil {
 			// The CRD is gone too. Only this key proves the owner's deletion, so keep it in case the write fails.
 			g.out.RequeueAt(deleted, g.v.Now().Add(discoveryPeriod))
 			dangling = append(dangling, ref)
@@ -270,10 +273,37 @@ func (g *garbage) judge(k reconcile.Key, obj runtime.Object, why reconcile.Key) 
 		g.write(w, why)
 		return
 	}
+	if slices.ContainsFunc(waiting, blocks) && g.hasWaitingDependent(m) {
+		g.write(unblock(k, obj), why) // the next step deletes it
+		return
+	}
 	w := reconcile.Deletion(k, k.Resource, obj)
 	w.ResourceVersion = m.GetResourceVersion()
 	w.Propagation = string(g.policy(m, len(waiting) > 0))
 	g.write(w, why)
+}
+
+// hasWaitingDependent reports whether a dependent is being deleted in the foreground. Upstream takes that for a
+// cycle, and lets the object's owners finish without it.
+func (g *garbage) hasWaitingDependent(m metav1.Object) bool {
+	waits := func(d reconcile.Dependent) bool { return waitsForDependents(reconcile.Meta(d.Object)) }
+	return slices.ContainsFunc(g.v.Dependents(m.GetUID()), waits)
+}
+
+// unblock returns the write after which no owner waits for an object.
+func unblock(k reconcile.Key, obj runtime.Object) reconcile.Write {
+	w := reconcile.Mutation(k, k.Resource, "", obj, func(now runtime.Object) error {
+		refs := reconcile.Meta(now).GetOwnerReferences()
+		for i := range refs {
+			if blocks(refs[i]) {
+				refs[i].BlockOwnerDeletion = new(false)
+			}
+		}
+		reconcile.Meta(now).SetOwnerReferences(refs)
+		return nil
+	})
+	w.Ignore = reconcile.Gone
+	return w
 }
 
 // reportInvalidOwners records an event for each of refs whose owner exists, but in another namespace.
