@@ -133,9 +133,6 @@ type binder struct {
 
 // claim brings a claim forward.
 func (b *binder) claim(s *reconcile.Step, c *corev1.PersistentVolumeClaim) {
-	if c.DeletionTimestamp != nil {
-		return
-	}
 	s.EventSource(volumeComponent, claimKind)
 	_, done := c.Annotations[bindCompleted]
 	if c.Spec.VolumeName == "" {
