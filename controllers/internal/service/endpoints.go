@@ -45,7 +45,7 @@ func syncEndpoints(s *reconcile.Step) {
 	svc := reconcile.Get[*corev1.Service](s, reconcile.Services, s.Key.Namespace, s.Key.Name)
 	have := reconcile.Get[*corev1.Endpoints](s, reconcile.Endpoints, s.Key.Namespace, s.Key.Name)
 	if svc == nil {
-		if have != nil && have.Annotations[leaderAnnotation] == "" {
+		if have != nil {
 			s.Add(reconcile.Deletion(s.Key, reconcile.Endpoints, have))
 		}
 		return
@@ -98,7 +98,7 @@ func syncEndpoints(s *reconcile.Step) {
 // endpointsKeys wakes for Endpoints that went, and at the first pass for own ones, whose Service may have gone meanwhile.
 func endpointsKeys(_ reconcile.View, c reconcile.Object) []reconcile.Key {
 	own := c.Now != nil && reconcile.Meta(c.Now).GetLabels()[managedBy] == endpointsManager
-	if c.Now == nil || (c.Prev == nil && own) {
+	if c.Now == nil || (c.Prev == nil && own && reconcile.Meta(c.Now).GetAnnotations()[leaderAnnotation] == "") {
 		return []reconcile.Key{reconcile.NameKey(c.Current())}
 	}
 	return nil
