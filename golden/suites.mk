@@ -195,14 +195,15 @@ soak: bin/kuberow ## Simulate two busy hours, and check that storage and latency
 
 # The differential runs send no heartbeats, and must not mistake a rate limit or a periodic sync for a settled state.
 DIFFERENTIAL_MANAGER = --controllers=*,-node-lifecycle-controller --kube-api-qps=1000 --kube-api-burst=1000 \
-	--pvclaimbinder-sync-period=5s --resource-quota-sync-period=10s
+	--pvclaimbinder-sync-period=5s --resource-quota-sync-period=10s --use-service-account-credentials=false
 scenarios: reference ## Compare the controllers with upstream's, on scripts and random sequences; DIFFERENTIAL='-seed 100' runs only the latter
 ifeq ($(DIFFERENTIAL),)
 	$(E2E) bin/reference up -controllers sh -c 'go test -vet=off -count=1 -timeout 60m -parallel 50 \
 		./golden/internal/scenarios -run TestScenarios -all -wait 10m -upstream "$$KUBECONFIG"'
 endif
-	$(E2E) bin/reference up -controllers -manager-flags '$(DIFFERENTIAL_MANAGER)' sh -c 'go test -vet=off -count=1 -v \
-		-timeout 4h -parallel 30 ./golden/internal/scenarios -run TestDifferential -wait 10m \
+	$(E2E) bin/reference up -controllers -random-ties -reference-flags --enable-priority-and-fairness=false \
+		-manager-flags '$(DIFFERENTIAL_MANAGER)' sh -c 'go test -vet=off -count=1 -v \
+		-timeout 4h -parallel 20 ./golden/internal/scenarios -run TestDifferential -wait 10m \
 		-upstream "$$KUBECONFIG" $(DIFFERENTIAL)'
 
 golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## Record the kubectl transcripts again; review the diff before you commit it

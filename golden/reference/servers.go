@@ -49,6 +49,7 @@ type plane struct {
 	dir, bin    string
 	controllers bool
 	manager     string // more flags for kube-controller-manager
+	randomTies  bool
 	more        more
 	processes   []*exec.Cmd
 }
@@ -65,6 +66,7 @@ func up(args []string) error {
 	tokenFile := flags.String("token-auth-file", "", "token file for both; default: admintoken for a cluster administrator, and the users of the exchanges")
 	flags.StringVar(&p.more.reference, "reference-flags", "", "more flags for kube-apiserver, separated by spaces")
 	flags.StringVar(&p.manager, "manager-flags", "", "more flags for kube-controller-manager, separated by spaces")
+	flags.BoolVar(&p.randomTies, "random-ties", false, "make kube-scheduler choose among equal nodes at random")
 	flags.StringVar(&p.more.own, "flags", "", "more flags for kuberow, separated by spaces")
 	flags.Parse(args)
 
@@ -159,8 +161,23 @@ func (p *plane) upstream(port int, tokenFile string) error {
 	if err := p.start(program, filepath.Join(p.bin, program), args...); err != nil {
 		return err
 	}
-	return p.start("kube-scheduler", filepath.Join(p.bin, "kube-scheduler"), "--kubeconfig", config, "--leader-elect=false", "--secure-port", "0")
+	args = []string{"--kubeconfig", config, "--leader-elect=false", "--secure-port", "0"}
+	if p.randomTies {
+		file := filepath.Join(p.dir, "scheduler.yaml")
+		if err := os.WriteFile(file, fmt.Appendf(nil, randomTies, config), 0o600); err != nil {
+			return err
+		}
+		args = append(args, "--config", file)
+	}
+	return p.start("kube-scheduler", filepath.Join(p.bin, "kube-scheduler"), args...)
 }
+
+// kube-scheduler breaks ties by the order of its nodes, unless it has an extender. One without verbs is never called.
+const randomTies = `apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+clientConnection: {kubeconfig: %q, qps: 1000, burst: 1000}
+extenders: [{}]
+`
 
 // kuberow starts ours and gives its address: port 0 is any free one.
 func (p *plane) kuberow(binary string, port, nodes int, tokenFile string) (address string, err error) {

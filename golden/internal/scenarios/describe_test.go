@@ -69,6 +69,8 @@ func (d describer) fields(prefix string, fields map[string]any) (texts []string)
 			continue
 		case key == "message" && fields["type"] == "PodScheduled": // it counts the nodes of other worlds
 			continue
+		case key == "conditions" && d.resource == "persistentvolumeclaims" && d.GetDeletionTimestamp() != nil:
+			continue // on both sides, the last update of Unused races with the deletion
 		case key == "observedGeneration" && d.resource == "pods":
 			continue
 		case key == "observedGeneration": // the number of writes depends on timing

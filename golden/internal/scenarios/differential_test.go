@@ -41,20 +41,20 @@ func TestDifferential(t *testing.T) {
 		e2e.Must(t, os.MkdirAll(*saveDir, 0o755))
 	}
 	p := pair{upstream: watchCluster(t, *upstream), own: own}
-	start := func(name string, commands plan) {
+	start := func(name string, commands func() plan) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p.check(t, name, commands)
+			p.check(t, name, commands())
 		})
 	}
 	for name, h := range recorded(t) {
-		start(name, plan{start: h.commands()})
+		start(name, func() plan { return plan{start: h.commands()} })
 	}
 	for i := range *layouts {
-		start(fmt.Sprint("layout-", *firstSeed+i), placements(*firstSeed+i))
+		start(fmt.Sprint("layout-", *firstSeed+i), func() plan { return placements(*firstSeed + i) })
 	}
 	for i := range *sequences {
-		start(fmt.Sprint("sequence-", *firstSeed+i), sequence(*firstSeed+i))
+		start(fmt.Sprint("sequence-", *firstSeed+i), func() plan { return sequence(*firstSeed + i) })
 	}
 }
 
@@ -74,18 +74,11 @@ func recorded(t *testing.T) map[string]history {
 	return histories
 }
 
-// checkReplay repeats a replay that differs, because controllers race with each other and a recording has one result.
 func checkReplay(t *testing.T, own *cluster, h history) {
 	difference, err := own.replay(h)
 	e2e.Must(t, err)
-	if difference == "" {
-		return
-	}
-	t.Logf("the recording (-) and kuberow (+) differ after %s", difference)
-	reproduced, err := own.reproduces(h, 2)
-	e2e.Must(t, err)
-	if !reproduced {
-		t.Error("two more replays differ too")
+	if difference != "" {
+		t.Errorf("the recording (-) and kuberow (+) differ after %s", difference)
 	}
 }
 

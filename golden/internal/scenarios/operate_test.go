@@ -63,6 +63,7 @@ func (w *world) do(line, want string) (response string, err error) {
 }
 
 // resolve expands $NS, and ${RESOURCE/NAME} to the fields of an owner reference. It reports whether all owners exist.
+// One in a foreground deletion does not count: as docs/differences.md says, upstream collects a new dependent later.
 func (w *world) resolve(line string) (string, bool) {
 	resolved := true
 	line = os.Expand(line, func(name string) string {
@@ -70,7 +71,7 @@ func (w *world) resolve(line string) (string, bool) {
 			return w.namespace
 		}
 		owners := w.targets("", name)
-		if len(owners) == 0 {
+		if len(owners) == 0 || slices.Contains(owners[0].GetFinalizers(), metav1.FinalizerDeleteDependents) {
 			resolved = false
 			return ""
 		}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -45,7 +46,8 @@ func serve(t *testing.T, controllers ...string) string {
 		"--page-port=-1", "--nodes=0", "--container-runtime=simulated",
 		strings.Join(append([]string{"--controllers=*,-host-ports"}, controllers...), ","))
 	server := e2e.Serve(t, cmd)
-	t.Cleanup(func() { t.Logf("server log:\n%s", server.Output()) })
+	ownRequests := regexp.MustCompile(`(?m)^.* by \w+\.test\b.*\n`) // thousands of lines, which would bury the results
+	t.Cleanup(func() { t.Logf("server log:\n%s", ownRequests.ReplaceAllString(server.Output(), "")) })
 	return filepath.Join(dir, "kubeconfig")
 }
 

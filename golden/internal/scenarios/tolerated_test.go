@@ -13,14 +13,14 @@ import (
 // A tolerance accepts a documented difference.
 type tolerance struct {
 	entry string         // quoted from docs/differences.md
-	when  *regexp.Regexp // the last command or a line of the state must match
+	when  *regexp.Regexp // a line of upstream's state must match, or its last step as a script
 	lines *regexp.Regexp // the lines that may then differ
 }
 
 // masks have no further effects, so their lines are left out of the state, and the sequence continues.
 var masks = []tolerance{
 	{
-		entry: "A StatefulSet that is being deleted does not recreate its ControllerRevision.",
+		entry: "the ControllerRevision that a terminating StatefulSet recreates",
 		when:  regexp.MustCompile(`^statefulsets/db metadata.deletionTimestamp`),
 		lines: regexp.MustCompile(`^controllerrevisions/db-|^statefulsets/db status.current`),
 	},
@@ -28,11 +28,6 @@ var masks = []tolerance{
 
 // tolerances end a sequence, because the two sides have diverged.
 var tolerances = []tolerance{
-	{
-		entry: "A terminating claim is neither bound nor marked Lost.",
-		when:  regexp.MustCompile(`^persistentvolumeclaims/[abc] metadata.deletionTimestamp`),
-		lines: regexp.MustCompile(`^persistentvolume\S+ (status|metadata.annotations|spec.claimRef|spec.volumeName)`),
-	},
 	{
 		entry: "A DaemonSet's status reflects a new NoSchedule taint at once.",
 		when:  regexp.MustCompile(`^patch nodes/.*NoSchedule`),
@@ -54,6 +49,17 @@ var tolerances = []tolerance{
 		lines: regexp.MustCompile(`^resourcequotas/all status.used`),
 	},
 	{
+		entry: "A Job that fails while it is suspended",
+		when:  regexp.MustCompile(`^jobs/build status.conditions=.*type=FailureTarget.*status=True type=Suspended`),
+		lines: regexp.MustCompile(`^jobs/build status.(startTime|conditions=.*type=FailureTarget)`),
+	},
+	{
+		entry: "A paused Deployment deletes an empty ReplicaSet beyond its history limit without scaling it up first.",
+		when:  regexp.MustCompile(`(?s)^patch deployments/web spec: \{paused: true.*\n- replicasets/\S+ kind`),
+		// A pod that is not terminating has a line that starts with spec.nodeName or status, which must be equal.
+		lines: regexp.MustCompile(`^pods/web-\S+ (kind|metadata|spec\.([^n]|nodeSelector))| status.(expectedPods|used)=`),
+	},
+	{
 		entry: "A CronJob restores `lastScheduleTime`",
 		when:  regexp.MustCompile(`^cronjobs/\S+ status.lastScheduleTime=19`),
 		lines: regexp.MustCompile(`^cronjobs/\S+ status.lastScheduleTime`),
@@ -72,7 +78,8 @@ func (t tolerance) filter(facts, lines []string) []string {
 func (o outcome) documented() string {
 	want := o.upstream[len(o.upstream)-1].state
 	got := o.own[len(o.own)-1].state
-	facts := append([]string{o.own[len(o.own)-1].command}, want...)
+	before := o.upstream[max(0, len(o.upstream)-2)].state
+	facts := append([]string{o.own[len(o.own)-1].command + "\n" + delta(before, want)}, want...)
 	for _, t := range tolerances {
 		if slices.Equal(t.filter(facts, want), t.filter(facts, got)) {
 			return t.entry
