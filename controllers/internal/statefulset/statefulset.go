@@ -10,7 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apimachinery/pkg/labels"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"kuberow/controllers/internal/reconcile"
@@ -29,22 +29,27 @@ func New() reconcile.Controller {
 		Name: "statefulset-controller",
 		For:  reconcile.StatefulSets,
 		Keys: reconcile.Watches{
-			reconcile.StatefulSets: reconcile.Itself,
-			reconcile.Pods: workload.PodOwnerKeys("StatefulSet", func(v reconcile.View, pod *corev1.Pod) []reconcile.Key {
-				var keys []reconcile.Key
-				for _, s := range reconcile.Typed[*appsv1.StatefulSet](v.List(reconcile.StatefulSets, pod.Namespace, nil)) {
-					if sel := reconcile.SelectorOf(s.Spec.Selector); ordinal(s, pod.Name) >= 0 &&
-						sel.Matches(labels.Set(pod.Labels)) {
-						keys = append(keys, reconcile.NameKey(s))
-					}
-				}
-				return keys
-			}),
+			reconcile.StatefulSets:           reconcile.Itself,
+			reconcile.Pods:                   setsForPod,
 			reconcile.PersistentVolumeClaims: setsForClaim,
 		},
 		Significant: workload.Milestone,
 		Step:        reconcile.Each(reconcile.StatefulSets, syncStatefulSet),
 	}
+}
+
+// setsForPod returns a pod's owner, and the set that it is named after, which may adopt it or wait for its name.
+func setsForPod(v reconcile.View, c reconcile.Object) []reconcile.Key {
+	keys := reconcile.OwnerKeys(c, "StatefulSet")
+	if c.Now != nil && !reconcile.Strayed(c) {
+		return keys
+	}
+	k := reconcile.NameKey(c.Current())
+	k.Name = k.Name[:max(0, strings.LastIndexByte(k.Name, '-'))]
+	if !slices.Contains(keys, k) && v.Get(reconcile.StatefulSets, k.Namespace, k.Name) != nil {
+		keys = append(keys, k)
+	}
+	return keys
 }
 
 // syncStatefulSet creates missing pods, deletes surplus ones and replaces outdated ones, in that order.
@@ -80,6 +85,11 @@ func syncStatefulSet(step *reconcile.Step, set *appsv1.StatefulSet) {
 		ObservedGeneration: s.set.Generation, CurrentRevision: s.current.Name, UpdateRevision: update.Name,
 		CollisionCount: collisions, Conditions: s.set.Status.Conditions,
 	}
+	live := map[string]bool{s.current.Name: true, update.Name: true}
+	for _, p := range pods {
+		live[p.Labels[appsv1.StatefulSetRevisionLabel]] = true
+	}
+	history.Prune(s.Step, s.set.Spec.RevisionHistoryLimit, live) // first, because a failed write skips the later ones
 	s.sort(pods)
 	s.count(pods)
 	s.truth = s.statusWrites()
@@ -90,11 +100,6 @@ func syncStatefulSet(step *reconcile.Step, set *appsv1.StatefulSet) {
 		s.status.CurrentReplicas, s.status.CurrentRevision = n, s.status.UpdateRevision // the rollout is over
 	}
 	s.Add(s.statusWrites()...)
-	live := map[string]bool{s.current.Name: true, update.Name: true}
-	for _, p := range pods {
-		live[p.Labels[appsv1.StatefulSetRevisionLabel]] = true
-	}
-	history.Prune(s.Step, s.set.Spec.RevisionHistoryLimit, live)
 }
 
 // setStep is one step of one StatefulSet.
@@ -269,15 +274,16 @@ func (s *setStep) birth(place int) {
 	if s.claimsStale(p) {
 		return
 	}
-	if err := s.createClaims(p); err != nil {
+	err = s.createClaims(p)
+	if err == nil && s.nameTaken(place) { // an attempt would charge the quota, and skip the rest of the batch
+		err = apierrors.NewAlreadyExists(reconcile.Pods, p.Name)
+		s.blocked = true
+	}
+	if err != nil {
 		s.Record(corev1.EventTypeWarning, "FailedCreate", s.podMessage("Create", p, "failed error: "+err.Error()))
 		return
 	}
-	if s.nameTaken(place) { // another pod uses the claims, and the creation fails
-		s.blocked = true
-	} else {
-		s.ownClaims(p) // they may be older than the policy
-	}
+	s.ownClaims(p) // they may be older than the policy
 	s.create(p)
 }
 

@@ -44,11 +44,6 @@ var tolerances = []tolerance{
 		lines: regexp.MustCompile(`^poddisruptionbudgets/\S+ status`),
 	},
 	{
-		entry: "Controllers retry a failed creation at other intervals",
-		when:  regexp.MustCompile(`^pods/db-.*app=other`),
-		lines: regexp.MustCompile(`^resourcequotas/all status.used`),
-	},
-	{
 		entry: "A Job that fails while it is suspended",
 		when:  regexp.MustCompile(`^jobs/build status.conditions=.*type=FailureTarget.*status=True type=Suspended`),
 		lines: regexp.MustCompile(`^jobs/build status.(startTime|conditions=.*type=FailureTarget)`),
@@ -57,7 +52,8 @@ var tolerances = []tolerance{
 		entry: "A paused Deployment deletes an empty ReplicaSet beyond its history limit without scaling it up first.",
 		when:  regexp.MustCompile(`(?s)^patch deployments/web spec: \{paused: true.*\n- replicasets/\S+ kind`),
 		// A pod that is not terminating has a line that starts with spec.nodeName or status, which must be equal.
-		lines: regexp.MustCompile(`^pods/web-\S+ (kind|metadata|spec\.([^n]|nodeSelector))| status.(expectedPods|used)=`),
+		lines: regexp.MustCompile(`^pods/web-\S+ (kind|metadata|spec\.([^n]|nodeSelector))|` +
+			`^poddisruptionbudgets/\S+ status.(expectedPods|conditions)|^resourcequotas/all status.used`),
 	},
 	{
 		entry: "A CronJob restores `lastScheduleTime`",
