@@ -75,7 +75,9 @@ func (w *world) observe(resource string, obj *unstructured.Unstructured, exists 
 	if obj.GetName() == "kube-root-ca.crt" {
 		return
 	}
-	w.touch()
+	if !exists || resource != "pods" || !w.stillUnschedulable(obj) {
+		w.touch()
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.changes++
@@ -98,6 +100,17 @@ func (w *world) observe(resource string, obj *unstructured.Unstructured, exists 
 			}
 		}
 	}
+}
+
+// stillUnschedulable reports whether an update leaves a pod without a node, and its description unchanged. The
+// scheduler's message changes with the nodes of other worlds, so this world would otherwise never be quiet.
+func (w *world) stillUnschedulable(pod *unstructured.Unstructured) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	old := w.objects["pods/"+pod.GetName()]
+	now := &object{Unstructured: pod, resource: "pods"}
+	return old != nil && now.field("spec.nodeName") == "" &&
+		slices.Equal(describe(old, w.namespace, w.hashes), describe(now, w.namespace, w.hashes))
 }
 
 func (w *world) touch() {
