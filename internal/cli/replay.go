@@ -193,5 +193,7 @@ func disposableCluster(ctx context.Context, c server.Config) (*wire.Cluster, err
 		}
 		return running.Settled(ctx, running.Store().Revision()) // which applies the switch
 	}
-	return &wire.Cluster{Config: config, Disposable: true, Settled: settle, KeepJobs: keepJobs, Stop: running.Stop}, nil
+	return &wire.Cluster{
+		Config: config, Disposable: true, Settled: settle, BackOff: running.BackOff, KeepJobs: keepJobs, Stop: running.Stop,
+	}, nil
 }

@@ -61,6 +61,14 @@ func (c *Cluster) Settled(ctx context.Context, revision int64) error {
 	return nil
 }
 
+// BackOff makes the controllers wait for five seconds or more before they retry the writes that are failing now.
+// A deterministic cluster has no early retries, and keeps its delays.
+func (c *Cluster) BackOff() {
+	if r := c.leader.Runner.Load(); r != nil && c.turns == nil {
+		r.BackOff()
+	}
+}
+
 // NodesSettled waits for the effects of changes to the nodes' files, which have no revision to pass to Settled.
 func (c *Cluster) NodesSettled(ctx context.Context) (err error) {
 	if r := c.leader.Runner.Load(); r != nil && c.config.Mode == settings.Single && c.config.SystemPods {

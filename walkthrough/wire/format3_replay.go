@@ -26,6 +26,8 @@ type Cluster struct {
 	Disposable bool
 	// Settled waits until the controllers have reacted to all writes so far. It must be safe for concurrent use.
 	Settled func(context.Context) error
+	// BackOff delays the next retry of the writes that are still refused after a command. It may be nil.
+	BackOff func()
 	// KeepJobs suspends or resumes the deletion of finished Jobs.
 	KeepJobs func(ctx context.Context, keep bool) error
 	Stop     func() error
@@ -294,4 +296,16 @@ func convert(old *File) (*recording.File, []recording.Assertion, error) {
 		step.Line = old.Steps[i].Line
 	}
 	return f, assertions, nil
+}
+
+// settleCommand waits for the effects of a command that has ended.
+func (c *Cluster) settleCommand(ctx context.Context) error {
+	if c.Settled == nil {
+		return nil
+	}
+	err := c.Settled(ctx)
+	if c.BackOff != nil {
+		c.BackOff()
+	}
+	return err
 }

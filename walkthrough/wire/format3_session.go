@@ -37,7 +37,7 @@ func (p *Replay) runOnce(ctx context.Context, d *document, f *recording.File, ea
 	}
 	defer func() { err = errors.Join(err, s.cluster.stop()) }()
 	s.Config = s.cluster.Config
-	s.Settled = s.cluster.Settled
+	s.Settled = s.cluster.settleCommand
 	s.disposable = s.cluster.Disposable
 	s.pacer = &pacer{cluster: s.cluster, deterministic: f.Seed != "" || p.Seed != "", earlier: earlier}
 	if err := s.pacer.start(ctx); err != nil {

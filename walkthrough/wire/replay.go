@@ -148,7 +148,7 @@ func (p *Replay) olderFile(ctx context.Context, d *document) (same bool, err err
 	defer func() { err = errors.Join(err, cluster.stop()) }()
 	p = p.forFile()
 	p.Config = cluster.Config
-	p.Settled = cluster.Settled
+	p.Settled = cluster.settleCommand
 	p.disposable = cluster.Disposable
 	p.file = d.file
 	path := d.path

@@ -72,8 +72,9 @@ type loop struct {
 	bell  chan struct{} // rings when there may be work
 	slots chan struct{} // one token for each write under way: its own, or a webhook that does not answer one controller would hold all
 
-	stopped     atomic.Bool  // by Runner.Stop
-	retryBefore atomic.Int64 // see Runner.retried
+	stopped     atomic.Bool               // by Runner.Stop
+	retryBefore [retryScopes]atomic.Int64 // see Runner.retried
+	mustBackOff atomic.Bool               // see Runner.BackOff
 
 	progress progress
 }
@@ -154,6 +155,7 @@ func (l *loop) pass(ctx context.Context) (bool, error) {
 	}
 	defer l.publish()
 	l.takeWoken()
+	l.holdFailures()
 	l.takeTimers()
 	l.takeEarlyRetries()
 	if len(l.isDue) == 0 {

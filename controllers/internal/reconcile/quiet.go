@@ -74,7 +74,7 @@ func (r *Runner) resting(since time.Time) (next time.Time, quiet, turned bool) {
 		l.mu.Unlock()
 	}
 	// The last condition notices a write that came after the loop that reacts to it was asked.
-	quiet = quiet && r.retried(revision) && r.cfg.Store.Revision() == revision
+	quiet = quiet && r.retried(recentFailures, revision) && r.cfg.Store.Revision() == revision
 	if !quiet {
 		next = time.Time{}
 	}

@@ -48,6 +48,7 @@ type failure struct {
 	kind     failureKind
 	count    int   // without early retries
 	revision int64 // of the store, when the last attempt began
+	held     bool  // see Runner.BackOff
 	early    bool  // the attempt that is due is an early retry
 
 	// overtaken counts the consecutive early retries during which the store changed. An attempt that writes something
@@ -58,65 +59,104 @@ type failure struct {
 // awaitsBackoff reports whether Settled waits for the key's next regular attempt.
 func (f failure) awaitsBackoff() bool { return f.kind == transient && f.count <= maxAwaitedFailures }
 
-func (f failure) retriesEarly() bool {
-	if f.overtaken > maxAwaitedFailures {
+// A retryScope selects the keys of an early retry.
+type retryScope int
+
+const (
+	recentFailures retryScope = iota // for a moving clock, which ends the longer back-offs by itself
+	allFailures
+	retryScopes
+)
+
+func (f failure) retriesEarly(scope retryScope) bool {
+	if f.kind == transient || f.held || f.overtaken > maxAwaitedFailures {
 		return false
 	}
-	return f.kind == refused || f.kind == broken && f.count <= maxAwaitedFailures
+	return f.count <= maxAwaitedFailures || f.kind == refused && scope == allFailures
 }
+
+func (f failure) backoff() time.Duration { return min(maxBackoff, firstBackoff<<min(f.count-1, 20)) }
 
 // fail records a failed attempt that began at revision, and puts the key into back-off.
 func (l *loop) fail(k Key, kind failureKind, revision int64) {
 	last := l.failures[k]
-	next := failure{kind: kind, count: last.count, revision: revision}
+	next := failure{kind: kind, count: last.count, revision: revision, held: last.held}
 	if !last.early {
 		next.count++
 	} else if l.r.cfg.Store.Revision() > revision {
 		next.overtaken = last.overtaken + 1
 	}
 	l.failures[k] = next
-	backoff := min(maxBackoff, firstBackoff<<min(next.count-1, 20))
-	l.remind(k, timer{at: l.r.cfg.Clock.Now().Add(backoff), retry: true})
+	l.remind(k, timer{at: l.r.cfg.Clock.Now().Add(next.backoff()), retry: true})
 }
 
 // takeEarlyRetries makes the keys due that retried asked for.
 func (l *loop) takeEarlyRetries() {
-	before := l.retryBefore.Swap(0)
-	if before == 0 {
-		return
-	}
-	for k, f := range l.failures {
-		if f.retriesEarly() && f.revision < before && !l.isDue[k] {
-			f.early = true
-			l.failures[k] = f
-			l.again(k)
+	for scope := range retryScopes {
+		before := l.retryBefore[scope].Swap(0)
+		if before == 0 {
+			continue
+		}
+		for k, f := range l.failures {
+			if f.retriesEarly(scope) && f.revision < before && !l.isDue[k] {
+				f.early = true
+				l.failures[k] = f
+				l.again(k)
+			}
 		}
 	}
 }
 
-// oldestFailure returns the lowest revision at which a key failed that can be retried early.
-func (l *loop) oldestFailure() int64 {
-	oldest := int64(math.MaxInt64)
-	for _, f := range l.failures {
-		if f.retriesEarly() {
-			oldest = min(oldest, f.revision)
+// oldestFailure returns, for each scope, the lowest revision at which one of its keys failed.
+func (l *loop) oldestFailure() (oldest [retryScopes]int64) {
+	for scope := range retryScopes {
+		oldest[scope] = math.MaxInt64
+		for _, f := range l.failures {
+			if f.retriesEarly(scope) {
+				oldest[scope] = min(oldest[scope], f.revision)
+			}
 		}
 	}
 	return oldest
 }
 
 // retried reports whether every failing key was tried at revision or later. It asks for an early retry of the others.
-func (r *Runner) retried(revision int64) bool {
+func (r *Runner) retried(scope retryScope, revision int64) bool {
 	all := true
 	for _, l := range r.loops {
 		l.progress.mu.Lock()
-		outdated := l.progress.oldestFailure < revision
+		outdated := l.progress.oldestFailure[scope] < revision
 		l.progress.mu.Unlock()
 		if outdated && !l.stopped.Load() {
 			all = false
-			l.retryBefore.Store(revision)
+			l.retryBefore[scope].Store(revision)
 			l.notify()
 		}
 	}
 	return all
+}
+
+// BackOff treats the keys that are failing now as if they had failed for five seconds, and ends their early retries.
+// Recordings rely on that: a pod that one command could not create is still missing right after the next one.
+func (r *Runner) BackOff() {
+	for _, l := range r.loops {
+		l.mustBackOff.Store(true)
+		l.notify()
+	}
+}
+
+// holdFailures carries out BackOff.
+func (l *loop) holdFailures() {
+	if !l.mustBackOff.Swap(false) {
+		return
+	}
+	for k, f := range l.failures {
+		f.held = true
+		if f.count <= maxAwaitedFailures {
+			f.count = maxAwaitedFailures + 1
+			l.timers[k] = timer{at: l.r.cfg.Clock.Now().Add(f.backoff()), retry: true}
+			l.noteTimer(l.timers[k])
+		}
+		l.failures[k] = f
+	}
 }

@@ -107,3 +107,21 @@ func TestSettledWaitsForALateDefaultServiceAccount(t *testing.T) {
 		t.Errorf("settled with %d pods, want 3", n)
 	}
 }
+
+func TestBackOffEndsEarlyRetries(t *testing.T) {
+	e := controllertest.New(t)
+	runner, settle := runWithoutBackoff(t, e, "Settled")
+	settle()
+	web := fixture.ReplicaSet(1, withContainer)
+	web.Spec.Template.Spec.ServiceAccountName = "robot"
+	e.Create(controllers.ReplicaSets, web)
+	settle()
+	runner.BackOff()
+	e.Create(controllers.ServiceAccounts, &corev1.ServiceAccount{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "robot"},
+	})
+	settle()
+	if n := countOf(t, e, countPods); n != 0 {
+		t.Errorf("%d pods were created before the end of the back-off", n)
+	}
+}

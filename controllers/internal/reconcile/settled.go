@@ -34,7 +34,7 @@ type progress struct {
 	open  map[int64]bool // origins of keys that are not done; nil for none
 	later []int64        // origins of postponed keys; Quiet ignores them, because they wait for the clock
 
-	oldestFailure int64 // see loop.oldestFailure
+	oldestFailure [retryScopes]int64 // see loop.oldestFailure
 
 	turn  time.Time // when the last pass began that has ended
 	until time.Time // the loop sleeps, and has something to do by itself then; zero while it is awake
@@ -121,7 +121,7 @@ func (r *Runner) Settled(ctx context.Context, revision int64) error {
 	var doneAt int64 // the store's revision when only failing keys were left
 	for began := time.Now(); ; {
 		moved := r.moved.wait()
-		retried := r.retried(doneAt) // first, so that the checks below see what a retry wrote
+		retried := r.retried(allFailures, doneAt) // first, so that the checks below see what a retry wrote
 		acted, open := r.progress(origin)
 		if !open {
 			var newest int64
