@@ -35,6 +35,8 @@ func kindOfFailure(err error) failureKind {
 	switch {
 	case !errors.As(err, &status), apierrors.IsConflict(err), apierrors.IsTooManyRequests(err):
 		return transient
+	case apierrors.IsAlreadyExists(err): // it has passed admission, so each further attempt would charge the quota
+		return transient
 	case status.Status().Code < http.StatusInternalServerError:
 		return refused
 	case apierrors.IsInternalError(err):
