@@ -134,6 +134,9 @@ var macros = map[string]macro{
 	"causekey": {1, `coalesce((SELECT key FROM kv WHERE kv.id = %1.cause_id AND %1.cause_id <> 0),
     (SELECT key FROM request WHERE revision = %1.cause_revision AND %1.cause_revision <> 0))`},
 
+	// {{reason REQUEST}}: what prompted a controller's write if no change did, else NULL.
+	"reason": {1, "iif(%1.session GLOB 'reason:*', substr(%1.session, 8), NULL)"},
+
 	// {{paramref}}: what the binding of an admission policy gives it as parameters. A
 	// selector is printed as Go prints the struct, because upstream does.
 	"paramref": {0, `CASE

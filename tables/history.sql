@@ -29,5 +29,6 @@ SELECT
   r.path, -- the path of the HTTP request
   kv.key, -- the object's key, which is faster to filter by than object
   kv.id, -- kv.id of the change, to join with kv or a NAME_row view
-  r.cause_inferred -- 1 if the server inferred the cause, as it does for outside controllers
+  r.cause_inferred, -- 1 if the cause is a guess, as it is for outside controllers
+  {{reason r}} AS cause_reason -- schedule, deadline, metrics or container exited if that prompted the write; else NULL
 FROM kv LEFT JOIN request AS r ON r.id = kv.request_id;

@@ -25,7 +25,8 @@ SELECT
   r.path, -- the path of the HTTP request
   r.revision, -- the revision of this step's write
   l.key, -- the key of the object that is explained
-  r.cause_inferred -- 1 if the link to the next step is inferred
+  r.cause_inferred, -- 1 if the link to the next step is inferred
+  {{reason r}} AS cause_reason -- schedule, deadline, metrics or container exited if that prompted the write; else NULL
 FROM resource AS p JOIN live AS l
   -- says nothing new, but lets SQLite make the key of resource, namespace and name
   ON l.api_group = p.api_group AND l.resource = p.resource

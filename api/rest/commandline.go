@@ -14,7 +14,7 @@ import (
 // What a command line writes belongs together. kubectl names itself in two headers of every request
 // (KEP 859): Kubectl-Command is "kubectl apply", Kubectl-Session a number that all requests of one command line
 // share. The first of them that writes gives the origin of all; see the table request in schema.sql. Nothing
-// depends on the headers but what history tells: a client that leaves them out has a ripple for each write.
+// depends on the headers but what history tells: for a client that leaves them out, see clientrun.go.
 
 // commandLine is what a request says of the command line that it is a part of.
 type commandLine struct {
@@ -22,15 +22,23 @@ type commandLine struct {
 	impersonator string // who asked in another's name: kubectl --as
 	command      string
 	session      string
+	agent        string
+	run          *clientRun
 }
 
 // longestHeader bounds what is kept of a header that any client may send: as much as a field manager's name has.
 const longestHeader = 128
 
+// reasonPrefix marks a Cause.Reason in request.session, which a built-in controller does not otherwise use.
+const reasonPrefix = "reason:"
+
 func commandLineOf(req *http.Request, user string) commandLine {
 	c := commandLine{user: user, command: kept(req.Header.Get("Kubectl-Command")), session: req.Header.Get("Kubectl-Session")}
 	c.impersonator, _ = req.Context().Value(impersonatorKey{}).(string)
-	if len(c.session) > longestHeader { // a part of it could be another's
+	c.agent = req.UserAgent()
+	c.run = clientRunOf(req, c)
+	// A truncated session could be another client's, and only a built-in controller may state a reason.
+	if len(c.session) > longestHeader || strings.HasPrefix(c.session, reasonPrefix) {
 		c.session = ""
 	}
 	return c

@@ -89,6 +89,9 @@ func (o *op) propose(t *sqlstore.Txn, old, obj runtime.Object) (*sqlstore.Result
 	}
 	if err == nil && len(res.Rows) > 0 && res.Rows[0].ModRevision != 0 {
 		o.wrote(res.Rows[0].ModRevision, cmp.Or(cmd.Request.Cause.Origin, cmd.Request.Origin))
+		if cmd.Request.Cause.Revision == 0 {
+			o.line.run.wrote(o.rest.Clock(), o.line.user, o.line.agent, res.Rows[0].ModRevision)
+		}
 	}
 	if lease := t.Then[0].Lease; lease != 0 && sqlstore.CodeOf(err) == sqlstore.CodeNotFound {
 		o.rest.leases.forget(lease)
@@ -124,10 +127,16 @@ func (o *op) request() sqlstore.Request {
 	if o.User != nil {
 		name = o.User.GetName()
 	}
-	return sqlstore.Request{
-		At: o.rest.Clock().UnixNano(), User: name, Impersonator: o.line.impersonator, Agent: o.Agent, Command: o.line.command, Session: o.line.session,
-		Verb: o.Verb, Path: o.path, Cause: o.Cause, Origin: o.rest.origins.of(&o.line),
+	now := o.rest.Clock()
+	q := sqlstore.Request{
+		At: now.UnixNano(), User: name, Impersonator: o.line.impersonator, Agent: o.Agent, Command: o.line.command, Session: o.line.session,
+		Verb: o.Verb, Path: o.path, Cause: o.Cause,
+		Origin: cmp.Or(o.rest.origins.of(&o.line), o.line.run.originAt(now, o.line.user, o.line.agent)),
 	}
+	if o.Cause.Reason != "" {
+		q.Session = reasonPrefix + o.Cause.Reason
+	}
+	return q
 }
 
 // written turns the row that a transaction wrote first into the answer.

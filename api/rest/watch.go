@@ -83,6 +83,7 @@ func (c *call) serveWatch() error {
 	}
 	w.node = w.selector.nodeFilter(c.Resource)
 	w.from, w.to = w.selector.reach(c.Resource, c.listNamespace())
+	c.line.run.watched()
 	if client, ok := c.outsideClient(); ok {
 		w.causes = c.rest.causes.Watch(client, c.Resource.Kind)
 		defer w.causes.Close()

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kuberow/api/auth"
+	"kuberow/api/rest"
 	"kuberow/internal/server/settings"
 )
 
@@ -105,6 +106,7 @@ func (l *listeners) newServer(handler http.Handler) *http.Server {
 	server := &http.Server{
 		Handler: l.api.gated(handler), ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout,
 		MaxHeaderBytes: maxHeaderBytes,
+		ConnContext:    rest.ConnContext,
 		HTTP2:          &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout},
 		ErrorLog:       slog.NewLogLogger(l.log.Handler(), slog.LevelDebug),
 	}

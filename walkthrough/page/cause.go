@@ -14,6 +14,7 @@ type link struct {
 	What          string `json:"what,omitempty"`          // what an update changed
 	Requested     string `json:"requested,omitempty"`     // see ripple.RequestedBy
 	InferredCause bool   `json:"inferredCause,omitempty"` // the server inferred the next link
+	Reason        string `json:"reason,omitempty"`        // see ripple.Row
 }
 
 // stage is the request of a deletion, or one of its holds.
@@ -30,6 +31,7 @@ func (p *Page) links(ctx context.Context, chain []ripple.Row) (links []link, err
 		l := &links[i]
 		l.cause = cause{r.ID, r.Revision, r.Object, did(r), r.By(), r.Lane()}
 		l.InferredCause = r.Inferred
+		l.Reason = r.Reason
 		if l.What, err = p.change(ctx, r); err != nil {
 			return nil, err
 		}

@@ -163,6 +163,9 @@ func (p *Page) line(ctx context.Context, l *ripple.Line) (line, error) {
 		if l.Version == 0 { // which is struck out
 			texts[i] = strings.TrimSuffix(texts[i], " deleted")
 		}
+		if l.Reason != "" {
+			texts[i] += " (" + l.Reason + ")"
+		}
 	}
 	if l.News && l.Lane == "endpoints" && err == nil { // two controllers share the lane
 		texts = append([]string{l.Kind + " " + texts[0]}, texts...)

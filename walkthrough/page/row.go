@@ -27,6 +27,7 @@ type detail struct {
 	Inferred []int   `json:"inferred,omitempty"` // indexes of the causes that the server inferred
 
 	What     string  `json:"what,omitempty"`     // what an update changed
+	Reason   string  `json:"reason,omitempty"`   // see ripple.Row
 	Deletion []stage `json:"deletion,omitempty"` // of an object that is terminating, or was
 
 	Uncompared bool `json:"uncompared,omitempty"` // the other row is compacted, so Fields has all fields
@@ -91,6 +92,7 @@ func (p *Page) detail(ctx context.Context, id, beside int64) (*detail, error) {
 		return nil, err
 	}
 	d.What, d.Causes = links[0].What, links[1:]
+	d.Reason = r.Reason
 	if d.Deletion, err = p.deletionStages(ctx, id); err != nil {
 		return nil, err
 	}

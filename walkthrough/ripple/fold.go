@@ -129,7 +129,15 @@ func group(rows []Row) *Ripple {
 			steps[row.object()] = append(steps[row.object()], row)
 		}
 	}
+	r.nameRun(&rows[0], slices.ContainsFunc(rows, func(row Row) bool { return row.Step == 0 && row.Revision != r.Origin }))
 	return r
+}
+
+// nameRun replaces the title if it would describe only the first of a client's several requests.
+func (r *Ripple) nameRun(first *Row, several bool) {
+	if client, ok := strings.CutPrefix(r.Title, first.Verb+" by "); ok && several {
+		r.Title = "run of " + client
+	}
 }
 
 func (r *Ripple) addLine(first *Row, up *Line, after time.Duration) *Line {
@@ -216,11 +224,13 @@ func (r *Row) object() string { return r.Writer() + "\x00" + r.Key }
 
 // action is what a write did, regardless of the object's name.
 type action struct {
-	writer, kind, word, state, disruption string
-	scaling                               int // 1 for up, -1 for down
-	news, inferred                        bool
+	writer, kind, word, state, disruption, reason string
+	scaling                                       int // 1 for up, -1 for down
+	news, inferred                                bool
 }
 
 func (r *Row) action() action {
-	return action{r.Writer(), r.Kind, r.word(), r.state(), r.Disruption, cmp.Compare(r.Scaled, 0), r.news(), r.Inferred}
+	return action{
+		r.Writer(), r.Kind, r.word(), r.state(), r.Disruption, r.Reason, cmp.Compare(r.Scaled, 0), r.news(), r.Inferred,
+	}
 }

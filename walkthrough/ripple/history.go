@@ -34,7 +34,7 @@ const verbColumn = `CASE WHEN q.agent GLOB '* (inferred)'
 
 const columns = `kv.id, kv.mod_revision AS revision, kv.sub, kv.version, kv.prev_id, kv.key,
 	q.at, q.user, q.agent, q.command, ` + verbColumn + `, q.path, q.cause_revision, q.cause_inferred, q.step,
-	` + inLabSetup + ` AS lab_setup,
+	` + inLabSetup + ` AS lab_setup, ` + reasonColumn + `,
 	coalesce(r.resource || '/' || substr(kv.key, length(r.prefix) + 1), kv.key) AS object,
 	-- an object is written with its kind first; the rest of it need not be read
 	substr(CAST(coalesce(kv.value, p.value) AS TEXT), 1, 80) AS kind,` + podColumns
@@ -113,6 +113,7 @@ func PrintChanges(ctx context.Context, db sqlx.QueryerContext, rows []Row, f For
 				cause += " " + inferredMark
 			}
 		}
+		cause = strings.TrimSpace(cause + r.reasonMark())
 		if f.One {
 			object = ""
 		}

@@ -65,6 +65,9 @@ func Print(ctx context.Context, db sqlx.QueryerContext, r *Ripple, o Options, ou
 		if slices.Contains(r.Lines[from:to], l.Up) {
 			cause = "  ← ⋮"
 		}
+		if l.Rounds == 0 {
+			cause = l.reasonMark() + cause
+		}
 		if l.Inferred {
 			cause += "  " + inferredMark
 		}

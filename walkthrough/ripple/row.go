@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/screen"
 )
 
 // Row is one row of kv, with the request that wrote it. Its value is not here: of a thousand rows few are looked at.
@@ -32,8 +34,9 @@ type Row struct {
 	Status   string `db:"status"` // of a pod that a kubelet wrote: what kubectl prints
 	Ready    bool   `db:"ready"`  // of such a pod: its Ready condition
 
-	Inferred bool `db:"cause_inferred"` // Cause was inferred by the server, not stated by the writer
-	LabSetup bool `db:"lab_setup"`      // it was written before the student's work began
+	Inferred bool   `db:"cause_inferred"` // Cause is a guess
+	Reason   string `db:"cause_reason"`   // what prompted the write if no change did, such as a schedule
+	LabSetup bool   `db:"lab_setup"`      // it was written before the student's work began
 
 	// Only Read sets these, for Fold.
 	Scaled     int64  `db:"scaled"`     // the change in a workload's spec.replicas
@@ -182,6 +185,17 @@ func (r *Row) state() string {
 
 // inferredMark follows a cause that the server inferred.
 const inferredMark = "(inferred)"
+
+// reasonColumn is Row.Reason of the request q.
+const reasonColumn = `iif(q.session GLOB 'reason:*', substr(q.session, 8), '') AS cause_reason`
+
+// reasonMark follows the description of a write that has a reason.
+func (r *Row) reasonMark() string {
+	if r.Reason == "" {
+		return ""
+	}
+	return " (" + screen.Plain(r.Reason) + ")"
+}
 
 // Event tells of a note for people: half of all rows are such.
 func (r *Row) Event() bool { return r.Kind == "Event" }

@@ -17,14 +17,15 @@ func Summary(ctx context.Context, db sqlx.QueryerContext, origin int64) (string,
 	// One group per agent, described by its first request: with min(), SQLite takes the other columns from that row.
 	var groups []struct {
 		Row
-		Count  int   `db:"count"`
-		LastAt int64 `db:"last_at"`
+		Count    int   `db:"count"`
+		Requests int   `db:"requests"`
+		LastAt   int64 `db:"last_at"`
 	}
 	err := sqlx.SelectContext(ctx, db, &groups, `
 		WITH written AS NOT MATERIALIZED (
 			SELECT q.* FROM request AS q JOIN kv ON kv.mod_revision = q.revision WHERE q.origin = ?)
 		SELECT min(revision) AS revision, at, user, agent, command, verb, step, count(*) AS count,
-			impersonator <> '' AS impersonated,
+			impersonator <> '' AS impersonated, count(DISTINCT revision) AS requests,
 			(SELECT at FROM written ORDER BY revision DESC LIMIT 1) AS last_at
 		FROM written GROUP BY step = 0, agent ORDER BY 1`, origin)
 	if err != nil {
@@ -44,5 +45,6 @@ func Summary(ctx context.Context, db sqlx.QueryerContext, origin int64) (string,
 			r.Others = append(r.Others, lane)
 		}
 	}
+	r.nameRun(&first.Row, first.Step == 0 && first.Requests > 1)
 	return r.Sentence(), nil
 }

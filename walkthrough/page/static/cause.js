@@ -3,18 +3,19 @@
 'use strict';
 
 /**
- * @typedef {Change & { object: string, what?: string, requested?: string, inferredCause?: boolean }} Cause
+ * @typedef {Change & { object: string, what?: string, requested?: string, reason?: string,
+ *   inferredCause?: boolean }} Cause
  * @typedef {{ heading: string, chain: Cause[] }} DeletionStage
  */
 
 /** @param {Cause[]} chain A write, followed by its causes. */
 function chainList(chain) {
-  const items = chain.map(({ id, did, by, lane, object, what, requested }, i) => {
+  const items = chain.map(({ id, did, by, lane, object, what, requested, reason }, i) => {
     const marks = what === 'terminating';
     const action = i ? `because ${esc(by)} ${marks ? 'requested the deletion of' : did} <b>${esc(object)}</b>`
       : `${marks ? 'marked as terminating' : did} by <b>${esc(by)}</b>`;
     const text = action + (what && !marks ? `: ${esc(what)}` : '') + (requested ? `, as ${esc(requested)}` : '')
-      + (chain[i - 1]?.inferredCause ? ' (inferred)' : '');
+      + (reason ? ` (${esc(reason)})` : '') + (chain[i - 1]?.inferredCause ? ' (inferred)' : '');
     return `<li style="--c:${hue(lane)}">${id ? `<button data-row="${id}">${text}</button>` : text}</li>`;
   });
   return items.length ? `<ol>${items.join('')}</ol>` : '';
