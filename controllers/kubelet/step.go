@@ -45,6 +45,7 @@ func (k *Kubelet) Controller() reconcile.Controller {
 
 		Triggers:      []*reconcile.Trigger{mustStop},
 		IgnoresLabels: true,
+		Bystander:     k.isBystander,
 	}
 }
 
@@ -235,6 +236,7 @@ func (k *Kubelet) write(key reconcile.Key, w *worker, pod *corev1.Pod, now time.
 
 	if !equality.Semantic.DeepEqual(pod.Status, status) {
 		write := k.statusWrite(key, pod, status)
+		write.Reason = reasonForStatus(pod, &status)
 		if pod.DeletionTimestamp != nil {
 			write = reconcile.Because(mustStop, key, write)
 		}

@@ -1,6 +1,8 @@
 package kubelet
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/internal/reconcile"
@@ -13,3 +15,49 @@ var mustStop = &reconcile.Trigger{Matches: func(c reconcile.Object) bool {
 	deleting := func(p *corev1.Pod) bool { return p.DeletionTimestamp != nil }
 	return c.Resource == reconcile.Nodes || workload.PodBecame(c, deleting)
 }}
+
+// isBystander reports whether a change is to an object that a pod uses but is not waiting for. The kubelet never
+// restarts a container because its ConfigMap or Secret has changed.
+func (k *Kubelet) isBystander(key reconcile.Key, c reconcile.Object) bool {
+	if c.Resource == reconcile.Pods || c.Resource == reconcile.Nodes {
+		return false
+	}
+	k.mu.Lock()
+	w := k.byName[key]
+	k.mu.Unlock()
+	if w == nil {
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, waiting := range w.reasons {
+		if waiting.Reason == reasonConfig {
+			return false
+		}
+	}
+	return w.volumes != nil
+}
+
+// reasonForStatus returns what prompted a pod's new status, or "" if a change did.
+func reasonForStatus(pod *corev1.Pod, status *corev1.PodStatus) string {
+	switch {
+	case pod.DeletionTimestamp != nil:
+		return ""
+	case status.Reason == "DeadlineExceeded":
+		return reconcile.Deadline
+	case exitsAndRestarts(status) > exitsAndRestarts(&pod.Status):
+		return reconcile.ContainerExited
+	}
+	return ""
+}
+
+// exitsAndRestarts grows by one when a container exits, and by one when it is restarted.
+func exitsAndRestarts(status *corev1.PodStatus) (n int32) {
+	for _, c := range slices.Concat(status.InitContainerStatuses, status.ContainerStatuses) {
+		n += 2 * c.RestartCount
+		if c.State.Terminated != nil || c.State.Waiting != nil && c.LastTerminationState.Terminated != nil {
+			n++
+		}
+	}
+	return n
+}

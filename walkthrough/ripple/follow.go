@@ -99,7 +99,8 @@ func (f *Follower) writes(ctx context.Context, after int64) (wrote []ownWrite, n
 	var reactions []ownWrite
 	err = f.DB.SelectContext(ctx, &reactions, `
 		SELECT max(revision) AS revision, origin FROM request AS effect
-		WHERE revision > ? AND revision <= ? AND cause_inferred GROUP BY +origin
+		WHERE revision > ? AND revision <= ? AND cause_inferred AND agent NOT IN (SELECT name FROM controller)
+		GROUP BY +origin
 		HAVING EXISTS (SELECT 1 FROM request WHERE revision = effect.origin AND `+foreign+`)`, after, next)
 	if err != nil {
 		return nil, 0, fmt.Errorf("find new reactions: %w", err)

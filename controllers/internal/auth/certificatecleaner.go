@@ -31,7 +31,7 @@ func CertificateCleaner() reconcile.Controller {
 			case s.Now().After(end):
 				s.Add(reconcile.Deletion(s.Key, reconcile.SigningRequests, r))
 			default:
-				s.RequeueAt(end.Add(time.Second))
+				s.RequeueFor(reconcile.Deadline, end.Add(time.Second))
 			}
 		}),
 	}

@@ -24,6 +24,7 @@ import (
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/internal/metrics/metricsclient"
+	"kuberow/sqlstore"
 )
 
 const (
@@ -54,6 +55,10 @@ type state struct {
 	uid     types.UID
 	history history
 	fetch   *fetch // that the last step is waiting for, or nil
+
+	// What the last step started from, for its trials.
+	before  history
+	results []result
 }
 
 // New returns horizontal-pod-autoscaler-controller.
@@ -74,6 +79,9 @@ func unlessStatusOnly(v reconcile.View, c reconcile.Object) []reconcile.Key {
 }
 
 func (c *controller) step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
+	if reconcile.IsTrial(v) {
+		return reconcile.Each(reconcile.HorizontalPodAutoscalers, c.try)(v, keys)
+	}
 	all := scaledPods{}
 	return reconcile.EachKey(func(s *reconcile.Step) {
 		known := c.states[s.Key]
@@ -86,9 +94,18 @@ func (c *controller) step(v reconcile.View, keys []reconcile.Key) reconcile.Outc
 			a := &autoscale{Step: s, Config: c.Config, state: known, all: all, stored: h, h: h.DeepCopy()}
 			a.awaited = known.fetch
 			known.fetch = nil
+			known.before = known.history
 			a.sync()
 		})
 	})(v, keys)
+}
+
+// try repeats the last step with its samples and a copy of its history.
+func (c *controller) try(s *reconcile.Step, h *hpa) {
+	last := c.states[s.Key]
+	past := history{last.before.now, slices.Clone(last.before.recommendations), slices.Clone(last.before.changes)}
+	copied := &state{history: past, results: last.results}
+	(&autoscale{Step: s, state: copied, all: scaledPods{}, stored: h, h: h.DeepCopy()}).sync()
 }
 
 // autoscale is one step of one autoscaler.
@@ -107,7 +124,7 @@ type autoscale struct {
 
 func (a *autoscale) sync() {
 	a.EventSource("horizontal-pod-autoscaler", autoscalerKind)
-	a.RequeueAt(a.Now().Truncate(period).Add(period)) // all at once, so that they share scaledPods
+	a.RequeueFor(reconcile.Metrics, a.Now().Truncate(period).Add(period)) // all at once, to share scaledPods
 	var err error
 	if a.target, err = targetOf(a.View, a.h); err != nil {
 		a.Record(corev1.EventTypeWarning, "FailedGetScale", err.Error())
@@ -123,12 +140,34 @@ func (a *autoscale) sync() {
 		a.explain(autoscalingv2.ScalingActive, false, "ScalingDisabled")
 		a.keep(0)
 	case size > a.h.Spec.MaxReplicas:
-		a.rescale(a.h.Spec.MaxReplicas, "Current number of replicas above Spec.MaxReplicas")
+		a.enforce(a.h.Spec.MaxReplicas, "Current number of replicas above Spec.MaxReplicas")
 	case size > 0 && size < a.minReplicas(): // leaving zero takes a metric, as upstream
-		a.rescale(a.minReplicas(), belowMinimum)
+		a.enforce(a.minReplicas(), belowMinimum)
 	default:
 		a.followMetrics()
 	}
+}
+
+// enforce brings the target back within its bounds, whatever the metrics are.
+func (a *autoscale) enforce(bound int32, why string) {
+	cause := a.scalingCause()
+	cause.Reason = ""
+	a.CausedBy(cause, func() { a.rescale(bound, why) })
+}
+
+// scalingCause returns the step's cause, unless another client has resized the target, which queues no step.
+func (a *autoscale) scalingCause() sqlstore.Cause {
+	cause := a.Cause(a.Key)
+	if a.target.size == a.stored.Status.DesiredReplicas {
+		return cause
+	}
+	resized := reconcile.LastSpecChange(a, a.target.gr, reconcile.NameKey(a.target.obj))
+	if resized.Revision <= cause.Revision {
+		return cause
+	}
+	resized.Inferred = true // that write may have changed another field
+	resized.Reason = cause.Reason
+	return resized
 }
 
 func (a *autoscale) minReplicas() int32 { return ptr.Deref(a.h.Spec.MinReplicas, 1) }
@@ -182,6 +221,7 @@ func (a *autoscale) rescale(size int32, why string) {
 	t := a.target
 	message := fmt.Sprintf("New size: %d; reason: %s", size, why)
 	w := reconcile.Mutation(a.Key, t.gr, "scale", t.obj, func(o runtime.Object) error { return t.scale.Set(o, size) })
+	w.Cause = a.scalingCause()
 	failed := *a
 	failed.h = a.h.DeepCopy()
 	w.Failed = func(err error) []reconcile.Write {

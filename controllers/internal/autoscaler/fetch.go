@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -44,6 +45,10 @@ func (a *autoscale) results() ([]result, bool) {
 		for i, m := range a.h.Spec.Metrics {
 			f.results[i].query, f.results[i].err = a.query(m)
 		}
+		if reconcile.IsTrial(a) {
+			sameQuery := func(a, b result) bool { return a.query == b.query }
+			return a.state.results, slices.EqualFunc(f.results, a.state.results, sameQuery)
+		}
 		if a.Wake != nil {
 			go func(ctx context.Context) {
 				f.run(ctx, a.Metrics)
@@ -58,6 +63,7 @@ func (a *autoscale) results() ([]result, bool) {
 		a.state.fetch = f
 		return nil, false
 	}
+	a.state.results = f.results
 	return f.results, true
 }
 

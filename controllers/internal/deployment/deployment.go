@@ -36,9 +36,7 @@ func New() reconcile.Controller {
 		},
 		Triggers:    triggers,
 		Significant: significant,
-		Step: reconcile.Each(reconcile.Deployments, func(s *reconcile.Step, d *appsv1.Deployment) {
-			s.Because(stepTrigger(d), func() { syncDeployment(s, d) })
-		}),
+		Step:        reconcile.Each(reconcile.Deployments, syncDeployment),
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"kuberow/controllers/internal/reconcile"
 )
 
 // The status of a Deployment: counts, and the conditions Available, Progressing and ReplicaFailure.
@@ -186,7 +188,7 @@ func (r *rollout) wakeForDeadline(s *appsv1.DeploymentStatus) {
 	if !at.After(r.now.Time) {
 		at = r.now.Add(time.Second)
 	}
-	r.RequeueAt(at)
+	r.RequeueFor(reconcile.Deadline, at)
 }
 
 // failure takes over a ReplicaSet's ReplicaFailure, the latest one's first.

@@ -9,12 +9,7 @@ import (
 	"kuberow/controllers/internal/workload"
 )
 
-var triggers = []*reconcile.Trigger{edited, mayGrow, mayShrink}
-
-// edited causes the first step of each generation.
-var edited = &reconcile.Trigger{Matches: func(c reconcile.Object) bool {
-	return c.Resource == reconcile.Deployments && reconcile.NewGeneration(c)
-}}
+var triggers = []*reconcile.Trigger{mayGrow, mayShrink}
 
 // mayGrow causes a scale-up: in a rolling update, the preceding scale-down made room within maxSurge.
 var mayGrow = &reconcile.Trigger{Own: true, Matches: func(c reconcile.Object) bool {
@@ -41,7 +36,7 @@ var mayShrink = &reconcile.Trigger{Matches: func(c reconcile.Object) bool {
 // specChanged ignores a Deployment's annotations, which also raise its generation.
 func specChanged(c reconcile.Object) bool {
 	prev, now := reconcile.Versions[*appsv1.Deployment](c)
-	return edited.Matches(c) && (prev == nil || !equality.Semantic.DeepEqual(prev.Spec, now.Spec))
+	return now != nil && (prev == nil || !equality.Semantic.DeepEqual(prev.Spec, now.Spec))
 }
 
 func sizeOf(rs *appsv1.ReplicaSet) int32 {
@@ -49,14 +44,6 @@ func sizeOf(rs *appsv1.ReplicaSet) int32 {
 		return 0
 	}
 	return ptr.Deref(rs.Spec.Replicas, 0)
-}
-
-// stepTrigger returns what causes all writes of a step, or nil if each has its own cause.
-func stepTrigger(d *appsv1.Deployment) *reconcile.Trigger {
-	if d.Generation != d.Status.ObservedGeneration {
-		return edited
-	}
-	return nil
 }
 
 // scalingTrigger returns what causes a ReplicaSet's change of size.

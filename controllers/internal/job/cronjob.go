@@ -187,7 +187,7 @@ func (s *cronStep) schedule() (due time.Time) {
 		return due
 	}
 	if !next.IsZero() {
-		s.RequeueAt(next)
+		s.RequeueFor(reconcile.Schedule, next)
 	}
 	if d := s.cj.Spec.StartingDeadlineSeconds; d != nil {
 		if earliest := now.Add(-time.Duration(*d) * time.Second); earliest.After(from) {

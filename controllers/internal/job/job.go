@@ -186,7 +186,7 @@ func (s *jobStep) judge() *batchv1.JobCondition {
 		if !end.After(s.now.Time) {
 			return s.condition(batchv1.JobFailureTarget, batchv1.JobReasonDeadlineExceeded, "Job was active longer than specified deadline")
 		}
-		s.RequeueAt(end)
+		s.RequeueFor(reconcile.Deadline, end)
 	}
 	if s.limitedPerIndex() {
 		if c := s.judgeIndexes(); c != nil {

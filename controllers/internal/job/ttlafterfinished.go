@@ -28,7 +28,7 @@ func TTLAfterFinished() reconcile.Controller {
 			}
 			at := end.Add(time.Duration(*j.Spec.TTLSecondsAfterFinished) * time.Second)
 			if at.After(s.Now()) {
-				s.RequeueAt(at)
+				s.RequeueFor(reconcile.Deadline, at)
 				return
 			}
 			w := reconcile.Deletion(s.Key, reconcile.Jobs, j)

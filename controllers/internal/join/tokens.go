@@ -117,6 +117,6 @@ func expired(s *reconcile.Step, token *corev1.Secret) bool {
 	if err != nil || !at.After(s.Now()) {
 		return true
 	}
-	s.RequeueAt(at)
+	s.RequeueFor(reconcile.Deadline, at)
 	return false
 }

@@ -69,7 +69,7 @@ func evicted(p *corev1.Pod) bool {
 // evictAt deletes the pod if the time has come, and requeues it otherwise.
 func evictAt(s *reconcile.Step, p *corev1.Pod, until time.Time) {
 	if until.After(s.Now()) {
-		s.RequeueAt(until)
+		s.RequeueFor(reconcile.Deadline, until)
 		return
 	}
 	s.Add(reconcile.NewEvent(s.Key, "taint-eviction-controller",

@@ -31,7 +31,6 @@ func (l *loop) workOnDue(ctx context.Context) error {
 	if len(l.backlog) == 0 { // frees their memory
 		l.backlog = nil
 		l.isDue = map[Key]bool{}
-		l.changed = map[Key]bool{}
 	}
 	return errors.Join(oldErr, freshErr)
 }
@@ -52,9 +51,7 @@ func (l *loop) workOn(ctx context.Context, keys []Key) (left []Key, err error) {
 		if l.isDue[k] {
 			left = append(left, k)
 		} else {
-			delete(l.byTime, k)
 			delete(l.created, k)
-			delete(l.changed, k)
 		}
 	}
 	l.forget(keys)

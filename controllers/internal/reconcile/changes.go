@@ -74,12 +74,10 @@ func (l *loop) mapChanges(ctx context.Context) (bool, error) {
 			if obj, ok := l.object(v, gr, c); ok {
 				l.noteHeartbeat(obj)
 				keys := l.ask(keysOf, v, obj)
-				l.noteTriggers(v, keys, obj, own)
-				relabeling := len(keys) > 0 && isRelabeling(obj)
-				for _, k := range keys {
-					l.mark(k, obj, own, relabeling)
-					l.noteCreation(k, obj)
+				if c.ModRevision > l.readAheadTo {
+					l.noteTriggers(keys, obj, own)
 				}
+				l.mark(keys, obj, own)
 			}
 		}
 		if v != nil && v.err != nil { // keys may be missing, so these changes are read again
@@ -131,6 +129,7 @@ func (l *loop) object(v *storeView, gr schema.GroupResource, c *sqlstore.Change)
 		}
 	}
 	if c.Prev != nil && c.Prev.Version != 0 {
+		o.prevID = c.Prev.ID
 		if o.Prev, err = l.decodeChange(gr, c.Prev); err != nil {
 			l.blocked.resync = true
 		}
@@ -192,8 +191,7 @@ func (l *loop) markAll(ctx context.Context) (revision int64, err error) {
 func (l *loop) markAllIn(v *storeView) {
 	l.forgetBlocked()
 	clear(l.triggered) // a newer trigger may have been compacted or unreadable
-	clear(l.significant)
-	clear(l.specs)
+	l.listedAt = v.rev
 	newest := map[Key]sqlstore.Cause{}
 	grs := make([]schema.GroupResource, 0, len(l.c.Keys))
 	for gr := range l.c.Keys {

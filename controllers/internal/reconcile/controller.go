@@ -35,8 +35,8 @@ type Controller struct {
 	// User is another user than a service account: system:kube-scheduler, system:node:node-1.
 	User string
 
-	// For is the resource of the objects that its keys name; empty when a key is something else. What only time
-	// made due has the object's creation or last change of spec as its cause: so chains of causes end.
+	// For is the resource of the objects that its keys name; empty when a key is something else. If it is set,
+	// Step is also run as a trial, to test whether an edit caused its writes; see IsTrial.
 	For schema.GroupResource
 
 	// Keys maps a change of a resource to the keys that it concerns. Level
@@ -55,6 +55,9 @@ type Controller struct {
 
 	// IgnoresLabels means that a change of labels or annotations is never the cause of its writes.
 	IgnoresLabels bool
+
+	// Bystander reports that a change cannot cause a key's writes. Without For, there are no trials to find that out.
+	Bystander func(Key, Object) bool
 
 	// Heartbeats has the runner time the heartbeats of some of the resources in Keys.
 	Heartbeats Heartbeats
@@ -86,6 +89,8 @@ type Object struct {
 	Now      runtime.Object // nil when it is gone
 	Prev     runtime.Object // nil when it is new (or at the first pass)
 	Cause    sqlstore.Cause // the kv row of the change; goes into the writes it causes
+
+	prevID int64 // kv.id of Prev
 }
 
 // View is the cluster at one revision, decoded. Lists come in key order.
@@ -127,12 +132,11 @@ type Outcome struct {
 	// Again asks to be called for a key at a time, though nothing changed.
 	Again map[Key]time.Time
 
-	revision  int64 // of the view that it was planned from
-	compacted int64 // that view's compact revision
-	postponed []Key // keys in Again that Settled waits for
-	unplanned []Key // keys that Admit had no room for
-	panicked  []Key // keys that Each could not plan
-	err       error // their panics
+	delays    map[Key][]delay // every time that was asked for
+	postponed []Key           // keys in Again that Settled waits for
+	unplanned []Key           // keys that Admit had no room for
+	panicked  []Key           // keys that Each could not plan
+	err       error           // their panics
 }
 
 // RequeueAt schedules another step for k. If it is called more than once, the earliest time applies.
@@ -140,6 +144,10 @@ func (o *Outcome) RequeueAt(k Key, at time.Time) {
 	if o.Again == nil {
 		o.Again = map[Key]time.Time{}
 	}
+	if o.delays == nil {
+		o.delays = map[Key][]delay{}
+	}
+	o.delays[k] = append(o.delays[k], delay{at: at})
 	if old, ok := o.Again[k]; !ok || at.Before(old) {
 		o.Again[k] = at
 	}
@@ -154,6 +162,8 @@ type Write struct {
 	Key  Key // whose Step is repeated when the write fails
 	// Beside runs the write together with the one before it of the same key: a thousand pods of one ReplicaSet.
 	Beside bool
+	// Reason is what prompted the write, if neither a change nor a timer did.
+	Reason string
 	// Event is what a Record records.
 	Event *Event
 	// Ignore says which API errors are no failure (IsNotFound for a delete, IsAlreadyExists for a create).

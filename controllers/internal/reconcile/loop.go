@@ -36,14 +36,12 @@ type loop struct {
 	user user.Info
 
 	listed   bool
-	after    int64                  // changes up to this revision became keys
-	due      []Key                  // in the order in which they fell due
-	isDue    map[Key]bool           // the members of due and backlog
-	byTime   map[Key]bool           // those of them that nothing but their time made due
-	causes   map[Key]sqlstore.Cause // of keys that are due, or were
-	specs    map[Key]sqlstore.Cause // the last change of its object's spec; zero if the history lacks it
-	timers   map[Key]timer
-	earliest time.Time // of the timers; zero if there are none
+	after    int64               // changes up to this revision became keys
+	due      []Key               // in the order in which they fell due
+	isDue    map[Key]bool        // the members of due and backlog
+	causes   map[Key]*candidates // of keys that are due, or were
+	timers   map[Key]time.Time   // when a key is due without a change
+	earliest time.Time           // of the timers; zero if there are none
 	failures map[Key]failure
 	own      map[int64]bool // revisions of own writes, until they are read back
 	tick     time.Time      // when Every is up
@@ -51,14 +49,11 @@ type loop struct {
 	backlog     []Key // due keys that earlier plans had no room for
 	limitsPlans bool
 
-	created map[Key]bool // see noteCreation; nil in RunUntilQuiet, whose rows are fixed
+	created map[Key]bool // see noteLatest; nil in RunUntilQuiet, whose rows are fixed
 
 	triggered   map[keyTrigger]sqlstore.Cause // the newest matching change
-	significant map[Key]sqlstore.Cause        // of keys that are due; see Controller.Significant
 	readAheadTo int64                         // see readAhead
-	displaced   map[Key]displacedCause        // of keys whose newest change is a relabeling
-	changed     map[Key]bool                  // keys that are due for another client's change, other than a relabeling
-	resumed     map[Key]bool                  // keys whose triggers may precede the listing
+	listedAt    int64                         // the revision of the last listing
 
 	postponed  map[Key]bool // keys that their last step postponed
 	heartbeats map[Key]heartbeat
@@ -82,10 +77,9 @@ type loop struct {
 func newLoop(r *Runner, c *Controller) *loop {
 	return &loop{
 		r: r, c: c, user: UserOf(c), postponed: map[Key]bool{}, blocked: newBlockage(), indexes: map[any]any{},
-		isDue: map[Key]bool{}, byTime: map[Key]bool{}, causes: map[Key]sqlstore.Cause{}, specs: map[Key]sqlstore.Cause{}, timers: map[Key]timer{},
+		isDue: map[Key]bool{}, causes: map[Key]*candidates{}, timers: map[Key]time.Time{},
 		failures: map[Key]failure{}, own: map[int64]bool{}, bell: make(chan struct{}, 1), slots: make(chan struct{}, r.cfg.Parallel),
-		triggered: map[keyTrigger]sqlstore.Cause{}, significant: map[Key]sqlstore.Cause{},
-		displaced: map[Key]displacedCause{}, changed: map[Key]bool{}, resumed: map[Key]bool{},
+		triggered: map[keyTrigger]sqlstore.Cause{},
 	}
 }
 
@@ -176,12 +170,9 @@ var errBlocked = errors.New("the step read an unreadable row")
 // A key that is blocked by an unreadable row is found in the same way.
 func (l *loop) act(ctx context.Context, keys []Key) error {
 	began := l.r.cfg.Store.Revision()
-	out, causes, err := l.step(ctx, keys)
+	out, err := l.step(ctx, keys)
 	if half := len(keys) / 2; half > 0 && (errors.Is(err, errPanicked) || errors.Is(err, errBlocked)) {
 		return errors.Join(l.act(ctx, keys[:half]), l.act(ctx, keys[half:]))
-	}
-	if err == nil {
-		err = l.attribute(ctx, out, causes)
 	}
 	if err != nil {
 		for _, k := range keys {
@@ -189,7 +180,7 @@ func (l *loop) act(ctx context.Context, keys []Key) error {
 		}
 		return err
 	}
-	failed := l.submit(ctx, out.Writes, causes)
+	failed := l.submit(ctx, out.Writes)
 	for _, k := range out.panicked {
 		failed[k] = transient
 	}
@@ -199,7 +190,7 @@ func (l *loop) act(ctx context.Context, keys []Key) error {
 	for _, k := range keys {
 		if _, fails := failed[k]; !fails && !l.isDue[k] {
 			delete(l.failures, k)
-			delete(l.significant, k)
+			l.candidatesOf(k).significant = sqlstore.Cause{}
 		}
 	}
 	for k, kind := range failed {
@@ -209,28 +200,24 @@ func (l *loop) act(ctx context.Context, keys []Key) error {
 		l.postponed[k] = true
 	}
 	for k, t := range out.Again {
-		l.remind(k, timer{at: t})
+		l.remind(k, t)
 	}
 	return out.err
 }
 
 // step calls Step with a view of now. A panic of a controller is its error, not the server's end.
-func (l *loop) step(ctx context.Context, keys []Key) (out Outcome, causes map[Key]sqlstore.Cause, err error) {
-	causes = make(map[Key]sqlstore.Cause, len(keys))
+func (l *loop) step(ctx context.Context, keys []Key) (out Outcome, err error) {
+	causes := make(map[Key]sqlstore.Cause, len(keys))
 	v, err := l.r.view(ctx, causes)
 	if err != nil {
-		return out, nil, err
+		return out, err
 	}
 	defer v.close()
 	v.heartbeats = l.heartbeats
 	v.indexes = l.indexes
 	v.limitsPlan = l.limitsPlans
 	for _, k := range keys {
-		if l.byTime[k] && l.c.For.Resource != "" {
-			l.causes[k] = l.beginning(v, k)
-			delete(l.displaced, k)
-		}
-		causes[k] = l.causeOf(k)
+		causes[k] = l.defaultCause(v, k)
 	}
 	defer func() {
 		if p := recover(); p != nil {
@@ -244,88 +231,12 @@ func (l *loop) step(ctx context.Context, keys []Key) (out Outcome, causes map[Ke
 	l.watch(v.met...)
 	switch {
 	case v.err != nil:
-		return out, causes, v.err
+		return out, v.err
 	case v.blocker != nil && len(keys) > 1:
-		return out, causes, errBlocked
+		return out, errBlocked
 	}
 	out = l.noteBlocked(v, keys, out)
-	out.revision, out.compacted = v.rev, v.compact
-	return out, causes, nil
-}
-
-// beginning is what a write goes back to that only time caused: the last change of the object's spec, else its creation.
-func (l *loop) beginning(v *storeView, k Key) sqlstore.Cause {
-	if c, ok := l.specs[k]; ok && (c.Revision == 0 || c.Revision > v.compact) {
-		return c
-	}
-	delete(l.specs, k)
-	obj, err := Lookup(v, l.c.For, k.Namespace, k.Name)
-	if err != nil || obj == nil || Meta(obj).GetGeneration() <= 1 {
-		return v.creation(l.c.For, k)
-	}
-	l.specs[k] = v.lastSpecChange(l.c.For, k)
-	return l.specs[k]
-}
-
-// mark makes a key due because of a change. The newest change by someone else is told as the cause of what
-// follows; a controller that reacts to its own writes is still busy with what woke it before. Unless it came to the key by way of
-// another, and wants something new of it: so a deletion in the foreground goes down from owner to dependent.
-func (l *loop) mark(k Key, o Object, own, relabeling bool) {
-	l.again(k)
-	delete(l.byTime, k)
-	if l.created[k] && o.Resource != l.c.For {
-		return
-	}
-	if relabeling && !own {
-		l.displace(k)
-		l.causes[k] = o.Cause
-		return
-	}
-	if !own {
-		l.changed[k] = true
-	}
-	if _, known := l.causes[k]; !known || !own || (k.Resource == o.Resource && specChanged(k, o)) {
-		l.causes[k] = o.Cause
-		delete(l.displaced, k)
-	}
-	if !own && o.Resource == l.c.For && specChanged(k, o) {
-		l.specs[k] = o.Cause
-	}
-}
-
-// noteCreation keeps an object's creation as the cause of its first step, even if related objects change before that.
-// Otherwise the endpoints of a Service that is created during a rollout would be attributed to a pod.
-func (l *loop) noteCreation(k Key, o Object) {
-	if l.created != nil && o.Prev == nil && o.Resource == l.c.For && k == NameKey(o.Now) {
-		l.created[k] = true
-	}
-}
-
-// specChanged tells of a change of what the object that a key names should be.
-func specChanged(k Key, o Object) bool {
-	if o.Now == nil || o.Prev == nil {
-		return false
-	}
-	now, prev := Meta(o.Now), Meta(o.Prev)
-	return now.GetName() == k.Name && now.GetNamespace() == k.Namespace && now.GetGeneration() != prev.GetGeneration()
-}
-
-// forget drops the causes of keys that nobody waits for, when they have become many.
-func (l *loop) forget(keys []Key) {
-	if len(l.causes) < 10000 {
-		return
-	}
-	for _, k := range keys {
-		if _, waits := l.timers[k]; !waits && !l.isDue[k] {
-			delete(l.causes, k)
-			delete(l.specs, k)
-			delete(l.displaced, k)
-			delete(l.resumed, k)
-			for _, t := range l.c.Triggers {
-				delete(l.triggered, keyTrigger{k, t})
-			}
-		}
-	}
+	return out, l.attribute(v, keys, out)
 }
 
 // takeWoken makes the keys of Wake due.
@@ -335,7 +246,6 @@ func (l *loop) takeWoken() {
 	l.woken, l.waking = nil, len(woken) > 0
 	l.mu.Unlock()
 	for _, k := range woken {
-		l.reinstate(k)
 		l.again(k)
 	}
 }

@@ -89,7 +89,7 @@ func (l *loop) fail(k Key, kind failureKind, revision int64) {
 		next.overtaken = last.overtaken + 1
 	}
 	l.failures[k] = next
-	l.remind(k, timer{at: l.r.cfg.Clock.Now().Add(next.backoff()), retry: true})
+	l.remind(k, l.r.cfg.Clock.Now().Add(next.backoff()))
 }
 
 // takeEarlyRetries makes the keys due that retried asked for.
@@ -156,7 +156,7 @@ func (l *loop) holdFailures() {
 		f.held = true
 		if f.count <= maxAwaitedFailures {
 			f.count = maxAwaitedFailures + 1
-			l.timers[k] = timer{at: l.r.cfg.Clock.Now().Add(f.backoff()), retry: true}
+			l.timers[k] = l.r.cfg.Clock.Now().Add(f.backoff())
 			l.noteTimer(l.timers[k])
 		}
 		l.failures[k] = f

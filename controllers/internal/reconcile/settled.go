@@ -47,8 +47,9 @@ func (l *loop) publish() {
 		if open == nil {
 			open = map[int64]bool{}
 		}
-		open[originOf(l.causes[k])] = true
-		open[originOf(l.causeOf(k))] = true
+		for _, origin := range l.origins(k) {
+			open[origin] = true
+		}
 	}
 	for k, f := range l.failures {
 		if f.awaitsBackoff() {
@@ -65,10 +66,7 @@ func (l *loop) publish() {
 	}
 	var later []int64
 	for k := range l.postponed {
-		later = append(later, originOf(l.causes[k]))
-		if d, ok := l.displaced[k]; ok {
-			later = append(later, originOf(d.Cause))
-		}
+		later = append(later, l.origins(k)...)
 	}
 	l.progress.mu.Lock()
 	l.progress.acted, l.progress.open, l.progress.later = l.after, open, later

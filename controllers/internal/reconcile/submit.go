@@ -28,7 +28,6 @@ const controllerManager = "kube-controller-manager"
 type lane struct {
 	l      *loop
 	key    Key
-	cause  sqlstore.Cause
 	early  bool // see failure.early
 	mu     sync.Mutex
 	failed bool
@@ -37,7 +36,7 @@ type lane struct {
 }
 
 // submit runs writes, and says which keys failed.
-func (l *loop) submit(ctx context.Context, writes []Write, causes map[Key]sqlstore.Cause) map[Key]failureKind {
+func (l *loop) submit(ctx context.Context, writes []Write) map[Key]failureKind {
 	var order []Key
 	byKey := map[Key][]Write{}
 	for _, w := range writes {
@@ -49,7 +48,7 @@ func (l *loop) submit(ctx context.Context, writes []Write, causes map[Key]sqlsto
 	lanes := make([]*lane, len(order))
 	inParallel(l.r.cfg.Parallel, len(order), func(i int) {
 		k := order[i]
-		lanes[i] = &lane{l: l, key: k, cause: causes[k], early: l.failures[k].early}
+		lanes[i] = &lane{l: l, key: k, early: l.failures[k].early}
 		lanes[i].run(ctx, byKey[k])
 	})
 	failed := map[Key]failureKind{}
@@ -100,9 +99,6 @@ func inParallel(workers, n int, do func(i int)) {
 
 // one runs a write and what follows from it.
 func (a *lane) one(ctx context.Context, w *Write) {
-	if w.Cause == (sqlstore.Cause{}) {
-		w.Cause = a.cause
-	}
 	if w.User == nil {
 		w.User = a.l.user
 	}

@@ -6,12 +6,6 @@ import (
 	"time"
 )
 
-// timer is when a key is due without a change.
-type timer struct {
-	at    time.Time
-	retry bool // the end of a back-off: what made it due before still does
-}
-
 // untilNext is how long nothing is due by itself.
 func (l *loop) untilNext() (time.Duration, bool) {
 	next := l.next()
@@ -31,15 +25,15 @@ func (l *loop) next() (next time.Time) {
 }
 
 // remind has a key come back at a time, unless it comes earlier.
-func (l *loop) remind(k Key, t timer) {
-	if old, ok := l.timers[k]; !ok || t.at.Before(old.at) {
+func (l *loop) remind(k Key, t time.Time) {
+	if old, ok := l.timers[k]; !ok || t.Before(old) {
 		l.timers[k] = t
 		l.noteTimer(t)
 	}
 }
 
-func (l *loop) noteTimer(t timer) {
-	at := cmp.Or(t.at, time.Unix(0, 0)) // a timer at the zero time is due
+func (l *loop) noteTimer(t time.Time) {
+	at := cmp.Or(t, time.Unix(0, 0)) // a timer at the zero time is due
 	if l.earliest.IsZero() || at.Before(l.earliest) {
 		l.earliest = at
 	}
@@ -50,6 +44,9 @@ func (l *loop) takeTimers() {
 	now := l.r.cfg.Clock.Now()
 	if l.c.Every > 0 && !l.tick.After(now) {
 		l.tick = now.Add(l.c.Every)
+		if c := l.causes[Key{}]; c != nil && !l.isDue[Key{}] {
+			c.latest = guess(c.latest) // the interval has no connection with the last change
+		}
 		l.again(Key{})
 	}
 	if l.earliest.After(now) {
@@ -58,27 +55,21 @@ func (l *loop) takeTimers() {
 	l.earliest = time.Time{}
 	var ready []Key
 	for k, t := range l.timers {
-		if t.at.After(now) {
+		if t.After(now) {
 			l.noteTimer(t)
 		} else {
 			ready = append(ready, k)
 		}
 	}
 	sort.Slice(ready, func(i, j int) bool {
-		a := l.timers[ready[i]].at
-		b := l.timers[ready[j]].at
+		a := l.timers[ready[i]]
+		b := l.timers[ready[j]]
 		if !a.Equal(b) {
 			return a.Before(b)
 		}
 		return ready[i].less(ready[j])
 	})
 	for _, k := range ready {
-		if !l.isDue[k] && !l.timers[k].retry {
-			l.byTime[k] = true
-		}
-		if !l.timers[k].retry {
-			l.reinstate(k)
-		}
 		delete(l.timers, k)
 		l.again(k)
 	}

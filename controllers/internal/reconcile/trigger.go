@@ -5,10 +5,7 @@ package reconcile
 // names the kind of change that a write depends on with a Trigger, and the loop remembers the newest one for each key.
 
 import (
-	"cmp"
-	"context"
 	"fmt"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -38,10 +35,14 @@ func Because(t *Trigger, k Key, w Write) Write {
 	return w
 }
 
-// Because applies a trigger to the writes that plan adds. Of nested calls, the outermost with a trigger wins.
+// Because applies a trigger to the writes and timers that plan adds. Of nested calls, the outermost trigger wins.
 func (s *Step) Because(t *Trigger, plan func()) {
 	first := len(s.out.Writes)
+	firstDelay := len(s.out.delays[s.Key])
 	plan()
+	for i := firstDelay; t != nil && i < len(s.out.delays[s.Key]); i++ {
+		s.out.delays[s.Key][i].trigger = t
+	}
 	for i := first; t != nil && i < len(s.out.Writes); i++ {
 		s.out.Writes[i].because = keyTrigger{s.Key, t}
 	}
@@ -60,53 +61,32 @@ func NewGeneration(c Object) bool {
 }
 
 // noteTriggers remembers a change for the keys that it queues.
-func (l *loop) noteTriggers(v View, keys []Key, o Object, own bool) {
-	if len(keys) == 0 || len(l.c.Triggers) == 0 && l.c.Significant == nil {
+func (l *loop) noteTriggers(keys []Key, o Object, own bool) {
+	if len(keys) == 0 {
 		return
 	}
-	relabeling := isRelabeling(o)
-	if relabeling {
-		keys = slices.DeleteFunc(slices.Clone(keys), func(k Key) bool { return l.keepsSelection(v, k, o) })
-	}
-	if !own && l.c.Significant != nil && l.c.Significant(o) {
-		for _, k := range keys {
-			if relabeling && l.keepsFailing(k) {
-				continue
-			}
-			if !l.created[k] || o.Resource == l.c.For { // see noteCreation
-				l.significant[k] = o.Cause
-			}
-		}
-	}
+	var matched []*Trigger
 	for _, t := range l.c.Triggers {
-		if (own && !t.Own) || !t.Matches(o) {
-			continue
+		if (!own || t.Own) && t.Matches(o) {
+			matched = append(matched, t)
 		}
+	}
+	if !own && l.testsEdits() && isEdit(o) {
 		for _, k := range keys {
-			l.triggered[keyTrigger{k, t}] = o.Cause
+			l.noteEdit(k, o, matched)
+		}
+		return
+	}
+	significant := !own && l.c.Significant != nil && l.c.Significant(o)
+	for _, k := range keys {
+		if significant && (!l.created[k] || o.Resource == l.c.For) { // see noteLatest
+			c := l.candidatesOf(k)
+			c.significant = c.supersede(c.significant, o.Cause)
+		}
+		for _, t := range matched {
+			l.triggered[keyTrigger{k, t}] = l.candidatesOf(k).supersede(l.triggered[keyTrigger{k, t}], o.Cause)
 		}
 	}
-}
-
-// attribute sets the causes of the writes that have a trigger, or follow a significant change.
-func (l *loop) attribute(ctx context.Context, out Outcome, causes map[Key]sqlstore.Cause) error {
-	for i := range out.Writes {
-		w := &out.Writes[i]
-		if w.because.trigger == nil && l.c.Significant == nil {
-			continue
-		}
-		if err := l.readAhead(ctx, out.revision); err != nil {
-			return err
-		}
-		if cause := cmp.Or(l.triggered[w.because], l.significant[w.Key]); cause.Revision > out.compacted {
-			w.Cause = cause
-		}
-		if l.lostTrigger(w.because, out.compacted) {
-			w.Cause = cmp.Or(w.Cause, causes[w.Key])
-			w.Cause.Inferred = w.Cause.Revision != 0
-		}
-	}
-	return l.dropRelabelings(ctx, out.Writes, causes)
 }
 
 // lostTrigger reports whether the change that a write depends on precedes a restart or a compaction.
@@ -114,23 +94,16 @@ func (l *loop) lostTrigger(because keyTrigger, compacted int64) bool {
 	if cause, ok := l.triggered[because]; ok {
 		return cause.Revision <= compacted
 	}
-	return because.trigger != nil && l.resumed[because.key]
+	return because.trigger != nil && l.causes[because.key] != nil && l.causes[because.key].resumed
 }
 
-// readAhead notes the triggers up to a revision. A step's view can be newer than the changes that the loop has read,
+// readAhead notes the triggers and edits in a view. A step's view can be newer than the changes that the loop has read,
 // so the step may have reacted to a change that will only queue its key in the next pass.
-func (l *loop) readAhead(ctx context.Context, revision int64) error {
+func (l *loop) readAhead(v *storeView) error {
+	revision := v.rev
 	l.readAheadTo = max(l.readAheadTo, l.after)
-	if l.readAheadTo >= revision {
-		return nil
-	}
-	v, err := l.r.view(ctx, nil)
-	if err != nil {
-		return err
-	}
-	defer v.close()
 	for l.readAheadTo < revision {
-		changes, err := l.r.cfg.Store.Changes(ctx, l.readAheadTo, changesAtOnce)
+		changes, err := l.r.cfg.Store.Changes(v.ctx, l.readAheadTo, changesAtOnce)
 		if err != nil && sqlstore.CodeOf(err) != sqlstore.CodeCompacted {
 			return fmt.Errorf("read changes after %d: %w", l.readAheadTo, err)
 		}
@@ -144,7 +117,7 @@ func (l *loop) readAhead(ctx context.Context, revision int64) error {
 				continue
 			}
 			if o, ok := l.object(v, gr, c); ok {
-				l.noteTriggers(v, l.ask(keysOf, v, o), o, l.own[c.ModRevision])
+				l.noteTriggers(l.ask(keysOf, v, o), o, l.own[c.ModRevision])
 			}
 		}
 		l.readAheadTo = changes[len(changes)-1].ModRevision

@@ -55,7 +55,13 @@ func (v *storeView) unindexed(prefix string) []position {
 	}
 	from, _ := slices.BinarySearchFunc(v.known.rows, position{Key: prefix}, byKey)
 	to, _ := slices.BinarySearchFunc(v.known.rows, position{Key: sqlstore.PrefixEnd(prefix)}, byKey)
-	return v.known.rows[from:to]
+	rows := v.known.rows[from:to]
+	for key, row := range v.undone { // the indexes describe the edited object
+		if strings.HasPrefix(key, prefix) {
+			rows = merge(rows, []position{row.position})
+		}
+	}
+	return rows
 }
 
 func (v *storeView) findUnindexed() (rows []position, err error) {

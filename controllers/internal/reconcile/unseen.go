@@ -4,7 +4,6 @@ package reconcile
 // They are read from the history. A cause that the history does not prove is marked as inferred, or left out.
 
 import (
-	"context"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -15,20 +14,21 @@ import (
 // markListed makes a key due because an object exists. If any of the key's objects was ever updated, it is unknown
 // which write left work to do, and the newest is only a guess. newest holds that write for each key of the listing.
 func (l *loop) markListed(v *storeView, k Key, o Object, newest map[Key]sqlstore.Cause) {
-	l.mark(k, o, false, false)
-	guess := newest[k]
-	uncertain := guess.Inferred || !v.neverUpdated[o.Cause.ID]
-	if o.Cause.Revision > guess.Revision {
-		guess = o.Cause
+	l.noteLatest(k, o, false, false)
+	l.again(k)
+	cause := newest[k]
+	uncertain := cause.Inferred || !v.neverUpdated[o.Cause.ID]
+	if o.Cause.Revision > cause.Revision {
+		cause = o.Cause
 	}
-	guess.Inferred = uncertain
-	newest[k] = guess
-	if !uncertain {
-		return
-	}
-	l.causes[k] = guess
-	if len(l.c.Triggers) > 0 {
-		l.resumed[k] = true
+	cause.Inferred = uncertain
+	newest[k] = cause
+	c := l.causes[k]
+	c.significant = sqlstore.Cause{}
+	c.latest.Inferred = false
+	if uncertain {
+		c.latest = cause
+		c.resumed = true
 	}
 }
 
@@ -41,36 +41,33 @@ const (
 			json_remove(kv.value, ` + labelPaths + `) = json_remove(prev.value, ` + labelPaths + `), 0))`
 )
 
-// dropRelabelings removes the inferred causes that only changed labels or annotations.
-func (l *loop) dropRelabelings(ctx context.Context, writes []Write, causes map[Key]sqlstore.Cause) error {
+// dropRelabelings removes the guesses from a listing that only changed labels or annotations.
+func (v *storeView) dropRelabelings(listedAt int64, writes []Write) error {
 	relabelings := map[int64]bool{} // by kv.id
 	for i := range writes {
 		w := &writes[i]
-		if w.Cause.Revision == 0 {
-			w.Cause = causes[w.Key]
-		}
-		if !w.Cause.Inferred {
+		if !w.Cause.Inferred || w.Cause.Revision > listedAt {
 			continue
 		}
 		relabeling, known := relabelings[w.Cause.ID]
 		if !known {
-			if err := l.r.cfg.Store.Reader().GetContext(ctx, &relabeling, selectIsRelabeling, w.Cause.ID); err != nil {
+			if err := v.tx.Get(&relabeling, selectIsRelabeling, w.Cause.ID); err != nil {
 				return fmt.Errorf("read the change at revision %d: %w", w.Cause.Revision, err)
 			}
 			relabelings[w.Cause.ID] = relabeling
 		}
 		if relabeling {
-			w.Cause = sqlstore.Cause{}
-			delete(causes, w.Key)
+			w.Cause = sqlstore.Cause{Reason: w.Cause.Reason}
 		}
 	}
 	return nil
 }
 
-// lastSpecChange returns the write that gave an object its spec, or no cause if that is compacted or encrypted.
-func (v *storeView) lastSpecChange(gr Resource, k Key) sqlstore.Cause {
-	res := v.Registry().Get(gr)
-	if res == nil {
+// LastSpecChange returns the write that gave an object its spec, or no cause if that is compacted or encrypted.
+func LastSpecChange(view View, gr Resource, k Key) sqlstore.Cause {
+	v := storeViewOf(view)
+	res := view.Registry().Get(gr)
+	if v == nil || res == nil {
 		return sqlstore.Cause{}
 	}
 	return v.readCause(`

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/selection"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/rand"
 
 	"kuberow/api/kinds"
 	"kuberow/sqlstore"
@@ -51,7 +52,8 @@ type storeView struct {
 	waits    []wait         // see Warn
 	firstGet Key            // usually the object that the step's key names
 
-	neverUpdated map[int64]bool // listed objects, by kv.id; see markListed
+	neverUpdated map[int64]bool       // listed objects, by kv.id; see markListed
+	undone       map[string]undoneRow // nil unless this is the view of a trial
 }
 
 // view opens a View of now. Close it.
@@ -92,8 +94,14 @@ func (v *storeView) Revision() int64            { return v.rev }
 func (v *storeView) Now() time.Time             { return v.now }
 func (v *storeView) Cluster() *kinds.Cluster    { return v.runner.cfg.Cluster }
 func (v *storeView) Cause(k Key) sqlstore.Cause { return v.causes[k] }
-func (v *storeView) Random(n int) string        { return v.runner.cfg.Random(n) }
 func (v *storeView) Registry() *kinds.Registry  { return v.runner.cfg.Registry }
+
+func (v *storeView) Random(n int) string {
+	if v.undone != nil { // a trial must not change the names in a deterministic cluster
+		return rand.String(n)
+	}
+	return v.runner.cfg.Random(n)
+}
 
 // fail keeps the first failure.
 func (v *storeView) fail(err error) {

@@ -133,6 +133,10 @@ func (v *storeView) decoded(gr schema.GroupResource, found []position) (out []ru
 	at := map[int64]int{}
 	var missing []int64
 	for i, p := range found {
+		if row, ok := v.undone[p.Key]; ok {
+			out[i] = row.object
+			continue
+		}
 		if obj, ok := v.runner.cfg.Objects.FindOutline(res, p.ID); ok {
 			out[i] = obj
 			continue

@@ -52,7 +52,7 @@ func (rc *replicaCount) step(s *reconcile.Step) {
 	if !sameReplicaStatus(rc.set, status) {
 		s.Add(reconcile.Because(statusTrigger(rc.set.Status, status), s.Key, rc.write(status)))
 	}
-	rc.wakeForAvailability(s, pods, now)
+	s.Because(moreReady, func() { rc.wakeForAvailability(s, pods, now) })
 }
 
 // replicaSetsFor finds who may adopt a pod.

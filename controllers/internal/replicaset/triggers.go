@@ -38,7 +38,6 @@ func countsAsReady(p *corev1.Pod) bool { return workload.PodActive(p) && workloa
 
 // statusTrigger returns what causes a status update, or nil if the number of ready pods does not tell.
 func statusTrigger(old, status appsv1.ReplicaSetStatus) *reconcile.Trigger {
-	sameSpec := status.ObservedGeneration == old.ObservedGeneration
 	switch {
 	case old.ObservedGeneration == 0: // it has adopted its ready pods
 		return nil
@@ -46,8 +45,6 @@ func statusTrigger(old, status appsv1.ReplicaSetStatus) *reconcile.Trigger {
 		return moreReady
 	case status.ReadyReplicas < old.ReadyReplicas:
 		return fewerReady
-	case status.AvailableReplicas > old.AvailableReplicas && sameSpec: // minReadySeconds has passed
-		return moreReady
 	}
 	return nil
 }

@@ -1,0 +1,84 @@
+package causes
+
+import (
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"kuberow/golden/internal/e2e"
+)
+
+// expectOutput runs a kuberow command, and matches its output with a regular expression.
+func (c *cluster) expectOutput(pattern string, arguments ...string) {
+	c.t.Helper()
+	out, err := exec.Command(e2e.Kuberow(c.t), append(arguments, "--data-dir", c.dir)...).CombinedOutput()
+	if err != nil || !regexp.MustCompile(pattern).Match(out) {
+		c.t.Errorf("kuberow %q: %v, want %s in:\n%s", arguments, err, pattern, out)
+	}
+}
+
+// The random test would also pass if every cause were marked as inferred. Here each must be certain, and have its reason.
+func TestReasonsAndCertainCauses(t *testing.T) {
+	c := serve(t)
+	const cronJob = `schedule: "* * * * *", jobTemplate: {spec: {ttlSecondsAfterFinished: 5, ` + task + `}}`
+	const autoscaler = `maxReplicas: 9, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: w}`
+	firstChoice := regexp.MustCompile(`<(.*?)\|.*?>`)
+	for _, command := range [][2]string{
+		{"config", "POST configmaps {metadata: {name: w}}"},
+		{"crash", create("statefulsets", crasher)},
+		{"deploy", create("deployments", server)},
+		{"autoscale", create("horizontalpodautoscalers", autoscaler)},
+		{"cron", create("cronjobs", cronJob)},
+		{"harmless", "PATCH cronjobs/w {spec: {failedJobsHistoryLimit: 5}}"},
+		{"harmless", "PATCH configmaps/w {data: {a: b}}"},
+		{"harmless", "PATCH horizontalpodautoscalers/w {spec: {maxReplicas: 2}}"},
+		{"load", "PATCH pods/1 {metadata: {annotations: {kuberow.dev/simulate-cpu: 900m}}}"},
+	} {
+		request := firstChoice.ReplaceAllString(command[1], "$1")
+		c.do(command[0], "default", strings.ReplaceAll(request, "app: w", "app: "+command[0]))
+	}
+	c.advance(90)
+	c.do("raise", "default", "PATCH horizontalpodautoscalers/w {spec: {maxReplicas: 3}}")
+	got := query[string](c, `
+		SELECT DISTINCT concat_ws(', ', root.command, h.agent, cause_reason, iif(h.cause_inferred, 'inferred', NULL))
+		FROM history AS h JOIN request AS q USING (revision) JOIN request AS root ON root.revision = q.origin
+		WHERE cause_reason IS NOT NULL AND object NOT GLOB 'horizontal*' AND object NOT GLOB 'events/*'
+			OR h.path GLOB '*/scale' ORDER BY 1`)
+	want := []string{
+		"autoscale, horizontal-pod-autoscaler-controller, metrics",
+		"crash, kubelet, container exited",
+		"cron, cronjob-controller, schedule",
+		"cron, kubelet, container exited",
+		"cron, ttl-after-finished-controller, deadline",
+		"raise, horizontal-pod-autoscaler-controller",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got:\n%swant:\n%s", lines(got), lines(want))
+	}
+	c.expectOutput(`cronjob-controller +Job \S+ \(schedule\)`, "ripple", "cronjob/w")
+	c.expectOutput(`← \d+ \(container exited\)`, "history", "pod/w-0")
+	scaled := query[string](c, `SELECT name FROM why WHERE resource = 'pods' AND cause_reason = 'metrics'`)
+	c.expectOutput(`deployments/default/w .*\(metrics\).*\n.* with autoscale`, "why", "pod/"+scaled[0])
+}
+
+func TestRunOfAClientIsOneCommand(t *testing.T) {
+	c := serve(t)
+	write := func(agent string) {
+		e2e.Must(t, c.client.Post().Namespace("default").Resource("configmaps").SetHeader("User-Agent", agent).
+			SetHeader("Content-Type", "application/json").Body([]byte(`{"metadata":{"generateName":"c"}}`)).
+			Do(t.Context()).Error())
+	}
+	write("script/1")
+	write("script/1")
+	c.expectOutput(`^One run of script, 2 rows`, "ripple")
+	c.advance(10)
+	write("script/1")
+	write("script/1")
+	c.expectOutput(`^One create by script, 1 row`, "ripple")
+	write("Helm/4.2.0")
+	c.advance(10)
+	write("Helm/4.2.0")
+	c.expectOutput(`^One run of Helm, 2 rows`, "ripple")
+}
