@@ -106,7 +106,7 @@ func TestWhyFollowsANodeFailure(t *testing.T) {
 		return column[string](s, `SELECT key FROM kv WHERE key GLOB '*/pods/*' AND version = ? ORDER BY -id`, version)[0]
 	}
 	expectInOrder(t, s.why(pod(1)),
-		`^  pods.* created .*\n← pods.* terminating .* by taint-eviction.*\n← nodes/node-2 .* taints \+ .*unreachable\n`+
+		`^  pods.* created .*\n← pods.* terminating .* by taint-eviction.*\n← nodes/node-2 .* taints \+ .*unreachable.*\n`+
 			`← nodes/node-2 .* NotReady\n← nodes/node-2 .* by saboteur .*\n$`)
 	expectInOrder(t, s.why(pod(0)), `Deletion requested:`, `by saboteur`, `Held by its grace period`, `by mechanic`)
 	expectInOrder(t, s.rippleOf("saboteur"), `NotReady`, `not ready`, `2 addresses`, `evicted`, `3 addresses`)

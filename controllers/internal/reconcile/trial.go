@@ -32,6 +32,7 @@ type undoneRow struct {
 }
 
 // IsTrial reports whether a step's plan is only used to find a cause. Such a step must have no side effects.
+// Its objects may have an earlier spec than their generation suggests.
 func IsTrial(v View) bool {
 	view := storeViewOf(v)
 	return view != nil && view.undone != nil

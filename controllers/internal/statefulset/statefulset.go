@@ -70,7 +70,8 @@ func syncStatefulSet(step *reconcile.Step, set *appsv1.StatefulSet) {
 	history := workload.ReadLineage(s.Step, workload.Lineage{Owner: s.set, Kind: workload.StatefulSetKind,
 		Selector: selector, Hash: workload.PatchHash, Label: workload.RevisionHashLabel})
 	update := history.Newest()
-	if update == nil || update.Name != s.set.Status.UpdateRevision || s.set.Status.ObservedGeneration != s.set.Generation {
+	edited := s.set.Status.ObservedGeneration != s.set.Generation || reconcile.IsTrial(s)
+	if update == nil || update.Name != s.set.Status.UpdateRevision || edited {
 		var err error // the template is new, or may be: to compare it costs more than all the rest
 		if update, err = history.Latest(s.Step, &s.set.Spec.Template, &collisions); err != nil {
 			s.Record(corev1.EventTypeWarning, "FailedUpdate", err.Error())
