@@ -91,10 +91,14 @@ func columnsOf(table string) (names []string) {
 	return names
 }
 
+// Columns returns the stored columns that [Schema] gives a table, separated by commas. Unlike *, the list leaves out
+// those that a user has added.
+func Columns(table string) string { return strings.Join(columnsOf(table), ", ") }
+
 // copyRows returns a statement that copies a table's matching rows from an attached database. It names the
 // columns, because a user may have added some on either side.
 func copyRows(from, table, where string) string {
-	columns := strings.Join(columnsOf(table), ", ")
+	columns := Columns(table)
 	return "INSERT INTO main." + table + " (" + columns + ") SELECT " + columns +
 		" FROM " + from + "." + table + " WHERE " + where + ";\n"
 }

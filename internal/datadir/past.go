@@ -63,7 +63,8 @@ func CopyAt(ctx context.Context, from, path string, revision int64, custom []tab
 		return err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	script := copyHistory + "DROP TABLE " + strings.Join(withoutHistory, "; DROP TABLE ")
+	script := fmt.Sprintf(copyHistory, sqlstore.Columns("kv"), sqlstore.Columns("request"), sqlstore.Columns("raft_log"))
+	script += "DROP TABLE " + strings.Join(withoutHistory, "; DROP TABLE ")
 	if _, err := db.ExecContext(ctx, script, source); err != nil {
 		return fmt.Errorf("copy the history up to revision %d: %w", revision, err)
 	}
@@ -81,14 +82,15 @@ func CopyAt(ctx context.Context, from, path string, revision int64, custom []tab
 const copyHistory = `
 	ATTACH ? AS source;
 	BEGIN;
-	INSERT OR IGNORE INTO main.kv
-		SELECT * FROM source.kv WHERE mod_revision <= (SELECT current_revision FROM main.store);
-	INSERT OR IGNORE INTO main.request
-		SELECT * FROM source.request WHERE revision <= (SELECT current_revision FROM main.store);
-	INSERT INTO main.raft_log SELECT * FROM source.raft_log WHERE idx <= (SELECT max(id) FROM main.request);
+	INSERT OR IGNORE INTO main.kv (%[1]s)
+		SELECT %[1]s FROM source.kv WHERE mod_revision <= (SELECT current_revision FROM main.store);
+	INSERT OR IGNORE INTO main.request (%[2]s)
+		SELECT %[2]s FROM source.request WHERE revision <= (SELECT current_revision FROM main.store);
+	INSERT INTO main.raft_log (%[3]s) SELECT %[3]s FROM source.raft_log WHERE idx <= (SELECT max(id) FROM main.request);
 	UPDATE main.store SET (cluster_id, forked_from, compact_revision) =
 		(SELECT cluster_id, forked_from, compact_revision FROM source.store);
-	INSERT INTO main.clock_pin SELECT min(at / 1000000000, coalesce((SELECT max(now) FROM source.clock_pin), at))
+	INSERT INTO main.clock_pin (now)
+		SELECT min(at / 1000000000, coalesce((SELECT max(now) FROM source.clock_pin), at))
 		FROM main.request ORDER BY revision DESC LIMIT 1;
 	COMMIT;
 	DETACH source;`

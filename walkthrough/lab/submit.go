@@ -22,6 +22,7 @@ import (
 	"kuberow/internal/datadir"
 	"kuberow/internal/encryption"
 	"kuberow/internal/redact"
+	"kuberow/sqlstore"
 )
 
 // A hand-in is the history of a cluster as rows: in gzip, one line of JSON for each, ["kv",[7,8,0,"/registry/..."]]. There is no schema in
@@ -176,7 +177,7 @@ func split(ctx context.Context, members []*sqlx.DB) (newest *sqlx.DB, others []*
 }
 
 func writeRows(ctx context.Context, db sqlx.QueryerContext, table string, salt []byte, lines *json.Encoder) error {
-	rows, err := db.QueryxContext(ctx, `SELECT * FROM `+table+` ORDER BY 1`)
+	rows, err := db.QueryxContext(ctx, `SELECT `+sqlstore.Columns(table)+` FROM `+table+` ORDER BY 1`)
 	if err != nil {
 		return err
 	}
