@@ -30,13 +30,15 @@ const popularImages = `
 	registry.k8s.io/e2e-test-images/nautilus:1.7 k8s.gcr.io/echoserver:1.10 gcr.io/google-samples/hello-app:2.0
 	gcr.io/google-samples/gb-frontend:v5 gcr.io/distroless/static mcr.microsoft.com/mssql/server:2022-latest
 	quay.io/prometheus/busybox:latest public.ecr.aws/nginx/nginx:1.29 nginx2 redis1 mysql8 mssql my-nginx mynginx
-	helloapp echo-server web:latest2 web:test app:1.99 nginx:2 localhost/ngnix`
+	helloapp echo-server web:latest2 web:test app:1.99 nginx:2 localhost/ngnix localhost/nginx:mine
+	redis:3.0.504-nanoserver redis:5-32bit debian:rc-buggy mysql:8-oraclelinux9 postgres:18beta1-alpine3.22`
 
 const misspelledImages = `
 	ngnix nginxx ngix:1.27 busybx bussybox:1.36 alpin ubunto:24.04 debain htpd rediss msql:8 postgre nginx:latests
 	nginx:lastest busybox:lates nginx:Latest team/app:latset nginx:1.999 nginx:1.27.300 busybox:1.99 nginx:alpne
 	nginx:1.27-apline debian:bookwrom docker.io/library/ngnix nicolaka/netshot curlimage/curl
-	registry.k8s.io/puase:3.10 gcr.io/google-samples/kubernetes-bootcam:v1`
+	registry.k8s.io/puase:3.10 gcr.io/google-samples/kubernetes-bootcam:v1
+	nginx:version-does-not-exist nginx:nonexistent-v2.0-xyz nginx:nonexistent-tag-xyz-123 redis:7-broken`
 
 func TestNearMissesFailToPull(t *testing.T) {
 	r, _ := runtime(t, "")

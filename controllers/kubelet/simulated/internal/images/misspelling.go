@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 var (
@@ -17,6 +18,18 @@ var (
 	kubernetesRegistries = strings.Fields("registry.k8s.io k8s.gcr.io gcr.io")
 	// impossibleVersion has a minor version from 50 or a patch version from 100. Tests often invent a major version.
 	impossibleVersion = regexp.MustCompile(`^\d+\.([5-9]\d|\d{3}|\d+\.\d{3})`)
+	// windowsBuild is exempt from that, as in redis:3.0.504-nanoserver.
+	windowsBuild = regexp.MustCompile(`-(nanoserver|windowsservercore)$`)
+
+	// tagWords are all words in the tags that the official images have had, from the history of the folder library in
+	// github.com/docker-library/official-images. Debian's next release, duke, and the v of a version are added.
+	tagWords = strings.Fields(`M alpha beta devel edge experimental innovation latest lts m mainline oldoldstable
+		oldstable rc rolling stable testing unstable v
+		alpine backports bit buildroot debian glibc musl nanoserver oracle oraclelinux otel perl slim ubi ubuntu uclibc
+		windowsservercore
+		bookworm buggy bullseye buster duke forky jessie sid squeeze stretch trixie wheezy
+		artful bionic cosmic disco eoan focal groovy hirsute impish jammy kinetic lucid lunar mantic noble oracular
+		plucky precise quantal questing raring resolute saucy stonking trusty utopic vivid wily xenial yakkety zesty`)
 )
 
 // minUserImage is the length from which user/name is unlikely to be one edit away from another user's image.
@@ -44,8 +57,9 @@ func Misspelling(reference string) string {
 		}
 	}
 	meant := []string{nearMiss(repository, names...), nearMiss(tag, "latest")}
-	if registry == "docker.io" && slices.Contains(official, repository) {
-		if impossibleVersion.MatchString(tag) {
+	isOfficial := registry == "docker.io" && slices.Contains(official, repository)
+	if isOfficial {
+		if impossibleVersion.MatchString(tag) && !windowsBuild.MatchString(tag) {
 			return repository + " has no such version"
 		}
 		for word := range strings.SplitSeq(tag, "-") {
@@ -54,6 +68,11 @@ func Misspelling(reference string) string {
 	}
 	if word := slices.Max(meant); word != "" {
 		return "it looks like a misspelling of " + word
+	}
+	for word := range strings.FieldsFuncSeq(tag, func(c rune) bool { return !unicode.IsLetter(c) }) {
+		if isOfficial && !slices.Contains(tagWords, word) {
+			return "no known tag of " + repository + " has the word " + word
+		}
 	}
 	return ""
 }
