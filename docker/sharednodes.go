@@ -39,6 +39,21 @@ func (r *Runtime) SharedNodeWarnings(pod *corev1.Pod, volumes []kubelet.Mount) (
 	return slices.Compact(warnings)
 }
 
+// homes are where users keep their source, as an engine on Linux, macOS or Windows names it.
+var homes = []string{"/home", "/root", "/Users", "/mnt/c", "/host_mnt", "/run/desktop/mnt/host"}
+
+// SeparateNodeWarnings returns a message for each path on a separate node that was likely meant for the user's machine.
+func (r *Runtime) SeparateNodeWarnings(volumes []kubelet.Mount) (warnings []string) {
+	for _, m := range volumes {
+		isInHome := slices.ContainsFunc(homes, func(dir string) bool { return isWithin(m.HostPath, dir) })
+		if isInHome && r.isOnDisk(m.HostPath) {
+			warnings = append(warnings, fmt.Sprintf("The path %s is on the node's own disk, and has none of your "+
+				"machine's files. Build them into the image, or use a cluster without --separate-nodes.", m.HostPath))
+		}
+	}
+	return slices.Compact(warnings)
+}
+
 // isLogDirectory recognizes the paths that log collectors mount.
 func isLogDirectory(name string) bool {
 	return path.Clean(name) == "/var/log" || isWithin(name, podLogs) || isWithin(name, containerLogs)

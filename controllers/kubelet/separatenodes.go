@@ -10,6 +10,9 @@ import (
 // reasonSharedNode is the reason of the event for a pod that gets the engine's machine in place of its node.
 const reasonSharedNode = "SharedNode"
 
+// reasonSeparateNode is that for the opposite surprise.
+const reasonSeparateNode = "SeparateNode"
+
 // nodeSeparator is a Runtime whose nodes may each have their own disk and network. Its methods take the place of those
 // of Host and NodeDialer, which name no node.
 type nodeSeparator interface {
@@ -17,6 +20,7 @@ type nodeSeparator interface {
 	DialOnNode(ctx context.Context, node, network, address string) (net.Conn, error)
 	// SharedNodeWarnings returns nothing if the nodes are separate, or if that would make no difference to the pod.
 	SharedNodeWarnings(pod *corev1.Pod, volumes []Mount) []string
+	SeparateNodeWarnings(volumes []Mount) []string
 }
 
 // warnOfSharedNode needs the resolved volumes, because a claim may lead to a path of the node.
@@ -35,5 +39,8 @@ func (k *Kubelet) warnOfSharedNode(w *worker, pod *corev1.Pod) {
 	w.mu.Unlock()
 	for _, message := range nodes.SharedNodeWarnings(pod, mounted) {
 		k.event(pod, "", corev1.EventTypeWarning, reasonSharedNode, message)
+	}
+	for _, message := range nodes.SeparateNodeWarnings(mounted) {
+		k.event(pod, "", corev1.EventTypeWarning, reasonSeparateNode, message)
 	}
 }

@@ -77,7 +77,8 @@ func (a *apiServer) shellOf(ctx context.Context, node string) (*simulated.Runtim
 			errors.New("kuberow ssh needs the group system:masters"))
 	case !a.config.SystemPods:
 		return nil, apierrors.NewBadRequest("the nodes of this cluster have no shell; " +
-			"for simulated nodes that have one, use kuberow serve --system-pods")
+			"for simulated nodes that have one, use kuberow serve --system-pods; " +
+			"on Docker or real nodes, use kubectl debug node/NAME -it --image=busybox")
 	case !slices.Contains(a.pods.Names, node):
 		return nil, apierrors.NewBadRequest(fmt.Sprintf(
 			"node %q not found; this server runs %.200s", node, strings.Join(a.pods.Names, ", ")))

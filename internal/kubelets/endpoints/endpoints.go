@@ -34,6 +34,7 @@ var endpoints = map[string]endpoint{
 	"/healthz":          (*Server).health,
 	"/metrics":          (*Server).ownMetrics,
 	"/metrics/cadvisor": (*Server).cadvisorMetrics,
+	"/metrics/probes":   (*Server).probeMetrics,
 	"/metrics/resource": (*Server).resourceMetrics,
 	"/pods":             (*Server).pods,
 	"/stats/summary":    (*Server).summary,

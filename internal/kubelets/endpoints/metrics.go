@@ -145,6 +145,12 @@ func (s *Server) resourceMetrics(w http.ResponseWriter, r *http.Request, node st
 	return all.write(w, r)
 }
 
+// probeMetrics serves /metrics/probes without samples, so that a chart that scrapes it has no failing target.
+func (*Server) probeMetrics(w http.ResponseWriter, _ *http.Request, _ string) error {
+	w.Header().Set("Content-Type", "text/plain; version=0.0.4")
+	return nil
+}
+
 // cadvisorMetrics serves /metrics/cadvisor. As with containerd, a sandbox has an empty container label.
 func (s *Server) cadvisorMetrics(w http.ResponseWriter, r *http.Request, node string) error {
 	stats, err := s.stats(r.Context(), node, false)
