@@ -15,7 +15,9 @@ SELECT 'binding' AS rule, b.key, 'grants nothing to the pods' AS symptom,
       lower(b.json ->> '$.roleRef.kind'), b.json ->> '$.roleRef.name', s.value ->> '$.name'),
     printf('It names serviceaccount/%s in the namespace %s, which has none. It likely means the one in %s.',
       s.value ->> '$.name', account.value, namespace)) AS cause,
-  iif(account.value = namespace, json_object(b.key, '$.roleRef', role.value, '$.kind'), json_object(b.key, s.fullkey))
+  json_set(iif(account.value = namespace, json_object(b.key, '$.roleRef', role.value, '$.kind'),
+      json_object(b.key, s.fullkey)),
+    {{identity 'account', s.value ->> '$.name', 'namespace', account.value, 'role', b.json ->> '$.roleRef.name'}})
     AS suspects,
   'kubectl describe rolebinding ' || name AS command
 FROM all_objects AS b, json_each(b.json, '$.subjects') AS s,
@@ -36,7 +38,8 @@ UNION ALL
 SELECT 'binding-account' AS rule, b.key, 'grants nothing to the pods' AS symptom,
   printf('It names serviceaccount/%s, which does not exist. It likely means serviceaccount/%s, with which %s runs '
     || 'kubectl, and which has no binding.', s.value ->> '$.name', account.value, workload) AS cause,
-  json_object(b.key, s.fullkey, missing.value, '$.kind') AS suspects,
+  json_set(json_object(b.key, s.fullkey, missing.value, '$.kind'),
+    {{identity 'account', s.value ->> '$.name'}}) AS suspects,
   'kubectl describe rolebinding ' || b.name AS command
 FROM all_objects AS b CROSS JOIN json_each(b.json, '$.subjects') AS s
   CROSS JOIN json_each(json_array(printf('/registry/serviceaccounts/%s/%s', b.namespace, s.value ->> '$.name')))
@@ -58,8 +61,9 @@ UNION ALL
 SELECT 'no-token' AS rule, w.key, 'no credentials for the API' AS symptom,
   printf('serviceaccount/%s has a RoleBinding, so the pods likely use the API, but automountServiceAccountToken '
     || 'is false and they have no token.', account.name) AS cause,
-  json_object(account.key, '$.automountServiceAccountToken', w.key, template || '.spec.automountServiceAccountToken')
-    AS suspects,
+  json_set(json_object(account.key, '$.automountServiceAccountToken',
+      w.key, template || '.spec.automountServiceAccountToken'),
+    {{identity 'account', account.name}}) AS suspects,
   'kubectl get serviceaccount ' || account.name || ' -o yaml' AS command
 FROM top_workloads AS w CROSS JOIN all_objects AS account
   ON account.key = printf('/registry/serviceaccounts/%s/%s', w.namespace,

@@ -47,8 +47,9 @@ SELECT * FROM problem_columns
 UNION ALL
 SELECT 'missing-claim' AS rule, p.key, 'Pending' AS symptom,
   printf('The volume %s needs persistentvolumeclaim/%s, which does not exist.', volume, source) AS cause,
-  json_object(workload_key, template || '.' || v.field,
-    printf('/registry/persistentvolumeclaims/%s/%s', p.namespace, source), '$.kind') AS suspects,
+  json_set(json_object(workload_key, template || '.' || v.field,
+    printf('/registry/persistentvolumeclaims/%s/%s', p.namespace, source), '$.kind'),
+    {{identity 'volume', volume, 'missing', 'persistentvolumeclaim/' || source}}) AS suspects,
   'kubectl get persistentvolumeclaims' AS command
 FROM unhealthy_pods AS p CROSS JOIN pod_volumes AS v ON v.key = p.key
 WHERE phase = 'Pending' AND v.type = 'persistentVolumeClaim'
@@ -66,7 +67,9 @@ SELECT 'no-volume' AS rule, c.key, 'Pending' AS symptom,
       THEN printf('No volume fits the claim, and there is no storageclass/%s to create one.', class.value)
     ELSE printf('No volume fits the claim, and storageclass/%s does not create volumes.', class.value)
   END AS cause,
-  json_object(c.key, '$.spec', '/registry/storageclasses/' || class.value || iif(class.value = '', '-', ''), '$.kind')
+  json_set(json_object(c.key, '$.spec',
+      '/registry/storageclasses/' || class.value || iif(class.value = '', '-', ''), '$.kind'),
+    {{identity 'volume', c.json ->> '$.spec.volumeName', 'class', class.value, 'noClass', s.value IS NULL}})
     AS suspects,
   'kubectl get persistentvolumes,storageclasses' AS command
 FROM all_objects AS c CROSS JOIN json_each(json_array(coalesce(c.json ->> '$.spec.storageClassName', ''))) AS class,
@@ -92,7 +95,7 @@ SELECT 'provisioning' AS rule, c.key, c.json ->> '$.status.phase' AS symptom,
     ELSE printf('No volume has been created. The provisioner %s is likely not installed.',
       {{upto {{rest event.value; ' '''}}; ''''}})
   END AS cause,
-  '{}' AS suspects,
+  json_set('{}', {{identity 'phase', c.json ->> '$.status.phase'}}) AS suspects,
   'kubectl describe persistentvolumeclaim ' || name AS command
 FROM all_objects AS c, json_each(json_array((
   SELECT reason || ': ' || message FROM object_events
@@ -112,7 +115,7 @@ UNION ALL
 SELECT 'skipped-volume' AS rule, c.key, 'bound to a new volume' AS symptom,
   printf('The claim was likely meant for persistentvolume/%s, which %s.', volume, obstacle)
     || iif(obstacle GLOB '*storage class*', ' A claim without storageClassName gets the default class.', '') AS cause,
-  json_object(c.key, '$.kind') AS suspects,
+  json_set(json_object(c.key, '$.kind'), {{identity 'volume', volume}}) AS suspects,
   'kubectl get persistentvolumes' AS command
 FROM all_objects AS c CROSS JOIN volume_obstacles AS o ON o.key = c.key
 WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND c.json ->> '$.status.phase' = 'Bound'

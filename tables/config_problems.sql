@@ -17,9 +17,11 @@ SELECT DISTINCT 'environment' AS rule, c.key, reason AS symptom,
       FROM all_objects AS o, json_each(o.json, '$.data') AS k
       WHERE o.key = source_object.value), 'does not have it'))) AS cause,
   -- An encrypted Secret does not show when a key was removed.
-  iif((SELECT json_type(json, '$.data') FROM all_objects WHERE key = source_object.value) = 'text', '{}',
+  json_set(iif((SELECT json_type(json, '$.data') FROM all_objects WHERE key = source_object.value) = 'text', '{}',
     json_object(workload_key, template || '.' || e.field,
-      source_object.value, iif(message GLOB '* not found', '$.kind', printf('$.data."%s"', source_key)))) AS suspects,
+      source_object.value, iif(message GLOB '* not found', '$.kind', printf('$.data."%s"', source_key)))),
+    {{identity 'container', c.container, 'key', iif(message GLOB '* not found', NULL, source_key),
+      iif(message GLOB '* not found', 'missing', 'source'), lower(source) || '/' || source_name}}) AS suspects,
   iif(message GLOB '* not found', printf('kubectl get %ss', lower(source)),
     printf('kubectl describe %s %s', lower(source), source_name)) AS command
 FROM unhealthy_containers AS c
@@ -42,9 +44,10 @@ SELECT 'container-config' AS rule, key, reason AS symptom,
     ELSE ' cannot be created, likely because of its spec or its node. The kubelet reports: '
       || coalesce(message, reason)
   END AS cause,
-  iif(message GLOB '*non-root*' OR message GLOB '*runAsNonRoot*',
+  json_set(iif(message GLOB '*non-root*' OR message GLOB '*runAsNonRoot*',
     json_object(workload_key, template || '.spec.securityContext', workload_key, path || '.securityContext',
-      workload_key, path || '.image'), NULL) AS suspects,
+      workload_key, path || '.image'), '{"inputs":1}'),
+    {{identity 'container', container, 'error', {{upto message; ' (pod: '}}}}) AS suspects,
   'kubectl describe pod ' || pod AS command
 FROM unhealthy_containers
 WHERE reason IN ('CreateContainerConfigError', 'CreateContainerError')
@@ -58,8 +61,11 @@ SELECT 'volume-source' AS rule, p.key, 'ContainerCreating' AS symptom,
     printf('The volume %s needs the key "%s" of %s/%s, which does not have it.',
       volume, item.value ->> '$.key', lower(v.type), source)) AS cause,
   -- The pod of a StatefulSet has more volumes than its template, so the positions differ.
-  json_object(workload_key, template || iif(workload_key GLOB '*/statefulsets/*', '.spec.volumes', '.' || v.field),
-    needed.value, iif(o.value IS NULL, '$.kind', printf('$.data."%s"', item.value ->> '$.key'))) AS suspects,
+  json_set(json_object(workload_key,
+    template || iif(workload_key GLOB '*/statefulsets/*', '.spec.volumes', '.' || v.field),
+    needed.value, iif(o.value IS NULL, '$.kind', printf('$.data."%s"', item.value ->> '$.key'))),
+    {{identity 'volume', volume, 'key', item.value ->> '$.key',
+      iif(o.value IS NULL, 'missing', 'source'), lower(v.type) || '/' || source}}) AS suspects,
   iif(o.value IS NULL, printf('kubectl get %ss', lower(v.type)),
     printf('kubectl describe %s %s', lower(v.type), source)) AS command
 FROM unhealthy_pods AS p CROSS JOIN pod_volumes AS v ON v.key = p.key,
@@ -77,7 +83,8 @@ UNION ALL
 -- Any other failure to prepare a pod. Such Events also occur at a normal start, so the pod must have waited a while.
 SELECT 'pod-setup' AS rule, key, 'ContainerCreating' AS symptom,
   'The node cannot prepare the pod. The kubelet reports: ' || e.message AS cause,
-  iif(e.reason = 'FailedMount', json_object(workload_key, template || '.spec.volumes', 'partial', 1), '{}') AS suspects,
+  json_set(iif(e.reason = 'FailedMount', json_object(workload_key, template || '.spec.volumes', 'partial', 1), '{}'),
+    {{identity 'reason', e.reason}}) AS suspects,
   'kubectl describe pod ' || pod AS command
 FROM unhealthy_pods AS p CROSS JOIN object_events AS e ON e.uid = p.uid
 WHERE phase = 'Pending' AND json ->> '$.status.podIP' IS NULL
@@ -98,7 +105,7 @@ SELECT DISTINCT 'node-logs' AS rule, l.key, 'finds no logs' AS symptom,
   'The pod ' || iif(path.value = '/var/log', 'likely ', '') || 'reads the logs of pods from its node, which has none. '
     || 'Its hostPath is on the real machine that runs Docker, which all nodes share. '
     || 'A new cluster with --separate-nodes gives each node its own disk, with its pods'' logs.' AS cause,
-  '{}' AS suspects,
+  json_set('{}', {{identity 'reason', 'shared node'}}) AS suspects,
   'kubectl describe pod ' || l.name AS command
 FROM live AS l CROSS JOIN kv AS pod ON pod.id = l.id
   CROSS JOIN json_each(iif(instr(pod.value, '"path":"/var/log') AND json_valid(pod.value), pod.value, '{}'),

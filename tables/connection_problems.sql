@@ -69,7 +69,8 @@ SELECT 'service-name' AS rule, c.key, 'cannot reach ' || address AS symptom,
     ' It likely means ' || similar.value || '.', ' The pods likely still need it.')
     || coalesce(' Also, with ' || {{outsidedns c.json -> (template || '.spec')}} || ', which knows no Services.', '')
     AS cause,
-  json_object(source_key, source_path, service_key, '$.kind') AS suspects,
+  json_set(json_object(source_key, source_path, service_key, '$.kind'),
+    {{identity 'variable', variable, 'address', address}}) AS suspects,
   'kubectl get services --all-namespaces' AS command
 FROM workload_connections AS c, json_each(json_array(iif(EXISTS (SELECT * FROM live WHERE key = service_key), 0, (
   SELECT coalesce(min(iif(l.namespace = c.namespace, l.name, NULL)), min(l.name || '.' || l.namespace))
@@ -92,10 +93,11 @@ SELECT iif(resolver.value <> '', 'dns-policy', 'service-port') AS rule, c.key, '
     printf('The pods likely need service/%s, but with %s, which knows no Services.', service, resolver.value),
     printf('%s likely has the wrong port: it names port %d of service/%s, which has only port %s.', {{variable}},
       c.port, service, (SELECT group_concat(port, ' and ') FROM service_ports WHERE key = s.key))) AS cause,
-  iif(resolver.value <> '',
+  json_set(iif(resolver.value <> '',
     json_object(source_key, source_path, c.key, template || '.spec.dnsPolicy', c.key, template || '.spec.hostNetwork',
       c.key, template || '.spec.dnsConfig.nameservers[0]'),
-    json_object(source_key, source_path, s.key, '$.spec.ports')) AS suspects,
+    json_object(source_key, source_path, s.key, '$.spec.ports')),
+    {{identity 'service', service, 'port', iif(resolver.value <> '', NULL, c.port)}}) AS suspects,
   printf('kuberow trace %s %s:%d', workload, {{upto address; ':'}}, coalesce(c.port, s.json ->> '$.spec.ports[0].port'))
     AS command
 FROM workload_connections AS c CROSS JOIN all_objects AS s ON s.key = service_key,

@@ -47,12 +47,10 @@ SELECT iif(exit_reason = 'OOMKilled', 'out-of-memory', 'crash') AS rule, c.key, 
       -- The message can quote a variable, or a command in which one was expanded.
       || iif(spec GLOB '*"secret*' AND (spec GLOB '*$(*' OR exit_message NOT LIKE '%exec: %'), '',
         coalesce(' The runtime reports: ' || exit_message, ''))
-    WHEN kill.value LIKE '%liveness%' THEN printf(' is restarted because its liveness probe (%s) fails. ',
-        {{handler spec -> '$.livenessProbe'}})
-      || 'The probe is likely wrong, or begins before the program is ready.'
-    WHEN kill.value LIKE '%startup%' THEN printf(' is restarted because its startup probe (%s) fails. ',
-        {{handler spec -> '$.startupProbe'}})
-      || 'The probe is likely wrong, or allows too little time.'
+    WHEN probe.value IS NOT NULL
+      THEN printf(' is restarted because its %s probe (%s) fails. The probe is likely wrong, or %s.',
+        probe.value, {{handler settings.value}},
+        iif(probe.value = 'liveness', 'begins before the program is ready', 'allows too little time'))
     WHEN kill.value LIKE '%PostStart%' THEN ' is stopped because its postStart hook fails. The hook is likely wrong.'
     WHEN exit_code = 0 THEN ' exits with code 0, and the pod restarts it. '
       || iif(json_extract(spec, '$.command', '$.args') = '[null,null]', 'It likely lacks a command that keeps running.',
@@ -62,22 +60,34 @@ SELECT iif(exit_reason = 'OOMKilled', 'out-of-memory', 'crash') AS rule, c.key, 
     WHEN exit_code IN (137, 143) THEN printf(' exits with code %d, which likely means that it was killed.', exit_code)
     ELSE printf(' exits with code %d. Its log likely says why.', exit_code)
   END AS cause,
-  NULL AS suspects,
-  iif(kill.value IS NOT NULL OR exit_reason IN ('OOMKilled', 'StartError', 'ContainerCannotRun'),
-    'kubectl describe pod ' || pod,
+  json_set('{"inputs":1}', '$.resources', 'memory',
+    {{identity 'container', container, 'ended', ended.value, 'code', iif(ended.value = 'exit', exit_code, NULL),
+      'probe', probe.value, 'handler', iif(probe.value IS NULL, NULL, {{handler settings.value}})}}) AS suspects,
+  iif(ended.value <> 'exit', 'kubectl describe pod ' || pod,
     printf('kubectl logs %s -c %s', pod, container) || iif(state = 'restarting', ' --previous', '')) AS command
 FROM container_crashes AS c, json_each(json_array((
   SELECT message FROM object_events
   WHERE uid = c.uid AND subobject LIKE '%{' || container || '}'
     AND (reason = 'Killing' AND message LIKE '% failed % probe%' OR reason = 'FailedPostStartHook')
-  ORDER BY revision DESC))) AS kill
+  ORDER BY revision DESC))) AS kill,
+  json_each(json_array(CASE
+    WHEN exit_reason = 'OOMKilled' THEN 'memory'
+    WHEN exit_reason IN ('StartError', 'ContainerCannotRun') THEN 'start'
+    ELSE iif(kill.value IS NULL, 'exit', 'killed')
+  END)) AS ended,
+  json_each(json_array(CASE
+    WHEN ended.value <> 'killed' THEN NULL
+    WHEN kill.value LIKE '%liveness%' THEN 'liveness'
+    WHEN kill.value LIKE '%startup%' THEN 'startup'
+  END)) AS probe,
+  json_each(json_array(spec -> ('$.' || probe.value || 'Probe'))) AS settings
 
 UNION ALL
 -- The kubelet has evicted or rejected a pod, or the pod has passed its deadline.
 SELECT 'stopped' AS rule, key, json ->> '$.status.reason' AS symptom,
   'The pod was stopped, and does not restart. The kubelet reports: '
     || coalesce(json ->> '$.status.message', json ->> '$.status.reason') AS cause,
-  '{}' AS suspects,
+  json_set('{}', {{identity 'reason', json ->> '$.status.reason'}}) AS suspects,
   'kubectl describe pod ' || pod AS command
 FROM unhealthy_pods
 WHERE phase = 'Failed' AND json ->> '$.status.reason' <> '';

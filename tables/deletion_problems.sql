@@ -28,7 +28,7 @@ SELECT 'finalizer' AS rule, d.key, 'Terminating' AS symptom,
     ELSE printf('It is not deleted until the finalizer %s is removed. The controller that should do that is likely '
       || 'not running, or cannot finish its cleanup.', f.value)
   END AS cause,
-  json_object(d.key, '$.metadata.deletionTimestamp') AS suspects,
+  json_set(json_object(d.key, '$.metadata.deletionTimestamp'), {{identity 'finalizer', f.value}}) AS suspects,
   printf('kubectl get %s %s -o yaml', lower(kind), name) AS command
 FROM deleting_objects AS d, json_each(d.json, '$.metadata.finalizers') AS f,
   json_each(json_array(iif(f.value = 'kubernetes.io/pvc-protection', (
@@ -47,7 +47,7 @@ UNION ALL
 -- A namespace also stays while its controller cannot list or delete what is in it.
 SELECT 'namespace-content' AS rule, d.key, 'Terminating' AS symptom,
   'Its contents cannot be deleted: ' || (c.value ->> '$.message') AS cause,
-  '{}' AS suspects,
+  json_set('{}', {{identity 'condition', c.value ->> '$.type'}}) AS suspects,
   'kubectl get apiservices' AS command
 FROM deleting_objects AS d, json_each(d.json, '$.status.conditions') AS c
 WHERE d.key GLOB '/registry/namespaces/*' AND overdue_seconds > 30

@@ -22,14 +22,16 @@ SELECT 'image-pull' AS rule, c.key, reason AS symptom,
       OR error.value LIKE '%manifest unknown%' THEN ': the registry has no image with that name and tag.'
     ELSE coalesce('. The kubelet reports: ' || error.value, '.')
   END AS cause,
-  CASE
+  json_set(CASE
     WHEN reason = 'ErrImageNeverPull' OR error.value LIKE '%is present locally%'
       THEN json_object(workload_key, c.path || '.image', workload_key, c.path || '.imagePullPolicy')
     WHEN error.value LIKE '%denied%' OR error.value LIKE '%unauthorized%' OR error.value LIKE '%forbidden%'
       THEN json_object(workload_key, c.path || '.image', workload_key, template || '.spec.imagePullSecrets',
         'partial', 1)
     ELSE json_object(workload_key, c.path || '.image')
-  END AS suspects,
+  END,
+    {{identity 'container', container, 'image', spec ->> '$.image', 'never', reason = 'ErrImageNeverPull'}})
+    AS suspects,
   'kubectl describe pod ' || pod AS command
 FROM unhealthy_containers AS c, json_each(json_array(coalesce((
   SELECT e.message FROM object_events AS e

@@ -27,7 +27,8 @@ UNION ALL
 -- A controller can serve a class that has no object, and then publishes an address.
 SELECT 'class' AS rule, o.key, 'no address' AS symptom,
   printf('No controller serves it, because %sclass/%s does not exist.', lower(kind), class.value) AS cause,
-  json_object(o.key, printf('$.spec.%sClassName', lower(kind)), classes.value || class.value, '$.kind') AS suspects,
+  json_set(json_object(o.key, printf('$.spec.%sClassName', lower(kind)), classes.value || class.value, '$.kind'),
+    {{identity 'class', class.value}}) AS suspects,
   printf('kubectl get %sclasses', lower(kind)) AS command
 FROM all_objects AS o,
   json_each(json_array(o.json ->> printf('$.spec.%sClassName', lower(kind)))) AS class,
@@ -45,7 +46,8 @@ SELECT 'backend' AS rule, b.key, 'requests fail' AS symptom,
     printf('It sends requests to port %s of service/%s, which has only port %s.', port, service,
       (SELECT group_concat(p.port || coalesce(' (' || port_name || ')', ''), ' and ') FROM service_ports AS p
         WHERE p.key = service_key))) AS cause,
-  json_object(b.key, b.path, service_key, iif(s.value IS NULL, '$.kind', '$.spec.ports')) AS suspects,
+  json_set(json_object(b.key, b.path, service_key, iif(s.value IS NULL, '$.kind', '$.spec.ports')),
+    {{identity 'backend', service, 'port', iif(s.value IS NULL, NULL, port)}}) AS suspects,
   'kubectl get services' AS command
 FROM route_backends AS b, {{lookup service_key}} AS s
 -- The AWS controller takes this port name to mean that an annotation defines the backend.
@@ -58,9 +60,10 @@ UNION ALL
 -- cert-manager creates the Secret of an annotated Ingress some time later.
 SELECT 'reference' AS rule, r.key, iif(r.kind = 'Ingress', 'no certificate', 'not served') AS symptom,
   printf('It needs %s/%s, which does not exist.', lower(target_kind), target_name) AS cause,
-  json_object(r.key, '$.' || field, printf('/registry/%s/%s/%s',
+  json_set(json_object(r.key, '$.' || field, printf('/registry/%s/%s/%s',
     iif(target_kind = 'Secret', 'secrets', 'gateway.networking.k8s.io/gateways'), target_namespace, target_name),
-    '$.kind') AS suspects,
+    '$.kind'),
+    {{identity 'missing', lower(target_kind) || '/' || target_name}}) AS suspects,
   printf('kubectl get %ss -n %s', lower(target_kind), target_namespace) AS command
 FROM all_objects AS o CROSS JOIN object_references AS r ON r.key = o.key
 WHERE (o.key GLOB '/registry/ingress/*' OR o.key GLOB '/registry/gateway.networking.k8s.io/httproutes/*')
@@ -70,7 +73,7 @@ UNION ALL
 -- The controller of a Gateway reports on it, on each listener and on each route.
 SELECT DISTINCT 'gateway-status' AS rule, o.key, c.value ->> '$.reason' AS symptom,
   'Its controller reports: ' || (c.value ->> '$.message') AS cause,
-  '{}' AS suspects,
+  json_set('{}', {{identity 'reason', c.value ->> '$.reason'}}) AS suspects,
   printf('kubectl describe %s %s', lower(kind), name) AS command
 FROM all_objects AS o, json_tree(o.json -> '$.status') AS c
 WHERE o.key GLOB '/registry/gateway.networking.k8s.io/*' AND iif(c.path GLOB '*.conditions',

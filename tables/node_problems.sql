@@ -29,7 +29,9 @@ SELECT 'node' AS rule, key, iif(condition = 'Ready', 'NotReady', condition) AS s
     WHEN condition = 'Ready' THEN printf('%s cannot run pods. Its kubelet reports: %s', node, message)
     ELSE printf('%s accepts no new pods, and may evict some. It reports: %s', node, message)
   END AS cause,
-  '{}' AS suspects,
+  json_set('{}',
+    {{identity 'condition', condition, 'message', message, 'silent', iif(status = 'Unknown', 'kubelet', NULL)}})
+    AS suspects,
   'kubectl describe node ' || node AS command
 FROM unready_nodes
 WHERE NOT joining;

@@ -17,7 +17,7 @@ SELECT '' AS rule, -- the name of the rule that found the problem, such as image
   key, -- the key of the failing object
   '' AS symptom, -- what is wrong with the object, in a few words
   '' AS cause, -- why, in full sentences; they say "likely" if the rows do not prove it
-  '' AS suspects, -- the fields that the problem depends on, as JSON that maps keys to paths; NULL for pod_inputs
+  '' AS suspects, -- the fields that the problem depends on, as JSON that maps keys to paths, and its identity
   '' AS command -- a command that shows more
 FROM live
 WHERE 0;
@@ -28,7 +28,9 @@ SELECT kind, namespace, name, rule, symptom, cause,
   NOT instr(cause, ' likely ') AS certain, -- 1 if the rows prove the cause
   command || iif(namespace IN ('', 'default') OR instr(command, ' -n '), '', ' -n ' || namespace)
     AS command, -- a command that shows more
-  suspects, p.key
+  iif(suspects GLOB '{"inputs":1*', NULL, suspects)
+    AS suspects, -- the fields that the problem depends on, as JSON that maps keys to paths; NULL for pod_inputs
+  p.key
 FROM (
   SELECT * FROM problem_columns
   UNION ALL SELECT * FROM node_problems

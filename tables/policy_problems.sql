@@ -31,8 +31,9 @@ UNION ALL
 SELECT 'blocked-dns' AS rule, w.key, 'cannot resolve names' AS symptom,
   printf('networkpolicy/%s limits the egress of the pods, and no rule allows DNS (UDP port 53 in kube-system).',
     egress_policies) AS cause,
-  (SELECT json_set(suspects, printf('$."%s"', w.key), template || '.metadata.labels') FROM policy_suspects
-    WHERE key = p.key AND direction = 'Egress') AS suspects,
+  json_set((SELECT json_set(suspects, printf('$."%s"', w.key), template || '.metadata.labels') FROM policy_suspects
+    WHERE key = p.key AND direction = 'Egress'),
+    {{identity 'direction', 'egress'}}) AS suspects,
   'kubectl describe networkpolicies' AS command
 FROM top_workloads AS w CROSS JOIN policy_pods AS p ON p.key = (SELECT pod_key FROM workload_pods WHERE key = w.key)
 WHERE EXISTS (SELECT * FROM live WHERE {{within key; networkpolicies; w.namespace}})
@@ -51,7 +52,7 @@ WHERE EXISTS (SELECT * FROM live WHERE {{within key; networkpolicies; w.namespac
 UNION ALL
 SELECT 'selects-nothing' AS rule, key, 'no effect' AS symptom,
   printf('It selects pods with %s, and no pod or workload has such labels.', {{selector selector}}) AS cause,
-  json_object(key, '$.' || field) AS suspects,
+  json_set(json_object(key, '$.' || field), {{identity 'field', field}}) AS suspects,
   'kubectl get pods --show-labels' AS command
 FROM unused_selectors
 WHERE kind = 'NetworkPolicy'
@@ -62,7 +63,8 @@ UNION ALL
 SELECT 'blocked-proxy' AS rule, b.key, 'requests time out' AS symptom,
   printf('networkpolicy/%s isolates the pods of service/%s. No rule allows other namespaces, so likely the %s '
     || 'controller cannot connect.', ingress_policies, service, iif(kind = 'Ingress', kind, 'Gateway')) AS cause,
-  (SELECT suspects FROM policy_suspects WHERE key = p.key AND direction = 'Ingress') AS suspects,
+  json_set((SELECT suspects FROM policy_suspects WHERE key = p.key AND direction = 'Ingress'),
+    {{identity 'service', service}}) AS suspects,
   'kubectl describe networkpolicies' AS command
 FROM route_backends AS b
   CROSS JOIN policy_pods AS p ON p.key = (SELECT pod_key FROM service_samples WHERE key = service_key)
@@ -77,9 +79,10 @@ SELECT 'blocked-connection' AS rule, c.key, 'cannot reach ' || address AS sympto
   printf('The pods likely need service/%s, but no %s rule of networkpolicy/%s lets them connect to port %d of its '
     || 'pods.', c.service, verdict.value ->> '$.side', verdict.value ->> ('$.' || (verdict.value ->> '$.side')),
     target.value) AS cause,
-  (SELECT json_set(suspects, printf('$."%s"', c.key), template || '.metadata.labels') FROM policy_suspects
+  json_set((SELECT json_set(suspects, printf('$."%s"', c.key), template || '.metadata.labels') FROM policy_suspects
     WHERE key = iif(verdict.value ->> '$.side' = 'egress', client.value, server.value)
-      AND direction LIKE verdict.value ->> '$.side') AS suspects,
+      AND direction LIKE verdict.value ->> '$.side'),
+    {{identity 'service', c.service, 'port', target.value, 'direction', verdict.value ->> '$.side'}}) AS suspects,
   printf('kuberow trace %s %s:%d', workload, {{upto address; ':'}}, p.port) AS command
 FROM workload_connections AS c
   CROSS JOIN json_each(json_array((SELECT pod_key FROM workload_pods WHERE key = c.key))) AS client

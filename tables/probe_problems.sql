@@ -20,7 +20,10 @@ SELECT 'probe' AS rule, c.key, 'running, but not ready' AS symptom,
       || 'port, or only on 127.0.0.1.'
     ELSE '. The probe is likely wrong, or the program is not working.'
   END AS cause,
-  NULL AS suspects,
+  json_set('{"inputs":1}',
+    {{identity 'container', container, 'probe', probe.value, 'handler', {{handler settings.value}},
+      'status', iif(instr(failure.value, 'statuscode: '), {{rest failure.value; 'statuscode: '}} + 0, NULL)}})
+    AS suspects,
   'kubectl describe pod ' || pod AS command
 FROM unhealthy_containers AS c,
   json_each(json_array(iif(status ->> '$.started' = 0, 'startup', 'readiness'))) AS probe,
@@ -48,7 +51,9 @@ SELECT 'liveness' AS rule, pod.key, 'fails its liveness probe' AS symptom,
   printf('Container %s keeps failing its liveness probe (%s), and will be restarted after %d failures. ',
     c.value ->> '$.name', {{handler probe.value}}, probe.value ->> '$.failureThreshold')
     || 'The probe is likely wrong, or the program is not working.' AS cause,
-  NULL AS suspects,
+  json_set('{"inputs":1}',
+    {{identity 'container', c.value ->> '$.name', 'probe', 'liveness', 'handler', {{handler probe.value}}}})
+    AS suspects,
   'kubectl describe pod ' || pod.name AS command
 FROM live AS pod CROSS JOIN object_events AS e ON e.uid = pod.uid AND message GLOB 'Liveness probe failed*'
   CROSS JOIN all_objects AS o ON o.key = pod.key
@@ -78,7 +83,7 @@ SELECT 'init-container' AS rule, c.key, 'still initializing' AS symptom,
         AND NOT EXISTS (SELECT * FROM live
           WHERE key = printf('/registry/services/specs/%s/%s', c.namespace, service.value))
         AND {{complete 'Service'; c.namespace}}), 'something that is missing.') AS cause,
-  NULL AS suspects,
+  json_set('{"inputs":1}', {{identity 'container', container}}) AS suspects,
   printf('kubectl logs %s -c %s', pod, container) AS command
 FROM unhealthy_containers AS c,
   json_each(json_array(printf('%s', json_extract(spec, '$.command', '$.args')))) AS script
@@ -90,7 +95,8 @@ UNION ALL
 SELECT 'readiness-gate' AS rule, p.key, 'running, but not ready' AS symptom,
   printf('Its containers are ready, but no controller has set the condition %s to True, which a readiness gate '
     || 'requires.', gate.value ->> '$.conditionType') AS cause,
-  json_object(workload_key, template || '.spec.readinessGates', 'partial', 1) AS suspects,
+  json_set(json_object(workload_key, template || '.spec.readinessGates', 'partial', 1),
+    {{identity 'gate', gate.value ->> '$.conditionType'}}) AS suspects,
   'kubectl describe pod ' || pod AS command
 FROM unhealthy_pods AS p, json_each(p.json, '$.spec.readinessGates') AS gate
 WHERE (SELECT {{waited changed}} > 120 FROM object_conditions
@@ -103,7 +109,7 @@ UNION ALL
 SELECT 'unfinished-container' AS rule, c.key, 'does not complete' AS symptom,
   printf('%s still runs, long after container %s has completed. It is likely a sidecar, which belongs in '
     || 'initContainers with restartPolicy: Always.', title, done.value ->> '$.name') AS cause,
-  json_object(workload_key, c.path, 'partial', 1) AS suspects,
+  json_set(json_object(workload_key, c.path, 'partial', 1), {{identity 'container', container}}) AS suspects,
   printf('kubectl logs %s -c %s', pod, container) AS command
 FROM unhealthy_containers AS c, json_each(json_array((
   SELECT value FROM json_each(c.json, '$.status.containerStatuses')

@@ -13,12 +13,13 @@ SELECT 'denied' AS rule, account.key, 'API requests are denied' AS symptom,
   printf('No role lets it %s, and the API server has denied that. A role or binding is likely incomplete.',
     denied.value) AS cause,
   -- The suspects are the bindings that name the account or once did, and their roles.
-  (SELECT json_group_object(iif(part.key, iif(old.value ->> '$.roleRef.kind' = 'Role',
+  json_set((SELECT json_group_object(iif(part.key, iif(old.value ->> '$.roleRef.kind' = 'Role',
       '/registry/roles/' || (old.value ->> '$.metadata.namespace'), '/registry/clusterroles')
       || '/' || (old.value ->> '$.roleRef.name'), old.key), part.value)
     FROM kv AS old, json_each('["$.subjects", "$.rules"]') AS part
     WHERE (old.key GLOB '/registry/rolebindings/*' OR old.key GLOB '/registry/clusterrolebindings/*')
-      AND instr(old.value, printf('"name":"%s","namespace":"%s"}', account.name, account.namespace))) AS suspects,
+      AND instr(old.value, printf('"name":"%s","namespace":"%s"}', account.name, account.namespace))),
+    {{identity 'request', denied.value}}) AS suspects,
   'kubectl auth can-i --list --as ' || user.value AS command
 FROM live AS account, json_each(json_array(printf('system:serviceaccount:%s:%s', namespace, name))) AS user,
   json_each(iif(user.value IN (SELECT user FROM api_request WHERE denied), (

@@ -50,6 +50,9 @@ var ruleMacros = map[string]macro{
       "controllers", "jobs", "cronjobs", "pods"]') AS r_ CROSS JOIN live AS l_
     WHERE l_.key BETWEEN printf('/registry/%s/%s/', r_.value, %1) AND printf('/registry/%s/%s0', r_.value, %1))`},
 
+	// {{identity FIELDS}}: the last two arguments of a json_set that adds an identity to a rule's suspects.
+	"identity": {1, "'$.identity', json_object(%1)"},
+
 	// {{rest TEXT; MARK}}: what follows the first mark, or the whole text if it has none.
 	"rest": {2, "substr(%1, coalesce(nullif(instr(%1, %2), 0) + length(%2), 1))"},
 

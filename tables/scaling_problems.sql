@@ -19,10 +19,12 @@ SELECT 'autoscaler' AS rule, c.key, 'cannot scale' AS symptom,
       THEN 'It gets no metrics. The metrics server is likely not installed or not running.'
     ELSE 'Its controller reports: ' || message
   END AS cause,
-  iif(reason = 'FailedGetScale' OR message LIKE '%missing request for%', json_object('partial', 1,
+  json_set(iif(reason = 'FailedGetScale' OR message LIKE '%missing request for%', json_object('partial', 1,
     c.key, '$.spec.scaleTargetRef', c.key, '$.spec.metrics',
     printf('/registry/%ss/%s/%s', lower(target.value ->> '$.kind'), c.namespace, target.value ->> '$.name'),
-    '$.spec.template.spec.containers[0].resources'), '{}') AS suspects,
+    '$.spec.template.spec.containers[0].resources'), '{}'),
+    {{identity 'reason', reason, 'target', target.value ->> '$.name', 'noRequest', message LIKE '%missing request%'}})
+    AS suspects,
   'kubectl describe hpa ' || c.name AS command
 FROM all_objects AS o CROSS JOIN object_conditions AS c ON c.key = o.key,
   json_each(json_array(o.json -> '$.spec.scaleTargetRef')) AS target
@@ -35,7 +37,7 @@ UNION ALL
 SELECT 'budget' AS rule, b.key, 'blocks the drain of a node' AS symptom,
   printf('It requires %d of %d pods to stay ready, so none can be evicted from the cordoned node/%s.',
     b.json ->> '$.status.desiredHealthy', b.json ->> '$.status.expectedPods', cordoned.value) AS cause,
-  '{}' AS suspects,
+  json_set('{}', {{identity 'node', cordoned.value}}) AS suspects,
   'kubectl describe pdb ' || name AS command
 FROM all_objects AS b, json_each(json_array((
   SELECT min(n.name) FROM selector_matches AS m
@@ -48,7 +50,7 @@ WHERE b.key GLOB '/registry/poddisruptionbudgets/*' AND cordoned.value IS NOT NU
 UNION ALL
 SELECT 'selects-nothing' AS rule, key, 'protects no pods' AS symptom,
   printf('It selects pods with %s, and no pod or workload has such labels.', {{selector selector}}) AS cause,
-  json_object(key, '$.' || field) AS suspects,
+  json_set(json_object(key, '$.' || field), {{identity 'field', field}}) AS suspects,
   'kubectl get pods --show-labels' AS command
 FROM unused_selectors
 WHERE kind = 'PodDisruptionBudget';

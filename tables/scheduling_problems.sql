@@ -64,7 +64,7 @@ SELECT 'unschedulable' AS rule, p.key, 'Pending' AS symptom,
     ELSE 'No node can run the pod: ' || reasons.value || '.'
   END AS cause,
   -- Each reason has its fields: those of the nodes, of the workload, and of its template.
-  (SELECT json_set(json_group_object(iif(s.value GLOB 'node *', '/registry/minions/', workload_key),
+  json_set((SELECT json_set(json_group_object(iif(s.value GLOB 'node *', '/registry/minions/', workload_key),
         replace(replace(s.value, 'node ', ''), 'TEMPLATE', template)),
       '$.only', 'hostPort ' || replace(replace(reasons.value, ',', ''), ' ports', ''), -- and words such as cpu
       '$.partial', crowded.value, '$.until', {{onset p.key; v_.value GLOB '*"Unschedulable"*'}})
@@ -80,7 +80,9 @@ SELECT 'unschedulable' AS rule, p.key, 'Pending' AS symptom,
       'Insufficient', 'TEMPLATE.spec.initContainers',
       'free ports', 'TEMPLATE.spec.containers',
       'crowded', '$.spec.replicas')) AS s
-    WHERE instr(reasons.value || iif(crowded.value, ' crowded', ''), s.key)) AS suspects,
+    WHERE instr(reasons.value || iif(crowded.value, ' crowded', ''), s.key)), '$.resources', reasons.value,
+    {{identity 'reasons', (SELECT group_concat(ltrim({{upto r.value; ' {'}}, ' 0123456789'))
+      FROM json_each({{split reasons.value}}) AS r)}}) AS suspects,
   'kubectl describe pod ' || pod AS command
 FROM unhealthy_pods AS p, json_each(p.json, '$.status.conditions') AS c,
   json_each(json_array(rtrim({{upto {{rest c.value ->> '$.message'; 'available: '}}; '. '}}, '.'))) AS reasons,
@@ -111,8 +113,10 @@ SELECT 'not-scheduled' AS rule, key, 'Pending' AS symptom,
     ELSE printf('No scheduler has looked at the pod. The scheduler %s is likely not running, or not authorized.',
       json ->> '$.spec.schedulerName')
   END AS cause,
-  iif(json ->> '$.spec.schedulerName' = 'default-scheduler', '{}',
-    json_object(workload_key, template || '.spec.schedulerName')) AS suspects,
+  json_set(iif(json ->> '$.spec.schedulerName' = 'default-scheduler', '{}',
+    json_object(workload_key, template || '.spec.schedulerName')),
+    {{identity 'gate', json ->> '$.spec.schedulingGates[0].name',
+      'silent', iif(json -> '$.spec.schedulingGates[0]' IS NULL, json ->> '$.spec.schedulerName', NULL)}}) AS suspects,
   'kubectl get pods -n kube-system' AS command
 FROM unhealthy_pods
 WHERE node IS NULL AND phase = 'Pending' AND json ->> '$.status.conditions' IS NOT NULL = (
@@ -122,7 +126,8 @@ WHERE node IS NULL AND phase = 'Pending' AND json ->> '$.status.conditions' IS N
 UNION ALL
 SELECT 'missing-node' AS rule, key, 'Pending' AS symptom,
   printf('The pod is assigned to node/%s, which does not exist.', node) AS cause,
-  json_object(workload_key, template || '.spec.nodeName', '/registry/minions/' || node, '$.kind') AS suspects,
+  json_set(json_object(workload_key, template || '.spec.nodeName', '/registry/minions/' || node, '$.kind'),
+    {{identity 'node', node}}) AS suspects,
   'kubectl get nodes' AS command
 FROM unhealthy_pods
 WHERE phase = 'Pending' AND node IS NOT NULL

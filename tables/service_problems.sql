@@ -40,14 +40,15 @@ SELECT 'selector' AS rule, s.key, 'no endpoints' AS symptom,
   printf('The Service selects pods with %s, and no pod has %s.', {{pairs selector}},
     iif(instr(selector, '","'), 'all of these labels', 'that label')) AS cause,
   -- Besides the selector, every workload that it has ever matched is a suspect.
-  (SELECT json_set(json_group_object(old.key, template.value || '.metadata.labels'),
+  json_set((SELECT json_set(json_group_object(old.key, template.value || '.metadata.labels'),
       printf('$."%s"', s.key), '$.spec.selector')
     FROM json_each('{"deployments": "$.spec.template", "statefulsets": "$.spec.template",
         "daemonsets": "$.spec.template", "pods": "$"}') AS template
       CROSS JOIN kv AS old ON old.key > printf('/registry/%s/%s/', template.key, namespace)
         AND old.key < printf('/registry/%s/%s0', template.key, namespace)
     WHERE old.version = 1 AND old.value NOT GLOB '*ownerReferences*' AND json_valid(old.value)
-      AND {{selects selector; old.value; template.value}}) AS suspects,
+      AND {{selects selector; old.value; template.value}}),
+    {{identity 'field', 'spec.selector'}}) AS suspects,
   'kubectl get pods --show-labels' AS command
 FROM service_workloads AS s
 WHERE workload IS NULL AND json -> '$.metadata.ownerReferences' IS NULL
@@ -58,7 +59,8 @@ UNION ALL
 -- Scaling to zero is a problem only while something uses the Service.
 SELECT 'no-replicas' AS rule, key, 'no endpoints' AS symptom,
   printf('%s is scaled to 0 replicas, so the Service has no pods.', workload) AS cause,
-  json_object(workload_key, '$.spec.replicas', key, '$.spec.selector') AS suspects,
+  json_set(json_object(workload_key, '$.spec.replicas', key, '$.spec.selector'),
+    {{identity 'workload', workload}}) AS suspects,
   'kubectl get ' || workload AS command
 FROM service_workloads AS s
 WHERE replicas = 0 AND NOT EXISTS (SELECT * FROM selector_matches AS m WHERE m.key = s.key)
@@ -74,9 +76,10 @@ SELECT 'target-port' AS rule, s.key, printf('port %d leads nowhere', p.port) AS 
         WHERE key = sample.value AND port_name IS NOT NULL), ''),
     printf('The targetPort is %d, but the pods likely listen on %s.', target_port,
       (SELECT group_concat(port, ' and ') FROM listening_ports WHERE key = sample.value))) AS cause,
-  (SELECT json_object(s.key, '$.' || p.field || '.targetPort', s.key, '$.spec.selector',
+  json_set((SELECT json_object(s.key, '$.' || p.field || '.targetPort', s.key, '$.spec.selector',
       workload_key, template || '.spec.containers[0].ports')
-    FROM pod_workloads WHERE key = sample.value) AS suspects,
+    FROM pod_workloads WHERE key = sample.value),
+    {{identity 'port', target_port}}) AS suspects,
   'kubectl describe service ' || s.service AS command
 FROM service_samples AS s CROSS JOIN json_each(json_array(pod_key)) AS sample
   CROSS JOIN service_ports AS p ON p.key = s.key

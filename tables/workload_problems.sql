@@ -71,7 +71,14 @@ SELECT 'admission' AS rule, w.key, coalesce(ready || ' of ' || desired || ' pods
         'only', 'resources')
     WHEN error.value GLOB 'no PriorityClass *' THEN json_object(w.key, template || '.spec.priorityClassName')
     ELSE '{}'
-  END, '$.until', coalesce(rejection.value ->> '$[2]', rejection.value ->> '$[1]')) AS suspects,
+  END, '$.until', coalesce(rejection.value ->> '$[2]', rejection.value ->> '$[1]'), '$.resources', error.value,
+    {{identity 'missing', iif(error.value GLOB '*serviceaccount * not found',
+        'serviceaccount/' || {{upto {{rest error.value; 'serviceaccount "'}}; '"'}}, NULL),
+      'error', CASE -- without the amounts and violations, which vary
+        WHEN error.value GLOB 'exceeded quota: *' THEN {{upto error.value; ','}}
+        WHEN error.value GLOB 'violates PodSecurity *' THEN 'PodSecurity'
+        ELSE {{upto error.value; '. '}}
+      END}}) AS suspects,
   CASE
     WHEN error.value GLOB '* quota: *' THEN 'kubectl describe resourcequota ' || quota.value
     ELSE 'kubectl events --types=Warning'
@@ -106,7 +113,7 @@ UNION ALL
 SELECT 'not-reconciled' AS rule, w.key, printf('%d of %d pods are ready', ready, desired) AS symptom,
   'No controller has acted on its last change. The controller manager is likely not running, or not authorized.'
     AS cause,
-  '{}' AS suspects,
+  json_set('{}', {{identity 'silent', 'controller'}}) AS suspects,
   'kubectl get pods -n kube-system' AS command
 FROM workload_readiness AS w
 WHERE ready < desired AND EXISTS (SELECT * FROM all_objects AS o
@@ -120,7 +127,7 @@ UNION ALL
 SELECT 'not-replaced' AS rule, w.key, printf('%d of %d pods exist', pods.value, desired) AS symptom,
   'No controller has noticed that pods were deleted. The controller manager, or one of its controllers, is likely '
     || 'not running or not authorized.' AS cause,
-  '{}' AS suspects,
+  json_set('{}', {{identity 'silent', 'controller'}}) AS suspects,
   'kubectl get pods -n kube-system' AS command
 FROM workload_readiness AS w,
   json_each(json_array((SELECT count(*) FROM workload_pods WHERE key = w.key))) AS pods,
@@ -137,7 +144,7 @@ UNION ALL
 SELECT 'stuck-rollout' AS rule, p.key, 'outdated' AS symptom,
   printf('statefulset/%s has a new template, but likely waits for this pod to become ready. ', s.name)
     || 'Delete the pod to have it replaced.' AS cause,
-  '{}' AS suspects,
+  json_set('{}', {{identity 'workload', s.name}}) AS suspects,
   'kubectl describe statefulset ' || s.name AS command
 FROM unhealthy_pods AS p CROSS JOIN all_objects AS s ON s.key = workload_key
 WHERE s.resource = 'statefulsets' AND s.json ->> '$.spec.updateStrategy.type' = 'RollingUpdate'
@@ -155,7 +162,9 @@ SELECT 'job-failed' AS rule, o.key, 'Failed' AS symptom,
       || 'Its pods have been deleted; restartPolicy: Never would keep them.', o.json ->> '$.spec.backoffLimit')
     ELSE 'The Job has failed: ' || (c.value ->> '$.message')
   END AS cause,
-  '{}' AS suspects,
+  json_set(json_object(o.key, iif(c.value ->> '$.reason' = 'DeadlineExceeded', '$.spec.activeDeadlineSeconds', NULL),
+    o.key, '$.spec.template.spec', 'partial', 1),
+    {{identity 'reason', c.value ->> '$.reason'}}) AS suspects,
   'kubectl describe job ' || name AS command
 FROM unfinished_jobs AS j CROSS JOIN all_objects AS o USING (key), json_each(o.json, '$.status.conditions') AS c
 WHERE c.value ->> '$.type' = 'Failed' AND c.value ->> '$.status' = 'True' AND (
@@ -167,7 +176,7 @@ UNION ALL
 SELECT 'condition' AS rule, c.key, 'not ' || lower(type) AS symptom,
   printf('Its condition %s is False%s.%s', type, ' (' || nullif(reason, '') || ')',
     ' Its controller reports: ' || nullif(message, '')) AS cause,
-  json_object(c.key, '$.spec', 'partial', 1) AS suspects,
+  json_set(json_object(c.key, '$.spec', 'partial', 1), {{identity 'condition', type, 'reason', reason}}) AS suspects,
   printf('kubectl describe %s %s', lower(kind), c.name) AS command
 FROM live AS l CROSS JOIN object_conditions AS c ON c.key = l.key
 WHERE {{selfreported}} AND coalesce({{waited changed}} > 120, 1);

@@ -42,6 +42,9 @@ func (r *reader) runRules(ctx context.Context, objects, undecided selection, cul
 	outer := strings.Replace(whole, union, oneRuleRow, 1)
 	if union == "" || strings.Contains(strings.ToUpper(outer), "UNION") { // someone has rewritten the view
 		err := r.queryFor(ctx, &problems, selectProblems+whole, objects)
+		for i, p := range problems {
+			problems[i].facts = factsOf(p.Suspects, p.Cause)
+		}
 		return problems, err
 	}
 	ruleRows, err := r.readAreas(ctx, r.views.areas(union, culprit), objects, undecided)
@@ -57,6 +60,8 @@ func (r *reader) runRules(ctx context.Context, objects, undecided selection, cul
 			return nil, err
 		}
 		for _, p := range found {
+			suspects, _ := row.Suspects.(string) // object_problems drops those of a program
+			p.facts = factsOf(suspects, p.Cause)
 			p.area = row.area
 			problems = append(problems, p)
 		}

@@ -28,6 +28,11 @@ func compareAreas(s *store) (rules []string) {
 		if err != nil {
 			s.t.Fatal(err)
 		}
+		for _, p := range got {
+			if !strings.HasPrefix(p.facts.identity, "{") {
+				s.t.Errorf("the rule %s states no identity for %s", p.Rule, p.Key)
+			}
+		}
 		slices.SortStableFunc(got, byKey)
 		if diff := cmp.Diff(want, got, cmpopts.IgnoreUnexported(problem{})); diff != "" {
 			s.t.Errorf("check the comment \"applies to\" in the rule's file; -view +areas:\n%s", diff)

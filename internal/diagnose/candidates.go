@@ -16,10 +16,14 @@ type version struct {
 	Command       int64 // the first revision of the command that led to it
 	Key, Change   string
 	IsLost        bool `db:"is_lost"` // what came before it was compacted, or never imported
+	ByController  bool `db:"by_controller"`
 	Before, After []byte
 
 	object      any
 	differences []difference
+
+	isRecreation bool
+	novel        []difference // of a recreation: how it differs from the object that was deleted
 }
 
 // versionsOf returns the versions of the objects that a suspect's key stands for, oldest first.
@@ -31,17 +35,26 @@ func (r *reader) versionsOf(ctx context.Context, key string) ([]*version, error)
 	err := r.query(ctx, &versions, `
 		SELECT kv.id, h.revision, coalesce(q.origin, 0) AS command, kv.key, change,
 			change = 'imported' OR kv.prev_id > 0 AND prev.id IS NULL AS is_lost,
+			printf('%s', q.user) GLOB 'system:*controller*' AS by_controller,
 			CAST(prev.value AS BLOB) AS "before", CAST(kv.value AS BLOB) AS "after"
 		FROM kv CROSS JOIN history AS h USING (id) LEFT JOIN kv AS prev ON prev.id = kv.prev_id
 			LEFT JOIN request AS q ON q.id = kv.request_id
 		WHERE kv.key BETWEEN ?1 AND ?1 || iif(?1 GLOB '*/', '~', '')
 			AND (is_lost OR coalesce(q.path, '') NOT GLOB '*/' || ?2 || '/status')
 		ORDER BY kv.id`, key, cmp.Or(key[strings.LastIndex(key, "/")+1:], "*"))
+	deleted := map[string][]byte{}
 	for _, v := range versions {
 		v.object = fielddiff.Decode(v.After)
 		v.differences = differences(fielddiff.Decode(v.Before), v.object, innermost)
 		if v.Change == "updated" && !v.IsLost && slices.ContainsFunc(v.differences, isBinding) {
 			v.differences = nil
+		}
+		switch {
+		case v.Change == "deleted":
+			deleted[v.Key] = v.Before
+		case v.Change == "created" && deleted[v.Key] != nil:
+			v.isRecreation = true
+			v.novel = differences(fielddiff.Decode(deleted[v.Key]), v.object, innermost)
 		}
 	}
 	r.versions[key] = versions
@@ -50,6 +63,12 @@ func (r *reader) versionsOf(ctx context.Context, key string) ([]*version, error)
 
 // isBinding recognizes the scheduler's write, which is a step of every pod's start and not an edit.
 func isBinding(d difference) bool { return d.field == "spec.nodeName" && d.was == nil }
+
+// isAssigned recognizes what differs between two pods from one manifest: the node, and the token's volume.
+func isAssigned(d difference) bool {
+	isToken := func(name string) bool { return strings.HasPrefix(name, "kube-api-access-") }
+	return d.field == "spec.nodeName" && d.now == nil || slices.ContainsFunc(d.path, isToken)
+}
 
 // A candidate is a write that changed a suspect, or created the failing object.
 type candidate struct {
@@ -92,11 +111,16 @@ func (q *inquiry) addCandidates(byID map[int64]*candidate, s suspect, versions [
 	path := resolvePath(s.Path, versions[len(versions)-1].object)
 	for _, v := range versions {
 		c := cmp.Or(byID[v.ID], &candidate{version: v})
+		before := c.weight
 		for _, d := range v.differences {
 			if path.overlaps(d.path) && q.matters(s, v, d) {
 				c.paths = append(c.paths, d.path)
 				c.weight = max(c.weight, q.weigh(d))
 			}
+		}
+		isNovel := func(d difference) bool { return path.overlaps(d.path) && !isAssigned(d) }
+		if v.Key == q.subject && v.isRecreation && !slices.ContainsFunc(v.novel, isNovel) {
+			c.weight = before // it only restarts what was there, which can reveal another write
 		}
 		if q.isOfProgram() && v.Change == "created" && s.Key != q.limitRanges() { // it sets every field, which singles out none
 			c.weight = min(c.weight, setting)

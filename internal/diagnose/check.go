@@ -1,10 +1,6 @@
 package diagnose
 
-import (
-	"context"
-	"regexp"
-	"strings"
-)
+import "context"
 
 // A sighting is what a problem's rule finds at an earlier revision.
 type sighting int
@@ -50,32 +46,23 @@ func (p *past) find(ctx context.Context, q *inquiry, keys []string) (best sighti
 	if q.area == networkArea {
 		found, err = p.tracedProblems(ctx, selection{keys: keys})
 	} else {
-		query := `SELECT rule, printf('%s', cause) AS cause FROM ` + p.views.area(q.area)
+		query := `SELECT rule, printf('%s', cause) AS cause, printf('%s', suspects) AS suspects FROM ` +
+			p.views.area(q.area)
 		err = p.queryFor(ctx, &found, query, selection{keys: keys})
+		for i, other := range found {
+			found[i].facts = factsOf(other.Suspects, other.Cause)
+		}
 	}
 	for _, other := range found {
 		switch {
 		case other.Rule != q.Rule:
-		case other.gist() == q.gist(), strings.Contains(q.Cause, "error is out of date"): // which the past never says
+		case other.facts.identity == q.facts.identity:
 			return seen, err
 		case q.area != networkArea: // where it would be another connection
 			best = similar
 		}
 	}
 	return best, err
-}
-
-// circumstances are the parts of a cause that can change while the problem stays: all but its first sentence, what
-// exists in place of what is missing, and the lists of labels, policies and nodes.
-var circumstances = regexp.MustCompile(`(?s)\. .*|\.$|, which (has only|does not have).*|, but the pods.*` +
-	`|selects pods with.*|networkpolicy/\S+|\d+ (node\(s\)|Insufficient)|that namespace/.*`)
-
-// gist identifies a problem among those that one rule finds for one object.
-func (p problem) gist() string {
-	if p.area == networkArea { // its first sentence names only the Service
-		return p.Symptom.Symptom + circumstances.ReplaceAllString(p.Cause, "")
-	}
-	return strings.TrimSpace(circumstances.ReplaceAllString(p.Cause, ""))
 }
 
 // isCalm reports whether no pod was starting or stopping. While one is, a rule can miss a problem for lack of pods.

@@ -198,7 +198,7 @@ func (c connection) isExplainedBy(p problem) bool {
 	case p.Rule == "blocked-dns":
 		return c.result.Fault == trace.DNSBlocked
 	case c.Address == "":
-		return p.Rule != "backend" && strings.Contains(p.Cause, "service/"+c.service().Name+".")
+		return p.facts.Service == c.service().Name
 	}
 	return p.Symptom == c.Symptom
 }

@@ -22,9 +22,9 @@ func neededAccess(p problem) []access {
 		return []access{{name, user, "create", creates}, {name, user, "update", kind + "s/status"}}
 	}
 	switch {
-	case p.Rule == "node" && strings.Contains(p.Cause, "stopped reporting"):
+	case p.Rule == "node" && p.facts.Silent == "kubelet":
 		return []access{{"kubelet", "system:node:" + p.Name, "patch", "nodes/status"}}
-	case p.Rule == "not-scheduled" && strings.Contains(p.Cause, " default-scheduler "):
+	case p.Rule == "not-scheduled" && p.facts.Silent == "default-scheduler":
 		return []access{{"scheduler", "system:kube-scheduler", "create", "pods/binding"}}
 	case p.Rule != "not-reconciled" && p.Rule != "not-replaced":
 		return nil

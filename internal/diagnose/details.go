@@ -36,26 +36,36 @@ func (r *reader) details(ctx context.Context, p problem) (details []Detail, err 
 		last := &details[len(details)-1]
 		last.Lines = append(last.Lines, row.Detail)
 	}
+	if p.origin.movedTag != "" {
+		details = append(details, Detail{Topic: "Image", Lines: []string{p.origin.movedTag}})
+	}
 	if p.Rule != "crash" || !r.logs {
 		return details, nil
 	}
-	log, err := r.endOfLog(ctx, p)
-	if len(log) > 0 {
-		details = append(details, Detail{Topic: "Log", Lines: log})
+	var logs []string
+	err = r.query(ctx, &logs, `SELECT printf('%s', log) FROM crash_logs WHERE key = ? AND ? IN (container, '')`,
+		p.Key, p.facts.Container)
+	if len(logs) == 0 && p.facts.Ended == "exit" {
+		details = append(details, Detail{Topic: "No log", Lines: []string{withheldLog}})
+	}
+	if len(logs) != 1 { // a rule without an identity does not say which container it means
+		return details, err
+	}
+	if lines := lastLines(logs[0]); len(lines) > 0 {
+		details = append(details, Detail{Topic: "Log", Lines: lines})
 	}
 	return details, err
 }
 
-// endOfLog returns the last lines of the container that a problem's cause names.
-func (r *reader) endOfLog(ctx context.Context, p problem) (lines []string, err error) {
-	var logs []string
-	err = r.query(ctx, &logs, `SELECT log FROM crash_logs
-		WHERE key = ? AND instr(?, title || ' ') = 1 AND log IS NOT NULL`, p.Key, p.Cause)
-	for line := range strings.Lines(strings.Join(logs, "")) {
+// withheldLog is the only reason for which crash_logs has no row for a crash.
+const withheldLog = "The pod uses a Secret, which its log could reveal."
+
+func lastLines(log string) (lines []string) {
+	for line := range strings.Lines(log) {
 		line = strings.TrimSpace(logTime.ReplaceAllString(line, ""))
 		if line != "" {
 			lines = append(lines, line)
 		}
 	}
-	return lines[max(0, len(lines)-maxLogLines):], err
+	return lines[max(0, len(lines)-maxLogLines):]
 }

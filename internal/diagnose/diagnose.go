@@ -129,6 +129,11 @@ func (r *reader) report(ctx context.Context, o Options) (*Report, error) {
 			report.Findings = append(report.Findings, finding)
 		}
 	}
+	notes, err := r.notes(ctx, o, groups)
+	if err != nil {
+		return nil, err
+	}
+	report.Guesses = append(report.Guesses, notes...)
 	report.Waiting = slices.DeleteFunc(waiting, func(s Symptom) bool { return !inScope(s) })
 	report.Unchecked, err = r.unchecked(ctx, o, rows.asked)
 	return report, err

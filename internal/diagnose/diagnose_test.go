@@ -41,7 +41,7 @@ func TestCases(t *testing.T) {
 
 func ruleNames(t *testing.T) (names []string) {
 	var views []string
-	if err := openStore(t).Select(&views, `SELECT sql FROM sqlite_schema WHERE name GLOB '*_problems'`); err != nil {
+	if err := openStore(t).Select(&views, `SELECT sql FROM sqlite_schema WHERE name GLOB '*problem*'`); err != nil {
 		t.Fatal(err)
 	}
 	for _, match := range regexp.MustCompile(`'([a-z-]+)'\)? AS rule`).FindAllStringSubmatch(strings.Join(views, ""), -1) {
@@ -78,7 +78,10 @@ func checkCase(t *testing.T, file string) (rules []string) {
 	}
 	compareSQLites(s)
 	compareCulprits(s)
-	return compareAreas(s)
+	for _, note := range report.Guesses {
+		rules = append(rules, note.Rule)
+	}
+	return append(rules, compareAreas(s)...)
 }
 
 // secretValue matches the value that Secrets have in testdata, as text and in base64.
@@ -87,6 +90,7 @@ var secretValue = regexp.MustCompile(`hunter2|aHVudGVy`)
 func compareSQLites(s *store) {
 	const query = `SELECT * FROM (
 		SELECT printf('%s %s %s %s %s %s', key, symptom, cause, command, revision, changed_field) FROM problem_origins
+		UNION ALL SELECT key || cause FROM problem_notes
 		UNION ALL SELECT printf('%s %s %s %s', key, symptom, source_key, seconds) FROM (SELECT * FROM object_symptoms))
 		ORDER BY 1`
 	var rows []string

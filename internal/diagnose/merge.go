@@ -3,26 +3,21 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 )
-
-var missingObject = regexp.MustCompile(`needs? (\w+/\S+), which does not exist`)
 
 // root is equal for the groups that have one cause, such as one missing Secret or one write to a shared ConfigMap.
 func (g *group) root(affected dependents) string {
 	p := g.first
 	write := p.origin.write
 	headline := affected.headline(p.Symptom).Key
-	missing := missingObject.FindStringSubmatch(p.Cause)
 	switch {
-	case missing != nil:
-		return fmt.Sprintln(p.Namespace, missing[1])
+	case p.facts.Missing != "":
+		return fmt.Sprintln(p.Namespace, p.facts.Missing)
 	case p.Rule == "component-denied":
 		return p.Cause
 	case p.Kind == "Node" && p.Certain:
-		return strings.ReplaceAll(p.Cause, p.Name, "")
+		return fmt.Sprintln(p.Rule, p.facts.identity)
 	case p.isGuess(): // an export without ReplicaSets has it for both a Deployment and its pods
 		return fmt.Sprintln(p.Namespace, p.Cause)
 	case write != nil && folderOf(write.Key) == "minions": // one node is only a part of each pod's cause
@@ -67,7 +62,7 @@ func (o origin) revision() int64 {
 // mergeConsequences moves each group that follows from another one into it.
 func mergeConsequences(groups []*group, affected dependents) []*group {
 	for _, g := range slices.Clone(groups) {
-		i := slices.IndexFunc(groups, func(cause *group) bool { return cause != g && g.followsFrom(cause) })
+		i := slices.IndexFunc(groups, func(cause *group) bool { return cause != g && g.followsFrom(cause, affected) })
 		if i < 0 {
 			continue
 		}
@@ -80,29 +75,40 @@ func mergeConsequences(groups []*group, affected dependents) []*group {
 	return groups
 }
 
-func (g *group) followsFrom(cause *group) bool {
+func (g *group) followsFrom(cause *group, affected dependents) bool {
 	own := g.first.origin
 	switch g.first.Rule {
 	case "unschedulable", "pod-setup":
-		isUnaffected := func(pod Symptom) bool { return cause.symptomOf(pod.Key) == "" }
+		isUnaffected := func(pod Symptom) bool { return cause.symptomOf(pod.Key).Key == "" }
 		return cause.first.Kind == "Node" && !slices.ContainsFunc(g.members, isUnaffected)
 	case "crash", "probe", "liveness", "init-container":
 		// A client that worked until what it needs broke, and has had no change of its own that would explain more.
 		broke := cause.first.origin.revision()
-		isClient := strings.HasPrefix(cause.symptomOf(g.symptoms[0].Key), "cannot re") // reach, or resolve
+		isClient := cause.disconnects(g.symptoms[0].Key, affected)
 		isUnchanged := own.write == nil || broke > own.cleared && own.write.weight <= setting
-		return isClient && own.cleared > 0 && broke <= own.failing && isUnchanged
+		return isClient && own.cleared > 0 && broke <= own.failing && isUnchanged && own.movedTag == ""
 	}
 	return false
 }
 
-func (g *group) symptomOf(key string) string {
+// disconnects reports whether a group affects a workload as a client: it blocks a connection, or breaks the Service.
+func (g *group) disconnects(workload string, affected dependents) bool {
+	symptom := g.symptomOf(workload)
+	if slices.Contains(g.members, symptom) {
+		return slices.Contains([]string{networkArea, "connection_problems", "policy_problems"}, g.first.area)
+	}
+	return slices.ContainsFunc(g.symptoms, func(s Symptom) bool {
+		return s.Kind == "Service" && slices.Contains(affected[s.Key], symptom)
+	})
+}
+
+func (g *group) symptomOf(key string) Symptom {
 	for _, s := range g.symptoms {
 		if s.Key == key {
-			return s.Symptom
+			return s
 		}
 	}
-	return ""
+	return Symptom{}
 }
 
 // isGuess reports whether a problem rests only on the ports and addresses that imported objects declare. Real clusters

@@ -26,6 +26,7 @@ type origin struct {
 	isProven bool
 	rivals   []int64 // the revisions of the other candidates that remain
 	whyNone  string
+	movedTag string // see search.movedTag
 }
 
 // A period is the revisions in which a problem began.
@@ -81,5 +82,8 @@ func (r *reader) search(ctx context.Context, q *inquiry) (o origin, err error) {
 	if o.isProven && q.stage() == nil {
 		o.isProven, err = s.holdsAfter(ctx, o.write)
 	}
-	return o, err
+	if err != nil {
+		return o, err
+	}
+	return r.followTemplate(ctx, s, s.weighImage(o))
 }

@@ -20,6 +20,10 @@ func TestOriginOfASelector(t *testing.T) {
 			"DELETE FROM kv WHERE id IN (2, 3); UPDATE store SET compact_revision = 4", "history before revision 4"},
 		{"compacted earlier", "app:web app:web app:wbe tier:a",
 			"DELETE FROM kv WHERE id = 2; UPDATE store SET compact_revision = 3", "Since   revision 4,"},
+		{"columns of a user", "app:web app:wbe",
+			`ALTER TABLE kv ADD mine INT AS (length(key)); ALTER TABLE live ADD a INT;
+			ALTER TABLE label ADD b INT; ALTER TABLE owner ADD c INT; ALTER TABLE field ADD d INT`,
+			"Since   revision 3,"},
 		{"gap", "app:web app:wbe", gap, "likely revision 3, 5 minutes ago, or in the recording's gap"},
 	} {
 		objects := `{apiVersion: v1, kind: Pod, metadata: {name: web, labels: {app: web}}}`

@@ -11,9 +11,12 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync"
 
 	"github.com/jmoiron/sqlx"
 	_ "modernc.org/sqlite" // the driver
+
+	"kuberow/sqlstore"
 )
 
 type past struct {
@@ -75,7 +78,7 @@ func (p *past) setUp(ctx context.Context) error {
 	if err := p.define(ctx, "request"); err != nil { // the network model reads it without a reader
 		return err
 	}
-	return p.exec(ctx, `INSERT INTO clock_pin VALUES (0)`)
+	return p.exec(ctx, `INSERT INTO clock_pin (now) VALUES (0)`)
 }
 
 // sqlWord also matches comments and strings, so that the words in them are skipped.
@@ -104,7 +107,8 @@ func (p *past) exec(ctx context.Context, statement string, args ...any) error {
 }
 
 func (p *past) copyRows(ctx context.Context, table, condition string, args ...any) error {
-	rows, err := p.source.tx.QueryxContext(ctx, "SELECT * FROM "+table+" WHERE "+condition, args...)
+	columns := sqlstore.Columns(table)
+	rows, err := p.source.tx.QueryxContext(ctx, "SELECT "+columns+" FROM "+table+" WHERE "+condition, args...)
 	if err != nil {
 		return err
 	}
@@ -114,7 +118,8 @@ func (p *past) copyRows(ctx context.Context, table, condition string, args ...an
 		if err != nil {
 			return err
 		}
-		insert := "INSERT OR IGNORE INTO " + table + " VALUES (?" + strings.Repeat(", ?", len(values)-1) + ")"
+		insert := fmt.Sprintf("INSERT OR IGNORE INTO %s (%s) VALUES (?%s)",
+			table, columns, strings.Repeat(", ?", len(values)-1))
 		if err := p.exec(ctx, insert, values...); err != nil {
 			return err
 		}
@@ -176,7 +181,7 @@ func (p *past) load(ctx context.Context, ids string) error {
 	if err != nil {
 		return err
 	}
-	for _, statement := range deriveRows {
+	for _, statement := range deriveRows() {
 		if err := p.exec(ctx, statement, ids); err != nil {
 			return err
 		}
@@ -187,8 +192,9 @@ func (p *past) load(ctx context.Context, ids string) error {
 const isLoaded = ` WHERE kv.id IN ` + listed + ` AND json_valid(kv.value)`
 
 // deriveRows fill the tables that the store derives from kv. Of field, the rules use three names.
-var deriveRows = []string{
-	`INSERT OR IGNORE INTO live
+var deriveRows = sync.OnceValue(func() []string {
+	return []string{
+		`INSERT OR IGNORE INTO live (` + sqlstore.Columns("live") + `)
 		SELECT kv.key, kv.id, printf('%s', api_group), printf('%s', resource),
 			printf('%s', readable.value ->> '$.metadata.namespace'), printf('%s', readable.value ->> '$.metadata.name'),
 			printf('%s', readable.value ->> '$.metadata.uid'), 0, 0
@@ -196,14 +202,15 @@ var deriveRows = []string{
 			LEFT JOIN resource ON prefix = (SELECT max(prefix) FROM resource WHERE prefix <= kv.key)
 				AND instr(kv.key, prefix) = 1
 		WHERE kv.version > 0 AND kv.id IN ` + listed,
-	`INSERT OR IGNORE INTO label SELECT l.key, l.value, kv.key
+		`INSERT OR IGNORE INTO label (name, value, key) SELECT l.key, l.value, kv.key
 		FROM kv CROSS JOIN json_each(kv.value, '$.metadata.labels') AS l` + isLoaded,
-	`INSERT OR IGNORE INTO owner SELECT o.value ->> 'uid', kv.key
+		`INSERT OR IGNORE INTO owner (uid, key) SELECT o.value ->> 'uid', kv.key
 		FROM kv CROSS JOIN json_each(kv.value, '$.metadata.ownerReferences') AS o` + isLoaded + `
 		AND o.type = 'object'`,
-	`INSERT OR IGNORE INTO field SELECT f.value, kv.value ->> ('$.' || f.value), kv.key
+		`INSERT OR IGNORE INTO field (name, value, key) SELECT f.value, kv.value ->> ('$.' || f.value), kv.key
 		FROM kv CROSS JOIN json_each('["spec.nodeName", "status.phase", "involvedObject.uid"]') AS f` + isLoaded,
-}
+	}
+})
 
 // setRevision also sets the clock, to the last moment at which the revision was current.
 func (p *past) setRevision(ctx context.Context, revision int64) error {

@@ -74,14 +74,18 @@ func (w Write) describe(namespace string) []string {
 	if len(w.Others) == 0 {
 		return lines
 	}
+	return append(lines, "other "+notRuledOut(w.Others))
+}
+
+func notRuledOut(revisions []int64) string {
 	var others []string
-	for _, revision := range w.Others[max(0, len(w.Others)-maxOthers):] {
+	for _, revision := range revisions[max(0, len(revisions)-maxOthers):] {
 		others = append(others, fmt.Sprint(revision))
 	}
-	if len(w.Others) > maxOthers {
+	if len(revisions) > maxOthers {
 		others = append(others, "and earlier ones")
 	}
-	return append(lines, "other revisions that are not ruled out: "+strings.Join(others, ", "))
+	return "revisions that are not ruled out: " + strings.Join(others, ", ")
 }
 
 func (w Write) describeChanges(namespace string) (lines []string) {

@@ -31,7 +31,7 @@ func (q *inquiry) matters(s suspect, v *version, d difference) bool {
 	case s.Key == "/registry/minions/": // a taint or cordon takes nothing away if the pod could not use the node
 		return q.fits(v.After)
 	case d.path.has("hard") && q.Rule == "admission":
-		return strings.Contains(q.Cause, d.name())
+		return strings.Contains(q.facts.resources, d.name())
 	case s.Key == q.limitRanges() && q.Kind == "Pod":
 		return q.hasDefault(d)
 	case isBroad && q.isOfProgram():
@@ -65,7 +65,7 @@ func (q *inquiry) hasDefault(d difference) bool {
 		return d.path.has("defaultRequest") && d.now == request.String() ||
 			d.path.has("default") && d.now == limit.String()
 	}
-	return strings.Contains(q.Cause, d.name()) && slices.ContainsFunc(q.containers(), hasValue)
+	return strings.Contains(q.facts.resources, d.name()) && slices.ContainsFunc(q.containers(), hasValue)
 }
 
 func (q *inquiry) containers() []corev1.Container {
@@ -116,13 +116,12 @@ const (
 )
 
 func (q *inquiry) weigh(d difference) weight {
-	isProbe := func(kind string) bool { return d.path.has(kind+"Probe") && strings.Contains(q.Cause, kind+" probe") }
-	isFailingProbe := slices.ContainsFunc([]string{"startup", "readiness", "liveness"}, isProbe)
+	isFailingProbe := q.facts.Probe != "" && d.path.has(q.facts.Probe+"Probe")
 	switch {
 	case !q.isOfProgram(),
 		isFailingProbe && d.path.has("httpGet", "tcpSocket", "grpc", "exec"),
 		q.Rule == "out-of-memory" && d.path.has("limits") && d.path.has("memory"),
-		strings.Contains(q.Cause, "cannot start its command") && d.path.has("command") && !d.path.has("exec"):
+		q.facts.Ended == "start" && d.path.has("command") && !d.path.has("exec"):
 		return direct
 	case d.path.has("env", "data") && q.isInCommand(d):
 		return used

@@ -15,6 +15,7 @@ type problem struct {
 	Certain                        bool
 
 	area   string // the view of its rule
+	facts  facts
 	origin origin
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"kuberow/internal/base/dbfile"
 )
 
@@ -14,6 +16,8 @@ type search struct {
 	past       *past
 	scope      []string
 	candidates []*candidate
+
+	workingPods []corev1.Pod // at the revision worked
 }
 
 // goBack narrows the period, from the newest write to the oldest.
@@ -78,7 +82,7 @@ func (s *search) judgePods(ctx context.Context, revision int64, found sighting) 
 	case found == early, found == similar && !s.isOfProgram():
 		s.signs = revision
 	case found == unseen:
-		s.cleared, err = s.past.lastGoodStart(ctx, s.inquiry)
+		s.cleared, s.workingPods, err = s.past.lastGoodStart(ctx, s.inquiry)
 		if s.cleared > 0 {
 			s.worked = revision
 		} else {

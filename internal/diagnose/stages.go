@@ -72,8 +72,8 @@ func readyCondition(pod *corev1.Pod) corev1.PodCondition {
 }
 
 // lastGoodStart returns the revision that created the subject's newest pod, if all of its pods have passed the stage
-// and its current template is in use. Otherwise it returns 0.
-func (p *past) lastGoodStart(ctx context.Context, q *inquiry) (revision int64, err error) {
+// and its current template is in use. It also returns those pods. Otherwise it returns 0.
+func (p *past) lastGoodStart(ctx context.Context, q *inquiry) (revision int64, passed []corev1.Pod, err error) {
 	var pods []struct {
 		Created int64
 		Value   []byte
@@ -93,11 +93,12 @@ func (p *past) lastGoodStart(ctx context.Context, q *inquiry) (revision int64, e
 			continue
 		}
 		if !hasPassed(&pod, time.Unix(p.now, 0)) {
-			return 0, err
+			return 0, nil, err
 		}
 		revision = max(revision, row.Created)
+		passed = append(passed, pod)
 	}
-	return revision, err
+	return revision, passed, err
 }
 
 // disturbances returns the revisions at which the subject was edited, or its pods began to stop or fail. Each destroys

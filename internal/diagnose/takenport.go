@@ -2,16 +2,15 @@ package diagnose
 
 import (
 	"context"
+	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 )
 
 // This rule needs a container's log. The problem views must not read logs, because a past revision has none.
 
 const (
-	unexplainedCrash = "Its log likely says why."
-	takenPort        = "Its port is likely taken, because hostNetwork is the network of the real machine that runs " +
+	takenPort = "Its port is likely taken, because hostNetwork is the network of the real machine that runs " +
 		"Docker, which all nodes share. A new cluster with --separate-nodes gives each node its own address and ports."
 
 	// The condition on the node is that of the macro sharednode in package tables.
@@ -27,7 +26,7 @@ var addressInUse = regexp.MustCompile(`(?i)address (already )?in use`)
 // causeWithLog returns the cause of a problem. It is more exact if the log shows that a hostNetwork pod's port is
 // taken, on a node that shares the ports of the engine's machine.
 func (r *reader) causeWithLog(ctx context.Context, p problem, details []Detail) (string, error) {
-	exit, unexplained := strings.CutSuffix(p.Cause, unexplainedCrash)
+	unexplained := p.facts.Code > 0 && !slices.Contains([]int{126, 127, 137, 143}, p.facts.Code) // see crash_problems
 	saysInUse := func(d Detail) bool {
 		return d.Topic == "Log" && slices.ContainsFunc(d.Lines, addressInUse.MatchString)
 	}
@@ -38,5 +37,5 @@ func (r *reader) causeWithLog(ctx context.Context, p problem, details []Detail) 
 	if err := r.query(ctx, &nodes, selectSharesPorts, p.Key); err != nil || len(nodes) == 0 {
 		return p.Cause, err
 	}
-	return exit + takenPort, nil
+	return fmt.Sprintf("Container %s exits with code %d. %s", p.facts.Container, p.facts.Code, takenPort), nil
 }

@@ -22,6 +22,8 @@ func (r *reader) tracedProblems(ctx context.Context, objects selection) (problem
 // describe returns the problem of a failing connection, without its suspects.
 func (c connection) describe() problem {
 	p := problem{Symptom: c.Symptom, Rule: "connection", area: networkArea}
+	p.facts.identity = c.ServiceKey + " " + c.Address
+	p.facts.Service = c.service().Name
 	service := inNamespace("service/"+c.service().Name, c.service().Namespace, c.Namespace)
 	p.Command = "kubectl describe " + c.Object()
 	switch {

@@ -1,0 +1,54 @@
+-- problem_notes: one row per setting that may be intended, but often explains a failure that leaves no rows.
+-- kuberow diagnose prints these as notes, which do not change its exit status.
+--
+-- view: problem_notes
+
+CREATE VIEW problem_notes AS
+SELECT * FROM problem_columns
+-- applies to: networkpolicies, poddisruptionbudgets
+
+UNION ALL
+-- Policies often name optional clients, so this counts only if no peer of a direction matches anything.
+SELECT 'unmatched-peer' AS rule, o.key, 'allows no pod' AS symptom,
+  printf('It allows only connections %s pods with %s, and no pod or workload in its namespace has such labels.',
+    iif(side.value = 'Ingress', 'from', 'to'), unmatched.value) AS cause,
+  '{}' AS suspects,
+  'kubectl get pods --show-labels' AS command
+FROM all_objects AS o CROSS JOIN json_each(o.json, '$.spec.policyTypes') AS side CROSS JOIN json_each(json_array((
+  SELECT iif(min(wanted.value IS NOT NULL AND peer -> '$.namespaceSelector' IS NULL
+      AND NOT EXISTS (SELECT * FROM live AS pod
+        WHERE {{within pod.key; pods; o.namespace}} AND {{matches pod.key; wanted.value}})
+      AND NOT EXISTS (SELECT * FROM top_workloads AS w
+        WHERE w.key IN {{workloads o.namespace}} AND {{selects wanted.value -> '$.matchLabels'; w.json; w.template}})),
+    group_concat({{selector wanted.value}}, ' or '), NULL)
+  FROM (SELECT DISTINCT peer FROM policy_rules AS r WHERE r.key = o.key AND direction = side.value)
+    CROSS JOIN json_each(json_array(peer -> '$.podSelector')) AS wanted))) AS unmatched
+WHERE o.key GLOB '/registry/networkpolicies/*' AND unmatched.value IS NOT NULL
+  AND EXISTS (SELECT * FROM selector_matches AS m WHERE m.key = o.key)
+  AND {{complete 'Pod'; o.namespace}} AND {{complete 'Deployment.apps'; o.namespace}}
+
+UNION ALL
+-- Policies add up, so a default-deny policy counts only for a pod that no other one allows anything.
+SELECT 'no-egress' AS rule, o.key, 'blocks all egress' AS symptom,
+  printf('It blocks all outgoing connections of pod/%s, including DNS.', isolated.value) AS cause,
+  '{}' AS suspects,
+  'kubectl describe networkpolicies' AS command
+FROM all_objects AS o CROSS JOIN json_each(json_array(iif(o.key GLOB '/registry/networkpolicies/*'
+  AND o.json -> '$.spec.policyTypes' GLOB '*Egress*' AND o.json -> '$.spec.egress[0]' IS NULL, (
+    SELECT p.pod FROM selector_matches AS m CROSS JOIN policy_pods AS p ON p.key = m.pod_key
+    WHERE m.key = o.key AND NOT EXISTS (SELECT * FROM json_each({{split egress_policies}}) AS name
+      CROSS JOIN policy_rules AS r ON r.key = printf('/registry/networkpolicies/%s/%s', p.namespace, name.value)
+      WHERE direction = 'Egress' AND r.rule)), NULL))) AS isolated
+WHERE isolated.value IS NOT NULL AND {{complete 'NetworkPolicy.networking.k8s.io'; o.namespace}}
+
+UNION ALL
+-- While a pod is starting, more may follow.
+SELECT 'impossible-budget' AS rule, key, 'allows no eviction' AS symptom,
+  printf('It requires %d ready pods but selects only %d, so it would block the drain of a node.',
+    json ->> '$.status.desiredHealthy', json ->> '$.status.expectedPods') AS cause,
+  '{}' AS suspects,
+  'kubectl describe pdb ' || name AS command
+FROM all_objects
+WHERE key GLOB '/registry/poddisruptionbudgets/*' AND json ->> '$.status.expectedPods' > 0
+  AND json ->> '$.status.currentHealthy' = json ->> '$.status.expectedPods'
+  AND json ->> '$.status.desiredHealthy' > json ->> '$.status.expectedPods';
