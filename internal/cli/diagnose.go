@@ -142,6 +142,9 @@ func (o *diagnoseOptions) print(out io.Writer, report *diagnose.Report) error {
 
 // suggestDiagnosis points to kuberow diagnose if an object is failing. It is only advice, so it ignores errors.
 func suggestDiagnosis(c *cobra.Command, db *sqlx.DB, key, object, namespace string) {
+	if isSteadyPod(c.Context(), db, key) { // a diagnosis would be a third of the command's time
+		return
+	}
 	if isFailing, err := diagnose.IsFailing(c.Context(), db, key); err != nil || !isFailing {
 		return
 	}
@@ -150,4 +153,14 @@ func suggestDiagnosis(c *cobra.Command, db *sqlx.DB, key, object, namespace stri
 		command += " -n " + namespace
 	}
 	c.PrintErrf("%s has a problem. To see why, run: %s\n", screen.Plain(object), screen.Plain(command))
+}
+
+// isSteadyPod reports whether a key names a pod that is ready, and has neither restarted nor been deleted.
+func isSteadyPod(ctx context.Context, db *sqlx.DB, key string) (steady bool) {
+	err := db.GetContext(ctx, &steady, `
+		SELECT c.value ->> 'status' = 'True' AND kv.value ->> '$.metadata.deletionTimestamp' IS NULL
+			AND CAST(kv.value AS TEXT) NOT GLOB '*"restartCount":[1-9]*'
+		FROM live JOIN kv USING (id), json_each(kv.value, '$.status.conditions') AS c
+		WHERE live.key = ? AND live.resource = 'pods' AND c.value ->> 'type' = 'Ready'`, key)
+	return err == nil && steady
 }
