@@ -58,13 +58,7 @@ func BenchmarkIdleExercises(b *testing.B) {
 func BenchmarkNewCluster(b *testing.B) {
 	reportRatios(b, func(b *testing.B, binary string) map[string]time.Duration {
 		home := b.TempDir()
-		run := func(program string, args ...string) string {
-			out, err := inHome(home, program, args...).CombinedOutput()
-			if err != nil {
-				b.Fatalf("%s: %v\n%s", args, err, out)
-			}
-			return string(out)
-		}
+		run := func(program string, args ...string) string { return mustRun(b, inHome(home, program, args...)) }
 		server := e2e.Serve(b, inHome(home, binary, "serve", "--secure-port=0", "--container-runtime=simulated"))
 		defer server.Kill()
 		time.Sleep(3 * time.Second)
@@ -103,6 +97,14 @@ func inHome(home, program string, args ...string) *exec.Cmd {
 	cmd.Dir = home
 	cmd.Env = []string{"HOME=" + home, "PATH=/usr/bin:/bin", "TMPDIR=" + os.TempDir(), "SHELL=/bin/sh", "PAGER=cat"}
 	return cmd
+}
+
+func mustRun(b *testing.B, cmd *exec.Cmd) string {
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		b.Fatalf("%s: %v\n%s", cmd, err, out)
+	}
+	return string(out)
 }
 
 type exercise struct {
