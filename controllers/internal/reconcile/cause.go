@@ -27,6 +27,7 @@ type candidates struct {
 	planned  int64     // the revision of the last step's view
 	editedAt time.Time // when latest was read, if it is an edit that cannot be tested
 	resumed  bool      // the key's triggers may precede the listing
+	restored bool      // edits has those that precede the listing
 	elapsed  bool      // a delay has ended since the last step
 	tied     bool      // that coincided with another command's change or delay
 }

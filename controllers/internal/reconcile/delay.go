@@ -52,7 +52,11 @@ func (l *loop) startDelays(v *storeView, k Key, delays []delay, wrote bool) {
 	}
 	for i, d := range delays {
 		cause, ok := started[d.at.UnixNano()]
-		if !ok {
+		switch {
+		case ok:
+		case d.reason == Deadline && c.hasNewEdit() && c.edits[len(c.edits)-1].applied: // as when a rollout begins
+			cause = c.edits[len(c.edits)-1].cause
+		default:
 			cause = l.causeOf(v, &Write{Key: k, because: keyTrigger{k, d.trigger}})
 		}
 		delays[i].cause = cause
@@ -84,6 +88,7 @@ func (l *loop) delayCause(v *storeView, k Key, d delay) sqlstore.Cause {
 		return d.cause
 	}
 	if d.recurs() {
+		l.restoreEdits(v, k)
 		return v.creation(l.c.For, k)
 	}
 	if obj, _ := Lookup(v, l.c.For, k.Namespace, k.Name); obj != nil && Meta(obj).GetGeneration() <= 1 {

@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 
 	"kuberow/sqlstore"
 )
@@ -61,6 +62,38 @@ func (v *storeView) dropRelabelings(listedAt int64, writes []Write) error {
 		}
 	}
 	return nil
+}
+
+// restoreEdits reads the edits of a key's spec that precede the listing, once. A schedule can depend on one for as long
+// as the object exists. They may have had effects already, so what they explain is a guess.
+func (l *loop) restoreEdits(v *storeView, k Key) {
+	c := l.causes[k]
+	obj, _ := Lookup(v, l.c.For, k.Namespace, k.Name)
+	if c.restored || obj == nil {
+		return
+	}
+	var rows []struct{ Revision, ID, Origin, Prev int64 }
+	err := v.tx.Select(&rows, `
+		SELECT q.revision, kv.id, q.origin, kv.prev_id AS prev
+		FROM live CROSS JOIN kv USING (key) CROSS JOIN request AS q ON q.id = kv.request_id
+			CROSS JOIN kv AS prev ON prev.id = kv.prev_id
+		WHERE live.key = ? AND q.id > live.create_request_id AND kv.mod_revision <= ? AND q.path NOT GLOB '*/status'
+			AND iif(json_valid(kv.value) AND json_valid(prev.value), kv.value -> '$.spec' <> prev.value -> '$.spec', 0)
+		ORDER BY kv.mod_revision DESC LIMIT ?`,
+		v.Registry().Get(l.c.For).Key(k.Namespace, k.Name), l.listedAt, mostEdits-len(c.edits))
+	if err != nil {
+		v.fail(fmt.Errorf("read the edits of %s %s/%s: %w", l.c.For, k.Namespace, k.Name, err))
+		return
+	}
+	c.restored = true
+	for _, row := range rows {
+		e := edit{object: ObjectKey(l.c.For, obj), prevID: row.Prev, applied: true}
+		e.object.UID = Meta(obj).GetUID()
+		e.cause = sqlstore.Cause{Revision: row.Revision, ID: row.ID, Origin: row.Origin}
+		if len(c.edits) == 0 || row.Revision < c.edits[0].cause.Revision {
+			c.edits = slices.Insert(c.edits, 0, e)
+		}
+	}
 }
 
 // LastSpecChange returns the write that gave an object its spec, or no cause if that is compacted or encrypted.
