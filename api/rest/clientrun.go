@@ -39,7 +39,8 @@ func ConnContext(ctx context.Context, _ net.Conn) context.Context {
 func clientRunOf(req *http.Request, c commandLine) *clientRun {
 	isComponent := strings.HasPrefix(c.user, "system:") && c.user != "system:admin" && !isHelm(req.UserAgent())
 	run, _ := req.Context().Value(clientRunKey{}).(*clientRun)
-	if run == nil || c.command != "" || c.session != "" || isComponent {
+	isProxied := req.Header.Get("X-Forwarded-For") != "" // a proxy's connection outlasts its clients
+	if run == nil || c.command != "" || c.session != "" || isComponent || isProxied {
 		return nil
 	}
 	return run
