@@ -76,7 +76,23 @@ func align(wasList, nowList []any, keyOf func(any) string, renames bool) []Pair 
 	for _, g := range gaps {
 		g.linkEdited(renames)
 	}
+	keepPositions(now)
 	return pairsOf(was, now)
+}
+
+// keepPositions lets an item stay if its position is the same, and moves those that pass it instead.
+func keepPositions(now []*entry) {
+	for _, e := range now {
+		if !e.moved || e.position != e.partner.position {
+			continue
+		}
+		e.moved = false
+		for _, other := range now {
+			if other.partner != nil && (other.position < e.position) != (other.partner.position < e.position) {
+				other.moved = true
+			}
+		}
+	}
 }
 
 func newEntries(list []any, keyOf func(any) string, repeated map[string]bool) (entries []*entry) {
