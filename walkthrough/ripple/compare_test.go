@@ -21,6 +21,7 @@ func TestCompareShowsEveryChange(t *testing.T) {
 		{`["a","b"]`, `["c","a","b"]`, `x[0]: >c`},
 		{`["--port=1"]`, `["--fast","--port=2"]`, `x[0]: >--fast; x[1]: --port=1>--port=2`},
 		{`["a","b","c"]`, `["b","c","a"]`, `x[2]: (position 0)>(position 2)`},
+		{`["a","b","c"]`, `["c","b","a"]`, `x[0]: (position 2)>(position 0); x[2]: (position 0)>(position 2)`},
 		{`[{"name":"a"}]`, `[{"name":"b"}]`, `x[a].name: a>; x[b].name: >b`},
 		{`[{"name":"a","v":1}]`, `[{"name":"b"},{"name":"a","v":2}]`, `x[a].v: 1>2; x[b].name: >b`},
 		{`[{"type":"R","v":1},{"type":"R"}]`, `[{"type":"R","v":2},{"type":"R"}]`, `x[R#0].v: 1>2`},
@@ -71,5 +72,28 @@ func TestLineNamesItsObjectAndWhatWasWritten(t *testing.T) {
 	w.write(a{reaction, claim, bound + `,"conditions":[{"type":"Unused","status":"False"}]}}`})
 	if text := w.ripple(origin); !strings.Contains(text, "needy on n") || !strings.Contains(text, "Unused False") {
 		t.Error(text)
+	}
+}
+
+func TestHistoryStaysTrueWhenItIsBrief(t *testing.T) {
+	const url = "https://payments.internal.example.com/api/"
+	for _, c := range []struct{ was, now, want string }{
+		{`"automount":true`, `"automount":false`, "automount true → false"},
+		{`"automount":true,"b":1`, `"b":1`, "automount removed"},
+		{`"paused":true,"b":1`, `"b":1`, "no longer paused"},
+		{`"url":"` + url + `v1"`, `"url":"` + url + `v2"`, "/api/v1 → …"},
+	} {
+		w := newWritten(t)
+		const key = "/registry/things/default/a"
+		w.write(a{person, key, `{"spec":{` + c.was + `}}`}, a{person, key, `{"spec":{` + c.now + `}}`})
+		rows, err := ripple.Changes(t.Context(), w.Reader(), ripple.Filter{Key: key, Limit: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var history strings.Builder
+		err = ripple.PrintChanges(t.Context(), w.Reader(), rows, ripple.Form{Fields: true, One: true, Width: 80}, &history)
+		if err != nil || !strings.Contains(history.String(), c.want) {
+			t.Errorf("history has %q, %v; want %q", &history, err, c.want)
+		}
 	}
 }

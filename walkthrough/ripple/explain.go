@@ -81,6 +81,9 @@ func annotate(ctx context.Context, db sqlx.QueryerContext, chain []Row) (err err
 	for i := range chain {
 		r := &chain[i]
 		switch {
+		case r.word() == "changed" && r.ID == 0:
+			r.note = "this version is compacted"
+			r.shortNote = "changed (compacted)"
 		case r.word() == "changed":
 			r.note, r.shortNote, err = Change(ctx, db, r)
 		case i > 0:

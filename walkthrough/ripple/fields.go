@@ -132,9 +132,11 @@ func (f Field) words() (long, short string) {
 		return in[1] + " reordered", in[1] + " reordered"
 	case f.whole != "" && !condition:
 		return f.wholeWords(name)
-	case spec && f.Now == "true":
+	case keyPrefix.MatchString(f.Was) && keyPrefix.MatchString(f.Now): // any write changes a ciphertext
+		return name + " encrypted again (not compared)", name + " not compared"
+	case spec && f.Now == "true" && (f.Was == "" || f.Was == "false"):
 		return name, name
-	case spec && f.Was == "true":
+	case spec && f.Was == "true" && (f.Now == "" || f.Now == "false") && slices.Contains(switches, f.Path):
 		return "no longer " + name, "not " + name
 	case f.Was == "":
 		return name + " " + f.Now, name + " " + f.Now
@@ -145,6 +147,9 @@ func (f Field) words() (long, short string) {
 	}
 	return name + " " + f.Was + " → " + f.Now, name + " " + f.Now
 }
+
+// switches are off when they are absent. For other fields, the default may be true.
+var switches = []string{"spec.paused", "spec.suspend", "spec.unschedulable"}
 
 const longText = "(text)"
 

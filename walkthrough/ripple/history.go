@@ -135,7 +135,21 @@ func PrintChanges(ctx context.Context, db sqlx.QueryerContext, rows []Row, f For
 func (f *Field) line(width int) string {
 	path, was, now := "      "+screen.Plain(f.Path)+": ", screen.Plain(orNone(f.Was)), screen.Plain(orNone(f.Now))
 	half := max((width-utf8.RuneCountInString(path)-3)/2, 8)
-	return screen.Fit(width, path+was+" → "+now, path+screen.Cut(was, half)+" → "+screen.Cut(now, half))
+	return screen.Fit(width, path+was+" → "+now, path+excerpt(was, now, half)+" → "+excerpt(now, was, half))
+}
+
+// excerpt cuts a text so that its first difference from another remains visible.
+func excerpt(text, other string, width int) string {
+	own := []rune(text)
+	others := []rune(other)
+	same := 0
+	for same < min(len(own), len(others)) && own[same] == others[same] {
+		same++
+	}
+	if same >= width-1 {
+		text = "…" + string(own[same-width/2:])
+	}
+	return screen.Cut(text, width)
 }
 
 func orNone(s string) string {

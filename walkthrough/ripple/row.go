@@ -58,7 +58,8 @@ const foldColumns = `q.origin, q.impersonator <> '' AS impersonated,
 		THEN CAST((kv.value ->> '$.spec.replicas') - (p.value ->> '$.spec.replicas') AS INTEGER) END, 0) AS scaled,
 	CASE WHEN r.resource IN ('replicasets', 'deployments') AND q.path GLOB '*/status' AND json_valid(kv.value)
 		THEN json_array(kv.value ->> '$.spec.replicas', kv.value ->> '$.status.readyReplicas',
-			(kv.value ->> '$.status.replicas') - (kv.value ->> '$.status.updatedReplicas'))
+			(kv.value ->> '$.status.replicas') - (kv.value ->> '$.status.updatedReplicas'),
+			instr(kv.value, '"ProgressDeadlineExceeded"') > 0)
 	WHEN r.resource = 'endpointslices' AND json_valid(kv.value) THEN (
 		SELECT json_group_array(e.value -> 'addresses') FROM json_each(kv.value, '$.endpoints') AS e
 		WHERE iif(e.type = 'object', e.value ->> '$.conditions.ready', 0))
@@ -124,7 +125,7 @@ const byClient = `(user NOT LIKE 'system:%' OR user = '` + localAdmin + `')`
 
 // foreign is what of request begins a ripple that is somebody's: not the server's own, not a node's,
 // and not a controller's leader election.
-const foreign = byClient + ` AND agent <> 'node-fleet'
+const foreign = `(` + byClient + ` OR impersonator <> '') AND agent <> 'node-fleet'
 	AND (command <> '' OR key NOT LIKE '/registry/leases/%')`
 
 // Foreign tells the same of a row.

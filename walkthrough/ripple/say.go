@@ -212,7 +212,7 @@ func (l *Line) progress(now []byte) string {
 			Phase                               string
 			ReadyReplicas, Succeeded, Failed    int
 			DesiredNumberScheduled, NumberReady int
-			Conditions                          []struct{ Type, Status string }
+			Conditions                          []struct{ Type, Status, Reason string }
 			Active                              any
 		}
 		Endpoints []struct{ Conditions struct{ Ready *bool } }
@@ -231,6 +231,11 @@ func (l *Line) progress(now []byte) string {
 	}
 	switch l.Kind {
 	case "Deployment", "ReplicaSet", "StatefulSet", "ReplicationController":
+		for _, c := range o.Status.Conditions {
+			if c.Reason == "ProgressDeadlineExceeded" {
+				return "rollout timed out"
+			}
+		}
 		if o.Spec.Replicas != nil {
 			return fmt.Sprintf("%d of %d ready", o.Status.ReadyReplicas, *o.Spec.Replicas)
 		}

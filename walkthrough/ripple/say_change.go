@@ -54,7 +54,7 @@ const longestChange = 100
 // summarize is gistOf, with the usual terms for what the control plane does to a pod.
 func (r *Row) summarize(was, now []byte) gist {
 	if len(was) == 0 {
-		return gist{{"changed (" + earlierGone + ")", "changed"}}
+		return gist{{"changed (" + earlierGone + ")", "changed (compacted)"}}
 	}
 	fields := Compare(was, now)
 	value := func(path string) string {

@@ -24,14 +24,17 @@ import (
 type cluster struct {
 	t      *testing.T
 	dir    string
+	server *e2e.Process
 	db     *sqlx.DB
 	client rest.Interface
 }
 
-func serve(t *testing.T) *cluster {
-	c := &cluster{t: t, dir: t.TempDir()}
-	e2e.Serve(t, exec.Command(e2e.Kuberow(t), "serve", "--data-dir", c.dir, "--deterministic=7", "--secure-port=0",
-		"--page-port=-1", "--unsafe-no-fsync"))
+func serve(t *testing.T) *cluster { return serveIn(t, t.TempDir()) }
+
+func serveIn(t *testing.T, dir string) *cluster {
+	c := &cluster{t: t, dir: dir}
+	c.server = e2e.Serve(t, exec.Command(e2e.Kuberow(t), "serve", "--data-dir", c.dir, "--deterministic=7",
+		"--secure-port=0", "--page-port=-1", "--unsafe-no-fsync"))
 	config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(c.dir, "kubeconfig"))
 	e2e.Must(t, err)
 	config.QPS = -1

@@ -63,12 +63,33 @@ func TestReasonsAndCertainCauses(t *testing.T) {
 	c.expectOutput(`deployments/default/w .*\(metrics\).*\n.* with autoscale`, "why", "pod/"+scaled[0])
 }
 
+func TestScheduleKeepsItsCauseAfterARestart(t *testing.T) {
+	c := serve(t)
+	const job = `jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: busybox}]}}}}`
+	c.do("cron", "default", create("cronjobs", `schedule: "0 0 1 6 *", `+job))
+	c.do("reschedule", "default", `PATCH cronjobs/w {spec: {schedule: "* * * * *"}}`)
+	c.do("harmless", "default", "PATCH cronjobs/w {spec: {failedJobsHistoryLimit: 5}}")
+	c.server.Kill()
+	c = serveIn(t, c.dir)
+	c.advance(70)
+	c.expectOutput(`with reschedule .*\(inferred\)`, "why", "job/"+query[string](c, `SELECT name FROM jobs`)[0])
+}
+
+func TestRippleEndsWithAMissedDeadline(t *testing.T) {
+	c := serve(t)
+	c.do("deploy", "default", create("deployments", "progressDeadlineSeconds: 20, "+strings.ReplaceAll(server, "<0|8>", "0")))
+	c.advance(15)
+	c.do("break", "default", `PATCH deployments/w {spec: {template: {spec: {containers: [{name: c, image: "nginx:typo"}]}}}}`)
+	c.advance(30)
+	c.expectOutput(`rollout timed out \(deadline\)[^(\n]*\n`, "ripple")
+}
+
 func TestRunOfAClientIsOneCommand(t *testing.T) {
 	c := serve(t)
-	write := func(agent string) {
+	write := func(agent string, forwardedFor ...string) {
 		e2e.Must(t, c.client.Post().Namespace("default").Resource("configmaps").SetHeader("User-Agent", agent).
 			SetHeader("Content-Type", "application/json").Body([]byte(`{"metadata":{"generateName":"c"}}`)).
-			Do(t.Context()).Error())
+			SetHeader("X-Forwarded-For", forwardedFor...).Do(t.Context()).Error())
 	}
 	write("script/1")
 	write("script/1")
@@ -81,4 +102,6 @@ func TestRunOfAClientIsOneCommand(t *testing.T) {
 	c.advance(10)
 	write("Helm/4.2.0")
 	c.expectOutput(`^One run of Helm, 2 rows`, "ripple")
+	write("Helm/4.2.0", "127.0.0.1")
+	c.expectOutput(`^One create by Helm, 1 row`, "ripple")
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -26,14 +25,15 @@ func Table(out io.Writer, width int, rows []Row) error {
 		form++
 		columns = columnsOf(rows, form)
 	}
-	for width > 0 && sum(columns, math.MaxInt) > width && slices.Max(columns) > 1 {
-		columns[slices.Index(columns, slices.Max(columns))]--
+	if width > 0 && sum(columns, math.MaxInt) > width {
+		shrink(columns, roomForNotes(rows, form), width)
+		shrink(columns, make([]int, len(columns)), width)
 	}
 	for _, row := range rows {
 		var line strings.Builder
 		for i, cell := range row.Forms[form] {
 			if columns[i] > 0 {
-				fmt.Fprintf(&line, "%-*s%*s", columns[i], Cut(Plain(cell), columns[i]), gap, "")
+				fmt.Fprintf(&line, "%-*s%*s", columns[i], cutCell(Plain(cell), columns[i]), gap, "")
 			}
 		}
 		for _, text := range append([]string{line.String()}, row.Below...) {
