@@ -4,7 +4,7 @@
 --
 -- One row is one field that differs between a row of kv and the one that it replaced; was is NULL for a new field, now for one
 -- that is gone. A value that is no JSON, which only etcd's clients write, is one field without a name.
--- A field that was added or removed with the value null has the text null.
+-- JSON's null is the text null. Lists are compared by position.
 -- Try: SELECT * FROM changes WHERE object = 'deployments/default/web'; with key = '/registry/deployments/default/web' it is an index
 -- look-up, and so are the newest: SELECT * FROM changes ORDER BY revision DESC LIMIT 10.
 --
@@ -21,16 +21,12 @@ SELECT
   kv.id -- kv.id of the new version
 FROM kv JOIN kv AS prev ON prev.id = kv.prev_id JOIN json_each((
   SELECT json_group_array(json_array({{field fullkey}}, was, now)) FROM (
-    SELECT fullkey,
-      iif(count(*) = 1 AND min(type) = 'null' AND max(place) IS NULL, 'null', max(was)) AS was,
-      iif(count(*) = 1 AND min(type) = 'null' AND max(place) IS NOT NULL, 'null', max(now)) AS now
-    FROM (
+    SELECT fullkey, max(was) AS was, max(now) AS now FROM (
       SELECT fullkey, type, atom, NULL AS was, {{leaf}} AS now, id AS place FROM json_tree({{tree kv.value}})
       UNION ALL
       SELECT fullkey, type, atom, {{leaf}}, NULL, NULL FROM json_tree({{tree prev.value}}))
     -- An object or list that gets its first item or loses its last is neither new nor gone: the item has the row.
     GROUP BY fullkey HAVING max(was) IS NOT max(now) AND (count(*) = 1 OR count(atom) OR min(type) <> max(type))
-      OR count(*) = 1 AND min(type) = 'null'
       OR count(atom) AND min(type) <> max(type) -- SQLite reads true as 1
     ORDER BY max(place) IS NULL, max(place)))) AS f
 WHERE kv.version > 1;

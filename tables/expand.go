@@ -123,9 +123,9 @@ var macros = map[string]macro{
 	// {{field FULLKEY}}: a path of json_tree as people write it: spec.containers[0].image. Some versions of SQLite quote names with dots.
 	"field": {1, "replace(substr(%1, 3), '\"', '')"},
 
-	// {{leaf}}: the value of a row of json_tree that has no rows below it, including an empty object or list; otherwise
+	// {{leaf}}: the value of a row of json_tree that has no rows below it, including {}, [] and null; otherwise
 	// NULL. The concatenation makes text of the JSON, so that json_array quotes it.
-	"leaf": {0, "coalesce(atom, iif(value IN ('{}', '[]'), value || '', NULL))"},
+	"leaf": {0, "coalesce(atom, iif(value IN ('{}', '[]'), value || '', iif(type = 'null', type, NULL)))"},
 
 	// {{tree VALUE}}: a value as json_tree takes it: text that is no JSON as a string, and nothing for bytes.
 	"tree": {1, "iif(json_valid(%1), %1, iif(typeof(%1) = 'text', json_quote(%1), NULL))"},
