@@ -38,7 +38,7 @@ const misspelledImages = `
 	nginx:lastest busybox:lates nginx:Latest team/app:latset nginx:1.999 nginx:1.27.300 busybox:1.99 nginx:alpne
 	nginx:1.27-apline debian:bookwrom docker.io/library/ngnix nicolaka/netshot curlimage/curl
 	registry.k8s.io/puase:3.10 gcr.io/google-samples/kubernetes-bootcam:v1
-	nginx:version-does-not-exist nginx:nonexistent-v2.0-xyz nginx:nonexistent-tag-xyz-123 redis:7-broken`
+	nginx:version-does-not-exist nginx:nonexistent-v2.0-xyz nginx:nonexistent-tag-xyz-123 redis:7-broken nginx:v2`
 
 func TestNearMissesFailToPull(t *testing.T) {
 	r, _ := runtime(t, "")

@@ -22,9 +22,9 @@ var (
 	windowsBuild = regexp.MustCompile(`-(nanoserver|windowsservercore)$`)
 
 	// tagWords are all words in the tags that the official images have had, from the history of the folder library in
-	// github.com/docker-library/official-images. Debian's next release, duke, and the v of a version are added.
+	// github.com/docker-library/official-images. Debian's next release, duke, is added.
 	tagWords = strings.Fields(`M alpha beta devel edge experimental innovation latest lts m mainline oldoldstable
-		oldstable rc rolling stable testing unstable v
+		oldstable rc rolling stable testing unstable
 		alpine backports bit buildroot debian glibc musl nanoserver oracle oraclelinux otel perl slim ubi ubuntu uclibc
 		windowsservercore
 		bookworm buggy bullseye buster duke forky jessie sid squeeze stretch trixie wheezy
