@@ -19,7 +19,10 @@ FROM all_objects AS o CROSS JOIN json_each(o.json, '$.spec.policyTypes') AS side
       AND NOT EXISTS (SELECT * FROM live AS pod
         WHERE {{within pod.key; pods; o.namespace}} AND {{matches pod.key; wanted.value}})
       AND NOT EXISTS (SELECT * FROM top_workloads AS w
-        WHERE w.key IN {{workloads o.namespace}} AND {{selects wanted.value -> '$.matchLabels'; w.json; w.template}})),
+        WHERE w.key IN {{workloads o.namespace}} AND {{selects wanted.value -> '$.matchLabels'; w.json; w.template}}
+          AND NOT EXISTS (SELECT * FROM json_each(wanted.value, '$.matchExpressions') AS e
+            WHERE e.value ->> 'operator' = 'In' AND NOT EXISTS (SELECT * FROM json_each(e.value, '$.values') AS v
+              WHERE v.value = w.json ->> printf('%s.metadata.labels."%s"', w.template, e.value ->> 'key'))))),
     group_concat({{selector wanted.value}}, ' or '), NULL)
   FROM (SELECT DISTINCT peer FROM policy_rules AS r WHERE r.key = o.key AND direction = side.value)
     CROSS JOIN json_each(json_array(peer -> '$.podSelector')) AS wanted))) AS unmatched

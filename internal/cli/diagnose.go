@@ -156,10 +156,12 @@ func suggestDiagnosis(c *cobra.Command, db *sqlx.DB, key, object, namespace stri
 }
 
 // isSteadyPod reports whether a key names a pod that is ready, and has neither restarted nor been deleted.
+// In a cluster with NetworkPolicies, even such a pod may be cut off.
 func isSteadyPod(ctx context.Context, db *sqlx.DB, key string) (steady bool) {
 	err := db.GetContext(ctx, &steady, `
 		SELECT c.value ->> 'status' = 'True' AND kv.value ->> '$.metadata.deletionTimestamp' IS NULL
 			AND CAST(kv.value AS TEXT) NOT GLOB '*"restartCount":[1-9]*'
+			AND NOT EXISTS (SELECT * FROM live AS policy WHERE policy.key GLOB '/registry/networkpolicies/*')
 		FROM live JOIN kv USING (id), json_each(kv.value, '$.status.conditions') AS c
 		WHERE live.key = ? AND live.resource = 'pods' AND c.value ->> 'type' = 'Ready'`, key)
 	return err == nil && steady

@@ -9,13 +9,14 @@ import (
 // remaining returns the candidates that the checks have not ruled out.
 func (s *search) remaining() []*candidate {
 	born := slices.IndexFunc(s.candidates, func(c *candidate) bool { return c.Key == s.subject })
+	rollsOut := !slices.Contains([]string{"replicasets", "controllers", "cronjobs"}, folderOf(s.subject))
 	var remaining []*candidate
 	for i, c := range s.candidates {
 		isDormant := s.stage() != nil && c.Change != "created" && !c.IsLost
 		switch {
 		case c.Revision <= s.cleared, c.Revision > s.failing:
 		case i < born && !isDormant:
-		case c.Key == s.subject && c.Revision <= s.worked: // its template was seen to work
+		case c.Key == s.subject && c.Revision <= s.worked && rollsOut: // its template was seen to work
 		default:
 			remaining = append(remaining, c)
 		}
