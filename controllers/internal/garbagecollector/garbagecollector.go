@@ -4,6 +4,7 @@ package garbagecollector
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -103,6 +104,13 @@ func resourceOf(v reconcile.View, ref metav1.OwnerReference) (res *kinds.Resourc
 		return nil, false
 	}
 	res = v.Registry().ForKind(gv.WithKind(ref.Kind).GroupKind())
+	if res == nil { // client-go's mapper also knows each kind in lowercase
+		for _, other := range v.Registry().All() {
+			if other.Group == gv.Group && strings.ToLower(other.Kind) == ref.Kind {
+				res = other
+			}
+		}
+	}
 	return res, res != nil && res.Version(gv.Version) != nil
 }
 

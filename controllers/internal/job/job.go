@@ -172,7 +172,9 @@ func (s *jobStep) judge() *batchv1.JobCondition {
 		}
 	}
 	for _, p := range s.pods {
-		if p.Status.Phase == corev1.PodFailed {
+		// A pod that was stopped for a suspension is gone before upstream's next sync, a second after it failed.
+		isLeaving := p.DeletionTimestamp != nil && len(p.Finalizers) == 0
+		if p.Status.Phase == corev1.PodFailed && !isLeaving {
 			if _, why := failurePolicy(s.job, p); why != "" {
 				return s.condition(batchv1.JobFailureTarget, batchv1.JobReasonPodFailurePolicy, why)
 			}

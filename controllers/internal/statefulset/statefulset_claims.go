@@ -21,6 +21,10 @@ import (
 // setsForClaim wakes the set whose claim changed. Its name tells which: TEMPLATE-SET-ORDINAL, though each part may hold dashes.
 func setsForClaim(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	claim := reconcile.Meta(c.Current())
+	// Upstream does not watch claims, so one that a user has detached survives a deletion that follows.
+	if c.Prev != nil && c.Now != nil && len(claim.GetOwnerReferences()) == 0 && claim.GetDeletionTimestamp() == nil {
+		return nil
+	}
 	name := claim.GetName()
 	name = name[:max(0, strings.LastIndexByte(name, '-'))]
 	var keys []reconcile.Key

@@ -98,7 +98,11 @@ func binderKeysOfVolume(v reconcile.View, c reconcile.Object) []reconcile.Key {
 	}
 	keys := []reconcile.Key{volumeKey(pv.Name)}
 	if ref := pv.Spec.ClaimRef; ref != nil {
-		return append(keys, claimKey(ref.Namespace, ref.Name))
+		keys = append(keys, claimKey(ref.Namespace, ref.Name))
+		if prev, ok := c.Prev.(*corev1.PersistentVolume); ok && prev.Spec.ClaimRef != nil { // which may have lost it
+			keys = append(keys, claimKey(prev.Spec.ClaimRef.Namespace, prev.Spec.ClaimRef.Name))
+		}
+		return slices.Compact(keys)
 	}
 	for _, obj := range v.List(reconcile.PersistentVolumeClaims, "", nil) {
 		claim, ok := obj.(*corev1.PersistentVolumeClaim)

@@ -32,8 +32,9 @@ func applies(verb string, o *object) bool {
 		return running && isReady
 	case "succeed":
 		return running && o.field("spec.restartPolicy") == "Never"
-	case "fail":
-		return running
+	case "fail": // a kubelet would reap such a pod; see "Upstream syncs a Job" in docs/differences.md
+		isDismissed := o.GetDeletionTimestamp() != nil && len(o.GetFinalizers()) == 0 && o.GetLabels()["job-name"] != ""
+		return running && !isDismissed
 	case "reap":
 		return o.GetDeletionTimestamp() != nil && o.field("metadata.deletionGracePeriodSeconds") != "0"
 	case "delete", "evict":
