@@ -111,7 +111,8 @@ var figures = []figure{
 	{"WAL MB", "", 16},
 	{"memory MB", "", 16},
 	{"history", `SELECT count(*) FROM kv`, 2000},
-	{"events", `SELECT count(*) FROM live WHERE key >= '/registry/events/' AND key < '/registry/events0'`, 500},
+	// A minute's events share a lease and expire together, so a sample can fall just before or after that.
+	{"events", `SELECT count(*) FROM live WHERE key >= '/registry/events/' AND key < '/registry/events0'`, 1100},
 	{"longest why", `SELECT max(step) FROM request`, 5},
 	{"slowest write ms", "", 0},
 }
