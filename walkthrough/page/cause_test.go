@@ -117,7 +117,8 @@ func TestRetryFollowsTheFailure(t *testing.T) {
 	s.createWorkload(batchAPI+"jobs", failingJob)
 	s.advance(5 * time.Minute)
 	expectInOrder(t, s.rippleOf("ann"),
-		`Error\n +12 s +●───╯ +job-controller +Pod`, `2 more rounds: 2 Pods created`, `Error\n.*Job failed`)
+		`Error \(container exited\)\n +12 s +●───╯ +job-controller +Pod`, `2 more rounds: 2 Pods created`,
+		`Error \(container exited\)\n.*Job failed`)
 }
 
 // deleteClaimInUse has alice delete a claim that has two finalizers. carol removes one, and bob's command the other.

@@ -205,6 +205,15 @@ func (s *served) events(after int64) (next func() chunk, end func()) {
 	}, func() { cancel(); answer.Body.Close() }
 }
 
+// becomeLongLived opens a watch, after which each of the client's writes is a command of its own.
+func (s *served) becomeLongLived() {
+	watch, err := s.client.CoreV1().ConfigMaps("default").Watch(s.t.Context(), metav1.ListOptions{})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	watch.Stop()
+}
+
 type chunk struct {
 	First, Last int64
 	Marks       string
@@ -218,6 +227,7 @@ type chunk struct {
 // Who was away gets what happened since, with nothing missing and nothing twice.
 func TestTheFeedGoesOnWithoutAGap(t *testing.T) {
 	s := serve(t)
+	s.becomeLongLived()
 	next, end := s.events(0)
 	all := next()
 	if !all.Whole || int64(len(all.Marks)) != all.Last-all.First+1 {
@@ -254,6 +264,7 @@ func TestTheFeedGoesOnWithoutAGap(t *testing.T) {
 // Nothing that the page or a saved one says holds the value of a Secret: neither of a new one nor of one that changes.
 func TestASecretStaysOne(t *testing.T) {
 	s := serve(t)
+	s.becomeLongLived()
 	made := s.secret("s")
 	changed, err := s.client.CoreV1().Secrets("default").Patch(t.Context(), "s", types.MergePatchType, []byte(`{"stringData":{"password":"hushhush again"}}`), metav1.PatchOptions{})
 	if err != nil {

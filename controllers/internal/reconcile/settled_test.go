@@ -123,7 +123,7 @@ func TestForegroundDeletionIsOneRipple(t *testing.T) {
 	}
 }
 
-// However long a CronJob runs, its newest Job was caused by whoever made the CronJob, or changed its spec last.
+// However long a CronJob runs, its newest Job was caused by whoever made the CronJob. A sparser schedule causes none.
 func TestTimersGoBackToTheirObject(t *testing.T) {
 	e := controllertest.New(t)
 	clock := clocktesting.NewFakeClock(time.Now())
@@ -157,13 +157,12 @@ func TestTimersGoBackToTheirObject(t *testing.T) {
 	e.Mutate(controllers.CronJobs, "default", "tick", "", func(obj runtime.Object) {
 		obj.(*batchv1.CronJob).Spec.Schedule = "*/2 * * * *"
 	})
-	changed := e.Store.Revision()
 	for range 8 {
 		clock.Step(time.Minute)
 		fixture.Run(t, r)
 	}
-	if cause, _, step := newest(); cause != changed || step != 1 {
-		t.Errorf("after a change of the schedule the newest Job has cause %d and step %d, want %d and 1", cause, step, changed)
+	if cause, _, step := newest(); cause != began || step != 1 {
+		t.Errorf("after a change of the schedule the newest Job has cause %d and step %d, want %d and 1", cause, step, began)
 	}
 	if n := countOf(t, e, `SELECT max(step) FROM request`); n > 20 {
 		t.Errorf("the longest chain has %d steps", n)
