@@ -22,10 +22,10 @@ func TestCompareShortensCiphertext(t *testing.T) {
 		"upstream's": Compare([]byte(prefix+first), []byte(prefix+second)),
 	} {
 		if len(fields) != 1 || !short.MatchString(fields[0].Was) || !short.MatchString(fields[0].Now) {
-			t.Errorf("%s form: got %q", form, fields)
+			t.Errorf("%s form: got %+v", form, fields)
 		}
 	}
 	if got := Compare(row("(hidden)#1"), row("(hidden)#2")); len(got) != 1 || got[0].Now != prefix+"(hidden)#2" {
-		t.Errorf("redacted values: got %q", got)
+		t.Errorf("redacted values: got %+v", got)
 	}
 }

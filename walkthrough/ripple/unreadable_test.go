@@ -26,7 +26,7 @@ func TestUnreadableValueIsNotAnEdit(t *testing.T) {
 		put(key, object, "readable again")
 		put(key, value, "unreadable")
 		if got := ripple.Compare([]byte(object), []byte(value)); len(got) != 1 || got[0].Now != "unreadable" {
-			t.Errorf("fields of %q: got %q", value, got)
+			t.Errorf("fields of %q: got %+v", value, got)
 		}
 	}
 	put("/config", "any", "created")

@@ -136,7 +136,8 @@ func toleratedUntil(p *corev1.Pod, taints []corev1.Taint, now time.Time) (until 
 		}
 		end := taintedSince(p, taint, now).Add(time.Duration(max(0, *seconds)) * time.Second)
 		if !ok || end.Before(until) {
-			until, ok = end, true
+			until = end
+			ok = true
 		}
 	}
 	return until, ok
@@ -169,6 +170,7 @@ func disrupt(v reconcile.View, k reconcile.Key, p *corev1.Pod, reason, message s
 		}
 		return nil
 	})
-	w.Ignore, w.Patch = reconcile.Gone, true
+	w.Ignore = reconcile.Gone
+	w.Patch = true
 	return w
 }
