@@ -3,13 +3,14 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 )
 
 // remaining returns the candidates that the checks have not ruled out.
 func (s *search) remaining() []*candidate {
 	born := slices.IndexFunc(s.candidates, func(c *candidate) bool { return c.Key == s.subject })
-	rollsOut := !slices.Contains([]string{"replicasets", "controllers", "cronjobs"}, folderOf(s.subject))
+	rollsOut := !slices.Contains([]string{"replicasets", "controllers", "cronjobs"}, folderOf(path.Dir(s.subject)))
 	var remaining []*candidate
 	for i, c := range s.candidates {
 		isDormant := s.stage() != nil && c.Change != "created" && !c.IsLost
