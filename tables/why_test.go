@@ -155,7 +155,7 @@ func TestChangesOfEmptyObjectsAndLists(t *testing.T) {
 	s.put(t, write{key: key, value: `{"same":{},"filled":{},"emptied":["a"],"gone":[],"text":{},"unset":null}`})
 	s.put(t, write{key: key, value: `{"same":{},"filled":{"a":1},"emptied":[],"ingress":[{}],"text":"a","unset":{}}`})
 	s.expect(t, "SELECT printf('%s: %s > %s', field, was, now) FROM changes ORDER BY field",
-		"emptied[0]: a > ", "filled.a:  > 1", "gone: [] > ", "ingress[0]:  > {}", "text: {} > a", "unset:  > {}")
+		"emptied[0]: a > ", "filled.a:  > 1", "gone: [] > ", "ingress[0]:  > {}", "text: {} > a", "unset: null > {}")
 }
 
 // TestChangesOfWhatIsNoObject: etcd's clients write any bytes, and the changes of all others are still to be read.
