@@ -45,7 +45,7 @@ func BenchmarkHistory(b *testing.B) {
 				}
 			})
 		}
-		history := exec.Command(binary, "history", "podtemplate/web", "--data-dir", dirs[binary])
+		history := exec.Command(binary, "history", "podtemplate/web", "--limit=10000", "--data-dir", dirs[binary])
 		if lines := strings.Count(mustRun(b, history), "\n"); lines < 10000 {
 			b.Fatalf("the history has only %d lines", lines)
 		}
