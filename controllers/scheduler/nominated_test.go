@@ -48,6 +48,8 @@ func TestNominatedPodsKeepTheirNode(t *testing.T) {
 			places{"p": "a"}},
 		"it is no company yet":             {objects{node("a"), old, vip, pod("p", nearTo("vip"))}, places{"vip": "a", "p": ""}},
 		"nobody can be preempted any more": {objects{node("a"), pod("x", on("a"), asks("1"), weighs(9)), vip}, places{"vip": ""}},
+		"a greater one that evicts nobody leaves the nomination": {objects{node("a"), old, vip, pod("p", asks("4"), weighs(6))},
+			places{"vip": "a", "p": "a"}},
 		"a greater one takes the node": {objects{node("a"), pod("x", on("a"), asks("2")), vip, pod("p", asks("3"), weighs(6))},
 			places{"vip": "", "p": "a"}},
 	} {

@@ -207,6 +207,9 @@ func (c *cluster) evictAll(p *corev1.Pod, e *plan) []reconcile.Write {
 			writes = append(writes, evict(c.v, p, victim, e.node.node.Name)...)
 		}
 	}
+	if len(writes) == 0 { // upstream leaves the other nominations alone if all victims are already terminating
+		return nil
+	}
 	return append(writes, c.displace(p, e.node.node.Name)...)
 }
 
