@@ -81,6 +81,7 @@ func TestHistoryStaysTrueWhenItIsBrief(t *testing.T) {
 		{`"automount":true`, `"automount":false`, "automount true → false"},
 		{`"automount":true,"b":1`, `"b":1`, "automount removed"},
 		{`"paused":true,"b":1`, `"b":1`, "no longer paused"},
+		{`"data":"k8s:enc:aescbc:v1:k:YQ=="`, `"data":"k8s:enc:aescbc:v1:k:Yg=="`, "not compared"},
 		{`"url":"` + url + `v1"`, `"url":"` + url + `v2"`, "/api/v1 → …"},
 	} {
 		w := newWritten(t)

@@ -128,14 +128,15 @@ type effect struct {
 	Identity string // the action, its time and its object, without generated names
 	Command  string // to which its causes lead
 	Certain  bool   // none of those links is inferred
-	Metrics  bool   // one of them has that reason
+	Reason   string // of the last of those links that has one
 }
 
 const selectEffects = `
-	WITH RECURSIVE chain (revision, command, certain, metrics) AS (
-		SELECT revision, command, 1, 0 FROM request WHERE cause_revision = 0
+	WITH RECURSIVE chain (revision, command, certain, reason) AS (
+		SELECT revision, command, 1, '' FROM request WHERE cause_revision = 0
 		UNION ALL
-		SELECT e.revision, chain.command, certain AND NOT e.cause_inferred, metrics OR e.session = 'reason:metrics'
+		SELECT e.revision, chain.command, certain AND NOT e.cause_inferred,
+			iif(e.session GLOB 'reason:*', substr(e.session, length('reason:') + 1), reason)
 		FROM chain JOIN request AS e ON e.cause_revision = chain.revision AND e.cause_revision <> 0),
 	written AS (
 		SELECT chain.*, q.at, kv.value AS now, prev.value AS was, coalesce(kv.value, prev.value) AS object
@@ -153,7 +154,7 @@ const selectEffects = `
 			WHEN now ->> '$.status.containerStatuses[0].restartCount'
 				> was ->> '$.status.containerStatuses[0].restartCount' THEN ' restarted' END AS action
 		FROM written)
-	SELECT revision, action, command, certain, metrics,
+	SELECT revision, action, command, certain, reason,
 		concat_ws(' ', time(at / 1e9, 'unixepoch'), action,
 			iif(object ->> 'kind' = 'Pod', object ->> '$.metadata.generateName', object ->> '$.metadata.name'),
 			object ->> '$.metadata.labels."apps.kubernetes.io/pod-index"', object ->> '$.spec.containers[0].image',

@@ -46,7 +46,7 @@ func experiment(t *testing.T, script []step) {
 		check(falseEffects, func(next step) bool { return next.pattern == s.pattern })
 		missed := func(command string, with, without []effect) []string {
 			if !strings.Contains(s.request, "horizontalpodautoscalers") { // deleting a busy pod changes the load
-				with = slices.DeleteFunc(slices.Clone(with), func(e effect) bool { return e.Metrics })
+				with = slices.DeleteFunc(slices.Clone(with), func(e effect) bool { return e.Reason == "metrics" })
 			}
 			return missedEffects(command, with, without)
 		}
@@ -72,6 +72,8 @@ func falseEffects(command string, with, without []effect) (problems []string) {
 	return problems
 }
 
+var opposite = strings.NewReplacer("created", "deleted", "deleted", "created", " up", " down", " down", " up")
+
 // missedEffects lists the actions that are more frequent with the command than its effects account for. It counts
 // them, because a command that only delays an action does not cause it.
 func missedEffects(command string, with, without []effect) (problems []string) {
@@ -79,8 +81,15 @@ func missedEffects(command string, with, without []effect) (problems []string) {
 	for _, e := range without {
 		expected[e.Action]++
 	}
+	// A later event may undo an effect, as when falling load removes the pod that a higher maxReplicas allowed.
+	undoing := map[string]int{}
 	for _, e := range with {
 		if e.Command == command {
+			undoing[opposite.Replace(e.Action)]++
+			continue
+		}
+		if e.Reason != "" && undoing[e.Action] > 0 {
+			undoing[e.Action]--
 			continue
 		}
 		expected[e.Action]--

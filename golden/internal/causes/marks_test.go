@@ -105,3 +105,19 @@ func TestRunOfAClientIsOneCommand(t *testing.T) {
 	write("Helm/4.2.0", "127.0.0.1")
 	c.expectOutput(`^One create by Helm, 1 row`, "ripple")
 }
+
+func TestImpersonatedWriteStartsARipple(t *testing.T) {
+	c := serve(t)
+	e2e.Must(t, c.client.Post().Namespace("default").Resource("configmaps").SetHeader("User-Agent", "Helm/4.2.0").
+		SetHeader("Impersonate-User", "system:serviceaccount:default:ci").SetHeader("Impersonate-Group", "system:masters").
+		SetHeader("Content-Type", "application/json").Body([]byte(`{"metadata":{"name":"c"}}`)).Do(t.Context()).Error())
+	c.expectOutput(`^One \w+ \w+ Helm`, "ripple")
+}
+
+func TestWhySaysThatACauseIsCompacted(t *testing.T) {
+	c := serve(t)
+	c.do("deploy", "default", create("deployments", "replicas: 0, "+strings.ReplaceAll(server, "<0|8>", "0")))
+	c.do("scale", "default", "PATCH deployments/w {spec: {replicas: 1}}")
+	c.expectOutput(``, "compact", query[string](c, `SELECT current_revision FROM store`)[0])
+	c.expectOutput(`deployments/default/w .*compacted`, "why", "pod/"+query[string](c, `SELECT name FROM pods`)[0])
+}
