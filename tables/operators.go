@@ -24,7 +24,11 @@ func extract(sql string) string {
 		out = bytes.TrimRight(out, " ")
 		end := operandAfter(after)
 		out = slices.Insert(out, operandBefore(out), []byte("json_extract(")...)
-		out, sql = append(out, ", "+extract(after[:end])+")"...), after[end:]
+		path := extract(after[:end])
+		if len(path) > 2 && path[0] == '\'' && isName(path[1]) { // the operators also take a bare label, but json_extract does not
+			path = "'$." + path[1:]
+		}
+		out, sql = append(out, ", "+path+")"...), after[end:]
 	}
 }
 
