@@ -112,6 +112,8 @@ func (c *cluster) run(script []step, leaveOut bool) (revisions []int64) {
 		end := c.now() + 1 + int64(s.seconds)
 		if !s.leftOut || !leaveOut {
 			c.do(fmt.Sprint(i), s.namespace, s.request)
+		} else if s.placebo != "" {
+			c.do("placebo", s.namespace, s.placebo)
 		}
 		if left := end - c.now(); left > 0 {
 			c.advance(left)

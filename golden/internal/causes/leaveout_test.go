@@ -45,7 +45,8 @@ func experiment(t *testing.T, script []step) {
 		// A repetition of the command takes its place in the reduced run.
 		check(falseEffects, func(next step) bool { return next.pattern == s.pattern })
 		missed := func(command string, with, without []effect) []string {
-			if !strings.Contains(s.request, "horizontalpodautoscalers") { // deleting a busy pod changes the load
+			setsBounds := strings.Contains(s.request, "minReplicas") || strings.Contains(s.request, "maxReplicas")
+			if !setsBounds { // deleting a busy pod changes the load
 				with = slices.DeleteFunc(slices.Clone(with), func(e effect) bool { return e.Reason == "metrics" })
 			}
 			return missedEffects(command, with, without)

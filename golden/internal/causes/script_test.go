@@ -85,12 +85,24 @@ var workloads = []workload{{
 type step struct {
 	namespace, request string
 	pattern            string // of the request
+	placebo            string // is sent if the request is left out
 	isLoad, leftOut    bool
 	seconds            int
 }
 
 func (s step) String() string {
 	return fmt.Sprintf("%s: %s", s.namespace, strings.Join(strings.Fields(s.request), " "))
+}
+
+// addPlacebo makes both runs set a field of an autoscaler to its default. Any edit of the spec makes it read its
+// metrics early, and that alone must not count as the command's effect.
+func (s *step) addPlacebo() {
+	const patch = "PATCH horizontalpodautoscalers/w {spec: {"
+	const inert = "behavior: {scaleUp: {tolerance: 100m}}"
+	if fields, ok := strings.CutPrefix(s.request, patch); ok && s.leftOut {
+		s.request = patch + inert + ", " + fields
+		s.placebo = patch + inert + "}}"
+	}
 }
 
 var choice = regexp.MustCompile(`<.*?>`)
@@ -111,6 +123,7 @@ func generate(seed uint64) (script []step) {
 				s.pattern = w.setup[round]
 			}
 			s.request = choice.ReplaceAllStringFunc(s.pattern, choose)
+			s.addPlacebo()
 			byRound[round] = append(byRound[round], s)
 			if w.load != "" {
 				load := step{namespace: w.name, request: choice.ReplaceAllStringFunc(w.load, choose), isLoad: true}
