@@ -15,6 +15,7 @@ type tolerance struct {
 	entry string         // quoted from docs/differences.md
 	when  *regexp.Regexp // a line of upstream's state must match, or its last step as a script
 	lines *regexp.Regexp // the lines that may then differ
+	shows *regexp.Regexp // if set, the difference must match
 }
 
 // masks have no further effects, so their lines are left out of the state, and the sequence continues.
@@ -56,6 +57,13 @@ var tolerances = []tolerance{
 			`^poddisruptionbudgets/\S+ status.(expectedPods|conditions)|^resourcequotas/all status.used`),
 	},
 	{
+		entry: "A StatefulSet creates a pod as soon as its deleted claim is gone.",
+		when:  regexp.MustCompile(`\n- persistentvolumeclaims/data-db-\d+ metadata.ownerReferences=.*kind=Pod`),
+		lines: regexp.MustCompile(`^(pods/db|persistentvolumeclaims/data-db|persistentvolumes/pvc)-|` +
+			`^(statefulsets|poddisruptionbudgets|resourcequotas)/\S+ status`),
+		shows: regexp.MustCompile(`\+ pods/db-\d+ kind`),
+	},
+	{
 		entry: "A CronJob restores `lastScheduleTime`",
 		when:  regexp.MustCompile(`^cronjobs/\S+ status.lastScheduleTime=19`),
 		lines: regexp.MustCompile(`^cronjobs/\S+ status.lastScheduleTime`),
@@ -77,6 +85,9 @@ func (o outcome) documented() string {
 	before := o.upstream[max(0, len(o.upstream)-2)].state
 	facts := append([]string{o.own[len(o.own)-1].command + "\n" + delta(before, want)}, want...)
 	for _, t := range tolerances {
+		if t.shows != nil && !t.shows.MatchString(o.difference) {
+			continue
+		}
 		if slices.Equal(t.filter(facts, want), t.filter(facts, got)) {
 			return t.entry
 		}
