@@ -41,7 +41,7 @@ func classExercise() *cobra.Command {
 	c := &cobra.Command{
 		Use: "exercise KIND NAME STUDENT", Hidden: true, Args: cobra.ExactArgs(3),
 		RunE: func(c *cobra.Command, args []string) error {
-			go adjustHeapTarget(context.WithoutCancel(c.Context()))
+			go adjustHeapTarget(context.WithoutCancel(c.Context()), raiseHeapTarget())
 			time.AfterFunc(parallelStart, func() { runtime.GOMAXPROCS(1) })
 			w.Kind = args[0]
 			w.Name = args[1]

@@ -38,8 +38,8 @@ func raiseHeapTarget() (restore func()) {
 	if os.Getenv("GOGC") != "" {
 		return func() {}
 	}
-	previous := debug.SetGCPercent(startingGCPercent)
-	restore = sync.OnceFunc(func() { debug.SetGCPercent(previous) })
+	debug.SetGCPercent(startingGCPercent)
+	restore = sync.OnceFunc(func() { debug.SetGCPercent(defaultGCPercent) })
 	time.AfterFunc(startingTime, restore)
 	return restore
 }
@@ -58,13 +58,14 @@ func gcPercent(live, scanned uint64, quiet bool) int {
 }
 
 // adjustHeapTarget sets GOGC until ctx is done, unless the user has set it. After the start and each burst of work,
-// it also returns free memory to the operating system once.
-func adjustHeapTarget(ctx context.Context) {
+// it also returns free memory to the operating system once. restore is from raiseHeapTarget. Calling it any earlier
+// would start a collection just before that first one.
+func adjustHeapTarget(ctx context.Context, restore func()) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
 	percent := defaultGCPercent
-	defer debug.SetGCPercent(debug.SetGCPercent(percent))
+	defer debug.SetGCPercent(defaultGCPercent)
 	heap := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}}
 	var before uint64
 	var quietFor time.Duration
@@ -83,13 +84,14 @@ func adjustHeapTarget(ctx context.Context) {
 			quietFor = 0
 		}
 		before = allocated
-		if next := gcPercent(live, scanned, quietFor >= quietAfter); next != percent {
-			percent = next
-			debug.SetGCPercent(percent)
-		}
 		startLeftGarbage := first && live < largeHeap // see raiseHeapTarget
 		if startLeftGarbage || quietFor == releaseAfter {
 			debug.FreeOSMemory()
+		}
+		restore()
+		if next := gcPercent(live, scanned, quietFor >= quietAfter); next != percent {
+			percent = next
+			debug.SetGCPercent(percent)
 		}
 	}
 }

@@ -107,9 +107,8 @@ func (o *serveOptions) run(ctx context.Context) error {
 				fmt.Fprintf(os.Stderr, "kuberow: cannot print a join command (%v); try kuberow node add\n", err)
 			}
 			fmt.Fprintln(os.Stderr, o.readyMessage(running))
-			restoreHeapTarget()
 			requests.Follow(ctx, running)
-			go adjustHeapTarget(ctx)
+			go adjustHeapTarget(ctx, restoreHeapTarget)
 			return openPages(ctx, running, running.DataDir(), own, class, o.classFiles)
 		})
 		if started != nil && server.Leftovers(started) != "" {
