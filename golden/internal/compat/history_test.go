@@ -33,6 +33,22 @@ func BenchmarkRollout(b *testing.B) {
 	})
 }
 
+// BenchmarkManyPods measures the server's CPU time for starting 15,000 pods on 150 nodes.
+func BenchmarkManyPods(b *testing.B) {
+	reportRatios(b, func(b *testing.B, binary string) map[string]time.Duration {
+		home := b.TempDir()
+		server := e2e.Serve(b, inHome(home, binary, "serve", "--secure-port=0", "--container-runtime=simulated",
+			"--nodes=150"))
+		defer server.Kill()
+		for _, command := range []string{
+			"create deployment web --image=nginx:1.27 --replicas=15000", "rollout status deployment/web",
+		} {
+			mustRun(b, inHome(home, binary, strings.Fields("kubectl "+command)...))
+		}
+		return map[string]time.Duration{"pods-cpu": cpuTime(b, server.PID())}
+	})
+}
+
 // BenchmarkHistory measures the CPU time of kuberow history for an object with 10,000 versions.
 func BenchmarkHistory(b *testing.B) {
 	dirs := map[string]string{}
