@@ -9,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"time"
 
 	"sigs.k8s.io/yaml"
 )
@@ -81,6 +82,9 @@ func (l *Lab) studentSpec() ([]byte, error) {
 	return yaml.Marshal(spec)
 }
 
+// packDate is fixed, because the hub recognizes a lab's edition by the checksum of its zip file.
+var packDate = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
+
 func (l *Lab) zip() (_ []byte, err error) {
 	files := l.studentFiles()
 	if files["lab.yaml"], err = l.studentSpec(); err != nil {
@@ -89,7 +93,8 @@ func (l *Lab) zip() (_ []byte, err error) {
 	var packed bytes.Buffer
 	z := zip.NewWriter(&packed)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		w, err := z.Create(l.Name + "/" + name) // the folder keeps the lab's name if the zip file is renamed
+		// The folder keeps the lab's name if the zip file is renamed.
+		w, err := z.CreateHeader(&zip.FileHeader{Name: l.Name + "/" + name, Method: zip.Deflate, Modified: packDate})
 		if err != nil {
 			return nil, err
 		}
