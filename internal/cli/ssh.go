@@ -20,7 +20,8 @@ func sshCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		status, err := sshcmd.Run(c, config, strings.TrimPrefix(args[0], "node/"), args[1:])
+		node := strings.TrimPrefix(strings.TrimPrefix(args[0], "root@"), "node/")
+		status, err := sshcmd.Run(c, config, node, args[1:])
 		if errno.ConnectionRefused(err) {
 			return datadir.NotRunning(dir)
 		}

@@ -55,6 +55,8 @@ type member struct {
 	*server.Cluster
 	reader *sqlx.DB
 	began  int64 // the revision before its pods were restored; 0 if unknown
+
+	systemPods bool
 }
 
 // Open starts the cluster of a directory, or resumes it. Every kind of exercise resumes here. That keeps stopped
@@ -143,7 +145,7 @@ func startMember(ctx context.Context, o *Options, dir string, as server.Membersh
 		return nil, err
 	}
 	reader, err := datadir.OpenReadOnly(dir)
-	return &member{running, reader, began}, err
+	return &member{running, reader, began, config.SystemPods}, err
 }
 
 // Dir is where commands are typed: it holds .kuberow.

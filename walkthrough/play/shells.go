@@ -50,13 +50,18 @@ func (d *Desk) startOf(shell, prompt string) (start, error) {
 		}
 		return path, err
 	}
+	nodes, err := d.sshNodes()
+	if err != nil {
+		return start{}, err
+	}
+	posix := d.posix(prompt) + posixSSH.define(nodes)
 	name := strings.TrimSuffix(filepath.Base(shell), ".exe")
 	history := filepath.Join(at, name+"_history")
 	useHistory := "unset HISTFILE\nHISTFILE=" + quote(history) + "\n" // unset keeps it from being exported
 	switch name {
 	case "bash": // exec is nothing meanwhile: some start another shell so
 		rc, err := write("bashrc", "alias exec=:\n[ -r ~/.bashrc ] && . ~/.bashrc\nunalias exec\nunset PROMPT_COMMAND\ntrap - DEBUG\n"+
-			useHistory+bashHistory+d.posix(prompt)+bashCompletion)
+			useHistory+bashHistory+posix+bashCompletion)
 		return start{program: shell, args: []string{"--rcfile", rc, "-i"}}, err
 	case "zsh":
 		own := `${KUBEROW_ZDOTDIR:-$HOME}`
@@ -64,16 +69,17 @@ func (d *Desk) startOf(shell, prompt string) (start, error) {
 		if err == nil {
 			_, err = write(".zshrc", "ZDOTDIR="+own+"\n[ -r $ZDOTDIR/.zshrc ] && . $ZDOTDIR/.zshrc\nunalias exec\n"+
 				"precmd_functions=() preexec_functions=() chpwd_functions=()\nunset -f precmd preexec chpwd 2>/dev/null\nunset RPROMPT\n"+
-				useHistory+zshHistory+d.posix(prompt)+zshHangUp+zshCompletion)
+				useHistory+zshHistory+posix+zshHangUp+zshCompletion)
 		}
 		return start{program: shell, args: []string{"-i"}, env: []string{"ZDOTDIR=" + at, "KUBEROW_ZDOTDIR=" + os.Getenv("ZDOTDIR")}}, err
 	case "fish":
-		rc, err := write("config.fish", fishHistory+d.fish(prompt)+fishCompletion)
+		rc, err := write("config.fish", fishHistory+d.fish(prompt)+fishSSH.define(nodes)+fishCompletion)
 		return start{program: shell, args: []string{"--init-command", "source " + quote(rc)}}, err
 	case "pwsh", "powershell": // a file would need the right to run scripts
-		return start{program: shell, args: []string{"-NoLogo", "-NoExit", "-Command", d.powershell(prompt, history)}}, nil
+		script := d.powershell(prompt, history) + powershellSSH.define(nodes)
+		return start{program: shell, args: []string{"-NoLogo", "-NoExit", "-Command", script}}, nil
 	case "sh", "dash", "ash", "ksh":
-		rc, err := write("shrc", useHistory+d.posix(prompt)) // instead of the person's: after an error in that one they would read no further
+		rc, err := write("shrc", useHistory+posix) // instead of the person's: after an error in that one they would read no further
 		return start{program: shell, args: []string{"-i"}, env: []string{"ENV=" + rc}}, err
 	}
 	for _, known := range []string{"bash", "sh"} {
@@ -138,7 +144,6 @@ func (d *Desk) fish(prompt string) string {
 }
 
 func (d *Desk) powershell(prompt, history string) string {
-	literal := func(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 	var b strings.Builder
 	fmt.Fprintf(&b, "$env:PATH = %s + $env:PATH\n", literal(d.bin+string(os.PathListSeparator)))
 	fmt.Fprintf(&b, "Remove-Item -ErrorAction Ignore Env:%s\n", strings.Join(d.target().Unset(), ", Env:"))
@@ -155,6 +160,9 @@ func (d *Desk) powershell(prompt, history string) string {
 	fmt.Fprintf(&b, "function global:prompt { %s }\n", literal(prompt+" > "))
 	return b.String() + powershellCompletion
 }
+
+// literal quotes a word for PowerShell.
+func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
 // quote is for sh, zsh and fish alike.
 func quote(s string) string { return "'" + strings.ReplaceAll(s, "'", `'"'"'`) + "'" }

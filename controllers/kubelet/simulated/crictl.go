@@ -18,6 +18,12 @@ import (
 
 func (c *container) hexID() string { return path.Base(c.ID) }
 
+// logFile returns a path below /var/log/pods.
+func (c *container) logFile() string {
+	pod := c.pod.spec
+	return fmt.Sprintf("%s_%s_%s/%s/%d.log", pod.Namespace, pod.Name, pod.UID, c.Name, c.Attempt)
+}
+
 // showLog adds the container's log to its node's files, in the format of the Container Runtime Interface.
 func (c *container) showLog() {
 	m := c.pod.machine()
@@ -25,9 +31,8 @@ func (c *container) showLog() {
 	if m == nil {
 		return
 	}
-	file := fmt.Sprintf("%s_%s_%s/%s/%d.log", pod.Namespace, pod.Name, pod.UID, c.Name, c.Attempt)
 	link := fmt.Sprintf("%s_%s_%s-%s.log", pod.Name, pod.Namespace, c.Name, c.hexID())
-	c.hideLog = m.AddLog(file, link, func() (text []byte, _ error) {
+	c.hideLog = m.AddLog(c.logFile(), link, func() (text []byte, _ error) {
 		chunks, err := c.chunks()
 		for _, line := range chunks {
 			text = fmt.Appendf(text, "%s %s %s %s\n", line.at.UTC().Format(timestampFormat),
@@ -65,7 +70,7 @@ func (r *Runtime) crictl(p *kernel.Process, node string) int {
 	switch {
 	case verb == "ps" || verb == "pods":
 		return listContainers(p, o, containers, verb == "pods")
-	case verb != "logs" && verb != "stop":
+	case verb != "logs" && verb != "stop" && verb != "inspect":
 		return p.NotSimulated("crictl %s", verb)
 	case len(o.Operands) != 2:
 		return p.Errorf("%s needs one container ID", verb)
@@ -74,6 +79,9 @@ func (r *Runtime) crictl(p *kernel.Process, node string) int {
 	containers = slices.DeleteFunc(containers, func(c *container) bool { return !strings.HasPrefix(c.hexID(), id) })
 	if len(containers) != 1 {
 		return p.Errorf("%d containers have an ID that starts with %q; see crictl ps -a", len(containers), id)
+	}
+	if verb == "inspect" {
+		return containers[0].inspect(p)
 	}
 	if verb == "stop" {
 		containers[0].exit(p.Now(), kernel.SIGTERM.Status(), "")

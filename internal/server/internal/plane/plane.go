@@ -134,16 +134,16 @@ func (p *Components) configureAPIServer(run *nodeos.Run) error {
 
 // Start implements nodeos.Components.
 func (p *Components) Start(name string, run nodeos.Run) (err error) {
+	log := slog.New(p.handler(name, slog.LevelInfo))
 	switch name {
 	case nodeos.APIServer:
 		err = p.configureAPIServer(&run)
 	case nodeos.ControllerManager:
-		err = p.selectControllers(list(cmp.Or(run.Flags["controllers"], "*")))
+		err = p.selectControllers(list(cmp.Or(run.Flags["controllers"], "*")), log)
 	}
 	if err != nil {
 		return err
 	}
-	log := slog.New(p.handler(name, slog.LevelInfo))
 	for _, text := range run.Ignored {
 		log.Warn(text)
 	}
@@ -172,17 +172,20 @@ func list(value string) []string {
 	return strings.Split(value, ",")
 }
 
-func (p *Components) selectControllers(items []string) error {
+func (p *Components) selectControllers(items []string, log *slog.Logger) error {
 	all := append(controllers.All(controllers.Options{}), controllers.All(controllers.Options{RealNodes: true})...)
 	chosen, err := controllers.Select(all, items)
-	if err == nil {
-		p.update(func() {
-			p.disabled = slices.DeleteFunc(slices.Clone(p.managed), func(name string) bool {
-				return slices.ContainsFunc(chosen, func(c controllers.Controller) bool { return c.Name == name })
-			})
-		})
+	if err != nil {
+		return err
 	}
-	return err
+	disabled := slices.DeleteFunc(slices.Clone(p.managed), func(name string) bool {
+		return slices.ContainsFunc(chosen, func(c controllers.Controller) bool { return c.Name == name })
+	})
+	for _, name := range disabled {
+		log.Info("Warning: controller is disabled", "controller", name) // upstream's message
+	}
+	p.update(func() { p.disabled = disabled })
+	return nil
 }
 
 // Switch stops the named controllers, in addition to those whose component is down.

@@ -129,6 +129,9 @@ var phases = map[string]string{
 
 // Kubeadm is the program that writes the original files again, so that no edit can lock a user out.
 func (pl *Plane) Kubeadm(p *kernel.Process) int {
+	if slices.Equal(p.Args[1:], []string{"certs", "check-expiration"}) {
+		return pl.checkExpiration(p)
+	}
 	phase, ok := strings.CutPrefix(strings.Join(p.Args[1:], " "), "init phase ")
 	if !ok || phases[phase] == "" {
 		names := append(slices.Sorted(maps.Keys(phases)), "kubelet-start") // every node has the last

@@ -35,7 +35,7 @@ func Files(node, controlPlane string) []nodeos.File {
 		encode([]byte(nodeos.AdminCertificate)), encode([]byte(nodeos.AdminKey)))
 	files := []nodeos.File{
 		{Path: "/root/.kube/config", Mode: 0o600, Data: config},
-		{Path: "/root/.bashrc", Mode: 0o644, Data: []byte("# Interactive shells run this file.\n")},
+		{Path: "/root/.bashrc", Mode: 0o644, Data: []byte("# Interactive shells run this file.\nalias logout=exit\n")},
 	}
 	if node == controlPlane {
 		files = append(files, nodeos.File{Path: "/etc/kubernetes/admin.conf", Mode: 0o600, Data: config})

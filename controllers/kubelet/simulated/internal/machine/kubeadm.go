@@ -24,7 +24,8 @@ func (m *Machine) kubeadm(others kernel.Program) kernel.Program {
 			return p.NotSimulated("kubeadm %s (this node has only join phase kubelet-start)", args)
 		}
 		status := phase(p)
-		if status == 0 { // the repair counts even if the log is missing or cannot be written
+		if status == 0 && strings.Contains(args, " phase ") {
+			// The repair counts even if the log is missing or cannot be written.
 			log, _ := p.FS().ReadFile(kubeadmLog)
 			_ = p.FS().WriteFile(kubeadmLog, fmt.Appendln(slices.Clip(log), "kubeadm", args), 0o640)
 		}

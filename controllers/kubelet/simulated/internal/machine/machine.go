@@ -254,7 +254,7 @@ func (m *Machine) Log(source, text string) {
 	journal = slices.Clip(journal)
 	for line := range strings.Lines(text) {
 		line = strings.TrimSuffix(line[:min(len(line), 1<<10)], "\n")
-		journal = append(journal, now.UTC().Format("Jan 02 15:04:05 ")+m.Name+" "+source+": "+line+"\n"...)
+		journal = append(journal, now.UTC().Format(journalStamp)+m.Name+" "+source+": "+line+"\n"...)
 	}
 	m.Root.Put(vfs.Entry{Path: journalFile, Mode: 0o640, ModTime: now, Data: journal})
 	m.OnLog()

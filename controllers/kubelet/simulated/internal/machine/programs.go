@@ -25,7 +25,7 @@ func (m *Machine) addPrograms() {
 			slices.Reverse(args)
 			return p.Exec(append([]string{"systemctl"}, args...))
 		},
-		"less": less,
+		"less": less, "whereis": whereis,
 	})
 	maps.Copy(programs, m.Programs)
 	programs["kubeadm"] = m.kubeadm(programs["kubeadm"])
@@ -51,6 +51,31 @@ func sudo(p *kernel.Process) int {
 
 // less runs cat, but keeps its own name for error messages.
 func less(p *kernel.Process) int { return p.Become(p.Container.Programs["cat"], p.Args) }
+
+// whereis finds only programs, because a node has no manual pages or sources.
+func whereis(p *kernel.Process) int {
+	names := options.Parse(p, p.Args[1:], "b").Operands
+	if len(names) == 0 {
+		return p.Errorf("not enough arguments")
+	}
+	for _, name := range names {
+		name = path.Base(name)
+		found := []string{name + ":"}
+		for dir := range strings.SplitSeq(kernel.DefaultPath+":"+p.Getenv("PATH"), ":") {
+			p.Step(1)
+			dir, err := p.FS().RealPath(p.Path(dir)) // /bin is /usr/bin
+			if err != nil {
+				continue
+			}
+			file := path.Join(dir, name)
+			if _, err := p.FS().Stat(file); err == nil && !slices.Contains(found, file) {
+				found = append(found, file)
+			}
+		}
+		p.Printf("%s\n", strings.Join(found, " "))
+	}
+	return 0
+}
 
 func su(p *kernel.Process) int {
 	if slices.ContainsFunc(p.Args[1:], func(arg string) bool { return arg != "-" && arg != "root" }) {

@@ -276,16 +276,3 @@ func (m *Machine) status(p *kernel.Process, full bool) int {
 	p.Join(p.Fork(func(p *kernel.Process) int { return p.Exec([]string{"tail", "-n", "10", journalFile}) }))
 	return code
 }
-
-func journalctl(p *kernel.Process) int {
-	o := options.Parse(p, p.Args[1:],
-		"u|unit= f|follow n|lines= e|pager-end r|reverse x|catalog b|boot l|full a|all no-pager")
-	requireKubelet(p, slices.Concat(o.All("u"), o.Operands))
-	switch {
-	case o.Has("f"):
-		return p.Exec([]string{"tail", "-f", "-n", o.String("n", "10"), journalFile})
-	case o.Has("r"):
-		return p.Exec([]string{"sh", "-c", `tail -n "$0" "$1" | tac`, o.String("n", "+1"), journalFile})
-	}
-	return p.Exec([]string{"tail", "-n", o.String("n", "+1"), journalFile})
-}
