@@ -28,7 +28,7 @@ func (h *hub) assign(request assignRequest) (warning string, err error) {
 	defer h.roster.Unlock()
 	a := request.assignment
 	old := h.replacedBy(a)
-	a.settings = settings{Counts: h.counts, Released: true}
+	a.settings = h.defaultSettings(a)
 	if old != nil {
 		a.settings = old.settings
 	}

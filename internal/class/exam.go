@@ -26,6 +26,8 @@ func (h *hub) checkExam(a *assignment) error {
 	if err != nil {
 		return fmt.Errorf("%s cannot be an exam: %w", a.Name, err)
 	}
+	h.log.Printf("if %s keeps a task of a built-in lab or exam, students can read its answer during the exam: "+
+		"it is in every student's kuberow binary", a.Name)
 	return nil
 }
 

@@ -137,6 +137,7 @@ func (h *hub) addAssignment(_ http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 	if r.URL.Query().Has("preview") {
+		a.settings = h.defaultSettings(a)
 		return preview{a, h.replacedBy(a), h.twinOf(a)}, nil
 	}
 	// The settings come with the assignment, so that it is not open in between. The page always sends them, and so

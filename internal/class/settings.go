@@ -25,6 +25,11 @@ type settings struct {
 	Minutes  int64    `json:"minutes"`
 }
 
+// defaultSettings returns those of a new assignment.
+func (h *hub) defaultSettings(a *assignment) settings {
+	return settings{Counts: h.counts, Released: !a.exercise.Traits().Unchecked}
+}
+
 // settingsForm changes the settings that are not nil.
 type settingsForm struct {
 	Opens, Due *string // see parseLocalTime

@@ -36,6 +36,8 @@ type Traits struct {
 	Unaided string
 	// SecretAnswers means that the handout lacks the answers, which an exam needs.
 	SecretAnswers bool
+	// Unchecked means that students cannot check their work, so a score after each submission would let them guess.
+	Unchecked bool
 }
 
 // Open returns a built-in exercise.

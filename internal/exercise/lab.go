@@ -118,4 +118,7 @@ func (e labExercise) Edition() Edition {
 	return Edition{Text: fmt.Sprintf("%x", sha256.Sum256(e.packed))}
 }
 
-func (e labExercise) Traits() Traits { return Traits{ManualSubmit: true, SecretAnswers: true} }
+func (e labExercise) Traits() Traits {
+	checked := e.lab.Check || hasFile(e.lab, "check.sql")
+	return Traits{ManualSubmit: true, SecretAnswers: true, Unchecked: !checked}
+}

@@ -161,7 +161,7 @@ async function assign(name, source, settings) {
  */
 async function schedule(name, source) {
   /** @type {Scheduled & { replaces: Scheduled | null, twin: Scheduled | null }} */
-  const { kind, title, replaces, twin } =
+  const { kind, title, released, replaces, twin } =
     await call(`teacher/assignments?preview&name=${encodeURIComponent(name)}`, source);
   const corrects = twin && !replaces && confirm(`“${twin.title}” is already assigned, as “${twin.name}”. ` +
     'Is this a correction of it? Cancel makes it a separate assignment.');
@@ -170,7 +170,7 @@ async function schedule(name, source) {
   if (retitled && !confirm(`“${title}” has the same name as “${replaces.title}”. Replace that, and grade its ` +
     'submissions with this one? To keep both, cancel and rename the file.')) return;
   const heading = replaces ? `Replace “${replaces.title}”` : `Assign “${title}”`;
-  editSettings(heading, replaces ?? { kind }, form => assign(name, source, form));
+  editSettings(heading, replaces ?? { kind, released }, form => assign(name, source, form));
 }
 
 /** @param {(name: string, source: Blob, settings: object) => unknown} action */

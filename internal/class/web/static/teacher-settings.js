@@ -8,12 +8,13 @@ import { course, gradeOf, input, localTime, openForm, zoneOf } from './teacher-c
 const counts = byID('counts', HTMLSelectElement);
 const zones = byID('zone', HTMLSelectElement);
 
-input('exam').onchange = () => {
+/** @param {boolean} released Whether students see their scores if it is not an exam. */
+function toggleExam(released) {
   const exam = input('exam').checked;
-  input('released').checked = !exam;
+  input('released').checked = released && !exam;
   counts.value = exam ? 'latest' : course.counts;
   byID('limit').hidden = !exam;
-};
+}
 
 /**
  * Asks before a time limit takes time from students who are working.
@@ -30,7 +31,7 @@ function confirmLimit(a, minutes) {
 
 /**
  * @param {string} title
- * @param {Partial<Scheduled>} a Only the kind may be known before it is assigned.
+ * @param {Partial<Scheduled>} a Only kind and released may be known before it is assigned.
  * @param {(settings: object) => unknown} submit
  */
 export function editSettings(title, a, submit) {
@@ -43,6 +44,7 @@ export function editSettings(title, a, submit) {
   counts.value = a.counts ?? course.counts;
   input('released').checked = a.released ?? true;
   input('exam').checked = a.exam ?? false;
+  input('exam').onchange = () => toggleExam(a.released ?? true);
   input('minutes').value = String(a.minutes || '');
   byID('exam-options').hidden = a.kind !== 'lab';
   byID('limit').hidden = !a.exam;
