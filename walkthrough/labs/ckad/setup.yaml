@@ -372,6 +372,11 @@ rules:
   - apiGroups: ['', apps, storage.k8s.io, networking.k8s.io]
     resources: [namespaces, nodes, pods, services, deployments, persistentvolumes, storageclasses, ingressclasses]
     verbs: [get, list, watch]
+  # Task 16
+  - apiGroups: ['']
+    resources: [namespaces]
+    resourceNames: [yew, yew-ops, yew-test]
+    verbs: [patch, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
