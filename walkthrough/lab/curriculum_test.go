@@ -91,7 +91,8 @@ func TestEachTopicHasAnExerciseOrAReason(t *testing.T) {
 }
 
 var syllabusWeek = regexp.MustCompile(
-	"- Reading: .+\n- Lessons: (.+)\n- Lab: (.+)\n- Likely mistakes: (?s:.+)\n- Demonstration: (?s:.+)```sh\n")
+	"- Reading: .+\n- Lessons: (.+)\n- Lab: (.+)\n(?:- Afterward: (.+)\n)?" +
+		"- Likely mistakes: (?s:.+)\n- Demonstration: (?s:.+)```sh\n")
 
 func TestSyllabusAssignsEachExerciseOnce(t *testing.T) {
 	parts := strings.Split(curriculumSection(t, "Twelve weeks"), "\n### ")
@@ -106,7 +107,7 @@ func TestSyllabusAssignsEachExerciseOnce(t *testing.T) {
 		if found == nil || !strings.HasPrefix(week, fmt.Sprintf("Week %d: ", i+1)) {
 			t.Fatalf("week %d is incomplete:\n%s", i+1, week)
 		}
-		for _, name := range append(strings.Split(found[1], ", "), found[2]) {
+		for _, name := range strings.Fields(strings.ReplaceAll(strings.Join(found[1:], " "), ",", "")) {
 			if !left[name] {
 				t.Errorf("week %d has %s, which does not exist or was assigned before", i+1, name)
 			}

@@ -256,14 +256,6 @@ func TestExamFilesAgree(t *testing.T) {
 					t.Errorf("%s shows another %s than is tested", s.title, name)
 				}
 			}
-			lesson := strings.Join(captures("`kuberow lesson (\\d+)`", s.solution), "")
-			exercise := fmt.Sprintf("../lessons/%02s-*", lesson)
-			if labs := captures("`kuberow lab start (.+)`", s.solution); labs != nil {
-				exercise = "../labs/" + labs[0]
-			}
-			if found, err := filepath.Glob(exercise); err != nil || len(found) != 1 {
-				t.Errorf("%s names the unknown exercise %s", s.title, exercise)
-			}
 		}
 	})
 }

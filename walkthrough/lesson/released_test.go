@@ -103,14 +103,16 @@ func TestReleasedAttemptsResume(t *testing.T) {
 	}
 }
 
-// A saved position stays valid, because the commands on generations only extend the last guided step.
-func TestLesson10ExtendsTheReleasedOne(t *testing.T) {
-	l, err := BuiltIn("10")
-	must(t, err)
-	last := &l.steps[len(l.steps)-2]
-	last.commands = last.commands[:1]
-	if got := l.computeIdentity(nil); got != l.identity {
-		t.Errorf("without those commands, the identity is %s, want %s", got, l.identity)
+// A saved position stays valid, because the added commands only extend the last guided step.
+func TestLessonsExtendTheReleasedOnes(t *testing.T) {
+	for _, number := range []string{"10", "23"} {
+		l, err := BuiltIn(number)
+		must(t, err)
+		last := &l.steps[len(l.steps)-2]
+		last.commands = last.commands[:1]
+		if got := l.computeIdentity(l.countedFiles()); got != l.identity {
+			t.Errorf("without those commands, the identity of %s is %s, want %s", number, got, l.identity)
+		}
 	}
 }
 

@@ -11,11 +11,14 @@ var tracks = []struct {
 	lessons []int
 }{
 	{"Fundamentals", []int{1, 2, 3, 4, 5, 6, 7, 8, 9}},
-	{"Running applications", []int{17, 18, 19, 20, 36, 21, 22}},
-	{"Scheduling and scaling", []int{14, 23}},
-	{"Networking and security", []int{24, 25, 15, 27, 35}},
-	{"Inside the control plane", []int{10, 11, 12, 13, 26, 28, 16}},
-	{"Administration", []int{29, 30, 31, 32, 33, 34, 37}},
+	{"Running applications", []int{17, 18, 19, 20, 36, 21, 43, 22}},
+	{"Changing applications", []int{38, 41, 42, 44, 40}},
+	{"Scheduling and scaling", []int{14, 50, 23, 39}},
+	{"Networking", []int{24, 45, 46, 25, 47}},
+	{"Security", []int{15, 48, 49, 27, 35}},
+	{"Storage", []int{52, 53}},
+	{"Inside the control plane", []int{10, 11, 12, 13, 26, 28, 54, 16}},
+	{"Administration", []int{29, 51, 30, 31, 32, 33, 34, 37}},
 }
 
 const otherTrack = "Other lessons"

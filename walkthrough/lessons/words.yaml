@@ -387,3 +387,66 @@
 - word: false positive
   lesson: 35
   means: A report of a problem that does not exist
+- word: patch
+  lesson: 38
+  means: A request that changes some fields of an object and keeps the rest
+- word: LimitRange
+  lesson: 39
+  means: An object that sets default and permitted requests and limits in a namespace
+- word: quality of service class
+  lesson: 39
+  means: Guaranteed, Burstable or BestEffort, according to a pod's requests and limits
+- word: subresource
+  lesson: 39
+  means: A separate endpoint for one part of an object, such as its log or its scale
+- word: ephemeral container
+  lesson: 40
+  means: A container that is added to a running pod for debugging
+- word: ConfigMap generator
+  lesson: 44
+  means: A Kustomize entry that builds a ConfigMap, and names it after a hash of its data
+- word: blue/green release
+  lesson: 44
+  means: Starting a new version in full, and then moving all traffic to it at once
+- word: NodePort
+  lesson: 45
+  means: A type of Service that opens the same port on every node
+- word: LoadBalancer
+  lesson: 45
+  means: A type of Service that requests an address outside the cluster
+- word: ExternalName
+  lesson: 45
+  means: A type of Service that is a DNS alias for another name
+- word: IngressClass
+  lesson: 46
+  means: An object that names an Ingress controller
+- word: ClusterRoleBinding
+  lesson: 48
+  means: An object that grants a ClusterRole across the whole cluster
+- word: aggregated ClusterRole
+  lesson: 48
+  means: A ClusterRole that collects the rules of others, which it selects by label
+- word: Pod Security Standard
+  lesson: 49
+  means: One of three levels of restrictions that a namespace can enforce on new pods
+- word: image pull Secret
+  lesson: 49
+  means: A Secret with which the kubelet signs in to a private registry
+- word: DaemonSet
+  lesson: 50
+  means: An object that runs one pod on each suitable node
+- word: node affinity
+  lesson: 50
+  means: A rule that requires or prefers nodes with certain labels
+- word: pod anti-affinity
+  lesson: 50
+  means: A rule that keeps a pod away from certain other pods
+- word: PriorityClass
+  lesson: 51
+  means: An object that gives a name to a scheduling priority
+- word: preemption
+  lesson: 51
+  means: Deleting pods of a lower priority to make room for a pending one
+- word: generic ephemeral volume
+  lesson: 52
+  means: A claim that is created and deleted with its pod

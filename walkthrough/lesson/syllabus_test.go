@@ -1,0 +1,184 @@
+package lesson
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"kuberow/internal/base/archive"
+	"kuberow/walkthrough/lab"
+)
+
+var (
+	syllabusWeek = regexp.MustCompile(
+		"### Week (\\d+):.*\n\n.*\n- Lessons: (.+)\n- Lab: `(.+)`(?:\n- Afterward: (.+))?")
+	examWeek     = regexp.MustCompile("`(\\w+)`\\s+(?:fits\\s+)?after\\s+week\\s+(\\d+)")
+	reviewLesson = regexp.MustCompile("`kuberow lesson (\\d+)`")
+)
+
+// course has the skills that each lesson practices, by the lesson's number.
+type course map[string]skills
+
+func readCourse(t *testing.T) course {
+	folders, err := filepath.Glob("../lessons/[0-9]*")
+	must(t, err)
+	all := course{}
+	for _, folder := range folders {
+		l, err := Open(folder)
+		must(t, err)
+		all[fmt.Sprint(l.Number)] = l.practicedSkills(t)
+	}
+	return all
+}
+
+// practicedSkills returns what a student sends in the steps and in the solution. A mention alone does not count.
+// Nor does a field in a prepared file, unless the student edits that file or the text shows the field.
+func (l *Lesson) practicedSkills(t *testing.T) skills {
+	text := l.opening
+	var commands []string
+	for _, s := range l.steps {
+		text += s.text
+		for _, c := range s.commands {
+			commands = append(commands, c.line)
+		}
+	}
+	s := readScript(t, l.files, append(commands, lines(l.Solve[0])...))
+	for name, fields := range s.sent {
+		for field := range fields {
+			_, key, _ := strings.Cut(field, ".")
+			shown := regexp.MustCompile("[`.]" + key + "`|\\b" + key + ":")
+			if s.edited[name] || shown.MatchString(text) {
+				s.typed[field] = true
+			}
+		}
+	}
+	return s.typed
+}
+
+// teachers returns the lessons that practice a skill.
+func (c course) teachers(skill string) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(c)), func(number string) bool { return !c[number][skill] })
+}
+
+func (c course) teaches(lessons []string, skill string) bool {
+	return slices.ContainsFunc(lessons, func(number string) bool { return c[number][skill] })
+}
+
+// labSource is a built-in lab, with its first right answer.
+type labSource struct {
+	answer, solution string
+	starters, files  map[string]string // files has those of the answers too
+}
+
+func readLab(t *testing.T, name string) labSource {
+	folder, err := archive.ReadDir("../labs/" + name)
+	must(t, err)
+	var spec struct{ Right []string }
+	must(t, yaml.Unmarshal(folder.Files["lab.yaml"], &spec))
+	below := func(prefix string) map[string]string {
+		files := map[string]string{}
+		for file, text := range folder.Files {
+			if relative, ok := strings.CutPrefix(file, prefix); ok {
+				files[relative] = string(text)
+			}
+		}
+		return files
+	}
+	source := labSource{
+		answer: spec.Right[0], solution: string(folder.Files["solution.md"]),
+		starters: below("files/"), files: below("files/"),
+	}
+	maps.Copy(source.files, below("answers/"))
+	return source
+}
+
+// needs returns the skills of an answer, without the fields of the files that are handed out and sent unchanged.
+func (l labSource) needs(t *testing.T, answer string) []string {
+	s := readScript(t, l.files, lines(answer))
+	for name, fields := range s.sent {
+		if s.files[name] != l.starters[name] {
+			maps.Copy(s.typed, fields)
+		}
+	}
+	return slices.Sorted(maps.Keys(s.typed))
+}
+
+// lessonsBefore returns, for each lab and exam, the lessons that the syllabus assigns before it.
+func lessonsBefore(t *testing.T) map[string][]string {
+	page, err := os.ReadFile("../../docs/curriculum.md")
+	must(t, err)
+	before := map[string][]string{}
+	byWeek := map[string][]string{}
+	var taken []string
+	for _, week := range syllabusWeek.FindAllStringSubmatch(string(page), -1) {
+		taken = slices.Concat(taken, strings.Split(week[2], ", "))
+		before[week[3]] = taken
+		taken = slices.Concat(taken, strings.Split(week[4], ", "))
+		byWeek[week[1]] = taken
+	}
+	for _, exam := range examWeek.FindAllStringSubmatch(string(page), -1) {
+		before[exam[1]] = byWeek[exam[2]]
+	}
+	return before
+}
+
+// ungraded has the steps of an answer that earn no points. Those of rollout run its optional client, for which the
+// task gives the commands.
+var ungraded = map[string][]string{
+	"rollout": {"kubectl apply", "kubectl logs", "kubectl logs --tail", "kubectl delete --force"},
+}
+
+func TestLessonsTeachWhatIsGraded(t *testing.T) {
+	all := readCourse(t)
+	before := lessonsBefore(t)
+	for _, name := range lab.Names() {
+		t.Run(name, func(t *testing.T) {
+			source := readLab(t, name)
+			needs := source.needs(t, source.answer)
+			t.Logf("its answer has %d commands, flags and fields", len(needs))
+			if len(needs) == 0 {
+				t.Error("found nothing in the answer")
+			}
+			for _, skill := range needs {
+				if !all.teaches(before[name], skill) && !slices.Contains(ungraded[name], skill) {
+					t.Errorf("no earlier lesson practices %s; later ones: %v", skill, all.teachers(skill))
+				}
+			}
+			for _, task := range strings.Split(source.answer, "# Task ")[1:] {
+				all.checkReview(t, source, task, before[name])
+			}
+		})
+	}
+}
+
+// checkReview requires that the lessons named in an exam task's review practice what is particular to that task.
+func (c course) checkReview(t *testing.T, exam labSource, task string, earlier []string) {
+	const common = 3 // a skill that this many lessons practice needs no pointer
+	number, answer, _ := strings.Cut(task, "\n")
+	answer, _, _ = strings.Cut(answer, "# Wait\n")
+	_, review, _ := strings.Cut(exam.solution, "\n### "+number+". ")
+	review, _, _ = strings.Cut(review, "\n### ")
+	var named []string
+	for _, found := range reviewLesson.FindAllStringSubmatch(review, -1) {
+		named = append(named, found[1])
+		if !slices.Contains(earlier, found[1]) {
+			t.Errorf("task %s names lesson %s, which does not precede the exam", number, found[1])
+		}
+	}
+	if len(named) == 0 {
+		t.Errorf("task %s names no lesson", number)
+	}
+	for _, skill := range exam.needs(t, answer) {
+		teachers := c.teachers(skill)
+		if len(teachers) < common && !c.teaches(named, skill) {
+			t.Errorf("task %s names the lessons %v, but %s is in %v", number, named, skill, teachers)
+		}
+	}
+}

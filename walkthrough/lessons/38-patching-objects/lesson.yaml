@@ -1,0 +1,54 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven]
+
+setup:
+  - kubectl create configmap shop --from-literal=opens=8 --from-literal=closes=18
+  - kubectl label node node-2 disk=fast
+  - kubectl create deployment web --image=nginx
+  - kubectl create namespace market
+  - kubectl apply -f heron.yaml
+
+checks:
+  - fact: the claim is bound to archive
+    sql: SELECT 1 FROM persistentvolumeclaims WHERE name = 'heron' AND status = 'Bound' AND volume = 'archive'
+    hints:
+      - Which classes does `kubectl get pv,pvc -n market` show?
+      - Patch `spec.storageClassName` of the volume.
+
+  - fact: the container may use at most 128Mi
+    sql: |
+      SELECT 1 FROM all_objects WHERE key = '/registry/deployments/market/heron'
+        AND json ->> '$.spec.template.spec.containers[0].resources.limits.memory' = '128Mi'
+    hints:
+      - Give `kubectl set resources` the Deployment, and `--limits=memory=128Mi`.
+
+  - fact: the Service leads to the pod
+    run: kuberow trace -n market deploy/heron heron:80
+    hints:
+      - Compare the Service's selector with the pod's labels.
+      - A patch that leaves a key out keeps it. Which value removes it?
+
+solve:
+  - |
+    kubectl patch pv archive -p 'spec: {storageClassName: cold}'
+    kubectl set resources -n market deployment heron --limits=memory=128Mi
+    kubectl patch -n market service heron -p 'spec: {selector: {tier: null}}'
+  - |
+    edit heron.yaml slow cold
+    edit heron.yaml ', tier: old' ''
+    kubectl apply -f heron.yaml
+    kubectl set resources -n market deployment heron --limits=memory=128Mi
+
+wrong:
+  - type: |
+      kubectl patch pv archive -p 'spec: {storageClassName: cold}'
+      kubectl set resources -n market deployment heron --limits=memory=128Mi
+      kubectl patch -n market service heron -p 'spec: {selector: {app: heron}}'
+    red: the Service leads to the pod
+
+debrief: A selector is merged like any other map, so a patch keeps the keys that it does not mention.
+
+can: You can set or remove any field with one command.

@@ -1,0 +1,50 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven]
+
+setup:
+  - kubectl create deployment web --image=nginx
+  - kubectl apply -f heron.yaml
+
+checks:
+  - fact: two pods of web are Guaranteed, with 128Mi
+    sql: |
+      SELECT 1 WHERE 2 <= (SELECT count(*) FROM all_objects
+        WHERE key LIKE '/registry/pods/default/%' AND json ->> '$.metadata.labels.app' = 'web'
+          AND json ->> '$.status.qosClass' = 'Guaranteed'
+          AND json ->> '$.spec.containers[0].resources.limits.memory' = '128Mi')
+    hints:
+      - Which request still differs from its limit in `kubectl describe pods -l app=web`?
+      - Set the CPU too. `kubectl set resources` takes `--limits=cpu=200m,memory=128Mi`.
+
+  - fact: the original pod heron has 256Mi
+    sql: |
+      SELECT 1 FROM all_objects AS pod WHERE key = '/registry/pods/default/heron'
+        AND json ->> '$.status.containerStatuses[0].resources.limits.memory' = '256Mi'
+        AND NOT EXISTS (SELECT 1 FROM kv WHERE kv.key = pod.key AND kv.version = 0)
+    hints:
+      - What is its container's name?
+      - Patch it as you did `cache`. If you deleted the pod, run `kuberow lesson back`.
+
+solve:
+  - |
+    kubectl set resources deployment web --requests=cpu=200m,memory=128Mi --limits=cpu=200m,memory=128Mi
+    kubectl patch pod heron --subresource=resize -p 'spec: {containers: [
+      {name: store, resources: {limits: {memory: 256Mi}}}]}'
+  - |
+    edit heron.yaml 64Mi 256Mi
+    kubectl patch pod heron --subresource=resize --patch-file heron.yaml
+    kubectl set resources deployment web --requests=cpu=200m --limits=memory=128Mi
+
+wrong:
+  - type: |
+      edit heron.yaml 64Mi 256Mi
+      kubectl patch pod heron --subresource=resize --patch-file heron.yaml
+      kubectl set resources deployment web --limits=memory=128Mi
+    red: two pods of web are Guaranteed, with 128Mi
+
+debrief: A LimitRange fills in whatever a template leaves out, so read the pod to learn what a container really has.
+
+can: You can explain a pod's limits and class, and change a limit without a restart.

@@ -1,0 +1,47 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven]
+
+setup:
+  - kubectl run quiet --image=hashicorp/http-echo -l tier=api -- -text=hello
+  - kubectl run client --image=nginx -l tier=api
+  - kubectl create configmap heron --from-literal=PORT=7070
+  - kubectl apply -f heron.yaml
+  - |
+    kubectl patch configmap heron -p "data: {PORT: '8080'}"
+  - kuberow clock +1m
+
+checks:
+  - fact: an ephemeral container can see the process of heron
+    sql: |
+      SELECT 1 FROM all_objects AS pod, json_each(pod.json, '$.spec.ephemeralContainers') AS c
+      WHERE pod.key = '/registry/pods/default/heron' AND c.value ->> 'targetContainerName' = 'server'
+    hints:
+      - What is the container's name in `heron.yaml`? Pass it as `--target`.
+
+  - fact: the Service heron responds
+    run: kubectl exec client -- curl -sS -m 3 heron
+    output: found
+    hints:
+      - What follows `-listen` in the output of `ps`?
+      - Change `targetPort` in `heron.yaml`, and apply it.
+
+solve:
+  - |
+    kubectl debug heron --image=busybox -c look --target=server -- ps
+    kubectl logs heron -c look
+    kubectl patch service heron -p 'spec: {ports: [{port: 80, targetPort: 7070}]}'
+  - |
+    kubectl debug heron --image=alpine --target=server -- ps
+    edit heron.yaml 8080 7070
+    kubectl apply -f heron.yaml
+
+wrong:
+  - type: kubectl debug heron --image=busybox --target=server -- ps
+    red: the Service heron responds
+
+debrief: The objects say what a container would get if it started now. Only the process shows what it did get.
+
+can: You can examine a running container whose image has no tools.

@@ -1,0 +1,53 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven]
+
+setup:
+  - kubectl apply -f heron.yaml
+
+checks:
+  - fact: the readiness probe runs redis-cli ping
+    sql: |
+      SELECT 1 FROM container_specs WHERE kind = 'Deployment' AND name = 'heron'
+        AND json ->> '$.readinessProbe.exec.command' LIKE '%redis-cli%ping%'
+    hints:
+      - A probe has exactly one method, so replace `httpGet` with `exec`.
+
+  - fact: the liveness probe connects to port 6379
+    sql: |
+      SELECT 1 FROM container_specs WHERE kind = 'Deployment' AND name = 'heron'
+        AND json ->> '$.livenessProbe.tcpSocket.port' = 6379
+    hints:
+      - Use `tcpSocket` as `web.yaml` does, with the port's number.
+
+  - fact: the rollout has finished
+    run: kubectl rollout status deployment/heron --watch=false
+    output: successfully
+    hints:
+      - What do the new pod's events say after `kuberow clock +30s`?
+      - No shell splits a probe's command. Each word is an item of the list.
+
+solve:
+  - |
+    edit heron.yaml 'httpGet: {path: /ready, port: 80}' 'exec: {command: [redis-cli, ping]}'
+    edit heron.yaml 'httpGet: {path: /alive, port: 80}' 'tcpSocket: {port: 6379}'
+    kubectl apply -f heron.yaml
+    kuberow clock +30s
+  - |
+    edit heron.yaml 'httpGet: {path: /ready, port: 80}' 'exec: {command: [sh, -c, redis-cli ping | grep PONG]}'
+    edit heron.yaml 'httpGet: {path: /alive, port: 80}' 'tcpSocket: {port: 6379}'
+    kubectl replace -f heron.yaml
+    kuberow clock +30s
+
+wrong:
+  - type: |
+      edit heron.yaml 'httpGet: {path: /ready, port: 80}' 'exec: {command: [redis-cli, ping]}'
+      kubectl apply -f heron.yaml
+      kuberow clock +10s
+    red: the liveness probe connects to port 6379
+
+debrief: A rolling update is only as careful as its probes, because readiness is all that it waits for.
+
+can: You can probe a program that does not speak HTTP, and return to any earlier pod template.

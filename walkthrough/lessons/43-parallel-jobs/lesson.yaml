@@ -1,0 +1,46 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven]
+
+setup:
+  - kubectl apply -f heron.yaml
+
+checks:
+  - fact: the CronJob's Jobs run three pods at once
+    sql: |
+      SELECT 1 FROM all_objects WHERE key = '/registry/cronjobs/default/heron'
+        AND json ->> '$.spec.jobTemplate.spec.completions' = 3 AND json ->> '$.spec.jobTemplate.spec.parallelism' >= 3
+    hints:
+      - The file has three nested specs. Which is the Job's?
+      - Put `completions` and `parallelism` next to the deadline, and apply the file.
+
+  - fact: three pods of the Job trial have succeeded
+    sql: SELECT 1 FROM all_objects WHERE key = '/registry/jobs/default/trial' AND json ->> '$.status.succeeded' = 3
+    hints:
+      - A Job copies the template once. If yours is older than your change, delete it and create it again.
+
+solve:
+  - |
+    edit heron.yaml 'activeDeadlineSeconds: 100' 'activeDeadlineSeconds: 100
+          completions: 3
+          parallelism: 3'
+    kubectl apply -f heron.yaml
+    kubectl create job trial --from=cronjob/heron
+    kuberow clock +2m
+  - |
+    kubectl patch cronjob heron -p 'spec: {jobTemplate: {spec: {completions: 3, parallelism: 3}}}'
+    kubectl create job trial --from=cronjob/heron
+    kuberow clock +2m
+
+wrong:
+  - type: |
+      kubectl create job trial --from=cronjob/heron
+      kubectl patch cronjob heron -p 'spec: {jobTemplate: {spec: {completions: 3, parallelism: 3}}}'
+      kuberow clock +2m
+    red: three pods of the Job trial have succeeded
+
+debrief: A change to a CronJob affects only its future Jobs, so start one by hand to test it.
+
+can: You can spread work over several pods, limit its time, and run a CronJob on demand.

@@ -1,0 +1,50 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+podSimulation: full
+
+setup:
+  - kubectl apply -k base
+  - kubectl create service clusterip web --tcp=80
+
+checks:
+  - fact: trial-web has COLOR=red and SIZE=large
+    run: kubectl exec deploy/trial-web -- printenv COLOR SIZE
+    output: red\s+large
+    hints:
+      - What does `kubectl kustomize trial` print?
+      - Add `namePrefix`, and a generator like the one in `next`.
+
+  - fact: the Service leads only to trial-web
+    sql: |
+      SELECT 1 WHERE (SELECT min(e.value ->> '$.targetRef.name' LIKE 'trial-web-%')
+        FROM all_objects AS s, json_each(s.json, '$.endpoints') AS e
+        WHERE s.key LIKE '/registry/endpointslices/default/web-%')
+    hints:
+      - Which label does only its pod have? See `kubectl get pods -L version`.
+
+solve:
+  - |
+    edit trial/kustomization.yaml "# Add the name's prefix and the color here." 'namePrefix: trial-
+    configMapGenerator:
+      - {name: settings, behavior: merge, literals: [COLOR=red]}'
+    kubectl apply -k trial
+    kubectl set selector service web app=web,version=trial
+  - |
+    edit trial/kustomization.yaml 'labels:' 'namePrefix: trial-
+    configMapGenerator: [{name: settings, behavior: replace, literals: [COLOR=red, SIZE=large]}]
+    labels:'
+    kubectl apply -k trial
+    kubectl patch service web -p 'spec: {selector: {version: trial}}'
+
+wrong:
+  - type: |
+      edit trial/kustomization.yaml 'labels:' 'namePrefix: trial-
+      configMapGenerator: [{name: settings, behavior: replace, literals: [COLOR=red]}]
+      labels:'
+      kubectl apply -k trial
+      kubectl set selector service web version=trial
+    red: trial-web has COLOR=red and SIZE=large
+
+debrief: This time the Service already selected one version, so the new pod got no traffic until you switched.
+
+can: You can run two versions from one base, and move all traffic between them at once.

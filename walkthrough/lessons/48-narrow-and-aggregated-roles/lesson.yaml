@@ -1,0 +1,59 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven]
+
+setup:
+  - kubectl create namespace tools
+  - kubectl create configmap menu --from-literal=monday=soup
+  - kubectl create deployment web --image=nginx
+  - kubectl create clusterrole ops --aggregation-rule=part-of=ops
+  - kubectl apply -f heron.yaml
+
+checks:
+  - fact: heron can scale web
+    run: kubectl auth can-i patch deployments/web --subresource=scale --as=system:serviceaccount:tools:heron
+    hints:
+      - Keep the verb `patch` on `deployments/scale`, in the group `apps`.
+
+  - fact: heron cannot scale other Deployments
+    run: kubectl auth can-i patch deployments/other --subresource=scale --as=system:serviceaccount:tools:heron
+    fails: true
+    output: ^no
+    sees: SELECT 'it can scale any of them'
+    hints:
+      - Which field limits the rule in `reader.yaml` to one object?
+
+  - fact: heron cannot list pods
+    run: kubectl auth can-i list pods --as=system:serviceaccount:tools:heron
+    fails: true
+    output: ^no
+    sees: SELECT 'a binding still allows it'
+    hints:
+      - No binding grants that to the account by name. Which groups is it in?
+
+  - fact: olga can list pods
+    run: kubectl auth can-i list pods --as=olga
+    hints:
+      - Keep the binding `viewers`, and remove only one of its subjects.
+
+solve:
+  - |
+    edit heron.yaml 'verbs: [patch]' 'verbs: [patch]
+        resourceNames: [web]'
+    edit heron.yaml '- {kind: Group, name: system:serviceaccounts:tools}' ''
+    kubectl apply -f heron.yaml
+  - |
+    kubectl patch clusterrole scaler --type=json -p '[{op: add, path: /rules/0/resourceNames, value: [web]}]'
+    kubectl patch clusterrolebinding viewers --type=json -p '[{op: remove, path: /subjects/1}]'
+
+wrong:
+  - type: |
+      kubectl patch clusterrole scaler --type=json -p '[{op: add, path: /rules/0/resourceNames, value: [web]}]'
+      kubectl delete clusterrolebinding viewers
+    red: olga can list pods
+
+debrief: Searching the bindings for an account's name misses its groups. `kubectl auth can-i` includes them.
+
+can: You can turn a request into the narrowest rule that allows it, and extend an aggregated role.

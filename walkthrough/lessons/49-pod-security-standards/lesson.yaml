@@ -1,0 +1,56 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven]
+
+setup:
+  - kubectl apply -f web.yaml
+  - kubectl create secret docker-registry registry --docker-username=shop --docker-password=example
+
+checks:
+  - fact: heron runs under the restricted standard
+    sql: |
+      SELECT 1 FROM all_objects WHERE key = '/registry/namespaces/default'
+        AND json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce"' = 'restricted'
+    run: kubectl rollout status deployment/heron --watch=false
+    output: successfully
+    hints:
+      - If there is no pod, read the events of the ReplicaSet. If there is one, read its own.
+      - Drop all capabilities, add none, and use the default seccomp profile. The image also needs `runAsUser`.
+
+  - fact: its pod has the pull Secret and no token
+    sql: |
+      SELECT 1 FROM all_objects WHERE key LIKE '/registry/pods/default/%' AND json ->> '$.metadata.labels.app' = 'heron'
+        AND json ->> '$.spec.imagePullSecrets[0].name' = 'registry'
+        AND coalesce(json ->> '$.spec.volumes', '') NOT LIKE '%serviceAccountToken%'
+    hints:
+      - Set the two fields in the pod template, or use a service account that has them.
+
+solve:
+  - |
+    kubectl apply -f heron.yaml
+    edit heron.yaml Unconfined RuntimeDefault
+    edit heron.yaml '{add: [NET_ADMIN]}' '{drop: [ALL]}
+                runAsUser: 1000'
+    edit heron.yaml 'serviceAccountName: default' 'automountServiceAccountToken: false
+          imagePullSecrets: [{name: registry}]'
+    kubectl apply -f heron.yaml
+  - |
+    edit heron.yaml 'seccompProfile: {type: Unconfined}' ''
+    edit heron.yaml 'capabilities: {add: [NET_ADMIN]}' ''
+    edit heron.yaml default web
+    kubectl apply -f heron.yaml
+    kubectl patch deployment heron --patch-file hardened.yaml
+
+wrong:
+  - type: |
+      edit heron.yaml Unconfined RuntimeDefault
+      edit heron.yaml 'add: [NET_ADMIN]' 'drop: [ALL]'
+      edit heron.yaml default web
+      kubectl apply -f heron.yaml
+    red: heron runs under the restricted standard
+
+debrief: Admission reads only the spec. The kubelet finds out later whether the image would run as root.
+
+can: You can make a pod meet the restricted standard, and decide which credentials it gets.

@@ -1,0 +1,46 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+podSimulation: full
+
+setup:
+  - |
+    kubectl patch storageclass standard -p 'allowVolumeExpansion: false'
+
+checks:
+  - fact: db-scratch has 3Gi
+    sql: SELECT 1 FROM persistentvolumeclaims WHERE name = 'db-scratch' AND capacity = '3Gi'
+    hints:
+      - How do the two classes differ in `kubectl get storageclasses`?
+      - Set `allowVolumeExpansion` in `standard`, and then raise the claim's request.
+
+  - fact: keep is the only default class
+    sql: |
+      SELECT 1 WHERE 'keep' = (SELECT group_concat(name) FROM all_objects WHERE key LIKE '/registry/storageclasses/%'
+        AND json ->> '$.metadata.annotations."storageclass.kubernetes.io/is-default-class"' = 'true')
+    hints:
+      - Annotating one class does not remove the annotation from another.
+
+solve:
+  - |
+    kubectl patch storageclass standard -p 'allowVolumeExpansion: true'
+    kubectl patch pvc db-scratch -p 'spec: {resources: {requests: {storage: 3Gi}}}'
+    kubectl annotate storageclass keep storageclass.kubernetes.io/is-default-class=true
+    kubectl annotate storageclass standard storageclass.kubernetes.io/is-default-class-
+  - |
+    kubectl annotate storageclass standard storageclass.kubernetes.io/is-default-class=false --overwrite
+    kubectl annotate storageclass keep storageclass.kubernetes.io/is-default-class=true
+    kubectl patch storageclass standard -p 'allowVolumeExpansion: true'
+    kubectl patch pvc db-scratch -p 'spec: {resources: {requests: {storage: 3Gi}}}'
+
+wrong:
+  - type: |
+      kubectl patch storageclass standard -p 'allowVolumeExpansion: true'
+      kubectl patch pvc db-scratch -p 'spec: {resources: {requests: {storage: 3Gi}}}'
+      kubectl annotate storageclass keep storageclass.kubernetes.io/is-default-class=true
+    red: keep is the only default class
+
+debrief: >
+  Allowing expansion also affects existing claims. A class's reclaim policy is different: each volume copies it once,
+  when it is created.
+
+can: You can define a StorageClass, expand a claim, and give a pod a temporary one.

@@ -1,0 +1,56 @@
+# The format is described in docs/writing-lessons.md.
+version: 2
+podSimulation: full
+names:
+  heron: [heron, otter, raven]
+  TEAMUID: SELECT uid FROM live WHERE key = '/registry/configmaps/default/team'
+
+setup:
+  - kubectl create -f objects.yaml
+  - kubectl create configmap team
+  - kubectl delete configmap logs heron --wait=false
+
+checks:
+  - fact: the disk of heron is gone, and only its other finalizer remains
+    sql: |
+      SELECT 1 FROM all_objects AS waiting, all_objects AS disks
+      WHERE waiting.name = 'heron' AND waiting.json ->> '$.metadata.finalizers' = '["example.com/audit"]'
+        AND disks.name = 'disks' AND disks.json ->> '$.data.heron' IS NULL
+    hints:
+      - Remove one item with `kubectl edit`, or with a JSON patch for `/metadata/finalizers/1`.
+      - If a ConfigMap has disappeared, run `kuberow lesson back`.
+
+  - fact: team owns disks
+    sql: SELECT 1 FROM owner JOIN live USING (uid) WHERE live.name = 'team' AND owner.key LIKE '%/default/disks'
+    hints:
+      - "`kubectl get configmap team -o yaml` has all four values for the reference."
+
+  - fact: the Lease has no holder
+    sql: SELECT 1 FROM all_objects WHERE name = 'cleaner' AND coalesce(json ->> '$.spec.holderIdentity', '') = ''
+    hints:
+      - Keep the Lease, and set `holderIdentity` to `null`.
+
+solve:
+  - |
+    kubectl patch configmap disks -p 'data: {heron: null}'
+    kubectl patch configmap heron --type=json -p '[{op: remove, path: /metadata/finalizers/1}]'
+    kubectl patch configmap disks -p 'metadata: {ownerReferences: [
+      {apiVersion: v1, kind: ConfigMap, name: team, uid: TEAMUID}]}'
+    kubectl patch lease cleaner -p 'spec: {holderIdentity: null}'
+  - |
+    kubectl patch configmap disks -p 'data: null
+    metadata: {ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: team, uid: TEAMUID}]}'
+    kubectl patch configmap heron --type=merge -p 'metadata: {finalizers: [example.com/audit]}'
+    kubectl patch lease cleaner -p 'spec: {holderIdentity: ""}'
+
+wrong:
+  - type: |
+      kubectl patch configmap disks -p 'data: null
+      metadata: {ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: team, uid: TEAMUID}]}'
+      kubectl patch configmap heron -p 'metadata: {finalizers: null}'
+      kubectl patch lease cleaner -p 'spec: {holderIdentity: null}'
+    red: the disk of heron is gone, and only its other finalizer remains
+
+debrief: Leases and finalizers are agreements among clients. The API server cannot tell whether the work was done.
+
+can: You can take over a Lease, finish a stuck deletion, and give an object an owner.
