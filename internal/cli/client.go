@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -64,6 +65,9 @@ func clientOf(dir, agent string) (*rest.RESTClient, error) {
 // hasSettled says whether nothing is left to do that the command line of a revision began. Where no server runs, nobody does anything.
 func hasSettled(ctx context.Context, dir string, revision int64) (bool, error) {
 	client, err := clientOf(dir, "kuberow ripple") // anew each time: a server that was started again may have another port
+	if errors.Is(err, errOtherCluster) {
+		return true, nil
+	}
 	if err != nil {
 		return false, err
 	}

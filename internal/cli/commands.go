@@ -50,6 +50,7 @@ func ServerCommands() []*cobra.Command {
 
 func dataDir(c *cobra.Command, dir *string) {
 	c.Flags().StringVar(dir, "data-dir", server.DefaultConfig().DataDir, "Data directory; the server does not have to be running")
+	c.PreRun = warnAboutOtherCluster
 }
 
 // serverDir is for commands that need a server.

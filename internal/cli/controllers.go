@@ -22,7 +22,8 @@ kubelet, they never start. A controller catches up when you start it again. Rest
 starts all controllers.`,
 		Example: "  kuberow controllers list\n  kuberow controllers stop scheduler\n  kuberow controllers start scheduler",
 		Args:    onlySubcommands("unknown subcommand %q; use list, stop NAME or start NAME"),
-		RunE: func(c *cobra.Command, _ []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
+			warnAboutOtherCluster(c, args)
 			return datadir.Controllers(c.Context(), dir, c.OutOrStdout())
 		},
 	}
@@ -45,6 +46,9 @@ starts all controllers.`,
 // switchController updates the table, and has the server read it now, so that the next command sees the effect.
 // A server that cannot be reached finds the change by polling.
 func switchController(ctx context.Context, dir, name string, running bool) error {
+	if err := checkSameCluster(dir); err != nil {
+		return err
+	}
 	if err := datadir.Switch(ctx, dir, name, running); err != nil {
 		return err
 	}

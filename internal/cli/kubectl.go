@@ -64,7 +64,7 @@ func Kubectl(args []string, streams Streams) int {
 	local := !slices.ContainsFunc(own, given) && !envtest.StandsIn(os.Args[0])
 	if local {
 		var config string
-		if config, noCluster = kubeconfigOf(server.DefaultConfig().DataDir); noCluster != nil {
+		if config, noCluster = kubeconfigOf(server.DefaultConfig().DataDir); config == "" {
 			config = os.DevNull
 		}
 		os.Setenv("KUBECONFIG", config)
@@ -101,7 +101,8 @@ func Kubectl(args []string, streams Streams) int {
 	kubectl.SupplyVersion(command, flags, server.Version)
 	prepare := command.PersistentPreRunE // Cobra handles --help before it
 	command.PersistentPreRunE = func(c *cobra.Command, args []string) error {
-		if noCluster != nil && needsCluster(c) {
+		onlyTheFile := errors.Is(noCluster, errOtherCluster) && strings.HasPrefix(c.CommandPath(), "kubectl config")
+		if noCluster != nil && needsCluster(c) && !onlyTheFile {
 			return noCluster
 		}
 		if local && c.CommandPath() == "kubectl describe" {
@@ -165,7 +166,7 @@ func refuses(config string) string {
 	return ""
 }
 
-// kubeconfigOf is the file of a data directory.
+// kubeconfigOf returns the kubeconfig of a data directory. If it leads to another cluster, there is also an error.
 func kubeconfigOf(dir string) (string, error) {
 	config := filepath.Join(datadir.FirstDir(dir), "kubeconfig")
 	if _, err := os.Stat(config); err != nil {
@@ -175,5 +176,5 @@ func kubeconfigOf(dir string) (string, error) {
 		}
 		return "", fmt.Errorf("no cluster found in %s; start one with kuberow serve, or set KUBEROW_DATA_DIR", dir)
 	}
-	return config, nil
+	return config, checkSameCluster(dir)
 }

@@ -45,6 +45,9 @@ Tokens and Secret values are masked. Passwords stored elsewhere are not, so revi
 			restoreHeapTarget := raiseHeapTarget()
 			defer restoreHeapTarget()
 			config, own, err := anyKubeconfig(kubeconfig)
+			if err == nil && own && kubeconfig == "" {
+				err = checkSameCluster(server.DefaultConfig().DataDir)
+			}
 			if err != nil {
 				return err
 			}
