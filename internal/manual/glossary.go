@@ -16,6 +16,7 @@ type definition struct {
 	Result   Result   `json:"result"`
 	Keys     []string `json:"keys"`     // the glossaryKey of the term, and of its possible plurals
 	TaughtIn int      `json:"taughtIn"` // position in Manual.Pages; -1 if the manual lacks that page
+	Section  string   `json:"section"`  // the Result.Link that teaches it, if the glossary links to a heading
 }
 
 // glossaryKey is the same for "resourceVersion" and "What is a resource version?". It does not use stems, which would
@@ -48,7 +49,10 @@ func (m *Manual) parseDefinition(glossary *Page, row ast.Node) definition {
 		TaughtIn: -1,
 	}
 	if links := linksIn(row.LastChild()); len(links) > 0 {
-		page, _ := m.target(links[0])
+		page, anchor := m.target(links[0])
+		if anchor != "" {
+			d.Section = page.File() + anchor
+		}
 		d.TaughtIn = slices.Index(m.Pages, page)
 	}
 	return d
@@ -65,16 +69,14 @@ func (x *index) define(query string) *definition {
 	return nil
 }
 
-// promote puts the definition first, and then the page that teaches it.
-func (d *definition) promote(found []Result) []Result {
+// promote puts the definition first, and then the section or page that teaches it.
+func (x *index) promote(d *definition, found []Result) []Result {
 	first := []Result{d.Result}
-	var rest []Result
-	for _, r := range found {
-		if r.Page == d.TaughtIn {
-			first = append(first, r)
-		} else if r.Page != d.Result.Page {
-			rest = append(rest, r)
-		}
+	if i := slices.IndexFunc(x.Results, func(r Result) bool { return r.Link == d.Section }); i >= 0 {
+		first = append(first, x.Results[i])
+	} else if i := slices.IndexFunc(found, func(r Result) bool { return r.Page == d.TaughtIn }); i >= 0 {
+		first = append(first, found[i])
 	}
-	return append(first, rest...)
+	promoted := func(r Result) bool { return r.Page == d.TaughtIn || r.Page == d.Result.Page }
+	return append(first, slices.DeleteFunc(found, promoted)...)
 }

@@ -120,7 +120,7 @@ func (m *Manual) Search(query string) (found []Result) {
 		}
 	}
 	if d := x.define(query); d != nil {
-		return d.promote(found)
+		return x.promote(d, found)
 	}
 	return found
 }

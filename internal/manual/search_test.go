@@ -68,6 +68,20 @@ func TestSearchDefinesATermFirst(t *testing.T) {
 	}
 }
 
+func TestSearchLeadsFromADefinitionToItsSection(t *testing.T) {
+	m := load(t)
+	for query, link := range map[string]string{
+		"managedFields":  "5-conflicts.html#who-owns-a-field",
+		"managed fields": "5-conflicts.html#who-owns-a-field",
+		"bookmarks":      "4-watches.html#compaction-and-410-gone",
+		"subresource":    "3-controllers.html#status-can-be-out-of-date",
+	} {
+		if second := m.Search(query)[1]; second.Link != link {
+			t.Errorf("the second result for %s is %s, want %s", query, second.Link, link)
+		}
+	}
+}
+
 func TestBrowserRanksAsGoDoes(t *testing.T) {
 	if _, err := exec.LookPath("node"); err != nil {
 		t.Skip("node is not installed")
@@ -76,7 +90,7 @@ func TestBrowserRanksAsGoDoes(t *testing.T) {
 	site, err := m.Site(Edition{})
 	check(t, err)
 	queries := []string{"", "the", "constructor __proto__", "Running POLICIES, denied", "größe --data-dir"}
-	queries = append(queries, "finalizers", "What is a resource version?", "tombstone")
+	queries = append(queries, "finalizers", "What is a resource version?", "tombstone", "managedFields")
 	for _, q := range questions(t) {
 		queries = append(queries, q[0])
 	}

@@ -4,7 +4,7 @@
 
 /**
  * @typedef {{page: number, title: string, heading: string, link: string, excerpt: string}} SearchResult
- * @typedef {{result: SearchResult, keys: string[], taughtIn: number}} Definition
+ * @typedef {{result: SearchResult, keys: string[], taughtIn: number, section: string}} Definition
  * @typedef {Record<string, [number, number][]>} Postings
  * @typedef {{results: SearchResult[], pageTerms: Postings, sectionTerms: Postings, stopWords: string[],
  *   suffixRules: [string, string][][], minStem: number, definitions: Definition[]}} SearchIndex
@@ -43,9 +43,11 @@ function searchManual(index, text) {
   const found = ranked.filter(result => result === ranked.find(other => other.page === result.page));
   const definition = index.definitions.find(({ keys }) => keys.includes(words.join('')));
   if (!definition) return found;
+  const taught = index.results.find(({ link }) => link === definition.section)
+    ?? found.find(({ page }) => page === definition.taughtIn);
   return [
     definition.result,
-    ...found.filter(({ page }) => page === definition.taughtIn),
+    ...taught ? [taught] : [],
     ...found.filter(({ page }) => page !== definition.taughtIn && page !== definition.result.page),
   ];
 }
