@@ -33,6 +33,11 @@ func TestBookOnUpstream(t *testing.T) {
 	}
 }
 
+// TestBookExperimentsOnUpstream repeats what the chapters do on kuberow.
+func TestBookExperimentsOnUpstream(t *testing.T) {
+	followOnUpstream(t, startUpstream(t), "testdata/book-experiments.md")
+}
+
 // readOnly matches the commands that are repeated until the controllers have caught up.
 var readOnly = regexp.MustCompile(`^(kubectl|etcdctl) get `)
 

@@ -80,6 +80,24 @@ func (u *upstream) do(action string) {
 		if u.members > 1 {
 			u.await("etcdctl endpoint health") // it may have been the leader
 		}
+	case "stop the Deployment controller":
+		u.plane.StartComponent("kube-controller-manager", "--leader-elect=false", "--controllers=*,-deployment")
+	case "start the Deployment controller":
+		u.plane.StartComponent("kube-controller-manager", "--leader-elect=false")
+	case "start kube-scheduler":
+		u.plane.StartComponent("kube-scheduler", "--leader-elect=false")
+	case "run only the leader":
+		u.await(`id=$(etcdctl endpoint status | cut -d, -f2) && unset ETCDCTL_ENDPOINTS &&
+			etcdctl --endpoints=127.0.0.1:23791,127.0.0.1:23792,127.0.0.1:23793 move-leader $id`)
+		u.plane.StopMember(1)
+		u.plane.StopMember(2)
+	case "run only the other members":
+		u.plane.StopMember(0)
+		u.plane.StartMember(1)
+		u.plane.StartMember(2)
+		u.await("ETCDCTL_ENDPOINTS=127.0.0.1:23792 etcdctl endpoint health")
+	case "start the old leader":
+		u.plane.StartMember(0)
 	default:
 		u.t.Errorf("unknown action %q", action)
 	}

@@ -58,14 +58,20 @@ func loopbackURL(port int) string { return fmt.Sprint("http://127.0.0.1:", port)
 
 func memberName(index int) string { return fmt.Sprint(index + 1) }
 
-func (p *Plane) startEtcd() {
+// StartMember starts or restarts the etcd member with an index in Config.Members. It does not wait for a quorum.
+func (p *Plane) StartMember(index int) {
 	var peers []string
 	for i, m := range p.config.Members {
 		peers = append(peers, memberName(i)+"="+loopbackURL(m.PeerPort))
 	}
-	for i, m := range p.config.Members {
-		flags := EtcdFlags(memberName(i), loopbackURL(m.ClientPort), loopbackURL(m.PeerPort), strings.Join(peers, ","))
-		p.restart(memberName(i), "etcd", append(flags, "--election-timeout=3000"))
+	m := p.config.Members[index]
+	flags := EtcdFlags(memberName(index), loopbackURL(m.ClientPort), loopbackURL(m.PeerPort), strings.Join(peers, ","))
+	p.restart(memberName(index), "etcd", append(flags, "--election-timeout=3000"))
+}
+
+func (p *Plane) startEtcd() {
+	for i := range p.config.Members {
+		p.StartMember(i)
 	}
 	p.must(p.running[memberName(0)].Await(func() error {
 		return p.command("etcdctl", "--endpoints="+p.EtcdURL(), "endpoint", "health").Run()
