@@ -6,12 +6,16 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/base/screen"
+	"kuberow/internal/datadir"
 	"kuberow/internal/manual"
+	"kuberow/internal/manual/book"
 )
 
 func docsCommand() *cobra.Command {
@@ -21,6 +25,9 @@ func docsCommand() *cobra.Command {
 words are searched for. Without a topic, list the pages. A name such as
 examples/web.yaml prints that manifest.
 
+A number after a chapter of the book shows one of its hints or answers.
+mystery.db writes the database of the book's mystery to standard output.
+
 To read the manual in a browser, follow the Manual link in kuberow ui.`,
 		Example:           "  kuberow docs\n  kuberow docs tutorial\n  kuberow docs restore a snapshot",
 		ValidArgsFunction: completePages,
@@ -28,6 +35,9 @@ To read the manual in a browser, follow the Manual link in kuberow ui.`,
 			m, err := manual.Builtin()
 			if err != nil {
 				return err
+			}
+			if slices.Equal(args, []string{book.MysteryDatabase}) {
+				return writeMystery(c, m)
 			}
 			text, err := lookUpTopic(m, strings.Join(args, " "), screen.Of(c.OutOrStdout()))
 			if err != nil {
@@ -51,11 +61,32 @@ func lookUpTopic(m *manual.Manual, topic string, on screen.Screen) (string, erro
 	if page := cmp.Or(m.Page(name), m.Page(commandPages[topic])); page != nil {
 		return m.Text(page, on), nil
 	}
+	name, rest, _ := strings.Cut(topic, " ")
+	number, err := strconv.Atoi(rest)
+	if page := m.Page(name); page != nil && page.InBook() && err == nil {
+		return page.HiddenText(number, on)
+	}
 	matches := m.Matches(topic, on)
 	if matches == "" {
 		return "", fmt.Errorf("no page mentions %q; %s lists the pages", topic, command)
 	}
 	return fmt.Sprintf("These pages match best. Read one with %s PAGE.\n\n%s", command, matches), nil
+}
+
+func writeMystery(c *cobra.Command, m *manual.Manual) error {
+	if screen.Of(c.OutOrStdout()).Terminal {
+		return Usage("%s is a SQLite database; redirect it to a file, as %s docs %s shows",
+			book.MysteryDatabase, typedName(), book.Mystery)
+	}
+	database, err := m.MysteryDatabase()
+	if err != nil {
+		return err
+	}
+	if database, err = datadir.Upgraded(c.Context(), database); err != nil {
+		return fmt.Errorf("prepare %s: %w", book.MysteryDatabase, err)
+	}
+	_, err = c.OutOrStdout().Write(database)
+	return err
 }
 
 func completePages(*cobra.Command, []string, string) (names []string, _ cobra.ShellCompDirective) {

@@ -139,10 +139,31 @@ func upgradedCopy(ctx context.Context, from, to string) error {
 	if err := copyDatabase(ctx, from, to); err != nil {
 		return err
 	}
-	if err := sqlstore.PrepareCopy(ctx, to); err != nil {
+	return upgrade(ctx, to)
+}
+
+func upgrade(ctx context.Context, path string) error {
+	if err := sqlstore.PrepareCopy(ctx, path); err != nil {
 		return err
 	}
-	return installViews(ctx, to)
+	return installViews(ctx, path)
+}
+
+// Upgraded returns the content of a database file with the current schema and views.
+func Upgraded(ctx context.Context, content []byte) ([]byte, error) {
+	dir, err := os.MkdirTemp("", "kuberow-read-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	path := filepath.Join(dir, "cluster.db")
+	if err := os.WriteFile(path, content, 0o600); err != nil {
+		return nil, err
+	}
+	if err := upgrade(ctx, path); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(path)
 }
 
 // installViews creates the views that the read commands need, as a server does when it starts.

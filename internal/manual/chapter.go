@@ -10,6 +10,7 @@ import (
 	"github.com/yuin/goldmark/renderer"
 	"github.com/yuin/goldmark/util"
 
+	"kuberow/internal/base/screen"
 	"kuberow/internal/manual/book"
 )
 
@@ -18,6 +19,7 @@ type chapterRenderer struct {
 	layout    *template.Template
 	sqlBox    bool
 	databases []string // of the queries that are still to come
+	timeline  string   // the file of the saved page, if the site has one
 }
 
 // queryData is what the template "query" shows.
@@ -26,6 +28,9 @@ type queryData struct {
 	SQLBox         bool
 	Rows           [][]string
 }
+
+// timelineData is what the template "timeline" shows.
+type timelineData struct{ File, Title string }
 
 func (c *chapterRenderer) extend(r renderer.Renderer) {
 	r.AddOptions(renderer.WithNodeRenderers(util.Prioritized(c, 0)))
@@ -46,12 +51,16 @@ func (c *chapterRenderer) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
 // detailsTag matches the only raw HTML that a chapter may use.
 var detailsTag = regexp.MustCompile(`^(<details><summary>[^<]+</summary>|</details>)\s*$`)
 
+var timelineMark = regexp.MustCompile(`^<!-- timeline: (.*) -->`)
+
 func (c *chapterRenderer) block(w util.BufWriter, source []byte, n ast.Node) (err error) {
 	text := string(n.Lines().Value(source))
 	switch {
 	case n.Kind() == ast.KindHTMLBlock:
 		if detailsTag.MatchString(text) {
 			_, err = w.WriteString(text)
+		} else if mark := timelineMark.FindStringSubmatch(text); mark != nil && c.timeline != "" {
+			err = c.layout.ExecuteTemplate(w, "timeline", timelineData{c.timeline, mark[1]})
 		}
 	case language(n, source) == "console":
 		err = c.layout.ExecuteTemplate(w, "console", book.Commands(text))
@@ -87,23 +96,30 @@ var (
 	picture    = regexp.MustCompile(`(?m)^!\[(.*)\]\(.*\)$`)
 )
 
-// forTerminal moves a chapter's hidden answers to its end, and describes its pictures. It indents transcripts,
-// because screen.Markdown cuts long lines in a block that starts with a prompt, even those that continue a command.
+// forTerminal replaces each hint and answer of a chapter with the command that shows it, and describes its pictures.
+// It indents transcripts, because screen.Markdown cuts long lines in a block that starts with a prompt, even those that
+// continue a command.
 func (p *Page) forTerminal() *Page {
 	if !p.InBook() {
 		return p
 	}
-	notes := ""
 	count := 0
 	text := hiddenPart.ReplaceAllStringFunc(p.Source(), func(part string) string {
-		match := hiddenPart.FindStringSubmatch(part)
 		count++
-		notes += fmt.Sprintf("\n## Note %d: %s%s", count, match[1], match[2])
-		return fmt.Sprintf("%s: see note %d at the end.", match[1], count)
+		return fmt.Sprintf("%s: `kuberow docs %s %d`", hiddenPart.FindStringSubmatch(part)[1], p.Name, count)
 	})
-	text = picture.ReplaceAllString(text+notes, "Picture: $1")
+	text = picture.ReplaceAllString(text, "Picture: $1")
 	text = transcript.ReplaceAllStringFunc(text, func(block string) string {
 		return strings.ReplaceAll(block, "\n", "\n ")
 	})
 	return parsePage(p.path, []byte(text))
+}
+
+// HiddenText lays out one of a chapter's hints and answers, which are numbered from 1.
+func (p *Page) HiddenText(number int, on screen.Screen) (string, error) {
+	parts := hiddenPart.FindAllStringSubmatch(p.Source(), -1)
+	if number < 1 || number > len(parts) {
+		return "", fmt.Errorf("%s has no hint or answer %d; it has %d in all", p.Name, number, len(parts))
+	}
+	return on.Markdown("## " + parts[number-1][1] + parts[number-1][2]), nil
 }

@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -39,17 +40,35 @@ func TestChapterInEachEdition(t *testing.T) {
 
 func TestTerminalKeepsCommandsWhole(t *testing.T) {
 	m := load(t)
-	if text := m.Text(m.Page("7-leases"), screen.Screen{Width: 40}); !strings.Contains(text, "kubectl create -f -\n") {
+	if text := m.Text(m.Page("7-leases"), screen.Screen{Width: 40}); !strings.Contains(text, "-o yaml > lease.yaml\n") {
 		t.Errorf("got\n%s", text)
 	}
 }
 
-func TestTerminalShowsAnswersLast(t *testing.T) {
+func TestTerminalShowsAnswersOnRequest(t *testing.T) {
 	m, err := Load(sampleBook)
 	check(t, err)
-	text := m.Text(m.Page("1-a"), screen.Screen{})
-	body, notes, _ := strings.Cut(text, "See five.")
-	if strings.Contains(body, "SELECT") || !strings.Contains(notes, "SELECT") || strings.Contains(text, "details>") {
+	page := m.Page("1-a")
+	text := m.Text(page, screen.Screen{})
+	if strings.Contains(text, "SELECT") || !strings.Contains(text, "kuberow docs 1-a 1") {
 		t.Errorf("got\n%s", text)
+	}
+	for number, exists := range []bool{false, true, false} {
+		text, err := page.HiddenText(number, screen.Screen{})
+		if (err == nil) != exists || strings.Contains(text, "SELECT") != exists {
+			t.Errorf("answer %d: got %v\n%s", number, err, text)
+		}
+	}
+}
+
+func TestEveryPageHasAPreview(t *testing.T) {
+	m := load(t)
+	site, err := m.Site(Edition{URL: "https://example.com/k/"})
+	check(t, err)
+	preview := regexp.MustCompile(`(?s)name="description" content="[^"]{10,}".*content="https://example.com/k/([^"]+)"`)
+	for _, p := range m.Pages {
+		if match := preview.FindSubmatch(site[p.File()]); match == nil || site[string(match[1])] == nil {
+			t.Errorf("%s lacks a description or an image", p.File())
+		}
 	}
 }

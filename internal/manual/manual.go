@@ -3,8 +3,10 @@
 package manual
 
 import (
+	"compress/gzip"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"slices"
 	"strings"
@@ -74,6 +76,20 @@ func (m *Manual) Example(name string) (string, error) {
 		return "", fmt.Errorf("%s is not in the binary, which has %s", name, strings.Join(names, ", "))
 	}
 	return string(text), nil
+}
+
+// MysteryDatabase returns the SQLite file of the book's mystery. Its schema and views may be an older build's.
+func (m *Manual) MysteryDatabase() ([]byte, error) {
+	file, err := m.root.Open(book.MysteryArchive)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	content, err := gzip.NewReader(file)
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", book.MysteryArchive, err)
+	}
+	return io.ReadAll(content)
 }
 
 // Page returns the page with a name such as sql or docs/sql.md, or nil.

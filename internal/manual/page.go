@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/yuin/goldmark/extension"
 	"github.com/yuin/goldmark/text"
 
+	"kuberow/internal/base/screen"
 	"kuberow/internal/manual/book"
 )
 
@@ -88,6 +90,27 @@ func (p *Page) Path() string { return p.path }
 
 // Source returns the page's Markdown.
 func (p *Page) Source() string { return string(p.source) }
+
+// Description returns what a search engine or a link preview says about the page.
+func (p *Page) Description() string {
+	const length = 200
+	if p.Name == indexPage {
+		return "kuberow is a Kubernetes cluster in one SQLite file. " +
+			"See the writes that one kubectl command causes, and query them in your browser."
+	}
+	opening := ""
+	if len(p.Sections) > 0 {
+		opening = p.Sections[0].lead
+		if p.InBook() { // a chapter opens with a question and its answer
+			opening = p.Sections[0].text
+		}
+	}
+	text := screen.Cut(cmp.Or(opening, p.summary, p.Title), length)
+	if end := strings.LastIndex(text+" ", ". "); end > 0 {
+		return text[:end+1]
+	}
+	return text
+}
 
 // InBook reports whether the page is part of the book.
 func (p *Page) InBook() bool { return path.Dir(p.path) == book.Dir }

@@ -23,6 +23,11 @@ var (
 	pageTemplate string
 )
 
+const previewImage = "page-wide.png"
+
+// OpenStatic opens one of the site's scripts or style sheets, for the web UI to share it.
+func OpenStatic(name string) (fs.File, error) { return static.Open("static/" + name) }
+
 // Edition says what surrounds a copy of the site. With the zero value, the pages stand alone.
 type Edition struct {
 	// SourceURL is where the repository's files are. Without it, a link to one becomes text that names the file.
@@ -31,8 +36,10 @@ type Edition struct {
 	SQLBox bool
 	// Databases has the file for each query of each chapter, by page name. The caller adds these files and sql.js.
 	Databases map[string][]string
-	// Ripple names a saved page of the web UI, for the front page. The caller adds it.
-	Ripple string
+	// Timelines names a saved page of the web UI for README and some chapters, by page name. The caller adds them.
+	Timelines map[string]string
+	// URL is where the site is published. Most link previews need it to find their image.
+	URL string
 }
 
 // Site returns the site's files by name. Its links are relative, so it works under any prefix and from a disk.
@@ -64,13 +71,15 @@ func (m *Manual) Site(edition Edition) (map[string][]byte, error) {
 
 // pageData is what page.html shows.
 type pageData struct {
-	Page      *Page
-	Groups    []Group
-	OpenGroup int
-	Body      template.HTML // goldmark escapes text and omits raw HTML
-	Next      *Entry
-	Runnable  bool
-	Ripple    string
+	Page         *Page
+	Groups       []Group
+	OpenGroup    int
+	Body         template.HTML // goldmark escapes text and omits raw HTML
+	Next         *Entry
+	Runnable     bool
+	Mystery      bool
+	Timeline     string
+	PreviewImage string
 }
 
 func (m *Manual) render(layout *template.Template, p *Page, edition Edition) ([]byte, error) {
@@ -80,13 +89,18 @@ func (m *Manual) render(layout *template.Template, p *Page, edition Edition) ([]
 	}
 	data := pageData{Page: p, Groups: m.Groups, Runnable: len(edition.Databases[p.Name]) > 0}
 	data.OpenGroup = max(0, slices.IndexFunc(m.Groups, func(g Group) bool { return g.Has(p) }))
-	if p.Name == indexPage {
-		data.Ripple = edition.Ripple
+	data.Mystery = p.Name == book.Mystery
+	data.Timeline = edition.Timelines[p.Name]
+	data.PreviewImage = previewImage
+	if edition.URL != "" {
+		data.PreviewImage = strings.TrimSuffix(edition.URL, "/") + "/" + previewImage
 	}
 	renderer := markdown().Renderer()
 	if p.InBook() {
 		data.Next = m.Groups[data.OpenGroup].after(p)
-		chapter := &chapterRenderer{layout: layout, sqlBox: edition.SQLBox, databases: edition.Databases[p.Name]}
+		chapter := &chapterRenderer{
+			layout: layout, sqlBox: edition.SQLBox, databases: edition.Databases[p.Name], timeline: data.Timeline,
+		}
 		chapter.extend(renderer)
 	}
 	var body, out bytes.Buffer

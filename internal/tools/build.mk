@@ -46,9 +46,9 @@ $(SITE_MODULES): internal/tools/site/package-lock.json
 	if command -v npm >/dev/null; then cd $(@D) && $(NPM_CI) && touch node_modules; \
 	else echo "npm is not installed, so the book's queries will not run in the site"; fi
 
-site: bin/kuberow $(SITE_MODULES) ## Write the manual and the book as a static site in bin/site (runnable queries need npm and sqlite3); links to the code lead below SOURCE_URL
+site: bin/kuberow $(SITE_MODULES) ## Write the manual and the book as a static site in bin/site (runnable queries need npm); links to the code lead below SOURCE_URL, and link previews below SITE_URL
 	@rm -rf bin/site; mkdir -p bin
-	go run ./internal/tools/site -o bin/site -source "$(SOURCE_URL)"
+	go run ./internal/tools/site -o bin/site -source "$(SOURCE_URL)" -url "$(SITE_URL)"
 
 IMAGE ?= kuberow
 IMAGE_ARCH ?= $(shell go env GOARCH)

@@ -5,6 +5,8 @@
 //   - A sql block has one query, and the text block after it has the result. The query reads .kuberow/cluster.db,
 //     unless its first line is "-- in FILE".
 //   - <!-- do: ACTION --> stands for something that the prose asks of the reader, such as restarting a server.
+//   - <details> hides a hint or an answer. A query in an answer is an exercise: the site accepts any with its rows.
+//   - <!-- timeline: TITLE --> is where the site shows the web UI's saved page for the last command, once per chapter.
 //   - Steps below the heading "On real Kubernetes" are for upstream's programs. There, <!-- varies: WORD... --> names
 //     the words that differ from run to run.
 package book
@@ -18,15 +20,23 @@ import (
 // Dir is the book's directory in the repository.
 const Dir = "walkthrough/book"
 
+// The last chapter is a mystery. Its database is built in, because staging the crime would give it away.
+const (
+	Mystery         = "9-mystery"
+	MysteryDatabase = "mystery.db" // the topic of kuberow docs
+	MysteryArchive  = Dir + "/" + MysteryDatabase + ".gz"
+)
+
 // Kind says what a step's text is.
 type Kind string
 
 // The kinds of steps.
 const (
-	Command Kind = "command"
-	Query   Kind = "query"
-	Action  Kind = "do"
-	Varies  Kind = "varies"
+	Command  Kind = "command"
+	Query    Kind = "query"
+	Action   Kind = "do"
+	Varies   Kind = "varies"
+	Timeline Kind = "timeline"
 )
 
 // Step is one thing that a reader does.
@@ -39,7 +49,7 @@ type Step struct {
 }
 
 var (
-	stepBlock = regexp.MustCompile("(?ms)^<!-- (do|varies): ([^\n]*) -->$|^```(console|sql)\n(.*?)^```$")
+	stepBlock = regexp.MustCompile("(?ms)^<!-- (do|varies|timeline): ([^\n]*) -->$|^```(console|sql)\n(.*?)^```$")
 	result    = regexp.MustCompile("(?ms)\\A\n\n```text\n(.*?)^```$")
 	inFile    = regexp.MustCompile(`^-- in (\S+)\n`)
 )
@@ -110,3 +120,6 @@ func (s Step) Database() string {
 	}
 	return DefaultDatabase
 }
+
+// Draws reports whether a command's output is a diagram, whose lines must not wrap.
+func (s Step) Draws() bool { return strings.HasPrefix(s.Text, "kuberow ripple") }

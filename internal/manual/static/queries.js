@@ -2,7 +2,7 @@
 'use strict';
 
 /** @typedef {{database: string, sql: string}} BookQuery */
-/** @typedef {{message: string, failed?: boolean, columns?: string[], rows?: string[][]}} BookResult */
+/** @typedef {{message: string, failed?: boolean, columns?: string[], rows?: string[][], more?: boolean}} BookResult */
 
 {
   /** @type {Worker | undefined} */
@@ -36,30 +36,41 @@
     return new Promise(resolve => { deliver = resolve; });
   }
 
-  /**
-   * @template {keyof HTMLElementTagNameMap} Tag
-   * @param {Tag} tag @param {(string | Node)[]} children Strings become text, never HTML.
-   */
-  function create(tag, ...children) {
-    const node = document.createElement(tag);
-    node.append(...children);
-    return node;
-  }
+  /** @param {Element} box */
+  const tableIn = box => /** @type {HTMLTableElement} */ (box.querySelector('table'));
 
-  /** A whole object wraps on any screen, and a key on a narrow one. @param {string} text */
-  function createCell(text) {
-    const cell = create('td', text);
-    cell.classList.toggle('long', text.length > 100);
-    cell.classList.toggle('wide', text.length > 16);
-    return cell;
-  }
+  /** Returns the printed result of a query, starting with the names of its columns. @param {Element} box */
+  const printedRows = box => [...tableIn(box).rows].map(row => [...row.cells].map(cell => cell.textContent));
+
+  /** @param {Element} box @param {string} sql */
+  const executeIn = (box, sql) => execute({ database: box.getAttribute('data-database') ?? '', sql });
+
+  /** @type {Map<Element, (result: BookResult) => void>} Shows the verdict in the box of an exercise. */
+  const checkers = new Map();
 
   /** @param {HTMLTableElement} table @param {BookResult} result */
   function fillTable(table, { columns = [], rows = [] }) {
     table.hidden = rows.length === 0;
     table.replaceChildren(
       create('thead', create('tr', ...columns.map(name => create('th', name)))),
-      create('tbody', ...rows.map(row => create('tr', ...row.map(createCell)))));
+      create('tbody', ...rows.map(row => create('tr', ...row.map(text => create('td', text))))));
+    makeExplorable(table);
+  }
+
+  /** Returns a button that lists the four tables' columns below the other buttons. @param {Element} box */
+  function createColumnsButton(box) {
+    const button = Object.assign(create('button', 'Columns'), { className: 'show-columns', ariaExpanded: 'false' });
+    const panel = Object.assign(create('div'), { className: 'reference', hidden: true });
+    box.querySelector('.actions')?.after(panel);
+    button.onclick = async () => {
+      panel.hidden = !panel.hidden;
+      button.ariaExpanded = String(!panel.hidden);
+      if (panel.hidden || panel.querySelector('dl')) return;
+      panel.textContent = 'Loading…';
+      const { rows, message } = await executeIn(box, COLUMNS_QUERY);
+      panel.replaceChildren(rows ? columnList(rows) : message);
+    };
+    return button;
   }
 
   /** @param {string} sql @param {string} label */
@@ -75,12 +86,13 @@
   /** Replaces a printed query with an editor and its buttons. @param {Element} box @param {number} position */
   function makeRunnable(box, position) {
     const [printed, actions] = box.children;
-    const table = /** @type {HTMLTableElement} */ (box.querySelector('table'));
+    const table = tableIn(box);
     const editor = createEditor(printed.textContent.trim(), `Query ${position + 1}`);
     const run = Object.assign(create('button', 'Run'), { className: 'run', title: 'Ctrl+Enter' });
     const reset = create('button', 'Reset');
     const status = create('output');
-    const recorded = [...table.children];
+    const [columns, ...rows] = printedRows(box);
+    const recorded = { columns, rows, message: '' };
     let running = false;
 
     function refresh() {
@@ -101,16 +113,16 @@
       if (running) return abort({ message: 'Stopped.' });
       running = true;
       report({ message: 'Running…' });
-      const result = await execute({ database: box.getAttribute('data-database') ?? '', sql: editor.value });
+      const result = await executeIn(box, editor.value);
       running = false;
       fillTable(table, result);
       report(result);
+      checkers.get(box)?.(result);
     };
     reset.onclick = () => {
       editor.value = editor.defaultValue;
-      table.replaceChildren(...recorded);
-      table.hidden = false;
-      report({ message: '' });
+      fillTable(table, recorded);
+      report(recorded);
       run.focus();
     };
     editor.oninput = refresh;
@@ -120,16 +132,33 @@
     addEventListener('resize', refresh);
     box.closest('details')?.addEventListener('toggle', refresh);
     printed.replaceWith(editor);
-    actions.prepend(run, reset, status);
+    actions.prepend(run, reset, createColumnsButton(box), status);
+    fillTable(table, recorded);
     refresh();
   }
 
-  // An exercise gets an empty editor, on the database of its hidden answer.
-  for (const answer of document.querySelectorAll('details .query')) {
-    const blank = /** @type {Element} */ (answer.cloneNode(true));
-    blank.children[0].textContent = '';
-    fillTable(/** @type {HTMLTableElement} */ (blank.querySelector('table')), { message: '' });
-    answer.closest('details')?.before(blank);
+  /** Adds an empty editor above an exercise's hint, on the database of its answer. @param {Element} answer */
+  function addExercise(answer) {
+    const wanted = printedRows(answer);
+    const box = /** @type {Element} */ (answer.cloneNode(true));
+    box.classList.add('exercise');
+    box.children[0].textContent = '';
+    fillTable(tableIn(box), { message: '' });
+    const verdict = Object.assign(create('div'), { className: 'verdict', role: 'status' });
+    tableIn(box).before(verdict);
+    checkers.set(box, result => {
+      verdict.replaceChildren();
+      if (!result.columns) return; // the query failed, or was stopped
+      const { correct, content } = verdictFor(wanted, result, box.matches('[data-mystery] *'));
+      verdict.classList.toggle('correct', correct);
+      verdict.append(...content);
+    });
+    /** @type {Element | null} */
+    let first = answer.closest('details');
+    while (first?.previousElementSibling?.matches('details')) first = first.previousElementSibling;
+    first?.before(box);
   }
+
+  document.querySelectorAll('details .query').forEach(addExercise);
   document.querySelectorAll('.query').forEach(makeRunnable);
 }

@@ -12,7 +12,7 @@
 
 {
   const MAX_ROWS = 500;
-  const MAX_CELL = 10000; // characters
+  const MAX_CELL = 100000; // characters
   const MAX_MEMORY = 256 << 20; // bytes
 
   const scope = /** @type {SqlJsScope} */ (/** @type {unknown} */ (self));
@@ -47,7 +47,9 @@
     const columns = statement.getColumnNames();
     const rows = [];
     while (statement.step()) {
-      if (rows.length === MAX_ROWS) return { columns, rows, message: `Only the first ${MAX_ROWS} rows are shown.` };
+      if (rows.length === MAX_ROWS) {
+        return { columns, rows, more: true, message: `Only the first ${MAX_ROWS} rows are shown.` };
+      }
       rows.push(statement.get(null, { useBigInt: true }).map(asText)); // a time in nanoseconds exceeds a double
     }
     return { columns, rows, message: rows.length === 1 ? '1 row' : `${rows.length} rows` };

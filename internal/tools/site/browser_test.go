@@ -145,6 +145,10 @@ func (b *browser) readChapter(page *manual.Page) {
 			b.t.Errorf("%s: %s\nshowed\n%sthen %s\n%swant\n%s", page.Name, query.Text, recorded, status, got, want)
 		}
 	}
+	b.solveExercises(page)
+	if file := b.eval(`document.querySelector('iframe')?.src ?? ''`); file != "" { // it loads only when in view
+		b.requested.Store(path.Base(file), true)
+	}
 	size := b.transferred()
 	b.t.Logf("%s transfers %d bytes with all its queries", page.Name, size)
 	if size > 2e6 {
@@ -194,8 +198,7 @@ func (b *browser) stopRunawayQuery() {
 }
 
 func (b *browser) openFrontPage() {
-	b.open("")
-	b.await(`frames[0].document.querySelector('#lanes')?.textContent.includes('ReplicaSet')`)
+	b.watchTimeline("", "ReplicaSet")
 	b.audit("light")
 }
 
@@ -205,7 +208,7 @@ func BenchmarkFirstResult(b *testing.B) {
 	for b.Loop() {
 		tab.open("2-revisions.html")
 		tab.choose(0)
-		if status := tab.press(); status != "4 rows" {
+		if status := tab.press(); status != "6 rows" {
 			b.Fatal(status)
 		}
 	}

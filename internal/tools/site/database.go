@@ -72,6 +72,8 @@ var credentialMarks = []string{
 	`"token-secret":`, // a bootstrap token
 }
 
+var errCredential = errors.New("the database holds a private key or a token, and must not be published")
+
 func holdsCredential(database []byte) bool {
 	found := func(mark string) bool { return bytes.Contains(database, []byte(mark)) }
 	return slices.ContainsFunc(credentialMarks, found)

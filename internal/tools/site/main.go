@@ -11,37 +11,41 @@ import (
 	"log"
 	"maps"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 
 	"kuberow/internal/manual"
+	"kuberow/internal/manual/book"
 )
 
 func main() {
 	log.SetFlags(0)
 	dir := flag.String("o", "bin/site", "directory to create")
 	source := flag.String("source", "", "URL of the repository's files, for the links to the code")
+	url := flag.String("url", "", "URL at which the site will be published, for link previews")
 	kuberow := flag.String("kuberow", "bin/kuberow", "the binary that runs the book's commands")
-	update := flag.Bool("update", false, "write no site, but replace the output in the named chapter files")
+	update := flag.Bool("update", false, "write no site, but refresh the named chapters, or the mystery's database")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	if *update {
 		for _, file := range flag.Args() {
-			if err := updateChapter(ctx, *kuberow, file); err != nil {
+			if err := updateFile(ctx, *kuberow, file); err != nil {
 				log.Fatalf("%s: %v", file, err)
 			}
 		}
 		return
 	}
-	if err := (builder{root: ".", kuberow: *kuberow, sourceURL: *source}).write(ctx, *dir); err != nil {
+	if err := (builder{root: ".", kuberow: *kuberow, sourceURL: *source, url: *url}).write(ctx, *dir); err != nil {
 		log.Fatal(err)
 	}
 	log.Printf("wrote the site; to run its queries, serve it, as with: python3 -m http.server -b 127.0.0.1 -d %s", *dir)
 }
 
-func updateChapter(ctx context.Context, kuberow, file string) error {
+func updateFile(ctx context.Context, kuberow, file string) error {
+	if filepath.Base(file) == filepath.Base(book.MysteryArchive) {
+		return updateMystery(ctx, kuberow, file)
+	}
 	chapter, err := os.ReadFile(file)
 	if err != nil {
 		return err
@@ -50,15 +54,17 @@ func updateChapter(ctx context.Context, kuberow, file string) error {
 	if err != nil || r.stale == nil {
 		return err
 	}
-	log.Printf("%s has changed; check the numbers in its commands, prose and picture", file)
+	log.Printf("%s has changed; check the numbers in its prose and picture", file)
 	return os.WriteFile(file, []byte(r.actual), 0o644)
 }
 
 type builder struct {
-	root, kuberow, sourceURL string
+	root, kuberow, sourceURL, url string
 }
 
 const modules = "internal/tools/site/node_modules"
+
+const frontTimeline = "saved-ripple.html"
 
 // engineFiles maps files of the site to those of sql.js.
 var engineFiles = map[string]string{
@@ -88,9 +94,10 @@ func (b builder) build(ctx context.Context) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	edition := manual.Edition{SourceURL: b.sourceURL, URL: b.url}
 	if err := b.checkTools(); err != nil {
 		log.Printf("warning: the site will have no runnable queries and no saved ripple: %v", err)
-		return m.Site(manual.Edition{SourceURL: b.sourceURL})
+		return m.Site(edition)
 	}
 	site := map[string][]byte{}
 	for name, file := range engineFiles {
@@ -98,7 +105,8 @@ func (b builder) build(ctx context.Context) (map[string][]byte, error) {
 			return nil, err
 		}
 	}
-	edition := manual.Edition{SourceURL: b.sourceURL, Databases: map[string][]string{}, Ripple: "saved-ripple.html"}
+	edition.Databases = map[string][]string{}
+	edition.Timelines = map[string]string{"README": frontTimeline}
 	for _, page := range chapters(m) {
 		r, err := record(ctx, b.kuberow, page.Name, page.Source())
 		if err == nil {
@@ -108,9 +116,10 @@ func (b builder) build(ctx context.Context) (map[string][]byte, error) {
 			return nil, fmt.Errorf("%s: %w", page.Path(), err)
 		}
 		edition.Databases[page.Name] = r.databases
+		edition.Timelines[page.Name] = r.timeline
 		maps.Copy(site, r.files)
 	}
-	if site[edition.Ripple], err = saveRipple(ctx, b.kuberow); err != nil {
+	if site[frontTimeline], err = saveRipple(ctx, b.kuberow); err != nil {
 		return nil, fmt.Errorf("save the front page's ripple: %w", err)
 	}
 	pages, err := m.Site(edition)
@@ -123,8 +132,7 @@ func (b builder) checkTools() error {
 	if _, err := os.Stat(filepath.Join(b.root, modules, "sql.js")); err != nil {
 		return fmt.Errorf("make needs npm to install sql.js: %w", err)
 	}
-	_, err := exec.LookPath("sqlite3")
-	return err
+	return nil
 }
 
 func chapters(m *manual.Manual) (pages []*manual.Page) {

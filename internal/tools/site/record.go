@@ -15,7 +15,8 @@ import (
 // A recording is the result of following one chapter.
 type recording struct {
 	databases []string          // the file of each query
-	files     map[string][]byte // those files, and a compressed copy of each
+	timeline  string            // the file of the saved page, if the chapter shows one
+	files     map[string][]byte // those files, and a compressed copy of each database
 	actual    string            // the chapter, with the output of this run
 	stale     error             // where that differs from the printed output
 }
@@ -44,7 +45,7 @@ func record(ctx context.Context, kuberow, name, chapter string) (*recording, err
 		return nil, err
 	}
 	defer w.close()
-	if _, err := w.start(ctx, "kuberow serve --deterministic 7 --secure-port 0", "kuberow: ready"); err != nil {
+	if err := w.serve(ctx); err != nil {
 		return nil, err
 	}
 	r := recorder{workspace: w, name: name, saved: map[string]string{}}
@@ -73,7 +74,11 @@ func (r *recorder) follow(ctx context.Context, step book.Step) (string, error) {
 	case step.Kind == book.Query:
 		return r.query(ctx, step)
 	case step.Kind == book.Action && step.Text == "start three members":
-		_, err := r.start(ctx, "kuberow cluster up 3 --lab --data-dir members", `(?s)(\d: ready.*){3}`)
+		return "", r.startMembers(ctx)
+	case step.Kind == book.Timeline && r.timeline == "":
+		page, err := r.savePage(ctx)
+		r.timeline = r.name + "-ripple.html"
+		r.files[r.timeline] = page
 		return "", err
 	}
 	return "", errors.New("unknown step")
@@ -82,8 +87,9 @@ func (r *recorder) follow(ctx context.Context, step book.Step) (string, error) {
 // query runs a query on the copy that readers get.
 func (r *recorder) query(ctx context.Context, step book.Step) (string, error) {
 	source := filepath.Join(r.dir, step.Database())
-	if step.Database() != book.DefaultDatabase {
-		if err := awaitResult(ctx, source, step); err != nil {
+	if r.hasMembers {
+		printed := func(output string) bool { return output == step.Output }
+		if err := awaitResult(ctx, source, step.Text, printed); err != nil {
 			return "", err
 		}
 	}
@@ -97,10 +103,10 @@ func (r *recorder) query(ctx context.Context, step book.Step) (string, error) {
 }
 
 // awaitResult waits for a member to catch up. Only a single member can be deterministic.
-func awaitResult(ctx context.Context, file string, step book.Step) error {
+func awaitResult(ctx context.Context, file, query string, expected func(string) bool) error {
 	for {
-		output, err := queryFile(ctx, file, step.Text)
-		if err != nil || output == step.Output {
+		output, err := queryFile(ctx, file, query)
+		if err != nil || expected(output) {
 			return err
 		}
 		select {
@@ -122,7 +128,7 @@ func (r *recorder) save(ctx context.Context, source string) error {
 		return err
 	}
 	if holdsCredential(content) {
-		return errors.New("the database holds a private key or a token, and must not be published")
+		return errCredential
 	}
 	r.saved[source] = name
 	r.files[name] = content

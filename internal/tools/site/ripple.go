@@ -29,6 +29,11 @@ func saveRipple(ctx context.Context, kuberow string) ([]byte, error) {
 	if output, err := w.command(ctx, deploy).CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("%w: %s", err, output)
 	}
+	return w.savePage(ctx)
+}
+
+// savePage returns the web UI's saved page, which opens at the last command.
+func (w *workspace) savePage(ctx context.Context) ([]byte, error) {
 	link, err := w.start(ctx, "kuberow ui --no-browser", `http://\S+\?key=\w+`)
 	if err != nil {
 		return nil, err

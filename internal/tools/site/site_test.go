@@ -100,13 +100,20 @@ func TestBook(t *testing.T) {
 		}
 		b.editQueries()
 		b.stopRunawayQuery()
+		b.readVerdicts()
+		b.exploreResults()
+		b.watchTimeline("3-controllers.html", "scheduled")
+		b.watchTimeline("6-deletion.html", "terminating")
 		b.openFrontPage()
 	})
 }
 
 func TestSiteWithoutToolsShowsRecordedOutput(t *testing.T) {
-	t.Setenv("PATH", t.TempDir())
-	site, err := builder{root: repository}.build(t.Context())
+	root := t.TempDir() // it has no sql.js
+	for _, dir := range []string{"docs", book.Dir} {
+		check(t, os.CopyFS(filepath.Join(root, dir), os.DirFS(filepath.Join(repository, dir))))
+	}
+	site, err := builder{root: root}.build(t.Context())
 	check(t, err)
 	html := string(site["1-keys.html"])
 	if !strings.Contains(html, "<td>RollingUpdate</td>") || strings.Contains(html, "queries.js") {

@@ -22,8 +22,9 @@ const pollInterval = 200 * time.Millisecond
 
 // A workspace is a reader's empty directory. Its commands do not see the user's home directory or kubeconfig.
 type workspace struct {
-	dir     string
-	servers []*process.Group
+	dir        string
+	servers    []*process.Group
+	hasMembers bool
 }
 
 func newWorkspace(kuberow string) (*workspace, error) {
@@ -71,6 +72,18 @@ func (w *workspace) run(ctx context.Context, line string) (string, error) {
 		return "", fmt.Errorf("%w: %s", err, output)
 	}
 	return book.Printed(string(output)), nil
+}
+
+// serve starts the cluster with which each chapter begins.
+func (w *workspace) serve(ctx context.Context) error {
+	_, err := w.start(ctx, "kuberow serve --deterministic 7 --secure-port 0", "kuberow: ready")
+	return err
+}
+
+func (w *workspace) startMembers(ctx context.Context) error {
+	w.hasMembers = true
+	_, err := w.start(ctx, "kuberow cluster up 3 --lab --data-dir members", `(?s)(\d: ready.*){3}`)
+	return err
 }
 
 // start runs a server until the workspace closes. It waits for output that matches a pattern, and returns the match.
