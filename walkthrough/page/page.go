@@ -103,7 +103,17 @@ func Files() fs.FS {
 	if err != nil {
 		panic(err) // the directory is part of the program
 	}
-	return files
+	return withResultViewer{files}
+}
+
+// withResultViewer adds the script and the styles that the SQL box shares with the book.
+type withResultViewer struct{ fs.FS }
+
+func (w withResultViewer) Open(name string) (fs.File, error) {
+	if name == "results.js" || name == "results.css" {
+		return manual.OpenStatic(name)
+	}
+	return w.FS.Open(name)
 }
 
 // Handler answers browsers.

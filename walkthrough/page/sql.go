@@ -24,7 +24,7 @@ import (
 const (
 	questionTime   = time.Second
 	rowsAnswered   = 1000
-	charsAnswered  = 2000 // of a value
+	charsAnswered  = 100_000 // of a value; enough to open a whole object
 	maxColumns     = 64
 	maxRowBytes    = 4 << 20 // also of any value that SQLite computes
 	maxResultBytes = 4 << 20

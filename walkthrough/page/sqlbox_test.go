@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 )
 
 func TestExploringOnALaptop(t *testing.T) {
@@ -34,6 +35,20 @@ func TestExploringOnALaptop(t *testing.T) {
 	b.until(`document.querySelectorAll('#answer [open] dt').length === 10`)
 	b.ask(`$('#answer dt button').click()`)
 	b.until(`$('#answer table')?.textContent.includes('mod_revision')`)
+
+	b.ask(`$('#columns summary').click()`)
+	b.until(`$('#columns dl')?.textContent.includes('raft_logidx, term')`)
+
+	// A long value opens whole from the keyboard, and its cell has the focus again although the result has changed.
+	b.ask(`go({ sql: "SELECT count(*), json_object('a', hex(zeroblob(3000)), 'z', '<b>') FROM deployments" })`)
+	b.until(visible("#answer .json"))
+	b.ask(`$('#answer .json').focus()`)
+	b.do(chromedp.KeyEvent(kb.ArrowLeft + kb.Enter))
+	b.until(`$('dialog pre')?.textContent.endsWith('",\n  "z": "<b>"\n}') && !view.at`)
+	s.apply("other", 1)
+	b.until(`$('#answer td').textContent === '2'`)
+	b.do(chromedp.KeyEvent(kb.Escape))
+	b.until(`!$('dialog') && document.activeElement === $('#answer .json')`)
 
 	// Hold back every request, as a busy server does.
 	b.ask(`(send => {

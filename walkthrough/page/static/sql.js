@@ -42,6 +42,9 @@ class SQLBox {
       addEventListener(type, () => { this.#pinned = false; }, { capture: true, passive: true });
     }
     element('#csv', HTMLElement).addEventListener('click', () => this.#export().catch(error => this.#fail(error)));
+    const columns = element('#columns', HTMLDetailsElement);
+    columns.addEventListener('toggle', () => columns.open && this.#listColumns().catch(error => this.#fail(error)));
+    columns.addEventListener('keydown', event => event.key === ' ' && event.stopPropagation()); // Space also replays
     this.#input.addEventListener('keydown', e => e.key === 'Enter' && (e.ctrlKey || e.metaKey) && submit());
   }
 
@@ -96,9 +99,19 @@ class SQLBox {
     if (query !== this.#wanted.query) return;
     if (error) throw new Error(warning ? `${error}. ${warning}` : error);
     const count = `${more ? 'The first ' : ''}${num(rows.length)} row${rows.length === 1 ? '' : 's'}`;
+    const previous = this.#output.querySelector('table');
+    const focused = [...this.#output.querySelectorAll('.cell')].findIndex(cell => cell === document.activeElement);
     write(this.#output, `<small class="soft">${count}${live ? ', live' : ` at revision ${revision}`}</small>`
       + (warning ? `<p class="bad">${esc(warning)}</p>` : '')
       + resultHTML(query, columns, rows));
+    const table = this.#output.querySelector('table');
+    if (table && table !== previous) makeExplorable(table)[focused]?.focus({ preventScroll: true });
+  }
+
+  async #listColumns() {
+    /** @type {QueryResult} */
+    const { rows, error } = await (await this.#post(COLUMNS_QUERY, 'json')).json();
+    element('#columns div', HTMLElement).replaceChildren(error || columnList(rows));
   }
 
   async #export() {
