@@ -54,9 +54,10 @@ func listing(on screen.Screen, p *Page, description string) string {
 
 // Text lays out a page. A terminal cannot follow links, so the text ends with the names of the linked pages.
 func (m *Manual) Text(p *Page, on screen.Screen) string {
-	text := on.Markdown(p.forTerminal().withoutWideTables(widthOf(on)))
+	visible := p.forTerminal()
+	text := on.Markdown(visible.withoutWideTables(widthOf(on)))
 	var related []string
-	for _, link := range linksIn(p.document) {
+	for _, link := range linksIn(visible.document) {
 		if page, _ := m.target(link); page != nil && page != p && !slices.Contains(related, page.Name) {
 			related = append(related, page.Name)
 		}
