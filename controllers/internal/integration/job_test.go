@@ -116,6 +116,22 @@ func storedJob(completions, parallelism int32, change ...func(*batchv1.Job)) *ba
 
 var jobKey = controllers.Key{Namespace: "default", Name: "j"}
 
+// In a foreground deletion, the garbage collector can reach a pod before the Job controller does.
+func TestDeletedJobDoesNotFailForItsPods(t *testing.T) {
+	now := &metav1.Time{Time: controllertest.Now}
+	j := storedJob(1, 1, func(j *batchv1.Job) {
+		j.DeletionTimestamp = now
+		j.Finalizers = []string{metav1.FinalizerDeleteDependents}
+		j.Spec.BackoffLimit = ptr.To[int32](0)
+	})
+	v := controllertest.NewView(t, j, owned(j, "a", corev1.PodRunning, func(p *corev1.Pod) { p.DeletionTimestamp = now }))
+	out := controllers.Job().Step(v, []controllers.Key{jobKey})
+	v.Apply(out, len(out.Writes))
+	if s := v.Get(controllers.Jobs, "default", "j").(*batchv1.Job).Status; s.Failed != 0 || len(s.Conditions) != 0 {
+		t.Errorf("the status is %+v", s)
+	}
+}
+
 // Wherever the server is killed in a step, each pod is counted once.
 func TestAKilledStepLosesNoPod(t *testing.T) {
 	start := func() *controllertest.View {

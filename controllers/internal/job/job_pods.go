@@ -81,6 +81,8 @@ func (s *jobStep) end(p *corev1.Pod) corev1.PodPhase {
 		return ""
 	case p.Status.Phase == corev1.PodSucceeded:
 		return corev1.PodSucceeded
+	case p.Status.Phase != corev1.PodFailed && s.job.DeletionTimestamp != nil:
+		return "" // upstream has released the pod by the time that the garbage collector deletes it
 	case p.Status.Phase == corev1.PodFailed, p.DeletionTimestamp != nil && s.replacesTerminating():
 		if action, _ := failurePolicy(s.job, p); action != batchv1.PodFailurePolicyActionIgnore {
 			return corev1.PodFailed
