@@ -3,7 +3,10 @@ package scenarios
 import (
 	"errors"
 	"slices"
+	"strings"
 	"sync"
+
+	"k8s.io/apimachinery/pkg/types"
 )
 
 // A pair has the two control planes that are compared.
@@ -13,6 +16,7 @@ type pair struct{ upstream, own *cluster }
 type outcome struct {
 	upstream, own history
 	difference    string // from upstream's last state to kuberow's
+	stalled       bool   // upstream reached kuberow's state once its StatefulSet was synced again
 }
 
 // compare runs a plan on both sides, one command at a time, until their states differ.
@@ -39,7 +43,28 @@ func (p pair) compare(commands plan) (o outcome, err error) {
 	phase(commands.start, len(commands.start))
 	phase(commands.random, *steps)
 	phase(commands.finish, len(commands.finish))
+	if err == nil && strings.Contains(o.difference, "+ pods/db-") {
+		o.stalled, err = theirs.catchesUp(o.own[len(o.own)-1])
+	}
 	return o, err
+}
+
+// catchesUp reports whether a world reaches the state of a step after a harmless edit of its StatefulSet.
+func (w *world) catchesUp(with step) (equal bool, err error) {
+	if len(w.list("statefulsets")) == 0 {
+		return false, nil
+	}
+	for _, edit := range []string{"metadata: {annotations: {sync: now}}", "metadata: {annotations: {sync: null}}"} {
+		if _, err := w.sendPatch(types.MergePatchType, "statefulsets", "db", edit); err != nil {
+			return false, err
+		}
+	}
+	w.touch()
+	err = settle(func() bool {
+		equal = slices.Equal(w.state(with.response()), with.state)
+		return equal
+	}, w)
+	return equal, err
 }
 
 func (o *outcome) advance(theirs, ours *world, line string) error {

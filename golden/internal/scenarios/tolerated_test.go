@@ -15,7 +15,6 @@ type tolerance struct {
 	entry string         // quoted from docs/differences.md
 	when  *regexp.Regexp // a line of upstream's state must match, or its last step as a script
 	lines *regexp.Regexp // the lines that may then differ
-	shows *regexp.Regexp // if set, the difference must match
 }
 
 // masks have no further effects, so their lines are left out of the state, and the sequence continues.
@@ -57,18 +56,14 @@ var tolerances = []tolerance{
 			`^poddisruptionbudgets/\S+ status.(expectedPods|conditions)|^resourcequotas/all status.used`),
 	},
 	{
-		entry: "A StatefulSet creates a pod as soon as its deleted claim is gone.",
-		when:  regexp.MustCompile(`\n- persistentvolumeclaims/data-db-\d+ metadata.ownerReferences=.*kind=Pod`),
-		lines: regexp.MustCompile(`^(pods/db|persistentvolumeclaims/data-db|persistentvolumes/pvc)-|` +
-			`^(statefulsets|poddisruptionbudgets|resourcequotas)/\S+ status`),
-		shows: regexp.MustCompile(`\+ pods/db-\d+ kind`),
-	},
-	{
 		entry: "A CronJob restores `lastScheduleTime`",
 		when:  regexp.MustCompile(`^cronjobs/\S+ status.lastScheduleTime=19`),
 		lines: regexp.MustCompile(`^cronjobs/\S+ status.lastScheduleTime`),
 	},
 }
+
+// stall needs no patterns, because compare confirms it by experiment.
+var stall = tolerance{entry: "A StatefulSet creates a pod as soon as its deleted claim is gone, or its name is free."}
 
 // filter returns the lines that the tolerance does not cover, given the facts.
 func (t tolerance) filter(facts, lines []string) []string {
@@ -80,14 +75,14 @@ func (t tolerance) filter(facts, lines []string) []string {
 
 // documented returns the entry that explains an outcome's difference, or "" if none does.
 func (o outcome) documented() string {
+	if o.stalled {
+		return stall.entry
+	}
 	want := o.upstream[len(o.upstream)-1].state
 	got := o.own[len(o.own)-1].state
 	before := o.upstream[max(0, len(o.upstream)-2)].state
 	facts := append([]string{o.own[len(o.own)-1].command + "\n" + delta(before, want)}, want...)
 	for _, t := range tolerances {
-		if t.shows != nil && !t.shows.MatchString(o.difference) {
-			continue
-		}
 		if slices.Equal(t.filter(facts, want), t.filter(facts, got)) {
 			return t.entry
 		}
@@ -99,7 +94,7 @@ func TestTolerancesAreDocumented(t *testing.T) {
 	page, err := os.ReadFile("../../../docs/differences.md")
 	e2e.Must(t, err)
 	text := strings.Join(strings.Fields(string(page)), " ")
-	for _, tolerated := range slices.Concat(masks, tolerances) {
+	for _, tolerated := range slices.Concat(masks, tolerances, []tolerance{stall}) {
 		if !strings.Contains(text, tolerated.entry) {
 			t.Errorf("docs/differences.md has no entry %q", tolerated.entry)
 		}
