@@ -12,6 +12,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/dbfile"
+	"kuberow/walkthrough/internal/gradeviews"
 	"kuberow/walkthrough/internal/sqlquery"
 )
 
@@ -45,6 +46,7 @@ func compile(ctx context.Context, query string) error {
 		return err
 	}
 	defer func() { _ = db.Close() }()
+	query = gradeviews.Prepend(query)
 	var columns []string
 	limits := sqlquery.Limits{RowBytes: maxText}
 	err = sqlquery.Read(ctx, db.DB, sqlquery.WithoutRows(query), limits, func(rows *sql.Rows) (err error) {

@@ -20,6 +20,7 @@ import (
 
 	"kuberow/internal/base/screen"
 	"kuberow/internal/receipt"
+	"kuberow/walkthrough/internal/gradeviews"
 	"kuberow/walkthrough/internal/sqlquery"
 )
 
@@ -170,8 +171,9 @@ func (a *attempt) grade(ctx context.Context, db *sqlx.DB) ([]Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	query = gradeviews.Prepend(a.names.Replace(query))
 	var rows []criterionRow
-	err = sqlquery.Read(ctx, db.DB, a.names.Replace(query), sqlquery.Limits{Rows: maxCriteria + 1}, func(result *sql.Rows) error {
+	err = sqlquery.Read(ctx, db.DB, query, sqlquery.Limits{Rows: maxCriteria + 1}, func(result *sql.Rows) error {
 		rows = nil // the last statement with a result counts
 		return sqlx.StructScan(result, &rows)
 	})

@@ -92,7 +92,7 @@ func (s *Shell) script(ctx context.Context, script string) error {
 	isCluster := row.Scan(&lastProposal, &changes) == nil
 	s.warnOfOldViews(ctx)
 	for _, statement := range sqlquery.Split(script) {
-		r, err := s.execute(ctx, statement)
+		r, err := s.executeWithGradeViews(ctx, statement)
 		if err != nil {
 			return s.explain(ctx, statement, err)
 		}

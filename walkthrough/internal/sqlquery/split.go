@@ -75,6 +75,16 @@ func IsSelect(statement string) bool {
 	return false
 }
 
+// Words returns the tokens of a script in lower case, without comments and without the quotes around names and texts.
+func Words(script string) (words []string) {
+	for _, token := range tokens(script) {
+		if !isComment(token) {
+			words = append(words, strings.ToLower(strings.Trim(token, "'\"`[]")))
+		}
+	}
+	return words
+}
+
 func isComment(token string) bool {
 	return strings.HasPrefix(token, "--") || strings.HasPrefix(token, "/*")
 }
