@@ -1,6 +1,6 @@
 // Package labs embeds the built-in labs, one per folder. docs/writing-labs.md describes their format.
 //
-// Submissions from earlier releases must keep their grades, so the word lists, the words that each setup uses, and
+// Submissions from earlier releases must stay valid, so the word lists, the words that each setup uses, and
 // the order and points of the criteria must not change.
 package labs
 

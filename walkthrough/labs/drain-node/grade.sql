@@ -1,54 +1,39 @@
 -- 9 points for the preparation, 6 for the update and 5 for availability.
 WITH
--- Each version of a pod was current from the revision since until just before the revision until.
-pod AS MATERIALIZED (
-  SELECT key, value AS json, value ->> '$.metadata.name' AS name, value ->> '$.spec.nodeName' AS node,
-    value ->> '$.metadata.ownerReferences[0].kind' AS owner_kind, value ->> '$.metadata.ownerReferences[0].uid' AS owner,
-    iif(key GLOB '/registry/pods/default/*', replace(value ->> '$.metadata.ownerReferences[0].name',
-      '-' || (value ->> '$.metadata.labels.pod-template-hash'), ''), NULL) AS deployment,
-    value ->> '$.status.containerStatuses[0].ready' IS 1 AND value -> '$.metadata.deletionTimestamp' IS NULL AS ready,
-    create_revision AS created, mod_revision AS since,
-    lead(mod_revision, 1, 1e15) OVER (PARTITION BY key ORDER BY mod_revision) AS until
-  FROM kv WHERE key GLOB '/registry/pods/*'
-),
-app(name, replicas, minimum) AS (VALUES ('portal', 3, 2), ('broker', 1, 1), ('indexer', 1, 1)),
-
--- The part of each object that must not change.
-protected AS MATERIALIZED (
-  SELECT id, prev_id, mod_revision, value ->> '$.kind' || ' ' || (value ->> '$.metadata.name') AS object, CASE
-    WHEN key GLOB '/registry/minions/*' THEN json_array(value -> '$.metadata.labels.disk',
-      (SELECT t.value FROM json_each(kv.value, '$.spec.taints') AS t WHERE t.value ->> 'key' = 'dedicated'))
-    WHEN key GLOB '*/crunch' OR key GLOB '/registry/poddisruptionbudgets/*' THEN value -> '$.spec'
-    ELSE value -> '$.spec.template.spec.containers[0].resources.requests' END AS part
-  FROM kv WHERE key GLOB '/registry/minions/*' OR key = '/registry/poddisruptionbudgets/default/broker'
-    OR key IN (SELECT '/registry/deployments/default/' || name FROM (SELECT name FROM app UNION SELECT 'crunch'))
+app AS (
+  SELECT column1 AS app, 'Deployment default/' || column1 AS workload, column2 AS replicas, column3 AS minimum
+  FROM (VALUES ('portal', 3, 2), ('broker', 1, 1), ('indexer', 1, 1))
 ),
 breach AS MATERIALIZED (
-  SELECT 'a forbidden change to the ' || old.object || ' at revision ' || new.mod_revision AS fault
-  FROM lab, protected AS new JOIN protected AS old ON old.id = new.prev_id
-  WHERE new.mod_revision > lab.revision AND new.part IS NOT old.part ORDER BY new.id LIMIT 1
+  SELECT 'a forbidden change to the ' || kind || ' ' || name || ' at revision ' || min(since) AS fault
+  FROM object_versions AS v WHERE in_lab AND previous IS NOT NULL AND CASE
+    WHEN kind = 'Node' THEN json -> '$.metadata.labels.disk' IS NOT previous -> '$.metadata.labels.disk'
+      OR (SELECT value FROM json_each(v.json, '$.spec.taints') WHERE value ->> 'key' = 'dedicated')
+        IS NOT (SELECT value FROM json_each(previous, '$.spec.taints') WHERE value ->> 'key' = 'dedicated')
+    WHEN ref IN ('Deployment default/crunch', 'PodDisruptionBudget default/broker')
+      THEN json -> 'spec' IS NOT previous -> 'spec'
+    WHEN ref IN (SELECT workload FROM app) THEN json -> '$.spec.template.spec.containers[0].resources.requests'
+      IS NOT previous -> '$.spec.template.spec.containers[0].resources.requests' END
 ),
-
 budget AS (
-  SELECT json_extract(o.json, '$.status.expectedPods', '$.status.desiredHealthy') AS counts,
-    o.json ->> '$.status.disruptionsAllowed' AS allowed, min(deployment IS 'portal') AS exact
-  FROM all_objects AS o JOIN selector_matches AS m USING (key) JOIN pod ON pod.key = pod_key AND until = 1e15
-  WHERE o.key GLOB '/registry/poddisruptionbudgets/default/*' GROUP BY o.key HAVING max(deployment IS 'portal')
+  SELECT json_extract(status, '$.expectedPods', '$.desiredHealthy') AS counts,
+    status ->> 'disruptionsAllowed' AS allowed, min(workload IS 'Deployment default/portal') AS exact
+  FROM lab_objects AS o JOIN selector_targets USING (ref) JOIN pod_versions AS pod ON pod.ref = target AND is_current
+  WHERE kind = 'PodDisruptionBudget' GROUP BY o.ref HAVING max(workload IS 'Deployment default/portal')
 ),
 agent AS (
   SELECT count(DISTINCT node) AS nodes
-  FROM live JOIN pod ON pod.owner = live.uid AND until = 1e15 AND ready
-  JOIN pod_volumes AS v ON v.key = pod.key JOIN volume_mounts AS m ON m.key = pod.key AND m.volume = v.volume
-  WHERE live.key = '/registry/daemonsets/default/collector' AND v.type = 'hostPath' AND rtrim(source, '/') = '/var/log'
-    AND read_only
+  FROM owned_pods CROSS JOIN pod_volumes USING (key) CROSS JOIN volume_mounts USING (key, volume)
+  WHERE workload = 'DaemonSet default/collector' AND ready
+    AND type = 'hostPath' AND rtrim(source, '/') = '/var/log' AND read_only
 ),
 
 template AS (
   SELECT json -> '$.spec.template.spec' AS spec, json -> '$.spec.template.spec.affinity.nodeAffinity'
     -> '$.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms' AS terms
-  FROM lab LEFT JOIN all_objects ON key = '/registry/deployments/default/indexer'
+  FROM lab LEFT JOIN lab_objects ON ref = 'Deployment default/indexer'
 ),
--- A node must match any one term, and all of that term's expressions. The disks include one that a future node may have.
+-- A node must match any one term, and all of that term's expressions. The disks include one of a future node.
 eligible AS (
   SELECT group_concat(disk.value, ', ') AS disks FROM template, json_each('["ssd","nvme","hdd","others"]') AS disk
   WHERE EXISTS (SELECT * FROM json_each(terms) AS term WHERE (
@@ -60,50 +45,46 @@ eligible AS (
 -- The best of the pods that were ready on the reserved node.
 guest AS (
   SELECT CASE
-    WHEN (SELECT node FROM pod AS first WHERE first.since = pod.created) IS NOT NULL THEN 'it bypassed the scheduler'
+    WHEN (SELECT min(node IS NOT NULL) FROM pod_versions WHERE uid = pod.uid) THEN 'it bypassed the scheduler'
     WHEN json ->> '$.spec.priority' <= 0 OR NOT EXISTS (SELECT * FROM all_objects AS class
       WHERE class.key = '/registry/priorityclasses/' || (pod.json ->> '$.spec.priorityClassName')
         AND class.name NOT GLOB 'system-*' AND class.json ->> 'globalDefault' IS NOT 1)
       THEN 'it has no PriorityClass of your own, or that is the global default'
     WHEN NOT EXISTS (SELECT * FROM json_each(pod.json, '$.spec.tolerations') WHERE value ->> 'key' = 'dedicated')
       THEN 'it tolerates taints with any key' END AS fault
-  FROM pod WHERE deployment = 'indexer' AND node = 'node-3' AND ready ORDER BY fault LIMIT 1
+  FROM app JOIN pod_versions AS pod USING (workload)
+  WHERE app = 'indexer' AND node = 'node-3' AND ready ORDER BY 1 LIMIT 1
 ),
-
 intruder AS (
-  SELECT name || ' was on the reserved node at revision ' || min(since) AS fault FROM pod
-  WHERE deployment IN ('portal', 'broker') AND node = 'node-3'
+  SELECT name || ' was on the reserved node at revision ' || min(since) AS fault
+  FROM app JOIN pod_versions USING (workload) WHERE app IN ('portal', 'broker') AND node = 'node-3'
 ),
 
 -- The first installation counts: a reboot cannot be taken back.
 reboot AS MATERIALIZED (
   SELECT revision, CASE
     WHEN revision IS NULL THEN 'the firmware is not installed'
-    WHEN value ->> '$.spec.unschedulable' IS NOT 1 THEN 'the node was not cordoned at revision ' || revision
-    ELSE (SELECT name || ' was on the node at revision ' || revision FROM pod
-      WHERE node = 'node-1' AND since <= revision AND revision < until AND owner_kind IS NOT 'DaemonSet'
-        AND json ->> '$.status.phase' NOT IN ('Succeeded', 'Failed')) END AS fault
-  FROM (SELECT min(mod_revision) AS revision, value FROM kv
-    WHERE key = '/registry/minions/node-1' AND value ->> '$.metadata.annotations.firmware' = '2')
+    WHEN json ->> '$.spec.unschedulable' IS NOT 1 THEN 'the node was not cordoned at revision ' || revision
+    ELSE (SELECT name || ' was on the node at revision ' || revision FROM pod_versions
+      WHERE node = 'node-1' AND revision BETWEEN since AND until AND phase NOT IN ('Succeeded', 'Failed')
+        AND coalesce(workload, '') NOT GLOB 'DaemonSet *') END AS fault
+  FROM (SELECT min(since) AS revision, json FROM object_versions
+    WHERE ref = 'Node node-1' AND json ->> '$.metadata.annotations.firmware' = '2')
 ),
 job AS (
   SELECT CASE
-    WHEN value IS NULL THEN 'the Job does not exist'
-    WHEN revision IS NULL OR create_revision < revision THEN 'it was created before the installation'
-    WHEN EXISTS (SELECT * FROM kv AS past WHERE past.key = live.key AND past.mod_revision >= kv.create_revision
-      AND json_extract(past.value, '$.spec.completions', '$.spec.parallelism') <> '[6,2]')
+    WHEN count(*) = 0 THEN 'the Job does not exist'
+    WHEN revision IS NULL OR min(since) < revision THEN 'it was created before the installation'
+    WHEN max(json_extract(v.json, '$.spec.completions', '$.spec.parallelism') <> '[6,2]')
       THEN 'it was not set to six pods, two at a time, throughout'
-    WHEN value ->> '$.status.succeeded' IS NOT 6 THEN 'it has not completed'
-    ELSE (SELECT pod.name || ' ran on ' || node FROM pod WHERE owner = live.uid AND node <> 'node-1') END AS fault
-  FROM reboot LEFT JOIN live ON live.key = '/registry/jobs/default/burn-in' LEFT JOIN kv USING (id)
+    WHEN status ->> 'succeeded' IS NOT 6 THEN 'it has not completed'
+    ELSE (SELECT name || ' ran on ' || node FROM pod_versions WHERE workload_uid = v.uid AND node <> 'node-1')
+    END AS fault
+  FROM reboot, lab_objects JOIN object_versions AS v USING (ref, uid) WHERE ref = 'Job default/burn-in'
 ),
--- The number of ready pods can only fall at a revision that replaces a ready version.
-outage AS MATERIALIZED (
-  SELECT app.name, app.name || ' had too few ready pods at revision ' || min(gone.until) AS fault
-  FROM app JOIN pod AS gone ON deployment = app.name AND ready AND until < 1e15
-  WHERE minimum > (
-    SELECT count(*) FROM pod WHERE deployment = app.name AND ready AND since <= gone.until AND gone.until < until)
-  GROUP BY app.name
+outage AS (
+  SELECT app, app || ' had too few ready pods at revision ' || min(revision) AS fault
+  FROM app JOIN workload_readiness USING (workload) WHERE ready_pods < minimum GROUP BY app
 ),
 
 result(criterion, points, fault, hint) AS (
@@ -126,21 +107,19 @@ result(criterion, points, fault, hint) AS (
   UNION ALL SELECT 'the node was empty for the update', 3, fault,
     'Which pods does `kubectl get pods -o wide` show there? After a premature installation, start over.' FROM reboot
   UNION ALL SELECT 'the node is back in service', 1, coalesce(fault,
-      iif(json IS NULL OR json ->> '$.spec.unschedulable' OR json -> '$.spec.taints' LIKE '%"effect":"No%',
-        'it rejects pods', NULL)),
+      iif(spec IS NULL OR spec ->> 'unschedulable' OR spec -> 'taints' LIKE '%"effect":"No%', 'it rejects pods', NULL)),
     iif(fault IS NULL, 'What undoes a cordon?', 'This counts once the firmware is installed on an empty node.')
-    FROM reboot LEFT JOIN all_objects ON key = '/registry/minions/node-1'
+    FROM reboot LEFT JOIN lab_objects ON ref = 'Node node-1'
   UNION ALL SELECT 'the burn-in completed', 2, fault,
     'Which two fields of a Job count its pods? What keeps them on one node?' FROM job
 ),
 care(criterion, points, fault, hint) AS (
-  SELECT 'portal stayed available', 2, (SELECT fault FROM outage WHERE name = 'portal'),
+  SELECT 'portal stayed available', 2, (SELECT fault FROM outage WHERE app = 'portal'),
     'Was there a budget by then? It limits evictions, but not deletions.'
-  UNION ALL SELECT 'the single replicas stayed available', 2, (SELECT fault FROM outage WHERE name <> 'portal'),
+  UNION ALL SELECT 'the single replicas stayed available', 2, (SELECT fault FROM outage WHERE app <> 'portal'),
     'An eviction removes a pod before its replacement is ready. What starts the replacement first?'
   UNION ALL SELECT 'the replica counts are restored', 1, (
-      SELECT app.name || ' has extra, missing or unready pods'
-      FROM app LEFT JOIN all_objects ON key = '/registry/deployments/default/' || app.name
+      SELECT app || ' has extra, missing or unready pods' FROM app LEFT JOIN lab_objects ON ref = workload
       WHERE json_extract(json, '$.spec.replicas', '$.status.replicas', '$.status.readyReplicas')
         IS NOT json_array(replicas, replicas, replicas)),
     'Does `kubectl get deployments` match the table in the task?'

@@ -1,22 +1,11 @@
 -- 13 points for access, 3 for hardening and 4 for breaking nothing. The view rbac_permissions knows only the present,
 -- so this query derives permissions from every version of the roles and bindings.
 WITH
--- Each version of an object was current from the revision since until just before the revision until.
-span AS MATERIALIZED (
-  SELECT key, value AS json, value ->> '$.kind' AS kind, value ->> '$.metadata.namespace' AS namespace,
-    value ->> '$.metadata.name' AS name, mod_revision AS since,
-    lead(mod_revision, 1, 1e15) OVER (PARTITION BY key ORDER BY mod_revision) AS until
-  FROM kv WHERE key GLOB '/registry/pods/studio/*' OR key GLOB '/registry/serviceaccounts/studio/*'
-    OR key GLOB '/registry/role*' OR key GLOB '/registry/clusterrole*'
-),
-app(app) AS (VALUES ('deployer'), ('monitor'), ('website')),
+app AS (SELECT value AS app, 'Deployment studio/' || value AS workload
+  FROM json_each('["deployer","monitor","website"]')),
 pod AS MATERIALIZED (
-  SELECT span.*, app, json ->> '$.spec.serviceAccountName' AS account,
-    json ->> '$.status.containerStatuses[0].ready' IS 1 AS ready,
-    instr(json -> '$.spec.volumes', '"serviceAccountToken"') > 0 IS TRUE AS has_token
-  FROM span JOIN app
-    ON json ->> '$.metadata.ownerReferences[0].name' = app || '-' || (json ->> '$.metadata.labels.pod-template-hash')
-  WHERE kind = 'Pod' AND json -> '$.metadata.deletionTimestamp' IS NULL
+  SELECT *, json ->> '$.spec.serviceAccountName' AS account, instr(json, '"serviceAccountToken":') > 0 AS has_token
+  FROM app JOIN pod_versions USING (workload) WHERE NOT terminating
 ),
 need(app, scope, verb, api_group, resource, object) AS (VALUES
   ('deployer', 'studio', 'get', '', 'configmaps', 'rollplan'),
@@ -28,11 +17,11 @@ need(app, scope, verb, api_group, resource, object) AS (VALUES
 ),
 
 binding AS MATERIALIZED (
-  SELECT account, b.name, coalesce(namespace, '*') AS scope, since, until,
-    iif(b.json ->> '$.roleRef.kind' = 'Role', '/registry/roles/' || namespace, '/registry/clusterroles')
-      || '/' || (b.json ->> '$.roleRef.name') AS role
-  FROM span AS b, json_each(b.json, '$.subjects') AS s, (SELECT DISTINCT account FROM pod)
-  WHERE CASE s.value ->> 'kind'
+  SELECT account, name, iif(namespace = '', '*', namespace) AS scope, since, until, is_current, in_lab,
+    iif(b.json ->> '$.roleRef.kind' = 'Role', 'Role ' || namespace || '/', 'ClusterRole ')
+      || (b.json ->> '$.roleRef.name') AS role
+  FROM object_versions AS b, json_each(b.json, '$.subjects') AS s, (SELECT DISTINCT account FROM pod)
+  WHERE kind GLOB '*RoleBinding' AND CASE s.value ->> 'kind'
     WHEN 'ServiceAccount' THEN s.value ->> 'name' = account AND coalesce(s.value ->> 'namespace', namespace) = 'studio'
     WHEN 'User' THEN s.value ->> 'name' = 'system:serviceaccount:studio:' || account
     ELSE s.value ->> 'name' IN ('system:serviceaccounts:studio', 'system:serviceaccounts', 'system:authenticated') END
@@ -40,16 +29,18 @@ binding AS MATERIALIZED (
 -- The built-in bindings are left out while they and their roles are unchanged.
 permission AS MATERIALIZED (
   SELECT account, b.name AS binding, scope, verb.value AS verb, api.value AS api_group, target.value AS resource,
-    only.value AS object, max(b.since, r.since) AS since, min(b.until, r.until) AS until
-  FROM lab, binding AS b JOIN span AS r ON r.key = role AND r.until > lab.revision,
+    only.value AS object, max(b.since, r.since) AS since, min(b.until, r.until) AS until,
+    b.is_current AND r.is_current AS is_current
+  FROM binding AS b CROSS JOIN object_versions AS r ON ref = role AND (at_start OR r.in_lab),
     json_each(r.json, '$.rules') AS rule, json_each(rule.value, '$.verbs') AS verb
   LEFT JOIN json_each(rule.value, '$.apiGroups') AS api LEFT JOIN json_each(rule.value, '$.resources') AS target
   LEFT JOIN json_each(rule.value, '$.resourceNames') AS only
-  WHERE b.name NOT GLOB 'system:*' OR max(b.since, r.since) > lab.revision
+  WHERE b.name NOT GLOB 'system:*' OR b.in_lab OR r.in_lab
 ),
 -- The periods in which an account could make a request.
 allowed AS MATERIALIZED (
-  SELECT n.*, account, since, until, '*' NOT IN (p.verb, p.api_group) AND p.resource = n.resource AS explicit
+  SELECT n.*, account, since, until, is_current,
+    '*' NOT IN (p.verb, p.api_group) AND p.resource = n.resource AS explicit
   FROM need AS n JOIN permission AS p ON p.scope IN (n.scope, '*') AND p.verb IN (n.verb, '*')
     AND p.api_group IN (n.api_group, '*') AND (p.object IS NULL OR p.object = n.object)
     AND p.resource IN (n.resource, '*', replace(n.resource, 'deployments/', '*/'))
@@ -59,11 +50,11 @@ allowed AS MATERIALIZED (
 present AS MATERIALIZED (
   SELECT app, min(account) AS account, max(has_token) AS has_token,
     min(instr(pod.json -> '$.spec.imagePullSecrets', '"registry-login"') > 0 IS TRUE) AS pulls,
-    CASE WHEN min(ready) IS NOT 1 THEN app || ' is not ready'
-      WHEN d.json -> '$.status.updatedReplicas' IS NOT d.json -> '$.status.replicas'
-      THEN 'the rollout of ' || app || ' is unfinished' END AS unready
-  FROM app LEFT JOIN (SELECT * FROM pod WHERE until = 1e15) AS pod USING (app)
-  LEFT JOIN all_objects AS d ON d.key = '/registry/deployments/studio/' || app GROUP BY app
+    CASE WHEN min(pod.ready) IS NOT 1 THEN app || ' is not ready'
+      WHEN status -> 'updatedReplicas' IS NOT status -> 'replicas' THEN 'the rollout of ' || app || ' is unfinished'
+    END AS unready
+  FROM app LEFT JOIN (SELECT * FROM pod WHERE is_current) AS pod USING (app)
+  LEFT JOIN lab_objects AS d ON d.ref = app.workload GROUP BY app
 ),
 client AS MATERIALIZED (
   SELECT app, account, pulls, coalesce(unready, CASE
@@ -72,14 +63,14 @@ client AS MATERIALIZED (
         THEN 'it has no valid token' END,
     (SELECT printf('no rule without wildcards lets it %s %s', verb, resource) FROM need AS n
       WHERE n.app = c.app AND (scope, resource) NOT IN (
-        SELECT scope, resource FROM allowed WHERE account = c.account AND until = 1e15 AND explicit))) AS fault
+        SELECT scope, resource FROM allowed WHERE account = c.account AND is_current AND explicit))) AS fault
   FROM (SELECT *, count(*) OVER (PARTITION BY account) AS sharers FROM present) AS c WHERE app <> 'website'
 ),
 -- A RoleBinding cannot grant access to nodes, so such a rule is harmless.
 excess AS MATERIALIZED (
   SELECT app, account, printf('the binding %s lets it %s %s in %s', binding, verb,
     coalesce(resource || '/' || object, 'any ' || resource, 'URLs'), replace(scope, '*', 'the whole cluster')) AS fault
-  FROM app, permission AS p WHERE until = 1e15 AND NOT (resource IS 'nodes' AND scope <> '*') AND NOT EXISTS (
+  FROM app, permission AS p WHERE is_current AND NOT (resource IS 'nodes' AND scope <> '*') AND NOT EXISTS (
     SELECT * FROM need AS n WHERE (n.app, n.scope, n.verb, n.api_group, n.resource, n.object)
       IS (app.app, p.scope, p.verb, p.api_group, p.resource, p.object))
 ),
@@ -89,7 +80,7 @@ leftover AS MATERIALIZED (SELECT min(fault) AS fault FROM excess WHERE account =
 container AS (
   SELECT app, json_patch(coalesce(pod.json -> '$.spec.securityContext', '{}'),
     coalesce(c.json -> '$.securityContext', '{}')) AS context
-  FROM pod JOIN container_specs AS c USING (key) WHERE until = 1e15
+  FROM pod CROSS JOIN container_specs AS c USING (key) WHERE is_current
 ),
 -- Values that the standard forbids wherever they appear, even if a container overrides them.
 forbidden AS (
@@ -112,7 +103,7 @@ forbidden AS (
       'net.ipv4.tcp_keepalive_probes', 'net.ipv4.tcp_rmem', 'net.ipv4.tcp_wmem',
       'net.ipv4.tcp_slow_start_after_idle', 'net.ipv4.tcp_notsent_lowat')
       THEN ' sets the unsafe sysctl ' || atom END AS fault
-  FROM pod, json_tree(pod.json -> '$.spec') AS f WHERE until = 1e15
+  FROM pod, json_tree(pod.json -> '$.spec') AS f WHERE is_current
 ),
 violation AS MATERIALIZED (
   SELECT coalesce((SELECT min(unready) FROM present), (SELECT min(fault) FROM forbidden), min(app || CASE
@@ -125,7 +116,7 @@ violation AS MATERIALIZED (
   FROM container
 ),
 
-moment AS MATERIALIZED (SELECT since AS revision FROM span, lab WHERE since > lab.revision),
+moment AS MATERIALIZED (SELECT since AS revision FROM object_versions WHERE in_lab AND kind <> 'Lease'),
 result(criterion, points, fault, hint) AS (
   SELECT app || ' has its own account', 2, fault,
     'What does /app/work print? Which verb, API group and resource does each path stand for?'
@@ -143,18 +134,16 @@ result(criterion, points, fault, hint) AS (
     'Which field stops the automatic mount? Does it affect existing pods?' FROM present WHERE app = 'website'
   UNION ALL SELECT 'the new accounts can pull images', 1,
     min(app || CASE WHEN account = 'default' THEN ' has no new account' WHEN NOT pulls THEN ' has no pull Secret'
-      WHEN (SELECT json -> 'data' FROM all_objects WHERE key = '/registry/secrets/studio/registry-login') IS NOT (
-        SELECT value -> 'data' FROM kv WHERE key = '/registry/secrets/studio/registry-login' ORDER BY mod_revision)
+      WHEN (SELECT unchanged FROM lab_objects WHERE ref = 'Secret studio/registry-login') IS NOT 1
       THEN ' names a pull Secret that was changed or deleted' END),
     'apps.yaml names no pull Secret. Where did the original pods get it, and when?' FROM present WHERE app <> 'website'
   UNION ALL SELECT 'the on-call team can read logs', 1, coalesce(
-      iif(EXISTS (SELECT * FROM span AS b, json_each(b.json, '$.subjects') AS s
-        WHERE kind = 'ClusterRoleBinding' AND until = 1e15 AND b.json ->> '$.roleRef.name' = 'on-call'
-          AND s.value ->> 'kind' = 'Group' AND s.value ->> 'name' = 'on-call'), NULL, 'the team lost its binding'),
-      (SELECT 'you changed ' || was.name FROM lab, span AS was LEFT JOIN all_objects AS now USING (key)
-        WHERE key IN ('/registry/clusterroles/on-call', '/registry/clusterroles/on-call-pods')
-          AND since <= revision AND revision < until AND coalesce(was.json -> 'aggregationRule', was.json -> 'rules')
-            IS NOT coalesce(now.json -> 'aggregationRule', now.json -> 'rules')),
+      (SELECT iif(count(*), NULL, 'the team lost its binding') FROM role_subjects
+        WHERE (subject, subject_kind, namespace, role) = ('on-call', 'Group', '*', 'on-call')),
+      (SELECT 'you changed ' || v.name FROM object_versions AS v LEFT JOIN lab_objects AS o USING (ref)
+        WHERE ref IN ('ClusterRole on-call', 'ClusterRole on-call-pods') AND at_start
+          AND coalesce(v.json -> 'aggregationRule', v.json -> 'rules')
+            IS NOT coalesce(o.json -> 'aggregationRule', o.json -> 'rules')),
       (SELECT 'it allows: ' || nullif(coalesce(group_concat(rule, ', '), ''), 'get pods, get pods/log, list pods')
         FROM (SELECT DISTINCT trim(printf('%s %s %s %s', verb, resource, api_group, resource_name)) AS rule
           FROM role_rules WHERE key = '/registry/clusterroles/on-call' ORDER BY 1))),
@@ -166,22 +155,21 @@ result(criterion, points, fault, hint) AS (
       WHEN json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce-version"' NOT IN ('latest', 'v1.37')
         THEN 'it pins another version' ELSE fault END,
     iif(fault IS NULL, 'Which mode rejects pods?', 'This counts once the pods meet the standard.')
-  FROM violation LEFT JOIN all_objects ON key = '/registry/namespaces/studio'
+  FROM violation LEFT JOIN lab_objects ON ref = 'Namespace studio'
 ),
 care(criterion, points, fault, hint) AS (
   SELECT 'no request would have been denied', 3, (
       SELECT printf('%s could not %s %s at revision %d', name, verb, resource, revision)
-      FROM moment JOIN pod ON ready AND since <= revision AND revision < until JOIN need USING (app)
+      FROM moment JOIN pod ON ready AND revision BETWEEN since AND until JOIN need USING (app)
       WHERE NOT has_token OR (scope, resource) NOT IN (SELECT scope, resource FROM allowed
-          WHERE account = pod.account AND since <= revision AND revision < until)
-        OR NOT EXISTS (SELECT * FROM span
-          WHERE kind = 'ServiceAccount' AND name = pod.account AND since <= revision AND revision < until)
+          WHERE account = pod.account AND revision BETWEEN since AND until)
+        OR NOT EXISTS (SELECT * FROM object_versions
+          WHERE ref = 'ServiceAccount studio/' || account AND json IS NOT NULL AND revision BETWEEN since AND until)
       ORDER BY revision LIMIT 1),
     'In which order must you grant, switch and revoke? `kubectl auth can-i` tests an account that no pod uses yet.'
   UNION ALL SELECT 'every Deployment stayed available', 1, (
-      SELECT app || ' had no ready pod at revision ' || revision FROM moment, app
-      WHERE NOT EXISTS (SELECT * FROM pod WHERE pod.app = app.app AND ready AND since <= revision AND revision < until)
-      ORDER BY revision LIMIT 1),
+      SELECT app || ' had no ready pod at revision ' || min(revision)
+      FROM app JOIN workload_readiness USING (workload) WHERE ready_pods = 0),
     'What replaces a pod without deleting it first?'
 )
 SELECT criterion, points, fault IS NULL AS passed, coalesce(fault, '') AS seen, hint FROM result

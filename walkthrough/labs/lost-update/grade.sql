@@ -2,17 +2,11 @@
 -- own history.
 WITH
 past AS MATERIALIZED (
-  SELECT new.key, new.value AS now, old.value AS was, new.version, new.mod_revision AS revision, user
-  FROM lab JOIN kv AS new ON new.mod_revision <= lab.revision JOIN request ON request.id = new.request_id
-  LEFT JOIN kv AS old ON old.id = new.prev_id
-  WHERE new.key GLOB '/registry/configmaps/*'
+  SELECT ref, name, json AS now, previous AS was, at_start, revision, user
+  FROM object_versions JOIN request ON revision = since WHERE kind = 'ConfigMap' AND NOT in_lab
 ),
-edit AS (SELECT * FROM past WHERE key = '/registry/configmaps/default/routes'),
--- The current data of the ConfigMaps in default.
-actual AS MATERIALIZED (
-  SELECT name, d.key, d.value FROM all_objects AS o, json_each(o.json, '$.data') AS d
-  WHERE o.key GLOB '/registry/configmaps/default/*'
-),
+edit AS (SELECT *, row_number() OVER (ORDER BY revision) AS version FROM past WHERE ref = 'ConfigMap default/routes'),
+actual AS (SELECT name, item, value FROM config_entries WHERE ref GLOB 'ConfigMap default/*' AND is_current),
 
 question(position, item, criterion, points, expected, hint) AS (
   -- A watch with a selector reports a write if the old or the new version matches.
@@ -34,14 +28,13 @@ question(position, item, criterion, points, expected, hint) AS (
 ),
 -- Only the list of victims can be in another order.
 answer AS (
-  SELECT key AS item, value AS typed,
+  SELECT item, value AS typed,
     replace(lower(replace(trim(value, ', ' || char(10)), ' ', '')), 'carla,ben', 'ben,carla') AS given
   FROM actual WHERE name = 'answer'
 ),
 
 wanted(name, key, value) AS (
-  SELECT 'display', now ->> '$.metadata.name', now ->> '$.data.price'
-  FROM (SELECT now, max(revision) FROM past GROUP BY key) WHERE now ->> '$.metadata.labels.sale' = 'yes'
+  SELECT 'display', name, now ->> '$.data.price' FROM past WHERE at_start AND now ->> '$.metadata.labels.sale' = 'yes'
   -- The data before the stale write, with the script's key and the one later write of setup.txt.
   UNION ALL SELECT 'routes', d.key, d.value FROM edit, json_each(json_patch(was -> 'data',
     '{"gifts": "gifts-v1", "search": "search-v4", "help": null, "faq": "faq-v1"}')) AS d WHERE user = 'dana'
@@ -51,44 +44,40 @@ difference AS (
   FROM (SELECT * FROM (SELECT * FROM wanted UNION ALL SELECT * FROM actual) GROUP BY 1, 2, 3 HAVING count(*) = 1)
   GROUP BY name
 ),
-mine AS (SELECT kv.* FROM kv, lab WHERE mod_revision > lab.revision),
+mine AS NOT MATERIALIZED (SELECT *, since AS revision FROM object_versions WHERE in_lab),
 
 -- The versions of the Deployment that were written during the lab.
 app AS MATERIALIZED (
-  SELECT mod_revision AS revision, id IN (SELECT id FROM live) AS is_current, managed_fields,
-    value ->> '$.spec.replicas' AS replicas, value ->> '$.spec.template.spec.containers[0].image' AS image,
-    value ->> '$.spec.paused' IS NOT 1 AND value -> '$.status.observedGeneration' = value -> '$.metadata.generation'
-      AND value -> '$.status.updatedReplicas' = value -> '$.status.replicas'
-      AND value -> '$.status.readyReplicas' = value -> '$.spec.replicas' AS rolled_out,
+  SELECT *, json ->> '$.spec.replicas' AS replicas, json ->> '$.spec.template.spec.containers[0].image' AS image,
     (SELECT json_group_object(e.value ->> 'name', e.value ->> 'value')
-      FROM json_each(mine.value, '$.spec.template.spec.containers[0].env') AS e) AS env
-  FROM mine WHERE key = '/registry/deployments/default/pricing'
+      FROM json_each(mine.json, '$.spec.template.spec.containers[0].env') AS e) AS env
+  FROM mine WHERE ref = 'Deployment default/pricing'
 ),
 owned(manager, field) AS MATERIALIZED (
   SELECT m.value ->> 'manager', iif(f.key GLOB 'k:*', substr(f.key, 3) ->> 'name', substr(f.key, 3))
-  FROM app, json_each(managed_fields) AS m, json_tree(m.value, '$.fieldsV1."f:spec"') AS f
+  FROM app JOIN kv ON mod_revision = revision, json_each(managed_fields) AS m,
+    json_tree(m.value, '$.fieldsV1."f:spec"') AS f
   WHERE is_current AND (f.key IN ('f:replicas', 'f:image') OR f.value -> '$."f:value"' IS NOT NULL)
     AND (m.value ->> 'operation' = 'Apply' OR f.key = 'f:replicas')
 ),
 shipped AS MATERIALIZED (
-  SELECT env, rolled_out, CASE
+  SELECT env, ready AND spec ->> 'paused' IS NOT 1 AS rolled_out, CASE
     WHEN image IS NOT 'nginx:1.28' THEN 'it does not have the new image'
     WHEN env ->> 'LOG_LEVEL' IS NOT 'info' THEN 'LOG_LEVEL is not info'
     WHEN ('pipeline', 'image') NOT IN owned OR ('pipeline', 'LOG_LEVEL') NOT IN owned
       THEN 'pipeline has not applied both fields' END AS fault
-  FROM lab LEFT JOIN app ON is_current
+  FROM lab LEFT JOIN app ON is_current LEFT JOIN lab_objects USING (ref)
 ),
 
 result(position, criterion, points, fault, hint) AS (
   SELECT 5, 'the cache is up to date', 2, coalesce(
-      (SELECT 'you changed a product at revision ' || mod_revision FROM mine
-        WHERE key GLOB '/registry/configmaps/shelf/*' AND key NOT GLOB '*/kube-root-ca.crt'
-          AND key IN (SELECT key FROM past)),
+      (SELECT 'you changed a product at revision ' || min(revision) FROM mine
+        WHERE namespace = 'shelf' AND name <> 'kube-root-ca.crt' AND ref IN (SELECT ref FROM past)),
       (SELECT fault FROM difference WHERE name = 'display')),
     'A resumed watch and a new list end in the same state. Which entries must leave the cache?'
   UNION ALL SELECT 9, 'the lost changes are merged', 3, coalesce(
-      (SELECT 'you deleted it at revision ' || mod_revision FROM mine
-        WHERE key = '/registry/configmaps/default/routes' AND version = 0),
+      (SELECT 'you deleted it at revision ' || revision FROM mine
+        WHERE ref = 'ConfigMap default/routes' AND json IS NULL),
       (SELECT fault FROM difference WHERE name = 'routes')),
     'Removing a key is a change too. What was written after the stale write?'
   UNION ALL SELECT 10, 'the release is applied', 2,

@@ -1,32 +1,22 @@
 -- 5 points for the backup, 12 for the move and 3 for working safely.
 WITH
--- Each version of an object was current from the revision since until just before the revision until.
-span AS MATERIALIZED (
-  SELECT value AS json, value ->> '$.kind' AS kind, value ->> '$.metadata.namespace' AS namespace,
-    value ->> '$.metadata.name' AS name, value ->> '$.metadata.uid' AS uid, mod_revision AS since,
-    lead(mod_revision, 1, 1e15) OVER (PARTITION BY key ORDER BY mod_revision) AS until
-  FROM kv WHERE key GLOB '/registry/pods/*' OR key GLOB '/registry/persistentvolume*'
-),
 -- The volume of the setup. json is its current state, or NULL if it was deleted.
 original AS MATERIALIZED (
-  SELECT was.uid, was.json ->> '$.spec.claimRef.uid' AS first_claim, now.json
-  FROM lab JOIN span AS was ON was.kind = 'PersistentVolume' AND was.since <= revision AND revision < was.until
-  LEFT JOIN span AS now ON now.uid = was.uid AND now.until = 1e15
+  SELECT ref, uid, v.json ->> '$.spec.claimRef.uid' AS first_claim, now.json
+  FROM object_versions AS v LEFT JOIN all_objects AS now USING (key, uid) WHERE v.kind = 'PersistentVolume' AND at_start
 ),
 -- The PersistentVolumes that each version of a pod mounts.
 mount AS MATERIALIZED (
-  SELECT pod.since, rtrim(m.value ->> 'mountPath', '/') AS path, pv.uid AS volume,
+  SELECT pod.uid, pod.since, rtrim(m.value ->> 'mountPath', '/') AS path, pv.uid AS volume,
     coalesce(m.value ->> 'subPath', m.value ->> 'subPathExpr') AS part,
     m.value ->> 'readOnly' OR v.value ->> '$.persistentVolumeClaim.readOnly' AS read_only,
     claim.uid AS claim, pv.json ->> '$.spec.storageClassName' AS class, v.value -> 'ephemeral' IS NOT NULL AS ephemeral
-  FROM span AS pod, json_each(pod.json, '$.spec.containers[0].volumeMounts') AS m,
-    json_each(pod.json, '$.spec.volumes') AS v
-  CROSS JOIN span AS claim ON claim.kind = 'PersistentVolumeClaim' AND claim.namespace = pod.namespace
-    AND claim.since <= pod.since AND pod.since < claim.until AND claim.name = iif(v.value -> 'ephemeral' IS NULL,
-      v.value ->> '$.persistentVolumeClaim.claimName', pod.name || '-' || (v.value ->> 'name'))
-  CROSS JOIN span AS pv ON pv.kind = 'PersistentVolume' AND pv.name = claim.json ->> '$.spec.volumeName'
-    AND pv.since <= pod.since AND pod.since < pv.until
-  WHERE m.value ->> 'name' = v.value ->> 'name'
+  FROM pod_versions AS pod, json_each(pod.json, '$.spec.containers[0].volumeMounts') AS m
+  JOIN json_each(pod.json, '$.spec.volumes') AS v ON m.value ->> 'name' = v.value ->> 'name'
+  CROSS JOIN object_versions AS claim ON claim.ref = 'PersistentVolumeClaim ' || pod.namespace || '/'
+    || iif(ephemeral, pod.name || '-' || (v.value ->> 'name'), v.value ->> '$.persistentVolumeClaim.claimName')
+  CROSS JOIN object_versions AS pv ON pv.ref = 'PersistentVolume ' || (claim.json ->> '$.spec.volumeName')
+  WHERE pod.since BETWEEN claim.since AND claim.until AND pod.since BETWEEN pv.since AND pv.until
 ),
 
 class AS (
@@ -38,72 +28,61 @@ class AS (
     WHEN json ->> 'volumeBindingMode' = 'Immediate' THEN 'it does not wait for a pod'
     WHEN json ->> '$.metadata.annotations."storageclass.kubernetes.io/is-default-class"' = 'true'
       THEN 'it is a default class' END AS fault
-  FROM lab LEFT JOIN all_objects ON key = '/registry/storageclasses/durable'
+  FROM lab LEFT JOIN lab_objects ON ref = 'StorageClass durable'
 ),
 backup AS (
   SELECT count(*) AS runs, max(EXISTS (
       SELECT * FROM mount WHERE since = pod.since AND path = '/backup' AND class = 'durable' AND volume <> original.uid
         AND volume IN (SELECT uid FROM live))) AS kept,
     max(EXISTS (SELECT * FROM mount WHERE since = pod.since AND path = '/scratch' AND ephemeral)) AS ephemeral
-  FROM span AS pod JOIN mount USING (since), original
-  WHERE pod.json ->> '$.status.phase' = 'Succeeded' AND path = '/data' AND part IS NULL AND claim = first_claim
+  FROM pod_versions AS pod JOIN mount USING (since), original
+  WHERE phase = 'Succeeded' AND path = '/data' AND part IS NULL AND claim = first_claim
     AND (SELECT group_concat(value, ' ') FROM json_each(pod.json, '$.spec.containers[0].command'))
       = 'sh -c tar -cvf /scratch/db.tar -C /data . && cp /scratch/db.tar /backup/'
 ),
 
 moved AS (
-  SELECT claim.json ->> '$.status.capacity.storage' AS size FROM original JOIN all_objects AS claim
-    ON claim.uid = original.json ->> '$.spec.claimRef.uid'
-  WHERE claim.namespace = 'retail' AND claim.json ->> '$.status.phase' = 'Bound'
-    AND claim.json -> '$.metadata.deletionTimestamp' IS NULL
+  SELECT status ->> '$.capacity.storage' AS size FROM original, lab_objects AS claim
+  WHERE namespace = 'retail' AND claim.uid = original.json ->> '$.spec.claimRef.uid' AND status ->> 'phase' = 'Bound'
 ),
 edited AS (
-  SELECT new.since FROM original JOIN span AS new USING (uid)
-  JOIN span AS old ON old.uid = new.uid AND old.until = new.since JOIN request ON revision = new.since
-  WHERE old.json -> '$.spec.capacity' <> new.json -> '$.spec.capacity' AND cause_revision = 0
+  SELECT since FROM original JOIN object_versions AS v USING (ref, uid) JOIN request ON revision = since
+  WHERE previous -> '$.spec.capacity' <> v.json -> '$.spec.capacity' AND cause_revision = 0
     AND (user NOT GLOB 'system:*' OR user = 'system:admin')
 ),
 -- The running versions of the database's pods.
 server AS MATERIALIZED (
-  SELECT *, uid IN (SELECT span.uid FROM span JOIN mount USING (since) JOIN original ON volume = original.uid
-    WHERE path = '/data' AND part IS NULL) AS has_data
-  FROM span WHERE json -> '$.status.containerStatuses[0].state.running' IS NOT NULL
-    AND json ->> '$.metadata.ownerReferences[0].kind' IN ('ReplicaSet', 'StatefulSet')
-    AND json ->> '$.metadata.ownerReferences[0].name'
-      = 'orders' || coalesce('-' || (json ->> '$.metadata.labels.pod-template-hash'), '')
+  SELECT *, uid IN (SELECT mount.uid FROM mount, original
+    WHERE volume = original.uid AND path = '/data' AND part IS NULL) AS has_data
+  FROM pod_versions WHERE (workload GLOB 'Deployment */orders' OR workload GLOB 'StatefulSet */orders')
+    AND json -> '$.status.containerStatuses[0].state.running' IS NOT NULL
 ),
 -- Other criteria depend on fault. A wrong setting costs only the points of the StatefulSet.
 arrival AS MATERIALIZED (
   SELECT pod.name, CASE
-    WHEN sts.json IS NULL THEN 'the StatefulSet does not exist'
-    WHEN sts.json ->> '$.spec.replicas' <> 1 THEN 'it does not have one replica'
-    WHEN pod.json ->> '$.status.containerStatuses[0].ready' IS NOT 1 THEN 'its pod is not ready'
+    WHEN spec IS NULL THEN 'the StatefulSet does not exist'
+    WHEN spec ->> 'replicas' <> 1 THEN 'it does not have one replica'
+    WHEN pod.ready IS NOT 1 THEN 'its pod is not ready'
     WHEN NOT has_data THEN 'its pod does not have the original volume at /data' END AS fault, CASE
     WHEN EXISTS (SELECT * FROM mount WHERE since = pod.since AND path = '/data' AND read_only) THEN '/data is read-only'
     WHEN pod.json ->> '$.spec.containers[0].image' <> 'redis:7.4'
       OR pod.json -> '$.spec.containers[0].args' IS NOT '["--appendonly","yes"]'
       OR coalesce(pod.json -> '$.spec.containers[0].command' <> '["redis-server"]', 0)
       THEN 'its pod has another image, command or arguments' END AS setting
-  FROM lab LEFT JOIN all_objects AS sts ON sts.key = '/registry/statefulsets/retail/orders'
-  LEFT JOIN server AS pod ON until = 1e15 AND pod.json ->> '$.metadata.ownerReferences[0].uid' = sts.uid LIMIT 1
+  FROM lab LEFT JOIN lab_objects AS sts ON sts.ref = 'StatefulSet retail/orders'
+  LEFT JOIN server AS pod ON is_current AND workload_uid = sts.uid LIMIT 1
 ),
 client AS (
   SELECT CASE
-    WHEN (SELECT fault FROM arrival) IS NOT NULL THEN 'the database has not moved'
-    WHEN alias.json ->> '$.spec.type' IS NOT 'ExternalName' THEN 'orders.sandbox is not an ExternalName Service'
-    WHEN NOT EXISTS (SELECT * FROM label JOIN all_objects AS slice USING (key),
-        json_each(slice.json, '$.endpoints') AS e, arrival
-      WHERE label.name = 'kubernetes.io/service-name' AND namespace = 'retail'
-        AND e.value ->> '$.targetRef.name' = arrival.name
-        AND '.' || rtrim(alias.json ->> '$.spec.externalName', '.')
-          GLOB '*.' || label.value || '.retail.svc.cluster.local')
-      THEN (alias.json ->> '$.spec.externalName') || ' does not lead to the moved database'
-    WHEN app.json -> '$.spec.template.spec' IS NOT (
-      SELECT value -> '$.spec.template.spec' FROM kv WHERE key = app.key ORDER BY mod_revision LIMIT 1)
-      THEN 'storefront was changed'
-    WHEN app.json -> '$.status.readyReplicas' IS NULL THEN 'storefront is not ready' END AS fault
-  FROM lab LEFT JOIN all_objects AS alias ON alias.key = '/registry/services/specs/sandbox/orders'
-  LEFT JOIN all_objects AS app ON app.key = '/registry/deployments/default/storefront'
+    WHEN arrival.fault IS NOT NULL THEN 'the database has not moved'
+    WHEN alias.spec ->> 'type' IS NOT 'ExternalName' THEN 'orders.sandbox is not an ExternalName Service'
+    WHEN NOT EXISTS (SELECT * FROM service_backends WHERE namespace = 'retail' AND pod = arrival.name
+        AND '.' || rtrim(alias.spec ->> 'externalName', '.') GLOB '*.' || service || '.retail.svc.cluster.local')
+      THEN (alias.spec ->> 'externalName') || ' does not lead to the moved database'
+    WHEN (app.spec -> '$.template.spec' = app.was -> '$.spec.template.spec') IS NOT 1 THEN 'storefront was changed'
+    WHEN app.status -> 'readyReplicas' IS NULL THEN 'storefront is not ready' END AS fault
+  FROM arrival LEFT JOIN lab_objects AS alias ON alias.ref = 'Service sandbox/orders'
+  LEFT JOIN lab_objects AS app ON app.ref = 'Deployment default/storefront'
 ),
 
 result(criterion, points, fault, hint) AS (
@@ -138,7 +117,7 @@ care(criterion, points, fault, hint) AS (
   SELECT 'there was never a second database', 2, (
       SELECT name || iif(has_data, ' ran together with another', ' ran without the data') || ' at revision ' || since
       FROM server AS a WHERE NOT has_data
-        OR EXISTS (SELECT * FROM server AS b WHERE b.uid <> a.uid AND b.since <= a.since AND a.since < b.until)
+        OR EXISTS (SELECT * FROM server AS b WHERE b.uid <> a.uid AND a.since BETWEEN b.since AND b.until)
       ORDER BY since LIMIT 1),
     'What does the provisioner do with a claim that no volume is reserved for?'
   UNION ALL SELECT 'the old database is removed', 1, (

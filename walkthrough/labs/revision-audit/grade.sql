@@ -2,78 +2,62 @@
 -- own history.
 WITH
 past AS MATERIALIZED (
-  SELECT kv.key, value, version, mod_revision AS revision, user, origin
-  FROM lab JOIN kv ON mod_revision <= lab.revision JOIN request ON request.id = request_id
-  WHERE kv.key GLOB '/registry/*/default/*'
+  SELECT ref, json, previous, at_start, revision, user, origin
+  FROM object_versions JOIN request ON revision = since WHERE namespace = 'default' AND NOT in_lab
 ),
-app AS (SELECT * FROM past WHERE key = '/registry/deployments/default/catalog'),
-config AS (SELECT * FROM past WHERE key = '/registry/configmaps/default/tuning'),
-fourth AS (SELECT min(revision) AS revision FROM app WHERE value ->> '$.metadata.generation' = 4),
-question(name, criterion, points, expected, hint) AS (
+app AS (SELECT * FROM past WHERE ref = 'Deployment default/catalog'),
+config AS (SELECT * FROM past WHERE ref = 'ConfigMap default/tuning'),
+fourth AS (SELECT min(revision) AS revision FROM app WHERE json ->> '$.metadata.generation' = 4),
+question(item, criterion, points, expected, hint) AS (
   SELECT 'key', 'the key of the Service', 1, '/registry/services/specs/default/catalog',
     'Not every key follows the usual pattern. Which one does the table live have for that resource?'
   UNION ALL SELECT 'reborn', 'when the ConfigMap was recreated', 1, max(revision),
-    'What is the create_revision of its newest row?' FROM config WHERE version = 1
+    'What is the create_revision of its newest row?' FROM config WHERE previous IS NULL
   UNION ALL SELECT 'writes', 'the writes of the controller', 1, count(*),
     'Group its versions by user. Did you stop at the revision in the view lab?' FROM app WHERE user LIKE '%controller'
   UNION ALL SELECT 'stored', 'when generation 4 was stored', 1, revision,
     'A generation is not a version. Several rows have it: which is the first?' FROM fourth
   UNION ALL SELECT 'observed', 'when generation 4 was observed', 1, min(revision),
-    'Which field of the status names a generation?' FROM app WHERE value ->> '$.status.observedGeneration' = 4
+    'Which field of the status names a generation?' FROM app WHERE json ->> '$.status.observedGeneration' = 4
   UNION ALL SELECT 'batch', 'the setting at that time', 2,
-    (SELECT value ->> '$.data.batch' FROM config WHERE revision <= fourth.revision ORDER BY revision DESC),
+    (SELECT json ->> '$.data.batch' FROM config WHERE revision <= fourth.revision ORDER BY revision DESC),
     'All keys share one revision counter. Which is the newest row of the ConfigMap at or below that revision?'
   FROM fourth
   UNION ALL SELECT 'cause', 'the cause', 2, min(revision),
     'An annotation of the pod names what set its limit. Which version of that object first had the value?'
-  FROM past WHERE value ->> '$.spec.limits[0].default.memory' = '64Mi'
+  FROM past WHERE json ->> '$.spec.limits[0].default.memory' = '64Mi'
   UNION ALL SELECT 'trigger', 'the trigger', 2,
-    (SELECT origin FROM past WHERE value ->> '$.spec.containers[0].resources.limits.memory' = '64Mi' ORDER BY revision),
+    (SELECT origin FROM past WHERE json ->> '$.spec.containers[0].resources.limits.memory' = '64Mi' ORDER BY revision),
     'Follow cause_revision from the creation of that pod. Where does the chain end?'
 ),
 answer AS (
-  SELECT d.key AS name, trim(d.value, ' ' || char(10)) AS given FROM all_objects AS o, json_each(o.json, '$.data') AS d
-  WHERE o.key = '/registry/configmaps/default/answer'
+  SELECT item, trim(value, ' ' || char(10)) AS given FROM config_entries
+  WHERE ref = 'ConfigMap default/answer' AND is_current
 ),
 
 pod AS (
-  SELECT json, json -> '$.spec.containers[0]' AS container FROM all_objects JOIN object_owners USING (key)
-  WHERE key GLOB '/registry/pods/default/*' AND (top_kind, top_name) = ('Deployment', 'catalog')
-    AND json -> '$.metadata.deletionTimestamp' IS NULL
+  SELECT *, json -> '$.spec.containers[0]' AS container FROM owned_pods WHERE workload = 'Deployment default/catalog'
 ),
 -- The last data before the deletion, overlaid with the data at the start of the lab.
 wanted AS (
   SELECT key, value FROM json_each(json_patch(
-    (SELECT value -> 'data' FROM config
-      WHERE revision < (SELECT revision FROM config WHERE version = 0) ORDER BY revision DESC),
-    (SELECT value -> 'data' FROM config ORDER BY revision DESC)))
+    (SELECT previous -> 'data' FROM config WHERE json IS NULL), (SELECT json -> 'data' FROM config WHERE at_start)))
 ),
-actual AS (
-  SELECT d.key, d.value FROM all_objects AS o, json_each(o.json, '$.data') AS d
-  WHERE o.key = '/registry/configmaps/default/tuning'
-),
-standalone AS (
-  SELECT value AS json, create_revision < lab.revision AS original
-  FROM lab LEFT JOIN live ON live.key = '/registry/pods/default/sessions' LEFT JOIN kv USING (id)
-),
+actual AS (SELECT item, value FROM config_entries WHERE ref = 'ConfigMap default/tuning' AND is_current),
+standalone AS (SELECT json, original FROM lab LEFT JOIN lab_objects ON ref = 'Pod default/sessions'),
 step AS (
   SELECT user LIKE '%controller' AND impersonator = '' AS by_controller,
-    (new.value ->> '$.status.observedGeneration') - (old.value ->> '$.status.observedGeneration') AS size
-  FROM lab, kv AS new JOIN kv AS old ON old.id = new.prev_id JOIN request ON request.id = new.request_id
-  WHERE new.key = '/registry/deployments/default/catalog' AND new.mod_revision > lab.revision
+    (json ->> '$.status.observedGeneration') - (previous ->> '$.status.observedGeneration') AS size
+  FROM object_versions JOIN request ON revision = since WHERE ref = 'Deployment default/catalog' AND in_lab
 ),
 
 result(criterion, points, fault, hint) AS (
   SELECT 'catalog has guaranteed memory', 3, CASE
-      WHEN (SELECT count(DISTINCT coalesce(value -> 'spec', '')) FROM kv
-        WHERE key = '/registry/limitranges/default/defaults'
-          AND mod_revision >= (SELECT max(revision) FROM past WHERE past.key = kv.key)) > 1
-        THEN 'you changed the LimitRange'
-      WHEN count(*) <> 3 OR total(json ->> '$.status.containerStatuses[0].ready') < 3
-        THEN 'it does not have exactly three pods, all ready'
+      WHEN (SELECT max(json -> 'spec' IS NOT previous -> 'spec') FROM object_versions
+        WHERE ref = 'LimitRange default/defaults' AND in_lab) THEN 'you changed the LimitRange'
+      WHEN count(*) <> 3 OR total(ready) < 3 THEN 'it does not have exactly three pods, all ready'
       WHEN max(json_extract(container, '$.image', '$.command', '$.args') <> (
-        SELECT json_extract(value -> '$.spec.template.spec.containers[0]', '$.image', '$.command', '$.args')
-        FROM app))
+        SELECT json_extract(json -> '$.spec.template.spec.containers[0]', '$.image', '$.command', '$.args') FROM app))
         THEN 'you changed its image, command or arguments'
       -- The API server stores a quantity in one of two forms: with the largest suffix that fits, or in bytes.
       WHEN max(container ->> '$.resources.limits.memory' NOT IN ('256Mi', printf('%d', CAST('256Mi' AS INTEGER) << 20)))
@@ -102,5 +86,5 @@ result(criterion, points, fault, hint) AS (
 )
 SELECT criterion, points, given = CAST(expected AS TEXT) AS passed,
   coalesce('you answered ' || given, 'no answer') AS seen, hint
-FROM question LEFT JOIN answer USING (name)
+FROM question LEFT JOIN answer USING (item)
 UNION ALL SELECT criterion, points, fault IS NULL, coalesce(fault, ''), hint FROM result;

@@ -1,24 +1,18 @@
 -- 8 points for the investigation, 8 for the operator's work and 4 for the merger.
 WITH
--- Each version of an object was current from the revision since until just before the revision until.
-span AS MATERIALIZED (
-  SELECT kv.key, value AS now, lag(value) OVER versions AS was, mod_revision AS since,
-    lead(mod_revision, 1, 1e15) OVER versions AS until, mod_revision > lab.revision AS in_lab, user, at,
+change AS MATERIALIZED (
+  SELECT ref, name, uid, json AS now, previous AS was, since, until, is_current, at_start, in_lab, user, at,
     user GLOB 'system:*' AND user <> 'system:admin' AND impersonator = '' AS by_controller
-  FROM lab, kv JOIN request ON request.id = request_id
-  WHERE kv.key GLOB '/registry/*/default/*' AND kv.key NOT GLOB '/registry/events/*'
-  WINDOW versions AS (PARTITION BY kv.key ORDER BY mod_revision)
+  FROM object_versions JOIN request ON revision = since WHERE namespace = 'default'
 ),
-term AS MATERIALIZED (
-  SELECT *, coalesce(now ->> '$.spec.holderIdentity', '') AS holder FROM span
-  WHERE key = '/registry/leases/default/janitor'
-),
-provider AS (SELECT * FROM span WHERE key = '/registry/configmaps/default/cloud'),
+term AS (SELECT *, coalesce(now ->> '$.spec.holderIdentity', '') AS holder
+  FROM change WHERE ref = 'Lease default/janitor'),
+provider AS (SELECT now, since, until, is_current, in_lab FROM change WHERE ref = 'ConfigMap default/cloud'),
 
 question(item, criterion, points, expected, hint) AS (
   SELECT 'requested', 'when the deletion was requested', 1, min(since),
     'The request wrote no tombstone. Which field did it set?'
-  FROM span WHERE key = '/registry/configmaps/default/acme' AND now -> '$.metadata.deletionTimestamp' IS NOT NULL
+  FROM change WHERE ref = 'ConfigMap default/acme' AND now -> '$.metadata.deletionTimestamp' IS NOT NULL
   UNION ALL SELECT 'blocker', 'the bucket that blocks it', 2, 'amber',
     'Which field of an owner reference makes the owner wait? Follow it through every level.'
   UNION ALL SELECT 'survivor', 'the bucket that was spared', 1, 'olive',
@@ -27,12 +21,11 @@ question(item, criterion, points, expected, hint) AS (
     'In which versions of the Lease does holderIdentity change? A replica can lead twice.'
   UNION ALL SELECT 'zombie', 'the write without the Lease', 2, min(w.since),
     'For each write of a replica, which was the newest version of the Lease?'
-  FROM span AS w JOIN term ON term.since <= w.since AND w.since < term.until
-  WHERE w.user GLOB 'op-*' AND w.user <> holder
+  FROM change AS w JOIN term ON w.since BETWEEN term.since AND term.until WHERE w.user GLOB 'op-*' AND w.user <> holder
 ),
 answer AS (
-  SELECT d.key AS item, lower(replace(trim(d.value, ', ' || char(10)), ' ', '')) AS given
-  FROM all_objects AS o, json_each(o.json, '$.data') AS d WHERE o.key = '/registry/configmaps/default/answer'
+  SELECT item, lower(replace(trim(value, ', ' || char(10)), ' ', '')) AS given
+  FROM config_entries WHERE ref = 'ConfigMap default/answer' AND is_current
 ),
 
 -- The best attempt counts. The tolerance leaves time to type the write.
@@ -48,10 +41,9 @@ takeover AS (
 ),
 -- The finalizers that the student removed from the setup's objects. Removing the last one writes only a tombstone.
 removal AS MATERIALIZED (
-  SELECT since, was ->> '$.metadata.name' AS name, f.value AS finalizer,
-    was -> '$.metadata.deletionTimestamp' IS NOT NULL AS terminating
-  FROM span, json_each(was, '$.metadata.finalizers') AS f
-  WHERE in_lab AND NOT by_controller AND span.key IN (SELECT key FROM span WHERE NOT in_lab)
+  SELECT since, name, f.value AS finalizer, was -> '$.metadata.deletionTimestamp' IS NOT NULL AS terminating
+  FROM change, json_each(was, '$.metadata.finalizers') AS f
+  WHERE in_lab AND NOT by_controller AND ref IN (SELECT ref FROM change WHERE NOT in_lab)
     AND f.value NOT IN (SELECT value FROM json_each(now, '$.metadata.finalizers'))
 ),
 cleanup AS MATERIALIZED (
@@ -66,14 +58,12 @@ in_use(name) AS (VALUES ('olive'), ('slate')),
 
 -- What the bought tenant owned at the start, and its state now.
 asset AS MATERIALIZED (
-  SELECT now ->> '$.metadata.name' AS name, now ->> '$.metadata.ownerReferences[0].name' = 'globex' AS direct, o.json
-  FROM lab JOIN span ON since <= revision AND revision < until
-  LEFT JOIN all_objects AS o ON o.key = span.key AND o.uid = now ->> '$.metadata.uid'
-  WHERE direct OR now ->> '$.metadata.labels.app' = 'forum'
+  SELECT change.name, now ->> '$.metadata.ownerReferences[0].name' = 'globex' AS direct, json
+  FROM change LEFT JOIN lab_objects USING (ref, uid)
+  WHERE at_start AND (direct OR now ->> '$.metadata.labels.app' = 'forum')
 ),
 merger AS MATERIALIZED (
-  SELECT coalesce(
-    (SELECT name || ' was deleted' FROM asset WHERE json IS NULL OR json -> '$.metadata.deletionTimestamp' IS NOT NULL),
+  SELECT coalesce((SELECT name || ' was deleted' FROM asset WHERE json IS NULL),
     (SELECT 'it still exists' FROM live WHERE key = '/registry/configmaps/default/globex')) AS fault
 ),
 
@@ -85,25 +75,25 @@ result(criterion, points, fault, hint, waits_for) AS (
   UNION ALL SELECT 'the deletion is finished', 2, fault,
     'Each finalizer belongs to one controller. Which are yours, on which objects?', NULL FROM cleanup
   UNION ALL SELECT 'only buckets in use are paid for', 1, coalesce(
-      (SELECT name || ' was in use, but was deleted at revision ' || since
-        FROM in_use JOIN span ON key = '/registry/configmaps/default/' || name
-        WHERE now IS NULL OR now -> '$.metadata.deletionTimestamp' IS NOT NULL ORDER BY since),
+      (SELECT name || ' was in use, but was deleted at revision ' || min(since) FROM in_use JOIN change USING (name)
+        WHERE ref GLOB 'ConfigMap *' AND (now IS NULL OR now -> '$.metadata.deletionTimestamp' IS NOT NULL)),
       (SELECT name || ' was destroyed at revision ' || since FROM provider, in_use WHERE now -> 'data' -> name IS NULL),
       (SELECT 'still paid for: ' || group_concat(d.key, ', ') FROM provider, json_each(now, '$.data') AS d
-        WHERE until = 1e15 AND d.key NOT IN in_use)),
+        WHERE is_current AND d.key NOT IN in_use)),
     'Which buckets still have an owner? Which step did the replica without the Lease skip?', NULL
   UNION ALL SELECT 'the protocol was followed', 2, coalesce(
       (SELECT 'you acted without the Lease at revision ' || min(w.since)
         FROM (SELECT since FROM removal UNION SELECT since FROM provider WHERE in_lab) AS w
-        JOIN term ON term.since <= w.since AND w.since < until WHERE holder <> 'student'),
+        JOIN term ON w.since BETWEEN term.since AND until WHERE holder <> 'student'),
       (SELECT name || ' lost its finalizer before its key' FROM removal AS r
-        JOIN provider AS p ON p.since <= r.since AND r.since < until WHERE now -> 'data' -> name IS NOT NULL)),
+        JOIN provider AS p ON r.since BETWEEN p.since AND until WHERE now -> 'data' -> name IS NOT NULL)),
     'What would be left if you crashed after that write, or if a replica came back?',
     iif(fault IS NULL, NULL, 'the deletion is finished') FROM cleanup
   UNION ALL SELECT 'the Lease was released', 1, CASE WHEN now IS NULL THEN 'it was deleted'
-      WHEN holder <> '' THEN holder || ' holds it' WHEN NOT EXISTS (SELECT * FROM takeover) THEN 'you never held it' END,
+      WHEN holder <> '' THEN holder || ' holds it'
+      WHEN NOT EXISTS (SELECT * FROM takeover) THEN 'you never held it' END,
     'Which field tells the next replica that it need not wait?', iif(fault IS NULL, NULL, 'the deletion is finished')
-  FROM cleanup, term WHERE until = 1e15
+  FROM cleanup, term WHERE is_current
   UNION ALL SELECT 'globex is gone, and its objects remain', 2, fault,
     'What does a deletion do to dependents by default, and what are the alternatives?', NULL FROM merger
   UNION ALL SELECT 'initech owns them', 2, (
