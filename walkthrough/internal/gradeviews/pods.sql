@@ -31,7 +31,7 @@ SELECT workload, workload_uid, ref, namespace, name, uid, key, node, phase, read
 FROM pod_versions WHERE workload IS NOT NULL AND is_current AND NOT terminating;
 
 -- The number of each workload's ready pods when the lab began, and after each later change to one of its pods.
-CREATE TEMP TABLE workload_readiness AS
+CREATE TEMP TABLE ready_counts AS
 SELECT workload, max(step.revision, coalesce(lab.revision, 0)) AS revision,
   sum(sum(change)) OVER (PARTITION BY workload ORDER BY min(step.revision)) AS ready_pods
 FROM (

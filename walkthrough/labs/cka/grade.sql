@@ -136,7 +136,7 @@ INSERT INTO requirement VALUES
     SELECT min(v.json -> 'spec' IS spec) FROM lab_objects JOIN object_versions AS v USING (ref)
     WHERE ref = 'PodDisruptionBudget juniper/queue')),
   ('8b', 'queue always had a ready pod', (
-    SELECT min(ready_pods) > 0 FROM workload_readiness WHERE workload = 'Deployment juniper/queue'));
+    SELECT min(ready_pods) > 0 FROM ready_counts WHERE workload = 'Deployment juniper/queue'));
 
 -- Task 9: A wider range of node ports
 INSERT INTO criterion VALUES

@@ -84,7 +84,7 @@ job AS (
 ),
 outage AS (
   SELECT app, app || ' had too few ready pods at revision ' || min(revision) AS fault
-  FROM app JOIN workload_readiness USING (workload) WHERE ready_pods < minimum GROUP BY app
+  FROM app JOIN ready_counts USING (workload) WHERE ready_pods < minimum GROUP BY app
 ),
 
 result(criterion, points, fault, hint) AS (

@@ -169,7 +169,7 @@ care(criterion, points, fault, hint) AS (
     'In which order must you grant, switch and revoke? `kubectl auth can-i` tests an account that no pod uses yet.'
   UNION ALL SELECT 'every Deployment stayed available', 1, (
       SELECT app || ' had no ready pod at revision ' || min(revision)
-      FROM app JOIN workload_readiness USING (workload) WHERE ready_pods = 0),
+      FROM app JOIN ready_counts USING (workload) WHERE ready_pods = 0),
     'What replaces a pod without deleting it first?'
 )
 SELECT criterion, points, fault IS NULL AS passed, coalesce(fault, '') AS seen, hint FROM result

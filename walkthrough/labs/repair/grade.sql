@@ -83,7 +83,7 @@ care(criterion, points, passed, seen, hint) AS (
       || coalesce((SELECT nullif(command, '') FROM request WHERE revision = r.origin), 'change'),
       'till always had a ready pod'),
     'till had no fault. Which other objects did that command affect?'
-    FROM workload_readiness JOIN request AS r USING (revision)
+    FROM ready_counts JOIN request AS r USING (revision)
     WHERE workload = 'Deployment default/till' AND ready_pods = 0
   UNION ALL SELECT 'nothing was deleted', 1, count(*) = 0,
     coalesce('you deleted ' || min(object) || iif(count(*) = 1, '', printf(' and %d more', count(*) - 1)),

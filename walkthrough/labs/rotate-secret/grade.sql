@@ -88,7 +88,7 @@ care(criterion, points, fault, hint) AS (
       WHERE NOT EXISTS (SELECT * FROM accepted WHERE value = sent AND revision BETWEEN since AND until)),
     'The server can accept several tokens at once. Which change must come first, and which last?'
   UNION ALL SELECT 'every Deployment stayed available', 2, (
-      SELECT workload || ' had no ready pod at revision ' || min(revision) FROM workload_readiness
+      SELECT workload || ' had no ready pod at revision ' || min(revision) FROM ready_counts
       WHERE ready_pods = 0 AND workload IN (SELECT workload FROM app UNION SELECT 'Deployment default/ledger')),
     'How does the strategy of that Deployment replace its pods?'
   UNION ALL SELECT 'no copy is left under data', 2, (
