@@ -2,6 +2,7 @@ package lab
 
 import (
 	"database/sql"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -67,6 +68,7 @@ func TestShellKeepsNoViews(t *testing.T) {
 	defer func() { must(t, s.Close()) }()
 	s.Format = "csv"
 	s.NoHeader = true
+	s.Stderr = io.Discard // it warns that a grader's database differs from a server's
 	must(t, s.Run(t.Context(), `CREATE TEMP TABLE pod_versions (n)`))
 	must(t, s.Run(t.Context(), countTillPods+`; SELECT name FROM temp.sqlite_schema`))
 	if got := strings.Join(strings.Fields(out.String()), " "); got != "2 pod_versions" {
