@@ -52,7 +52,7 @@ repair:
   replace: {'"language":"pt"': '"language":"tp"'}
   after: |
     kubectl patch configmap search-settings -p 'data: {language: pt}'
-    kubectl patch service window -p 'spec: {ports: [{port: 80, targetPort: 88}]}'
+    kubectl patch service window --type merge -p 'spec: {ports: [{port: 88}]}'
     ! kubectl exec client -- wget -qO- -T 2 window
   red: [window routes to its own pods, search runs with LANGUAGE=pt]
 revision-audit:

@@ -54,11 +54,12 @@ bent AS (
 -- other is true if the pod runs, in which case other_hint applies.
 fault(criterion, points, passed, seen, other, hint, other_hint) AS (
   SELECT 'window routes to its own pods', 3,
-    count(DISTINCT uid) = 2 AND min(deployment IS 'window') AND max(target_port = 80),
-    coalesce('routes to ' || group_concat(pod || ':' || target_port, ', '), 'no endpoints'), 1, '',
-    iif(count(*), 'The Service has endpoints. Which Deployment owns those pods, and is that their port?',
+    count(DISTINCT uid) = 2 AND min(deployment IS 'window') AND max(port = 80),
+    coalesce('routes to ' || group_concat(pod, ', '), 'no endpoints'), 1, '',
+    iif(count(*), 'The Service has endpoints. Which Deployment owns those pods, and does it have port 80?',
       'Does the selector of the Service match the labels of the pods?')
-    FROM endpoint_versions LEFT JOIN worker USING (uid) WHERE service = 'Service default/window' AND is_current
+    FROM service_backends AS b LEFT JOIN worker ON name = pod
+    WHERE b.namespace = 'default' AND service = 'window' AND b.ready
   UNION ALL SELECT 'search runs with LANGUAGE=pt', 3, total(value = 'pt') > 0,
     iif(count(*), 'LANGUAGE is ' || coalesce(nullif(value, ''), 'empty'), 'runs without LANGUAGE'),
     'search' IN (SELECT deployment FROM worker), 'Read the events of the pod. Which ConfigMap key does it need?',
