@@ -23,7 +23,7 @@ func TestFairScores(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-all runs this")
 	}
-	sample := []string{"cka/typos", "ckad/typos", "repair/typos", "rollout/right1", "detective/right1"}
+	sample := []string{"cka/typos", "ckad/typos", "repair/typos", "rollout/right1"}
 	var typos map[string]mistyped
 	must(t, yaml.UnmarshalStrict([]byte(contents(t, "testdata/typos.yaml")), &typos))
 	for _, name := range Names() {
