@@ -19,6 +19,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/warning"
 
+	"kuberow/api/admission"
 	"kuberow/api/kinds"
 	"kuberow/api/rest"
 	"kuberow/api/wire"
@@ -71,6 +72,9 @@ func (s *Server) ServeHTTP(rw http.ResponseWriter, req *http.Request) {
 func (s *Server) pass(w *writer, req *http.Request, info *request.RequestInfo, long bool, start time.Time) {
 	w.since = s.Store.Revision()
 	ctx := rest.Since(warning.WithWarningRecorder(req.Context(), &warnings{header: w.Header()}), w.since)
+	if req.Method != http.MethodGet {
+		ctx = admission.WithResponseHeader(ctx, w.Header())
+	}
 	if s.Audit != nil {
 		ctx = audit.WithAuditContext(ctx) // collects annotations
 	}

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apiserver "k8s.io/apiserver/pkg/admission"
 
 	"kuberow/api/admission/dynamic"
 )
@@ -24,10 +25,23 @@ func dynamicPlugins(o Options, l *lookup) []Plugin {
 	}
 	hooks := dynamic.New(c)
 	return []Plugin{
-		{Name: "MutatingAdmissionPolicy", Mutate: ask(hooks.MutatingPolicies)},
-		{Name: "MutatingAdmissionWebhook", Mutate: ask(hooks.MutatingWebhooks), configure: hooks.ConfigureMutating},
+		{Name: "MutatingAdmissionPolicy", Mutate: ask(reported(hooks.MutatingPolicies))},
+		{Name: "MutatingAdmissionWebhook", Mutate: ask(reported(hooks.MutatingWebhooks)), configure: hooks.ConfigureMutating},
 		{Name: "ValidatingAdmissionPolicy", Validate: ask(hooks.ValidatingPolicies)},
 		{Name: "ValidatingAdmissionWebhook", Validate: ask(hooks.ValidatingWebhooks), configure: hooks.ConfigureValidating},
+	}
+}
+
+// reported adds reportMutations to the judges that find returns.
+func reported(find func(context.Context) (dynamic.Judge, error)) func(context.Context) (dynamic.Judge, error) {
+	return func(ctx context.Context) (dynamic.Judge, error) {
+		judge, err := find(ctx)
+		if judge == nil || err != nil {
+			return nil, err
+		}
+		return func(ctx context.Context, a apiserver.Attributes, o apiserver.ObjectInterfaces) error {
+			return reportMutations(ctx, a.GetObject(), func() error { return judge(ctx, a, o) })
+		}, nil
 	}
 }
 

@@ -31,8 +31,10 @@ func limitRanger(l *lookup) Plugin {
 				return nil
 			}
 			return eachLimit(a, l, func(r *corev1.LimitRange) error {
-				defaultResources(pod, r)
-				return nil
+				return reportMutations(a.Ctx, pod, func() error {
+					defaultResources(pod, r)
+					return nil
+				})
 			})
 		},
 		Validate: func(a *Attributes) error {
