@@ -88,6 +88,9 @@ type Config struct {
 
 	NoHints bool // omit the warnings about what works differently from a real cluster
 
+	// SkippedTest, if set, makes simulated test pods end, and is called for each container that could not run.
+	SkippedTest func(description string)
+
 	// For kuberow test.
 	Intercept    traffic.Interceptor
 	DialPod      PodDialer
@@ -160,7 +163,8 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 		Nodes: c.Nodes, NodeNames: c.NodeNames, NodePods: c.NodePods, NodeCapacity: c.NodeCapacity, Zones: c.Zones,
 		Isolated: c.Isolated, SeparateNodes: c.SeparateNodes,
 		SystemPods: c.SystemPods, InertPods: c.InertPods, NoProbeDelay: c.NoProbeDelay, Real: c.real,
-		AddOns: c.AddOns, HideCauses: c.HideCauses,
+		SkippedTest: c.SkippedTest,
+		AddOns:      c.AddOns, HideCauses: c.HideCauses,
 	}
 }
 

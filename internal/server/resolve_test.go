@@ -99,6 +99,8 @@ func TestEveryFieldOfConfigReachesTheResolver(t *testing.T) {
 			v.SetInt(1)
 		case reflect.Slice:
 			v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+		case reflect.Func:
+			v.Set(reflect.MakeFunc(v.Type(), nil))
 		case reflect.Struct:
 			if first := v.Field(0); first.CanSet() {
 				fill(first)

@@ -99,7 +99,7 @@ func (c *container) planExit() {
 // pin stops the command from deciding when the container exits. An init container or a Job's container then succeeds
 // shortly after from, unless its result is unknown. Any other keeps running.
 func (c *container) pin(from time.Time) {
-	if once, after := runsOnce(c.pod.spec, c.Name); once && !c.pinned && !c.hasUnknownResult() {
+	if once, after := c.runsOnce(); once && !c.pinned && !c.hasUnknownResult() {
 		c.exitAt(from.Add(after), 0)
 	}
 	c.pinned = true

@@ -40,7 +40,7 @@ func (c *container) entrypointArgument() string {
 // run creates the container's files and starts its command. After an error, the container has exited.
 func (c *container) run(config kubelet.ContainerConfig) error {
 	r := c.pod.runtime
-	if c.trivial = isTrivial(config); r.config.KeepReady && !c.trivial && !c.hasUnknownResult() {
+	if c.trivial = isTrivial(config); r.config.KeepReady && !c.trivial && !c.hasUnknownResult() && !c.isTest() {
 		c.pin(c.Started)
 	}
 	c.create(config)
@@ -105,7 +105,7 @@ func (c *container) startFailed(err error) error {
 		c.standIn()
 		return nil
 	}
-	if c.hasUnknownResult() { // it did start, perhaps from a volume that is empty here
+	if c.hasUnknownResult() || c.pod.skippedInit { // it did start, perhaps from a volume that is empty here
 		c.fallBack("the container's program")
 		return nil
 	}
@@ -170,6 +170,8 @@ func (c *container) commandExited(e kernel.Exit) {
 		c.fallBack(what)
 	case e.Code != 0 && !interactive && !c.signaled && c.mayNeedImageFiles(c.log.lastLines(3)):
 		c.fallBack("the content of the image " + c.Image)
+	case e.Code != 0 && !interactive && !c.signaled && c.pod.skippedInit:
+		c.fallBack("the work of its init containers")
 	default:
 		c.Message = e.Message
 		c.pinned = false
@@ -185,7 +187,10 @@ func (c *container) mayNeedImageFiles(output []byte) bool {
 
 // fallBack gives up on the container's command, and says so in an event.
 func (c *container) fallBack(what string) {
-	switch once, _ := runsOnce(c.pod.spec, c.Name); {
+	if c.isTest() && !c.pinned {
+		c.skipTest(what)
+	}
+	switch once, _ := c.runsOnce(); {
 	case c.pinned:
 		c.notSimulated(what, "the container passes its probes and exits as its annotations specify")
 	case c.hasUnknownResult():

@@ -80,8 +80,16 @@ func (c *container) spec() *corev1.Container {
 }
 
 // StartContainer starts a container and runs its command until it waits or exits.
-func (r *Runtime) StartContainer(_ context.Context, config kubelet.ContainerConfig) (id string, err error) {
-	if !r.withPod(config.Pod.UID, func(p *pod) { id, err = p.startContainer(config) }) {
+func (r *Runtime) StartContainer(ctx context.Context, config kubelet.ContainerConfig) (id string, err error) {
+	isTest, err := r.isTestPod(ctx, config.Pod)
+	if err != nil {
+		return "", err
+	}
+	start := func(p *pod) {
+		p.isTest = isTest
+		id, err = p.startContainer(config)
+	}
+	if !r.withPod(config.Pod.UID, start) {
 		return "", fmt.Errorf("start container %s: pod has no sandbox", config.Container.Name)
 	}
 	return id, err
@@ -167,7 +175,7 @@ func (c *container) stopIsFailure() bool {
 	pod := c.pod.spec
 	sidecar := ptr.Deref(c.spec().RestartPolicy, "") == corev1.ContainerRestartPolicyAlways
 	routine := sidecar || pod.DeletionTimestamp != nil && pod.Spec.RestartPolicy == corev1.RestartPolicyAlways
-	once, _ := runsOnce(pod, c.Name)
+	once, _ := c.runsOnce()
 	switch {
 	case c.suspended:
 		return true

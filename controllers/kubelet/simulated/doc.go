@@ -9,7 +9,7 @@
 //
 //  1. The pod's annotations (package kuberow/api/simulate).
 //  2. If the command is not simulated, or is not trivial and [Config.KeepReady] is set: an init container succeeds at
-//     once, a Job's container succeeds after a second, and any other keeps running.
+//     once, a Job's container succeeds after a second, and any other keeps running. For test pods, see testpods.go.
 //  3. The command.
 //
 // Processes cannot be saved. After a restart, a fork or a change of leader, containers are restored from the pods'

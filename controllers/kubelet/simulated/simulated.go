@@ -40,6 +40,10 @@ type Config struct {
 	Imported  bool // pod addresses may be another cluster's, so none is tried on this machine
 	Isolated  bool // likewise, because a script may have written the status that an address was restored from
 
+	// SkippedTest, if set, makes test pods end (see testpods.go). It is called for each of their containers that
+	// succeeds without having run, and must not call the Runtime.
+	SkippedTest func(description string)
+
 	Cluster *kinds.Cluster
 	Reader  kinds.Reader
 	Tokens  kubelet.TokenSource

@@ -153,6 +153,8 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 		Nodes:     s.operatingSystem(ctx, t),
 		Etcd:      &etcddata.Data{Store: t.Store, Log: t.Raft, Now: t.Clock.Now},
 		Stopped:   s.stopped,
+
+		SkippedTest: s.config.SkippedTest,
 	}
 	if s.config.Exercise && s.config.Mode == settings.Single { // another leader would have other files
 		config.ScratchFile = filepath.Join(s.config.DataDir, "container-files.json")

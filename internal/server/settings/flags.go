@@ -83,6 +83,7 @@ type Flags struct {
 	AddOns           bool
 	HideCauses       bool
 	InertPods        bool
+	SkippedTest      func(description string)
 	NoProbeDelay     bool
 	Real             RealFlags
 }
