@@ -41,18 +41,43 @@ func (e exampleCopy) wantReplay(recording string, status int, output string) {
 	}
 }
 
+func (e exampleCopy) addHelm() string {
+	e.t.Helper()
+	helm := e2e.Optional(e.t, "HELM")
+	if helm == "" {
+		e.t.Skip("HELM is not set: make test-long installs Helm")
+	}
+	e2e.Must(e.t, os.Symlink(helm, filepath.Join(e.bin, "helm")))
+	return helm
+}
+
 func TestChartExampleKeepsItsPassword(t *testing.T) {
 	t.Parallel()
 	e := copyExample(t, "chart")
-	helm := e2e.Optional(t, "HELM")
-	if helm == "" {
-		t.Skip("HELM is not set: make test-long installs Helm")
-	}
-	e2e.Must(t, os.Symlink(helm, filepath.Join(e.bin, "helm")))
+	e.addHelm()
 	e.wantReplay("lifecycle.txt", 0, `[1-9]\d* requests are as recorded`)
 
 	e.edit("db/templates/secret.yaml", `.*lookup.*\n`, "")
 	e.wantReplay("lifecycle.txt", 1, `(?s)helm upgrade.*password.*no longer has the same value`)
+}
+
+func TestStarterChartsTestFindsAWrongPort(t *testing.T) {
+	t.Parallel()
+	needBinary(t)
+	e := exampleCopy{t: t, dir: t.TempDir(), bin: t.TempDir()}
+	helm := e.addHelm()
+	e2e.Must(t, exec.CommandContext(t.Context(), helm, "create", filepath.Join(e.dir, "web")).Run())
+	const recording = `# kuberow recording, format 4
+! helm install web ./web --wait
+$ helm test web >/dev/null && echo passed
+ignore request * *
+| passed
+`
+	e2e.Must(t, os.WriteFile(filepath.Join(e.dir, "test.txt"), []byte(recording), 0o600))
+	e.wantReplay("test.txt", 0, `compared.\n.*test.txt passed`)
+
+	e.edit("web/templates/service.yaml", "targetPort: .*", "targetPort: 81")
+	e.wantReplay("test.txt", 1, `(?s)exited with status 1.*diagnose reported.*81`)
 }
 
 func TestPytestExampleChecksMoreThanItAsserts(t *testing.T) {

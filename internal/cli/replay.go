@@ -5,17 +5,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/base/screen"
 	"kuberow/internal/datadir"
+	"kuberow/internal/diagnose"
 	"kuberow/internal/metrics"
 	"kuberow/internal/server"
 	"kuberow/internal/simulation/nodeos"
@@ -34,7 +38,7 @@ write one command per line after "$ " and run it with --update, or use kuberow w
 Commands run in the file's directory, on a new simulated cluster unless you pass --kubeconfig or --server. The exit
 status is 1 if anything differs. Everything is compared except what the cluster chose, readings of the clock, and what
 differed between runs. To find that, --update runs the commands three to six times, or once on a server of your own.
-It leaves a file that passes unchanged. Files of formats 1 and 2 keep their rules until --update converts them.
+It leaves a file that passes unchanged. Files of older formats keep their rules until --update converts them.
 
 A command that ends in &, such as a controller, runs until the end of the file. After each command, replay waits until
 it stops writing, and compares its last write to each object. A hot loop fails the replay.
@@ -79,7 +83,10 @@ file. * matches any text, and --update keeps the lines.
 					return err
 				}
 				if err != nil {
-					fmt.Fprintf(c.ErrOrStderr(), "kuberow: %s\n", screen.Plain(err.Error()))
+					printError(c.ErrOrStderr(), err)
+				}
+				if same && !update && len(args) == 1 { // under xargs -P, nothing else names the file
+					fmt.Fprintf(p.Out, "%s passed.\n", screen.Plain(path))
 				}
 				if !same {
 					failed = append(failed, screen.Plain(path))
@@ -113,7 +120,7 @@ func replayFile(ctx context.Context, p wire.Replay, kubeconfig, address, path st
 		if err != nil {
 			return nil, err
 		}
-		return disposableCluster(ctx, config)
+		return disposableCluster(ctx, config, format)
 	}
 	return p.File(ctx, path)
 }
@@ -164,7 +171,37 @@ func replayConfig(p *wire.Replay, path string, format int) (_ server.Config, err
 	return c, nil
 }
 
-func disposableCluster(ctx context.Context, c server.Config) (*wire.Cluster, error) {
+// skippedTests collects the containers of test pods that the simulator could not run.
+type skippedTests struct {
+	mu           sync.Mutex
+	descriptions []string
+}
+
+func (s *skippedTests) add(description string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.descriptions = append(s.descriptions, description)
+}
+
+func (s *skippedTests) list() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Compact(slices.Sorted(slices.Values(s.descriptions)))
+}
+
+func diagnosisOf(ctx context.Context, running *server.Cluster) (string, error) {
+	report, err := diagnose.Run(ctx, running.Database(), diagnose.Options{Logs: true})
+	if err != nil {
+		return "", err
+	}
+	return report.Text(screen.Of(io.Discard)), nil
+}
+
+func disposableCluster(ctx context.Context, c server.Config, format int) (*wire.Cluster, error) {
+	var skipped skippedTests
+	if format >= 4 {
+		c.SkippedTest = skipped.add
+	}
 	running, err := server.Start(ctx, c)
 	if err != nil {
 		return nil, err
@@ -195,5 +232,7 @@ func disposableCluster(ctx context.Context, c server.Config) (*wire.Cluster, err
 	}
 	return &wire.Cluster{
 		Config: config, Disposable: true, Settled: settle, BackOff: running.BackOff, KeepJobs: keepJobs, Stop: running.Stop,
+		Diagnose:     func(ctx context.Context) (string, error) { return diagnosisOf(ctx, running) },
+		SkippedTests: skipped.list,
 	}, nil
 }

@@ -113,9 +113,7 @@ func statusOf(err error, stderr io.Writer) int {
 	if errors.Is(err, datadir.ErrNoCluster) {
 		err = withOpenLessons(err)
 	}
-	for line := range strings.SplitSeq(fmt.Sprintf("kuberow: %v", sqlstore.Explain(err)), "\n") {
-		fmt.Fprintln(stderr, screen.Plain(strings.ReplaceAll(line, "\t", "  "))) // errors quote stored text
-	}
+	printError(stderr, err)
 	if errors.As(err, new(UsageError)) || errors.As(err, new(*server.FlagError)) || errors.Is(err, datadir.ErrUnknown) {
 		return 2
 	}
@@ -175,4 +173,10 @@ func kuberow(own []*cobra.Command) *cobra.Command {
 	}
 	addPagesToHelp(root)
 	return root
+}
+
+func printError(stderr io.Writer, err error) {
+	for line := range strings.SplitSeq(fmt.Sprintf("kuberow: %v", sqlstore.Explain(err)), "\n") {
+		fmt.Fprintln(stderr, screen.Plain(strings.ReplaceAll(line, "\t", "  "))) // errors quote stored text
+	}
 }

@@ -22,8 +22,14 @@ type document struct {
 	path    string
 	raw     []byte // as read, to detect a concurrent edit
 	archive *txtar.Archive
-	file    *File           // of format 3, only the header
+	file    *File           // of formats 3 and 4, only the header
 	current *recording.File // nil for formats 1 and 2
+
+	conflicted bool // current is one side of a merge
+}
+
+func (d *document) errConflicts() error {
+	return fmt.Errorf("%[1]s has merge conflicts; to regenerate it, run kuberow replay --update %[1]s", d.path)
 }
 
 // commands counts the "$" lines.
@@ -40,14 +46,23 @@ func (d *document) commands() (n int) {
 }
 
 func (d *document) parse(text string) (err error) {
-	if !recording.HasHeader(text) {
+	if recording.FormatOf(text) == 0 {
 		d.file, err = Parse(text)
 		return err
 	}
-	if d.current, err = recording.Parse(text); err != nil {
+	parse := recording.Parse
+	if d.conflicted = recording.HasConflicts(text); d.conflicted {
+		parse = recording.ParseConflicted
+		for _, input := range d.archive.Files {
+			if recording.HasConflicts(string(input.Data)) {
+				return fmt.Errorf("resolve the merge conflict in the input file %q", input.Name)
+			}
+		}
+	}
+	if d.current, err = parse(text); err != nil {
 		return err
 	}
-	d.file = &File{format: currentFormat, seed: d.current.Seed}
+	d.file = &File{format: d.current.Format, seed: d.current.Seed}
 	if d.current.Simulation != "" {
 		d.file.simulation, err = parseSimulation(d.current.Simulation)
 	}
@@ -62,12 +77,25 @@ func readDocument(path string) (*document, error) {
 	return parseDocument(path, raw)
 }
 
+// readOutline is for callers that need only a recording's settings.
+func readOutline(path string) (*document, error) {
+	raw, err := readLimited(path)
+	if err != nil {
+		return nil, fmt.Errorf("read recording: %w", err)
+	}
+	return parseFiltered(path, raw, recording.Outline)
+}
+
 var (
 	outputLine   = regexp.MustCompile(`(?m)^\| .*`)
 	paddedMarker = regexp.MustCompile(`(?m)^(-- .+ --)[ \t]+$`)
 )
 
 func parseDocument(path string, raw []byte) (*document, error) {
+	return parseFiltered(path, raw, func(text string) string { return text })
+}
+
+func parseFiltered(path string, raw []byte, filter func(string) string) (*document, error) {
 	if err := checkSize(path, raw); err != nil {
 		return nil, err
 	}
@@ -92,7 +120,7 @@ func parseDocument(path string, raw []byte) (*document, error) {
 	}
 	d := &document{path: path, raw: raw, archive: txtar.Parse(text)}
 	d.archive.Files = append(d.archive.Files, archive.Files...)
-	if err := d.parse(string(d.archive.Comment)); err != nil {
+	if err := d.parse(filter(string(d.archive.Comment))); err != nil {
 		return nil, fmt.Errorf("%s is not a valid recording: %w", path, err)
 	}
 	return d, nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kuberow/internal/base/clusterenv"
+	"kuberow/walkthrough/wire/internal/recording"
 )
 
 // Exchange is a request and its answer. Who is told of it reads it while it passes: what has not come yet is zero.
@@ -25,7 +26,8 @@ type Exchange struct {
 	background bool // a background command of a recording sent it
 	unread     bool // no witness needs the response's body, so it is only counted
 
-	home *clusterenv.Home // of the command that sent it
+	home  *clusterenv.Home // of the command that sent it
+	input *recording.Input // of exec or attach, once an observer collects it
 }
 
 // Message is one half of an exchange.

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"kuberow/walkthrough/ripple"
+	"kuberow/walkthrough/wire/internal/recording"
 )
 
 // A recording's format decides how an exchange is written. Replay writes the exchanges of the current run
@@ -18,11 +19,11 @@ import (
 //
 // Format 1 has no header. It shortens request bodies, and whatever it omits is not compared.
 // Format 2 has every write in full, and omits the parts of responses that depend on the timing of controllers.
-// Format 3 has its own parser and rules, in internal/recording.
+// Formats 3 and 4 have their own parser and rules, in internal/recording.
 const (
 	formatHeader  = "# kuberow recording, format "
 	strictFormat  = 2
-	currentFormat = 3
+	currentFormat = recording.NestedFormat
 )
 
 func parseFormat(text string) (int, error) {
@@ -30,7 +31,7 @@ func parseFormat(text string) (int, error) {
 	if err != nil || format < 1 {
 		return 0, fmt.Errorf("invalid recording format %q", text)
 	}
-	if format == currentFormat {
+	if format > strictFormat && format <= currentFormat {
 		return 0, fmt.Errorf("format %s is read by Replay.File, and not by this parser", text)
 	}
 	if format > currentFormat {
@@ -44,7 +45,7 @@ func HasFirstFormat(path string) bool {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
 		return false
 	}
-	d, err := readDocument(path)
+	d, err := readOutline(path)
 	return err == nil && d.file.format < strictFormat
 }
 
@@ -62,7 +63,7 @@ func parseSimulation(mode string) (string, error) {
 // PodSimulation returns the value of --pod-simulation that a recording needs, or "system-pods" if it needs that flag.
 // The latter may be followed by the word add-ons, and then by the value of --node-names.
 func PodSimulation(path string) (string, error) {
-	d, err := readDocument(path)
+	d, err := readOutline(path)
 	if err != nil {
 		return "", err
 	}
@@ -73,7 +74,7 @@ const seedHeader = "# deterministic: "
 
 // Seed returns the seed of the deterministic cluster that a recording needs, or "" if it needs none.
 func Seed(path string) (string, error) {
-	d, err := readDocument(path)
+	d, err := readOutline(path)
 	if err != nil {
 		return "", err
 	}

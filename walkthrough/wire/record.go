@@ -55,6 +55,9 @@ func (a *addition) read() (*document, error) {
 	if err != nil {
 		return nil, err
 	}
+	if d.conflicted {
+		return nil, d.errConflicts()
+	}
 	if len(d.archive.Files) > 0 {
 		return nil, fmt.Errorf("%s has input files; add the command to it in an editor, then run kuberow replay --update", a.path)
 	}

@@ -1,25 +1,17 @@
 package wire
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/rogpeppe/go-internal/txtar"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"kuberow/internal/base/clusterenv"
-	"kuberow/internal/base/process"
-	"kuberow/internal/base/program"
+	"kuberow/internal/base/screen"
 	"kuberow/internal/redact"
 	"kuberow/walkthrough/ripple"
 )
@@ -35,7 +27,7 @@ type Replay struct {
 	// Settled waits until a server has done all that the commands so far began; nil for a server that cannot say so.
 	Settled func(context.Context) error
 	// Connect, if set, replaces Config and Settled, and is called for each run of the commands with the format whose
-	// rules apply. Update then converts older files to format 3.
+	// rules apply. Update then converts older files to format 4.
 	Connect func(ctx context.Context, format int) (*Cluster, error)
 	// Confirm, if set, is asked before Update repeats commands that never contacted their cluster.
 	Confirm func(question string) bool
@@ -71,363 +63,70 @@ func (p *Replay) forFile() *Replay {
 	}
 }
 
-// openShell prepares the commands' directory and programs. Call closeShell even if it fails.
-func (p *Replay) openShell(d *document) (err error) {
-	if _, err := exec.LookPath("sh"); err != nil {
-		return fmt.Errorf("replay runs commands with sh; put one on PATH, such as that of Git for Windows: %w", err)
-	}
-	if p.temp, err = os.MkdirTemp("", "kuberow-replay-"); err != nil {
-		return fmt.Errorf("create a temporary directory: %w", err)
-	}
-	if p.shell.group, err = process.NewGroup(shellOptions); err != nil {
-		return err
-	}
-	if p.shell.home, err = clusterenv.OpenHome(p.Env, p.Out); err != nil {
-		return err
-	}
-	p.shell.Dir = filepath.Dir(d.path)
-	if len(d.archive.Files) > 0 {
-		p.shell.Dir = filepath.Join(p.temp, "files")
-		if err := WriteFiles(p.shell.Dir, d.archive.Files); err != nil {
-			return err
-		}
-	}
-	if _, err := exec.LookPath("kubectl"); err != nil { // there is one inside
-		if err := p.ownKubectl(); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// closeShell stops every process that the commands started, and removes their temporary files.
-func (p *Replay) closeShell() {
-	for _, j := range slices.Concat(p.jobs, p.helpers) {
-		j.stop()
-	}
-	if p.shell.group != nil {
-		p.shell.group.Kill()
-	}
-	p.shell.home.Close()
-	_ = os.RemoveAll(p.temp) // the verdict does not depend on it
-}
-
-// openProxy returns a proxy for one command, and the environment that leads to it. dir is for its files.
-func (p *Replay) openProxy(dir string, w Witness) (proxy *Proxy, env []string, err error) {
-	if proxy, err = openProxy(p.Config, w, p.shell.home); err != nil {
-		return nil, nil, err
-	}
-	cluster := clusterenv.Cluster{DataDir: dir, CacheDir: filepath.Join(dir, "cache"), UserChosen: !p.disposable}
-	if cluster.Kubeconfig, err = writeKubeconfig(dir, proxy.directKubeconfig); err == nil {
-		env, err = clusterenv.Build(p.Env, cluster, p.shell.home)
+// File replays or updates a recording. If same is false without an error, it has printed the differences.
+func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
+	d, err := readDocument(path)
+	if err == nil && p.Update {
+		err = checkWritable(path)
 	}
 	if err != nil {
-		return nil, nil, errors.Join(err, proxy.Close())
-	}
-	return proxy, env, nil
-}
-
-// beginOlder prepares to compare a run with p.file, and reports whether an update gives the file format 2.
-func (p *Replay) beginOlder(version string) (upgrade bool) {
-	p.file.seed = cmp.Or(p.Seed, p.file.seed)
-	// The recordings of other kubectl versions are not rewritten, so a file that has any keeps its format.
-	upgrade = p.Update && p.file.format < strictFormat && slices.Equal(p.file.versions(), []string{version})
-	if upgrade {
-		p.file.format = strictFormat
-	}
-	p.compare, p.fresh, p.changed = newComparison(), map[*Step]*Recording{}, map[*Step]bool{}
-	return upgrade
-}
-
-// olderFile replays or updates a file of format 1 or 2.
-func (p *Replay) olderFile(ctx context.Context, d *document) (same bool, err error) {
-	cluster, err := p.connect(ctx, max(d.file.format, 1))
-	if err != nil {
 		return false, err
 	}
-	defer func() { err = errors.Join(err, cluster.stop()) }()
-	p = p.forFile()
-	p.Config = cluster.Config
-	p.Settled = cluster.settleCommand
-	p.disposable = cluster.Disposable
-	p.file = d.file
-	path := d.path
-	defer p.closeShell()
-	if err := p.openShell(d); err != nil {
-		return false, err
+	if d.commands() == 0 {
+		return false, fmt.Errorf(`%s has no commands; add a line such as "$ kubectl apply -f web.yaml"`, path)
 	}
-	version, err := p.version(ctx)
-	if err != nil {
-		return false, err
-	}
-	before := p.file.String()
-	upgrade := p.beginOlder(version)
-	if err := p.steps(ctx, version); err != nil {
-		return false, err
-	}
-	if p.Update {
-		if err = p.write(d, version, before); err == nil && upgrade {
-			fmt.Fprintf(p.Out, "It now has format %d: unrecorded writes and added fields fail the replay.\n", strictFormat)
+	// The recordings of several kubectl versions cannot be converted with one kubectl.
+	converts := p.Update && p.Connect != nil && len(d.file.Versions) <= 1
+	switch {
+	case d.current == nil && !converts:
+		return p.olderFile(ctx, d)
+	case p.Update:
+		if err := p.update(ctx, d); err != nil {
+			return false, fmt.Errorf("%s was not updated: %w", path, err)
 		}
-		return err == nil, err
-	}
-	// With strict rules, a file that has only ignore rules still checks that there is no other write.
-	hasRules := len(p.file.ignore) > 0 || slices.ContainsFunc(p.file.Steps, func(s *Step) bool { return len(s.ignore) > 0 })
-	checksWrites := hasRules && (p.Strict || p.file.format >= strictFormat)
-	if !expectation.Match(d.archive.Comment) && !checksWrites {
+		return true, nil
+	case d.conflicted:
+		return false, d.errConflicts()
+	case d.current.ChecksNothing():
 		return false, fmt.Errorf("%s has commands but no recorded results; run kuberow replay --update %s", path, path)
 	}
-	if same = len(p.compare.differences) == 0; same && p.compare.total == 1 {
-		fmt.Fprintln(p.Out, "The 1 request is as recorded.")
-	} else if same {
-		fmt.Fprintf(p.Out, "All %s are as recorded.\n", ripple.Count(p.compare.total, "request"))
-	} else {
-		p.compare.print(filepath.Base(path), p.Out)
-	}
-	return same, nil
+	return p.verify(ctx, d)
 }
 
-// ownKubectl puts this program on the PATH of the commands under the name kubectl, by which it is that.
-func (p *Replay) ownKubectl() error {
-	self, err := os.Executable()
-	var bin string
-	if err == nil {
-		bin, err = program.Install(self, p.temp, "kubectl")
+func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error) {
+	f := d.current
+	s, err := p.runOnce(ctx, d, f, runPlan{format: f.Format})
+	failed := new(commandError)
+	if s.ended.IsZero() || errors.Is(err, errCannotRun) || ctx.Err() != nil {
+		return false, err
 	}
-	if err != nil {
-		return fmt.Errorf("kubectl is not on PATH, and linking the built-in one failed: %w", err)
-	}
-	p.Env = append(p.Env, "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
-	return nil
-}
-
-// WriteFiles puts input files into a directory.
-func WriteFiles(dir string, files []txtar.File) error {
-	for _, f := range files {
-		if !filepath.IsLocal(f.Name) {
-			return fmt.Errorf("input file %q is outside the recording's directory", f.Name)
+	report := f.Compare(s.run)
+	if err == nil && len(report) == 0 {
+		if f.Requests() == 1 {
+			fmt.Fprintln(p.Out, "The 1 request is as recorded.")
+		} else if f.Requests() == 0 {
+			fmt.Fprintln(p.Out, "The output is as recorded. The commands sent no request that is compared.")
+		} else {
+			fmt.Fprintf(p.Out, "All %d requests are as recorded.\n", f.Requests())
 		}
-		path := filepath.Join(dir, f.Name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			return fmt.Errorf("create the directory for %q: %w", f.Name, err)
+		s.printCaveats(f)
+		return true, nil
+	}
+	fmt.Fprint(p.Out, s.printable(report.Text(d.path, screen.Of(p.Out).Color)))
+	s.printSkippedTests()
+	switch {
+	case errors.As(err, &failed):
+		fmt.Fprintf(p.Out, "The replay stopped at line %d, because the command failed.%s\n", failed.step.Line, failed.advice)
+	case err != nil:
+		return false, err
+	default:
+		for _, failure := range s.newFailures {
+			if failure.advice != "" {
+				fmt.Fprintf(p.Out, "Line %d failed.%s\n", failure.step.Line, failure.advice)
+			}
 		}
-		if err := os.WriteFile(path, f.Data, 0o755); err != nil {
-			return fmt.Errorf("write input file: %w", err)
-		}
+		fmt.Fprintf(p.Out, "%s (- recorded, + now). If the new behavior is right, add --update.\n",
+			ripple.Count(len(report), "difference"))
 	}
-	return nil
-}
-
-var minorVersion = regexp.MustCompile(`GitVersion:"v(1\.\d+)|Client Version: v(1\.\d+)`)
-
-// version finds which of a file's recordings holds, by the kubectl that is there.
-func (p *Replay) version(ctx context.Context) (string, error) {
-	if len(p.file.Versions) == 0 {
-		return anyVersion, nil
-	}
-	p.shell.Env = p.Env
-	out, _, err := p.shell.Run(ctx, "kubectl version --client")
-	m := minorVersion.FindStringSubmatch(out)
-	if err != nil || m == nil {
-		return "", fmt.Errorf("get the kubectl version: %w", cmp.Or(err, fmt.Errorf("unexpected output %q", out)))
-	}
-	if v := m[1] + m[2]; p.Update || slices.Contains(p.file.Versions, v) {
-		return v, nil
-	}
-	return "", fmt.Errorf("the file was recorded with kubectl %s, but the installed version is %s%s", strings.Join(p.file.Versions, ", "), m[1], m[2])
-}
-
-var madeUp = regexp.MustCompile(`<secret:?(\d*)>`)
-
-// outcome is what the command of a "$" line did.
-type outcome struct {
-	step   *Step
-	screen *Screen
-	output string
-	exit   int
-}
-
-// steps runs and compares each step.
-func (p *Replay) steps(ctx context.Context, version string) error {
-	var last *outcome
-	for i, step := range p.file.Steps {
-		o, err := p.step(ctx, step, version)
-		if err != nil {
-			return err
-		}
-		// The "!" lines below a command may wait for a controller's reaction to it.
-		waiting := len(p.jobs) > 0 && i+1 < len(p.file.Steps) && p.file.Steps[i+1].Until
-		if last = cmp.Or(o, last); last == nil || waiting {
-			continue
-		}
-		if err := p.check(ctx, last, version); err != nil {
-			return err
-		}
-		last = nil
-	}
-	return nil
-}
-
-// newScreen returns the witness that describes a command in the format of p.file.
-func (p *Replay) newScreen(command string) *Screen {
-	screen := NewScreen(io.Discard, strings.Fields(command))
-	screen.keep, screen.inFile, screen.teller.masks = true, p.file.style(), &p.masks
-	p.masks.LearnCommand(screen.Command)
-	return screen
-}
-
-// step runs a command. A "!" line has no outcome.
-func (p *Replay) step(ctx context.Context, step *Step, version string) (*outcome, error) {
-	ctx, cancel := context.WithTimeout(ctx, patienceOfStep)
-	defer cancel()
-	command := madeUp.ReplaceAllString(step.Command, "made-up-secret-$1")
-	screen := p.newScreen(command)
-	if command, ok := backgroundCommand(command); ok {
-		j, err := p.startJob(step, command)
-		if err != nil {
-			return nil, err
-		}
-		if step.Until {
-			p.helpers = append(p.helpers, j)
-			return nil, nil
-		}
-		p.jobs = append(p.jobs, j)
-		return &outcome{step: step, screen: screen}, nil
-	}
-	proxy, env, err := p.openProxy(p.temp, screen)
-	if err != nil {
-		return nil, err
-	}
-	defer proxy.Close()
-	p.shell.Env = env
-	command = expandLine(command, proxy.Address())
-	output, exit, err := p.shell.Run(ctx, command)
-	// Earlier releases replaced every {}. A command that relies on that cannot have reached the server.
-	expectsRequests := step.Recordings[version] != nil && len(step.Recordings[version].Requests) > 0
-	if old := expandBare(command, proxy.Address()); old != command && err == nil && !proxy.used.Load() &&
-		(expectsRequests || step.Until && exit != 0) {
-		command = old
-		output, exit, err = p.shell.Run(ctx, command)
-	}
-	if step.Until && !errors.Is(err, errTooMuchOutput) {
-		if err == nil && exit == 0 {
-			return nil, nil
-		}
-		return nil, p.shell.Until(ctx, command)
-	}
-	if errors.Is(err, context.Canceled) || errors.Is(err, errTooMuchOutput) {
-		return nil, fmt.Errorf("run %q: %w", step.Command, err)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("run %q: %w; a recorded command must exit on its own within 5 minutes", step.Command, err)
-	}
-	if err := p.settle(ctx); err != nil {
-		return nil, fmt.Errorf("wait for the cluster to settle after %q: %w", step.Command, err)
-	}
-	p.shell.kept.add([]byte(output))
-	return &outcome{step, screen, output, exit}, nil // closing the proxy completes the screen
-}
-
-func (p *Replay) settle(ctx context.Context) error {
-	if p.Settled == nil {
-		return nil
-	}
-	return p.Settled(ctx)
-}
-
-// check compares an outcome with its recording, and keeps it for Update.
-func (p *Replay) check(ctx context.Context, o *outcome, version string) error {
-	ctx, cancel := context.WithTimeout(ctx, patienceOfStep)
-	defer cancel()
-	if len(p.jobs) > 0 {
-		recorded := cmp.Or(o.step.Recordings[version], &Recording{})
-		if err := p.awaitJobs(ctx, o.screen, p.matcherOf(o), recorded); err != nil {
-			return fmt.Errorf("line %d: wait for the background commands: %w", o.step.Line, err)
-		}
-	}
-	return p.compareOutcome(o, version)
-}
-
-func (p *Replay) matcherOf(o *outcome) matcher {
-	return matcher{strict: p.Strict || o.screen.inFile.strict, ignore: slices.Concat(p.file.ignore, o.step.ignore)}
-}
-
-func (p *Replay) compareOutcome(o *outcome, version string) error {
-	step, screen, output, exit := o.step, o.screen, o.output, o.exit
-	m := p.matcherOf(o)
-	recorded, before := step.Recordings[version], len(p.compare.differences)
-	if recorded == nil && !m.strict && !p.Update {
-		return nil
-	}
-	recorded = cmp.Or(recorded, &Recording{})
-	now := screen.run(p.compare.values, m, output, exit)
-	p.compare.hold(m, recorded, step.Line, now)
-	if !p.Update {
-		return nil
-	}
-	if err := now.setupError(recorded); err != nil {
-		return fmt.Errorf("the recording was not updated because %q could not run: %w", step.Command, err)
-	}
-	p.fresh[step] = screen.recording(m.ignore, output, exit, len(p.fresh) > 0)
-	p.readPacked = p.readPacked || screen.teller.readPacked
-	if p.readPacked && !p.disposable {
-		p.fresh[step].withholdOutput(p.Out)
-	}
-	p.changed[step] = len(p.compare.differences) > before
-	return nil
-}
-
-// setupError reports a missing program or an unreachable server. Such a run must not replace a good recording.
-func (r *run) setupError(recorded *Recording) error {
-	const notExecutable, notFound = 126, 127 // exit statuses of sh
-	if r.exit != recorded.Exit && (r.exit == notExecutable || r.exit == notFound) {
-		return fmt.Errorf("exit status %d: %s", r.exit, abridge(strings.Join(r.output, "\n")))
-	}
-	for _, s := range r.requests {
-		if s.fact.Err != nil && !s.superseded {
-			return s.fact.Err
-		}
-	}
-	return nil
-}
-
-// write puts what the commands did now into the file, whose text was before. A command that behaves as recorded keeps
-// its lines. If any does not, placeholders must have one numbering throughout, so those of other commands may change.
-func (p *Replay) write(d *document, version, before string) error {
-	var fresh []*Recording
-	for _, step := range p.file.Steps {
-		if r := p.fresh[step]; r != nil {
-			fresh = append(fresh, r)
-		}
-	}
-	NewNames("").name(p.file.style(), fresh...)
-	differs := func(step *Step, numbered bool) bool {
-		r := p.fresh[step]
-		return r != nil && (p.changed[step] || r.behavior(numbered) != step.Recordings[version].behavior(numbered))
-	}
-	renumber := slices.ContainsFunc(p.file.Steps, func(step *Step) bool { return differs(step, false) })
-	updated := 0
-	for i, step := range p.file.Steps {
-		if !differs(step, renumber) {
-			continue
-		}
-		updated++
-		r := p.fresh[step]
-		p.file.Set(step, version, r)
-		if p.changed[step] { // Set overlooks a change in the order or number of requests
-			step.Recordings[version] = r
-		}
-		if next := p.file.Steps[i+1:]; len(next) > 0 && !slices.Contains(next[0].Prose, "") && r.open() {
-			next[0].Prose = slices.Concat([]string{""}, next[0].Prose)
-		}
-	}
-	if p.file.String() == before {
-		fmt.Fprintf(p.Out, "%s is up to date.\n", d.path)
-		return nil
-	}
-	if err := d.save(); err != nil {
-		return err
-	}
-	fmt.Fprintf(p.Out, "Updated %s in %s. Review the changes before you commit them.\n", ripple.Count(updated, "command"), d.path)
-	return nil
+	return false, nil
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -102,10 +103,14 @@ func (u *upgraded) Write(p []byte) (int, error) {
 // upgrade reads a connection along. Of exec and attach over WebSocket the frames are told, of all others the bytes are counted.
 func (t *tap) upgrade(connection io.ReadWriteCloser, header http.Header) io.ReadWriteCloser {
 	u := &upgraded{ReadWriteCloser: connection, down: &t.down, up: &t.up}
-	if strings.HasSuffix(header.Get("Sec-Websocket-Protocol"), "channel.k8s.io") {
+	if hasChannels(header) {
 		u.down, u.up = io.MultiWriter(u.down, t.frames(false)), io.MultiWriter(u.up, t.frames(true))
 	}
 	return u
+}
+
+func hasChannels(response http.Header) bool {
+	return strings.HasSuffix(response.Get("Sec-Websocket-Protocol"), "channel.k8s.io")
 }
 
 // channels are the first byte of a frame: https://github.com/kubernetes/kubernetes/issues/89163 has the last of them.
@@ -113,6 +118,7 @@ var channels = map[byte]string{0: "stdin", 1: "stdout", 2: "stderr", 3: "status"
 
 // frames reads WebSocket frames (RFC 6455, section 5.2).
 func (t *tap) frames(toServer bool) *parts {
+	var channel []byte // of the current message, whose later fragments do not repeat it
 	return &parts{next: func(b []byte) int {
 		if len(b) < 2 {
 			return 0
@@ -138,7 +144,14 @@ func (t *tap) frames(toServer bool) *parts {
 		for i := range data {
 			data[i] ^= mask[i%len(mask)]
 		}
-		if opcode := b[0] & 0x0f; opcode <= 2 && len(data) > 1 { // one byte alone opens a channel
+		opcode := b[0] & 0x0f
+		if opcode == 0 {
+			data = slices.Concat(channel, data)
+		}
+		if opcode <= 2 {
+			channel = data[:min(len(data), 1)]
+		}
+		if opcode <= 2 && len(data) > 1 { // one byte alone opens a channel
 			t.witness.Frame(t.exchange, Frame{ToServer: toServer, Channel: channels[data[0]], Data: data[1:], At: time.Now()})
 		}
 		return head + int(length)

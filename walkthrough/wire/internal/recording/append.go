@@ -58,13 +58,13 @@ func (f *File) Append(run *Run, words []string, join func([]string) string) {
 		number, _ := strconv.Atoi(match[2]) // 0 if it has none
 		m.withheld.last = max(m.withheld.last, number)
 	}
-	secrets := run.secrets.replacer(time.Now(), false)
+	secrets := run.secrets.replacer(time.Now(), false, f.Format)
 	words = slices.Clone(words)
 	for i, word := range words[1:] {
 		words[i+1] = m.withheld.replace(hideInArgument(word, secrets))
 	}
 	step := &Step{Command: join(words), prose: f.trailer}
-	step.result = m.result([]*result{run.result(run.current(), f.rules, nil)})
+	step.result = m.result([]*result{run.result(run.current(), f.Format, f.rules, nil)})
 	f.Steps = append(f.Steps, step)
 	f.trailer = nil
 }

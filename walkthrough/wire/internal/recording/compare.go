@@ -9,7 +9,7 @@ import (
 )
 
 // Compare returns how a run differs from the file. If the run stopped early, the other commands are not compared.
-func (f *File) Compare(run *Run) Report { return f.compare(run.results(f)).report }
+func (f *File) Compare(run *Run) Report { return f.compare(run.results(f)).report.summarized() }
 
 // BackgroundState reports whether the current command has recorded background writes, and whether all have happened.
 func (f *File) BackgroundState(run *Run) (expected, complete bool) {
@@ -39,19 +39,19 @@ func (f *File) compare(results []*result) *comparison {
 		got := results[i]
 		c.command = step.Command
 		c.requests(step, want.requests, got.requests)
-		c.add(step.Line, "output", diffOutput(want, got, c.bindings))
+		c.add(step.Line, "output", single(diffOutput(want, got, c.bindings)...))
 		if got.exit != want.exit {
 			title := fmt.Sprintf("%s exited with status %d instead of %d", step.Command, got.exit, want.exit)
-			failures = append(failures, difference{line: step.Line, title: title, details: got.printed})
+			failures = append(failures, difference{line: step.Line, title: title, changes: single(got.printed...)})
 		}
 	}
 	c.report = append(failures, c.report...)
 	return c
 }
 
-func (c *comparison) add(line int, title string, details []string) {
-	if len(details) > 0 {
-		c.report = append(c.report, difference{command: c.command, line: line, title: title, details: details})
+func (c *comparison) add(line int, title string, changes []change) {
+	if len(changes) > 0 {
+		c.report = append(c.report, difference{command: c.command, line: line, title: title, changes: changes})
 	}
 }
 
@@ -78,17 +78,28 @@ func (c *comparison) requests(step *Step, want, got []*request) {
 	for _, w := range want {
 		switch {
 		case changed[w] && sent[w] == nil:
-			c.add(w.head.number, w.title()+" was recorded but not sent", []string{removed + w.head.marked(">")})
+			c.add(w.head.number, w.title()+" was recorded but not sent", single(removed+w.head.marked(">")))
 		case changed[w]:
-			c.add(w.head.number, w.title(), diffRequest(w, sent[w], c.bindings))
+			c.add(w.head.number, w.title(), c.explain(w, sent[w]))
 		}
 	}
 	for _, g := range got {
 		if c.recorded[g] == nil && !c.tolerates(g) {
-			c.add(step.Line, g.title()+" was sent but not recorded", prefixed(added, g.lines()))
+			c.add(step.Line, g.title()+" was sent but not recorded", single(prefixed(added, g.lines(c.file.Format))...))
 		}
 	}
 	c.order(want, sent)
+}
+
+// explain aligns lists to shorten a diff, but never lets that change the verdict.
+func (c *comparison) explain(w, g *request) []change {
+	trial := maps.Clone(c.bindings)
+	exact := diffRequest(w, g, c.bindings, diffFields)
+	if aligned := diffRequest(w, g, trial, diffAligned); len(exact) > 0 && len(aligned) > 0 {
+		c.bindings = trial
+		return aligned
+	}
+	return exact
 }
 
 func (c *comparison) takeEqual(w *request, got []*request) *request {
@@ -97,11 +108,11 @@ func (c *comparison) takeEqual(w *request, got []*request) *request {
 		if c.recorded[g] != nil || g.background != w.background || !fits(w.head, g.head) {
 			continue
 		}
-		if other := g.field("metadata.name"); other != name && plainKey.MatchString(name+other) { // a shortcut
+		if other := g.field("metadata.name"); other != name && isPlainKey(name+other) { // a shortcut
 			continue
 		}
 		trial := maps.Clone(c.bindings)
-		if len(diffRequest(w, g, trial)) == 0 {
+		if len(diffRequest(w, g, trial, diffFields)) == 0 {
 			c.bindings = trial
 			c.recorded[g] = w
 			return g
@@ -116,7 +127,7 @@ func (c *comparison) takeSimilar(w *request, got []*request, identify func(*requ
 		if c.recorded[g] != nil || g.background != w.background || identify(g) != identify(w) {
 			continue
 		}
-		if n := len(diffRequest(w, g, maps.Clone(c.bindings))); best == nil || n < fewest {
+		if n := len(linesOf(diffRequest(w, g, maps.Clone(c.bindings), diffFields))); best == nil || n < fewest {
 			best = g
 			fewest = n
 		}
@@ -151,10 +162,10 @@ func (c *comparison) order(want []*request, sent map[*request]*request) {
 			continue
 		}
 		if beforeBarrier != nil && g.exchange.Began.Before(sent[beforeBarrier].exchange.Began) {
-			c.add(w.head.number, w.title(), []string{
+			c.add(w.head.number, w.title(), single(
 				fmt.Sprintf("now comes before line %d, %s.", beforeBarrier.head.number, beforeBarrier.title()),
 				`To allow that, delete the blank lines between them, or add "ignore order".`,
-			})
+			))
 		}
 		if latest == nil || g.exchange.Began.After(sent[latest].exchange.Began) {
 			latest = w

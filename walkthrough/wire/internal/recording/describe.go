@@ -48,7 +48,48 @@ func (m *masker) describe(e *Exchange) *request {
 	case kind != "" && kind == stringAt(e.Answered, "kind") && !e.Background && e.subresource == "":
 		r.answer = append(r.answer, serverChanges(e, fields, r.body())...)
 	}
+	if m.format == NestedFormat {
+		m.addDetails(r)
+	}
 	return r
+}
+
+// addDetails adds what format 3 does not compare.
+func (m *masker) addDetails(r *request) {
+	e := r.exchange
+	for i, l := range r.sent {
+		r.sent[i].settings = m.settings(l)
+	}
+	if e.Input != nil && asksForInput(r.head.raw) {
+		r.sent = append(r.sent, m.line(inputKey, e.Input.text()))
+	}
+	if len(e.Mutated) > 0 && e.succeeded() && !e.Background {
+		m.addMutations(r)
+	}
+}
+
+// addMutations relies on the server, because a response does not tell what admission added from a default.
+func (m *masker) addMutations(r *request) {
+	paths := each(r.exchange.Mutated, func(path string) string { return m.name(path) + "." })
+	known := indexByKey(r.answer)
+	add := func(prefix string, l line) {
+		key := dotted(l.key) + "."
+		l.key = prefix + l.key
+		l.settings = nil
+		isMutated := slices.ContainsFunc(paths, func(path string) bool { return strings.HasPrefix(key, path) })
+		if isMutated && known[l.key] == nil {
+			r.answer = append(r.answer, l)
+		}
+	}
+	for _, l := range r.body() {
+		add(setPrefix, l)
+	}
+	answered := indexByKey(r.body())
+	for _, l := range r.sent {
+		if answered[l.key] == nil {
+			add(droppedPrefix, l)
+		}
+	}
 }
 
 func (m *masker) line(key, text string) line {
@@ -64,7 +105,7 @@ var watchMechanics = []string{
 // head leaves short secrets in the route, where a value such as "POST" or "/api" occurs only by chance.
 func (m *masker) head(e *Exchange) line {
 	route := e.Method + " " + e.Path
-	return line{text: m.mask(route, m.longSecrets, escape) + m.text(query(e)), raw: route + query(e)}
+	return line{text: m.name(route) + m.text(query(e)), raw: route + query(e)}
 }
 
 // query sorts the parameters, and the terms of a field selector, which clients build from a map.
@@ -165,7 +206,7 @@ func (m *masker) flatten(lines []line, path string, v any) []line {
 	case len(o) == 1 && strings.HasSuffix(path, "metadata") && hasNull(o, "creationTimestamp"):
 		return append(lines, m.value(path, object{}))
 	case len(o) == 0 && len(list) == 0:
-		return append(lines, m.value(cmp.Or(path, "(body)"), v))
+		return append(lines, m.value(cmp.Or(path, bodyKey), v))
 	}
 	for i, item := range list {
 		lines = m.flatten(lines, path+"["+strconv.Itoa(i)+"]", item)
@@ -198,17 +239,8 @@ func compareKeys(a, b string) int {
 	return strings.Compare(a, b)
 }
 
-var plainKey = regexp.MustCompile(`^[\w$/-]+$`)
-
 func (m *masker) child(path, key string) string {
-	key = m.mask(key, m.longSecrets, escape)
-	switch {
-	case !plainKey.MatchString(key):
-		return path + "[" + strconv.Quote(key) + "]"
-	case path == "":
-		return key
-	}
-	return path + "." + key
+	return segment{name: m.name(key)}.below(path)
 }
 
 func (m *masker) value(key string, v any) line {

@@ -22,17 +22,47 @@ func prefixed(prefix string, lines []string) (all []string) {
 	return all
 }
 
-func diffRequest(want, got *request, b varying.Bindings) (diff []string) {
-	diff = diffLine(want.head, got.head, b, func(l line) []string { return []string{l.marked(">")} })
-	diff = append(diff, diffFields(want.sent, got.sent, b)...)
-	if !fitsStatus(want.status, got.status) {
-		diff = append(diff, removed+"< "+want.status, added+"< "+got.status)
+// A fieldDiffer is diffFields, which decides whether a request changed, or diffAligned, which explains how.
+type fieldDiffer func(want, got []line, b varying.Bindings) []change
+
+func diffRequest(want, got *request, b varying.Bindings, fields fieldDiffer) []change {
+	diff := single(diffLine(want.head, got.head, b, func(l line) []string { return []string{l.marked(">")} })...)
+	if diff != nil {
+		diff[0].identity = strings.ReplaceAll(strings.Join(diff[0].lines, "\n"), want.route()+"?", "?")
 	}
-	diff = append(diff, diffFields(want.answer, got.answer, b)...)
+	diff = append(diff, fields(want.sent, settingsLike(want.sent, got.sent), b)...)
+	if !fitsStatus(want.status, got.status) {
+		diff = append(diff, single(removed+"< "+want.status, added+"< "+got.status)...)
+	}
+	diff = append(diff, diffFields(want.answer, answerLike(want, got), b)...)
 	for _, assertion := range want.assertions {
-		diff = append(diff, diffAssertion(assertion, got, b)...)
+		diff = append(diff, single(diffAssertion(assertion, got, b)...)...)
 	}
 	return diff
+}
+
+// answerLike looks up the recorded changes of admission in the response, because other servers do not report them.
+func answerLike(want, got *request) []line {
+	answer := slices.Clip(got.answer)
+	known := indexByKey(answer)
+	for _, w := range want.answer {
+		if known[w.key] != nil || len(got.exchange.Mutated) > 0 || !got.exchange.succeeded() {
+			continue
+		}
+		var source []line
+		key, isSet := strings.CutPrefix(w.key, setPrefix)
+		key, isDropped := strings.CutPrefix(key, droppedPrefix)
+		if isSet {
+			source = got.body()
+		} else if isDropped && !hasKey(got.body(), key) {
+			source = got.sent
+		}
+		if i := slices.IndexFunc(source, func(l line) bool { return l.key == key }); i >= 0 {
+			answer = append(answer, source[i])
+			answer[len(answer)-1].key = w.key
+		}
+	}
+	return answer
 }
 
 func diffAssertion(want line, got *request, b varying.Bindings) []string {
@@ -51,7 +81,8 @@ func diffLine(want, got line, b varying.Bindings, show func(line) []string) []st
 		return diffBlock(show(want), show(got))
 	}
 	if lost := lostTraits(want, got); len(lost) > 0 {
-		return append(prefixed("  ", show(got)), prefixed(removed+traitMark, lost)...)
+		now := slices.Compact(each(lost, func(trait string) string { return currentTrait(trait, want, got) }))
+		return slices.Concat(prefixed("  ", show(got)), prefixed(removed+traitMark, lost), prefixed(added+traitMark, now))
 	}
 	if len(f.values) == 0 {
 		return nil
@@ -76,37 +107,63 @@ func diffBlock(want, got []string) (diff []string) {
 	return diff
 }
 
-// diffFields pairs fields by key, and those whose keys vary by their values.
-func diffFields(want, got []line, b varying.Bindings) (diff []string) {
-	byKey := make(map[string][]int, len(got))
-	for j, l := range got {
-		byKey[l.key] = append(byKey[l.key], j)
+// diffAligned compares each item of a list with its new version, wherever that is.
+func diffAligned(want, got []line, b varying.Bindings) []change {
+	a := alignLists(want, got)
+	var kept, gone []line
+	for i, l := range want {
+		if a.keys[i] != "" {
+			l.key = a.keys[i]
+			kept = append(kept, l)
+		} else if l.text != varying.Optional {
+			gone = append(gone, l)
+		}
 	}
+	return slices.Concat(single(a.moves...), oneSided(removed, gone), diffFields(kept, got, b))
+}
+
+// diffFields pairs fields by key, and those whose keys vary by their values.
+func diffFields(want, got []line, b varying.Bindings) (diff []change) {
+	byKey := indexByKey(got)
 	partners := slices.Repeat([]int{-1}, len(want))
 	taken := make([]bool, len(got))
 	for i, w := range want {
-		if same := byKey[w.key]; len(same) == 1 && !taken[same[0]] {
+		if same := byKey[w.key]; len(same) == 1 && !taken[same[0]] && literalKey(w.key) == w.key {
 			partners[i] = same[0]
 			taken[same[0]] = true
 		}
 	}
+	var gone, fresh []line
 	for i, w := range want {
 		j := partners[i]
 		if j < 0 {
 			j = takeFitting(w, got, taken)
 		}
-		if j >= 0 {
-			diff = append(diff, diffLine(w, got[j], b, line.fieldLines)...)
-		} else if w.text != varying.Optional {
-			diff = append(diff, prefixed(removed, w.fieldLines())...)
+		if j < 0 {
+			if w.text != varying.Optional {
+				gone = append(gone, w)
+			}
+		} else if lines := diffLine(w, got[j], b, line.fieldLines); len(lines) > 0 {
+			edit := change{lines: lines, identity: editIdentity(w, got[j], lines)}
+			diff = append(diff, withName(edit, w.key, got, byKey))
 		}
 	}
 	for j, g := range got {
 		if !taken[j] {
-			diff = append(diff, prefixed(added, g.fieldLines())...)
+			fresh = append(fresh, g)
 		}
 	}
-	return diff
+	return slices.Concat(diff, oneSided(removed, gone), oneSided(added, fresh))
+}
+
+// withName shows which variable a change to a field such as env[7].value is about.
+func withName(edit change, key string, got []line, byKey map[string][]int) change {
+	item, _, isValue := strings.Cut(key, "].value")
+	if names := byKey[item+"].name"]; isValue && len(names) == 1 {
+		edit.lines = append(prefixed("  ", got[names[0]].fieldLines()), edit.lines...)
+		edit.identity += "\n" + got[names[0]].text
+	}
+	return edit
 }
 
 // takeFitting returns the index of the first free line that fits, or -1.

@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -22,13 +23,14 @@ func (s *Step) keepEdits(old *Step, recorded map[*request]*request) error {
 		}
 		kept[was.head.number] = true
 		r.head.comments = was.head.comments
-		r.aboveStatus = was.aboveStatus
+		r.aboveStatus = each(was.aboveStatus, asComment)
+		r.head.replaces = &was.head
 		r.head.optional = r.head.optional || was.head.optional
 		if !slices.ContainsFunc(r.present(), func(got *request) bool { return !fitsStatus(was.status, got.status) }) {
 			r.status = was.status
 		}
-		r.sent = keepLines(was.sent, r.sent, kept)
-		r.answer = keepLines(was.answer, r.answer, kept)
+		r.sent = keepFields(was.sent, r.sent, kept)
+		r.answer = keepFields(was.answer, r.answer, kept)
 		for _, assertion := range was.assertions {
 			if diff := r.violation(assertion); diff != nil {
 				return errAssertion(assertion, strings.Join(diff, "\n  "))
@@ -36,7 +38,7 @@ func (s *Step) keepEdits(old *Step, recorded map[*request]*request) error {
 		}
 		r.assertions = was.assertions
 	}
-	s.output = keepLines(old.output, s.output, kept)
+	s.output = keepOutput(old.output, s.output, kept)
 	s.anyOrder = s.anyOrder || old.anyOrder
 	var lines []line
 	for _, was := range old.requests {
@@ -48,7 +50,7 @@ func (s *Step) keepEdits(old *Step, recorded map[*request]*request) error {
 	}
 	for _, l := range append(lines, old.output...) {
 		if !kept[l.number] { // its comments move above the command
-			s.prose = slices.Concat(s.prose, l.comments)
+			s.prose = slices.Concat(s.prose, outsideYAML(l.comments))
 		}
 	}
 	return nil
@@ -68,46 +70,93 @@ func (r *request) violation(assertion line) []string {
 	return nil
 }
 
-// numberedHole matches what cannot be kept, because an update assigns new numbers.
-var numberedHole = regexp.MustCompile(`<(varies|lines|secret):\d+>`)
+// keepWhole does not divide a Secret's value into settings if the user has replaced it with a placeholder.
+func keepWhole(was, got *request) {
+	for i, l := range got.sent {
+		if l.settings != nil && slices.Contains([]string{varying.Varies, varying.Optional}, was.field(l.key)) {
+			got.sent[i].settings = nil
+		}
+	}
+}
 
-func keepLines(old, merged []line, kept map[int]bool) (lines []line) {
+// farItem matches a position that would take thousands of lines to reach in YAML.
+var farItem = regexp.MustCompile(`\[[^"\]]{4,}\]`)
+
+// keepFields follows an item of a list to its new position.
+func keepFields(old, merged []line, kept map[int]bool) (lines []line) {
+	free := map[string][]int{}
+	for j, l := range merged {
+		free[unnumbered(l.key)] = append(free[unnumbered(l.key)], j)
+	}
+	absent := map[int][]line{} // by the merged line that they precede
+	next := 0
+	for i, key := range alignLists(old, merged).keys {
+		was := old[i]
+		was.key = cmp.Or(key, was.key)
+		was.comments = each(was.comments, asComment)
+		same, exists := free[unnumbered(was.key)]
+		switch {
+		case key != "" && len(same) > 0:
+			merged[same[0]] = inherit(was, merged[same[0]])
+			free[unnumbered(key)] = same[1:]
+			next = same[0] + 1
+		case !exists && was.text == varying.Optional && !farItem.MatchString(was.key):
+			was.traits = nil
+			absent[next] = append(absent[next], was)
+		default:
+			continue
+		}
+		kept[was.number] = true
+	}
+	for j, l := range merged {
+		lines = append(append(lines, absent[j]...), l)
+	}
+	return append(lines, absent[len(merged)]...)
+}
+
+func keepOutput(old, merged []line, kept map[int]bool) (lines []line) {
 	partners := varying.Align(len(old), len(merged), func(i, j int) bool {
-		if old[i].key != "" || merged[j].optional {
-			return old[i].key == merged[j].key && (old[i].key != "" || old[i].text == merged[j].text)
+		if merged[j].optional {
+			return old[i].text == merged[j].text
 		}
 		return fitsAll(old[i], merged[j].samples)
 	})
 	next := 0
 	for i, was := range old {
-		j := partners[i]
-		if j < 0 && (was.optional || was.key != "" && was.text == varying.Optional && !hasKey(merged, was.key)) {
+		switch j := partners[i]; {
+		case j >= 0:
+			lines = append(lines, merged[next:j]...)
+			lines = append(lines, inherit(was, merged[j]))
+			next = j + 1
+		case was.optional:
 			lines = append(lines, was)
-			kept[was.number] = true
-		} else if j < 0 && was.key == "" && next < len(merged) && !slices.Contains(partners, next) { // changed output
-			replacement := merged[next]
-			replacement.comments = was.comments
-			lines = append(lines, replacement)
-			kept[was.number] = true
+		case next < len(merged) && !slices.Contains(partners, next): // it changed
+			lines = append(lines, inherit(was, merged[next]))
 			next++
-		}
-		if j < 0 {
+		default:
 			continue
 		}
-		l := merged[j]
-		isLoose := varying.Pattern(was.text).HasHoles() || was.typed || essence(was) == essence(l)
-		isNumbered := numberedHole.MatchString(was.text + string(was.parts))
-		differs := func(got line) bool { return !fits(was, got) || len(lostTraits(was, got)) > 0 }
-		if isLoose && !isNumbered && l.samples != nil && !slices.ContainsFunc(l.samples, differs) {
-			l = was
-		}
-		l.comments = was.comments
 		kept[was.number] = true
-		lines = append(lines, merged[next:j]...)
-		lines = append(lines, l)
-		next = j + 1
 	}
 	return append(lines, merged[next:]...)
+}
+
+// inherit returns the line that takes a recorded one's place. Numbered holes are always learned again, because they
+// also state which values are equal.
+func inherit(was, l line) line {
+	isLoose := varying.Pattern(was.text).HasHoles() || was.typed || essence(was) == essence(l)
+	if isLoose && len(was.numberedHoles()) == 0 && stillHolds(was, l) {
+		return was
+	}
+	l.comments = was.comments
+	l.replaces = &was
+	return l
+}
+
+// stillHolds reports whether a recorded line accepts all runs of a merged one.
+func stillHolds(was, l line) bool {
+	differs := func(got line) bool { return !fits(was, got) || len(lostTraits(was, got)) > 0 }
+	return l.samples != nil && !slices.ContainsFunc(l.samples, differs)
 }
 
 func hasKey(lines []line, key string) bool {

@@ -18,6 +18,8 @@ type Exchange struct {
 	Warnings       []string
 	Began, Ended   time.Time // a stream counts as ended once it is open
 	Background     bool
+	Input          *Input   // of exec or attach; nil if it cannot be read
+	Mutated        []string // the dotted paths that admission changed, if the server reports them
 
 	target
 	mayWait    bool // it watches a resource of which its command addresses an object

@@ -1,10 +1,13 @@
-// Package recording implements format 3 of `kuberow replay`. It runs nothing: package wire feeds it exchanges.
+// Package recording implements formats 3 and 4 of `kuberow replay`. It runs nothing: package wire feeds it exchanges.
 //
 // A [Run] observes the commands of a [File] once, and learns which values the cluster chose (chosen.go) and which are
 // secret (secrets.go). It leaves out requests that depend on timing (timing.go), and describes the others line by
 // line (describe.go), with placeholders for those values and for readings of the clock (mask.go).
 //
 // [File.Merge] records what several runs agree on, and [File.Compare] checks a new run against that.
+//
+// All of this works on one line per field, with its path as the key. Format 3 stores a request so. Format 4 stores it
+// as nested YAML (yaml_write.go, yaml_read.go), and describes a few more things.
 package recording
 
 import (
@@ -16,11 +19,15 @@ import (
 	"kuberow/internal/varying"
 )
 
-// Header is the first line of a file.
-const Header = "# kuberow recording, format 3"
+// The formats that this package reads. An update writes NestedFormat.
+const (
+	FlatFormat   = 3
+	NestedFormat = 4
+)
 
-// A File is a list of commands and their expected results. docs/wire.md describes its syntax.
+// A File is a list of commands and their expected results. docs/wire-reference.md describes its syntax.
 type File struct {
+	Format           int
 	Simulation, Seed string // of the cluster; empty for the default
 	Steps            []*Step
 
@@ -88,7 +95,9 @@ type line struct {
 	raw      string   // in a run: the text without placeholders, which is never printed
 	secret   bool     // in a run
 	masker   *masker  // in a run, if raw is a field's value
+	settings []line   // in a run: see secrets_settings.go
 	samples  []line   // in a merged file
+	replaces *line    // in a merged file
 }
 
 // route returns the method and path.
@@ -147,10 +156,14 @@ func (f *File) ChecksNothing() bool {
 	return true
 }
 
-// HasRejection reports whether the server rejected a recorded request.
-func (f *File) HasRejection() bool {
-	rejected := func(r *request) bool { return r.status >= "400" }
-	return slices.ContainsFunc(f.Steps, func(s *Step) bool { return slices.ContainsFunc(s.requests, rejected) })
+// Failures counts the commands that are recorded as failing.
+func (f *File) Failures() (n int) {
+	for _, s := range f.Steps {
+		if s.exit != 0 {
+			n++
+		}
+	}
+	return n
 }
 
 // Requests counts the recorded requests that are not ignored.

@@ -23,7 +23,7 @@ func fit(want, got line) (f filling, ok bool) {
 		got.text = withoutColumns(got.text)
 		got.raw = withoutColumns(got.raw)
 	}
-	key, ok := fitText(want.key, got.key)
+	key, ok := fitKey(want.key, got.key)
 	if !ok {
 		return f, false
 	}

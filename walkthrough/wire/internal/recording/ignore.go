@@ -75,6 +75,11 @@ func (all rules) match(kind, route, subject string) bool {
 // Ignores reports whether a rule excludes a request, given as "METHOD PATH", from a step.
 func (f *File) Ignores(s *Step, route string) bool { return f.rulesOf(s).match("request", route, "") }
 
+// IsUnrecorded reports whether any write of a step's command would be a difference.
+func (f *File) IsUnrecorded(s *Step) bool {
+	return !s.Setup && s.isEmpty() && !slices.ContainsFunc(f.rulesOf(s), func(r rule) bool { return r.kind == "request" })
+}
+
 // apply returns a copy of a result without what is ignored. Statuses and assertions always count.
 func (all rules) apply(r result) *result {
 	r.output = withoutLines(r.output, func(l line) bool {
@@ -93,6 +98,9 @@ func (all rules) apply(r result) *result {
 		q := *original
 		q.barrier = barrier && !all.match("order", "", "")
 		q.sent = slices.DeleteFunc(slices.Clone(q.sent), ignored)
+		for i, l := range q.sent {
+			q.sent[i].settings = withoutLines(l.settings, ignored)
+		}
 		q.answer = slices.DeleteFunc(slices.Clone(q.answer), ignored)
 		if all.match("response", route, "") {
 			q.answer = nil

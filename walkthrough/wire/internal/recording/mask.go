@@ -51,6 +51,8 @@ func hard(text string) string {
 // A masker describes one command with what its run knows so far.
 type masker struct {
 	run            *Run
+	format         int
+	pemFields      []pemField
 	command        *command
 	ended          time.Time
 	clock          varying.Clock
@@ -59,10 +61,16 @@ type masker struct {
 	longSecrets    *replacer // for keys, where a word such as "admin" is a secret only by chance
 	secretValues   []string
 	versions       map[string]bool // a copy, because responses are described later, without the lock
+
+	texts, names map[string]string // already masked; a response repeats its request, and objects repeat each other
 }
 
-func (r *Run) masker(c *command) *masker {
+func (r *Run) masker(c *command, format int) *masker {
 	m := &masker{run: r, command: c, ended: c.ended, words: &replacer{}, nodes: &replacer{}}
+	m.format = format
+	m.texts = map[string]string{}
+	m.names = map[string]string{}
+	m.pemFields = r.pemFields
 	if m.ended.IsZero() {
 		m.ended = time.Now()
 	}
@@ -71,7 +79,7 @@ func (r *Run) masker(c *command) *masker {
 		m.clock.To = c.exchanges[n-1].Began
 	}
 	m.versions = maps.Clone(r.chosen.versions)
-	m.secrets = r.secrets.replacer(m.clock.To, false)
+	m.secrets = r.secrets.replacer(m.clock.To, false, format)
 	m.secretValues = slices.Sorted(maps.Keys(r.secrets.keys))
 	m.longSecrets = m.secrets.onlyInWords()
 	for text, seen := range r.chosen.stamps {
@@ -94,7 +102,19 @@ func (r *Run) masker(c *command) *masker {
 	return m
 }
 
-func (m *masker) text(text string) string { return m.mask(text, m.secrets, escape) }
+func (m *masker) text(text string) string { return m.maskOnce(text, m.secrets, m.texts) }
+
+// name masks the name of a field or object.
+func (m *masker) name(text string) string { return m.maskOnce(text, m.longSecrets, m.names) }
+
+func (m *masker) maskOnce(text string, secrets *replacer, done map[string]string) string {
+	masked, found := done[text]
+	if !found {
+		masked = m.mask(text, secrets, escape)
+		done[text] = masked
+	}
+	return masked
+}
 
 func (m *masker) mask(text string, secrets *replacer, last stage) string {
 	versions := func(rest string) string { return m.maskVersions(rest, last) }

@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,16 +12,20 @@ import (
 // Merge returns the file with new results: what the runs, which must be complete, agree on. It keeps what the user
 // wrote, and fails if an assertion no longer holds. Unless hashes is set, secrets are only numbered.
 func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
+	merged := *f
+	merged.Format = NestedFormat
 	var results [][]*result
 	for _, run := range runs {
-		results = append(results, run.results(f))
+		results = append(results, run.results(&merged))
 	}
 	recorded := f.compare(results[0]).recorded
+	for got, was := range recorded {
+		keepWhole(was, got)
+	}
 	m := &merger{}
 	if !hashes {
 		m.withheld = &withheld{}
 	}
-	merged := *f
 	merged.Steps = nil
 	n := 0
 	for _, old := range f.Steps {
@@ -39,6 +44,7 @@ func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 			return nil, err
 		}
 	}
+	merged.keepNumbers(f)
 	return Parse(merged.String()) // for the line numbers
 }
 
@@ -83,15 +89,22 @@ func (m *merger) fill(r *request) {
 	statuses := each(samples, func(s *request) string { return s.status })
 	slices.Sort(statuses)
 	r.status = strings.Join(slices.Compact(statuses), " or ")
-	r.sent = m.fields(each(samples, func(s *request) []line { return s.sent }))
+	sent := each(samples, func(s *request) []line { return s.sent })
+	if m.withheld == nil {
+		sent = agreedSettings(sent)
+	}
+	r.sent = m.fields(sent)
 	for i, l := range r.sent {
 		r.sent[i].traits = m.traits(l)
+		if l.key == inputKey && m.withheld != nil { // it may be a real password
+			r.sent[i].text = varying.Optional
+		}
 	}
 	r.answer = m.fields(each(samples, func(s *request) []line { return s.answer }))
 }
 
-// fields pairs the runs' fields by key. If each run has equally many others, their keys vary. Otherwise they are
-// optional.
+// fields pairs the runs' fields by key. If each run has others of the same nesting, their names vary. Otherwise they
+// are optional.
 func (m *merger) fields(runs [][]line) (merged []line) {
 	type identity struct {
 		key   string
@@ -116,18 +129,25 @@ func (m *merger) fields(runs [][]line) (merged []line) {
 				merged = append(merged, m.line(byKey[id]))
 			}
 		}
-		slices.SortStableFunc(others[run], func(a, b line) int { return strings.Compare(a.text, b.text) })
+		slices.SortStableFunc(others[run], func(a, b line) int {
+			return cmp.Or(strings.Compare(nesting(a.key), nesting(b.key)), strings.Compare(a.text, b.text))
+		})
 	}
-	if sameLength(others) {
+	if differOnlyInNames(others) {
 		return append(merged, m.lines(others)...)
 	}
 	for _, id := range slices.Concat(identities...) {
 		if n := len(byKey[id]); n > 0 && n < len(runs) {
-			merged = append(merged, line{key: string(varying.Literal(id.key)), text: varying.Optional})
+			merged = append(merged, line{key: literalKey(id.key), text: varying.Optional})
 			delete(byKey, id)
 		}
 	}
 	return merged
+}
+
+func differOnlyInNames(runs [][]line) bool {
+	alike := func(a, b line) bool { return nesting(a.key) == nesting(b.key) }
+	return !slices.ContainsFunc(runs, func(lines []line) bool { return !slices.EqualFunc(runs[0], lines, alike) })
 }
 
 func sameLength[T any](lists [][]T) bool {
@@ -148,7 +168,7 @@ func fitsAll(want line, samples []line) bool {
 
 func (m *merger) line(samples []line) line {
 	for _, s := range samples {
-		l := line{key: string(varying.Literal(s.key)), text: string(varying.Literal(s.text)), typed: s.typed}
+		l := line{key: literalKey(s.key), text: string(varying.Literal(s.text)), typed: s.typed}
 		if fitsAll(l, samples) {
 			return line{key: m.withheld.replace(l.key), text: m.withheld.replace(l.text), typed: s.typed, samples: samples}
 		}
@@ -174,13 +194,17 @@ func (m *merger) line(samples []line) line {
 	return l
 }
 
-// key falls back on a hole for the whole key if a smaller one would swallow one quote of a pair.
+// key takes keys of the same nesting, and learns each name by itself.
 func (m *merger) key(samples []string) string {
-	key := string(m.numbering.Learn(samples))
-	if parsed := fieldSyntax.FindStringSubmatch(key + ": x"); key != "" && (parsed == nil || parsed[1] != key) {
-		return varying.Varies
+	if varying.Agree(samples) {
+		return literalKey(samples[0])
 	}
-	return key
+	paths := each(samples, splitKey)
+	learned := slices.Clone(paths[0])
+	for i := range learned {
+		learned[i].name = string(m.numbering.Learn(each(paths, func(path []segment) string { return path[i].name })))
+	}
+	return joinKey(learned)
 }
 
 // parts returns "" if the secrets have nothing in common.

@@ -77,7 +77,7 @@ func withoutColumns(text string) string {
 }
 
 func (m *masker) maskOutput(output string) string {
-	secrets := m.run.secrets.replacer(m.clock.To, true)
+	secrets := m.run.secrets.replacer(m.clock.To, true, m.format)
 	durations := func(rest string) string {
 		return replaceAt(rest, varying.FindInLines(duration, rest, mayHaveDuration), m.elapsed, escape)
 	}

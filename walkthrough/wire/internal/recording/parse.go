@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -11,14 +12,31 @@ import (
 	"kuberow/internal/varying"
 )
 
-// HasHeader reports whether a text claims to have format 3.
-func HasHeader(text string) bool {
+// FormatOf returns the format that a text claims to have, or 0 if this package does not read that.
+func FormatOf(text string) int {
 	for line := range strings.Lines(text) {
-		if line[0] == '#' && squeeze(line) == Header {
-			return true
+		for _, format := range []int{FlatFormat, NestedFormat} {
+			if line[0] == '#' && squeeze(line) == header(format) {
+				return format
+			}
 		}
 	}
-	return false
+	return 0
+}
+
+// Outline returns a text with the same settings and commands, which is much faster to parse.
+func Outline(text string) string {
+	if FormatOf(text) != NestedFormat {
+		return text
+	}
+	var outline strings.Builder
+	for line := range strings.Lines(text) {
+		if strings.IndexAny(line, "#$!") != 0 {
+			line = "\n"
+		}
+		outline.WriteString(line)
+	}
+	return outline.String()
 }
 
 func squeeze(text string) string { return strings.Join(strings.Fields(text), " ") }
@@ -26,9 +44,15 @@ func squeeze(text string) string { return strings.Join(strings.Fields(text), " "
 // Parse reads the part of a recording before its input files.
 func Parse(text string) (*File, error) {
 	p := &parser{file: &File{}, lines: strings.Split(strings.TrimRight(text, "\n"), "\n")}
+	p.file.Format = cmp.Or(FormatOf(text), NestedFormat)
 	for p.number < len(p.lines) && strings.TrimSpace(text) != "" {
 		if err := p.line(p.next()); err != nil {
 			return nil, fmt.Errorf("line %d: %w", p.number, err)
+		}
+		if p.file.Format == NestedFormat && p.request != nil && p.request.head.number == p.number {
+			if err := p.body(); err != nil {
+				return nil, err
+			}
 		}
 	}
 	for _, s := range p.file.Steps {
@@ -86,7 +110,9 @@ func (p *parser) line(text string) error {
 func (p *parser) comment(text string) {
 	words := squeeze(text)
 	switch {
-	case words == Header:
+	case words == header(FlatFormat) || words == header(NestedFormat):
+	case p.file.Format == NestedFormat && text != "" && text[0] != '#': // a setting is not indented
+		p.prose = append(p.prose, indent+strings.TrimSpace(text))
 	case strings.HasPrefix(words, simulationHeader):
 		p.file.Simulation = words[len(simulationHeader):]
 	case strings.HasPrefix(words, seedHeader) && p.step == nil:
@@ -161,6 +187,34 @@ func (p *parser) recorded(mark, rest string) (err error) {
 	return err
 }
 
+// body reads the YAML between a request's head and its status.
+func (p *parser) body() (err error) {
+	r := p.request
+	var text []string
+	for p.number < len(p.lines) && strings.IndexAny(p.lines[p.number]+" ", " \t\r#") == 0 {
+		text = append(text, p.next())
+	}
+	if len(text) == 0 {
+		return nil
+	}
+	r.sent, p.prose, err = readYAML(text, r.head.number)
+	if i := slices.IndexFunc(r.sent, func(l line) bool { return l.key == backgroundKey && l.text == "true" }); i >= 0 {
+		r.background = true
+		r.head.comments = append(r.head.comments, outsideYAML(r.sent[i].comments)...)
+		r.sent = slices.Delete(r.sent, i, i+1)
+	}
+	p.prose = outsideYAML(p.prose)
+	if err == nil && p.number < len(p.lines) && !strings.HasPrefix(p.lines[p.number], "<") {
+		return fmt.Errorf(`line %d: expected an indented field, or a response such as "< 200 OK"`, p.number+1)
+	}
+	return err
+}
+
+// outsideYAML limits the indentation of comments, so that they cannot continue a block above them.
+func outsideYAML(comments []string) []string {
+	return each(comments, func(text string) string { return text[max(0, indentation(text)-len(indent)):] })
+}
+
 func (p *parser) field(l line, text string) error {
 	r := p.request
 	if r != nil && text == backgroundLine {
@@ -172,6 +226,9 @@ func (p *parser) field(l line, text string) error {
 		return p.trait(trait, l.comments)
 	}
 	m := fieldSyntax.FindStringSubmatch(text)
+	if r != nil && r.status != "" && m == nil {
+		return fmt.Errorf(`expected a path and a value, such as "spec.replicas: 1", got %.80q`, text)
+	}
 	if r == nil || m == nil {
 		return fmt.Errorf(`expected "FIELD: VALUE" below a request or response, got %.80q`, text)
 	}

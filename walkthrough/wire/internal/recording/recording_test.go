@@ -96,6 +96,17 @@ func TestVerdicts(t *testing.T) {
 		"password in a URL": {
 			list{putSecrets("$A", "app:$A@db")}, nil, list{putSecrets("$A", "app:$B@db"), putSecrets("$A", "app:$A@dc")},
 		},
+		"password in a setting": {
+			list{putSecrets("$A", `a=1\nurl=app:$A@db`)}, nil,
+			list{putSecrets("$A", `a=1\nurl=app:$B@db`), putSecrets("$A", `a=1\nurl=app:$A@dc`)},
+		},
+		"version before a build number": {
+			list{"print a:1.4.2-17", "print a:1.4.2-903"}, list{"print a:1.4.2-5"}, list{"print a:9.0.0-17"},
+		},
+		"varying nesting": {
+			list{`PUT pods/a 200 {"a":[1,{"b":2}],"c":1}`, `PUT pods/a 200 {"a":[1,2],"c":1}`}, nil,
+			list{`PUT pods/a 200 {"a":[2,2],"c":1}`},
+		},
 		"owner":      {list{owners + `{"uid":"$A"}`}, nil, list{owners + `{"uid":"$B"}`, owners + `{"uid":"c"}`}},
 		"node port":  {list{ports + `{"port":30001}`}, nil, list{ports + `{"port":30002}`}},
 		"random key": {list{`PUT pods/a 200 {"m":{"k.$A":1}}`}, nil, list{`PUT pods/a 200 {"m":{"k.$A":2}}`}},
@@ -167,7 +178,7 @@ func TestDateOfAnEarlierDay(t *testing.T) {
 	}
 }
 
-const edited = Header + `
+const edited = `# kuberow recording, format 4
 # About the file.
 $ client
 # About the rule.
@@ -228,15 +239,21 @@ func TestAbsolutePathIsAnObstacle(t *testing.T) {
 func FuzzFile(f *testing.F) {
 	script := putSecrets("app:$A@db") + ` {}; PUT pods/a 200 {"a":"b\nc\n","size":[1]}; print $B`
 	f.Add(edited)
+	f.Add(nested)
+	f.Add(flat)
+	f.Add(nested + "<<<<<<< a\n| a\n=======\n| b\n>>>>>>> b\n")
 	f.Add(record(f, "$ client", script, script+"; GET pods; print more").String())
 	run := play(f, script)
 	f.Fuzz(func(t *testing.T, text string) {
 		file, err := Parse(text)
+		if HasConflicts(text) {
+			file, err = ParseConflicted(text)
+		}
 		if err != nil || len(file.commands()) != 1 {
 			return
 		}
 		report := file.Compare(run)
-		if again := parse(t, file.String()).Compare(run); len(again) != len(report) {
+		if again := parse(t, file.String()).Compare(run); (len(again) == 0) != (len(report) == 0) {
 			t.Errorf("another verdict once written as %q", file)
 		}
 		if strings.ContainsAny(report.Text("f", false)+file.Uncompared(), "\x1b\r\u009b") {

@@ -26,6 +26,10 @@ func (r *replacer) add(x replacement) {
 	r.byStart[x.value[0]] = slices.Insert(list, i, x)
 }
 
+func (r *replacer) has(value string) bool {
+	return value != "" && slices.ContainsFunc(r.byStart[value[0]], func(x replacement) bool { return x.value == value })
+}
+
 // onlyInWords returns a replacer without the values that must be whole words.
 func (r *replacer) onlyInWords() *replacer {
 	var kept replacer

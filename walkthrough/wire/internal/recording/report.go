@@ -9,14 +9,15 @@ import (
 	"kuberow/internal/varying"
 )
 
-// A Report lists the commands whose exit status changed, and then all other differences.
+// A Report lists the commands whose exit status changed, then the changes that occur once, then the repeated ones.
 type Report []difference
 
 type difference struct {
 	command string // empty if the title names it
 	line    int
 	title   string
-	details []string
+	changes []change
+	times   int // of a repeated change; otherwise 0
 }
 
 // Text formats the report for a file of the given name.
@@ -35,17 +36,22 @@ func (r Report) Text(name string, color bool) string {
 		if d.command != "" && (i == 0 || d.command != r[i-1].command) {
 			write("", "$ "+d.command)
 		}
+		if d.times > 0 && (i == 0 || r[i-1].times == 0) {
+			write("", "Repeated changes:")
+		}
 		write(bold, fmt.Sprintf("%s:%d: %s", name, d.line, d.title))
-		for _, text := range abridged(d.details) {
+		for _, text := range abridged(linesOf(d.changes)) {
 			write(colors[text[0]], "  "+text)
 		}
 	}
 	return b.String()
 }
 
+const mostDetails = 1000
+
 // abridged keeps one long difference from burying the others.
 func abridged(details []string) []string {
-	const half = 500
+	const half = mostDetails / 2
 	hidden := len(details) - 2*half
 	if hidden <= 1 {
 		return details
@@ -76,9 +82,43 @@ func (f *File) Uncompared() string {
 		note(s.anyOrder, "the order of some output")
 		note(slices.ContainsFunc(s.output, func(l line) bool { return l.optional || hasHoles(l) }), "some output")
 	}
+	return briefly(names)
+}
+
+func briefly(names []string) string {
 	const shown = 6
 	if len(names) > shown {
 		names = append(names[:shown], fmt.Sprintf("and %d more", len(names)-shown))
 	}
 	return screen.Plain(strings.Join(names, ", "))
+}
+
+// Unseen names what the commands sent, but the file has no means to compare. It returns "" if there is nothing.
+func (f *File) Unseen() string {
+	var names []string
+	for _, s := range f.Steps {
+		for _, r := range s.requests {
+			if asksForInput(r.head.text) && (!hasKey(r.sent, inputKey) || r.field(inputKey) == inputTooLarge) {
+				names = append(names, "the input of exec or attach")
+			}
+			if strings.HasSuffix(r.route(), "/portforward") {
+				names = append(names, "the data of port-forward")
+			}
+			for _, l := range r.sent {
+				if l.lacksSigner() {
+					names = append(names, "which key signed "+l.key)
+				}
+			}
+		}
+	}
+	slices.Sort(names)
+	return briefly(slices.Compact(names))
+}
+
+// HasUnrecordedMutations reports whether admission changed a write in a way that the file cannot have.
+func (f *File) HasUnrecordedMutations(run *Run) bool {
+	run.mu.Lock()
+	defer run.mu.Unlock()
+	unrecorded := func(e *Exchange) bool { return len(e.Mutated) > 0 && (f.Format == FlatFormat || e.Background) }
+	return slices.ContainsFunc(run.commands, func(c *command) bool { return slices.ContainsFunc(c.exchanges, unrecorded) })
 }

@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -12,10 +13,11 @@ import (
 type Run struct {
 	began time.Time
 
-	mu       sync.Mutex
-	chosen   chosen
-	secrets  secrets
-	commands []*command // one per "$" line so far
+	mu        sync.Mutex
+	chosen    chosen
+	secrets   secrets
+	pemFields []pemField
+	commands  []*command // one per "$" line so far
 }
 
 type command struct {
@@ -86,6 +88,7 @@ func (r *Run) Observe(e Exchange, compared bool) {
 	}
 	e.Answered = r.secrets.markBody(e.Answered, e.isSecret())
 	r.secrets.learnPublic(&e)
+	r.pemFields = append(r.pemFields, pemFields(&e)...)
 	r.chosen.learn(&e, c)
 	if !compared || IsDiscovery(e.Path) && !e.isWrite() {
 		return
@@ -96,11 +99,35 @@ func (r *Run) Observe(e Exchange, compared bool) {
 	c.exchanges = slices.Insert(c.exchanges, i, &e)
 }
 
+// HasRejection reports whether a response can explain why a command failed. Clients probe for objects all the time,
+// so a 404 or 409 counts only if the command printed its message.
+func (r *Run) HasRejection() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, c := range r.commands {
+		for _, e := range c.exchanges {
+			message := stringAt(e.Answered, "message")
+			isPrinted := message != "" && strings.Contains(strings.ReplaceAll(c.output, `\`, ""), message)
+			if e.Status >= http.StatusBadRequest && (!e.isStale() || isPrinted) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// UsesNamespace reports whether the current command sent a request to a namespace.
+func (r *Run) UsesNamespace(name string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.ContainsFunc(r.current().exchanges, func(e *Exchange) bool { return e.namespace == name })
+}
+
 // Hide removes secrets from a text that is about to be printed.
 func (r *Run) Hide(text string) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return WithoutHashes(hideSecrets(text, r.secrets.replacer(time.Now(), true), unchanged))
+	return WithoutHashes(hideSecrets(text, r.secrets.replacer(time.Now(), true, NestedFormat), unchanged))
 }
 
 func unchanged(text string) string { return text }
@@ -116,14 +143,14 @@ func (r *Run) results(f *File) (all []*result) {
 	defer r.mu.Unlock()
 	statuses := map[string]string{}
 	for i, step := range f.commands()[:len(r.commands)] {
-		all = append(all, r.result(r.commands[i], f.rulesOf(step), statuses))
+		all = append(all, r.result(r.commands[i], f.Format, f.rulesOf(step), statuses))
 	}
 	return all
 }
 
 // result takes and updates the last status that background commands wrote to each object.
-func (r *Run) result(c *command, ignore rules, statuses map[string]string) *result {
-	m := r.masker(c)
+func (r *Run) result(c *command, format int, ignore rules, statuses map[string]string) *result {
+	m := r.masker(c, format)
 	described := result{output: m.output(), exit: c.exit, afterPacked: c.afterPacked}
 	for _, l := range described.output {
 		described.printed = append(described.printed, l.marked("|"))

@@ -166,7 +166,7 @@ const (
 )
 
 // replacer finds the secrets that were not public at a time, in the encodings that clients use.
-func (s *secrets) replacer(at time.Time, inOutput bool) *replacer {
+func (s *secrets) replacer(at time.Time, inOutput bool, format int) *replacer {
 	forms := map[string]string{}
 	for _, value := range slices.Sorted(maps.Keys(s.keys)) {
 		if since, found := s.public[value]; found && !since.After(at) {
@@ -174,7 +174,7 @@ func (s *secrets) replacer(at time.Time, inOutput bool) *replacer {
 		}
 		placeholder := hashedSecret(value)
 		forms[base64.StdEncoding.EncodeToString([]byte(value))] = base64Prefix + placeholder
-		if len(value) < shortestSecret {
+		if len(value) < shortestSecret || format == NestedFormat && isOrdinary(s.keys[value], value) {
 			for _, separator := range []string{"=", ":", ": ", `":"`, `": "`, `': '`, `\":\"`} {
 				forms[s.keys[value]+separator+value] = s.keys[value] + separator + placeholder
 			}

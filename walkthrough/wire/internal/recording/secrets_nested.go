@@ -65,7 +65,7 @@ func encodesSecret(word string, known *replacer) bool {
 func (f *File) ExposingLines(run *Run) (lines []int) {
 	run.mu.Lock()
 	defer run.mu.Unlock()
-	known := run.secrets.replacer(time.Now(), false)
+	known := run.secrets.replacer(time.Now(), false, f.Format)
 	for _, s := range f.Steps {
 		if hideSecrets(s.Command, known, unchanged) != s.Command {
 			lines = append(lines, s.Line)

@@ -1,7 +1,9 @@
 package recording
 
 import (
+	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,23 +20,51 @@ func (m *merger) traits(l line) []string {
 	if len(l.samples) < fewestRuns || !strings.Contains(l.text, "<") || l.text == varying.Optional {
 		return nil
 	}
-	candidates := slices.Concat(m.shapes(l), exactTraits(l, l.samples[0]), periods(l.samples))
-	return slices.DeleteFunc(candidates, func(trait string) bool {
-		return slices.ContainsFunc(l.samples, func(got line) bool { return !holds(trait, l, got) })
-	})
+	l.traits = slices.Concat(m.shapes(l), exactTraits(l, l.samples[0]), periods(l.samples))
+	for _, got := range l.samples {
+		lost := lostTraits(l, got)
+		l.traits = slices.DeleteFunc(l.traits, func(trait string) bool { return slices.Contains(lost, trait) })
+	}
+	return l.traits
 }
 
 // lostTraits takes a line of a run that fits the recorded one.
 func lostTraits(want, got line) []string {
-	return slices.DeleteFunc(slices.Clone(want.traits), func(trait string) bool { return holds(trait, want, got) })
+	if len(want.traits) == 0 {
+		return nil
+	}
+	random := randomValues(want, got)
+	exact := exactTraits(want, got)
+	return slices.DeleteFunc(slices.Clone(want.traits), func(trait string) bool {
+		subject, shape, _ := strings.Cut(trait, " ")
+		if value, found := random[subject]; found {
+			return varying.HasShape(value, shape)
+		}
+		return slices.Contains(exact, trait) || hasPeriod(got, trait)
+	})
 }
 
-func holds(trait string, want, got line) bool {
-	subject, shape, _ := strings.Cut(trait, " ")
-	if value, found := randomValues(want, got)[subject]; found {
-		return varying.HasShape(value, shape)
+// traitTopic matches the words that a trait has whatever the value is.
+var traitTopic = regexp.MustCompile(`^(the certificate \w+ \w+ \w+|the time|<[^>]+>)`)
+
+// currentTrait says what is true in place of a lost trait, without showing a random value.
+func currentTrait(lost string, want, got line) string {
+	subject, shape, _ := strings.Cut(lost, " ")
+	if value, found := randomValues(want, got)[subject]; found && strings.HasPrefix(shape, "has ") {
+		return fmt.Sprintf("%s has %d characters", subject, len(value))
 	}
-	return slices.Contains(exactTraits(want, got), trait) || hasPeriod(got, trait)
+	for _, trait := range append(exactTraits(want, got), currentPeriod(got)...) {
+		if traitTopic.FindString(trait) == traitTopic.FindString(lost) && !slices.Contains(want.traits, trait) {
+			return trait
+		}
+	}
+	switch {
+	case strings.HasPrefix(lost, certificateTrait) && certificate(got) == nil:
+		return "the value is not a certificate"
+	case strings.HasSuffix(lost, "without spaces"):
+		return subject + " has a space, or a character that is not printable"
+	}
+	return strings.NewReplacer(" is ", " is not ", " has ", " does not have ").Replace(lost)
 }
 
 // shapes describes each random value once, because its number ties the other places to that one.
@@ -81,7 +111,7 @@ func exactTraits(want, got line) (traits []string) {
 	if got.masker == nil {
 		return nil
 	}
-	traits = certificateNames(want, got)
+	traits = certificateFacts(want, got)
 	if strings.Contains(want.text, anyTime) || want.text == asNumber(anyTime) {
 		for _, format := range got.masker.clock.Formats(got.raw) {
 			traits = append(traits, anyTime+" is in "+format)

@@ -1,9 +1,6 @@
 package recording
 
 import (
-	"crypto/x509"
-	"encoding/base64"
-	"encoding/pem"
 	"fmt"
 	"slices"
 	"time"
@@ -17,32 +14,6 @@ const (
 	offsetTrait   = "the time is about %g hours from now"
 	periodUnit    = 15 * time.Minute
 )
-
-// certificate returns nil unless a value starts with one. It may be in base64, as a webhook's caBundle is.
-func certificate(l line) *x509.Certificate {
-	text, err := base64.StdEncoding.DecodeString(l.raw)
-	if err != nil {
-		text = []byte(l.raw)
-	}
-	block, _ := pem.Decode(text)
-	if block == nil {
-		return nil
-	}
-	parsed, _ := x509.ParseCertificate(block.Bytes) // nil for a key
-	return parsed
-}
-
-func certificateNames(want, got line) []string {
-	c := certificate(got)
-	if c == nil || !varying.Pattern(want.text).HasHoles() {
-		return nil
-	}
-	masked := func(name string) string { return hard(got.masker.text(name)) }
-	return []string{
-		fmt.Sprintf("the certificate has the common name %q", masked(c.Subject.CommonName)),
-		fmt.Sprintf("the certificate has the DNS names %q", slices.Sorted(slices.Values(each(c.DNSNames, masked)))),
-	}
-}
 
 // periods returns a trait if each run's value ends equally long after that run, and so is not a fixed date.
 func periods(samples []line) []string {
@@ -88,6 +59,17 @@ func period(l line) (trait string, end time.Time) {
 func zoneOffset(t time.Time) time.Duration {
 	_, seconds := t.Local().Zone()
 	return time.Duration(seconds) * time.Second
+}
+
+// currentPeriod describes a value for a report, whether or not the runs would agree on it.
+func currentPeriod(got line) []string {
+	if c := certificate(got); c != nil {
+		return []string{fmt.Sprintf(lifetimeTrait, c.NotAfter.Sub(c.NotBefore).Round(periodUnit).Hours())}
+	}
+	if end, err := time.Parse(time.RFC3339, got.raw); err == nil {
+		return []string{fmt.Sprintf(offsetTrait, end.Sub(got.masker.clock.To).Round(periodUnit).Hours())}
+	}
+	return nil
 }
 
 func hasPeriod(got line, trait string) bool {

@@ -15,12 +15,15 @@ const (
 	indent           = "    "
 	blockIndent      = indent + "  "
 	backgroundLine   = "in the background"
+	backgroundKey    = "(background)" // in format 4
 	anyOrderLine     = "|* in any order"
 )
 
+func header(format int) string { return fmt.Sprint("# kuberow recording, format ", format) }
+
 // String returns the text that [Parse] reads.
 func (f *File) String() string {
-	lines := []string{Header}
+	lines := []string{header(f.Format)}
 	if f.Simulation != "" {
 		lines = append(lines, simulationHeader+f.Simulation)
 	}
@@ -31,12 +34,12 @@ func (f *File) String() string {
 		if i > 0 && len(f.Steps[i-1].requests) > 0 && !slices.Contains(s.prose, "") {
 			lines = append(lines, "")
 		}
-		lines = append(lines, s.lines()...)
+		lines = append(lines, s.lines(f.Format)...)
 	}
 	return strings.Join(append(lines, f.trailer...), "\n") + "\n"
 }
 
-func (s *Step) lines() []string {
+func (s *Step) lines(format int) []string {
 	lines := slices.Clone(s.prose)
 	if s.Setup {
 		return append(lines, "! "+s.Command)
@@ -47,7 +50,7 @@ func (s *Step) lines() []string {
 		if i == 0 || r.barrier {
 			lines = append(lines, "")
 		}
-		lines = append(lines, r.lines()...)
+		lines = append(lines, r.lines(format)...)
 	}
 	if len(s.requests) > 0 && len(s.output) > 0 {
 		lines = append(lines, "")
@@ -65,7 +68,7 @@ func (s *Step) lines() []string {
 	return lines
 }
 
-func (r *request) lines() []string {
+func (r *request) lines(format int) []string {
 	lines := append(slices.Clone(r.head.comments), r.head.marked(">"))
 	add := func(fields []line) {
 		for _, l := range fields {
@@ -75,10 +78,17 @@ func (r *request) lines() []string {
 			}
 		}
 	}
-	if r.background {
+	switch {
+	case format == NestedFormat && r.background:
+		lines = append(lines, writeYAML(append([]line{{key: backgroundKey, text: "true", typed: true}}, r.sent...))...)
+	case format == NestedFormat:
+		lines = append(lines, writeYAML(r.sent)...)
+	case r.background:
 		lines = append(lines, indent+backgroundLine)
+		fallthrough
+	default:
+		add(r.sent)
 	}
-	add(r.sent)
 	lines = append(lines, r.aboveStatus...)
 	lines = append(lines, "< "+r.status)
 	add(r.answer)

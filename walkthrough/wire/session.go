@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -14,9 +15,10 @@ import (
 	"kuberow/walkthrough/wire/internal/recording"
 )
 
-// A session runs the commands of a format 3 file once.
+// A session runs the commands of a file of format 3 or 4 once.
 type session struct {
 	*Replay // a copy, which holds the shell and the background commands
+	runPlan
 	file    *recording.File
 	cluster *Cluster
 	run     *recording.Run
@@ -29,33 +31,38 @@ type session struct {
 	newFailures []*commandError // of commands that have no recorded result yet
 }
 
-// runOnce takes the number of earlier runs. After an error, it returns a session only if its run can be compared.
-func (p *Replay) runOnce(ctx context.Context, d *document, f *recording.File, earlier int) (_ *session, err error) {
-	s := &session{Replay: p.forFile(), file: f, run: recording.NewRun(time.Now())}
-	if s.cluster, err = p.connect(ctx, currentFormat); err != nil {
-		return nil, err
+type runPlan struct {
+	format  int // whose pod behavior the cluster has
+	earlier int // runs of this update
+}
+
+// isTrial reports whether the run only decides if an update must convert a file of format 3.
+func (s *session) isTrial() bool { return s.Update && s.disposable && s.format < currentFormat }
+
+// runOnce always returns a session. Its end is zero if no command ran.
+func (p *Replay) runOnce(ctx context.Context, d *document, f *recording.File, plan runPlan) (s *session, err error) {
+	s = &session{Replay: p.forFile(), runPlan: plan, file: f, run: recording.NewRun(time.Now())}
+	if s.cluster, err = p.connect(ctx, plan.format); err != nil {
+		return s, err
 	}
 	defer func() { err = errors.Join(err, s.cluster.stop()) }()
 	s.Config = s.cluster.Config
 	s.Settled = s.cluster.settleCommand
 	s.disposable = s.cluster.Disposable
-	s.pacer = &pacer{cluster: s.cluster, deterministic: f.Seed != "" || p.Seed != "", earlier: earlier}
+	s.pacer = &pacer{cluster: s.cluster, deterministic: f.Seed != "" || p.Seed != "", earlier: plan.earlier}
 	if err := s.pacer.start(ctx); err != nil {
-		return nil, err
+		return s, err
 	}
 	defer s.closeShell()
 	if err := s.openShell(d); err != nil {
-		return nil, err
+		return s, err
 	}
-	if earlier == 0 && s.disposable && d.needsFallback() {
+	if plan.earlier == 0 && s.disposable && d.needsFallback() {
 		s.fallback = s.newFallback(ctx, d)
 	}
 	surround(s.run, s.Env, s.temp, s.shell.Dir)
 	err = s.runSteps(ctx)
 	s.ended = time.Now()
-	if errors.Is(err, errCannotRun) {
-		return nil, err
-	}
 	return s, err
 }
 
@@ -144,7 +151,8 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 	}
 	output, exit, err := s.execute(ctx, step)
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("it did not exit within %s:\n%s", patienceOfStep, escape.Text(abridge(s.run.Hide(output))))
+		err = fmt.Errorf("it did not exit within %s:\n%s%s",
+			patienceOfStep, escape.Text(abridge(s.run.Hide(output))), s.explainWait(ctx))
 	}
 	if err != nil {
 		return fmt.Errorf("%q %w: %w", step.Command, errCannotRun, err)
@@ -158,7 +166,7 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 	if exit == 0 || exit == step.Exit() {
 		return s.settle(ctx)
 	}
-	failure := &commandError{step: step, exit: exit, output: s.run.Hide(output)}
+	failure := &commandError{step: step, exit: exit, output: s.run.Hide(output), advice: s.explainFailure(ctx, output)}
 	if exit == exitNotExecutable || exit == exitNotFound {
 		return fmt.Errorf("the command %w: %s", errCannotRun, failure.describe())
 	}
@@ -171,10 +179,18 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 
 // execute runs a command once, behind a proxy of its own.
 func (s *session) execute(ctx context.Context, step *recording.Step) (output string, exit int, err error) {
+	running, stop := context.WithCancel(ctx)
+	defer stop()
 	o := &observer{
 		run:      s.run,
 		compares: func(*Exchange) bool { return !step.Setup },
-		before:   func(e *Exchange) { s.pacer.before(ctx, e) },
+		before: func(e *Exchange) {
+			// The trial has failed, and a newly added helm test would wait for minutes.
+			if s.isTrial() && e.Method != http.MethodGet && s.file.IsUnrecorded(step) {
+				stop()
+			}
+			s.pacer.before(ctx, e)
+		},
 	}
 	all := witnesses{o}
 	if s.older != nil {
@@ -194,7 +210,7 @@ func (s *session) execute(ctx context.Context, step *recording.Step) (output str
 	}()
 	surroundProxy(s.run, proxy)
 	s.shell.Env = env
-	output, exit, err = s.shell.Run(ctx, expandLine(step.Runnable(), proxy.Address()))
+	output, exit, err = s.shell.Run(running, expandLine(step.Runnable(), proxy.Address()))
 	if errors.Is(err, exec.ErrWaitDelay) {
 		err = errors.New(`it left a process running; to run the whole line in the background, write "(A; B) &"`)
 	}
@@ -214,7 +230,7 @@ func (s *session) runSetup(ctx context.Context, step *recording.Step) error {
 		output, exit, err := s.execute(ctx, step)
 		switch {
 		case ctx.Err() != nil:
-			return fmt.Errorf("gave up after %s: %s", time.Since(began).Round(time.Second), failure)
+			return fmt.Errorf("gave up after %s: %s%s", time.Since(began).Round(time.Second), failure, s.explainWait(ctx))
 		case err != nil:
 			return fmt.Errorf("%q %w: %w", step.Command, errCannotRun, err)
 		case exit == 0:
@@ -226,7 +242,8 @@ func (s *session) runSetup(ctx context.Context, step *recording.Step) error {
 		}
 		if !reported && time.Since(began) > patience {
 			reported = true
-			fmt.Fprintf(s.Out, "Retrying line %d for up to %s, because %s\n", step.Line, patienceOfStep, failure)
+			fmt.Fprintf(s.Out, "Retrying line %d for up to %s, because %s%s\n",
+				step.Line, patienceOfStep, failure, s.explainFailure(ctx, output))
 		}
 		_ = sleep(ctx, pause) // the next attempt notices a timeout
 	}

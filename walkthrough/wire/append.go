@@ -17,7 +17,8 @@ import (
 	"kuberow/walkthrough/wire/internal/recording"
 )
 
-// appendCurrent adds a command that has run to a format 3 file. It reads the file again to keep concurrent edits.
+// appendCurrent adds a command that has run to a file of format 3 or 4. It reads the file again to keep concurrent
+// edits.
 func (a *addition) appendCurrent(ctx context.Context, s *Screen, config *clientcmdapi.Config, exit int) error {
 	run := a.observer.run
 	run.End(a.output.text.String(), exit)
@@ -56,8 +57,26 @@ func (a *addition) appendCurrent(ctx context.Context, s *Screen, config *clientc
 	for _, reason := range obstacles {
 		fmt.Fprintf(s.Out, "This command may not replay on a new cluster, because %s.\n", screen.Plain(reason))
 	}
+	if namespace := impliedNamespace(config, s.Command); namespace != "" && run.UsesNamespace(namespace) {
+		fmt.Fprintf(s.Out, "Warning: the namespace %q comes from your context, but replay's is \"default\". "+
+			"Name it in the recorded command.\n", namespace)
+	}
 	fmt.Fprintln(s.Out, "The command ran once. If it makes random values, kuberow replay --update will find them.")
 	return nil
+}
+
+// impliedNamespace returns the context's namespace, unless it is the default or the command names it.
+func impliedNamespace(config *clientcmdapi.Config, command []string) string {
+	current := config.Contexts[config.CurrentContext]
+	if current == nil || current.Namespace == "default" {
+		return ""
+	}
+	for _, flag := range []string{" -n", " -n ", " -n=", " --namespace ", " --namespace=", "/namespaces/"} {
+		if strings.Contains(strings.Join(command, " "), flag+current.Namespace) {
+			return ""
+		}
+	}
+	return current.Namespace
 }
 
 // changeDirectory returns what a command needs to get from a recording's directory to the current one.

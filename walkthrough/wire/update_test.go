@@ -10,7 +10,7 @@ import (
 	"kuberow/walkthrough/wire"
 )
 
-// updateOnce converts a file to format 3, as an update on the user's own server does.
+// updateOnce converts a file to format 4, as an update on the user's own server does.
 func updateOnce(t *testing.T, path string, env ...string) error {
 	t.Helper()
 	p := wire.Replay{Env: append(append(os.Environ(), "CLIENT="+os.Args[0]), env...), Update: true, Out: io.Discard}
@@ -29,7 +29,7 @@ func TestUpdateConvertsFormat2(t *testing.T) {
 	if err := updateOnce(t, path); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"format 3\n# What keep does.\n", assertion, "<uid of ConfigMap web>"} {
+	for _, want := range []string{"format 4\n# What keep does.\n", assertion, "<uid of ConfigMap web>"} {
 		if got := readFile(t, path); !strings.Contains(got, want) {
 			t.Fatalf("no %q in\n%s", want, got)
 		}
@@ -55,7 +55,7 @@ func TestUpdateRefusesATestOfNothing(t *testing.T) {
 	}
 }
 
-func TestControllerReplaysInFormat3(t *testing.T) {
+func TestControllerReplaysInFormat4(t *testing.T) {
 	for name, commands := range map[string]string{
 		"background": "$ \"$CLIENT\" operate &\n$ \"$CLIENT\" prepare\n",
 		"foreground": "! \"$CLIENT\" prepare\n$ ONCE=1 \"$CLIENT\" operate\n",

@@ -9,7 +9,7 @@ import (
 	"kuberow/walkthrough/wire/internal/recording"
 )
 
-// A fallback describes the first run of a conversion in the file's older format too. Format 3 needs several runs, and
+// A fallback describes the first run of a conversion in the file's older format too. Format 4 needs several runs, and
 // if a command turns out not to be repeatable, it is too late to run it again for the older format.
 type fallback struct {
 	*Replay        // of the run's session
@@ -54,6 +54,6 @@ func (f *fallback) save(d *document, reason error) error {
 	if f.err != nil {
 		return errors.Join(reason, f.err)
 	}
-	fmt.Fprintf(f.Out, "%s is not converted to format 3: %v\n", d.path, reason)
+	fmt.Fprintf(f.Out, "%s is not converted to format 4: %v\n", d.path, reason)
 	return f.write(d, f.version, f.before)
 }

@@ -10,10 +10,11 @@ import (
 
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 
+	"kuberow/internal/traffic"
 	"kuberow/walkthrough/wire/internal/recording"
 )
 
-// An observer is the Witness that passes a command's exchanges to a run of format 3.
+// An observer is the Witness that passes a command's exchanges to a run of format 3 or 4.
 type observer struct {
 	run          *recording.Run
 	compares     func(*Exchange) bool
@@ -34,6 +35,9 @@ func (o *observer) Began(e *Exchange) {
 
 // Headed implements Witness.
 func (o *observer) Headed(e *Exchange) {
+	if hasChannels(e.Answer.Header) {
+		e.input = &recording.Input{}
+	}
 	if e.stays() {
 		o.observe(e)
 	}
@@ -45,7 +49,11 @@ func (o *observer) Event(e *Exchange, event Event) {
 }
 
 // Frame implements Witness.
-func (*observer) Frame(*Exchange, Frame) {}
+func (*observer) Frame(e *Exchange, f Frame) {
+	if f.ToServer && f.Channel == "stdin" {
+		e.input.Add(f.Data)
+	}
+}
 
 // Ended implements Witness.
 func (o *observer) Ended(e *Exchange) {
@@ -74,7 +82,12 @@ func (o *observer) observe(e *Exchange) {
 		Method: e.Method, Path: path, Header: e.Sent.Header, Status: e.Status,
 		Sent:     e.withRealPaths(requestBody(e.Sent)),
 		Answered: e.decode(mediaType(e.Answer.Header), e.Answer.Body),
-		Began:    e.Began, Ended: e.Headed, Background: o.background,
+		Began:    e.Began, Ended: e.Headed, Background: o.background, Input: e.input,
+	}
+	for escaped := range strings.FieldsSeq(e.Answer.Header.Get(traffic.MutatedHeader)) {
+		if field, err := url.PathUnescape(escaped); err == nil {
+			observed.Mutated = append(observed.Mutated, field)
+		}
 	}
 	if e.Status == 0 {
 		observed.Ended = e.Ended

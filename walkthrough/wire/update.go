@@ -1,0 +1,165 @@
+package wire
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"kuberow/internal/base/screen"
+	"kuberow/walkthrough/ripple"
+	"kuberow/walkthrough/wire/internal/recording"
+)
+
+// An update runs the commands until a run holds no surprise, within these limits.
+const (
+	fewestRuns = 3
+	mostRuns   = 6
+)
+
+func (p *Replay) update(ctx context.Context, d *document) (err error) {
+	f := d.current
+	var assertions []recording.Assertion
+	if f == nil {
+		if f, assertions, err = convert(d.file); err != nil {
+			return err
+		}
+	}
+	mayPass := d.current != nil && !d.conflicted && (p.Seed == "" || p.Seed == f.Seed) && !f.ChecksNothing()
+	f.Seed = cmp.Or(p.Seed, f.Seed)
+	first, passes, err := p.firstRun(ctx, d, f, mayPass)
+	if err != nil {
+		return err
+	}
+	if passes {
+		fmt.Fprintf(p.Out, "%s is up to date.\n", d.path)
+		first.printSkippedTests()
+		return nil
+	}
+	merged, runs, err := p.learn(ctx, d, first)
+	if errors.Is(err, errNotRepeatable) && first.fallback != nil && ctx.Err() == nil {
+		return first.fallback.save(d, err)
+	}
+	if err != nil {
+		return err
+	}
+	dropped := merged.Adopt(assertions, runs)
+	d.current = merged
+	if err := d.save(); err != nil {
+		return err
+	}
+	for _, failure := range first.newFailures {
+		fmt.Fprintf(p.Out, "Recorded a failure: %s\n", failure.describe())
+	}
+	if !first.disposable && first.run.ReadPacked() {
+		fmt.Fprintln(p.Out, recording.WithheldNotice)
+	}
+	for _, line := range merged.ExposingLines(first.run) {
+		fmt.Fprintf(p.Out, "Warning: the command on line %d contains a Secret's value, which stays in the file.\n", line)
+	}
+	for _, a := range dropped {
+		fmt.Fprintf(p.Out, "Dropped %q below %s, because it is not an assertion that holds.\n",
+			a.Text, screen.Plain(a.Route))
+	}
+	fmt.Fprintf(p.Out, "Updated %s with %s from %s. Review the changes before you commit them.\n",
+		d.path, ripple.Count(merged.Requests(), "request"), ripple.Count(len(runs), "run"))
+	first.printCaveats(merged)
+	return nil
+}
+
+// firstRun checks whether a file passes under the rules of its own format. If not, it returns a run for format 4.
+func (p *Replay) firstRun(
+	ctx context.Context, d *document, f *recording.File, mayPass bool,
+) (s *session, passes bool, err error) {
+	plan := runPlan{format: currentFormat}
+	if mayPass {
+		plan.format = f.Format
+	}
+	s, err = p.runOnce(ctx, d, f, plan)
+	passes = err == nil && mayPass && len(f.Compare(s.run)) == 0
+	if !passes && s.isTrial() && s.contacted && ctx.Err() == nil { // test pods may end differently
+		s, err = p.runOnce(ctx, d, f, runPlan{format: currentFormat})
+	}
+	return s, passes, err
+}
+
+// learn repeats the first run if it may, and returns a file that all runs pass.
+func (p *Replay) learn(ctx context.Context, d *document, first *session) (*recording.File, []*recording.Run, error) {
+	f := first.file
+	disposable := first.cluster.Disposable
+	runs := []*recording.Run{first.run}
+	merged, err := f.Merge(runs, disposable)
+	if err != nil {
+		return nil, nil, err
+	}
+	if merged.ChecksNothing() {
+		return nil, nil, errors.New("it would check nothing, because the commands have no request or output to compare")
+	}
+	if len(first.newFailures) == d.commands() && !first.run.HasRejection() {
+		return nil, nil, fmt.Errorf("no command succeeded: %w", first.newFailures[0])
+	}
+	if disposable && !first.contacted && !p.confirmRepetition() {
+		return nil, nil, errors.New("you chose not to repeat the commands")
+	}
+	for last, stable := first, !disposable; !stable; {
+		// What derives from the clock, such as an expiry date, must differ between the runs.
+		if err := sleep(ctx, time.Until(last.ended.Truncate(time.Second).Add(time.Second))); err != nil {
+			return nil, nil, err
+		}
+		if screen.Of(p.Out).Terminal {
+			fmt.Fprintf(p.Out, "Run %d, to find what varies...\n", len(runs)+1)
+		}
+		if last, err = p.runOnce(ctx, d, f, runPlan{format: currentFormat, earlier: len(runs)}); err != nil {
+			if failed := new(commandError); errors.As(err, &failed) { // expecting the failure would not help
+				err = fmt.Errorf("line %d: %s", failed.step.Line, failed.describe())
+			}
+			return nil, nil, fmt.Errorf("%w: run %d, on a new cluster: %w", errNotRepeatable, len(runs)+1, err)
+		}
+		runs = append(runs, last.run)
+		if len(runs) >= fewestRuns {
+			surprises := merged.Compare(last.run)
+			stable = len(surprises) == 0
+			if !stable && len(runs) == mostRuns {
+				return nil, nil, errUnstable(surprises.Text("new", false))
+			}
+		}
+		if merged, err = f.Merge(runs, true); err != nil {
+			for _, failure := range slices.Concat(first.newFailures, last.newFailures) {
+				err = fmt.Errorf("%w\n%s", err, failure.describe())
+			}
+			return nil, nil, fmt.Errorf("%w: %w", errNotRepeatable, err)
+		}
+	}
+	for _, run := range runs {
+		if report := merged.Compare(run); len(report) > 0 {
+			return nil, nil, errUnstable(first.printable(report.Text("new", false)))
+		}
+	}
+	return merged, runs, nil
+}
+
+// confirmRepetition is for commands that sent no request, and so may have found a route to another cluster.
+func (p *Replay) confirmRepetition() bool {
+	fmt.Fprintln(p.Out, "Warning: no command contacted replay's cluster. If they use another cluster, "+
+		"repeating them changes it again; see kuberow docs environment.")
+	return p.Confirm == nil || p.Confirm("Repeat the commands?")
+}
+
+var errNotRepeatable = errors.New("the commands are not repeatable")
+
+func errUnstable(report string) error {
+	return fmt.Errorf("%w: the runs keep differing; add a \"!\" line that waits, or an ignore rule:\n%s",
+		errNotRepeatable, abridge(strings.TrimSpace(report)))
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
+}
