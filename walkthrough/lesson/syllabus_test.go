@@ -73,8 +73,8 @@ func (c course) teaches(lessons []string, skill string) bool {
 
 // labSource is a built-in lab, with its first right answer.
 type labSource struct {
-	answer, solution string
-	starters, files  map[string]string // files has those of the answers too
+	answer, solution, grader string
+	starters, files          map[string]string // files has those of the answers too
 }
 
 func readLab(t *testing.T, name string) labSource {
@@ -93,7 +93,7 @@ func readLab(t *testing.T, name string) labSource {
 	}
 	source := labSource{
 		answer: spec.Right[0], solution: string(folder.Files["solution.md"]),
-		starters: below("files/"), files: below("files/"),
+		grader: string(folder.Files["grade.sql"]), starters: below("files/"), files: below("files/"),
 	}
 	maps.Copy(source.files, below("answers/"))
 	return source
@@ -174,6 +174,10 @@ func (c course) checkReview(t *testing.T, exam labSource, task string, earlier [
 	}
 	if len(named) == 0 {
 		t.Errorf("task %s names no lesson", number)
+	}
+	hint := regexp.MustCompile(`\('` + number + `[a-z]?',.*'` + strings.Join(named, ", ") + `'\)`)
+	if !hint.MatchString(exam.grader) {
+		t.Errorf("the grader's hint for task %s does not name the lessons %v", number, named)
 	}
 	for _, skill := range exam.needs(t, answer) {
 		teachers := c.teachers(skill)

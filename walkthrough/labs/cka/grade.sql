@@ -2,7 +2,7 @@
 -- belongs to one part of a task, such as '1a', or to all its parts, such as '1'.
 -- A criterion that names a Deployment also requires that it is rolled out and intact: see the end of this file.
 -- `kuberow docs writing-labs` describes lab_objects, owned_pods and the other views for graders.
-CREATE TEMP TABLE criterion (id, title, points, namespace, deployment, exercise); -- a lesson's number or a lab's name
+CREATE TEMP TABLE criterion (id, title, points, namespace, deployment, lessons); -- those of the task's review
 CREATE TEMP TABLE requirement (part, expected, met);
 
 -- Each Deployment, with its pod spec and its main container: the one named app, or else the first.
@@ -37,7 +37,7 @@ WHERE atom IS NOT NULL;
 
 -- Task 1: A node that is not ready
 INSERT INTO criterion VALUES
-  ('1a', 'node-3 is ready', 7, NULL, NULL, 29);
+  ('1a', 'node-3 is ready', 7, NULL, NULL, '29');
 INSERT INTO requirement WITH node AS (SELECT * FROM lab_objects WHERE ref = 'Node node-3') VALUES
   ('1a', 'node-3 is Ready', (SELECT ready FROM node)),
   ('1a', 'its kubelet has reported that', (
@@ -48,7 +48,7 @@ INSERT INTO requirement WITH node AS (SELECT * FROM lab_objects WHERE ref = 'Nod
 
 -- Task 2: A Job without pods
 INSERT INTO criterion VALUES
-  ('2a', 'Jobs run again', 7, 'alder', NULL, 30);
+  ('2a', 'Jobs run again', 7, 'alder', NULL, '30');
 INSERT INTO requirement VALUES
   ('2a', 'the controller manager is ready', (
     SELECT ready FROM mirror WHERE ref = 'Pod kube-system/kube-controller-manager-control-plane')),
@@ -61,7 +61,7 @@ INSERT INTO requirement VALUES
 
 -- Task 3: A missing static pod
 INSERT INTO criterion VALUES
-  ('3a', 'The static pod runs', 6, 'birch', NULL, 30);
+  ('3a', 'The static pod runs', 6, 'birch', NULL, '30');
 INSERT INTO requirement VALUES
   ('3a', 'node-1''s kubelet runs the static pod beacon, with its image', (
     SELECT ready AND image = 'nginx:1.27' FROM mirror JOIN container_commands USING (ref)
@@ -69,7 +69,7 @@ INSERT INTO requirement VALUES
 
 -- Task 4: Pods that stay Pending
 INSERT INTO criterion VALUES
-  ('4a', 'search runs', 6, 'cedar', 'search', 14);
+  ('4a', 'search runs', 6, 'cedar', 'search', '7, 38');
 INSERT INTO requirement WITH search AS (SELECT * FROM app WHERE ref = 'Deployment cedar/search') VALUES
   ('4a', 'search keeps its node selector, and names no node', (
     SELECT pod -> 'nodeSelector' = was -> '$.spec.template.spec.nodeSelector' AND pod -> 'nodeName' IS NULL
@@ -82,8 +82,8 @@ INSERT INTO requirement WITH search AS (SELECT * FROM app WHERE ref = 'Deploymen
 
 -- Task 5: Usage and logs
 INSERT INTO criterion VALUES
-  ('5a', 'The largest pod', 2, 'elm', NULL, 23),
-  ('5b', 'The failed check', 2, 'elm', NULL, 23);
+  ('5a', 'The largest pod', 2, 'elm', NULL, '40'),
+  ('5b', 'The failed check', 2, 'elm', NULL, '40');
 INSERT INTO requirement WITH finding(item, pod) AS (
   SELECT item, trim(value, char(10, 13, 32)) FROM config_entries WHERE ref = 'ConfigMap elm/findings' AND is_current)
 VALUES
@@ -94,8 +94,8 @@ VALUES
 
 -- Task 6: Access for auditors
 INSERT INTO criterion VALUES
-  ('6a', 'The aggregated role', 4, 'fir', NULL, 'least-privilege'),
-  ('6b', 'The namespace', 2, 'fir', NULL, 'least-privilege');
+  ('6a', 'The aggregated role', 4, 'fir', NULL, '48'),
+  ('6b', 'The namespace', 2, 'fir', NULL, '48');
 INSERT INTO requirement WITH
   granted AS (SELECT *, namespace = 'fir' AND role_kind = 'ClusterRole' AND role = 'view' AS views_namespace,
       namespace = '*' AND api_group IS '' AND resource IN ('nodes', 'persistentvolumes') AND verb IN ('get', 'list')
@@ -115,7 +115,7 @@ VALUES
 
 -- Task 7: A backup of etcd
 INSERT INTO criterion VALUES
-  ('7a', 'The snapshot', 6, 'hazel', NULL, 32);
+  ('7a', 'The snapshot', 6, 'hazel', NULL, '32');
 INSERT INTO requirement VALUES
   ('7a', 'the original pod verify-control-plane has found a valid snapshot', (
     SELECT 1 FROM mirror JOIN lab_objects USING (ref) JOIN pod_versions AS v USING (ref)
@@ -123,8 +123,8 @@ INSERT INTO requirement VALUES
 
 -- Task 8: Maintenance on a node
 INSERT INTO criterion VALUES
-  ('8a', 'node-2 is empty', 3, 'juniper', NULL, 29),
-  ('8b', 'No outage', 4, 'juniper', NULL, 29);
+  ('8a', 'node-2 is empty', 3, 'juniper', NULL, '29, 51'),
+  ('8b', 'No outage', 4, 'juniper', NULL, '29, 51');
 INSERT INTO requirement VALUES
   ('8', 'node-2 is cordoned', (SELECT spec ->> 'unschedulable' FROM lab_objects WHERE ref = 'Node node-2')),
   ('8', 'only pods of DaemonSets run on node-2', (
@@ -140,8 +140,8 @@ INSERT INTO requirement VALUES
 
 -- Task 9: A wider range of node ports
 INSERT INTO criterion VALUES
-  ('9a', 'The range', 4, 'larch', NULL, 30),
-  ('9b', 'The node port', 2, 'larch', NULL, 30);
+  ('9a', 'The range', 4, 'larch', NULL, '30, 45'),
+  ('9b', 'The node port', 2, 'larch', NULL, '30, 45');
 INSERT INTO requirement VALUES
   ('9a', 'the API server is ready', (
     SELECT ready FROM mirror WHERE ref = 'Pod kube-system/kube-apiserver-control-plane')),
@@ -155,8 +155,8 @@ INSERT INTO requirement VALUES
 
 -- Task 10: An agent on every node
 INSERT INTO criterion VALUES
-  ('10a', 'Every node', 3, 'maple', NULL, 'drain-node'),
-  ('10b', 'The node''s logs', 2, 'maple', NULL, 'drain-node');
+  ('10a', 'Every node', 3, 'maple', NULL, '50'),
+  ('10b', 'The node''s logs', 2, 'maple', NULL, '50');
 INSERT INTO requirement WITH covered AS (
   SELECT node FROM owned_pods WHERE workload = 'DaemonSet maple/collector' AND ready)
 VALUES
@@ -176,8 +176,8 @@ VALUES
 
 -- Task 11: Autoscaling
 INSERT INTO criterion VALUES
-  ('11a', 'The autoscaler', 3, 'oak', NULL, 23),
-  ('11b', 'Scaling down slowly', 2, 'oak', NULL, 23);
+  ('11a', 'The autoscaler', 3, 'oak', NULL, '23, 39'),
+  ('11b', 'Scaling down slowly', 2, 'oak', NULL, '23, 39');
 INSERT INTO requirement WITH hpa AS (SELECT spec FROM lab_objects WHERE ref = 'HorizontalPodAutoscaler oak/resize')
 VALUES
   ('11', 'the autoscaler resize targets the Deployment resize', (
@@ -199,8 +199,8 @@ VALUES
 
 -- Task 12: Priority and placement
 INSERT INTO criterion VALUES
-  ('12a', 'The priority', 3, 'pine', 'payments', 'drain-node'),
-  ('12b', 'Anti-affinity', 2, 'pine', 'payments', 'drain-node');
+  ('12a', 'The priority', 3, 'pine', 'payments', '50, 51'),
+  ('12b', 'Anti-affinity', 2, 'pine', 'payments', '50, 51');
 INSERT INTO requirement WITH
   payments AS (SELECT pod FROM app WHERE ref = 'Deployment pine/payments'),
   preference AS (SELECT value -> 'podAffinityTerm' AS term
@@ -225,8 +225,8 @@ VALUES
 
 -- Task 13: Splitting traffic at a Gateway
 INSERT INTO criterion VALUES
-  ('13a', 'The Gateway', 3, 'rowan', NULL, 34),
-  ('13b', 'The route', 4, 'rowan', NULL, 34);
+  ('13a', 'The Gateway', 3, 'rowan', NULL, '34'),
+  ('13b', 'The route', 4, 'rowan', NULL, '34');
 INSERT INTO requirement WITH
   edge AS (SELECT spec, spec -> '$.listeners[0]' AS listener FROM lab_objects WHERE ref = 'Gateway rowan/edge'),
   maps AS (SELECT spec, status, spec -> '$.rules[0]' AS rule FROM lab_objects WHERE ref = 'HTTPRoute rowan/maps'),
@@ -260,8 +260,8 @@ VALUES
 
 -- Task 14: Limiting outgoing traffic
 INSERT INTO criterion VALUES
-  ('14a', 'Inside the cluster', 5, 'spruce', NULL, 25),
-  ('14b', 'Outside the cluster', 2, 'spruce', NULL, 25);
+  ('14a', 'Inside the cluster', 5, 'spruce', NULL, '25, 47'),
+  ('14b', 'Outside the cluster', 2, 'spruce', NULL, '25, 47');
 INSERT INTO requirement WITH RECURSIVE
   given AS (SELECT * FROM lab_objects WHERE (ref GLOB 'Pod spruce*' OR ref GLOB 'Namespace spruce*') AND was NOT NULL),
   reach AS NOT MATERIALIZED (SELECT * FROM policy_connections WHERE from_key = '/registry/pods/spruce/report'),
@@ -292,8 +292,8 @@ VALUES
 
 -- Task 15: Two kinds of Service
 INSERT INTO criterion VALUES
-  ('15a', 'Peer discovery', 3, 'walnut', 'chat', 6),
-  ('15b', 'The load balancer', 3, 'walnut', 'chat', 6);
+  ('15a', 'Peer discovery', 3, 'walnut', 'chat', '45'),
+  ('15b', 'The load balancer', 3, 'walnut', 'chat', '45');
 INSERT INTO requirement WITH chat AS (
   SELECT * FROM backend WHERE workload = 'Deployment walnut/chat' AND target_port = 8080)
 VALUES
@@ -309,7 +309,7 @@ VALUES
 
 -- Task 16: A released volume
 INSERT INTO criterion VALUES
-  ('16a', 'The data is back', 5, 'willow', 'records', 'move-database');
+  ('16a', 'The data is back', 5, 'willow', 'records', '53');
 INSERT INTO requirement VALUES
   ('16a', 'the claim records-data is bound to the volume records', (
     SELECT status ->> 'phase' = 'Bound' AND spec ->> 'volumeName' = 'records'
@@ -324,8 +324,8 @@ INSERT INTO requirement VALUES
 
 -- Task 17: A new default StorageClass
 INSERT INTO criterion VALUES
-  ('17a', 'The class', 3, NULL, NULL, 'move-database'),
-  ('17b', 'The default', 2, NULL, NULL, 'move-database');
+  ('17a', 'The class', 3, NULL, NULL, '52'),
+  ('17b', 'The default', 2, NULL, NULL, '52');
 INSERT INTO requirement WITH class AS (SELECT * FROM lab_objects WHERE kind = 'StorageClass') VALUES
   ('17a', 'durable has that provisioner, retains volumes and waits for a pod', (
     SELECT json ->> 'provisioner' = 'rancher.io/local-path' AND json ->> 'reclaimPolicy' = 'Retain'
@@ -352,6 +352,6 @@ UNION ALL SELECT id, 'no pod has an annotation of the simulator', 0 FROM lab_obj
 
 SELECT id || '. ' || title AS criterion, points, min(requirement.rowid) IS NULL AS passed,
   coalesce('Expected: ' || expected, '') AS seen, -- of the row that min chose: the first that is not met
-  iif(typeof(exercise) = 'text', 'See the lab ', 'See lesson ') || exercise || '.' AS hint
+  iif(instr(lessons, ','), 'See lessons ', 'See lesson ') || lessons || '.' AS hint
 FROM criterion LEFT JOIN requirement ON part IN (id, printf('%d', id)) AND met IS NOT TRUE
 GROUP BY criterion.rowid ORDER BY criterion.rowid;

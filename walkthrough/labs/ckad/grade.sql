@@ -2,7 +2,7 @@
 -- belongs to one part of a task, such as '1a', or to all its parts, such as '1'.
 -- A criterion that names a Deployment also requires that it is rolled out and intact: see the end of this file.
 -- `kuberow docs writing-labs` describes lab_objects, owned_pods and the other views for graders.
-CREATE TEMP TABLE criterion (id, title, points, namespace, deployment, exercise); -- a lesson's number or a lab's name
+CREATE TEMP TABLE criterion (id, title, points, namespace, deployment, lessons); -- those of the task's review
 CREATE TEMP TABLE requirement (part, expected, met);
 
 -- Each Deployment, with its pod spec and its main container: the one named app, or else the first.
@@ -27,8 +27,8 @@ WHERE b.ready AND protocol = 'TCP' AND spec -> 'selector' IS NOT NULL;
 
 -- Task 1: A nightly Job
 INSERT INTO criterion VALUES
-  ('1a', 'The CronJob', 5, 'alder', NULL, 21),
-  ('1b', 'The trial run', 2, 'alder', NULL, 21);
+  ('1a', 'The CronJob', 5, 'alder', NULL, '21, 43'),
+  ('1b', 'The trial run', 2, 'alder', NULL, '21, 43');
 INSERT INTO requirement WITH
   digest AS (SELECT spec, spec -> '$.jobTemplate.spec' AS job FROM lab_objects WHERE ref = 'CronJob alder/digest'),
   cron_field AS (SELECT row_number() OVER (ORDER BY key) AS position, lower(value) AS field
@@ -58,8 +58,8 @@ VALUES
 
 -- Task 2: A sidecar for a log file
 INSERT INTO criterion VALUES
-  ('2a', 'The log volume', 2, 'birch', 'ledger', 20),
-  ('2b', 'The sidecar', 5, 'birch', 'ledger', 20);
+  ('2a', 'The log volume', 2, 'birch', 'ledger', '20, 41'),
+  ('2b', 'The sidecar', 5, 'birch', 'ledger', '20, 41');
 INSERT INTO requirement WITH
   shipper AS (SELECT * FROM container_commands WHERE ref = 'Deployment birch/ledger' AND container = 'shipper'),
   log AS (SELECT ref, volume, sub_path AS folder FROM mount
@@ -75,8 +75,8 @@ VALUES
 
 -- Task 3: Files that outlive a pod
 INSERT INTO criterion VALUES
-  ('3a', 'The claim', 3, 'cedar', NULL, 22),
-  ('3b', 'The mount', 3, 'cedar', 'gallery', 22);
+  ('3a', 'The claim', 3, 'cedar', NULL, '20, 52'),
+  ('3b', 'The mount', 3, 'cedar', 'gallery', '20, 52');
 INSERT INTO requirement WITH claim AS (SELECT * FROM lab_objects WHERE ref = 'PersistentVolumeClaim cedar/uploads')
 VALUES
   ('3a', 'the PersistentVolumeClaim uploads exists in cedar', (SELECT 1 FROM claim)),
@@ -89,8 +89,8 @@ VALUES
 
 -- Task 4: A stalled rollout
 INSERT INTO criterion VALUES
-  ('4a', 'The rollback', 4, 'elm', NULL, 8),
-  ('4b', 'The strategy', 3, 'elm', NULL, 8);
+  ('4a', 'The rollback', 4, 'elm', NULL, '8, 42'),
+  ('4b', 'The strategy', 3, 'elm', NULL, '8, 42');
 INSERT INTO requirement WITH checkout AS (SELECT * FROM app WHERE ref = 'Deployment elm/checkout') VALUES
   ('4a', 'checkout has the image, command and variables of the last revision that worked', (
     SELECT image = 'nginx:1.27' AND command IS NULL AND main -> 'env' = '[{"name":"PRICES","value":"gross"}]'
@@ -101,8 +101,8 @@ INSERT INTO requirement WITH checkout AS (SELECT * FROM app WHERE ref = 'Deploym
 
 -- Task 5: A blue/green release
 INSERT INTO criterion VALUES
-  ('5a', 'The green Deployment', 2, 'fir', 'shop-green', 24),
-  ('5b', 'The switch', 4, 'fir', 'shop-green', 24);
+  ('5a', 'The green Deployment', 2, 'fir', 'shop-green', '1, 44'),
+  ('5b', 'The switch', 4, 'fir', 'shop-green', '1, 44');
 INSERT INTO requirement VALUES
   ('5a', 'shop-green has two replicas of nginx:1.28', (
     SELECT replicas = 2 AND image = 'nginx:1.28' FROM app WHERE ref = 'Deployment fir/shop-green')),
@@ -114,8 +114,8 @@ INSERT INTO requirement VALUES
 
 -- Task 6: A Kustomize overlay
 INSERT INTO criterion VALUES
-  ('6a', 'The overlay', 4, 'hazel', 'live-menu', 17),
-  ('6b', 'The generated ConfigMap', 3, 'hazel', 'live-menu', 17);
+  ('6a', 'The overlay', 4, 'hazel', 'live-menu', '17, 44'),
+  ('6b', 'The generated ConfigMap', 3, 'hazel', 'live-menu', '17, 44');
 INSERT INTO requirement WITH menu AS (
   SELECT *, main ->> '$.envFrom[0].configMapRef.name' AS settings FROM app WHERE ref = 'Deployment hazel/live-menu')
 VALUES
@@ -134,8 +134,8 @@ VALUES
 
 -- Task 7: Health checks
 INSERT INTO criterion VALUES
-  ('7a', 'Readiness', 3, 'juniper', 'catalog', 19),
-  ('7b', 'Liveness', 2, 'juniper', 'catalog', 19);
+  ('7a', 'Readiness', 3, 'juniper', 'catalog', '19, 42'),
+  ('7b', 'Liveness', 2, 'juniper', 'catalog', '19, 42');
 INSERT INTO requirement WITH probes(readiness, liveness) AS (
   SELECT main -> 'readinessProbe', main -> 'livenessProbe' FROM app WHERE ref = 'Deployment juniper/catalog')
 VALUES
@@ -149,8 +149,8 @@ VALUES
 
 -- Task 8: Two applications that do not start
 INSERT INTO criterion VALUES
-  ('8a', 'mailer runs', 3, 'larch', 'mailer', 7),
-  ('8b', 'indexer runs', 2, 'larch', 'indexer', 7);
+  ('8a', 'mailer runs', 3, 'larch', 'mailer', '7, 38, 41'),
+  ('8b', 'indexer runs', 2, 'larch', 'indexer', '7, 38, 41');
 INSERT INTO requirement WITH setting AS (
   SELECT * FROM container_values WHERE is_current AND container = 'app' AND source = 'ConfigMap larch/settings'
     AND (item, value) IN (SELECT item, value FROM config_entries WHERE ref = source AND at_start))
@@ -164,8 +164,8 @@ VALUES
 
 -- Task 9: An old manifest
 INSERT INTO criterion VALUES
-  ('9a', 'The Deployment', 3, 'maple', 'archive', 'blue-green'),
-  ('9b', 'The budget', 2, 'maple', 'archive', 'blue-green');
+  ('9a', 'The Deployment', 3, 'maple', 'archive', '46, 51'),
+  ('9b', 'The budget', 2, 'maple', 'archive', '46, 51');
 INSERT INTO requirement VALUES
   ('9a', 'the Deployment archive has the file''s replicas, labels, image and variable', (
     SELECT replicas = 2 AND spec ->> '$.template.metadata.labels.app' = 'archive' AND image = 'nginx:1.27'
@@ -177,8 +177,8 @@ INSERT INTO requirement VALUES
 
 -- Task 10: Settings and a token
 INSERT INTO criterion VALUES
-  ('10a', 'The ConfigMap', 4, 'oak', 'portal', 18),
-  ('10b', 'The Secret', 3, 'oak', 'portal', 18);
+  ('10a', 'The ConfigMap', 4, 'oak', 'portal', '41'),
+  ('10b', 'The Secret', 3, 'oak', 'portal', '41');
 INSERT INTO requirement WITH
   flags AS (SELECT * FROM lab_objects WHERE ref = 'ConfigMap oak/flags'),
   token AS (SELECT value FROM config_entries WHERE ref = 'Secret kube-public/exam-reference' AND at_start),
@@ -199,8 +199,8 @@ VALUES
 
 -- Task 11: Within a quota
 INSERT INTO criterion VALUES
-  ('11a', 'The pods run', 3, 'pine', 'render', 23),
-  ('11b', 'Room for an update', 3, 'pine', 'render', 23);
+  ('11a', 'The pods run', 3, 'pine', 'render', '23, 39'),
+  ('11b', 'Room for an update', 3, 'pine', 'render', '23, 39');
 INSERT INTO requirement WITH render AS (
   SELECT sum(cpu_request_millicores) AS cpu, sum(memory_limit_bytes) AS memory
   FROM owned_pods CROSS JOIN all_containers USING (key) WHERE workload = 'Deployment pine/render' GROUP BY key)
@@ -217,8 +217,8 @@ VALUES
 
 -- Task 12: An identity for an application
 INSERT INTO criterion VALUES
-  ('12a', 'The service account', 2, 'rowan', 'reloader', 15),
-  ('12b', 'Its permissions', 4, 'rowan', NULL, 15);
+  ('12a', 'The service account', 2, 'rowan', 'reloader', '15, 49'),
+  ('12b', 'Its permissions', 4, 'rowan', NULL, '15, 49');
 INSERT INTO requirement WITH granted AS (
   SELECT verb, resource_name, subject = 'system:serviceaccount:rowan:reloader' AND p.namespace = 'rowan'
     AND api_group = '' AND resource = 'configmaps' AND verb IN ('get', 'list', 'watch') AS wanted
@@ -238,8 +238,8 @@ VALUES
 
 -- Task 13: A restricted namespace
 INSERT INTO criterion VALUES
-  ('13a', 'The pod is admitted', 4, 'spruce', 'signer', 15),
-  ('13b', 'Further hardening', 2, 'spruce', 'signer', 15);
+  ('13a', 'The pod is admitted', 4, 'spruce', 'signer', '49'),
+  ('13b', 'Further hardening', 2, 'spruce', 'signer', '49');
 INSERT INTO requirement VALUES
   ('13', 'the namespace has always enforced the restricted standard', (
     SELECT min(json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce"' IS 'restricted'
@@ -251,8 +251,8 @@ INSERT INTO requirement VALUES
 
 -- Task 14: A Service that does not respond
 INSERT INTO criterion VALUES
-  ('14a', 'The Service works', 4, 'walnut', 'quotes', 6),
-  ('14b', 'The node port', 2, 'walnut', NULL, 6);
+  ('14a', 'The Service works', 4, 'walnut', 'quotes', '6, 45'),
+  ('14b', 'The node port', 2, 'walnut', NULL, '6, 45');
 INSERT INTO requirement WITH service AS (SELECT * FROM lab_objects WHERE ref = 'Service walnut/quotes') VALUES
   ('14b', 'port 80 of quotes has the node port 30480', (
     SELECT 1 FROM service JOIN service_ports USING (key) WHERE type = 'NodePort' AND port = 80 AND node_port = 30480)),
@@ -268,8 +268,8 @@ INSERT INTO requirement WITH service AS (SELECT * FROM lab_objects WHERE ref = '
 
 -- Task 15: An Ingress with TLS
 INSERT INTO criterion VALUES
-  ('15a', 'The routes', 5, 'willow', NULL, 24),
-  ('15b', 'TLS', 2, 'willow', NULL, 24);
+  ('15a', 'The routes', 5, 'willow', NULL, '24, 46'),
+  ('15b', 'TLS', 2, 'willow', NULL, '24, 46');
 INSERT INTO requirement WITH
   ingress AS (SELECT key, spec FROM lab_objects WHERE ref = 'Ingress willow/tours'),
   route AS (SELECT *, host = 'tours.example' AND (path = '/' AND service = 'site' AND port IN (80, 'http')
@@ -289,8 +289,8 @@ VALUES
 
 -- Task 16: Isolating a cache
 INSERT INTO criterion VALUES
-  ('16a', 'Incoming connections', 5, 'yew', NULL, 25),
-  ('16b', 'Outgoing connections', 2, 'yew', NULL, 25);
+  ('16a', 'Incoming connections', 5, 'yew', NULL, '25, 47'),
+  ('16b', 'Outgoing connections', 2, 'yew', NULL, '25, 47');
 CREATE TEMP TABLE client AS SELECT * FROM policy_ports
 WHERE from_key IN ('/registry/pods/yew/api', '/registry/pods/yew-ops/backup') AND to_key = '/registry/pods/yew/cache';
 INSERT INTO requirement WITH given AS (
@@ -330,6 +330,6 @@ UNION ALL SELECT id, 'no pod has an annotation of the simulator', 0 FROM lab_obj
 
 SELECT id || '. ' || title AS criterion, points, min(requirement.rowid) IS NULL AS passed,
   coalesce('Expected: ' || expected, '') AS seen, -- of the row that min chose: the first that is not met
-  iif(typeof(exercise) = 'text', 'See the lab ', 'See lesson ') || exercise || '.' AS hint
+  iif(instr(lessons, ','), 'See lessons ', 'See lesson ') || lessons || '.' AS hint
 FROM criterion LEFT JOIN requirement ON part IN (id, printf('%d', id)) AND met IS NOT TRUE
 GROUP BY criterion.rowid ORDER BY criterion.rowid;
