@@ -34,13 +34,17 @@ func checkSameCluster(dir string) error {
 	if !isFile(filepath.Join(member, "cluster.db")) { // under wire and replay, there is only a kubeconfig
 		return nil
 	}
-	// The lock is tested last, because testing it excludes a starting server for a moment.
-	if !reachesLocalServer(filepath.Join(member, "kubeconfig")) {
+	// Testing the lock excludes a starting server for a moment, so that is done only if the port is in use.
+	conn, config := dialLocalServer(filepath.Join(member, "kubeconfig"))
+	if conn == nil {
 		return nil
 	}
+	defer conn.Close()
 	running, err := datadir.IsRunning(member)
 	switch {
 	case running, errors.Is(err, fs.ErrPermission): // a user who cannot open the lock cannot read the database either
+		return nil
+	case !isTrusted(conn, config):
 		return nil
 	case err != nil:
 		return err
@@ -54,31 +58,34 @@ func isFile(path string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-// reachesLocalServer reports whether a server on this machine may accept a kubeconfig. It sends no request.
-// If the server has other keys, clients report that themselves.
-func reachesLocalServer(kubeconfig string) bool {
+// dialLocalServer returns a connection to a kubeconfig's server if that listens on this machine, and otherwise nil.
+func dialLocalServer(kubeconfig string) (net.Conn, *rest.Config) {
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
-		return false
+		return nil, nil
 	}
 	address, err := url.Parse(config.Host)
 	if err != nil || !isLocal(address.Hostname()) {
-		return false
+		return nil, nil
 	}
+	config.ServerName = cmp.Or(config.ServerName, address.Hostname())
+	conn, err := (&net.Dialer{Timeout: handshakeTimeout}).DialContext(context.Background(), "tcp", address.Host)
+	if err != nil {
+		return nil, nil
+	}
+	return conn, config
+}
+
+// isTrusted reports whether a client may accept the server's certificate. It sends no request.
+// If the server has other keys, clients report that themselves.
+func isTrusted(conn net.Conn, config *rest.Config) bool {
 	trust, err := rest.TLSConfigFor(rest.AnonymousClientConfig(config))
 	if err != nil || trust == nil {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), handshakeTimeout)
 	defer cancel()
-	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address.Host)
-	if err != nil {
-		return false
-	}
-	trust.ServerName = cmp.Or(trust.ServerName, address.Hostname())
-	secure := tls.Client(conn, trust)
-	defer secure.Close()
-	return secure.HandshakeContext(ctx) == nil || ctx.Err() != nil // a busy server may yet respond
+	return tls.Client(conn, trust).HandshakeContext(ctx) == nil || ctx.Err() != nil // a busy server may yet respond
 }
 
 // isLocal keeps the kubeconfig in someone else's data directory from making a command connect to another machine.
