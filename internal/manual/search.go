@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kuberow/internal/base/screen"
+	"kuberow/internal/manual/book"
 )
 
 // index has every term's weights worked out, so that a search only adds integers. A static site has no server, so
@@ -46,7 +47,11 @@ func (m *Manual) buildIndex() *index {
 			continue
 		}
 		labels[i] = terms(p.Name + " " + p.Title + " " + p.summary)
-		for _, s := range p.Sections {
+		searched := p
+		if p.Name == book.Mystery { // a suspect's name must not lead to the question that it answers
+			searched = p.forTerminal()
+		}
+		for _, s := range searched.Sections {
 			const headingBoost = 4
 			section := append(slices.Repeat(terms(s.Heading), headingBoost), terms(s.text)...)
 			sections = append(sections, section)

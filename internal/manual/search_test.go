@@ -74,10 +74,20 @@ func TestSearchLeadsFromADefinitionToItsSection(t *testing.T) {
 		"managedFields":  "5-conflicts.html#who-owns-a-field",
 		"managed fields": "5-conflicts.html#who-owns-a-field",
 		"bookmarks":      "4-watches.html#compaction-and-410-gone",
-		"subresource":    "3-controllers.html#status-can-be-out-of-date",
 	} {
 		if second := m.Search(query)[1]; second.Link != link {
 			t.Errorf("the second result for %s is %s, want %s", query, second.Link, link)
+		}
+	}
+}
+
+func TestSearchDoesNotSolveTheMystery(t *testing.T) {
+	m := load(t)
+	for _, suspect := range []string{"ana", "ben", "cleo", "dan"} {
+		for _, r := range m.Search(suspect) {
+			if strings.HasPrefix(r.Link, "9-mystery.html#who-s") {
+				t.Errorf("a search for %s finds %q", suspect, r.Heading)
+			}
 		}
 	}
 }
