@@ -3,6 +3,17 @@
 /* exported verdictFor */
 'use strict';
 
+/** Gives JSON one spelling, because json_pretty and the operator -> change only that. @param {string} cell */
+function normalizeCell(cell) {
+  if (!/^["[{]/.test(cell)) return cell;
+  try {
+    const value = JSON.parse(cell);
+    return typeof value === 'string' ? value : JSON.stringify(value);
+  } catch {
+    return cell;
+  }
+}
+
 /** Removes one row for each equal row of the others. @param {string[][]} rows @param {string[][]} others */
 function subtractRows(rows, others) {
   const unmatched = [...others];
@@ -64,7 +75,9 @@ function differenceList(rows, adjective) {
  * @param {boolean} secret In the mystery, all wrong results get the same verdict.
  * @returns {{correct: boolean, content: (string | Node)[]}}
  */
-function verdictFor([names, ...wanted], { columns = [], rows = [], more = false }, secret) {
+function verdictFor([names, ...answerRows], { columns = [], rows: resultRows = [], more = false }, secret) {
+  const wanted = answerRows.map(row => row.map(normalizeCell));
+  const rows = resultRows.map(row => row.map(normalizeCell));
   const shape = `Not yet. The answer has ${counted(wanted.length, 'row')} `
     + `and ${counted(names.length, 'column')} (${names.join(', ')}).`;
   /** @param {(string | Node)[]} reasons */

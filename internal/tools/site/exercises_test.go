@@ -16,7 +16,7 @@ const (
 	ofRelease = " kv.key LIKE '%/release'"
 	writes    = " FROM kv JOIN request ON request.id = request_id WHERE"
 	labels    = "SELECT value -> '$.metadata.labels'"
-	tea       = "SELECT value ->> '$.data.tea', mod_revision"
+	tea       = "SELECT value -> '$.data.tea', mod_revision"
 	grace     = "SELECT value ->> '$.metadata.deletionGracePeriodSeconds', revision"
 	owner     = "SELECT DISTINCT o.value ->> 'name', o.value ->> 'kind' " +
 		"FROM kv, json_each(kv.value, '$.metadata.ownerReferences') o WHERE"
@@ -33,7 +33,7 @@ var exercises = map[string][]attempts{
 		}}},
 	"2-revisions": {{
 		[2]string{
-			labels + " FROM kv WHERE version = 4 AND" + ofShop,
+			"SELECT json_pretty(value -> '$.metadata.labels') FROM kv WHERE version = 4 AND" + ofShop,
 			labels + ", max(id) FROM kv WHERE id < (SELECT id FROM live WHERE name = 'prices') AND" + ofShop,
 		}, [2]string{
 			labels + " FROM live JOIN kv USING (id) WHERE" + ofShop,
