@@ -53,7 +53,13 @@ func switchController(ctx context.Context, dir, name string, running bool) error
 		return err
 	}
 	if client, err := clientOf(dir, "kuberow controllers"); err == nil {
-		client.Get().AbsPath(server.SettledPath).Param("revision", "1").Timeout(5 * time.Second).MaxRetries(0).Do(ctx)
+		request := client.Get().AbsPath(server.SettledPath).Param("revision", "1").Timeout(5 * time.Second)
+		if request.MaxRetries(0).Do(ctx).Error() == nil {
+			return nil
+		}
+	}
+	if served, err := datadir.IsRunning(datadir.FirstDir(dir)); err == nil && !served && !running {
+		return datadir.NotRunning(dir) // whose start would undo the switch
 	}
 	return nil
 }

@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"kuberow/internal/base/screen"
 	"kuberow/internal/datadir"
 )
 
@@ -108,5 +109,25 @@ func warnAboutOtherCluster(c *cobra.Command, _ []string) {
 	}
 	if err := checkSameCluster(datadir.Default()); errors.Is(err, errOtherCluster) {
 		fmt.Fprintln(c.ErrOrStderr(), "kuberow: warning:", err)
+	} else if other := otherDataDir(datadir.Default()); other != "" && screen.Of(c.ErrOrStderr()).Terminal {
+		fmt.Fprintf(c.ErrOrStderr(), "kuberow: warning: this command reads %s, but KUBECONFIG is for the cluster in %s\n",
+			datadir.Default(), screen.Plain(other))
 	}
+}
+
+// otherDataDir returns the data directory that KUBECONFIG is in, or "" if that is dir, one of its members or none.
+func otherDataDir(dir string) string {
+	kubeconfig := os.Getenv("KUBECONFIG")
+	other := filepath.Dir(kubeconfig)
+	own, err := os.Stat(dir)
+	isChosen := os.Getenv("KUBEROW_DATA_DIR") != ""
+	if err != nil || isChosen || kubeconfig == "" || !isFile(filepath.Join(other, "cluster.db")) {
+		return ""
+	}
+	for _, candidate := range []string{other, filepath.Dir(other)} {
+		if info, err := os.Stat(candidate); err == nil && os.SameFile(own, info) {
+			return ""
+		}
+	}
+	return other
 }

@@ -28,6 +28,7 @@ func TestCommandsNoticeTheWrongDirectory(t *testing.T) {
 		{"kuberow at 40 -- kuberow kubectl get nodes", false, false},
 		{"kuberow wire -- kuberow kubectl get nodes", false, false},
 		{"kuberow kubectl create configmap a", false, false},
+		{"cd old; rm .kuberow/kubeconfig; kuberow controllers stop deployment", true, false},
 	} {
 		output, err := w.command(t.Context(), c.line).CombinedOutput()
 		if (err != nil) != c.fails || strings.Contains(string(output), "another cluster is using") != c.notices {
