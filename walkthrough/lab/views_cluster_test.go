@@ -53,7 +53,8 @@ type historyCluster struct {
 	histories []*history
 }
 
-const printValues = `env | grep ^V_
+// A reference to an undefined variable stays in the text, and is unknown to the views.
+const printValues = `env | grep ^V_ | grep -v '=.(V_'
 for f in /in/* /in/*/* /in/*/*/* /in/*/*/*/*; do if [ -f "$f" ]; then echo "$f=$(cat "$f")"; fi; done
 `
 
@@ -72,7 +73,7 @@ func (c *historyCluster) play() {
 	const connect = `for port in 80 81; do (nc -z -w 1 "$0" $port && echo open=$port) 2>/dev/null & done; wait`
 	now := slices.Concat(c.observe(0, printValues+connect), c.observe(1, printValues+connect), c.selected())
 
-	const values = `SELECT ref, name, value, source FROM container_values WHERE `
+	const values = `SELECT ref, name, value, source FROM container_values WHERE value IS NOT NULL AND `
 	c.compare(earlier, fmt.Sprintf(values+`ref GLOB '*/a' AND %d BETWEEN since AND until`, revision))
 	c.compare(now, values+`is_current
 		UNION ALL SELECT target, 'policy', ref, '' FROM selector_targets WHERE target_kind = 'Pod'

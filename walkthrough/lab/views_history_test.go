@@ -94,12 +94,13 @@ func (h *history) change() (object any, deleted bool) {
 }
 
 func (h *history) pod(namespace, name string) *corev1.Pod {
+	alias := corev1.EnvVar{Name: "V_ALIAS", Value: "$(" + oneOf(h, h.key(), "V_A", "V_OWN") + ")"}
 	c := corev1.Container{
 		Name: "main", Image: "busybox:1.37",
 		Command: []string{"sh", "-c", "nc -lk -p 80 -e /bin/true & nc -lk -p 81 -e /bin/true & wait"},
 		Ports:   []corev1.ContainerPort{{Name: "web", ContainerPort: oneOf[int32](h, 80, 81)}},
 		EnvFrom: upTo(h, 3, h.envFrom),
-		Env:     []corev1.EnvVar{h.variable(h.key()), h.variable("V_OWN")},
+		Env:     []corev1.EnvVar{h.variable(h.key()), alias, h.variable("V_OWN")},
 		VolumeMounts: []corev1.VolumeMount{
 			{Name: "first", MountPath: oneOf(h, "/in/whole", "/in/whole/")},
 			{Name: "second", MountPath: oneOf(h, "/in/second", "/in/whole/inner")},

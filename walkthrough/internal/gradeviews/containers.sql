@@ -36,8 +36,8 @@ WITH declared AS MATERIALIZED (
       || namespace || '/' || (origin.value ->> 'name') AS source
   FROM kuberow_runs AS r, json_each(spec) AS list, json_each(list.value) AS e
   LEFT JOIN json_each(coalesce(e.value -> 'valueFrom', e.value)) AS origin ON origin.type = 'object'
-  WHERE list.key IN ('env', 'envFrom'))
-SELECT run, name, value, source, item, max(precedence) FROM (
+  WHERE list.key IN ('env', 'envFrom')),
+defined AS MATERIALIZED (
   SELECT run, coalesce(entry ->> 'name', coalesce(entry ->> 'prefix', '') || item) AS name, value, source, item,
     precedence
   FROM declared CROSS JOIN config_entries ON ref = source
@@ -47,7 +47,16 @@ SELECT run, name, value, source, item, max(precedence) FROM (
   SELECT run, entry ->> 'name',
     iif(origin IS NOT NULL OR entry ->> 'value' GLOB '*$[($]*', NULL, coalesce(entry ->> 'value', '')), NULL, NULL,
     precedence
-  FROM declared WHERE source IS NULL)
+  FROM declared WHERE source IS NULL),
+-- A value that is just $(NAME) copies the last earlier definition. The half puts the copy ahead of its own NULL.
+copied AS (
+  SELECT run, entry ->> 'name' AS name, value, original.source, item, copy.precedence + 0.5 AS precedence,
+    max(original.precedence)
+  FROM declared AS copy JOIN defined AS original USING (run)
+  WHERE entry ->> 'value' = '$(' || original.name || ')' AND original.precedence < copy.precedence
+  GROUP BY run, copy.precedence)
+SELECT run, name, value, source, item, max(precedence)
+FROM (SELECT * FROM defined UNION ALL SELECT run, name, value, source, item, precedence FROM copied)
 GROUP BY run, name;
 
 -- The files that ConfigMaps and Secrets put into each volume of a pod, over time.

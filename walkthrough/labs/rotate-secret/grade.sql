@@ -84,7 +84,8 @@ caller AS MATERIALIZED (
 ),
 care(criterion, points, fault, hint) AS (
   SELECT 'no client was locked out', 3, (
-      SELECT name || ' was locked out at revision ' || min(revision) FROM caller
+      SELECT name || iif(sent IS NULL, ' had no token that the grader can follow', ' was locked out')
+        || ' at revision ' || min(revision) FROM caller
       WHERE NOT EXISTS (SELECT * FROM accepted WHERE value = sent AND revision BETWEEN since AND until)),
     'The server can accept several tokens at once. Which change must come first, and which last?'
   UNION ALL SELECT 'every Deployment stayed available', 2, (
