@@ -123,7 +123,7 @@ result(criterion, points, fault, hint) AS (
     'How do visitors reach the site between your two changes?' FROM site
   UNION ALL SELECT 'visitors reach green', 2,
     coalesce(fault, (SELECT 'port 80 does not lead to the pods' FROM closed WHERE is_current)),
-    iif(fault IS NULL, 'Which port do visitors use?', 'Which label distinguishes the versions?') FROM switch
+    iif(fault IS NULL, 'Which port do visitors use?', 'Which pods does it select, and on which targetPort?') FROM switch
 ),
 care(criterion, points, fault, hint) AS (
   SELECT 'the versions were never mixed', 2,

@@ -62,7 +62,8 @@ owned(manager, field) AS MATERIALIZED (
 ),
 shipped AS MATERIALIZED (
   SELECT env, ready AND spec ->> 'paused' IS NOT 1 AS rolled_out, CASE
-    WHEN image IS NOT 'nginx:1.28' THEN 'it does not have the new image'
+    WHEN replace(replace(image, 'docker.io/', ''), 'library/', '') IS NOT 'nginx:1.28'
+      THEN 'it does not have the new image'
     WHEN env ->> 'LOG_LEVEL' IS NOT 'info' THEN 'LOG_LEVEL is not info'
     WHEN ('pipeline', 'image') NOT IN owned OR ('pipeline', 'LOG_LEVEL') NOT IN owned
       THEN 'pipeline has not applied both fields' END AS fault

@@ -65,7 +65,8 @@ arrival AS MATERIALIZED (
     WHEN pod.ready IS NOT 1 THEN 'its pod is not ready'
     WHEN NOT has_data THEN 'its pod does not have the original volume at /data' END AS fault, CASE
     WHEN EXISTS (SELECT * FROM mount WHERE since = pod.since AND path = '/data' AND read_only) THEN '/data is read-only'
-    WHEN pod.json ->> '$.spec.containers[0].image' <> 'redis:7.4'
+    WHEN pod.json ->> '$.spec.containers[0].image'
+      NOT IN ('redis:7.4', 'docker.io/redis:7.4', 'docker.io/library/redis:7.4')
       OR pod.json -> '$.spec.containers[0].args' IS NOT '["--appendonly","yes"]'
       OR coalesce(pod.json -> '$.spec.containers[0].command' <> '["redis-server"]', 0)
       THEN 'its pod has another image, command or arguments' END AS setting

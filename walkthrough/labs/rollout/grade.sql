@@ -11,7 +11,8 @@ worst AS (
 -- The pods of the original Deployment that have the new image, and the nodes on which one receives traffic.
 updated AS (
   SELECT pod.* FROM lab_objects AS d JOIN owned_pods AS pod ON workload_uid = d.uid AND original
-  WHERE d.ref = 'Deployment default/tickets' AND pod.json ->> '$.spec.containers[0].image' = 'ferry/tickets:summer'
+  WHERE d.ref = 'Deployment default/tickets'
+    AND replace(pod.json ->> '$.spec.containers[0].image', 'docker.io/', '') = 'ferry/tickets:summer'
 ),
 serving AS (SELECT DISTINCT node FROM updated JOIN endpoint USING (uid) WHERE is_current),
 -- The application's pods that were deleted too early, with the command that caused it.

@@ -21,7 +21,7 @@ checks:
   - fact: the container may use at most 128Mi
     sql: |
       SELECT 1 FROM all_objects WHERE key = '/registry/deployments/market/heron'
-        AND json ->> '$.spec.template.spec.containers[0].resources.limits.memory' = '128Mi'
+        AND json ->> '$.spec.template.spec.containers[0].resources.limits.memory' IN ('128Mi', '134217728')
     hints:
       - Give `kubectl set resources` the Deployment, and `--limits=memory=128Mi`.
 

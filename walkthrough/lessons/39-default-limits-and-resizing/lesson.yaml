@@ -14,7 +14,7 @@ checks:
       SELECT 1 WHERE 2 <= (SELECT count(*) FROM all_objects
         WHERE key LIKE '/registry/pods/default/%' AND json ->> '$.metadata.labels.app' = 'web'
           AND json ->> '$.status.qosClass' = 'Guaranteed'
-          AND json ->> '$.spec.containers[0].resources.limits.memory' = '128Mi')
+          AND json ->> '$.spec.containers[0].resources.limits.memory' IN ('128Mi', '134217728'))
     hints:
       - Which request still differs from its limit in `kubectl describe pods -l app=web`?
       - Set the CPU too. `kubectl set resources` takes `--limits=cpu=200m,memory=128Mi`.
@@ -22,7 +22,7 @@ checks:
   - fact: the original pod heron has 256Mi
     sql: |
       SELECT 1 FROM all_objects AS pod WHERE key = '/registry/pods/default/heron'
-        AND json ->> '$.status.containerStatuses[0].resources.limits.memory' = '256Mi'
+        AND json ->> '$.status.containerStatuses[0].resources.limits.memory' IN ('256Mi', '268435456')
         AND NOT EXISTS (SELECT 1 FROM kv WHERE kv.key = pod.key AND kv.version = 0)
     hints:
       - What is its container's name?
@@ -36,7 +36,7 @@ solve:
   - |
     edit heron.yaml 64Mi 256Mi
     kubectl patch pod heron --subresource=resize --patch-file heron.yaml
-    kubectl set resources deployment web --requests=cpu=200m --limits=memory=128Mi
+    kubectl set resources deployment web --requests=cpu=200m --limits=memory=134217728
 
 wrong:
   - type: |

@@ -12,7 +12,8 @@ checks:
   - fact: the block is allowed on TCP port 80 only
     sql: |
       SELECT 1 WHERE (SELECT min(json_array_length(rule.value, '$.ports') IS 1
-          AND rule.value ->> '$.ports[0].port' = 80 AND rule.value ->> '$.ports[0].protocol' = 'TCP')
+          AND rule.value ->> '$.ports[0].port' = 80 AND rule.value ->> '$.ports[0].protocol' = 'TCP'
+          AND coalesce(rule.value ->> '$.ports[0].endPort', 80) = 80)
         FROM all_objects AS p, json_each(p.json, '$.spec.egress') AS rule, json_each(rule.value, '$.to') AS peer
         WHERE p.name = 'app' AND peer.value ->> '$.ipBlock.cidr' = '203.0.113.0/24')
     hints:
@@ -60,6 +61,13 @@ wrong:
       edit app-policy.yaml '{port: 80}, ' ''
       edit db-policy.yaml 'from: [{podSelector: {}}]' 'ports: [{port: 6379}]'
       kubectl apply -f app-policy.yaml -f db-policy.yaml
+    red: the block is allowed on TCP port 80 only
+  - type: |
+      kubectl patch networkpolicy app -p 'spec: {egress: [{ports: [{port: 53, protocol: UDP}]},
+        {to: [{podSelector: {}}], ports: [{port: 6379}]},
+        {to: [{ipBlock: {cidr: 203.0.113.0/24}}], ports: [{port: 80, endPort: 90}]}]}'
+      edit db-policy.yaml '{}' '{matchLabels: {run: app}}'
+      kubectl apply -f db-policy.yaml
     red: the block is allowed on TCP port 80 only
 
 debrief: Within a rule, the peer and the port must both match. Among rules, any one is enough.

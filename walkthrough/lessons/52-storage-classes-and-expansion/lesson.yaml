@@ -8,7 +8,7 @@ setup:
 
 checks:
   - fact: db-scratch has 3Gi
-    sql: SELECT 1 FROM persistentvolumeclaims WHERE name = 'db-scratch' AND capacity = '3Gi'
+    sql: SELECT 1 FROM persistentvolumeclaims WHERE name = 'db-scratch' AND capacity IN ('3Gi', '3221225472')
     hints:
       - How do the two classes differ in `kubectl get storageclasses`?
       - Set `allowVolumeExpansion` in `standard`, and then raise the claim's request.
