@@ -3,11 +3,14 @@ package recording
 import (
 	"archive/tar"
 	"bytes"
+	"math/rand/v2"
 	"net/http"
 	"net/url"
 	"strings"
 	"testing"
 	"time"
+
+	"sigs.k8s.io/yaml"
 )
 
 func TestReports(t *testing.T) {
@@ -41,6 +44,8 @@ func TestChangedSettingIsNamed(t *testing.T) {
 		"[db]\nuser = hidden\nuser = \"hidden-old\"\nhidden==\n": `db["user (2)"]`,
 		"export A=hidden\r\nB=hidden-old\r\n":                    `B`,
 		"port 1\nrequirepass hidden-old\n":                       `requirepass`,
+		"a: 1\nkXqPzRhiddenWvT: hidden-old\n":                    `["(other text)"]`,
+		"maxIdleConns: hidden-old\n":                             `maxIdleConns`,
 		"a: 1 # hidden-old\n":                                    `["(other text)"]`,
 		"a: 1\napi_tokens: {hidden-old: ada}\nhidden1a2b3: x\n":  `["(other text)"]`,
 	} {
@@ -58,6 +63,42 @@ func TestChangedSettingIsNamed(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Helm's toYaml quotes only the passwords that need it.
+func TestRandomSettingNeverFailsByChance(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	const letters = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+	for _, alphabet := range []string{letters, letters + ` !"#$%&'()*,:;?@[]{|}`} {
+		send := func() *Run {
+			password := make([]byte, 24)
+			for i := range password {
+				password[i] = alphabet[random.IntN(len(alphabet))]
+			}
+			config, err := yaml.Marshal(object{"user": "app", "password": string(password)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return sendTo("secrets", object{"stringData": object{"app.yaml": string(config)}})
+		}
+		for range 5 {
+			f := merge(t, "$ client", send(), send(), send())
+			if strings.Contains(f.String(), otherText) != (alphabet == letters) {
+				t.Errorf("only a file with a plain password is divided, but got:\n%s", f)
+			}
+			for range 40 {
+				if report := f.Compare(send()); len(report) > 0 {
+					t.Fatalf("%s%s", f, report.Text("f", false))
+				}
+			}
+		}
+	}
+}
+
+func TestPasswordInABlockIsMasked(t *testing.T) {
+	const script = `PUT secrets/s 200 {"stringData":{"a":"pass:\tZebra-crossing\npassword:\t>-\n\tBadger-lemon"}} {}; ` +
+		`PUT pods/a 200 {"a":"Zebra-crossing","b":"Badger-lemon"}`
+	wantMatch(t, record(t, "$ client", script).String(), `a: <secret .*\n +b: <secret `)
 }
 
 func TestOrdinaryWordsStayReadable(t *testing.T) {

@@ -25,11 +25,15 @@ type secrets struct {
 	keys map[string]string // by value
 	// A word that is also in a name, image or key, such as the user "postgres", is hidden only in its Secret.
 	public map[string]time.Time
+	// nestedOnly is like keys, for the values that only format 4 masks.
+	nestedOnly map[string]string
 
 	readPacked bool // see secrets_packed.go
 }
 
-func newSecrets() secrets { return secrets{keys: map[string]string{}, public: map[string]time.Time{}} }
+func newSecrets() secrets {
+	return secrets{keys: map[string]string{}, public: map[string]time.Time{}, nestedOnly: map[string]string{}}
+}
 
 const (
 	lastApplied  = "kubectl.kubernetes.io/last-applied-configuration"
@@ -168,15 +172,20 @@ const (
 // replacer finds the secrets that were not public at a time, in the encodings that clients use.
 func (s *secrets) replacer(at time.Time, inOutput bool, format int) *replacer {
 	forms := map[string]string{}
-	for _, value := range slices.Sorted(maps.Keys(s.keys)) {
+	keys := s.keys
+	if format == NestedFormat {
+		keys = maps.Clone(s.nestedOnly)
+		maps.Copy(keys, s.keys)
+	}
+	for _, value := range slices.Sorted(maps.Keys(keys)) {
 		if since, found := s.public[value]; found && !since.After(at) {
 			continue
 		}
 		placeholder := hashedSecret(value)
 		forms[base64.StdEncoding.EncodeToString([]byte(value))] = base64Prefix + placeholder
-		if len(value) < shortestSecret || format == NestedFormat && isOrdinary(s.keys[value], value) {
+		if len(value) < shortestSecret || format == NestedFormat && isOrdinary(keys[value], value) {
 			for _, separator := range []string{"=", ":", ": ", `":"`, `": "`, `': '`, `\":\"`} {
-				forms[s.keys[value]+separator+value] = s.keys[value] + separator + placeholder
+				forms[keys[value]+separator+value] = keys[value] + separator + placeholder
 			}
 			continue
 		}

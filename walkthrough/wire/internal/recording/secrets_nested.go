@@ -14,6 +14,10 @@ import (
 var labeledPassword = regexp.MustCompile(`(?i)(?:password|passwd|token|client.?secret|(?:api|access|secret).?key)` +
 	`["']?[ \t]*[:=][ \t]*(?:"([^"\n]+)"|'([^'\n]+)'|(\S+))|://[^\s:/@]*:([^\s"]+)@`)
 
+// otherPassword adds a shorter label, and a value in a YAML block. Files of format 3 have those in plain text.
+var otherPassword = regexp.MustCompile(`(?i)(?:\b|_)(?:pass|pwd)["']?[ \t]*[:=][ \t]*["']?([^\s"']{8,})|` +
+	`(?:pass|password|passwd|token|secret|(?:api|access|secret).?key):[ \t]+[>|][-+]?\s+(\w\S{7,})`)
+
 // learnNested finds the passwords within a Secret's value.
 func (s *secrets) learnNested(key, value string) {
 	const shortest = 8 // leaves out settings such as "false"
@@ -24,6 +28,9 @@ func (s *secrets) learnNested(key, value string) {
 		if password := strings.Join(m[1:], ""); len(password) >= shortest {
 			s.learn(key, password)
 		}
+	}
+	for _, m := range otherPassword.FindAllStringSubmatch(value, -1) {
+		s.nestedOnly[m[1]+m[2]] = key
 	}
 }
 

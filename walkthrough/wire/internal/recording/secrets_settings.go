@@ -20,8 +20,10 @@ var (
 	configName  = regexp.MustCompile(`\.(ya?ml|json|ini|toml|properties|env|conf|cfg|cnf)"\]$`)
 	settingName = regexp.MustCompile(`^[A-Za-z_][\w./-]{0,63}$`)
 	// A name may itself be a credential, as in a map from tokens to users.
-	randomName    = regexp.MustCompile(`\d{4}|(\d+\D+){2}\d|[A-Za-z\d]{32}`)
-	credentialMap = regexp.MustCompile(`(?i)(tokens|passwords|keys)$`)
+	randomName    = regexp.MustCompile(`\d{4}|(\d+\D+){2}\d|[A-Za-z\d]{32}|[b-df-hj-np-tv-xz]{7}`)
+	nameWord      = regexp.MustCompile(`[A-Z]?[a-z]+|[A-Z]+|\d+`)
+	longWord      = regexp.MustCompile(`[A-Za-z\d]{10,}`)
+	credentialMap = regexp.MustCompile(`(?i)(tokens|passwords|keys)(\.(json|ya?ml))?$`)
 
 	sectionLine = regexp.MustCompile(`^\s*\[+([^\[\]]+)\]+\s*$`)
 	// A value cannot start with "=", or the last line of a text in base64 would be a name.
@@ -72,7 +74,7 @@ func (c *configFile) cut(start, length int) {
 // key returns "" for a name that must not be shown. It numbers a repeated name, because its order matters.
 func (c *configFile) key(parent, name string) string {
 	isSecret := c.masker.longSecrets.replace(name, unchanged) != name || c.masker.secrets.has(name)
-	if parent == "" || !settingName.MatchString(name) || randomName.MatchString(name) || isSecret {
+	if parent == "" || !settingName.MatchString(name) || looksRandom(name) || isSecret {
 		return ""
 	}
 	key := segment{name: name}.below(parent)
@@ -81,6 +83,12 @@ func (c *configFile) key(parent, name string) string {
 		return segment{name: fmt.Sprintf("%s (%d)", name, n)}.below(parent)
 	}
 	return key
+}
+
+// looksRandom tells a generated name from one in camel case by its words, which average fewer than three letters.
+func looksRandom(name string) bool {
+	isChoppy := func(text string) bool { return len(text) < 3*len(nameWord.FindAllString(text, -1)) }
+	return randomName.MatchString(name) || slices.ContainsFunc(longWord.FindAllString(name, -1), isChoppy)
 }
 
 // readYAML also reads JSON.
@@ -132,14 +140,19 @@ func (c *configFile) cutScalar(n *yaml.Node, start int) {
 		c.cut(start+1, len(quoted)-2)
 		return
 	}
+	first := -1
+	end := start
 	for part := range strings.SplitSeq(n.Value, "\n") {
-		at := strings.Index(c.text[start:], part)
+		at := strings.Index(c.text[end:], part)
 		if at < 0 {
 			return
 		}
-		c.cut(start+at, len(part))
-		start = c.done
+		if first < 0 {
+			first = end + at
+		}
+		end += at + len(part)
 	}
+	c.cut(first, end-first) // in one piece, because a generated key may have one line more
 }
 
 // readLines reads INI, TOML, properties and variables. In a file with a known extension, "name value" counts too.
@@ -198,14 +211,24 @@ func settingsLike(want, got []line) []line {
 	})
 }
 
-// agreedSettings leaves a file whole unless all runs have the same names in it.
+// agreedSettings leaves a file whole unless all runs have the same names in it, and its values have a stable spelling.
 func agreedSettings(runs [][]line) [][]line {
 	sameKey := func(a, b line) bool { return a.key == b.key }
+	alike := func(a, b line) bool { return sameKey(a, b) && spelledAlike(a.raw, b.raw) }
 	inAllRuns := func(file line) bool {
-		isSame := func(l line) bool { return sameKey(l, file) && slices.EqualFunc(l.settings, file.settings, sameKey) }
+		isSame := func(l line) bool { return sameKey(l, file) && slices.EqualFunc(l.settings, file.settings, alike) }
 		return !slices.ContainsFunc(runs, func(lines []line) bool { return !slices.ContainsFunc(lines, isSame) })
 	}
 	return each(runs, func(lines []line) []line { return withSettings(lines, inAllRuns) })
+}
+
+var tokenText = regexp.MustCompile(`[\w+/=.\n-]+`)
+
+// spelledAlike takes a value from two runs. It is false if some other value from that generator may need other quotes,
+// which would change the other text by chance.
+func spelledAlike(a, b string) bool {
+	const shortest = 8 // a shorter one is a number too often
+	return a == b || len(a) >= shortest && tokenText.ReplaceAllString(a, "") == tokenText.ReplaceAllString(b, "")
 }
 
 var (
