@@ -16,7 +16,7 @@ type pair struct{ upstream, own *cluster }
 type outcome struct {
 	upstream, own history
 	difference    string // from upstream's last state to kuberow's
-	stalled       bool   // upstream reached kuberow's state once its StatefulSet was synced again
+	stall         string // the entry of a stall, if upstream reached kuberow's state after another sync
 }
 
 // compare runs a plan on both sides, one command at a time, until their states differ.
@@ -43,19 +43,25 @@ func (p pair) compare(commands plan) (o outcome, err error) {
 	phase(commands.start, len(commands.start))
 	phase(commands.random, *steps)
 	phase(commands.finish, len(commands.finish))
-	if err == nil && strings.Contains(o.difference, "+ pods/db-") {
-		o.stalled, err = theirs.catchesUp(o.own[len(o.own)-1])
+	for _, s := range stalls {
+		if err != nil || !strings.Contains(o.difference, "+ pods/"+s.name+"-") {
+			continue
+		}
+		var equal bool
+		if equal, err = theirs.catchesUp(s, o.own[len(o.own)-1]); equal {
+			o.stall = s.entry
+		}
 	}
 	return o, err
 }
 
-// catchesUp reports whether a world reaches the state of a step after a harmless edit of its StatefulSet.
-func (w *world) catchesUp(with step) (equal bool, err error) {
-	if len(w.list("statefulsets")) == 0 {
+// catchesUp reports whether a world reaches the state of a step after a harmless edit of a workload.
+func (w *world) catchesUp(s stall, with step) (equal bool, err error) {
+	if len(w.list(s.resource)) == 0 {
 		return false, nil
 	}
 	for _, edit := range []string{"metadata: {annotations: {sync: now}}", "metadata: {annotations: {sync: null}}"} {
-		if _, err := w.sendPatch(types.MergePatchType, "statefulsets", "db", edit); err != nil {
+		if _, err := w.sendPatch(types.MergePatchType, s.resource, s.name, edit); err != nil {
 			return false, err
 		}
 	}

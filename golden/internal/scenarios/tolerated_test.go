@@ -62,8 +62,13 @@ var tolerances = []tolerance{
 	},
 }
 
-// stall needs no patterns, because compare confirms it by experiment.
-var stall = tolerance{entry: "A StatefulSet creates a pod as soon as its deleted claim is gone, or its name is free."}
+// A stall is a change that upstream's controller misses. It needs no patterns, because compare confirms it by experiment.
+type stall struct{ resource, name, entry string }
+
+var stalls = []stall{
+	{"statefulsets", "db", "A StatefulSet creates a pod as soon as its deleted claim is gone, or its name is free."},
+	{"daemonsets", "agent", "A DaemonSet reacts at once if a node that still has its terminating pod becomes eligible"},
+}
 
 // filter returns the lines that the tolerance does not cover, given the facts.
 func (t tolerance) filter(facts, lines []string) []string {
@@ -75,8 +80,8 @@ func (t tolerance) filter(facts, lines []string) []string {
 
 // documented returns the entry that explains an outcome's difference, or "" if none does.
 func (o outcome) documented() string {
-	if o.stalled {
-		return stall.entry
+	if o.stall != "" {
+		return o.stall
 	}
 	want := o.upstream[len(o.upstream)-1].state
 	got := o.own[len(o.own)-1].state
@@ -94,7 +99,11 @@ func TestTolerancesAreDocumented(t *testing.T) {
 	page, err := os.ReadFile("../../../docs/differences.md")
 	e2e.Must(t, err)
 	text := strings.Join(strings.Fields(string(page)), " ")
-	for _, tolerated := range slices.Concat(masks, tolerances, []tolerance{stall}) {
+	all := slices.Concat(masks, tolerances)
+	for _, s := range stalls {
+		all = append(all, tolerance{entry: s.entry})
+	}
+	for _, tolerated := range all {
 		if !strings.Contains(text, tolerated.entry) {
 			t.Errorf("docs/differences.md has no entry %q", tolerated.entry)
 		}
