@@ -232,7 +232,6 @@ wrong:
       - 17b. The default
   - type: |
       # Task 1
-      kubectl uncordon node-3
       kubectl patch node node-3 --subresource=status -p 'status: {conditions: [{type: Ready, status: "True"}]}'
       # Task 2
       kuberow ssh control-plane sed -i s/,-job/,-cronjob/ /etc/kubernetes/manifests/kube-controller-manager.yaml
