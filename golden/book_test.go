@@ -81,7 +81,9 @@ func docsPages(t *testing.T) []string {
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("no pages: %v", err)
 	}
-	return pages
+	return slices.DeleteFunc(pages, func(page string) bool {
+		return strings.HasPrefix(readPage(t, page), "This page has moved to ")
+	})
 }
 
 func readPage(t *testing.T, page string) string {

@@ -23,8 +23,9 @@ type Manual struct {
 	Pages  []*Page
 	Groups []Group
 
-	root  fs.FS
-	index func() *index
+	root    fs.FS
+	aliases map[string]*Page // by the name of a page that has moved
+	index   func() *index
 }
 
 var builtin = func() (*Manual, error) { return nil, errors.New("this program was built without the manual") }
@@ -59,6 +60,9 @@ func Load(root fs.FS) (*Manual, error) {
 			return nil, fmt.Errorf("%s and %s have the same page name", other.path, file)
 		}
 		m.Pages = append(m.Pages, page)
+	}
+	if err := m.resolveMoved(); err != nil {
+		return nil, err
 	}
 	if m.Page(indexPage) == nil {
 		return nil, fmt.Errorf("docs/%s.md is missing", indexPage)
@@ -98,5 +102,5 @@ func (m *Manual) Page(name string) *Page {
 	if i := slices.IndexFunc(m.Pages, func(p *Page) bool { return strings.EqualFold(p.Name, name) }); i >= 0 {
 		return m.Pages[i]
 	}
-	return nil
+	return m.aliases[strings.ToLower(name)]
 }

@@ -66,6 +66,10 @@ func (m *Manual) Site(edition Edition) (map[string][]byte, error) {
 			return nil, fmt.Errorf("render %s: %w", p.path, err)
 		}
 	}
+	// A static site cannot redirect without losing a link's anchor, so an alias is a copy.
+	for name, p := range m.aliases {
+		site[name+".html"] = site[p.File()]
+	}
 	return site, nil
 }
 
