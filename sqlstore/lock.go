@@ -6,8 +6,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
+
+	"kuberow/internal/base/filelock"
 )
+
+// keepsOpenFiles tells whether a file that is open can be neither deleted nor renamed.
+const keepsOpenFiles = runtime.GOOS == "windows"
 
 // One server per file. The lock is the system's (flock, or LockFileEx on Windows) on a file of its own next to the
 // database, never on the database: closing any descriptor of cluster.db that
@@ -42,7 +48,7 @@ func takeLock(name string) (*serverLock, error) {
 		return nil, &Error{CodeOpen, "open the lock file: check that the data directory is writable", err}
 	}
 	l := &serverLock{file: f, provisional: missing != nil}
-	locked, err := tryLock(f)
+	locked, err := filelock.Try(f)
 	if locked && l.inPlace() {
 		return l, nil
 	}
@@ -76,7 +82,7 @@ func CheckUnlocked(path string) error {
 			"check that the data directory belongs to this user", err}
 	}
 	defer f.Close()
-	switch free, err := tryLock(f); {
+	switch free, err := filelock.Try(f); {
 	case err != nil:
 		return unsuitable(name, "file locks", err)
 	case free:

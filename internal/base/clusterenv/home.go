@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"kuberow/internal/base/filelock"
 )
 
 const (
@@ -95,6 +97,18 @@ func (h *Home) create() (err error) {
 func numbered(n int) string { return fmt.Sprintf("%03d", n) }
 
 var errBusy = errors.New("the directory is in use")
+
+// openLocked returns errBusy if the file is locked.
+func openLocked(path string) (*os.File, error) {
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	if locked, err := filelock.Try(f); !locked {
+		return nil, errors.Join(cmp.Or(err, errBusy), f.Close())
+	}
+	return f, nil
+}
 
 // claim restores the files of killed processes, and takes the first free directory.
 func (h *Home) claim() error {
