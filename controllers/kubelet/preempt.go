@@ -8,7 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
+	schedulinghelper "k8s.io/component-helpers/scheduling/corev1"
 )
 
 // A critical pod that lacks resources on its node takes those of other pods. Unlike the scheduler, the kubelet chooses
@@ -20,9 +20,7 @@ const (
 	preemptionPoll   = time.Second // for a victim that does not wake this pod
 )
 
-func priorityOf(p *corev1.Pod) int32 { return ptr.Deref(p.Spec.Priority, 0) }
-
-func isCritical(p *corev1.Pod) bool { return priorityOf(p) >= criticalPriority }
+func isCritical(p *corev1.Pod) bool { return schedulinghelper.PodPriority(p) >= criticalPriority }
 
 // makeRoom turns pods into victims until nothing is lacking. If that is impossible, it changes nothing.
 func (u *admittedUsage) makeRoom(pod *corev1.Pod, lack amounts) error {
@@ -30,7 +28,8 @@ func (u *admittedUsage) makeRoom(pod *corev1.Pod, lack amounts) error {
 		return nil
 	}
 	candidates := slices.DeleteFunc(slices.Clone(u.pods), func(p *corev1.Pod) bool {
-		return priorityOf(p) >= priorityOf(pod) || p.Annotations[corev1.MirrorPodAnnotationKey] != ""
+		isStatic := p.Annotations[corev1.MirrorPodAnnotationKey] != ""
+		return isStatic || schedulinghelper.PodPriority(p) >= schedulinghelper.PodPriority(pod)
 	})
 	if rest := lack.after(candidates...); len(rest) > 0 {
 		var list []byte

@@ -58,7 +58,7 @@ func switchController(ctx context.Context, dir, name string, running bool) error
 			return nil
 		}
 	}
-	if served, err := datadir.IsRunning(datadir.FirstDir(dir)); err == nil && !served && !running {
+	if served, err := datadir.IsRunning(dir); err == nil && !served && !running {
 		return datadir.NotRunning(dir) // whose start would undo the switch
 	}
 	return nil

@@ -102,12 +102,10 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 	}
 	report := f.Compare(s.run)
 	if err == nil && len(report) == 0 {
-		if f.Requests() == 1 {
-			fmt.Fprintln(p.Out, "The 1 request is as recorded.")
-		} else if f.Requests() == 0 {
+		if f.Requests() == 0 {
 			fmt.Fprintln(p.Out, "The output is as recorded. The commands sent no request that is compared.")
 		} else {
-			fmt.Fprintf(p.Out, "All %d requests are as recorded.\n", f.Requests())
+			p.printPassed(f.Requests())
 		}
 		s.printCaveats(f)
 		return true, nil
@@ -129,4 +127,12 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 			ripple.Count(len(report), "difference"))
 	}
 	return false, nil
+}
+
+func (p *Replay) printPassed(requests int) {
+	if requests == 1 {
+		fmt.Fprintln(p.Out, "The 1 request is as recorded.")
+	} else {
+		fmt.Fprintf(p.Out, "All %d requests are as recorded.\n", requests)
+	}
 }

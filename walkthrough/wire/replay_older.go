@@ -69,10 +69,8 @@ func (p *Replay) olderFile(ctx context.Context, d *document) (same bool, err err
 	if !expectation.Match(d.archive.Comment) && !checksWrites {
 		return false, fmt.Errorf("%s has commands but no recorded results; run kuberow replay --update %s", path, path)
 	}
-	if same = len(p.compare.differences) == 0; same && p.compare.total == 1 {
-		fmt.Fprintln(p.Out, "The 1 request is as recorded.")
-	} else if same {
-		fmt.Fprintf(p.Out, "All %s are as recorded.\n", ripple.Count(p.compare.total, "request"))
+	if same = len(p.compare.differences) == 0; same {
+		p.printPassed(p.compare.total)
 	} else {
 		p.compare.print(filepath.Base(path), p.Out)
 	}

@@ -8,8 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	resourcehelper "k8s.io/component-helpers/resource"
-	"k8s.io/utils/ptr"
 
+	"kuberow/controllers/internal/workload"
 	"kuberow/internal/metrics/metricsclient"
 )
 
@@ -92,7 +92,7 @@ func request(pod *corev1.Pod, container string, resource corev1.ResourceName) (m
 		return float64(amount.MilliValue()), nil
 	}
 	sidecars := slices.DeleteFunc(slices.Clone(pod.Spec.InitContainers), func(c corev1.Container) bool {
-		return ptr.Deref(c.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways
+		return !workload.IsSidecar(&c)
 	})
 	counted := slices.DeleteFunc(slices.Concat(pod.Spec.Containers, sidecars), func(c corev1.Container) bool {
 		return container != "" && c.Name != container

@@ -98,7 +98,7 @@ func targetPort(p *corev1.Pod, port *corev1.ServicePort) (int32, bool) {
 	}
 	for i := range p.Spec.InitContainers {
 		c := &p.Spec.InitContainers[i]
-		if c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways {
+		if workload.IsSidecar(c) {
 			if n, ok := named(c); ok {
 				return n, true
 			}

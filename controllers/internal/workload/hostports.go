@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 )
 
 const anyAddress = "0.0.0.0"
@@ -27,7 +26,7 @@ func HostPorts(p *corev1.Pod) (ports []HostPort) {
 		}
 	}
 	for i := range p.Spec.InitContainers {
-		if c := &p.Spec.InitContainers[i]; ptr.Deref(c.RestartPolicy, "") == corev1.ContainerRestartPolicyAlways {
+		if c := &p.Spec.InitContainers[i]; IsSidecar(c) {
 			add(c)
 		}
 	}

@@ -116,7 +116,7 @@ func restarts(p *corev1.Pod) (containers, sidecars int32) {
 	}
 	always := map[string]bool{}
 	for _, c := range p.Spec.InitContainers {
-		if c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways {
+		if IsSidecar(&c) {
 			always[c.Name] = true
 		}
 	}
@@ -211,4 +211,9 @@ func (r ranking) youngerFirst(at, bt time.Time, a, b *corev1.Pod) bool {
 		return rank < 0
 	}
 	return a.UID < b.UID
+}
+
+// IsSidecar reports whether an init container keeps running beside the main containers.
+func IsSidecar(c *corev1.Container) bool {
+	return c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways
 }
