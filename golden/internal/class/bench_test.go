@@ -52,13 +52,14 @@ func BenchmarkClass(b *testing.B) {
 		all = append(all, h.join(fmt.Sprint("Student ", i)))
 		joins = append(joins, time.Since(began).Seconds()*1000)
 	}
+	const interval = 10 * time.Second
+	idleCores := h.idleCores()
 	joined := h.cpuSeconds()
 	began := time.Now()
 	var mu sync.Mutex
 	var typists sync.WaitGroup
 	for i, s := range all[:*typing] {
 		typists.Go(func() {
-			const interval = 10 * time.Second
 			<-time.After(interval * time.Duration(i) / time.Duration(*typing))
 			for round, tick := 0, time.Tick(interval); round < *rounds; round++ {
 				var echoes []float64
@@ -79,15 +80,32 @@ func BenchmarkClass(b *testing.B) {
 		})
 	}
 	typists.Wait()
-	b.ReportMetric((h.cpuSeconds()-joined)/time.Since(began).Seconds(), "container-cores")
+	used := h.cpuSeconds() - joined
+	elapsed := time.Since(began).Seconds()
+	b.ReportMetric(used/elapsed, "container-cores")
+	// Typists fall behind on a busy machine, so their share follows from the CPU time of one command.
+	perCommand := (used - idleCores*elapsed) / float64(len(commands))
+	perIdleStudent := idleCores / float64(*students)
+	b.ReportMetric(1000*perIdleStudent, "idle-millicores/student")
+	b.ReportMetric(1000*(perIdleStudent+perCommand/interval.Seconds()), "typing-millicores/student")
 	b.ReportMetric(0, "ns/op")
 	for name, values := range map[string][]float64{"join": joins, "key": keys, "kubectl": commands} {
 		b.ReportMetric(percentile(values, 50), name+"-p50-ms")
 		b.ReportMetric(percentile(values, 95), name+"-p95-ms")
 	}
-	b.ReportMetric(h.memory(), "MiB")
+	memory := h.memory()
+	b.ReportMetric(memory, "MiB")
+	b.ReportMetric(memory/float64(*students), "MiB/student")
 	load, _ := os.ReadFile("/proc/loadavg")
 	b.Logf("load average: %s", load)
+}
+
+// idleCores returns the cores that the containers use while nobody types. The period includes the hub's saves.
+func (h *hub) idleCores() float64 {
+	before := h.cpuSeconds()
+	began := time.Now()
+	<-time.After(time.Minute)
+	return (h.cpuSeconds() - before) / time.Since(began).Seconds()
 }
 
 // cpuSeconds adds up what the containers have used. Unlike a latency, it hardly depends on the machine's other load.
