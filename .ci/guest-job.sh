@@ -4,7 +4,7 @@ set -u
 [ -e /etc/kuberow-guest ] || { echo "this script changes the machine, so it runs only in the guest" >&2 && exit 2; }
 export KUBEROW=/job/kuberow KUBECTL=/job/kubectl KUBEROW_E2E=1 KUBEROW_REQUIRE_DOCKER=1 KUBEROW_REQUIRE_NODE=1
 
-# suite NAME TEST COMMAND... runs one test of a program. The first two lines are for golden/internal/matrix.
+# suite NAME TEST COMMAND... runs one test of a program.
 suite() {
   echo "suite: $1"
   ./describe && "${@:3}" -test.run "^$2\$" -test.v -test.timeout 1h && return

@@ -5,9 +5,7 @@
 
 # ENGINE is one of those that .ci/engine lists. The suites that need Docker then run on a private engine, as root.
 ISOLATE = $(CURDIR)/.ci/isolate --engine
-ON_ENGINE = $(if $(ENGINE),-exec '$(ISOLATE) $(ENGINE)') $(if $(RECORD),-v)
-# RECORD=1 adds a suite's result to the table in docs/how-tested.md.
-record = $(if $(RECORD),go run ./golden/internal/matrix '$(1)')
+ON_ENGINE = $(if $(ENGINE),-exec '$(ISOLATE) $(ENGINE)')
 
 # CI sets this to bin/noskip, which fails if a test is skipped.
 GOTEST ?= go test
@@ -71,12 +69,7 @@ SUITE ?= conformance
 WORKERS ?= $(if $(filter conformance,$(SUITE)),12,4)
 UPSTREAM_SOURCE = $$(go -C golden/conformance list -m -f '{{.Dir}}' k8s.io/kubernetes)
 IMAGE_PROGRAMS = $(addprefix bin/e2e/,agnhost nonewprivs sample-apiserver etcd pause registry)
-CONFORMANCE_ENGINE = $(if $(FOCUS),,$(call record,$(SUITE_NAME.$(SUITE)))) $(ISOLATE) $(or $(ENGINE),docker-28)
-SUITE_NAME.conformance = Conformance
-SUITE_NAME.extended = Tests outside conformance
-SUITE_NAME.sample = A sample of conformance
-SUITE_NAME.networkpolicy = NetworkPolicy conformance
-SUITE_NAME.gateway = Gateway API conformance
+CONFORMANCE_ENGINE = $(ISOLATE) $(or $(ENGINE),docker-28)
 conformance: export PATTERN := $(FOCUS)
 ifeq ($(SUITE),gateway)
 SUITE_TESTS = bin/gateway.test
@@ -101,13 +94,14 @@ endif
 # The last run has no route to the containers, as with Docker Desktop, and none to a registry. A rootless engine's
 # containers have no route anyway.
 PODS_ENV = $(E2E) KUBEROW_REQUIRE_DOCKER=1
-PODS = -vet=off -count=1 -timeout 30m -parallel 6 ./golden/internal/pods
+# make measure reads the engine and the skipped scripts from the verbose output.
+PODS = $(if $(MEASURING),-v) -vet=off -count=1 -timeout 30m -parallel 6 ./golden/internal/pods
 ELSEWHERE = $(if $(ENGINE),$(ISOLATE) $(ENGINE)) unshare --map-root-user --net \
 	sh -c 'ip link set lo up && exec env -u KUBEROW_REGISTRY "$$@"' sh
 pods: bin/kuberow $(KUBECTL) engine ## Run the pod suite on both runtimes, then on Docker from another network namespace (Linux); options: ENGINE
 	$(PODS_ENV) go test $(PODS) -skip 'TestDocker|TestSeparateNodes'
-	$(PODS_ENV) $(call record,Pod scripts) go test $(ON_ENGINE) $(PODS) -run TestDocker -all
-	$(PODS_ENV) $(call record,Pod scripts on separate nodes) go test $(ON_ENGINE) $(PODS) -run TestSeparateNodes -all
+	$(PODS_ENV) go test $(ON_ENGINE) $(PODS) -run TestDocker -all
+	$(PODS_ENV) go test $(ON_ENGINE) $(PODS) -run TestSeparateNodes -all
 ifeq ($(filter rootless-%,$(ENGINE)),)
 	$(PODS_ENV) $(ELSEWHERE) go test $(PODS) -run TestDocker -all
 endif
@@ -123,16 +117,16 @@ guest: terminal bin/kuberow $(KUBECTL) ## Test cgroup v2, AppArmor, systemd and 
 	cp $(KUBECTL) bin/guest/kubectl
 	cp .ci/guest-job.sh bin/guest/job.sh
 	chmod -R a+rX bin/guest
-	$(call record,Guest) .ci/guest bin/guest
+	.ci/guest bin/guest
 
 test-windows: ## Run the smoke test on the Windows binary under Wine 10 (Linux, as root)
 	$(CROSSBUILD) -platform windows/amd64 -o bin/windows/kuberow.exe
 	GOOS=windows GOARCH=amd64 go test -vet=off -c -o bin/windows/ ./golden/internal/smoke ./internal/base/errno ./internal/base/program
-	KUBEROW=kuberow.exe $(call record,Smoke test) .ci/wine bin/windows cmd /c \
+	KUBEROW=kuberow.exe .ci/wine bin/windows cmd /c \
 		'errno.test.exe -test.skip=POSIX && program.test.exe && smoke.test.exe -test.v -test.timeout=20m'
 
 lifecycle: bin/kuberow $(KUBECTL) engine ## Test kuberow down, address ranges and engine restarts (Linux, as root); options: ENGINE
-	$(E2E) KUBEROW_REQUIRE_DOCKER=1 $(call record,Cleanup and engine restarts) \
+	$(E2E) KUBEROW_REQUIRE_DOCKER=1 \
 		go test -tags engine -vet=off -count=1 -timeout 30m $(ON_ENGINE) ./golden/internal/lifecycle
 
 lessons: ## Play every right and wrong answer of every lesson
@@ -180,7 +174,7 @@ bin/class-base.tar: examples/class/Dockerfile golden/internal/class/testdata/deb
 
 test-class: terminal bin/kuberow engine $(if $(ENGINE),bin/class-base.tar) ## Run all end-to-end tests of kuberow class serve (Linux, with Docker, busybox and Chromium)
 	cd $(WEB) && { [ -d node_modules/axe-core ] || $(NPM_CI); }
-	$(CLASS) $(call record,Hosted class) $(CLASS_TEST) -tags class ./golden/internal/class
+	$(CLASS) $(CLASS_TEST) -tags class ./golden/internal/class
 
 test-image: image-context ## Build the image on a private engine and use it as a CI service (Linux, as root); options: ENGINE
 	KUBEROW=$(CURDIR)/bin/image/kuberow go test -tags image -vet=off -count=1 -v -run TestImage \

@@ -33,6 +33,7 @@ func (s step) run(ctx context.Context, commit string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	r.Engines = readEngines(string(output))
 	if err := s.read(string(output), &r); err != nil {
 		return errors.Join(failure, err)
 	}
@@ -64,7 +65,7 @@ func (s step) execute(ctx context.Context, commit string) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
 	// The binary names the measured commit even after the manual has changed.
-	cmd.Env = append(os.Environ(), "BUILD="+version.Source{Commit: commit}.Version())
+	cmd.Env = append(os.Environ(), "BUILD="+version.Source{Commit: commit}.Version(), "MEASURING=1")
 	failure := cmd.Run()
 	if err := errors.Join(log.Close(), ctx.Err()); err != nil {
 		return err

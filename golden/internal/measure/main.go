@@ -26,7 +26,7 @@ func main() {
 	flag.Parse()
 	if *list {
 		for _, s := range steps {
-			fmt.Printf("%-14s %s\n", s.name, s.command)
+			fmt.Printf("%-18s %s\n", s.name, s.command)
 		}
 		return
 	}

@@ -197,6 +197,9 @@ func TestManual(t *testing.T) {
 			t.Errorf("%s must be either a survey or a step's result: %+v", name, r)
 		}
 	}
-	manual := shell(t, "cat README.md docs/performance.md docs/compatibility.md docs/practice-exams.md")
+	if engines := results(t)["pods"].Engines; len(engines) != 1 {
+		t.Errorf("an engine that starts twice must have one row: %v", engines)
+	}
+	manual := shell(t, "cd docs; cat ../README.md performance.md compatibility.md practice-exams.md how-tested.md")
 	wantText(t, manual, strings.Split(strings.TrimSpace(string(archive.Comment)), "\n")...)
 }

@@ -31,6 +31,17 @@ func require(output, pattern string) ([][]string, error) {
 	return matches, nil
 }
 
+// readEngines reads the lines that .ci/describe prints whenever a private engine starts.
+func readEngines(output string) (engines []figures.Engine) {
+	for _, match := range find(output, `^engine: (.+) \| (.+) \| (\S+)`) {
+		engine := figures.Engine{Name: match[1], System: match[2], Cgroup: match[3]}
+		if !slices.Contains(engines, engine) {
+			engines = append(engines, engine)
+		}
+	}
+	return engines
+}
+
 // readSuite reads the output of go test. It lists failed packages too, because a timeout fails no single test.
 func readSuite(output string, r *figures.Result) error {
 	tests := find(output, `^ *--- FAIL: (\S+) `)
@@ -40,6 +51,7 @@ func readSuite(output string, r *figures.Result) error {
 	}
 	slices.Sort(r.FailedTests)
 	r.FailedTests = slices.Compact(r.FailedTests)
+	r.Skipped = len(find(output, `^ *--- SKIP: `))
 	return nil
 }
 
@@ -74,9 +86,6 @@ func readConformance(output string, r *figures.Result) error {
 	}
 	slices.Sort(r.FailedTests)
 	r.Tests = &figures.Tests{Passed: passed, Total: passed + notPassed, Unexplained: failed + notRun, Causes: causes}
-	if engines := find(output, `^engine: (.+?) \|`); engines != nil { // from .ci/describe
-		r.Machine += ", " + engines[0][1]
-	}
 	return nil
 }
 

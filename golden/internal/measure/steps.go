@@ -11,6 +11,10 @@ type step struct {
 // steps has the suites first, because a fix for what they find can change the benchmarks' figures.
 var steps = []step{
 	{"pods", ".ci/run make pods", readSuite},
+	{"docker-20.10", ".ci/run make pods-sample ENGINE=docker-20.10", readSuite},
+	{"docker-29", ".ci/run make pods-sample ENGINE=docker-29", readSuite},
+	{"rootless-docker-29", ".ci/run make pods-sample ENGINE=rootless-docker-29", readSuite},
+	{"rootless-podman", ".ci/run make pods-sample ENGINE=rootless-podman", readSuite},
 	{"windows", ".ci/run make test-windows", readSuite},
 	{"fault", "make fault", readSuite},
 	{"scenarios", "make scenarios", readSuite},

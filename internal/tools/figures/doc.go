@@ -1,6 +1,6 @@
 // Package figures writes the figures of the manual and the README from committed results.
 //
-// The programs measure, compare and matrix in golden/internal each turn a run into a small JSON file, which replaces
+// The programs measure and compare in golden/internal each turn a run into a small JSON file, which replaces
 // the previous one. A page marks the place of its figures:
 //
 //	<!-- begin figures: NAME -->

@@ -200,18 +200,3 @@ func TestDamageIsReportedAndNothingIsWritten(t *testing.T) {
 		write(t, c.path, original)
 	}
 }
-
-func TestAnEngineKeepsOnlyItsLastResult(t *testing.T) {
-	enterCopy(t)
-	r := figures.EngineResult{Engine: "Docker 99", System: "Debian", Cgroup: "v2", Suite: "Pods", Passed: 2}
-	must(t, figures.RecordEngine(".", r))
-	r.Failed = 1
-	must(t, figures.RecordEngine(".", r))
-	page := read(t, "docs/how-tested.md")
-	if strings.Count(page, r.Engine) != 1 || !strings.Contains(page, "| Pods | 2 passed, 1 failed |") {
-		t.Errorf("want one row, with the failure:\n%s", page)
-	}
-	if len(outdated(t, load(t, "."))) > 0 {
-		t.Error("the page differs from the stored result")
-	}
-}

@@ -38,7 +38,7 @@ func Begin(ctx context.Context, root string) Origin {
 // its templates and the results are not source, so publishing one result does not outdate the others.
 func Source(ctx context.Context, root string) (commit, changes string, err error) {
 	git := func(args ...string) (string, error) {
-		args = append(args, "--", ".", ":!docs", ":!README.md", ":!"+templatesFile, ":!"+ResultsDir, ":!"+EnginesDir)
+		args = append(args, "--", ".", ":!docs", ":!README.md", ":!"+templatesFile, ":!"+ResultsDir)
 		cmd := exec.CommandContext(ctx, "git", args...)
 		cmd.Dir = root
 		out, err := cmd.CombinedOutput()

@@ -33,11 +33,7 @@ var templatesText string
 var block = regexp.MustCompile(`(?s)` + beginMarker + `([a-z-]+) -->.*?` + endMarker)
 
 func (s *Store) templates() (*template.Template, error) {
-	return template.New("_").Funcs(template.FuncMap{
-		"result":  s.result,
-		"engines": func() []EngineResult { return slices.SortedFunc(maps.Values(s.engines), compareEngines) },
-		"words":   strings.Fields,
-	}).Parse(templatesText)
+	return template.New("_").Funcs(template.FuncMap{"result": s.result, "words": strings.Fields}).Parse(templatesText)
 }
 
 func (s *Store) result(name string) (Result, error) {

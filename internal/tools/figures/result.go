@@ -18,9 +18,16 @@ type Result struct {
 
 	Tests       *Tests            `json:",omitempty"` // only for conformance suites
 	FailedTests []string          `json:",omitempty"` // sorted; includes conformance tests that did not run
+	Skipped     int               `json:",omitempty"` // known only if the output lists every test
+	Engines     []Engine          `json:",omitempty"`
 	Figures     map[string]string `json:",omitempty"`
 	Systems     []System          `json:",omitempty"`
 	Tables      []Table           `json:",omitempty"`
+}
+
+// An Engine is a container engine on which a step ran.
+type Engine struct {
+	Name, System, Cgroup string
 }
 
 // A System is one side of a comparison.

@@ -11,31 +11,23 @@ import (
 	"kuberow/internal/base/atomicfile"
 )
 
-// The directories of the results, relative to the repository. Each result is a file NAME.json.
-const (
-	ResultsDir = "golden/internal/measure/results"
-	EnginesDir = "golden/internal/matrix/results"
-)
+// ResultsDir holds each result as a file NAME.json. It is relative to the repository.
+const ResultsDir = "golden/internal/measure/results"
 
 // A Store holds the committed results.
 type Store struct {
 	Results map[string]Result // by name
 
-	root    string
-	engines map[string]EngineResult
+	root string
 }
 
 // Load reads all results.
 func Load(root string) (*Store, error) {
-	results, err := readAll[Result](filepath.Join(root, ResultsDir))
+	results, err := readAll(filepath.Join(root, ResultsDir))
 	if err != nil {
 		return nil, err
 	}
-	engines, err := readAll[EngineResult](filepath.Join(root, EnginesDir))
-	if err != nil {
-		return nil, err
-	}
-	return &Store{results, root, engines}, nil
+	return &Store{results, root}, nil
 }
 
 // Record replaces a step's result, even with a worse one, and updates the manual. It changes nothing if the manual
@@ -46,30 +38,16 @@ func Record(root, name string, r Result) error {
 		return err
 	}
 	s.Results[name] = r
-	return s.save(ResultsDir, name, r)
-}
-
-// RecordEngine is like Record, for a row in the table of engines.
-func RecordEngine(root string, r EngineResult) error {
-	s, err := Load(root)
-	if err != nil {
-		return err
-	}
-	s.engines[r.name()] = r
-	return s.save(EnginesDir, r.name(), r)
-}
-
-func (s *Store) save(dir, name string, result any) error {
 	pages, err := s.Outdated()
 	if err != nil {
 		return err
 	}
-	data, err := json.MarshalIndent(result, "", "  ")
+	data, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return err
 	}
 	// The result comes first, because the pages can be written again from it.
-	file := atomicfile.File{Path: filepath.Join(s.root, dir, name+".json"), Data: append(data, '\n')}
+	file := atomicfile.File{Path: filepath.Join(root, ResultsDir, name+".json"), Data: append(data, '\n')}
 	return write(append([]atomicfile.File{file}, pages...))
 }
 
@@ -77,12 +55,12 @@ func write(files []atomicfile.File) error {
 	return atomicfile.WriteAll(files, atomicfile.Options{Perm: 0o644, KeepPerm: true, NoSync: true})
 }
 
-func readAll[T any](dir string) (map[string]T, error) {
+func readAll(dir string) (map[string]Result, error) {
 	files, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err
 	}
-	results := map[string]T{}
+	results := map[string]Result{}
 	for _, file := range files {
 		name, isResult := strings.CutSuffix(file.Name(), ".json")
 		if !isResult {
@@ -94,7 +72,7 @@ func readAll[T any](dir string) (map[string]T, error) {
 		}
 		decoder := json.NewDecoder(bytes.NewReader(data))
 		decoder.DisallowUnknownFields() // a misspelled Transcribed or FailedTests must not read as a clean run
-		var result T
+		var result Result
 		if err := decoder.Decode(&result); err != nil {
 			return nil, fmt.Errorf("read the result %s: %w", file.Name(), err)
 		}

@@ -13,7 +13,7 @@ import (
 func Copy(t testing.TB, root string) string {
 	t.Helper()
 	target := t.TempDir()
-	for _, dir := range []string{"docs", figures.ResultsDir, figures.EnginesDir} {
+	for _, dir := range []string{"docs", figures.ResultsDir} {
 		if err := os.CopyFS(filepath.Join(target, dir), os.DirFS(filepath.Join(root, dir))); err != nil {
 			t.Fatal(err)
 		}
