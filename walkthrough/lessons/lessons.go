@@ -1,4 +1,4 @@
-// Package lessons holds the lessons of kuberow lesson, one a folder. docs/lessons.md says how one is written.
+// Package lessons holds the lessons of kuberow lesson, one a folder. docs/writing-lessons.md says how one is written.
 //
 // Purpose: they are text, for people and for walkthrough/lesson; this file only puts them into the binary.
 package lessons
