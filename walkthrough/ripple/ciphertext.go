@@ -19,25 +19,51 @@ func shortenCiphertexts(was, now []byte) (shortWas, shortNow []byte) {
 	if encryption.IsCiphertext(was) || encryption.IsCiphertext(now) {
 		return onlyCiphertext(was), onlyCiphertext(now)
 	}
+	if encryption.ParseRow(was) == nil && encryption.ParseRow(now) == nil {
+		return was, now
+	}
 	return shortenRow(was), shortenRow(now)
+}
+
+// notEncrypted stands for the contents of a Secret whose other version is encrypted, and so cannot be compared.
+const notEncrypted = "(not encrypted)"
+
+// publicPart reduces a plain Secret to the fields that an encrypted one shows. Any other value is returned unchanged.
+func publicPart(stored []byte) []byte {
+	var secret struct {
+		encryption.Row
+		Data map[string]string `json:"data"` // may be redacted
+	}
+	if json.Unmarshal(stored, &secret) != nil {
+		return stored
+	}
+	row := secret.Row
+	row.Metadata.Annotations = nil
+	row.Keys = len(secret.Data)
+	row.Data = notEncrypted
+	return row.JSON()
 }
 
 func onlyCiphertext(stored []byte) []byte {
 	if value, encrypted := encryption.EtcdValue(stored); encrypted {
 		stored = value
 	}
-	if !encryption.IsCiphertext(stored) {
+	if len(stored) == 0 {
 		return nil
 	}
-	text, _ := json.Marshal(map[string]string{"data": describeCiphertext(stored)}) // strings cannot fail
+	data := notEncrypted
+	if encryption.IsCiphertext(stored) {
+		data = describeCiphertext(stored)
+	}
+	text, _ := json.Marshal(map[string]string{"data": data}) // strings cannot fail
 	return text
 }
 
-// shortenRow replaces the ciphertext in a Secret's row. Any other value is returned unchanged.
+// shortenRow replaces the ciphertext in a Secret's row.
 func shortenRow(stored []byte) []byte {
 	row := encryption.ParseRow(stored)
 	if row == nil {
-		return stored
+		return publicPart(stored)
 	}
 	ciphertext, err := base64.StdEncoding.DecodeString(row.Data[len(row.Prefix()):])
 	if err != nil { // already redacted

@@ -29,3 +29,21 @@ func TestCompareShortensCiphertext(t *testing.T) {
 		t.Errorf("redacted values: got %+v", got)
 	}
 }
+
+func TestEncryptionRemovesNoField(t *testing.T) {
+	const head = `{"kind":"Secret","apiVersion":"v1","type":"Opaque","metadata":{"name":"a"`
+	plain := head + `,"annotations":{"a":"b"}},"data":{"password":"YQ=="},"immutable":true}`
+	row := head + `},"keys":1,"data":"k8s:enc:aescbc:v1:key1:YQ=="}`
+	const upstream = "k8s:enc:aescbc:v1:key1:\xff"
+	for _, c := range []struct{ was, now, want string }{
+		{plain, row, "data encrypted (not compared)"},
+		{plain, upstream, "data encrypted (not compared)"},
+		{row, plain, "data decrypted (not compared)"},
+		{upstream, plain, "data decrypted (not compared)"},
+		{plain, strings.Replace(row, `"keys":1`, `"keys":2`, 1), "data encrypted (not compared), keys 1 → 2"},
+	} {
+		if got := gistOf(Compare([]byte(c.was), []byte(c.now))).long(5); got != c.want {
+			t.Errorf("from %q to %q: got %q, want %q", c.was, c.now, got, c.want)
+		}
+	}
+}

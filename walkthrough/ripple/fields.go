@@ -134,6 +134,10 @@ func (f Field) words() (long, short string) {
 		return f.wholeWords(name)
 	case keyPrefix.MatchString(f.Was) && keyPrefix.MatchString(f.Now): // any write changes a ciphertext
 		return name + " encrypted again (not compared)", name + " not compared"
+	case f.Was == notEncrypted && keyPrefix.MatchString(f.Now):
+		return name + " encrypted (not compared)", name + " encrypted"
+	case f.Now == notEncrypted && keyPrefix.MatchString(f.Was):
+		return name + " decrypted (not compared)", name + " decrypted"
 	case spec && f.Now == "true" && (f.Was == "" || f.Was == "false"):
 		return name, name
 	case spec && f.Was == "true" && (f.Now == "" || f.Now == "false") && slices.Contains(switches, f.Path):
