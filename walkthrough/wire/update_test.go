@@ -76,3 +76,34 @@ func TestControllerReplaysInFormat4(t *testing.T) {
 		})
 	}
 }
+
+func TestUpdateReportsAnExpectedFailureThatSucceeds(t *testing.T) {
+	path := writeRecording(t, "# kuberow recording, format 4\n! true\n$ false\n? 1\n$ echo a\n? 2\n")
+	var out strings.Builder
+	_, config := start(t)
+	p := wire.Replay{Config: config, Env: os.Environ(), Update: true, Out: &out}
+	if _, err := p.File(t.Context(), path); err != nil {
+		t.Fatal(err)
+	}
+	if got := out.String(); !strings.Contains(got, `its "? 2" was removed`) || strings.Contains(got, "? 1") {
+		t.Errorf("want a warning about the second command only:\n%s", got)
+	}
+}
+
+func TestCanceledReadIsNotCompared(t *testing.T) {
+	const (
+		header   = "# kuberow recording, format 3\n$ echo a; echo \"$LOG\"\n| a\n"
+		prefix   = "LOG=E0101 12:23:01.123456     812 request.go:1196] "
+		message  = `"Unexpected error when reading response body" err=`
+		canceled = message + `"context canceled"`
+	)
+	_, config := start(t)
+	for _, text := range []string{header, header + "| E<log> " + canceled + "\n"} {
+		for log, want := range map[string]bool{"LOG=": true, prefix + canceled: true, prefix + message + "EOF": false} {
+			p := wire.Replay{Config: config, Env: append(os.Environ(), log), Out: io.Discard}
+			if same, err := p.File(t.Context(), writeRecording(t, text)); err != nil || same != want {
+				t.Errorf("%s with %s: got %t, %v; want %t", text, log, same, err, want)
+			}
+		}
+	}
+}

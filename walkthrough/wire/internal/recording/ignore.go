@@ -83,7 +83,7 @@ func (f *File) IsUnrecorded(s *Step) bool {
 // apply returns a copy of a result without what is ignored. Statuses and assertions always count.
 func (all rules) apply(r result) *result {
 	r.output = withoutLines(r.output, func(l line) bool {
-		return len(all) > 0 &&
+		return isCanceledRead(l) || len(all) > 0 &&
 			(all.match("output", "", squeeze(l.text)) || l.raw != "" && all.match("output", "", squeeze(l.raw)))
 	})
 	var kept []*request

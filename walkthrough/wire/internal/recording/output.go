@@ -26,6 +26,13 @@ var (
 	quantity = regexp.MustCompile(`([\d.]+) ?(\D+)`)
 )
 
+// isCanceledRead recognizes what client-go logs if a wait, such as Helm's, ends during a response. Unlike progress,
+// it is also dropped from the recorded side, because files of earlier releases can have it.
+func isCanceledRead(l line) bool {
+	return strings.HasPrefix(l.text, "E<log> ") && strings.Contains(l.text, "error when reading response body") &&
+		strings.Contains(l.text, "context canceled")
+}
+
 // output describes what the command printed. Warnings are left out, because they are compared with their requests.
 func (m *masker) output() (lines []line) {
 	var warnings []string
