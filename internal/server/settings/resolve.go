@@ -71,7 +71,7 @@ func (s *Settings) hasRealNodes() bool {
 
 // chooseRuntime applies --container-runtime, and otherwise keeps the cluster's runtime.
 func (s *Settings) chooseRuntime() (_ Runtime, reason string) {
-	const toDocker = "; --container-runtime=docker makes containers"
+	const toDocker = "; --container-runtime=docker runs real containers"
 	switch last := s.Stored.Runtime.Name; {
 	case !s.Mode.Writable():
 		return Simulated, ""
@@ -85,7 +85,9 @@ func (s *Settings) chooseRuntime() (_ Runtime, reason string) {
 		return Simulated, "with system pods"
 	case s.SeparateNodes:
 		return Docker, ""
-	case s.ContainerRuntime == Simulated || s.usesTestDefault("container-runtime") && s.ContainerRuntime == Auto:
+	case s.usesTestDefault("container-runtime") && s.ContainerRuntime == Auto:
+		return Simulated, "which is the default for tests" + toDocker
+	case s.ContainerRuntime == Simulated:
 		return Simulated, "as --container-runtime says"
 	case s.ContainerRuntime == Docker || last == Docker:
 		return Docker, ""
