@@ -91,7 +91,7 @@ func TestPagesExplainMishaps(t *testing.T) {
 	laptop.inspect("student-restored")
 	desk.inspect("teacher-corrected")
 	desk.openGrade(1, 2, "2 of 16")
-	desk.see("#scores", "restored after a crash")
+	desk.see("#scores", "restored from a save")
 	desk.see("#feedback", "1 of 8 → 2 of 16, by the teacher's correction")
 	desk.inspect("teacher-changes")
 	laptop.click("#record-notice", "Scores")

@@ -24,7 +24,7 @@ function scoreCell(s, a) {
   open.title = `${s.name}, ${a.title}`;
   const flags = [
     g?.overridden && 'overridden', g?.extended && 'extended', g?.solutions && 'solution viewed',
-    g?.recovery && 'restored after a crash',
+    g?.recovery && 'restored from a save',
   ];
   return [open, note(flags.filter(Boolean).join(', ')), note(g?.failure ? 'not collected' : '', 'bad')];
 }
