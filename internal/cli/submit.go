@@ -21,8 +21,8 @@ func submitCommand(exercise play.Exercise, argument string) *cobra.Command {
 	c := &cobra.Command{
 		Use: "submit [" + argument + "]", Short: "Write a submission file for your teacher", Args: cobra.MaximumNArgs(1),
 		Long: fmt.Sprintf(`Write a file with the cluster's history and your result, for kuberow lab grade.
-In a %[1]s's shell, it has that %[1]s, solved or not. Elsewhere, it has the
-%[1]s that you name, or the one that you solved last.`, exercise),
+In a %[1]s's shell, submit the current %[1]s, even if it is not solved.
+Elsewhere, submit the %[1]s that you name, or else the last one that you solved.`, exercise),
 		RunE: func(c *cobra.Command, args []string) error {
 			work, dir, err := findWork(c, exercise, args, level.Admin)
 			if err == nil && work == nil {
