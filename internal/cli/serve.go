@@ -92,7 +92,6 @@ func (o *serveOptions) run(ctx context.Context) error {
 		var stop context.CancelFunc
 		ctx, stop = server.WhileParentLives(ctx)
 		defer stop()
-		o.config.Usable = func(c *server.Cluster) { fmt.Println(c.Kubeconfig()) }
 	}
 	return o.withPagePorts(ctx, func(own, class net.Listener) error {
 		var started *server.Cluster
@@ -100,6 +99,9 @@ func (o *serveOptions) run(ctx context.Context) error {
 		defer restoreHeapTarget()
 		err := server.Run(ctx, o.config, func(running *server.Cluster) error {
 			started = running
+			if o.config.Ephemeral { // any earlier, a test would race with the creation of the nodes and views
+				fmt.Println(running.Kubeconfig())
+			}
 			if line := server.Recalled(running); line != "" {
 				fmt.Fprintln(os.Stderr, line)
 			}

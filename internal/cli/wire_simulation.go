@@ -40,7 +40,7 @@ func podSimulationOf(ctx context.Context, config *clientcmdapi.Config) string {
 	}
 	defer func() { _ = db.Close() }() // it was only read
 	var mode string
-	// An ephemeral cluster prints its kubeconfig before it stores its mode.
+	// An ephemeral cluster writes its kubeconfig before it stores its mode.
 	stored := func(ctx context.Context) (done bool, err error) {
 		mode, err = (&podstore.Store{DB: db}).Mode(ctx)
 		return mode != "" || !slices.Contains(ephemeral, dir), err
