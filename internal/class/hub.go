@@ -154,7 +154,7 @@ func open(ctx context.Context, c Config) (*hub, error) {
 		streams: map[net.Conn]string{},
 	}
 	if h.db, err = openStore(path); err != nil {
-		return nil, err
+		return nil, explainDamage(c.File, err)
 	}
 	if err = errors.Join(h.loadAssignments(), h.loadStudents(), h.loadAssistants()); err == nil {
 		err = h.loadClass(path)
@@ -163,8 +163,9 @@ func open(ctx context.Context, c Config) (*hub, error) {
 		err = h.assignArguments(requests)
 	}
 	if err != nil {
-		return nil, errors.Join(err, h.db.Close())
+		return nil, errors.Join(explainDamage(c.File, err), h.db.Close())
 	}
+	h.warnOfDamage()
 	return h, nil
 }
 
