@@ -2,14 +2,19 @@ package class
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"kuberow/internal/base/dbfile"
 )
+
+// backupPrefix starts the label of a backup that no hub has opened yet. Other labels are hexadecimal.
+const backupPrefix = "backup"
 
 // serveBackup sends a consistent copy of the class's file. No other program can read that, because its lock is what
 // keeps a second hub out. The copy is complete before it is sent, so that a slow download blocks nobody.
@@ -28,8 +33,43 @@ func (h *hub) serveBackup(w http.ResponseWriter, r *http.Request) (any, error) {
 	if err := errors.Join(dbfile.Copy(ctx, conn, path), conn.Close()); err != nil {
 		return nil, fmt.Errorf("copy the class to %s: %w", os.TempDir(), err)
 	}
+	if err := markAsBackup(path); err != nil {
+		return nil, err
+	}
 	markAsDownload(w)
 	r.Header.Del("Range") // a resumed download would join parts of two copies
 	http.ServeFile(w, r, path)
 	return nil, nil
+}
+
+func markAsBackup(path string) error {
+	db, err := sql.Open("sqlite", dbfile.URI(path, "mode=rw"))
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec(`UPDATE class SET label = ? || label`, backupPrefix)
+	return errors.Join(err, db.Close())
+}
+
+// checkJournal rejects a backup that replaced the file of a crashed hub. SQLite cannot tell that the rollback journal
+// belongs to that other file, and would damage both by applying it to the backup.
+func checkJournal(path string) error {
+	journal := path + "-journal"
+	if info, err := os.Stat(journal); err == nil && info.Size() > 0 && isBackup(path) {
+		return fmt.Errorf("%s is a backup, but %s is from a hub that crashed; keep the journal with that hub's file, "+
+			"and restore the backup in an empty directory", path, filepath.Base(journal))
+	}
+	return nil
+}
+
+// isBackup ignores the file's journal. A file that cannot be read without its journal is not a backup.
+func isBackup(path string) bool {
+	db, err := sql.Open("sqlite", dbfile.URI(path, "mode=ro&immutable=1"))
+	if err != nil {
+		return false
+	}
+	defer func() { _ = db.Close() }() // it was only read
+	var label string
+	err = db.QueryRow(`SELECT label FROM class`).Scan(&label)
+	return err == nil && strings.HasPrefix(label, backupPrefix)
 }

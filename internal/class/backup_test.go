@@ -22,3 +22,40 @@ func TestBackupOfARunningHub(t *testing.T) {
 		}
 	})
 }
+
+func TestBackupGetsNoOtherFilesJournal(t *testing.T) {
+	c := newCourse(t)
+	backup := c.must("GET backup", "")
+	tx := c.db.MustBegin()
+	tx.MustExec(`UPDATE work SET home = zeroblob(5e6)`) // more than the cache holds, so SQLite writes to the file
+	journal, err := os.ReadFile(c.File + "-journal")
+	check(t, err)
+	interrupted, err := os.ReadFile(c.File)
+	check(t, err)
+	check(t, tx.Rollback())
+
+	t.Chdir(t.TempDir())
+	files := map[string]string{"class.db": backup, "class.db-journal": string(journal)}
+	for name, content := range files {
+		check(t, os.WriteFile(name, []byte(content), 0o600))
+	}
+	if _, err := openStore("class.db"); !strings.Contains(fmt.Sprint(err), "class.db-journal") {
+		t.Fatalf("got %v, want an error that names the journal", err)
+	}
+	for name, want := range files {
+		if got, _ := os.ReadFile(name); string(got) != want {
+			t.Errorf("%s was changed", name)
+		}
+	}
+
+	check(t, os.WriteFile("class.db", interrupted, 0o600))
+	session(t, Config{}, func(recovered *course) {
+		var got, want string
+		const homes = `SELECT group_concat(hex(home)) FROM work`
+		check(t, c.db.Get(&want, homes))
+		check(t, recovered.db.Get(&got, homes))
+		if got != want {
+			t.Error("the journal did not roll back its own file")
+		}
+	})
+}

@@ -8,10 +8,11 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"strings"
 )
 
 // loadClass reads the class's row, and decides which containers are its own. A file that was moved keeps those that
-// hold its unsaved work. A copy must leave the original's alone, so it gets another label.
+// hold its unsaved work. A copy or a backup must leave the original's alone, so it gets another label.
 func (h *hub) loadClass(path string) error {
 	var lastPath string
 	err := h.db.QueryRow(`SELECT code, teacher_key, enrolling, path, label, cookie, counts FROM class`).
@@ -22,10 +23,13 @@ func (h *hub) loadClass(path string) error {
 	// Version 1 derived both of these instead of storing them.
 	h.id = cmp.Or(h.id, fmt.Sprintf("%.5x", sha256.Sum256([]byte(h.key+path))))
 	h.cookieSuffix = cmp.Or(h.cookieSuffix, fmt.Sprintf("%.4x", sha256.Sum256([]byte(h.key))))
-	if lastPath != "" && lastPath != path {
+	if strings.HasPrefix(h.id, backupPrefix) {
+		h.id = newLabel()
+		h.log.Print("this is a backup; if you replaced a link or removed someone after making it, do that again")
+	} else if lastPath != "" && lastPath != path {
 		copied := isAnotherFile(lastPath, path)
 		if copied || len(h.containers()) == 0 {
-			h.id = fmt.Sprintf("%.5x", sha256.Sum256([]byte(rand.Text())))
+			h.id = newLabel()
 		}
 		if copied && !h.NewTeacherKey {
 			h.log.Printf("this is a copy of %s, with the same links; --new-teacher-key replaces the teacher's", lastPath)
@@ -37,6 +41,10 @@ func (h *hub) loadClass(path string) error {
 	_, err = h.db.Exec(`UPDATE class SET path = ?, label = ?, cookie = ?, teacher_key = ?`,
 		path, h.id, h.cookieSuffix, h.key)
 	return err
+}
+
+func newLabel() string {
+	return fmt.Sprintf("%.5x", sha256.Sum256([]byte(rand.Text())))
 }
 
 // isAnotherFile reports whether there may be a file at other that is not the one at path.

@@ -32,6 +32,9 @@ func openStore(path string) (*sqlx.DB, error) {
 	if err := dbfile.Reserve(path); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, err
 	}
+	if err := checkJournal(path); err != nil {
+		return nil, err
+	}
 	db, err := sqlx.Open("sqlite", dbfile.URI(path, "mode=rw&_txlock=exclusive&_pragma=locking_mode(exclusive)"+
 		"&_pragma=foreign_keys(1)&_pragma=synchronous(full)&_pragma=fullfsync(1)&_pragma=journal_size_limit(0)"))
 	if err != nil {

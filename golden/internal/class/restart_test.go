@@ -5,6 +5,7 @@ package class
 import (
 	"crypto/sha256"
 	"fmt"
+	"os"
 	"path/filepath"
 	"syscall"
 	"testing"
@@ -61,4 +62,29 @@ func TestClassSurvivesTheHub(t *testing.T) {
 	h.start()
 	grace.connect().expect("cat notes; kubectl get cm mine", "^unsaved\nNAME")
 	h.awaitScore("Ada", 2, "20/20")
+}
+
+func TestBackupLeavesNewerContainersAlone(t *testing.T) {
+	h := newHub(t).start()
+	ada := h.join("Ada")
+	backup := h.teacher.must("teacher/backup", nil)
+	aside := t.TempDir()
+
+	// The backup names Ada's first container. It does not know her second, which the first restored class starts.
+	for i := range 2 {
+		ada.run(fmt.Sprint("variable=", i))
+		h.stop(syscall.SIGKILL)
+		check(t, os.Rename(h.dir, filepath.Join(aside, fmt.Sprint(i))))
+		check(t, os.Mkdir(h.dir, 0o700))
+		check(t, os.WriteFile(filepath.Join(h.dir, "class.db"), []byte(backup), 0o600))
+		h.start()
+		ada.connect().expect("echo ${variable-unset}", "^unset$")
+	}
+	for i := range 2 {
+		h.stop(syscall.SIGTERM)
+		check(t, os.RemoveAll(h.dir))
+		check(t, os.Rename(filepath.Join(aside, fmt.Sprint(i)), h.dir))
+		h.start()
+		ada.connect().expect("echo $variable", fmt.Sprintf("^%d$", i))
+	}
 }
