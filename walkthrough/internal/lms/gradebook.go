@@ -99,7 +99,7 @@ func (g *Gradebook) Fill(scores []Score, total float64) Report {
 		}
 	}
 	format := g.numberFormat()
-	g.checkMaximum(total, format(total), &report)
+	g.checkColumn(total, format(total), &report)
 	for _, s := range g.students {
 		if !mentioned[s] {
 			report.Missing = append(report.Missing, s.label)
@@ -144,7 +144,7 @@ func (g *Gradebook) enter(s *student, score Score, text string, report *Report) 
 	report.Filled++
 }
 
-func (g *Gradebook) checkMaximum(total float64, text string, report *Report) {
+func (g *Gradebook) checkColumn(total float64, text string, report *Report) {
 	if g.added {
 		report.warn("added the column %q; to fill in an existing one, pass --column", report.Column)
 		if g.possible > 0 {
@@ -155,6 +155,9 @@ func (g *Gradebook) checkMaximum(total float64, text string, report *Report) {
 	if stated := g.Maximum(); stated > 0 && stated != total {
 		report.warn("the gradebook's maximum is %v, but the lab's is %s; to scale the scores, pass --scale auto",
 			stated, text)
+	}
+	if g.possible > 0 && g.rows[g.possible].value(g.column) == "(read only)" {
+		report.warn("the column %q is read-only in Canvas; choose an assignment's column", report.Column)
 	}
 	if m := displayedAs.FindStringSubmatch(report.Column); m != nil {
 		report.warn("Blackboard shows this column as %s, but it now holds points; display it as Score", m[1])

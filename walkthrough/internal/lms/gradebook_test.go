@@ -151,3 +151,17 @@ func TestParseErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestFillWarnsOfAReadOnlyColumn(t *testing.T) {
+	const canvas = "Student,ID,repair (7),Final Score\nPoints Possible,,4,(read only)\nAda,1,,\n"
+	for column, want := range map[string]bool{"repair": false, "Final Score": true} {
+		g, err := Parse([]byte(canvas), column, "repair")
+		if err != nil {
+			t.Fatal(err)
+		}
+		warnings := g.Fill([]Score{{Student: "Ada", Points: 2}}, 4).Warnings
+		if strings.Contains(strings.Join(warnings, "\n"), "read-only") != want {
+			t.Errorf("%s: got the warnings %q", column, warnings)
+		}
+	}
+}
