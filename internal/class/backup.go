@@ -54,22 +54,10 @@ func markAsBackup(path string) error {
 // checkJournal rejects a backup that replaced the file of a crashed hub. SQLite cannot tell that the rollback journal
 // belongs to that other file, and would damage both by applying it to the backup.
 func checkJournal(path string) error {
-	journal := path + "-journal"
-	if info, err := os.Stat(journal); err == nil && info.Size() > 0 && isBackup(path) {
-		return fmt.Errorf("%s is a backup, but %s is from a hub that crashed; keep the journal with that hub's file, "+
-			"and restore the backup in an empty directory", path, filepath.Base(journal))
+	info, err := os.Stat(path + "-journal")
+	if err == nil && info.Size() > 0 && strings.HasPrefix(peekLabel(path), backupPrefix) {
+		return fmt.Errorf("%[1]s is a backup, but %[1]s-journal belongs to the file that it replaced; "+
+			"move the backup to an empty directory, and give that file the name %[1]s again", filepath.Base(path))
 	}
 	return nil
-}
-
-// isBackup ignores the file's journal. A file that cannot be read without its journal is not a backup.
-func isBackup(path string) bool {
-	db, err := sql.Open("sqlite", dbfile.URI(path, "mode=ro&immutable=1"))
-	if err != nil {
-		return false
-	}
-	defer func() { _ = db.Close() }() // it was only read
-	var label string
-	err = db.QueryRow(`SELECT label FROM class`).Scan(&label)
-	return err == nil && strings.HasPrefix(label, backupPrefix)
 }

@@ -3,6 +3,7 @@ package class
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -58,4 +59,29 @@ func TestBackupGetsNoOtherFilesJournal(t *testing.T) {
 			t.Error("the journal did not roll back its own file")
 		}
 	})
+}
+
+func TestRenamedClassKeepsItsContainersBesideItsBackup(t *testing.T) {
+	for name, isOpened := range map[string]bool{"new backup": false, "backup in use": true} {
+		t.Run(name, func(t *testing.T) {
+			c := newCourse(t)
+			c.db.MustExec(`UPDATE student SET container = 'unsaved'`)
+			backup := c.must("GET backup", "")
+			check(t, c.db.Close())
+			aside := t.TempDir()
+			check(t, os.Rename(c.File, filepath.Join(aside, "class.db")))
+			check(t, os.WriteFile(c.File, []byte(backup), 0o600))
+			if isOpened {
+				restored, err := open(t.Context(), c.Config)
+				check(t, err)
+				defer func() { check(t, restored.db.Close()) }()
+			}
+			t.Chdir(aside)
+			session(t, Config{}, func(original *course) {
+				if original.id != c.id {
+					t.Errorf("the label of its containers changed from %s to %s", c.id, original.id)
+				}
+			})
+		})
+	}
 }

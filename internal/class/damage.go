@@ -15,8 +15,7 @@ func (h *hub) warnOfDamage() {
 	case err != nil:
 		h.log.Printf("warning: check the class's file: %v", explainDamage(h.File, err))
 	case result != "ok":
-		h.log.Printf("warning: %s is damaged, so some work may be unreadable; export the scores, and restore a backup",
-			h.File)
+		h.log.Printf("warning: %s is damaged, so some work may be unreadable (see kuberow docs class)", h.File)
 	}
 }
 

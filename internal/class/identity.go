@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
+	"database/sql"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"strings"
+
+	"kuberow/internal/base/dbfile"
 )
 
 // loadClass reads the class's row, and decides which containers are its own. A file that was moved keeps those that
@@ -27,7 +30,8 @@ func (h *hub) loadClass(path string) error {
 		h.id = newLabel()
 		h.log.Print("this is a backup; if you replaced a link or removed someone after making it, do that again")
 	} else if lastPath != "" && lastPath != path {
-		copied := isAnotherFile(lastPath, path)
+		// A file there with another label, such as a backup, is not the original. An unreadable one may be.
+		copied := isAnotherFile(lastPath, path) && cmp.Or(peekLabel(lastPath), h.id) == h.id
 		if copied || len(h.containers()) == 0 {
 			h.id = newLabel()
 		}
@@ -45,6 +49,17 @@ func (h *hub) loadClass(path string) error {
 
 func newLabel() string {
 	return fmt.Sprintf("%.5x", sha256.Sum256([]byte(rand.Text())))
+}
+
+// peekLabel reads the label of a class's file, ignoring its lock and its journal. It returns "" if that fails.
+func peekLabel(path string) (label string) {
+	db, err := sql.Open("sqlite", dbfile.URI(path, "mode=ro&immutable=1"))
+	if err != nil {
+		return ""
+	}
+	defer func() { _ = db.Close() }() // it was only read
+	_ = db.QueryRow(`SELECT label FROM class`).Scan(&label)
+	return label
 }
 
 // isAnotherFile reports whether there may be a file at other that is not the one at path.

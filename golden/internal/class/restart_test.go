@@ -65,10 +65,10 @@ func TestClassSurvivesTheHub(t *testing.T) {
 }
 
 func TestBackupLeavesNewerContainersAlone(t *testing.T) {
+	aside := t.TempDir() // first, so that it outlasts the hub
 	h := newHub(t).start()
 	ada := h.join("Ada")
 	backup := h.teacher.must("teacher/backup", nil)
-	aside := t.TempDir()
 
 	// The backup names Ada's first container. It does not know her second, which the first restored class starts.
 	for i := range 2 {
@@ -82,8 +82,7 @@ func TestBackupLeavesNewerContainersAlone(t *testing.T) {
 	}
 	for i := range 2 {
 		h.stop(syscall.SIGTERM)
-		check(t, os.RemoveAll(h.dir))
-		check(t, os.Rename(filepath.Join(aside, fmt.Sprint(i)), h.dir))
+		h.dir = filepath.Join(aside, fmt.Sprint(i))
 		h.start()
 		ada.connect().expect("echo $variable", fmt.Sprintf("^%d$", i))
 	}

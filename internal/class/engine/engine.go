@@ -173,6 +173,9 @@ var errGone = errors.New("the container is gone")
 // Attach connects to a container that is already running.
 func (p *Pool) Attach(ctx context.Context, name string) (*Container, error) {
 	e := p.engineOf(name)
+	if e == nil && !strings.HasPrefix(name, p.prefix()+"-") {
+		return nil, errors.New("the container was started for another copy of this class")
+	}
 	if e == nil {
 		return nil, errGone
 	}
