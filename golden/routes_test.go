@@ -68,6 +68,9 @@ func TestCommandsStayOnTheirCluster(t *testing.T) {
 		"routes.sh":    "set -e\nhelm repo list | grep mine\n" + strings.Join(routes, "\n"),
 		"routes.txt":   "# kuberow recording, format 3\n$ sh routes.sh >log && echo ok\nignore request GET *\n| ok\n",
 
+		"background.txt": "# kuberow recording, format 3\nignore request * *\n" +
+			"! kubectl --kubeconfig ~/.kube/config config view >seen &\n! grep -q server seen\n" +
+			"$ ! grep 'name: work' seen && rm seen && " + routes[0] + " >log && echo ok\n| ok\n",
 		".config/helm/repositories.yaml": "repositories: [{name: mine, url: " + decoy.URL + "}]",
 	}
 	for name, text := range files {
@@ -98,20 +101,28 @@ func TestCommandsStayOnTheirCluster(t *testing.T) {
 	}
 
 	e2e.Serve(t, command("exec kuberow serve --container-runtime simulated --secure-port 0"))
+	stays := func(line string) {
+		for _, mode := range []string{"", "KUBEROW_HOME_MODE=links "} {
+			out, err := command(mode + line).CombinedOutput()
+			if n := connections.Swap(0); err != nil || n > 0 {
+				t.Errorf("%s: %v, and %d connections to the decoy:\n%s", mode+line, err, n, out)
+			}
+		}
+	}
 	const create = "kubectl --kubeconfig ~/.kube/config create configmap"
 	for _, line := range []string{
 		"kuberow replay routes.txt",
+		"kuberow replay background.txt",
 		"kuberow at now -- sh routes.sh",
 		"kuberow test --only clean --idle 1s --timeout 5m --operator '" +
 			"until kubectl get configmap order; do sleep 1; done; " + create + " done; sleep 1000' -- sh -ec '" +
 			create + " order; sh routes.sh; until kubectl get configmap done; do sleep 1; done'",
 	} {
-		out, err := command(line).CombinedOutput()
-		if n := connections.Swap(0); err != nil || n > 0 {
-			t.Errorf("%s: %v, and %d connections to the decoy:\n%s", line, err, n, out)
-		}
+		stays(line)
 	}
 	if got := readPage(t, kubeconfig); got != files[".kube/config"] {
 		t.Errorf("the user's kubeconfig changed to:\n%s", got)
 	}
+	e2e.Must(t, os.RemoveAll(filepath.Dir(kubeconfig)))
+	stays("kuberow replay background.txt")
 }

@@ -78,7 +78,8 @@ func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 	}
 	var home *clusterenv.Home
 	if in, _ := c.InOrStdin().(*os.File); !screen.Of(in).Terminal || !isBareShell(command) {
-		if home, err = clusterenv.OpenHome(run.Env, c.ErrOrStderr()); err != nil {
+		commands := clusterenv.Commands{Lines: []string{clusterenv.Line(command)}}
+		if home, err = clusterenv.OpenHome(run.Env, commands, c.ErrOrStderr()); err != nil {
 			return err
 		}
 		defer home.Close()
@@ -90,8 +91,12 @@ func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 	if run.Env, err = clusterenv.Build(run.Env, cluster, home); err != nil {
 		return err
 	}
+	home.Wrap(run)
 	exit, err := wire.Wait(ctx, run)
 	if err == nil && exit != 0 {
+		if advice := home.Advice(""); advice != "" {
+			fmt.Fprintln(c.ErrOrStderr(), advice)
+		}
 		return ExitStatus(exit)
 	}
 	return err

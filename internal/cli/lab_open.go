@@ -61,12 +61,11 @@ func runOnSubmission(c *cobra.Command, d *play.Desk, command []string) error {
 	if err != nil {
 		return err
 	}
-	env, done, err := d.ScriptEnv()
+	done, err := d.PrepareScript(run)
 	if err != nil {
 		return err
 	}
 	defer done()
-	run.Env = env
 	status, err := wire.Wait(c.Context(), run)
 	if err == nil && status != 0 {
 		return ExitStatus(status)

@@ -23,7 +23,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/optest/podns"
+	"kuberow/internal/base/podns"
 	"kuberow/internal/server"
 )
 
@@ -158,7 +158,7 @@ func (r *run) enclose(c *container, mounts []podns.Mount) error {
 	for _, v := range apiVariables(api) {
 		c.env = append(c.env, v.Name+"="+v.Value)
 	}
-	spec := &podns.Spec{Scratch: r.home, Mounts: mounts, Needed: r.needed()}
+	spec := &podns.Spec{Scratch: r.home, Mounts: append(r.operatorHome.Mounts(), mounts...), Needed: r.needed()}
 	c.namespaces = spec
 	var names []string
 	if r.pod != nil {

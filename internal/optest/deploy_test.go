@@ -13,7 +13,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/internal/optest/podns"
+	"kuberow/internal/base/podns"
 )
 
 // deployManifests reads documents as --deploy does.

@@ -98,6 +98,10 @@ func (r *run) startOperator(ctx context.Context) (err error) {
 	if info, err := os.Stat(r.log("operator")); err == nil {
 		r.logOffset = info.Size()
 	}
-	r.operator, err = start(c.command(r.current.command), c.env, r.log("operator"), c.namespaces)
+	cmd := c.command(r.current.command)
+	if c.namespaces == nil {
+		r.operatorHome.Wrap(cmd)
+	}
+	r.operator, err = start(cmd, c.env, r.log("operator"), c.namespaces)
 	return err
 }

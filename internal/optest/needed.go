@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"kuberow/internal/optest/podns"
+	"kuberow/internal/base/podns"
 )
 
 // A volume hides what the host has at its path. At /tmp, that often includes the operator itself. This file decides
@@ -48,8 +48,8 @@ func (r *run) needed() []podns.Needed {
 			needed = append(needed, podns.Needed{Path: path})
 		}
 	}
-	if r.operatorHome != nil && strings.Contains(r.current.command, "HOME") { // such a path leads through its links
-		needed = append(needed, podns.Needed{Path: r.operatorHome.Dir()})
+	if links := r.operatorHome.LinksDir(); links != "" && strings.Contains(r.current.command, "HOME") {
+		needed = append(needed, podns.Needed{Path: links})
 	}
 	return needed
 }

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"sync"
 
+	"kuberow/internal/base/podns"
 	"kuberow/internal/base/screen"
-	"kuberow/internal/optest/podns"
 )
 
 // A private network has no route to the host's, so it would break an operator that calls a mock or downloads modules.

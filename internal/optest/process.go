@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/podns"
 	"kuberow/internal/base/process"
-	"kuberow/internal/optest/podns"
 )
 
 // A child is the operator or the script, with all of its descendants.

@@ -102,11 +102,13 @@ func (t *test) run(ctx context.Context, f fault, b *baseline) (res *result, err 
 	if err := os.CopyFS(config.DataDir, os.DirFS(filepath.Join(r.dir, "template"))); err != nil {
 		return nil, err
 	}
-	if r.operatorHome, err = clusterenv.OpenHome(os.Environ(), noteWriter{t}); err != nil {
+	operators := clusterenv.Commands{Lines: []string{t.Operator, t.UpgradeFrom}}
+	if r.operatorHome, err = clusterenv.OpenHome(os.Environ(), operators, noteWriter{t}); err != nil {
 		return nil, err
 	}
 	defer r.operatorHome.Close()
-	if r.scriptHome, err = clusterenv.OpenHome(os.Environ(), noteWriter{t}); err != nil {
+	script := clusterenv.Commands{Lines: []string{clusterenv.Line(t.Script)}}
+	if r.scriptHome, err = clusterenv.OpenHome(os.Environ(), script, noteWriter{t}); err != nil {
 		return nil, err
 	}
 	defer r.scriptHome.Close()

@@ -13,7 +13,7 @@ import (
 
 	"kuberow/controllers/kubelet"
 	"kuberow/internal/base/atomicfile"
-	"kuberow/internal/optest/podns"
+	"kuberow/internal/base/podns"
 )
 
 // volumes are directories of a run. As in a pod, they outlast a restart of the operator.

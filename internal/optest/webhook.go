@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	certutil "k8s.io/client-go/util/cert"
 
-	"kuberow/internal/optest/podns"
+	"kuberow/internal/base/podns"
 	"kuberow/internal/server"
 )
 

@@ -1,7 +1,9 @@
 package play
 
 import (
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 
 	"kuberow/internal/base/clusterenv"
@@ -28,16 +30,37 @@ func (d *Desk) Env() []string {
 	return append(env, "PATH="+path, installedSQLiteVariable+"=", noKuberc[0]+"="+noKuberc[1])
 }
 
-// ScriptEnv is [Desk.Env] for a command that may run the host's programs: ~/.kube/config also leads to the cluster.
-// Call done after the command has exited.
-func (d *Desk) ScriptEnv() (env []string, done func(), err error) {
-	home, err := clusterenv.OpenHome(os.Environ(), os.Stderr)
+// PrepareScript gives [Desk.Env] to a command that may run the host's programs, and makes its ~/.kube/config lead to
+// the cluster too. Call done after the command has exited.
+func (d *Desk) PrepareScript(cmd *exec.Cmd) (done func(), err error) {
+	env, home, err := d.openHome(clusterenv.Commands{Dir: cmd.Dir, Lines: []string{clusterenv.Line(cmd.Args)}})
 	if err != nil {
+		return nil, err
+	}
+	cmd.Env = env
+	home.Wrap(cmd)
+	return func() {
+		failed := cmd.ProcessState != nil && !cmd.ProcessState.Success()
+		if advice := home.Advice(""); failed && advice != "" {
+			fmt.Fprintln(os.Stderr, advice)
+		}
+		home.Close()
+	}, nil
+}
+
+// ScriptEnv is like [Desk.PrepareScript], but can hide ~/.kube only by giving the command another HOME.
+func (d *Desk) ScriptEnv() (env []string, done func(), err error) {
+	env, home, err := d.openHome(clusterenv.Commands{Unwrapped: true})
+	return env, home.Close, err
+}
+
+func (d *Desk) openHome(commands clusterenv.Commands) (env []string, home *clusterenv.Home, err error) {
+	if home, err = clusterenv.OpenHome(d.Env(), commands, os.Stderr); err != nil {
 		return nil, nil, err
 	}
 	if env, err = clusterenv.Build(d.Env(), d.target(), home); err != nil {
 		home.Close()
 		return nil, nil, err
 	}
-	return env, home.Close, nil
+	return env, home, nil
 }

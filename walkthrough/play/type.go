@@ -39,8 +39,8 @@ func (d *Desk) Type(ctx context.Context, line string) (output string, status int
 		if d.restricted || d.confirm != nil && !d.confirm(line) {
 			return "", 0, fmt.Errorf("%w; %w", unconfined, ErrRestricted)
 		}
-		var done func()
-		if cmd.Env, done, err = d.ScriptEnv(); err != nil {
+		done, err := d.PrepareScript(cmd)
+		if err != nil {
 			return "", 0, err
 		}
 		defer done()

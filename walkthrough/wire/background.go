@@ -73,6 +73,7 @@ func (p *Replay) startJob(step *Step, command string, others ...Witness) (*job, 
 	cmd.Stdout = output
 	cmd.Stderr = output
 	cmd.Env = env
+	p.shell.home.Wrap(cmd)
 	group, err := process.Start(context.Background(), cmd, process.Options{Detached: true})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("run %q: %w", step.Command, err), proxy.Close())

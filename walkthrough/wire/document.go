@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -26,6 +27,27 @@ type document struct {
 	current *recording.File // nil for formats 1 and 2
 
 	conflicted bool // current is one side of a merge
+
+	homeAdvice string // how the commands' home directory may explain a failure
+}
+
+func (d *document) printHomeAdvice(out io.Writer) {
+	if d.homeAdvice != "" {
+		fmt.Fprintln(out, d.homeAdvice)
+	}
+}
+
+// commandLines returns the commands of the "$" and "!" lines.
+func (d *document) commandLines() (lines []string) {
+	for _, step := range d.file.Steps {
+		lines = append(lines, step.Command)
+	}
+	if d.current != nil {
+		for _, step := range d.current.Steps {
+			lines = append(lines, step.Runnable())
+		}
+	}
+	return lines
 }
 
 func (d *document) errConflicts() error {

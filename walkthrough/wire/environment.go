@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -26,9 +27,6 @@ func (p *Replay) openShell(d *document) (err error) {
 	if p.shell.group, err = process.NewGroup(shellOptions); err != nil {
 		return err
 	}
-	if p.shell.home, err = clusterenv.OpenHome(p.Env, p.Out); err != nil {
-		return err
-	}
 	p.shell.Dir = filepath.Dir(d.path)
 	if len(d.archive.Files) > 0 {
 		p.shell.Dir = filepath.Join(p.temp, "files")
@@ -36,6 +34,12 @@ func (p *Replay) openShell(d *document) (err error) {
 			return err
 		}
 	}
+	commands := clusterenv.Commands{Dir: p.shell.Dir, Lines: d.commandLines()}
+	if p.shell.home, err = clusterenv.OpenHome(p.Env, commands, p.Out); err != nil {
+		return err
+	}
+	p.shell.failed = func(output string) { d.homeAdvice = cmp.Or(p.shell.home.Advice(output), d.homeAdvice) }
+	p.shell.failed("")                                  // a link can also change what a successful command prints
 	if _, err := exec.LookPath("kubectl"); err != nil { // kuberow has one built in
 		if err := p.ownKubectl(); err != nil {
 			return err

@@ -75,6 +75,11 @@ func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 	if d.commands() == 0 {
 		return false, fmt.Errorf(`%s has no commands; add a line such as "$ kubectl apply -f web.yaml"`, path)
 	}
+	defer func() {
+		if !same && ctx.Err() == nil {
+			d.printHomeAdvice(p.Out)
+		}
+	}()
 	// The recordings of several kubectl versions cannot be converted with one kubectl.
 	converts := p.Update && p.Connect != nil && len(d.file.Versions) <= 1
 	switch {

@@ -17,9 +17,10 @@ type Shell struct {
 	Dir string
 	Env []string
 
-	group *process.Group // of all commands; if nil, each is supervised only while it runs
-	home  *clusterenv.Home
-	kept  textSize // of the output that counts toward the limits
+	group  *process.Group // of all commands; if nil, each is supervised only while it runs
+	home   *clusterenv.Home
+	failed func(output string) // if set, is called after a command has failed
+	kept   textSize            // of the output that counts toward the limits
 }
 
 // shellOptions leave a command on the terminal, where it may ask for a password.
@@ -29,6 +30,7 @@ var shellOptions = process.Options{Grace: time.Second}
 func (s *Shell) Run(ctx context.Context, command string) (out string, exit int, err error) {
 	cmd := exec.Command("sh", "-c", command)
 	cmd.Dir, cmd.Env = s.Dir, s.Env
+	s.home.Wrap(cmd)
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	b := outputBuffer{size: s.kept, stop: stop}
@@ -44,6 +46,9 @@ func (s *Shell) Run(ctx context.Context, command string) (out string, exit int, 
 	}
 	var exited *exec.ExitError
 	if errors.As(err, &exited) {
+		if s.failed != nil {
+			s.failed(out)
+		}
 		return out, exited.ExitCode(), nil
 	}
 	return out, 0, err

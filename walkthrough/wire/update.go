@@ -54,6 +54,9 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 	for _, failure := range first.newFailures {
 		fmt.Fprintf(p.Out, "Recorded a failure: %s\n", failure.describe())
 	}
+	if len(first.newFailures) > 0 {
+		d.printHomeAdvice(p.Out)
+	}
 	for i, step := range merged.Steps {
 		if was := f.Steps[i].Exit(); was != 0 && step.Exit() == 0 {
 			fmt.Fprintf(p.Out, "Warning: the command on line %d succeeded, so its \"? %d\" was removed.\n", step.Line, was)

@@ -1,6 +1,8 @@
 package clusterenv
 
 import (
+	"bytes"
+	"errors"
 	"io/fs"
 	"maps"
 	"os"
@@ -8,69 +10,96 @@ import (
 	"slices"
 )
 
-// A script may back a file up with "cp -a", and then change it. In a Home the backup is only a link, which keeps
-// nothing. So the Home remembers small files, and gives that content to the copied links that it finds at the end.
+// A script may copy an entry with "cp -a", and then change one of the two. Among links, the copy is only another link,
+// so the change loses the old content. A linkedHome therefore remembers the small files that are at risk.
 
 const (
-	maxRememberedBytes = 256 << 10
-	maxRememberedTotal = 16 << 20
+	maxSmallFile       = 1 << 20
+	maxRememberedBytes = 32 << 20
+	maxVisitedFiles    = 10_000
 )
 
-// An original is an entry of the user's home directory as it was before the commands ran.
+// An original is a file of the user's as it was before the commands ran.
 type original struct {
-	link    fs.FileInfo
-	content []byte // only of a small file
+	content []byte
+	copied  bool // the commands' text copies or moves the entry that holds it
 }
 
-func (h *Home) rememberOriginals() {
+// remember reads the files in the copied entries, and those directly in the home directory.
+func (h *linkedHome) remember(copied []string) {
 	h.originals = map[string]original{}
-	total := 0
-	for _, name := range slices.Sorted(maps.Keys(h.linked)) { // dotfiles first
-		link, err := os.Lstat(filepath.Join(h.dir, name))
-		if err != nil {
-			continue
+	var total, visited int
+	read := func(name string, copied bool) {
+		if _, known := h.originals[name]; known || total >= maxRememberedBytes {
+			return
 		}
-		o := original{link: link}
-		if path := filepath.Join(h.real, name); total < maxRememberedTotal && isSmallFile(path) {
-			o.content, _ = os.ReadFile(path) // the commands cannot read it either
-			total += len(o.content)
+		if content := readSmallFile(filepath.Join(h.real, name)); content != nil {
+			h.originals[name] = original{content, copied}
+			total += len(content)
 		}
-		h.originals[name] = o
 	}
-}
-
-func isSmallFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular() && info.Size() <= maxRememberedBytes
-}
-
-// fillCopies turns copied links into files. The restoration then treats them like any others that a command wrote.
-func (h *Home) fillCopies() {
-	entries, _ := os.ReadDir(h.dir) // the restoration reports a failure
+	entries := slices.Sorted(maps.Keys(h.linked)) // dotfiles first
 	for _, entry := range entries {
-		path := filepath.Join(h.dir, entry.Name())
-		source, copied := h.copiedFrom(path)
-		if !copied {
+		if !slices.Contains(copied, entry) {
 			continue
 		}
-		content := h.originals[source].content
-		result := "is no backup"
-		if info, err := os.Lstat(filepath.Join(h.real, source)); err == nil && info.Mode().IsRegular() &&
-			content != nil && os.Remove(path) == nil && os.WriteFile(path, content, info.Mode().Perm()) == nil {
-			result = "now has the content from before the run"
-		}
-		h.warn("a command's copy of ~/%s was only a link, and %s; copy with cp -L", source, result)
+		// The commands cannot read an unreadable directory either.
+		_ = fs.WalkDir(os.DirFS(h.real), entry, func(name string, _ fs.DirEntry, _ error) error {
+			visited++
+			if visited > maxVisitedFiles {
+				return fs.SkipAll
+			}
+			read(name, true)
+			return nil
+		})
+	}
+	for _, entry := range entries {
+		read(entry, false)
 	}
 }
 
-// copiedFrom recognizes a copy of one of the Home's links. It has replaced that link, or has its time, as after cp -a.
-func (h *Home) copiedFrom(path string) (source string, copied bool) {
-	target, _ := os.Readlink(path) // empty for anything but a link
-	source = filepath.Base(target)
-	o, known := h.originals[source]
-	link, err := os.Lstat(path)
-	if err != nil || !known || target != filepath.Join(h.real, source) || os.SameFile(link, o.link) {
-		return "", false
+// readSmallFile returns nil for anything else.
+func readSmallFile(path string) []byte {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > maxSmallFile {
+		return nil
 	}
-	return source, filepath.Base(path) == source || link.ModTime().Equal(o.link.ModTime())
+	content, _ := os.ReadFile(path)
+	return content
+}
+
+// keepOriginals saves the old content of the copied files that have been overwritten or deleted.
+func (r *restoration) keepOriginals() (err error) {
+	kept := &keptFiles{parent: filepath.Dir(r.dir)}
+	for name, o := range r.originals {
+		if !o.copied || bytes.Equal(readSmallFile(filepath.Join(r.real, name)), o.content) {
+			continue
+		}
+		path, failure := kept.path(name)
+		if failure == nil {
+			failure = os.WriteFile(path, o.content, 0o600)
+		}
+		err = errors.Join(err, failure)
+	}
+	if kept.dir != "" {
+		r.warn("a command changed or deleted files in %s of which its copy may be only a link; "+
+			"the earlier versions are in %s; copy with cp -L", r.real, kept.dir)
+	}
+	return err
+}
+
+// keptFiles is a directory for files that have no other place. It is created when it is first needed.
+type keptFiles struct{ parent, dir string }
+
+// path returns where to put a file.
+func (k *keptFiles) path(name string) (_ string, err error) {
+	if k.dir == "" {
+		if err := os.MkdirAll(k.parent, 0o700); err != nil {
+			return "", err
+		}
+		if k.dir, err = os.MkdirTemp(k.parent, "kept-"); err != nil {
+			return "", err
+		}
+	}
+	path := filepath.Join(k.dir, name)
+	return path, os.MkdirAll(filepath.Dir(path), 0o700)
 }

@@ -1,11 +1,12 @@
 // Package clusterenv builds the environment of a user's command that must stay on one cluster. The usual routes to a
 // cluster then lead there or nowhere. It is not a sandbox; docs/environment.md lists the routes that remain.
 //
-// For scripts, open a [Home], call [Build] for each command, and close the Home once the commands have exited:
+// For scripts, open a [Home], prepare each command, and close the Home once the commands have exited:
 //
-//	home, err := clusterenv.OpenHome(os.Environ(), os.Stderr)
+//	home, err := clusterenv.OpenHome(os.Environ(), commands, os.Stderr)
 //	defer home.Close()
 //	cmd.Env, err = clusterenv.Build(os.Environ(), cluster, home)
+//	home.Wrap(cmd)
 //
 // An interactive shell keeps the user's home directory, so pass a nil Home. Its startup files may set the variables
 // again, so after them the shell must unset [Cluster.Unset] and export [Cluster.Variables].
@@ -74,10 +75,11 @@ func Build(env []string, c Cluster, home *Home) ([]string, error) {
 	if home == nil {
 		return env, nil
 	}
-	if err := home.prepare(c.Kubeconfig); err != nil {
+	env, err := home.prepare(env, c.Kubeconfig)
+	if err != nil {
 		return nil, fmt.Errorf("prepare the command's home directory: %w", err)
 	}
-	return home.redirect(env), nil
+	return env, nil
 }
 
 // BypassProxy exempts loopback from the HTTP proxy in env, which could not reach a local cluster but would see its

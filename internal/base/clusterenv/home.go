@@ -5,54 +5,101 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
+	"os/exec"
 	"os/user"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"sync"
-	"time"
 
-	"kuberow/internal/base/filelock"
+	"kuberow/internal/base/podns"
 )
+
+// ModeVariable overrides how a Home hides ~/.kube.
+const ModeVariable = "KUBEROW_HOME_MODE"
 
 const (
-	homesDir   = ".kuberow-homes"
-	kubeDir    = ".kube"
-	lockSuffix = ".lock"
+	modeMount = "mount"
+	modeLinks = "links"
+	modeReal  = "real"
 )
 
-// A Home stands in for the user's home directory. It has its own .kube, and a symbolic link to every other entry, so
-// most writes go straight to the user's files. Close moves the others there; see restore.go.
-//
-// Homes are numbered directories in ~/.kuberow-homes, which are reused and never removed. So a file moves by a rename,
-// survives kill -9 and a reboot, and stays reachable under a path that a script has stored.
+// A Home is the user's home directory with a private .kube. Where it can, it mounts that over the user's for each
+// command, and changes nothing else (mount.go). Otherwise, commands get another directory as HOME (links.go).
 //
 // A Home is safe for concurrent use. A nil Home is the user's own directory.
 type Home struct {
-	real, dir string
-	warnings  io.Writer
-	opened    time.Time
-	lock      *os.File // held while in use, and contains real until the files are restored; nil if dir is temporary
-	readOnly  bool     // real cannot be written
+	place
+	scripts scripts
+	mount   *kubeMount  // either this
+	links   *linkedHome // or this is nil
+	reason  error       // for using links
 
-	mu        sync.Mutex
-	linked    map[string]bool // so that a link that a command has removed does not come back
-	originals map[string]original
+	mu sync.Mutex
 }
 
-// OpenHome returns a stand-in for the home directory in env. It returns nil where links cannot be created, as on
-// Windows without Developer Mode.
-func OpenHome(env []string, warnings io.Writer) (*Home, error) {
-	h := &Home{real: userHome(env), warnings: warnings, opened: time.Now(), linked: map[string]bool{}}
-	if err := h.create(); err != nil {
+// A place pairs the user's home directory with the directory that holds the private .kube.
+type place struct {
+	real, dir string
+	warnings  io.Writer
+}
+
+func (p place) warn(format string, args ...any) {
+	fmt.Fprintf(p.warnings, "kuberow: warning: "+format+"\n", args...)
+}
+
+// Commands describes what is going to run in a Home.
+type Commands struct {
+	Dir   string   // their working directory, or "" for the current one
+	Lines []string // for a shell; see [Line]
+	// Unwrapped means that the caller cannot call [Home.Wrap], so only the environment can hide ~/.kube.
+	Unwrapped bool
+}
+
+// OpenHome returns a Home for the user in env. It returns nil if the user has asked for that, or where not even links
+// can be created, as on Windows without Developer Mode.
+func OpenHome(env []string, commands Commands, warnings io.Writer) (_ *Home, err error) {
+	h := &Home{place: place{real: userHome(env), warnings: warnings}, scripts: readScripts(env, commands)}
+	h.warnOfStartupFiles(env)
+	h.restoreAbandoned()
+	mode := lookup(env, ModeVariable)
+	switch mode {
+	case "":
+		h.reason = h.scripts.obstacle(podns.CoverKeepsPrivileges())
+	case modeMount:
+	case modeLinks:
+		h.reason = fmt.Errorf("%s is %s", ModeVariable, mode)
+	case modeReal:
+		return nil, nil
+	default:
+		return nil, fmt.Errorf("%s is %q; set it to mount, links or real, or unset it", ModeVariable, mode)
+	}
+	if commands.Unwrapped {
+		h.reason = errors.New("another program starts the commands")
+	}
+	if h.reason == nil {
+		if h.mount, err = openMount(h.place); err == nil {
+			h.dir = h.mount.dir
+			return h, nil
+		}
+		h.reason = fmt.Errorf("a private ~/.kube cannot be mounted: %w", err)
+		if mode == modeMount {
+			return nil, fmt.Errorf("%s is %s, but %w", ModeVariable, mode, h.reason)
+		}
+	}
+	return h.fallBack()
+}
+
+func (h *Home) fallBack() (_ *Home, err error) {
+	if h.links, err = openLinks(h.place); err != nil {
 		return nil, fmt.Errorf("create a home directory for the commands: %w", err)
 	}
-	failure := h.link()
-	h.warnOfStartupFiles(env)
+	h.dir = h.links.dir
+	failure := h.links.link()
 	if failure == nil {
-		h.rememberOriginals()
+		h.links.remember(h.scripts.copiedEntries())
 		return h, nil
 	}
 	h.Close()
@@ -77,227 +124,88 @@ func userHome(env []string) string {
 	return os.DevNull // nothing can be found or created below it
 }
 
-func (h *Home) create() (err error) {
-	if h.claim() == nil {
-		return nil
-	}
-	// The file system may lack locks, or the numbered directories may belong to root after sudo.
-	if h.dir, err = os.MkdirTemp(h.real, homesDir+"-"); err == nil {
-		return nil
-	}
-	h.readOnly = true
-	if h.dir, err = os.MkdirTemp("", "kuberow-home-"); err != nil {
-		return err
-	}
-	h.dir, err = filepath.Abs(h.dir)
-	return err
-}
-
-// numbered pads a name, so that RealPaths does not find one directory's path in another's.
-func numbered(n int) string { return fmt.Sprintf("%03d", n) }
-
-var errBusy = errors.New("the directory is in use")
-
-// openLocked returns errBusy if the file is locked.
-func openLocked(path string) (*os.File, error) {
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
+// prepare returns env for the next command.
+func (h *Home) prepare(env []string, kubeconfig string) ([]string, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if err := h.fillKube(kubeconfig); err != nil {
 		return nil, err
 	}
-	if locked, err := filelock.Try(f); !locked {
-		return nil, errors.Join(cmp.Or(err, errBusy), f.Close())
+	if h.mount != nil {
+		return with(env, "HOME", cmp.Or(lookup(env, "HOME"), h.real)), nil
 	}
-	return f, nil
+	return h.links.redirect(env), h.links.link()
 }
 
-// claim restores the files of killed processes, and takes the first free directory.
-func (h *Home) claim() error {
-	parent := filepath.Join(h.real, homesDir)
-	if err := os.MkdirAll(parent, 0o700); err != nil {
-		return err
+// Wrap completes a command that has the environment from [Build]. Without it, the command may see the user's ~/.kube.
+func (h *Home) Wrap(cmd *exec.Cmd) {
+	if h != nil && h.mount != nil {
+		podns.Cover(cmd, h.mount.source, h.mount.target)
 	}
-	for n := 0; ; n++ {
-		dir := filepath.Join(parent, numbered(n))
-		if _, err := os.Stat(dir + lockSuffix); err != nil {
-			break
-		}
-		if lock, err := h.acquire(dir); err == nil {
-			_ = lock.Close() // nothing is buffered
-		}
-	}
-	for n := 0; ; n++ {
-		h.dir = filepath.Join(parent, numbered(n))
-		lock, err := h.acquire(h.dir)
-		if errors.Is(err, errBusy) {
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		if err := h.reset(); err != nil {
-			return errors.Join(err, lock.Close())
-		}
-		_, writeErr := lock.WriteAt([]byte(h.real), 0)
-		info, statErr := lock.Stat()
-		if err := errors.Join(writeErr, statErr); err != nil {
-			return errors.Join(err, lock.Close())
-		}
-		h.lock = lock
-		h.opened = info.ModTime() // by the clock of the file system
+}
+
+// Mounts replaces [Home.Wrap] for a command that [podns.Start] starts.
+func (h *Home) Mounts() []podns.Mount {
+	if h == nil || h.mount == nil {
 		return nil
 	}
+	return []podns.Mount{{Source: h.mount.source, Target: h.mount.target}}
 }
 
-// acquire locks a directory, and restores what its last user left in it.
-func (h *Home) acquire(dir string) (*os.File, error) {
-	lock, err := openLocked(dir + lockSuffix)
-	if err != nil {
-		return nil, err
+// LinksDir returns the directory that holds the links, or "" if there are none.
+func (h *Home) LinksDir() string {
+	if h == nil || h.links == nil {
+		return ""
 	}
-	info, err := lock.Stat()
-	if err == nil && info.Size() > 0 {
-		left := &Home{real: h.real, dir: dir, warnings: h.warnings, opened: info.ModTime()}
-		// If the home directory had another path then, as in a container, the links would look like a command's.
-		path, readErr := io.ReadAll(lock)
-		err = errBusy
-		if readErr == nil && string(path) == h.real && left.restore() {
-			err = lock.Truncate(0)
+	return filepath.Dir(h.dir)
+}
+
+// RealPaths replaces the commands' HOME in a text with the user's, so that results do not depend on it.
+func (h *Home) RealPaths(text string) string {
+	if h == nil || h.links == nil {
+		return text
+	}
+	return strings.ReplaceAll(text, h.dir, h.real)
+}
+
+// namespaceSymptom matches the errors of sudo, pkexec, snaps, Podman, SSH and rm that the mount causes.
+var namespaceSymptom = regexp.MustCompile(`owned by uid|uid is not 0|setuid|snap-confine|newuidmap|` +
+	`Bad owner or permissions|\.kube\b.*resource busy`)
+
+// Advice returns a note for a command that has failed, or "" if nothing points to the Home as the cause.
+func (h *Home) Advice(output string) string {
+	const manual = "\nSee kuberow docs environment."
+	if h == nil {
+		return ""
+	}
+	if h.mount != nil {
+		if !namespaceSymptom.MatchString(output) {
+			return ""
+		}
+		return "Note: commands run in a namespace that hides ~/.kube, where programs such as sudo do not work.\n" +
+			"To hide it in another way, set " + ModeVariable + "=links." + manual
+	}
+	output = strings.ReplaceAll(h.RealPaths(output), h.real, "~")
+	for _, name := range namedEntries(output + "\n" + h.scripts.text) {
+		if _, err := os.Lstat(filepath.Join(h.real, name)); err == nil {
+			return fmt.Sprintf("Note: the commands see ~/%s as a symbolic link, because %v.\n"+
+				"If that is the cause, add /. to a directory's path, copy with cp -L, or set %s=real.%s",
+				name, h.reason, ModeVariable, manual)
 		}
 	}
-	if err != nil {
-		return nil, errors.Join(err, lock.Close())
-	}
-	return lock, nil
+	return ""
 }
 
-// Close moves what the commands wrote to the user's home directory, and warns about what it cannot move.
+// Close keeps what the commands wrote, and warns about what is not where they put it.
 func (h *Home) Close() {
 	if h == nil {
 		return
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.fillCopies()
-	restored := h.readOnly || h.restore()
-	if h.lock == nil {
-		if restored {
-			_ = os.RemoveAll(h.dir) // which does not follow the links
-		}
-		return
+	if h.mount != nil {
+		h.mount.close()
+	} else {
+		h.links.close()
 	}
-	if restored {
-		_ = h.lock.Truncate(0) // or else the next user looks through the directory again
-	}
-	_ = h.lock.Close()
-}
-
-// Dir returns the path of a Home that is not nil.
-func (h *Home) Dir() string { return h.dir }
-
-// RealPaths replaces the stand-in's path in a text with the user's, so that results do not depend on it.
-func (h *Home) RealPaths(text string) string {
-	if h == nil {
-		return text
-	}
-	return strings.ReplaceAll(text, h.dir, h.real)
-}
-
-func (h *Home) warn(format string, args ...any) {
-	fmt.Fprintf(h.warnings, "kuberow: warning: "+format+"\n", args...)
-}
-
-// isPrivate reports whether an entry is neither linked nor moved. File names may ignore case.
-func isPrivate(name string) bool {
-	return strings.EqualFold(name, kubeDir) || strings.HasPrefix(name, homesDir)
-}
-
-// isLink reports whether an entry is still the link to its namesake.
-func (h *Home) isLink(name string) bool {
-	target, err := os.Readlink(filepath.Join(h.dir, name))
-	return err == nil && target == filepath.Join(h.real, name)
-}
-
-// link adds links for the user's new entries, and removes those whose entries are gone.
-func (h *Home) link() error {
-	own, err := os.ReadDir(h.dir)
-	if err != nil {
-		return err
-	}
-	for _, entry := range own {
-		name := entry.Name()
-		if _, err := os.Lstat(filepath.Join(h.real, name)); errors.Is(err, fs.ErrNotExist) && h.isLink(name) {
-			_ = os.Remove(filepath.Join(h.dir, name)) // a command may just have done so
-			delete(h.linked, name)
-			delete(h.originals, name)
-		}
-	}
-	entries, err := os.ReadDir(h.real)
-	if err != nil && !h.readOnly { // an account such as nobody has no home directory
-		return err
-	}
-	for _, entry := range entries {
-		name := entry.Name()
-		if isPrivate(name) || h.linked[name] {
-			continue
-		}
-		path := filepath.Join(h.dir, name)
-		err := os.Symlink(filepath.Join(h.real, name), path)
-		if err != nil && !errors.Is(err, fs.ErrExist) {
-			return err
-		}
-		if err == nil && !h.isLink(name) { // Windows normalizes paths
-			return errors.Join(errors.New("the system changes the targets of links"), os.Remove(path))
-		}
-		h.linked[name] = true
-	}
-	return nil
-}
-
-// prepare fills .kube with copies. With a link, a script's "cp $KUBECONFIG ~/.kube/config" would fail.
-func (h *Home) prepare(kubeconfig string) error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	config, err := os.ReadFile(kubeconfig)
-	if err != nil {
-		return err
-	}
-	root, err := os.OpenRoot(h.dir) // so that no link that a command has made leads to the user's kubeconfig
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	write := func(name string, text []byte) error {
-		const draft = kubeDir + "/draft" // a background command may be reading the file
-		if err := errors.Join(root.MkdirAll(kubeDir, 0o700), root.WriteFile(draft, text, 0o600)); err != nil {
-			return err
-		}
-		return root.Rename(draft, kubeDir+"/"+name)
-	}
-	if _, err := root.Lstat(kubeDir); errors.Is(err, fs.ErrNotExist) {
-		if preferences, err := os.ReadFile(filepath.Join(h.real, kubeDir, "kuberc")); err == nil {
-			if err := write("kuberc", preferences); err != nil {
-				return err
-			}
-		}
-	}
-	return errors.Join(write("config", config), h.link())
-}
-
-func (h *Home) redirect(env []string) []string {
-	// Go and Cargo compile every dependency again if the path of its source changes.
-	if lookup(env, "GOPATH") == "" && !storesGoPath(env) {
-		env = with(env, "GOPATH", filepath.Join(h.real, "go"))
-	}
-	env = with(env, "CARGO_HOME", cmp.Or(lookup(env, "CARGO_HOME"), filepath.Join(h.real, ".cargo")))
-	if strings.EqualFold(lookup(env, "USERPROFILE"), h.real) {
-		env = with(env, "USERPROFILE", h.dir)
-	}
-	return with(env, "HOME", h.dir)
-}
-
-// storesGoPath reports whether "go env -w" has set GOPATH, which a variable would override.
-func storesGoPath(env []string) bool {
-	dir, _ := os.UserConfigDir() // without it, there is no such file
-	settings, err := os.ReadFile(cmp.Or(lookup(env, "GOENV"), filepath.Join(dir, "go", "env")))
-	return err == nil && lookup(strings.Split(string(settings), "\n"), "GOPATH") != ""
 }

@@ -32,7 +32,7 @@ func expect(t *testing.T, env []string, script, want string) {
 // newUser returns the environment of a user who has a kubeconfig and some old files.
 func newUser(t *testing.T) []string {
 	t.Helper()
-	env := []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir()}
+	env := []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), ModeVariable + "=links"}
 	shell(t, env, `cd; mkdir .kube dir; echo mine >.kube/config; echo old >file; echo inner >dir/file
 		touch -t 200001010000 file dir`)
 	return env
@@ -44,7 +44,7 @@ func enter(t *testing.T, user []string) (*Home, []string) {
 	if err := os.WriteFile(cluster.Kubeconfig, []byte("private\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	home, err := OpenHome(user, t.Output())
+	home, err := OpenHome(user, Commands{}, t.Output())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,8 +64,7 @@ func TestScriptsKeepWhatTheyWrite(t *testing.T) {
 		`echo new >~/draft; mv ~/draft ~/file`,
 		`echo more >>~/file; sed s/old/new/ ~/file >~/draft; mv ~/draft ~/file`,
 		`mv ~/file ~/file.old; echo new >~/file`,
-		`mv ~/file ~/x; mv ~/dir ~/file; mv ~/x ~/dir`,
-		`rm -r ~/dir; mkdir ~/dir; echo new >~/dir/new`,
+		`mkdir dir; echo new >dir/new; tar -cf a.tar dir; tar -C ~ -xf a.tar`,
 		`mkdir ~/tool; echo new >~/tool/run; ln -s ~/tool/run ~/dir/run; ln -s ~/file ~/alias`,
 	} {
 		want := shell(t, newUser(t), script+"\n"+contents)
@@ -74,7 +73,7 @@ func TestScriptsKeepWhatTheyWrite(t *testing.T) {
 			home, env := enter(t, user)
 			shell(t, env, script)
 			if killed {
-				_ = home.lock.Close() // as the kernel does
+				_ = home.links.lock.Close() // as the kernel does
 				home, _ = enter(t, user)
 			}
 			home.Close()
@@ -154,9 +153,39 @@ func TestHomeUnderAnotherPath(t *testing.T) {
 		if !killed {
 			home.Close()
 		}
-		_ = home.lock.Close()
+		_ = home.links.lock.Close()
 		home, _ = enter(t, with(user, "HOME", alias))
 		home.Close()
 		expect(t, user, "cat ~/file ~/dir/file; find ~ -name 'kept-*'", "old inner")
+	}
+}
+
+func TestUsersDirectoriesStayInPlace(t *testing.T) {
+	for _, script := range []string{
+		`cp -R ~/dir copy; rm -rf copy/`,
+		`cp -R ~ copy; rm -rf copy/dir/`,
+		`mkdir ~/new; cp -R ~/dir ~/new; rm -rf ~/new/dir/`,
+		`mv ~/dir ~/old`,
+		`rm -r ~/dir; mkdir ~/dir`,
+		`rm -r ~/dir; echo file >~/dir`,
+	} {
+		user := newUser(t)
+		home, env := enter(t, user)
+		shell(t, env, script)
+		home.Close()
+		expect(t, user, "cat ~/dir/file", "inner")
+		expect(t, env, "cat ~/dir/file", "inner") // as a tool that has stored the path
+	}
+}
+
+func TestDirectoryOfAnEarlierRelease(t *testing.T) {
+	for _, lock := range []string{"", "$HOME"} { // the second after kill -9
+		user := newUser(t)
+		shell(t, user, `mkdir -p ~/.kuberow-homes/000; cd ~/.kuberow-homes/000
+			ln -s ~/file ~/gone /elsewhere/dir .; echo new >new; printf "`+lock+`" >../000.lock`)
+		home, _ := enter(t, user)
+		home.Close()
+		expect(t, user, "cd; ls; cat file dir/file new .kuberow-homes/000/new; find . -name 'kept-*'",
+			"dir file new old inner new new")
 	}
 }

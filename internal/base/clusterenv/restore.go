@@ -8,50 +8,27 @@ import (
 	"time"
 )
 
-// A restoration moves the entries that commands created or replaced in a Home to the user's home directory.
+// A restoration moves the entries that commands created or replaced in a linkedHome to the user's home directory.
 //
-// It deletes and overwrites none of the user's files: of two versions, one is set aside. Every step is a rename, so
-// another process can finish a restoration that was killed.
+// It never moves or replaces a directory of the user's, and deletes no file: of two versions, one is set aside. Files
+// move by a rename, so another process can finish a restoration that was killed.
 type restoration struct {
-	*Home
-	aside string // the directory for those versions, once there is one
+	*linkedHome
+	kept keptFiles
 }
 
 // restore reports whether only links are left.
-func (h *Home) restore() bool {
-	r := &restoration{Home: h}
-	err := r.run()
-	if r.aside != "" {
+func (h *linkedHome) restore() bool {
+	r := &restoration{h, keptFiles{parent: filepath.Dir(h.dir)}}
+	err := errors.Join(r.keepOriginals(), r.run())
+	if r.kept.dir != "" {
 		h.warn("a command replaced files in %s or wrote to its own %s; the other versions are in %s",
-			h.real, kubeDir, r.aside)
+			h.real, kubeDir, r.kept.dir)
 	}
 	if err != nil {
 		h.warn("some of a command's files are still in %s; move or delete them: %v", h.dir, err)
 	}
 	return err == nil
-}
-
-// reset leaves only links to this home directory, so that whatever else a restoration finds is a command's work.
-func (h *Home) reset() error {
-	if err := os.MkdirAll(h.dir, 0o700); err != nil {
-		return err
-	}
-	r := &restoration{Home: h}
-	entries, err := os.ReadDir(h.dir)
-	for _, entry := range entries {
-		path := filepath.Join(h.dir, entry.Name())
-		switch {
-		case isPrivate(entry.Name()) || h.isLink(entry.Name()):
-		case entry.Type() == fs.ModeSymlink:
-			err = errors.Join(err, os.Remove(path))
-		default:
-			err = errors.Join(err, r.setAside(path, entry.Name()))
-		}
-	}
-	if r.aside != "" {
-		h.warn("files appeared in %s while it was not in use; they are now in %s", h.dir, r.aside)
-	}
-	return err
 }
 
 func (r *restoration) run() error {
@@ -61,7 +38,7 @@ func (r *restoration) run() error {
 	}
 	var written []string
 	for _, entry := range entries {
-		if name := entry.Name(); !isPrivate(name) && !r.isLink(name) {
+		if name := entry.Name(); !isPrivate(name) && (!r.isLink(name) || r.isPutBack(name)) {
 			written = append(written, name)
 		}
 	}
@@ -69,16 +46,20 @@ func (r *restoration) run() error {
 		defer r.takeTurn()()
 	}
 	for _, name := range written {
-		err = errors.Join(err, r.followRename(name))
+		err = errors.Join(err, r.resolveLink(name))
 	}
 	if err != nil {
 		return err
 	}
 	for _, name := range written {
 		err = errors.Join(err, r.move(name))
-		_ = os.Symlink(filepath.Join(r.real, name), filepath.Join(r.dir, name)) // for paths that a script has stored
 	}
-	return errors.Join(err, r.clearKube())
+	if !r.clearKube() {
+		err = errors.Join(err, r.setAside(filepath.Join(r.dir, kubeDir), kubeDir))
+	}
+	clear(r.linked)
+	_ = r.link() // for the paths that tools have stored; the next run reports a failure
+	return err
 }
 
 // takeTurn keeps parallel runs from moving files to the same name at once, if the file system has locks.
@@ -92,20 +73,37 @@ func (r *restoration) takeTurn() (release func()) {
 	}
 }
 
-// followRename replaces a link that a command has renamed, as in "mv ~/a ~/a.old", with the entry that it meant.
-func (r *restoration) followRename(name string) error {
-	path := filepath.Join(r.dir, name)
-	target, _ := os.Readlink(path) // empty for anything but a link
-	original := filepath.Base(target)
-	info, _ := os.Lstat(target)
-	wasLinked := r.linked[original] || r.linked == nil && !isPrivate(original) // a killed process leaves no list
-	if info == nil || target != filepath.Join(r.real, original) || !wasLinked || r.isLink(original) {
+// isPutBack reports whether a command has replaced a file's link with a copy of it, meaning to restore a backup.
+func (r *restoration) isPutBack(name string) bool {
+	link, err := os.Lstat(filepath.Join(r.dir, name))
+	return err == nil && r.originals[name].content != nil && !os.SameFile(link, r.linked[name])
+}
+
+// resolveLink replaces a link that a command has renamed or copied with the file that it meant, or else removes it.
+func (r *restoration) resolveLink(name string) error {
+	source := r.source(name)
+	if source == "" {
 		return nil
 	}
+	path := filepath.Join(r.dir, name)
+	file := filepath.Join(r.real, source)
+	renamed := !r.isLink(source)
 	if err := os.Remove(path); err != nil {
 		return err
 	}
-	return os.Rename(target, path)
+	if info, err := os.Stat(file); err == nil && !info.IsDir() {
+		if renamed {
+			return os.Rename(file, path)
+		}
+		if content := r.originals[source].content; content != nil {
+			r.warn("a command's copy of ~/%s was only a link, and now has the content from before the run; "+
+				"copy with cp -L", source)
+			return os.WriteFile(path, content, info.Mode().Perm())
+		}
+	}
+	r.warn("~/%s was not copied or moved to ~/%s, because the command saw only a link; copy with cp -L, or set %s=real",
+		source, name, ModeVariable)
+	return nil
 }
 
 // move takes a path relative to both directories.
@@ -113,27 +111,36 @@ func (r *restoration) move(name string) error {
 	from := filepath.Join(r.dir, name)
 	to := filepath.Join(r.real, name)
 	written, err := os.Lstat(from)
-	if err != nil {
-		return err
-	}
-	existing, err := os.Lstat(to)
-	if errors.Is(err, fs.ErrNotExist) {
-		return os.Rename(from, to)
+	if errors.Is(err, fs.ErrNotExist) { // a link that resolveLink removed
+		return nil
 	}
 	if err != nil {
 		return err
 	}
-	changedMeanwhile := !existing.ModTime().Before(r.opened)
+	existing, missing := os.Lstat(to)
+	replacesLink := missing == nil && existing.Mode()&written.Mode()&fs.ModeSymlink != 0
 	switch {
-	case changedMeanwhile && written.IsDir() && existing.IsDir(): // as when parallel runs each create .cache
+	case errors.Is(missing, fs.ErrNotExist):
+	case missing != nil:
+		return missing
+	case isDir(to) && written.IsDir():
 		return r.merge(name)
-	case changedMeanwhile && existing.ModTime().After(written.ModTime()):
+	case isDir(to) && !replacesLink:
+		return r.setAside(from, name)
+	case !existing.ModTime().Before(r.opened) && existing.ModTime().After(written.ModTime()): // the user's is newer
+		return r.setAside(from, name)
+	default:
+		err = r.setAside(to, name)
+	}
+	if err != nil { // as in a directory that is read-only, or on another file system
 		return r.setAside(from, name)
 	}
-	if err := r.setAside(to, name); err != nil {
-		return err
-	}
 	return os.Rename(from, to)
+}
+
+func isDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
 }
 
 func (r *restoration) merge(name string) error {
@@ -147,29 +154,10 @@ func (r *restoration) merge(name string) error {
 	return os.Remove(filepath.Join(r.dir, name))
 }
 
-func (r *restoration) setAside(path, name string) (err error) {
-	if r.aside == "" {
-		if r.aside, err = os.MkdirTemp(filepath.Dir(r.dir), "kept-"); err != nil {
-			return err
-		}
-	}
-	to := filepath.Join(r.aside, name)
-	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
+func (r *restoration) setAside(path, name string) error {
+	to, err := r.kept.path(name)
+	if err != nil {
 		return err
 	}
 	return os.Rename(path, to)
-}
-
-// clearKube removes what belongs to the cluster. Nothing moves to the user's .kube.
-func (r *restoration) clearKube() error {
-	path := filepath.Join(r.dir, kubeDir)
-	if info, err := os.Lstat(path); err == nil && info.IsDir() {
-		for _, name := range []string{"config", "kuberc", "cache", "http-cache"} {
-			_ = os.RemoveAll(filepath.Join(path, name)) // what is left is set aside
-		}
-	}
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return r.setAside(path, kubeDir)
-	}
-	return nil
 }

@@ -2,7 +2,6 @@ package clusterenv
 
 import (
 	"cmp"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -16,10 +15,7 @@ func (h *Home) warnOfStartupFiles(env []string) {
 		{"zsh", filepath.Join(cmp.Or(lookup(env, "ZDOTDIR"), h.real), ".zshenv")},
 		{"fish", filepath.Join(config, "fish", "config.fish")},
 	} {
-		if !isSmallFile(file.path) {
-			continue
-		}
-		if text, err := os.ReadFile(file.path); err == nil && overridesKubeconfig(string(text)) {
+		if overridesKubeconfig(string(readSmallFile(file.path))) {
 			h.warn("%s sets KUBECONFIG, so %s scripts can reach that cluster; set it there only if it is empty",
 				file.path, file.shell)
 		}

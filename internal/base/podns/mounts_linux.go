@@ -24,10 +24,17 @@ type mounter struct {
 	mounted []layer         // in order, with targets that have no symbolic links
 }
 
-func mountAll(spec Spec) error {
-	// The kernel already keeps these mounts from reaching the host. This also keeps them from reaching each other.
+// isolateMounts keeps new mounts from reaching the host, or each other.
+func isolateMounts() error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, ""); err != nil {
 		return fmt.Errorf("use a mount namespace: %w", err)
+	}
+	return nil
+}
+
+func mountAll(spec Spec) error {
+	if err := isolateMounts(); err != nil {
+		return err
 	}
 	scratch, err := filepath.Abs(spec.Scratch)
 	if err == nil {

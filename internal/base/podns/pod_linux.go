@@ -63,7 +63,7 @@ func Start(cmd *exec.Cmd, spec Spec, start func() error) (*Pod, error) {
 		return nil, err
 	}
 	cmd.Args = append([]string{helperName, string(encoded), cmd.Path}, cmd.Args...)
-	cmd.Path = "/proc/self/exe"
+	cmd.Path = ownProgram
 	cmd.ExtraFiles = []*os.File{otherEnd}
 	cmd.SysProcAttr = attributes
 	err = start()

@@ -8,6 +8,8 @@
 //
 // No route leads out of the network namespace. But a socket belongs to the namespace in which it was created, whoever
 // uses it, so the helper creates sockets and passes them to this process (link_linux.go).
+//
+// [Cover] is the small form, for a command that needs only one mount.
 package podns
 
 import (

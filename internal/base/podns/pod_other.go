@@ -27,3 +27,15 @@ func (*Pod) ReachedOut() bool { return false }
 
 // Close does nothing on this system.
 func (*Pod) Close() {}
+
+// Cover makes cmd fail on this system.
+func Cover(cmd *exec.Cmd, _, _ string) { cmd.Err = errNotLinux }
+
+// CanCover fails on this system.
+func CanCover(_, _ string) error { return errNotLinux }
+
+// CoverKeepsPrivileges is false on this system.
+func CoverKeepsPrivileges() bool { return false }
+
+// MakeTarget fails on this system.
+func MakeTarget(string) error { return errNotLinux }

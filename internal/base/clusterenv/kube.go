@@ -1,0 +1,50 @@
+package clusterenv
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+const kubeDir = ".kube"
+
+// fillKube puts copies in the private .kube. With a link, a script's "cp $KUBECONFIG ~/.kube/config" would fail.
+func (p place) fillKube(kubeconfig string) error {
+	config, err := os.ReadFile(kubeconfig)
+	if err != nil {
+		return err
+	}
+	root, err := os.OpenRoot(p.dir) // so that no link that a command has made leads to the user's kubeconfig
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	write := func(name string, text []byte) error {
+		const draft = kubeDir + "/draft" // a background command may be reading the file
+		if err := errors.Join(root.MkdirAll(kubeDir, 0o700), root.WriteFile(draft, text, 0o600)); err != nil {
+			return err
+		}
+		return root.Rename(draft, kubeDir+"/"+name)
+	}
+	if entries, _ := fs.ReadDir(root.FS(), kubeDir); len(entries) == 0 {
+		if preferences, err := os.ReadFile(filepath.Join(p.real, kubeDir, "kuberc")); err == nil {
+			if err := write("kuberc", preferences); err != nil {
+				return err
+			}
+		}
+	}
+	return write("config", config)
+}
+
+// clearKube removes what belongs to the cluster, and reports whether that was all. Nothing moves to the user's .kube.
+func (p place) clearKube() bool {
+	path := filepath.Join(p.dir, kubeDir)
+	if info, err := os.Lstat(path); err == nil && info.IsDir() {
+		for _, name := range []string{"config", "kuberc", "cache", "http-cache"} {
+			_ = os.RemoveAll(filepath.Join(path, name)) // the caller keeps what is left
+		}
+	}
+	err := os.Remove(path)
+	return err == nil || errors.Is(err, fs.ErrNotExist)
+}

@@ -1,0 +1,164 @@
+package clusterenv
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A command cannot leave a user namespace, and cannot safely run twice. So whether it needs the fallback has to be
+// decided from its text. That is a guess, which [Home.Advice] and [ModeVariable] let the user correct.
+
+const maxScripts = 100
+
+// scripts holds command lines and the scripts that they name, without comments.
+type scripts struct {
+	env  []string
+	dir  string
+	text string
+}
+
+var (
+	scriptWord = regexp.MustCompile(`[\pL\pN_~$./+{}-]+`)
+	quotedText = regexp.MustCompile(`"([^"\n]+)"|'([^'\n]+)'`)
+	comment    = regexp.MustCompile(`(?m)(^|[ \t])#([^!\n].*)?$`)
+	scriptName = regexp.MustCompile(`\.(\w*sh|bats|py|rb|pl|[cm]?js|mk)$|[Mm]akefile$`)
+	// firstWord matches a word that is run, rather than one that is an argument.
+	firstWord = regexp.MustCompile("(?m)(?:^|[;|&(`]|\\b(?:if|then|else|do|exec|env) |-\\w*c [\"'])[ \t@!]*([\\w./-]+)")
+	// homeEntry matches a path that ends directly in the home directory.
+	homeEntry     = regexp.MustCompile(`(?m)(?:~|\$HOME|\$\{HOME\})"?/([^\s/"';|&<>():]+)/?(?:$|[\s"';|&<>():])`)
+	copyCommand   = regexp.MustCompile(`\b(cp|mv|tar|rsync)\s[^;|&\n]*`)
+	removesKube   = regexp.MustCompile(`(?m)\b(rm|rmdir|mv)( +-\S+)* +\S*/\.kube/?($|[\s"';|&)])`)
+	needPrivilege = []string{"sudo", "doas", "pkexec", "podman", "buildah"} // the last two run newuidmap
+)
+
+// Line returns a command line for [Commands] from a program's arguments.
+func Line(args []string) string {
+	words := slices.Clone(args)
+	for i, word := range words {
+		if strings.Contains(word, " ") {
+			words[i] = "'" + word + "'"
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+func readScripts(env []string, commands Commands) scripts {
+	s := scripts{env: env, dir: commands.Dir}
+	type script struct{ dir, text string }
+	queue := []script{{commands.Dir, strings.Join(commands.Lines, "\n")}}
+	seen := map[string]bool{}
+	for i := 0; i < len(queue) && i < maxScripts; i++ {
+		text := comment.ReplaceAllString(queue[i].text, "")
+		s.text += text + "\n"
+		for _, path := range s.namedFiles(queue[i].dir, text) {
+			if seen[path] {
+				continue
+			}
+			seen[path] = true
+			content := readSmallFile(path)
+			if bytes.HasPrefix(content, []byte("#!")) || content != nil && scriptName.MatchString(path) {
+				queue = append(queue, script{filepath.Dir(path), string(content)})
+			}
+		}
+	}
+	return s
+}
+
+// namedFiles returns the paths that a script in dir may run.
+func (s scripts) namedFiles(dir, text string) (paths []string) {
+	words := scriptWord.FindAllString(text, -1)
+	for _, m := range quotedText.FindAllStringSubmatch(text, -1) {
+		words = append(words, m[1]+m[2])
+	}
+	for _, word := range words {
+		// The second is for a path such as $(dirname $0)/lib.sh.
+		paths = append(paths, s.file(word), filepath.Join(dir, filepath.Base(word)))
+	}
+	for _, m := range firstWord.FindAllStringSubmatch(text, -1) {
+		paths = append(paths, s.program(m[1]))
+		if m[1] == "make" {
+			paths = append(paths, s.file("Makefile"))
+		}
+	}
+	return paths
+}
+
+func (s scripts) file(word string) string {
+	if rest, found := strings.CutPrefix(word, "~/"); found {
+		word = "$HOME/" + rest
+	}
+	path := os.Expand(word, func(name string) string { return lookup(s.env, name) })
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(s.dir, path)
+}
+
+// program searches the commands' PATH, and returns "" if it finds nothing.
+func (s scripts) program(word string) string {
+	if strings.Contains(word, "/") {
+		return s.file(word)
+	}
+	for _, dir := range filepath.SplitList(lookup(s.env, "PATH")) {
+		path := filepath.Join(dir, word)
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+			return path
+		}
+	}
+	return ""
+}
+
+// obstacle returns why the commands would not work with the mount, or nil.
+func (s scripts) obstacle(keepsPrivileges bool) error {
+	if removesKube.MatchString(s.text) {
+		return errors.New("they remove or rename ~/.kube")
+	}
+	programs := []string{"helm", "kubectl"} // which compiled programs run too
+	for _, m := range firstWord.FindAllStringSubmatch(s.text, -1) {
+		programs = append(programs, m[1])
+	}
+	for _, word := range scriptWord.FindAllString(s.text, -1) {
+		if slices.Contains(needPrivilege, filepath.Base(word)) {
+			programs = append(programs, word)
+		}
+	}
+	slices.Sort(programs)
+	for _, name := range slices.Compact(programs) {
+		path, _ := filepath.EvalSymlinks(s.program(name))
+		info, missing := os.Stat(path)
+		switch {
+		case missing != nil || info.IsDir():
+		case filepath.Base(path) == "snap": // even as root, a snap may leave the mount namespace
+			return fmt.Errorf("%s is a snap", name)
+		case keepsPrivileges:
+		case info.Mode()&fs.ModeSetuid != 0 || slices.Contains(needPrivilege, filepath.Base(name)):
+			return fmt.Errorf("they use %s", name)
+		}
+	}
+	return nil
+}
+
+// namedEntries returns the entries of the home directory that a text names as a whole.
+func namedEntries(text string) (names []string) {
+	for _, m := range homeEntry.FindAllStringSubmatch(text, -1) {
+		if !isPrivate(m[1]) && strings.Trim(m[1], ".") != "" {
+			names = append(names, m[1])
+		}
+	}
+	return names
+}
+
+// copiedEntries returns the names that the commands may copy or move, with or without ~/ before them.
+func (s scripts) copiedEntries() (names []string) {
+	for _, command := range copyCommand.FindAllString(s.text, -1) {
+		names = slices.Concat(names, namedEntries(command), strings.Fields(command))
+	}
+	return names
+}
