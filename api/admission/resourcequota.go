@@ -14,12 +14,19 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"kuberow/api/admission/quota"
 	"kuberow/api/kinds"
 )
 
 func resourceQuota(l *lookup) Plugin {
+	recent := &charges{byQuota: map[types.NamespacedName]pendingCharges{}}
 	return Plugin{Name: "ResourceQuota", Validate: func(a *Attributes) error {
+		if a.is("", "resourcequotas", a.Subresource) {
+			if err := recent.admit(a); err != nil {
+				return err
+			}
+		}
 		gr := a.Resource.GroupResource()
 		if a.Namespace == "" || !a.Resource.Namespaced || quota.Ignored(gr) || !quotaOperation(a) {
 			return nil
@@ -39,6 +46,7 @@ func resourceQuota(l *lookup) Plugin {
 			if len(usages[i]) == 0 || a.DryRun {
 				continue
 			}
+			recent.begin(a, q.Name)
 			if err := charge(a, q.Name, usages[i]); err != nil {
 				return err
 			}

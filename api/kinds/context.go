@@ -42,6 +42,10 @@ type Context struct {
 	// Premises are the decisions about a create that must still hold when it is applied.
 	Premises []Premise
 
+	// AfterWrite is called when a create or update has ended, with the object's revision, or 0 if it failed.
+	AfterWrite []func(revision int64)
+	CountedAt  int64 // see Write
+
 	atEnd []func() // see Finally
 }
 
@@ -87,6 +91,8 @@ type Write struct {
 	Apply bool
 	// Unmanaged makes Mutate's change nobody's: it is not recorded in managedFields.
 	Unmanaged bool
+	// CountedAt is the revision at which a quota's new usage was counted.
+	CountedAt int64
 
 	// For Delete.
 	UID                types.UID // precondition when not ""

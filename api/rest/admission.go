@@ -71,6 +71,15 @@ func (o *op) validatingAdmission(operation string, obj runtime.Object, current *
 	return nil
 }
 
+// endWrite tells admission the outcome of a create or update.
+func (o *op) endWrite(written *row) {
+	o.End()
+	for _, f := range o.AfterWrite {
+		f(written.kv.ModRevision)
+	}
+	o.AfterWrite = nil
+}
+
 func (o *op) attributes(operation string, obj runtime.Object, current *row) *admission.Attributes {
 	a := &admission.Attributes{Context: &o.Context, Operation: operation, Object: obj, Options: optionsFor(operation, o.options)}
 	if current != nil {

@@ -127,6 +127,7 @@ func (c client) op(ctx context.Context, verb string, w *kinds.Write) (*op, error
 		sender.line = *c.part
 	}
 	o := c.rest.newOp(ctx, sender, verb, res, version, sub, w.Namespace, w.Name)
+	o.CountedAt = w.CountedAt
 	o.patient = c.part == nil
 	o.manager, o.unmanaged, o.Cause, o.DryRun = managerOf(cmp.Or(w.Manager, w.Agent)), w.Unmanaged, w.Cause, w.DryRun
 	o.admitted = c.of == res // a binding was admitted as such, and with it what it does to the pod
@@ -200,6 +201,7 @@ func (c client) Create(ctx context.Context, w kinds.Write) (runtime.Object, erro
 
 // createSub is a create whose object is not stored as such.
 func (o *op) createSub(create kinds.CreateFunc, in runtime.Object) (runtime.Object, error) {
+	defer o.endWrite(&row{})
 	if err := o.mutatingAdmission(opCreate, in, nil); err != nil {
 		return nil, err
 	}

@@ -44,8 +44,8 @@ func (o *op) createFromPost(obj runtime.Object) (row, error) {
 }
 
 // create admits, validates and stores a new object that has its defaults and managedFields. m is its metadata.
-func (o *op) create(obj runtime.Object, m metav1.Object) (row, error) {
-	defer o.End()
+func (o *op) create(obj runtime.Object, m metav1.Object) (written row, _ error) {
+	defer o.endWrite(&written)
 	if o.Resource.Ending {
 		return row{}, apierrors.NewForbidden(o.groupResource(), m.GetName(),
 			errors.New("create not allowed while custom resource definition is terminating"))

@@ -49,6 +49,7 @@ func (c *call) serveCreateFunc() error {
 	if err := c.mutatingAdmission(opCreate, in, nil); err != nil {
 		return err
 	}
+	defer c.endWrite(&row{})
 	if err := c.validatingAdmission(opCreate, in, nil); err != nil {
 		return err
 	}

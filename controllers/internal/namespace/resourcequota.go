@@ -16,14 +16,14 @@ import (
 // something is created, and this corrects it when something goes away, or the quota is new. Key: a
 // ResourceQuota. Woken by it, by the end of what it counts, and by the clock.
 //
-// A creation does not wake it: between the charge and the object there would be nothing to count
-// yet, and the charge would be lost. When something else wakes it just then, the charge is lost
-// all the same: so what was counted is counted once more, when the object must be there.
+// A creation does not wake it, because admission has charged for it. Admission also rejects a count that misses an
+// object which this member has charged for (api/admission/charges.go). It cannot know of another member's, so every
+// change is followed by a second count.
 
 // recountPeriod is how often quotas are counted though nothing seems to have changed.
 const recountPeriod = 5 * time.Minute
 
-// chargePatience is how long after its charge an object is surely there, or never.
+// chargePatience is the delay of that second count.
 const chargePatience = time.Second
 
 // discoveryPeriod is how often a quota looks again for a resource that is not served.
@@ -81,7 +81,9 @@ func recount(s *reconcile.Step, q *corev1.ResourceQuota) {
 		return
 	}
 	s.RequeueAt(s.Now().Add(chargePatience))
-	s.Add(s.ConditionalStatusWrite(corev1.ResourceQuotaStatus{Hard: q.Spec.Hard, Used: used}))
+	w := s.ConditionalStatusWrite(corev1.ResourceQuotaStatus{Hard: q.Spec.Hard, Used: used})
+	w.CountedAt = s.Revision()
+	s.Add(w)
 }
 
 // countable reports whether any served resource is charged under this name.
