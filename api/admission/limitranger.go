@@ -15,9 +15,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
-	resourcehelper "k8s.io/component-helpers/resource"
 
 	"kuberow/api/wire"
+	"kuberow/internal/base/podresources"
 )
 
 const limitRangerAnnotation = "kubernetes.io/limit-ranger"
@@ -137,8 +137,8 @@ func limitPod(pod *corev1.Pod, r *corev1.LimitRange) error {
 				errs = append(errs, withinLimits(item, c.Resources.Requests, c.Resources.Limits)...)
 			}
 		case corev1.LimitTypePod:
-			o := resourcehelper.PodResourcesOptions{ExcludeOverhead: true}
-			errs = append(errs, withinLimits(item, resourcehelper.PodRequests(pod, o), resourcehelper.PodLimits(pod, o))...)
+			o := podresources.Options{ExcludeOverhead: true}
+			errs = append(errs, withinLimits(item, podresources.Requests(pod, o), podresources.Limits(pod, o))...)
 		}
 	}
 	return utilerrors.NewAggregate(errs)

@@ -11,7 +11,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/component-helpers/resource"
+
+	"kuberow/internal/base/podresources"
 )
 
 func podResize() Plugin {
@@ -48,7 +49,7 @@ func nodeFits(a *Attributes, pod *corev1.Pod, node *corev1.Node) error {
 	if os, there := node.Labels[corev1.LabelOSStable]; there && os != "linux" {
 		return unresized(a, "UnsupportedPlatform", fmt.Sprintf("pod resize is only supported on linux nodes, node %q is %q", node.Name, os))
 	}
-	requests := resource.PodRequests(pod, resource.PodResourcesOptions{})
+	requests := podresources.Requests(pod, podresources.Options{})
 	var lacks []string
 	if cpu, has := requests.Cpu(), node.Status.Allocatable.Cpu(); cpu.Cmp(*has) > 0 {
 		lacks = append(lacks, fmt.Sprintf("cpu, requested: %d, allocatable: %d", cpu.MilliValue(), has.MilliValue()))

@@ -72,6 +72,12 @@ func Start(t testing.TB, resources []*kinds.Resource, change func(*api.Config)) 
 	if err != nil {
 		t.Fatal(err)
 	}
+	checkCache := s.Objects().DetectMutations()
+	t.Cleanup(func() {
+		if err := checkCache(); err != nil {
+			t.Error(err)
+		}
+	})
 	s.SetReady()
 	h := httptest.NewServer(s)
 	t.Cleanup(func() {

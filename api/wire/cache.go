@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -25,6 +26,7 @@ type Cache struct {
 	siblings  *siblings
 
 	expected *sync.Map // from the first byte of a value that is being written to a channel; see Expect
+	detector atomic.Pointer[mutationDetector]
 }
 
 type cached struct {
@@ -185,6 +187,9 @@ func (c *Cache) keep(in *cache.Cache[cacheKey, cached], kv *sqlstore.KV, res *ki
 	}
 	if pod, ok := obj.(*corev1.Pod); ok {
 		c.siblings.deduplicate(pod, len(kv.Value))
+	}
+	if d := c.detector.Load(); d != nil {
+		d.add(sharedObject{obj, *kv, res})
 	}
 	in.Put(keyOf(res, kv.ID), cached{obj: obj, size: len(kv.Value)}, len(kv.Value))
 }

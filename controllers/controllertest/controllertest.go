@@ -77,6 +77,12 @@ func New(t testing.TB) *Env {
 		Authorizer: authorizerfactory.NewAlwaysAllowAuthorizer(),
 		Clock:      time.Now, Random: rand.String, UID: uuid.NewUUID, Logger: quiet,
 	})
+	checkCache := e.REST.Objects().DetectMutations()
+	t.Cleanup(func() {
+		if err := checkCache(); err != nil {
+			t.Error(err)
+		}
+	})
 	for _, name := range []string{"default", "kube-system", "kube-node-lease"} {
 		e.Create(schema.GroupResource{Resource: "namespaces"}, &corev1.Namespace{
 			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"},

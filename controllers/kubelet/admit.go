@@ -10,12 +10,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	resourcehelper "k8s.io/component-helpers/resource"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/klog/v2"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
+	"kuberow/internal/base/podresources"
 )
 
 // A node's own word on a pod that was put on it past the scheduler (its
@@ -132,7 +132,7 @@ func podAmounts(requests corev1.ResourceList) amounts {
 }
 
 func wantedBy(p *corev1.Pod) amounts {
-	return podAmounts(resourcehelper.PodRequests(p, resourcehelper.PodResourcesOptions{}))
+	return podAmounts(podresources.Requests(p, podresources.Options{}))
 }
 
 // heldBy does not count a pending resize, or two deferred pods would block each other.

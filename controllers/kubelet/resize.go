@@ -9,9 +9,9 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	resourcehelper "k8s.io/component-helpers/resource"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/base/podresources"
 )
 
 // In-place resize. A container's resources pass through three states:
@@ -187,7 +187,7 @@ func (k *Kubelet) nodeOf(ctx context.Context, pod *corev1.Pod) (*corev1.Node, er
 }
 
 func requested(pod *corev1.Pod, name corev1.ResourceName) int64 {
-	return amount(name, resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{})[name])
+	return amount(name, podresources.Requests(pod, podresources.Options{})[name])
 }
 
 // applyResize updates the outdated containers in place. Those that need a restart are left to the plan.

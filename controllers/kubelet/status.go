@@ -6,8 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	resourcehelper "k8s.io/component-helpers/resource"
 
+	"kuberow/internal/base/podresources"
 	"kuberow/internal/podsupport"
 )
 
@@ -72,7 +72,7 @@ func makeStatus(in statusInput) corev1.PodStatus {
 	s.ContainerStatuses = containerStatuses(in, mainContainer, old.ContainerStatuses)
 	s.InitContainerStatuses = containerStatuses(in, initContainer, old.InitContainerStatuses)
 	s.EphemeralContainerStatuses = containerStatuses(in, ephemeralContainer, old.EphemeralContainerStatuses)
-	s.AllocatedResources = resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{})
+	s.AllocatedResources = podresources.Requests(pod, podresources.Options{})
 	s.Resources = podResources(pod)
 
 	statusPhase(in, &s)
@@ -133,8 +133,8 @@ func podResources(pod *corev1.Pod) *corev1.ResourceRequirements {
 	if r == nil {
 		r = &corev1.ResourceRequirements{}
 	}
-	r.Requests = resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{})
-	r.Limits = resourcehelper.PodLimits(pod, resourcehelper.PodResourcesOptions{})
+	r.Requests = podresources.Requests(pod, podresources.Options{})
+	r.Limits = podresources.Limits(pod, podresources.Options{})
 	return r
 }
 

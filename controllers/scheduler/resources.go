@@ -3,9 +3,9 @@ package scheduler
 import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	resourcehelper "k8s.io/component-helpers/resource"
 
 	"kuberow/controllers/internal/workload"
+	"kuberow/internal/base/podresources"
 )
 
 // What a pod takes of its node, as numbers.
@@ -70,10 +70,10 @@ func needsOf(p *corev1.Pod) needs {
 	n := needs{Ports: workload.HostPorts(p)}
 	if !summed(p) {
 		usual := corev1.ResourceList{corev1.ResourceCPU: usualCPU, corev1.ResourceMemory: usualMemory}
-		options := resourcehelper.PodResourcesOptions{UseStatusResources: true}
-		n.Requests = amountsOf(resourcehelper.PodRequests(p, options))
+		options := podresources.Options{UseStatusResources: true}
+		n.Requests = amountsOf(podresources.Requests(p, options))
 		options.NonMissingContainerRequests = usual
-		n.Counted = amountsOf(resourcehelper.PodRequests(p, options))
+		n.Counted = amountsOf(podresources.Requests(p, options))
 		return n
 	}
 	for i := range p.Spec.Containers {

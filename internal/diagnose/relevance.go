@@ -9,8 +9,9 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/component-helpers/resource"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+
+	"kuberow/internal/base/podresources"
 )
 
 // unseenByPrograms are the fields of a pod that decide where it runs or how it stops, but not how it runs.
@@ -48,7 +49,7 @@ func (q *inquiry) fits(text []byte) bool {
 	if json.Unmarshal(text, &node) != nil {
 		return false
 	}
-	for name, request := range resource.PodRequests(&q.pod, resource.PodResourcesOptions{}) {
+	for name, request := range podresources.Requests(&q.pod, podresources.Options{}) {
 		if request.Cmp(node.Status.Allocatable[name]) > 0 {
 			return false
 		}

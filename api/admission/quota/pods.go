@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/runtime"
 	resourcehelper "k8s.io/component-helpers/resource"
+
+	"kuberow/internal/base/podresources"
 )
 
 var podNames = []corev1.ResourceName{
@@ -42,8 +44,8 @@ func addPod(out corev1.ResourceList, pod *corev1.Pod, now time.Time) {
 	if d, grace := pod.DeletionTimestamp, pod.DeletionGracePeriodSeconds; d != nil && grace != nil && now.After(d.Add(time.Duration(*grace)*time.Second)) {
 		return
 	}
-	o := resourcehelper.PodResourcesOptions{UseStatusResources: true}
-	maps.Copy(out, compute(resourcehelper.PodRequests(pod, o), resourcehelper.PodLimits(pod, o)))
+	o := podresources.Options{UseStatusResources: true}
+	maps.Copy(out, compute(podresources.Requests(pod, o), podresources.Limits(pod, o)))
 }
 
 func compute(requests, limits corev1.ResourceList) corev1.ResourceList {

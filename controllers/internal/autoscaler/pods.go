@@ -10,6 +10,7 @@ import (
 	resourcehelper "k8s.io/component-helpers/resource"
 
 	"kuberow/controllers/internal/workload"
+	"kuberow/internal/base/podresources"
 	"kuberow/internal/metrics/metricsclient"
 )
 
@@ -85,7 +86,7 @@ func readiness(pod *corev1.Pod) corev1.PodCondition {
 // request returns the request of one container, or of the whole pod if container is empty.
 func request(pod *corev1.Pod, container string, resource corev1.ResourceName) (milli float64, err error) {
 	if container == "" && resourcehelper.IsPodLevelRequestsSet(pod) {
-		amount, ok := resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{})[resource]
+		amount, ok := podresources.Requests(pod, podresources.Options{})[resource]
 		if !ok {
 			return 0, fmt.Errorf("missing pod-level request for %s in Pod %s", resource, pod.Name)
 		}
