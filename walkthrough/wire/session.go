@@ -24,6 +24,7 @@ type session struct {
 	run     *recording.Run
 	pacer   *pacer
 
+	converts bool      // the assertions are still those of an older format
 	fallback *fallback // nil except in the first run of a conversion
 	older    *outcome  // of the current line, for the fallback
 
@@ -42,6 +43,7 @@ func (s *session) isTrial() bool { return s.Update && s.disposable && s.format <
 // runOnce always returns a session. Its end is zero if no command ran.
 func (p *Replay) runOnce(ctx context.Context, d *document, f *recording.File, plan runPlan) (s *session, err error) {
 	s = &session{Replay: p.forFile(), runPlan: plan, file: f, run: recording.NewRun(time.Now())}
+	s.converts = d.current == nil
 	if s.cluster, err = p.connect(ctx, plan.format); err != nil {
 		return s, err
 	}
@@ -139,6 +141,9 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 	defer cancel()
 	if !step.Setup {
 		s.run.Begin()
+		if !s.converts {
+			s.run.DropReads(step)
+		}
 	}
 	if s.fallback != nil {
 		s.older = s.fallback.begin(step)

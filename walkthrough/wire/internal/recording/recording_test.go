@@ -289,3 +289,19 @@ func FuzzValue(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyAssertedReadsAreKept(t *testing.T) {
+	for _, asserted := range []bool{false, true} {
+		step := record(t, "# kuberow recording, format 4\n$ client\n", "GET pods").Steps[0]
+		if asserted {
+			step.requests[0].assertions = []line{{key: "kind", text: "PodList"}}
+		}
+		run := NewRun(time.Now())
+		run.Begin()
+		run.DropReads(step)
+		run.Observe(Exchange{Method: "GET", Path: "/api/v1/pods", Status: 200, Answered: object{"kind": "PodList"}}, true)
+		if kept := stringAt(run.current().exchanges[0].Answered, "kind") != ""; kept != asserted {
+			t.Errorf("the read is asserted: %t, but kept: %t", asserted, kept)
+		}
+	}
+}

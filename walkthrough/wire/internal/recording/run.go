@@ -25,6 +25,7 @@ type command struct {
 	exchanges    []*Exchange
 	output       string
 	exit         int
+	dropsReads   bool            // see DropReads
 	afterPacked  bool            // the run had read a compressed Secret when it ended
 	stamps       map[int64]bool  // the timestamps in its responses, as Unix times
 	ages         map[string]bool // in its tables
@@ -53,6 +54,15 @@ func (r *Run) Begin() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.commands = append(r.commands, &command{began: time.Now(), stamps: map[int64]bool{}, ages: map[string]bool{}})
+}
+
+// DropReads frees the responses to the current command's reads as they arrive, unless its step asserts a field of one.
+// Nothing else in them is compared, and a loop can read a large list many times.
+func (r *Run) DropReads(step *Step) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	asserts := func(recorded *request) bool { return !recorded.isWrite() && len(recorded.assertions) > 0 }
+	r.current().dropsReads = !slices.ContainsFunc(step.requests, asserts)
 }
 
 // End completes the current command. Background commands may still add their reactions to it.
@@ -92,6 +102,9 @@ func (r *Run) Observe(e Exchange, compared bool) {
 	r.chosen.learn(&e, c)
 	if !compared || IsDiscovery(e.Path) && !e.isWrite() {
 		return
+	}
+	if c.dropsReads && !e.isWrite() && e.succeeded() && e.Answered != nil {
+		e.Answered = object{} // nil would mean that it could not be decoded
 	}
 	i, _ := slices.BinarySearchFunc(c.exchanges, e.Began.Add(1), func(other *Exchange, t time.Time) int {
 		return other.Began.Compare(t)
