@@ -13,6 +13,7 @@ type stage func(text string) string
 // A replacer replaces known values, the longest first.
 type replacer struct {
 	byStart [256][]replacement // by the first byte
+	decodes bool               // see hideEscaped
 }
 
 type replacement struct {
@@ -32,24 +33,46 @@ func (r *replacer) has(value string) bool {
 
 // onlyInWords returns a replacer without the values that must be whole words.
 func (r *replacer) onlyInWords() *replacer {
-	var kept replacer
+	kept := replacer{decodes: r.decodes}
 	for i, list := range r.byStart {
 		kept.byStart[i] = slices.DeleteFunc(slices.Clone(list), func(x replacement) bool { return !x.inWords })
 	}
 	return &kept
 }
 
+// An occurrence is the place of a known value in a text.
+type occurrence struct {
+	replacement
+	start, end int
+}
+
 func (r *replacer) replace(text string, next stage) string {
-	var out strings.Builder
+	return replaceOccurrences(text, r.find(text), next)
+}
+
+func (r *replacer) find(text string) (found []occurrence) {
 	done := 0
 	for i := 0; i < len(text); i = max(i+1, done) {
 		for _, x := range r.byStart[text[i]] {
 			end := i + len(x.value)
 			if strings.HasPrefix(text[i:], x.value) && (x.inWords || isBoundary(text, i) && isBoundary(text, end)) {
-				out.WriteString(next(text[done:i]) + x.with)
+				found = append(found, occurrence{x, i, end})
 				done = end
 				break
 			}
+		}
+	}
+	return found
+}
+
+// replaceOccurrences takes them in order, and skips one that overlaps an earlier one.
+func replaceOccurrences(text string, found []occurrence, next stage) string {
+	var out strings.Builder
+	done := 0
+	for _, o := range found {
+		if o.start >= done {
+			out.WriteString(next(text[done:o.start]) + o.with)
+			done = o.end
 		}
 	}
 	return out.String() + next(text[done:])

@@ -27,12 +27,17 @@ type secrets struct {
 	public map[string]time.Time
 	// nestedOnly is like keys, for the values that only format 4 masks.
 	nestedOnly map[string]string
+	decoded    map[string]bool // the passwords of URLs, without their escapes
+	undecoded  bool            // see PassesUndecoded
 
 	readPacked bool // see secrets_packed.go
 }
 
 func newSecrets() secrets {
-	return secrets{keys: map[string]string{}, public: map[string]time.Time{}, nestedOnly: map[string]string{}}
+	return secrets{
+		keys: map[string]string{}, public: map[string]time.Time{},
+		nestedOnly: map[string]string{}, decoded: map[string]bool{},
+	}
 }
 
 const (
@@ -199,7 +204,12 @@ func (s *secrets) replacer(at time.Time, inOutput bool, format int) *replacer {
 			}
 		}
 	}
-	r := &replacer{}
+	r := &replacer{decodes: len(forms) > 0 && !s.undecoded}
+	for value := range s.decoded {
+		if r.decodes && forms[value] == "" {
+			forms[value] = hashedSecret(value)
+		}
+	}
 	for form, placeholder := range forms {
 		if len(form) >= shortestSecret {
 			r.add(replacement{value: form, with: placeholder, inWords: inOutput || len(form) >= shortestInWord})
@@ -213,7 +223,8 @@ var encodingNames = []string{
 	"not escaped", "escaped for a URL", "escaped for JSON", "escaped twice for JSON", "quoted", "quoted twice",
 }
 
-// encodings returns a value as it is, in a URL, and in up to two layers of quotes.
+// encodings returns a value as it is, in a URL, and in up to two layers of quotes. Traits name these spellings;
+// hideEscaped finds all others.
 func encodings(value string) []string {
 	all := []string{value, url.QueryEscape(value)}
 	inJSON := func(text string) string {
@@ -236,7 +247,8 @@ var credential = regexp.MustCompile(`eyJ[\w-]+\.[\w-]+\.[\w-]+|LS0t[A-Za-z0-9+/=
 	`-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?-----END [A-Z ]*PRIVATE KEY-----`)
 
 func hideSecrets(text string, known *replacer, next stage) string {
-	encoded := func(rest string) string { return hideEncoded(rest, known, next) }
+	escaped := func(rest string) string { return hideEscaped(rest, known, next) }
+	encoded := func(rest string) string { return hideEncoded(rest, known, escaped) }
 	return known.replace(text, func(rest string) string {
 		if !strings.Contains(rest, "eyJ") && !strings.Contains(rest, "LS0t") && !strings.Contains(rest, "PRIVATE KEY") {
 			return encoded(rest)

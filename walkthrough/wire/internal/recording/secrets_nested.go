@@ -2,6 +2,7 @@ package recording
 
 import (
 	"encoding/base64"
+	"net/url"
 	"regexp"
 	"strings"
 	"time"
@@ -27,6 +28,9 @@ func (s *secrets) learnNested(key, value string) {
 	for _, m := range labeledPassword.FindAllStringSubmatch(value, -1) {
 		if password := strings.Join(m[1:], ""); len(password) >= shortest {
 			s.learn(key, password)
+			if plain, err := url.PathUnescape(password); err == nil && plain != password {
+				s.decoded[plain] = true
+			}
 		}
 	}
 	for _, m := range otherPassword.FindAllStringSubmatch(value, -1) {
@@ -65,7 +69,10 @@ func encodesSecret(word string, known *replacer) bool {
 		return false
 	}
 	plain, err := base64.RawStdEncoding.DecodeString(word)
-	return err == nil && utf8.Valid(plain) && known.replace(string(plain), unchanged) != string(plain)
+	if err != nil || !utf8.Valid(plain) {
+		return false
+	}
+	return known.find(string(plain)) != nil || hideEscaped(string(plain), known, unchanged) != string(plain)
 }
 
 // ExposingLines returns the lines of the commands that contain a secret of the run. An update cannot mask those.

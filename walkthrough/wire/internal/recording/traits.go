@@ -137,5 +137,12 @@ func escapings(want, got line) (traits []string) {
 			}
 		}
 	}
+	for _, o := range findEscaped(got.raw, got.masker.secrets, maxLayers) {
+		spelling := got.raw[o.start:o.end]
+		trait := o.with + " is escaped as " + hashedSecret(spelling)
+		if strings.Contains(want.text, o.with) && !got.masker.secrets.has(spelling) && !slices.Contains(traits, trait) {
+			traits = append(traits, trait)
+		}
+	}
 	return traits
 }

@@ -1,0 +1,133 @@
+package recording
+
+import (
+	"cmp"
+	"encoding/json"
+	"html"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Clients disagree on which characters of a password to escape, and how. But all of their spellings decode to the
+// same text, so this file decodes a line before it looks for secrets.
+
+// An escaping is one language's way to write special characters.
+type escaping struct {
+	starts   string // the characters with which a sequence can start
+	sequence *regexp.Regexp
+	decode   func(sequence string) string
+}
+
+var knownEscapings = []escaping{
+	{"%", regexp.MustCompile(`^%[[:xdigit:]]{2}`), decodePercent},
+	{"%+", regexp.MustCompile(`^(%[[:xdigit:]]{2}|\+)`), decodePercent},
+	{`\`, backslashSequence, decodeBackslash},
+	{"&", regexp.MustCompile(`^&#?\w+;`), html.UnescapeString},
+	{"'", regexp.MustCompile(`^'(\\''|"'"'|')`), firstByte}, // shells, YAML and SQL
+	{`"`, regexp.MustCompile(`^""`), firstByte},             // CSV
+	{"$", regexp.MustCompile(`^\$\$`), firstByte},           // a container's env and command
+}
+
+var backslashSequence = regexp.MustCompile(`^\\(u[dD][89abAB]..\\u....|u....|U........|x..|[0-3][0-7]{2}|.)`)
+
+// maxLayers allows for a URL in a JSON string, for example.
+const maxLayers = 2
+
+func firstByte(sequence string) string { return sequence[:1] }
+
+func decodePercent(sequence string) string {
+	plain, _ := url.QueryUnescape(sequence) // the pattern admits only valid ones
+	return plain
+}
+
+func decodeBackslash(sequence string) string {
+	plain, err := strconv.Unquote(`"` + sequence + `"`)
+	if err == nil || json.Unmarshal([]byte(`"`+sequence+`"`), &plain) == nil { // only JSON has surrogate pairs
+		return plain
+	}
+	return sequence[1:]
+}
+
+// apply decodes a text. offsets has the position in text of each decoded byte and of the end; it is nil if text has
+// nothing to decode.
+func (e escaping) apply(text string) (decoded string, offsets []int) {
+	var out strings.Builder
+	done := 0
+	copyUpTo := func(end int) {
+		out.WriteString(text[done:end])
+		for ; done < end; done++ {
+			offsets = append(offsets, done)
+		}
+	}
+	for i := 0; ; i = max(i+1, done) {
+		skipped := strings.IndexAny(text[i:], e.starts)
+		if skipped < 0 {
+			break
+		}
+		i += skipped
+		if sequence := e.sequence.FindString(text[i:]); sequence != "" {
+			copyUpTo(i)
+			plain := e.decode(sequence)
+			out.WriteString(plain)
+			offsets = append(offsets, slices.Repeat([]int{i}, len(plain))...)
+			done += len(sequence)
+		}
+	}
+	if done == 0 {
+		return text, nil
+	}
+	copyUpTo(len(text))
+	return out.String(), append(offsets, len(text))
+}
+
+// findEscaped returns the places of the known values that a text has in an escaped form. They may overlap.
+func findEscaped(text string, known *replacer, layers int) (found []occurrence) {
+	if layers == 0 {
+		return nil
+	}
+	for _, e := range knownEscapings {
+		decoded, offsets := e.apply(text)
+		if offsets == nil {
+			continue
+		}
+		for _, o := range append(known.find(decoded), findEscaped(decoded, known, layers-1)...) {
+			o.start = offsets[o.start]
+			o.end = offsets[o.end]
+			if text[o.start:o.end] != o.value {
+				found = append(found, o)
+			}
+		}
+	}
+	return found
+}
+
+func hideEscaped(text string, known *replacer, next stage) string {
+	if !known.decodes {
+		return next(text)
+	}
+	var found []occurrence
+	start := 0
+	for line := range strings.Lines(text) {
+		for _, o := range findEscaped(line, known, maxLayers) {
+			found = append(found, occurrence{o.replacement, start + o.start, start + o.end})
+		}
+		start += len(line)
+	}
+	slices.SortStableFunc(found, func(a, b occurrence) int { return cmp.Or(a.start-b.start, b.end-a.end) })
+	return replaceOccurrences(text, found, next)
+}
+
+// PassesUndecoded reports whether a file would pass if escaped secrets stayed readable, as earlier releases left some.
+func (f *File) PassesUndecoded(run *Run) bool {
+	set := func(undecoded bool) {
+		run.mu.Lock()
+		defer run.mu.Unlock()
+		run.secrets.undecoded = undecoded
+	}
+	set(true)
+	defer set(false)
+	return len(f.Compare(run)) == 0
+}
