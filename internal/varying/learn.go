@@ -77,6 +77,7 @@ var word = sync.OnceValue(func() *regexp.Regexp {
 		`(?m:(?:[A-Za-z0-9+/]{60,}\r?\n[ \t]*)+[A-Za-z0-9+/=]+\r?$)`,
 		`[A-Za-z0-9+/]{60,}(?:\\n[A-Za-z0-9+/]+)*=*`, // also with escaped line breaks
 		`(?:` + spelledTime + `)\b`,
+		`\d{1,3}(?:\.\d{1,3}){3}:`,              // an address is not a part of its port
 		`v?\d{1,3}(?:\.(?:0|[1-9]\d{0,2})){2}-`, // a version is not a part of the build number after it
 		`(?:\d[.:-]\d+(?:[.:-]\d+)*|[\pL\d])+`,
 		`(?s:.)`,

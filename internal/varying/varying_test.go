@@ -124,3 +124,9 @@ func TestClockTellsReadingsFromConstants(t *testing.T) {
 		}
 	}
 }
+
+func TestARandomPortLeavesItsAddress(t *testing.T) {
+	if got := Learn([]string{"at 10.0.0.7:41235", "at 10.0.0.7:38110"}); got != "at 10.0.0.7:<varies>" {
+		t.Errorf("got %s", got)
+	}
+}
