@@ -52,13 +52,13 @@ func (r *Runtime) startContainer(ctx context.Context, f *podFiles, c kubelet.Con
 	}
 	r.protectTempDirs(host, c)
 	name := fmt.Sprintf("%s_%s_%d", r.sandboxName(c.Pod), c.Container.Name, c.Attempt)
-	made, err := r.engine.ContainerCreate(ctx, config, host, nil, nil, name)
+	made, err := dockerhost.CreateContainer(ctx, r.engine, config, host, nil, name)
 	if errdefs.IsConflict(err) {
 		// An earlier process died between create and start.
 		if err := r.freeName(ctx, name); err != nil {
 			return "", err
 		}
-		made, err = r.engine.ContainerCreate(ctx, config, host, nil, nil, name)
+		made, err = dockerhost.CreateContainer(ctx, r.engine, config, host, nil, name)
 	}
 	if err != nil {
 		return "", fmt.Errorf("create container %s: %w", c.Container.Name, err)

@@ -19,6 +19,7 @@ import (
 
 	"kuberow/docker/internal/agent"
 	"kuberow/docker/internal/agentlink"
+	"kuberow/internal/dockerhost"
 )
 
 // Real nodes each have their own host ports, but virtual nodes share the engine's unless they are separate. So the
@@ -164,7 +165,7 @@ func (r *Runtime) startForwarder(ctx context.Context, id string, index int, p co
 	host.PortBindings = nat.PortMap{}
 	publish(p, config, host)
 	name := fmt.Sprintf("%s-port-%.12s-%d", r.NetworkName(), id, index)
-	created, err := r.engine.ContainerCreate(ctx, config, host, nil, nil, name)
+	created, err := dockerhost.CreateContainer(ctx, r.engine, config, host, nil, name)
 	if err == nil {
 		err = r.engine.ContainerStart(ctx, created.ID, container.StartOptions{})
 	}

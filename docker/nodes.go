@@ -176,7 +176,7 @@ func (r *Runtime) createNode(ctx context.Context, name string) (string, error) {
 		IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: r.Nodes.Addr(name).String()},
 	}
 	join := &network.NetworkingConfig{EndpointsConfig: map[string]*network.EndpointSettings{r.NetworkName(): endpoint}}
-	created, err := r.engine.ContainerCreate(ctx, config, host, join, nil, r.NetworkName()+"-"+name)
+	created, err := dockerhost.CreateContainer(ctx, r.engine, config, host, join, r.NetworkName()+"-"+name)
 	return created.ID, err
 }
 

@@ -10,6 +10,8 @@ import (
 	"github.com/docker/docker/api/types/mount"
 	"github.com/docker/docker/api/types/volume"
 	"github.com/docker/docker/errdefs"
+
+	"kuberow/internal/dockerhost"
 )
 
 // Persistent volumes are Docker volumes without a pod: they stay when pods go, until their PersistentVolume is deleted. As
@@ -26,10 +28,10 @@ func (r *Runtime) ensurePersistent(ctx context.Context, handle string) (string, 
 	name := r.persistentName(handle)
 	opener := name + "-open"
 	err := r.engine.ContainerRemove(ctx, opener, container.RemoveOptions{Force: true})
-	if err != nil && !errdefs.IsNotFound(err) {
-		return "", fmt.Errorf("remove container %s: %w", opener, err)
-	}
-	if errdefs.IsNotFound(err) {
+	if err != nil {
+		if !errdefs.IsNotFound(err) && !dockerhost.IsDefunct(ctx, r.engine, opener) {
+			return "", fmt.Errorf("remove container %s: %w", opener, err)
+		}
 		if _, err := r.engine.VolumeInspect(ctx, name); err == nil {
 			return name, nil
 		} else if !errdefs.IsNotFound(err) {
@@ -83,7 +85,7 @@ func (r *Runtime) createPersistent(
 	// Deleting the pod must not separate the two steps.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 	defer cancel()
-	return r.engine.ContainerCreate(ctx, config, &container.HostConfig{Mounts: []mount.Mount{m}}, nil, nil, opener)
+	return dockerhost.CreateContainer(ctx, r.engine, config, &container.HostConfig{Mounts: []mount.Mount{m}}, nil, opener)
 }
 
 // HasVolume reports whether the engine has a persistent volume.

@@ -169,9 +169,10 @@ func (r *Runtime) mine(uid types.UID, more ...string) filters.Args {
 	return f
 }
 
-// containers lists containers, except those that have only inherited this cluster's labels from their image.
+// containers lists containers, except defunct ones and those that only inherit this cluster's labels from their image.
 func (r *Runtime) containers(ctx context.Context, options container.ListOptions) ([]container.Summary, error) {
 	all, err := r.engine.ContainerList(ctx, options)
+	all = slices.DeleteFunc(all, dockerhost.Defunct)
 	return slices.DeleteFunc(all, func(c container.Summary) bool { return !dockerhost.Created(c) }), err
 }
 

@@ -108,7 +108,7 @@ func (r *Runtime) createSandbox(ctx context.Context, pod *corev1.Pod) (id string
 	if host.Mounts, err = r.ensureVolumes(ctx, pod); err != nil {
 		return "", err
 	}
-	created, err := r.engine.ContainerCreate(ctx, config, host, join, nil, r.sandboxName(pod))
+	created, err := dockerhost.CreateContainer(ctx, r.engine, config, host, join, r.sandboxName(pod))
 	return created.ID, err
 }
 

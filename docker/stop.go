@@ -59,9 +59,15 @@ func (r *Runtime) stopApplications(
 // freeName removes the container that has a name. It may be running, if the engine finished an interrupted start.
 func (r *Runtime) freeName(ctx context.Context, name string) error {
 	named := r.mine("")
-	named.Add("name", name+"$")
-	if _, err := r.stopApplications(ctx, named, ""); err != nil {
+	named.Add("name", dockerhost.NamePattern(name))
+	found, err := r.stopApplications(ctx, named, "")
+	if err != nil {
 		return err
 	}
-	return r.remove(ctx, name)
+	for _, c := range found {
+		if err := r.remove(ctx, c.ID); err != nil {
+			return err
+		}
+	}
+	return nil
 }

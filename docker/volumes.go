@@ -12,6 +12,8 @@ import (
 	"github.com/docker/docker/errdefs"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"kuberow/internal/dockerhost"
 )
 
 // Where the sandbox mounts the pod's volumes, and kuberow's own volume, which holds /etc/hosts, /etc/resolv.conf and
@@ -102,7 +104,8 @@ func (r *Runtime) removeVolumes(ctx context.Context, uid types.UID) error {
 		if v.Labels[LabelCluster] != r.Cluster || v.Labels[labelPodUID] != string(uid) {
 			continue // Podman returns the volumes that match any of the labels
 		}
-		if err := r.engine.VolumeRemove(ctx, v.Name, true); err != nil && !errdefs.IsNotFound(err) {
+		err := r.engine.VolumeRemove(ctx, v.Name, true)
+		if err != nil && !errdefs.IsNotFound(err) && !dockerhost.HeldByDefunct(ctx, r.engine, v.Name) {
 			return fmt.Errorf("remove the volume %s: %w", v.Name, err)
 		}
 	}

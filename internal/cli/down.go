@@ -123,6 +123,10 @@ func (o *downOptions) remove(ctx context.Context, e *dockerhost.Engine, c *docke
 	if err != nil {
 		return err
 	}
+	if n := len(left.Containers); n > 0 {
+		fmt.Fprintf(out, "Docker could not remove every stopped container (left: %d). They do not affect the cluster.\n"+
+			"To remove them, restart Docker and run kuberow down --cluster %s\n", n, c.ID)
+	}
 	o.printKept(out, left)
 	return nil
 }

@@ -23,7 +23,8 @@ const (
 )
 
 // Remove removes a cluster's containers, pod volumes and network, and its data volumes if withData is set.
-// Nothing is removed until all applications have stopped.
+// Nothing is removed until all applications have stopped. A container that the engine cannot remove stays, with its
+// pod volumes.
 func (e *Engine) Remove(ctx context.Context, o Owner, withData bool, stop StopOptions) error {
 	if withData {
 		stop.Discarded = o.Name()
@@ -50,10 +51,28 @@ func (e *Engine) Remove(ctx context.Context, o Owner, withData bool, stop StopOp
 			break
 		}
 	}
+	if c, err := e.Cluster(ctx, o.ID); err == nil && slices.ContainsFunc(c.Containers, Defunct) {
+		if failure = e.removeAroundDefunct(ctx, c, withData); failure == nil {
+			return nil
+		}
+	}
 	if failure == nil {
 		failure = errors.New("its containers keep being recreated; stop its server")
 	}
 	return fmt.Errorf("remove cluster %s: %w", o.ID, failure)
+}
+
+// removeAroundDefunct removes the rest of a cluster. Data that was to be deleted and stays is still an error.
+func (e *Engine) removeAroundDefunct(ctx context.Context, c *Cluster, withData bool) error {
+	c.Containers = slices.DeleteFunc(c.Containers, Defunct)
+	c.PodVolumes = slices.DeleteFunc(c.PodVolumes, func(name string) bool { return HeldByDefunct(ctx, e.Client, name) })
+	if err := e.removeOnce(ctx, c, false); err != nil || !withData {
+		return err
+	}
+	if err := e.removeOnce(ctx, c, true); err != nil {
+		return fmt.Errorf("%w; Docker cannot remove that container, so restart Docker and try again", err)
+	}
+	return nil
 }
 
 // forEach handles containers in parallel.
@@ -93,11 +112,11 @@ func (e *Engine) removeOnce(ctx context.Context, c *Cluster, withData bool) erro
 	return errors.Join(errs...)
 }
 
-// RemoveContainer removes a container and its anonymous volumes, unless it is gone or is being removed.
+// RemoveContainer removes a container and its anonymous volumes, unless it is gone or [Defunct].
 // It kills one that is running, so stop an application first.
 func RemoveContainer(ctx context.Context, engine *client.Client, id string) error {
 	err := engine.ContainerRemove(ctx, id, container.RemoveOptions{Force: true, RemoveVolumes: true})
-	if ignoreMissing(err) == nil || cerrdefs.IsConflict(err) {
+	if ignoreMissing(err) == nil || cerrdefs.IsConflict(err) || IsDefunct(ctx, engine, id) {
 		return nil
 	}
 	return fmt.Errorf("remove container %s: %w", id, err)

@@ -125,15 +125,22 @@ func (l *Link) ensureRunning(
 	join *network.NetworkingConfig,
 ) (agent.Process, error) {
 	name := l.Owner.Name() + suffix
-	found, err := l.Engine.ContainerInspect(ctx, name)
-	if err == nil && found.State.Running && found.Config.Image == config.Image {
-		return ProcessOf(found), nil
+	existing, err := l.findOwn(ctx, suffix)
+	if err != nil {
+		return agent.Process{}, err
+	}
+	var found container.InspectResponse
+	for _, c := range existing {
+		found, err = l.Engine.ContainerInspect(ctx, c.ID)
+		if err == nil && found.State.Running && found.Config.Image == config.Image {
+			return ProcessOf(found), nil
+		}
 	}
 	if err := l.removeOwn(ctx, suffix); err != nil {
 		return agent.Process{}, err
 	}
 	config.Labels = l.Owner.Labels(dockerhost.RoleAgent)
-	created, err := l.Engine.ContainerCreate(ctx, config, host, join, nil, name)
+	created, err := dockerhost.CreateContainer(ctx, l.Engine, config, host, join, name)
 	if err == nil {
 		err = l.Engine.ContainerStart(ctx, created.ID, container.StartOptions{})
 	}
@@ -157,14 +164,19 @@ func (l *Link) Remove(ctx context.Context) error {
 	return l.removeOwn(ctx, agentSuffix, nodeSuffix, proxySuffix)
 }
 
-// removeOwn removes the containers with these suffixes, if they belong to this cluster.
-func (l *Link) removeOwn(ctx context.Context, suffixes ...string) error {
-	found, err := l.Engine.ContainerList(ctx, container.ListOptions{All: true, Filters: dockerhost.OwnedBy(l.Owner.ID)})
-	for _, c := range found {
-		for _, suffix := range suffixes {
-			if slices.Contains(c.Names, "/"+l.Owner.Name()+suffix) {
-				err = errors.Join(err, dockerhost.RemoveContainer(ctx, l.Engine, c.ID))
-			}
+// findOwn returns the containers with a suffix, if they belong to this cluster.
+func (l *Link) findOwn(ctx context.Context, suffix string) ([]container.Summary, error) {
+	own := dockerhost.OwnedBy(l.Owner.ID)
+	own.Add("name", dockerhost.NamePattern(l.Owner.Name()+suffix))
+	return l.Engine.ContainerList(ctx, container.ListOptions{All: true, Filters: own})
+}
+
+func (l *Link) removeOwn(ctx context.Context, suffixes ...string) (err error) {
+	for _, suffix := range suffixes {
+		found, listErr := l.findOwn(ctx, suffix)
+		err = errors.Join(err, listErr)
+		for _, c := range found {
+			err = errors.Join(err, dockerhost.RemoveContainer(ctx, l.Engine, c.ID))
 		}
 	}
 	return err

@@ -4,6 +4,8 @@ package lifecycle
 
 import (
 	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -88,4 +90,37 @@ func TestEngineShutdownAllowsTheGracePeriod(t *testing.T) {
 	c.stop()
 	restart()
 	want(t, run("docker", "logs", id), "saved")
+}
+
+func TestUnremovableContainersBlockNothing(t *testing.T) {
+	privateEngine(t)
+	c := newCluster(t).serve()
+	c.deploy()
+	c.awaitStarts("1")
+	c.stop()
+	// The engine cannot delete the directory of a container that has an immutable file in it.
+	root := strings.TrimSpace(run("docker", "info", "--format", "{{.DockerRootDir}}"))
+	var pins []string
+	unpin := func() { run("chattr", append([]string{"-i"}, pins...)...) }
+	t.Cleanup(unpin)
+	for id := range strings.FieldsSeq(run("docker", "ps", "--quiet", "--no-trunc")) {
+		pin := filepath.Join(root, "containers", id, "pin")
+		pins = append(pins, pin)
+		e2e.Must(t, os.WriteFile(pin, nil, 0o600))
+		run("chattr", "+i", pin)
+		run("docker", "kill", id)
+	}
+	c.serve().awaitStarts("2")
+	want(t, c.kubectl("delete pod web --grace-period=1 --timeout=1m"), "deleted")
+	c.await("No resources", "get pods")
+	c.stop()
+	want(t, c.kuberow("down"), "They do not affect the cluster")
+	c.serve().deploy()
+	c.awaitStarts("3")
+	c.stop()
+	unpin()
+	c.kuberow("down")
+	if left := run("docker", "ps", "--all", "--quiet"); strings.TrimSpace(left) != "" {
+		t.Errorf("these containers are left: %s", left)
+	}
 }
