@@ -119,3 +119,19 @@ func TestCommandsWarnBesideRescuedWrites(t *testing.T) {
 		s.enter("KUBEROW_DATA_DIR=copy kuberow " + command + " 2>&1 | grep 'rescued that cluster.db lacks'")
 	}
 }
+
+// The student had created a ConfigMap. The archive leaves out pki/.
+func TestADrillOfAnEarlierReleaseResumes(t *testing.T) {
+	t.Parallel()
+	u := newUser(t)
+	archive, err := filepath.Abs("../../testdata/768a19b/drill.tar.gz")
+	e2e.Must(t, err)
+	u.run("tar -xvzf '"+archive+"'", "drill.json")
+	terminal, _ := u.start("./kuberow drill")
+	terminal.Until("[y/N] ")
+	terminal.Type("")
+	terminal.Until("drill 7 $ ")
+	terminal.Type("kubectl get configmap notes -o name; kuberow drill solution")
+	terminal.Until("configmap/notes")
+	terminal.Until("requested 500 CPUs")
+}
