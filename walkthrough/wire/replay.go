@@ -105,11 +105,10 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 	if s.ended.IsZero() || errors.Is(err, errCannotRun) || ctx.Err() != nil {
 		return false, err
 	}
-	report := f.Compare(s.run)
-	if err == nil && len(report) > 0 && f.PassesUndecoded(s.run) {
+	if f.MaskEscaped(s.run) {
 		fmt.Fprintf(p.Out, "Warning: %s contains a Secret's value. To mask it, add --update.\n", d.path)
-		report = nil
 	}
+	report := f.Compare(s.run)
 	if err == nil && len(report) == 0 {
 		if f.Requests() == 0 {
 			fmt.Fprintln(p.Out, "The output is as recorded. The commands sent no request that is compared.")

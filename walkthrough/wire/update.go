@@ -87,7 +87,7 @@ func (p *Replay) firstRun(
 		plan.format = f.Format
 	}
 	s, err = p.runOnce(ctx, d, f, plan)
-	passes = err == nil && mayPass && len(f.Compare(s.run)) == 0
+	passes = err == nil && !f.MaskEscaped(s.run) && mayPass && len(f.Compare(s.run)) == 0
 	if !passes && s.isTrial() && s.contacted && ctx.Err() == nil { // test pods may end differently
 		s, err = p.runOnce(ctx, d, f, runPlan{format: currentFormat})
 	}

@@ -13,7 +13,7 @@ type stage func(text string) string
 // A replacer replaces known values, the longest first.
 type replacer struct {
 	byStart [256][]replacement // by the first byte
-	decodes bool               // see hideEscaped
+	decodes bool               // it has secrets, which hideEscaped looks for
 }
 
 type replacement struct {

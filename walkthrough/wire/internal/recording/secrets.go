@@ -28,7 +28,6 @@ type secrets struct {
 	// nestedOnly is like keys, for the values that only format 4 masks.
 	nestedOnly map[string]string
 	decoded    map[string]bool // the passwords of URLs, without their escapes
-	undecoded  bool            // see PassesUndecoded
 
 	readPacked bool // see secrets_packed.go
 }
@@ -204,9 +203,9 @@ func (s *secrets) replacer(at time.Time, inOutput bool, format int) *replacer {
 			}
 		}
 	}
-	r := &replacer{decodes: len(forms) > 0 && !s.undecoded}
+	r := &replacer{decodes: len(forms) > 0}
 	for value := range s.decoded {
-		if r.decodes && forms[value] == "" {
+		if forms[value] == "" {
 			forms[value] = hashedSecret(value)
 		}
 	}

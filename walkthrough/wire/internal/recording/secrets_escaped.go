@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // Clients disagree on which characters of a password to escape, and how. But all of their spellings decode to the
@@ -120,14 +121,28 @@ func hideEscaped(text string, known *replacer, next stage) string {
 	return replaceOccurrences(text, found, next)
 }
 
-// PassesUndecoded reports whether a file would pass if escaped secrets stayed readable, as earlier releases left some.
-func (f *File) PassesUndecoded(run *Run) bool {
-	set := func(undecoded bool) {
-		run.mu.Lock()
-		defer run.mu.Unlock()
-		run.secrets.undecoded = undecoded
+// MaskEscaped masks the secrets of a run that an earlier release left readable in a file, and reports whether there
+// were any.
+func (f *File) MaskEscaped(run *Run) (found bool) {
+	run.mu.Lock()
+	defer run.mu.Unlock()
+	known := run.secrets.replacer(time.Now(), false, f.Format)
+	decoded := &replacer{}
+	for value := range run.secrets.decoded {
+		decoded.add(replacement{value: value, with: hashedSecret(value)})
 	}
-	set(true)
-	defer set(false)
-	return len(f.Compare(run)) == 0
+	mask := func(lines []line) {
+		for i, l := range lines {
+			lines[i].text = decoded.replace(l.text, func(rest string) string { return hideEscaped(rest, known, unchanged) })
+			found = found || lines[i].text != l.text
+		}
+	}
+	for _, step := range f.Steps {
+		mask(step.output)
+		for _, r := range step.requests {
+			mask(r.sent)
+			mask(r.answer)
+		}
+	}
+	return found
 }

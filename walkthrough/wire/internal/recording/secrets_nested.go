@@ -28,7 +28,8 @@ func (s *secrets) learnNested(key, value string) {
 	for _, m := range labeledPassword.FindAllStringSubmatch(value, -1) {
 		if password := strings.Join(m[1:], ""); len(password) >= shortest {
 			s.learn(key, password)
-			if plain, err := url.PathUnescape(password); err == nil && plain != password {
+			plain, _ := url.PathUnescape(password) // empty if it is not escaped in that way
+			if plain != password && len(plain) >= shortest {
 				s.decoded[plain] = true
 			}
 		}
