@@ -26,6 +26,9 @@ var knownEscapings = []escaping{
 	{"%", regexp.MustCompile(`^%[[:xdigit:]]{2}`), decodePercent},
 	{"%+", regexp.MustCompile(`^(%[[:xdigit:]]{2}|\+)`), decodePercent},
 	{`\`, backslashSequence, decodeBackslash},
+	{`\`, backslashSequence, decodeCodePoint},                                          // YAML and Python
+	{"%", regexp.MustCompile(`^%(u[[:xdigit:]]{2})?[[:xdigit:]]{2}`), decodeCodePoint}, // JavaScript's escape
+	{"\n\\", regexp.MustCompile(`^\\?\n +`), unfold},
 	{"&", regexp.MustCompile(`^&#?\w+;`), html.UnescapeString},
 	{"'", regexp.MustCompile(`^'(\\''|"'"'|')`), firstByte}, // shells, YAML and SQL
 	{`"`, regexp.MustCompile(`^""`), firstByte},             // CSV
@@ -49,7 +52,39 @@ func decodeBackslash(sequence string) string {
 	if err == nil || json.Unmarshal([]byte(`"`+sequence+`"`), &plain) == nil { // only JSON has surrogate pairs
 		return plain
 	}
+	if strings.EqualFold(sequence, `\e`) {
+		return "\x1b"
+	}
 	return sequence[1:]
+}
+
+// decodeCodePoint reads a hexadecimal number as a character instead of a byte.
+func decodeCodePoint(sequence string) string {
+	n, err := strconv.ParseUint(strings.TrimLeft(sequence, `%\xu`), 16, 16)
+	if isOtherEscape := sequence[0] == '\\' && sequence[1] != 'x'; err != nil || isOtherEscape {
+		return decodeBackslash(sequence)
+	}
+	return string(rune(n))
+}
+
+// unfold joins the lines of a long YAML string.
+func unfold(sequence string) string {
+	if sequence[0] == '\n' {
+		return " "
+	}
+	return ""
+}
+
+// foldedLength returns the length of a text's first line, with the indented lines that may continue it.
+func foldedLength(text string) (n int) {
+	const shortestFolded, longest = 40, 64 << 10
+	for line := range strings.Lines(text) {
+		n += len(line)
+		if len(line) < shortestFolded || n > longest || !strings.HasPrefix(text[n:], " ") {
+			break
+		}
+	}
+	return n
 }
 
 // apply decodes a text. offsets has the position in text of each decoded byte and of the end; it is nil if text has
@@ -89,11 +124,13 @@ func findEscaped(text string, known *replacer, layers int) (found []occurrence) 
 	if layers == 0 {
 		return nil
 	}
+	var tried []string
 	for _, e := range knownEscapings {
 		decoded, offsets := e.apply(text)
-		if offsets == nil {
+		if offsets == nil || slices.Contains(tried, decoded) {
 			continue
 		}
+		tried = append(tried, decoded)
 		for _, o := range append(known.find(decoded), findEscaped(decoded, known, layers-1)...) {
 			o.start = offsets[o.start]
 			o.end = offsets[o.end]
@@ -110,8 +147,8 @@ func hideEscaped(text string, known *replacer, next stage) string {
 		return next(text)
 	}
 	var found []occurrence
-	start := 0
-	for line := range strings.Lines(text) {
+	for start := 0; start < len(text); {
+		line := text[start : start+foldedLength(text[start:])]
 		for _, o := range findEscaped(line, known, maxLayers) {
 			found = append(found, occurrence{o.replacement, start + o.start, start + o.end})
 		}

@@ -76,3 +76,15 @@ func TestAnotherEscapingIsADifference(t *testing.T) {
 		}
 	}
 }
+
+// The texts are spelled as kubectl, PyYAML and JavaScript's escape spell them.
+func TestFoldedAndLatinPasswordsAreMasked(t *testing.T) {
+	long := strings.Repeat("x", 70)
+	for _, text := range []string{
+		long + " Otterä\n    Melon", long + ` Otter\xE4\` + "\n  \\ Melon", `"Otter\xE4 Melon"`, "Otter%E4%20Melon",
+	} {
+		if got := printsWithSecret("Otterä Melon", "").Hide(text); strings.Contains(got, "Otter") {
+			t.Errorf("got %q", got)
+		}
+	}
+}
