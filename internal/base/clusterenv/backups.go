@@ -40,7 +40,11 @@ func (h *linkedHome) remember(copied []string) {
 	}
 	entries := slices.Sorted(maps.Keys(h.linked)) // dotfiles first
 	for _, entry := range entries {
-		if !slices.Contains(copied, entry) {
+		matches := func(pattern string) bool {
+			matched, _ := filepath.Match(pattern, entry) // an invalid pattern matches nothing
+			return matched
+		}
+		if !slices.ContainsFunc(copied, matches) {
 			continue
 		}
 		// The commands cannot read an unreadable directory either.

@@ -37,7 +37,8 @@ type Home struct {
 	links   *linkedHome // or this is nil
 	reason  error       // for using links
 
-	mu sync.Mutex
+	mu     sync.Mutex
+	server []byte // the line of the private kubeconfig that has the address
 }
 
 // A place pairs the user's home directory with the directory that holds the private .kube.
@@ -170,7 +171,7 @@ func (h *Home) RealPaths(text string) string {
 
 // namespaceSymptom matches the errors of sudo, pkexec, snaps, Podman, SSH and rm that the mount causes.
 var namespaceSymptom = regexp.MustCompile(`owned by uid|uid is not 0|setuid|snap-confine|newuidmap|` +
-	`Bad owner or permissions|\.kube\b.*resource busy`)
+	`Bad owner or permissions|\.kube\b.*resource busy|cross-device.*\.kube`)
 
 // Advice returns a note for a command that has failed, or "" if nothing points to the Home as the cause.
 func (h *Home) Advice(output string) string {
@@ -203,6 +204,7 @@ func (h *Home) Close() {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	h.keepForeignConfig()
 	if h.mount != nil {
 		h.mount.close()
 	} else {

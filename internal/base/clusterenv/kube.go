@@ -1,21 +1,27 @@
 package clusterenv
 
 import (
+	"bytes"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 )
 
 const kubeDir = ".kube"
 
 // fillKube puts copies in the private .kube. With a link, a script's "cp $KUBECONFIG ~/.kube/config" would fail.
-func (p place) fillKube(kubeconfig string) error {
+func (h *Home) fillKube(kubeconfig string) error {
 	config, err := os.ReadFile(kubeconfig)
 	if err != nil {
 		return err
 	}
-	root, err := os.OpenRoot(p.dir) // so that no link that a command has made leads to the user's kubeconfig
+	h.keepForeignConfig()
+	h.server = serverLine.Find(config)
+	root, err := os.OpenRoot(h.dir) // so that no link that a command has made leads to the user's kubeconfig
 	if err != nil {
 		return err
 	}
@@ -28,13 +34,28 @@ func (p place) fillKube(kubeconfig string) error {
 		return root.Rename(draft, kubeDir+"/"+name)
 	}
 	if entries, _ := fs.ReadDir(root.FS(), kubeDir); len(entries) == 0 {
-		if preferences, err := os.ReadFile(filepath.Join(p.real, kubeDir, "kuberc")); err == nil {
+		if preferences, err := os.ReadFile(filepath.Join(h.real, kubeDir, "kuberc")); err == nil {
 			if err := write("kuberc", preferences); err != nil {
 				return err
 			}
 		}
 	}
 	return write("config", config)
+}
+
+var serverLine = regexp.MustCompile(`server: \S+`)
+
+// keepForeignConfig renames a config for another server, which a command may have moved here, so that it is not discarded.
+func (h *Home) keepForeignConfig() {
+	root, err := os.OpenRoot(h.dir)
+	if err != nil {
+		return
+	}
+	defer root.Close()
+	const name = kubeDir + "/config"
+	if config, _ := root.ReadFile(name); len(config) > 0 && !bytes.Contains(config, h.server) {
+		_ = root.Rename(name, fmt.Sprintf("%s-%.4x", name, sha256.Sum256(config))) // a command may just have removed it
+	}
 }
 
 // clearKube removes what belongs to the cluster, and reports whether that was all. Nothing moves to the user's .kube.

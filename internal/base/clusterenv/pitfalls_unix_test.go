@@ -75,6 +75,9 @@ func TestCommandsThatNeedTheFallback(t *testing.T) {
 		"sudo id": true, "ls | xargs sudo rm": true, "ls && mount /mnt": true, "ls | yq .": true, "wrapper": true,
 		"sh 'my scripts/run.sh'": true, "make all": true, `rm -rf "$HOME/.kube"`: true, "mv ~/.kube ~/old": true,
 		"helm install mount .": false, "sh plain.sh": false, "kubectl apply -f pod.yaml": false, "doas id": false,
+		"sh -c make": true, "${SUDO:-sudo} id": true, "timeout 9 mount": true, "cd bin && sh ./wrapper": true,
+		`D="$HOME/.kube"; rm -rf "$D"`: true, "cd; rm -r .kube": true, `echo "no sudo here"; ls`: false,
+		"echo a | sudo tee b": true, `D=~/.kube; rm "$D"/config`: false,
 		"rm ~/.kube/config": false, "mv config ~/.kube/": false,
 	} {
 		if got := obstacle("bin", line, false); (got != nil) != want {
@@ -104,5 +107,25 @@ func TestAdviceNamesTheLink(t *testing.T) {
 func TestUnknownModeIsRejected(t *testing.T) {
 	if _, err := OpenHome(with(newUser(t), ModeVariable, "link"), Commands{}, t.Output()); err == nil {
 		t.Error("a misspelled mode was accepted")
+	}
+}
+
+func TestMovedFilesSurvive(t *testing.T) {
+	for script, check := range map[string]string{
+		`mv ~/dir/file ~/.kube/config`:                                  "cat ~/.kuberow-homes/kept-*/.kube/config-*",
+		`SRC=dir; cp -a "$HOME/$SRC" backup; rm "$HOME/$SRC"/*`:         "cat ~/.kuberow-homes/kept-*/dir/file",
+		`cp -a ~/d* .; rm ~/dir/*`:                                      "cat ~/.kuberow-homes/kept-*/dir/file",
+		`echo inner >~/file; mv ~/file ~/dir/rc; ln -s ~/dir/rc ~/file`: "cat ~/file",
+	} {
+		user := newUser(t)
+		shell(t, user, "echo server: private >~/kubeconfig")
+		home, err := OpenHome(user, Commands{Lines: []string{script}}, t.Output())
+		env, buildErr := Build(user, Cluster{Kubeconfig: filepath.Join(lookup(user, "HOME"), "kubeconfig")}, home)
+		if err := errors.Join(err, buildErr); err != nil {
+			t.Fatal(err)
+		}
+		shell(t, env, script)
+		home.Close()
+		expect(t, user, check, "inner")
 	}
 }

@@ -118,6 +118,7 @@ func (r *restoration) move(name string) error {
 		return err
 	}
 	existing, missing := os.Lstat(to)
+	_, broken := os.Stat(from) // as after "mv ~/a ~/dir; ln -s ~/dir/a ~/a"
 	replacesLink := missing == nil && existing.Mode()&written.Mode()&fs.ModeSymlink != 0
 	switch {
 	case errors.Is(missing, fs.ErrNotExist):
@@ -125,7 +126,7 @@ func (r *restoration) move(name string) error {
 		return missing
 	case isDir(to) && written.IsDir():
 		return r.merge(name)
-	case isDir(to) && !replacesLink:
+	case isDir(to) && !replacesLink, broken != nil:
 		return r.setAside(from, name)
 	case !existing.ModTime().Before(r.opened) && existing.ModTime().After(written.ModTime()): // the user's is newer
 		return r.setAside(from, name)

@@ -2,6 +2,7 @@ package clusterenv
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -15,9 +16,16 @@ import (
 // A command cannot leave a user namespace, and cannot safely run twice. So whether it needs the fallback has to be
 // decided from its text. That is a guess, which [Home.Advice] and [ModeVariable] let the user correct.
 
-const maxScripts = 100
+const (
+	maxScripts = 100
+	// prefixWords matches what may stand before a program's name.
+	prefixWords = `(?:(?:if|then|else|do|while|until|exec|env|time|timeout|nice|nohup|xargs|\w*sh|\w+=[\w./]*|[-\d]\w*) +["']?)*`
+)
 
-// scripts holds command lines and the scripts that they name, without comments.
+// taskFiles holds the files in which task runners find their commands.
+var taskFiles = map[string]string{"make": "Makefile", "npm": "package.json", "yarn": "package.json"}
+
+// scripts holds command lines and the scripts that they name, without comments and messages.
 type scripts struct {
 	env  []string
 	dir  string
@@ -28,13 +36,17 @@ var (
 	scriptWord = regexp.MustCompile(`[\pL\pN_~$./+{}-]+`)
 	quotedText = regexp.MustCompile(`"([^"\n]+)"|'([^'\n]+)'`)
 	comment    = regexp.MustCompile(`(?m)(^|[ \t])#([^!\n].*)?$`)
-	scriptName = regexp.MustCompile(`\.(\w*sh|bats|py|rb|pl|[cm]?js|mk)$|[Mm]akefile$`)
+	scriptName = regexp.MustCompile(`\.(\w*sh|bats|py|rb|pl|[cm]?js|mk)$|[Mm]akefile$|package\.json$`)
 	// firstWord matches a word that is run, rather than one that is an argument.
-	firstWord = regexp.MustCompile("(?m)(?:^|[;|&(`]|\\b(?:if|then|else|do|exec|env) |-\\w*c [\"'])[ \t@!]*([\\w./-]+)")
+	firstWord = regexp.MustCompile("(?m)(?:^|[;|&(`]|:-|sh -\\w*c [\"']?)[ \t@!]*" + prefixWords + `([\w./-]+)`)
+	// printedText matches what a script prints without passing it to another command.
+	printedText  = regexp.MustCompile("(?m)\\b(?:echo|printf) [^;|&>(`\\n]*(;|&|>&|$)")
+	assignment   = regexp.MustCompile(`(\w+)=["']?([^\s"';]+)`)
+	changesDir   = regexp.MustCompile(`(?:\bcd| -C) +"?([^\s"';|&)]+)`)
+	kubeVariable = regexp.MustCompile(`(?m)(\w+)=\S*/\.kube/?($|[\s"';}])`)
 	// homeEntry matches a path that ends directly in the home directory.
 	homeEntry     = regexp.MustCompile(`(?m)(?:~|\$HOME|\$\{HOME\})"?/([^\s/"';|&<>():]+)/?(?:$|[\s"';|&<>():])`)
 	copyCommand   = regexp.MustCompile(`\b(cp|mv|tar|rsync)\s[^;|&\n]*`)
-	removesKube   = regexp.MustCompile(`(?m)\b(rm|rmdir|mv)( +-\S+)* +\S*/\.kube/?($|[\s"';|&)])`)
 	needPrivilege = []string{"sudo", "doas", "pkexec", "podman", "buildah"} // the last two run newuidmap
 )
 
@@ -55,7 +67,7 @@ func readScripts(env []string, commands Commands) scripts {
 	queue := []script{{commands.Dir, strings.Join(commands.Lines, "\n")}}
 	seen := map[string]bool{}
 	for i := 0; i < len(queue) && i < maxScripts; i++ {
-		text := comment.ReplaceAllString(queue[i].text, "")
+		text := printedText.ReplaceAllString(comment.ReplaceAllString(queue[i].text, ""), "$1")
 		s.text += text + "\n"
 		for _, path := range s.namedFiles(queue[i].dir, text) {
 			if seen[path] {
@@ -77,14 +89,21 @@ func (s scripts) namedFiles(dir, text string) (paths []string) {
 	for _, m := range quotedText.FindAllStringSubmatch(text, -1) {
 		words = append(words, m[1]+m[2])
 	}
-	for _, word := range words {
-		// The second is for a path such as $(dirname $0)/lib.sh.
-		paths = append(paths, s.file(word), filepath.Join(dir, filepath.Base(word)))
-	}
 	for _, m := range firstWord.FindAllStringSubmatch(text, -1) {
 		paths = append(paths, s.program(m[1]))
-		if m[1] == "make" {
-			paths = append(paths, s.file("Makefile"))
+		if name, found := taskFiles[m[1]]; found {
+			words = append(words, name)
+		}
+	}
+	dirs := []string{dir}
+	for _, m := range changesDir.FindAllStringSubmatch(text, -1) {
+		dirs = append(dirs, s.file(m[1]))
+	}
+	slices.Sort(words)
+	for _, word := range slices.Compact(words) {
+		paths = append(paths, s.file(word))
+		for _, dir := range dirs { // also for a path such as $(dirname $0)/lib.sh
+			paths = append(paths, filepath.Join(dir, filepath.Base(word)))
 		}
 	}
 	return paths
@@ -117,7 +136,7 @@ func (s scripts) program(word string) string {
 
 // obstacle returns why the commands would not work with the mount, or nil.
 func (s scripts) obstacle(keepsPrivileges bool) error {
-	if removesKube.MatchString(s.text) {
+	if s.removesKube() {
 		return errors.New("they remove or rename ~/.kube")
 	}
 	programs := []string{"helm", "kubectl"} // which compiled programs run too
@@ -145,6 +164,14 @@ func (s scripts) obstacle(keepsPrivileges bool) error {
 	return nil
 }
 
+func (s scripts) removesKube() bool {
+	path := `(\S*/)?\.kube`
+	for _, m := range kubeVariable.FindAllStringSubmatch(s.text, -1) {
+		path += `|\$\{?` + m[1] + `\}?`
+	}
+	return regexp.MustCompile(`(?m)\b(rm|rmdir|mv)( +-\S+)* +"?(` + path + `)/?"?($|[\s';|&)])`).MatchString(s.text)
+}
+
 // namedEntries returns the entries of the home directory that a text names as a whole.
 func namedEntries(text string) (names []string) {
 	for _, m := range homeEntry.FindAllStringSubmatch(text, -1) {
@@ -155,10 +182,17 @@ func namedEntries(text string) (names []string) {
 	return names
 }
 
-// copiedEntries returns the names that the commands may copy or move, with or without ~/ before them.
+// copiedEntries returns patterns for the entries of the home directory that the commands may copy or move.
 func (s scripts) copiedEntries() (names []string) {
+	values := map[string]string{"HOME": "~"}
+	expand := func(text string) string {
+		return os.Expand(text, func(name string) string { return cmp.Or(values[name], lookup(s.env, name)) })
+	}
+	for _, m := range assignment.FindAllStringSubmatch(s.text, -1) {
+		values[m[1]] = expand(m[2])
+	}
 	for _, command := range copyCommand.FindAllString(s.text, -1) {
-		names = slices.Concat(names, namedEntries(command), strings.Fields(command))
+		names = slices.Concat(names, namedEntries(expand(command)), scriptWord.FindAllString(command, -1))
 	}
 	return names
 }
