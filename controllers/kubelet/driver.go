@@ -2,6 +2,7 @@ package kubelet
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -9,6 +10,9 @@ import (
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/internal/podsupport"
 )
+
+// errInProgress means that a hook or a stop has not finished. The driver has arranged a sync that repeats the call.
+var errInProgress = errors.New("the operation is in progress")
 
 // driver is everything that differs between the two kinds of runtime. New chooses one, and no other code tests which.
 //
@@ -35,10 +39,9 @@ type driver interface {
 	runProbe(w *worker, pod *corev1.Pod, c specContainer, r *Container, kind probeKind, p *probeState) time.Time
 	readinessProbe(pod *corev1.Pod, c *corev1.Container) *corev1.Probe
 
-	// Hooks. beforeStop runs the preStop hook and waits for the container's turn. It returns the rest of the grace
-	// period, or errStopping if a later sync has to continue.
-	postStart(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string) (failed bool)
-	finishPostStart(ctx context.Context, w *worker) (done bool)
+	// Hooks. Either may return errInProgress. postStart returns the message of a hook that failed. beforeStop runs the
+	// preStop hook, waits for the container's turn, and returns the rest of the grace period.
+	postStart(ctx context.Context, w *worker, h *postStartHook) (failure string, err error)
 	beforeStop(ctx context.Context, w *worker, s stopRequest) (time.Duration, error)
 
 	// Which fields of a pod the runtime applies.

@@ -13,23 +13,10 @@ import (
 // has run; its failure kills the container. A preStop hook runs before the stop
 // signal and its time counts against the grace period; its failure is only told.
 
-// postStart runs the hook of a container that has just started, and says whether it failed.
-func (k blocking) postStart(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, id string) (failed bool) {
-	message, err := k.runHook(ctx, w, pod, c, id, c.Lifecycle.PostStart)
-	if err == nil || ctx.Err() != nil {
-		return false
-	}
-	// The message may hold secrets of the answer: it goes into the status, not into an event.
-	k.event(pod, c.fieldPath(), corev1.EventTypeWarning, "FailedPostStartHook", "PostStartHook failed")
-	w.report(c.Name, reason{reasonPostStart, message})
-	if err := k.killContainer(ctx, w, c, id, "FailedPostStartHook", nil, nil); err != nil {
-		k.engineFailed(ctx, w, "stop container", err)
-	}
-	return true
+func (k blocking) postStart(ctx context.Context, w *worker, h *postStartHook) (failure string, err error) {
+	failure, _ = k.runHook(ctx, w, h.pod, h.container, h.id, h.container.Lifecycle.PostStart) // failure quotes the error
+	return failure, ctx.Err()
 }
-
-// finishPostStart has nothing to do, because postStart has waited for the hook.
-func (blocking) finishPostStart(context.Context, *worker) bool { return true }
 
 func (k blocking) beforeStop(ctx context.Context, w *worker, s stopRequest) (time.Duration, error) {
 	c, left := s.container, s.grace

@@ -19,6 +19,10 @@ type plan struct {
 	kill    []kill
 	start   []specContainer
 	end     bool // nothing is left to run: stop what still does (sidecars) and the sandbox
+
+	// carryOut removes the steps that are done, and keeps its place here.
+	hook     *postStartHook // of the container that started last, until it has finished
+	progress bool           // a container has started or stopped
 }
 
 // kill is a running container that has to end, and why.

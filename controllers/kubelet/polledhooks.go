@@ -2,7 +2,6 @@ package kubelet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -13,17 +12,6 @@ import (
 
 // The hooks and the termination of simulated containers. They follow hooks.go and terminate.go, but keep their
 // progress in the worker instead of waiting.
-
-// errStopping means that a simulated container has not stopped yet. Another sync is already scheduled.
-var errStopping = errors.New("the container is stopping")
-
-// pendingHook is a postStart hook in progress. No other container of the pod starts in the meantime.
-type pendingHook struct {
-	container specContainer
-	id        string
-	since     time.Time
-	failed    bool // and the container is being stopped
-}
 
 // containerStop is the progress of stopping one container.
 type containerStop struct {
@@ -66,49 +54,25 @@ func (k *polled) pollHook(
 	return result, done
 }
 
-// postStart only notes the hook. finishPostStart runs it.
-func (k *polled) postStart(_ context.Context, w *worker, _ *corev1.Pod, c specContainer, id string) (failed bool) {
-	if c.Lifecycle.PostStart.Sleep == nil || !k.sim.KeepsReady() {
-		w.setPostStart(&pendingHook{container: c, id: id, since: k.Clock.Now()})
-	}
-	return false
-}
-
-func (w *worker) setPostStart(h *pendingHook) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.postStart = h
-}
-
-// finishPostStart continues the pending postStart hook, and reports whether the pod may proceed.
-func (k *polled) finishPostStart(ctx context.Context, w *worker) bool {
-	h := w.postStart
-	if h == nil {
-		return true
-	}
+func (k *polled) postStart(_ context.Context, w *worker, h *postStartHook) (failure string, err error) {
 	c := h.container
-	if !h.failed {
-		result, done := k.pollHook(w, c, h.id, "PostStart hook", c.Lifecycle.PostStart, h.since)
-		if !done {
-			return false
-		}
-		if h.failed = result.Err != nil; h.failed {
-			k.event(w.pod, c.fieldPath(), corev1.EventTypeWarning, "FailedPostStartHook", "PostStartHook failed")
-			message := fmt.Sprintf("Lifecycle hook for Container %q in Pod %q failed - error: %v, message: %q",
-				c.Name, describe(w.pod), result.Err, result.Output)
-			w.report(c.Name, reason{reasonPostStart, message})
-		}
+	if c.Lifecycle.PostStart.Sleep != nil && k.sim.KeepsReady() {
+		return "", nil
 	}
-	if h.failed && k.killContainer(ctx, w, c, h.id, "FailedPostStartHook", nil, nil) != nil {
-		return false
+	result, done := k.pollHook(w, c, h.id, "PostStart hook", c.Lifecycle.PostStart, h.since)
+	if !done {
+		return "", errInProgress
 	}
-	w.setPostStart(nil)
-	return k.refresh(ctx, w) == nil
+	if result.Err != nil {
+		failure = fmt.Sprintf("Lifecycle hook for Container %q in Pod %q failed - error: %v, message: %q",
+			c.Name, describe(h.pod), result.Err, k.outputWithoutSecrets(h.pod, result.Output))
+	}
+	return failure, nil
 }
 
 func (k *polled) beforeStop(_ context.Context, w *worker, s stopRequest) (time.Duration, error) {
 	if !k.stopIsDue(w, s.container, s.id, s.grace, s.order) {
-		return 0, errStopping
+		return 0, errInProgress
 	}
 	return s.grace, nil
 }

@@ -61,9 +61,6 @@ func (w *worker) probeSpec(c *corev1.Container, kind probeKind) *corev1.Probe {
 
 // verdict says what a probe found; a container without it passes. Called with mu held.
 func (w *worker) verdict(id string, kind probeKind) (verdict, *corev1.Probe) {
-	if kind == startupProbe && w.postStart != nil && w.postStart.id == id {
-		return unknown, nil
-	}
 	if p := w.probes[probeKey{id, kind}]; p != nil {
 		return p.verdict, p.spec
 	}
@@ -151,7 +148,7 @@ func (k *Kubelet) probeOne(w *worker, pod *corev1.Pod, c specContainer, r *Conta
 	}
 	startup, _ := w.verdict(r.ID, startupProbe)
 	waits := kind != startupProbe && startup != passing && startup != adopted // its result brings us here again
-	ending := pod.DeletionTimestamp != nil && kind != readinessProbe
+	ending := w.mustEnd() && kind != readinessProbe
 	if p.busy || p.held || p.resting || w.stopped || ending || waits {
 		w.mu.Unlock()
 		return due

@@ -45,7 +45,7 @@ func TestSimulationModes(t *testing.T) {
 			"", "Unready", "Ready", "statuscode: 500"},
 		"failed hook": {sleeper + "lifecycle: {postStart: {exec: {command: ['false']}}}", "",
 			"Error", "Ready", "FailedPostStartHook"},
-		"slow hook": {sleeper + "lifecycle: {postStart: {sleep: {seconds: 99}}}", "", "Unready", "Ready", ""},
+		"slow hook": {sleeper + "lifecycle: {postStart: {sleep: {seconds: 99}}}", "", "ContainerCreating", "Ready", ""},
 		"waiting init": {sleeper, "initContainers: [{name: i, image: busybox, " + shell("until ls /x; do sleep 1; done") + "}]",
 			"PodInitializing", "Ready", ""},
 		"root":           {sleeper, "securityContext: {runAsNonRoot: true}", "CreateContainerConfigError", "Ready", ""},

@@ -29,17 +29,55 @@ const (
 	reasonInitializing = "PodInitializing"
 )
 
-// startContainer tries to start the next attempt of a container. started says
-// that the runtime's state changed, failed that the container does not run.
-func (k *Kubelet) startContainer(ctx context.Context, w *worker, c specContainer) (started, failed bool) {
+// postStartHook is the hook of a container that has just started. No other container of the pod starts during it.
+type postStartHook struct {
+	pod       *corev1.Pod
+	container specContainer
+	id        string
+	since     time.Time
+}
+
+// startNext tries to start the plan's next container, and adds its postStart hook to the plan.
+func (k *Kubelet) startNext(ctx context.Context, w *worker, p *plan) {
+	c := p.start[0]
+	p.start = p.start[1:]
 	w.mu.Lock()
 	pod := w.resize.allocatedPod(w.pod)
 	w.mu.Unlock()
+	id := k.startContainer(ctx, w, pod, c)
+	if id == "" {
+		return
+	}
+	p.progress = true
+	if c.Lifecycle != nil && c.Lifecycle.PostStart != nil {
+		p.hook = &postStartHook{pod, c, id, k.Clock.Now()}
+	}
+}
+
+// finishPostStart runs the plan's hook. If the hook fails, the plan's next step is to kill the container.
+func (k *Kubelet) finishPostStart(ctx context.Context, w *worker, p *plan) error {
+	h := p.hook
+	failure, err := k.driver.postStart(ctx, w, h)
+	if err != nil {
+		return err
+	}
+	p.hook = nil
+	if failure != "" {
+		// The hook's output may contain secrets, so it goes into the status and not into the event.
+		k.event(h.pod, h.container.fieldPath(), corev1.EventTypeWarning, "FailedPostStartHook", "PostStartHook failed")
+		w.report(h.container.Name, reason{reasonPostStart, failure})
+		p.kill = append(p.kill, kill{id: h.id, c: h.container, message: "FailedPostStartHook"})
+	}
+	return nil
+}
+
+// startContainer tries to start the next attempt of a container. It returns the ID, or "" if none has started.
+func (k *Kubelet) startContainer(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer) string {
 	if k.awaitsHandover(ctx, w, pod, c) { // first, because the back-off would count each check as an attempt
-		return false, true
+		return ""
 	}
 	if k.inRestartBackoff(w, pod, c) || k.showsPullError(w, c) {
-		return false, true
+		return ""
 	}
 	if why := k.ensureImages(ctx, w, pod, c); why.Reason != "" {
 		if ctx.Err() == nil {
@@ -48,18 +86,21 @@ func (k *Kubelet) startContainer(ctx context.Context, w *worker, c specContainer
 			}
 			w.report(c.Name, why)
 		}
-		return false, true
+		return ""
 	}
 	if err := k.checkContainer(ctx, pod, c); err != nil {
-		return false, k.startFailed(ctx, w, pod, c, reasonConfig, err)
+		k.startFailed(ctx, w, pod, c, reasonConfig, err)
+		return ""
 	}
 	config, err := k.containerConfig(ctx, w, pod, c)
 	if err != nil {
-		return false, k.startFailed(ctx, w, pod, c, reasonConfig, err)
+		k.startFailed(ctx, w, pod, c, reasonConfig, err)
+		return ""
 	}
 	volumes, err := k.checkClaims(ctx, w, config)
 	if err != nil {
-		return false, k.startFailed(ctx, w, pod, c, reasonCreate, err)
+		k.startFailed(ctx, w, pod, c, reasonCreate, err)
+		return ""
 	}
 	release := k.startSlot(ctx)
 	id, err := k.Runtime.StartContainer(ctx, config)
@@ -68,17 +109,19 @@ func (k *Kubelet) startContainer(ctx context.Context, w *worker, c specContainer
 	switch {
 	case errors.As(err, &notStarted):
 		k.event(pod, c.fieldPath(), corev1.EventTypeNormal, "Created", "Container created")
-		failed = k.startFailed(ctx, w, pod, c, reasonRun, err)
+		k.startFailed(ctx, w, pod, c, reasonRun, err)
 		w.mu.Lock()
 		w.stale = true
 		w.again(k.Clock.Now().Add(showStartError))
 		w.mu.Unlock()
 		k.prune(ctx, w, c.Name)
-		return false, failed
+		return ""
 	case errors.As(err, new(*ConfigError)):
-		return false, k.startFailed(ctx, w, pod, c, reasonConfig, err)
+		k.startFailed(ctx, w, pod, c, reasonConfig, err)
+		return ""
 	case err != nil:
-		return false, k.startFailed(ctx, w, pod, c, reasonCreate, err)
+		k.startFailed(ctx, w, pod, c, reasonCreate, err)
+		return ""
 	}
 	k.event(pod, c.fieldPath(), corev1.EventTypeNormal, "Created", "Container created")
 	k.event(pod, c.fieldPath(), corev1.EventTypeNormal, "Started", "Container started")
@@ -87,10 +130,7 @@ func (k *Kubelet) startContainer(ctx context.Context, w *worker, c specContainer
 	}
 	w.report(c.Name, reason{})
 	k.prune(ctx, w, c.Name)
-	if c.Lifecycle != nil && c.Lifecycle.PostStart != nil {
-		return true, k.driver.postStart(ctx, w, pod, c, id)
-	}
-	return true, false
+	return id
 }
 
 // retryStart is when a start that failed for its configuration is tried again.
@@ -100,14 +140,13 @@ const retryStart = 10 * time.Second
 const showStartError = time.Second
 
 // startFailed records why a container did not start.
-func (k *Kubelet) startFailed(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, why string, err error) bool {
+func (k *Kubelet) startFailed(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer, why string, err error) {
 	if ctx.Err() != nil {
-		return true
+		return
 	}
 	k.event(pod, c.fieldPath(), corev1.EventTypeWarning, "Failed", "Error: "+err.Error())
 	w.report(c.Name, reason{why, err.Error()})
 	w.schedule(k.Clock.Now().Add(retryStart))
-	return true
 }
 
 func (w *worker) reasonOf(container string) string {

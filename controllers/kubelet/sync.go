@@ -37,6 +37,9 @@ func (k *Kubelet) sync(ctx context.Context, w *worker) {
 		w.synced = pod.ResourceVersion
 	}
 	w.mu.Unlock()
+	if !gone {
+		k.driver.syncProbes(w) // they continue whatever the pod is waiting for
+	}
 	switch {
 	case gone:
 		k.remove(ctx, w)
@@ -78,15 +81,14 @@ func (k *Kubelet) bringUp(ctx context.Context, w *worker) {
 	k.allocate(ctx, w)
 	mountErr := k.mountVolumes(ctx, w)
 	k.driver.resumeSuspended(ctx, w, mountErr)
+	if w.unfinished != nil && !k.carryOut(ctx, w, *w.unfinished) {
+		return
+	}
 	if mountErr != nil {
 		return
 	}
 	for range maxPasses {
-		if !k.driver.finishPostStart(ctx, w) {
-			return
-		}
 		k.applyResize(ctx, w)
-		k.driver.syncProbes(w)
 		w.mu.Lock()
 		p := makePlan(planInput{pod: w.resize.allocatedPod(w.pod), sandbox: w.sandbox, probes: w.verdict, resize: w.resize})
 		w.mu.Unlock()
@@ -114,31 +116,56 @@ func (k *Kubelet) carryOut(ctx context.Context, w *worker, p plan) (progress boo
 	if p.sandbox {
 		return k.makeSandbox(ctx, w, p.changed)
 	}
-	for _, x := range p.kill {
-		if err := k.killContainer(ctx, w, x.c, x.id, x.message, x.grace, nil); err != nil {
-			k.engineFailed(ctx, w, "stop container", err)
-			return false
-		}
-		progress = true
+	w.unfinished = nil
+	switch err := k.takeSteps(ctx, w, &p); {
+	case errors.Is(err, errInProgress):
+		w.unfinished = new(p)
+		return false
+	case err != nil:
+		k.engineFailed(ctx, w, "stop container", err)
+		return false
+	case !p.progress:
+		return false
 	}
-	for _, c := range p.start {
-		started, failed := k.startContainer(ctx, w, c)
-		progress = progress || started
-		if w.postStart != nil {
-			break
-		}
-		if failed && c.kind == initContainer && !isSidecar(c.Container) {
-			return false
+	if err := k.refresh(ctx, w); err != nil {
+		k.engineFailed(ctx, w, "inspect pod", err)
+		return false
+	}
+	k.driver.syncProbes(w)
+	k.driver.wake(w.key)
+	return true
+}
+
+// takeSteps kills and starts a plan's containers in order. After errInProgress, another call continues where it stopped.
+func (k *Kubelet) takeSteps(ctx context.Context, w *worker, p *plan) error {
+	for {
+		switch {
+		case len(p.kill) > 0:
+			x := p.kill[0]
+			if err := k.killContainer(ctx, w, x.c, x.id, x.message, x.grace, nil); err != nil {
+				return err
+			}
+			p.kill = p.kill[1:]
+			p.progress = true
+		case p.hook != nil:
+			if err := k.finishPostStart(ctx, w, p); err != nil {
+				return err
+			}
+		case len(p.start) > 0:
+			k.startNext(ctx, w, p)
+		default:
+			return nil
 		}
 	}
-	if progress {
-		if err := k.refresh(ctx, w); err != nil {
-			k.engineFailed(ctx, w, "inspect pod", err)
-			return false
-		}
-		k.driver.wake(w.key)
+}
+
+// abandonPlan drops the unfinished plan of a pod that must stop, and finds the containers that the plan has started.
+func (k *Kubelet) abandonPlan(ctx context.Context, w *worker) error {
+	if w.unfinished == nil {
+		return nil
 	}
-	return progress
+	w.unfinished = nil
+	return k.refresh(ctx, w)
 }
 
 // makeSandbox runs the pod's sandbox; when an older one died, what is left of it is stopped first.
@@ -199,7 +226,7 @@ func (k *Kubelet) startSlot(ctx context.Context) func() {
 
 // engineFailed has a pod tried again soon after the runtime refused something.
 func (k *Kubelet) engineFailed(ctx context.Context, w *worker, what string, err error) {
-	if ctx.Err() != nil || errors.Is(err, errStopping) {
+	if ctx.Err() != nil || errors.Is(err, errInProgress) {
 		return
 	}
 	now := k.Clock.Now()

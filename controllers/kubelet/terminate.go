@@ -32,6 +32,10 @@ func grace(pod *corev1.Pod) time.Duration {
 
 // terminate stops everything of a pod and keeps what describe and logs show.
 func (k *Kubelet) terminate(ctx context.Context, w *worker) {
+	if err := k.abandonPlan(ctx, w); err != nil {
+		k.engineFailed(ctx, w, "inspect pod", err)
+		return
+	}
 	w.mu.Lock()
 	pod, s, done := w.pod, w.sandbox, w.stopped
 	w.ending = true
@@ -154,6 +158,10 @@ func later(a, b time.Time) time.Time {
 // remove makes the runtime forget a pod that the API has no more. One that was
 // deleted with force may still run: it is stopped first.
 func (k *Kubelet) remove(ctx context.Context, w *worker) {
+	if err := k.abandonPlan(ctx, w); err != nil {
+		k.engineFailed(ctx, w, "inspect pod", err)
+		return
+	}
 	w.mu.Lock()
 	pod, s := w.pod, w.sandbox
 	w.mu.Unlock()

@@ -30,6 +30,8 @@ type worker struct {
 	certificates map[string]*podCertificate // by volume/path; only sync uses it
 	reviewed     bool                       // by reviewAdopted; only sync uses it
 
+	unfinished *plan // the rest of a plan that waits for a hook or a stop; only sync uses it
+
 	earlierMounts []string // volumes that the pod mounted under an earlier server; constant once pod is set
 
 	mu sync.Mutex // guards all below
@@ -66,7 +68,6 @@ type worker struct {
 	preemptor        types.UID // the critical pod that waits for this one to stop
 
 	// Set only by the polled driver. Its workers run inside Step, which may therefore read these without mu.
-	postStart  *pendingHook
 	stops      map[string]*containerStop // by container ID
 	resumption resumption
 
@@ -217,7 +218,8 @@ func (w *worker) report(container string, r reason) {
 	w.reasons[container] = r
 }
 
-// refresh asks the runtime for the pod's sandbox.
+// refresh asks the runtime for the pod's sandbox. As upstream, the status does not show a plan halfway: a container is
+// not Running during its postStart hook, or Completed between a kill and its restart.
 func (k *Kubelet) refresh(ctx context.Context, w *worker) error {
 	s, ok, err := k.Runtime.Sandbox(ctx, w.uid)
 	if err != nil {
@@ -226,10 +228,13 @@ func (k *Kubelet) refresh(ctx context.Context, w *worker) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.stale = false
-	if ok {
+	w.again(s.Next)
+	switch {
+	case w.unfinished != nil:
+		return nil
+	case ok:
 		w.sandbox = &s
-		w.again(s.Next)
-	} else {
+	default:
 		w.sandbox = nil
 	}
 	w.dropOld()
