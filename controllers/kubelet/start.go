@@ -73,10 +73,10 @@ func (k *Kubelet) finishPostStart(ctx context.Context, w *worker, p *plan) error
 
 // startContainer tries to start the next attempt of a container. It returns the ID, or "" if none has started.
 func (k *Kubelet) startContainer(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer) string {
-	if k.awaitsHandover(ctx, w, pod, c) { // first, because the back-off would count each check as an attempt
+	if k.awaitsHandover(ctx, w, pod, c) {
 		return ""
 	}
-	if k.inRestartBackoff(w, pod, c) || k.showsPullError(w, c) {
+	if k.awaitsExitStatus(w, c) || k.inRestartBackoff(w, pod, c) || k.showsPullError(w, c) {
 		return ""
 	}
 	if why := k.ensureImages(ctx, w, pod, c); why.Reason != "" {
@@ -105,9 +105,12 @@ func (k *Kubelet) startContainer(ctx context.Context, w *worker, pod *corev1.Pod
 	release := k.startSlot(ctx)
 	id, err := k.Runtime.StartContainer(ctx, config)
 	release()
-	var notStarted *StartError
+	notStarted := errors.As(err, new(*StartError))
+	if err == nil || notStarted {
+		w.countRestart(c, k.Clock.Now())
+	}
 	switch {
-	case errors.As(err, &notStarted):
+	case notStarted:
 		k.event(pod, c.fieldPath(), corev1.EventTypeNormal, "Created", "Container created")
 		k.startFailed(ctx, w, pod, c, reasonRun, err)
 		w.mu.Lock()
@@ -157,8 +160,50 @@ func (w *worker) reasonOf(container string) string {
 
 func restartKey(c specContainer) string { return "restart/" + c.Name + "/" + c.Image }
 
-// inRestartBackoff says whether a container that ended has to wait, and counts
-// the attempt when it has not.
+// exitStatusTimeout keeps containers restarting while the API rejects their pod's status.
+const exitStatusTimeout = 5 * time.Second
+
+// awaitsExitStatus reports whether a container has exited, and the pod's status does not show that yet. As upstream, a
+// watcher then sees Error or Completed before the restart or back-off. The status update causes the next sync.
+func (k *Kubelet) awaitsExitStatus(w *worker, c specContainer) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	last := w.sandbox.latest(c.Name)
+	if last == nil || last.State != StateExited {
+		return false
+	}
+	if shown := lastEnd(oldContainerStatus(w.pod, c.Name)); shown != nil && shown.ContainerID == last.ID {
+		return false
+	}
+	now := k.Clock.Now()
+	if w.exitStatusBy.IsZero() {
+		w.exitStatusBy = now.Add(exitStatusTimeout)
+	}
+	if !now.Before(w.exitStatusBy) {
+		return false
+	}
+	w.again(w.exitStatusBy)
+	return true
+}
+
+// endOf returns when an attempt exited, or when it was created if it never started.
+func endOf(c *Container) time.Time {
+	if c.Finished.IsZero() {
+		return c.Created
+	}
+	return c.Finished
+}
+
+// countRestart lengthens the back-off after a new attempt. A failed pull is no attempt, and has its own back-off.
+func (w *worker) countRestart(c specContainer, now time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if last := w.sandbox.ended(c.Name); last != nil {
+		w.backoffOf(restartKey(c)).next(endOf(last), now)
+	}
+}
+
+// inRestartBackoff reports whether a container that has exited must wait for its restart.
 func (k *Kubelet) inRestartBackoff(w *worker, pod *corev1.Pod, c specContainer) bool {
 	now := k.Clock.Now()
 	w.mu.Lock()
@@ -167,12 +212,8 @@ func (k *Kubelet) inRestartBackoff(w *worker, pod *corev1.Pod, c specContainer) 
 	if last == nil {
 		return false
 	}
-	ended := last.Finished
-	if ended.IsZero() { // it was created, but did not start
-		ended = last.Created
-	}
 	b := w.backoffOf(restartKey(c))
-	if t := b.until(ended, now); !t.IsZero() {
+	if t := b.until(endOf(last), now); !t.IsZero() {
 		if w.reasons[c.Name].Reason != reasonCrashLoop {
 			k.event(pod, c.fieldPath(), corev1.EventTypeWarning, "BackOff",
 				fmt.Sprintf("Back-off restarting failed container %s in pod %s", c.Name, describe(pod)))
@@ -182,7 +223,6 @@ func (k *Kubelet) inRestartBackoff(w *worker, pod *corev1.Pod, c specContainer) 
 		w.again(t)
 		return true
 	}
-	b.next(ended, now)
 	return false
 }
 

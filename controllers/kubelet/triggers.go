@@ -51,11 +51,14 @@ func reasonForStatus(pod *corev1.Pod, status *corev1.PodStatus) string {
 	return ""
 }
 
-// exitsAndRestarts grows by one when a container exits, and by one when it is restarted.
+// exitsAndRestarts grows when a container exits, when it backs off, and when it is restarted.
 func exitsAndRestarts(status *corev1.PodStatus) (n int32) {
 	for _, c := range slices.Concat(status.InitContainerStatuses, status.ContainerStatuses) {
-		n += 2 * c.RestartCount
-		if c.State.Terminated != nil || c.State.Waiting != nil && c.LastTerminationState.Terminated != nil {
+		n += 3 * c.RestartCount
+		if lastEnd(&c) != nil {
+			n++
+		}
+		if c.State.Waiting != nil && c.State.Waiting.Reason == reasonCrashLoop {
 			n++
 		}
 	}

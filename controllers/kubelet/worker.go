@@ -75,7 +75,8 @@ type worker struct {
 	retryAt   time.Time // after a runtime error, stale alone causes no sync before this
 	measureAt time.Time // when emptyDirs are next compared with their limits
 
-	handoverBy time.Time // when other pods stop waiting for its volumes; zero until one waits
+	handoverBy   time.Time // when other pods stop waiting for its volumes; zero until one waits
+	exitStatusBy time.Time // when restarts stop waiting for a status update; zero after each update of the pod
 }
 
 // reason is what a waiting container says.
@@ -115,6 +116,9 @@ func (w *worker) observe(pod *corev1.Pod) {
 	defer w.mu.Unlock()
 	old := w.pod
 	w.pod = pod
+	if old != nil && old.ResourceVersion != pod.ResourceVersion {
+		w.exitStatusBy = time.Time{}
+	}
 	w.volumesStale = w.volumesStale || w.dirty || changesVolumes(old, pod)
 	if old != nil && old.DeletionTimestamp != nil && pod.DeletionTimestamp == nil { // a snapshot was restored
 		w.ending, w.stopped = false, false
