@@ -38,6 +38,9 @@ type Config struct {
 	KeySeed io.Reader
 	// NoProbeDelay ignores initialDelaySeconds, so that a test need not wait for pods that cannot fail.
 	NoProbeDelay bool
+	// EarlyStartupProbes also tries a startup probe as soon as its delay is over, and ignores a failure then. A test
+	// whose clock stands still would otherwise wait forever for the first period.
+	EarlyStartupProbes bool
 	// History, if set, lets a simulated container keep its inputs when the simulator restarts.
 	History History
 }

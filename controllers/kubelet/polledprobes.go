@@ -35,7 +35,7 @@ func (k *polled) runProbe(
 		k.probed(w, pod, c, key, p, probeResult{ok: failure == "", output: failure})
 		return k.settle(w, p, until)
 	}
-	if until, held := w.holdsProbe(k.Clock.Now(), r.ID, kind, p.spec); held {
+	if until, held := w.holdsProbe(k.Clock.Now(), r.ID, kind, p); held {
 		return until
 	}
 	action, err := k.probeAction(w, pod, c, p.spec)
@@ -103,8 +103,7 @@ func (k *polled) probeAction(w *worker, pod *corev1.Pod, c specContainer, p *cor
 func (w *worker) wakeProbes(now time.Time) {
 	for _, p := range w.probes {
 		if p.resting && p.due.Before(now) {
-			period := time.Duration(max(p.spec.PeriodSeconds, 1)) * time.Second
-			p.due = now.Add(period - now.Sub(p.due)%period)
+			p.due = now.Add(period(p.spec) - now.Sub(p.due)%period(p.spec))
 		}
 		p.resting = false
 	}

@@ -157,14 +157,14 @@ func (r *resumption) isSuspended(id string) bool {
 
 // holdsProbe reports whether a probe must not run yet, and when it may if that is known. A command that starts again
 // gets its startup probe and its initial delay again, or the restart of the simulator would fail its liveness probe.
-func (w *worker) holdsProbe(now time.Time, id string, kind probeKind, spec *corev1.Probe) (until time.Time, held bool) {
+func (w *worker) holdsProbe(now time.Time, id string, kind probeKind, p *probeState) (until time.Time, held bool) {
 	if w.resumption.isSuspended(id) {
 		return time.Time{}, true
 	}
-	if kind == readinessProbe || w.resumption.at.IsZero() {
+	if kind == readinessProbe || p.early || w.resumption.at.IsZero() {
 		return time.Time{}, false
 	}
-	if until = w.resumption.at.Add(time.Duration(spec.InitialDelaySeconds) * time.Second); now.Before(until) {
+	if until = nextTick(p.spec, w.resumption.at, w.resumption.at); now.Before(until) {
 		return until, true
 	}
 	w.mu.Lock()

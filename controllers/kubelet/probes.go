@@ -46,6 +46,7 @@ type probeState struct {
 	busy    bool // a goroutine runs it
 	resting bool // simulated: it passes, and nothing has happened that could change that
 	held    bool // it has said all it will say of this attempt
+	early   bool // its next run precedes the regular ones, and counts only if it passes
 }
 
 // probeSpec finds the probe of a container.
@@ -77,14 +78,49 @@ func (w *worker) verdict(id string, kind probeKind) (verdict, *corev1.Probe) {
 }
 
 // initialVerdict is what holds before the first result.
-func (k *Kubelet) initialVerdict(kind probeKind, c *Container) verdict {
+func (k *Kubelet) initialVerdict(pod *corev1.Pod, kind probeKind, c *Container) verdict {
 	switch {
 	case kind == livenessProbe:
 		return passing
+	case kind == startupProbe:
+		if old := oldContainerStatus(pod, c.Name); old != nil && old.ContainerID == c.ID && isStarted(old) {
+			return adopted
+		}
 	case c.Started.Before(k.started.Add(-10 * time.Second)):
 		return adopted
 	}
 	return unknown
+}
+
+func isStarted(s *corev1.ContainerStatus) bool { return s.Started != nil && *s.Started }
+
+// newProbeState schedules a probe's first run. As upstream, only readiness is probed as soon as its delay is over.
+func (k *Kubelet) newProbeState(pod *corev1.Pod, c *Container, kind probeKind, spec *corev1.Probe) *probeState {
+	p := &probeState{spec: spec, verdict: k.initialVerdict(pod, kind, c), due: c.Started.Add(initialDelay(spec))}
+	switch {
+	case k.NoProbeDelay:
+		p.due = c.Started
+	case kind == readinessProbe, k.driver.keepsReady():
+	case kind == startupProbe && k.EarlyStartupProbes:
+		p.early = true
+	default:
+		p.due = nextTick(spec, c.Started, k.Clock.Now())
+	}
+	return p
+}
+
+func initialDelay(p *corev1.Probe) time.Duration {
+	return time.Duration(p.InitialDelaySeconds) * time.Second
+}
+func period(p *corev1.Probe) time.Duration {
+	return time.Duration(max(p.PeriodSeconds, 1)) * time.Second
+}
+
+// nextTick returns the first tick of a probe's timer that is later than both now and the initial delay. Upstream's
+// timer starts just before the container, so the tick that would coincide with the end of the delay comes too early.
+func nextTick(p *corev1.Probe, started, now time.Time) time.Time {
+	elapsed := max(now.Sub(started), initialDelay(p))
+	return started.Add(elapsed.Truncate(period(p))).Add(period(p))
 }
 
 // probe starts what is due, and says when the next is, zero when a result will.
@@ -137,19 +173,15 @@ func (w *worker) hasProbes() bool {
 // probeOne runs one probe when it is its time, and says when that is otherwise.
 func (k *Kubelet) probeOne(w *worker, pod *corev1.Pod, c specContainer, r *Container, kind probeKind, spec *corev1.Probe, now time.Time) (due time.Time) {
 	w.mu.Lock()
-	key := probeKey{r.ID, kind}
-	p := w.probes[key]
-	if p == nil {
-		p = &probeState{spec: spec, verdict: k.initialVerdict(kind, r), due: r.Started.Add(time.Duration(spec.InitialDelaySeconds) * time.Second)}
-		if k.NoProbeDelay {
-			p.due = r.Started
-		}
-		w.probes[key] = p
-	}
 	startup, _ := w.verdict(r.ID, startupProbe)
 	waits := kind != startupProbe && startup != passing && startup != adopted // its result brings us here again
+	key := probeKey{r.ID, kind}
+	if w.probes[key] == nil && !waits {
+		w.probes[key] = k.newProbeState(pod, r, kind, spec)
+	}
+	p := w.probes[key]
 	ending := w.mustEnd() && kind != readinessProbe
-	if p.busy || p.held || p.resting || w.stopped || ending || waits {
+	if waits || ending || w.stopped || p.busy || p.held || p.resting {
 		w.mu.Unlock()
 		return due
 	}
@@ -172,12 +204,20 @@ type probeResult struct {
 
 // probed counts a result against the thresholds, and reports whether the verdict has changed.
 func (k *Kubelet) probed(w *worker, pod *corev1.Pod, c specContainer, key probeKey, p *probeState, r probeResult) bool {
-	k.probeEvent(pod, c, key.kind, r)
+	discarded := p.early && !r.ok
+	if !discarded {
+		k.probeEvent(pod, c, key.kind, r)
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	p.busy = false
-	period := time.Duration(max(p.spec.PeriodSeconds, 1)) * time.Second
-	p.due = k.Clock.Now().Add(period)
+	p.early = false
+	if discarded {
+		started := p.due.Add(-initialDelay(p.spec))
+		p.due = nextTick(p.spec, started, k.Clock.Now())
+		return false
+	}
+	p.due = k.Clock.Now().Add(period(p.spec))
 	if w.probes[key] != p || r.err != nil {
 		return false
 	}

@@ -88,7 +88,7 @@ func TestLivenessProbe(t *testing.T) {
 		t.Errorf("probed before the initial delay: %q", calls)
 	}
 	f.setExec("live")
-	w.pass("l", 5*time.Second)
+	w.pass("l", 10*time.Second)
 	if !w.told("Normal Killing Container c failed liveness probe, will be restarted") || !w.told("Warning Unhealthy Liveness probe failed: output") {
 		t.Errorf("events %q", w.events)
 	}

@@ -98,6 +98,8 @@ func (t *Term) startKubelet(ctx context.Context, runtime kubelet.Runtime) (*kube
 			return t.addresses(node)
 		},
 		Tokens: t.issueToken,
+
+		EarlyStartupProbes: t.Config.Deterministic != "" || t.Config.Ephemeral,
 	})
 	err := k.Start(ctx)
 	t.Leader.Kubelet.Store(k) // after Start, so that no request sees a half-restored pod
