@@ -33,16 +33,21 @@ func (r *Runtime) Exec(ctx context.Context, id string, command []string, s kubel
 	resizing, stop := context.WithCancel(ctx)
 	defer stop()
 	go resize(resizing, s.Resize, func(o container.ResizeOptions) error { return r.engine.ContainerExecResize(ctx, made.ID, o) })
+	output := &execOutput{stdout: s.Stdout, stderr: s.Stderr, started: func() bool {
+		state, err := r.engine.ContainerExecInspect(ctx, made.ID)
+		return err != nil || state.Pid != 0 || state.Running
+	}}
 	if !s.TTY && s.Stdout != nil && s.Stderr != nil {
-		s.Stdout = &execOutput{stdout: s.Stdout, stderr: s.Stderr, started: func() bool {
-			state, err := r.engine.ContainerExecInspect(ctx, made.ID)
-			return err != nil || state.Pid != 0 || state.Running
-		}}
+		s.Stdout = output
 	}
 	if err := join(ctx, stream, s); err != nil {
 		return err
 	}
-	return r.awaitExec(ctx, made.ID)
+	err = r.awaitExec(ctx, made.ID)
+	if err != nil && output.startFailure != "" {
+		return &kubelet.StartError{ID: id, Err: fmt.Errorf("%s: %w", output.startFailure, err)}
+	}
+	return err
 }
 
 // execPollInterval is how often the engine is asked about a command whose streams have closed.
@@ -73,10 +78,12 @@ func (r *Runtime) awaitExec(ctx context.Context, id string) error {
 type execOutput struct {
 	stdout, stderr io.Writer
 	started        func() bool
+	startFailure   string
 }
 
 func (o *execOutput) Write(p []byte) (int, error) {
 	if bytes.HasPrefix(p, []byte("OCI runtime exec failed")) && !o.started() {
+		o.startFailure = string(bytes.TrimSpace(p))
 		return o.stderr.Write(p)
 	}
 	return o.stdout.Write(p)

@@ -1,7 +1,6 @@
 package kubelet
 
 import (
-	"errors"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -48,10 +47,7 @@ func (k *polled) runProbe(
 	if !done {
 		return time.Time{}
 	}
-	if result.Err != nil && !errors.As(result.Err, new(*ExitError)) {
-		result.Output = result.Err.Error()
-	}
-	k.probed(w, pod, c, key, p, probeResult{ok: result.Err == nil, output: result.Output})
+	k.probed(w, pod, c, key, p, resultOf(result.Output, result.Err))
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if p.resting = result.Steady && p.last && p.verdict == passing; p.resting || p.held {

@@ -1,6 +1,7 @@
 package kubelet
 
 import (
+	"errors"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -200,6 +201,19 @@ type probeResult struct {
 	output  string
 	err     error // the probe could not be made: no result
 	warning bool  // ok, but the output should be seen
+}
+
+// resultOf interprets how a probe ended. As with containerd, a command that cannot start has no result.
+func resultOf(output string, err error) probeResult {
+	switch {
+	case err == nil:
+		return probeResult{ok: true, output: output}
+	case errors.As(err, new(*StartError)):
+		return probeResult{err: err}
+	case errors.As(err, new(*ExitError)):
+		return probeResult{output: output}
+	}
+	return probeResult{output: err.Error()}
 }
 
 // probed counts a result against the thresholds, and reports whether the verdict has changed.

@@ -78,12 +78,9 @@ func (k blocking) probeExec(ctx context.Context, c specContainer, id string, a *
 	var out limitedBuffer
 	command := probeCommand(c, a)
 	err := k.Runtime.Exec(ctx, id, command, Streams{Stdout: &out, Stderr: &out})
-	var exit *ExitError
 	switch {
-	case err == nil:
-		return probeResult{ok: true, output: out.String()}
-	case errors.As(err, &exit):
-		return probeResult{output: out.String()}
+	case err == nil, errors.As(err, new(*ExitError)):
+		return resultOf(out.String(), err)
 	case ctx.Err() == context.DeadlineExceeded:
 		return probeResult{output: fmt.Sprintf("command timed out: %q timed out after %s", strings.Join(command, " "), timeout)}
 	}

@@ -47,7 +47,8 @@ type Runtime interface {
 	StopContainer(ctx context.Context, id string, grace time.Duration) error
 	RemoveContainer(ctx context.Context, id string) error
 
-	// Exec runs a command; a non-zero exit status is an *ExitError.
+	// Exec runs a command; a non-zero exit status is an *ExitError. If the command could not start, any such error
+	// is wrapped in a *StartError.
 	Exec(ctx context.Context, id string, command []string, s Streams) error
 	Attach(ctx context.Context, id string, s Streams) error
 	// Logs writes the container's log; it returns at the end, or with Follow when the container has ended.
@@ -127,7 +128,7 @@ type Image struct {
 	Size int64 // bytes; 0 when not known
 }
 
-// StartError says that a container was created, but did not start.
+// StartError says that a container was created but did not start, or that a command in it did not.
 type StartError struct {
 	ID  string
 	Err error

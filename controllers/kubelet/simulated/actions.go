@@ -90,7 +90,7 @@ func (a *action) exec() {
 	c := a.container
 	process, err := c.processes.Start(kernel.Command{Args: a.Command, Stdout: a, Stderr: a, OnExit: a.exited})
 	if err != nil {
-		a.finish(fmt.Errorf("unable to start container process: %w", err), false)
+		a.finish(&kubelet.StartError{ID: c.ID, Err: fmt.Errorf("unable to start container process: %w", err)}, false)
 		return
 	}
 	if a.Timeout > 0 {
