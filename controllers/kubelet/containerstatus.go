@@ -124,6 +124,37 @@ func unlocated(message string) *corev1.ContainerStateTerminated {
 	return &corev1.ContainerStateTerminated{Reason: reasonUnlocated, Message: message, ExitCode: lostExitCode}
 }
 
+func goneWithPod() corev1.ContainerState {
+	return corev1.ContainerState{Terminated: unlocated("The container could not be located when the pod was terminated")}
+}
+
+// endWaitingContainers marks the containers that a stopped pod was about to start as failed. As upstream, those that
+// were behind an init container keep waiting, because the status of that one explains the failure.
+func endWaitingContainers(s *corev1.PodStatus) {
+	inits := s.InitContainerStatuses
+	reached := min(1, len(inits))
+	initialized := true
+	for i := range inits {
+		end := lastEnd(&inits[i])
+		if end != nil {
+			reached = i + 1
+		}
+		initialized = end != nil && end.ExitCode == 0
+	}
+	endWaiting(inits[:reached])
+	if initialized || anyMainStarted(s) {
+		endWaiting(s.ContainerStatuses)
+	}
+}
+
+func endWaiting(statuses []corev1.ContainerStatus) {
+	for i := range statuses {
+		if statuses[i].State.Waiting != nil {
+			statuses[i].State = goneWithPod()
+		}
+	}
+}
+
 // missingStatus tells of a container that the runtime does not have: it waits,
 // or has ended before, or was lost while it ran.
 func missingStatus(in statusInput, c specContainer, old *corev1.ContainerStatus) corev1.ContainerStatus {
@@ -148,7 +179,7 @@ func missingStatus(in statusInput, c specContainer, old *corev1.ContainerStatus)
 	final := in.stopped || c.kind == ephemeralContainer || !restartsAfter(c.Container, in.pod, lostExitCode)
 	switch {
 	case final && old.State.Running != nil:
-		st.State = corev1.ContainerState{Terminated: unlocated("The container could not be located when the pod was terminated")}
+		st.State = goneWithPod()
 	case old.State.Running != nil:
 		st.LastTerminationState.Terminated = unlocated("The container could not be located when the pod was deleted.  The container used to be Running")
 		if in.pod.DeletionTimestamp == nil {

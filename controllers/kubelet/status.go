@@ -72,6 +72,9 @@ func makeStatus(in statusInput) corev1.PodStatus {
 	s.ContainerStatuses = containerStatuses(in, mainContainer, old.ContainerStatuses)
 	s.InitContainerStatuses = containerStatuses(in, initContainer, old.InitContainerStatuses)
 	s.EphemeralContainerStatuses = containerStatuses(in, ephemeralContainer, old.EphemeralContainerStatuses)
+	if in.stopped {
+		endWaitingContainers(&s)
+	}
 	s.AllocatedResources = resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{})
 	s.Resources = podResources(pod)
 
