@@ -44,6 +44,9 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 		c.pin(c.Started)
 	}
 	c.create(config)
+	if err := c.processes.FS.MountError; err != nil && !r.config.KeepReady && !r.reports.resuming {
+		return c.startFailed(err)
+	}
 	if c.pod.spec.Spec.HostPID && c.pod.machine() == nil {
 		c.notSimulated("the node's operating system", "hostPID shows no other processes, and hostPath no system files")
 	}

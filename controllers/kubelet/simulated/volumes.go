@@ -67,6 +67,7 @@ func (c *container) mountVolume(m kubelet.Mount) vfs.Mount {
 	r := c.pod.runtime
 	mount := vfs.Mount{Path: path.Join("/", m.Path), SubPath: m.SubPath, ReadOnly: m.ReadOnly}
 	source := p.volumeSource(m.Volume)
+	mount.Checked = p.knowsFileType(m, source)
 	switch {
 	case m.Persistent != "":
 		mount.Volume = r.storedVolume(m.Persistent)
@@ -90,6 +91,18 @@ func (c *container) mountVolume(m kubelet.Mount) vfs.Mount {
 		mount.Type = "tmpfs"
 	}
 	return mount
+}
+
+// knowsFileType reports whether the source of a mount is a directory here only if it would be one on a real node. The
+// simulator lacks the files of a node, of external storage, and of init containers that it did not run.
+func (p *pod) knowsFileType(m kubelet.Mount, source corev1.VolumeSource) bool {
+	switch {
+	case m.HostPath != "":
+		return false
+	case m.Files != nil, m.SubPath == "":
+		return true
+	}
+	return source.EmptyDir != nil && len(p.spec.Spec.InitContainers) == 0
 }
 
 func (p *pod) volumeSource(name string) corev1.VolumeSource {

@@ -1,6 +1,7 @@
 package vfs
 
 import (
+	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -29,6 +30,7 @@ type Mount struct {
 	SubPath  string // created as a directory if it is missing
 	ReadOnly bool
 	Type     string // what the mount program prints, such as tmpfs; the default is ext4
+	Checked  bool   // MountError reports if it puts a directory on a file, or the reverse
 }
 
 // FS is a container's view of its volumes. Its methods take absolute paths.
@@ -36,6 +38,8 @@ type FS struct {
 	User User
 	// Proc, if set, generates /proc. It receives a path relative to that, and returns nil if there is no such file.
 	Proc func(name string) *ProcFile
+	// MountError describes the first checked mount that Linux would refuse. New mounts it anyway.
+	MountError error
 
 	now    func() time.Time
 	mounts []Mount // sorted by path, so a mount follows those that contain it
@@ -65,11 +69,37 @@ func New(user User, now func() time.Time, mounts ...Mount) *FS {
 			root := m.Volume.root
 			m.Volume.Put(Entry{Path: m.SubPath, Mode: root.mode, UID: root.uid, GID: root.gid, ModTime: now()})
 		}
+		if m.Checked && f.MountError == nil {
+			f.MountError = f.checkMountPoint(m)
+		}
 		f.mounts = append(f.mounts, m)
 		slices.SortStableFunc(f.mounts, byPath)
 	}
 	f.User = user
 	return f
+}
+
+// checkMountPoint expects a path without symbolic links.
+func (f *FS) checkMountPoint(m Mount) error {
+	target := f.locate(m.Path).node
+	if target == nil {
+		return nil
+	}
+	sourceIsDir := true
+	if m.SubPath != "" {
+		source := m.Volume.find(m.SubPath)
+		if source == nil || source.mode&fs.ModeSymlink != 0 {
+			return nil
+		}
+		sourceIsDir = source.mode.IsDir()
+	}
+	switch {
+	case sourceIsDir && target.mode.IsRegular():
+		return fmt.Errorf("cannot mount a directory on the file %s: not a directory", m.Path)
+	case !sourceIsDir && target.mode.IsDir():
+		return fmt.Errorf("cannot mount a file on the directory %s: not a directory", m.Path)
+	}
+	return nil
 }
 
 // mountPoint resolves the symbolic links in the part of name that exists.
