@@ -104,13 +104,13 @@ func (s *Store) pastChanges(ctx context.Context, c *conn, from, to string, after
 		SELECT kv.id, kv.mod_revision, kv.sub, kv.key, kv.create_revision, kv.version, kv.lease,
 		       kv.value, kv.managed_fields, kv.prev_id, kv.request_id,
 		       p.id, p.mod_revision, p.sub, p.create_revision, p.version, p.lease,
-		       p.value, p.managed_fields, p.prev_id, p.request_id, coalesce(q.origin, 0)
+		       p.value, p.managed_fields, p.prev_id, p.request_id, coalesce(q.origin, 0), coalesce(q.user, '')
 		FROM kv INDEXED BY kv_revision LEFT JOIN kv AS p ON p.id = kv.prev_id LEFT JOIN request AS q ON q.id = kv.request_id
 		WHERE kv.mod_revision > ? AND kv.mod_revision <= ? AND `+where+` ORDER BY kv.mod_revision, kv.sub`, append([]any{after, b.through}, args...), func(rows *sql.Rows) error {
 		ch, p := &Change{}, &KV{}
 		var nums [8]sql.NullInt64
 		err := scanMore(rows, &ch.KV, &nums[0], &nums[1], &nums[2], &nums[3], &nums[4], &nums[5], (*content)(&p.Value), (*content)(&p.ManagedFields), &nums[6], &nums[7],
-			&ch.Origin)
+			&ch.Origin, &ch.User)
 		if err != nil {
 			return err
 		}

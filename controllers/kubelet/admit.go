@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apiserver/pkg/authentication/user"
 	resourcehelper "k8s.io/component-helpers/resource"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/klog/v2"
@@ -19,7 +20,7 @@ import (
 )
 
 // A node's own word on a pod that was put on it past the scheduler (its
-// spec.nodeName was set by who made it, or another scheduler sent the Binding): when the pod does not fit, it fails before it starts.
+// spec.nodeName was set by who made it, or another client sent the Binding): when the pod does not fit, it fails before it starts.
 // Real kubelets check every pod; those that the scheduler placed fit here, since
 // it sees the same pods as the nodes do, and looking at all pods for each new one would cost too much.
 
@@ -30,7 +31,7 @@ func (k *Kubelet) admit(ctx context.Context, w *worker) (bool, error) {
 	admissionPending := w.admissionPending
 	w.admissionPending = false
 	w.mu.Unlock()
-	if !fresh || !admissionPending && (pod.Status.StartTime != nil || placedByScheduler(pod)) {
+	if !fresh || !admissionPending && (pod.Status.StartTime != nil || k.placedByScheduler(pod)) {
 		return true, nil
 	}
 	node, err := k.nodeOf(ctx, pod)
@@ -74,8 +75,26 @@ func (k *Kubelet) postponeAdmission(ctx context.Context, w *worker, cause error)
 	k.event(pod, "", corev1.EventTypeWarning, "FailedSync", "Cannot check whether the pod fits its node: "+cause.Error())
 }
 
-func placedByScheduler(p *corev1.Pod) bool {
-	return p.Spec.SchedulerName == corev1.DefaultSchedulerName &&
+// noteBinding remembers who assigned a pod's node, because the pod itself does not show that.
+func (k *Kubelet) noteBinding(change reconcile.Object) {
+	before, _ := change.Prev.(*corev1.Pod)
+	now, _ := change.Now.(*corev1.Pod)
+	switch {
+	case before == nil:
+	case now == nil:
+		k.boundByClient.Delete(before.UID)
+	case before.Spec.NodeName == "" && now.Spec.NodeName != "" && change.User != user.KubeScheduler:
+		k.boundByClient.Store(now.UID, true)
+	}
+}
+
+func (k *Kubelet) isBoundByClient(p *corev1.Pod) bool {
+	_, found := k.boundByClient.Load(p.UID)
+	return found
+}
+
+func (k *Kubelet) placedByScheduler(p *corev1.Pod) bool {
+	return !k.isBoundByClient(p) && p.Spec.SchedulerName == corev1.DefaultSchedulerName &&
 		findCondition(p.Status.Conditions, corev1.PodScheduled) != nil
 }
 
@@ -101,7 +120,9 @@ func (k *Kubelet) usageBefore(ctx context.Context, pod *corev1.Pod, node *corev1
 		case p.UID == pod.UID || p.Spec.NodeName != node.Name || terminalPhase(p.Status.Phase):
 		case k.isPreempted(p):
 			u.victims = append(u.victims, p)
-		case p.Status.StartTime != nil || placedByScheduler(p):
+		case p.Status.StartTime == nil && byArrival(p, pod) > 0 && k.isBoundByClient(pod):
+			// noteBinding may not have seen p yet. If the scheduler placed it, it counted pod.
+		case p.Status.StartTime != nil || k.placedByScheduler(p):
 			u.add(p)
 		case byArrival(p, pod) < 0 && k.rejection(p) == nil:
 			earlier = append(earlier, p)

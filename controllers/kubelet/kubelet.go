@@ -70,7 +70,8 @@ type Kubelet struct {
 
 	networkErr atomic.Pointer[error] // why pods have no network; nil when they do
 
-	lostVolumes sync.Map // UIDs of the missing PersistentVolumes whose claims have been warned
+	lostVolumes   sync.Map // UIDs of the missing PersistentVolumes whose claims have been warned
+	boundByClient sync.Map // UIDs of the pods whose Binding did not come from the scheduler
 
 	mu     sync.Mutex
 	pods   map[types.UID]*worker

@@ -30,7 +30,7 @@ func (k *Kubelet) Controller() reconcile.Controller {
 	return reconcile.Controller{
 		Name: Name, Manager: Name,
 		Keys: reconcile.Watches{
-			reconcile.Pods:                   podKeys,
+			reconcile.Pods:                   k.podKeys,
 			reconcile.Nodes:                  k.nodeKeys,
 			reconcile.ConfigMaps:             k.refKeys("configmap"),
 			reconcile.Secrets:                k.refKeys("secret"),
@@ -50,7 +50,8 @@ func (k *Kubelet) Controller() reconcile.Controller {
 }
 
 // podKeys gives pods that are or were bound.
-func podKeys(_ reconcile.View, o reconcile.Object) []reconcile.Key {
+func (k *Kubelet) podKeys(_ reconcile.View, o reconcile.Object) []reconcile.Key {
+	k.noteBinding(o)
 	for _, obj := range []runtime.Object{o.Now, o.Prev} {
 		if p, ok := obj.(*corev1.Pod); ok && p != nil && p.Spec.NodeName != "" {
 			return []reconcile.Key{{Namespace: p.Namespace, Name: p.Name}}

@@ -118,7 +118,7 @@ func (l *loop) ask(keysOf KeysFunc, v View, o Object) (keys []Key) {
 // object decodes a change. One that makes a row unreadable has no object: the row is not gone. When the row is repaired
 // or deleted, Prev is its last readable version, as if the unreadable ones had not been written.
 func (l *loop) object(v *storeView, gr schema.GroupResource, c *sqlstore.Change) (Object, bool) {
-	o := Object{Resource: gr, Cause: c.Cause()}
+	o := Object{Resource: gr, Cause: c.Cause(), User: c.User}
 	var err error
 	if c.Version != 0 {
 		if o.Now, err = l.decodeChange(gr, &c.KV); err != nil {

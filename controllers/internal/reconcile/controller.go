@@ -89,6 +89,7 @@ type Object struct {
 	Now      runtime.Object // nil when it is gone
 	Prev     runtime.Object // nil when it is new (or at the first pass)
 	Cause    sqlstore.Cause // the kv row of the change; goes into the writes it causes
+	User     string         // who made the change; "" at the first pass
 
 	prevID int64 // kv.id of Prev
 }
