@@ -96,6 +96,19 @@ func limits(name corev1.ResourceName) func(*corev1.PodSpec, *corev1.Container) b
 	}
 }
 
+// hasTinyMemoryLimit finds a limit that runc itself would exceed. Zero means no limit.
+func hasTinyMemoryLimit(p pod) bool {
+	isTiny := func(r corev1.ResourceRequirements) bool {
+		limit := r.Limits[corev1.ResourceMemory]
+		return limit.Sign() > 0 && limit.CmpInt64(1<<20) < 0
+	}
+	hasTiny := func(c corev1.Container) bool { return isTiny(c.Resources) }
+	if p.Resources != nil && isTiny(*p.Resources) {
+		return true
+	}
+	return slices.ContainsFunc(p.InitContainers, hasTiny) || slices.ContainsFunc(p.Containers, hasTiny)
+}
+
 func limitsHugePages(_ *corev1.PodSpec, c *corev1.Container) bool {
 	for name := range c.Resources.Limits {
 		if strings.HasPrefix(string(name), corev1.ResourceHugePagesPrefix) {

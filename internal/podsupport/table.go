@@ -198,9 +198,9 @@ var table = []row{
 				without: CPULimits, when: "CPU is limited", container: limits(corev1.ResourceCPU),
 				message: "The CPU limit is not enforced",
 			},
-			storageLimit, hugePagesLimit,
+			tinyMemoryLimit, storageLimit, hugePagesLimit,
 		),
-		except(storageLimit, hugePagesLimit),
+		except(tinyMemoryLimit, storageLimit, hugePagesLimit),
 	},
 	{
 		fields{"PodSpec": "resources"},
@@ -289,6 +289,11 @@ var (
 	storageLimit = rule{
 		when: "`ephemeral-storage` is limited", container: limits(corev1.ResourceEphemeralStorage),
 		message: "The ephemeral-storage limit is not enforced",
+	}
+	tinyMemoryLimit = rule{
+		outcome: Refused, when: "a memory limit is below `1Mi`", pod: hasTinyMemoryLimit,
+		message: "a memory limit below 1Mi is too low to start a container; " +
+			"use the suffix Mi, because a plain number means bytes, and m thousandths of a byte",
 	}
 	hugePagesLimit = rule{
 		when: "huge pages are limited", container: limitsHugePages, message: "The limit on huge pages is not enforced",

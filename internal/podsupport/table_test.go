@@ -169,6 +169,11 @@ var ruleCases = []struct{ pod, container, want string }{
 	{`securityContext: {sysctls: [{name: kernel.shm_rmid_forced}]}`, ``, "- - Warned"},
 
 	{``, `resources: {limits: {memory: 1Gi, cpu: 1}}`, "- Warned,Warned -"},
+	{``, `resources: {limits: {memory: 256m}}`, "Refused Warned,Refused Refused"},
+	{`initContainers: [{resources: {limits: {memory: 512}}}]`, ``, "Refused Warned,Refused Refused"},
+	{`resources: {limits: {memory: 64Ki}}`, ``, "Refused Warned,Refused Refused,Warned"},
+	{``, `resources: {limits: {memory: 1Mi}, requests: {memory: 256m}}`, "- Warned -"},
+	{``, `resources: {limits: {memory: 0}}`, "- Warned -"},
 	{``, `resources: {requests: {memory: 1Gi, ephemeral-storage: 1Gi}}`, "- - -"},
 	{``, `resources: {limits: {ephemeral-storage: 1Gi}}`, "Warned Warned Warned"},
 	{``, `resources: {limits: {hugepages-2Mi: 2Mi}}`, "Warned Warned Warned"},
