@@ -85,8 +85,11 @@ conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; opti
 		bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$PATTERN" \
 		-tests $(SUITE_TESTS) -node-tools $(NODE_TOOLS) -upstream "$(UPSTREAM)" -results "$(RESULTS)" -- $(SERVE_FLAGS)
 
-nodes: bin/kuberow $(KUBECTL) $(NODE_TOOLS)/kubelet ## Join stock kubelets, and follow the pages on real nodes (Linux, as root); FOCUS selects tests
+nodes: bin/kuberow $(KUBECTL) $(NODE_TOOLS)/kubelet ## Join stock kubelets, and run the manual's pages and the pod lifecycle scripts on them (Linux, as root); FOCUS selects tests
 	$(E2E) go test -tags nodes -vet=off -count=1 -timeout 60m -v -run '$(FOCUS)' ./golden/internal/nodes -node-tools $(abspath $(NODE_TOOLS))
+ifeq ($(filter-out TestStockKubelet%,$(FOCUS)),)
+	$(E2E) go test -tags nodes -v $(PODS) -run '$(or $(FOCUS),TestStockKubelet)' -node-tools $(abspath $(NODE_TOOLS))
+endif
 ifeq ($(filter-out TestExamsOnUpstream,$(FOCUS)),)
 	go test -tags nodes -vet=off -count=1 -timeout 30m -v -run TestExamsOnUpstream ./walkthrough/lab -node-tools $(abspath $(NODE_TOOLS))
 endif

@@ -130,19 +130,18 @@ func goneWithPod() corev1.ContainerState {
 
 // endWaitingContainers marks the containers that a stopped pod was about to start as failed. As upstream, those that
 // were behind an init container keep waiting, because the status of that one explains the failure.
-func endWaitingContainers(s *corev1.PodStatus) {
+func endWaitingContainers(old, s *corev1.PodStatus) {
 	inits := s.InitContainerStatuses
 	reached := min(1, len(inits))
-	initialized := true
 	for i := range inits {
-		end := lastEnd(&inits[i])
-		if end != nil {
+		if lastEnd(&inits[i]) != nil {
 			reached = i + 1
 		}
-		initialized = end != nil && end.ExitCode == 0
 	}
 	endWaiting(inits[:reached])
-	if initialized || anyMainStarted(s) {
+	condition := findCondition(old.Conditions, corev1.PodInitialized)
+	wasInitialized := condition != nil && condition.Status == corev1.ConditionTrue
+	if len(inits) == 0 || wasInitialized {
 		endWaiting(s.ContainerStatuses)
 	}
 }

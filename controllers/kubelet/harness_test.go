@@ -50,6 +50,8 @@ type world struct {
 	again  map[controllers.Key]time.Time
 	events []string // kind reason message, in the order told
 	writes []string // verb subresource name
+
+	onStatus func() // called after each status update
 }
 
 var start = time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
@@ -248,6 +250,9 @@ func (w *world) apply(x controllers.Write) {
 			w.t.Fatal(err)
 		}
 		w.put(x.Resource, p)
+		if w.onStatus != nil {
+			w.onStatus()
+		}
 	default:
 		w.t.Fatalf("unexpected write %s", x.Verb)
 	}

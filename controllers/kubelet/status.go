@@ -73,7 +73,7 @@ func makeStatus(in statusInput) corev1.PodStatus {
 	s.InitContainerStatuses = containerStatuses(in, initContainer, old.InitContainerStatuses)
 	s.EphemeralContainerStatuses = containerStatuses(in, ephemeralContainer, old.EphemeralContainerStatuses)
 	if in.stopped {
-		endWaitingContainers(&s)
+		endWaitingContainers(old, &s)
 	}
 	s.AllocatedResources = resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{})
 	s.Resources = podResources(pod)

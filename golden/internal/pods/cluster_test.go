@@ -33,15 +33,20 @@ type cluster struct {
 	missing   func() (map[string]string, error) // the abilities that the engine lacks
 }
 
-// startCluster starts a server that is stopped, checked and removed after the test and its subtests.
-func startCluster(t *testing.T, flags ...string) *cluster {
-	c := &cluster{bin: t.TempDir(), data: filepath.Join(t.TempDir(), "data")}
-	c.docker = slices.Contains(flags, onDocker)
-	c.separate = slices.Contains(flags, separateNodes)
+// newCluster prepares the clients of a cluster whose data directory will be below dir.
+func newCluster(t *testing.T, dir string) *cluster {
+	c := &cluster{binary: e2e.Kuberow(t), bin: t.TempDir(), data: filepath.Join(dir, "data")}
 	c.missing = sync.OnceValues(c.readMissing)
-	c.binary = e2e.Kuberow(t)
 	e2e.Must(t, os.Symlink(c.binary, filepath.Join(c.bin, "kuberow")))
 	e2e.Must(t, os.Symlink(e2e.Kubectl(t), filepath.Join(c.bin, "kubectl")))
+	return c
+}
+
+// startCluster starts a server that is stopped, checked and removed after the test and its subtests.
+func startCluster(t *testing.T, flags ...string) *cluster {
+	c := newCluster(t, t.TempDir())
+	c.docker = slices.Contains(flags, onDocker)
+	c.separate = slices.Contains(flags, separateNodes)
 	server := e2e.Serve(t, c.kuberow(append([]string{"serve", "--secure-port=0", "--nodes=2"}, flags...)...))
 	t.Cleanup(func() {
 		_ = server.Stop(os.Interrupt) // the check below finds any damage

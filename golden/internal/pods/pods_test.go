@@ -3,7 +3,8 @@
 // Each runtime has one cluster, and each script in testdata has its own namespace, $NS. Scripts name their images as
 // $BUSYBOX, $NGINX and $AGNHOST, and use the commands in commands_test.go in addition to testscript's own.
 // The conditions [docker], [separate] and [ability:NAME] select lines. The scripts in testdata/docker run only on
-// Docker, and those in testdata/separate only with --separate-nodes.
+// Docker, and those in testdata/separate only with --separate-nodes. make nodes runs the scripts about a pod's
+// lifecycle on a stock kubelet too, which shows that they expect the right results.
 package pods
 
 import (
