@@ -55,6 +55,21 @@ func readSuite(output string, r *figures.Result) error {
 	return nil
 }
 
+// readVerdicts is readSuite, with the counts of the differential runs. A failure can end the suite before those.
+func readVerdicts(output string, r *figures.Result) error {
+	if err := readSuite(output, r); err != nil {
+		return err
+	}
+	counts, err := require(output, `: verdicts: (\d+ equal, .*)$`)
+	if err != nil && len(r.FailedTests) == 0 {
+		return err
+	}
+	for _, match := range counts {
+		r.Figures = map[string]string{"verdicts": match[1]}
+	}
+	return nil
+}
+
 // readConformance reads the summary that golden/conformance prints.
 func readConformance(output string, r *figures.Result) error {
 	total, err := require(output, `^total( +\d+ +\d+ +\d+ +\d+)$`)

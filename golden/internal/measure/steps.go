@@ -17,7 +17,7 @@ var steps = []step{
 	{"rootless-podman", ".ci/run make pods-sample ENGINE=rootless-podman", readSuite},
 	{"windows", ".ci/run make test-windows", readSuite},
 	{"fault", "make fault", readSuite},
-	{"scenarios", "make scenarios", readSuite},
+	{"scenarios", "make scenarios", readVerdicts},
 	{"crossings", ".ci/run make crossings", readSuite},
 	{"operator", "make operator", readSuite},
 	{"lessons", "make lessons", readSuite},

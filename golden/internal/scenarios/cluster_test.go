@@ -35,6 +35,8 @@ type cluster struct {
 	client dynamic.Interface
 	worlds sync.Map // by namespace
 
+	isUpstream bool // only upstream gets another placement or sync if it differs
+
 	// rounds counts round trips through the API server, controllers and watches. Waits are measured in rounds, so
 	// they grow with the machine's load, and a stalled cluster never looks settled.
 	rounds atomic.Int64

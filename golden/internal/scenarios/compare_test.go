@@ -15,8 +15,8 @@ type pair struct{ upstream, own *cluster }
 // An outcome has the histories of both sides. They are equal, except perhaps for the last state.
 type outcome struct {
 	upstream, own history
-	difference    string // from upstream's last state to kuberow's
-	stall         string // the entry of a stall, if upstream reached kuberow's state after another sync
+	difference    string   // from upstream's last state to kuberow's
+	stalls        []string // the entries of those that upstream had on the way
 }
 
 // compare runs a plan on both sides, one command at a time, until their states differ.
@@ -43,19 +43,30 @@ func (p pair) compare(commands plan) (o outcome, err error) {
 	phase(commands.start, len(commands.start))
 	phase(commands.random, *steps)
 	phase(commands.finish, len(commands.finish))
-	for _, s := range stalls {
-		if err != nil || !strings.Contains(o.difference, "+ pods/"+s.name+"-") {
-			continue
-		}
-		var equal bool
-		if equal, err = theirs.catchesUp(s, o.own[len(o.own)-1]); equal {
-			o.stall = s.entry
-		}
-	}
 	return o, err
 }
 
-// catchesUp reports whether a world reaches the state of a step after a harmless edit of a workload.
+// confirmStall returns the entry of the stall that explains why upstream's world differs from a step, or "".
+func (w *world) confirmStall(with step, difference string) (string, error) {
+	responsesDiffer := strings.Contains(difference, " "+responsePrefix) // no sync can change that
+	if difference == "" || responsesDiffer || !w.cluster.isUpstream {
+		return "", nil
+	}
+	for _, s := range stalls {
+		if !s.when.MatchString(with.command + "\n" + difference) {
+			continue
+		}
+		switch equal, err := w.catchesUp(s, with); {
+		case err != nil:
+			return "", err
+		case equal:
+			return s.entry, nil
+		}
+	}
+	return "", nil
+}
+
+// catchesUp reports whether a world reaches the state of a step after a harmless edit of an object.
 func (w *world) catchesUp(s stall, with step) (equal bool, err error) {
 	if len(w.list(s.resource)) == 0 {
 		return false, nil
@@ -88,6 +99,14 @@ func (o *outcome) advance(theirs, ours *world, line string) error {
 		got = ours.state(ourResponse)
 		return slices.Equal(want, got)
 	}, theirs, ours)
+	if err != nil {
+		return err
+	}
+	entry, err := theirs.confirmStall(step{line, got}, delta(want, got))
+	if entry != "" {
+		o.stalls = append(o.stalls, entry)
+		want = got
+	}
 	o.upstream = append(o.upstream, step{line, want})
 	o.own = append(o.own, step{line, got})
 	o.difference = delta(want, got)

@@ -16,7 +16,7 @@ var (
 		lastPhaseTransitionTime lastHeartbeatTime endpoints.kubernetes.io/last-change-trigger-time
 		clusterIP clusterIPs podIP podIPs ip node.alpha.kubernetes.io/ttl
 
-		apiVersion namespace generateName scenario template jobTemplate volumeClaimTemplates data affinity tolerations
+		apiVersion namespace generateName scenario template jobTemplate volumeClaimTemplates data
 		projected volumeMounts terminationMessagePath terminationMessagePolicy imagePullPolicy dnsPolicy schedulerName
 		serviceAccount serviceAccountName enableServiceLinks preemptionPolicy terminationGracePeriodSeconds qosClass
 		containerStatuses nodeInfo daemonEndpoints ephemeral`)...)
@@ -24,6 +24,10 @@ var (
 	// random matches UIDs, the times of this run, and pod IPs.
 	random = regexp.MustCompile(`\w{8}(-\w{4}){3}-\w{12}|20[2-9]\d-[\d-]+T[\d:]+Z|192\.0\.2\.\d+`)
 	suffix = regexp.MustCompile(`-[bcdfghj-np-tv-xz24-9]{5}\b`)
+
+	// defaultToleration matches the two that admission adds to almost every pod.
+	defaultToleration = regexp.MustCompile(
+		`^\{effect=NoExecute key=node.kubernetes.io/(not-ready|unreachable) operator=Exists tolerationSeconds=300\}$`)
 
 	lifecycle = regexp.MustCompile(`(?m)^(metadata.deletionTimestamp|spec.nodeName|status).*`)
 )
@@ -92,7 +96,9 @@ func (d describer) value(value any) string {
 		parts = d.fields("", value)
 	case []any:
 		for _, item := range value {
-			parts = append(parts, d.value(item))
+			if text := d.value(item); !defaultToleration.MatchString(text) {
+				parts = append(parts, text)
+			}
 		}
 	case string:
 		if value == "" {

@@ -41,10 +41,18 @@ func TestDifferential(t *testing.T) {
 		e2e.Must(t, os.MkdirAll(*saveDir, 0o755))
 	}
 	p := pair{upstream: watchCluster(t, *upstream), own: own}
+	p.upstream.isUpstream = true
+	counts := &tally{counts: map[verdict]int{}}
+	t.Cleanup(func() { t.Log("verdicts:", counts) })
 	start := func(name string, commands func() plan) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p.check(t, name, commands())
+			v := p.check(t, name, commands())
+			counts.add(v)
+			t.Log("verdict:", v)
+			if v == verdictTiming || v == verdictDifferent {
+				t.Fail()
+			}
 		})
 	}
 	for name, h := range recorded(t) {
@@ -82,7 +90,38 @@ func checkReplay(t *testing.T, own *cluster, h history) {
 	}
 }
 
-func (p pair) check(t *testing.T, name string, commands plan) {
+// A verdict is the result of one run. golden/README.md describes them.
+type verdict string
+
+const (
+	verdictEqual      verdict = "equal"
+	verdictDocumented verdict = "documented"
+	verdictVaries     verdict = "varies"
+	verdictTiming     verdict = "timing"
+	verdictDifferent  verdict = "different"
+)
+
+// A tally counts verdicts. make measure publishes its text.
+type tally struct {
+	mu     sync.Mutex
+	counts map[verdict]int
+}
+
+func (t *tally) add(v verdict) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.counts[v]++
+}
+
+func (t *tally) String() string {
+	var parts []string
+	for _, v := range []verdict{verdictEqual, verdictDocumented, verdictVaries, verdictTiming, verdictDifferent} {
+		parts = append(parts, fmt.Sprint(t.counts[v], " ", v))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (p pair) check(t *testing.T, name string, commands plan) verdict {
 	o, err := p.compare(commands)
 	e2e.Must(t, err)
 	save := func() {
@@ -91,38 +130,42 @@ func (p pair) check(t *testing.T, name string, commands plan) {
 		}
 	}
 	save()
-	if o.difference == "" {
-		t.Logf("equal: %d steps", len(o.own))
-		return
-	}
-	t.Logf("upstream (-) and kuberow (+) after step %d: %s\n%s", len(o.own), o.own[len(o.own)-1].command, o.difference)
-	if reason := p.explain(t, o); reason != "" {
-		t.Log(reason)
-		return
-	}
-	t.Errorf("different: upstream did not reach kuberow's state in %d repeats", *repeats)
-	if *shrinking {
+	v := p.judge(t, o)
+	if v == verdictDifferent && *shrinking {
 		o, err = shrink(o, p.compare)
 		e2e.Must(t, err)
 		save()
 		t.Logf("after shrinking:\n%s\nthe script for testdata/recorded:\n%s", o.difference, o.upstream)
 	}
+	return v
 }
 
-// explain returns the reason why a difference is no failure, or "" if there is none.
-func (p pair) explain(t *testing.T, o outcome) string {
+func (p pair) judge(t *testing.T, o outcome) verdict {
+	for _, entry := range o.stalls {
+		t.Log("upstream needed another sync:", entry)
+	}
+	if o.difference == "" {
+		t.Logf("compared all %d steps", len(o.own))
+		if len(o.stalls) > 0 {
+			return verdictDocumented
+		}
+		return verdictEqual
+	}
+	t.Logf("upstream (-) and kuberow (+) after step %d: %s\n%s", len(o.own), o.own[len(o.own)-1].command, o.difference)
 	if entry := o.documented(); entry != "" {
-		return "documented: " + entry
+		t.Log("the manual says:", entry)
+		return verdictDocumented
 	}
 	varies, err := p.upstream.reproduces(o.own, *repeats)
 	e2e.Must(t, err)
 	if varies {
-		return "varies: upstream also reaches kuberow's state"
+		return verdictVaries
 	}
-	varies, err = p.own.reproduces(o.upstream, min(2, *repeats))
+	// The run has failed. Repeating it only tells a race, which cannot be shrunk, from a constant difference.
+	races, err := p.own.reproduces(o.upstream, min(2, *repeats))
 	e2e.Must(t, err)
-	if varies {
-		return "timing: kuberow also reaches upstream's state"
+	if races {
+		return verdictTiming
 	}
-	return ""
+	return verdictDifferent
 }

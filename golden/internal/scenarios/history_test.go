@@ -104,7 +104,11 @@ func (c *cluster) replay(h history) (string, error) {
 		}, w); err != nil {
 			return "", err
 		}
-		if difference != "" {
+		entry, err := w.confirmStall(s, difference)
+		if err != nil {
+			return "", err
+		}
+		if difference != "" && entry == "" {
 			return fmt.Sprintf("step %d: %s\n%s", i+1, s.command, difference), nil
 		}
 	}

@@ -27,7 +27,7 @@ const (
 )
 
 // do runs the command VERB RESOURCE[/NAME] [ARGUMENT], and returns the response unless that is a plain success.
-// A placement is repeated until its response is the wanted one, if there is one.
+// On upstream, a placement is repeated until its response is the wanted one, if there is one.
 func (w *world) do(line, want string) (response string, err error) {
 	line, resolved := w.resolve(line)
 	verb, rest, _ := strings.Cut(line, " ")
@@ -169,7 +169,7 @@ func (w *world) place(fields, want string) (node string, err error) {
 		}
 		node = "node=" + strings.TrimPrefix(pods[0].field("spec.nodeName"), w.namespace+"-")
 		err = w.api("pods").Delete(w.ctx, name, *metav1.NewDeleteOptions(0))
-		if err != nil || want == "" || node == want {
+		if err != nil || want == "" || node == want || !w.cluster.isUpstream {
 			break
 		}
 	}
