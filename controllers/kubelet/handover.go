@@ -29,7 +29,8 @@ type volumeUserLister interface {
 func (k *Kubelet) awaitsHandover(ctx context.Context, w *worker, pod *corev1.Pod, c specContainer) bool {
 	users, err := k.claimUsers(ctx, pod, c)
 	if err != nil {
-		return k.startFailed(ctx, w, pod, c, reasonCreate, err)
+		k.startFailed(ctx, w, pod, c, reasonCreate, err)
+		return true
 	}
 	now := k.Clock.Now()
 	wasWaiting := w.reasonOf(c.Name) == reasonVolumeInUse
