@@ -142,7 +142,7 @@ func TestMakeStatus(t *testing.T) {
 		{
 			name: "deleted before it ran", pod: testPod(corev1.RestartPolicyAlways, "c"), edit: deleted, stopped: true,
 			want: []string{"Failed", "PodReadyToStartContainers=False PodSandboxNotReady no pod sandbox exists", "Initialized=True", "Ready=False PodFailed",
-				"ContainersReady=False PodFailed", "PodScheduled=True", "c waits ContainerCreating ready=false started=false restarts=0"},
+				"ContainersReady=False PodFailed", "PodScheduled=True", "c ended 137 ready=false started=false restarts=0"},
 		},
 		{
 			name: "deleted and stopped", pod: testPod(corev1.RestartPolicyAlways, "c"), edit: deleted, stopped: true, sandbox: box("c0 exited 0"),

@@ -45,7 +45,7 @@ func TestOnlyAProbeThatReachesThePodCanKillItsContainer(t *testing.T) {
 			}
 		}))
 		w.rest("p")
-		w.pass("p", 5*time.Second)
+		w.pass("p", 6*time.Second)
 		w.awaitEvent(event)
 		if got := w.pod("p").Status.ContainerStatuses[0].RestartCount; got != c.restarts {
 			t.Errorf("%s: %d restarts, want %d", event, got, c.restarts)
