@@ -62,13 +62,15 @@ func (c *cluster) readConditions() (map[string]string, error) {
 	return missing, nil
 }
 
-// condition evaluates [docker], [separate], [podman] and [ability:NAME] in scripts.
+// condition evaluates [docker], [separate], [stock], [podman] and [ability:NAME] in scripts.
 func (c *cluster) condition(name string) (bool, error) {
 	switch name {
 	case "docker":
 		return c.docker, nil
 	case "separate":
 		return c.separate, nil
+	case "stock":
+		return c.stock, nil
 	case "podman":
 		if !c.docker {
 			return false, nil

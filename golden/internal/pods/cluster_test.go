@@ -30,6 +30,7 @@ type cluster struct {
 	bin, data string
 	docker    bool
 	separate  bool
+	stock     bool                              // its nodes run upstream's kubelet
 	missing   func() (map[string]string, error) // the abilities that the engine lacks
 }
 

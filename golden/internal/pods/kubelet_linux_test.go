@@ -34,6 +34,7 @@ func TestStockKubelet(t *testing.T) {
 	files := slices.DeleteFunc(scripts(t, true), func(file string) bool { return !aboutLifecycle.MatchString(file) })
 	machines := &testbed.Cluster{Bed: newBed(t)}
 	c := newCluster(t, machines.Dir)
+	c.stock = true
 	e2e.Must(t, machines.Serve(t.Context(), c.data))
 	e2e.Must(t, machines.Join(t.Context(), "w1"))
 	e2e.Must(t, machines.ConnectPods(t.Context()))
