@@ -39,6 +39,7 @@ func (r *Runtime) Exec(ctx context.Context, id string, command []string, s kubel
 	}}
 	if !s.TTY && s.Stdout != nil && s.Stderr != nil {
 		s.Stdout = output
+		s.Stderr = execErrors{output}
 	}
 	if err := join(ctx, stream, s); err != nil {
 		return err
@@ -87,6 +88,16 @@ func (o *execOutput) Write(p []byte) (int, error) {
 		return o.stderr.Write(p)
 	}
 	return o.stdout.Write(p)
+}
+
+// execErrors notes the error of a command that could not start on Podman, which writes it to stderr.
+type execErrors struct{ output *execOutput }
+
+func (e execErrors) Write(p []byte) (int, error) {
+	if bytes.HasPrefix(p, []byte("Error: ")) && bytes.Contains(p, []byte(": OCI ")) {
+		e.output.startFailure = string(bytes.TrimSpace(p))
+	}
+	return e.output.stderr.Write(p)
 }
 
 // Attach joins the streams of a container's first process.

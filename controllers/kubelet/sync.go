@@ -136,7 +136,7 @@ func (k *Kubelet) carryOut(ctx context.Context, w *worker, p plan) (progress boo
 	return true
 }
 
-// takeSteps kills and starts a plan's containers in order. After errInProgress, another call continues where it stopped.
+// takeSteps kills and starts a plan's containers in order. After errInProgress, another call resumes it.
 func (k *Kubelet) takeSteps(ctx context.Context, w *worker, p *plan) error {
 	for {
 		switch {
