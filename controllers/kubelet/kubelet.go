@@ -38,6 +38,9 @@ type Config struct {
 	KeySeed io.Reader
 	// NoProbeDelay ignores initialDelaySeconds, so that a test need not wait for pods that cannot fail.
 	NoProbeDelay bool
+	// EarlyStartupProbes also tries a startup probe as soon as its delay is over, and ignores a failure then. A test
+	// whose clock stands still would otherwise wait forever for the first period.
+	EarlyStartupProbes bool
 	// History, if set, lets a simulated container keep its inputs when the simulator restarts.
 	History History
 }
@@ -67,7 +70,8 @@ type Kubelet struct {
 
 	networkErr atomic.Pointer[error] // why pods have no network; nil when they do
 
-	lostVolumes sync.Map // UIDs of the missing PersistentVolumes whose claims have been warned
+	lostVolumes   sync.Map // UIDs of the missing PersistentVolumes whose claims have been warned
+	boundByClient sync.Map // UIDs of the pods whose Binding did not come from the scheduler
 
 	mu     sync.Mutex
 	pods   map[types.UID]*worker

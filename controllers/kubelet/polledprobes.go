@@ -1,7 +1,6 @@
 package kubelet
 
 import (
-	"errors"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -35,7 +34,7 @@ func (k *polled) runProbe(
 		k.probed(w, pod, c, key, p, probeResult{ok: failure == "", output: failure})
 		return k.settle(w, p, until)
 	}
-	if until, held := w.holdsProbe(k.Clock.Now(), r.ID, kind, p.spec); held {
+	if until, held := w.holdsProbe(k.Clock.Now(), r.ID, kind, p); held {
 		return until
 	}
 	action, err := k.probeAction(w, pod, c, p.spec)
@@ -48,10 +47,7 @@ func (k *polled) runProbe(
 	if !done {
 		return time.Time{}
 	}
-	if result.Err != nil && !errors.As(result.Err, new(*ExitError)) {
-		result.Output = result.Err.Error()
-	}
-	k.probed(w, pod, c, key, p, probeResult{ok: result.Err == nil, output: result.Output})
+	k.probed(w, pod, c, key, p, resultOf(result.Output, result.Err))
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if p.resting = result.Steady && p.last && p.verdict == passing; p.resting || p.held {
@@ -103,8 +99,7 @@ func (k *polled) probeAction(w *worker, pod *corev1.Pod, c specContainer, p *cor
 func (w *worker) wakeProbes(now time.Time) {
 	for _, p := range w.probes {
 		if p.resting && p.due.Before(now) {
-			period := time.Duration(max(p.spec.PeriodSeconds, 1)) * time.Second
-			p.due = now.Add(period - now.Sub(p.due)%period)
+			p.due = now.Add(period(p.spec) - now.Sub(p.due)%period(p.spec))
 		}
 		p.resting = false
 	}

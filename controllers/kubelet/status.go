@@ -72,6 +72,9 @@ func makeStatus(in statusInput) corev1.PodStatus {
 	s.ContainerStatuses = containerStatuses(in, mainContainer, old.ContainerStatuses)
 	s.InitContainerStatuses = containerStatuses(in, initContainer, old.InitContainerStatuses)
 	s.EphemeralContainerStatuses = containerStatuses(in, ephemeralContainer, old.EphemeralContainerStatuses)
+	if in.stopped {
+		endWaitingContainers(old, &s)
+	}
 	s.AllocatedResources = podresources.Requests(pod, podresources.Options{})
 	s.Resources = podResources(pod)
 
