@@ -3,6 +3,7 @@ package stream
 import (
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -31,6 +32,8 @@ type Handler struct {
 	Fail       func(w http.ResponseWriter, r *http.Request, err error)
 
 	local pipeServer // serves SPDY to the WebSocket v5 translator
+
+	proxied atomic.Uint32 // requests to the proxies of Services
 }
 
 // ServeHTTP chooses by resource and subresource.

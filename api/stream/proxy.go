@@ -138,6 +138,11 @@ func (h *Handler) servicePort(r *http.Request, namespace, name, port string) (*c
 	if err != nil {
 		return nil, 0, err
 	}
+	type backend struct {
+		pod  string
+		port int32
+	}
+	var ready []backend
 	for _, obj := range slices {
 		slice := obj.(*discoveryv1.EndpointSlice)
 		for _, p := range slice.Ports {
@@ -148,14 +153,26 @@ func (h *Handler) servicePort(r *http.Request, namespace, name, port string) (*c
 				if e.TargetRef == nil || e.TargetRef.Kind != "Pod" || (e.Conditions.Ready != nil && !*e.Conditions.Ready) {
 					continue
 				}
-				pod, err := h.pod(r, namespace, e.TargetRef.Name)
-				if err == nil {
-					return pod, *p.Port, nil
-				}
+				ready = append(ready, backend{e.TargetRef.Name, *p.Port})
 			}
 		}
 	}
+	first := h.pick(len(ready))
+	for i := range ready {
+		b := ready[(first+i)%len(ready)]
+		if pod, err := h.pod(r, namespace, b.pod); err == nil {
+			return pod, b.port, nil
+		}
+	}
 	return nil, 0, apierrors.NewServiceUnavailable(fmt.Sprintf("no endpoints available for service %q", name))
+}
+
+// pick returns an index below n. Upstream picks at random. Fibonacci hashing of a counter keeps a deterministic
+// cluster repeatable, and unlike round robin it also spreads every second request, such as a page between its icons.
+func (h *Handler) pick(n int) int {
+	const goldenRatio = 0x9e3779b9 // its fractional part, times 2^32
+	fraction := (h.proxied.Add(1) - 1) * goldenRatio
+	return int(uint64(fraction) * uint64(n) >> 32)
 }
 
 // portName gives the name of the service's port with a number.
