@@ -63,7 +63,9 @@ func ReadSnapshot(ctx context.Context, path string) (s SnapshotFile, err error) 
 	defer c.close()
 	switch version, err := FileVersion(ctx, c.c, path); {
 	case CodeOf(err) == CodeForeign, err == nil && version == 0:
-		return s, &Error{CodeForeign, path + " is not a kuberow snapshot, or its first page is damaged", err}
+		// FileVersion's own advice is about a data directory.
+		return s, newError(CodeForeign,
+			"%s is not a kuberow snapshot, or its first page is damaged; if it is an archive, unpack it first", path)
 	case CodeOf(err) == CodeNewer:
 		return s, err
 	} // what else is wrong the digest tells better

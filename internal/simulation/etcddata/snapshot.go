@@ -80,7 +80,9 @@ func WithFile(name string, snapshot []byte, use func(path string) error) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
+	advice := ""
 	if IsCompressed(snapshot) {
+		advice = "; if it is an archive, unpack it first"
 		r, err := gzip.NewReader(bytes.NewReader(snapshot))
 		if err == nil {
 			snapshot, err = io.ReadAll(io.LimitReader(r, maxUnpacked))
@@ -94,7 +96,7 @@ func WithFile(name string, snapshot []byte, use func(path string) error) error {
 		return err
 	}
 	if err := use(path); sqlstore.CodeOf(err) == sqlstore.CodeForeign {
-		return fmt.Errorf("%s is not a kuberow snapshot", name)
+		return fmt.Errorf("%s is not a kuberow snapshot%s", name, advice)
 	} else if err != nil {
 		return errors.New(strings.ReplaceAll(err.Error(), path, name))
 	}
