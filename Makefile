@@ -60,6 +60,7 @@ fmt: ## Format the Go files
 generate: ## Update generated files
 	cp schema.sql sqlstore/schema.sql
 	go generate ./...
+	go test ./controllers/kubelet/simulated/internal/images -run TestPortsAreCurrent -update
 	go test ./tables -run TestSchemaReference -update
 	go test ./internal/cli -run 'Test(Reference|ModesPage)IsCurrent' -update
 	go test ./internal/podsupport -run TestPageIsCurrent -update

@@ -1,5 +1,11 @@
 package tables
 
+import (
+	"fmt"
+
+	"kuberow/internal/base/imagemodel"
+)
+
 // ruleMacros serve the rules of object_problems. They are expanded like the other macros.
 var ruleMacros = map[string]macro{
 	// {{waited TIMESTAMP}}: the seconds from then until the cluster was last observed.
@@ -59,6 +65,13 @@ var ruleMacros = map[string]macro{
 	// {{upto TEXT; MARK}}: what precedes the first mark, or the whole text if it has none.
 	"upto": {2, "substr(%1, 1, instr(%1 || %2, %2) - 1)"},
 
+	// {{servers}}: the images whose ports are known, as a JSON array of imagemodel.Server.
+	"servers": {0, "'" + imagemodel.ServersJSON + "'"},
+
+	// {{modelname IMAGE}}: the image without its registry and imagemodel.Namespaces, such as /nginx:1.28.
+	"modelname": {1, withoutNamespaces(`'/' || iif({{upto %1; '/'}} GLOB '*[.:]*' OR %1 GLOB 'localhost/*',
+      {{rest %1; '/'}}, %1)`)},
+
 	// {{pairs OBJECT}}: labels as app=web, tier=front.
 	"pairs": {1, "(SELECT group_concat(key || '=' || value, ', ') FROM json_each(%1))"},
 
@@ -84,4 +97,11 @@ var ruleMacros = map[string]macro{
 
 	// {{variable}}: where a row of workload_connections was found, as the subject of a sentence.
 	"variable": {0, "iif(variable = 'its command', 'Its command', 'The variable ' || variable)"},
+}
+
+func withoutNamespaces(expression string) string {
+	for _, namespace := range imagemodel.Namespaces {
+		expression = fmt.Sprintf("replace(%s, '/%s', '/')", expression, namespace)
+	}
+	return expression
 }

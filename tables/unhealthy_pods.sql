@@ -118,17 +118,29 @@ FROM unhealthy_pods AS p
 WHERE c.value ->> '$.name' = s.value ->> '$.name';
 
 -- listening_ports: one row per container of a pod, and port on which it is expected to listen.
--- A port that is declared is only a claim, so three common images with their default configuration count as they are.
+-- A port that is declared is only a claim, so a known image with its default configuration counts as it is.
 CREATE VIEW listening_ports AS
 SELECT c.key, -- the pod's key
   container,
   coalesce(usual.value, declared.value ->> '$.containerPort') AS port, -- the port's number; NULL if none is known
   json_extract(c.json, '$.command', '$.args', '$.env') AS settings -- where its spec could name another port
 FROM container_specs AS c
-LEFT JOIN json_each('{"nginx": 80, "httpd": 80, "redis": 6379}') AS usual
-  ON replace(replace(c.json ->> '$.image', 'docker.io/', ''), 'library/', '') || ':' GLOB usual.key || '[:@]*'
-  AND json_extract(c.json, '$.command', '$.args') = '[null,null]'
-  AND NOT EXISTS (SELECT * FROM json_each(c.json, '$.volumeMounts')
-    WHERE value ->> '$.mountPath' GLOB '/etc*' OR value ->> '$.mountPath' GLOB '*conf*')
+LEFT JOIN json_each((
+  SELECT server.value -> '$.ports'
+  FROM json_each(json_array(c.json ->> '$.image')) AS image
+    CROSS JOIN json_each(json_array({{modelname image.value}} || ':')) AS model
+    CROSS JOIN json_each({{servers}}) AS server
+  WHERE model.value GLOB printf('/%s%s[:@]*', server.value ->> '$.name', ':' || (server.value ->> '$.tag'))
+    -- Outside the simulator, a name such as hello-app may be the user's own program.
+    AND (server.value ->> '$.official'
+        AND replace(replace(image.value, 'docker.io/', ''), 'library/', '') NOT GLOB '*/*'
+      OR EXISTS (SELECT * FROM live CROSS JOIN kv USING (id)
+        WHERE live.key = c.key AND instr(kv.value, '"imageID":"simulated://')))
+    AND json_extract(c.json, '$.command', '$.args') = '[null,null]'
+    AND NOT EXISTS (SELECT * FROM json_each(c.json, '$.volumeMounts')
+      WHERE value ->> '$.mountPath' GLOB '/etc*' OR value ->> '$.mountPath' GLOB '*conf*')
+    AND (server.value ->> '$.variable' IS NULL OR c.json -> '$.envFrom' IS NULL AND NOT EXISTS (
+      SELECT * FROM json_each(c.json, '$.env') AS v WHERE v.value ->> '$.name' = server.value ->> '$.variable'))
+)) AS usual
 LEFT JOIN json_each(c.json, '$.ports') AS declared ON usual.key IS NULL
 WHERE c.type IN ('app', 'sidecar');

@@ -8,14 +8,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"kuberow/internal/base/imagemodel"
 	"kuberow/internal/coverage"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/network/netmodel/build"
+	"kuberow/internal/simulation/addons"
 )
-
-// imagePorts are the TCP ports of common images. kubectl run and kubectl create deployment declare no port by
-// default, so without these the most common wrong targetPort would go unnoticed.
-var imagePorts = map[string]int32{"nginx": 80, "httpd": 80, "redis": 6379}
 
 // checkPort judges whether anything listens. The database holds no sockets, so it relies on the pod's spec.
 func (t *tracer) checkPort(f netmodel.Flow) {
@@ -46,7 +44,10 @@ func (t *tracer) checkPodPort(pod *corev1.Pod, port string, number uint16) {
 	objects := t.cite(podKind, build.Ref(pod))
 	name := t.name(podKind, build.Ref(pod))
 	declared := declaredPorts(pod)
-	defaults := defaultPorts(servers(pod)...)
+	defaults := defaultPorts(pod, servers(pod)...)
+	isCustom := func(c corev1.Container) bool { return len(defaultPorts(pod, c)) == 0 }
+	hasUnknownPorts := func(c corev1.Container) bool { return len(c.Ports) == 0 && isCustom(c) }
+	onlyDeclared := slices.Contains(declared, port) && !slices.ContainsFunc(servers(pod), isCustom)
 	known := slices.Compact(slices.Sorted(slices.Values(slices.Concat(declared, defaults))))
 	running := func(c corev1.ContainerStatus) bool { return c.State.Running != nil }
 	switch {
@@ -56,7 +57,11 @@ func (t *tracer) checkPodPort(pod *corev1.Pod, port string, number uint16) {
 		t.blame("%s", podState(pod))
 	case slices.Contains(defaults, port):
 		t.add(stepPort, Passed, objects, "the image of %s listens on %s", name, port)
-	case slices.Contains(declared, port) && len(defaults) == len(servers(pod)):
+	case onlyDeclared && addons.Simulated(pod):
+		t.add(stepPort, Failed, append(t.cite(serviceKind, t.via), objects...),
+			"%s declares %s, but its image does not listen on it", name, port)
+		t.blamePort(port, defaults)
+	case onlyDeclared:
 		t.add(stepPort, Unknown, objects, "%s declares %s, but its image normally listens on %s",
 			name, port, list(defaults))
 	case slices.Contains(declared, port):
@@ -68,11 +73,15 @@ func (t *tracer) checkPodPort(pod *corev1.Pod, port string, number uint16) {
 			name, list(known), port)
 	default:
 		t.add(stepPort, Failed, append(t.cite(serviceKind, t.via), objects...), "%s declares no port %s", name, port)
-		if t.via.Name != "" {
-			t.blame("wrong targetPort: the Service forwards to %s, but the pod has %s", port, list(known))
-		} else {
-			t.blame("wrong port: the pod has %s", list(known))
-		}
+		t.blamePort(port, known)
+	}
+}
+
+func (t *tracer) blamePort(port string, known []string) {
+	if t.via.Name != "" {
+		t.blame("wrong targetPort: the Service forwards to %s, but the pod has %s", port, list(known))
+	} else {
+		t.blame("wrong port: the pod has %s", list(known))
 	}
 }
 
@@ -94,21 +103,27 @@ func servers(pod *corev1.Pod) []corev1.Container {
 	}), pod.Spec.Containers...)
 }
 
-func hasUnknownPorts(c corev1.Container) bool { return len(c.Ports)+len(defaultPorts(c)) == 0 }
-
-// defaultPorts returns a port for each container that runs a known image with its default configuration.
-func defaultPorts(containers ...corev1.Container) (ports []string) {
-	configures := func(m corev1.VolumeMount) bool {
-		return strings.Contains(m.MountPath, "/etc") || strings.Contains(m.MountPath, "conf")
-	}
+// defaultPorts returns the ports of the containers that run a known image with its default configuration. kubectl run
+// declares no port by default, so without these the most common wrong targetPort would go unnoticed.
+func defaultPorts(pod *corev1.Pod, containers ...corev1.Container) (ports []string) {
 	for _, c := range containers {
-		image, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(c.Image, "docker.io/"), "library/"), ":")
-		port, known := imagePorts[strings.TrimSuffix(image, "@sha256")]
-		if known && len(c.Command)+len(c.Args) == 0 && !slices.ContainsFunc(c.VolumeMounts, configures) {
-			ports = append(ports, portName(port, corev1.ProtocolTCP))
+		if server, known := imagemodel.Find(c.Image, addons.Simulated(pod)); known && !isConfigured(c, server) {
+			for _, port := range server.Ports {
+				ports = append(ports, portName(int32(port), corev1.ProtocolTCP))
+			}
 		}
 	}
 	return ports
+}
+
+// isConfigured reports whether a container may have moved its server to another port.
+func isConfigured(c corev1.Container, server imagemodel.Server) bool {
+	configures := func(m corev1.VolumeMount) bool {
+		return strings.Contains(m.MountPath, "/etc") || strings.Contains(m.MountPath, "conf")
+	}
+	setsPort := func(v corev1.EnvVar) bool { return v.Name == server.Variable }
+	byVariable := server.Variable != "" && (len(c.EnvFrom) > 0 || slices.ContainsFunc(c.Env, setsPort))
+	return byVariable || len(c.Command)+len(c.Args) > 0 || slices.ContainsFunc(c.VolumeMounts, configures)
 }
 
 // mentions reports whether a container's command, environment or probes contain a port number.

@@ -12,12 +12,6 @@ import (
 
 const mib = 1 << 20
 
-// namespaces hold copies of the same images, and are removed from a repository's name.
-var namespaces = []string{
-	"docker/library/", "library/", "google-containers/", "google_containers/", "google-samples/", "containers/gke/",
-	"e2e-test-images/", "kubernetes-e2e-test-images/",
-}
-
 var (
 	alpineTag     = regexp.MustCompile(`alpine`)
 	secondVersion = regexp.MustCompile(`^v?2`)

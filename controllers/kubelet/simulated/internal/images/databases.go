@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/internal/base/imagemodel"
 )
 
 // database is an image whose server is not simulated, but whose entrypoint's first check is.
@@ -35,7 +36,7 @@ var databases = map[string]database{
 // StartDatabase does what the entrypoint of a database image does first. It returns a program that reports missing
 // variables, or else marks the data directory as initialized and returns nil, as it does for any other container.
 func StartDatabase(reference string, command, args []string, c *kernel.Container) kernel.Program {
-	repository, _ := splitReference(reference)
+	repository, _ := imagemodel.Split(reference)
 	d, ok := databases[repository]
 	if !ok || len(command) > 0 && path.Base(command[0]) != "docker-entrypoint.sh" {
 		return nil

@@ -22,6 +22,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/servers"
 	"kuberow/controllers/kubelet/simulated/internal/shell"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
+	"kuberow/internal/base/imagemodel"
 )
 
 // Image is an image's configuration and content. Its slices, maps and files are shared, and must not be modified.
@@ -65,7 +66,7 @@ var buildTime = time.Date(2025, time.January, 1, 0, 0, 0, 0, time.UTC)
 // Lookup returns the image for a reference. The registry is ignored, so that mirrors work.
 // It is safe for concurrent use.
 func Lookup(reference string) Image {
-	repository, tag := splitReference(reference)
+	repository, tag := imagemodel.Split(reference)
 	if repository == "busybox" && frozenBusyBox.MatchString(reference) {
 		tag = "1.27"
 	}
@@ -87,18 +88,6 @@ func Custom(command string, files map[string]kernel.Program, withShell bool, mem
 	}
 	d.build()
 	return d.Image
-}
-
-func splitReference(reference string) (repository, tag string) {
-	reference, _, _ = strings.Cut(reference, "@")
-	if host, rest, ok := strings.Cut(reference, "/"); ok && (strings.ContainsAny(host, ".:") || host == "localhost") {
-		reference = rest
-	}
-	for _, prefix := range namespaces {
-		reference = strings.TrimPrefix(reference, prefix)
-	}
-	repository, tag, _ = strings.Cut(reference, ":")
-	return repository, tag
 }
 
 func find(repository, tag string) *definition {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"kuberow/internal/base/imagemodel"
 )
 
 var (
@@ -38,7 +40,7 @@ const minUserImage = 14
 // Misspelling returns why an image is taken for a typing error, or "". The reference must include its registry.
 func Misspelling(reference string) string {
 	registry, _, _ := strings.Cut(reference, "/")
-	repository, tag := splitReference(reference)
+	repository, tag := imagemodel.Split(reference)
 	if strings.Contains(reference, "@") {
 		return "" // nobody types a digest
 	}
