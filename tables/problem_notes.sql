@@ -5,7 +5,7 @@
 
 CREATE VIEW problem_notes AS
 SELECT * FROM problem_columns
--- applies to: networkpolicies, poddisruptionbudgets
+-- applies to: networkpolicies, poddisruptionbudgets, statefulsets
 
 UNION ALL
 -- Policies often name optional clients, so this counts only if no peer of a direction matches anything.
@@ -29,6 +29,38 @@ FROM all_objects AS o CROSS JOIN json_each(o.json, '$.spec.policyTypes') AS side
 WHERE o.key GLOB '/registry/networkpolicies/*' AND unmatched.value IS NOT NULL
   AND EXISTS (SELECT * FROM selector_matches AS m WHERE m.key = o.key)
   AND {{complete 'Pod'; o.namespace}} AND {{complete 'Deployment.apps'; o.namespace}}
+
+UNION ALL
+-- As above, this counts only if it holds for every peer of a direction.
+SELECT 'unmatched-namespace' AS rule, o.key, 'allows no namespace' AS symptom,
+  printf('It allows only connections %s namespaces with %s, and no namespace has such labels. ',
+    iif(side.value = 'Ingress', 'from', 'to'), unmatched.value)
+    || 'A namespaceSelector does not look at the labels of pods.' AS cause,
+  '{}' AS suspects,
+  'kubectl get namespaces --show-labels' AS command
+FROM all_objects AS o CROSS JOIN json_each(o.json, '$.spec.policyTypes') AS side CROSS JOIN json_each(json_array((
+  SELECT iif(min(wanted.value IS NOT NULL AND NOT EXISTS (SELECT * FROM live AS n
+      WHERE n.key GLOB '/registry/namespaces/*' AND {{matches n.key; wanted.value}})),
+    group_concat({{selector wanted.value}}, ' or '), NULL)
+  FROM (SELECT DISTINCT peer FROM policy_rules AS r WHERE r.key = o.key AND direction = side.value)
+    CROSS JOIN json_each(json_array(peer -> '$.namespaceSelector')) AS wanted))) AS unmatched
+WHERE o.key GLOB '/registry/networkpolicies/*' AND unmatched.value IS NOT NULL
+  AND EXISTS (SELECT * FROM selector_matches AS m WHERE m.key = o.key) AND {{complete 'Namespace'; '*'}}
+  AND NOT EXISTS (SELECT * FROM label WHERE name = 'kuberow.dev/placeholder' AND key GLOB '/registry/namespaces/*')
+
+UNION ALL
+-- Many StatefulSets need no DNS names. A headless Service for their pods shows that this one does.
+SELECT 'governing-service' AS rule, o.key, 'its pods have no DNS names' AS symptom,
+  printf('Its serviceName is "%s", but its headless Service is %s, so names such as %s-0.%s do not resolve.',
+    o.json ->> '$.spec.serviceName', headless.value, o.name, headless.value) AS cause,
+  '{}' AS suspects,
+  'kubectl get services' AS command
+FROM all_objects AS o CROSS JOIN json_each(json_array(iif(o.key GLOB '/registry/statefulsets/*', (
+  SELECT iif(max(s.name IS o.json ->> '$.spec.serviceName'), NULL, min(s.name)) FROM all_objects AS s
+  WHERE {{within s.key; services/specs; o.namespace}} AND (s.name = o.json ->> '$.spec.serviceName'
+    OR s.json ->> '$.spec.clusterIP' = 'None' AND s.json -> '$.spec.selector' <> '{}'
+      AND {{selects s.json -> '$.spec.selector'; o.json; '$.spec.template'}})), NULL))) AS headless
+WHERE headless.value IS NOT NULL AND {{complete 'Service'; o.namespace}}
 
 UNION ALL
 -- Policies add up, so a default-deny policy counts only for a pod that no other one allows anything.

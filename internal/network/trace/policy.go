@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"kuberow/internal/network/netmodel"
@@ -113,7 +114,7 @@ func (t *tracer) report(step, direction string, v netmodel.Verdict, f netmodel.F
 				policy, f.Port, f.Protocol)
 		} else {
 			t.blame("%s isolates %s, and no %q rule matches %s",
-				policy, t.peerName(subject), direction, t.identity(peer))
+				policy, t.peerName(subject), direction, t.identity(peer)+t.namespaceLabels(v, peer))
 		}
 		if !v.WrongPort && len(v.Policies) > 1 {
 			t.result.Cause += "; the pod is also isolated by " + list(v.Policies[1:])
@@ -131,4 +132,16 @@ func (t *tracer) identity(p netmodel.Peer) string {
 		return p.Pod.Name + " in namespace " + p.Pod.Namespace
 	}
 	return fmt.Sprintf("the labels {%s} in namespace %s", labels.Set(t.pod(p.Pod.Ref).Labels), p.Pod.Namespace)
+}
+
+// namespaceLabels completes identity if a policy selects namespaces, whose labels are easily confused with the pod's.
+func (t *tracer) namespaceLabels(v netmodel.Verdict, p netmodel.Peer) string {
+	if p.Pod == nil || t.isPlaceholder(p.Pod.Namespace) || !slices.ContainsFunc(v.Policies, t.selectsNamespaces) {
+		return ""
+	}
+	namespace, ok := t.rows["/registry/namespaces/"+p.Pod.Namespace].object.(*corev1.Namespace)
+	if !ok {
+		return ""
+	}
+	return fmt.Sprintf(", whose own labels are {%s}", labels.Set(namespace.Labels))
 }
