@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"time"
 
 	"github.com/distribution/reference"
@@ -52,13 +53,37 @@ func (r *Runtime) PullImage(ctx context.Context, _ *corev1.Pod, name string, aut
 		failures = append(failures, err)
 	}
 	if len(failures) == len(tokens) {
-		return kubelet.Image{}, fmt.Errorf("pull image %s: %w", name, utilerrors.NewAggregate(failures))
+		err := fmt.Errorf("pull image %s: %w", name, utilerrors.NewAggregate(failures))
+		return kubelet.Image{}, r.offerSimulation(ctx, name, err)
 	}
 	found, err := r.engine.ImageInspect(ctx, name)
 	if err != nil {
 		return kubelet.Image{}, fmt.Errorf("inspect image %s after the pull: %w", name, err)
 	}
 	return kubelet.Image{ID: found.ID, Size: found.Size}, nil
+}
+
+// registryUnavailable matches the failures of a pull that say nothing about the image. Engines report them as text.
+var registryUnavailable = regexp.MustCompile(`dial (tcp|udp)|read tcp|proxyconnect|Client\.Timeout|handshake timeout|` +
+	`deadline exceeded|x509: |toomanyrequests|Too Many Requests|Service Unavailable|Bad Gateway|no progress for|` +
+	`": (EOF|Forbidden|Proxy Authentication)`)
+
+// offerSimulation adds a remedy to the error of a pull if the registry is unavailable. It also logs the first such
+// error, because the user's other terminal may be blocked in kubectl wait. tables/image_problems.sql quotes the remedy.
+func (r *Runtime) offerSimulation(ctx context.Context, name string, pullErr error) error {
+	if !registryUnavailable.MatchString(pullErr.Error()) {
+		return pullErr
+	}
+	if present, err := dockerhost.HasImage(ctx, r.engine, name); present || err != nil {
+		return pullErr // the kubelet explains the pull policy, or the engine itself is down
+	}
+	remedy := "restart with kuberow serve --container-runtime=simulated"
+	if r.Nodes.Separate() {
+		remedy = "start a new cluster with --container-runtime=simulated"
+	}
+	advice := "the registry is unavailable; to continue without it, " + remedy
+	r.offline.Do(func() { r.Logger.Warn("Docker cannot pull "+name+": "+advice, "error", pullErr) })
+	return fmt.Errorf("%w; %s", pullErr, advice)
 }
 
 // stallTimeout is how long a pull may go without progress. A slow download has no deadline.

@@ -6,17 +6,23 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+	"strings"
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/pkg/stdcopy"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/simulation/addons"
 )
 
 // Logs writes a container's log. The engine keeps times to the nanosecond and
 // prints them as Kubernetes does (RFC3339Nano).
 func (r *Runtime) Logs(ctx context.Context, id string, o kubelet.LogOptions, stdout, stderr io.Writer) error {
+	if strings.HasPrefix(id, addons.SimulatedPrefix) {
+		return errors.New("the container was simulated, and never ran on Docker; " +
+			"to run it, delete its Job or pod and create it again")
+	}
 	c, err := r.engine.ContainerInspect(ctx, engineID(id))
 	if cerrdefs.IsNotFound(err) {
 		return fmt.Errorf("the log was removed with its container, as by kuberow down: %w", err)

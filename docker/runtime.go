@@ -94,6 +94,8 @@ type Runtime struct {
 
 	opening sync.Mutex // held while a persistent volume is made
 
+	offline sync.Once // for the warning that a registry is unavailable
+
 	readings readings // for Usage
 	nodeCPU  sync.Map // node name -> *cpuCounter
 

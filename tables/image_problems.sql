@@ -14,7 +14,12 @@ SELECT 'image-pull' AS rule, c.key, reason AS symptom,
     WHEN reason = 'InvalidImageName' THEN ', which is not a valid image name.'
     WHEN reason = 'ErrImageNeverPull' THEN ': it is not on the node, and imagePullPolicy is Never.'
     WHEN error.value LIKE '%is present locally%' THEN ' from a registry. It is on the node, but imagePullPolicy is '
-      || 'Always, the default for the tag latest. Use another tag, or set imagePullPolicy: IfNotPresent.'
+      || 'Always, the default for the tag latest. Set imagePullPolicy: IfNotPresent'
+      || iif(workload_key = c.key OR workload_key GLOB '/registry/jobs/*',
+        ' in the manifest, and recreate the object with kubectl replace --force -f FILE.', '.')
+    -- The error is not quoted, because its source port differs from pod to pod.
+    WHEN error.value LIKE '%; to continue without it, %' THEN ': the registry is unavailable. To continue without it,'
+      || {{rest error.value; 'to continue without it,'}} || '.'
     WHEN error.value LIKE '%pull access denied%' OR error.value LIKE '%401 Unauthorized'
       THEN '. The registry denies access, so likely the name is wrong or the pod lacks valid imagePullSecrets.'
     -- Other errors end in "not found" too, such as that for an image of another architecture.

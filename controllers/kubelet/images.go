@@ -30,7 +30,8 @@ func (k *Kubelet) ensureImages(ctx context.Context, w *worker, pod *corev1.Pod, 
 	return k.ensureImage(ctx, w, pod, c)
 }
 
-// explainPullError adds a hint for an image that was built locally.
+// explainPullError adds a hint for an image that was built locally. Changing the tag would not help, because the
+// pull policy gets its default only once. The policy of a pod or Job is immutable.
 func (k blocking) explainPullError(ctx context.Context, pod *corev1.Pod, c specContainer, err error) error {
 	if c.ImagePullPolicy != corev1.PullAlways {
 		return err
@@ -39,7 +40,7 @@ func (k blocking) explainPullError(ctx context.Context, pod *corev1.Pod, c specC
 		return err
 	}
 	return fmt.Errorf("%w; the image is present locally, but imagePullPolicy is Always (the default for the tag "+
-		"latest): use another tag or set imagePullPolicy: IfNotPresent", err)
+		"latest): set imagePullPolicy: IfNotPresent, for which a Job or standalone pod must be recreated", err)
 }
 
 // ensureImage makes the image present as the pull policy says; an empty reason is success.

@@ -211,6 +211,9 @@ func (d *dockerNodes) record(ctx context.Context, t *Term) error {
 		t.Fail("shutting down", err)
 		return err
 	}
+	if last.Name != settings.Docker {
+		t.warnOfSimulatedJobs(ctx)
+	}
 	save := func() {
 		record := settings.RuntimeRecord{
 			Name: settings.Docker, Cluster: d.owner.ID, Machine: d.config.Stored.Machine(),
