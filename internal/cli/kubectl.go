@@ -42,6 +42,9 @@ that KUBEROW_DATA_DIR names. It ignores KUBECONFIG and ~/.kube/config; pass
 		Example:            "  kuberow kubectl get pods -o wide",
 		DisableFlagParsing: true, // they are kubectl's
 		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) > 1 && args[0] == "--" { // as after minikube kubectl; kubectl would only print its help
+				return Usage("omit --, and run kuberow kubectl %s", strings.Join(args[1:], " "))
+			}
 			streams := Streams{In: c.InOrStdin(), Out: c.OutOrStdout(), ErrOut: c.ErrOrStderr()}
 			if status := Kubectl(args, streams); status != 0 {
 				return ExitStatus(status)
@@ -170,6 +173,10 @@ func refuses(config string) string {
 func kubeconfigOf(dir string) (string, error) {
 	config := filepath.Join(datadir.FirstDir(dir), "kubeconfig")
 	if _, err := os.Stat(config); err != nil {
+		if _, dbErr := os.Stat(filepath.Join(filepath.Dir(config), "cluster.db")); dbErr == nil {
+			return "", fmt.Errorf("%s is missing; the server writes it when it starts, so stop it if it is running, "+
+				"and run %s", config, datadir.StartCommand(dir))
+		}
 		if open := lesson.OpenDataDirs(); open != nil {
 			return "", fmt.Errorf("no cluster found in %s; to use the lesson that is open in another terminal, "+
 				"set KUBEROW_DATA_DIR to %s", dir, strings.Join(open, " or "))

@@ -66,9 +66,10 @@ func execute(ctx context.Context, args []string, streams Streams, own []*cobra.C
 		if len(args) == 1 {
 			root.SetHelpFunc(printFirstSteps)
 		}
-		if _, _, notFound = root.Find(args[1:]); notFound != nil && ofKubectl(args[1]) {
-			err := Usage("%s is a kubectl command; run kuberow kubectl %s", args[1], strings.Join(args[1:], " "))
-			return statusOf(err, streams.ErrOut)
+		if _, _, notFound = root.Find(args[1:]); notFound != nil {
+			if err := foreignCommand(args[1:]); err != nil {
+				return statusOf(err, streams.ErrOut)
+			}
 		}
 	}
 	setStreams(root, streams)
