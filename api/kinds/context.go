@@ -36,6 +36,9 @@ type Context struct {
 	// Since is the store's revision before the request was let in: whoever allowed it had seen no more than that.
 	Since int64
 
+	// Invocation is the same for all requests of one run of a client, such as kubectl or Helm. It is empty if unknown.
+	Invocation string
+
 	// Warn adds a Warning header to the answer.
 	Warn func(text string)
 

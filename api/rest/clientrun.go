@@ -8,8 +8,10 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -21,6 +23,8 @@ const (
 
 // clientRun is the command of one connection. Its methods accept nil, which is a request that joins no other.
 type clientRun struct {
+	id string
+
 	mu          sync.Mutex
 	user, agent string // a proxy carries the requests of several clients
 	origin      int64
@@ -31,9 +35,12 @@ type clientRun struct {
 
 type clientRunKey struct{}
 
+// connections numbers the clientRuns.
+var connections atomic.Uint64
+
 // ConnContext is an [http.Server.ConnContext] that lets the writes of a short-lived client share one ripple.
 func ConnContext(ctx context.Context, _ net.Conn) context.Context {
-	return context.WithValue(ctx, clientRunKey{}, &clientRun{})
+	return context.WithValue(ctx, clientRunKey{}, &clientRun{id: strconv.FormatUint(connections.Add(1), 10)})
 }
 
 func clientRunOf(req *http.Request, c commandLine) *clientRun {

@@ -44,6 +44,14 @@ func commandLineOf(req *http.Request, user string) commandLine {
 	return c
 }
 
+// invocation returns kubectl's session, or the connection of another client.
+func (c *commandLine) invocation() string {
+	if c.run != nil {
+		return c.run.id
+	}
+	return c.session
+}
+
 // kept is what history keeps of a header.
 func kept(header string) string {
 	return strings.ToValidUTF8(header[:min(len(header), longestHeader)], "")

@@ -59,7 +59,8 @@ func (r *REST) newOp(ctx context.Context, w who, verb string, res *kinds.Resourc
 		rest: r, sub: sub, strategy: res.Strategy, path: w.path, line: w.line,
 		Context: kinds.Context{
 			Ctx: ctx, User: w.user, Agent: w.agent, Verb: verb, Resource: res, Version: version,
-			Namespace: namespace, Name: name, Now: r.Clock().Truncate(time.Second),
+			Invocation: w.line.invocation(),
+			Namespace:  namespace, Name: name, Now: r.Clock().Truncate(time.Second),
 			Reader: r.Reader(), Client: client{rest: r, part: &w.line, of: res}, Cluster: r.Cluster, Random: r.Random, UID: r.UID, Warn: w.warn,
 			Since: cmp.Or(w.since, r.Store.Revision()),
 		},

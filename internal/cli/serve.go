@@ -82,6 +82,7 @@ func (o *serveOptions) run(ctx context.Context) error {
 	}
 	o.config.Logger = slog.New(slog.NewTextHandler(os.Stderr, &log))
 	requests := &terminal.Terminal{Out: os.Stderr, All: o.level > 0, Screen: screen.Of(os.Stderr)}
+	o.config.Interactive = requests.Screen.Terminal && !o.config.Ephemeral // a test may pass its terminal on
 	o.config.Overhear = terminal.Overhear(o.level)
 	o.config.Served = func(r api.Served) {
 		if r.Agent != firstJoinAgent || requests.All {

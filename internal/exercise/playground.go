@@ -32,7 +32,10 @@ func (playground) Title() string { return "Playground" }
 func (playground) Run(ctx context.Context, _ string) error {
 	ctx, stop := play.Attended(ctx)
 	defer stop()
-	d, err := play.Open(ctx, play.Options{Dir: "playground", PodSimulation: server.SimulateFull})
+	d, err := play.Open(ctx, play.Options{
+		Dir: "playground", PodSimulation: server.SimulateFull,
+		Config: func(c *server.Config) { c.Interactive = true },
+	})
 	if err != nil {
 		return err
 	}

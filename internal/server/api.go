@@ -223,6 +223,9 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 			Provisioner: a.config.Enables("volume-provisioner-controller"),
 		}))
 	}
+	if a.config.Hints && a.config.Interactive {
+		plugins = append(plugins, hints.Workloads(a.leader.Simulator.Load, a.canSwitchToDocker()))
+	}
 	if a.versions != nil {
 		plugins = append(plugins, a.versions.Plugin())
 	}
@@ -231,6 +234,12 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 		a.member.peers.ServeOthers(http.HandlerFunc(a.forwarded))
 	}
 	return nil
+}
+
+// canSwitchToDocker reports whether the user could restart this cluster with --container-runtime=docker.
+func (a *apiServer) canSwitchToDocker() bool {
+	c := a.config
+	return c.CommandLine && c.Mode != settings.Deterministic && !c.SystemPods && !c.HasImportedObjects()
 }
 
 // drain closes watches and gives other requests drainTimeout to finish. Only the first call waits.

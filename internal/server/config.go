@@ -87,6 +87,8 @@ type Config struct {
 	Overhear int              // as api.Config's
 
 	NoHints bool // omit the warnings about what works differently from a real cluster
+	// Interactive adds the hints that are only for people, because they would fail a script or change a recording.
+	Interactive bool
 
 	// SkippedTest, if set, makes simulated test pods end, and is called for each container that could not run.
 	SkippedTest func(description string)
@@ -145,6 +147,7 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 		AdvertiseAddress: c.AdvertiseAddress, ListenClientURLs: c.ListenClientURLs,
 		RequestTimeout: c.RequestTimeout, PriorityAndFairness: c.PriorityAndFairness, Profiling: c.Profiling,
 		MaxInflight: c.MaxInflight, MaxMutatingInflight: c.MaxMutatingInflight, NoHints: c.NoHints,
+		Interactive: c.Interactive,
 
 		Keys: c.Keys, RequestHeaders: c.RequestHeaders, OIDC: c.OIDC, TokenAuthFile: c.TokenAuthFile,
 		ServiceAccountIssuer: c.ServiceAccountIssuer, APIAudiences: c.APIAudiences, AnonymousAuth: c.AnonymousAuth,

@@ -18,6 +18,7 @@ import (
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated"
+	"kuberow/internal/server/internal/hints"
 	"kuberow/internal/server/internal/plane"
 	"kuberow/internal/server/nodes"
 	"kuberow/internal/simulation/nodeos"
@@ -86,19 +87,25 @@ func (a *apiServer) shellOf(ctx context.Context, node string) (*simulated.Runtim
 	return a.pods.Shell()
 }
 
-// mentionSystemPods adds a warning to kubectl's empty list of the pods in kube-system, and then calls next, which may
-// be nil.
+// mentionSystemPods warns a user who looks for the system's pods in vain, and then calls next, which may be nil.
 func (a *apiServer) mentionSystemPods(next func(*http.Request) error) func(*http.Request) error {
-	if !a.config.OfferSystemPods {
+	interactive := a.config.Hints && a.config.Interactive && !a.config.HasImportedObjects()
+	if !interactive && !a.config.OfferSystemPods {
 		return next
 	}
+	var system hints.System
 	return func(r *http.Request) error {
 		listsPods := r.URL.Path == "/api/v1/namespaces/kube-system/pods" && r.Method == http.MethodGet
-		if listsPods && a.leader.Simulator.Load() != nil && strings.Contains(r.Header.Get("Accept"), "as=Table") {
+		canOffer := a.config.OfferSystemPods && a.leader.Simulator.Load() != nil
+		if listsPods && canOffer && strings.Contains(r.Header.Get("Accept"), "as=Table") {
 			pods, err := a.server.Reader().List(r.Context(), controllers.Pods, metav1.NamespaceSystem, nil)
 			if err == nil && len(pods) == 0 {
 				warning.AddWarning(r.Context(), "", "kuberow: the control plane and DNS are built in; "+
 					"to see them as pods, use kuberow serve --system-pods")
+			}
+		} else if interactive {
+			if text := system.Explain(r, a.server.Reader()); text != "" {
+				warning.AddWarning(r.Context(), "", text)
 			}
 		}
 		if next == nil {

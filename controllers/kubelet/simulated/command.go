@@ -187,6 +187,7 @@ func (c *container) mayNeedImageFiles(output []byte) bool {
 
 // fallBack gives up on the container's command, and says so in an event.
 func (c *container) fallBack(what string) {
+	c.assumed = what
 	if c.isTest() && !c.pinned {
 		c.skipTest(what)
 	}

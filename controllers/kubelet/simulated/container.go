@@ -45,6 +45,7 @@ type container struct {
 	hideLog   func()    // from its node's files
 	stopWatch func()    // of its files, for resting probes
 	reported  []string  // messages of its NotSimulated events
+	assumed   string    // what fallBack gave up on
 	usage     usageHistory
 }
 

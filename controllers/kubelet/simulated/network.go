@@ -24,7 +24,7 @@ var _ netmodel.Runtime = (*Runtime)(nil)
 
 // AttachNetwork gives pods their Services, DNS and policies. It must be called before any pod starts.
 func (r *Runtime) AttachNetwork(host netmodel.Host) {
-	config := network.Config{Model: host.Model, API: r.config.API, Kubelet: r.kubeletListener}
+	config := network.Config{Model: host.Model, API: r.config.API, Kubelet: r.kubeletListener, Hints: r.config.Hints}
 	if r.config.Turn != nil {
 		config.Outside = r.queueCall
 	}
@@ -77,19 +77,24 @@ func (p *pod) connect() {
 	}
 }
 
-// placeholder returns a program that answers on the container's declared ports, or on all if it declares none.
-func (c *container) placeholder() kernel.Program {
-	var ports []uint16
-	for _, port := range c.spec().Ports {
+// placeholderPorts returns the TCP ports that a container declares.
+func placeholderPorts(c *corev1.Container) (ports []uint16) {
+	for _, port := range c.Ports {
 		if port.Protocol == "" || port.Protocol == corev1.ProtocolTCP {
 			ports = append(ports, uint16(port.ContainerPort))
 		}
 	}
+	return ports
+}
+
+// placeholder returns a program that answers on the container's declared ports, or on all if it declares none.
+func (c *container) placeholder() kernel.Program {
+	ports := placeholderPorts(c.spec())
 	return func(p *kernel.Process) int {
 		if addons.Of(c.Image) == addons.IngressNginx {
 			network.ListenAsIngress(p)
 		}
-		servers.Placeholder(p, ports)
+		servers.Placeholder(p, c.Image, ports)
 		return p.Linger(kernel.Forever)
 	}
 }

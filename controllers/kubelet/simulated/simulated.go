@@ -39,6 +39,7 @@ type Config struct {
 	Inert     bool // with KeepReady: other commands do not run, and exec fails
 	Imported  bool // pod addresses may be another cluster's, so none is tried on this machine
 	Isolated  bool // likewise, because a script may have written the status that an address was restored from
+	Hints     bool // a placeholder explains its responses and refusals to every client, not only to browsers
 
 	// SkippedTest, if set, makes test pods end (see testpods.go). It is called for each of their containers that
 	// succeeds without having run, and must not call the Runtime.

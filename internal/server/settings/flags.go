@@ -41,6 +41,7 @@ type Flags struct {
 	PriorityAndFairness bool
 	Profiling           bool
 	NoHints             bool
+	Interactive         bool
 
 	Keys                    auth.KeyFiles
 	RequestHeaders          auth.RequestHeaders

@@ -125,7 +125,7 @@ func (p *pod) replaceIfNotSimulated(e kernel.Exit) {
 	}
 	p.Container = p.Kernel().NewContainer(p.ContainerConfig)
 	_, err := p.Start(kernel.Command{Args: []string{"simulated"}, Program: func(main *kernel.Process) int {
-		servers.Placeholder(main, nil)
+		servers.Placeholder(main, "app:1", nil)
 		return main.Linger(kernel.Forever)
 	}})
 	if err != nil {

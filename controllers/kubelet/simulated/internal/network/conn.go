@@ -37,10 +37,10 @@ const (
 	ephemeralPorts     = 28232
 )
 
-// open connects to a listener, which may be nil.
-func (n *Network) open(source netip.Addr, to netip.AddrPort, l *Listener) (*Conn, error) {
+// open connects to a listener, which may be nil. hosts are those at the address, and explain a refusal.
+func (n *Network) open(source netip.Addr, to netip.AddrPort, l *Listener, hosts ...*Host) (*Conn, error) {
 	if l == nil {
-		return nil, ErrRefused
+		return nil, refusal(to.Port(), hosts)
 	}
 	l.accepted++
 	from := netip.AddrPortFrom(source, firstEphemeralPort+l.accepted%ephemeralPorts)

@@ -58,7 +58,7 @@ func (h *Host) route(to netip.AddrPort) attempt {
 		to = n.config.Model().Localhost(h.Addr, netmodel.TCP, to)
 	}
 	if netmodel.IsLoopback(to.Addr()) {
-		return func() (*Conn, error) { return n.open(to.Addr(), to, n.listenerAt(h.Addr, to, namespace)) }
+		return func() (*Conn, error) { return n.open(to.Addr(), to, n.listenerAt(h.Addr, to, namespace), namespace...) }
 	}
 	var masquerade netip.Addr
 	m := n.config.Model()
@@ -114,7 +114,7 @@ func (n *Network) connect(m *netmodel.Model, from netmodel.Peer, to netip.AddrPo
 	default:
 		return nil, ErrUnreachable
 	}
-	return n.open(cmp.Or(from.Masquerade, from.Addr), to, l)
+	return n.open(cmp.Or(from.Masquerade, from.Addr), to, l, n.hosts[addr]...)
 }
 
 // listenerAt is findListener for the hosts at an address, which may be that of a node with a kubelet.

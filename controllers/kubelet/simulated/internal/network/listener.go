@@ -1,7 +1,9 @@
 package network
 
 import (
+	"fmt"
 	"net/netip"
+	"slices"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/internal/network/netmodel"
@@ -97,4 +99,28 @@ func findListener(to netip.AddrPort, hosts ...*Host) (fallback *Listener) {
 		}
 	}
 	return fallback
+}
+
+// guessedRefusal is ErrRefused from a pod with a placeholder, whose real server might listen on the port.
+type guessedRefusal struct {
+	pod  string
+	port uint16
+}
+
+func (guessedRefusal) Error() string { return ErrRefused.Error() }
+func (guessedRefusal) Unwrap() error { return ErrRefused }
+
+func (e guessedRefusal) explanation() string {
+	return fmt.Sprintf("kuberow: the program of pod %s is not simulated, so its ports are guessed from containerPort; "+
+		"the real one may listen on %d", e.pod, e.port)
+}
+
+// refusal returns the error for a port on which none of the hosts listens.
+func refusal(port uint16, hosts []*Host) error {
+	for _, h := range hosts {
+		if h.Hints() && slices.ContainsFunc(h.listeners, func(l *Listener) bool { return l.Fallback }) {
+			return guessedRefusal{h.Name, port}
+		}
+	}
+	return ErrRefused
 }

@@ -38,6 +38,8 @@ type Config struct {
 	Kubelet func(node netip.Addr, port uint16, loopback bool) *Listener
 	// Outside runs each call of API while p waits. The default, Process.Outside, completes calls in no fixed order.
 	Outside func(p *kernel.Process, deadline kernel.Instant, call func(context.Context)) error
+	// Hints adds explanations for people, which recorded output must not have.
+	Hints bool
 }
 
 // Network is the network of one cluster.
@@ -95,6 +97,9 @@ func (n *Network) AddHost(pod Pod) *Host {
 
 // HostOf returns the host of a process.
 func HostOf(p *kernel.Process) *Host { return p.Container.Network.(*Host) }
+
+// Hints returns Config.Hints.
+func (h *Host) Hints() bool { return h.network.config.Hints }
 
 // Close frees the host's address.
 func (h *Host) Close() {

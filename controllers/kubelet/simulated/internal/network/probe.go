@@ -29,12 +29,16 @@ type dialError struct {
 func (e dialError) Unwrap() error { return e.err }
 
 func (e dialError) Error() string {
-	return fmt.Sprintf("dial tcp %s: connect: %s", e.to, strings.ToLower(e.err.Error()))
+	text := fmt.Sprintf("dial tcp %s: connect: %s", e.to, strings.ToLower(e.err.Error()))
+	if guess, ok := errors.AsType[guessedRefusal](e.err); ok {
+		text += " (" + guess.explanation() + ")"
+	}
+	return text
 }
 
 // openDirect connects to one of the host's own addresses, regardless of policies.
 func (h *Host) openDirect(source netip.Addr, to netip.AddrPort) (*Conn, error) {
-	conn, err := h.network.open(source, to, findListener(to, h))
+	conn, err := h.network.open(source, to, findListener(to, h), h)
 	if err != nil {
 		return nil, dialError{to, err}
 	}

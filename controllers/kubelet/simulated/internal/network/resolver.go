@@ -170,6 +170,9 @@ func AnswerError(answer netmodel.Answer) error {
 
 // Explain returns a line for a failure that a real cluster might not have had, or "".
 func Explain(target string, err error) string {
+	if guess, ok := errors.AsType[guessedRefusal](err); ok {
+		return guess.explanation() + "\n"
+	}
 	switch {
 	case errors.Is(err, ErrOutsideName), errors.Is(err, ErrUnreachable):
 		return "kuberow: " + target + " does not lead to a pod or Service, and the outside network is not simulated\n"

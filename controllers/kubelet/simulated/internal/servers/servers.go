@@ -125,10 +125,17 @@ func requireWorkerSwitch(p *kernel.Process) {
 
 // Placeholder responds for a container whose real server is not simulated, until p exits. It listens on the given
 // ports, or on all if there are none. It never blocks, so p need not be the running process.
-func Placeholder(p *kernel.Process, ports []uint16) {
-	handler := func(*network.Request) network.Response {
-		return textf("%s\nkuberow: this is a simulated response; the container's own server is not running\n",
-			network.HostOf(p).Name)
+func Placeholder(p *kernel.Process, image string, ports []uint16) {
+	handler := func(r *network.Request) network.Response {
+		host := network.HostOf(p)
+		response := textf("%s\nkuberow: this is a simulated response; the container's own server is not running\n",
+			host.Name)
+		// Recordings compare the first two lines, so only people get more.
+		if isBrowser := strings.Contains(r.Header.Get("Accept"), "text/html"); isBrowser || host.Hints() {
+			response.Body += "kuberow: to run the image " + image +
+				", use kuberow serve --container-runtime=docker; see kuberow docs minikube\n"
+		}
+		return response
 	}
 	if len(ports) == 0 {
 		ports = []uint16{0}

@@ -1,0 +1,137 @@
+package server
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"k8s.io/client-go/rest"
+)
+
+const defaultNamespace = "/api/v1/namespaces/default/"
+
+// startForHints returns a cluster that settles after each request.
+func startForHints(t *testing.T, interactive bool) rawAPI {
+	config := testConfig(t.TempDir())
+	config.Controllers = []string{"*"}
+	config.Deterministic = "1"
+	config.Interactive = interactive
+	return rawAPIOf(t, mustStart(t, config))
+}
+
+// hintsFor sends a request as a part of one kubectl command, and returns the warnings.
+func (a rawAPI) hintsFor(session string, request *rest.Request) (text string) {
+	a.t.Helper()
+	result := request.SetHeader("User-Agent", "kubectl").SetHeader("Kubectl-Session", session).Do(a.t.Context())
+	must(a.t, result.Error())
+	for _, warning := range result.Warnings() {
+		text += warning.Text + "\n"
+	}
+	return text
+}
+
+func (a rawAPI) podRequest(name, container string) *rest.Request {
+	return a.Post().AbsPath(defaultNamespace+"pods").SetHeader("Content-Type", "application/yaml").Body(fmt.Appendf(nil,
+		"metadata: {name: %s, labels: {app: web}}\n"+
+			"spec: {containers: [{name: c, %s}], volumes: [{name: v, configMap: {name: files}}]}", name, container))
+}
+
+// The reference is the event that each pod gets when it runs.
+func TestWorkloadHintsAgreeWithEvents(t *testing.T) {
+	api := startForHints(t, true)
+	api.create(defaultNamespace+"configmaps", "metadata: {name: files}\ndata: {a.sh: sleep 999, b.sh: perl -v}")
+	var containers, hints []string
+	for _, image := range []string{"nginx", "debian", "example.com/shop:2", "shop:no-such-tag"} {
+		for _, rest := range []string{
+			"", "command: [sleep, infinity]", "command: [perl]", "args: [--serve]", `command: ["false"]`,
+			"command: [sh, -c, 'sleep 3; perl -v']", "command: [sh, -c, 'while true; do date; sleep 9; done']",
+			"command: [sh, /s/a.sh], volumeMounts: [{name: v, mountPath: /s}]",
+			"command: [sh, /s/b.sh], volumeMounts: [{name: v, mountPath: /s}]",
+			"command: [sleep, infinity], readinessProbe: {tcpSocket: {port: 1}}",
+			"volumeMounts: [{name: v, mountPath: /etc/nginx/conf.d}]",
+			"volumeMounts: [{name: v, mountPath: /usr/share/nginx/html}]",
+		} {
+			name := fmt.Sprint("p", len(hints))
+			container := fmt.Sprintf("image: %q, %s", image, rest)
+			hint := api.hintsFor(name, api.podRequest(name, container))
+			if hint != "" && (!strings.Contains(hint, image) || !strings.Contains(hint, "Docker")) {
+				t.Errorf("%s: the hint lacks the image or the remedy: %s", container, hint)
+			}
+			containers = append(containers, container)
+			hints = append(hints, hint)
+		}
+	}
+	events, err := api.Get().AbsPath(defaultNamespace+"events").Param("fieldSelector", "reason=NotSimulated").
+		DoRaw(t.Context())
+	must(t, err)
+	for i, hint := range hints {
+		if assumed := strings.Contains(string(events), fmt.Sprintf(`"p%d"`, i)); assumed != (hint != "") {
+			t.Errorf("%s: has an event: %t; hint: %q", containers[i], assumed, hint)
+		}
+	}
+}
+
+func TestHintsAreOnlyForPeople(t *testing.T) {
+	for _, interactive := range []bool{false, true} {
+		api := startForHints(t, interactive)
+		forPeople := func(got, part string) {
+			t.Helper()
+			if strings.Contains(got, part) != interactive {
+				t.Errorf("interactive: %t; looked for %q in %q", interactive, part, got)
+			}
+		}
+		none := func(got string) {
+			t.Helper()
+			if got != "" {
+				t.Errorf("got an unwanted hint: %s", got)
+			}
+		}
+		list := func(path string) string {
+			return api.hintsFor(path, api.Get().AbsPath(path).SetHeader("Kubectl-Command", "kubectl get"))
+		}
+		patch := func(body string) string {
+			request := api.Patch("application/strategic-merge-patch+json").AbsPath(defaultNamespace + "pods/a")
+			return api.hintsFor(body, request.Body([]byte(body)))
+		}
+		fetch := func(pod, accept string) string {
+			request := api.Get().AbsPath(defaultNamespace+"pods/"+pod+"/proxy/x").SetHeader("Accept", accept)
+			body, err := request.DoRaw(t.Context())
+			return fmt.Sprint(string(body), err)
+		}
+		forPeople(list("/api/v1/pods"), "built in")
+		none(list(defaultNamespace + "pods"))
+
+		api.create(defaultNamespace+"configmaps", "metadata: {name: files}")
+		forPeople(api.hintsFor("1", api.podRequest("a", "image: shop, ports: [{containerPort: 81}]")), "port 81")
+		none(api.hintsFor("1", api.podRequest("b", "image: cart")))
+		none(patch(`{"metadata": {"labels": {"a": "b"}}}`))
+		forPeople(patch(`{"spec": {"containers": [{"name": "c", "image": "shop:2"}]}}`), "shop:2")
+		forPeople(api.hintsFor("2", api.podRequest("c", "image: postgres, envFrom: [{secretRef: {name: s}}]")), "postgres")
+
+		none(list("/api/v1/pods"))
+		forPeople(list("/api/v1/namespaces/kube-system/services"), "built in")
+		forPeople(fetch("a:81", "*/*"), "shop:2")
+		forPeople(fetch("a:82", "*/*"), "ports are guessed")
+		if page := fetch("a:81", "text/html"); !strings.HasPrefix(page, "a\n") || !strings.Contains(page, "shop:2") {
+			t.Errorf("a browser got %q", page)
+		}
+	}
+}
+
+func TestServiceProxyReachesEveryPod(t *testing.T) {
+	api := startForHints(t, false)
+	api.create(defaultNamespace+"configmaps", "metadata: {name: files}")
+	for _, name := range []string{"a", "b", "c"} {
+		must(t, api.podRequest(name, "image: serve_hostname").Do(t.Context()).Error())
+	}
+	api.create(defaultNamespace+"services", "metadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 9376}]}")
+	replies := map[string]int{}
+	for range 30 {
+		body, err := api.Get().AbsPath(defaultNamespace + "services/web/proxy/x").DoRaw(t.Context())
+		must(t, err)
+		replies[string(body)]++
+	}
+	if min(replies["a"], replies["b"], replies["c"]) < 5 {
+		t.Errorf("got the replies %v", replies)
+	}
+}
