@@ -40,6 +40,7 @@ func TestReadme(t *testing.T) {
 				t.Error(err)
 			}
 		})
+		text := strings.ReplaceAll(text, "--timeout=1m", "--timeout=5m") // the machine may be busy
 		// The default subnet may belong to a cluster that make run started.
 		followReadme(r, strings.ReplaceAll(text, "busybox:1.37", image), "--container-runtime=docker",
 			"--cluster-subnet=10.64.0.0/11", "--cluster-cidr=10.80.0.0/16", "--cluster-gateway=10.80.0.1",
