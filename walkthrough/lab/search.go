@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -43,7 +42,7 @@ type found struct {
 // inside an archive. An error of keep ends the search.
 func search(ctx context.Context, from, tempDir string, keep func(found) error) ([]Skipped, error) {
 	from = filepath.Clean(from)
-	root := filepath.ToSlash(existingPart(from))
+	root := filepath.ToSlash(archive.ExistingPart(from))
 	wanted := filepath.ToSlash(from)
 	var skipped []Skipped
 	var kept bool
@@ -53,7 +52,9 @@ func search(ctx context.Context, from, tempDir string, keep func(found) error) (
 		Total: downloadLimits, Upload: uploadLimits, MaxDepth: maxArchiveDepth, TempDir: tempDir, FollowLinks: true,
 	}
 	if wanted != root {
-		w.Select = func(entry archive.Entry) bool { return within(entry.Path, wanted) || within(wanted, entry.Path) }
+		w.Select = func(entry archive.Entry) bool {
+			return archive.Within(entry.Path, wanted) || archive.Within(wanted, entry.Path)
+		}
 	}
 	w.Opaque = func(f archive.File) bool {
 		return looksLikeSubmission(f) || slices.Contains(documents, strings.ToLower(path.Ext(f.Path)))
@@ -94,22 +95,6 @@ func search(ctx context.Context, from, tempDir string, keep func(found) error) (
 	}
 	return skipped, err
 }
-
-// existingPart returns the path itself, or the archive that it leads into.
-func existingPart(from string) string {
-	if _, err := os.Stat(from); err == nil {
-		return from
-	}
-	for part := from; part != filepath.Dir(part); part = filepath.Dir(part) {
-		if info, err := os.Stat(part); err == nil && info.Mode().IsRegular() {
-			return part
-		}
-	}
-	return from
-}
-
-// within reports whether a path is dir, or below it.
-func within(name, dir string) bool { return strings.HasPrefix(name+"/", dir+"/") }
 
 // looksLikeSubmission accepts a damaged file with the right extension, so that its student gets a row with the reason.
 func looksLikeSubmission(f archive.File) bool {

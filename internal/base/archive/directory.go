@@ -31,7 +31,7 @@ func (w *Walker) directory(ctx context.Context, root string, fsys fs.FS) error {
 			return err
 		case err != nil:
 			w.skip(ctx, entry, err)
-		case d.IsDir() && hidden(name):
+		case d.IsDir() && w.hidesDirectory(name):
 			w.skip(ctx, entry, ErrHidden)
 			return fs.SkipDir
 		case d.IsDir():

@@ -50,7 +50,7 @@ func (w *Walker) admit(ctx context.Context, archive File, m member, regular bool
 
 // skipHidden reports a hidden directory once, instead of each file in it.
 func (w *Walker) skipHidden(ctx context.Context, archive File, name string) {
-	for hidden(path.Dir(name)) {
+	for w.hidesDirectory(path.Dir(name)) {
 		name = path.Dir(name)
 	}
 	entry := Entry{Path: archive.Path + "/" + name, Name: name}
@@ -66,8 +66,18 @@ func (w *Walker) skipHidden(ctx context.Context, archive File, name string) {
 
 // hides reports whether a file is left out as hidden.
 func (w *Walker) hides(name string) bool {
+	if w.Hidden != nil {
+		return w.Hidden(name)
+	}
 	if w.DotFiles {
 		return hidden(path.Dir(name))
+	}
+	return hidden(name)
+}
+
+func (w *Walker) hidesDirectory(name string) bool {
+	if w.Hidden != nil {
+		return w.Hidden(name)
 	}
 	return hidden(name)
 }

@@ -49,6 +49,8 @@ type Walker struct {
 	DotFiles     bool // are visited; hidden directories never are
 	OutsideNames bool // such as /a and ../a are read as a, instead of being skipped
 
+	// Hidden, if set, decides which files and directories are hidden, in place of their leading dot.
+	Hidden func(name string) bool
 	// Select, if set, chooses among the entries of archives. The others are neither read nor reported.
 	Select func(Entry) bool
 	// Opaque, if set, chooses files to visit as they are, even if they are archives. It may only peek at the content.
