@@ -1,0 +1,111 @@
+package manifests
+
+import (
+	"cmp"
+	"encoding/json"
+	"path"
+	"regexp"
+	"strings"
+	"sync"
+
+	"github.com/distribution/reference"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"kuberow/api/kinds/builtin"
+)
+
+// An Object is one definition in a submission.
+type Object struct {
+	*unstructured.Unstructured
+	File string
+
+	defaultNamespace bool // the manifest names none
+}
+
+var clusterScoped = sync.OnceValue(func() map[schema.GroupKind]bool {
+	kinds := map[schema.GroupKind]bool{}
+	for _, r := range builtin.Resources() {
+		kinds[schema.GroupKind{Group: r.Group, Kind: r.Kind}] = !r.Namespaced
+	}
+	return kinds
+})
+
+func (s *Set) newObject(file string, u *unstructured.Unstructured) Object {
+	o := Object{Unstructured: u, File: file}
+	namespace, _, _ := unstructured.NestedFieldNoCopy(u.Object, "metadata", "namespace")
+	if clusterScoped()[o.GroupVersionKind().GroupKind()] {
+		o.SetNamespace("")
+	} else if namespace == nil || namespace == "" {
+		o.defaultNamespace = true
+		o.SetNamespace(cmp.Or(s.options.Namespace, "default"))
+	}
+	// The output of kubectl get has these from another cluster.
+	o.SetResourceVersion("")
+	o.SetUID("")
+	o.SetManagedFields(nil)
+	for _, container := range append(o.containers("initContainers"), o.containers("containers")...) {
+		image, _ := container["image"].(string)
+		if filled := fillPlaceholders(image); filled != image {
+			container["image"] = filled
+			s.report(Assumed, image, "this image name has a placeholder, and was read as "+filled)
+		}
+	}
+	return o
+}
+
+const placeholder = `\$\{[^}]*\}+|\$\(?\w+\)?|<[^>]*>|\{\{[^}]*\}\}|[A-Z0-9]*_[A-Z0-9_]*[A-Z]_*`
+
+var (
+	tagPlaceholder  = regexp.MustCompile(`:(` + placeholder + `)$`)
+	namePlaceholder = regexp.MustCompile(placeholder)
+)
+
+// fillPlaceholders makes a valid name of one such as ${REGISTRY}/shop:1, in which a student hides their account.
+func fillPlaceholders(image string) string {
+	if _, err := reference.ParseNormalizedNamed(image); err == nil {
+		return image
+	}
+	return namePlaceholder.ReplaceAllString(tagPlaceholder.ReplaceAllString(image, ":latest"), "placeholder")
+}
+
+// ref names the object as the graders' views do.
+func (o Object) ref() string {
+	return o.GetKind() + " " + path.Join(o.GetNamespace(), cmp.Or(o.GetName(), o.GetGenerateName()))
+}
+
+func (o Object) identity() string { return o.ref() + " " + o.GroupVersionKind().Group }
+
+// canonical has sorted keys, so it is the same however the object was written.
+func (o Object) canonical() string {
+	text, _ := json.Marshal(o.Object) // it was decoded from JSON
+	return string(text)
+}
+
+// pod returns the fields of the object's pod template, or its own if it is a pod.
+func (o Object) pod() map[string]any {
+	if o.GetKind() == "Pod" {
+		return o.Object
+	}
+	if o.GetKind() == "CronJob" {
+		return field[map[string]any](o.Object, "spec.jobTemplate.spec.template")
+	}
+	return field[map[string]any](o.Object, "spec.template")
+}
+
+// containers returns the entries of one of the pod's lists. Changing them changes the object.
+func (o Object) containers(list string) (all []map[string]any) {
+	for _, item := range field[[]any](o.pod(), "spec."+list) {
+		if container, ok := item.(map[string]any); ok {
+			all = append(all, container)
+		}
+	}
+	return all
+}
+
+// field returns the zero value if the field is missing or has another type, which the API server will report.
+func field[T any](fields map[string]any, dotted string) T {
+	value, _, _ := unstructured.NestedFieldNoCopy(fields, strings.Split(dotted, ".")...)
+	typed, _ := value.(T)
+	return typed
+}
