@@ -54,6 +54,9 @@ func labStart() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if l.Manifests {
+				return lab.ErrManifests
+			}
 			if student == "" {
 				if student, err = askForName(c.InOrStdin(), c.ErrOrStderr(), l.SavedAttempts(c.Context())...); err != nil {
 					return err
@@ -99,10 +102,14 @@ func askForName(in io.Reader, out io.Writer, saved ...lab.SavedAttempt) (string,
 func labCheck() *cobra.Command {
 	var dir string
 	c := &cobra.Command{
-		Use: "check", Short: "Check your work, if the lab allows it", Args: NoArgs,
+		Use: "check [LAB FOLDER]", Short: "Check your work, if the lab allows it",
 		Long: "Show which criteria your work meets, if the lab allows it. The exit status is 1 until it meets all.\n" +
-			"In a practice exam, show the time left.",
-		RunE: func(c *cobra.Command, _ []string) error {
+			"In a practice exam, show the time left.\n" +
+			"For a lab that is answered with manifests, name the lab and your folder.",
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				return checkManifests(c, args)
+			}
 			if done, err := showTimeLeft(c, dir); done || err != nil {
 				return err
 			}
@@ -121,6 +128,25 @@ func labCheck() *cobra.Command {
 	}
 	dataDir(c, &dir)
 	return c
+}
+
+func checkManifests(c *cobra.Command, args []string) error {
+	if len(args) != 2 {
+		return misuse(c, "check takes no arguments, or a lab and a folder of manifests")
+	}
+	l, err := lab.Open(c.Context(), args[0])
+	if err != nil {
+		return err
+	}
+	result, err := l.CheckFolder(c.Context(), args[1])
+	if err != nil {
+		return err
+	}
+	result.One(c.OutOrStdout())
+	if !result.Passed() {
+		return ExitStatus(1)
+	}
+	return nil
 }
 
 // quoteLab quotes a path for a command that the user will copy.
@@ -187,6 +213,10 @@ func labPack() *cobra.Command {
 			if len(omitted) > 0 {
 				fmt.Fprintf(out, "Left out: %s\n", screen.Plain(strings.Join(omitted, ", ")))
 				fmt.Fprintln(out, "To hand out another file, put it in the lab's files/ folder.")
+			}
+			if l.Manifests {
+				fmt.Fprintf(out, "If the lab offers a check, students run: kuberow lab check %s FOLDER\n", quoteLab(name))
+				return nil
 			}
 			fmt.Fprintf(out, "Students run: kuberow lab start %s\n", quoteLab(name))
 			return nil

@@ -29,12 +29,16 @@ func labGrade() *cobra.Command {
 by the contents of their files, and every skipped file is listed. The exit status is 1 if the lab's
 grading query fails or times out.
 
+If the lab is answered with manifests, SUBMISSIONS is a student's repository, a folder of them, or an
+LMS's archive, and --timeout defaults to 2m. See kuberow docs grading-manifests.
+
 EXERCISE is what was assigned:
 ` + whichExercise,
 		Example: `  kuberow lab grade repair submissions.zip --roster gradebook.csv
   kuberow lab grade repair monday/ --csv > monday.csv
   kuberow lab grade repair monday/ada.handin
-  kuberow lab grade lesson-19 monday/`,
+  kuberow lab grade lesson-19 monday/
+  kuberow lab grade ./shop shop-submissions/`,
 		Args: exactly(2, "an exercise and a file or folder of submissions"),
 		RunE: o.run,
 	}
@@ -74,8 +78,7 @@ func (o *gradeOptions) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	progress := func(done, all int) { showGradingProgress(c.ErrOrStderr(), done, all) }
-	class, err := l.Grade(c.Context(), args[1], o.timeout, progress)
+	class, err := o.grade(c, l, args[1])
 	if o.gradescope && errors.Is(err, lab.ErrNoSubmissions) { // the student's mistake, which results.json explains
 		c.PrintErrln(err)
 		class = &lab.Class{}
@@ -94,6 +97,17 @@ func (o *gradeOptions) run(c *cobra.Command, args []string) error {
 		err = gradebook.Fill(class, c.ErrOrStderr())
 	}
 	return errors.Join(class.Err(), err)
+}
+
+func (o *gradeOptions) grade(c *cobra.Command, l *lab.Lab, path string) (*lab.Class, error) {
+	if l.Manifests && !c.Flags().Changed("timeout") {
+		o.timeout = lab.ManifestTimeout
+	}
+	if o.gradescope {
+		return l.GradeOne(c.Context(), path, o.timeout)
+	}
+	progress := func(done, all int) { showGradingProgress(c.ErrOrStderr(), done, all) }
+	return l.Grade(c.Context(), path, o.timeout, progress)
 }
 
 // maximum returns what --scale asks for, or 0.

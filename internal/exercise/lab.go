@@ -104,6 +104,9 @@ func (e labExercise) Run(ctx context.Context, student string) error {
 }
 
 func (e labExercise) Grader() (*lab.Lab, error) {
+	if e.lab.Manifests && !hasFile(e.lab, "grade.sql") {
+		return nil, fmt.Errorf("%s has %w; students run kuberow lab check LAB FOLDER", e.lab.Name, errPacked)
+	}
 	if !hasFile(e.lab, "grade.sql") {
 		return nil, fmt.Errorf("%s has %w", e.lab.Name, errPacked)
 	}
@@ -111,7 +114,12 @@ func (e labExercise) Grader() (*lab.Lab, error) {
 }
 
 // Handout omits the answers, as kuberow lab pack does.
-func (e labExercise) Handout([]byte) ([]byte, error) { return e.packed, nil }
+func (e labExercise) Handout([]byte) ([]byte, error) {
+	if e.lab.Manifests {
+		return nil, lab.ErrManifests
+	}
+	return e.packed, nil
+}
 
 // Edition has no identity, because a lab's cluster is kept through any edit.
 func (e labExercise) Edition() Edition {

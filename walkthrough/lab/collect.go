@@ -78,8 +78,8 @@ func (c *Class) addLatest(verdicts []verdict) {
 	}
 }
 
-// annotate notes what the teacher may want to look into.
-func (c *Class) annotate() {
+// annotate notes what the teacher may want to look into. selfNamed is set if a submission contains its student's name.
+func (c *Class) annotate(selfNamed bool) {
 	count := map[string]int{}
 	graded, _ := c.split()
 	for _, h := range graded {
@@ -96,7 +96,7 @@ func (c *Class) annotate() {
 		if count[slug(h.Student)] > 1 {
 			h.Notes = append(h.Notes, "another submission has the same student name")
 		}
-		if h.Uploader.ID == "" && h.renamed() {
+		if selfNamed && h.Uploader.ID == "" && h.renamed() {
 			h.Notes = append(h.Notes, "the file is not named after the student in it")
 		}
 	}

@@ -24,14 +24,14 @@ func (l *Lab) CompileQueries(ctx context.Context) error {
 		if !found {
 			continue
 		}
-		if err := compile(ctx, l.attempt("Teacher").names.Replace(string(query))); err != nil {
+		if err := l.compile(ctx, l.attempt("Teacher").names.Replace(string(query))); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
 	return nil
 }
 
-func compile(ctx context.Context, query string) error {
+func (l *Lab) compile(ctx context.Context, query string) error {
 	dir, err := os.MkdirTemp("", "kuberow-lab-")
 	if err != nil {
 		return err
@@ -46,6 +46,11 @@ func compile(ctx context.Context, query string) error {
 		return err
 	}
 	defer func() { _ = db.Close() }()
+	if l.Manifests {
+		if _, err := db.ExecContext(ctx, stepsTable); err != nil {
+			return err
+		}
+	}
 	query = gradeviews.Prepend(query)
 	var columns []string
 	limits := sqlquery.Limits{RowBytes: maxText}

@@ -15,16 +15,20 @@ import (
 
 // begin plays the start.
 func (a *attempt) begin(ctx context.Context, d *play.Desk) error {
+	if err := a.setUp(ctx, d, typeLine); err != nil {
+		return err
+	}
+	return a.writeMarker(ctx, d)
+}
+
+func (a *attempt) setUp(ctx context.Context, d *play.Desk, by Typing) error {
 	var lines []string
 	files := a.starterFiles() // the originals, even if the student has edited them before a reset
 	if a.files["setup.yaml"] != nil {
 		lines, files = append(lines, "kubectl apply -f setup.yaml"), append(files, "setup.yaml")
 	}
 	lines = append(lines, a.story()...)
-	if err := a.within(d, files, func() error { return a.typeAll(ctx, d, lines, typeLine) }); err != nil {
-		return err
-	}
-	return a.writeMarker(ctx, d)
+	return a.within(d, files, func() error { return a.typeAll(ctx, d, lines, by) })
 }
 
 // typeAll types line after line, with the student's names in them. One that begins with ! must fail, as in a shell.

@@ -8,6 +8,8 @@
 //	Author   new.go, try.go, pack.go
 //	Grader   collect.go, grade.go, judge.go, report.go, export.go, gradebook.go, inspect.go, receipt.go
 //
+// A lab can instead be answered with a repository of manifests, which the grader applies (manifest_grade.go).
+//
 // Submissions are untrusted, and are only read. They contain no schema or statements: their rows are validated and
 // loaded into a new database (receive.go), in a separate process with time and memory limits.
 package lab

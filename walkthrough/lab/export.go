@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -36,8 +37,10 @@ func (c *Class) CSV(out io.Writer) error {
 				feedback = append(feedback, strings.TrimSuffix(r.title()+": "+r.feedback(), ": "))
 			}
 		}
+		feedback = append(feedback, h.allFindings()...)
+		notes := slices.Concat(h.Notes, h.reviews())
 		rows = append(rows, append(row,
-			cell(h.Refused), cell(h.Copies...), cell(h.File), maximum, cell(feedback...), cell(h.Notes...)))
+			cell(h.Refused), cell(h.Copies...), cell(h.File), maximum, cell(feedback...), cell(notes...)))
 	}
 	return csv.NewWriter(out).WriteAll(rows)
 }
@@ -117,6 +120,10 @@ func (c *Class) Gradescope(out io.Writer) error {
 			}
 			results.Tests = append(results.Tests, test)
 		}
+	}
+	if len(c.Handins) == 1 {
+		h := &c.Handins[0]
+		results.Output = strings.Join(slices.Concat([]string{results.Output}, h.reviews(), h.allFindings()), "\n")
 	}
 	return printJSON(out, results)
 }

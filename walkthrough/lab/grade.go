@@ -35,6 +35,9 @@ const suffix = ".handin"
 // Grade grades the submissions in a file, folder or archive, each within a time limit.
 // It calls progress after each one. Use [Class.Err] to learn whether the checker worked.
 func (l *Lab) Grade(ctx context.Context, path string, each time.Duration, progress func(done, all int)) (*Class, error) {
+	if l.Manifests {
+		return l.gradeManifests(ctx, path, each, progress)
+	}
 	dir, err := os.MkdirTemp("", "kuberow-lab-")
 	if err != nil {
 		return nil, fmt.Errorf("create a temporary directory: %w", err)
@@ -52,7 +55,7 @@ func (l *Lab) Grade(ctx context.Context, path string, each time.Duration, progre
 	class.addLatest(verdicts)
 	class.agree()
 	class.findCopies()
-	class.annotate()
+	class.annotate(true)
 	return class, nil
 }
 
@@ -95,21 +98,29 @@ func (l *Lab) gradeAll(
 	if err := makeEmpty(ctx, empty); err != nil {
 		return nil, err
 	}
-	verdicts := make([]verdict, len(uploads))
-	var mu sync.Mutex // guards done
-	done := 0
-	abreast(len(uploads), func(i int) {
+	return judgeAll(ctx, len(uploads), progress, func(i int) verdict {
 		u, scratch := uploads[i], filepath.Join(dir, fmt.Sprint(i, ".db"))
 		defer os.Remove(scratch) // a class may fill a disk
-		verdicts[i] = judged(ctx, each, &task{
+		v := judged(ctx, each, &task{
 			Lab: l.Name, Files: l.files, Rubric: l.rubric, Handin: u.path, Scratch: scratch, Empty: empty,
 		})
-		h := &verdicts[i].Handin
+		h := &v.Handin
 		h.Student, h.File, h.Uploader = cmp.Or(h.Student, u.uploader.Name, studentOf(u.source)), u.source, u.uploader
+		return v
+	})
+}
+
+// judgeAll collects n verdicts on all cores, and reports its progress.
+func judgeAll(ctx context.Context, n int, progress func(done, all int), judge func(i int) verdict) ([]verdict, error) {
+	verdicts := make([]verdict, n)
+	var mu sync.Mutex // guards done
+	done := 0
+	abreast(n, func(i int) {
+		verdicts[i] = judge(i)
 		mu.Lock()
 		defer mu.Unlock()
 		if done++; ctx.Err() == nil {
-			progress(done, len(uploads))
+			progress(done, n)
 		}
 	})
 	return verdicts, ctx.Err()
@@ -156,6 +167,8 @@ func judged(ctx context.Context, each time.Duration, t *task) (v verdict) {
 		h.Refused = fmt.Sprintf(timedOut+" after %s; increase --timeout", each)
 	case errors.As(err, &ended) && ended.ExitCode() == outOfRoom:
 		h.Refused = fmt.Sprintf(outOfMemory+"; the limit is %d MB", maxMemory>>20)
+	case errors.As(err, &ended) && ended.ExitCode() == tooManyPods:
+		h.Refused = fmt.Sprintf("it exceeds the limit of %d pods", maxPods)
 	case err != nil:
 		first, _, _ := strings.Cut(wrong.String(), "\n")
 		h.Refused = unanswered + said(cmp.Or(first, err.Error()))

@@ -20,6 +20,13 @@ import (
 
 // Inspect serves a read-only copy of a submission while use runs. No controller, pod or webhook runs in it.
 func Inspect(ctx context.Context, from string, use func(d *play.Desk, description string) error) (err error) {
+	return inspect(ctx, use, func(data string) (string, error) { return restore(ctx, from, data) })
+}
+
+// inspect serves the data directory that fill writes and describes.
+func inspect(
+	ctx context.Context, use func(*play.Desk, string) error, fill func(data string) (string, error),
+) (err error) {
 	dir, err := os.MkdirTemp("", "kuberow-lab-")
 	if err != nil {
 		return err
@@ -29,7 +36,7 @@ func Inspect(ctx context.Context, from string, use func(d *play.Desk, descriptio
 		err = errors.Join(err, os.RemoveAll(data))
 		_ = os.Remove(dir) // it stays if the user saved files in it
 	}()
-	description, err := restore(ctx, from, data)
+	description, err := fill(data)
 	if err != nil {
 		return err
 	}

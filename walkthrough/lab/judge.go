@@ -37,6 +37,8 @@ type task struct {
 	Empty   string // a database without rows
 
 	LoadOnly bool // validate the submission and leave it in Scratch, without grading
+
+	Manifests *manifestTask // replaces Handin, Scratch and Empty
 }
 
 // verdict is the process's response.
@@ -46,6 +48,8 @@ type verdict struct {
 	Cluster, Created, Revision int64
 	// Description says whose work on what it is, for a submission that is only loaded.
 	Description string
+	// Steps are shown to the author of a lab with manifests.
+	Steps []stepResult
 }
 
 const (
@@ -93,6 +97,13 @@ var errNotLab = errors.New("the submitted cluster is not a lab")
 
 // run loads the submission, identifies its student and grades it.
 func (t *task) run(ctx context.Context, v *verdict) error {
+	if t.Manifests != nil {
+		l := &Lab{Name: t.Lab, files: t.Files, restricted: true}
+		if err := l.parse(); err != nil {
+			return err
+		}
+		return t.Manifests.run(ctx, l, v)
+	}
 	f, err := os.Open(t.Handin)
 	if err != nil {
 		return err

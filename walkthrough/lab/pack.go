@@ -64,11 +64,15 @@ func (l *Lab) studentFiles() map[string][]byte {
 // studentSpec is lab.yaml without the answers, and without the queries that only they use.
 func (l *Lab) studentSpec() ([]byte, error) {
 	text := string(bytes.Join(slices.Collect(maps.Values(l.studentFiles())), []byte("\n")))
+	var steps []step
+	if l.checkQuery() != nil { // only a check runs them
+		steps = l.Steps
+	}
 	names := map[string]any{}
 	for word, source := range l.Names {
 		if source.Query == "" { // one word's choice depends on the others' lists
 			names[word] = source.OneOf
-		} else if has(text, word) {
+		} else if steps != nil || has(text, word) {
 			names[word] = source.Query
 		}
 	}
@@ -78,6 +82,9 @@ func (l *Lab) studentSpec() ([]byte, error) {
 	}
 	if l.SystemPods {
 		spec["systemPods"] = true
+	}
+	if l.Manifests {
+		maps.Copy(spec, map[string]any{"manifests": true, "folder": l.Folder, "namespace": l.Namespace, "steps": steps})
 	}
 	return yaml.Marshal(spec)
 }

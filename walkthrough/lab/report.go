@@ -38,6 +38,7 @@ func (c *Class) Table(out io.Writer) {
 	}
 	section(out, "not graded", reasons)
 	section(out, "submitted the same cluster", copies)
+	c.printFindings(out)
 	c.printNotes(out)
 	c.PrintSkipped(out)
 	fmt.Fprintln(out, "\n"+unproven)
@@ -205,6 +206,7 @@ func ranking(out io.Writer, graded []Handin) {
 
 // One prints a student's feedback, with that student's object names.
 func (h *Handin) One(out io.Writer) {
+	defer section(out, "About the manifests:", h.allFindings())
 	if h.Results == nil {
 		fmt.Fprintf(out, "%s is not graded: %s\n", plain(h.Student, 64), plain(h.Refused, 0))
 		return
@@ -221,7 +223,7 @@ func (h *Handin) One(out io.Writer) {
 		}
 	}
 	fmt.Fprintf(out, "%s: %s of %s\n", plain(h.Student, 64), formatPoints(h.Score()), plural(h.maximum(), "point"))
-	for _, note := range h.Notes {
+	for _, note := range slices.Concat(h.Notes, h.reviews()) {
 		fmt.Fprintf(out, "Note: %s\n", plain(note, 0))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"kuberow/walkthrough/internal/lms"
+	"kuberow/walkthrough/internal/manifests"
 )
 
 // Result is one criterion of one student. It is worth Points + Fraction, which JSON shows as one number.
@@ -22,6 +23,7 @@ type Result struct {
 
 	Title      string `json:"title,omitempty"`      // Criterion with the student's names, if different
 	CommonSeen string `json:"commonSeen,omitempty"` // Seen with the names in the lab's files, if different
+	Review     string `json:"review,omitempty"`     // why the teacher should check the result
 }
 
 // Handin is the outcome for one submission.
@@ -36,6 +38,8 @@ type Handin struct {
 	Uploader lms.Uploader `json:"uploader,omitzero"`
 	Copies   []string     `json:"copies,omitempty"` // the other students who submitted this cluster
 	Notes    []string     `json:"notes,omitempty"`
+
+	Findings []manifests.Finding `json:"findings,omitempty"`
 }
 
 // round removes the error of binary fractions, so that 0.1 + 0.2 is 0.3 and three thirds are 1.

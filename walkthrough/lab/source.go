@@ -45,6 +45,11 @@ type spec struct {
 	Check         bool   `json:"check"` // students may run grade.sql
 
 	PracticeMinutes int `json:"practiceMinutes"` // the time for a practice exam; 0 for any other lab
+
+	Manifests bool   `json:"manifests"` // the answer is a set of manifests; the fields below require that
+	Folder    string `json:"folder"`    // the part of a repository that counts
+	Namespace string `json:"namespace"` // of the objects that name none
+	Steps     []step `json:"steps"`
 }
 
 // wrong are lines that fail exactly the criteria of Red.
@@ -189,7 +194,7 @@ func (l *Lab) parse() error {
 	if mode := l.PodSimulation; mode != "" && mode != server.SimulateFull && mode != server.SimulateReady {
 		return fmt.Errorf("read lab.yaml of %s: podSimulation must be full or ready, not %q", l.Name, mode)
 	}
-	if err := l.checkPracticeFormat(); err != nil {
+	if err := errors.Join(l.checkPracticeFormat(), l.checkManifestSettings()); err != nil {
 		return fmt.Errorf("read lab.yaml of %s: %w", l.Name, err)
 	}
 	return nil

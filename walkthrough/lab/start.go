@@ -84,6 +84,9 @@ var ResetCommand = []string{"kuberow", "lab", "reset"}
 
 // Begin gives the desk of a student, in a folder or ("") a temporary one. What was begun there goes on.
 func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error) {
+	if l.Manifests {
+		return nil, ErrManifests
+	}
 	if err := CheckStudent(student); err != nil {
 		return nil, err
 	}

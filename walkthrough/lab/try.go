@@ -57,6 +57,9 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 	if len(answers) == 0 {
 		return fmt.Errorf("%s has no answer %s; the entries of right and wrong in lab.yaml are named right1, wrong1 and so on", l.Name, only)
 	}
+	if l.Manifests {
+		return l.tryManifests(ctx, answers, out)
+	}
 	answers[0].by = first
 	dir, err := os.MkdirTemp("", "kuberow-lab-")
 	if err != nil {
@@ -91,6 +94,11 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 	if err != nil {
 		return err
 	}
+	return l.reportAnswers(out, answers, verdicts, early)
+}
+
+// reportAnswers compares the verdicts with lab.yaml. early lists the criteria that pass without any answer.
+func (l *Lab) reportAnswers(out io.Writer, answers []answer, verdicts []verdict, early []string) error {
 	var class Class
 	for _, v := range verdicts {
 		class.Handins = append(class.Handins, v.Handin)
@@ -102,13 +110,18 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 	}
 	for i, a := range answers {
 		fmt.Fprintf(out, "\n%s\n", a.kind)
+		for _, s := range verdicts[i].Steps {
+			fmt.Fprintf(out, "$ %s\n  status %d: %s\n", plain(s.Command, 0), s.Status, plain(s.Output, 200))
+		}
 		class.Handins[i].One(out)
 		for _, problem := range problems(&class.Handins[i], a.red) {
 			fmt.Fprintf(out, "FAILED: %s\n", escape.Text(problem))
 			bad = true
 		}
 	}
-	fmt.Fprint(out, l.unseenNotes(bad))
+	if !l.Manifests { // whose query reads the whole database
+		fmt.Fprint(out, l.unseenNotes(bad))
+	}
 	if bad {
 		return fmt.Errorf("lab %s failed its tests", l.Name)
 	}

@@ -1,0 +1,7 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: page
+  namespace: shop
+data:
+  index.html: Open for business

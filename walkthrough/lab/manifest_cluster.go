@@ -1,0 +1,176 @@
+package lab
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/internal/server"
+	"kuberow/walkthrough/internal/manifests"
+	"kuberow/walkthrough/play"
+)
+
+const (
+	maxPods     = 300 // ever created, so that the result does not depend on when they are counted
+	tooManyPods = 4   // the exit status for more
+
+	// These are on the cluster's clock. Within warmUp, a liveness probe with the default period has time to fail.
+	warmUp     = time.Minute
+	settleStep = 10 * time.Second
+	maxSettle  = 5 * time.Minute
+)
+
+// A planTrial is one plan on one cluster.
+type planTrial struct {
+	plan manifests.Plan
+	dir  string
+
+	stuck    []string // the objects that did not settle in time, and are not waited for again
+	steps    []stepResult
+	guesses  []manifests.Guess
+	findings []manifests.Finding
+	gaps     []string
+	results  []Result
+}
+
+func databaseIn(dir string) string { return filepath.Join(dir, ".kuberow", "cluster.db") }
+
+// openIsolated starts a cluster that neither its objects nor its commands can reach out of. It continues from the
+// database start, unless that is empty.
+func openIsolated(ctx context.Context, dir, start string) (*play.Desk, error) {
+	return play.Open(ctx, play.Options{
+		Dir: dir, Begin: start, PodSimulation: server.SimulateFull, Restricted: true,
+		Config: func(c *server.Config) {
+			c.Deterministic = "lab"
+			c.Isolated = true
+			c.UnsafeNoFsync = true
+			c.NoHints = true
+		},
+	})
+}
+
+// play applies the plan and runs the lab's steps. It leaves the cluster stopped.
+func (t *planTrial) play(ctx context.Context, l *Lab, start, student string) (err error) {
+	d, err := openIsolated(ctx, t.dir, start)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, d.Close()) }()
+	defer limitPods(ctx, d.Cluster().Store().TableReader())()
+	if err := t.apply(ctx, d, l.Name, student); err != nil {
+		return err
+	}
+	if err := server.Advance(d.Cluster(), warmUp); err != nil {
+		return err
+	}
+	if err := t.settle(ctx, d); err != nil {
+		return err
+	}
+	return l.attempt("").within(d, l.starterFiles(), func() error { return t.runSteps(ctx, l, d) })
+}
+
+func (t *planTrial) apply(ctx context.Context, d *play.Desk, lab, student string) error {
+	client, err := manifests.NewClient(d.Cluster().Kubeconfig())
+	if err != nil {
+		return err
+	}
+	// These precede the marker, so that a query can tell them from the student's own.
+	if err := client.CreateNamespaces(ctx, t.plan); err != nil {
+		return err
+	}
+	marker := &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Name: "lab"}, Data: map[string]string{"lab": lab, "student": student},
+	}
+	_, err = client.CoreV1().ConfigMaps(metav1.NamespacePublic).Create(ctx, marker, metav1.CreateOptions{})
+	if err != nil {
+		return fmt.Errorf("mark the end of the setup: %w", err)
+	}
+	err = client.Apply(ctx, t.plan)
+	t.findings = client.Findings
+	t.gaps = client.Gaps
+	return err
+}
+
+// unsettledSQL finds pods that are starting or terminating, workloads that lack pods, and Jobs that have not finished.
+// A pod that is terminating has another name here, so that it is waited for even if it never became ready.
+const unsettledSQL = `
+	SELECT uid || coalesce(doc ->> '$.metadata.deletionTimestamp', '')
+	FROM (SELECT uid, (SELECT value FROM kv WHERE kv.key = live.key ORDER BY mod_revision DESC) AS doc FROM live
+		WHERE key GLOB '/registry/pods/*' OR key GLOB '/registry/jobs/*'
+			OR key GLOB '/registry/deployments/*' OR key GLOB '/registry/statefulsets/*')
+	WHERE doc -> '$.metadata.deletionTimestamp' IS NOT NULL OR iif(doc ->> 'kind' IN ('Pod', 'Job'),
+		coalesce(doc ->> '$.status.phase', '') NOT IN ('Succeeded', 'Failed') AND NOT EXISTS (
+			SELECT * FROM json_each(doc -> '$.status.conditions') WHERE value ->> 'status' = 'True'
+				AND value ->> 'type' IN ('Ready', 'Complete', 'Failed', 'Suspended')),
+		coalesce(doc ->> '$.status.availableReplicas', 0) <> doc ->> '$.spec.replicas'
+			OR coalesce(doc ->> '$.status.replicas', 0) <> doc ->> '$.spec.replicas')`
+
+// settle advances the clock until the workloads are ready, or have had enough time.
+func (t *planTrial) settle(ctx context.Context, d *play.Desk) error {
+	for waited := time.Duration(0); ; waited += settleStep {
+		var unsettled []string
+		if err := d.Cluster().Store().TableReader().SelectContext(ctx, &unsettled, unsettledSQL); err != nil {
+			return fmt.Errorf("wait for the workloads: %w", err)
+		}
+		worthWaiting := slices.ContainsFunc(unsettled, func(id string) bool { return !slices.Contains(t.stuck, id) })
+		if !worthWaiting || waited >= maxSettle {
+			t.stuck = unsettled
+			return nil
+		}
+		if err := server.Advance(d.Cluster(), settleStep); err != nil {
+			return err
+		}
+	}
+}
+
+// limitPods exits the process once there are too many pods, because a deterministic cluster creates them all within
+// one request. stop counts them a last time.
+func limitPods(ctx context.Context, db *sqlx.DB) (stop func()) {
+	const query = `SELECT count(*) FROM kv WHERE key GLOB '/registry/pods/*' AND version = 1`
+	check := func() {
+		var created int
+		if db.GetContext(ctx, &created, query) == nil && created > maxPods {
+			os.Exit(tooManyPods)
+		}
+	}
+	done := make(chan struct{})
+	go func() {
+		for {
+			select {
+			case <-done:
+				return
+			case <-time.After(250 * time.Millisecond):
+				check()
+			}
+		}
+	}()
+	return func() {
+		done <- struct{}{}
+		check()
+	}
+}
+
+// grade queries the stopped cluster's own file. This process wrote it, so it needs none of the checks in receive.go.
+func (t *planTrial) grade(ctx context.Context, l *Lab) error {
+	db, err := openWithSteps(ctx, databaseIn(t.dir), t.steps)
+	if err != nil {
+		return fmt.Errorf(unanswered+"%w", err)
+	}
+	defer func() { _ = db.Close() }()
+	if t.guesses, err = manifests.Guesses(ctx, db); err != nil {
+		return fmt.Errorf(unanswered+"%w", err)
+	}
+	for _, guess := range t.guesses {
+		t.findings = append(t.findings, guess.Finding())
+	}
+	t.results, err = l.attempt("").grade(ctx, db)
+	return err
+}

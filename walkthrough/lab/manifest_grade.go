@@ -1,0 +1,173 @@
+package lab
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"kuberow/internal/base/archive"
+	"kuberow/internal/server"
+	"kuberow/walkthrough/internal/manifests"
+	"kuberow/walkthrough/play"
+)
+
+// A lab with "manifests: true" is answered with files. Its setup runs once, here. Each submission then gets a process
+// of its own (manifest_judge.go), which applies it to a copy of that cluster (manifest_cluster.go).
+
+// ManifestTimeout is the default time limit for one student's manifests.
+const ManifestTimeout = 2 * time.Minute
+
+// ErrManifests is returned for an attempt to start or host a lab that is answered with manifests.
+var ErrManifests = errors.New("this lab is answered with manifests, and has no cluster to work in; " +
+	"use kuberow lab check LAB FOLDER, or kuberow lab grade LAB FOLDER")
+
+var errNotManifests = errors.New("this lab is not answered with a folder: its lab.yaml lacks \"manifests: true\"")
+
+// checkManifestSettings rejects the settings that would have no effect.
+func (l *Lab) checkManifestSettings() error {
+	switch {
+	case !l.Manifests && (l.Steps != nil || l.Folder != "" || l.Namespace != ""):
+		return errors.New("steps, folder and namespace require \"manifests: true\"")
+	case !l.Manifests:
+		return nil
+	case l.Members > 1 || l.SystemPods || l.PracticeMinutes > 0 || l.PodSimulation == server.SimulateReady:
+		return errors.New("manifests cannot be combined with members, systemPods, practiceMinutes or " +
+			"\"podSimulation: ready\"")
+	case len(l.wordLists()) > 0:
+		return errors.New("with manifests, each entry of names must be a query, because all students get the same task")
+	}
+	return checkSteps(l.Steps)
+}
+
+// GradeOne is Grade for a path that is known to hold one student's work, whatever its folders look like.
+func (l *Lab) GradeOne(ctx context.Context, path string, limit time.Duration) (*Class, error) {
+	if !l.Manifests {
+		return l.Grade(ctx, path, limit, func(int, int) {})
+	}
+	if _, err := os.Stat(archive.ExistingPart(path)); err != nil {
+		return nil, err
+	}
+	return l.gradeSubmissions(ctx, []manifests.Submission{manifests.One(path)}, limit, func(int, int) {})
+}
+
+// CheckFolder grades a student's own manifests with the query that the lab offers for that, or else with grade.sql.
+func (l *Lab) CheckFolder(ctx context.Context, path string) (*Handin, error) {
+	switch {
+	case !l.Manifests:
+		return nil, errNotManifests
+	case l.checkQuery() != nil:
+		l = l.checker()
+	case l.files["grade.sql"] == nil:
+		return nil, errors.New("this lab offers no check; compare your work with its task.md")
+	}
+	class, err := l.GradeOne(ctx, path, ManifestTimeout)
+	if err != nil {
+		return nil, err
+	}
+	return &class.Handins[0], nil
+}
+
+func (l *Lab) gradeManifests(
+	ctx context.Context, path string, each time.Duration, progress func(done, all int),
+) (*Class, error) {
+	found, others, err := manifests.Find(ctx, path, "")
+	if err != nil {
+		return nil, fmt.Errorf("find submissions: %w", err)
+	}
+	class, err := l.gradeSubmissions(ctx, found, each, progress)
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range others {
+		class.Skipped = append(class.Skipped, Skipped{File: file, Reason: "not a student's folder, archive or upload"})
+	}
+	return class, nil
+}
+
+func (l *Lab) gradeSubmissions(
+	ctx context.Context, found []manifests.Submission, each time.Duration, progress func(done, all int),
+) (*Class, error) {
+	tasks := make([]manifestTask, len(found))
+	for i, s := range found {
+		tasks[i].Submission = s
+	}
+	verdicts, err := l.runManifestTasks(ctx, tasks, each, progress)
+	if err != nil {
+		return nil, err
+	}
+	class := &Class{Lab: l.Name}
+	for i, v := range verdicts {
+		v.Handin.File = found[i].Source()
+		v.Handin.Uploader = found[i].Uploader
+		class.Handins = append(class.Handins, v.Handin)
+	}
+	class.agree()
+	class.annotate(false)
+	return class, nil
+}
+
+func (l *Lab) runManifestTasks(
+	ctx context.Context, tasks []manifestTask, each time.Duration, progress func(done, all int),
+) ([]verdict, error) {
+	if _, err := l.file("grade.sql"); err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp("", "kuberow-lab-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	start, err := l.setUpOnce(ctx, filepath.Join(dir, "setup"))
+	if err != nil {
+		return nil, fmt.Errorf("set up lab %s: %w", l.Name, err)
+	}
+	return judgeAll(ctx, len(tasks), progress, func(i int) verdict {
+		t := tasks[i]
+		t.Start = start
+		t.Dir = filepath.Join(dir, fmt.Sprint(i))
+		defer func() { _ = os.RemoveAll(t.Dir) }()
+		v := judged(ctx, each, &task{Lab: l.Name, Files: l.files, Manifests: &t})
+		v.Handin.Student = t.Submission.Student
+		return v
+	})
+}
+
+// setUpOnce runs the lab's setup, and returns the path of the resulting database.
+func (l *Lab) setUpOnce(ctx context.Context, dir string) (string, error) {
+	d, err := openIsolated(ctx, dir, "")
+	if err != nil {
+		return "", err
+	}
+	restricted := *l
+	restricted.restricted = true
+	err = restricted.attempt("", d.Databases()...).setUp(ctx, d, typeWithoutWaiting)
+	return databaseIn(dir), errors.Join(err, d.Close())
+}
+
+// InspectManifests is [Inspect] for the cluster in which a student's manifests are graded.
+func (l *Lab) InspectManifests(ctx context.Context, from string, use func(*play.Desk, string) error) error {
+	if !l.Manifests {
+		return errNotManifests
+	}
+	if l.files["grade.sql"] == nil {
+		l = l.checker()
+	}
+	return inspect(ctx, use, func(data string) (string, error) {
+		s, err := manifests.Containing(ctx, from, "")
+		if err != nil {
+			return "", err
+		}
+		task := manifestTask{Submission: s, Keep: filepath.Join(data, "cluster.db")}
+		verdicts, err := l.runManifestTasks(ctx, []manifestTask{task}, ManifestTimeout, func(int, int) {})
+		if err != nil {
+			return "", err
+		}
+		if reason := verdicts[0].Handin.Refused; reason != "" {
+			return "", fmt.Errorf("open %s: %s", from, plain(reason, 0))
+		}
+		return fmt.Sprintf("%s, with the manifests of %s and after the lab's steps.", l.Name, plain(s.Student, 64)), nil
+	})
+}

@@ -1,0 +1,191 @@
+package lab
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"kuberow/walkthrough/internal/manifests"
+)
+
+// manifestTask is the part of a task that is specific to manifests.
+type manifestTask struct {
+	Submission manifests.Submission
+	Answer     map[string][]byte // for lab test, the files that replace the submission's; it may be empty
+
+	Start string // the database after the lab's setup
+	Dir   string // for temporary files
+	Keep  string // if set, where to save the graded cluster
+}
+
+// run grades one student's manifests. Wherever it has to guess, it also grades the alternative, and marks the
+// criteria whose result changes.
+func (t *manifestTask) run(ctx context.Context, l *Lab, v *verdict) error {
+	// The process is short-lived, so it collects garbage rarely, until it nears its memory limit.
+	debug.SetGCPercent(400)
+	debug.SetMemoryLimit(maxMemory * 3 / 4)
+	set, err := t.read(ctx, l)
+	if err != nil {
+		return err
+	}
+	v.Handin.Findings = summarize(set.Findings)
+	if set.Empty() && t.Answer == nil {
+		return errors.New("no manifests found")
+	}
+	best, trials, err := t.tryPlans(ctx, l, set)
+	if err != nil {
+		return err
+	}
+	if t.Keep != "" {
+		return best.save(ctx, t.Keep)
+	}
+	for _, base := range trials {
+		ports := base.plan.OtherPorts(base.guesses, dialedPorts(base.steps))
+		for _, a := range append(ports, set.Alternatives(base.plan)...) {
+			if err := t.question(ctx, l, best, a); err != nil {
+				return err
+			}
+		}
+	}
+	best.mark("the response came from a placeholder, because the server did not run", sawPlaceholder)
+	for _, gap := range slices.Concat(set.Gaps, best.gaps) {
+		best.mark(gap, isFailed)
+	}
+	v.Handin.Results = best.results
+	v.Handin.Findings = summarize(slices.Concat(set.Findings, best.findings))
+	if t.Answer != nil {
+		v.Steps = best.steps
+	}
+	return nil
+}
+
+func (t *manifestTask) read(ctx context.Context, l *Lab) (*manifests.Set, error) {
+	if err := os.MkdirAll(t.Dir, 0o700); err != nil {
+		return nil, fmt.Errorf(unanswered+"%w", err)
+	}
+	options := manifests.Options{Folder: l.Folder, Namespace: l.Namespace}
+	if t.Answer != nil {
+		return manifests.Parse(manifests.Files{Content: t.Answer}, options)
+	}
+	files, err := t.Submission.Read(ctx, t.Dir)
+	if err != nil {
+		return nil, err
+	}
+	return manifests.Parse(files, options)
+}
+
+// question marks the criteria of best that an alternative changes. It starts no cluster if none could be marked.
+func (t *manifestTask) question(ctx context.Context, l *Lab, best *planTrial, a manifests.Alternative) error {
+	open := func(r Result) bool { return r.Passed == a.Stricter && r.Review == "" }
+	if !slices.ContainsFunc(best.results, open) {
+		return nil
+	}
+	other, err := t.try(ctx, l, a.Plan)
+	if err != nil {
+		return err
+	}
+	best.mark(a.Reason, func(r Result) bool { return open(r) && other.disagrees(r) })
+	return nil
+}
+
+// tryPlans tries the combinations of conflicting definitions. The best has the most points.
+func (t *manifestTask) tryPlans(
+	ctx context.Context, l *Lab, set *manifests.Set,
+) (best *planTrial, trials []*planTrial, err error) {
+	plans, complete := set.Plans()
+	for _, plan := range plans {
+		next, err := t.try(ctx, l, plan)
+		if err != nil {
+			return nil, nil, err
+		}
+		trials = append(trials, next)
+	}
+	best = slices.MaxFunc(trials, func(a, b *planTrial) int { return cmp.Compare(a.score(), b.score()) })
+	for _, other := range trials {
+		best.mark("the result differs with another definition of "+best.plan.Difference(other.plan), other.disagrees)
+	}
+	if !complete {
+		best.mark("there are too many conflicting definitions to try every combination", isFailed)
+	}
+	return best, trials, nil
+}
+
+// try applies a plan to a new cluster, and grades the result.
+func (t *manifestTask) try(ctx context.Context, l *Lab, plan manifests.Plan) (*planTrial, error) {
+	dir, err := os.MkdirTemp(t.Dir, "")
+	next := &planTrial{plan: plan, dir: dir}
+	if err == nil {
+		err = next.play(ctx, l, t.Start, t.Submission.Student)
+	}
+	if err != nil {
+		return nil, fmt.Errorf(unanswered+"%w", err)
+	}
+	// A teacher opens a cluster to develop the query, so that must work even if the query does not.
+	if err := next.grade(ctx, l); err != nil && t.Keep == "" {
+		return nil, err
+	}
+	return next, nil
+}
+
+func isFailed(r Result) bool { return !r.Passed }
+
+func sawPlaceholder(r Result) bool {
+	return !r.Passed && strings.Contains(r.Seen, "this is a simulated response")
+}
+
+func (t *planTrial) score() float64 { return (&Handin{Results: t.results}).Score() }
+
+// disagrees reports whether the trial has another result for a criterion.
+func (t *planTrial) disagrees(r Result) bool {
+	return !slices.ContainsFunc(t.results, func(own Result) bool {
+		return own.Criterion == r.Criterion && own.Passed == r.Passed
+	})
+}
+
+// mark keeps a criterion's first reason, which is the most specific.
+func (t *planTrial) mark(reason string, applies func(Result) bool) {
+	for i, r := range t.results {
+		if r.Review == "" && applies(r) {
+			t.results[i].Review = said(reason)
+		}
+	}
+}
+
+// save writes a copy of the cluster that is safe to serve.
+func (t *planTrial) save(ctx context.Context, to string) error {
+	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
+		return err
+	}
+	if err := copyHistory(ctx, databaseIn(t.dir), to); err != nil {
+		return err
+	}
+	db, err := openWithSteps(ctx, to, t.steps)
+	if err != nil {
+		return err
+	}
+	return db.Close()
+}
+
+// maxFindings bounds each type, since the results of a whole class stay in memory.
+const maxFindings = 40
+
+// summarize sorts findings, and drops repeated ones.
+func summarize(findings []manifests.Finding) (kept []manifests.Finding) {
+	for _, kind := range manifests.Types {
+		some := slices.DeleteFunc(slices.Clone(findings), func(f manifests.Finding) bool { return f.Type != kind })
+		slices.SortFunc(some, func(a, b manifests.Finding) int { return cmp.Compare(a.String(), b.String()) })
+		some = slices.Compact(some)
+		if extra := len(some) - maxFindings; extra > 0 {
+			more := manifests.Finding{Type: kind, Subject: fmt.Sprint(extra, " more"), Message: "not listed"}
+			some = append(some[:maxFindings], more)
+		}
+		kept = append(kept, some...)
+	}
+	return kept
+}

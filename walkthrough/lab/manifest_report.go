@@ -1,0 +1,62 @@
+package lab
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"kuberow/walkthrough/internal/manifests"
+)
+
+// findings returns a line for each finding of the given types.
+func (h *Handin) findings(types ...string) (lines []string) {
+	for _, f := range h.Findings {
+		if slices.Contains(types, f.Type) {
+			lines = append(lines, f.String())
+		}
+	}
+	return lines
+}
+
+func (h *Handin) allFindings() []string { return h.findings(manifests.Types...) }
+
+// reviews returns a line for each criterion that the teacher should decide.
+func (h *Handin) reviews() (lines []string) {
+	for _, r := range h.Results {
+		if r.Review != "" {
+			lines = append(lines, fmt.Sprintf("review %q: %s", r.title(), r.Review))
+		}
+	}
+	return lines
+}
+
+// byStudent puts the student's name before each of their lines.
+func (c *Class) byStudent(linesOf func(*Handin) []string) (lines []string) {
+	for _, h := range c.Handins {
+		for _, line := range linesOf(&h) {
+			lines = append(lines, h.Student+": "+line)
+		}
+	}
+	return lines
+}
+
+// printFindings prints what may have cost points. The rest is in each student's feedback.
+func (c *Class) printFindings(out io.Writer) {
+	section(out, "marked for your review", c.byStudent((*Handin).reviews))
+	section(out, "manifests that were not applied", c.byStudent(func(h *Handin) []string {
+		if h.Results == nil {
+			return h.allFindings()
+		}
+		return h.findings(manifests.Rejected, manifests.Conflict)
+	}))
+	var images []string
+	for _, h := range c.Handins {
+		for _, f := range h.Findings {
+			if f.Type == manifests.NotRun {
+				images = append(images, f.Subject)
+			}
+		}
+	}
+	slices.Sort(images)
+	section(out, "images that did not run, or only in part", slices.Compact(images))
+}
