@@ -86,8 +86,9 @@ func runStep(ctx context.Context, d *play.Desk, s step, queries play.Names) (ste
 }
 
 // noWait has the flags that keep kubectl from waiting for a cluster whose clock stands still.
+// rollout status cannot use --watch=false, with which it succeeds even if the rollout is stuck.
 var noWait = map[string]string{
-	"delete": "--wait=false", "wait": "--timeout=0", "rollout status": "--watch=false", "drain": "--timeout=15s",
+	"delete": "--wait=false", "wait": "--timeout=0", "rollout status": "--timeout=10s", "drain": "--timeout=15s",
 	"exec": "--pod-running-timeout=1s", "logs": "--pod-running-timeout=1s",
 }
 
