@@ -21,6 +21,8 @@ var (
 	containersSQL string
 	//go:embed selectors.sql
 	selectorsSQL string
+	//go:embed templates.sql
+	templatesSQL string
 )
 
 // A definition is a statement that creates a view, or an index on a stored one.
@@ -33,7 +35,7 @@ type definition struct {
 // definitions returns the statements in an order in which each needs only earlier ones.
 var definitions = sync.OnceValue(func() (all []definition) {
 	head := regexp.MustCompile(`^CREATE (?:TEMP (TABLE|VIEW)|INDEX \w+ ON) (\w+)`)
-	for _, statement := range sqlquery.Split(objectsSQL + podsSQL + containersSQL + selectorsSQL) {
+	for _, statement := range sqlquery.Split(objectsSQL + podsSQL + containersSQL + selectorsSQL + templatesSQL) {
 		match := head.FindStringSubmatch(statement)
 		all = append(all, definition{view: match[2], kind: match[1], sql: statement})
 	}

@@ -32,13 +32,21 @@ CREATE TEMP VIEW lab_objects AS
 SELECT ref, kind, namespace, name, uid, k.key, now.value AS json, old.value AS was,
   now.value -> 'spec' AS spec, now.value -> 'status' AS status,
   uid IS old.value ->> '$.metadata.uid' AS original,
-  json_extract(now.value, '$.spec', '$.data', '$.rules')
-    IS json_extract(old.value, '$.spec', '$.data', '$.rules') AS unchanged,
-  iif(kind = 'Deployment',
-    json_extract(now.value -> 'status', '$.observedGeneration', '$.replicas', '$.updatedReplicas', '$.readyReplicas')
-      = json_extract(now.value, '$.metadata.generation', '$.spec.replicas', '$.spec.replicas', '$.spec.replicas'),
-    (SELECT c.value ->> 'status' = 'True' FROM json_each(now.value -> '$.status.conditions') AS c
-      WHERE c.value ->> 'type' = 'Ready')) AS ready
+  json_remove(now.value, '$.metadata', '$.status') IS json_remove(old.value, '$.metadata', '$.status') AS unchanged,
+  CASE
+    WHEN kind IN ('Deployment', 'StatefulSet') THEN
+      json_extract(now.value -> 'status', '$.observedGeneration', '$.replicas', '$.updatedReplicas', '$.readyReplicas')
+        = json_extract(now.value, '$.metadata.generation', '$.spec.replicas', '$.spec.replicas', '$.spec.replicas')
+    WHEN kind IN ('ReplicaSet', 'ReplicationController') THEN
+      json_extract(now.value -> 'status', '$.observedGeneration', '$.replicas', '$.readyReplicas')
+        = json_extract(now.value, '$.metadata.generation', '$.spec.replicas', '$.spec.replicas')
+    WHEN kind = 'DaemonSet' THEN
+      json_extract(now.value -> 'status', '$.observedGeneration', '$.updatedNumberScheduled', '$.numberReady')
+        = json_extract(now.value, '$.metadata.generation', '$.status.desiredNumberScheduled',
+          '$.status.desiredNumberScheduled')
+    ELSE (SELECT c.value ->> 'status' = 'True' FROM json_each(now.value -> '$.status.conditions') AS c
+      WHERE c.value ->> 'type' = 'Ready')
+  END AS ready
 FROM kuberow_keys AS k CROSS JOIN (SELECT key, uid FROM main.live) USING (key)
 CROSS JOIN main.kv AS now ON now.id = last_id
 LEFT JOIN main.kv AS old ON old.id = (SELECT max(id) FROM main.kv WHERE key = k.key AND mod_revision <= lab_revision)
