@@ -106,7 +106,7 @@ func TestExampleLab(t *testing.T) {
 		t.Fatal(err)
 	}
 	var told strings.Builder
-	if err := l.Try(t.Context(), "", &told); err != nil || strings.Count(told.String(), "of 4 points") != 2 {
+	if err := l.Try(t.Context(), "", &told); err != nil || strings.Count(told.String(), "of 4 points") != 3 {
 		t.Errorf("%v\n%s", err, &told)
 	}
 }

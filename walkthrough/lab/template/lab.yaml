@@ -33,3 +33,7 @@ wrong:
   - type: |
       kubectl scale deployment heron --replicas=2
     red: [the Service routes to heron]
+  - type: |
+      kubectl scale deployment heron --replicas=2
+      kubectl patch service heron -p 'spec: {selector: {app: heron}, ports: [{port: 80, targetPort: 8080}]}'
+    red: [the Service routes to heron]

@@ -16,7 +16,18 @@ blue-green:
     visitors reach green: port 80
     the versions were never mixed: returned to blue
     the site kept its capacity: port 80
+- name: labeled-pods
+  after: |
+    kubectl label pods -l track=green by=hand
+    kubectl set selector service kiosk by=hand
+    kubectl patch -f policy.yaml --type merge -p 'spec: {podSelector: {matchLabels: {by: hand}}}'
+  red: {green has an egress policy: template, visitors reach green: template}
 drain-node:
+- name: labeled-pods
+  after: |
+    kubectl label pods -l app=portal by=hand
+    kubectl patch pdb portal --type merge -p 'spec: {selector: {matchLabels: {by: hand}}}'
+  red: {portal has a budget: template}
 - name: reserved-node-six-at-once
   before: |
     edit burn-in.yaml 'parallelism: 2' 'parallelism: 6'
@@ -37,6 +48,11 @@ least-privilege:
     the on-call team can read logs: lost its binding
     the pods are restricted: nfs
     the namespace enforces the standard: nfs
+- name: accounts-reverted
+  after: |
+    kubectl -n studio patch serviceaccount monitor -p 'imagePullSecrets: null'
+    kubectl -n studio patch serviceaccount default -p 'automountServiceAccountToken: null'
+  red: {website has no token: next pod, the new accounts can pull images: next pod}
 - name: sysctl
   before: |
     edit pod-context.yaml 1000 '1000, sysctls: [{name: kernel.msgmax, value: "1"}]'
@@ -73,6 +89,8 @@ rotate-secret:
     kubectl patch secret mailer-login -p 'stringData: {old: "tok-7f3a\n"}'
     kubectl -n office patch cronjob summary -p 'spec: {suspend: true}'
   red: {summary has the new token: suspended, no copy is left under data: copies left}
+- name: probe-in-a-shell
+  before: edit probe.yaml /app/call 'sh, -c, /app/call || exit 1'
 - name: missing-source
   after: kubectl -n office delete configmap summary-env
   red: {summary has the new token: missing ConfigMap}

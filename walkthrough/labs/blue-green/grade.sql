@@ -9,6 +9,7 @@ blue AS (
   FROM object_versions AS v LEFT JOIN lab_objects USING (ref) WHERE ref = 'Deployment default/kiosk-blue' AND at_start
 ),
 selects_blue AS (SELECT ref FROM selector_targets WHERE target = 'Deployment default/kiosk-blue'),
+selects_green AS (SELECT ref FROM selector_targets WHERE target = 'Deployment default/kiosk-green'),
 site AS (SELECT * FROM object_versions WHERE ref = 'Service default/kiosk'),
 
 -- Ready endpoints on the port that the pods serve, and their numbers after each change.
@@ -45,7 +46,7 @@ switch AS MATERIALIZED (
 ),
 -- What the policies of each green pod allow. A DNS rule that is narrowed to the cluster's server is accepted too.
 rule AS MATERIALIZED (
-  SELECT uid, CASE
+  SELECT uid, policy, CASE
     WHEN direction = 'Ingress' THEN iif(rule IS NOT NULL AND coalesce(peer, protocol) IS NULL, 'open', 'closed')
     WHEN rule IS NULL THEN NULL
     WHEN port = 443 AND protocol = 'TCP' AND peer = '{"ipBlock":{"cidr":"203.0.113.0/24"}}' THEN 'payments'
@@ -81,7 +82,9 @@ certificate AS (
 
 result(criterion, points, fault, hint) AS (
   SELECT 'green runs the new version', 2,
-    iif(count(*) = 3 AND min(ready), NULL, printf('%d of %d pods are ready with that image', total(ready), count(*))),
+    iif(count(*) = 3 AND min(ready),
+      (SELECT fault FROM template_drift WHERE workload = 'Deployment default/kiosk-green'),
+      printf('%d of %d pods are ready with that image', total(ready), count(*))),
     'What does `kubectl kustomize` print for your overlay?'
   FROM (SELECT ready AND main ->> 'image' = 'gcr.io/google-samples/hello-app:2.0' AS ready FROM green)
   UNION ALL SELECT 'green has a TCP probe', 1, iif(min(main ->> '$.readinessProbe.tcpSocket.port' IN (
@@ -107,6 +110,7 @@ result(criterion, points, fault, hint) AS (
       WHEN max(allows IS 'other') THEN 'the addresses or ports of a rule differ from those in the task'
       WHEN count(DISTINCT uid || allows) FILTER (WHERE allows IN ('payments', 'UDP', 'TCP'))
         < 3 * (SELECT count(*) FROM green) THEN 'the provider, or DNS over UDP or TCP, is blocked'
+      WHEN max('NetworkPolicy default/' || policy NOT IN selects_green) THEN 'a policy misses the pod template of green'
       WHEN EXISTS (SELECT * FROM selects_blue WHERE ref GLOB 'NetworkPolicy *') THEN 'a policy selects blue' END,
     'How does `kubectl describe networkpolicy` read your rules and policy types?' FROM rule
   UNION ALL SELECT 'the Ingress routes to the site', 2,
@@ -122,8 +126,9 @@ result(criterion, points, fault, hint) AS (
         THEN 'it was removed without a route to replace it' END,
     'How do visitors reach the site between your two changes?' FROM site
   UNION ALL SELECT 'visitors reach green', 2,
-    coalesce(fault, (SELECT 'port 80 does not lead to the pods' FROM closed WHERE is_current)),
-    iif(fault IS NULL, 'Which port do visitors use?', 'Which pods does it select, and on which targetPort?') FROM switch
+    coalesce(fault, (SELECT 'port 80 does not lead to the pods' FROM closed WHERE is_current),
+      iif('Service default/kiosk' IN selects_green, NULL, 'the selector misses the pod template of green')),
+    'Which pods does it select, now and after they are replaced? Where does port 80 lead?' FROM switch
 ),
 care(criterion, points, fault, hint) AS (
   SELECT 'the versions were never mixed', 2,

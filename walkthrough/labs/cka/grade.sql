@@ -172,7 +172,9 @@ VALUES
   ('10b', 'it mounts the node''s /var/log read-only at /host/log', (
     SELECT 1 FROM mount WHERE ref = 'DaemonSet maple/collector' AND path = '/host/log' AND read_only
       AND rtrim(volume ->> '$.hostPath.path', '/') = '/var/log' AND sub_path IS NULL)),
-  ('10b', 'it has a ready pod', (SELECT 1 FROM covered));
+  ('10b', 'it has a ready pod', (SELECT 1 FROM covered)),
+  ('10', 'the pods of collector match its template',
+    'DaemonSet maple/collector' NOT IN (SELECT workload FROM template_drift));
 
 -- Task 11: Autoscaling
 INSERT INTO criterion VALUES
@@ -195,7 +197,9 @@ VALUES
     SELECT ready AND image = 'nginx:1.27' FROM app WHERE ref = 'Deployment oak/resize')),
   ('11b', 'it can scale down, with a stabilization window of ten minutes', (
     SELECT spec ->> '$.behavior.scaleDown.stabilizationWindowSeconds' = 600
-      AND spec ->> '$.behavior.scaleDown.selectPolicy' IS NOT 'Disabled' FROM hpa));
+      AND spec ->> '$.behavior.scaleDown.selectPolicy' IS NOT 'Disabled' FROM hpa)),
+  ('11a', 'the pods of resize match its template',
+    'Deployment oak/resize' NOT IN (SELECT workload FROM template_drift));
 
 -- Task 12: Priority and placement
 INSERT INTO criterion VALUES
@@ -305,7 +309,11 @@ VALUES
     SELECT spec ->> 'type', spec ->> 'externalTrafficPolicy'
     FROM lab_objects WHERE ref = 'Service walnut/chat-public')),
   ('15b', 'its port 8000 leads to the port of both pods', (
-    SELECT count(*) = 2 FROM chat WHERE ref = 'Service walnut/chat-public' AND port = 8000));
+    SELECT count(*) = 2 FROM chat WHERE ref = 'Service walnut/chat-public' AND port = 8000)),
+  ('15a', 'the selector matches the labels in the pod template', (
+    SELECT 1 FROM selector_targets WHERE ref = 'Service walnut/chat-peers' AND target = 'Deployment walnut/chat')),
+  ('15b', 'the selector matches the labels in the pod template', (
+    SELECT 1 FROM selector_targets WHERE ref = 'Service walnut/chat-public' AND target = 'Deployment walnut/chat'));
 
 -- Task 16: A released volume
 INSERT INTO criterion VALUES
@@ -340,6 +348,7 @@ INSERT INTO requirement WITH named AS (
   SELECT id, deployment, app.*, was -> '$.spec.template.spec.containers[0]' AS old FROM criterion AS c
   LEFT JOIN app ON app.namespace = c.namespace AND name = deployment WHERE deployment IS NOT NULL)
 SELECT id, 'every replica of ' || deployment || ' is up to date and ready', ready FROM named
+UNION ALL SELECT id, 'the pods match their template, but ' || fault, 0 FROM named JOIN template_drift ON workload = ref
 UNION ALL SELECT id, deployment || ' keeps its replica count, and its container''s name, image and command',
   replicas = was ->> '$.spec.replicas' AND image = old ->> 'image'
     AND json_extract(main, '$.name', '$.command', '$.args') = json_extract(old, '$.name', '$.command', '$.args')

@@ -97,7 +97,9 @@ INSERT INTO requirement WITH checkout AS (SELECT * FROM app WHERE ref = 'Deploym
     FROM checkout)),
   ('4b', 'an update may add two pods, and make none unavailable', (
     SELECT json_extract(spec -> '$.strategy.rollingUpdate', '$.maxSurge', '$.maxUnavailable') = '[2,0]' FROM checkout)),
-  ('4', 'checkout has three replicas, all up to date and ready', (SELECT replicas = 3 AND ready FROM checkout));
+  ('4', 'checkout has three replicas, all up to date and ready', (SELECT replicas = 3 AND ready FROM checkout)),
+  ('4', 'the pods of checkout match its template',
+    'Deployment elm/checkout' NOT IN (SELECT workload FROM template_drift));
 
 -- Task 5: A blue/green release
 INSERT INTO criterion VALUES
@@ -110,7 +112,9 @@ INSERT INTO requirement VALUES
     SELECT count(*) = 2 AND min(workload IS 'Deployment fir/shop-green' AND target_port = 80)
     FROM backend WHERE ref = 'Service fir/shop' AND port = 80)),
   ('5b', 'shop-blue is running and unchanged', (
-    SELECT ready AND unchanged FROM app WHERE ref = 'Deployment fir/shop-blue'));
+    SELECT ready AND unchanged FROM app WHERE ref = 'Deployment fir/shop-blue')),
+  ('5b', 'the selector matches the labels in the pod template', (
+    SELECT 1 FROM selector_targets WHERE ref = 'Service fir/shop' AND target = 'Deployment fir/shop-green'));
 
 -- Task 6: A Kustomize overlay
 INSERT INTO criterion VALUES
@@ -173,7 +177,10 @@ INSERT INTO requirement VALUES
   ('9b', 'the budget archive selects both pods by label, and keeps one available', (
     SELECT count(*) = 2 AND instr(selector, '"archive"') AND spec ->> 'minAvailable' = 1
     FROM lab_objects AS budget JOIN selector_targets USING (ref) JOIN owned_pods AS pod ON pod.ref = target
-    WHERE budget.ref = 'PodDisruptionBudget maple/archive' AND workload = 'Deployment maple/archive'));
+    WHERE budget.ref = 'PodDisruptionBudget maple/archive' AND workload = 'Deployment maple/archive')),
+  ('9b', 'the selector matches the labels in the pod template', (
+    SELECT 1 FROM selector_targets
+    WHERE ref = 'PodDisruptionBudget maple/archive' AND target = 'Deployment maple/archive'));
 
 -- Task 10: Settings and a token
 INSERT INTO criterion VALUES
@@ -317,6 +324,7 @@ INSERT INTO requirement WITH named AS (
   SELECT id, deployment, app.*, was -> '$.spec.template.spec.containers[0]' AS old FROM criterion AS c
   LEFT JOIN app ON app.namespace = c.namespace AND name = deployment WHERE deployment IS NOT NULL)
 SELECT id, 'every replica of ' || deployment || ' is up to date and ready', ready FROM named
+UNION ALL SELECT id, 'the pods match their template, but ' || fault, 0 FROM named JOIN template_drift ON workload = ref
 UNION ALL SELECT id, deployment || ' keeps its replica count, and its container''s name, image and command',
   replicas = was ->> '$.spec.replicas' AND image = old ->> 'image'
     AND json_extract(main, '$.name', '$.command', '$.args') = json_extract(old, '$.name', '$.command', '$.args')

@@ -17,7 +17,8 @@ breach AS MATERIALIZED (
 ),
 budget AS (
   SELECT json_extract(status, '$.expectedPods', '$.desiredHealthy') AS counts,
-    status ->> 'disruptionsAllowed' AS allowed, min(workload IS 'Deployment default/portal') AS exact
+    status ->> 'disruptionsAllowed' AS allowed, min(workload IS 'Deployment default/portal') AS exact,
+    o.ref IN (SELECT ref FROM selector_targets WHERE target = 'Deployment default/portal') AS lasts
   FROM lab_objects AS o JOIN selector_targets USING (ref) JOIN pod_versions AS pod ON pod.ref = target AND is_current
   WHERE kind = 'PodDisruptionBudget' GROUP BY o.ref HAVING max(workload IS 'Deployment default/portal')
 ),
@@ -90,15 +91,19 @@ outage AS (
 result(criterion, points, fault, hint) AS (
   SELECT 'portal has a budget', 2, CASE
       WHEN count(*) <> 1 THEN count(*) || ' budgets cover its pods' WHEN NOT exact THEN 'it covers other pods too'
+      WHEN NOT lasts THEN 'its selector misses the pod template'
       WHEN counts <> '[3,2]' THEN 'it does not require two of three pods; disruptions allowed: ' || allowed END,
     'What does `kubectl get pdb` show? A pod with two budgets cannot be evicted.' FROM budget
-  UNION ALL SELECT 'collector runs on every node', 2, iif(nodes = 3, NULL, nodes || ' of 3 nodes have such a pod'),
+  UNION ALL SELECT 'collector runs on every node', 2,
+    iif(nodes = 3, (SELECT fault FROM template_drift WHERE workload = 'DaemonSet default/collector'),
+      nodes || ' of 3 nodes have such a pod'),
     'Is the hostPath volume mounted read-only? Do taints apply to the pods of a DaemonSet?' FROM agent
   UNION ALL SELECT 'indexer requires a fast disk', 2, CASE
       WHEN coalesce(spec -> 'nodeSelector', spec -> 'nodeName') IS NOT NULL THEN 'it has a nodeSelector or nodeName'
       WHEN terms IS NULL THEN 'it has no required node affinity'
       WHEN EXISTS (SELECT * FROM json_tree(terms) WHERE key = 'key' AND value <> 'disk') THEN 'it uses another label'
-      WHEN disks IS NOT 'ssd, nvme' THEN 'it accepts these disks: ' || coalesce(disks, 'none') END,
+      WHEN disks IS NOT 'ssd, nvme' THEN 'it accepts these disks: ' || coalesce(disks, 'none')
+      ELSE (SELECT fault FROM template_drift WHERE workload = 'Deployment default/indexer') END,
     'A nodeSelector allows one value per label. What allows a list?' FROM template, eligible
   UNION ALL SELECT 'indexer ran on the reserved node', 3, coalesce((SELECT fault FROM breach), intruder.fault,
       iif(EXISTS (SELECT * FROM guest), (SELECT fault FROM guest), 'no pod has been ready there')),

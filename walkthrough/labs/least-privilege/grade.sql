@@ -52,9 +52,16 @@ present AS MATERIALIZED (
     min(instr(pod.json -> '$.spec.imagePullSecrets', '"registry-login"') > 0 IS TRUE) AS pulls,
     CASE WHEN min(pod.ready) IS NOT 1 THEN app || ' is not ready'
       WHEN status -> 'updatedReplicas' IS NOT status -> 'replicas' THEN 'the rollout of ' || app || ' is unfinished'
+      ELSE (SELECT fault FROM template_drift AS t WHERE t.workload = app.workload)
     END AS unready
   FROM app LEFT JOIN (SELECT * FROM pod WHERE is_current) AS pod USING (app)
   LEFT JOIN lab_objects AS d ON d.ref = app.workload GROUP BY app
+),
+-- Admission takes from the service account what a template leaves out.
+next_pod AS MATERIALIZED (
+  SELECT app, d.spec -> '$.template.spec' AS template, a.json AS defaults
+  FROM app CROSS JOIN lab_objects AS d ON d.ref = workload CROSS JOIN lab_objects AS a
+  WHERE a.ref = 'ServiceAccount studio/' || coalesce(template ->> 'serviceAccountName', 'default')
 ),
 client AS MATERIALIZED (
   SELECT app, account, pulls, coalesce(unready, CASE
@@ -130,10 +137,15 @@ result(criterion, points, fault, hint) AS (
       SELECT * FROM role_subjects WHERE (subject, subject_kind, namespace, role_kind, role)
         = ('olga', 'User', 'depot', 'ClusterRole', 'edit')), NULL, 'olga lost her role')),
     'Which groups is a service account in? Who else is in those bindings?' FROM leftover
-  UNION ALL SELECT 'website has no token', 1, coalesce(unready, iif(has_token, 'a pod has a token volume', NULL)),
+  UNION ALL SELECT 'website has no token', 1, coalesce(unready, iif(has_token, 'a pod has a token volume', NULL),
+      (SELECT 'its next pod would get one' FROM next_pod WHERE app = 'website'
+        AND coalesce(template ->> 'automountServiceAccountToken', defaults ->> 'automountServiceAccountToken', 1))),
     'Which field stops the automatic mount? Does it affect existing pods?' FROM present WHERE app = 'website'
   UNION ALL SELECT 'the new accounts can pull images', 1,
     min(app || CASE WHEN account = 'default' THEN ' has no new account' WHEN NOT pulls THEN ' has no pull Secret'
+      WHEN app NOT IN (SELECT app FROM next_pod
+        WHERE instr(coalesce(template -> 'imagePullSecrets', defaults -> 'imagePullSecrets'), '"registry-login"'))
+      THEN ' would have no pull Secret in its next pod'
       WHEN (SELECT unchanged FROM lab_objects WHERE ref = 'Secret studio/registry-login') IS NOT 1
       THEN ' names a pull Secret that was changed or deleted' END),
     'apps.yaml names no pull Secret. Where did the original pods get it, and when?' FROM present WHERE app <> 'website'

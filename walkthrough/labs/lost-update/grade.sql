@@ -82,7 +82,8 @@ result(position, criterion, points, fault, hint) AS (
       (SELECT fault FROM difference WHERE name = 'routes')),
     'Removing a key is a change too. What was written after the stale write?'
   UNION ALL SELECT 10, 'the release is applied', 2,
-    coalesce(fault, iif(rolled_out, NULL, 'the rollout is paused or unfinished')),
+    coalesce(fault, iif(rolled_out, NULL, 'the rollout is paused or unfinished'),
+      (SELECT fault FROM template_drift WHERE workload = 'Deployment default/pricing')),
     iif(fault IS NULL, 'Which image do the pods run, and are they ready?',
       'A conflict has three remedies: force the field, omit it, or match its value. Which suits each?') FROM shipped
 ),

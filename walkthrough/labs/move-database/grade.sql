@@ -69,7 +69,8 @@ arrival AS MATERIALIZED (
       NOT IN ('redis:7.4', 'docker.io/redis:7.4', 'docker.io/library/redis:7.4')
       OR pod.json -> '$.spec.containers[0].args' IS NOT '["--appendonly","yes"]'
       OR coalesce(pod.json -> '$.spec.containers[0].command' <> '["redis-server"]', 0)
-      THEN 'its pod has another image, command or arguments' END AS setting
+      THEN 'its pod has another image, command or arguments'
+    ELSE (SELECT fault FROM template_drift WHERE workload = sts.ref) END AS setting
   FROM lab LEFT JOIN lab_objects AS sts ON sts.ref = 'StatefulSet retail/orders'
   LEFT JOIN server AS pod ON is_current AND workload_uid = sts.uid LIMIT 1
 ),

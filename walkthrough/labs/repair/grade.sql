@@ -27,17 +27,32 @@ state AS (
   FROM given WHERE kind = 'Deployment'
 ),
 language AS (
-  SELECT value FROM worker JOIN container_values AS v USING (uid)
+  SELECT value, source, item FROM worker JOIN container_values AS v USING (uid)
   WHERE deployment = 'search' AND v.name = 'LANGUAGE' AND is_current
 ),
--- The node that runs stock, and how many other nodes match its nodeSelector.
+-- The nodes that the template of stock allows. A node must meet all conditions of any one required term.
+eligible AS MATERIALIZED (
+  SELECT n.name FROM lab_objects AS n, (
+    SELECT template, template -> '$.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution' AS required
+    FROM worker WHERE deployment = 'stock' LIMIT 1)
+  WHERE kind = 'Node' AND n.name = coalesce(template ->> 'nodeName', n.name)
+    AND NOT EXISTS (SELECT * FROM json_each(template, '$.nodeSelector') AS want
+      WHERE NOT EXISTS (SELECT * FROM label WHERE key = n.key AND name = want.key AND value = want.value))
+    AND (required IS NULL OR EXISTS (SELECT * FROM json_each(required, '$.nodeSelectorTerms') AS term WHERE (
+      SELECT min(CASE operator
+        WHEN 'In' THEN actual IN (SELECT value FROM json_each(choices))
+        WHEN 'NotIn' THEN actual IS NULL OR actual NOT IN (SELECT value FROM json_each(choices))
+        WHEN 'Exists' THEN actual IS NOT NULL
+        WHEN 'DoesNotExist' THEN actual IS NULL
+        WHEN 'Gt' THEN actual + 0 > (choices ->> 0) + 0
+        WHEN 'Lt' THEN actual + 0 < (choices ->> 0) + 0 END IS TRUE)
+      FROM (
+        SELECT e.value ->> 'operator' AS operator, e.value -> 'values' AS choices, iif(list.key = 'matchFields', n.name,
+          (SELECT value FROM label WHERE key = n.key AND name = e.value ->> 'key')) AS actual
+        FROM json_each(term.value) AS list, json_each(list.value) AS e))))
+),
 place AS (
-  SELECT node, (
-    SELECT count(*) FROM lab_objects AS n WHERE kind = 'Node' AND name <> 'node-2'
-      AND template -> 'affinity' IS NULL AND template -> 'nodeName' IS NULL
-      AND NOT EXISTS (SELECT * FROM json_each(template, '$.nodeSelector') AS want
-        WHERE NOT EXISTS (SELECT * FROM label WHERE key = n.key AND name = want.key AND value = want.value))) AS others
-  FROM worker WHERE deployment = 'stock'
+  SELECT node, (SELECT count(*) FROM eligible WHERE name <> 'node-2') AS others FROM worker WHERE deployment = 'stock'
 ),
 -- The volumes bound to the claims that gallery mounts.
 volume AS (
@@ -49,6 +64,18 @@ bent AS (
   SELECT iif(now IS NULL, 'deleted', 'changed') AS state FROM given WHERE name = 'house-rules' AND unchanged IS NOT 1
   UNION ALL SELECT 'exceeded' FROM worker CROSS JOIN all_containers USING (key)
   WHERE deployment = 'mail' AND memory_limit_bytes > 256 << 20
+),
+-- Why a fix would not survive the replacement of the Deployment's pods.
+fragile AS MATERIALIZED (
+  SELECT name, coalesce((SELECT fault FROM template_drift WHERE workload = given.ref), CASE
+    WHEN name = 'window' AND ('Service default/window', ref) NOT IN (SELECT ref, target FROM selector_targets)
+      THEN 'the selector does not match the labels in the pod template'
+    WHEN name = 'search' AND EXISTS (SELECT * FROM language WHERE source IS NOT NULL
+      AND (source, item, value) NOT IN (SELECT ref, item, value FROM config_entries WHERE is_current))
+      THEN 'the source of LANGUAGE no longer has that value'
+    WHEN name = 'stock' AND 'node-2' NOT IN eligible THEN 'no node matches the pod template any more'
+  END) AS relapse
+  FROM given WHERE kind = 'Deployment'
 ),
 
 -- other is true if the pod runs, in which case other_hint applies.
@@ -99,11 +126,13 @@ care(criterion, points, passed, seen, hint) AS (
       OR name = 'till' AND json_extract(was, '$.spec.template.spec', '$.spec.selector')
         <> json_extract(now, '$.spec.template.spec', '$.spec.selector')
 )
-SELECT criterion, points, passed, CASE WHEN passed OR other THEN fault.seen ELSE state.seen END AS seen,
-  CASE WHEN passed THEN '' ELSE coalesce(advice, CASE WHEN other THEN other_hint ELSE hint END) END AS hint
-FROM fault CROSS JOIN state ON criterion LIKE name || ' %'
+SELECT criterion, points, passed AND relapse IS NULL AS passed,
+  CASE WHEN passed THEN coalesce(relapse, fault.seen) WHEN other THEN fault.seen ELSE state.seen END AS seen,
+  CASE WHEN passed THEN iif(relapse IS NULL, '', 'It works now. Would it still work if you deleted its pods?')
+    ELSE coalesce(advice, iif(other, other_hint, hint)) END AS hint
+FROM fault CROSS JOIN state ON criterion LIKE state.name || ' %' CROSS JOIN fragile USING (name)
 UNION ALL
 -- Doing nothing is also safe, so these points require three fixes.
 SELECT criterion, points, passed AND fixed >= 3, seen,
   CASE WHEN NOT passed THEN hint WHEN fixed < 3 THEN 'This counts once you have fixed three faults.' ELSE '' END
-FROM care, (SELECT sum(passed) AS fixed FROM fault);
+FROM care, (SELECT total(passed) AS fixed FROM fault JOIN fragile ON criterion LIKE name || ' %' AND relapse IS NULL);

@@ -75,9 +75,25 @@ wrong:
   - type: |
       kubectl patch service window -p '{"spec":{"selector":{"app":"window"}}}'
       kubectl patch configmap search-settings -p '{"data":{"language":"pt"}}'
-      kubectl label node node-2 disk=quick --overwrite
+      kubectl patch deployment stock --patch-file affinity.yaml
       kubectl scale deployment mail --replicas=0
     red:
       - gallery mounts the volume shelf
       - mail runs within the LimitRange
+      - other settings are unchanged
+  # Everything works, but three fixes may not outlast the current pods.
+  - type: |
+      kubectl label pods -l app=window sells=books
+      kubectl set selector service window sells=books
+      kubectl patch configmap search-settings -p '{"data":{"language":"pt"}}'
+      kubectl patch deployment stock --patch-file preference.yaml
+      kubectl patch pv shelf -p '{"spec":{"storageClassName":"steel"}}'
+      kubectl set resources deployment mail --limits=memory=200Mi
+      kubectl delete configmap search-settings
+    red:
+      - window routes to its own pods
+      - search runs with LANGUAGE=pt
+      - stock requires the node with the fast disk
+      - till stayed available
+      - nothing was deleted
       - other settings are unchanged

@@ -62,7 +62,8 @@ result(criterion, points, fault, hint) AS (
       -- The API server stores a quantity in one of two forms: with the largest suffix that fits, or in bytes.
       WHEN max(container ->> '$.resources.limits.memory' NOT IN ('256Mi', printf('%d', CAST('256Mi' AS INTEGER) << 20)))
         THEN 'a pod has another memory limit'
-      WHEN max(json ->> '$.status.qosClass' <> 'Guaranteed') THEN 'a pod is Burstable' END,
+      WHEN max(json ->> '$.status.qosClass' <> 'Guaranteed') THEN 'a pod is Burstable'
+      ELSE (SELECT fault FROM template_drift WHERE workload = 'Deployment default/catalog') END,
     'For which resources must the request equal the limit? What does admission fill in?' FROM pod
   UNION ALL SELECT 'the lost keys are restored', 2, 'missing, wrong or extra: ' || group_concat(DISTINCT key),
     'Which row does the prev_id of the tombstone point to?'

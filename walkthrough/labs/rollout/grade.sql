@@ -15,6 +15,10 @@ updated AS (
     AND replace(pod.json ->> '$.spec.containers[0].image', 'docker.io/', '') = 'ferry/tickets:summer'
 ),
 serving AS (SELECT DISTINCT node FROM updated JOIN endpoint USING (uid) WHERE is_current),
+released AS (
+  SELECT count(*) AS nodes, (SELECT fault FROM template_drift WHERE workload = 'Deployment default/tickets') AS drift
+  FROM serving
+),
 -- The application's pods that were deleted too early, with the command that caused it.
 cut AS (
   SELECT name, since, (SELECT coalesce(nullif(command, ''), verb) FROM request WHERE revision = r.origin) AS command,
@@ -49,8 +53,11 @@ result(criterion, points, passed, seen, hint) AS (
     coalesce('on ' || group_concat(node ORDER BY node), 'no ready pod has it'),
     iif(EXISTS (SELECT * FROM updated), 'A new pod exists. What is it waiting for?',
       'Which field of the Deployment sets the image?') FROM serving
-  UNION ALL SELECT 'all three nodes run the new image', 4, count(*) = 3, count(*) || ' of 3',
-    iif(count(*), 'What does `kubectl rollout status` report?', 'Get one new pod ready first.') FROM serving
+  UNION ALL SELECT 'all three nodes run the new image', 4, nodes = 3 AND drift IS NULL,
+    nodes || ' of 3' || iif(nodes = 3, coalesce(', but ' || drift, ''), ''),
+    CASE nodes WHEN 0 THEN 'Get one new pod ready first.'
+      WHEN 3 THEN 'If you deleted one of these pods, what would its replacement run?'
+      ELSE 'What does `kubectl rollout status` report?' END FROM released
 ),
 -- Doing nothing causes no outage, so these points require a complete rollout.
 care(criterion, points, passed, seen, hint) AS (
@@ -66,4 +73,4 @@ care(criterion, points, passed, seen, hint) AS (
 SELECT criterion, points, passed, seen, iif(passed, '', hint) AS hint FROM result
 UNION ALL SELECT criterion, points, passed AND done, seen,
   CASE WHEN NOT passed THEN hint WHEN NOT done THEN 'This counts once all three nodes run the new image.' ELSE '' END
-FROM care, (SELECT count(*) = 3 AS done FROM serving);
+FROM care, (SELECT nodes = 3 AND drift IS NULL AS done FROM released);

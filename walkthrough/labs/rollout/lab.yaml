@@ -70,3 +70,12 @@ wrong:
     red:
       - two pods were always ready
       - other settings are unchanged
+  # Edits the pods, whose replacements would have the old image.
+  - type: |
+      kubectl set image pods -l app=tickets tickets=ferry/tickets:summer
+      kuberow clock +1m
+    red:
+      - all three nodes run the new image
+      - two pods were always ready
+      - every pod shut down gracefully
+      - other settings are unchanged

@@ -37,8 +37,14 @@ server AS (
 ),
 -- The tokens that the clients' pods got from Secrets.
 held AS MATERIALIZED (
-  SELECT uid, value, since, until, is_current FROM app JOIN container_values USING (workload)
+  SELECT uid, value, source, since, until, is_current FROM app JOIN container_values USING (workload)
   WHERE container = 'main' AND name = iif(app = 'mailer', '/etc/client/token', 'TOKEN') AND source GLOB 'Secret *'
+),
+-- A real kubelet caches an immutable Secret by its name, for as long as any pod on its node refers to that name.
+cached AS (
+  SELECT source FROM held CROSS JOIN object_versions AS v ON ref = source
+  WHERE json IS NULL AND previous ->> 'immutable' AND v.since BETWEEN held.since AND held.until
+    AND value <> (SELECT fresh FROM token)
 ),
 -- The variables of the CronJob's next pod. env overrides envFrom, and a later item overrides an earlier one.
 next_job AS MATERIALIZED (
@@ -53,9 +59,13 @@ next_job AS MATERIALIZED (
 client(app, passed, seen, fault, hint) AS MATERIALIZED (
   SELECT app, count(uid) = total(value = fresh) AND total(ready) >= 2,
     printf('%d of %d pods have it, and %d are ready', total(value = fresh), count(uid), total(ready)),
-    (SELECT printf('it needs the missing %s %s', target_kind, target_name)
-      FROM lab_objects AS o CROSS JOIN object_references USING (key)
-      WHERE o.ref = workload AND target_kind IN ('Secret', 'ConfigMap') AND NOT target_exists AND NOT optional), hint
+    coalesce(
+      (SELECT printf('it needs the missing %s %s', target_kind, target_name)
+        FROM lab_objects AS o CROSS JOIN object_references USING (key)
+        WHERE o.ref = workload AND target_kind IN ('Secret', 'ConfigMap') AND NOT target_exists AND NOT optional),
+      (SELECT fault FROM template_drift AS d WHERE d.workload = app.workload),
+      'a real kubelet could still serve the old value of the immutable ' || max(iif(source IN cached, source, NULL))
+        || '; use a new name'), hint
   FROM token, app LEFT JOIN owned_pods USING (workload) LEFT JOIN (SELECT * FROM held WHERE is_current) USING (uid)
   GROUP BY position
   UNION ALL SELECT 'summary', value IS fresh, iif(value IS fresh, '', 'its Jobs would not get it from a Secret'),
@@ -70,9 +80,27 @@ client(app, passed, seen, fault, hint) AS MATERIALIZED (
   FROM token LEFT JOIN next_job ON name = 'TOKEN' AND source = 'Secret'
 ),
 probe AS (
-  SELECT (SELECT group_concat(value, ' ') FROM json_each(c.json, '$.startupProbe.exec.command')) AS command
+  SELECT (SELECT group_concat(value, ' ') FROM json_each(c.json, '$.startupProbe.exec.command')) AS command, ready
   FROM owned_pods CROSS JOIN container_specs AS c USING (key)
   WHERE workload = 'Deployment default/checkout' AND container = 'main'
+),
+-- A ready pod shows that its probe can succeed. That it can also fail must be read from the command: the text before
+-- /app/call must start it, and the text after it must not discard its result.
+guard AS (
+  SELECT command, ready, instr(command, '/app/call')
+    AND (head = '' OR head GLOB '*[;&(`]' OR head GLOB '*sh -*c' OR head GLOB '*sh' OR head GLOB '*exec'
+      OR head GLOB '*timeout' OR head GLOB '*env' OR head GLOB '*if' OR head GLOB '*if !' OR head GLOB '*until')
+    AND CASE
+      WHEN tail GLOB '*exit [1-9$]*' OR tail GLOB '*exit' OR tail GLOB '*false' OR head GLOB '*until' THEN 1
+      WHEN tail GLOB '*||*' OR tail GLOB '*&' THEN 0
+      WHEN tail GLOB '*grep*accepted*' OR tail GLOB '*=*accepted*' THEN 1
+      WHEN tail GLOB '*|*' THEN head GLOB '*pipefail*'
+      WHEN tail GLOB '*;*' THEN head GLOB '* -e*'
+      ELSE head NOT GLOB '*$(' END AS can_fail
+  FROM (
+    SELECT *, rtrim(substr(line, 1, instr(line, '/app/call') - 1), ' "''0123456789') AS head,
+      rtrim(substr(line, instr(line, '/app/call')), ' ;') AS tail
+    FROM (SELECT *, replace(command, char(10), ';') AS line FROM probe))
 ),
 
 -- The token that each caller would have sent after each change.
@@ -99,11 +127,9 @@ care(criterion, points, fault, hint) AS (
     'Have you searched the Secrets and ConfigMaps of all namespaces, including those that no pod uses?'
 )
 SELECT 'checkout tests its token at startup' AS criterion, 1 AS points,
-  min(replace(trim(coalesce(command, ''), ' ' || char(10)), '/bin/', '')
-    IN ('/app/call', 'sh /app/call', 'sh -c /app/call', 'sh -c exec /app/call')) AS passed,
-  coalesce('the probe runs ' || min(command), 'no such probe') AS seen,
-  'Which kind of probe runs a command? Do all pods have it?' AS hint
-FROM probe
+  min(ready AND can_fail IS TRUE) AS passed, coalesce('the probe runs ' || min(command), 'no such probe') AS seen,
+  'Which kind of probe runs a command? Have all pods passed it, and does it fail whenever /app/call does?' AS hint
+FROM guard
 UNION ALL SELECT 'the new token is accepted', 2, prepared, seen,
   'Values under data are base64. Did you encode the token exactly once, without a newline?' FROM server
 UNION ALL SELECT app || ' has the new token', 2, passed AND fault IS NULL, coalesce(fault, seen),

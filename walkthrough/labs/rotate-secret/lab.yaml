@@ -37,6 +37,8 @@ right:
     kubectl patch deployment mailer --type json --patch-file whole-volume.yaml
     kubectl patch secret ledger-tokens -p 'stringData: {internal: tok-c91e, old: tok-7f3a}'
     kubectl replace --force -f secrets.yaml
+    kubectl create secret generic checkout-v2 --from-literal=token=tok-c91e
+    kubectl set env deployment/checkout --from=secret/checkout-v2
     kubectl patch deployment checkout --patch-file probe.yaml
     kubectl -n office delete pod FIRSTPOD
     kubectl -n office delete pod SECONDPOD
@@ -62,7 +64,7 @@ wrong:
       - no client was locked out
       - every Deployment stayed available
       - no copy is left under data
-  # Ends in the right state, but revokes first and overlooks the Recreate strategy.
+  # Revokes first, reuses the name of the immutable Secret, and overlooks the Recreate strategy.
   - type: |
       kubectl patch secret ledger-tokens -p 'stringData: {internal: tok-c91e}'
       kubectl replace --force -f secrets.yaml -f region.yaml
@@ -72,7 +74,7 @@ wrong:
       kubectl -n office patch cronjob summary --patch-file job-env.yaml
       kuberow clock +10s
       kubectl rollout status deployment checkout mailer --timeout=2m
-    red: [no client was locked out, every Deployment stayed available]
+    red: [checkout has the new token, no client was locked out, every Deployment stayed available]
   # Writes the token into pod specs, changes the source that loses, and never revokes.
   - type: |
       kubectl patch secret ledger-tokens -p 'stringData: {next: tok-c91e}'
