@@ -36,6 +36,10 @@ func typeFirst(t *testing.T, a *lesson.Attempt, e lesson.Entry) {
 			return err
 		}
 		p.Type(line)
+		if strings.HasPrefix(line, "kubectl exec -it ") {
+			p.Until("# ")
+			p.Type("exit")
+		}
 		shown := p.Until("lesson $ ")
 		if text := <-said; strings.Contains(text, "The checker failed") || !strings.Contains(squeeze(shown), squeeze(text)) {
 			return errors.New("the lesson says " + text)
