@@ -10,7 +10,7 @@ var tracks = []struct {
 	name    string
 	lessons []int
 }{
-	{"Fundamentals", []int{1, 2, 3, 4, 5, 6, 7, 8, 9}},
+	{"Fundamentals", []int{1, 2, 3, 4, 5, 6, 7, 55, 8, 9}},
 	{"Running applications", []int{17, 18, 19, 20, 36, 21, 43, 22}},
 	{"Changing applications", []int{38, 41, 42, 44, 40}},
 	{"Scheduling and scaling", []int{14, 50, 23, 39}},
