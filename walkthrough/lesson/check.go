@@ -55,7 +55,12 @@ func (a *Attempt) evaluate(ctx context.Context, c check) (f fact, err error) {
 		f, err = a.runCheck(ctx, c)
 	}
 	if err == nil && !f.true && c.Sees != "" {
-		f.sees, _, err = a.cell(ctx, c.Sees)
+		var seen string
+		seen, _, err = a.cell(ctx, c.Sees)
+		if seen != "" && f.sees != "" {
+			seen += "; "
+		}
+		f.sees = seen + f.sees
 	}
 	return f, err
 }
@@ -67,9 +72,13 @@ func (a *Attempt) runCheck(ctx context.Context, c check) (fact, error) {
 	}
 	matches, err := regexp.MatchString(a.names.ReplaceContext(ctx, c.Output), output)
 	output, _, _ = strings.Cut(output, "command terminated with exit code") // added by kubectl exec
-	output = strings.TrimSpace(output)
-	lastLine := output[strings.LastIndex(output, "\n")+1:]
-	return fact{true: matches && (status != 0) == c.Fails, sees: screen.Plain(lastLine)}, err
+	switch {
+	case (status != 0) != c.Fails:
+		return fact{sees: describeExit(output, status)}, err
+	case !matches:
+		return fact{sees: describeOutput(output)}, err
+	}
+	return fact{true: true}, err
 }
 
 // cell gives the first cell that a query finds, in the file of one member or another: not all that one knows the others do.
@@ -92,7 +101,7 @@ func (a *Attempt) cell(ctx context.Context, query string) (text string, found bo
 		if err != nil || row[0] == nil {
 			return "", err == nil, err
 		}
-		return screen.Plain(fmt.Sprint(row[0])), true, nil
+		return showWhitespace(fmt.Sprint(row[0])), true, nil
 	}
 	return "", false, nil
 }
@@ -143,7 +152,7 @@ func (a *Attempt) notYet(i int) string {
 	const label = "not yet:"
 	text := a.labeled(screen.Missing, label, a.names.Replace(a.Checks[i].Fact))
 	if sees := a.facts[i].sees; sees != "" {
-		text += screen.Wrap(sees, strings.Repeat(" ", len(label)+1), a.on.Width) + "\n"
+		text += wrapWhole(sees, len(label)+1, a.on.Width) + "\n"
 	}
 	return text
 }

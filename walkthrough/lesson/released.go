@@ -64,4 +64,15 @@ var corrections = map[string]string{
 	"bc2b79240fe1eb04f41bc89936a3e93a": "47336c945478203704cb1c761a2cde26", // 23 ends a step with the HPA's behavior
 	"bcfb710f041f94436a790943a8175d53": "8586c3b07c78996c8b165d64fadc2ba4", // 30 ends a step with crictl
 	"fe112042d65c3a74b52962dbb2c3d575": "38fdd73e3cf0b28241631ea377d5ed46", // 32 rejects a copied snapshot
+	"4c8b090a35222f776013ad0989a3cfeb": "f5ecce5090caeb2972edf53b0da9b1f6", // 6 checks the template's labels
+	"fc5e337fec2f00cdf5ee7984a8a25670": "69fc0e7470cb19c0582adc83ad142cc2", // 24 checks the template's labels
+	"4d395982a556ad84883d1064ca7cc50d": "85eb742730076302ae556829d0000223", // 38 checks the template's labels
+	"6173c9519d45ce6cbff1765639d9043e": "7d8e6594d292f889a22e1fefa225aad3", // 39 checks the template's limit
+	"0b4978204942d32e718096a8b0b8d83c": "b1d6414e99601663f74d6cd8e3c5e78e", // 42 checks what the probes do
+	"50879ba1e0e27a504695bc182295ce2c": "80df87fe83da433a515dd01dc04f8ac7", // 44 checks the template's labels
+	"296de3928af457f940b7945195fc2a0c": "bdf451fc28b4b219374e5d99872862bd", // 50 checks the template's tolerations
 }
+
+// notRegraded precedes the conditions that a correction has appended to a check's query. The grader does not repeat
+// them, so a student whom an earlier release told "Solved" keeps the grade.
+const notRegraded = "-- Not regraded:\n"

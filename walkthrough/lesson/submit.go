@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"strings"
 
 	"kuberow/internal/receipt"
 	"kuberow/walkthrough/lab"
@@ -21,7 +22,8 @@ func (l *Lesson) Rubric() receipt.Rubric {
 		r.Names[word] = source.OneOf
 	}
 	for _, c := range l.Checks {
-		r.Checks = append(r.Checks, receipt.Check{Fact: c.Fact, SQL: c.SQL})
+		query, _, _ := strings.Cut(c.SQL, notRegraded)
+		r.Checks = append(r.Checks, receipt.Check{Fact: c.Fact, SQL: query})
 	}
 	return r
 }

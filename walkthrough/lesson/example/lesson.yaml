@@ -18,6 +18,7 @@ checks:
   - fact: heron responds to requests
     sql: SELECT 1 FROM deployments WHERE name = 'heron' AND ready = '1/1'
     run: kubectl exec client -- wget -qO- http://heron
+    sees: SELECT ready || ' replicas are ready' FROM deployments WHERE name = 'heron'
     hints:
       - What does `kubectl get pods` report?
       - Correct the image in `web.yaml`, and apply the file again.

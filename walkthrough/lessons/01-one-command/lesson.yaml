@@ -7,6 +7,9 @@ names:
 checks:
   - fact: an object named heron exists
     sql: SELECT key FROM live WHERE name = 'heron'
+    sees: |
+      SELECT 'the last object that you created is ' || object FROM history
+      WHERE change = 'created' AND cause_revision IS NULL AND agent LIKE 'kubectl%' ORDER BY revision DESC
     hints:
       - In `kubectl create deployment web`, which word was the kind, and which was the name?
       - "`kubectl create --help` lists the kinds. Look for one that only stores data."

@@ -13,6 +13,9 @@ checks:
     sql: |
       SELECT name FROM pods
       WHERE status = 'Running' AND '/registry/pods/default/' || name NOT IN (SELECT key FROM owner)
+    sees: |
+      SELECT 'pods without an owner: ' || coalesce(group_concat(name || ' is ' || status, ', '), 'none')
+      FROM pods WHERE '/registry/pods/default/' || name NOT IN (SELECT key FROM owner)
     hints:
       - A ReplicaSet doesn't know its pods by name. How does it find them?
       - You can change or remove a label on a running pod. See the examples in `kubectl label --help`.
@@ -30,6 +33,8 @@ checks:
 
   - fact: web has 2 of 2 replicas ready
     sql: SELECT name FROM deployments WHERE name = 'web' AND ready = '2/2'
+    sees: |
+      SELECT coalesce(max(ready) || ' are ready', 'web does not exist') FROM deployments WHERE name = 'web'
     hints:
       - >-
         `kubectl get deployment web` shows the ready and desired replicas, and `kubectl scale` sets the desired
@@ -40,6 +45,9 @@ checks:
       SELECT object FROM history
       WHERE object = 'deployments/default/web' AND change = 'created'
       GROUP BY object HAVING count(*) = 1
+    sees: |
+      SELECT 'it was deleted at revision ' || min(revision) FROM history
+      WHERE object = 'deployments/default/web' AND change = 'deleted'
     hints:
       - While the Deployment was missing, nothing managed its pods. `kuberow lesson back` restores it.
 

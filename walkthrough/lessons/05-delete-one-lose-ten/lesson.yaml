@@ -12,6 +12,8 @@ setup:
 checks:
   - fact: the Deployment heron is deleted
     sql: SELECT 'gone' WHERE NOT EXISTS (SELECT * FROM deployments WHERE name = 'heron')
+    sees: |
+      SELECT 'it still exists, with ' || ready || ' replicas ready' FROM deployments WHERE name = 'heron'
     hints:
       - Both background and foreground deletion would delete the pods too.
       - "`--cascade` has a third value. See `kubectl delete --help`."

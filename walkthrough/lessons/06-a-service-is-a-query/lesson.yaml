@@ -26,9 +26,22 @@ checks:
         WHERE label.name = 'kubernetes.io/service-name' AND label.value = 'heron' AND json_extract(e.value, '$.conditions.ready'))
       SELECT 'both' WHERE 2 <= (
         SELECT count(*) FROM reached JOIN owner ON owner.key = '/registry/pods/default/' || reached.name WHERE reached.name LIKE 'heron-%')
+      -- Not regraded:
+      AND 1 <= (SELECT count(*)
+        FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
+          WHERE key = '/registry/deployments/default/heron') AS d
+        WHERE s.key = '/registry/services/specs/default/heron'
+          AND json_patch(labels, s.json -> '$.spec.selector') = labels)
     run: kubectl exec client -- curl -sS -m 5 http://heron
     sees: |
-      SELECT 'the Service selects ' || selector || ' and should forward port 80 to port 80' FROM services WHERE name = 'heron'
+      SELECT printf(iif(count(*), 'the Service selects %s; %s; endpoints: %s', 'the Service or Deployment is missing'),
+        coalesce(s.json -> '$.spec.selector', 'nothing'),
+        group_concat('new pods of ' || d.name || ' get ' || labels, '; '),
+        (SELECT coalesce(group_concat(printf('%s (port %d to %d)', pod, port, target_port), ', '), 'none')
+          FROM service_backends WHERE service = 'heron' AND ready))
+      FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
+        WHERE key = '/registry/deployments/default/heron') AS d
+      WHERE s.key = '/registry/services/specs/default/heron'
     hints:
       - Compare the selector in `kubectl describe service heron` with `kubectl get pods --show-labels`.
       - A pod must match every label in the selector. See `kubectl set selector --help`.
@@ -56,7 +69,6 @@ checks:
 
 solve:
   - kubectl set selector service heron app=heron,stage=production
-  - kubectl label pod -l stage=production stage=prod --overwrite
   # Changes the template, so that future pods match too.
   - |
     kubectl patch deployment heron -p '{"spec":{"template":{"metadata":{"labels":{"stage":"prod"}}}}}'
@@ -67,6 +79,9 @@ solve:
     kubectl scale deployment heron --replicas=3
 
 wrong:
+  # The replacements of these pods would have the old label.
+  - type: kubectl label pod -l stage=production stage=prod --overwrite
+    red: both pods of the Deployment receive traffic
   - type: kubectl set selector service heron app=heron
     red: heron-test is running, but receives no traffic
   - type: |

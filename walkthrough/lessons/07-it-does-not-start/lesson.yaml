@@ -52,6 +52,9 @@ checks:
           json_extract(value, '$.spec.template.spec.containers[0].resources.limits.cpu')) AS request -- the request defaults to the limit
         FROM kv JOIN live USING (id) WHERE live.key = '/registry/deployments/default/otter')
       WHERE CASE WHEN request LIKE '%m' THEN CAST(request AS REAL) / 1000 ELSE CAST(request AS REAL) END >= 1
+    sees: |
+      SELECT 'its resources are ' || coalesce(max(json ->> '$.spec.template.spec.containers[0].resources'), 'not set')
+      FROM all_objects WHERE key = '/registry/deployments/default/otter'
     hints:
       - With a smaller request, the pod could be starved on a busy node. `1` is one CPU, and `100m` is a tenth.
 

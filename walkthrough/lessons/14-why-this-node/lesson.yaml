@@ -60,6 +60,9 @@ checks:
   - fact: the Deployment otter was never deleted
     sql: |
       SELECT 'kept' WHERE NOT EXISTS (SELECT * FROM history WHERE change = 'deleted' AND object = 'deployments/default/otter')
+    sees: |
+      SELECT 'it was deleted at revision ' || min(revision) FROM history
+      WHERE object = 'deployments/default/otter' AND change = 'deleted'
     hints:
       - Recreating a Deployment loses its other settings. `kuberow lesson back` restores it.
 

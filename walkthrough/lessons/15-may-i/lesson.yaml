@@ -28,6 +28,9 @@ checks:
       WHERE resource IN ('rolebindings', 'clusterrolebindings') AND name NOT LIKE 'system:%'
         AND subject.value LIKE '%serviceaccount%'
     run: kubectl exec deployment/monitor -- sh /app/list-pods
+    sees: |
+      SELECT 'bound service accounts: ' || coalesce(group_concat(subject || ' to ' || role, ', '), 'none')
+      FROM role_subjects WHERE subject GLOB 'system:serviceaccount:default:*'
     hints:
       - A permission takes two objects. Which one says what is allowed, and which says for whom?
       - See `kubectl create role --help`, and `--serviceaccount` in `kubectl create rolebinding --help`.
@@ -80,6 +83,10 @@ checks:
         AND NOT value ->> '$.spec.containers[0].securityContext.allowPrivilegeEscalation'
     run: kubectl exec deployment/monitor -- id
     output: uid=[1-9]
+    sees: |
+      SELECT 'the container''s securityContext is '
+        || coalesce(max(json ->> '$.spec.template.spec.containers[0].securityContext'), 'not set')
+      FROM all_objects WHERE key = '/registry/deployments/default/monitor'
     hints:
       - The `securityContext` belongs in the container, next to `image`. This lesson showed two of the three fields.
       - "`kubectl explain pod.spec.containers.securityContext` lists the third."

@@ -29,6 +29,11 @@ checks:
         AND json_extract(kv.value, '$.spec') NOT LIKE '%eu-north%'
     run: kubectl exec deployment/heron -- printenv REGION
     output: (?m)^eu-north$
+    sees: |
+      SELECT 'its source is ' || coalesce(group_concat(
+        coalesce('the ' || source || ' ' || source_name, 'a value in the manifest'),
+        ', '), 'missing')
+      FROM container_env WHERE key = '/registry/deployments/default/heron' AND variable IN ('REGION', '*')
     hints:
       - What does `printenv REGION` print in the container, and where does the manifest get that value?
       - Refer to a key that the ConfigMap has. An optional reference to a missing key leaves the variable unset.
@@ -41,6 +46,11 @@ checks:
         AND json_extract(kv.value, '$.spec') NOT LIKE '%marigold%'
     run: kubectl exec deployment/heron -- printenv PASSWORD
     output: (?m)^marigold$
+    sees: |
+      SELECT 'its source is ' || coalesce(group_concat(
+        coalesce('the ' || source || ' ' || source_name, 'a value in the manifest'),
+        ', '), 'missing')
+      FROM container_env WHERE key = '/registry/deployments/default/heron' AND variable IN ('PASSWORD', '*')
     hints:
       - The manifest refers to a ConfigMap for `REGION`. What would the same reference to a Secret look like?
       - See `kubectl explain pod.spec.containers.env.valueFrom`. `kubectl describe secret heron` shows the key.

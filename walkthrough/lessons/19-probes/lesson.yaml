@@ -61,8 +61,10 @@ checks:
           OR probe ->> '$.httpGet.port' IN (SELECT value ->> 'name' FROM json_each(ports))
           OR probe ->> '$.exec.command' LIKE '%curl%'), 0))
     sees: |
-      SELECT 'a pod needs an HTTP liveness probe that is fast enough, and must then pass it for 15 seconds; '
-        || 'kuberow clock +1m skips the wait'
+      SELECT coalesce('the probe is ' || max(json -> '$.livenessProbe')
+        || '; a pod must pass a fast HTTP probe for 15 seconds, and kuberow clock +1m skips the wait',
+        'it has no liveness probe')
+      FROM container_specs WHERE key = '/registry/deployments/default/heron'
     hints:
       - If the server stopped responding after two minutes, which probe would notice, and how soon?
       - >
@@ -74,6 +76,9 @@ checks:
       SELECT 1 FROM live JOIN kv USING (id) WHERE live.key = '/registry/deployments/default/heron'
         AND replace(value ->> '$.spec.template.spec.containers[0].command[2]', ' ', '')
           LIKE '%' || char(10) || 'sleep60' || char(10) || 'execnginx%'
+    sees: |
+      SELECT 'its command is ' || coalesce(max(json ->> '$.spec.template.spec.containers[0].command'), 'not set')
+      FROM all_objects WHERE key = '/registry/deployments/default/heron'
     hints:
       - The `sleep 60` stands for work that a real application cannot skip. Is it still there?
       - Restore the command, and change only the probes.

@@ -36,6 +36,9 @@ checks:
       WHERE resource = 'pods' AND name LIKE 'heron-%' AND c.type = 'object'
         AND json_extract(kv.value, '$.metadata.deletionTimestamp') IS NULL
         AND json_extract(c.value, '$.name') = 'refresh' AND json_extract(c.value, '$.state.running') IS NOT NULL
+    sees: |
+      SELECT 'refresh is ' || coalesce(group_concat(state || ' in ' || pod, ', '), 'in no pod')
+      FROM pod_containers WHERE pod LIKE 'heron-%' AND container = 'refresh'
     hints:
       - If `refresh` exits, how old will the prices be tomorrow?
       - Keep the loop, and see `kubectl explain pod.spec.initContainers.restartPolicy`.
@@ -50,6 +53,12 @@ checks:
             json_each(app.value, '$.volumeMounts') AS served
           WHERE app.value ->> 'name' = 'server' AND served.value ->> 'name' = written.value ->> 'name'
             AND written.value ->> 'readOnly' IS NOT 1)
+    sees: |
+      SELECT 'mounts of init containers: ' || coalesce(group_concat(
+        container || ' has ' || volume || iif(read_only, ' read-only', ''),
+        ', '), 'none')
+      FROM volume_mounts JOIN container_specs USING (key, container)
+      WHERE key = '/registry/deployments/default/heron' AND type <> 'app'
     hints:
       - Which of a pod's two lists of containers has a guaranteed order?
       - A container can stay in `initContainers` and keep running, as `logger` does in `site.yaml`.

@@ -7,6 +7,9 @@ names:
 checks:
   - fact: the CronJob heron exists
     sql: SELECT 1 FROM cronjobs WHERE namespace = 'default' AND name = 'heron'
+    sees: |
+      SELECT 'CronJobs: ' || coalesce(group_concat(namespace || '/' || name, ', '), 'none')
+      FROM cronjobs
     hints:
       - Run `kubectl apply -f heron.yaml`. Which field does the error name?
       - A container that always restarts can never finish. The error lists the policies that a Job accepts.

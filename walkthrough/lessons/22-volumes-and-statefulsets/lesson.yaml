@@ -35,8 +35,11 @@ checks:
           WHERE m.value ->> 'name' = v.value ->> 'name'
             AND rtrim(m.value ->> 'mountPath', '/') IN ('/data', '/data/orders'))
     sees: |
-      SELECT 'that volume was deleted; kuberow lesson back restores it'
-      WHERE NOT EXISTS (SELECT 1 FROM persistentvolumes WHERE name = 'ORIGINAL')
+      SELECT iif(EXISTS (SELECT * FROM persistentvolumes WHERE name = 'ORIGINAL'),
+        'it mounts ' || coalesce(group_concat('the claim ' || source || ' at ' || mount_path, ', '), 'no claim'),
+        'that volume was deleted; kuberow lesson back restores it')
+      FROM pod_volumes JOIN volume_mounts USING (key, volume)
+      WHERE key = '/registry/pods/default/heron-0' AND type = 'persistentVolumeClaim'
     hints:
       - Compare `kubectl get pvc` with the claim in `kubectl describe pod heron-0`. Which claim is older?
       - Make the StatefulSet generate the old claim's name again.
@@ -45,6 +48,9 @@ checks:
     sql: |
       SELECT 1 FROM owner JOIN live USING (uid)
       WHERE owner.key = '/registry/pods/default/heron-0' AND live.resource = 'statefulsets'
+    sees: |
+      SELECT 'its owner is ' || coalesce(max(json ->> '$.metadata.ownerReferences[0].kind'), 'missing')
+      FROM all_objects WHERE key = '/registry/pods/default/heron-0'
     hints:
       - If `heron-0` were deleted, what would recreate it?
       - Delete the standalone pod, and make the change in `heron.yaml` instead.

@@ -36,6 +36,12 @@ checks:
         AND json_extract(value, '$.spec.scaleTargetRef.name') = 'heron' AND json_extract(value, '$.spec.minReplicas') = 1
         AND json_extract(value, '$.status.desiredReplicas') >= 4
         AND json_extract(value, '$.status.currentMetrics[0].resource.current') IS NOT NULL
+    sees: |
+      SELECT 'HPAs: ' || coalesce(group_concat(
+        printf('%s wants %d and has the minimum %d',
+          name, json ->> '$.status.desiredReplicas', json ->> '$.spec.minReplicas'),
+        ', '), 'none')
+      FROM all_objects WHERE key GLOB '/registry/horizontalpodautoscalers/shop/*'
     hints:
       - What does `kubectl describe hpa -n shop` report? How many replicas would run on a quiet night?
       - Keep the HPA with a minimum of one, and let it measure the load with `kuberow clock +2m`.
@@ -53,6 +59,9 @@ checks:
         AND cast(cpu AS real) * iif(cpu LIKE '%m', 1, 1000) <= 180
         AND cast(memory AS real) * CASE ltrim(memory, '0123456789')
           WHEN 'Gi' THEN 1 << 30 WHEN 'G' THEN 1e9 WHEN 'Mi' THEN 1 << 20 WHEN 'M' THEN 1e6 ELSE 1 END <= 512 << 20
+    sees: |
+      SELECT 'the quota''s status is ' || coalesce(max(json ->> '$.status'), 'missing')
+      FROM all_objects WHERE key = '/registry/resourcequotas/shop/team'
     hints:
       - The quota is your team's share of the cluster. How much of it can each of four pods have?
       - Restore the quota from `cluster.yaml`, and make the pods smaller.

@@ -18,6 +18,11 @@ checks:
       kubectl exec client -- sh -ec 'for path in / /cart /help/returns; do
         wget -qO- -T 5 --header Host:heron.example 10.96.0.9$path; done'
     output: heron
+    sees: |
+      SELECT 'routes: ' || coalesce(group_concat(
+        printf('%s%s (%s) to %s:%s', host, path, path_type, service, port),
+        ', '), 'none')
+      FROM ingress_rules WHERE host = 'heron.example' OR service = 'heron'
     hints:
       - At which step does `kuberow trace pod/client ingress/heron/cart` fail? Run it again after each fix.
       - >
@@ -36,11 +41,21 @@ checks:
         SELECT count(*) AS total, sum(pod LIKE 'heron-canary-%') AS canary, sum(pod LIKE 'heron-stable-%') AS stable
         FROM ready)
       WHERE total = 5 * canary AND stable = 4 * canary
+      -- Not regraded:
+      AND 2 <= (SELECT count(*)
+        FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
+          WHERE key GLOB '/registry/deployments/default/heron-*') AS d
+        WHERE s.key = '/registry/services/specs/default/heron'
+          AND json_patch(labels, s.json -> '$.spec.selector') = labels)
     sees: |
-      SELECT printf('the canary has %d of %d ready endpoints', total(e.value LIKE '%heron-canary-%'), count(*))
-      FROM label JOIN live USING (key) JOIN kv USING (id), json_each(kv.value, '$.endpoints') AS e
-      WHERE label.name = 'kubernetes.io/service-name' AND label.value = 'heron'
-        AND json_extract(e.value, '$.conditions.ready')
+      SELECT printf(iif(count(*), 'the Service selects %s; %s; endpoints: %s', 'the Service or Deployment is missing'),
+        coalesce(s.json -> '$.spec.selector', 'nothing'),
+        group_concat('new pods of ' || d.name || ' get ' || labels, '; '),
+        (SELECT printf('%d canary of %d', total(pod LIKE 'heron-canary-%'), count(*))
+          FROM service_backends WHERE service = 'heron' AND ready))
+      FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
+        WHERE key GLOB '/registry/deployments/default/heron-*') AS d
+      WHERE s.key = '/registry/services/specs/default/heron'
     hints:
       - Compare the Service's selector with `kubectl get pods --show-labels`. Which pods does it match?
       - Select only the label that both versions share. Then scale so that one pod in five is a canary.

@@ -25,6 +25,9 @@ checks:
         FROM labels WHERE resource = 'pods' AND label NOT LIKE 'topology.kubernetes.io/%'
           AND name IN ('db', 'web', 'heron', 'guest', 'scraper', 'intern'))
       WHERE total = 8 AND original = 8
+    sees: |
+      SELECT 'labels: ' || coalesce(group_concat(printf('%s has %s=%s', name, label, value), ', '), 'none')
+      FROM labels WHERE resource = 'pods' AND label NOT LIKE 'topology.kubernetes.io/%'
     hints:
       - If you relabel or delete one pod, what stops the next pod with the same label?
       - Run `kuberow lesson back`, and change only policies.

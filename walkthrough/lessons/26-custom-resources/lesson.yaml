@@ -15,7 +15,10 @@ checks:
       WHERE owner.key = '/registry/configmaps/default/hello' AND greeting.resource = 'greetings'
         AND greeting.name = 'hello' AND entry.value LIKE '%f:ownerReferences%'
         AND json_extract(entry.value, '$.manager') NOT LIKE 'kubectl%'
-    sees: SELECT 'kubectl logs deployment/greeter shows what the controller did'
+    sees: |
+      SELECT 'its owner is ' || coalesce(max(json ->> '$.metadata.ownerReferences[0].name'), 'not set')
+        || '; kubectl logs deployment/greeter shows what the controller did'
+      FROM all_objects WHERE key = '/registry/configmaps/default/hello'
     hints:
       - Look at `kubectl get pods -o yaml`. How does the controller's own pod name the ReplicaSet that owns it?
       - >
@@ -27,6 +30,9 @@ checks:
       SELECT 1 FROM history
       WHERE object = 'configmaps/default/heron' AND change = 'deleted' AND user LIKE '%garbage-collector'
         AND EXISTS (SELECT 1 FROM history WHERE object = 'greetings/default/heron' AND change = 'deleted')
+    sees: |
+      SELECT 'deleted: ' || coalesce(group_concat(object || ' by ' || user, ', '), 'neither object')
+      FROM history WHERE object IN ('configmaps/default/heron', 'greetings/default/heron') AND change = 'deleted'
     hints:
       - Did the ConfigMap `heron` exist, with an owner reference, when you deleted its Greeting?
       - Apply `heron.yaml`, and wait for the ConfigMap as you did for `hello`. Then delete only the Greeting.

@@ -23,6 +23,9 @@ checks:
     sql: |
       SELECT 1 WHERE NOT EXISTS (
         SELECT * FROM all_objects WHERE kind = 'ConfigMap' AND namespace = 'default' AND name IN ('banners', 'heron'))
+    sees: |
+      SELECT 'ConfigMaps: ' || coalesce(group_concat(name, ', '), 'none')
+      FROM configmaps WHERE namespace = 'default'
     hints:
       - Which names in `kubectl get configmaps` are never a `target_name` in `object_references`?
       - >
@@ -33,6 +36,9 @@ checks:
     sql: |
       SELECT 1 FROM all_objects WHERE kind = 'ConfigMap' AND namespace = 'default'
         AND name IN ('prices', 'colors', 'taxes') GROUP BY kind HAVING count(*) = 3
+    sees: |
+      SELECT 'ConfigMaps: ' || coalesce(group_concat(name, ', '), 'none')
+      FROM configmaps WHERE namespace = 'default'
     hints:
       - Can a workload need a ConfigMap while it has no pod?
       - Run `kuberow lesson back`, and include the rows whose `kind` is `CronJob`.
@@ -44,7 +50,11 @@ checks:
         WHERE subject IN ('system:serviceaccount:default:reports', 'system:serviceaccounts:default',
             'system:serviceaccounts', 'system:authenticated')
           AND verb IN ('get', 'list', 'watch', '*') AND api_group IN ('', '*') AND resource IN ('secrets', '*'))
-    sees: SELECT 'a binding still grants get, list or watch on Secrets'
+    sees: |
+      SELECT 'these roles still allow it: ' || group_concat(DISTINCT role) FROM rbac_permissions
+      WHERE subject IN ('system:serviceaccount:default:reports', 'system:serviceaccounts:default',
+          'system:serviceaccounts', 'system:authenticated')
+        AND verb IN ('get', 'list', 'watch', '*') AND api_group IN ('', '*') AND resource IN ('secrets', '*')
     hints:
       - The query in the lesson looked only for `get`. Which other verbs return a Secret's contents?
       - >
@@ -61,6 +71,11 @@ checks:
       SELECT 1 FROM listed AS pods, listed AS nodes
       WHERE pods.resource IN ('pods', '*') AND pods.namespace IN ('default', '*')
         AND nodes.resource IN ('nodes', '*') AND nodes.namespace = '*'
+    sees: |
+      SELECT 'its own bindings let it list ' || coalesce(group_concat(
+        resource || ' in ' || replace(namespace, '*', 'the cluster'),
+        ', '), 'nothing')
+      FROM rbac_permissions WHERE subject = 'system:serviceaccount:default:reports' AND verb IN ('list', '*')
     hints:
       - What else did the binding that you removed allow?
       - Keep both bindings, and narrow the `resources` of their roles with `kubectl edit`.

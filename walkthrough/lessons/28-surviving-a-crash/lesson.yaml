@@ -32,6 +32,11 @@ checks:
       GROUP BY name HAVING count(*) = 2 AND min(revision) < (
         SELECT max(mod_revision) FROM kv
         WHERE key LIKE '/registry/pods/default/provisioner-%' AND value LIKE '%"exitCode":3,%')
+    sees: |
+      SELECT 'created: ' || coalesce(group_concat(printf('%s by %s at revision %d', resource, user, revision), ', '),
+          'nothing') || '; last crash: ' || coalesce((SELECT 'revision ' || max(mod_revision) FROM kv
+          WHERE key LIKE '/registry/pods/default/provisioner-%' AND value LIKE '%"exitCode":3,%'), 'none')
+      FROM why WHERE key IN ('/registry/secrets/default/heron', '/registry/configmaps/default/heron') AND step = 0
     hints:
       - Apply `heron.yaml`, and watch `kubectl get pods,secrets,configmaps`. Is the pod waiting to restart?
       - Swapping the two writes only moves the bug. The function must work whichever of the objects exists.

@@ -21,7 +21,10 @@ checks:
         FROM kv WHERE key = '/registry/deployments/default/heron')
       SELECT 1 WHERE NOT EXISTS (
         SELECT * FROM status WHERE ready = 0 AND id > (SELECT min(id) FROM status WHERE ready > 0))
-    sees: SELECT 'at one point, none of its pods was ready'
+    sees: |
+      SELECT 'it had none at revision ' || min(kv.mod_revision) FROM kv JOIN kv AS old ON old.id = kv.prev_id
+      WHERE kv.key = '/registry/deployments/default/heron' AND old.value ->> '$.status.readyReplicas' > 0
+        AND kv.value ->> '$.status.readyReplicas' IS NULL
     hints:
       - Which ways of removing a pod respect its PodDisruptionBudget?
       - Run `kuberow lesson back`. Repair `node-3` first, so that the new pods have somewhere to run.
@@ -29,7 +32,8 @@ checks:
   - fact: the kubelet of node-3 runs, and the node is Ready
     sql: SELECT 1 FROM nodes WHERE name = 'node-3' AND status LIKE 'Ready%'
     run: kuberow ssh node-3 systemctl is-active kubelet
-    sees: SELECT 'its kubelet sends no heartbeats'
+    sees: |
+      SELECT 'node-3 is ' || coalesce(max(status), 'missing') FROM nodes WHERE name = 'node-3'
     hints:
       - What does `kuberow ssh node-3 systemctl status kubelet` say?
       - Compare the path in the error with `ls /etc/kubernetes/pki`. Which file configures the kubelet?

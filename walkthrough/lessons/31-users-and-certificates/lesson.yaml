@@ -16,6 +16,9 @@ checks:
     sql: |
       SELECT 1 FROM kv WHERE key = '/registry/certificatesigningrequests/ben-desktop'
         AND value ->> '$.status.certificate' IS NOT NULL
+    sees: |
+      SELECT 'requests: ' || coalesce(group_concat(name || ' is ' || condition, ', '), 'none')
+      FROM certificatesigningrequests
     hints:
       - "`kubectl get csr` lists the requests; if they have expired, apply `ben.yaml`. What would the CA sign?"
       - "`kubectl describe csr` shows the subject of each. Approve the one with a single organization."
@@ -25,8 +28,9 @@ checks:
       SELECT 1 FROM kv WHERE key = '/registry/certificatesigningrequests/ben-laptop'
       GROUP BY key HAVING max(value LIKE '%"type":"Denied"%') AND NOT max(value LIKE '%"type":"Approved"%')
     sees: |
-      SELECT 'its certificate cannot be revoked; kuberow lesson back undoes the approval' FROM kv
-      WHERE key = '/registry/certificatesigningrequests/ben-laptop' AND value LIKE '%"type":"Approved"%'
+      SELECT iif(max(value LIKE '%"type":"Approved"%'),
+        'its certificate cannot be revoked; kuberow lesson back undoes the approval', 'it has not been denied')
+      FROM kv WHERE key = '/registry/certificatesigningrequests/ben-laptop'
     hints:
       - Which groups does it ask for? Look them up in `kubectl get clusterrolebindings -o wide`.
       - "`kubectl certificate deny` records the decision. Deleting the request does not."
@@ -34,6 +38,9 @@ checks:
   - fact: every auditor can list the pods in default
     sql: SELECT 1 FROM live JOIN kv USING (id) WHERE resource LIKE '%rolebindings' AND value LIKE '%"auditors"%'
     run: kubectl auth can-i list pods -n default --as=someone --as-group=auditors
+    sees: |
+      SELECT 'roles of auditors: ' || coalesce(group_concat(role || ' in ' || namespace, ', '), 'none')
+      FROM role_subjects WHERE subject = 'auditors'
     hints:
       - A binding for the user `ben` does not cover the next auditor. What else can a RoleBinding name?
       - Bind the ClusterRole `view` as you bound `edit`.

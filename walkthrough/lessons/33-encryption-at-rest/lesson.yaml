@@ -33,6 +33,9 @@ checks:
   - fact: kubectl can read all the original Secrets
     sql: SELECT 1 WHERE NOT EXISTS (SELECT * FROM kv WHERE key LIKE '/registry/secrets/%' AND version = 0)
     run: kubectl get secrets --all-namespaces
+    sees: |
+      SELECT 'deleted Secrets: ' || coalesce(group_concat(object, ', '), 'none')
+      FROM history WHERE object LIKE 'secrets/%' AND change = 'deleted'
     hints:
       - What does `kubectl get secrets --all-namespaces` report? Nothing is lost while you still know the key.
       - Put `key1` back and restart the API server. `kuberow lesson back` restores a deleted Secret.

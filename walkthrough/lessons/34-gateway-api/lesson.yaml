@@ -26,6 +26,12 @@ checks:
       WHERE resource = 'httproutes' AND namespace = 'shop' AND field.key = 'namespace' AND field.atom = 'labs'
     run: kubectl exec client -- wget -qO- -T 5 --header Host:heron.example --header X-Beta:on edge-kuberow
     output: heron-beta
+    sees: |
+      SELECT 'backends: ' || coalesce(group_concat(
+        coalesce(b.value ->> 'namespace', namespace) || '/' || (b.value ->> 'name'),
+        ', '), 'none')
+      FROM all_objects AS o, json_each(o.json, '$.spec.rules') AS rule, json_each(rule.value, '$.backendRefs') AS b
+      WHERE resource = 'httproutes' AND namespace = 'shop'
     hints:
       - Why is `ResolvedRefs` false? Whose consent is missing, that of the route's team or of the Service's?
       - A ReferenceGrant belongs in the namespace of the object that it exposes. Correct `grant.yaml`, and apply it.
@@ -46,6 +52,9 @@ checks:
                        WHERE json_extract(e.value, '$.operator') = 'In' AND NOT EXISTS (
                          SELECT 1 FROM json_each(e.value, '$.values') AS v
                          WHERE (json_extract(e.value, '$.key'), v.value) IN labs)))))
+    sees: |
+      SELECT 'its listeners allow ' || coalesce(group_concat(l.value ->> '$.allowedRoutes.namespaces', ', '), 'none')
+      FROM all_objects AS o, json_each(o.json, '$.spec.listeners') AS l WHERE resource = 'gateways'
     hints:
       - Which namespaces does `allowedRoutes` select now? The namespace `labs` needs a grant, not access to the Gateway.
 

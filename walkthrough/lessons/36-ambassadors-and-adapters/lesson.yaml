@@ -21,6 +21,11 @@ checks:
       WHERE kind = 'Deployment' AND name = 'heron' AND container <> 'app' AND volume = 'work'
     run: kubectl exec deploy/heron -c app -- wget -qO- -T 3 localhost:9100/metrics
     output: app_orders 31
+    sees: |
+      SELECT 'mounts: ' || coalesce(group_concat(
+        printf('%s has %s at %s', container, volume, mount_path),
+        ', '), 'none')
+      FROM volume_mounts WHERE kind = 'Deployment' AND name = 'heron'
     hints:
       - Which volume does `app` write to, and what is the file's name?
       - Mount that volume in `adapter`, and make its script read that file.
@@ -30,6 +35,12 @@ checks:
       SELECT 1 FROM container_specs AS c WHERE kind = 'Deployment' AND name = 'heron' AND json = (
         SELECT json_extract(value, '$.spec.template.spec.containers[0]') FROM kv
         WHERE kv.key = c.key ORDER BY mod_revision LIMIT 1)
+    sees: |
+      SELECT 'changed fields: ' || coalesce(group_concat(
+        replace(field, 'spec.template.spec.', ''),
+        ', '), 'it was replaced')
+      FROM changes WHERE object = 'deployments/default/heron' AND field LIKE 'spec.template.spec.containers[0]%'
+        AND id IN (SELECT id FROM kv WHERE version > 1)
     hints:
       - The helpers must fit the application. Undo your change to `app`.
 

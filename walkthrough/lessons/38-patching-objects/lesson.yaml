@@ -14,6 +14,11 @@ setup:
 checks:
   - fact: the claim is bound to archive
     sql: SELECT 1 FROM persistentvolumeclaims WHERE name = 'heron' AND status = 'Bound' AND volume = 'archive'
+    sees: |
+      SELECT 'it is ' || coalesce(group_concat(
+        status || ', and asks for the class ' || storageclass,
+        ', '), 'missing')
+      FROM persistentvolumeclaims WHERE name = 'heron'
     hints:
       - Which classes does `kubectl get pv,pvc -n market` show?
       - Patch `spec.storageClassName` of the volume.
@@ -22,11 +27,31 @@ checks:
     sql: |
       SELECT 1 FROM all_objects WHERE key = '/registry/deployments/market/heron'
         AND json ->> '$.spec.template.spec.containers[0].resources.limits.memory' IN ('128Mi', '134217728')
+    sees: |
+      SELECT 'its memory limit is '
+        || coalesce(max(json ->> '$.spec.template.spec.containers[0].resources.limits.memory'), 'not set')
+      FROM all_objects WHERE key = '/registry/deployments/market/heron'
     hints:
       - Give `kubectl set resources` the Deployment, and `--limits=memory=128Mi`.
 
   - fact: the Service leads to the pod
+    sql: |
+      -- Not regraded:
+      SELECT 1
+      FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
+        WHERE key = '/registry/deployments/market/heron') AS d
+      WHERE s.key = '/registry/services/specs/market/heron'
+        AND json_patch(labels, s.json -> '$.spec.selector') = labels
     run: kuberow trace -n market deploy/heron heron:80
+    sees: |
+      SELECT printf(iif(count(*), 'the Service selects %s; %s; endpoints: %s', 'the Service or Deployment is missing'),
+        coalesce(s.json -> '$.spec.selector', 'nothing'),
+        group_concat('new pods of ' || d.name || ' get ' || labels, '; '),
+        (SELECT coalesce(group_concat(pod, ', '), 'none')
+          FROM service_backends WHERE service = 'heron' AND ready))
+      FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
+        WHERE key = '/registry/deployments/market/heron') AS d
+      WHERE s.key = '/registry/services/specs/market/heron'
     hints:
       - Compare the Service's selector with the pod's labels.
       - A patch that leaves a key out keeps it. Which value removes it?
@@ -43,6 +68,11 @@ solve:
     kubectl set resources -n market deployment heron --limits=memory=128Mi
 
 wrong:
+  - type: |
+      kubectl patch pv archive -p 'spec: {storageClassName: cold}'
+      kubectl set resources -n market deployment heron --limits=memory=128Mi
+      kubectl label -n market pods --all tier=old
+    red: the Service leads to the pod
   - type: |
       kubectl patch pv archive -p 'spec: {storageClassName: cold}'
       kubectl set resources -n market deployment heron --limits=memory=128Mi

@@ -15,6 +15,16 @@ checks:
         WHERE key LIKE '/registry/pods/default/%' AND json ->> '$.metadata.labels.app' = 'web'
           AND json ->> '$.status.qosClass' = 'Guaranteed'
           AND json ->> '$.spec.containers[0].resources.limits.memory' IN ('128Mi', '134217728'))
+      -- Not regraded:
+      AND EXISTS (SELECT * FROM container_specs WHERE key = '/registry/deployments/default/web'
+        AND coalesce(json ->> '$.resources.limits.memory', (
+          SELECT json ->> '$.spec.limits[0].default.memory' FROM all_objects WHERE resource = 'limitranges'))
+          IN ('128Mi', '134217728'))
+    sees: |
+      SELECT group_concat(printf('%s has the limits %s%s', iif(kind = 'Pod', name, 'the template'),
+        coalesce(coalesce(json -> '$.spec.template', json) -> '$.spec.containers[0].resources.limits', '{}'),
+        ' and is ' || (json ->> '$.status.qosClass')), '; ')
+      FROM all_objects WHERE kind IN ('Pod', 'Deployment') AND name GLOB 'web*'
     hints:
       - Which request still differs from its limit in `kubectl describe pods -l app=web`?
       - Set the CPU too. `kubectl set resources` takes `--limits=cpu=200m,memory=128Mi`.
@@ -24,6 +34,11 @@ checks:
       SELECT 1 FROM all_objects AS pod WHERE key = '/registry/pods/default/heron'
         AND json ->> '$.status.containerStatuses[0].resources.limits.memory' IN ('256Mi', '268435456')
         AND NOT EXISTS (SELECT 1 FROM kv WHERE kv.key = pod.key AND kv.version = 0)
+    sees: |
+      SELECT iif(min(version) = 0, 'the original pod was deleted', (
+        SELECT 'its memory limit is ' || (json ->> '$.status.containerStatuses[0].resources.limits.memory')
+        FROM all_objects WHERE key = kv.key))
+      FROM kv WHERE key = '/registry/pods/default/heron'
     hints:
       - What is its container's name?
       - Patch it as you did `cache`. If you deleted the pod, run `kuberow lesson back`.

@@ -18,6 +18,11 @@ checks:
     sql: |
       SELECT 1 FROM all_objects AS pod, json_each(pod.json, '$.spec.ephemeralContainers') AS c
       WHERE pod.key = '/registry/pods/default/heron' AND c.value ->> 'targetContainerName' = 'server'
+    sees: |
+      SELECT 'ephemeral containers: ' || coalesce(group_concat(
+        container || ' targets ' || coalesce(json ->> 'targetContainerName', 'no container'),
+        ', '), 'none')
+      FROM container_specs WHERE key = '/registry/pods/default/heron' AND type = 'ephemeral'
     hints:
       - What is the container's name in `heron.yaml`? Pass it as `--target`.
 

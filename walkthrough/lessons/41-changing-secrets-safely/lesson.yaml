@@ -19,6 +19,9 @@ checks:
       WHERE d.key = '/registry/deployments/default/heron' AND field.key = 'secret'
     run: kubectl exec deploy/heron -- cat /etc/app/current
     output: ^maple$
+    sees: |
+      SELECT 'volumes: ' || coalesce(group_concat(type || coalesce(' ' || source, ''), ', '), 'none')
+      FROM pod_volumes WHERE key = '/registry/deployments/default/heron'
     hints:
       - When does a `subPath` mount get a new value?
       - Create another Secret with the key `token`, and name it in `heron.yaml`.
@@ -27,6 +30,10 @@ checks:
     sql: |
       SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM all_objects AS s, json_each(s.json, '$.data') AS entry
         WHERE s.key LIKE '/registry/secrets/%' AND entry.value = 'bGVha2Vk')
+    sees: |
+      SELECT 'it is in ' || coalesce(group_concat('the key ' || entry.key || ' of ' || s.name, ', '), 'none')
+      FROM all_objects AS s, json_each(s.json, '$.data') AS entry
+      WHERE s.key LIKE '/registry/secrets/%' AND entry.value = 'bGVha2Vk'
     hints:
       - An immutable Secret can still be deleted.
 
@@ -36,10 +43,12 @@ solve:
     edit heron.yaml 'secretName: heron' 'secretName: rotated'
     kubectl apply -f heron.yaml
     kubectl delete secret heron
+  # The name is safe to reuse once no pod refers to it.
   - |
+    kubectl scale deployment heron --replicas=0
     kubectl delete secret heron
     kubectl create secret generic heron --from-literal=token=maple
-    kubectl rollout restart deployment heron
+    kubectl scale deployment heron --replicas=1
 
 wrong:
   - type: |

@@ -12,22 +12,36 @@ checks:
     sql: |
       SELECT 1 FROM container_specs WHERE kind = 'Deployment' AND name = 'heron'
         AND json ->> '$.readinessProbe.exec.command' LIKE '%redis-cli%ping%'
+      -- Not regraded:
+      AND json ->> '$.readinessProbe.exec.command' IN (
+        SELECT value ->> '$.spec.containers[0].readinessProbe.exec.command' FROM kv
+        WHERE kv.key GLOB '/registry/pods/default/heron-*' AND value ->> '$.status.containerStatuses[0].ready')
+    sees: |
+      SELECT coalesce('its command is ' || max(json ->> '$.readinessProbe.exec.command') || ', which a pod must pass',
+        'it runs no command')
+      FROM container_specs WHERE kind = 'Deployment' AND name = 'heron'
     hints:
       - A probe has exactly one method, so replace `httpGet` with `exec`.
+      - No shell splits a probe's command, so each word is an item of the list. `kuberow clock +30s` skips the wait.
 
   - fact: the liveness probe connects to port 6379
     sql: |
       SELECT 1 FROM container_specs WHERE kind = 'Deployment' AND name = 'heron'
-        AND json ->> '$.livenessProbe.tcpSocket.port' = 6379
+        AND json ->> '$.livenessProbe.tcpSocket.port' IN (
+          SELECT 6379 UNION SELECT port_name FROM container_ports AS p
+          WHERE p.key = container_specs.key AND p.container = container_specs.container AND port = 6379)
+    sees: |
+      SELECT 'its tcpSocket is '
+        || coalesce(max(json ->> '$.spec.template.spec.containers[0].livenessProbe.tcpSocket'), 'not set')
+      FROM all_objects WHERE key = '/registry/deployments/default/heron'
     hints:
-      - Use `tcpSocket` as `web.yaml` does, with the port's number.
+      - Use `tcpSocket` as `web.yaml` does, with the port's number, or a name that the container gives it.
 
   - fact: the rollout has finished
     run: kubectl rollout status deployment/heron --watch=false
     output: successfully
     hints:
       - What do the new pod's events say after `kuberow clock +30s`?
-      - No shell splits a probe's command. Each word is an item of the list.
 
 solve:
   - |
@@ -37,7 +51,9 @@ solve:
     kuberow clock +30s
   - |
     edit heron.yaml 'httpGet: {path: /ready, port: 80}' 'exec: {command: [sh, -c, redis-cli ping | grep PONG]}'
-    edit heron.yaml 'httpGet: {path: /alive, port: 80}' 'tcpSocket: {port: 6379}'
+    edit heron.yaml 'httpGet: {path: /alive, port: 80}' 'tcpSocket: {port: db}'
+    edit heron.yaml 'image: redis' 'image: redis
+              ports: [{name: db, containerPort: 6379}]'
     kubectl replace -f heron.yaml
     kuberow clock +30s
 

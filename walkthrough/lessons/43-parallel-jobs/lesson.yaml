@@ -12,12 +12,24 @@ checks:
     sql: |
       SELECT 1 FROM all_objects WHERE key = '/registry/cronjobs/default/heron'
         AND json ->> '$.spec.jobTemplate.spec.completions' = 3 AND json ->> '$.spec.jobTemplate.spec.parallelism' >= 3
+    sees: |
+      SELECT 'it has ' || coalesce(group_concat(
+        printf('completions: %s and parallelism: %s', coalesce(job ->> 'completions', 'unset'),
+          coalesce(job ->> 'parallelism', 'unset')),
+        ', '), 'not been created')
+      FROM (SELECT json -> '$.spec.jobTemplate.spec' AS job FROM all_objects
+        WHERE key = '/registry/cronjobs/default/heron')
     hints:
       - The file has three nested specs. Which is the Job's?
       - Put `completions` and `parallelism` next to the deadline, and apply the file.
 
   - fact: three pods of the Job trial have succeeded
     sql: SELECT 1 FROM all_objects WHERE key = '/registry/jobs/default/trial' AND json ->> '$.status.succeeded' = 3
+    sees: |
+      SELECT 'trial is ' || coalesce(group_concat(
+        status || ' with ' || completions || ' completions',
+        ', '), 'missing')
+      FROM jobs WHERE name = 'trial'
     hints:
       - A Job copies the template once. If yours is older than your change, delete it and create it again.
 

@@ -19,6 +19,21 @@ checks:
       SELECT 1 WHERE (SELECT min(e.value ->> '$.targetRef.name' LIKE 'trial-web-%')
         FROM all_objects AS s, json_each(s.json, '$.endpoints') AS e
         WHERE s.key LIKE '/registry/endpointslices/default/web-%')
+      -- Not regraded:
+      AND 1 <= (SELECT count(*)
+        FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
+          WHERE key = '/registry/deployments/default/trial-web') AS d
+        WHERE s.key = '/registry/services/specs/default/web'
+          AND json_patch(labels, s.json -> '$.spec.selector') = labels)
+    sees: |
+      SELECT printf(iif(count(*), 'the Service selects %s; %s; endpoints: %s', 'the Service or Deployment is missing'),
+        coalesce(s.json -> '$.spec.selector', 'nothing'),
+        group_concat('new pods of ' || d.name || ' get ' || labels, '; '),
+        (SELECT coalesce(group_concat(pod, ', '), 'none')
+          FROM service_backends WHERE service = 'web' AND ready))
+      FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
+        WHERE key = '/registry/deployments/default/trial-web') AS d
+      WHERE s.key = '/registry/services/specs/default/web'
     hints:
       - Which label does only its pod have? See `kubectl get pods -L version`.
 

@@ -13,6 +13,11 @@ setup:
 checks:
   - fact: the Service in shop has node port 30500
     sql: SELECT 1 FROM services WHERE namespace = 'shop' AND name = 'heron' AND ports LIKE '%80:30500/TCP%'
+    sees: |
+      SELECT 'it is ' || coalesce(group_concat(
+        'of the type ' || type || ', with the ports ' || ports,
+        ', '), 'missing')
+      FROM services WHERE namespace = 'shop' AND name = 'heron'
     hints:
       - Set both the Service's `type` and the port's `nodePort`.
 

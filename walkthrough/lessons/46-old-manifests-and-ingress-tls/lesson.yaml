@@ -19,6 +19,11 @@ checks:
   - fact: the Ingress has the class kuberow, and routes every path
     sql: SELECT 1 FROM ingresses WHERE name = 'heron' AND class = 'kuberow' AND hosts = 'heron.example'
     run: kuberow trace pod/web ingress/heron/cart
+    sees: |
+      SELECT 'the Ingress is ' || coalesce(group_concat(
+        'of the class ' || class || ', for ' || hosts,
+        ', '), 'missing')
+      FROM ingresses WHERE name = 'heron'
     hints:
       - "`kubectl get ingress web -o yaml` shows the current form."
       - Set `ingressClassName`, and the `pathType` that includes `/cart`.

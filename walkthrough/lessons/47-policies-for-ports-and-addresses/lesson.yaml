@@ -16,6 +16,12 @@ checks:
           AND coalesce(rule.value ->> '$.ports[0].endPort', 80) = 80)
         FROM all_objects AS p, json_each(p.json, '$.spec.egress') AS rule, json_each(rule.value, '$.to') AS peer
         WHERE p.name = 'app' AND peer.value ->> '$.ipBlock.cidr' = '203.0.113.0/24')
+    sees: |
+      SELECT 'allowed blocks: ' || coalesce(group_concat(
+        printf('%s on %s %s%s', peer ->> '$.ipBlock.cidr', coalesce(protocol, 'every'), coalesce(port, 'port'),
+          '-' || nullif(end_port, port)),
+        ', '), 'none')
+      FROM policy_rules WHERE policy = 'app' AND direction = 'Egress' AND peer -> 'ipBlock' IS NOT NULL
     hints:
       - Each dash directly under `egress` starts a rule, with its own `to` and `ports`.
 

@@ -15,6 +15,10 @@ checks:
         AND json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce"' = 'restricted'
     run: kubectl rollout status deployment/heron --watch=false
     output: successfully
+    sees: |
+      SELECT 'the namespace enforces '
+        || coalesce(max(json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce"'), 'nothing')
+      FROM all_objects WHERE key = '/registry/namespaces/default'
     hints:
       - If there is no pod, read the events of the ReplicaSet. If there is one, read its own.
       - Drop all capabilities, add none, and use the default seccomp profile. The image also needs `runAsUser`.
@@ -24,6 +28,13 @@ checks:
       SELECT 1 FROM all_objects WHERE key LIKE '/registry/pods/default/%' AND json ->> '$.metadata.labels.app' = 'heron'
         AND json ->> '$.spec.imagePullSecrets[0].name' = 'registry'
         AND coalesce(json ->> '$.spec.volumes', '') NOT LIKE '%serviceAccountToken%'
+    sees: |
+      SELECT 'pods: ' || coalesce(group_concat(
+        printf('%s has the pull Secret %s and %s token', name,
+          coalesce(json ->> '$.spec.imagePullSecrets[0].name', '<none>'),
+          iif(json ->> '$.spec.volumes' LIKE '%serviceAccountToken%', 'a', 'no')),
+        ', '), 'none')
+      FROM all_objects WHERE key LIKE '/registry/pods/default/%' AND json ->> '$.metadata.labels.app' = 'heron'
     hints:
       - Set the two fields in the pod template, or use a service account that has them.
 

@@ -15,6 +15,10 @@ checks:
       SELECT 1 WHERE (SELECT count(DISTINCT f.atom) = 2 AND min(f.atom IN ('ssd', 'nvme'))
         FROM all_objects AS d, json_tree(d.json, '$.spec.template.spec.affinity.nodeAffinity') AS f
         WHERE d.key = '/registry/deployments/default/heron' AND f.path LIKE '%required%.values')
+    sees: |
+      SELECT 'it requires ' || coalesce(group_concat(f.value, ', '), 'nothing')
+      FROM all_objects AS d, json_tree(d.json, '$.spec.template.spec.affinity.nodeAffinity') AS f
+      WHERE d.key = '/registry/deployments/default/heron' AND f.path LIKE '%required%.matchExpressions'
     hints:
       - "`In` accepts any item of `values`."
 
@@ -23,6 +27,16 @@ checks:
       SELECT 1 FROM all_objects WHERE name = 'node-3' AND json ->> '$.spec.taints' LIKE '%"team"%'
         AND 2 = (SELECT count(DISTINCT node) FROM pods
           WHERE name LIKE 'heron-%' AND status = 'Running' AND node <> 'node-1')
+      -- Not regraded:
+      AND EXISTS (SELECT * FROM pod_tolerations
+        WHERE key = '/registry/deployments/default/heron' AND coalesce(taint, 'team') = 'team')
+    sees: |
+      SELECT printf('it runs on %s; its template tolerates %s; the taint of node-3 is %s',
+        coalesce(group_concat(node, ' and '), 'no node'),
+        (SELECT coalesce(group_concat(coalesce(taint, 'everything')), 'nothing') FROM pod_tolerations
+          WHERE key = '/registry/deployments/default/heron'),
+        (SELECT coalesce(group_concat(taint), 'gone') FROM node_taints WHERE key = '/registry/minions/node-3'))
+      FROM pods WHERE name LIKE 'heron-%' AND status = 'Running'
     hints:
       - What kept `agent` off `node-3`?
       - Add `tolerations` next to `affinity`.
@@ -39,6 +53,13 @@ solve:
     kubectl patch deployment heron -p 'spec: {template: {spec: {tolerations: [{key: team, operator: Exists}]}}}'
 
 wrong:
+  # The pod on node-3 could not be replaced.
+  - type: |
+      kubectl taint node node-3 team-
+      edit heron.yaml '[ssd]' '[ssd, nvme]'
+      kubectl apply -f heron.yaml
+      kubectl taint node node-3 team=data:NoSchedule
+    red: heron runs on node-2 and on the tainted node-3
   - type: |
       edit heron.yaml '[ssd]' '[ssd, nvme]'
       kubectl apply -f heron.yaml

@@ -17,6 +17,12 @@ checks:
       SELECT 1 FROM all_objects WHERE key LIKE '/registry/poddisruptionbudgets/default/%'
         AND json ->> '$.spec.selector' LIKE '%"heron"%'
         AND json ->> '$.status.expectedPods' > 0 AND json ->> '$.status.desiredHealthy' = 1
+    sees: |
+      SELECT 'budgets: ' || coalesce(group_concat(
+        printf('%s selects %s and keeps %d of %d pods', name, json ->> '$.spec.selector',
+          json ->> '$.status.desiredHealthy', json ->> '$.status.expectedPods'),
+        ', '), 'none of yours')
+      FROM all_objects WHERE key LIKE '/registry/poddisruptionbudgets/default/%' AND name <> 'batch'
     hints:
       - Which label does the pod have, and which does the budget select?
 
@@ -24,6 +30,10 @@ checks:
     sql: |
       SELECT 1 FROM nodes WHERE name = 'node-1' AND status LIKE '%SchedulingDisabled%'
         AND NOT EXISTS (SELECT 1 FROM pods WHERE node = 'node-1')
+    sees: |
+      SELECT 'it is ' || status || ', and has '
+        || (SELECT coalesce(group_concat(name, ', '), 'no pods') FROM pods WHERE node = 'node-1')
+      FROM nodes WHERE name = 'node-1'
     hints:
       - How many disruptions does `kubectl get pdb` allow? A second replica changes that.
       - A drain needs `--delete-emptydir-data` to evict a pod with an emptyDir.
@@ -33,6 +43,10 @@ checks:
       SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM kv JOIN kv AS old ON old.id = kv.prev_id
         WHERE kv.key = '/registry/deployments/default/heron'
           AND old.value ->> '$.status.readyReplicas' > 0 AND kv.value ->> '$.status.readyReplicas' IS NULL)
+    sees: |
+      SELECT 'it had none at revision ' || min(kv.mod_revision) FROM kv JOIN kv AS old ON old.id = kv.prev_id
+      WHERE kv.key = '/registry/deployments/default/heron' AND old.value ->> '$.status.readyReplicas' > 0
+        AND kv.value ->> '$.status.readyReplicas' IS NULL
     hints:
       - Run `kuberow lesson back`, and start a pod elsewhere before this one stops.
 

@@ -9,6 +9,9 @@ setup:
 checks:
   - fact: db-scratch has 3Gi
     sql: SELECT 1 FROM persistentvolumeclaims WHERE name = 'db-scratch' AND capacity IN ('3Gi', '3221225472')
+    sees: |
+      SELECT 'its capacity is ' || coalesce(max(json ->> '$.status.capacity.storage'), 'not set')
+      FROM all_objects WHERE key = '/registry/persistentvolumeclaims/default/db-scratch'
     hints:
       - How do the two classes differ in `kubectl get storageclasses`?
       - Set `allowVolumeExpansion` in `standard`, and then raise the claim's request.
@@ -17,6 +20,10 @@ checks:
     sql: |
       SELECT 1 WHERE 'keep' = (SELECT group_concat(name) FROM all_objects WHERE key LIKE '/registry/storageclasses/%'
         AND json ->> '$.metadata.annotations."storageclass.kubernetes.io/is-default-class"' = 'true')
+    sees: |
+      SELECT 'default classes: ' || coalesce(group_concat(name, ', '), 'none')
+      FROM all_objects WHERE key LIKE '/registry/storageclasses/%'
+        AND json ->> '$.metadata.annotations."storageclass.kubernetes.io/is-default-class"' = 'true'
     hints:
       - Annotating one class does not remove the annotation from another.
 

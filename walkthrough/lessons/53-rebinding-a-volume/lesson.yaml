@@ -14,6 +14,9 @@ setup:
 checks:
   - fact: the pod old and its claim are gone
     sql: SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM live WHERE name = 'old')
+    sees: |
+      SELECT 'left: ' || coalesce(group_concat(resource || '/' || name, ', '), 'none')
+      FROM live WHERE name = 'old'
     hints:
       - What does `kubectl get pv` say will happen to the volume? Change that, and then delete the pod and the claim.
 
@@ -21,6 +24,11 @@ checks:
     sql: SELECT 1 FROM persistentvolumeclaims WHERE namespace = 'shop' AND volume = 'ORIGINAL' AND status = 'Bound'
     run: kubectl exec -n shop heron-0 -- cat /data/orders
     output: 42 bicycles
+    sees: |
+      SELECT 'claims in shop: ' || coalesce(group_concat(
+        name || ' is ' || status || iif(volume = 'ORIGINAL', ' to', ', without') || ' the original volume',
+        ', '), 'none')
+      FROM persistentvolumeclaims WHERE namespace = 'shop'
     hints:
       - The StatefulSet will create the claim `data-heron-0`. Reserve the volume for it before you apply the file.
       - Is the volume large enough for that claim? If it got another volume, delete the StatefulSet and its claim.

@@ -16,17 +16,27 @@ checks:
       SELECT 1 FROM all_objects AS waiting, all_objects AS disks
       WHERE waiting.name = 'heron' AND waiting.json ->> '$.metadata.finalizers' = '["example.com/audit"]'
         AND disks.name = 'disks' AND disks.json ->> '$.data.heron' IS NULL
+    sees: |
+      SELECT printf('its finalizers are %s, and disks has %s',
+        (SELECT coalesce(max(json ->> '$.metadata.finalizers'), 'gone') FROM all_objects WHERE name = 'heron'),
+        (SELECT coalesce(max(json ->> '$.data'), 'nothing') FROM all_objects WHERE name = 'disks'))
     hints:
       - Remove one item with `kubectl edit`, or with a JSON patch for `/metadata/finalizers/1`.
       - If a ConfigMap has disappeared, run `kuberow lesson back`.
 
   - fact: team owns disks
     sql: SELECT 1 FROM owner JOIN live USING (uid) WHERE live.name = 'team' AND owner.key LIKE '%/default/disks'
+    sees: |
+      SELECT 'its ownerReferences are ' || coalesce(max(json ->> '$.metadata.ownerReferences'), 'not set')
+      FROM all_objects WHERE key = '/registry/configmaps/default/disks'
     hints:
       - "`kubectl get configmap team -o yaml` has all four values for the reference."
 
   - fact: the Lease has no holder
     sql: SELECT 1 FROM all_objects WHERE name = 'cleaner' AND coalesce(json ->> '$.spec.holderIdentity', '') = ''
+    sees: |
+      SELECT coalesce('its holder is ' || max(json ->> '$.spec.holderIdentity'), 'it does not exist')
+      FROM all_objects WHERE name = 'cleaner'
     hints:
       - Keep the Lease, and set `holderIdentity` to `null`.
 
