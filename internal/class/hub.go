@@ -87,6 +87,7 @@ type hub struct {
 	assignments []*assignment // in the order of their IDs; an element is replaced, never changed
 	students    []*student    // without the removed ones
 	assistants  []staff
+	strangers   []string            // see strangers.go
 	streams     map[net.Conn]string // see track
 }
 

@@ -92,6 +92,7 @@ type overview struct {
 	Unsubmitted []grade       `json:"unsubmitted"` // the others that were started or extended
 	Corrections []correction  `json:"corrections"`
 	Outage      string        `json:"outage"`
+	Strangers   []string      `json:"strangers"`
 }
 
 func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error) {
@@ -125,5 +126,6 @@ func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 	o.Roster, err = h.members()
+	o.Strangers = h.unknownLogins(o.Roster)
 	return o, err
 }

@@ -77,7 +77,11 @@ func (h *hub) enroll(name, login string) (*student, error) {
 	named := func(s *student) bool { // a roster may spell the name differently, as in "Lovelace, Ada"
 		return strings.EqualFold(s.Name, p.Name) || s.person().Account() != "" && s.person().IsCalled(p.Name)
 	}
+	listed := func(s *student) bool { return named(s) || s.resembles(login) }
 	switch {
+	case login != "" && h.find(listed) != nil: // a personal link would not work for this user
+		return nil, fmt.Errorf("the roster has a student with this name or a similar login; "+
+			"ask your teacher to enter your login there, which is %s", login)
 	case h.find(named) != nil:
 		return nil, errors.New("this name has already joined or is on the roster; " +
 			"if it is yours, ask the teacher for your personal link")

@@ -130,6 +130,7 @@ func (h *hub) replaceTeacherKey(w http.ResponseWriter, r *http.Request) (any, er
 	if _, err := h.db.Exec(`UPDATE class SET teacher_key = ?`, key); err != nil {
 		return nil, err
 	}
+	defer h.disconnect(h.key)
 	h.locked(func() { h.key = key })
 	h.setKey(w, r, teacherRole, key, true)
 	return h.staffLink(key), nil

@@ -18,6 +18,11 @@ type handlerFor[T any] func(http.ResponseWriter, *http.Request, T) (any, error)
 func (routes staffRoutes) add(method, path string, serve handler) {
 	checked := func(w http.ResponseWriter, r *http.Request) (any, error) {
 		who := routes.hub.staffOf(r)
+		if user := routes.hub.userOf(r); who == nil && user != "" {
+			// A redirect to the provider can drop the fragment, which holds the key.
+			return nil, problem{errNotStaff.status, "you are signed in as " + user + "; if you are on the staff, now " +
+				errNotStaff.text + ", even if you opened it before signing in"}
+		}
 		if who == nil {
 			return nil, errNotStaff
 		}

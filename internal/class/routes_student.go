@@ -22,6 +22,9 @@ const maxResponseBytes = 16 << 20 // of the JSON that is passed on from a contai
 func (h *hub) studentRoute(mux *http.ServeMux, pattern string, maxBytes int64, serve handlerFor[*student]) {
 	mux.Handle(pattern, http.MaxBytesHandler(handler(func(w http.ResponseWriter, r *http.Request) (any, error) {
 		s := h.studentOf(r)
+		if user := h.userOf(r); s == nil && user != "" {
+			return nil, h.rejectStranger(user)
+		}
 		done, err := admit(r, s)
 		if err != nil {
 			return nil, err

@@ -36,13 +36,19 @@ func (h *hub) setKey(w http.ResponseWriter, r *http.Request, role, key string, r
 		Name: h.cookieName(role), Value: key, Path: cmp.Or(h.URL.EscapedPath(), "/"),
 		HttpOnly: true, SameSite: http.SameSiteStrictMode, Secure: h.URL.Scheme == "https",
 	}
+	old := h.keyOf(r, role)
+	if role == teacherRole {
+		cookie.Value = staffCookie(key, h.userOf(r))
+		if who := h.staffOf(r); who != nil {
+			old = who.Key
+		}
+	}
 	if key == "" {
 		cookie.MaxAge = -1
 	} else if remember {
 		cookie.MaxAge = rememberedSeconds
 	}
 	http.SetCookie(w, cookie)
-	old := h.keyOf(r, role)
 	if old != "" && cookie.Path != "/" { // d4a9d98 set it for the whole host
 		http.SetCookie(w, &http.Cookie{Name: cookie.Name, Path: "/", MaxAge: -1})
 	}
@@ -61,6 +67,8 @@ func (h *hub) login(w http.ResponseWriter, r *http.Request) (any, error) {
 	switch user := h.userOf(r); {
 	case form.Role == studentRole && user != "" && form.Key == "":
 		return nil, fmt.Errorf("you are signed in as %s through your school; sign out there, or close the browser", user)
+	case form.Role == studentRole && user != "" && h.studentOf(r) == nil:
+		return nil, h.rejectStranger(user)
 	case form.Role == studentRole && user != "" && s != h.studentOf(r):
 		return nil, problem{http.StatusForbidden, "this link is not that of " + user + ", as whom you are signed in"}
 	case s != nil && form.Role == studentRole && s == h.studentOf(r): // keep the cookie, which may be remembered

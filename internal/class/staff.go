@@ -1,7 +1,10 @@
 package class
 
 import (
+	"crypto/hmac"
 	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"net/http"
 	"slices"
@@ -35,11 +38,23 @@ func (h *hub) staffWith(key string) *staff {
 	return h.findStaff(func(s staff) bool { return equalSecrets(s.Key, key) })
 }
 
+// staffCookie returns the cookie's value for a staff key. Behind single sign-on, it is valid only for the user who
+// opened the link, and does not reveal the key to the browser's next user.
+func staffCookie(key, user string) string {
+	if key == "" || user == "" {
+		return key
+	}
+	mac := hmac.New(sha256.New, []byte(key))
+	mac.Write([]byte(strings.ToLower(user)))
+	return hex.EncodeToString(mac.Sum(nil))
+}
+
 func (h *hub) staffOf(r *http.Request) *staff {
-	if s := h.staffWith(h.keyOf(r, teacherRole)); s != nil {
+	user := h.userOf(r)
+	cookie := h.keyOf(r, teacherRole)
+	if s := h.findStaff(func(s staff) bool { return equalSecrets(staffCookie(s.Key, user), cookie) }); s != nil {
 		return s
 	}
-	user := h.userOf(r)
 	return h.findStaff(func(s staff) bool { return user != "" && strings.EqualFold(s.Login, user) })
 }
 

@@ -48,16 +48,55 @@ export function show(parent, ...children) {
   if (!next.isEqualNode(parent)) parent.replaceChildren(...next.childNodes);
 }
 
+/** The cause of an error if the proxy's sign-in has expired. */
+export const SIGNED_OUT = 'signed out';
+
+/** @type {HTMLDialogElement | undefined} */
+let signInDialog;
+
+/** Asks only once, so that the user can dismiss the dialog and copy unsaved text. */
+function askToSignIn() {
+  if (signInDialog) return;
+  signInDialog = make('dialog', { id: 'signed-out', ariaLabel: 'Sign in again' },
+    make('h2', {}, 'Sign in again'),
+    make('p', {}, 'You are no longer signed in through your school. Saved work is kept.'),
+    make('p', { className: 'end' },
+      make('button', { onclick: () => signInDialog?.close() }, 'Not now'), ' ',
+      make('button', { className: 'primary', onclick: () => location.reload() }, 'Sign in')));
+  document.body.append(signInDialog);
+  signInDialog.showModal();
+}
+
 /**
- * Sends a GET request, or a POST request if there is a body. An error's cause is the status.
+ * Throws if a proxy has responded in place of the hub, which sends no redirects or HTML, and errors as plain text.
+ * @param {Response} response
+ */
+function checkSender({ ok, status, headers }) {
+  const type = headers.get('Content-Type') ?? '';
+  if (ok ? !type.startsWith('text/html') : type.startsWith('text/plain')) {
+    signInDialog?.remove();
+    signInDialog = undefined;
+  } else if (status < 400 || status === 401 || status === 403) { // a redirect has the status 0
+    askToSignIn();
+    throw new Error('you were signed out; reload the page to sign in again', { cause: SIGNED_OUT });
+  } else {
+    const problem = status === 413 ? 'the file is too large' : 'the class did not respond';
+    throw new Error(`${problem}: its proxy reported the status ${status}`, { cause: status });
+  }
+}
+
+/**
+ * Sends a GET request, or a POST request if there is a body. An error's cause is the status, or SIGNED_OUT.
  * @param {string} path
  * @param {unknown} [body] A file, or a value to send as JSON.
+ * @param {AbortSignal} [signal]
  */
-export async function send(path, body) {
+export async function send(path, body, signal) {
   const options = body === undefined ? {}
     : { method: 'POST', body: body instanceof Blob ? body : JSON.stringify(body) };
-  const response = await fetch(`api/${path}`, options)
+  const response = await fetch(`api/${path}`, { ...options, signal, redirect: 'manual' })
     .catch(() => Promise.reject(new Error('the class is unreachable')));
+  checkSender(response);
   if (!response.ok) throw new Error((await response.text()).trim(), { cause: response.status });
   return response;
 }

@@ -1,5 +1,5 @@
 // The student's page: the form for joining, and then the instructions, the editor, the terminal and the ripple.
-import { byID, call, guarded, logIn, logOut, make, position, sentence, show } from './common.js';
+import { byID, call, guarded, logIn, logOut, make, position, send, sentence, show, SIGNED_OUT } from './common.js';
 import { Editor } from './editor.js';
 import { setUpLayout } from './layout.js';
 import { AssignmentMenu } from './menu.js';
@@ -36,6 +36,7 @@ class Room {
   #view;
   #cluster = '';
   #attempts = 0;
+  #reconnect = 0;
   #refresh = 0;
   #fresh = 0; // the assignment that was last announced as new
 
@@ -145,13 +146,18 @@ class Room {
     this.#checkAccess();
     const text = code === INTERRUPTED ? STARTING : LOST;
     this.#state(text);
-    setTimeout(() => this.#connect(text), Math.min(5000, 500 * this.#attempts++) * (1 + Math.random()));
+    const delay = Math.min(5000, 500 * this.#attempts++) * (1 + Math.random());
+    this.#reconnect = setTimeout(() => this.#connect(text), delay);
   }
 
   /** A socket does not tell why it was refused. On a stalled network, this request must not hold a connection. */
   async #checkAccess() {
-    const response = await fetch('api/me', { signal: AbortSignal.timeout(5000) }).catch(() => undefined);
-    if (response?.status === 401) location.reload();
+    const error = await send('me', undefined, AbortSignal.timeout(5000)).then(() => undefined, failure => failure);
+    if (error?.cause === 401) location.reload();
+    if (error?.cause !== SIGNED_OUT) return;
+    clearTimeout(this.#reconnect);
+    this.screen.disconnect();
+    this.#state(sentence(error));
   }
 
   /**
@@ -237,7 +243,7 @@ async function enter() {
 /** @param {Error} error */
 function refuse(error) {
   byID('entrance').hidden = false;
-  show(byID('refusal'), error.cause === 401 ? '' : sentence(error));
+  show(byID('refusal'), error.message === 'join the class first' ? '' : sentence(error));
   if (document.activeElement === document.body) byID('code').focus();
 }
 

@@ -10,7 +10,7 @@ import { byID, call, guarded, make, sentence, show } from './common.js';
  * @typedef {{ id: number, name: string, login: string }} Staff
  * @typedef {{ url: string, code: string, enrolling: boolean, now: number, counts: string, you: Staff,
  *   assistants: Staff[], assignments: Scheduled[], roster: Member[], students: Student[], scores: Grade[],
- *   unsubmitted: Grade[], corrections: Correction[], outage: string }} Class
+ *   unsubmitted: Grade[], corrections: Correction[], outage: string, strangers: string[] }} Class
  * @typedef {{ assignment: number, at: number, uploaded: boolean, changed: number | null }} Correction
  * @typedef {(Node | string)[]} Cell
  */

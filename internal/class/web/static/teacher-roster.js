@@ -1,5 +1,5 @@
 // Who is in the class, and their links.
-import { byID, call, download, guarded, make, show } from './common.js';
+import { byID, call, download, guarded, make, save, send, show } from './common.js';
 import { attempt, button, byName, course, input, newest, openForm, showRows } from './teacher-common.js';
 
 /** @import { Cell, Member, Staff } from './teacher-common.js' */
@@ -95,7 +95,13 @@ byID('import').onclick = () => {
 byID('add-student').onclick = () => editPerson('Add a student', 'teacher/students');
 byID('add-assistant').onclick = () => editPerson('Add an assistant', 'teacher/assistants');
 byID('links').onclick = guarded(() => download('teacher/links.csv', 'links.csv'));
-byID('backup').onclick = guarded(() => download('teacher/backup', 'class-backup.db'));
+byID('backup').onclick = guarded(async () => {
+  const backup = await (await send('teacher/backup')).blob();
+  if (await backup.slice(0, 15).text() !== 'SQLite format 3') {
+    throw new Error('no backup was saved, because the response is not a database; reload the page, and try again');
+  }
+  save(backup, 'class-backup.db');
+});
 byID('new-code').onclick = guarded(() =>
   confirm('Replace the class code? Personal links keep working.') && call('teacher/code', {}));
 byID('new-key').onclick = guarded(async () =>

@@ -1,5 +1,5 @@
 // The teacher's page. It asks for the whole class every second, and changes only the cells that differ.
-import { byID, call, guarded, logIn, logOut, sentence, show } from './common.js';
+import { byID, call, guarded, logIn, logOut, sentence, show, SIGNED_OUT } from './common.js';
 import { plural } from './record-common.js';
 import { loadCatalog, showAssignments } from './teacher-assignments.js';
 import { course, input, isTeacher, refresh } from './teacher-common.js';
@@ -17,6 +17,8 @@ function render() {
   byID('enrolled').hidden = course.enrolling;
   show(byID('outage'), course.outage && `${sentence(course.outage)} Students reconnect when it is back. ` +
     'Due dates and time limits keep running.');
+  show(byID('strangers'), course.strangers.length ? `Signed in, but not on the roster: ${
+    course.strangers.join(', ')}. To admit a student, enter that login under Roster, or import it.` : '');
   show(byID('url'), course.url);
   show(byID('code'), course.code);
   show(byID('you'), isTeacher() ? '' : `Assistant: ${course.you.name}`);
@@ -51,7 +53,8 @@ guarded(async () => {
   await loadCatalog();
   for (let failure = ''; ; await new Promise(resolve => setTimeout(resolve, 1000))) {
     const now = await refresh().then(() => '', error => {
-      if (error.cause === 401) byID('overview').hidden = true;
+      if (error.cause === 401) location.reload(); // someone else may be at this browser now
+      if (error.cause === SIGNED_OUT) byID('overview').hidden = true;
       return sentence(error);
     });
     if (now !== failure) show(byID('warning'), failure = now);
