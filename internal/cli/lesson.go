@@ -164,7 +164,7 @@ Share it as a folder, an archive or a Git repository.
 
 func lessonList() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List the lessons by track, and your progress", Args: NoArgs,
+		Use: "list", Short: "List the lessons by week, and your progress", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			all, err := lesson.All()
 			if err != nil {

@@ -18,7 +18,7 @@ func TestRunReturnsTheStatus(t *testing.T) {
 		{"kuberow ui", 1, "", "cluster.db does not exist; start a cluster"},
 		{"kuberow ui --port=-1", 2, "", "must be between 0 and 65535"},
 		{"kuberow ui a --data-dir b", 2, "", "either PATH or --data-dir"},
-		{"kuberow lesson list", 0, "Fundamentals\n", ""},
+		{"kuberow lesson list", 0, "Week 1: ", ""},
 		{"kuberow kubectl version --client", 0, "Client Version", ""},
 		{"kuberow history", 1, "", "kuberow: "},
 		{"kubectl get pods", 1, "", "kuberow: no cluster found"},

@@ -90,9 +90,10 @@ func TestEachTopicHasAnExerciseOrAReason(t *testing.T) {
 	}
 }
 
-var syllabusWeek = regexp.MustCompile(
-	"- Reading: .+\n- Lessons: (.+)\n- Lab: (.+)\n(?:- Afterward: (.+)\n)?" +
-		"- Likely mistakes: (?s:.+)\n- Demonstration: (?s:.+)```sh\n")
+var (
+	teachingNotes = regexp.MustCompile("(?s)\nLikely mistakes: .+\nDemonstration: .+```sh\n")
+	weekExercise  = regexp.MustCompile(`(?m)^- (?:\[(\d+)\. |Lab: (.+))`)
+)
 
 func TestSyllabusAssignsEachExerciseOnce(t *testing.T) {
 	parts := strings.Split(curriculumSection(t, "Twelve weeks"), "\n### ")
@@ -103,11 +104,11 @@ func TestSyllabusAssignsEachExerciseOnce(t *testing.T) {
 	}
 	left := builtInExercises(t)
 	for i, week := range weeks {
-		found := syllabusWeek.FindStringSubmatch(week)
-		if found == nil || !strings.HasPrefix(week, fmt.Sprintf("Week %d: ", i+1)) {
+		if !teachingNotes.MatchString(week) || !strings.HasPrefix(week, fmt.Sprintf("Week %d: ", i+1)) {
 			t.Fatalf("week %d is incomplete:\n%s", i+1, week)
 		}
-		for _, name := range strings.Fields(strings.ReplaceAll(strings.Join(found[1:], " "), ",", "")) {
+		for _, found := range weekExercise.FindAllStringSubmatch(week, -1) {
+			name := found[1] + found[2]
 			if !left[name] {
 				t.Errorf("week %d has %s, which does not exist or was assigned before", i+1, name)
 			}

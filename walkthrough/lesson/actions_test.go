@@ -55,7 +55,7 @@ func TestListShowsPositionsAndNumbers(t *testing.T) {
 	must(t, err)
 	var out strings.Builder
 	must(t, List(all, screen.Screen{}, &out))
-	for _, want := range []string{" 1/9  lesson  1  ", " 1/8  lesson 17  ", " 8/8  lesson 16  "} {
+	for _, want := range []string{"Week 12: Consensus\n", " 1/4  lesson 16  ", " 4/4  lesson 33  "} {
 		expect(t, out.String(), want)
 	}
 }

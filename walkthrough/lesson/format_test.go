@@ -26,8 +26,8 @@ func TestALessonFitsItsFormat(t *testing.T) {
 		if n := len(strings.Fields(string(readme))); n >= 900 {
 			t.Errorf("%s has %d words", l.Name, n)
 		}
-		if track, _ := trackOf(l.Number); track == otherTrack {
-			t.Errorf("%s is in no track", l.Name)
+		if week, _ := weekOf(l.Number); week == unscheduled {
+			t.Errorf("%s is in no week", l.Name)
 		}
 		if !strings.Contains(string(readme), "](https://kubernetes.io/docs/") {
 			t.Errorf("%s does not link to the Kubernetes documentation", l.Name)

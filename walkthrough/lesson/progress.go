@@ -67,7 +67,7 @@ func Next(all []*Lesson) (*Lesson, error) {
 	return all[0], nil
 }
 
-// List prints the lessons by track, with a full dot before those that are solved.
+// List prints the lessons by week, with a full dot before those that are solved.
 func List(all []*Lesson, on screen.Screen, out io.Writer) error {
 	done, err := solved()
 	if err != nil {
@@ -76,19 +76,19 @@ func List(all []*Lesson, on screen.Screen, out io.Writer) error {
 	var b strings.Builder
 	size, position := map[string]int{}, map[string]int{}
 	for _, l := range all {
-		track, _ := trackOf(l.Number)
-		size[track]++
+		week, _ := weekOf(l.Number)
+		size[week]++
 	}
 	for _, l := range inSuggestedOrder(all) {
-		track, _ := trackOf(l.Number)
-		if position[track]++; position[track] == 1 {
-			b.WriteString(on.Paint(screen.Strong, track) + "\n")
+		week, _ := weekOf(l.Number)
+		if position[week]++; position[week] == 1 {
+			b.WriteString(on.Paint(screen.Strong, week) + "\n")
 		}
 		dot := "○"
 		if slices.Contains(done, l.Name) {
 			dot = "●"
 		}
-		line := fmt.Sprintf("  %s %2d/%d  lesson %2d  %s", dot, position[track], size[track], l.Number, l.Title)
+		line := fmt.Sprintf("  %s %2d/%d  lesson %2d  %s", dot, position[week], size[week], l.Number, l.Title)
 		b.WriteString(screen.Cut(line, on.Width) + "\n")
 	}
 	b.WriteString("\n● solved. Run kuberow lesson to continue in this order, or kuberow lesson N.\n")

@@ -13,12 +13,11 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"kuberow/internal/base/archive"
+	"kuberow/internal/syllabus"
 	"kuberow/walkthrough/lab"
 )
 
 var (
-	syllabusWeek = regexp.MustCompile(
-		"### Week (\\d+):.*\n\n.*\n- Lessons: (.+)\n- Lab: `(.+)`(?:\n- Afterward: (.+))?")
 	examWeek     = regexp.MustCompile("`(\\w+)`\\s+(?:fits\\s+)?after\\s+week\\s+(\\d+)")
 	reviewLesson = regexp.MustCompile("`kuberow lesson (\\d+)`")
 )
@@ -117,11 +116,12 @@ func lessonsBefore(t *testing.T) map[string][]string {
 	before := map[string][]string{}
 	byWeek := map[string][]string{}
 	var taken []string
-	for _, week := range syllabusWeek.FindAllStringSubmatch(string(page), -1) {
-		taken = slices.Concat(taken, strings.Split(week[2], ", "))
-		before[week[3]] = taken
-		taken = slices.Concat(taken, strings.Split(week[4], ", "))
-		byWeek[week[1]] = taken
+	for i, week := range syllabus.Semester() {
+		for _, e := range week.Exercises {
+			before[e.Name] = taken
+			taken = append(taken, e.Name)
+		}
+		byWeek[fmt.Sprint(i+1)] = taken
 	}
 	for _, exam := range examWeek.FindAllStringSubmatch(string(page), -1) {
 		before[exam[1]] = byWeek[exam[2]]
