@@ -27,7 +27,7 @@ func (l *Lab) OpenGradebook(path, column, output string) (*Gradebook, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the gradebook: %w", err)
 	}
-	book, err := lms.Parse(raw, column, l.Name)
+	book, err := lms.Parse(raw, column, l.Name, "Lab: "+l.Title(), l.Title())
 	if err != nil {
 		return nil, fmt.Errorf("read the gradebook %s: %w", path, err)
 	}
@@ -72,13 +72,34 @@ func (g *Gradebook) Enter(scores []Score, maximum float64, log io.Writer) error 
 	if err != nil {
 		return fmt.Errorf("write the gradebook: %w", err)
 	}
-	section(log, "missing: no submission found", report.Missing)
-	section(log, "not entered in the gradebook", report.Unresolved)
-	section(log, "check before importing", report.Warnings)
+	reportExceptions(log, report)
 	_, err = fmt.Fprintf(log, "\nWrote %s: filled in %q for %d of %s.\n",
 		g.output, report.Column, report.Filled, plural(float64(report.Students), "student"))
 	if g.Maximum() == 0 {
 		_, _ = fmt.Fprintf(log, "The scores are out of %s.\n", plural(maximum, "point"))
 	}
 	return err
+}
+
+// GradebookColumn is what [FillGradebook] enters in one column.
+type GradebookColumn = lms.Column
+
+// FillGradebook returns a copy of an exported gradebook with the scores of a roster's students, in any number of
+// columns. It reports to log what it could not fill in.
+func FillGradebook(exported []byte, columns []GradebookColumn, log io.Writer) ([]byte, error) {
+	filled, report, err := lms.FillColumns(exported, columns)
+	if err != nil {
+		return nil, fmt.Errorf("fill in the gradebook: %w", err)
+	}
+	_, err = fmt.Fprintf(log, "Filled in %s for %d of %s.\n",
+		plural(float64(len(report.Columns)), "column"), report.Filled, plural(float64(report.Students), "student"))
+	reportExceptions(log, report.Report)
+	section(log, "columns", report.Columns)
+	return filled, err
+}
+
+func reportExceptions(log io.Writer, report lms.Report) {
+	section(log, "missing: no submission found", report.Missing)
+	section(log, "not entered in the gradebook", report.Unresolved)
+	section(log, "check before importing", report.Warnings)
 }

@@ -114,26 +114,42 @@ func (g *Gradebook) columnsNamed(name string) []int {
 	})
 }
 
-// chooseColumn picks the requested column, or else the assignment's, a generic one such as Grade, or a new one.
-func (g *Gradebook) chooseColumn(requested, assignment string) error {
-	found := g.columnsNamed(assignment)
-	if requested != "" {
-		found = g.columnsNamed(requested)
-	} else if found == nil {
+const noColumn = -1
+
+// findColumn returns the requested column, or else the assignment's, a generic one such as Grade, or noColumn.
+func (g *Gradebook) findColumn(c Column) (int, error) {
+	var found []int
+	for _, name := range c.Names {
+		if found == nil {
+			found = g.columnsNamed(name)
+		}
+	}
+	if c.Heading != "" {
+		found = g.columnsNamed(c.Heading)
+	} else if found == nil && c.Only {
 		found = g.columnsWhere(func(_ string, r role) bool { return r == grade })
 	}
 	switch {
 	case len(found) == 1:
-		g.column = found[0]
+		return found[0], nil
+	case len(found) > 1 && c.Only:
+		return 0, fmt.Errorf("several columns could hold the grade: %q; choose one with --column", g.headingsOf(found))
 	case len(found) > 1:
-		return fmt.Errorf("several columns could hold the grade: %q; choose one with --column", g.headingsOf(found))
-	case requested != "":
+		return 0, fmt.Errorf("several columns could hold %s: %q; keep only one", c.Names[0], g.headingsOf(found))
+	case c.Heading != "":
 		all := g.columnsWhere(func(string, role) bool { return true })
-		return fmt.Errorf("no grade column is named %q; the candidates are %q", requested, g.headingsOf(all))
-	default:
-		g.addColumn(assignment)
+		return 0, fmt.Errorf("no grade column is named %q; the candidates are %q", c.Heading, g.headingsOf(all))
 	}
-	return nil
+	return noColumn, nil
+}
+
+// use selects the column to fill in. For noColumn, it adds one with the name.
+func (g *Gradebook) use(column int, name string) {
+	g.column = column
+	g.added = column == noColumn
+	if g.added {
+		g.addColumn(name)
+	}
 }
 
 func (g *Gradebook) headingsOf(columns []int) (names []string) {
@@ -146,7 +162,6 @@ func (g *Gradebook) headingsOf(columns []int) (names []string) {
 func isEndOfLine(heading string) bool { return fold(heading) == "endoflineindicator" }
 
 func (g *Gradebook) addColumn(name string) {
-	g.added = true
 	if end := slices.IndexFunc(g.rows[g.header].cells, isEndOfLine); end >= 0 { // Brightspace needs it last
 		for i := g.header; i < len(g.rows); i++ {
 			if r := &g.rows[i]; len(r.cells) > end {

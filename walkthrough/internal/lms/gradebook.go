@@ -29,6 +29,7 @@ type Score struct {
 	Points   float64
 	Ungraded bool
 	Person   Person // from a roster, if there is one; its accounts outrank Student
+	Absent   bool   // a zero for missing work, which replaces no score
 }
 
 // Report describes what Fill did.
@@ -40,8 +41,21 @@ type Report struct {
 	Warnings         []string
 }
 
-// Parse reads a gradebook. If column is empty, it looks for the assignment's column, or adds one.
-func Parse(raw []byte, column, assignment string) (*Gradebook, error) {
+// Parse reads a gradebook. If column is empty, it looks for the assignment's column, by its name and then by its
+// titles, or adds one.
+func Parse(raw []byte, column, assignment string, titles ...string) (*Gradebook, error) {
+	g, err := read(raw)
+	if err != nil {
+		return nil, err
+	}
+	place, err := g.findColumn(Column{Names: append([]string{assignment}, titles...), Only: true, Heading: column})
+	if err == nil {
+		g.use(place, assignment)
+	}
+	return g, err
+}
+
+func read(raw []byte) (*Gradebook, error) {
 	blank, text, err := decode(raw)
 	if err != nil {
 		return nil, err
@@ -50,10 +64,7 @@ func Parse(raw []byte, column, assignment string) (*Gradebook, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := g.readStudents(); err != nil {
-		return nil, err
-	}
-	return g, g.chooseColumn(column, assignment)
+	return g, g.readStudents()
 }
 
 var summary = regexp.MustCompile(`(?i)^(totals?|average):?$`)
@@ -82,6 +93,18 @@ func (g *Gradebook) readStudents() error {
 // Fill enters each score that belongs to exactly one student who has no other. total is the highest possible score.
 func (g *Gradebook) Fill(scores []Score, total float64) Report {
 	report := Report{Column: g.rows[g.header].value(g.column), Students: len(g.students)}
+	format := g.numberFormat()
+	g.checkColumn(total, format(total), &report)
+	g.matchEach(scores, &report, func(s *student, score Score) {
+		if g.enter(s, score, format(score.Points), &report) {
+			report.Filled++
+		}
+	})
+	return report
+}
+
+// matchEach calls use for each score that has a row to itself, and reports the other scores and rows.
+func (g *Gradebook) matchEach(scores []Score, report *Report, use func(*student, Score)) {
 	matched := map[*student][]Score{}
 	mentioned := map[*student]bool{}
 	for _, score := range scores {
@@ -98,8 +121,6 @@ func (g *Gradebook) Fill(scores []Score, total float64) Report {
 			matched[rows[0]] = append(matched[rows[0]], score)
 		}
 	}
-	format := g.numberFormat()
-	g.checkColumn(total, format(total), &report)
 	for _, s := range g.students {
 		if !mentioned[s] {
 			report.Missing = append(report.Missing, s.label)
@@ -108,11 +129,10 @@ func (g *Gradebook) Fill(scores []Score, total float64) Report {
 			if n := len(matched[s]); n > 1 {
 				report.unresolved(score, fmt.Sprintf("one of %d submissions that match %s", n, s.label))
 			} else {
-				g.enter(s, score, format(score.Points), &report)
+				use(s, score)
 			}
 		}
 	}
-	return report
 }
 
 func (r *Report) unresolved(score Score, reason string) {
@@ -127,21 +147,21 @@ func (r *Report) warn(format string, args ...any) {
 var placeholder = regexp.MustCompile(`(?i)^(?:Needs (?:Grading|Marking)|In Progress) ?(?:\((.*)\))?$`)
 
 // enter keeps text such as Canvas's EX (excused). Moodle exports a missing grade as a dash.
-func (g *Gradebook) enter(s *student, score Score, text string, report *Report) {
+func (g *Gradebook) enter(s *student, score Score, text string, report *Report) (entered bool) {
 	old := placeholder.ReplaceAllString(g.rows[s.row].value(g.column), "$1")
 	switch points, err := number(old); {
 	case old == "" || old == "-", old == "0" && s.ids[github] != "": // GitHub Classroom has no empty cells
-	case err != nil:
+	case err != nil, score.Absent && points != 0:
 		report.unresolved(score, fmt.Sprintf("kept %q for %s; the score is %s", old, s.label, text))
-		return
+		return false
 	case points != score.Points:
 		report.warn("%s: replaced %s with %s", s.label, old, text)
 	}
-	if !slices.Contains(s.keys, key(score.Student)) && score.Person.SharedAccount(s.person) == "" {
+	if score.Person.SharedAccount(s.person) == "" && !slices.Contains(s.keys, key(score.Student)) {
 		report.warn("%s: matched by the upload; the submission names %q", s.label, score.Student)
 	}
 	g.set(s.row, g.column, text)
-	report.Filled++
+	return true
 }
 
 func (g *Gradebook) checkColumn(total float64, text string, report *Report) {
@@ -156,6 +176,11 @@ func (g *Gradebook) checkColumn(total float64, text string, report *Report) {
 		report.warn("the gradebook's maximum is %v, but the lab's is %s; to scale the scores, pass --scale auto",
 			stated, text)
 	}
+	g.checkDisplay(report)
+}
+
+// checkDisplay warns of a column that the LMS will not import as points.
+func (g *Gradebook) checkDisplay(report *Report) {
 	if g.possible > 0 && g.rows[g.possible].value(g.column) == "(read only)" {
 		report.warn("the column %q is read-only in Canvas; choose an assignment's column", report.Column)
 	}

@@ -1,0 +1,143 @@
+package lms
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+)
+
+// Column is the scores of one assignment, or the totals of several.
+type Column struct {
+	Names   []string // its possible headings, in order of preference; an added column gets the first
+	Scores  []Score
+	Maximum float64 // of the scores; 0 if it is unknown
+	Scale   float64 // the maximum to convert them to; 0 for the one that the gradebook states
+
+	Only    bool   // the gradebook is for this column only, so a heading such as Grade matches too
+	Heading string // the teacher's choice, which replaces Names; may be empty
+}
+
+// CourseReport describes what FillColumns did. Its Filled counts the students who got any score.
+type CourseReport struct {
+	Report
+	Columns []string // those that were filled in, with their maximum
+}
+
+// FillColumns returns a copy of a gradebook with the scores of a roster's students. It skips columns without scores.
+func FillColumns(raw []byte, columns []Column) ([]byte, *CourseReport, error) {
+	g, err := read(raw)
+	if err != nil {
+		return nil, nil, err
+	}
+	columns = slices.DeleteFunc(slices.Clone(columns), func(c Column) bool { return len(c.Scores) == 0 })
+	places, err := g.place(columns)
+	if err != nil {
+		return nil, nil, err
+	}
+	f := filling{Gradebook: g, format: g.numberFormat(), entered: map[*student]bool{}}
+	f.matchEveryone(columns)
+	for i, c := range columns {
+		g.use(places[i], c.Names[0])
+		f.fill(c)
+	}
+	f.report.Students = len(g.students)
+	f.report.Filled = len(f.entered)
+	filled, err := g.Bytes()
+	return filled, &f.report, err
+}
+
+// place finds all columns before any is added, and rejects one that two of them would overwrite.
+func (g *Gradebook) place(columns []Column) (places []int, err error) {
+	for _, c := range columns {
+		place, err := g.findColumn(c)
+		if err != nil {
+			return nil, err
+		}
+		if other := slices.Index(places, place); other >= 0 && place != noColumn {
+			return nil, fmt.Errorf("the column %q could be %q or %q; give it one of these names",
+				g.rows[g.header].value(place), columns[other].Names[0], c.Names[0])
+		}
+		places = append(places, place)
+	}
+	return places, nil
+}
+
+// filling is the state of one call of FillColumns.
+type filling struct {
+	*Gradebook
+	format  func(float64) string
+	rowOf   map[Person]*student
+	entered map[*student]bool
+	report  CourseReport
+}
+
+// matchEveryone finds each student's row once, so that a mismatch is reported once.
+func (f *filling) matchEveryone(columns []Column) {
+	var people []Score
+	seen := map[Person]bool{}
+	for _, c := range columns {
+		for _, score := range c.Scores {
+			if !seen[score.Person] {
+				seen[score.Person] = true
+				people = append(people, Score{Student: score.Student, File: score.File, Person: score.Person})
+			}
+		}
+	}
+	f.rowOf = map[Person]*student{}
+	f.matchEach(people, &f.report.Report, func(s *student, score Score) { f.rowOf[score.Person] = s })
+}
+
+// fill enters scores in the current column.
+func (f *filling) fill(c Column) {
+	own := Report{Column: f.rows[f.header].value(f.column)}
+	defer f.report.merge(&own)
+	scale := cmp.Or(c.Scale, f.Maximum(), c.Maximum)
+	factor := 1.0
+	if c.Maximum > 0 {
+		factor = scale / c.Maximum
+	} else if scale > 0 && slices.ContainsFunc(c.Scores, func(s Score) bool { return s.Points > 0 }) {
+		own.Unresolved = []string{"the scores cannot be scaled, because their maximum is unknown"}
+		return
+	}
+	f.report.Columns = append(f.report.Columns, own.Column+f.setMaximum(scale, &own))
+	for _, score := range c.Scores {
+		switch s := f.rowOf[score.Person]; {
+		case s == nil:
+		case score.Ungraded:
+			own.unresolved(score, "the work could not be collected or graded")
+		default:
+			score.Points = math.Round(score.Points*factor*1e4) / 1e4
+			if f.enter(s, score, f.format(score.Points), &own) {
+				f.entered[s] = true
+			}
+		}
+	}
+}
+
+// setMaximum writes the maximum of a new column, or checks that of an existing one. It returns a note for the report.
+func (f *filling) setMaximum(scale float64, report *Report) (note string) {
+	if scale > 0 {
+		note = ", out of " + f.format(scale)
+	}
+	if f.added {
+		if f.possible > 0 && scale > 0 {
+			f.set(f.possible, f.column, f.format(scale))
+		}
+		return note + " (a new column)"
+	}
+	if stated := f.Maximum(); stated > 0 && stated != scale {
+		report.warn("the gradebook's maximum is %v, but the scores are out of %v", stated, scale)
+	}
+	f.checkDisplay(report)
+	return note
+}
+
+func (r *CourseReport) merge(own *Report) {
+	for _, text := range own.Unresolved {
+		r.Unresolved = append(r.Unresolved, own.Column+": "+text)
+	}
+	for _, text := range own.Warnings {
+		r.warn("%s: %s", own.Column, text)
+	}
+}
