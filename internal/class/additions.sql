@@ -77,3 +77,19 @@ CREATE TABLE IF NOT EXISTS later_snapshot (
   PRIMARY KEY (student, assignment),
   FOREIGN KEY (student, assignment) REFERENCES snapshot ON DELETE CASCADE
 ) STRICT;
+
+-- The schedule that was loaded last, in at most one row. Its dates were copied to the table assignment.
+CREATE TABLE IF NOT EXISTS class_schedule (
+  id        INTEGER PRIMARY KEY CHECK (id = 1),
+  text      TEXT NOT NULL, -- the YAML file
+  start     TEXT NOT NULL, -- the first day, such as 2030-09-02
+  time_zone TEXT NOT NULL,
+  weeks     TEXT NOT NULL, -- JSON: each week's assignments, with the settings that the file gave them
+  command   TEXT NOT NULL  -- a checksum of the last --schedule, so that repeating it changes nothing; may be empty
+) STRICT;
+
+-- The assignment under which the practice of a closed lesson is saved. An earlier hub sees a deleted playground.
+CREATE TABLE IF NOT EXISTS lesson_practice (
+  assignment INTEGER PRIMARY KEY REFERENCES assignment,
+  lesson     INTEGER NOT NULL UNIQUE REFERENCES assignment
+) STRICT;

@@ -83,6 +83,16 @@ func (h *hub) assignArguments(requests []assignRequest) error {
 	return nil
 }
 
+// assignWaiting assigns what the command line has left for an engine.
+func (h *hub) assignWaiting() error {
+	for _, request := range h.exams {
+		if _, err := h.assign(request); err != nil {
+			return err
+		}
+	}
+	return h.assignScheduleArgument()
+}
+
 // omitRepeated reduces a request to what the teacher has changed since they last gave its argument.
 func (h *hub) omitRepeated(request *assignRequest) error {
 	a := request.assignment

@@ -24,10 +24,7 @@ func session(t *testing.T, command Config, use func(*course)) {
 	h, err := open(t.Context(), command)
 	check(t, err)
 	defer func() { check(t, h.db.Close()) }()
-	for _, request := range h.exams {
-		_, err := h.assign(request)
-		check(t, err)
-	}
+	check(t, h.assignWaiting())
 	check(t, h.gradePending())
 	use(&course{hub: h, t: t})
 }

@@ -29,11 +29,12 @@ type assignment struct {
 	Open   bool          `json:"open"`
 	Source []byte        `json:"-"`
 	settings
-	Deleted bool `json:"-"`
+	Deleted   bool  `json:"-"`
+	Practices int64 `json:"practices,omitempty"` // the ID of a lesson; see practice.go
 
 	Title   string   `json:"title"`
 	handout []byte   // Source without what students must not see
-	grader  *lab.Lab // nil for the playground
+	grader  *lab.Lab // nil for the playground, and for practice
 
 	exercise    exercise.Exercise
 	files       fileSums // of Source
@@ -195,7 +196,9 @@ func withFile(name string, data []byte, use func(path string) error) error {
 }
 
 func (h *hub) loadAssignments() error {
-	err := h.db.Select(&h.assignments, `SELECT *, id IN deleted_assignment AS deleted FROM assignment ORDER BY id`)
+	err := h.db.Select(&h.assignments, `SELECT *, id IN deleted_assignment AS deleted,
+		coalesce((SELECT lesson FROM lesson_practice WHERE assignment = id), 0) AS practices
+		FROM assignment ORDER BY id`)
 	if err != nil {
 		return err
 	}

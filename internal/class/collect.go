@@ -47,6 +47,11 @@ func (h *hub) collect(s *student, a *assignment) error {
 	if h.ctx.Err() != nil || h.phaseFor(s, a.ID) != closed { // it was reopened during the wait
 		return h.ctx.Err()
 	}
+	return h.collectWork(s, a)
+}
+
+// collectWork needs s.life.
+func (h *hub) collectWork(s *student, a *assignment) error {
 	var unsaved error
 	if s.Assignment == a.ID {
 		unsaved = h.stop(s, closedAssignment)

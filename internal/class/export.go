@@ -16,9 +16,9 @@ import (
 	"kuberow/walkthrough/lab"
 )
 
-// settledGrades returns everyone's grades for an assignment, unless one is about to change.
-func (h *hub) settledGrades(a *assignment) ([]grade, error) {
-	grades, err := h.grades([]*assignment{a}, h.everyone()...)
+// settledGrades returns everyone's grades for some assignments, unless one is about to change.
+func (h *hub) settledGrades(assignments ...*assignment) ([]grade, error) {
+	grades, err := h.grades(assignments, h.everyone()...)
 	if slices.ContainsFunc(grades, func(g grade) bool { return g.Collecting || g.Grading }) {
 		return nil, problem{http.StatusConflict, "a submission is still being graded or collected; try again in a moment"}
 	}
@@ -99,11 +99,14 @@ func (h *hub) exportAll(w http.ResponseWriter, _ *http.Request) (any, error) {
 		[]string{"copies", "not graded because", "notes"},
 		causeHeadings,
 	)}
-	for _, a := range h.graded() {
-		grades, err := h.settledGrades(a)
-		if err != nil {
-			return nil, err
-		}
+	assignments := h.graded()
+	all, err := h.settledGrades(assignments...)
+	if err != nil {
+		return nil, err
+	}
+	parts := byAssignment(all)
+	for _, a := range assignments {
+		grades := parts[a.ID]
 		class, err := h.compared(grades)
 		if err != nil {
 			return nil, err

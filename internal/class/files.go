@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"time"
 
 	"kuberow/internal/class/workspace"
@@ -57,13 +56,12 @@ func markAsDownload(w http.ResponseWriter) {
 // serveOwnFiles withholds an exam's files, because they include the task, which others may have yet to see.
 func (h *hub) serveOwnFiles(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
 	a := h.assignment(number(r.PathValue("id")))
-	runningExam := func(other *assignment) bool { return other.Exam && h.phaseFor(s, other.ID) == opened }
 	switch {
 	case a == nil || a.Deleted:
 		return nil, errNotFound
 	case a.Exam:
 		return nil, problem{http.StatusForbidden, "only the staff can download the files of an exam"}
-	case h.phaseFor(s, a.ID) != opened && slices.ContainsFunc(h.graded(), runningExam):
+	case h.phaseFor(s, a.ID) != opened && h.hasRunningExam(s):
 		return nil, problem{http.StatusForbidden, "the files of a closed assignment are unavailable during an exam"}
 	}
 	return nil, h.sendFiles(w, r, s, a)

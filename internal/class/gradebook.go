@@ -5,76 +5,176 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
-	"os"
+	"net/http"
+	"slices"
+	"strconv"
 	"strings"
 
 	"kuberow/walkthrough/lab"
 )
 
-// fillGradebook returns a copy of an exported gradebook with the scores, and a report on what was not entered.
-// The scores are scaled to maximum or, if that is 0, to the one that the gradebook states.
-func (h *hub) fillGradebook(
-	a *assignment, exported []byte, column string, maximum float64,
-) (filled []byte, report string, err error) {
-	grades, err := h.settledGrades(a)
+// gradebook collects the columns for one download.
+type gradebook struct {
+	grades  map[int64][]grade // see byAssignment
+	zeros   bool              // for missing work after the student's deadline
+	columns []lab.GradebookColumn
+	notes   []string
+}
+
+func (h *hub) newGradebook(r *http.Request, assignments ...*assignment) (*gradebook, error) {
+	grades, err := h.settledGrades(assignments...)
+	return &gradebook{grades: byAssignment(grades), zeros: r.URL.Query().Has("zeros")}, err
+}
+
+// serveGradebook fills in the column of one assignment.
+func (h *hub) serveGradebook(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
+	query := r.URL.Query()
+	scale, err := strconv.ParseFloat(cmp.Or(query.Get("scale"), "0"), 64)
+	if valid := err == nil && scale >= 0 && scale <= maxPoints; !valid {
+		return nil, errors.New("the maximum score must be a number up to 1000000")
+	}
+	b, err := h.newGradebook(r, a)
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
-	total := fullMarks(grades)
-	if total == 0 {
-		return nil, "", errors.New("nobody has a score for this assignment yet")
+	b.add(lab.GradebookColumn{Names: a.headings(), Only: true, Heading: query.Get("column"), Scale: scale}, a)
+	return b.fill(r.Body)
+}
+
+// serveCourseGradebook fills in a column for each assignment, or for each week and each assignment that is in no week.
+func (h *hub) serveCourseGradebook(_ http.ResponseWriter, r *http.Request) (any, error) {
+	by := cmp.Or(r.URL.Query().Get("by"), "assignment")
+	if by != "assignment" && by != "week" {
+		return nil, fmt.Errorf("a gradebook is filled in by assignment or by week, not by %q", by)
 	}
-	err = withFile("gradebook.csv", exported, func(path string) error {
-		var log strings.Builder
-		output := path + ".filled"
-		book, err := a.grader.OpenGradebook(path, column, output)
-		if err != nil {
-			return err
+	all := h.graded()
+	b, err := h.newGradebook(r, all...)
+	if err != nil {
+		return nil, err
+	}
+	for _, g := range h.groups(all) {
+		var assignments []*assignment
+		for _, id := range g.Assignments {
+			assignments = append(assignments, h.assignment(id))
 		}
-		if maximum = cmp.Or(maximum, book.Maximum()); maximum > 0 {
-			_, _ = fmt.Fprintf(&log, "The scores were scaled to %g points.\n", maximum)
+		if by == "week" && g.OpensAt != 0 && assignments != nil {
+			b.add(lab.GradebookColumn{Names: []string{g.Label, g.Label + ": " + g.Title}}, assignments...)
+			continue
 		}
-		maximum = cmp.Or(maximum, total)
-		reportUnfinished(&log, grades)
-		if err = book.Enter(scaled(grades, total, maximum), maximum, &log); err == nil {
-			filled, err = os.ReadFile(output)
+		for _, a := range assignments {
+			b.add(lab.GradebookColumn{Names: a.headings()}, a)
 		}
-		report = strings.TrimSpace(strings.ReplaceAll(log.String(), output, "the gradebook"))
-		return err
-	})
-	return filled, report, err
+	}
+	return b.fill(r.Body)
+}
+
+// headings returns what a teacher may have called the assignment's column.
+func (a *assignment) headings() []string {
+	_, withoutKind, _ := strings.Cut(a.Title, ": ")
+	return []string{a.grader.Name, a.Title, cmp.Or(withoutKind, a.Title)}
 }
 
 // fullMarks returns what the assignment is worth according to the grader, or else to the teacher's scores.
-func fullMarks(grades []grade) float64 {
-	var automatic, manual float64
+// It returns 0 for a lab without any score, because a lab's points are a result of its query.
+func (a *assignment) fullMarks(grades []grade) float64 {
+	var automatic, manual, usual float64
 	for _, g := range grades {
 		automatic = max(automatic, g.counted.Maximum)
 		manual = max(manual, g.record.Maximum)
 	}
-	return cmp.Or(automatic, manual)
+	if !a.exercise.Traits().ManualSubmit { // it is either solved or not
+		usual = 1
+	}
+	return cmp.Or(automatic, manual, usual)
 }
 
-func scaled(grades []grade, from, to float64) (scores []lab.Score) {
-	for _, g := range grades {
-		if g.hasEntry() {
-			points := g.Points * to / cmp.Or(g.record.Maximum, from)
-			scores = append(scores, lab.Score{
-				Student: g.person.Name, File: g.person.Name, Person: g.person,
-				Points: math.Round(points*1e4) / 1e4, Ungraded: g.Maximum == 0,
-			})
-		}
-	}
-	return scores
+// total is one student's sum in a column.
+type total struct {
+	lab.Score
+	hasEntry, stillOpen bool
 }
 
-func reportUnfinished(log io.Writer, grades []grade) {
-	for _, g := range grades {
-		if g.Failure != "" {
-			_, _ = fmt.Fprintf(log, "The work of %s was %s\n", g.person.Name, g.status())
-		} else if g.Extended && g.Phase != closed {
-			_, _ = fmt.Fprintf(log, "%s has an extension, and can still submit.\n", g.person.Name)
+// add converts an override with another maximum to what the assignment is worth.
+func (t *total) add(g *grade, worth float64) {
+	t.Student = g.person.Name
+	t.File = g.person.Name
+	t.Person = g.person
+	t.stillOpen = t.stillOpen || g.Phase != closed
+	if g.hasEntry() || g.Failure != "" {
+		t.hasEntry = true
+		t.Ungraded = t.Ungraded || g.Maximum == 0
+	}
+	if g.Overridden {
+		t.Points += g.Points * worth / g.Maximum
+	} else {
+		t.Points += g.Points
+	}
+}
+
+// add appends a column with the sums of at least one assignment, unless it has nothing to enter.
+func (b *gradebook) add(column lab.GradebookColumn, assignments ...*assignment) {
+	totals := make([]total, len(b.grades[assignments[0].ID]))
+	var unknown []string
+	for _, a := range assignments {
+		worth := a.fullMarks(b.grades[a.ID])
+		column.Maximum += worth
+		if worth == 0 {
+			unknown = append(unknown, a.Name)
+		}
+		for i, g := range b.grades[a.ID] {
+			totals[i].add(&g, worth)
+			b.noteUnfinished(&g, a)
 		}
 	}
+	for _, t := range totals {
+		if t.hasEntry || b.zeros && !t.stillOpen {
+			t.Absent = !t.hasEntry
+			column.Scores = append(column.Scores, t.Score)
+		}
+	}
+	if column.Scores == nil {
+		return
+	}
+	if unknown != nil {
+		column.Maximum = 0
+		b.note("The maximum of %s is unknown until someone has a score for %s.",
+			column.Names[0], strings.Join(unknown, " and "))
+	}
+	if len(assignments) > 1 && slices.ContainsFunc(totals, func(t total) bool { return t.hasEntry && t.stillOpen }) {
+		b.note("%s has open assignments, so its totals can still rise.", column.Names[0])
+	}
+	b.columns = append(b.columns, column)
+}
+
+func (b *gradebook) noteUnfinished(g *grade, a *assignment) {
+	if g.Failure != "" {
+		b.note("The work of %s for %s was %s", g.person.Name, a.grader.Name, g.status())
+	} else if g.Extended && g.Phase != closed {
+		b.note("%s has an extension, and can still submit.", g.person.Name)
+	}
+}
+
+func (b *gradebook) note(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...) + "\n"; !slices.Contains(b.notes, text) {
+		b.notes = append(b.notes, text)
+	}
+}
+
+// filledGradebook is a copy of an exported gradebook with the scores, and a report on what was not entered.
+type filledGradebook struct {
+	File   []byte `json:"file"`
+	Report string `json:"report"`
+}
+
+func (b *gradebook) fill(body io.Reader) (*filledGradebook, error) {
+	if b.columns == nil {
+		return nil, errors.New("nobody has a score yet")
+	}
+	exported, err := io.ReadAll(body)
+	if err != nil {
+		return nil, err
+	}
+	var log strings.Builder
+	file, err := lab.FillGradebook(exported, b.columns, &log)
+	return &filledGradebook{file, strings.Join(b.notes, "") + strings.TrimSpace(log.String())}, err
 }

@@ -37,7 +37,7 @@ type grade struct {
 // grades returns one grade for each assignment and student, ordered by assignment.
 func (h *hub) grades(assignments []*assignment, students ...*student) ([]grade, error) {
 	now := h.now()
-	grades := []grade{}
+	grades := make([]grade, 0, len(assignments)*len(students))
 	// The records come first: if one says that the work was collected, the queries below find it.
 	h.locked(func() {
 		for _, a := range assignments {
@@ -72,6 +72,16 @@ func (h *hub) grades(assignments []*assignment, students ...*student) ([]grade, 
 		g.setScore(assignments[i/len(students)].Counts, submitted[g.pair])
 	}
 	return grades, err
+}
+
+// byAssignment divides the result of hub.grades. Each part has the same students, in the same order.
+func byAssignment(grades []grade) map[int64][]grade {
+	parts := map[int64][]grade{}
+	for i, g := range grades {
+		first := i - len(parts[g.Assignment])
+		parts[g.Assignment] = grades[first : i+1]
+	}
+	return parts
 }
 
 // newGrade needs the hub's mutex.

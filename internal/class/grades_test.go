@@ -157,9 +157,9 @@ func TestOverridesReachEveryExport(t *testing.T) {
 	}
 	c.exports("links.csv", "'=1+1", map[string]string{"link": c.linkOf(c.grace)})
 	const book = "Name,Email,Grade\nAda,a@example.org,%s\nGrace,g1@example.org,\nGrace,g2@example.org,%s\n"
-	filled, report, err := c.fillGradebook(c.assignment(2), fmt.Appendf(nil, book, "", ""), "", 50)
-	if string(filled) != fmt.Sprintf(book, "50", "37.5") {
-		t.Errorf("got %v and:\n%s%s", err, filled, report)
+	filled, report := c.fill("assignments/2/gradebook?scale=50", fmt.Sprintf(book, "", ""))
+	if filled != fmt.Sprintf(book, "50", "37.5") {
+		t.Errorf("got:\n%s%s", filled, report)
 	}
 	c.must(override, `{}`)
 	c.exports("grades.csv", "'=1+1", map[string]string{"points": "", "graded by": ""})

@@ -41,6 +41,9 @@ type Config struct {
 	MaxStudents int
 	IdleTimeout time.Duration
 
+	Schedule        string // the name of a built-in one, or a path; may be empty
+	Start, TimeZone string // of the Schedule
+
 	Exams         []string // labs to assign as exams
 	ExamMinutes   *int64   // the time limit of those that are not exams yet; may be nil
 	NewTeacherKey bool
@@ -68,6 +71,7 @@ type hub struct {
 	cookieSuffix string
 	counts       counting        // for new assignments
 	exams        []assignRequest // from the command line; they wait for the pool, which tries them
+	timetable    *timetable      // likewise, because it can have exams; nil if there is nothing to load
 
 	starting   chan struct{} // holds a value for each container that is starting
 	collecting chan struct{} // and for each student whose work is being collected
@@ -85,6 +89,7 @@ type hub struct {
 	enrolling   bool
 	outage      string        // names the engines that do not respond
 	assignments []*assignment // in the order of their IDs; an element is replaced, never changed
+	weeks       []week        // of the schedule; replaced, never changed
 	students    []*student    // without the removed ones
 	assistants  []staff
 	strangers   []string            // see strangers.go
@@ -106,10 +111,8 @@ func Serve(ctx context.Context, c Config) (err error) {
 	if h.pool, err = engine.Open(ctx, c.Config, h.id, h.containers(), c.Log); err != nil {
 		return err
 	}
-	for _, request := range h.exams {
-		if _, err := h.assign(request); err != nil {
-			return errors.Join(err, h.pool.Close(context.WithoutCancel(ctx), h.containers()))
-		}
+	if err := h.assignWaiting(); err != nil {
+		return errors.Join(err, h.pool.Close(context.WithoutCancel(ctx), h.containers()))
 	}
 	var cancel context.CancelFunc
 	h.ctx, cancel = context.WithCancel(ctx)
@@ -139,7 +142,7 @@ func Serve(ctx context.Context, c Config) (err error) {
 	return errors.Join(err, h.shutDown())
 }
 
-// open loads the class from its file, and adds the configured assignments, except for exams.
+// open loads the class from its file, and adds the configured assignments, except for exams and the schedule.
 func open(ctx context.Context, c Config) (*hub, error) {
 	path, err := filepath.Abs(c.File)
 	if err != nil {
@@ -149,19 +152,23 @@ func open(ctx context.Context, c Config) (*hub, error) {
 	if err != nil {
 		return nil, err
 	}
+	timetable, err := c.readSchedule(ctx, filepath.Dir(path))
+	if err != nil {
+		return nil, err
+	}
 	h := &hub{
 		Config: c, ctx: ctx, log: log.New(c.Log, "kuberow: ", 0), guesses: newGuessLimiter(),
 		starting: make(chan struct{}, 4), collecting: make(chan struct{}, 8), ungraded: make(chan struct{}, 1),
-		streams: map[net.Conn]string{},
+		streams: map[net.Conn]string{}, timetable: timetable,
 	}
 	if h.db, err = openStore(path); err != nil {
 		return nil, explainDamage(c.File, err)
 	}
-	if err = errors.Join(h.loadAssignments(), h.loadStudents(), h.loadAssistants()); err == nil {
+	if err = errors.Join(h.loadAssignments(), h.loadStudents(), h.loadAssistants(), h.loadWeeks()); err == nil {
 		err = h.loadClass(path)
 	}
 	if err == nil {
-		err = h.assignArguments(requests)
+		err = h.assignArguments(append(requests, h.scheduledSources()...))
 	}
 	if err != nil {
 		return nil, errors.Join(explainDamage(c.File, err), h.db.Close())

@@ -26,7 +26,7 @@ import (
 
 // These tests need no engine. Those with containers are in golden/internal/class.
 
-func check(t *testing.T, err error) {
+func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

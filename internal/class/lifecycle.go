@@ -125,7 +125,7 @@ func (h *hub) begin(ctx context.Context, s *student, a *assignment, c *engine.Co
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return fmt.Errorf("restore the work: %w", err)
 	}
-	work, err := a.workFor(s.WorkName)
+	work, err := h.contentOf(a).workFor(s.WorkName)
 	if err != nil {
 		return err
 	}

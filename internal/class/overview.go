@@ -33,6 +33,7 @@ type row struct {
 	ID         int64  `json:"id"`
 	Name       string `json:"name"`
 	Assignment int64  `json:"assignment"`
+	Practices  int64  `json:"practices"` // the lesson, if Assignment is its practice
 	State      state  `json:"state"`
 	Since      int64  `json:"since"` // the request for help, or else the last progress
 	Idle       int64  `json:"idle"`
@@ -93,6 +94,9 @@ type overview struct {
 	Corrections []correction  `json:"corrections"`
 	Outage      string        `json:"outage"`
 	Strangers   []string      `json:"strangers"`
+
+	Groups []group           `json:"groups"`
+	Worth  map[int64]float64 `json:"worth"` // by assignment; see fullMarks
 }
 
 func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error) {
@@ -109,11 +113,19 @@ func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error)
 			o.Students = append(o.Students, s.row(time.Now().Unix()))
 		}
 	})
+	for i, r := range o.Students {
+		o.Students[i].Practices = h.assignment(r.Assignment).Practices
+	}
 	sortRows(o.Students)
 	o.Assignments = append([]*assignment{h.assignment(playgroundID)}, h.graded()...)
 	grades, err := h.grades(o.Assignments[1:], h.everyone()...)
 	if err != nil {
 		return nil, err
+	}
+	o.Groups = h.groups(o.Assignments[1:])
+	o.Worth = map[int64]float64{}
+	for id, own := range byAssignment(grades) {
+		o.Worth[id] = h.assignment(id).fullMarks(own)
 	}
 	for _, g := range grades {
 		if g.hasEntry() {

@@ -91,7 +91,7 @@ func (r record) store(tx *sqlx.Tx) error {
 
 // markStarted notes that there will be work to collect. The first call starts an exam's time limit.
 func (h *hub) markStarted(s *student, assignment int64) error {
-	if assignment == playgroundID {
+	if !h.isGraded(assignment) {
 		return nil
 	}
 	return h.changeRecord(s, assignment, func(r *record) {

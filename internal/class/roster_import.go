@@ -16,6 +16,14 @@ type rosterPlan struct {
 	Unchanged []member `json:"unchanged"`
 	Removed   []member `json:"removed"`  // they are in the file, and stay removed
 	Unlisted  []member `json:"unlisted"` // they are not in the file, and stay in the class
+
+	OtherNames []otherName `json:"otherNames"` // they are in one of the lists above too
+}
+
+// otherName is a student whom the file names differently.
+type otherName struct {
+	member
+	InFile string `json:"inFile"`
 }
 
 func (h *hub) importRoster(file []byte, codePage string, preview bool) (*rosterPlan, error) {
@@ -72,6 +80,10 @@ func planImport(people []lab.Person, existing []member) (*rosterPlan, error) {
 		if !m.SignsInAs(p.Email) && !m.SignsInAs(p.Login) && !sameName {
 			return nil, fmt.Errorf("the file's %s has the ID of the student %s, but another name; correct one of them",
 				describe(p), describe(m.Person))
+		}
+		nameless := p.SignsInAs(p.Name)
+		if !sameName && !nameless {
+			plan.OtherNames = append(plan.OtherNames, otherName{m, p.Name})
 		}
 		listed[m.ID] = p
 		plan.merge(m, p)

@@ -54,6 +54,7 @@ func (h *hub) addStudentRoutes(mux *http.ServeMux) {
 	route("GET /api/assignments/{id}/files.zip", h.serveOwnFiles)
 	route("POST /api/start", h.startExam)
 	route("GET /api/socket", h.serveStudentSocket)
+	route("POST /api/practice", h.openPractice)
 	route("POST /api/open", h.openAssignment)
 	route("POST /api/restart", func(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
 		form, err := decode[struct{ Erase bool }](r)

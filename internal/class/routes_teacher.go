@@ -3,7 +3,6 @@ package class
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"io"
 	"net/http"
 	"strconv"
@@ -24,6 +23,8 @@ func (h *hub) addTeacherRoutes(mux *http.ServeMux) {
 
 func (h *hub) addAssignmentRoutes(routes staffRoutes) {
 	routes.add("POST", "assignments", h.addAssignment)
+	routes.add("GET", "schedule", h.serveSchedule)
+	routes.add("POST", "schedule", h.receiveSchedule)
 	routes.forAssignment("POST", "open", func(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
 		open, err := decode[bool](r)
 		if err != nil {
@@ -57,6 +58,9 @@ func (h *hub) addHelpRoutes(routes staffRoutes) {
 
 func (h *hub) addGradeRoutes(routes staffRoutes) {
 	routes.add("GET", "grades.csv", h.exportAll)
+	routes.add("POST", "gradebook", h.serveCourseGradebook)
+	routes.forStudent("POST", "extension", h.extendAll)
+	routes.forGrade("POST", "attempt", h.grantAttempt)
 	routes.forAssignment("GET", "grades.csv", h.exportAssignment)
 	routes.forAssignment("GET", "submissions.zip", h.serveSubmissions)
 	routes.forAssignment("GET", "files.zip", h.serveAllFiles)
@@ -92,20 +96,6 @@ func (h *hub) addGradeRoutes(routes staffRoutes) {
 func (h *hub) serveSubmissions(w http.ResponseWriter, _ *http.Request, a *assignment) (any, error) {
 	w.Header().Set("Content-Type", "application/zip")
 	return nil, h.writeSubmissions(a, w)
-}
-
-func (h *hub) serveGradebook(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
-	exported, err := io.ReadAll(r.Body)
-	if err != nil {
-		return nil, err
-	}
-	query := r.URL.Query()
-	maximum, err := strconv.ParseFloat(cmp.Or(query.Get("scale"), "0"), 64)
-	if valid := err == nil && maximum >= 0 && maximum <= maxPoints; !valid {
-		return nil, errors.New("the maximum score must be a number up to 1000000")
-	}
-	filled, report, err := h.fillGradebook(a, exported, query.Get("column"), maximum)
-	return map[string]any{"file": filled, "report": report}, err
 }
 
 // number returns 0, which is no ID, for anything else.

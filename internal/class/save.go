@@ -35,7 +35,7 @@ func (h *hub) receive(s *student, r *run) bool {
 // hasUnconfirmed reports whether the container announces a submission that the hub has not confirmed.
 func (h *hub) hasUnconfirmed(s *student, r *run) (waiting bool, err error) {
 	checksum := h.announced(s)
-	if checksum == "" || checksum == r.confirmed || r.assignment == playgroundID {
+	if checksum == "" || checksum == r.confirmed || !h.isGraded(r.assignment) {
 		return false, nil
 	}
 	err = h.db.Get(&waiting, `SELECT count(*) = 0 FROM submission JOIN submission_detail USING (id)

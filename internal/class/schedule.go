@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 	_ "time/tzdata" // Windows and slim containers have no time zone database
 )
@@ -66,7 +67,11 @@ func (a *assignment) phase(r record, now int64) phase {
 }
 
 func (h *hub) phaseFor(s *student, assignment int64) phase {
-	return h.assignment(assignment).phase(h.recordOf(s, assignment), h.now())
+	a := h.assignment(assignment)
+	if a.Practices != 0 && h.checkPractice(s, h.contentOf(a)) == nil {
+		return opened
+	}
+	return a.phase(h.recordOf(s, assignment), h.now())
 }
 
 // announcePhases returns the student's phases, and updates their page if time has changed one.
@@ -80,8 +85,12 @@ func (h *hub) announcePhases(s *student, before []phase) (phases []phase) {
 	return phases
 }
 
-// firstAssignment is where a student begins: the oldest one that is open for them, or else the playground.
+// firstAssignment is where a client begins that has chosen nothing. In a class without a schedule, that is the oldest
+// open assignment. The student's page always chooses, so that signing in starts nothing.
 func (h *hub) firstAssignment(s *student) int64 {
+	if len(h.scheduledWeeks()) > 0 {
+		return playgroundID
+	}
 	for _, a := range h.graded() {
 		if h.phaseFor(s, a.ID) == opened {
 			return a.ID
@@ -116,11 +125,18 @@ func parseLocalTime(text, zone string) (int64, error) {
 	return t.Unix(), nil
 }
 
+// zones caches locations by name, because an export formats several times for each score.
+var zones sync.Map
+
 func loadZone(name string) (*time.Location, error) {
+	if cached, found := zones.Load(name); found {
+		return cached.(*time.Location), nil
+	}
 	location, err := time.LoadLocation(name)
 	if err != nil || name == "" || name == "Local" {
 		return nil, fmt.Errorf("unknown time zone %q; expected one such as Europe/Berlin or UTC", name)
 	}
+	zones.Store(name, location)
 	return location, nil
 }
 

@@ -13,7 +13,7 @@ var (
 		"POST students/1/edit", "GET students/1/link", "POST students/1/key", "POST students/1/remove",
 		"POST students/1/restore", "POST students/1/delete", "POST assistants", "GET assistants/1/link",
 		"POST assistants/1/key", "POST assistants/1/remove", "POST assignments", "POST assignments/2/open",
-		"POST assignments/2/settings", "POST assignments/2/delete", "GET backup",
+		"POST assignments/2/settings", "POST assignments/2/delete", "GET backup", "GET schedule", "POST schedule",
 	}
 	assistantRoutes = []string{
 		"GET class", "GET catalog", "GET histories/x/", "POST histories/x/sql", "GET students/1/socket",
@@ -22,6 +22,7 @@ var (
 		"GET assignments/2/students/1/grade", "POST assignments/2/students/1/override",
 		"POST assignments/2/students/1/extension", "POST assignments/2/students/1/retry",
 		"GET assignments/4/files.zip", "GET assignments/4/students/1/files.zip",
+		"POST gradebook", "POST students/1/extension", "POST assignments/2/students/1/attempt",
 	}
 )
 

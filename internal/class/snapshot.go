@@ -22,7 +22,7 @@ const (
 
 // takeSnapshot returns nil if there is nothing to grade, or the container does not deliver in time.
 func (h *hub) takeSnapshot(ctx context.Context, r *run, route string, why ending) []byte {
-	if r.assignment == playgroundID {
+	if !h.isGraded(r.assignment) {
 		return nil
 	}
 	timeout := snapshotTimeout

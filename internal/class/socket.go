@@ -25,7 +25,7 @@ import (
 // The teacher's socket is the same, except that the hub ignores its messages.
 //
 // Scripts cannot see pings. With the parameter heartbeat, the hub also sends empty text messages, whose absence tells
-// the page that the connection is lost. It then reconnects with the parameter stay, which never opens another
+// the page that the connection is lost. The page also passes the parameter stay, which never opens another
 // assignment: the student may be away, and would get a score of 0 for it.
 
 const (
@@ -131,7 +131,7 @@ func (h *hub) serveStudentSocket(w http.ResponseWriter, r *http.Request, s *stud
 	}
 	v, _ := h.viewOf(s)
 	_ = c.sendView(v) // so that the student can choose other work, even if this does not start
-	if r.URL.Query().Has("stay") && h.phaseFor(s, v.Assignment) == closed {
+	if r.URL.Query().Has("stay") && h.phaseFor(s, v.Assignment) != opened {
 		c.end(closedAssignment)
 		return nil, nil
 	}

@@ -24,21 +24,26 @@ type view struct {
 	Now         int64            `json:"now"`      // the browser's clock may be wrong
 	Recovery    *recovery        `json:"recovery"` // of the current assignment
 	Retry       bool             `json:"retry"`    // the engine failed to start the container
+	Running     bool             `json:"running"`  // the student has a container
+	Groups      []group          `json:"groups"`
 }
 
 func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 	now := h.now()
-	var listed []*assignment
+	var graded []*assignment
 	h.locked(func() {
 		v = view{
 			Name: s.Name, Assignment: s.Assignment, Submitted: map[int64]int64{}, Status: s.status, Size: s.size,
 			Waiting: s.HelpAt > 0, Watched: s.watchers > 0, Warning: s.warning, MovedFrom: s.movedFrom, Now: now,
+			Running: s.Container != "",
 		}
 		for _, a := range h.assignments {
 			if a.Deleted && a.ID != s.Assignment {
 				continue
 			}
-			listed = append(listed, a)
+			if a.grader != nil {
+				graded = append(graded, a)
+			}
 			own := *a
 			own.Open = a.phase(s.records[a.ID], now) == opened
 			v.Assignments = append(v.Assignments, &own)
@@ -46,7 +51,13 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 		changed = s.changed
 	})
 	v.Exam = h.assignment(v.Assignment).Exam
-	graded := listed[1:]
+	v.Groups = h.groups(graded)
+	for _, own := range v.Assignments {
+		if own.Practices != 0 {
+			own.Title = "Practice: " + h.contentOf(own).Title
+			own.Open = h.phaseFor(s, own.ID) == opened
+		}
+	}
 	grades, err := h.grades(graded, s)
 	recovered, unread := h.recoveries(`student = ?`, s.ID) // the playground has no grade
 	v.Recovery = recovered[pair{s.ID, v.Assignment}]

@@ -34,7 +34,7 @@ func (h *hub) serveImage(_ http.ResponseWriter, r *http.Request, s *student) (an
 	}
 	imageReaders <- struct{}{}
 	defer func() { <-imageReaders }()
-	return h.assignment(running.assignment).image(r.Context(), r.FormValue("address"))
+	return h.contentOf(h.assignment(running.assignment)).image(r.Context(), r.FormValue("address"))
 }
 
 // image returns a file of the teacher's folder as a data URL. If the answers are secret, students get only the images

@@ -27,7 +27,7 @@ func classCommand() *cobra.Command {
 			runtime.GOMAXPROCS(1) // see parallelStart
 			return workspace.Serve(c.InOrStdin(), c.OutOrStdout())
 		},
-	}, classExercise())
+	}, classExercise(), classSchedule())
 	return c
 }
 
@@ -76,6 +76,7 @@ Podman engine. Run the command again to resume the class.
 WORK is an exercise to assign. The teacher's page can assign more.
 ` + whichExercise,
 		Example: `  kuberow class serve 1 2 repair
+  kuberow class serve --schedule semester --start 2030-09-02 --time-zone Europe/Berlin
   kuberow class serve --url https://class.example.org/ ./week-3
   kuberow class serve --bind-address 0.0.0.0 --tls-cert-file cert.pem --tls-private-key-file key.pem`,
 		RunE: func(c *cobra.Command, args []string) error {

@@ -10,11 +10,32 @@ import (
 
 	"github.com/spf13/cobra"
 	"golang.org/x/net/http/httpguts"
+
+	"kuberow/internal/syllabus"
 )
 
-// addCourseFlags adds the flags of kuberow class serve for exams and for signing in.
+func classSchedule() *cobra.Command {
+	return &cobra.Command{
+		Use: "schedule {semester | workshop}", Short: "Print a built-in schedule, to edit it",
+		Example: "  kuberow class schedule semester > course.yaml",
+		Args:    cobra.ArbitraryArgs,
+		RunE: func(c *cobra.Command, args []string) error {
+			text, found := syllabus.BuiltIn(strings.Join(args, " "))
+			if !found {
+				return misuse(c, "expected semester or workshop")
+			}
+			_, err := c.OutOrStdout().Write(text)
+			return err
+		},
+	}
+}
+
+// addCourseFlags adds the flags of kuberow class serve for a schedule, for exams and for signing in.
 func (o *classOptions) addCourseFlags(c *cobra.Command) {
 	f := c.Flags()
+	f.StringVar(&o.Schedule, "schedule", "", "Course to assign: semester, workshop or a YAML file")
+	f.StringVar(&o.Start, "start", "", "First day of the --schedule, such as 2030-09-02")
+	f.StringVar(&o.TimeZone, "time-zone", "", "Time zone of the --schedule, such as Europe/Berlin")
 	f.StringArrayVar(&o.Exams, "exam", nil, "Your own lab, to assign as an exam")
 	f.DurationVar(&o.timeLimit, "time-limit", 0, "Time that each student has for a new --exam, such as 90m; 0 for no limit")
 	f.BoolVar(&o.NewTeacherKey, "new-teacher-key", false, "Replace the key in the teacher's link")
@@ -26,6 +47,10 @@ func (o *classOptions) addCourseFlags(c *cobra.Command) {
 }
 
 func (o *classOptions) readCourseFlags(c *cobra.Command) error {
+	if (o.Schedule == "") != (o.Start == "") || (o.Schedule == "") != (o.TimeZone == "") {
+		return errors.New("pass all three of --schedule semester --start 2030-09-02 --time-zone Europe/Berlin, " +
+			"with your own values")
+	}
 	if c.Flags().Changed("time-limit") {
 		if o.Exams == nil || o.timeLimit < 0 || o.timeLimit%time.Minute != 0 {
 			return errors.New("--time-limit needs --exam, and a whole number of minutes, such as 90m")

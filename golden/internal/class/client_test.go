@@ -184,3 +184,28 @@ func (s *student) open(assignment int) {
 	s.awaitClose()
 	s.connect()
 }
+
+// step types the command that the lesson waits for.
+func (s *student) step() {
+	s.t.Helper()
+	var before, after view
+	eventually(s.t, "a step", func() (bool, any) { before = s.view(); return before.Status.Failing != "", before })
+	s.run(before.Status.Failing)
+	eventually(s.t, "the next step", func() (bool, any) {
+		after = s.view()
+		return after.Status.Step > before.Status.Step, after
+	})
+}
+
+type view struct {
+	Status struct {
+		Step    int
+		Failing string
+		Pane    []string
+	}
+}
+
+func (s *student) view() (v view) {
+	_ = json.Unmarshal([]byte(s.views.String()), &v) // empty until the first view
+	return v
+}

@@ -86,6 +86,8 @@ func (c *course) schedule() {
 func (c *course) correctedLesson() {
 	c.laptop.see("#record-notice", "Keep your personal link")
 	c.laptop.click("#record-notice", "My computer: stay signed in")
+	c.laptop.click("#home", "Start")
+	c.laptop.see("#guessing", "Continue")
 	for _, s := range []*student{c.ada, c.grace} {
 		s.connect().awaitView(fmt.Sprint(`"assignment":`, weekLesson, `,"submitted"`))
 		s.step()
@@ -130,7 +132,9 @@ func (c *course) labAcrossACrash() {
 	c.desk.fill("until", "2030-03-19T18:00")
 	c.desk.finish("Save")
 	c.grace.connect().run("echo kept >notes")
+	c.laptop.see("#record", "Closed")
 	c.laptop.click("#overlay", "Continue")
+	c.laptop.click("#home", "Start")
 	c.laptop.see("#record", " left")
 	c.ada.connect()
 	c.desk.click("nav", "Progress")

@@ -4,7 +4,6 @@ package class
 
 import (
 	"crypto/x509"
-	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"html"
@@ -121,31 +120,6 @@ func TestWorkSurvivesAnIdleStop(t *testing.T) {
 	grace.awaitView(`"hints":1`)
 	grace.solveDrill()
 	h.awaitScore("Grace", 3, "0/1") // she gave up
-}
-
-// step types the command that the lesson waits for.
-func (s *student) step() {
-	s.t.Helper()
-	var before, after view
-	eventually(s.t, "a step", func() (bool, any) { before = s.view(); return before.Status.Failing != "", before })
-	s.run(before.Status.Failing)
-	eventually(s.t, "the next step", func() (bool, any) {
-		after = s.view()
-		return after.Status.Step > before.Status.Step, after
-	})
-}
-
-type view struct {
-	Status struct {
-		Step    int
-		Failing string
-		Pane    []string
-	}
-}
-
-func (s *student) view() (v view) {
-	_ = json.Unmarshal([]byte(s.views.String()), &v) // empty until the first view
-	return v
 }
 
 // solveDrill types the commands of the solution on the page.

@@ -55,6 +55,9 @@ func openWorkbench(t *testing.T, address, code, prompt string) *tab {
 	b := openTab(t, address)
 	b.await(`document.activeElement.id`, "code")
 	b.press(code + kb.Tab + "Ada Lovelace" + kb.Enter)
+	if prompt != "playground" {
+		b.click("#home", "Start")
+	}
 	b.awaitShell(prompt)
 	return b
 }

@@ -125,6 +125,9 @@ func (h *host) attach(ctx context.Context, d *play.Desk, t play.Terminal) play.A
 			return result
 		}
 	}
+	if t.Exercise != play.Lesson {
+		explainLessonCommand(wrapped)
+	}
 	return wrapped
 }
 

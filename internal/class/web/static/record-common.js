@@ -5,7 +5,9 @@ import { make } from './common.js';
  * @import { Assignment } from './common.js'
  * @typedef {{ opensAt: number, dueAt: number, timeZone: string, counts: string, released: boolean, exam: boolean,
  *   minutes: number }} Settings
- * @typedef {Assignment & Settings} Scheduled
+ * @typedef {Assignment & Settings & { practices?: number }} Scheduled
+ * @typedef {{ label: string, title: string, opensAt: number, reading: { title: string, link: string }[] | null,
+ *   assignments: number[] }} Group
  * @typedef {{ student: number, assignment: number, hints: number, solutions: number, restarts: number,
  *   phase: 'scheduled' | 'unstarted' | 'open' | 'closed', deadline: number, minutes: number, extended: boolean,
  *   started: boolean, collecting: boolean, failure: string, grading: boolean, receivedAt: number, collected: boolean,
@@ -45,6 +47,16 @@ export function describeGrade(g) {
   if (g.receivedAt) return 'Score not released';
   return g.started ? 'Not submitted' : 'Not started';
 }
+
+/** @type {(a: Scheduled, g: Grade) => string} */
+export function describeDates(a, g) {
+  if (g.phase === 'closed') return 'Closed';
+  if (g.phase === 'scheduled') return `Opens ${formatTime(a.opensAt)}`;
+  return g.deadline ? `Due ${formatTime(g.deadline)}${g.extended ? ' (extended)' : ''}` : 'No due date';
+}
+
+/** @param {Group} group */
+export const headingOf = ({ label, title }) => title ? `${label}: ${title}` : label;
 
 /** @param {Grade} g */
 export const describeAids = g => [

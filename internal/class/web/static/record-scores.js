@@ -1,7 +1,7 @@
 // The student's list of assignments, with due dates, scores and feedback.
 import { call, download, make, sentence, show } from './common.js';
 import {
-  criteria, describeAids, describeArrival, describeCause, describeGrade, describeRecovery, formatTime,
+  criteria, describeAids, describeArrival, describeCause, describeDates, describeGrade, describeRecovery, formatTime,
 } from './record-common.js';
 
 /** @import { Feedback, Scheduled } from './record-common.js' */
@@ -15,13 +15,6 @@ export const scoresDialog = make('dialog', { id: 'record-scores', ariaLabel: 'Yo
     make('button', { className: 'primary', onclick: () => scoresDialog.close() }, 'Close')),
   list);
 document.body.append(scoresDialog);
-
-/** @type {(a: Scheduled, f: Feedback) => string} */
-function describeDates(a, f) {
-  if (f.phase === 'closed') return 'Closed';
-  if (f.phase === 'scheduled') return `Opens ${formatTime(a.opensAt)}`;
-  return f.deadline ? `Due ${formatTime(f.deadline)}${f.extended ? ' (extended)' : ''}` : 'No due date';
-}
 
 /** @param {Scheduled} a */
 async function saveFiles(a) {

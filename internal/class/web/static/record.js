@@ -6,9 +6,9 @@ import { loadScores, scoresDialog } from './record-scores.js';
 
 /**
  * @import { View } from './common.js'
- * @import { Grade, Recovery, Scheduled } from './record-common.js'
+ * @import { Grade, Group, Recovery, Scheduled } from './record-common.js'
  * @typedef {Omit<View, 'assignments'> & { assignments: Scheduled[], grades: Grade[] | null, movedFrom: number,
- *   now: number, recovery: Recovery | null }} RecordView
+ *   now: number, recovery: Recovery | null, running: boolean, groups: Group[] }} RecordView
  */
 
 const COUNTDOWN_SECONDS = 3 * 3600;
@@ -102,6 +102,7 @@ function describeDeadline(g) {
 function noticeFor(a) {
   const g = gradeOf(a.id);
   const current = a.id === view.assignment;
+  if (a.practices && a.open) return make('p', { id: 'practicing' }, 'This is practice. It changes no score.');
   if (g?.phase === 'unstarted') {
     const start = make('button', { className: 'primary', onclick: guarded(() => startExam(a)) }, 'Start the exam…');
     return make('p', {}, `An exam is open: “${a.title}”. ${describeLimits(g)}`, start);
@@ -136,7 +137,7 @@ const describeLimits = g => [
 ].filter(Boolean).join(' ');
 
 /** @param {Scheduled} a */
-async function startExam(a) {
+export async function startExam(a) {
   if (!confirm(`Start “${a.title}” now? ${describeLimits(gradeOf(a.id))} You cannot pause it or start over.`)) return;
   await call('start', { assignment: a.id });
   location.reload(); // a paused page would not reconnect, while the time runs

@@ -1,6 +1,7 @@
 // The student's page: the form for joining, and then the instructions, the editor, the terminal and the ripple.
 import { byID, call, guarded, logIn, logOut, make, position, send, sentence, show, SIGNED_OUT } from './common.js';
 import { Editor } from './editor.js';
+import { Home } from './home.js';
 import { setUpLayout } from './layout.js';
 import { AssignmentMenu } from './menu.js';
 import { Pane } from './pane.js';
@@ -10,7 +11,10 @@ import { Side } from './side.js';
 import { Terminals } from './terminals.js';
 import { setUpTransfer } from './transfer.js';
 
-/** @import { View } from './common.js' */
+/**
+ * @import { View } from './common.js'
+ * @import { RecordView } from './record.js'
+ */
 
 // The endings in lifecycle.go.
 const INTERRUPTED = 4000, PAUSED = 4001, REMOVED = 4002, FAILED = 4003, CLOSED = 4004;
@@ -19,11 +23,25 @@ const LABELS = new Map([
   ['check', 'Check'], ['hint', 'Hint'], ['solution', 'Solution'], ['submit', 'Submit'], ['back', 'Undo all'],
 ]);
 
+const working = Boolean(history.state?.working); // this tab showed the workbench before it was reloaded
+
 const STARTING = 'Starting your cluster…';
 const IDLE = 'Your cluster was paused while you were away. Your work is saved.';
 const SOLUTION = 'Show the solution? This is recorded, even if you start over, and can cost you the points.';
 const RETRYING = 'Your cluster cannot start now. This page keeps trying…';
 const LOST = 'The connection was lost, so what you type does not arrive. Reconnecting…';
+
+/**
+ * Reports whether a new page shows the workbench instead of the course. That must never start an assignment.
+ * @param {RecordView} view
+ */
+function resumesWork({ assignments, assignment, grades, groups, running, exam }) {
+  if (!assignments.some(a => a.id === assignment && a.open)) return false;
+  if (exam || !groups.length) return true;
+  const begun = running || Boolean(grades?.some(g => g.assignment === assignment && g.started));
+  const scheduled = groups.some(group => group.opensAt);
+  return begun && (working || !scheduled);
+}
 
 class Room {
   terminals = new Terminals(() => this.#refreshSoon());
@@ -31,7 +49,10 @@ class Room {
   #editor = new Editor();
   #pane = new Pane(command => this.terminals.paste(command));
   #menu = new AssignmentMenu(assignment => this.#open(assignment));
+  #home = new Home((assignment, route) => this.#open(assignment, route));
   #side;
+  #begun = false; // the workbench has shown an assignment
+  #waiting = true; // for the student, without a socket
   /** @type {View | undefined} */
   #view;
   #cluster = '';
@@ -40,8 +61,11 @@ class Room {
   #refresh = 0;
   #fresh = 0; // the assignment that was last announced as new
 
-  /** @param {{ name: string, link: string, ripple: string }} me */
-  constructor(me) {
+  /**
+   * @param {{ name: string, link: string, ripple: string }} me
+   * @param {RecordView} view
+   */
+  constructor(me, view) {
     this.#side = new Side(me.ripple);
     show(byID('account'), me.name);
     show(byID('who'), me.name);
@@ -49,20 +73,47 @@ class Room {
     setUpLayout();
     setUpTransfer(this.#editor);
     this.#setUpControls();
-    this.#connect();
+    this.#showHome(!resumesWork(view));
+    if (this.#home.visible) this.#showClass(view);
+    else this.#connect();
     setInterval(() => this.#followClass(), 3000);
   }
 
   /** The socket closes with the container, so a waiting page must ask for new exams, scores and extensions. */
   async #followClass() {
     const before = this.#view;
-    if (byID('resume').hidden || document.hidden && !before?.exam) return;
+    if (!this.#waiting || document.hidden && !before?.exam) return;
     /** @type {View | undefined} */
     const view = await call('view').catch(() => undefined);
-    if (!view || this.#view !== before) return;
+    if (view && this.#view === before) this.#showClass(view);
+  }
+
+  /**
+   * Shows the parts of a view that do not belong to the workbench.
+   * @param {View} view
+   */
+  #showClass(view) {
+    const before = this.#view;
     this.#view = { ...view, warning: before?.warning ?? '' }; // why the cluster did not start stays on the page
+    for (const id of ['account', 'who']) show(byID(id), view.name); // the teacher can change it
+    show(byID('help'), view.waiting ? 'Waiting for help. Cancel' : 'Ask for help');
+    byID('help').classList.toggle('help', view.waiting);
     showRecord(view);
     this.#showAssignments(view, before);
+    this.#home.show(/** @type {RecordView} */ (view));
+  }
+
+  /** @param {boolean} visible */
+  #showHome(visible) {
+    this.#home.visible = visible;
+    history.replaceState({ working: !visible }, '');
+    if (this.#view) this.#showClass(this.#view);
+  }
+
+  #resume() {
+    const open = this.#view?.assignments.some(a => a.id === this.#view?.assignment && a.open);
+    if (open) this.#connect();
+    else this.#showHome(true);
   }
 
   /** A command may have changed the files or the Services. */
@@ -76,7 +127,8 @@ class Room {
 
   #setUpControls() {
     const settings = byID('settings', HTMLDialogElement);
-    byID('resume').onclick = () => this.#connect();
+    byID('resume').onclick = () => this.#resume();
+    byID('to-home').onclick = () => this.#showHome(!this.#home.visible || !this.#begun);
     byID('account').onclick = () => settings.showModal();
     byID('close').onclick = () => settings.close();
     byID('leave').onclick = guarded(() => logOut('student'));
@@ -84,7 +136,8 @@ class Room {
       byID(id).onclick = guarded(async () => {
         if (erase && !confirm('Delete your cluster and files for this assignment? Submissions are kept.')) return;
         settings.close();
-        await this.#replace('restart', { erase });
+        await call('restart', { erase });
+        if (this.#waiting) this.#connect(); // an open socket reconnects by itself
       });
     }
     byID('help').onclick = guarded(async () => {
@@ -101,23 +154,16 @@ class Room {
   }
 
   /** @param {number} assignment */
-  async #open(assignment) {
+  async #open(assignment, route = 'open') {
     await this.#editor.close();
     byID('fresh').hidden = true;
-    await this.#replace('open', { assignment });
-  }
-
-  /**
-   * Sends a request that replaces the container. An open socket reconnects by itself.
-   * @param {string} path
-   * @param {object} body
-   */
-  async #replace(path, body) {
-    await call(path, body);
-    if (!byID('resume').hidden) this.#connect();
+    await call(route, { assignment });
+    this.#showHome(false);
+    if (this.#waiting) this.#connect();
   }
 
   #connect(text = STARTING) {
+    this.#begun = true;
     this.#state(text);
     const live = () => {
       this.#attempts = 0;
@@ -126,8 +172,7 @@ class Room {
       this.terminals.setRunning(true);
       if (document.activeElement === document.body) this.screen.terminal.focus();
     };
-    const path = text === STARTING ? 'socket' : 'socket?stay';
-    this.screen.connect(path, view => this.#show(view), live, code => this.#closed(code));
+    this.screen.connect('socket?stay', view => this.#show(view), live, code => this.#closed(code));
   }
 
   /** @param {number} code */
@@ -136,7 +181,10 @@ class Room {
     this.#side.showCluster('');
     this.terminals.setRunning(false);
     if (code === PAUSED) return this.#state(IDLE, 'Resume');
-    if (code === CLOSED) return this.#state('This assignment has closed. Your work is saved.', 'Continue');
+    if (code === CLOSED) {
+      this.#state('This assignment has closed. Your work is saved.', 'Continue');
+      return this.#followClass();
+    }
     if (code === FAILED && this.#view?.retry) {
       this.#state(RETRYING);
       return setTimeout(() => this.#connect(RETRYING), 3000 * (1 + Math.random()));
@@ -165,6 +213,7 @@ class Room {
    * @param {string} button The label of the button that reconnects, if the page waits for the student.
    */
   #state(text, button = '') {
+    this.#waiting = Boolean(button);
     show(byID('connection'), text);
     byID('overlay').hidden = !text;
     byID('resume').hidden = !button;
@@ -175,14 +224,10 @@ class Room {
   /** @param {View} view */
   #show(view) {
     const before = this.#view, { status } = view;
+    this.#showClass(view);
     this.#view = view;
-    for (const id of ['account', 'who']) show(byID(id), view.name); // the teacher can change it
-    showRecord(view);
-    this.#showAssignments(view, before);
     if (view.warning !== before?.warning) show(byID('warning'), sentence(view.warning));
     show(byID('watched'), view.watched ? 'Your teacher is watching your terminal' : '');
-    show(byID('help'), view.waiting ? 'Waiting for help. Cancel' : 'Ask for help');
-    byID('help').classList.toggle('help', view.waiting);
 
     if (status.pane || view.assignment !== before?.assignment) this.#pane.show(status.pane ?? []);
     byID('guessing').hidden = !status.guessing;
@@ -212,10 +257,11 @@ class Room {
   #showAssignments({ assignments, assignment, submitted }, before) {
     const open = assignments.filter(a => a.open || a.id === assignment);
     this.#menu.show(open.map(({ id, title }) => ({ id, title: title + (submitted[id] ? ' ✓' : '') })), assignment);
-    document.title = `${open.find(a => a.id === assignment)?.title} - kuberow`;
+    document.title = `${this.#home.visible ? 'Course' : open.find(a => a.id === assignment)?.title} - kuberow`;
     const time = new Date(submitted[assignment] * 1000);
     show(byID('submitted'), submitted[assignment] ? `Submitted ${time.toLocaleTimeString()}` : '');
-    const fresh = before && open.findLast(a => !before.assignments.some(old => old.id === a.id && old.open));
+    const fresh = before && open.find(a => a.id !== assignment &&
+      !before.assignments.some(old => old.id === a.id && old.open));
     if (fresh?.open) {
       this.#fresh = fresh.id;
       show(byID('fresh'), `New: ${fresh.title}`);
@@ -235,9 +281,10 @@ class Room {
 
 async function enter() {
   const me = await call('me');
+  const view = await call('view');
   byID('entrance').hidden = true;
   byID('room').hidden = false;
-  Object.assign(window, { room: new Room(me) }); // for tests
+  Object.assign(window, { room: new Room(me, view) }); // for tests
 }
 
 /** @param {Error} error */

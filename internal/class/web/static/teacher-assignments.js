@@ -1,9 +1,10 @@
 // Assigning, closing and exporting work.
-import { byID, call, download, guarded, make, save, sentence, show } from './common.js';
-import { formatTime, plural } from './record-common.js';
+import { byID, call, download, guarded, make, sentence, show } from './common.js';
+import { formatTime, headingOf, plural } from './record-common.js';
 import {
-  button, course, graded, gradeOf, input, isTeacher, newest, note, openForm, refresh, showRows, titleOf,
+  assignmentsOf, button, course, gradeOf, input, isTeacher, newest, note, refresh, report, showRows, titleOf,
 } from './teacher-common.js';
+import { fillGradebook } from './teacher-gradebook.js';
 import { editSettings } from './teacher-settings.js';
 
 /**
@@ -111,8 +112,10 @@ function assignmentCells(a) {
     a.exam && 'exam', a.minutes && plural(a.minutes, 'minute'), `${a.counts} submission counts`,
     a.released ? 'scores shown' : 'scores hidden',
   ];
+  const name = titleOf(a).includes(a.name) ? '' : make('code', { className: 'soft' }, ` ${a.name}`);
   return [
-    [make('b', {}, titleOf(a)), note(sentence(options.filter(Boolean).join(', '))), note(describeCorrection(a))],
+    [make('b', {}, titleOf(a)), name, note(sentence(options.filter(Boolean).join(', '))),
+      note(describeCorrection(a))],
     stateCell(a),
     [String(gradesFor(a).filter(g => g.started).length)],
     submittedCell(a),
@@ -124,27 +127,13 @@ function assignmentCells(a) {
 }
 
 export function showAssignments() {
-  showRows(byID('assignments'), graded().map(a => [a.id, assignmentCells(a)]));
-}
-
-/** @param {string} text */
-function report(text) {
-  show(byID('report'), text);
-  byID('report').scrollIntoView({ block: 'nearest' });
-}
-
-/** @param {Scheduled} a */
-function fillGradebook(a) {
-  input('column').value = ''; // another assignment's column must not be overwritten
-  input('scale').value = '';
-  openForm('filling', a.title, async () => {
-    const [exported] = input('roster').files ?? [];
-    const options = new URLSearchParams(['column', 'scale'].map(id => [id, input(id).value]));
-    const filled = await call(`teacher/assignments/${a.id}/gradebook?${options}`, exported);
-    const bytes = Uint8Array.from(atob(filled.file), c => c.charCodeAt(0));
-    save(new Blob([bytes]), exported.name.replace(/(\.\w+)?$/, '-graded$1'));
-    report(filled.report);
-  });
+  /** @type {[number, Cell[]][]} */
+  const rows = [];
+  for (const [i, group] of course.groups.entries()) {
+    if (course.groups.length > 1) rows.push([-i, [[make('h2', {}, headingOf(group))]]]);
+    for (const a of assignmentsOf(group)) rows.push([a.id, assignmentCells(a)]);
+  }
+  showRows(byID('assignments'), rows);
 }
 
 /** @type {(name: string, source: Blob, settings: object) => Promise<void>} */

@@ -3,14 +3,15 @@ import { byID, call, guarded, make, sentence, show } from './common.js';
 
 /**
  * @import { Progress } from './common.js'
- * @import { Grade, Scheduled } from './record-common.js'
+ * @import { Grade, Group, Scheduled } from './record-common.js'
  * @typedef {Progress & { id: number, name: string, assignment: number, state: string, since: number, idle: number,
- *   question: string, seen: boolean, running: boolean, warning: string }} Student
+ *   question: string, seen: boolean, running: boolean, warning: string, practices: number }} Student
  * @typedef {{ id: number, name: string, email: string, login: string, number: string, removed: boolean }} Member
  * @typedef {{ id: number, name: string, login: string }} Staff
  * @typedef {{ url: string, code: string, enrolling: boolean, now: number, counts: string, you: Staff,
  *   assistants: Staff[], assignments: Scheduled[], roster: Member[], students: Student[], scores: Grade[],
- *   unsubmitted: Grade[], corrections: Correction[], outage: string, strangers: string[] }} Class
+ *   unsubmitted: Grade[], corrections: Correction[], outage: string, strangers: string[], groups: Group[],
+ *   worth: Record<number, number> }} Class
  * @typedef {{ assignment: number, at: number, uploaded: boolean, changed: number | null }} Correction
  * @typedef {(Node | string)[]} Cell
  */
@@ -30,6 +31,9 @@ export async function refresh() {
 export const gradeOf = (student, assignment) => grades.get(`${student} ${assignment}`);
 
 export const graded = () => course.assignments.filter(a => a.kind !== 'playground');
+
+/** @param {Group} group */
+export const assignmentsOf = group => group.assignments.flatMap(id => course.assignments.find(a => a.id === id) ?? []);
 
 export const isTeacher = () => course.you.id === 0;
 
@@ -79,6 +83,7 @@ export function showRows(body, rows) {
   rows.forEach(([id, cells], i) => {
     const row = old.get(`${body.id}-${id}`) ?? make('tr', { id: `${body.id}-${id}` });
     if (row.children.length !== cells.length) row.replaceChildren(...cells.map(() => make('td', {})));
+    if (cells.length === 1) row.children[0].setAttribute('colspan', '6'); // a heading
     cells.forEach((cell, j) => show(row.children[j], ...cell));
     if (body.children[i] !== row) body.insertBefore(row, body.children[i] ?? null);
   });
@@ -108,7 +113,7 @@ export async function attempt(dialog, action) {
  * Opens a dialog with a form.
  * @param {string} id
  * @param {string} title
- * @param {() => unknown} submit Keeps the dialog open if it returns false.
+ * @param {(submitter: HTMLElement | null) => unknown} submit Keeps the dialog open if it returns false.
  */
 export function openForm(id, title, submit) {
   const dialog = byID(id, HTMLDialogElement);
@@ -119,7 +124,7 @@ export function openForm(id, title, submit) {
     event.preventDefault();
     if (dialog.ariaBusy) return;
     attempt(dialog, async () => {
-      if (await submit() === false) return;
+      if (await submit(event.submitter) === false) return;
       await refresh();
       dialog.close();
     });
@@ -129,6 +134,19 @@ export function openForm(id, title, submit) {
 
 /** @param {{ timeZone?: string }} [a] */
 export const zoneOf = a => a?.timeZone || Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+/** @type {(menu: HTMLSelectElement, chosen: string) => void} */
+export function offerZones(menu, chosen) {
+  const names = new Set(['UTC', ...Intl.supportedValuesOf('timeZone'), chosen]);
+  show(menu, ...[...names].map(name => make('option', {}, name)));
+  menu.value = chosen;
+}
+
+/** @param {string} text */
+export function report(text) {
+  show(byID('report'), text);
+  byID('report').scrollIntoView({ block: 'nearest' });
+}
 
 /**
  * Returns the value for a datetime-local input. Swedish dates have its format.

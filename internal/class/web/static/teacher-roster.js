@@ -9,6 +9,7 @@ const FIELDS = /** @type {const} */ (['name', 'email', 'login', 'number']);
 const OUTCOMES = {
   added: 'Will be added',
   updated: 'Will get the email address, login or ID from the file',
+  otherNames: 'Have another name in the file, and keep theirs until you edit it',
   unchanged: 'Already in the class',
   removed: 'Were removed, and stay removed',
   unlisted: 'Are not in the file, and stay in the class',
@@ -76,8 +77,9 @@ function importRoster(preview) {
 async function previewRoster() {
   show(byID('plan'));
   const plan = await importRoster(true);
-  /** @param {Member} m */
-  const item = m => make('li', {}, [...new Set(FIELDS.map(field => m[field]))].filter(Boolean).join(' · '));
+  /** @param {Member & { inFile?: string }} m */
+  const item = m => make('li', {}, [...new Set(FIELDS.map(field => m[field]))].filter(Boolean).join(' · '),
+    m.inFile ? ` (in the file: ${m.inFile})` : '');
   show(byID('plan'), ...Object.entries(OUTCOMES).map(([outcome, title]) => {
     const members = plan[outcome];
     if (!members) return '';

@@ -1,20 +1,22 @@
-// The table of scores, and the form for one of them: feedback, an override and an extension.
-import { byID, call, download, guarded, make, sentence, show } from './common.js';
+// The table of scores: each week's total, or the assignments of one week.
+import { byID, call, download, guarded, make, show } from './common.js';
+import { describeGrade, headingOf, plural } from './record-common.js';
 import {
-  criteria, describeAids, describeArrival, describeCause, describeGrade, describeRecovery, formatScore, formatTime,
-} from './record-common.js';
-import {
-  attempt, button, byName, course, graded, gradeOf, historyLink, input, localTime, newest, note, openForm,
-  showRows, titleOf, zoneOf,
+  assignmentsOf, button, byName, course, graded, gradeOf, input, newest, note, openForm, report, showRows, titleOf,
+  zoneOf,
 } from './teacher-common.js';
+import { editGrade } from './teacher-grade.js';
 
 /**
- * @import { Feedback, Scheduled } from './record-common.js'
+ * @import { Group, Scheduled } from './record-common.js'
  * @import { Cell, Student } from './teacher-common.js'
+ * @typedef {{ heading: Cell, cell: (s: Student) => Cell }} Column
  */
 
-const dialog = byID('grading', HTMLDialogElement);
-const comment = byID('comment', HTMLTextAreaElement);
+const weeks = byID('week', HTMLSelectElement);
+
+/** @param {number[]} numbers */
+const sum = numbers => String(Number(numbers.reduce((a, b) => a + b, 0).toFixed(2)));
 
 /** @type {(s: Student, a: Scheduled) => Cell} */
 function scoreCell(s, a) {
@@ -29,83 +31,79 @@ function scoreCell(s, a) {
   return [open, note(flags.filter(Boolean).join(', ')), note(g?.failure ? 'not collected' : '', 'bad')];
 }
 
-export function showScores() {
-  show(byID('columns'), make('tr', {}, ...['Name', ...graded().map(titleOf)].map(title => make('th', {}, title))));
-  const students = course.students.toSorted(byName);
-  showRows(byID('scores'), students.map(s => [s.id, [[s.name], ...graded().map(a => scoreCell(s, a))]]));
-}
-
-/** @type {(a: Scheduled, f: Feedback) => void} */
-function showFeedback(a, f) {
-  const facts = [
-    a.title,
-    f.record.startedAt && `Started ${formatTime(f.record.startedAt, a.timeZone)}`,
-    f.deadline && `Due ${formatTime(f.deadline, a.timeZone)}`,
-    describeAids(f),
-    ...f.notes ?? [],
-    f.record.gradedBy && `Last edited by ${f.record.gradedBy}`,
+/**
+ * Adds up scores as gradebook.go does.
+ * @type {(s: Student, assignments: Scheduled[]) => Cell}
+ */
+function totalCell(s, assignments) {
+  const grades = assignments.flatMap(a => gradeOf(s.id, a.id) ?? []);
+  const points = grades.filter(g => g.maximum)
+    .map(g => g.overridden ? g.points * course.worth[g.assignment] / g.maximum : g.points);
+  const incomplete = grades.some(g => g.collecting || g.grading || !g.maximum && (g.failure || g.receivedAt));
+  return [
+    points.length ? sum(points) : '–',
+    note(incomplete ? 'not all graded' : '', 'bad'),
+    note(grades.some(g => g.extended && g.phase !== 'closed') ? 'extended' : ''),
   ];
-  const submissions = (f.submissions ?? []).map(one => make('li', {},
-    `${describeArrival(one, a.timeZone)}: ${formatScore(one)}${one.id === f.counted ? ' (counts)' : ''} `,
-    historyLink(f.student, a.id, one.id)));
-  const changes = (f.changes ?? []).map(c => make('li', {},
-    `${formatTime(c.at, a.timeZone)}: ${formatScore(c.old)} → ${formatScore(c)}, by ${describeCause(c)}`));
-  /** @type {(title: string, items: HTMLElement[]) => HTMLElement[]} */
-  const section = (title, items) => items.length ? [make('h3', {}, title), make('ol', {}, ...items)] : [];
-  show(byID('feedback'),
-    make('p', { className: 'soft' }, facts.filter(Boolean).map(sentence).join(' ')),
-    f.failure && make('p', { className: 'bad' }, `Not collected: ${f.failure}`),
-    f.recovery ? make('p', { className: 'bad' }, describeRecovery(f.recovery, a.timeZone)) : '',
-    criteria(f),
-    ...section('Submissions', submissions),
-    ...section('Changes of the score', changes));
 }
 
-const readOverride = () => ({
-  points: Number(input('points').value),
-  maximum: input('points').value ? Number(input('maximum').value) : 0,
-  comment: comment.value,
-});
+/** @type {(title: Node | string, assignments: Scheduled[]) => Column} */
+function totalColumn(title, assignments) {
+  const worth = assignments.map(a => course.worth[a.id]);
+  const known = worth.length > 0 && worth.every(Boolean);
+  return { heading: [title, note(known ? `of ${sum(worth)}` : '')], cell: s => totalCell(s, assignments) };
+}
 
-/** @param {Scheduled} a */
-const readExtension = a =>
-  ({ until: input('until').value, timeZone: zoneOf(a), minutes: Number(input('extra').value) });
+/** @type {(group: Group) => Column} */
+function weekColumn(group) {
+  const onclick = () => {
+    weeks.value = group.label;
+    weeks.focus();
+    showScores();
+  };
+  const title = make('button', { className: 'quiet', title: headingOf(group), onclick }, group.label);
+  return totalColumn(title, assignmentsOf(group));
+}
 
-/** @type {(s: Student, a: Scheduled) => Promise<void>} */
-async function editGrade(s, a) {
-  const path = `teacher/assignments/${a.id}/students/${s.id}`;
-  /** @type {Feedback} */
-  const f = await call(`${path}/grade`);
-  showFeedback(a, f);
-  const usual = course.scores.find(g => g.assignment === a.id && g.maximum)?.maximum;
-  input('points').value = f.overridden ? String(f.points) : '';
-  input('maximum').value = String(f.maximum || usual || '');
-  comment.value = f.record.comment;
-  const suspended = !a.open && f.phase === 'closed' && f.record.extendedTo > course.now; // by Close
-  input('until').value = suspended ? '' : localTime(f.record.extendedTo, zoneOf(a));
-  input('extra').value = String(a.minutes && f.record.extraMinutes || '');
-  show(byID('until-zone'), zoneOf(a));
-  byID('extra-time').hidden = !a.minutes;
-  byID('files').hidden = !f.started;
-  byID('files').onclick = () => attempt(dialog, () => download(`${path}/files.zip`, `${a.name}-${s.name}.zip`));
-  byID('retry').hidden = !f.failure && !f.submissions?.some(one => !one.maximum);
-  byID('retry').onclick = () => attempt(dialog, () => call(`${path}/retry`, {}).then(() => dialog.close()));
+/** @type {(a: Scheduled) => Column} */
+const assignmentColumn = a => ({ heading: [titleOf(a)], cell: s => scoreCell(s, a) });
 
-  // Only a part that was edited is sent, so that a colleague's change to the other part stays.
-  const extension = JSON.stringify(readExtension(a));
-  const override = JSON.stringify(readOverride());
-  openForm('grading', `${s.name}: ${describeGrade(f)}`, async () => {
-    if (input('points').value && !readOverride().maximum) throw new Error('the score needs a maximum');
-    const { points, maximum } = readOverride();
-    const extraCredit = points > maximum && JSON.stringify(readOverride()) !== override;
-    if (extraCredit && !confirm(`Give ${points} of ${maximum} points, as extra credit?`)) {
-      throw new Error('the score is above its maximum');
-    }
-    if (JSON.stringify(readExtension(a)) !== extension) await call(`${path}/extension`, readExtension(a));
-    if (JSON.stringify(readOverride()) !== override) {
-      await call(`${path}/override`, { ...readOverride(), replaces: f.record });
-    }
+/** @param {Student} s */
+function extendAll(s) {
+  const timeZone = zoneOf(graded().find(a => a.timeZone));
+  show(byID('all-zone'), timeZone);
+  openForm('extending', `Extend all assignments of ${s.name}`, async () => {
+    const count = await call(`teacher/students/${s.id}/extension`, { until: input('all-until').value, timeZone });
+    report(`Extended ${plural(count, 'assignment')} for ${s.name}.`);
   });
 }
 
+/** Updates the menu, and returns the chosen week. */
+function chosenGroup() {
+  const chosen = course.groups.find(group => group.label === weeks.value);
+  show(weeks, make('option', { value: '' }, 'The whole course'),
+    ...course.groups.map(group => make('option', { value: group.label }, headingOf(group))));
+  if (weeks.value !== (chosen?.label ?? '')) weeks.value = chosen?.label ?? '';
+  weeks.hidden = course.groups.length < 2;
+  return weeks.hidden ? course.groups.at(0) : chosen;
+}
+
+export function showScores() {
+  const group = chosenGroup();
+  const counted = group ? assignmentsOf(group) : graded().filter(a => a.opensAt <= course.now ||
+    course.students.some(s => gradeOf(s.id, a.id)?.maximum));
+  /** @type {Column[]} */
+  const columns = [
+    { heading: ['Name'], cell: s => [s.name] },
+    ...group ? counted.map(assignmentColumn) : course.groups.map(weekColumn),
+    totalColumn('Total', counted),
+    { heading: ['Actions'], cell: s => [button('Extend all…', () => extendAll(newest(course.students, s)))] },
+  ];
+  show(byID('scores-help'),
+    group ? 'Select a score to see its feedback, override it or extend it.' : 'Select a heading to see its scores.');
+  show(byID('columns'), make('tr', {}, ...columns.map(column => make('th', {}, ...column.heading))));
+  showRows(byID('scores'), course.students.toSorted(byName).map(s => [s.id, columns.map(column => column.cell(s))]));
+}
+
+weeks.onchange = showScores;
 byID('export').onclick = guarded(() => download('teacher/grades.csv', 'grades.csv'));

@@ -1,7 +1,7 @@
 // The form for an assignment's dates and options.
-import { byID, make, show } from './common.js';
+import { byID } from './common.js';
 import { plural } from './record-common.js';
-import { course, gradeOf, input, localTime, openForm, zoneOf } from './teacher-common.js';
+import { course, gradeOf, input, localTime, offerZones, openForm, zoneOf } from './teacher-common.js';
 
 /** @import { Scheduled } from './record-common.js' */
 
@@ -36,9 +36,7 @@ function confirmLimit(a, minutes) {
  */
 export function editSettings(title, a, submit) {
   const zone = zoneOf(a);
-  const names = new Set(['UTC', ...Intl.supportedValuesOf('timeZone'), zone]);
-  show(zones, ...[...names].map(name => make('option', {}, name)));
-  zones.value = zone;
+  offerZones(zones, zone);
   input('opens').value = localTime(a.opensAt, zone);
   input('due').value = localTime(a.dueAt, zone);
   counts.value = a.counts ?? course.counts;

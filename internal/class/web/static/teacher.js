@@ -1,14 +1,18 @@
-// The teacher's page. It asks for the whole class every second, and changes only the cells that differ.
+// The teacher's page. It keeps requesting the whole class, and changes only the cells that differ.
 import { byID, call, guarded, logIn, logOut, sentence, show, SIGNED_OUT } from './common.js';
 import { plural } from './record-common.js';
 import { loadCatalog, showAssignments } from './teacher-assignments.js';
 import { course, input, isTeacher, refresh } from './teacher-common.js';
 import { showProgress } from './teacher-progress.js';
 import { showRoster } from './teacher-roster.js';
+import './teacher-schedule.js';
 import { showScores } from './teacher-scores.js';
 
 const SECTIONS = { progress: showProgress, assignments: showAssignments, scores: showScores, roster: showRoster };
 let section = history.state?.section ?? 'progress'; // the address has no room for it, because its fragment is the key
+
+/** A large class is requested less often, because the response has every score. */
+const pause = () => 1000 + (course?.scores.length ?? 0) / 2;
 
 function render() {
   for (const id of ['overview', 'sections', 'leave']) byID(id).hidden = false;
@@ -37,6 +41,7 @@ addEventListener('course', render);
 for (const name of Object.keys(SECTIONS)) {
   byID(`to-${name}`).onclick = () => {
     section = name;
+    show(byID('report'));
     history.replaceState({ section }, '');
     render();
   };
@@ -51,7 +56,7 @@ guarded(async () => {
   await logIn('teacher');
   history.replaceState({ section }, '');
   await loadCatalog();
-  for (let failure = ''; ; await new Promise(resolve => setTimeout(resolve, 1000))) {
+  for (let failure = ''; ; await new Promise(resolve => setTimeout(resolve, pause()))) {
     const now = await refresh().then(() => '', error => {
       if (error.cause === 401) location.reload(); // someone else may be at this browser now
       if (error.cause === SIGNED_OUT) byID('overview').hidden = true;

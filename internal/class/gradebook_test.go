@@ -1,0 +1,62 @@
+package class
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func (c *course) fill(route, exported string) (filled, report string) {
+	c.t.Helper()
+	var response filledGradebook
+	check(c.t, json.Unmarshal([]byte(c.must("POST "+route, exported)), &response))
+	return string(response.File), response.Report
+}
+
+func (c *course) expectFilled(route, exported, want, reported string) {
+	c.t.Helper()
+	if got, report := c.fill(route, exported); got != want || !strings.Contains(report, reported) {
+		c.t.Errorf("%s: got:\n%s%s\nwant:\n%s%s", route, got, report, want, reported)
+	}
+}
+
+func TestGradebookMatchesTitles(t *testing.T) {
+	c := newCourse(t)
+	title := c.assignment(2).Title
+	for _, heading := range []string{title + " (502)", "Assignment: " + title + " (Real)", title[len("Lab: "):]} {
+		book := "Name," + heading + "\nPoints Possible,10\nAda,%s\n"
+		for _, route := range []string{"gradebook", "assignments/2/gradebook"} {
+			c.expectFilled(route, fmt.Sprintf(book, ""), fmt.Sprintf(book, "10"), "1 column for 1 of 1")
+		}
+	}
+	c.rejects("POST gradebook", "Name,rollout (1),rollout (2)\nAda,,\n", "several columns could hold rollout")
+}
+
+func TestGradebookInventsNoScore(t *testing.T) {
+	t.Chdir(t.TempDir())
+	c := openQuietly(t, Config{}, "2030-04-01T00:00")
+	c.must(loadLine, "weeks: [{title: Pods, exercises: [1, rollout]}]")
+	for _, name := range []string{"Ada", "Grace", "Edsger", "Alan"} {
+		c.addStudent(name)
+	}
+	c.must("POST assignments/2/students/1/override", `{"points": 1, "maximum": 1}`)
+	const book = "Name,Week 1: Pods,Grade\nPoints Possible,42,\nAda,%s,\nGrace,,\nEdsger,7,\nAlan,%s,\n"
+	empty := fmt.Sprintf(book, "", "")
+	c.expectFilled("gradebook?by=week&zeros", empty, empty, "unknown until someone has a score for rollout")
+
+	c.must("POST assignments/3/students/1/override", `{"points": 15, "maximum": 20}`)
+	check(t, c.store(2, 3, []byte("damaged"), false))
+	check(t, c.gradePending())
+	c.expectFilled("gradebook?by=week", empty, fmt.Sprintf(book, "32", ""), "Grace: the work could not be")
+	c.expectFilled("gradebook?by=week&zeros", empty, fmt.Sprintf(book, "32", "0"), `kept "7" for Edsger`)
+	c.expectFilled("gradebook", "Name,Grade,End-of-Line Indicator\nAda,,#\n",
+		"Name,Grade,lesson-1 Points Grade,rollout Points Grade,End-of-Line Indicator\nAda,,1,15,#\n", "a new column")
+}
+
+func TestRosterPreviewShowsAnotherName(t *testing.T) {
+	c := newCourse(t)
+	c.must("POST roster", "Name,Login\nAda,al\n")
+	expect(t, c.asStaff(c.key, "POST roster?preview", "Name,Login\nAda King,al\n"), 200, `"inFile":"Ada King"`)
+	expect(t, c.asStaff(c.key, "POST roster?preview", "Login\nal\n"), 200, `"otherNames":null`)
+}
