@@ -62,3 +62,18 @@ func TestReleasedClassKeepsItsScoreHistory(t *testing.T) {
 		}
 	})
 }
+
+// The 768a19b binary hosted the same folders, with the same work and correction. The teacher added an assistant, and
+// downloaded this backup while Ada's exam was running.
+func TestReleasedBackupOpens(t *testing.T) {
+	packed, err := os.ReadFile("testdata/class-768a19b.db.gz")
+	check(t, err)
+	t.Chdir(t.TempDir())
+	check(t, os.WriteFile("class.db", gunzip(t, packed), 0o600))
+	session(t, Config{}, func(c *course) {
+		c.logged("this is a backup")
+		c.exports("assignments/2/grades.csv", "Ada", map[string]string{"points": "7", "score changed by": "correction"})
+		c.exports("assignments/3/grades.csv", "Ada", map[string]string{"points": "4", "due at": "2030-03-01T11:30:00Z"})
+		expect(t, c.asStaff(c.assistants[0].Key, "GET class", ""), 200, "Tess")
+	})
+}

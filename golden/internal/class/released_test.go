@@ -32,7 +32,7 @@ func (h *hub) useReleasedClass(release string) {
 
 // internal/class/released_exam_test.go describes the classes.
 func TestReleasedExamResumes(t *testing.T) {
-	for _, release := range []string{"c5f1393", "5bcec07"} {
+	for _, release := range []string{"c5f1393", "5bcec07", "768a19b"} {
 		t.Run(release, func(t *testing.T) { resumeReleasedExam(t, release) })
 	}
 }
