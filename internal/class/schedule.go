@@ -76,8 +76,9 @@ func (h *hub) phaseFor(s *student, assignment int64) phase {
 
 // announcePhases returns the student's phases, and updates their page if time has changed one.
 func (h *hub) announcePhases(s *student, before []phase) (phases []phase) {
+	now := h.now()
 	for _, a := range h.graded() {
-		phases = append(phases, h.phaseFor(s, a.ID))
+		phases = append(phases, a.phase(h.recordOf(s, a.ID), now))
 	}
 	if !slices.Equal(phases, before) {
 		h.locked(s.notify)

@@ -94,7 +94,7 @@ func insertBreak(h *hub, desk *tab) {
 	desk.click("nav", "Assignments")
 	desk.inspect("semester-assignments")
 	desk.click("#overview", "Load a schedule…")
-	desk.see("#schedule-summary", "of which 0 are affected")
+	desk.see("#schedule-summary", "This concerns 0 of")
 	desk.fill("schedule-source", "file")
 	desk.attach("#schedule-file", "wrong.yaml", "weeks:\n- titel: Pods\n")
 	desk.see("#loading", `line 2: unknown field "titel"`)

@@ -32,7 +32,8 @@ func TestScheduledCourse(t *testing.T) {
 	h.expectExport("[not started||0 not started||0 not started||0]")
 	laptop.click("#this-week", "Start")
 	ada.awaitClose()
-	ada.connect().run("echo graded >notes")
+	ada.connect().step() // a lesson resumes only after its first step
+	ada.run("echo graded >notes")
 
 	h.setClock("2030-03-11T09:00:00Z")
 	h.awaitScore("Ada", 2, "0/1")

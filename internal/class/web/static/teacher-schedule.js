@@ -50,8 +50,9 @@ function showChanges(all) {
     const key = change.week + describe(change);
     alike.set(key, [...alike.get(key) ?? [], change]);
   }
-  show(byID('schedule-summary'), `${plural(all.length, 'assignment')}, of which ${changes.length} ` +
-    `${changes.length === 1 ? 'is' : 'are'} affected. Work, scores and extensions are always kept.`);
+  const total = plural(all.length, 'assignment');
+  show(byID('schedule-summary'), all.some(change => change.before)
+    ? `This concerns ${changes.length} of ${total}. Work, scores and extensions are kept.` : `This adds ${total}.`);
   show(byID('changes'), ...[...alike.values()].map(some => make('li', {},
     make('b', {}, some[0].week), ` (${some.map(change => change.after.name).join(', ')})`,
     make('div', { className: 'soft small' }, describe(some[0])))));
