@@ -54,6 +54,8 @@ export const SIGNED_OUT = 'signed out';
 /** @type {HTMLDialogElement | undefined} */
 let signInDialog;
 
+const signedOut = () => new Error('you were signed out; reload the page to sign in again', { cause: SIGNED_OUT });
+
 /** Asks only once, so that the user can dismiss the dialog and copy unsaved text. */
 function askToSignIn() {
   if (signInDialog) return;
@@ -73,16 +75,13 @@ function askToSignIn() {
  */
 function checkSender({ ok, status, headers }) {
   const type = headers.get('Content-Type') ?? '';
-  if (ok ? !type.startsWith('text/html') : type.startsWith('text/plain')) {
-    signInDialog?.remove();
-    signInDialog = undefined;
-  } else if (status < 400 || status === 401 || status === 403) { // a redirect has the status 0
+  if (ok ? !type.startsWith('text/html') : type.startsWith('text/plain')) return;
+  if (status < 400 || status === 401 || status === 403) { // a redirect has the status 0
     askToSignIn();
-    throw new Error('you were signed out; reload the page to sign in again', { cause: SIGNED_OUT });
-  } else {
-    const problem = status === 413 ? 'the file is too large' : 'the class did not respond';
-    throw new Error(`${problem}: its proxy reported the status ${status}`, { cause: status });
+    throw signedOut();
   }
+  const problem = status === 413 ? 'the file is too large' : 'the class did not respond';
+  throw new Error(`${problem}: its proxy reported the status ${status}`, { cause: status });
 }
 
 /**
@@ -92,6 +91,8 @@ function checkSender({ ok, status, headers }) {
  * @param {AbortSignal} [signal]
  */
 export async function send(path, body, signal) {
+  // A proxy starts a sign-in for each request, which can invalidate the one that the user is completing.
+  if (signInDialog) throw signedOut();
   const options = body === undefined ? {}
     : { method: 'POST', body: body instanceof Blob ? body : JSON.stringify(body) };
   const response = await fetch(`api/${path}`, { ...options, signal, redirect: 'manual' })
