@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -33,7 +34,7 @@ func startRedirectingProxy(t *testing.T, h *hub) *redirectingProxy {
 	upstream := httputil.NewSingleHostReverseProxy(target)
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch user := p.user.Load().(string); {
-		case user == "":
+		case user == "" && !strings.HasPrefix(r.URL.Path, "/ripple/"): // as the manual requires
 			http.Redirect(w, r, provider.URL+r.URL.Path, http.StatusFound)
 		case p.timeout.Load() && r.Method == http.MethodPost:
 			w.WriteHeader(http.StatusGatewayTimeout)
