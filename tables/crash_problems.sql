@@ -15,6 +15,8 @@ FROM unhealthy_containers AS c,
   json_each(json_array(coalesce(status -> '$.state.terminated', status -> '$.lastState.terminated'))) AS run
 WHERE run.value IS NOT NULL AND CASE
   WHEN reason IS NOT NULL THEN reason IN ('CrashLoopBackOff', 'RunContainerError', 'PostStartHookError')
+  -- The container never started, and the pod's own reason says why.
+  WHEN exit_reason = 'ContainerStatusUnknown' AND c.json ->> '$.status.reason' IS NOT NULL THEN 0
   WHEN status -> '$.state.terminated' IS NOT NULL THEN exit_code <> 0
     OR title GLOB 'Container *' AND c.json ->> '$.spec.restartPolicy' = 'Always'
   ELSE status ->> '$.restartCount' >= 2 AND {{waited status ->> '$.state.running.startedAt'}}
