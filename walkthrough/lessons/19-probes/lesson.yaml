@@ -60,6 +60,8 @@ checks:
         AND (json_type(probe, '$.httpGet.port') = 'integer'
           OR probe ->> '$.httpGet.port' IN (SELECT value ->> 'name' FROM json_each(ports))
           OR probe ->> '$.exec.command' LIKE '%curl%'), 0))
+      -- Not regraded:
+      AND min(coalesce(probe ->> '$.exec.command[0]', '') NOT LIKE '% %')
     sees: |
       SELECT coalesce('the probe is ' || max(json -> '$.livenessProbe')
         || '; a pod must pass a fast HTTP probe for 15 seconds, and kuberow clock +1m skips the wait',
