@@ -92,4 +92,9 @@ func TestSingleSignOnWithRedirects(t *testing.T) {
 	b.click("#signed-out", "Sign in")
 	p.signIn(b, "ada")
 	b.await(screenOf("room.screen"), "playground $")
+
+	// The socket stays open, but returning to the tab ends the terminal.
+	p.user.Store("")
+	b.eval(`document.dispatchEvent(new Event('visibilitychange'))`)
+	b.see("#overlay", "You were signed out")
 }

@@ -48,7 +48,7 @@ export function show(parent, ...children) {
   if (!next.isEqualNode(parent)) parent.replaceChildren(...next.childNodes);
 }
 
-/** The cause of an error if the proxy's sign-in has expired. */
+/** The cause of an error if the proxy's sign-in has expired, and the window's event for that. */
 export const SIGNED_OUT = 'signed out';
 
 /** @type {HTMLDialogElement | undefined} */
@@ -60,13 +60,15 @@ const signedOut = () => new Error('you were signed out; reload the page to sign 
 function askToSignIn() {
   if (signInDialog) return;
   signInDialog = make('dialog', { id: 'signed-out', ariaLabel: 'Sign in again' },
-    make('h2', {}, 'Sign in again'),
-    make('p', {}, 'You are no longer signed in through your school. Saved work is kept.'),
+    make('h2', { tabIndex: -1, autofocus: true }, 'Sign in again'), // so that typing presses no button
+    make('p', {}, 'You are no longer signed in through your school. Saved work is kept. ' +
+      'If you have unsaved text, choose Not now, copy it, and reload the page.'),
     make('p', { className: 'end' },
       make('button', { onclick: () => signInDialog?.close() }, 'Not now'), ' ',
       make('button', { className: 'primary', onclick: () => location.reload() }, 'Sign in')));
   document.body.append(signInDialog);
   signInDialog.showModal();
+  dispatchEvent(new Event(SIGNED_OUT));
 }
 
 /**

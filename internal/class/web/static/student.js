@@ -56,6 +56,7 @@ class Room {
   /** @type {View | undefined} */
   #view;
   #cluster = '';
+  #link; // identifies the student
   #attempts = 0;
   #reconnect = 0;
   #refresh = 0;
@@ -77,6 +78,11 @@ class Room {
     if (this.#home.visible) this.#showClass(view);
     else this.#connect();
     setInterval(() => this.#followClass(), 3000);
+    // A proxy checks a socket only when it opens, so the terminal would outlive the sign-in.
+    this.#link = me.link;
+    addEventListener(SIGNED_OUT, () => this.#checkAccess());
+    document.addEventListener('visibilitychange', () => document.hidden || this.#checkAccess());
+    setInterval(() => document.hidden || this.#checkAccess(), 60_000);
   }
 
   /** The socket closes with the container, so a waiting page must ask for new exams, scores and extensions. */
@@ -200,7 +206,9 @@ class Room {
 
   /** A socket does not tell why it was refused. On a stalled network, this request must not hold a connection. */
   async #checkAccess() {
-    const error = await send('me', undefined, AbortSignal.timeout(5000)).then(() => undefined, failure => failure);
+    const error = await send('me', undefined, AbortSignal.timeout(5000)).then(async response => {
+      if ((await response.json()).link !== this.#link) location.reload();
+    }).catch(failure => failure);
     if (error?.cause === 401) location.reload();
     if (error?.cause !== SIGNED_OUT) return;
     clearTimeout(this.#reconnect);
@@ -273,7 +281,8 @@ class Room {
   /** @param {string} action */
   async #perform(action) {
     if (action === 'back' && !confirm('Undo all your changes since the exercise began?')) return;
-    if (action === 'solution' && !this.#view?.status.solved && !confirm(SOLUTION)) return;
+    const counts = !this.#view?.status.solved && !document.querySelector('#practicing');
+    if (action === 'solution' && counts && !confirm(SOLUTION)) return;
     byID('actions').ariaBusy = 'true';
     await call('action', { action }).finally(() => byID('actions').ariaBusy = null);
   }
