@@ -85,6 +85,7 @@ CREATE TABLE IF NOT EXISTS class_schedule (
   start     TEXT NOT NULL, -- the first day, such as 2030-09-02
   time_zone TEXT NOT NULL,
   weeks     TEXT NOT NULL, -- JSON: each week's assignments, with the settings that the file gave them
+  from_page INTEGER NOT NULL, -- 1 if the teacher's page loaded it
   command   TEXT NOT NULL  -- a checksum of the last --schedule, so that repeating it changes nothing; may be empty
 ) STRICT;
 

@@ -99,7 +99,9 @@ func planImport(people []lab.Person, existing []member) (*rosterPlan, error) {
 func (plan *rosterPlan) merge(m member, p lab.Person) {
 	merged := m
 	merged.Email = cmp.Or(p.Email, m.Email)
-	merged.Login = cmp.Or(p.Login, m.Login)
+	if hasAddedDomain := strings.HasPrefix(m.Login, p.Login+"@"); !hasAddedDomain { // as a proxy needs
+		merged.Login = cmp.Or(p.Login, m.Login)
+	}
 	merged.Number = cmp.Or(p.Number, m.Number)
 	switch {
 	case m.Removed:

@@ -68,3 +68,10 @@ func TestNamesakesAreMatchedByID(t *testing.T) {
 	c.exports("links.csv", "Wei Wang (ww1)", map[string]string{"email": ""})
 	c.exports("links.csv", "Wei Wang (ww2)", map[string]string{"email": "wei@example.org"})
 }
+
+func TestImportKeepsTheDomainOfALogin(t *testing.T) {
+	c := newCourse(t)
+	c.must("POST roster", "ID,Name,Login\n7,Cy,cy@example.edu\n")
+	c.must("POST roster", "ID,Name,Login\n7,Cy,cy\n")
+	expect(t, c.asStaff(c.key, "GET class", ""), 200, `"login":"cy@example.edu"`)
+}

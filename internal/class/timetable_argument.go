@@ -83,6 +83,11 @@ func (h *hub) assignScheduleArgument() error {
 	if err != nil || t == nil || t.Command == last.Command {
 		return err
 	}
+	if last.FromPage && last.Command != "" && t.Text != last.Text {
+		h.log.Printf("%s was not loaded, because that would undo the schedule from the teacher's page; "+
+			"to preview and load it, choose Load a schedule there", t.name)
+		return nil
+	}
 	changes, err := h.loadTimetable(t, false)
 	if err != nil {
 		return err

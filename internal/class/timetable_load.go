@@ -71,8 +71,9 @@ func (h *hub) storeTimetable(tx *sqlx.Tx, t *timetable, changes []plannedChange)
 	if err != nil {
 		return err
 	}
-	_, err = tx.Exec(`INSERT INTO class_schedule VALUES (1, ?1, ?2, ?3, ?4, ?5)
-		ON CONFLICT DO UPDATE SET text = ?1, start = ?2, time_zone = ?3, weeks = ?4, command = iif(?5 = '', command, ?5)`,
+	_, err = tx.Exec(`INSERT INTO class_schedule VALUES (1, ?1, ?2, ?3, ?4, ?5 = '', ?5)
+		ON CONFLICT DO UPDATE SET text = ?1, start = ?2, time_zone = ?3, weeks = ?4, from_page = ?5 = '',
+			command = iif(?5 = '', command, ?5)`,
 		t.Text, t.Start, t.TimeZone, string(weeks), t.Command)
 	return err
 }

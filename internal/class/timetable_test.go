@@ -126,6 +126,8 @@ func TestEditedScheduleKeepsWhatTheStaffChanged(t *testing.T) {
 
 	check(t, os.WriteFile("plan.yaml", []byte("# a comment is no change\n"+first), 0o600))
 	c.reopen(c.Config)
+	check(t, os.WriteFile("plan.yaml", []byte(strings.Replace(first, "A", "Renamed", 1)), 0o600))
+	c.reopen(c.Config) // the file lacks the page's edits, so it is not loaded
 	c.expectEffects(loadLine, strings.Replace(edited, "7", "6, 7", 1), kept+"6 restored\n")
 	c.exports("assignments/6/grades.csv", "Ada", map[string]string{"points": "1"})
 }

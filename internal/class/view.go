@@ -66,7 +66,8 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 	}
 	for i, g := range grades {
 		for _, one := range g.submissions {
-			if !one.Collected { // after an extension, collected work must not look finished
+			earlierAttempt := graded[i].Exam && (!g.record.Started || one.ReceivedAt < g.record.StartedAt)
+			if !one.Collected && !earlierAttempt { // after an extension, collected work must not look finished
 				v.Submitted[g.Assignment] = one.ReceivedAt
 			}
 		}

@@ -41,11 +41,12 @@ type storedSchedule struct {
 	TimeZone string `json:"timeZone" db:"time_zone"`
 	Weeks    string `json:"-"`
 	Command  string `json:"-"`
+	FromPage bool   `json:"-" db:"from_page"`
 }
 
 // storedSchedule has no text if the class has no schedule.
 func (h *hub) storedSchedule() (s storedSchedule, err error) {
-	err = h.db.Get(&s, `SELECT text, start, time_zone, weeks, command FROM class_schedule`)
+	err = h.db.Get(&s, `SELECT text, start, time_zone, weeks, command, from_page FROM class_schedule`)
 	if errors.Is(err, sql.ErrNoRows) {
 		return storedSchedule{Weeks: "[]"}, nil
 	}
