@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jmoiron/sqlx"
@@ -170,6 +171,17 @@ func (t *planTrial) grade(ctx context.Context, l *Lab) error {
 	}
 	for _, guess := range t.guesses {
 		t.findings = append(t.findings, guess.Finding())
+		if strings.Contains(guess.Message, "PostStart") {
+			t.gaps = append(t.gaps, "the postStart hook of "+guess.Container+" did not run")
+		}
+	}
+	if len(t.stuck) > 0 {
+		findings, gaps, err := manifests.Failures(ctx, db)
+		if err != nil {
+			return fmt.Errorf(unanswered+"%w", err)
+		}
+		t.findings = append(t.findings, findings...)
+		t.gaps = append(t.gaps, gaps...)
 	}
 	t.results, err = l.attempt("").grade(ctx, db)
 	return err

@@ -174,7 +174,7 @@ func (c *Chosen) meaning(ctx context.Context, word string) string {
 	return word
 }
 
-// queryName returns the only cell of the first row, or sql.ErrNoRows.
+// queryName returns the only cell of the first row, or sql.ErrNoRows if there is none or it is NULL.
 func queryName(ctx context.Context, db *sqlx.DB, query string) (name string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
@@ -183,7 +183,11 @@ func queryName(ctx context.Context, db *sqlx.DB, query string) (name string, err
 		if found = rows.Next(); !found {
 			return nil
 		}
-		return rows.Scan(&name)
+		var cell sql.NullString
+		err := rows.Scan(&cell)
+		name = cell.String
+		found = cell.Valid
+		return err
 	})
 	if err == nil && !found {
 		err = sql.ErrNoRows

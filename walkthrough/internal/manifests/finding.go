@@ -13,13 +13,14 @@ type Finding struct {
 const (
 	Rejected = "rejected"
 	Conflict = "conflict"
+	Failing  = "failing"
 	Assumed  = "assumed"
 	NotRun   = "not run"
 	Skipped  = "skipped"
 )
 
 // Types lists the types of findings, most important first.
-var Types = []string{Rejected, Conflict, Assumed, NotRun, Skipped}
+var Types = []string{Rejected, Conflict, Failing, Assumed, NotRun, Skipped}
 
 // maxMessage bounds a message, which may quote a whole manifest.
 const maxMessage = 600
