@@ -11,8 +11,8 @@ checks:
   - fact: app.yaml has the Deployment heron, with the page's text
     run: >-
       kubectl create -f app.yaml --dry-run=client
-      -o 'jsonpath={.kind} {.metadata.name}:{..command}{..args}{..env};'
-    output: 'Deployment heron:[^;]*Hello'
+      -o 'jsonpath={.kind} {.metadata.name} command={..command} args={..args}{..env};'
+    output: 'Deployment heron command=( |\["[^-])[^;]*Hello' # a command must start with a program
     hints:
       - Start with `kubectl create deployment heron --image=hashicorp/http-echo --dry-run=client -o yaml`.
       - "Add the line `args: [-text=Hello]` below the container's `name`, indented just as far. Use spaces, not tabs."
@@ -20,10 +20,10 @@ checks:
   - fact: app.yaml has the Service heron, for the image's port
     run: >-
       kubectl create -f app.yaml --dry-run=client
-      -o 'jsonpath={.kind} {.metadata.name}:{..targetPort};'
-    output: 'Service heron:[^;]*(5678|[a-z])' # the next check tests a port's name
+      -o 'jsonpath={.kind} {.metadata.name} targetPort={..targetPort};'
+    output: 'Service heron targetPort=[^;]*(5678|[a-z])' # the next check tests a port's name
     hints:
-      - Which command printed the draft of a Service? Put a line with `---` between the two objects.
+      - Is the Service in the file, after a line with `---`? Is its `targetPort` the port on which the image listens?
       - Clients connect to `port`, and the program listens on `targetPort`. Here, that is `--tcp=80:5678`.
 
   # This request has a path of its own, so that it does not count as the student's visit.
