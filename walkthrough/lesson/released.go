@@ -61,6 +61,7 @@ var releasedIdentities = map[string]string{
 var corrections = map[string]string{
 	"9bd3557b47a028832a7497d4e9e2d8cc": "ccfcec5425e243432f864cf2959f689b", // 1 rejects a CronJob
 	"67bfed38173ecb3445bfd615021e0aa4": "472cbae8aeb4bbb2721c04f38fc626cd", // 10 ends a step with generations
+	"366a159c394d6ce205c1259ec83ff5a0": "27e4c4973277ca2e387f487626fd7620", // 19 rejects a probe that cannot start
 	"bc2b79240fe1eb04f41bc89936a3e93a": "47336c945478203704cb1c761a2cde26", // 23 ends a step with the HPA's behavior
 	"bcfb710f041f94436a790943a8175d53": "8586c3b07c78996c8b165d64fadc2ba4", // 30 ends a step with crictl
 	"fe112042d65c3a74b52962dbb2c3d575": "38fdd73e3cf0b28241631ea377d5ed46", // 32 rejects a copied snapshot
