@@ -138,7 +138,7 @@ func TestGradeDownload(t *testing.T) {
 	write(t, "class.csv", fmt.Appendf(nil, roster, ""), nil)
 	write(t, "class-graded.csv", []byte("mine"), nil)
 	out, log := runLab(t, 0, "grade", folder, "moodle.zip", "--roster=class.csv", "--csv")
-	contains(t, out, "routes to heron,", "labels of the otter pods", `"Li, Zoë",1.5,0,1.5,,,moodle.zip/`+zoe+"/z.gz,4,",
+	contains(t, out, "routes to heron,", "to otter: endpoints: none. Compare", `"Li, Zoë",1.5,0,1.5,,,moodle.zip/`+zoe+"/z.gz,4,",
 		"ada,1.5,0,1.5,,ada,moodle.zip/Bob K")
 	contains(t, log, "ada.handin: superseded", "notes.txt: not a submission", "uploaded by Bob K", "found\n  Eve M")
 	if got := readFile(t, "class-graded-2.csv"); got != fmt.Sprintf(roster, "1,5") {
