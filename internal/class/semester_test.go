@@ -30,6 +30,8 @@ type ledger struct {
 	extended map[pair]int
 	points   map[pair]int
 	happened map[string]int
+
+	editedOnPage bool
 }
 
 type task struct {
@@ -213,8 +215,11 @@ func (l *ledger) staffActs() {
 		l.breaks[week] = !l.breaks[week]
 		file := l.reschedule(fmt.Sprint("day ", l.today))
 		l.happened["edit"]++
-		if action == 3 {
+		if action == 3 || l.editedOnPage { // a restart would not load a file over the page's edits
 			l.must("POST schedule?timeZone=America/New_York&start="+dateOf(0), file)
+		}
+		l.editedOnPage = action == 3
+		if l.editedOnPage {
 			return
 		}
 		check(l.t, os.WriteFile("plan.yaml", []byte(file), 0o600))
