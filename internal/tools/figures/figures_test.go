@@ -88,6 +88,9 @@ func TestEditedFiguresAreFoundAndEditedProseIsNot(t *testing.T) {
 	for _, path := range append(paths, "README.md", filepath.Join("docs", figures.ChartFile)) {
 		page := read(t, path)
 		for _, block := range generated.FindAllStringIndex(page, -1) {
+			if strings.HasPrefix(page[block[0]:], "<!-- begin schedule") { // internal/syllabus checks these
+				continue
+			}
 			digits := digit.FindAllStringIndex(page[block[0]:block[1]], -1)
 			order := random.Perm(len(digits))
 			if !*everyDigit {
