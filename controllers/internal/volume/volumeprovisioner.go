@@ -35,8 +35,10 @@ type RemoveVolume func(handle string) error
 // LocalProvisioners are the defaults of kind and k3s, minikube, Docker Desktop and MicroK8s, which courses name in
 // their classes. They cannot run in simulated pods.
 var LocalProvisioners = []string{
-	"rancher.io/local-path", "k8s.io/minikube-hostpath", "docker.io/hostpath", "microk8s.io/hostpath",
+	"rancher.io/local-path", minikubeProvisioner, "docker.io/hostpath", "microk8s.io/hostpath",
 }
+
+const minikubeProvisioner = "k8s.io/minikube-hostpath"
 
 // provisioner lists the names that the controller answers to.
 type provisioner []string
@@ -101,7 +103,7 @@ func (p provisioner) provision(s *reconcile.Step, c *corev1.PersistentVolumeClai
 	if class == nil || !slices.Contains(p, class.Provisioner) {
 		return // the binder tells
 	}
-	if what := unprovidable(&c.Spec); what != "" {
+	if what := unprovidable(&c.Spec, class.Provisioner); what != "" {
 		message := fmt.Sprintf("failed to provision volume with StorageClass %q: %s", name, what)
 		s.Record(corev1.EventTypeWarning, "ProvisioningFailed", message)
 		return
@@ -131,11 +133,11 @@ func (p provisioner) provision(s *reconcile.Step, c *corev1.PersistentVolumeClai
 }
 
 // unprovidable names what a claim asks for that no volume of ours has.
-func unprovidable(s *corev1.PersistentVolumeClaimSpec) string {
+func unprovidable(s *corev1.PersistentVolumeClaimSpec, provisioner string) string {
 	switch {
 	case s.VolumeMode != nil && *s.VolumeMode == corev1.PersistentVolumeBlock:
 		return "raw block volumes are not supported"
-	case s.Selector != nil:
+	case s.Selector != nil && provisioner != minikubeProvisioner: // which ignores it
 		return "claim Selector is not supported"
 	case s.DataSource != nil || s.DataSourceRef != nil:
 		return "data sources are not supported"
