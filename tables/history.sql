@@ -30,5 +30,5 @@ SELECT
   kv.key, -- the object's key, which is faster to filter by than object
   kv.id, -- kv.id of the change, to join with kv or a NAME_row view
   r.cause_inferred, -- 1 if the cause is a guess, as it is for outside controllers
-  {{reason r}} AS cause_reason -- schedule, deadline, metrics or container exited if that prompted the write; else NULL
+  {{reason r}} AS cause_reason -- what prompted it: schedule, deadline, metrics, probe, retry, container exited or NULL
 FROM kv LEFT JOIN request AS r ON r.id = kv.request_id;

@@ -26,7 +26,7 @@ SELECT
   r.revision, -- the revision of this step's write
   l.key, -- the key of the object that is explained
   r.cause_inferred, -- 1 if the link to the next step is inferred
-  {{reason r}} AS cause_reason -- schedule, deadline, metrics or container exited if that prompted the write; else NULL
+  {{reason r}} AS cause_reason -- what prompted it: schedule, deadline, metrics, probe, retry, container exited or NULL
 FROM resource AS p JOIN live AS l
   -- says nothing new, but lets SQLite make the key of resource, namespace and name
   ON l.api_group = p.api_group AND l.resource = p.resource

@@ -24,7 +24,7 @@ SELECT
   r.revision, -- the revision of this step's write
   last.key, -- the key of the object that is explained
   r.cause_inferred, -- 1 if the link to the next step is inferred
-  {{reason r}} AS cause_reason -- schedule, deadline, metrics or container exited if that prompted the write; else NULL
+  {{reason r}} AS cause_reason -- what prompted it: schedule, deadline, metrics, probe, retry, container exited or NULL
 FROM kv AS last
 CROSS JOIN resource AS p ON p.prefix = (
     SELECT max(prefix) FROM resource WHERE prefix < last.key AND prefix = substr(last.key, 1, length(prefix)))

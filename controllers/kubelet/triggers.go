@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -47,8 +48,29 @@ func reasonForStatus(pod *corev1.Pod, status *corev1.PodStatus) string {
 		return reconcile.Deadline
 	case exitsAndRestarts(status) > exitsAndRestarts(&pod.Status):
 		return reconcile.ContainerExited
+	case probeChanged(pod.Spec.Containers, pod.Status.ContainerStatuses, status.ContainerStatuses),
+		probeChanged(pod.Spec.InitContainers, pod.Status.InitContainerStatuses, status.InitContainerStatuses):
+		return reconcile.Probe
 	}
 	return ""
+}
+
+// probeChanged reports whether a probe has a new result for a container that keeps running.
+func probeChanged(containers []corev1.Container, was, now []corev1.ContainerStatus) bool {
+	for i := range containers {
+		c := &containers[i]
+		isRunning := func(s corev1.ContainerStatus) bool { return s.Name == c.Name && s.State.Running != nil }
+		before := slices.IndexFunc(was, isRunning)
+		after := slices.IndexFunc(now, isRunning)
+		if before < 0 || after < 0 {
+			continue
+		}
+		if c.ReadinessProbe != nil && was[before].Ready != now[after].Ready ||
+			c.StartupProbe != nil && !ptr.Equal(was[before].Started, now[after].Started) {
+			return true
+		}
+	}
+	return false
 }
 
 // exitsAndRestarts grows when a container exits, when it backs off, and when it is restarted.

@@ -16,6 +16,8 @@ const (
 	Metrics         = "metrics"
 	Deadline        = "deadline"
 	ContainerExited = "container exited"
+	Probe           = "probe"
+	Retry           = "retry" // of a write that the server rejected
 )
 
 // A delay is one call of RequeueAt. Later steps that ask for the same time leave its cause alone.

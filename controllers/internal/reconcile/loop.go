@@ -176,13 +176,13 @@ func (l *loop) act(ctx context.Context, keys []Key) error {
 	}
 	if err != nil {
 		for _, k := range keys {
-			l.fail(k, transient, began)
+			l.fail(k, failure{kind: transient}, began)
 		}
 		return err
 	}
 	failed := l.submit(ctx, out.Writes)
 	for _, k := range out.panicked {
-		failed[k] = transient
+		failed[k] = failure{kind: transient}
 	}
 	for _, k := range out.unplanned {
 		l.isDue[k] = true
@@ -193,8 +193,8 @@ func (l *loop) act(ctx context.Context, keys []Key) error {
 			l.candidatesOf(k).significant = sqlstore.Cause{}
 		}
 	}
-	for k, kind := range failed {
-		l.fail(k, kind, began)
+	for k, attempt := range failed {
+		l.fail(k, attempt, began)
 	}
 	for _, k := range out.postponed {
 		l.postponed[k] = true

@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"net/http"
@@ -45,13 +46,22 @@ func kindOfFailure(err error) failureKind {
 	return transient
 }
 
+// A writeClass recognizes the retry of a write, whose object may have another generated name.
+type writeClass struct {
+	verb                  Verb
+	resource, subresource string
+}
+
+func classOf(w *Write) writeClass { return writeClass{w.Verb, w.Resource.Resource, w.Subresource} }
+
 // A failure describes the consecutive failed attempts of a key.
 type failure struct {
 	kind     failureKind
-	count    int   // without early retries
-	revision int64 // of the store, when the last attempt began
-	held     bool  // see Runner.BackOff
-	early    bool  // the attempt that is due is an early retry
+	rejected writeClass // of the last write that the server rejected, for a cause other than a race
+	count    int        // without early retries
+	revision int64      // of the store, when the last attempt began
+	held     bool       // see Runner.BackOff
+	early    bool       // the attempt that is due is an early retry
 
 	// overtaken counts the consecutive early retries during which the store changed. An attempt that writes something
 	// before it fails would otherwise justify the next one forever.
@@ -80,9 +90,10 @@ func (f failure) retriesEarly(scope retryScope) bool {
 func (f failure) backoff() time.Duration { return min(maxBackoff, firstBackoff<<min(f.count-1, 20)) }
 
 // fail records a failed attempt that began at revision, and puts the key into back-off.
-func (l *loop) fail(k Key, kind failureKind, revision int64) {
+func (l *loop) fail(k Key, attempt failure, revision int64) {
 	last := l.failures[k]
-	next := failure{kind: kind, count: last.count, revision: revision, held: last.held}
+	next := failure{kind: attempt.kind, count: last.count, revision: revision, held: last.held}
+	next.rejected = cmp.Or(attempt.rejected, last.rejected)
 	if !last.early {
 		next.count++
 	} else if l.r.cfg.Store.Revision() > revision {

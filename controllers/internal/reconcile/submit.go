@@ -28,15 +28,15 @@ const controllerManager = "kube-controller-manager"
 type lane struct {
 	l      *loop
 	key    Key
-	early  bool // see failure.early
+	last   failure // of the previous attempt
 	mu     sync.Mutex
 	failed bool
-	kind   failureKind
+	result failure
 	own    []int64 // revisions that were written
 }
 
 // submit runs writes, and says which keys failed.
-func (l *loop) submit(ctx context.Context, writes []Write) map[Key]failureKind {
+func (l *loop) submit(ctx context.Context, writes []Write) map[Key]failure {
 	var order []Key
 	byKey := map[Key][]Write{}
 	for _, w := range writes {
@@ -48,13 +48,13 @@ func (l *loop) submit(ctx context.Context, writes []Write) map[Key]failureKind {
 	lanes := make([]*lane, len(order))
 	inParallel(l.r.cfg.Parallel, len(order), func(i int) {
 		k := order[i]
-		lanes[i] = &lane{l: l, key: k, early: l.failures[k].early}
+		lanes[i] = &lane{l: l, key: k, last: l.failures[k]}
 		lanes[i].run(ctx, byKey[k])
 	})
-	failed := map[Key]failureKind{}
+	failed := map[Key]failure{}
 	for _, a := range lanes {
 		if a.failed {
-			failed[a.key] = a.kind
+			failed[a.key] = a.result
 		}
 		for _, rev := range a.own {
 			l.own[rev] = true
@@ -113,26 +113,33 @@ func (a *lane) one(ctx context.Context, w *Write) {
 		a.l.r.recorder.record(w)
 		return
 	}
+	cause := w.Cause
+	if classOf(w) == a.last.rejected {
+		w.Cause.Reason = Retry
+	}
 	obj, err := a.call(ctx, w)
 	switch {
 	case err == nil:
 		a.wrote(revisionOf(obj))
 		if w.Done != nil {
-			a.follow(ctx, w.Cause, w.Done(obj))
+			a.follow(ctx, cause, w.Done(obj))
 		}
 	case w.Ignore != nil && w.Ignore(err):
 	default:
 		a.mu.Lock()
 		a.failed = true
-		a.kind = kindOfFailure(err)
+		a.result.kind = kindOfFailure(err)
+		if a.result.kind != transient && !Gone(err) {
+			a.result.rejected = classOf(w)
+		}
 		a.mu.Unlock()
-		if a.early {
+		if a.last.early {
 			return
 		}
 		a.l.r.cfg.Logger.Log(ctx, failureLevel(ctx, err), "write failed", "controller", a.l.c.Name, "verb", w.Verb,
 			"resource", w.Resource, "subresource", w.Subresource, "namespace", w.Namespace, "name", w.Name, "error", err)
 		if w.Failed != nil {
-			a.follow(ctx, w.Cause, w.Failed(err))
+			a.follow(ctx, cause, w.Failed(err))
 		}
 	}
 }
