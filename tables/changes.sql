@@ -4,7 +4,7 @@
 --
 -- One row is one field that differs between a row of kv and the one that it replaced; was is NULL for a new field, now for one
 -- that is gone. A value that is no JSON, which only etcd's clients write, is one field without a name.
--- JSON's null is the text null. Lists are compared by position.
+-- JSON's null is the text null. Lists are compared by position, so reordered conditions look like changed types.
 -- Try: SELECT * FROM changes WHERE object = 'deployments/default/web'; with key = '/registry/deployments/default/web' it is an index
 -- look-up, and so are the newest: SELECT * FROM changes ORDER BY revision DESC LIMIT 10.
 --

@@ -51,7 +51,11 @@ func (p *Page) compare(ctx context.Context, before, after int64) ([]field, error
 	}
 	fields := []field{}
 	for _, f := range changed {
-		fields = append(fields, field{unnumber(f.Path), unnumber(f.Was), unnumber(f.Now)})
+		shown := append(field{f.Path, f.Was, f.Now}, f.Lines()...)
+		for i, text := range shown {
+			shown[i] = unnumber(text)
+		}
+		fields = append(fields, shown)
 	}
 	return fields, nil
 }

@@ -25,6 +25,8 @@ type picture struct {
 	Writers   []int    `json:"writers"` // of each row, as an index of Who
 	Who       []string `json:"who"`
 	Lines     []line   `json:"lines"`
+
+	Aftermath string `json:"aftermath,omitempty"` // see [ripple.Ripple.Aftermath]
 }
 
 type line struct {
@@ -89,6 +91,9 @@ func (p *Page) picture(ctx context.Context, origin int64) (*picture, error) {
 	out := &picture{Origin: origin, Title: r.Title, User: rows[0].User, By: r.By, Lines: []line{}}
 	if rows[0].Step > 0 {
 		out.Title = "compacted command"
+	}
+	if out.Aftermath, err = r.Aftermath(ctx, p.store.Reader()); err != nil {
+		return nil, err
 	}
 	index := map[*ripple.Line]int{}
 	for i, l := range r.Lines {

@@ -42,8 +42,8 @@ type cause struct {
 	Lane     string `json:"lane"`
 }
 
-// field is a path, what it was and what it became.
-type field [3]string
+// field is a path, what it was and what it became, followed by any [ripple.Field.Lines].
+type field []string
 
 func (p *Page) row(ctx context.Context, req *http.Request) (any, error) {
 	id, err := number(req, "id")

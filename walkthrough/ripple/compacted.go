@@ -19,7 +19,8 @@ func (r *Ripple) heading(ctx context.Context, db sqlx.QueryerContext, width int)
 		return "", fmt.Errorf("read where the history begins: %w", err)
 	}
 	if r.began >= compacted {
-		return r.headline(width), nil
+		aftermath, err := r.Aftermath(ctx, db)
+		return r.headline(aftermath, width), err
 	}
 	var requests []Row
 	err := sqlx.SelectContext(ctx, db, &requests,

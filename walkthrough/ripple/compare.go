@@ -18,9 +18,10 @@ type Field struct {
 	// tell the two apart. {...} and [...] stand for contents that the following fields list.
 	Was, Now string
 
-	whole    string // the path of the outermost map or list element that was added or removed with it, if any
-	isDetail bool   // it adds nothing to a summary
-	isMove   bool
+	whole     string // the path of the outermost map or list element that was added or removed with it, if any
+	briefPath string // see withoutOnlyItems
+	isDetail  bool   // it adds nothing to a summary
+	isMove    bool
 }
 
 // wholeValue is the path of a value that has no fields.
@@ -32,14 +33,19 @@ func Compare(was, now []byte) (fields []Field) {
 	if fields := CompareReadability(was, now); fields != nil {
 		return fields
 	}
-	was, now = shortenCiphertexts(was, now)
+	return compareJSON(shortenCiphertexts(was, now))
+}
+
+func compareJSON(was, now []byte) (fields []Field) {
 	before := fielddiff.Decode(was)
 	after := fielddiff.Decode(now)
 	if (before == nil || after == nil) && len(was) > 0 && len(now) > 0 && !bytes.Equal(was, now) {
 		return []Field{{Path: wholeValue, Was: count(len(was), "byte"), Now: count(len(now), "other byte"), isDetail: true}}
 	}
 	for _, c := range fielddiff.Compare(before, after, fielddiff.Options{Leaves: true}) {
-		fields = append(fields, fieldOf(c))
+		f := fieldOf(c)
+		f.briefPath = withoutOnlyItems(c.Path, before, after).String()
+		fields = append(fields, f)
 	}
 	slices.SortStableFunc(fields, func(a, b Field) int { return strings.Compare(a.Path, b.Path) })
 	return fields

@@ -52,7 +52,9 @@ func printDiff(ctx context.Context, db sqlx.QueryerContext, a, b int64, resource
 		default:
 			fmt.Fprintf(out, "%s\n", o.Object)
 			for _, f := range fields {
-				fmt.Fprintln(out, screen.Plain(fmt.Sprintf("  %s: %s → %s", f.Path, orNone(f.Was), orNone(f.Now))))
+				for _, line := range f.format() {
+					fmt.Fprintln(out, "  "+screen.Plain(line))
+				}
 			}
 		}
 		differ++

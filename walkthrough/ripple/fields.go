@@ -3,10 +3,14 @@ package ripple
 // Summaries of the fields that [Compare] returns.
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/internal/encryption"
+	"kuberow/internal/redact"
 )
 
 // bookkeeping are fields that change with every other one, or say nothing to a person.
@@ -109,29 +113,26 @@ var incidental = regexp.MustCompile(`^status\..*(Time|\]\.(message|reason|type|o
 // number is the place of an element that has no name: it says little.
 var number = regexp.MustCompile(`\[\d+\]$`)
 
-// element is a path into a list: what the list is called, and the element, without the position of a repeated key.
-var element = regexp.MustCompile(`(\w+)\[([^\[\]]+?)(?:#\d+)?\][^\[\]]*$`)
+// element divides a path that ends in brackets into the list or map and the key, without the position of a repeated key.
+var element = regexp.MustCompile(`^(.*)\[([^\[\]]+?)(?:#\d+)?\]$`)
 
-// words names the field by its last part: replicas 2 → 5.
+var conditionStatus = regexp.MustCompile(`conditions\[[^]]*\]\.status$`)
+
+// words names the field and its values: replicas 2 → 5.
 // What was added or removed is named as a whole: taints + dedicated.
 func (f Field) words() (long, short string) {
-	name := f.Path[strings.LastIndexByte(f.Path, '.')+1:]
-	in := element.FindStringSubmatch(f.Path)
-	// An environment variable and a condition are known by their names, and true is text in them.
-	condition := in != nil && in[1] == "conditions" && strings.HasSuffix(f.Path, "].status")
-	named := condition || in != nil && strings.HasSuffix(f.Path, "].value")
-	if named || in != nil && strings.HasSuffix(f.Path, "]") { // a label has dots in it
-		name = in[2]
-	}
-	if in != nil && number.MatchString(f.Path) {
-		name = in[1]
-	}
+	name := fieldName(cmp.Or(f.briefPath, f.Path))
+	condition := conditionStatus.MatchString(f.Path)
+	isText := condition || strings.HasSuffix(f.Path, "].value") // even if it is true
+	isHidden := strings.Contains(f.Was+f.Now, redact.Hidden)
+	original := f
 	f.Was, f.Now = brief(f.Was), brief(f.Now)
-	switch spec := strings.HasPrefix(f.Path, "spec.") && !named; {
-	case f.isMove && in != nil:
-		return in[1] + " reordered", in[1] + " reordered"
+	switch spec := strings.HasPrefix(f.Path, "spec.") && !isText; {
+	case f.isMove:
+		name = fieldName(element.ReplaceAllString(f.briefPath, "$1"))
+		return name + " reordered", name + " reordered"
 	case f.whole != "" && !condition:
-		return f.wholeWords(name)
+		return f.wholeWords()
 	case keyPrefix.MatchString(f.Was) && keyPrefix.MatchString(f.Now): // any write changes a ciphertext
 		return name + " encrypted again (not compared)", name + " not compared"
 	case f.Was == notEncrypted && keyPrefix.MatchString(f.Now):
@@ -142,12 +143,16 @@ func (f Field) words() (long, short string) {
 		return name, name
 	case spec && f.Was == "true" && (f.Now == "" || f.Now == "false") && slices.Contains(switches, f.Path):
 		return "no longer " + name, "not " + name
+	case f.Was == "" && isHidden:
+		return name + " added", name + " added"
 	case f.Was == "":
 		return name + " " + f.Now, name + " " + f.Now
 	case f.Now == "":
 		return name + " removed", name + " removed"
-	case f.Was == longText || f.Now == longText:
+	case isHidden:
 		return name + " changed", name + " changed"
+	case f.Was == longText || f.Now == longText:
+		return name + " " + original.editedLine(), name + " changed"
 	}
 	return name + " " + f.Was + " → " + f.Now, name + " " + f.Now
 }
@@ -159,28 +164,46 @@ const longText = "(text)"
 
 // brief replaces a value that would drown a summary, such as a script or a configuration file.
 func brief(value string) string {
-	if strings.Contains(strings.TrimSpace(value), "\n") {
+	if isMultiline(value) {
 		return longText
 	}
 	return value
 }
 
-// wholeWords describes the map or list element that was added or removed with the field, whose own name is given.
-func (f Field) wholeWords(name string) (long, short string) {
+// wholeWords describes the map or list element that was added or removed with the field.
+func (f Field) wholeWords() (long, short string) {
 	sign, verb, value := " + ", " added", f.Now
 	if f.Now == "" {
 		sign, verb, value = " − ", " removed", f.Was
 	}
-	in := element.FindStringSubmatch(f.whole)
-	switch {
-	case in == nil || !strings.HasSuffix(f.whole, "]"):
-		long = f.whole[strings.LastIndexByte(f.whole, '.')+1:] + verb
-	case !number.MatchString(f.whole):
-		return in[1] + sign + in[2], in[1] + sign + in[2][strings.LastIndexByte(in[2], '/')+1:]
-	case f.Path == f.whole || number.MatchString(f.Path): // an element without a name is known by its content
-		long = in[1] + sign + value
-	default:
-		long = in[1] + sign + name + " " + value
+	inner := strings.TrimPrefix(f.Path, f.whole)
+	whole := strings.TrimSuffix(f.briefPath, inner)
+	in := element.FindStringSubmatch(whole)
+	if in == nil {
+		return fieldName(whole) + verb, fieldName(whole) + verb
 	}
+	list := fieldName(in[1]) + sign
+	if !number.MatchString(whole) {
+		return list + in[2], list + in[2][strings.LastIndexByte(in[2], '/')+1:]
+	}
+	// An element without a name is known by its content.
+	inner = strings.TrimPrefix(fieldName(position.ReplaceAllString(inner, "")), ".")
+	long = list + strings.TrimSpace(inner+" "+value)
 	return long, long
+}
+
+var position = regexp.MustCompile(`\[\d+\]`)
+
+// hideSecrets replaces the values of Secrets with numbered placeholders, so that those which changed still differ.
+// Compare shows nothing of a Secret that is encrypted in either version.
+func hideSecrets(key string, was, now []byte) (hiddenWas, hiddenNow []byte) {
+	if encryption.IsCiphertext(was) || encryption.IsCiphertext(now) {
+		return was, now
+	}
+	numbers := map[string]int{}
+	hide := func(value string) string {
+		numbers[value] = cmp.Or(numbers[value], len(numbers)+1)
+		return fmt.Sprintf("%s#%d", redact.Hidden, numbers[value])
+	}
+	return redact.ValueFunc(key, was, hide), redact.ValueFunc(key, now, hide)
 }

@@ -31,7 +31,7 @@ type Line struct {
 	Row           // the first of them
 	Up    *Line   // whom it answers; nil for what nobody caused
 	Rows  []int64 // kv.ids
-	Were  []int64 // kv.ids of what each object was before, and before the steps that the row stands for
+	Were  []int64 // kv.ids of what each object was before, and before the steps that had the same cause
 	Lane  string  // the column of its writer
 	News  bool    // status that flows back; everything else makes or changes things
 	Named bool    // other objects of its kind have lines, too
@@ -152,8 +152,10 @@ func (r *Ripple) addLine(first *Row, up *Line, after time.Duration) *Line {
 // join adds a row to a line, with the hidden steps that led to it.
 func (r *Ripple) join(l *Line, row *Row, steps []*Row) {
 	was := row.PrevID
-	if len(steps) > 0 && row.Scaled == 0 {
-		was = steps[0].PrevID
+	for _, step := range slices.Backward(steps) { // the line describes only the changes that its cause explains
+		if step.ID == was && step.Cause == row.Cause && row.Scaled == 0 {
+			was = step.PrevID
+		}
 	}
 	l.Rows, l.Were = append(l.Rows, row.ID), append(l.Were, was)
 	l.span, l.updates = row.time().Sub(l.time()), max(l.updates, len(steps)+1)

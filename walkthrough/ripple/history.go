@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -124,11 +125,30 @@ func PrintChanges(ctx context.Context, db sqlx.QueryerContext, rows []Row, f For
 		}
 		for _, field := range fields {
 			if f.Fields {
-				table[i].Below = append(table[i].Below, field.line(f.Width))
+				table[i].Below = append(table[i].Below, field.below(f.Width)...)
 			}
 		}
 	}
 	return screen.Table(out, f.Width, table)
+}
+
+// below returns the lines of a field in history. Those of a text are wrapped, because a cut could hide the difference.
+func (f *Field) below(width int) (shown []string) {
+	lines := f.format()
+	if len(lines) == 1 {
+		return []string{f.line(width)}
+	}
+	const indent = "      "
+	room := math.MaxInt32
+	if width > 0 {
+		room = max(width-len(indent), 1)
+	}
+	for _, line := range lines {
+		for part := range slices.Chunk([]rune(screen.Plain(line)), room) {
+			shown = append(shown, indent+string(part))
+		}
+	}
+	return shown
 }
 
 // line has both values, and cuts both where it would be too wide.
@@ -236,5 +256,5 @@ func (r *Row) what(ctx context.Context, db sqlx.QueryerContext) (string, []Field
 	if i := slices.IndexFunc(fields, func(f Field) bool { return f.Path == "spec.nodeName" }); word == "scheduled" && i >= 0 {
 		return "on " + fields[i].Now, fields, nil
 	}
-	return cmp.Or(gistOf(fields).long(mostWords), word), fields, nil
+	return cmp.Or(gistOf(Compare(hideSecrets(r.Key, was, now))).long(mostWords), word), fields, nil
 }

@@ -115,17 +115,17 @@ func TestChangeIsNamedByWhatMatters(t *testing.T) {
 			`"spec":{"egress":[{"to":[{"podSelector":{}}]}]}`,
 			`"spec":{"egress":[{"to":[{"podSelector":{}}]},
 				{"ports":[{"port":53,"protocol":"UDP"},{"port":53,"protocol":"TCP"}],"to":[{"namespaceSelector":{}}]}]}`,
-			"egress + port 53",
+			"egress + ports.port 53",
 		},
 		{`"spec":{"args":["a"]}`, `"spec":{"args":["a","--fast"]}`, "args + --fast"},
-		{`"spec":{"command":["sh","a\nb"]}`, `"spec":{"command":["sh","a\nc"]}`, "command changed"},
+		{`"spec":{"command":["sh","a\nb"]}`, `"spec":{"command":["sh","a\nc"]}`, "command[1] line 2: b → c"},
 		{`"spec":{}`, `"spec":{"taints":[{"key":"gpu","effect":"NoSchedule"}]}`, "taints + gpu"},
 		{`"spec":{}`, `"spec":{},"data":{"a":"1","b":"2"}`, "a 1, b 2"},
 		{`"metadata":{"name":"a"}`, `"metadata":{"name":"a","labels":{"a.test/tier":"db"}}`, "labels + a.test/tier"},
 		{
 			`"status":{"conditions":[{"type":"Ready","status":"False","lastTransitionTime":"1"}]}`,
 			`"status":{"conditions":[{"type":"Ready","status":"True","lastTransitionTime":"2"}]}`,
-			"Ready False → True, lastTransitionTime 1 → 2",
+			"Ready False → True, Ready.lastTransitionTime 1 → 2",
 		},
 	} {
 		w := newWritten(t)

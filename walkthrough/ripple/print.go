@@ -1,6 +1,7 @@
 package ripple
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -97,17 +98,23 @@ func leftOut(lines, room int) (from, to int) {
 }
 
 // headline is the answer to "what did my line do?"; the lines are its proof.
-func (r *Ripple) headline(width int) string {
-	answer := "No controller reacted."
+func (r *Ripple) headline(aftermath string, width int) string {
+	if aftermath != "" {
+		aftermath = strings.ToUpper(aftermath[:1]) + aftermath[1:] + "."
+	}
+	answer := cmp.Or(aftermath, "No controller reacted.")
 	if n := len(r.Others); n > 0 {
 		answer = fmt.Sprintf("%s wrote %d. %s wrote %d more in %s.", capital(r.By), r.Yours, capital(others(n)), r.Rows-r.Yours, took(r.Took))
+		answer = strings.TrimSpace(answer + " " + aftermath)
 	}
 	return screen.Wrap(fmt.Sprintf("One %s, %s.", r.Title, count(r.Rows, "row")), "", width) + "\n" + screen.Wrap(answer, "", width)
 }
 
 // Sentence is the summary in one line: One kubectl apply, 34 rows: you wrote 4, five components wrote 30 more in 213 ms.
-func (r *Ripple) Sentence() string {
-	answer := "no controller reacted"
+func (r *Ripple) Sentence() string { return r.sentence("") }
+
+func (r *Ripple) sentence(aftermath string) string {
+	answer := cmp.Or(aftermath, "no controller reacted")
 	if n := len(r.Others); n > 0 {
 		answer = fmt.Sprintf("%s wrote %d, %s wrote %d more in %s", r.By, r.Yours, others(n), r.Rows-r.Yours, took(r.Took))
 	}

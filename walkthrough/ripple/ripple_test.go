@@ -129,7 +129,7 @@ func TestOneApplyMayChangeSeveralFields(t *testing.T) {
 		t.Fatal(err)
 	}
 	for width, want := range map[int]string{
-		0:  "Deployment web replicas 2 → 3, image nginx:1 → nginx:2, tier front",
+		0:  "Deployment web replicas 2 → 3, image nginx:1 → nginx:2, labels.tier front",
 		35: "web replicas 2 → 3 and 2 more",
 		25: "web replicas 3 and 2 more",
 		16: "3 fields changed",

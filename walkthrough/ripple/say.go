@@ -201,7 +201,37 @@ func (l *Line) newProgress(was, now []byte) string {
 	if !isCount && (len(was) == 0 || text == l.progress(was)) {
 		return ""
 	}
+	if isCount && strings.HasPrefix(l.Kind, "Endpoint") && text == l.progress(was) {
+		old := readyAddresses(was)
+		added := slices.DeleteFunc(readyAddresses(now), func(a string) bool { return slices.Contains(old, a) })
+		if len(added) > 0 {
+			return fmt.Sprintf("%s, %d replaced", text, len(added))
+		}
+	}
 	return text
+}
+
+// readyAddresses reads an Endpoints or an EndpointSlice.
+func readyAddresses(value []byte) (ready []string) {
+	var o struct {
+		Endpoints []struct {
+			Addresses  []string
+			Conditions struct{ Ready *bool }
+		}
+		Subsets []struct{ Addresses []struct{ IP string } }
+	}
+	_ = json.Unmarshal(value, &o) // progress has decoded it
+	for _, e := range o.Endpoints {
+		if e.Conditions.Ready == nil || *e.Conditions.Ready {
+			ready = append(ready, strings.Join(e.Addresses, ","))
+		}
+	}
+	for _, s := range o.Subsets {
+		for _, address := range s.Addresses {
+			ready = append(ready, address.IP)
+		}
+	}
+	return ready
 }
 
 // progress is what an object says that tells of others: "2 of 3 ready"; "" for one that does not.
@@ -215,8 +245,6 @@ func (l *Line) progress(now []byte) string {
 			Conditions                          []struct{ Type, Status, Reason string }
 			Active                              any
 		}
-		Endpoints []struct{ Conditions struct{ Ready *bool } }
-		Subsets   []struct{ Addresses []any }
 	}
 	if err := json.Unmarshal(now, &o); err != nil || !l.News {
 		return ""
@@ -260,16 +288,7 @@ func (l *Line) progress(now []byte) string {
 	case "Node":
 		return map[bool]string{true: "Ready", false: "NotReady"}[is("Ready")]
 	case "Endpoints", "EndpointSlice":
-		ready := 0
-		for _, e := range o.Endpoints {
-			if e.Conditions.Ready == nil || *e.Conditions.Ready {
-				ready++
-			}
-		}
-		for _, s := range o.Subsets {
-			ready += len(s.Addresses)
-		}
-		return count(ready, "address")
+		return count(len(readyAddresses(now)), "address")
 	}
 	return o.Status.Phase
 }

@@ -46,5 +46,7 @@ func Summary(ctx context.Context, db sqlx.QueryerContext, origin int64) (string,
 		}
 	}
 	r.nameRun(&first.Row, first.Step == 0 && first.Requests > 1)
-	return r.Sentence(), nil
+	r.Origin = origin
+	aftermath, err := r.Aftermath(ctx, db)
+	return r.sentence(aftermath), err
 }

@@ -15,6 +15,7 @@ const noticeableWait = time.Second
 func visible(rows []Row) []bool {
 	drawn := outcomes(rows)
 	markLastingEndpoints(rows, drawn)
+	markLostReadiness(rows, drawn)
 	causes := map[int64]bool{} // by revision
 	for i := range slices.Backward(rows) {
 		r := &rows[i]
@@ -89,6 +90,24 @@ func markLastingEndpoints(rows []Row, marked []bool) {
 			done[r.Key] = true
 		}
 		previous[r.Key] = i
+	}
+}
+
+// markLostReadiness marks the first time that each pod failed a probe after being ready, and that it was ready.
+func markLostReadiness(rows []Row, marked []bool) {
+	becameReady := map[string]int{}
+	done := map[string]bool{}
+	for i := range rows {
+		r := &rows[i]
+		first, wasReady := becameReady[r.Key]
+		if r.Ready && !wasReady {
+			becameReady[r.Key] = i
+		}
+		if wasReady && r.Reason == "probe" && !r.Ready && !done[r.Key] {
+			marked[first] = true
+			marked[i] = true
+			done[r.Key] = true
+		}
 	}
 }
 

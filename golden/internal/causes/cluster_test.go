@@ -66,14 +66,14 @@ func (c *cluster) advance(seconds int64) {
 var groups = map[string]string{
 	"pods": "/api/v1", "configmaps": "/api/v1", "jobs": "/apis/batch/v1", "cronjobs": "/apis/batch/v1",
 	"deployments": "/apis/apps/v1", "statefulsets": "/apis/apps/v1", "daemonsets": "/apis/apps/v1",
-	"horizontalpodautoscalers": "/apis/autoscaling/v2",
+	"horizontalpodautoscalers": "/apis/autoscaling/v2", "serviceaccounts": "/api/v1",
 }
 
 // do sends a request in the notation of a workload, as the command with that name.
 func (c *cluster) do(command, namespace, request string) {
 	words := strings.Fields(request)
 	resource, name, _ := strings.Cut(words[1], "/")
-	if resource == "pods" {
+	if resource == "pods" && name != "" {
 		names := query[string](c, `SELECT name FROM live WHERE resource = 'pods' AND namespace = ?
 			ORDER BY create_request_id LIMIT 1 OFFSET ?`, namespace, name)
 		name = append(names, "none")[0]

@@ -121,3 +121,29 @@ func TestWhySaysThatACauseIsCompacted(t *testing.T) {
 	c.expectOutput(``, "compact", query[string](c, `SELECT current_revision FROM store`)[0])
 	c.expectOutput(`deployments/default/w .*compacted`, "why", "pod/"+query[string](c, `SELECT name FROM pods`)[0])
 }
+
+func TestProbeIsAReason(t *testing.T) {
+	c := serve(t)
+	c.do("run", "default", `POST pods {metadata: {name: w}, spec: {containers: [{name: c, image: busybox,
+		command: [sh, -c, "touch /ok; sleep 60; rm /ok; sleep 60; touch /ok; sleep 999"],
+		readinessProbe: {exec: {command: [cat, /ok]}}}]}}`)
+	c.advance(150)
+	c.expectOutput(`Running, ready.*\n.*Running, not ready \(probe\).*\n.*Running, ready \(probe\)`, "ripple")
+}
+
+func TestRepairIsFollowedByARetry(t *testing.T) {
+	c := serve(t)
+	c.do("deploy", "default", create("deployments", `selector: {matchLabels: {app: w}}, template: {
+		metadata: {labels: {app: w}}, spec: {serviceAccountName: w, containers: [{name: c, image: nginx}]}}`))
+	c.advance(20)
+	c.do("repair", "default", "POST serviceaccounts {metadata: {name: w}}")
+	c.expectOutput(`retr(y|ied)`, "ripple")
+	c.advance(70)
+	c.expectOutput(`replicaset-controller retried a failed write`, "ripple")
+	retried := query[string](c, `SELECT object FROM history WHERE cause_reason = 'retry'`)
+	if len(retried) != 1 || !strings.HasPrefix(retried[0], "pods/") {
+		t.Errorf("retried: %q, want only the pod", retried)
+	}
+	c.do("harmless", "default", "POST configmaps {metadata: {name: w}}")
+	c.expectOutput(`No controller reacted`, "ripple")
+}

@@ -69,6 +69,7 @@ function grow(c) {
   if (c.whole) { Object.assign(feed, c, { commands: c.commands || [] }); ripples.clear(); $('#sql').hidden = $('[data-jump=sql]').hidden = !c.asks; }
   else { feed.marks += c.marks; feed.last = c.last; feed.commands.push(...c.commands || []); }
   for (const o of c.origins || []) if (ripples.has(o)) ripples.get(o).old = true;
+  for (const r of ripples.values()) if (r.aftermath && r.who.length === 1) r.old = true;   // the retry joins another ripple
   drawn.strip = null;
   if (!opened) { opened = true; read(); if (!calm && !location.hash && feed.commands.length) return load(feed.commands.at(-1).revision, () => { show(); play(); }); }
   show();
@@ -250,8 +251,10 @@ const revAt = x => (s => Math.min(s.to - 1, Math.max(s.from, s.from + Math.floor
 const copy = (what, text) => `<button class="copy code" data-copy="${esc(text)}"><span>${what}</span>${esc(text)}</button>`;
 const telling = /(replicas|image|nodeName|phase|ready|reason|message|podIP|selector.*|addresses.*)$/i;
 const dull = /^(kind|apiVersion|metadata\.(uid|creationTimestamp|name|namespace|generation|generateName|selfLink|ownerReferences.*|annotations.*))$/;
-const changes = fields => [...fields].sort((a, b) => dull.test(a[0]) - dull.test(b[0]) || telling.test(b[0]) - telling.test(a[0])).map(([path, a, b]) => `<li><span>${esc(path)}</span> `
-  + (a ? `<del>${esc(a)}</del> ` : '') + (b ? `<ins>${esc(b)}</ins>` : '') + '</li>');
+const diffLine = text => (tag => `<${tag}>${esc(text)}</${tag}>`)({ '-': 'del', '+': 'ins' }[text.trimStart()[0]] || 'span');
+const changes = fields => [...fields].sort((a, b) => dull.test(a[0]) - dull.test(b[0]) || telling.test(b[0]) - telling.test(a[0])).map(([path, a, b, ...lines]) => `<li><span>${esc(path)}</span> `
+  + (lines.length ? `<div>${lines.map(diffLine).join('\n')}</div>`
+    : (a ? `<del>${esc(a)}</del> ` : '') + (b ? `<ins>${esc(b)}</ins>` : '')) + '</li>');
 const folded = (list, n = 9) => `<ul class="code diff">${list.slice(0, n).join('')}</ul>` + (list.length > n ? `<details><summary>${list.length - n} more fields</summary><ul class="code diff">${list.slice(n).join('')}</ul></details>` : '');
 const lineOf = id => { const r = drawn.ripple, n = r && id ? upTo(r.ids, id) - 1 : -1; return r?.ids[n] === id ? r?.lineAt[n] : undefined; };
 
@@ -372,7 +375,8 @@ function tell(r, at) {
   const n = upTo(r.revisions, at), yours = upTo(r.mine, n - 1), lanes = r.first.filter((first, w) => first < n && r.who[w] !== 'you').length;
   const you = several() ? r.user : r.by === 'you' ? 'You' : r.by, title = `One <span><code>${esc(r.title)}</code>,</span> <span>${num(n)} ${n === 1 ? 'row' : 'rows'}.</span>`;
   write($('#title'), title);
-  $('#sentence').textContent = `${you} wrote ${num(yours)}. ` + (lanes > 0 ? `${WORDS[lanes] || lanes} ${lanes === 1 ? 'component' : 'components'} wrote ${num(n - yours)} more in ${span(r.times[n - 1])}.` : 'No controller has reacted yet.')
+  $('#sentence').textContent = `${you} wrote ${num(yours)}. ` + (lanes > 0 ? `${WORDS[lanes] || lanes} ${lanes === 1 ? 'component' : 'components'} wrote ${num(n - yours)} more in ${span(r.times[n - 1])}.` : r.aftermath ? '' : 'No controller has reacted yet.')
+    + (r.aftermath ? ` ${r.aftermath[0].toUpperCase()}${r.aftermath.slice(1)}.` : '')
     + (r.lines.some(l => l.inferred && l.rows[0] < n) ? ' Dotted lines are inferred.' : '');
   write($('#query'), copy('sqlite3', `SELECT * FROM request WHERE origin = ${r.origin} ORDER BY revision`));
   document.title = $('#title').textContent;
