@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,6 +38,19 @@ func Parse(name string, raw []byte) ([]Week, error) {
 	return weeks, nil
 }
 
+// parserError matches the errors for which the YAML library counts lines from 0. It names the line where the list or
+// map begins.
+var parserError = regexp.MustCompile(`^yaml: line (\d+): (did not find expected (?:',' or|'-'|key|node|<doc).*)`)
+
+func correctLine(err error) error {
+	match := parserError.FindStringSubmatch(err.Error())
+	if match == nil {
+		return err
+	}
+	line, _ := strconv.Atoi(match[1])
+	return fmt.Errorf("line %d or below: %s", line+1, match[2])
+}
+
 func onlyDocument(text []byte) (root *yaml.Node, err error) {
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	for {
@@ -47,7 +61,7 @@ func onlyDocument(text []byte) (root *yaml.Node, err error) {
 		case errors.Is(err, io.EOF):
 			return root, nil
 		case err != nil:
-			return nil, err
+			return nil, correctLine(err)
 		case resolve(document.Content[0]) == nil:
 		case root != nil:
 			return nil, fmt.Errorf("line %d: a schedule is one YAML document; remove the ---", document.Line)

@@ -56,6 +56,7 @@ func TestMistakesHaveTheirLine(t *testing.T) {
 		{"title: Pods", "title: Pods: basics", "line 3: mapping values"},
 		{"exercises: [", "exercise: [", `line 4: unknown field "exercise"`},
 		{`[1, {name: "drill:7", due: never}]`, "1, 2", "line 4: expected a list"},
+		{"never}]", "never}", "line 4 or below: did not find"},
 		{"- break", "  break", "line 5: a break is an item"},
 		{"- break", "  title", `line 5: the field "title" is repeated`},
 		{"- break", "---\n- break", "line 5: a schedule is one"},
