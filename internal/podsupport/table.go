@@ -65,7 +65,8 @@ var table = []row{
 		fields{"PodSpec": "runtimeClassName"},
 		noted("Both of those names select the engine's default runtime.", rule{
 			outcome: Refused, when: "the handler is not `runc` or `crun`", pod: needsAnotherRuntime,
-			message: "no runtime is configured for the handler of the pod's RuntimeClass; use runc or crun",
+			message: "no runtime is configured for the handler of the pod's RuntimeClass; " +
+				"create the class again with runc or crun",
 		}),
 		except(rule{
 			pod:     hasRuntimeClass,
@@ -124,7 +125,8 @@ var table = []row{
 		noted("If unset, the engine's default profile applies.",
 			rule{
 				outcome: Refused, when: "`Localhost`", container: seccompIs(corev1.SeccompProfileTypeLocalhost),
-				message: "cannot load seccomp profile: virtual nodes have no Localhost profiles; use RuntimeDefault",
+				message: "cannot load seccomp profile: virtual nodes have no Localhost profiles; " +
+					"create the pod again with RuntimeDefault",
 			},
 			rule{
 				outcome: Refused, without: Seccomp, when: "`RuntimeDefault`",
