@@ -92,6 +92,8 @@ type Config struct {
 
 	// SkippedTest, if set, makes simulated test pods end, and is called for each container that could not run.
 	SkippedTest func(description string)
+	// AssumeDownload, if set, selects the hosts on the internet from which init containers download a placeholder.
+	AssumeDownload func(host string) bool
 
 	// For kuberow test.
 	Intercept    traffic.Interceptor
@@ -166,8 +168,8 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 		Nodes: c.Nodes, NodeNames: c.NodeNames, NodePods: c.NodePods, NodeCapacity: c.NodeCapacity, Zones: c.Zones,
 		Isolated: c.Isolated, SeparateNodes: c.SeparateNodes,
 		SystemPods: c.SystemPods, InertPods: c.InertPods, NoProbeDelay: c.NoProbeDelay, Real: c.real,
-		SkippedTest: c.SkippedTest,
-		AddOns:      c.AddOns, HideCauses: c.HideCauses,
+		SkippedTest: c.SkippedTest, AssumeDownload: c.AssumeDownload,
+		AddOns: c.AddOns, HideCauses: c.HideCauses,
 	}
 }
 

@@ -46,7 +46,7 @@ func databaseIn(dir string) string { return filepath.Join(dir, ".kuberow", "clus
 
 // openIsolated starts a cluster that neither its objects nor its commands can reach out of. It continues from the
 // database start, unless that is empty.
-func openIsolated(ctx context.Context, dir, start string) (*play.Desk, error) {
+func openIsolated(ctx context.Context, dir, start string, plan manifests.Plan) (*play.Desk, error) {
 	return play.Open(ctx, play.Options{
 		Dir: dir, Begin: start, PodSimulation: server.SimulateFull, Restricted: true,
 		Config: func(c *server.Config) {
@@ -54,13 +54,14 @@ func openIsolated(ctx context.Context, dir, start string) (*play.Desk, error) {
 			c.Isolated = true
 			c.UnsafeNoFsync = true
 			c.NoHints = true
+			c.AssumeDownload = plan.IsPublicHost
 		},
 	})
 }
 
 // play applies the plan and runs the lab's steps. It leaves the cluster stopped.
 func (t *planTrial) play(ctx context.Context, l *Lab, start, student string) (err error) {
-	d, err := openIsolated(ctx, t.dir, start)
+	d, err := openIsolated(ctx, t.dir, start, t.plan)
 	if err != nil {
 		return err
 	}
@@ -174,6 +175,9 @@ func (t *planTrial) grade(ctx context.Context, l *Lab) error {
 		if strings.Contains(guess.Message, "PostStart") {
 			t.gaps = append(t.gaps, "the postStart hook of "+guess.Container+" did not run")
 		}
+		if strings.HasPrefix(guess.Message, "The download") && t.mayNeedDownload() {
+			t.gaps = append(t.gaps, "the container "+guess.Container+" downloaded only a placeholder")
+		}
 	}
 	if len(t.stuck) > 0 {
 		findings, gaps, err := manifests.Failures(ctx, db)
@@ -185,4 +189,11 @@ func (t *planTrial) grade(ctx context.Context, l *Lab) error {
 	}
 	t.results, err = l.attempt("").grade(ctx, db)
 	return err
+}
+
+// mayNeedDownload reports whether the content of a download can have affected a pod or a step.
+func (t *planTrial) mayNeedDownload() bool {
+	return len(t.stuck) > 0 || slices.ContainsFunc(t.steps, func(s stepResult) bool {
+		return s.Status != 0 || strings.Contains(s.Output, placeholderText)
+	})
 }

@@ -54,7 +54,11 @@ func (t *manifestTask) run(ctx context.Context, l *Lab, v *verdict) error {
 		}
 	}
 	best.mark("the response came from a placeholder, because the server did not run", sawPlaceholder)
-	for _, gap := range slices.Concat(set.Gaps, best.gaps) {
+	gaps := slices.Concat(set.Gaps, best.gaps)
+	for _, other := range trials { // without its gaps, another plan might have been the best
+		gaps = append(gaps, other.gaps...)
+	}
+	for _, gap := range gaps {
 		best.mark(gap, isFailed)
 	}
 	v.Handin.Results = best.results
@@ -135,8 +139,10 @@ func (t *manifestTask) try(ctx context.Context, l *Lab, plan manifests.Plan) (*p
 
 func isFailed(r Result) bool { return !r.Passed }
 
+const placeholderText = "this is a simulated response"
+
 func sawPlaceholder(r Result) bool {
-	return !r.Passed && strings.Contains(r.Seen, "this is a simulated response")
+	return !r.Passed && strings.Contains(r.Seen, placeholderText)
 }
 
 func (t *planTrial) score() float64 { return (&Handin{Results: t.results}).Score() }

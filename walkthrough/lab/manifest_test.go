@@ -243,20 +243,3 @@ func TestManifestSettings(t *testing.T) {
 		}
 	}
 }
-
-func TestManifestsThatNeedTheStudentsClusterAreMarked(t *testing.T) {
-	with := func(field string) string {
-		return shopAnswer(t, "      containers:", "      "+field+"\n      containers:")
-	}
-	dir := writeRepositories(t, map[string]string{
-		"outside": with("initContainers: [{name: get, image: busybox, command: [wget, 'http://example.org/']}]"),
-		"label":   with("nodeSelector: {disk: mine}"),
-	})
-	class, err := mustOpen(t, manifestLab).Grade(t.Context(), dir, 10*time.Minute, func(int, int) {})
-	must(t, err)
-	for _, h := range class.Handins {
-		if !strings.Contains(fmt.Sprint(h.reviews()), h.Student) || h.findings("failing") == nil {
-			t.Errorf("%s: got %q, the marks %q and the findings %q", h.Student, h.Refused, h.reviews(), h.allFindings())
-		}
-	}
-}

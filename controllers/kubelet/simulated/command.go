@@ -127,6 +127,17 @@ func (c *container) create(config kubelet.ContainerConfig) {
 		MemoryLimit: config.Container.Resources.Limits.Memory().Value(),
 		SharePIDs:   c.pod.pidNamespace(config.Target), Network: c.pod.host, OnSkip: c.skipped,
 	})
+	if r.config.AssumeDownload != nil && !isMain(c.pod.spec, c.Name) {
+		c.processes.AssumeDownload = c.assumeDownload
+	}
+}
+
+func (c *container) assumeDownload(host string) bool {
+	if once, _ := c.runsOnce(); !once || !c.pod.runtime.config.AssumeDownload(host) {
+		return false
+	}
+	c.notSimulated("the download from "+host, "the container receives a placeholder")
+	return true
 }
 
 // pidNamespace returns the container whose processes a new one can see, or nil.

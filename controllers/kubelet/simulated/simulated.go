@@ -44,6 +44,8 @@ type Config struct {
 	// SkippedTest, if set, makes test pods end (see testpods.go). It is called for each of their containers that
 	// succeeds without having run, and must not call the Runtime.
 	SkippedTest func(description string)
+	// AssumeDownload, if set, selects the hosts on the internet from which init containers download a placeholder.
+	AssumeDownload func(host string) bool
 
 	Cluster *kinds.Cluster
 	Reader  kinds.Reader

@@ -155,7 +155,8 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 		Etcd:      &etcddata.Data{Store: t.Store, Log: t.Raft, Now: t.Clock.Now},
 		Stopped:   s.stopped,
 
-		SkippedTest: s.config.SkippedTest,
+		SkippedTest:    s.config.SkippedTest,
+		AssumeDownload: s.config.AssumeDownload,
 	}
 	if s.config.Exercise && s.config.Mode == settings.Single { // another leader would have other files
 		config.ScratchFile = filepath.Join(s.config.DataDir, "container-files.json")

@@ -85,6 +85,7 @@ type Flags struct {
 	HideCauses       bool
 	InertPods        bool
 	SkippedTest      func(description string)
+	AssumeDownload   func(host string) bool
 	NoProbeDelay     bool
 	Real             RealFlags
 }

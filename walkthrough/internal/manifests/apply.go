@@ -159,6 +159,9 @@ func (c *Client) write(ctx context.Context, o Object, dryRun []string) error {
 	if !resource.Namespaced {
 		object.SetNamespace("")
 	}
+	if o.GetKind() == "PersistentVolume" && dryRun == nil {
+		c.moveVolume(ctx, Object{Unstructured: object})
+	}
 	client := c.dynamic.Resource(kind.GroupVersion().WithResource(resource.Name)).Namespace(object.GetNamespace())
 	const strict = metav1.FieldValidationStrict // kubectl's default
 	if _, err := client.Get(ctx, o.GetName(), metav1.GetOptions{}); err != nil || dryRun != nil {

@@ -94,10 +94,13 @@ func (o Object) pod() map[string]any {
 }
 
 // containers returns the entries of one of the pod's lists. Changing them changes the object.
-func (o Object) containers(list string) (all []map[string]any) {
-	for _, item := range field[[]any](o.pod(), "spec."+list) {
-		if container, ok := item.(map[string]any); ok {
-			all = append(all, container)
+func (o Object) containers(list string) []map[string]any { return items(o.pod(), "spec."+list) }
+
+// items returns the maps in a list.
+func items(fields map[string]any, dotted string) (all []map[string]any) {
+	for _, item := range field[[]any](fields, dotted) {
+		if entry, ok := item.(map[string]any); ok {
+			all = append(all, entry)
 		}
 	}
 	return all

@@ -36,6 +36,8 @@ type ContainerConfig struct {
 	OnSkip func(gap time.Duration)
 	// OnMissing receives what Process.Missing reports. It must not block.
 	OnMissing func(what string)
+	// AssumeDownload, if set, decides whether a placeholder responds for a host on the internet. It must not block.
+	AssumeDownload func(host string) bool
 }
 
 // Container is a set of processes that share files and limits.

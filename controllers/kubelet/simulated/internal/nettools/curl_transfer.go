@@ -139,7 +139,7 @@ func (t *transfer) handshake() int {
 	switch {
 	case certificate == network.NoCertificate:
 		return t.failf(curlHandshake, "error:0A00010B:SSL routines::wrong version number")
-	case t.options.Has("k"):
+	case t.options.Has("k") || certificate == network.PublicCertificate:
 		return 0
 	case caFile == "":
 		return t.failf(curlUntrusted, "SSL certificate problem: unable to get local issuer certificate")

@@ -107,6 +107,8 @@ func (n *Network) connect(m *netmodel.Model, from netmodel.Peer, to netip.AddrPo
 		l = n.ingress
 	case addr == m.Addresses.DNS && port == dnsPort:
 		l = n.dns
+	case addr == downloadHost && n.downloads != nil:
+		l = n.downloads
 	case n.exists(m, addr):
 		l = n.listenerAt(addr, to, n.hosts[addr])
 	case m.Addresses.Services.Contains(addr):

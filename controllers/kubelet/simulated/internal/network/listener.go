@@ -17,6 +17,7 @@ const (
 	NoCertificate      Certificate = iota // the listener does not speak TLS
 	ClusterCertificate                    // signed by the CA in a pod's service account volume
 	UntrustedCertificate
+	PublicCertificate // trusted by every image
 )
 
 // Listener is a listening TCP socket.

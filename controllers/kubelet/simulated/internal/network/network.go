@@ -52,6 +52,7 @@ type Network struct {
 	node     netip.Addr // cached, so that probes do not build a model
 
 	api, dns, ingress, secureIngress *Listener
+	downloads                        *Listener // nil until a download is assumed
 }
 
 // New returns a network without hosts. It may be called outside the kernel.

@@ -139,6 +139,9 @@ func (r *Resolver) Resolve(name string) ([]netip.Addr, error) {
 		return []netip.Addr{addr.Unmap()}, nil
 	}
 	_, addrs, err := r.LookupHost(name)
+	if assumesDownload(r.process, name, err) {
+		return []netip.Addr{downloadHost}, nil
+	}
 	return addrs, err
 }
 

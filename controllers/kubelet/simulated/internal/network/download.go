@@ -1,0 +1,30 @@
+package network
+
+import (
+	"errors"
+	"net/http"
+	"net/netip"
+	"slices"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
+)
+
+// downloadHost stands in for the internet where a container's downloads are assumed. It is reached like any address
+// outside the cluster, so policies apply. RFC 5737 reserves its range.
+var downloadHost = netip.AddrFrom4([4]byte{203, 0, 113, 251})
+
+// assumesDownload reports whether a name whose lookup failed leads to downloadHost.
+func assumesDownload(p *kernel.Process, name string, err error) bool {
+	assume := p.Container.AssumeDownload
+	if assume == nil || !errors.Is(err, ErrOutsideName) || !slices.Contains([]string{"curl", "wget"}, p.Name()) {
+		return false
+	}
+	if !assume(name) {
+		return false
+	}
+	server := &Server{Handler: func(*Request) Response {
+		return Text(http.StatusOK, "kuberow: this is a simulated response; nothing was downloaded\n")
+	}}
+	HostOf(p).network.downloads = &Listener{Certificate: PublicCertificate, Fallback: true, Accept: server.Accept}
+	return true
+}

@@ -1,0 +1,47 @@
+package manifests
+
+// A student's cluster has the internet and its own node names. This file stands in for both.
+
+import (
+	"context"
+	"path"
+	"slices"
+	"strings"
+
+	"golang.org/x/net/publicsuffix"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// IsPublicHost reports whether a name is meant to be on the internet. Many namespaces, such as shop and prod, are also
+// top-level domains, so only the old ones and those of countries count, unless the plan has such a namespace.
+func (p Plan) IsPublicHost(host string) bool {
+	domain := strings.TrimPrefix(path.Ext(strings.ToLower(host)), ".")
+	_, exists := publicsuffix.PublicSuffix(domain)
+	isUsual := len(domain) == 2 || slices.Contains([]string{"com", "org", "net", "edu", "gov", "info"}, domain)
+	isNamespace := slices.ContainsFunc(slices.Concat(p...), func(o Object) bool { return o.GetNamespace() == domain })
+	return exists && isUsual && !isNamespace
+}
+
+const firstNode = "node-1"
+
+// moveVolume ties a volume to the first node in place of one that the cluster lacks. A local volume must name a node,
+// and students can name only their own.
+func (c *Client) moveVolume(ctx context.Context, volume Object) {
+	for _, term := range items(volume.Object, "spec.nodeAffinity.required.nodeSelectorTerms") {
+		for _, match := range items(term, "matchExpressions") {
+			if match["key"] != corev1.LabelHostname || match["operator"] != string(corev1.NodeSelectorOpIn) {
+				continue
+			}
+			values := field[[]any](match, "values")
+			for i, value := range values {
+				name, _ := value.(string)
+				if _, err := c.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{}); apierrors.IsNotFound(err) {
+					values[i] = firstNode
+					c.report(Assumed, volume.ref(), "its node "+name+" was read as "+firstNode)
+				}
+			}
+		}
+	}
+}

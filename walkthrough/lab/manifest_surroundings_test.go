@@ -1,0 +1,64 @@
+package lab
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+const claimManifests = `
+{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: own}, provisioner: PROVISIONER}
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: shop}, spec: {storageClassName: own,
+  accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, selector: {matchLabels: {disk: a}}}}
+---
+`
+
+const localVolumeManifest = `
+{apiVersion: v1, kind: PersistentVolume, metadata: {name: data, labels: {disk: a}}, spec: {storageClassName: own,
+  accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, local: {path: /tmp}, nodeAffinity: {required: {
+    nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [minikube]}]}]}}}}
+`
+
+func TestManifestsThatNeedTheStudentsCluster(t *testing.T) {
+	with := func(field string) string {
+		return shopAnswer(t, "      containers:", "      "+field+"\n      containers:")
+	}
+	initially := func(image, script string) string {
+		return with("initContainers: [{name: get, image: " + image + ", command: [sh, -c, '" + script + "']}]")
+	}
+	claiming := func(provisioner string) string {
+		return shopAnswer(t, "volumes:", "volumes:\n        - {name: d, persistentVolumeClaim: {claimName: data}}") +
+			strings.Replace(claimManifests, "PROVISIONER", provisioner, 1)
+	}
+	const marked = "-?-?-?"
+	cases := map[string]struct{ text, outcome, feedback string }{
+		"wget":     {initially("busybox", "wget example.org"), "+++", "download from example.org"},
+		"curl":     {initially("nginx", "curl -f https://example.org"), "+++", "download from example.org"},
+		"content":  {initially("busybox", "wget -O- example.org | grep Example"), marked, "only a placeholder"},
+		"internal": {initially("busybox", "wget db.shop"), marked, "outside the cluster"},
+		"label":    {with("nodeSelector: {disk: mine}"), marked, "node name or label"},
+		"second":   {with("nodeSelector: {disk: mine}") + with("hostname: a\n      schedulerName: b"), marked, "label"},
+		"local":    {claiming("kubernetes.io/no-provisioner") + localVolumeManifest, "+++", "read as node-1"},
+		"minikube": {claiming("k8s.io/minikube-hostpath"), "+++", ""},
+		"kind":     {claiming("rancher.io/local-path"), "---", "unbound"},
+	}
+	answers := map[string]string{}
+	for student, c := range cases {
+		answers[student] = c.text
+	}
+	dir := writeRepositories(t, answers)
+	class, err := mustOpen(t, manifestLab).Grade(t.Context(), dir, 10*time.Minute, func(int, int) {})
+	must(t, err)
+	if len(class.Handins) != len(cases) {
+		t.Fatalf("graded %d of %d", len(class.Handins), len(cases))
+	}
+	for _, h := range class.Handins {
+		want := cases[h.Student]
+		feedback := fmt.Sprint(h.Refused, h.reviews(), h.allFindings())
+		if outcome(&h) != want.outcome || !strings.Contains(feedback, want.feedback) {
+			t.Errorf("%s: got %s, want %s with %q\n%s", h.Student, outcome(&h), want.outcome, want.feedback, feedback)
+		}
+	}
+}
