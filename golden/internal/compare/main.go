@@ -1,6 +1,6 @@
 // Compare runs one workload on kuberow, on kube-apiserver with etcd and on kube-apiserver with kine, and writes the
 // results as JSON, Markdown tables and an SVG chart. Run it with make compare.
-// docs/performance.md describes the method.
+// golden/internal/measure/results/README.md describes the method.
 package main
 
 import (

@@ -79,8 +79,7 @@ func (s step) verdict(r figures.Result) error {
 	if r.Tests != nil {
 		unexplained = r.Tests.Unexplained
 	}
-	// Upstream's control plane is older than the tests, and fails some.
-	if unexplained > 0 && s.name != "upstream" {
+	if unexplained > 0 {
 		return errors.New("tests failed without a known cause")
 	}
 	return nil

@@ -64,7 +64,7 @@ func run(ctx context.Context, steps []step, names []string, out io.Writer) error
 		switch {
 		case len(names) > 0 && !slices.Contains(names, s.name):
 			continue
-		case len(names) == 0 && last.Commit == commit && !last.Transcribed:
+		case len(names) == 0 && last.Commit == commit:
 			// Repeating failed tests unasked would publish the best of several runs.
 			err = s.verdict(last)
 		default:

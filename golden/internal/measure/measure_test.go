@@ -108,7 +108,7 @@ func TestRunResumesAndRepeatsNamedSteps(t *testing.T) {
 	must(t, measure("startup"))
 	wantRuns(t, "startup")
 	wantText(t, read(t, "docs/performance.md"), "at commit "+second+"\n")
-	wantText(t, read(t, "README.md"), "Commit "+first+" passes 7 of 7")
+	wantText(t, read(t, "docs/compatibility.md"), "| 7 of 7 |  | "+first)
 	must(t, measure())
 	wantRuns(t, "docker")
 }
@@ -145,7 +145,7 @@ func TestFailedTestsArePublishedAndNotRepeated(t *testing.T) {
 	}
 	wantRuns(t, "docker fault linear")
 	wantText(t, read(t, "README.md"), "6 of 7")
-	wantText(t, read(t, "docs/how-tested.md"), "| **Failed** | "+commit+" |")
+	wantText(t, read(t, figures.ResultsDir+"/README.md"), "| **Failed** | "+commit+" |")
 }
 
 func TestBadRunsPublishNothing(t *testing.T) {
@@ -157,7 +157,7 @@ func TestBadRunsPublishNothing(t *testing.T) {
 		"exit status 3":          {"startup", printStartup + "; exit 3", startup},
 		"the source changed":     {"startup", printStartup + "; touch main.go", startup},
 		"exit status 4":          {"fault", `printf 'FAIL\tA [build failed]\n'; exit 4`, readSuite},
-		"no test passed":         {"upstream", "echo 'total 0 0 0 9'", readConformance},
+		"no test passed":         {"docker", "echo 'total 0 0 0 9'", readConformance},
 		"names 0 of the 2 tests": {"kubelet", "echo 'total 7 0 2 0'", readConformance},
 		"recorded no result":     {"compare", "true", readComparison},
 	} {
@@ -178,7 +178,6 @@ func TestManual(t *testing.T) {
 	// make compare records its own result.
 	comparison := results(t)[figures.Comparison]
 	comparison.Origin = figures.Begin(t.Context(), ".")
-	comparison.Transcribed = false
 	must(t, figures.Record(".", figures.Comparison, comparison))
 	shell(t, "touch bin/compare.log")
 
@@ -192,14 +191,13 @@ func TestManual(t *testing.T) {
 		}
 	}
 	for name, r := range results(t) {
-		measured := r.Commit == commit && r.Date != "" && r.Machine != "" && !r.Transcribed
-		if measured == strings.HasPrefix(name, "survey-") {
-			t.Errorf("%s must be either a survey or a step's result: %+v", name, r)
+		if r.Commit != commit || r.Date == "" || r.Machine == "" {
+			t.Errorf("%s is not a step's result: %+v", name, r)
 		}
 	}
 	if engines := results(t)["pods"].Engines; len(engines) != 1 {
 		t.Errorf("an engine that starts twice must have one row: %v", engines)
 	}
-	manual := shell(t, "cd docs; cat ../README.md performance.md compatibility.md practice-exams.md how-tested.md")
+	manual := shell(t, "cat README.md docs/performance.md docs/compatibility.md "+figures.ResultsDir+"/README.md")
 	wantText(t, manual, strings.Split(strings.TrimSpace(string(archive.Comment)), "\n")...)
 }

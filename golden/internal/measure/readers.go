@@ -95,7 +95,6 @@ func readConformance(output string, r *figures.Result) error {
 			causes[cause]++
 		}
 	}
-	// A test that is not named counts as passed when two runs are compared.
 	if len(r.FailedTests) != notPassed {
 		return fmt.Errorf("the output names %d of the %d tests that did not pass", len(r.FailedTests), notPassed)
 	}
@@ -156,7 +155,7 @@ func readComparison(_ string, r *figures.Result) error {
 		return err
 	}
 	recorded := store.Results[figures.Comparison]
-	if recorded.Commit != r.Commit || recorded.Transcribed {
+	if recorded.Commit != r.Commit {
 		return fmt.Errorf("the command recorded no result at commit %s", r.Commit)
 	}
 	*r = recorded

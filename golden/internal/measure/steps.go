@@ -29,12 +29,10 @@ var steps = []step{
 	{"networkpolicy", "make conformance RUNTIME=docker SUITE=networkpolicy", readConformance},
 	{"docker", "make conformance RUNTIME=docker", readConformance},
 	{"kubelet", "make conformance RUNTIME=kubelet", readConformance},
-	{"upstream", "make conformance RUNTIME=kubelet UPSTREAM=bin/node-tools/bin", readConformance},
 	{"linear", "make linear", readSuite},
 
 	{"compare", "make compare", readComparison},
 	{"scale", "make compare-scale SCALE=500,5000 SYSTEMS=kuberow", readScale},
-	{"kwok", "make compare-scale", readScale},
 	{"startup", "make bench-simulated FOCUS=Startup ROUNDS=5", readBenchmark("Startup")},
 	{"class", ".ci/run make bench-class", readBenchmark("Class")},
 	{"exams", "go test -run '^$' -bench Exam -timeout 1h ./walkthrough/lab", readSeconds("Exam")},

@@ -62,9 +62,6 @@ func Chart(r Result) (string, error) {
 		peers = append(peers, system.Name)
 	}
 	title := "kuberow compared with kube-apiserver on " + strings.Join(peers, " or ")
-	if r.Transcribed {
-		title += " (transcribed)"
-	}
 	return draw(title, panels), nil
 }
 

@@ -84,6 +84,7 @@ func TestEditedFiguresAreFoundAndEditedProseIsNot(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	paths, err := filepath.Glob(filepath.Join("docs", "*.md"))
 	must(t, err)
+	paths = append(paths, filepath.Join(figures.ResultsDir, "README.md"))
 	edits := 0
 	for _, path := range append(paths, "README.md", filepath.Join("docs", figures.ChartFile)) {
 		page := read(t, path)
@@ -121,55 +122,30 @@ func TestEditedFiguresAreFoundAndEditedProseIsNot(t *testing.T) {
 	t.Logf("edited %d digits", edits)
 }
 
-// Every file that quotes a result changes with its commit, and must then say whether it is transcribed.
-func TestTranscribedResultsAreLabelled(t *testing.T) {
+func TestEveryResultIsQuotedWithItsCommit(t *testing.T) {
 	store := enterCopy(t)
-	const commit = "0c0ffee"
 	for name, original := range store.Results {
-		for _, transcribed := range []bool{true, false} {
-			r := original
-			r.Commit = commit
-			r.Transcribed = transcribed
-			store.Results[name] = r
-			files := outdated(t, store)
-			if len(files) == 0 {
-				t.Errorf("no page gives the commit of %s", name)
-			}
-			for _, file := range files {
-				label := commit + " ([transcribed]"
-				if filepath.Base(file.Path) == figures.ChartFile {
-					label = "(transcribed)"
-				}
-				if strings.Contains(string(file.Data), label) != transcribed {
-					t.Errorf("%s has the wrong label for %s with Transcribed = %t", file.Path, name, transcribed)
-				}
-			}
+		r := original
+		r.Commit = "0c0ffee"
+		store.Results[name] = r
+		if len(outdated(t, store)) == 0 {
+			t.Errorf("no page gives the commit of %s", name)
 		}
 		store.Results[name] = original
 	}
 }
 
-func TestOnlyNamedFailuresAreComparedWithUpstream(t *testing.T) {
+func TestGuestHasRowsOnlyAfterARun(t *testing.T) {
 	enterCopy(t)
-	run := func(total int, failed ...string) figures.Result {
-		return figures.Result{Tests: &figures.Tests{Passed: total - len(failed), Total: total}, FailedTests: failed}
+	const page, missing = "docs/compatibility.md", "No recorded run"
+	must(t, os.RemoveAll(figures.ResultsDir+"/guest.json"))
+	must(t, figures.Record(".", "fault", figures.Result{}))
+	if !strings.Contains(read(t, page), missing) {
+		t.Errorf("without a result, the page lacks %q", missing)
 	}
-	transcribed := figures.Result{Tests: &figures.Tests{Passed: 7, Total: 9}, Transcribed: true}
-	for i, c := range []struct {
-		kubelet, upstream figures.Result
-		want              string
-	}{
-		{run(9, "a"), run(9, "a", "b"), "kuberow passes all of"},
-		{run(9, "c"), run(9, "a", "b"), "kuberow fails 1 of"},
-		{run(8), run(9), "had different tests"},
-		{transcribed, run(9), "cannot be compared test by test"},
-		{run(9, "a"), transcribed, "cannot be compared test by test"},
-	} {
-		must(t, figures.Record(".", "kubelet", c.kubelet))
-		must(t, figures.Record(".", "upstream", c.upstream))
-		if !strings.Contains(read(t, "docs/compatibility.md"), c.want) {
-			t.Errorf("case %d: the page lacks %q", i, c.want)
-		}
+	must(t, figures.Record(".", "guest", figures.Result{Engines: []figures.Engine{{Name: "Docker 99"}}}))
+	if text := read(t, page); strings.Contains(text, missing) || !strings.Contains(text, "| Docker 99 |") {
+		t.Errorf("the run's row does not replace %q", missing)
 	}
 }
 

@@ -33,7 +33,13 @@ var templatesText string
 var block = regexp.MustCompile(`(?s)` + beginMarker + `([a-z-]+) -->.*?` + endMarker)
 
 func (s *Store) templates() (*template.Template, error) {
-	return template.New("_").Funcs(template.FuncMap{"result": s.result, "words": strings.Fields}).Parse(templatesText)
+	functions := template.FuncMap{"result": s.result, "measured": s.measured, "words": strings.Fields}
+	return template.New("_").Funcs(functions).Parse(templatesText)
+}
+
+func (s *Store) measured(name string) bool {
+	_, found := s.Results[name]
+	return found
 }
 
 func (s *Store) result(name string) (Result, error) {
@@ -91,7 +97,7 @@ func (s *Store) renderPages() (map[string]string, error) {
 	}
 	pages := map[string]string{}
 	placed := map[string]int{}
-	for _, path := range append(paths, "README.md") {
+	for _, path := range append(paths, "README.md", ResultsDir+"/README.md") {
 		data, err := fs.ReadFile(repository, path)
 		if err != nil {
 			return nil, err

@@ -7,14 +7,11 @@ import (
 	"strings"
 )
 
-// A Result has what the manual quotes from the last run of a step, or from a survey. Measurements are text, rounded
-// as the manual shows them.
+// A Result has what the manual quotes from the last run of a step. Measurements are text, rounded as the manual
+// shows them.
 type Result struct {
-	Command string `json:",omitempty"` // repeats the run; a survey has none
+	Command string `json:",omitempty"` // repeats the run
 	Origin
-
-	// Transcribed marks a result that was typed, not written by a run. It has no names of failed tests.
-	Transcribed bool `json:",omitempty"`
 
 	Tests       *Tests            `json:",omitempty"` // only for conformance suites
 	FailedTests []string          `json:",omitempty"` // sorted; includes conformance tests that did not run
@@ -55,16 +52,6 @@ func (t *Tests) Summary() string {
 		causes = append(causes, fmt.Sprintf("unexplained (%d)", t.Unexplained))
 	}
 	return strings.ReplaceAll(strings.Join(causes, "; "), "|", `\|`)
-}
-
-// Behind counts the tests that failed in r, and not in other. Neither may be transcribed.
-func (r Result) Behind(other Result) (n int) {
-	for _, name := range r.FailedTests {
-		if !slices.Contains(other.FailedTests, name) {
-			n++
-		}
-	}
-	return n
 }
 
 // Figure returns the figure with a name.

@@ -71,7 +71,7 @@ func readAll(dir string) (map[string]Result, error) {
 			return nil, err
 		}
 		decoder := json.NewDecoder(bytes.NewReader(data))
-		decoder.DisallowUnknownFields() // a misspelled Transcribed or FailedTests must not read as a clean run
+		decoder.DisallowUnknownFields() // a misspelled FailedTests must not read as a clean run
 		var result Result
 		if err := decoder.Decode(&result); err != nil {
 			return nil, fmt.Errorf("read the result %s: %w", file.Name(), err)
