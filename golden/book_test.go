@@ -43,7 +43,8 @@ var (
 // TestDocsExamples runs each page of docs/ on its own cluster.
 func TestDocsExamples(t *testing.T) {
 	needBinary(t)
-	pages := slices.DeleteFunc(docsPages(t), func(page string) bool {
+	pages := append(docsPages(t), "../internal/diagnose/writing-rules.md")
+	pages = slices.DeleteFunc(pages, func(page string) bool {
 		text := readPage(t, page)
 		return page == tutorialPage || !slices.ContainsFunc(fences(text), fence.runs) && !inlineQuery.MatchString(text)
 	})

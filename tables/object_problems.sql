@@ -1,4 +1,4 @@
--- The views behind kuberow diagnose. docs/writing-rules.md explains how to add a rule.
+-- The views behind kuberow diagnose. internal/diagnose/writing-rules.md explains how to add a rule.
 --
 -- view: object_problems
 --

@@ -62,9 +62,7 @@ func TestHelpDescribesEveryTarget(t *testing.T) {
 		rules += read(t, included)
 	}
 	targets := matches(t, `(?m)^([a-z-]+):`, rules)
-	for _, page := range []string{"CONTRIBUTING.md", "docs/contributing.md"} {
-		targets = append(targets, matches(t, "`make ([a-z-]+)[^a-z/-]", read(t, page))...)
-	}
+	targets = append(targets, matches(t, "`make ([a-z-]+)[^a-z/-]", read(t, "CONTRIBUTING.md"))...)
 	for _, target := range targets {
 		if !slices.Contains(described, target) {
 			t.Errorf("make help-all does not list %s", target)
@@ -75,10 +73,10 @@ func TestHelpDescribesEveryTarget(t *testing.T) {
 // A suite that go test ./... does not run is either behind a build tag or in a nested module.
 func TestEverySuiteIsRunOrNamedByTestAll(t *testing.T) {
 	omitted := strings.Fields(matches(t, `(?s)omits these targets:(.*?)\n  make `, runMake(t, "help"))[0])
-	manual := read(t, "docs/contributing.md")
+	manual := read(t, "CONTRIBUTING.md")
 	for _, target := range omitted {
 		if !strings.Contains(manual, "`make "+target+"`") {
-			t.Errorf("docs/contributing.md does not describe make %s", target)
+			t.Errorf("CONTRIBUTING.md does not describe make %s", target)
 		}
 	}
 
