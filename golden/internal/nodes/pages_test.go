@@ -60,7 +60,7 @@ func TestMigrationFromVirtualNodes(t *testing.T) {
 	r.follow("Adding real nodes")
 	e2e.Must(t, c.StartProxy(t.Context(), c.machine("cp")))
 	e2e.Must(t, c.ConnectPods(t.Context()))
-	c.read("node-addons.md").follow("Storage")
+	c.read("nodes.md").follow("Storage")
 	r.follow("Checking the result")
 	c.await(identities, "^"+before+"$")
 	c.await(addresses, `^\{\} \{\}$`)

@@ -13,7 +13,7 @@ import (
 // TestWorkers checks what a user expects from real nodes, after the printed join command and the documented add-ons.
 func TestWorkers(t *testing.T) {
 	c := startCluster(t)
-	c.read("node-addons.md").follow()
+	c.read("nodes.md").follow("Pod network", "Storage")
 	c.apply("checks.yaml")
 	c.apply("volumes.yaml")
 	c.run(allReady)
