@@ -14,11 +14,17 @@ func TestMovedPagesKeepTheirNames(t *testing.T) {
 	site, err := m.Site(Edition{})
 	check(t, err)
 	for name, anchor := range map[string]string{
-		"apply":           "code-tour",
-		"class-grades":    "exports",
-		"class-workbench": "images",
-		"release-notes":   "downgrading",
-		"suites":          "cleanups",
+		"apply":               "code-tour",
+		"class-grades":        "exports",
+		"class-workbench":     "images",
+		"release-notes":       "downgrading",
+		"class-roster":        "single-sign-on",
+		"how-tested":          "tested-engines-and-systems",
+		"node-addons":         "pod-network",
+		"upgrading-reference": "security-notices",
+		"versions":            "what-is-checked",
+		"writing-rules":       "contributing",
+		"suites":              "cleanups",
 	} {
 		page := m.Page("docs/" + name + ".md")
 		if page == nil || !slices.ContainsFunc(page.Sections, func(s Section) bool { return s.Anchor == anchor }) {
