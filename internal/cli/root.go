@@ -124,12 +124,12 @@ func statusOf(err error, stderr io.Writer) int {
 // groups are how kuberow --help lists the commands.
 var groups = []struct{ title, commands string }{
 	{"Getting started:", "serve lesson ui docs"},
+	{"Teaching and testing:", "class envtest etcd lab replay role test"},
 	{"Using and learning Kubernetes:", "down drill install kubectl sql ssh stop url"},
 	{"Inspecting history and traffic:", "at diagnose diff history ripple trace watch why wire"},
 	{"Simulation and maintenance:", "clock compact controllers fail"},
 	{"Backup and export:", "check export fork import snapshot"},
 	{"More machines and high availability:", "cluster member node raft"},
-	{"Teaching and testing:", "class envtest etcd lab replay role test"},
 }
 
 func kuberow(own []*cobra.Command) *cobra.Command {
@@ -137,10 +137,13 @@ func kuberow(own []*cobra.Command) *cobra.Command {
 		Use:   "kuberow",
 		Short: "Kubernetes, row by row: a cluster in one process and one SQLite file",
 		Long: `Kubernetes, row by row: a cluster in one process and one SQLite file.
+See how Kubernetes stores state, teach a class, or test with golden files.
 
   kuberow serve     # start a cluster; it prints what to try next
   kuberow lesson    # learn Kubernetes step by step, on a private cluster
   kuberow ui        # see in a browser what each command caused
+  kuberow class     # give each student a cluster, and grade their work
+  kuberow replay    # compare a client's API requests with a golden file
   kuberow docs      # read the manual`,
 		Version:       server.Version + " (" + describeBuild() + ")",
 		SilenceUsage:  true,
