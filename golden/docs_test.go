@@ -58,7 +58,7 @@ func TestDocsAreComplete(t *testing.T) {
 	}
 	schema := readPage(t, "../docs/schema.md")
 	for _, m := range regexp.MustCompile(`(?m)^CREATE TABLE (\w+)`).FindAllStringSubmatch(readPage(t, "../schema.sql"), -1) {
-		if !regexp.MustCompile(`(?m)^### .*\b` + m[1] + `\b`).MatchString(schema) {
+		if !regexp.MustCompile(`(?m)^\| .*\| .*` + "`" + m[1] + "`").MatchString(schema) {
 			t.Errorf("docs/schema.md does not tell of the table %s", m[1])
 		}
 	}

@@ -2,7 +2,9 @@ package tables
 
 import (
 	"fmt"
+	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -187,7 +189,60 @@ func TestSchemaReference(t *testing.T) {
 	}
 }
 
-// reference formats the descriptions as Markdown. The columns that resource views share are listed once.
+// selfEvident matches a description that says no more than a column name such as namespace or pod.
+var selfEvident = regexp.MustCompile(`^(its|the \w+'s) name(space)?$`)
+
+// sharedColumns returns the most frequent description of each column name, if at least three views have it.
+func sharedColumns(rows []described) map[string]string {
+	shared := map[string]string{}
+	uses := map[description]int{}
+	for _, d := range rows {
+		this := description{d.Column, d.Text}
+		uses[this]++
+		if uses[this] >= 3 && uses[this] > uses[description{d.Column, shared[d.Column]}] {
+			shared[d.Column] = d.Text
+		}
+	}
+	return shared
+}
+
+var escapeMarkdown = strings.NewReplacer("<", `\<`, "|", `\|`, "*", `\*`, "[", `\[`).Replace
+
+// entries describes some tables or views, and only names the columns for which isShared is true.
+func entries(rows []described, isShared func(described) bool) (text string) {
+	var named []string
+	for i, d := range rows {
+		switch {
+		case d.Column == "":
+			text += fmt.Sprintf("\n**`%s`**: %s.\n\n", d.Table, escapeMarkdown(d.Text))
+		case isShared(d):
+			named = append(named, d.Column)
+		default:
+			text += fmt.Sprintf("- `%s`: %s\n", d.Column, escapeMarkdown(d.Text))
+		}
+		isLast := i+1 == len(rows) || rows[i+1].Table != d.Table
+		if isLast && named != nil {
+			text += "- Shared: `" + strings.Join(named, "`, `") + "`\n"
+			named = nil
+		}
+	}
+	return text
+}
+
+// viewEntries describes the columns that some views share, and then the views.
+func viewEntries(rows []described) string {
+	shared := sharedColumns(rows)
+	text := "\nWhere a view lists a column as shared, it has this meaning:\n\n"
+	for _, column := range slices.Sorted(maps.Keys(shared)) {
+		text += fmt.Sprintf("- `%s`: %s\n", column, escapeMarkdown(shared[column]))
+	}
+	return text + entries(rows, func(d described) bool {
+		usual := shared[d.Column]
+		return d.Text == usual || selfEvident.MatchString(d.Text) && selfEvident.MatchString(usual)
+	})
+}
+
+// reference formats the descriptions as Markdown.
 func reference(t *testing.T, s *store) string {
 	t.Helper()
 	var isTable []string
@@ -196,31 +251,33 @@ func reference(t *testing.T, s *store) string {
 	}
 	rows := s.descriptions(t)
 	slices.SortStableFunc(rows, func(a, b described) int { return strings.Compare(a.Table, b.Table) })
-	escape := strings.NewReplacer("<", `\<`, "|", `\|`, "*", `\*`, "[", `\[`).Replace
-	var tables, views, resources, common strings.Builder
+	ruleViews := slices.DeleteFunc(DiagnosisViews(), func(name string) bool {
+		return name == "object_problems" || name == "problem_origins"
+	})
+	var tables, views, resources []described
+	var common, rules string
 	for _, d := range rows {
-		out := &views
-		if slices.Contains(isTable, d.Table) {
-			out = &tables
-		} else if slices.ContainsFunc(All(), func(t Table) bool { return t.Name == d.Table }) {
-			out = &resources
-		}
-		if out == &resources && d.Column != "" && d.Text == lookup(objectColumns(), d.Column) {
-			out = &common
-			if d.Table != "pods" {
-				continue
-			}
-		}
 		switch {
 		case strings.HasSuffix(d.Table, "_row"):
-		case d.Column == "":
-			fmt.Fprintf(out, "\n**`%s`**: %s.\n\n", d.Table, escape(d.Text))
-		default:
-			fmt.Fprintf(out, "- `%s`: %s\n", d.Column, escape(d.Text))
+		case slices.Contains(isTable, d.Table):
+			tables = append(tables, d)
+		case slices.Contains(ruleViews, d.Table):
+			if d.Column == "" {
+				rules += fmt.Sprintf("- `%s`: %s\n", d.Table, escapeMarkdown(d.Text))
+			}
+		case !slices.ContainsFunc(All(), func(t Table) bool { return t.Name == d.Table }):
+			views = append(views, d)
+		case d.Text != lookup(objectColumns(), d.Column):
+			resources = append(resources, d)
+		case d.Table == "pods":
+			common += fmt.Sprintf("- `%s`: %s\n", d.Column, escapeMarkdown(d.Text))
 		}
 	}
-	text := "\n### Tables\n" + tables.String() + "\n### Views\n" + views.String() +
+	text := "\n### Tables\n" + entries(tables, func(described) bool { return false }) +
+		"\n### Views\n" + viewEntries(views) +
 		"\n### Resource views\n\nThese columns are not repeated below. Cluster-scoped resources have no `namespace`, " +
-		"and a few views have no `age`.\n\n" + common.String() + resources.String()
-	return strings.TrimRight(strings.ReplaceAll(text, "\n\n\n", "\n\n"), "\n") + "\n"
+		"and a few views have no `age`.\n\n" + common + viewEntries(resources) +
+		"\n### Views behind diagnose\n\n`object_problems` is built from these views. " +
+		"For their columns, run `.describe NAME` in `kuberow sql`.\n\n" + rules
+	return strings.ReplaceAll(text, "\n\n\n", "\n\n")
 }

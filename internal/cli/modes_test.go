@@ -40,7 +40,7 @@ func TestModesPageIsCurrent(t *testing.T) {
 		t.Fatal(err)
 	}
 	introduction, _, _ := strings.Cut(string(page), modesMarker)
-	want := introduction + modesMarker + flagLists() + featureTable() + conflictTable()
+	want := introduction + modesMarker + flagLists() + featureTable()
 	if *update {
 		if err := os.WriteFile(modesPage, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
@@ -87,21 +87,6 @@ func featureTable() string {
 			summary += fmt.Sprintf(" It requires %s.", required)
 		}
 		fmt.Fprintf(&text, "| [%s](%s) | `%s` | %s | %s |\n", f.Name, f.Page, f.Flag, summary, strings.Join(conflicts, ", "))
-	}
-	return text.String()
-}
-
-func conflictTable() string {
-	var text strings.Builder
-	text.WriteString("\n## Why features do not combine\n\nThe server rejects these pairs before it changes anything. " +
-		"Every other pair works.\n\n| Feature | With | Reason |\n|---|---|---|\n")
-	for _, c := range feature.Conflicts() {
-		var others []string
-		for _, other := range c.Others {
-			others = append(others, string(other))
-		}
-		reason := strings.ToUpper(c.Reason[:1]) + c.Reason[1:] + "."
-		fmt.Fprintf(&text, "| %s | %s | %s |\n", c.Feature, strings.Join(others, ", "), reason)
 	}
 	return text.String()
 }

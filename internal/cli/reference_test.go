@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
 var update = flag.Bool("update", false, "rewrite the generated part of the command reference")
@@ -44,12 +47,48 @@ func TestReferenceIsCurrent(t *testing.T) {
 	}
 }
 
+// sharedFlags has the placeholders of the flags that the page's introduction describes, by their help text.
+var sharedFlags = map[string]string{
+	"Data directory; the server does not have to be running": "DIR",
+	"Data directory of the running server":                   "DIR",
+	"Namespace of the object":                                "NAME",
+}
+
+// describe writes a command's help, without the parts that the page has elsewhere.
 func describe(w io.Writer, c *cobra.Command, heading string) {
-	description := strings.TrimSpace(cmp.Or(c.Long, c.Short))
-	fmt.Fprintf(w, "\n%s %s\n\n```text\n%s\n\n%s```\n", heading, c.CommandPath(), description, c.UsageString())
+	usage := strings.Replace(c.UseLine(), " [flags]", "", 1)
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if value, shared := sharedFlags[f.Usage]; shared {
+			usage += fmt.Sprintf(" [--%s %s]", f.Name, value)
+			f.Hidden = true
+		}
+	})
+	parts := []string{usage, strings.TrimSpace(cmp.Or(c.Long, c.Short))}
+	brief, detailed := subcommands(c)
+	if brief != "" {
+		parts = append(parts, "Commands:"+brief)
+	}
+	repeated := regexp.MustCompile(`^(Usage:|Available Commands:|Global Flags:|Use ")`)
+	help := strings.Split(strings.TrimSpace(c.UsageString()), "\n\n")
+	parts = append(parts, slices.DeleteFunc(help, repeated.MatchString)...)
+	fmt.Fprintf(w, "\n%s %s\n\n```text\n%s\n```\n", heading, c.CommandPath(), strings.Join(parts, "\n\n"))
+	for _, sub := range detailed {
+		describe(w, sub, heading+"#")
+	}
+}
+
+// subcommands returns a line for each subcommand, and those that have more help than that line.
+func subcommands(c *cobra.Command) (lines string, detailed []*cobra.Command) {
 	for _, sub := range c.Commands() {
-		if sub.IsAvailableCommand() && c.Name() != "completion" { // Cobra writes the help for each shell
-			describe(w, sub, heading+"#")
+		hasMore := sub.Long != "" || sub.HasExample() || sub.HasAvailableLocalFlags() || len(sub.Aliases) > 0
+		switch {
+		case !sub.IsAvailableCommand():
+		case hasMore && c.Name() != "completion": // Cobra writes the help for each shell
+			lines += fmt.Sprintf("\n  %-19s  See below", sub.Name())
+			detailed = append(detailed, sub)
+		default:
+			lines += fmt.Sprintf("\n  %-19s  %s", sub.Use, sub.Short)
 		}
 	}
+	return lines, detailed
 }

@@ -102,7 +102,6 @@ func plainTables() (text string) {
 		title, introduction string
 		fields              fields
 	}{
-		{"Fields that both runtimes apply", "`Container` also stands for init and ephemeral containers.", applied},
 		{"Fields of the control plane", "Admission, the scheduler or a controller applies these.", controlPlane},
 		{"Fields without effect", "A Linux kubelet ignores these too. A `tcpSocket` hook fails.", likeUpstream},
 		{"Dropped fields", "These are alpha features, so the API server removes them, as upstream does.", dropped},

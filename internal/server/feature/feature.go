@@ -55,9 +55,6 @@ type Exclusion struct {
 	Reason  string
 }
 
-// Conflicts returns all exclusions.
-func Conflicts() []Exclusion { return slices.Clone(conflicts) }
-
 // Find returns the row of a feature.
 func Find(name Name) (Feature, bool) {
 	i := slices.IndexFunc(features, func(f Feature) bool { return f.Name == name })
