@@ -190,7 +190,7 @@ func TestSchemaReference(t *testing.T) {
 }
 
 // selfEvident matches a description that says no more than a column name such as namespace or pod.
-var selfEvident = regexp.MustCompile(`^(its|the \w+'s) name(space)?$`)
+var selfEvident = regexp.MustCompile(`^((its|the \w+'s) name(space)?|the name(space)? of the pod or workload)$`)
 
 // sharedColumns returns the most frequent description of each column name, if at least three views have it.
 func sharedColumns(rows []described) map[string]string {
@@ -254,30 +254,35 @@ func reference(t *testing.T, s *store) string {
 	ruleViews := slices.DeleteFunc(DiagnosisViews(), func(name string) bool {
 		return name == "object_problems" || name == "problem_origins"
 	})
-	var tables, views, resources []described
-	var common, rules string
+	var tables, views []described
+	var resources, rules string
 	for _, d := range rows {
 		switch {
 		case strings.HasSuffix(d.Table, "_row"):
 		case slices.Contains(isTable, d.Table):
 			tables = append(tables, d)
 		case slices.Contains(ruleViews, d.Table):
-			if d.Column == "" {
+			if d.Column == "" && strings.HasSuffix(d.Table, "_problems") {
 				rules += fmt.Sprintf("- `%s`: %s\n", d.Table, escapeMarkdown(d.Text))
 			}
 		case !slices.ContainsFunc(All(), func(t Table) bool { return t.Name == d.Table }):
 			views = append(views, d)
-		case d.Text != lookup(objectColumns(), d.Column):
-			resources = append(resources, d)
-		case d.Table == "pods":
-			common += fmt.Sprintf("- `%s`: %s\n", d.Column, escapeMarkdown(d.Text))
+		case d.Column == "":
+			resources += fmt.Sprintf("\n- **`%s`**", d.Table)
+		case slices.Contains([]string{"namespace", "name", "age", "age_seconds"}, d.Column):
+		case strings.HasSuffix(resources, "**"):
+			resources += fmt.Sprintf(": `%s`", d.Column)
+		default:
+			resources += fmt.Sprintf(", `%s`", d.Column)
 		}
 	}
-	text := "\n### Tables\n" + entries(tables, func(described) bool { return false }) +
-		"\n### Views\n" + viewEntries(views) +
-		"\n### Resource views\n\nThese columns are not repeated below. Cluster-scoped resources have no `namespace`, " +
-		"and a few views have no `age`.\n\n" + common + viewEntries(resources) +
-		"\n### Views behind diagnose\n\n`object_problems` is built from these views. " +
-		"For their columns, run `.describe NAME` in `kuberow sql`.\n\n" + rules
-	return strings.ReplaceAll(text, "\n\n\n", "\n\n")
+	return fmt.Sprintf(referenceLayout,
+		entries(tables, func(described) bool { return false }), viewEntries(views), resources, rules)
 }
+
+const referenceLayout = "\n### Tables\n%s\n### Views\n%s\n### Resource views\n\n" +
+	"These have the columns of `kubectl get -o wide`, and [more for sorting](sql.md#sorting-and-filtering).\n" +
+	"In `kuberow sql`, `.describe NAME` explains each. The list omits `namespace`, `name`, `age` and `age_seconds`.\n" +
+	"Cluster-scoped resources have no `namespace`, and a few views have no `age`.\n%s\n" +
+	"\n### Views behind diagnose\n\n`object_problems` combines these views, and describes their columns.\n" +
+	"In `kuberow sql`, `.tables diagnose` also lists their helper views.\n\n%s"

@@ -30,14 +30,19 @@ func TestReferenceIsCurrent(t *testing.T) {
 	}
 	introduction, _, _ := strings.Cut(string(page), referenceMarker)
 	var index, sections strings.Builder
+	for _, g := range groups {
+		var links []string
+		for name := range strings.FieldsSeq(g.commands) {
+			links = append(links, fmt.Sprintf("[%s](#kuberow-%[1]s)", name))
+		}
+		fmt.Fprintf(&index, "- %s %s\n", g.title, strings.Join(links, ", "))
+	}
 	for _, c := range kuberow(ServerCommands()).Commands() {
 		if c.IsAvailableCommand() {
-			fmt.Fprintf(&index, "| [%s](#kuberow-%[1]s) | %s |\n", c.Name(), c.Short)
 			describe(&sections, c, "##")
 		}
 	}
-	want := introduction + referenceMarker + "\n## Commands\n\n| Command | Purpose |\n|---|---|\n" +
-		index.String() + sections.String()
+	want := introduction + referenceMarker + "\n## Commands\n\n" + index.String() + sections.String()
 	if *update {
 		if err := os.WriteFile(referencePage, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
