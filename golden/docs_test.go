@@ -25,7 +25,8 @@ func TestDocsNameWhatIsThere(t *testing.T) {
 		t.Fatalf("no pages: %v", err)
 	}
 	file := regexp.MustCompile("`([a-z0-9_/.]+\\.(?:go|sql))`((?:\\s+`[A-Za-z]+`)?)")
-	for _, page := range append(pages, readmePage, "README.md", "../CONTRIBUTING.md", "../internal/README.md") {
+	pages = append(pages, "../CONTRIBUTING.md", "../internal/README.md", "../api/code-tour.md")
+	for _, page := range append(pages, readmePage, "README.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

@@ -32,7 +32,7 @@ func applies(verb string, o *object) bool {
 		return running && isReady
 	case "succeed":
 		return running && o.field("spec.restartPolicy") == "Never"
-	case "fail": // a kubelet would reap such a pod; see "Upstream syncs a Job" in docs/differences.md
+	case "fail": // a kubelet would reap such a pod; see "Upstream syncs a Job" in controllers/differences.md
 		isDismissed := o.GetDeletionTimestamp() != nil && len(o.GetFinalizers()) == 0 && o.GetLabels()["job-name"] != ""
 		return running && !isDismissed
 	case "reap":

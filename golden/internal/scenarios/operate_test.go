@@ -63,7 +63,8 @@ func (w *world) do(line, want string) (response string, err error) {
 }
 
 // resolve expands $NS, and ${RESOURCE/NAME} to the fields of an owner reference. It reports whether all owners exist.
-// One in a foreground deletion does not count: as docs/differences.md says, upstream collects a new dependent later.
+// One in a foreground deletion does not count: as controllers/differences.md says, upstream collects a new
+// dependent later.
 func (w *world) resolve(line string) (string, bool) {
 	resolved := true
 	line = os.Expand(line, func(name string) string {

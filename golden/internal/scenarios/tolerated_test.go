@@ -12,7 +12,7 @@ import (
 
 // A tolerance accepts a documented difference.
 type tolerance struct {
-	entry string         // quoted from docs/differences.md
+	entry string         // quoted from differences.md in docs or controllers
 	when  *regexp.Regexp // a line of upstream's state must match, or its last step as a script
 	lines *regexp.Regexp // the lines that may then differ
 }
@@ -130,8 +130,12 @@ func (o outcome) documented() string {
 }
 
 func TestTolerancesAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/differences.md")
-	e2e.Must(t, err)
+	var page []byte
+	for _, dir := range []string{"docs", "controllers"} {
+		part, err := os.ReadFile("../../../" + dir + "/differences.md")
+		e2e.Must(t, err)
+		page = append(page, part...)
+	}
 	text := strings.Join(strings.Fields(string(page)), " ")
 	all := slices.Concat(masks, tolerances, []tolerance{{entry: serviceSpreading}})
 	for _, s := range stalls {
@@ -139,7 +143,7 @@ func TestTolerancesAreDocumented(t *testing.T) {
 	}
 	for _, tolerated := range all {
 		if !strings.Contains(text, tolerated.entry) {
-			t.Errorf("docs/differences.md has no entry %q", tolerated.entry)
+			t.Errorf("neither differences.md has the entry %q", tolerated.entry)
 		}
 	}
 }
