@@ -25,6 +25,7 @@ func TestDocsNameWhatIsThere(t *testing.T) {
 		t.Fatalf("no pages: %v", err)
 	}
 	file := regexp.MustCompile("`([a-z0-9_/.]+\\.(?:go|sql))`((?:\\s+`[A-Za-z]+`)?)")
+	pages = append(pages, "../CONTRIBUTING.md", "../internal/README.md", "../api/code-tour.md")
 	for _, page := range append(pages, readmePage, "README.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
@@ -58,7 +59,7 @@ func TestDocsAreComplete(t *testing.T) {
 	}
 	schema := readPage(t, "../docs/schema.md")
 	for _, m := range regexp.MustCompile(`(?m)^CREATE TABLE (\w+)`).FindAllStringSubmatch(readPage(t, "../schema.sql"), -1) {
-		if !regexp.MustCompile(`(?m)^### .*\b` + m[1] + `\b`).MatchString(schema) {
+		if !regexp.MustCompile(`(?m)^\| .*\| .*` + "`" + m[1] + "`").MatchString(schema) {
 			t.Errorf("docs/schema.md does not tell of the table %s", m[1])
 		}
 	}
