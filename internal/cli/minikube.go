@@ -21,6 +21,9 @@ var minikubeAdvice = map[string]string{
 
 // foreignCommand returns an error with advice if args, which are unknown to kuberow, are kubectl's or minikube's.
 func foreignCommand(args []string) error {
+	if len(args) > 2 && (args[0] == "-p" || args[0] == "--profile") {
+		args = args[2:]
+	}
 	advice := minikubeAdvice[args[0]]
 	// Both programs have delete and logs, but only kubectl's need an object.
 	onlyMinikube := advice != "" && (len(args) == 1 || len(args) == 2 && args[1] == "--all")

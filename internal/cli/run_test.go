@@ -30,6 +30,7 @@ func TestRunReturnsTheStatus(t *testing.T) {
 		{"kuberow delete", 2, "", "kuberow down --volumes"},
 		{"kuberow service web --url", 2, "", "run kuberow url service/NAME"},
 		{"kuberow start --driver=docker", 2, "", "run kuberow serve"},
+		{"kuberow -p minikube docker-env", 2, "", "skip it"},
 		{"kuberow addons enable ingress", 2, "", "built in\nFor the others, see kuberow docs minikube"},
 		{"kuberow completion bash more", 2, "", `unknown command "more"`},
 		{"kuberow lesson hint", 2, "", "only in a lesson's shell"},

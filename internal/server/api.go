@@ -224,7 +224,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 		}))
 	}
 	if a.config.Hints && a.config.Interactive {
-		plugins = append(plugins, hints.Workloads(a.leader.Simulator.Load, a.canSwitchToDocker()))
+		plugins = append(plugins, hints.Workloads(a.leader.Simulator.Load, a.canSwitchToDocker()), hints.Nodes())
 	}
 	if a.versions != nil {
 		plugins = append(plugins, a.versions.Plugin())

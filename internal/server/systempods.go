@@ -78,7 +78,7 @@ func (a *apiServer) shellOf(ctx context.Context, node string) (*simulated.Runtim
 			errors.New("kuberow ssh needs the group system:masters"))
 	case !a.config.SystemPods:
 		return nil, apierrors.NewBadRequest("the nodes of this cluster have no shell; " +
-			"for simulated nodes that have one, use kuberow serve --system-pods; " +
+			"for simulated nodes that have one, use kuberow serve --system-pods, which cannot be undone; " +
 			"on Docker or real nodes, use kubectl debug node/NAME -it --image=busybox")
 	case !slices.Contains(a.pods.Names, node):
 		return nil, apierrors.NewBadRequest(fmt.Sprintf(
@@ -101,7 +101,7 @@ func (a *apiServer) mentionSystemPods(next func(*http.Request) error) func(*http
 			pods, err := a.server.Reader().List(r.Context(), controllers.Pods, metav1.NamespaceSystem, nil)
 			if err == nil && len(pods) == 0 {
 				warning.AddWarning(r.Context(), "", "kuberow: the control plane and DNS are built in; "+
-					"to see them as pods, use kuberow serve --system-pods")
+					"to see them as pods, use kuberow serve --system-pods, which rules out Docker for this cluster")
 			}
 		} else if interactive {
 			if text := system.Explain(r, a.server.Reader()); text != "" {

@@ -48,6 +48,9 @@ func TestWorkloadHintsAgreeWithEvents(t *testing.T) {
 			"command: [sh, /s/a.sh], volumeMounts: [{name: v, mountPath: /s}]",
 			"command: [sh, /s/b.sh], volumeMounts: [{name: v, mountPath: /s}]",
 			"command: [sleep, infinity], readinessProbe: {tcpSocket: {port: 1}}",
+			"command: [sleep, infinity], readinessProbe: {grpc: {port: 1}}",
+			"command: [sleep, infinity], readinessProbe: {exec: {command: [cat, /ready]}}",
+			"command: [sleep, infinity], lifecycle: {postStart: {exec: {command: [perl]}}}",
 			"volumeMounts: [{name: v, mountPath: /etc/nginx/conf.d}]",
 			"volumeMounts: [{name: v, mountPath: /usr/share/nginx/html}]",
 		} {
@@ -133,5 +136,30 @@ func TestServiceProxyReachesEveryPod(t *testing.T) {
 	}
 	if min(replies["a"], replies["b"], replies["c"]) < 5 {
 		t.Errorf("got the replies %v", replies)
+	}
+}
+
+func TestHintsForFailuresThatVirtualNodesLack(t *testing.T) {
+	api := startForHints(t, true)
+	for cpu, want := range map[string]bool{"2": false, "10": true, "100": false} {
+		got := api.hintsFor(cpu, api.podRequest("p"+cpu, "image: nginx, resources: {requests: {cpu: "+cpu+"}}"))
+		if strings.Contains(got, "--node-capacity") != want {
+			t.Errorf("%s cores: got %q", cpu, got)
+		}
+	}
+	const deployments = "/apis/apps/v1/namespaces/default/deployments"
+	api.create(defaultNamespace+"persistentvolumeclaims",
+		"metadata: {name: a}\nspec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}")
+	api.create(deployments, `metadata: {name: a}
+spec: {selector: {matchLabels: {a: a}}, template: {metadata: {labels: {a: a}}, spec: {
+  containers: [{name: a, image: nginx}], volumes: [{name: a, persistentVolumeClaim: {claimName: a}}]}}}`)
+	for _, path := range []string{"/a", "/a/scale"} {
+		for replicas := range 4 {
+			body := fmt.Appendf(nil, `{"spec": {"replicas": %d}}`, replicas)
+			got := api.hintsFor("", api.Patch("application/merge-patch+json").AbsPath(deployments+path).Body(body))
+			if strings.Contains(got, "Multi-Attach") != (replicas == 2) {
+				t.Errorf("%s to %d: got %q", path, replicas, got)
+			}
+		}
 	}
 }

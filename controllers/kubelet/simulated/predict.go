@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/internal/simapi"
 	"kuberow/internal/network/netmodel"
 	"kuberow/internal/simulation/addons"
 )
@@ -29,6 +30,8 @@ type Assumption struct {
 	What string
 	// Ports are those of the placeholder server. If there are none, it listens on every port.
 	Ports []uint16
+	// Partial means that the program runs, and What is a probe or hook that is assumed to succeed.
+	Partial bool
 }
 
 // Predict returns the containers of a pod whose programs will not run. It changes nothing. With [Config.KeepReady],
@@ -47,7 +50,7 @@ func (r *Runtime) Predict(ctx context.Context, namespace string, spec *corev1.Po
 		if missing || FullName(c.Image) == "" || r.isAddOn(namespace, c.Image) {
 			continue
 		}
-		what, err := try(ctx, r.trialConfig(ctx, pod, &c))
+		what, partial, err := try(ctx, r.trialConfig(ctx, pod, &c))
 		if err != nil {
 			return nil, err
 		}
@@ -57,7 +60,9 @@ func (r *Runtime) Predict(ctx context.Context, namespace string, spec *corev1.Po
 		if what == "the image "+c.Image || what == "the content of the image "+c.Image {
 			what = ""
 		}
-		all = append(all, Assumption{Container: c.Name, Image: c.Image, What: what, Ports: placeholderPorts(&c)})
+		all = append(all, Assumption{
+			Container: c.Name, Image: c.Image, What: what, Ports: placeholderPorts(&c), Partial: partial,
+		})
 	}
 	return all, nil
 }
@@ -73,11 +78,11 @@ func (r *Runtime) isAddOn(namespace, image string) (found bool) {
 }
 
 // try runs a container alone, and returns what was not simulated, or "".
-func try(ctx context.Context, config kubelet.ContainerConfig) (what string, err error) {
+func try(ctx context.Context, config kubelet.ContainerConfig) (what string, partial bool, err error) {
 	clock := clocktesting.NewFakePassiveClock(time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC))
 	trial, err := Open(ctx, Config{Clock: clock})
 	if err != nil {
-		return "", err
+		return "", false, err
 	}
 	defer func() { _ = trial.Close(ctx) }() // it has nothing to store
 	usedNetwork := false
@@ -87,7 +92,7 @@ func try(ctx context.Context, config kubelet.ContainerConfig) (what string, err 
 		return empty
 	}})
 	if _, err := trial.RunSandbox(ctx, config.Pod); err != nil {
-		return "", err
+		return "", false, err
 	}
 	id, _ := trial.StartContainer(ctx, config) // a failure to start is a result like any other
 	clock.SetTime(clock.Now().Add(trialTime))
@@ -100,7 +105,35 @@ func try(ctx context.Context, config kubelet.ContainerConfig) (what string, err 
 			what = "the image " + c.Image
 		}
 	})
-	return what, nil
+	if what != "" {
+		return what, false, nil
+	}
+	for _, a := range actionsOf(config.Container) {
+		trial.withContainer(id, func(c *container) { c.reported = nil })
+		trial.Poll(id, a)
+		trial.withContainer(id, func(c *container) { partial = len(c.reported) > 0 })
+		if partial {
+			return "the " + a.Name, true, nil
+		}
+	}
+	return "", false, nil
+}
+
+// actionsOf returns the probes and hooks that may need something that is not simulated.
+func actionsOf(c *corev1.Container) (all []simapi.Action) {
+	addProbe := func(name string, p *corev1.Probe) {
+		if p != nil && (p.Exec != nil || p.GRPC != nil) {
+			command := ptr.Deref(p.Exec, corev1.ExecAction{}).Command
+			all = append(all, simapi.Action{Name: name, Command: command, GRPC: p.GRPC != nil})
+		}
+	}
+	if l := c.Lifecycle; l != nil && l.PostStart != nil && l.PostStart.Exec != nil {
+		all = append(all, simapi.Action{Name: "postStart hook", Command: l.PostStart.Exec.Command})
+	}
+	addProbe("startup probe", c.StartupProbe)
+	addProbe("readiness probe", c.ReadinessProbe)
+	addProbe("liveness probe", c.LivenessProbe)
+	return all
 }
 
 func hasProbes(c *corev1.Container) bool {

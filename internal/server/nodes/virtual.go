@@ -80,6 +80,7 @@ func (t *Term) simulationMode(ctx context.Context) (string, error) {
 // startKubelet starts the one kubelet that serves all nodes.
 func (t *Term) startKubelet(ctx context.Context, runtime kubelet.Runtime) (*kubelet.Kubelet, error) {
 	fleet := sets.New(Names(t.Config, t.Baseline)...)
+	t.warnOfSurplusNodes(ctx, fleet)
 	var history kubelet.History
 	if t.Config.Exercise {
 		history = t.API.Reader().(kubelet.History)

@@ -56,8 +56,8 @@ func Plugin(enabled Features) admission.Plugin {
 		case *storagev1.StorageClass:
 			known := obj.Provisioner == controllers.VolumeDriver || obj.Provisioner == "kubernetes.io/no-provisioner"
 			if enabled.Provisioner && !known && isNew(a) {
-				texts = []string{"if the claims of this class stay Pending, use the built-in provisioner " +
-					controllers.VolumeDriver}
+				texts = []string{"if the claims of this class stay Pending, delete the class and create it again " +
+					"with the built-in provisioner " + controllers.VolumeDriver}
 			}
 		case *unstructured.Unstructured:
 			if enabled.Gateway && a.Resource.Group == build.Gateways.Group && (a.Old != nil || isNew(a)) {

@@ -81,6 +81,10 @@ func describeAssumption(a simulated.Assumption, canSwitch bool) string {
 	if canSwitch {
 		remedy = "restart with kuberow serve --container-runtime=docker"
 	}
+	if a.Partial {
+		return fmt.Sprintf("pods are simulated, so %s will not run, and is assumed to succeed. To run it, %s",
+			subject, remedy)
+	}
 	return fmt.Sprintf("pods are simulated, so %s will not run. The image is assumed to exist, listen on %s, pass its "+
 		"probes and exit with 0 in a Job. To run it, %s. For other such workloads, see kuberow diagnose",
 		subject, ports, remedy)
