@@ -57,6 +57,8 @@ SELECT iif(exit_reason = 'OOMKilled', 'out-of-memory', 'crash') AS rule, c.key, 
     WHEN exit_code = 0 THEN ' exits with code 0, and the pod restarts it. '
       || iif(json_extract(spec, '$.command', '$.args') = '[null,null]', 'It likely lacks a command that keeps running.',
         'Its command has ended, and its log likely says why.') || ' A task that ends belongs in a Job.'
+    WHEN exit_reason = 'ContainerStatusUnknown' THEN ' has disappeared, as after its removal or a change of the '
+      || 'container runtime. If it is not restarted, create the pod again.'
     WHEN exit_code = 126 THEN ' exits with code 126, which likely means that a file is not executable.'
     WHEN exit_code = 127 THEN ' exits with code 127, which likely means that its shell did not find a command.'
     WHEN exit_code IN (137, 143) THEN printf(' exits with code %d, which likely means that it was killed.', exit_code)

@@ -125,7 +125,8 @@ WHERE instr(w.workload, service) OR instr(service, {{after w.workload; /}}) OR E
 UNION ALL
 SELECT 'Note', rule.value, e.message, pod.key
 FROM live AS pod CROSS JOIN object_events AS e ON e.uid = pod.uid, json_each('["crash", "probe"]') AS rule
-WHERE reason = 'NotSimulated';
+WHERE reason = 'NotSimulated'
+  AND NOT instr((SELECT json FROM all_objects WHERE key = pod.key), '"ContainerStatusUnknown"');
 
 -- crash_logs: one row per row of container_crashes whose log is stored, with the end of that log.
 -- A program may print its Secrets, so the pods that use any are left out.

@@ -34,7 +34,9 @@ SELECT 'admission' AS rule, w.key, coalesce(ready || ' of ' || desired || ' pods
           AND kv.key NOT GLOB printf('/registry/%s/%s-*', r.value, namespace)
         CROSS JOIN request ON request.id = request_id
         WHERE mod_revision > rejection.value ->> '$[1]' AND request.path NOT GLOB '*/status' AND step = 0
-          AND request.agent NOT GLOB '* (inferred)')
+          AND request.agent NOT GLOB '* (inferred)'
+          AND (error.value NOT GLOB '*serviceaccount * not found' OR r.value = 'serviceaccounts'
+            AND instr(error.value, printf('"%s"', kv.value ->> '$.metadata.name'))))
       THEN 'The namespace''s quotas, limits, accounts or labels have changed since the last attempt to create a '
         || 'pod. The controller retries after a delay, so likely this error is out of date: ' || error.value
     WHEN error.value GLOB '*serviceaccount * not found' THEN printf(

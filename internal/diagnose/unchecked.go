@@ -104,6 +104,7 @@ func (r *reader) uncheckedPrograms(ctx context.Context, namespace, key string) (
 			CROSS JOIN json_each(json_array(kv.value ->> '$.involvedObject.fieldPath')) AS part
 		WHERE kv.key > ?1 AND kv.key < ?1 || '~' AND instr(kv.value, '"reason":"NotSimulated"') AND json_valid(kv.value)
 			AND ?2 IN ('', pod.key, workload_key)
+			AND NOT instr((SELECT json FROM all_objects WHERE key = pod.key), '"containerID":"docker://')
 		ORDER BY 1`, "/registry/events/"+strings.TrimPrefix(namespace+"/", "*/"), key)
 	if len(names) == 0 {
 		return nil, err
