@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -175,12 +176,15 @@ func (t *planTrial) grade(ctx context.Context, l *Lab) error {
 		if strings.Contains(guess.Message, "PostStart") {
 			t.gaps = append(t.gaps, "the postStart hook of "+guess.Container+" did not run")
 		}
-		if strings.HasPrefix(guess.Message, "The download") && t.mayNeedDownload() {
+		if strings.HasPrefix(guess.Message, "The download") && t.mayLackContent() {
 			t.gaps = append(t.gaps, "the container "+guess.Container+" downloaded only a placeholder")
+		}
+		if strings.HasSuffix(guess.Message, "container is assumed to succeed") && t.mayLackContent() {
+			t.gaps = append(t.gaps, "the container "+guess.Container+" did not run, so its work is missing")
 		}
 	}
 	if len(t.stuck) > 0 {
-		findings, gaps, err := manifests.Failures(ctx, db)
+		findings, gaps, err := manifests.Failures(ctx, db, t.plan)
 		if err != nil {
 			return fmt.Errorf(unanswered+"%w", err)
 		}
@@ -191,9 +195,12 @@ func (t *planTrial) grade(ctx context.Context, l *Lab) error {
 	return err
 }
 
-// mayNeedDownload reports whether the content of a download can have affected a pod or a step.
-func (t *planTrial) mayNeedDownload() bool {
+var noConnection = regexp.MustCompile(`Connection refused|Couldn't connect|bad address|Could not resolve`)
+
+// mayLackContent reports whether missing files or data can have affected a pod or a step.
+func (t *planTrial) mayLackContent() bool {
 	return len(t.stuck) > 0 || slices.ContainsFunc(t.steps, func(s stepResult) bool {
-		return s.Status != 0 || strings.Contains(s.Output, placeholderText)
+		failed := s.Status != 0 && !noConnection.MatchString(s.Output)
+		return failed || s.Output == "" || strings.Contains(s.Output, "nothing was downloaded")
 	})
 }

@@ -139,10 +139,8 @@ func (t *manifestTask) try(ctx context.Context, l *Lab, plan manifests.Plan) (*p
 
 func isFailed(r Result) bool { return !r.Passed }
 
-const placeholderText = "this is a simulated response"
-
 func sawPlaceholder(r Result) bool {
-	return !r.Passed && strings.Contains(r.Seen, placeholderText)
+	return !r.Passed && strings.Contains(r.Seen, "this is a simulated response")
 }
 
 func (t *planTrial) score() float64 { return (&Handin{Results: t.results}).Score() }

@@ -32,6 +32,9 @@ func TestManifestsThatNeedTheStudentsCluster(t *testing.T) {
 		return shopAnswer(t, "volumes:", "volumes:\n        - {name: d, persistentVolumeClaim: {claimName: data}}") +
 			strings.Replace(claimManifests, "PROVISIONER", provisioner, 1)
 	}
+	sealed := shopAnswer(t, "volumes:", "volumes:\n        - {name: key, secret: {secretName: key}}",
+		"volumeMounts:", "volumeMounts:\n            - {name: key, mountPath: /key}") +
+		"{apiVersion: bitnami.com/v1alpha1, kind: SealedSecret, metadata: {name: key, namespace: shop}}"
 	const marked = "-?-?-?"
 	cases := map[string]struct{ text, outcome, feedback string }{
 		"wget":     {initially("busybox", "wget example.org"), "+++", "download from example.org"},
@@ -41,6 +44,8 @@ func TestManifestsThatNeedTheStudentsCluster(t *testing.T) {
 		"label":    {with("nodeSelector: {disk: mine}"), marked, "node name or label"},
 		"second":   {with("nodeSelector: {disk: mine}") + with("hostname: a\n      schedulerName: b"), marked, "label"},
 		"local":    {claiming("kubernetes.io/no-provisioner") + localVolumeManifest, "+++", "read as node-1"},
+		"nodename": {with("nodeName: minikube"), marked, "share a node"},
+		"sealed":   {sealed, marked, "Secret of SealedSecret shop/key"},
 		"minikube": {claiming("k8s.io/minikube-hostpath"), "+++", ""},
 		"kind":     {claiming("rancher.io/local-path"), "---", "unbound"},
 	}

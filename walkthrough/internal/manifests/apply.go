@@ -28,8 +28,9 @@ type Client struct {
 	Findings []Finding
 	Gaps     []string // as in Set
 
-	dynamic   *dynamic.DynamicClient
-	resources map[schema.GroupVersionKind]metav1.APIResource
+	dynamic      *dynamic.DynamicClient
+	resources    map[schema.GroupVersionKind]metav1.APIResource
+	foreignNodes []string // see moveVolume
 }
 
 // NewClient connects to the cluster of a kubeconfig.

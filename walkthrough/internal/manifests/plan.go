@@ -116,6 +116,9 @@ func (s *Set) Alternatives(p Plan) (all []Alternative) {
 			Reason: "it passes with the manifests that are not in the kustomization's output",
 		})
 	}
+	if single, changed := p.onOneNode(); changed {
+		all = append(all, Alternative{Plan: single, Reason: "it passes if all pods share a node, as on minikube"})
+	}
 	moved, changed := p.edited(func(o Object) {
 		if o.defaultNamespace && s.flagged != "" {
 			o.SetNamespace(s.flagged)

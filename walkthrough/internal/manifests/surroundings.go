@@ -1,10 +1,12 @@
 package manifests
 
-// A student's cluster has the internet and its own node names. This file stands in for both.
+// A student's cluster has the internet, its own node names, often a single node, and add-ons. This file allows for them.
 
 import (
 	"context"
+	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +14,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/validation"
 )
 
 // IsPublicHost reports whether a name is meant to be on the internet. Many namespaces, such as shop and prod, are also
@@ -24,10 +28,8 @@ func (p Plan) IsPublicHost(host string) bool {
 	return exists && isUsual && !isNamespace
 }
 
-const firstNode = "node-1"
-
-// moveVolume ties a volume to the first node in place of one that the cluster lacks. A local volume must name a node,
-// and students can name only their own.
+// moveVolume ties a volume to nodes of this cluster in place of those that it lacks. A local volume must name a node,
+// and students can name only their own. Different nodes stay different.
 func (c *Client) moveVolume(ctx context.Context, volume Object) {
 	for _, term := range items(volume.Object, "spec.nodeAffinity.required.nodeSelectorTerms") {
 		for _, match := range items(term, "matchExpressions") {
@@ -37,11 +39,42 @@ func (c *Client) moveVolume(ctx context.Context, volume Object) {
 			values := field[[]any](match, "values")
 			for i, value := range values {
 				name, _ := value.(string)
-				if _, err := c.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{}); apierrors.IsNotFound(err) {
-					values[i] = firstNode
-					c.report(Assumed, volume.ref(), "its node "+name+" was read as "+firstNode)
+				_, err := c.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
+				if !apierrors.IsNotFound(err) || len(validation.IsValidLabelValue(name)) > 0 {
+					continue
 				}
+				if !slices.Contains(c.foreignNodes, name) {
+					c.foreignNodes = append(c.foreignNodes, name)
+				}
+				values[i] = fmt.Sprint("node-", slices.Index(c.foreignNodes, name)+1)
+				c.report(Assumed, volume.ref(), fmt.Sprintf("its node %s was read as %s", name, values[i]))
 			}
 		}
 	}
+}
+
+// onOneNode returns the plan with its pods on the first node, if it names a node or uses a node's files.
+func (p Plan) onOneNode() (_ Plan, changed bool) {
+	needsNode := regexp.MustCompile(`"(hostPath|nodeName|kubernetes\.io/hostname)":`)
+	if !slices.ContainsFunc(slices.Concat(p...), func(o Object) bool { return needsNode.MatchString(o.canonical()) }) {
+		return p, false
+	}
+	return p.edited(func(o Object) {
+		if spec := field[map[string]any](o.pod(), "spec"); spec != nil && o.GetKind() != "DaemonSet" {
+			delete(spec, "nodeName")
+			// This fails only for a manifest that the server will reject.
+			_ = unstructured.SetNestedField(spec, "node-1", "nodeSelector", corev1.LabelHostname)
+		}
+	})
+}
+
+// secretSource returns a custom resource from which an add-on would create a Secret, or "".
+func (p Plan) secretSource() string {
+	for _, o := range slices.Concat(p...) {
+		kind := o.GroupVersionKind()
+		if kind.Group != "" && (strings.Contains(kind.Kind, "Secret") || kind.Kind == "Certificate") {
+			return o.ref()
+		}
+	}
+	return ""
 }

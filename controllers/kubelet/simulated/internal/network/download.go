@@ -16,7 +16,8 @@ var downloadHost = netip.AddrFrom4([4]byte{203, 0, 113, 251})
 // assumesDownload reports whether a name whose lookup failed leads to downloadHost.
 func assumesDownload(p *kernel.Process, name string, err error) bool {
 	assume := p.Container.AssumeDownload
-	if assume == nil || !errors.Is(err, ErrOutsideName) || !slices.Contains([]string{"curl", "wget"}, p.Name()) {
+	isOutside := errors.Is(err, ErrOutsideName) || errors.Is(err, ErrNameServer)
+	if assume == nil || !isOutside || !slices.Contains([]string{"curl", "wget"}, p.Name()) {
 		return false
 	}
 	if !assume(name) {
