@@ -100,10 +100,11 @@ SELECT 'provisioning' AS rule, c.key, c.json ->> '$.status.phase' AS symptom,
 FROM all_objects AS c, json_each(json_array((
   SELECT reason || ': ' || message FROM object_events
   WHERE uid = c.uid AND reason IN ('ProvisioningFailed', 'ExternalProvisioning', 'Provisioning')
+    AND message NOT GLOB 'storageclass* not found'
   ORDER BY reason = 'ExternalProvisioning', revision DESC))) AS event
 WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND CASE c.json ->> '$.status.phase'
   WHEN 'Lost' THEN 1
-  WHEN 'Pending' THEN event.value NOT GLOB 'Provisioning: *' AND event.value NOT GLOB '*: storageclass* not found'
+  WHEN 'Pending' THEN event.value NOT GLOB 'Provisioning: *'
     AND event.value NOT GLOB '*no-provisioner*' AND event.value NOT GLOB '*no volume plugin*'
     AND {{waited c.created}} > iif(event.value GLOB 'ProvisioningFailed: *', 10, 60)
 END
