@@ -109,8 +109,8 @@ func state(c *Container) corev1.ContainerState {
 		if !c.Started.IsZero() {
 			t.StartedAt = stamp(c.Started)
 		}
-		if !c.Finished.IsZero() {
-			t.FinishedAt = stamp(c.Finished)
+		if !c.Finished.IsZero() || c.Reason == "StartError" {
+			t.FinishedAt = stamp(endOf(c))
 		}
 		return corev1.ContainerState{Terminated: t}
 	}
