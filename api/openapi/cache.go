@@ -10,11 +10,14 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"slices"
 	"sync"
 
 	openapi_v2 "github.com/google/gnostic-models/openapiv2"
 	openapi_v3 "github.com/google/gnostic-models/openapiv3"
 	"google.golang.org/protobuf/proto"
+
+	"kuberow/api/kinds"
 )
 
 // entry finds a document's entry, without those that a change of the registry outdated. The caller holds mu.
@@ -72,6 +75,16 @@ func (h *handler) document(d dialect, p part, asProto bool) (*document, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	doc := h.entry(p)
+	if doc.json != nil && (!asProto || doc.proto != nil) {
+		return doc, nil
+	}
+	key := documentKey{fingerprint: h.fingerprint(), name: p.name}
+	if doc.json == nil && h.isBuiltIn(d, p) {
+		if shared, found := builtInDocuments.Load(key); found {
+			*doc = shared.(document)
+			doc.mark = p.mark
+		}
+	}
 	if doc.json == nil {
 		definitions, err := h.newPool()
 		if err != nil {
@@ -98,7 +111,26 @@ func (h *handler) document(d dialect, p part, asProto bool) (*document, error) {
 			return nil, fmt.Errorf("convert OpenAPI document %s to protobuf: %w", p.name, err)
 		}
 	}
+	// An unchanged epoch shows that no CRD came or went while the document was built.
+	if h.isBuiltIn(d, p) && h.registry.Epoch() == h.epoch {
+		builtInDocuments.Store(key, *doc)
+	}
 	return doc, nil
+}
+
+// builtInDocuments maps a documentKey to a document, so that a process that starts many clusters builds each once.
+// Handlers copy the struct, and never change its bytes.
+var builtInDocuments sync.Map
+
+type documentKey struct{ fingerprint, name string }
+
+// isBuiltIn reports whether a document depends only on the handler's fingerprint.
+func (h *handler) isBuiltIn(d dialect, p part) bool {
+	if d == v3 {
+		return !p.custom
+	}
+	isCustom := func(r *kinds.Resource) bool { return r.Custom }
+	return len(p.others) == 0 && !slices.ContainsFunc(h.registry.All(), isCustom)
 }
 
 func compress(write func(io.Writer) error) ([]byte, error) {

@@ -324,6 +324,10 @@ func TestCustom(t *testing.T) {
 	if before.Header.Get("Etag") == after.Header.Get("Etag") {
 		t.Error("the document of version 2 did not change with a new definition")
 	}
+	_, other := server(t)
+	if resp, _ := get(t, other, "/openapi/v2"); resp.Header.Get("Etag") != before.Header.Get("Etag") {
+		t.Error("the definition changed the document of another server")
+	}
 	_, b := get(t, h, "/openapi/v3/apis/stable.example.com/v1")
 	var doc object
 	if err := json.Unmarshal(b, &doc); err != nil {
