@@ -61,6 +61,9 @@ type Config struct {
 	// Audit is told about every request; nil for none.
 	Audit *Audit
 
+	// InstallViews, if set, is called before each use of a view, in place of waiting for Views.
+	InstallViews func() error
+
 	// Profiling reports whether to serve /debug/pprof; nil means never.
 	Profiling func() bool
 
@@ -132,7 +135,8 @@ func New(c Config) (*Server, error) {
 	s.gate = newGate(s)
 	s.rest = rest.New(rest.Config{
 		Store: c.Store, Views: c.Views, Proposer: c.Proposer, Registry: c.Registry, Cluster: c.Cluster, Admission: c.Admission,
-		Authorizer: door{s}, Clock: c.Clock, Random: c.Random, UID: c.UID, Logger: c.Logger,
+		InstallViews: c.InstallViews,
+		Authorizer:   door{s}, Clock: c.Clock, Random: c.Random, UID: c.UID, Logger: c.Logger,
 		Connect: c.Connect, Types: c.Types, Stopping: s.stopping, Observe: s.metrics.stored,
 	})
 	s.checks = append(s.builtInChecks(), c.Checks...)

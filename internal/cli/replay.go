@@ -64,8 +64,6 @@ file. * matches any text, and --update keeps the lines.
 			if strings.Join(strings.Fields(seed), " ") != seed {
 				return Usage("--deterministic: a recording cannot store this seed; use one without tabs, line breaks or extra spaces")
 			}
-			restoreHeapTarget := raiseHeapTarget()
-			defer restoreHeapTarget()
 			p := wire.Replay{Env: os.Environ(), Update: update, Strict: strict, Out: c.OutOrStdout(), Seed: seed}
 			if in, _ := c.InOrStdin().(*os.File); screen.Of(in).Terminal && screen.Of(p.Out).Terminal {
 				p.Confirm = func(question string) bool { return screen.Confirm(c.Context(), in, p.Out, question) }
@@ -112,6 +110,8 @@ file. * matches any text, and --update keeps the lines.
 
 // replayFile replays one recording, on clusters of its own unless the user chose a server.
 func replayFile(ctx context.Context, p wire.Replay, kubeconfig, address, path string) (same bool, err error) {
+	restoreHeapTarget := raiseHeapTarget()
+	defer restoreHeapTarget()
 	p.Connect = func(ctx context.Context, format int) (*wire.Cluster, error) {
 		if kubeconfig != "" || address != "" {
 			return chosenCluster(kubeconfig, address)
@@ -168,6 +168,9 @@ func replayConfig(p *wire.Replay, path string, format int) (_ server.Config, err
 	}
 	c.Deterministic = cmp.Or(p.Seed, c.Deterministic)
 	c.NoProbeDelay = format >= 3 && c.PodSimulation == server.SimulateReady // these probes cannot fail
+
+	// A kept database and the snapshots of a simulated etcd are copies of the file, so they need its views.
+	c.LazyViews = os.Getenv(datadir.KeepVariable) == "" && !c.SystemPods
 	return c, nil
 }
 

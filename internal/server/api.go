@@ -48,6 +48,7 @@ type apiServer struct {
 	sources    *sources
 	store      *sqlstore.Store
 	views      <-chan struct{}
+	lazyViews  func() error // see database
 	member     *member
 	leader     *nodes.Leader
 	keys       *credentials
@@ -78,6 +79,7 @@ func buildAPI(
 	a := &apiServer{
 		lifecycle: p.life, config: p.config, sources: p.sources, keys: p.keys, encryption: p.encryption, port: p.ports.port,
 		store: s.store, views: s.views, member: s.member, leader: s.leader, plane: s.plane, settled: settled,
+		lazyViews: s.lazyViews,
 	}
 	a.secrets = newSecretGuard(p.config, s.member, p.encryption)
 	a.pods = p.nodes.Access(nodes.Routing{
@@ -140,8 +142,9 @@ func (a *apiServer) build(ctx context.Context, audit *api.Audit, hooks hooks) (e
 		Audit: audit, Traffic: a.traffic, Served: a.plane.Served(hooks.served), Overhear: hooks.overhear,
 		Logger: a.plane.Logger(nodeos.APIServer, a.log),
 		Store:  a.store, Views: a.views, Proposer: a.secrets, Registry: a.registry, Cluster: a.cluster,
-		Impersonate: auth.NewImpersonator().Impersonate,
-		Clock:       a.sources.clock.Now, Random: a.sources.random, UID: a.sources.uid,
+		InstallViews: a.lazyViews,
+		Impersonate:  auth.NewImpersonator().Impersonate,
+		Clock:        a.sources.clock.Now, Random: a.sources.random, UID: a.sources.uid,
 		Discovery: a.discovery(leader), Elsewhere: a.unstoredAPIs(leader),
 		Connect: connect, Fresh: a.mentionMetrics(a.mentionSystemPods(leader.freshFor())), Aside: leader.aside,
 		Types: openapi.TypeConverter, Prefixes: a.routes(leader),

@@ -81,7 +81,14 @@ func (c *Cluster) NodesSettled(ctx context.Context) (err error) {
 func (c *Cluster) Store() *sqlstore.Store { return c.store }
 
 // Database is for reading the file of the running cluster.
-func (c *Cluster) Database() *sqlx.DB { return c.store.Reader() }
+func (c *Cluster) Database() *sqlx.DB {
+	if c.lazyViews != nil {
+		if err := c.lazyViews(); err != nil { // a query of a view then fails too
+			c.log.Error("failed to create the SQL views", "error", err)
+		}
+	}
+	return c.store.Reader()
+}
 
 // Ready is the line that says where everything is, in the words of the system's shell: on Windows that is PowerShell.
 func (c *Cluster) Ready() string {

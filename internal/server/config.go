@@ -90,6 +90,10 @@ type Config struct {
 	// Interactive adds the hints that are only for people, because they would fail a script or change a recording.
 	Interactive bool
 
+	// LazyViews installs the SQL views only for the first Table response or call of Cluster.Database. It is for a
+	// short-lived cluster whose file no other program reads.
+	LazyViews bool
+
 	// SkippedTest, if set, makes simulated test pods end, and is called for each container that could not run.
 	SkippedTest func(description string)
 

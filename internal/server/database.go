@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/jmoiron/sqlx"
 
@@ -21,6 +22,8 @@ import (
 type database struct {
 	store *sqlstore.Store
 	views chan struct{} // closed once the SQL views exist
+
+	lazyViews func() error // installs the views once; nil without Config.LazyViews
 }
 
 // createEphemeralDir returns a data directory that is removed when the cluster stops.
@@ -122,6 +125,18 @@ func (s withoutViews) Reader() *sqlx.DB { return s.TableReader() }
 
 // installViews creates missing or outdated views. That is slow, so a live cluster starts serving first.
 func (d *database) installViews(ctx context.Context) error {
+	if d.lazyViews != nil {
+		return nil
+	}
+	return d.createViews(ctx)
+}
+
+// postponeViews saves their installation, and the time in which each connection would parse them.
+func (d *database) postponeViews() {
+	d.lazyViews = sync.OnceValue(func() error { return d.createViews(context.Background()) })
+}
+
+func (d *database) createViews(ctx context.Context) error {
 	err := d.store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error { return tables.Install(ctx, db) })
 	if err == nil {
 		close(d.views)

@@ -88,6 +88,9 @@ func (c *controllerManager) beginTerm(ctx context.Context) error {
 		c.work.Go(func() { c.followMembers(ctx, running.MembersChanged) })
 	}
 	c.work.Go(func() {
+		if c.config.Ephemeral { // its roles have just been created
+			return
+		}
 		err := bootstrap.Reconcile(ctx, c.api.registry, c.api.server.Reader(), c.api.server.Client())
 		if err != nil && ctx.Err() == nil {
 			c.log.Warn("failed to reconcile the default RBAC roles", "error", err)

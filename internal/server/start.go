@@ -46,6 +46,9 @@ func assemble(ctx context.Context, life *lifecycle, config Config, moment *datad
 	if err != nil {
 		return nil, err
 	}
+	if config.LazyViews {
+		s.postponeViews()
+	}
 	for _, w := range p.config.Warnings {
 		life.log.Warn(w.Message, w.Attrs...)
 	}

@@ -3,6 +3,7 @@ package render
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 
@@ -23,17 +24,17 @@ import (
 
 // Renderer holds what all responses of a server share.
 type Renderer struct {
-	store     *sqlstore.Store
-	views     <-chan struct{} // closed once the views are installed; nil when they are
-	objects   *wire.Cache
-	cellCache *cache.Cache[int64, []byte] // by kv.id
-	frames    *frames
+	store        *sqlstore.Store
+	waitForViews func(context.Context) error
+	objects      *wire.Cache
+	cellCache    *cache.Cache[int64, []byte] // by kv.id
+	frames       *frames
 }
 
 // New returns a Renderer with empty caches.
-func New(store *sqlstore.Store, views <-chan struct{}, objects *wire.Cache) *Renderer {
+func New(store *sqlstore.Store, waitForViews func(context.Context) error, objects *wire.Cache) *Renderer {
 	cells := cache.New[int64, []byte](cellsBytes)
-	return &Renderer{store, views, objects, cells, cache.New[frameKey, []byte](frameBytes)}
+	return &Renderer{store, waitForViews, objects, cells, cache.New[frameKey, []byte](frameBytes)}
 }
 
 // Encoder writes rows of one resource in one version.

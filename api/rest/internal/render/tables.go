@@ -345,16 +345,3 @@ func (c *Response) listTable(l Lister, m metav1.ListMeta, rows []sqlstore.KV) er
 	}
 	return c.answerTable(http.StatusOK, m, rows, true)
 }
-
-// waitForViews waits out the first moments of a server, in which it answers already and makes its views.
-func (r *Renderer) waitForViews(ctx context.Context) error {
-	if r.views == nil {
-		return nil
-	}
-	select {
-	case <-r.views:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
