@@ -65,6 +65,12 @@ var (
 	timeoutMessage = regexp.MustCompile(`(?i)timed out|deadline exceeded|progress deadline|timeout (waiting|expired)`)
 )
 
+// timedOut reports whether a command that failed gave up waiting.
+func timedOut(output string, exit int) bool {
+	const exitOfTimeout = 124 // the program timeout prints nothing
+	return exit == exitOfTimeout || timeoutMessage.MatchString(output)
+}
+
 const (
 	waitRemedy = `Replay's pods are simulated, so an operator or a hook may not do its work.
 Create what is missing in a "!" line above the command, or run the command without waiting.
@@ -77,11 +83,11 @@ If that is the cause, leave them out with Helm's --filter or --no-hooks, or pass
 )
 
 // explainFailure returns lines to append to a failed command's output, or "" if that needs no explanation.
-func (s *session) explainFailure(ctx context.Context, output string) string {
+func (s *session) explainFailure(ctx context.Context, output string, exit int) string {
 	switch {
 	case s.disposable && strings.Contains(output, "webhook") && strings.Contains(output, "is simulated"):
 		return "\n" + webhookRemedy
-	case timeoutMessage.MatchString(output):
+	case timedOut(output, exit):
 		return s.explainWait(ctx)
 	case hookMessage.MatchString(output):
 		return s.diagnose(ctx, hookRemedy)
@@ -90,7 +96,7 @@ func (s *session) explainFailure(ctx context.Context, output string) string {
 }
 
 func (s *session) explainWait(ctx context.Context) string {
-	if s.format == recording.FlatFormat {
+	if s.format == recording.FlatFormat && !s.Update {
 		return s.diagnose(ctx, waitRemedy+"\n"+formatRemedy)
 	}
 	return s.diagnose(ctx, waitRemedy)

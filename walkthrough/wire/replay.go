@@ -102,7 +102,11 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 	f := d.current
 	s, err := p.runOnce(ctx, d, f, runPlan{format: f.Format})
 	failed := new(commandError)
-	if s.ended.IsZero() || errors.Is(err, errCannotRun) || ctx.Err() != nil {
+	if s.ended.IsZero() || ctx.Err() != nil {
+		return false, err
+	}
+	if errors.Is(err, errCannotRun) {
+		s.printSkippedTests()
 		return false, err
 	}
 	if f.MaskEscaped(s.run) {
@@ -118,6 +122,7 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 		s.printCaveats(f)
 		return true, nil
 	}
+	fmt.Fprint(p.Out, f.ClientNotice(s.run, report))
 	fmt.Fprint(p.Out, s.printable(report.Text(d.path, screen.Of(p.Out).Color)))
 	s.printSkippedTests()
 	switch {

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"os/exec"
-	"path/filepath"
-	"strings"
 	"time"
 
 	"kuberow/internal/base/screen"
@@ -63,39 +61,10 @@ func (p *Replay) runOnce(ctx context.Context, d *document, f *recording.File, pl
 		s.fallback = s.newFallback(ctx, d)
 	}
 	surround(s.run, s.Env, s.temp, s.shell.Dir)
+	s.run.MaskTemp(f)
 	err = s.runSteps(ctx)
 	s.ended = time.Now()
 	return s, err
-}
-
-// surround masks the directories that differ between machines.
-func surround(run *recording.Run, env []string, temp, dir string) {
-	add := func(name, path string) {
-		if absolute, err := filepath.Abs(path); err == nil && path != "" {
-			run.Surround(name, absolute)
-			resolved, _ := filepath.EvalSymlinks(absolute) // empty if it does not exist
-			run.Surround(name, resolved)
-		}
-	}
-	for _, variable := range env {
-		if home, found := strings.CutPrefix(variable, "HOME="); found {
-			add("home", home)
-		}
-	}
-	add("tmp", temp)
-	add("dir", dir)
-}
-
-// surroundProxy masks the addresses under which a command knows the server.
-func surroundProxy(run *recording.Run, proxy *Proxy) {
-	run.Surround("server", proxy.Address())
-	for address, server := range proxy.direct.Range {
-		run.Surround("server", fmt.Sprint("https://", address))
-		run.Surround("server", fmt.Sprint(server))
-	}
-	for _, cluster := range proxy.config.Clusters {
-		run.Surround("server", cluster.Server)
-	}
 }
 
 func (s *session) printable(report string) string {
@@ -105,11 +74,18 @@ func (s *session) printable(report string) string {
 	return abridge(recording.WithoutHashes(report))
 }
 
+// slowStep is the running time from which an update reports its progress within a run.
+const slowStep = 30 * time.Second
+
 func (s *session) runSteps(ctx context.Context) error {
 	var last *recording.Step
 	for i, step := range s.file.Steps {
+		began := time.Now()
 		if err := s.runStep(ctx, step); err != nil {
 			return fmt.Errorf("line %d: %w", step.Line, err)
+		}
+		if took := time.Since(began); s.Update && took > slowStep {
+			fmt.Fprintf(s.Out, "Line %d took %s.\n", step.Line, took.Round(time.Second))
 		}
 		if !step.Setup {
 			last = step
@@ -171,11 +147,14 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 	if exit == 0 || exit == step.Exit() {
 		return s.settle(ctx)
 	}
-	failure := &commandError{step: step, exit: exit, output: s.run.Hide(output), advice: s.explainFailure(ctx, output)}
+	failure := &commandError{step: step, exit: exit, output: s.run.Hide(output)}
+	failure.advice = s.explainFailure(ctx, output, exit)
 	if exit == exitNotExecutable || exit == exitNotFound {
-		return fmt.Errorf("the command %w: %s", errCannotRun, failure.describe())
+		return fmt.Errorf("the command %w: %s\nIf a pod should return that status, add \"? %d\" below the command",
+			errCannotRun, failure.describe(), exit)
 	}
-	if step.BeginsToFail(exit) {
+	// An update would wait for the same timeout in each run, and then record it as the expected result.
+	if step.BeginsToFail(exit) || s.Update && timedOut(output, exit) {
 		return failure
 	}
 	s.newFailures = append(s.newFailures, failure)
@@ -224,10 +203,7 @@ func (s *session) execute(ctx context.Context, step *recording.Step) (output str
 
 // runSetup repeats a "!" command until it succeeds.
 func (s *session) runSetup(ctx context.Context, step *recording.Step) error {
-	const (
-		pause    = 100 * time.Millisecond
-		patience = 5 * time.Second // before the user learns why nothing happens
-	)
+	const patience = 5 * time.Second // before the user learns why nothing happens
 	began := time.Now()
 	reported := false
 	failure := fmt.Sprintf("%q did not exit", step.Command)
@@ -248,10 +224,15 @@ func (s *session) runSetup(ctx context.Context, step *recording.Step) error {
 		if !reported && time.Since(began) > patience {
 			reported = true
 			fmt.Fprintf(s.Out, "Retrying line %d for up to %s, because %s%s\n",
-				step.Line, patienceOfStep, failure, s.explainFailure(ctx, output))
+				step.Line, patienceOfStep, failure, s.explainFailure(ctx, output, exit))
 		}
-		_ = sleep(ctx, pause) // the next attempt notices a timeout
+		_ = sleep(ctx, retryPause(time.Since(began))) // the next attempt notices a timeout
 	}
+}
+
+// retryPause grows with the wait, so that a "!" command that never succeeds does not keep a core busy.
+func retryPause(waited time.Duration) time.Duration {
+	return min(max(waited/10, 100*time.Millisecond), 5*time.Second)
 }
 
 func (s *session) startBackground(step *recording.Step, command string) error {

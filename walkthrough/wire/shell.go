@@ -66,8 +66,7 @@ func (s *Shell) run(ctx context.Context, cmd *exec.Cmd) error {
 
 // Until repeats a command line until it succeeds: a "!" line.
 func (s *Shell) Until(ctx context.Context, command string) error {
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
+	began := time.Now()
 	last := ""
 	for {
 		out, exit, err := s.Run(ctx, command)
@@ -81,7 +80,7 @@ func (s *Shell) Until(ctx context.Context, command string) error {
 			last = abridge(out)
 		}
 		select {
-		case <-tick.C:
+		case <-time.After(retryPause(time.Since(began))):
 		case <-ctx.Done():
 			return fmt.Errorf("wait for %q: still failing (exit status %d): %w\n%s", command, exit, errors.Join(err, ctx.Err()), escape.Text(last))
 		}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -31,6 +30,11 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 	mayPass := d.current != nil && !d.conflicted && (p.Seed == "" || p.Seed == f.Seed) && !f.ChecksNothing()
 	f.Seed = cmp.Or(p.Seed, f.Seed)
 	first, passes, err := p.firstRun(ctx, d, f, mayPass)
+	defer func() {
+		if err != nil && !first.ended.IsZero() { // a server that was taken for a test may be the cause
+			first.printSkippedTests()
+		}
+	}()
 	if err != nil {
 		return err
 	}
@@ -47,12 +51,14 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 		return err
 	}
 	dropped := merged.Adopt(assertions, runs)
+	wasOlder := d.needsFallback()
 	d.current = merged
 	if err := d.save(); err != nil {
 		return err
 	}
-	for _, failure := range first.newFailures {
-		fmt.Fprintf(p.Out, "Recorded a failure: %s\n", failure.describe())
+	if f.Format < currentFormat || wasOlder {
+		fmt.Fprintf(p.Out, "Converted %s to format %d, so lines changed even where the requests did not.\n",
+			d.path, currentFormat)
 	}
 	if len(first.newFailures) > 0 {
 		d.printHomeAdvice(p.Out)
@@ -89,6 +95,9 @@ func (p *Replay) firstRun(
 	s, err = p.runOnce(ctx, d, f, plan)
 	passes = err == nil && !f.MaskEscaped(s.run) && mayPass && len(f.Compare(s.run)) == 0
 	if !passes && s.isTrial() && s.contacted && ctx.Err() == nil { // test pods may end differently
+		if failed := new(commandError); errors.As(err, &failed) && failed.advice != "" {
+			fmt.Fprintf(p.Out, "Trying format %d, because %s\n", currentFormat, failed.describe())
+		}
 		s, err = p.runOnce(ctx, d, f, runPlan{format: currentFormat})
 	}
 	return s, passes, err
@@ -109,6 +118,9 @@ func (p *Replay) learn(ctx context.Context, d *document, first *session) (*recor
 	if len(first.newFailures) == d.commands() && !first.run.HasRejection() {
 		return nil, nil, fmt.Errorf("no command succeeded: %w", first.newFailures[0])
 	}
+	for _, failure := range first.newFailures {
+		fmt.Fprintf(p.Out, "Recording a failure: %s\n", failure.describe())
+	}
 	if disposable && !first.contacted && !p.confirmRepetition() {
 		return nil, nil, errors.New("you chose not to repeat the commands")
 	}
@@ -117,9 +129,7 @@ func (p *Replay) learn(ctx context.Context, d *document, first *session) (*recor
 		if err := sleep(ctx, time.Until(last.ended.Truncate(time.Second).Add(time.Second))); err != nil {
 			return nil, nil, err
 		}
-		if screen.Of(p.Out).Terminal {
-			fmt.Fprintf(p.Out, "Run %d, to find what varies...\n", len(runs)+1)
-		}
+		fmt.Fprintf(p.Out, "Run %d, to find what varies...\n", len(runs)+1)
 		if last, err = p.runOnce(ctx, d, f, runPlan{format: currentFormat, earlier: len(runs)}); err != nil {
 			if failed := new(commandError); errors.As(err, &failed) { // expecting the failure would not help
 				err = fmt.Errorf("line %d: %s", failed.step.Line, failed.describe())
@@ -135,7 +145,7 @@ func (p *Replay) learn(ctx context.Context, d *document, first *session) (*recor
 			}
 		}
 		if merged, err = f.Merge(runs, true); err != nil {
-			for _, failure := range slices.Concat(first.newFailures, last.newFailures) {
+			for _, failure := range last.newFailures {
 				err = fmt.Errorf("%w\n%s", err, failure.describe())
 			}
 			return nil, nil, fmt.Errorf("%w: %w", errNotRepeatable, err)

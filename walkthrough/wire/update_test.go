@@ -41,6 +41,9 @@ func TestUpdateConvertsFormat2(t *testing.T) {
 func TestUpdateRefusesATestOfNothing(t *testing.T) {
 	const header = "# kuberow recording, format 3\n"
 	for text, want := range map[string]string{
+		"$ echo a\n$ echo timed out; false\n":          `with "? 1"`,
+		"$ echo a\n$ exit 124\n":                       `with "? 124"`,
+		"$ exit 126\n":                                 `add "? 126"`,
 		"$ true\n":                                     "would check nothing",
 		"$ echo oops; false\n":                         "no command succeeded",
 		"$ true; sleep 600 &\n":                        "left a process running",
@@ -105,5 +108,57 @@ func TestCanceledReadIsNotCompared(t *testing.T) {
 				t.Errorf("%s with %s: got %t, %v; want %t", text, log, same, err, want)
 			}
 		}
+	}
+}
+
+func TestUpdateStopsAtAnUnexpectedTimeout(t *testing.T) {
+	_, config := start(t)
+	for expected, wantRuns := range map[string]int{"": 1, "? 1\n": 3} {
+		var out strings.Builder
+		runs := 0
+		p := wire.Replay{Env: os.Environ(), Update: true, Out: &out}
+		p.Connect = func(context.Context, int) (*wire.Cluster, error) {
+			runs++
+			return &wire.Cluster{
+				Config: config, Disposable: true,
+				Diagnose:     func(context.Context) (string, error) { return "a missing Secret", nil },
+				SkippedTests: func() []string { return []string{"pod/server"} },
+			}, nil
+		}
+		_, err := p.File(t.Context(), writeRecording(t, "$ echo a\n$ echo timed out; false\n"+expected))
+		diagnosed := err != nil && strings.Contains(err.Error(), "a missing Secret")
+		if runs != wantRuns || diagnosed != (expected == "") {
+			t.Errorf("%q: got %d runs and %v", expected, runs, err)
+		}
+		if got := out.String(); strings.Count(got, "Run ") != runs-1 || !strings.Contains(got, "pod/server") {
+			t.Errorf("%q: want the progress and the skipped test in:\n%s", expected, got)
+		}
+	}
+}
+
+func TestTemporaryDirectoryIsNotCompared(t *testing.T) {
+	const command = "# kuberow recording, format 4\n$ echo \"$PWD ${TMPDIR:-/tmp}/$NAME\"\n"
+	_, config := start(t)
+	passes := func(path string, update bool, env ...string) bool {
+		p := wire.Replay{Config: config, Env: append(os.Environ(), env...), Update: update, Out: io.Discard}
+		same, err := p.File(t.Context(), path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return same
+	}
+	dir := t.TempDir()
+	settings := []string{"TMPDIR=", "TMPDIR=" + dir, "TMPDIR=" + t.TempDir() + "/"}
+	for _, was := range settings {
+		path := writeRecording(t, command)
+		passes(path, true, was, "NAME=a")
+		for _, now := range settings {
+			if !passes(path, false, now, "NAME=a") || passes(path, false, now, "NAME=b") {
+				t.Errorf("wrong verdict with %s on:\n%s", now, readFile(t, path))
+			}
+		}
+	}
+	if !passes(writeRecording(t, command+"| <dir> "+dir+"/a\n"), false, "TMPDIR="+dir, "NAME=a") {
+		t.Error("a file that has the path itself fails")
 	}
 }

@@ -49,6 +49,8 @@ func (s *Step) Runnable() string {
 
 // Append adds the only command of a run. join turns its words, now without secrets, into a line for the shell.
 func (f *File) Append(run *Run, words []string, join func([]string) string) {
+	run.MaskTemp(f)
+	f.clients = run.clients(f.clients)
 	run.mu.Lock()
 	defer run.mu.Unlock()
 	run.recall(f)

@@ -9,7 +9,13 @@ import (
 )
 
 // Compare returns how a run differs from the file. If the run stopped early, the other commands are not compared.
-func (f *File) Compare(run *Run) Report { return f.compare(run.results(f)).report.summarized() }
+func (f *File) Compare(run *Run) Report {
+	c := f.compare(run.results(f))
+	if c.newMethod {
+		return c.report.fieldsFirst()
+	}
+	return c.report.summarized()
+}
 
 // BackgroundState reports whether the current command has recorded background writes, and whether all have happened.
 func (f *File) BackgroundState(run *Run) (expected, complete bool) {
@@ -29,6 +35,8 @@ type comparison struct {
 	recorded map[*request]*request // by the request of the run
 	report   Report
 	command  string // that is being compared
+
+	newMethod bool // a write has another method than the recorded one
 }
 
 func (f *File) compare(results []*result) *comparison {
@@ -67,7 +75,7 @@ func (c *comparison) requests(step *Step, want, got []*request) {
 		}
 	}
 	changed := map[*request]bool{}
-	for _, identify := range []func(*request) string{(*request).title, (*request).class} {
+	for _, identify := range []func(*request) string{(*request).title, (*request).object, (*request).class} {
 		for _, w := range want {
 			if sent[w] == nil && (!w.head.optional || len(w.assertions) > 0) {
 				sent[w] = c.takeSimilar(w, got, identify)
@@ -95,7 +103,12 @@ func (c *comparison) requests(step *Step, want, got []*request) {
 func (c *comparison) explain(w, g *request) []change {
 	trial := maps.Clone(c.bindings)
 	exact := diffRequest(w, g, c.bindings, diffFields)
-	if aligned := diffRequest(w, g, trial, diffAligned); len(exact) > 0 && len(aligned) > 0 {
+	fields := diffAligned
+	if w.method() != g.method() {
+		c.newMethod = true
+		fields = diffAcrossMethods(w, g)
+	}
+	if aligned := diffRequest(w, g, trial, fields); len(exact) > 0 && len(aligned) > 0 {
 		c.bindings = trial
 		return aligned
 	}
@@ -122,9 +135,13 @@ func (c *comparison) takeEqual(w *request, got []*request) *request {
 }
 
 func (c *comparison) takeSimilar(w *request, got []*request, identify func(*request) string) (best *request) {
+	identity := identify(w)
+	if identity == "" {
+		return nil
+	}
 	fewest := 0
 	for _, g := range got {
-		if c.recorded[g] != nil || g.background != w.background || identify(g) != identify(w) {
+		if c.recorded[g] != nil || g.background != w.background || identify(g) != identity {
 			continue
 		}
 		if n := len(linesOf(diffRequest(w, g, maps.Clone(c.bindings), diffFields))); best == nil || n < fewest {

@@ -24,9 +24,9 @@ func ParseConflicted(text string) (*File, error) {
 		if err != nil {
 			return nil, err
 		}
-		f, err := Parse(side)
+		f, err := parseText(side, true)
 		if err != nil {
-			return nil, fmt.Errorf("resolve its merge conflicts, because one side is invalid: %w", err)
+			return nil, fmt.Errorf("check out one branch's version and update that, because one side is invalid: %w", err)
 		}
 		sides = append(sides, f)
 	}
@@ -72,7 +72,7 @@ func (f *File) handwritten() []string {
 	all := []string{simulationHeader + f.Simulation, seedHeader + f.Seed}
 	addComments := func(lines ...line) {
 		for _, l := range lines {
-			all = append(all, l.comments...)
+			all = append(all, each(l.comments, strings.TrimSpace)...) // each format indents them differently
 		}
 	}
 	for _, s := range f.Steps {

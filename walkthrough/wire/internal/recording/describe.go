@@ -24,6 +24,8 @@ const (
 
 func headerKey(name string) string { return "(" + name + ")" }
 
+func isBodyKey(key string) bool { return !strings.HasPrefix(key, "(") || key == bodyKey }
+
 func (m *masker) describe(e *Exchange) *request {
 	r := &request{exchange: e, background: e.Background, head: m.head(e), status: noResponse}
 	if e.Status != 0 {

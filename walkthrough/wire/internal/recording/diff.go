@@ -29,6 +29,10 @@ func diffRequest(want, got *request, b varying.Bindings, fields fieldDiffer) []c
 	diff := single(diffLine(want.head, got.head, b, func(l line) []string { return []string{l.marked(">")} })...)
 	if diff != nil {
 		diff[0].identity = strings.ReplaceAll(strings.Join(diff[0].lines, "\n"), want.route()+"?", "?")
+		if want.method() != got.method() && want.object() == got.object() {
+			diff[0].identity = want.method() + strings.TrimPrefix(want.head.text, want.route()) + "\n" +
+				got.method() + strings.TrimPrefix(got.head.text, got.route())
+		}
 	}
 	diff = append(diff, fields(want.sent, settingsLike(want.sent, got.sent), b)...)
 	if !fitsStatus(want.status, got.status) {
@@ -144,7 +148,7 @@ func diffFields(want, got []line, b varying.Bindings) (diff []change) {
 				gone = append(gone, w)
 			}
 		} else if lines := diffLine(w, got[j], b, line.fieldLines); len(lines) > 0 {
-			edit := change{lines: lines, identity: editIdentity(w, got[j], lines)}
+			edit := change{lines: lines, identity: editIdentity(w, got[j], lines), inBody: isBodyKey(w.key)}
 			diff = append(diff, withName(edit, w.key, got, byKey))
 		}
 	}

@@ -11,6 +11,7 @@
 package recording
 
 import (
+	"cmp"
 	"net/http"
 	"regexp"
 	"slices"
@@ -31,6 +32,7 @@ type File struct {
 	Simulation, Seed string // of the cluster; empty for the default
 	Steps            []*Step
 
+	clients []string // see clients.go
 	trailer []string // comments after the last command
 	rules   rules    // for all commands; their text is in the first step's prose
 }
@@ -127,6 +129,17 @@ func (r *request) class() string {
 	method, path, _ := strings.Cut(r.route(), " ")
 	t := parsePath(path)
 	return strings.Join([]string{method, t.group, t.resource, t.subresource}, " ")
+}
+
+// object identifies what a write stores, whatever its method. It returns "" for other requests.
+func (r *request) object() string {
+	method, path, _ := strings.Cut(r.route(), " ")
+	t := parsePath(path)
+	name := cmp.Or(t.name, r.field("metadata.name"))
+	if name == "" || !slices.Contains([]string{http.MethodPost, http.MethodPut, http.MethodPatch}, method) {
+		return ""
+	}
+	return strings.Join([]string{t.group, t.namespace, t.resource, name, t.subresource}, " ")
 }
 
 func (r *request) isWrite() bool {

@@ -14,6 +14,7 @@ import (
 func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 	merged := *f
 	merged.Format = NestedFormat
+	merged.clients = runs[0].clients(nil)
 	var results [][]*result
 	for _, run := range runs {
 		results = append(results, run.results(&merged))

@@ -42,8 +42,10 @@ func Outline(text string) string {
 func squeeze(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // Parse reads the part of a recording before its input files.
-func Parse(text string) (*File, error) {
-	p := &parser{file: &File{}, lines: strings.Split(strings.TrimRight(text, "\n"), "\n")}
+func Parse(text string) (*File, error) { return parseText(text, false) }
+
+func parseText(text string, mixed bool) (*File, error) {
+	p := &parser{file: &File{}, mixed: mixed, lines: strings.Split(strings.TrimRight(text, "\n"), "\n")}
 	p.file.Format = cmp.Or(FormatOf(text), NestedFormat)
 	for p.number < len(p.lines) && strings.TrimSpace(text) != "" {
 		if err := p.line(p.next()); err != nil {
@@ -68,6 +70,7 @@ func Parse(text string) (*File, error) {
 
 type parser struct {
 	file    *File
+	mixed   bool // a merge may have put bodies of format 3 into a file of format 4
 	lines   []string
 	number  int      // of lines read
 	prose   []string // comments and blank lines, which belong to the next other line
@@ -117,6 +120,8 @@ func (p *parser) comment(text string) {
 		p.file.Simulation = words[len(simulationHeader):]
 	case strings.HasPrefix(words, seedHeader) && p.step == nil:
 		p.file.Seed = words[len(seedHeader):]
+	case p.step == nil && clientsSyntax.MatchString(words):
+		p.file.clients = strings.Fields(words[len(clientsHeader):])
 	case strings.HasPrefix(text, blockIndent): // after an update, it might otherwise continue a block
 		p.prose = append(p.prose, indent+strings.TrimSpace(text))
 	default:
@@ -147,6 +152,7 @@ var (
 	headSyntax   = regexp.MustCompile(`^\S+ /`)
 	statusSyntax = regexp.MustCompile(`^(\d{3}\b|` + noResponse + `)[\w '-]*$`)
 	fieldSyntax  = regexp.MustCompile(`^((?:"(?:[^"\\]|\\.)*"|[^"])+?): +(.+)$`)
+	flatSyntax   = regexp.MustCompile(`^` + indent + `(\w+[.\[]|\[\d|~ |` + backgroundLine + `)`)
 	partsSyntax  = regexp.MustCompile(`^(<varies(?::\d+)?>) = (\S*<hashed [ -~]*)$`)
 )
 
@@ -195,6 +201,10 @@ func (p *parser) body() (err error) {
 		text = append(text, p.next())
 	}
 	if len(text) == 0 {
+		return nil
+	}
+	if p.mixed && slices.ContainsFunc(text, flatSyntax.MatchString) {
+		p.number = r.head.number // to read it again, line by line
 		return nil
 	}
 	r.sent, p.prose, err = readYAML(text, r.head.number)

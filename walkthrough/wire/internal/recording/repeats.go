@@ -12,6 +12,8 @@ import (
 type change struct {
 	lines    []string
 	identity string // equal for the same change in another place; empty if it is never summarized
+	side     string // removed or added, if only one request has the field
+	inBody   bool   // it is about a field that was sent
 }
 
 // single returns the lines of a diff, if there are any, as a change that stays with its request.
@@ -52,7 +54,7 @@ func oneSided(sign string, fields []line) (changes []change) {
 	item := ""
 	for _, l := range fields {
 		if item == "" || !isBelow(l.key, item) {
-			changes = append(changes, change{})
+			changes = append(changes, change{side: sign, inBody: isBodyKey(l.key)})
 			item = ""
 			if all := position.FindAllStringIndex(l.key, -1); all != nil {
 				item = l.key[:all[len(all)-1][1]]
@@ -92,6 +94,7 @@ func (r Report) summarized() (once Report) {
 				at := places[c.identity]
 				repeated = append(repeated, difference{
 					line: d.line, title: repeatedTitle(d.title, at), changes: []change{c}, times: len(at),
+					secondary: d.secondary,
 				})
 			}
 		}

@@ -18,6 +18,8 @@ type difference struct {
 	title   string
 	changes []change
 	times   int // of a repeated change; otherwise 0
+
+	secondary bool // see fieldsFirst
 }
 
 // Text formats the report for a file of the given name.
@@ -32,17 +34,23 @@ func (r Report) Text(name string, color bool) string {
 	}
 	const bold = "1"
 	colors := map[byte]string{removed[0]: "31", added[0]: "32"}
+	var above difference
 	for i, d := range r {
-		if d.command != "" && (i == 0 || d.command != r[i-1].command) {
+		if i > 0 && d.secondary && !above.secondary {
+			write("", "Other changes, which may come from the client:")
+			above = difference{}
+		}
+		if d.command != "" && d.command != above.command {
 			write("", "$ "+d.command)
 		}
-		if d.times > 0 && (i == 0 || r[i-1].times == 0) {
+		if d.times > 0 && above.times == 0 {
 			write("", "Repeated changes:")
 		}
 		write(bold, fmt.Sprintf("%s:%d: %s", name, d.line, d.title))
 		for _, text := range abridged(linesOf(d.changes)) {
 			write(colors[text[0]], "  "+text)
 		}
+		above = d
 	}
 	return b.String()
 }

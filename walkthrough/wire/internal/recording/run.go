@@ -16,6 +16,7 @@ type Run struct {
 	mu        sync.Mutex
 	chosen    chosen
 	secrets   secrets
+	temp      []string // see SurroundTemp
 	pemFields []pemField
 	commands  []*command // one per "$" line so far
 }

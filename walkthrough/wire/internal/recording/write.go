@@ -30,6 +30,9 @@ func (f *File) String() string {
 	if f.Seed != "" {
 		lines = append(lines, seedHeader+f.Seed)
 	}
+	if len(f.clients) > 0 {
+		lines = append(lines, clientsHeader+strings.Join(f.clients, " "))
+	}
 	for i, s := range f.Steps {
 		if i > 0 && len(f.Steps[i-1].requests) > 0 && !slices.Contains(s.prose, "") {
 			lines = append(lines, "")
