@@ -200,6 +200,21 @@ func diagnosisOf(ctx context.Context, running *server.Cluster) (string, error) {
 	return report.Text(screen.Of(io.Discard)), nil
 }
 
+// settleRevisions waits once for each origin, because that covers all writes that it caused.
+func settleRevisions(ctx context.Context, running *server.Cluster, first, last int64) error {
+	const query = `SELECT max(revision) FROM request WHERE revision BETWEEN ? AND ? GROUP BY origin ORDER BY 1`
+	var revisions []int64
+	if err := running.Store().TableReader().SelectContext(ctx, &revisions, query, first, last); err != nil {
+		return fmt.Errorf("wait for the controllers: %w", err)
+	}
+	for _, revision := range revisions {
+		if err := running.Settled(ctx, revision); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func disposableCluster(ctx context.Context, c server.Config, format int) (*wire.Cluster, error) {
 	var skipped skippedTests
 	if format >= 4 {
@@ -219,10 +234,11 @@ func disposableCluster(ctx context.Context, c server.Config, format int) (*wire.
 			return err
 		}
 		for done := settled.Load(); done < running.Store().Revision(); done = settled.Load() {
-			if err := running.Settled(ctx, done+1); err != nil {
+			latest := running.Store().Revision()
+			if err := settleRevisions(ctx, running, done+1, latest); err != nil {
 				return err
 			}
-			settled.CompareAndSwap(done, done+1)
+			settled.CompareAndSwap(done, latest)
 		}
 		return nil
 	}
