@@ -51,9 +51,9 @@ func (f *File) ClientNotice(run *Run, report Report) string {
 	now := only(current, f.clients)
 	switch {
 	case now != "" && was != "":
-		return fmt.Sprintf("Recorded with %s, but replayed with %s. Try the recorded client before you update.\n", was, now)
+		return fmt.Sprintf("Recorded with %s, but replayed with %s. Try the recorded client first.\n", was, now)
 	case now != "" && slices.ContainsFunc(report, func(d difference) bool { return d.secondary }):
-		return fmt.Sprintf("Replayed with %s. The methods of writes changed, so the file may be from another client.\n", now)
+		return fmt.Sprintf("Replayed with %s. The file has other methods, and may be from another client.\n", now)
 	}
 	return ""
 }

@@ -26,7 +26,7 @@ func ParseConflicted(text string) (*File, error) {
 		}
 		f, err := parseText(side, true)
 		if err != nil {
-			return nil, fmt.Errorf("check out one branch's version and update that, because one side is invalid: %w", err)
+			return nil, fmt.Errorf("one side of the conflict is invalid, so update one branch's version: %w", err)
 		}
 		sides = append(sides, f)
 	}
