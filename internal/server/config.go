@@ -170,8 +170,8 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 		Nodes: c.Nodes, NodeNames: c.NodeNames, NodePods: c.NodePods, NodeCapacity: c.NodeCapacity, Zones: c.Zones,
 		Isolated: c.Isolated, SeparateNodes: c.SeparateNodes,
 		SystemPods: c.SystemPods, InertPods: c.InertPods, NoProbeDelay: c.NoProbeDelay, Real: c.real,
-		SkippedTest: c.SkippedTest,
-		AddOns:      c.AddOns, HideCauses: c.HideCauses,
+		SkippedTest: c.SkippedTest, LazyViews: c.LazyViews,
+		AddOns: c.AddOns, HideCauses: c.HideCauses,
 	}
 }
 

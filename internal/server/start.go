@@ -46,7 +46,7 @@ func assemble(ctx context.Context, life *lifecycle, config Config, moment *datad
 	if err != nil {
 		return nil, err
 	}
-	if config.LazyViews {
+	if p.config.LazyViews {
 		s.postponeViews()
 	}
 	for _, w := range p.config.Warnings {

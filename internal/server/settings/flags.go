@@ -86,6 +86,7 @@ type Flags struct {
 	InertPods        bool
 	SkippedTest      func(description string)
 	NoProbeDelay     bool
+	LazyViews        bool
 	Real             RealFlags
 }
 
