@@ -90,6 +90,10 @@ type Config struct {
 	// Interactive adds the hints that are only for people, because they would fail a script or change a recording.
 	Interactive bool
 
+	// LazyViews installs the SQL views only for the first Table response or call of Cluster.Database. It is for a
+	// short-lived cluster whose file no other program reads.
+	LazyViews bool
+
 	// SkippedTest, if set, makes simulated test pods end, and is called for each container that could not run.
 	SkippedTest func(description string)
 	// AssumeDownload, if set, selects the hosts on the internet from which init containers download a placeholder.
@@ -168,7 +172,7 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 		Nodes: c.Nodes, NodeNames: c.NodeNames, NodePods: c.NodePods, NodeCapacity: c.NodeCapacity, Zones: c.Zones,
 		Isolated: c.Isolated, SeparateNodes: c.SeparateNodes,
 		SystemPods: c.SystemPods, InertPods: c.InertPods, NoProbeDelay: c.NoProbeDelay, Real: c.real,
-		SkippedTest: c.SkippedTest, AssumeDownload: c.AssumeDownload,
+		SkippedTest: c.SkippedTest, AssumeDownload: c.AssumeDownload, LazyViews: c.LazyViews,
 		AddOns: c.AddOns, HideCauses: c.HideCauses,
 	}
 }

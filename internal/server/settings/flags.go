@@ -87,6 +87,7 @@ type Flags struct {
 	SkippedTest      func(description string)
 	AssumeDownload   func(host string) bool
 	NoProbeDelay     bool
+	LazyViews        bool
 	Real             RealFlags
 }
 
