@@ -138,6 +138,6 @@ func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 	o.Roster, err = h.members()
-	o.Strangers = h.unknownLogins(o.Roster)
+	o.Strangers = h.unknownLogins(o.Roster, h.userOf(r))
 	return o, err
 }

@@ -26,12 +26,12 @@ func (h *hub) rejectStranger(login string) error {
 		"roster; if your teacher has enrolled you, ask them to enter it there", login)}
 }
 
-// unknownLogins returns those of the latest strangers who have not been enrolled since.
-func (h *hub) unknownLogins(roster []member) []string {
+// unknownLogins returns those of the latest strangers who have not been enrolled since, except the viewer's own.
+func (h *hub) unknownLogins(roster []member, viewer string) []string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return slices.DeleteFunc(append([]string{}, h.strangers...), func(login string) bool {
-		return slices.ContainsFunc(roster, func(m member) bool { return m.SignsInAs(login) })
+		return login == viewer || slices.ContainsFunc(roster, func(m member) bool { return m.SignsInAs(login) })
 	})
 }
 

@@ -97,7 +97,8 @@ export async function send(path, body, signal) {
   if (signInDialog) throw signedOut();
   const options = body === undefined ? {}
     : { method: 'POST', body: body instanceof Blob ? body : JSON.stringify(body) };
-  const response = await fetch(`api/${path}`, { ...options, signal, redirect: 'manual' })
+  const headers = { Accept: 'application/json, */*' }; // for this, oauth2-proxy starts no sign-in
+  const response = await fetch(`api/${path}`, { ...options, headers, signal, redirect: 'manual' })
     .catch(() => Promise.reject(new Error('the class is unreachable')));
   checkSender(response);
   if (!response.ok) throw new Error((await response.text()).trim(), { cause: response.status });

@@ -81,6 +81,7 @@ class Room {
     // A proxy checks a socket only when it opens, so the terminal would outlive the sign-in.
     this.#link = me.link;
     addEventListener(SIGNED_OUT, () => this.#checkAccess());
+    addEventListener('focus', () => this.#checkAccess());
     document.addEventListener('visibilitychange', () => document.hidden || this.#checkAccess());
     setInterval(() => document.hidden || this.#checkAccess(), 60_000);
   }
