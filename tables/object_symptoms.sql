@@ -107,7 +107,7 @@ SELECT 'Probe', rule.value, (
     AND e.message LIKE replace(probe.key, 'Probe', ' probe %') ORDER BY revision DESC
 ), c.key
 FROM unhealthy_containers AS c, json_each(spec) AS probe, json_each('["crash", "probe"]') AS rule
-WHERE probe.key GLOB '*Probe'
+WHERE probe.key GLOB '*Probe' AND (rule.value = 'probe' OR probe.key <> 'readinessProbe')
 
 UNION ALL
 SELECT 'Volumes', 'no-volume', volume || ' ' || obstacle, key FROM volume_obstacles WHERE obstacle IS NOT NULL

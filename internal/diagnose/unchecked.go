@@ -37,15 +37,19 @@ func (r *reader) unchecked(ctx context.Context, o Options, asked object) ([]stri
 		notes = append(notes, "some connections, because the network model failed to "+r.networkError.Error())
 	}
 	var state struct {
-		Unreadable            int
-		Interrupted, Recorded bool
+		Unreadable                      int
+		Interrupted, Recorded, Cordoned bool
 	}
 	err = r.tx.GetContext(ctx, &state, `SELECT
 		(SELECT count(*) FROM live CROSS JOIN kv USING (id)
 			WHERE live.key BETWEEN ?1 AND ?2 AND typeof(value) <> 'text') AS unreadable,
+		EXISTS (SELECT * FROM all_objects WHERE key = ?1 AND json ->> '$.spec.unschedulable') AS cordoned,
 		EXISTS (SELECT * FROM import_gaps WHERE ended IS NULL) AS interrupted,
 		EXISTS (SELECT * FROM sqlite_schema WHERE name = 'api_request') AS recorded`,
 		cmp.Or(o.Key, "/registry/"), cmp.Or(o.Key, "/registry0"))
+	if state.Cordoned {
+		notes = append(notes, "what blocks a drain; for that, run kuberow diagnose without an object")
+	}
 	if err == nil && state.Recorded { // a copy of the past lacks the table
 		err = r.tx.GetContext(ctx, &state.Recorded, `SELECT EXISTS (SELECT * FROM api_request)`)
 	}
@@ -103,7 +107,7 @@ func (r *reader) uncheckedPrograms(ctx context.Context, namespace, key string) (
 			CROSS JOIN pod_workloads AS w ON w.key = pod.key CROSS JOIN all_objects AS o ON o.key = workload_key
 			CROSS JOIN json_each(json_array(kv.value ->> '$.involvedObject.fieldPath')) AS part
 		WHERE kv.key > ?1 AND kv.key < ?1 || '~' AND instr(kv.value, '"reason":"NotSimulated"') AND json_valid(kv.value)
-			AND ?2 IN ('', pod.key, workload_key)
+			AND (?2 IN ('', pod.key, workload_key) OR pod.key IN (SELECT pod_key FROM selector_matches WHERE key = ?2))
 			AND NOT instr((SELECT json FROM all_objects WHERE key = pod.key), '"containerID":"docker://')
 		ORDER BY 1`, "/registry/events/"+strings.TrimPrefix(namespace+"/", "*/"), key)
 	if len(names) == 0 {
