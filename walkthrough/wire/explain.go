@@ -62,13 +62,15 @@ func (e *commandError) Error() string {
 
 var (
 	hookMessage    = regexp.MustCompile(`(?i)\b(pod|job)( \S+)? failed|status: Failed`)
+	waitFlag       = regexp.MustCompile(`--(timeout|wait)\b|\b(wait|rollout status) `)
 	timeoutMessage = regexp.MustCompile(`(?i)timed out|deadline exceeded|progress deadline|timeout (waiting|expired)`)
 )
 
 // timedOut reports whether a command that failed gave up waiting.
-func timedOut(output string, exit int) bool {
+func timedOut(command, output string, exit int) bool {
 	const exitOfTimeout = 124 // the program timeout prints nothing
-	return exit == exitOfTimeout || timeoutMessage.MatchString(output)
+	waitedSilently := strings.TrimSpace(output) == "" && waitFlag.MatchString(command)
+	return exit == exitOfTimeout || waitedSilently || timeoutMessage.MatchString(output)
 }
 
 const (
@@ -83,11 +85,11 @@ If that is the cause, leave them out with Helm's --filter or --no-hooks, or pass
 )
 
 // explainFailure returns lines to append to a failed command's output, or "" if that needs no explanation.
-func (s *session) explainFailure(ctx context.Context, output string, exit int) string {
+func (s *session) explainFailure(ctx context.Context, command, output string, exit int) string {
 	switch {
 	case s.disposable && strings.Contains(output, "webhook") && strings.Contains(output, "is simulated"):
 		return "\n" + webhookRemedy
-	case timedOut(output, exit):
+	case timedOut(command, output, exit):
 		return s.explainWait(ctx)
 	case hookMessage.MatchString(output):
 		return s.diagnose(ctx, hookRemedy)

@@ -148,13 +148,13 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 		return s.settle(ctx)
 	}
 	failure := &commandError{step: step, exit: exit, output: s.run.Hide(output)}
-	failure.advice = s.explainFailure(ctx, output, exit)
+	failure.advice = s.explainFailure(ctx, step.Command, output, exit)
 	if exit == exitNotExecutable || exit == exitNotFound {
 		return fmt.Errorf("the command %w: %s\nIf a pod should return that status, add \"? %d\" below the command",
 			errCannotRun, failure.describe(), exit)
 	}
 	// An update would wait for the same timeout in each run, and then record it as the expected result.
-	if step.BeginsToFail(exit) || s.Update && timedOut(output, exit) {
+	if step.BeginsToFail(exit) || s.Update && timedOut(step.Command, output, exit) {
 		return failure
 	}
 	s.newFailures = append(s.newFailures, failure)
@@ -224,7 +224,7 @@ func (s *session) runSetup(ctx context.Context, step *recording.Step) error {
 		if !reported && time.Since(began) > patience {
 			reported = true
 			fmt.Fprintf(s.Out, "Retrying line %d for up to %s, because %s%s\n",
-				step.Line, patienceOfStep, failure, s.explainFailure(ctx, output, exit))
+				step.Line, patienceOfStep, failure, s.explainFailure(ctx, step.Command, output, exit))
 		}
 		_ = sleep(ctx, retryPause(time.Since(began))) // the next attempt notices a timeout
 	}

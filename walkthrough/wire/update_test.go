@@ -43,6 +43,7 @@ func TestUpdateRefusesATestOfNothing(t *testing.T) {
 	for text, want := range map[string]string{
 		"$ echo a\n$ echo timed out; false\n":          `with "? 1"`,
 		"$ echo a\n$ exit 124\n":                       `with "? 124"`,
+		"$ echo a\n$ false --timeout 1m\n":             `with "? 1"`,
 		"$ exit 126\n":                                 `add "? 126"`,
 		"$ true\n":                                     "would check nothing",
 		"$ echo oops; false\n":                         "no command succeeded",
