@@ -129,7 +129,23 @@ func PrintChanges(ctx context.Context, db sqlx.QueryerContext, rows []Row, f For
 			}
 		}
 	}
+	if f.Width > 0 && !f.Fields {
+		repeatCutSummaries(rows, table, f.Width)
+	}
 	return screen.Table(out, f.Width, table)
+}
+
+// repeatCutSummaries gives a client's edit a line of its own if the terminal would cut off its new value.
+func repeatCutSummaries(rows []Row, table []screen.Row, width int) {
+	const summaryColumn = 4
+	var trial strings.Builder
+	_ = screen.Table(&trial, width, table) // a Builder cannot fail
+	lines := strings.Split(trial.String(), "\n")
+	for i := range rows {
+		if what := table[i].Forms[0][summaryColumn]; rows[i].Foreign() && !strings.Contains(lines[i], screen.Plain(what)) {
+			table[i].Below = []string{"      " + what}
+		}
+	}
 }
 
 // below returns the lines of a field in history. Those of a text are wrapped, because a cut could hide the difference.

@@ -20,6 +20,7 @@ const retriedSQL = `
 	SELECT q.revision, q.agent, q.step FROM request AS command CROSS JOIN request AS q
 	WHERE command.revision = ?1 AND q.revision > ?1 AND q.origin < ?1
 		AND q.session = 'reason:retry' AND q.at <= command.at + ?2
+		AND q.agent <> 'kube-apiserver' -- which charges a quota for the retried write
 	ORDER BY q.revision LIMIT 1`
 
 // awaitsRetrySQL looks for a ReplicaSet that still cannot create pods, soon after the command. The controllers of other

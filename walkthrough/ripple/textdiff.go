@@ -103,6 +103,10 @@ func (f Field) embeddedFields() (shown []string) {
 		}
 	}
 	for _, inner := range compareJSON([]byte(f.Was), []byte(f.Now)) {
+		if strings.HasSuffix(f.Path, "/last-applied-configuration]") && inner.alignLines() != nil {
+			shown = append(shown, inner.Path+" "+inner.editedLine()) // the field itself has the lines
+			continue
+		}
 		shown = append(shown, inner.format()...)
 	}
 	return shown

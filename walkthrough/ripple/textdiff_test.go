@@ -50,7 +50,9 @@ func TestEditedLineIsShownWithContext(t *testing.T) {
 			t.Errorf("%v:\n%s", err, out)
 		}
 	}
-	if !strings.Contains(history.String(), "app.conf line 60: option_60 = on → option_60 = off") {
+	history.Reset()
+	err = ripple.PrintChanges(t.Context(), w.Reader(), rows, ripple.Form{Width: 70}, &history)
+	if err != nil || !strings.Contains(history.String(), "app.conf line 60: option_60 = on → option_60 = off") {
 		t.Error(&history)
 	}
 }
