@@ -11,6 +11,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
+
+	"kuberow/api/internal/podrefs"
 )
 
 // notFound says it as upstream's listers do, who call a resource by its kind.
@@ -23,32 +25,10 @@ func usedByPod(pod *corev1.Pod) string {
 	if pod.Spec.ServiceAccountName != "" {
 		return "serviceaccounts"
 	}
-	secrets, configMaps := len(pod.Spec.ImagePullSecrets) > 0, false
-	env := func(vars []corev1.EnvVar, from []corev1.EnvFromSource) {
-		secrets = secrets || len(envSecrets(vars, from)) > 0
-		for _, e := range vars {
-			configMaps = configMaps || e.ValueFrom != nil && e.ValueFrom.ConfigMapKeyRef != nil
-		}
-		for _, e := range from {
-			configMaps = configMaps || e.ConfigMapRef != nil
-		}
-	}
-	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
-		env(c.Env, c.EnvFrom)
-	}
-	for _, v := range pod.Spec.Volumes {
-		secrets = secrets || v.Secret != nil || v.AzureFile != nil
-		configMaps = configMaps || v.ConfigMap != nil
-		if v.Projected != nil {
-			for _, s := range v.Projected.Sources {
-				secrets, configMaps = secrets || s.Secret != nil, configMaps || s.ConfigMap != nil
-			}
-		}
-	}
 	switch {
-	case secrets:
+	case len(podrefs.Names(pod, "secrets")) > 0:
 		return "secrets"
-	case configMaps:
+	case len(podrefs.Names(pod, "configmaps")) > 0:
 		return "configmaps"
 	case len(pod.Spec.ResourceClaims) > 0:
 		return "resourceclaims"
@@ -87,15 +67,22 @@ func usedByVolume(v corev1.Volume) string {
 	return ""
 }
 
+// projects reports whether a projected volume of the pod has a matching source.
+func projects(pod *corev1.Pod, match func(corev1.VolumeProjection) bool) bool {
+	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+		return v.Projected != nil && slices.ContainsFunc(v.Projected.Sources, match)
+	})
+}
+
 // mountsAudience says whether a volume of the pod has tokens for the audience: a projected one, or one whose driver asks for them.
 func mountsAudience(a *Attributes, pod *corev1.Pod, audience string) (bool, error) {
+	if projects(pod, func(s corev1.VolumeProjection) bool {
+		return s.ServiceAccountToken != nil && s.ServiceAccountToken.Audience == audience
+	}) {
+		return true, nil
+	}
 	var errs []error
 	for _, v := range pod.Spec.Volumes {
-		if v.Projected != nil && slices.ContainsFunc(v.Projected.Sources, func(s corev1.VolumeProjection) bool {
-			return s.ServiceAccountToken != nil && s.ServiceAccountToken.Audience == audience
-		}) {
-			return true, nil
-		}
 		driver, err := driverOf(a, pod, v)
 		if err != nil {
 			errs = append(errs, err)

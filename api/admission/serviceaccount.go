@@ -16,6 +16,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
+
+	"kuberow/api/internal/podrefs"
 )
 
 const (
@@ -151,24 +153,11 @@ func checkMirror(a *Attributes, pod *corev1.Pod) error {
 	if pod.Spec.ServiceAccountName != "" {
 		return forbidden(a, "a mirror pod may not reference service accounts")
 	}
-	secrets := len(pod.Spec.ImagePullSecrets) > 0
-	for _, v := range pod.Spec.Volumes {
-		secrets = secrets || v.Secret != nil
-		if v.Projected == nil {
-			continue
-		}
-		for _, s := range v.Projected.Sources {
-			secrets = secrets || s.Secret != nil
-			if s.ServiceAccountToken != nil {
-				return forbidden(a, "a mirror pod may not use ServiceAccountToken volume projections")
-			}
-		}
-	}
-	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
-		secrets = secrets || len(envSecrets(c.Env, c.EnvFrom)) > 0
-	}
-	if secrets {
+	if len(podrefs.Names(pod, "secrets")) > 0 {
 		return forbidden(a, "a mirror pod may not reference secrets")
+	}
+	if projects(pod, func(s corev1.VolumeProjection) bool { return s.ServiceAccountToken != nil }) {
+		return forbidden(a, "a mirror pod may not use ServiceAccountToken volume projections")
 	}
 	return nil
 }

@@ -16,6 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
+
+	"kuberow/api/internal/podrefs"
 )
 
 // related allows the request when a pod bound to node uses the object.
@@ -135,7 +137,7 @@ func podUses(pod *corev1.Pod, resource, name string) bool {
 	case "persistentvolumeclaims":
 		return slices.Contains(podClaims(pod), name)
 	case "secrets", "configmaps":
-		return slices.Contains(podConfig(pod, resource), name)
+		return slices.Contains(podrefs.Names(pod, resource), name)
 	case "resourceclaims":
 		for _, c := range pod.Status.ResourceClaimStatuses {
 			if c.ResourceClaimName != nil && *c.ResourceClaimName == name {
@@ -165,82 +167,7 @@ func podClaims(pod *corev1.Pod) []string {
 }
 
 // PodSecrets lists the Secrets that pod names anywhere.
-func PodSecrets(pod *corev1.Pod) []string { return podConfig(pod, "secrets") }
-
-// podConfig lists the Secrets or ConfigMaps that pod names anywhere.
-func podConfig(pod *corev1.Pod, resource string) []string {
-	var secrets, maps []string
-	for _, s := range pod.Spec.ImagePullSecrets {
-		secrets = append(secrets, s.Name)
-	}
-	container := func(env []corev1.EnvVar, from []corev1.EnvFromSource) {
-		for _, e := range from {
-			if e.SecretRef != nil {
-				secrets = append(secrets, e.SecretRef.Name)
-			}
-			if e.ConfigMapRef != nil {
-				maps = append(maps, e.ConfigMapRef.Name)
-			}
-		}
-		for _, e := range env {
-			if e.ValueFrom != nil && e.ValueFrom.SecretKeyRef != nil {
-				secrets = append(secrets, e.ValueFrom.SecretKeyRef.Name)
-			}
-			if e.ValueFrom != nil && e.ValueFrom.ConfigMapKeyRef != nil {
-				maps = append(maps, e.ValueFrom.ConfigMapKeyRef.Name)
-			}
-		}
-	}
-	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
-		container(c.Env, c.EnvFrom)
-	}
-	for _, c := range pod.Spec.EphemeralContainers {
-		container(c.Env, c.EnvFrom)
-	}
-	for _, v := range pod.Spec.Volumes {
-		secrets, maps = volumeConfig(v, secrets, maps)
-	}
-	if resource == "secrets" {
-		return secrets
-	}
-	return maps
-}
-
-func volumeConfig(v corev1.Volume, secrets, maps []string) (s, m []string) {
-	local := func(ref *corev1.LocalObjectReference) {
-		if ref != nil {
-			secrets = append(secrets, ref.Name)
-		}
-	}
-	switch {
-	case v.Secret != nil:
-		secrets = append(secrets, v.Secret.SecretName)
-	case v.ConfigMap != nil:
-		maps = append(maps, v.ConfigMap.Name)
-	case v.CSI != nil:
-		local(v.CSI.NodePublishSecretRef)
-	case v.CephFS != nil:
-		local(v.CephFS.SecretRef)
-	case v.RBD != nil:
-		local(v.RBD.SecretRef)
-	case v.ISCSI != nil:
-		local(v.ISCSI.SecretRef)
-	case v.FlexVolume != nil:
-		local(v.FlexVolume.SecretRef)
-	case v.AzureFile != nil:
-		secrets = append(secrets, v.AzureFile.SecretName)
-	case v.Projected != nil:
-		for _, p := range v.Projected.Sources {
-			if p.Secret != nil {
-				secrets = append(secrets, p.Secret.Name)
-			}
-			if p.ConfigMap != nil {
-				maps = append(maps, p.ConfigMap.Name)
-			}
-		}
-	}
-	return secrets, maps
-}
+func PodSecrets(pod *corev1.Pod) []string { return podrefs.Names(pod, "secrets") }
 
 func rule(group, resources, verbs []string) rbacv1.PolicyRule {
 	return rbacv1.PolicyRule{APIGroups: group, Resources: resources, Verbs: verbs}
