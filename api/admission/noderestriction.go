@@ -341,22 +341,3 @@ func restrictCSR(a *Attributes, node string) error {
 	}
 	return nil
 }
-
-func restrictPodCertificate(a *Attributes, node string) error {
-	req, ok := a.Object.(*certificatesv1.PodCertificateRequest)
-	if !ok || a.Operation != create {
-		return nil
-	}
-	if string(req.Spec.NodeName) != node {
-		return forbidden(a, "PodCertificateRequest.Spec.NodeName=%q, which is not the requesting node %q", req.Spec.NodeName, node)
-	}
-	o, err := a.Reader.Get(a.Ctx, schema.GroupResource{Resource: "pods"}, a.Namespace, req.Spec.PodName)
-	if err != nil {
-		return forbidden(a, "while retrieving pod %q named in the PodCertificateRequest: %w", req.Spec.PodName, err)
-	}
-	pod, ok := o.(*corev1.Pod)
-	if !ok || pod.UID != req.Spec.PodUID || pod.Spec.NodeName != node || pod.Spec.ServiceAccountName != req.Spec.ServiceAccountName {
-		return forbidden(a, "PodCertificateRequest for pod %q does not match the pod", req.Spec.PodName)
-	}
-	return nil
-}
