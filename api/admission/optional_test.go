@@ -18,6 +18,8 @@ import (
 	imagepolicyv1alpha1 "k8s.io/api/imagepolicy/v1alpha1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
+
+	"kuberow/api/kinds"
 )
 
 func writeTemp(t *testing.T, text string) string {
@@ -40,6 +42,7 @@ func configFile(t *testing.T, plugin, settings string) string {
 func (w *world) only(t *testing.T, name, settings string, now func() time.Time) func(*Attributes) error {
 	t.Helper()
 	o := Options{Source: w, Enable: []string{name}, Now: now}
+	o.Dynamic.Registry = must(kinds.NewRegistry(builtinResources...))
 	if settings != "" {
 		o.ConfigFile = configFile(t, name, settings)
 	}

@@ -1,0 +1,128 @@
+package auth
+
+import (
+	"bytes"
+	"crypto/rand"
+	"crypto/x509"
+	"math/big"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestKubeletClientCertificateIsKeptThenRenewed(t *testing.T) {
+	now := epoch
+	p := must(OpenPKI(PKIOptions{Dir: t.TempDir(), NoSync: true, Now: func() time.Time { return now }}))
+	config := must(p.KubeletTLS("", "", ""))
+	first := must(config.GetClientCertificate(nil)).Certificate[0]
+	second := must(must(p.KubeletTLS("", "", "")).GetClientCertificate(nil)).Certificate[0]
+	if !bytes.Equal(first, second) {
+		t.Error("a valid certificate was replaced")
+	}
+	now = must(x509.ParseCertificate(first)).NotAfter
+	renewed := must(x509.ParseCertificate(must(config.GetClientCertificate(nil)).Certificate[0]))
+	if !renewed.NotAfter.After(now) {
+		t.Error("an expiring certificate was not renewed")
+	}
+}
+
+func TestNewCASignsNewCertificates(t *testing.T) {
+	dir := t.TempDir()
+	testPKI(t, dir, epoch, nil)
+	for _, name := range []string{"ca.crt", "ca.key"} {
+		if err := os.Remove(filepath.Join(dir, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	p := testPKI(t, dir, epoch, nil)
+	if err := p.Admin.Cert.CheckSignatureFrom(p.CA.Cert); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestOnlyOwnCertificatesAreReplaced(t *testing.T) {
+	for _, c := range []struct {
+		issuer     string
+		serialBits uint
+		start      time.Time
+		want       bool
+	}{
+		{"kuberow", 1, begin, true},
+		{"the first release", 127, epoch, true},
+		{"a tool with 64-bit serial numbers", 64, epoch, false},
+		{"a tool with 128-bit serial numbers", 128, epoch, false},
+	} {
+		cert := &x509.Certificate{NotBefore: c.start, SerialNumber: new(big.Int).Lsh(big.NewInt(1), c.serialBits-1)}
+		if got := issuedHere(cert, &x509.Certificate{}); got != c.want {
+			t.Errorf("a certificate from %s may be replaced: %t, want %t", c.issuer, got, c.want)
+		}
+	}
+}
+
+func TestUnusableKeyFilesAreReported(t *testing.T) {
+	dir := t.TempDir()
+	p := testPKI(t, dir, epoch, nil)
+	cert := filepath.Join(dir, "ca.crt")
+	key := filepath.Join(dir, "ca.key")
+	open := func(files KeyFiles) error {
+		_, err := OpenPKI(PKIOptions{Dir: dir, Files: files, NoSync: true})
+		return err
+	}
+	kubelet := func(cert, key string) error {
+		_, err := p.KubeletTLS("", cert, key)
+		return err
+	}
+	damaged := func(name string) error {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("damaged"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_, err := OpenPKI(PKIOptions{Dir: dir, NoSync: true})
+		return err
+	}
+	if err := open(KeyFiles{ClientCA: cert}); err != nil {
+		t.Error(err)
+	}
+	for want, err := range map[string]error{
+		"no certificate found":         open(KeyFiles{ClientCA: key}),
+		"open " + cert + ".gone":       open(KeyFiles{ClientCA: cert + ".gone"}),
+		"server's certificate":         open(KeyFiles{Cert: key, CertDir: t.TempDir()}),
+		"--proxy-client-key-file":      open(KeyFiles{ProxyCert: cert}),
+		"--proxy-client-cert-file":     open(KeyFiles{ProxyKey: key}),
+		"--kubelet-client-key":         kubelet(cert, ""),
+		"--kubelet-client-certificate": kubelet("", key),
+		"sa.key: no PEM data":          damaged("sa.key"),
+		"client.key: no PEM data":      damaged("front-proxy-client.key"),
+	} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+func TestKubeconfigFollowsTheServer(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "kubeconfig")
+	for _, server := range []string{"https://127.0.0.1:1", "https://127.0.0.1:2"} {
+		if err := WriteKubeconfig(path, server, nil, Pair{}); err != nil {
+			t.Fatal(err)
+		}
+		if text := must(os.ReadFile(path)); !bytes.Contains(text, []byte(server)) {
+			t.Errorf("the kubeconfig lacks %s:\n%s", server, text)
+		}
+	}
+}
+
+// Upstream's signer backdates by five minutes, and takes those off the end from eight hours on.
+func TestSignedCertificateLifetime(t *testing.T) {
+	p := testPKI(t, t.TempDir(), epoch, nil)
+	der := must(x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, p.Admin.Key))
+	request := must(x509.ParseCertificateRequest(der))
+	for seconds, want := range map[int32]string{1: "10m0s", 8*3600 - 1: "7h59m59s", 8 * 3600: "7h55m0s"} {
+		cert := must(parseCertificate(must(p.SignRequest(request, nil, &seconds))))
+		if got := cert.NotAfter.Sub(epoch).String(); got != want {
+			t.Errorf("a request for %d seconds expires after %s, want %s", seconds, got, want)
+		}
+	}
+}

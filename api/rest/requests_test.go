@@ -1,0 +1,108 @@
+package rest_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+const appsInDefault = " /apis/apps/v1/namespaces/default/"
+
+func TestWriteOptions(t *testing.T) {
+	const (
+		apply = "APPLY configmaps/a?fieldManager=m"
+		typed = "apiVersion: v1, kind: ConfigMap, metadata: {name: a}, "
+		twice = `{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a"}, "data": {}, "data": {}}`
+		owner = "{apiVersion: v1, kind: Pod, name: p, uid: u}"
+		pod   = "apiVersion: v1, kind: Pod, metadata: {name: p}, "
+	)
+	startFrozen(t, nil).play(t, []exchange{
+		{"POST configmaps", "metadata: {name: a, generateName: g, resourceVersion: '0'}, data: {k: v}", 201, "name:a,"},
+		{"POST configmaps", "metadata: {name: a, generateName: g}", 409, "already exists"},
+		{"POST configmaps?dryRun=All", "metadata: {name: a}", 409, "already exists"},
+		{"POST configmaps", "metadata: {name: b, ownerReferences: [" + owner + ", " + owner + "]}", 201, "duplicate"},
+		{"POST /api/v1/nodes", "metadata: {name: a, namespace: default}", 201, "!namespace"},
+
+		{apply + "&force=false", typed + "data: {k: w}", 409, "conflict"},
+		{apply + "&fieldValidation=Ignore", twice, 200, "!Warning"},
+		{apply + "&fieldValidation=Warn", twice, 200, "already set"},
+		{"MERGE configmaps/a", `{"data": {}, "data": {}}`, 200, "duplicate field data"},
+		{"STRATEGIC configmaps/a", `{"data": {}, "data": {}}`, 200, "duplicate field data"},
+		{"MERGE configmaps/a", "metadata: {typo: 1}", 200, "unknown field metadata.typo"},
+		{"STRATEGIC configmaps/a", "metadata: {typo: 1}", 200, "unknown field metadata.typo"},
+		{"MERGE configmaps/a?fieldValidation=Ignore", "metadata: {typo: 1}", 200, "!Warning"},
+		{"MERGE configmaps/a", "apiVersion: v9", 422, "no kind ConfigMap is registered"},
+		{"MERGE configmaps/gone", "data: {}", 404, ""},
+		{"MERGE configmaps/a", "metadata: {managedFields: [{}]}", 200, "!managedFields"},
+
+		{"APPLY pods/p/status?fieldManager=m", pod + "status: {message: hello}", 404, ""},
+		{"POST pods", pod + podSpec, 201, ""},
+		{"APPLY pods/p/status?fieldManager=m", pod + "status: {message: hello}", 200, "message:hello"},
+		{"POST pods/p/eviction?fieldValidation=Strict", "metadata: {name: p}, typo: 1", 400, "unknown field typo"},
+		{"POST pods/p/eviction?fieldValidation=Strict", "metadata: {name: p}", 201, "status:Success"},
+
+		{"POST" + appsInDefault + "deployments", deployment("d"), 201, ""},
+		{"MERGE" + appsInDefault + "deployments/d/scale", "spec: {replicas: 0}", 200, "spec:{}"},
+		{"MERGE" + appsInDefault + "deployments/d/scale", "spec: {replicas: -1}", 422, "Scale.autoscaling d is invalid"},
+	})
+}
+
+func TestRequestSizeLimits(t *testing.T) {
+	padded := func(size int) string {
+		const object = `{"metadata": {"name": "a"}}`
+		return object + strings.Repeat(" ", size-len(object))
+	}
+	operations := func(n int) string { return "[" + strings.Repeat("{},", n-1) + "{}]" }
+	startFrozen(t, nil).play(t, []exchange{
+		{"POST configmaps", padded(3<<20 + 1), 413, "limit is 3145728"},
+		{"POST configmaps", padded(3 << 20), 201, ""},
+		{"JSONPATCH configmaps/a", operations(10001), 413, "maximum operations"},
+		{"JSONPATCH configmaps/a", operations(10000), 422, "!maximum operations"},
+	})
+}
+
+func TestReadOptions(t *testing.T) {
+	s := startFrozen(t, nil)
+	for _, name := range []string{"a", "b"} {
+		s.play(t, []exchange{
+			{"POST configmaps", configMap(name, "", ""), 201, ""},
+			{"POST events", "metadata: {name: " + name + "}, involvedObject: {namespace: default}", 201, ""},
+		})
+	}
+	page := want(t, s.Server, 200, "GET", configmaps+"?limit=1", "")
+	then := "GET configmaps?resourceVersion=" + page.version()
+	const watchA = "GET /api/v1/watch/namespaces/default/configmaps/a?timeoutSeconds=1&fieldSelector="
+	s.play(t, []exchange{
+		{"POST configmaps", "metadata: {name: later}", 201, ""},
+		{then, "", 200, "name:later"},
+		{then + "&limit=5", "", 200, "!name:later"},
+		{then + "&limit=5&resourceVersionMatch=NotOlderThan", "", 200, "name:later"},
+		{"GET configmaps?resourceVersion=0&continue=" + page.text("metadata", "continue"), "", 200, "name:b"},
+		{"GET events?resourceVersion=0&limit=1", "", 200, "remainingItemCount:1"},
+		{"GET configmaps?limit=1&labelSelector=!x", "", 200, "!remainingItemCount"},
+		{watchA + "metadata.name=b", "", 400, "match requested name"},
+		{watchA + "metadata.namespace=default", "", 400, "match requested name"},
+		{"GET /api/v2/namespaces/default/configmaps", "", 404, ""},
+		{"GET /apis/apps/v2/deployments", "", 404, ""},
+		{"GET nodes", "", 404, ""},
+		{"GET configmaps/a/status", "", 404, "could not find the requested resource"},
+		{"GET pods/a/status/more", "", 404, "could not find the requested resource"},
+		{"GET /api/v1/componentstatuses", "", 200, "kind:ComponentStatusList"},
+		{"GET /api/v1/componentstatuses " + tableType, "", 200, "kind:Table"},
+		{"DELETE events " + tableType, "", 200, "kind:Table"},
+	})
+
+	next := watch(t, s.Server, "sendInitialEvents=false&resourceVersionMatch=NotOlderThan&timeoutSeconds=0")
+	want(t, s.Server, 200, "DELETE", configmaps+"/b", "")
+	expect(t, next, "DELETED", "b")
+}
+
+func TestLeaseUpdateNeedsAVersion(t *testing.T) {
+	const path = "/apis/coordination.k8s.io/v1/namespaces/default/leases/a"
+	s := startFrozen(t, nil)
+	created := want(t, s.Server, 201, "PUT", path, `{"metadata": {"name": "a"}}`)
+	s.play(t, []exchange{
+		{"PUT " + path, "metadata: {name: a}", 422, "must be specified for an update"},
+		{"PUT " + path, fmt.Sprintf("metadata: {name: a, resourceVersion: %q}", created.version()), 200, ""},
+	})
+}

@@ -1,0 +1,59 @@
+package rest_test
+
+import (
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/api/rest"
+	"kuberow/internal/encryption/upstreamtest"
+	"kuberow/sqlstore"
+)
+
+func storedAt(t *testing.T, store *sqlstore.Store, key string) sqlstore.KV {
+	t.Helper()
+	kv, exists, err := store.Get(t.Context(), key, 0)
+	if !exists {
+		t.Fatalf("%s is not stored: %v", key, err)
+	}
+	return kv
+}
+
+func TestOnlyRowsAsTheServerWritesThemAreAccepted(t *testing.T) {
+	const key = "/registry/secrets/default/a"
+	for _, s := range []*rawServer{startRaw(t), startRaw(t, upstreamtest.Key{Provider: "aescbc", Name: "k"})} {
+		s.expect("POST "+inDefault+"secrets", `{"metadata": {"name": "a"}, "type": "mine"}`, 201)
+		s.expect("POST "+inDefault+"secrets", `{"metadata": {"name": "a"}}`, 409)
+		secrets := s.Registry.Get(corev1.Resource("secrets"))
+		value := string(storedAt(t, s.Store, key).Value)
+		for _, c := range []struct {
+			key, value string
+			want       bool
+		}{
+			{key, value, true},
+			{key + "b", value, false},
+			{key, strings.Replace(value, `"name":"a"`, `"name":"b","name":"a"`, 1), false},
+		} {
+			if err := rest.CheckStored(secrets, c.key, []byte(c.value)); (err == nil) != c.want {
+				t.Errorf("%+v: got %v", c, err)
+			}
+		}
+		if fields := must(rest.FieldsOf(secrets, []byte(value))); len(fields) != 1 || fields[0].Value != "mine" {
+			t.Errorf("the selectable fields are %v, want only the type", fields)
+		}
+	}
+}
+
+// Upstream reuses a lease for a minute, and each write restarts an Event's time to live.
+func TestUpdatedEventGetsALaterLease(t *testing.T) {
+	const key = "/registry/events/default/e"
+	s := startFrozen(t, nil)
+	s.play(t, []exchange{{"POST events", "metadata: {name: e}, involvedObject: {namespace: default}", 201, ""}})
+	first := storedAt(t, s.Store, key).Lease
+	s.seconds.Store(61)
+	s.play(t, []exchange{{"MERGE events/e", "count: 2", 200, ""}})
+	if storedAt(t, s.Store, key).Lease == first {
+		t.Error("the Event kept its first lease")
+	}
+}
