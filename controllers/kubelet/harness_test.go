@@ -189,7 +189,7 @@ func (v view) Context() context.Context                               { return c
 func (v view) Revision() int64                                        { return int64(v.rev) }
 func (v view) Now() time.Time                                         { return v.clock.Now() }
 func (v view) Cluster() *kinds.Cluster                                { return &kinds.Cluster{} }
-func (v view) Registry() *kinds.Registry                              { return nil }
+func (v view) Registry() *kinds.Registry                              { return coreKinds }
 func (v view) Cause(controllers.Key) sqlstore.Cause                   { return sqlstore.Cause{} }
 func (v view) Random(n int) string                                    { return "abcde"[:n] }
 func (v view) Alive(types.UID) bool                                   { return false }

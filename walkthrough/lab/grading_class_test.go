@@ -1,0 +1,79 @@
+package lab
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestGradingCountsTheLatestSubmission(t *testing.T) {
+	submission := func(file string, cluster, revision int64) verdict {
+		return verdict{Cluster: cluster, Revision: revision, Handin: Handin{Student: "ada", File: file, Results: []Result{}}}
+	}
+	for _, c := range []struct {
+		name   string
+		second verdict
+		want   string
+	}{
+		{"later", submission("ada-2", 1, 6), "[ada-2 with 0 notes]"},
+		{"earlier", submission("ada-2", 1, 4), "[ada with 0 notes]"},
+		{"identical", submission("ada-2", 1, 5), "[ada with 0 notes]"},
+		{"other cluster", submission("ada-2", 2, 6), "[ada with 1 notes ada-2 with 1 notes]"},
+		{"other student's file", submission("bob", 1, 6), "[ada with 1 notes bob with 2 notes]"},
+	} {
+		var class Class
+		class.addLatest([]verdict{submission("ada", 1, 5), c.second})
+		class.annotate(true)
+		var got []string
+		for _, h := range class.Handins {
+			got = append(got, fmt.Sprintf("%s with %d notes", h.File, len(h.Notes)))
+		}
+		expectText(t, c.name, got, c.want)
+	}
+	folders := Class{Handins: []Handin{submission("repository", 0, 0).Handin}}
+	folders.annotate(false)
+	expectText(t, "a folder's name", folders.Handins[0].Notes, "[]")
+}
+
+func TestGradingUsesTheMostCommonCriteria(t *testing.T) {
+	for criteria, want := range map[string]string{
+		"a a longer": "[a a]",
+		"longer a a": "[a a]",
+		"a longer":   "[longer]",
+		"longer a":   "[longer]",
+		"a b":        "[a]",
+	} {
+		class := Class{Handins: []Handin{{Refused: "damaged"}}}
+		for name := range strings.FieldsSeq(criteria) {
+			class.Handins = append(class.Handins, Handin{Results: []Result{{Criterion: name}}})
+		}
+		class.agree()
+		var kept []string
+		for _, h := range class.Handins {
+			if h.Results != nil {
+				kept = append(kept, h.Results[0].Criterion)
+			}
+		}
+		expectText(t, criteria, kept, want)
+		expectText(t, criteria, class.Err(), "could not grade 1 submission")
+	}
+}
+
+func TestGradingSummary(t *testing.T) {
+	seen := func(text string, times int) string {
+		return strings.Repeat("{results: [{points: 1, seen: "+text+"}]}, ", times)
+	}
+	for _, c := range []struct{ handins, table, scaling string }{
+		{"{student: ada, refused: damaged}", "ada: damaged", "<nil>"},
+		{"{results: [{points: 2, passed: true}]}", "the median is 2.\n", "<nil>"},
+		{"{results: [{}, {}]}", "Criterion 1 failed most often", "add up to 0 points"},
+		{seen("b", 3) + seen("a", 2), "3 × b", "<nil>"},
+		{seen("b", 2) + seen("a", 2) + seen("c", 2), "2 × a", "<nil>"},
+	} {
+		class := decodeFields(t, new(Class), "handins: ["+c.handins+"]")
+		var table strings.Builder
+		class.Table(&table)
+		expectText(t, c.handins, table.String(), c.table)
+		expectText(t, c.handins, class.Scale(100), c.scaling)
+	}
+}

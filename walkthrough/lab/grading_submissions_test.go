@@ -1,0 +1,113 @@
+package lab
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kuberow/api/kinds"
+	"kuberow/api/kinds/apiextensions"
+	"kuberow/internal/receipt"
+	"kuberow/internal/server"
+)
+
+func TestGradingOfDamagedSubmissions(t *testing.T) {
+	const lesson = `["receipt",["{\"exercise\":\"lesson\",\"student\":\"%s\"}"]]`
+	l := mustOpen(t, "testdata/scale")
+	rows := string(unpacked(t, "testdata/ada.handin"))
+	packed := contents(t, "testdata/ada.handin")
+	empty := filepath.Join(t.TempDir(), "empty.db")
+	must(t, makeEmpty(t.Context(), empty))
+	for _, c := range []struct {
+		name, file string
+		rubric     *receipt.Rubric
+		want       string
+	}{
+		{"truncated", packed[:len(packed)/2], nil, "corrupt or truncated"},
+		{"not JSON", rows + "text", nil, "invalid row"},
+		{"fraction", rows + `["kv",[1.5]]`, nil, "invalid row"},
+		{"short row", rows + `["kv",[1,1,0,"key",1,1,0,null]]`, nil, "too few columns"},
+		{"other table", rows + `["live",[1]]`, nil, "unexpected table"},
+		{"lab for a lesson", rows, &receipt.Rubric{}, "another kind of exercise"},
+		{"lesson for a lab", rows + fmt.Sprintf(lesson, "ada"), nil, "another kind of exercise"},
+		{"blank student", rows + fmt.Sprintf(lesson, " "), nil, "student name"},
+	} {
+		dir := t.TempDir()
+		job := task{Lab: l.Name, Files: l.files, Rubric: c.rubric, Empty: empty,
+			Handin: filepath.Join(dir, "ada.handin"), Scratch: filepath.Join(dir, "rows.db")}
+		must(t, os.WriteFile(job.Handin, []byte(c.file), 0o600))
+		expectText(t, c.name, job.run(t.Context(), new(verdict)), c.want)
+	}
+	_, err := FromRubric(receipt.Rubric{}).gradeAll(t.Context(), t.TempDir(), nil, 0, nil)
+	must(t, err) // a lesson needs no grade.sql
+}
+
+func TestGradingAcceptsOnlyStoredObjects(t *testing.T) {
+	const (
+		definitions = "/registry/apiextensions.k8s.io/customresourcedefinitions/"
+		site        = `{"metadata":{"name":"a"}}`
+	)
+	known := map[string]*kinds.Resource{definitions: apiextensions.Resources()[0]}
+	for _, c := range []struct{ key, value, managed, want string }{
+		{"/registry/a.test/sites/a", site, "", "unknown Kubernetes storage key"},
+		{definitions + "sites.a.test", "{}", "", "storage format"},
+		{"/registry/a.test/sites/a", site, "[]", "<nil>"},
+		{"/registry/a.test/sites/a", site, "[", "managedFields"},
+		{"/registry/a.test/sites/b", site, "", "storage format"},
+		{"/registry/a.test/sites/a", `{"metadata":{"name":"a","labels":1}}`, "", "storage format"},
+		{definitions + "default.pods", "{}", "", "storage format"},
+		{"/registry/pods/default/a", site, "", "unknown Kubernetes storage key"},
+		{server.Agreed + "a", "{}", "", "<nil>"},
+		{server.Agreed + "a", "{", "", "unknown Kubernetes storage key"},
+	} {
+		row := []any{keyColumn: c.key, valueColumn: c.value, managedColumn: c.managed}
+		expectText(t, c.key, checkObject(known, row), c.want)
+	}
+}
+
+func TestGradingQueryMistakes(t *testing.T) {
+	db := memoryDatabase(t)
+	for _, c := range []struct {
+		points string
+		rows   int
+		want   string
+	}{
+		{"2.5", 10000, "<nil>"},
+		{"1", 10001, "more than 10000 rows"},
+		{"1", 0, "no rows"},
+		{"NULL", 1, "must be a number"},
+		{"'NaN'", 1, "must be a number"},
+		{"-1e30", 1, "must be a number"},
+	} {
+		query := fmt.Appendf(nil, `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n)
+			SELECT 'a' AS criterion, %s AS points, 1 AS passed FROM n LIMIT %d`, c.points, c.rows)
+		l := &Lab{files: map[string][]byte{"grade.sql": query}}
+		_, err := l.attempt("ada").grade(t.Context(), db)
+		expectText(t, fmt.Sprint(c), err, c.want)
+	}
+}
+
+func TestGradingSettings(t *testing.T) {
+	for settings, want := range map[string]string{
+		"folder: a":                             "require",
+		"namespace: a":                          "require",
+		"manifests: true, members: 1":           "<nil>",
+		"manifests: true, systemPods: true":     "cannot be combined",
+		"manifests: true, practiceMinutes: 1":   "cannot be combined",
+		"manifests: true, podSimulation: ready": "cannot be combined",
+	} {
+		l := &Lab{spec: *decodeFields(t, new(spec), settings)}
+		expectText(t, settings, l.checkManifestSettings(), want)
+	}
+	for files, want := range map[string]string{"grade.sql": "grade.sql", "grade.sql check.sql": "check.sql"} {
+		l := &Lab{spec: spec{Check: true}, files: map[string][]byte{}}
+		for name := range strings.FieldsSeq(files) {
+			l.files[name] = []byte(name)
+		}
+		expectText(t, "the students' query", string(l.checkQuery()), want)
+	}
+	_, err := new(Lab).OpenGradebook(filepath.Join(t.TempDir(), "missing.csv"), "", "")
+	expectText(t, "missing gradebook", err, "missing.csv")
+}
