@@ -1,6 +1,11 @@
 package admission
 
-import "testing"
+import (
+	"slices"
+	"testing"
+
+	"kuberow/sqlstore"
+)
 
 func TestDefaultClasses(t *testing.T) {
 	isDefault := func(kind, year string) string {
@@ -86,9 +91,33 @@ func TestRuntimeClassCompletesAPod(t *testing.T) {
 
 func TestNewImagesAreAlwaysPulled(t *testing.T) {
 	setting{plugin: "AlwaysPullImages", resource: "pods", base: withContainer("image: a")}.check(t, []writeCase{
-		{"new pod", create, "", withVolume("emptyDir: {}"), "sets " + withContainer("image: a, imagePullPolicy: Always")},
-		{"new image", update, withContainer("image: b"), "", "sets " + withContainer("image: a, imagePullPolicy: Always")},
+		{"new pod", create, "", withVolume("emptyDir: {}"), "sets " +
+			withContainer("image: a, imagePullPolicy: Always")},
+		{"new image", update, withContainer("image: b"), "", "sets " +
+			withContainer("image: a, imagePullPolicy: Always")},
+		{"two image volumes", create, "", "spec: {containers: null, volumes: [{image: {}}, {image: {}}]}",
+			"sets spec: {volumes: [{image: {pullPolicy: Always}}, {image: {pullPolicy: Always}}]}"},
 		{"same image", update, "", "", ""},
 		{"delete", remove, "", "", ""},
 	})
+}
+
+// Upstream leaves a tie to chance, which a deterministic cluster cannot.
+func TestEqualDefaultPrioritiesAreOrderedByName(t *testing.T) {
+	s := setting{plugin: "Priority", resource: "pods", existing: map[string]string{}}
+	for _, name := range "abcdefgh" {
+		s.existing["priorityclasses/"+string(name)] = "globalDefault: true"
+	}
+	s.check(t, slices.Repeat([]writeCase{{"tie", create, "", "", "sets spec: {priorityClassName: a, priority: 0}"}}, 8))
+}
+
+func TestOnlyADamagedObjectMakesTheDefaultUnknown(t *testing.T) {
+	for value, want := range map[string]bool{`"stray"`: false, `{"metadata": 1}`: true} {
+		l := newLookup(nil)
+		l.Reset()
+		l.Put(&sqlstore.KV{Key: priorityClassPrefix + "a", Version: 1, Value: []byte(value)})
+		if err := l.unreadableIn(priorityClassPrefix); (err != nil) != want {
+			t.Errorf("%s: got %v", value, err)
+		}
+	}
 }

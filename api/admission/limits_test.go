@@ -83,7 +83,8 @@ func TestFullQuotaRejectsOnlyGrowth(t *testing.T) {
 	const deadline = "spec: {activeDeadlineSeconds: 5}"
 	full := func(resource, scope, amount string) setting {
 		return setting{plugin: "ResourceQuota", resource: resource, existing: map[string]string{
-			"resourcequotas/q": "spec: {scopes: [" + scope + "]}, status: {hard: {" + amount + "}, used: {" + amount + "}}",
+			"resourcequotas/q": "spec: {scopes: [" + scope + "]}, status: {hard: {" + amount + "}, used: {" +
+				amount + "}}",
 		}}
 	}
 	full("pods", "Terminating", "pods: 1").check(t, []writeCase{
@@ -103,6 +104,7 @@ func TestFullQuotaRejectsOnlyGrowth(t *testing.T) {
 	full("persistentvolumeclaims", "", "requests.storage: 2").check(t, []writeCase{
 		{"claim grows", update, withStorage("2"), withStorage("3"), denied},
 	})
+	full("pods", "", "secrets: 0").check(t, []writeCase{{"other resource", create, "", "", ""}})
 	full("events", "", "count/events: 0").check(t, []writeCase{{"Events are not counted", create, "", "", ""}})
 }
 

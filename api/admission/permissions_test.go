@@ -19,8 +19,9 @@ func TestSignersNeedPermission(t *testing.T) {
 	const own = "spec: {signerName: example.com/own}"
 	const issued = "status: {certificate: AAAA}"
 	s := setting{plugin: "CertificateApproval", resource: "certificatesigningrequests",
-		base:    "spec: {signerName: example.org/other}",
-		granted: []string{"approve signers/example.com/own", "sign signers/example.com/*", "attest signers/example.com/*"},
+		base: "spec: {signerName: example.org/other}",
+		granted: []string{"approve signers/example.com/own", "sign signers/example.com/*",
+			"attest signers/example.com/*"},
 	}
 	s.check(t, []writeCase{
 		{"approve", "UPDATE approval", own, own, ""},
@@ -62,7 +63,8 @@ func TestNoClientCertificateForMasters(t *testing.T) {
 
 func TestOwnersNeedPermission(t *testing.T) {
 	owner := func(name, blocks string) string {
-		return withOwner("apiVersion: v1, kind: Node, name: " + name + ", uid: " + name + ", blockOwnerDeletion: " + blocks)
+		return withOwner("apiVersion: v1, kind: Node, name: " + name + ", uid: " + name +
+			", blockOwnerDeletion: " + blocks)
 	}
 	const denied = "can't set finalizers on"
 	s := setting{plugin: "OwnerReferencesPermissionEnforcement", resource: "pods"}
@@ -81,7 +83,8 @@ func TestOwnersNeedPermission(t *testing.T) {
 		{"blocks another", update, owner("b", "true"), owner("a", "true"), denied},
 		{"already blocking", update, owner("a", "true, controller: true"), owner("a", "true"), ""},
 		{"unknown kind", create, "", withOwner("apiVersion: v1, kind: Cat, blockOwnerDeletion: true"), "RESTMapping"},
-		{"unknown version", create, "", withOwner("apiVersion: v2, kind: Pod, blockOwnerDeletion: true"), "RESTMapping"},
+		{"unknown version", create, "", withOwner("apiVersion: v2, kind: Pod, blockOwnerDeletion: true"),
+			"RESTMapping"},
 	})
 }
 

@@ -64,6 +64,8 @@ func TestNamespaceRestrictsTolerations(t *testing.T) {
 		{"same value", create, "", tolerating("key: team, operator: Equal, value: a, effect: NoSchedule"), ""},
 		{"other value", create, "", tolerating("key: team, operator: Equal, value: b"), denied},
 		{"other key", create, "", tolerating("key: other, operator: Equal, value: a"), denied},
+		{"any key", create, "", tolerating("key: other, effect: PreferNoSchedule"), ""},
+		{"omitted operator", create, "", tolerating("key: team, value: a"), denied},
 		{"identical", create, "", tolerating("key: implicit, value: a"), ""},
 		{"implicit operator", create, "", tolerating("key: implicit, operator: Equal, value: a"), ""},
 		{"duplicates stay", create, "", tolerating("effect: PreferNoSchedule", "effect: PreferNoSchedule"), ""},
@@ -73,7 +75,8 @@ func TestNamespaceRestrictsTolerations(t *testing.T) {
 		{"over the time limit", create, "", tolerating(brief + ", tolerationSeconds: 61"), denied},
 		{"forever", create, "", tolerating(brief), denied},
 		{"status", "UPDATE status", "", tolerating(brief), ""},
-		{"default already there", create, "", "metadata: {namespace: defaulted}, " + tolerating("key: a", "key: b"), ""},
+		{"default already there", create, "", "metadata: {namespace: defaulted}, " +
+			tolerating("key: a", "key: b"), ""},
 		{"broken list", create, "", "metadata: {namespace: broken}, " + tolerating(brief), "invalid character"},
 		{"unused broken list", create, "", "metadata: {namespace: broken}", ""},
 	})

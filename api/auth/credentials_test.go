@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"strings"
 	"testing"
@@ -118,6 +119,12 @@ func TestTokensWithoutAnAudienceAreForTheAPIServer(t *testing.T) {
 			}
 		}
 	}
+	onlyOIDC := &Authenticator{OIDC: a.OIDC}
+	for token, want := range map[string]bool{"login": true, joinToken: false} {
+		if _, got, _ := onlyOIDC.AuthenticateToken(t.Context(), token, nil); got != want {
+			t.Errorf("%s with only OIDC: accepted: %t, want %t", token, got, want)
+		}
+	}
 }
 
 func TestTokenOutlivesItsAccountByAMinute(t *testing.T) {
@@ -153,5 +160,26 @@ func TestOIDCUsernamePrefix(t *testing.T) {
 		if got := *options.config().ClaimMappings.Username.Prefix; got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}
+	}
+}
+
+func TestUseIsNotNotedOnAReplacedSecret(t *testing.T) {
+	replacement := parse[corev1.Secret]("metadata: {uid: second}")
+	s := testAccounts(t, objects{}, &epoch)
+	s.Client = &notes{secret: replacement}
+	s.Logger = slog.New(slog.DiscardHandler)
+	s.noteUse(t.Context(), parse[corev1.Secret]("metadata: {uid: first}"))
+	if replacement.Labels != nil {
+		t.Errorf("the replacement got the labels %v", replacement.Labels)
+	}
+}
+
+func TestTokenOfAMissingAccountNamesIt(t *testing.T) {
+	s := testAccounts(t, objects{}, &epoch)
+	token := must(s.Issue(kinds.Token{Namespace: "ns", Account: kinds.Bound{Name: "sa", UID: "u"},
+		Audiences: s.Audiences, IssuedAt: epoch, Expires: epoch.Add(time.Hour)}))
+	_, _, err := s.Authenticate(t.Context(), token, s.Audiences)
+	if fmt.Sprint(err) != `serviceaccounts "sa" not found` {
+		t.Errorf("got %v", err)
 	}
 }

@@ -42,6 +42,42 @@ func TestNewCASignsNewCertificates(t *testing.T) {
 	}
 }
 
+func TestRunningServerRenewsBeforeTheExpiry(t *testing.T) {
+	now := epoch
+	options := PKIOptions{Dir: t.TempDir(), NoSync: true, Now: func() time.Time { return now }}
+	p := must(OpenPKI(options))
+	expiry := must(p.GetCertificate(nil)).Leaf.NotAfter
+	now = expiry.Add(-time.Hour)
+	if !must(p.GetCertificate(nil)).Leaf.NotAfter.After(expiry) {
+		t.Error("the serving certificate was not renewed")
+	}
+	if !must(OpenPKI(options)).FrontProxy.Leaf.NotAfter.After(expiry) {
+		t.Error("the front proxy's certificate was not renewed")
+	}
+}
+
+func TestIncompletePairIsCompletedWithoutLosingAKey(t *testing.T) {
+	dir := t.TempDir()
+	p := testPKI(t, dir, epoch, nil)
+	key := filepath.Join(dir, "admin.key")
+	if err := os.WriteFile(key, must(EncodeKey(p.ServiceAccount)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if !testPKI(t, dir, epoch, nil).Admin.Key.Equal(p.ServiceAccount) {
+		t.Error("a key from the user was replaced")
+	}
+	renewed := testPKI(t, dir, epoch.AddDate(1, 0, 0), nil).Admin
+	if renewed.Key.Equal(p.ServiceAccount) || !bytes.Equal(renewed.KeyPEM, must(os.ReadFile(key))) {
+		t.Error("a renewal did not save a new key")
+	}
+	if err := os.Remove(key); err != nil {
+		t.Fatal(err)
+	}
+	if admin := testPKI(t, dir, epoch, nil).Admin; !admin.Key.PublicKey.Equal(admin.Cert.PublicKey) {
+		t.Error("the new key does not match its certificate")
+	}
+}
+
 func TestOnlyOwnCertificatesAreReplaced(t *testing.T) {
 	for _, c := range []struct {
 		issuer     string
@@ -93,6 +129,7 @@ func TestUnusableKeyFilesAreReported(t *testing.T) {
 		"--proxy-client-cert-file":     open(KeyFiles{ProxyKey: key}),
 		"--kubelet-client-key":         kubelet(cert, ""),
 		"--kubelet-client-certificate": kubelet("", key),
+		"admin.crt":                    damaged("admin.crt"),
 		"sa.key: no PEM data":          damaged("sa.key"),
 		"client.key: no PEM data":      damaged("front-proxy-client.key"),
 	} {
@@ -123,6 +160,35 @@ func TestSignedCertificateLifetime(t *testing.T) {
 		cert := must(parseCertificate(must(p.SignRequest(request, nil, &seconds))))
 		if got := cert.NotAfter.Sub(epoch).String(); got != want {
 			t.Errorf("a request for %d seconds expires after %s, want %s", seconds, got, want)
+		}
+	}
+}
+
+func TestLostSigningKeyIsReplacedOnlyByTheSameKey(t *testing.T) {
+	dir := t.TempDir()
+	p := testPKI(t, dir, epoch, nil)
+	if err := os.Remove(filepath.Join(dir, "sa.key")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := OpenPKI(PKIOptions{Dir: dir, NoSync: true}); err == nil {
+		t.Error("the public key was replaced")
+	}
+	if err := p.stageKey("sa", p.ServiceAccount); err != nil { // as a deterministic cluster generates it again
+		t.Error(err)
+	}
+}
+
+func TestCertificateThatCannotBeRenewedServesUntilItExpires(t *testing.T) {
+	now := epoch
+	dir := t.TempDir()
+	p := must(OpenPKI(PKIOptions{Dir: dir, NoSync: true, Now: func() time.Time { return now }}))
+	if err := os.WriteFile(filepath.Join(dir, "apiserver.key"), []byte("damaged"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for offset, want := range map[time.Duration]bool{-time.Hour: true, time.Hour: false} {
+		now = p.serving.Leaf.NotAfter.Add(offset)
+		if _, err := p.GetCertificate(nil); (err == nil) != want {
+			t.Errorf("%s from its expiry: got %v", offset, err)
 		}
 	}
 }

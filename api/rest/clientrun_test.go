@@ -62,7 +62,8 @@ func TestWhichWritesJoinACommand(t *testing.T) {
 		first := shared.originAt(start, client.user, client.agent)
 		shared.wrote(start, client.user, client.agent, revision)
 		if second := shared.originAt(start, client.user, client.agent); first != 0 || second != revision {
-			t.Errorf("%v on a shared connection: the origins are %d and %d, want 0 and %d", client, first, second, revision)
+			t.Errorf("%v on a shared connection: the origins are %d and %d, want 0 and %d", client, first, second,
+				revision)
 		}
 	}
 }

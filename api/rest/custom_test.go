@@ -42,6 +42,8 @@ func TestVerbsOnCustomResources(t *testing.T) {
 		{"STRATEGIC" + v1 + "/a", "spec: {}", 415, "accepted media types"},
 		{"PATCH" + v1 + "/a", "spec: {}", 415, "accepted media types"},
 
+		{"GET" + v1, "", 200, "name:b"},
+		{"GET" + v1 + "?fieldSelector=metadata.namespace=", "", 200, "name:b"},
 		{"GET" + v1 + "?fieldSelector=spec.color=red", "", 200, "name:a"},
 		{"GET" + v2 + "?fieldSelector=spec.color=red", "", 200, "!name:b"},
 		{"GET" + v1 + "?fieldSelector=spec.size=1", "", 400, "field label not supported"},

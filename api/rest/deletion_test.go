@@ -41,9 +41,19 @@ func TestFinalizersDelayRemoval(t *testing.T) {
 		{"MERGE pods/p", "metadata: {finalizers: []}", 200, ""},
 		{"GET pods/p", "", 404, ""},
 
+		{"POST configmaps", "metadata: {name: held, finalizers: [a.io/b]}", 201, ""},
+		{"DELETE configmaps/held", "preconditions: {uid: other}", 409, "the UID in the precondition"},
+		{"DELETE configmaps/held", "", 200, "!generation"},
+		{"MERGE configmaps/held", "metadata: {deletionGracePeriodSeconds: 5}", 422, "field is immutable"},
 		{"POST configmaps", "metadata: {name: c}", 201, ""},
 		{"DELETE configmaps/c", "orphanDependents: false", 200, "status:Success"},
 
+		{"MERGE configmaps/held", "metadata: {finalizers: []}", 200, ""},
+
+		{"POST /api/v1/namespaces", "metadata: {name: b}", 201, ""},
+		{"DELETE /api/v1/namespaces/b", "", 200, ""},
+		{"PUT /api/v1/namespaces/b/finalize", "metadata: {name: b}", 200, ""},
+		{"GET /api/v1/namespaces/b", "", 404, ""},
 		{"POST /api/v1/namespaces", "metadata: {name: a}", 201, ""},
 		{"DELETE /api/v1/namespaces/a", "", 200, "phase:Terminating"},
 		{"MERGE /api/v1/namespaces/a", "metadata: {labels: {a: b}}", 200, ""},

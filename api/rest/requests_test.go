@@ -4,23 +4,32 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"kuberow/api/simulate"
 )
 
 const appsInDefault = " /apis/apps/v1/namespaces/default/"
 
 func TestWriteOptions(t *testing.T) {
 	const (
-		apply = "APPLY configmaps/a?fieldManager=m"
-		typed = "apiVersion: v1, kind: ConfigMap, metadata: {name: a}, "
-		twice = `{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a"}, "data": {}, "data": {}}`
-		owner = "{apiVersion: v1, kind: Pod, name: p, uid: u}"
-		pod   = "apiVersion: v1, kind: Pod, metadata: {name: p}, "
+		apply    = "APPLY configmaps/a?fieldManager=m"
+		typed    = "apiVersion: v1, kind: ConfigMap, metadata: {name: a}, "
+		twice    = `{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a"}, "data": {}, "data": {}}`
+		scripted = "annotations: {" + simulate.ExitCode + ": '1'}"
+		owner    = "{apiVersion: v1, kind: Pod, name: p, uid: u}"
+		pod      = "apiVersion: v1, kind: Pod, metadata: {name: p}, "
 	)
 	startFrozen(t, nil).play(t, []exchange{
 		{"POST configmaps", "metadata: {name: a, generateName: g, resourceVersion: '0'}, data: {k: v}", 201, "name:a,"},
 		{"POST configmaps", "metadata: {name: a, generateName: g}", 409, "already exists"},
 		{"POST configmaps?dryRun=All", "metadata: {name: a}", 409, "already exists"},
 		{"POST configmaps", "metadata: {name: b, ownerReferences: [" + owner + ", " + owner + "]}", 201, "duplicate"},
+		{"POST configmaps", "metadata: {name: c, " + scripted + "}", 201, "has no effect on this object"},
+		{"POST pods", "metadata: {name: c, " + scripted + "}, " + podSpec, 201, "!has no effect"},
+		{"PATCH pods/c/status?dryRun=All", "{}", 415, ""},
+		{"MERGE pods/c/status?dryRun=All&fieldValidation=Strict", "kind: Pod", 200, ""},
+		{"STRATEGIC pods/c", "spec: {containers: [{image: j}]}", 500, "does not contain declared merge key"},
+		{"JSONPATCH pods/c?fieldValidation=Strict", "[]", 200, ""},
 		{"POST /api/v1/nodes", "metadata: {name: a, namespace: default}", 201, "!namespace"},
 
 		{apply + "&force=false", typed + "data: {k: w}", 409, "conflict"},
@@ -43,7 +52,8 @@ func TestWriteOptions(t *testing.T) {
 
 		{"POST" + appsInDefault + "deployments", deployment("d"), 201, ""},
 		{"MERGE" + appsInDefault + "deployments/d/scale", "spec: {replicas: 0}", 200, "spec:{}"},
-		{"MERGE" + appsInDefault + "deployments/d/scale", "spec: {replicas: -1}", 422, "Scale.autoscaling d is invalid"},
+		{"MERGE" + appsInDefault + "deployments/d/scale", "spec: {replicas: -1}", 422,
+			"Scale.autoscaling d is invalid"},
 	})
 }
 
@@ -80,6 +90,14 @@ func TestReadOptions(t *testing.T) {
 		{"GET configmaps?resourceVersion=0&continue=" + page.text("metadata", "continue"), "", 200, "name:b"},
 		{"GET events?resourceVersion=0&limit=1", "", 200, "remainingItemCount:1"},
 		{"GET configmaps?limit=1&labelSelector=!x", "", 200, "!remainingItemCount"},
+		{"MERGE configmaps/b", "metadata: {labels: {x: z}}", 200, ""},
+		{"GET configmaps?labelSelector=x", "", 200, "name:b"},
+		{"GET /api/v1/configmaps?fieldSelector=metadata.name=a", "", 200, "name:a"},
+		{"GET /api/v1/namespaces/other/configmaps?fieldSelector=metadata.namespace=default", "", 200, "items:[]"},
+		{"GET /api/v1/events?fieldSelector=metadata.namespace=default", "", 200, "name:a"},
+		{"GET /api/v1/watch/namespaces/default/configmaps/a?timeoutSeconds=1", "", 200, "!name:b"},
+		{"GET configmaps?watch=1&timeoutSeconds=1&resourceVersion=999&allowWatchBookmarks=true", "", 200, "!ERROR"},
+		{"DELETE pods/a/status", "", 405, ""},
 		{watchA + "metadata.name=b", "", 400, "match requested name"},
 		{watchA + "metadata.namespace=default", "", 400, "match requested name"},
 		{"GET /api/v2/namespaces/default/configmaps", "", 404, ""},

@@ -25,6 +25,8 @@ func TestOnlyRowsAsTheServerWritesThemAreAccepted(t *testing.T) {
 	for _, s := range []*rawServer{startRaw(t), startRaw(t, upstreamtest.Key{Provider: "aescbc", Name: "k"})} {
 		s.expect("POST "+inDefault+"secrets", `{"metadata": {"name": "a"}, "type": "mine"}`, 201)
 		s.expect("POST "+inDefault+"secrets", `{"metadata": {"name": "a"}}`, 409)
+		s.expect("POST "+inDefault+"events",
+			`{"metadata": {"name": "a"}, "involvedObject": {"namespace": "default"}}`, 201)
 		secrets := s.Registry.Get(corev1.Resource("secrets"))
 		value := string(storedAt(t, s.Store, key).Value)
 		for _, c := range []struct {
@@ -55,5 +57,21 @@ func TestUpdatedEventGetsALaterLease(t *testing.T) {
 	s.play(t, []exchange{{"MERGE events/e", "count: 2", 200, ""}})
 	if storedAt(t, s.Store, key).Lease == first {
 		t.Error("the Event kept its first lease")
+	}
+}
+
+func TestChangedOwnerIsIndexed(t *testing.T) {
+	owned := func(uid string) string {
+		return "metadata: {name: a, ownerReferences: [{apiVersion: v1, kind: Pod, name: p, uid: " + uid + "}]}"
+	}
+	s := startFrozen(t, nil)
+	s.play(t, []exchange{
+		{"POST configmaps", owned("first"), 201, ""},
+		{"PUT configmaps/a", owned("second"), 200, ""},
+	})
+	var owner string
+	err := s.Store.Reader().GetContext(t.Context(), &owner, "SELECT uid FROM owner")
+	if owner != "second" {
+		t.Errorf("the indexed owner is %q: %v", owner, err)
 	}
 }

@@ -167,3 +167,104 @@ func TestWritesToAPodThatIsGoneAreNotRetried(t *testing.T) {
 		}
 	}
 }
+
+func TestConditionsAndStates(t *testing.T) {
+	type change = func(*statusInput)
+	nothing := func(*statusInput) {}
+	probing := func(in *statusInput) { in.probes = everyProbe(unknown) }
+	backsOff := func(in *statusInput) {
+		r := reason{Reason: "CrashLoopBackOff"}
+		in.reasons = map[string]reason{"i": r, "s": r, "c": r}
+	}
+	stopped := func(in *statusInput) {
+		backsOff(in)
+		in.stopped = true
+	}
+	deleted := func(in *statusInput) { in.pod.DeletionTimestamp = new(stamp(noon)) }
+	had := func(status string) change {
+		return func(in *statusInput) { in.pod.Status = statusFrom(t, "containerStatuses: [{name: c, "+status+"}]") }
+	}
+	for _, c := range []struct {
+		containers, attempts string
+		change               change
+		want                 string
+	}{
+		{"s c", "s0 running", probing, "Initialized=False"},
+		{"s c", "s0 exited 1,c0 running", nothing, "Initialized=True"},
+		{"s c", "s0 exited 1,c0 exited 1", nothing, "Initialized=True"},
+		{"s c", "s0 exited 1,c0 exited 1", backsOff, "Initialized=True"},
+		{"s c", "s0 exited 1,c0 running", nothing, "unready status: [s]"},
+		{"i c", "i0 running", nothing, "unready status: [c]"},
+		{"i c", "c0 running", nothing, "i ended 0"},
+		{"i c", "i0 exited 0", backsOff, "i ended 0"},
+		{"i c", "i0 exited 1", backsOff, "i waits CrashLoopBackOff after ended 1"},
+		{"s c", "s0 exited 0", backsOff, "s waits CrashLoopBackOff after ended 0"},
+		{"c", "c0 running", backsOff, "c running"},
+		{"c", "c0 exited 1", stopped, "c ended 1"},
+		{"c", "c0 exited 1", stopped, "Running\n"},
+		{"c", "c0 exited 1", deleted, "Running\n"},
+		{"c", "c1 running", had("state: {waiting: {}}, lastState: {terminated: {exitCode: 7}}"),
+			"running after ended 7"},
+		{"i c", "i0 exited 0,i1 running", had("lastState: {terminated: {}}"), "Pending\n"},
+		{"c", "c0 running", func(in *statusInput) { in.unallocated = true }, "PodResizeInProgress=True"},
+	} {
+		in := statusInput{pod: testPod("Always", strings.Fields(c.containers)...), probes: everyProbe(passing)}
+		in.sandbox = box(strings.Split(c.attempts, ",")...)
+		c.change(&in)
+		if got := strings.Join(brief(makeStatus(in)), "\n"); !strings.Contains(got, c.want) {
+			t.Errorf("%s: want %q in:\n%s", c.attempts, c.want, got)
+		}
+	}
+}
+
+func TestRejectedPodKeepsItsStatusAfterARestart(t *testing.T) {
+	pod := testPod("Always", "c")
+	pod.Status = statusFrom(t, "phase: Failed, reason: OutOfcpu")
+	if got := makeStatus(statusInput{pod: pod}); got.Reason != "OutOfcpu" || got.ContainerStatuses != nil {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestLastAttemptAccordingToTheStatus(t *testing.T) {
+	const lost = "{terminated: {reason: ContainerStatusUnknown}}"
+	for status, want := range map[string]int{
+		"state: " + lost: 3,
+		"state: {waiting: {}}, lastState: " + lost:                       2, // the count includes the coming restart
+		"state: {waiting: {}}, lastState: {terminated: {reason: Error}}": 3,
+	} {
+		pod := testPod("Always", "c")
+		pod.Status = statusFrom(t, "containerStatuses: [{name: c, restartCount: 3, "+status+"}]")
+		if got := recordedAttempt(pod, "c").Attempt; got != want {
+			t.Errorf("%s: got attempt %d, want %d", status, got, want)
+		}
+	}
+}
+
+func TestPodFinishedBeforeItsDeadline(t *testing.T) {
+	for _, c := range []struct {
+		attempt  string
+		deadline time.Duration
+		want     bool
+	}{{"c0 exited 0", time.Minute, true}, {"c0 exited 0", 0, false}, {"c0 exited 1", time.Minute, false}} {
+		if got := finishedBefore(testPod("OnFailure", "c"), box(c.attempt), noon.Add(c.deadline)); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
+
+// The expected results are those of k8s.io/kubernetes/pkg/credentialprovider.
+func TestCredentialsWithAPath(t *testing.T) {
+	for _, c := range []struct {
+		key, image string
+		want       int
+	}{
+		{"r.test/v2/team", "r.test/team/app", 1},
+		{"r.test/v2", "r.test/app", 0},
+		{"r.test/team/app", "r.test/app", 0},
+		{"index.docker.io/team", "nginx", 0},
+	} {
+		if got := credentialsFor(c.image, []RegistryAuth{{Registry: c.key}}); len(got) != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}

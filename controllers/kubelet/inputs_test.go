@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -63,7 +64,8 @@ func TestValuesOfVariables(t *testing.T) {
 		{"resourceFieldRef: {resource: limits.cpu, containerName: x}", "container x not found"},
 		{"resourceFieldRef: {resource: limits.cpu, containerName: debug}", "container debug not found"},
 	} {
-		pod := podWith("resources: {limits: {cpu: 0, ephemeral-storage: 2}}, env: [{name: A, valueFrom: {"+c.source+"}}]",
+		pod := podWith("resources: {limits: {cpu: 0, ephemeral-storage: 2}}, "+
+			"env: [{name: A, valueFrom: {"+c.source+"}}]",
 			"resources: {limits: {cpu: 0, memory: 3}}, ephemeralContainers: [{name: debug}], enableServiceLinks: null")
 		config, err := kubelet.Resolve(t.Context(), w, nil, pod, "c")
 		got := fmt.Sprint(config.Env)
@@ -89,7 +91,8 @@ func TestContentsOfMounts(t *testing.T) {
 		{"emptyDir: {}", "readOnly: true", " ReadOnly:true"},
 		{"emptyDir: {}", "readOnly: true", "RecursiveReadOnly:false"},
 	} {
-		pod := podWith("volumeMounts: [{name: v, "+c.mount+"}]", "securityContext: {}, volumes: [{name: v, "+c.volume+"}]")
+		pod := podWith("volumeMounts: [{name: v, "+c.mount+"}]",
+			"securityContext: {}, volumes: [{name: v, "+c.volume+"}]")
 		config, err := kubelet.Resolve(t.Context(), w, nil, pod, "c")
 		if got := fmt.Sprintf("%+v %v", config.Mounts, err); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %s, want %s", c.volume, got, c.want)
@@ -160,4 +163,19 @@ func TestWhichChangesWakeAPod(t *testing.T) {
 	w.settle("other")
 	bundles := schema.GroupResource{Group: "certificates.k8s.io", Resource: "clustertrustbundles"}
 	w.wantWoken("a trust bundle", bundles, nil, nil, "p")
+}
+
+func TestSimulatedPodWaitsForItsClaimUnlessPodsStayReady(t *testing.T) {
+	for keepReady, want := range map[bool]string{false: "ContainerCreating", true: "Ready"} {
+		s := startPod(t, keepReady, "image: nginx, volumeMounts: [{name: v, mountPath: /v}]",
+			"volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]")
+		s.run(0)
+		s.expect(s.state(), want)
+		s.put(corev1.Resource("persistentvolumes"),
+			fromYAML[corev1.PersistentVolume]("metadata: {name: v}, spec: {nfs: {}}"))
+		s.put(corev1.Resource("persistentvolumeclaims"), fromYAML[corev1.PersistentVolumeClaim](
+			"metadata: {namespace: default, name: data}, spec: {volumeName: v}, status: {phase: Bound}"))
+		s.run(time.Minute)
+		s.expect(s.state(), "Ready")
+	}
 }

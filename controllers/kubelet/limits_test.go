@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apiserver/pkg/authentication/user"
 
+	"kuberow/api/simulate"
 	"kuberow/controllers"
 )
 
@@ -104,7 +105,8 @@ func TestReadinessNeedsItsSuccessThreshold(t *testing.T) {
 }
 
 func TestTerminatingPodIsNotProbedForLiveness(t *testing.T) {
-	s := startPod(t, false, sleeper+"lifecycle: {preStop: {sleep: {seconds: 99}}}, livenessProbe: {"+probesPort80+"}", "")
+	s := startPod(t, false,
+		sleeper+"lifecycle: {preStop: {sleep: {seconds: 99}}}, livenessProbe: {"+probesPort80+"}", "")
 	s.run(time.Second)
 	s.remove("p", 60)
 	s.run(time.Minute)
@@ -112,4 +114,23 @@ func TestTerminatingPodIsNotProbedForLiveness(t *testing.T) {
 	if events := strings.Join(s.events, "\n"); strings.Contains(events, "Unhealthy") {
 		t.Error(events)
 	}
+}
+
+func TestGracePeriodEndsASlowStop(t *testing.T) {
+	for _, c := range []struct{ container, annotations string }{
+		{shell(`trap "" TERM; sleep 999`), ""},
+		{"image: nginx", simulate.StopDelay + ": 99s"},
+	} {
+		s := startPod(t, false, c.container, "")
+		s.edit("p", func(p *corev1.Pod) { setFields(&p.Annotations, c.annotations) })
+		s.run(time.Second)
+		s.remove("p", 10)
+		s.expect(s.timeline(time.Minute), `^11 \w+$`)
+	}
+}
+
+func TestReadyDelayNeedsNoPassingProbe(t *testing.T) {
+	s := startPod(t, false, sleeper+"readinessProbe: {"+probesPort80+"}", "")
+	s.edit("p", func(p *corev1.Pod) { setFields(&p.Annotations, simulate.ReadyDelay+": 25s") })
+	s.expect(s.timeline(time.Minute), "^0 Unready, 25 Ready$")
 }

@@ -8,7 +8,8 @@ import (
 
 func TestGradingCountsTheLatestSubmission(t *testing.T) {
 	submission := func(file string, cluster, revision int64) verdict {
-		return verdict{Cluster: cluster, Revision: revision, Handin: Handin{Student: "ada", File: file, Results: []Result{}}}
+		return verdict{Cluster: cluster, Revision: revision,
+			Handin: Handin{Student: "ada", File: file, Results: []Result{}}}
 	}
 	for _, c := range []struct {
 		name   string
@@ -75,5 +76,32 @@ func TestGradingSummary(t *testing.T) {
 		class.Table(&table)
 		expectText(t, c.handins, table.String(), c.table)
 		expectText(t, c.handins, class.Scale(100), c.scaling)
+	}
+}
+
+func TestGradingReportsCopiesOnlyBeyondChance(t *testing.T) {
+	for _, c := range []struct {
+		value, want     string
+		shared, version int64
+	}{
+		{`{"uid":"%d"}`, "[[ada bob]]", 3, 1},
+		{`{"uid":"%d"}`, "[]", 2, 1},
+		{`{"uid":"%d"}`, "[]", 3, 2},
+		{`"node port %d"`, "[]", 3, 1},
+	} {
+		var shared marks
+		for i := range c.shared {
+			shared.add("kv", []any{versionColumn: c.version, valueColumn: fmt.Sprintf(c.value, i)})
+		}
+		class := Class{Handins: []Handin{{Student: "ada", Marks: shared}, {Student: "bob", Marks: shared}}}
+		class.findCopies()
+		expectText(t, fmt.Sprint(c), class.Copies, c.want)
+	}
+}
+
+func TestGradingRecognizesTheVersionsOfEarlierReleases(t *testing.T) {
+	l := &Lab{files: map[string][]byte{"task.md": nil, starterDir + ".DS_Store": nil, starterDir + "Thumbs.db": nil}}
+	if l.editedSince(&start{Version: l.versionWith([]string{starterDir + "Thumbs.db"})}) {
+		t.Error("an unchanged lab counts as edited")
 	}
 }

@@ -1,11 +1,14 @@
 package lab
 
 import (
+	"encoding/base64"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/jmoiron/sqlx"
 
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/apiextensions"
@@ -110,4 +113,32 @@ func TestGradingSettings(t *testing.T) {
 	}
 	_, err := new(Lab).OpenGradebook(filepath.Join(t.TempDir(), "missing.csv"), "", "")
 	expectText(t, "missing gradebook", err, "missing.csv")
+}
+
+func TestGradingKeepsTheNamesOfAnEditedLab(t *testing.T) {
+	l := &Lab{spec: *decodeFields(t, new(spec), "names: {pet: [my cat]}")}
+	l.files = map[string][]byte{"setup.txt": []byte("create pet shop")}
+	for recorded, want := range map[string]string{
+		`{"pet": ["my cat"]}`: "my cat shop other",
+		`{"pet": ["dog"]}`:    "dog shop other",
+		`{"shop": ["kiosk"]}`: "pet kiosk other",
+		`{"other": ["x"]}`:    "pet shop other",
+		`{"pet shop": ["x"]}`: "pet shop other",
+	} {
+		a, err := l.resume(&start{Student: "ada", Version: "1",
+			Names: base64.StdEncoding.EncodeToString([]byte(recorded))})
+		must(t, err)
+		expectText(t, recorded, a.names.Replace("pet shop other"), want)
+	}
+}
+
+func TestGradingExportsDeletionsButNoPasswords(t *testing.T) {
+	db, _ := releasedDatabase(t)
+	db.MustExec(`UPDATE request SET command = 'kubectl create secret generic s --from-literal=a=sesame';
+		UPDATE kv SET value = NULL, version = 0 WHERE id = (SELECT max(id) FROM kv)`)
+	file := filepath.Join(t.TempDir(), "ada.handin")
+	must(t, SubmitTo(t.Context(), []*sqlx.DB{db}, file))
+	if rows := string(unpacked(t, file)); strings.Contains(rows, "sesame") || !strings.Contains(rows, "create secret") {
+		t.Error("the submission must have the command without its password")
+	}
 }

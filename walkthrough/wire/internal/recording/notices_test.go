@@ -2,6 +2,7 @@ package recording
 
 import (
 	"fmt"
+	"os"
 	"path"
 	"strings"
 	"testing"
@@ -57,7 +58,7 @@ func TestWhatCountsAsRecorded(t *testing.T) {
 		}
 	}
 	wantVerdict(t, parse(t, "$ a\n? 1"), "print ", false)
-	for script, want := range map[string]bool{"PUT a": false, "PUT a 400": true} {
+	for script, want := range map[string]bool{"PUT a": false, "PUT a 400": true, "GET a 404": false} {
 		if got := session(t, script).HasRejection(); got != want {
 			t.Errorf("%s is a rejection: %t, want %t", script, got, want)
 		}
@@ -83,6 +84,10 @@ func TestLargeOrBinaryInputIsHashed(t *testing.T) {
 }
 
 func TestObstaclesToReplayingACommand(t *testing.T) {
+	executable, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
 	f := updated(t, "$ earlier", "GET pods/read; POST pods > {metadata: {name: web}}; DELETE jobs")
 	for _, c := range []struct {
 		argument, script string
@@ -92,6 +97,7 @@ func TestObstaclesToReplayingACommand(t *testing.T) {
 		{"-f-", "print ", 1},
 		{"--filename=-", "print ", 1},
 		{t.TempDir(), "print ", 1},
+		{executable, "print ", 1},
 		{"/dev/null", "print ", 0},
 		{"get", "GET pods/web-0", 0},
 		{"get", "GET pods/read < {metadata: {name: read}}", 1},
@@ -128,7 +134,8 @@ func TestAppendedCommandWithholdsSecrets(t *testing.T) {
 	for _, c := range []recordedCase{
 		{"compressed Secret", "GET secrets/s < [" + packed + ", {data: {a: YQ==}}]; print a", "|? <optional>"},
 		{"without output", "GET secrets/s < " + packed, "!<optional>"},
-		{"own compressed Secret", "PUT secrets/s > " + packed + " < [" + packed + ", {data: {a: YQ==}}]; print a", "| a"},
+		{"own compressed Secret", "PUT secrets/s > " + packed + " < [" + packed + ", {data: {a: YQ==}}]; print a",
+			"| a"},
 		{"compressed ConfigMap", "GET configmaps/c < " + packed + "; print a", "| a"},
 		{"earlier names", read + "print shop postgres", "| shop postgres"},
 		{"argument", read + "print a", "$ client <secret:1>"},
@@ -149,6 +156,12 @@ func TestReportShowsWhatChanged(t *testing.T) {
 	for _, c := range []struct{ name, file, script, want string }{
 		{"alphabet", putFile("a: <varies:1>", "# ~ <varies:1> is hexadecimal"), value, "is not hexadecimal"},
 		{"length", putFile("a: <varies:1>", "# ~ <varies:1> has 18 to 30 characters"), value, "has 6 characters"},
+		{"other request", putFile("a: 1"), "DELETE /b > {a: 1}", "+ a: 1"},
+		{"block becomes a line", putFile("a: |", "  b", "  c"), value, "/a - a: |"},
+		{"two tags of other fields", putFile("a: 'x:1'", "b: 'y:1'"), "PUT /a > {a: 'x:2', b: 'y:2'}", "+ b: y:2"},
+		{"two outputs", putHead + okStatus + "| a", "PUT /a 201; print b", "+ | b"},
+		{"list becomes a map", putFile("a: [1]"), "PUT /a > {a: {b: 1}}", "- a[0]: 1 + a.b: 1"},
+		{"item after a placeholder", putFile("a: [x<varies>, kept]"), "PUT /a > {a: [new, xy, kept]}", "!kept"},
 		{"closest request", putFile("a: 1", "b: 1"), "PUT /a > {a: 2, b: 2}; PUT /a > {a: 1, b: 3}", "- b: 1 + b: 3"},
 		{"block", putFile("a: |", "  same", "  old"), `PUT /a > {a: "same\nnew\n"}`, "!same"},
 		{"value without a name", putFile("a: [{value: 1}]"), "PUT /a > {a: [{value: 2}]}", "+ a[0].value: 2"},
