@@ -40,16 +40,16 @@ check: vet lint test-affected ## Check formatting, run the linters, and test wha
 test: bin/kuberow $(KUBECTL) ## Run the short test suite, or the packages in PKG; FOCUS selects tests by name
 ifeq ($(PKG)$(FOCUS),)
 	@$(E2E_SHORT) $(LARGE_HEAP) $(GOTEST) -vet=off -timeout 30m -skip $(SLOW_TESTS) $(SHORT)
-	$(E2E) $(LARGE_HEAP) $(GOTEST) -vet=off -timeout 30m -run $(GOLDEN_SHORT) ./golden
+	$(E2E) $(LARGE_HEAP) $(GOTEST) -vet=off -timeout 30m -run $(QUICK_TESTS) $(QUICK_PACKAGES)
 else
-	@$(E2E_SHORT) $(FOCUSED) $(GOTEST) -vet=off -timeout 60m -run '$(FOCUS)' $(or $(PKG),$(SHORT) ./golden)
+	@$(E2E_SHORT) $(FOCUSED) $(GOTEST) -vet=off -timeout 60m -run '$(FOCUS)' $(or $(PKG),$(SHORT) $(QUICK_PACKAGES))
 endif
 
 # The crossings include an upgrade once the last release is built, which needs the Git history.
 test-long: bin/kuberow test-tools ## Run the long test suite: Raft, the server, Docker, lessons, labs and end-to-end tests
 	$(E2E_ALL) KUBEROW_SOAK=10m KUBEROW_RELEASE=$(abspath $(wildcard bin/_$(RELEASED)/kuberow)) \
-		$(GOTEST) -vet=off -timeout 60m -skip $(GOLDEN_SHORT) ./golden $(LONG)
-	$(GOTEST) -vet=off -run $(SLOW_TESTS) ./api ./tables
+		$(GOTEST) -vet=off -timeout 60m -skip $(QUICK_TESTS) $(LONG)
+	$(GOTEST) -vet=off -run $(SLOW_TESTS) $(SLOW_PACKAGES)
 
 test-all: test-tools test test-long clients answers storage-tests ## Run test, test-long, clients, answers and storage-tests; omits these targets: OMITTED
 	@echo "Not run: $(OMITTED)"

@@ -28,13 +28,19 @@ E2E_SHORT = $(E2E) SQLITE_337=$$(ls "$(CURDIR)/bin/sqlite337" 2>/dev/null)
 E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/bin/kubectl-1.34 SQLITE_337=$(CURDIR)/bin/sqlite337 ETCDCTL=$(CURDIR)/bin/etcdctl HELM=$(CURDIR)/$(HELM)
 
 # make test and make test-long share no test, and together they run this module's tests that need no build tag. Linking
-# a test costs about as much as running it, so they divide the packages; only golden, api and tables are divided by name.
-LONG = ./golden/cluster ./golden/internal/... ./api/etcd ./api/openapi ./controllers/internal/reconcile ./docker \
-	./internal/datadir ./internal/drill ./internal/importer/... ./internal/server/... ./internal/tools/affected \
-	./internal/tools/site ./raftlog/... ./walkthrough/...
-SHORT = $(filter-out kuberow/golden $(shell go list $(LONG)),$(shell go list ./...))
+# a test costs about as much as running it, so they divide the packages, and only a few packages by name.
+LONG_TREES = ./golden ./golden/cluster ./golden/internal/... ./api/etcd ./api/openapi ./controllers/internal/reconcile \
+	./docker ./internal/datadir ./internal/diagnose ./internal/drill ./internal/importer/... ./internal/server/... \
+	./internal/tools/affected ./internal/tools/site ./raftlog/... ./walkthrough/...
+LONG = $(filter-out %/wire/internal/recording,$(shell go list $(LONG_TREES)))
+SHORT = $(filter-out $(LONG),$(shell go list ./...))
+# make test-long runs these tests of short packages.
+SLOW_PACKAGES = ./api ./tables
 SLOW_TESTS = '^(TestTimeGrowsWithTheObject|TestCookbookCostIsLinear)$$'
-GOLDEN_SHORT = '^(TestReadme|TestRecordingsReplay|TestMarkdownLinks|TestDocs(NameWhatIsThere|AreComplete|Blocks))$$'
+# make test runs these tests of long packages.
+QUICK_PACKAGES = ./golden ./raftlog ./walkthrough/lab
+QUICK_GOLDEN = Readme|FirstChapter|RecordingsReplay|MarkdownLinks|Docs(NameWhatIsThere|AreComplete|Blocks)
+QUICK_TESTS = '^Test($(QUICK_GOLDEN)|TheLossOfALeader|ReleasedPackedLab|Grading.*)$$'
 
 compat: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the Go API, commands, flags and SQL columns with the last release
 	go test -tags compat -vet=off -count=1 -timeout 30m ./golden/internal/compat -binary $(CURDIR)/bin/kuberow \
