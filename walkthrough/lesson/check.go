@@ -65,10 +65,17 @@ func (a *Attempt) evaluate(ctx context.Context, c check) (f fact, err error) {
 	return f, err
 }
 
+// needsPod matches the commands that would wait for a minute if a workload has no pods.
+var needsPod = regexp.MustCompile(`^kubectl( -n \S+)? (exec|logs) `)
+
 func (a *Attempt) runCheck(ctx context.Context, c check) (fact, error) {
-	output, status, err := a.Desk.Type(ctx, a.names.ReplaceContext(ctx, c.Run))
+	line := needsPod.ReplaceAllString(a.names.ReplaceContext(ctx, c.Run), "${0}--pod-running-timeout=1s ")
+	output, status, err := a.Desk.Type(ctx, line)
 	if err != nil {
 		return fact{}, err
+	}
+	if status != 0 && needsPod.MatchString(line) && strings.Contains(output, "timed out waiting for the condition") {
+		return fact{sees: "no pod"}, nil // even for a command that must fail, because it never ran
 	}
 	matches, err := regexp.MatchString(a.names.ReplaceContext(ctx, c.Output), output)
 	output, _, _ = strings.Cut(output, "command terminated with exit code") // added by kubectl exec
