@@ -114,6 +114,9 @@ func Serve(ctx context.Context, c Config) (err error) {
 	if err := h.assignWaiting(); err != nil {
 		return errors.Join(err, h.pool.Close(context.WithoutCancel(ctx), h.containers()))
 	}
+	// The workers log too, so the links come first. The listener already accepts connections.
+	h.log.Printf("students join at %s with the code %s", c.URL, h.code)
+	h.log.Printf("the teacher's page is %s (keep this link private)", h.staffLink(h.key))
 	var cancel context.CancelFunc
 	h.ctx, cancel = context.WithCancel(ctx)
 	h.workers.Go(h.runGrader)
@@ -128,8 +131,6 @@ func Serve(ctx context.Context, c Config) (err error) {
 		MaxHeaderBytes: 32 << 10, ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: time.Minute,
 	}
 	context.AfterFunc(h.ctx, func() { _ = server.Close() })
-	h.log.Printf("students join at %s with the code %s", c.URL, h.code)
-	h.log.Printf("the teacher's page is %s (keep this link private)", h.staffLink(h.key))
 	if c.TLS != nil {
 		err = server.ServeTLS(c.Listener, "", "")
 	} else {

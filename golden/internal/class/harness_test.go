@@ -153,7 +153,8 @@ func (h *hub) launch() (ready bool) {
 		close(exited)
 	}()
 	var found []string
-	links := regexp.MustCompile(`join at (\S+) with the code (\S+)\n.*teacher#(\w+) `)
+	// An earlier release may print other lines between the two links.
+	links := regexp.MustCompile(`(?s)join at (\S+) with the code (\S+)\n.*?teacher#(\w+) `)
 	eventually(h.t, "the hub to start", func() (bool, any) {
 		select {
 		case <-exited:
