@@ -3,7 +3,6 @@ package podns
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,11 +10,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
-)
 
-const (
-	coverName      = "kuberow-cover" // followed by the source, the target, and the path and arguments of the command
-	exitCannotExec = 126             // as in a shell
+	"kuberow/internal/base/podns/cover"
 )
 
 // Cover changes cmd so that it sees source at target. Both must exist. If target is a symbolic link, source must be
@@ -26,12 +22,12 @@ func Cover(cmd *exec.Cmd, source, target string) {
 		_, cmd.Err = exec.LookPath(cmd.Path)
 	}
 	if cmd.Err == nil {
-		cover(cmd, source, target)
+		useCoverHelper(cmd, source, target)
 	}
 }
 
-func cover(cmd *exec.Cmd, source, target string) {
-	cmd.Args = append([]string{coverName, source, target, cmd.Path}, cmd.Args...)
+func useCoverHelper(cmd *exec.Cmd, source, target string) {
+	cmd.Args = append([]string{cover.Name, source, target, cmd.Path}, cmd.Args...)
 	cmd.Path = ownProgram
 	if CoverKeepsPrivileges() {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNS}
@@ -50,7 +46,7 @@ func CoverKeepsPrivileges() bool {
 // CanCover returns nil if Cover works for these paths. Like [Available], it has to try.
 func CanCover(source, target string) error {
 	cmd := &exec.Cmd{}
-	cover(cmd, source, target)
+	useCoverHelper(cmd, source, target)
 	out, err := cmd.CombinedOutput()
 	switch {
 	case err == nil:
@@ -69,41 +65,6 @@ func MakeTarget(path string) error {
 	var parent unix.Stat_t
 	if unix.Stat(filepath.Dir(path), &parent) == nil {
 		_ = os.Lchown(path, int(parent.Uid), int(parent.Gid)) // only root can
-	}
-	return nil
-}
-
-// runCovered returns only if it fails, or if there is no command.
-func runCovered(source, target, path string, args []string) int {
-	err := isolateMounts()
-	if err == nil {
-		err = bindExactly(source, target)
-	}
-	if err == nil {
-		err = dropCapabilities()
-	}
-	if err == nil && path != "" {
-		err = fmt.Errorf("run %s: %w", path, syscall.Exec(path, args, os.Environ()))
-	}
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "kuberow:", err)
-		return exitCannotExec
-	}
-	return 0
-}
-
-// bindExactly is like bind, but does not follow a symbolic link at the end of either path.
-func bindExactly(source, target string) error {
-	var paths []string
-	for _, path := range []string{source, target} {
-		descriptor, err := unix.Open(path, unix.O_PATH|unix.O_NOFOLLOW|unix.O_CLOEXEC, 0)
-		if err != nil {
-			return fmt.Errorf("open %s: %w", path, err)
-		}
-		paths = append(paths, layer{descriptor: descriptor}.source())
-	}
-	if err := bind(paths[0], paths[1]); err != nil {
-		return fmt.Errorf("cover %s: %w", target, err)
 	}
 	return nil
 }

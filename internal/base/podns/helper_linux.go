@@ -4,10 +4,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"runtime"
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"kuberow/internal/base/podns/cover"
 )
 
 const (
@@ -21,9 +22,6 @@ const (
 func init() {
 	if len(os.Args) > 3 && os.Args[0] == helperName {
 		os.Exit(runHelper(os.Args[1], os.Args[2], os.Args[3:]))
-	}
-	if len(os.Args) > 3 && os.Args[0] == coverName {
-		os.Exit(runCovered(os.Args[1], os.Args[2], os.Args[3], os.Args[4:]))
 	}
 }
 
@@ -75,17 +73,8 @@ func furnish(encoded string) ([]*os.File, error) {
 	return spec.Network.bringUp()
 }
 
-// dropCapabilities applies to the programs that this goroutine starts.
-func dropCapabilities() error {
-	runtime.LockOSThread() // each thread has its own capabilities
-	if err := unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0); err != nil {
-		return fmt.Errorf("drop capabilities: %w", err)
-	}
-	return nil
-}
-
 func startWithoutCapabilities(path string, args []string) (*os.Process, error) {
-	if err := dropCapabilities(); err != nil {
+	if err := cover.DropCapabilities(); err != nil {
 		return nil, err
 	}
 	return os.StartProcess(path, args, &os.ProcAttr{Files: []*os.File{os.Stdin, os.Stdout, os.Stderr}})

@@ -11,6 +11,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"kuberow/internal/base/podns/cover"
 )
 
 // A mount needs a mount point, which must not be created on the host. So the nearest directory that exists is first
@@ -24,16 +26,8 @@ type mounter struct {
 	mounted []layer         // in order, with targets that have no symbolic links
 }
 
-// isolateMounts keeps new mounts from reaching the host, or each other.
-func isolateMounts() error {
-	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, ""); err != nil {
-		return fmt.Errorf("use a mount namespace: %w", err)
-	}
-	return nil
-}
-
 func mountAll(spec Spec) error {
-	if err := isolateMounts(); err != nil {
+	if err := cover.IsolateMounts(); err != nil {
 		return err
 	}
 	scratch, err := filepath.Abs(spec.Scratch)
