@@ -117,12 +117,12 @@ func (r *Runner) Settled(ctx context.Context, revision int64) error {
 		return fmt.Errorf("wait for revision %d to settle: %w", revision, err)
 	}
 	var doneAt int64 // the store's revision when only failing keys were left
+	var newest int64 // of the origin; it only grows, so it need not be read again until the loops have reached it
 	for began := time.Now(); ; {
 		moved := r.moved.wait()
 		retried := r.retried(allFailures, doneAt) // first, so that the checks below see what a retry wrote
 		acted, open := r.progress(origin)
-		if !open {
-			var newest int64
+		if !open && newest <= acted {
 			err := r.cfg.Store.Reader().GetContext(ctx, &newest, `SELECT max(revision) FROM request WHERE origin = ?`, origin)
 			if err != nil {
 				return fmt.Errorf("wait for revision %d to settle: %w", revision, err)
