@@ -125,7 +125,7 @@ func TestGracePeriodEndsASlowStop(t *testing.T) {
 		s.edit("p", func(p *corev1.Pod) { setFields(&p.Annotations, c.annotations) })
 		s.run(time.Second)
 		s.remove("p", 10)
-		s.expect(s.timeline(time.Minute), `^11 \w+$`)
+		s.expect(s.timeline(time.Minute), "^11 Error$")
 	}
 }
 

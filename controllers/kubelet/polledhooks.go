@@ -83,8 +83,12 @@ func (k *polled) stopIsDue(w *worker, c specContainer, id string, grace time.Dur
 	now := k.Clock.Now()
 	s := w.stopOf(id, now)
 	deadline := s.since.Add(grace)
+	delay := k.sim.StopDelay(w.pod, c.Name)
+	isSlow := delay > 0 && w.ending // its program gets no signal, on which it would exit at once
 	if w.gone || !now.Before(deadline) {
-		k.sim.Signal(id)
+		if !isSlow {
+			k.sim.Signal(id)
+		}
 		return true
 	}
 	if !s.hookDone && c.Lifecycle != nil && c.Lifecycle.PreStop != nil {
@@ -102,7 +106,7 @@ func (k *polled) stopIsDue(w *worker, c specContainer, id string, grace time.Dur
 	if s.signaled.IsZero() {
 		s.signaled = now
 	}
-	if delay := k.sim.StopDelay(w.pod, c.Name); delay > 0 && w.ending {
+	if isSlow {
 		return k.reached(w, s.signaled.Add(delay)) || k.reached(w, deadline)
 	}
 	return !k.sim.Signal(id) || k.reached(w, deadline)
