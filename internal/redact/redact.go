@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"maps"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"kuberow/internal/base/yamllimit"
@@ -41,6 +42,21 @@ func Value(key string, value []byte) []byte {
 // ValueFunc is like Value, but calls replace for the text to put in place of each hidden value.
 func ValueFunc(key string, value []byte, replace func(string) string) []byte {
 	return (&redactor{replace: replace}).stored(key, value)
+}
+
+// Numbered returns a function like Value that appends #1, #2 and so on, so that a comparison shows which values
+// changed. Numbers are per key: otherwise comparing two Secrets would confirm a guessed value.
+func Numbered() func(key string, value []byte) []byte {
+	numbers := map[[2]string]int{}
+	return func(key string, value []byte) []byte {
+		return ValueFunc(key, value, func(plain string) string {
+			secret := [2]string{key, plain}
+			if numbers[secret] == 0 {
+				numbers[secret] = len(numbers) + 1
+			}
+			return Hidden + "#" + strconv.Itoa(numbers[secret])
+		})
+	}
 }
 
 // Hashed is like Value, but the result is still a valid Secret that a grader can inspect: each value becomes its

@@ -26,9 +26,7 @@ var numberedPlaceholder = regexp.MustCompile(regexp.QuoteMeta(redact.Hidden) + `
 
 // compare returns the fields that differ between two kv rows. A row that does not exist counts as empty.
 func (p *Page) compare(ctx context.Context, before, after int64) ([]field, error) {
-	// Placeholders are numbered during the comparison, so that a changed value is listed and an unchanged one is
-	// not. Numbers are per key: otherwise comparing two Secrets would confirm a guessed value.
-	numbers := map[[2]string]int{}
+	hide := redact.Numbered()
 	var stored, values [2][]byte
 	for i, id := range []int64{before, after} {
 		var key string
@@ -36,13 +34,7 @@ func (p *Page) compare(ctx context.Context, before, after int64) ([]field, error
 		if err := row.Scan(&key, &stored[i]); err != nil && !errors.Is(err, sql.ErrNoRows) {
 			return nil, fmt.Errorf("read row %d: %w", id, err)
 		}
-		values[i] = redact.ValueFunc(key, stored[i], func(value string) string {
-			secret := [2]string{key, value}
-			if numbers[secret] == 0 {
-				numbers[secret] = len(numbers) + 1
-			}
-			return fmt.Sprintf("%s#%d", redact.Hidden, numbers[secret])
-		})
+		values[i] = hide(key, stored[i])
 	}
 	unnumber := func(text string) string { return numberedPlaceholder.ReplaceAllString(text, redact.Hidden) }
 	changed := ripple.CompareReadability(stored[0], stored[1]) // redaction hides that a Secret is unreadable

@@ -200,10 +200,6 @@ func hideSecrets(key string, was, now []byte) (hiddenWas, hiddenNow []byte) {
 	if encryption.IsCiphertext(was) || encryption.IsCiphertext(now) {
 		return was, now
 	}
-	numbers := map[string]int{}
-	hide := func(value string) string {
-		numbers[value] = cmp.Or(numbers[value], len(numbers)+1)
-		return fmt.Sprintf("%s#%d", redact.Hidden, numbers[value])
-	}
-	return redact.ValueFunc(key, was, hide), redact.ValueFunc(key, now, hide)
+	hide := redact.Numbered()
+	return hide(key, was), hide(key, now)
 }
