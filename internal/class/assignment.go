@@ -122,9 +122,11 @@ func fromFolder(ctx context.Context, name string, folder *archive.Folder) (*assi
 	if err != nil {
 		return nil, err
 	}
-	a := &assignment{Name: strings.Join(strings.Fields(name), "-"), Source: source}
+	a := &assignment{Name: withoutSpaces(name), Source: source}
 	return a, a.prepare(ctx)
 }
+
+func withoutSpaces(name string) string { return strings.Join(strings.Fields(name), "-") }
 
 // prepare validates an assignment, without running any of its commands. It detects the kind if that is empty.
 func (a *assignment) prepare(ctx context.Context) error {

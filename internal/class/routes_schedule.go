@@ -45,7 +45,7 @@ func (h *hub) receiveSchedule(_ http.ResponseWriter, r *http.Request) (any, erro
 // findUploaded returns the teacher's own assignment that has the name of a path or URL.
 func (h *hub) findUploaded(source string) (assignRequest, error) {
 	base := strings.TrimSuffix(path.Base(strings.ReplaceAll(source, `\`, "/")), ".git")
-	name := strings.Join(strings.Fields(archive.TrimExtension(base)), "-")
+	name := withoutSpaces(archive.TrimExtension(base))
 	var found []*assignment
 	h.locked(func() { found = slices.Clone(h.assignments) })
 	found = slices.DeleteFunc(found, func(a *assignment) bool { return a.Source == nil || a.Name != name })
