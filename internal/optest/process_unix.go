@@ -4,9 +4,10 @@ package optest
 
 import (
 	"os/exec"
-	"strings"
+
+	"kuberow/internal/base/shellword"
 )
 
 func command(words []string) *exec.Cmd { return shellCommand(words) }
 
-func shellWord(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+func shellWord(text string) string { return shellword.Quote(text) }

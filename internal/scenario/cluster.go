@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"kuberow/internal/base/shellword"
 	"kuberow/internal/scenario/format"
 	"kuberow/internal/server"
 	"kuberow/internal/simulation/nodeos"
@@ -94,7 +95,7 @@ func (c *cluster) prepare(ctx context.Context, s *format.Scenario) error {
 	for _, a := range s.Assets {
 		command := writeCommand(a.Path)
 		if a.Chmod != "" {
-			command += " && chmod " + quote(a.Chmod) + " " + quote(a.Path)
+			command += " && chmod " + shellword.Quote(a.Chmod) + " " + shellword.Quote(a.Path)
 		}
 		if _, err := c.exec(ctx, a.Node, command, a.Data); err != nil {
 			return fmt.Errorf("%s: details.assets: copy %s to %s: %w", format.IndexFile, a.Path, a.Node, err)
@@ -133,7 +134,7 @@ func (c *cluster) exec(ctx context.Context, node, command string, input []byte) 
 }
 
 func writeCommand(file string) string {
-	return "mkdir -p " + quote(path.Dir(file)) + " && cat >" + quote(file)
+	return "mkdir -p " + shellword.Quote(path.Dir(file)) + " && cat >" + shellword.Quote(file)
 }
 
 // runScript copies a script to the control plane node, and passes it to a command: bash or source.
@@ -142,7 +143,7 @@ func (c *cluster) runScript(ctx context.Context, con *console, command string, s
 	if _, err := c.exec(ctx, format.ControlPlane, writeCommand(file), []byte(script.Source)); err != nil {
 		return outcome{err: err}
 	}
-	return con.run(ctx, command+" "+quote(file))
+	return con.run(ctx, command+" "+shellword.Quote(file))
 }
 
 // settle gives the controllers time to react. Those of a broken control plane never do, which is not an error here.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"kuberow/internal/base/shellword"
 	"kuberow/internal/simulation/nodeos"
 	"kuberow/internal/simulation/nodeos/ssh"
 )
@@ -98,7 +99,7 @@ func (c *console) addMissing(what string) {
 // run runs a command without input. If ctx ends first, it closes the console.
 func (c *console) run(ctx context.Context, command string) (o outcome) {
 	// Descriptor 8 is the shell's original output, so a command's "exec >log" cannot hide the status.
-	line := fmt.Sprintf("{ eval %s; } </dev/null >&8 2>&8\n%s\n", quote(command), printStatus)
+	line := fmt.Sprintf("{ eval %s; } </dev/null >&8 2>&8\n%s\n", shellword.Quote(command), printStatus)
 	go func() { _, _ = io.WriteString(c.input, line) }() // fails only if the shell has exited
 	select {
 	case o.status = <-c.statuses:
@@ -129,8 +130,6 @@ func (c *console) hasExited() bool {
 		return false
 	}
 }
-
-func quote(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
 
 // lastLines returns the end of a command's output.
 func lastLines(output string, n int) string {

@@ -12,6 +12,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/dbfile"
+	"kuberow/internal/base/shellword"
 	"kuberow/walkthrough/internal/cmdline"
 	"kuberow/walkthrough/play"
 )
@@ -101,14 +102,7 @@ func withoutWaiting(words []string) string {
 		}
 		words = slices.Insert(slices.Clone(words), end, noWait[c.Verb])
 	}
-	var quoted []string
-	for _, word := range words {
-		if !bareWord.MatchString(word) {
-			word = "'" + strings.ReplaceAll(word, "'", `'"'"'`) + "'"
-		}
-		quoted = append(quoted, word)
-	}
-	return strings.Join(quoted, " ")
+	return shellword.Join(words)
 }
 
 func typeWithoutWaiting(ctx context.Context, d *play.Desk, line string) error {
@@ -119,10 +113,7 @@ func typeWithoutWaiting(ctx context.Context, d *play.Desk, line string) error {
 	return typeLine(ctx, d, withoutWaiting(words))
 }
 
-var (
-	bareWord = regexp.MustCompile(`^[\w./:=+-]+$`)
-	portWord = regexp.MustCompile(`(?::|\bnc .*[a-z.]\S* )(\d{2,5})\b`)
-)
+var portWord = regexp.MustCompile(`(?::|\bnc .*[a-z.]\S* )(\d{2,5})\b`)
 
 // dialedPorts returns what looks like a port in the commands, as in web:8080 or nc -z db 5432.
 func dialedPorts(steps []stepResult) (ports []int64) {

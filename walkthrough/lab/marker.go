@@ -16,6 +16,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/base/shellword"
 	"kuberow/internal/receipt"
 	"kuberow/walkthrough/play"
 )
@@ -59,7 +60,7 @@ func (a *attempt) writeMarker(ctx context.Context, d *play.Desk) error {
 		"lab=" + a.Name, "student=" + a.student, "version=" + a.version(),
 		"names=" + base64.StdEncoding.EncodeToString(lists),
 	} {
-		line += " --from-literal='" + strings.ReplaceAll(pair, "'", `'"'"'`) + "'"
+		line += " --from-literal=" + shellword.Quote(pair)
 	}
 	return typeLine(ctx, d, line)
 }

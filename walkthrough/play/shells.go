@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+
+	"kuberow/internal/base/shellword"
 )
 
 // A shell gets the desk's settings after it has read the person's own files, which may set the same. Then it looks
@@ -57,7 +59,7 @@ func (d *Desk) startOf(shell, prompt string) (start, error) {
 	posix := d.posix(prompt) + posixSSH.define(nodes)
 	name := strings.TrimSuffix(filepath.Base(shell), ".exe")
 	history := filepath.Join(at, name+"_history")
-	useHistory := "unset HISTFILE\nHISTFILE=" + quote(history) + "\n" // unset keeps it from being exported
+	useHistory := "unset HISTFILE\nHISTFILE=" + shellword.Quote(history) + "\n" // unset keeps it from being exported
 	switch name {
 	case "bash": // exec is nothing meanwhile: some start another shell so
 		rc, err := write("bashrc", "alias exec=:\n[ -r ~/.bashrc ] && . ~/.bashrc\nunalias exec\nunset PROMPT_COMMAND\ntrap - DEBUG\n"+
@@ -65,7 +67,7 @@ func (d *Desk) startOf(shell, prompt string) (start, error) {
 		return start{program: shell, args: []string{"--rcfile", rc, "-i"}}, err
 	case "zsh":
 		own := `${KUBEROW_ZDOTDIR:-$HOME}`
-		_, err := write(".zshenv", "alias exec=:\n[ -r "+own+"/.zshenv ] && . "+own+"/.zshenv\nZDOTDIR="+quote(at)+"\n")
+		_, err := write(".zshenv", "alias exec=:\n[ -r "+own+"/.zshenv ] && . "+own+"/.zshenv\nZDOTDIR="+shellword.Quote(at)+"\n")
 		if err == nil {
 			_, err = write(".zshrc", "ZDOTDIR="+own+"\n[ -r $ZDOTDIR/.zshrc ] && . $ZDOTDIR/.zshrc\nunalias exec\n"+
 				"precmd_functions=() preexec_functions=() chpwd_functions=()\nunset -f precmd preexec chpwd 2>/dev/null\nunset RPROMPT\n"+
@@ -74,7 +76,7 @@ func (d *Desk) startOf(shell, prompt string) (start, error) {
 		return start{program: shell, args: []string{"-i"}, env: []string{"ZDOTDIR=" + at, "KUBEROW_ZDOTDIR=" + os.Getenv("ZDOTDIR")}}, err
 	case "fish":
 		rc, err := write("config.fish", fishHistory+d.fish(prompt)+fishSSH.define(nodes)+fishCompletion)
-		return start{program: shell, args: []string{"--init-command", "source " + quote(rc)}}, err
+		return start{program: shell, args: []string{"--init-command", "source " + shellword.Quote(rc)}}, err
 	case "pwsh", "powershell": // a file would need the right to run scripts
 		script := d.powershell(prompt, history) + powershellSSH.define(nodes)
 		return start{program: shell, args: []string{"-NoLogo", "-NoExit", "-Command", script}}, nil
@@ -112,34 +114,34 @@ const zshHangUp = "TRAPHUP() { unsetopt check_jobs; exec 2>/dev/null; exit 129 }
 // posix is for all shells that descend from sh.
 func (d *Desk) posix(prompt string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "PATH=%s:$PATH\nexport PATH\n", quote(d.bin))
+	fmt.Fprintf(&b, "PATH=%s:$PATH\nexport PATH\n", shellword.Quote(d.bin))
 	fmt.Fprintf(&b, "unset %s\n", strings.Join(d.target().Unset(), " "))
 	for _, v := range d.set() {
-		fmt.Fprintf(&b, "%s=%s\nexport %s\n", v[0], quote(v[1]), v[0])
+		fmt.Fprintf(&b, "%s=%s\nexport %s\n", v[0], shellword.Quote(v[1]), v[0])
 	}
 	for _, name := range programs {
 		fmt.Fprintf(&b, "unalias %s 2>/dev/null\nunset -f %s 2>/dev/null\n", name, name)
-		fmt.Fprintf(&b, "[ \"$(command -v %s)\" = %s ] || exit %d\n", name, quote(d.program(name)), otherKubectl)
+		fmt.Fprintf(&b, "[ \"$(command -v %s)\" = %s ] || exit %d\n", name, shellword.Quote(d.program(name)), otherKubectl)
 	}
 	b.WriteString(posixAlias)
-	fmt.Fprintf(&b, "PS1=%s\n", quote(prompt+" $ "))
+	fmt.Fprintf(&b, "PS1=%s\n", shellword.Quote(prompt+" $ "))
 	return b.String()
 }
 
 func (d *Desk) fish(prompt string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "set -gx PATH %s $PATH\n", quote(d.bin))
+	fmt.Fprintf(&b, "set -gx PATH %s $PATH\n", shellword.Quote(d.bin))
 	for _, name := range d.target().Unset() { // a global variable hides a universal one, which must not be erased
 		fmt.Fprintf(&b, "set -q %s; and set -gu %s\n", name, name)
 	}
 	for _, v := range d.set() {
-		fmt.Fprintf(&b, "set -gx %s %s\n", v[0], quote(v[1]))
+		fmt.Fprintf(&b, "set -gx %s %s\n", v[0], shellword.Quote(v[1]))
 	}
 	for _, name := range programs {
-		fmt.Fprintf(&b, "functions --erase %s\ntest (command --search %s) = %s; or exit %d\n", name, name, quote(d.program(name)), otherKubectl)
-		fmt.Fprintf(&b, "function %s; %s $argv; end\n", name, quote(d.program(name))) // whatever handlers do to PATH later
+		fmt.Fprintf(&b, "functions --erase %s\ntest (command --search %s) = %s; or exit %d\n", name, name, shellword.Quote(d.program(name)), otherKubectl)
+		fmt.Fprintf(&b, "function %s; %s $argv; end\n", name, shellword.Quote(d.program(name))) // whatever handlers do to PATH later
 	}
-	fmt.Fprintf(&b, "function fish_greeting; end\nfunction fish_right_prompt; end\nfunction fish_prompt; echo -n %s; end\n", quote(prompt+" $ "))
+	fmt.Fprintf(&b, "function fish_greeting; end\nfunction fish_right_prompt; end\nfunction fish_prompt; echo -n %s; end\n", shellword.Quote(prompt+" $ "))
 	return b.String()
 }
 
@@ -163,6 +165,3 @@ func (d *Desk) powershell(prompt, history string) string {
 
 // literal quotes a word for PowerShell.
 func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
-
-// quote is for sh, zsh and fish alike.
-func quote(s string) string { return "'" + strings.ReplaceAll(s, "'", `'"'"'`) + "'" }

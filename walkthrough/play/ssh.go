@@ -3,6 +3,8 @@ package play
 import (
 	"fmt"
 	"strings"
+
+	"kuberow/internal/base/shellword"
 )
 
 // In a cluster whose nodes have a shell, ssh NODE means kuberow ssh NODE. It is a function of the shell, not a program
@@ -17,7 +19,7 @@ type sshDialect struct {
 }
 
 var (
-	posixSSH = sshDialect{separator: "|", quote: quote, script: `unalias ssh 2>/dev/null
+	posixSSH = sshDialect{separator: "|", quote: shellword.Quote, script: `unalias ssh 2>/dev/null
 ssh() {
 	for _kuberow_host in "$@"; do
 		case $_kuberow_host in %[1]s) kuberow ssh "$@"; return ;; esac
@@ -27,7 +29,7 @@ ssh() {
 }
 [ -z "${BASH_VERSION-}" ] || export -f ssh
 `}
-	fishSSH = sshDialect{separator: " ", quote: quote, script: `function ssh
+	fishSSH = sshDialect{separator: " ", quote: shellword.Quote, script: `function ssh
 	for word in $argv
 		if contains -- $word %[1]s; kuberow ssh $argv; return $status; end
 		string match -q -- '-*' $argv[1]; or break
