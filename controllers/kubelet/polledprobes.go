@@ -11,7 +11,25 @@ import (
 // Probes run inside sync, which acts on their results at once.
 func (*polled) stepProbes(*worker) time.Time { return time.Time{} }
 
-func (k *polled) syncProbes(w *worker) { w.schedule(k.probe(w)) }
+func (k *polled) syncProbes(w *worker) {
+	w.dropWithdrawnProbes()
+	w.schedule(k.probe(w))
+}
+
+// dropWithdrawnProbes forgets the probes that stood in for an annotation that has been removed. They do not run again,
+// so a failure would otherwise be final.
+func (w *worker) dropWithdrawnProbes() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if len(w.probes) == 0 {
+		return
+	}
+	for _, r := range w.sandbox.running() {
+		if c, ok := findContainer(w.pod, r.Name); ok && w.probeSpec(c.Container, readinessProbe) == nil {
+			delete(w.probes, probeKey{r.ID, readinessProbe})
+		}
+	}
+}
 
 // readinessProbe returns one even if the spec has none, for a container that is to become ready late.
 func (k *polled) readinessProbe(pod *corev1.Pod, c *corev1.Container) *corev1.Probe {
