@@ -108,17 +108,16 @@ func (o *op) outsideClient() (causes.Client, bool) {
 	return causes.Identify(o.line.user, o.Agent)
 }
 
-// storeOperation names what a transaction does to its first key.
+// storeOperation names what a transaction does to its first key. Its first condition is that key's revision, which is
+// 0 for a key that must not exist yet.
 func storeOperation(t *sqlstore.Txn) string {
-	if t.Then[0].Type == sqlstore.OpDelete {
+	switch {
+	case t.Then[0].Type == sqlstore.OpDelete:
 		return "delete"
+	case t.Compare[0].Int == 0:
+		return "create"
 	}
-	for _, c := range t.Compare {
-		if c.Key == t.Then[0].Key && c.Target == sqlstore.CompareMod {
-			return "update"
-		}
-	}
-	return "create"
+	return "update"
 }
 
 // request is the row of table request that the write will point at.
