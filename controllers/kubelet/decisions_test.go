@@ -200,8 +200,9 @@ func TestConditionsAndStates(t *testing.T) {
 		{"i c", "i0 exited 1", backsOff, "i waits CrashLoopBackOff after ended 1"},
 		{"s c", "s0 exited 0", backsOff, "s waits CrashLoopBackOff after ended 0"},
 		{"c", "c0 running", backsOff, "c running"},
-		{"c", "c0 exited 1", stopped, "c ended 1"},
+		{"c", "c0 exited 1", stopped, "c ended 1 "},
 		{"c", "c0 exited 1", stopped, "Running\n"},
+		{"c", "c0 running", func(in *statusInput) { in.pod.Status.Phase = corev1.PodFailed }, "c running"},
 		{"c", "c0 exited 1", deleted, "Running\n"},
 		{"c", "c1 running", had("state: {waiting: {}}, lastState: {terminated: {exitCode: 7}}"),
 			"running after ended 7"},
@@ -231,6 +232,8 @@ func TestLastAttemptAccordingToTheStatus(t *testing.T) {
 		"state: " + lost: 3,
 		"state: {waiting: {}}, lastState: " + lost:                       2, // the count includes the coming restart
 		"state: {waiting: {}}, lastState: {terminated: {reason: Error}}": 3,
+
+		"state: {waiting: {}}, lastState: {terminated: {reason: ContainerStatusUnknown, containerID: known}}": 3,
 	} {
 		pod := testPod("Always", "c")
 		pod.Status = statusFrom(t, "containerStatuses: [{name: c, restartCount: 3, "+status+"}]")

@@ -8,6 +8,7 @@ import (
 	stdruntime "runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -215,7 +216,11 @@ func (w *world) step(names ...string) int {
 		keys = append(keys, key(n))
 		delete(w.again, key(n))
 	}
-	out := w.k.Step(view{w}, keys)
+	return w.carryOut(w.k.Step(view{w}, keys))
+}
+
+func (w *world) carryOut(out controllers.Outcome) int {
+	w.t.Helper()
 	for k, t := range out.Again {
 		w.again[k] = t
 	}
@@ -313,6 +318,9 @@ func (w *world) until(name, what string, ok func() bool) {
 
 // told says whether an event was told, as "Reason message".
 func (w *world) told(event string) bool { return slices.Contains(w.events, event) }
+
+// count returns how often a text occurs in the events.
+func (w *world) count(text string) int { return strings.Count(strings.Join(w.events, "\n"), text) }
 
 // newPod is a pod of one container on node-1; edits change it.
 func newPod(name string, edits ...func(*corev1.Pod)) *corev1.Pod {

@@ -179,3 +179,12 @@ func TestSimulatedPodWaitsForItsClaimUnlessPodsStayReady(t *testing.T) {
 		s.expect(s.state(), "Ready")
 	}
 }
+
+func TestPodsThatStartTogetherGetTheirOwnServiceLinks(t *testing.T) {
+	s := startPod(t, false, sleeper, "")
+	s.put(services, service("default", "db", "10.96.0.5", corev1.ServicePort{Port: 80}))
+	s.put(pods, setFields(newPod("other"), "spec: {enableServiceLinks: false}"))
+	s.step("other", "p")
+	s.run(0)
+	s.expect(s.exec("echo $DB_SERVICE_HOST"), "10.96.0.5")
+}

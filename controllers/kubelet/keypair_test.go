@@ -1,6 +1,7 @@
 package kubelet
 
 import (
+	"crypto/rsa"
 	"crypto/x509"
 	"math/rand/v2"
 	"reflect"
@@ -13,8 +14,12 @@ func TestSeededKeysAreValidAndRepeat(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", keyType, err)
 		}
-		if req, err := x509.ParseCertificateRequest(first.request); err != nil || req.CheckSignature() != nil {
-			t.Errorf("%s: invalid request: %v", keyType, err)
+		req, err := x509.ParseCertificateRequest(first.request)
+		if err != nil || req.CheckSignature() != nil {
+			t.Fatalf("%s: invalid request: %v", keyType, err)
+		}
+		if key, ok := req.PublicKey.(*rsa.PublicKey); ok && key.N.BitLen() != 3072 {
+			t.Errorf("%s: the key has %d bits", keyType, key.N.BitLen())
 		}
 		if second, err := newKeyPair(keyType, rand.NewChaCha8([32]byte{})); !reflect.DeepEqual(first, second) {
 			t.Errorf("%s: the same seed gave another key: %v", keyType, err)

@@ -80,6 +80,7 @@ func TestHTTPProbeResults(t *testing.T) {
 		{"port: 1, path: /299", ""},
 		{"port: 65535, path: /9", ""},
 		{"port: 80, path: /300", "Probe terminated redirects"},
+		{"port: 80, path: /101", "failed with statuscode: 101"},
 		{"port: 80, path: /400", "failed with statuscode: 400"},
 		{"port: 80, path: /10", "stopped after 10 redirects"},
 		{"port: 0, path: /200", "invalid port number"},

@@ -4,107 +4,16 @@ package kubelet_test
 
 import (
 	"context"
-	"fmt"
-	"log/slog"
+	"io"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/podsupport"
 )
-
-// observed runs the pod p on an engine that has every volume.
-type observed struct {
-	*world
-	engine observedRuntime
-}
-
-type observedRuntime struct{ *fullRuntime }
-
-func (observedRuntime) HasVolume(context.Context, string) (bool, error) { return true, nil }
-
-func (r observedRuntime) Exec(_ context.Context, _ string, command []string, _ kubelet.Streams) error {
-	_, err := fmt.Fprint(r, "exec ", command[0])
-	return err
-}
-
-// Write records a command, or a warning in the kubelet's log, among the calls.
-func (r observedRuntime) Write(line []byte) (int, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.call("%s", line)
-	return len(line), nil
-}
-
-// observe starts a pod, and then the test.
-func observe(t *testing.T, container, spec string, test func(*observed)) {
-	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t)
-		o := &observed{w, observedRuntime{&fullRuntime{fakeRuntime: newFake(w.clock)}}}
-		w.put(nodes, fromYAML[corev1.Node]("metadata: {name: node-1}, status: {allocatable: {memory: 100Mi}}"))
-		w.put(configMaps, configMap("m", map[string]string{"k": "1"}))
-		w.put(pods, podWith(container, spec))
-		o.boot()
-		o.reaction()
-		test(o)
-	})
-}
-
-func (o *observed) boot() {
-	o.start(o.engine, func(c *kubelet.Config) {
-		c.Logger = slog.New(slog.NewTextHandler(o.engine, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	})
-}
-
-func (o *observed) change(fields string) { o.edit("p", func(p *corev1.Pod) { setFields(p, fields) }) }
-
-// reaction returns the calls to the engine, the files written and the reasons of warnings.
-func (o *observed) reaction() string {
-	for busy := true; busy; {
-		synctest.Wait()
-		busy = o.step("p") > 0
-		synctest.Wait()
-		for len(o.woken) > 0 {
-			busy = true
-			<-o.woken
-		}
-	}
-	all := append(o.engine.calls, o.engine.updated...)
-	for _, event := range o.events {
-		if words := strings.Fields(event); words[0] == corev1.EventTypeWarning {
-			all = append(all, words[1])
-		}
-	}
-	o.engine.calls = nil
-	o.engine.updated = nil
-	o.events = nil
-	return strings.Join(all, ", ")
-}
-
-func (o *observed) expect(want string) {
-	o.t.Helper()
-	if got := o.reaction(); got != want {
-		o.t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-func (o *observed) after(seconds time.Duration, want string) {
-	o.t.Helper()
-	o.clock.Step(seconds * time.Second)
-	o.expect(want)
-}
-
-func (o *observed) expectStatus(want string) {
-	o.t.Helper()
-	status := o.pod("p").Status
-	if got := strings.TrimSpace(fmt.Sprint(status.Phase, " ", status.Reason)); got != want {
-		o.t.Errorf("the pod is %q, want %q", got, want)
-	}
-}
 
 func TestOnlyChangedFilesAreWritten(t *testing.T) {
 	observe(t, "resources: {limits: {memory: 10M}}, volumeMounts: [{name: map}]", `volumes: [
@@ -120,8 +29,7 @@ func TestOnlyChangedFilesAreWritten(t *testing.T) {
 			o.expect("note=f:c")
 			o.change("metadata: {generation: 2}, spec: {containers: [{resources: {limits: {memory: 20M}}}]}")
 			o.expect("limit=f:20000000")
-			o.put(configMaps, configMap("m", map[string]string{"k": "2"}))
-			o.wake(configMaps, "m")
+			o.putMap("2")
 			o.expect("map=k:2")
 			o.wake(configMaps, "m")
 			o.drop(configMaps, "default", "m")
@@ -208,7 +116,7 @@ func TestHousekeepingFindsWhatNoEventReported(t *testing.T) {
 	observe(t, "", "", func(o *observed) {
 		housekeep := func(want string) {
 			o.t.Helper()
-			o.k.Step(view{o.world}, []controllers.Key{{}})
+			o.housekeep()
 			o.expect(want)
 		}
 		o.put(corev1.Resource("persistentvolumes"), fromYAML[corev1.PersistentVolume]("spec: {hostPath: {}}"))
@@ -269,10 +177,11 @@ func TestStreamsOfAFinishedPod(t *testing.T) {
 		if o.k.Exec(o.t.Context(), o.pod("p"), "c", []string{"ls"}, streamsOf()) == nil {
 			o.t.Error("exec succeeded")
 		}
-		for stream, want := range map[string]bool{corev1.LogStreamAll: true, corev1.LogStreamStderr: false} {
+		o.rebootOn(noisyRuntime{o.engine})
+		for stream, want := range map[string]string{"All": "outerr", "Stdout": "out", "Stderr": "err"} {
 			var log strings.Builder
 			err := o.k.Logs(o.t.Context(), o.pod("p"), &corev1.PodLogOptions{Container: "c", Stream: &stream}, &log)
-			if err != nil || (log.Len() > 0) != want {
+			if err != nil || log.String() != want {
 				o.t.Errorf("%s: got %q, %v", stream, &log, err)
 			}
 		}
@@ -295,10 +204,73 @@ func TestPodWithoutAnAttemptGetsANewSandbox(t *testing.T) {
 	observe(t, "envFrom: [{secretRef: {name: missing}}]", setup, func(o *observed) {
 		o.engine.exit(o.t, "p", "i", 0)
 		o.reaction()
-		o.engine.boxes["p-uid"].Ready = false
-		o.engine.events <- "p-uid"
+		o.killSandbox()
 		if got := o.reaction(); !strings.Contains(got, "run sandbox p") {
 			o.t.Errorf("got %q", got)
 		}
 	})
+}
+
+func TestContainerRestartsWithoutItsRuntimeClass(t *testing.T) {
+	observe(t, "", "", func(o *observed) {
+		o.change("spec: {runtimeClassName: deleted}")
+		o.rebootOn(inspectingRuntime{limitedRuntime: limitedRuntime{fakeRuntime: o.engine.fakeRuntime}})
+		o.expect("")
+		o.engine.exit(o.t, "p", "c", 1)
+		o.expect("start c")
+	})
+}
+
+// unlimitingRuntime cannot enforce CPU limits.
+type unlimitingRuntime struct{ observedRuntime }
+
+func (unlimitingRuntime) OnAbilityChange(func()) {}
+
+func (unlimitingRuntime) MissingAbilities() podsupport.Gaps {
+	return podsupport.Gaps{{Ability: podsupport.CPULimits}}
+}
+
+func TestOnlyTheFirstWorkingSandboxWarnsOfIgnoredFields(t *testing.T) {
+	observe(t, "resources: {limits: {cpu: 1}}", "nodeName: ''", func(o *observed) {
+		o.rebootOn(unlimitingRuntime{o.engine})
+		o.engine.broken.Store(true)
+		o.change("spec: {nodeName: node-1}")
+		o.expect("log, FailedCreatePodSandBox")
+		o.engine.broken.Store(false)
+		o.engine.boxes["p-uid"] = &kubelet.Sandbox{PodUID: "p-uid", Name: "p"} // left by the failed attempt
+		o.after(1, "run sandbox p, start c, NotApplied")
+		o.killSandbox()
+		o.expect("stop c within 30s, run sandbox p, start c")
+	})
+}
+
+func TestFailedPodIsRemovedOnlyAfterItHasStopped(t *testing.T) {
+	observe(t, "", "", func(o *observed) {
+		o.engine.hold["c"] = make(chan struct{})
+		o.change("status: {phase: Failed}")
+		o.remove("p", 30)
+		o.expect("stop c within 30s")
+		if o.pod("p") == nil {
+			o.t.Error("the pod was removed while its container ran")
+		}
+	})
+}
+
+func TestEveryFailedPullIsReported(t *testing.T) {
+	observe(t, "imagePullPolicy: Always", "nodeName: ''", func(o *observed) {
+		o.engine.pullErr = errDown
+		o.change("spec: {nodeName: node-1}")
+		o.expect("run sandbox p, pull nginx:1, Failed, Failed") // the cause, and ErrImagePull
+		o.after(5, "Failed")                                    // ImagePullBackOff
+		o.after(5, "pull nginx:1, Failed, Failed")
+	})
+}
+
+// noisyRuntime has a log with both streams.
+type noisyRuntime struct{ observedRuntime }
+
+func (noisyRuntime) Logs(_ context.Context, _ string, _ kubelet.LogOptions, stdout, stderr io.Writer) error {
+	must(io.WriteString(stdout, "out"))
+	must(io.WriteString(stderr, "err"))
+	return nil
 }

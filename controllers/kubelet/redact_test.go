@@ -1,12 +1,15 @@
 package kubelet_test
 
 import (
+	"context"
 	"encoding/json"
 	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/internal/encryption"
 )
@@ -66,4 +69,40 @@ func TestOutputIsHiddenWhileASecretIsUnreadable(t *testing.T) {
 	s.failReads(secrets, errNoKey)
 	s.run(time.Minute)
 	s.expect(s.state(), `^Completed \(hidden\)$`)
+}
+
+func TestProbeOutputIsHiddenWhileAnySecretIsUnreadable(t *testing.T) {
+	s := startPod(t, false, sleeper+`envFrom: [{secretRef: {name: s}}, {secretRef: {name: t, optional: true}}],
+		readinessProbe: {exec: {command: [sh, -c, 'echo $PW; false']}, initialDelaySeconds: 5}`, "")
+	s.putSecret("PW", "hunter2")
+	s.run(0)
+	s.k.Reader = unreadableName{s.world, "s"}
+	s.run(5 * time.Second)
+	s.expectEvent(`probe failed: \(hidden\)`)
+}
+
+// unreadableName cannot get the objects of one name.
+type unreadableName struct {
+	*world
+	name string
+}
+
+func (r unreadableName) Get(
+	ctx context.Context, gr schema.GroupResource, namespace, name string,
+) (runtime.Object, error) {
+	if name == r.name {
+		return nil, errNoKey
+	}
+	return r.world.Get(ctx, gr, namespace, name)
+}
+
+func TestValuesOfFourCharactersAreHidden(t *testing.T) {
+	for value, want := range map[string]string{"abc": "abc", "abcd": "hidden"} {
+		s := startPod(t, false, fromSecret+shell("echo $PW >/dev/termination-log"), "")
+		s.cluster.Encryption = &encryption.Keys{}
+		s.cluster.Encryption.Set(must(encryption.Parse([]byte(keyFile))))
+		s.putSecret("PW", value)
+		s.run(time.Second)
+		s.expect(s.state(), want)
+	}
 }

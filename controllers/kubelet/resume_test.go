@@ -1,14 +1,20 @@
 package kubelet_test
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/api/wire"
+	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated"
 	"kuberow/sqlstore"
 )
 
@@ -56,6 +62,9 @@ func TestContainerWaitsForAnUnreadableInput(t *testing.T) {
 				s.run(time.Hour)
 				s.expect(s.state(), "^Ready")
 				s.expectEvent("Warning SimulationSuspended .*the key is missing")
+				if s.count("SimulationSuspended") != 1 {
+					t.Errorf("want one warning in %q", s.events)
+				}
 				s.expect(s.exec("true"), "is suspended")
 
 				s.failReads(secrets, nil)
@@ -231,7 +240,9 @@ func TestRepairedPodIsRestored(t *testing.T) {
 			t.Errorf("the address went from %s to %s", before.Status.PodIP, after.PodIP)
 		}
 		s.expect(s.state()+s.exec("echo up"), "^Readyup")
-		s.expectEvent("SimulationRestored")
+		if s.count("SimulationRestored") != 1 || !addressTaken && s.count("PodIPChanged") > 0 {
+			t.Errorf("got the events %q", s.events)
+		}
 		if addressTaken {
 			s.expectEvent("Warning PodIPChanged .*" + after.PodIP)
 		}
@@ -260,4 +271,27 @@ func TestRestartReportsRereadVariables(t *testing.T) {
 	s.run(0)
 	s.expect(s.exec("printenv CODE"), "^new\n$")
 	s.expectEvent("SimulationRestarted .*current values of ConfigMaps and Secrets")
+}
+
+func TestCorruptPodDoesNotAffectAReadableOne(t *testing.T) {
+	s := startPod(t, false, sleeper, "")
+	s.run(0)
+	s.start(must(simulated.New(s.clock, "", s.world)), func(c *kubelet.Config) { c.Reader = oneCorruptPod{s.world} })
+	s.run(time.Second)
+	if s.state() != "Ready" || s.count("SimulationRestored") > 0 {
+		t.Errorf("the pod is %s after %q", s.state(), s.events)
+	}
+}
+
+// oneCorruptPod lists the readable pods together with an error.
+type oneCorruptPod struct{ *world }
+
+func (r oneCorruptPod) List(
+	ctx context.Context, gr schema.GroupResource, namespace string, s labels.Selector,
+) ([]runtime.Object, error) {
+	all, err := r.world.List(ctx, gr, namespace, s)
+	if gr == pods {
+		err = wire.CheckStoredForm(&sqlstore.KV{Key: "/registry/pods/default/other", Value: []byte("garbage")})
+	}
+	return all, err
 }

@@ -179,3 +179,52 @@ func TestInvalidManifestsAreLogged(t *testing.T) {
 		}
 	}
 }
+
+func TestStoppedKubeletLeavesItsStaticPodAlone(t *testing.T) {
+	m := newMachine(t, webManifest("nginx:1", ""))
+	m.expect("the start", "nginx:1@0s", "nginx:1")
+	m.service.Running = false
+	m.write("invalid")
+	m.w.remove(mirrorName, 30)
+	m.expect("breaking the manifest and deleting the mirror pod", "nginx:1@0s", "nginx:1 unready")
+	m.service.Running = true
+	m.changed = []string{"node-1", "node-1"}
+	m.w.step()
+	m.w.step()
+	if strings.Count(m.journal, "Could not process") != 1 {
+		t.Errorf("want one error, from the kubelet's start, in %q", m.journal)
+	}
+}
+
+func TestNewStaticPodDoesNotInheritAStatus(t *testing.T) {
+	for name, replace := range map[string]func(*machine){
+		"edited while the server was down": func(m *machine) {
+			m.write(webManifest("nginx:1", "hostname: other"))
+			m.boot()
+		},
+		"moved away and back without the API": func(m *machine) {
+			m.service.Connected = false
+			m.write()
+			m.expect("removing the manifest", "", "nginx:1")
+			m.service.Connected = true
+			m.write(webManifest("nginx:1", ""))
+		},
+	} {
+		m := newMachine(t, webManifest("nginx:1", ""))
+		m.expect("the start", "nginx:1@0s", "nginx:1")
+		replace(m)
+		m.expect(name, "nginx:1@"+m.w.clock.Since(start).String(), "nginx:1")
+		if restarts := m.w.pod(mirrorName).Status.ContainerStatuses[0].RestartCount; restarts != 0 {
+			t.Errorf("%s: %d restarts", name, restarts)
+		}
+	}
+}
+
+func TestStaticPodDoesNotCompeteWithItsNewMirrorPod(t *testing.T) {
+	m := newMachine(t, strings.Replace(webManifest("nginx:1", ""), "name: c,",
+		"name: c, ports: [{containerPort: 80, hostPort: 80}],", 1))
+	m.expect("the start", "nginx:1@0s", "nginx:1")
+	m.w.edit(mirrorName, func(p *corev1.Pod) { p.Status = corev1.PodStatus{Phase: corev1.PodPending} })
+	m.boot()
+	m.expect("a restart before the mirror pod's first status", "nginx:1@1s", "nginx:1")
+}
