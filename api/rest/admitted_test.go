@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
@@ -27,6 +28,11 @@ func describeAndMutate(a *admission.Attributes) error {
 	var equivalent []string
 	for _, resource := range mapper.EquivalentResourcesFor(record.GetResource(), a.Subresource) {
 		equivalent = append(equivalent, mapper.KindFor(resource, a.Subresource).GroupKind().String())
+	}
+	for _, unknown := range []schema.GroupVersionResource{{Resource: "none"}, {Version: "v9", Resource: "pods"}} {
+		if kind := mapper.KindFor(unknown, ""); !kind.Empty() {
+			return fmt.Errorf("%s has the kind %s", unknown, kind)
+		}
 	}
 	a.Warn(fmt.Sprintf("%s %T %s", a.Operation, record.GetObject(), equivalent))
 	switch object := record.GetObject().(type) {
@@ -54,6 +60,8 @@ func TestWhatWebhooksSeeAndChange(t *testing.T) {
 		{"GET" + appsInDefault + "deployments/d", "", 200, "replicas:7"},
 		{"DELETE" + appsInDefault + "deployments/d", "", 200, "DELETE <nil>"},
 		{"POST events", "metadata: {name: e}, involvedObject: {namespace: default}", 201, "Event.events.k8s.io"},
+		{"POST /apis/authentication.k8s.io/v1/selfsubjectreviews", "{}", 201,
+			"[SelfSubjectReview.authentication.k8s.io]"},
 
 		{"POST pods/p/exec?command=ls", "", 200, "query(command=ls&container=chosen)"},
 		{"POST pods/p/attach?stdout=1", "", 200, "query(stdout=1)"},

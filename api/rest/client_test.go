@@ -243,11 +243,11 @@ func TestOldTokens(t *testing.T) {
 	late.Add(int64(time.Hour))
 	want(t, s, 200, "GET", path+page.text("metadata", "continue"), "") // still the newest revision
 	want(t, s, 200, "DELETE", configmaps+"/c02", "")
-	late.Add(int64(5 * time.Minute))
+	late.Add(int64(8 * time.Minute))
 	if o := want(t, s, 200, "GET", path+page.text("metadata", "continue"), ""); fmt.Sprint(o.names()) != "[c02]" {
-		t.Errorf("after five minutes: %v", o.names())
+		t.Errorf("after eight minutes: %v", o.names())
 	}
-	late.Add(int64(4 * time.Minute))
+	late.Add(int64(time.Minute))
 	o := want(t, s, 410, "GET", path+page.text("metadata", "continue"), "")
 	if next := want(t, s, 200, "GET", path+o.text("metadata", "continue"), ""); fmt.Sprint(next.names()) != "[c03]" || next.version() == page.version() {
 		t.Errorf("the new token gives %v at %s", next.names(), next.version())

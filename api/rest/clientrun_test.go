@@ -78,3 +78,19 @@ func TestUnusableSessionsAreDropped(t *testing.T) {
 		}
 	}
 }
+
+func TestCommandOfAKubectlPluginIsNoReaction(t *testing.T) {
+	for command, want := range map[string]bool{"": true, "kubectl tree": false} {
+		o := &op{line: commandLine{user: "alice", command: command}}
+		o.Agent = "plugin"
+		if _, inferred := o.outsideClient(); inferred != want {
+			t.Errorf("%q: its cause is inferred: %t", command, inferred)
+		}
+	}
+}
+
+func TestLongUserAgentIsCutToAManagersName(t *testing.T) {
+	if got := managerOf(strings.Repeat("a", 200) + "/v1"); len(got) != 128 {
+		t.Errorf("the name has %d bytes, want 128", len(got))
+	}
+}

@@ -59,6 +59,7 @@ func TestDeprecatedKindHelpers(t *testing.T) {
 func TestDeprecatedWarn(t *testing.T) {
 	w := httptest.NewRecorder()
 	rest.Warn(w, "a\n\"b\"\x1b")
+	rest.Warn(w, "a\r\"b\"")
 	rest.Warn(w, `a "b"`)
 	if got := w.Header().Values("Warning"); !slices.Equal(got, []string{`299 - "a \"b\""`}) {
 		t.Errorf("Warning = %q", got)

@@ -82,16 +82,20 @@ func (e exchange) build(t *testing.T, server string) *http.Request {
 func (s *frozenServer) play(t *testing.T, exchanges []exchange) {
 	t.Helper()
 	for _, e := range exchanges {
-		resp := must(http.DefaultClient.Do(e.build(t, s.URL)))
-		got := string(must(io.ReadAll(resp.Body)))
-		resp.Body.Close()
-		if warnings := resp.Header["Warning"]; warnings != nil {
-			got = fmt.Sprint("Warning: ", warnings, got)
-		}
-		got = strings.NewReplacer(`\"`, "", `"`, "").Replace(got)
-		part, absent := strings.CutPrefix(e.want, "!")
-		if resp.StatusCode != e.code || strings.Contains(got, part) == absent {
-			t.Errorf("%s %.200s\ngot  %d %.600s\nwant %d %s", e.request, e.body, resp.StatusCode, got, e.code, e.want)
-		}
+		e.check(t, must(http.DefaultClient.Do(e.build(t, s.URL))))
+	}
+}
+
+func (e exchange) check(t *testing.T, resp *http.Response) {
+	t.Helper()
+	got := string(must(io.ReadAll(resp.Body)))
+	resp.Body.Close()
+	if warnings := resp.Header["Warning"]; warnings != nil {
+		got = fmt.Sprint("Warning: ", warnings, got)
+	}
+	got = strings.NewReplacer(`\"`, "", `"`, "").Replace(got)
+	part, absent := strings.CutPrefix(e.want, "!")
+	if resp.StatusCode != e.code || strings.Contains(got, part) == absent {
+		t.Errorf("%s %.200s\ngot  %d %.600s\nwant %d %s", e.request, e.body, resp.StatusCode, got, e.code, e.want)
 	}
 }

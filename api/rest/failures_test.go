@@ -75,7 +75,9 @@ func TestReadsOfThePast(t *testing.T) {
 	past := s.Reader().(interface {
 		GetAt(context.Context, schema.GroupResource, string, string, int64) (runtime.Object, error)
 	})
-	must(past.GetAt(t.Context(), configmapsGR, "default", "a", before+1))
+	if must(past.GetAt(t.Context(), configmapsGR, "default", "a", before+1)) == nil {
+		t.Error("at its creation: got no object")
+	}
 	if _, err := past.GetAt(t.Context(), configmapsGR, "default", "a", before); !apierrors.IsNotFound(err) {
 		t.Errorf("before its creation: got %v, want NotFound", err)
 	}
@@ -110,6 +112,19 @@ func TestPatchesOfBookkeepingFields(t *testing.T) {
 		{"MERGE configmaps/a", "metadata: {managedFields: null}", 200, "manager:first"},
 		{"JSONPATCH configmaps/a?fieldValidation=Strict", `[{"op": "replace", "path": "/apiVersion", "value": null}]`,
 			422, "!unknown field apiVersion"},
+		{"MERGE configmaps/a?fieldValidation=Strict", "apiVersion: null", 422, "!unknown field kind"},
+		{"STRATEGIC configmaps/a", "metadata: {$retainKeys: [name, managedFields]}", 200, "manager:first"},
+		{"STRATEGIC configmaps/a", "metadata: {managedFields: [{}]}", 200, "!managedFields"},
+		{"MERGE configmaps/a?fieldValidation=Ignore", `{"data": {"a": "c"}, "data": {"d": "e"}}`, 200, "d:e"},
 		{"MERGE configmaps/a", "[]", 400, "error decoding patch"},
+	})
+}
+
+func TestPatchAppliesToTheVersionOfItsURL(t *testing.T) {
+	const autoscalers = " /apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers"
+	startFrozen(t, nil).play(t, []exchange{
+		{"POST" + autoscalers, `metadata: {name: a},
+			spec: {maxReplicas: 2, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: d}}`, 201, ""},
+		{"MERGE" + autoscalers + "/a", "spec: {targetCPUUtilizationPercentage: 7}", 200, "Percentage:7"},
 	})
 }

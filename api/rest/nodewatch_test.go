@@ -34,3 +34,16 @@ func TestNodeFilterExcludesOnlyWhatTheSelectorRejects(t *testing.T) {
 		t.Errorf("%d pods were excluded, want the three whose text lacks w1", excluded)
 	}
 }
+
+// A custom resource may get its nodeName from a default or a conversion, so its stored text proves nothing.
+func TestNodeFilterIsOnlyForBuiltInPodsWithASelector(t *testing.T) {
+	onNode := selector{fields: fields.ParseSelectorOrDie("spec.nodeName=w1")}
+	for name, filter := range map[string]nodeFilter{
+		"custom resource": onNode.nodeFilter(&kinds.Resource{Kind: "Pod", Custom: true}),
+		"no selector":     selector{}.nodeFilter(&kinds.Resource{Kind: "Pod"}),
+	} {
+		if filter.excludes([]byte("{}")) {
+			t.Errorf("%s: the object is excluded", name)
+		}
+	}
+}

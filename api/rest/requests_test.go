@@ -26,11 +26,21 @@ func TestWriteOptions(t *testing.T) {
 		{"POST configmaps", "metadata: {name: b, ownerReferences: [" + owner + ", " + owner + "]}", 201, "duplicate"},
 		{"POST configmaps", "metadata: {name: c, " + scripted + "}", 201, "has no effect on this object"},
 		{"POST pods", "metadata: {name: c, " + scripted + "}, " + podSpec, 201, "!has no effect"},
-		{"PATCH pods/c/status?dryRun=All", "{}", 415, ""},
+		{"PATCH pods/c/status?dryRun=All", "{}", 415, "!accepted media types"},
 		{"MERGE pods/c/status?dryRun=All&fieldValidation=Strict", "kind: Pod", 200, ""},
 		{"STRATEGIC pods/c", "spec: {containers: [{image: j}]}", 500, "does not contain declared merge key"},
 		{"JSONPATCH pods/c?fieldValidation=Strict", "[]", 200, ""},
 		{"POST /api/v1/nodes", "metadata: {name: a, namespace: default}", 201, "!namespace"},
+		{"MERGE /api/v1/nodes/a", "metadata: {annotations: {" + simulate.NodeFailure + ": " + simulate.Silent + "}}",
+			200, "!has no effect"},
+		{"POST configmaps", "metadata: {name: d, resourceVersion: '99999999999999999999'}", 201, ""},
+		{"PUT configmaps/d?dryRun=All", "metadata: {name: d, selfLink: x}", 200, "selfLink:x"},
+		{"POST configmaps", "metadata: {name: e, labels: {z_: a}, finalizers: [a_]}",
+			422, "invalid: [metadata.labels"},
+		{"POST configmaps", "metadata: {name: e, labels: {f_: a, e_: a, d_: a, c_: a, b_: a, a_: a, g_: a, h_: a}}",
+			422, "invalid: [metadata.labels: Invalid value: a_"},
+		{"MERGE pods/c/status", "metadata: {generateName: Bad_}", 200, ""},
+		{"POST /api/v1/componentstatuses", "{}", 405, "!deprecated"},
 
 		{apply + "&force=false", typed + "data: {k: w}", 409, "conflict"},
 		{apply + "&fieldValidation=Ignore", twice, 200, "!Warning"},
@@ -50,7 +60,14 @@ func TestWriteOptions(t *testing.T) {
 		{"POST pods/p/eviction?fieldValidation=Strict", "metadata: {name: p}, typo: 1", 400, "unknown field typo"},
 		{"POST pods/p/eviction?fieldValidation=Strict", "metadata: {name: p}", 201, "status:Success"},
 
+		// Upstream copies an object for each generated name, so this Job does not share its template's new labels.
+		{"POST /apis/batch/v1/namespaces/default/jobs", `metadata: {generateName: j}, spec: {template: {
+			metadata: {labels: {a: b}}, spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}`,
+			201, "labels:{a:b}"},
+
 		{"POST" + appsInDefault + "deployments", deployment("d"), 201, ""},
+		{"MERGE" + appsInDefault + "deployments/d", "metadata: {generateName: Bad_}", 200, ""},
+		{"MERGE" + appsInDefault + "deployments/d/scale", "spec: {replicas: -2147483648}", 422, "greater than"},
 		{"MERGE" + appsInDefault + "deployments/d/scale", "spec: {replicas: 0}", 200, "spec:{}"},
 		{"MERGE" + appsInDefault + "deployments/d/scale", "spec: {replicas: -1}", 422,
 			"Scale.autoscaling d is invalid"},
@@ -65,7 +82,10 @@ func TestRequestSizeLimits(t *testing.T) {
 	operations := func(n int) string { return "[" + strings.Repeat("{},", n-1) + "{}]" }
 	startFrozen(t, nil).play(t, []exchange{
 		{"POST configmaps", padded(3<<20 + 1), 413, "limit is 3145728"},
+		{"POST configmaps", padded(3<<20 + 2), 413, "limit is 3145728"},
 		{"POST configmaps", padded(3 << 20), 201, ""},
+		{"POST pods", "metadata: {name: p}, " + podSpec, 201, ""},
+		{"MERGE pods/p/status", `{"status": {"message": "` + strings.Repeat("x", 3<<19) + `"}}`, 413, "too large"},
 		{"JSONPATCH configmaps/a", operations(10001), 413, "maximum operations"},
 		{"JSONPATCH configmaps/a", operations(10000), 422, "!maximum operations"},
 	})
@@ -94,6 +114,8 @@ func TestReadOptions(t *testing.T) {
 		{"GET configmaps?labelSelector=x", "", 200, "name:b"},
 		{"GET /api/v1/configmaps?fieldSelector=metadata.name=a", "", 200, "name:a"},
 		{"GET /api/v1/namespaces/other/configmaps?fieldSelector=metadata.namespace=default", "", 200, "items:[]"},
+		{"GET /api/v1/configmaps?fieldSelector=metadata.name=default/a", "", 200, "items:[]"},
+		{"GET configmaps?limit=1&fieldSelector=metadata.name=a", "", 200, "!continue"},
 		{"GET /api/v1/events?fieldSelector=metadata.namespace=default", "", 200, "name:a"},
 		{"GET /api/v1/watch/namespaces/default/configmaps/a?timeoutSeconds=1", "", 200, "!name:b"},
 		{"GET configmaps?watch=1&timeoutSeconds=1&resourceVersion=999&allowWatchBookmarks=true", "", 200, "!ERROR"},
@@ -106,6 +128,7 @@ func TestReadOptions(t *testing.T) {
 		{"GET configmaps/a/status", "", 404, "could not find the requested resource"},
 		{"GET pods/a/status/more", "", 404, "could not find the requested resource"},
 		{"GET /api/v1/componentstatuses", "", 200, "kind:ComponentStatusList"},
+		{"GET /api/v1/componentstatuses?fieldSelector=metadata.name=none", "", 200, "!conditions"},
 		{"GET /api/v1/componentstatuses " + tableType, "", 200, "kind:Table"},
 		{"DELETE events " + tableType, "", 200, "kind:Table"},
 	})

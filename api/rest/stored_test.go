@@ -1,11 +1,14 @@
 package rest_test
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"kuberow/api/kinds"
+	"kuberow/api/kinds/core"
 	"kuberow/api/rest"
 	"kuberow/internal/encryption/upstreamtest"
 	"kuberow/sqlstore"
@@ -41,6 +44,10 @@ func TestOnlyRowsAsTheServerWritesThemAreAccepted(t *testing.T) {
 				t.Errorf("%+v: got %v", c, err)
 			}
 		}
+		events := s.Registry.Get(corev1.Resource("events"))
+		if rest.CheckStored(events, "/registry/events/default/a", []byte(value)) == nil {
+			t.Error("a Secret was accepted as an Event")
+		}
 		if fields := must(rest.FieldsOf(secrets, []byte(value))); len(fields) != 1 || fields[0].Value != "mine" {
 			t.Errorf("the selectable fields are %v, want only the type", fields)
 		}
@@ -73,5 +80,27 @@ func TestChangedOwnerIsIndexed(t *testing.T) {
 	err := s.Store.Reader().GetContext(t.Context(), &owner, "SELECT uid FROM owner")
 	if owner != "second" {
 		t.Errorf("the indexed owner is %q: %v", owner, err)
+	}
+}
+
+func TestLargestObject(t *testing.T) {
+	res := must(kinds.NewRegistry(core.Resources()...)).Get(configmapsGR)
+	object := &corev1.ConfigMap{Data: map[string]string{"k": ""}}
+	empty := must(rest.OpOf(res, object))
+	for size, fits := range map[int]bool{3 << 19: true, 3<<19 + 1: false} {
+		object.Data["k"] = strings.Repeat("x", size-len(empty.Value))
+		_, written := rest.OpOf(res, object)
+		imported := rest.CheckStored(res, empty.Key, must(json.Marshal(object)))
+		if (written == nil) != fits || (imported == nil) != fits {
+			t.Errorf("%d bytes: got the errors %v and %v", size, written, imported)
+		}
+	}
+}
+
+func TestForkDecodesNoRowWithoutSelectableFields(t *testing.T) {
+	for _, res := range []*kinds.Resource{{}, must(kinds.NewRegistry(core.Resources()...)).Get(configmapsGR)} {
+		if fields, err := rest.FieldsOf(res, []byte("garbage")); fields != nil || err != nil {
+			t.Errorf("%q: got %v, %v", res.Name, fields, err)
+		}
 	}
 }
