@@ -76,3 +76,21 @@ func TestMissingNamespaceIsProvisioned(t *testing.T) {
 		}
 	}
 }
+
+// A request for a Namespace has that name as its namespace too.
+func TestNewNamespaceNeedNotExist(t *testing.T) {
+	w := newWorld(t)
+	for _, plugin := range []string{"NamespaceExists", "NamespaceAutoProvision"} {
+		a := setting{resource: "namespaces"}.attributes(w, writeCase{request: create})
+		a.Namespace = a.Name
+		a.Client = &creator{err: errors.New("it was provisioned")}
+		wantError(t, w.only(t, plugin, "", nil)(a), "")
+	}
+}
+
+func TestCustomResourceNamedNamespacesIsNotProtected(t *testing.T) {
+	w := newWorld(t)
+	a := setting{resource: "namespaces"}.attributes(w, writeCase{request: remove, object: "metadata: {name: default}"})
+	a.Resource = &kinds.Resource{Group: "example.com", Name: "namespaces", Custom: true}
+	wantError(t, w.only(t, "NamespaceLifecycle", "", nil)(a), "")
+}

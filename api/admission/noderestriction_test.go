@@ -121,6 +121,7 @@ func TestKubeletWritesObjectsOfItsNode(t *testing.T) {
 		{"create slice", create, "", "", ""},
 		{"delete slice", remove, "", "", ""},
 		{"create shared slice", create, "", "spec: {nodeName: null}", "the same NodeName"},
+		{"take another's slice", update, "spec: {nodeName: other}", "", "the same NodeName"},
 		{"delete another's slice", remove, "spec: {nodeName: other}", "", "the same NodeName"},
 	})
 	asKubelet("leases", "metadata: {namespace: kube-node-lease, name: own}").check(t, []writeCase{

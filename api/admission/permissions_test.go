@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"k8s.io/client-go/util/cert"
+
+	"kuberow/api/kinds"
 )
 
 func withRequest(name, group string) string {
@@ -121,4 +123,20 @@ func TestPodSecurityChecksWrites(t *testing.T) {
 	setting{plugin: "PodSecurity", resource: "namespaces"}.check(t, []writeCase{
 		{"unknown level", create, "", withLabel("pod-security.kubernetes.io/enforce: lax"), "must be one of"},
 	})
+}
+
+func TestUnknownPermissionIsAnErrorAndNoDenial(t *testing.T) {
+	w := newWorld(t)
+	const signer = "spec: {signerName: example.com/a}"
+	for _, c := range []struct{ plugin, resource, request, object string }{
+		{"CertificateApproval", "certificatesigningrequests", "UPDATE approval", ""},
+		{"CertificateSigning", "certificatesigningrequests", "UPDATE status", "status: {certificate: AAAA}"},
+		{"ClusterTrustBundleAttest", "clustertrustbundles", create, signer},
+	} {
+		for _, cluster := range []*kinds.Cluster{nil, {}} {
+			a := setting{resource: c.resource}.attributes(w, writeCase{request: c.request, object: c.object})
+			a.Cluster = cluster
+			wantError(t, w.only(t, c.plugin, "", nil)(a), "no authorizer is configured")
+		}
+	}
 }

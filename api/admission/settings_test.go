@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -130,6 +131,8 @@ func TestWebhookOutcomes(t *testing.T) {
 		}
 	}
 
+	wantError(t, reportMutations(a.Ctx, nil, func() error { return nil }), "") // a deletion has no object
+
 	unasked := a.Again()
 	a.Record().GetReinvocationContext().SetShouldReinvoke()
 	if got := fmt.Sprint(unasked, a.Again(), a.Again()); got != "false true false" {
@@ -137,8 +140,22 @@ func TestWebhookOutcomes(t *testing.T) {
 	}
 }
 
-func TestMissingDefaultAccountIsRejected(t *testing.T) {
-	setting{plugin: "ServiceAccount", resource: "pods"}.check(t, []writeCase{
-		{"after a wait", create, "", inMissingNamespace, "error looking up service account gone/default"},
+func TestOnlyAUsersPodWaitsForTheDefaultAccount(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		for _, c := range []struct {
+			account string
+			cause   int64 // of a controller's write
+			waits   bool
+		}{{"default", 0, true}, {"default", 1, false}, {"app", 0, false}} {
+			a := setting{resource: "pods", base: inMissingNamespace}.attributes(w,
+				writeCase{request: create, object: "spec: {serviceAccountName: " + c.account + "}"})
+			a.Cause.Revision = c.cause
+			start := time.Now()
+			wantError(t, w.only(t, "ServiceAccount", "", nil)(a), "error looking up service account gone/"+c.account)
+			if waited := time.Since(start); (waited > 0) != c.waits {
+				t.Errorf("%+v: waited for %s", c, waited)
+			}
+		}
 	})
 }
