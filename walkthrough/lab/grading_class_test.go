@@ -34,6 +34,10 @@ func TestGradingCountsTheLatestSubmission(t *testing.T) {
 	folders := Class{Handins: []Handin{submission("repository", 0, 0).Handin}}
 	folders.annotate(false)
 	expectText(t, "a folder's name", folders.Handins[0].Notes, "[]")
+	download := Class{Handins: []Handin{submission("upload", 0, 0).Handin}}
+	download.Handins[0].Uploader.ID = "17"
+	download.annotate(true)
+	expectText(t, "a file that an LMS named", download.Handins[0].Notes, "[]")
 }
 
 func TestGradingUsesTheMostCommonCriteria(t *testing.T) {

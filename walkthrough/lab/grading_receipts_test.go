@@ -1,6 +1,6 @@
 package lab
 
-// make test runs the tests whose names start with TestGrading, so they start no cluster. Their expected results come
+// make test runs the tests whose names start with TestGrading, so they must be quick. Their expected results come
 // from docs/grading.md and docs/writing-labs.md.
 
 import (
@@ -64,6 +64,7 @@ func TestGradingOfLessons(t *testing.T) {
 		{"plain name", cat, solved + "names: {pet: tomcat}", "1 true"},
 		{"listed name", cat, solved + "names: {pet: my cat}", "1 true"},
 		{"name with a quote", cat, solved + `names: {pet: "x' OR 'cat"}`, "0 false"},
+		{"query that fails midway", "checks: [{fact: a, sql: SELECT 1; SELECT x}]", solved, "0 false"},
 	} {
 		rubric := decodeFields(t, &receipt.Rubric{Name: "lesson", Version: "v1", Strict: true,
 			Checks: []receipt.Check{{Fact: "a", SQL: "SELECT 1"}, {Fact: "b"}}}, c.rubric)

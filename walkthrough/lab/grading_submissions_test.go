@@ -1,12 +1,15 @@
 package lab
 
 import (
+	"context"
 	"encoding/base64"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/jmoiron/sqlx"
 
@@ -60,6 +63,8 @@ func TestGradingAcceptsOnlyStoredObjects(t *testing.T) {
 		{"/registry/a.test/sites/a", site, "[", "managedFields"},
 		{"/registry/a.test/sites/b", site, "", "storage format"},
 		{"/registry/a.test/sites/a", `{"metadata":{"name":"a","labels":1}}`, "", "storage format"},
+		{definitions + "customresourcedefinitions.apiextensions.k8s.io", "{}", "", "storage format"},
+		{definitions + "a", site, "", "storage format"}, // a CRD cannot replace a built-in kind
 		{definitions + "default.pods", "{}", "", "storage format"},
 		{"/registry/pods/default/a", site, "", "unknown Kubernetes storage key"},
 		{server.Agreed + "a", "{}", "", "<nil>"},
@@ -111,34 +116,118 @@ func TestGradingSettings(t *testing.T) {
 		}
 		expectText(t, "the students' query", string(l.checkQuery()), want)
 	}
-	_, err := new(Lab).OpenGradebook(filepath.Join(t.TempDir(), "missing.csv"), "", "")
-	expectText(t, "missing gradebook", err, "missing.csv")
+	if mustOpen(t, "testdata/scale").checkQuery() != nil {
+		t.Error("students get grade.sql, although the lab offers no check")
+	}
+}
+
+func TestGradingReadsOnlyAUsableGradebook(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "grades.csv")
+	open := func() error {
+		_, err := new(Lab).OpenGradebook(path, "Score", "")
+		return err
+	}
+	expectText(t, "missing", open(), "grades.csv")
+	must(t, os.WriteFile(path, []byte("Name,Score\nAda,\n"), 0o600))
+	must(t, open())
+	must(t, os.Truncate(path, 32<<20+1))
+	expectText(t, "too large", open(), "larger than 32 MB")
 }
 
 func TestGradingKeepsTheNamesOfAnEditedLab(t *testing.T) {
 	l := &Lab{spec: *decodeFields(t, new(spec), "names: {pet: [my cat]}")}
-	l.files = map[string][]byte{"setup.txt": []byte("create pet shop")}
+	l.files = map[string][]byte{"setup.txt": []byte("create shop"), "setup.yaml": []byte("name: till")}
 	for recorded, want := range map[string]string{
-		`{"pet": ["my cat"]}`: "my cat shop other",
-		`{"pet": ["dog"]}`:    "dog shop other",
-		`{"shop": ["kiosk"]}`: "pet kiosk other",
-		`{"other": ["x"]}`:    "pet shop other",
-		`{"pet shop": ["x"]}`: "pet shop other",
+		`{"pet": ["my cat"]}`: "my cat shop till other",
+		`{"pet": ["dog"]}`:    "dog shop till other",
+		`{"shop": ["kiosk"]}`: "pet kiosk till other",
+		`{"other": ["x"]}`:    "pet shop till other",
+		`{"pet shop": ["x"]}`: "pet shop till other",
+		`{"till": ["desk"]}`:  "pet shop desk other",
 	} {
 		a, err := l.resume(&start{Student: "ada", Version: "1",
 			Names: base64.StdEncoding.EncodeToString([]byte(recorded))})
 		must(t, err)
-		expectText(t, recorded, a.names.Replace("pet shop other"), want)
+		expectText(t, recorded, a.names.Replace("pet shop till other"), want)
 	}
 }
 
 func TestGradingExportsDeletionsButNoPasswords(t *testing.T) {
 	db, _ := releasedDatabase(t)
 	db.MustExec(`UPDATE request SET command = 'kubectl create secret generic s --from-literal=a=sesame';
+		UPDATE kv SET value = '"tool --password=example"' WHERE id = 1;
 		UPDATE kv SET value = NULL, version = 0 WHERE id = (SELECT max(id) FROM kv)`)
 	file := filepath.Join(t.TempDir(), "ada.handin")
 	must(t, SubmitTo(t.Context(), []*sqlx.DB{db}, file))
 	if rows := string(unpacked(t, file)); strings.Contains(rows, "sesame") || !strings.Contains(rows, "create secret") {
 		t.Error("the submission must have the command without its password")
 	}
+	if !strings.Contains(string(unpacked(t, file)), "--password=example") {
+		t.Error("a stored value that looks like a command was changed")
+	}
+}
+
+func TestGradingNotesAnotherVersionOfTheLab(t *testing.T) {
+	l := mustOpen(t, "testdata/scale")
+	unversioned := string(unpacked(t, "testdata/ada.handin"))
+	const student = `\"student\":\"ada\"`
+	older := strings.Replace(unversioned, student, `\"names\":\"e30=\",`+student+`,\"version\":\"old\"`, 1)
+	empty := filepath.Join(t.TempDir(), "empty.db")
+	must(t, makeEmpty(t.Context(), empty))
+	for _, c := range []struct {
+		name, file, lab string
+		onlyOpened      bool
+		want            string
+	}{
+		{"earlier release", unversioned, "scale", false, "2 results, notes []"},
+		{"edited lab", older, "scale", false, "2 results, notes [started from another version"},
+		{"other lab", older, "repair", false, `0 results, notes [], it was submitted for lab "scale"`},
+		{"lab open", older, "scale", true, "0 results, notes [], <nil>"},
+	} {
+		dir := t.TempDir()
+		job := task{Lab: c.lab, Files: l.files, LoadOnly: c.onlyOpened, Empty: empty,
+			Handin: filepath.Join(dir, "ada.handin"), Scratch: filepath.Join(dir, "rows.db")}
+		must(t, os.WriteFile(job.Handin, []byte(c.file), 0o600))
+		var v verdict
+		err := job.run(t.Context(), &v)
+		got := fmt.Sprintf("%d results, notes %v, %v", len(v.Handin.Results), v.Handin.Notes, err)
+		expectText(t, c.name, got, c.want)
+	}
+}
+
+func TestGradingDoesNotBlameAStudentForAFailedProcess(t *testing.T) {
+	defer func(command []string) { JudgeCommand = command }(JudgeCommand)
+	JudgeCommand = []string{"lab", "--unknown-flag"}
+	expectText(t, "the reason", judged(t.Context(), time.Minute, new(task)).Handin.Refused, "the checker failed")
+}
+
+func TestGradingWaitsAMinuteAtMostBeforeSubmitting(t *testing.T) {
+	_, database := releasedDatabase(t)
+	dir := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(dir, "cluster.db"), []byte(contents(t, database)), 0o600))
+	for busy, want := range map[time.Duration]time.Duration{5 * time.Second: 5 * time.Second, time.Hour: time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			settled := func(context.Context, int64) (bool, error) {
+				if time.Since(began) < busy {
+					time.Sleep(time.Second) // on synctest's clock
+				}
+				return time.Since(began) >= busy, nil
+			}
+			_, _, err := handIn(t.Context(), dir, t.TempDir(), settled)
+			must(t, err)
+			if got := time.Since(began); got != want {
+				t.Errorf("waited %s for a cluster that is busy for %s, want %s", got, busy, want)
+			}
+		})
+	}
+}
+
+// Two API groups serve Events, and reviews are never stored.
+func TestGradingKnowsEachStoredResourceOnce(t *testing.T) {
+	db, _ := releasedDatabase(t)
+	var got []string
+	must(t, db.Select(&got, `SELECT api_group || '/' || resource FROM resource
+		WHERE resource = 'events' OR prefix NOT LIKE '/registry/%'`))
+	expectText(t, "the resources", got, "[/events]")
 }

@@ -230,7 +230,7 @@ func TestStepsDoNotWait(t *testing.T) {
 	}
 }
 
-func TestManifestSettings(t *testing.T) {
+func TestGradingSettingsOfManifests(t *testing.T) {
 	for settings, want := range map[string]string{
 		"steps: [{run: kubectl get pods}]":                         "require",
 		"{manifests: true, members: 3}":                            "cannot be combined",

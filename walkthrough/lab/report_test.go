@@ -31,7 +31,7 @@ func class() *lab.Class {
 	}}
 }
 
-func TestATeacherSeesWhereAClassGotStuck(t *testing.T) {
+func TestGradingShowsWhereAClassGotStuck(t *testing.T) {
 	var out strings.Builder
 	class().Table(&out)
 	const want = `repair: 4 of 6 submissions graded. 2 scored the full 8 points; the median is 6. Criterion 1 failed most often.

@@ -22,7 +22,7 @@ func zipOf(t *testing.T, files fstest.MapFS) []byte {
 	return out.Bytes()
 }
 
-func TestSearchAccountsForEveryFile(t *testing.T) {
+func TestGradingAccountsForEveryFile(t *testing.T) {
 	defer func(limits archive.Limits) { uploadLimits = limits }(uploadLimits)
 	uploadLimits = archive.Limits{Bytes: 1 << 20, Entries: 3}
 	ada := &fstest.MapFile{Data: []byte(contents(t, "testdata/ada.handin"))}
@@ -31,10 +31,12 @@ func TestSearchAccountsForEveryFile(t *testing.T) {
 	must(t, w.AddFS(fstest.MapFS{"d/renamed": ada, "notes": {}}))
 	must(t, w.Close())
 	t.Chdir(t.TempDir())
+	must(t, os.WriteFile("notes.txt", []byte("notes"), 0o600))
 	must(t, os.WriteFile("cut.tar", tarred.Bytes()[:tarred.Len()-1024], 0o600))
 	must(t, os.WriteFile("in.zip", zipOf(t, fstest.MapFS{
 		"a.tar":          {Data: tarred.Bytes()},
 		"big.zip":        {Data: zipOf(t, fstest.MapFS{"film": {Data: make([]byte, 2<<20)}, "z": ada})},
+		"cut.handin":     {Data: ada.Data[:len(ada.Data)/2]},
 		"damaged.handin": {},
 		"essay.docx":     {Data: zipOf(t, fstest.MapFS{"a": ada})},
 		"many.zip":       {Data: zipOf(t, fstest.MapFS{"a/b/c/d": ada})},
@@ -42,8 +44,10 @@ func TestSearchAccountsForEveryFile(t *testing.T) {
 	}), 0o600))
 	for from, want := range map[string][]string{
 		"in.zip/a.tar/d": {"a.tar/d/renamed"},
+		"cut.tar/d":      {"d/renamed", "cut.tar: the archive is truncated or corrupt: unexpected EOF"},
+		"notes.txt":      {"notes.txt: not a submission file"},
 		"in.zip": {
-			"a.tar/d/renamed", "big.zip/z", "damaged.handin",
+			"a.tar/d/renamed", "big.zip/z", "cut.handin", "damaged.handin",
 			"a.tar/notes: not a submission file",
 			"big.zip/film: exceeds the limit of 1 MB per upload",
 			"essay.docx: not a submission file",

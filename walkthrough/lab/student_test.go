@@ -28,7 +28,7 @@ func TestStudentNames(t *testing.T) {
 	}
 }
 
-func TestRecordedNamesCannotChangeTheQuery(t *testing.T) {
+func TestGradingRejectsNamesThatChangeTheQuery(t *testing.T) {
 	l, err := Open(t.Context(), "testdata/scale")
 	must(t, err)
 	resume := func(names string) (*attempt, error) {
