@@ -44,6 +44,27 @@ func TestNewMethodShowsChangedFieldsFirst(t *testing.T) {
 	}
 }
 
+func TestReportAfterANewMethod(t *testing.T) {
+	const heading = "Other changes"
+	for _, c := range []struct {
+		name, was, now, part string
+		times                int
+	}{
+		{"no changed field", "PUT pods/a", "PATCH pods/a", heading, 0},
+		{"changed text", `PUT pods/a 200 "a"`, `PATCH pods/a 200 "b"`, "+ (body): b\n" + heading, 1},
+		{"two other changes", "PUT pods/a 200 [1]", "PATCH pods/a 200 [2]; print a", heading, 1},
+		{"write with its old method", "PUT pods/a; PUT pods/b 200 [1]", "PATCH pods/a; PUT pods/b 200 [2]",
+			"pods/b", 1},
+		{"field that an apply omits", writeWith("POST", "", "a", `"a":1`), writeWith("PATCH", "", "a", ""),
+			"- data.a: 1", 1},
+	} {
+		report := record(t, "$ client", c.was).Compare(play(t, c.now)).Text("f", false)
+		if strings.Count(report, c.part) != c.times {
+			t.Errorf("%s: want %q %d times in:\n%s", c.name, c.part, c.times, report)
+		}
+	}
+}
+
 func TestPatchIsComparedOnlyWithItsFields(t *testing.T) {
 	whole := writeWith("PUT", "", "a", `"key":"unchanged","wall":1`)
 	const patch = `PATCH configmaps/a 201 {"data":{"wall":2}} {} {"Content-Type":["application/merge-patch+json"]}`
@@ -62,6 +83,7 @@ func TestChangedClientIsNamed(t *testing.T) {
 		{"", "Helm/3.19.0", "PATCH", `^$`},
 		{"Helm/4.2.0", "Helm/4.2.0", "POST", `^$`},
 		{"a/v0.0.0", "b/v0.0.0", "POST", `^$`},
+		{"Helm/4.2.0", "", "POST", `^$`},
 	} {
 		f := record(t, "$ client", writeWith("PATCH", c.was, "a", ""))
 		run := play(t, writeWith(c.method, c.now, "a", `"a":1`))

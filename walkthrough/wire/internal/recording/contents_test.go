@@ -43,6 +43,13 @@ func TestRecordedPartsOfARequest(t *testing.T) {
 		{"input, numeric flag", "POST pods/a/exec?stdin=1 with {input: {}}", "(stdin):"},
 		{"no input", "POST pods/a/exec with {input: {}}", "!(stdin)"},
 		{"unreadable input", "POST pods/a/exec?stdin=true", "!(stdin)"},
+		{"block between blank lines", `PUT a > {a: "\nb\nc\n\n"}`, "<U+000A>b c <U+000A>"},
+		{"block with an emoji", `PUT a > {a: "b\n😀\n"}`, "a: | b <U+1F600>"},
+		{"text like a byte", "PUT a > {a: <0xFF>}", "a: <U+003C>0xFF>"},
+		{"fields like headers", "PUT a > {(a): {(b): 1}}", `"(a)": (b): 1`},
+		{"plain text", "POST pods/a/proxy > hello", "(body): hello"},
+		{"client", strings.Repeat("PUT a with {header: {User-Agent: [a/1]}}; ", 2) + "print a", "user-agent: a/1 $"},
+		{"final space on one line", "PUT a > {a: 'b '}", "a: 'b '"},
 	})
 }
 
@@ -82,6 +89,7 @@ func TestRecordedPartsOfAResponse(t *testing.T) {
 		{"webhook", echo(pod, "a: {b: 1, c: 1}", "a: {b: 2, d: 1}, e: 1") + mutated,
 			"OK (set) a.b: 2 (set) a.d: 1 (dropped) a.c: 1"},
 		{"rejected after a webhook", pod + " 403 > {a: 1}" + mutated, "!(dropped)"},
+		{"varying name", echo(site, "", "a: {b: 1}") + " | " + echo(site, "", "a: {c: 1}"), `(set) a["<varies>"]: 1`},
 	})
 }
 
@@ -93,6 +101,7 @@ func TestValuesThatTheClusterChose(t *testing.T) {
 		second    = "{metadata: {generateName: a-, name: a-hjklm}}; print a-bcdfg a-hjklm"
 		stamp     = "1999-06-01T00:00:07Z"
 	)
+	longestNode := "spec: {nodeName: " + strings.Repeat("n", 253) + "}"
 	version := got("metadata: {resourceVersion: '7'}")
 	port := got("kind: Service, metadata: {name: a}, nodePort: 30001")
 	checkRecorded(t, []recordedCase{
@@ -126,6 +135,13 @@ func TestValuesThatTheClusterChose(t *testing.T) {
 			"| <elapsed 0s> <elapsed 1s> 9s 3m <elapsed 4m> <elapsed 5m> 6m"},
 		{"age in a table", got("kind: Table, columnDefinitions: [{name: Age}], rows: [{cells: [9d]}]") + "print 9d",
 			"<elapsed 9d>"},
+		{"name after a failed attempt", "POST pods 500 > {metadata: {generateName: a-}}; " + create + second,
+			"!suffix:2"},
+		{"objects named after a pod", got(generated) + "POST services < {metadata: {name: a-bcdfg}}; " +
+			"POST configmaps < {metadata: {name: a-bcdfg}}; print a-bcdfg", "| a-<suffix>"},
+		{"address from a slow request", got("kind: Pod, ip: 10.0.0.1") +
+			"PUT a > [10.0.0.1]; PUT slow > [10.0.0.1] with {began: '1999-12-31T23:59:59Z'}", "!<ip"},
+		{"requested node", "PUT a > {" + longestNode + "} < {kind: Pod, " + longestNode + "}", "!<node"},
 	})
 }
 
@@ -157,6 +173,9 @@ func TestRecordedOutput(t *testing.T) {
 		{"many extra lines", "print x | print x; print a; print b; print c; print d; print e", "| x |? <varies>"},
 		{"similar extra lines", "print x | print try 1; print try 2; print x", "|? try <varies> | x"},
 		{"certificate", block("A", "B", "C") + " | " + block("D", "B", "E"), "!| "},
+		{"certificate's last line", block("A", "B") + "; print x== | " + block("C", "B") + "; print y==", "!| "},
+		{"extra paragraph", "print x | print a; print ; print x", "|? a | x"},
+		{"invalid UTF-8", "print \xff", `| "\xff"`},
 	})
 }
 
@@ -193,6 +212,8 @@ func TestWhereSecretsAreMasked(t *testing.T) {
 		{"labeled password", secret("password=hunter22") + "print hunter22", hidden},
 		{"short password of a URL", secret("'db://u:abcde%21@h'") + "print abcde!", "| abcde!"},
 		{"encoded with a plus", secret("'>hunter2'") + "print YTo+aHVudGVyMg==", "| <secret"},
+		{"encoded with a slash", secret("'?hunter2'") + "print YTo/aHVudGVyMg==", "| <secret"},
+		{"short basic authentication", secret("vwxyz") + "print YTp2d3h5eg==", "| <secret"},
 		{"password like a setting", secret("'hunter2: x'") + "print a", hidden},
 		{"two settings", secret(`"a: 1\nb: 2"`) + "print a", "b: <secret"},
 		{"lines of words", secret(`"correct horse\nbattery staple"`) + "print a", "!battery"},
@@ -218,5 +239,20 @@ func TestWhereSecretsAreMasked(t *testing.T) {
 		{"varying names", config("a: 1") + " | " + config("b: 1"), "!(other text)"},
 		{"short random setting", config("a: abcdefg") + " | " + config("a: hijklmn"), "!(other text)"},
 		{"long random setting", config("a: abcdefgh") + " | " + config("a: ijklmnop"), "(other text)"},
+		{"varying long names", config("first_name: 1") + " | " + config("other_name: 1"), "!(other text)"},
+		{"varying file name", config("a: 1") + " | PUT secrets/s > {stringData: {b.conf: 'a: 1'}}", "!(other text)"},
+		{"name of short words", config("maxAgeForKey: 1"), "maxAgeForKey: <secret"},
+		{"empty name", config(`a: 1\n'': 2`), "a: <secret"},
+		{"carriage returns", config(`a: 1\rb: 2`), "b: <secret"},
+		{"deeply nested setting", config(strings.Repeat("{subsection: ", 50) + "1" + strings.Repeat("}", 50)),
+			"a.conf: <secret"},
+		{"file of one word", config("hunter2=x"), hidden},
+		{"undecodable request", `PUT secrets/s > "a: 1\nhunter2: 2"`, "(body): <secret"},
+		{"ends like a port", secret("'db://hunter2?port=5432'") + "print db://hunter2?port=5432", hidden},
+		{"URL's password is an image", secret("'db://u:postgres@h'") + "PUT a > {image: postgres}", "image: postgres"},
+		{"empty value's key in base64", "PUT secrets/s > {stringData: {user: ''}}; print dXNlcj1hZGE=", "!<secret"},
+		{"counter in a value", secret("try 1") + "print a | " + secret("try 2") + "print a", "><varies> <"},
+		{"two kinds of escape", secret(`"hunter2ä\a"`) + `print hunter2\xE4\a`, hidden},
+		{"its words on short lines", secret("correct horse") + "print correct; print   horse", "| correct | horse"},
 	})
 }

@@ -50,6 +50,7 @@ func TestMistakesAreReportedWithTheirLine(t *testing.T) {
 		"ignore field a in pods":             1,
 		"ignore order of writes":             1,
 		"ignore request GET /pods?limit=500": 1,
+		"ignore field \xff in PUT /a":        1,
 	} {
 		if _, err := Parse(text); err == nil || !strings.HasPrefix(err.Error(), fmt.Sprintf("line %d:", line)) {
 			t.Errorf("%q: got %v, want an error in line %d", text, err, line)
@@ -66,9 +67,25 @@ func TestFileIsWrittenAsItWasRead(t *testing.T) {
 		nested + request + "    a: |\n      b\n      # c\n    # c\n    d: 1\n" + okStatus,
 		flatHeader + request + "    in the background\n    a: |-\n        b\n        c\n" + okStatus,
 		flatHeader + request + okStatus + "    a: |\n        b\n        c\n",
+		nested + "$ a\n# user-agent: comment/1\n$ b\n",
+		nested + request + "    a<varies>: 1\n    a<varies>:\n      b: 1\n" + okStatus,
+		nested + request + "    (background): false\n" + okStatus,
 	} {
 		if got := parse(t, text).String(); got != text {
 			t.Errorf("got:\n%swant:\n%s", got, text)
+		}
+	}
+}
+
+func TestHandwrittenLayoutIsNormalized(t *testing.T) {
+	const nested = "# kuberow recording, format 4\n"
+	for _, c := range []struct{ name, text, want string }{
+		{"empty file", "", nested},
+		{"no blank line", putHead + okStatus, nested + "$ client\n\n> PUT /a\n" + okStatus},
+		{"indented setting of format 3", flatHeader + "  # deterministic: 1", flatHeader + "# deterministic: 1\n"},
+	} {
+		if got := parse(t, c.text).String(); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
 }
@@ -124,6 +141,17 @@ func TestHandwrittenFiles(t *testing.T) {
 			"PUT /a > {a: '2000-01-03T01:00:00Z'}", "PUT /a > {a: '2000-01-02T00:00:00Z'}"},
 		{"longer period", putFile("a: <varies>", "# ~ the time is about 48 hours from now"),
 			"PUT /a > {a: '2000-01-02T23:00:00Z'}", "PUT /a > {a: '2000-01-05T00:00:00Z'}"},
+		{"optional write", "$ client\n>? PUT /a\n    metadata: {name: a}\n" + okStatus,
+			"PUT /a > {metadata: {name: a}}", "PUT /a > {metadata: {name: b}}"},
+		{"reading that equaled a constant", "$ client\n| <elapsed 9s> of 9s", "print 0s of 9s", "print 0s of 8s"},
+		{"key that is today's date", putFile("'2000-01-01': a"), "PUT /a > {'2000-01-01': a}",
+			"PUT /a > {'2000-01-02': a}"},
+		{"varying key in a list", putFile("a: [{b: 1, c<varies>: 1}, {b: 2}]"),
+			"PUT /a > {a: [{b: 1, cx: 1}, {b: 2}]}", "PUT /a > {a: [{b: 1}, {b: 2, cx: 1}]}"},
+		{"recording in a field", putFile("a: >-", "  "+flatHeader), "PUT /a > {a: '# kuberow recording, format 3'}",
+			"PUT /a > {a: ''}"},
+		{"common setting in format 3", flatHeader + "ignore request * *\n$ client\n| <secret b5bea41b6c62>",
+			"PUT secrets/s > {stringData: {tls: 'true'}}; print true", "print true"},
 	} {
 		frozen(t, c.name, func(t *testing.T) {
 			wantVerdict(t, parse(t, c.file), c.passes, true)
@@ -165,8 +193,20 @@ func TestUpdateKeepsWhatStillHolds(t *testing.T) {
 		{"split number", putFile("a: <varies:7>", "b: <varies:7>"), random("{a: X, b: Y}"), ":7> b: <varies:8>"},
 		{"joined numbers", putFile("a: <varies:7>", "b: <varies:8>"), random("{a: X, b: X}"), ":7> b: <varies:7>"},
 		{"withheld secret", putFile("a: <secret:7>"), random("{a: X}"), "a: <varies:"},
+		{"optional field of a lost item", putFile("a: [{name: b, v: <optional>}, {name: c, v: 1}]"),
+			"PUT /a > {a: [{name: c, v: 1}]}", "!<optional>"},
+		{"far optional item", flatHeader + putFile("a[5000]: <optional>"), "PUT /a", "!<ignored>"},
+		{"comment below an empty block", putFile("a: |", "# c", "e: 1"), "PUT /a > {a: b, e: 1}", "a: b # c e: 1"},
+		{"comment like a block's line", putFile("a: |", "  # c", " # c", "e: 1"), "PUT /a > {a: b, e: 1}", "b # c e"},
 	} {
 		frozen(t, c.name, func(t *testing.T) { wantPart(t, updated(t, c.file, c.scripts).String(), c.want) })
+	}
+}
+
+func TestUpdateKeepsAKeyOfFormat3ThatIsNoPath(t *testing.T) {
+	for _, key := range []string{"a[b]", "a[-1]", "a[1", "a..b", "a."} {
+		field := key + ": <optional>"
+		wantPart(t, updated(t, flatHeader+putFile(field), "PUT /a").String(), "PUT /a "+field)
 	}
 }
 
@@ -185,7 +225,7 @@ func TestConflictNamesACommandThatOneSideAdded(t *testing.T) {
 
 func TestOlderAssertionsAreAdoptedIfTheyHold(t *testing.T) {
 	const script = "PUT /a < {size: 1}"
-	f := updated(t, "$ client", script)
+	f := updated(t, "$ client", script+" | "+script+"; PUT /b")
 	assertions := []Assertion{{0, "PUT /a", "size: 1"}, {0, "PUT /a", "size: 2"}, {0, "PUT /b", "size: 1"}}
 	if dropped := f.Adopt(assertions, []*Run{session(t, script)}); len(dropped) != 2 {
 		t.Errorf("dropped %v, want the last two", dropped)

@@ -9,12 +9,17 @@ import (
 )
 
 func TestWhatAFileCannotCheckIsNamed(t *testing.T) {
+	varyingFields := func(names string) string {
+		return putFile(each(strings.Fields(names), func(name string) string { return name + ": <varies>" })...)
+	}
 	for file, want := range map[string]string{
 		putFile("a: <number>", "b: <boolean>", "c: 1", `d: "<number>"`, "e: <varies>"): "a, b, e",
 		putFile("a: <varies>") + putFile("a: <varies>"):                                "a",
 		putHead + okStatus + ">? GET /a\n" + okStatus + "| a":                          "",
-		"$ a\n| <varies>": "some output",
-		"$ a\n|? a":       "some output",
+		"$ a\n| <varies>":                "some output",
+		"$ a\n|? a":                      "some output",
+		varyingFields("a b c d e f"):     "a, b, c, d, e, f",
+		varyingFields("a b c d e f g h"): "a, b, c, d, e, f, and 2 more",
 	} {
 		if got := parse(t, file).Uncompared(); got != want {
 			t.Errorf("%q: got %q, want %q", file, got, want)
@@ -81,6 +86,7 @@ func TestLargeOrBinaryInputIsHashed(t *testing.T) {
 			t.Errorf("%d bytes: got %.40q, want %q", len(input), got, want)
 		}
 	}
+	wantPart(t, merge(t, "$ client", execWith(inputTooLarge)).Unseen(), "the input of exec")
 }
 
 func TestObstaclesToReplayingACommand(t *testing.T) {
@@ -139,15 +145,24 @@ func TestAppendedCommandWithholdsSecrets(t *testing.T) {
 		{"compressed ConfigMap", "GET configmaps/c < " + packed + "; print a", "| a"},
 		{"earlier names", read + "print shop postgres", "| shop postgres"},
 		{"argument", read + "print a", "$ client <secret:1>"},
+		{"argument with a slash", "GET secrets/s < {stringData: {a: open / sesame}}", "!sesame"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f := updated(t, "$ earlier", "POST pods > {metadata: {name: shop}, spec: {image: postgres}}")
-			f.Append(session(t, c.scripts), []string{"client", "hunter2.x"},
+			f.Append(session(t, c.scripts), []string{"client", "hunter2.x", "open / sesame"},
 				func(words []string) string { return strings.Join(words, " ") })
 			wantPart(t, f.String(), c.want)
 		})
 	}
 	checkRecorded(t, []recordedCase{{"on a new cluster", "GET secrets/s < " + packed + "; print a", "| a"}})
+}
+
+func TestOnlyDataMakesASecretCompressed(t *testing.T) {
+	for field, want := range map[string]bool{"data": true, "metadata": false} {
+		if got := HasPacked(object{field: object{"a": "H4sIAAAA"}}); got != want {
+			t.Errorf("gzip in %s: got %t", field, got)
+		}
+	}
 }
 
 // These check which values a report shows, and not its wording.
@@ -160,7 +175,7 @@ func TestReportShowsWhatChanged(t *testing.T) {
 		{"block becomes a line", putFile("a: |", "  b", "  c"), value, "/a - a: |"},
 		{"two tags of other fields", putFile("a: 'x:1'", "b: 'y:1'"), "PUT /a > {a: 'x:2', b: 'y:2'}", "+ b: y:2"},
 		{"two outputs", putHead + okStatus + "| a", "PUT /a 201; print b", "+ | b"},
-		{"list becomes a map", putFile("a: [1]"), "PUT /a > {a: {b: 1}}", "- a[0]: 1 + a.b: 1"},
+		{"list becomes a map", putFile("a: [0, 1]"), "PUT /a > {a: {b: 1}}", "- a[0]: 0 - a[1]: 1 + a.b: 1"},
 		{"item after a placeholder", putFile("a: [x<varies>, kept]"), "PUT /a > {a: [new, xy, kept]}", "!kept"},
 		{"closest request", putFile("a: 1", "b: 1"), "PUT /a > {a: 2, b: 2}; PUT /a > {a: 1, b: 3}", "- b: 1 + b: 3"},
 		{"block", putFile("a: |", "  same", "  old"), `PUT /a > {a: "same\nnew\n"}`, "!same"},
@@ -169,6 +184,20 @@ func TestReportShowsWhatChanged(t *testing.T) {
 			"PUT /a > {a: {image: c}, b: {image: c}}", "- b.image: b:1"},
 		{"list in a shifted item", putFile("a: [{name: b, args: [kept]}]"),
 			"PUT /a > {a: [{name: new}, {name: b, args: [kept]}]}", "!kept"},
+		{"map becomes a list", putFile("a: {b: 1}"), "PUT /a > {a: [0, 1]}", "- a.b: 1 + a[0]: 0 + a[1]: 1"},
+		{"appended item", putFile("a: [kept]"), "PUT /a > {a: [kept, new]}", "!kept"},
+		{"item in another position", putFile("a: [<ignored>, b]"), "PUT /a > {a: [b]}", "- a[1]: b + a[0]: b"},
+		{"equally close requests", putFile("a: 1"), "PUT /a > {a: 2}; PUT /a > {a: 3}", "- a: 1 + a: 2"},
+		{"unrelated write", putFile("a: 1"), "POST /b > {a: 1}", "+ a: 1"},
+		{"rejected write", putFile("a: 1") + "    (dropped) a: 1", "PUT /a 403 > {a: 1}", "- (dropped) a: 1"},
+		{"no longer empty", putFile("a: ''"), "PUT /a > {a: [{fieldsType: FieldsV1}]}", "+ a: <copy>"},
+		{"images without tags", putFile("a: {image: c}", "b: {image: c}"),
+			"PUT /a > {a: {image: d}, b: {image: d}}", "+ b.image: d"},
+		{"mistyped hash", putFile("a: <varies> = <hashed 0 ab><varies>!"), value, "+ a: abcxyz"},
+		{"trait of another value", putFile("a: <varies:1>", "# ~ <varies:2> has 6 characters"), value, "!has 0"},
+		{"removed placeholder", putFile("a: [x<varies>, kept, last]"), "PUT /a > {a: [kept]}", "!kept"},
+		{"moved and removed items", putFile("a: [first, b, c, gone]"), "PUT /a > {a: [b, c, first]}", "!first"},
+		{"key as format 3 spells it", flatHeader + putFile("a.b<varies>: 1"), "PUT /a", "- a.b<varies>: 1"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			wantPart(t, parse(t, c.file).Compare(session(t, c.script)).Text("f", false), c.want)

@@ -28,10 +28,42 @@ func TestReports(t *testing.T) {
 		"removed item":                  {`PUT pods/a 200 [1,2,3]`, `PUT pods/a 200 [2,3]`, `pods/a\n  - \[0\]: 1\n$`},
 		"moved item":                    {`PUT pods/a 200 [1,2,3]`, `PUT pods/a 200 [2,3,1]`, `\[0\] moved to position 2`},
 		"broken trait":                  {putSecrets("$A"), putSecrets("short"), `\+ ~ <varies:1> has 5 characters`},
+		"command and names appear once": {
+			writeWith("PUT", "", "a", `"a":1`) + "; print a", writeWith("PUT", "", "a", `"a":2`) + "; print b",
+			`^\$ client\n.*configmaps/a\n[^$]*$`,
+		},
+		"one parameter for two methods": {
+			"PUT pods/a?timeout=1; PATCH pods/b?timeout=1", "PUT pods/a?timeout=2; PATCH pods/b?timeout=2", `2 times`,
+		},
+		"one of two new items repeats": {
+			"PUT pods/a 200 [1]; PUT pods/b 200 [1]", "PUT pods/a 200 [1,2,3]; PUT pods/b 200 [1,2]",
+			`2 times.*\n  \+ \[1\]: 2\n$`,
+		},
+		"last character of a file": {
+			putSecrets(`a:\t1\nb:\t2`), putSecrets(`a:\t1\nb:\t3`), `secrets/s\n  - .*key.b: .*\n  \+ .*\n$`,
+		},
+		"one of two escapings": {
+			putSecrets("hunter/2") + `; PUT pods/a 200 ["hunter/2,hunter%2F2"]`,
+			putSecrets("hunter/2") + `; PUT pods/a 200 ["hunter/2,hunter/2"]`, `\+ ~ .* is not escaped for a URL`,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantMatch(t, record(t, "$ client", c.was).Compare(play(t, c.now)).Text("f", false), c.want)
 		})
+	}
+}
+
+func TestReportInColor(t *testing.T) {
+	const want = "$ client\n\x1b[1mf:1: output\x1b[0m\n\x1b[31m  - | a\x1b[0m\n\x1b[32m  + | b\x1b[0m\n"
+	if got := parse(t, "$ client\n| a").Compare(play(t, "print b")).Text("f", true); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestLongDifferenceIsAbridgedIfThatSavesLines(t *testing.T) {
+	for lines, want := range map[int]string{1001: "!not shown", 1002: "(2 lines not shown)"} {
+		run := play(t, "print "+strings.Repeat("a\n", lines))
+		wantPart(t, parse(t, "$ client").Compare(run).Text("f", false), want)
 	}
 }
 

@@ -57,8 +57,8 @@ func TestEscapedPasswordsAreMasked(t *testing.T) {
 
 func TestFileWithAReadablePasswordStillPasses(t *testing.T) {
 	for host, want := range map[string]bool{"db": true, "other": false} {
-		f := parse(t, "# kuberow recording, format 4\nignore request * *\n$ client\n| app:Marmalade%402031!@db\n")
-		run := printsWithSecret("Marmalade@2031!", "app:Marmalade%402031!@"+host)
+		f := parse(t, "# kuberow recording, format 4\nignore request * *\n$ client\n| app:Marmalade%402031!@db\n| ok")
+		run := printsWithSecret("Marmalade@2031!", "app:Marmalade%402031!@"+host+"\nok")
 		if !f.MaskEscaped(run) || (len(f.Compare(run)) == 0) != want {
 			t.Errorf("with the host %s, passing must be %t, and an update must change the file", host, want)
 		}

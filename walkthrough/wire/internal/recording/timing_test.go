@@ -13,6 +13,7 @@ func TestRequestsThatTimingDecidesAreLeftOut(t *testing.T) {
 	)
 	for _, c := range []struct{ name, script, want string }{
 		{"read after a deletion", "DELETE pods/a; GET pods/a 404", "DELETE 200"},
+		{"read after an update", "PUT pods/a; GET pods/a", "GET 200, PUT 200"},
 		{"read after an eviction", "POST pods/a/eviction; GET pods/a", "POST 200"},
 		{"list after deleting all", "DELETE pods; GET pods", "GET 200, DELETE 200"},
 		{"wait for a written object", "PUT pods/a; " + byName, "PUT 200"},
@@ -56,6 +57,7 @@ func TestRequestsThatTimingDecidesAreLeftOut(t *testing.T) {
 		{"prompted read of a random name", watch + "GET pods/a | " + watch + "GET pods/b", "GET 200, GET? 200"},
 		{"read of a varying name", "GET pods/a | GET pods/b | GET pods/b", "GET 200"},
 		{"write of some runs", "PUT a; POST c | DELETE b; PUT a", "DELETE? 200, PUT 200, POST? 200"},
+		{"prompted read of a new object", watch + "GET pods/a 404 | " + watch + "GET pods/a", "GET 200, GET? 200"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			kept := each(updated(t, "$ client", c.script).Steps[0].requests, func(r *request) string {

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"net"
 	"testing"
+	"time"
 )
 
 type keyPair struct {
@@ -65,4 +66,15 @@ func TestCertificateFacts(t *testing.T) {
 		wantMatch(t, f.Compare(send(bug)).Text("f", false)+f.Unseen(), want)
 	}
 	wantMatch(t, merge(t, "$ client", send("no CA"), send("no CA"), send("no CA")).Unseen(), "which key signed")
+}
+
+func TestOnlyGeneratedCertificatesHaveTraits(t *testing.T) {
+	generated := newCertificate(t, "a", "a", 365)
+	text := generated(time.Date(2031, 3, 6, 0, 0, 0, 0, time.UTC))
+	constant := func(time.Time) any { return text }
+	recorded := func(s source) string {
+		return merge(t, "$ client", s.send(0, "secrets"), s.send(1, "secrets"), s.send(2, "secrets")).String()
+	}
+	wantPart(t, recorded(constant), "!# ~")
+	wantPart(t, recorded(generated), "signed by itself # ~ the certificate is valid for about 8760 hours")
 }
