@@ -3,9 +3,11 @@ package auth
 // The expected results are those of the authenticators in k8s.io/apiserver and k8s.io/kubernetes.
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -13,8 +15,12 @@ import (
 	"testing"
 	"time"
 
+	jose "github.com/go-jose/go-jose/v4"
+	"github.com/go-jose/go-jose/v4/jwt"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/token/tokenfile"
 	"k8s.io/apiserver/pkg/authentication/user"
 
@@ -181,5 +187,39 @@ func TestTokenOfAMissingAccountNamesIt(t *testing.T) {
 	_, _, err := s.Authenticate(t.Context(), token, s.Audiences)
 	if fmt.Sprint(err) != `serviceaccounts "sa" not found` {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestTokenWithoutAKeyIDIsTriedWithEveryKey(t *testing.T) {
+	earlier := must(newKey(nil))
+	s := must(NewServiceAccounts(must(newKey(nil)), "https://issuer", earlier.Public()))
+	for id, want := range map[string]bool{"": true, "unknown": false} {
+		key := jose.SigningKey{Algorithm: jose.ES256, Key: jose.JSONWebKey{Key: earlier, KeyID: id}}
+		token := must(jwt.Signed(must(jose.NewSigner(key, nil))).Claims(jwt.Claims{Subject: "a"}).Serialize())
+		if got, err := s.verify(token, new(jwt.Claims)); got != want {
+			t.Errorf("key ID %q: accepted: %t, want %t; error: %v", id, got, want, err)
+		}
+	}
+}
+
+var errUnreadable = errors.New("the row is unreadable")
+
+type unreadablePods struct{ objects }
+
+func (u unreadablePods) Get(ctx context.Context, gr schema.GroupResource, ns, name string) (runtime.Object, error) {
+	if gr.Resource == "pods" {
+		return nil, errUnreadable
+	}
+	return u.objects.Get(ctx, gr, ns, name)
+}
+
+// Unlike upstream, kuberow does not report this as an invalidated token.
+func TestTokenOfAnUnreadablePodIsRejectedWithTheCause(t *testing.T) {
+	account := parse[corev1.ServiceAccount]("metadata: {uid: u}")
+	s := testAccounts(t, unreadablePods{objects{"serviceaccounts/ns/sa": account}}, &epoch)
+	token := must(s.Issue(kinds.Token{Namespace: "ns", Account: kinds.Bound{Name: "sa", UID: "u"},
+		Pod: &kinds.Bound{Name: "web"}, Audiences: s.Audiences, IssuedAt: epoch, Expires: epoch.Add(time.Hour)}))
+	if _, ok, err := s.Authenticate(t.Context(), token, s.Audiences); ok || !errors.Is(err, errUnreadable) {
+		t.Errorf("accepted: %t; error: %v", ok, err)
 	}
 }

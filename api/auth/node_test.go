@@ -127,3 +127,14 @@ func TestKubeletNeedsBothNameAndGroup(t *testing.T) {
 		}
 	}
 }
+
+func TestKubeletIsToldWhatItMayDoWithAServiceAccount(t *testing.T) {
+	const want = "can only create tokens for individual service accounts"
+	for verb, name := range map[string]string{"get": "app", "create": ""} {
+		a := ask("", verb, "ns", "serviceaccounts", "token", name)
+		a.User = kubeletOf("a")
+		if _, got, err := NewNode(objectsOfNodeA()).Authorize(t.Context(), a); got != want || err != nil {
+			t.Errorf("%s %q: got %q, want %q; error: %v", verb, name, got, want, err)
+		}
+	}
+}

@@ -116,4 +116,7 @@ func TestLoginWithOpenIDConnect(t *testing.T) {
 	if _, ok, _ := login.AuthenticateToken(t.Context(), good); ok {
 		t.Error("a token that has expired by the injected clock was accepted")
 	}
+	if n := discoveries.Load(); n != 2 {
+		t.Errorf("%d discoveries, want none after the second succeeded", n)
+	}
 }

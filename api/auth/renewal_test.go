@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/rand"
 	"crypto/x509"
+	"fmt"
 	"math/big"
 	"os"
 	"path/filepath"
@@ -190,5 +191,43 @@ func TestCertificateThatCannotBeRenewedServesUntilItExpires(t *testing.T) {
 		if _, err := p.GetCertificate(nil); (err == nil) != want {
 			t.Errorf("%s from its expiry: got %v", offset, err)
 		}
+	}
+}
+
+func TestRunningServerKeepsAValidCertificate(t *testing.T) {
+	dir := t.TempDir()
+	p := testPKI(t, dir, epoch, nil)
+	first := must(p.GetCertificate(nil)).Leaf
+	if err := os.RemoveAll(dir); err != nil {
+		t.Fatal(err)
+	}
+	if !must(p.GetCertificate(nil)).Leaf.Equal(first) {
+		t.Error("the certificate was replaced after its files were removed")
+	}
+}
+
+func TestUnreadableCertificateIsNotTakenForMissing(t *testing.T) {
+	key := must(EncodeKey(must(newKey(nil))))
+	for want, create := range map[string]func(string) error{
+		"is a directory":       func(path string) error { return os.Mkdir(path, 0o700) },
+		"no certificate found": func(path string) error { return os.WriteFile(path, key, 0o600) },
+	} {
+		dir := t.TempDir()
+		if err := create(filepath.Join(dir, "admin.crt")); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, "admin.key"), key, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := PreparePKI(PKIOptions{Dir: dir}); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+func TestCertificateForOneAddressOmitsTheHostsOthers(t *testing.T) {
+	_, got := ServingNames(PKIOptions{Names: []string{"192.0.2.7"}})
+	if fmt.Sprint(got) != "[127.0.0.1 ::1 192.0.2.7]" {
+		t.Errorf("got %v", got)
 	}
 }

@@ -46,3 +46,21 @@ func TestRulesReview(t *testing.T) {
 		t.Error("a kubelet's rules depend on its pods, but were reported as complete")
 	}
 }
+
+// As in appliesToUser of k8s.io/kubernetes/pkg/registry/rbac/validation.
+func TestAccountWithoutANamespaceIsInThatOfItsBinding(t *testing.T) {
+	for _, c := range []struct {
+		binding, account string
+		want             bool
+	}{
+		{"ns", "ns:app", true},
+		{"ns", "other:app", false},
+		{"", "ns:app", false},
+		{"", ":app", false},
+	} {
+		u := &user.DefaultInfo{Name: "system:serviceaccount:" + c.account}
+		if got := subjectIs(rbacv1.Subject{Kind: "ServiceAccount", Name: "app"}, u, c.binding); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
