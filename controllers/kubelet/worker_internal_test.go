@@ -37,7 +37,8 @@ func TestHousekeepingDoesNotRestartAnOrphansGracePeriod(t *testing.T) {
 func TestOutdatedListDoesNotReplaceWhatASyncSaw(t *testing.T) {
 	for name, w := range map[string]*worker{"after a sync": {sandbox: box("c1 running")}, "during one": {busy: true}} {
 		listed := box("c0 running")
-		if w.learn(listed); w.sandbox == listed || !w.stale {
+		w.learn(listed)
+		if w.sandbox == listed || !w.stale {
 			t.Errorf("%s: the worker trusts the list instead of asking the engine again", name)
 		}
 	}
