@@ -8,7 +8,7 @@ import (
 
 var plain = regexp.MustCompile(`^[\w./:=+-]+$`)
 
-// Quote puts a word in quotes, so that a shell takes it literally.
+// Quote puts a word in quotes, so that a shell takes it literally. Lessons use it for zsh and fish too.
 func Quote(word string) string { return "'" + strings.ReplaceAll(word, "'", `'"'"'`) + "'" }
 
 // Join returns a command line, in which only the words that need it are quoted.
