@@ -48,7 +48,7 @@ func (p strategicMergePatch) mergePart(part runtime.Object) runtime.Object {
 	}
 	maps.DeleteFunc(original, func(name string, _ any) bool { return p.patch[name] == nil })
 	obj := p.Version.New()
-	merged, err := strategicpatch.StrategicMergeMapPatch(original, runtime.DeepCopyJSON(p.patch), obj)
+	merged, err := strategicMerge(original, runtime.DeepCopyJSON(p.patch), obj)
 	if err != nil || runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(merged, obj, true) != nil {
 		return nil
 	}
@@ -65,7 +65,7 @@ func (p strategicMergePatch) patchWhole(current *row) (runtime.Object, error) {
 		return nil, fmt.Errorf("encode %s: %w", p.Resource.Name, err)
 	}
 	patch := runtime.DeepCopyJSON(p.patch) // the merge removes directives from it
-	merged, err := strategicpatch.StrategicMergeMapPatch(original, patch, p.Version.New())
+	merged, err := strategicMerge(original, patch, p.Version.New())
 	if err != nil {
 		return nil, strategicError(err)
 	}
@@ -81,6 +81,18 @@ func (p strategicMergePatch) patchWhole(current *row) (runtime.Object, error) {
 		return nil, err
 	}
 	return p.finish(current, p.Version, obj)
+}
+
+// strategicMerge applies a patch. The library compares list items and merge keys with ==, which panics if the patch
+// has an object or a list in such a place.
+func strategicMerge(original, patch map[string]any, kind runtime.Object) (merged map[string]any, err error) {
+	defer func() {
+		if fault := recover(); fault != nil {
+			err = apierrors.NewBadRequest(fmt.Sprintf("cannot merge the patch: merge keys must be strings or numbers, "+
+				"and $setElementOrder cannot order objects that have no merge key (%v)", fault))
+		}
+	}()
+	return strategicpatch.StrategicMergeMapPatch(original, patch, kind)
 }
 
 // strategicError gives the library's errors their status.
