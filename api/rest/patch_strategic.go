@@ -83,13 +83,13 @@ func (p strategicMergePatch) patchWhole(current *row) (runtime.Object, error) {
 	return p.finish(current, p.Version, obj)
 }
 
-// strategicMerge applies a patch. The library compares list items and merge keys with ==, which panics if the patch
-// has an object or a list in such a place.
+// strategicMerge applies a patch. The library does not check the types of list items and merge keys before it
+// compares them, so a malformed patch can make it panic.
 func strategicMerge(original, patch map[string]any, kind runtime.Object) (merged map[string]any, err error) {
 	defer func() {
 		if fault := recover(); fault != nil {
-			err = apierrors.NewBadRequest(fmt.Sprintf("cannot merge the patch: merge keys must be strings or numbers, "+
-				"and $setElementOrder cannot order objects that have no merge key (%v)", fault))
+			err = apierrors.NewBadRequest(fmt.Sprintf(
+				"cannot merge the patch: a list item or a merge key has the wrong type (%v)", fault))
 		}
 	}()
 	return strategicpatch.StrategicMergeMapPatch(original, patch, kind)

@@ -13,8 +13,9 @@ func TestStrategicPatchWithAListThatCannotBeMerged(t *testing.T) {
 		`{"spec":{"$setElementOrder/tolerations":[{"key":"k"}],"tolerations":[{"key":"k"}]}}`,
 		`{"spec":{"containers":[{"name":{"a":"b"}},{"name":{"a":"b"}}]}}`,
 		`{"spec":{"containers":[{"name":["c"]},{"name":["c"]}]}}`,
+		`{"spec":{"$retainKeys":[{"a":"b"}]}}`,
 	} {
-		s.play(t, []exchange{{"STRATEGIC pods/p", patch, 400, "cannot merge the patch"}})
+		s.play(t, []exchange{{"STRATEGIC pods/p", patch, 400, "a list item or a merge key has the wrong type"}})
 	}
 	if after := s.Store.Revision(); after != before {
 		t.Errorf("revision: got %d, want %d", after, before)
