@@ -10,6 +10,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 
 	"kuberow/docker/internal/agent"
+	"kuberow/internal/dockerhost"
 )
 
 // This file copies the log of one container to its node. When the engine follows a log and falls behind, it skips
@@ -105,7 +106,8 @@ func (r *Runtime) copyLog(ctx context.Context, c container.Summary) (complete bo
 	}
 	read := func(tail string, emit func(logRecord) error) error { return r.readLog(ctx, found, tail, emit) }
 	write := func(b agent.LogBatch) error { return disk.AppendLog(ctx, diskDir, b) }
-	return !found.State.Running, appendRecords(read, batch, write)
+	exited := !dockerhost.HasProcess(found.State.Status) // Podman clears State.Running as soon as a stop begins
+	return exited, appendRecords(read, batch, write)
 }
 
 // A logReader calls emit for the last records of a log. tail is their number, or "all".
