@@ -143,10 +143,8 @@ func (f *features) containerHost(c kubelet.ContainerConfig, sandboxID string) *c
 
 // StopContainer sends the stop signal, waits grace, kills.
 func (r *Runtime) StopContainer(ctx context.Context, id string, grace time.Duration) error {
-	if r.podman.Load() { // Docker resumes a paused container by itself
-		if err := dockerhost.Unpause(ctx, r.engine, engineID(id)); err != nil {
-			return err
-		}
+	if r.podman.Load() { // during its own stop call, Podman refuses exec and does not follow logs
+		return dockerhost.StopContainer(ctx, r.engine, engineID(id), grace)
 	}
 	seconds := int(grace.Round(time.Second) / time.Second)
 	err := r.engine.ContainerStop(ctx, engineID(id), container.StopOptions{Timeout: &seconds})

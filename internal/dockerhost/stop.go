@@ -77,7 +77,7 @@ func StopPods(ctx context.Context, engine *client.Client, containers []container
 	for _, c := range containers {
 		// A paused application cannot handle its signal, and a paused agent does not serve DNS.
 		if c.State == container.StatePaused {
-			if err := Unpause(ctx, engine, c.ID); err != nil {
+			if err := unpause(ctx, engine, c.ID); err != nil {
 				return err
 			}
 		}
@@ -115,8 +115,20 @@ func StopPods(ctx context.Context, engine *client.Client, containers []container
 	return errors.Join(s.errs...)
 }
 
-// Unpause resumes a container if it is paused.
-func Unpause(ctx context.Context, engine *client.Client, id string) error {
+// StopContainer sends a container its stop signal, and kills it after the grace period.
+func StopContainer(ctx context.Context, engine *client.Client, id string, grace time.Duration) error {
+	if err := unpause(ctx, engine, id); err != nil {
+		return err
+	}
+	s := &stopper{engine: engine}
+	if _, err := s.stopContainer(ctx, id, time.Now().Add(grace)); ignoreMissing(err) != nil {
+		return fmt.Errorf("stop container %s: %w", id, err)
+	}
+	return nil
+}
+
+// unpause resumes a container if it is paused.
+func unpause(ctx context.Context, engine *client.Client, id string) error {
 	found, err := engine.ContainerInspect(ctx, id)
 	if err == nil && found.State.Paused {
 		err = engine.ContainerUnpause(ctx, id)
