@@ -146,8 +146,9 @@ func (r *Runtime) describe(ctx context.Context, c container.InspectResponse) kub
 	if strings.HasPrefix(c.Config.StopSignal, "SIG") { // the API has no numbers, which Podman reports
 		out.StopSignal = c.Config.StopSignal
 	}
+	code := exitCode(c.State)
 	// The exit code is also 0 until there is one, in states such as removing, dead and Podman's stopping.
-	noResult := c.State.Status != container.StateExited && c.State.ExitCode == 0 && out.Finished.IsZero()
+	noResult := c.State.Status != container.StateExited && code == 0 && out.Finished.IsZero()
 	switch {
 	case noResult && c.State.Status == container.StateDead:
 		out.State = kubelet.StateExited
@@ -156,14 +157,14 @@ func (r *Runtime) describe(ctx context.Context, c container.InspectResponse) kub
 	case c.State.Running || c.State.Paused || c.State.Restarting || noResult && !out.Started.IsZero():
 		out.State = kubelet.StateRunning
 		out.Finished = time.Time{}
-	case c.State.Status == "created" && c.State.ExitCode == 0 || noResult:
+	case c.State.Status == "created" && code == 0 || noResult:
 		out.State = kubelet.StateCreated
 	default:
 		out.State = kubelet.StateExited
 		if out.Finished.Before(out.Started) {
 			out.Started = out.Finished // the engine notes the start of a short process after its end
 		}
-		out.ExitCode = int32(c.State.ExitCode)
+		out.ExitCode = code
 		out.Reason = exitReason(c.State)
 		r.correctOOMExit(&out, c.State)
 		out.Message = r.message(ctx, c)
@@ -249,4 +250,13 @@ func (r *Runtime) Events(ctx context.Context) (<-chan types.UID, error) {
 		}
 	}()
 	return out, nil
+}
+
+// exitCode gives a failed start the code that containerd reports, if the engine has none. Podman records only an error.
+func exitCode(s *container.State) int32 {
+	const startFailed = 128
+	if s.Status == container.StateCreated && s.ExitCode == 0 && s.Error != "" {
+		return startFailed
+	}
+	return int32(s.ExitCode)
 }

@@ -39,6 +39,8 @@ func TestOnlyAnExitIsASuccess(t *testing.T) {
 		{container.State{Status: "removing", StartedAt: at, FinishedAt: at}, "exited 0"},
 		{container.State{Status: "removing"}, "created 0"},
 		{container.State{Status: "initialized"}, "created 0"},
+		{container.State{Status: "created", Error: "no such command", ExitCode: 127}, "exited 127"},
+		{container.State{Status: "created", Error: "no such command"}, "exited 128"},
 		{container.State{Status: "stopping", StartedAt: at}, "running 0"},
 		{container.State{Status: "dead", StartedAt: at}, "exited 137"},
 	} {

@@ -115,9 +115,9 @@ ifeq ($(filter rootless-%,$(ENGINE)),)
 	$(PODS_ENV) $(ELSEWHERE) go test $(PODS) -run TestDocker -all
 endif
 
-pods-sample: bin/kuberow $(KUBECTL) engine ## Run the pod scripts in which engines differ most: volumes, policies, streams and stops; options: ENGINE
+pods-sample: bin/kuberow $(KUBECTL) engine ## Run the pod scripts in which engines differ most: volumes, policies, streams, starts and stops; options: ENGINE
 	$(PODS_ENV) $(GOTEST) $(ON_ENGINE) $(PODS) -all \
-		-run 'TestDocker/^(files-|policy-|exec-streams|outside-node-port|stop-)|TestSeparateNodes/^node-'
+		-run 'TestDocker/^(files-|policy-|exec-streams|outside-node-port|start-wrong|stop-)|TestSeparateNodes/^node-'
 
 guest: terminal bin/kuberow $(KUBECTL) ## Test cgroup v2, AppArmor, systemd and privileged pods in an emulated Debian 13 (Linux, as root; needs QEMU)
 	rm -rf bin/guest
