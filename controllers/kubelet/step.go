@@ -52,6 +52,7 @@ func (k *Kubelet) Controller() reconcile.Controller {
 // podKeys gives pods that are or were bound.
 func (k *Kubelet) podKeys(_ reconcile.View, o reconcile.Object) []reconcile.Key {
 	k.noteBinding(o)
+	k.noteForcedDeletion(o)
 	for _, obj := range []runtime.Object{o.Now, o.Prev} {
 		if p, ok := obj.(*corev1.Pod); ok && p != nil && p.Spec.NodeName != "" {
 			return []reconcile.Key{{Namespace: p.Namespace, Name: p.Name}}

@@ -30,6 +30,18 @@ func grace(pod *corev1.Pod) time.Duration {
 	return 30 * time.Second
 }
 
+// noteForcedDeletion shows a worker the last version of its deleted pod. A forced deletion sets the grace period and
+// removes the pod at once, so a step may never see that version.
+func (k *Kubelet) noteForcedDeletion(change reconcile.Object) {
+	last, now := reconcile.Versions[*corev1.Pod](change)
+	if now != nil || last == nil || last.DeletionTimestamp == nil {
+		return
+	}
+	if w := k.workerOf(last.UID); w != nil {
+		w.observe(last)
+	}
+}
+
 // terminate stops everything of a pod and keeps what describe and logs show.
 func (k *Kubelet) terminate(ctx context.Context, w *worker) {
 	if err := k.abandonPlan(ctx, w); err != nil {

@@ -130,6 +130,7 @@ func (w *worker) observe(pod *corev1.Pod) {
 	}
 	if pod.DeletionTimestamp != nil && (old == nil || old.DeletionTimestamp == nil || grace(pod) < grace(old)) {
 		w.cancel()
+		w.dirty = true // the interrupted sync must run again, and no step asks for that once the pod is gone
 	}
 }
 
