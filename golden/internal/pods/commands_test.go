@@ -1,14 +1,17 @@
 package pods
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"regexp"
 	"strings"
 
+	"github.com/docker/docker/api/types/container"
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"kuberow/golden/internal/e2e"
+	"kuberow/internal/dockerhost"
 )
 
 type command = func(ts *testscript.TestScript, negated bool, args []string)
@@ -23,6 +26,7 @@ var commands = map[string]command{
 	"connection": withUsage("connection POD URL succeeds|fails", 3, 3, cmdConnection),
 	"capture":    withUsage("capture VARIABLE", 1, 1, cmdCapture),
 	"forward":    withUsage("forward OBJECT PORT", 2, 2, cmdForward),
+	"enginestop": withUsage("enginestop CONTAINER-ID", 1, 1, cmdEngineStop),
 }
 
 func withUsage(usage string, least, most int, do func(*testscript.TestScript, []string)) command {
@@ -105,6 +109,16 @@ func cmdForward(ts *testscript.TestScript, args []string) {
 	match, err := forwarder.Await(`Forwarding from (\S+) `)
 	ts.Check(err)
 	ts.Setenv("URL", "http://"+match[1])
+}
+
+// cmdEngineStop stops a container as docker stop does, without kuberow's knowledge.
+func cmdEngineStop(ts *testscript.TestScript, args []string) {
+	ctx := context.Background()
+	engine, err := dockerhost.Connect(ctx)
+	ts.Check(err)
+	defer func() { ts.Check(engine.Close()) }()
+	id := strings.TrimPrefix(args[0], "docker://")
+	ts.Check(engine.ContainerStop(ctx, id, container.StopOptions{Timeout: new(int(timeout.Seconds()))}))
 }
 
 func failWithState(ts *testscript.TestScript, message string) {
