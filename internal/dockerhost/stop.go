@@ -16,7 +16,7 @@ import (
 	"github.com/docker/docker/client"
 )
 
-// This file stops pods whose spec is not at hand, so labels stand in for it and no preStop hook runs.
+// This file stops containers without their pod's spec, so labels stand in for it and no preStop hook runs.
 //
 // It signals and waits by itself. The engine's stop call does not report a kill, and still kills after its caller
 // was interrupted.
