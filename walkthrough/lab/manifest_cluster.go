@@ -31,8 +31,9 @@ const (
 
 // A planTrial is one plan on one cluster.
 type planTrial struct {
-	plan manifests.Plan
-	dir  string
+	plan     manifests.Plan
+	standIns []standIn // in the plan
+	dir      string
 
 	stuck      []string // the objects that did not settle in time, and are not waited for again
 	steps      []stepResult

@@ -55,6 +55,7 @@ func (r *review) rowsWith(ctx context.Context, steps []int, status, output any) 
 // terms are the words with which a query or a step may look for objects.
 type terms struct {
 	kinds, names []string
+	sources      []string    // the kinds whose content a view includes
 	hosts        []string    // the Services that a step did not find
 	refs         []objectRef // from texts such as 'Deployment shop/web'
 }
@@ -86,6 +87,8 @@ func (t *terms) addSQL(tokens []string) {
 		text, isText := strings.CutPrefix(token, "'")
 		words := manifests.Words(text)
 		switch {
+		case strings.EqualFold(token, "container_values"):
+			t.sources = []string{"ConfigMap", "Secret"}
 		case !isText || strings.HasPrefix(text, "$"):
 			for _, word := range manifests.Words(strings.ReplaceAll(text, ".", " ")) {
 				t.addKind(word)

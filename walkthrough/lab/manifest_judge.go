@@ -70,15 +70,28 @@ func (t *manifestTask) markDoubts(
 		return fmt.Errorf(unanswered+"review the results: %w", err)
 	}
 	for _, other := range trials { // if its pods had started, another plan might have been the best
-		if other == best || len(other.stuck) == 0 || !slices.ContainsFunc(best.results, isPlainFailure) {
+		if other == best || len(other.stuck) == 0 {
 			continue
 		}
-		if err := other.review(ctx, t, l, set); err != nil {
+		if err := best.adoptMarks(ctx, t, l, set, other); err != nil {
 			return fmt.Errorf(unanswered+"review the results: %w", err)
 		}
-		for _, marked := range other.results {
-			best.mark(marked.Review, func(r Result) bool { return isFailed(r) && r.Criterion == marked.Criterion })
-		}
+	}
+	return nil
+}
+
+// adoptMarks reviews another trial, and marks the failures that are in doubt there.
+func (t *planTrial) adoptMarks(
+	ctx context.Context, task *manifestTask, l *Lab, set *manifests.Set, other *planTrial,
+) error {
+	if !slices.ContainsFunc(t.results, isPlainFailure) {
+		return nil
+	}
+	if err := other.review(ctx, task, l, set); err != nil {
+		return err
+	}
+	for _, marked := range other.results {
+		t.mark(marked.Review, func(r Result) bool { return isFailed(r) && r.Criterion == marked.Criterion })
 	}
 	return nil
 }

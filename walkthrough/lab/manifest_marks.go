@@ -62,11 +62,13 @@ func (t *planTrial) review(ctx context.Context, task *manifestTask, l *Lab, set 
 		return err
 	}
 	r.diagnose(ctx)
-	for _, step := range []func(context.Context) error{r.markReferences, r.markStuckPods, r.markCauses} {
-		if err := step(ctx); err != nil {
-			return err
-		}
+	if err := r.markSuppositions(ctx); err != nil {
+		return err
 	}
+	if err := r.markStuckPods(ctx); err != nil {
+		return err
+	}
+	r.markSelectors(ctx)
 	r.markWantedObjects(ctx)
 	if err := r.markMissingContent(ctx); err != nil {
 		return err
@@ -158,59 +160,19 @@ func referenced(kind, name string) manifests.Lack {
 	return manifests.Lack{Kind: kind, Names: []string{name}, Referenced: true}
 }
 
-// referencesSQL finds the objects that the submission refers to and that do not exist. The simulator pulls any image
-// without a Secret.
-const referencesSQL = `
-	WITH other(kind, field, target_kind) AS (VALUES
-		('PersistentVolumeClaim', '$.spec.storageClassName', 'StorageClass'),
-		('Ingress', '$.spec.ingressClassName', 'IngressClass'),
-		('RoleBinding', '$.roleRef.name', NULL), ('ClusterRoleBinding', '$.roleRef.name', 'ClusterRole'),
-		(NULL, '$.spec.template.spec.priorityClassName', 'PriorityClass'),
-		(NULL, '$.spec.template.spec.runtimeClassName', 'RuntimeClass')),
-	missing AS (
-		SELECT key, kind, target_kind, target_name, optional OR target_kind = 'Service' AS optional
-		FROM object_references WHERE NOT target_exists AND field NOT GLOB '*imagePullSecrets*'
-		UNION SELECT key, o.kind, coalesce(other.target_kind, json ->> '$.roleRef.kind') AS wanted,
-			json ->> field AS wanted_name, false
-		FROM all_objects AS o JOIN other ON coalesce(other.kind = o.kind, o.api_group IN ('apps', 'batch'))
-		WHERE wanted_name <> '' AND json ->> '$.status.phase' IS NOT 'Bound'
-			AND json -> '$.status.loadBalancer.ingress[0]' IS NULL
-			AND NOT EXISTS (SELECT * FROM live WHERE name = wanted_name AND namespace IN ('', o.namespace)
-				AND resource IN (lower(wanted) || 's', lower(wanted) || 'es')))
-	SELECT DISTINCT kind, target_kind AS target, target_name AS name, optional FROM missing
-	WHERE key IN (` + createdSQL + `) ORDER BY 4, 2, 3, 1`
-
-// markReferences marks the failures that may follow from an object that another one needs.
-func (r *review) markReferences(ctx context.Context) error {
-	var missing []struct {
-		Kind, Target, Name string
-		Optional           bool // the pods start without it
-	}
-	if err := r.db.SelectContext(ctx, &missing, referencesSQL); err != nil {
-		return err
-	}
-	for _, m := range missing {
-		reason := r.explain(referenced(m.Target, m.Name))
-		ofPods := manifests.IsWorkload(m.Kind) || m.Kind == "PersistentVolumeClaim"
-		switch {
-		case reason == "":
-		case ofPods && !m.Optional && len(r.stuck) > 0:
-			r.mark(reason, isFailed)
-		default:
-			r.markUsers(ctx, reason, m.Kind, m.Target)
-		}
-	}
-	return nil
-}
-
 // markUsers marks the failures that read a step, or look at objects of some kinds.
 func (r *review) markUsers(ctx context.Context, reason string, kinds ...string) {
+	r.markKinds(reason, kinds...)
+	r.markReaders(ctx, reason, isFailed, r.stepsWhere(func(int) bool { return true })...)
+}
+
+func (r *review) markKinds(reason string, kinds ...string) {
 	r.mark(reason, func(result Result) bool {
-		return isFailed(result) && slices.ContainsFunc(r.termsOf(result).kinds, func(kind string) bool {
+		t := r.termsOf(result)
+		return isFailed(result) && slices.ContainsFunc(slices.Concat(t.kinds, t.sources), func(kind string) bool {
 			return slices.Contains(kinds, kind) && !manifests.IsWorkload(kind)
 		})
 	})
-	r.markReaders(ctx, reason, isFailed, r.stepsWhere(func(int) bool { return true })...)
 }
 
 func (r *review) stepsWhere(matches func(step int) bool) (steps []int) {
@@ -271,37 +233,16 @@ func (r *review) exists(kind, name string) bool {
 	})
 }
 
-// markCauses marks the failures for which diagnose blames the nodes, a provisioner, or a Service without pods.
-func (r *review) markCauses(ctx context.Context) error {
-	var statesNodes bool // then they are what the student was given
-	err := r.db.GetContext(ctx, &statesNodes, `SELECT count(*) > 0 FROM kv JOIN request ON revision = mod_revision
-		WHERE kv.key GLOB '/registry/minions/*' AND agent GLOB 'kubectl*'`)
-	if err != nil {
-		return err
-	}
-	isOfNodes := func(f diagnose.Finding) bool { return f.Rule == "unschedulable" || f.Rule == "missing-node" }
-	if i := slices.IndexFunc(r.causes, isOfNodes); i >= 0 && !statesNodes {
-		reason := r.causes[i].Object() + " may fit the nodes of the student's own cluster"
-		plan, changed := r.plan.OnAnyNode()
-		if !changed { // it needs more nodes or larger ones, which no run can try
-			r.mark(reason, isFailed)
-		}
-		err := r.task.question(ctx, r.lab, r.planTrial, manifests.Alternative{Plan: plan, Reason: reason})
-		if err != nil {
-			return err
-		}
-	}
+// markSelectors marks the failures that may follow from a Service whose pods were not applied.
+func (r *review) markSelectors(ctx context.Context) {
 	for _, f := range r.causes {
-		switch {
-		case f.Rule == "provisioning" && !f.Certain: // one that has reported an error is installed
-			r.mark(f.Object()+" needs a provisioner that the student's own cluster may have", isFailed)
-		case f.Rule == "selector":
-			if reason := r.explain(manifests.Lack{Kind: "Pod", Names: []string{f.Name}}); reason != "" {
-				r.markUsers(ctx, reason, "Service")
-			}
+		if f.Rule != "selector" {
+			continue
+		}
+		if reason := r.explain(manifests.Lack{Kind: "Pod", Names: []string{f.Name}}); reason != "" {
+			r.markUsers(ctx, reason, "Service")
 		}
 	}
-	return nil
 }
 
 // markWantedObjects marks the failures of criteria and steps that look for an object which was not applied.
@@ -351,16 +292,24 @@ func (r *review) markMissingContent(ctx context.Context) error {
 	if err := r.db.SelectContext(ctx, &deadEnds, deadEndsSQL); err != nil {
 		return err
 	}
-	hasCause := slices.ContainsFunc(r.causes, func(f diagnose.Finding) bool { return f.Certain })
+	// An empty stand-in can itself be behind a cause.
+	hasCause := r.standIns == nil && slices.ContainsFunc(r.causes, func(f diagnose.Finding) bool { return f.Certain })
 	readers := r.stepsWhere(func(i int) bool {
 		isExplained := r.steps[i].Status != 0 && (hasCause || r.reachesNoPod(i, deadEnds))
 		return !isExplained && len(r.termsOfStep(i).hosts) == 0 && r.entersPod(i)
 	})
-	if reason := r.set.NodeFiles(r.plan); reason != "" {
+	markUnknown := func(reason string) {
 		if slices.ContainsFunc(r.causes, isOfProgram) {
 			r.mark(reason, isFailed)
 		}
 		r.markReaders(ctx, reason, isFailed, readers...)
+	}
+	for _, s := range r.standIns {
+		r.markKinds(s.reason, s.kind)
+		markUnknown(s.reason)
+	}
+	if reason := r.set.NodeFiles(r.plan); reason != "" {
+		markUnknown(reason)
 	}
 	if guesses := r.guesses.where(imagemodel.GuessedFiles); guesses != nil {
 		r.markReaders(ctx, missingFiles(guesses[0]), isFailed, readers...)

@@ -147,10 +147,25 @@ func TestMarksOnlyForWhatADoubtCanChange(t *testing.T) {
 		"volumeMounts: [{name: page, mountPath: /out}]}]\n      containers:"
 	const noSelector = "{apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop}, " +
 		"spec: {ports: [{port: 8080}]}}"
+	const claimVolume = "volumes:\n        - {name: d, persistentVolumeClaim: {claimName: data}}"
+	const claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: shop}, " +
+		"spec: {storageClassName: gp2, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}"
+	const password = "          env: [{name: P, valueFrom: {secretKeyRef: {name: db, key: p}}}]\n          ports:"
+	const script = "kubectl create secret generic db --from-literal=p=x"
 	expectGrades(t, mustOpen(t, manifestLab), map[string]gradeCase{
 		"node affinity, and no Service": {
 			tree{"app.yaml": shopWithout(t, "Service", "      containers:", affinity)}, "-?--?", "own cluster",
 		},
+		"unknown StorageClass, and no Service": {
+			tree{"app.yaml": shopWithout(t, "Service", "volumes:", claimVolume) + claim}, "-?--?", "StorageClass gp2",
+		},
+		"Secret from a script, and one replica": {tree{
+			"app.yaml": shopAnswer(t, "replicas: 2", "", "          ports:", password), "up.sh": script,
+		}, "--?-?", "Secret db is missing, and up.sh"},
+		"Secret of another workload, and no Service": {tree{
+			"app.yaml": shopWithout(t, "Service"), "up.sh": script,
+			"old.yaml": shopWithout(t, "Service", "namespace: shop", "namespace: old", "          ports:", password),
+		}, "+-+", "secret/db"},
 		"program that did not run, and no selector": {
 			tree{"app.yaml": shopWithout(t, "Service", "      containers:", builder) + noSelector}, "+-+", "ada/build",
 		},

@@ -3,6 +3,7 @@ package manifests
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -165,10 +166,11 @@ func (s *Set) sourceOfPath(dir string) string {
 	if dir == "/" {
 		return ""
 	}
+	whole := regexp.MustCompile(`(?m)(^|[^\w./-])` + regexp.QuoteMeta(dir) + `($|[^\w-])`) // not /app/data for /data
 	for _, t := range s.texts {
 		hasName := slices.Contains(strings.Split(t.file, "/"), path.Base(dir))
 		quotes := strings.Count(t.content, "path: "+dir) + strings.Count(t.content, `path: "`+dir)
-		if hasName || strings.Count(t.content, dir) > quotes {
+		if hasName || strings.Contains(t.content, dir) && len(whole.FindAllString(t.content, -1)) > quotes {
 			return t.file
 		}
 	}

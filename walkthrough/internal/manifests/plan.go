@@ -134,15 +134,19 @@ func (p Plan) Contradicted(images imagemodel.Descriptions) (names []string) {
 	return names
 }
 
-// edited passes a copy of each object to edit, and reports whether edit changed any.
-func (p Plan) edited(edit func(Object)) (_ Plan, changed bool) {
+// Equal reports whether two plans have the same definitions in the same order.
+func (p Plan) Equal(other Plan) bool {
+	return slices.CompareFunc(slices.Concat(p...), slices.Concat(other...), compareContent) == 0
+}
+
+// edited passes a copy of each object to edit.
+func (p Plan) edited(edit func(Object)) Plan {
 	objects := slices.Concat(p...)
 	for i, original := range objects {
 		objects[i].Unstructured = original.DeepCopy()
 		edit(objects[i])
-		changed = changed || compareContent(objects[i], original) != 0
 	}
-	return group(objects), changed
+	return group(objects)
 }
 
 // Alternatives returns other ways in which the student may have applied the files of a plan. labWords are the words
@@ -163,12 +167,12 @@ func (s *Set) Alternatives(p Plan, labWords []string) (all []Alternative) {
 		all = append(all, Alternative{Plan: single, Reason: reason})
 	}
 	namespace, file := s.otherNamespace(labWords)
-	moved, changed := p.edited(func(o Object) {
+	moved := p.edited(func(o Object) {
 		if o.defaultNamespace && namespace != "" {
 			o.SetNamespace(namespace)
 		}
 	})
-	if changed {
+	if !moved.Equal(p) {
 		reason := "it passes in the namespace " + namespace + ", which " + file + " names"
 		all = append(all, Alternative{Plan: moved, Reason: reason})
 	}

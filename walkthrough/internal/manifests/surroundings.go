@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -59,7 +60,7 @@ var needsNode = regexp.MustCompile(`"(hostPath|nodeName|kubernetes\.io/hostname)
 // Without such objects, the plan would make no difference.
 func (p Plan) onOneNode() (_ Plan, users string) {
 	var refs []string
-	single, changed := p.edited(func(o Object) {
+	single := p.edited(func(o Object) {
 		if o.GetKind() == "DaemonSet" {
 			return
 		}
@@ -72,24 +73,26 @@ func (p Plan) onOneNode() (_ Plan, users string) {
 			_ = unstructured.SetNestedField(spec, "node-1", "nodeSelector", corev1.LabelHostname)
 		}
 	})
-	if !changed {
+	if single.Equal(p) {
 		return p, ""
 	}
 	return single, strings.Join(slices.Compact(refs), " or ")
 }
 
-// OnAnyNode returns the plan with pods that accept every node, and whether any did not.
+// OnAnyNode returns the plan with pods that accept every node.
 // A node affinity gets one more term, so that a query still finds the student's own.
-func (p Plan) OnAnyNode() (_ Plan, changed bool) {
+func (p Plan) OnAnyNode() Plan {
 	everyNode := map[string]any{"matchExpressions": []any{
 		map[string]any{"key": corev1.LabelHostname, "operator": string(corev1.NodeSelectorOpExists)},
 	}}
+	isEveryNode := func(term any) bool { return reflect.DeepEqual(term, everyNode) }
 	return p.edited(func(o Object) {
 		spec := field[map[string]any](o.pod(), "spec")
 		delete(spec, "nodeName")
 		delete(spec, "nodeSelector")
 		required := field[map[string]any](spec, "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution")
-		if terms := field[[]any](required, "nodeSelectorTerms"); len(terms) > 0 {
+		terms := field[[]any](required, "nodeSelectorTerms")
+		if len(terms) > 0 && !slices.ContainsFunc(terms, isEveryNode) {
 			required["nodeSelectorTerms"] = append(terms, everyNode)
 		}
 	})
