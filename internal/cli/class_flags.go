@@ -12,6 +12,7 @@ import (
 
 	"kuberow/internal/base/screen"
 	"kuberow/internal/class"
+	"kuberow/internal/server/settings"
 )
 
 // A class remembers its flags as a cluster does; see docs/modes.md.
@@ -148,7 +149,7 @@ func (m *classMemory) findFiles() (missing map[string]bool) {
 			continue
 		}
 		for i, path := range m.Record.Flags[flag.name] {
-			current, err := m.FindPath(path, m.dir, checkRegularFile)
+			current, err := m.FindPath(path, m.dir, settings.ThisHost{}.CheckFile)
 			if err == nil {
 				m.Record.Flags[flag.name][i] = m.NotePath(current, m.dir)
 				continue
@@ -157,26 +158,11 @@ func (m *classMemory) findFiles() (missing map[string]bool) {
 			if flag.partOf != "" {
 				missing[flag.partOf] = true
 			}
-			fmt.Fprintf(m.log, "kuberow: warning: cannot read the remembered --%s, so %s: %v\n", flag.name, flag.without, err)
+			fmt.Fprintf(m.log, "kuberow: warning: cannot read the remembered --%s, so %s: %s: %v\n",
+				flag.name, flag.without, path, err)
 		}
 	}
 	return missing
-}
-
-// checkRegularFile rejects a pipe, because reading it could block.
-func checkRegularFile(path string) error {
-	info, err := os.Stat(path)
-	if err != nil {
-		return err
-	}
-	if !info.Mode().IsRegular() {
-		return fmt.Errorf("%s is not a regular file", path)
-	}
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return file.Close()
 }
 
 // note records a flag of this start. An empty value stands for the default, which is not recorded.
