@@ -26,52 +26,46 @@ type commandKubeconfig struct {
 // openForeground returns a proxy for a command that replay waits for, and the environment that leads to it.
 func (p *Replay) openForeground(w Witness) (*Proxy, []string, error) {
 	k := &p.kubeconfig
-	proxy, err := openProxy(p.Config, w, proxyOptions{home: p.shell.home, endpoint: k.endpoint, kubeconfig: k.live(k.path)})
-	if err != nil {
-		return nil, nil, err
-	}
-	text, err := proxy.directKubeconfig()
-	if k.endpoint == nil || k.given == nil {
-		k.given = text
-	}
-	return p.connectCommand(proxy, k.path, k.given, err)
+	return p.connectCommand(w, k.path, proxyOptions{endpoint: k.endpoint}, func(_ *Proxy, original []byte) []byte {
+		if k.endpoint == nil || k.given == nil {
+			k.given = original
+		}
+		return k.given
+	})
 }
 
 // openBackground is like openForeground. dir is for the command's files.
 func (p *Replay) openBackground(dir string, w Witness) (*Proxy, []string, error) {
 	k := &p.kubeconfig
 	path := filepath.Join(dir, kubeconfigName)
-	options := proxyOptions{home: p.shell.home, kubeconfig: k.live(path)}
-	if k.endpoint != nil {
-		options.credentialsOf = k.endpoint
+	return p.connectCommand(w, path, proxyOptions{credentialsOf: k.endpoint}, func(proxy *Proxy, original []byte) []byte {
+		if k.endpoint == nil || k.given == nil {
+			return original
+		}
+		return k.endpoint.redirect(k.given, proxy.endpoint)
+	})
+}
+
+// connectCommand opens a proxy, and writes the kubeconfig that choose returns in place of the proxy's original.
+func (p *Replay) connectCommand(
+	w Witness, path string, o proxyOptions, choose func(proxy *Proxy, original []byte) []byte,
+) (proxy *Proxy, env []string, err error) {
+	o.home = p.shell.home
+	if p.kubeconfig.endpoint != nil { // the proxy must follow the changes to the file
+		o.kubeconfig = path
 	}
-	proxy, err := openProxy(p.Config, w, options)
-	if err != nil {
+	if proxy, err = openProxy(p.Config, w, o); err != nil {
 		return nil, nil, err
 	}
-	text, err := proxy.directKubeconfig()
-	if err == nil && k.endpoint != nil && k.given != nil {
-		text = k.endpoint.redirect(k.given, proxy.endpoint)
-	}
-	return p.connectCommand(proxy, path, text, err)
-}
-
-// live returns the path if the proxy must follow the changes to that file, and otherwise "".
-func (k *commandKubeconfig) live(path string) string {
-	if k.endpoint == nil {
-		return ""
-	}
-	return path
-}
-
-// connectCommand writes a command's kubeconfig, unless err is set. After an error, the proxy is closed.
-func (p *Replay) connectCommand(proxy *Proxy, path string, text []byte, err error) (*Proxy, []string, error) {
 	dir := filepath.Dir(path)
 	cluster := clusterenv.Cluster{DataDir: dir, CacheDir: filepath.Join(dir, "cache"), UserChosen: !p.disposable}
-	if err == nil {
-		cluster.Kubeconfig, err = writeKubeconfig(dir, func() ([]byte, error) { return text, nil })
-	}
-	var env []string
+	cluster.Kubeconfig, err = writeKubeconfig(dir, func() ([]byte, error) {
+		original, err := proxy.directKubeconfig()
+		if err != nil {
+			return nil, err
+		}
+		return choose(proxy, original), nil
+	})
 	if err == nil {
 		env, err = clusterenv.Build(p.Env, cluster, p.shell.home)
 	}
