@@ -12,13 +12,13 @@ import (
 
 // simulationWatch learns how the simulator may have kept a replay's command from succeeding.
 type simulationWatch struct {
-	standIn atomic.Pointer[string]
+	placeholder atomic.Pointer[string]
 }
 
-// noteGuess remembers the latest image whose stand-in answered or refused a client.
+// noteGuess remembers the latest image whose placeholder answered or refused a client.
 func (w *simulationWatch) noteGuess(g imagemodel.Guess) {
 	if g.Kind == imagemodel.GuessedResponse && !g.Probe || g.Kind == imagemodel.GuessedClosedPort {
-		w.standIn.Store(&g.Image)
+		w.placeholder.Store(&g.Image)
 	}
 }
 
@@ -32,8 +32,8 @@ const simulationFactsSQL = `
 
 func (w *simulationWatch) facts(ctx context.Context, running *server.Cluster) (wire.Facts, error) {
 	var facts wire.Facts
-	if image := w.standIn.Load(); image != nil {
-		facts.StandIn = *image
+	if image := w.placeholder.Load(); image != nil {
+		facts.Placeholder = *image
 	}
 	report, err := diagnose.Run(ctx, running.Database(), diagnose.Options{})
 	if err != nil {

@@ -32,7 +32,7 @@ type Facts struct {
 	Explained       bool   // the diagnosis names a cause, or an object that is still starting
 	CustomResources bool   // exist, and so may be waiting for an operator
 	RunningTest     bool   // a pod that should end is running
-	StandIn         string // an image whose stand-in has answered or refused a client; may be empty
+	Placeholder     string // an image whose placeholder has answered or refused a client; may be empty
 }
 
 func (p *Replay) connect(ctx context.Context, format int) (*Cluster, error) {

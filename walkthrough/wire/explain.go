@@ -80,7 +80,7 @@ const (
 Start yours in a line that ends in &, or pass --kubeconfig for a cluster with real containers.`
 	webhookRemedy = `Replay's pods are simulated, so the webhook's server does not run.
 Delete its configuration in a "!" line above the command, or pass --kubeconfig for a cluster with real containers.`
-	standInRemedy = `The image %s is not simulated, so a placeholder handled a connection to it.
+	placeholderRemedy = `The image %s is not simulated, so a placeholder handled a connection to it.
 If a test needs the real one, leave it out with Helm's --filter or --no-hooks, or pass --kubeconfig for a real cluster.`
 	formatRemedy = "In format 3, a test pod never ends. To convert the file, delete a recorded line and run --update."
 )
@@ -111,10 +111,10 @@ func (s *session) waitRemedy(f Facts) string {
 }
 
 func hookRemedy(f Facts) string {
-	if f.StandIn == "" {
+	if f.Placeholder == "" {
 		return ""
 	}
-	return fmt.Sprintf(standInRemedy, screen.Plain(f.StandIn))
+	return fmt.Sprintf(placeholderRemedy, screen.Plain(f.Placeholder))
 }
 
 // diagnose examines the cluster while it still exists. ctx may have expired.
