@@ -52,12 +52,12 @@ var alibis = map[string]alibi{
 		instead: "The same command has started before, so its image, its volumes or its node have likely changed.",
 	},
 	"lifetime": {
-		part:    func(c *corev1.Container) any { return [][]string{{c.Image}, c.Command, c.Args} },
+		part:    programOf,
 		worked:  run.outlasted,
 		instead: "The same command has kept running before, so its input has likely changed.",
 	},
 	"sidecar": {
-		part: func(c *corev1.Container) any { return [][]string{{c.Image}, c.Command, c.Args} },
+		part: programOf,
 		worked: func(earlier, _ run) bool {
 			return earlier.pod.Status.Phase == corev1.PodSucceeded && earlier.pod.DeletionTimestamp == nil
 		},
@@ -75,6 +75,8 @@ var alibis = map[string]alibi{
 			"imagePullSecrets.",
 	},
 }
+
+func programOf(c *corev1.Container) any { return [][]string{{c.Image}, c.Command, c.Args} }
 
 // addAlibi looks for runs that contradict the guess of a problem. The cause and the search for its origin both use the
 // result, so that a report never names a write after which it says that the pods worked.
