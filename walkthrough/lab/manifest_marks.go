@@ -246,24 +246,31 @@ func (r *review) markSelectors(ctx context.Context) {
 }
 
 // markWantedObjects marks the failures of criteria and steps that look for an object which was not applied.
+// Any failure may follow from a workload, so that reason comes last.
 func (r *review) markWantedObjects(ctx context.Context) {
+	var workloads []string
 	for _, result := range r.results {
 		if isFailed(result) {
-			r.forEachLack(r.termsOf(result), func(reason string) {
+			workloads = append(workloads, r.forEachLack(r.termsOf(result), func(reason string) {
 				r.mark(reason, func(other Result) bool { return other.Criterion == result.Criterion })
-			})
+			})...)
 		}
 	}
 	for i := range r.steps {
-		r.forEachLack(r.termsOfStep(i), func(reason string) { r.markReaders(ctx, reason, isFailed, i) })
+		markReaders := func(reason string) { r.markReaders(ctx, reason, isFailed, i) }
+		workloads = append(workloads, r.forEachLack(r.termsOfStep(i), markReaders)...)
+	}
+	if workloads != nil {
+		r.mark(workloads[0], isFailed)
 	}
 }
 
-// forEachLack calls mark for each missing object that has an explanation. Any failure may follow from a workload.
-func (r *review) forEachLack(t terms, mark func(reason string)) {
+// forEachLack calls mark for each missing object that has an explanation, but returns the reasons for workloads.
+func (r *review) forEachLack(t terms, mark func(reason string)) (workloads []string) {
 	names := slices.DeleteFunc(t.names, func(name string) bool {
 		isStep := slices.ContainsFunc(r.steps, func(s stepResult) bool { return s.Name == name })
-		return isStep && !r.exists("", name) || r.exists("Namespace", name)
+		isKind := manifests.KindOf(name) != "" // which is next to other kinds in every script
+		return isStep && !r.exists("", name) || isKind || r.exists("Namespace", name)
 	})
 	for _, kind := range t.kinds {
 		lack := manifests.Lack{Kind: kind, Names: t.namesOf(kind)}
@@ -273,11 +280,12 @@ func (r *review) forEachLack(t terms, mark func(reason string)) {
 		switch reason := r.explain(lack); {
 		case reason == "":
 		case manifests.IsWorkload(kind):
-			r.mark(reason, isFailed)
+			workloads = append(workloads, reason)
 		default:
 			mark(reason)
 		}
 	}
+	return workloads
 }
 
 const deadEndsSQL = `

@@ -104,6 +104,9 @@ func TestMarksForWorkThatWasNotApplied(t *testing.T) {
 			"app.yaml": shopWithout(t, "Deployment"), "c/Chart.yaml": "name: c",
 			"c/templates/d.yaml": deploymentTemplate,
 		}, all, "c/templates/d.yaml"},
+		"removed API version": {tree{
+			"app.yaml": shopAnswer(t, "apps/v1", "extensions/v1beta1"),
+		}, all, "app.yaml has it in extensions/v1beta1, which Kubernetes 1.16 removed; use apps/v1"},
 		"remote chart": {tree{
 			"app.yaml":           shopAnswer(t),
 			"kustomization.yaml": "{resources: [app.yaml], helmCharts: [{name: cache, repo: 'http://127.0.0.1:1'}]}",

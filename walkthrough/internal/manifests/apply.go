@@ -145,6 +145,9 @@ func (c *Client) write(ctx context.Context, o Object, dryRun []string) error {
 	if strings.Contains(text, simulate.Prefix) {
 		return errors.New("the annotations " + simulate.Prefix + "* are not allowed in a submission")
 	}
+	if removal := o.removal(); removal != "" {
+		return errors.New("it has the API version " + removal)
+	}
 	kind := o.GroupVersionKind()
 	resource, err := c.resourceOf(kind)
 	if err != nil {

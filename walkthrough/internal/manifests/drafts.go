@@ -15,7 +15,8 @@ type draft struct {
 	file, kind string
 	name       string // empty if a variable sets it
 	chart      string // the folder of its Helm chart, if any
-	invalid    bool   // by the student's mistake; otherwise it is a template
+	invalid    bool   // by the student's mistake; otherwise it is a template, or for an older cluster
+	removal    string // of its API version, if any
 	variables  []string
 }
 
@@ -46,7 +47,8 @@ func brokenByVariables(document []byte) bool {
 // Reject takes a definition that the API server has rejected out of the choices of [Set.Plans].
 func (s *Set) Reject(r Rejection) {
 	d := draft{file: r.Object.File, kind: r.Object.GetKind(), variables: r.Object.variablesBehind(r.Err)}
-	d.invalid = d.variables == nil
+	d.removal = r.Object.removal()
+	d.invalid = d.variables == nil && d.removal == ""
 	if name := r.Object.GetName(); !variable.MatchString(name) {
 		d.name = name
 	}
@@ -126,7 +128,7 @@ func (s *Set) mayDefine(d draft, l Lack) bool {
 		return true
 	case l.Referenced && d.name != "":
 		return false
-	case s.isUsed(d):
+	case d.removal != "" || s.isUsed(d):
 		return true
 	case d.chart != "":
 		hasChartName := func(name string) bool { return strings.Contains("-"+name+"-", "-"+path.Base(d.chart)+"-") }

@@ -66,6 +66,9 @@ func (s *Set) Explain(l Lack) string {
 		return ""
 	}
 	missing := "the " + l.Kind + " that the lab needs is missing"
+	if l.Kind == "Pod" { // other pods may be running
+		missing = "a workload that the lab needs may be missing"
+	}
 	if l.Referenced {
 		missing = l.Kind + " " + l.Names[0] + " is missing"
 	}
@@ -88,7 +91,11 @@ const (
 // sourceOf tries the most specific evidence first.
 func (s *Set) sourceOf(l Lack) string {
 	for _, d := range s.drafts {
-		if s.mayDefine(d, l) {
+		switch {
+		case !s.mayDefine(d, l):
+		case d.removal != "":
+			return d.file + " has it in " + d.removal
+		default:
 			return fmt.Sprintf("the %s in the template %s was not applied", d.kind, d.file)
 		}
 	}

@@ -94,3 +94,24 @@ func TestStarterFileGivesWay(t *testing.T) {
 		t.Errorf("got %v, want one plan with b.yaml", plans)
 	}
 }
+
+func TestOtherNamespace(t *testing.T) {
+	for name, c := range map[string]struct{ script, want string }{
+		"the lab's":            {"kubectl get pods -n shop", "shop"},
+		"created":              {"kubectl create ns shop", "shop"},
+		"of the manifests":     {"kubectl create -f . --namespace=qa", "qa"},
+		"of the context":       {"kubectl config set-context --current --namespace qa", "qa"},
+		"variable":             {"NAMESPACE=qa\nkubectl apply -f . -n $NAMESPACE", "qa"},
+		"of an add-on":         {"kubectl get pods -n monitoring", ""},
+		"of a remote manifest": {"kubectl apply -n argocd -f https://example.org/a.yaml", ""},
+		"default":              {"kubectl apply -f . -n default", ""},
+		"escaped newline":      {`kubectl version; printf "\n shop"`, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := parse(t, One(writeTree(t, tree{"up.sh": c.script})), Options{})
+			if got, _ := s.otherNamespace([]string{"shop", "namespace"}); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}

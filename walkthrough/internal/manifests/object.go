@@ -3,16 +3,20 @@ package manifests
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"path"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 
 	"github.com/distribution/reference"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/kubernetes/scheme"
 
 	"kuberow/api/kinds/builtin"
+	"kuberow/internal/version"
 )
 
 // An Object is one definition in a submission.
@@ -68,6 +72,24 @@ func fillVariables(image string) string {
 		return image
 	}
 	return variable.ReplaceAllString(variableTag.ReplaceAllString(image, ":latest"), "placeholder")
+}
+
+// removal returns, for an API version that older clusters served, a text that says since when they do not.
+func (o Object) removal() string {
+	typed, _ := scheme.Scheme.New(o.GroupVersionKind()) // nil for an unknown kind
+	old, isOld := typed.(interface {
+		APILifecycleRemoved() (major, minor int)
+		APILifecycleReplacement() schema.GroupVersionKind
+	})
+	if !isOld {
+		return ""
+	}
+	current, _ := strconv.Atoi(version.KubernetesMinor) // it is a number
+	if major, minor := old.APILifecycleRemoved(); minor <= current {
+		return fmt.Sprintf("%s, which Kubernetes %d.%d removed; use %s",
+			o.GetAPIVersion(), major, minor, old.APILifecycleReplacement().GroupVersion())
+	}
+	return ""
 }
 
 // ref names the object as the graders' views do.

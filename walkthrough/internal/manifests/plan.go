@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -179,18 +180,26 @@ func (s *Set) Alternatives(p Plan, labWords []string) (all []Alternative) {
 	return all
 }
 
-// otherNamespace returns a word of the lab that a file uses as a namespace.
+var (
+	namedNamespace = regexp.MustCompile(`(?:\s-n|\bns|(?i:\bnamespace))["']?[ \t=:]+["']?([a-z0-9][-a-z0-9]*)`)
+	// setsNamespace matches a line that decides where the manifests go, unless it has a URL.
+	setsNamespace = regexp.MustCompile(`\bNAMESPACE\b|set-context|kubectl .*\s(-f|--filename)\b`)
+)
+
+// otherNamespace returns a namespace that a file names, if it is a word of the lab or the file applies manifests there.
 func (s *Set) otherNamespace(labWords []string) (namespace, file string) {
 	for _, t := range s.texts {
 		if !t.ofCluster() {
 			continue
 		}
-		words := Words(t.content)
-		for i := 1; i < len(words); i++ {
-			isNamespace := words[i-1] == "n" || KindOf(words[i-1]) == "Namespace"
-			isOther := words[i] != cmp.Or(s.options.Namespace, "default")
-			if isNamespace && isOther && slices.Contains(labWords, words[i]) {
-				return words[i], t.file
+		for line := range strings.Lines(t.content) {
+			for _, match := range namedNamespace.FindAllStringSubmatch(line, -1) {
+				name := match[1]
+				isOther := name != cmp.Or(s.options.Namespace, "default") && KindOf(name) != "Namespace"
+				isTarget := setsNamespace.MatchString(line) && !strings.Contains(line, "://")
+				if isOther && (isTarget || slices.Contains(labWords, name)) {
+					return name, t.file
+				}
 			}
 		}
 	}
