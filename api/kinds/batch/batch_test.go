@@ -141,6 +141,8 @@ func TestOverlappingIndexes(t *testing.T) {
 		found             bool
 	}{
 		{"", "1", 0, false},
+		{"", "0", 0, false}, // an empty list does not name index 0
+		{"0", "", 0, false},
 		{"0,2", "1,3-5", 0, false},
 		{"0-2,7", "3,5-9", 7, true},
 		{"x,4", "2-6", 4, true},
