@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -122,6 +123,28 @@ func TestChangesBelowCompactRevisionAreRefused(t *testing.T) {
 			t.Errorf("%d changes after the compact revision, want 2", got)
 		}
 	})
+}
+
+// interruptedContext runs a function when a read waits for its connection, which is just before its transaction.
+type interruptedContext struct {
+	context.Context
+	interrupt func()
+}
+
+func (c interruptedContext) Done() <-chan struct{} {
+	c.interrupt()
+	return c.Context.Done()
+}
+
+// Without an error, a watcher would silently miss the rows that were swept.
+func TestChangesNoticeAConcurrentCompaction(t *testing.T) {
+	d := &db{Store: storetest.OpenWith(t, sqlstore.Options{RingBytes: 1}), t: t}
+	for range 5 {
+		d.do(txn(put("a", "")))
+	}
+	compact := sync.OnceFunc(func() { d.do(&sqlstore.Command{Compact: &sqlstore.Compact{Revision: 4}}) })
+	_, err := d.Changes(interruptedContext{t.Context(), compact}, 3, 10)
+	wantCode(t, err, sqlstore.CodeCompacted)
 }
 
 func TestRingKeepsWholeTransactionsWithinItsBytes(t *testing.T) {

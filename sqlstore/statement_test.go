@@ -3,6 +3,7 @@ package sqlstore_test
 import (
 	"bytes"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/jmoiron/sqlx"
@@ -33,5 +34,18 @@ func TestStatementsAreAddedSilently(t *testing.T) {
 	must(t, err)
 	if len(ps) != 4 || ps[0].Command != "" || ps[1].Run != ps[2].Run || ps[2].Run == ps[3].Run || log.Len() > 0 {
 		t.Errorf("got the proposals %+v, and the warnings %q", ps, &log)
+	}
+}
+
+func TestOnlyPendingProposalsKeepTheirStatements(t *testing.T) {
+	d := open(t)
+	foreign(t, d.Path(), `INSERT INTO proposal (key) VALUES ('withdrawn'), ('finished'), ('pending')`,
+		`DELETE FROM proposal WHERE key = 'withdrawn'`)
+	ps, err := d.Proposals(t.Context(), 1)
+	must(t, err)
+	must(t, d.FinishProposal(t.Context(), ps[0].ID, sqlstore.ProposalDone, ""))
+	got := d.rows(`SELECT coalesce(key, 'withdrawn') FROM proposal_statement LEFT JOIN proposal USING (id)`)
+	if !slices.Equal(got, []string{"pending"}) {
+		t.Errorf("got statements for %q, want one for the pending proposal", got)
 	}
 }

@@ -152,3 +152,19 @@ func TestACopyOfAnIdleServersFileIsWhole(t *testing.T) {
 		t.Errorf("the copy has %d keys at revision %d, want 100 at %d", got, again.Revision(), d.Revision())
 	}
 }
+
+// A checkpoint blocks writers, so it waits for a pause between writes.
+func TestTheWALIsEmptiedOnlyWhenIdle(t *testing.T) {
+	d := open(t)
+	for i := range 3 {
+		d.do(txn(put("a", fmt.Sprint(i))))
+		must(t, d.TendWAL())
+		if d.WALSize() == 0 {
+			t.Fatalf("the WAL was emptied right after write %d", i)
+		}
+	}
+	must(t, d.TendWAL())
+	if size := d.WALSize(); size != 0 {
+		t.Errorf("the WAL of an idle store has %d bytes, want 0", size)
+	}
+}
