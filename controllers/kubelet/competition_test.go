@@ -68,6 +68,44 @@ func TestOnlyACriticalPodWaitsForAllItsVictims(t *testing.T) {
 	})
 }
 
+// The later pod's worker runs first here, so it has to foresee the preemption.
+func TestLaterPodGetsWhatAPreemptionLeaves(t *testing.T) {
+	for name, c := range map[string]struct{ memory, want string }{
+		"all that is left": {"50Mi", ""},
+		"more than that":   {"51Mi", "OutOfmemory"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			observe(t, "", "nodeName: ''", func(o *observed) {
+				o.add(competitor("victim", "60Mi", ""))
+				o.put(pods, competitor("critical", "50Mi", "spec: {"+criticalPod+selfPlaced+"}"))
+				o.add(competitor("later", c.memory, "spec: {"+selfPlaced+"}"))
+				if got := o.pod("later").Status.Reason; got != c.want {
+					o.t.Errorf("the reason is %q, want %q", got, c.want)
+				}
+			})
+		})
+	}
+}
+
+// A pod gets a start time while its admission is postponed. That does not make it an admitted pod.
+func TestCriticalPodWaitsForItsVictimAfterAPostponedAdmission(t *testing.T) {
+	observe(t, "", "nodeName: ''", func(o *observed) {
+		o.add(competitor("slow", "60Mi", ""))
+		o.engine.hold["slow"] = make(chan struct{})
+		o.failReads(nodes, errNoKey)
+		o.add(competitor("p", "60Mi", "spec: {"+criticalPod+selfPlaced+"}"))
+		if o.pod("p").Status.StartTime == nil {
+			o.t.Fatal("the postponed pod has no start time")
+		}
+		o.failReads(nodes, nil)
+		o.after(10, "stop slow within 30s, Preempting")
+		o.after(1, "")
+		close(o.engine.hold["slow"])
+		o.expect("stop sandbox slow, run sandbox p, start p")
+		o.expectStatus("Running")
+	})
+}
+
 func TestWaitingForATerminatingPodDisturbsNeitherDeletion(t *testing.T) {
 	observe(t, "", "nodeName: ''", func(o *observed) {
 		o.add(competitor("old", "60Mi", ""))

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -144,6 +145,32 @@ func TestFullVolumeWithLongPathsIsSaved(t *testing.T) {
 	})
 	must(t, c.exec("echo new >/data/f"))
 	c.wantStored("f", "new\n")
+}
+
+func TestEveryModeBitIsStoredAndLoaded(t *testing.T) {
+	c := startClaimPod(t, "sleep 9999")
+	want := map[string]fs.FileMode{"1000": fs.ModeSticky, "2000": fs.ModeSetgid, "4000": fs.ModeSetuid}
+	for bit := fs.FileMode(1); bit < fs.ModePerm; bit <<= 1 {
+		want[fmt.Sprintf("%o", uint32(bit))] = bit
+	}
+	for octal := range want {
+		must(t, c.exec(fmt.Sprintf("touch /data/%[1]s && chmod %[1]s /data/%[1]s", octal)))
+	}
+
+	restarted, err := Open(t.Context(), c.config)
+	must(t, err)
+	t.Cleanup(func() { must(t, restarted.Close(context.Background())) })
+	got := map[string]fs.FileMode{}
+	restarted.kernel.Do(func() {
+		for _, e := range restarted.storedEntries("claim") {
+			if !e.Mode.IsDir() {
+				got[e.Path] = e.Mode
+			}
+		}
+	})
+	if !maps.Equal(got, want) {
+		t.Errorf("after a restart, the modes are\n%v, want\n%v", got, want)
+	}
 }
 
 func TestFileSystemAndStoreChargeTheSame(t *testing.T) {
