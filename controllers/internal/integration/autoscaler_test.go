@@ -81,6 +81,46 @@ func TestAnAutoscalerScalesThroughTheScaleSubresource(t *testing.T) {
 	}
 }
 
+// A change to the target queues no step. The autoscaler looks it up in the history, so that cause is a guess.
+func TestCauseOfAutoscaling(t *testing.T) {
+	for name, c := range map[string]struct {
+		size, resized int32
+		cause         string
+		inferred      bool
+	}{
+		"a new autoscaler": {size: 9, cause: "/registry/horizontalpodautoscalers/default/h"},
+		"a resized target": {size: 2, resized: 9, cause: "/registry/deployments/default/web", inferred: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			e := controllertest.New(t)
+			r := e.Runner(1, controllers.Autoscaler())
+			e.Create(controllers.Deployments, fixture.Deployment("web", c.size))
+			fixture.Run(t, r)
+			target := autoscalingv2.CrossVersionObjectReference{APIVersion: "apps/v1", Kind: "Deployment", Name: "web"}
+			e.Create(controllers.HorizontalPodAutoscalers, &autoscalingv2.HorizontalPodAutoscaler{
+				TypeMeta:   metav1.TypeMeta{APIVersion: "autoscaling/v2", Kind: "HorizontalPodAutoscaler"},
+				ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "h"},
+				Spec:       autoscalingv2.HorizontalPodAutoscalerSpec{MaxReplicas: 5, ScaleTargetRef: target},
+			})
+			if c.resized > 0 {
+				e.Mutate(controllers.Deployments, "default", "web", "", func(o runtime.Object) {
+					o.(*appsv1.Deployment).Spec.Replicas = &c.resized
+				})
+			}
+			fixture.Run(t, r)
+
+			var cause string
+			var inferred bool
+			err := e.Store.Reader().QueryRowContext(t.Context(), `SELECT cause.key, scaling.cause_inferred
+				FROM request AS scaling JOIN request AS cause ON cause.revision = scaling.cause_revision
+				WHERE scaling.key = '/registry/deployments/default/web'`).Scan(&cause, &inferred)
+			if err != nil || cause != c.cause || inferred != c.inferred {
+				t.Errorf("got the cause %q, inferred: %t (%v); want %q, %t", cause, inferred, err, c.cause, c.inferred)
+			}
+		})
+	}
+}
+
 func TestTwoAutoscalersOfTheSamePodsComputeNothing(t *testing.T) {
 	of := func(name string) *autoscalingv2.HorizontalPodAutoscaler {
 		return &autoscalingv2.HorizontalPodAutoscaler{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name},
