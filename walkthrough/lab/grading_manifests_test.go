@@ -3,7 +3,9 @@ package lab
 // The expected results come from docs/grading-manifests.md. These clusters have no pods, which keeps them quick.
 
 import (
+	"bytes"
 	"fmt"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -71,4 +73,48 @@ func TestGradingShortensLongFeedback(t *testing.T) {
 		listed := summarize(findings)
 		expectText(t, "the last finding", listed[len(listed)-1], want)
 	}
+}
+
+// A pod that fits no node is tried again, because it may fit the nodes of the student's own cluster.
+func TestGradingOnAnyNode(t *testing.T) {
+	planOf := func(t *testing.T, spec string) manifests.Plan {
+		t.Helper()
+		pod := "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {" + spec + "}}"
+		files := manifests.Files{Content: map[string][]byte{"pod.yaml": []byte(pod)}}
+		set, err := manifests.Parse(files, manifests.Options{})
+		must(t, err)
+		plans, _ := set.Plans()
+		return plans[0]
+	}
+	affinity := func(terms string) string {
+		return "affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [" +
+			terms + "]}}}"
+	}
+	const ownNode = "{matchExpressions: [{key: disk, operator: Exists}]}"
+	const everyNode = "{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}"
+	for name, c := range map[string]struct{ spec, want string }{
+		"node name":     {"hostname: a, nodeName: minikube", "hostname: a"},
+		"node selector": {"hostname: a, nodeSelector: {disk: mine}", "hostname: a"},
+		"node affinity": {affinity(ownNode), affinity(ownNode + ", " + everyNode)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := planOf(t, c.spec).OnAnyNode(); !got.Equal(planOf(t, c.want)) {
+				t.Errorf("got the spec %v, want %s", got[0][0].Object["spec"], c.want)
+			}
+		})
+	}
+}
+
+func TestGradingCountsTheLastFileTowardsTheLimit(t *testing.T) {
+	const fileMiB = 4
+	const limitMiB = 64
+	dir := t.TempDir()
+	first := filepath.Join(dir, "0")
+	must(t, os.WriteFile(first, bytes.Repeat([]byte("x"), fileMiB<<20), 0o600))
+	for i := 1; i < limitMiB/fileMiB; i++ {
+		must(t, os.Link(first, filepath.Join(dir, fmt.Sprint(i))))
+	}
+	must(t, os.WriteFile(filepath.Join(dir, "last"), []byte("x"), 0o600))
+	_, err := manifests.One(dir).Read(t.Context(), t.TempDir())
+	expectText(t, "one byte too many", err, "64 MiB")
 }
