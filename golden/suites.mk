@@ -38,10 +38,11 @@ SHORT = $(filter-out $(LONG),$(shell go list ./...))
 SLOW_PACKAGES = ./api ./tables
 SLOW_TESTS = '^(TestTimeGrowsWithTheObject|TestCookbookCostIsLinear)$$'
 # make test runs these tests of long packages.
-QUICK_PACKAGES = ./golden ./raftlog ./walkthrough/lab
+QUICK_PACKAGES = ./golden ./raftlog ./raftlog/peer ./walkthrough/lab
 QUICK_GOLDEN = Readme|FirstChapter|RecordingsReplay|MarkdownLinks|Docs(NameWhatIsThere|AreComplete|Blocks)
 QUICK_PROMISES = Secrets(StayHidden|AreConsideredForEveryOutput)|ImportInfersTheCausesOfDeletions|WaitersOf.*
-QUICK_TESTS = '^Test($(QUICK_GOLDEN)|$(QUICK_PROMISES)|TheLossOfALeader|ReleasedPackedLab|Grading.*)$$'
+QUICK_RAFT = TheLossOfALeader|APartlyAppliedLogIsResumed|AMemberJoinsWithAToken|StrangersGetNowhere
+QUICK_TESTS = '^Test($(QUICK_GOLDEN)|$(QUICK_PROMISES)|$(QUICK_RAFT)|ReleasedPackedLab|Grading.*)$$'
 
 compat: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the Go API, commands, flags and SQL columns with the last release
 	go test -tags compat -vet=off -count=1 -timeout 30m ./golden/internal/compat -binary $(CURDIR)/bin/kuberow \

@@ -215,6 +215,25 @@ func TestAStartAppliesWhatWasNotApplied(t *testing.T) {
 	}
 }
 
+// The last applied entry is not the last of the log, so the start has to read its term from the database.
+func TestAPartlyAppliedLogIsResumed(t *testing.T) {
+	s := storetest.Open(t)
+	must(t, start(t, s, Options{}).Stop()) // applies the leader's empty entry
+	data, err := encode(put("k", "v"))
+	must(t, err)
+	tx, err := s.Begin(t.Context())
+	must(t, err)
+	must(t, tx.Exec(`INSERT INTO raft_log (idx, term, type, op, key, data)
+		VALUES (2, 1, 'normal', 'put', 'k', ?)`, data))
+	must(t, tx.Exec(`UPDATE raft_state SET commit_index = 2, log_bytes = ?`, len(data)))
+	must(t, tx.Commit())
+
+	start(t, s, Options{})
+	if _, found, err := s.Get(t.Context(), "k", 0); !found || err != nil {
+		t.Errorf("the committed entry was not applied; error: %v", err)
+	}
+}
+
 func TestTheLogIsTruncatedBehindItsRetention(t *testing.T) {
 	s := storetest.Open(t)
 	n := start(t, s, Options{RetainLog: 100})
