@@ -159,6 +159,11 @@ func (r run) passedLiveness() bool {
 	}
 	seconds := func(n int32) time.Duration { return time.Duration(n) * time.Second }
 	began := r.status.State.Running.StartedAt.Time
+	// A busy node can delay a probe or a stop by several periods.
+	isEarly := func(t time.Time) bool { return t.Sub(began) < shortestLife }
+	if isEarly(r.until) || r.status.RestartCount == 0 && !r.firstFailure.IsZero() && isEarly(r.firstFailure) {
+		return false
+	}
 	if startup := r.spec.StartupProbe; startup != nil { // which delays the others, at most this long
 		began = began.Add(seconds(startup.InitialDelaySeconds + startup.PeriodSeconds*startup.FailureThreshold))
 	}
