@@ -38,7 +38,8 @@ func (p *Replay) openForeground(w Witness) (*Proxy, []string, error) {
 func (p *Replay) openBackground(dir string, w Witness) (*Proxy, []string, error) {
 	k := &p.kubeconfig
 	path := filepath.Join(dir, kubeconfigName)
-	return p.connectCommand(w, path, proxyOptions{credentialsOf: k.endpoint}, func(proxy *Proxy, original []byte) []byte {
+	options := proxyOptions{credentialsOf: k.endpoint}
+	return p.connectCommand(w, path, options, func(proxy *Proxy, original []byte) []byte {
 		if k.endpoint == nil || k.given == nil {
 			return original
 		}
