@@ -219,6 +219,10 @@ func (d *Desk) Settle(ctx context.Context) error {
 				return err
 			}
 		}
+		// Revision 0 has no effects, so this waits only for controllers that were started again.
+		if err := c.Settled(ctx, 0); err != nil {
+			return fmt.Errorf("wait for the controllers to catch up: %w", err)
+		}
 		if err := c.NodesSettled(ctx); err != nil {
 			return err
 		}

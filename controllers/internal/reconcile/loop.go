@@ -68,6 +68,7 @@ type loop struct {
 	slots chan struct{} // one token for each write under way: its own, or a webhook that does not answer one controller would hold all
 
 	stopped     atomic.Bool               // by Runner.Stop
+	resumedAt   atomic.Int64              // the store's revision when Runner.Stop last let it go on
 	retryBefore [retryScopes]atomic.Int64 // see Runner.retried
 	mustBackOff atomic.Bool               // see Runner.BackOff
 

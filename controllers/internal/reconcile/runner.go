@@ -102,7 +102,11 @@ func (r *Runner) Names() []string {
 // then read what they missed. Settled and Quiet do not wait for a stopped one.
 func (r *Runner) Stop(names []string) {
 	for _, l := range r.loops {
-		if stop := slices.Contains(names, l.c.Name); l.stopped.Swap(stop) != stop {
+		stop := slices.Contains(names, l.c.Name)
+		if !stop && l.stopped.Load() {
+			l.resumedAt.Store(r.cfg.Store.Revision())
+		}
+		if l.stopped.Swap(stop) != stop {
 			l.notify()
 		}
 	}

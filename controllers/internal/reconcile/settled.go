@@ -107,7 +107,11 @@ func (w *waker) ring() {
 }
 
 // Settled returns when nothing is left to do that the command line of a revision began, except for timers.
+// For any revision, it first waits until the controllers that were resumed have acted on what they missed.
 func (r *Runner) Settled(ctx context.Context, revision int64) error {
+	if err := r.caughtUp(ctx); err != nil {
+		return err
+	}
 	var origin int64
 	err := r.cfg.Store.Reader().GetContext(ctx, &origin, `SELECT origin FROM request WHERE revision = ?`, revision)
 	if errors.Is(err, sql.ErrNoRows) { // compaction took it, or it never was
@@ -142,6 +146,26 @@ func (r *Runner) Settled(ctx context.Context, revision int64) error {
 		}
 		select {
 		case <-time.After(settlePause(time.Since(began))):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// caughtUp waits for resumed loops. Resuming writes no revision, so no origin stands for their work.
+func (r *Runner) caughtUp(ctx context.Context) error {
+	isBehind := func(l *loop) bool {
+		l.progress.mu.Lock()
+		defer l.progress.mu.Unlock()
+		return !l.stopped.Load() && l.progress.acted < l.resumedAt.Load()
+	}
+	for {
+		moved := r.moved.wait()
+		if !slices.ContainsFunc(r.loops, isBehind) {
+			return nil
+		}
+		select {
+		case <-moved:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
