@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"kuberow/internal/base/screen"
 )
@@ -60,5 +61,47 @@ func TestChangesFollowNamesAndHideCredentials(t *testing.T) {
 	got := fmt.Sprint((&candidate{version: v, paths: []fieldPath{{"env"}}}).changes())
 	if want := `[env[0] was set to {"name":"B"} env[2].value was changed]`; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+// A busy node reports a container as ready for some seconds after it has exited.
+func TestOriginOfACrashThatWasReportedLate(t *testing.T) {
+	const pod = `
+apiVersion: v1
+kind: Pod
+metadata: {name: web}
+spec: {nodeName: a, restartPolicy: Always, containers: [{name: main, image: busybox, command: [cat, /etc/web.conf]}]}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: web}
+status:
+  phase: Running
+  conditions: [{type: Ready, status: "True", lastTransitionTime: "2026-01-10T11:55:00Z"}]
+  containerStatuses: [{name: main, ready: true, restartCount: 0, state: {running: {startedAt: "2026-01-10T11:55:00Z"}}}]
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: web}
+status:
+  conditions: [{type: Ready, status: "False", lastTransitionTime: "2026-01-10T11:59:00Z"}]
+  containerStatuses:
+  - name: main
+    ready: false
+    restartCount: 3
+    state: {running: null, waiting: {reason: CrashLoopBackOff}}
+    lastState: {terminated: {exitCode: 1, startedAt: "2026-01-10T11:59:00Z", finishedAt: "2026-01-10T11:59:00Z"}}`
+	for ready, want := range map[time.Duration]string{
+		0:                "pod/web was created",
+		8 * time.Second:  "pod/web was created",
+		90 * time.Second: "Since   unknown",
+	} {
+		t.Run("ready for "+ready.String(), func(t *testing.T) {
+			s := populate(t, 0, toJSON(t, pod)...)
+			s.MustExec("UPDATE request SET at = at + ? WHERE id = 3", ready.Nanoseconds())
+			if got := s.run(Options{}).Text(screen.Screen{}); !strings.Contains(got, want) {
+				t.Errorf("want %q in:\n%s", want, got)
+			}
+		})
 	}
 }

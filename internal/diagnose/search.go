@@ -3,6 +3,7 @@ package diagnose
 import (
 	"context"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -87,11 +88,20 @@ func (s *search) judgePods(ctx context.Context, revision int64, found sighting) 
 		s.cleared, s.workingPods, err = s.past.lastGoodStart(ctx, s.inquiry)
 		if s.cleared > 0 {
 			s.worked = revision
-		} else {
+		}
+		if s.cleared == 0 || s.onlySeemedToWork() {
+			s.cleared, s.worked, s.workingPods = 0, 0, nil
 			s.hasGap = true
 		}
 	}
 	return err
+}
+
+// onlySeemedToWork reports whether a program failed soon after it became ready, with no write in between. A busy node
+// reports an exit late, so such a run does not show that the template was right.
+func (s *search) onlySeemedToWork() bool {
+	isBrief := func(pod corev1.Pod) bool { return !readyFor(&pod, time.Unix(s.past.now, 0), shortestLife) }
+	return s.isOfProgram() && len(s.remaining()) == 0 && slices.ContainsFunc(s.workingPods, isBrief)
 }
 
 // judgeState draws the conclusion for a problem that follows from the objects as they are.

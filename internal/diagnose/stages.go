@@ -36,9 +36,14 @@ func (q *inquiry) stage() stage {
 const maxDelay = 5 * time.Minute
 
 func (q *inquiry) hasLasted(pod *corev1.Pod, now time.Time) bool {
+	return readyFor(pod, now, min(q.delay(), maxDelay))
+}
+
+// readyFor reports whether a pod has been ready for at least d, or has succeeded.
+func readyFor(pod *corev1.Pod, now time.Time, d time.Duration) bool {
 	ready := readyCondition(pod)
 	return pod.Status.Phase == corev1.PodSucceeded ||
-		ready.Status == corev1.ConditionTrue && now.Sub(ready.LastTransitionTime.Time) >= min(q.delay(), maxDelay)
+		ready.Status == corev1.ConditionTrue && now.Sub(ready.LastTransitionTime.Time) >= d
 }
 
 // delay is how long a pod with the problem may appear to work: twice as long as the failing one did.
