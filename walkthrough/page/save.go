@@ -40,6 +40,11 @@ func (p *Page) serveSave(w http.ResponseWriter, req *http.Request) {
 	ctx, cancel := context.WithTimeout(req.Context(), time.Minute)
 	defer cancel()
 	text, err := p.save(ctx)
+	if err != nil && ctx.Err() != nil {
+		const tooLong = "kuberow: saving the page took more than a minute; try again when the machine is less busy"
+		http.Error(w, tooLong, http.StatusServiceUnavailable)
+		return
+	}
 	if err != nil {
 		http.Error(w, "kuberow: "+err.Error(), http.StatusInternalServerError)
 		return
