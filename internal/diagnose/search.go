@@ -90,7 +90,9 @@ func (s *search) judgePods(ctx context.Context, revision int64, found sighting) 
 			s.worked = revision
 		}
 		if s.cleared == 0 || s.onlySeemedToWork() {
-			s.cleared, s.worked, s.workingPods = 0, 0, nil
+			s.cleared = 0
+			s.worked = 0
+			s.workingPods = nil
 			s.hasGap = true
 		}
 	}
