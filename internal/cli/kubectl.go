@@ -25,6 +25,7 @@ import (
 	"kuberow/internal/cli/internal/eventage"
 	"kuberow/internal/datadir"
 	"kuberow/internal/envtest"
+	_ "kuberow/internal/locale" // initialized before kubectl, in test binaries too
 	"kuberow/internal/server"
 	"kuberow/internal/simulation/native/kubectl"
 	"kuberow/walkthrough/lesson"

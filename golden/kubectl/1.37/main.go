@@ -10,6 +10,8 @@ import (
 	"k8s.io/kubectl/pkg/cmd/util"
 
 	_ "k8s.io/client-go/plugin/pkg/client/auth"
+
+	_ "kuberow/golden/kubectl/1.37/english"
 )
 
 func main() {
