@@ -45,11 +45,13 @@ else
 	@$(E2E_SHORT) $(FOCUSED) $(GOTEST) -vet=off -timeout 60m -run '$(FOCUS)' $(or $(PKG),$(SHORT) $(QUICK_PACKAGES))
 endif
 
-# The crossings include an upgrade once the last release is built, which needs the Git history.
 test-long: bin/kuberow test-tools ## Run the long test suite: Raft, the server, Docker, lessons, labs and end-to-end tests
-	$(E2E_ALL) KUBEROW_SOAK=10m KUBEROW_RELEASE=$(abspath $(wildcard bin/_$(RELEASED)/kuberow)) \
-		$(GOTEST) -vet=off -timeout 60m -skip $(QUICK_TESTS) $(LONG)
-	$(GOTEST) -vet=off -run $(SLOW_TESTS) $(SLOW_PACKAGES)
+ifeq ($(PART),)
+	$(LONG_TEST) -skip $(QUICK_TESTS) $(LONG)
+	$(LONG_TEST) $(PART_slow)
+else
+	$(LONG_TEST) $(or $(PART_$(PART)),$(error golden/suites.mk has no part named $(PART)))
+endif
 
 test-all: test-tools test test-long clients answers storage-tests ## Run test, test-long, clients, answers and storage-tests; omits these targets: OMITTED
 	@echo "Not run: $(OMITTED)"

@@ -32,8 +32,8 @@ E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/
 LONG_TREES = ./golden ./golden/cluster ./golden/internal/... ./api/etcd ./api/openapi ./controllers/internal/reconcile \
 	./docker ./internal/datadir ./internal/diagnose ./internal/drill ./internal/importer/... ./internal/server/... \
 	./internal/tools/affected ./internal/tools/site ./raftlog/... ./walkthrough/...
-LONG = $(filter-out %/wire/internal/recording,$(shell go list $(LONG_TREES)))
-SHORT = $(filter-out $(LONG),$(shell go list ./...))
+LONG = $(filter-out %/wire/internal/recording,$(shell go list -find $(LONG_TREES)))
+SHORT = $(filter-out $(LONG),$(shell go list -find ./...))
 # make test-long runs these tests of short packages.
 SLOW_PACKAGES = ./api ./tables
 SLOW_TESTS = '^(TestTimeGrowsWithTheObject|TestCookbookCostIsLinear)$$'
@@ -43,6 +43,22 @@ QUICK_GOLDEN = Readme|FirstChapter|RecordingsReplay|MarkdownLinks|Docs(NameWhatI
 QUICK_PROMISES = Secrets(StayHidden|AreConsideredForEveryOutput)|ImportInfersTheCausesOfDeletions|WaitersOf.*
 QUICK_RAFT = TheLossOfALeader|APartlyAppliedLogIsResumed|AMemberJoinsWithAToken|StrangersGetNowhere
 QUICK_TESTS = '^Test($(QUICK_GOLDEN)|$(QUICK_PROMISES)|$(QUICK_RAFT)|ReleasedPackedLab|Grading.*)$$'
+
+# The crossings include an upgrade once the last release is built, which needs the Git history.
+LONG_TEST = $(E2E_ALL) KUBEROW_SOAK=10m KUBEROW_RELEASE=$(abspath $(wildcard bin/_$(RELEASED)/kuberow)) \
+	$(GOTEST) -vet=off -timeout 60m
+
+# CI runs make test-long in these parts, which PART selects. A new long package joins the part of its folder.
+PART_scripts = -run '^TestScripts$$' ./golden
+PART_manual = -skip $(QUICK_TESTS)'|^TestScripts$$' ./golden
+PART_class = -skip $(QUICK_TESTS) $(call long,golden/internal/class)
+PART_pods = -skip $(QUICK_TESTS) $(call long,docker golden/%,golden/internal/class)
+PART_labs = -skip $(QUICK_TESTS) $(call long,walkthrough/lab)
+PART_walkthrough = -skip $(QUICK_TESTS) $(call long,walkthrough/%,walkthrough/lab)
+PART_server = -skip $(QUICK_TESTS) $(call long,%,docker golden golden/% walkthrough/%)
+PART_slow = -run $(SLOW_TESTS) $(SLOW_PACKAGES)
+# $(call long,PATTERNS,EXCEPTIONS) selects long packages.
+long = $(filter-out $(addprefix kuberow/,$(2)),$(filter $(addprefix kuberow/,$(1)),$(LONG)))
 
 compat: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the Go API, commands, flags and SQL columns with the last release
 	go test -tags compat -vet=off -count=1 -timeout 30m ./golden/internal/compat -binary $(CURDIR)/bin/kuberow \

@@ -13,7 +13,18 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [verify, test, clients, engines, conformance, nodes, race, platforms]
+        # Together, these jobs run every step of .ci/steps.sh. A job's steps share a cache.
+        include:
+          - {name: verify, steps: build static compat release}
+          - {name: test, steps: test server slow walkthrough labs}
+          - {name: golden, steps: scripts manual class pods}
+          - {name: clients, steps: clients answers}
+          - {name: engines, steps: engines}
+          - {name: conformance, steps: conformance}
+          - {name: nodes, steps: nodes}
+          - {name: race, steps: race fuzz}
+          - {name: platforms, steps: platforms}
+    name: linux (${{ matrix.name }})
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -23,7 +34,7 @@ jobs:
       # Debian unstable keeps no old packages, so this cache pins the engines. The long suites download the newest.
       # They are in an archive because the runner's user cannot restore the files' owners.
       - id: engines
-        if: contains(fromJSON('["test", "engines", "conformance"]'), matrix.stage)
+        if: contains(fromJSON('["test", "golden", "engines", "conformance"]'), matrix.name)
         uses: actions/cache/restore@v4
         with:
           path: ~/engines.tar
@@ -32,10 +43,10 @@ jobs:
         run: sudo tar -x --numeric-owner --xattrs --xattrs-include='*' -f ~/engines.tar -C /var/cache && rm ~/engines.tar
       - uses: ./.github/actions/run
         with:
-          arguments: ${{ matrix.stage }}
-          cache: ${{ matrix.stage }}
+          arguments: ${{ matrix.steps }}
+          cache: ${{ matrix.name }}
       - id: archive
-        if: matrix.stage == 'engines' && steps.engines.outputs.cache-hit != 'true'
+        if: matrix.name == 'engines' && steps.engines.outputs.cache-hit != 'true'
         run: sudo tar -c --numeric-owner --xattrs -f ~/engines.tar -C /var/cache kuberow-engines
       - if: steps.archive.outcome == 'success'
         uses: actions/cache/save@v4

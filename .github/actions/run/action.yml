@@ -5,7 +5,7 @@ inputs:
     description: The arguments of .ci/run
     required: true
   cache:
-    description: The stage whose cache to use. Only that stage saves it, because a repository's cache space is limited.
+    description: The job whose cache to use. A make target does not save it, because a repository's cache space is limited.
     required: true
 runs:
   using: composite
@@ -34,7 +34,7 @@ runs:
         sudo env "PATH=$PATH" CI=true "GOCACHE=$cache/build" "GOMODCACHE=$cache/modules" \
           "GOLANGCI_LINT_CACHE=$cache/lint" bash .ci/run "${arguments[@]}"
         sudo chown -R "$USER" "$cache"
-    - if: inputs.arguments == inputs.cache && steps.cache.outputs.cache-hit != 'true'
+    - if: ${{ !startsWith(inputs.arguments, 'make ') && steps.cache.outputs.cache-hit != 'true' }}
       uses: actions/cache/save@v4
       with:
         path: ~/ci-cache

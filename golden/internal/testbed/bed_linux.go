@@ -89,7 +89,7 @@ func (b *Bed) findPrograms() (err error) {
 	}
 	for _, name := range []string{"containerd", "runc", "iptables", "conntrack", "curl", "/usr/lib/cni/ptp"} {
 		if _, err := exec.LookPath(name); err != nil {
-			return fmt.Errorf("%w; .ci/run lists the Debian packages that the test bed needs", err)
+			return fmt.Errorf("%w; .ci/install lists the Debian packages that the test bed needs", err)
 		}
 	}
 	return nil

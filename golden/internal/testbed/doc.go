@@ -1,5 +1,5 @@
 // Package testbed builds several machines on one Linux host, so that tests can join stock kubelets to a control plane.
-// It needs root, the Debian packages in .ci/run, and a directory with upstream's programs.
+// It needs root, the Debian packages in .ci/install, and a directory with upstream's programs.
 //
 // A machine is a set of namespaces and cgroups. Its root is a tmpfs with the host's /usr mounted read-only. Machines
 // share a bridge with the calling process, which also serves their images. There is no route out.

@@ -16,11 +16,16 @@ import (
 
 const repository = "../../.."
 
+// outsideMake returns the environment without the arguments of the make that runs this test.
+func outsideMake() []string {
+	return append(os.Environ(), "MAKEFLAGS=", "MAKELEVEL=", "PKG=", "FOCUS=", "PART=")
+}
+
 func runMake(t *testing.T, args ...string) string {
 	t.Helper()
 	cmd := exec.Command("make", args...)
 	cmd.Dir = repository
-	cmd.Env = append(os.Environ(), "MAKEFLAGS=", "MAKELEVEL=", "PKG=", "FOCUS=") // of the make that runs this test
+	cmd.Env = outsideMake()
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("make %s: %v\n%s", args, err, out)
